@@ -13,17 +13,20 @@ import (
 const (
 	Released  = "released.txt"
 	Additions = "additions.txt"
+	// laterReleases matches the files of what each later release added, named by its commit.
+	laterReleases = "released-*.txt"
 )
 
-// Promises are what the two files say: what there is by name, and in which file each name stands.
+// Promises are what the files say: what there is by name, and in which file each name stands.
 type Promises struct {
 	what, file map[string]string
 }
 
-// Read reads both files.
+// Read reads all files.
 func Read(dir fs.FS) (Promises, error) {
 	p := Promises{what: map[string]string{}, file: map[string]string{}}
-	for _, file := range []string{Released, Additions} {
+	later, _ := fs.Glob(dir, laterReleases) // the pattern is valid
+	for _, file := range append([]string{Released}, append(later, Additions)...) {
 		text, err := fs.ReadFile(dir, file)
 		if err != nil {
 			return Promises{}, fmt.Errorf("read promises: %w", err)

@@ -10,6 +10,18 @@ func files(released, additions string) fstest.MapFS {
 	return fstest.MapFS{Released: {Data: []byte(released)}, Additions: {Data: []byte(additions)}}
 }
 
+func TestLaterReleaseIsPromised(t *testing.T) {
+	dir := files("", "")
+	dir["released-abc.txt"] = &fstest.MapFile{Data: []byte("a: one\n")}
+	p, err := Read(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := p.Broken(nil, nil); err == nil || err.Error() != "a: one: gone, and released-abc.txt promises it" {
+		t.Errorf("got %v, want that a is gone", err)
+	}
+}
+
 func TestBroken(t *testing.T) {
 	p, err := Read(files("a: one\nb: two\n", "# Operators read it.\nc: three\n"))
 	if err != nil {
