@@ -53,6 +53,9 @@ const (
 // commandVersion is the first byte of every command.
 const commandVersion = 1
 
+// Kind names these state machines and the version of their commands. Nodes compare it in their handshake.
+const Kind = "kv/" + string(rune('0'+commandVersion))
+
 // ErrCommand is wrapped by every error of Command.Decode.
 var ErrCommand = errors.New("malformed command")
 

@@ -60,7 +60,7 @@
 //
 // Keys ascend; the checksum is of everything before it, and nothing comes after. Lengths are uvarints. A
 // machine in memory that has a folder keeps one stream there, in the file STATE, written beside
-// (STATE.tmp), synced and renamed.
+// (STATE.tmp), synced and renamed. [Null] writes its zero records as 0x80 0x00; the other machines refuse that state.
 //
 // Records on Pebble are of version 1. A later one is named by the file VERSION in the machine's folder, as in
 // "raftmark-machine 2", which [CheckFormats] reads before anything is written; without the file it is 1.

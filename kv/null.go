@@ -1,6 +1,7 @@
 package kv
 
 import (
+	"errors"
 	"fmt"
 	"io"
 
@@ -36,6 +37,9 @@ func OpenNull(o MemOptions) (*Null, error) {
 // readNullState reads the state of any machine, of which only the index matters.
 func readNullState(r io.Reader) (raft.Index, error) {
 	index, _, err := readStream(r, func([]byte, []byte) error { return nil })
+	if errors.Is(err, errNullState) {
+		err = nil
+	}
 	return index, err
 }
 
@@ -95,9 +99,9 @@ func (v nullView) Persist() error {
 // Written implements raft.View: the file is an index.
 func (v nullView) Written() int { return 0 }
 
-// Stream implements raft.View: a state without records.
+// Stream implements raft.View: a state without records, marked so that a machine with keys refuses it.
 func (v nullView) Stream(write func([]byte) error) error {
-	return newStreamWriter(v.index, write).finish()
+	return newStreamWriter(v.index, write).end([]byte(nullCount))
 }
 
 // Close implements raft.View.

@@ -18,10 +18,15 @@ const (
 	streamVersion = 1
 	// streamPieceBytes is how much is gathered before it is written, at least.
 	streamPieceBytes = 64 << 10
+	// nullCount is the record count in the state of a Null: zero, in two bytes. No other machine writes a count that way,
+	// and the null machines of earlier releases still read it.
+	nullCount = "\x80\x00"
 )
 
 // ErrStream is wrapped by every error that says that a stream is no state.
 var ErrStream = errors.New("malformed state stream")
+
+var errNullState = fmt.Errorf("%w: it comes from a null state machine, which keeps no keys", ErrStream)
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
@@ -58,8 +63,10 @@ func (w *streamWriter) flush() error {
 }
 
 // finish writes the end.
-func (w *streamWriter) finish() error {
-	w.buf = binary.AppendUvarint(append(w.buf, 0), w.count)
+func (w *streamWriter) finish() error { return w.end(binary.AppendUvarint(nil, w.count)) }
+
+func (w *streamWriter) end(count []byte) error {
+	w.buf = append(append(w.buf, 0), count...)
 	sum := crc32.Update(w.sum, castagnoli, w.buf)
 	w.buf = binary.LittleEndian.AppendUint32(w.buf, sum)
 	return w.flush()
@@ -78,7 +85,7 @@ type streamReader struct {
 
 // readStream gives the records of the state that r streams to take, in order, key and value valid during
 // the call only, and returns its index and its sessions. Unless the error is nil, what take was given is no
-// state. The error of take is returned as it is.
+// state. The error of take is returned as it is. With errNullState the index is valid.
 func readStream(r io.Reader, take func(key, value []byte) error) (raft.Index, *sessionTable, error) {
 	s := &streamReader{r: bufio.NewReaderSize(r, streamPieceBytes)}
 	index, err := s.header()
@@ -96,7 +103,7 @@ func readStream(r io.Reader, take func(key, value []byte) error) (raft.Index, *s
 		}
 	}
 	if err := s.end(); err != nil {
-		return 0, nil, err
+		return index, nil, err
 	}
 	sessions, err := s.sessions.finish()
 	if err != nil {
@@ -225,6 +232,7 @@ func (s *streamReader) end() error {
 	if count != s.count {
 		return malformed("%d records, want %d", s.count, count)
 	}
+	null := count == 0 && bytes.HasSuffix(s.frame, []byte(nullCount))
 	s.settle()
 	want := s.sum
 	b, err := s.bytes(4)
@@ -239,6 +247,8 @@ func (s *streamReader) end() error {
 		return malformed("bytes after its end")
 	case !errors.Is(err, io.EOF):
 		return cut(err)
+	case null:
+		return errNullState
 	}
 	return nil
 }

@@ -128,11 +128,13 @@ func TestStreamRestoresEveryKind(t *testing.T) {
 		}
 		null := NewNull()
 		mustRestore(t, null, index, stream)
-		mustRestore(t, source, index, streamOf(t, null))
-		if got, _ := source.Applied(); got != index {
-			t.Errorf("restored from null: applied %d, want %d", got, index)
+		mustRestore(t, NewNull(), index, streamOf(t, null))
+		if err := source.Restore(index, bytes.NewReader(streamOf(t, null))); !errors.Is(err, errNullState) {
+			t.Errorf("%s restored from null: got %v, want %v", from, err, errNullState)
 		}
-		sameHash(t, source, null)
+		if !bytes.Equal(streamOf(t, source), stream) {
+			t.Errorf("%s has changed by refusing the state of null", from)
+		}
 	}
 }
 

@@ -57,6 +57,15 @@ func Open(dir string, s State) (*Machine, error) {
 // Failure returns what keeps the first error of writing the state.
 func (m *Machine) Failure() *storage.Failure { return m.file.Failure() }
 
+// Kind returns what the State's optional method Kind() string returns, or "". Nodes of package server refuse peers of
+// another kind. Name the program and the version of its commands, as in "counter/1".
+func (m *Machine) Kind() string {
+	if named, ok := m.state.(interface{ Kind() string }); ok {
+		return named.Kind()
+	}
+	return ""
+}
+
 // Read calls look while no command is applied: it may read the state, and must not keep parts of it. What it sees is
 // linearizable when replica.Replica.ReadIndex returned before.
 func (m *Machine) Read(look func()) {

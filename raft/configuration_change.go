@@ -22,13 +22,15 @@ const (
 	Reprioritize
 	// NameCluster gives the cluster its ClusterID, for ever. Every member must read version 2 of a configuration.
 	NameCluster
+	// Readdress replaces the address of a member.
+	Readdress
 )
 
 // String returns the kind's name.
 func (k ChangeKind) String() string {
 	names := [...]string{
 		AddLearner: "add learner", Promote: "promote", Demote: "demote", Remove: "remove", Reprioritize: "reprioritize",
-		NameCluster: "name cluster",
+		NameCluster: "name cluster", Readdress: "readdress",
 	}
 	if int(k) < len(names) && names[k] != "" {
 		return names[k]
@@ -40,7 +42,7 @@ func (k ChangeKind) String() string {
 type Change struct {
 	Kind ChangeKind
 	ID   NodeID
-	// Address is where a new learner can be reached; for AddLearner only.
+	// Address is where the member can be reached; for AddLearner and Readdress.
 	Address string
 	// Priority is for AddLearner and Reprioritize.
 	Priority uint8
@@ -117,6 +119,8 @@ func (c *Configuration) apply(old Configuration, change Change) error {
 		c.Members = slices.Delete(c.Members, i, i+1)
 	case change.Kind == Reprioritize:
 		m.Priority = change.Priority
+	case change.Kind == Readdress:
+		m.Address = change.Address
 	default:
 		return fmt.Errorf("%w: %v of %v", ErrBadChange, change, old)
 	}

@@ -83,7 +83,7 @@ func drawChanges(rng *rand.Rand, lastID raft.NodeID) []raft.Change {
 	for i := range changes {
 		changes[i] = raft.Change{Kind: raft.ChangeKind(1 + rng.IntN(5)), ID: 1 + raft.NodeID(rng.Uint64N(uint64(lastID)))}
 		if rng.IntN(40) == 0 {
-			changes[i].Kind = raft.ChangeKind(7 * rng.IntN(2))
+			changes[i].Kind = raft.ChangeKind(8 * rng.IntN(2))
 		}
 		if changes[i].Kind == raft.AddLearner && rng.IntN(4) > 0 {
 			changes[i].ID = lastID + 1 + raft.NodeID(i)
@@ -266,7 +266,7 @@ func TestChangeRefusalsNameTheirReason(t *testing.T) {
 		{"nothing", members, nil, raft.ErrBadChange, "changes nothing"},
 		{"joint", joint, []raft.Change{{Kind: raft.Remove, ID: 3}}, raft.ErrChangePending, "1 2 3 → 3 is joint"},
 		{"no kind", members, []raft.Change{{ID: 1}}, raft.ErrBadChange, "ChangeKind(0) 1 of 1 2 3"},
-		{"kind 7", members, []raft.Change{{Kind: 7, ID: 1}}, raft.ErrBadChange, "ChangeKind(7) 1"},
+		{"kind 8", members, []raft.Change{{Kind: 8, ID: 1}}, raft.ErrBadChange, "ChangeKind(8) 1"},
 		{"no cluster", members, []raft.Change{{Kind: raft.NameCluster}}, raft.ErrBadChange, "name cluster 0000000000000000"},
 		{"twice", members, []raft.Change{{Kind: raft.Demote, ID: 2}, {Kind: raft.Remove, ID: 2}}, raft.ErrBadChange,
 			"server 2 twice"},

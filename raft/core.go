@@ -65,6 +65,8 @@ type Core struct {
 
 	disconnect disconnect
 	silences   silences
+	lag        lag
+	abstains   bool // see Abstain
 
 	transfer transfer
 	reads    reads
@@ -199,6 +201,15 @@ func (c *Core) tickLeader() {
 // vote is kept.
 func (c *Core) StepDown() {
 	if c.role == Leader {
+		c.becomeFollower(c.currentTerm, None)
+		c.check()
+	}
+}
+
+// Abstain makes this server step down and stay out of elections as a candidate, until it is called with false. It is
+// for a driver that has reason to doubt this server's disk: a sole voter would otherwise go on committing.
+func (c *Core) Abstain(abstains bool) {
+	if c.abstains = abstains; abstains && c.role != Follower {
 		c.becomeFollower(c.currentTerm, None)
 		c.check()
 	}

@@ -28,7 +28,7 @@ func (c *Core) becomeFollower(term Term, leader NodeID) {
 // enter changes the role, or whom it follows. What was under way as the old one ends.
 func (c *Core) enter(role Role, leader NodeID) {
 	c.role, c.leader = role, leader
-	c.verified = 0
+	c.verified, c.lag = 0, lag{}
 	c.recovery.seq = 0
 	c.transfer = transfer{}
 	c.failReads()

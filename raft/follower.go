@@ -8,6 +8,7 @@ import (
 
 // handleAppend is AppendEntries' receiver (Figure 2, §5.3).
 func (c *Core) handleAppend(m Message) {
+	c.lag.announced(m.Commit)
 	prev := m.Span.Prev
 	// What is committed here is in every leader's log (Leader Completeness, §5.4.3): it agrees, without
 	// looking.
@@ -127,6 +128,8 @@ func (c *Core) handleHeartbeat(m Message) {
 	if commit := min(m.Commit, c.lastIndex()); commit > c.commitIndex {
 		c.setCommit(commit)
 	}
+	c.lag.announced(max(m.Match, m.Commit))
+	c.lag.sample(c.lastApplied, c.ticks)
 	answer := Message{Kind: MsgHeartbeatReply, Seq: m.Seq}
 	if c.cfg.LeaseNanos == 0 || c.disk.term == c.currentTerm {
 		c.send(m.From, answer)

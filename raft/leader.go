@@ -106,7 +106,7 @@ func (c *Core) sendHeartbeats() {
 			continue
 		}
 		commit := min(c.commitIndex, Index(p.progress.Match))
-		c.send(p.ID, Message{Kind: MsgHeartbeat, Commit: commit, Seq: c.seq})
+		c.send(p.ID, Message{Kind: MsgHeartbeat, Commit: commit, Match: max(c.commitIndex, c.termStart), Seq: c.seq})
 	}
 	c.confirmReads() // a leader without others is its own majority
 }

@@ -155,7 +155,7 @@ func (c *Core) promotable() bool { return c.configuration().IsVoter(c.cfg.ID) }
 // that only it may be able to commit (thesis §4.2.2). Where it does not count, it does not count for itself either; nor
 // after a start, while it gives nobody its vote.
 func (c *Core) electable() bool {
-	return !c.recovering() && c.ticks >= c.quietUntil && (c.promotable() ||
+	return !c.abstains && !c.recovering() && c.ticks >= c.quietUntil && (c.promotable() ||
 		c.configurationAt().Index > c.commitIndex && c.committedConfiguration().IsVoter(c.cfg.ID))
 }
 

@@ -23,10 +23,11 @@ const (
 	// log may agree. Uses Seq, which is 0 in the answer to an older term's leader: that says only the term.
 	MsgAppendReply MessageKind = 6
 	// MsgHeartbeat is the empty AppendEntries that only says "I lead" (§5.2); apart from MsgAppend so that
-	// it travels on the control lane. Commit is min(leader's commit, the follower's matchIndex). Uses Seq.
+	// it travels on the control lane. Commit is min(leader's commit, the follower's matchIndex). Match is the
+	// leader's commit index, or the index of its no-op until that is committed; 0 from earlier versions. Uses Seq.
 	MsgHeartbeat MessageKind = 7
 	// MsgHeartbeatReply answers it with the same Seq. The core does not look at Reject: drivers say with it that the
-	// sender has no room for more entries.
+	// sender has no room for more entries. It does not look at Match and Commit either.
 	MsgHeartbeatReply MessageKind = 8
 	// MsgSnapshot is InstallSnapshot (Figure 13): a chunk of a snapshot for a follower that fell behind the
 	// log. Uses Chunk, Seq.

@@ -17,9 +17,13 @@ type Status struct {
 	Recover       EntryID // see HardState.Recover
 	CommitIndex   Index
 	LastApplied   Index
-	TailEntries   int // in memory
-	TailBytes     int
-	Dropped       uint64 // messages that no correct server sends
+	// LeaderCommit is the commit index that the current leader has announced to this follower. LagTicks is how long ago
+	// the leader announced the last one that this follower has applied: 0 if it is up to date, or [LagUnknown].
+	LeaderCommit Index
+	LagTicks     uint64
+	TailEntries  int // in memory
+	TailBytes    int
+	Dropped      uint64 // messages that no correct server sends
 	// Configuration is the one that counts, from the entry at ConfigurationIndex; committed when that is.
 	Configuration      Configuration
 	ConfigurationIndex Index
@@ -77,6 +81,7 @@ func (c *Core) Status() Status {
 		Committed: c.committedConfiguration(), TransferTo: c.transfer.to, Recover: c.recovery.lost,
 	}
 	if c.role != Leader {
+		s.LeaderCommit, s.LagTicks = c.lag.leaderCommit, c.lag.ticks(c.lastApplied, c.ticks)
 		return s
 	}
 	for i := range c.peers {

@@ -262,6 +262,7 @@ func (c *Core) dispatch(m Message) {
 		c.handleHeartbeatReply(m)
 	case MsgSnapshot:
 		c.followLeader(m)
+		c.lag.announced(m.Chunk.Snapshot.Last.Index)
 		c.handleSnapshot(m)
 	case MsgSnapshotReply:
 		c.handleSnapshotReply(m)

@@ -142,8 +142,11 @@ func (n *Node) serveChange(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	n.answer(w, r, func(ctx context.Context) error {
-		n.naming.Lock()
-		n.naming.Unlock() //nolint:staticcheck // only waited for
+		n.changing.RLock()
+		defer n.changing.RUnlock()
+		if err := n.checkPromotions(changes); err != nil {
+			return err
+		}
 		return n.replica.ChangeConfig(ctx, changes)
 	}, func() any { return n.membersAnswer() })
 }

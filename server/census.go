@@ -3,8 +3,10 @@ package server
 import (
 	"hash/fnv"
 	"log/slog"
+	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/raftmark/raftmark/raft"
@@ -18,6 +20,11 @@ type census struct {
 	node   raft.NodeID
 	lease  time.Duration // that this node trusts as a leader; 0: none
 	logger *slog.Logger
+
+	// addresses are those that this node and its peers have announced. The map is replaced, never changed: the replica's
+	// loop reads it, and must not wait for mu. moved has capacity 1, and is filled when it was replaced.
+	addresses atomic.Pointer[map[raft.NodeID]Peer]
+	moved     chan struct{}
 
 	mu   sync.Mutex
 	own  transport.Standing
@@ -43,13 +50,16 @@ type LeaseDispute struct {
 }
 
 func newCensus(c Config, of storage.Cluster) *census {
-	own := transport.Standing{ClusterID: of.ID, Founders: of.Founders}
+	own := transport.Standing{ClusterID: of.ID, Founders: of.Founders, Addresses: c.announcement()}
 	if c.Lease > 0 {
 		own.LeaseMax = c.leaseMax()
 	}
-	return &census{
+	s := &census{
 		node: c.Node, lease: c.Lease, logger: c.Logger, own: own, said: map[raft.NodeID]said{}, trusted: true,
+		moved: make(chan struct{}, 1),
 	}
+	s.addresses.Store(&map[raft.NodeID]Peer{c.Node: c.Peers[c.Node].dialable()})
+	return s
 }
 
 // founding returns a digest of the voters, which is not 0 when there are some.
@@ -96,7 +106,39 @@ func (s *census) compare(by transport.Greeting) error {
 		return transport.Refused(transport.RefusedCluster,
 			"it is to begin the cluster with other members than this node: give all of them the same peers")
 	}
+	if !compatibleMachines(s.own.Machine, by.Machine) {
+		return transport.Refused(transport.RefusedMachine, "state machine %q, want %q", by.Machine, s.own.Machine)
+	}
 	return nil
+}
+
+// announced returns the addresses that nodes have announced. The caller must not change the map.
+func (s *census) announced() map[raft.NodeID]Peer { return *s.addresses.Load() }
+
+// noteAddresses keeps the addresses that an admitted node announces.
+func (s *census) noteAddresses(by transport.Greeting, member bool) {
+	p, _ := DecodePeer(by.Addresses) // addresses that cannot be decoded are not used
+	p = p.dialable()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	before, known := s.announced()[by.Node]
+	if p == before || !known && !member && len(s.announced()) >= strangersMax+raft.MembersMax {
+		return
+	}
+	next := maps.Clone(s.announced())
+	next[by.Node] = p
+	s.addresses.Store(&next)
+	select {
+	case s.moved <- struct{}{}:
+	default:
+	}
+}
+
+// protocolOf returns the newest protocol version of a peer, or 0 if it has not connected since this node started.
+func (s *census) protocolOf(id raft.NodeID) uint64 {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.said[id].protocol
 }
 
 // note keeps what an admitted node says of itself.
@@ -162,6 +204,9 @@ func (s *census) follow(committed raft.Configuration) {
 			delete(s.said, id)
 		}
 	}
+	kept := maps.Clone(s.announced())
+	maps.DeleteFunc(kept, func(id raft.NodeID, _ Peer) bool { return committed.Removed(id) })
+	s.addresses.Store(&kept)
 	_ = s.compareLeases() // it is asked again
 }
 

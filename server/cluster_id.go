@@ -1,7 +1,6 @@
 package server
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"time"
@@ -40,16 +39,20 @@ func (id *ClusterID) UnmarshalText(text []byte) error {
 // ClusterID returns the cluster's id, as far as this node knows it.
 func (n *Node) ClusterID() ClusterID { return ClusterID(n.census.now().ClusterID) }
 
-// followCluster learns which cluster this is, or names it, and writes down for how long this node keeps still: until
-// there is nothing left to learn.
+// followCluster keeps the data directory and the replicated configuration up to date, until the replica stops: the
+// cluster's ID, the lease promise of this node, and the addresses of the members.
 func (n *Node) followCluster() {
 	look := time.NewTicker(n.config.Heartbeat)
 	defer look.Stop()
-	for {
+	for settled := false; ; {
 		select {
 		case <-n.replica.Done():
 			return
 		case <-look.C:
+		}
+		n.recordAddresses()
+		if settled {
+			continue
 		}
 		s := n.replica.Status()
 		err := n.followClusterID(s.Committed)
@@ -60,9 +63,7 @@ func (n *Node) followCluster() {
 			n.fail(err)
 			return
 		}
-		if n.ClusterID() != 0 && s.Committed.ClusterID != 0 && n.quietSettled() {
-			return
-		}
+		settled = n.ClusterID() != 0 && s.Committed.ClusterID != 0 && n.quietSettled()
 		n.nameCluster(&s)
 	}
 }
@@ -107,11 +108,7 @@ func (n *Node) nameCluster(s *raft.Status) {
 	if id == 0 {
 		id = storage.NewNonce()
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), 2*n.config.ElectionMax)
-	defer cancel()
-	n.naming.Lock()
-	defer n.naming.Unlock()
-	err := n.replica.ChangeConfig(ctx, []raft.Change{{Kind: raft.NameCluster, ClusterID: id}})
+	err := n.changeInBackground([]raft.Change{{Kind: raft.NameCluster, ClusterID: id}})
 	if err != nil && !errors.Is(err, raft.ErrClosed) { // whoever leads then tries again
 		n.config.Logger.Info("cluster has no id yet", "node", uint64(n.config.Node), "err", err)
 	}

@@ -53,8 +53,8 @@
 // # Members
 //
 // Config.Peers are the members that a cluster begins with, their addresses included ([Peer.Encode] in
-// raft.Member.Address); later ones come with changes in the log. MOVED, CLUSTER, /status and the transport
-// go by the configuration that counts in this node's log. A node with Join waits to be added. One whose
+// raft.Member.Address); later ones, and new addresses, come with changes in the log. MOVED, CLUSTER, /status and the
+// transport go by the configuration that counts in this node's log. A node with Join waits to be added. One whose
 // data folder was wiped, copied or put back to an older state (package storage has the table) is refused
 // under its old id, one that was removed under any circumstances; /readyz says so at that node, /status and
 // the metrics at the others. Who is refused for its folder by one peer says nothing to any of them,
@@ -71,8 +71,8 @@
 //
 // # Admin port
 //
-// /healthz answers ok while the process lives and its disk has not failed, /readyz when the node knows a
-// leader and has applied what it knows to be committed; /status is [Status] as JSON, with a hash of the
+// /healthz answers ok while the process lives and its disk has not failed, /readyz when the node could
+// replace the next node that stops (docs/starts.md); /status is [Status] as JSON, with a hash of the
 // whole state on ?hash=1; /log/chain is [LogChain], a hash over the stored entries ?after=A&upto=B; /stages is
 // [StagesAnswer], the sampled ways of entries; /members is [MembersAnswer]. POST
 // /members, /transfer and /snapshot take [MembersRequest], [TransferRequest] and {}, and answer with

@@ -3,7 +3,6 @@ package server
 import (
 	"errors"
 	"maps"
-	"net"
 	"time"
 
 	"github.com/raftmark/raftmark/raft"
@@ -19,26 +18,21 @@ type members struct {
 	peers         map[raft.NodeID]Peer
 }
 
-func newMembers(c *Config, configuration raft.Configuration, index raft.Index) *members {
-	return &members{configuration: configuration, index: index, peers: c.peersOf(configuration)}
+// setMembers replaces the configuration.
+func (n *Node) setMembers(configuration raft.Configuration, index raft.Index) {
+	n.membersMu.Lock()
+	defer n.membersMu.Unlock()
+	n.members.Store(&members{configuration: configuration, index: index, peers: n.peersOf(configuration)})
+	n.claims.alone.Store(n.foundedAlone && len(configuration.Members) == 1 && configuration.LastID == n.config.Node)
 }
 
-// peersOf returns the addresses of all members: those of Config.Peers before those of the log.
-func (c *Config) peersOf(configuration raft.Configuration) map[raft.NodeID]Peer {
-	peers := make(map[raft.NodeID]Peer, len(configuration.Members))
-	for i := range configuration.Members {
-		m := &configuration.Members[i]
-		p, given := c.Peers[m.ID]
-		if !given {
-			var err error
-			if p, err = DecodePeer(m.Address); err != nil {
-				c.Logger.Warn("a member has no address that is understood", "peer", uint64(m.ID), "err", err)
-			}
-		}
-		p.Priority = m.Priority
-		peers[m.ID] = p
-	}
-	return peers
+// refreshAddresses applies the addresses that peers have announced.
+func (n *Node) refreshAddresses() {
+	n.membersMu.Lock()
+	defer n.membersMu.Unlock()
+	now := *n.members.Load()
+	now.peers = n.peersOf(now.configuration)
+	n.members.Store(&now)
 }
 
 // sayWhoDecides says so when the settings name other members than the data folder does: that counts. Nodes are often
@@ -78,7 +72,7 @@ func (n *Node) observe(e replica.Event) {
 	if e.Kind != replica.EventConfig {
 		return
 	}
-	n.members.Store(newMembers(&n.config, e.Configuration, e.ConfigurationIndex))
+	n.setMembers(e.Configuration, e.ConfigurationIndex)
 	select {
 	case n.membersChanged <- struct{}{}:
 	default:
@@ -137,13 +131,16 @@ func (n *Node) followMembers() {
 	retry := time.NewTicker(n.config.Heartbeat)
 	defer retry.Stop()
 	var told map[raft.NodeID]string
-	for settled := false; ; {
+	for settled, hasLeader := false, false; ; {
 		select {
 		case <-n.replica.Done():
 			return
 		case <-n.membersChanged:
+		case <-n.census.moved:
+			n.refreshAddresses()
 		case <-retry.C:
-			if n.leader.Load() == uint64(raft.None) {
+			n.updateReach()
+			if hasLeader = n.trackLeaderLoss(hasLeader); !hasLeader {
 				n.shunned.Store(n.timesRefused(transport.RefusedRemoved) > 0)
 			}
 			if settled {
@@ -181,28 +178,7 @@ func (n *Node) followMembers() {
 // back: until then the members of the committed one are peers, too, and nobody counts as removed because of
 // it.
 func (n *Node) transportPeers(s *raft.Status) (peers map[raft.NodeID]string, removedUpTo raft.NodeID) {
-	peers = n.reachable(s.Committed)
-	maps.Copy(peers, n.reachable(s.Configuration))
-	return peers, s.Committed.LastID
-}
-
-// reachable returns the addresses of the other members that the transport takes.
-func (n *Node) reachable(configuration raft.Configuration) map[raft.NodeID]string {
-	addresses := make(map[raft.NodeID]string, len(configuration.Members))
-	for id, p := range n.config.peersOf(configuration) {
-		if id == n.config.Node {
-			continue
-		}
-		if n.config.Transport != TransportMem {
-			if _, _, err := net.SplitHostPort(p.Peer); err != nil {
-				continue
-			}
-		}
-		if err := n.config.checkPlaintext(p.Peer); err != nil {
-			n.config.Logger.Warn("a member cannot be reached", "node", uint64(n.config.Node), "peer", uint64(id), "err", err)
-			continue
-		}
-		addresses[id] = p.Peer
-	}
-	return addresses
+	all := n.peersOf(s.Committed)
+	maps.Copy(all, n.peersOf(s.Configuration))
+	return n.config.toDial(all), s.Committed.LastID
 }

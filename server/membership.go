@@ -66,7 +66,7 @@ func (n *Node) membership(s *raft.Status) Membership {
 		Configuration: c.String(), Index: s.ConfigurationIndex, Committed: s.ConfigurationIndex <= s.CommitIndex,
 		Joint: c.Joint(), LastID: c.LastID, Members: make([]Member, 0, len(c.Members)),
 	}
-	peers := n.config.peersOf(c)
+	peers := n.peersOf(c)
 	progress := make(map[raft.NodeID]raft.PeerStatus, len(s.Peers))
 	for _, p := range s.Peers {
 		progress[p.ID] = p
@@ -144,15 +144,14 @@ func (c MemberChange) change() (raft.Change, error) {
 	return change, nil
 }
 
-// checkAdded returns why the nodes that are to be added could not be told from others, or not be reached: what
-// the log has, it has for ever.
+// checkAdded returns why the nodes that are to be added could not be told from others, or not be reached.
 func (n *Node) checkAdded(changes []MemberChange) error {
 	s := n.replica.Status()
 	if s.Role != raft.Leader {
 		return nil // who leads knows who has which address
 	}
 	owners := map[string]raft.NodeID{}
-	for id, p := range n.config.peersOf(s.Configuration) {
+	for id, p := range n.peersOf(s.Configuration) {
 		for _, a := range p.addresses() {
 			owners[*a.address] = id
 		}

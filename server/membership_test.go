@@ -52,6 +52,7 @@ func TestTransportKnowsTheMembersOfBothConfigurations(t *testing.T) {
 		return raft.Member{ID: id, Voter: true, Address: Peer{Peer: address}.Encode()}
 	}
 	n := &Node{config: Config{Node: 1, Transport: TransportTCP, Logger: slog.New(slog.DiscardHandler)}}
+	n.census = newCensus(n.config, storage.Cluster{})
 	own, second := member(1, "127.0.0.1:1"), member(2, "127.0.0.1:2")
 	third, fourth := member(3, "127.0.0.1:3"), member(4, "h:4")
 	peers, removedUpTo := n.transportPeers(&raft.Status{

@@ -16,6 +16,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
 	"github.com/raftmark/raftmark/server/resp"
+	"github.com/raftmark/raftmark/transport"
 )
 
 // Node is one running server of the cluster. Create it with [Start]; its methods are safe for concurrent use.
@@ -36,15 +37,18 @@ type Node struct {
 	admin    *http.Server // nil without an admin port
 	adminNet net.Listener
 
-	naming         sync.Mutex // held while the cluster gets its id, which other changes of the membership wait for
+	changing       sync.RWMutex // see changeInBackground
+	membersMu      sync.Mutex   // orders the writers of members
 	members        atomic.Pointer[members]
 	membersChanged chan struct{} // capacity 1
 	leader         atomic.Uint64 // as far as the replica's loop knows
 	connected      connected
-	handedTo       atomic.Uint64 // whom this node last told to lead
-	shunned        atomic.Bool   // peers refuse it as removed, and nobody leads it
-	silenced       atomic.Bool   // a peer refuses it for its disk, see muzzle
-	muzzle         *muzzle       // the transport, as the replica has it
+	handedTo       atomic.Uint64                     // whom this node last told to lead
+	shunned        atomic.Bool                       // peers refuse it as removed, and nobody leads it
+	silenced       atomic.Bool                       // a peer refuses it for its disk, see muzzle
+	muzzle         *muzzle                           // wraps the transport
+	reach          *reachReports                     // wraps the muzzle: the transport of the replica
+	atLeaderLoss   atomic.Pointer[transport.Metrics] // see trackLeaderLoss
 
 	serving sync.WaitGroup // the accept loops and the watch of the replica
 	ending  atomic.Bool
@@ -133,13 +137,14 @@ func (n *Node) open() (err error) {
 		return err
 	}
 	n.parts, n.incarnation, n.config.known = p, p.life.Incarnation, p.known
-	n.members.Store(newMembers(&n.config, n.config.begins(), 0))
-	n.muzzle = newMuzzle(p.transport)
+	n.setMembers(n.config.begins(), 0)
+	n.muzzle = newMuzzle(p.transport, p.claims)
+	n.reach = &reachReports{Transport: n.muzzle}
 	if n.recorder, err = openRecorder(n.config.DataDir, n.config.Node, clock.New(), n.config.Logger); err != nil {
 		return failing(PartEvents, errors.Join(err, p.close()))
 	}
 	o := n.config.replicaOptions()
-	o.Log, o.Transport, o.Machine, o.Snapshots = p.log, n.muzzle, p.machine, p.snapshots
+	o.Log, o.Transport, o.Machine, o.Snapshots = p.log, n.reach, p.machine, p.snapshots
 	o.Logger, o.Observe = n.config.Logger.With("node", uint64(n.config.Node)), n.observe
 	o.Core.Incarnation, o.Core.QuietTicks = n.incarnation, n.quietTicks()
 	if err := o.WithDefaults().Validate(); err != nil {

@@ -3,7 +3,6 @@ package server
 import (
 	"errors"
 	"fmt"
-	"os"
 
 	"github.com/raftmark/raftmark/internal/valid"
 	"github.com/raftmark/raftmark/kv"
@@ -55,16 +54,4 @@ func (c Config) checkOwnMachine(f *valid.Faults) {
 		c.LogStorage, StoragePebble, StorageSegments)
 	f.Check(c.ClientListen == "" && c.ClientListener == nil, "client_listen: %q, want none with OpenMachine: clients of "+
 		"that port send commands of package kv; propose your own to Node.Replica", c.ClientListen)
-}
-
-// checkMachineFolder refuses the data folder of a node that has the other kind of state machine.
-func (c Config) checkMachineFolder() error {
-	other, what := storage.OwnMachineDir(c.DataDir), "a program's own state machine: start it with that program"
-	if c.OpenMachine != nil {
-		other, what = storage.MachineDir(c.DataDir), "the state machine of package kv, not that of OpenMachine"
-	}
-	if _, err := os.Stat(other); err != nil {
-		return nil // whoever opens the folder says what else is wrong with it
-	}
-	return ConfigError{fmt.Errorf("data_dir: %s is of a node with %s", c.DataDir, what)}
 }

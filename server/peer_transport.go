@@ -27,7 +27,10 @@ type PeerTransport interface {
 // its gate admits every peer that the transport itself does. It is for measuring the transport alone.
 func OpenTransport(c Config) (PeerTransport, error) {
 	c = c.WithDefaults()
-	p := parts{gate: &gate{node: c.Node, logger: c.Logger}, census: newCensus(c, storage.Cluster{})}
+	p := parts{gate: &gate{node: c.Node, logger: c.Logger}, census: newCensus(c, storage.Cluster{}), claims: newClaims()}
+	if err := p.openIdentity(c); err != nil {
+		return nil, err
+	}
 	t, err := p.newTransport(c)
 	if err != nil {
 		return nil, errors.Join(err, p.release())

@@ -100,7 +100,7 @@ func TestRolledBackNodeIsRefused(t *testing.T) {
 		code, text := fetch(t, rolled, "/readyz")
 		return code == http.StatusServiceUnavailable && strings.Contains(text, "was rolled back or copied")
 	})
-	eventually(t, "it is silent", func() bool { return log.count("node takes part no more") == 1 })
+	eventually(t, "it is silent", func() bool { return log.count("node quarantined") == 1 })
 	if rolled.muzzle.Send(raft.Message{Kind: raft.MsgVote, From: id, To: id%3 + 1}) {
 		t.Error("it still says something")
 	}

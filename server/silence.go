@@ -27,7 +27,8 @@ const EventSilenced replica.EventKind = "silenced"
 // only when it knows nothing, and then the others must consent, too.
 type muzzle struct {
 	replica.Transport
-	peers doubtful
+	peers  doubtful
+	claims *claims
 	// forgiven is how many refusals do not count any more.
 	forgiven atomic.Uint64
 }
@@ -40,16 +41,25 @@ type doubtful interface {
 }
 
 // newMuzzle returns one for t, which lets everything pass when t says nothing about refusals.
-func newMuzzle(t replica.Transport) *muzzle {
+func newMuzzle(t replica.Transport, claims *claims) *muzzle {
 	peers, _ := t.(doubtful)
-	return &muzzle{Transport: t, peers: peers}
+	return &muzzle{Transport: t, peers: peers, claims: claims}
 }
 
 func (m *muzzle) refusals() uint64 {
 	if m.peers == nil {
 		return 0
 	}
-	return m.peers.TimesRefused(transport.RefusedLife) + m.peers.TimesRefused(transport.RefusedDisk)
+	return m.peers.TimesRefused(transport.RefusedLife) + m.peers.TimesRefused(transport.RefusedDisk) +
+		m.claims.count.Load()
+}
+
+// reason returns why the node is quarantined.
+func (m *muzzle) reason() transport.Refusal {
+	if m.peers.TimesRefused(transport.RefusedLife) > 0 {
+		return transport.RefusedLife
+	}
+	return transport.RefusedDisk
 }
 
 func (m *muzzle) silent() bool { return m.refusals() > m.forgiven.Load() }
@@ -75,6 +85,7 @@ func (n *Node) watchRefusals() {
 		case <-n.replica.Done():
 			return
 		case <-look.C:
+		case <-n.claims.arrived:
 		}
 		refusals := n.muzzle.refusals() // before it is asked who doubts
 		if refusals == n.muzzle.forgiven.Load() {
@@ -82,25 +93,32 @@ func (n *Node) watchRefusals() {
 		}
 		if !n.silenced.Load() {
 			n.silence()
-		} else if !n.members.Load().configuration.IsZero() && // who joins does not know whom to ask
-			len(n.muzzle.peers.Doubters()) == 0 {
+		} else if n.cleared() {
 			n.muzzle.forgiven.Store(refusals)
 			n.silenced.Store(false)
+			_ = n.replica.Abstain(false) // it fails only if the replica has stopped
 			n.config.Logger.Info("node takes part again: all peers have accepted it", "node", uint64(n.config.Node))
 		}
 	}
 }
 
+// cleared reports whether the quarantine can end. A joining node does not know whom to ask. A sole member has no peer
+// that could accept it: it resumes only if it has had a cluster of its own before, which it has no reason to give up.
+func (n *Node) cleared() bool {
+	members := len(n.members.Load().configuration.Members)
+	return (members > 1 || members == 1 && n.ClusterID() != 0) && len(n.muzzle.peers.Doubters()) == 0 &&
+		!n.claims.recent()
+}
+
 // silence has all peers greet this node anew, and says why.
 func (n *Node) silence() {
-	reason := transport.RefusedDisk
-	if n.muzzle.peers.TimesRefused(transport.RefusedLife) > 0 {
-		reason = transport.RefusedLife
-	}
+	_ = n.replica.Abstain(true) // it fails only if the replica has stopped
+	reason := n.muzzle.reason()
 	n.muzzle.peers.Reconnect()
 	n.silenced.Store(true)
 	err := transport.Refused(reason, "%s", reason.Advice())
-	n.config.Logger.Error("node takes part no more, until all peers accept it", "node", uint64(n.config.Node), "err", err)
+	n.config.Logger.Error("node quarantined: it takes part no more until all peers accept it",
+		"node", uint64(n.config.Node), "err", err)
 	n.recorder.record(EventRecord{Kind: EventSilenced, Err: err.Error()})
 }
 
@@ -108,7 +126,42 @@ func (n *Node) silence() {
 func (n *Node) awaited() string {
 	doubters := slices.DeleteFunc(n.muzzle.peers.Doubters(), func(id raft.NodeID) bool { return id == raft.None })
 	if len(doubters) == 0 {
-		return "; it is silent until nobody refuses it"
+		return ""
 	}
-	return fmt.Sprintf("; it is silent until all peers accept it, now missing: %v", doubters)
+	return fmt.Sprintf("; the quarantine ends when all peers accept it, now missing: %v", doubters)
+}
+
+// claimHold is how long a claim counts. A peer that is still running repeats it at least once per second.
+const claimHold = 5 * time.Second
+
+// claims counts the handshakes in which another cluster addresses this node as its member, while this node is the sole
+// member of a cluster that it founded. That is what the founder of a cluster that has grown sees after it lost its data
+// directory and was started with its usual flags. A claim quarantines the node like a refusal for its disk. Peers
+// cannot send that refusal once the node has drawn a new cluster ID, because the handshake fails on the ID first.
+type claims struct {
+	alone   atomic.Bool // the node is the sole member of a cluster that it founded
+	count   atomic.Uint64
+	last    atomic.Pointer[time.Time]
+	arrived chan struct{} // capacity 1
+}
+
+func newClaims() *claims { return &claims{arrived: make(chan struct{}, 1)} }
+
+// check counts a handshake if it is a claim. own is this node's cluster ID, or 0.
+func (c *claims) check(by transport.Greeting, own uint64) {
+	if !c.alone.Load() || !by.Proposed || by.ClusterID == 0 || by.ClusterID == own {
+		return
+	}
+	now := time.Now()
+	c.last.Store(&now)
+	c.count.Add(1)
+	select {
+	case c.arrived <- struct{}{}:
+	default:
+	}
+}
+
+func (c *claims) recent() bool {
+	last := c.last.Load()
+	return last != nil && time.Since(*last) < claimHold
 }

@@ -51,21 +51,33 @@ func folders(peers map[raft.NodeID]Peer) []folder {
 	nothing := func(*testing.T, Config) {}
 	const voter, waits, alone = "of a voter of 1, 2 and 3", "of a node that waits to be added", "of a cluster of its own"
 	const older = "of an earlier version, never compacted"
+	olderRows := []started{
+		{older, "`--join`", "It refuses: only `--peer` can say who belongs to its cluster.",
+			join, "", false, "", replica.ErrNoMembers},
+		{older, "`--peer` for itself, or none", "The same, if it has ever met another member.",
+			self, "", false, "", replica.ErrNoMembers},
+		{older, "`--peer` for 1, 2 and 3", "It remembers them, for ever.", all, "1 2 3", false, "", nil},
+		{older, "later: `--peer` for itself, or none", "It is a voter of 1, 2 and 3, as above.",
+			self, "1 2 3", false, whoDecides, nil},
+	}
+	voterRows := []started{
+		{voter, "the same", "It is that voter.", all, "1 2 3", false, "", nil},
+		{voter, "`--peer` for itself, or none", "It is that voter, and says that its settings are not.",
+			self, "1 2 3", false, whoDecides, nil},
+		{voter, "`--peer` for others", "The same.", other, "1 2 3", false, whoDecides, nil},
+		{voter, "`--join`", "The same.", join, "1 2 3", false, whoDecides, nil},
+		{voter, "another `--id`", "It refuses: the folder is of another node.",
+			func(c *Config) { other(c); c.Node = 4 }, "", false, "", storage.ErrWrongNode},
+	}
 	return []folder{
 		{nothing, []started{{"new", "`--peer` for 1, 2 and 3", "It is one of the voters that the cluster begins with.",
 			all, "1 2 3", false, "", nil}}},
 		{nothing, []started{{"new", "`--peer` for itself, or none", "It is a cluster of its own.",
 			self, "1", true, "", nil}}},
 		{nothing, []started{{"new", "`--join`", "It waits to be added.", join, "", false, "", nil}}},
-		{starts(all), []started{
-			{voter, "the same", "It is that voter.", all, "1 2 3", false, "", nil},
-			{voter, "`--peer` for itself, or none", "It is that voter, and says that its settings are not.",
-				self, "1 2 3", false, whoDecides, nil},
-			{voter, "`--peer` for others", "The same.", other, "1 2 3", false, whoDecides, nil},
-			{voter, "`--join`", "The same.", join, "1 2 3", false, whoDecides, nil},
-			{voter, "another `--id`", "It refuses: the folder is of another node.",
-				func(c *Config) { other(c); c.Node = 4 }, "", false, "", storage.ErrWrongNode},
-		}},
+		{starts(all), voterRows},
+		{served(peers, true), voterRows},
+		{served(peers, false), voterRows},
 		{starts(join), []started{
 			{waits, "no `--join`, and `--peer` for anybody", "It waits on: it never founds a cluster.",
 				all, "", false, whoDecides, nil},
@@ -77,15 +89,9 @@ func folders(peers map[raft.NodeID]Peer) []folder {
 			{alone, "`--peer` for 1, 2 and 3", "The same: it grows by `raftmark ctl members add`.",
 				all, "1", true, whoDecides, nil},
 		}},
-		{beforeRemembering, []started{
-			{older, "`--join`", "It refuses: only `--peer` can say who belongs to its cluster.",
-				join, "", false, "", replica.ErrNoMembers},
-			{older, "`--peer` for itself, or none", "The same, if it has ever met another member.",
-				self, "", false, "", replica.ErrNoMembers},
-			{older, "`--peer` for 1, 2 and 3", "It remembers them, for ever.", all, "1 2 3", false, "", nil},
-			{older, "later: `--peer` for itself, or none", "It is a voter of 1, 2 and 3, as above.",
-				self, "1 2 3", false, whoDecides, nil},
-		}},
+		{beforeRemembering(1), olderRows},
+		{beforeRemembering(2), olderRows},
+		{beforeRemembering(raft.None), olderRows},
 	}
 }
 
@@ -101,15 +107,40 @@ func founded(set func(*Config)) func(*testing.T, Config) {
 	}
 }
 
-// beforeRemembering makes the folder of a node that has met another, and stood for election, before logs remembered
-// what their cluster began with.
-func beforeRemembering(t *testing.T, c Config) {
+// served makes the data directory of node 1 after it was the leader, or a follower, of nodes 1 to 3.
+func served(peers map[raft.NodeID]Peer, led bool) func(*testing.T, Config) {
+	return func(t *testing.T, c Config) {
+		c.Peers = map[raft.NodeID]Peer{1: peers[1], 2: peers[2], 3: peers[3]}
+		n, other := onTCP(t, c), onTCP(t, Config{Node: 2, DataDir: t.TempDir(), Peers: c.Peers})
+		from, to := n, other
+		if led {
+			from, to = other, n
+		}
+		eventually(t, "node 1 has had its role", func() bool {
+			if from.leads() {
+				_ = from.replica.Transfer(t.Context(), to.config.Node) // tried again
+			}
+			return to.leads() && n.ClusterID() != 0
+		})
+		if err := errors.Join(n.Abort(), other.Abort()); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+// beforeRemembering makes the folder of a node that has met another, and cast that vote, before logs remembered what
+// their cluster began with.
+func beforeRemembering(vote raft.NodeID) func(*testing.T, Config) {
+	return func(t *testing.T, c Config) { writeOlderLog(t, c, vote) }
+}
+
+func writeOlderLog(t *testing.T, c Config, vote raft.NodeID) {
 	log, err := pebble.Open(storage.Options{Dir: c.DataDir, Cluster: "test", Node: c.Node, Sync: storage.SyncNone})
 	if err != nil {
 		t.Fatal(err)
 	}
 	_, err = log.Load()
-	wait, appendErr := log.Append(&raft.HardState{Term: 1, Vote: 1},
+	wait, appendErr := log.Append(&raft.HardState{Term: 1, Vote: vote},
 		[]raft.Span{{Entries: []raft.Entry{{Term: 1, Kind: raft.EntryNoop}}}})
 	if err := errors.Join(err, appendErr); err != nil {
 		t.Fatal(err)
@@ -123,24 +154,32 @@ func beforeRemembering(t *testing.T, c Config) {
 	}
 }
 
-// TestJoinsAfterAStartThatFailed: a folder that was created without --join, and never used, remembers the first start
-// that succeeded.
-func TestJoinsAfterAStartThatFailed(t *testing.T) {
-	c := Config{Node: 1, DataDir: t.TempDir(), Peers: freshPeers(t, 1, 1)}
-	log, err := pebble.Open(storage.Options{Dir: c.DataDir, Cluster: "test", Node: c.Node, Sync: storage.SyncNone})
-	if err == nil {
-		err = log.Close()
+// TestFailedFirstStartDecidesNothing: the first start that succeeds decides whether a node founds or joins a cluster.
+func TestFailedFirstStartDecidesNothing(t *testing.T) {
+	taken := listen(t)
+	defer func() { _ = taken.Close() }()
+	failures := map[string]func(*Config){
+		"no certificates": func(c *Config) { c.Transport, c.TLSDir = TransportTLS, filepath.Join(t.TempDir(), "none") },
+		"peer port taken": func(c *Config) { c.PeerListen = taken.Addr().String() },
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, c.Join = range []bool{true, false} {
-		n := onTCP(t, c)
-		if !n.replica.Status().Configuration.IsZero() {
-			t.Errorf("join %v: it has members", c.Join)
-		}
-		if err := n.Abort(); err != nil {
-			t.Fatal(err)
+	for name, fail := range failures {
+		for _, join := range []bool{true, false} {
+			c := Config{Cluster: "test", Node: 1, DataDir: t.TempDir(), Peers: freshPeers(t, 1, 1), Join: !join}
+			c.Sync, c.Machine, c.WALPrimeBytes = storage.SyncNone, MachineMem, storage.WALPrimeOff
+			first := c
+			fail(&first)
+			if n, err := Start(first); err == nil {
+				t.Fatalf("%s: started; stopping it: %v", name, n.Abort())
+			}
+			c.Join = join
+			n := onTCP(t, c)
+			waits, founders := n.replica.Status().Configuration.IsZero(), n.census.now().Founders
+			if waits != join || (founders == 0) != join {
+				t.Errorf("%s, then join %v: waits %v, founders %x", name, join, waits, founders)
+			}
+			if err := n.Abort(); err != nil {
+				t.Fatal(err)
+			}
 		}
 	}
 }

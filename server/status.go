@@ -1,8 +1,6 @@
 package server
 
 import (
-	"fmt"
-	"maps"
 	"time"
 
 	"github.com/raftmark/raftmark/internal/readable"
@@ -11,9 +9,6 @@ import (
 	"github.com/raftmark/raftmark/transport"
 	"github.com/raftmark/raftmark/transport/identity"
 )
-
-// readyLagMax is how many committed entries a node may have yet to apply and still be ready.
-const readyLagMax = 1000
 
 // Status is what /status answers.
 type Status struct {
@@ -29,8 +24,8 @@ type Status struct {
 	Adoptions uint64 `json:"adoptions,omitempty"`
 	UptimeNs  int64  `json:"uptime_ns"`
 	DataDir   string `json:"data_dir"`
-	// Ready says that a leader is known, able to answer when it is this node, and that what is known to be
-	// committed is applied.
+	// Ready says that the node could replace the next node that stops: it has a leader and has caught up with it, or it
+	// leads and can answer clients.
 	Ready bool `json:"ready"`
 	// NotReady says why it is not.
 	NotReady string `json:"not_ready,omitempty"`
@@ -103,40 +98,6 @@ type ClientStatus struct {
 // IsLeader reports whether the node leads and can answer clients.
 func (s Status) IsLeader() bool { return s.Raft.Role == raft.Leader.String() && s.Raft.TermCommitted }
 
-// removed reports whether the node was removed: by a configuration in its own log or, since nobody tells a
-// node that is gone, by peers that do not talk to it any more.
-func removed(s *raft.Status, refusedBy map[string]uint64) bool {
-	_, member := s.Configuration.Member(s.ID)
-	known := s.ConfigurationIndex <= s.CommitIndex && !s.Configuration.IsZero() && s.ID <= s.Configuration.LastID
-	return !member && known || s.Leader == raft.None && refusedBy[transport.RefusedRemoved.String()] > 0
-}
-
-// notReady says why a node with such a status is not ready, or "" when it is.
-func notReady(s *raft.Status, refusedBy map[string]uint64) string {
-	disk, life := refusedBy[transport.RefusedDisk.String()], refusedBy[transport.RefusedLife.String()]
-	switch {
-	case removed(s, refusedBy):
-		return transport.RefusedRemoved.Advice()
-	case life > 0: // even if others talk to it: they have missed what those have seen
-		return fmt.Sprintf("peers refused %d connections: %s", life, transport.RefusedLife.Advice())
-	case s.Recover != raft.EntryID{}:
-		return fmt.Sprintf("its disk lost the end of the log, which went up to %v: it does not vote until it has caught up "+
-			"with a leader, which the others must elect", s.Recover)
-	case s.Leader != raft.None && s.Role == raft.Leader && !s.TermCommitted:
-		return "it leads, but has not committed an entry of its term"
-	case s.Leader != raft.None && s.LastApplied+readyLagMax < s.CommitIndex:
-		return fmt.Sprintf("it has applied %d of %d that are committed", s.LastApplied, s.CommitIndex)
-	case s.Leader != raft.None:
-		return ""
-	case disk > 0:
-		return fmt.Sprintf("peers refused %d connections: %s", disk, transport.RefusedDisk.Advice())
-	case s.Configuration.IsZero():
-		return fmt.Sprintf("it waits to be added to a cluster: raftmark ctl members add %d", s.ID)
-	default:
-		return "no leader known"
-	}
-}
-
 // Status returns a snapshot of the node, without the state's hash.
 func (n *Node) Status() Status {
 	s := n.replica.Status()
@@ -161,22 +122,15 @@ func (n *Node) Status() Status {
 		status.Identity = &now
 	}
 	var refusedBy map[string]uint64
-	if m, ok := n.transport.(interface{ Metrics() transport.Metrics }); ok {
-		metrics := m.Metrics()
-		status.Transport, refusedBy = &metrics, maps.Clone(metrics.RefusedBy)
-	}
-	silent := n.muzzle.silent()
-	if !silent { // what was refused before is over
-		delete(refusedBy, transport.RefusedDisk.String())
-		delete(refusedBy, transport.RefusedLife.String())
+	if status.Transport = n.transportMetrics(); status.Transport != nil {
+		refusedBy = status.Transport.RefusedBy
 	}
 	if s.Recover != (raft.EntryID{}) {
 		status.Raft.Recover = &s.Recover
 	}
-	status.NotReady, status.Removed = notReady(&s, refusedBy), removed(&s, refusedBy)
-	if status.Ready = status.NotReady == ""; silent && !status.Ready {
-		status.NotReady += n.awaited()
-	}
+	status.Removed = removed(&s, refusedBy)
+	status.NotReady = n.notReady(&s, &status, time.Now())
+	status.Ready = status.NotReady == ""
 	if n.clients != nil {
 		c := &status.Clients
 		c.Connected, c.Accepted, c.Refused = n.clients.Connections()

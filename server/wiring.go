@@ -26,21 +26,24 @@ import (
 // parts are what a node is built from: its names in the configuration, turned into objects here and nowhere
 // else.
 type parts struct {
-	log       replica.Log
-	machine   machine
-	transport replica.Transport
-	identity  *identity.Identity // nil unless the transport encrypts
-	snapshots replica.Snapshots
-	claim     *storage.Claim      // when the log does not hold it itself
-	folder    *storage.Claim      // the same, or the log's; nil when what is known of the cluster is lost with the process
-	known     *raft.Configuration // see Config.known
-	founds    bool                // the log is empty, and this node is one of those that the cluster begins with
-	census    *census
-	life      storage.Life // without a disk when nothing is kept on one
-	adoptions uint64
-	gate      *gate
-	faults    *faultfs.FS // under the log, the machine and the snapshots; nil unless faults are enabled
-	links     *linkfaults.Links
+	log          replica.Log
+	machine      machine
+	transport    replica.Transport
+	identity     *identity.Identity // nil unless the transport encrypts
+	snapshots    replica.Snapshots
+	claim        *storage.Claim      // when the log does not hold it itself
+	folder       *storage.Claim      // the same, or the log's; nil if the log is in memory
+	known        *raft.Configuration // see Config.known
+	founds       bool                // the log is empty, and this node is one of those that the cluster begins with
+	foundedAlone bool                // this node was the only initial member of its cluster
+	cluster      storage.Cluster     // what the data directory is to remember if the start succeeds
+	claims       *claims
+	census       *census
+	life         storage.Life // without a disk when nothing is kept on one
+	adoptions    uint64
+	gate         *gate
+	faults       *faultfs.FS // under the log, the machine and the snapshots; nil unless faults are enabled
+	links        *linkfaults.Links
 }
 
 // machine is what every state machine of package kv can do.
@@ -69,6 +72,9 @@ func openParts(c Config) (p parts, err error) {
 	if err := c.checkMachineFolder(); err != nil {
 		return p, err
 	}
+	if err := p.openIdentity(c); err != nil {
+		return p, err
+	}
 	if err := p.openLog(c); err != nil {
 		return p, failing(PartLog, adviseCopied(err))
 	}
@@ -78,20 +84,25 @@ func openParts(c Config) (p parts, err error) {
 	if p.machine, err = openMachine(c, p.faults); err != nil {
 		return p, failing(PartMachine, err)
 	}
+	if p.census.own.Machine, err = c.kindOf(p.machine); err != nil {
+		return p, err
+	}
 	if p.snapshots, err = openSnapshots(c, p.faults); err != nil {
 		return p, failing(PartSnapshots, err)
 	}
 	if p.gate, err = openGate(c); err != nil {
 		return p, failing(PartPeers, err)
 	}
-	p.transport, err = p.newTransport(c)
-	return p, err
+	if p.transport, err = p.newTransport(c); err != nil || p.folder == nil {
+		return p, err
+	}
+	return p, failing(PartLog, p.folder.SetCluster(p.cluster)) // last: a start that fails decides nothing
 }
 
 func (p *parts) openLog(c Config) error {
 	o := storage.Options{
 		Dir: c.DataDir, Cluster: c.Cluster, Node: c.Node, Sync: c.Sync,
-		AdoptCopied: c.AdoptCopiedFolder, Joins: c.Join, WALPrimeBytes: c.WALPrimeBytes, Logger: c.Logger,
+		AdoptCopied: c.AdoptCopiedFolder, WALPrimeBytes: c.WALPrimeBytes, Logger: c.Logger,
 	}
 	fs, check := pebble.SystemFS(), func() error { return checkFormats(o.Dir, p.faults) }
 	if p.faults != nil { // a nil pointer would be a file system
@@ -130,42 +141,6 @@ func (p *parts) openLog(c Config) error {
 	}
 	p.life, p.adoptions = p.folder.Life(), p.folder.Adoptions()
 	return nil
-}
-
-// remember has the data folder say who belongs to the cluster, where it can: then the settings do not.
-func (p *parts) remember(c *Config) error {
-	state, err := p.log.Load()
-	if err != nil {
-		return fmt.Errorf("load the log: %w", err)
-	}
-	begun := state.HardState.Term != 0 || state.Last.Index != 0
-	var of storage.Cluster
-	forgetful := false
-	if p.folder != nil {
-		of = p.folder.Cluster()
-		if c.Join && !begun && state.Configuration.IsZero() { // it was created by a start that failed, say
-			of.Joined = true
-		} else if begun && len(c.Peers) == 1 {
-			forgetful, err = storage.HasMetPeers(c.DataDir)
-		}
-		if err != nil {
-			return err
-		}
-	}
-	// Who has met others is no cluster of its own: if its log does not say whose member it is, nobody does.
-	if of.Joined || forgetful || !state.Configuration.IsZero() {
-		c.known = &state.Configuration
-	}
-	p.known = c.known
-	if p.founds = !begun && !c.begins().IsZero(); p.founds {
-		of.Founders = founding(c.begins())
-	}
-	of.Quiet = max(of.Quiet, c.quiet()) // durable before it is promised
-	p.census = newCensus(*c, of)
-	if p.folder == nil {
-		return nil
-	}
-	return p.folder.SetCluster(of)
 }
 
 // checkFormats looks at what is in the data folder beside the log, which looks at the rest, before anything is written:
@@ -245,13 +220,34 @@ func openSnapshots(c Config, faults *faultfs.FS) (replica.Snapshots, error) {
 // admit implements transport.Options.Admit. Of a node of another cluster nothing is remembered, and what a node says of
 // itself is noted when it is the one that it was.
 func (p *parts) admit(by transport.Greeting) error {
+	own := p.census.now().ClusterID
+	p.claims.check(by, own)
 	if err := p.census.compare(by); err != nil {
 		return err
 	}
-	if err := p.gate.greeted(by); err != nil || by.Proposed { // it may refuse this node, and is then nobody's peer
+	if err := p.gate.greeted(by); err != nil {
 		return err
 	}
+	if !by.Proposed || own != 0 && own == by.ClusterID { // a learner that has moved dials, but sends no message
+		p.census.noteAddresses(by, p.gate.member(by.Node))
+	}
+	if by.Proposed { // it may still refuse this node
+		return nil
+	}
 	return p.census.note(by, p.gate.member(by.Node))
+}
+
+// openIdentity loads the certificates, if the transport needs them.
+func (p *parts) openIdentity(c Config) error {
+	if c.Transport != TransportTLS && c.Transport != TransportQUIC {
+		return nil
+	}
+	id, err := identity.Open(identity.Options{Files: identity.FilesIn(c.TLSDir, c.Node), Logger: c.Logger})
+	if err != nil {
+		return ConfigError{fmt.Errorf("tls_dir: %w", err)}
+	}
+	p.identity = id
+	return nil
 }
 
 func (p *parts) newTransport(c Config) (replica.Transport, error) {
@@ -261,23 +257,18 @@ func (p *parts) newTransport(c Config) (replica.Transport, error) {
 	o := c.transportOptions()
 	o.Incarnation, o.Nonce, o.Previous, o.Disk = p.life.Incarnation, p.life.Nonce, p.life.Previous, p.life.Disk
 	o.Admit, o.Standing = p.admit, p.census.now
-	o.Peers = make(map[raft.NodeID]string, len(c.Peers))
 	peers := c.Peers // of a cluster that a joining node has yet to hear of, too
 	if begins := c.begins(); !begins.IsZero() {
-		peers = c.peersOf(begins)
+		peers = c.peersOf(begins, nil)
 	}
-	for id, peer := range peers {
-		if id != c.Node {
-			o.Peers[id] = peer.Peer
+	o.Peers = c.toDial(peers)
+	for id := range peers {
+		if given := c.Peers[id].Peer; given != "" && id != c.Node {
+			o.Peers[id] = given // a bad address in the settings fails the start
 		}
 	}
-	if c.Transport != TransportTCP {
-		id, err := identity.Open(identity.Options{Files: identity.FilesIn(c.TLSDir, c.Node), Logger: c.Logger})
-		if err != nil {
-			return nil, ConfigError{fmt.Errorf("tls_dir: %w", err)}
-		}
-		o.Identity, p.identity = id, id
-		if err := id.OfCluster(p.census.now().ClusterID); err != nil {
+	if o.Identity = p.identity; p.identity != nil {
+		if err := p.identity.OfCluster(p.census.now().ClusterID); err != nil {
 			return nil, ConfigError{fmt.Errorf("tls_dir: %w", err)}
 		}
 	}

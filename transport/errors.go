@@ -78,16 +78,18 @@ const (
 	RefusedFeature Refusal = 25
 	// RefusedDuplicate: two processes of the same incarnation are alive and say that they are the peer.
 	RefusedDuplicate Refusal = 26
+	// RefusedMachine: the peer has another kind of state machine, or another version of its commands.
+	RefusedMachine Refusal = 27
 )
 
 // RefusalCount is one more than the largest Refusal.
-const RefusalCount = 27
+const RefusalCount = 28
 
 var refusalNames = [RefusalCount]string{
 	"none", "version", "cluster", "node", "self", "unknown_peer", "stale_incarnation", "identity", "malformed",
 	"from", "timeout", "crowd", "removed", "disk", "address",
 	"life", "undecided", "address_crowd", "slow",
-	"no_certificate", "authority", "self_signed", "expired", "revoked", "role", "feature", "duplicate",
+	"no_certificate", "authority", "self_signed", "expired", "revoked", "role", "feature", "duplicate", "machine",
 }
 
 // Advice says what the refused side can do about it, or nothing.
@@ -107,6 +109,10 @@ func (r Refusal) Advice() string {
 		return "the two speak no common version of the protocol; the peer's log says which it speaks"
 	case RefusedDuplicate:
 		return "another process runs as this node; stop one of them"
+	case RefusedMachine:
+		return "the two nodes have different state machines; give all nodes the same machine setting"
+	case RefusedCluster:
+		return "the two nodes belong to different clusters, or were given different initial members"
 	case RefusedAddress:
 		return "the address that this node advertises cannot be answered at; set Options.Advertise"
 	default:

@@ -29,4 +29,8 @@ type Standing struct {
 	Founders uint64
 	// LeaseMax is the longest lease that this node's promises not to vote bear; 0: none.
 	LeaseMax time.Duration
+	// Machine names the kind of the node's state machine and the version of its commands, in at most MachineBytesMax
+	// bytes. Addresses is the node's current raft.Member.Address, in at most AddressesBytesMax bytes. Both are empty if
+	// the node does not say, and before AnnouncingProtocol.
+	Machine, Addresses string
 }

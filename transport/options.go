@@ -150,6 +150,11 @@ const (
 	DeadPeerTimeoutLimit = time.Minute
 	// StandingProtocol is the first version of the protocol whose greetings have a Standing.
 	StandingProtocol = 5
+	// AnnouncingProtocol is the first version whose handshake has Standing.Machine and Standing.Addresses.
+	AnnouncingProtocol = 6
+	// MachineBytesMax and AddressesBytesMax bound them, so that earlier versions still accept the handshake's length.
+	MachineBytesMax   = 64
+	AddressesBytesMax = 704
 	// LeaseLimit bounds Standing.LeaseMax: a longer one that is told counts as this.
 	LeaseLimit = time.Minute
 	// AppendStreamsMax bounds AppendStreams.

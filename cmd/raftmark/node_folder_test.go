@@ -196,7 +196,7 @@ func TestCopiedAndRestoredFoldersOfProcesses(t *testing.T) {
 		return strings.Contains(readiness(peers[3]), "was rolled back or copied")
 	})
 	soon(t, "the logs say so", func() bool {
-		return rolled.said("copied data folder adopted") && rolled.said("node takes part no more") &&
+		return rolled.said("copied data folder adopted") && rolled.said("node quarantined") &&
 			(nodes[1].said("peer refused") || nodes[2].said("peer refused"))
 	})
 	delete(peers, 3)

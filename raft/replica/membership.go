@@ -121,3 +121,8 @@ func (l *loop) outcomeOfChange(w *changeWait) (err error, settled bool) {
 	configuration, index := l.core.Configuration()
 	return nil, index > w.entry.Index && index <= l.core.CommitIndex() && !configuration.Joint()
 }
+
+// Abstain is [raft.Core.Abstain]. After it has returned nil for true, this server commits no new proposal.
+func (r *Replica) Abstain(abstains bool) error {
+	return r.command(func(l *loop) { l.core.Abstain(abstains) })
+}

@@ -250,7 +250,7 @@ func (c *Client) Add(ctx context.Context, add server.MemberChange, progress func
 }
 
 // AddLearner adds a server as a learner, unless it is one already: then it must have been added with the same
-// addresses, which stay as they are.
+// addresses.
 func (c *Client) AddLearner(ctx context.Context, add server.MemberChange) error {
 	now, err := c.leaderWithin(ctx)
 	if err != nil {
@@ -258,7 +258,9 @@ func (c *Client) AddLearner(ctx context.Context, add server.MemberChange) error 
 	}
 	m, isMember := member(now.Membership, add.ID)
 	if isMember && m.Role == server.RoleLearner {
-		if has, want := m.Encode(), add.Encode(); has != want {
+		wanted := add.Peer // the node may have announced addresses that the caller leaves out
+		wanted.Client, wanted.Admin = cmp.Or(add.Client, m.Client), cmp.Or(add.Admin, m.Admin)
+		if has, want := m.Encode(), wanted.Encode(); has != want {
 			return fmt.Errorf("%w: node %d was added with %s, not %s; remove it, and add it under an id that was never used",
 				ErrOtherAddress, add.ID, has, want)
 		}

@@ -197,3 +197,16 @@ func (n *Node) forget(p *Peer) {
 		n.drop(p)
 	}
 }
+
+// Connected returns the peers whose control lane is connected in both directions, in any order.
+func (n *Node) Connected() []raft.NodeID {
+	var connected []raft.NodeID
+	for id, p := range n.members.load() {
+		p.mu.Lock()
+		if p.senders[transport.LaneControl].out != nil && p.incoming[transport.LaneControl] != nil {
+			connected = append(connected, id)
+		}
+		p.mu.Unlock()
+	}
+	return connected
+}

@@ -17,14 +17,15 @@
 //
 // The payload of a hello and of a welcome (uv is an unsigned varint):
 //
-//	hello    | head | lane 1 B | from uv | to uv | process | nonces | cluster | address |
-//	welcome  | head | refusal 1 B | node uv | process | nonces | cluster | address |
+//	hello    | head | lane 1 B | from uv | to uv | process | nonces | cluster | address | standing |
+//	welcome  | head | refusal 1 B | node uv | process | nonces | cluster | address | standing |
 //
 // where cluster and address are strings, each after its length as uv: at most 64 and raft.AddressBytesMax bytes; and
 //
 //	head     | newest protocol uv | oldest protocol uv | required features uv | optional features uv |
 //	process  | incarnation 8 B | instance 8 B | disk 8 B |
 //	nonces   | nonce 8 B | count 1 B | previous nonces, 8 B each, at most transport.PreviousMax |
+//	standing | from protocol 5: cluster ID 8 B | founders 8 B | lease uv | from 6, two strings: machine | addresses |
 //
 // A message:
 //

@@ -28,7 +28,10 @@ func exampleHello() Hello {
 		Instance: 0x5152535455565758,
 		Disk:     0x1112131415161718, Nonce: 0x2122232425262728, Previous: []uint64{0x3132333435363738, 0x4142434445464748},
 		Cluster: "golden", Address: "127.0.0.1:7001",
-		Standing: transport.Standing{ClusterID: 0x6162636465666768, Founders: 0x7172737475767778, LeaseMax: time.Second},
+		Standing: transport.Standing{
+			ClusterID: 0x6162636465666768, Founders: 0x7172737475767778, LeaseMax: time.Second,
+			Machine: "kv/1", Addresses: "peer=127.0.0.1:7001",
+		},
 	}
 }
 

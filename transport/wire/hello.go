@@ -11,7 +11,7 @@ import (
 
 const (
 	// ProtocolVersion is the newest version of everything inside of frames that this node speaks.
-	ProtocolVersion = 5
+	ProtocolVersion = 6
 	// ProtocolMin is the oldest one. See the version rule in the package's comment.
 	ProtocolMin = 4
 	// headProtocol is the first version whose greetings begin with a [Head].
@@ -203,7 +203,11 @@ func (h Head) appendStanding(dst []byte, s transport.Standing) []byte {
 	}
 	dst = binary.LittleEndian.AppendUint64(dst, s.ClusterID)
 	dst = binary.LittleEndian.AppendUint64(dst, s.Founders)
-	return binary.AppendUvarint(dst, uint64(max(0, s.LeaseMax)))
+	dst = binary.AppendUvarint(dst, uint64(max(0, s.LeaseMax)))
+	if h.Protocol < transport.AnnouncingProtocol {
+		return dst
+	}
+	return appendText(appendText(dst, s.Machine), s.Addresses)
 }
 
 // standing decodes what Head.appendStanding encodes.
@@ -213,6 +217,9 @@ func (u *uvarints) standing(h Head) transport.Standing {
 	}
 	s := transport.Standing{ClusterID: u.uint64(), Founders: u.uint64()}
 	s.LeaseMax = time.Duration(min(u.next(), uint64(transport.LeaseLimit)))
+	if h.Protocol >= transport.AnnouncingProtocol {
+		s.Machine, s.Addresses = u.text(transport.MachineBytesMax), u.text(transport.AddressesBytesMax)
+	}
 	return s
 }
 

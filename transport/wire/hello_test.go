@@ -2,8 +2,10 @@ package wire
 
 import (
 	"errors"
+	"math"
 	"path/filepath"
 	"reflect"
+	"strings"
 	"testing"
 
 	"github.com/raftmark/raftmark/transport"
@@ -75,6 +77,33 @@ func TestGreetingsOfProtocol4(t *testing.T) {
 	if want := exampleWelcome(); err != nil || welcome.Protocol != 4 || welcome.Address != want.Address ||
 		welcome.Standing != (transport.Standing{}) {
 		t.Errorf("welcome: read %+v, %v", welcome, err)
+	}
+}
+
+// TestGreetingsOfProtocol5: a node of that version announces no state machine and no addresses.
+func TestGreetingsOfProtocol5(t *testing.T) {
+	want := exampleHello().Standing
+	want.Machine, want.Addresses = "", ""
+	hello, err := DecodeHello(goldenFrame(t, "hello_of_protocol_5").Payload)
+	if err != nil || hello.Protocol != 5 || hello.Standing != want {
+		t.Errorf("hello: read %+v, %v", hello, err)
+	}
+	welcome, err := DecodeWelcome(goldenFrame(t, "welcome_of_protocol_5").Payload)
+	if err != nil || welcome.Protocol != 5 || welcome.Address != exampleWelcome().Address {
+		t.Errorf("welcome: read %+v, %v", welcome, err)
+	}
+}
+
+// TestLongestAnnouncementFits: earlier versions read at most HelloBytesMax bytes of a handshake.
+func TestLongestAnnouncementFits(t *testing.T) {
+	h := exampleHello()
+	h.From, h.To, h.LeaseMax = math.MaxUint64, math.MaxUint64, transport.LeaseLimit
+	h.Previous, h.Cluster = make([]uint64, transport.PreviousMax), strings.Repeat("c", clusterBytesMax)
+	h.Address = strings.Repeat("h", 253) + ":65535" // the longest DNS name
+	h.Machine = strings.Repeat("m", transport.MachineBytesMax)
+	h.Addresses = strings.Repeat("a", transport.AddressesBytesMax)
+	if got := len(h.Append(nil)); got > HelloBytesMax {
+		t.Errorf("got %d bytes, want at most %d", got, HelloBytesMax)
 	}
 }
 

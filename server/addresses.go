@@ -1,0 +1,134 @@
+package server
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"net"
+	"slices"
+
+	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/transport"
+)
+
+// A member's addresses have three sources. For each of the three addresses, the first source that has it wins:
+//
+//  1. Config.Peers of this node, which may route a connection through a proxy;
+//  2. the member's latest handshake, which carries its own entry of its Config.Peers;
+//  3. the replicated configuration.
+//
+// The leader copies the second into the third, so a node that joins later finds every member without any setting. The
+// handshakes cover the time until then: while there is no leader, and while a new node replays old configurations.
+
+// or returns p with the addresses that it lacks taken from fallback.
+func (p Peer) or(fallback Peer) Peer {
+	p.Peer, p.Client = cmp.Or(p.Peer, fallback.Peer), cmp.Or(p.Client, fallback.Client)
+	p.Admin = cmp.Or(p.Admin, fallback.Admin)
+	return p
+}
+
+// dialable returns those of p's addresses that another node could connect to.
+func (p Peer) dialable() Peer {
+	for _, a := range p.addresses() {
+		if checkAddress(*a.address) != nil || transport.CheckReachable(*a.address) != nil {
+			*a.address = ""
+		}
+	}
+	return p
+}
+
+// announcement returns the addresses that this node sends in its handshakes.
+func (c Config) announcement() string {
+	if text := c.Peers[c.Node].dialable().Encode(); len(text) <= transport.AddressesBytesMax {
+		return text
+	}
+	return ""
+}
+
+// peersOf returns the addresses of the members of a configuration.
+func (c *Config) peersOf(configuration raft.Configuration, announced map[raft.NodeID]Peer) map[raft.NodeID]Peer {
+	peers := make(map[raft.NodeID]Peer, len(configuration.Members))
+	for i := range configuration.Members {
+		m := &configuration.Members[i]
+		logged, err := DecodePeer(m.Address)
+		p := c.Peers[m.ID].or(announced[m.ID]).or(logged)
+		if err != nil && p.Peer == "" {
+			c.Logger.Warn("decoding the addresses of a member failed", "peer", uint64(m.ID), "err", err)
+		}
+		p.Priority = m.Priority
+		peers[m.ID] = p
+	}
+	return peers
+}
+
+func (n *Node) peersOf(configuration raft.Configuration) map[raft.NodeID]Peer {
+	return n.config.peersOf(configuration, n.census.announced())
+}
+
+// toDial returns the peer addresses for the transport. It leaves out those that the transport would refuse: one bad
+// address, which may belong to a member that was removed long ago, must not keep this node from reaching the others.
+func (c *Config) toDial(peers map[raft.NodeID]Peer) map[raft.NodeID]string {
+	addresses := make(map[raft.NodeID]string, len(peers))
+	for id, p := range peers {
+		if _, _, err := net.SplitHostPort(p.Peer); id == c.Node || err != nil && c.Transport != TransportMem {
+			continue
+		}
+		if err := c.checkPlaintext(p.Peer); err != nil {
+			c.Logger.Warn("a member cannot be reached", "node", uint64(c.Node), "peer", uint64(id), "err", err)
+			continue
+		}
+		addresses[id] = p.Peer
+	}
+	return addresses
+}
+
+// readdressings returns the changes that bring the addresses in a configuration up to date.
+func readdressings(configuration raft.Configuration, announced map[raft.NodeID]Peer) []raft.Change {
+	var changes []raft.Change
+	for i := range configuration.Members {
+		m := &configuration.Members[i]
+		logged, _ := DecodePeer(m.Address) // an address that cannot be decoded is replaced
+		if now := announced[m.ID].or(logged).Encode(); now != logged.Encode() && len(now) <= raft.AddressBytesMax {
+			changes = append(changes, raft.Change{Kind: raft.Readdress, ID: m.ID, Address: now})
+		}
+	}
+	return changes
+}
+
+// recordAddresses makes the leader write the addresses that members announce into the replicated configuration.
+func (n *Node) recordAddresses() {
+	if !n.leads() {
+		return
+	}
+	changes := readdressings(n.members.Load().configuration, n.census.announced())
+	if len(changes) == 0 {
+		return
+	}
+	connected, _ := n.connectedPeers() // any other member may have moved again since its last handshake here
+	changes = slices.DeleteFunc(changes, func(c raft.Change) bool {
+		return c.ID != n.config.Node && !slices.Contains(connected, c.ID)
+	})
+	if len(changes) == 0 {
+		return
+	}
+	if err := n.changeInBackground(changes); err != nil {
+		n.config.Logger.Debug("recording new addresses failed", "node", uint64(n.config.Node), "err", err)
+		return
+	}
+	for _, c := range changes {
+		n.config.Logger.Info("new addresses of a member recorded", "node", uint64(n.config.Node), "peer", uint64(c.ID),
+			"addresses", c.Address)
+	}
+}
+
+// changeInBackground makes a configuration change that no operator asked for. Operators' changes go first, and wait
+// for this one instead of failing with raft.ErrChangePending. The caller tries again after an error.
+func (n *Node) changeInBackground(changes []raft.Change) error {
+	if !n.changing.TryLock() {
+		return errors.New("a membership change is in progress")
+	}
+	defer n.changing.Unlock()
+	ctx, cancel := context.WithTimeout(context.Background(), 2*n.config.ElectionMax)
+	defer cancel()
+	return n.replica.ChangeConfig(ctx, changes)
+}

@@ -1,0 +1,126 @@
+package server
+
+import (
+	"errors"
+	"maps"
+	"strings"
+	"testing"
+
+	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/storage"
+	"github.com/raftmark/raftmark/storage/pebble"
+)
+
+// joinTCP starts a node that knows only its own addresses.
+func joinTCP(t *testing.T, id raft.NodeID, dir string, at Peer) *Node {
+	t.Helper()
+	return onTCP(t, Config{Node: id, DataDir: dir, Join: true, Peers: map[raft.NodeID]Peer{id: at}})
+}
+
+func abort(t *testing.T, nodes ...*Node) {
+	t.Helper()
+	for _, n := range nodes {
+		if err := n.Abort(); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+// awaitAddresses waits until the committed configuration of every node has these addresses.
+func awaitAddresses(t *testing.T, nodes map[raft.NodeID]*Node, want map[raft.NodeID]Peer) {
+	t.Helper()
+	eventually(t, "the configuration has the current addresses", func() bool {
+		for _, n := range nodes {
+			if !maps.Equal((&Config{}).peersOf(n.replica.Status().Committed, nil), want) {
+				return false
+			}
+		}
+		return true
+	})
+}
+
+// TestMovedThenAdded: the log begins with addresses where no node is any more, and a new node replays it.
+func TestMovedThenAdded(t *testing.T) {
+	nodes, _ := startTCP(t, 2)
+	peers := freshPeers(t, 1, 3)
+	third := peers[3]
+	delete(peers, 3)
+	change(t, nodes, MemberChange{Op: "priority", ID: 1}) // an entry with the old addresses
+	abort(t, nodes[1], nodes[2])
+	for id, n := range nodes {
+		nodes[id] = onTCP(t, Config{Node: id, DataDir: n.config.DataDir, Peers: peers})
+	}
+	awaitAddresses(t, nodes, peers)
+
+	nodes[3], peers[3] = joinTCP(t, 3, t.TempDir(), third), third
+	change(t, nodes, MemberChange{Op: "add", ID: 3, Peer: Peer{Peer: third.Peer}})
+	change(t, nodes, MemberChange{Op: "promote", ID: 3})
+	awaitAddresses(t, nodes, peers)
+	if got := nodes[3].peerOf(1); got != peers[1] {
+		t.Errorf("node 3 has node 1 at %v, want %v", got, peers[1])
+	}
+}
+
+// TestMemberMovesByItself: only the settings of the node that moves change. A learner sends no message of its own.
+func TestMemberMovesByItself(t *testing.T) {
+	nodes, peers := startTCP(t, 1)
+	places := freshPeers(t, 2, 3)
+	nodes[2] = joinTCP(t, 2, t.TempDir(), places[2])
+	change(t, nodes, MemberChange{Op: "add", ID: 2, Peer: places[2]})
+	eventually(t, "the learner has caught up", func() bool { return nodes[2].Status().Ready && nodes[2].ClusterID() != 0 })
+	abort(t, nodes[2])
+	nodes[2], peers[2] = joinTCP(t, 2, nodes[2].config.DataDir, places[3]), places[3]
+	awaitAddresses(t, nodes, peers)
+}
+
+// TestAddressOfARemovedMemberIsHarmless: the log begins with an address that plaintext TCP must not dial.
+func TestAddressOfARemovedMemberIsHarmless(t *testing.T) {
+	c := Config{Node: 1, DataDir: t.TempDir(), Peers: freshPeers(t, 1, 1)}
+	began := c.founders()
+	began.Members, began.LastID = append(began.Members, raft.Member{ID: 2, Voter: true, Address: "peer=gone.invalid:1"}), 2
+	now := raft.Configuration{Members: began.Members[:1], LastID: 2}
+	log, err := pebble.Open(storage.Options{Dir: c.DataDir, Cluster: "test", Node: 1, Sync: storage.SyncNone})
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, err = log.Load()
+	err = errors.Join(err, log.Compact(raft.Snapshot{Configuration: began}))
+	wait, appendErr := log.Append(&raft.HardState{Term: 1, Commit: 1},
+		[]raft.Span{{Entries: []raft.Entry{{Term: 1, Kind: raft.EntryConfig, Data: now.AppendTo(nil)}}}})
+	if err := errors.Join(err, appendErr, wait(), log.Close()); err != nil {
+		t.Fatal(err)
+	}
+	awaitLeader(t, map[raft.NodeID]*Node{1: onTCP(t, c)})
+}
+
+// TestPromotionNeedsConnectionsToTheVoters: the learner has caught up with the leader, but has a wrong address of the
+// other voter.
+func TestPromotionNeedsConnectionsToTheVoters(t *testing.T) {
+	nodes, _ := startTCP(t, 3)
+	more := freshPeers(t, 4, 5)
+	change(t, nodes, MemberChange{Op: "priority", ID: 1, Peer: Peer{Priority: 1}})
+	eventually(t, "node 1 leads", func() bool {
+		if leader := awaitLeader(t, nodes); leader != nodes[1] {
+			_ = leader.replica.Transfer(t.Context(), 1) // tried again
+		}
+		return nodes[1].Status().IsLeader()
+	})
+	nodes[4] = onTCP(t, Config{
+		Node: 4, DataDir: t.TempDir(), Join: true, Peers: map[raft.NodeID]Peer{4: more[4], 2: more[5]},
+	})
+	change(t, nodes, MemberChange{Op: "add", ID: 4, Peer: more[4]})
+	promote := MemberChange{Op: "promote", ID: 4}
+	eventually(t, "the refusal names node 2", func() bool {
+		request := MembersRequest{Changes: []MemberChange{promote}}
+		err := ask(t, awaitLeader(t, nodes).AdminAddr(), "/members", request, &MembersAnswer{})
+		if err == nil {
+			t.Fatal("node 4 was promoted")
+		}
+		return strings.Contains(err.Error(), "and node 2 (")
+	})
+	abort(t, nodes[2]) // a voter that is down does not stand in the way of its replacement
+	delete(nodes, 2)
+	if got := change(t, nodes, promote).Configuration; got != "1 2 3 4" {
+		t.Errorf("members %s, want 1 2 3 4", got)
+	}
+}

@@ -1,0 +1,139 @@
+package server
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/transport"
+)
+
+const (
+	// readyApplyLagMax is how many committed entries a ready leader may have yet to apply.
+	readyApplyLagMax = 1000
+	// readyLagMin is how far in time a ready follower may be behind its leader, or four heartbeats if that is longer.
+	readyLagMin = time.Second
+)
+
+// removed reports whether the node was removed: by a configuration in its own log or, since the leader stops talking
+// to a removed node, by the refusals of its peers.
+func removed(s *raft.Status, refusedBy map[string]uint64) bool {
+	_, member := s.Configuration.Member(s.ID)
+	known := s.ConfigurationIndex <= s.CommitIndex && !s.Configuration.IsZero() && s.ID <= s.Configuration.LastID
+	return !member && known || s.Leader == raft.None && refusedBy[transport.RefusedRemoved.String()] > 0
+}
+
+// notReady returns why the node could not replace the next node that stops, or "" if it could. It names the cause
+// before the effect: a node with an expired certificate has no leader, too.
+func (n *Node) notReady(s *raft.Status, status *Status, now time.Time) string {
+	certificate, hasPeers := status.Identity, len(s.Configuration.Members) != 1
+	switch {
+	case status.Removed:
+		return transport.RefusedRemoved.Advice()
+	case n.muzzle.silent():
+		return "quarantined: " + n.muzzle.reason().Advice() + n.awaited()
+	case certificate != nil && hasPeers && now.After(certificate.NotAfter):
+		return fmt.Sprintf("its certificate expired at %s: renew it with raftmark certs renew",
+			certificate.NotAfter.UTC().Format(time.RFC3339))
+	case certificate != nil && hasPeers && now.Before(certificate.NotBefore):
+		return fmt.Sprintf("its certificate is not valid before %s: check the clock",
+			certificate.NotBefore.UTC().Format(time.RFC3339))
+	case s.Recover != raft.EntryID{}:
+		return fmt.Sprintf("its disk lost the end of the log, which went up to %v: it does not vote until it has caught up "+
+			"with a leader, which the others must elect", s.Recover)
+	case s.Leader == raft.None && s.Configuration.IsZero():
+		return fmt.Sprintf("it waits to be added to a cluster: raftmark ctl members add %d", s.ID) + n.refusals(status)
+	case s.Leader == raft.None:
+		return "no leader known" + n.refusals(status) + n.disconnected(s)
+	case s.Role == raft.Leader:
+		return leaderNotReady(s)
+	case status.Disk.Low:
+		return "it cannot store new entries: " + status.Disk.NoRoom
+	default:
+		return n.config.followerNotReady(s)
+	}
+}
+
+func leaderNotReady(s *raft.Status) string {
+	switch {
+	case !s.TermCommitted:
+		return "it leads, but has not committed an entry of its term"
+	case s.LastApplied+readyApplyLagMax < s.CommitIndex:
+		return fmt.Sprintf("it has applied %d of %d committed entries", s.LastApplied, s.CommitIndex)
+	default:
+		return ""
+	}
+}
+
+func (c Config) followerNotReady(s *raft.Status) string {
+	if s.LagTicks <= uint64(max(readyLagMin, 4*c.Heartbeat)/c.TickInterval) {
+		return ""
+	}
+	return fmt.Sprintf("it is catching up: it has applied %d of the leader's %d committed entries",
+		s.LastApplied, s.LeaderCommit)
+}
+
+// trackLeaderLoss keeps the transport's counters as of the loss of the leader, so that refusals can leave out what
+// happened before. It is called with every heartbeat interval, and reads the counters once per loss.
+func (n *Node) trackLeaderLoss(hadLeader bool) (hasLeader bool) {
+	hasLeader = n.leader.Load() != uint64(raft.None)
+	if hadLeader && !hasLeader {
+		n.atLeaderLoss.Store(n.transportMetrics())
+	}
+	return hasLeader
+}
+
+func (n *Node) transportMetrics() *transport.Metrics {
+	t, ok := n.transport.(interface{ Metrics() transport.Metrics })
+	if !ok {
+		return nil
+	}
+	metrics := t.Metrics()
+	return &metrics
+}
+
+// refusals describes the connections that were refused, in either direction, since this node last had a leader.
+func (n *Node) refusals(status *Status) string {
+	if status.Transport == nil {
+		return ""
+	}
+	var before transport.Metrics
+	if m := n.atLeaderLoss.Load(); m != nil {
+		before = *m
+	}
+	var text strings.Builder
+	for reason := range transport.Refusal(transport.RefusalCount) {
+		name := reason.String()
+		if count := status.Transport.RefusedBy[name]; count > before.RefusedBy[name] {
+			fmt.Fprintf(&text, "; peers refused %d connections (%s)", count-before.RefusedBy[name], name)
+			if advice := reason.Advice(); advice != "" {
+				text.WriteString(": " + advice)
+			}
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(status.Transport.Refusals)) {
+		if count := status.Transport.Refusals[name]; count > before.Refusals[name] {
+			fmt.Fprintf(&text, "; it refused %d connections (%s): its log has details", count-before.Refusals[name], name)
+		}
+	}
+	return text.String()
+}
+
+// disconnected names the voters that this node has no connection to.
+func (n *Node) disconnected(s *raft.Status) string {
+	connected, known := n.connectedPeers()
+	var missing []raft.NodeID
+	for i := range s.Configuration.Members {
+		id := s.Configuration.Members[i].ID
+		if known && id != s.ID && s.Configuration.IsVoter(id) && !slices.Contains(connected, id) {
+			missing = append(missing, id)
+		}
+	}
+	if len(missing) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("; not connected to the voters %v", missing)
+}

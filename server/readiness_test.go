@@ -1,0 +1,139 @@
+package server
+
+import (
+	"errors"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/raftmark/raftmark/kv"
+	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/raft/replica"
+	"github.com/raftmark/raftmark/transport/identity"
+)
+
+func awaitNotReady(t *testing.T, n *Node, reason string) {
+	t.Helper()
+	eventually(t, "not ready: "+reason, func() bool {
+		s := n.Status()
+		return !s.Ready && strings.Contains(s.NotReady, reason)
+	})
+}
+
+// TestNotReadyWhileBehind: the follower receives heartbeats, but no entries.
+func TestNotReadyWhileBehind(t *testing.T) {
+	var blocked atomic.Uint64
+	nodes := startCluster(t, 3, func(c *Config) { c.PeerTransport = &losesAppends{c.PeerTransport, &blocked} })
+	leader, follower := leaderOf(nodes)
+	blocked.Store(uint64(follower.config.Node))
+	c := dial(t, leader.ClientAddr())
+	c.say("SET k v")
+	c.expect("+OK")
+	awaitNotReady(t, follower, "catching up")
+	blocked.Store(0)
+	eventually(t, "it is ready again", func() bool { return follower.Status().Ready })
+}
+
+// TestWipedFounderAcknowledgesNothing: node 1 began alone, so its flags make it a cluster of its own when its data
+// directory is gone. With late, it has drawn a new cluster ID before its former peer is back.
+func TestWipedFounderAcknowledgesNothing(t *testing.T) {
+	for _, late := range []bool{false, true} {
+		nodes, peers := startTCP(t, 1)
+		second := freshPeers(t, 2, 2)[2]
+		nodes[2] = joinTCP(t, 2, t.TempDir(), second)
+		change(t, nodes, MemberChange{Op: "add", ID: 2, Peer: second})
+		change(t, nodes, MemberChange{Op: "promote", ID: 2})
+		eventually(t, "node 2 knows the cluster's ID", func() bool { return nodes[2].ClusterID() != 0 })
+		abort(t, nodes[1])
+		if late {
+			abort(t, nodes[2])
+		}
+		wiped := onTCP(t, Config{Node: 1, DataDir: t.TempDir(), Peers: peers})
+		if late {
+			eventually(t, "it has a new cluster ID", func() bool { return wiped.ClusterID() != 0 })
+			nodes[2] = joinTCP(t, 2, nodes[2].config.DataDir, second)
+		}
+		awaitNotReady(t, wiped, "must join under a new id")
+		eventually(t, "it is quarantined", wiped.silenced.Load)
+		if s := wiped.replica.Status(); s.Role != raft.Follower || wiped.cleared() {
+			t.Errorf("late %v: role %v, cleared %v", late, s.Role, wiped.cleared())
+		}
+		c := dial(t, wiped.ClientAddr())
+		c.say("SET k v")
+		c.expect("-CLUSTERDOWN no leader; this attempt was not executed")
+		abort(t, wiped, nodes[2])
+	}
+}
+
+func TestNotReadyNamesTheCertificate(t *testing.T) {
+	n := startCluster(t, 3, func(*Config) {})[1]
+	s, issued := n.replica.Status(), time.Now()
+	status := Status{Identity: &identity.Status{NotBefore: issued, NotAfter: issued.Add(time.Hour)}}
+	for after, want := range map[time.Duration]string{-time.Minute: "not valid before", 2 * time.Hour: "expired at"} {
+		if got := n.notReady(&s, &status, issued.Add(after)); !strings.Contains(got, want) {
+			t.Errorf("after %v: got %q, want %q", after, got, want)
+		}
+	}
+}
+
+func TestOtherMachineIsRefused(t *testing.T) {
+	peers := freshPeers(t, 1, 3)
+	nodes := map[raft.NodeID]*Node{}
+	for id, machine := range map[raft.NodeID]string{1: MachineMem, 2: MachinePebble} {
+		nodes[id] = onTCP(t, Config{Node: id, DataDir: t.TempDir(), Peers: peers, Machine: machine})
+	}
+	awaitLeader(t, nodes)
+	null := onTCP(t, Config{Node: 3, DataDir: t.TempDir(), Peers: peers, Machine: MachineNull})
+	awaitNotReady(t, null, "different state machines")
+	if last := null.replica.Status().LastIndex; last != 0 {
+		t.Errorf("the null node has taken %d entries", last)
+	}
+}
+
+// TestNullMachineRefusesADirectoryWithKeys also covers a cluster of one, which has no peer to refuse it.
+func TestNullMachineRefusesADirectoryWithKeys(t *testing.T) {
+	for _, machine := range []string{MachinePebble, MachineMem, MachineNull} {
+		c := Config{Node: 1, DataDir: t.TempDir(), Peers: freshPeers(t, 1, 1), Machine: machine}
+		n := awaitLeader(t, map[raft.NodeID]*Node{1: onTCP(t, c)})
+		client := dial(t, n.ClientAddr())
+		client.say("SET k v")
+		client.expect("+OK")
+		if err := errors.Join(n.replica.Compact(t.Context()), n.Abort()); err != nil {
+			t.Fatal(err)
+		}
+		c = n.config
+		c.Machine, c.ClientListener, c.AdminListener, c.known = MachineNull, nil, nil, nil
+		n, err := Start(c)
+		if refused := errors.As(err, new(ConfigError)); refused != (machine != MachineNull) {
+			t.Errorf("null after %s: got %v", machine, err)
+		}
+		if err == nil {
+			abort(t, n)
+		}
+	}
+}
+
+func TestCompatibleMachines(t *testing.T) {
+	for _, c := range []struct {
+		a, b string
+		want bool
+	}{
+		{kv.Kind, "kv/1", true}, {kv.Kind, "", true}, {"own", "own/counter/1", true},
+		{kv.Kind, "kv/2", false}, {kv.Kind, "null", false}, {kv.Kind, "own", false}, {"own/a/1", "own/a/2", false},
+	} {
+		if compatibleMachines(c.a, c.b) != c.want || compatibleMachines(c.b, c.a) != c.want {
+			t.Errorf("%q and %q: want %v", c.a, c.b, c.want)
+		}
+	}
+}
+
+// losesAppends drops the entries for one node.
+type losesAppends struct {
+	replica.Transport
+	to *atomic.Uint64
+}
+
+func (l *losesAppends) Send(m raft.Message) bool {
+	return (m.Kind != raft.MsgAppend || uint64(m.To) != l.to.Load()) && l.Transport.Send(m)
+}

@@ -1,0 +1,66 @@
+package server
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/raft/replica"
+	"github.com/raftmark/raftmark/storage"
+)
+
+// remember decides who belongs to the cluster: the data directory if it can tell, otherwise the settings.
+// docs/starts.md has the table. It writes nothing.
+func (p *parts) remember(c *Config) error {
+	state, err := p.log.Load()
+	if err != nil {
+		return fmt.Errorf("load the log: %w", err)
+	}
+	begun := state.HardState.Term != 0 || state.Last.Index != 0
+	var of storage.Cluster
+	forgetful := false
+	if p.folder != nil {
+		of = p.folder.Cluster()
+		switch {
+		case !state.Configuration.IsZero():
+		case !begun: // new, or left by a start that failed
+			of.Joined, of.Founders = of.Joined || c.Join, 0
+		case !of.Joined && (c.Join || len(c.Peers) == 1):
+			if forgetful, err = p.checkForgetful(c, state); err != nil {
+				return err
+			}
+		}
+	}
+	if of.Joined || forgetful || !state.Configuration.IsZero() {
+		c.known = &state.Configuration
+	}
+	p.known = c.known
+	if p.founds = !begun && !c.begins().IsZero(); p.founds {
+		of.Founders = founding(c.begins())
+	}
+	p.foundedAlone = of.Founders == founding(raft.NewConfiguration(c.Node))
+	of.Quiet = max(of.Quiet, c.quiet()) // durable before it is promised
+	p.cluster, p.census, p.claims = of, newCensus(*c, of), newClaims()
+	return nil
+}
+
+// checkForgetful reports whether a node whose log does not begin with a configuration has met other members: it is then
+// not a cluster of its own. If no later entry names the members either, only Config.Peers can, and the start fails.
+func (p *parts) checkForgetful(c *Config, state raft.LogState) (bool, error) {
+	met, err := storage.HasMetPeers(c.DataDir)
+	if err != nil || !met {
+		return false, err
+	}
+	for at := state.First.Index; at < state.Last.Index; {
+		span, err := p.log.Read(at, state.Last.Index, 1<<20)
+		if err != nil {
+			return false, fmt.Errorf("read the log: %w", err)
+		}
+		if slices.ContainsFunc(span.Entries, func(e raft.Entry) bool { return e.Kind == raft.EntryConfig }) {
+			return true, nil
+		}
+		at = span.LastIndex()
+	}
+	return false, fmt.Errorf("%w: %s was written by an earlier version, and its log does not name the members: "+
+		"start it once without join, with the peers that its cluster began with", replica.ErrNoMembers, c.DataDir)
+}
