@@ -23,13 +23,39 @@ func Ratio(a, b Sample) (ratio float64, ok bool) {
 // distributions, if b is a stretched by one factor: the interval that belongs to the test of Mann and Whitney. Not ok
 // when the samples are too small for one: of 3 and 3 values, 1 of 20 orders is as far out as can be.
 func RatioInterval(a, b Sample) (low, high float64, ok bool) {
-	ratios := ratiosOf(a, b)
-	k := outside(len(a), len(b))
-	if k < 1 {
+	e := EstimateRatio(a, b, 1)
+	if !e.Bounded() {
 		return 0, 0, false
 	}
-	return ratios[k-1], ratios[len(ratios)-k], true
+	return e.Low, e.High, true
 }
+
+// RatioEstimate is a ratio with its confidence interval.
+type RatioEstimate struct {
+	Ratio     float64 // NaN if a sample is empty
+	Low, High float64 // 0 and +Inf if the samples are too small to bound the ratio
+}
+
+// EstimateRatio returns [Ratio] of b to a with a Bonferroni-corrected interval: the intervals of that many comparisons
+// all contain their true ratios with a probability of at least 95 %. With one comparison it is [RatioInterval], and the
+// assumptions are the same. The values must be independent: pass one per run, not one per operation.
+func EstimateRatio(a, b Sample, comparisons int) RatioEstimate {
+	e := RatioEstimate{Ratio: math.NaN(), High: math.Inf(1)}
+	if ratio, ok := Ratio(a, b); ok {
+		e.Ratio = ratio
+	}
+	if k := outside(len(a), len(b), tail/float64(max(1, comparisons))); k > 0 {
+		ratios := ratiosOf(a, b)
+		e.Low, e.High = ratios[k-1], ratios[len(ratios)-k]
+	}
+	return e
+}
+
+// Bounded reports whether the samples were large enough for an interval.
+func (e RatioEstimate) Bounded() bool { return e.Low > 0 }
+
+// Significant reports whether the interval excludes 1. False means inconclusive, not equal.
+func (e RatioEstimate) Significant() bool { return e.Bounded() && (e.Low > 1 || e.High < 1) }
 
 func ratiosOf(a, b Sample) []float64 {
 	ratios := make([]float64, 0, len(a)*len(b))
@@ -46,14 +72,15 @@ func ratiosOf(a, b Sample) []float64 {
 // good.
 const exactMax = 900
 
-// outside returns how many of the n*m sorted ratios lie below the interval, plus 1; 0 when there is none.
-func outside(n, m int) int {
+// outside returns how many of the n*m sorted ratios lie below the interval, plus 1; 0 when there is none. The interval
+// misses the true ratio on each side with a probability of at most miss.
+func outside(n, m int, miss float64) int {
 	if n == 0 || m == 0 {
 		return 0
 	}
 	if n*m > exactMax {
 		mean, deviation := meanAndDeviation(n, m)
-		return max(0, int(math.Floor(mean-distuv.UnitNormal.Quantile(1-tail)*deviation)))
+		return max(0, int(math.Floor(mean-distuv.UnitNormal.Quantile(1-miss)*deviation)))
 	}
 	ways := orders(n, m)
 	total := 0.0
@@ -61,7 +88,7 @@ func outside(n, m int) int {
 		total += count
 	}
 	sum, k := 0.0, 0
-	for k < len(ways) && sum+ways[k] <= tail*total {
+	for k < len(ways) && sum+ways[k] <= miss*total {
 		sum += ways[k]
 		k++
 	}

@@ -9,7 +9,7 @@ import (
 // The critical values are those of the usual tables of the rank sum test, two-sided at 5 %: one more lies outside.
 func TestOutsideIsTheTable(t *testing.T) {
 	for _, c := range []struct{ n, m, want int }{{3, 3, 0}, {4, 4, 1}, {5, 5, 3}, {6, 6, 6}, {10, 10, 24}, {20, 20, 128}} {
-		if got := outside(c.n, c.m); got != c.want {
+		if got := outside(c.n, c.m, tail); got != c.want {
 			t.Errorf("%d and %d values: %d, want %d", c.n, c.m, got, c.want)
 		}
 	}
