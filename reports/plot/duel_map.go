@@ -9,6 +9,8 @@ import (
 
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
+
+	"github.com/raftmark/raftmark/reports/stat"
 )
 
 // DuelOptions say who is compared in a DuelMap, and over what.
@@ -36,10 +38,18 @@ type DuelCell struct {
 	Text              string   // in the cell; empty: the ratio of the two
 	Notes             []string // small, below it
 	Void              bool     // the measurement does not hold
+	// Estimate is the ratio of the first to the second with its interval, for the data file. The zero value stands for
+	// FirstUs / SecondUs without an interval.
+	Estimate stat.RatioEstimate
 }
 
 // ratio is how many times as long the first took.
-func (c DuelCell) ratio() float64 { return c.FirstUs / c.SecondUs }
+func (c DuelCell) ratio() float64 {
+	if c.Estimate.Ratio != 0 {
+		return c.Estimate.Ratio
+	}
+	return c.FirstUs / c.SecondUs
+}
 
 func (c DuelCell) text() string {
 	if c.Text != "" || math.IsNaN(c.ratio()) {
@@ -76,21 +86,25 @@ func DuelMap(o DuelOptions, cells []DuelCell, even []Border) Figure {
 			o.Across.Words, o.Up.Words, o.First, o.Second),
 		rows: [][]string{{
 			o.Across.Key, o.Up.Key, strings.ToLower(o.First) + "_us", strings.ToLower(o.Second) + "_us", "ratio", "faster",
-			"valid",
+			"valid", "ratio_low", "ratio_high",
 		}},
 	}
 	names := map[Ahead]string{FirstAhead: o.First, SecondAhead: o.Second}
 	for _, c := range cells {
+		var low, high string
+		if c.Estimate.Bounded() {
+			low, high = number(c.Estimate.Low), number(c.Estimate.High)
+		}
 		f.rows = append(f.rows, []string{
 			amount(o.Across, c.Across), amount(o.Up, c.Up), orNone(c.FirstUs), orNone(c.SecondUs), orNone(c.ratio()),
-			names[c.Ahead], strconv.FormatBool(!c.Void),
+			names[c.Ahead], strconv.FormatBool(!c.Void), low, high,
 		})
 		f.Alt += fmt.Sprintf("%s and %s: %s", o.Across.Values[c.Across], o.Up.Values[c.Up], c.text())
 		switch {
 		case c.Void:
 			f.Alt += ", not valid"
 		case c.Ahead == NobodyAhead:
-			f.Alt += ", no difference"
+			f.Alt += ", inconclusive"
 		}
 		f.Alt += ". "
 	}
@@ -125,7 +139,7 @@ func (o DuelOptions) compose(s *sheet, cells []DuelCell, even []Border) {
 		}
 	}
 	if some(func(c DuelCell) bool { return c.Ahead == NobodyAhead && !c.Void }) {
-		key = append(key, keyEntry{label: "no difference that can be told", tint: shade, box: true})
+		key = append(key, keyEntry{label: "inconclusive", tint: shade, box: true})
 	}
 	if some(func(c DuelCell) bool { return c.Void }) {
 		key = append(key, keyEntry{label: "not valid", tint: rule, glyph: hatchGlyph{}})
