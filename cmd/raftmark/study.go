@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/internal/cells"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/interrupt"
 	"github.com/raftmark/raftmark/internal/study"
@@ -33,8 +34,10 @@ func newStudyCommand() *cobra.Command {
 		Long: `Study measures commits and outages over TLS and QUIC in a grid of networks, each in the network lab, and draws
 the map of it. Finished networks are kept in the folder: the same command goes on where it stopped.
 
-  raftmark study --quick        four networks, ten minutes
+  raftmark study --quick        four networks, ten minutes; too few runs for confidence intervals
   raftmark study                the whole grid, four hours
+
+A second study in the same directory is refused while the first is running.
 
 It prints what was found, and where the page is. raftmark report DIR makes the page of a study again.
 
@@ -73,11 +76,14 @@ func (f *studyFlags) run(cmd *cobra.Command) error {
 	show := newProgressView(cmd.ErrOrStderr(), f.progress, f.quiet)
 	err := study.Run(cmd.Context(), study.Options{
 		Dir: f.dir, Plan: plan, Report: show.update,
-		Begin: func(c study.Cell, finished, cells int) {
-			show.note(fmt.Sprintf("network %d of %d: %s", finished+1, cells, c.Name()))
+		Begin: func(c study.Cell, finished, total int) {
+			show.note(fmt.Sprintf("network %d of %d: %s", finished+1, total, c.Name()))
 		},
 	})
 	show.clear()
+	if errors.Is(err, cells.ErrLocked) {
+		return exit.Usage(err)
+	}
 	drawn := drawStudy(cmd, f.dir)
 	switch {
 	case cmd.Context().Err() != nil:

@@ -24,12 +24,17 @@ type Options struct {
 }
 
 // Run measures the cells that are not finished, until ctx ends. One during which the machine was too busy is kept, and
-// measured again by the next call.
+// measured again by the next call. If another Run is using the directory, the error wraps [cells.ErrLocked].
 func Run(ctx context.Context, o Options) error {
 	if err := o.Plan.possible(); err != nil {
 		return err
 	}
 	folder := cells.Folder{Path: o.Dir}
+	unlock, err := folder.Lock()
+	if err != nil {
+		return err
+	}
+	defer unlock()
 	for i, c := range o.Plan.Cells {
 		if ctx.Err() != nil {
 			return context.Cause(ctx)

@@ -49,8 +49,14 @@ func (p Plan) Left(dir string) (left Plan, err error) {
 	return left, nil
 }
 
-// Run measures the cells that are not finished, until ctx ends.
+// Run measures the cells that are not finished, until ctx ends. If another Run is using the directory, the error wraps
+// [cells.ErrLocked].
 func Run(ctx context.Context, o Options) error {
+	unlock, err := kept(o.Dir).Lock()
+	if err != nil {
+		return err
+	}
+	defer unlock()
 	left, err := o.Plan.Left(o.Dir)
 	if err != nil {
 		return err

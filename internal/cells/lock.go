@@ -1,0 +1,37 @@
+package cells
+
+import (
+	"errors"
+	"fmt"
+	"os"
+
+	"golang.org/x/sys/unix"
+)
+
+// ErrLocked is wrapped by the error of Lock if another study or league is running in the directory.
+var ErrLocked = errors.New("in use by another study or league")
+
+// Lock creates the directory and takes an exclusive flock on it, without waiting. A caller must hold the lock while it
+// measures, because each cell deletes the working files of the previous one. The lock leaves no file behind, and the
+// kernel releases it if the process dies.
+func (f Folder) Lock() (unlock func(), err error) {
+	if err := os.MkdirAll(f.Path, 0o755); err != nil {
+		return nil, err
+	}
+	dir, err := os.Open(f.Path)
+	if err != nil {
+		return nil, err
+	}
+	if err := unix.Flock(int(dir.Fd()), unix.LOCK_EX|unix.LOCK_NB); err != nil {
+		_ = dir.Close() // nothing was written
+		if errors.Is(err, unix.EWOULDBLOCK) {
+			return nil, fmt.Errorf("output directory %s is %w: wait for it, or choose another with --output", f.Path, ErrLocked)
+		}
+		return nil, fmt.Errorf("lock output directory %s: %w", f.Path, err)
+	}
+	return func() {
+		// Close alone would leave the lock with a child process that is between fork and exec.
+		_ = unix.Flock(int(dir.Fd()), unix.LOCK_UN)
+		_ = dir.Close()
+	}, nil
+}
