@@ -20,7 +20,7 @@ func TestReportOfAStudy(t *testing.T) {
 		code exit.Code
 		says string
 	}{
-		result.VerdictOK:      {exit.OK, "QUIC answers the slowest writes"},
+		result.VerdictOK:      {exit.OK, "QUIC had a lower p99 latency"},
 		result.VerdictInvalid: {exit.Invalid, "INVALID\n  - "},
 	} {
 		dir := t.TempDir()

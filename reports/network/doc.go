@@ -1,5 +1,5 @@
-// Package network turns a study of transports over networks into one page: a map of round trip and loss that says who
-// answers the slowest writes sooner, QUIC or TCP, and where it does not matter.
+// Package network turns a study of transports over networks into one page: a map, by round trip and loss, of the ratio
+// of QUIC's tail latency to TCP's, with confidence intervals.
 //
 //	DIR/cells/NAME/summary.json ... ──► Read ──► Study ──► Write ──► DIR/index.html
 //	                                              └► Title       └─► DIR/figures/*.svg *.csv
@@ -11,12 +11,10 @@
 // What holds:
 //
 //  1. The page is a pure function of the finished networks (L8). Those that are missing leave their cells empty.
-//  2. QUIC is compared with the best TCP of the same network: the stack that carries the rate with the lowest 99th
-//     percentile. One is called faster only when each of its runs was faster than each of the other's, and it takes at
-//     least a tenth less time. Where runs overlap the page says that the study can tell no difference.
-//  3. A network whose result does not hold is hatched and counted, and no sentence is made from it. When none holds,
+//  2. Each stack is compared with the same reference, the TCP stack that most networks have. The run is the unit of
+//     observation ([stat.EstimateRatio]).
+//  3. A stack is called faster only if its interval excludes 1 after correction for the number of networks. Every other
+//     comparison is called inconclusive, never equal.
+//  4. A network that is stored as invalid is hatched, listed with its reason, and has no ratio. If no network is valid,
 //     the page is stamped (L9).
-//  4. A stack that cannot carry the offered rate is shown as that, and not by its latency. It does not keep its network
-//     from holding.
-//  5. The 99th percentile of a stack is that of its middle run, so that one bad moment does not decide a network.
 package network

@@ -1,7 +1,7 @@
 package network_test
 
 import (
-	"slices"
+	"strings"
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
@@ -36,25 +36,6 @@ func where(is func(rtt, loss float64) bool, ratio, rest float64) func(rtt, loss 
 
 func lossy(_, loss float64) bool { return loss >= 1 }
 
-func far(rtt, _ float64) bool { return rtt >= 50 }
-
-// tuned adds a TCP that takes so many times as long as QUIC, which takes half as long as the plain one.
-func tuned(stack string, ratio float64) resulttest.NetworkOptions {
-	return resulttest.NetworkOptions{
-		Stacks: []string{"tls/cubic", "quic", stack},
-		P99Ms: func(name string, _, loss float64) float64 {
-			switch {
-			case name == "tls/cubic" || loss == 0:
-				return 100
-			case name == "quic":
-				return 50
-			default:
-				return 50 * ratio
-			}
-		},
-	}
-}
-
 func titleOf(t *testing.T, o resulttest.NetworkOptions) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -68,111 +49,68 @@ func titleOf(t *testing.T, o resulttest.NetworkOptions) string {
 	return s.Title()
 }
 
-const noDifference = "no difference that this study can tell"
-
 func TestTitle(t *testing.T) {
 	t.Parallel()
 	few := quicTakes(where(lossy, .25, 1))
 	few.Runs = 2
-	one := quicTakes(always(.5))
-	one.RoundTripsMs, one.LossPercent = []float64{10}, []float64{1}
-	scattered := quicTakes(always(.5)) // the runs of the two overlap
-	scattered.Amend = func(_, _ float64, s *result.Summary) {
-		slow := *s.Arms[1].SteadyRuns[0].ResponseUs.P99 * 3
-		s.Arms[1].SteadyRuns[3].ResponseUs.P99 = &slow
-	}
-	stuck := quicTakes(always(1))
-	stuck.Amend = func(_, loss float64, s *result.Summary) {
-		if loss == 3 {
-			s.Arms[0].Steady.AchievedPerS = .9 * s.Arms[0].Steady.OfferedPerS
-			s.Verdict = result.VerdictInvalid // as package bench has it
-			s.Arms[0].Validity = []string{"run 2: achieved 180.0/s of 200.0/s offered: below 99 %"}
-		}
-	}
 	busy := quicTakes(where(lossy, .25, 1))
 	busy.Amend = func(_, loss float64, s *result.Summary) {
 		if loss == 1 {
 			s.Verdict = result.VerdictInvalid
 		}
 	}
-	diagonal := func(rtt, loss float64) bool { return slices.Contains([]float64{0, 10, 150}, rtt*loss) && rtt != 50 }
 	for _, c := range []struct {
-		name string
 		of   resulttest.NetworkOptions
 		want string
 	}{
-		{"nothing differs", quicTakes(always(1.02)), "TCP or QUIC: " + noDifference},
-		{"runs overlap", scattered, "TCP or QUIC: " + noDifference},
-		{"QUIC everywhere", quicTakes(where(lossy, .25, .5)), "QUIC answers the slowest writes 2 to 4 times as fast as TCP"},
-		{"TCP everywhere", quicTakes(always(1.5)), "TCP answers the slowest writes 1.5 times as fast as QUIC"},
-		{"one network", one, "QUIC answers the slowest writes 2 times as fast as TCP"},
+		{quicTakes(always(1.005)), "TCP against QUIC is inconclusive in 9 networks"},
+		{quicTakes(always(1.5)), "TCP had a lower p99 latency than QUIC in 9 of 9 networks"},
 		{
-			"with loss", quicTakes(where(lossy, .25, 1)),
-			"From 1 % loss on, QUIC answers the slowest writes 4 times as fast",
+			quicTakes(where(lossy, .25, 1)),
+			"QUIC had a lower p99 latency than TCP in 6 of 9 networks; the result is inconclusive in 3",
 		},
-		{
-			"without loss", quicTakes(where(lossy, 1, 1.3)),
-			"Without loss, TCP answers the slowest writes 1.3 times as fast",
-		},
-		{
-			"far away", quicTakes(where(far, .5, 1)),
-			"With 50 ms of round trip, QUIC answers the slowest writes 2 times as fast",
-		},
-		{
-			"now one, now the other", quicTakes(where(lossy, .5, 1.3)),
-			"From 1 % loss on, QUIC answers the slowest writes 2 times as fast; without loss, TCP does, 1.3 times",
-		},
-		{
-			"and now and then the other", resulttest.NetworkOptions{},
-			"From 1 % loss on, QUIC answers the slowest writes 1.5 to 2.7 times as fast in 5 of 6 networks",
-		},
-		{
-			"here and there", quicTakes(where(diagonal, .5, 1)),
-			"QUIC answers the slowest writes 2 times as fast in 3 of 9 networks",
-		},
-		{
-			"both here and there", quicTakes(where(diagonal, .5, 1.3)),
-			"TCP answers the slowest writes 1.3 times as fast in 6 of 9 networks; in 3 QUIC is ahead",
-		},
-		{
-			"the kernel's timeout", tuned("tls/cubic/rto=10ms", 1),
-			"A setting of the kernel decides it: TCP that resends after 10 ms keeps up with QUIC",
-		},
-		{
-			"the kernel's congestion control", tuned("tls/bbr", .9),
-			"A setting of the kernel decides it: TCP BBR keeps up with QUIC",
-		},
-		{
-			"the kernel's timeout, where much is lost", resulttest.NetworkOptions{
-				Stacks: []string{"tls/cubic", "quic", "tls/cubic/rto=10ms"},
-				P99Ms: func(stack string, rtt, loss float64) float64 {
-					if stack == "tls/cubic" && loss == 3 && rtt < 50 {
-						return 200
-					}
-					return 100
-				},
-			},
-			"TCP or QUIC: no difference up to 1 % loss; with 3 % loss, a setting of the kernel can decide",
-		},
-		{
-			"a setting that does not help", tuned("tls/bbr", 1.5),
-			"From 1 % loss on, QUIC answers the slowest writes 1.5 times as fast",
-		},
-		{
-			"few runs", few,
-			"First look: from 1 % loss on, QUIC answers the slowest writes 4 times as fast",
-		},
-		{
-			"TCP cannot carry the rate", stuck,
-			"With 3 % loss, QUIC alone carries the rate",
-		},
-		{
-			"a busy machine", busy,
-			"With 3 % loss, QUIC answers the slowest writes 4 times as fast",
-		},
+		{quicTakes(where(lossy, .5, 1.3)), "QUIC had a lower p99 latency than TCP in 6 of 9 networks, and a higher one in 3"},
+		{few, "TCP against QUIC is inconclusive: too few runs (2 per stack) to compare 9 networks"},
+		{busy, "QUIC had a lower p99 latency than TCP in 3 of 6 networks; the result is inconclusive in 3"},
 	} {
 		if got := titleOf(t, c.of); got != c.want {
-			t.Errorf("%s:\n got %s\nwant %s", c.name, got, c.want)
+			t.Errorf("\n got %s\nwant %s", got, c.want)
 		}
 	}
+}
+
+// The same runs are significant as the only comparison, and inconclusive as one of nine.
+func TestVerdictsAreCorrectedForTheNumberOfNetworks(t *testing.T) {
+	t.Parallel()
+	o := quicTakes(always(1.013)) // runs are 0.4 % apart, so 3 of 36 pairs favour QUIC
+	_, html := rendered(t, o)
+	contains(t, html, "inconclusive in 9 networks", "Inconclusive does not mean equal", "only without the correction")
+	if strings.Contains(html, "no difference") {
+		t.Error(`the page says "no difference" of an inconclusive comparison`)
+	}
+	o.RoundTripsMs, o.LossPercent = []float64{10}, []float64{1}
+	if got, want := titleOf(t, o), "TCP had a lower p99 latency than QUIC in 1 of 1 network"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+// A network that is stored as invalid stays invalid, whatever the reason.
+func TestOverloadedNetworksAreInvalid(t *testing.T) {
+	t.Parallel()
+	o := quicTakes(always(.5))
+	o.Amend = func(rtt, loss float64, s *result.Summary) {
+		if rtt == 50 && loss == 3 {
+			s.Verdict, s.Arms[0].SteadyRuns[1].AchievedPerS = result.VerdictInvalid, 190
+			s.Arms[0].Validity = []string{"run 2: achieved 190.0/s of 200.0/s offered: below 99 %"}
+		}
+	}
+	dir, html := rendered(t, o)
+	contains(t, html, "in 8 of 8 networks", "1 of the 9 networks measured (50 ms, 3 % loss)", "achieved 190.0/s")
+	s, err := network.Read(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, _, slowest := s.Finding()
+	contains(t, slowest.Markdown(), "invalid; 1 of 6 overloaded", "invalid; 0 of 6 overloaded")
+	contains(t, s.Ratios().Markdown(), "invalid", "faster, 0.50 [0.49, 0.51]")
 }

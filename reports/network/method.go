@@ -24,13 +24,16 @@ func (s *Study) method() page.Section {
 		"The lab: each node and the clients have a network of their own on one machine, with the kernel's own TCP. All " +
 			"packets between them cross a wire that delays each by half the round trip, and loses some by chance.",
 		"All stacks of a network are measured in turns, each on a fresh cluster." + s.load(),
-		"QUIC is compared with the best TCP of the same network: of those that carry the rate, the one with the lowest " +
-			"99th percentile.",
-		"One is called faster when each of its runs was faster than each of the other's, by at least a tenth. Else the " +
-			"study can tell no difference, which does not mean that there is none. Runs with too few writes for a 99th " +
-			"percentile are compared by the 95th.",
-		fmt.Sprintf("A stack that achieves less than %.0f %% of the offered rate, altogether or in more than a quarter of "+
-			"its runs, cannot carry it: its latency is that of a queue that grows.", 100*carriedLeast),
+		"Each stack is compared with " + words(s.plainTCP()) + " in the same network. Each run contributes one value: its " +
+			"p99, or its p95 if runs have too few writes for a p99. The ratio is the Hodges-Lehmann estimate, with the " +
+			"distribution-free Mann-Whitney interval. It assumes that runs are independent and that the two " +
+			"distributions differ by a factor.",
+		"Corrected intervals (Bonferroni) hold together with 95 % confidence over all networks of one stack and payload. " +
+			"They are not corrected across stacks and payloads. A stack is called faster only if its corrected interval " +
+			"excludes 1. With few runs that requires every run of one stack to beat every run of the other, so real " +
+			"differences can stay inconclusive.",
+		fmt.Sprintf("A run that achieves less than %.0f %% of the offered rate is overloaded: its latency is that of a "+
+			"growing queue. One such run makes its network invalid.", 100*carriedLeast),
 		"The leader is killed as a process: its machine still answers for it. A machine that vanishes says nothing more.",
 		"A needless election is one while nothing was broken.",
 	}

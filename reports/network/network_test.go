@@ -46,7 +46,8 @@ func contains(t *testing.T, html string, all ...string) {
 func TestTheMap(t *testing.T) {
 	t.Parallel()
 	dir, html := rendered(t, resulttest.NetworkOptions{})
-	contains(t, html, "✓ Valid", "9 networks", "6 runs of each stack", "break-even", "<code>raftmark report DIR</code>")
+	contains(t, html, "✓ Valid", "9 networks", "6 runs of each stack", "corrected for 9 comparisons",
+		"<code>raftmark report DIR</code>")
 	for _, name := range []string{"quic-over-tcp.svg", "quic-over-tcp.csv", "outages.svg", "outages.csv"} {
 		reporttest.Golden(t, *update, strings.Replace(name, ".", ".golden.", 1), reporttest.Read(t, dir, "figures", name))
 	}
@@ -98,10 +99,7 @@ func TestPartOfAStudy(t *testing.T) {
 func TestOneNetwork(t *testing.T) {
 	t.Parallel()
 	_, html := rendered(t, resulttest.NetworkOptions{RoundTripsMs: []float64{10}, LossPercent: []float64{1}, Runs: 2})
-	contains(t, html, "1 network ", "by chance alone, one is ahead in all of them in 1 of 3 networks")
-	if strings.Contains(html, "break-even") {
-		t.Error("one network has no line")
-	}
+	contains(t, html, "1 network ", "too few runs (2 per stack)")
 }
 
 func TestNetworksThatDoNotHoldAreCounted(t *testing.T) {
@@ -114,13 +112,13 @@ func TestNetworksThatDoNotHoldAreCounted(t *testing.T) {
 		}}
 	}
 	_, html := rendered(t, invalid(func(loss float64) bool { return loss == 1 }))
-	contains(t, html, "3 of 9 networks do not hold", "not valid",
+	contains(t, html, "3 of the 9 networks measured", "not valid",
 		"1 ms, 1 % loss: TCP cubic: run 1: the machine was too busy")
 	if strings.Contains(html, "✓ Valid") {
 		t.Error("the study is called valid as a whole")
 	}
 	_, html = rendered(t, invalid(func(float64) bool { return true }))
-	contains(t, html, `<h1 class="bad">INVALID</h1>`, "No network holds, of 9 measured")
+	contains(t, html, `<h1 class="bad">INVALID</h1>`, "No network is valid, of 9 measured")
 }
 
 func TestRunsThatWereMadeOnceMoreAreCounted(t *testing.T) {
@@ -150,9 +148,9 @@ func TestWhoCannotCarryTheRateHasNoRatio(t *testing.T) {
 			s.Arms[0].Steady.AchievedPerS = 120
 		}
 	}})
-	contains(t, html, "TCP cannot", "120/s of 200/s: cannot carry the rate")
+	contains(t, html, "no ratio", "120/s of 200/s: cannot carry the rate")
 	data := reporttest.Read(t, dir, "figures", "quic-over-tcp.csv")
-	if !strings.Contains(data, "50,3,129000,,,QUIC,true") {
+	if !strings.Contains(data, "50,3,,,,,true") {
 		t.Errorf("the map compares with a queue that grows:\n%s", data)
 	}
 }
@@ -193,8 +191,9 @@ func TestOtherPayloads(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	contains(t, reporttest.Read(t, page), "12 networks", "<h1>QUIC answers the slowest writes 2 times as fast as TCP</h1>",
-		"how many times as long the slowest writes of 16 KiB take", "10 ms, 1 % loss, 16 KiB")
+	contains(t, reporttest.Read(t, page), "12 networks",
+		"<h1>QUIC had a lower 99th percentile latency than TCP in 9 of 9 networks</h1>",
+		"latency, writes of 16 KiB", "With writes of 16 KiB: TCP had a lower", "10 ms, 1 % loss, 16 KiB")
 	if data := reporttest.Read(t, dir, "figures", "quic-over-tcp-16384B.csv"); strings.Count(data, ",TCP,true") != 3 {
 		t.Errorf("want 3 networks that TCP wins, got\n%s", data)
 	}

@@ -88,7 +88,6 @@ func readCell(dir, name string) (*cell, error) {
 	if err != nil {
 		return nil, err
 	}
-	behind := allowSlowness(&r.Summary)
 	c := &cell{Study: study.New(r), name: name}
 	for _, a := range c.Arms {
 		a.Label = words(strings.TrimPrefix(a.Name, stackKey))
@@ -97,7 +96,7 @@ func readCell(dir, name string) (*cell, error) {
 		c.reasons = c.reasons[:len(c.reasons)-1] // the last one is about a page of its own
 	}
 	for i := range r.Summary.Arms {
-		c.stacks = append(c.stacks, newStack(&r.Summary.Arms[i], behind[i]))
+		c.stacks = append(c.stacks, newStack(&r.Summary.Arms[i]))
 	}
 	if len(c.stacks) == 0 {
 		return nil, fmt.Errorf("%s: it has no stack", name)
@@ -153,16 +152,16 @@ func (s *Study) judge() {
 	}
 	if s.Stamp == "" && len(s.held()) == 0 {
 		s.Stamp, s.Reasons = frame.StampInvalid, []string{
-			fmt.Sprintf("No network holds, of %d measured. The first of the reasons: %s", len(s.cells),
-				s.of(s.payload)[0].why()),
+			fmt.Sprintf("No network is valid, of %d measured. The first reason: %s: %s", len(s.cells),
+				s.of(s.payload)[0].words(), s.of(s.payload)[0].why()),
 			"Do not quote numbers from this page.",
 		}
 	}
 }
 
-// why is the first reason why a network does not hold, and how many more there are.
+// why is the first reason why a network is invalid, and how many more there are.
 func (c *cell) why() string {
-	text := c.words() + ": " + strings.TrimSuffix(c.reasons[0], ".")
+	text := strings.TrimSuffix(c.reasons[0], ".")
 	if more := len(c.reasons) - 1; more > 0 {
 		text += fmt.Sprintf(" (and %d more)", more)
 	}

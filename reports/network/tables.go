@@ -33,7 +33,7 @@ func (s *Study) calm() string {
 	if len(parts) == 0 {
 		return ""
 	}
-	return "Over all networks that hold there were " + show.Listed(parts) + " (95 % interval)."
+	return "Over all valid networks there were " + show.Listed(parts) + " (95 % interval)."
 }
 
 // table is all networks and stacks.
@@ -44,7 +44,7 @@ func (s *Study) table() *table.Table {
 		Columns: []table.Column{
 			{Name: "network", Text: true}, {Name: "stack", Text: true}, {Name: "p50"}, {Name: "p99"}, {Name: "p99 by run"},
 			{Name: "rate"}, {Name: "after a kill"}, {Name: "after a vanished machine"}, {Name: "needless elections"},
-			{Name: "holds", Text: true},
+			{Name: "valid", Text: true},
 		},
 	}
 	for _, c := range s.cells {
@@ -69,8 +69,8 @@ func (s *stack) steadyCells() []table.Cell {
 		return []table.Cell{show.Missing(), show.Missing(), show.Missing(), show.Missing()}
 	}
 	runs := show.Missing()
-	if n := len(s.runs); n > 0 && !s.short {
-		runs = table.Of(show.Span(table.Duration(s.runs[0]), " to ", table.Duration(s.runs[n-1])))
+	if n := len(s.p99s); n > 0 && !s.short() {
+		runs = table.Of(show.Span(table.Duration(s.p99s[0]), " to ", table.Duration(s.p99s[n-1])))
 	}
 	rate := table.PerSecond(s.Steady.AchievedPerS)
 	if !s.carries() {

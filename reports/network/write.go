@@ -25,7 +25,7 @@ func Render(dir string) (page string, err error) {
 }
 
 // Write makes the page in the folder of the study, and returns its path. Each file is whole before it takes the place
-// of an earlier one, the page last; no other file is touched.
+// of an earlier one, the page last; no file of the user is touched.
 func (s *Study) Write() (path string, err error) {
 	d := s.document()
 	fresh, err := os.MkdirTemp(s.dir, ".page-*")
@@ -46,6 +46,10 @@ func (s *Study) Write() (path string, err error) {
 	for _, name := range append(names, filepath.Join(fresh, pageFile)) {
 		to, _ := filepath.Rel(fresh, name) // it is below
 		err = errors.Join(err, os.Rename(name, filepath.Join(s.dir, to)))
+	}
+	for _, name := range []string{"quic-over-plain-tcp.svg", "quic-over-plain-tcp.csv"} {
+		// Earlier releases wrote the map under this name, too. A copy without intervals would contradict the page.
+		err = errors.Join(err, os.RemoveAll(filepath.Join(s.dir, figuresDir, name)))
 	}
 	if err != nil {
 		return "", fmt.Errorf("write page: %w", err)
