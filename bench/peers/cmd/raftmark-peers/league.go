@@ -16,6 +16,7 @@ import (
 	"github.com/raftmark/raftmark/bench/peers/league"
 	"github.com/raftmark/raftmark/bench/peers/league/page"
 	"github.com/raftmark/raftmark/bench/peers/league/product"
+	"github.com/raftmark/raftmark/internal/cells"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/interrupt"
 	"github.com/raftmark/raftmark/internal/netlab"
@@ -47,10 +48,15 @@ func newLeagueCommand() *cobra.Command {
 	}
 	cmd := &cobra.Command{
 		Use: "league", Short: "how long clients wait when the leader of a real server fails (hours; goes on where it stopped)",
-		Long: `League starts servers on this machine, three nodes each, offers load to them, and breaks their leader again and
-again: how long clients wait, and which acknowledged writes are gone afterwards. Servers that are not installed are left
+		Long: `League starts servers on this machine, three nodes each (Redis Cluster: five), offers load, and breaks their leader again
+and again: how long clients wait, and which acknowledged writes are gone afterwards. Servers that are not installed are left
 out, with the line that installs them. What is finished is kept in the folder: the same command goes on where it stopped.
-At its end, and when it is interrupted, it makes a page of what there is.`,
+At its end, and when it is interrupted, it makes a page of what there is. A second league in the same directory is
+refused while the first is running.
+
+NATS, Redis and Patroni run with stricter durability settings than they ship with; the page lists them.
+
+Exit codes: 5 if a cell could not be measured or no row is valid; 6 if any row lost acknowledged writes.`,
 		Example: `  raftmark-peers league --quick
   raftmark-peers league --servers etcd --faults leader-kill --trials 20    one row
   raftmark-peers league --trials 100                                       all of it, for a day
@@ -123,6 +129,9 @@ func (f *leagueFlags) run(cmd *cobra.Command) error {
 		here, lab = lab, nil
 	}
 	failed, err := f.measure(cmd, here)
+	if errors.Is(err, cells.ErrLocked) {
+		return exit.Usage(err)
+	}
 	if err == nil {
 		lab, err = lab.Left(f.dir)
 	}
@@ -145,6 +154,8 @@ func (f *leagueFlags) run(cmd *cobra.Command) error {
 	switch {
 	case cmd.Context().Err() != nil:
 		return exit.Error{Code: exit.Interrupted, Err: errors.New("interrupted: the same command goes on with what is left")}
+	case exit.Of(drawn) == exit.Unsafe: // outranks the other failures, which were printed or are in err
+		return exit.Error{Code: exit.Unsafe, Err: err}
 	case err != nil:
 		return err
 	case failed > 0:
@@ -234,9 +245,16 @@ func (f *leagueFlags) page(cmd *cobra.Command) error {
 	if err != nil {
 		return err
 	}
-	finding := l.Finding()
-	fmt.Fprintf(cmd.OutOrStdout(), "%s.\npage: %s\n", cmp.Or(finding, "INVALID: no row holds; the page says why"), path)
-	if finding == "" {
+	out, finding, losses := cmd.OutOrStdout(), l.Finding(), l.Losses()
+	fmt.Fprintf(out, "%s.\n", cmp.Or(finding, "INVALID: no row is valid; the page says why"))
+	for _, loss := range losses {
+		fmt.Fprintf(out, "UNSAFE: %s\n", loss)
+	}
+	fmt.Fprintf(out, "page: %s\n", path)
+	switch {
+	case len(losses) > 0:
+		return exit.Error{Code: exit.Unsafe}
+	case finding == "":
 		return exit.Error{Code: exit.Invalid}
 	}
 	return nil

@@ -29,7 +29,8 @@ func Product() product.Product {
 		Name: "nats", Title: "NATS JetStream", Programs: []string{"nats-server"},
 		Install: "go install github.com/nats-io/nats-server/v2@latest, with Go's folder of programs on PATH",
 		Version: version, Nodes: 3, Ports: 3,
-		Promise: "synced to the disks of a majority",
+		Promise:  "synced to the disks of a majority",
+		Hardened: "`sync_interval: always` (NATS 2.10 and later)",
 		New: func(p product.Place) (product.Cluster, error) {
 			found, err := version(context.Background())
 			return &cluster{place: p, sync: syncOf(found)}, err

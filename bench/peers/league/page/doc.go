@@ -14,4 +14,5 @@
 //     is hollow in the figure, and no sentence is made from it. When none holds the page is stamped (L9).
 //  3. Losses do not keep a row from holding: how long clients wait, and what is gone then, stand side by side.
 //  4. A trial that did not end counts as longer than all that did.
+//  5. The headline compares equal failure-detection timeouts. The first screen names the changed durability settings.
 package page

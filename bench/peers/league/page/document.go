@@ -20,7 +20,7 @@ func (l *League) figure() plot.Figure {
 		Name:  figureName,
 		Title: "Longest time without an acknowledgement, by server and fault (a dot a trial; log scale)",
 		Settings: []string{
-			"default settings", fmt.Sprintf("tuned to miss a leader after %g s, or as soon as it can", league.Election.Seconds()),
+			settingsText(false, 0), settingsText(true, league.Election) + l.otherTimeouts(),
 		},
 	}
 	for _, name := range servers {
@@ -29,6 +29,9 @@ func (l *League) figure() plot.Figure {
 	var panels []plot.ServerPanel
 	for _, kind := range l.faults() {
 		p := plot.ServerPanel{Kind: kind, Title: wordsOf(kind).head}
+		if len(panels) > 0 {
+			p.Title = shortHead(kind)
+		}
 		for _, r := range l.under(kind) {
 			row := plot.ServerRow{
 				Server: slices.Index(servers, r.Server), Ms: r.sample(), Endless: len(r.Endless), Lost: r.Lost, Void: !r.holds(),
@@ -43,19 +46,30 @@ func (l *League) figure() plot.Figure {
 	return plot.ServerWaits(o, panels)
 }
 
+// otherTimeouts names the servers that do not allow the common timeout, for a legend.
+func (l *League) otherTimeouts() (text string) {
+	for _, name := range l.servers() {
+		if timeout := l.timeout(name); timeout != league.Election {
+			text += fmt.Sprintf(" (%s: %s)", l.of(name).Title, seconds(timeout))
+		}
+	}
+	return text
+}
+
 // document is the page.
 func (l *League) document() page.Document {
 	d := page.Document{
 		Title:  l.Finding(),
 		Kicker: "raftmark · the failover league · " + l.latest().UTC().Format("January 2006"),
-		Lead:   l.lead(), VectorsOnly: true,
+		Lead:   strings.TrimSpace(l.lead() + " " + l.durability()), VectorsOnly: true,
 	}
 	void := len(l.void())
 	if d.Title == "" {
 		d.Stamp, d.Reasons = "INVALID", []string{
 			fmt.Sprintf("No row %s holds. The first of the reasons: %s.", wordsOf(l.rows[0].Fault).when, l.rows[0].Void),
-			"Do not quote numbers from this page.",
+			"Do not quote outages from this page.",
 		}
+		d.Reasons = append(d.Reasons, l.Losses()...)
 	}
 	if void > 0 {
 		d.First = append(d.First, page.Paragraph(fmt.Sprintf("%d of %s do not hold: they are hollow in the figure, and no "+
@@ -66,6 +80,9 @@ func (l *League) document() page.Document {
 			plural(l.machineKinds(), "kind") + " of machine",
 		}
 	}
+	if d.Stamp == "" {
+		d.First = append(d.First, page.Table{Table: l.overview(l.ownPage)}, page.List{Items: l.caveats()})
+	}
 	d.First = append(d.First, page.Figure{
 		Figure:  l.figure(),
 		Finding: "How long clients of each server wait, by what happens to its leader",
@@ -75,13 +92,6 @@ func (l *League) document() page.Document {
 			"was acknowledged and is gone.",
 		Not: "How fast the servers are, and what a network between them adds.",
 	})
-	var sentences []string
-	if d.Stamp == "" {
-		for _, name := range l.servers() {
-			sentences = append(sentences, l.of(name).Title+": "+l.sentence(name))
-		}
-		d.First = append(d.First, page.List{Items: sentences})
-	}
 	d.Sections = l.sections()
 	return d
 }
@@ -106,9 +116,11 @@ func (l *League) sections() []page.Section {
 		sections = append(sections, list("odd", "What was odd", odd))
 	}
 	method := []string{
-		"Each server runs as so many nodes as its makers advise, as processes on one machine; they, and the clients, share it.",
+		"All nodes and the client are processes on one host. The node counts are the league's choice, and not always what " +
+			"a server's documentation recommends: " + l.nodeCounts() + ".",
 		"One client for all servers offers 200 writes a second on a schedule that does not wait for answers.",
-		"A wait is the longest time between two acknowledgements around a fault. It is no timeout of the client's.",
+		"An outage is the longest time between two acknowledgements around a fault. It includes the time that the client " +
+			"takes to find a node that serves.",
 		"Each acknowledged write is read back at the end of its row; one that is gone is lost.",
 		"The median is of the trials there are; its interval needs six of them.",
 	}
@@ -120,4 +132,15 @@ func (l *League) sections() []page.Section {
 			{Href: DataFile, Text: DataFile + ": all rows, with each trial"},
 			{Href: "figures/" + figureName + ".csv", Text: "what is drawn, for a spreadsheet"},
 		}}})
+}
+
+// nodeCounts lists the size of each server's cluster.
+func (l *League) nodeCounts() string {
+	var counts []string
+	for _, name := range l.servers() {
+		if p := l.of(name); p.Nodes > 0 {
+			counts = append(counts, fmt.Sprintf("%s %d", p.Title, p.Nodes))
+		}
+	}
+	return listed(counts)
 }

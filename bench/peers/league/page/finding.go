@@ -5,9 +5,10 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
+	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/peers/league"
-	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/reports/stat"
 	"github.com/raftmark/raftmark/reports/table"
 )
@@ -27,10 +28,10 @@ func (l *League) faults() (kinds []string) {
 	return kinds
 }
 
-// servers are those that were measured: who waits least after the first fault, with its defaults, is first.
+// servers are those that were measured: first those of the headline, by their median outage, then the others.
 func (l *League) servers() (names []string) {
-	ranked := l.ranked()
-	for _, r := range append(ranked, l.rows...) {
+	first := l.rows[0].Fault
+	for _, r := range slices.Concat(l.ranked(first, l.equalTimeout), l.ranked(first, defaultTimeout), l.rows) {
 		if !slices.Contains(names, r.Server) {
 			names = append(names, r.Server)
 		}
@@ -38,47 +39,60 @@ func (l *League) servers() (names []string) {
 	return names
 }
 
-// ranked are the rows with default settings under the first fault that hold, by their medians.
-func (l *League) ranked() []*Row {
-	rows := slices.DeleteFunc(l.under(l.rows[0].Fault), func(r *Row) bool { return r.Tuned || !r.holds() })
+// equalTimeout reports whether the server of a row ran with the league's common failure-detection timeout.
+func (l *League) equalTimeout(r *Row) bool { return r.Tuned && l.timeout(r.Server) == league.Election }
+
+func defaultTimeout(r *Row) bool { return !r.Tuned }
+
+// timeout is the failure-detection timeout that the league sets for a server.
+func (l *League) timeout(server string) time.Duration {
+	return max(league.Election, l.of(server).TimeoutMin)
+}
+
+// ranked are the wanted, valid rows of a fault, by their medians.
+func (l *League) ranked(kind string, wanted func(*Row) bool) []*Row {
+	rows := slices.DeleteFunc(l.under(kind), func(r *Row) bool { return !wanted(r) || !r.holds() })
 	slices.SortStableFunc(rows, func(a, b *Row) int { return cmp.Compare(a.median(), b.median()) })
 	return rows
 }
 
-// Finding says in a sentence what clients wait, as a title; "" when no row holds.
+// Finding is the headline: the outages with equal timeouts, or with default timeouts if there are no such rows. It is ""
+// if there is no valid row to make it from.
 func (l *League) Finding() string {
-	ranked := l.ranked()
+	kind := l.rows[0].Fault
+	ranked, condition := l.ranked(kind, l.equalTimeout), "With failure detection set to "+seconds(league.Election)
+	if len(ranked) == 0 {
+		ranked, condition = l.ranked(kind, defaultTimeout), "With default timeouts, which differ by server"
+	}
 	if len(ranked) == 0 {
 		return ""
 	}
-	kind, _ := faultkind.Find(ranked[0].Fault)
-	if len(ranked) == 1 {
-		r := ranked[0]
-		return fmt.Sprintf("%s, and clients of %s wait %s", kind.Order, l.of(r.Server).Title, r.spoken())
-	}
+	text := fmt.Sprintf("%s, the median outage %s is ", condition, wordsOf(kind).when)
 	first, last := ranked[0], ranked[len(ranked)-1]
-	if alike(first, last) {
-		return fmt.Sprintf("%s, and clients wait %s to %s, whichever server it is", kind.Order, first.spoken(), last.spoken())
+	switch {
+	case first == last:
+		return text + first.spoken() + " (" + l.level(ranked) + ")"
+	case alike(first, last):
+		return text + first.spoken() + " to " + last.spoken() + "; the ranking is inconclusive"
 	}
+	text += first.spoken() + " (" + l.level(ranked) + ") to "
 	slices.Reverse(ranked)
-	slowest := l.level(ranked)
-	slices.Reverse(ranked)
-	return fmt.Sprintf("%s, and clients wait %s with %s, but %s with %s", kind.Order, first.spoken(), l.level(ranked),
-		last.spoken(), slowest)
+	return text + last.spoken() + " (" + l.level(ranked) + ")"
 }
 
 // level names the first of the ranked, with those that the trials cannot tell from it.
 func (l *League) level(ranked []*Row) string {
-	var names []string
-	for _, r := range ranked {
-		if r == ranked[0] || alike(ranked[0], r) {
-			names = append(names, l.of(r.Server).Title)
+	var others []string
+	for _, r := range ranked[1:] {
+		if alike(ranked[0], r) {
+			others = append(others, l.of(r.Server).Title)
 		}
 	}
-	if len(names) > 1 {
-		return names[0] + " (and much the same with " + listed(names[1:]) + ")"
+	name := l.of(ranked[0].Server).Title
+	if len(others) > 0 {
+		name += "; inconclusive against " + listed(others)
 	}
-	return names[0]
+	return name
 }
 
 // alike says whether the trials cannot tell two rows apart: their intervals overlap, or, of few trials, their ranges.
@@ -97,24 +111,57 @@ func (r *Row) spoken() string {
 	return spoken(r.median())
 }
 
-// lead is what follows the title: what tuning does, and what was lost.
+// lead follows the headline: the servers that it leaves out, and the outages after a silent failure.
 func (l *League) lead() string {
+	if len(l.ranked(l.rows[0].Fault, l.equalTimeout)) == 0 {
+		return ""
+	}
 	var parts []string
-	var tuned []float64
-	for _, r := range l.under(l.rows[0].Fault) {
-		if r.Tuned && r.holds() {
-			tuned = append(tuned, r.median())
+	if frozen := l.ranked(fault.LeaderPause, l.equalTimeout); len(frozen) > 0 && l.rows[0].Fault != fault.LeaderPause {
+		text := frozen[0].spoken()
+		if len(frozen) > 1 {
+			text += " to " + frozen[len(frozen)-1].spoken()
+		}
+		parts = append(parts, "When the leader is frozen, so that only a timeout can detect the failure, it is "+text+".")
+	}
+	var unequal []string
+	for _, name := range l.servers() {
+		if p := l.of(name); p.Tuned == "" {
+			unequal = append(unequal, p.Title+" (timeout not configurable)")
+		} else if l.timeout(name) != league.Election {
+			unequal = append(unequal, p.Title+" (minimum "+seconds(p.TimeoutMin)+")")
 		}
 	}
-	if len(tuned) > 0 {
-		text := spoken(slices.Min(tuned))
-		if most := spoken(slices.Max(tuned)); most != text {
-			text += " to " + most
-		}
-		parts = append(parts, fmt.Sprintf("Told to miss a silent leader after %g s, or as soon as they can, they take %s.",
-			league.Election.Seconds(), text))
+	if len(unequal) > 0 {
+		parts = append(parts, "Left out of this comparison: "+listed(unequal)+".")
 	}
-	return strings.Join(append(parts, l.losses()), " ")
+	return strings.Join(parts, " ")
+}
+
+// durability says which servers lost acknowledged writes, and which did not run with the shipped durability settings.
+func (l *League) durability() string {
+	var hardened []string
+	for _, name := range l.servers() {
+		if p := l.of(name); p.Hardened != "" {
+			hardened = append(hardened, p.Title)
+		}
+	}
+	if len(hardened) == 0 {
+		return l.losses()
+	}
+	return fmt.Sprintf("%d of %s ran with stricter durability settings than they ship with: %s. %s The rows of those "+
+		"servers say nothing about their shipped settings, with which they can lose acknowledged writes.", len(hardened),
+		plural(len(l.servers()), "server"), listed(hardened), l.losses())
+}
+
+// Losses returns a line for each row that lost acknowledged writes, whether or not its outages are valid.
+func (l *League) Losses() (lines []string) {
+	for _, r := range l.rows {
+		if r.Lost > 0 {
+			lines = append(lines, fmt.Sprintf("%s: lost %d of %d acknowledged writes", l.called(r), r.Lost, r.Acked))
+		}
+	}
+	return lines
 }
 
 // losses says which servers lost what they had acknowledged.
@@ -127,7 +174,7 @@ func (l *League) losses() string {
 			unsure = append(unsure, l.of(name).Title)
 		}
 	}
-	text := "No acknowledged write was lost"
+	text := "In these trials no acknowledged write was lost"
 	if len(lost) > 0 {
 		text = "Of the writes that they had acknowledged, " + listed(lost)
 		if len(lost) < len(l.servers()) {
@@ -178,40 +225,4 @@ func (k kept) String() string {
 	default:
 		return "all " + table.Count(k.acked)
 	}
-}
-
-// sentence says how one server did.
-func (l *League) sentence(server string) string {
-	var parts []string
-	for _, r := range l.under(l.rows[0].Fault) {
-		if r.Server != server {
-			continue
-		}
-		text := "clients wait " + r.spokenOrVoid() + " " + wordsOf(r.Fault).when
-		if r.Tuned {
-			text = r.spokenOrVoid() + " when it is tuned"
-		}
-		parts = append(parts, text)
-	}
-	var longest *Row
-	for _, r := range l.rows {
-		if r.Server == server && r.Fault != l.rows[0].Fault && !r.Tuned && r.holds() &&
-			(longest == nil || r.median() > longest.median()) {
-			longest = r
-		}
-	}
-	if longest != nil {
-		parts = append(parts, "of the other faults it takes longest "+wordsOf(longest.Fault).when+": "+longest.spoken())
-	}
-	if k := l.kept(server); k.lost > 0 {
-		parts = append(parts, "of its acknowledged writes it "+k.String())
-	}
-	return strings.Join(parts, "; ") + "."
-}
-
-func (r *Row) spokenOrVoid() string {
-	if !r.holds() {
-		return "a time that is not known (" + r.Void + ")"
-	}
-	return r.spoken()
 }

@@ -18,7 +18,8 @@ import (
 // servers are those of the tests.
 var servers = []product.Product{
 	{Name: "raft", Title: "Raft", Promise: "synced to the disks of a majority", Tuned: "--election-timeout"},
-	{Name: "slow-copy", Title: "Slow Copy", Promise: "in the memory of the leader", Tuned: "down-after"},
+	{Name: "slow-copy", Title: "Slow Copy", Promise: "in the memory of the leader", Tuned: "down-after", Hardened: "sync always"},
+	{Name: "lease", Title: "Lease", Tuned: "ttl", TimeoutMin: 20 * time.Second},
 	{Name: "old", Title: "Old", Promise: "synced to the disks of a majority", Install: "apt install old"},
 }
 

@@ -4,12 +4,19 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/peers/league"
 	"github.com/raftmark/raftmark/bench/peers/league/page"
+)
+
+// The beginnings of a headline.
+const (
+	equal    = "With failure detection set to 1 s, the median outage when the leader is killed is "
+	defaults = "With default timeouts, which differ by server, the median outage when the leader is killed is "
 )
 
 // whole is a league of two servers, the one slow and forgetful.
@@ -26,24 +33,54 @@ func whole() []cell {
 func TestWhoWaitsAndWhatWasLost(t *testing.T) {
 	t.Parallel()
 	dir, l := made(t, whole()...)
-	const title = "Kill the leader, and clients wait 1.4 s with Raft, but 31 s with Slow Copy"
+	const title = equal + "1.1 s (Raft) to 2.0 s (Slow Copy)"
 	if got := l.Finding(); got != title {
 		t.Errorf("got the finding %q, want %q", got, title)
 	}
-	holds(t, dir, title, "Told to miss a silent leader after 1 s, or as soon as they can, they take 1.1 s to 2.0 s.",
+	holds(t, dir, title, "1 of 2 servers ran with stricter durability settings than they ship with: Slow Copy.",
+		"sync always",
 		"Slow Copy 3.2.1 (copy 4)",
 		"Of the writes that they had acknowledged, Slow Copy lost 15 of 10 000; the others lost none.",
-		"clients wait 31 s when the leader is killed; 2.0 s when it is tuned; of its acknowledged writes it lost 15 of "+
-			"10 000, when the leader is killed.",
-		"of the other faults it takes longest when all nodes lose power: 2.5 s", "in the memory of the leader",
+		"in the memory of the leader",
 		"raftmark-peers league --servers slow-copy --faults leader-kill --trials 20", "Example")
 	markdown := read(t, dir, "README.md")
-	if !strings.HasPrefix(markdown, "# A league\n\n<!-- finding -->\n**Kill") ||
+	if !strings.HasPrefix(markdown, "# A league\n\n<!-- finding -->\n**With") ||
 		!strings.Contains(markdown, "\n<!-- /finding -->\n\nMine.\n\n<!-- rows -->\n|") || strings.Contains(markdown, "old\n") {
 		t.Errorf("got the README\n%s", markdown)
 	}
 	if !strings.Contains(markdown, "[Slow Copy](slow-copy.md)") {
 		t.Error("the README does not lead to the page of a server")
+	}
+}
+
+// The headline compares equal timeouts only, and the sentence about frozen leaders comes from frozen leaders.
+func TestHeadlineComparesEqualTimeouts(t *testing.T) {
+	t.Parallel()
+	dir, l := made(t, append(whole(),
+		cell{server: "old", settings: "default", waits: around(100, 20)},
+		cell{server: "lease", settings: "tuned", waits: around(23000, 20)},
+		cell{server: "raft", settings: "default", fault: fault.LeaderPause, waits: around(260, 5)},
+		cell{server: "raft", settings: "tuned", fault: fault.LeaderPause, waits: around(1700, 5)},
+		cell{server: "slow-copy", settings: "tuned", fault: fault.LeaderPause, waits: around(4000, 5)})...)
+	if got, want := l.Finding(), equal+"1.1 s (Raft) to 2.0 s (Slow Copy)"; got != want {
+		t.Errorf("got the finding %q, want %q", got, want)
+	}
+	holds(t, dir, "only a timeout can detect the failure, it is 1.7 s to 4.0 s.", "Old (timeout not configurable)",
+		"Lease (minimum 20 s)", "at 20 s: 23.0 s", "limited by that timeout: Raft, default timeout, when the leader is frozen.")
+}
+
+// The first screen names the servers whose durability settings the league changes.
+func TestHardenedServers(t *testing.T) {
+	t.Parallel()
+	var hardened []string
+	for _, p := range league.Products() {
+		if p.Hardened != "" {
+			hardened = append(hardened, p.Name)
+		}
+	}
+	slices.Sort(hardened)
+	if want := []string{"nats", "patroni", "redis", "rediscluster"}; !slices.Equal(hardened, want) {
+		t.Errorf("got %v, want %v", hardened, want)
 	}
 }
 
@@ -83,12 +120,12 @@ func TestMeasuredElsewhere(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	const want = "Kill the leader, and clients wait 0.70 s with Raft, but 31 s with Slow Copy"
+	const want = equal + "2.0 s (Slow Copy)"
 	if got := drawn(t, dir).Finding(); got != want {
 		t.Errorf("got the finding %q, want %q", got, want)
 	}
-	holds(t, dir, "Raft lost 7 of", // which no earlier row makes undone
-		"May 2026, by raftmark v1.2.3 and v1.2.4")
+	holds(t, dir, "700 ms", "31.0 s", "Raft lost 7 of", // which no earlier row makes undone
+		"May 2026, by raftmark v1.2.4 and v1.2.3")
 	if rows := strings.Count(read(t, dir, page.DataFile), `{"server":`); rows != len(whole())+1 {
 		t.Errorf("%d rows, want those that were published and a new one", rows)
 	}
@@ -97,12 +134,12 @@ func TestMeasuredElsewhere(t *testing.T) {
 func TestRowsOfABusyMachineSayNothing(t *testing.T) {
 	t.Parallel()
 	cells := whole()
-	cells[0].lateMs, cells[3].lateMs = 45, 4 // which is less than a hundredth of its wait
+	cells[1].lateMs, cells[3].lateMs = 45, 4 // which is less than a hundredth of its wait
 	dir, l := made(t, cells...)
-	if got, want := l.Finding(), "Kill the leader, and clients of Raft wait 1.4 s"; got != want {
+	if got, want := l.Finding(), equal+"1.1 s (Raft)"; got != want {
 		t.Errorf("got the finding %q, want %q", got, want)
 	}
-	holds(t, dir, "the machine was too busy: the load generator was 45 ms late", "not valid", "they take 1.1 s to 2.0 s")
+	holds(t, dir, "the machine was too busy: the load generator was 45 ms late", "not valid")
 	for i := range cells {
 		cells[i].lateMs = 45
 	}
@@ -122,8 +159,8 @@ func TestMissingRowsAreNamed(t *testing.T) {
 		t.Fatal(err)
 	}
 	drawn(t, dir)
-	holds(t, dir, "Old: no old here; apt install old.", "Raft, tuned settings, when all nodes lose power.",
-		"Slow Copy, default settings, when all nodes lose power: its nodes did not serve.")
+	holds(t, dir, "Old: no old here; apt install old.", "Raft, 1 s timeout, when all nodes lose power.",
+		"Slow Copy, default timeout, when all nodes lose power: its nodes did not serve.")
 }
 
 func TestTrialsThatDidNotEnd(t *testing.T) {
@@ -133,7 +170,7 @@ func TestTrialsThatDidNotEnd(t *testing.T) {
 		server: "raft", settings: "default", waits: []float64{1000, 180_000, 170_000}, planned: 20,
 		notes: []string{strings.Replace(given, "%", "2", 1), strings.Replace(given, "%", "3", 1)},
 	})
-	if got, want := l.Finding(), "Kill the leader, and clients of Raft wait more than 170 s"; got != want {
+	if got, want := l.Finding(), defaults+"more than 170 s (Raft)"; got != want {
 		t.Errorf("got the finding %q, want %q", got, want)
 	}
 	holds(t, dir, "3 of 20", "> 170 s", "1.00 s to > 180 s")
@@ -146,7 +183,7 @@ func TestWaitsThatLastAsLongAsTheFault(t *testing.T) {
 	dir, l := made(t,
 		cell{server: "raft", settings: "default", fault: fault.LeaderDiskStall, waits: waits, healedMs: 10_000},
 		cell{server: "old", settings: "default", fault: fault.PowerLoss, waits: waits, healedMs: 500})
-	if got, want := l.Finding(), "Kill all nodes at once, and clients of Old wait 10 s"; got != want {
+	if got, want := l.Finding(), "when all nodes lose power is 10 s (Old)"; !strings.HasSuffix(got, want) {
 		t.Errorf("got the finding %q, want %q", got, want)
 	}
 	holds(t, dir, "> 10.0 s", "2.00 s to > 10.0 s", "2.00 s to 10.1 s")
@@ -159,14 +196,14 @@ func TestServersThatTrialsCannotTellApart(t *testing.T) {
 		second, third float64
 		want          string
 	}{
-		{1010, 1020, "clients wait 1.0 s to 1.0 s, whichever server it is"},
-		{1010, 9000, "clients wait 1.0 s with Raft (and much the same with Slow Copy), but 9.0 s with Old"},
-		{8900, 9000, "clients wait 1.0 s with Raft, but 9.0 s with Old (and much the same with Slow Copy)"},
+		{1010, 1020, "1.0 s to 1.0 s; the ranking is inconclusive"},
+		{1010, 9000, "1.0 s (Raft; inconclusive against Slow Copy) to 9.0 s (Old)"},
+		{8900, 9000, "1.0 s (Raft) to 9.0 s (Old; inconclusive against Slow Copy)"},
 	} {
 		_, l := made(t, cell{server: "raft", settings: "default", waits: around(1000, 20)},
 			cell{server: "slow-copy", settings: "default", waits: around(c.second, 20)},
 			cell{server: "old", settings: "default", waits: around(c.third, 20)})
-		if got := l.Finding(); got != "Kill the leader, and "+c.want {
+		if got := l.Finding(); got != defaults+c.want {
 			t.Errorf("got the finding %q, want one that ends in %q", got, c.want)
 		}
 	}

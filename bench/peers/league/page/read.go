@@ -81,7 +81,7 @@ func (l *League) sort(place func(*Row) int) {
 	faults := league.Faults()
 	slices.SortStableFunc(l.rows, func(a, b *Row) int {
 		return cmp.Or(slices.Index(faults, a.Fault)-slices.Index(faults, b.Fault), place(a)-place(b),
-			strings.Compare(a.settings(), b.settings()))
+			strings.Compare(l.settings(a), l.settings(b)))
 	})
 }
 

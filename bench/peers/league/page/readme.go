@@ -7,7 +7,7 @@ import (
 
 // Fill returns a Markdown page with its marked parts written anew:
 //
-//	<!-- finding --> what was found, the figure, a sentence a server <!-- /finding -->
+//	<!-- finding --> the headline, the overview and the chart <!-- /finding -->
 //	<!-- rows --> the tables <!-- /rows -->
 func (l *League) Fill(markdown []byte) []byte {
 	text := string(markdown)
@@ -27,27 +27,21 @@ func (l *League) markdownFinding() string {
 	if title == "" {
 		fmt.Fprintf(&b, "**INVALID: no row %s holds.** The first of the reasons: %s.\n", wordsOf(l.rows[0].Fault).when, l.rows[0].Void)
 	} else {
-		fmt.Fprintf(&b, "**%s.** %s\n", title, l.lead())
+		fmt.Fprintln(&b, strings.TrimSpace("**"+title+".** "+l.lead()))
 	}
-	f := l.figure()
-	fmt.Fprintf(&b, "\n![%s](%s/%s.svg)\n", f.Title, figuresDir, figureName)
-	if title == "" {
-		return b.String()
+	fmt.Fprintf(&b, "\n%s\n", l.durability())
+	if title != "" {
+		fmt.Fprintf(&b, "\n%s\n- %s\n", l.overview(markdownPage).Markdown(), strings.Join(l.caveats(), "\n- "))
 	}
-	b.WriteString("\n")
-	for _, name := range l.servers() {
-		fmt.Fprintf(&b, "- [%s](%s.md): %s", l.of(name).Title, name, l.sentence(name))
-		if l.kept(name).lost > 0 {
-			fmt.Fprintf(&b, " [What its makers say of it](%s.md).", name)
-		}
-		b.WriteString("\n")
-	}
+	fmt.Fprintf(&b, "\n![%s](%s/%s.svg)\n", l.figure().Title, figuresDir, figureName)
 	return b.String()
 }
 
+func markdownPage(server string) string { return server + ".md" }
+
 func (l *League) markdownRows() string {
 	var b strings.Builder
-	b.WriteString(l.promises(func(server string) string { return server + ".md" }).Markdown())
+	b.WriteString(l.promises(markdownPage).Markdown())
 	first := l.under(l.rows[0].Fault)
 	b.WriteString("\n" + l.rowsTable(first).Markdown())
 	if others := l.rows[len(first):]; len(others) > 0 {
@@ -60,6 +54,10 @@ func (l *League) markdownRows() string {
 		if len(part.items) > 0 {
 			fmt.Fprintf(&b, "\n%s:\n\n- %s\n", part.head, strings.Join(part.items, "\n- "))
 		}
+	}
+	if warned := len(l.odd()); warned > 0 {
+		fmt.Fprintf(&b, "\nThe benchmark's own validity checks, which are stricter than the league's, objected to %d of %s: "+
+			"[index.html](index.html#odd) lists them.\n", warned, plural(len(l.rows), "row"))
 	}
 	return b.String()
 }

@@ -13,9 +13,9 @@ import (
 
 // Row is one server with its settings under one fault: what is published of a cell.
 type Row struct {
-	Server  string `json:"server"`  // the name of its product
-	Version string `json:"version"` // of its programs
-	Tuned   bool   `json:"tuned,omitempty"`
+	Server  string `json:"server"`          // the name of its product
+	Version string `json:"version"`         // of its programs
+	Tuned   bool   `json:"tuned,omitempty"` // the league set its failure-detection timeout
 	Fault   string `json:"fault"`
 	Planned int    `json:"planned"` // trials
 	// WaitsMs is the longest time without an acknowledgement in each trial. Endless are the trials, from 1, in which it
@@ -54,12 +54,14 @@ func (m Machine) String() string {
 	return text
 }
 
-// settings is what a row calls them.
-func (r *Row) settings() string {
-	if r.Tuned {
-		return "tuned"
+// settings names the failure-detection timeout of a row.
+func (l *League) settings(r *Row) string { return settingsText(r.Tuned, l.timeout(r.Server)) }
+
+func settingsText(set bool, timeout time.Duration) string {
+	if set {
+		return seconds(timeout) + " timeout"
 	}
-	return "default"
+	return "default timeout"
 }
 
 // is says whether the row is that of a server, with its settings, under a fault.

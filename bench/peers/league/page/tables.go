@@ -16,7 +16,7 @@ import (
 func (l *League) rowsTable(rows []*Row) *table.Table {
 	t := &table.Table{Columns: []table.Column{
 		{Name: "server", Text: true}, {Name: "settings", Text: true}, {Name: "fault", Text: true}, {Name: "trials"},
-		{Name: "median wait"}, {Name: "95 % interval"}, {Name: "shortest to longest"}, {Name: "acknowledged"}, {Name: "lost"},
+		{Name: "median outage"}, {Name: "95 % interval"}, {Name: "shortest to longest"}, {Name: "acknowledged"}, {Name: "lost"},
 	}}
 	for _, r := range rows {
 		trials := fmt.Sprint(len(r.WaitsMs))
@@ -37,7 +37,7 @@ func (l *League) rowsTable(rows []*Row) *table.Table {
 		case r.Unsure:
 			lost.Text = "not known"
 		}
-		t.Add(table.Of(l.of(r.Server).Title+" "+r.Version), table.Of(r.settings()), table.Of(wordsOf(r.Fault).head),
+		t.Add(table.Of(l.of(r.Server).Title+" "+r.Version), table.Of(l.settings(r)), table.Of(wordsOf(r.Fault).head),
 			table.Of(trials), median, table.Of(interval), table.Of(span), table.Of(table.Count(r.Acked)), lost)
 	}
 	const intervals = 5 // which small samples have not
@@ -53,8 +53,8 @@ func (l *League) rowsTable(rows []*Row) *table.Table {
 // promises is what each server promised, what it kept, and what repeats its rows.
 func (l *League) promises(link func(server string) string) *table.Table {
 	t := &table.Table{Columns: []table.Column{
-		{Name: "server", Text: true}, {Name: "an acknowledged write is", Text: true}, {Name: "kept", Text: true},
-		{Name: "tuned by", Text: true}, {Name: "to repeat its first rows", Text: true},
+		{Name: "server", Text: true}, {Name: "as configured here, an acknowledged write is", Text: true}, {Name: "kept", Text: true},
+		{Name: "timeout set by", Text: true}, {Name: "to repeat its first rows", Text: true},
 	}}
 	for _, name := range l.servers() {
 		p := l.of(name)
@@ -65,7 +65,7 @@ func (l *League) promises(link func(server string) string) *table.Table {
 		}
 		tuned := p.Tuned
 		if tuned == "" {
-			tuned = "nothing can be set"
+			tuned = "not configurable"
 		}
 		t.Add(table.Cell{Text: p.Title + " " + listed(l.versions(name)), Href: link(name)}, table.Of(p.Promise), cell,
 			table.Of(tuned), table.Of("`"+l.command(name)+"`"))
@@ -122,7 +122,7 @@ func (l *League) absent() (items []string) {
 		if !slices.ContainsFunc(l.rows, same) || slices.ContainsFunc(l.rows, here) {
 			continue
 		}
-		g := gap{c.Product.Title + ", " + c.Settings() + " settings", l.missing[c.Name()]}
+		g := gap{c.Product.Title + ", " + settingsText(c.Tuned, l.timeout(c.Product.Name)), l.missing[c.Name()]}
 		if under[g] == nil {
 			gaps = append(gaps, g)
 		}
@@ -168,7 +168,7 @@ func (l *League) odd() (items []string) {
 
 // called names a row.
 func (l *League) called(r *Row) string {
-	return fmt.Sprintf("%s, %s settings, %s", l.of(r.Server).Title, r.settings(), wordsOf(r.Fault).when)
+	return fmt.Sprintf("%s, %s, %s", l.of(r.Server).Title, l.settings(r), wordsOf(r.Fault).when)
 }
 
 // latest is when the last row was measured.

@@ -1,9 +1,11 @@
 package page
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"strings"
+	"time"
 
 	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/peers/league"
@@ -55,6 +57,17 @@ func wordsOf(kind string) faultWords {
 	name := strings.ReplaceAll(kind, "-", " ")
 	return faultWords{name, "after " + name, k.Does}
 }
+
+// shortHead is the title of a small panel, seven of which share the width of the chart.
+func shortHead(kind string) string {
+	return cmp.Or(map[string]string{
+		fault.LeaderShutdown: "SIGTERM", fault.LeaderPause: "Frozen", fault.PowerLoss: "Power loss",
+		fault.LeaderDiskStall: "Disk hangs", fault.LeaderDiskSlow: "Slow disk", fault.HostLoss: "Host lost",
+		fault.LeaderIsolate: "Cut off",
+	}[kind], wordsOf(kind).head)
+}
+
+func seconds(d time.Duration) string { return fmt.Sprintf("%g s", d.Seconds()) }
 
 // spoken writes milliseconds as one says them: two digits, in seconds from a tenth of one on.
 func spoken(ms float64) string {

@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"slices"
 	"text/template"
+	"time"
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
@@ -30,9 +31,11 @@ func Product() product.Product {
 		Programs: []string{"patroni", programs() + "/postgres", "etcd"},
 		Install:  "apt install patroni postgresql etcd-server",
 		Version:  version, Nodes: 3, Ports: 4,
-		Promise: "synced to the disks of the primary and of one synchronous standby",
-		Tuned:   "ttl 20, loop_wait 1, retry_timeout 3: the lowest that Patroni's documentation allows",
-		New:     newCluster,
+		Promise:    "synced to the disks of the primary and of one synchronous standby",
+		Tuned:      "ttl 20, loop_wait 1, retry_timeout 3: the lowest that Patroni's documentation allows",
+		TimeoutMin: 20 * time.Second,
+		Hardened:   "`synchronous_mode`, `synchronous_mode_strict`",
+		New:        newCluster,
 	}
 }
 

@@ -26,6 +26,10 @@ type Product struct {
 	// Tuned says in a few words what is set in the place of the defaults to miss a leader after Place.Election; "" when
 	// nothing can be, and there is only the row of the defaults.
 	Tuned string
+	// TimeoutMin is the shortest failure-detection timeout that the server allows; 0 if it has no relevant minimum.
+	TimeoutMin time.Duration
+	// Hardened lists the durability settings that the league changes from the shipped ones, in all rows; "" if none.
+	Hardened string
 	// New returns a cluster that has not been started.
 	New func(Place) (Cluster, error)
 }

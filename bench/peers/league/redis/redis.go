@@ -22,8 +22,9 @@ func Product() product.Product {
 		Name: "redis", Title: "Redis Sentinel", Programs: []string{"redis-server", "redis-sentinel"},
 		Install: "apt install redis-server redis-sentinel",
 		Version: product.VersionOf("redis-server", "--version"), Nodes: 3, Ports: 2,
-		Promise: "synced by the primary and one of two replicas; before Redis 7.2 the replica has only received it",
-		Tuned:   "down-after-milliseconds",
+		Promise:  "synced by the primary and one of two replicas; before Redis 7.2 the replica has only received it",
+		Tuned:    "down-after-milliseconds",
+		Hardened: "`appendonly yes`, `appendfsync always`, `min-replicas-to-write 1`, `WAITAOF` after each write",
 		New: func(p product.Place) (product.Cluster, error) {
 			return &cluster{place: p, Nodes: redisconn.NewNodes()}, nil
 		},

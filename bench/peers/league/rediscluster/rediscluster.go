@@ -21,8 +21,9 @@ func Product() product.Product {
 		Name: "rediscluster", Title: "Redis Cluster", Programs: []string{"redis-server"},
 		Install: "apt install redis-server",
 		Version: product.VersionOf("redis-server", "--version"), Nodes: shard + 2, Ports: 2,
-		Promise: "synced by the master and one of two replicas; before Redis 7.2 the replica has only received it",
-		Tuned:   "cluster-node-timeout",
+		Promise:  "synced by the master and one of two replicas; before Redis 7.2 the replica has only received it",
+		Tuned:    "cluster-node-timeout",
+		Hardened: "`appendonly yes`, `appendfsync always`, `WAITAOF` after each write",
 		New: func(p product.Place) (product.Cluster, error) {
 			return &cluster{place: p, Nodes: redisconn.NewNodes()}, nil
 		},

@@ -1,0 +1,93 @@
+package page
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/raftmark/raftmark/bench/fault"
+	"github.com/raftmark/raftmark/bench/peers/league"
+	"github.com/raftmark/raftmark/bench/peers/league/client"
+	"github.com/raftmark/raftmark/reports/table"
+)
+
+// overview is the table of the first screen: median outages and changed settings, a row per server.
+func (l *League) overview(link func(server string) string) *table.Table {
+	type column struct {
+		kind  string
+		tuned bool
+	}
+	first := l.rows[0].Fault
+	columns := []column{{first, true}}
+	if first != fault.LeaderPause && len(l.under(fault.LeaderPause)) > 0 {
+		columns = append(columns, column{fault.LeaderPause, true})
+	}
+	columns = append(columns, column{first, false})
+	t := &table.Table{
+		Caption: "Median outage, with its 95 % confidence interval in brackets, or the range of fewer than six trials in " +
+			"parentheses. Where these overlap, the order of two servers is inconclusive.",
+		Columns: []table.Column{{Name: "server", Text: true}},
+	}
+	for _, c := range columns {
+		t.Columns = append(t.Columns, table.Column{Name: wordsOf(c.kind).head + ", " + settingsText(c.tuned, league.Election)})
+	}
+	t.Columns = append(t.Columns, table.Column{Name: "durability settings changed", Text: true})
+	for _, name := range l.servers() {
+		p := l.of(name)
+		row := []table.Cell{{Text: p.Title, Href: link(name)}}
+		for _, c := range columns {
+			row = append(row, table.Of(l.outage(name, c.tuned, c.kind)))
+		}
+		t.Add(append(row, table.Of(cmp.Or(p.Hardened, "none")))...)
+	}
+	return t
+}
+
+// outage is a cell of the overview.
+func (l *League) outage(server string, tuned bool, kind string) string {
+	i := slices.IndexFunc(l.rows, func(r *Row) bool { return r.is(server, tuned, kind) })
+	switch {
+	case i < 0 && tuned && l.of(server).Tuned == "":
+		return "not configurable"
+	case i < 0:
+		return "not measured"
+	case !l.rows[i].holds():
+		return "not valid"
+	}
+	r := l.rows[i]
+	text := r.wait() + " (" + r.span() + ")"
+	if interval := r.interval(); interval != "" {
+		text = r.wait() + " [" + interval + "]"
+	}
+	if tuned && !l.equalTimeout(r) {
+		text = "at " + seconds(l.timeout(server)) + ": " + text
+	}
+	return text
+}
+
+// clientBoundMax is the median, as a multiple of the client's timeout, up to which that timeout explains an outage.
+const clientBoundMax = 1.2
+
+// caveats are needed to read the overview and the chart.
+func (l *League) caveats() []string {
+	timeout := spoken(float64(client.SuspectAfter.Milliseconds()))
+	clientText := "The league's client tries other nodes after " + timeout + " without a reply, so it cannot observe a " +
+		"shorter outage if the leader is frozen or its host vanishes."
+	var bound []string
+	for _, r := range l.rows {
+		silent := r.Fault == fault.LeaderPause || r.Fault == fault.HostLoss
+		if silent && r.holds() && r.median() <= clientBoundMax*float64(client.SuspectAfter.Milliseconds()) {
+			bound = append(bound, l.called(r))
+		}
+	}
+	if len(bound) > 0 {
+		clientText += " These rows are limited by that timeout: " + strings.Join(bound, "; ") + "."
+	}
+	return []string{
+		"Rows with default timeouts compare the projects' choices of timeout, not their implementations. A shorter timeout " +
+			"fails over sooner, and replaces a leader that is only slow more often.",
+		"The common timeout is a different setting in each server, and some servers wait a random multiple of it. A " +
+			"server that reacts to closed connections replaces a killed leader without waiting for the timeout.",
+		clientText,
+	}
+}
