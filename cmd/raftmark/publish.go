@@ -33,7 +33,8 @@ result's report and data under its name; trends over commits; SHA256SUMS of ever
 
 A site is a function of the results in it: the same ones give the same bytes. Published again into the
 same folder, results are added, and none is changed. It needs no network and serves from any folder.
-Without DIR the pages are made again from what the site has.
+Without DIR the pages are made again from what the site has. A result that records no commit, or was
+measured with uncommitted changes, is published with a warning.
 
 --check says whether anything changed since, and whether each result can still be read.
 
@@ -93,6 +94,9 @@ func (f *publishFlags) run(cmd *cobra.Command, args []string) error {
 	}
 	for _, name := range p.Added {
 		cmd.Printf("added %s\n", name)
+	}
+	for _, warning := range p.Warnings {
+		cmd.PrintErrf("warning: %s\n", warning)
 	}
 	for _, fault := range p.Damaged {
 		cmd.Printf("DAMAGED %s\n", fault)

@@ -33,6 +33,8 @@ type Published struct {
 	Added   []string // names of those that were not there before
 	// Damaged says of each result that cannot be read any more why.
 	Damaged []string
+	// Warnings name the results of the site whose source code cannot be identified. They are published all the same.
+	Warnings []string
 }
 
 // ErrSource is wrapped by the error of a result, or a site, that cannot be used.
@@ -71,10 +73,24 @@ func Publish(out string, dirs []string, o Options) (*Published, error) {
 	for _, e := range entries {
 		if e.fault != nil {
 			p.Damaged = append(p.Damaged, e.name+": "+e.fault.Error())
+		} else if warning := untraceable(&e.result.Manifest); warning != "" {
+			p.Warnings = append(p.Warnings, e.name+" "+warning)
 		}
 	}
 	p.Results = len(entries) - len(p.Damaged)
 	return p, writeSums(out)
+}
+
+// untraceable says why readers cannot rebuild the program that measured a result; "" if they can.
+func untraceable(m *result.Manifest) string {
+	switch {
+	case m.Commit == "":
+		return fmt.Sprintf("records no commit (version %q): measure with a program built by make build in a git checkout",
+			m.Version)
+	case m.Dirty:
+		return "was measured with uncommitted changes: commit them and measure again"
+	}
+	return ""
 }
 
 // survey looks at everything before anything is written, and returns the names of the results.

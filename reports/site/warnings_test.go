@@ -1,0 +1,23 @@
+package site_test
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/reports/resulttest"
+	"github.com/raftmark/raftmark/reports/site"
+)
+
+func TestResultsWithoutACommitGetAWarning(t *testing.T) {
+	home := t.TempDir()
+	p := publish(t, filepath.Join(home, "site"), site.Options{},
+		makeResult(t, home, "a", resulttest.Options{}, func(m *result.Manifest) { m.Commit = "" }),
+		makeResult(t, home, "b", resulttest.Options{}, func(m *result.Manifest) { m.Dirty = true }),
+		makeResult(t, home, "c", resulttest.Options{}, nil))
+	if p.Results != 3 || len(p.Warnings) != 2 || !strings.HasPrefix(p.Warnings[0], "a records no commit") ||
+		!strings.HasPrefix(p.Warnings[1], "b was measured with uncommitted changes") {
+		t.Errorf("got %d results and the warnings %q, want 3, with warnings about a and b", p.Results, p.Warnings)
+	}
+}
