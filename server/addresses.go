@@ -19,6 +19,26 @@ import (
 //
 // The leader copies the second into the third, so a node that joins later finds every member without any setting. The
 // handshakes cover the time until then: while there is no leader, and while a new node replays old configurations.
+//
+// A member behind NAT announces addresses that no peer can use. So an announcement counts only if its peer address is
+// the one in use already, or the one in use has stopped working (see watchLinks).
+
+// announcement is what a node has announced.
+type announcement struct {
+	Peer
+	preferred bool // even if the peer address differs from the one in use
+}
+
+// announcements are those of this node and its peers.
+type announcements map[raft.NodeID]announcement
+
+// of returns the announced addresses of a member that count, given the peer address in use.
+func (a announcements) of(id raft.NodeID, inUse string) Peer {
+	if said := a[id]; said.preferred || said.Peer.Peer == inUse {
+		return said.Peer
+	}
+	return Peer{}
+}
 
 // or returns p with the addresses that it lacks taken from fallback.
 func (p Peer) or(fallback Peer) Peer {
@@ -37,8 +57,8 @@ func (p Peer) dialable() Peer {
 	return p
 }
 
-// announcement returns the addresses that this node sends in its handshakes.
-func (c Config) announcement() string {
+// ownAddresses returns the addresses that this node sends in its handshakes.
+func (c Config) ownAddresses() string {
 	if text := c.Peers[c.Node].dialable().Encode(); len(text) <= transport.AddressesBytesMax {
 		return text
 	}
@@ -46,12 +66,12 @@ func (c Config) announcement() string {
 }
 
 // peersOf returns the addresses of the members of a configuration.
-func (c *Config) peersOf(configuration raft.Configuration, announced map[raft.NodeID]Peer) map[raft.NodeID]Peer {
+func (c *Config) peersOf(configuration raft.Configuration, announced announcements) map[raft.NodeID]Peer {
 	peers := make(map[raft.NodeID]Peer, len(configuration.Members))
 	for i := range configuration.Members {
 		m := &configuration.Members[i]
 		logged, err := DecodePeer(m.Address)
-		p := c.Peers[m.ID].or(announced[m.ID]).or(logged)
+		p := c.Peers[m.ID].or(announced.of(m.ID, cmp.Or(c.Peers[m.ID].Peer, logged.Peer))).or(logged)
 		if err != nil && p.Peer == "" {
 			c.Logger.Warn("decoding the addresses of a member failed", "peer", uint64(m.ID), "err", err)
 		}
@@ -83,12 +103,17 @@ func (c *Config) toDial(peers map[raft.NodeID]Peer) map[raft.NodeID]string {
 }
 
 // readdressings returns the changes that bring the addresses in a configuration up to date.
-func readdressings(configuration raft.Configuration, announced map[raft.NodeID]Peer) []raft.Change {
+func (c *Config) readdressings(configuration raft.Configuration, announced announcements) []raft.Change {
 	var changes []raft.Change
 	for i := range configuration.Members {
 		m := &configuration.Members[i]
 		logged, _ := DecodePeer(m.Address) // an address that cannot be decoded is replaced
-		if now := announced[m.ID].or(logged).Encode(); now != logged.Encode() && len(now) <= raft.AddressBytesMax {
+		inUse := logged.Peer
+		if m.ID != c.Node {
+			inUse = cmp.Or(c.Peers[m.ID].Peer, inUse)
+		}
+		now := announced.of(m.ID, inUse).or(logged).Encode()
+		if now != logged.Encode() && len(now) <= raft.AddressBytesMax {
 			changes = append(changes, raft.Change{Kind: raft.Readdress, ID: m.ID, Address: now})
 		}
 	}
@@ -100,7 +125,7 @@ func (n *Node) recordAddresses() {
 	if !n.leads() {
 		return
 	}
-	changes := readdressings(n.members.Load().configuration, n.census.announced())
+	changes := n.config.readdressings(n.members.Load().configuration, n.census.announced())
 	if len(changes) == 0 {
 		return
 	}

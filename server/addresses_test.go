@@ -9,6 +9,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/storage"
 	"github.com/raftmark/raftmark/storage/pebble"
+	"github.com/raftmark/raftmark/transport"
 )
 
 // joinTCP starts a node that knows only its own addresses.
@@ -118,9 +119,27 @@ func TestPromotionNeedsConnectionsToTheVoters(t *testing.T) {
 		}
 		return strings.Contains(err.Error(), "and node 2 (")
 	})
+	awaitNotReady(t, nodes[4], "voters [2] in one direction only")
 	abort(t, nodes[2]) // a voter that is down does not stand in the way of its replacement
 	delete(nodes, 2)
 	if got := change(t, nodes, promote).Configuration; got != "1 2 3 4" {
 		t.Errorf("members %s, want 1 2 3 4", got)
+	}
+}
+
+// TestWorkingAddressIsKept: node 2 announces addresses that are valid only on its side of a NAT.
+func TestWorkingAddressIsKept(t *testing.T) {
+	logged, private := Peer{Peer: "host:1", Client: "host:2"}, Peer{Peer: "172.17.0.2:1", Client: "172.17.0.2:2"}
+	configuration := raft.Configuration{Members: []raft.Member{{ID: 2, Voter: true, Address: logged.Encode()}}}
+	for _, self := range []raft.NodeID{1, 2} {
+		c := Config{Node: self, Peers: map[raft.NodeID]Peer{self: private}}
+		s := newCensus(c, storage.Cluster{Joined: true})
+		s.noteAddresses(transport.Greeting{Node: 2, Standing: transport.Standing{Addresses: private.Encode()}}, true)
+		if changes := c.readdressings(configuration, s.announced()); len(changes) > 0 {
+			t.Errorf("node %d as the leader proposes %v", self, changes)
+		}
+		if got := c.peersOf(configuration, s.announced())[2]; self == 1 && got != logged {
+			t.Errorf("node 1 uses %v, want %v", got, logged)
+		}
 	}
 }

@@ -23,7 +23,7 @@ type census struct {
 
 	// addresses are those that this node and its peers have announced. The map is replaced, never changed: the replica's
 	// loop reads it, and must not wait for mu. moved has capacity 1, and is filled when it was replaced.
-	addresses atomic.Pointer[map[raft.NodeID]Peer]
+	addresses atomic.Pointer[announcements]
 	moved     chan struct{}
 
 	mu   sync.Mutex
@@ -50,7 +50,7 @@ type LeaseDispute struct {
 }
 
 func newCensus(c Config, of storage.Cluster) *census {
-	own := transport.Standing{ClusterID: of.ID, Founders: of.Founders, Addresses: c.announcement()}
+	own := transport.Standing{ClusterID: of.ID, Founders: of.Founders, Addresses: c.ownAddresses()}
 	if c.Lease > 0 {
 		own.LeaseMax = c.leaseMax()
 	}
@@ -58,7 +58,9 @@ func newCensus(c Config, of storage.Cluster) *census {
 		node: c.Node, lease: c.Lease, logger: c.Logger, own: own, said: map[raft.NodeID]said{}, trusted: true,
 		moved: make(chan struct{}, 1),
 	}
-	s.addresses.Store(&map[raft.NodeID]Peer{c.Node: c.Peers[c.Node].dialable()})
+	// A founder's own entry is the address that the others use. A node that joined was given one by the operator, which
+	// may differ: only another leader can find out that it has moved.
+	s.addresses.Store(&announcements{c.Node: {Peer: c.Peers[c.Node].dialable(), preferred: !of.Joined}})
 	return s
 }
 
@@ -113,7 +115,7 @@ func (s *census) compare(by transport.Greeting) error {
 }
 
 // announced returns the addresses that nodes have announced. The caller must not change the map.
-func (s *census) announced() map[raft.NodeID]Peer { return *s.addresses.Load() }
+func (s *census) announced() announcements { return *s.addresses.Load() }
 
 // noteAddresses keeps the addresses that an admitted node announces.
 func (s *census) noteAddresses(by transport.Greeting, member bool) {
@@ -122,11 +124,25 @@ func (s *census) noteAddresses(by transport.Greeting, member bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	before, known := s.announced()[by.Node]
-	if p == before || !known && !member && len(s.announced()) >= strangersMax+raft.MembersMax {
+	if p == before.Peer || !known && !member && len(s.announced()) >= strangersMax+raft.MembersMax {
 		return
 	}
+	s.setAnnouncement(by.Node, announcement{Peer: p, preferred: before.preferred})
+}
+
+// switchAddress changes from a member's logged addresses to its announced ones, or back.
+func (s *census) switchAddress(id raft.NodeID) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if said, known := s.announced()[id]; known {
+		s.setAnnouncement(id, announcement{Peer: said.Peer, preferred: !said.preferred})
+	}
+}
+
+// setAnnouncement needs mu.
+func (s *census) setAnnouncement(id raft.NodeID, said announcement) {
 	next := maps.Clone(s.announced())
-	next[by.Node] = p
+	next[id] = said
 	s.addresses.Store(&next)
 	select {
 	case s.moved <- struct{}{}:
@@ -205,7 +221,7 @@ func (s *census) follow(committed raft.Configuration) {
 		}
 	}
 	kept := maps.Clone(s.announced())
-	maps.DeleteFunc(kept, func(id raft.NodeID, _ Peer) bool { return committed.Removed(id) })
+	maps.DeleteFunc(kept, func(id raft.NodeID, _ announcement) bool { return committed.Removed(id) })
 	s.addresses.Store(&kept)
 	_ = s.compareLeases() // it is asked again
 }

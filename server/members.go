@@ -131,6 +131,7 @@ func (n *Node) followMembers() {
 	retry := time.NewTicker(n.config.Heartbeat)
 	defer retry.Stop()
 	var told map[raft.NodeID]string
+	links := oneWayLinks{}
 	for settled, hasLeader := false, false; ; {
 		select {
 		case <-n.replica.Done():
@@ -138,7 +139,8 @@ func (n *Node) followMembers() {
 		case <-n.membersChanged:
 		case <-n.census.moved:
 			n.refreshAddresses()
-		case <-retry.C:
+		case now := <-retry.C:
+			n.watchLinks(links, now)
 			n.updateReach()
 			if hasLeader = n.trackLeaderLoss(hasLeader); !hasLeader {
 				n.shunned.Store(n.timesRefused(transport.RefusedRemoved) > 0)

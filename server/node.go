@@ -48,6 +48,7 @@ type Node struct {
 	silenced       atomic.Bool                       // a peer refuses it for its disk, see muzzle
 	muzzle         *muzzle                           // wraps the transport
 	reach          *reachReports                     // wraps the muzzle: the transport of the replica
+	oneWayVoters   atomic.Pointer[[]raft.NodeID]     // see watchLinks
 	atLeaderLoss   atomic.Pointer[transport.Metrics] // see trackLeaderLoss
 
 	serving sync.WaitGroup // the accept loops and the watch of the replica

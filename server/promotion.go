@@ -71,16 +71,6 @@ func (r *reachReports) last(from raft.NodeID) reach {
 	return r.of[from]
 }
 
-// connectedPeers returns the peers that this node is connected to in both directions, or false if the transport does
-// not tell.
-func (n *Node) connectedPeers() ([]raft.NodeID, bool) {
-	t, ok := n.transport.(interface{ Connected() []raft.NodeID })
-	if !ok {
-		return nil, false
-	}
-	return t.Connected(), true
-}
-
 // updateReach renews this node's report.
 func (n *Node) updateReach() {
 	now := n.members.Load()

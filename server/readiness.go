@@ -29,12 +29,13 @@ func removed(s *raft.Status, refusedBy map[string]uint64) bool {
 // notReady returns why the node could not replace the next node that stops, or "" if it could. It names the cause
 // before the effect: a node with an expired certificate has no leader, too.
 func (n *Node) notReady(s *raft.Status, status *Status, now time.Time) string {
+	oneWay := n.oneWayVoters.Load()
 	certificate, hasPeers := status.Identity, len(s.Configuration.Members) != 1
 	switch {
 	case status.Removed:
 		return transport.RefusedRemoved.Advice()
 	case n.muzzle.silent():
-		return "quarantined: " + n.muzzle.reason().Advice() + n.awaited()
+		return "quarantined: " + n.muzzle.reason().Advice() + n.awaited() + n.claims.describe()
 	case certificate != nil && hasPeers && now.After(certificate.NotAfter):
 		return fmt.Sprintf("its certificate expired at %s: renew it with raftmark certs renew",
 			certificate.NotAfter.UTC().Format(time.RFC3339))
@@ -50,6 +51,8 @@ func (n *Node) notReady(s *raft.Status, status *Status, now time.Time) string {
 		return "no leader known" + n.refusals(status) + n.disconnected(s)
 	case s.Role == raft.Leader:
 		return leaderNotReady(s)
+	case oneWay != nil && len(*oneWay) > 0:
+		return fmt.Sprintf("it is connected to the voters %v in one direction only: check --peer on both sides", *oneWay)
 	case status.Disk.Low:
 		return "it cannot store new entries: " + status.Disk.NoRoom
 	default:

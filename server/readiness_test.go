@@ -56,13 +56,15 @@ func TestWipedFounderAcknowledgesNothing(t *testing.T) {
 		}
 		awaitNotReady(t, wiped, "must join under a new id")
 		eventually(t, "it is quarantined", wiped.silenced.Load)
+		abort(t, nodes[2])
+		wiped.claims.last.Store(nil) // as if the claims had stopped long ago
 		if s := wiped.replica.Status(); s.Role != raft.Follower || wiped.cleared() {
 			t.Errorf("late %v: role %v, cleared %v", late, s.Role, wiped.cleared())
 		}
 		c := dial(t, wiped.ClientAddr())
 		c.say("SET k v")
 		c.expect("-CLUSTERDOWN no leader; this attempt was not executed")
-		abort(t, wiped, nodes[2])
+		abort(t, wiped)
 	}
 }
 

@@ -103,10 +103,10 @@ func (n *Node) watchRefusals() {
 }
 
 // cleared reports whether the quarantine can end. A joining node does not know whom to ask. A sole member has no peer
-// that could accept it: it resumes only if it has had a cluster of its own before, which it has no reason to give up.
+// that could accept it: it resumes only if its data directory had a cluster ID before this start.
 func (n *Node) cleared() bool {
 	members := len(n.members.Load().configuration.Members)
-	return (members > 1 || members == 1 && n.ClusterID() != 0) && len(n.muzzle.peers.Doubters()) == 0 &&
+	return (members > 1 || members == 1 && n.cluster.ID != 0) && len(n.muzzle.peers.Doubters()) == 0 &&
 		!n.claims.recent()
 }
 
@@ -141,8 +141,14 @@ const claimHold = 5 * time.Second
 type claims struct {
 	alone   atomic.Bool // the node is the sole member of a cluster that it founded
 	count   atomic.Uint64
-	last    atomic.Pointer[time.Time]
+	last    atomic.Pointer[claim]
 	arrived chan struct{} // capacity 1
+}
+
+type claim struct {
+	at      time.Time
+	by      raft.NodeID
+	cluster ClusterID
 }
 
 func newClaims() *claims { return &claims{arrived: make(chan struct{}, 1)} }
@@ -152,8 +158,7 @@ func (c *claims) check(by transport.Greeting, own uint64) {
 	if !c.alone.Load() || !by.Proposed || by.ClusterID == 0 || by.ClusterID == own {
 		return
 	}
-	now := time.Now()
-	c.last.Store(&now)
+	c.last.Store(&claim{at: time.Now(), by: by.Node, cluster: ClusterID(by.ClusterID)})
 	c.count.Add(1)
 	select {
 	case c.arrived <- struct{}{}:
@@ -163,5 +168,15 @@ func (c *claims) check(by transport.Greeting, own uint64) {
 
 func (c *claims) recent() bool {
 	last := c.last.Load()
-	return last != nil && time.Since(*last) < claimHold
+	return last != nil && time.Since(last.at) < claimHold
+}
+
+// describe names the latest claim, if there was one.
+func (c *claims) describe() string {
+	last := c.last.Load()
+	if last == nil {
+		return ""
+	}
+	return fmt.Sprintf("; node %d of cluster %v dials it as a member: "+
+		"if that node is a leftover, stop it and restart this one", last.by, last.cluster)
 }

@@ -198,15 +198,17 @@ func (n *Node) forget(p *Peer) {
 	}
 }
 
-// Connected returns the peers whose control lane is connected in both directions, in any order.
-func (n *Node) Connected() []raft.NodeID {
-	var connected []raft.NodeID
+// Connections returns the peers whose control lane is connected from the peer, and to the peer, in any order.
+func (n *Node) Connections() (from, to []raft.NodeID) {
 	for id, p := range n.members.load() {
 		p.mu.Lock()
-		if p.senders[transport.LaneControl].out != nil && p.incoming[transport.LaneControl] != nil {
-			connected = append(connected, id)
+		if p.incoming[transport.LaneControl] != nil {
+			from = append(from, id)
+		}
+		if p.senders[transport.LaneControl].out != nil {
+			to = append(to, id)
 		}
 		p.mu.Unlock()
 	}
-	return connected
+	return from, to
 }

@@ -132,8 +132,8 @@ func (t *Transport) TimesRefused(reason transport.Refusal) uint64 { return t.nod
 // that, and since Reconnect; and raft.None when anybody has refused it so within some seconds.
 func (t *Transport) Doubters() []raft.NodeID { return t.node.Doubters() }
 
-// Connected returns the peers whose control lane is connected in both directions.
-func (t *Transport) Connected() []raft.NodeID { return t.node.Connected() }
+// Connections returns the peers whose control lane is connected from the peer, and to the peer.
+func (t *Transport) Connections() (from, to []raft.NodeID) { return t.node.Connections() }
 
 // Reconnect ends all connections and drops what waits for them. Each peer has to accept this node anew.
 func (t *Transport) Reconnect() { t.node.Reconnect() }
