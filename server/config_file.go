@@ -1,10 +1,8 @@
 package server
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
-	"io"
 	"strings"
 
 	"github.com/goccy/go-yaml"
@@ -40,17 +38,13 @@ func ParseConfig(data []byte) (Config, error) {
 	var c configFile
 	data, err := textfile.Document(data, configFileVersion)
 	if err == nil {
-		err = textfile.CheckWhole(data, &c)
+		err = textfile.Unmarshal(data, &c)
 	}
 	var fault *textfile.Error
 	if errors.As(err, &fault) && fault.Line > 0 {
 		return Config{}, fmt.Errorf("line %d: %w", fault.Line, err)
 	}
-	if err != nil {
-		return Config{}, err
-	}
-	err = yaml.NewDecoder(bytes.NewReader(data), yaml.DisallowUnknownField()).Decode(&c)
-	if errors.Is(err, io.EOF) {
+	if errors.Is(err, textfile.ErrEmpty) {
 		return Config{}, errors.New("empty")
 	}
 	if err != nil {

@@ -16,6 +16,16 @@ func Number(text string) (n float64, ok bool) {
 	return n, err == nil && !math.IsNaN(n) && !math.IsInf(n, 0)
 }
 
+// Share reads a fraction, written as a number or as a percentage: 0.01 or 1%.
+func Share(text string) (share float64, ok bool) {
+	number, percent := strings.CutSuffix(strings.TrimSpace(text), "%")
+	if share, ok = Number(number); !ok || !percent {
+		return share, ok
+	}
+	// Note: division by 100 would round twice, and 0.07% would differ from 0.0007.
+	return Number(strconv.FormatFloat(share, 'f', -1, 64) + "e-2")
+}
+
 // Whole reads a whole number.
 func Whole(text string) (n int64, ok bool) { return whole(text, 1) }
 

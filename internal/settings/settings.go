@@ -2,6 +2,7 @@ package settings
 
 import (
 	"encoding"
+	"errors"
 	"fmt"
 	"reflect"
 	"strconv"
@@ -11,6 +12,7 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"github.com/raftmark/raftmark/internal/quantity"
+	"github.com/raftmark/raftmark/internal/textfile"
 )
 
 // Pass sets the fields of the struct that to points at from those of from, a struct, that have the same name, unless
@@ -54,7 +56,9 @@ func Set(to any, key, text string, once bool) error {
 	if plainNumber(field.Type()) && !isWhole(text) { // of 2.5 the decoder would take the 2
 		return fmt.Errorf("%s: %q, want a whole number", key, text)
 	}
-	if err := yaml.UnmarshalWithOptions([]byte(text), field.Addr().Interface(), yaml.DisallowUnknownField()); err != nil {
+	if err := textfile.Unmarshal([]byte(text), field.Addr().Interface()); errors.Is(err, textfile.ErrEmpty) {
+		field.SetZero()
+	} else if err != nil {
 		reason, _, _ := strings.Cut(yaml.FormatError(err, false, false), "\n")
 		return fmt.Errorf("%s: %q, %s", key, text, reason)
 	}

@@ -1,7 +1,7 @@
 // Package textfile is the one place that reads the YAML and JSON files which people write: scenarios, workloads, the
 // configuration of a node, the state of a local cluster.
 //
-//	file ──► Read ──► Document ──► UTF-8 with \n, one document, bounded ──► the decoder
+//	file ──► Read ──► Document ──► UTF-8 with \n, one document, bounded ──► Unmarshal
 //	                    │
 //	                    └── UTF-16, byte order mark, \r\n │ nesting, values, aliases │ version
 //
@@ -9,7 +9,7 @@
 //
 //	raw, err := textfile.Read(name)
 //	text, err := textfile.Document(raw, 1) // versions up to 1 are known, see package fileversion
-//	err = textfile.CheckWhole(text, &into) // then its decoder
+//	err = textfile.Unmarshal(text, &into)
 //
 // # Invariants
 //

@@ -35,17 +35,17 @@ type document struct {
 	Keys        *int     `yaml:"keys"`
 	KeyDist     *string  `yaml:"key_dist"`
 	ZipfS       *float64 `yaml:"zipf_s"`
-	HotShare    float64  `yaml:"hot_share"`
+	HotShare    float64  `yaml:"hot_share" unit:"share"`
 	Preload     bool     `yaml:"preload"`
 	Sizes       *string  `yaml:"sizes"`
 	Filler      *string  `yaml:"filler"`
 }
 
 type mix struct {
-	Get  float64 `yaml:"get"`
-	Set  float64 `yaml:"set"`
-	Incr float64 `yaml:"incr"`
-	CAS  float64 `yaml:"cas"`
+	Get  float64 `yaml:"get" unit:"share"`
+	Set  float64 `yaml:"set" unit:"share"`
+	Incr float64 `yaml:"incr" unit:"share"`
+	CAS  float64 `yaml:"cas" unit:"share"`
 }
 
 // Preset is a workload that comes with the program.
@@ -112,14 +112,8 @@ func parse(file string, text []byte) (w loadgen.Workload, description string, er
 	if text, err = textfile.Document(text, fileVersion); err != nil {
 		return w, "", atLine(file, err)
 	}
-	if strings.TrimSpace(string(text)) == "" {
-		return w, "", fmt.Errorf("%s: the file is empty", file)
-	}
 	var d document
-	if err := textfile.CheckWhole(text, &d); err != nil {
-		return w, "", atLine(file, err)
-	}
-	if err := yaml.UnmarshalWithOptions(text, &d, yaml.Strict()); err != nil {
+	if err := textfile.Unmarshal(text, &d); err != nil {
 		return w, "", atLine(file, err)
 	}
 	if w, err = d.workload(); err != nil {
