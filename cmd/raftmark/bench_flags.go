@@ -3,6 +3,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"strings"
 	"time"
 
@@ -43,12 +44,13 @@ func (f *benchFlags) options(s bench.Scenario) bench.Options {
 
 func (f *benchFlags) override(cmd *cobra.Command, s *bench.Scenario) error {
 	given := cmd.Flags().Changed
-	faults := f.unused(cmd, s)
+	var faults []error
+	own := maps.Clone(s.Axes)
 	for _, text := range []struct{ flag, key, value string }{
 		{"rate", "rate", f.rate}, {"payload", "payload", f.payload}, {"timeout", "timeout", f.timeout},
 		{"schedule", "schedule", f.schedule},
 	} {
-		if !given(text.flag) || s.Unused(text.key) != "" {
+		if !given(text.flag) {
 			continue
 		}
 		delete(s.Axes, text.key)
@@ -74,6 +76,7 @@ func (f *benchFlags) override(cmd *cobra.Command, s *bench.Scenario) error {
 		s.Runs = f.runs
 	}
 	if given("max-inflight") {
+		delete(s.Axes, "max_inflight")
 		s.Load.MaxInflight = f.maxInflight
 	}
 	if given("seed") {
@@ -97,12 +100,13 @@ func (f *benchFlags) override(cmd *cobra.Command, s *bench.Scenario) error {
 			}
 		}
 	}
-	return errors.Join(faults...)
+	return errors.Join(append(f.unused(cmd, s, own), faults...)...)
 }
 
-// unused refuses what the scenario would not heed: nobody should take the result for one of what was asked for.
-func (f *benchFlags) unused(cmd *cobra.Command, s *bench.Scenario) (faults []error) {
-	for _, flag := range []string{"rate", "schedule", "timeout", "max-inflight", "trials"} {
+// unused refuses flags that have no effect. It runs after all overrides, because one flag can enable another.
+// A single value for one of the scenario's own axes always has an effect: it removes the axis.
+func (f *benchFlags) unused(cmd *cobra.Command, s *bench.Scenario, own map[string][]string) (faults []error) {
+	for _, flag := range []string{"rate", "payload", "schedule", "timeout", "max-inflight", "trials"} {
 		why := s.Unused(strings.ReplaceAll(flag, "-", "_"))
 		if cmd.Flags().Changed(flag) && why != "" {
 			faults = append(faults, fmt.Errorf("--%s: must be left out: %s", flag, why))
@@ -110,7 +114,8 @@ func (f *benchFlags) unused(cmd *cobra.Command, s *bench.Scenario) (faults []err
 	}
 	for _, axis := range f.axes {
 		key, _, _ := strings.Cut(axis, "=")
-		if why := s.Unused(key); why != "" {
+		removed := own[key] != nil && s.Axes[key] == nil
+		if why := s.Unused(key); why != "" && !removed {
 			faults = append(faults, fmt.Errorf("-L %s: must be left out: %s", axis, why))
 		}
 	}

@@ -19,6 +19,10 @@ func TestFlagsThatWouldBeIgnoredAreRefused(t *testing.T) {
 		{"bench closed -r 500/s", "--rate: must be left out: the scenario is a closed loop"},
 		{"bench closed -L read_share=0,0.5", "-L read_share=0,0.5: must be left out: the scenario is a closed loop"},
 		{"bench saturation --rate 500/s", "--rate: must be left out: the scenario searches for the knee"},
+		{"bench quick -L batch=1,64", "-L batch=1,64: must be left out: only a closed loop proposes in batches"},
+		{"bench quick -L keys=10", "did you mean key_dist?"},
+		{"bench elections-real -L heartbeat=5ms", "the axis election overwrites it"},
+		{"bench quick -L payload=1KiB,1024", "1KiB and 1024 run the same experiment"},
 		{"bench quick -q --progress json", "--progress json: must be left out: --quiet"},
 		{"bench mixed --threshold outage.p50<1s", "scenario mixed: threshold \"outage.p50<1s\": it was never measured"},
 		{"publish --check --png site", "must be left out with --check"},
@@ -50,5 +54,18 @@ func TestAProfileReplacesTheLinkOfAScenario(t *testing.T) {
 	}
 	if got, want := arms[0].Scenario.Link.String(), "ocean, delay 65ms, jitter 1ms"; got != want {
 		t.Errorf("got a link with %s, want %s", got, want)
+	}
+}
+
+func TestOneFlagCanGiveAnotherAnEffect(t *testing.T) {
+	for name, axes := range map[string][]string{
+		"quick":      {"keys=10,20", "key_dist=uniform"},
+		"saturation": {"nodes=1", "transport=tcp"},
+		"failover":   {"stack=tls,quic"},
+	} {
+		f := benchFlags{axes: axes}
+		if _, err := f.scenario(&cobra.Command{}, name); err != nil {
+			t.Errorf("%s with %v: %v", name, axes, err)
+		}
 	}
 }

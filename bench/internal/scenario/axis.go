@@ -52,7 +52,7 @@ func setters(s *Scenario) map[string]any {
 		"payload":      &s.Load.Payload,
 		"keys":         &s.Load.Keys,
 		"key_dist":     &s.Load.KeyDist,
-		"read_share":   &s.Load.ReadShare,
+		"read_share":   (*share)(&s.Load.ReadShare),
 		"max_inflight": &s.Load.MaxInflight,
 		"timeout":      &s.Load.Timeout,
 
@@ -64,14 +64,14 @@ func setters(s *Scenario) map[string]any {
 		"link.profile":   &s.Link.Profile,
 		"link.delay":     &s.Link.Delay,
 		"link.jitter":    &s.Link.Jitter,
-		"link.loss":      &s.Link.Loss,
+		"link.loss":      (*share)(&s.Link.Loss),
 		"link.bandwidth": &s.Link.Bandwidth,
 		"link.burst":     &s.Link.Burst,
-		"link.reorder":   &s.Link.Reorder,
+		"link.reorder":   (*share)(&s.Link.Reorder),
 		"link.queue":     &s.Link.Queue,
 		"retransmit_min": &s.RetransmitMin,
 
-		"slow_follower":           &s.SlowFollower,
+		"slow_follower":           (*share)(&s.SlowFollower),
 		"disk_stall_max":          &s.DiskStallMax,
 		"disk_delay":              &s.DiskDelay,
 		"adaptive_timeout":        &s.Raft.AdaptiveTimeout,
@@ -123,6 +123,9 @@ func (s *Scenario) Set(key, text string) error {
 	return nil
 }
 
+// share is a field that also accepts a percentage.
+type share float64
+
 func setText(target any, text string) error {
 	var err error
 	switch t := target.(type) {
@@ -144,6 +147,12 @@ func setText(target any, text string) error {
 			return errors.New("a number")
 		}
 		*t = n
+	case *share:
+		n, ok := quantity.Share(text)
+		if !ok {
+			return errors.New("a number such as 0.01, or a percentage such as 1%")
+		}
+		*t = share(n)
 	case encoding.TextUnmarshaler:
 		if err = t.UnmarshalText([]byte(text)); err != nil {
 			_, kind, _ := strings.Cut(err.Error(), "is not ")
@@ -174,6 +183,9 @@ func (s *Scenario) Axis(text string) error {
 		delete(s.Axes, "log")
 		delete(s.Axes, "sync")
 	}
+	if key == "stack" { // which includes the transport
+		delete(s.Axes, "transport")
+	}
 	if len(values) == 1 {
 		delete(s.Axes, key)
 		return s.Set(key, values[0])
@@ -185,9 +197,8 @@ func (s *Scenario) Axis(text string) error {
 	return nil
 }
 
-// Arms returns all combinations of the scenario's axes, valid each, in a fixed order. others are as in
-// [Scenario.Validate].
-func Arms(s Scenario, others ...string) ([]Arm, error) {
+// expand returns all combinations of the axes, without validating them. The last axis varies fastest.
+func expand(s Scenario) ([]Arm, error) {
 	arms := []Arm{{Scenario: s.Clone()}}
 	arms[0].Scenario.Axes = nil
 	for _, key := range slices.Sorted(maps.Keys(s.Axes)) {
@@ -214,6 +225,16 @@ func Arms(s Scenario, others ...string) ([]Arm, error) {
 			return nil, &FieldError{Field: "axes", Value: len(arms), Bound: fmt.Sprintf("at most %d arms", armsMax)}
 		}
 	}
+	return arms, nil
+}
+
+// Arms returns all combinations of the scenario's axes, valid each, in a fixed order. An axis without an effect is an
+// error. others are as in [Scenario.Validate].
+func Arms(s Scenario, others ...string) ([]Arm, error) {
+	arms, err := expand(s)
+	if err != nil {
+		return nil, err
+	}
 	if arms[0].Name == "" && s.Placement == PlacementService {
 		arms[0].Name = "system=service"
 	} else if arms[0].Name == "" {
@@ -227,6 +248,9 @@ func Arms(s Scenario, others ...string) ([]Arm, error) {
 			return nil, fmt.Errorf("arm %s: %w", arm.Name, err)
 		}
 		arms[i].Scenario = arm.Scenario.paced()
+	}
+	if err := checkAxes(s, arms); err != nil {
+		return nil, err
 	}
 	return arms, nil
 }

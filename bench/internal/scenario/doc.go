@@ -12,7 +12,8 @@
 //	core.go        closed, open, stops   loops at the core, in one process
 //	exchange.go    exchange           transports alone
 //
-// A new kind adds such a file, and lines in Scenario, Clone, HasSteady, plannedRun and Validate.
+// A new kind adds such a file, lines in Scenario, Clone, HasSteady, plannedRun and Validate, and a row in effectRules:
+// the table of keys that an experiment ignores. Parse refuses such a key, and Arms refuses such an axis.
 //
 // It runs nothing.
 package scenario

@@ -36,7 +36,7 @@ type LabLink struct {
 	// Burst is how many packets are lost in a row at the mean, 1 to 1000. Default 1: each by itself.
 	Burst float64 `yaml:"burst,omitempty"`
 	// Reorder is the share of packets, 0 to 0.5, that overtake those before them. Default 0.
-	Reorder float64 `yaml:"reorder,omitempty"`
+	Reorder float64 `yaml:"reorder,omitempty" unit:"share"`
 	// Queue is how much may wait for the bandwidth before packets are lost. Default: what it carries in 100 ms.
 	Queue Size `yaml:"queue,omitempty"`
 }
@@ -58,7 +58,7 @@ func (s Scenario) paced() Scenario {
 // times of its own.
 func Paced(s Scenario, slowest time.Duration) Scenario {
 	own := Default()
-	if s.Heartbeat != own.Heartbeat || s.Election.Min != own.Election.Min || s.Election.Max != own.Election.Max {
+	if s.hasOwnTimeouts() {
 		return s
 	}
 	trips := s.Election.RoundTrips
@@ -76,6 +76,12 @@ func Paced(s Scenario, slowest time.Duration) Scenario {
 		}
 	}
 	return s
+}
+
+// hasOwnTimeouts reports whether the heartbeat or an election timeout differs from its default.
+func (s Scenario) hasOwnTimeouts() bool {
+	usual := Default()
+	return s.Heartbeat != usual.Heartbeat || s.Election.Min != usual.Election.Min || s.Election.Max != usual.Election.Max
 }
 
 // SlowestLink returns two nodes between which a round trip takes longest, and what their links add to it. It is 0

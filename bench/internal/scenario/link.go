@@ -27,7 +27,7 @@ type Link struct {
 	Jitter Duration `yaml:"jitter,omitempty"`
 	// Loss is the probability of a packet to be lost, 0 to 0.5. Default 0. Over tcp and tls a loss is a model, a
 	// stall, unless placement is netns.
-	Loss float64 `yaml:"loss,omitempty"`
+	Loss float64 `yaml:"loss,omitempty" unit:"share"`
 	// Bandwidth is in bytes a second, 1 MB/s or more; with placement netns 10 kB/s. Default 0: as it is.
 	Bandwidth Bandwidth `yaml:"bandwidth,omitempty"`
 	LabLink   `yaml:",inline"`

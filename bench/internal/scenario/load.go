@@ -32,7 +32,7 @@ type Load struct {
 	// key can. Default uniform.
 	KeyDist string `yaml:"key_dist"`
 	// ReadShare is the part of operations that are reads, 0 to 1. Default 0.1.
-	ReadShare float64 `yaml:"read_share"`
+	ReadShare float64 `yaml:"read_share" unit:"share"`
 	// MaxInflight caps the operations under way; beyond it they are shed and counted. Default 8192.
 	MaxInflight int `yaml:"max_inflight"`
 	// Timeout is when a client gives an operation up. Default 10 s.

@@ -32,9 +32,15 @@ func (e *Error) Error() string {
 // Unwrap returns the fault.
 func (e *Error) Unwrap() error { return e.Err }
 
-// Parse reads the scenario in text; file names it in errors. Unknown keys are errors. What is wrong with the
-// values is returned all at once, each fault with its line.
-func Parse(file string, text []byte) (Scenario, error) {
+// Parse reads the scenario in text; file names it in errors. Unknown keys and keys without an effect are errors. What is
+// wrong with the values is returned all at once, each fault with its line.
+func Parse(file string, text []byte) (Scenario, error) { return parse(file, text, false) }
+
+// ParseStored is Parse for a scenario that Marshal wrote. It accepts keys without an effect, which a program, a flag or
+// an earlier release may have set.
+func ParseStored(file string, text []byte) (Scenario, error) { return parse(file, text, true) }
+
+func parse(file string, text []byte, stored bool) (Scenario, error) {
 	text, err := textfile.Document(text, scenarioVersion)
 	if err != nil {
 		return Scenario{}, atLine(file, err)
@@ -46,7 +52,11 @@ func Parse(file string, text []byte) (Scenario, error) {
 	if err := s.Validate(); err != nil {
 		return Scenario{}, locate(file, text, err)
 	}
-	if _, err := Arms(s); err != nil {
+	arms, err := Arms(s)
+	if err == nil && !stored {
+		err = errors.Join(checkKeys(s, arms)...)
+	}
+	if err != nil {
 		return Scenario{}, locate(file, text, err)
 	}
 	return s, nil
@@ -63,13 +73,7 @@ type scenarioFile struct {
 
 func decodeScenario(text []byte) (Scenario, error) {
 	s := scenarioFile{Scenario: Default()}
-	if strings.TrimSpace(string(text)) == "" {
-		return s.Scenario, errors.New("the file is empty")
-	}
-	if err := textfile.CheckWhole(text, &s); err != nil {
-		return s.Scenario, err
-	}
-	if err := yaml.UnmarshalWithOptions(text, &s, yaml.Strict()); err != nil {
+	if err := textfile.Unmarshal(text, &s); err != nil {
 		return s.Scenario, err
 	}
 	return s.Scenario, s.gaveLinks(text)

@@ -33,7 +33,7 @@ type Saturation struct {
 	Hold   Duration `yaml:"hold"`
 	// Shares are where the latency is measured after the search, above 0 and below 1, of the knee of the same run.
 	// Default 0.3, 0.6, 0.8.
-	Shares []float64 `yaml:"shares"`
+	Shares []float64 `yaml:"shares" unit:"share"`
 	// ShareHold is the hold of these. Default 4 s.
 	ShareHold Duration `yaml:"share_hold"`
 }

@@ -94,7 +94,7 @@ type Scenario struct {
 	Node map[string]string `yaml:"node,omitempty"`
 	// SlowFollower is the share of the time, 0 to 0.9, that one follower is stopped, in turns of 100 ms, while the load
 	// runs; one that leads is let alone. Default 0.
-	SlowFollower float64 `yaml:"slow_follower,omitempty"`
+	SlowFollower float64 `yaml:"slow_follower,omitempty" unit:"share"`
 	// Load is what the clients do.
 	Load Load `yaml:"load"`
 	// Warmup runs the load without measuring. Default 3 s.

@@ -1,0 +1,105 @@
+package scenario
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/raftmark/raftmark/bench/fault"
+	"github.com/raftmark/raftmark/loadgen"
+	"github.com/raftmark/raftmark/server"
+)
+
+// effectRule lists the keys that have no effect under one condition.
+type effectRule struct {
+	applies bool
+	why     string
+	// keys are keys or sections of a file, separated by spaces. A key that has a counterpart in this experiment is
+	// followed by '>' and the counterpart.
+	keys string
+}
+
+// effectRules returns the table of keys that the runner ignores, evaluated for an arm. The first match counts. A key
+// that Validate refuses needs no row.
+func (s Scenario) effectRules() []effectRule {
+	const cluster = "log sync durability machine tracing link raft "
+	const election = "heartbeat election "
+	closed, course := s.Closed != nil, s.Course != nil
+	slowDisk := slices.ContainsFunc(s.Faults, func(p FaultPlan) bool {
+		return p.Kind == fault.LeaderDiskSlow || p.Kind == fault.Chaos
+	})
+	usual := Default()
+	return []effectRule{
+		{s.Exchange != nil, "the scenario measures transports alone, without Raft, disks or clients",
+			"load.payload>exchange.sizes load.rate>exchange.in_flight load.max_inflight>exchange.in_flight " +
+				"closed.batch>exchange.in_flight warmup>exchange.warmup steady>exchange.duration " +
+				"heartbeat>exchange.heartbeat_every " + cluster + election +
+				"nodes require_stable tick disk_stall_max disk_delay sync_delay slow_follower load trial node"},
+
+		{closed && s.System != SystemRaftmark, "it is a setting of raftmark, and the system is " + s.System,
+			cluster + "transport"},
+		{closed && s.System == SystemFloor, "the system is the baseline (floor), which has no elections", election},
+		{closed && s.Open == nil && s.Stops == nil, "the scenario is a closed loop at the core",
+			"load.rate>closed.proposers load.max_inflight>closed.proposers"},
+		{closed, "the scenario is a closed loop at the core, without a client port",
+			"load.rate>open.rates load.payload>closed.payload warmup>closed.warmup steady>closed.duration " +
+				"load.schedule load.steps load.ramp_to load.spacing load.keys load.key_dist load.read_share load.timeout"},
+		{closed, "the scenario is a closed loop at the core, without disk faults or fault trials",
+			"trial.settle>stops.settle trial disk_stall_max"},
+		{!closed, "only a closed loop proposes in batches, and the scenario is an open loop",
+			"closed.batch>message_entries_max"},
+
+		{s.Saturation != nil, "the scenario searches for the knee, and chooses its own rates and phases",
+			"load.rate>saturation.from warmup>saturation.warmup steady>saturation.hold"},
+
+		{!course, "only a scenario with a course section, such as restart-time, writes a backlog", "course"},
+		{course && s.Course.Kind != CourseRestart, "only the course " + CourseRestart + " repeats a restart",
+			"course.restarts"},
+		{course && s.Course.Backlog.Entries == 0, "course.backlog.entries is 0",
+			"course.backlog.clients course.backlog.payload course.backlog.keys"},
+
+		{len(s.Faults) == 0 && s.Stops == nil, "the scenario has no faults", "trials trial.settle>warmup trial.watch>steady"},
+		// A saturation search waits this long for the cluster to drain, and Validate requires election.max or more.
+		{len(s.Faults) == 0 && s.Saturation == nil && s.Election.Max <= usual.Trial.Recover, "the scenario has no faults",
+			"trial.recover"},
+		{!slowDisk, "the scenario lacks the fault " + fault.LeaderDiskSlow, "disk_delay>sync_delay"},
+
+		{s.Load.Schedule == string(loadgen.ScheduleStep), fmt.Sprintf("the rates are in load.steps (%s)", s.Load.Steps),
+			"load.rate"},
+		{s.Load.KeyDist == string(loadgen.KeysSequential),
+			"load.key_dist is sequential, which gives each write a new key, unlike uniform and zipfian", "load.keys>key_dist"},
+		{s.Load.ReadShare == 1, "load.read_share is 1, so the clients write nothing", "load.payload"},
+
+		{s.Log == server.StorageMem, "log mem has no disk", "sync>durability"},
+		{s.Raft.SnapshotLogBytes == -1, "raft.snapshot_log_bytes is -1, which turns snapshots off",
+			"raft.snapshot_log_entries>snapshot_log_bytes"},
+		{s.Link.Delay == 0, "link.delay is 0, so a packet has no other to overtake", "link.reorder"},
+		{s.Nodes == 1, "a cluster of one node sends no messages between nodes",
+			"link>client_link links transport congestion append_streams heartbeat_datagrams raft.message_entries_max " +
+				"raft.inflight_messages_max raft.inflight_bytes_max raft.adaptive_window raft.adaptive_timeout " +
+				"raft.disconnect_hints raft.snapshot_chunk_bytes raft.snapshot_inflight_bytes"},
+	}
+}
+
+// ignored returns a function that says why an arm ignores a key of a file, and which key was probably meant. The
+// function returns "" for a key that has an effect.
+func (s Scenario) ignored() func(key string) string {
+	rules := slices.DeleteFunc(s.effectRules(), func(r effectRule) bool { return !r.applies })
+	return func(key string) string {
+		if s.Placement == PlacementService && key != "trials" && !within(key, serviceKeys[:]...) {
+			return "the servers are a service, which has settings of its own"
+		}
+		for _, rule := range rules {
+			for entry := range strings.FieldsSeq(rule.keys) {
+				switch section, meant, _ := strings.Cut(entry, ">"); {
+				case !within(key, section):
+				case meant != "":
+					return fmt.Sprintf("%s; did you mean %s?", rule.why, meant)
+				default:
+					return rule.why
+				}
+			}
+		}
+		return ""
+	}
+}

@@ -1,0 +1,164 @@
+package scenario
+
+import (
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// axisSamples has two values for each axis that are valid wherever the axis has an effect.
+const axisSamples = `adaptive_timeout=false,true adaptive_window=false,true append_streams=1,2 backlog_entries=10,20
+batch=1,64 congestion=cubic,reno disconnect_hints=false,true disk_delay=10ms,30ms disk_stall_max=1s,2s
+durability=fsync,none election=150ms..300ms/50ms,200ms..400ms/50ms election.max=300ms,400ms election.min=150ms,200ms
+heartbeat=20ms,50ms heartbeat_datagrams=false,true inflight_bytes_max=4194304,16777216 inflight_messages_max=4,8
+key_dist=uniform,zipfian keys=10,20 link.bandwidth=10MB/s,20MB/s link.burst=2,3 link.delay=2ms,3ms link.jitter=0s,1ms
+link.loss=1%,2% link.profile=ocean,wifi link.queue=64KiB,128KiB link.reorder=1%,2% log=pebble,segments
+machine=pebble,mem max_inflight=10,20 message_bytes_max=2097152,4194304 message_entries_max=1,64 nodes=3,5
+payload=64B,1KiB rate=100,200 read_share=0,50% retransmit_min=10ms,20ms schedule=const,poisson slow_follower=0,50%
+snapshot_inflight_bytes=4194304,8388608 snapshot_log_bytes=1048576,2097152 snapshot_log_entries=50000,90000
+stack=tls,quic sync=fsync,none sync_delay=0s,1ms system=floor,raftmark tick=1ms,2ms timeout=1s,2s tracing=on,off
+transport=tcp,tls uncommitted_entries_max=10000,20000 node.reads=index,log`
+
+// The test lists the axes that each kind accepts, independently of the table of rules. A new axis fails until it has a
+// sample and a place in these lists.
+func TestEveryAxisHasAnEffectOrIsRefused(t *testing.T) {
+	const (
+		peers = "adaptive_timeout adaptive_window disconnect_hints inflight_bytes_max inflight_messages_max " +
+			"message_entries_max snapshot_inflight_bytes transport stack link.bandwidth link.delay link.loss "
+		timeouts = "election election.max election.min heartbeat nodes "
+		node     = timeouts + "durability log machine sync sync_delay tracing message_bytes_max snapshot_log_bytes " +
+			"snapshot_log_entries uncommitted_entries_max "
+		process = "disk_stall_max tick node.reads "
+		clients = "key_dist keys max_inflight payload read_share schedule timeout "
+		steady  = peers + node + process + clients + "rate slow_follower "
+		core    = "placement: inproc\nclosed: {}\n"
+	)
+	kinds := map[string]string{
+		"nodes: 3":                           steady + "congestion",
+		"nodes: 1":                           node + process + clients + "rate",
+		"placement: remote":                  steady + "congestion",
+		"transport: quic":                    steady + "append_streams heartbeat_datagrams",
+		"faults: [{kind: leader-kill}]":      steady + "congestion",
+		"faults: [{kind: leader-disk-slow}]": without(steady, "durability sync sync_delay") + " congestion disk_delay",
+		"load: {key_dist: sequential}":       without(steady, "keys") + " congestion",
+		"course: {kind: restart-time}":       steady + "congestion backlog_entries",
+		"course: {kind: members}":            without(steady, "nodes") + " congestion backlog_entries",
+		"saturation: {}":                     without(steady, "rate slow_follower") + " congestion",
+		"exchange: {}":                       "transport stack congestion payload",
+		"placement: service":                 clients + "rate",
+		core:                                 peers + node + "batch payload system",
+		core + "system: floor":               "nodes batch payload system",
+		core + "stops: {trials: 1, rate: 100, settle: 1s}": peers + node + "batch payload system max_inflight",
+		"placement: netns\nlink: {delay: 1ms, loss: 1%, bandwidth: 10MB/s}": steady +
+			" congestion retransmit_min link.burst link.jitter link.profile link.queue link.reorder",
+	}
+	samples := strings.Fields(axisSamples)
+	for _, key := range AxisKeys() {
+		if !slices.ContainsFunc(samples, func(sample string) bool { return strings.HasPrefix(sample, key+"=") }) {
+			t.Errorf("the axis %s has no sample", key)
+		}
+	}
+	for text, accepted := range kinds {
+		kind, err := Parse("kind", []byte(text))
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, sample := range samples {
+			s := kind.Clone()
+			if err := s.Axis(sample); err != nil {
+				t.Fatal(err)
+			}
+			key, _, _ := strings.Cut(sample, "=")
+			_, err := Arms(s)
+			if want := slices.Contains(strings.Fields(accepted), key); want != (err == nil) {
+				t.Errorf("%q with %s: got %v, want accepted = %v", text, sample, err, want)
+			}
+		}
+	}
+}
+
+func without(all, some string) string {
+	return strings.Join(slices.DeleteFunc(strings.Fields(all), func(key string) bool {
+		return slices.Contains(strings.Fields(some), key)
+	}), " ")
+}
+
+func TestARefusalNamesTheKeyThatWasMeant(t *testing.T) {
+	const core = "placement: inproc\nclosed: {}\n"
+	for text, want := range map[string]string{
+		"axes: {batch: [1, 64]}":      "f:1: axes.batch is [1 64]: must be left out, because it has no effect: only a closed",
+		"axes: {batch: [64]}":         "did you mean message_entries_max?",
+		"runs: 2\ndisk_delay: 5ms":    "f:2: disk_delay is 5ms: must be left out",
+		"disk_delay: 5ms":             "did you mean sync_delay?",
+		core + "steady: 1m":           "did you mean closed.duration?",
+		core + "load: {payload: 1KB}": "did you mean closed.payload?",
+		"saturation: {}\nwarmup: 1s":  "did you mean saturation.warmup?",
+		"trial: {watch: 3s}":          "the scenario has no faults",
+
+		"exchange: {}\nlink: {delay: 1ms}":                              "measures transports alone",
+		"course: {kind: members, restarts: 2}":                          "only the course restart-time",
+		"axes: {payload: [64, 1KiB, 1024], nodes: [1, 3]}":              "1KiB and 1024 run the same experiment",
+		core + "axes: {batch: [0, 1]}":                                  "0 and 1 run the same experiment",
+		"axes: {stack: [tls, quic], transport: [tcp, tls]}":             "the axis transport overwrites it",
+		"placement: netns\nheartbeat: 20ms\nelection: {round_trips: 5}": "sets its own heartbeat",
+
+		// A key is valid if one arm uses it.
+		core + "axes: {system: [floor, raftmark], log: [pebble, segments]}": "",
+		"load: {keys: 5}\naxes: {key_dist: [sequential, uniform]}":          "",
+		"placement: inproc\nclosed: {payload: 1KB}\nload: {payload: 1KB}":   "",
+		"election: {min: 10s, max: 20s}\ntrial: {recover: 20s}":             "",
+	} {
+		_, err := Parse("f", []byte(text))
+		if (want == "") != (err == nil) || err != nil && !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: got %v, want %q", text, err, want)
+		}
+	}
+}
+
+func TestRulesNameKeysThatExist(t *testing.T) {
+	s := Default()
+	s.Closed, s.Open, s.Stops, s.Course = &Closed{}, &Open{}, &Stops{}, &Course{}
+	s.Exchange, s.Saturation, s.Node = &Exchange{}, &Saturation{}, map[string]string{"reads": "log"}
+	known := append(AxisKeys(), "trials")
+	for key := range valuesOf(s) {
+		known = append(known, key)
+	}
+	for _, rule := range s.effectRules() {
+		for _, name := range strings.Fields(strings.ReplaceAll(rule.keys, ">", " ")) {
+			if !slices.ContainsFunc(known, func(key string) bool { return within(key, name) }) {
+				t.Errorf("the rule %q names %s, which is not a key", rule.why, name)
+			}
+		}
+	}
+}
+
+func TestPublishedScenariosAreValid(t *testing.T) {
+	found := 0
+	err := filepath.WalkDir("../../../docs", func(path string, _ fs.DirEntry, err error) error {
+		if err != nil || filepath.Base(path) != "scenario.yaml" {
+			return err
+		}
+		text, err := os.ReadFile(path)
+		if err != nil {
+			return err
+		}
+		s, err := decodeScenario(text)
+		if err != nil {
+			return err
+		}
+		found++
+		arms, err := Arms(s, s.Axes["system"]...) // raftmark-peers has more systems
+		if err != nil {
+			t.Errorf("%s: %v", path, err)
+		} else if errs := checkKeys(s, arms); errs != nil {
+			t.Errorf("%s: %v", path, errs)
+		}
+		return nil
+	})
+	if err != nil || found == 0 {
+		t.Fatalf("%d scenarios, %v", found, err)
+	}
+}

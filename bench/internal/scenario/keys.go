@@ -1,0 +1,75 @@
+package scenario
+
+import (
+	"encoding"
+	"reflect"
+	"slices"
+	"strings"
+)
+
+// valuesOf returns the values of a scenario by their keys in a file, such as "load.rate". The keys come from the type.
+// A list is one value, and an absent section has none.
+func valuesOf(s Scenario) map[string]any {
+	values := map[string]any{}
+	addValues(values, "", reflect.ValueOf(s))
+	return values
+}
+
+func addValues(values map[string]any, key string, v reflect.Value) {
+	_, scalar := v.Interface().(encoding.TextMarshaler)
+	switch {
+	case v.Kind() == reflect.Pointer:
+		if !v.IsNil() {
+			addValues(values, key, v.Elem())
+		}
+	case v.Kind() == reflect.Map:
+		for name, value := range v.Seq2() {
+			values[key+"."+name.String()] = value.Interface()
+		}
+	case v.Kind() == reflect.Struct && !scalar:
+		for i := range v.NumField() {
+			if f := v.Type().Field(i); f.IsExported() {
+				name, _, _ := strings.Cut(f.Tag.Get("yaml"), ",") // empty for an inline struct
+				addValues(values, strings.Trim(key+"."+name, "."), v.Field(i))
+			}
+		}
+	case v.Kind() == reflect.Slice && v.Len() == 0:
+		values[key] = nil
+	default:
+		values[key] = v.Interface()
+	}
+}
+
+// within reports whether key is one of sections, or a key in one of them.
+func within(key string, sections ...string) bool {
+	return slices.ContainsFunc(sections, func(section string) bool {
+		return key == section || strings.HasPrefix(key, section+".")
+	})
+}
+
+// keysOfAxis returns the keys of a file that an axis overwrites. The first one decides whether the axis has an effect.
+func (s Scenario) keysOfAxis(axis string) []string {
+	switch {
+	case axis == "payload" && s.Closed != nil:
+		return []string{"closed.payload"}
+	case axis == "payload" && s.Exchange != nil:
+		return []string{"exchange.sizes"}
+	case axis == "batch":
+		return []string{"closed.batch"}
+	case axis == "backlog_entries":
+		return []string{"course.backlog.entries"}
+	case axis == "durability":
+		return []string{"durability", "sync"} // it changes log only to or from mem
+	case axis == "stack":
+		return []string{"transport", "congestion", "append_streams", "heartbeat_datagrams", "retransmit_min"}
+	case axis == "election":
+		return []string{"election.min", "election.max", "heartbeat"}
+	}
+	known := valuesOf(Scenario{})
+	for _, key := range []string{axis, "load." + axis, "raft." + axis} {
+		if _, ok := known[key]; ok {
+			return []string{key}
+		}
+	}
+	return []string{axis}
+}
