@@ -5,10 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"os"
 	"path"
+	"path/filepath"
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/textfile"
 )
 
@@ -45,6 +48,9 @@ func LoadScenario(name string) (Scenario, error) {
 		if err != nil {
 			return Scenario{}, fmt.Errorf("read scenario: %w", err)
 		}
+		if inResult(name) {
+			return scenario.ParseStored(name, text)
+		}
 		return scenario.Parse(name, text)
 	}
 	text, err := scenarioFiles.ReadFile(path.Join(scenarioDir, name+".yaml"))
@@ -56,6 +62,12 @@ func LoadScenario(name string) (Scenario, error) {
 		return Scenario{}, fmt.Errorf("read scenario: %w", err)
 	}
 	return scenario.Parse(name, text)
+}
+
+// inResult reports whether a file is the scenario of a result directory.
+func inResult(name string) bool {
+	_, err := os.Stat(filepath.Join(filepath.Dir(name), result.ManifestFile))
+	return err == nil && filepath.Base(name) == result.ScenarioFile
 }
 
 func builtinNames() []string {
