@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/quantity"
 	"github.com/raftmark/raftmark/loadgen/units"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/server"
@@ -91,7 +92,7 @@ func newLinkFaultsAddCommand(f *ctlFlags) *cobra.Command {
 	flags.StringVar(&r.flap, "flap", "", "with --cut: cut and heal in turns of such lengths, as in 50ms-500ms")
 	flags.DurationVar(&r.delay, "delay", 0, "let all arrive later by so much")
 	flags.DurationVar(&r.jitter, "jitter", 0, "with --delay: give or take up to so much")
-	flags.Float64Var(&r.drop, "drop", 0, "lose each packet with this probability, 0 to 1")
+	flags.Var((*quantity.ShareFlag)(&r.drop), "drop", "lose each packet with this probability, such as 0.01 or 1%")
 	flags.DurationVar(&r.retransmit, "retransmit", 0,
 		"with --drop, but with quic: how long a lost packet holds its connection up that nothing follows (default 200ms)")
 	flags.StringVar(&r.bandwidth, "bandwidth", "", "let so many bytes a second pass, as in 100MB/s")

@@ -7,6 +7,7 @@ import (
 
 	"github.com/raftmark/raftmark/internal/clock"
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/quantity"
 	"github.com/raftmark/raftmark/internal/valid"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/loadgen/units"
@@ -62,8 +63,9 @@ func (f *loadFlags) bind(cmd *cobra.Command) {
 		"length of written values: 128B, 64B..4KiB, lognormal(256B,1.2,64KiB) or 128B:9,4KiB:1")
 	flags.IntVar(&f.load.Workload.Keys, "keys", 10_000, "number of keys")
 	flags.StringVar(&f.keyDist, "key-dist", string(loadgen.KeysUniform), "uniform, zipfian, sequential or latest")
-	flags.Float64Var(&f.load.Workload.HotShare, "hot-share", 0, "share of operations that go to one key, 0 to 1")
-	flags.Float64Var(&f.load.Workload.ReadShare, "read-share", 0, "share of reads, 0 to 1")
+	flags.Var((*quantity.ShareFlag)(&f.load.Workload.HotShare), "hot-share",
+		"share of operations that go to one key, such as 0.1 or 10%")
+	flags.Var((*quantity.ShareFlag)(&f.load.Workload.ReadShare), "read-share", "share of reads, such as 0.5 or 50%")
 	flags.StringVar(&f.mix, "mix", "", "shares of the operations instead, such as get=0.5,set=0.3,incr=0.1,cas=0.1")
 	flags.BoolVar(&f.load.Workload.Preload, "preload", false, "write every key once before the warm-up")
 	flags.StringVar(&f.filler, "filler", string(loadgen.FillerRandom), "content of values: random, text or constant")

@@ -3,9 +3,9 @@ package loadcommand
 import (
 	"errors"
 	"fmt"
-	"strconv"
 	"strings"
 
+	"github.com/raftmark/raftmark/internal/quantity"
 	"github.com/raftmark/raftmark/internal/valid"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/loadgen/workloads"
@@ -112,8 +112,8 @@ func applyMix(w *loadgen.Workload, text string) error {
 			return fmt.Errorf("--mix: %q: want get, set, incr and cas, each once, such as get=0.5,set=0.5", part)
 		}
 		delete(shares, name)
-		var err error
-		if *share, err = strconv.ParseFloat(value, 64); err != nil || !(*share >= 0 && *share <= 1) {
+		var ok bool
+		if *share, ok = quantity.Share(value); !ok || *share < 0 || *share > 1 {
 			return fmt.Errorf("--mix: %q: want a share from 0 to 1", part)
 		}
 		sum += *share
