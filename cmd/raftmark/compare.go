@@ -12,6 +12,7 @@ import (
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/quantity"
 	"github.com/raftmark/raftmark/reports/versus"
 )
 
@@ -35,8 +36,8 @@ whether that is better, worse, or cannot be resolved. With one result, its arms 
 
 Runs and trials of faults are the unit: a result with fewer than 4 runs an arm resolves nothing of its
 latencies. --floor names a second result of what BASE is a result of; the difference between these two
-is noise, and no smaller one counts. Results of other machines, durability or read consistency are
-refused, unless --anyway.
+is noise, and no smaller one counts. Results from different hosts, networks, loads, durability or read
+consistency are refused, unless --anyway. Other differences in settings and versions are named.
 
 Exit codes: 0 compared, and within the limits of --max-regression and --threshold, if any; 2 wrong
 arguments, or no results; 3 a limit is broken; 4 a limit can neither be said to hold nor to be broken;
@@ -49,7 +50,7 @@ arguments, or no results; 3 a limit is broken; 4 a limit can neither be said to 
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&f.floor, "floor", "", "`DIR` of a second result of what BASE is a result of")
-	flags.Float64Var(&f.matters, "matters", 0, "relative difference from which one matters, such as 0.05")
+	flags.Var((*quantity.ShareFlag)(&f.matters), "matters", "smallest relative difference that matters, such as 0.05 or 5%")
 	flags.StringArrayVar(&f.maxRegressions, "max-regression", nil,
 		"allowed, such as 10% or 'response p99=10%'; repeatable")
 	flags.StringArrayVar(&f.threshold, "threshold", nil,

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
@@ -62,7 +63,8 @@ type Comparison struct {
 	options          Options
 	// interleaved says that both sides ran in turns.
 	interleaved bool
-	// changed is what differs between base and each of News: conditions that Options.Anyway accepted, then versions.
+	// changed is what differs between base and each of News: conditions that Options.Anyway accepted, then
+	// variables and versions.
 	changed map[string][]change
 	// unlike are the warnings of conditions that Options.Anyway accepted.
 	unlike []string
@@ -89,7 +91,7 @@ func Compare(base *result.Result, news []*result.Result, o Options) (*Comparison
 		if err := c.accept(fresh, differ); err != nil {
 			return nil, err
 		}
-		c.changed[filepath.Base(fresh.Dir)] = append(differ, versions(base, fresh)...)
+		c.changed[filepath.Base(fresh.Dir)] = slices.Concat(differ, variables(base, fresh, pairs), versions(base, fresh))
 		for _, p := range pairs {
 			c.compareArms(base, fresh, p)
 		}
@@ -175,6 +177,10 @@ func (c *Comparison) judgeFloor(base *result.Result) error {
 		if other := armOf(floor, base.Summary.Arms[i].Name); other != nil {
 			pairs = append(pairs, pair{&base.Summary.Arms[i], other})
 		}
+	}
+	if differ := variables(base, floor, pairs); len(differ) > 0 {
+		c.Warnings = append(c.Warnings, fmt.Sprintf("the noise floor %s is not a repeat of %s: it has %s",
+			filepath.Base(floor.Dir), c.Base, strings.Join(changeTexts(differ), "; ")))
 	}
 	return c.accept(floor, differences(base, floor, pairs))
 }

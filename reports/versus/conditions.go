@@ -68,7 +68,15 @@ func differences(base, other *result.Result, pairs []pair) []change {
 	all.compare("placement", a.Placement, b.Placement)
 	all.compare("storage", base.Manifest.Storage, other.Manifest.Storage)
 	all.compareHosts(base, other, hosts.Condition)
-	return append(all, armDifferences(pairs)...)
+	all.compareService(base, other, condition)
+	return append(all, armDifferences(pairs, condition)...)
+}
+
+// variables returns the differences in the configuration and in the service that leave two results comparable.
+func variables(base, other *result.Result, pairs []pair) []change {
+	all := changes(armDifferences(pairs, variable))
+	all.compareService(base, other, variable)
+	return all
 }
 
 // compareHosts compares the nodes' hosts in what is of a kind.
@@ -81,17 +89,16 @@ func (all *changes) compareHosts(base, other *result.Result, kind hosts.Kind) {
 	}
 }
 
-// armDifferences is the same for arms. What differs in all of them alike is said once.
-func armDifferences(pairs []pair) []change {
+// armDifferences compares the keys of a role, arm by arm. A difference that all arms share is listed once.
+func armDifferences(pairs []pair, r role) []change {
 	var all []change
 	count := map[change]int{}
 	for _, p := range pairs {
 		var of changes
-		of.compare("durability", p.base.Durability, p.fresh.Durability)
-		for _, key := range []string{"nodes", "reads", "load.rate", "load.schedule", "load.payload", "load.read_share",
-			"load.key_dist", "link.delay", "link.jitter", "link.loss", "link.bandwidth", "system"} {
-			of.compare(key, setting(p.base.Config, key), setting(p.fresh.Config, key))
+		if r == condition {
+			of.compare("durability", p.base.Durability, p.fresh.Durability)
 		}
+		of.compareSettings(p, r)
 		for _, c := range of {
 			count[c]++
 			c.arm = p.fresh.Name
@@ -132,17 +139,4 @@ func versions(base, other *result.Result) []change {
 	all.compare("kernel", a.Environment.Kernel, b.Environment.Kernel)
 	all.compareHosts(base, other, hosts.Kernel)
 	return all
-}
-
-// setting returns what an arm's configuration says under a key with dots.
-func setting(config map[string]any, key string) string {
-	name, rest, nested := strings.Cut(key, ".")
-	value, ok := config[name]
-	if inner, isMap := value.(map[string]any); nested && isMap {
-		return setting(inner, rest)
-	}
-	if !ok || nested {
-		return "(default)"
-	}
-	return fmt.Sprint(value)
 }

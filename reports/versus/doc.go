@@ -25,6 +25,8 @@
 //
 // # What is not compared
 //
-// Results of another durability class, read consistency, machine or placement are refused (rule R20), unless
-// Options.Anyway: then Warnings says what differs. Latencies and outages only: the rate is given by the open loop.
+// Results from different hosts or durability classes are refused (rule R20), unless Options.Anyway: then Warnings says
+// what differs. Every key of the stored scenario is such a condition too, unless roleOf lists it as a variable of the
+// experiment, which the comparison names, or as bookkeeping. Latencies and outages only: the rate is given by the open
+// loop.
 package versus

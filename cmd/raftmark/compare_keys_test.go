@@ -1,0 +1,75 @@
+package main
+
+import (
+	"encoding"
+	"errors"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/reports/resulttest"
+	"github.com/raftmark/raftmark/reports/versus"
+)
+
+// scenarioKeyPaths returns the path of each value that a scenario file can have.
+func scenarioKeyPaths(t reflect.Type, path []string) (all [][]string) {
+	if t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
+	if t.Kind() != reflect.Struct || t.Implements(reflect.TypeFor[encoding.TextMarshaler]()) {
+		return [][]string{path}
+	}
+	for i := range t.NumField() {
+		if f := t.Field(i); f.IsExported() {
+			name, _, _ := strings.Cut(f.Tag.Get("yaml"), ",")
+			all = append(all, scenarioKeyPaths(f.Type, slices.Concat(path, strings.Fields(name)))...)
+		}
+	}
+	return all
+}
+
+// Package versus may not import the scenario type (law L3), so this test connects the two.
+func TestCompareNoticesEveryKeyOfAScenario(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), "result")
+	if err := resulttest.Write(dir, resulttest.Options{Trials: 2, Noops: 1, RatePS: 50}); err != nil {
+		t.Fatal(err)
+	}
+	stored, err := result.Open(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	with := func(path []string, value any) *result.Result {
+		for _, name := range slices.Backward(path) {
+			value = map[string]any{name: value}
+		}
+		r := *stored
+		r.Summary.Arms = slices.Clone(r.Summary.Arms[:1])
+		r.Summary.Arms[0].Config, _ = value.(map[string]any)
+		return &r
+	}
+	silent := strings.Fields("name description seed runs axes require_stable open.tail_max exchange.heartbeat_max placement")
+	refused := strings.Fields("nodes system load link links client_link sync_delay disk_delay slow_follower course new_key")
+	for _, path := range append(scenarioKeyPaths(reflect.TypeFor[bench.Scenario](), nil), []string{"new_key"}) {
+		key := strings.Join(path, ".")
+		c, err := versus.Compare(with(path, "old"), []*result.Result{with(path, "new")}, versus.Options{})
+		var conditions *versus.ConditionsError
+		text := ""
+		switch {
+		case errors.As(err, &conditions):
+			text = err.Error()
+		case err != nil:
+			t.Fatal(err)
+		case slices.Contains(refused, path[0]):
+			t.Errorf("results with different %s are compared", key)
+		default:
+			text = c.Text()
+		}
+		if named := strings.Contains(text, key+" new, not old"); named == slices.Contains(silent, key) {
+			t.Errorf("%s: named = %v in\n%s", key, named, text)
+		}
+	}
+}

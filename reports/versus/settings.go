@@ -1,0 +1,134 @@
+package versus
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"net"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/raftmark/raftmark/bench/result"
+)
+
+// role is what a difference in a scenario key means for a comparison.
+type role int
+
+const (
+	condition   role = iota // the results are not comparable
+	variable                // the results are comparable, and the comparison names the difference
+	bookkeeping             // the difference does not affect the measured distribution
+)
+
+// roleOf returns the role of a key of result.Arm.Config, which is the serialized scenario type. Only the exceptions
+// are listed, so a new key is a condition.
+func roleOf(key string) role {
+	in := func(sections string) bool {
+		return slices.ContainsFunc(strings.Fields(sections), func(section string) bool {
+			return key == section || strings.HasPrefix(key, section+".")
+		})
+	}
+	switch {
+	case in("name description seed runs axes require_stable open.tail_max exchange.heartbeat_max"),
+		in("placement"): // the manifest has it
+		return bookkeeping
+	case in("node.reads"):
+		return condition
+	case in("transport congestion append_streams heartbeat_datagrams retransmit_min log sync machine heartbeat " +
+		"election tick disk_stall_max tracing raft node"): // the configuration under test
+		return variable
+	case in("warmup steady faults trial saturation exchange open stops closed.proposers closed.payload " +
+		"closed.payloads closed.warmup closed.duration"): // which points are measured, and for how long
+		return variable
+	}
+	return condition
+}
+
+// compareSettings compares all keys of a role in the configurations of two arms.
+func (all *changes) compareSettings(p pair, r role) {
+	was, now := map[string]string{}, map[string]string{}
+	flatten(was, "", p.base.Config)
+	flatten(now, "", p.fresh.Config)
+	keys := maps.Clone(was)
+	maps.Copy(keys, now)
+	for _, key := range slices.Sorted(maps.Keys(keys)) {
+		if roleOf(key) == r {
+			all.compare(key, cmp.Or(was[key], unset), cmp.Or(now[key], unset))
+		}
+	}
+}
+
+// unset stands for a key that is absent or zero. A stored scenario omits most zeros, so the two are the same.
+const unset = "(none)"
+
+// flatten adds the nonzero values of a configuration by their keys, joined with dots.
+func flatten(into map[string]string, prefix string, config map[string]any) {
+	for name, value := range config {
+		if inner, ok := value.(map[string]any); ok {
+			flatten(into, prefix+name+".", inner)
+			continue
+		}
+		key, text := prefix+name, valueText(value)
+		if key == "closed.batch" && text == "1" { // the default
+			continue
+		}
+		if !slices.Contains([]string{"0", "0s", "0B", "0B/s", "false", "[]"}, text) {
+			into[key] = text
+		}
+	}
+}
+
+// valueText writes a value in YAML's flow style.
+func valueText(value any) string {
+	var parts []string
+	switch value := value.(type) {
+	case nil:
+		return ""
+	case float64:
+		return strconv.FormatFloat(value, 'f', -1, 64)
+	case []any:
+		for _, item := range value {
+			parts = append(parts, valueText(item))
+		}
+		return "[" + strings.Join(parts, ", ") + "]"
+	case map[string]any:
+		for _, key := range slices.Sorted(maps.Keys(value)) {
+			parts = append(parts, key+": "+valueText(value[key]))
+		}
+		return "{" + strings.Join(parts, ", ") + "}"
+	}
+	return fmt.Sprint(value)
+}
+
+// compareService compares the servers of a service, in any order. Other hosts are a condition. Other ports on the same
+// hosts and other versions are variables.
+func (all *changes) compareService(base, other *result.Result, r role) {
+	compare := func(what string, of func(result.Server) string) (same bool) {
+		list := func(servers []result.Server) string {
+			var texts []string
+			for _, server := range servers {
+				texts = append(texts, of(server))
+			}
+			slices.Sort(texts)
+			return cmp.Or(strings.Join(slices.Compact(texts), ", "), unset)
+		}
+		was, now := list(base.Manifest.Service), list(other.Manifest.Service)
+		if what != "" {
+			all.compare(what, was, now)
+		}
+		return was == now
+	}
+	sameHosts := compare("", func(s result.Server) string {
+		if host, _, err := net.SplitHostPort(s.Address); err == nil {
+			return host
+		}
+		return s.Address
+	})
+	if sameHosts == (r == variable) {
+		compare("servers at", func(s result.Server) string { return s.Address })
+	}
+	if r == variable {
+		compare("server version", func(s result.Server) string { return cmp.Or(s.Program, "unknown") })
+	}
+}

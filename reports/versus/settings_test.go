@@ -1,0 +1,55 @@
+package versus_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/reports/versus"
+)
+
+func TestServicesAndLinksAreCompared(t *testing.T) {
+	l := newLab(t)
+	type config = map[string]any
+	of := func(seed uint64, program, addresses string, c config) *result.Result {
+		r := l.result(seed, 6, 1)
+		for _, address := range strings.Fields(addresses) {
+			r.Manifest.Service = append(r.Manifest.Service, result.Server{Address: address, Program: program})
+		}
+		for i := range r.Summary.Arms {
+			r.Summary.Arms[i].Config = c
+		}
+		return r
+	}
+	base := of(1, "redis 7", "a:1 b:1", nil)
+	for _, c := range []struct {
+		other   *result.Result
+		refused bool
+		want    string
+	}{
+		{of(2, "redis 7", "b:1 a:1", config{"link": config{"loss": 0.0}, "seed": 2}), false, "Measured again"},
+		{of(2, "redis 8", "a:1 b:1", nil), false, "server version redis 8, not redis 7"},
+		{of(2, "redis 7", "a:2 b:1", nil), false, "servers at a:2, b:1, not a:1, b:1"},
+		{of(2, "redis 7", "a:1 c:1", nil), true, "servers at a:1, c:1, not a:1, b:1"},
+		{of(2, "redis 7", "a:1 b:1", config{"heartbeat": "9ms"}), false, "heartbeat 9ms, not (none)"},
+		{of(2, "redis 7", "a:1 b:1", config{"node": config{"reads": "log"}}), true, "node.reads log"},
+		{
+			of(2, "redis 7", "a:1 b:1", config{"links": []any{config{"from": 3.0, "delay": "37ms"}}}), true,
+			"links [{delay: 37ms, from: 3}], not (none)",
+		},
+	} {
+		comparison, err := versus.Compare(base, []*result.Result{c.other}, versus.Options{})
+		text := fmt.Sprint(err)
+		if err == nil {
+			text = comparison.Text()
+		}
+		if c.refused != (err != nil) || !strings.Contains(text, c.want) {
+			t.Errorf("want refused = %v and %q, got %s", c.refused, c.want, text)
+		}
+	}
+	floor := of(3, "redis 8", "a:1 b:1", nil)
+	if text := compare(t, versus.Options{Floor: floor}, base, base).Text(); !strings.Contains(text, "is not a repeat of") {
+		t.Errorf("no warning about a noise floor from another version:\n%s", text)
+	}
+}
