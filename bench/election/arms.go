@@ -102,6 +102,8 @@ type Arm struct {
 	servers   int           // 0: five
 	heartbeat time.Duration // 0: half of the minimum timeout
 	adaptive  bool
+	// afterCrash, if not nil, delays messages once the leader is gone.
+	afterCrash *Disturbance
 }
 
 // arms returns those of a study that crash leaders.

@@ -77,6 +77,9 @@ type cluster struct {
 	pauses      []Quantile // when there are some, pauses are drawn from them
 	ratePerS    float64    // of the load; 0: none
 
+	// delay, if not nil, returns how much later a message arrives.
+	delay func(*raft.Message) time.Duration
+
 	gone int // the server whose machine is gone; -1: none
 	sent int // messages
 
@@ -300,6 +303,9 @@ func (c *cluster) send(_ *simworld.Node, m *raft.Message) {
 	if d := c.disturbance; d != nil && d.LossOneIn > 0 && c.rng.IntN(d.LossOneIn) == 0 {
 		at += d.LossDelay
 	}
+	if c.delay != nil {
+		at += c.delay(m)
+	}
 	at = max(at, c.arrival[from][to][lane])
 	c.arrival[from][to][lane] = at
 	message := *m
@@ -325,14 +331,20 @@ func (c *cluster) pause(e event) {
 		c.watch(e.node)
 		return
 	}
+	c.resume(e.node)
+	c.pauseLater(e.node)
+	c.watch(e.node)
+}
+
+// resume ends a pause, and delivers the events that arrived during it.
+func (c *cluster) resume(i int) {
+	n := &c.nodes[i]
 	n.paused = false
 	for _, missed := range n.inbox {
 		c.happen(missed)
 	}
 	clear(n.inbox)
 	n.inbox = n.inbox[:0]
-	c.pauseLater(e.node)
-	c.watch(e.node)
 }
 
 func (c *cluster) pauseLater(i int) {

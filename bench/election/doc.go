@@ -36,6 +36,10 @@
 // the elections that nobody needed between them, and the messages, for fixed timeouts and for
 // raft.Config.AdaptiveTimeout.
 //
+// # Single incidents
+//
+// [Incident] simulates one pause or one pair of lost heartbeats, and [Failover] one crash, from a seed of the caller's.
+//
 // # Invariants
 //
 //  1. The same options give the same results on a processor architecture, bit by bit, however many workers there

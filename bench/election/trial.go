@@ -138,6 +138,7 @@ func (t *trial) leave() error {
 		return fmt.Errorf("%s: %w: its leader lost the lead before it was to crash", t.arm.Name, errModel)
 	}
 	t.gone, t.from, t.base = true, t.now, leader.Seen.Term
+	t.disturbance = t.arm.afterCrash
 	t.logMax = [servers]raft.Index{} // the next leader's log may reach everybody
 	if t.arm.Ending != Shutdown {
 		t.ending = true

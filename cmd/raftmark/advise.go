@@ -10,6 +10,8 @@ import (
 	"github.com/raftmark/raftmark/internal/advise"
 	"github.com/raftmark/raftmark/internal/exit"
 	own "github.com/raftmark/raftmark/internal/program"
+	"github.com/raftmark/raftmark/internal/quantity"
+	"github.com/raftmark/raftmark/internal/valid"
 )
 
 // adviseFlags are those of advise.
@@ -17,9 +19,11 @@ type adviseFlags struct {
 	options advise.Options
 	to      []string
 
-	bandwidth bench.Bandwidth
-	noLab     bool
-	quiet     bool
+	bandwidth     bench.Bandwidth
+	pauses        string
+	measurePauses time.Duration
+	lab, noLab    bool
+	quiet         bool
 }
 
 func newAdviseCommand() *cobra.Command {
@@ -27,43 +31,75 @@ func newAdviseCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "advise",
 		Short: "which election timeout, heartbeat, window and transport suit a network, and what each choice costs",
-		Long: `Advise answers for a network that is given, or measured to hosts that answer there. It measures TLS and QUIC in
-the network lab, and simulates crashes and a day without one for each election timeout.`,
-		Example: `  raftmark advise --rtt 10ms --loss 0.001
-  raftmark advise --to db2:22,db3:22`,
+		Long: `Advise recommends the shortest election timeout that keeps spurious elections within --needless per day. For each
+candidate it simulates leader crashes, host pauses and packet losses on three nodes. It prints the outage and the rate
+of spurious elections with 95% confidence intervals, and the assumptions behind them.
+
+Give the network with --rtt, or measure it with --to. Host pauses are an assumption unless you measure them with
+--measure-pauses. With --lab, advise also measures TLS and QUIC in the network lab.`,
+		Example: `  raftmark advise --rtt 10ms --loss 0.1%
+  raftmark advise --rtt 0.3ms --pauses busy
+  raftmark advise --to db2:22,db3:22 --measure-pauses 1h`,
 		Args: noArguments,
 		RunE: func(cmd *cobra.Command, _ []string) error { return f.run(cmd) },
 	}
 	flags := cmd.Flags()
 	flags.DurationVar(&f.options.Network.RoundTrip, "rtt", 0, "round trip between nodes; needed without --to")
 	flags.DurationVar(&f.options.Network.Jitter, "jitter", 0, "how much longer or shorter a round trip may be")
-	flags.Float64Var(&f.options.Network.Loss, "loss", 0, "share of packets that are lost, such as 0.01")
+	flags.Var((*quantity.ShareFlag)(&f.options.Network.Loss), "loss", "share of packets that are lost, such as 0.01 or 1%")
 	flags.TextVar(&f.bandwidth, "bandwidth", bench.Bandwidth(0), "of the links, such as 100MB/s (default: not known)")
 	flags.StringSliceVar(&f.to, "to", nil, "measure the round trip to HOST:PORT of other machines, which take connections")
 	flags.DurationVar(&f.options.Sync, "sync", time.Millisecond, "what a synced write to the nodes' disks takes")
-	flags.Float64Var(&f.options.Needless, "needless", 1, "elections a day that nobody needs and that can be borne")
-	flags.BoolVar(&f.noLab, "no-lab", false, "do not measure the transports, which takes two minutes")
+	flags.Float64Var(&f.options.Needless, "needless", 1, "acceptable number of spurious elections per day")
+	flags.StringVar(&f.pauses, "pauses", "quiet",
+		"host pauses: quiet, busy, or a `list` of LENGTH/INTERVAL such as 50ms/1m,200ms/1h")
+	flags.DurationVar(&f.measurePauses, "measure-pauses", 0,
+		"measure this host's pauses for this long; rarer ones are still taken from --pauses")
+	flags.BoolVar(&f.lab, "lab", false, "also measure TLS and QUIC in the network lab, which takes about three minutes")
+	flags.BoolVar(&f.noLab, "no-lab", false, "do not measure the transports (the default)")
 	flags.BoolVarP(&f.quiet, "quiet", "q", false, "no progress, only the answer")
 	return cmd
 }
 
-func (f *adviseFlags) run(cmd *cobra.Command) error {
+// check validates the flags that Options does not cover, before any measurement starts.
+func (f *adviseFlags) check() (err error) {
+	var faults valid.Faults
+	rtt, d := f.options.Network.RoundTrip, f.measurePauses
+	faults.Check(len(f.to) == 0 || rtt == 0, "--rtt %v: must be left out with --to, which measures it", rtt)
+	faults.Check(!f.lab || !f.noLab, "--lab: must be left out with --no-lab")
+	faults.Check(d == 0 || d >= advise.MeasureMin && d <= advise.MeasureMax, "--measure-pauses: %v, want %v to %v", d,
+		advise.MeasureMin, advise.MeasureMax)
+	f.options.Pauses, err = advise.ParsePauses(f.pauses)
+	return append(faults, err).Err()
+}
+
+func (f *adviseFlags) run(cmd *cobra.Command) (err error) {
+	if err := f.check(); err != nil {
+		return exit.Usage(err)
+	}
 	if len(f.to) > 0 {
-		if f.options.Network.RoundTrip != 0 {
-			return exit.Usage(fmt.Errorf("--rtt %v: must be left out with --to, which measures it", f.options.Network.RoundTrip))
-		}
-		measured, err := advise.Measure(cmd.Context(), f.to)
-		if err != nil {
+		var measured advise.Network
+		if measured, f.options.Measured, err = advise.Measure(cmd.Context(), f.to); err != nil {
 			return err
 		}
-		f.options.Network.RoundTrip, f.options.Network.Jitter = measured.RoundTrip, measured.Jitter
+		f.options.Network.RoundTrip = measured.RoundTrip
+		if !cmd.Flags().Changed("jitter") {
+			f.options.Network.Jitter = measured.Jitter
+		}
 	}
 	f.options.Network.Bandwidth = int64(f.bandwidth)
 	if err := f.options.Validate(); err != nil {
 		return exit.Usage(err)
 	}
 	show := newProgressView(cmd.ErrOrStderr(), progressAuto, f.quiet)
-	if !f.noLab {
+	if f.measurePauses > 0 {
+		show.line.Show(fmt.Sprintf("measuring host pauses for %v", f.measurePauses))
+		if f.options.Pauses, err = advise.MeasurePauses(cmd.Context(), f.measurePauses, f.options.Pauses); err != nil {
+			show.clear()
+			return err
+		}
+	}
+	if f.lab {
 		path, err := own.Own()
 		if err != nil {
 			return err

@@ -32,16 +32,16 @@ type Options struct {
 	Network Network
 	// Sync is what a synced write takes.
 	Sync time.Duration
-	// Needless is how many elections a day that nobody needs are borne.
+	// Needless is the acceptable number of spurious elections per day.
 	Needless float64
-	// Pauses is how nodes stand still. Default [election.DefaultDisturbance], a busy shared machine.
-	Pauses election.Disturbance
+	// Pauses describes the hosts. Default: the assumed quiet host.
+	Pauses Pauses
+	// Measured are the round trips that Network was derived from, if any.
+	Measured []RoundTrips
 	// Transports, when not nil, measures the transports on the network.
 	Transports func(context.Context, Network) ([]Transport, error)
-	// Trials are the crashes, and Hours the virtual hours without one, of each setting. Defaults 200 and 24.
-	Trials, Hours int
-	// HourLength is how long each of Hours is. Default 1 h. Shorter is for trying things out.
-	HourLength time.Duration
+	// Trials is the number of simulated crashes per candidate. Default 1000.
+	Trials int
 	// Progress, when not nil, is told what is being done.
 	Progress func(string)
 }
@@ -57,24 +57,24 @@ type Transport struct {
 // Price is what a setting costs.
 type Price struct {
 	election.Timeouts
-	OutageP50, OutageP95 time.Duration // from the crash to a new leader that commits
-	Needless             int           // elections beside a leader that ran, in so many virtual hours
-	Hours                int
+	OutageP50, OutageP95 Estimate // seconds from the crash to the new leader's first commit
+	Spurious             Estimate // elections per day without a crash
+	Events               int      // simulated pauses and losses
 }
 
 // Answer is the advice.
 type Answer struct {
 	Options    Options
 	Prices     []Price // by timeout
-	Best       int     // of Prices; -1: none is calm enough
+	Best       int     // of Prices; -1: none is acceptable
 	Transports []Transport
 	NoLab      error // why Transports is empty
 }
 
 func (o Options) withDefaults() Options {
-	o.Trials, o.Hours = cmp.Or(o.Trials, 200), cmp.Or(o.Hours, 24)
-	if o.Pauses == (election.Disturbance{}) {
-		o.Pauses = election.DefaultDisturbance()
+	o.Trials = cmp.Or(o.Trials, 1000)
+	if o.Pauses.Source == "" {
+		o.Pauses, _ = ParsePauses("quiet") // a valid constant
 	}
 	if o.Progress == nil {
 		o.Progress = func(string) {}
@@ -90,9 +90,9 @@ func (o Options) Validate() error {
 		RoundTripMin, RoundTripMax)
 	f.Check(n.Jitter >= 0 && n.Jitter <= n.RoundTrip, "--jitter: %v, want 0s to the round trip (%v)", n.Jitter,
 		n.RoundTrip)
-	f.Check(n.Loss >= 0 && n.Loss <= LossMax, "--loss: %v, want 0 to %v", n.Loss, LossMax)
+	f.Check(n.Loss >= 0 && n.Loss <= LossMax, "--loss: %v, want 0 to %v (%g%%)", n.Loss, LossMax, 100*LossMax)
 	f.Check(o.Sync >= 0 && o.Sync <= time.Second, "--sync: %v, want 0s to 1s", o.Sync)
-	f.Check(o.Needless >= 0, "--needless: %v, want 0 or more a day", o.Needless)
+	f.Check(o.Needless >= 0, "--needless: %v, want 0 or more per day", o.Needless)
 	return f.Err()
 }
 
@@ -102,7 +102,7 @@ func For(ctx context.Context, o Options) (Answer, error) {
 		return Answer{}, err
 	}
 	o = o.withDefaults()
-	a := Answer{Options: o, NoLab: errors.New("nobody asked for it")}
+	a := Answer{Options: o, NoLab: errors.New("--lab measures TLS and QUIC, in about three minutes")}
 	if o.Transports != nil {
 		o.Progress("transports, in the network lab")
 		a.Transports, a.NoLab = o.Transports(ctx, o.Network)
@@ -110,28 +110,31 @@ func For(ctx context.Context, o Options) (Answer, error) {
 	if err := ctx.Err(); err != nil {
 		return a, context.Cause(ctx)
 	}
+	acceptable := func(p Price) bool { return p.Spurious.High <= o.Needless }
 	for _, t := range candidates(o) {
 		o.Progress(fmt.Sprintf("election timeouts of %s, simulated", t))
 		price, err := priceOf(ctx, o, a.lossDelay(), t)
 		if err != nil {
-			return a, err
+			return a, fmt.Errorf("simulate elections of %s: %w", t, err)
 		}
 		a.Prices = append(a.Prices, price)
-		if calm(price, o.Needless) && len(a.Prices) > 1 && calm(a.Prices[len(a.Prices)-2], o.Needless) {
-			break // longer ones are calmer, and only slower
+		if n := len(a.Prices); n > 1 && acceptable(price) && acceptable(a.Prices[n-2]) {
+			break // longer timeouts only lengthen the outage
 		}
 	}
-	a.Best = slices.IndexFunc(a.Prices, func(p Price) bool { return calm(p, o.Needless) })
+	makeMonotone(a.Prices)
+	a.Best = slices.IndexFunc(a.Prices, acceptable)
 	return a, nil
 }
 
-// PerDay is the rate of needless elections.
-func (p Price) PerDay() float64 { return 24 * float64(p.Needless) / float64(p.Hours) }
-
-func calm(p Price, perDay float64) bool { return p.PerDay() <= perDay }
-
-// hoursAtOnce are the virtual hours that are simulated before anybody looks.
-const hoursAtOnce = 6
+// makeMonotone raises each rate to that of the next longer timeout. The true rates cannot rise with the timeout, but
+// their estimates can where they are nearly equal.
+func makeMonotone(prices []Price) {
+	for i := len(prices) - 2; i >= 0; i-- {
+		e, next := &prices[i].Spurious, prices[i+1].Spurious
+		e.Value, e.Low, e.High = max(e.Value, next.Value), max(e.Low, next.Low), max(e.High, next.High)
+	}
+}
 
 // candidates are the least election timeouts that are tried, shortest first: from what a vote takes, in steps that an
 // operator would write.
@@ -163,45 +166,12 @@ func (a Answer) lossDelay() time.Duration {
 	return probe + 2*a.Options.Network.RoundTrip
 }
 
-// priceOf simulates crashes and days with one setting.
-func priceOf(ctx context.Context, o Options, late time.Duration, t election.Timeouts) (Price, error) {
-	n, pauses := o.Network, o.Pauses
-	if n.Loss > 0 {
-		pauses.LossOneIn, pauses.LossDelay = int(1/n.Loss), late
+// priceOf simulates crashes and incidents with one setting.
+func priceOf(ctx context.Context, o Options, retransmit time.Duration, t election.Timeouts) (p Price, err error) {
+	p.Timeouts = t
+	if p.Spurious, p.Events, err = spurious(ctx, o.classes(t, retransmit), max(rateMax, o.Needless)); err != nil {
+		return p, err
 	}
-	options := election.Options{
-		Trials: o.Trials, Hours: min(o.Hours, hoursAtOnce), HourLength: o.HourLength, RatePerS: 100,
-		Disturbance: pauses, Tick: time.Millisecond,
-		Model: election.Model{
-			Name: "advice", OneWayMin: (n.RoundTrip - n.Jitter) / 2, OneWayMax: (n.RoundTrip+n.Jitter)/2 + time.Microsecond,
-			SyncMin: o.Sync / 2, SyncMax: o.Sync*3/2 + time.Microsecond,
-		},
-	}
-	p := Price{Timeouts: t}
-	var study *election.Study
-	// A setting that is not calm enough shows it early.
-	most := o.Needless * float64(o.Hours) / 24
-	for ; p.Hours < o.Hours && float64(p.Needless) <= most; p.Hours += options.Hours {
-		options.Seed++
-		now, err := election.Of(ctx, options, t)
-		if err != nil {
-			return Price{}, fmt.Errorf("simulate elections of %s: %w", t, err)
-		}
-		for _, hour := range now.Hours[0] {
-			p.Needless += hour.Needless
-		}
-		if study == nil {
-			study, options.Trials = now, 1
-		}
-	}
-	outages := make([]time.Duration, len(study.Trials[0]))
-	for i, trial := range study.Trials[0] {
-		outages[i] = trial.Commit
-		if trial.Commit < 0 { // no leader in time: longer than all others
-			outages[i] = study.Options.TrialMax
-		}
-	}
-	slices.Sort(outages)
-	p.OutageP50, p.OutageP95 = outages[len(outages)/2], outages[len(outages)*95/100]
-	return p, nil
+	p.OutageP50, p.OutageP95, err = o.outages(ctx, t, retransmit)
+	return p, err
 }

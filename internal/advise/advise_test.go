@@ -3,7 +3,9 @@ package advise
 import (
 	"context"
 	"errors"
+	"math"
 	"net"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -13,31 +15,112 @@ import (
 
 const ms = time.Millisecond
 
-func TestTheShortestCalmTimeoutIsAdvised(t *testing.T) {
-	o := Options{
-		Network: Network{RoundTrip: 10 * ms}, Trials: 30, Hours: 1, HourLength: 10 * time.Minute,
-		// Servers stand still for 40 ms each minute: timeouts of 20 ms elect for ever, and those of 100 ms never.
-		Pauses: election.Disturbance{
-			PauseEvery: time.Minute, PauseMin: 39 * ms, PauseMax: 40 * ms, PauseShape: 1, LossOneIn: 1 << 40, LossDelay: ms,
-		},
-	}
-	a, err := For(t.Context(), o)
+func pausesOf(t *testing.T, text string) Pauses {
+	t.Helper()
+	p, err := ParsePauses(text)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if a.Best < 0 || a.Prices[a.Best].Min != 100*ms {
-		t.Fatalf("advice %d of %+v, want timeouts from 100 ms", a.Best, a.Prices)
-	}
-	best := a.Prices[a.Best]
-	if best.OutageP50 < 50*ms || best.OutageP50 > 300*ms || best.OutageP95 < best.OutageP50 {
-		t.Errorf("half of the outages took %v and 95 %% took %v, with timeouts of 100 to 200 ms", best.OutageP50,
-			best.OutageP95)
-	}
-	for _, want := range []string{"  election_min: 100ms\n", "Transport: not measured (nobody asked for it)."} {
-		if !strings.Contains(a.String(), want) {
-			t.Errorf("no %q in\n%s", want, a)
+	return p
+}
+
+func TestTheShortestAcceptableTimeoutIsAdvised(t *testing.T) {
+	for _, c := range []struct {
+		network Network
+		pauses  string
+		want    time.Duration
+	}{
+		{Network{RoundTrip: 300 * time.Microsecond}, "quiet", 150 * ms},
+		{Network{RoundTrip: 10 * ms}, "35ms/1m", 100 * ms},
+		{Network{RoundTrip: 300 * ms}, "quiet", 1000 * ms},
+		{Network{RoundTrip: 100 * ms, Loss: 0.003}, "1ms/1h", 1000 * ms},
+	} {
+		a, err := For(t.Context(), Options{Network: c.network, Pauses: pausesOf(t, c.pauses), Needless: 1, Trials: 40})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if a.Best < 0 || a.Prices[a.Best].Min != c.want {
+			t.Fatalf("%+v: want timeouts from %v, got\n%s", c.network, c.want, a)
+		}
+		p50, p95 := a.Prices[a.Best].OutageP50, a.Prices[a.Best].OutageP95
+		if ratio := p50.Value / c.want.Seconds(); ratio < 0.5 || ratio > 3 || p95.Value < p50.Value || p50.Low >= p50.High {
+			t.Errorf("%+v: outages of %+v and %+v", c.network, p50, p95)
+		}
+		for _, want := range []string{"  election_min: " + c.want.String(), "host pauses  " + a.Options.Pauses.String()} {
+			if !strings.Contains(a.String(), want) {
+				t.Errorf("no %q in\n%s", want, a)
+			}
 		}
 	}
+}
+
+// The estimates must fall with the timeout by themselves, before makeMonotone corrects them.
+func TestSpuriousElectionsFallWithTheTimeout(t *testing.T) {
+	o := Options{Network: Network{RoundTrip: ms}, Pauses: pausesOf(t, "120ms/1h,400ms/6h")}
+	before := math.Inf(1)
+	for _, timeouts := range candidates(o) {
+		e, _, err := spurious(t.Context(), o.classes(timeouts, 0), rateMax)
+		if err != nil || e.Value > before || e.Low > e.Value || e.Value > e.High*(1+1e-9) {
+			t.Errorf("%s: %+v after %v, %v", timeouts, e, before, err)
+		}
+		before = e.Value
+	}
+	prices := []Price{{Spurious: Estimate{2, 1, 3}}, {Spurious: Estimate{3, 0, 5}}}
+	if makeMonotone(prices); prices[0].Spurious != (Estimate{3, 1, 5}) {
+		t.Errorf("got %+v", prices[0].Spurious)
+	}
+}
+
+// A continuous simulation of the same cluster is the reference. The estimate may be higher, because it draws new
+// timeouts for each incident, whereas a running follower keeps a long timeout for longer than a short one.
+func TestTheEstimateAgreesWithAContinuousSimulation(t *testing.T) {
+	timeouts := election.Timeouts{Min: 50 * ms, Max: 100 * ms}
+	const length = 10 * time.Minute
+	for name, o := range map[string]Options{
+		"pauses": {Network: Network{RoundTrip: ms}, Pauses: pausesOf(t, "70ms/5s")},
+		"losses": {Network: Network{RoundTrip: 20 * ms, Loss: 0.05}},
+	} {
+		place := election.Place{Model: o.model()}
+		if o.Network.Loss > 0 {
+			place.LossOneIn = 20
+		} else {
+			place.PauseEvery, place.Pauses = 5*time.Second, []election.Quantile{{Below: 70 * ms}, {Share: 1, Below: 70 * ms}}
+		}
+		watches, err := election.Vanish(t.Context(), election.VanishOptions{Length: length + 1, Every: length},
+			[]election.Place{place}, []election.Detection{{Timeouts: timeouts, Heartbeat: timeouts.Heartbeat()}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		classes := o.classes(timeouts, timeouts.Heartbeat()+o.Network.RoundTrip)[:1] // Vanish loses a packet only once
+		e, _, err := spurious(t.Context(), classes, math.Inf(1))
+		counted := float64(watches[0].Needless) * float64(day/length)
+		t.Logf("%s: estimated %+v per day, counted %v", name, e, counted)
+		if err != nil || e.Value < 0.8*counted || e.Value > 2*counted {
+			t.Errorf("%s: the estimate is not 0.8 to 2 times the count, %v", name, err)
+		}
+	}
+}
+
+func TestMeasuredPausesKeepTheRareAssumedOnes(t *testing.T) {
+	var h pauseHistogram
+	for _, pause := range []time.Duration{ms, 6 * ms, 9 * ms, 70 * ms, time.Hour} {
+		h.add(pause)
+	}
+	got := h.pauses(time.Hour, pausesOf(t, "quiet"))
+	if want := "9ms/30m,70ms/1h,1m/1h,100ms/12h,500ms/168h"; got.String() != want || pausesOf(t, want).String() != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+func FuzzParsePauses(f *testing.F) {
+	for _, text := range []string{"quiet", "busy", "", "1ms", "1s/1ms", "2m/1h", "1m/1h0m5s, 10s/1h10m"} {
+		f.Add(text)
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		if p, err := ParsePauses(text); err == nil && !slices.Equal(pausesOf(t, p.String()).Classes, p.Classes) {
+			t.Errorf("%q changes when it is written as %q", text, p)
+		}
+	})
 }
 
 func TestATransportIsAdvisedWhenEveryRunSaysSo(t *testing.T) {
@@ -50,7 +133,7 @@ func TestATransportIsAdvisedWhenEveryRunSaysSo(t *testing.T) {
 			Transport{Name: "quic", P99: 40, Low99: 30, High99: 50},
 			"Transport: quic; 99 % of commits took 200 ms over tls, 40 ms over quic or less.",
 		},
-		{Transport{Name: "quic", P99: 160, Low99: 100, High99: 180}, "Transport: it makes no difference that shows here;"},
+		{Transport{Name: "quic", P99: 160, Low99: 100, High99: 180}, "Transport: no significant difference;"},
 		{Transport{Name: "quic", P99: 400, Low99: 300, High99: 500}, "Transport: tls;"},
 	} {
 		a := Answer{Transports: []Transport{tls, c.quic}}
@@ -61,7 +144,7 @@ func TestATransportIsAdvisedWhenEveryRunSaysSo(t *testing.T) {
 }
 
 func TestALabThatIsRefusedIsSaid(t *testing.T) {
-	o := Options{Network: Network{RoundTrip: time.Second}, Trials: 2, Hours: 1, HourLength: time.Minute, Needless: 1e9}
+	o := Options{Network: Network{RoundTrip: time.Second}, Trials: 2, Needless: 1e9}
 	o.Transports = func(context.Context, Network) ([]Transport, error) { return nil, errors.New("no namespaces here") }
 	a, err := For(t.Context(), o)
 	if err != nil || !strings.Contains(a.String(), "Transport: not measured (no namespaces here).") {
@@ -88,8 +171,9 @@ func TestMeasureTakesARefusalForARoundTrip(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		n, err := Measure(t.Context(), []string{open})
-		if err != nil || n.RoundTrip <= 0 {
+		n, all, err := Measure(t.Context(), []string{open})
+		if err != nil || n.RoundTrip <= 0 ||
+			!strings.Contains(Answer{Options: Options{Network: n, Measured: all}, Best: -1}.String(), "Measured "+open) {
 			t.Errorf("closed %v: %+v, %v", closed, n, err)
 		}
 	}
@@ -99,7 +183,7 @@ func TestNetworksAreBounded(t *testing.T) {
 	for want, n := range map[string]Network{
 		"--rtt: 0s, want 100µs to 2s":                    {},
 		"--jitter: 2ms, want 0s to the round trip (1ms)": {RoundTrip: ms, Jitter: 2 * ms},
-		"--loss: 0.5, want 0 to 0.1":                     {RoundTrip: ms, Loss: 0.5},
+		"--loss: 0.5, want 0 to 0.1 (10%)":               {RoundTrip: ms, Loss: 0.5},
 	} {
 		if _, err := For(t.Context(), Options{Network: n}); err == nil || err.Error() != want {
 			t.Errorf("got %v, want %s", err, want)

@@ -1,7 +1,8 @@
-// Package advise answers which timeouts, transport and window suit a network, with what each choice costs.
+// Package advise recommends election timeouts, a transport and a window for a network, and estimates the cost of each
+// choice.
 //
-//	Network ──► the network lab: TLS and QUIC, a cell of package study    ──► Transports
-//	        └─► the simulator: crashes, and virtual days without a crash  ──► Prices ──► the shortest that is calm enough
+//	Network ──► the network lab, on request: TLS and QUIC        ──► Transports
+//	Pauses  ──► the simulator: crashes, pauses and packet losses ──► Prices ──► the shortest acceptable timeout
 //
 // The smallest use:
 //
@@ -9,6 +10,12 @@
 //	answer, err := advise.For(ctx, advise.Options{Network: network, Needless: 1})
 //	fmt.Print(answer)
 //
-// The price of a short timeout is a leader that is replaced although it runs. How often that happens depends on how
-// long servers stand still, of which the options have an assumption: see election.Disturbance.
+// A short timeout causes spurious elections: elections although no node crashed. They are too rare to count in a
+// simulated day, so the package simulates only the incidents that can cause one, and weights them by their rates.
+//
+// # Invariants
+//
+//  1. All candidates see the same random events, and the same options give the same answer.
+//  2. The rate of spurious elections and its bounds never rise with the timeout.
+//  3. The recommendation uses the upper bound of the rate.
 package advise

@@ -17,38 +17,50 @@ const (
 	measureMax = 5 * time.Second
 )
 
-// Measure opens connections to each address, HOST:PORT, and closes them: one takes a round trip, and so does a refusal.
-// The network is that of the slowest host.
-func Measure(ctx context.Context, to []string) (Network, error) {
-	var slowest Network
-	for _, address := range to {
-		times := make([]time.Duration, measured)
-		for i := range times {
-			took, err := connect(ctx, address)
-			if err != nil {
-				return Network{}, fmt.Errorf("measure the round trip to %s: %w", address, err)
-			}
-			times[i] = took
-		}
-		slices.Sort(times)
-		middle := times[measured/2]
-		if middle > slowest.RoundTrip {
-			slowest = Network{RoundTrip: middle, Jitter: min(middle, times[measured*9/10]-middle)}
-		}
-	}
-	slowest.RoundTrip = max(slowest.RoundTrip, RoundTripMin) // nobody's elections are that quick
-	return slowest, nil
+// RoundTrips are the times of TCP connection attempts to one host.
+type RoundTrips struct {
+	Address               string
+	Min, Median, P90, Max time.Duration
 }
 
-func connect(ctx context.Context, address string) (time.Duration, error) {
-	began := time.Now()
+// String returns the measurement as one line.
+func (r RoundTrips) String() string {
+	return fmt.Sprintf("Measured %s, %d TCP handshakes: minimum %v, median %v, p90 %v, maximum %v.", r.Address, measured,
+		r.Min, r.Median, r.P90, r.Max)
+}
+
+// Measure opens connections to each address, HOST:PORT, and closes them: one takes a round trip, and so does a refusal.
+// The network is that of the slowest host: its median is the round trip, and its p90 minus its median is the jitter.
+func Measure(ctx context.Context, to []string) (slowest Network, all []RoundTrips, err error) {
+	for _, address := range to {
+		// The first attempt is not counted, because it includes the DNS lookup.
+		times, resolved := make([]time.Duration, 1+measured), address
+		for i := range times {
+			began := time.Now()
+			if resolved, err = connect(ctx, resolved); err != nil {
+				return Network{}, nil, fmt.Errorf("measure the round trip to %s: %w", address, err)
+			}
+			times[i] = time.Since(began).Round(time.Microsecond)
+		}
+		times = times[1:]
+		slices.Sort(times)
+		r := RoundTrips{address, times[0], times[measured/2], times[measured*9/10-1], times[measured-1]}
+		if all = append(all, r); r.Median > slowest.RoundTrip {
+			slowest = Network{RoundTrip: r.Median, Jitter: min(r.Median, r.P90-r.Median)}
+		}
+	}
+	slowest.RoundTrip = max(slowest.RoundTrip, RoundTripMin) // a shorter one would not change the advice
+	return slowest, all, nil
+}
+
+// connect returns the IP address and the port that accepted or refused the connection.
+func connect(ctx context.Context, address string) (string, error) {
 	conn, err := (&net.Dialer{Timeout: measureMax}).DialContext(ctx, "tcp", address)
-	took := time.Since(began)
-	if errors.Is(err, syscall.ECONNREFUSED) {
-		return took, nil
+	if op := (*net.OpError)(nil); errors.Is(err, syscall.ECONNREFUSED) && errors.As(err, &op) && op.Addr != nil {
+		return op.Addr.String(), nil
 	}
 	if err != nil {
-		return 0, err
+		return "", err
 	}
-	return took, conn.Close()
+	return conn.RemoteAddr().String(), conn.Close()
 }

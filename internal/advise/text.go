@@ -2,17 +2,23 @@ package advise
 
 import (
 	"fmt"
+	"math"
 	"strings"
 	"text/tabwriter"
-	"time"
 )
 
 // windowBytes is the default of inflight_bytes_max.
 const windowBytes = 8 << 20
 
-// String returns the advice in three sentences, the settings, and the table of prices.
+// String returns the measured round trips, the advice, the settings, the table of prices and the assumptions.
 func (a Answer) String() string {
 	var b strings.Builder
+	for _, m := range a.Options.Measured {
+		fmt.Fprintln(&b, m)
+	}
+	if len(a.Options.Measured) > 0 {
+		b.WriteString("The advice is for the slowest host. Loss and bandwidth were not measured.\n\n")
+	}
 	fmt.Fprintf(&b, "%s\n%s\n%s\n\n", a.elections(), a.transports(), a.window())
 	if a.Best >= 0 {
 		best := a.Prices[a.Best]
@@ -24,37 +30,86 @@ func (a Answer) String() string {
 		b.WriteString("\n")
 	}
 	table := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
-	fmt.Fprintf(table, "election timeout\tafter a crash: half within\t95 %% within\tneedless elections a day\n")
+	fmt.Fprintf(table, "election timeout\tmedian outage, s\tp95 outage, s\tspurious elections per day\n")
+	events := 0
 	for i, p := range a.Prices {
 		mark := ""
 		if i == a.Best {
 			mark = "  ←"
 		}
-		fmt.Fprintf(table, "%s\t%s\t%s\t%s%s\n", p.Timeouts, seconds(p.OutageP50), seconds(p.OutageP95), p.perDay(), mark)
+		fmt.Fprintf(table, "%s\t%s\t%s\t%s%s\n", p.Timeouts, p.OutageP50.format(seconds), p.OutageP95.format(seconds),
+			p.perDay(), mark)
+		events += p.Events
 	}
 	_ = table.Flush() // to memory
+	fmt.Fprintf(&b, "\nSimulated: %d crashes per row, and %d pauses and losses in total. The brackets are 95%% confidence\n"+
+		"intervals of the simulation. They do not cover errors in these assumptions:\n\n%s", a.Options.Trials, events,
+		a.assumptions())
 	return b.String()
 }
 
-// perDay is the rate of needless elections; without one, what it is below at 95 %.
-func (p Price) perDay() string {
-	if p.Needless == 0 {
-		return fmt.Sprintf("none in %d virtual hours", p.Hours)
+func (a Answer) assumptions() string {
+	o, n := a.Options, a.Options.Network
+	text := fmt.Sprintf("  cluster      3 nodes, fsync in %v\n  network      round trip %v ± %v, %.4g%% loss", o.Sync,
+		n.RoundTrip, n.Jitter, 100*n.Loss)
+	if n.Loss > 0 {
+		text += fmt.Sprintf("; a retransmission takes %v, and doubles if it is lost", a.lossDelay())
 	}
-	return fmt.Sprintf("%.2g", p.PerDay())
+	pauses := "none"
+	if len(o.Pauses.Classes) > 0 {
+		pauses = o.Pauses.String() + " (length/mean interval)"
+	}
+	return text + fmt.Sprintf("\n  host pauses  %s\n               %s\n\n", pauses, o.Pauses.Source) +
+		"Pauses decide the result on a fast network. Measure yours on a loaded node with --measure-pauses 1h, or set\n" +
+		"them with --pauses.\n"
 }
 
-func seconds(d time.Duration) string { return fmt.Sprintf("%.2f s", d.Seconds()) }
+func (e Estimate) format(number func(float64) string) string {
+	return fmt.Sprintf("%s [%s, %s]", number(e.Value), number(e.Low), number(e.High))
+}
+
+// perDay writes the rate of spurious elections.
+func (p Price) perDay() string {
+	switch e := p.Spurious; {
+	case e.Low > rateMax:
+		return fmt.Sprintf("more than %d", rateMax)
+	case e.High > 0 && e.High < 0.01:
+		return "below 0.01"
+	case e.High == 0:
+		return "0 (all assumed pauses and losses are too short)"
+	default:
+		return e.format(rate)
+	}
+}
+
+func rate(perDay float64) string {
+	switch {
+	case perDay >= 9.95:
+		return fmt.Sprintf("%.0f", perDay)
+	case perDay >= 0.995:
+		return fmt.Sprintf("%.1f", perDay)
+	case perDay > 0 && perDay < 0.005:
+		return "<0.01"
+	}
+	return fmt.Sprintf("%.2f", perDay)
+}
+
+func seconds(s float64) string {
+	if math.IsInf(s, 1) {
+		return "no leader"
+	}
+	return fmt.Sprintf("%.3f", s)
+}
 
 func (a Answer) elections() string {
 	if a.Best < 0 {
-		return fmt.Sprintf("Elections: none of the timeouts below keeps to %g needless elections a day: the nodes stand "+
-			"still for too long, or the network loses too much.", a.Options.Needless)
+		return fmt.Sprintf("Elections: no timeout below is shown to stay within %g spurious elections per day. The host "+
+			"pauses are too long, or the network loses too many packets.", a.Options.Needless)
 	}
 	p := a.Prices[a.Best]
-	return fmt.Sprintf("Elections: with timeouts of %s and a heartbeat each %v, half of the crashes are over within %s "+
-		"and 95 %% within %s; needless elections a day: %s.", p.Timeouts, p.Heartbeat(), seconds(p.OutageP50),
-		seconds(p.OutageP95), p.perDay())
+	return fmt.Sprintf("Elections: timeouts of %s with a heartbeat every %v are the shortest that stay within the limit "+
+		"of spurious elections (%g per day). A crash then causes a median outage of %.2f s (p95: %.2f s).", p.Timeouts,
+		p.Heartbeat(), a.Options.Needless, p.OutageP50.Value, p.OutageP95.Value)
 }
 
 // transport returns the one with the lowest p99, and whether it is clear of the others in every run.
@@ -87,7 +142,7 @@ func (a Answer) transports() string {
 	if a.Transports[0].Invalid {
 		return fmt.Sprintf("Transport: ask again when this machine is quiet; %s, while it was too busy to measure.", measured)
 	}
-	return fmt.Sprintf("Transport: it makes no difference that shows here; %s.", measured)
+	return fmt.Sprintf("Transport: no significant difference; %s.", measured)
 }
 
 func (a Answer) window() string {

@@ -15,14 +15,15 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// transportsScenario measures commits over each transport in turns. Enough runs tell their spread from a difference.
+// transportsScenario measures commits over each transport in turns. With four runs each, chance separates two equal
+// transports completely in 2 of 70 cases.
 const transportsScenario = `name: advise
 placement: netns
 link: {delay: %s, jitter: %s, loss: %g, bandwidth: %s}
 load: {rate: 200/s, payload: 128B, key_dist: sequential, read_share: 0, timeout: 10s}
 warmup: 2s
 steady: 8s
-runs: 3
+runs: 4
 axes: {transport: [tls, quic]}
 `
 
