@@ -98,7 +98,7 @@ func (i Incident) stall(c *cluster, chance *rand.Rand) time.Duration {
 	return min(end(0), end(1)) + 2*i.Model.OneWayMax
 }
 
-// Failover crashes the leader of the same cluster as an [Incident] has, under a load of 10 proposals per minimum timeout.
+// Failover crashes the leader of the cluster of an [Incident], under a load of 10 proposals per minimum timeout.
 // From the crash on, messages are lost as loss says; its pauses are ignored. The trial ends after 30 s plus 20 maximum
 // timeouts.
 func Failover(m Model, t Timeouts, loss Disturbance, seed uint64) (Trial, error) {

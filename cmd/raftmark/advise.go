@@ -31,9 +31,9 @@ func newAdviseCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "advise",
 		Short: "which election timeout, heartbeat, window and transport suit a network, and what each choice costs",
-		Long: `Advise recommends the shortest election timeout that keeps spurious elections within --needless per day. For each
-candidate it simulates leader crashes, host pauses and packet losses on three nodes. It prints the outage and the rate
-of spurious elections with 95% confidence intervals, and the assumptions behind them.
+		Long: `Advise recommends the shortest election timeout that keeps spurious elections within --needless per day.
+For each candidate it simulates leader crashes, host pauses and packet losses on three nodes. It prints the outage
+and the rate of spurious elections with 95% confidence intervals, and the assumptions behind them.
 
 Give the network with --rtt, or measure it with --to. Host pauses are an assumption unless you measure them with
 --measure-pauses. With --lab, advise also measures TLS and QUIC in the network lab.`,

@@ -50,7 +50,8 @@ arguments, or no results; 3 a limit is broken; 4 a limit can neither be said to 
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&f.floor, "floor", "", "`DIR` of a second result of what BASE is a result of")
-	flags.Var((*quantity.ShareFlag)(&f.matters), "matters", "smallest relative difference that matters, such as 0.05 or 5%")
+	flags.Var((*quantity.ShareFlag)(&f.matters), "matters",
+		"smallest relative difference that matters, such as 0.05 or 5%")
 	flags.StringArrayVar(&f.maxRegressions, "max-regression", nil,
 		"allowed, such as 10% or 'response p99=10%'; repeatable")
 	flags.StringArrayVar(&f.threshold, "threshold", nil,

@@ -51,8 +51,10 @@ func TestCompareNoticesEveryKeyOfAScenario(t *testing.T) {
 		r.Summary.Arms[0].Config, _ = value.(map[string]any)
 		return &r
 	}
-	silent := strings.Fields("name description seed runs axes require_stable open.tail_max exchange.heartbeat_max placement")
-	refused := strings.Fields("nodes system load link links client_link sync_delay disk_delay slow_follower course new_key")
+	silent := strings.Fields("name description seed runs axes require_stable " +
+		"open.tail_max exchange.heartbeat_max placement")
+	refused := strings.Fields("nodes system load link links client_link sync_delay disk_delay " +
+		"slow_follower course new_key")
 	for _, path := range append(scenarioKeyPaths(reflect.TypeFor[bench.Scenario](), nil), []string{"new_key"}) {
 		key := strings.Join(path, ".")
 		c, err := versus.Compare(with(path, "old"), []*result.Result{with(path, "new")}, versus.Options{})

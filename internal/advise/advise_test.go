@@ -33,7 +33,7 @@ func TestTheShortestAcceptableTimeoutIsAdvised(t *testing.T) {
 		{Network{RoundTrip: 300 * time.Microsecond}, "quiet", 150 * ms},
 		{Network{RoundTrip: 10 * ms}, "35ms/1m", 100 * ms},
 		{Network{RoundTrip: 300 * ms}, "quiet", 1000 * ms},
-		{Network{RoundTrip: 100 * ms, Loss: 0.003}, "1ms/1h", 1000 * ms},
+		{Network{RoundTrip: 100 * ms, Loss: 0.01}, "1ms/1h", 1000 * ms},
 	} {
 		a, err := For(t.Context(), Options{Network: c.network, Pauses: pausesOf(t, c.pauses), Needless: 1, Trials: 40})
 		if err != nil {

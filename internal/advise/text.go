@@ -42,9 +42,9 @@ func (a Answer) String() string {
 		events += p.Events
 	}
 	_ = table.Flush() // to memory
-	fmt.Fprintf(&b, "\nSimulated: %d crashes per row, and %d pauses and losses in total. The brackets are 95%% confidence\n"+
-		"intervals of the simulation. They do not cover errors in these assumptions:\n\n%s", a.Options.Trials, events,
-		a.assumptions())
+	fmt.Fprintf(&b, "\nSimulated: %d crashes per row, and %d pauses and losses in total.\n"+
+		"The brackets are 95%% confidence intervals. They do not cover errors in these assumptions:\n\n%s",
+		a.Options.Trials, events, a.assumptions())
 	return b.String()
 }
 

@@ -12,5 +12,5 @@
 //
 //	n, ok := quantity.Bytes("64KiB")
 //
-// What it does not do: it has no bounds, and only ShareFlag has a message. Each caller knows what it wants, and says so.
+// What it does not do: it has no bounds, and only ShareFlag has a message. Each caller checks its own bounds.
 package quantity

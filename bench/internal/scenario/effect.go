@@ -73,7 +73,7 @@ func checkKeys(s Scenario, arms []Arm) (errs []error) {
 		}
 	}
 	if trips := s.Election.RoundTrips; trips != 0 && s.hasOwnTimeouts() {
-		errs = append(errs, noEffect("election.round_trips", trips, "the scenario sets its own heartbeat or election timeouts"))
+		errs = append(errs, noEffect("election.round_trips", trips, "the scenario sets its own heartbeat or timeouts"))
 	}
 	return errs
 }

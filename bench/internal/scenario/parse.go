@@ -32,8 +32,8 @@ func (e *Error) Error() string {
 // Unwrap returns the fault.
 func (e *Error) Unwrap() error { return e.Err }
 
-// Parse reads the scenario in text; file names it in errors. Unknown keys and keys without an effect are errors. What is
-// wrong with the values is returned all at once, each fault with its line.
+// Parse reads the scenario in text; file names it in errors. Unknown keys and keys without an effect are errors. What
+// is wrong with the values is returned all at once, each fault with its line.
 func Parse(file string, text []byte) (Scenario, error) { return parse(file, text, false) }
 
 // ParseStored is Parse for a scenario that Marshal wrote. It accepts keys without an effect, which a program, a flag or
