@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"log/slog"
 
 	"github.com/spf13/cobra"
 
@@ -19,8 +20,11 @@ func newConvertLogCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "convert-log DIR --to segments",
 		Short: "Keep the raft log of a stopped node in another way",
-		Long: `Write the raft log in the data folder DIR anew, as --log-storage segments or pebble keeps it. The node must not
-run; it goes on with that flag afterwards. Until the new log is whole and on the disk, the old one stays as it is.
+		Long: `Rewrite the raft log in the data directory DIR for --log-storage segments or pebble. Stop the node first, and
+start it with that flag afterwards. If the command is interrupted, run it again.
+
+The new log is written inside DIR/log, which may be a symbolic link or a mount point and needs space for both logs. The
+new files get the owner and mode of the old ones, so run the command as that owner or as root.
 
 Exit codes: 0 converted, or it was so; 1 it could not be; 2 usage.`,
 		Example: "  raftmark convert-log raftmark-data/node-1 --to segments\n" +
@@ -51,7 +55,8 @@ func convertLog(cmd *cobra.Command, dir, to string) error {
 	} else if err != nil {
 		return storageError(err)
 	}
-	changed, err := segments.Convert(storage.Options{Dir: dir, Cluster: cluster, Node: node}, to)
+	logger := slog.New(slog.NewTextHandler(cmd.ErrOrStderr(), &slog.HandlerOptions{Level: slog.LevelWarn}))
+	changed, err := segments.Convert(storage.Options{Dir: dir, Cluster: cluster, Node: node, Logger: logger}, to)
 	if err != nil {
 		return err
 	}

@@ -70,6 +70,10 @@
 // block damage anywhere in it, and drops what follows in silence. So how far the log was durable is kept apart
 // from it too, see storage/internal/watermark; the end record is what Load compares with that.
 //
+// Opening Pebble for writing deletes the WALs that it replayed and the tables that its manifest does not list. So Open
+// first reads the whole log read-only. A corrupt log stays unmodified, and the files of a log that lost its end are
+// saved before recovery.
+//
 // # When the disk fails
 //
 // The first failed write, sync, creation or removal, of the log's or of the engine's own work, is sticky:

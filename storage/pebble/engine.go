@@ -19,7 +19,21 @@ const EngineFormat = pebble.FormatValueSeparation
 // OpenEngine opens Pebble, and lets it compact only when it is open. By itself it begins to compact while it still
 // opens; when it then cannot open, it takes its caches down under that compaction, which panics on a goroutine that
 // nobody can guard: a disk that fails at that moment would end the process without a reason.
+//
+// If the manifest is missing or corrupt, the tables that Pebble would delete are moved to DIR/salvage first.
 func OpenEngine(dir string, opts *pebble.Options) (*pebble.DB, error) {
+	if !opts.ReadOnly {
+		complete := opts.Clone()
+		complete.EnsureDefaults()
+		if err := saveUnlistedTables(dir, complete); err != nil {
+			return nil, err
+		}
+	}
+	return openPebble(dir, opts)
+}
+
+// openPebble is OpenEngine without saving tables. The raft log has a stronger check, see Log.verify.
+func openPebble(dir string, opts *pebble.Options) (*pebble.DB, error) {
 	// Its name says that it is for tests, because it does not look again by itself whether more compactions are allowed
 	// than before; it does so whenever one is wanted or is done, which is enough for limits that hardly change.
 	s := &lateScheduler{ConcurrencyLimitScheduler: pebble.NewConcurrencyLimitSchedulerWithNoPeriodicGrantingForTest()}
@@ -36,7 +50,9 @@ func OpenEngine(dir string, opts *pebble.Options) (*pebble.DB, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.begin()
+	if !opts.ReadOnly {
+		s.begin()
+	}
 	return db, nil
 }
 

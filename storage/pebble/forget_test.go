@@ -14,7 +14,7 @@ import (
 func TestCompactedRunsInMemoryNeverReachATable(t *testing.T) {
 	written := func(tn tuning) int64 {
 		disk := &countingFS{FS: vfs.NewMem()}
-		l, err := openTuned(testOptions("/node").WithDefaults(), disk, tn)
+		l, err := open(testOptions("/node").WithDefaults(), disk, tn, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -49,7 +49,7 @@ func TestCompactedRunsInMemoryNeverReachATable(t *testing.T) {
 // TestLargeLogIsNotMerged appends more than the engine's default for one level, with a changing hard state.
 func TestLargeLogIsNotMerged(t *testing.T) {
 	disk := &countingFS{FS: vfs.NewMem()}
-	l, err := openTuned(testOptions("/node").WithDefaults(), disk, tuning{})
+	l, err := open(testOptions("/node").WithDefaults(), disk, tuning{}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

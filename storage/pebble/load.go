@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/storage/internal/watermark"
 )
 
-// Load implements replica.Log. The first call reads the whole log, and checks every checksum and every link.
+// Load implements replica.Log. It returns the error, if any, that the verification in Open found.
 func (l *Log) Load() (raft.LogState, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -23,8 +23,8 @@ func (l *Log) Load() (raft.LogState, error) {
 	if l.loaded {
 		return l.state, nil
 	}
-	err := l.guard(func() (err error) {
-		if l.state, err = l.load(); err != nil {
+	err := l.guard(func() error {
+		if err := l.confirm(); err != nil {
 			return err
 		}
 		if err := l.loadWatermark(); err != nil {
@@ -40,6 +40,7 @@ func (l *Log) Load() (raft.LogState, error) {
 	return l.state, nil
 }
 
+// load reads the whole log, and checks every checksum and every link.
 func (l *Log) load() (state raft.LogState, err error) {
 	err = errors.Join(
 		l.get(firstKey(), func(v []byte) error { return loadFirst(&state, v) }),

@@ -45,12 +45,11 @@ func OpenAfter(o storage.Options, fs vfs.FS, check func() error) (*Log, error) {
 	}
 	var l *Log
 	if err = needCreated(o, fs, claim); err == nil {
-		l, err = open(o, fs)
+		l, err = open(o, fs, tuning{}, claim)
 	}
 	if err != nil {
 		return nil, errors.Join(err, claim.Close())
 	}
-	l.claim = claim
 	return l, nil
 }
 
@@ -60,36 +59,50 @@ func OpenFS(o storage.Options, fs vfs.FS) (*Log, error) {
 	if err := o.Validate(); err != nil {
 		return nil, err
 	}
-	return open(o, fs)
+	return open(o, fs, tuning{}, nil)
 }
 
-func open(o storage.Options, fs vfs.FS) (*Log, error) { return openTuned(o, fs, tuning{}) }
-
-func openTuned(o storage.Options, fs vfs.FS, t tuning) (*Log, error) {
-	f := storage.NewFailure("raft log engine", o.Logger)
+// open verifies the log read-only, and opens it for writing only if that succeeds.
+func open(o storage.Options, base vfs.FS, t tuning, claim *storage.Claim) (*Log, error) {
 	started := time.Now()
-	if !t.failStopOff {
-		fs = NewFailStopFS(fs, f)
+	l := &Log{
+		options: o, tuning: t, claim: claim, fs: base, wals: new(atomic.Uint64),
+		failure: storage.NewFailure("raft log engine", o.Logger),
 	}
-	opened, wals := make(chan *pebble.DB, 1), new(atomic.Uint64)
-	err := f.Open(func() error {
-		db, err := openEngine(o, fs, f, t, wals)
-		if db != nil {
-			opened <- db
-		}
-		return err
-	})
+	if !t.failStopOff {
+		l.fs = NewFailStopFS(base, l.failure)
+	}
+	refused, err := l.verify(base)
+	if refused {
+		return l, nil // Load returns the reason
+	}
+	if err == nil {
+		err = l.startEngine(func() (*pebble.DB, error) { return openEngine(o, l.fs, l.failure, t, l.wals) })
+	}
 	if err != nil {
-		select {
-		case db := <-opened:
-			err = errors.Join(err, CloseUnopened(f, db))
-		default:
-		}
 		return nil, fmt.Errorf("open raft log: %w", markCorrupt(err))
 	}
 	o.Logger.Info("raft log open", slog.Uint64("node", uint64(o.Node)), slog.String("dir", o.Dir),
 		slog.Duration("took", time.Since(started)))
-	return &Log{options: o, tuning: t, failure: f, fs: fs, db: <-opened, wals: wals}, nil
+	return l, nil
+}
+
+// startEngine sets l.db to the result of open, which may be nil. See storage.Failure.Open.
+func (l *Log) startEngine(open func() (*pebble.DB, error)) error {
+	opened := make(chan *pebble.DB, 1)
+	err := l.failure.Open(func() error {
+		db, err := open()
+		opened <- db
+		return err
+	})
+	select {
+	case l.db = <-opened:
+	default:
+	}
+	if err != nil && l.db != nil {
+		err = errors.Join(err, CloseUnopened(l.failure, l.db))
+	}
+	return err
 }
 
 // openEngine opens Pebble so that every WAL that will be written to has the newest format, and syncs fast. It counts
@@ -107,7 +120,7 @@ func openEngine(
 	}
 	if !t.reopenOff && (!found.Exists || found.FormatMajorVersion < EngineFormat) {
 		// The format is raised after the first WAL was begun, so that one is given up.
-		db, err := OpenEngine(dir, engineOptions(o, fs, f, t, wals))
+		db, err := openPebble(dir, engineOptions(o, fs, f, t, wals))
 		if err != nil {
 			return nil, err
 		}
@@ -115,7 +128,7 @@ func openEngine(
 			return nil, err
 		}
 	}
-	db, err := OpenEngine(dir, engineOptions(o, fs, f, t, wals))
+	db, err := openPebble(dir, engineOptions(o, fs, f, t, wals))
 	if err != nil {
 		return nil, err
 	}

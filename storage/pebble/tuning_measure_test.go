@@ -72,7 +72,7 @@ func measure(a arm, w load, dir string, fs vfs.FS) (_ sample, err error) {
 		defer end()
 	}
 	opening := m.start()
-	if m.log, err = openTuned(o.WithDefaults(), m.disk, t); err != nil {
+	if m.log, err = open(o.WithDefaults(), m.disk, t, nil); err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, m.log.Close()) }()

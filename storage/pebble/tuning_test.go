@@ -27,7 +27,7 @@ func tunedDisk(t *testing.T, fs *vfs.MemFS, tune func() (tuning, func())) storag
 	return sweep.Disk(fs, func(fs vfs.FS) (storagetest.Log, error) {
 		tn, end := tune()
 		t.Cleanup(end)
-		l, err := openTuned(o, fs, tn)
+		l, err := open(o, fs, tn, nil)
 		if err != nil {
 			return nil, err
 		}

@@ -5,8 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/storage"
@@ -26,123 +27,124 @@ type raftLog interface {
 	Close() error
 }
 
-// Convert moves the raft log of a node that does not run to segments, or to Pebble: to is one of the names that
-// log_storage has for them. Changed is false when it was there already.
+// errDone ends a claim before it writes to the data directory.
+var errDone = errors.New("done")
+
+// Convert rewrites the raft log of a stopped node as segments, or for Pebble: to is a value of log_storage. Changed is
+// false if the log was of that kind already.
 //
-//	DIR/log ──► DIR/converting, whole and synced ──► renamed to DIR/converted ──► takes the place of DIR/log
-//
-// Until it takes that place the old log is the node's. A folder whose conversion did not end is refused by both kinds,
-// and a second call ends it.
+// The new log is written inside DIR/log, so that directory may be a symbolic link or a mount point. New files get the
+// owner and mode of the old ones; if that is not permitted, Convert fails before it modifies the log. After a crash,
+// either the old log is still in use, or both kinds refuse the directory until a second call completes the conversion.
 func Convert(o storage.Options, to string) (changed bool, err error) {
 	if to != logkind.Pebble && to != logkind.Segments {
 		return false, fmt.Errorf("kind of log: %q, want %s or %s", to, logkind.Pebble, logkind.Segments)
 	}
 	o = o.WithDefaults()
 	o.WALPrimeBytes = storage.WALPrimeOff
-	disk := pebble.SystemFS()
-	claim, err := storage.NewClaimAfter(o, func() error {
-		return cmp.Or(pebble.CheckFormats(disk, o.Dir), checkFormats(disk, storage.LogDir(o.Dir)))
-	})
+	if err := o.Validate(); err != nil {
+		return false, err
+	}
+	if err := checkNode(o); err != nil {
+		return false, err
+	}
+	disk, err := newOwnerFS(pebble.SystemFS(), o.Dir)
+	if err == nil {
+		err = disk.createLock(o.Dir)
+	}
 	if err != nil {
 		return false, err
 	}
-	defer func() { err = errors.Join(err, claim.Close()) }()
-	if changed, err = goOn(o.Dir); err != nil {
-		return changed, err
+	// A conversion needs the lock but is not an incarnation of the node, so it runs as the check of a claim.
+	_, err = storage.NewClaimAfter(o, func() (err error) {
+		if err := cmp.Or(pebble.CheckFormats(disk, o.Dir), checkFormats(disk, storage.LogDir(o.Dir))); err != nil {
+			return err
+		}
+		changed, err = conversion{o, disk}.run(to)
+		return cmp.Or(err, errDone)
+	})
+	if errors.Is(err, errDone) {
+		return changed, nil
 	}
-	from, err := logkind.Of(disk.List, o.Dir)
+	return changed, err
+}
+
+// checkNode returns an error if the data directory belongs to another node than o names.
+func checkNode(o storage.Options) error {
+	cluster, node, err := storage.Owner(o.Dir)
+	switch {
+	case err != nil:
+		return err
+	case cluster != o.Cluster:
+		return fmt.Errorf("%w: %s: cluster: found %q, want %q", storage.ErrWrongCluster, o.Dir, cluster, o.Cluster)
+	case node != o.Node:
+		return fmt.Errorf("%w: %s: node: found %d, want %d", storage.ErrWrongNode, o.Dir, node, o.Node)
+	}
+	return nil
+}
+
+// conversion converts the log of a locked data directory. See convert_swap.go for its steps.
+type conversion struct {
+	options storage.Options
+	fs      vfs.FS
+}
+
+func (c conversion) run(to string) (changed bool, err error) {
+	dir := c.options.Dir
+	if changed, err = c.resume(); err != nil {
+		return false, fmt.Errorf("complete the interrupted conversion in %s: %w", dir, err)
+	}
+	from, err := logkind.Of(c.fs.List, dir)
 	switch {
 	case err != nil || from == to:
 		return changed, err
 	case from == "":
-		return changed, fmt.Errorf("%s has no raft log", o.Dir)
+		return changed, fmt.Errorf("%s has no raft log", dir)
 	}
-	if watermark := filepath.Join(o.Dir, storage.WatermarkName); claim.LogCreated() && !exists(watermark) {
-		return changed, corrupt("%s is missing, which tells how far the log was durable", watermark)
+	if err := c.stage(from, to); err != nil {
+		return changed, fmt.Errorf("convert the raft log in %s from %s to %s: %w", dir, from, to,
+			errors.Join(err, c.fs.RemoveAll(c.staging())))
 	}
-	if err := convert(o, from, to); err != nil {
-		return changed, fmt.Errorf("convert the raft log in %s from %s to %s: %w", o.Dir, from, to, err)
+	if err := c.commit(to); err != nil {
+		return changed, fmt.Errorf("replace the raft log in %s: %w; run raftmark convert-log again", dir, err)
 	}
-	return true, replace(o.Dir)
+	return true, nil
 }
 
-func exists(path string) bool {
-	_, err := os.Lstat(path)
-	return !errors.Is(err, fs.ErrNotExist)
-}
-
-// goOn ends a conversion that did not end. A converted log beside the old one is dropped: another program may have
-// written to that since.
-func goOn(dir string) (ended bool, err error) {
-	converted := logkind.ConvertedDir(dir)
-	switch {
-	case !exists(converted):
-		return false, nil
-	case exists(storage.LogDir(converted)) && exists(storage.LogDir(dir)):
-		return false, drop(dir)
+// stage writes the new log and its watermark to the staging directory, and verifies them.
+func (c conversion) stage(from, to string) (err error) {
+	watermark := c.path(storage.WatermarkName)
+	if _, err := c.fs.Stat(watermark); errors.Is(err, fs.ErrNotExist) {
+		return corrupt("%s is missing, which tells how far the log was durable", watermark)
 	}
-	return true, replace(dir)
-}
-
-// replace puts the converted log and its watermark in the place of those in dir, as far as that is not done yet.
-func replace(dir string) error {
-	converted := logkind.ConvertedDir(dir)
-	move := func(from, to string) error {
-		if !exists(from) {
-			return nil
-		}
-		return errors.Join(os.Rename(from, to), storage.SyncDir(dir), storage.SyncDir(converted))
+	// This fails if the files cannot get their owner, before the old log is opened.
+	if err := pebble.MakeDir(c.fs, c.staging()); err != nil {
+		return err
 	}
-	if log := storage.LogDir(converted); exists(log) {
-		if err := move(storage.LogDir(dir), filepath.Join(converted, "replaced")); err != nil {
-			return err
-		}
-		if err := move(log, storage.LogDir(dir)); err != nil {
-			return err
-		}
-	}
-	err := move(filepath.Join(converted, storage.WatermarkName), filepath.Join(dir, storage.WatermarkName))
+	probe, err := c.fs.Create(filepath.Join(c.staging(), "probe"), vfs.WriteCategoryUnspecified)
 	if err != nil {
 		return err
 	}
-	return drop(dir)
-}
-
-// drop removes the folder of converted logs. Nobody looks at what is left of it when that is interrupted.
-func drop(dir string) error {
-	temporary := filepath.Join(dir, "converting")
-	return errors.Join(os.RemoveAll(temporary), os.Rename(logkind.ConvertedDir(dir), temporary), storage.SyncDir(dir),
-		os.RemoveAll(temporary))
-}
-
-// convert writes the whole log anew, to the folder of converted logs.
-func convert(o storage.Options, from, to string) (err error) {
-	old, err := openKind(o, from)
+	if err := probe.Close(); err != nil {
+		return err
+	}
+	old, err := openKind(c.options, c.fs, from)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, old.Close()) }()
-	dir, temporary := o.Dir, filepath.Join(o.Dir, "converting")
-	if err := os.RemoveAll(temporary); err != nil { // of a conversion that did not end
-		return err
-	}
-	o.Dir = temporary
-	if err := copyLog(old, func() (raftLog, error) { return openKind(o, to) }); err != nil {
-		return errors.Join(err, os.RemoveAll(temporary))
-	}
-	if err := os.Rename(temporary, logkind.ConvertedDir(dir)); err != nil {
-		return err
-	}
-	return storage.SyncDir(dir)
+	staged := c.options
+	staged.Dir = c.staging()
+	return copyLog(old, func() (raftLog, error) { return openKind(staged, c.fs, to) })
 }
 
-// openKind opens a log in a folder that is claimed.
-func openKind(o storage.Options, kind string) (raftLog, error) {
+// openKind opens a log without claiming its data directory.
+func openKind(o storage.Options, fsys vfs.FS, kind string) (raftLog, error) {
 	if kind == logkind.Pebble {
-		l, err := pebble.OpenFS(o, pebble.SystemFS())
+		l, err := pebble.OpenFS(o, fsys)
 		return l, err
 	}
-	l, err := OpenFS(o, pebble.SystemFS())
+	l, err := OpenFS(o, fsys)
 	return l, err
 }
 

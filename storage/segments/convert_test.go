@@ -2,16 +2,24 @@ package segments
 
 import (
 	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
+	"syscall"
 	"testing"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/storage"
 	"github.com/raftmark/raftmark/storage/internal/logkind"
 	"github.com/raftmark/raftmark/storage/internal/logmodel"
 	"github.com/raftmark/raftmark/storage/pebble"
+	"github.com/raftmark/raftmark/storage/sweep"
 )
 
 // openAs opens the log of a data folder as one of a kind, and loads it.
@@ -96,7 +104,8 @@ func TestConvert(t *testing.T) {
 	}
 }
 
-// TestConvertGoesOn interrupts a conversion between its steps: the node does not start, and the next call ends it.
+// TestConvertGoesOn builds the states in which release 5bacaed7 could leave a conversion. The node does not start, and
+// the next call completes the conversion.
 func TestConvertGoesOn(t *testing.T) {
 	for _, step := range []string{"renamed", "old log gone", "log replaced", "watermark replaced"} {
 		o := testOptions(t.TempDir())
@@ -108,10 +117,10 @@ func TestConvertGoesOn(t *testing.T) {
 		if err := l.Close(); err != nil {
 			t.Fatal(err)
 		}
-		if err := convert(o.WithDefaults(), logkind.Pebble, logkind.Segments); err != nil {
+		c, converted := conversion{o, pebble.SystemFS()}, logkind.ConvertedDir(o.Dir)
+		if err := errors.Join(c.stage(logkind.Pebble, logkind.Segments), os.Rename(c.staging(), converted)); err != nil {
 			t.Fatal(err)
 		}
-		converted := logkind.ConvertedDir(o.Dir)
 		if step != "renamed" {
 			err = os.Rename(storage.LogDir(o.Dir), filepath.Join(converted, "replaced"))
 		}
@@ -144,4 +153,160 @@ func TestConvertGoesOn(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+}
+
+// TestSweepConvert crashes before each change that a conversion makes, and fails each change. Afterwards the node is
+// refused or finds its whole log, and a second conversion succeeds and leaves only the new log.
+func TestSweepConvert(t *testing.T) {
+	s := sweep.Start(t, "convert-log: crash or error at every change of the disk")
+	o := testOptions("/node")
+	for _, from := range []string{logkind.Pebble, logkind.Segments} {
+		to, original := otherKind(from), vfs.NewCrashableMem()
+		extend(t, original, from, 1, false)
+		holds := func(disk vfs.FS, kind string) error {
+			state, err := restart(o, disk, kind, nil)
+			if err == nil && (state.Last.Index != 10 || state.HardState != raft.HardState{Term: 1}) {
+				err = fmt.Errorf("as %s: %+v, want 10 entries", kind, state)
+			}
+			return err
+		}
+		check := func(disk *vfs.MemFS) error {
+			outcome := "refused until resumed"
+			defer func() { s.Outcome(outcome) }()
+			for _, kind := range []string{from, to} {
+				if logkind.Check(disk.List, o.Dir, kind) != nil {
+					continue
+				}
+				outcome = "starts"
+				if err := holds(crashed(disk, 100, 0), kind); err != nil {
+					return err
+				}
+			}
+			if _, err := (conversion{o, disk}).run(to); err != nil {
+				return err
+			}
+			disk = crashed(disk, 0, 0)
+			if old, err := logkind.Files(disk.List, "/node/log", from); err != nil || len(old) > 0 {
+				return fmt.Errorf("files of the old log remain: %q, %w", old, err)
+			}
+			return errors.Join(logkind.Check(disk.List, o.Dir, to), holds(disk, to))
+		}
+		var clones []*vfs.MemFS
+		live, changes := crashed(original, 100, 0), 0
+		if _, err := (conversion{o, sweep.NewFS(live, func(op sweep.Op) *sweep.Fault {
+			if op.Kind.Changes() {
+				changes++
+				copies := s.Pick(1, 6)
+				if strings.Contains(op.Path, "converting/") && changes%s.Pick(8, 1) != 0 {
+					copies = 0 // the short form samples the staging
+				}
+				for i := range copies {
+					clones = append(clones, crashed(live, (changes+i)%3*50, uint64(changes+i)))
+				}
+			}
+			return nil
+		})}).run(to); err != nil {
+			t.Fatal(err)
+		}
+		s.Each(len(clones), func(i int) error { s.Clone(); return check(clones[i]) })
+		step := s.Pick(13, 1)
+		s.Each(changes/step, func(i int) error {
+			disk, left := crashed(original, 100, 0), changes-i*step
+			_, _ = conversion{o, sweep.NewFS(disk, func(op sweep.Op) *sweep.Fault {
+				if op.Kind.Changes() {
+					if left--; left == 0 {
+						return &sweep.Fault{Err: syscall.ENOSPC}
+					}
+				}
+				return nil
+			})}.run(to)
+			s.Fault("ENOSPC")
+			return check(crashed(disk, 100, 0))
+		})
+	}
+}
+
+// stoppedNode returns the options of a data directory with a closed log of the kind.
+func stoppedNode(t *testing.T, kind string) (storage.Options, logmodel.State) {
+	t.Helper()
+	o := testOptions(t.TempDir())
+	l, _, err := openAs(o, kind)
+	if err != nil {
+		t.Fatal(err)
+	}
+	model := fillLog(t, l)
+	if err := l.Close(); err != nil {
+		t.Fatal(err)
+	}
+	return o, model
+}
+
+// TestConvertKeepsPlaceAndOwner converts a log behind a symbolic link, in a directory that holds another file too. The
+// owner differs from the caller only if the test runs as root.
+func TestConvertKeepsPlaceAndOwner(t *testing.T) {
+	o, model := stoppedNode(t, logkind.Pebble)
+	disk, uid, gid := filepath.Join(t.TempDir(), "disk"), os.Getuid(), os.Getgid()
+	if err := errors.Join(os.Rename(storage.LogDir(o.Dir), disk), os.Symlink(disk, storage.LogDir(o.Dir)),
+		os.WriteFile(filepath.Join(disk, "notes"), nil, 0o600), os.Remove(filepath.Join(o.Dir, lockName))); err != nil {
+		t.Fatal(err)
+	}
+	if uid == 0 && os.Chown(disk, 1234, 5678) == nil {
+		uid, gid = 1234, 5678
+	}
+	walk := func(visit func(name string, info fs.FileInfo, mode fs.FileMode) error) {
+		for _, root := range []string{o.Dir, disk} {
+			if err := filepath.Walk(root, func(name string, info fs.FileInfo, err error) error {
+				if err != nil || info.Mode()&fs.ModeSymlink != 0 {
+					return err
+				}
+				if info.IsDir() {
+					return visit(name, info, 0o750)
+				}
+				return visit(name, info, 0o640)
+			}); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+	walk(func(name string, _ fs.FileInfo, mode fs.FileMode) error {
+		return errors.Join(os.Chown(name, uid, gid), os.Chmod(name, mode))
+	})
+	for _, to := range []string{logkind.Segments, logkind.Pebble} {
+		if changed, err := Convert(o, to); err != nil || !changed {
+			t.Fatalf("Convert(%s) = %v, %v", to, changed, err)
+		}
+		walk(func(name string, info fs.FileInfo, mode fs.FileMode) error {
+			if u, g := ownerOf(info); u != uid || g != gid || info.Mode().Perm() != mode {
+				t.Errorf("%s: %s has %d:%d %v, want %d:%d %v", to, name, u, g, info.Mode(), uid, gid, mode)
+			}
+			return nil
+		})
+		names, _ := vfs.Default.List(disk)
+		files, _ := logkind.Files(vfs.Default.List, disk, to)
+		if target, _ := os.Readlink(storage.LogDir(o.Dir)); target != disk || !slices.Contains(names, "notes") ||
+			len(files) == 0 || len(names) != len(files)+1 {
+			t.Errorf("%s: the link points to %q, and %s has %q; want the new log and the other file", to, target, disk, names)
+		}
+	}
+	l, state, err := openAs(o, logkind.Pebble)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := errors.Join(model.Holds(l, 1<<20), l.Close()); err != nil || !model.Is(state) {
+		t.Errorf("%+v, %v, want %v", state, err, model)
+	}
+}
+
+func TestRefusedConvertChangesNothing(t *testing.T) {
+	eachKind(t, func(t *testing.T, kind string) {
+		o, _ := stoppedNode(t, kind)
+		if err := os.Truncate(filepath.Join(o.Dir, storage.WatermarkName), 100); err != nil {
+			t.Fatal(err)
+		}
+		before := tree(t, vfs.Default, o.Dir)
+		_, err := Convert(o, otherKind(kind))
+		if !errors.Is(err, storage.ErrCorrupt) || !maps.Equal(before, tree(t, vfs.Default, o.Dir)) {
+			t.Errorf("got %v, want ErrCorrupt and the same files", err)
+		}
+	})
 }

@@ -17,10 +17,10 @@
 // DIR/log has files NUMBER.segment, numbered without a hole, of about Options.MemTableBytes each. A
 // segment is records, one after the other; integers are little-endian:
 //
-//	+---------+------+---+--------+----------+-------+------------+------------+---+--------+---------+
-//	| version | kind | 0 | length | sequence | chain | prev term, | last term, | 0 | crc32c | payload |
-//	| 1 B     | 1 B  | 2 | 4 B    | 8 B      | 8 B   | index 16 B | index 16 B | 4 | 4 B    |         |
-//	+---------+------+---+--------+----------+-------+------------+------------+---+--------+---------+
+//	+---------+------+---+--------+----------+-------+------------+------------+------+--------+---------+
+//	| version | kind | 0 | length | sequence | chain | prev term, | last term, | salt | crc32c | payload |
+//	| 1 B     | 1 B  | 2 | 4 B    | 8 B      | 8 B   | index 16 B | index 16 B | 4 B  | 4 B    |         |
+//	+---------+------+---+--------+----------+-------+------------+------------+------+--------+---------+
 //
 //	kind           payload                                       prev                     last
 //	1  entries     those after prev, in raft's encoding          what they follow         where the log ends then
@@ -36,6 +36,13 @@
 // record that does not continue it. Whether it ended there before is for the watermark to say, see
 // storage/internal/watermark: damage in the last segment is HardState.Recover, and damage with later segments behind it
 // is storage.ErrCorrupt.
+//
+// Load compares chain and sequence number before it interprets any other field. The salt of a segment's first record is
+// random, and enters the chain through the checksum. It is drawn after the old contents of a recycled file were
+// written, so a client cannot store a value that continues the chain later. Readers ignore the salt.
+//
+// Load modifies nothing until the log has passed all checks. If the log lost its end, Load first saves the segments
+// from the corrupt one on, see watermark.Verify.
 //
 // Load puts a copy of the last segment in its place: when a sync failed before the node ended, the system still shows
 // what never reached the disk, and would not write it again.

@@ -50,14 +50,24 @@ func (l *Log) load() error {
 		return corrupt("damage after byte %d of %s, and %s goes on after it",
 			l.segments[last].used, l.segments[last].path, later.path)
 	}
-	file, err := l.segments[last].renew(l.fs, l.supply.bytes)
+	created := l.claim != nil && l.claim.LogCreated()
+	var discarded []string // the files that are replaced or removed below
+	for _, s := range l.segments[last:] {
+		discarded = append(discarded, l.fs.PathBase(s.path))
+	}
+	lost, err := watermark.Verify(watermark.Options{Log: l.options, FS: l.base, Created: created},
+		l.contents.end, l.contents.state.HardState, discarded)
+	if err != nil {
+		return err
+	}
+	file, err := l.segments[last].renew(l.fs, l.supply.bytes, lost)
 	if err != nil {
 		return fmt.Errorf("%s: %w", l.segments[last].path, err)
 	}
 	l.writes = []writing{{l.segments[last], file}}
 	l.durable.Store(l.contents.end.Seq)
 	l.watermark, err = watermark.Open(watermark.Options{
-		Log: l.options, FS: l.fs, Failure: l.failure, Created: l.claim != nil && l.claim.LogCreated(), Lose: l.lose,
+		Log: l.options, FS: l.fs, Failure: l.failure, Created: created, Lose: l.lose,
 	}, l.contents.end, l.contents.state.HardState)
 	if err != nil {
 		return err
@@ -103,13 +113,14 @@ func (c *contents) load(file io.ReaderAt, s *segment, oldest bool) error {
 	end := c.end
 	for {
 		offset := records.offset
-		h, raw, ok, err := records.next()
-		if err != nil {
-			return err
+		if !oldest || offset > 0 {
+			if ok, err := records.continues(end); !ok {
+				return err
+			}
 		}
-		first := oldest && offset == 0 && h.kind == kindBegin
-		if !ok || !first && (h.chain != end.Chain || h.seq <= end.Seq) || offset == 0 && h.kind != kindBegin {
-			return nil
+		h, raw, ok, err := records.next()
+		if !ok || offset == 0 && h.kind != kindBegin {
+			return err
 		}
 		r := record{header: h, at: offset, next: h.next(raw)}
 		if h.kind != kindEntries {

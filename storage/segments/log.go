@@ -21,6 +21,7 @@ type Log struct {
 	claim   *storage.Claim // nil on a file system given by a test
 	failure *storage.Failure
 	fs      vfs.FS // storage/pebble's FailStopFS: writes return no error, failure has it
+	base    vfs.FS // the file system under fs
 
 	// reading is held by reads, and taken by whoever waits for them to let go of a file.
 	reading sync.RWMutex

@@ -63,7 +63,7 @@ func OpenFS(o storage.Options, fsys vfs.FS) (*Log, error) {
 	}
 	began := time.Now()
 	failure := storage.NewFailure("raft log", o.Logger)
-	l := &Log{options: o, failure: failure, fs: pebble.NewFailStopFS(fsys, failure)}
+	l := &Log{options: o, failure: failure, base: fsys, fs: pebble.NewFailStopFS(fsys, failure)}
 	if err := l.open(); err != nil {
 		return nil, fmt.Errorf("open raft log: %w", err)
 	}

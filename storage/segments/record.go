@@ -15,6 +15,7 @@ const (
 	formatVersion = 1
 
 	headerBytes    = 64
+	saltOffset     = headerBytes - 8
 	crcOffset      = headerBytes - 4
 	hardStateBytes = 5 * 8
 
@@ -43,6 +44,7 @@ type header struct {
 	chain watermark.Chain // of all before
 	prev  raft.EntryID
 	last  raft.EntryID
+	salt  uint32 // random in the first record of a segment, else 0; only the checksum depends on it
 }
 
 // castagnoli is the table of every checksum here; it is read only.
@@ -66,6 +68,7 @@ func (h header) seal(record []byte) watermark.Chain {
 	binary.LittleEndian.PutUint32(record[4:], uint32(len(record)-headerBytes))
 	putNumbers(record[8:], h.seq, uint64(h.chain),
 		uint64(h.prev.Term), uint64(h.prev.Index), uint64(h.last.Term), uint64(h.last.Index))
+	binary.LittleEndian.PutUint32(record[saltOffset:], h.salt)
 	return h.chain.Add(uint64(putChecksum(record)))
 }
 

@@ -6,6 +6,7 @@ import (
 	"io"
 
 	"github.com/raftmark/raftmark/storage"
+	"github.com/raftmark/raftmark/storage/internal/watermark"
 )
 
 // scanner reads the records of a segment.
@@ -16,6 +17,17 @@ type scanner struct {
 
 	buffer []byte // what the file has from at on
 	at     int64
+}
+
+// continues reports whether the bytes at offset carry the chain of end and a higher sequence number. Past the end of
+// the log, a recycled segment holds old payloads, which clients chose. No other field may be interpreted before this
+// check has passed.
+func (s *scanner) continues(end watermark.End) (bool, error) {
+	head, err := s.peek(headerBytes)
+	if err != nil || len(head) < headerBytes {
+		return false, err
+	}
+	return watermark.Chain(number(head, 2)) == end.Chain && number(head, 1) > end.Seq, nil
 }
 
 // next returns the record at offset, until the next call, and moves on. It is whole as far as its checksum says; ok is
@@ -36,7 +48,7 @@ func (s *scanner) next() (h header, record []byte, ok bool, err error) {
 	if checksum(record) != binary.LittleEndian.Uint32(record[crcOffset:]) {
 		return header{}, nil, false, nil
 	}
-	if record[0] != formatVersion { // later ones keep the places of version, length and checksum
+	if record[0] != formatVersion { // later ones keep the places of version, length, sequence, chain and checksum
 		return header{}, nil, false, &storage.FormatError{What: "raft log", Found: int(record[0]), Known: formatVersion}
 	}
 	s.offset += int64(length)

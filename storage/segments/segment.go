@@ -16,7 +16,7 @@ import (
 )
 
 // spareEnd is what the names of segments end in that compaction has emptied.
-const spareEnd = ".spare"
+const spareEnd = logkind.SpareEnd
 
 // segment is a file of the log.
 type segment struct {
@@ -90,15 +90,16 @@ func removed(fsys vfs.FS, path string) error {
 
 // renew puts a copy of the segment in its place, which is durable, and returns it open. What a sync failed to write
 // before the last end is in the system's memory, and counts as written there. The copy has so many bytes at least.
-func (s *segment) renew(fsys vfs.FS, bytes int64) (vfs.File, error) {
-	if s.used == 0 {
+// A segment without records needs no copy, unless its file was saved: that must not be overwritten.
+func (s *segment) renew(fsys vfs.FS, bytes int64, saved bool) (vfs.File, error) {
+	if s.used == 0 && !saved {
 		return fsys.OpenReadWrite(s.path, vfs.WriteCategoryUnspecified)
 	}
 	old, err := fsys.Open(s.path)
 	if err != nil {
 		return nil, err
 	}
-	temporary := fsys.PathJoin(fsys.PathDir(s.path), "copy")
+	temporary := fsys.PathJoin(fsys.PathDir(s.path), logkind.SegmentCopy)
 	file, err := fsys.Create(temporary, vfs.WriteCategoryUnspecified)
 	if err != nil {
 		return nil, errors.Join(err, old.Close())

@@ -61,9 +61,8 @@ func (l *Log) begin(size int) {
 	}
 	if current.used == 0 {
 		s := l.contents.state
-		l.batch.add(header{kind: kindBegin, prev: s.First, last: s.Last}, func(dst []byte) []byte {
-			return appendBegin(dst, s)
-		})
+		h := header{kind: kindBegin, prev: s.First, last: s.Last, salt: uint32(storage.NewNonce())}
+		l.batch.add(h, func(dst []byte) []byte { return appendBegin(dst, s) })
 	}
 }
 

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"io/fs"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/raftmark/raftmark/storage"
@@ -16,11 +18,42 @@ const (
 	Segments = "segments"
 )
 
-// SegmentEnd is what the names of segments end in.
-const SegmentEnd = ".segment"
+// File names of a log in segments.
+const (
+	SegmentEnd  = ".segment" // suffix of a segment
+	SpareEnd    = ".spare"   // suffix of a segment that compaction has emptied
+	SegmentCopy = "copy"     // temporary copy of the last segment
+)
 
-// ConvertedDir returns where a conversion has the new log until it has taken the place of the old one.
+// pebbleFile matches the names of Pebble's files.
+var pebbleFile = regexp.MustCompile(`^(\d+\.(log|sst|blob)|(MANIFEST|OPTIONS)-\d+|marker\..+|.+\.dbtmp|LOCK)$`)
+
+// Files returns the sorted names in the directory dir that belong to a log of the kind. The directory may hold other
+// files, such as lost+found.
+func Files(list Lister, dir, kind string) ([]string, error) {
+	names, err := list(dir)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, fmt.Errorf("list the raft log: %w", err)
+	}
+	slices.Sort(names)
+	return slices.DeleteFunc(names, func(name string) bool {
+		if kind == Pebble {
+			return !pebbleFile.MatchString(name)
+		}
+		return !strings.HasSuffix(name, SegmentEnd) && !strings.HasSuffix(name, SpareEnd) && name != SegmentCopy
+	}), nil
+}
+
+// ConvertedDir returns the directory that exists while a conversion replaces the log of the data directory dir.
 func ConvertedDir(dir string) string { return filepath.Join(dir, "converted") }
+
+// CommittedDir returns the directory that holds a complete new log of the kind until its files are in place.
+func CommittedDir(dir, kind string) string {
+	return filepath.Join(storage.LogDir(dir), "converted-to-"+kind)
+}
+
+// IsManifestMarker reports whether name is the file without which a directory is not a Pebble store.
+func IsManifestMarker(name string) bool { return strings.HasPrefix(name, "marker.manifest.") }
 
 // Lister lists the names in a folder, as file systems do.
 type Lister func(dir string) ([]string, error)
@@ -35,7 +68,7 @@ func Of(list Lister, dir string) (string, error) {
 		switch {
 		case strings.HasSuffix(name, SegmentEnd):
 			return Segments, nil
-		case strings.HasPrefix(name, "marker.manifest."):
+		case IsManifestMarker(name):
 			return Pebble, nil
 		}
 	}
@@ -44,10 +77,12 @@ func Of(list Lister, dir string) (string, error) {
 
 // Check returns an error when the data folder has a log, and it is not of the kind.
 func Check(list Lister, dir, kind string) error {
-	if _, err := list(ConvertedDir(dir)); err == nil {
-		return fmt.Errorf("%s: the conversion of its raft log did not end: run raftmark convert-log again", dir)
-	} else if !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("look for a converted raft log: %w", err)
+	for _, sign := range []string{ConvertedDir(dir), CommittedDir(dir, Pebble), CommittedDir(dir, Segments)} {
+		if _, err := list(sign); err == nil {
+			return fmt.Errorf("%s: the conversion of its raft log did not end: run raftmark convert-log again", dir)
+		} else if !errors.Is(err, fs.ErrNotExist) {
+			return fmt.Errorf("look for a converted raft log: %w", err)
+		}
 	}
 	found, err := Of(list, dir)
 	if err == nil && found != "" && found != kind {

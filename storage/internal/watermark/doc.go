@@ -20,6 +20,9 @@
 //	                        says what it ended in, durable in the log before Open returns
 //	no file or whole slot   storage.ErrCorrupt, unless the log has no batch: it is created then
 //
+// A log calls [Verify] before it modifies a file. Verify makes the same comparison read-only, and for r < D saves the
+// files that recovery discards: the records after a corrupt one may be intact, and may be the only copy.
+//
 // Not found is damage to what was written within the last interval before a power loss (votes excepted), and to a
 // batch whose wait had not returned. With storage.SyncNone the watermark moves only in Open and in Close, when all is
 // durable: what was durable then is checked whatever the class is, and between there is no promise to check.

@@ -111,7 +111,7 @@ func openFile(fsys vfs.FS, dir string, written bool) (file, error) {
 	_, err := fsys.Stat(path)
 	switch {
 	case errors.Is(err, fs.ErrNotExist) && written:
-		return file{}, Forgotten(path + " is missing, which tells how far the log was durable")
+		return file{}, missing(path)
 	case errors.Is(err, fs.ErrNotExist):
 		err = createFile(fsys, dir, path)
 	}
@@ -154,6 +154,14 @@ func createFile(fsys vfs.FS, dir, path string) error {
 	if err := fsys.Rename(temporary, path); err != nil {
 		return err
 	}
+	return syncDir(fsys, dir)
+}
+
+func missing(path string) error {
+	return Forgotten(path + " is missing, which tells how far the log was durable")
+}
+
+func syncDir(fsys vfs.FS, dir string) error {
 	d, err := fsys.OpenDir(dir)
 	if err != nil {
 		return err

@@ -38,12 +38,10 @@ func Open(o Options, end End, hs raft.HardState) (*Watermark, error) {
 	}
 	w := newWatermark(f, o.Log.WatermarkSyncInterval, o.Failure)
 	now := NewMark(end, hs)
-	switch {
-	case end.Seq < f.newest.Seq:
+	if end.Seq < f.newest.Seq {
 		now, err = o.recordLoss(now, hs, f.newest)
-	case end.Seq == f.newest.Seq && now != f.newest:
-		err = corrupt("the log and its watermark are of two histories: batch %d has chain %016x, ends at %v; want %016x, %v",
-			end.Seq, now.Chain, now.Last, f.newest.Chain, f.newest.Last)
+	} else {
+		err = checkHistory(now, f.newest)
 	}
 	if err == nil {
 		err = w.set(now)
@@ -55,6 +53,15 @@ func Open(o Options, end End, hs raft.HardState) (*Watermark, error) {
 		w.start()
 	}
 	return w, nil
+}
+
+// checkHistory returns an error if the log and the watermark disagree about the same batch.
+func checkHistory(now, durable Mark) error {
+	if now.Seq != durable.Seq || now == durable {
+		return nil
+	}
+	return corrupt("the log and its watermark are of two histories: batch %d has chain %016x, ends at %v; want %016x, %v",
+		now.Seq, now.Chain, now.Last, durable.Chain, durable.Last)
 }
 
 // recordLoss makes durable in the log that it lost its end, and what it promised there: it was as m says. A crash
@@ -69,7 +76,8 @@ func (o Options) recordLoss(short Mark, hs raft.HardState, m Mark) (Mark, error)
 		"leads until it has caught up", slog.Uint64("node", uint64(o.Log.Node)),
 		slog.String("dir", o.Log.Dir), slog.Uint64("batches", short.Seq), slog.Uint64("batches_durable", m.Seq),
 		slog.String("last", short.Last.String()), slog.String("last_durable", m.Last.String()),
-		slog.Uint64("term", uint64(hs.Term)), slog.Uint64("term_durable", uint64(m.Term)))
+		slog.Uint64("term", uint64(hs.Term)), slog.Uint64("term_durable", uint64(m.Term)),
+		slog.String("salvage", o.FS.PathJoin(storage.LogDir(o.Log.Dir), SalvageName)))
 	return NewMark(end, after), nil
 }
 

@@ -1,0 +1,122 @@
+package pebble
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/cockroachdb/pebble/v2"
+	"github.com/cockroachdb/pebble/v2/record"
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/raftmark/raftmark/storage/internal/watermark"
+)
+
+// saveUnlistedTables protects a store that has no watermark, such as the state machine's. Pebble reads its manifest up
+// to the first invalid record, and deletes all tables that it has not seen by then. If the manifest is missing or has
+// an invalid record, those tables are moved to a numbered subdirectory of DIR/salvage, with a copy of the manifest.
+func saveUnlistedTables(dir string, opts *pebble.Options) error {
+	fsys := opts.FS
+	found, err := pebble.Peek(dir, fsys)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	} else if err != nil {
+		return err
+	}
+	var listed []string
+	if found.Exists {
+		if valid, err := validManifest(fsys, found.ManifestFilename); valid || err != nil {
+			return err
+		}
+		if listed, err = listedTables(dir, opts); err != nil {
+			return err
+		}
+	}
+	names, err := fsys.List(dir)
+	names = slices.DeleteFunc(names, func(name string) bool {
+		return !strings.HasSuffix(name, ".sst") || slices.Contains(listed, name)
+	})
+	if err != nil || len(names) == 0 {
+		return err
+	}
+	set, err := newSalvageSet(fsys, fsys.PathJoin(dir, watermark.SalvageName))
+	if err == nil && found.Exists {
+		err = vfs.Copy(fsys, found.ManifestFilename, fsys.PathJoin(set, fsys.PathBase(found.ManifestFilename)))
+	}
+	for _, name := range names {
+		if err == nil {
+			err = fsys.Rename(fsys.PathJoin(dir, name), fsys.PathJoin(set, name))
+		}
+	}
+	if err != nil {
+		return fmt.Errorf("save the tables that the manifest of %s does not list: %w", dir, err)
+	}
+	opts.Logger.Errorf("the manifest is missing, torn or corrupt; %d unlisted tables are saved in %s", len(names), set)
+	return errors.Join(SyncDir(fsys, set), SyncDir(fsys, dir))
+}
+
+// validManifest reports whether all records of a manifest can be read. A missing file is left for Pebble to report.
+func validManifest(fsys vfs.FS, name string) (valid bool, err error) {
+	file, err := fsys.Open(name)
+	if errors.Is(err, fs.ErrNotExist) {
+		return true, nil
+	} else if err != nil {
+		return false, err
+	}
+	defer func() { err = errors.Join(err, file.Close()) }()
+	for records := record.NewReader(file, 0); ; {
+		r, err := records.Next()
+		if err == nil {
+			_, err = io.Copy(io.Discard, r)
+		}
+		switch {
+		case errors.Is(err, io.EOF):
+			return true, nil
+		case record.IsInvalidRecord(err):
+			return false, nil
+		case err != nil:
+			return false, err
+		}
+	}
+}
+
+// listedTables returns the names of the table files that the manifest lists.
+func listedTables(dir string, opts *pebble.Options) (names []string, err error) {
+	opts = opts.Clone()
+	opts.ReadOnly = true
+	db, err := openPebble(dir, opts)
+	if err != nil {
+		return nil, err
+	}
+	levels, err := db.SSTables()
+	for _, table := range slices.Concat(levels...) {
+		names = append(names, table.BackingSSTNum.String()+".sst")
+	}
+	return names, errors.Join(err, db.Close())
+}
+
+// newSalvageSet creates the next numbered directory in root, and removes the oldest ones beyond the maximum.
+func newSalvageSet(fsys vfs.FS, root string) (string, error) {
+	names, err := fsys.List(root)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return "", err
+	}
+	next := 1
+	for _, name := range names {
+		n, _ := strconv.Atoi(name) // 0 for other files
+		next = max(next, n+1)
+	}
+	for _, name := range names {
+		if n, _ := strconv.Atoi(name); n > 0 && n <= next-watermark.SalvagesMax {
+			if err := fsys.RemoveAll(fsys.PathJoin(root, name)); err != nil {
+				return "", err
+			}
+		}
+	}
+	set := fsys.PathJoin(root, strconv.Itoa(next))
+	return set, MakeDir(fsys, set)
+}

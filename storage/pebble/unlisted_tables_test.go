@@ -1,0 +1,64 @@
+package pebble
+
+import (
+	"errors"
+	"fmt"
+	"log/slog"
+	"strings"
+	"testing"
+
+	"github.com/cockroachdb/pebble/v2"
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/raftmark/raftmark/storage"
+	"github.com/raftmark/raftmark/storage/internal/watermark"
+)
+
+// TestUnlistedTablesAreSaved corrupts the manifest record of the newest table, repeatedly, in a store without a WAL.
+func TestUnlistedTablesAreSaved(t *testing.T) {
+	fs := vfs.NewMem()
+	var out strings.Builder
+	use := func(do func(db *pebble.DB) error) {
+		t.Helper()
+		db, err := OpenEngine("/kv", &pebble.Options{
+			FS: fs, DisableWAL: true, FormatMajorVersion: EngineFormat, DisableAutomaticCompactions: true,
+			MaxOpenFiles: openFilesMax, Logger: storage.NewFailure("engine", slog.New(slog.NewTextHandler(&out, nil))),
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := errors.Join(do(db), db.Close()); err != nil {
+			t.Fatal(err)
+		}
+	}
+	put := func(key string) {
+		use(func(db *pebble.DB) error { return errors.Join(db.Set([]byte(key), nil, pebble.NoSync), db.Flush()) })
+	}
+	put("kept")
+	for round := 1; round <= watermark.SalvagesMax+1; round++ {
+		key := fmt.Sprintf("lost-%d", round)
+		put(key)
+		found, err := pebble.Peek("/kv", fs)
+		if err != nil {
+			t.Fatal(err)
+		}
+		flipBit(t, fs, found.ManifestFilename, len(readFile(t, fs, found.ManifestFilename))-2)
+		use(func(db *pebble.DB) error {
+			_, closer, err := db.Get([]byte("kept"))
+			if err != nil {
+				return err
+			}
+			return closer.Close()
+		})
+		set, saved := fmt.Sprintf("/kv/salvage/%d", round), false
+		names, _ := fs.List(set)
+		for _, name := range names {
+			saved = saved || strings.HasSuffix(name, ".sst") && strings.Contains(string(readFile(t, fs, set+"/"+name)), key)
+		}
+		sets, _ := fs.List("/kv/salvage")
+		if !saved || len(names) != 2 || len(sets) != min(round, watermark.SalvagesMax) ||
+			!strings.Contains(out.String(), set) {
+			t.Fatalf("round %d: sets %q, files %q; want the table and the manifest, named in:\n%s", round, sets, names, &out)
+		}
+	}
+}

@@ -1,0 +1,100 @@
+package pebble
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"slices"
+	"strings"
+
+	"github.com/cockroachdb/pebble/v2"
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/raftmark/raftmark/storage"
+	"github.com/raftmark/raftmark/storage/internal/logkind"
+	"github.com/raftmark/raftmark/storage/internal/watermark"
+)
+
+// verify loads the log from a read-only engine and compares it with the watermark. Base is the file system under l.fs.
+// If the engine opens but its contents are rejected, refused is true: the error is then sticky, and l.db stays open
+// read-only until Close.
+func (l *Log) verify(base vfs.FS) (refused bool, err error) {
+	if err := l.startEngine(l.openReadOnly); err != nil {
+		return false, err
+	}
+	if l.db == nil {
+		return false, l.verifyWatermark(base)
+	}
+	err = l.guard(func() (err error) {
+		l.state, err = l.load()
+		return err
+	})
+	if err = errors.Join(err, l.failure.Get()); err == nil {
+		err = l.verifyWatermark(base)
+	}
+	if err != nil {
+		_ = l.failure.Set(fmt.Errorf("load log: %w", markCorrupt(err)))
+		return true, nil
+	}
+	err = l.guard(l.db.Close)
+	l.db = nil
+	return false, err
+}
+
+// openReadOnly returns nil if there is no store yet.
+func (l *Log) openReadOnly() (*pebble.DB, error) {
+	dir := storage.LogDir(l.options.Dir)
+	if err := MakeDir(l.fs, dir); err != nil {
+		return nil, err
+	}
+	found, err := pebble.Peek(dir, l.fs)
+	if errors.Is(err, fs.ErrNotExist) || err == nil && !found.Exists {
+		return nil, l.checkEmpty(dir)
+	} else if err != nil {
+		return nil, err
+	}
+	opts := engineOptions(l.options, l.fs, l.failure, l.tuning, l.wals)
+	opts.ReadOnly = true
+	return openPebble(dir, opts)
+}
+
+// checkEmpty refuses a directory that has tables or WALs but no store: creating a store there would delete them.
+func (l *Log) checkEmpty(dir string) error {
+	names, err := logkind.Files(l.fs.List, dir, logkind.Pebble)
+	for _, name := range names {
+		if strings.HasSuffix(name, ".sst") || strings.HasSuffix(name, ".log") {
+			return corrupt("%s has %s but no manifest marker", dir, name)
+		}
+	}
+	return err
+}
+
+// verifyWatermark saves all files of the engine if the log lost its end. The engine never writes to a file that it
+// found when it opened, so the saved files stay a complete store.
+func (l *Log) verifyWatermark(base vfs.FS) error {
+	if l.tuning.watermarkOff {
+		return nil
+	}
+	names, err := logkind.Files(base.List, storage.LogDir(l.options.Dir), logkind.Pebble)
+	if err != nil {
+		return err
+	}
+	names = slices.DeleteFunc(names, func(name string) bool { return name == "LOCK" })
+	_, err = watermark.Verify(watermark.Options{Log: l.options, FS: base, Created: l.created()},
+		l.end, l.state.HardState, names)
+	return err
+}
+
+// confirm checks that the writable engine recovered the log that verify has read. The end record identifies the
+// contents, so the runs need not be read again.
+func (l *Log) confirm() error {
+	var end watermark.End
+	if err := l.get(endKey(), func(v []byte) (err error) { end, err = openEnd(v); return err }); err != nil {
+		return err
+	}
+	if end != l.end {
+		return corrupt("log ends with batch %d at %v, but it ended with batch %d at %v when it was verified",
+			end.Seq, end.Last, l.end.Seq, l.end.Last)
+	}
+	return nil
+}

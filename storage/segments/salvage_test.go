@@ -1,0 +1,276 @@
+package segments
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"log/slog"
+	"maps"
+	"math/rand/v2"
+	"path"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/storage"
+	"github.com/raftmark/raftmark/storage/internal/logkind"
+	"github.com/raftmark/raftmark/storage/internal/watermark"
+	"github.com/raftmark/raftmark/storage/sweep"
+)
+
+// The tests in this file cover both kinds of log.
+
+const salvageDir = "/node/log/" + watermark.SalvageName
+
+func eachKind(t *testing.T, test func(t *testing.T, kind string)) {
+	for _, kind := range []string{logkind.Pebble, logkind.Segments} {
+		t.Run(kind, func(t *testing.T) { test(t, kind) })
+	}
+}
+
+func crashed(fs *vfs.MemFS, percent int, seed uint64) *vfs.MemFS {
+	return fs.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: percent, RNG: rand.New(rand.NewPCG(seed, 0))})
+}
+
+// restart opens, loads and closes a log. Use, unless it is nil, is called while the log is open.
+func restart(o storage.Options, fs vfs.FS, kind string, use func(raftLog, raft.LogState)) (raft.LogState, error) {
+	l, err := openKind(o, fs, kind)
+	if err != nil {
+		return raft.LogState{}, err
+	}
+	state, err := l.Load()
+	if err == nil && use != nil {
+		use(l, state)
+	}
+	return state, errors.Join(err, l.Close())
+}
+
+// extend appends ten entries of the term, each in a batch of its own. With recovered it clears HardState.Recover.
+func extend(t *testing.T, fs vfs.FS, kind string, term raft.Term, recovered bool) {
+	t.Helper()
+	_, err := restart(testOptions("/node"), fs, kind, func(l raftLog, state raft.LogState) {
+		hs, last := raft.HardState{Term: term, Recover: state.HardState.Recover}, state.Last
+		if recovered {
+			hs.Recover = raft.EntryID{}
+		}
+		for range 10 {
+			s := testSpan(last, term, 1, 0)
+			wait, err := l.Append(&hs, []raft.Span{s})
+			if err != nil || wait() != nil {
+				t.Fatalf("append failed: %v", err)
+			}
+			last = s.Last()
+		}
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// tree returns the contents of all files below dir, by path.
+func tree(t *testing.T, fs vfs.FS, dir string) map[string]string {
+	t.Helper()
+	files := map[string]string{}
+	names, _ := fs.List(dir) // a missing directory is empty
+	for _, name := range names {
+		name = path.Join(dir, name)
+		if info, err := fs.Stat(name); err != nil {
+			t.Fatal(err)
+		} else if info.IsDir() {
+			maps.Copy(files, tree(t, fs, name))
+		} else if path.Base(name) != "LOCK" {
+			files[name] = string(readFile(t, fs, name))
+		}
+	}
+	return files
+}
+
+// corruptTerm flips a bit in the first entry of the term, and returns the file's path and new contents.
+func corruptTerm(t *testing.T, fs vfs.FS, term raft.Term) (name, contents string) {
+	t.Helper()
+	for name, contents := range tree(t, fs, "/node/log") {
+		at := strings.Index(contents, fmt.Sprintf(" of term %d ", term))
+		if at >= 0 && path.Dir(name) == "/node/log" {
+			raw := []byte(contents)
+			raw[at] ^= 1
+			writeFile(t, fs, name, bytes.Clone(raw)) // a write may modify its buffer
+			return name, string(raw)
+		}
+	}
+	t.Fatalf("no entry of term %d", term)
+	return "", ""
+}
+
+func salvageSets(fs vfs.FS) []string {
+	sets, _ := fs.List(salvageDir)
+	slices.Sort(sets)
+	return sets
+}
+
+// TestSalvageRestoresTheLog corrupts the first append. The log recovers and is written to. The saved files, once
+// repaired, still yield every entry.
+func TestSalvageRestoresTheLog(t *testing.T) {
+	eachKind(t, func(t *testing.T, kind string) {
+		fs := vfs.NewMem()
+		extend(t, fs, kind, 1, false)
+		intact := tree(t, fs, "/node")
+		name, contents := corruptTerm(t, fs, 1)
+		var out bytes.Buffer
+		o := testOptions("/node")
+		o.Logger = slog.New(slog.NewTextHandler(&out, nil))
+		state, err := restart(o, fs, kind, nil)
+		if err != nil || state.HardState.Recover.Index != 10 || state.Last.Index != 0 {
+			t.Fatalf("Load() = %+v, %v, want an empty log that recovers up to entry 10", state, err)
+		}
+		extend(t, fs, kind, 2, true)
+		sets := salvageSets(fs)
+		if len(sets) != 1 || !strings.Contains(out.String(), path.Join(salvageDir, sets[0])) {
+			t.Fatalf("sets %q, want one that the log names:\n%s", sets, &out)
+		}
+		restored := vfs.NewMem()
+		if err := restored.MkdirAll("/node/log", 0o755); err != nil {
+			t.Fatal(err)
+		}
+		for saved, got := range tree(t, fs, salvageDir) {
+			to := path.Join("/node/log", path.Base(saved))
+			if path.Base(saved) == storage.WatermarkName {
+				to = path.Join("/node", storage.WatermarkName)
+			} else if to == name && got == contents {
+				got = intact[name]
+			}
+			writeFile(t, restored, to, []byte(got))
+		}
+		state, err = restart(o, restored, kind, nil)
+		if err != nil || state.Last != (raft.EntryID{Term: 1, Index: 10}) || state.HardState.Recover.Index != 0 {
+			t.Errorf("restored log: %+v, %v, want all 10 entries", state, err)
+		}
+	})
+}
+
+// TestSalvageSurvivesInterruptedStart crashes before each change that the recovering start makes, and then fails each
+// of its operations. The next start must end up with the corrupt file saved exactly once.
+func TestSalvageSurvivesInterruptedStart(t *testing.T) {
+	eachKind(t, func(t *testing.T, kind string) {
+		fs, o := vfs.NewCrashableMem(), testOptions("/node")
+		extend(t, fs, kind, 1, false)
+		name, contents := corruptTerm(t, fs, 1)
+		fs = crashed(fs, 100, 0)
+		check := func(disk vfs.FS, when any) {
+			state, err := restart(o, disk, kind, nil)
+			sets := salvageSets(disk)
+			if err != nil || state.HardState.Recover.Index != 10 || len(sets) != 1 ||
+				tree(t, disk, salvageDir)[path.Join(salvageDir, sets[0], path.Base(name))] != contents {
+				t.Errorf("%v: Load() = %+v, %v, sets %q; want %s saved once", when, state, err, sets, name)
+			}
+		}
+		live, lastSave := crashed(fs, 100, 0), 0
+		if _, err := restart(o, sweep.NewFS(live, func(op sweep.Op) *sweep.Fault {
+			if strings.HasPrefix(op.Path, salvageDir) {
+				lastSave = op.Number
+			}
+			if op.Kind.Changes() {
+				check(crashed(live, op.Number%3*50, uint64(op.Number)), op)
+			}
+			return nil
+		}), kind, nil); err != nil {
+			t.Fatal(err)
+		}
+		for k := 1; k <= lastSave; k++ {
+			disk := crashed(fs, 100, 0)
+			_, _ = restart(o, sweep.NewFS(disk, func(op sweep.Op) *sweep.Fault {
+				if op.Number == k && strings.HasPrefix(op.Path, salvageDir) {
+					return &sweep.Fault{Err: syscall.ENOSPC}
+				}
+				return nil
+			}), kind, nil)
+			check(disk, k)
+		}
+	})
+}
+
+func TestSalvageWithoutHardLinks(t *testing.T) {
+	eachKind(t, func(t *testing.T, kind string) {
+		fs := vfs.NewMem()
+		extend(t, fs, kind, 1, false)
+		_, contents := corruptTerm(t, fs, 1)
+		_, err := restart(testOptions("/node"), sweep.NewFS(fs, func(op sweep.Op) *sweep.Fault {
+			if op.Kind == sweep.Link {
+				return &sweep.Fault{Err: syscall.EPERM}
+			}
+			return nil
+		}), kind, nil)
+		if saved := slices.Collect(maps.Values(tree(t, fs, salvageDir))); err != nil || !slices.Contains(saved, contents) {
+			t.Errorf("got %v and %d files, want a copy of the corrupt file", err, len(saved))
+		}
+	})
+}
+
+// TestSalvageIsBounded loses the end repeatedly. A set is removed only after a recovery.
+func TestSalvageIsBounded(t *testing.T) {
+	eachKind(t, func(t *testing.T, kind string) {
+		fs, term := vfs.NewMem(), raft.Term(0)
+		lose := func(recovered bool) error {
+			term++
+			extend(t, fs, kind, term, recovered)
+			corruptTerm(t, fs, term)
+			_, err := restart(testOptions("/node"), fs, kind, nil)
+			return err
+		}
+		for i, want := range []int{1, 2, 1, 2, 3, watermark.SalvagesMax} {
+			if err := lose(i == 2); err != nil || len(salvageSets(fs)) != want {
+				t.Fatalf("loss %d: %v, sets %q, want %d", i+1, err, salvageSets(fs), want)
+			}
+		}
+		before := tree(t, fs, salvageDir)
+		if err := lose(false); !errors.Is(err, storage.ErrCorrupt) || !maps.Equal(before, tree(t, fs, salvageDir)) {
+			t.Errorf("loss beyond the maximum: %v, sets %q, want ErrCorrupt and the same sets", err, salvageSets(fs))
+		}
+	})
+}
+
+// TestStartDiscardsNothing truncates or deletes each file of a log, with and without a corrupt record in it. A
+// start that refuses the log modifies nothing. A start that loses entries saves every file that holds entries.
+func TestStartDiscardsNothing(t *testing.T) {
+	eachKind(t, func(t *testing.T, kind string) {
+		fs, refused := vfs.NewCrashableMem(), 0
+		for term := range raft.Term(3) {
+			extend(t, fs, kind, term+1, false)
+		}
+		corrupt := crashed(fs, 100, 0)
+		corruptTerm(t, corrupt, 3)
+		for _, fs := range []*vfs.MemFS{fs, corrupt} {
+			for name, contents := range tree(t, fs, "/node") {
+				for _, keep := range []int{-1, len(contents) / 2, len(contents) * 9 / 10} {
+					disk := crashed(fs, 100, 0)
+					if keep >= 0 {
+						writeFile(t, disk, name, []byte(contents[:keep]))
+					} else if err := disk.Remove(name); err != nil {
+						t.Fatal(err)
+					}
+					before := tree(t, disk, "/node")
+					state, err := restart(testOptions("/node"), disk, kind, nil)
+					after := tree(t, disk, "/node")
+					if err != nil {
+						if refused++; !maps.Equal(before, after) {
+							t.Errorf("%s cut to %d: refused (%v), but files changed", name, keep, err)
+						}
+						continue
+					}
+					for file, was := range before {
+						if state.Last.Index < 30 && strings.Contains(was, " of term ") &&
+							!slices.Contains(slices.Collect(maps.Values(after)), was) {
+							t.Errorf("%s cut to %d: the log ends at %v, and %s is gone", name, keep, state.Last, file)
+						}
+					}
+				}
+			}
+		}
+		if refused == 0 {
+			t.Error("no start was refused")
+		}
+	})
+}

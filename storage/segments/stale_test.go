@@ -1,0 +1,56 @@
+package segments
+
+import (
+	"errors"
+	"slices"
+	"testing"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/storage"
+	"github.com/raftmark/raftmark/storage/internal/logkind"
+	"github.com/raftmark/raftmark/storage/internal/watermark"
+)
+
+// TestBytesAfterTheEndAreIgnored puts a well-formed record after the end of a log, as an old payload in a recycled
+// segment can be. The record counts only if it has this log's chain, which a twin with the same history does not reveal.
+func TestBytesAfterTheEndAreIgnored(t *testing.T) {
+	write := func() (vfs.FS, watermark.End) {
+		fs := vfs.NewMem()
+		l := openTest(t, fs)
+		mustAppend(t, l, &raft.HardState{Term: 1}, testSpan(raft.EntryID{}, 1, 3, 0))
+		mustClose(t, l)
+		return fs, l.contents.end
+	}
+	_, twin := write()
+	for _, c := range []struct {
+		name     string
+		version  byte
+		ownChain bool
+		term     raft.Term
+		err      error
+	}{
+		{"chain of the twin", formatVersion, false, 1, nil},
+		{"chain of the twin, later version", formatVersion + 1, false, 1, nil},
+		{"own chain", formatVersion, true, 9, nil},
+		{"own chain, later version", formatVersion + 1, true, 0, storage.ErrFormat},
+	} {
+		fs, end := write()
+		if !c.ownChain {
+			end = twin
+		}
+		var b batch
+		b.add(header{kind: kindHardState, last: end.Last}, func(dst []byte) []byte {
+			return appendHardState(dst, raft.HardState{Term: 9})
+		})
+		b.seal(end)
+		b.bytes[0] = c.version
+		putChecksum(b.bytes)
+		writeFile(t, fs, segmentPath(1), slices.Concat(readFile(t, fs, segmentPath(1)), b.bytes))
+		state, err := restart(testOptions("/node"), fs, logkind.Segments, nil)
+		if !errors.Is(err, c.err) || state.HardState.Term != c.term {
+			t.Errorf("%s: term %d, %v, want %d, %v", c.name, state.HardState.Term, err, c.term, c.err)
+		}
+	}
+}
