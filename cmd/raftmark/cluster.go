@@ -65,7 +65,11 @@ A node that ends, killed for the sake of the experiment perhaps, is started agai
 
 Data stay in the folder and are used again, and with them the members: all nodes that have data there are started, those
 that were added included, but for removed ones. Another number of nodes than the cluster began with is refused: add or
-remove nodes instead. A member whose data were deleted is named, and not started.`,
+remove nodes instead. A member whose data were deleted is named, and not started.
+
+The settings are saved in the directory's settings.yaml, and apply to later starts. A flag or --set that differs from a
+saved setting replaces it once the cluster is up. If the nodes refuse the change, as they do another name or a log
+storage that convert-log has not prepared, the saved settings stay.`,
 		Args: noArguments,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			o.Dir = *dir
@@ -74,16 +78,23 @@ remove nodes instead. A member whose data were deleted is named, and not started
 			} else if o.Nodes < 1 {
 				return exit.Usage(fmt.Errorf("nodes: %d, want 1 to %d", o.Nodes, cluster.NodesMax))
 			}
+			saved, err := loadSettings(cmd, &o)
+			if err != nil {
+				return exit.Usage(err)
+			}
 			if err := set.apply(cmd, &o.Config); err != nil {
 				return exit.Usage(err)
 			}
 			if err := o.WithDefaults().Validate(); err != nil {
-				return exit.Usage(err)
+				return exit.Usage(saved.explain(err))
 			}
-			if detach {
-				return clusterDetach(cmd, o.Dir)
+			if !detach {
+				return clusterUp(cmd, o, saved)
 			}
-			return clusterUp(cmd, o)
+			if err := clusterDetach(cmd, o.Dir); err != nil {
+				return err
+			}
+			return saved.printChanges(cmd.OutOrStdout(), o)
 		},
 	}
 	flags, c := cmd.Flags(), &o.Config
@@ -103,7 +114,7 @@ remove nodes instead. A member whose data were deleted is named, and not started
 }
 
 // clusterUp runs the cluster until the context ends.
-func clusterUp(cmd *cobra.Command, o cluster.Options) error {
+func clusterUp(cmd *cobra.Command, o cluster.Options, saved savedSettings) error {
 	if err := os.MkdirAll(o.Dir, 0o755); err != nil {
 		return fmt.Errorf("create cluster folder: %w", err)
 	}
@@ -115,15 +126,21 @@ func clusterUp(cmd *cobra.Command, o cluster.Options) error {
 		return fmt.Errorf("a cluster runs in %s already; see raftmark cluster status", o.Dir)
 	}
 	defer release()
+	if err := saved.beforeStart(o); err != nil {
+		return err
+	}
 	c, err := cluster.Start(cmd.Context(), o)
 	if server.IsConfig(err) {
-		return exit.Usage(err)
+		return exit.Usage(saved.explain(err))
 	}
 	if cmd.Context().Err() != nil {
 		return exit.Error{Code: exit.Interrupted, Err: errors.New("interrupted")}
 	}
 	if err != nil {
-		return err
+		return saved.explain(err)
+	}
+	if err := localcluster.WriteSettings(o.Dir, settingsOf(o)); err != nil {
+		return errors.Join(err, c.Close())
 	}
 	state := localcluster.StateOf(c, leaderAmong(cmd.Context(), c), o.Config.Transport)
 	if state.Missing, err = c.Missing(cmd.Context()); err != nil {
@@ -135,6 +152,9 @@ func clusterUp(cmd *cobra.Command, o cluster.Options) error {
 	}
 	defer func() { _ = os.Remove(filepath.Join(o.Dir, localcluster.StateFile)) }()
 	printClusterHelp(cmd.OutOrStdout(), state, o.Dir)
+	if err := saved.printChanges(cmd.OutOrStdout(), o); err != nil {
+		fmt.Fprintf(cmd.ErrOrStderr(), "raftmark: list the changed settings: %v\n", err)
+	}
 	fmt.Fprintln(cmd.OutOrStdout(), "\nCtrl-C stops it.")
 	lookAfter(cmd.Context(), cmd.ErrOrStderr(), c)
 	stop()

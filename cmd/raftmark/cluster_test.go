@@ -261,6 +261,6 @@ func TestClusterKeepsItsMembers(t *testing.T) {
 		}
 	}
 	run(0, "stopped", "cluster down")
-	run(0, "2 nodes over tcp|node 4  redis|node 5  redis", "cluster up --detach")
+	run(0, "2 nodes over tls|node 4  redis|node 5  redis", "cluster up --detach")
 	run(0, "members 4 5", "ctl members")
 }

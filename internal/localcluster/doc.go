@@ -4,5 +4,6 @@
 //	cluster status, down, ctl ◄── Running ◄──┤
 //	cluster add, remove ──► Add, Remove ─────┴──► HTTP on loopback ──► the process of cluster up
 //
-// The file is true only while the lock is held: a crash leaves it behind.
+// The file is true only while the lock is held: a crash leaves it behind. The settings of the cluster are in
+// another file, which stays: see [ReadSettings].
 package localcluster

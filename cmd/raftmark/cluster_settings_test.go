@@ -1,0 +1,59 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/raftmark/raftmark/internal/localcluster"
+	"github.com/raftmark/raftmark/server"
+)
+
+// A cluster starts with its saved settings. A flag replaces one for good, but only if the nodes accept it.
+func TestClusterRemembersItsSettings(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	run := func(want int, says, args string) string {
+		t.Helper()
+		return program(t, dir, want, strings.Split(says, "|"), strings.Fields(args)...)
+	}
+	node := func() server.Config {
+		t.Helper()
+		c, err := server.ReadConfig(filepath.Join(dir, clusterDirDefault, "node-1", "node.yaml"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return c
+	}
+	t.Cleanup(func() { run(0, "", "cluster down") })
+	run(0, "over tls", "cluster up --detach -n 1 --name blue --transport tls --log-storage segments --heartbeat 20ms "+
+		"--enable-faults --disk-reserve off --set client.keys_max=77 --set raft.no_pre_vote=true --set wal_prime_bytes=-1")
+	run(0, "OK", "ctl set greeting hello")
+	run(0, "stopped", "cluster down")
+
+	// Earlier releases left only the nodes' configuration files. A refused start overwrites those.
+	if err := os.Remove(filepath.Join(dir, clusterDirDefault, localcluster.SettingsFile)); err != nil {
+		t.Fatal(err)
+	}
+	run(1, "convert-log", "cluster up --detach --log-storage pebble --heartbeat 30ms")
+	if out := run(0, "over tls", "cluster up --detach"); strings.Contains(out, "Changed") {
+		t.Errorf("no flag was given, but:\n%s", out)
+	}
+	if c := node(); c.Cluster != "blue" || c.LogStorage != server.StorageSegments || c.Heartbeat != 20*time.Millisecond ||
+		!c.EnableFaults || c.DiskReserve == 0 || c.Client.KeysMax != 77 || !c.Raft.NoPreVote {
+		t.Errorf("got %+v, want the settings of the first start", c)
+	}
+	run(0, "stopped", "cluster down")
+
+	run(0, "converted", "convert-log --to pebble "+filepath.Join(clusterDirDefault, "node-1", "data"))
+	run(0, "transport: tcp (was tls)|raft.no_pre_vote: default (was true)", "cluster up --detach --transport tcp "+
+		"--log-storage pebble --enable-faults=false --disk-reserve 1MiB --set raft.no_pre_vote=false")
+	run(0, "stopped", "cluster down")
+	run(0, "over tcp", "cluster up --detach")
+	if c := node(); c.EnableFaults || c.Raft.NoPreVote || c.DiskReserve != 1<<20 || c.Client.KeysMax != 77 {
+		t.Errorf("got %+v, want the changed settings and the others", c)
+	}
+	run(0, "hello", "ctl get greeting")
+}
