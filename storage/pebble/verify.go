@@ -26,8 +26,10 @@ func (l *Log) verify(base vfs.FS) (refused bool, err error) {
 		return false, l.verifyWatermark(base)
 	}
 	err = l.guard(func() (err error) {
-		l.state, err = l.load()
-		return err
+		if l.state, err = l.load(); err != nil {
+			return err
+		}
+		return l.checkGuard()
 	})
 	if err = errors.Join(err, l.failure.Get()); err == nil {
 		err = l.verifyWatermark(base)
@@ -65,6 +67,21 @@ func (l *Log) checkEmpty(dir string) error {
 		if strings.HasSuffix(name, ".sst") || strings.HasSuffix(name, ".log") {
 			return corrupt("%s has %s but no manifest marker", dir, name)
 		}
+	}
+	return err
+}
+
+// checkGuard refuses a store that has tables but does not show the guard, which is its first key. A manifest that is
+// cut after its first record lists the tables without the last sequence number. Their keys are then invisible, and
+// would reappear when new writes reuse their sequence numbers.
+func (l *Log) checkGuard() error {
+	found := l.tuning.guardOff
+	if err := l.get(guardKey(), func([]byte) error { found = true; return nil }); err != nil || found {
+		return err
+	}
+	levels, err := l.db.SSTables()
+	if n := len(slices.Concat(levels...)); n > 0 {
+		return corrupt("the manifest lists %d tables, but the first key of the log is not visible", n)
 	}
 	return err
 }

@@ -14,7 +14,7 @@ import (
 )
 
 // TestBytesAfterTheEndAreIgnored puts a well-formed record after the end of a log, as an old payload in a recycled
-// segment can be. The record counts only if it has this log's chain, which a twin with the same history does not reveal.
+// segment can be. The record counts only if it has this log's chain. A twin with the same history has another.
 func TestBytesAfterTheEndAreIgnored(t *testing.T) {
 	write := func() (vfs.FS, watermark.End) {
 		fs := vfs.NewMem()
