@@ -33,10 +33,16 @@ func clusterIDOf(cert *x509.Certificate) uint64 {
 func (f *Folder) SetClusterID(id uint64) { f.authority.clusterID = id }
 
 // OfCluster says which cluster the node is of, once it knows. Certificates for another one are then refused; the error
-// says that its own is.
+// says that its own is. From then on, a reload also refuses a certificate for another cluster.
 func (id *Identity) OfCluster(clusterID uint64) error {
+	id.changing.Lock()
+	defer id.changing.Unlock()
 	id.clusterID.Store(clusterID)
-	return id.checkClusterID(id.current.Load().pair.Leaf, "the node's own certificate")
+	return id.checkOwnClusterID(id.current.Load())
+}
+
+func (id *Identity) checkOwnClusterID(s *state) error {
+	return id.checkClusterID(s.pair.Leaf, "the node's own certificate")
 }
 
 func (id *Identity) checkClusterID(cert *x509.Certificate, whose string) error {

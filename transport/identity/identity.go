@@ -25,7 +25,7 @@ type Identity struct {
 	cluster   string
 	node      raft.NodeID
 	resetKey  [32]byte
-	changing  sync.Mutex // held while current is replaced
+	changing  sync.Mutex // held while current or clusterID is checked and replaced
 	current   atomic.Pointer[state]
 	guards    guards
 	source    *source       // nil when it is of no files
@@ -52,6 +52,7 @@ type state struct {
 }
 
 // newState checks that m is a node's: that the key fits, and that one of the authorities vouches for the certificate.
+// Startup and reload both call it, so a check on the node's own files belongs here.
 func newState(m material) (*state, error) {
 	if len(m.authorities) == 0 {
 		return nil, errors.New("no authority is given")
@@ -67,6 +68,9 @@ func newState(m material) (*state, error) {
 	if err != nil {
 		return nil, err
 	}
+	if _, ok := m.pair.PrivateKey.(*ecdsa.PrivateKey); !ok {
+		return nil, fmt.Errorf("key is %T: want ECDSA", m.pair.PrivateKey)
+	}
 	return s, s.check(name, m.pair.Leaf, nil, time.Now())
 }
 
@@ -81,11 +85,7 @@ func newIdentity(m material) (*Identity, error) {
 	if err != nil {
 		return nil, err
 	}
-	key, ok := m.pair.PrivateKey.(*ecdsa.PrivateKey)
-	if !ok {
-		return nil, fmt.Errorf("key is %T: want ECDSA", m.pair.PrivateKey)
-	}
-	secret, err := key.Bytes()
+	secret, err := m.pair.PrivateKey.(*ecdsa.PrivateKey).Bytes() // newState has checked the type
 	if err != nil {
 		return nil, fmt.Errorf("encode key: %w", err)
 	}
@@ -182,6 +182,12 @@ func (s *state) chains(leaf *x509.Certificate, more []*x509.Certificate, now tim
 		}
 	}
 	return chains, nil
+}
+
+// worksWith reports whether the certificate of s is valid now, given the revocation list of next.
+func (s *state) worksWith(next *state) bool {
+	chains, _ := s.chains(s.pair.Leaf, nil, time.Now()) // none if the certificate has expired
+	return slices.ContainsFunc(chains, func(chain []*x509.Certificate) bool { return !next.anyRevoked(chain) })
 }
 
 func (s *state) anyRevoked(certs []*x509.Certificate) bool {

@@ -145,6 +145,8 @@ func (s *source) reread(id *Identity, atOnce bool) (changed bool, err error) {
 		s.doubts = doubts{}
 		return false, nil
 	}
+	id.changing.Lock() // OfCluster must not run between the checks and the replacement
+	defer id.changing.Unlock()
 	var next *state
 	if err == nil {
 		next, err = s.usable(id, c)
@@ -161,9 +163,7 @@ func (s *source) reread(id *Identity, atOnce bool) (changed bool, err error) {
 	if err == nil {
 		s.used, s.doubts = c, doubts{}
 		s.rereads.Add(1)
-		id.changing.Lock()
 		id.become(next)
-		id.changing.Unlock()
 		if lost > 0 {
 			s.options.Logger.Warn("the list of revoked certificates has lost entries: they are accepted again",
 				"node", uint64(id.node), "lost", lost, "revoked", len(next.revoked))
@@ -193,7 +193,9 @@ func (s *source) judge(id *Identity, c contents, err error, atOnce bool) {
 	s.options.Logger.Error("new certificates cannot be used, the old ones stay", "node", uint64(id.node), "err", err)
 }
 
-// usable returns what the identity becomes with those contents, or why it cannot.
+// usable returns what the identity becomes with those contents, or why it cannot. It applies every check of startup,
+// with one exception: a node whose current certificate is revoked has no working one to keep, and still needs the list
+// of revoked certificates to refuse other peers. id.changing is held.
 func (s *source) usable(id *Identity, c contents) (*state, error) {
 	if c.revoked == nil && len(s.used.revoked) > 0 {
 		return nil, fmt.Errorf("%s: %w", s.options.Files.Revoked, errVanished)
@@ -203,7 +205,13 @@ func (s *source) usable(id *Identity, c contents) (*state, error) {
 		return nil, err
 	}
 	next, err := newState(m)
-	if err != nil && reasonOf(err) != ReasonRevoked { // who is revoked must hear of the others that are
+	if reasonOf(err) == ReasonRevoked && !id.current.Load().worksWith(next) {
+		err = nil
+	}
+	if err == nil {
+		err = id.checkOwnClusterID(next)
+	}
+	if err != nil {
 		return nil, fmt.Errorf("%s: %w", s.options.Files.Certificate, err)
 	}
 	if name := next.name(); name != PeerName(id.cluster, id.node) {

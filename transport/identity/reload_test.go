@@ -1,0 +1,109 @@
+package identity
+
+import (
+	"crypto/ed25519"
+	"crypto/rand"
+	"crypto/x509"
+	"encoding/pem"
+	"errors"
+	"os"
+	"strings"
+	"testing"
+	"time"
+)
+
+// TestReloadRefusesWhatStartupRefuses replaces the certificate of a running node, which has learned its cluster ID
+// after it started, with certificates that a new process would refuse.
+func TestReloadRefusesWhatStartupRefuses(t *testing.T) {
+	const clusterID = 7
+	self := PeerName("c", 1)
+	issue := func(f *Folder, files Files, name Name, valid Validity) (*x509.Certificate, error) {
+		pair, err := f.authority.Sign(name, valid)
+		if err != nil {
+			return nil, err
+		}
+		return pair.Leaf, writePair(files.Certificate, files.Key, pair)
+	}
+	for name, c := range map[string]struct {
+		replace func(f *Folder, files Files) error
+		reason  string
+	}{
+		"another cluster ID": {func(f *Folder, files Files) error {
+			f.SetClusterID(clusterID + 1)
+			_, err := issue(f, files, self, ValidFor(time.Hour))
+			return err
+		}, "0000000000000008, want 0000000000000007"},
+		"not yet valid": {func(f *Folder, files Files) error {
+			_, err := issue(f, files, self, Validity{time.Now().Add(time.Hour), time.Now().Add(2 * time.Hour)})
+			return err
+		}, string(ReasonExpired)},
+		"client": {func(f *Folder, files Files) error {
+			_, err := issue(f, files, ClientName("c", "app"), ValidFor(time.Hour))
+			return err
+		}, string(ReasonRole)},
+		"revoked": {func(f *Folder, files Files) error {
+			cert, err := issue(f, files, self, ValidFor(time.Hour))
+			if err != nil {
+				return err
+			}
+			return f.Revoke(Serial(cert), "")
+		}, string(ReasonRevoked)},
+		"not ECDSA": {func(f *Folder, files Files) error {
+			template, err := issue(f, files, self, ValidFor(time.Hour))
+			if err != nil {
+				return err
+			}
+			return writeEd25519(f.authority, files, template)
+		}, "want ECDSA"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := folderOf(t, self, PeerName("c", 2))
+			files := FilesIn(f.dir, 1)
+			id, log := opened(t, f, time.Hour)
+			peer, err := LoadFiles(FilesIn(f.dir, 2))
+			if err != nil {
+				t.Fatal(err)
+			}
+			if err := errors.Join(id.OfCluster(clusterID), peer.OfCluster(clusterID), c.replace(f, files)); err != nil {
+				t.Fatal(err)
+			}
+			working := id.Status().Serial
+
+			started, err := LoadFiles(files)
+			if err == nil {
+				err = started.OfCluster(clusterID)
+			}
+			if err == nil {
+				t.Fatal("startup accepts the certificate")
+			}
+			if changed, err := id.Reread(); changed || err == nil {
+				t.Errorf("reload: changed %v, error %v, want a refusal", changed, err)
+			}
+			if s := id.Status(); s.Serial != working || s.RereadsFailed != 1 || !strings.Contains(s.Broken, c.reason) {
+				t.Errorf("status %+v, want serial %s and one failure because of %q", s, working, c.reason)
+			}
+			if log.count("the old ones stay") != 1 || !meets(t, id, peer) {
+				t.Error("want one error in the log, and a node that still connects to its peer")
+			}
+
+			f.SetClusterID(clusterID)
+			if _, err := issue(f, files, self, ValidFor(time.Hour)); err != nil {
+				t.Fatal(err)
+			}
+			reread(t, id, true)
+		})
+	}
+}
+
+// writeEd25519 writes a certificate like the template, with an Ed25519 key.
+func writeEd25519(a *Authority, files Files, template *x509.Certificate) error {
+	public, private, err := ed25519.GenerateKey(rand.Reader)
+	if err != nil {
+		return err
+	}
+	cert, certErr := x509.CreateCertificate(rand.Reader, template, a.cert, public, a.key)
+	key, keyErr := x509.MarshalPKCS8PrivateKey(private)
+	return errors.Join(certErr, keyErr,
+		os.WriteFile(files.Certificate, pem.EncodeToMemory(&pem.Block{Type: pemCertificate, Bytes: cert}), 0o600),
+		os.WriteFile(files.Key, pem.EncodeToMemory(&pem.Block{Type: pemKey, Bytes: key}), 0o600))
+}
