@@ -47,6 +47,9 @@ func (c Config) replicaOptions() replica.Options {
 func (c Config) transportOptions() transport.Options {
 	o := transport.Options{Self: c.Node, Listen: c.PeerListen, Listener: c.PeerListener, Advertise: c.advertise()}
 	settings.Pass(&o, c)
+	// An election needs a round trip within the election timeout, so that timeout says how slow the network may be. The
+	// upper bound limits how long an unauthenticated peer can hold a connection.
+	o.RoundTripMax = min(max(c.ElectionMin, time.Second), 3*time.Second)
 	return o
 }
 

@@ -30,6 +30,16 @@ func TestSettingsReachTheirParts(t *testing.T) {
 	}
 }
 
+func TestTransportAllowsForTheRoundTripOfTheElectionTimeout(t *testing.T) {
+	for electionMin, want := range map[time.Duration]time.Duration{
+		150 * time.Millisecond: time.Second, 2 * time.Second: 2 * time.Second, time.Minute: 3 * time.Second,
+	} {
+		if got := (Config{ElectionMin: electionMin}).transportOptions().RoundTripMax; got != want {
+			t.Errorf("election_min %v: RoundTripMax %v, want %v", electionMin, got, want)
+		}
+	}
+}
+
 // numbered gives each field of a struct another value, from first on.
 func numbered(of any, first int64) {
 	for i, v := 0, reflect.ValueOf(of).Elem(); i < v.NumField(); i++ {

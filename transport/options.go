@@ -73,9 +73,13 @@ type Options struct {
 	// the first message of a frame waits longer at the receiver. Default 128 KiB.
 	BatchBytesMax int
 
-	// DialTimeout bounds one attempt to connect. Default 1s.
+	// RoundTripMax is the longest round-trip time to a peer that the transport allows for. Every wait for a peer that
+	// has no option of its own is a multiple of it. If raised, slower paths work, and an unauthenticated or stalled
+	// peer holds a connection for longer. At most 10s. Default 1s.
+	RoundTripMax time.Duration
+	// DialTimeout bounds one attempt to connect. Default RoundTripMax.
 	DialTimeout time.Duration
-	// HandshakeTimeout bounds the greeting, TLS included. Default 2s.
+	// HandshakeTimeout bounds the greeting, TLS included. Default twice RoundTripMax.
 	HandshakeTimeout time.Duration
 	// WriteTimeout bounds one write: a peer that takes nothing for so long is disconnected. Default 5s.
 	WriteTimeout time.Duration
@@ -91,9 +95,10 @@ type Options struct {
 	// a pause of the peer or of the machine, or a lost packet, costs connections that need not have been made again;
 	// higher, messages are given to a peer that is gone for longer. Default 1s.
 	DeadPeerTimeout time.Duration
-	// BodyRateMin is how fast a frame that has begun must go on, in bytes a second, with two seconds of grace: one that
-	// is slower is refused (RefusedSlow), so that a few bytes cannot hold memory for long. It is also what a write is
-	// given beside WriteTimeout. Lower, slower links work; higher, slow peers are shed sooner. Default 16 KiB/s.
+	// BodyRateMin is how fast a frame that has begun must go on, in bytes a second, after a grace period of twice
+	// RoundTripMax and at least 2s: one that is slower is refused (RefusedSlow), so that a few bytes cannot hold memory
+	// for long. It is also what a write is given beside WriteTimeout. Lower, slower links work; higher, slow peers are
+	// shed sooner. Default 16 KiB/s.
 	BodyRateMin int
 	// GreetingsMax bounds the accepted connections that are not yet greeted: with more, the newest is refused
 	// (RefusedCrowd). Raised, more peers can connect at once, and strangers can hold more: each up to 64 KiB for
@@ -165,6 +170,7 @@ const (
 
 	connectionsLimit = 1 << 16 // of the bounds on connections
 	bodyRateLimit    = 1 << 30
+	roundTripLimit   = 10 * time.Second
 )
 
 // The default frame has room for the longest entry.
@@ -182,8 +188,9 @@ func (o Options) WithDefaults() Options {
 	o.FrameBytesMax = cmp.Or(o.FrameBytesMax, frameBytesDefault)
 	o.QueueBytesMax = cmp.Or(o.QueueBytesMax, max(32<<20, o.FrameBytesMax))
 	o.BatchBytesMax = cmp.Or(o.BatchBytesMax, min(128<<10, max(o.FrameBytesMax, FrameBytesMin)))
-	o.DialTimeout = cmp.Or(o.DialTimeout, time.Second)
-	o.HandshakeTimeout = cmp.Or(o.HandshakeTimeout, 2*time.Second)
+	o.RoundTripMax = cmp.Or(o.RoundTripMax, time.Second)
+	o.DialTimeout = cmp.Or(o.DialTimeout, o.RoundTripMax)
+	o.HandshakeTimeout = cmp.Or(o.HandshakeTimeout, 2*o.RoundTripMax)
 	o.WriteTimeout = cmp.Or(o.WriteTimeout, 5*time.Second)
 	o.BackoffMin = cmp.Or(o.BackoffMin, 10*time.Millisecond)
 	o.BackoffMax = cmp.Or(o.BackoffMax, max(100*time.Millisecond, o.BackoffMin))
@@ -231,6 +238,8 @@ func (o Options) Validate() error {
 		"QueueBytesMax = %d: want at least FrameBytesMax = %d", o.QueueBytesMax, o.FrameBytesMax)
 	check(o.BatchBytesMax >= 1 && o.BatchBytesMax <= o.FrameBytesMax,
 		"BatchBytesMax = %d: want 1 to FrameBytesMax = %d", o.BatchBytesMax, o.FrameBytesMax)
+	check(o.RoundTripMax > 0 && o.RoundTripMax <= roundTripLimit,
+		"RoundTripMax = %v: want more than 0 and at most %v", o.RoundTripMax, roundTripLimit)
 	check(o.DialTimeout > 0, "DialTimeout = %v: want more than 0", o.DialTimeout)
 	check(o.HandshakeTimeout > 0, "HandshakeTimeout = %v: want more than 0", o.HandshakeTimeout)
 	check(o.WriteTimeout > 0, "WriteTimeout = %v: want more than 0", o.WriteTimeout)

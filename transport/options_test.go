@@ -48,6 +48,7 @@ func TestValidateNamesEveryFault(t *testing.T) {
 		Advertise: strings.Repeat("a", 2000), LearnedPeersMax: -1, LearnedIdleTimeout: -1,
 		DeadPeerTimeout: time.Millisecond, BodyRateMin: -1, GreetingsMax: -1, GreetingsPerAddressMax: 2,
 		ConnectionsPerAddressMax: 1, Congestion: "Not a name", AppendStreams: 99, ReceiveWindowBytes: 1,
+		RoundTripMax: time.Hour,
 	}
 	err = o.WithDefaults().Validate()
 	if err == nil {
@@ -57,7 +58,7 @@ func TestValidateNamesEveryFault(t *testing.T) {
 		"Self", "Cluster", "QueueMessagesMax", "QueueBytesMax", "FrameBytesMax", "BatchBytesMax", "DialTimeout",
 		"HandshakeTimeout", "WriteTimeout", "BackoffMin", "BackoffMax", "Identity", "Advertise", "LearnedPeersMax",
 		"LearnedIdleTimeout", "DeadPeerTimeout", "BodyRateMin", "GreetingsMax", "GreetingsPerAddressMax",
-		"ConnectionsPerAddressMax", "Congestion", "AppendStreams", "ReceiveWindowBytes",
+		"ConnectionsPerAddressMax", "Congestion", "AppendStreams", "ReceiveWindowBytes", "RoundTripMax",
 	} {
 		if !strings.Contains(err.Error(), field) {
 			t.Errorf("no fault of %s in:\n%v", field, err)
