@@ -59,10 +59,10 @@ func end(n *Node) {
 }
 
 // TestNodesThatStartTogether has the peer connect while it is being dialed. It may have admitted the attempts that are
-// under way: to give them up would break quiet connections of both nodes. Over an ocean an attempt takes three round
-// trips of 150 ms.
+// under way: to give them up would break quiet connections of both nodes. An attempt takes three round trips: of
+// 150 ms over an ocean, and of 800 ms over a satellite.
 func TestNodesThatStartTogether(t *testing.T) {
-	for _, takes := range []time.Duration{10 * time.Millisecond, 450 * time.Millisecond} {
+	for _, takes := range []time.Duration{10 * time.Millisecond, 450 * time.Millisecond, 2400 * time.Millisecond} {
 		synctest.Test(t, func(t *testing.T) {
 			n, attempts := dialer(t, func(int64) time.Duration { return takes })
 			defer end(n)
@@ -70,7 +70,7 @@ func TestNodesThatStartTogether(t *testing.T) {
 			if _, err := admit(n, helloOf(5, 50, transport.LaneControl)); err != nil {
 				t.Fatal(err)
 			}
-			time.Sleep(2 * time.Second)
+			time.Sleep(10 * time.Second)
 			if m := n.Metrics(); attempts.Load() != 2 || m.Connects != 2 || m.Disconnects != 0 {
 				t.Errorf("attempts of %v: %d, %d connects, %d disconnects; want one for each of two lanes, and none broken",
 					takes, attempts.Load(), m.Connects, m.Disconnects)
@@ -81,6 +81,7 @@ func TestNodesThatStartTogether(t *testing.T) {
 
 // TestAttemptsThatHang has the peer come back while attempts from before hang, as after a cut that is healed.
 func TestAttemptsThatHang(t *testing.T) {
+	const freshFor = attemptRoundTrips * time.Second // the default RoundTripMax
 	for name, c := range map[string]struct{ age, within time.Duration }{
 		"old":   {10 * time.Second, time.Millisecond},
 		"fresh": {freshFor / 2, freshFor/2 + time.Millisecond},

@@ -22,7 +22,7 @@
 //	idle ─► dialing ──► connected ──► broken ─────────────────────────────────────────────┘
 //	          │             │
 //	          └── Kick: give up an attempt that began long before the peer was back, and dial again at once; a fresh one
-//	              is given a tenth of a second: the peer may have admitted it already
+//	              gets three times RoundTripMax to finish: the peer may have admitted it already
 //
 // Idle is only the snapshot lane before its first use, and a learned peer before the first message to it. After a
 // refusal for a disk, its state, or a removal the pause is a second: it will hardly be taken back.
@@ -40,8 +40,8 @@
 //     them is alive.
 //  5. Two processes of the same incarnation, told apart by a random number of each and by their address, cannot
 //     both be the node: while one is connected, in either direction, and the other one greets, both are disconnected
-//     and refused, with an error in the log, until only one has greeted for five seconds or a newer incarnation
-//     comes. A process that connects again is the same one.
+//     and refused, with an error in the log, until only one has greeted for five seconds (longer with a higher
+//     RoundTripMax) or a newer incarnation comes. A process that connects again is the same one.
 //
 // # Limits
 //
@@ -50,7 +50,7 @@
 // that are not. A quarter of those is kept for addresses where a peer is configured, by its IP
 // address, or connected.
 //
-// [Peer.Receive] refuses a frame that has begun and goes on slower than BodyRateMin, after two seconds of grace,
+// [Peer.Receive] refuses a frame that has begun and goes on slower than BodyRateMin, after a grace period,
 // whether its header or its body dribbles. Where the connection leads back it answers what it hears, at most eight
 // times in DeadPeerTimeout, with a frame that carries nothing; the sender of an [Outgoing] that is a [Prober] probes
 // it when nothing was written for as long.

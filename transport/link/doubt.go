@@ -8,10 +8,6 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// doubtHold is how long a refusal for this node's disk, or the state of that, counts, whoever said so: a process that
-// is alive, and knows this node, says it again every refusedPause.
-const doubtHold = duplicateHold
-
 // doubted notes that a peer refused this node.
 func (n *Node) doubted(by raft.NodeID, reason transport.Refusal) {
 	if reason != transport.RefusedDisk && reason != transport.RefusedLife {
@@ -35,7 +31,7 @@ func (p *Peer) trust(greeted time.Time) {
 // the state of that, and since Reconnect; and raft.None when anybody has refused it so within some seconds.
 func (n *Node) Doubters() []raft.NodeID {
 	var doubters []raft.NodeID
-	if last := n.doubt.Load(); last != nil && time.Since(*last) < doubtHold {
+	if last := n.doubt.Load(); last != nil && time.Since(*last) < n.refusalHold() {
 		doubters = append(doubters, raft.None)
 	}
 	for id, p := range n.members.load() {

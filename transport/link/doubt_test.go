@@ -44,7 +44,7 @@ func TestDoubtIsOverWhenAllPeersAccept(t *testing.T) {
 
 		_ = n.RefusedBy(9, transport.RefusedLife)
 		check("refused by a stranger", raft.None)
-		time.Sleep(doubtHold)
+		time.Sleep(n.refusalHold())
 		check("the stranger is gone")
 		_ = n.RefusedBy(2, transport.RefusedCluster)
 		check("refused for another reason")

@@ -7,13 +7,14 @@ import (
 	"github.com/raftmark/raftmark/transport/wire"
 )
 
-const (
-	// duplicateHold is how long a process that was refused as one of two counts as alive: it dials again every
-	// refusedPause.
-	duplicateHold = 5 * refusedPause
-	// rivalsMax bounds the processes that are remembered of one peer.
-	rivalsMax = 4
-)
+// rivalsMax bounds the processes that are remembered of one peer.
+const rivalsMax = 4
+
+// refusalHold is how long a refusal stays in effect unless it is repeated. A refused process that is alive is refused
+// again within this time: it pauses for refusedPause and then makes another attempt. The result is 5s by default.
+func (n *Node) refusalHold() time.Duration {
+	return 2*refusedPause + attemptRoundTrips*n.options.RoundTripMax
+}
 
 // process is one process that calls itself a peer, as its greetings tell. A process that reconnects says the same
 // again; one that was started again has another instance, and a later incarnation unless its disk went back or was
@@ -41,7 +42,7 @@ func (p *Peer) checkDuplicate(by process) error {
 	var kept []rival
 	var other *process
 	for _, r := range p.rivals {
-		if r.incarnation < by.incarnation || now.Sub(r.refused) > duplicateHold {
+		if r.incarnation < by.incarnation || now.Sub(r.refused) > p.node.refusalHold() {
 			continue
 		}
 		kept = append(kept, r)

@@ -262,7 +262,7 @@ func TestDuplicateIsOverWhenOneIsLeft(t *testing.T) {
 	p.mu.Lock()
 	for i := range p.rivals {
 		if p.rivals[i].instance == 51 {
-			p.rivals[i].refused = time.Now().Add(-duplicateHold - time.Second)
+			p.rivals[i].refused = time.Now().Add(-p.node.refusalHold() - time.Second)
 		}
 	}
 	p.mu.Unlock()

@@ -14,7 +14,8 @@ import (
 // ErrSilent says that nothing was heard on a connection for Options.DeadPeerTimeout.
 var ErrSilent = errors.New("nothing heard for the dead peer timeout")
 
-// frameGrace is how long a frame may take beside what Options.BodyRateMin allows for its length: so its header, too.
+// frameGrace is the minimum time that a frame may take in addition to what Options.BodyRateMin allows for its length.
+// On a slow path the grace period is two round trips, the time to detect and repair the loss of its last packet.
 const frameGrace = 2 * time.Second
 
 // graceRead is what the last read of a frame is given to find what came while this node was stopped.
@@ -33,12 +34,13 @@ type deadliner interface {
 // pacedSource reads for a [wire.Reader] and ends the reading of a frame that is slower than Options.BodyRateMin. It
 // answers a peer that is heard with keep-alive frames, where the source is also a way back.
 //
-// The deadline is moved only when it is too late for the frame that has begun: on a busy connection once in frameGrace.
-// One that fires too early is checked and moved.
+// The deadline is moved only when it is too late for the frame that has begun: on a busy connection once per grace
+// period. One that fires too early is checked and moved.
 type pacedSource struct {
 	src    deadliner
 	reader *wire.Reader
 	rate   int // bytes a second
+	grace  time.Duration
 
 	armed  time.Time // the deadline of src, or zero
 	begun  time.Time // when the first bytes of the frame under way were read
@@ -66,6 +68,7 @@ func pace(r *wire.Reader, o *transport.Options) {
 	}
 	s := &pacedSource{
 		src: src, reader: r, rate: o.BodyRateMin, every: o.DeadPeerTimeout / answersPerTimeout,
+		grace:  max(frameGrace, 2*o.RoundTripMax),
 		lastly: time.Now(), after: r.Buffered(), // the begin of a frame may have come with the hello
 	}
 	s.back, _ = r.Source().(answerer)
@@ -109,7 +112,7 @@ func (s *pacedSource) arm() error {
 
 // deadline is until when more than pending bytes of the frame must have come.
 func (s *pacedSource) deadline(pending int) time.Time {
-	return s.begun.Add(frameGrace + perSecond(pending, s.rate))
+	return s.begun.Add(s.grace + perSecond(pending, s.rate))
 }
 
 // perSecond is how long so many bytes take at a rate.
@@ -154,7 +157,7 @@ func (s *pacedSource) heard(bytes int) error {
 		return nil
 	}
 	s.answered = s.lastly
-	if err := s.back.SetWriteDeadline(s.lastly.Add(frameGrace)); err != nil {
+	if err := s.back.SetWriteDeadline(s.lastly.Add(s.grace)); err != nil {
 		return fmt.Errorf("set deadline: %w", err)
 	}
 	if _, err := s.back.Write(wire.KeepAlive()); err != nil {

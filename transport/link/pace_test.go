@@ -139,7 +139,7 @@ func TestWhatWaitsIsReadBeforeAPeerIsSlow(t *testing.T) {
 		t.Fatal(err)
 	}
 	begun := time.Now().Add(-frameGrace - 100*time.Millisecond)
-	s := &pacedSource{src: here, reader: r, rate: paceTestRate, begun: begun, after: r.Buffered()}
+	s := &pacedSource{src: here, reader: r, rate: paceTestRate, grace: frameGrace, begun: begun, after: r.Buffered()}
 	if err := s.set(s.deadline(r.Buffered())); err != nil {
 		t.Fatal(err)
 	}
@@ -158,6 +158,28 @@ func TestWhatWaitsIsReadBeforeAPeerIsSlow(t *testing.T) {
 	if err := s.expired(time.Now()); transport.ReasonOf(err) != transport.RefusedSlow {
 		t.Errorf("when the same frame needs another: %v, want a refusal as slow", err)
 	}
+}
+
+// TestFrameMayStallForTwoRoundTrips delays the end of a frame as the loss of its last packet does on a slow path.
+func TestFrameMayStallForTwoRoundTrips(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const roundTrip = 3 * time.Second
+		here, there := net.Pipe()
+		defer func() { _, _ = here.Close(), there.Close() }()
+		r := wire.NewReader(here, 1<<20)
+		pace(r, &transport.Options{BodyRateMin: paceTestRate, DeadPeerTimeout: time.Minute, RoundTripMax: roundTrip})
+		go func() { _, _ = io.Copy(io.Discard, there) }()
+		go func() {
+			frame := wire.KeepAlive()
+			_, _ = there.Write(frame[:5])
+			time.Sleep(2*roundTrip - time.Millisecond)
+			_, _ = there.Write(frame[5:])
+		}()
+		if _, err := r.Next(); err != nil {
+			t.Error(err)
+			time.Sleep(2 * roundTrip)
+		}
+	})
 }
 
 // TestEachProbeIsAnswered has probes that come early, as those of a ticker that was late before.

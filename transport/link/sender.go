@@ -28,10 +28,9 @@ const (
 	steadyAfter = 200 * time.Millisecond
 	// refusedPause is the least pause after a refusal that will hardly be taken back.
 	refusedPause = time.Second
-	// freshFor is how long an attempt may go on when its peer turns out to be alive: two nodes that start together dial
-	// each other at once, and the peer may have admitted this attempt already. Given up too early, on a slow link, it
-	// takes that connection down, and the peer answers alike. After a second the kernel dials again by itself.
-	freshFor = 900 * time.Millisecond
+	// attemptRoundTrips is the maximum number of round trips in an attempt without loss: TCP, TLS and the node handshake
+	// take one each, and so do a QUIC Retry, the QUIC handshake and the node handshake.
+	attemptRoundTrips = 3
 	// probesPerTimeout is how often in Options.DeadPeerTimeout a quiet connection is probed.
 	probesPerTimeout = 4
 )
@@ -153,11 +152,16 @@ func (s *sender) rest(pause *backoff, err error) bool {
 }
 
 // kick says that the peer is alive with this incarnation. peer.mu is held.
+//
+// An attempt that may still succeed continues. Two nodes that start together dial each other, and the peer may have
+// admitted this attempt already. Cancelling it would close that connection, and the next attempt would make the peer
+// cancel its own, without end.
 func (s *sender) kick(incarnation uint64) {
 	if s.out != nil && s.out.Incarnation() >= incarnation {
 		return
 	}
-	if left := freshFor - time.Since(s.begun); s.out == nil && s.abandon != nil && left > 0 {
+	left := attemptRoundTrips*s.peer.node.options.RoundTripMax - time.Since(s.begun)
+	if s.out == nil && s.abandon != nil && left > 0 {
 		s.hurry()
 		time.AfterFunc(left, s.abandon) // which does nothing when that attempt is over
 		return

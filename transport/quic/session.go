@@ -2,6 +2,7 @@ package quic
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"sync"
 	"time"
@@ -13,6 +14,7 @@ import (
 	"github.com/raftmark/raftmark/transport/link"
 )
 
+// Both waits are for a packet that the peer sends within one round trip; see [connection.plusRoundTrips].
 const (
 	// youngFor is how long a connection is not replaced by another one of the same life of the peer: dials that cross
 	// each other are over by then.
@@ -53,6 +55,11 @@ type connection struct {
 }
 
 func (c *connection) live() bool { return c != nil && c.Context().Err() == nil }
+
+// plusRoundTrips adds twice the measured round-trip time of the connection to a wait for its peer.
+func (c *connection) plusRoundTrips(wait time.Duration) time.Duration {
+	return wait + 2*c.ConnectionStats().SmoothedRTT
+}
 
 // session returns the session of a peer.
 func (t *Transport) session(peer raft.NodeID) *session {
@@ -105,7 +112,7 @@ func (s *session) offer(c *connection, usable bool) verdict {
 		return adopted
 	case !usable, now.live() && c.incarnation < now.incarnation:
 		return alone
-	case now.live() && c.incarnation == now.incarnation && time.Since(now.since) < youngFor:
+	case now.live() && c.incarnation == now.incarnation && time.Since(now.since) < now.plusRoundTrips(youngFor):
 		return crossed
 	}
 	s.adopt(c)
@@ -159,7 +166,7 @@ func (s *session) await(ctx context.Context, address string) *connection {
 			return now
 		}
 		if timeout == nil {
-			timer := time.NewTimer(crossingWait)
+			timer := time.NewTimer(now.plusRoundTrips(crossingWait))
 			defer timer.Stop()
 			timeout = timer.C
 		}
@@ -197,8 +204,15 @@ func (t *Transport) connection(ctx context.Context, peer *link.Peer) (*connectio
 	if c := s.await(ctx, peer.Address()); c != nil {
 		return c, nil
 	}
-	attempt, cancel := context.WithCancel(ctx)
+	// The wait for the turn does not count against the dial. Otherwise, lanes that take turns at dialing an unreachable
+	// peer each have only part of the time, which on a slow path is never enough once the peer is back.
+	attempt, cancel := context.WithTimeout(peer.Context(), t.options.DialTimeout+t.options.HandshakeTimeout)
 	defer cancel()
+	defer context.AfterFunc(ctx, func() {
+		if errors.Is(ctx.Err(), context.Canceled) {
+			cancel()
+		}
+	})()
 	s.mu.Lock()
 	changed := s.changed
 	s.attempt = cancel
@@ -213,7 +227,7 @@ func (t *Transport) connection(ctx context.Context, peer *link.Peer) (*connectio
 	if err == nil {
 		return c, nil
 	}
-	if isCrossing(err) {
+	if isCrossing(err) { // the peer opened its lanes before it refused this dial: no round trip is left to wait for
 		timer := time.NewTimer(crossingWait)
 		defer timer.Stop()
 		select {

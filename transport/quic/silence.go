@@ -16,7 +16,7 @@ import (
 // variance: a busy machine makes it a multiple of an election timeout. So do its keep-alives.
 func (t *Transport) watch(c *connection) (stop func()) {
 	packets := func() uint64 { return c.ConnectionStats().PacketsReceived }
-	return silence.Watch(t.options.DeadPeerTimeout, silence.Looks-1, packets, func() {
+	return silence.Watch(t.options.DeadPeerTimeout, t.options.RoundTripMax, silence.Looks-1, packets, func() {
 		t.node.Refuse(fmt.Errorf("node %d: %w", c.peer, link.ErrSilent), c.RemoteAddr().String())
 		_ = c.CloseWithError(codeSilent, "")
 	})

@@ -73,7 +73,7 @@ func (t *Transport) openSocket(raw *net.TCPConn, conn net.Conn) *socket {
 
 // listen ends the connection when nothing is heard for Options.DeadPeerTimeout, and returns how to stop that.
 func (t *Transport) listen(s *socket) (stop func()) {
-	return silence.Watch(t.options.DeadPeerTimeout, silence.Looks, s.heard.Load, func() {
+	return silence.Watch(t.options.DeadPeerTimeout, t.options.RoundTripMax, silence.Looks, s.heard.Load, func() {
 		t.node.Refuse(link.ErrSilent, s.RemoteAddr().String())
 		_ = s.Close()
 	})

@@ -11,9 +11,12 @@ const Looks = 4
 // Watch looks Looks times in timeout how much was heard on a connection, and calls end, in a goroutine of its own, when
 // that many of these parts of it have passed without more. Time in which this process did not run counts for nothing:
 // what came meanwhile waits to be read. The caller calls stop when the connection has ended.
-func Watch(timeout time.Duration, parts int, heard func() uint64, end func()) (stop func()) {
+//
+// A new connection is silent until the first probe has been answered, so end is not called before that can have
+// happened on a path whose round-trip time is roundTrip.
+func Watch(timeout, roundTrip time.Duration, parts int, heard func() uint64, end func()) (stop func()) {
 	w := &watcher{every: timeout / Looks, parts: parts, heard: heard, end: end, looked: time.Now()}
-	w.last = w.looked
+	w.last, w.earliest = w.looked, w.looked.Add(roundTrip+2*w.every)
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.timer = time.AfterFunc(w.every, w.look)
@@ -25,6 +28,8 @@ type watcher struct {
 	parts int
 	heard func() uint64
 	end   func()
+	// earliest is the time before which end is not called.
+	earliest time.Time
 
 	mu      sync.Mutex
 	timer   *time.Timer
@@ -45,7 +50,7 @@ func (w *watcher) look() {
 		w.known, w.last = heard, now
 	}
 	w.looked = now
-	if now.Sub(w.last) >= time.Duration(w.parts)*w.every {
+	if now.Sub(w.last) >= time.Duration(w.parts)*w.every && !now.Before(w.earliest) {
 		w.stopped = true
 		go w.end()
 		return

@@ -1,0 +1,121 @@
+package faults_test
+
+import (
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/transport"
+	"github.com/raftmark/raftmark/transport/faults"
+	"github.com/raftmark/raftmark/transport/identity"
+	"github.com/raftmark/raftmark/transport/quic"
+	"github.com/raftmark/raftmark/transport/tcp"
+)
+
+// satellite is the round-trip time of a geostationary link.
+const satellite = 800 * time.Millisecond
+
+// distantNode is one end of a satellite link.
+type distantNode struct {
+	node
+	metrics func() transport.Metrics
+	// latest is the Seq of the last message that each lane delivered.
+	latest [transport.LaneCount]atomic.Uint64
+}
+
+// distantPair starts two nodes at the same time. Each delays all that it sends by half of the round trip.
+func distantPair(t *testing.T, kind string, o transport.Options) (nodes [2]*distantNode) {
+	t.Helper()
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	authority, err := identity.NewAuthority("faults")
+	must(err)
+	addresses := map[raft.NodeID]string{}
+	for i := range nodes {
+		o.Self, o.Cluster = raft.NodeID(i+1), "faults"
+		level := faults.ConnectionLevel
+		if kind == "quic" {
+			level = faults.DatagramLevel
+		}
+		links := faults.New(level, 1)
+		t.Cleanup(func() { _ = links.Close() })
+		must(links.Add(faults.Rule{Direction: faults.Out, Action: faults.Delay, Delay: faults.Duration(satellite / 2)}))
+		o.Faults = links
+		if kind != "tcp" {
+			o.Identity, err = authority.Issue(o.Self)
+			must(err)
+		}
+		var opened interface {
+			node
+			Metrics() transport.Metrics
+		}
+		if kind == "quic" {
+			opened, err = quic.New(o)
+		} else {
+			opened, err = tcp.New(o)
+		}
+		must(err)
+		t.Cleanup(func() { _ = opened.Close() })
+		nodes[i], addresses[o.Self] = &distantNode{node: opened, metrics: opened.Metrics}, opened.Addr()
+	}
+	for _, n := range nodes {
+		must(n.SetPeers(addresses, 0))
+		must(n.Start(func(m raft.Message) { n.latest[transport.LaneOf(m.Kind)].Store(m.Seq) }, func(raft.NodeID, bool) {}))
+	}
+	return nodes
+}
+
+// exchange sends on every lane in both directions until each delivers a message that was sent after five round
+// trips: three to connect, and two more in which a peer could close the connection again. Seq is the time of sending.
+func exchange(t *testing.T, nodes [2]*distantNode) {
+	t.Helper()
+	tick := time.NewTicker(100 * time.Millisecond)
+	defer tick.Stop()
+	for begin := time.Now(); time.Since(begin) < patience; <-tick.C {
+		done, now := true, uint64(time.Since(begin))
+		for i, n := range nodes {
+			for _, kind := range []raft.MessageKind{raft.MsgHeartbeat, raft.MsgAppend, raft.MsgSnapshot} {
+				m := raft.Message{Kind: kind, From: raft.NodeID(i + 1), To: raft.NodeID(2 - i), Term: 1, Seq: now}
+				if kind == raft.MsgSnapshot {
+					m.Chunk = &raft.Chunk{Snapshot: raft.Snapshot{Configuration: raft.NewConfiguration(1, 2)}}
+				}
+				n.Send(m)
+				done = done && n.latest[transport.LaneOf(kind)].Load() >= uint64(5*satellite)
+			}
+		}
+		if done {
+			return
+		}
+	}
+	t.Fatalf("not all lanes deliver after %v; node 1:\n%vnode 2:\n%v", patience, nodes[0].metrics(), nodes[1].metrics())
+}
+
+// TestLongRoundTrip connects two nodes over a satellite link. With the default options every lane must deliver, but a
+// busy machine may cost a connection. With the options of a node whose election timeout fits the link, none may break.
+func TestLongRoundTrip(t *testing.T) {
+	t.Parallel()
+	var cases sync.WaitGroup // they only wait, so all run at once, however few cores there are
+	defer cases.Wait()
+	for _, kind := range []string{"tcp", "tls", "quic"} {
+		cases.Go(func() {
+			t.Run(kind+"/defaults", func(t *testing.T) { exchange(t, distantPair(t, kind, transport.Options{})) })
+		})
+		cases.Go(func() {
+			t.Run(kind+"/stable", func(t *testing.T) {
+				nodes := distantPair(t, kind, transport.Options{RoundTripMax: 3 * time.Second, DeadPeerTimeout: 16 * time.Second})
+				exchange(t, nodes)
+				for i, n := range nodes {
+					if m := n.metrics(); m.Disconnects != 0 {
+						t.Errorf("node %d lost %d connections, want none:\n%v", i+1, m.Disconnects, m)
+					}
+				}
+			})
+		})
+	}
+}
