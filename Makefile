@@ -51,7 +51,7 @@ TARGETS       = grep -rH --include='*_test.go' '^func Fuzz' . | sed -n 's/^\(.*\
 SWEPT         = $(shell grep -rl --include='*_test.go' 'func TestSweep' . | xargs -n 1 dirname | sort -u)
 
 .DEFAULT_GOAL := help
-.PHONY: help build test repeat test-storage test-hostile test-memory vet vuln fmt lint cross tidy check race fuzz sim soak mutants bench bench-smoke bench-core bench-storage bench-transport bench-redis bench-generator build-peers bench-peers test-peers bench-compare profile report golden cover clean
+.PHONY: help build test repeat test-storage test-hostile test-memory vet vuln fmt lint cross tidy check race fuzz sim soak mutants bench bench-smoke bench-core bench-storage bench-transport bench-redis bench-generator build-peers bench-peers test-peers test-peers-quick bench-compare profile report golden cover clean
 
 help: ## say what there is to make
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -207,6 +207,12 @@ bench-peers: build-peers ## other Raft libraries beside ours and the floor (10 m
 
 test-peers: ## the module of those libraries: vet, tidy, and that each keeps what it acknowledged (3 minutes)
 	cd bench/peers && $(GO) vet ./... && $(GO) mod tidy -diff && $(GO) test -count=1 -timeout 10m ./...
+
+# All packages of that module, except the tests that restart every library and those that mount a FUSE file system.
+PEERS_QUICK   = $$($(GO) list ./... | grep -vE '/bench/peers(/disk)?$$')
+
+test-peers-quick: ## the quick tests of that module; they need no installed server
+	cd bench/peers && $(GO) mod tidy -diff && $(GOTEST) $(TESTFLAGS) $(PEERS_QUICK)
 
 .PHONY: check-deploy
 check-deploy: ## the manifests of deploy/ with Kubernetes' own types, in a module of their own (2 minutes the first time)
