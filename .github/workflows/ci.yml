@@ -1,4 +1,4 @@
-# The same gate as .ci/run, which can be run anywhere; one job a step, so that a failure is seen at a glance.
+# Runs the gate of .ci/run on Linux, one job per step, and the tests on macOS. To change the gate, edit .ci/run.
 name: ci
 
 on:
@@ -14,29 +14,44 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
-  gate:
+  plan:
     runs-on: ubuntu-latest
-    timeout-minutes: 30
+    timeout-minutes: 5
+    outputs:
+      jobs: ${{ steps.list.outputs.jobs }}
+    steps:
+      - uses: actions/checkout@v7
+      - id: list
+        run: |
+          jobs=$(.ci/run --jobs)
+          echo "jobs=$jobs" >>"$GITHUB_OUTPUT"
+
+  gate:
+    needs: plan
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
     strategy:
       fail-fast: false
       matrix:
-        steps: [tools build vet lint cross tidy clean, tools test, tools race, tools bench]
+        steps: ${{ fromJSON(needs.plan.outputs.jobs) }}
     name: ${{ matrix.steps }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
-      - uses: actions/setup-go@v5
+      - uses: actions/setup-go@v7
         with:
-          go-version-file: go.mod
+          go-version: "1.26"
+          check-latest: true
       - run: .ci/run ${{ matrix.steps }}
 
   macos:
     runs-on: macos-latest
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-go@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-go@v7
         with:
-          go-version-file: go.mod
+          go-version: "1.26"
+          check-latest: true
       - run: make build test

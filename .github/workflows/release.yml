@@ -13,12 +13,14 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
-      - uses: actions/setup-go@v5
+      # The latest patch release: goreleaser needs a newer Go than the minimum in go.mod.
+      - uses: actions/setup-go@v7
         with:
-          go-version-file: go.mod
+          go-version: "1.26"
+          check-latest: true
       - run: make package PUBLISH=yes
         env:
           GITHUB_TOKEN: ${{ secrets.GITHUB_TOKEN }}

@@ -1,0 +1,65 @@
+package tidy
+
+import (
+	"encoding/json"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+func repositoryFile(t *testing.T, name string) string {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join(root, name))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+// TestWorkflowRunsEveryStepOfTheGate checks that the workflow takes its jobs from .ci/run, and that they cover every
+// step that the script defines.
+func TestWorkflowRunsEveryStepOfTheGate(t *testing.T) {
+	workflow := repositoryFile(t, ".github/workflows/ci.yml")
+	for _, want := range []string{
+		"jobs=$(.ci/run --jobs)\n",
+		"steps: ${{ fromJSON(needs.plan.outputs.jobs) }}\n",
+		"run: .ci/run ${{ matrix.steps }}\n",
+	} {
+		if !strings.Contains(workflow, want) {
+			t.Errorf("ci.yml does not derive its jobs from .ci/run: want %q", want)
+		}
+	}
+	out, err := exec.CommandContext(t.Context(), "bash", filepath.Join(root, ".ci", "run"), "--jobs").Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	var jobs, defined []string
+	if err := json.Unmarshal(out, &jobs); err != nil {
+		t.Fatalf("%s: %v", out, err)
+	}
+	for _, step := range regexp.MustCompile(`(?m)^step_(\w+)\(\)`).FindAllStringSubmatch(repositoryFile(t, ".ci/run"), -1) {
+		defined = append(defined, step[1])
+	}
+	run := slices.Compact(slices.Sorted(strings.FieldsSeq(strings.Join(jobs, " "))))
+	if slices.Sort(defined); len(defined) == 0 || !slices.Equal(run, defined) {
+		t.Errorf("the jobs run the steps %v, want %v", run, defined)
+	}
+}
+
+// TestWorkflowsInstallTheLatestPatchOfGo rules out go-version-file, which installs exactly the minimum version in
+// go.mod. goreleaser needs a later patch release.
+func TestWorkflowsInstallTheLatestPatchOfGo(t *testing.T) {
+	minor := regexp.MustCompile(`(?m)^go (\d+\.\d+)`).FindStringSubmatch(repositoryFile(t, "go.mod"))[1]
+	latest := regexp.MustCompile(`go-version: "` + regexp.QuoteMeta(minor) + `"\s+check-latest: true`)
+	for _, name := range []string{"ci.yml", "release.yml"} {
+		workflow := repositoryFile(t, ".github/workflows/"+name)
+		got, want := len(latest.FindAllString(workflow, -1)), strings.Count(workflow, "actions/setup-go@")
+		if got != want || want == 0 {
+			t.Errorf("%s: %d of %d uses of setup-go install the latest Go %s", name, got, want, minor)
+		}
+	}
+}
