@@ -11,6 +11,6 @@
 //
 // # What it does not do
 //
-// It asks no API server, and starts nothing. That the flags in the manifests are those of the program is a test of
-// cmd/raftmark.
+// It asks no API server: deploy/rollout runs against a fake kubectl. That the flags in the manifests are those of the
+// program is a test of cmd/raftmark.
 package check

@@ -9,6 +9,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/pod-security-admission/api"
 	"k8s.io/pod-security-admission/policy"
@@ -97,6 +98,22 @@ func TestPodsAreRestricted(t *testing.T) {
 		}
 		if pod.Spec.AutomountServiceAccountToken == nil || *pod.Spec.AutomountServiceAccountToken {
 			t.Errorf("%s: the pod has a token for the API server", name)
+		}
+	}
+}
+
+// TestOnlyEvictionsReplaceNodes checks what deploy/rollout relies on. A RollingUpdate ignores the disruption budget and
+// deletes a pod while another one is down. OrderedReady never starts the second pod, as readiness needs a quorum.
+func TestOnlyEvictionsReplaceNodes(t *testing.T) {
+	for name, all := range map[string]objects{"kustomize": kustomize(t, "serve"), "helm": helm(t, nil)} {
+		set := all["StatefulSet raftmark"].(*appsv1.StatefulSet).Spec
+		if set.UpdateStrategy.Type != appsv1.OnDeleteStatefulSetStrategyType ||
+			set.PodManagementPolicy != appsv1.ParallelPodManagement {
+			t.Errorf("%s: got %q and %q, want OnDelete and Parallel", name, set.UpdateStrategy.Type, set.PodManagementPolicy)
+		}
+		budget := all["PodDisruptionBudget raftmark"].(*policyv1.PodDisruptionBudget).Spec
+		if budget.MaxUnavailable.String() != "1" || !maps.Equal(budget.Selector.MatchLabels, set.Selector.MatchLabels) {
+			t.Errorf("%s: the budget is %v, want at most one unavailable pod of %v", name, budget, set.Selector)
 		}
 	}
 }

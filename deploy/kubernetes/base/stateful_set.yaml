@@ -6,6 +6,8 @@ spec:
   replicas: 3
   ordinals: {start: 1} # a pod's number is its node's id
   podManagementPolicy: Parallel # no node is ready before a majority runs
+  # With Parallel, a RollingUpdate deletes a pod even if another one is down. deploy/rollout replaces pods safely.
+  updateStrategy: {type: OnDelete}
   template:
     spec:
       containers: [{name: raftmark}]

@@ -30,6 +30,7 @@ spec:
             - {name: admin, containerPort: 7201}
           startupProbe: {httpGet: {path: /healthz, port: admin}, periodSeconds: 2, failureThreshold: 300}
           livenessProbe: {httpGet: {path: /healthz, port: admin}, timeoutSeconds: 5}
-          readinessProbe: {httpGet: {path: /readyz, port: admin}, periodSeconds: 5, timeoutSeconds: 5}
+          # Readiness only feeds the disruption budget, which must learn of a failed node at once.
+          readinessProbe: {httpGet: {path: /readyz, port: admin}, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 1}
           volumeMounts: [{name: tls, mountPath: /tls, readOnly: true}]
       volumes: [{name: tls, secret: {secretName: raftmark-tls, defaultMode: 0440}}]

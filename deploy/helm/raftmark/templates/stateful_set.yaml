@@ -13,6 +13,10 @@ spec:
     matchLabels: {{- include "raftmark.nodeLabels" . | nindent 6 }}
   {{- if .Values.benchmark }}
   persistentVolumeClaimRetentionPolicy: {whenDeleted: Delete, whenScaled: Delete}
+  updateStrategy: {type: RollingUpdate} # these pods have no quorum to protect
+  {{- else }}
+  # With Parallel, a RollingUpdate deletes a pod even if another one is down. deploy/rollout replaces pods safely.
+  updateStrategy: {type: OnDelete}
   {{- end }}
   template:
     metadata:

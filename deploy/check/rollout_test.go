@@ -1,0 +1,80 @@
+package check
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// fakeKubectl serves a StatefulSet "db" of three pods at revision "new" from the files in the current directory. An
+// evicted pod comes back at once, in the state that the file "replacement" holds. It applies no disruption budget.
+const fakeKubectl = `#!/bin/sh
+[ "$1 $2" = "--context test" ] || exit 9
+shift 2
+case $* in
+"get statefulset db "*namespace*) echo orders ;;
+"get statefulset db "*) echo 2,2,1,3,new ;;
+"get poddisruptionbudget db "*) cat budget ;;
+"get pod "*) cat "$3" ;;
+"create --raw /api/v1/namespaces/orders/pods/"*"/eviction -f -")
+	pod=$(basename "$(dirname "$3")")
+	printf '%s ' "$pod" >>evicted
+	cp replacement "$pod" ;;
+*) exit 9 ;;
+esac
+`
+
+func TestRolloutNeverStopsASecondPod(t *testing.T) {
+	const (
+		old, updated = "uid,old,True,", "uid,new,True,"
+		down, broken = "uid,old,False,", "uid,new,False,"
+		terminating  = "uid,old,True,2026-01-01T00:00:00Z"
+		missing      = ""
+	)
+	for name, c := range map[string]struct {
+		pods                [3]string
+		replacement, budget string
+		evicted             string
+		succeeds            bool
+	}{
+		"healthy":                  {[3]string{old, old, old}, updated, "1", "db-3 db-2 db-1 ", true},
+		"resumed":                  {[3]string{old, old, updated}, updated, "1", "db-2 db-1 ", true},
+		"the update repairs a pod": {[3]string{down, old, old}, updated, "1", "db-1 db-3 db-2 ", true},
+		"a pod stays down":         {[3]string{down, old, old}, broken, "1", "db-1 ", false},
+		"a pod is missing":         {[3]string{missing, old, old}, updated, "1", "", false},
+		"a pod is terminating":     {[3]string{terminating, old, old}, updated, "1", "", false},
+		"two pods are down":        {[3]string{down, down, old}, updated, "1", "", false},
+		"bad update":               {[3]string{old, old, old}, broken, "1", "db-3 ", false},
+		"no budget":                {[3]string{old, old, old}, updated, "", "", false},
+	} {
+		dir := t.TempDir()
+		for file, text := range map[string]string{
+			"kubectl": fakeKubectl, "db-1": c.pods[0], "db-2": c.pods[1], "db-3": c.pods[2],
+			"replacement": c.replacement, "budget": c.budget, "evicted": "",
+		} {
+			// Written before the parallel tests start: a file that a forked process holds open cannot be executed.
+			if err := os.WriteFile(filepath.Join(dir, file), []byte(text), 0o700); err != nil {
+				t.Fatal(err)
+			}
+		}
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			script, err := filepath.Abs("../rollout")
+			if err != nil {
+				t.Fatal(err)
+			}
+			cmd := exec.CommandContext(t.Context(), script, "db", "--context", "test")
+			cmd.Dir = dir
+			cmd.Env = append(os.Environ(), "PATH="+dir+":"+os.Getenv("PATH"), "ROLLOUT_TIMEOUT=1")
+			out, err := cmd.CombinedOutput()
+			if (err == nil) != c.succeeds || !c.succeeds && !strings.Contains(string(out), "rollout: ") {
+				t.Errorf("got %v, want success %v:\n%s", err, c.succeeds, out)
+			}
+			if evicted, err := os.ReadFile(filepath.Join(dir, "evicted")); err != nil || string(evicted) != c.evicted {
+				t.Errorf("evicted %q (%v), want %q:\n%s", evicted, err, c.evicted, out)
+			}
+		})
+	}
+}
