@@ -109,7 +109,8 @@ func TestOnlyEvictionsReplaceNodes(t *testing.T) {
 		set := all["StatefulSet raftmark"].(*appsv1.StatefulSet).Spec
 		if set.UpdateStrategy.Type != appsv1.OnDeleteStatefulSetStrategyType ||
 			set.PodManagementPolicy != appsv1.ParallelPodManagement {
-			t.Errorf("%s: got %q and %q, want OnDelete and Parallel", name, set.UpdateStrategy.Type, set.PodManagementPolicy)
+			t.Errorf("%s: got %q and %q, want OnDelete and Parallel",
+				name, set.UpdateStrategy.Type, set.PodManagementPolicy)
 		}
 		budget := all["PodDisruptionBudget raftmark"].(*policyv1.PodDisruptionBudget).Spec
 		if budget.MaxUnavailable.String() != "1" || !maps.Equal(budget.Selector.MatchLabels, set.Selector.MatchLabels) {

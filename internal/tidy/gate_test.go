@@ -41,7 +41,8 @@ func TestWorkflowRunsEveryStepOfTheGate(t *testing.T) {
 	if err := json.Unmarshal(out, &jobs); err != nil {
 		t.Fatalf("%s: %v", out, err)
 	}
-	for _, step := range regexp.MustCompile(`(?m)^step_(\w+)\(\)`).FindAllStringSubmatch(repositoryFile(t, ".ci/run"), -1) {
+	definition := regexp.MustCompile(`(?m)^step_(\w+)\(\)`)
+	for _, step := range definition.FindAllStringSubmatch(repositoryFile(t, ".ci/run"), -1) {
 		defined = append(defined, step[1])
 	}
 	run := slices.Compact(slices.Sorted(strings.FieldsSeq(strings.Join(jobs, " "))))

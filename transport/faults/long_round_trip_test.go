@@ -66,7 +66,8 @@ func distantPair(t *testing.T, kind string, o transport.Options) (nodes [2]*dist
 	}
 	for _, n := range nodes {
 		must(n.SetPeers(addresses, 0))
-		must(n.Start(func(m raft.Message) { n.latest[transport.LaneOf(m.Kind)].Store(m.Seq) }, func(raft.NodeID, bool) {}))
+		deliver := func(m raft.Message) { n.latest[transport.LaneOf(m.Kind)].Store(m.Seq) }
+		must(n.Start(deliver, func(raft.NodeID, bool) {}))
 	}
 	return nodes
 }
@@ -108,7 +109,8 @@ func TestLongRoundTrip(t *testing.T) {
 		})
 		cases.Go(func() {
 			t.Run(kind+"/stable", func(t *testing.T) {
-				nodes := distantPair(t, kind, transport.Options{RoundTripMax: 3 * time.Second, DeadPeerTimeout: 16 * time.Second})
+				o := transport.Options{RoundTripMax: 3 * time.Second, DeadPeerTimeout: 16 * time.Second}
+				nodes := distantPair(t, kind, o)
 				exchange(t, nodes)
 				for i, n := range nodes {
 					if m := n.metrics(); m.Disconnects != 0 {
