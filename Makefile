@@ -211,7 +211,7 @@ test-peers: ## the module of those libraries: vet, tidy, and that each keeps wha
 # All packages of that module, except the tests that restart every library and those that mount a FUSE file system.
 PEERS_QUICK   = $$($(GO) list ./... | grep -vE '/bench/peers(/disk)?$$')
 # These depend on deadlines that a busy machine misses. make test-peers runs them.
-PEERS_TIMED   = ^(TestLeaderKilledUnderLoad|TestDeadlines)$$
+PEERS_TIMED   = ^(TestLeaderKilledUnderLoad|TestLoadOfAllKindsVerifies|TestDeadlines)$$
 
 test-peers-quick: ## the quick tests of that module; they need no installed server
 	cd bench/peers && $(GO) mod tidy -diff && $(GOTEST) $(TESTFLAGS) -skip '$(PEERS_TIMED)' $(PEERS_QUICK)
