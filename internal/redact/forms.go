@@ -1,0 +1,125 @@
+package redact
+
+import (
+	"regexp"
+	"strings"
+)
+
+const (
+	// secretName matches the name of a variable, a key or a flag whose value is a secret. It is used without case.
+	secretName = `(?:[\w.-]*(?:password|passwd|passphrase|secret|token|(?:api|access|secret)[_-]?key)|` +
+		`(?:[\w.-]*[_.-])?(?:pass|auth)|[\w.-]*_pwd|sshpass|requirepass|masterauth)`
+	secretFlag = `--?(?i:` + secretName + `)`
+	// wordStart precedes a word, and sameCommand skips to a later word of the same simple command.
+	wordStart   = `(?:^|[\s'"(;&|])`
+	sameCommand = `\b(?:[^;&|\n]*?\s)?`
+)
+
+// beforeSecret matches the text in front of a shell word that is a secret.
+var beforeSecret = []*regexp.Regexp{
+	regexp.MustCompile(wordStart + secretFlag + `[ \t]+`),
+	regexp.MustCompile(`(?i)(?:^|[^\w.-])` + secretName + `(?:=|\\?":[ \t]*)`),
+	regexp.MustCompile(`(?i)\b(?:requirepass|masterauth|auth-pass[ \t]+\S+)[ \t]+`),
+	regexp.MustCompile(`\b(?:sshpass|(?:docker|podman) login)` + sameCommand + `-p[ \t]*`),
+	regexp.MustCompile(`\b(?:mysql|mariadb)\w*` + sameCommand + `-p`),
+	regexp.MustCompile(`\bipmitool` + sameCommand + `-P[ \t]*`),
+	regexp.MustCompile(`-cli` + sameCommand + `(?i:auth)[ \t]+`),
+	regexp.MustCompile(`-cli` + sameCommand + `(?i:auth)[ \t]+[^\s;&|]+[ \t]+`), // AUTH user password
+	regexp.MustCompile(`(?i)\b(?:authorization:[ \t]*(?:bearer|basic|token)[ \t]|x-[\w-]*(?:token|key):)[ \t]*`),
+}
+
+var (
+	// optionA is the password option of redis-cli, and of scripts that wrap it.
+	optionA = regexp.MustCompile(wordStart + `-a[ \t]+`)
+	// switchA matches the start of a command in which -a takes no value.
+	switchA = regexp.MustCompile(`(?:^|[\s'"(;&|/])(?:cp|rsync|ls|ps|tee|uname|grep|pgrep|ss|netstat|docker \w+|` +
+		`podman \w+)(?:[ \t]+-\w+)*[ \t]*$`)
+	// userAndPassword is the option of curl and etcdctl.
+	userAndPassword = regexp.MustCompile(wordStart + `(?:-u[ \t]*|--user[ \t=]+)(['"]?)[A-Za-z][\w.@-]*:`)
+	// inURL captures the scheme and the user information. A password may contain an unescaped slash or at sign.
+	inURL = regexp.MustCompile(`\b([A-Za-z][A-Za-z0-9+.-]*)://([^\s/:'",]*(?::[^\s,]*)?)@`)
+	// portAndPath follows a host name: an at sign after it is not the end of user information.
+	portAndPath = regexp.MustCompile(`^\d+[/=:]`)
+	// toSudo captures a password that is piped to sudo.
+	toSudo = regexp.MustCompile(`\becho[ \t]+([^|;&\n]*[^|;&\s])[ \t]*\|[ \t]*sudo[ \t]+(?:-\w+[ \t]+)*-S\b`)
+	// reference is a word that tells the shell where to find the secret.
+	reference = regexp.MustCompile(`^\\?"?\\?\$(?:\{?[A-Z_][A-Z0-9_]*\}?\\?"?$|\()`)
+)
+
+// usualForms finds the values that are secrets by their position in a command.
+func usualForms(text string) (spans []span) {
+	add := func(from, to int) {
+		if to > from && !reference.MatchString(text[from:to]) && !strings.HasPrefix(text[from:], "$(") {
+			spans = append(spans, span{from, to})
+		}
+	}
+	for _, before := range beforeSecret {
+		for _, m := range before.FindAllStringIndex(text, -1) {
+			add(m[1], wordEnd(text, m[1]))
+		}
+	}
+	for _, m := range optionA.FindAllStringIndex(text, -1) {
+		if !switchA.MatchString(text[:m[0]]) {
+			add(m[1], wordEnd(text, m[1]))
+		}
+	}
+	for _, m := range userAndPassword.FindAllStringSubmatchIndex(text, -1) {
+		if !strings.HasPrefix(text[m[1]:], "//") { // not a URL
+			add(m[1], wordEnd(text, m[2])-(m[3]-m[2])) // without the closing quote
+		}
+	}
+	for _, m := range toSudo.FindAllStringSubmatchIndex(text, -1) {
+		add(m[2], m[3])
+	}
+	for _, m := range inURL.FindAllStringSubmatchIndex(text, -1) {
+		user, password, both := strings.Cut(text[m[4]:m[5]], ":")
+		if both && !portAndPath.MatchString(password) {
+			add(m[4]+len(user)+1, m[5])
+		} else if !both && !strings.Contains(text[m[2]:m[3]], "ssh") { // redis://PASSWORD@host, https://TOKEN@host
+			add(m[4], m[5])
+		}
+	}
+	return spans
+}
+
+// wordEnd returns the end of the shell word at start. The word may be part of a quoted command, as in
+// ssh host "redis-cli -a 'pass word'".
+func wordEnd(text string, start int) int {
+	outer, inner := "", ""
+	for i := 0; i < start; {
+		token := tokenAt(text, i)
+		if token == outer {
+			outer = ""
+		} else if outer == "" && (token == `"` || token == `'` && !alphanumericAt(text, i-1)) {
+			outer = token
+		}
+		i += len(token)
+	}
+	for i := start; i < len(text); {
+		token := tokenAt(text, i)
+		switch {
+		case token == inner:
+			inner = ""
+		case inner != "":
+		case token == outer && i > start, len(token) == 1 && strings.Contains(" \t\n;&|<>()", token),
+			strings.HasPrefix(text[i:], ": "): // an error message continues
+			return i
+		case token == `'`, token == `"`, token == `'\''`, token == `\"` && outer == `"`:
+			inner = token
+		}
+		i += len(token)
+	}
+	return len(text)
+}
+
+// tokenAt returns the byte at i, or the escape sequence that starts there.
+func tokenAt(text string, i int) string {
+	switch {
+	case strings.HasPrefix(text[i:], `'\''`):
+		return `'\''`
+	case text[i] == '\\' && i+1 < len(text):
+		return text[i : i+2]
+	default:
+		return text[i : i+1]
+	}
+}

@@ -1,0 +1,155 @@
+package redact
+
+import (
+	"cmp"
+	"net/url"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// Mask replaces each secret.
+const Mask = "REDACTED"
+
+const (
+	// distinctMin is the minimum length of a secret that is also removed from within a longer word. A shorter one would
+	// match unrelated words.
+	distinctMin = 8
+	// guessedMin is the minimum length of a value that is removed everywhere because a command uses it as a secret.
+	guessedMin = 4
+)
+
+// Redactor removes secrets from text. The zero value knows no secret and removes the usual forms only.
+type Redactor struct{ secrets []string }
+
+// New returns a Redactor that knows the secrets, also in their shell-quoted, Go-quoted and URL-encoded spellings.
+func New(secrets ...string) Redactor { return Redactor{}.with(secrets) }
+
+func (r Redactor) with(secrets []string) Redactor {
+	all := slices.Clone(r.secrets)
+	inDoubleQuotes := strings.NewReplacer(`\`, `\\`, `"`, `\"`, "$", `\$`, "`", "\\`")
+	for _, s := range secrets {
+		if s == "" || s == Mask {
+			continue
+		}
+		quoted := strconv.Quote(s)
+		all = append(all, s, strings.ReplaceAll(s, "'", `'\''`), inDoubleQuotes.Replace(s), quoted[1:len(quoted)-1],
+			url.QueryEscape(s), url.PathEscape(s))
+	}
+	slices.Sort(all)
+	return Redactor{slices.Compact(all)}
+}
+
+var secretVariable = regexp.MustCompile(`(?i)^` + secretName + `$`)
+
+// WithEnvironment adds the values of variables such as REDISCLI_AUTH and GITHUB_TOKEN, given as by os.Environ: the
+// user's shell may have expanded them into a command. Short values, such as "true", are ignored.
+func (r Redactor) WithEnvironment(environ []string) Redactor {
+	var secrets []string
+	for _, pair := range environ {
+		name, value, _ := strings.Cut(pair, "=")
+		if secretVariable.MatchString(name) && (len(value) >= distinctMin || name == "REDISCLI_AUTH") {
+			secrets = append(secrets, value)
+		}
+	}
+	return r.with(secrets)
+}
+
+// WithCommands adds the secrets that the commands contain in one of the usual forms: a command may print them.
+func (r Redactor) WithCommands(commands ...string) Redactor {
+	var secrets []string
+	for _, command := range commands {
+		for _, s := range usualForms(command) {
+			value := strings.Trim(command[s.from:s.to], `'"\`)
+			if decoded, err := url.PathUnescape(value); len(value) >= guessedMin && err == nil {
+				secrets = append(secrets, value, decoded)
+			} else if len(value) >= guessedMin {
+				secrets = append(secrets, value)
+			}
+		}
+	}
+	return r.with(secrets)
+}
+
+// span is the byte range [from, to) of a secret.
+type span struct{ from, to int }
+
+// Text returns text with each secret replaced by [Mask].
+func (r Redactor) Text(text string) string {
+	spans := append(usualForms(text), r.known(text)...)
+	if len(spans) == 0 {
+		return text
+	}
+	slices.SortFunc(spans, func(a, b span) int { return cmp.Compare(a.from, b.from) })
+	var out strings.Builder
+	done := 0
+	for i, s := range spans {
+		if i == 0 || s.from > done {
+			out.WriteString(text[done:s.from] + Mask)
+		}
+		done = max(done, s.to)
+	}
+	return out.String() + text[done:]
+}
+
+// known finds the known secrets.
+func (r Redactor) known(text string) (spans []span) {
+	for _, secret := range r.secrets {
+		for from := 0; ; from++ {
+			i := strings.Index(text[from:], secret)
+			if i < 0 {
+				break
+			}
+			from += i
+			to := from + len(secret)
+			if len(secret) >= distinctMin || !alphanumericAt(text, from-1) && !alphanumericAt(text, to) {
+				spans = append(spans, span{from, to})
+			}
+		}
+	}
+	return spans
+}
+
+func alphanumericAt(text string, i int) bool {
+	if i < 0 || i >= len(text) {
+		return false
+	}
+	c := text[i]
+	return c >= '0' && c <= '9' || c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z'
+}
+
+var secretOption = regexp.MustCompile(`^(?:-a|` + secretFlag + `)$`)
+
+// Args returns a command line without secrets. Each argument may itself be a command.
+func (r Redactor) Args(args []string) []string {
+	out := slices.Clone(args)
+	for i, arg := range args {
+		if out[i] = r.Text(arg); i > 0 && secretOption.MatchString(args[i-1]) {
+			out[i] = Mask
+		}
+	}
+	return out
+}
+
+// Error returns an error that wraps err and whose message has no secrets.
+func (r Redactor) Error(err error) error {
+	if err == nil {
+		return nil
+	}
+	if text := r.Text(err.Error()); text != err.Error() {
+		return redactedError{text, err}
+	}
+	return err
+}
+
+type redactedError struct {
+	text  string
+	cause error
+}
+
+// Error implements error.
+func (e redactedError) Error() string { return e.text }
+
+// Unwrap returns the original error.
+func (e redactedError) Unwrap() error { return e.cause }
