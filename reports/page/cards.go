@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/raftmark/raftmark/reports/internal/markdown"
 	"github.com/raftmark/raftmark/reports/plot"
 )
 
@@ -38,7 +39,7 @@ func (c Cards) html(w *writer) {
 
 func (c Cards) markdown(w *writer) {
 	for _, card := range c {
-		w.printf("## [%s](%s)\n\n%s\n\n", plain(card.Title), card.Href, plain(card.Kicker))
+		w.printf("## [%s](%s)\n\n%s\n\n", plain(card.Title), markdown.Target(card.Href), plain(card.Kicker))
 		if card.Figure != nil {
 			w.printf("![%s](%s/figures/%s.svg)\n\n", plain(card.Figure.Title), path.Dir(card.Href), card.Figure.Name)
 		}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"strings"
 
+	"github.com/raftmark/raftmark/reports/internal/markdown"
 	"github.com/raftmark/raftmark/reports/internal/show"
 	"github.com/raftmark/raftmark/reports/table"
 )
@@ -49,7 +50,7 @@ func Markdown(d Document) string {
 	}
 	if len(d.Numbers) > 0 && !w.void {
 		for _, n := range d.Numbers {
-			w.printf("- %s: %s\n", plain(n.Name), strings.ReplaceAll(n.Value, "*", "**"))
+			w.printf("- %s: %s\n", plain(n.Name), emphasized(n.Value))
 		}
 		w.printf("\n")
 	}
@@ -105,7 +106,7 @@ func (c Code) markdown(w *writer) {
 
 func (l Links) markdown(w *writer) {
 	for _, link := range l {
-		w.printf("- [%s](%s)", plain(link.Text), strings.ReplaceAll(link.Href, " ", "%20"))
+		w.printf("- [%s](%s)", plain(link.Text), markdown.Target(link.Href))
 		if link.Note != "" {
 			w.printf(" (%s)", plain(link.Note))
 		}
@@ -115,7 +116,7 @@ func (l Links) markdown(w *writer) {
 }
 
 func (d Details) markdown(w *writer) {
-	w.printf("<details>\n<summary>%s</summary>\n\n", inline(d.Summary))
+	w.printf("<details>\n<summary>%s</summary>\n\n", inline(strings.Join(strings.Fields(d.Summary), " ")))
 	for _, b := range d.Blocks {
 		b.markdown(w)
 	}
@@ -137,16 +138,16 @@ func (f Figure) markdown(w *writer) {
 }
 
 // plain escapes what Markdown would take for markup, outside of code.
-func plain(text string) string {
-	escape := strings.NewReplacer("<", "&lt;", "*", `\*`, "_", `\_`, "[", `\[`)
-	parts := strings.Split(text, "`")
-	if len(parts)%2 == 0 {
-		return escape.Replace(show.Words(strings.ReplaceAll(text, "`", "'")))
+func plain(text string) string { return markdown.Text(text, show.Words) }
+
+// emphasized writes the value of a Number, in which asterisks enclose the numbers.
+func emphasized(value string) string {
+	parts := strings.Split(value, "*")
+	if len(parts)%2 == 0 { // one of them is the user's
+		return markdown.Cell(value)
 	}
 	for i := range parts {
-		if i%2 == 0 {
-			parts[i] = escape.Replace(show.Words(parts[i]))
-		}
+		parts[i] = markdown.Cell(parts[i])
 	}
-	return strings.Join(parts, "`")
+	return strings.Join(parts, "**")
 }

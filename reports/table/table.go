@@ -5,6 +5,8 @@ import (
 	"html"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/raftmark/raftmark/reports/internal/markdown"
 )
 
 // Tone is how a cell is to be seen.
@@ -108,14 +110,13 @@ func (t *Table) Text() string {
 // Markdown writes the table, with its caption as a line above.
 func (t *Table) Markdown() string {
 	widths := t.widths()
-	escape := func(s string) string { return strings.ReplaceAll(s, "|", `\|`) }
 	var b strings.Builder
 	if t.Caption != "" {
-		b.WriteString("*" + t.Caption + "*\n\n")
+		b.WriteString("*" + markdown.Cell(t.Caption) + "*\n\n")
 	}
 	b.WriteString("|")
 	for i, c := range t.Columns {
-		b.WriteString(" " + pad(escape(c.Name), widths[i], c.Text) + " |")
+		b.WriteString(" " + pad(markdown.Cell(c.Name), widths[i], c.Text) + " |")
 	}
 	b.WriteString("\n|")
 	for i, c := range t.Columns {
@@ -130,12 +131,12 @@ func (t *Table) Markdown() string {
 	for _, row := range t.Rows {
 		b.WriteString("|")
 		for i, cell := range row {
-			text := escape(cell.Text)
+			text := markdown.Cell(cell.Text)
 			if cell.Tone == Bad {
 				text = "**" + text + "**"
 			}
 			if cell.Href != "" {
-				text = "[" + text + "](" + cell.Href + ")"
+				text = "[" + text + "](" + markdown.Target(cell.Href) + ")"
 			}
 			b.WriteString(" " + pad(text, widths[i], t.Columns[i].Text) + " |")
 		}

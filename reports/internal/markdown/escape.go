@@ -1,0 +1,63 @@
+package markdown
+
+import (
+	"regexp"
+	"strings"
+	"unicode"
+)
+
+var (
+	// codeSpan needs a boundary on each side: a bare URL or another backquote next to it would change where it ends.
+	codeSpan = regexp.MustCompile("(?:^|[ (])(`[^`]+`)(?:$|[^`])")
+	// blockStart is the start of a heading, a quotation, a list item or a rule. Its last character is escaped.
+	blockStart = regexp.MustCompile(`^(?:[#>]|[-+](?: |$)|--|\d{1,9}[.)](?: |$))`)
+	// inline matches each character of inline markup.
+	inline = regexp.MustCompile("[<*_\\[\\]\\\\`~$]|&#?\\w+;")
+	// inlineInCell leaves alone what tables often contain and is harmless: intervals, "<1" and snake_case.
+	inlineInCell = regexp.MustCompile("[*\\\\`~$]|&#?\\w+;|<[A-Za-z/!?]|<[^ <>*\\\\`~$&\\]]*@|\\][(\\[]|\\b_+|_+\\b")
+	escaped      = strings.NewReplacer("<", "&lt;", "&", "&amp;", "*", `\*`, "_", `\_`, "[", `\[`, "]", `\]`, `\`, `\\`,
+		"`", "\\`", "~", `\~`, "$", `\$`)
+)
+
+// Text escapes text that may start a line. words rewrites the parts outside code spans first.
+func Text(text string, words func(string) string) string {
+	text = strings.TrimLeft(escape(text, inline, words), " ")
+	if start := strings.TrimSpace(blockStart.FindString(text)); start != "" {
+		return text[:len(start)-1] + `\` + text[len(start)-1:]
+	}
+	return text
+}
+
+// Cell escapes the text of a table cell.
+func Cell(text string) string {
+	return strings.ReplaceAll(escape(text, inlineInCell, func(s string) string { return s }), "|", `\|`)
+}
+
+// Target escapes the destination of a link.
+func Target(href string) string {
+	return strings.NewReplacer(" ", "%20", "(", "%28", ")", "%29", "<", "%3C", "\n", "%0A", "|", "%7C").Replace(href)
+}
+
+func escape(text string, markup *regexp.Regexp, words func(string) string) string {
+	text = strings.Map(func(r rune) rune {
+		if unicode.IsControl(r) {
+			return ' '
+		}
+		return r
+	}, text)
+	prose := func(part string) string {
+		return markup.ReplaceAllStringFunc(words(part), func(found string) string {
+			if (found == "~" || found == "$") && strings.Count(text, found) == 1 { // markup needs a pair
+				return found
+			}
+			return escaped.Replace(found)
+		})
+	}
+	var out strings.Builder
+	done := 0
+	for m := codeSpan.FindStringSubmatchIndex(text); m != nil; m = codeSpan.FindStringSubmatchIndex(text[done:]) {
+		out.WriteString(prose(text[done:done+m[2]]) + text[done+m[2]:done+m[3]])
+		done += m[3]
+	}
+	return out.String() + prose(text[done:])
+}

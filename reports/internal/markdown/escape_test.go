@@ -1,0 +1,24 @@
+package markdown
+
+import "testing"
+
+func TestTextStaysText(t *testing.T) {
+	for _, c := range []struct{ text, want, cell string }{
+		{"<img src=x>", "&lt;img src=x>", "&lt;img src=x>"},
+		{`\[a](b)`, `\\\[a\](b)`, `\\[a\](b)`},
+		{"a\n\n# b|c", "a  # b|c", `a  # b\|c`},
+		{"# a", `\# a`, "# a"},
+		{"1. a", `1\. a`, "1. a"},
+		{"~~a~~ *b* _c_ &amp;", `\~\~a\~\~ \*b\* \_c\_ &amp;amp;`, `\~\~a\~\~ \*b\* \_c\_ &amp;amp;`},
+		{"`<b>``x``", "\\`&lt;b>\\`\\`x\\`\\`", "\\`&lt;b>\\`\\`x\\`\\`"},
+		{"run `a <b>` and `c`.", "run `a <b>` and `c`.", "run `a <b>` and `c`."},
+		{"~ [1, 2] <1 a_b", `~ \[1, 2\] &lt;1 a\_b`, "~ [1, 2] <1 a_b"},
+	} {
+		if got := Text(c.text, func(s string) string { return s }); got != c.want {
+			t.Errorf("Text(%q) = %q, want %q", c.text, got, c.want)
+		}
+		if got := Cell(c.text); got != c.cell {
+			t.Errorf("Cell(%q) = %q, want %q", c.text, got, c.cell)
+		}
+	}
+}
