@@ -31,3 +31,28 @@ func (l *Lab) Forget(host int) error {
 		return nil
 	})
 }
+
+// CanForget returns an error if the kernel cannot do what [Lab.Forget] needs. It tries it on a loopback connection of
+// its own, so the caller has to be [Inside].
+func CanForget() error { return canForget(netlink.SocketDestroy) }
+
+func canForget(destroy func(local, remote net.Addr) error) error {
+	if err := Ready(); err != nil {
+		return err
+	}
+	listener, err := net.Listen("tcp4", "127.0.0.1:0")
+	if err != nil {
+		return fmt.Errorf("probe the kernel: %w", err)
+	}
+	defer func() { _ = listener.Close() }()
+	conn, err := net.Dial("tcp4", listener.Addr().String())
+	if err != nil {
+		return fmt.Errorf("probe the kernel: %w", err)
+	}
+	defer func() { _ = conn.Close() }()
+	if err := destroy(conn.LocalAddr(), conn.RemoteAddr()); err != nil {
+		return fmt.Errorf("close the TCP connections of a lost host: %w; this needs a kernel with "+
+			"CONFIG_INET_DIAG_DESTROY (Docker Desktop's has none): use another kernel, or the fault leader-isolate", err)
+	}
+	return nil
+}

@@ -250,3 +250,14 @@ func TestAHostThatForgetsSendsNothingLater(t *testing.T) {
 	}
 	_, _ = ours.Close(), listener.Close()
 }
+
+func TestKernelThatCannotForgetIsNamed(t *testing.T) {
+	open(t, Options{Hosts: 1})
+	err := canForget(func(_, _ net.Addr) error { return unix.EOPNOTSUPP })
+	if err == nil || !strings.Contains(err.Error(), "CONFIG_INET_DIAG_DESTROY") {
+		t.Errorf("got %v, want the name of the kernel option", err)
+	}
+	if err := CanForget(); err != nil && !errors.Is(err, unix.EOPNOTSUPP) {
+		t.Errorf("the probe failed for another reason: %v", err)
+	}
+}

@@ -51,5 +51,8 @@ func (*Lab) Dial(context.Context, int, string, string) (net.Conn, error) { retur
 // Forget says that there is no lab here.
 func (*Lab) Forget(int) error { return errSystem }
 
+// CanForget says that there is no lab here.
+func CanForget() error { return errSystem }
+
 // Close does nothing.
 func (*Lab) Close() error { return nil }
