@@ -27,7 +27,13 @@ func (w *Writer) writeBenchfmt(out io.Writer, s Summary) error {
 		b.open(arm)
 		b.saturation(arm)
 		for _, t := range w.trials {
-			if t.Arm == arm.Name {
+			// A mean or median of the other trials of a kind would be too low.
+			censored := slices.ContainsFunc(arm.Faults, func(f FaultSummary) bool {
+				return f.Kind == t.Kind && f.NoFailover != nil
+			})
+			if t.Arm == arm.Name && t.NoFailoverMs > 0 {
+				b.line(benchName(t.Kind)+subNames(t.Arm), 1, []benchValue{{t.NoFailoverMs / 1e3, "no-failover-within-sec"}})
+			} else if t.Arm == arm.Name && !censored {
 				b.trial(t)
 			}
 		}

@@ -5,8 +5,9 @@ import (
 	"strings"
 )
 
-// CommandWithoutOutput drops the folder of the result from the command line that made it, and the commands by which
-// one machine reaches hosts. They are no part of the experiment, mean nothing on another machine, and would be in the
+// CommandWithoutOutput drops the folder of the result from the command line that made it, and the commands and
+// files by which one machine reaches hosts.
+// They are no part of the experiment, mean nothing on another machine, and would be in the
 // way of whoever repeats the command.
 func CommandWithoutOutput(command []string) []string {
 	var kept []string
@@ -16,7 +17,7 @@ func CommandWithoutOutput(command []string) []string {
 		switch {
 		case arg == "--":
 			return append(kept, command[i:]...)
-		case slices.Contains([]string{"-o", "--output", "--out", "--ssh", "--kubectl"}, name):
+		case slices.Contains([]string{"-o", "--output", "--out", "--ssh", "--kubectl", "--host-program"}, name):
 			if !joined {
 				i++ // what it is set to is the next word
 			}

@@ -9,6 +9,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+
+	"github.com/raftmark/raftmark/internal/redact"
 )
 
 // Result is a result directory in memory, except for the operations (see Ops).
@@ -30,7 +32,7 @@ type Result struct {
 	arms map[string]bool
 }
 
-// Open reads and checks a result directory.
+// Open reads and checks a result directory. Secrets in a command are redacted; the files are not changed.
 func Open(dir string) (*Result, error) {
 	info, err := os.Stat(dir)
 	if err != nil {
@@ -46,7 +48,18 @@ func Open(dir string) (*Result, error) {
 	return r, nil
 }
 
+// read reads the files, and corrects in memory what earlier releases stored.
 func (r *Result) read() error {
+	if err := r.readStored(); err != nil {
+		return err
+	}
+	r.correctMedians()
+	r.findNoFailovers()
+	r.redact(redact.New())
+	return nil
+}
+
+func (r *Result) readStored() error {
 	if err := checkSizes(r.Dir); err != nil {
 		return err
 	}
@@ -62,11 +75,7 @@ func (r *Result) read() error {
 	if err := r.readOptional(); err != nil {
 		return err
 	}
-	if err := r.validateRecords(); err != nil {
-		return err
-	}
-	r.correctMedians()
-	return nil
+	return r.validateRecords()
 }
 
 func (r *Result) readRequired() error {

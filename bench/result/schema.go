@@ -188,6 +188,8 @@ type FaultSummary struct {
 	// node whose disk it is, as long as it led.
 	Under         *Steady              `json:"under"`
 	UnderStagesUs map[string]Quantiles `json:"under_stages_us,omitempty"`
+	// NoFailover is set if a trial had no failover. The quantiles above, except those of Under, are empty then.
+	NoFailover *NoFailover `json:"no_failover,omitempty"`
 }
 
 // Safety is what the checks after the run found (rule R21).
@@ -261,6 +263,8 @@ type Host struct {
 	Node        uint64      `json:"node"`
 	Environment Environment `json:"environment"`
 	Network     HostNetwork `json:"network"`
+	// Machine is equal for hosts that share a kernel, whatever their names are. It is empty if that is not known.
+	Machine string `json:"machine,omitempty"`
 	// Program is the hash of the program that ran there, in hexadecimal.
 	Program string `json:"program"`
 	// ClockBoundUs is by how much an instant of the host's clock may be off on that of the load generator.
@@ -350,6 +354,9 @@ type Trial struct {
 	// ClockBoundUs is by how much the instant of the fault and those that nodes noted may be off on the clock of the load
 	// generator, which all others are of: 0 on one machine, where all processes read the same clock.
 	ClockBoundUs int64 `csv:"clock_bound_us,absent=0"`
+	// NoFailoverMs is how long no server took over, if the benchmark gave up waiting and undid the fault; otherwise 0.
+	// OutageMs then includes that wait and the restart, and does not measure a failover.
+	NoFailoverMs float64 `csv:"no_failover_ms,absent=0"`
 }
 
 // TimelineBin is a row of timeline.csv: what happened in one bin of the arm. Offered counts intended starts in the bin;

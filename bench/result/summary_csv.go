@@ -133,6 +133,10 @@ func (t *summaryTable) closed(arm Arm) {
 func (t *summaryTable) faults(arm Arm) {
 	for _, f := range arm.Faults {
 		t.number(arm.Name, "fault", f.Kind, "trials", "1", float64(f.Trials))
+		if n := f.NoFailover; n != nil {
+			t.number(arm.Name, "fault", f.Kind, "no_failover_trials", "1", float64(n.Trials))
+			t.number(arm.Name, "fault", f.Kind, "no_failover_within", "ms", n.WithinMs)
+		}
 		t.quantiles(arm.Name, "fault", f.Kind, "outage", "ms", f.OutageMs)
 		t.quantiles(arm.Name, "fault", f.Kind, "leaderless", "ms", f.LeaderlessMs)
 		for _, phase := range slices.Sorted(maps.Keys(f.PhasesMs)) {

@@ -11,6 +11,8 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+
+	"github.com/raftmark/raftmark/internal/redact"
 )
 
 // Writer writes a result directory. See the package comment for the order of calls.
@@ -22,6 +24,7 @@ type Writer struct {
 	saturation []SaturationRow
 	checksums  map[string]string // name of the file to SHA-256 in hexadecimal
 	histories  map[string]string // the same, of those in HistoryDir
+	redactor   redact.Redactor
 }
 
 // Create makes dir, and its parents, for a new result. It refuses a directory that already has files in it.
@@ -36,21 +39,26 @@ func Create(dir string) (*Writer, error) {
 	if len(entries) > 0 {
 		return nil, fmt.Errorf("create result directory: %s is not empty (it has %s)", dir, entries[0].Name())
 	}
-	return &Writer{dir: dir, checksums: map[string]string{}, histories: map[string]string{}}, nil
+	return &Writer{
+		dir: dir, checksums: map[string]string{}, histories: map[string]string{},
+		redactor: redact.New().WithEnvironment(os.Environ()),
+	}, nil
 }
 
 // Dir is the directory given to Create.
 func (w *Writer) Dir() string { return w.dir }
 
 // WriteManifest writes manifest.json. Schema, when it is empty, and CSV are filled in, and the command loses where the
-// result was to go.
+// result was to go. Secrets in the command are redacted, here and in the files that are written afterwards.
 func (w *Writer) WriteManifest(m Manifest) error {
 	m.Schema = cmp.Or(m.Schema, ManifestSchema)
 	if err := checkSchema(ManifestFile, m.Schema, ManifestSchema); err != nil {
 		return err
 	}
 	m.CSV = csvVersion
+	w.redactor = w.redactor.WithCommands(m.Command...)
 	m.Command = CommandWithoutOutput(m.Command)
+	m = m.redacted(w.redactor)
 	w.manifest = m
 	return w.writeJSON(ManifestFile, m)
 }
@@ -58,7 +66,7 @@ func (w *Writer) WriteManifest(m Manifest) error {
 // WriteScenario writes scenario.yaml: the effective scenario.
 func (w *Writer) WriteScenario(yaml []byte) error {
 	return w.write(ScenarioFile, func(out io.Writer) error {
-		_, err := out.Write(yaml)
+		_, err := out.Write(redactedScenario(yaml, w.redactor))
 		return err
 	})
 }
@@ -114,6 +122,7 @@ func (w *Writer) WriteOps(rows iter.Seq[OpRow]) error {
 // WriteSummary checks s and writes summary.json, and beside it summary.csv and benchfmt.txt, which also quote the
 // manifest and the trials written before. An empty Schema is filled in.
 func (w *Writer) WriteSummary(s Summary) error {
+	s = s.redacted(w.redactor)
 	s.Schema = cmp.Or(s.Schema, SummarySchema)
 	if err := s.Validate(); err != nil {
 		return fmt.Errorf("write %s: %w", SummaryFile, err)

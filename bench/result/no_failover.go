@@ -1,0 +1,74 @@
+package result
+
+import (
+	"fmt"
+	"math"
+
+	"github.com/raftmark/raftmark/internal/faultkind"
+)
+
+// NoFailover describes the trials of one kind in which no server took over before the benchmark gave up and undid the
+// fault. Their outages are right-censored: only a lower bound is known.
+type NoFailover struct {
+	Trials   int     `json:"trials"`
+	WithinMs float64 `json:"within_ms"` // the minimum of their NoFailoverMs
+}
+
+// String returns, for example, "no failover within 7 s". The time is rounded down, so it stays a lower bound.
+func (n NoFailover) String() string {
+	unit := 100.0
+	if n.WithinMs >= 10_000 {
+		unit = 1000
+	} else if n.WithinMs < 100 {
+		unit = 1
+	}
+	return fmt.Sprintf("no failover within %g s", math.Floor(n.WithinMs/unit)*unit/1000)
+}
+
+// Censor accounts for a trial of the summary's kind that had no failover, and ignores any other. It removes the
+// quantiles: with the trial they would report the benchmark's own wait, and without it they would be too low.
+func (f *FaultSummary) Censor(t Trial) {
+	if t.Kind != f.Kind || t.NoFailoverMs <= 0 {
+		return
+	}
+	if f.NoFailover == nil {
+		f.NoFailover = &NoFailover{WithinMs: t.NoFailoverMs}
+	}
+	f.NoFailover.Trials++
+	f.NoFailover.WithinMs = min(f.NoFailover.WithinMs, t.NoFailoverMs)
+	f.OutageMs, f.LeaderlessMs, f.LatencyDebtOpS = Quantiles{}, Quantiles{}, Quantiles{}
+	for name := range f.PhasesMs {
+		f.PhasesMs[name] = Quantiles{}
+	}
+}
+
+// censoredShare is the part of the time from a fault to its healing that a gap must cover to show that there was no
+// failover. Requests that were in flight are still answered after the fault.
+const censoredShare = 0.9
+
+// findNoFailovers marks the trials that earlier releases stored as ordinary outages although clients got no answer
+// until the benchmark undid the fault.
+func (r *Result) findNoFailovers() {
+	for i := range r.Trials {
+		t := &r.Trials[i]
+		kind, _ := faultkind.Find(t.Kind)
+		waited := t.HealUs - t.InjectUs
+		if t.NoFailoverMs > 0 || !kind.WatchLeader || t.InjectUs < 0 || t.LastAckUs < 0 || waited <= 0 ||
+			t.FirstAckUs >= 0 && t.FirstAckUs < t.HealUs || float64(t.HealUs-t.LastAckUs) < censoredShare*float64(waited) ||
+			1e3*t.OutageMs < censoredShare*float64(waited) {
+			continue
+		}
+		t.NoFailoverMs = float64(t.HealUs-max(t.InjectUs, t.LastAckUs)) / 1e3
+		for j := range r.Summary.Arms {
+			arm := &r.Summary.Arms[j]
+			if arm.Name != t.Arm {
+				continue
+			}
+			arm.Validity = append(arm.Validity,
+				fmt.Sprintf("note: %s trial %d: %s", t.Kind, t.Trial, NoFailover{WithinMs: t.NoFailoverMs}))
+			for k := range arm.Faults {
+				arm.Faults[k].Censor(*t)
+			}
+		}
+	}
+}

@@ -1,0 +1,136 @@
+package result
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/raftmark/raftmark/internal/redact"
+)
+
+// A result contains the user's text in the command and labels of the manifest, in validity notes that quote an error,
+// and in the description of the scenario. The Writer redacts these, and so does Open, for results of earlier releases.
+
+func (m Manifest) redacted(r redact.Redactor) Manifest {
+	m.Command, m.Labels = r.Args(m.Command), maps.Clone(m.Labels)
+	for key, value := range m.Labels {
+		var ok bool
+		if m.Labels[key], ok = strings.CutPrefix(r.Text(key+"="+value), key+"="); !ok {
+			m.Labels[key] = r.Text(value)
+		}
+	}
+	return m
+}
+
+func (s Summary) redacted(r redact.Redactor) Summary {
+	s.Arms = slices.Clone(s.Arms)
+	for i := range s.Arms {
+		arm := &s.Arms[i]
+		arm.Validity, arm.Config = slices.Clone(arm.Validity), maps.Clone(arm.Config)
+		for j, note := range arm.Validity {
+			text := strings.TrimPrefix(strings.TrimPrefix(note, "note: "), "warning: ") // Reasons reads the prefix
+			arm.Validity[j] = note[:len(note)-len(text)] + r.Text(text)
+		}
+		if text, ok := arm.Config["description"].(string); ok {
+			arm.Config["description"] = r.Text(text)
+		}
+	}
+	return s
+}
+
+// redactedScenario redacts the description only: a short secret could match a key or a number.
+func redactedScenario(yaml []byte, r redact.Redactor) []byte {
+	var out []byte
+	within := false
+	for line := range bytes.Lines(yaml) {
+		if line[0] != ' ' && line[0] != '\n' {
+			within = bytes.HasPrefix(line, []byte("description:"))
+		}
+		if text, ended := strings.CutSuffix(string(line), "\n"); within && ended {
+			line = []byte(r.Text(text) + "\n")
+		}
+		out = append(out, line...)
+	}
+	return out
+}
+
+// redact removes the secrets that r knows, and those that the result's own command reveals.
+func (r *Result) redact(known redact.Redactor) {
+	known = known.WithCommands(r.Manifest.Command...)
+	r.Manifest, r.Summary = r.Manifest.redacted(known), r.Summary.redacted(known)
+	r.Scenario = redactedScenario(r.Scenario, known)
+}
+
+// Redact removes secrets from the files of a result directory, and updates SHA256SUMS. It is for a copy that is about
+// to be published: earlier releases stored passwords that were part of a command. It also removes the values of
+// variables such as REDISCLI_AUTH. It reports whether it changed a file. The report is not rendered again.
+func Redact(dir string) (changed bool, err error) {
+	known := redact.New().WithEnvironment(os.Environ())
+	stored := &Result{Dir: dir, arms: map[string]bool{}}
+	if err = stored.readRequired(); err == nil {
+		stored.Scenario, err = stored.readFile(ScenarioFile)
+	}
+	if err != nil {
+		return false, fmt.Errorf("redact %s: %w", dir, err)
+	}
+	clean := *stored
+	if clean.redact(known); reflect.DeepEqual(clean.Manifest, stored.Manifest) &&
+		reflect.DeepEqual(clean.Summary, stored.Summary) && bytes.Equal(clean.Scenario, stored.Scenario) {
+		return false, nil
+	}
+	if err = stored.readStored(); err == nil { // the other files, and the checksums
+		stored.redact(known)
+		err = stored.rewrite()
+	}
+	if err != nil {
+		return false, fmt.Errorf("redact %s: %w", dir, err)
+	}
+	return true, nil
+}
+
+// rewrite replaces the files that contain the user's text. It adds none: a thin copy has fewer.
+func (r *Result) rewrite() error {
+	fresh, err := os.MkdirTemp(r.Dir, ".redacted-*")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(fresh)
+	w := &Writer{dir: fresh, manifest: r.Manifest, trials: r.Trials, exchange: r.Exchange, saturation: r.Saturation,
+		checksums: map[string]string{}}
+	err = errors.Join(w.writeJSON(ManifestFile, r.Manifest), w.WriteScenario(r.Scenario), w.WriteSummary(r.Summary))
+	if err != nil {
+		return err
+	}
+	for name := range w.checksums {
+		if _, err := os.Stat(filepath.Join(r.Dir, name)); errors.Is(err, fs.ErrNotExist) {
+			continue
+		}
+		if err := os.Rename(filepath.Join(fresh, name), filepath.Join(r.Dir, name)); err != nil {
+			return err
+		}
+	}
+	list, err := os.ReadFile(filepath.Join(r.Dir, ChecksumsFile))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	sums := map[string]string{}
+	for line := range strings.Lines(string(list)) {
+		sum, name, _ := strings.Cut(strings.TrimSpace(line), "  ")
+		if sums[name] = sum; w.checksums[name] != "" {
+			sums[name] = w.checksums[name]
+		}
+	}
+	_, err = writeFile(r.Dir, ChecksumsFile, func(out io.Writer) error { return writeChecksums(out, sums) })
+	return err
+}

@@ -1,0 +1,78 @@
+package result_test
+
+import (
+	"bytes"
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/raftmark/raftmark/bench/result"
+)
+
+const secret = "made-up-Tz81kq"
+
+func wantNoSecret(t *testing.T, dir string) {
+	t.Helper()
+	files, _ := filepath.Glob(filepath.Join(dir, "*"))
+	for _, file := range files {
+		if data, err := os.ReadFile(file); err != nil || bytes.Contains(data, []byte(secret)) {
+			t.Errorf("%s has the secret, or cannot be read: %v", filepath.Base(file), err)
+		}
+	}
+}
+
+// withText writes a result that has text in each place where a user's text is stored.
+func withText(t *testing.T, option, text string) string {
+	t.Helper()
+	r, err := result.Open(fixture(t))
+	if err != nil {
+		t.Fatal(err)
+	}
+	r.Manifest.Command = []string{"raftmark", "bench", "--stop", "redis-cli " + option + " " + text + " shutdown"}
+	r.Manifest.Labels = map[string]string{"note": text}
+	r.Summary.Verdict, r.Summary.Arms[0].Validity = result.VerdictInvalid, []string{"ended early: wrong " + text}
+	w := newWriter(t)
+	if err := errors.Join(w.WriteManifest(r.Manifest), w.WriteScenario([]byte("description: "+text+"\nnodes: 3\n")),
+		w.WriteSummary(r.Summary), w.Close()); err != nil {
+		t.Fatal(err)
+	}
+	return w.Dir()
+}
+
+func TestWriterRedacts(t *testing.T) { wantNoSecret(t, withText(t, "-a", secret)) }
+
+// Earlier releases stored the secret. Open hides it, and Redact removes it from the files.
+func TestStoredSecretIsRedacted(t *testing.T) {
+	dir := withText(t, "-Z", secret) // an option that the Writer does not know
+	t.Setenv("REDISCLI_AUTH", secret)
+	if _, err := result.Redact(dir); err != nil {
+		t.Fatal(err)
+	}
+	wantNoSecret(t, dir)
+	if _, err := result.Open(dir); err != nil { // which verifies the checksums
+		t.Error(err)
+	}
+
+	t.Setenv("REDISCLI_AUTH", "")
+	dir = withText(t, "-Z", secret)
+	manifest := filepath.Join(dir, result.ManifestFile)
+	data, err := os.ReadFile(manifest)
+	if err := errors.Join(err, os.WriteFile(manifest, bytes.Replace(data, []byte("-Z"), []byte("-a"), 1), 0o644),
+		os.Remove(filepath.Join(dir, result.ChecksumsFile))); err != nil {
+		t.Fatal(err)
+	}
+	r, err := result.Open(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	read := strings.Join(append(r.Manifest.Command, r.Summary.Arms[0].Validity[0], r.Manifest.Labels["note"]), " ")
+	if strings.Contains(read+string(r.Scenario), secret) {
+		t.Errorf("Open returned the secret: %s %s", read, r.Scenario)
+	}
+	if _, err := result.Redact(dir); err != nil {
+		t.Fatal(err)
+	}
+	wantNoSecret(t, dir)
+}
