@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -61,7 +62,11 @@ func newCarriedCommand() *cobra.Command {
 
 func agentDir(given string) (string, error) {
 	if dir := cmp.Or(given, os.Getenv(agentDirVariable)); dir != "" {
-		return filepath.Abs(dir)
+		if dir != "~" && !strings.HasPrefix(dir, "~/") {
+			return filepath.Abs(dir)
+		}
+		home, err := os.UserHomeDir() // no shell has expanded it in a pod
+		return filepath.Join(home, dir[1:]), err
 	}
 	cache, err := os.UserCacheDir()
 	if err != nil {

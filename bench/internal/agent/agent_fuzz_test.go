@@ -11,6 +11,7 @@ import (
 func FuzzParseHost(f *testing.F) {
 	for _, text := range []string{
 		"vm1", "me@vm1=10.0.0.5:/data", "vm1:/", "pod/raft-0", "pod/lab/raft-0=::1", Local, "", "-oProxyCommand=x", "a b",
+		"vm1:~/data", "ssh://me@vm1:2222=10.0.0.5:/data", "ssh://[::1]:22/~/data", "ssh://-oProxyCommand",
 	} {
 		f.Add(text)
 	}
@@ -35,7 +36,10 @@ func FuzzParseHost(f *testing.F) {
 		if h.Dir != "" {
 			again += ":" + h.Dir
 		}
-		if again != text {
+		if to, err := h.destination(); err != nil || to[len(to)-1][0] == '-' {
+			t.Errorf("%q: got the arguments %q, %v", text, to, err)
+		}
+		if again != text && !strings.HasPrefix(text, sshScheme) { // the path of a URL has no colon
 			t.Errorf("got %+v, which is %q, want %q", h, again, text)
 		}
 	})

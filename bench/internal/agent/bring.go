@@ -2,31 +2,92 @@ package agent
 
 import (
 	"bytes"
+	"cmp"
 	"compress/gzip"
+	"debug/buildinfo"
 	"fmt"
 	"io"
 	"os"
 	"runtime"
+	"slices"
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/internal/shell"
 )
 
-// image is a program as it is sent to hosts that lack it.
-type image struct {
-	hash   string
-	packed []byte
+// build is a raftmark executable for one platform.
+type build struct {
+	file     string
+	platform string // GOOS/GOARCH
+	hash     string
+	packed   []byte // compressed, for hosts that are reached over ssh
 }
 
-// pack reads and compresses a program.
-func pack(program string) (image, error) {
-	hash, err := hashOf(program)
-	if err != nil {
-		return image{}, err
+// builds returns the executables that hosts may be given. For each platform the first one counts.
+func (o Options) builds() ([]build, error) {
+	var all []build
+	for _, file := range o.HostPrograms {
+		platform, err := platformOf(file)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, build{file: file, platform: platform})
 	}
-	in, err := os.Open(program)
+	all = append(all, build{file: o.Program, platform: runtime.GOOS + "/" + runtime.GOARCH})
+	for i := range all {
+		var err error
+		if all[i].hash, err = hashOf(all[i].file); err != nil {
+			return nil, err
+		}
+	}
+	return all, nil
+}
+
+// platformOf reads the GOOS/GOARCH of an executable.
+func platformOf(file string) (string, error) {
+	info, err := buildinfo.ReadFile(file)
 	if err != nil {
-		return image{}, err
+		return "", fmt.Errorf("host program %s is not a raftmark executable: %w", file, err)
+	}
+	settings := map[string]string{}
+	for _, s := range info.Settings {
+		settings[s.Key] = s.Value
+	}
+	return settings["GOOS"] + "/" + settings["GOARCH"], nil
+}
+
+// CheckPrograms returns an error if a file is not a Go executable, or if two are for the same platform.
+func CheckPrograms(files []string) error {
+	seen := map[string]string{}
+	for _, file := range files {
+		platform, err := platformOf(file)
+		if err != nil {
+			return err
+		}
+		if other, ok := seen[platform]; ok {
+			return fmt.Errorf("host programs %s and %s are both for %s: give one per platform", other, file, platform)
+		}
+		seen[platform] = file
+	}
+	return nil
+}
+
+// images are the builds, compressed.
+type images []build
+
+// pack reads and compresses the builds.
+func pack(o Options) (images, error) {
+	all, err := o.builds()
+	for i := 0; i < len(all) && err == nil; i++ {
+		all[i].packed, err = compress(all[i].file)
+	}
+	return all, err
+}
+
+func compress(file string) ([]byte, error) {
+	in, err := os.Open(file)
+	if err != nil {
+		return nil, err
 	}
 	defer func() { _ = in.Close() }()
 	var out bytes.Buffer
@@ -37,31 +98,101 @@ func pack(program string) (image, error) {
 	if err == nil {
 		err = zip.Close()
 	}
-	return image{hash, out.Bytes()}, err
+	return out.Bytes(), err
 }
 
-// wanted is how a host says that it has no such program, before what system it is.
-const wanted = "raftmark wanted"
+// The lines of the script, each followed by the output of uname -sm.
+const (
+	wanted    = "raftmark wanted"    // the host lacks the build for its platform, and reads it
+	installed = "raftmark installed" // there is no such build; ": " and the version of the host's own raftmark follow
+)
 
-// script returns what starts an agent in a shell of any kind. A host that lacks the program says so, and reads it;
-// others that nobody has started for a week go.
-func (i image) script(folder []string) string {
-	return fmt.Sprintf(`exec sh -c '`+
-		`d=${XDG_CACHE_HOME:-$HOME/.cache}/raftmark; p=$d/raftmark-%s; `+
-		`if [ ! -x "$p" ]; then mkdir -p "$d" && t=$(mktemp "$d/part-XXXXXX") && echo "%s $(uname -sm)" || exit 1; `+
-		`head -c %d | gzip -dc >"$t" && chmod 700 "$t" && mv "$t" "$p" || { rm -f "$t"; exit 1; }; fi; `+
-		`touch "$p"; find "$d"/raftmark-* -type f -mtime +7 -exec rm -f {} +; `+
-		`exec "$p" agent "$@"' sh %s`, i.hash[:16], wanted, len(i.packed), shell.Quote(folder...))
-}
+// The parts of the script. They contain no single quote and no newline, so any login shell passes them to sh.
+const (
+	// The echo ends an unfinished line of the login scripts. $w is the data directory, if one was given.
+	scriptStart = `echo; s=$(uname -sm); u=raftmark-$(id -u); c=${XDG_CACHE_HOME:-$HOME/.cache}/raftmark; ` +
+		`w=$1; case $w in "~"|"~/"*) w=$HOME${w#"~"};; esac; `
+	// writable makes a directory and tries it. In a shared directory another user may have made it first.
+	scriptFunctions = `writable() { [ -n "$1" ] && mkdir -p -m 700 "$1" && ` +
+		`case $1 in */"$u") [ -O "$1" ] && [ ! -L "$1" ];; esac && t=$(mktemp "$1/part-XXXXXX") && rm -f "$t"; } ` +
+		`2>/dev/null; executable() { t=$(mktemp "$1/part-XXXXXX") && echo exit >"$t" && chmod 700 "$t" && "$t"; r=$?; ` +
+		`rm -f "$t"; return $r; } 2>/dev/null; `
+	scriptData = `w=${w:-$RAFTMARK_AGENT_DIR}; if [ -z "$w" ]; then for d in "$c" "${TMPDIR:-/var/tmp}/$u" "/tmp/$u"; do ` +
+		`writable "$d" && w=$d && break; done; fi; `
+	// An ssh command does not get the PATH of a login.
+	scriptInstalled = `if [ -z "$h" ]; then p=$(PATH=$PATH:/usr/local/bin:$HOME/.local/bin:$HOME/go/bin; ` +
+		`command -v raftmark); echo "` + installed + ` $s: $([ -z "$p" ] || "$p" version </dev/null)"; ` +
+		`[ -n "$p" ] || exit 1; exec "$p" agent --dir "$w"; fi; `
+	scriptPlace = `p=; for d in "$c" "${1:+$w/.raftmark}" "${TMPDIR:-/var/tmp}/$u" "/tmp/$u"; do ` +
+		`writable "$d" && executable "$d" && p=$d/raftmark-$h && break; done; [ -n "$p" ] || { ` +
+		`echo "cannot store the program: $c and /tmp are read-only or noexec; name a directory with HOST:/DIR" >&2; ` +
+		`exit 1; }; `
+	// Builds that were not started for a week are removed.
+	scriptRun = `if [ ! -x "$p" ]; then t=$(mktemp "$d/part-XXXXXX") && echo "` + wanted + ` $s" || exit 1; ` +
+		`head -c $n | gzip -dc >"$t" && chmod 700 "$t" && mv "$t" "$p" || { rm -f "$t"; exit 1; }; fi; ` +
+		`touch "$p"; find "$d"/raftmark-* -type f -mtime +7 -exec rm -f {} +; exec "$p" agent --dir "$w"`
+)
 
-// runsOn says whether this program runs on what uname -sm calls a system.
-func runsOn(system string) bool {
-	name, arch, _ := strings.Cut(system, " ")
-	switch arch {
-	case "x86_64":
-		arch = "amd64"
-	case "aarch64":
-		arch = "arm64"
+// script returns the command that starts an agent on a host, with its data in dir if that is not empty.
+func (all images) script(dir string) string {
+	choose := `case $(echo "$s" | tr A-Z a-z) in `
+	for _, b := range all {
+		choose += fmt.Sprintf(`"%s") h=%s n=%d;; `, strings.Join(systemsOf(b.platform), `"|"`), b.hash[:16], len(b.packed))
 	}
-	return strings.EqualFold(name, runtime.GOOS) && arch == runtime.GOARCH
+	return "exec sh -c '" + scriptStart + scriptFunctions + scriptData + choose + "*) h=;; esac; " + scriptInstalled +
+		scriptPlace + scriptRun + "' sh " + shell.Quote(dir)
+}
+
+// systemsOf returns what uname -sm may print on a platform, in lower case.
+func systemsOf(platform string) (systems []string) {
+	goos, arch, _ := strings.Cut(platform, "/")
+	machines := map[string]string{
+		"amd64": "x86_64 amd64", "arm64": "aarch64 arm64", "386": "i386 i686", "arm": "armv6l armv7l armv8l",
+		"loong64": "loongarch64",
+	}
+	for machine := range strings.FieldsSeq(cmp.Or(machines[arch], arch)) {
+		systems = append(systems, goos+" "+machine)
+	}
+	return systems
+}
+
+// runningOn returns the build for what uname -sm printed.
+func (all images) runningOn(system string) (build, bool) {
+	for _, b := range all {
+		if slices.Contains(systemsOf(b.platform), strings.ToLower(system)) {
+			return b, true
+		}
+	}
+	return build{}, false
+}
+
+// release is the line of raftmark version without the program's name and the Go version.
+func release(line string) string {
+	line, _, _ = strings.Cut(strings.TrimPrefix(strings.TrimSpace(line), "raftmark "), ", go")
+	return line
+}
+
+// checkInstalled decides whether a host's own raftmark may be used. Both versions are lines of raftmark version; theirs
+// is empty if the host has none.
+func checkInstalled(system, theirs, ours string) error {
+	has := "no raftmark"
+	if theirs = release(theirs); theirs == release(ours) {
+		return nil
+	} else if theirs != "" {
+		has = "raftmark " + theirs
+	}
+	return fmt.Errorf("it is %s, and this program is for %s/%s; it has %s: install raftmark %s there, or give a build "+
+		"for it with --host-program FILE", system, runtime.GOOS, runtime.GOARCH, has, release(ours))
+}
+
+// versionWarning describes a host's build that is not known to have this program's sources; "" if it has.
+func versionWarning(theirs, ours string) string {
+	switch theirs, ours = release(theirs), release(ours); {
+	case theirs != ours:
+		return fmt.Sprintf("warning: the host runs raftmark %s, not %s", theirs, ours)
+	case strings.HasPrefix(ours, "(devel)") || strings.HasSuffix(ours, "modified"):
+		return fmt.Sprintf("warning: the host runs another build of raftmark %s, whose sources may differ", ours)
+	default:
+		return ""
+	}
 }

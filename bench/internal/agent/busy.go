@@ -32,6 +32,9 @@ func (b busy) add(later busy) busy {
 func (c *Client) Facts() (result.Host, error) {
 	h, whole, err := c.facts()
 	h.Notes = whole.Warnings()
+	if c.warning != "" {
+		h.Notes = append(h.Notes, c.warning)
+	}
 	return h, err
 }
 

@@ -119,7 +119,7 @@ func say(session *yamux.Session, v any) error {
 
 // bridge gives a carried process what it lacks.
 type bridge struct {
-	program func() (image, error)
+	program func() (images, error)
 	options Options
 	seen    func(json.RawMessage)
 	reached sync.Map // by name, the pods that it may have deleted

@@ -9,7 +9,7 @@ import (
 	"net"
 	"os"
 	"path"
-	"runtime"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -22,6 +22,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/child"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/clock"
+	"github.com/raftmark/raftmark/internal/version"
 )
 
 const (
@@ -42,6 +43,7 @@ type Client struct {
 	session *yamux.Session
 	hello   Hello
 	program string // on the host
+	warning string // about the version of that program
 	reached time.Time
 	before  busy // the pods whose place this one took
 	clock   clock.Clock
@@ -238,16 +240,21 @@ func (c *Client) Claim(address string, wanted ...int) (ports []int, held io.Clos
 	return nil, nil, err
 }
 
-// bring gives the host this program, unless it has it.
-func (c *Client) bring(program string) error {
-	hash, err := hashOf(program)
-	if err != nil || hash == c.hello.Program {
+// bring gives the host the build for its platform, unless it has it. Without such a build, its own program runs there.
+func (c *Client) bring(o Options) error {
+	builds, err := o.builds()
+	if err != nil {
 		return err
 	}
-	if c.hello.OS != runtime.GOOS || c.hello.Arch != runtime.GOARCH {
-		return nil // of a pod, whose own program runs there
+	i := slices.IndexFunc(builds, func(b build) bool { return b.platform == c.hello.OS+"/"+c.hello.Arch })
+	if i < 0 || builds[i].hash == c.hello.Program {
+		if c.hello.Program != builds[len(builds)-1].hash {
+			c.warning = versionWarning(c.hello.Version, version.Of().String())
+		}
+		return nil
 	}
-	in, err := os.Open(program)
+	hash := builds[i].hash
+	in, err := os.Open(builds[i].file)
 	if err != nil {
 		return err
 	}

@@ -17,7 +17,7 @@ func (s *server) host() (result.Host, error) {
 	h := result.Host{Environment: machine.Environment(s.dir, "remote"), Network: machine.Network(address())}
 	changes := machine.Read("/").Since(s.before)
 	h.Environment.StealPercent, h.Environment.ThrottledPercent = changes.StealPercent, changes.ThrottledPercent
-	h.Notes = changes.Notes
+	h.Notes, h.Machine = changes.Notes, machine.Identity()
 	return h, nil
 }
 

@@ -1,8 +1,12 @@
 package agent
 
 import (
+	"errors"
 	"fmt"
 	"net/netip"
+	"regexp"
+	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -11,39 +15,92 @@ const Local = "local"
 
 // Host says how a host is reached.
 type Host struct {
-	// Name is what ssh takes, or pod/NAME, pod/NAMESPACE/NAME and the like for kubectl, or Local.
+	// Name is what ssh takes, an ssh:// URL, pod/NAME, pod/NAMESPACE/NAME and the like for kubectl, or Local.
 	Name string
 	// Address is where the other hosts reach it. Default: what its agent says.
 	Address string
-	// Dir is the folder that takes its data. Default: that of the user's cache there.
+	// Dir is the folder that takes its data; ~ is the home directory there. Default: that of the user's cache there.
 	Dir string
 }
 
-// ParseHost reads NAME, NAME=ADDRESS, NAME:/DIR or NAME=ADDRESS:/DIR.
+// sshScheme begins the name of a host that is given as a URL.
+const sshScheme = "ssh://"
+
+// ParseHost reads NAME, NAME=ADDRESS, NAME:DIR or NAME=ADDRESS:DIR, where DIR begins with / or ~/. NAME may be
+// ssh://[USER@]HOST[:PORT], which /DIR or /~/DIR may also follow.
 func ParseHost(text string) (Host, error) {
-	name, dir, found := strings.Cut(text, ":/")
-	h := Host{Name: name}
-	if found {
-		h.Dir = "/" + dir
-	}
-	if name, address, found := strings.Cut(name, "="); found {
-		if _, err := netip.ParseAddr(address); err != nil {
-			return h, fmt.Errorf("host %q: the address %q is none; want NAME=10.0.0.5", text, address)
-		}
-		h.Name, h.Address = name, address
-	}
-	switch {
-	case h.Name == "":
-		return h, fmt.Errorf("host %q: it has no name", text)
-	case strings.HasPrefix(h.Name, "-"), // ssh would take it for something else
-		strings.ContainsAny(h.Name, " \t\n\x00"), strings.Count(h.Name, "/") > 2:
-		return h, fmt.Errorf("host %q: want what ssh takes, pod/NAME, pod/NAMESPACE/NAME, or %s", text, Local)
+	h, err := parseHost(text)
+	if err != nil {
+		return h, fmt.Errorf("host %q: %w", text, err)
 	}
 	return h, nil
 }
 
+func parseHost(text string) (h Host, err error) {
+	name, isURL := strings.CutPrefix(text, sshScheme)
+	if scheme, _, found := strings.Cut(name, "://"); found && slices.Contains([]string{"scp", "sftp", "http"}, scheme) {
+		return h, errors.New("the only URL scheme is ssh://")
+	}
+	if at := dirStart.FindStringIndex(name); at != nil {
+		name, h.Dir = name[:at[0]], name[at[0]+1:]
+	} else if at := strings.Index(name, "/"); isURL && at >= 0 {
+		if name, h.Dir = name[:at], name[at:]; strings.HasPrefix(h.Dir, "/~") || h.Dir == "/" {
+			h.Dir = h.Dir[1:]
+		}
+	}
+	name, address, found := strings.Cut(name, "=")
+	if _, err := netip.ParseAddr(address); found && err != nil {
+		return h, fmt.Errorf("%q is not an IP address (example: vm1=10.0.0.5)", address)
+	}
+	h.Name, h.Address = name, address
+	_, notIP := netip.ParseAddr(name[strings.LastIndex(name, "@")+1:])
+	switch {
+	case name == "":
+		return h, errors.New("it has no name")
+	case strings.HasPrefix(h.Dir, "~") && h.Dir != "~" && !strings.HasPrefix(h.Dir, "~/"):
+		return h, errors.New("the directory must begin with / or ~/")
+	case strings.HasPrefix(name, "-"), // ssh would take it for an option
+		strings.ContainsAny(name, " \t\n\x00"), strings.Count(name, "/") > 2:
+		return h, fmt.Errorf("want what ssh takes, pod/NAME, pod/NAMESPACE/NAME, or %s", Local)
+	case isURL:
+		h.Name = sshScheme + name
+		_, err = h.destination()
+	case strings.Contains(name, ":") && notIP != nil:
+		err = errors.New("write a port as ssh://HOST:PORT, and a directory as HOST:/DIR or HOST:~/DIR")
+	}
+	return h, err
+}
+
+var (
+	dirStart = regexp.MustCompile(`:[/~]`)
+	// authority captures the user with its at sign, a host name or an IPv6 address, and the port.
+	authority = regexp.MustCompile(`^([^:/]+@)?(?:([^-:/@\[][^:/@]*)|\[([0-9A-Fa-f:][^\]/]*)\])(?::([1-9]\d*))?$`)
+)
+
+// destination returns the arguments that name the host to ssh.
+func (h Host) destination() ([]string, error) {
+	name, isURL := strings.CutPrefix(h.Name, sshScheme)
+	if !isURL {
+		return []string{name}, nil
+	}
+	m := authority.FindStringSubmatch(name)
+	if m == nil {
+		return nil, errors.New("want ssh://[USER@]HOST[:PORT], without a password")
+	}
+	if m[4] == "" {
+		return []string{m[1] + m[2] + m[3]}, nil
+	}
+	if _, err := strconv.ParseUint(m[4], 10, 16); err != nil {
+		return nil, fmt.Errorf("port %s: must be 1 to 65535", m[4])
+	}
+	return []string{"-p", m[4], m[1] + m[2] + m[3]}, nil
+}
+
 // pod returns the host as kubectl takes it, and its namespace when it has one.
 func (h Host) pod() (name, namespace string, ok bool) {
+	if h.overSSH() {
+		return "", "", false
+	}
 	parts := strings.Split(h.Name, "/")
 	switch len(parts) {
 	case 2:
@@ -58,10 +115,12 @@ func (h Host) pod() (name, namespace string, ok bool) {
 func (h Host) IsPod() bool { return strings.HasPrefix(h.Name, "pod/") }
 
 // overSSH says whether ssh leads there.
-func (h Host) overSSH() bool { return h.Name != Local && !strings.Contains(h.Name, "/") }
+func (h Host) overSSH() bool {
+	return strings.HasPrefix(h.Name, sshScheme) || h.Name != Local && !strings.Contains(h.Name, "/")
+}
 
 // command returns what speaks with an agent on the host.
-func (h Host) command(o Options, program image) []string {
+func (h Host) command(o Options, programs images) []string {
 	var folder []string
 	if h.Dir != "" {
 		folder = []string{"--dir", h.Dir}
@@ -76,8 +135,8 @@ func (h Host) command(o Options, program image) []string {
 		}
 		return append(append(command, "--", "raftmark", "agent"), folder...)
 	}
+	destination, _ := h.destination() // ParseHost has checked it
 	// The shell splits what somebody set, as it does for git and rsync.
-	return []string{
-		"sh", "-c", o.ssh() + ` -T -o BatchMode=yes "$@"`, "ssh", h.Name, program.script(folder),
-	}
+	return slices.Concat([]string{"sh", "-c", o.ssh() + ` -T -o BatchMode=yes "$@"`, "ssh"}, destination,
+		[]string{programs.script(h.Dir)})
 }

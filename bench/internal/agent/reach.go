@@ -7,11 +7,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"runtime"
 	"slices"
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/raftmark/raftmark/internal/version"
 )
 
 const (
@@ -26,6 +27,9 @@ const (
 type Options struct {
 	// Program is this program's file, which hosts are brought. Required.
 	Program string
+	// HostPrograms are builds of this program for hosts, one per platform. They take precedence over Program. A host of
+	// a platform without a build runs its own raftmark, which must have the same version.
+	HostPrograms []string
 	// SSH is the command that takes the place of ssh, as in "ssh -F config". Default: ssh.
 	SSH string
 	// Kubectl is the command that takes the place of kubectl, as in "kubectl --context lab". Default: kubectl.
@@ -72,18 +76,18 @@ func ReachAll(ctx context.Context, hosts []Host, o Options) ([]*Client, error) {
 }
 
 // packed packs the program of o for the first host that is reached over ssh: pods and this machine have one.
-func packed(o Options) func() (image, error) {
-	return sync.OnceValues(func() (image, error) { return pack(o.Program) })
+func packed(o Options) func() (images, error) {
+	return sync.OnceValues(func() (images, error) { return pack(o) })
 }
 
 // reach starts an agent on a host, and gives it this program.
-func reach(ctx context.Context, h Host, o Options, program func() (image, error)) (*Client, error) {
+func reach(ctx context.Context, h Host, o Options, program func() (images, error)) (*Client, error) {
 	c, err := greet(ctx, h, o, program)
 	if err != nil {
 		return nil, err
 	}
 	defer context.AfterFunc(ctx, func() { _ = c.conn.Close() })()
-	if err := c.bring(o.Program); err != nil {
+	if err := c.bring(o); err != nil {
 		end(c.conn)
 		return nil, err
 	}
@@ -91,7 +95,7 @@ func reach(ctx context.Context, h Host, o Options, program func() (image, error)
 }
 
 // greet starts an agent on a host.
-func greet(ctx context.Context, h Host, o Options, program func() (image, error)) (*Client, error) {
+func greet(ctx context.Context, h Host, o Options, program func() (images, error)) (*Client, error) {
 	walk := o.through
 	if walk == nil {
 		walk = func(h Host) (io.ReadWriteCloser, error) { return walkTo(ctx, h, o, program) }
@@ -111,8 +115,8 @@ func greet(ctx context.Context, h Host, o Options, program func() (image, error)
 }
 
 // walkTo starts what speaks with an agent on the host, which has greeted.
-func walkTo(ctx context.Context, h Host, o Options, program func() (image, error)) (*way, error) {
-	var own image
+func walkTo(ctx context.Context, h Host, o Options, program func() (images, error)) (*way, error) {
+	var own images
 	if h.overSSH() {
 		var err error
 		if own, err = program(); err != nil {
@@ -132,7 +136,7 @@ func walkTo(ctx context.Context, h Host, o Options, program func() (image, error
 }
 
 // greeted waits for the agent's first line, and brings the program when the host lacks it.
-func (w *way) greeted(program image) error {
+func (w *way) greeted(programs images) error {
 	within := greetWithin
 	late := time.AfterFunc(within, func() { _ = w.Close() })
 	defer late.Stop()
@@ -146,8 +150,9 @@ func (w *way) greeted(program image) error {
 		}
 		line := strings.TrimSpace(string(text))
 		if system, ok := strings.CutPrefix(line, wanted+" "); ok {
-			if !runsOn(system) {
-				return fmt.Errorf("it is %s, and this program is for %s/%s", system, runtime.GOOS, runtime.GOARCH)
+			program, ok := programs.runningOn(system)
+			if !ok {
+				return checkInstalled(system, "", version.Of().String())
 			}
 			within = bringWithin
 			late.Reset(within)
@@ -156,10 +161,16 @@ func (w *way) greeted(program image) error {
 			}
 			continue
 		}
-		if version, ok := strings.CutPrefix(line, greeting+" "); ok {
-			if version != fmt.Sprint(protocol) {
+		if rest, ok := strings.CutPrefix(line, installed+" "); ok {
+			system, theirs, _ := strings.Cut(rest, ":")
+			if err := checkInstalled(system, theirs, version.Of().String()); err != nil {
+				return err
+			}
+		}
+		if theirs, ok := strings.CutPrefix(line, greeting+" "); ok {
+			if theirs != fmt.Sprint(protocol) {
 				return fmt.Errorf("its raftmark is of another release, which this one cannot work with (protocol %s, here %d): "+
-					"install the same release on both", version, protocol)
+					"install the same release on both", theirs, protocol)
 			}
 			w.words.forget()
 			return nil

@@ -39,7 +39,7 @@ func TestHostIsBroughtTheProgram(t *testing.T) {
 	var brought os.FileInfo
 	for range 2 {
 		all, err := ReachAll(t.Context(), []Host{{Name: "vm1", Dir: t.TempDir() + "/it's new"}}, Options{
-			Program: program, SSH: aShell(`echo; seq -s " " 5000; echo "Welcome to vm1";`),
+			Program: program, SSH: aShell(`echo; seq -s " " 5000; echo "Welcome to vm1"; printf "no line end";`),
 		})
 		if err != nil {
 			t.Fatal(err)
@@ -63,16 +63,16 @@ func TestHostIsBroughtTheProgram(t *testing.T) {
 
 func TestProgramThatIsCutShortIsNotKept(t *testing.T) {
 	t.Parallel()
-	program, err := pack(small(t))
+	program, err := pack(Options{Program: small(t)})
 	if err != nil {
 		t.Fatal(err)
 	}
 	cache := t.TempDir()
-	sh := exec.Command("sh", "-c", program.script(nil))
+	sh := exec.Command("sh", "-c", program.script(""))
 	sh.Env = append(os.Environ(), "XDG_CACHE_HOME="+cache)
-	sh.Stdin = strings.NewReader(string(program.packed[:len(program.packed)/2]))
+	sh.Stdin = strings.NewReader(string(program[0].packed[:len(program[0].packed)/2]))
 	said, err := sh.Output()
-	if err == nil || !strings.HasPrefix(string(said), wanted) {
+	if err == nil || !strings.Contains(string(said), wanted) {
 		t.Errorf("got %q, %v, want that the program is wanted, and an error", said, err)
 	}
 	if files, err := os.ReadDir(cache + "/raftmark"); err != nil || len(files) > 0 {

@@ -146,6 +146,7 @@ func (c *Client) next(ctx context.Context, uid string) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
+	next.warning = c.warning
 	next.uid, next.program, next.hello.Program, next.before = uid, c.program, c.hello.Program, c.before
 	next.kept.Store(c.kept.Load())
 	if err := next.call("keep", c.kept.Load(), nil); err != nil {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -24,6 +25,8 @@ type Found struct {
 	Trips [][]time.Duration
 	// Missing says what keeps the benchmark from running there, a line each.
 	Missing []string
+	// Warnings name the hosts that are one machine.
+	Warnings []string
 }
 
 // Slowest returns the longest round trip between two hosts.
@@ -52,6 +55,7 @@ func (h *Hosts) Check(ctx context.Context, networks []string, clientsHere bool) 
 	if err != nil {
 		return f, err
 	}
+	f.Warnings = aliases(f.Hosts)
 	doors, closeAll, err := h.openDoors()
 	if err != nil {
 		return f, err
@@ -151,5 +155,26 @@ func microseconds(all []time.Duration) []float64 {
 
 // Here returns what this machine is, as the host of the clients.
 func Here(name string) result.Host {
-	return result.Host{Name: name, Environment: machine.Environment(".", "remote"), Network: machine.Network("")}
+	return result.Host{
+		Name: name, Machine: machine.Identity(), Environment: machine.Environment(".", "remote"),
+		Network: machine.Network(""),
+	}
+}
+
+// aliases returns a warning for each machine that hosts nodes under several names.
+func aliases(all []result.Host) (warnings []string) {
+	names := map[string][]string{}
+	for _, h := range all {
+		if h.Machine != "" && !slices.Contains(names[h.Machine], h.Name) {
+			names[h.Machine] = append(names[h.Machine], h.Name)
+		}
+	}
+	for _, same := range names {
+		if len(same) > 1 {
+			warnings = append(warnings, fmt.Sprintf("warning: the hosts %s are one machine: their nodes share its kernel "+
+				"and processors", strings.Join(same, ", ")))
+		}
+	}
+	slices.Sort(warnings)
+	return warnings
 }

@@ -1,6 +1,7 @@
 package hosts
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -31,10 +32,10 @@ func Of(m *result.Manifest) Hosts {
 	generator := local
 	for i := range m.Hosts {
 		if login, name, ok := strings.Cut(m.Hosts[i].Name, "@"); ok {
-			logins = append(logins, login+"@"+name, name)
+			logins = append(logins, login+"@"+name, login[:len(login)-len(strings.TrimPrefix(login, scheme))]+name)
 		}
 		if m.Hosts[i].Node == 0 {
-			generator = machine(m.Hosts[i].Name)
+			generator = identity(&m.Hosts[i])
 			clients := m.Hosts[i]
 			clients.Name = Name(clients.Name)
 			h.Clients = &clients
@@ -45,7 +46,7 @@ func Of(m *result.Manifest) Hosts {
 		if host.Node == 0 {
 			continue
 		}
-		name := machine(host.Name)
+		name := identity(&host)
 		if !slices.Contains(names, name) {
 			names = append(names, name)
 		}
@@ -60,7 +61,15 @@ func Of(m *result.Manifest) Hosts {
 }
 
 // Name is what a page calls a host: without who logged in.
-func Name(typed string) string { return typed[strings.Index(typed, "@")+1:] }
+func Name(typed string) string {
+	return strings.TrimPrefix(typed[strings.Index(typed, "@")+1:], scheme)
+}
+
+// scheme begins the name of a host that was given as a URL.
+const scheme = "ssh://"
+
+// identity is equal for hosts that are one machine: by what they reported, or else by their names.
+func identity(h *result.Host) string { return cmp.Or(h.Machine, machine(h.Name)) }
 
 // machine is a name that a machine has only one of, as far as names tell.
 func machine(typed string) string {

@@ -40,3 +40,13 @@ func TestWhoStandsWhere(t *testing.T) {
 		t.Errorf("got %+v, want one machine and nothing to say", one)
 	}
 }
+
+func TestSeveralNamesForOneMachine(t *testing.T) {
+	h := Of(&result.Manifest{Hosts: []result.Host{
+		{Name: "a", Node: 1, Machine: "x"}, {Name: "ssh://me@b:22", Node: 2, Machine: "x"},
+		{Name: "c", Node: 3, Machine: "y"}, {Name: "local", Machine: "y"},
+	}})
+	if h.Machines != 2 || h.SharedText() != "node 3" || h.Named("ssh://me@b:22") != "ssh://b:22" {
+		t.Errorf("got %d machines, %s with the clients, the name %s", h.Machines, h.SharedText(), h.Named("ssh://me@b:22"))
+	}
+}

@@ -1,0 +1,115 @@
+package agent
+
+import (
+	"os"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"testing"
+
+	"github.com/raftmark/raftmark/internal/version"
+)
+
+func TestHostsAsPeopleWriteThem(t *testing.T) {
+	for text, want := range map[string]string{ // the arguments of ssh and the directory, or the error
+		"ssh://me@vm1:2222":             "-p 2222 me@vm1|",
+		"ssh://vm1/data":                "vm1|/data",
+		"ssh://[::1]:22/~/data":         "-p 22 ::1|~/data",
+		"ssh://vm1:2222=10.0.0.5:/data": "-p 2222 vm1|/data",
+		"vm1:~/a/b":                     "vm1|~/a/b",
+		"me@fe80::1:~":                  "me@fe80::1|~",
+		"vm1:2222":                      "write a port as ssh://HOST:PORT",
+		"vm1:data/raft":                 "a directory as HOST:/DIR",
+		"vm1:~other/data":               "must begin with / or ~/",
+		"ssh://me:password@vm1":         "without a password",
+		"ssh://vm1:70000":               "port 70000: must be 1 to 65535",
+	} {
+		h, err := ParseHost(text)
+		if err != nil {
+			if !strings.Contains(err.Error(), want) {
+				t.Errorf("%s: got %v, want %s", text, err, want)
+			}
+			continue
+		}
+		command := h.command(Options{}, nil)
+		if got := strings.Join(command[4:len(command)-1], " ") + "|" + h.Dir; got != want || command[0] != "sh" {
+			t.Errorf("%s: got %s by %s, want %s", text, got, command[0], want)
+		}
+	}
+}
+
+// reachOne reaches a host whose login shell runs login first.
+func reachOne(t *testing.T, h Host, login string) (*Client, error) {
+	t.Helper()
+	all, err := ReachAll(t.Context(), []Host{h}, Options{Program: small(t), SSH: aShell(login)})
+	if err != nil {
+		return nil, err
+	}
+	t.Cleanup(all[0].Close)
+	return all[0], nil
+}
+
+func TestHomeDirectory(t *testing.T) {
+	t.Parallel()
+	home, tmp := t.TempDir(), t.TempDir()
+	login := "unset XDG_CACHE_HOME; export TMPDIR=" + tmp + " HOME="
+	c, err := reachOne(t, Host{Name: "vm1", Dir: "~/data"}, login+home+";")
+	if err != nil || filepath.Dir(c.Hello().Dir) != home+"/data" {
+		t.Fatalf("~/data: got %v", err)
+	}
+	c, err = reachOne(t, Host{Name: "vm1"}, login+os.DevNull+";") // not even root can write below it
+	if err != nil || !strings.HasPrefix(c.Hello().Dir, tmp) {
+		t.Fatalf("read-only home: got %v", err)
+	}
+	// As on a noexec mount, no file in the home directory becomes executable.
+	home, bin := t.TempDir(), t.TempDir()
+	tool(t, bin, "chmod", `case $2 in `+home+`/*) ;; *) exec /bin/chmod "$@";; esac`)
+	c, err = reachOne(t, Host{Name: "vm1"}, login+home+" PATH="+bin+":$PATH;")
+	if err != nil || !strings.HasPrefix(c.Hello().Dir, home) {
+		t.Fatalf("noexec home: got %v, want the data in the home directory", err)
+	}
+}
+
+func tool(t *testing.T, dir, name, script string) {
+	t.Helper()
+	if err := os.WriteFile(filepath.Join(dir, name), []byte("#!/bin/sh\n"+script+"\n"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestHostOfAnotherPlatformRunsItsOwnProgram(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ version, want string }{
+		{version.Of().String(), ""},
+		{"v0.0.1, go1.26", "it has raftmark v0.0.1: install raftmark"},
+	} {
+		bin := t.TempDir()
+		tool(t, bin, "uname", "echo Linux mips")
+		tool(t, bin, "raftmark", `[ "$1" = version ] && exec echo "raftmark `+c.version+`"; exec `+small(t)+` "$@"`)
+		_, err := reachOne(t, Host{Name: "vm1", Dir: t.TempDir()}, "export PATH="+bin+":$PATH;")
+		if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
+			t.Errorf("%s: got %v, want %q", c.version, err, c.want)
+		}
+	}
+}
+
+func TestHostPrograms(t *testing.T) {
+	own, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if platform, err := platformOf(own); platform != runtime.GOOS+"/"+runtime.GOARCH {
+		t.Errorf("got %q, %v", platform, err)
+	}
+	if CheckPrograms([]string{own, own}) == nil || CheckPrograms([]string{small(t)}) == nil {
+		t.Error("two builds for one platform, or a script, were accepted")
+	}
+	all := images{{file: "given", platform: "linux/arm64"}, {file: "own", platform: "darwin/arm64"}}
+	if b, _ := all.runningOn("Linux aarch64"); b.file != "given" {
+		t.Errorf("got the build %q", b.file)
+	}
+	if versionWarning("v1.0.0, go1.26", "v1.0.0, go1.27") != "" || versionWarning("v1.0.0", "v1.0.1") == "" ||
+		versionWarning("(devel)", "(devel)") == "" {
+		t.Error("want a warning unless both versions are known and equal")
+	}
+}
