@@ -76,9 +76,9 @@ func (s *Trials) Question() string {
 // Headline are the outages; of many kinds each has a row, and the rest is in its section.
 func (s *Trials) Headline() []*table.Table {
 	if s.manyKinds() {
-		return []*table.Table{s.kindsTable()}
+		return []*table.Table{s.noFailoverTable(s.Kinds...), s.kindsTable()}
 	}
-	return []*table.Table{s.outageHeadline(), s.underTable(s.Kinds...), s.restartTable()}
+	return []*table.Table{s.noFailoverTable(s.Kinds...), s.outageHeadline(), s.underTable(s.Kinds...), s.restartTable()}
 }
 
 // Overview are the figures that matter: all kinds beside each other, and all trials of the first.
@@ -132,7 +132,11 @@ func (s *Trials) Section() page.Section {
 // faultBlocks are what was found of one kind of fault, its tables, and its figures. Those of the first kind that show
 // all trials are among the figures that matter. Of many kinds only the findings and the outages are open.
 func (s *Trials) faultBlocks(kind string, first bool) []page.Block {
-	blocks := append(s.faultFindings(kind), page.Table{Table: s.faultTable(kind)})
+	blocks := append(s.faultFindings(kind), page.Table{Table: s.noFailoverTable(kind)})
+	if len(s.waits(kind)) == 0 && len(s.noFailoverFindings(kind)) > 0 {
+		return blocks
+	}
+	blocks = append(blocks, page.Table{Table: s.faultTable(kind)})
 	if kindOf(kind).Lasts() {
 		blocks = append(blocks, page.Table{Table: s.underTable(kind)})
 	}
@@ -171,6 +175,7 @@ func (s *Trials) faultBlocks(kind string, first bool) []page.Block {
 // faultFindings are what a section of a fault begins with.
 func (s *Trials) faultFindings(kind string) []page.Block {
 	texts := []string{s.outageFinding(kind), s.successionFinding(kind), s.contestOf(kind), s.underFinding(kind)}
+	texts = append(s.noFailoverFindings(kind), texts...)
 	if kind == result.KindPowerLoss {
 		texts = append(texts, s.RestartFinding())
 	}

@@ -76,7 +76,7 @@ func (s *Trials) Verdict() []string {
 	if len(kinds) == 0 {
 		return nil
 	}
-	lines := []string{s.outageFinding(kinds[0])}
+	lines := append(s.noFailoverFindings(kinds...), s.outageFinding(kinds[0]))
 	if len(kinds) > 1 {
 		var all []study.Told
 		with := 0

@@ -51,6 +51,10 @@ func (s *Trials) Opening(percentiles page.Block) frame.Opening {
 	if len(kinds) == 0 {
 		o.Figures, o.Next = []page.Block{steady.RunsFigure(s.Study)}, []page.Block{percentiles}
 	}
+	if title := s.noFailoverTitle(); title != "" {
+		o.Title, o.Lead = title, []string{noFailoverMeans}
+		o.Figures = append([]page.Block{page.Table{Table: s.noFailoverTable(s.Kinds...)}}, o.Figures...)
+	}
 	o.Figures = append(o.Figures, s.slowestFigure())
 	return o
 }
@@ -133,8 +137,11 @@ func (s *Trials) differenceSentence(kind string) string {
 	}
 }
 
-// LongestNumber is the longest wait of all trials; not ok when nothing was broken.
+// LongestNumber is the longest wait of all trials; not ok when nothing was broken, or if only a lower bound is known.
 func (s *Trials) LongestNumber() (page.Number, bool) {
+	if s.noFailoverTitle() != "" {
+		return page.Number{}, false
+	}
 	kinds := s.tried()
 	var longest study.Told
 	trials := 0
@@ -307,6 +314,8 @@ func (s *Trials) slowestFinding() string {
 	text += frame.TwoDigits(calm)
 	kinds := s.tried()
 	switch {
+	case s.noFailoverTitle() != "":
+		return "Between the faults, " + text
 	case len(kinds) == 0:
 		return show.Titled(text)
 	case len(kinds) == 1 && 1e3*s.waits(kinds[0])[0].of[0] > calm:
@@ -353,7 +362,7 @@ func (s *Trials) trialsTable(kind string) *table.Table {
 // Struck returns the times in which trials went on, from the order of the fault to the end, the control left out.
 func Struck(a *study.Arm) []study.Window {
 	var windows []study.Window
-	for kind, trials := range a.Trials {
+	for kind, trials := range a.AllTrials() {
 		for _, t := range trials {
 			if kind != result.KindNoOp && t.CommandUs >= 0 && t.EndUs > t.CommandUs {
 				windows = append(windows, study.Window{From: t.CommandUs, To: t.EndUs})

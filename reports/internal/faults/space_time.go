@@ -66,7 +66,7 @@ func (s *Trials) watchAsked(o Asked) {
 	}
 	for _, a := range s.Arms {
 		for _, kind := range append(slices.Clone(s.Kinds), result.KindNoOp) {
-			for _, t := range a.Trials[kind] {
+			for _, t := range a.AllTrials()[kind] {
 				if t.Trial == o.Trial && (o.Arm == "" || a.Name == o.Arm || a.Label == o.Arm) && (o.Kind == "" || kind == o.Kind) &&
 					len(s.watching) == 0 {
 					s.watch(a, t)
@@ -79,11 +79,11 @@ func (s *Trials) watchAsked(o Asked) {
 func (s *Trials) trialCounts() string {
 	text := ""
 	for _, a := range s.Arms {
-		for _, kind := range slices.Sorted(maps.Keys(a.Trials)) {
+		for _, kind := range slices.Sorted(maps.Keys(a.AllTrials())) {
 			if text != "" {
 				text += "; "
 			}
-			text += fmt.Sprintf("%d of %s in %s", len(a.Trials[kind]), kind, a.Name)
+			text += fmt.Sprintf("%d of %s in %s", len(a.AllTrials()[kind]), kind, a.Name)
 		}
 	}
 	return cmp.Or(text, "none")
@@ -131,7 +131,7 @@ func (s *Trials) spaceTime(w *watched) plot.SpaceTime {
 		what = fmt.Sprintf(", %s of %d trials", what, w.n)
 	}
 	d.Title = fmt.Sprintf("What the nodes did: %s, trial %d of %s%s; outage %s", t.Kind, t.Trial, w.arm.Label, what,
-		show.Milliseconds(t.OutageMs))
+		outageText(t))
 	if all > marksMax {
 		d.Title += fmt.Sprintf(" (the first %d of %d marks)", marksMax, all)
 	}

@@ -164,6 +164,9 @@ func (s *Trials) kindsTable() *table.Table {
 		t.Columns = append(t.Columns, table.Column{Name: "difference", Text: true})
 	}
 	for _, kind := range s.Kinds {
+		if len(s.noFailoverFindings(kind)) > 0 { // it has no longest outage: see noFailoverTable
+			continue
+		}
 		cells := []table.Cell{{Text: kind, Href: "#" + kind}, {}}
 		trials, longest, failed := 0, 0.0, int64(0)
 		for _, a := range s.Arms {

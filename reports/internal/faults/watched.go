@@ -170,7 +170,7 @@ func (s *Trials) untilNext(kind string) int64 {
 	least := int64(afterFaultMax)
 	for _, a := range s.Arms {
 		for _, t := range a.Trials[kind] {
-			for _, others := range a.Trials {
+			for _, others := range a.AllTrials() {
 				for _, next := range others {
 					if next.CommandUs > t.InjectUs {
 						least = min(least, next.CommandUs-t.InjectUs)

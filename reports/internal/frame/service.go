@@ -44,7 +44,7 @@ func serversTable(s *study.Study) page.Block {
 func faultMethod(s *study.Study) string {
 	const effect = "A fault is at the instant it took effect, not when it was ordered. "
 	if s.OfService() {
-		return effect + "That is when the command had returned and the connection to the server had ended. It is ordered " +
+		return effect + "That is when the benchmark saw that the connection to the server had ended. It is ordered " +
 			"at a random instant within a second, from the seed."
 	}
 	return effect + "It comes at a random phase of the heartbeat, from the seed."

@@ -93,8 +93,9 @@ func column(a *study.Arm, i, j int) plot.TimelinePoint {
 
 func faultMarks(a *study.Arm) []plot.TimelineFault {
 	var marks []plot.TimelineFault
-	for _, kind := range slices.Sorted(maps.Keys(a.Trials)) {
-		for _, t := range a.Trials[kind] {
+	trials := a.AllTrials()
+	for _, kind := range slices.Sorted(maps.Keys(trials)) {
+		for _, t := range trials[kind] {
 			if t.InjectUs >= 0 {
 				marks = append(marks, plot.TimelineFault{AtS: float64(t.InjectUs) / 1e6, Control: kind == result.KindNoOp})
 			}

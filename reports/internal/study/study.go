@@ -2,6 +2,7 @@ package study
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/raftmark/raftmark/bench/result"
@@ -30,8 +31,11 @@ type Arm struct {
 	Label  string // what readers call it; Name is what files do
 	Bins   []result.TimelineBin
 	Trials map[string][]result.Trial
-	Calm   []Window // phases without faults, one a run
-	Spans  []Window // where the timeline has no gap
+	// Censored has all trials of each kind in which a trial had no failover. They are not in Trials: quantiles with that
+	// trial would report the benchmark's own wait, and quantiles without it would be too low.
+	Censored map[string][]result.Trial
+	Calm     []Window // phases without faults, one a run
+	Spans    []Window // where the timeline has no gap
 }
 
 // Window is [from, to) in microseconds of the arm.
@@ -72,6 +76,15 @@ func New(r *result.Result) *Study {
 			s.Kinds = append(s.Kinds, t.Kind)
 		}
 	}
+	for _, a := range s.Arms {
+		a.Censored = map[string][]result.Trial{}
+		for kind, trials := range a.Trials {
+			if slices.ContainsFunc(trials, func(t result.Trial) bool { return t.NoFailoverMs > 0 }) {
+				a.Censored[kind] = trials
+				delete(a.Trials, kind)
+			}
+		}
+	}
 	for _, b := range r.Timeline {
 		byName[b.Arm].addBin(b)
 	}
@@ -100,6 +113,14 @@ func (a *Arm) addBin(b result.TimelineBin) {
 	} else {
 		a.Calm = append(a.Calm, Window{b.StartUs, end})
 	}
+}
+
+// AllTrials returns the trials by kind, including those in Censored.
+func (a *Arm) AllTrials() map[string][]result.Trial {
+	all := map[string][]result.Trial{}
+	maps.Copy(all, a.Trials)
+	maps.Copy(all, a.Censored)
+	return all
 }
 
 // Sample returns what of returns for the trials of a kind in which it was observed.

@@ -1,0 +1,49 @@
+package faults_test
+
+import (
+	"errors"
+	"strings"
+	"testing"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/reports/internal/reporttest"
+)
+
+// Earlier releases stored a trial without a failover as a valid outage. No part of the report quotes that number.
+func TestNoFailoverIsNotAnOutage(t *testing.T) {
+	o := reporttest.Small()
+	o.Service = []string{"a:1", "b:1", "c:1"}
+	r, err := result.Open(reporttest.WriteTrials(t, o))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i := range r.Trials {
+		if trial := &r.Trials[i]; trial.Kind == result.KindLeaderKill && trial.Trial == 2 {
+			trial.LastAckUs, trial.HealUs, trial.OutageMs = trial.InjectUs, trial.InjectUs+7_060_000, 7770
+			trial.FirstAckUs, trial.EndUs = trial.InjectUs+7_770_000, trial.InjectUs+8_000_000
+		}
+	}
+	dir := reporttest.Write(t, func(dir string) error {
+		w, err := result.Create(dir)
+		if err != nil {
+			return err
+		}
+		return errors.Join(w.WriteManifest(r.Manifest), w.WriteTrials(r.Trials), w.WriteTimeline(r.Timeline),
+			w.WriteSummary(r.Summary), w.Close())
+	})
+	rendered := reporttest.Render(t, dir)
+	for name, text := range map[string]string{
+		"console": rendered.Headline, "title": rendered.Document.Title, "verdict": strings.Join(rendered.Verdict, " "),
+		"report": reporttest.Read(t, rendered.Markdown),
+	} {
+		if !strings.Contains(text, "no failover within 7 s") || strings.Contains(text, "7.77 s") {
+			t.Errorf("%s: want the lower bound only, got\n%s", name, text)
+		}
+	}
+	if r, err = result.Open(dir); err != nil {
+		t.Fatal(err)
+	}
+	if f := r.Summary.Arms[0].Faults[0]; f.NoFailover == nil || f.NoFailover.Trials != 1 || f.OutageMs.Max != nil {
+		t.Errorf("got the summary %v", f)
+	}
+}
