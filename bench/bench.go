@@ -9,6 +9,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/calibrate"
 	"github.com/raftmark/raftmark/bench/cluster"
+	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/internal/core"
 	"github.com/raftmark/raftmark/bench/internal/course"
 	"github.com/raftmark/raftmark/bench/internal/experiment"
@@ -16,6 +17,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/machine"
 	"github.com/raftmark/raftmark/bench/internal/saturation"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/bench/internal/service"
 	"github.com/raftmark/raftmark/bench/internal/transports"
 	"github.com/raftmark/raftmark/bench/internal/trials"
 	"github.com/raftmark/raftmark/bench/result"
@@ -58,6 +60,9 @@ func Run(ctx context.Context, opts Options) (outcome Outcome, err error) {
 	if err != nil {
 		return Outcome{}, err
 	}
+	redactor := opts.redactor()
+	defer func() { err = redactor.Error(err) }()
+	opts = opts.redacted(redactor)
 	if err := opts.Validate(); err != nil {
 		return Outcome{}, fmt.Errorf("bench options: %w", err)
 	}
@@ -84,10 +89,14 @@ func Run(ctx context.Context, opts Options) (outcome Outcome, err error) {
 	if err != nil {
 		return Outcome{}, err
 	}
+	b.hostWarnings = found.Warnings
 	if servers != nil {
 		b.Service, b.manifest.Service = servers, serversOf(servers.Found())
 	}
-	err = b.measure(ctx)
+	err = redactor.Error(b.measure(ctx))
+	if own, ok := servers.(*service.Servers); ok {
+		b.down = own.Down(context.WithoutCancel(ctx))
+	}
 	interrupted := ctx.Err() != nil
 	if interrupted {
 		err = nil // what broke off because of it is no failure
@@ -104,8 +113,10 @@ type bench struct {
 	manifest result.Manifest
 	before   machine.Reading // of the machine, at the start
 	changes  machine.Changes // since then, at the end
+	down     []string        // servers of the service that do not answer at the end
 
-	calibration result.Calibration
+	calibration  result.Calibration
+	hostWarnings []string
 }
 
 // begin makes the result directory, and writes what is known before the first run. Nodes stand on hosts, unless that is
@@ -119,6 +130,13 @@ func begin(opts Options, on *hosts.Hosts, known []result.Host) (*bench, error) {
 	if s.Placement == scenario.PlacementNetns {
 		if err := netlab.Ready(); err != nil {
 			return nil, fmt.Errorf("placement %s: %w", s.Placement, err)
+		}
+	}
+	for _, plan := range s.Faults {
+		if fault.Of(plan.Kind).Lab && netlab.Inside() {
+			if err := netlab.CanForget(); err != nil {
+				return nil, fmt.Errorf("fault %s: %w", plan.Kind, err)
+			}
 		}
 	}
 	e := &experiment.Experiment{

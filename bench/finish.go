@@ -16,7 +16,7 @@ import (
 
 // finish writes everything that is known, whatever happened before. failed is what ended the experiment early.
 func (b *bench) finish(interrupted bool, failed error) (Outcome, error) {
-	outcome := Outcome{Dir: b.opts.Dir, Interrupted: interrupted}
+	outcome := Outcome{Dir: b.opts.Dir, Interrupted: interrupted, Down: b.down}
 	b.manifest.Finished = time.Now().UTC()
 	b.manifest.Interrupted = interrupted
 	b.changes = machine.Read("/").Since(b.before)
@@ -27,6 +27,7 @@ func (b *bench) finish(interrupted bool, failed error) (Outcome, error) {
 		outcome.HostData = b.Hosts.Kept()
 	}
 	outcome.Summary = b.summary(interrupted, failed)
+	outcome.Noisy = b.noisy(outcome.Summary)
 	err := errors.Join(
 		b.Writer.WriteManifest(b.manifest),
 		b.Writer.WriteSummary(outcome.Summary), // before its details, which the disk may have no room for
@@ -66,6 +67,9 @@ func (b *bench) summary(interrupted bool, failed error) result.Summary {
 		if failed != nil {
 			invalid = append(invalid, fmt.Sprintf("ended early: %v", failed))
 		}
+		for _, server := range b.down {
+			invalid = append(invalid, server+" is down at the end")
+		}
 		stable, warning := b.storageNotes(arm.Scenario)
 		invalid = append(invalid, stable...)
 		one.Validity = slices.Concat(arm.Unsafe, invalid, warning, arm.Warnings, b.disturbances())
@@ -83,13 +87,25 @@ func (b *bench) summary(interrupted bool, failed error) result.Summary {
 	return s
 }
 
+// noisy reports whether noise is the only reason why the result is invalid.
+func (b *bench) noisy(s result.Summary) bool {
+	for i, arm := range b.Arms {
+		if len(s.Arms[i].Reasons()) > arm.Noise {
+			return false
+		}
+	}
+	return s.Verdict == result.VerdictInvalid
+}
+
 // disturbances are what is noted and does not invalidate.
 func (b *bench) disturbances() []string {
 	notes, shared := b.changes.Warnings(), scenario.Processes(b.Scenario) && b.Hosts == nil
 	for _, h := range b.manifest.Hosts {
 		clients := b.manifest.Hosts[len(b.manifest.Hosts)-1]
-		notes, shared = append(notes, h.Notes...), shared || h.Node != 0 && h.Name == clients.Name
+		same := h.Name == clients.Name || h.Machine != "" && h.Machine == clients.Machine
+		notes, shared = append(notes, h.Notes...), shared || h.Node != 0 && same
 	}
+	notes = append(notes, b.hostWarnings...)
 	if shared {
 		notes = append(notes, "note: clients and servers share this host")
 	}

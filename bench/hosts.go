@@ -30,7 +30,7 @@ func ServeAgent(ctx context.Context, dir string) error {
 func (o Options) validateHosts() error {
 	remote := o.Scenario.Placement == PlacementRemote
 	all, err := hosts.Parse(o.Hosts)
-	if err != nil {
+	if err = errors.Join(err, agent.CheckPrograms(o.HostPrograms)); err != nil {
 		return err
 	}
 	for _, h := range all {
@@ -43,6 +43,8 @@ func (o Options) validateHosts() error {
 		return fmt.Errorf("hosts: %d, want one for each of the %d nodes", n, o.nodesMost())
 	case !remote && o.LoadHost != "":
 		return fmt.Errorf("load host: set, want it left out with placement %s", o.Scenario.Placement)
+	case !remote && len(o.HostPrograms) > 0:
+		return fmt.Errorf("host program: set, want it left out with placement %s", o.Scenario.Placement)
 	case !remote && n > 0:
 		return fmt.Errorf("hosts: set, want them left out with placement %s", o.Scenario.Placement)
 	}
@@ -74,7 +76,7 @@ func (o Options) way() agent.Options {
 	if o.reach != nil {
 		return *o.reach
 	}
-	return agent.Options{Program: o.Executable, SSH: o.SSH, Kubectl: o.Kubectl}
+	return agent.Options{Program: o.Executable, HostPrograms: o.HostPrograms, SSH: o.SSH, Kubectl: o.Kubectl}
 }
 
 // CheckHosts looks whether the nodes of opts can run on its hosts, and what those are.

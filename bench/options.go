@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -11,8 +12,10 @@ import (
 
 	"github.com/raftmark/raftmark/bench/internal/agent"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/bench/internal/service"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/program"
+	"github.com/raftmark/raftmark/internal/redact"
 )
 
 // Options say what to run and where to keep it.
@@ -32,9 +35,13 @@ type Options struct {
 	Report func(Update)
 	// Systems can be measured beside ours and the floor, with placement inproc.
 	Systems []Candidate
-	// Hosts are those that nodes stand on, with [PlacementRemote] only. Each is what ssh takes for a host, or pod/NAME for
-	// kubectl, or "local"; =ADDRESS may follow, where the other hosts reach it, and :/DIR, which takes its data.
+	// Hosts are those that nodes stand on, with [PlacementRemote] only. Each is what ssh takes for a host, or
+	// ssh://USER@HOST:PORT, or pod/NAME for kubectl, or "local"; =ADDRESS may follow, where the other hosts reach it, and
+	// :/DIR or :~/DIR, which takes its data.
 	Hosts []string
+	// HostPrograms are builds of Executable for hosts of another OS or architecture, one per platform. Default: such a
+	// host runs its own raftmark, which must have the same version.
+	HostPrograms []string
 	// LoadHost is the host of the clients, named as one of Hosts; the whole experiment runs there. Default: this machine.
 	LoadHost string
 	// Service is what is measured with [PlacementService], and only then.
@@ -77,6 +84,20 @@ func (o Options) WithDefaults() (Options, error) {
 // ownCommand returns how this process was called, without the folder of its program: that is of this machine.
 func ownCommand() []string { return slices.Concat([]string{filepath.Base(os.Args[0])}, os.Args[1:]) }
 
+// redactor knows the secrets of the experiment.
+func (o Options) redactor() redact.Redactor {
+	return service.Redactor(*cmp.Or(o.Service, &Service{})).WithCommands(o.Command...).WithCommands(o.SSH, o.Kubectl)
+}
+
+// redacted returns a copy without secrets in the text that is only recorded.
+func (o Options) redacted(r redact.Redactor) Options {
+	o.Command, o.Scenario.Description, o.Labels = r.Args(o.Command), r.Text(o.Scenario.Description), maps.Clone(o.Labels)
+	for key, value := range o.Labels {
+		o.Labels[key] = r.Text(value)
+	}
+	return o
+}
+
 // Validate returns all faults of options that have their defaults.
 func (o Options) Validate() error {
 	var faults []error
@@ -104,4 +125,8 @@ type Outcome struct {
 	DataDir string
 	// HostData is where the hosts keep theirs then, each HOST:FOLDER.
 	HostData []string
+	// Down names the servers of a Service that did not answer at the end, as in "node 2 (10.0.0.2:6379)".
+	Down []string
+	// Noisy reports that the result is invalid only because of noise, such as a load generator that was late.
+	Noisy bool
 }

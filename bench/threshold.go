@@ -148,6 +148,9 @@ type subject struct {
 	q     result.Quantiles
 	scale float64 // of its unit, to milliseconds
 	part  bool    // of another subject: it can break a threshold, and is not missed when it is too small
+
+	noFailover *result.NoFailover // set if only a lower bound is known
+	trials     int
 }
 
 // subjects returns all that the threshold names in an arm. The steady phases of the runs are held to it one by one,
@@ -161,7 +164,7 @@ func (t Threshold) subjects(arm result.Arm) (all []subject) {
 			}
 			named := t.kind == f.Kind || t.kind == "" && f.Kind != fault.NoOp
 			if named && (q.N > 0 || t.metric == "outage" || result.ElectionFollows(f.Kind)) {
-				all = append(all, subject{name: f.Kind, q: q, scale: 1})
+				all = append(all, subject{name: f.Kind, q: q, scale: 1, noFailover: f.NoFailover, trials: f.Trials})
 			}
 		}
 		return all
@@ -181,6 +184,16 @@ func (t Threshold) subjects(arm result.Arm) (all []subject) {
 
 // judge holds one subject to the threshold.
 func (t Threshold) judge(s subject) (Held, string) {
+	if n := s.noFailover; n != nil {
+		// The bound applies to the maximum, and to every statistic if no trial had a failover.
+		held := HeldUnknown
+		if decided := n.WithinMs >= t.limit && (t.statistic == "max" || n.Trials == s.trials); decided && t.above {
+			held = HeldYes
+		} else if decided {
+			held = HeldNo
+		}
+		return held, fmt.Sprintf("%s: %s, %s in %d of %d trials", s.name, held, n, n.Trials, s.trials)
+	}
 	value := map[string]*float64{
 		"min": s.q.Min, "p50": s.q.P50, "p90": s.q.P90, "p95": s.q.P95, "p99": s.q.P99, "p999": s.q.P999, "max": s.q.Max,
 	}[t.statistic]

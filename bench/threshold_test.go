@@ -114,3 +114,25 @@ func TestThresholdOfWhatIsNotMeasuredIsAnError(t *testing.T) {
 		}
 	}
 }
+
+func TestThresholdOnALowerBound(t *testing.T) {
+	for _, c := range []struct {
+		text     string
+		censored int
+		want     Held
+	}{
+		{"outage.max<5s", 1, HeldNo}, {"outage.max<9s", 1, HeldUnknown}, {"outage.max>5s", 1, HeldYes},
+		{"outage.p50<5s", 1, HeldUnknown}, {"outage.p50<5s", 3, HeldNo},
+	} {
+		threshold, err := ParseThreshold(c.text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		held, sentence := threshold.Check(result.Arm{Faults: []result.FaultSummary{
+			{Kind: result.KindLeaderKill, Trials: 3, NoFailover: &result.NoFailover{Trials: c.censored, WithinMs: 7000}},
+		}})
+		if held != c.want || !strings.Contains(sentence, "no failover within 7 s") {
+			t.Errorf("%d of 3 trials: got %s, want %s", c.censored, sentence, c.want)
+		}
+	}
+}

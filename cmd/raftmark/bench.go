@@ -29,7 +29,7 @@ type benchFlags struct {
 	axes, labels, thresholds                           []string
 	out, progress, profile                             string
 	quiet, dryRun                                      bool
-	hosts                                              []string
+	hosts, hostPrograms                                []string
 	loadHost, ssh, kubectl                             string
 	service                                            serviceFlags
 	measured                                           *bench.Service // nil: nodes of its own
@@ -51,7 +51,10 @@ commands: {host}, {port}, {address} and {node} stand for the server. Of a scenar
 
 Exit codes: 0 ok, 1 run error, 2 usage or configuration, 3 threshold failed, 4 threshold cannot be resolved,
 5 invalid measurement, 6 safety violation, 130 interrupted (partial results are kept and marked).`,
-		RunE: func(cmd *cobra.Command, args []string) error { return f.run(cmd, args) },
+		RunE: func(cmd *cobra.Command, args []string) error {
+			err := f.run(cmd, args)
+			return f.service.redactor().WithCommands(f.ssh, f.kubectl).Error(err)
+		},
 	}
 	cmd.AddCommand(newElectionsCommand())
 	flags := cmd.Flags()
@@ -74,7 +77,9 @@ Exit codes: 0 ok, 1 run error, 2 usage or configuration, 3 threshold failed, 4 t
 		"condition on every arm and fault, such as 'outage.p95<800ms' or 'outage.p95[power-loss]<3s' (repeatable)")
 	flags.StringVarP(&f.out, "output", "o", "", "result directory, new or empty (default results/<utc>-<name>)")
 	flags.StringSliceVar(&f.hosts, "hosts", nil,
-		"hosts for the nodes, one each: what ssh takes, or pod/NAME; =ADDRESS and :/DIR may follow")
+		"hosts for the nodes, one each: what ssh takes, ssh://USER@HOST:PORT or pod/NAME; =ADDRESS and :/DIR may follow")
+	flags.StringArrayVar(&f.hostPrograms, "host-program", nil,
+		"raftmark executable for hosts of another OS or architecture (repeatable; default the one installed there)")
 	flags.StringVar(&f.loadHost, "load-host", "",
 		"host for the clients, named as those of the nodes (default this machine)")
 	flags.StringVar(&f.ssh, "ssh", "ssh", "command in the place of ssh, such as 'ssh -F config'")
@@ -153,7 +158,7 @@ func (f *benchFlags) one(
 	show := newProgressView(cmd.ErrOrStderr(), f.progress, f.quiet)
 	outcome, err := bench.Run(cmd.Context(), bench.Options{
 		Scenario: s, Dir: dir, Labels: labels, Report: show.update, Hosts: f.hosts,
-		LoadHost: f.loadHost, SSH: f.ssh, Kubectl: f.kubectl, Service: f.measured,
+		LoadHost: f.loadHost, SSH: f.ssh, Kubectl: f.kubectl, Service: f.measured, HostPrograms: f.hostPrograms,
 	})
 	show.clear()
 	if outcome.Dir == "" {
@@ -171,6 +176,9 @@ func (f *benchFlags) one(
 	fmt.Fprintf(out, "results: %s\n", outcome.Dir)
 	if outcome.DataDir != "" {
 		fmt.Fprintf(out, "data of the nodes kept: %s\n", strings.Join(append(outcome.HostData, outcome.DataDir), " "))
+	}
+	if len(outcome.Down) > 0 {
+		fmt.Fprintf(cmd.ErrOrStderr(), "warning: servers left down: %s\n", strings.Join(outcome.Down, ", "))
 	}
 	err = errors.Join(err, renderErr)
 	return verdict(cmd, outcome, thresholds, err)
@@ -197,8 +205,11 @@ func verdict(cmd *cobra.Command, o bench.Outcome, thresholds []bench.Threshold, 
 	case err != nil:
 		return err
 	case o.Summary.Verdict == result.VerdictInvalid:
-		return exit.Error{Code: exit.Invalid, Err: errors.New("the measurement did not hold its own conditions, which the " +
-			"lines above name: quote no number of it; on a quieter machine, or with a lower --rate, it may hold")}
+		text := "the measurement is invalid for the reasons above: do not quote its numbers"
+		if o.Noisy {
+			text += "; repeat it on a quieter machine, or with a lower --rate"
+		}
+		return exit.Error{Code: exit.Invalid, Err: errors.New(text)}
 	}
 	var failed, unresolved bool
 	for _, t := range thresholds {

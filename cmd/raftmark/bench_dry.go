@@ -9,7 +9,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/netlab"
 )
 
 // dry says what would be done, and looks at the hosts.
@@ -24,6 +26,13 @@ func (f *benchFlags) dry(cmd *cobra.Command, scenarios []bench.Scenario) error {
 		if f.measured != nil {
 			if err := f.service.dry(cmd, *f.measured); err != nil {
 				return err
+			}
+		}
+		for _, plan := range s.Faults {
+			if fault.Of(plan.Kind).Lab {
+				if err := netlab.CanForget(); err != nil {
+					return fmt.Errorf("fault %s: %w", plan.Kind, err)
+				}
 			}
 		}
 		if s.Placement != bench.PlacementRemote {
@@ -70,6 +79,14 @@ func printHosts(cmd *cobra.Command, found *bench.HostsFound) {
 		fmt.Fprintln(table)
 	}
 	_ = table.Flush() // a page that nobody reads
+	for _, h := range nodes {
+		for _, note := range h.Notes {
+			fmt.Fprintf(cmd.OutOrStdout(), "%s (host %s)\n", note, h.Name)
+		}
+	}
+	for _, warning := range found.Warnings {
+		fmt.Fprintln(cmd.OutOrStdout(), warning)
+	}
 }
 
 func microseconds(us *float64) string {

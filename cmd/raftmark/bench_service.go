@@ -3,12 +3,14 @@ package main
 import (
 	"errors"
 	"fmt"
+	"os"
 	"text/tabwriter"
 
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/redact"
 )
 
 // serviceFlags are those of a benchmark of servers that are already there.
@@ -50,6 +52,11 @@ func (f *serviceFlags) options(cmd *cobra.Command) (*bench.Service, error) {
 	return &service, nil
 }
 
+// redactor knows the password, once options has read it, and the secrets in the commands and the environment.
+func (f *serviceFlags) redactor() redact.Redactor {
+	return redact.New(f.login.password).WithEnvironment(os.Environ()).WithCommands(f.Kill, f.Stop, f.Start, f.LeaderOf)
+}
+
 // dry says who the servers are, and which commands would be run for each.
 func (f *serviceFlags) dry(cmd *cobra.Command, service bench.Service) error {
 	found, err := bench.FindService(cmd.Context(), service)
@@ -65,7 +72,8 @@ func (f *serviceFlags) dry(cmd *cobra.Command, service bench.Service) error {
 		fmt.Fprintf(table, "node %d\t%s\t%s\t%s\n", server.Node, server.Address, server.Program, role)
 		for _, c := range [][2]string{{"kill", service.Kill}, {"stop", service.Stop}, {"start", service.Start}} {
 			if c[1] != "" {
-				fmt.Fprintf(table, "  %s\t%s\n", c[0], bench.ServiceCommand(c[1], server.Address, server.Node))
+				command := bench.ServiceCommand(c[1], server.Address, server.Node)
+				fmt.Fprintf(table, "  %s\t%s\n", c[0], f.redactor().Text(command))
 			}
 		}
 	}

@@ -40,7 +40,8 @@ func (r *courseRun) Record(a *experiment.Arm) {
 		Marks: []result.Mark{}, Leaderless: []result.Gap{}, Steps: []result.Step{},
 	}
 	for _, s := range c.segments {
-		segment, faults := segmentOf(o, s, a.Clock)
+		segment, faults, noise := segmentOf(o, s, a.Clock)
+		a.Noise += noise
 		course.Segments = append(course.Segments, segment)
 		for _, fault := range faults {
 			a.Invalid = append(a.Invalid, fmt.Sprintf("run %d, segment %s: %s", r.Number, s.name, fault))
@@ -68,7 +69,9 @@ func (r *courseRun) Record(a *experiment.Arm) {
 
 // segmentOf sums a part of the course up. The conditions of a steady phase hold for the controls. In the others the
 // rate may not be achieved; but what is slow must not be the generator: see DisturbedFaults.
-func segmentOf(o observe.Observations, s segmentRecord, arm observe.Clock) (segment result.Segment, faults []string) {
+func segmentOf(
+	o observe.Observations, s segmentRecord, arm observe.Clock,
+) (segment result.Segment, faults []string, noise int) {
 	stats := loadgen.StatsOf(o.Entries, s.from, s.to)
 	gap := o.Outage(s.from, s.to)
 	segment = result.Segment{
@@ -78,12 +81,13 @@ func segmentOf(o observe.Observations, s segmentRecord, arm observe.Clock) (segm
 		OK:    stats.OK, Failed: stats.Failed, Unknown: stats.Unknown, Shed: stats.Shed,
 	}
 	if s.name == segmentBefore {
-		return segment, nil // it is the steady phase, and judged there
+		return segment, nil, 0 // it is the steady phase, and judged there
 	}
 	if !s.control {
-		return segment, observe.DisturbedFaults(&stats)
+		faults = observe.DisturbedFaults(&stats)
+		return segment, faults, len(faults) - len(observe.BrokenFaults(&stats))
 	}
-	return segment, stats.Invalid()
+	return segment, stats.Invalid(), len(stats.Disturbed())
 }
 
 func stepOf(o observe.Observations, s stepRecord, gaps []observe.Gap, arm observe.Clock) result.Step {

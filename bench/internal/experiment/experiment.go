@@ -158,6 +158,8 @@ type Arm struct {
 
 	// Invalid, Warnings and Unsafe are what the result says about the arm, a sentence each.
 	Invalid, Warnings, Unsafe []string
+	// Noise counts the reasons in Invalid that a quieter machine would avoid, such as a late generator or wire.
+	Noise int
 }
 
 // NewArm returns an arm without runs.

@@ -24,6 +24,7 @@ type Steady struct {
 	acked      float64
 	Runs       []result.SteadyRun
 	notes      []string
+	Noise      int  // how many of the notes are about the generator, not about the servers
 	Moves      bool // the rate changes: no drift is looked for
 }
 
@@ -42,6 +43,7 @@ func (s *Steady) Add(run int, entries []loadgen.Entry, from, to time.Duration, s
 	for _, reason := range one.Invalid() {
 		s.notes = append(s.notes, fmt.Sprintf("run %d: %s", run, reason))
 	}
+	s.Noise += len(one.Disturbed())
 	if drift := DriftOf(entries, from, to); drift != "" && !s.Moves {
 		s.notes = append(s.notes, fmt.Sprintf("run %d: the steady phase was not steady: %s", run, drift))
 	}

@@ -63,6 +63,7 @@ func (a *record) take(r *Run, p Procedure, ops *result.OpsWriter) error {
 		a.Chains = append(a.Chains, row)
 	}
 	a.Invalid = append(a.Invalid, r.Invalid...)
+	a.Noise += len(r.wireLate)
 	a.Warnings = append(a.Warnings, r.Warnings...)
 	a.Unsafe = append(a.Unsafe, r.unsafe...)
 	return a.writeOps(r, p, ops)
@@ -74,6 +75,7 @@ func (c *Clusters) Summarise(arm *experiment.Arm, sum *result.Arm) {
 	a := c.records[arm]
 	steady, invalid := a.steady.Summary()
 	sum.Steady, arm.Invalid = steady, append(arm.Invalid, invalid...)
+	arm.Noise += a.steady.Noise
 	sum.Wire, sum.SteadySteps = a.wire.perCommit(), a.steps
 	if a.runs > 1 {
 		sum.SteadyRuns = a.steady.Runs

@@ -50,9 +50,17 @@ func (r *search) Record(a *experiment.Arm) {
 			why = fmt.Sprintf("the first rate, %s, was not held: %s", scenario.Rate(*run.NextPerS), run.Why)
 		}
 		sums.invalid = append(sums.invalid, fmt.Sprintf("run %d: %s", r.Number, why))
+		if run.Bound == result.BoundGenerator {
+			a.Noise++
+		}
 	}
 	sums.runs = append(sums.runs, run)
 	sums.invalid = append(sums.invalid, shareFaults(r.Number, r.points)...)
+	for _, p := range lastAttempts(r.points) {
+		if p.outcome == result.OutcomeInvalid {
+			a.Noise += len(p.why)
+		}
+	}
 }
 
 // whyNotHeld returns the reasons of the last attempt at a rate that says what bounded the search: a late generator when
@@ -73,12 +81,7 @@ func whyNotHeld(points []*heldPoint, number int, bound string) (why string) {
 // shareFaults says which shares of the knee have no figures to publish: the last attempt of each must hold the
 // conditions of a steady phase. That p99 is above the limit there is a finding, and no fault.
 func shareFaults(run int, points []*heldPoint) (faults []string) {
-	last := map[float64]*heldPoint{}
-	for _, p := range points {
-		if p.phase == result.SaturationShare && p.outcome != "" {
-			last[p.share] = p
-		}
-	}
+	last := lastAttempts(points)
 	for _, share := range slices.Sorted(maps.Keys(last)) {
 		p := last[share]
 		reasons := p.why
@@ -90,6 +93,17 @@ func shareFaults(run int, points []*heldPoint) (faults []string) {
 		}
 	}
 	return faults
+}
+
+// lastAttempts returns the last finished attempt at each share of the knee.
+func lastAttempts(points []*heldPoint) map[float64]*heldPoint {
+	last := map[float64]*heldPoint{}
+	for _, p := range points {
+		if p.phase == result.SaturationShare && p.outcome != "" {
+			last[p.share] = p
+		}
+	}
+	return last
 }
 
 func rowOf(a *experiment.Arm, run int, p *heldPoint) result.SaturationRow {

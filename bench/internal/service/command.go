@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/shell"
+	"github.com/raftmark/raftmark/internal/redact"
 )
 
 // Bounds of a command.
@@ -35,36 +36,47 @@ func Command(text, address string, node uint64) (command string, env []string) {
 	return strings.NewReplacer(pairs...).Replace(text), env
 }
 
-// runCommand runs a command and returns the beginning of what it prints. It has no terminal: who asks for a password
-// there is told at once that there is none.
+// runCommand runs a command and returns the beginning of its standard output. The command has no terminal, so a
+// password prompt fails at once. An error quotes the command and both outputs, redacted by r.
 //
-// Note: the output goes to a file, not to a pipe. A server that the command leaves behind may hold it open for ever.
-func runCommand(ctx context.Context, command string, env []string) (string, error) {
-	output, err := os.CreateTemp("", "raftmark-command-*")
-	if err != nil {
-		return "", fmt.Errorf("make a file for the output of a command: %w", err)
-	}
-	defer func() { _ = output.Close() }()
-	if err := os.Remove(output.Name()); err != nil {
-		return "", fmt.Errorf("make a file for the output of a command: %w", err)
+// Note: the output goes to files, not to pipes. A server that the command leaves behind may hold them open for ever.
+func runCommand(ctx context.Context, r redact.Redactor, command string, env []string) (string, error) {
+	var outputs [2]*os.File
+	for i := range outputs {
+		file, err := os.CreateTemp("", "raftmark-command-*")
+		if err == nil {
+			defer func() { _ = file.Close() }()
+			err = os.Remove(file.Name())
+		}
+		if err != nil {
+			return "", fmt.Errorf("make a file for the output of a command: %w", err)
+		}
+		outputs[i] = file
 	}
 	ctx, cancel := context.WithTimeoutCause(ctx, commandMax, fmt.Errorf("it took more than %v", commandMax))
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "sh", "-c", command)
 	cmd.Env = append(os.Environ(), env...)
-	cmd.Stdout, cmd.Stderr = output, output
+	cmd.Stdout, cmd.Stderr = outputs[0], outputs[1]
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
-	err = cmd.Run()
-	text, readErr := io.ReadAll(io.NewSectionReader(output, 0, outputBytesMax))
-	said := string(bytes.TrimSpace(text))
-	switch {
-	case err != nil && ctx.Err() != nil:
-		return said, fmt.Errorf("%s: %w", command, context.Cause(ctx))
-	case err != nil && said != "":
-		return said, fmt.Errorf("%s: %w: %s", command, err, strings.Join(strings.Fields(said), " "))
-	case err != nil:
-		return said, fmt.Errorf("%s: %w", command, err)
+	err := cmd.Run()
+	stdout, readErr := io.ReadAll(io.NewSectionReader(outputs[0], 0, outputBytesMax))
+	if err == nil {
+		return string(bytes.TrimSpace(stdout)), readErr
 	}
-	return said, readErr
+	if ctx.Err() != nil {
+		return "", fmt.Errorf("%s: %w", r.Text(command), context.Cause(ctx))
+	}
+	stderr, _ := io.ReadAll(io.NewSectionReader(outputs[1], 0, outputBytesMax)) // the command's failure matters more
+	if said := strings.Fields(r.Text(string(stdout)) + " " + r.Text(string(stderr))); len(said) > 0 {
+		err = fmt.Errorf("%w: %s", err, strings.Join(said, " "))
+	}
+	return "", fmt.Errorf("%s: %w", r.Text(command), err)
+}
+
+// Redactor returns a redactor that knows the service's password, the secrets in its commands, and those in the
+// environment.
+func Redactor(o Options) redact.Redactor {
+	return redact.New(o.Password).WithEnvironment(os.Environ()).WithCommands(o.Kill, o.Stop, o.Start, o.LeaderOf)
 }

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/raftmark/raftmark/internal/redact"
 )
 
 // What is put into a command reaches the program as it is, whatever it is made of; the rest is the user's.
@@ -34,7 +36,7 @@ func TestCommandWithinQuotes(t *testing.T) {
 // A command has returned when its shell has, although a server that it started still holds its output.
 func TestCommandLeavesAServerBehind(t *testing.T) {
 	began := time.Now()
-	out, err := runCommand(t.Context(), "sleep 60 & echo $!", nil)
+	out, err := runCommand(t.Context(), redact.New(), "sleep 60 & echo $!", nil)
 	if took := time.Since(began); err != nil || took > 30*time.Second {
 		t.Errorf("got %v after %v, want it at once", err, took)
 	}
@@ -44,8 +46,16 @@ func TestCommandLeavesAServerBehind(t *testing.T) {
 }
 
 func TestCommandSaysWhatWentWrong(t *testing.T) {
-	_, err := runCommand(t.Context(), "echo no such; echo unit >&2; exit 5", nil)
+	_, err := runCommand(t.Context(), redact.New(), "echo no such; echo unit >&2; exit 5", nil)
 	if err == nil || !strings.HasSuffix(err.Error(), "exit status 5: no such unit") {
+		t.Errorf("got %v", err)
+	}
+}
+
+func TestFailedCommandRevealsNoSecret(t *testing.T) {
+	o := Options{Password: "known", Kill: "f() { echo known $2 >&2; exit 1; }; f -a hunter2"}
+	_, err := runCommand(t.Context(), Redactor(o), o.Kill, nil)
+	if err == nil || !strings.HasSuffix(err.Error(), "f -a REDACTED: exit status 1: REDACTED REDACTED") {
 		t.Errorf("got %v", err)
 	}
 }

@@ -21,8 +21,8 @@ type Options struct {
 	Stop string
 	// Start starts a server that was ended. Required with Kill or Stop.
 	Start string
-	// LeaderOf prints who leads: an address, a host and a port, or a number from 1; nothing when nobody does. Default:
-	// each server is asked for its ROLE.
+	// LeaderOf prints the leader on standard output: an address, a host and a port, or a number from 1; nothing if there
+	// is none. Default: each server is asked for its ROLE.
 	LeaderOf string
 	// User and Password are given to each server. Default: none.
 	User     string

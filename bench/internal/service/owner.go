@@ -28,7 +28,7 @@ func (s *Servers) askOwner(ctx context.Context) (uint64, error) {
 	if last.at != 0 && s.clock.Now()-last.at < wordEvery {
 		return last.leader, last.err
 	}
-	said, err := runCommand(ctx, s.opts.LeaderOf, nil)
+	said, err := runCommand(ctx, s.redactor, s.opts.LeaderOf, nil)
 	now := word{err: err}
 	if err == nil {
 		now.leader, now.err = s.opts.named(ctx, said)
@@ -66,8 +66,8 @@ func (o Options) named(ctx context.Context, said string) (uint64, error) {
 			}
 		}
 	}
-	return 0, fmt.Errorf("the command that says who leads printed %.80q: want one of %s, or its number", said,
-		strings.Join(o.Targets, ", "))
+	return 0, fmt.Errorf("the command that says who leads printed %.80q: want one of %s, or its number",
+		Redactor(o).Text(said), strings.Join(o.Targets, ", "))
 }
 
 // resolved returns an address with each of the numbers that its host has; nothing when it has none.

@@ -4,12 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/await"
 	"github.com/raftmark/raftmark/internal/clock"
+	"github.com/raftmark/raftmark/internal/redact"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/loadgen/resp"
 )
@@ -25,12 +27,15 @@ type Servers struct {
 	clock clock.Clock
 	asked []*resp.Server
 
-	mu     sync.Mutex
-	ended  []bool // by us, and not started again
-	leader uint64 // who was seen to lead last; 0 is nobody yet
-	term   uint64
-	word   word // of the owner's command
-	found  []Found
+	redactor redact.Redactor
+
+	mu      sync.Mutex
+	ended   []bool        // by us, and not started again
+	started time.Duration // when the last start command returned; 0 if none ran
+	leader  uint64        // who was seen to lead last; 0 is nobody yet
+	term    uint64
+	word    word // of the owner's command
+	found   []Found
 }
 
 var _ Cluster = (*Servers)(nil)
@@ -48,7 +53,7 @@ func Open(ctx context.Context, o Options) (*Servers, error) {
 	if err := o.Validate(); err != nil {
 		return nil, err
 	}
-	s := &Servers{opts: o, clock: clock.New(), ended: make([]bool, len(o.Targets))}
+	s := &Servers{opts: o, clock: clock.New(), ended: make([]bool, len(o.Targets)), redactor: Redactor(o)}
 	for _, target := range o.Targets {
 		s.asked = append(s.asked, resp.NewServer(target, resp.Options{User: o.User, Password: o.Password}))
 	}
@@ -246,13 +251,16 @@ func (s *Servers) Stop(ctx context.Context, node uint64) (commanded, gone time.D
 // KillAll ends all servers at once.
 func (s *Servers) KillAll(ctx context.Context) (commanded, gone time.Duration, err error) {
 	commanded = s.clock.Now()
-	err = s.each(func(node uint64) error {
-		_, _, err := s.Kill(ctx, node)
+	instants := make([]time.Duration, len(s.asked))
+	err = s.each(func(node uint64) (err error) {
+		_, instants[node-1], err = s.Kill(ctx, node)
 		return err
 	})
-	return commanded, s.clock.Now(), err
+	return commanded, slices.Max(instants), err
 }
 
+// end runs a command that ends a server. It watches the server meanwhile, because the command may return long after the
+// server is gone, even after the failover.
 func (s *Servers) end(ctx context.Context, command string, node uint64) (commanded, gone time.Duration, err error) {
 	server := s.asked[node-1]
 	if _, err := server.Role(ctx); err != nil && !server.Alive(ctx) { // it connects
@@ -261,19 +269,31 @@ func (s *Servers) end(ctx context.Context, command string, node uint64) (command
 	s.setEnded(node, true)
 	ctx = context.WithoutCancel(ctx) // seen through: one that is about to end would still tell Start that it runs
 	commanded = s.clock.Now()
-	if err := s.run(ctx, command, node); err != nil {
+	watching, stop := context.WithCancel(ctx)
+	defer stop()
+	ended := make(chan time.Duration, 1)
+	go func() {
+		defer close(ended)
+		for await.Pause(watching, time.Millisecond) == nil {
+			// The instant of the request: a host that has vanished is noticed only at the timeout.
+			if asked := s.clock.Now(); !server.Alive(ctx) {
+				ended <- asked
+				return
+			}
+		}
+	}()
+	if err = s.run(ctx, command, node); err != nil {
+		stop()
+	}
+	defer time.AfterFunc(goneWithin, stop).Stop()
+	gone, ok := <-ended
+	if err == nil && !ok {
+		err = fmt.Errorf("%s still answers after the command that ends it", s.opts.called(node))
+	}
+	if err != nil {
 		return 0, 0, err
 	}
-	returned := s.clock.Now()
-	for server.Alive(ctx) {
-		if s.clock.Now()-returned > goneWithin {
-			return 0, 0, fmt.Errorf("%s still answers after the command that ends it", s.opts.called(node))
-		}
-		if err := await.Pause(ctx, time.Millisecond); err != nil {
-			return 0, 0, err
-		}
-	}
-	return commanded, s.clock.Now(), nil
+	return commanded, gone, nil
 }
 
 // Restart starts a server that was ended, unless somebody else did, and returns when the command has.
@@ -282,6 +302,9 @@ func (s *Servers) Restart(ctx context.Context, node uint64) error {
 		if err := s.run(ctx, s.opts.Start, node); err != nil {
 			return err
 		}
+		s.mu.Lock()
+		s.started = s.clock.Now()
+		s.mu.Unlock()
 	}
 	s.setEnded(node, false)
 	return nil
@@ -302,6 +325,28 @@ func (s *Servers) Release() error {
 		}
 		return s.Restart(ctx, node)
 	})
+}
+
+// upWithin is how long after its start command a server may take to answer before it is reported as down.
+const upWithin = 10 * time.Second
+
+// Down names the servers that do not answer, whatever the cause: a start command may have had no effect, and a kill
+// command may have hit another server too. It waits for a server that has just been started.
+func (s *Servers) Down(ctx context.Context) (down []string) {
+	s.mu.Lock()
+	started := s.started
+	s.mu.Unlock()
+	for {
+		down = nil
+		for i, state := range s.ask(ctx) {
+			if !state.answers {
+				down = append(down, s.opts.called(uint64(i+1)))
+			}
+		}
+		if len(down) == 0 || started == 0 || s.clock.Now()-started > upWithin || await.Pause(ctx, await.Every) != nil {
+			return down
+		}
+	}
 }
 
 // AwaitCaughtUp returns when all servers serve.
@@ -327,7 +372,7 @@ func (s *Servers) each(do func(node uint64) error) error {
 
 func (s *Servers) run(ctx context.Context, command string, node uint64) error {
 	command, env := Command(command, s.opts.Targets[node-1], node)
-	_, err := runCommand(ctx, command, env)
+	_, err := runCommand(ctx, s.redactor, command, env)
 	return err
 }
 

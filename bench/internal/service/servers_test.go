@@ -5,8 +5,10 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync/atomic"
+	"syscall"
 	"testing"
 	"time"
 
@@ -104,6 +106,7 @@ func TestOwnerSaysWhoLeads(t *testing.T) {
 	for said, want := range map[string]string{
 		"echo 2": "1, 2 leads in 1", "echo " + o.Targets[1]: "1, 2 leads in 1",
 		"echo " + host + "; echo " + port: "1, 2 leads in 1", "echo localhost " + port: "1, 2 leads in 1",
+		"echo a warning >&2; echo 2": "1, 2 leads in 1",
 	} {
 		o.LeaderOf = said
 		s, err := Open(t.Context(), o)
@@ -176,5 +179,48 @@ func TestRelease(t *testing.T) {
 	}
 	if started, _ := filepath.Glob(dir + "/started-*"); len(started) != 1 || filepath.Base(started[0]) != "started-2" {
 		t.Errorf("got %q, want only node 2 to be started", started)
+	}
+}
+
+// The fault is dated by the end of the connection, although the command returns later. A server that is down at the end
+// is named, although the benchmark did not mean to kill it.
+func TestSlowKillCommandThatHitsTwoServers(t *testing.T) {
+	o, _ := roles(t, master)
+	var victims []*resptest.Server
+	for range 2 {
+		server, err := resptest.Start()
+		if err != nil {
+			t.Fatal(err)
+		}
+		server.Answer(func(resptest.Request) []byte { return []byte(replica) })
+		o.Targets, victims = append(o.Targets, server.Addr()), append(victims, server)
+	}
+	fifo := filepath.Join(t.TempDir(), "fifo")
+	if err := syscall.Mkfifo(fifo, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	o.Kill, o.Start = "cat "+fifo, "true"
+	s, err := Open(t.Context(), o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close()
+	if down := s.Down(t.Context()); len(down) > 0 {
+		t.Errorf("got %q down before the fault", down)
+	}
+	returns := make(chan time.Duration, 1)
+	go func() {
+		command, _ := os.OpenFile(fifo, os.O_WRONLY, 0) // it blocks until the command runs
+		defer command.Close()
+		_ = errors.Join(victims[0].Close(), victims[1].Close())
+		_ = await.Pause(t.Context(), time.Second) // the command's delay
+		returns <- s.Now()
+	}()
+	_, gone, err := s.Kill(t.Context(), 2)
+	if returned := <-returns; err != nil || gone >= returned {
+		t.Errorf("got %v, gone at %v; want it before the command returned at %v", err, gone, returned)
+	}
+	if down := s.Down(t.Context()); !slices.Equal(down, []string{o.called(2), o.called(3)}) {
+		t.Errorf("got %q down, want nodes 2 and 3", down)
 	}
 }

@@ -231,6 +231,7 @@ func (x *record) summary() (*result.Exchange, []string) {
 				*lag > bound/2 {
 				faults = append(faults, fmt.Sprintf("%s: heartbeats were sent late, by %.1f ms at p99: what they took says "+
 					"nothing about a bound of %.1f ms", p, *lag/1000, bound/1000))
+				x.arm.Noise++
 			}
 		default:
 			cost := x.connections(p.connect, by)
@@ -242,7 +243,9 @@ func (x *record) summary() (*result.Exchange, []string) {
 		return cmp.Or(cmp.Compare(a.Mode, b.Mode), cmp.Compare(a.InFlight*modeScale(a.Mode), b.InFlight*modeScale(b.Mode)),
 			cmp.Compare(a.SizeBytes, b.SizeBytes))
 	})
-	return s, append(faults, x.disturbed(out)...)
+	noise := x.disturbed(out)
+	x.arm.Noise += len(noise)
+	return s, append(faults, noise...)
 }
 
 // modeScale leaves the windows of streams, which follow from the sizes, out of the order.

@@ -4,6 +4,7 @@ import (
 	"math"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -268,4 +269,24 @@ func ksUniform(sample []float64) (d float64) {
 		d = max(d, float64(i+1)/n-x, x-float64(i)/n)
 	}
 	return d
+}
+
+// Clients are served again only because the benchmark restarts the old leader at 2 s.
+func TestTrialWithoutAFailover(t *testing.T) {
+	trial := kill()
+	trial.silent, trial.gaveUp = true, true
+	entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
+		if e.Kind = loadgen.Set; e.Intended >= 1000*ms && e.Intended < 2100*ms {
+			e.Done = 2100 * ms
+		}
+	})
+	row, odd := assess(observe.New(entries, nil, calm), trial, observe.Clock{})
+	if row.NoFailoverMs != 1000 || !odd.invalid || !strings.HasPrefix(odd.text, "no failover within 1 s") {
+		t.Errorf("got %v ms, %+v", row.NoFailoverMs, odd)
+	}
+	// If clients were served, a leader command with a stale answer does not make it a lower bound.
+	row, odd = assess(observe.New(benchtest.Ops(0, 3000*ms, outageUntilServed), nil, calm), trial, observe.Clock{})
+	if row.NoFailoverMs != 0 || odd.invalid {
+		t.Errorf("got %v ms, %+v for a service that came back by itself", row.NoFailoverMs, odd)
+	}
 }

@@ -33,6 +33,7 @@ type trialRecord struct {
 	note     string // what was drawn for it
 	silent   bool   // the nodes tell no events
 	seen     int    // changes of the leader, of silent nodes
+	gaveUp   bool   // no new leader answered within trial.recover
 }
 
 func (t *trialRecord) traits() fault.Traits { return fault.Of(t.kind) }
@@ -103,8 +104,37 @@ func assess(o observe.Observations, t trialRecord, arm observe.Clock) (row resul
 	if t.silent {
 		row.Terms = t.seen
 	}
+	if row.NoFailoverMs = t.noFailoverMs(o); row.NoFailoverMs > 0 {
+		text := fmt.Sprintf("%s (a lower bound: the benchmark then undid the fault)",
+			result.NoFailover{WithinMs: row.NoFailoverMs})
+		if out.Open {
+			text = neverServed + "; " + text
+		}
+		return row, anomaly{text, true}
+	}
 	return row, oddity(t, out, e, row.Terms, first, recovered)
 }
+
+// noFailoverMs returns how long the trial waited in vain for a failover, or 0. Clients decide: if their writes were
+// acknowledged in the second half of the wait, the service was available, whichever server it named as its leader.
+// Reads do not count, since replicas may serve them, unless the load has no writes.
+func (t *trialRecord) noFailoverMs(o observe.Observations) float64 {
+	if !t.gaveUp || t.heal == observe.Never {
+		return 0
+	}
+	half := (t.inject + t.heal) / 2
+	served := observe.FirstOf(o.Writes, half, t.heal)
+	if len(o.Writes) == 0 {
+		served = o.FirstAck(half, t.heal)
+	}
+	if served != observe.Never {
+		return 0
+	}
+	return observe.Milliseconds(t.heal - t.inject)
+}
+
+// neverServed is matched as text by the readers of stored results.
+const neverServed = "no acknowledgement until its end: the outage is a lower bound"
 
 // overWhenHealed says whether the trial's recovery is counted from its healing: clients were served all the time, or
 // now and then.
@@ -117,7 +147,7 @@ func oddity(t trialRecord, out observe.Gap, e observe.Election, terms int, first
 	traits := t.traits()
 	switch {
 	case out.Open:
-		return anomaly{"no acknowledgement until its end: the outage is a lower bound", true}
+		return anomaly{neverServed, true}
 	case traits.Election == fault.ElectionSure && !traits.All && t.silent && terms == 0:
 		return anomaly{"no other server was seen to lead: the old leader came back first", false}
 	case traits.Election == fault.ElectionSure && e.Commit == observe.Never && !t.silent:
@@ -263,6 +293,7 @@ func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) {
 	sum.Faults = k.faults(arm)
 	late, warnings := lateness(k.arms[arm].late, len(arm.Trials))
 	arm.Invalid, arm.Warnings = append(arm.Invalid, late...), append(warnings, arm.Warnings...)
+	arm.Noise += len(late)
 }
 
 // faults sums the trials up by kind, in the order of the scenario.
@@ -293,6 +324,9 @@ func (k *Kind) faults(a *experiment.Arm) []result.FaultSummary {
 		}
 		for _, name := range result.PhaseNames() {
 			f.PhasesMs[name] = observe.QuantilesOf(byPhase[name])
+		}
+		for _, t := range a.Trials {
+			f.Censor(t)
 		}
 		if under := k.arms[a].under[plan.Kind]; under != nil {
 			f.Under, f.UnderStagesUs = under.Sums(), observe.StageQuantiles(a.Stages, a.Followers, plan.Kind)

@@ -192,7 +192,7 @@ func (r *trials) watch(ctx context.Context, t *trialRecord) error {
 		return await.Pause(ctx, time.Duration(r.Scenario.Trial.Watch)-(r.Clock.Now()-t.inject))
 	}
 	if t.node != 0 {
-		_, err := await.Until(ctx, time.Duration(r.Scenario.Trial.Recover), func() bool {
+		tookOver, err := await.Until(ctx, time.Duration(r.Scenario.Trial.Recover), func() bool {
 			asked := r.Clock.Now()
 			leader, ok := run.LeaderOf(r.lookBriefly(ctx, t))
 			switch {
@@ -208,6 +208,7 @@ func (r *trials) watch(ctx context.Context, t *trialRecord) error {
 		if err != nil {
 			return err
 		}
+		t.gaveUp = !tookOver
 	}
 	return await.Pause(ctx, time.Duration(r.Scenario.Trial.Watch))
 }
