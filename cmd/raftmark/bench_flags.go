@@ -38,7 +38,7 @@ func (f *benchFlags) scenario(cmd *cobra.Command, name string) (bench.Scenario, 
 func (f *benchFlags) options(s bench.Scenario) bench.Options {
 	return bench.Options{
 		Scenario: s, Dir: outputDir(f.out, s.Name), Hosts: f.hosts, LoadHost: f.loadHost, SSH: f.ssh, Kubectl: f.kubectl,
-		Service: f.measured,
+		Service: f.measured, HostPrograms: f.hostPrograms,
 	}
 }
 
