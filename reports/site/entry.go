@@ -128,6 +128,9 @@ func add(site, dir, name string, o Options) error {
 	if _, err := openSound(fresh); err != nil {
 		return err
 	}
+	if _, err := result.Redact(fresh); err != nil {
+		return err
+	}
 	if o.Histories {
 		if err := copyHistories(dir, fresh, o.Pack || o.Thin); err != nil {
 			return err
@@ -141,8 +144,8 @@ func add(site, dir, name string, o Options) error {
 	return os.Rename(fresh, to)
 }
 
-// sameResult says whether the site has the result already, and refuses another one of its name.
-func sameResult(dir, to string) (bool, error) {
+// sameFiles says whether the site has the result already, and refuses another one of its name.
+func sameFiles(dir, to string) (bool, error) {
 	there, err := os.Stat(to)
 	if errors.Is(err, fs.ErrNotExist) {
 		return false, nil

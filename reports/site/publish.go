@@ -60,6 +60,9 @@ func Publish(out string, dirs []string, o Options) (*Published, error) {
 		}
 	}
 	entries, err := read(out)
+	if err == nil {
+		err = redactEntries(out, entries)
+	}
 	if err != nil {
 		return nil, err
 	}
