@@ -151,6 +151,15 @@ func (c *Comparison) finish() (*Comparison, error) {
 
 // judge warns of a result that does not hold.
 func (c *Comparison) judge(r *result.Result) {
+	for i := range r.Summary.Arms {
+		for _, f := range r.Summary.Arms[i].Faults {
+			if f.NoFailover != nil {
+				line := fmt.Sprintf("%s, %s: %s after %s in %d of %d trials, so its outages are not compared",
+					filepath.Base(r.Dir), r.Summary.Arms[i].Name, f.NoFailover, f.Kind, f.NoFailover.Trials, f.Trials)
+				c.Doubtful, c.Warnings, c.unsound = append(c.Doubtful, line), append(c.Warnings, line), append(c.unsound, line)
+			}
+		}
+	}
 	line := fmt.Sprintf("%s is %s", filepath.Base(r.Dir), r.Summary.Verdict)
 	switch r.Summary.Verdict {
 	case result.VerdictOK:

@@ -44,7 +44,7 @@ func metricsOf(r *result.Result, arm *result.Arm) []metric {
 		var outages, leaderless []float64
 		trials := 0
 		for i := range r.Trials {
-			if t := &r.Trials[i]; t.Arm == arm.Name && t.Kind == f.Kind {
+			if t := &r.Trials[i]; t.Arm == arm.Name && t.Kind == f.Kind && f.NoFailover == nil { // see judge
 				trials++
 				outages = appendPositive(outages, t.OutageMs)
 				leaderless = appendPositive(leaderless, t.LeaderlessMs)
