@@ -35,7 +35,7 @@ func withText(t *testing.T, option, text string) string {
 	r.Summary.Verdict, r.Summary.Arms[0].Validity = result.VerdictInvalid, []string{"ended early: wrong " + text}
 	w := newWriter(t)
 	if err := errors.Join(w.WriteManifest(r.Manifest), w.WriteScenario([]byte("description: "+text+"\nnodes: 3\n")),
-		w.WriteSummary(r.Summary), w.Close()); err != nil {
+		w.WriteTrials(r.Trials), w.WriteSummary(r.Summary), w.Close()); err != nil {
 		t.Fatal(err)
 	}
 	return w.Dir()

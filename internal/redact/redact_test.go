@@ -56,7 +56,8 @@ func TestKnownSecrets(t *testing.T) {
 			t.Errorf("got %s, want %s", got, want)
 		}
 	}
-	if got := r.Args([]string{"x", "--password", "y z", "abc"}); !slices.Equal(got, []string{"x", "--password", Mask, Mask}) {
+	args := []string{"x", "--password", "y z", "abc"}
+	if got := r.Args(args); !slices.Equal(got, []string{"x", "--password", Mask, Mask}) {
 		t.Errorf("got %q", got)
 	}
 	if err := r.Error(fmt.Errorf("abc: %w", io.EOF)); !errors.Is(err, io.EOF) || err.Error() != "REDACTED: EOF" {

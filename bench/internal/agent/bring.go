@@ -117,8 +117,8 @@ const (
 		`case $1 in */"$u") [ -O "$1" ] && [ ! -L "$1" ];; esac && t=$(mktemp "$1/part-XXXXXX") && rm -f "$t"; } ` +
 		`2>/dev/null; executable() { t=$(mktemp "$1/part-XXXXXX") && echo exit >"$t" && chmod 700 "$t" && "$t"; r=$?; ` +
 		`rm -f "$t"; return $r; } 2>/dev/null; `
-	scriptData = `w=${w:-$RAFTMARK_AGENT_DIR}; if [ -z "$w" ]; then for d in "$c" "${TMPDIR:-/var/tmp}/$u" "/tmp/$u"; do ` +
-		`writable "$d" && w=$d && break; done; fi; `
+	scriptData = `w=${w:-$RAFTMARK_AGENT_DIR}; if [ -z "$w" ]; then ` +
+		`for d in "$c" "${TMPDIR:-/var/tmp}/$u" "/tmp/$u"; do writable "$d" && w=$d && break; done; fi; `
 	// An ssh command does not get the PATH of a login.
 	scriptInstalled = `if [ -z "$h" ]; then p=$(PATH=$PATH:/usr/local/bin:$HOME/.local/bin:$HOME/go/bin; ` +
 		`command -v raftmark); echo "` + installed + ` $s: $([ -z "$p" ] || "$p" version </dev/null)"; ` +

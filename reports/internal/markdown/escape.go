@@ -12,7 +12,7 @@ var (
 	// blockStart is the start of a heading, a quotation, a list item or a rule. Its last character is escaped.
 	blockStart = regexp.MustCompile(`^(?:[#>]|[-+](?: |$)|--|\d{1,9}[.)](?: |$))`)
 	// inline matches each character of inline markup.
-	inline = regexp.MustCompile("[<*_\\[\\]\\\\`~$]|&#?\\w+;")
+	inline = regexp.MustCompile("[<*_\\[\\\\`~$]|\\]\\(|&#?\\w+;")
 	// inlineInCell leaves alone what tables often contain and is harmless: intervals, "<1" and snake_case.
 	inlineInCell = regexp.MustCompile("[*\\\\`~$]|&#?\\w+;|<[A-Za-z/!?]|<[^ <>*\\\\`~$&\\]]*@|\\][(\\[]|\\b_+|_+\\b")
 	escaped      = strings.NewReplacer("<", "&lt;", "&", "&amp;", "*", `\*`, "_", `\_`, "[", `\[`, "]", `\]`, `\`, `\\`,

@@ -12,7 +12,7 @@ func TestTextStaysText(t *testing.T) {
 		{"~~a~~ *b* _c_ &amp;", `\~\~a\~\~ \*b\* \_c\_ &amp;amp;`, `\~\~a\~\~ \*b\* \_c\_ &amp;amp;`},
 		{"`<b>``x``", "\\`&lt;b>\\`\\`x\\`\\`", "\\`&lt;b>\\`\\`x\\`\\`"},
 		{"run `a <b>` and `c`.", "run `a <b>` and `c`.", "run `a <b>` and `c`."},
-		{"~ [1, 2] <1 a_b", `~ \[1, 2\] &lt;1 a\_b`, "~ [1, 2] <1 a_b"},
+		{"~ [1, 2] <1 a_b", `~ \[1, 2] &lt;1 a\_b`, "~ [1, 2] <1 a_b"},
 	} {
 		if got := Text(c.text, func(s string) string { return s }); got != c.want {
 			t.Errorf("Text(%q) = %q, want %q", c.text, got, c.want)
