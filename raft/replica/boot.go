@@ -21,8 +21,8 @@ func (r *Replica) boot(cfg raft.Config) (booted, error) {
 		return booted{}, fmt.Errorf("load the log: %w", err)
 	}
 	if begins := (raft.Snapshot{Configuration: cfg.Bootstrap}); state.Changes(begins) {
-		// From here on a start with another Bootstrap, or none, is a start of the same member: a vote counts where it
-		// was given.
+		// A log that stores the initial configuration makes the Bootstrap of later starts irrelevant. A log may also
+		// ignore this call: its owner then passes the same Bootstrap at every start.
 		if err = r.log.Compact(begins); err == nil {
 			state, err = r.log.Load()
 		}
@@ -53,7 +53,8 @@ func (r *Replica) boot(cfg raft.Config) (booted, error) {
 	if err := s.run(r.log); err != nil {
 		return booted{}, fmt.Errorf("read the log: %w", err)
 	}
-	if state.Configuration.IsZero() && len(s.configurations) == 0 && state.HardState.Vote == cfg.ID {
+	noMembers := cfg.Bootstrap.IsZero() && state.Configuration.IsZero() && len(s.configurations) == 0
+	if noMembers && state.HardState.Vote == cfg.ID {
 		return booted{}, fmt.Errorf("boot: %w: server %d stood for election in term %d, and its log has no members",
 			ErrNoMembers, cfg.ID, state.HardState.Term)
 	}

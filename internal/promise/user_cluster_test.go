@@ -1,0 +1,201 @@
+package promise_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/raft/replica"
+)
+
+// userCluster runs replicas on the ports of user_ports_test.go. Like them, it compiles and passes at e8195fe.
+type userCluster struct {
+	t        *testing.T
+	founders []raft.NodeID
+	network  userNetwork
+	disks    map[raft.NodeID]*userDisk
+	machines map[raft.NodeID]*userMachine
+	running  map[raft.NodeID]*replica.Replica
+	written  []string // the acknowledged commands
+}
+
+func startUserCluster(t *testing.T, founders ...raft.NodeID) *userCluster {
+	c := &userCluster{
+		t: t, founders: founders, disks: map[raft.NodeID]*userDisk{}, machines: map[raft.NodeID]*userMachine{},
+		running: map[raft.NodeID]*replica.Replica{},
+	}
+	t.Cleanup(func() {
+		for id := range c.running {
+			c.stop(id)
+		}
+	})
+	for _, id := range founders {
+		c.start(id)
+	}
+	return c
+}
+
+// start passes the same voters at every start of a founder, and none to a node that joins.
+func (c *userCluster) start(id raft.NodeID) {
+	c.t.Helper()
+	if c.disks[id] == nil {
+		c.disks[id] = &userDisk{}
+	}
+	disk, core := c.disks[id], raft.Config{ID: id, SnapshotChunkBytes: 64}
+	if slices.Contains(c.founders, id) {
+		core.Voters = c.founders
+	}
+	persisted := userState{disk.state.Index, slices.Clone(disk.state.Commands)}
+	c.machines[id] = &userMachine{t: c.t, disk: disk, state: persisted}
+	r, err := replica.Start(replica.Options{
+		Core: core, SnapshotKeepEntries: replica.SnapshotKeepNone,
+		Log: &userLog{t: c.t, disk: disk}, Machine: c.machines[id], Snapshots: &userSnapshots{disk: disk},
+		Transport: &userTransport{t: c.t, network: &c.network, id: id, stop: make(chan struct{})},
+	})
+	if err != nil {
+		c.t.Fatalf("start node %d: %v", id, err)
+	}
+	c.running[id] = r
+}
+
+func (c *userCluster) stop(id raft.NodeID) {
+	c.t.Helper()
+	if err := c.running[id].Halt(); err != nil {
+		c.t.Errorf("halt node %d: %v", id, err)
+	}
+	delete(c.running, id)
+}
+
+func (c *userCluster) restartAll() {
+	c.t.Helper()
+	var ids []raft.NodeID
+	for id := range c.running {
+		ids = append(ids, id)
+		c.stop(id)
+	}
+	for _, id := range ids {
+		c.start(id)
+	}
+}
+
+// onAny calls try on the running replicas in turn until it succeeds on one.
+func (c *userCluster) onAny(what string, try func(context.Context, *replica.Replica) error) {
+	c.t.Helper()
+	var err error
+	for end := time.Now().Add(time.Minute); time.Now().Before(end); time.Sleep(2 * time.Millisecond) {
+		for _, r := range c.running {
+			ctx, cancel := context.WithTimeout(c.t.Context(), 5*time.Second)
+			err = try(ctx, r)
+			if cancel(); err == nil {
+				return
+			}
+		}
+	}
+	c.t.Fatalf("%s: %v", what, err)
+}
+
+// write has some commands acknowledged, and waits until every running node has applied all that ever were.
+func (c *userCluster) write() {
+	c.t.Helper()
+	for range 10 {
+		command := fmt.Sprint("command ", len(c.written))
+		c.onAny("propose", func(ctx context.Context, r *replica.Replica) error {
+			result, err := r.ProposeWait(ctx, []byte(command))
+			if err == nil && string(result) != command {
+				c.t.Errorf("result %q, want %q", result, command)
+			}
+			return err
+		})
+		c.written = append(c.written, command)
+	}
+	for id := range c.running {
+		c.onAny(fmt.Sprint("state of node ", id), func(context.Context, *replica.Replica) error {
+			// A command is applied twice if it was retried after an unknown outcome.
+			if got := slices.Compact(c.machines[id].now().Commands); !slices.Equal(got, c.written) {
+				return fmt.Errorf("got %q, want %q", got, c.written)
+			}
+			return nil
+		})
+	}
+}
+
+// compactAll compacts every log. The restart drops the entries that a leader could still send from memory.
+func (c *userCluster) compactAll() {
+	c.t.Helper()
+	for id, r := range c.running {
+		if err := r.Compact(c.t.Context()); err != nil {
+			c.t.Fatalf("compact node %d: %v", id, err)
+		}
+	}
+	c.restartAll()
+}
+
+func (c *userCluster) change(kind raft.ChangeKind, id raft.NodeID, want string) {
+	c.t.Helper()
+	c.onAny(fmt.Sprint(kind, " ", id), func(ctx context.Context, r *replica.Replica) error {
+		if r.Status().Committed.String() == want { // by an attempt with an unknown outcome
+			return nil
+		}
+		return r.ChangeConfig(ctx, []raft.Change{{Kind: kind, ID: id}})
+	})
+}
+
+func (c *userCluster) checkRestored(id raft.NodeID) {
+	c.t.Helper()
+	disk := c.disks[id]
+	disk.mu.Lock()
+	defer disk.mu.Unlock()
+	if disk.restores == 0 {
+		c.t.Errorf("node %d caught up without a snapshot", id)
+	}
+}
+
+func TestUserPortsRestartAfterLeading(t *testing.T) {
+	t.Parallel()
+	c := startUserCluster(t, 1)
+	c.write()
+	c.restartAll()
+	c.write()
+	c.compactAll()
+	c.write()
+}
+
+func TestUserPortsThroughRestartSnapshotAndMembershipChange(t *testing.T) {
+	t.Parallel()
+	c := startUserCluster(t, 1, 2, 3)
+	c.write()
+	c.restartAll() // no log has a configuration yet
+	c.write()
+
+	c.stop(3)
+	c.write()
+	c.compactAll()
+	c.start(3)
+	c.write()
+	c.checkRestored(3)
+
+	c.start(4)
+	c.change(raft.AddLearner, 4, "1 2 3 +4")
+	c.write()
+	c.checkRestored(4)
+	c.change(raft.Promote, 4, "1 2 3 4")
+	c.change(raft.Remove, 1, "2 3 4")
+	c.stop(1)
+	c.write()
+	c.restartAll()
+	c.write()
+	c.compactAll()
+	c.stop(2) // the quorum now depends on the added node
+	c.write()
+	c.onAny("read", func(ctx context.Context, r *replica.Replica) error {
+		_, err := r.ReadIndex(ctx)
+		if got := r.Status().Configuration.String(); got != "2 3 4" {
+			err = errors.Join(err, fmt.Errorf("members %s, want 2 3 4", got))
+		}
+		return err
+	})
+}

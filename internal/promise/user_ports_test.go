@@ -1,0 +1,364 @@
+package promise_test
+
+// This file implements the ports of package replica as a user would have for e8195fe: from the comments in ports.go of
+// that release, and with nothing that was added later. Each port also fails the test if the replica breaks its side of
+// that contract. Do not adapt this file to a change in the replica.
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"io"
+	"slices"
+	"sync"
+	"testing"
+
+	"github.com/raftmark/raftmark/raft"
+)
+
+// userDisk is what survives the restart of one node.
+type userDisk struct {
+	mu       sync.Mutex
+	log      raft.LogState
+	entries  []raft.Entry // after log.First
+	state    userState
+	received *userSnapshot
+	restores int
+}
+
+type userLog struct {
+	t                *testing.T
+	disk             *userDisk
+	appended, closed bool
+}
+
+func (l *userLog) Load() (raft.LogState, error) {
+	l.disk.mu.Lock()
+	defer l.disk.mu.Unlock()
+	if l.appended {
+		l.t.Error("Log.Load was called after Append")
+	}
+	return l.disk.log, nil
+}
+
+func (l *userLog) Append(hs *raft.HardState, spans []raft.Span) (func() error, error) {
+	d := l.disk
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if l.closed {
+		return nil, raft.ErrClosed
+	}
+	l.appended = true
+	for _, span := range spans {
+		if span.Prev.Index > d.log.Last.Index {
+			l.t.Errorf("Log.Append after %v, but the log ends at %v", span.Prev, d.log.Last)
+			return nil, raft.ErrOutOfRange
+		}
+		if len(span.Entries) > 0 {
+			d.entries = append(d.entries[:span.Prev.Index-d.log.First.Index], span.Entries...)
+			d.log.Last = span.Last()
+		}
+	}
+	if hs != nil {
+		d.log.HardState = *hs
+	}
+	return func() error { return nil }, nil
+}
+
+func (d *userDisk) entryID(index raft.Index) raft.EntryID {
+	if index == d.log.First.Index {
+		return d.log.First
+	}
+	return raft.EntryID{Term: d.entries[index-d.log.First.Index-1].Term, Index: index}
+}
+
+func (l *userLog) Read(after, upto raft.Index, bytesMax int) (raft.Span, error) {
+	d := l.disk
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	switch {
+	case l.closed:
+		return raft.Span{}, raft.ErrClosed
+	case after < d.log.First.Index:
+		return raft.Span{}, fmt.Errorf("read after %d: %w", after, raft.ErrCompacted)
+	case upto > d.log.Last.Index:
+		return raft.Span{}, fmt.Errorf("read up to %d: %w", upto, raft.ErrOutOfRange)
+	}
+	span := raft.Span{Prev: d.entryID(after)}
+	for _, e := range d.entries[after-d.log.First.Index : upto-d.log.First.Index] {
+		if bytesMax -= e.Size(); bytesMax < 0 && len(span.Entries) > 0 {
+			break
+		}
+		span.Entries = append(span.Entries, e)
+	}
+	return span, nil
+}
+
+func (l *userLog) Compact(upto raft.Snapshot) error {
+	d := l.disk
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	switch index := upto.Last.Index; {
+	case l.closed:
+		return raft.ErrClosed
+	case index <= d.log.First.Index: // "Compact to First or below changes nothing."
+		return nil
+	case index <= d.log.Last.Index && d.entryID(index) == upto.Last:
+		d.entries = slices.Clone(d.entries[index-d.log.First.Index:])
+	default:
+		d.entries, d.log.Last = nil, upto.Last
+	}
+	d.log.First, d.log.ConfigurationIndex = upto.Last, upto.ConfigurationIndex
+	d.log.Configuration = firstFields(upto.Configuration)
+	return nil
+}
+
+// firstFields keeps the fields that a configuration had in e8195fe.
+func firstFields(c raft.Configuration) raft.Configuration {
+	kept := raft.Configuration{LastID: c.LastID}
+	for _, m := range c.Members {
+		kept.Members = append(kept.Members, raft.Member{
+			ID: m.ID, Voter: m.Voter, Outgoing: m.Outgoing, Learner: m.Learner, Priority: m.Priority, Address: m.Address,
+		})
+	}
+	return kept
+}
+
+func (l *userLog) Close() error {
+	l.disk.mu.Lock()
+	defer l.disk.mu.Unlock()
+	l.closed = true
+	return nil
+}
+
+// userNetwork connects the transports of one test.
+type userNetwork struct{ inboxes sync.Map } // raft.NodeID to chan []byte
+
+// userTransport serializes every message, and never reports a connection: that is only a hint.
+type userTransport struct {
+	t       *testing.T
+	network *userNetwork
+	id      raft.NodeID
+	stop    chan struct{}
+	running sync.WaitGroup
+}
+
+func (u *userTransport) Start(deliver func(raft.Message), _ func(raft.NodeID, bool)) error {
+	inbox := make(chan []byte, 1024)
+	u.network.inboxes.Store(u.id, inbox)
+	u.running.Go(func() {
+		for {
+			select {
+			case <-u.stop:
+				return
+			case encoded := <-inbox:
+				var m raft.Message
+				if err := json.Unmarshal(encoded, &m); err != nil {
+					u.t.Errorf("decode a message: %v", err)
+					return
+				}
+				deliver(m)
+			}
+		}
+	})
+	return nil
+}
+
+func (u *userTransport) Send(m raft.Message) bool {
+	inbox, ok := u.network.inboxes.Load(m.To)
+	if !ok {
+		return false
+	}
+	m.Span.Encoded = nil // a cache only
+	encoded, err := json.Marshal(m)
+	if err != nil {
+		u.t.Errorf("encode a message: %v", err)
+		return false
+	}
+	select {
+	case inbox.(chan []byte) <- encoded:
+		return true
+	default:
+		return false
+	}
+}
+
+func (u *userTransport) Close() error {
+	u.network.inboxes.Delete(u.id)
+	close(u.stop)
+	u.running.Wait()
+	return nil
+}
+
+// userState is the list of all commands applied.
+type userState struct {
+	Index    raft.Index
+	Commands []string
+}
+
+// userMachine keeps nothing across a restart but what a view has persisted or Restore has received.
+type userMachine struct {
+	t     *testing.T
+	disk  *userDisk
+	mu    sync.Mutex
+	state userState
+}
+
+func (m *userMachine) now() userState {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return userState{m.state.Index, slices.Clone(m.state.Commands)}
+}
+
+func (m *userMachine) Applied() (raft.Index, error) { return m.now().Index, nil }
+
+func (m *userMachine) Apply(span raft.Span, results [][]byte) error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if span.Prev.Index != m.state.Index {
+		m.t.Errorf("Machine.Apply after %v, but the state is at %d", span.Prev, m.state.Index)
+	}
+	for i, e := range span.Entries {
+		if e.Kind != raft.EntryCommand {
+			continue
+		}
+		m.state.Commands = append(m.state.Commands, string(e.Data))
+		if results != nil {
+			results[i] = e.Data
+		}
+	}
+	m.state.Index = span.LastIndex()
+	return nil
+}
+
+func (m *userMachine) Snapshot() (raft.View, error) { return userView{m.disk, m.now()}, nil }
+
+// Restore accepts exactly what Stream wrote: no prefix, and nothing after it.
+func (m *userMachine) Restore(index raft.Index, r io.Reader) error {
+	encoded, err := io.ReadAll(r)
+	if err != nil {
+		return err
+	}
+	var state userState
+	if err := json.Unmarshal(encoded, &state); err != nil || state.Index != index {
+		m.t.Errorf("Machine.Restore at %d got %q", index, encoded)
+		return io.ErrUnexpectedEOF
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.disk.mu.Lock()
+	defer m.disk.mu.Unlock()
+	m.state, m.disk.state = state, userState{state.Index, slices.Clone(state.Commands)}
+	m.disk.restores++
+	return nil
+}
+
+func (m *userMachine) Close() error { return nil }
+
+type userView struct {
+	disk  *userDisk
+	state userState
+}
+
+func (v userView) Index() raft.Index { return v.state.Index }
+func (v userView) Written() int      { return 0 }
+func (v userView) Close() error      { return nil }
+
+func (v userView) Persist() error {
+	v.disk.mu.Lock()
+	defer v.disk.mu.Unlock()
+	if v.state.Index > v.disk.state.Index {
+		v.disk.state = v.state
+	}
+	return nil
+}
+
+func (v userView) Stream(write func([]byte) error) error {
+	encoded, err := json.Marshal(v.state)
+	if err != nil {
+		return err
+	}
+	for piece := range slices.Chunk(encoded, 50) {
+		if err := write(piece); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+type userSnapshot struct {
+	name raft.Snapshot
+	data []byte
+}
+
+// userSnapshots has a chunk format of its own, which is opaque to the replica: the data begins with a marker.
+type userSnapshots struct {
+	disk     *userDisk
+	created  *userSnapshot
+	incoming []byte
+}
+
+const userMarker = "user:"
+
+func (s *userSnapshots) Create(name raft.Snapshot, stream func(write func([]byte) error) error) error {
+	data := []byte(userMarker)
+	if err := stream(func(piece []byte) error { data = append(data, piece...); return nil }); err != nil {
+		return err
+	}
+	s.created = &userSnapshot{name, data}
+	return nil
+}
+
+func (s *userSnapshots) Created() (raft.Snapshot, bool) {
+	if s.created == nil {
+		return raft.Snapshot{}, false
+	}
+	return s.created.name, true
+}
+
+func (s *userSnapshots) Read(of raft.EntryID, offset uint64, bytesMax int) (raft.Chunk, error) {
+	if s.created == nil || s.created.name.Last != of || offset > uint64(len(s.created.data)) {
+		return raft.Chunk{}, raft.ErrOutOfRange
+	}
+	rest := s.created.data[offset:]
+	n := min(bytesMax, len(rest))
+	return raft.Chunk{Snapshot: s.created.name, Offset: offset, Data: rest[:n:n], Done: n == len(rest)}, nil
+}
+
+func (s *userSnapshots) Store(c raft.Chunk) error {
+	if c.Offset == 0 {
+		s.incoming = nil
+	}
+	if c.Offset != uint64(len(s.incoming)) {
+		return raft.ErrOutOfRange
+	}
+	if s.incoming = append(s.incoming, c.Data...); !c.Done {
+		return nil
+	}
+	state, ok := bytes.CutPrefix(s.incoming, []byte(userMarker))
+	if s.incoming = nil; !ok {
+		return io.ErrUnexpectedEOF
+	}
+	s.disk.mu.Lock()
+	defer s.disk.mu.Unlock()
+	s.disk.received = &userSnapshot{c.Snapshot, state}
+	return nil
+}
+
+func (s *userSnapshots) Received() (raft.Snapshot, io.ReadCloser, bool, error) {
+	s.disk.mu.Lock()
+	defer s.disk.mu.Unlock()
+	if r := s.disk.received; r != nil {
+		return r.name, io.NopCloser(bytes.NewReader(r.data)), true, nil
+	}
+	return raft.Snapshot{}, nil, false, nil
+}
+
+func (s *userSnapshots) Discard() error {
+	s.disk.mu.Lock()
+	defer s.disk.mu.Unlock()
+	s.disk.received = nil
+	return nil
+}
+
+func (s *userSnapshots) Close() error { return nil }
