@@ -52,7 +52,8 @@ type nodeStatus struct {
 		Role       string `json:"role"`
 		FirstIndex uint64 `json:"first_index"`
 	} `json:"raft"`
-	Hash string `json:"state_hash"`
+	Hash      string `json:"state_hash"`
+	ClusterID string `json:"cluster_id"`
 }
 
 // statusOf returns the status of the node with that admin port, or nothing when it does not answer.

@@ -18,13 +18,21 @@
 //	node-2   was killed; its log was never compacted, and begins with the membership of its configuration
 //	node-4   has stopped while it installed a snapshot, which is still there
 //
+// In the sample of e8195fe all logs are on Pebble. In that of 5bacaed7 nodes 2 and 4 have segment logs, and the cluster
+// has an ID (CLUSTER files, configurations of version 2). 5bacaed7-own-machine is the data directory of a single node
+// with a state machine of package machine.
+//
 // The archive is compressed twice, because write-ahead logs are filled in advance with zeros: 150 MB become 50 KB.
 //
 // # Another sample
 //
 // Each release that changes a format gets one, made by its own program:
 //
-//	RAFTMARK_RECORD=/path/of/raftmark RAFTMARK_RECORD_AS=COMMIT go test -run TestRecord ./internal/stored
+//	RAFTMARK_RECORD=/path/of/raftmark RAFTMARK_RECORD_AS=COMMIT go test -run 'TestRecord$' ./internal/stored
+//
+// The program cannot run a user's state machine, so that sample is recorded in a checkout of the release:
+//
+//	RAFTMARK_RECORD_LIBRARY_AS=COMMIT go test -run TestRecordOwnMachine ./internal/stored
 //
 // # What it does not do
 //

@@ -19,13 +19,24 @@ import (
 
 const patience = time.Minute
 
-func unpacked(t *testing.T) (dir string, want Want) {
+// eachSample runs test on an unpacked copy of every sample.
+func eachSample(t *testing.T, test func(t *testing.T, dir string, want Want)) {
+	for _, sample := range All() {
+		t.Run(sample, func(t *testing.T) {
+			t.Parallel()
+			dir, want := unpacked(t, sample)
+			test(t, dir, want)
+		})
+	}
+}
+
+func unpacked(t *testing.T, sample string) (dir string, want Want) {
 	t.Helper()
 	dir = t.TempDir()
-	if err := Unpack(First, dir); err != nil {
+	if err := Unpack(sample, dir); err != nil {
 		t.Fatal(err)
 	}
-	want, err := ReadWant(First)
+	want, err := ReadWant(sample)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -94,6 +105,9 @@ func checkState(t *testing.T, nodes map[uint64]*server.Node, want Want) {
 		until(t, "node "+strconv.FormatUint(id, 10)+" has the state "+want.StateHash, func() bool {
 			return statusOf(node.AdminAddr()).Hash == want.StateHash
 		})
+		if got := node.ClusterID().String(); want.ClusterID != "" && got != want.ClusterID {
+			t.Errorf("node %d: cluster ID %s, want %s", id, got, want.ClusterID)
+		}
 		var members []uint64
 		for _, member := range node.Status().Raft.Members.Members {
 			members = append(members, uint64(member.ID))
@@ -117,8 +131,9 @@ func leader(t *testing.T, nodes map[uint64]*server.Node) (address string) {
 	return address
 }
 
-func TestStoredClusterOpensWhole(t *testing.T) {
-	dir, want := unpacked(t)
+func TestStoredClusterOpensWhole(t *testing.T) { eachSample(t, opensWhole) }
+
+func opensWhole(t *testing.T, dir string, want Want) {
 	nodes := startAll(t, dir, want, true)
 	checkState(t, nodes, want)
 	address := leader(t, nodes)
@@ -152,8 +167,9 @@ func TestStoredClusterOpensWhole(t *testing.T) {
 }
 
 // Nodes of today accept each other's stored certificates, and the authority issues more of them.
-func TestStoredCertificatesAreAccepted(t *testing.T) {
-	dir, want := unpacked(t)
+func TestStoredCertificatesAreAccepted(t *testing.T) { eachSample(t, certificatesAreAccepted) }
+
+func certificatesAreAccepted(t *testing.T, dir string, want Want) {
 	files := filepath.Join(dir, "tls")
 	folder, err := identity.OpenFolder(files)
 	if err != nil {

@@ -100,6 +100,9 @@ func (r *recorder) configuration(id int) string {
 	fmt.Fprintf(&b, "client_listen: %s\nadmin_listen: %s\n", r.address(id, 1), r.address(id, 2))
 	b.WriteString("heartbeat: 100ms\nelection_min: 1s\ndisk_reserve: 64MiB\n" +
 		"raft:\n  snapshot_log_bytes: -1\n  snapshot_keep_entries: -1\n")
+	if id == 2 || id == 4 {
+		b.WriteString("log_storage: segments\n")
+	}
 	b.WriteString("peers:\n")
 	from, to := 1, 3
 	if id == 4 {
@@ -235,7 +238,7 @@ func (r *recorder) live() (want Want) {
 		r.t.Fatalf("node 4 ended with code %d, want one of its disk", code)
 	}
 	want.Members = []uint64{1, 2, 4}
-	want.StateHash = r.status(1).Hash
+	want.StateHash, want.ClusterID = r.status(1).Hash, r.status(1).ClusterID
 	if first := r.status(2).Raft.FirstIndex; first != 0 {
 		r.t.Fatalf("node 2 has compacted its log up to %d", first)
 	}

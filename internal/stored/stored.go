@@ -14,8 +14,14 @@ import (
 	"path/filepath"
 )
 
-// First is the sample of the first version whose data every later one opens.
-const First = "e8195fe"
+// The samples, named by the commit of the release that wrote them.
+const (
+	First  = "e8195fe"
+	Second = "5bacaed7"
+)
+
+// All returns the names of all samples, oldest first.
+func All() []string { return []string{First, Second} }
 
 const (
 	dataFile = "data.tar.gz.gz"
@@ -29,6 +35,8 @@ var samples embed.FS
 type Want struct {
 	// StateHash is the hash of the state machine, see package kv.
 	StateHash string `json:"state_hash"`
+	// ClusterID is empty if the release had no cluster IDs.
+	ClusterID string `json:"cluster_id,omitempty"`
 	// Members are the ids of all voters.
 	Members []uint64 `json:"members"`
 	// Keys are all keys and their values; Gone some that were deleted.
