@@ -1,0 +1,90 @@
+package cluster
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/raftmark/raftmark/bench/internal/loopback"
+	"github.com/raftmark/raftmark/internal/backup"
+	"github.com/raftmark/raftmark/server"
+)
+
+// Restore creates o.Dir, which must be missing or empty, as the directory of a new cluster on this host whose nodes all
+// have the state of from: see server.Restore. [Start] then starts that cluster. After an error o.Dir is as it was.
+func Restore(ctx context.Context, o Options, from server.RestoreOptions) (r server.Restored, err error) {
+	o = o.WithDefaults()
+	if err := o.Validate(); err != nil {
+		return r, err
+	}
+	if o.Network != nil || from.DryRun {
+		return r, server.ConfigError{Err: errors.New("restore a local cluster: Network or DryRun is set, want neither")}
+	}
+	found, err := os.ReadDir(o.Dir)
+	missing := errors.Is(err, fs.ErrNotExist)
+	switch {
+	case err != nil && !missing:
+		return r, err
+	case len(found) > 0:
+		return r, server.ConfigError{Err: fmt.Errorf(
+			"cluster directory %s is not empty (it has %q): restore into a new or empty one", o.Dir, found[0].Name())}
+	case backup.Inside(o.Dir, from.From):
+		return r, server.ConfigError{Err: fmt.Errorf("cluster directory %s is inside the source", o.Dir)}
+	}
+	if o.Dir, err = filepath.Abs(o.Dir); err != nil {
+		return r, err
+	}
+	o.ports = new(loopback.Ports)
+	defer func() { _ = o.ports.Close() }() // Start takes other ports if these are gone by then
+	empty, err := readFolder(o.Dir, o.Nodes)
+	if err != nil {
+		return r, err
+	}
+	configs, err := empty.configs(o, false)
+	if err != nil {
+		return r, err
+	}
+	from.Token = cmp.Or(from.Token, rand.Text())
+	if r, err = restoreNodes(ctx, o, configs, from); err == nil {
+		return r, nil
+	}
+	for _, c := range configs {
+		err = errors.Join(err, os.RemoveAll(o.nodeDir(c.Node)))
+	}
+	if missing {
+		_ = os.Remove(o.Dir) // it may not have been created
+	}
+	return server.Restored{}, err
+}
+
+func restoreNodes(
+	ctx context.Context, o Options, configs []server.Config, from server.RestoreOptions,
+) (first server.Restored, err error) {
+	for i, c := range configs {
+		r, err := server.Restore(ctx, c, from)
+		if err != nil {
+			return first, err
+		}
+		if i == 0 {
+			first = r
+		} else if r.ClusterID != first.ClusterID {
+			return first, fmt.Errorf("%s changed while it was being restored", from.From)
+		}
+	}
+	// Start refuses data without a configuration, so it never starts an interrupted restore with nodes missing.
+	for _, c := range configs {
+		text, err := c.Encode()
+		if err == nil {
+			err = os.WriteFile(filepath.Join(o.nodeDir(c.Node), configName), text, 0o644)
+		}
+		if err != nil {
+			return first, fmt.Errorf("write configuration: %w", err)
+		}
+	}
+	return first, nil
+}

@@ -1,0 +1,123 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"time"
+
+	"github.com/spf13/cobra"
+	"golang.org/x/term"
+
+	"github.com/raftmark/raftmark/internal/backup"
+	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/statusline"
+	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/server"
+)
+
+func newBackupCommand(f *ctlFlags) *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "backup FILE",
+		Short: "Save the state of a running cluster to a file",
+		Long: `Save the state of a running cluster to FILE, or to standard output if FILE is -. The backup contains every
+write that was acknowledged before the command began. It is streamed from the first node of --admin, leader or follower,
+that can confirm this with a quorum. FILE is created or replaced only after the backup has been verified and synced.
+
+raftmark restore founds a new cluster from the file.`,
+		Example: "  raftmark ctl backup monday.backup",
+		Args:    wantArguments(1, 1, "backup needs one file, got %d"),
+		RunE:    func(cmd *cobra.Command, args []string) error { return takeBackup(cmd, f, args[0]) },
+	}
+	cmd.Flags().DurationVar(&f.timeout, "timeout", 30*time.Second,
+		"how long to wait for a quorum, or for a stalled transfer; the whole backup may take longer")
+	return cmd
+}
+
+func takeBackup(cmd *cobra.Command, f *ctlFlags, path string) error {
+	admins, err := f.addresses(cmd)
+	switch {
+	case err != nil:
+		return err
+	case len(admins) == 0:
+		return exit.Usage(errors.New("--admin: empty, want host:port"))
+	case f.timeout <= 0:
+		return exit.Usage(fmt.Errorf("--timeout: %v, want more than 0", f.timeout))
+	case path == "":
+		return exit.Usage(errors.New("FILE: empty, want a path or -"))
+	case path == "-" && isTerminal(cmd.OutOrStdout()):
+		return exit.Usage(errors.New("FILE: -, but standard output is a terminal"))
+	}
+	show, endProgress := showBytes(cmd.ErrOrStderr(), "received")
+	d := backup.Download{Admins: admins, Timeout: f.timeout, Progress: show}
+	var h backup.Header
+	var size int64
+	report := cmd.OutOrStdout()
+	if path == "-" {
+		path, report = "standard output", cmd.ErrOrStderr()
+		h, size, err = d.To(cmd.Context(), cmd.OutOrStdout())
+	} else {
+		h, size, err = d.ToFile(cmd.Context(), path)
+	}
+	endProgress()
+	if errors.Is(err, backup.ErrUnreachable) {
+		err = whereTo(cmd, err)
+	}
+	if err != nil {
+		return failedTransfer(cmd, fmt.Errorf("back up to %s: %w", path, err))
+	}
+	fmt.Fprintf(report, "saved %s up to index %d to %s (%s)\n",
+		sourceText(h.Cluster, server.ClusterID(h.ClusterID), h.Node), h.Index, path, sizeText(size))
+	return nil
+}
+
+func isTerminal(w io.Writer) bool {
+	file, ok := w.(*os.File)
+	return ok && term.IsTerminal(int(file.Fd()))
+}
+
+// failedTransfer gives the error of a backup or a restore its exit code, and puts it on one line.
+func failedTransfer(cmd *cobra.Command, err error) error {
+	switch {
+	case cmd.Context().Err() != nil:
+		return exit.Error{Code: exit.Interrupted, Err: errors.New("interrupted")}
+	case server.IsConfig(err):
+		return exit.Usage(exit.OneLine(err))
+	}
+	return exit.OneLine(err)
+}
+
+// showBytes returns a function that shows the progress of a transfer once per second, and one that ends the display. A
+// count that decreases starts another transfer.
+func showBytes(w io.Writer, verb string) (show func(int64), end func()) {
+	line, began, shown, before := statusline.New(w, false), time.Now(), time.Now(), int64(0)
+	return func(bytes int64) {
+		now := time.Now()
+		if bytes < before {
+			began = now
+		}
+		if before = bytes; now.Sub(shown) >= time.Second && now.After(began) {
+			shown = now
+			rate := int64(float64(bytes) / now.Sub(began).Seconds())
+			line.Show(fmt.Sprintf("%s %s, %s per second", verb, sizeText(bytes), sizeText(rate)))
+		}
+	}, line.Clear
+}
+
+func sizeText(bytes int64) string {
+	switch {
+	case bytes < 1<<10:
+		return fmt.Sprintf("%d B", bytes)
+	case bytes < 1<<20:
+		return fmt.Sprintf("%.1f KiB", float64(bytes)/(1<<10))
+	}
+	return fmt.Sprintf("%.1f MiB", float64(bytes)/(1<<20))
+}
+
+func sourceText(name string, id server.ClusterID, node raft.NodeID) string {
+	if id == 0 {
+		return fmt.Sprintf("cluster %.64q (no ID, node %d)", name, node)
+	}
+	return fmt.Sprintf("cluster %.64q (ID %v, node %d)", name, id, node)
+}

@@ -1,0 +1,116 @@
+//go:build unix
+
+package backup
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"golang.org/x/sys/unix"
+)
+
+const (
+	// lockName is the file that a running node holds an exclusive flock on: see storage.Claim.
+	lockName = "LOCK"
+	// LostFound is in the root of a file system. It belongs neither to a source nor to a target.
+	LostFound = "lost+found"
+	// depthMax ends a loop of symbolic links.
+	depthMax = 32
+)
+
+// ErrRunning says that a data directory is in use.
+var ErrRunning = errors.New("its node is running")
+
+// CopyStopped copies the data directory of a stopped node to the new directory to. It opens the source read-only, and
+// keeps its node from starting during the copy. It follows symbolic links, so that the copy shares no file with the
+// source: a log may be on a disk of its own.
+func CopyStopped(ctx context.Context, from, to string) error {
+	lock, err := os.Open(filepath.Join(from, lockName))
+	if err == nil {
+		defer func() { _ = lock.Close() }()
+		err = unix.Flock(int(lock.Fd()), unix.LOCK_SH|unix.LOCK_NB)
+	}
+	switch {
+	case errors.Is(err, unix.EWOULDBLOCK):
+		return fmt.Errorf("%w: stop the node, or use raftmark ctl backup", ErrRunning)
+	case err != nil && !errors.Is(err, fs.ErrNotExist):
+		return fmt.Errorf("lock: %w", err)
+	}
+	return copyTree(ctx, from, to, 0)
+}
+
+func copyTree(ctx context.Context, from, to string, depth int) error {
+	if err := context.Cause(ctx); err != nil {
+		return err
+	}
+	info, err := os.Stat(from)
+	switch {
+	case err != nil:
+		return err
+	case info.Mode().IsRegular():
+		return copyFile(from, to)
+	case !info.IsDir():
+		return nil // a socket or a pipe holds no data
+	case depth > depthMax:
+		return fmt.Errorf("%s is nested more than %d directories deep", from, depthMax)
+	}
+	entries, err := os.ReadDir(from)
+	if err != nil {
+		return err
+	}
+	if err := os.Mkdir(to, 0o700); err != nil {
+		return err
+	}
+	for _, e := range entries {
+		if e.Name() == LostFound {
+			continue
+		}
+		if err := copyTree(ctx, filepath.Join(from, e.Name()), filepath.Join(to, e.Name()), depth+1); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func copyFile(from, to string) error {
+	in, err := os.Open(from)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = in.Close() }()
+	out, err := os.OpenFile(to, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
+	if err != nil {
+		return err
+	}
+	_, err = io.Copy(out, in)
+	return errors.Join(err, out.Close())
+}
+
+// Inside reports whether path, which need not exist, is the directory dir or below it.
+func Inside(path, dir string) bool {
+	outer, err := os.Stat(dir)
+	if err != nil {
+		return false
+	}
+	if path, err = filepath.Abs(path); err != nil {
+		return false
+	}
+	for {
+		if resolved, err := filepath.EvalSymlinks(path); err == nil {
+			path = resolved
+		}
+		if info, err := os.Stat(path); err == nil && os.SameFile(info, outer) {
+			return true
+		}
+		parent := filepath.Dir(path)
+		if parent == path {
+			return false
+		}
+		path = parent
+	}
+}

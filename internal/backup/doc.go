@@ -1,0 +1,24 @@
+// Package backup implements the backup file, its download from a node, and the read-only copy of a stopped node's data
+// directory. Package server writes backups and restores them.
+//
+//	raft.View ──► Writer ──► POST /backup ──► Download ──► file ──► Reader ──► Machine.Restore
+//
+// # File
+//
+// Integers are little-endian. A file is the magic bytes, a version and a sequence of frames:
+//
+//	+------------+---------+--------------+------------------+-------------+
+//	| "rmbackup" | version | header frame | state frames ... | empty frame |
+//	| 8 B        | 1 B     | JSON         |                  |             |
+//	+------------+---------+--------------+------------------+-------------+
+//
+//	frame:  | length, 4 B, at most 1 MiB | data | CRC32C, 4 B |
+//
+// Each checksum covers the whole file up to it, except for earlier checksums. So a missing, repeated or reordered frame
+// is detected, and a Reader returns no byte that it has not verified. The state is the stream of a raft.View, and is
+// opaque here.
+//
+// # What it does not do
+//
+// It does not compress, encrypt or authenticate.
+package backup

@@ -1,0 +1,192 @@
+package backup
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/raftmark/raftmark/storage"
+)
+
+// ErrorTrailer is the HTTP trailer in which a node says why it could not finish a backup.
+const ErrorTrailer = "Raftmark-Error"
+
+const (
+	retryPause      = 100 * time.Millisecond
+	refusalBytesMax = 4 << 10
+)
+
+// ErrUnreachable says that no admin port could be reached.
+var ErrUnreachable = errors.New("no node answers")
+
+// Download takes a backup from a running cluster.
+type Download struct {
+	// Admins are the admin ports to try, in order.
+	Admins []string
+	// Timeout bounds the wait for a node that can serve the backup, and each pause in the transfer, but not its duration.
+	Timeout time.Duration
+	// Progress, if not nil, is called with the number of bytes received so far.
+	Progress func(bytes int64)
+}
+
+// ToFile stores the backup at path, readable by its owner only. The file is created or replaced atomically, after the
+// backup has been verified and synced.
+func (d Download) ToFile(ctx context.Context, path string) (h Header, size int64, err error) {
+	if resolved, err := filepath.EvalSymlinks(path); err == nil {
+		path = resolved
+	}
+	if info, err := os.Lstat(path); err == nil && !info.Mode().IsRegular() {
+		return h, 0, fmt.Errorf("%s is not a regular file", path)
+	}
+	file, err := os.CreateTemp(filepath.Dir(path), filepath.Base(path)+".*.part")
+	if err != nil {
+		return h, 0, err
+	}
+	if h, size, err = d.To(ctx, file); err == nil {
+		err = file.Sync()
+	}
+	if err = cmp.Or(err, file.Close()); err == nil {
+		err = os.Rename(file.Name(), path)
+	}
+	if err != nil {
+		return h, 0, errors.Join(err, os.Remove(file.Name()))
+	}
+	return h, size, storage.SyncDir(filepath.Dir(path))
+}
+
+// To writes the backup to out and verifies it on the way. It tries other nodes only until one begins to send.
+func (d Download) To(ctx context.Context, out io.Writer) (Header, int64, error) {
+	client := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
+	for end := time.Now().Add(d.Timeout); ; {
+		var reasons []string
+		answered, temporary := false, false
+		for _, admin := range d.Admins {
+			// A paused node must leave time for the others.
+			t := newTransfer(ctx, d.Timeout/time.Duration(len(d.Admins)))
+			response, err := t.request(client, admin)
+			if err == nil && response.StatusCode == http.StatusOK {
+				defer t.cancel(nil)
+				t.patience, t.out, t.progress = d.Timeout, out, d.Progress
+				h, err := t.receive(response)
+				if err != nil {
+					err = fmt.Errorf("%s: %w", admin, err)
+				}
+				return h, t.bytes, err
+			}
+			if err == nil {
+				answered, err = true, refusal(response)
+				temporary = temporary || response.StatusCode == http.StatusServiceUnavailable
+			}
+			t.cancel(nil)
+			reasons = append(reasons, fmt.Sprintf("%s: %v", admin, err))
+		}
+		switch why := strings.Join(reasons, "; "); {
+		case ctx.Err() != nil:
+			return Header{}, 0, context.Cause(ctx)
+		case !answered:
+			return Header{}, 0, fmt.Errorf("%w: %s", ErrUnreachable, why)
+		case !temporary || time.Now().After(end):
+			return Header{}, 0, errors.New(why)
+		}
+		time.Sleep(retryPause)
+	}
+}
+
+// refusal returns the reason in a response that is not a backup, and closes the response.
+func refusal(response *http.Response) error {
+	defer func() { _ = response.Body.Close() }()
+	if response.StatusCode == http.StatusNotFound {
+		return errors.New("this port does not serve backups: upgrade the node, or stop it and restore from its data " +
+			"directory")
+	}
+	text, _ := io.ReadAll(io.LimitReader(response.Body, refusalBytesMax)) // the status is reason enough
+	var said struct {
+		Err string `json:"error"`
+	}
+	if json.Unmarshal(text, &said) == nil && said.Err != "" {
+		return errors.New(said.Err)
+	}
+	return fmt.Errorf("%s: %.200q", response.Status, strings.TrimSpace(string(text)))
+}
+
+// transfer is one request. It is canceled if the node sends nothing for the duration patience.
+type transfer struct {
+	ctx      context.Context
+	cancel   context.CancelCauseFunc
+	patience time.Duration
+
+	body     io.Reader
+	out      io.Writer
+	progress func(int64)
+	bytes    int64
+	writeErr error
+}
+
+func newTransfer(ctx context.Context, patience time.Duration) *transfer {
+	t := &transfer{patience: patience}
+	t.ctx, t.cancel = context.WithCancelCause(ctx)
+	return t
+}
+
+// await bounds one wait for the node. Time spent writing to a slow disk or pipe does not count.
+func (t *transfer) await(wait func() error) error {
+	patience := t.patience
+	timer := time.AfterFunc(patience, func() { t.cancel(fmt.Errorf("the node sent nothing for %v", patience)) })
+	defer timer.Stop()
+	if err := wait(); err != nil {
+		return cmp.Or(context.Cause(t.ctx), err)
+	}
+	return nil
+}
+
+func (t *transfer) request(client *http.Client, admin string) (response *http.Response, err error) {
+	r, err := http.NewRequestWithContext(t.ctx, http.MethodPost, "http://"+admin+"/backup", strings.NewReader("{}"))
+	if err != nil {
+		return nil, err
+	}
+	r.Header.Set("Content-Type", "application/json")
+	err = t.await(func() (err error) {
+		response, err = client.Do(r)
+		return cmp.Or(errors.Unwrap(err), err) // without the URL
+	})
+	return response, err
+}
+
+func (t *transfer) receive(response *http.Response) (Header, error) {
+	defer func() { _ = response.Body.Close() }()
+	t.body = response.Body
+	r, err := NewReader(t)
+	if err == nil {
+		_, err = io.Copy(io.Discard, r)
+	}
+	if why := response.Trailer.Get(ErrorTrailer); why != "" {
+		err = fmt.Errorf("the node aborted the backup: %s", why)
+	}
+	if err = cmp.Or(t.writeErr, err); err != nil {
+		return Header{}, err
+	}
+	return r.Header, nil
+}
+
+// Read implements io.Reader: it copies the response to the output while a Reader verifies it.
+func (t *transfer) Read(p []byte) (n int, err error) {
+	err = t.await(func() (err error) {
+		n, err = t.body.Read(p)
+		return err
+	})
+	if _, t.writeErr = t.out.Write(p[:n]); t.writeErr != nil {
+		return 0, t.writeErr
+	}
+	if t.bytes += int64(n); t.progress != nil {
+		t.progress(t.bytes)
+	}
+	return n, err
+}

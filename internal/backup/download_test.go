@@ -1,0 +1,83 @@
+package backup
+
+import (
+	"bytes"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+)
+
+func serve(t *testing.T, handler http.HandlerFunc) string {
+	s := httptest.NewServer(handler)
+	t.Cleanup(s.Close)
+	return s.Listener.Addr().String()
+}
+
+func TestDownloadWaitsForANodeThatCanServe(t *testing.T) {
+	file := encode(t, testHeader, pattern(3*frameBytes), 1000)
+	var asked atomic.Int32
+	var progress int64
+	d := Download{Timeout: time.Minute, Progress: func(n int64) { progress = n }, Admins: []string{
+		serve(t, http.NotFound),
+		serve(t, func(w http.ResponseWriter, _ *http.Request) {
+			if asked.Add(1) == 1 {
+				http.Error(w, `{"error": "no leader"}`, http.StatusServiceUnavailable)
+				return
+			}
+			_, _ = w.Write(file)
+		}),
+	}}
+	path := filepath.Join(t.TempDir(), "backup")
+	h, size, err := d.ToFile(t.Context(), path)
+	if err != nil || h != testHeader || size != int64(len(file)) || progress != size {
+		t.Fatalf("got %+v, %d bytes, progress %d, %v", h, size, progress, err)
+	}
+	if got, err := os.ReadFile(path); err != nil || !bytes.Equal(got, file) {
+		t.Errorf("the file has %d of %d bytes, %v", len(got), len(file), err)
+	}
+	if info, err := os.Stat(path); err != nil || info.Mode().Perm() != 0o600 {
+		t.Errorf("got %v, %v, want mode 0600", info, err)
+	}
+}
+
+func TestFailedDownloadKeepsTheEarlierBackup(t *testing.T) {
+	file := encode(t, testHeader, pattern(frameBytes), 1000)
+	for want, handler := range map[string]http.HandlerFunc{
+		"does not serve backups": http.NotFound,
+		"truncated":              func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(file[:len(file)-1]) },
+		"checksum mismatch": func(w http.ResponseWriter, _ *http.Request) {
+			_, _ = w.Write(bytes.Replace(file, []byte{1, 2, 3}, []byte{1, 2, 4}, 1))
+		},
+		"aborted the backup: disk failed": func(w http.ResponseWriter, _ *http.Request) {
+			w.Header().Set("Trailer", ErrorTrailer)
+			_, _ = w.Write(file[:len(file)/2])
+			w.Header().Set(ErrorTrailer, "disk failed")
+		},
+		"sent nothing": func(w http.ResponseWriter, _ *http.Request) {
+			_, _ = w.Write(file[:len(file)/2])
+			<-t.Context().Done()
+		},
+	} {
+		dir := t.TempDir()
+		path := filepath.Join(dir, "backup")
+		if err := os.WriteFile(path, []byte("earlier"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		d := Download{Admins: []string{serve(t, handler)}, Timeout: time.Minute}
+		if want == "sent nothing" {
+			d.Timeout = 100 * time.Millisecond
+		}
+		if _, _, err := d.ToFile(t.Context(), path); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %q", err, want)
+		}
+		got, _ := os.ReadFile(path)
+		if left, _ := os.ReadDir(dir); len(left) != 1 || string(got) != "earlier" {
+			t.Errorf("%s: left %v, and %.20q in the file", want, left, got)
+		}
+	}
+}

@@ -1,0 +1,102 @@
+package stored
+
+import (
+	"fmt"
+	"net"
+	"path/filepath"
+	"testing"
+
+	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/server"
+	"github.com/raftmark/raftmark/storage"
+	"github.com/raftmark/raftmark/transport"
+)
+
+func listen(t *testing.T) net.Listener {
+	t.Helper()
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = l.Close() })
+	return l
+}
+
+func start(t *testing.T, c server.Config) *server.Node {
+	t.Helper()
+	c.WALPrimeBytes = storage.WALPrimeOff
+	node, err := server.Start(c)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = node.Abort() })
+	return node
+}
+
+// The stored nodes were stopped, killed, and interrupted in a snapshot install.
+func TestEveryStoredNodeCanBeRestored(t *testing.T) {
+	eachSample(t, func(t *testing.T, dir string, want Want) {
+		for _, id := range want.Members {
+			c := server.Config{
+				Node: 1, DataDir: t.TempDir(), Peers: map[raft.NodeID]server.Peer{1: {Peer: "127.0.0.1:0"}},
+				Machine: server.MachineMem, ClientListener: listen(t), AdminListener: listen(t),
+			}
+			r, err := server.Restore(t.Context(), c, server.RestoreOptions{From: filepath.Join(dir, fmt.Sprint("node-", id))})
+			if err != nil || r.FromClusterID.String() != want.ClusterID {
+				t.Fatalf("node %d: got %+v, %v", id, r, err)
+			}
+			node := start(t, c)
+			address := leader(t, map[uint64]*server.Node{1: node})
+			// Node 4 has this value in its received snapshot only.
+			if got, err := converse(address, "GET key-19"); err != nil || got != want.Keys["key-19"] {
+				t.Errorf("node %d: got %q, %v, want %q", id, got, err, want.Keys["key-19"])
+			}
+			if got := statusOf(node.AdminAddr()).Hash; id != 4 && got != want.StateHash {
+				t.Errorf("node %d: state hash %s, want %s", id, got, want.StateHash)
+			}
+			_ = node.Abort()
+		}
+	})
+}
+
+// The first version had no cluster ID. Its node 2 survives, at the address of the new node 2, which is not running.
+func TestSurvivorWithoutClusterIDStaysOut(t *testing.T) {
+	t.Parallel()
+	dir, _ := unpacked(t, First)
+	listeners, peers := map[raft.NodeID]net.Listener{}, map[raft.NodeID]server.Peer{}
+	for id := raft.NodeID(1); id <= 4; id++ { // the stored addresses are never dialed
+		listeners[id] = listen(t)
+		peers[id] = server.Peer{Peer: listeners[id].Addr().String()}
+	}
+	survivor := start(t, server.Config{
+		Cluster: "stored", Node: 2, DataDir: filepath.Join(dir, "node-2"), AdoptCopiedFolder: true, Peers: peers,
+		PeerListener: listeners[2],
+	})
+	nodes := map[uint64]*server.Node{}
+	for _, id := range []raft.NodeID{1, 3} {
+		c := server.Config{
+			Cluster: "stored", Node: id, DataDir: t.TempDir(), PeerListener: listeners[id], ClientListener: listen(t),
+			Peers: map[raft.NodeID]server.Peer{1: peers[1], 2: peers[2], 3: peers[3]},
+		}
+		o := server.RestoreOptions{From: filepath.Join(dir, "node-4"), Token: "token"}
+		if _, err := server.Restore(t.Context(), c, o); err != nil {
+			t.Fatal(err)
+		}
+		nodes[uint64(id)] = start(t, c)
+	}
+	until(t, "the survivor is refused", func() bool {
+		return survivor.Status().Transport.RefusedBy[transport.RefusedCluster.String()] > 0
+	})
+	until(t, "the new cluster accepts a write", func() bool {
+		_, err := converse(leader(t, nodes), "SET restored yes")
+		return err == nil
+	})
+	for id, node := range nodes {
+		if n := node.Status().Transport.RefusedBy[transport.RefusedDisk.String()]; n > 0 {
+			t.Errorf("node %d was refused as a wiped member, which quarantines it", id)
+		}
+	}
+	if s := survivor.Status(); s.Raft.Leader != raft.None || s.ClusterID != 0 {
+		t.Errorf("the survivor follows node %d in cluster %v", s.Raft.Leader, s.ClusterID)
+	}
+}

@@ -1,0 +1,122 @@
+package server
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"time"
+
+	"github.com/raftmark/raftmark/internal/backup"
+	"github.com/raftmark/raftmark/raft"
+)
+
+const (
+	// backupsMax bounds the backups that the admin port serves at once; further requests get status 503.
+	backupsMax = 2
+	// backupStallMax is how long a client may read nothing. An open view keeps overwritten data on the disk.
+	backupStallMax = time.Minute
+)
+
+var errNullBackup = errors.New("the state machine is null, and has no state to back up")
+
+// Backup writes a backup of the state machine to w, and returns the index of the last entry in it. The backup contains
+// every command that any node acknowledged before the call. It needs a quorum, but not leadership. The node goes on
+// serving, and writes nothing to its own disk for it. Stopping the node aborts the backup, but waits for a Write in
+// progress. See [Restore].
+func (n *Node) Backup(ctx context.Context, w io.Writer) (raft.Index, error) {
+	return n.backUp(ctx, func(context.Context) io.Writer { return w })
+}
+
+// backUp calls begin when nothing but the transfer can fail any more, with a context that ends when the node stops.
+func (n *Node) backUp(ctx context.Context, begin func(context.Context) io.Writer) (index raft.Index, err error) {
+	if n.config.Machine == MachineNull {
+		return 0, errNullBackup
+	}
+	if _, err := n.replica.ReadIndex(ctx); err != nil {
+		return 0, fmt.Errorf("a backup needs a quorum (without one, restore from a stopped node's data directory): %w", err)
+	}
+	err = n.replica.WithView(ctx, func(ctx context.Context, view raft.View, last raft.EntryID) error {
+		index = last.Index
+		h := backup.Header{
+			Cluster: n.config.Cluster, ClusterID: uint64(n.ClusterID()), Node: n.config.Node,
+			Index: last.Index, Term: last.Term, Machine: n.config.stateKind(), Taken: time.Now().UTC(),
+		}
+		w := begin(ctx)
+		return backup.Write(writerFunc(func(p []byte) (int, error) {
+			if err := context.Cause(ctx); err != nil {
+				return 0, err
+			}
+			return w.Write(p)
+		}), h, view.Stream)
+	})
+	if err != nil {
+		n.config.Logger.Warn("backup failed", "node", uint64(n.config.Node), "err", err)
+		return 0, err
+	}
+	n.config.Logger.Info("backup sent", "node", uint64(n.config.Node), "index", uint64(index))
+	return index, nil
+}
+
+type writerFunc func([]byte) (int, error)
+
+// Write implements io.Writer.
+func (f writerFunc) Write(p []byte) (int, error) { return f(p) }
+
+// backupHandler returns the handler of POST /backup.
+func (n *Node) backupHandler() http.HandlerFunc {
+	slots := make(chan struct{}, backupsMax)
+	return func(w http.ResponseWriter, r *http.Request) {
+		if !n.readAsked(w, r, &struct{}{}) {
+			return
+		}
+		select {
+		case slots <- struct{}{}:
+			defer func() { <-slots }()
+		default:
+			n.refuse(w, "busy", http.StatusServiceUnavailable, fmt.Errorf("%d backups are in progress", backupsMax))
+			return
+		}
+		begun := false
+		_, err := n.backUp(r.Context(), func(ctx context.Context) io.Writer {
+			begun = true
+			w.Header().Set("Content-Type", "application/octet-stream")
+			w.Header().Set("Trailer", backup.ErrorTrailer)
+			w.Header().Set("Connection", "close") // the write deadline must not reach another request
+			return writerFunc(func(p []byte) (int, error) { return writeWithin(ctx, w, p) })
+		})
+		switch {
+		case err == nil:
+		case begun:
+			w.Header().Set(backup.ErrorTrailer, oneLine(err.Error()))
+		case errors.Is(err, errNullBackup):
+			n.refuse(w, codeBadRequest, http.StatusConflict, err)
+		default:
+			n.refuse(w, "unavailable", http.StatusServiceUnavailable, err)
+		}
+	}
+}
+
+// writeWithin writes p to the client, and gives up after backupStallMax or when ctx ends.
+func writeWithin(ctx context.Context, w http.ResponseWriter, p []byte) (int, error) {
+	c := http.NewResponseController(w)
+	if err := c.SetWriteDeadline(time.Now().Add(backupStallMax)); err != nil {
+		return 0, err
+	}
+	interrupted := make(chan struct{})
+	stop := context.AfterFunc(ctx, func() {
+		defer close(interrupted)
+		_ = c.SetWriteDeadline(time.Now()) // it fails only if the connection is closed
+	})
+	n, err := w.Write(p)
+	if err == nil {
+		err = c.Flush()
+	}
+	if !stop() {
+		<-interrupted // w must not be used after the handler has returned
+		err = cmp.Or(context.Cause(ctx), err)
+	}
+	return n, err
+}

@@ -1,0 +1,200 @@
+package server
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/raftmark/raftmark/internal/backup"
+	"github.com/raftmark/raftmark/kv"
+	statemachine "github.com/raftmark/raftmark/machine"
+	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/raft/replica"
+	"github.com/raftmark/raftmark/storage"
+)
+
+// setKey has one of the nodes acknowledge a write. It fails only if ctx ends.
+func setKey(ctx context.Context, key, value string, nodes ...*Node) error {
+	for ctx.Err() == nil {
+		for _, n := range nodes {
+			if _, err := n.replica.ProposeWait(ctx, kv.AppendSet(nil, []byte(key), []byte(value), 0)); err == nil {
+				return nil
+			}
+		}
+		_, _ = nodes[0].replica.ReadIndex(ctx) // waits for a leader
+	}
+	return ctx.Err()
+}
+
+func mustSetKey(t *testing.T, key, value string, nodes ...*Node) {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	defer cancel()
+	if err := setKey(ctx, key, value, nodes...); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// keysOf returns the state of a node after a linearizable read.
+func keysOf(t *testing.T, n *Node) map[string]string {
+	t.Helper()
+	eventually(t, "a read is confirmed", func() bool { _, err := n.replica.ReadIndex(t.Context()); return err == nil })
+	keys := map[string]string{}
+	_, err := n.machine.(interface {
+		Dump(func(key, value []byte) error) (raft.Index, error)
+	}).Dump(func(key, value []byte) error { keys[string(key)] = string(value); return nil })
+	if err != nil {
+		t.Fatal(err)
+	}
+	return keys
+}
+
+func download(t *testing.T, n *Node) string {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), "backup")
+	d := backup.Download{Admins: []string{n.AdminAddr()}, Timeout: patience}
+	if _, _, err := d.ToFile(t.Context(), path); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+// restoreTCP restores one node, and returns the configuration for onTCP.
+func restoreTCP(t *testing.T, id raft.NodeID, peers map[raft.NodeID]Peer, from, token string) Config {
+	t.Helper()
+	c := Config{Cluster: "test", Node: id, DataDir: t.TempDir(), Peers: peers, Machine: MachineMem}
+	if _, err := Restore(t.Context(), c, RestoreOptions{From: from, Token: token}); err != nil {
+		t.Fatal(err)
+	}
+	return c
+}
+
+func TestBackupUnderLoadSurvivesTheLossOfAllNodes(t *testing.T) {
+	t.Parallel()
+	old, peers := startTCP(t, 3)
+	var acknowledged [4]atomic.Int64 // per writer, which numbers its keys
+	var load sync.WaitGroup
+	ctx, stopLoad := context.WithCancel(t.Context())
+	defer func() { stopLoad(); load.Wait() }()
+	for w := range acknowledged {
+		load.Go(func() {
+			for i := int64(1); setKey(ctx, fmt.Sprint(w, "-", i), fmt.Sprint(i), old[1], old[2], old[3]) == nil; i++ {
+				acknowledged[w].Store(i)
+			}
+		})
+	}
+	eventually(t, "the load runs", func() bool { return acknowledged[0].Load() > 200 && old[1].ClusterID() != 0 })
+	_, follower := leaderOf(old)
+	var before [len(acknowledged)]int64
+	for w := range before {
+		before[w] = acknowledged[w].Load()
+	}
+	file := download(t, follower)
+	stopLoad()
+	for _, n := range old {
+		_ = n.Abort()
+		if err := os.RemoveAll(n.config.DataDir); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	nodes := map[raft.NodeID]*Node{}
+	for id := range peers {
+		nodes[id] = onTCP(t, restoreTCP(t, id, peers, file, "first"))
+	}
+	mustSetKey(t, "after", "restore", nodes[1], nodes[2], nodes[3])
+	// A new member can get the restored state from a snapshot only.
+	joining := freshPeers(t, 4, 4)
+	nodes[4] = onTCP(t, Config{Node: 4, DataDir: t.TempDir(), Peers: joining, Join: true})
+	change(t, nodes, MemberChange{Op: "add", ID: 4, Peer: joining[4]})
+	for id, n := range nodes {
+		keys := keysOf(t, n)
+		for w, last := range before {
+			for i := int64(1); i <= last; i++ {
+				if key := fmt.Sprint(w, "-", i); keys[key] != fmt.Sprint(i) {
+					t.Fatalf("node %d: %s is %q, and was acknowledged before the backup", id, key, keys[key])
+				}
+			}
+		}
+		eventually(t, "the node has the new cluster ID", func() bool { return n.ClusterID() == nodes[1].ClusterID() })
+		if keys["after"] != "restore" || n.ClusterID() == old[1].ClusterID() {
+			t.Errorf("node %d: after is %q, cluster ID %v, old ID %v", id, keys["after"], n.ClusterID(), old[1].ClusterID())
+		}
+	}
+}
+
+// A node without a quorum may lack acknowledged writes.
+func TestBackupNeedsAQuorum(t *testing.T) {
+	t.Parallel()
+	nodes, _ := startTCP(t, 3)
+	mustSetKey(t, "k", "v", nodes[1], nodes[2], nodes[3])
+	keysOf(t, nodes[1])
+	_, _ = nodes[2].Abort(), nodes[3].Abort()
+	if index, err := nodes[1].Backup(t.Context(), io.Discard); err == nil {
+		t.Errorf("got a backup up to index %d", index)
+	}
+}
+
+// bulk is a state that does not fit in the buffers of a socket.
+type bulk struct{ tally }
+
+func (*bulk) Save() ([]byte, error) { return make([]byte, 24<<20), nil }
+
+func TestStalledBackupsBlockNeitherWritesNorShutdown(t *testing.T) {
+	t.Parallel()
+	c := lone(t.TempDir(), false)
+	c.AdminListener = listen(t)
+	c.OpenMachine = func(dir string) (replica.Machine, error) { return statemachine.Open(dir, &bulk{}) }
+	n := startLone(t, c)
+	for i := range backupsMax + 1 {
+		r, err := http.Post("http://"+n.AdminAddr()+"/backup", "application/json", strings.NewReader("{}"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer func() { _ = r.Body.Close() }() // without reading it
+		if busy := r.StatusCode == http.StatusServiceUnavailable; busy != (i == backupsMax) {
+			t.Errorf("backup %d: %s", i+1, r.Status)
+		}
+	}
+	mustSetKey(t, "k", "v", n)
+	go func() { _ = n.Abort() }()
+	select {
+	case <-n.Done():
+	case <-time.After(backupStallMax / 2):
+		t.Error("the node waits for its stalled backups")
+	}
+}
+
+// startLone starts a cluster of one node, and waits until it leads.
+func startLone(t *testing.T, c Config) *Node {
+	t.Helper()
+	c.WALPrimeBytes = storage.WALPrimeOff
+	n, err := Start(c)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = n.Abort() })
+	eventually(t, "a leader and a cluster ID", func() bool { return n.Status().IsLeader() && n.ClusterID() != 0 })
+	return n
+}
+
+func backUpToFile(t *testing.T, n *Node) string {
+	t.Helper()
+	file, err := os.Create(filepath.Join(t.TempDir(), "backup"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = file.Close() }()
+	if _, err := n.Backup(t.Context(), file); err != nil {
+		t.Fatal(err)
+	}
+	return file.Name()
+}

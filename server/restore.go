@@ -1,0 +1,306 @@
+package server
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"hash"
+	"io"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/raftmark/raftmark/internal/backup"
+	"github.com/raftmark/raftmark/internal/valid"
+	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/storage"
+)
+
+// RestoreOptions configure [Restore].
+type RestoreOptions struct {
+	// From is a backup file, or the data directory of a stopped node. It is never modified. Required.
+	From string
+	// Token names this restore: any text that is the same for all nodes of the new cluster, and that no earlier restore
+	// of this source has used. Required if the new cluster has more than one node. Default: random.
+	Token string
+	// CommittedOnly drops the log entries of a data directory that its node did not know to be committed. They may
+	// include acknowledged writes. Default: the whole log is applied.
+	CommittedOnly bool
+	// DryRun reads and verifies the whole source, and creates nothing. Of the Config only OpenMachine is used.
+	DryRun bool
+	// Progress, if not nil, is called with the number of bytes of state read so far.
+	Progress func(bytes int64)
+}
+
+// Restored is the result of [Restore].
+type Restored struct {
+	// ClusterID is the ID of the new cluster; 0 after a dry run.
+	ClusterID ClusterID
+	// Last is the last entry of the old cluster that the state contains. Bytes is the size of the state's stream.
+	Last  raft.EntryID
+	Bytes int64
+	// Committed is the highest index that the source knew to be committed, and LogEnd the last index that it had. They
+	// differ for a data directory only.
+	Committed, LogEnd raft.Index
+	// LogTruncated says that the source is a data directory whose disk had lost the end of its log.
+	LogTruncated bool
+	// FromCluster, FromClusterID and FromNode identify the source.
+	FromCluster   string
+	FromClusterID ClusterID
+	FromNode      raft.NodeID
+	// Taken is the time of a backup; zero for a data directory.
+	Taken time.Time
+}
+
+// Restore creates c.DataDir, which must be missing or empty, as node c.Node of a new cluster. The voters are c.Peers,
+// and the state is that of o.From. Call it once per node with the same source, token and node IDs, then [Start] each
+// node with its c. It uses Cluster, Node, DataDir, Peers, LogStorage, Machine, OpenMachine and Logger.
+//
+// The new cluster's ID is a hash of the token, the state and the node IDs. So nodes form a cluster only if all three
+// are equal, and nodes of the old cluster cannot join it. After an error the data directory is as it was before.
+func Restore(ctx context.Context, c Config, o RestoreOptions) (r Restored, err error) {
+	defer func() {
+		if err != nil {
+			r, err = Restored{}, fmt.Errorf("restore from %s: %w", o.From, err)
+		}
+	}()
+	target := Config{
+		Cluster: c.Cluster, Node: c.Node, DataDir: c.DataDir, Peers: c.Peers, LogStorage: c.LogStorage, Machine: c.Machine,
+		OpenMachine: c.OpenMachine, Logger: c.Logger, WALPrimeBytes: storage.WALPrimeOff,
+		Insecure: true, // no port is opened, so any address is valid
+	}
+	if c.Transport == TransportMem { // its peers need no addresses
+		target.Transport, target.PeerTransport = TransportMem, noTransport{}
+	}
+	target = target.WithDefaults()
+	if o.DryRun {
+		return verifySource(ctx, target, o)
+	}
+	if err := target.validateRestore(c.Join, o); err != nil {
+		return r, ConfigError{err}
+	}
+	undo, err := beginRestore(target.DataDir)
+	if err != nil {
+		return r, err
+	}
+	scratch := filepath.Join(target.DataDir, restoringName)
+	err = readSource(ctx, target, o, scratch, func(s *source) error {
+		if err := target.restore(s, cmp.Or(o.Token, rand.Text())); err != nil {
+			return err
+		}
+		r = s.result
+		return nil
+	})
+	if err == nil { // the directory is complete when scratch is gone
+		err = cmp.Or(os.RemoveAll(scratch), storage.SyncDir(target.DataDir))
+	}
+	if err != nil {
+		return r, errors.Join(err, undo(err))
+	}
+	return r, nil
+}
+
+func (c Config) validateRestore(join bool, o RestoreOptions) error {
+	var f valid.Faults
+	f.Check(!join, "join: set, but a restored node founds a new cluster")
+	f.Check(c.LogStorage != StorageMem, "log_storage: mem keeps nothing, want %s or %s", StoragePebble, StorageSegments)
+	f.Check(o.Token != "" || len(c.Peers) <= 1,
+		"token: empty; for %d nodes choose a new one, and pass the same token when restoring each of them", len(c.Peers))
+	f.Check(!backup.Inside(c.DataDir, o.From), "data_dir: %s is inside the source", c.DataDir)
+	return errors.Join(f.Err(), c.Validate())
+}
+
+func verifySource(ctx context.Context, c Config, o RestoreOptions) (r Restored, err error) {
+	scratch, err := os.MkdirTemp("", "raftmark-restore-")
+	if err != nil {
+		return r, err
+	}
+	err = readSource(ctx, c, o, scratch, func(s *source) error {
+		_, err := io.Copy(io.Discard, s)
+		r = s.result
+		return err
+	})
+	return r, errors.Join(err, os.RemoveAll(scratch))
+}
+
+// beginRestore marks dir as being restored, so that no node starts on it, even after a crash. The directory is filled
+// in place because it may be a mount point. undo returns dir to its previous state.
+func beginRestore(dir string) (undo func(cause error) error, err error) {
+	_, err = os.Lstat(dir)
+	existed, marker := err == nil, filepath.Join(dir, restoringName)
+	if err := storage.MakeDir(dir); err != nil {
+		return nil, err
+	}
+	if _, err := readRestored(dir); IsConfig(err) {
+		return nil, err
+	}
+	if found, err := entriesOf(dir); err != nil {
+		return nil, err
+	} else if len(found) > 0 {
+		return nil, ConfigError{fmt.Errorf("data directory %s is not empty (it has %q): restore into a new or empty one",
+			dir, found[0])}
+	}
+	if err := os.Mkdir(marker, 0o700); err != nil { // only one of two concurrent restores succeeds
+		return nil, err
+	}
+	undo = func(cause error) error {
+		found, err := entriesOf(dir)
+		if errors.Is(cause, storage.ErrLocked) { // a node has started there since the check: the files are its own
+			found, existed = nil, true
+		}
+		for _, name := range found {
+			if name != restoringName {
+				err = errors.Join(err, os.RemoveAll(filepath.Join(dir, name)))
+			}
+		}
+		if err == nil {
+			err = os.RemoveAll(marker)
+		}
+		if err == nil && !existed {
+			err = os.Remove(dir)
+		}
+		return err
+	}
+	if err := storage.SyncDir(dir); err != nil {
+		return nil, errors.Join(err, undo(err))
+	}
+	return undo, nil
+}
+
+// entriesOf lists dir, except for what an empty file system has.
+func entriesOf(dir string) (names []string, err error) {
+	entries, err := os.ReadDir(dir)
+	for _, e := range entries {
+		if e.Name() != backup.LostFound {
+			names = append(names, e.Name())
+		}
+	}
+	return names, err
+}
+
+// restore writes the data directory of a node that has just installed the source as a snapshot.
+func (c Config) restore(s *source, token string) (err error) {
+	if s.kind != c.stateKind() {
+		return ConfigError{fmt.Errorf("machine: %s cannot hold the source's state, which is of kind %.64q%s",
+			c.Machine, s.kind, adviseKind(s.kind))}
+	}
+	var p parts
+	defer func() { err = errors.Join(err, p.close()) }()
+	if err := p.openLog(c); err != nil {
+		return err
+	}
+	if _, err := p.log.Load(); err != nil {
+		return err
+	}
+	if p.machine, err = openMachine(c, nil); err != nil {
+		return err
+	}
+	last := s.result.Last
+	if err := p.machine.Restore(last.Index, s); err != nil {
+		return cmp.Or(s.err, err)
+	}
+	if _, err := io.Copy(io.Discard, s); err != nil { // a user's state machine may stop reading before the end
+		return err
+	}
+	founders := c.founders()
+	founders.ClusterID = s.newClusterID(token, c.Cluster, founders)
+	s.result.ClusterID = ClusterID(founders.ClusterID)
+	if err := p.log.Compact(raft.Snapshot{Last: last, Configuration: founders}); err != nil {
+		return err
+	}
+	wait, err := p.log.Append(&raft.HardState{Term: last.Term, Commit: last.Index}, nil)
+	if err == nil {
+		err = wait()
+	}
+	if err != nil {
+		return err
+	}
+	// Founders equal to the ID marks a restored node in the handshake: see admitAcrossRestore.
+	if err := p.folder.SetCluster(storage.Cluster{ID: founders.ClusterID, Founders: founders.ClusterID}); err != nil {
+		return err
+	}
+	return restoreRecord{
+		Version: restoredVersion, Machine: c.Machine, LastFounder: founders.LastID,
+		FromCluster: s.result.FromCluster, FromClusterID: s.result.FromClusterID, FromIndex: last.Index,
+	}.write(c.DataDir)
+}
+
+func adviseKind(kind string) string {
+	if kind == kindKV {
+		return ""
+	}
+	return ": call server.Restore in the program that has this state machine"
+}
+
+// source is the state to restore. It is an io.Reader of the state's stream.
+type source struct {
+	result Restored
+	kind   string
+
+	ctx      context.Context
+	state    io.Reader
+	digest   hash.Hash
+	progress func(int64)
+	err      error // the first error other than io.EOF; a state machine may report it as a malformed stream
+}
+
+// Read implements io.Reader.
+func (s *source) Read(p []byte) (int, error) {
+	if s.err = cmp.Or(s.err, context.Cause(s.ctx)); s.err != nil {
+		return 0, s.err
+	}
+	n, err := s.state.Read(p)
+	if err != nil && !errors.Is(err, io.EOF) {
+		s.err = err
+	}
+	s.digest.Write(p[:n])
+	if s.result.Bytes += int64(n); s.progress != nil {
+		s.progress(s.result.Bytes)
+	}
+	return n, err
+}
+
+// newClusterID needs the whole state to have been read. Changing its formula would keep nodes that were restored by
+// different versions from forming a cluster.
+func (s *source) newClusterID(token, name string, founders raft.Configuration) uint64 {
+	r := &s.result
+	text := fmt.Appendf(nil, "%q %q %d %d %d %x", token, name, uint64(r.FromClusterID), uint64(r.Last.Term),
+		uint64(r.Last.Index), s.digest.Sum(nil))
+	for _, m := range founders.Members {
+		text = fmt.Appendf(text, " %d", uint64(m.ID))
+	}
+	sum := sha256.Sum256(text)
+	return max(1, binary.LittleEndian.Uint64(sum[:]))
+}
+
+// readSource calls use with the state in o.From. It may write to the directory scratch.
+func readSource(ctx context.Context, c Config, o RestoreOptions, scratch string, use func(*source) error) error {
+	s := &source{ctx: ctx, digest: sha256.New(), progress: o.Progress}
+	file, err := os.Open(o.From)
+	if err != nil {
+		return ConfigError{errors.Unwrap(err)} // without the path, which the caller names
+	}
+	defer func() { _ = file.Close() }()
+	info, err := file.Stat()
+	if err != nil {
+		return err
+	}
+	if info.IsDir() {
+		return s.readDirectory(c, o, filepath.Join(scratch, "source"), use)
+	}
+	r, err := backup.NewReader(file)
+	if err != nil {
+		return err
+	}
+	h := r.Header
+	s.state, s.kind = r, h.Machine
+	s.result = Restored{
+		Last: raft.EntryID{Term: h.Term, Index: h.Index}, Committed: h.Index, LogEnd: h.Index,
+		FromCluster: h.Cluster, FromClusterID: ClusterID(h.ClusterID), FromNode: h.Node, Taken: h.Taken,
+	}
+	return use(s)
+}

@@ -1,0 +1,207 @@
+package server
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io"
+	"io/fs"
+	"os"
+	"strings"
+
+	"github.com/raftmark/raftmark/internal/backup"
+	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/raft/replica"
+	"github.com/raftmark/raftmark/storage"
+)
+
+// replayBytes is how much of a log is applied at once.
+const replayBytes = 1 << 20
+
+// readDirectory calls use with the state of the stopped node in o.From. Opening a log or a state machine writes to it,
+// so it works on a copy in the new directory scratch.
+func (s *source) readDirectory(target Config, o RestoreOptions, scratch string, use func(*source) error) (err error) {
+	c, err := target.describeStopped(o.From)
+	if err != nil {
+		return err
+	}
+	if err := backup.CopyStopped(s.ctx, o.From, scratch); err != nil {
+		return err
+	}
+	c.DataDir = scratch
+	p, err := s.replay(c, o.CommittedOnly)
+	defer func() { err = errors.Join(err, p.close()) }()
+	if err != nil {
+		return renamedError{err, scratch, o.From}
+	}
+	view, err := p.machine.Snapshot()
+	if err != nil {
+		return err
+	}
+	r, w := io.Pipe()
+	streamed := make(chan struct{})
+	go func() {
+		defer close(streamed)
+		_ = w.CloseWithError(view.Stream(func(piece []byte) error { // always nil
+			_, err := w.Write(piece)
+			return err
+		}))
+	}()
+	s.state, s.kind = r, c.stateKind()
+	err = use(s)
+	_ = r.Close() // always nil
+	<-streamed
+	return cmp.Or(err, view.Close())
+}
+
+// describeStopped returns the settings that open a copy of the data directory dir.
+func (c Config) describeStopped(dir string) (Config, error) {
+	name, node, err := storage.Owner(dir)
+	if errors.Is(err, fs.ErrNotExist) {
+		return c, ConfigError{errors.New("not a node's data directory: it has no IDENTITY file " +
+			"(in a local cluster the data directories are node-N/data)")}
+	} else if err != nil {
+		return c, err
+	}
+	if _, err := readRestored(dir); err != nil {
+		return c, err
+	}
+	stopped := Config{
+		Cluster: name, Node: node, AdoptCopiedFolder: true, WALPrimeBytes: storage.WALPrimeOff, Machine: MachineMem,
+	}
+	switch {
+	case hasFile(storage.LogDir(dir), "*.segment"):
+		stopped.LogStorage = StorageSegments
+	case !hasFile(storage.LogDir(dir), "*"):
+		return c, errors.New("it has no raft log on disk")
+	}
+	switch {
+	case hasFile(dir, storage.OwnMachineDir("")):
+		if c.OpenMachine == nil {
+			return c, ConfigError{errors.New("it has a program's own state machine" + adviseKind(machineOwn))}
+		}
+		stopped.Machine, stopped.OpenMachine = machineOwn, c.OpenMachine
+	case hasFile(storage.MachineDir(dir), "MANIFEST-*"):
+		stopped.Machine = MachinePebble
+	}
+	return stopped.WithDefaults(), nil
+}
+
+func hasFile(dir, pattern string) bool {
+	found, _ := fs.Glob(os.DirFS(dir), pattern) // only a malformed pattern is an error
+	return len(found) > 0
+}
+
+// replay brings the state machine in c.DataDir up to the end of its log, or to the commit index, and fills s.result.
+// The caller closes the parts, even after an error.
+//
+// A node learns that an entry is committed later than the client does, and stores that later still. So the entries
+// after its commit index usually include acknowledged writes, and by default all of them are applied.
+func (s *source) replay(c Config, committedOnly bool) (p parts, err error) {
+	bootErr := c.bootOnce()
+	if p, err = c.openStorage(); err != nil {
+		return p, cmp.Or(bootErr, err)
+	}
+	state, err := p.log.Load()
+	if err != nil {
+		return p, cmp.Or(bootErr, err)
+	}
+	applied, err := p.machine.Applied()
+	if err != nil {
+		return p, cmp.Or(bootErr, err)
+	}
+	r := &s.result
+	*r = Restored{
+		Committed: max(state.HardState.Commit, applied), LogEnd: max(state.Last.Index, applied),
+		LogTruncated: state.HardState.Recover != raft.EntryID{},
+		FromCluster:  c.Cluster, FromClusterID: ClusterID(p.folder.Cluster().ID), FromNode: c.Node,
+	}
+	if r.LogTruncated && applied > state.Last.Index { // such a node cannot boot, but its state is intact
+		r.Last = raft.EntryID{Term: state.HardState.Term, Index: applied}
+		return p, nil
+	}
+	if bootErr != nil {
+		return p, bootErr
+	}
+	upto := r.LogEnd
+	if committedOnly {
+		upto = r.Committed
+	}
+	if upto == 0 {
+		return p, errors.New("its log has no entries to restore")
+	}
+	for applied < upto {
+		span, err := p.log.Read(applied, upto, replayBytes)
+		if err = cmp.Or(err, context.Cause(s.ctx)); err != nil {
+			return p, err
+		}
+		if err := p.machine.Apply(span, nil); err != nil {
+			return p, err
+		}
+		applied = span.LastIndex()
+	}
+	if r.Last = state.First; upto > state.First.Index {
+		span, err := p.log.Read(upto-1, upto, 1)
+		if err != nil {
+			return p, err
+		}
+		r.Last = span.Last()
+	}
+	return p, nil
+}
+
+// openStorage opens the log and the state machine. The caller closes the parts, even after an error.
+func (c Config) openStorage() (p parts, err error) {
+	if err := p.openLog(c); err != nil {
+		return p, err
+	}
+	p.machine, err = openMachine(c, nil)
+	return p, err
+}
+
+// bootOnce starts and halts a replica on the data directory. That checks the log against the state machine, and
+// finishes an interrupted snapshot install, exactly as a restart would. The replica has an unused ID and no network, so
+// it cannot become leader and adds nothing to the log.
+func (c Config) bootOnce() error {
+	p, err := c.openStorage()
+	if err == nil {
+		p.snapshots, err = openSnapshots(c, nil)
+	}
+	if err != nil {
+		return errors.Join(err, p.close())
+	}
+	const unused = raft.NodeID(1) << 62
+	r, err := replica.Start(replica.Options{
+		Core: raft.Config{ID: unused, Voters: []raft.NodeID{unused, unused + 1}},
+		Log:  p.log, Machine: p.machine, Snapshots: p.snapshots, Transport: noTransport{},
+		SnapshotLogBytes: replica.SnapshotOff, LogBytesMax: replica.LogBytesUnbounded,
+	})
+	if err != nil {
+		return err
+	}
+	return r.Halt()
+}
+
+// noTransport is a replica.Transport without peers.
+type noTransport struct{}
+
+// Start implements replica.Transport.
+func (noTransport) Start(func(raft.Message), func(raft.NodeID, bool)) error { return nil }
+
+// Send implements replica.Transport.
+func (noTransport) Send(raft.Message) bool { return false }
+
+// Close implements replica.Transport.
+func (noTransport) Close() error { return nil }
+
+// renamedError names the user's directory in an error that was found in its temporary copy.
+type renamedError struct {
+	err            error
+	copy, original string
+}
+
+// Error implements error.
+func (e renamedError) Error() string { return strings.ReplaceAll(e.err.Error(), e.copy, e.original) }
+
+// Unwrap returns the error as it was found.
+func (e renamedError) Unwrap() error { return e.err }

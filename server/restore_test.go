@@ -1,0 +1,323 @@
+package server
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/raftmark/raftmark/internal/backup"
+	"github.com/raftmark/raftmark/kv"
+	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/storage"
+	"github.com/raftmark/raftmark/transport"
+)
+
+// fingerprint hashes the names, modification times and contents of everything in path.
+func fingerprint(t *testing.T, path string) string {
+	t.Helper()
+	sum := sha256.New()
+	err := filepath.Walk(path, func(name string, info fs.FileInfo, err error) error {
+		if err != nil {
+			return err
+		}
+		fmt.Fprintln(sum, name, info.ModTime().UnixNano())
+		if !info.Mode().IsRegular() {
+			return nil
+		}
+		content, err := os.ReadFile(name)
+		sum.Write(content)
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return fmt.Sprintf("%x", sum.Sum(nil))
+}
+
+// restoreLone restores a cluster of one node, checks that the source is unchanged, and starts the node.
+func restoreLone(t *testing.T, c Config, o RestoreOptions) (*Node, Restored) {
+	t.Helper()
+	before := fingerprint(t, o.From)
+	r, err := Restore(t.Context(), c, o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if fingerprint(t, o.From) != before {
+		t.Errorf("%s was modified", o.From)
+	}
+	return startLone(t, c), r
+}
+
+// editLog changes the log of a stopped node.
+func editLog(t *testing.T, c Config, edit func(raft.LogState) (raft.HardState, raft.Span)) {
+	t.Helper()
+	var p parts
+	if err := p.openLog(c.WithDefaults()); err != nil {
+		t.Fatal(err)
+	}
+	state, err := p.log.Load()
+	if err != nil {
+		t.Fatal(err)
+	}
+	hs, span := edit(state)
+	wait, err := p.log.Append(&hs, []raft.Span{span})
+	if err == nil {
+		err = wait()
+	}
+	if err = errors.Join(err, p.close()); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestRestoreFromDataDirectory(t *testing.T) {
+	t.Parallel()
+	for log, machine := range map[string]string{StoragePebble: MachineMem, StorageSegments: MachinePebble} {
+		t.Run(log, func(t *testing.T) {
+			t.Parallel()
+			c := lone(t.TempDir(), false)
+			c.LogStorage, c.Machine, c.Raft.SnapshotKeepEntries = log, machine, -1
+			old := startLone(t, c)
+			mustSetKey(t, "compacted", "1", old)
+			if err := old.replica.Compact(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+			mustSetKey(t, "committed", "2", old)
+			_ = old.Abort()
+			var committed raft.Index
+			editLog(t, c, func(s raft.LogState) (raft.HardState, raft.Span) {
+				committed, s.HardState.Commit = s.Last.Index, s.Last.Index
+				set := kv.AppendSet(nil, []byte("in doubt"), []byte("3"), 0)
+				return s.HardState, raft.Span{
+					Prev: s.Last, Entries: []raft.Entry{{Term: s.Last.Term, Kind: raft.EntryCommand, Data: set}},
+				}
+			})
+			// The log is on a disk of its own.
+			link, disk := storage.LogDir(c.DataDir), filepath.Join(t.TempDir(), "log")
+			if err := errors.Join(os.Rename(link, disk), os.Symlink(disk, link)); err != nil {
+				t.Fatal(err)
+			}
+			diskBefore := fingerprint(t, disk)
+
+			want := map[string]string{"compacted": "1", "committed": "2"}
+			for _, last := range []raft.Index{committed, committed + 1} {
+				target := lone(t.TempDir(), false)
+				target.LogStorage = log
+				n, r := restoreLone(t, target, RestoreOptions{From: c.DataDir, CommittedOnly: last == committed})
+				if r.Last.Index != last || r.Committed != committed || r.LogEnd != committed+1 || r.LogTruncated ||
+					r.FromClusterID != old.ClusterID() || r.ClusterID != n.ClusterID() || r.ClusterID == old.ClusterID() {
+					t.Errorf("got %+v, want index %d", r, last)
+				}
+				if got := keysOf(t, n); !maps.Equal(got, want) {
+					t.Errorf("up to %d: got %v, want %v", last, got, want)
+				}
+				want["in doubt"] = "3"
+			}
+			if fingerprint(t, disk) != diskBefore {
+				t.Error("the log was modified")
+			}
+		})
+	}
+}
+
+// Such a node cannot start, but it may be all that is left.
+func TestRestoreFromStateThatIsAheadOfATruncatedLog(t *testing.T) {
+	t.Parallel()
+	c := lone(t.TempDir(), false)
+	old := startLone(t, c)
+	mustSetKey(t, "k", "v", old)
+	if err := old.replica.Compact(t.Context()); err != nil { // persists the state, and keeps these few entries
+		t.Fatal(err)
+	}
+	_ = old.Abort()
+	editLog(t, c, func(s raft.LogState) (raft.HardState, raft.Span) {
+		return raft.HardState{Term: s.Last.Term, Recover: s.Last},
+			raft.Span{Entries: []raft.Entry{{Term: s.Last.Term, Kind: raft.EntryNoop}}}
+	})
+	n, r := restoreLone(t, lone(t.TempDir(), false), RestoreOptions{From: c.DataDir})
+	if got := keysOf(t, n); got["k"] != "v" || !r.LogTruncated {
+		t.Errorf("got %v, %+v", got, r)
+	}
+}
+
+func TestRestoreOwnMachine(t *testing.T) {
+	t.Parallel()
+	old := startLone(t, lone(t.TempDir(), true))
+	count := func(n *Node, want string) {
+		t.Helper()
+		if got, err := n.replica.ProposeWait(t.Context(), []byte("x")); err != nil || string(got) != want {
+			t.Errorf("got %q, %v, want %s", got, err, want)
+		}
+	}
+	count(old, "1")
+	file := backUpToFile(t, old)
+	count(old, "2")
+	_ = old.Abort()
+	for from, want := range map[string]string{file: "2", old.config.DataDir: "3"} {
+		if _, err := Restore(t.Context(), lone(t.TempDir(), false), RestoreOptions{From: from}); !IsConfig(err) {
+			t.Errorf("%s into the key-value store: got %v", from, err)
+		}
+		n, _ := restoreLone(t, lone(t.TempDir(), true), RestoreOptions{From: from})
+		count(n, want)
+	}
+}
+
+func TestRestoreRefusals(t *testing.T) {
+	t.Parallel()
+	running := startLone(t, lone(t.TempDir(), false))
+	mustSetKey(t, "k", "v", running)
+	good := backUpToFile(t, running)
+	changed := func(change func([]byte) []byte) string {
+		content, err := os.ReadFile(good)
+		path := filepath.Join(t.TempDir(), "backup")
+		if err = errors.Join(err, os.WriteFile(path, change(content), 0o600)); err != nil {
+			t.Fatal(err)
+		}
+		return path
+	}
+	inside := t.TempDir()
+	for _, c := range []struct {
+		from   string
+		change func(*Config)
+		is     error
+		says   string
+	}{
+		{from: changed(func(b []byte) []byte { return b[:len(b)-1] }), is: backup.ErrTruncated},
+		{from: changed(func(b []byte) []byte { b[len(b)-20]++; return b }), is: backup.ErrCorrupt},
+		{from: changed(func(b []byte) []byte { b[8]++; return b }), is: storage.ErrFormat},
+		{from: changed(func(b []byte) []byte { return b[1:] }), is: backup.ErrNotBackup},
+		{from: running.config.DataDir, is: backup.ErrRunning},
+		{from: good + ".missing", is: fs.ErrNotExist},
+		{from: t.TempDir(), says: "no IDENTITY"},
+		{from: inside, change: func(c *Config) { c.DataDir = filepath.Join(inside, "a", "b") }, says: "inside the source"},
+		{from: good, change: func(c *Config) { c.DataDir = running.config.DataDir }, says: "not empty"},
+		{from: good, change: func(c *Config) { c.Machine = MachineNull }, says: `of kind "kv"`},
+		{from: good, change: func(c *Config) { c.OpenMachine = lone("", true).OpenMachine }, says: `of kind "kv"`},
+		{from: good, change: func(c *Config) { c.LogStorage = StorageMem }, says: "log_storage: mem"},
+		{from: good, change: func(c *Config) { c.Join = true }, says: "join: set"},
+		{from: good, change: func(c *Config) { c.Peers[2] = Peer{Peer: "127.0.0.1:0"} }, says: "token: empty"},
+		{from: good, change: func(c *Config) { c.Node = 2 }, says: "not one of the peers"},
+	} {
+		parent := t.TempDir()
+		target := lone(filepath.Join(parent, "data"), false)
+		if c.change != nil {
+			c.change(&target)
+		}
+		_, err := Restore(t.Context(), target, RestoreOptions{From: c.from})
+		if err == nil || c.is != nil && !errors.Is(err, c.is) || !strings.Contains(err.Error(), c.says) ||
+			strings.Contains(err.Error(), "\n") {
+			t.Errorf("got %q, want one line with %v %q", err, c.is, c.says)
+		}
+		if left, _ := os.ReadDir(parent); len(left) > 0 {
+			t.Errorf("%v: left %v", err, left)
+		}
+	}
+	mustSetKey(t, "k", "still running", running)
+}
+
+func TestNodeDoesNotStartOnAnInterruptedRestore(t *testing.T) {
+	t.Parallel()
+	file := backUpToFile(t, startLone(t, lone(t.TempDir(), false)))
+	c := lone(t.TempDir(), false)
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	crashed := filepath.Join(t.TempDir(), "crashed")
+	_, err := Restore(ctx, c, RestoreOptions{From: file, Progress: func(int64) {
+		if err := os.CopyFS(crashed, os.DirFS(c.DataDir)); err != nil {
+			t.Error(err)
+		}
+		cancel()
+	}})
+	if left, readErr := os.ReadDir(c.DataDir); !errors.Is(err, context.Canceled) || readErr != nil || len(left) > 0 {
+		t.Errorf("got %v, and left %v, %v", err, left, readErr)
+	}
+	c.DataDir, c.AdoptCopiedFolder = crashed, true
+	checkNoStart(t, c, "interrupted")
+}
+
+func checkNoStart(t *testing.T, c Config, says string) {
+	t.Helper()
+	before := fingerprint(t, c.DataDir)
+	n, err := Start(c)
+	if err == nil {
+		_ = n.Abort()
+	}
+	if err == nil || !strings.Contains(err.Error(), says) || fingerprint(t, c.DataDir) != before {
+		t.Errorf("got %v, want %q and an unchanged directory", err, says)
+	}
+}
+
+func TestRestoredDataKeepsItsStateMachine(t *testing.T) {
+	t.Parallel()
+	file := backUpToFile(t, startLone(t, lone(t.TempDir(), false)))
+	c := lone(t.TempDir(), false)
+	c.Machine = MachineMem // whose file the null state machine would read as an empty state
+	if _, err := Restore(t.Context(), c, RestoreOptions{From: file}); err != nil {
+		t.Fatal(err)
+	}
+	null, forgetful := c, c
+	null.Machine, forgetful.LogStorage = MachineNull, StorageMem
+	checkNoStart(t, null, "restored with machine mem")
+	checkNoStart(t, lone(c.DataDir, true), "restored with machine mem")
+	checkNoStart(t, forgetful, "would ignore the restored data")
+	later := []byte(`{"version": 2, "machine": 7}`)
+	if err := os.WriteFile(filepath.Join(c.DataDir, restoredName), later, 0o644); err != nil {
+		t.Fatal(err)
+	}
+	checkNoStart(t, c, "found version 2")
+
+	null.DataDir = t.TempDir()
+	if _, err := startLone(t, null).Backup(t.Context(), io.Discard); !errors.Is(err, errNullBackup) {
+		t.Errorf("backup of the null state machine: got %v", err)
+	}
+}
+
+// Node 2 of the restored cluster is replaced by each kind of node that must not take its place.
+func TestRestoredClusterRefusesOtherNodes(t *testing.T) {
+	t.Parallel()
+	old, peers := startTCP(t, 2)
+	mustSetKey(t, "k", "1", old[1], old[2])
+	file := download(t, old[1])
+	mustSetKey(t, "k", "2", old[1], old[2])
+	later := download(t, old[1])
+	eventually(t, "the old cluster has an ID", func() bool { return old[2].ClusterID() != 0 })
+	_, _ = old[1].Abort(), old[2].Abort()
+
+	n := onTCP(t, restoreTCP(t, 1, peers, file, "token"))
+	for name, c := range map[string]Config{
+		"survivor":       {Node: 2, DataDir: old[2].config.DataDir, Peers: peers},
+		"empty":          {Node: 2, DataDir: t.TempDir(), Peers: peers},
+		"another backup": restoreTCP(t, 2, peers, later, "token"),
+		"another token":  restoreTCP(t, 2, peers, file, "other"),
+	} {
+		other := onTCP(t, c)
+		eventually(t, name+" is refused", func() bool { return other.timesRefused(transport.RefusedCluster) > 0 })
+		if _ = other.Abort(); n.muzzle.silent() || n.Status().IsLeader() {
+			t.Fatalf("%s: quarantined %v, leads %v", name, n.muzzle.silent(), n.Status().IsLeader())
+		}
+	}
+	if got := keysOf(t, onTCP(t, restoreTCP(t, 2, peers, file, "token"))); got["k"] != "1" {
+		t.Errorf("got %v", got)
+	}
+}
+
+// A survivor may run an earlier version, which refuses nothing itself.
+func TestRestoredNodeRefusesPeersWithoutClusterID(t *testing.T) {
+	t.Parallel()
+	file := backUpToFile(t, startLone(t, lone(t.TempDir(), false)))
+	n := onTCP(t, restoreTCP(t, 1, freshPeers(t, 1, 2), file, "token"))
+	for _, id := range []raft.NodeID{2, 3} { // a founder's ID, and one that is not a member's
+		for _, protocol := range []uint64{transport.StandingProtocol - 1, transport.StandingProtocol} {
+			if err := n.admit(transport.Greeting{Node: id, Disk: 1, Incarnation: 1, Protocol: protocol}); err == nil {
+				t.Errorf("node %d with protocol %d was admitted", id, protocol)
+			}
+		}
+	}
+}

@@ -1,0 +1,123 @@
+package server
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+
+	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/storage"
+	"github.com/raftmark/raftmark/transport"
+)
+
+const (
+	// restoringName is a directory that exists in a data directory until its restore is complete. It holds scratch files.
+	restoringName = "restoring"
+	// restoredName is the file of a restoreRecord.
+	restoredName    = "RESTORED"
+	restoredVersion = 1
+	// kindKV is the kind of the pebble and mem state machines, which read each other's streams.
+	kindKV = "kv"
+)
+
+// stateKind returns the kind of the state machine, as a backup records it.
+func (c Config) stateKind() string {
+	if c.Machine == MachinePebble || c.Machine == MachineMem {
+		return kindKV
+	}
+	return c.Machine
+}
+
+// restoreRecord is what Restore leaves in a data directory. The zero value stands for a node that was not restored.
+type restoreRecord struct {
+	Version int `json:"version"`
+	// Machine is the Config.Machine that the state was restored into.
+	Machine string `json:"machine"`
+	// LastFounder is the highest node ID that the new cluster began with.
+	LastFounder raft.NodeID `json:"last_founder"`
+	// The source, for the operator.
+	FromCluster   string     `json:"from_cluster"`
+	FromClusterID ClusterID  `json:"from_cluster_id,omitzero"`
+	FromIndex     raft.Index `json:"from_index"`
+}
+
+func (r restoreRecord) write(dir string) error {
+	text, err := json.MarshalIndent(r, "", "  ")
+	if err != nil {
+		return err
+	}
+	file, err := os.Create(filepath.Join(dir, restoredName))
+	if err != nil {
+		return err
+	}
+	_, err = file.Write(append(text, '\n'))
+	return cmp.Or(err, file.Sync(), file.Close(), storage.SyncDir(dir))
+}
+
+// readRestored returns the record in dir. It refuses a directory whose restore was interrupted.
+func readRestored(dir string) (r restoreRecord, err error) {
+	if _, err := os.Lstat(filepath.Join(dir, restoringName)); err == nil {
+		return r, ConfigError{fmt.Errorf("data directory %s: its restore is in progress or was interrupted; "+
+			"if interrupted, empty the directory and restore again", dir)}
+	}
+	path := filepath.Join(dir, restoredName)
+	if _, err := os.Lstat(path); err != nil {
+		return r, nil // opening the log reports any other problem with dir
+	}
+	text, err := os.ReadFile(path)
+	if err != nil {
+		return r, err
+	}
+	err = json.Unmarshal(text, &r)
+	switch {
+	case r.Version > restoredVersion:
+		return r, &storage.FormatError{What: path, Found: r.Version, Known: restoredVersion}
+	case err != nil || r.Version < 1 || r.Machine == "" || r.LastFounder == raft.None:
+		return r, fmt.Errorf("%s: found %.80q: %w", path, text, storage.ErrCorrupt)
+	}
+	return r, nil
+}
+
+// checkRestored refuses, before anything is written, settings with which a node would ignore or misread restored data.
+func (c Config) checkRestored() (restoreRecord, error) {
+	r, err := readRestored(c.DataDir)
+	switch {
+	case err != nil || r.Version == 0:
+		return r, err
+	case c.LogStorage == StorageMem:
+		return r, ConfigError{fmt.Errorf("log_storage: mem would ignore the restored data in %s", c.DataDir)}
+	case c.Machine != r.Machine:
+		return r, ConfigError{fmt.Errorf("machine: %s, but %s was restored with machine %s", c.Machine, c.DataDir, r.Machine)}
+	}
+	return r, nil
+}
+
+// admitAcrossRestore keeps a restored cluster apart from nodes without a cluster ID; the handshake's other checks
+// refuse a different ID. A node without one may be a survivor of a cluster that never had an ID, and could win an
+// election with its longer log. All founders of a restored cluster have its ID from the start, so only a node that
+// joins may lack it.
+func (p *parts) admitAcrossRestore(by transport.Greeting) error {
+	if p.restored.Version == 0 {
+		// Refuse here, before the gate takes the restored node for a wiped member and so has it quarantined.
+		restored := by.ClusterID != 0 && by.Founders == by.ClusterID
+		if restored && p.census.now().ClusterID == 0 && p.folder != nil && !p.folder.Cluster().Joined {
+			return transport.Refused(transport.RefusedCluster,
+				"node %d belongs to the restored cluster %v, but this node was neither restored nor started to join",
+				by.Node, ClusterID(by.ClusterID))
+		}
+		return nil
+	}
+	switch {
+	case by.ClusterID != 0:
+		return nil
+	case by.Node <= p.restored.LastFounder:
+		return transport.Refused(transport.RefusedCluster,
+			"node %d has no cluster ID, but this cluster was restored: restore that node from the same source", by.Node)
+	case !p.gate.member(by.Node): // it may be about to be added
+		return transport.Refused(transport.RefusedUndecided,
+			"node %d has no cluster ID, and has not been added to this restored cluster", by.Node)
+	}
+	return nil
+}
