@@ -42,7 +42,7 @@ func (n *Node) backUp(ctx context.Context, begin func(context.Context) io.Writer
 		index = last.Index
 		h := backup.Header{
 			Cluster: n.config.Cluster, ClusterID: uint64(n.ClusterID()), Node: n.config.Node,
-			Index: last.Index, Term: last.Term, Machine: n.config.stateKind(), Taken: time.Now().UTC(),
+			Index: last.Index, Term: last.Term, Machine: n.census.now().Machine, Taken: time.Now().UTC(),
 		}
 		w := begin(ctx)
 		return backup.Write(writerFunc(func(p []byte) (int, error) {

@@ -12,6 +12,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/raftmark/raftmark/internal/backup"
@@ -184,19 +185,20 @@ func entriesOf(dir string) (names []string, err error) {
 
 // restore writes the data directory of a node that has just installed the source as a snapshot.
 func (c Config) restore(s *source, token string) (err error) {
-	if s.kind != c.stateKind() {
-		return ConfigError{fmt.Errorf("machine: %s cannot hold the source's state, which is of kind %.64q%s",
-			c.Machine, s.kind, adviseKind(s.kind))}
-	}
-	var p parts
+	p, err := c.openStorage()
 	defer func() { err = errors.Join(err, p.close()) }()
-	if err := p.openLog(c); err != nil {
+	if err != nil {
 		return err
+	}
+	kind, err := c.kindOf(p.machine)
+	if err != nil {
+		return err
+	}
+	if s.kind == "" || !compatibleMachines(kind, s.kind) {
+		return ConfigError{fmt.Errorf("the state machine is of kind %q, but the source is of kind %.80q%s",
+			kind, s.kind, adviseKind(s.kind))}
 	}
 	if _, err := p.log.Load(); err != nil {
-		return err
-	}
-	if p.machine, err = openMachine(c, nil); err != nil {
 		return err
 	}
 	last := s.result.Last
@@ -224,13 +226,13 @@ func (c Config) restore(s *source, token string) (err error) {
 		return err
 	}
 	return restoreRecord{
-		Version: restoredVersion, Machine: c.Machine, LastFounder: founders.LastID,
+		Version: restoredVersion, Machine: c.Machine, Kind: kind, LastFounder: founders.LastID,
 		FromCluster: s.result.FromCluster, FromClusterID: s.result.FromClusterID, FromIndex: last.Index,
 	}.write(c.DataDir)
 }
 
 func adviseKind(kind string) string {
-	if kind == kindKV {
+	if !strings.HasPrefix(kind, machineOwn) {
 		return ""
 	}
 	return ": call server.Restore in the program that has this state machine"

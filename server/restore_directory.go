@@ -34,6 +34,9 @@ func (s *source) readDirectory(target Config, o RestoreOptions, scratch string, 
 	if err != nil {
 		return renamedError{err, scratch, o.From}
 	}
+	if s.kind, err = c.kindOf(p.machine); err != nil {
+		return err
+	}
 	view, err := p.machine.Snapshot()
 	if err != nil {
 		return err
@@ -47,7 +50,7 @@ func (s *source) readDirectory(target Config, o RestoreOptions, scratch string, 
 			return err
 		}))
 	}()
-	s.state, s.kind = r, c.stateKind()
+	s.state = r
 	err = use(s)
 	_ = r.Close() // always nil
 	<-streamed

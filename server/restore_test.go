@@ -15,7 +15,9 @@ import (
 
 	"github.com/raftmark/raftmark/internal/backup"
 	"github.com/raftmark/raftmark/kv"
+	statemachine "github.com/raftmark/raftmark/machine"
 	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/raft/replica"
 	"github.com/raftmark/raftmark/storage"
 	"github.com/raftmark/raftmark/transport"
 )
@@ -169,6 +171,38 @@ func TestRestoreOwnMachine(t *testing.T) {
 	}
 }
 
+// namedTally is a state machine that names its kind.
+type namedTally struct {
+	tally
+	kind string
+}
+
+func (s *namedTally) Kind() string { return s.kind }
+
+func TestRestoreComparesTheKindsOfOwnMachines(t *testing.T) {
+	t.Parallel()
+	of := func(dir, kind string) Config {
+		c := lone(dir, true)
+		c.OpenMachine = func(dir string) (replica.Machine, error) { return statemachine.Open(dir, &namedTally{kind: kind}) }
+		return c
+	}
+	from, dir := RestoreOptions{From: backUpToFile(t, startLone(t, of(t.TempDir(), "a")))}, t.TempDir()
+	if _, err := Restore(t.Context(), of(dir, "b"), from); !IsConfig(err) {
+		t.Errorf("restore with another kind: got %v", err)
+	}
+	if _, err := Restore(t.Context(), of(dir, "a"), from); err != nil {
+		t.Fatal(err)
+	}
+	if n, err := Start(of(dir, "b")); err == nil {
+		_ = n.Abort()
+		t.Fatal("started with another kind")
+	}
+	n := startLone(t, of(dir, "a"))
+	mustSetKey(t, "k", "v", n)
+	_ = n.Abort()
+	startLone(t, of(dir, "a, upgraded"))
+}
+
 func TestRestoreRefusals(t *testing.T) {
 	t.Parallel()
 	running := startLone(t, lone(t.TempDir(), false))
@@ -198,8 +232,8 @@ func TestRestoreRefusals(t *testing.T) {
 		{from: t.TempDir(), says: "no IDENTITY"},
 		{from: inside, change: func(c *Config) { c.DataDir = filepath.Join(inside, "a", "b") }, says: "inside the source"},
 		{from: good, change: func(c *Config) { c.DataDir = running.config.DataDir }, says: "not empty"},
-		{from: good, change: func(c *Config) { c.Machine = MachineNull }, says: `of kind "kv"`},
-		{from: good, change: func(c *Config) { c.OpenMachine = lone("", true).OpenMachine }, says: `of kind "kv"`},
+		{from: good, change: func(c *Config) { c.Machine = MachineNull }, says: kv.Kind},
+		{from: good, change: func(c *Config) { c.OpenMachine = lone("", true).OpenMachine }, says: kv.Kind},
 		{from: good, change: func(c *Config) { c.LogStorage = StorageMem }, says: "log_storage: mem"},
 		{from: good, change: func(c *Config) { c.Join = true }, says: "join: set"},
 		{from: good, change: func(c *Config) { c.Peers[2] = Peer{Peer: "127.0.0.1:0"} }, says: "token: empty"},

@@ -18,23 +18,14 @@ const (
 	// restoredName is the file of a restoreRecord.
 	restoredName    = "RESTORED"
 	restoredVersion = 1
-	// kindKV is the kind of the pebble and mem state machines, which read each other's streams.
-	kindKV = "kv"
 )
-
-// stateKind returns the kind of the state machine, as a backup records it.
-func (c Config) stateKind() string {
-	if c.Machine == MachinePebble || c.Machine == MachineMem {
-		return kindKV
-	}
-	return c.Machine
-}
 
 // restoreRecord is what Restore leaves in a data directory. The zero value stands for a node that was not restored.
 type restoreRecord struct {
 	Version int `json:"version"`
-	// Machine is the Config.Machine that the state was restored into.
+	// Machine is the Config.Machine that the state was restored into, and Kind that state machine's kind.
 	Machine string `json:"machine"`
+	Kind    string `json:"kind"`
 	// LastFounder is the highest node ID that the new cluster began with.
 	LastFounder raft.NodeID `json:"last_founder"`
 	// The source, for the operator.
@@ -92,6 +83,21 @@ func (c Config) checkRestored() (restoreRecord, error) {
 		return r, ConfigError{fmt.Errorf("machine: %s, but %s was restored with machine %s", c.Machine, c.DataDir, r.Machine)}
 	}
 	return r, nil
+}
+
+// checkRestoredKind tells one program's own state machine from another's, which is possible only once it is open. The
+// check ends when the new cluster has written its first entry, so that the program can be upgraded to another kind.
+func (p *parts) checkRestoredKind(c Config) error {
+	kind := p.census.now().Machine
+	if compatibleMachines(kind, p.restored.Kind) {
+		return nil
+	}
+	state, err := p.log.Load()
+	if err != nil || state.Last.Index > p.restored.FromIndex {
+		return failing(PartLog, err)
+	}
+	return ConfigError{fmt.Errorf("the state machine is of kind %q, but %s was restored with kind %q",
+		kind, c.DataDir, p.restored.Kind)}
 }
 
 // admitAcrossRestore keeps a restored cluster apart from nodes without a cluster ID; the handshake's other checks
