@@ -44,6 +44,7 @@ type parts struct {
 	gate         *gate
 	faults       *faultfs.FS // under the log, the machine and the snapshots; nil unless faults are enabled
 	links        *linkfaults.Links
+	restored     restoreRecord
 }
 
 // machine is what every state machine of package kv can do.
@@ -69,6 +70,9 @@ func openParts(c Config) (p parts, err error) {
 			return p, ConfigError{err} // Validate has found it before
 		}
 	}
+	if p.restored, err = c.checkRestored(); err != nil {
+		return p, err
+	}
 	if err := c.checkMachineFolder(); err != nil {
 		return p, err
 	}
@@ -85,6 +89,9 @@ func openParts(c Config) (p parts, err error) {
 		return p, failing(PartMachine, err)
 	}
 	if p.census.own.Machine, err = c.kindOf(p.machine); err != nil {
+		return p, err
+	}
+	if err := p.checkRestoredKind(c); err != nil {
 		return p, err
 	}
 	if p.snapshots, err = openSnapshots(c, p.faults); err != nil {
@@ -222,6 +229,9 @@ func openSnapshots(c Config, faults *faultfs.FS) (replica.Snapshots, error) {
 func (p *parts) admit(by transport.Greeting) error {
 	own := p.census.now().ClusterID
 	p.claims.check(by, own)
+	if err := p.admitAcrossRestore(by); err != nil {
+		return err
+	}
 	if err := p.census.compare(by); err != nil {
 		return err
 	}

@@ -76,6 +76,7 @@ func commands() []*cobra.Command {
 		newNodeCommand(),
 		newClusterCommand(),
 		newConvertLogCommand(),
+		newRestoreCommand(),
 		newCtlCommand(),
 		newCertsCommand(),
 		newSimCommand(),
