@@ -348,10 +348,15 @@ func TestRestoredNodeRefusesPeersWithoutClusterID(t *testing.T) {
 	file := backUpToFile(t, startLone(t, lone(t.TempDir(), false)))
 	n := onTCP(t, restoreTCP(t, 1, freshPeers(t, 1, 2), file, "token"))
 	for _, id := range []raft.NodeID{2, 3} { // a founder's ID, and one that is not a member's
-		for _, protocol := range []uint64{transport.StandingProtocol - 1, transport.StandingProtocol} {
-			if err := n.admit(transport.Greeting{Node: id, Disk: 1, Incarnation: 1, Protocol: protocol}); err == nil {
-				t.Errorf("node %d with protocol %d was admitted", id, protocol)
+		by := transport.Greeting{Node: id, Disk: 1, Incarnation: 1, Nonce: 1}
+		for _, by.Protocol = range []uint64{transport.StandingProtocol - 1, transport.StandingProtocol} {
+			if err := n.admit(by); err == nil {
+				t.Errorf("node %d with protocol %d was admitted", id, by.Protocol)
 			}
+		}
+		by.ClusterID = uint64(n.ClusterID())
+		if err := n.admit(by); err != nil {
+			t.Errorf("node %d with the cluster's ID: %v", id, err)
 		}
 	}
 }
