@@ -71,6 +71,7 @@ func (c Config) describeStopped(dir string) (Config, error) {
 	}
 	stopped := Config{
 		Cluster: name, Node: node, AdoptCopiedFolder: true, WALPrimeBytes: storage.WALPrimeOff, Machine: MachineMem,
+		Transport: TransportMem, PeerTransport: noTransport{},
 	}
 	switch {
 	case hasFile(storage.LogDir(dir), "*.segment"):
@@ -166,23 +167,20 @@ func (c Config) openStorage() (p parts, err error) {
 // finishes an interrupted snapshot install, exactly as a restart would. The replica has an unused ID and no network, so
 // it cannot become leader and adds nothing to the log.
 func (c Config) bootOnce() error {
-	p, err := c.openStorage()
-	if err == nil {
-		p.snapshots, err = openSnapshots(c, nil)
-	}
+	p, err := openParts(c)
 	if err != nil {
-		return errors.Join(err, p.close())
+		return err
 	}
 	const unused = raft.NodeID(1) << 62
 	r, err := replica.Start(replica.Options{
 		Core: raft.Config{ID: unused, Voters: []raft.NodeID{unused, unused + 1}},
-		Log:  p.log, Machine: p.machine, Snapshots: p.snapshots, Transport: noTransport{},
+		Log:  p.log, Machine: p.machine, Snapshots: p.snapshots, Transport: p.transport,
 		SnapshotLogBytes: replica.SnapshotOff, LogBytesMax: replica.LogBytesUnbounded,
 	})
-	if err != nil {
-		return err
+	if err == nil {
+		err = r.Halt()
 	}
-	return r.Halt()
+	return errors.Join(err, p.release())
 }
 
 // noTransport is a replica.Transport without peers.
