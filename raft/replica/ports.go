@@ -30,9 +30,9 @@ type Log interface {
 	// Load reports them move durably and at once. When it does not (the log ends before it, or holds another term
 	// there), a snapshot takes the place of the whole log: everything is dropped, the log begins and ends at
 	// upto.Last, durable when Compact returns, and the hard state stays. It takes effect after all earlier Appends,
-	// and is called by the goroutine that calls Append. Compact to First or below changes nothing, but for one call:
-	// with a zero Last it remembers the configuration that the cluster begins with, in a log that has none. That is
-	// made before the first Append of a new log, and once of a log that was written before there was this rule.
+	// and is called by the goroutine that calls Append. Compact to First or below changes nothing, with one optional
+	// exception: a log without a configuration may store the initial one, which a call with a zero Last passes before the
+	// first Append. With a log that ignores this call, every start needs the same Options.Core.Bootstrap.
 	Compact(upto raft.Snapshot) error
 	// Close waits for writes under way and releases everything. Calls after Close return an error that
 	// wraps raft.ErrClosed.
