@@ -130,24 +130,6 @@ func (r *reader) bulk(size int, keep bool) error {
 	return err
 }
 
-// inline splits a line typed by hand, which may be blank. What looks like HTTP ends the connection, so that no web
-// page can talk to it.
-func (r *reader) inline(line []byte) ([][]byte, error) {
-	fields := bytes.Fields(line)
-	if len(fields) > 0 && (bytes.EqualFold(fields[0], []byte("POST")) || bytes.EqualFold(fields[0], []byte("Host:"))) {
-		return nil, protocolErrorf("this is not an HTTP port")
-	}
-	if len(fields) > r.argsMax {
-		return nil, tooLargeErrorf("%d arguments, at most %d", len(fields), r.argsMax)
-	}
-	for _, f := range fields {
-		start := len(r.buf)
-		r.buf = append(r.buf, f...)
-		r.args = append(r.args, r.buf[start:len(r.buf):len(r.buf)])
-	}
-	return r.args, nil
-}
-
 // line returns the next line without its end; it is valid until the next read.
 func (r *reader) line() ([]byte, error) {
 	line, err := r.br.ReadSlice('\n')

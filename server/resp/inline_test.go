@@ -1,0 +1,70 @@
+package resp
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+)
+
+func splitInline(line []byte) ([]string, error) {
+	args, err := (&reader{argsMax: LineBytesMax}).inline(line)
+	var texts []string
+	for _, arg := range args {
+		texts = append(texts, string(arg))
+	}
+	return texts, err
+}
+
+func TestInlineQuotes(t *testing.T) {
+	for line, want := range map[string][]string{
+		`SET k "a b"`:          {"SET", "k", "a b"},
+		`'a b' "" ''`:          {"a b", "", ""},
+		`"\n\r\t\b\a\\\"\q\'"`: {"\n\r\t\b\a\\\"q'"},
+		`"\x41\xfF\x4\xzz\x"`:  {"A\xffx4xzzx"},
+		`'\n\x41\'"\\ '`:       {`\n\x41'"\\ `},
+		`a\n\ b`:               {`a\n\`, "b"},
+		`key"a b" c`:           {"keya b", "c"},
+		"a\u00a0b\u0085c\td":   {"a\u00a0b\u0085c", "d"},
+		"\va\vb \"c\"\fd":      {"a\vb", "c", "d"},
+	} {
+		if got, err := splitInline([]byte(line)); err != nil || !slices.Equal(got, want) {
+			t.Errorf("%s: got %q, %v, want %q", line, got, err, want)
+		}
+	}
+	for _, line := range []string{`"a`, `'a`, `it's`, `"a"b`, `'a'b`, `"a""b"`, `"a\"`, `"a\`, `'a\'`, `"`} {
+		if got, err := splitInline([]byte(line)); !errors.As(err, new(protocolError)) {
+			t.Errorf("%s: got %q, %v, want a protocol error", line, got, err)
+		}
+	}
+}
+
+// FuzzInline splits arbitrary lines, and checks that arbitrary bytes survive each way of quoting them.
+func FuzzInline(f *testing.F) {
+	f.Add([]byte(`SET k"a\x41\n" 'b\'' "\x4`))
+	f.Add([]byte("\x00\xff\\ '\"\v"))
+	f.Fuzz(func(t *testing.T, in []byte) {
+		if args, _ := splitInline(in); len(strings.Join(args, "")) > len(in) {
+			t.Fatalf("%q is longer than its line %q", args, in)
+		}
+		var hex strings.Builder
+		for _, b := range in {
+			fmt.Fprintf(&hex, `\x%02x`, b)
+		}
+		spellings := []string{
+			`"` + hex.String() + `"`,
+			`"` + strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`).Replace(string(in)) + `"`,
+		}
+		if !bytes.HasSuffix(in, []byte(`\`)) { // single quotes cannot express a final backslash
+			spellings = append(spellings, `'`+strings.ReplaceAll(string(in), `'`, `\'`)+`'`)
+		}
+		for _, quoted := range spellings {
+			got, err := splitInline([]byte("ECHO " + quoted + " end"))
+			if want := []string{"ECHO", string(in), "end"}; err != nil || !slices.Equal(got, want) {
+				t.Fatalf("%s: got %q, %v, want %q", quoted, got, err, want)
+			}
+		}
+	})
+}
