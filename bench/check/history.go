@@ -109,6 +109,12 @@ func (op *Op) hasWritten() bool {
 
 // isCounter says whether these are the operations of a counter, which only INCR writes.
 func isCounter(ops []*Op) bool {
+	return hasIncr(ops) && !slices.ContainsFunc(ops, func(op *Op) bool {
+		return op.Kind != loadgen.Incr && op.Kind != loadgen.Get
+	})
+}
+
+func hasIncr(ops []*Op) bool {
 	return slices.ContainsFunc(ops, func(op *Op) bool { return op.Kind == loadgen.Incr })
 }
 

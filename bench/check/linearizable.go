@@ -1,9 +1,12 @@
 package check
 
 import (
+	"cmp"
 	"fmt"
+	"math"
 	"runtime"
 	"slices"
+	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -30,16 +33,15 @@ type Result struct {
 	Violation string `json:"violation,omitempty"`
 }
 
-// Linearizable checks every key as a register that is missing at the start, or as a counter that is 0 when INCR writes
-// it, final reads included. Failed writes never happen; unknown ones may happen at any time after they were sent, or
-// never. When timeout is over, or a key takes more memory than is good, what is not yet decided makes the verdict
-// unknown, unless a violation was found.
+// Linearizable checks every key as a register that is missing at the start, final reads included. INCR takes a missing
+// key for 0. Failed writes never happen; unknown ones may happen at any time after they were sent, or never. If the
+// timeout expires or a key needs too much memory, the verdict is unknown, unless a violation was found.
 //
-// Registers that are only read and written are decided by their values, those with CAS by porcupine. Three things
-// keep its work small, and none changes an answer. Values are unique, so an unknown write ended at the latest when
-// the first read of its value did. One that nobody read is left out at first, and taken in only if a CAS that did
-// not find what it expected cannot be explained without it. And where an operation overlaps with no other of its key
-// and leaves a known value, that is the register's, and the history can be cut.
+// A register without CAS whose values are unique is decided by its values; porcupine searches all others. Three
+// reductions keep the search small, and none changes a verdict. An unknown write of a unique value took effect before
+// the first read of that value ended; an unknown write of a repeated value stays pending forever. An unknown write
+// that no operation observed is left out, unless a refused CAS cannot be explained without it. The history is cut
+// after an operation that overlaps with no other of its key and leaves a known value.
 func Linearizable(h *History, timeout time.Duration) Result {
 	result := Result{Verdict: VerdictOK}
 	deadline := time.Now().Add(timeout)
@@ -81,6 +83,11 @@ func checkOrder(ops []*Op, deadline time.Time) (Verdict, int64) {
 	if isCounter(ops) {
 		return checkCounterOrder(ops)
 	}
+	if hasIncr(ops) {
+		// INCR derives one value from another, so any unknown write may be the source of any later value.
+		all := registerOps(ops, nil, true)
+		return checkRegister(all, deadline), int64(len(all))
+	}
 	seen, refused := observed(ops)
 	constraining := registerOps(ops, seen, false)
 	verdict := checkRegister(constraining, deadline)
@@ -114,6 +121,9 @@ func register(initial string) porcupine.Model {
 				return true, a.leaves(state)
 			case a.kind == loadgen.CAS:
 				return true, a.leaves(state)
+			case a.kind == loadgen.Incr:
+				next, isNumber := incremented(state)
+				return !a.answered || isNumber && next == a.value, next
 			}
 			return state == a.value, state
 		},
@@ -128,16 +138,45 @@ func (a access) leaves(state any) any {
 	return state
 }
 
+// incremented returns the state after an INCR, and false if INCR rejects the state and leaves it unchanged.
+func incremented(state any) (any, bool) {
+	text, _ := state.(string)
+	n, err := strconv.ParseInt(cmp.Or(text, "0"), 10, 64)
+	if err != nil || n == math.MaxInt64 {
+		return state, false
+	}
+	return strconv.FormatInt(n+1, 10), true
+}
+
 // known returns the register's value after a, and false when that depends on the one before.
 func (a access) known() (value string, ok bool) {
-	return a.value, a.kind != loadgen.CAS || a.swapped
+	return a.value, a.kind == loadgen.Set || a.answered && (a.kind != loadgen.CAS || a.swapped)
+}
+
+// repeatedValues returns the values that have more than one possible source. The missing key is the source of "".
+func repeatedValues(ops []*Op) map[string]bool {
+	written, repeated := map[string]bool{"": true}, map[string]bool{}
+	for _, op := range ops {
+		if op.mayHaveWritten() {
+			if written[op.Value] {
+				repeated[op.Value] = true
+			}
+			written[op.Value] = true
+		}
+	}
+	return repeated
 }
 
 // observed returns for each value when somebody had seen it at the latest: a read of it ended, or a CAS that found it,
-// or a read of what an unanswered CAS made of it. refused says that a CAS did not find what it expected.
+// or a read of what an unanswered CAS made of it. refused says that a CAS did not find what it expected. The time
+// of a repeated value is Forever: an observation does not tell which of its writes took effect.
 func observed(ops []*Op) (seen map[string]time.Duration, refused bool) {
 	seen = map[string]time.Duration{}
+	repeated := repeatedValues(ops)
 	earlier := func(value string, at time.Duration) bool {
+		if repeated[value] {
+			at = loadgen.Forever
+		}
 		if before, ok := seen[value]; ok && before <= at {
 			return false
 		}

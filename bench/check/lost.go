@@ -3,6 +3,7 @@ package check
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/raftmark/raftmark/loadgen"
@@ -77,21 +78,25 @@ func LostWrites(h *History) LostReport {
 
 // writer is a write that may have left its value.
 type writer struct {
+	value       string
+	anyValue    bool          // an unknown INCR, whose result is not recorded
 	sent, ended time.Duration // ended: Forever when unknown
 	acked       bool
 }
 
 func (r *LostReport) checkKey(ops []*Op) {
-	writes := map[string]writer{}
+	var writes []writer
 	var ackedSent []time.Duration // in order, as ops are
 	var final *Op
 	for _, op := range ops {
 		switch {
 		case op.hasWritten():
-			writes[op.Value] = writer{sent: op.Sent, ended: op.Done, acked: true}
+			writes = append(writes, writer{value: op.Value, sent: op.Sent, ended: op.Done, acked: true})
 			ackedSent = append(ackedSent, op.Sent)
 		case op.mayHaveWritten():
-			writes[op.Value] = writer{sent: op.Sent, ended: loadgen.Forever}
+			writes = append(writes, writer{
+				value: op.Value, anyValue: op.Kind == loadgen.Incr, sent: op.Sent, ended: loadgen.Forever,
+			})
 		case op.Final && op.Outcome == loadgen.OK:
 			final = op
 		}
@@ -107,7 +112,7 @@ func (r *LostReport) checkKey(ops []*Op) {
 	case final == nil && len(writes) > 0:
 		r.Unread++
 	case final == nil:
-	case final.Value == "":
+	case final.Value == "" && !slices.ContainsFunc(writes, func(w writer) bool { return w.wrote("") }):
 		if lost := len(ackedSent); lost > 0 {
 			r.Lost += int64(lost)
 			r.Sent = append(r.Sent, ackedSent...)
@@ -118,27 +123,36 @@ func (r *LostReport) checkKey(ops []*Op) {
 	}
 }
 
-// lastIsAlone says whether the write that began last was acknowledged, and began when all others had ended: then no
-// other value than its own can be right at the end.
-func lastIsAlone(writes map[string]writer) bool {
-	var last writer
-	last.sent = -1
-	for _, w := range writes {
-		if w.sent > last.sent {
-			last = w
-		}
+// wrote reports whether w can have left value.
+func (w writer) wrote(value string) bool {
+	if w.anyValue {
+		_, err := strconv.ParseInt(value, 10, 64)
+		return err == nil
 	}
-	earlier := 0
-	for _, w := range writes {
-		if w.ended < last.sent {
-			earlier++
-		}
-	}
-	return last.acked && earlier == len(writes)-1
+	return w.value == value
 }
 
-func (r *LostReport) checkFinal(final *Op, writes map[string]writer, ackedSent []time.Duration) {
-	w, written := writes[final.Value]
+// lastIsAlone reports whether the write that began last was acknowledged, began after all others had ended, and is the
+// only source of its value. Only then does the final read show its loss. The writes are sorted by their start.
+func lastIsAlone(writes []writer) bool {
+	if len(writes) == 0 {
+		return false
+	}
+	last := writes[len(writes)-1]
+	return last.acked && last.value != "" && !slices.ContainsFunc(writes[:len(writes)-1], func(w writer) bool {
+		return w.ended >= last.sent || w.value == last.value
+	})
+}
+
+func (r *LostReport) checkFinal(final *Op, writes []writer, ackedSent []time.Duration) {
+	// If several writes can have left the value, the one that ended last leaves the fewest writes unexplained.
+	var w writer
+	written := false
+	for _, candidate := range writes {
+		if candidate.wrote(final.Value) && (!written || candidate.ended > w.ended) {
+			w, written = candidate, true
+		}
+	}
 	if !written {
 		r.Phantom++
 		r.example("key %s: %s at the end, which no write can have left", final.Key, final.Value)

@@ -31,6 +31,7 @@ directory.
 
 Lost writes: the final value of every key must come from a write that no later acknowledged write should have replaced.
 Linearizability: every key must behave like one register, operations taking effect between their start and their end.
+A value may be written more than once; such a key takes longer to check.
 Equal logs (of a directory): all nodes of a run must hold the same entries and the same state.
 
 In a directory everything must be there: the files as their checksums say, the final reads, all nodes. What is missing,

@@ -1,0 +1,146 @@
+package check
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strconv"
+	"testing"
+	"time"
+
+	"github.com/anishathalye/porcupine"
+
+	"github.com/raftmark/raftmark/loadgen"
+)
+
+// reference checks one key without any reduction, with a model that shares no code with the checker.
+func reference(ops []Op) Verdict {
+	model := porcupine.Model{
+		Init: func() any { return "" },
+		Step: func(state, input, _ any) (bool, any) {
+			op, _ := input.(Op)
+			before, _ := state.(string)
+			replayed := op
+			after := execute(&replayed, before)
+			return op.Outcome != loadgen.OK || replayed == op, after
+		},
+	}
+	var all []porcupine.Operation
+	for _, op := range ops {
+		switch op.Outcome {
+		case loadgen.OK:
+			all = append(all, porcupine.Operation{Input: op, Call: int64(op.Sent), Return: int64(op.Done)})
+		case loadgen.Unknown:
+			all = append(all, porcupine.Operation{Input: op, Call: int64(op.Sent), Return: int64(loadgen.Forever)})
+		}
+	}
+	if porcupine.CheckOperations(model, all) {
+		return VerdictOK
+	}
+	return VerdictViolation
+}
+
+// execute applies op to a register of small numbers, records its reply, and returns the next value.
+func execute(op *Op, value string) string {
+	switch op.Kind {
+	case loadgen.Get:
+		op.Value = value
+	case loadgen.Set:
+		value = op.Value
+	case loadgen.CAS:
+		op.Swapped = op.Old == value && op.Outcome == loadgen.OK
+		if op.Old == value {
+			value = op.Value
+		}
+	case loadgen.Incr:
+		n, _ := strconv.Atoi(value)
+		if value = strconv.Itoa(n + 1); op.Outcome == loadgen.OK {
+			op.Value = value
+		}
+	}
+	return value
+}
+
+// simulateRepeats returns a linearizable history that draws its values, the missing key included, from a small set.
+func simulateRepeats(random *rand.Rand, n int, kinds []loadgen.OpKind) []Op {
+	values := []string{"1", "2", "3", "", "4", "5", "6", "7", "8", "9"}[:2+random.IntN(9)]
+	var ops []Op
+	value := ""
+	for i := range n {
+		at := time.Duration(1000 + 10*i)
+		op := Op{
+			Seq: uint64(i), Kind: kinds[random.IntN(len(kinds))], Key: "k",
+			Sent: at - time.Duration(random.IntN(12)), Done: at + time.Duration(random.IntN(12)),
+		}
+		if op.Kind == loadgen.Set || op.Kind == loadgen.CAS {
+			op.Value = values[random.IntN(len(values))]
+		}
+		if op.Kind == loadgen.CAS {
+			op.Old = []string{value, values[random.IntN(len(values))]}[random.IntN(2)]
+		}
+		if op.Kind.Writes() && random.IntN(n) < 4 {
+			op.Outcome = []loadgen.Outcome{loadgen.Unknown, loadgen.Unknown, loadgen.Failed}[random.IntN(3)]
+			op.Sent -= time.Duration(random.IntN(60))
+			op.Done = op.Sent + 1 // the write may take effect after its client gave up
+		}
+		if op.Outcome == loadgen.OK || op.Outcome == loadgen.Unknown && random.IntN(2) == 0 {
+			value = execute(&op, value)
+		}
+		ops = append(ops, op)
+	}
+	end := time.Duration(2000 + 10*n)
+	return append(ops, Op{Seq: uint64(n), Key: "k", Final: true, Value: value, Sent: end, Done: end + 1})
+}
+
+func TestRepeatedValuesAgreeWithTheReference(t *testing.T) {
+	for _, kinds := range [][]loadgen.OpKind{
+		{loadgen.Get, loadgen.Set},
+		{loadgen.Get, loadgen.Set, loadgen.CAS},
+		{loadgen.Get, loadgen.Get, loadgen.Set, loadgen.CAS, loadgen.Incr},
+	} {
+		t.Run(fmt.Sprint(kinds), func(t *testing.T) {
+			random := rand.New(rand.NewPCG(6, 6))
+			const rounds = 2000
+			violations := 0
+			for round := range rounds {
+				n := 2 + random.IntN(14)
+				if round%50 == 0 {
+					n = 3 * segmentOpsMin // long enough to be cut
+				}
+				ops := simulateRepeats(random, n, kinds)
+				for range random.IntN(4) {
+					falsify(random, ops)
+				}
+				h, want := &History{Ops: slices.Clone(ops)}, reference(ops)
+				if got := Linearizable(h, time.Hour).Verdict; got != want {
+					t.Fatalf("round %d: got %s, want %s for %+v", round, got, want, ops)
+				}
+				if want == VerdictViolation {
+					violations++
+				} else if report := LostWrites(h); report.Verdict() != VerdictOK {
+					t.Fatalf("round %d: a linearizable history has lost writes: %+v for %+v", round, report, ops)
+				}
+			}
+			if violations < rounds/10 || violations > rounds*9/10 {
+				t.Errorf("%d of %d histories are violations, want a mix", violations, rounds)
+			}
+		})
+	}
+}
+
+func TestLostWritesWithRepeatedValues(t *testing.T) {
+	for name, c := range map[string]struct {
+		ops             []Op
+		lost, checkable int64
+	}{
+		"the earlier, unknown write came last": {
+			[]Op{set("a", 0, 1, loadgen.Unknown), set("a", 2, 3, 0), set("b", 4, 5, 0), final("a")}, 0, 0,
+		},
+		"both writes were overwritten": {[]Op{set("a", 0, 1, 0), set("a", 2, 3, 0), set("b", 4, 5, 0), final("a")}, 1, 1},
+		"the loss would not show":      {[]Op{set("a", 0, 1, 0), set("a", 2, 3, 0), final("a")}, 0, 0},
+	} {
+		if r := LostWrites(&History{Ops: c.ops}); r.Lost != c.lost || r.Checkable != c.checkable || r.Phantom != 0 {
+			t.Errorf("%s: %+v, want %d lost and %d checkable", name, r, c.lost, c.checkable)
+		}
+	}
+}
