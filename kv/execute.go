@@ -33,6 +33,7 @@ type executor struct {
 	shared map[string][]byte
 	// silent says that nobody waits for the replies.
 	silent bool
+	limit  replyLimit
 }
 
 // checkResults asserts that there is room for one result an entry, or for none.
@@ -52,17 +53,23 @@ func (x *executor) run(span raft.Span, results [][]byte) error {
 	}
 	x.replies = make([]byte, 0, min(max(replyBytesGuess*len(span.Entries), x.repliesBytes), repliesChunkBytes))
 	total := 0
+	x.limit.beginSpan()
 	for i := range span.Entries {
 		results[i] = nil
 		if span.Entries[i].Kind != raft.EntryCommand {
 			continue
 		}
 		from := len(x.replies)
+		x.limit.beginReply(from)
 		if err := x.execute(span.Prev.Index+1+raft.Index(i), span.Entries[i].Data); err != nil {
 			return err
 		}
-		total += len(x.replies) - from
-		results[i] = x.share(x.replies[from:len(x.replies):len(x.replies)])
+		reply, err := x.endReply(from)
+		if err != nil {
+			return err
+		}
+		total += len(reply)
+		results[i] = x.share(reply)
 		if len(x.replies) > repliesChunkBytes {
 			// Growing further would copy what is already given away.
 			x.replies = make([]byte, 0, repliesChunkBytes)
@@ -174,10 +181,10 @@ func (x *executor) lookup(key []byte) error {
 	if err != nil {
 		return err
 	}
-	if found {
-		x.replies = appendBulk(x.replies, value)
-	} else {
+	if !found {
 		x.replies = appendNil(x.replies)
+	} else if !x.limit.omits(x.replies, value) {
+		x.replies = appendBulk(x.replies, value)
 	}
 	return nil
 }
@@ -257,7 +264,8 @@ func (x *executor) multiGet(c *Command) error {
 		if err := x.lookup(key); err != nil {
 			return err
 		}
-		if len(x.replies)-from > ReplyBytesMax {
+		if len(x.replies)-from+x.limit.omitted > ReplyBytesMax {
+			x.limit.omitted = 0
 			x.replies = appendError(x.replies[:from], "ERR reply exceeds "+strconv.Itoa(ReplyBytesMax)+" bytes")
 			return nil
 		}

@@ -21,22 +21,49 @@ func ReadOnly(command []byte) bool {
 
 // read executes a command that only reads and returns its reply; what else there is has an Error reply.
 func read(st state, command []byte) ([]byte, error) {
+	reply, _, err := readWithin(st, command, 0)
+	return reply, err
+}
+
+// readWithin is read, but only measures a reply whose values do not fit in limit bytes. A limit of 0 is no limit.
+func readWithin(st state, command []byte, limit int) (reply []byte, size int, err error) {
 	x := executor{state: st}
-	if err := x.command.Decode(command); err != nil {
-		return appendError(nil, "ERR "+err.Error()), nil
+	x.limit.end, x.limit.growEnd = limit, limit
+	switch err := x.command.Decode(command); {
+	case err != nil:
+		x.replies = appendError(nil, "ERR "+err.Error())
+	case x.command.Session != 0 || !readOnly(x.command.Op):
+		x.replies = appendError(nil, "ERR the command does more than read")
+	default:
+		if limit > repliesChunkBytes { // the caller has measured the reply; growing would allocate a multiple of it
+			x.replies = make([]byte, 0, min(limit, ReplyBytesMax))
+		}
+		if err := x.executeCommand(&x.command); err != nil {
+			return nil, 0, err
+		}
 	}
-	if c := &x.command; c.Session != 0 || !readOnly(c.Op) {
-		return appendError(nil, "ERR the command does more than read"), nil
+	if x.limit.omitted > 0 {
+		return nil, len(x.replies) + x.limit.omitted, nil
 	}
-	err := x.executeCommand(&x.command)
-	return x.replies, err
+	return x.replies, len(x.replies), nil
 }
 
 // Read executes a command of which ReadOnly is true and returns its reply. It sees every Apply that
 // returned before, and one state for the whole command. It may be called beside Apply, from any goroutine.
 func (m *Pebble) Read(command []byte) (reply []byte, err error) {
+	reply, _, err = m.read(command, 0)
+	return reply, err
+}
+
+// ReadWithin is Read, and also returns the size of the reply. If the values do not fit in limit bytes, it only measures
+// the reply and returns nil. It allocates a limit above 64 KiB at once, so such a limit should be a measured size.
+func (m *Pebble) ReadWithin(command []byte, limit int) (reply []byte, size int, err error) {
+	return m.read(command, max(limit, 1))
+}
+
+func (m *Pebble) read(command []byte, limit int) (reply []byte, size int, err error) {
 	if err := m.enter(); err != nil {
-		return nil, err
+		return nil, 0, err
 	}
 	defer m.mu.RUnlock()
 	err = m.engine(func() (err error) {
@@ -46,10 +73,10 @@ func (m *Pebble) Read(command []byte) (reply []byte, err error) {
 			defer func() { err = errors.Join(err, snapshot.Close()) }()
 			st.reader = snapshot
 		}
-		reply, err = read(st, command)
+		reply, size, err = readWithin(st, command, limit)
 		return errors.Join(err, st.release())
 	})
-	return reply, err
+	return reply, size, err
 }
 
 // engineState is the engine as a state that is only read.

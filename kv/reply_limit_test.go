@@ -1,0 +1,96 @@
+package kv
+
+import (
+	"bytes"
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"github.com/raftmark/raftmark/internal/allocation"
+)
+
+type limited interface {
+	ReadWithin(command []byte, limit int) ([]byte, int, error)
+	LimitReplies(available func() int)
+}
+
+func TestReadWithinMeasuresWithoutBuilding(t *testing.T) {
+	big, small, none := []byte("big"), []byte("small"), []byte("none")
+	for _, kind := range machines {
+		m := filled(t, kind, rand.New(rand.NewPCG(1, 1)), 0)
+		mustApply(t, m, AppendSet(nil, big, make([]byte, 512<<10), 0), AppendSet(nil, small, []byte("v"), 0))
+		l := m.(limited)
+		for _, c := range [][]byte{AppendGet(nil, big), AppendMGet(nil, small, big, none, small, big)} {
+			want, _ := m.Read(c)
+			allocation.AtMost(t, 128<<10, func() {
+				if reply, size, err := l.ReadWithin(c, 1000); reply != nil || size != len(want) || err != nil {
+					t.Errorf("%s: got %d bytes, size %d, %v, want only the size %d", kind, len(reply), size, err, len(want))
+				}
+			})
+			if reply, _, _ := l.ReadWithin(c, len(want)-1); reply != nil {
+				t.Errorf("%s: got a reply above the limit", kind)
+			}
+			if reply, _, err := l.ReadWithin(c, len(want)); err != nil || !bytes.Equal(reply, want) {
+				t.Errorf("%s: got %d bytes, %v, want the reply of Read", kind, len(reply), err)
+			}
+		}
+		l.LimitReplies(func() int { return 4 << 20 })
+		mget := AppendMGet(nil, small, big, none, big, small, big)
+		want, _ := m.Read(mget)
+		for i, got := range mustApply(t, m, AppendGet(nil, small), mget, mget, mget, AppendGet(nil, small))[1:4] {
+			if fits := i < 2; bytes.Equal(AppendReply(nil, got), want) != fits || (got.Text == ReplyOmitted) == fits {
+				t.Errorf("%s: Apply of MGET %d: got %v %q, want two replies and one omitted", kind, i, got.Kind, got.Text)
+			}
+		}
+		reply, _, _ := l.ReadWithin(AppendMGet(nil, slices.Repeat([][]byte{big}, 40)...), 1000)
+		if got, err := DecodeReply(reply); err != nil || !isError(got, "ERR") {
+			t.Errorf("%s: a reply above ReplyBytesMax: got %v, %v, want its error", kind, got.Kind, err)
+		}
+	}
+}
+
+// The limit is local to a node, so it must not change the state, which includes the replies that sessions keep.
+func TestLimitRepliesOmitsRepliesOnly(t *testing.T) {
+	k, value := []byte("k"), bytes.Repeat([]byte("v"), 10_000)
+	for _, kind := range machines {
+		free, tight := filled(t, kind, rand.New(rand.NewPCG(1, 1)), 0), filled(t, kind, rand.New(rand.NewPCG(1, 1)), 0)
+		tight.(limited).LimitReplies(func() int { return 25_000 })
+		mustApply(t, tight, AppendOpenSession(nil), AppendSet(nil, k, value, 0))
+		session := uint64(mustApply(t, free, AppendOpenSession(nil), AppendSet(nil, k, value, 0))[0].Int)
+		setNX := AppendSet(nil, k, value, FlagNX|FlagGet)
+		steps := []struct {
+			command []byte
+			omitted bool
+		}{
+			{AppendMGet(nil, k, k), false},
+			{AppendMGet(nil, k), true},
+			{AppendGet(nil, k), true},
+			{AppendSession(nil, session, 1, 0, AppendGet(nil, k)), true},
+			{setNX, true},
+			{AppendSession(nil, session, 2, 0, setNX), true},
+			{AppendSession(nil, session, 2, 0, setNX), true},
+			{AppendSet(nil, k, []byte("small"), FlagGet), false},
+			{AppendGet(nil, k), false},
+		}
+		var commands [][]byte
+		for _, step := range steps {
+			commands = append(commands, step.command)
+		}
+		got, want := mustApply(t, tight, commands...), mustApply(t, free, commands...)
+		for i, step := range steps {
+			if step.omitted {
+				want[i] = Reply{Kind: ReplyError, Text: ReplyOmitted}
+			}
+			if !bytes.Equal(AppendReply(nil, got[i]), AppendReply(nil, want[i])) {
+				t.Errorf("%s: command %d: got %v %q, want %v", kind, i, got[i].Kind, got[i].Text, want[i].Kind)
+			}
+		}
+		_, a, _ := tight.Hash()
+		if _, b, _ := free.Hash(); a != b {
+			t.Errorf("%s: the limit has changed the state", kind)
+		}
+		if again := mustApply(t, tight, AppendSession(nil, session, 2, 0, setNX))[0]; !bytes.Equal(again.Bulk, value) {
+			t.Errorf("%s: the session did not keep the omitted reply: got %v %q", kind, again.Kind, again.Text)
+		}
+	}
+}
