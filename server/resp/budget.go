@@ -3,6 +3,7 @@ package resp
 import (
 	"context"
 	"sync/atomic"
+	"time"
 
 	"golang.org/x/sync/semaphore"
 )
@@ -10,10 +11,36 @@ import (
 // budget is bytes that several may hold together, as the unanswered requests of all connections of a server. Who waits
 // for some is served in the order of coming, so that small requests do not keep a large one out.
 type budget struct {
-	max     int
-	room    *semaphore.Weighted
-	used    atomic.Int64
-	waiting atomic.Int64 // who wait for some
+	max      int
+	room     *semaphore.Weighted
+	used     atomic.Int64
+	shortage shortage
+}
+
+// shortage records when callers had to wait for a budget.
+type shortage struct {
+	waiting atomic.Int64
+	ended   atomic.Pointer[time.Time] // when the last wait ended
+}
+
+func (s *shortage) begin() { s.waiting.Add(1) }
+
+func (s *shortage) end() {
+	now := time.Now()
+	s.ended.Store(&now)
+	s.waiting.Add(-1)
+}
+
+// now reports whether a caller is waiting.
+func (s *shortage) now() bool { return s.waiting.Load() > 0 }
+
+// within reports whether a caller has waited during the last d. Callers give up, so they may be gone by now.
+func (s *shortage) within(d time.Duration) bool {
+	if s.now() {
+		return true
+	}
+	ended := s.ended.Load()
+	return ended != nil && time.Since(*ended) < d
 }
 
 func newBudget(most int) *budget {
@@ -25,8 +52,8 @@ func (b *budget) take(ctx context.Context, n int) (taken int, ok bool) {
 	if taken, ok = b.tryTake(n); ok {
 		return taken, true
 	}
-	b.waiting.Add(1)
-	defer b.waiting.Add(-1)
+	b.shortage.begin()
+	defer b.shortage.end()
 	n = min(n, b.max)
 	if b.room.Acquire(ctx, int64(n)) != nil {
 		return 0, false

@@ -2,8 +2,6 @@ package resp
 
 import (
 	"context"
-	"errors"
-	"io"
 	"net"
 	"sync"
 	"sync/atomic"
@@ -21,6 +19,8 @@ type Call struct {
 	bytes    int       // guarded by conn.mu, as are reserved, taken and state
 	reserved int       // of bytes, for the reply to a read
 	taken    int       // of the budget of all connections
+	built    int       // in builtReplies
+	number   uint64    // Conn.begun after it began
 	read     bool
 	late     bool
 	reads    Footprint // of a late call
@@ -50,6 +50,10 @@ func (call *Call) Complete(replyBytes int) {
 	call.bytes += replyBytes - call.reserved
 	c.inflight += replyBytes - call.reserved
 	c.retake(call)
+	if call.read && replyBytes > countedReplyBytes {
+		call.built = replyBytes
+		c.built.add(replyBytes)
+	}
 	if call.reserved > replyBytes {
 		c.room.Signal()
 	}
@@ -74,9 +78,7 @@ type Conn struct {
 	InTransaction bool
 	protocol      Protocol // only the reader's goroutine touches it; a call takes a copy
 
-	// Only the writer's goroutine touches these: what the next late reply may hold, and what it took for that of the
-	// budget of unread replies.
-	lateGuess, lateHeld int
+	lateGuess int // expected size of a late reply that cannot be measured; only the writer's goroutine touches it
 
 	mu        sync.Mutex
 	room      sync.Cond // the queue became shorter, or the connection is closing
@@ -86,6 +88,8 @@ type Conn struct {
 	readGuess int       // bytes that the reply to a read may hold
 	readSeen  bool      // the guess is one
 	late      lateCalls // not rendered yet
+	built     builtReplies
+	begun     uint64    // calls of Begin and BeginRead that returned true
 	served    time.Time // when the last call began, or was answered
 	draining  bool      // no more calls will come; the writer ends after the last
 	broken    bool      // the socket is gone; nothing will be answered
@@ -100,12 +104,13 @@ type Conn struct {
 	readEnded chan struct{} // closed when the reader's goroutine ends
 }
 
-func newConn(id uint64, nc net.Conn, o Options, h Handler, all, allUnread *budget) *Conn {
+func newConn(id uint64, nc net.Conn, s *Server) *Conn {
 	c := &Conn{
-		id: id, net: nc, o: o, handler: h, all: all, protocol: RESP2, wake: make(chan struct{}, 1),
-		readEnded: make(chan struct{}), readGuess: o.InflightBytesMax / firstReadsMax,
+		id: id, net: nc, o: s.o, handler: s.handler, all: s.all, protocol: RESP2, wake: make(chan struct{}, 1),
+		readEnded: make(chan struct{}), readGuess: s.o.InflightBytesMax / firstReadsMax,
+		built: builtReplies{all: &s.built},
 	}
-	c.unread = newUnread(c, allUnread)
+	c.unread = newUnread(c, s.unread)
 	c.ctx, c.end = context.WithCancel(context.Background())
 	c.room.L = &c.mu
 	c.late.rendered.L = &c.mu
@@ -164,8 +169,12 @@ func (c *Conn) begin(call *Call, r Replier, bytes int) bool {
 		return false
 	}
 	if !begun {
-		call.refuse(noRoom + c.o.RequestTimeout.String() + "; this attempt was not executed")
+		call.refuse(noRoom + c.o.RequestTimeout.String() + notExecuted)
 	}
+	if call.state == callPending && !call.late {
+		c.begun++
+	}
+	call.number = c.begun
 	c.queue = append(c.queue, call)
 	c.served = call.started
 	c.late.add(call)
@@ -199,6 +208,10 @@ func (c *Conn) takeRoom(call *Call, bytes int) bool {
 	}
 	taken, ok := c.all.tryTake(call.bytes)
 	if !ok {
+		// A replier that bounds its reply does not depend on the guess, so slow readers need not keep it waiting.
+		if _, bounded := call.replier.(BoundedReplier); bounded && len(c.queue) == 0 && bytes <= freeBytes {
+			return true
+		}
 		c.mu.Unlock()
 		ctx, cancel := context.WithTimeout(c.ctx, c.o.RequestTimeout)
 		taken, ok = c.all.take(ctx, call.bytes)
@@ -280,57 +293,6 @@ func (c *Conn) wakeWriter() {
 	}
 }
 
-// read parses and hands out requests until the stream ends, or this side has ended it.
-func (c *Conn) read() {
-	defer close(c.readEnded)
-	ended := c.serve()
-	c.drain()
-	if !ended {
-		c.discard()
-	}
-}
-
-// serve reports whether the client has ended the stream.
-func (c *Conn) serve() (ended bool) {
-	r := newReader(c.net, c.o)
-	for {
-		args, err := r.next()
-		if err == nil {
-			c.handler.Serve(c, args)
-		} else if goesOn := c.refuse(err); !goesOn {
-			return !errors.As(err, new(protocolError))
-		}
-		if c.ended() {
-			return false
-		}
-	}
-}
-
-// refuse answers what the reader could not take, and reports whether there may be more to read.
-func (c *Conn) refuse(err error) bool {
-	switch {
-	case errors.As(err, new(tooLargeError)):
-		c.ReplyError("ERR " + err.Error() + "; this attempt was not executed")
-		return true
-	case errors.As(err, new(protocolError)):
-		c.ReplyError("ERR " + err.Error())
-	default:
-		c.o.Logger.Debug("client connection ended", "client", c.RemoteAddr(), "err", err)
-	}
-	return false
-}
-
-// discard throws away what still comes, so that a client that writes all before it reads gets to reading.
-func (c *Conn) discard() {
-	c.mu.Lock()
-	c.linger()
-	shut := c.shut
-	c.mu.Unlock()
-	if !shut {
-		_, _ = io.Copy(io.Discard, c.net)
-	}
-}
-
 // linger bounds the time for which the client is read once all is answered. c.mu is held.
 func (c *Conn) linger() {
 	if c.left && !c.shut {
@@ -385,6 +347,7 @@ func (c *Conn) breakOff() {
 		}
 	}
 	c.all.give(c.taken)
+	c.built.add(-c.built.held)
 	c.queue, c.inflight, c.taken = nil, 0, 0
 	c.room.Broadcast()
 	c.late.rendered.Broadcast()

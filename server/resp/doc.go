@@ -45,7 +45,8 @@
 //     RequestBytesSkipMax ends the connection.
 //  5. Replies that the client does not take at once wait outside of these bounds, in those of UnreadBytesMax and
 //     UnreadBytesAllMax, and requests are served on: a client may write all before it reads. Only at these bounds
-//     is a connection closed for not reading, after all that was executed was answered.
+//     is a connection closed for not reading. Every call that has begun is answered before the error that says so.
+//  6. A large reply of a [BoundedReplier] counts against these two bounds before it is built.
 //
 // Note: the reader is our own, because redcon's panics on a bulk length near 2^63 and has no cap on what it
 // buffers (v1.6.4). The encoding of replies is redcon's.

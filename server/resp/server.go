@@ -22,7 +22,8 @@ type Server struct {
 	handler  Handler
 	o        Options
 	all      *budget // of what the requests of all connections hold
-	unread   *budget // of the replies that their clients have not read
+	unread   *unreadBudget
+	built    atomic.Int64 // see builtReplies
 
 	mu     sync.Mutex
 	conns  map[*Conn]struct{}
@@ -41,8 +42,8 @@ func NewServer(l net.Listener, h Handler, o Options) (*Server, error) {
 		return nil, err
 	}
 	return &Server{
-		listener: l, handler: h, o: o, all: newBudget(o.InflightBytesAllMax), unread: newBudget(o.UnreadBytesAllMax),
-		conns: map[*Conn]struct{}{},
+		listener: l, handler: h, o: o, all: newBudget(o.InflightBytesAllMax),
+		unread: &unreadBudget{max: o.UnreadBytesAllMax}, conns: map[*Conn]struct{}{},
 	}, nil
 }
 
@@ -60,7 +61,7 @@ func (s *Server) Connections() (open int, accepted, refused int64) {
 func (s *Server) InflightBytes() int64 { return s.all.used.Load() }
 
 // unreadBytes returns what the replies hold that clients have not read, see Options.UnreadBytesMax.
-func (s *Server) unreadBytes() int64 { return s.unread.used.Load() }
+func (s *Server) unreadBytes() int64 { return int64(s.unread.usedBytes()) }
 
 // Serve accepts connections until Shutdown or Close; it returns ErrClosed then, or the listener's error.
 func (s *Server) Serve() error {
@@ -105,7 +106,7 @@ func (s *Server) start(nc net.Conn) {
 	}
 	s.accepted.Add(1)
 	s.lastID++
-	c := newConn(s.lastID, nc, s.o, s.handler, s.all, s.unread)
+	c := newConn(s.lastID, nc, s)
 	s.conns[c] = struct{}{}
 	s.wg.Add(2)
 	go func() {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -15,15 +16,17 @@ var errUnread = errors.New("replies stay unread")
 
 // unread is the replies that a client has not taken yet. While there are any, a goroutine of their own writes them, so
 // that a client may write a pipeline of any length before it reads the first reply. At the limits the connection is not
-// served on; when the client then takes nothing for WriteTimeout, it is cut: it gets the replies to what was begun, and
-// an error that names the limit.
+// served on. A client that keeps it there is cut (see judge): it gets the replies to the calls that have begun, and an
+// error that names the limit.
 type unread struct {
-	conn *Conn
-	own  *budget         // of this connection
-	all  *budget         // of all connections
-	ctx  context.Context // ends when nobody waits for room any more
-	end  context.CancelFunc
-	over atomic.Pointer[string] // the error that names the limit, once the connection is cut
+	conn    *Conn
+	own     *budget // of this connection
+	all     *unreadBudget
+	account account         // in all
+	ctx     context.Context // ends when nobody waits for room any more
+	end     context.CancelFunc
+	over    atomic.Pointer[string] // the error that names the limit, once the connection is cut
+	cutAt   time.Time              // only the writing goroutine touches it
 
 	mu      sync.Mutex
 	chunks  []chunk
@@ -31,13 +34,18 @@ type unread struct {
 	gone    bool          // nobody will write any more
 }
 
-// chunk is bytes that were not written yet, and what they took of the budgets.
+// reservation is bytes taken from the connection's budget and from that of all connections.
+type reservation struct{ own, all int }
+
+// chunk is bytes that were not written yet.
 type chunk struct {
-	bytes []byte
-	taken int
+	bytes  []byte
+	held   reservation
+	whole  bool // bytes is the buffer of one large reply, which is kept instead of copied
+	queued time.Time
 }
 
-func newUnread(c *Conn, all *budget) *unread {
+func newUnread(c *Conn, all *unreadBudget) *unread {
 	u := &unread{conn: c, own: newBudget(c.o.UnreadBytesMax), all: all}
 	u.ctx, u.end = context.WithCancel(context.Background())
 	return u
@@ -50,51 +58,55 @@ func (u *unread) pending() bool {
 	return u.writing != nil
 }
 
-// add keeps a copy of b until the client has taken it, and blocks at the limits. b has held bytes of the budget of all.
-func (u *unread) add(b []byte, held int) (err error) {
-	for len(b) > 0 && err == nil {
-		piece := b[:min(len(b), writeBatchBytes)]
-		covered := min(held, len(piece))
-		held -= covered
-		err = u.append(piece, u.room(len(piece), covered))
-		b = b[len(piece):]
+// add keeps a copy of b until the client has taken it. It blocks at the limits, unless the connection is cut.
+func (u *unread) add(b []byte) error {
+	for piece := range slices.Chunk(b, writeBatchBytes) {
+		held, _ := u.reserve(len(piece), 0)
+		if err := u.append(chunk{bytes: piece, held: held}); err != nil {
+			return err
+		}
 	}
-	u.all.give(held)
-	return err
+	return nil
 }
 
-// room waits until both budgets have n bytes and takes them: all, or nothing when the connection is cut or gone.
-// covered is what was taken of the budget of all before.
-func (u *unread) room(n, covered int) (taken int) {
-	if _, ok := u.own.take(u.ctx, n); !ok {
-		u.all.give(covered)
-		return 0
+// reserve takes n bytes from both budgets, or nothing if the connection is cut or gone. A timeout other than 0 bounds
+// the wait for other connections; the wait for the connection's own client is not bounded.
+func (u *unread) reserve(n int, timeout time.Duration) (held reservation, ok bool) {
+	own, ok := u.own.take(u.ctx, n)
+	if !ok {
+		return reservation{}, false
 	}
-	if n == covered {
-		return n
+	ctx := u.ctx
+	if timeout > 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, timeout)
+		defer cancel()
 	}
-	if _, ok := u.all.take(u.ctx, n-covered); !ok {
-		u.own.give(n)
-		u.all.give(covered)
-		return 0
+	if !u.all.take(ctx, &u.account, n) {
+		u.own.give(own)
+		return reservation{}, false
 	}
-	return n
+	return reservation{own: own, all: n}, true
 }
 
-func (u *unread) append(b []byte, taken int) error {
+func (u *unread) append(c chunk) error {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if u.gone {
-		u.give(taken)
+		u.give(c.held)
 		return errUnread
 	}
-	last := len(u.chunks) - 1
-	if last < 0 || len(u.chunks[last].bytes)+len(b) > writeBatchBytes {
-		u.chunks = append(u.chunks, chunk{})
-		last++
+	if last := len(u.chunks) - 1; !c.whole && last >= 0 && u.chunks[last].takes(len(c.bytes)) {
+		tail := &u.chunks[last]
+		tail.bytes = append(tail.bytes, c.bytes...)
+		tail.held = reservation{own: tail.held.own + c.held.own, all: tail.held.all + c.held.all}
+	} else {
+		if !c.whole {
+			c.bytes = slices.Clone(c.bytes)
+		}
+		c.queued = time.Now()
+		u.chunks = append(u.chunks, c)
 	}
-	u.chunks[last].bytes = append(u.chunks[last].bytes, b...)
-	u.chunks[last].taken += taken
 	if u.writing == nil {
 		u.writing = make(chan struct{})
 		go u.write(u.writing)
@@ -102,9 +114,12 @@ func (u *unread) append(b []byte, taken int) error {
 	return nil
 }
 
-func (u *unread) give(n int) {
-	u.own.give(n)
-	u.all.give(n)
+// takes reports whether n more bytes may be appended to the chunk.
+func (c *chunk) takes(n int) bool { return !c.whole && len(c.bytes)+n <= writeBatchBytes }
+
+func (u *unread) give(held reservation) {
+	u.all.give(&u.account, held.all)
+	u.own.give(held.own)
 }
 
 // next returns the oldest chunk, or false, and that the goroutine has ended, when there is none.
@@ -129,8 +144,8 @@ func (u *unread) write(done chan struct{}) {
 		if !ok {
 			return
 		}
-		err := u.writeChunk(oldest.bytes)
-		u.give(oldest.taken)
+		err := u.writeChunk(oldest)
+		u.give(oldest.held)
 		if err != nil {
 			u.conn.o.Logger.Debug("write to client", "client", u.conn.RemoteAddr(), "err", err)
 			u.drop()
@@ -140,31 +155,44 @@ func (u *unread) write(done chan struct{}) {
 	}
 }
 
-func (u *unread) writeChunk(b []byte) error {
-	for {
-		if err := u.conn.net.SetWriteDeadline(time.Now().Add(u.conn.o.WriteTimeout)); err != nil {
+func (u *unread) writeChunk(c chunk) error {
+	timeout, stalled := u.conn.o.WriteTimeout, false
+	for b := c.bytes; len(b) > 0; {
+		if time.Since(c.queued) >= timeout {
+			if err := u.judge(stalled); err != nil {
+				return err
+			}
+		}
+		if err := u.conn.net.SetWriteDeadline(time.Now().Add(timeout)); err != nil {
 			return err
 		}
-		n, err := u.conn.net.Write(b)
-		if !errors.Is(err, os.ErrDeadlineExceeded) {
+		n, err := u.conn.net.Write(b[:min(len(b), writeBatchBytes)])
+		if stalled = errors.Is(err, os.ErrDeadlineExceeded); err != nil && !stalled {
 			return err
 		}
 		b = b[n:]
-		if err := u.judge(); err != nil {
-			return err
-		}
 	}
+	return nil
 }
 
-// judge decides about a client that has taken nothing for long: it may, unless its connection or others wait for room.
-func (u *unread) judge() error {
-	o := u.conn.o
+// judge decides about a client whose oldest reply has been unread for WriteTimeout; stalled says that it has read less
+// than 64 KiB in that time. At its own limit, the client only has to make progress. If other connections are short of
+// the memory that it holds, progress is not enough: it is cut, and has one more WriteTimeout to read the rest.
+func (u *unread) judge(stalled bool) error {
+	c, o := u.conn, &u.conn.o
+	c.mu.Lock()
+	holdsRequests := c.taken > freeBytes
+	c.mu.Unlock()
+	unreadShort := u.all.shortage.within(o.WriteTimeout)
+	inflightShort := holdsRequests && c.all.shortage.within(o.WriteTimeout)
 	switch {
 	case u.over.Load() != nil:
-		return errUnread
-	case u.own.waiting.Load() > 0:
+		if stalled || (unreadShort || inflightShort) && time.Since(u.cutAt) >= o.WriteTimeout {
+			return errUnread
+		}
+	case (stalled || inflightShort) && u.own.shortage.now():
 		u.cut(fmt.Sprintf("ERR unread_bytes_max: %d bytes of replies are unread", o.UnreadBytesMax))
-	case u.all.waiting.Load() > 0:
+	case unreadShort:
 		u.cut(fmt.Sprintf("ERR unread_bytes_all_max: %d bytes of replies to all clients are unread", o.UnreadBytesAllMax))
 	}
 	return nil
@@ -174,6 +202,7 @@ func (u *unread) judge() error {
 // what they took as requests until the connection ends.
 func (u *unread) cut(reason string) {
 	reason += "; this was not executed, nor is what follows"
+	u.cutAt = time.Now()
 	u.over.Store(&reason)
 	u.end()
 	u.conn.drain()
@@ -185,7 +214,7 @@ func (u *unread) drop() {
 	defer u.mu.Unlock()
 	u.gone = true
 	for _, c := range u.chunks {
-		u.give(c.taken)
+		u.give(c.held)
 	}
 	u.chunks = nil
 }

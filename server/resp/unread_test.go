@@ -340,6 +340,10 @@ func (mixed) Serve(c *Conn, args [][]byte) {
 	switch string(args[0]) {
 	case "GET":
 		begun = c.BeginLate(call, reply, 1, FootprintOf(args[0]))
+	case "MGET":
+		begun = c.BeginLate(call, &sized{bytes: 200_000}, 1, Footprint{})
+	case "GETSET":
+		begun = c.BeginRead(call, reply, 1)
 	case "SET":
 		c.AwaitLate(FootprintOf([]byte("GET")))
 		begun = c.Begin(call, reply, 50_000)
@@ -363,7 +367,7 @@ func TestNothingIsHeldForWhoIsGone(t *testing.T) {
 			c := dialPipe(t, s)
 			var requests strings.Builder
 			for range rng.IntN(30) {
-				requests.WriteString([]string{"GET k\r\n", "SET k v\r\n", "PING\r\n", "*x\r\n"}[min(rng.IntN(40)/13, 3)])
+				requests.WriteString([]string{"GET k", "SET k v", "PING", "MGET", "GETSET", "*x"}[rng.IntN(41)/8] + "\r\n")
 			}
 			reads, stays := rng.Int64N(2_000_000), time.Duration(rng.Int64N(int64(30*time.Second)))
 			go func() { _, _ = io.WriteString(c, requests.String()) }()
@@ -375,6 +379,9 @@ func TestNothingIsHeldForWhoIsGone(t *testing.T) {
 		if open, _, _ := s.Connections(); open != 1 || s.unreadBytes() != 0 || s.InflightBytes() != 0 {
 			t.Errorf("%d connections are open, %d bytes unread and %d in flight, want 1 and none",
 				open, s.unreadBytes(), s.InflightBytes())
+		}
+		if built := s.built.Load(); built != 0 {
+			t.Errorf("%d bytes of built replies are counted, want none", built)
 		}
 	})
 }

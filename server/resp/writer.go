@@ -51,7 +51,8 @@ func (c *Conn) answer() error {
 	}
 }
 
-// nameLimit says why the connection was cut, if it was.
+// nameLimit says why the connection was cut, if it was. It comes after the replies to all calls that have begun, so
+// only this error can say that no later request was executed.
 func (c *Conn) nameLimit() error {
 	if reason := c.unread.over.Load(); reason != nil {
 		return c.put(AppendError(nil, *reason))
@@ -59,38 +60,26 @@ func (c *Conn) nameLimit() error {
 	return nil
 }
 
-// put writes b at once, when the client takes it, and otherwise leaves it to unread.
+// put writes b at once, when the client takes it, and otherwise leaves a copy to unread.
 func (c *Conn) put(b []byte) error {
-	held := c.lateHeld
-	c.lateHeld = 0
-	if !c.unread.pending() {
-		_ = c.net.SetWriteDeadline(time.Now().Add(writeNowMax)) // fails as Write does
-		n, err := c.net.Write(b)
-		if !errors.Is(err, os.ErrDeadlineExceeded) {
-			c.unread.all.give(held)
-			return err
-		}
-		b = b[n:]
+	rest, err := c.writeNow(b)
+	if err != nil {
+		return err
 	}
-	return c.unread.add(b, held)
+	return c.unread.add(rest)
 }
 
-// render appends the reply to a call.
-func (c *Conn) render(buf []byte, call *Call) []byte {
-	if !call.late {
-		return call.replier.AppendReply(buf, call.protocol)
+// writeNow offers b to the socket, unless earlier replies are waiting, and returns what the socket did not take.
+func (c *Conn) writeNow(b []byte) (rest []byte, err error) {
+	if len(b) == 0 || c.unread.pending() {
+		return b, nil
 	}
-	// What put has not given back covers the guess: nobody waits who holds some.
-	if c.lateGuess > writeBatchBytes && c.lateHeld == 0 {
-		c.lateHeld, _ = c.unread.all.take(c.unread.ctx, c.lateGuess)
+	_ = c.net.SetWriteDeadline(time.Now().Add(writeNowMax)) // fails as Write does
+	n, err := c.net.Write(b)
+	if errors.Is(err, os.ErrDeadlineExceeded) {
+		return b[n:], nil
 	}
-	if reason := c.unread.over.Load(); reason != nil {
-		return AppendError(buf, *reason)
-	}
-	before := len(buf)
-	buf = call.replier.AppendReply(buf, call.protocol)
-	c.lateGuess = max(len(buf)-before, c.lateGuess-(c.lateGuess+readGuessDecay-1)/readGuessDecay)
-	return buf
+	return nil, err
 }
 
 // leave ends a drained connection when the client has taken the replies. What it has sent meanwhile is read and thrown
@@ -159,13 +148,22 @@ func (c *Conn) send(buf []byte, ready []*Call) ([]byte, error) {
 	buf = buf[:0]
 	begin := 0
 	for i, call := range ready {
-		buf = c.render(buf, call)
-		if len(buf) < writeBatchBytes && i < len(ready)-1 {
+		var need int
+		buf, need = c.render(buf, call)
+		if need == 0 && len(buf) < writeBatchBytes && i < len(ready)-1 {
 			continue
 		}
-		c.rendered(ready[begin : i+1])
+		end := i + 1
+		if need > 0 { // the replies before it do not wait for its memory
+			end = i
+		}
+		c.rendered(ready[begin:end])
 		begin = i + 1
-		if err := c.put(buf); err != nil {
+		err := c.put(buf)
+		if err == nil && need > 0 {
+			err = c.sendLarge(ready[i:i+1], need)
+		}
+		if err != nil {
 			return nil, err
 		}
 		buf = buf[:0]
@@ -187,6 +185,7 @@ func (c *Conn) release(ready []*Call) {
 	for _, call := range ready {
 		c.inflight -= call.bytes
 		taken += call.taken
+		c.built.add(-call.built)
 	}
 	c.taken -= taken
 	c.all.give(taken)
