@@ -15,6 +15,8 @@ type commands struct {
 	node  *Node
 	rows  []command
 	table map[string]*command // of the rows, by name
+	// limited is the state machine, or nil if all of its replies are small.
+	limited limitedMachine
 
 	served    atomic.Uint64
 	redirects atomic.Uint64
@@ -26,6 +28,7 @@ const commandNameMax = 32
 
 func newCommands(n *Node) *commands {
 	s := &commands{node: n, rows: commandTable(), table: map[string]*command{}}
+	s.limited, _ = n.machine.(limitedMachine)
 	for i := range s.rows {
 		s.table[s.rows[i].name] = &s.rows[i]
 	}

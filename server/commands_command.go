@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"path"
 	"strings"
 
@@ -24,8 +25,15 @@ func (s *commands) commandInfo(c *resp.Conn, args [][]byte) {
 		s.command(c, args)
 		return
 	}
+	replyValueWithin(c, describedBytesMax*len(args[2:]), func() any { return s.infoOf(args[2:]) })
+}
+
+// describedBytesMax bounds the reply of COMMAND INFO and COMMAND DOCS, per name.
+const describedBytesMax = 2 << 10
+
+func (s *commands) infoOf(names [][]byte) array {
 	var rows array
-	for _, name := range args[2:] {
+	for _, name := range names {
 		container, part, _ := strings.Cut(strings.ToLower(string(name)), "|")
 		switch row := s.table[container]; {
 		case row != nil && part == "":
@@ -36,7 +44,7 @@ func (s *commands) commandInfo(c *resp.Conn, args [][]byte) {
 			rows = append(rows, nil)
 		}
 	}
-	replyValue(c, rows)
+	return rows
 }
 
 // info returns the ten elements that Redis 7 has. There is no access control, and so no category; and there are no
@@ -72,18 +80,24 @@ func words(flags string) (all unordered) {
 
 // commandDocs is COMMAND DOCS [name ...]; names that are no command are left out.
 func (s *commands) commandDocs(c *resp.Conn, args [][]byte) {
+	names := args[2:]
+	replyValueWithin(c, describedBytesMax*cmp.Or(len(names), len(s.rows)), func() any { return s.docsOf(names) })
+}
+
+// docsOf describes the named commands, or all if there are no names.
+func (s *commands) docsOf(names [][]byte) dict {
 	var docs dict
-	for _, name := range args[2:] {
+	for _, name := range names {
 		if row := s.table[strings.ToLower(string(name))]; row != nil {
 			docs = append(docs, row.name, row.docs(row.group))
 		}
 	}
 	for i := range s.rows {
-		if row := &s.rows[i]; len(args) == 2 {
+		if row := &s.rows[i]; len(names) == 0 {
 			docs = append(docs, row.name, row.docs(row.group))
 		}
 	}
-	replyValue(c, docs)
+	return docs
 }
 
 func (k *command) docs(group string) dict {
@@ -149,9 +163,15 @@ func (s *commands) commandGetKeys(c *resp.Conn, args [][]byte) {
 			keys = row.keysOf(args)
 		}
 	}
-	var names array
+	size := framingBytes
 	for _, key := range keys {
-		names = append(names, string(key))
+		size += len(key) + framingBytes
 	}
-	replyValue(c, names)
+	replyWithin(c, size, func() []byte {
+		reply := resp.AppendArray(make([]byte, 0, size), len(keys))
+		for _, key := range keys {
+			reply = resp.AppendBulk(reply, key)
+		}
+		return reply
+	})
 }

@@ -44,13 +44,13 @@ func (s *commands) readWrite(c *resp.Conn, _ [][]byte) {
 
 func (s *commands) ping(c *resp.Conn, args [][]byte) {
 	if len(args) == 2 {
-		c.Reply(resp.AppendBulk(nil, args[1]))
+		replyBulk(c, args[1])
 		return
 	}
 	c.Reply(resp.AppendSimple(nil, "PONG"))
 }
 
-func (s *commands) echo(c *resp.Conn, args [][]byte) { c.Reply(resp.AppendBulk(nil, args[1])) }
+func (s *commands) echo(c *resp.Conn, args [][]byte) { replyBulk(c, args[1]) }
 
 func (s *commands) quit(c *resp.Conn, _ [][]byte) { c.ReplyAndClose(resp.AppendOK(nil)) }
 

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/raftmark/raftmark/internal/slot"
@@ -18,6 +19,11 @@ type request struct {
 	data    []byte
 	refusal string
 	values  bool // its reply has values in it, so that it may be far larger than the request
+	// oldValue says that the reply is the value that the command replaces; reserved is the size of that value now.
+	oldValue bool
+	reserved int
+	read     readCommand // the command without its session, if it only reads
+	session  bool
 }
 
 // footprint returns what the command touches, as the connection needs to know it for its order of requests.
@@ -35,7 +41,7 @@ func (s *commands) serveKeys(c *resp.Conn, row *command, args [][]byte) {
 	case r.refusal != "":
 		c.ReplyError(r.refusal)
 	case row.reads && s.node.config.Reads != ReadsLog:
-		s.read(c, r.data, row.footprint(args))
+		s.read(c, r.read, row.footprint(args))
 	default:
 		c.AwaitLate(row.footprint(args))
 		s.propose(c, r)
@@ -47,25 +53,34 @@ type op struct {
 	call     resp.Call
 	proposal replica.Proposal
 	commands *commands
+	read     readCommand // as in request, as are the next two
+	reserved int
+	session  bool
 }
 
 // propose hands the command over to the replica; its reply takes its turn on the connection. Requests of a
 // connection are proposed, and so applied, in the order in which they came.
 func (s *commands) propose(c *resp.Conn, r request) {
-	o := &op{commands: s}
+	o := &op{commands: s, read: r.read, reserved: r.reserved, session: r.session}
 	o.proposal.Data = r.data
 	o.proposal.Done = o.done
 	begin := c.Begin
 	if r.values {
 		begin = c.BeginRead
 	}
-	if begin(&o.call, o, len(r.data)) {
+	if begin(&o.call, o, len(r.data)+r.reserved) {
 		s.node.replica.Propose(&o.proposal)
 	}
 }
 
 // done runs on one of the replica's goroutines: the reply is made later, on the connection's.
-func (o *op) done(p *replica.Proposal) { o.call.Complete(len(p.Result)) }
+func (o *op) done(p *replica.Proposal) {
+	size := len(p.Result)
+	if size > 0 { // Complete takes 0 for a refusal
+		size = max(1, size-o.reserved)
+	}
+	o.call.Complete(size)
+}
 
 // Expired implements resp.Expirer.
 func (o *op) Expired() string {
@@ -74,11 +89,18 @@ func (o *op) Expired() string {
 }
 
 // AppendReply implements resp.Replier.
-func (o *op) AppendReply(dst []byte, p resp.Protocol) []byte {
-	if o.proposal.Err != nil {
-		return resp.AppendError(dst, o.commands.refusal(o.proposal.Err, o.proposal.Data))
+func (o *op) AppendReply(dst []byte, p resp.Protocol) []byte { return appendUnbounded(dst, o, p) }
+
+// AppendReplyWithin implements resp.BoundedReplier.
+func (o *op) AppendReplyWithin(dst []byte, p resp.Protocol, limit int) (out []byte, need int) {
+	switch {
+	case o.proposal.Err != nil:
+		return resp.AppendError(dst, o.commands.refusal(o.proposal.Err, o.proposal.Data)), 0
+	case o.omitted():
+		return o.appendOmitted(dst, p, limit)
 	}
-	return appendResult(dst, o.proposal.Result, p)
+	size := len(o.proposal.Result) + framingBytes*(o.read.keys+1)
+	return appendResult(slices.Grow(dst, size), o.proposal.Result, p), 0
 }
 
 // appendResult appends what the state machine replied.
@@ -188,7 +210,14 @@ func (s *commands) encode(row *command, args [][]byte) request {
 			return request{refusal: fmt.Sprintf("ERR %s too large: %d bytes, at most %d", what, len(arg), most)}
 		}
 	}
-	return row.encode(args)
+	r := row.encode(args)
+	if row.reads {
+		r.read = readCommand{data: r.data, keys: len(keys)}
+	}
+	if r.oldValue {
+		r.reserved = s.valueBytes(keys[0])
+	}
+	return r
 }
 
 // commandSlack is room for the framing of a command, so that encoding one allocates once.
@@ -224,7 +253,8 @@ func encodeSet(args [][]byte) request {
 	if flags&kv.FlagNX != 0 && flags&kv.FlagXX != 0 {
 		return request{refusal: "ERR syntax error: NX with XX"}
 	}
-	return request{data: kv.AppendSet(room(args[1], args[2]), args[1], args[2], flags), values: flags&kv.FlagGet != 0}
+	get := flags&kv.FlagGet != 0
+	return request{data: kv.AppendSet(room(args[1], args[2]), args[1], args[2], flags), values: get, oldValue: get}
 }
 
 func encodeIncr(args [][]byte) request { return request{data: kv.AppendIncr(room(args[1]), args[1])} }

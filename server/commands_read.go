@@ -13,20 +13,20 @@ import (
 type lateRead struct {
 	call     resp.Call
 	read     replica.Read
-	command  []byte
+	command  readCommand
 	commands *commands
 }
 
 // read serves a command that only reads: at the leader and, when the connection asked for it with READONLY,
 // at any node, which then asks the leader how far its machine must have come.
-func (s *commands) read(c *resp.Conn, command []byte, keys resp.Footprint) {
+func (s *commands) read(c *resp.Conn, command readCommand, keys resp.Footprint) {
 	if leader := raft.NodeID(s.node.leader.Load()); leader != s.node.config.Node && !c.ReadOnly {
-		c.ReplyError(s.moved(leader, command))
+		c.ReplyError(s.moved(leader, command.data))
 		return
 	}
 	o := &lateRead{command: command, commands: s}
 	o.read.Done = o.done
-	if c.BeginLate(&o.call, o, len(command), keys) {
+	if c.BeginLate(&o.call, o, len(command.data), keys) {
 		s.node.replica.Read(&o.read)
 	}
 }
@@ -40,13 +40,12 @@ func (o *lateRead) Expired() string {
 }
 
 // AppendReply implements resp.Replier.
-func (o *lateRead) AppendReply(dst []byte, p resp.Protocol) []byte {
+func (o *lateRead) AppendReply(dst []byte, p resp.Protocol) []byte { return appendUnbounded(dst, o, p) }
+
+// AppendReplyWithin implements resp.BoundedReplier.
+func (o *lateRead) AppendReplyWithin(dst []byte, p resp.Protocol, limit int) (out []byte, need int) {
 	if o.read.Err != nil {
-		return resp.AppendError(dst, o.commands.refusal(o.read.Err, o.command))
+		return resp.AppendError(dst, o.commands.refusal(o.read.Err, o.command.data)), 0
 	}
-	result, err := o.commands.node.machine.Read(o.command)
-	if err != nil {
-		return resp.AppendError(dst, "TRYAGAIN read the state machine: "+err.Error()+notExecuted)
-	}
-	return appendResult(dst, result, p)
+	return o.commands.appendRead(dst, o.command, p, limit)
 }

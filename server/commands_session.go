@@ -48,6 +48,7 @@ func (s *commands) sessionDo(c *resp.Conn, args [][]byte) {
 		return
 	}
 	r.data = kv.AppendSession(room(r.data), id, seq, ack, r.data)
+	r.session = true
 	r.values = true // a command that was executed before has the reply of then
 	c.AwaitLate(row.footprint(args))
 	s.propose(c, r)

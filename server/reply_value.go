@@ -16,8 +16,16 @@ type (
 	failure   string // an error
 )
 
-// replyValue answers the request that is being served.
-func replyValue(c *resp.Conn, v any) { c.Reply(appendValue(nil, v, c.Protocol())) }
+// replyValue answers the request that is being served with a value of a few KiB at most.
+func replyValue(c *resp.Conn, v any) {
+	reply := appendValue(nil, v, c.Protocol())
+	replyWithin(c, len(reply), func() []byte { return reply })
+}
+
+// replyValueWithin is replyValue for a value that grows with the request, and whose encoding takes at most bound bytes.
+func replyValueWithin(c *resp.Conn, bound int, value func() any) {
+	replyWithin(c, bound, func() []byte { return appendValue(nil, value(), c.Protocol()) })
+}
 
 // appendValue appends the encoding of a value; nil is null.
 func appendValue(dst []byte, v any, p resp.Protocol) []byte {

@@ -1,0 +1,125 @@
+package server
+
+import (
+	"bytes"
+	"slices"
+
+	"github.com/raftmark/raftmark/kv"
+	"github.com/raftmark/raftmark/server/resp"
+)
+
+// A reply counts against the client limits before it is built:
+//
+//   - A read outside the log is measured, and built once the connection has reserved its size (appendRead).
+//   - A reply from the log is built by Apply, which cannot wait. Apply omits it if memory is short (op.appendOmitted).
+//   - The old value of SET ... GET cannot be omitted. Its size is reserved before the proposal (valueBytes).
+//   - ECHO and other immediate replies reserve an upper bound (replyWithin).
+
+// limitedMachine is a state machine whose replies can be large.
+type limitedMachine interface {
+	ReadWithin(command []byte, limit int) (reply []byte, size int, err error)
+	LimitReplies(available func() int)
+}
+
+// limitReplies makes Apply respect the limits of the client port.
+func (s *commands) limitReplies(clients *resp.Server) {
+	if s.limited != nil {
+		s.limited.LimitReplies(clients.ReplyBytesAvailable)
+	}
+}
+
+// framingBytes bounds what RESP adds to a value, and to an array.
+const framingBytes = 16
+
+// readCommand is an encoded command that only reads.
+type readCommand struct {
+	data []byte
+	keys int
+}
+
+// appendRead executes a read on the local state machine, as resp.BoundedReplier describes.
+func (s *commands) appendRead(dst []byte, r readCommand, p resp.Protocol, limit int) (out []byte, need int) {
+	var result []byte
+	var err error
+	framing := framingBytes * (r.keys + 1)
+	if s.limited == nil {
+		result, err = s.node.machine.Read(r.data)
+	} else {
+		result, need, err = s.limited.ReadWithin(r.data, limit-framing)
+	}
+	switch {
+	case err != nil:
+		return resp.AppendError(dst, "TRYAGAIN read the state machine: "+err.Error()+notExecuted), 0
+	case result == nil && need > 0:
+		return dst, need + framing
+	}
+	return appendResult(slices.Grow(dst, len(result)+framing), result, p), 0
+}
+
+// appendUnbounded appends the reply of r, whatever its size.
+func appendUnbounded(dst []byte, r resp.BoundedReplier, p resp.Protocol) []byte {
+	for need := 1; need > 0; {
+		dst, need = r.AppendReplyWithin(dst, p, need)
+	}
+	return dst
+}
+
+// valueBytes returns the size of the reply that holds the current value of key, without building it.
+func (s *commands) valueBytes(key []byte) int {
+	if s.limited == nil {
+		return 0
+	}
+	_, size, _ := s.limited.ReadWithin(kv.AppendGet(room(key), key), 0) // a broken machine fails the proposal, too
+	return size
+}
+
+// omittedResult is the result of a command whose reply Apply has omitted.
+var omittedResult = kv.AppendReply(nil, kv.Reply{Kind: kv.ReplyError, Text: kv.ReplyOmitted})
+
+func (o *op) omitted() bool { return bytes.Equal(o.proposal.Result, omittedResult) }
+
+// appendOmitted answers a command whose reply Apply has omitted. A read is repeated on the local state machine, which
+// is linearizable because the read's entry is applied. It must not overtake later commands of its pipeline.
+func (o *op) appendOmitted(dst []byte, p resp.Protocol, limit int) (out []byte, need int) {
+	if o.read.data == nil && o.session { // the session has recorded the command
+		o.commands.unknown.Add(1)
+		return resp.AppendError(dst, "UNKNOWN no memory for the reply: send it again with the same sequence number"), 0
+	}
+	if o.read.data != nil && o.call.Latest() {
+		if out, need = o.commands.appendRead(dst, o.read, p, limit); o.call.Latest() {
+			return out, need
+		}
+	}
+	return resp.AppendError(dst, kv.ReplyOmitted+notExecuted), 0
+}
+
+// smallReplyBytes is the largest immediate reply that does not count against the limit of all connections. Such a reply
+// is never refused, so commands that change the connection's state must stay below it.
+const smallReplyBytes = 1 << 10
+
+// immediate is a reply that needs no work by the replica.
+type immediate struct {
+	call  resp.Call
+	reply []byte
+}
+
+// AppendReply implements resp.Replier.
+func (r *immediate) AppendReply(dst []byte, _ resp.Protocol) []byte { return append(dst, r.reply...) }
+
+// replyWithin answers the current request with the reply of build, which takes at most bound bytes.
+func replyWithin(c *resp.Conn, bound int, build func() []byte) {
+	if bound <= smallReplyBytes {
+		c.Reply(build())
+		return
+	}
+	if r := (&immediate{}); c.Begin(&r.call, r, bound) {
+		r.reply = build()
+		r.call.Complete(0)
+	}
+}
+
+// replyBulk answers the current request with a copy of b.
+func replyBulk(c *resp.Conn, b []byte) {
+	size := len(b) + framingBytes
+	replyWithin(c, size, func() []byte { return resp.AppendBulk(make([]byte, 0, size), b) })
+}

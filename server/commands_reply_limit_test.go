@@ -1,0 +1,127 @@
+package server
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/raftmark/raftmark/kv"
+	"github.com/raftmark/raftmark/server/resp"
+)
+
+func (c *conn) sendArray(args ...string) {
+	c.t.Helper()
+	request := resp.AppendArray(nil, len(args))
+	for _, arg := range args {
+		request = resp.AppendBulkString(request, arg)
+	}
+	c.send(string(request))
+}
+
+func (c *conn) expectBulk(want string) {
+	c.t.Helper()
+	if got := c.bulk(); got != want {
+		c.t.Fatalf("got %d bytes, %.40q, want %d bytes", len(got), got, len(want))
+	}
+}
+
+func (c *conn) openSession() (id string) {
+	c.t.Helper()
+	c.say("SESSION OPEN")
+	line, err := c.r.ReadString('\n')
+	if err != nil || line[0] != ':' {
+		c.t.Fatalf("got %q, %v, want a session", line, err)
+	}
+	return strings.TrimSpace(line[1:])
+}
+
+// Every command with a large reply is served, even if the reply alone exceeds every limit.
+func TestRepliesAboveTheLimitsAreServed(t *testing.T) {
+	value := strings.Repeat("v", 200_000)
+	for _, mode := range []string{ReadsIndex, ReadsLog, ReadsLease} {
+		t.Run(mode, func(t *testing.T) {
+			leader, _ := leaderOf(startCluster(t, 3, func(c *Config) {
+				c.Reads = mode
+				c.Client.InflightBytesMax, c.Client.InflightBytesAllMax = 64<<10, 64<<10
+				c.Client.UnreadBytesMax, c.Client.UnreadBytesAllMax = 64<<10, 64<<10
+			}))
+			c := dial(t, leader.ClientAddr())
+			c.sendArray("SET", "k", value)
+			c.expect("+OK")
+			session := c.openSession()
+			for _, line := range []string{"GET k", "SESSION DO " + session + " 1 0 GET k"} {
+				c.say(line)
+				c.expectBulk(value)
+			}
+			c.say("MGET k none k")
+			c.expect("*3")
+			c.expectBulk(value)
+			c.expect("$-1")
+			c.expectBulk(value)
+			c.sendArray("ECHO", value)
+			c.expectBulk(value)
+			c.say("SET k small GET")
+			c.expectBulk(value)
+		})
+	}
+}
+
+// A reply that Apply has omitted is never replaced by a value that a later command of the pipeline wrote.
+func TestOmittedReplies(t *testing.T) {
+	value := strings.Repeat("v", 10_000)
+	leader, _ := leaderOf(startCluster(t, 3, func(c *Config) { c.Reads = ReadsLog }))
+	c := dial(t, leader.ClientAddr())
+	c.sendArray("SET", "k", value)
+	c.expect("+OK")
+	session := c.openSession()
+	leader.commands.limited.LimitReplies(func() int { return 0 })
+
+	c.say("SET k other NX GET", "SESSION DO "+session+" 1 0 SET k other NX GET")
+	c.expect("-"+kv.ReplyOmitted+notExecuted,
+		"-UNKNOWN no memory for the reply: send it again with the same sequence number")
+
+	// Apply waits until both commands of the pipeline have begun, which the PING after them shows.
+	served := leader.commands.served.Load()
+	begun := make(chan struct{})
+	leader.commands.limited.LimitReplies(func() int { <-begun; return 0 })
+	c.say("GET k", "SET k later", "PING")
+	eventually(t, "the pipeline has begun", func() bool { return leader.commands.served.Load() == served+3 })
+	close(begun)
+	c.expect("-"+kv.ReplyOmitted+notExecuted, "+OK", "+PONG")
+}
+
+// The reply to SET ... GET cannot be omitted, so its size is reserved before the command is proposed.
+func TestOldValueIsReserved(t *testing.T) {
+	value := strings.Repeat("v", 500_000)
+	leader, _ := leaderOf(startCluster(t, 3, nil))
+	c := dial(t, leader.ClientAddr())
+	c.say("SET k v GET") // the connection now expects small replies
+	c.expect("$-1")
+	c.sendArray("SET", "k", value)
+	c.expect("+OK")
+	eventually(t, "nothing is in flight", func() bool { return leader.clients.InflightBytes() == 0 })
+	reserved := make(chan int64, 1)
+	leader.commands.limited.LimitReplies(func() int {
+		select {
+		case reserved <- leader.clients.InflightBytes():
+		default:
+		}
+		return 0
+	})
+	c.say("SET k v GET")
+	c.expectBulk(value)
+	if got := <-reserved; got < int64(len(value)) {
+		t.Errorf("%d bytes were reserved before Apply, want at least %d", got, len(value))
+	}
+}
+
+func TestDescriptionsFitTheirBound(t *testing.T) {
+	s := newCommands(&Node{})
+	for _, row := range s.rows {
+		name := [][]byte{[]byte(row.name)}
+		for _, v := range []any{s.infoOf(name), s.docsOf(name)} {
+			if size := len(appendValue(nil, v, resp.RESP2)); size > describedBytesMax {
+				t.Errorf("%s: %d bytes, want at most %d", row.name, size, describedBytesMax)
+			}
+		}
+	}
+}
