@@ -173,6 +173,7 @@ func (n *Node) serve() error {
 			return errors.Join(err, n.closeListeners())
 		}
 		n.clients = clients
+		n.commands.limitReplies(clients)
 	}
 	if l := n.config.AdminListener; l != nil {
 		n.admin, n.adminNet = newAdmin(n), l
