@@ -99,8 +99,9 @@ func (o *op) AppendReplyWithin(dst []byte, p resp.Protocol, limit int) (out []by
 	case o.omitted():
 		return o.appendOmitted(dst, p, limit)
 	}
-	size := len(o.proposal.Result) + framingBytes*(o.read.keys+1)
-	return appendResult(slices.Grow(dst, size), o.proposal.Result, p), 0
+	result := o.proposal.Result
+	o.proposal.Result = nil // the connection keeps o while it waits for a slow reader
+	return appendResult(slices.Grow(dst, len(result)+framingBytes*(o.read.keys+1)), result, p), 0
 }
 
 // appendResult appends what the state machine replied.

@@ -78,7 +78,9 @@ type Conn struct {
 	InTransaction bool
 	protocol      Protocol // only the reader's goroutine touches it; a call takes a copy
 
-	lateGuess int // expected size of a late reply that cannot be measured; only the writer's goroutine touches it
+	// Only the writer's goroutine touches these.
+	lateGuess int       // expected size of a late reply that cannot be measured
+	refusedAt time.Time // when a read last gave up waiting for memory
 
 	mu        sync.Mutex
 	room      sync.Cond // the queue became shorter, or the connection is closing

@@ -1,6 +1,9 @@
 package resp
 
-import "sync/atomic"
+import (
+	"sync/atomic"
+	"time"
+)
 
 // BoundedReplier is a Replier that builds its reply only when asked, and can measure it first. The connection then
 // counts a large reply against UnreadBytesMax and UnreadBytesAllMax before the reply exists. If there is no memory
@@ -39,7 +42,7 @@ func (b *builtReplies) add(n int) {
 }
 
 // ReplyBytesAvailable returns how many more bytes the handler may spend on large replies to [Conn.BeginRead] calls
-// before it completes them. The total is twice InflightBytesAllMax, which leaves a margin for guesses that were too low.
+// before it completes them. The total is twice InflightBytesAllMax, which leaves a margin for low guesses.
 func (s *Server) ReplyBytesAvailable() int {
 	return max(0, 2*s.o.InflightBytesAllMax-int(s.built.Load()))
 }
@@ -78,10 +81,17 @@ func (c *Conn) renderWithin(buf []byte, call *Call, limit int) (out []byte, need
 // sendLarge reserves memory for the reply to one call, then builds and writes the reply. The connection holds no
 // reservation while it waits for one, so connections cannot deadlock.
 func (c *Conn) sendLarge(one []*Call, need int) error {
-	u := c.unread
+	u, timeout := c.unread, c.o.RequestTimeout
+	hasWaited := one[0].started.Before(c.refusedAt)
+	if hasWaited { // behind a refused read; a timeout per read would delay the rest of the pipeline without bound
+		timeout = time.Nanosecond
+	}
 	for u.over.Load() == nil {
-		held, ok := u.reserve(need, c.o.RequestTimeout)
+		held, ok := u.reserve(need, timeout)
 		if !ok {
+			if !hasWaited {
+				c.refusedAt = time.Now()
+			}
 			break
 		}
 		reply, more := c.renderWithin(nil, one[0], need)

@@ -128,11 +128,12 @@ func TestSlowReadersNeitherExceedTheLimitNorStarveOthers(t *testing.T) {
 						t.Errorf("a reply of %d bytes: got %.80q after %v, want it at once", size, got, time.Since(begin))
 					}
 				}
-				got := ask(t, good, "GET %d", large)
-				if took := time.Since(begin); got != "-"+noReplyMemory+"\r\n" || took != DefaultRequestTimeout {
-					t.Errorf("a large reply: got %.80q after %v, want a refusal after the timeout", got, took)
+				say(t, good, strings.Repeat(fmt.Sprintf("GET %d\r\n", large), 3)+"INCR\r\n")
+				expect(t, bufio.NewReader(good), "-"+noReplyMemory, "-"+noReplyMemory, "-"+noReplyMemory, ":1")
+				if took := time.Since(begin).Round(time.Millisecond); took != DefaultRequestTimeout {
+					t.Errorf("a pipeline of large reads was refused after %v, want one timeout", took)
 				}
-				for len(got) != large {
+				for got := ""; len(got) != large; {
 					if got = ask(t, good, "GET %d", large); time.Since(begin) > 3*DefaultWriteTimeout {
 						t.Fatalf("slow readers still hold %d bytes", s.unreadBytes())
 					}
