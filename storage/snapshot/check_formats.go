@@ -23,7 +23,7 @@ func CheckFormats(o Options, state func(what string, stream io.Reader) error) er
 	if errors.Is(err, storage.ErrFormat) {
 		return fmt.Errorf("%s: %w", path, err)
 	}
-	if err != nil {
+	if err != nil || stream.receipt {
 		return nil
 	}
 	return state(path, stream)

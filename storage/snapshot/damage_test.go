@@ -78,7 +78,7 @@ func TestEveryLostEndIsFound(t *testing.T) {
 func TestBlocksInAnotherPlace(t *testing.T) {
 	state := stateOf(3 * blockDataBytes)
 	good := fileOf(t, nameAt(7, 30), state)
-	begin := len(encodeHeader(appendName(nil, nameAt(7, 30))))
+	begin := len(encodeHeader(version, appendName(nil, nameAt(7, 30))))
 	block := func(i int) []byte { return good[begin+i*blockBytes : begin+(i+1)*blockBytes] }
 	header, trailer := good[:begin], good[len(good)-trailerBytes:]
 	for i, order := range [][]int{{1, 0, 2}, {0, 2, 1}, {0, 1, 1}, {0, 1}, {0, 1, 2, 2}, {}, {1, 2}} {

@@ -53,6 +53,14 @@ func (d disk) rename(from, to string) error {
 
 func (d disk) remove(path string) error { return d.do(func() error { return d.fs.Remove(path) }) }
 
+func (d disk) exists(path string) (bool, error) {
+	err := d.do(func() error { _, err := d.fs.Stat(path); return err })
+	if errors.Is(err, fs.ErrNotExist) {
+		return false, nil
+	}
+	return err == nil, err
+}
+
 // syncDir makes the names in dir durable.
 func (d disk) syncDir(dir string) error {
 	return d.do(func() error { return pebble.SyncDir(d.fs, dir) })

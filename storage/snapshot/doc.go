@@ -29,6 +29,13 @@
 // A created one can be made again and is not synced; it does not survive its process. Open removes what is left of it
 // and of half received ones.
 //
+// # Without files
+//
+// [Folder.Encode] produces the same bytes as a stream, so a leader needs no file. With Options.Stager, Store verifies
+// each block and passes its data to the state machine, which builds the new state next to its current one. When that
+// state is durable, received.snap is written with version 2: its data is the state machine's receipt for the staged
+// state. The staged state is removed only after received.snap was durably removed.
+//
 // # Obligations of the caller
 //
 //  1. Hold the claim on the data folder (storage.Claim).
@@ -39,7 +46,8 @@
 //
 //  1. received.snap was verified from its first byte to its last and was synced before it had this name.
 //  2. A failed Create leaves the snapshot created before; a failed Store leaves the one received before, unless it is
-//     the folder that could not be synced: then it is one of the two, whole.
+//     the folder that could not be synced: then it is one of the two, whole. With a Stager, a failed Store may
+//     leave none.
 //  3. No file exceeds Options.BytesMax, and there are at most four: two whole ones, and two that come to be.
 //  4. Temporary files do not outlive the call that failed, unless the disk did, and nothing outlives Open but
 //     received.snap.

@@ -26,6 +26,7 @@ type Folder struct {
 	disk     disk
 	created  *created
 	incoming *incoming
+	stored   bool // this process stored the received snapshot
 	closed   bool
 }
 
@@ -34,6 +35,8 @@ type incoming struct {
 	name []byte // encoded
 	file *file
 	size uint64
+	// staging is nil without a Stager. With one, file gets only the receipt.
+	staging *staging
 }
 
 // Open opens the folder, or creates it, and removes everything but a received snapshot.
@@ -45,23 +48,14 @@ func Open(o Options) (*Folder, error) {
 	if err := pebble.MakeDir(o.FS, o.Dir); err != nil {
 		return nil, fmt.Errorf("open snapshots: %w", err)
 	}
-	f := &Folder{options: o, disk: disk{o.FS, storage.NewFailure("snapshot folder", o.Logger)}}
-	for _, name := range []string{createName, createdName, incomingName} {
-		if err := f.removeIfThere(name); err != nil {
-			return nil, fmt.Errorf("open snapshots: %w", err)
-		}
+	f := newFolder(o)
+	if err := f.removeLeftovers(); err != nil {
+		return nil, fmt.Errorf("open snapshots: %w", err)
 	}
 	return f, nil
 }
 
 func (f *Folder) path(name string) string { return f.options.FS.PathJoin(f.options.Dir, name) }
-
-func (f *Folder) removeIfThere(name string) error {
-	if err := f.disk.remove(f.path(name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
-	return nil
-}
 
 func (f *Folder) usable() error {
 	if f.closed {
@@ -94,9 +88,6 @@ func (f *Folder) Create(s raft.Snapshot, stream func(write func([]byte) error) e
 }
 
 func (f *Folder) create(s raft.Snapshot, stream func(write func([]byte) error) error) (c *created, err error) {
-	if err := s.Configuration.Validate(); err != nil {
-		return nil, err
-	}
 	out, err := f.disk.create(f.path(createName))
 	if err != nil {
 		return nil, err
@@ -106,7 +97,26 @@ func (f *Folder) create(s raft.Snapshot, stream func(write func([]byte) error) e
 			err = errors.Join(err, out.Close())
 		}
 	}()
-	w, header, err := newWriter(out, s, f.options.BytesMax)
+	if c, err = f.encode(out, s, stream); err != nil {
+		return nil, err
+	}
+	c.file = out
+	return c, f.disk.rename(f.path(createName), f.path(createdName))
+}
+
+// Encode writes to out the bytes that Create would write to a file, for replica.Options.EncodeSnapshot. It does not
+// touch the disk, and may be called concurrently with any other method.
+func (f *Folder) Encode(out io.Writer, s raft.Snapshot, stream func(write func([]byte) error) error) error {
+	_, err := f.encode(out, s, stream)
+	return err
+}
+
+func (f *Folder) encode(out io.Writer, s raft.Snapshot, stream func(write func([]byte) error) error) (*created, error) {
+	if err := s.Configuration.Validate(); err != nil {
+		return nil, err
+	}
+	header := encodeHeader(version, appendName(nil, s))
+	w, err := newWriter(out, header, f.options.BytesMax)
 	if err != nil {
 		return nil, err
 	}
@@ -122,11 +132,7 @@ func (f *Folder) create(s raft.Snapshot, stream func(write func([]byte) error) e
 		return nil, err
 	}
 	trailer, err := w.finish()
-	if err != nil {
-		return nil, err
-	}
-	c = &created{name: s, file: out, header: header, trailer: trailer, dataBytes: w.data}
-	return c, f.disk.rename(f.path(createName), f.path(createdName))
+	return &created{name: s, header: header, trailer: trailer, dataBytes: w.data}, err
 }
 
 // Created implements replica.Snapshots.
@@ -152,8 +158,7 @@ func (f *Folder) Read(of raft.EntryID, offset uint64, bytesMax int) (raft.Chunk,
 	data := make([]byte, min(uint64(max(1, bytesMax)), c.size()-offset))
 	if err := c.readAt(data, offset); err != nil {
 		if errors.Is(err, storage.ErrCorrupt) {
-			f.created = nil
-			err = errors.Join(err, c.file.Close(), f.removeIfThere(createdName))
+			err = errors.Join(err, f.DropCreated())
 			f.options.Logger.Warn("created snapshot damaged", "index", uint64(of.Index), "err", err)
 		}
 		return raft.Chunk{}, fmt.Errorf("read snapshot %v at %d: %w", of, offset, err)
@@ -176,34 +181,26 @@ func (f *Folder) Store(c raft.Chunk) error {
 	}
 	err := f.store(c, name)
 	if err != nil {
-		return fmt.Errorf("store snapshot %v at %d: %w", c.Snapshot.Last, c.Offset, errors.Join(err, f.abort()))
+		return fmt.Errorf("store snapshot %v at %d: %w", c.Snapshot.Last, c.Offset, errors.Join(err, f.DropIncoming()))
 	}
 	return nil
 }
 
 func (f *Folder) store(c raft.Chunk, name []byte) error {
 	if c.Offset == 0 {
-		if err := f.abort(); err != nil {
+		if err := f.begin(name); err != nil {
 			return err
 		}
-		out, err := f.disk.create(f.path(incomingName))
-		if err != nil {
-			return err
-		}
-		f.incoming = &incoming{name: name, file: out}
 	}
 	in := f.incoming
-	if in.size+uint64(len(c.Data)) > uint64(f.options.BytesMax) {
+	if in.size += uint64(len(c.Data)); in.size > uint64(f.options.BytesMax) {
 		return fmt.Errorf("%w: more than %d bytes", ErrTooLarge, f.options.BytesMax)
 	}
-	if _, err := in.file.Write(c.Data); err != nil {
-		return err
+	add := (*incoming).write
+	if in.staging != nil {
+		add = f.stage
 	}
-	in.size += uint64(len(c.Data))
-	if !c.Done {
-		return nil
-	}
-	if err := in.verify(); err != nil {
+	if err := add(in, c); err != nil || !c.Done {
 		return err
 	}
 	if err := in.file.Sync(); err != nil {
@@ -212,7 +209,7 @@ func (f *Folder) store(c raft.Chunk, name []byte) error {
 	if err := f.disk.rename(f.path(incomingName), f.path(receivedName)); err != nil {
 		return err
 	}
-	f.incoming = nil
+	f.incoming, f.stored = nil, true
 	if err := errors.Join(f.disk.syncDir(f.options.Dir), in.file.Close()); err != nil {
 		return err
 	}
@@ -220,31 +217,42 @@ func (f *Folder) store(c raft.Chunk, name []byte) error {
 	return nil
 }
 
-// verify reads the whole file back.
-func (in *incoming) verify() error {
-	r, s, err := newReader(io.NewSectionReader(in.file, 0, int64(in.size)))
+// begin starts to receive the snapshot with the given encoded name.
+func (f *Folder) begin(name []byte) error {
+	if err := f.DropIncoming(); err != nil {
+		return err
+	}
+	if f.Staging() { // the Stager holds one state
+		if err := f.Discard(); err != nil {
+			return err
+		}
+	}
+	out, err := f.disk.create(f.path(incomingName))
 	if err != nil {
 		return err
 	}
-	if !bytes.Equal(appendName(nil, s), in.name) {
-		return corrupt("snapshot is %v by its file", s.Last)
+	f.incoming = &incoming{name: name, file: out}
+	if f.Staging() {
+		f.incoming.staging = newStaging(f.options.Stager, name)
 	}
-	_, err = io.Copy(io.Discard, r)
-	return err
+	return nil
 }
 
-// abort gives the incoming snapshot up.
-func (f *Folder) abort() error {
-	if f.incoming == nil {
-		return nil
+// write appends c to the file. After the last chunk it reads the whole file back to verify it.
+func (in *incoming) write(c raft.Chunk) error {
+	if _, err := in.file.Write(c.Data); err != nil || !c.Done {
+		return err
 	}
-	err := errors.Join(f.incoming.file.Close(), f.removeIfThere(incomingName))
-	f.incoming = nil
+	r, _, err := newIncomingReader(io.NewSectionReader(in.file, 0, int64(in.size)), in.name)
+	if err == nil {
+		_, err = io.Copy(io.Discard, r)
+	}
 	return err
 }
 
 // Received implements replica.Snapshots. The state's blocks are verified as they are read: its error wraps
-// storage.ErrCorrupt when the file is damaged, and is io.EOF only after all was verified.
+// storage.ErrCorrupt when the file is damaged, and is io.EOF only after all was verified. If the
+// snapshot was staged, the state is the Stager's receipt.
 func (f *Folder) Received() (s raft.Snapshot, state io.ReadCloser, ok bool, err error) {
 	if err := f.usable(); err != nil {
 		return raft.Snapshot{}, nil, false, err
@@ -264,11 +272,14 @@ func (f *Folder) Received() (s raft.Snapshot, state io.ReadCloser, ok bool, err 
 	if err != nil {
 		return raft.Snapshot{}, nil, false, fmt.Errorf("open received snapshot: %w", errors.Join(err, in.Close()))
 	}
-	return s, received{reader: r, Closer: in}, true, nil
+	if r.receipt && f.Staging() && !f.stored {
+		return s, received{Reader: &checkedReceipt{file: r, stager: f.options.Stager}, Closer: in}, true, nil
+	}
+	return s, received{Reader: r, Closer: in}, true, nil
 }
 
 type received struct {
-	*reader
+	io.Reader
 	io.Closer
 }
 
@@ -280,6 +291,12 @@ func (f *Folder) Discard() error {
 	if err := errors.Join(f.removeIfThere(receivedName), f.disk.syncDir(f.options.Dir)); err != nil {
 		return fmt.Errorf("discard received snapshot: %w", err)
 	}
+	if f.incoming != nil { // the staged state belongs to it
+		return nil
+	}
+	if err := f.unstage(); err != nil {
+		return fmt.Errorf("discard received snapshot: %w", err)
+	}
 	return nil
 }
 
@@ -289,12 +306,7 @@ func (f *Folder) Close() error {
 		return fmt.Errorf("snapshots: %w", raft.ErrClosed)
 	}
 	f.closed = true
-	err := f.abort()
-	if f.created != nil {
-		err = errors.Join(err, f.created.file.Close(), f.removeIfThere(createdName))
-		f.created = nil
-	}
-	if err != nil {
+	if err := errors.Join(f.DropIncoming(), f.DropCreated()); err != nil {
 		return fmt.Errorf("close snapshots: %w", err)
 	}
 	return nil

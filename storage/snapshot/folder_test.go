@@ -58,7 +58,7 @@ func mustOpen(t *testing.T, o Options) *Folder {
 func fileOf(t *testing.T, s raft.Snapshot, state []byte) []byte {
 	t.Helper()
 	var out bytes.Buffer
-	w, _, err := newWriter(&out, s, BytesMaxDefault)
+	w, err := newWriter(&out, encodeHeader(version, appendName(nil, s)), BytesMaxDefault)
 	if err == nil {
 		err = streamOf(state)(w.write)
 	}

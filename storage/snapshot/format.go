@@ -14,6 +14,8 @@ import (
 const (
 	magic   = "raftsnap"
 	version = 1
+	// versionReceipt marks a received snapshot whose data is a Stager's receipt. It is never sent.
+	versionReceipt = 2
 
 	headerFixedBytes = len(magic) + 1 + 4
 	checksumBytes    = 4
@@ -75,7 +77,7 @@ func decodeName(src []byte) (raft.Snapshot, error) {
 }
 
 // encodeHeader returns the header of a snapshot with an encoded name.
-func encodeHeader(name []byte) []byte {
+func encodeHeader(version byte, name []byte) []byte {
 	header := append(make([]byte, 0, headerFixedBytes+len(name)+checksumBytes), magic...)
 	header = append(header, version)
 	header = binary.LittleEndian.AppendUint32(header, uint32(len(name)))

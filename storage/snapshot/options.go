@@ -25,6 +25,9 @@ type Options struct {
 	// BytesMax bounds one snapshot file, made here or received, in bytes. A larger one is given up at the bound.
 	// Raised: a larger state can be handed to followers; up to four times this may be on disk. Default: 16 GiB.
 	BytesMax int64 `json:"bytes_max"`
+	// Stager, if not nil, receives incoming snapshots in place of a file. It must be the replica's state machine. The
+	// first chunk of a snapshot then discards the snapshot that was received before. Default: none.
+	Stager Stager `json:"-"`
 	// FS is the file system that Dir is on. Default: the operating system's.
 	FS vfs.FS `json:"-"`
 	// Logger takes life events. Default: none.

@@ -23,6 +23,8 @@ type reader struct {
 	data   uint64
 	short  bool // the block before was not full: no other may follow
 	err    error
+
+	receipt bool // the data is a Stager's receipt
 }
 
 // newReader reads and checks the header.
@@ -35,8 +37,9 @@ func newReader(in io.Reader) (*reader, raft.Snapshot, error) {
 	if !bytes.HasPrefix(fixed, []byte(magic)) {
 		return nil, raft.Snapshot{}, corrupt("snapshot begins with %q", fixed[:len(magic)])
 	}
-	if v := fixed[len(magic)]; v != version {
-		return nil, raft.Snapshot{}, &storage.FormatError{What: "snapshot", Found: int(v), Known: version}
+	v := fixed[len(magic)]
+	if r.receipt = v == versionReceipt; v != version && !r.receipt {
+		return nil, raft.Snapshot{}, &storage.FormatError{What: "snapshot", Found: int(v), Known: versionReceipt}
 	}
 	size := binary.LittleEndian.Uint32(fixed[len(magic)+1:])
 	if size > nameBytesMax {
@@ -52,6 +55,19 @@ func newReader(in io.Reader) (*reader, raft.Snapshot, error) {
 	}
 	s, err := decodeName(body[headerFixedBytes:])
 	r.whole = crc32.Checksum(header, castagnoli)
+	return r, s, err
+}
+
+// newIncomingReader is newReader for a snapshot that a leader sent under the given encoded name.
+func newIncomingReader(in io.Reader, name []byte) (*reader, raft.Snapshot, error) {
+	r, s, err := newReader(in)
+	switch {
+	case err != nil:
+	case r.receipt:
+		err = &storage.FormatError{What: "incoming snapshot", Found: versionReceipt, Known: version}
+	case !bytes.Equal(appendName(nil, s), name):
+		err = corrupt("snapshot is %v by its file", s.Last)
+	}
 	return r, s, err
 }
 

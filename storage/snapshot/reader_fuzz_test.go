@@ -15,7 +15,7 @@ import (
 func FuzzRead(f *testing.F) {
 	for _, size := range []int{0, 5, 300} {
 		var out bytes.Buffer
-		w, _, err := newWriter(&out, nameAt(3, 9), BytesMaxDefault)
+		w, err := newWriter(&out, encodeHeader(version, appendName(nil, nameAt(3, 9))), BytesMaxDefault)
 		if err != nil {
 			f.Fatal(err)
 		}

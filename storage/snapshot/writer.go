@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"hash/crc32"
 	"io"
-
-	"github.com/raftmark/raftmark/raft"
 )
 
 // writer writes a snapshot file of at most bytesMax bytes.
@@ -19,11 +17,10 @@ type writer struct {
 	data     uint64
 }
 
-// newWriter returns a writer and the header that it has written.
-func newWriter(out io.Writer, s raft.Snapshot, bytesMax int64) (w *writer, header []byte, err error) {
-	header = encodeHeader(appendName(nil, s))
-	w = &writer{out: out, bytesMax: bytesMax, block: make([]byte, blockHeaderBytes, blockBytes)}
-	return w, header, w.put(header)
+// newWriter writes header and returns a writer for the rest.
+func newWriter(out io.Writer, header []byte, bytesMax int64) (*writer, error) {
+	w := &writer{out: out, bytesMax: bytesMax, block: make([]byte, blockHeaderBytes, blockBytes)}
+	return w, w.put(header)
 }
 
 func (w *writer) put(p []byte) error {
