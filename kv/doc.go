@@ -72,7 +72,8 @@
 // replica applies the rest again. A view's Persist raises that prefix: Pebble writes what is in memory to
 // tables beside Apply; Mem and Null write their file, or nothing when they have no folder: such a machine
 // goes only with a log that is lost with it. Restore builds the new state aside, and it replaces the old
-// one in one edit of Pebble's manifest, or by renaming the file.
+// one in one edit of Pebble's manifest, or by renaming the file. [Pebble.Stage] builds the new state ahead of Restore,
+// while a snapshot arrives.
 //
 // The first error of the disk is sticky, of a read and of Pebble's own work too: Failure tells it at once, every call
 // returns it, and nothing reaches the disk after it.

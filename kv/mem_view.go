@@ -57,6 +57,17 @@ func (v *memView) Stream(write func([]byte) error) error {
 	return streamMaps(v.index, v.data, v.records, write)
 }
 
+// EstimateStreamBytes implements replica.StreamableView.
+func (v *memView) EstimateStreamBytes() uint64 {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	var size uint64
+	for key, value := range v.data {
+		size += uint64(len(key) + len(value))
+	}
+	return size
+}
+
 func streamMaps(index raft.Index, data, records map[string][]byte, write func([]byte) error) error {
 	w := newStreamWriter(index, write)
 	if err := sorted(data, []byte{prefixData}, w.record); err != nil {

@@ -36,6 +36,7 @@ type Pebble struct {
 	applied  atomic.Uint64 // a raft.Index
 	durable  atomic.Uint64 // a raft.Index that is on the disk. Invariant: durable <= applied.
 	flushed  atomic.Int64  // bytes of the tables that were written since the last Persist
+	deleted  atomic.Uint64 // see pebbleSpan.deleted
 
 	viewsMu sync.Mutex
 	views   []*pebbleView // the open ones
@@ -53,6 +54,7 @@ func OpenPebble(o Options) (*Pebble, error) {
 	m := &Pebble{failure: storage.NewFailure("state machine engine", o.Logger), dir: o.Dir}
 	m.options = engineOptions(o, logpebble.NewFailStopFS(o.FS, m.failure), m.failure)
 	m.options.EventListener.FlushEnd = func(info pebble.FlushInfo) {
+		m.deleted.Store(0)
 		for _, table := range info.Output {
 			m.flushed.Add(int64(table.Size))
 		}
@@ -83,7 +85,9 @@ func OpenPebble(o Options) (*Pebble, error) {
 	}
 	m.db = <-opened
 	m.batch = m.db.NewBatch()
-	m.span = &pebbleSpan{engine: engineState{reader: m.db}, batch: m.batch, written: map[string]write{}}
+	m.span = &pebbleSpan{
+		engine: engineState{reader: m.db}, batch: m.batch, written: map[string]write{}, deleted: &m.deleted,
+	}
 	m.execute.state = m.span
 	o.Logger.Info("state machine open", "dir", o.Dir, "index", m.applied.Load())
 	return m, nil

@@ -1,6 +1,7 @@
 package kv
 
 import (
+	"bufio"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -33,10 +34,12 @@ const (
 //
 // Note: a second engine in a folder of its own and a switch between them does the same, and would need each
 // read, view and flush to follow the switch.
+//
+// r may also hold the receipt that [Pebble.Stage] returned. The tables are then already built.
 func (m *Pebble) Restore(index raft.Index, r io.Reader) error {
-	sessions, tables, err := m.build(index, r)
+	tables, err := m.tablesOf(index, bufio.NewReaderSize(r, streamPieceBytes))
 	if err == nil {
-		err = m.take(index, sessions, tables)
+		err = m.take(tables)
 	}
 	if enterErr := m.enter(); enterErr == nil {
 		err = errors.Join(err, m.engine(m.removeTables))
@@ -50,31 +53,45 @@ func (m *Pebble) Restore(index raft.Index, r io.Reader) error {
 	return nil
 }
 
-// build writes the state that r streams to tables.
-func (m *Pebble) build(index raft.Index, r io.Reader) (sessions *sessionTable, tables []string, err error) {
-	if err := m.enter(); err != nil {
-		return nil, nil, err
+// tablesOf returns the tables that hold the state in r, which is a stream or a receipt.
+func (m *Pebble) tablesOf(index raft.Index, r *bufio.Reader) ([]string, error) {
+	if head, _ := r.Peek(len(receiptMagic)); string(head) != receiptMagic { // build reports a read error
+		return m.build(m.tablesDir(), index, r)
 	}
-	defer m.mu.RUnlock()
-	err = m.guard(func() error {
-		if err := m.removeTables(); err != nil {
+	receipt, err := io.ReadAll(io.LimitReader(r, int64(receiptBytes)+1))
+	if err != nil {
+		return nil, cut(err)
+	}
+	staged, tables, err := m.stagedTables(receipt)
+	if err == nil && staged != index {
+		err = malformed("staged state of %d, want %d", staged, index)
+	}
+	return tables, err
+}
+
+// build replaces the contents of dir by tables that hold the state in r. It holds no lock while it reads, because r may
+// wait for the network.
+func (m *Pebble) build(dir string, index raft.Index, r io.Reader) ([]string, error) {
+	if err := m.enter(); err != nil {
+		return nil, err
+	}
+	b := tableBuilder{fs: m.options.FS, dir: dir, options: m.options.MakeWriterOptions(tableLevel, m.db.TableFormat())}
+	m.mu.RUnlock()
+	err := m.guard(func() error {
+		if err := removeAll(b.fs, dir); err != nil {
 			return err
 		}
-		b := tableBuilder{
-			fs: m.options.FS, dir: m.tablesDir(), options: m.options.MakeWriterOptions(tableLevel, m.db.TableFormat()),
-		}
-		got, found, err := b.build(index, r)
+		got, err := b.build(index, r)
 		if err == nil && got != index {
 			err = malformed("state of %d, want %d", got, index)
 		}
-		sessions, tables = found, b.tables
 		return err
 	})
-	return sessions, tables, err
+	return b.tables, err
 }
 
 // take makes the state in tables the machine's.
-func (m *Pebble) take(index raft.Index, sessions *sessionTable, tables []string) error {
+func (m *Pebble) take(tables []string) error {
 	// With nothing in memory, the engine takes the tables at once, and nobody waits for long below.
 	if err := m.flush(); err != nil {
 		return err
@@ -87,21 +104,20 @@ func (m *Pebble) take(index raft.Index, sessions *sessionTable, tables []string)
 	m.viewsMu.Lock()
 	defer m.viewsMu.Unlock()
 	for _, v := range m.views {
-		if _, err := v.pin(); err != nil {
+		if err := v.pin(); err != nil {
 			return err
 		}
 	}
 	err := m.guard(func() error {
 		everything := pebble.KeyRange{Start: appliedKey(), End: []byte{prefixEnd}}
-		_, err := m.db.IngestAndExcise(context.Background(), tables, nil, nil, everything)
-		return err
+		if _, err := m.db.IngestAndExcise(context.Background(), tables, nil, nil, everything); err != nil {
+			return err
+		}
+		return m.load(m.db)
 	})
 	if err != nil {
 		return m.failure.Set(err)
 	}
-	m.applied.Store(uint64(index))
-	m.durable.Store(uint64(index))
-	m.execute.sessions = sessions
 	return nil
 }
 
@@ -116,11 +132,18 @@ func (m *Pebble) flush() error {
 func (m *Pebble) tablesDir() string { return m.options.FS.PathJoin(m.dir, tablesName) }
 
 // removeTables removes what Restore built.
-func (m *Pebble) removeTables() error {
-	if err := m.options.FS.RemoveAll(m.tablesDir()); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("remove %s: %w", m.tablesDir(), err)
+func (m *Pebble) removeTables() error { return removeAll(m.options.FS, m.tablesDir()) }
+
+func removeAll(fsys vfs.FS, path string) error {
+	if err := fsys.RemoveAll(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("remove %s: %w", path, err)
 	}
 	return nil
+}
+
+// tablePath returns the path of the table with the given number, counted from 1.
+func tablePath(fsys vfs.FS, dir string, number int) string {
+	return fsys.PathJoin(dir, fmt.Sprintf("%06d.sst", number))
 }
 
 // tableBuilder writes records to tables of the engine.
@@ -133,22 +156,22 @@ type tableBuilder struct {
 }
 
 // build writes the applied index, and the state that r streams after it.
-func (b *tableBuilder) build(index raft.Index, r io.Reader) (raft.Index, *sessionTable, error) {
+func (b *tableBuilder) build(index raft.Index, r io.Reader) (raft.Index, error) {
 	if err := b.fs.MkdirAll(b.dir, 0o755); err != nil {
-		return 0, nil, err
+		return 0, err
 	}
 	err := b.add(appliedKey(), binary.LittleEndian.AppendUint64(nil, uint64(index)))
 	if err != nil {
-		return 0, nil, errors.Join(err, b.finish())
+		return 0, errors.Join(err, b.finish())
 	}
-	got, sessions, err := readStream(r, b.add)
-	return got, sessions, errors.Join(err, b.finish())
+	got, _, err := readStream(r, b.add)
+	return got, errors.Join(err, b.finish())
 }
 
 // add adds a record.
 func (b *tableBuilder) add(key, value []byte) error {
 	if b.writer == nil {
-		path := b.fs.PathJoin(b.dir, fmt.Sprintf("%06d.sst", len(b.tables)+1))
+		path := tablePath(b.fs, b.dir, len(b.tables)+1)
 		file, err := b.fs.Create(path, vfs.WriteCategoryUnspecified)
 		if err != nil {
 			return err

@@ -1,6 +1,10 @@
 package kv
 
-import "github.com/cockroachdb/pebble/v2"
+import (
+	"sync/atomic"
+
+	"github.com/cockroachdb/pebble/v2"
+)
 
 // pebbleSpan is the state that the commands of one span see: the engine's, and above it what the span wrote
 // so far.
@@ -13,6 +17,10 @@ type pebbleSpan struct {
 	// written holds what the span wrote, when tracked. Values alias the commands, which are immutable.
 	written map[string]write
 	tracked bool
+	// lastValueBytes is the size of the value that get returned last. A key is read before it is deleted.
+	lastValueBytes int
+	// deleted counts the bytes of the keys and values that were deleted since the last flush.
+	deleted *atomic.Uint64
 }
 
 // begin starts a span; tracked says that it may read.
@@ -27,9 +35,12 @@ func (s *pebbleSpan) end() error {
 // get implements state.
 func (s *pebbleSpan) get(key []byte) (value []byte, found bool, err error) {
 	if w, ok := s.written[string(key)]; ok {
-		return w.value, !w.removed, nil
+		value, found = w.value, !w.removed
+	} else {
+		value, found, err = s.engine.get(key)
 	}
-	return s.engine.get(key)
+	s.lastValueBytes = len(value)
+	return value, found, err
 }
 
 // set implements state.
@@ -49,7 +60,9 @@ func (s *pebbleSpan) del(key []byte) error {
 	if s.tracked {
 		s.written[string(key)] = write{removed: true}
 	}
-	op := s.batch.DeleteDeferred(1 + len(key))
+	// The size lets the engine estimate how much space a compaction of the tombstone frees.
+	s.deleted.Add(uint64(len(key) + s.lastValueBytes))
+	op := s.batch.DeleteSizedDeferred(1+len(key), uint32(s.lastValueBytes))
 	op.Key[0] = prefixData
 	copy(op.Key[1:], key)
 	return op.Finish()

@@ -27,7 +27,7 @@ type pebbleView struct {
 	// engineMu is held to make and to close what follows; it is taken after the machine's mu.
 	engineMu sync.Mutex
 	snapshot *pebble.Snapshot // nil when closed
-	iter     *pebble.Iterator // nil until it is needed
+	pinned   *pebble.Iterator // nil until a Restore; set while the machine's mu is held for writing
 }
 
 // Snapshot implements replica.Machine. It copies nothing.
@@ -82,51 +82,95 @@ func (v *pebbleView) Stream(write func([]byte) error) error {
 	if v.closed {
 		return raft.ErrClosed
 	}
-	m := v.machine
-	if err := m.enter(); err != nil {
-		return err
-	}
-	iter, err := v.pin()
-	m.mu.RUnlock()
-	if err != nil {
-		return err
-	}
 	w := newStreamWriter(v.index, write)
-	var stopped error // by whoever takes the stream
-	err = m.engine(func() error {
-		err := scanIter(iter, func(key, value []byte) error {
-			if v.ending.Load() {
-				stopped = raft.ErrClosed
-			} else {
-				stopped = w.record(key, value)
-			}
-			return stopped
-		})
-		if stopped != nil {
-			return nil
+	for from := []byte{prefixData}; from != nil; {
+		var err error
+		if from, err = v.streamBatch(w, from); err != nil {
+			return err
 		}
-		return err
-	})
-	if err = errors.Join(stopped, err); err != nil {
-		return err
 	}
 	return w.finish()
 }
 
-// pin returns the view's iterator, which sees what the view is of whatever happens to the engine. The
-// caller holds the machine's mu.
-func (v *pebbleView) pin() (*pebble.Iterator, error) {
-	v.engineMu.Lock()
-	defer v.engineMu.Unlock()
-	if v.snapshot == nil || v.iter != nil {
-		return v.iter, nil
+// streamBatchBytes is how much Stream reads from one iterator. An iterator keeps every table that existed when it was
+// opened on the disk, and a stream lasts as long as a follower takes to receive it.
+const streamBatchBytes = 16 << 20
+
+// streamBatch writes about streamBatchBytes of records, starting at the key from. It returns the next key, or nil at
+// the end.
+func (v *pebbleView) streamBatch(w *streamWriter, from []byte) (next []byte, err error) {
+	m := v.machine
+	if err := m.enter(); err != nil {
+		return nil, err
 	}
-	return v.iter, v.machine.engine(func() (err error) {
-		v.iter, err = v.snapshot.NewIter(&pebble.IterOptions{
-			LowerBound: []byte{prefixData}, UpperBound: []byte{prefixEnd},
-		})
+	iter, pinned := v.pinned, v.pinned != nil
+	if !pinned {
+		iter, err = v.newIter()
+	}
+	m.mu.RUnlock()
+	if err != nil {
+		return nil, err
+	}
+	var stopped error // by the reader of the stream
+	err = m.engine(func() (err error) {
+		if !pinned {
+			defer func() { err = errors.Join(err, iter.Close()) }()
+		}
+		for valid, size := iter.SeekGE(from), 0; valid && stopped == nil; valid = iter.Next() {
+			if size >= streamBatchBytes {
+				next = slices.Clone(iter.Key())
+				break
+			}
+			value, err := iter.ValueAndErr()
+			if err != nil {
+				return err
+			}
+			size += len(iter.Key()) + len(value)
+			if stopped = raft.ErrClosed; !v.ending.Load() {
+				stopped = w.record(iter.Key(), value)
+			}
+		}
+		return iter.Error()
+	})
+	return next, errors.Join(stopped, err)
+}
+
+func (v *pebbleView) newIter() (iter *pebble.Iterator, err error) {
+	err = v.machine.engine(func() (err error) {
+		iter, err = v.snapshot.NewIter(&pebble.IterOptions{LowerBound: []byte{prefixData}, UpperBound: []byte{prefixEnd}})
 		return err
 	})
+	return iter, err
+}
+
+// pin opens an iterator that outlasts a Restore, which the engine's snapshot does not. The caller holds the machine's
+// mu for writing.
+func (v *pebbleView) pin() (err error) {
+	v.engineMu.Lock()
+	defer v.engineMu.Unlock()
+	if v.snapshot != nil && v.pinned == nil {
+		v.pinned, err = v.newIter()
+	}
+	return err
+}
+
+// EstimateStreamBytes implements replica.StreamableView. It adds up the tables that have no table below them, so it
+// counts no key twice and tends to be too low.
+func (v *pebbleView) EstimateStreamBytes() uint64 {
+	levels, err := v.machine.levels()
+	if err != nil {
+		return 0 // Stream reports the error
+	}
+	var size uint64
+	var counted []tableSpan
+	for _, level := range slices.Backward(levels) {
+		for _, t := range level {
+			if !slices.ContainsFunc(counted, t.overlaps) {
+				counted, size = append(counted, t), size+t.bytes
+			}
+		}
+	}
+	return size
 }
 
 // Close implements raft.View.
@@ -147,11 +191,11 @@ func (v *pebbleView) Close() error {
 		return nil
 	}
 	err, _ := m.failure.Guard(func() (err error) {
-		if v.iter != nil {
-			err = v.iter.Close()
+		if v.pinned != nil {
+			err = v.pinned.Close()
 		}
 		return errors.Join(err, v.snapshot.Close())
 	})
-	v.snapshot, v.iter = nil, nil
+	v.snapshot, v.pinned = nil, nil
 	return err
 }

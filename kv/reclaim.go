@@ -1,0 +1,203 @@
+package kv
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/cockroachdb/pebble/v2"
+)
+
+// FreesSpace reports whether a node should accept command on a full disk: it deletes keys, with or without a session,
+// or it opens the session that a client needs to delete keys.
+func FreesSpace(command []byte) bool {
+	op, err := decodeHeader(command)
+	if err == nil && op == OpSession {
+		op, err = decodeHeader(inner(command))
+	}
+	return err == nil && (op == OpDel || op == OpOpenSession)
+}
+
+// DiskUsage returns the size of the tables, and an estimate of the part of it that deleted keys occupy.
+func (m *Pebble) DiskUsage() (total, deleted uint64) {
+	if m.enter() != nil {
+		return 0, 0
+	}
+	defer m.mu.RUnlock()
+	_ = m.engine(func() error { // the error is sticky
+		metrics := m.db.Metrics()
+		total = metrics.Table.Local.LiveSize
+		deleted = metrics.Table.Garbage.PointDeletionsBytesEstimate + m.deleted.Load()
+		return nil
+	})
+	return total, deleted
+}
+
+// reclaimStepBytes is how much of the lowest level one step of Reclaim rewrites, unless one table is larger.
+const reclaimStepBytes = 128 << 20
+
+// Reclaim compacts the tables, which frees the space of deleted and overwritten values that no open view needs. It may
+// be called concurrently with Apply.
+//
+// A compaction writes its output before it deletes its input, so Reclaim works through the keys in steps. Before each
+// step, available says how many bytes it may write. Reclaim skips a step that needs more, and returns the largest such
+// need as lacking.
+func (m *Pebble) Reclaim(ctx context.Context, available func() uint64) (lacking uint64, err error) {
+	err = m.flush()
+	for from := appliedKey(); err == nil && from != nil; {
+		var need uint64
+		from, need, err = m.reclaimStep(ctx, from, available())
+		lacking, err = max(lacking, need), cmp.Or(err, ctx.Err())
+	}
+	if err != nil {
+		return 0, fmt.Errorf("compact the state machine: %w", err)
+	}
+	return lacking, nil
+}
+
+// reclaimStep compacts a range of keys that starts at from. It returns where the next one starts, or nil at the end.
+func (m *Pebble) reclaimStep(
+	ctx context.Context, from []byte, available uint64,
+) (next []byte, lacking uint64, _ error) {
+	levels, err := m.levels()
+	if err != nil {
+		return nil, 0, err
+	}
+	step := tableSpan{first: from, last: []byte{prefixEnd}}
+	bottom := levels[tableLevel]
+	for i, t := range bottom[:max(0, len(bottom)-1)] {
+		if bytes.Compare(t.last, from) <= 0 {
+			continue
+		}
+		if step.bytes += t.bytes; step.bytes+bottom[i+1].bytes > min(reclaimStepBytes, available/4) {
+			step.last, next = t.last, append(slices.Clone(t.last), 0)
+			break
+		}
+	}
+	inputs := compactionInputs(levels, step)
+	if len(inputs) == 0 {
+		return next, 0, nil
+	}
+	if err := m.enter(); err != nil {
+		return nil, 0, err
+	}
+	defer m.mu.RUnlock()
+	err = m.engine(func() error {
+		for _, input := range inputs {
+			if input.bytes <= available {
+				continue
+			}
+			// The output may still fit, if most of the input is deleted.
+			live, err := liveBytes(m.db, input)
+			if err != nil {
+				return err
+			}
+			if live += live / 8; live > available { // an eighth for indexes and filters
+				lacking = min(live, input.bytes)
+				return nil
+			}
+		}
+		if err := m.db.Compact(ctx, step.first, step.last, false); err != nil && !errors.Is(err, ctx.Err()) {
+			return err
+		}
+		return nil
+	})
+	return next, lacking, err
+}
+
+// tableSpan is the key range, with both ends included, and the size of one or more tables.
+type tableSpan struct {
+	first, last []byte
+	bytes       uint64
+}
+
+func (s tableSpan) overlaps(other tableSpan) bool {
+	return bytes.Compare(s.first, other.last) <= 0 && bytes.Compare(other.first, s.last) <= 0
+}
+
+// expand returns the span that covers s and the tables that overlap it, with the size of those tables.
+func (s tableSpan) expand(tables []tableSpan) tableSpan {
+	all := tableSpan{first: s.first, last: s.last}
+	for _, t := range tables {
+		if !s.overlaps(t) {
+			continue
+		}
+		if bytes.Compare(t.first, all.first) < 0 {
+			all.first = t.first
+		}
+		if bytes.Compare(t.last, all.last) > 0 {
+			all.last = t.last
+		}
+		all.bytes += t.bytes
+	}
+	return all
+}
+
+// compactionInputs estimates the input of each compaction that moves the keys of step down by one level.
+func compactionInputs(levels [][]tableSpan, step tableSpan) (inputs []tableSpan) {
+	for i, level := range levels[:tableLevel] {
+		upper := step.expand(level)
+		for i == 0 && upper.expand(level).bytes > upper.bytes { // the tables of level 0 overlap each other
+			upper = upper.expand(level)
+		}
+		if upper.bytes == 0 {
+			continue
+		}
+		input := upper
+		if j := slices.IndexFunc(levels[i+1:], func(l []tableSpan) bool { return len(l) > 0 }); j >= 0 {
+			input = upper.expand(levels[i+1+j])
+			if j > 0 {
+				input.bytes = min(input.bytes, splitOverlapBytes(levels[i+1+j]))
+			}
+			input.bytes += upper.bytes
+		}
+		inputs = append(inputs, input)
+	}
+	return inputs
+}
+
+// splitOverlapBytes bounds how much of level a table overlaps after it has passed through the empty level above. Pebble
+// splits it there at an overlap of ten target table sizes. The target is 4 MiB for a level of up to 64 MiB, and doubles
+// with each tenfold. The bound allows for twice that overlap.
+func splitOverlapBytes(level []tableSpan) uint64 {
+	target := uint64(4 << 20)
+	for above := (tableSpan{last: []byte{prefixEnd}}).expand(level).bytes / 10; above > 64<<20; above /= 10 {
+		target *= 2
+	}
+	return 20 * target
+}
+
+// liveBytes returns the size of the keys and values in s.
+func liveBytes(db *pebble.DB, s tableSpan) (size uint64, _ error) {
+	iter, err := db.NewIter(&pebble.IterOptions{LowerBound: s.first, UpperBound: append(slices.Clone(s.last), 0)})
+	if err != nil {
+		return 0, err
+	}
+	err = scanIter(iter, func(key, value []byte) error {
+		size += uint64(len(key) + len(value))
+		return nil
+	})
+	return size, errors.Join(err, iter.Close())
+}
+
+// levels returns the tables of each level.
+func (m *Pebble) levels() (levels [][]tableSpan, _ error) {
+	if err := m.enter(); err != nil {
+		return nil, err
+	}
+	defer m.mu.RUnlock()
+	err := m.engine(func() error {
+		all, err := m.db.SSTables()
+		levels = make([][]tableSpan, len(all))
+		for i, tables := range all {
+			for _, t := range tables {
+				levels[i] = append(levels[i], tableSpan{first: t.Smallest.UserKey, last: t.Largest.UserKey, bytes: t.Size})
+			}
+		}
+		return err
+	})
+	return levels, err
+}

@@ -1,0 +1,107 @@
+package kv
+
+import (
+	"bytes"
+	"fmt"
+	"testing"
+)
+
+// largeState applies 640 values of 64 KiB, which span several batches of Stream, and flushes them.
+func largeState(t *testing.T) (m *Pebble, keys [][]byte, apply func(...[]byte)) {
+	m, err := OpenPebble(Options{Dir: t.TempDir()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = m.Close() })
+	apply = func(commands ...[]byte) {
+		at, _ := m.Applied()
+		if err := m.Apply(spanOf(at, commands...), nil); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for i := range 640 {
+		keys = append(keys, fmt.Appendf(nil, "key%04d", i))
+		apply(AppendSet(nil, keys[i], bytes.Repeat([]byte{byte(i)}, 64<<10), 0))
+	}
+	if err := m.flush(); err != nil {
+		t.Fatal(err)
+	}
+	return m, keys, apply
+}
+
+func TestLongStreamIsUnchangedByCompactionAndRestore(t *testing.T) {
+	m, keys, apply := largeState(t)
+	want := streamed(t, m)
+	view, err := m.Snapshot()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := view.(*pebbleView).EstimateStreamBytes(); got < 30<<20 || got > 41<<20 {
+		t.Errorf("estimated %d bytes for a stream of %d", got, len(want))
+	}
+	pieces := 0
+	err = view.Stream(func(piece []byte) (err error) {
+		if !bytes.HasPrefix(want, piece) {
+			return fmt.Errorf("piece %d differs", pieces)
+		}
+		want = want[len(piece):]
+		switch pieces++; pieces {
+		case 10:
+			apply(AppendDel(nil, keys[300:]...))
+			_, err = m.Reclaim(t.Context(), func() uint64 { return 1 << 30 })
+		case 300:
+			var empty bytes.Buffer
+			_ = newStreamWriter(1000, func(p []byte) error { _, err := empty.Write(p); return err }).finish()
+			err = m.Restore(1000, &empty)
+		}
+		return err
+	})
+	if err != nil || len(want) > 0 {
+		t.Errorf("Stream() = %v, with %d bytes missing", err, len(want))
+	}
+}
+
+func TestReclaimFreesDeletedDataWithinTheAvailableSpace(t *testing.T) {
+	m, keys, apply := largeState(t)
+	reclaim := func(available uint64) (lacking, total uint64) {
+		lacking, err := m.Reclaim(t.Context(), func() uint64 { return available })
+		if err != nil {
+			t.Fatal(err)
+		}
+		total, _ = m.DiskUsage()
+		return lacking, total
+	}
+	reclaim(1 << 30)
+	for i := 1; i < 4; i++ { // three of every four keys
+		for k := i; k < len(keys); k += 4 {
+			apply(AppendDel(nil, keys[k]))
+		}
+	}
+	if _, deleted := m.DiskUsage(); deleted < 29<<20 || deleted > 31<<20 {
+		t.Errorf("%d bytes count as deleted, want 30 MiB", deleted)
+	}
+	_, want, _ := m.Hash()
+	if lacking, total := reclaim(100 << 10); lacking == 0 || total < 40<<20 {
+		t.Errorf("with 100 KiB available: %d bytes lacking, tables of %d; want no compaction", lacking, total)
+	}
+	if lacking, total := reclaim(12 << 20); lacking > 0 || total > 11<<20 {
+		t.Errorf("with 12 MiB available: %d bytes lacking, tables of %d; want 10 MiB", lacking, total)
+	}
+	if _, got, _ := m.Hash(); got != want {
+		t.Error("the state changed")
+	}
+}
+
+func TestFreesSpace(t *testing.T) {
+	del, set := AppendDel(nil, []byte("k")), AppendSet(nil, []byte("k"), nil, 0)
+	for _, command := range [][]byte{del, AppendSession(nil, 1, 2, 1, del), AppendOpenSession(nil)} {
+		if !FreesSpace(command) {
+			t.Errorf("%x is refused", command)
+		}
+	}
+	for _, command := range [][]byte{nil, set, AppendSession(nil, 1, 2, 1, set), {commandVersion, byte(OpSession)}} {
+		if FreesSpace(command) {
+			t.Errorf("%x is accepted", command)
+		}
+	}
+}

@@ -1,0 +1,214 @@
+package kv
+
+import (
+	"bytes"
+	"errors"
+	"io"
+	"math/rand/v2"
+	"testing"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/storage"
+	"github.com/raftmark/raftmark/storage/snapshot"
+	"github.com/raftmark/raftmark/storage/sweep"
+)
+
+const stagedPath = "/node/kv/" + stagedName
+
+// follower is a state machine, and the snapshot directory that stages into it.
+type follower struct {
+	*Pebble
+	files *snapshot.Folder
+}
+
+func openFollower(fs vfs.FS) (*follower, error) {
+	m, err := openSweptPebble(fs)
+	if err != nil {
+		return nil, err
+	}
+	f := &follower{Pebble: m.(*Pebble)}
+	if f.files, err = snapshot.Open(snapshot.Options{Dir: "/node/snapshot", FS: fs, Stager: f.Pebble}); err != nil {
+		return nil, errors.Join(err, m.Close())
+	}
+	return f, nil
+}
+
+func (f *follower) close() error { return errors.Join(f.Close(), f.files.Close()) }
+
+// chunks returns what a leader sends for a state.
+func (f *follower) chunks(index raft.Index, state []byte) (chunks []raft.Chunk) {
+	name := raft.Snapshot{Last: raft.EntryID{Term: 1, Index: index}, Configuration: raft.NewConfiguration(1)}
+	var file bytes.Buffer
+	_ = f.files.Encode(&file, name, func(write func([]byte) error) error { return write(state) })
+	for offset := uint64(0); file.Len() > 0; offset += 20_000 {
+		data := file.Next(20_000)
+		chunks = append(chunks, raft.Chunk{Snapshot: name, Offset: offset, Data: data, Done: file.Len() == 0})
+	}
+	return chunks
+}
+
+func (f *follower) store(chunks []raft.Chunk) error {
+	for _, c := range chunks {
+		if err := f.files.Store(c); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// install installs the received snapshot, if there is one, as a replica does.
+func (f *follower) install() error {
+	name, state, ok, err := f.files.Received()
+	if err != nil || !ok {
+		return err
+	}
+	applied, err := f.Applied()
+	if err == nil && applied < name.Last.Index {
+		err = f.Restore(name.Last.Index, state)
+	}
+	if err = errors.Join(err, state.Close()); err != nil {
+		return err
+	}
+	return f.files.Discard()
+}
+
+// sweepStaging requires that a snapshot whose last chunk was stored can be installed after any crash: the replica
+// discards its log at that point.
+func sweepStaging(c *course) *sweep.Subject[raft.Index] {
+	start := func(fs vfs.FS, possible []raft.Index, then func(*follower, raft.Index) error) error {
+		f, err := openFollower(fs)
+		if err != nil {
+			return err
+		}
+		var at raft.Index
+		if err = f.install(); err == nil {
+			at, err = c.find(f.Pebble, possible)
+		}
+		if err == nil {
+			err = then(f, at)
+		}
+		return errors.Join(err, f.close())
+	}
+	return &sweep.Subject[raft.Index]{
+		Live: func(fs vfs.FS, ledger *sweep.Ledger[raft.Index], rng *rand.Rand) error {
+			return start(fs, ledger.Possible(), func(f *follower, at raft.Index) error {
+				ledger.Settle(at)
+				for range 2 {
+					if at += 10 * raft.Index(1+rng.IntN(4)); at > courseLength {
+						break
+					}
+					chunks := f.chunks(at, c.streams[int(at)])
+					if err := f.store(chunks[:rng.IntN(len(chunks))]); err != nil { // an attempt that breaks off
+						return err
+					}
+					number := ledger.Begin(at)
+					if err := f.store(chunks); err != nil {
+						return err
+					}
+					ledger.Done(number)
+					if err := f.install(); err != nil {
+						return err
+					}
+				}
+				return nil
+			})
+		},
+		Check: func(fs vfs.FS, possible []raft.Index) error {
+			return start(fs, possible, func(*follower, raft.Index) error {
+				if _, err := fs.Stat(stagedPath); err == nil {
+					return sweep.Violation("%s is left behind", stagedPath)
+				}
+				return nil
+			})
+		},
+	}
+}
+
+// TestSweepStaging crashes a follower at, and fails, each disk operation of a staged install.
+func TestSweepStaging(t *testing.T) {
+	s := sweep.Start(t, "staged snapshot: crashes and faults")
+	subject := sweepStaging(newCourse(t))
+	s.Each(s.Pick(1, 4), func(i int) error { return subject.EveryPoint(s, uint64(i), s.Pick(1, 3)) })
+	s.Each(s.Pick(3, 100), func(i int) error { return subject.Lives(s, uint64(i), 4) })
+	s.EachFault(1, s.Pick(12, 1), subject)
+}
+
+func mustOpenFollower(t *testing.T, fs vfs.FS) *follower {
+	t.Helper()
+	f, err := openFollower(fs)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = f.close() })
+	return f
+}
+
+func TestBadSnapshotIsNotStaged(t *testing.T) {
+	state := newCourse(t).streams[400]
+	fs := vfs.NewMem()
+	f := mustOpenFollower(t, fs)
+	flipped := f.chunks(400, state)
+	last := flipped[len(flipped)-1].Data
+	last[len(last)-1] ^= 1
+	for name, chunks := range map[string][]raft.Chunk{
+		"corrupt trailer": flipped, "truncated state": f.chunks(400, state[:len(state)-1]), "wrong index": f.chunks(7, state),
+		"receipt": f.chunks(400, append([]byte(receiptMagic), make([]byte, 12)...)),
+	} {
+		err := f.store(chunks)
+		_, _, received, _ := f.files.Received()
+		if _, statErr := fs.Stat(stagedPath); err == nil || received || statErr == nil {
+			t.Errorf("%s: Store() = %v; received: %t; staged tables left: %t", name, err, received, statErr == nil)
+		}
+	}
+	if err := errors.Join(f.store(f.chunks(400, state)), f.install()); err != nil {
+		t.Errorf("a valid snapshot after these: %v", err)
+	}
+}
+
+// A replica reads a received snapshot to its end before it discards its log for it.
+func TestCorruptStagedStateIsFoundAfterARestart(t *testing.T) {
+	state := newCourse(t).streams[400]
+	table := tablePath(vfs.NewMem(), stagedPath, 1)
+	for name, corrupt := range map[string]func(vfs.FS) error{
+		"missing table": func(fs vfs.FS) error { return fs.Remove(table) },
+		"changed bytes": func(fs vfs.FS) error {
+			file, err := fs.OpenReadWrite(table, vfs.WriteCategoryUnspecified)
+			if err != nil {
+				return err
+			}
+			_, err = file.WriteAt([]byte("corrupt"), 100)
+			return errors.Join(err, file.Close())
+		},
+	} {
+		fs := vfs.NewMem()
+		f := mustOpenFollower(t, fs)
+		if err := errors.Join(f.store(f.chunks(400, state)), f.close(), corrupt(fs)); err != nil {
+			t.Fatal(err)
+		}
+		_, receipt, _, err := mustOpenFollower(t, fs).files.Received()
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := io.ReadAll(receipt); !errors.Is(err, storage.ErrCorrupt) {
+			t.Errorf("%s: got %v, want ErrCorrupt", name, err)
+		}
+		_ = receipt.Close()
+	}
+}
+
+func FuzzReceipt(f *testing.F) {
+	m, err := OpenPebble(Options{Dir: "/kv", FS: vfs.NewMem()})
+	if err != nil {
+		f.Fatal(err)
+	}
+	f.Cleanup(func() { _ = m.Close() })
+	f.Add(make([]byte, 12))
+	f.Add(bytes.Repeat([]byte{0xff}, 12))
+	f.Fuzz(func(t *testing.T, rest []byte) {
+		if m.Restore(0, bytes.NewReader(append([]byte(receiptMagic), rest...))) == nil || m.Failure().Get() != nil {
+			t.Errorf("receipt %x was accepted, or broke the state machine: %v", rest, m.Failure().Get())
+		}
+	})
+}
