@@ -30,7 +30,7 @@ const (
 	// sender has no room for more entries. It does not look at Match and Commit either.
 	MsgHeartbeatReply MessageKind = 8
 	// MsgSnapshot is InstallSnapshot (Figure 13): a chunk of a snapshot for a follower that fell behind the
-	// log. Uses Chunk, Seq.
+	// log. Uses Chunk, Seq. The core ignores Match, in which a driver may announce the size of the snapshot.
 	MsgSnapshot MessageKind = 9
 	// MsgTimeoutNow tells the receiver to campaign at once (thesis §3.10).
 	MsgTimeoutNow MessageKind = 10

@@ -72,6 +72,8 @@ type cluster struct {
 	dirs    map[raft.NodeID]string // of snapshots
 	peers   map[raft.NodeID]string
 	starts  uint64
+
+	wrapTransport func(replica.Transport) replica.Transport // of the nodes that start from now on, unless nil
 }
 
 // idMax is the largest node id of a test.
@@ -154,6 +156,9 @@ func (c *cluster) boot(id raft.NodeID, log *logmem.Log, o replica.Options) (*nod
 	n := &node{log: log, ledger: c.diskOf(id).open(), events: &events{}}
 	o.Core.ID, o.Core.Incarnation = id, c.starts
 	o.Transport, o.Observe = link, n.events.observe
+	if c.wrapTransport != nil {
+		o.Transport = c.wrapTransport(link)
+	}
 	if o.Log == nil {
 		o.Log = log
 	}

@@ -18,6 +18,7 @@ type compaction struct {
 	view      raft.View
 	state     raft.EntryID // that the machine durably holds
 	keep      raft.Index   // entries below it that stay
+	keepBytes int          // bounds the size of those entries; 0 for no bound
 	covers    int          // bytes of log since the last one
 	waits     waits        // for which followers
 	spare     raft.Index   // of waitsForSome
@@ -40,6 +41,10 @@ const (
 // Compact compacts the log now, as Options say for automatic compactions, but without waiting for followers. It returns
 // when the log is compacted.
 func (r *Replica) Compact(ctx context.Context) error {
+	return r.compactNow(ctx, &compaction{keep: raft.Index(r.trigger.keep)})
+}
+
+func (r *Replica) compactNow(ctx context.Context, c *compaction) error {
 	select {
 	case r.compacting <- struct{}{}:
 	case <-ctx.Done():
@@ -47,7 +52,7 @@ func (r *Replica) Compact(ctx context.Context) error {
 	case <-r.stop:
 		return fmt.Errorf("compact the log: %w", raft.ErrClosed)
 	}
-	c := &compaction{keep: raft.Index(r.trigger.keep), done: make(chan error, 1)}
+	c.done = make(chan error, 1)
 	r.handOverApply(applyTask{view: func(view raft.View, last raft.EntryID, err error) {
 		r.beginCompaction(c, view, last, err)
 	}})
@@ -143,10 +148,9 @@ func (l *loop) compact(c *compaction) {
 		}
 	}
 	var some bool
-	if c.force {
+	// compactTo has spared the followers that catch up, unless one began while the compactor read the term.
+	if c.force || l.keptForCatchUps(c.upto.Index) == c.upto.Index {
 		c.snapshot, some = l.core.ForceCompact(c.upto)
-	} else {
-		c.snapshot, some = l.core.Compact(c.upto)
 	}
 	if !some {
 		l.endCompaction(c, nil)
@@ -162,13 +166,19 @@ func (l *loop) compact(c *compaction) {
 // compactTo returns the index that the log may begin after.
 func (l *loop) compactTo(c *compaction) raft.Index {
 	index := c.state.Index - min(c.keep, c.state.Index)
+	if c.keepBytes > 0 {
+		index = max(index, min(c.state.Index, l.size.suffixOf(c.keepBytes)))
+	}
+	if !c.force {
+		index = l.keptForCatchUps(index)
+	}
 	if c.waits == waitsForNobody {
 		return index
 	}
 	least := max(c.spare, l.core.FirstIndex())
 	for _, p := range l.core.Status().Peers {
 		if c.waits == waitsForAll && p.Streams() {
-			return least // the core keeps what follows the snapshot, but only once it is there to be read
+			return min(index, least)
 		}
 		has, margin := p.Match, raft.Index(0)
 		if has == 0 { // It did not answer in this term. If it led before, it has about what there was when the term began.

@@ -32,9 +32,11 @@
 //
 // # Snapshots
 //
-// For a follower that is farther behind, the snapshots' goroutine streams a view of the machine to a file, unless the
-// file that is there still does, and reads it in parts; the core sends them as its window allows. At the follower
-// the same goroutine stores the parts. When all of it is stored, checked and durable, the core wants it installed:
+// For a follower that is farther behind, the snapshot goroutine encodes a view of the machine chunk by chunk
+// (Options.EncodeSnapshot and [StreamableView]), or writes it to a file and reads that. The core sends the chunks as its
+// window allows. Compactions keep the log from the snapshot onward until the follower has caught up, within the log's
+// budget. At the follower the same goroutine stores the chunks, if they fit (Options.SpareDiskBytes). When all are
+// stored, checked and durable, the core wants the snapshot installed:
 //
 //	received snapshot durable ─▶ writer: Log.Compact ─▶ applier: Machine.Restore ─▶ Snapshots.Discard
 //
@@ -53,10 +55,11 @@
 //
 // Somebody tells the replica how much room its disk has ([Replica.SetDisk]), and it counts the bytes of its log against
 // Options.LogBytesMax. Without room it takes no commands, neither proposed (ErrDiskFull, which is definite) nor from a
-// leader; its answers to heartbeats say so; it compacts its log without regard to followers, creates no snapshots, and
-// gives leadership to a server with room, if a majority has some. Votes, heartbeats, reads and entries that are no
+// leader; its answers to heartbeats say so; it compacts its log without regard to followers, writes no snapshot file,
+// and gives leadership to a server with room, if a majority has some. Votes, heartbeats, reads and entries that are no
 // commands go on, so that the cluster has a leader all the time. A leader with room refuses proposals as long as too
-// few others have. What was on its way when the room ended is taken, up to an eighth of the reserve.
+// few others have. What was on its way when the room ended is taken, up to an eighth of the reserve. Commands that
+// delete data (Options.FreesSpace) are still accepted.
 //
 // # Stalls
 //

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/raftmark/raftmark/raft"
@@ -39,6 +40,9 @@ type ledgerDisk struct {
 	commands [][]byte
 	slow     time.Duration // that each of persisting, streaming and restoring takes
 	stream   time.Duration // that streaming takes besides
+
+	streamable atomic.Bool  // views are streamableViews
+	views      atomic.Int32 // of those, the open ones
 }
 
 func (d *ledgerDisk) open() *ledger {
@@ -107,7 +111,12 @@ func (l *ledger) Apply(span raft.Span, results [][]byte) error {
 func (l *ledger) Snapshot() (raft.View, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return &ledgerView{disk: l.disk, applied: l.applied, commands: l.commands[:len(l.commands):len(l.commands)]}, nil
+	view := &ledgerView{disk: l.disk, applied: l.applied, commands: l.commands[:len(l.commands):len(l.commands)]}
+	if l.disk.streamable.Load() {
+		l.disk.views.Add(1)
+		return streamableView{view}, nil
+	}
+	return view, nil
 }
 
 func (l *ledger) Restore(index raft.Index, state io.Reader) error {

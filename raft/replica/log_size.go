@@ -80,6 +80,24 @@ func (m *logMeter) compact(index raft.Index) {
 	}
 }
 
+// bytesAfter returns the size of the entries after index.
+func (m *logMeter) bytesAfter(index raft.Index) (bytes int) {
+	for i := len(m.runs) - 1; i >= 0 && m.runs[i].upto > index; i-- {
+		bytes += m.runs[i].bytes - m.runs[i].bytesUpto(max(index, m.runs[i].after))
+	}
+	return bytes
+}
+
+// suffixOf returns an index after which the log has at most so many bytes.
+func (m *logMeter) suffixOf(bytes int) raft.Index {
+	for i := len(m.runs) - 1; i >= 0; i-- {
+		if bytes -= m.runs[i].bytes; bytes < 0 {
+			return m.runs[i].upto
+		}
+	}
+	return 0
+}
+
 // bytesUpto returns the share of the run's bytes that the entries up to index have.
 func (r *sizeRun) bytesUpto(index raft.Index) int {
 	return int(float64(r.bytes) * float64(index-r.after) / float64(r.upto-r.after))

@@ -39,6 +39,10 @@ type loop struct {
 
 	received raft.EntryID // stored completely, and the core has not said what becomes of it
 
+	announced announced
+	reviewAt  time.Duration
+	catchUps  map[raft.NodeID]*catchUp
+
 	gathering gathering
 
 	stall   stall
@@ -120,7 +124,7 @@ func (l *loop) takeCompletions() {
 		l.core.Fetched(f.fetch, f.span, f.err)
 	}
 	for i := range w.chunksRead {
-		l.core.ChunkRead(w.chunksRead[i].want, w.chunksRead[i].chunk, w.chunksRead[i].err)
+		l.chunkRead(&w.chunksRead[i])
 	}
 	for i := range w.chunksStored {
 		l.chunkStored(&w.chunksStored[i])
@@ -176,6 +180,7 @@ func (l *loop) send(m raft.Message) {
 	l.sayRoom(&m)
 	switch m.Kind {
 	case raft.MsgSnapshot:
+		l.announceSize(&m)
 		l.noteChunkSent(&m)
 	case raft.MsgTimeoutNow:
 		l.report(Event{Kind: EventTransfer, Term: m.Term, Peer: m.To})
@@ -218,6 +223,9 @@ func (l *loop) step(m raft.Message) {
 		return
 	}
 	l.noteRoomOf(&m)
+	if m.Kind == raft.MsgSnapshot && m.Chunk != nil {
+		l.announced = announced{of: m.Chunk.Snapshot.Last, bytes: uint64(m.Match)}
+	}
 	if err := l.core.Step(m); err != nil {
 		l.logger.Debug("drop a message", "peer", m.From, "err", err)
 	}
@@ -230,6 +238,8 @@ func (l *loop) tick() {
 		l.core.Tick()
 	}
 	l.tickRoom()
+	l.tickCatchUps()
+	l.tickReceiver()
 }
 
 // end completes what will not be decided here any more.

@@ -2,6 +2,7 @@ package replica
 
 import (
 	"cmp"
+	"io"
 	"log/slog"
 	"time"
 
@@ -26,6 +27,17 @@ type Options struct {
 	Machine   Machine
 	Snapshots Snapshots
 
+	// EncodeSnapshot, if not nil, writes to out the bytes that Snapshots.Read would return after Snapshots.Create. A
+	// leader then sends each [StreamableView] without a file. Default: every snapshot goes through Snapshots.Create.
+	EncodeSnapshot func(out io.Writer, s raft.Snapshot, stream func(write func([]byte) error) error) error
+	// SpareDiskBytes, if not nil, measures how many bytes a snapshot may still write without making the disk low
+	// ([Replica.SetDisk]). A follower refuses a snapshot that does not fit, and [Replica.Room] says so. The function is
+	// called for each chunk. Default: no limit.
+	SpareDiskBytes func() uint64
+	// FreesSpace, if not nil, reports whether a command is accepted on a full disk because it deletes data. Such
+	// commands are accepted while an eighth of the reserve is free. Default: no command is.
+	FreesSpace func(command []byte) bool
+
 	// DiskStallMax is how long a write may take, from when it was handed over to the log's writer until it is durable,
 	// or the machine to apply what it is given at once, before this server stops leading and standing for election, until
 	// that is done: a leader whose disk hangs keeps its followers, and answers nobody (thesis §10.2.1 lets it
@@ -42,8 +54,8 @@ type Options struct {
 	// compacted (§7): the machine makes its state durable, and the log begins anew after it; an eighth of that while the
 	// machine writes at most a quarter of it. Defaults 64 MiB and 1048576; SnapshotOff as SnapshotLogBytes for neither.
 	// Lower: a smaller log, and a shorter start, which reads all of it; more work for the machine, and more followers
-	// that need a snapshot. The log can be twice as long while a follower lags, and grows up to LogBytesMax while the
-	// machine cannot make its state durable.
+	// that need a snapshot. The log can be twice as long while a follower lags, and grows up to LogBytesMax while a
+	// follower catches up by snapshot, or the machine cannot make its state durable.
 	SnapshotLogBytes, SnapshotLogEntries int
 	// LogBytesMax is the budget of the log, by Entry.Size. From three quarters of it on the log is compacted without
 	// regard to followers, of which some then need a snapshot, and although SnapshotLogBytes is SnapshotOff; above it

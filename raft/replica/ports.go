@@ -80,6 +80,12 @@ type Machine interface {
 // Snapshots holds two snapshots of the state machine in files: the one created here for followers that fell behind the
 // log, and the one that is received from a leader. One goroutine at a time calls it. What travels in chunks is opaque
 // to everybody else.
+//
+// An implementation may also have these methods:
+//
+//	DropCreated() error    removes the created snapshot; called when no follower needs it any more
+//	DropIncoming() error   removes a partly received snapshot; called when it is abandoned or does not fit
+//	Staging() bool         reports that installing a received snapshot needs no further disk space
 type Snapshots interface {
 	// Create writes the snapshot named s from what stream gives to its write function, and replaces the one created
 	// before, whose readers lose it. It need not survive a crash: it can be made again. After an error of stream the

@@ -116,9 +116,9 @@ func (l *loop) propose() {
 		return
 	}
 	if why := l.space.refusal; why != nil {
-		l.meter.proposalsNoRoom.Add(uint64(len(l.backlog)))
-		l.refuseBacklog(why)
-		return
+		if l.refuseForSpace(why); len(l.backlog) == 0 {
+			return
+		}
 	}
 	entries := make([]raft.Entry, l.room())
 	for i := range entries {

@@ -40,6 +40,11 @@ type Replica struct {
 	logBytes    atomic.Int64
 	noRoom      atomic.Pointer[error] // why no commands are taken; nil when there is room
 
+	freesSpace   func(command []byte) bool
+	measureSpare func() uint64
+	shortage     atomic.Pointer[shortage] // nil unless the last snapshot was refused for lack of space
+	needsReview  atomic.Bool              // see snapshotReceiver.review
+
 	compacting     chan struct{} // capacity 1: holds a token while a compaction is under way
 	trigger        compactionTrigger
 	cheapToCompact atomic.Bool // the machine wrote little for the last compaction
@@ -77,13 +82,14 @@ func Start(o Options) (*Replica, error) {
 	}
 	l := &loop{
 		Replica: r, core: booted.core, appliedIndex: booted.applied.Index, size: booted.size,
-		connections: map[raft.NodeID]int{},
+		connections: map[raft.NodeID]int{}, catchUps: map[raft.NodeID]*catchUp{},
 	}
 	l.standBackFor = 2 * time.Duration(o.Core.ElectionTicksMax) * o.TickInterval
 	l.electionMin = time.Duration(o.Core.ElectionTicksMin) * o.TickInterval
 	a := &applier{Replica: r, applied: booted.applied, pace: compactionPace{since: booted.since}}
 	for _, run := range []func(){
-		r.runWriter, a.run, r.runFetcher, r.runCompactor, r.runSnapshots, func() { l.run(o.TickInterval) },
+		r.runWriter, a.run, r.runFetcher, r.runCompactor, func() { l.run(o.TickInterval) },
+		func() { r.runSnapshots(newSnapshotSender(r, o), newSnapshotReceiver(r)) },
 	} {
 		r.running.Go(run)
 	}
@@ -107,6 +113,7 @@ func newReplica(o Options) *Replica {
 		writes: newQueue[writeTask](), applies: newQueue[applyTask](), fetches: newQueue[raft.Fetch](),
 		compactions: newQueue[*compaction](), snapshotTasks: newQueue[snapshotTask](),
 		started: time.Now(), stallMax: o.DiskStallMax, logBytesMax: o.LogBytesMax,
+		freesSpace: o.FreesSpace, measureSpare: o.SpareDiskBytes,
 		meter: newMeter(), tracer: newTracer(o.TraceOneIn, o.TraceKeptMax),
 		compacting: make(chan struct{}, 1), trigger: newCompactionTrigger(o),
 		readsMax: int64(o.ReadsMax), readTimeout: o.ReadTimeout,

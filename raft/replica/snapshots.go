@@ -1,8 +1,6 @@
 package replica
 
 import (
-	"cmp"
-	"fmt"
 	"sync"
 	"sync/atomic"
 
@@ -19,15 +17,21 @@ type snapshotFiles struct {
 // snapshotTask is what the snapshots' goroutine is to do next, one of these. The core's window bounds the chunks.
 type snapshotTask struct {
 	read    *raft.ReadChunk
+	release raft.NodeID // the follower needs no more chunks
 	store   *raft.StoreChunk
+	review  bool
 	discard raft.EntryID // the received snapshot, when it is still this one
+
+	estimate uint64     // with store: the size of the snapshot; 0 if unknown
+	commit   raft.Index // with store and review
 }
 
 // chunkRead and chunkStored are debts paid.
 type chunkRead struct {
-	want  raft.ReadChunk
-	chunk raft.Chunk
-	err   error
+	want     raft.ReadChunk
+	chunk    raft.Chunk
+	estimate uint64 // of the size of the snapshot
+	err      error
 }
 
 type chunkStored struct {
@@ -37,145 +41,58 @@ type chunkStored struct {
 
 // handOverChunks hands over what the Ready at hand wants of snapshots.
 func (l *loop) handOverChunks() {
-	for i := range l.ready.ReadChunks {
-		want := l.ready.ReadChunks[i]
-		l.snapshotTasks.put(snapshotTask{read: &want})
+	for _, want := range l.ready.ReadChunks {
+		l.requestChunk(want)
 	}
-	for i := range l.ready.StoreChunks {
-		store := l.ready.StoreChunks[i]
+	for _, store := range l.ready.StoreChunks {
+		task := snapshotTask{store: &store, commit: l.core.CommitIndex()}
+		if l.announced.of == store.Chunk.Snapshot.Last {
+			task.estimate = l.announced.bytes
+		}
 		l.snapshots.stores.Add(1)
-		l.snapshotTasks.put(snapshotTask{store: &store})
+		l.snapshotTasks.put(task)
 	}
 }
 
-// runSnapshots reads, creates and stores snapshots, beside the loop.
-func (r *Replica) runSnapshots() {
+// announced is the size that a leader estimated for a snapshot: see [loop.announceSize].
+type announced struct {
+	of    raft.EntryID
+	bytes uint64
+}
+
+// runSnapshots reads, creates and stores snapshots, concurrently with the loop.
+func (r *Replica) runSnapshots(sender *snapshotSender, receiver *snapshotReceiver) {
 	for tasks := range r.snapshotTasks.batches() {
 		for i := range tasks {
-			r.doSnapshot(&tasks[i])
+			r.doSnapshot(&tasks[i], sender, receiver)
 		}
+	}
+	for follower := range sender.sources { // the state machine waits for its views when it is closed
+		sender.closeStream(follower)
 	}
 }
 
-func (r *Replica) doSnapshot(t *snapshotTask) {
+func (r *Replica) doSnapshot(t *snapshotTask, sender *snapshotSender, receiver *snapshotReceiver) {
 	switch {
 	case t.read != nil:
 		done := chunkRead{want: *t.read}
-		if done.chunk, done.err = r.readChunk(t.read); done.err != nil {
+		if done.chunk, done.estimate, done.err = sender.read(t.read); done.err != nil {
 			r.meter.snapshotsAborted.Add(1)
 			r.logger.Warn("read a snapshot for a follower", "peer", t.read.To, "err", done.err)
 		}
 		r.inbox.post(func(w *work) { w.chunksRead = append(w.chunksRead, done) })
+	case t.release != raft.None:
+		sender.release(t.release)
 	case t.store != nil:
-		done := chunkStored{store: *t.store, err: r.storeChunk(t.store)}
+		done := chunkStored{store: *t.store, err: receiver.store(t)}
 		r.inbox.post(func(w *work) { w.chunksStored = append(w.chunksStored, done) })
+	case t.review:
+		receiver.review(t.commit)
 	default:
 		if err := r.discard(t.discard); err != nil {
 			r.logger.Warn("discard a snapshot", "index", t.discard.Index, "err", err)
 		}
 	}
-}
-
-// readChunk reads a part of the created snapshot, which is created first when the one there is does not reach far
-// enough.
-func (r *Replica) readChunk(want *raft.ReadChunk) (raft.Chunk, error) {
-	of := want.Of
-	if of == (raft.EntryID{}) {
-		created, err := r.create(want)
-		if err != nil {
-			return raft.Chunk{}, fmt.Errorf("create a snapshot: %w", err)
-		}
-		of = created.Last
-	}
-	r.snapshots.mu.Lock()
-	defer r.snapshots.mu.Unlock()
-	return r.snapshots.port.Read(of, want.Offset, want.BytesMax)
-}
-
-func (r *Replica) create(want *raft.ReadChunk) (raft.Snapshot, error) {
-	r.snapshots.mu.Lock()
-	created, ok := r.snapshots.port.Created()
-	r.snapshots.mu.Unlock()
-	if ok && created.Last.Index >= want.NotBelow {
-		return created, nil
-	}
-	if !r.stillWanted(want) {
-		return raft.Snapshot{}, errNotWanted
-	}
-	if why := r.Room(); why != nil {
-		return raft.Snapshot{}, why
-	}
-	view, name, err := r.viewForSnapshot()
-	if err != nil {
-		return raft.Snapshot{}, err
-	}
-	r.snapshots.mu.Lock()
-	err = r.snapshots.port.Create(name, func(write func([]byte) error) error {
-		return view.Stream(func(piece []byte) error {
-			if r.stopping() || r.snapshots.stores.Load() > 0 {
-				return errNotWanted
-			}
-			if why := r.Room(); why != nil {
-				return why
-			}
-			return write(piece)
-		})
-	})
-	r.snapshots.mu.Unlock()
-	if err = cmp.Or(err, view.Close()); err == nil {
-		r.meter.snapshotsCreated.Add(1)
-	}
-	return name, err
-}
-
-// errNotWanted says that a snapshot is not wanted any more: this server does not lead, or stops.
-var errNotWanted = fmt.Errorf("snapshot is not wanted: %w", raft.ErrNotLeader)
-
-// stillWanted reports whether this server leads the term that a chunk was wanted in: creating a snapshot is much work.
-func (r *Replica) stillWanted(want *raft.ReadChunk) bool {
-	leads := false
-	err := r.command(func(l *loop) { leads = l.core.Role() == raft.Leader && l.core.Term() == want.Term })
-	return err == nil && leads
-}
-
-// viewForSnapshot takes a view of the machine, and the name that a snapshot of it has.
-func (r *Replica) viewForSnapshot() (raft.View, raft.Snapshot, error) {
-	type taken struct {
-		view raft.View
-		last raft.EntryID
-		err  error
-	}
-	answer := make(chan taken, 1)
-	r.handOverApply(applyTask{view: func(view raft.View, last raft.EntryID, err error) {
-		answer <- taken{view, last, err}
-	}})
-	t := <-answer // the applier answers, or whoever ends it
-	if t.err != nil {
-		return nil, raft.Snapshot{}, fmt.Errorf("view the state machine: %w", t.err)
-	}
-	var name raft.Snapshot
-	known := false
-	if r.command(func(l *loop) { name, known = l.core.SnapshotOf(t.last) }) == nil && known {
-		return t.view, name, nil
-	}
-	_ = t.view.Close() // nothing was written
-	return nil, raft.Snapshot{}, errNotWanted
-}
-
-func (r *Replica) storeChunk(s *raft.StoreChunk) error {
-	r.snapshots.mu.Lock()
-	err := r.snapshots.port.Store(s.Chunk)
-	r.snapshots.mu.Unlock()
-	r.snapshots.stores.Add(-1)
-	r.meter.snapshotBytesReceived.Add(uint64(len(s.Chunk.Data)))
-	switch {
-	case err != nil:
-		r.meter.snapshotsAborted.Add(1)
-		r.logger.Warn("store a snapshot", "peer", s.From, "err", err)
-	case s.Chunk.Done:
-		r.meter.snapshotsReceived.Add(1)
-	}
-	return err
 }
 
 // discard removes the received snapshot, unless a newer one has taken its place.

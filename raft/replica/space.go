@@ -31,7 +31,7 @@ type space struct {
 	// Of a leader.
 	refusal error // why it refuses proposals, or nil
 	term    raft.Term
-	full    map[raft.NodeID]bool // the voters that answered a heartbeat of term, and whether they have no room
+	full    map[raft.NodeID]bool // the members that answered a heartbeat of term, and whether they have no room
 
 	refused     raft.Term     // of the leader whose entries were not taken last
 	lastRoom    bool          // as hasLastRoom said last
@@ -64,10 +64,14 @@ func (r *Replica) SetDisk(d Disk) {
 	r.inbox.post(func(w *work) { w.disk = &d })
 }
 
-// Room returns nil, or an error that wraps ErrDiskFull and says why this server takes no commands.
+// Room returns nil, or an error that wraps ErrDiskFull and says why this server takes no commands: its disk or its
+// log is full, or it has no space for the snapshot that it needs.
 func (r *Replica) Room() error {
 	if why := r.noRoom.Load(); why != nil {
 		return *why
+	}
+	if known := r.shortage.Load(); known != nil {
+		return known.err
 	}
 	return nil
 }
@@ -164,11 +168,11 @@ func (l *loop) takesMessage(m *raft.Message) bool {
 }
 
 // commandBytes returns the bytes of the commands of its sender's term that m brings, or of any when the last part of
-// the room is touched, and whether there are some.
+// the room is touched, and whether there are some. Commands that free space do not count.
 func (l *loop) commandBytes(m *raft.Message) (bytes int, some bool) {
 	for i := range m.Span.Entries {
 		e := &m.Span.Entries[i]
-		if e.Kind == raft.EntryCommand && (e.Term == m.Term || !l.space.lastRoom) {
+		if e.Kind == raft.EntryCommand && (e.Term == m.Term || !l.space.lastRoom) && !l.acceptsOnFullDisk(e.Data) {
 			bytes, some = bytes+e.Size(), true
 		}
 	}
@@ -178,8 +182,12 @@ func (l *loop) commandBytes(m *raft.Message) (bytes int, some bool) {
 // hasLastRoom reports whether the half of the reserve, and a quarter above the budget, are left.
 func (l *loop) hasLastRoom() bool {
 	d := &l.space.disk
-	return (!d.Low || d.FreeBytes >= d.ReserveBytes/2) &&
-		(l.logBytesMax == LogBytesUnbounded || l.size.bytes < l.logBytesMax/4*5)
+	return (!d.Low || d.FreeBytes >= d.ReserveBytes/2) && !l.farOverBudget()
+}
+
+// farOverBudget reports whether the log is a quarter above its budget.
+func (l *loop) farOverBudget() bool {
+	return l.logBytesMax != LogBytesUnbounded && l.size.bytes >= l.logBytesMax/4*5
 }
 
 // noteRoomOf remembers what an answer to a heartbeat says of its sender's room.
@@ -191,15 +199,21 @@ func (l *loop) noteRoomOf(m *raft.Message) {
 	if s.term != m.Term {
 		s.term, s.full = m.Term, map[raft.NodeID]bool{}
 	}
-	if configuration, _ := l.core.Configuration(); configuration.IsVoter(m.From) {
+	configuration, _ := l.core.Configuration()
+	if _, member := configuration.Member(m.From); member {
 		s.full[m.From] = m.Reject
 	}
+}
+
+// lacksSpace reports whether a follower's last heartbeat reply in term said that it has no space.
+func (s *space) lacksSpace(follower raft.NodeID, term raft.Term) bool {
+	return s.term == term && s.full[follower]
 }
 
 // sayRoom makes an answer to a heartbeat say that this server has no room.
 func (l *loop) sayRoom(m *raft.Message) {
 	if m.Kind == raft.MsgHeartbeatReply {
-		m.Reject = l.space.own != nil
+		m.Reject = l.space.own != nil || l.refusesSnapshots()
 	}
 }
 
@@ -336,8 +350,9 @@ func (l *loop) noRoomAtQuorum() error {
 		return nil
 	}
 	var full []raft.NodeID
+	configuration, _ := l.core.Configuration()
 	for id, is := range s.full {
-		if is {
+		if is && configuration.IsVoter(id) {
 			full = append(full, id)
 		}
 	}

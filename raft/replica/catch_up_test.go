@@ -1,0 +1,276 @@
+package replica_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/raft/replica"
+	logmem "github.com/raftmark/raftmark/storage/mem"
+	"github.com/raftmark/raftmark/storage/snapshot"
+)
+
+// streamableView is a ledger's view that a leader may send without a file.
+type streamableView struct{ *ledgerView }
+
+func (v streamableView) EstimateStreamBytes() (size uint64) {
+	for _, command := range v.commands {
+		size += uint64(len(command))
+	}
+	return size
+}
+
+func (v streamableView) Close() error {
+	v.disk.views.Add(-1)
+	return nil
+}
+
+// inBothModes runs test on a cluster that sends snapshots through files, and on one that streams them.
+func inBothModes(t *testing.T, o replica.Options, test func(c *cluster, streams bool)) {
+	for name, streams := range map[string]bool{"file": false, "stream": true} {
+		t.Run(name, func(t *testing.T) {
+			o := o
+			o.EncodeSnapshot = openFiles(t, t.TempDir()).Encode
+			inClusterOf(t, 3, logmem.Options{SyncDelay: time.Millisecond}, o, func(c *cluster) {
+				for _, disk := range c.disks {
+					disk.streamable.Store(streams)
+				}
+				test(c, streams)
+			})
+		})
+	}
+}
+
+// leaveBehind crashes a follower and commits 500 commands of 10 bytes. restart starts the follower again.
+func (c *cluster) leaveBehind() (id raft.NodeID, leader *node, restart func(func(*replica.Options)) *node) {
+	id, _ = c.follower()
+	log := c.crash(id)
+	_, leader = c.leader()
+	for i := range 500 {
+		c.mustPropose(leader, fmt.Sprintf("%010d", i))
+	}
+	return id, leader, func(change func(*replica.Options)) *node {
+		o := c.options
+		change(&o)
+		n, err := c.boot(id, log, o)
+		if err != nil {
+			c.t.Fatal(err)
+		}
+		return n
+	}
+}
+
+// snapshotBytes returns the size of a node's snapshot files.
+func (c *cluster) snapshotBytes(id raft.NodeID) (size int64) {
+	names, _ := filepath.Glob(filepath.Join(c.dirs[id], "*"))
+	for _, name := range names {
+		if info, err := os.Stat(name); err == nil {
+			size += info.Size()
+		}
+	}
+	return size
+}
+
+// awaitReleased waits until a leader holds neither a view nor a file for a follower.
+func (c *cluster) awaitReleased(leader *node) {
+	c.t.Helper()
+	id := leader.Status().ID
+	c.await("the leader releases the snapshot", func() bool {
+		return c.snapshotBytes(id) == 0 && c.diskOf(id).views.Load() == 0
+	})
+}
+
+// slowStore takes 10 ms to store a chunk.
+type slowStore struct{ *snapshot.Folder }
+
+func (s slowStore) Store(c raft.Chunk) error {
+	time.Sleep(10 * time.Millisecond)
+	return s.Folder.Store(c)
+}
+
+// Creating the snapshot, sending it, and sending the entries after it each take many compaction periods.
+func TestOneSnapshotIsEnoughUnderLoad(t *testing.T) {
+	o := compacting()
+	o.Core.InflightMessagesMax, o.Core.MessageEntriesMax = 1, 4
+	inBothModes(t, o, func(c *cluster, streams bool) {
+		id, leader, restart := c.leaveBehind()
+		leaderID := leader.Status().ID
+		disk := c.diskOf(leaderID)
+		disk.mu.Lock()
+		disk.stream = time.Second
+		disk.mu.Unlock()
+		back := restart(func(o *replica.Options) { o.Snapshots = slowStore{openFiles(c.t, c.dirs[id])} })
+		var fileBytes int64
+		for i := 0; back.Status().LastApplied+10 < leader.Status().LastApplied; i++ {
+			if i == 5000 {
+				c.t.Fatalf("not caught up after %d snapshots", leader.Metrics().SnapshotsCreated)
+			}
+			c.mustPropose(leader, "x")
+			if i%50 == 0 {
+				fileBytes = max(fileBytes, c.snapshotBytes(leaderID))
+			}
+		}
+		if n := leader.Metrics().SnapshotsCreated; n != 1 || streams != (fileBytes == 0) {
+			c.t.Errorf("%d snapshots, and a file of %d bytes; want 1, and a file only without streaming", n, fileBytes)
+		}
+		c.awaitReleased(leader)
+		for range 300 {
+			c.mustPropose(leader, "x")
+		}
+		if s := leader.Status(); s.LastIndex-s.FirstIndex > 250 {
+			c.t.Errorf("the log still has %d entries after the catch-up", s.LastIndex-s.FirstIndex)
+		}
+	})
+}
+
+func TestSnapshotTransferSurvivesLossAndRestart(t *testing.T) {
+	inBothModes(t, compacting(), func(c *cluster, _ bool) {
+		id, leader, restart := c.leaveBehind()
+		leaderID := leader.Status().ID
+		back := restart(func(o *replica.Options) { o.Snapshots = slowStore{openFiles(c.t, c.dirs[id])} })
+		c.await("chunks arrive", func() bool { return back.Metrics().SnapshotBytesReceived > 1000 })
+		c.network.SetLink(leaderID, id, false)
+		time.Sleep(30 * time.Millisecond)
+		c.network.SetLink(leaderID, id, true)
+		c.await("more chunks arrive", func() bool { return back.Metrics().SnapshotBytesReceived > 2000 })
+		c.cut(id, false)
+		time.Sleep(2 * time.Second)
+		c.mustPropose(leader, "x") // a new snapshot would be another one
+		c.cut(id, true)
+		c.await("the transfer resumes", func() bool { return back.Metrics().SnapshotBytesReceived > 3500 })
+		if m := leader.Metrics(); m.SnapshotsCreated != 1 || m.SnapshotsAborted > 0 {
+			c.t.Errorf("%d snapshots, %d aborted, after chunks were lost; want 1, 0", m.SnapshotsCreated, m.SnapshotsAborted)
+		}
+		c.start(id, c.crash(id))
+		c.awaitLedgers(501)
+		c.awaitReleased(leader)
+	})
+}
+
+func TestAbandonedTransferIsCleanedUpAtBothEnds(t *testing.T) {
+	inBothModes(t, compacting(), func(c *cluster, _ bool) {
+		id, leader, restart := c.leaveBehind()
+		back := restart(func(o *replica.Options) { o.Snapshots = slowStore{openFiles(c.t, c.dirs[id])} })
+		c.await("chunks arrive", func() bool { return back.Metrics().SnapshotBytesReceived > 1000 })
+		c.cut(id, false)
+		c.awaitReleased(leader)
+		before := leader.Status().FirstIndex
+		for range 300 {
+			c.mustPropose(leader, "x")
+		}
+		time.Sleep(time.Minute)
+		if first, left := leader.Status().FirstIndex, c.snapshotBytes(id); first < before+100 || left > 0 {
+			c.t.Errorf("the leader's log went from %d to %d, and the follower keeps %d bytes", before, first, left)
+		}
+		c.cut(id, true)
+		c.awaitLedgers(800)
+	})
+}
+
+// withoutEstimate delivers chunks as a leader of an earlier version sends them.
+type withoutEstimate struct{ replica.Transport }
+
+func (t withoutEstimate) Start(deliver func(raft.Message), peer func(raft.NodeID, bool)) error {
+	return t.Transport.Start(func(m raft.Message) {
+		if m.Kind == raft.MsgSnapshot {
+			m.Match = 0
+		}
+		deliver(m)
+	}, peer)
+}
+
+// The snapshot has about 5500 bytes. The follower needs twice that: for the file and for the restored state.
+func TestFollowerRefusesASnapshotThatDoesNotFit(t *testing.T) {
+	for _, estimates := range []bool{true, false} {
+		t.Run(fmt.Sprint("estimate=", estimates), func(t *testing.T) {
+			inBothModes(t, compacting(), func(c *cluster, _ bool) {
+				id, leader, restart := c.leaveBehind()
+				var capacity atomic.Int64
+				capacity.Store(8000)
+				back := restart(func(o *replica.Options) {
+					o.SpareDiskBytes = func() uint64 { return uint64(capacity.Load() - c.snapshotBytes(id)) }
+					if !estimates {
+						c.wrapTransport = func(t replica.Transport) replica.Transport { return withoutEstimate{t} }
+					}
+				})
+				c.await("the follower refuses", func() bool { return errors.Is(back.Room(), replica.ErrDiskFull) })
+				c.awaitReleased(leader)
+				time.Sleep(20 * time.Second)
+				m := back.Metrics()
+				if m.SnapshotsInstalled > 0 || back.Room() == nil || c.snapshotBytes(id) > 0 ||
+					estimates != (m.SnapshotBytesReceived == 0) || leader.Metrics().SnapshotsCreated != 1 {
+					c.t.Errorf("%d snapshots created, %d installed, %d bytes received, %d kept; Room() = %v",
+						leader.Metrics().SnapshotsCreated, m.SnapshotsInstalled, m.SnapshotBytesReceived, c.snapshotBytes(id),
+						back.Room())
+				}
+				c.await("the leader offers another one", func() bool { return leader.Metrics().SnapshotsCreated > 1 })
+				capacity.Store(math.MaxInt32)
+				began := time.Now()
+				if c.awaitLedgers(500); back.Room() != nil || time.Since(began) > 10*time.Second {
+					c.t.Errorf("caught up %v after space was freed; Room() = %v", time.Since(began), back.Room())
+				}
+			})
+		})
+	}
+}
+
+func TestLeaderWritesNoSnapshotFileIntoItsReserve(t *testing.T) {
+	o := compacting()
+	o.SpareDiskBytes = func() uint64 { return 5 }
+	inBothModes(t, o, func(c *cluster, streams bool) {
+		_, leader, restart := c.leaveBehind()
+		back := restart(func(o *replica.Options) { o.SpareDiskBytes = nil })
+		time.Sleep(3 * time.Second)
+		c.mustPropose(leader, "x")
+		if installed := back.Metrics().SnapshotsInstalled; streams != (installed == 1) {
+			c.t.Errorf("%d snapshots installed, want one only with streaming", installed)
+		}
+	})
+}
+
+func TestCommandsThatFreeSpaceAreAcceptedOnFullDisks(t *testing.T) {
+	o := replica.Options{FreesSpace: func(command []byte) bool { return strings.HasPrefix(string(command), "del") }}
+	inClusterOf(t, 3, logmem.Options{}, o, func(c *cluster) {
+		setAll := func(d replica.Disk) {
+			for _, n := range c.nodes {
+				n.SetDisk(d)
+			}
+			settle()
+		}
+		_, leader := c.leader()
+		setAll(replica.Disk{Low: true, FreeBytes: 200, ReserveBytes: 1000})
+		for range 20 { // far more than the grace for commands in flight
+			c.refused(leader)
+			c.mustPropose(leader, "del"+strings.Repeat("k", 100))
+		}
+		c.awaitLedgers(20)
+		setAll(hollow())
+		if _, err := leader.ProposeWait(context.Background(), []byte("del")); !errors.Is(err, replica.ErrDiskFull) {
+			t.Errorf("with a hundredth of the reserve left: got %v, want ErrDiskFull", err)
+		}
+	})
+}
+
+func TestShrinkBoundsTheLogInBytes(t *testing.T) {
+	inClusterOf(t, 1, logmem.Options{}, replica.Options{SnapshotLogBytes: replica.SnapshotOff}, func(c *cluster) {
+		_, leader := c.leader()
+		for range 24 {
+			c.mustPropose(leader, strings.Repeat("x", 1<<20))
+		}
+		if err := leader.Shrink(context.Background()); err != nil {
+			t.Fatal(err)
+		}
+		settle()
+		if size := leader.Metrics().LogBytes; size > 16<<20 || size < 14<<20 {
+			t.Errorf("the log keeps %d bytes, want just under 16 MiB", size)
+		}
+	})
+}

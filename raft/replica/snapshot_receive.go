@@ -1,0 +1,153 @@
+package replica
+
+import (
+	"fmt"
+	"math"
+	"time"
+
+	"github.com/raftmark/raftmark/raft"
+)
+
+const (
+	// incomingTimeout is how long a follower keeps a partly received snapshot without getting another chunk.
+	incomingTimeout = time.Minute
+	// shortageRetry is the minimum time after which a follower that refused a snapshot lets the leader offer another
+	// one, although no space was freed: the state may have shrunk.
+	shortageRetry = 30 * time.Second
+	// shortageRetryFactor makes that time longer after a long transfer: so many times the transfer's duration.
+	shortageRetryFactor = 10
+	// reviewEvery is how often a follower checks these timeouts, and whether space was freed.
+	reviewEvery = time.Second
+)
+
+// shortage records that a follower refused a snapshot for lack of disk space. It is immutable.
+type shortage struct {
+	err     error
+	need    uint64        // bytes
+	commit  raft.Index    // the follower's commit index at the time
+	retryAt time.Duration // by the replica's clock
+}
+
+// snapshotReceiver stores the chunks that a follower receives. It belongs to the snapshot goroutine.
+type snapshotReceiver struct {
+	*Replica
+	staging bool // the port builds the new state directly, so an install needs no second copy
+
+	partial          bool // the port holds a partly received snapshot
+	began, lastChunk time.Duration
+}
+
+func newSnapshotReceiver(r *Replica) *snapshotReceiver {
+	port, ok := r.snapshots.port.(interface{ Staging() bool })
+	return &snapshotReceiver{Replica: r, staging: ok && port.Staging()}
+}
+
+// spareBytes returns how much a snapshot may still write to the disk.
+func (r *Replica) spareBytes() uint64 {
+	if r.measureSpare == nil {
+		return math.MaxUint64
+	}
+	return r.measureSpare()
+}
+
+// store stores a chunk, if the rest of its snapshot fits on the disk.
+func (s *snapshotReceiver) store(t *snapshotTask) error {
+	defer s.snapshots.stores.Add(-1)
+	chunk := t.store.Chunk
+	s.lastChunk = s.clock()
+	if chunk.Offset == 0 {
+		s.dropPartial()
+		s.began = s.lastChunk
+	}
+	if err := s.checkSpace(t); err != nil {
+		s.dropPartial()
+		return err
+	}
+	s.snapshots.mu.Lock()
+	err := s.snapshots.port.Store(chunk)
+	s.snapshots.mu.Unlock()
+	s.partial = err != nil || !chunk.Done
+	s.meter.snapshotBytesReceived.Add(uint64(len(chunk.Data)))
+	switch {
+	case err != nil:
+		s.meter.snapshotsAborted.Add(1)
+		s.logger.Warn("store a snapshot", "peer", t.store.From, "err", err)
+	case chunk.Done:
+		s.meter.snapshotsReceived.Add(1)
+	}
+	s.needsReview.Store(s.partial)
+	return err
+}
+
+// checkSpace returns an error, and records a shortage, if receiving and installing the rest of a snapshot would reach
+// the disk's reserve. It runs for each chunk, because the leader's estimate may be low or missing.
+func (s *snapshotReceiver) checkSpace(t *snapshotTask) error {
+	chunk := &t.store.Chunk
+	if known := s.shortage.Load(); known != nil && (chunk.Offset > 0 || s.clock() < known.retryAt) {
+		return known.err // the chunk was in flight, or the leader ignores what heartbeat replies say
+	}
+	need := chunk.Offset + uint64(len(chunk.Data))
+	if !chunk.Done {
+		need = max(need, min(t.estimate, math.MaxInt64/2))
+	}
+	if !s.staging {
+		need *= 2 // the file, and the state that is restored from it
+	}
+	spare := s.spareBytes()
+	if need-chunk.Offset <= spare {
+		s.shortage.Store(nil)
+		return nil
+	}
+	err := fmt.Errorf("%w: the leader's snapshot needs at least %d bytes of disk space, and %d are available above the "+
+		"reserve; free space or enlarge the disk", ErrDiskFull, need, spare+chunk.Offset)
+	if chunk.Offset > 0 {
+		need += need / 4 // the size is unknown: the space that dropping the received part frees is not enough
+	}
+	s.shortage.Store(&shortage{
+		err: err, need: need, commit: t.commit,
+		retryAt: s.clock() + max(shortageRetry, shortageRetryFactor*(s.clock()-s.began)),
+	})
+	s.needsReview.Store(true)
+	s.meter.snapshotsAborted.Add(1)
+	s.logger.Warn("cannot catch up: not enough disk space for a snapshot", "peer", t.store.From, "err", err)
+	return err
+}
+
+// dropPartial removes a partly received snapshot, if the port can do that.
+func (s *snapshotReceiver) dropPartial() {
+	port, ok := s.snapshots.port.(interface{ DropIncoming() error })
+	if ok && s.partial {
+		s.snapshots.mu.Lock()
+		defer s.snapshots.mu.Unlock()
+		if err := port.DropIncoming(); err != nil {
+			s.logger.Warn("cannot remove a partly received snapshot", "err", err)
+		}
+	}
+	s.partial = false
+}
+
+// review drops a transfer that cannot continue, and ends a shortage if space was freed or the log has caught up.
+func (s *snapshotReceiver) review(commit raft.Index) {
+	if s.noRoom.Load() != nil || s.clock()-s.lastChunk >= incomingTimeout {
+		s.dropPartial()
+	}
+	if known := s.shortage.Load(); known != nil && (commit > known.commit || s.spareBytes() >= known.need) {
+		s.shortage.Store(nil)
+		s.logger.Info("no longer waiting for disk space for a snapshot")
+	}
+	s.needsReview.Store(s.partial || s.shortage.Load() != nil)
+}
+
+// tickReceiver schedules a review. At most one waits in the queue.
+func (l *loop) tickReceiver() {
+	if l.turned >= l.reviewAt && l.needsReview.CompareAndSwap(true, false) {
+		l.reviewAt = l.turned + reviewEvery
+		l.snapshotTasks.put(snapshotTask{review: true, commit: l.core.CommitIndex()})
+	}
+}
+
+// refusesSnapshots reports whether this follower would refuse a snapshot for lack of space.
+func (l *loop) refusesSnapshots() bool {
+	known := l.shortage.Load()
+	return known != nil && l.turned < known.retryAt
+}

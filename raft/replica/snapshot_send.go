@@ -1,0 +1,168 @@
+package replica
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+
+	"github.com/raftmark/raftmark/raft"
+)
+
+// snapshotSender reads the chunks that a leader sends. It belongs to the snapshot goroutine.
+type snapshotSender struct {
+	*Replica
+	encode encodeFunc // nil: every snapshot goes through a file
+	window int        // bytes that a follower may ask for again
+
+	// sources has an element for each follower that is being sent a snapshot: its stream, or nil for the created file.
+	sources   map[raft.NodeID]*snapshotStream
+	fileBytes uint64 // of the state in the created file
+}
+
+func newSnapshotSender(r *Replica, o Options) *snapshotSender {
+	return &snapshotSender{
+		Replica: r, encode: o.EncodeSnapshot, window: o.Core.SnapshotInflightBytes + o.Core.SnapshotChunkBytes,
+		sources: map[raft.NodeID]*snapshotStream{},
+	}
+}
+
+// read returns a chunk, and the estimated size of its snapshot.
+func (s *snapshotSender) read(want *raft.ReadChunk) (chunk raft.Chunk, estimate uint64, err error) {
+	of := want.Of
+	if of == (raft.EntryID{}) {
+		name, err := s.begin(want)
+		if err != nil {
+			return raft.Chunk{}, 0, fmt.Errorf("create a snapshot: %w", err)
+		}
+		of = name.Last
+	}
+	if stream := s.sources[want.To]; stream != nil && stream.name.Last == of {
+		chunk, err = stream.read(want.Offset, want.BytesMax)
+		return chunk, stream.estimate, err
+	}
+	s.snapshots.mu.Lock()
+	defer s.snapshots.mu.Unlock()
+	chunk, err = s.snapshots.port.Read(of, want.Offset, want.BytesMax)
+	return chunk, s.fileBytes, err
+}
+
+// begin starts a snapshot for a follower: its interrupted stream or the created file, if the log still continues
+// from there, and otherwise a new view.
+func (s *snapshotSender) begin(want *raft.ReadChunk) (raft.Snapshot, error) {
+	if stream := s.sources[want.To]; stream != nil && stream.err == nil && stream.name.Last.Index >= want.NotBelow {
+		return stream.name, nil
+	}
+	s.closeStream(want.To)
+	s.sources[want.To] = nil
+	s.snapshots.mu.Lock()
+	created, ok := s.snapshots.port.Created()
+	s.snapshots.mu.Unlock()
+	if ok && created.Last.Index >= want.NotBelow {
+		return created, nil
+	}
+	if !s.stillWanted(want) {
+		return raft.Snapshot{}, errNotWanted
+	}
+	if why := s.Room(); why != nil && s.encode == nil {
+		return raft.Snapshot{}, why
+	}
+	view, name, err := s.viewForSnapshot()
+	if err != nil {
+		return raft.Snapshot{}, err
+	}
+	if streamable, ok := view.(StreamableView); ok && s.encode != nil {
+		s.sources[want.To] = newSnapshotStream(streamable, name, s.encode, s.window)
+	} else if err := cmp.Or(s.createFile(view, name), view.Close()); err != nil {
+		return raft.Snapshot{}, err
+	}
+	s.meter.snapshotsCreated.Add(1)
+	return name, nil
+}
+
+// createFile writes view to the created file. It gives up before the file reaches the disk's reserve.
+func (s *snapshotSender) createFile(view raft.View, name raft.Snapshot) error {
+	const measureEvery = 256 << 10
+	var written, measured uint64 // the disk had space for the bytes up to measured
+	s.snapshots.mu.Lock()
+	defer s.snapshots.mu.Unlock()
+	err := s.snapshots.port.Create(name, func(write func([]byte) error) error {
+		return view.Stream(func(piece []byte) error {
+			if s.stopping() || s.snapshots.stores.Load() > 0 {
+				return errNotWanted
+			}
+			if why := s.Room(); why != nil {
+				return why
+			}
+			if written += uint64(len(piece)); written > measured {
+				spare := s.spareBytes()
+				if spare < uint64(len(piece)) {
+					return fmt.Errorf("%w: no space for a snapshot file of more than %d bytes", ErrDiskFull, written)
+				}
+				measured = written + min(measureEvery, spare-uint64(len(piece)))
+			}
+			return write(piece)
+		})
+	})
+	if err == nil {
+		s.fileBytes = written
+	}
+	return err
+}
+
+// release frees what was kept for a follower, and removes the created file after the last one.
+func (s *snapshotSender) release(follower raft.NodeID) {
+	s.closeStream(follower)
+	delete(s.sources, follower)
+	if port, ok := s.snapshots.port.(interface{ DropCreated() error }); ok && len(s.sources) == 0 {
+		s.snapshots.mu.Lock()
+		defer s.snapshots.mu.Unlock()
+		if err := port.DropCreated(); err != nil {
+			s.logger.Warn("cannot remove the snapshot file", "err", err)
+		}
+	}
+}
+
+func (s *snapshotSender) closeStream(follower raft.NodeID) {
+	if stream := s.sources[follower]; stream != nil {
+		if err := stream.close(); err != nil {
+			s.logger.Warn("cannot close the view of a snapshot", "peer", follower, "err", err)
+		}
+	}
+}
+
+// errNoSpaceAtFollower fails the reads of chunks for a follower that would refuse them.
+var errNoSpaceAtFollower = errors.New("the follower has no disk space")
+
+// errNotWanted says that a snapshot is not wanted any more: this server does not lead, or stops.
+var errNotWanted = fmt.Errorf("snapshot is not wanted: %w", raft.ErrNotLeader)
+
+// stillWanted reports whether this server leads the term that a chunk was wanted in: creating a snapshot is much work.
+func (r *Replica) stillWanted(want *raft.ReadChunk) bool {
+	leads := false
+	err := r.command(func(l *loop) { leads = l.core.Role() == raft.Leader && l.core.Term() == want.Term })
+	return err == nil && leads
+}
+
+// viewForSnapshot takes a view of the machine, and the name that a snapshot of it has.
+func (r *Replica) viewForSnapshot() (raft.View, raft.Snapshot, error) {
+	type taken struct {
+		view raft.View
+		last raft.EntryID
+		err  error
+	}
+	answer := make(chan taken, 1)
+	r.handOverApply(applyTask{view: func(view raft.View, last raft.EntryID, err error) {
+		answer <- taken{view, last, err}
+	}})
+	t := <-answer // the applier answers, or whoever ends it
+	if t.err != nil {
+		return nil, raft.Snapshot{}, fmt.Errorf("view the state machine: %w", t.err)
+	}
+	var name raft.Snapshot
+	known := false
+	if r.command(func(l *loop) { name, known = l.core.SnapshotOf(t.last) }) == nil && known {
+		return t.view, name, nil
+	}
+	_ = t.view.Close() // nothing was written
+	return nil, raft.Snapshot{}, errNotWanted
+}
