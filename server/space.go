@@ -18,8 +18,8 @@ type DiskStatus struct {
 	ReserveBytes int64 `json:"reserve_bytes"`
 	// Low says that FreeBytes fell below ReserveBytes, and was not a quarter above it since.
 	Low bool `json:"low"`
-	// NoRoom says why the node takes no commands, for want of room on its disk or in the budget of its log; empty
-	// when it does.
+	// NoRoom says why the node takes no commands, for lack of space on its disk, in the budget of its log, or for the
+	// snapshot that it needs; empty when it does.
 	NoRoom string `json:"no_room,omitempty"`
 	// Err says why the room is not known.
 	Err string `json:"err,omitempty"`
@@ -51,6 +51,8 @@ type diskRoom struct {
 	reserve int64                               // 0: none
 	measure func(string) (storage.Space, error) // may hang as long as the disk does
 
+	reclaiming chan struct{} // capacity 1: holds a token while the state machine is compacted
+
 	mu    sync.Mutex
 	space storage.Space
 	low   bool
@@ -58,7 +60,9 @@ type diskRoom struct {
 }
 
 func newDiskRoom(c Config) *diskRoom {
-	return &diskRoom{dir: c.DataDir, reserve: max(0, int64(c.DiskReserve)), measure: c.measurer()}
+	return &diskRoom{
+		dir: c.DataDir, reserve: max(0, int64(c.DiskReserve)), measure: c.measurer(), reclaiming: make(chan struct{}, 1),
+	}
 }
 
 func (c Config) measurer() func(string) (storage.Space, error) {

@@ -4,6 +4,7 @@
 //	Client ── GET /members ──► any node ──► who leads, and where its admin port is
 //	       ── POST /members, /transfer ──► the leader
 //	       ── POST /snapshot ──► the node that is meant
+//	       ── POST /reclaim ───► the node that is meant
 //
 // The smallest use:
 //

@@ -1,0 +1,115 @@
+package server
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"time"
+
+	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/raft/replica"
+)
+
+// ReclaimAnswer is the response to POST /reclaim.
+type ReclaimAnswer struct {
+	Node raft.NodeID `json:"node"`
+	// FreeBytesBefore and FreeBytes are the free space of the data directory's file system, before and after.
+	FreeBytesBefore int64 `json:"free_bytes_before"`
+	FreeBytes       int64 `json:"free_bytes"`
+}
+
+// reclaimer is a state machine whose files keep deleted data until they are compacted.
+type reclaimer interface {
+	DiskUsage() (total, deleted uint64)
+	Reclaim(ctx context.Context, available func() uint64) (lacking uint64, err error)
+}
+
+const (
+	// A node compacts its state machine if deleted data takes at least reclaimBytesMin and 1/reclaimPart of its tables.
+	// If the disk is low, any amount is enough.
+	reclaimBytesMin = 16 << 20
+	reclaimPart     = 4
+	// reclaimPoll is how often that is checked. If a compaction leaves deleted data and nothing more is deleted, the
+	// next one waits for reclaimRetry.
+	reclaimPoll  = time.Second
+	reclaimRetry = time.Minute
+	// reclaimKeepsPart is the part of the reserve that a compaction leaves free.
+	reclaimKeepsPart = 4
+)
+
+// reclaimDue reports whether the deleted data is worth a compaction.
+func reclaimDue(total, deleted uint64, low bool) bool {
+	return deleted >= max(reclaimBytesMin, total/reclaimPart) || low && deleted > 0
+}
+
+// watchDeletes frees the space of deleted keys until the replica stops. Pebble compacts only as new writes fill its
+// levels, so an idle or full node would otherwise keep that space.
+func (n *Node) watchDeletes() {
+	m, ok := n.machine.(reclaimer)
+	if !ok {
+		return
+	}
+	tick := time.NewTicker(reclaimPoll)
+	defer tick.Stop()
+	var left uint64 // deleted data after the last compaction
+	var retryAt time.Time
+	for {
+		select {
+		case <-n.replica.Done():
+			return
+		case <-tick.C:
+		}
+		total, deleted := m.DiskUsage()
+		if !reclaimDue(total, deleted, n.room.status().Low) || deleted <= left && time.Now().Before(retryAt) {
+			continue
+		}
+		// Closing the state machine ends the compaction after its current step.
+		if err := n.reclaimMachine(context.Background(), m); err != nil && !n.ending.Load() {
+			n.config.Logger.Warn("cannot reclaim the space of deleted keys", "node", uint64(n.config.Node), "err", err)
+		}
+		_, left = m.DiskUsage()
+		retryAt = time.Now().Add(reclaimRetry)
+	}
+}
+
+// reclaimMachine compacts the state machine. Compactions run one at a time, because each counts on the free space.
+func (n *Node) reclaimMachine(ctx context.Context, m reclaimer) error {
+	select {
+	case n.room.reclaiming <- struct{}{}:
+		defer func() { <-n.room.reclaiming }()
+	case <-ctx.Done():
+		return fmt.Errorf("wait for the compaction in progress: %w", ctx.Err())
+	}
+	keep := n.room.reserve / reclaimKeepsPart
+	before, _ := m.DiskUsage()
+	lacking, err := m.Reclaim(ctx, func() uint64 { return n.room.freeAbove(keep) })
+	if err != nil {
+		return err
+	}
+	if lacking > 0 {
+		return fmt.Errorf("%w: compacting part of the state machine needs %d bytes of temporary space, and %d are "+
+			"available; delete more keys or free space", replica.ErrDiskFull, lacking, n.room.freeAbove(keep))
+	}
+	after, _ := m.DiskUsage()
+	n.config.Logger.Info("state machine compacted", "node", uint64(n.config.Node), "bytes_before", before, "bytes", after)
+	return nil
+}
+
+// serveReclaim compacts the log and the state machine. It has no time limit of its own: a large state takes minutes.
+func (n *Node) serveReclaim(w http.ResponseWriter, r *http.Request) {
+	if !n.readAsked(w, r, &struct{}{}) {
+		return
+	}
+	answer := ReclaimAnswer{Node: n.config.Node, FreeBytesBefore: clampBytes(n.room.freeAbove(0))}
+	err := n.replica.Shrink(r.Context())
+	if m, ok := n.machine.(reclaimer); ok && err == nil {
+		err = n.reclaimMachine(r.Context(), m)
+	}
+	if err != nil {
+		code, status := codeOf(err)
+		n.refuse(w, code, status, err)
+		return
+	}
+	answer.FreeBytes = clampBytes(n.room.freeAbove(0))
+	writeJSON(w, answer)
+}

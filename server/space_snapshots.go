@@ -1,0 +1,69 @@
+package server
+
+import (
+	"errors"
+	"math"
+	"os"
+
+	"github.com/raftmark/raftmark/kv"
+	"github.com/raftmark/raftmark/raft/replica"
+	"github.com/raftmark/raftmark/storage"
+	"github.com/raftmark/raftmark/storage/snapshot"
+)
+
+// configureSpace sets the replica's options that concern disk space.
+func (n *Node) configureSpace(o *replica.Options) {
+	if folder, ok := n.snapshots.(*snapshot.Folder); ok {
+		o.EncodeSnapshot = folder.Encode
+	}
+	// A snapshot leaves as much free as a node needs to accept commands again.
+	o.SpareDiskBytes = func() uint64 { return n.room.freeAbove(n.room.reserve + n.room.reserve/roomAgain) }
+	if n.config.OpenMachine == nil {
+		o.FreesSpace = kv.FreesSpace
+	}
+}
+
+// freeAbove measures how many bytes are free in addition to keep. If the measurement fails, there is no limit.
+func (r *diskRoom) freeAbove(keep int64) uint64 {
+	space, err := r.measure(r.dir)
+	if err != nil {
+		return math.MaxUint64
+	}
+	return uint64(max(0, clampBytes(space.FreeBytes)-keep))
+}
+
+// stagerOf returns m if it can build a received state without a snapshot file, and otherwise nil.
+func stagerOf(m machine) snapshot.Stager {
+	stager, _ := m.(snapshot.Stager)
+	return stager
+}
+
+// admitAfterCleanup is admit, except that temporary files of an earlier process do not keep the node from starting.
+func (r *diskRoom) admitAfterCleanup(c Config) error {
+	refusal := r.admit()
+	if refusal == nil {
+		return nil
+	}
+	if _, err := os.Stat(storage.SnapshotDir(c.DataDir)); err != nil {
+		return refusal // no node has run in this directory
+	}
+	// The claim provides the lock and the format checks. The error ends it before it writes.
+	done := errors.New("cleaned up")
+	_, err := storage.NewClaimAfter(storage.Options{Dir: c.DataDir, Cluster: c.Cluster, Node: c.Node}, func() error {
+		if err := checkFormats(c.DataDir, nil); err != nil {
+			return err
+		}
+		received, err := snapshot.RemoveLeftovers(snapshot.Options{Dir: storage.SnapshotDir(c.DataDir)})
+		if err == nil {
+			err = kv.RemoveLeftovers(kv.Options{Dir: storage.MachineDir(c.DataDir)}, received)
+		}
+		if err != nil {
+			return err
+		}
+		return done
+	})
+	if !errors.Is(err, done) {
+		return errors.Join(refusal, err)
+	}
+	return r.admit()
+}

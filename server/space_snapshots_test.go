@@ -1,0 +1,177 @@
+package server
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/raftmark/raftmark/kv"
+	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/storage"
+)
+
+// loneConfig is a cluster of one node that keeps its state on Pebble.
+func loneConfig(dir string, measure func(string) (storage.Space, error)) Config {
+	return Config{
+		Cluster: "test", Node: 1, DataDir: dir, Peers: map[raft.NodeID]Peer{1: {Peer: "127.0.0.1:0"}},
+		DiskReserve: 1 << 20, measureSpace: measure,
+	}
+}
+
+func startLone(t *testing.T, c Config) *Node {
+	t.Helper()
+	c.ClientListener, c.AdminListener, c.Client.RequestTimeout = listen(t), listen(t), patience
+	n, err := Start(c)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = n.Abort() })
+	eventually(t, "the node leads", func() bool { return n.Status().IsLeader() })
+	return n
+}
+
+func TestLeftoversDoNotKeepANodeFromStarting(t *testing.T) {
+	dir := t.TempDir()
+	leftovers := []string{
+		"snapshot/incoming.tmp", "snapshot/created.snap", "snapshot/create.tmp", "kv/restore/000001.sst",
+		"kv/staged/000001.sst", "kv/STATE.tmp",
+	}
+	left := func() (n int) {
+		for _, name := range leftovers {
+			if _, err := os.Stat(filepath.Join(dir, name)); !errors.Is(err, fs.ErrNotExist) {
+				n++
+			}
+		}
+		return n
+	}
+	c := loneConfig(dir, func(string) (storage.Space, error) {
+		if left() > 0 {
+			return storage.Space{TotalBytes: 10 << 20}, nil
+		}
+		return storage.Space{FreeBytes: 5 << 20, TotalBytes: 10 << 20}, nil
+	})
+	running := startLone(t, c)
+	for _, name := range leftovers {
+		path := filepath.Join(dir, name)
+		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, nil, 0o600)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if _, err := Start(c); !errors.Is(err, storage.ErrLocked) || left() != len(leftovers) {
+		t.Fatalf("a second process: got %v, and %d files of the first are left; want ErrLocked, and all", err, left())
+	}
+	if err := running.Abort(); err != nil {
+		t.Fatal(err)
+	}
+	startLone(t, c)
+}
+
+func TestDeletesFreeAFullDisk(t *testing.T) {
+	var f fill
+	f.free.Store(8 << 20)
+	n := startLone(t, loneConfig(t.TempDir(), f.measure))
+	for i := range 8 {
+		if _, err := n.Replica().ProposeWait(t.Context(),
+			kv.AppendSet(nil, fmt.Appendf(nil, "k%d", i), make([]byte, 256<<10), 0)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	reclaim := func() (tables uint64) {
+		t.Helper()
+		response, err := http.Post("http://"+n.AdminAddr()+"/reclaim", "application/json", strings.NewReader("{}"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _ = response.Body.Close(); response.StatusCode != http.StatusOK {
+			t.Fatalf("POST /reclaim: %s", response.Status)
+		}
+		tables, _ = n.machine.(reclaimer).DiskUsage()
+		return tables
+	}
+	c := dial(t, n.ClientAddr())
+	if tables := reclaim(); tables < 2<<20 {
+		t.Fatalf("tables of %d bytes, want 2 MiB", tables)
+	}
+	c.say("DEL k0 k1")
+	c.expect(":2")
+	if tables := reclaim(); tables > 1600<<10 {
+		t.Errorf("tables of %d bytes after a request to reclaim, want 1.5 MiB", tables)
+	}
+
+	f.free.Store(1<<20 - 1)
+	ask := func(command string) string {
+		c.say(command)
+		line, err := c.r.ReadString('\n')
+		if err != nil {
+			t.Fatal(err)
+		}
+		return strings.TrimSpace(line)
+	}
+	eventually(t, "writes are refused", func() bool { return strings.HasPrefix(ask("SET k v"), "-DISKFULL ") })
+	session := strings.TrimPrefix(ask("SESSION OPEN"), ":")
+	for command, want := range map[string]string{
+		"DEL k2 k3 k4": ":3", "SESSION DO " + session + " 1 1 DEL k5 k6": ":2",
+		"SESSION DO " + session + " 2 1 SET k v": "-DISKFULL ",
+	} {
+		if got := ask(command); !strings.HasPrefix(got, want) {
+			t.Errorf("%s on a full disk: got %q, want %q", command, got, want)
+		}
+	}
+	eventually(t, "the node reclaims the space by itself", func() bool {
+		tables, _ := n.machine.(reclaimer).DiskUsage()
+		return tables < 300<<10
+	})
+}
+
+func TestReclaimDue(t *testing.T) {
+	for _, c := range []struct {
+		total, deleted uint64
+		low, want      bool
+	}{
+		{1 << 30, 1 << 28, false, true}, {1 << 30, 1 << 27, false, false}, {1 << 20, 1 << 20, false, false},
+		{1 << 30, 1, true, true}, {1 << 30, 0, true, false},
+	} {
+		if got := reclaimDue(c.total, c.deleted, c.low); got != c.want {
+			t.Errorf("%+v: got %t", c, got)
+		}
+	}
+}
+
+// The follower is left behind while its disk is full. Then it has space for commands, but not for the snapshot.
+func TestFollowerReportsThatASnapshotDoesNotFit(t *testing.T) {
+	fills := map[raft.NodeID]*fill{1: {}, 2: {}, 3: {}}
+	nodes := startCluster(t, 3, func(c *Config) {
+		fills[c.Node].free.Store(8 << 20)
+		c.DiskReserve, c.measureSpace = 1<<20, fills[c.Node].measure
+		c.LogStorage, c.Machine = StoragePebble, MachinePebble
+		c.Raft.SnapshotKeepEntries, c.Raft.TailBytesMax = -1, 64<<10
+	})
+	leader, follower := leaderOf(nodes)
+	free := &fills[follower.config.Node].free
+	free.Store(1000)
+	eventually(t, "the disk is low", func() bool { return follower.Status().Disk.NoRoom != "" })
+	for i := range 8 {
+		if _, err := leader.Replica().ProposeWait(t.Context(),
+			kv.AppendSet(nil, fmt.Appendf(nil, "k%d", i), make([]byte, 256<<10), 0)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := leader.Replica().Compact(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	free.Store(2 << 20)
+	eventually(t, "the follower reports the lack of space", func() bool {
+		s := follower.Status().Disk
+		return !s.Low && strings.Contains(s.NoRoom, "snapshot needs at least")
+	})
+	free.Store(4 << 20) // enough for one copy of the state, but not for two
+	eventually(t, "the follower catches up", func() bool {
+		s := follower.Status()
+		return s.Disk.NoRoom == "" && s.Metrics.SnapshotsInstalled == 1
+	})
+}
