@@ -1,0 +1,232 @@
+//go:build !race
+
+package cluster
+
+import (
+	"bufio"
+	"context"
+	"fmt"
+	"io/fs"
+	"math/rand/v2"
+	"net"
+	"os"
+	"path/filepath"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/server"
+	"github.com/raftmark/raftmark/storage"
+)
+
+// catchUpStateEnv is the size of the state in MB; make test-catch-up sets it.
+const catchUpStateEnv = "RAFTMARK_CATCH_UP_MB"
+
+const (
+	catchUpClients = 16
+	catchUpDepth   = 16 // writes that a client sends at once
+	catchUpKey     = "key%013d"
+	catchUpKeySize = 16
+
+	catchUpMemoryMax = 512 * mib
+	// The follower may use half the state in addition to the state. Its log and the upper levels of its tables do not
+	// shrink with the state, so a smaller state gets the allowance of 1 GB.
+	catchUpAllowanceMin = 500e6
+)
+
+// TestCatchUpUnderLoad replaces a follower by an empty one while clients overwrite random keys at half the sustainable
+// rate. It checks the follower's disk, every node's memory, and that no write fails.
+func TestCatchUpUnderLoad(t *testing.T) {
+	if os.Getenv(catchUpStateEnv) == "" {
+		t.Skip("needs an idle host for minutes: make test-catch-up")
+	}
+	state := int64(numberOf(t, catchUpStateEnv, 0, 100) * 1e6)
+	valueBytes := int(numberOf(t, memoryValueEnv, memoryValueDefault, 1))
+	c := startCluster(t, Options{
+		Nodes: 3, LogStorage: server.StoragePebble, Machine: server.MachinePebble, Sync: storage.SyncFsync,
+		// Measuring the sustainable rate saturates the host, and elections are not under test.
+		Heartbeat: 250 * time.Millisecond, ElectionMin: 2500 * time.Millisecond, ElectionMax: 4 * time.Second,
+		DiskStallMax: server.StallLimit(20 * time.Second),
+	})
+	leader := leaderWithin(t, c)
+	load := &catchUpLoad{
+		t: t, address: leader.ClientAddr(), keys: state / int64(catchUpKeySize+valueBytes), valueBytes: valueBytes,
+	}
+	stop := load.start(0)
+	for load.acknowledged.Load() < load.keys*3/2 && !t.Failed() { // every key once, then until compactions keep pace
+		time.Sleep(pollInterval)
+	}
+	since := load.rateSince()
+	time.Sleep(max(5*time.Second, time.Duration(float64(state)/1e9*float64(30*time.Second))))
+	sustainable := since()
+	stop()
+	t.Logf("state: %d MB; sustainable rate: %.0f writes/s of %d B, of which %d failed", state/1e6, sustainable, valueBytes,
+		load.failed.Swap(0))
+
+	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Minute)
+	defer cancel()
+	if err := c.RemoveNode(ctx, leader.ID()%3+1); err != nil {
+		t.Fatal(err)
+	}
+	stop = load.start(sustainable / 2)
+	defer stop()
+	follower, err := c.StartJoining(ctx)
+	if err != nil {
+		t.Fatal(err)
+	}
+	peaks := watchPeaks(c.Nodes())
+	defer peaks()
+	began, since := time.Now(), load.rateSince()
+	if err := c.Control().AddLearner(ctx, server.MemberChange{ID: follower.ID(), Peer: follower.Addresses()}); err != nil {
+		t.Fatal(err)
+	}
+	m := &memoryTrial{t: t, c: c, leader: leader, follower: follower}
+	for lag := raft.Index(sustainable / 20); m.appliedBy(follower)+lag < m.status(leader).Raft.CommitIndex; {
+		if ctx.Err() != nil {
+			t.Fatalf("the follower did not catch up: %v", m.status(follower))
+		}
+		time.Sleep(100 * time.Millisecond)
+	}
+	took := time.Since(began)
+	time.Sleep(took / 2) // the follower's compactions lag behind
+	rate, peak := since(), peaks()
+	stop()
+
+	installed := m.status(follower).Metrics.SnapshotsInstalled
+	t.Logf("caught up in %.1f s at %.0f writes/s; %d snapshots installed; %d writes failed", took.Seconds(), rate, installed,
+		load.failed.Load())
+	if installed != 1 || load.failed.Load() > 0 || rate < 0.9*sustainable/2 {
+		t.Errorf("want 1 snapshot, no failed write, and %.0f writes/s", sustainable/2)
+	}
+	for id, p := range peak {
+		t.Logf("node %d (leader %d, new %d): peak RSS %d MiB; peak disk %d MB, %.2f times the state, with %d MB of log; "+
+			"snapshot files %d B", id, leader.ID(), follower.ID(), p.rss/mib, p.disk/1e6, float64(p.disk)/float64(state),
+			p.log/1e6, p.snapshots)
+		if p.rss >= catchUpMemoryMax || p.snapshots > mib {
+			t.Errorf("node %d: want less than %d MiB of RSS, and no copy of the state in a file", id, catchUpMemoryMax/mib)
+		}
+	}
+	if limit := state + max(state/2, catchUpAllowanceMin); peak[follower.ID()].disk > limit {
+		t.Errorf("the follower used %d MB of disk, want at most %d", peak[follower.ID()].disk/1e6, limit/1e6)
+	}
+	for m.appliedBy(follower) < m.appliedBy(leader) && ctx.Err() == nil {
+		time.Sleep(pollInterval)
+	}
+	m.compareStates(ctx)
+}
+
+// peak holds the maxima of one node, in bytes. log is the size of the log at the maximum of disk.
+type peak struct{ rss, disk, log, snapshots int64 }
+
+// watchPeaks samples the running nodes until the returned function is called.
+func watchPeaks(nodes []*Node) func() map[raft.NodeID]peak {
+	peaks := map[raft.NodeID]peak{}
+	ctx, cancel := context.WithCancel(context.Background())
+	var watching sync.WaitGroup
+	watching.Go(func() {
+		for ; ctx.Err() == nil; time.Sleep(100 * time.Millisecond) {
+			for _, n := range nodes {
+				if !n.Running() {
+					continue
+				}
+				p := peaks[n.ID()]
+				rss, _ := residentOf(n.Pid())
+				p.rss, p.snapshots = max(p.rss, rss), max(p.snapshots, diskBytes(storage.SnapshotDir(n.DataDir())))
+				if disk := allocatedBytes(n.DataDir()); disk > p.disk {
+					p.disk, p.log = disk, allocatedBytes(storage.LogDir(n.DataDir()))
+				}
+				peaks[n.ID()] = p
+			}
+		}
+	})
+	return func() map[raft.NodeID]peak { cancel(); watching.Wait(); return peaks }
+}
+
+// allocatedBytes returns the disk space of the files below dir, as du counts it.
+func allocatedBytes(dir string) (sum int64) {
+	seen := map[uint64]bool{}
+	_ = filepath.WalkDir(dir, func(path string, _ fs.DirEntry, _ error) error {
+		var stat syscall.Stat_t
+		if syscall.Lstat(path, &stat) == nil && !seen[stat.Ino] {
+			seen[stat.Ino] = true
+			sum += stat.Blocks * 512
+		}
+		return nil
+	})
+	return sum
+}
+
+// catchUpLoad writes every key once, in order, and then random keys.
+type catchUpLoad struct {
+	t          *testing.T
+	address    string
+	keys       int64
+	valueBytes int
+
+	sent, acknowledged, failed atomic.Int64
+}
+
+// rateSince returns a function that returns the acknowledged writes per second from now until it is called.
+func (l *catchUpLoad) rateSince() func() float64 {
+	began, before := time.Now(), l.acknowledged.Load()
+	return func() float64 { return float64(l.acknowledged.Load()-before) / time.Since(began).Seconds() }
+}
+
+// start writes at rate per second, or as fast as possible if rate is 0, until stop is called.
+func (l *catchUpLoad) start(rate float64) (stop func()) {
+	ctx, cancel := context.WithCancel(l.t.Context())
+	var clients sync.WaitGroup
+	var period time.Duration
+	if rate > 0 {
+		period = time.Duration(catchUpClients * catchUpDepth / rate * float64(time.Second))
+	}
+	for i := range catchUpClients {
+		clients.Go(func() {
+			if err := l.write(ctx, time.Now().Add(period*time.Duration(i)/catchUpClients), period); err != nil {
+				l.t.Errorf("client %d: %v", i, err)
+			}
+		})
+	}
+	return func() { cancel(); clients.Wait() }
+}
+
+// write sends catchUpDepth writes per period. After a delay it sends without a pause until it is on schedule again.
+func (l *catchUpLoad) write(ctx context.Context, due time.Time, period time.Duration) error {
+	conn, err := net.Dial("tcp", l.address)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = conn.Close() }()
+	in, value := bufio.NewReader(conn), make([]byte, l.valueBytes)
+	random := rand.NewChaCha8([32]byte{byte(rand.Int())})
+	for batch := []byte(nil); ctx.Err() == nil; batch, due = batch[:0], due.Add(period) {
+		time.Sleep(time.Until(due))
+		for range catchUpDepth {
+			key := l.sent.Add(1) - 1
+			if key >= l.keys {
+				key = rand.Int64N(l.keys)
+			}
+			_, _ = random.Read(value)
+			batch = fmt.Appendf(batch, "*3\r\n$3\r\nSET\r\n$%d\r\n"+catchUpKey+"\r\n$%d\r\n%s\r\n", catchUpKeySize, key,
+				len(value), value)
+		}
+		if _, err := conn.Write(batch); err != nil {
+			return err
+		}
+		for range catchUpDepth {
+			line, err := in.ReadString('\n')
+			switch {
+			case err != nil:
+				return err
+			case line == "+OK\r\n":
+				l.acknowledged.Add(1)
+			case l.failed.Add(1) == 1:
+				l.t.Logf("a write failed: %q", line)
+			}
+		}
+	}
+	return nil
+}
