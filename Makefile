@@ -23,6 +23,7 @@ LOG          ?= pebble
 SIZE         ?= 128
 DIRS         ?=
 WRITE        ?=
+STATE_MB     ?= 1000
 PUBLISH      ?=
 DIR          ?= $(shell ls -1d results/*-$(SCENARIO) 2>/dev/null | tail -n 1)
 # The rooms that every command passes, each with a benchmark, see docs/performance.md.
@@ -51,7 +52,7 @@ TARGETS       = grep -rH --include='*_test.go' '^func Fuzz' . | sed -n 's/^\(.*\
 SWEPT         = $(shell grep -rl --include='*_test.go' 'func TestSweep' . | xargs -n 1 dirname | sort -u)
 
 .DEFAULT_GOAL := help
-.PHONY: help build test repeat test-storage test-hostile test-memory vet vuln fmt lint cross tidy check race fuzz sim soak mutants bench bench-smoke bench-core bench-storage bench-transport bench-redis bench-generator build-peers bench-peers test-peers bench-compare profile report golden cover clean
+.PHONY: help build test repeat test-storage test-hostile test-memory test-catch-up vet vuln fmt lint cross tidy check race fuzz sim soak mutants bench bench-smoke bench-core bench-storage bench-transport bench-redis bench-generator build-peers bench-peers test-peers bench-compare profile report golden cover clean
 
 help: ## say what there is to make
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -98,6 +99,10 @@ test-memory: ## memory and disk of a leader at full load, a follower stopped for
 	@mkdir -p results
 	RAFTMARK_MEMORY_MINUTES=$(MINUTES) RAFTMARK_MEMORY_VALUE=$(VALUE) RAFTMARK_MEMORY_OUT=$(CURDIR)/results \
 	$(GO) test -v -count=1 -timeout 2h -run '^TestMemoryOfALeaderWithAStoppedFollower$$' ./bench/cluster
+
+test-catch-up: ## disk and memory while an empty follower catches up under load, with STATE_MB=1000 of values of VALUE=1024 bytes
+	RAFTMARK_CATCH_UP_MB=$(STATE_MB) RAFTMARK_MEMORY_VALUE=$(VALUE) \
+	$(GOTEST) -v -count=1 -timeout 2h -run '^TestCatchUpUnderLoad$$' ./bench/cluster
 
 vuln: ## known vulnerabilities of what is used; says so when their database cannot be reached (GOVULNDB names another)
 	@out=$$(mktemp) && status=0; $(GOVULNCHECK) ./... >$$out 2>&1 || status=$$?; cat $$out; \

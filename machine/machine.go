@@ -184,6 +184,9 @@ func (v *view) Written() int { return len(v.saved) }
 // Stream implements raft.View.
 func (v *view) Stream(write func([]byte) error) error { return write(v.saved) }
 
+// EstimateStreamBytes implements replica.StreamableView.
+func (v *view) EstimateStreamBytes() uint64 { return uint64(len(v.saved)) }
+
 // Close implements raft.View.
 func (v *view) Close() error { return nil }
 

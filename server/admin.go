@@ -33,6 +33,7 @@ func newAdmin(n *Node) *http.Server {
 	mux.HandleFunc("POST /members", n.serveChange)
 	mux.HandleFunc("POST /transfer", n.serveTransfer)
 	mux.HandleFunc("POST /snapshot", n.serveSnapshot)
+	mux.HandleFunc("POST /reclaim", n.serveReclaim)
 	mux.HandleFunc("GET /faults", n.serveFaults)
 	mux.HandleFunc("POST /faults/disk", n.serveAddFaults)
 	mux.HandleFunc("DELETE /faults/disk", n.serveClearFaults)

@@ -101,6 +101,7 @@ func codeOf(err error) (string, int) {
 		{raft.ErrIDUsed, "id_used", http.StatusConflict},
 		{raft.ErrNotVoter, "not_voter", http.StatusConflict},
 		{raft.ErrBadChange, "bad_change", http.StatusConflict},
+		{replica.ErrDiskFull, "disk_full", http.StatusInsufficientStorage},
 		{replica.ErrRolledBack, "rolled_back", http.StatusConflict},
 		{replica.ErrNotTransferred, "not_transferred", http.StatusConflict},
 	} {

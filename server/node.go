@@ -130,7 +130,7 @@ func (n *Node) open() (err error) {
 		return err
 	}
 	n.room = newDiskRoom(n.config)
-	if err := n.room.admit(); err != nil {
+	if err := n.room.admitAfterCleanup(n.config); err != nil {
 		return err
 	}
 	p, err := openParts(n.config)
@@ -147,6 +147,7 @@ func (n *Node) open() (err error) {
 	o := n.config.replicaOptions()
 	o.Log, o.Transport, o.Machine, o.Snapshots = p.log, n.reach, p.machine, p.snapshots
 	o.Logger, o.Observe = n.config.Logger.With("node", uint64(n.config.Node)), n.observe
+	n.configureSpace(&o)
 	o.Core.Incarnation, o.Core.QuietTicks = n.incarnation, n.quietTicks()
 	if err := o.WithDefaults().Validate(); err != nil {
 		n.recorder.close()
@@ -184,6 +185,7 @@ func (n *Node) serve() error {
 	n.serving.Go(n.watchReplica)
 	n.watchDisk()
 	n.serving.Go(n.watchRoom)
+	n.serving.Go(n.watchDeletes)
 	n.serving.Go(n.followMembers)
 	n.serving.Go(n.followCluster)
 	n.serving.Go(n.watchRefusals)

@@ -87,7 +87,7 @@ func openParts(c Config) (p parts, err error) {
 	if p.census.own.Machine, err = c.kindOf(p.machine); err != nil {
 		return p, err
 	}
-	if p.snapshots, err = openSnapshots(c, p.faults); err != nil {
+	if p.snapshots, err = openSnapshots(c, p.faults, stagerOf(p.machine)); err != nil {
 		return p, failing(PartSnapshots, err)
 	}
 	if p.gate, err = openGate(c); err != nil {
@@ -199,14 +199,14 @@ func opened[M machine](m M, err error) (machine, error) {
 
 // openSnapshots opens the folder of snapshots. One that was received belongs to the log that it came with:
 // when that was in memory, it is gone.
-func openSnapshots(c Config, faults *faultfs.FS) (replica.Snapshots, error) {
+func openSnapshots(c Config, faults *faultfs.FS, stager snapshot.Stager) (replica.Snapshots, error) {
 	dir := storage.SnapshotDir(c.DataDir)
 	if c.LogStorage == StorageMem {
 		if err := os.RemoveAll(dir); err != nil {
 			return nil, fmt.Errorf("remove snapshots: %w", err)
 		}
 	}
-	o := snapshot.Options{Dir: dir, Logger: c.Logger}
+	o := snapshot.Options{Dir: dir, Stager: stager, Logger: c.Logger}
 	if faults != nil {
 		o.FS = faults
 	}

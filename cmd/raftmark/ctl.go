@@ -64,6 +64,7 @@ func newCtlCommand() *cobra.Command {
 	}
 	status.Flags().BoolVar(&asJSON, "json", false, "print everything, as JSON")
 	ctl.AddCommand(status, newMembersCommand(&f), newTransferCommand(&f), newSnapshotCommand(&f), newFaultsCommand(&f))
+	ctl.AddCommand(newReclaimCommand(&f))
 	ctl.AddCommand(newKeyCommands(&f)...)
 	ctl.PersistentPreRunE = func(cmd *cobra.Command, _ []string) error { return prepareCtl(cmd) }
 	explainNoAdminPort(ctl)
