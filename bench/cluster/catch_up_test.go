@@ -5,10 +5,12 @@ package cluster
 import (
 	"bufio"
 	"context"
+	"encoding/json"
 	"fmt"
 	"io/fs"
 	"math/rand/v2"
 	"net"
+	"net/http"
 	"os"
 	"path/filepath"
 	"sync"
@@ -96,8 +98,8 @@ func TestCatchUpUnderLoad(t *testing.T) {
 	stop()
 
 	installed := m.status(follower).Metrics.SnapshotsInstalled
-	t.Logf("caught up in %.1f s at %.0f writes/s; %d snapshots installed; %d writes failed", took.Seconds(), rate, installed,
-		load.failed.Load())
+	t.Logf("caught up in %.1f s at %.0f writes/s; %d snapshots installed; %d writes failed", took.Seconds(), rate,
+		installed, load.failed.Load())
 	if installed != 1 || load.failed.Load() > 0 || rate < 0.9*sustainable/2 {
 		t.Errorf("want 1 snapshot, no failed write, and %.0f writes/s", sustainable/2)
 	}
@@ -115,7 +117,24 @@ func TestCatchUpUnderLoad(t *testing.T) {
 	for m.appliedBy(follower) < m.appliedBy(leader) && ctx.Err() == nil {
 		time.Sleep(pollInterval)
 	}
-	m.compareStates(ctx)
+	if want, got := stateHashOf(t, leader), stateHashOf(t, follower); got != want {
+		t.Errorf("the follower's state is %s, and the leader's is %s", got, want)
+	}
+}
+
+// stateHashOf is Node.StatusWithHash without its timeout, which is too short for a large state.
+func stateHashOf(t *testing.T, n *Node) string {
+	t.Helper()
+	response, err := http.Get("http://" + n.AdminAddr() + "/status?hash=1")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = response.Body.Close() }()
+	var s server.Status
+	if err := json.NewDecoder(response.Body).Decode(&s); err != nil {
+		t.Fatal(err)
+	}
+	return fmt.Sprintf("%s at %d", s.StateHash, s.StateIndex)
 }
 
 // peak holds the maxima of one node, in bytes. log is the size of the log at the maximum of disk.

@@ -208,13 +208,6 @@ func (m *memoryTrial) settle() {
 	if m.behind == 0 {
 		m.behind = time.Since(m.resumed)
 	}
-	m.compareStates(ctx)
-	m.sample("after")
-}
-
-// compareStates requires that the follower has the leader's state.
-func (m *memoryTrial) compareStates(ctx context.Context) {
-	m.t.Helper()
 	of, err := m.leader.StatusWithHash(ctx)
 	if err != nil {
 		m.t.Fatal(err)
@@ -227,6 +220,7 @@ func (m *memoryTrial) compareStates(ctx context.Context) {
 		m.t.Errorf("the states differ: leader %s at %d, follower %s at %d", of.StateHash, of.StateIndex, by.StateHash,
 			by.StateIndex)
 	}
+	m.sample("after")
 }
 
 // judge compares what was seen with what may be.
