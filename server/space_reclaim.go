@@ -30,9 +30,9 @@ const (
 	reclaimBytesMin = 16 << 20
 	reclaimPart     = 4
 	// reclaimPoll is how often that is checked. If a compaction leaves deleted data and nothing more is deleted, the
-	// next one waits for reclaimRetry.
-	reclaimPoll  = time.Second
-	reclaimRetry = time.Minute
+	// next one waits twice as long each time, up to reclaimRetryMax.
+	reclaimPoll     = time.Second
+	reclaimRetryMax = time.Minute
 	// reclaimKeepsPart is the part of the reserve that a compaction leaves free.
 	reclaimKeepsPart = 4
 )
@@ -53,6 +53,7 @@ func (n *Node) watchDeletes() {
 	defer tick.Stop()
 	var left uint64 // deleted data after the last compaction
 	var retryAt time.Time
+	pause := reclaimPoll
 	for {
 		select {
 		case <-n.replica.Done():
@@ -63,12 +64,16 @@ func (n *Node) watchDeletes() {
 		if !reclaimDue(total, deleted, n.room.status().Low) || deleted <= left && time.Now().Before(retryAt) {
 			continue
 		}
+		if deleted > left {
+			pause = reclaimPoll
+		}
 		// Closing the state machine ends the compaction after its current step.
 		if err := n.reclaimMachine(context.Background(), m); err != nil && !n.ending.Load() {
 			n.config.Logger.Warn("cannot reclaim the space of deleted keys", "node", uint64(n.config.Node), "err", err)
 		}
 		_, left = m.DiskUsage()
-		retryAt = time.Now().Add(reclaimRetry)
+		pause = min(2*pause, reclaimRetryMax)
+		retryAt = time.Now().Add(pause)
 	}
 }
 

@@ -33,10 +33,10 @@
 // # Snapshots
 //
 // For a follower that is farther behind, the snapshot goroutine encodes a view of the machine chunk by chunk
-// (Options.EncodeSnapshot and [StreamableView]), or writes it to a file and reads that. The core sends the chunks as its
-// window allows. Compactions keep the log from the snapshot onward until the follower has caught up, within the log's
-// budget. At the follower the same goroutine stores the chunks, if they fit (Options.SpareDiskBytes). When all are
-// stored, checked and durable, the core wants the snapshot installed:
+// (Options.EncodeSnapshot and [StreamableView]), or writes it to a file and reads that. The core sends the chunks as
+// its window allows. Compactions keep the log from the snapshot onward until the follower has caught up, within the
+// log's budget. At the follower the same goroutine stores the chunks, if they fit (Options.SpareDiskBytes). When all
+// are stored, checked and durable, the core wants the snapshot installed:
 //
 //	received snapshot durable ─▶ writer: Log.Compact ─▶ applier: Machine.Restore ─▶ Snapshots.Discard
 //
