@@ -111,7 +111,7 @@ func TestDataFromTheFutureAreLeftAlone(t *testing.T) {
 		{"kv/" + marker, file(""), 24},
 		{"kv/VERSION", file("raftmark-machine 9\n"), 1},
 		{"kv/STATE", file("raftmark\x09"), 1},
-		{"snapshot/received.snap", file("raftsnap\x09\x00\x00\x00\x00"), 1},
+		{"snapshot/received.snap", file("raftsnap\x09\x00\x00\x00\x00"), 2},
 		{"snapshot/received.snap", newerState, 1},
 	} {
 		t.Run(c.file, func(t *testing.T) {
