@@ -153,7 +153,7 @@ func TestStalledBackupsBlockNeitherWritesNorShutdown(t *testing.T) {
 	c := lone(t.TempDir(), false)
 	c.AdminListener = listen(t)
 	c.OpenMachine = func(dir string) (replica.Machine, error) { return statemachine.Open(dir, &bulk{}) }
-	n := startLone(t, c)
+	n := startBackupSource(t, c)
 	for i := range backupsMax + 1 {
 		r, err := http.Post("http://"+n.AdminAddr()+"/backup", "application/json", strings.NewReader("{}"))
 		if err != nil {
@@ -173,8 +173,8 @@ func TestStalledBackupsBlockNeitherWritesNorShutdown(t *testing.T) {
 	}
 }
 
-// startLone starts a cluster of one node, and waits until it leads.
-func startLone(t *testing.T, c Config) *Node {
+// startBackupSource starts a cluster of one node, and waits until it leads.
+func startBackupSource(t *testing.T, c Config) *Node {
 	t.Helper()
 	c.WALPrimeBytes = storage.WALPrimeOff
 	n, err := Start(c)

@@ -28,7 +28,7 @@
 //	-MOVED <slot> host:port     not executed: that node leads or, when this one was removed, may know who does
 //	-CLUSTERDOWN no leader      not executed: nobody leads, as far as this node knows
 //	-DISKFULL ...               not executed: too little room on the disk, or in the budget of the log
-//	-TRYAGAIN ...               not executed: too much waits, the node is stopping, or a read was not confirmed in time
+//	-TRYAGAIN ...               not executed: a queue or reply memory is full, the node stops, or a read timed out
 //	-ERR ...                    not executed: the command is wrong, too large, or in a transaction
 //	-UNKNOWN ...                may have been applied, or may be later; also after Client.RequestTimeout
 //
@@ -63,7 +63,7 @@
 // # Room
 //
 // The node measures the free bytes of the file system of its data folder. Below Config.DiskReserve it refuses
-// commands that go through the log, and its replica does what else package replica says under Room; with a quarter
+// commands that go through the log, except DEL (docs/disk.md); with a quarter
 // more than that, it goes on. /status has it under disk, /metrics as raftmark_disk_*.
 //
 // Of the file descriptors of its process it keeps what its files and peers need: connections beyond that are told so
@@ -76,7 +76,8 @@
 // whole state on ?hash=1; /log/chain is [LogChain], a hash over the stored entries ?after=A&upto=B; /stages is
 // [StagesAnswer], the sampled ways of entries; /members is [MembersAnswer]. POST
 // /members, /transfer and /snapshot take [MembersRequest], [TransferRequest] and {}, and answer with
-// [AdminError] when they refuse. With Config.EnableFaults /faults is [FaultsAnswer]: POST /faults/disk adds
+// [AdminError] when they refuse. POST /reclaim answers with [ReclaimAnswer], and POST /backup with a backup file.
+// With Config.EnableFaults /faults is [FaultsAnswer]: POST /faults/disk adds
 // the rules of [FaultsRequest] to the file system under log, machine and snapshots (storage/faultfs),
 // POST /faults/links those of [LinkFaultsRequest] to the transport (transport/faults); DELETE removes all, or
 // with ?name= those of a name. /metrics and /debug/pprof are what their names say. No port asks who is there: all

@@ -55,7 +55,7 @@ func restoreLone(t *testing.T, c Config, o RestoreOptions) (*Node, Restored) {
 	if fingerprint(t, o.From) != before {
 		t.Errorf("%s was modified", o.From)
 	}
-	return startLone(t, c), r
+	return startBackupSource(t, c), r
 }
 
 // editLog changes the log of a stopped node.
@@ -86,7 +86,7 @@ func TestRestoreFromDataDirectory(t *testing.T) {
 			t.Parallel()
 			c := lone(t.TempDir(), false)
 			c.LogStorage, c.Machine, c.Raft.SnapshotKeepEntries = log, machine, -1
-			old := startLone(t, c)
+			old := startBackupSource(t, c)
 			mustSetKey(t, "compacted", "1", old)
 			if err := old.replica.Compact(t.Context()); err != nil {
 				t.Fatal(err)
@@ -133,7 +133,7 @@ func TestRestoreFromDataDirectory(t *testing.T) {
 func TestRestoreFromStateThatIsAheadOfATruncatedLog(t *testing.T) {
 	t.Parallel()
 	c := lone(t.TempDir(), false)
-	old := startLone(t, c)
+	old := startBackupSource(t, c)
 	mustSetKey(t, "k", "v", old)
 	if err := old.replica.Compact(t.Context()); err != nil { // persists the state, and keeps these few entries
 		t.Fatal(err)
@@ -151,7 +151,7 @@ func TestRestoreFromStateThatIsAheadOfATruncatedLog(t *testing.T) {
 
 func TestRestoreOwnMachine(t *testing.T) {
 	t.Parallel()
-	old := startLone(t, lone(t.TempDir(), true))
+	old := startBackupSource(t, lone(t.TempDir(), true))
 	count := func(n *Node, want string) {
 		t.Helper()
 		if got, err := n.replica.ProposeWait(t.Context(), []byte("x")); err != nil || string(got) != want {
@@ -186,7 +186,7 @@ func TestRestoreComparesTheKindsOfOwnMachines(t *testing.T) {
 		c.OpenMachine = func(dir string) (replica.Machine, error) { return statemachine.Open(dir, &namedTally{kind: kind}) }
 		return c
 	}
-	from, dir := RestoreOptions{From: backUpToFile(t, startLone(t, of(t.TempDir(), "a")))}, t.TempDir()
+	from, dir := RestoreOptions{From: backUpToFile(t, startBackupSource(t, of(t.TempDir(), "a")))}, t.TempDir()
 	if _, err := Restore(t.Context(), of(dir, "b"), from); !IsConfig(err) {
 		t.Errorf("restore with another kind: got %v", err)
 	}
@@ -197,15 +197,15 @@ func TestRestoreComparesTheKindsOfOwnMachines(t *testing.T) {
 		_ = n.Abort()
 		t.Fatal("started with another kind")
 	}
-	n := startLone(t, of(dir, "a"))
+	n := startBackupSource(t, of(dir, "a"))
 	mustSetKey(t, "k", "v", n)
 	_ = n.Abort()
-	startLone(t, of(dir, "a, upgraded"))
+	startBackupSource(t, of(dir, "a, upgraded"))
 }
 
 func TestRestoreRefusals(t *testing.T) {
 	t.Parallel()
-	running := startLone(t, lone(t.TempDir(), false))
+	running := startBackupSource(t, lone(t.TempDir(), false))
 	mustSetKey(t, "k", "v", running)
 	good := backUpToFile(t, running)
 	changed := func(change func([]byte) []byte) string {
@@ -258,7 +258,7 @@ func TestRestoreRefusals(t *testing.T) {
 
 func TestNodeDoesNotStartOnAnInterruptedRestore(t *testing.T) {
 	t.Parallel()
-	file := backUpToFile(t, startLone(t, lone(t.TempDir(), false)))
+	file := backUpToFile(t, startBackupSource(t, lone(t.TempDir(), false)))
 	c := lone(t.TempDir(), false)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
@@ -290,7 +290,7 @@ func checkNoStart(t *testing.T, c Config, says string) {
 
 func TestRestoredDataKeepsItsStateMachine(t *testing.T) {
 	t.Parallel()
-	file := backUpToFile(t, startLone(t, lone(t.TempDir(), false)))
+	file := backUpToFile(t, startBackupSource(t, lone(t.TempDir(), false)))
 	c := lone(t.TempDir(), false)
 	c.Machine = MachineMem // whose file the null state machine would read as an empty state
 	if _, err := Restore(t.Context(), c, RestoreOptions{From: file}); err != nil {
@@ -308,7 +308,7 @@ func TestRestoredDataKeepsItsStateMachine(t *testing.T) {
 	checkNoStart(t, c, "found version 2")
 
 	null.DataDir = t.TempDir()
-	if _, err := startLone(t, null).Backup(t.Context(), io.Discard); !errors.Is(err, errNullBackup) {
+	if _, err := startBackupSource(t, null).Backup(t.Context(), io.Discard); !errors.Is(err, errNullBackup) {
 		t.Errorf("backup of the null state machine: got %v", err)
 	}
 }
@@ -345,7 +345,7 @@ func TestRestoredClusterRefusesOtherNodes(t *testing.T) {
 // A survivor may run an earlier version, which refuses nothing itself.
 func TestRestoredNodeRefusesPeersWithoutClusterID(t *testing.T) {
 	t.Parallel()
-	file := backUpToFile(t, startLone(t, lone(t.TempDir(), false)))
+	file := backUpToFile(t, startBackupSource(t, lone(t.TempDir(), false)))
 	n := onTCP(t, restoreTCP(t, 1, freshPeers(t, 1, 2), file, "token"))
 	for _, id := range []raft.NodeID{2, 3} { // a founder's ID, and one that is not a member's
 		by := transport.Greeting{Node: id, Disk: 1, Incarnation: 1, Nonce: 1}
