@@ -109,6 +109,29 @@ func TestAttemptsThatHang(t *testing.T) {
 	}
 }
 
+// TestAttemptThatHangsOnAFastPath: the earlier connections were made at once, so the wait is not that of a slow path.
+func TestAttemptThatHangsOnAFastPath(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n, _ := dialer(t, func(attempt int64) time.Duration {
+			if attempt == 3 || attempt == 4 {
+				return time.Hour
+			}
+			return time.Millisecond
+		})
+		defer end(n)
+		time.Sleep(time.Second)
+		n.Reconnect()
+		synctest.Wait()
+		if _, err := admit(n, helloOf(5, 50, transport.LaneControl)); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(time.Second)
+		if m := n.Metrics(); m.Connects != 4 {
+			t.Errorf("%d connects a second after the peer was back, want 4", m.Connects)
+		}
+	})
+}
+
 // TestAttemptThatReachedAnOlderLife has a newer process of the peer connect before the older one has answered.
 func TestAttemptThatReachedAnOlderLife(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -21,6 +21,7 @@ type sender struct {
 	out     Outgoing
 	abandon context.CancelFunc // of the attempt under way
 	begun   time.Time          // that attempt
+	took    time.Duration      // the last attempt that succeeded; 0 if there was none, or kick has set a deadline since
 }
 
 const (
@@ -31,6 +32,8 @@ const (
 	// attemptRoundTrips is the maximum number of round trips in an attempt without loss: TCP, TLS and the node handshake
 	// take one each, and so do a QUIC Retry, the QUIC handshake and the node handshake.
 	attemptRoundTrips = 3
+	// attemptGraceMin is the minimum time that kick leaves an attempt. After a second the kernel repeats a lost SYN.
+	attemptGraceMin = 900 * time.Millisecond
 	// probesPerTimeout is how often in Options.DeadPeerTimeout a quiet connection is probed.
 	probesPerTimeout = 4
 )
@@ -104,7 +107,7 @@ func (s *sender) connect() (Outgoing, error) {
 		err = errKicked
 	}
 	if err == nil {
-		s.out = out
+		s.out, s.took = out, time.Since(s.begun)
 		p.trust(s.begun)
 		select {
 		case <-s.kicked: // it was about this attempt
@@ -160,8 +163,12 @@ func (s *sender) kick(incarnation uint64) {
 	if s.out != nil && s.out.Incarnation() >= incarnation {
 		return
 	}
-	left := attemptRoundTrips*s.peer.node.options.RoundTripMax - time.Since(s.begun)
-	if s.out == nil && s.abandon != nil && left > 0 {
+	grace := attemptRoundTrips * s.peer.node.options.RoundTripMax
+	if s.took > 0 { // on a path that is known to be fast, an attempt that takes much longer hangs
+		grace = min(grace, max(attemptGraceMin, 2*s.took))
+	}
+	s.took = 0 // the path may have become slower: shorten only one attempt
+	if left := grace - time.Since(s.begun); s.out == nil && s.abandon != nil && left > 0 {
 		s.hurry()
 		time.AfterFunc(left, s.abandon) // which does nothing when that attempt is over
 		return
