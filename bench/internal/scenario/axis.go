@@ -231,6 +231,20 @@ func expand(s Scenario) ([]Arm, error) {
 // Arms returns all combinations of the scenario's axes, valid each, in a fixed order. An axis without an effect is an
 // error. others are as in [Scenario.Validate].
 func Arms(s Scenario, others ...string) ([]Arm, error) {
+	arms, err := validArms(s, others...)
+	if err != nil {
+		return nil, err
+	}
+	for _, key := range slices.Sorted(maps.Keys(s.Axes)) {
+		if _, err := checkAxis(s, arms, key); err != nil {
+			return nil, err
+		}
+	}
+	return arms, nil
+}
+
+// validArms is Arms without the check for axes that have no effect.
+func validArms(s Scenario, others ...string) ([]Arm, error) {
 	arms, err := expand(s)
 	if err != nil {
 		return nil, err
@@ -248,9 +262,6 @@ func Arms(s Scenario, others ...string) ([]Arm, error) {
 			return nil, fmt.Errorf("arm %s: %w", arm.Name, err)
 		}
 		arms[i].Scenario = arm.Scenario.paced()
-	}
-	if err := checkAxes(s, arms); err != nil {
-		return nil, err
 	}
 	return arms, nil
 }

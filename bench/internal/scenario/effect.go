@@ -6,6 +6,8 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/raftmark/raftmark/internal/settings"
+	"github.com/raftmark/raftmark/raft/replica"
 	"github.com/raftmark/raftmark/server"
 )
 
@@ -24,12 +26,18 @@ func (s Scenario) Unused(key string) string {
 		return why
 	}
 	_, varied := s.Axes[key]
+	// The axis transport overwrites a stack, unless the stack also tunes the transport.
+	whole := len(own) == 1 || key == "stack" && !slices.ContainsFunc(arms, func(arm Arm) bool {
+		return arm.Scenario.Tuning != Tuning{} || arm.Scenario.RetransmitMin != 0
+	})
 	for _, other := range slices.Sorted(maps.Keys(s.Axes)) { // the order in which axes are applied
-		overwritten := s.keysOfAxis(other)
-		if other != key && (!varied || other > key) && slices.Contains(overwritten, own[0]) &&
-			(len(own) == 1 || own[0] == "transport") {
-			return fmt.Sprintf("the axis %s overwrites it; did you mean %s?", other, other)
+		if other == key || varied && other < key || !whole || !slices.Contains(s.keysOfAxis(other), own[0]) {
+			continue
 		}
+		if other == "election" {
+			return "the axis election overwrites it; set it there, as election=MIN..MAX/HEARTBEAT"
+		}
+		return fmt.Sprintf("the axis %s overwrites it", other)
 	}
 	return ""
 }
@@ -51,19 +59,19 @@ func ignoredByAll(arms []Arm) func(key string) string {
 	}
 }
 
-func noEffect(key string, value any, why string) error {
+func noEffect(key string, value any, why string) *FieldError {
 	return &FieldError{Field: key, Value: value, Bound: "left out, because it has no effect: " + why}
 }
 
 // checkKeys returns an error for each key that has no effect. A key at its default is valid, because the scenario that
 // a result stores lists all keys.
-func checkKeys(s Scenario, arms []Arm) (errs []error) {
+func checkKeys(s Scenario, arms []Arm) (errs []*FieldError) {
 	usual := Default()
 	if s.Course != nil {
 		course := DefaultCourse()
 		usual.Course = &course
 	}
-	values, defaults, ignored := valuesOf(s), valuesOf(usual), ignoredByAll(arms)
+	values, defaults, ignored := s.resolved(), usual.resolved(), ignoredByAll(arms)
 	for _, key := range slices.Sorted(maps.Keys(values)) {
 		// Set("payload") changes load.payload together with the key that takes effect.
 		mirrored := key == "load.payload" && (s.Closed != nil && s.Closed.Payload == s.Load.Payload ||
@@ -78,34 +86,35 @@ func checkKeys(s Scenario, arms []Arm) (errs []error) {
 	return errs
 }
 
-// checkAxes returns an error if two values of an axis run the same experiment in all combinations with the other axes.
-// The difference between such arms would be noise. The arms are in the order of expand.
-func checkAxes(s Scenario, arms []Arm) error {
-	settings := make([]map[string]any, len(arms))
+// checkAxis returns an error if an axis has no effect, or if two of its values run the same experiment in all
+// combinations with the other axes. The difference between such arms would be noise. It also returns the values
+// without these repetitions. The arms are in the order of expand.
+func checkAxis(s Scenario, arms []Arm, key string) (distinct []string, err error) {
+	values := s.Axes[key]
+	if why := s.Unused(key); why != "" {
+		return values[:1], noEffect("axes."+key, values, why)
+	}
+	stride := 1 // the distance between arms with consecutive values of the axis
+	for other, list := range s.Axes {
+		if other > key {
+			stride *= len(list)
+		}
+	}
+	experiments := make([][]map[string]any, len(values))
 	for i, arm := range arms {
-		settings[i] = arm.Scenario.effective()
+		at := i / stride % len(values)
+		experiments[at] = append(experiments[at], arm.Scenario.effective())
 	}
-	stride := len(arms) // the distance between arms with consecutive values of the axis
-	for _, key := range slices.Sorted(maps.Keys(s.Axes)) {
-		values := s.Axes[key]
-		stride /= len(values)
-		if why := s.Unused(key); why != "" {
-			return noEffect("axes."+key, values, why)
-		}
-		for a := range values {
-			for b := a + 1; b < len(values); b++ {
-				differ := false
-				for i := range arms {
-					differ = differ || i/stride%len(values) == a && !reflect.DeepEqual(settings[i], settings[i+(b-a)*stride])
-				}
-				if !differ {
-					return &FieldError{Field: "axes." + key, Value: values, Bound: fmt.Sprintf(
-						"a list of different settings, but %s and %s run the same experiment", values[a], values[b])}
-				}
-			}
+	for b, value := range values {
+		a := slices.IndexFunc(experiments[:b], func(e []map[string]any) bool { return reflect.DeepEqual(e, experiments[b]) })
+		if a < 0 {
+			distinct = append(distinct, value)
+		} else if err == nil {
+			err = &FieldError{Field: "axes." + key, Value: values, Bound: fmt.Sprintf(
+				"a list of different settings, but %s and %s run the same experiment", values[a], value)}
 		}
 	}
-	return nil
+	return distinct, err
 }
 
 // effective returns the values of an arm that have an effect, with one spelling for each default.
@@ -119,7 +128,46 @@ func (s Scenario) effective() map[string]any {
 	if s.Closed != nil {
 		s.Closed.Batch = max(s.Closed.Batch, 1)
 	}
-	values, ignored := valuesOf(s), s.ignored()
+	values, ignored := s.resolved(), s.ignored()
 	maps.DeleteFunc(values, func(key string, _ any) bool { return ignored(key) != "" })
 	return values
+}
+
+// resolved is valuesOf with the settings of a node as the node reads them: a Raft limit of 0 becomes its default, and
+// a key of the section node is left out if it has its default.
+func (s Scenario) resolved() map[string]any {
+	plain := s
+	plain.Raft, plain.Node = withRaftDefaults(s.Raft), nil
+	values := valuesOf(plain)
+	if len(s.Node) == 0 {
+		return values
+	}
+	given, usual := s.nodeValues(), plain.nodeValues()
+	for key, text := range s.Node {
+		if value, ok := given[key]; !ok { // a whole section
+			values["node."+key] = text
+		} else if !reflect.DeepEqual(value, usual[key]) {
+			values["node."+key] = value
+		}
+	}
+	return values
+}
+
+// nodeValues returns the configuration of a node with all defaults, by the keys of its file.
+func (s Scenario) nodeValues() map[string]any {
+	c, _ := s.processConfig() // Validate reports the error
+	c.Raft = withRaftDefaults(c.Raft)
+	values := map[string]any{}
+	addValues(values, "", reflect.ValueOf(c.WithDefaults()))
+	return values
+}
+
+func withRaftDefaults(limits server.RaftLimits) server.RaftLimits {
+	var o replica.Options
+	settings.Pass(&o.Core, limits)
+	settings.Pass(&o, limits)
+	o = o.WithDefaults()
+	settings.Pass(&limits, o)
+	settings.Pass(&limits, o.Core)
+	return limits
 }

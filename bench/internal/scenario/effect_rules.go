@@ -28,7 +28,10 @@ func (s Scenario) effectRules() []effectRule {
 	slowDisk := slices.ContainsFunc(s.Faults, func(p FaultPlan) bool {
 		return p.Kind == fault.LeaderDiskSlow || p.Kind == fault.Chaos
 	})
-	usual := Default()
+	usual, link := Default(), "link"
+	if s.Placement == PlacementNetns { // other placements refuse client_link
+		link += ">client_link"
+	}
 	return []effectRule{
 		{s.Exchange != nil, "the scenario measures transports alone, without Raft, disks or clients",
 			"load.payload>exchange.sizes load.rate>exchange.in_flight load.max_inflight>exchange.in_flight " +
@@ -69,17 +72,42 @@ func (s Scenario) effectRules() []effectRule {
 		{s.Load.KeyDist == string(loadgen.KeysSequential),
 			"load.key_dist is sequential, which gives each write a new key, unlike uniform and zipfian", "load.keys>key_dist"},
 		{s.Load.ReadShare == 1, "load.read_share is 1, so the clients write nothing", "load.payload"},
+		// A lease also changes elections, so it has an effect without reads.
+		{s.Load.ReadShare == 0 && s.Node["reads"] != server.ReadsLease, "load.read_share is 0, so the load has no reads",
+			"node.reads"},
 
-		{s.Log == server.StorageMem, "log mem has no disk", "sync>durability"},
+		{s.Log == server.StorageMem, "log mem has no disk", "sync>durability disk_stall_max"},
 		{s.Raft.SnapshotLogBytes == -1, "raft.snapshot_log_bytes is -1, which turns snapshots off",
 			"raft.snapshot_log_entries>snapshot_log_bytes"},
+		// A node still compacts a log that nears log_bytes_max. A scenario that relies on this sets that limit.
+		{s.Raft.SnapshotLogBytes == -1 && s.Node["log_bytes_max"] == "",
+			"raft.snapshot_log_bytes is -1, which turns snapshots off unless node.log_bytes_max forces one",
+			"raft.snapshot_keep_entries raft.snapshot_chunk_bytes raft.snapshot_inflight_bytes"},
+		{s.Nodes > 1 && s.linksCoverAllPairs(), "links overrides it for every pair of nodes", "link"},
 		{s.Link.Delay == 0, "link.delay is 0, so a packet has no other to overtake", "link.reorder"},
 		{s.Nodes == 1, "a cluster of one node sends no messages between nodes",
-			"link>client_link links transport congestion append_streams heartbeat_datagrams raft.message_entries_max " +
+			link + " links transport congestion append_streams heartbeat_datagrams raft.message_entries_max " +
 				"raft.inflight_messages_max raft.inflight_bytes_max raft.adaptive_window raft.adaptive_timeout " +
 				"raft.disconnect_hints raft.snapshot_chunk_bytes raft.snapshot_inflight_bytes"},
 	}
 }
+
+// linksCoverAllPairs reports whether links sets both directions between all nodes.
+func (s Scenario) linksCoverAllPairs() bool {
+	for from := 1; from <= s.Nodes; from++ {
+		for to := 1; to <= s.Nodes; to++ {
+			if from != to && !slices.ContainsFunc(s.Links, func(p PairLink) bool {
+				return p.From == from && (p.To == 0 || p.To == to) || !p.OneWay && p.From == to && (p.To == 0 || p.To == from)
+			}) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// suggestion separates the reason why a key is ignored from the key that was probably meant.
+const suggestion = "; did you mean "
 
 // ignored returns a function that says why an arm ignores a key of a file, and which key was probably meant. The
 // function returns "" for a key that has an effect.
@@ -94,7 +122,7 @@ func (s Scenario) ignored() func(key string) string {
 				switch section, meant, _ := strings.Cut(entry, ">"); {
 				case !within(key, section):
 				case meant != "":
-					return fmt.Sprintf("%s; did you mean %s?", rule.why, meant)
+					return rule.why + suggestion + meant + "?"
 				default:
 					return rule.why
 				}

@@ -88,6 +88,7 @@ func without(all, some string) string {
 
 func TestARefusalNamesTheKeyThatWasMeant(t *testing.T) {
 	const core = "placement: inproc\nclosed: {}\n"
+	const lab = "placement: netns\naxes: {link.delay: [1ms, 2ms]}\n"
 	for text, want := range map[string]string{
 		"axes: {batch: [1, 64]}":      "f:1: axes.batch is [1 64]: must be left out, because it has no effect: only a closed",
 		"axes: {batch: [64]}":         "did you mean message_entries_max?",
@@ -104,6 +105,25 @@ func TestARefusalNamesTheKeyThatWasMeant(t *testing.T) {
 		core + "axes: {batch: [0, 1]}":                                  "0 and 1 run the same experiment",
 		"axes: {stack: [tls, quic], transport: [tcp, tls]}":             "the axis transport overwrites it",
 		"placement: netns\nheartbeat: 20ms\nelection: {round_trips: 5}": "sets its own heartbeat",
+
+		"load: {read_share: 0}\naxes: {node.reads: [index, log]}":   "the load has no reads",
+		"load: {read_share: 0}\naxes: {node.reads: [index, lease]}": "",
+		"load: {read_share: 0}\nnode: {reads: index}":               "",
+		"axes: {inflight_bytes_max: [0, 8388608]}":                  "0 and 8388608 run the same experiment",
+		"axes: {snapshot_log_bytes: [0, 67108864]}":                 "0 and 67108864 run the same experiment",
+		"axes: {node.client.keys_max: [0, 512]}":                    "0 and 512 run the same experiment",
+		"axes: {node.client.keys_max: [0, 100]}":                    "",
+		"nodes: 1\nraft: {inflight_bytes_max: 8388608}":             "",
+		"log: mem\nmachine: mem\naxes: {disk_stall_max: [1s, 2s]}":  "log mem has no disk",
+
+		"raft: {snapshot_log_bytes: -1}\naxes: {snapshot_inflight_bytes: [4194304, 8388608]}": "turns snapshots off",
+
+		"raft: {snapshot_log_bytes: -1, snapshot_chunk_bytes: 65536}\nnode: {log_bytes_max: 512MiB}": "",
+
+		lab + "links: [{from: 1}, {from: 2, to: 3}]":                "for every pair of nodes",
+		lab + "links: [{from: 1}, {from: 2, to: 3, one_way: true}]": "",
+		lab + "nodes: 1": "did you mean client_link?",
+		"axes: {stack: [tls/cubic, tls/reno], transport: [tcp, tls]}": "",
 
 		// A key is valid if one arm uses it.
 		core + "axes: {system: [floor, raftmark], log: [pebble, segments]}": "",

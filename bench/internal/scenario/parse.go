@@ -34,32 +34,15 @@ func (e *Error) Unwrap() error { return e.Err }
 
 // Parse reads the scenario in text; file names it in errors. Unknown keys and keys without an effect are errors. What
 // is wrong with the values is returned all at once, each fault with its line.
-func Parse(file string, text []byte) (Scenario, error) { return parse(file, text, false) }
+func Parse(file string, text []byte) (Scenario, error) {
+	s, _, err := Source{Name: file, Text: text}.Load(nil)
+	return s, err
+}
 
-// ParseStored is Parse for a scenario that Marshal wrote. It accepts keys without an effect, which a program, a flag or
-// an earlier release may have set.
-func ParseStored(file string, text []byte) (Scenario, error) { return parse(file, text, true) }
-
-func parse(file string, text []byte, stored bool) (Scenario, error) {
-	text, err := textfile.Document(text, scenarioVersion)
-	if err != nil {
-		return Scenario{}, atLine(file, err)
-	}
-	s, err := decodeScenario(text)
-	if err != nil {
-		return Scenario{}, atLine(file, err)
-	}
-	if err := s.Validate(); err != nil {
-		return Scenario{}, locate(file, text, err)
-	}
-	arms, err := Arms(s)
-	if err == nil && !stored {
-		err = errors.Join(checkKeys(s, arms)...)
-	}
-	if err != nil {
-		return Scenario{}, locate(file, text, err)
-	}
-	return s, nil
+// ParseStored is Parse for a scenario that Marshal wrote; see [Source.Stored].
+func ParseStored(file string, text []byte) (Scenario, error) {
+	s, _, err := Source{Name: file, Text: text, Stored: true}.Load(nil)
+	return s, err
 }
 
 // scenarioVersion is the newest version of a scenario file that is known, see package fileversion.

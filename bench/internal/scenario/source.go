@@ -1,0 +1,105 @@
+package scenario
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/raftmark/raftmark/internal/textfile"
+)
+
+// Source is a scenario file.
+type Source struct {
+	Name string // for errors
+	Text []byte
+	// Stored says that Marshal wrote the file. It may have keys without an effect, which a program, a flag or an
+	// earlier release set.
+	Stored bool
+}
+
+// Load parses the file and applies override, which may be nil. A key or an axis of the file is an error if it has no
+// effect both before and after the override. If it loses its effect through the override, Load returns a note about
+// it, and reduces an axis to the values that still differ. [Arms] validates the changes that override made.
+func (src Source) Load(override func(*Scenario) error) (s Scenario, notes []string, err error) {
+	text, err := textfile.Document(src.Text, scenarioVersion)
+	if err != nil {
+		return Scenario{}, nil, atLine(src.Name, err)
+	}
+	file, err := decodeScenario(text)
+	if err != nil {
+		return Scenario{}, nil, atLine(src.Name, err)
+	}
+	if err := file.Validate(); err != nil {
+		return Scenario{}, nil, locate(src.Name, text, err)
+	}
+	arms, err := validArms(file)
+	if err != nil {
+		return Scenario{}, nil, locate(src.Name, text, err)
+	}
+	s = file.Clone()
+	if override != nil {
+		if err := override(&s); err != nil {
+			return Scenario{}, nil, err
+		}
+	}
+	if notes, err = s.reconcile(file, arms, src.Stored); err != nil {
+		return Scenario{}, nil, locate(src.Name, text, err)
+	}
+	return s, notes, nil
+}
+
+// reconcile checks the axes and the keys that s inherited from a file.
+func (s *Scenario) reconcile(file Scenario, fileArms []Arm, stored bool) (notes []string, err error) {
+	arms, invalid := validArms(*s)
+	if invalid != nil {
+		return nil, nil // Arms reports it
+	}
+	var errs []error
+	was, now, ignored := valuesOf(file), valuesOf(*s), ignoredByAll(arms)
+	inFile := checkKeys(file, fileArms)
+	for _, found := range checkKeys(*s, arms) {
+		key := found.Field
+		if i := slices.IndexFunc(inFile, func(e *FieldError) bool { return e.Field == key }); i >= 0 {
+			if !stored {
+				errs = append(errs, inFile[i])
+			}
+		} else if why := ignored(key); why != "" && reflect.DeepEqual(was[key], now[key]) {
+			notes = append(notes, fmt.Sprintf("%s has no effect: %s", key, withoutSuggestion(why)))
+		}
+	}
+	for _, key := range slices.Sorted(maps.Keys(file.Axes)) {
+		if !slices.Equal(s.Axes[key], file.Axes[key]) {
+			continue
+		}
+		distinct, after := checkAxis(*s, arms, key)
+		if after == nil {
+			continue
+		}
+		if _, before := checkAxis(file, fileArms, key); before != nil {
+			return nil, before
+		}
+		why := "its other values run the same experiments"
+		if unused := s.Unused(key); unused != "" {
+			why = withoutSuggestion(unused)
+		}
+		notes = append(notes, fmt.Sprintf("the axis %s is reduced to %s: %s", key, strings.Join(distinct, ","), why))
+		if s.Axes[key] = distinct; len(distinct) == 1 {
+			delete(s.Axes, key)
+			if err := s.Set(key, distinct[0]); err != nil {
+				return nil, err
+			}
+		}
+		if arms, err = validArms(*s); err != nil {
+			return nil, err
+		}
+	}
+	return notes, errors.Join(errs...)
+}
+
+func withoutSuggestion(why string) string {
+	why, _, _ = strings.Cut(why, suggestion)
+	return why
+}
