@@ -43,25 +43,30 @@ func Builtin() ([]Scenario, error) {
 // LoadScenario returns the scenario of a file, or the built-in one of that name. What ends in .yaml or .yml or has a
 // slash is a file.
 func LoadScenario(name string) (Scenario, error) {
+	s, _, err := LoadScenarioWith(name, nil)
+	return s, err
+}
+
+// LoadScenarioWith is LoadScenario for a caller that changes the scenario, as the flags of a command do. A key or an
+// axis of the scenario is an error only if it has no effect both before and after override. An axis that loses its
+// effect is reduced to its first value. The notes, which are for the user, name such axes and keys. [Arms] validates
+// the changes that override made.
+func LoadScenarioWith(name string, override func(*Scenario) error) (s Scenario, notes []string, err error) {
+	src := scenario.Source{Name: name}
 	if strings.Contains(name, "/") || strings.HasSuffix(name, ".yaml") || strings.HasSuffix(name, ".yml") {
-		text, err := textfile.Read(name)
-		if err != nil {
-			return Scenario{}, fmt.Errorf("read scenario: %w", err)
+		src.Text, err = textfile.Read(name)
+		src.Stored = inResult(name)
+	} else {
+		src.Text, err = scenarioFiles.ReadFile(path.Join(scenarioDir, name+".yaml"))
+		if errors.Is(err, fs.ErrNotExist) {
+			return Scenario{}, nil, fmt.Errorf("scenario %q: must be a file ending in .yaml, or one of %s", name,
+				strings.Join(builtinNames(), ", "))
 		}
-		if inResult(name) {
-			return scenario.ParseStored(name, text)
-		}
-		return scenario.Parse(name, text)
-	}
-	text, err := scenarioFiles.ReadFile(path.Join(scenarioDir, name+".yaml"))
-	if errors.Is(err, fs.ErrNotExist) {
-		return Scenario{}, fmt.Errorf("scenario %q: must be a file ending in .yaml, or one of %s", name,
-			strings.Join(builtinNames(), ", "))
 	}
 	if err != nil {
-		return Scenario{}, fmt.Errorf("read scenario: %w", err)
+		return Scenario{}, nil, fmt.Errorf("read scenario: %w", err)
 	}
-	return scenario.Parse(name, text)
+	return src.Load(override)
 }
 
 // inResult reports whether a file is the scenario of a result directory.

@@ -33,6 +33,7 @@ type benchFlags struct {
 	loadHost, ssh, kubectl                             string
 	service                                            serviceFlags
 	measured                                           *bench.Service // nil: nodes of its own
+	notes                                              []string       // about keys that the flags made ineffective
 }
 
 func newBenchCommand() *cobra.Command {
@@ -118,6 +119,9 @@ func (f *benchFlags) run(cmd *cobra.Command, args []string) error {
 		if here, err := inLab(); !here {
 			return err
 		}
+	}
+	for _, note := range f.notes { // after inLab, which runs the command again
+		fmt.Fprintf(cmd.OutOrStdout(), "note: %s\n", note)
 	}
 	if f.dryRun {
 		return f.dry(cmd, scenarios)
