@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"slices"
 	"strings"
 	"time"
 
@@ -14,18 +15,20 @@ import (
 
 // scenario loads a scenario and overrides it with the flags that were given.
 func (f *benchFlags) scenario(cmd *cobra.Command, name string) (bench.Scenario, error) {
-	s, err := bench.LoadScenario(name)
+	s, notes, err := bench.LoadScenarioWith(name, func(s *bench.Scenario) error {
+		if len(f.hosts) > 0 && s.Placement == bench.PlacementProcess {
+			s.Placement = bench.PlacementRemote
+		}
+		if f.measured != nil {
+			*s = bench.OnService(*s, len(f.measured.Targets))
+		}
+		return f.override(cmd, s)
+	})
 	if err != nil {
 		return s, err
 	}
-	if len(f.hosts) > 0 && s.Placement == bench.PlacementProcess {
-		s.Placement = bench.PlacementRemote
-	}
-	if f.measured != nil {
-		s = bench.OnService(s, len(f.measured.Targets))
-	}
-	if err := f.override(cmd, &s); err != nil {
-		return s, err
+	for _, note := range notes {
+		f.notes = append(f.notes, s.Name+": "+note)
 	}
 	if err := f.options(s).Validate(); err != nil {
 		return s, err
@@ -90,32 +93,59 @@ func (f *benchFlags) override(cmd *cobra.Command, s *bench.Scenario) error {
 			s.Stops.Trials = f.trials
 		}
 	}
-	for _, profile := range []bool{true, false} { // which replaces the link that others change, and so comes first
+	faults = append(faults, f.overrideAxes(s)...)
+	return errors.Join(append(f.unused(cmd, s, own), faults...)...)
+}
+
+// overrideAxes applies the -L flags. One flag can remove an axis, as stack removes transport. That is an error if
+// another flag asked for the axis, and a note if the axis belongs to the scenario.
+func (f *benchFlags) overrideAxes(s *bench.Scenario) (faults []error) {
+	varied, removedBy := map[string]string{}, map[string]string{} // flags, by the key of the axis
+	for _, profile := range []bool{true, false} {                 // a profile replaces the link that others change
 		for _, axis := range f.axes {
-			if strings.HasPrefix(axis, "link.profile=") != profile {
+			key, values, _ := strings.Cut(axis, "=")
+			if (key == "link.profile") != profile {
 				continue
 			}
+			before := maps.Clone(s.Axes)
 			if err := s.Axis(axis); err != nil {
 				faults = append(faults, fmt.Errorf("-L %s: %w", axis, err))
+			} else if strings.Contains(values, ",") {
+				varied[key] = axis
+			}
+			for other := range before {
+				if s.Axes[other] == nil && (other != key || varied[key] != "") {
+					removedBy[other] = axis
+				}
 			}
 		}
 	}
-	return errors.Join(append(f.unused(cmd, s, own), faults...)...)
+	for _, key := range slices.Sorted(maps.Keys(removedBy)) {
+		switch {
+		case s.Axes[key] != nil: // a later flag restored it
+		case varied[key] != "":
+			faults = append(faults, fmt.Errorf("-L %s: must be left out: the later -L %s replaces it", varied[key],
+				removedBy[key]))
+		default:
+			f.notes = append(f.notes, fmt.Sprintf("%s: -L %s replaces the axis %s", s.Name, removedBy[key], key))
+		}
+	}
+	return faults
 }
 
 // unused refuses flags that have no effect. It runs after all overrides, because one flag can enable another.
 // A single value for one of the scenario's own axes always has an effect: it removes the axis.
 func (f *benchFlags) unused(cmd *cobra.Command, s *bench.Scenario, own map[string][]string) (faults []error) {
+	removed := func(key string) bool { return own[key] != nil && s.Axes[key] == nil }
 	for _, flag := range []string{"rate", "payload", "schedule", "timeout", "max-inflight", "trials"} {
-		why := s.Unused(strings.ReplaceAll(flag, "-", "_"))
-		if cmd.Flags().Changed(flag) && why != "" {
+		key := strings.ReplaceAll(flag, "-", "_")
+		if why := s.Unused(key); cmd.Flags().Changed(flag) && why != "" && !removed(key) {
 			faults = append(faults, fmt.Errorf("--%s: must be left out: %s", flag, why))
 		}
 	}
 	for _, axis := range f.axes {
 		key, _, _ := strings.Cut(axis, "=")
-		removed := own[key] != nil && s.Axes[key] == nil
-		if why := s.Unused(key); why != "" && !removed {
+		if why := s.Unused(key); why != "" && !removed(key) {
 			faults = append(faults, fmt.Errorf("-L %s: must be left out: %s", axis, why))
 		}
 	}

@@ -2,6 +2,8 @@ package main
 
 import (
 	"bytes"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -21,7 +23,12 @@ func TestFlagsThatWouldBeIgnoredAreRefused(t *testing.T) {
 		{"bench saturation --rate 500/s", "--rate: must be left out: the scenario searches for the knee"},
 		{"bench quick -L batch=1,64", "-L batch=1,64: must be left out: only a closed loop proposes in batches"},
 		{"bench quick -L keys=10", "did you mean key_dist?"},
-		{"bench elections-real -L heartbeat=5ms", "the axis election overwrites it"},
+		{"bench elections-real -L heartbeat=5ms", "overwrites it; set it there, as election=MIN..MAX/HEARTBEAT"},
+		{"bench mixed -L nodes=1 -L link.delay=1ms", "sends no messages between nodes\n"},
+		{"bench quick -L transport=tcp,tls -L stack=quic", "-L transport=tcp,tls: must be left out: the later -L stack"},
+		{"bench failover -L transport=tcp,tls -L stack=quic", "the later -L stack=quic replaces it"},
+		{"bench quick -L log=pebble,segments -L durability=fsync,none", "-L log=pebble,segments: must be left out"},
+		{"bench saturation -L nodes=1 -L transport=tcp,quic", "-L transport=tcp,quic: must be left out"},
 		{"bench quick -L payload=1KiB,1024", "1KiB and 1024 run the same experiment"},
 		{"bench quick -q --progress json", "--progress json: must be left out: --quiet"},
 		{"bench mixed --threshold outage.p50<1s", "scenario mixed: threshold \"outage.p50<1s\": it was never measured"},
@@ -66,6 +73,44 @@ func TestOneFlagCanGiveAnotherAnEffect(t *testing.T) {
 		f := benchFlags{axes: axes}
 		if _, err := f.scenario(&cobra.Command{}, name); err != nil {
 			t.Errorf("%s with %v: %v", name, axes, err)
+		}
+	}
+}
+
+func TestAScenarioIsJudgedTogetherWithItsFlags(t *testing.T) {
+	const sequential = "load: {key_dist: sequential, keys: 500}"
+	const elections = "axes: {election: [1s..2s/10ms, 1s..2s/20ms, 2s..3s/10ms]}"
+	for _, c := range []struct {
+		scenario, flags string // a name, or the text of a file
+		code            exit.Code
+		says            []string
+	}{
+		{sequential, "-L key_dist=uniform,zipfian", exit.OK, []string{"of 2 arms"}},
+		{sequential, "-L nodes=3,5", exit.UsageError, []string{"s.yaml:1: load.keys is 500"}},
+		{"nodes: 1\ntransport: tls", "-L nodes=3,5", exit.OK, []string{"of 2 arms"}},
+		{"nodes: 1\naxes: {transport: [tcp, tls]}", "-L nodes=3", exit.OK, []string{"of 2 arms"}},
+		{"nodes: 1\naxes: {transport: [tcp, tls]}", "-L log=segments", exit.UsageError, []string{":2: axes.transport"}},
+		{elections, "-L heartbeat=30ms,40ms", exit.OK, []string{"of 4 arms", "reduced to 1s..2s/10ms,2s..3s/10ms"}},
+		{"saturation", "-L nodes=1", exit.OK, []string{"of 1 arms", "saturation: the axis transport is reduced to tcp"}},
+		{"saturation", "-L nodes=1,3", exit.OK, []string{"of 4 arms"}},
+		{"slow-links", "-L nodes=1", exit.OK, []string{"of 1 arms", "loss is reduced to 0", "link.delay has no effect"}},
+		{"payload", "-L read_share=1", exit.OK, []string{"of 1 arms", "the axis payload is reduced to 64B"}},
+		{"failover", "-L stack=quic", exit.OK, []string{"of 1 arms", "-L stack=quic replaces the axis transport"}},
+		{"quick", "-L durability=fsync,none -L log=pebble,segments", exit.OK, []string{"of 4 arms"}},
+	} {
+		name := c.scenario
+		if strings.Contains(name, ":") {
+			name = filepath.Join(t.TempDir(), "s.yaml")
+			if err := os.WriteFile(name, []byte(c.scenario), 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}
+		var out bytes.Buffer
+		got := run(t.Context(), append([]string{"bench", "--dry-run", name}, strings.Fields(c.flags)...), &out, &out)
+		for _, want := range c.says {
+			if got != int(c.code) || !strings.Contains(out.String(), want) {
+				t.Errorf("%q %s: exit code %d, %q; want %d and %q", c.scenario, c.flags, got, out.String(), c.code, want)
+			}
 		}
 	}
 }
