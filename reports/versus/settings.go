@@ -54,7 +54,7 @@ func (all *changes) compareSettings(p pair, r role) {
 	maps.Copy(keys, now)
 	for _, key := range slices.Sorted(maps.Keys(keys)) {
 		if roleOf(key) == r {
-			all.compare(key, cmp.Or(was[key], unset), cmp.Or(now[key], unset))
+			all.compare(key, cmp.Or(was[key], defaultOf(key), unset), cmp.Or(now[key], defaultOf(key), unset))
 		}
 	}
 }
@@ -62,7 +62,22 @@ func (all *changes) compareSettings(p pair, r role) {
 // unset stands for a key that is absent or zero. A stored scenario omits most zeros, so the two are the same.
 const unset = "(none)"
 
-// flatten adds the nonzero values of a configuration by their keys, joined with dots.
+// defaultOf returns the value of a key that a stored scenario omits, or "" if that value is zero.
+func defaultOf(key string) string {
+	switch key {
+	case "node.reads":
+		return "index"
+	case "load.spacing":
+		return "poisson"
+	case "system":
+		return "raftmark"
+	case "closed.batch", "append_streams", "link.burst", "client_link.burst", "burst": // the last one is in links
+		return "1"
+	}
+	return ""
+}
+
+// flatten adds the values of a configuration by their keys, joined with dots. It omits zeros and defaults.
 func flatten(into map[string]string, prefix string, config map[string]any) {
 	for name, value := range config {
 		if inner, ok := value.(map[string]any); ok {
@@ -70,10 +85,7 @@ func flatten(into map[string]string, prefix string, config map[string]any) {
 			continue
 		}
 		key, text := prefix+name, valueText(value)
-		if key == "closed.batch" && text == "1" { // the default
-			continue
-		}
-		if !slices.Contains([]string{"0", "0s", "0B", "0B/s", "false", "[]"}, text) {
+		if !slices.Contains([]string{"0", "0s", "0B", "0B/s", "false", "[]", defaultOf(key)}, text) {
 			into[key] = text
 		}
 	}
@@ -93,8 +105,10 @@ func valueText(value any) string {
 		}
 		return "[" + strings.Join(parts, ", ") + "]"
 	case map[string]any:
-		for _, key := range slices.Sorted(maps.Keys(value)) {
-			parts = append(parts, key+": "+valueText(value[key]))
+		set := map[string]string{}
+		flatten(set, "", value)
+		for _, key := range slices.Sorted(maps.Keys(set)) {
+			parts = append(parts, key+": "+set[key])
 		}
 		return "{" + strings.Join(parts, ", ") + "}"
 	}
