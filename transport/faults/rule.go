@@ -93,7 +93,7 @@ type Rule struct {
 	Jitter Duration `json:"jitter,omitzero" yaml:"jitter,omitempty"`
 	// Probability is that of a packet to be lost, above 0 and at most 1, with Action Drop only, and required there; below
 	// 1 at connection level.
-	Probability float64 `json:"probability,omitempty" yaml:"probability,omitempty"`
+	Probability float64 `json:"probability,omitempty" yaml:"probability,omitempty" unit:"share"`
 	// Retransmit is how long a lost packet that nothing follows holds its connection up, with Action Drop at connection
 	// level only. Default 200ms, the least of Linux.
 	Retransmit Duration `json:"retransmit,omitzero" yaml:"retransmit,omitempty"`
