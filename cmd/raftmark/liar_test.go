@@ -120,7 +120,7 @@ func lieTo(client net.Conn, to, lie string, count *atomic.Int64) {
 // lyingScenario is a second of load: writes to keys of their own, or reads and writes of a few.
 const lyingScenario = `name: lie
 nodes: 3
-load: {rate: 400/s, keys: 20, key_dist: %s, read_share: %v}
+load: {rate: 400/s, key_dist: %s, read_share: %v}
 warmup: 200ms
 steady: 1s
 runs: 1
@@ -139,9 +139,9 @@ func TestBenchOfALiarIsUnsafe(t *testing.T) {
 		want      []exit.Code // exit.Invalid: the figures of a busy machine
 		says      string
 	}{
-		{honest, "uniform", .5, []exit.Code{exit.OK, exit.Invalid}, "linearizable: ok"},
+		{honest, "uniform, keys: 20", .5, []exit.Code{exit.OK, exit.Invalid}, "linearizable: ok"},
 		{lieForgets, "sequential", 0, []exit.Code{exit.Unsafe}, "lost writes: violation"},
-		{lieReadsPast, "uniform", .5, []exit.Code{exit.Unsafe}, "linearizable: violation"},
+		{lieReadsPast, "uniform, keys: 20", .5, []exit.Code{exit.Unsafe}, "linearizable: violation"},
 	} {
 		t.Run(c.lie, func(t *testing.T) {
 			t.Parallel() // most of the time of each is calibration
