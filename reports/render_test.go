@@ -215,8 +215,7 @@ func TestFewTrialsGiveNoQuantiles(t *testing.T) {
 		!strings.Contains(rendered.Headline, "too few (3 of 72)") {
 		t.Errorf("got\n%s", rendered.Headline)
 	}
-	if text := strings.Join(rendered.Verdict, "\n"); !strings.Contains(text, "no difference of the outages could be "+
-		"shown") {
+	if text := strings.Join(rendered.Verdict, "\n"); !strings.Contains(text, "the comparison of outages is inconclusive") {
 		t.Errorf("got\n%s", text)
 	}
 }

@@ -142,7 +142,7 @@ func (c *Comparison) Sentences() []string {
 			lines = append(lines, fmt.Sprintf("%s, %s: %s, %s instead of %s; that is %.3g to %.3g times as much "+
 				"(n = %d and %d).",
 				show.Arm(c.rowName(r)), r.Metric, r.Verdict, table.Time(r.unit.us(middle(r.NewValues))).Text,
-				table.Time(r.unit.us(middle(r.BaseValues))).Text, r.Low, r.High, len(r.BaseValues), len(r.NewValues)))
+				table.Time(r.unit.us(middle(r.BaseValues))).Text, r.Low, r.High, len(r.NewValues), len(r.BaseValues)))
 		case CannotResolve:
 			if math.IsNaN(r.Low) {
 				few++
@@ -158,8 +158,8 @@ func (c *Comparison) Sentences() []string {
 			"again.", few, len(c.Rows)))
 	}
 	if open > 0 {
-		line := fmt.Sprintf("%d of %d values show no difference, which does not mean that there is none.", open,
-			len(c.Rows))
+		line := fmt.Sprintf("%d of %d values are inconclusive: no significant difference was detected, but one may exist.",
+			open, len(c.Rows))
 		if needed > 0 {
 			line += fmt.Sprintf(" To see one of 5 %% in each takes about %d runs or trials a side.", needed)
 		}

@@ -10,8 +10,8 @@ import (
 	"github.com/raftmark/raftmark/reports/label"
 )
 
-// title says what was compared and what came out: "With QUIC requests take 1.3 times as long; outages show no
-// difference".
+// title says what was compared and what came out: "With QUIC requests take 1.3 times as long; no significant
+// difference detected in outages".
 func (c *Comparison) title() string {
 	if len(c.News) > 1 {
 		return c.titleOfMany()
@@ -27,10 +27,10 @@ func (c *Comparison) title() string {
 	}
 	with, instead := c.with(who)
 	if len(found) == 0 && instead != "" {
-		return show.Titled(instead) + " makes no difference that shows"
+		return show.Titled(instead) + ": no significant difference detected"
 	}
 	if len(quiet) > 0 {
-		found = append(found, show.Listed(quiet)+" show no difference")
+		found = append(found, "no significant difference detected in "+show.Listed(quiet))
 	}
 	return with + strings.Join(found, "; ")
 }
@@ -52,7 +52,7 @@ func (c *Comparison) titleOfMany() string {
 	}
 	base := c.contender(c.Base)
 	if len(all) == 0 {
-		return fmt.Sprintf("None of %d shows a difference from %s", len(c.News), base)
+		return fmt.Sprintf("No significant difference detected between %s and %d others", base, len(c.News))
 	}
 	first := all[0]
 	if len(parts) > 2 {

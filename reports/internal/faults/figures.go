@@ -104,7 +104,7 @@ func (s *Trials) gapsFigure() page.Block {
 		Caption: fmt.Sprintf("Every trial of all %d kinds of faults, and of those in which nothing was broken: the longest "+
 			"time without an acknowledgement, as the clients saw it. Kinds are sorted by the median of all their trials; how "+
 			"many these are is in brackets.", len(s.Kinds)),
-		How: how + "Where the dots of two colours mix, they are alike.",
+		How: how + "Where the dots of two colours mix, the comparison is inconclusive.",
 		Not: "How slow answers were that did come: see the section of each fault. Nor the course of an outage.",
 	}
 }

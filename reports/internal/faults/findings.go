@@ -70,13 +70,40 @@ func (s *Trials) outageFinding(kind string) string {
 	return fmt.Sprintf("After %s the median outage was %s; %s trials each.", kind, s.Tell(all), s.trialsCount(kind))
 }
 
+// caveats returns the conditions that limit a comparison of outages, as sentences that each begin with a space.
+func (s *Trials) caveats(kind string) string {
+	text := ""
+	if kind == result.KindLeaderStop {
+		text = " The leader was stopped in-process, which is not a crash."
+	}
+	i := slices.IndexFunc(s.Arms, study.Hints)
+	if i < 0 {
+		return text
+	}
+	hinted := s.Arms[i]
+	text += " " + hintsMean
+	if slices.ContainsFunc(s.Arms, func(a *study.Arm) bool {
+		return a.System() != hinted.System() && len(a.Trials[kind]) > 0
+	}) {
+		text += " The other libraries have no such setting."
+		if s.Default(hinted) == nil {
+			text += " This result does not measure raftmark without hints."
+		}
+	}
+	return text
+}
+
 // Verdict is what all faults together did: the range, the first kind by itself, and what arms differ in.
 func (s *Trials) Verdict() []string {
 	kinds := s.outageKinds()
 	if len(kinds) == 0 {
 		return nil
 	}
-	lines := append(s.noFailoverFindings(kinds...), s.outageFinding(kinds[0]))
+	finding := s.outageFinding(kinds[0])
+	if finding != "" { // one line, so that the outages are never quoted without their conditions
+		finding += s.caveats(kinds[0])
+	}
+	lines := append(s.noFailoverFindings(kinds...), finding)
 	if len(kinds) > 1 {
 		var all []study.Told
 		with := 0
@@ -112,7 +139,7 @@ type contest struct {
 	few         bool // trials, to resolve anything
 	longer      bool // than the first arm's, where resolved
 	resolved    bool
-	intervals   string
+	intervals   string // of the medians: the shorter one first if resolved, else the first arm's
 	shortMedian string // the shorter median and the longer one
 	longMedian  string
 }
@@ -151,7 +178,11 @@ func (s *Trials) contests(kind string) []contest {
 			c.shortMedian, c.longMedian = show.Milliseconds(short), show.Milliseconds(long)
 		}
 		if enough {
-			c.intervals = show.MsInterval(x, .5).Text + " and " + show.MsInterval(y, .5).Text
+			left, right := x, y
+			if c.resolved && !c.longer {
+				left, right = y, x
+			}
+			c.intervals = show.MsInterval(left, .5).Text + " and " + show.MsInterval(right, .5).Text
 		}
 		all = append(all, c)
 	}
@@ -216,14 +247,15 @@ func contestSummary(all []contest, pair bool, longer, shorter, open []string) st
 	}
 	switch {
 	case text == "" && pair:
-		return fmt.Sprintf("%s and %s: no difference of the outages could be shown after any of %d kinds of faults.", first,
-			all[0].arm.Label, len(all))
+		return fmt.Sprintf("%s and %s: no significant difference in outage was detected after any of %d kinds of faults.",
+			first, all[0].arm.Label, len(all))
 	case text == "":
-		return fmt.Sprintf("Against %s no difference of the outages could be shown with any of %d %s.", first, len(all), what)
+		return fmt.Sprintf("Against %s no significant difference in outage was detected with any of %d %s.", first,
+			len(all), what)
 	case len(open) == 0:
 		return head + text + "."
 	default:
-		return head + text + "; no difference could be shown " + join + show.Named(open, what) + "."
+		return head + text + "; no significant difference was detected " + join + show.Named(open, what) + "."
 	}
 }
 
@@ -231,11 +263,11 @@ func contestSummary(all []contest, pair bool, longer, shorter, open []string) st
 func (c contest) text() string {
 	switch {
 	case c.few:
-		return fmt.Sprintf("%s and %s: no difference of the outages could be shown, for which each needs %d trials.",
+		return fmt.Sprintf("%s and %s: the comparison of outages is inconclusive, because each needs %d trials.",
 			c.first.Label, c.arm.Label, stat.MinSample(.5))
 	case !c.resolved:
-		return fmt.Sprintf("%s and %s: no difference of the outages could be shown (95 %% intervals of the medians: %s).",
-			c.first.Label, c.arm.Label, c.intervals)
+		return fmt.Sprintf("%s and %s: no significant difference in outage was detected (95 %% intervals of the "+
+			"medians: %s).", c.first.Label, c.arm.Label, c.intervals)
 	}
 	short, long := c.first.Label, c.arm.Label
 	if !c.longer {

@@ -110,7 +110,7 @@ func (s *Trials) whySentence(kind string) string {
 	}
 }
 
-// differenceSentence says what the arms differ in, unless the title does, or that the trials show no difference.
+// differenceSentence says what the arms differ in, unless the title does, or that no difference was detected.
 func (s *Trials) differenceSentence(kind string) string {
 	all := s.waits(kind)
 	if len(all) < 2 {
@@ -130,10 +130,10 @@ func (s *Trials) differenceSentence(kind string) string {
 				names = append(names, show.Arm(a.Label))
 			}
 		}
-		return fmt.Sprintf("%s makes no difference that %s %s each could show.", strings.Join(names, " or "),
-			s.trialsCount(kind), many)
+		return fmt.Sprintf("No significant difference was detected between %s in %s %s each.",
+			strings.Join(names, " and "), s.trialsCount(kind), many)
 	default:
-		return fmt.Sprintf("Between the %d settings the %s show no difference.", len(all), many)
+		return fmt.Sprintf("No significant difference was detected between the %d settings.", len(all))
 	}
 }
 

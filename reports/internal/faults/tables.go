@@ -160,7 +160,7 @@ func (s *Trials) kindsTable() *table.Table {
 	}
 	t.Columns = append(t.Columns, table.Column{Name: "longest of all"}, table.Column{Name: "not ok"})
 	if several {
-		t.Caption += " ~: no difference could be shown."
+		t.Caption += " ~: no significant difference was detected."
 		t.Columns = append(t.Columns, table.Column{Name: "difference", Text: true})
 	}
 	for _, kind := range s.Kinds {

@@ -187,7 +187,6 @@ func (s *Trials) StopsSentence() string {
 	kind := s.Kinds[0]
 	var own []string
 	var others []float64
-	hints := false
 	first := s.baseline()
 	for _, a := range s.Arms {
 		waits := a.Outages(kind)
@@ -196,7 +195,7 @@ func (s *Trials) StopsSentence() string {
 		}
 		middle := waits.OrderStatistic(.5)
 		if a == first || study.Hints(a) {
-			own, hints = append(own, show.Arm(a.Label)+" answers after "+frame.TwoDigits(1e3*middle)), hints || study.Hints(a)
+			own = append(own, show.Arm(a.Label)+" answers after "+frame.TwoDigits(1e3*middle))
 		} else {
 			others = append(others, middle)
 		}
@@ -210,11 +209,7 @@ func (s *Trials) StopsSentence() string {
 	} else if len(sample) == 1 {
 		text += ", the other after " + frame.TwoDigits(1e3*sample[0])
 	}
-	text += "."
-	if hints {
-		text += " " + hintsMean
-	}
-	return text
+	return text + "." + s.caveats(kind)
 }
 
 // StopsFigure shows each wait; nil of several kinds of faults, or none.
@@ -230,9 +225,7 @@ func (s *Trials) StopsFigure() page.Block {
 	if len(middles) > 1 {
 		f.Finding = "When a leader stops, clients wait " + s.Tell(middles)
 	}
-	if slices.ContainsFunc(s.Arms, study.Hints) {
-		f.How += " " + hintsMean + " The others lack it."
-	}
+	f.Caption += s.caveats(s.Kinds[0])
 	return f
 }
 

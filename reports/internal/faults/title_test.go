@@ -90,9 +90,9 @@ func TestOpeningSentences(t *testing.T) {
 	for _, c := range []struct{ got, want string }{
 		{s.waitsFinding(kill), "Every kill cost clients between 156 ms and 2.10 s"},
 		{s.waitsFinding(slow), "Around no slow follower did clients wait longer than 9.00 ms"},
-		{s.differenceSentence(kill), "TCP or QUIC makes no difference that 2 to 3 kills each could show."},
+		{s.differenceSentence(kill), "No significant difference was detected between TCP and QUIC in 2 to 3 kills each."},
 		{s.differenceSentence(slow), ""},
-		{alike.differenceSentence(kill), "Between the 3 settings the kills show no difference."},
+		{alike.differenceSentence(kill), "No significant difference was detected between the 3 settings."},
 		{apart.differenceSentence(kill), ""}, // the title says it
 		{near.differenceSentence(kill), "With TCP clients wait longer than with QUIC: 240 ms, not 160 ms."},
 		{apart.whySentence(kill), "Nearly all of it (90 %) is the election timeout, a setting."},

@@ -110,7 +110,7 @@ func Figure(s *study.Study, quantities []Quantity) (page.Figure, bool) {
 			"shade, and a panel's shades span a factor of two or, when its cells differ by more, what they differ by.",
 			len(g.places)),
 		How: "Look along a row and along a column: where the shade stays, the setting does not matter. Two cells differ " +
-			"only when their ranges part; cells of nearly the same shade with ranges that overlap are the same.",
+			"only when their ranges part; if their ranges overlap, the comparison is inconclusive.",
 		Not: "Settings between those that were measured, and what the best pair is under another load: a setting that " +
 			"costs nothing here may bind where messages travel longer.",
 	}, true

@@ -17,7 +17,7 @@ const significance = .05
 const (
 	verdictBetter  = "better"
 	verdictWorse   = "worse"
-	cannotResolve  = "no difference shown"
+	cannotResolve  = "inconclusive"
 	comparedRunMin = 4 // 2 of 70 orders of 4 and 4 runs are as far apart as can be: fewer resolve nothing
 )
 
@@ -120,6 +120,6 @@ func Comparison(s *study.Study) page.Section {
 	}
 	section.Blocks = []page.Block{page.Table{Table: t}, page.Paragraph("The runs of the settings were interleaved. A " +
 		"difference that is resolved is one between these runs on this machine; how much two runs of identical code " +
-		"differ here was not measured. Cannot resolve does not mean that there is no difference.")}
+		"differ here was not measured. Inconclusive does not mean that there is no difference.")}
 	return section
 }

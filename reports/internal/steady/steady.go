@@ -81,7 +81,7 @@ func Contests(s *study.Study) []string {
 		return []string{fmt.Sprintf("%s against %s without faults: %s.", all[0].arm, first, strings.Join(parts, ", "))}
 	}
 	return []string{fmt.Sprintf("Against %s without faults, of %d comparisons of response times %d are better and %d "+
-		"worse; %d cannot be resolved.", first, len(all), counts[verdictBetter], counts[verdictWorse], counts[cannotResolve])}
+		"worse; %d inconclusive.", first, len(all), counts[verdictBetter], counts[verdictWorse], counts[cannotResolve])}
 }
 
 // Section is the phase without faults; more are figures that stand elsewhere when there is room for them.

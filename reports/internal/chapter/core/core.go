@@ -235,7 +235,7 @@ func floorWords(s *study.Study) string {
 // verdict says what the arms reached in a closed loop, the floor apart, and how long a command took there.
 func verdict(s *study.Study) []string {
 	var rates, times []study.Told
-	floor, proposers := "", map[int]bool{}
+	floor, loads := "", map[point]bool{}
 	for _, a := range s.Arms {
 		best := result.ClosedPoint{}
 		for _, p := range a.Closed {
@@ -250,15 +250,16 @@ func verdict(s *study.Study) []string {
 		default:
 			rates = append(rates, study.Told{Who: a.Label, Value: best.PerS, Text: show.Rate(best.PerS)})
 			times = append(times, study.Told{Who: a.Label, Value: best.P50Us, Text: table.Duration(best.P50Us)})
-			proposers[best.Proposers] = true
+			loads[point{best.Proposers, best.PayloadBytes}] = true
 		}
 	}
 	if len(rates) == 0 {
 		return nil
 	}
-	with := "with their best numbers of clients"
-	if len(proposers) == 1 {
-		with = "with " + table.Count(int64(slices.Sorted(maps.Keys(proposers))[0])) + " clients"
+	with := "with the best payload and number of clients of each"
+	if len(loads) == 1 {
+		at := slices.Collect(maps.Keys(loads))[0]
+		with = "with " + clientsText(at.proposers) + " and " + show.Size(at.payload) + " writes"
 	}
 	return []string{
 		fmt.Sprintf("In a closed loop %s the throughput was %s%s.", with, s.Tell(rates), floor),

@@ -23,7 +23,7 @@ func TestClosedGolden(t *testing.T) {
 	reporttest.Golden(t, *update, "closed.golden.md", text)
 	reporttest.Golden(t, *update, "closed-throughput.golden.svg",
 		reporttest.Read(t, dir, "report", "figures", "closed-throughput.svg"))
-	for _, never := range []string{"beats the floor", "To be distrusted"} {
+	for _, never := range []string{"beats the floor", "Flagged as implausible"} {
 		if strings.Contains(text, never) {
 			t.Errorf("the report says %q of systems that are slower than the floor", never)
 		}
@@ -60,6 +60,41 @@ func TestHintsAreSaidBesideOtherLibraries(t *testing.T) {
 	}
 }
 
+// The index quotes a title and the lines of a verdict without the report, so each carries its own conditions.
+func TestClaimsCarryTheirConditions(t *testing.T) {
+	const (
+		inProcess = "stopped in-process, which is not a crash"
+		offered   = "off by default. The other libraries have no such setting."
+		unpaired  = "does not measure raftmark without hints"
+	)
+	for _, test := range []struct {
+		options resulttest.ClosedOptions
+		said    map[string]bool
+	}{
+		{resulttest.ClosedOptions{}, map[string]bool{inProcess: true, offered: false, unpaired: false}},
+		{resulttest.ClosedOptions{Hints: true, Near: true}, map[string]bool{inProcess: true, offered: true, unpaired: true}},
+		{resulttest.ClosedOptions{Hints: true, Default: true}, map[string]bool{offered: true, unpaired: false}},
+	} {
+		rendered := reporttest.Render(t, write(t, test.options))
+		d := rendered.Document
+		for phrase, want := range test.said {
+			for _, text := range []string{d.Lead, rendered.Verdict[0]} {
+				if strings.Contains(text, phrase) != want {
+					t.Errorf("%+v: contains %q: want %v in %q", test.options, phrase, want, text)
+				}
+			}
+		}
+		if !strings.Contains(d.Title, "(128 B, 1024 clients; over all ") {
+			t.Errorf("%+v: the title %q lacks its load or the range", test.options, d.Title)
+		}
+		for _, text := range []string{d.Title, d.Lead} {
+			if strings.Contains(text, "as implausible") != test.options.Near {
+				t.Errorf("%+v: want a warning only near the baseline, got %q", test.options, text)
+			}
+		}
+	}
+}
+
 // What a tail may be is said beside it, and a cliff is called one; what the nodes did meanwhile stands below.
 func TestACliffIsSaid(t *testing.T) {
 	calm := reporttest.Read(t, reporttest.Render(t, write(t, resulttest.ClosedOptions{})).Markdown)
@@ -84,11 +119,11 @@ func TestAFloorThatIsNoneIsSaid(t *testing.T) {
 		want, never string
 	}{
 		{"beaten", resulttest.ClosedOptions{Beaten: true}, "it is beaten by raftmark with 1024 clients of 128 B; " +
-			"raftmark with 1024 clients of 1 KiB.", "To be distrusted"},
+			"raftmark with 1024 clients of 1 KiB.", "Flagged as implausible"},
 		{"near", resulttest.ClosedOptions{Near: true}, "above 0.95 of the floor's rate: raftmark with 1024 clients of " +
 			"128 B", "beaten by"},
 		{"beaten in its only run", resulttest.ClosedOptions{Beaten: true, Runs: 1}, "it is beaten by raftmark with 1024",
-			"To be distrusted"},
+			"Flagged as implausible"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			text := reporttest.Read(t, reporttest.Render(t, write(t, test.options)).Markdown)

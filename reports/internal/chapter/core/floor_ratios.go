@@ -180,8 +180,8 @@ func floorVerdict(s *study.Study) []string {
 	case len(beaten) > 0:
 		return []string{"The floor is none where it was beaten, by " + show.Named(beaten, "of the points below") + "."}
 	case len(near) > 0:
-		return []string{"To be distrusted, because it is too near to the floor: " + show.Named(near,
-			"of the points below") + "."}
+		return []string{fmt.Sprintf("Flagged as implausible, above %.2f of the rate of the baseline (a log without "+
+			"Raft): %s.", floorDistrust, show.Named(near, "of the measured points"))}
 	}
 	return nil
 }
@@ -195,8 +195,8 @@ func floorFindings(s *study.Study) []string {
 			"beaten by "+strings.Join(beaten, "; ")+".")
 	}
 	if len(near) > 0 {
-		findings = append(findings, fmt.Sprintf("To be distrusted, above %.2f of the floor's rate: %s. Either the floor is "+
-			"slower than it could be there, or something else bounds both.", floorDistrust, strings.Join(near, "; ")))
+		findings = append(findings, fmt.Sprintf("Flagged as implausible, above %.2f of the floor's rate: %s. Either the "+
+			"floor is slower than it could be there, or something else bounds both.", floorDistrust, strings.Join(near, "; ")))
 	}
 	return findings
 }

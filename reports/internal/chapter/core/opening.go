@@ -81,7 +81,7 @@ func opening(s *study.Study, f *faults.Trials) frame.Opening {
 	if len(all) == 0 {
 		return frame.Opening{}
 	}
-	o := frame.Opening{Title: title(all, floor), Safe: true}
+	o := frame.Opening{Title: title(all, floor) + conditions(s, all, at), Safe: true}
 	o.Lead = append(o.Lead, noBound(all, floor))
 	for _, payload := range payloads[1:] {
 		o.Lead = append(o.Lead, otherSize(s, payload))
@@ -102,6 +102,7 @@ func opening(s *study.Study, f *faults.Trials) frame.Opening {
 		}
 		o.Lead = []string{fmt.Sprintf(clientsText(at.proposers)+" "+each, what)}
 	}
+	o.Lead = append(o.Lead, floorVerdict(s)...)
 	o.Numbers = []page.Number{{Name: "Half of the writes take at most", Value: frame.Values(times)}}
 	if floor != nil {
 		o.Numbers = append(o.Numbers, page.Number{
@@ -139,7 +140,7 @@ func title(all []reached, floor *reached) string {
 	case !first.apart(last) && len(all) == 2:
 		return fmt.Sprintf("%s or %s: both commit %s writes a second", first.name, last.name, first.with(last))
 	case !first.apart(last):
-		return fmt.Sprintf("None of %d is ahead: they commit %s writes a second", len(all), first.with(last))
+		return fmt.Sprintf("Inconclusive: all %d commit %s writes a second", len(all), first.with(last))
 	case !ofSystems(all) && len(all) > show.ToldMax:
 		return fmt.Sprintf("Settings decide: from %s to %s", frame.About(last.of.PerS), rate)
 	case !first.apart(all[1]):
@@ -149,6 +150,38 @@ func title(all []reached, floor *reached) string {
 	default:
 		return fmt.Sprintf("%s commits %s, %s %s", first.name, rate, all[1].name, frame.About(all[1].of.PerS))
 	}
+}
+
+// conditions qualifies a title, which is also quoted without its report: the load that its rates belong to, the range
+// over all loads if systems are compared, and the number of implausible points.
+func conditions(s *study.Study, all []reached, at point) string {
+	parts := []string{show.Size(at.payload) + ", " + clientsText(at.proposers)}
+	if ratios := leadRatios(s, all[0].arm); ofSystems(all) && len(ratios) > 1 {
+		parts = append(parts, fmt.Sprintf("over all %d loads, %s reaches %s to %s the best other rate", len(ratios),
+			all[0].name, strings.TrimSuffix(factor(ratios[0]), " times"), factor(ratios[len(ratios)-1])))
+	}
+	beaten, near := floorDoubts(s)
+	if n := len(beaten) + len(near); n == 1 {
+		parts = append(parts, "1 point flagged as implausible")
+	} else if n > 1 {
+		parts = append(parts, fmt.Sprintf("%d points flagged as implausible", n))
+	}
+	return " (" + strings.Join(parts, "; ") + ")"
+}
+
+// leadRatios returns, for each point, the rate of an arm divided by that of the fastest other arm.
+func leadRatios(s *study.Study, arm *study.Arm) stat.Sample {
+	var ratios []float64
+	_, points := pointsOf(s)
+	for _, at := range points {
+		all, _ := standings(s, at)
+		own := slices.IndexFunc(all, func(r reached) bool { return r.arm == arm })
+		other := slices.IndexFunc(all, func(r reached) bool { return r.arm != arm })
+		if own >= 0 && other >= 0 {
+			ratios = append(ratios, all[own].of.PerS/all[other].of.PerS)
+		}
+	}
+	return stat.Sorted(ratios)
 }
 
 // alikeFactor is down to which part of a rate another one is about the same.
@@ -172,20 +205,21 @@ func noBound(all []reached, floor *reached) string {
 
 // otherSize is the finding with writes of another size.
 func otherSize(s *study.Study, payload int) string {
-	all, _ := standings(s, busiest(s, payload))
+	at := busiest(s, payload)
+	all, _ := standings(s, at)
 	if len(all) == 0 {
 		return ""
 	}
-	size, most := show.Size(payload), frame.About(all[0].of.PerS)
+	size, most := show.Size(payload)+" and "+clientsText(at.proposers), frame.About(all[0].of.PerS)
 	switch {
 	case len(all) == 1:
-		return fmt.Sprintf("With writes of %s it is %s.", size, most)
+		return fmt.Sprintf("With writes of %s, it is %s.", size, most)
 	case all[0].apart(all[1]):
-		return fmt.Sprintf("With writes of %s %s leads with %s before %s with %s.", size, all[0].name, most, all[1].name,
+		return fmt.Sprintf("With writes of %s, %s leads with %s before %s with %s.", size, all[0].name, most, all[1].name,
 			frame.About(all[1].of.PerS))
 	default:
-		return fmt.Sprintf("With writes of %s, %s and %s show no difference: %s.", size, all[0].name, all[1].name,
-			all[0].with(all[1]))
+		return fmt.Sprintf("With writes of %s, no significant difference was detected between %s (%s) and %s (%s).", size,
+			all[0].name, show.Rate(all[0].of.PerS), all[1].name, show.Rate(all[1].of.PerS))
 	}
 }
 
@@ -224,10 +258,11 @@ func ratesFigure(s *study.Study, payloads []int) page.Block {
 
 // ratesFinding compares the two fastest, or the only one with the floor.
 func ratesFinding(all []reached, floor *reached, at point) string {
-	clients := clientsText(at.proposers)
+	clients := clientsText(at.proposers) + " and " + show.Size(at.payload) + " writes,"
 	switch {
 	case len(all) > 1 && !all[0].apart(all[1]):
-		return fmt.Sprintf("With %s, %s and %s show no difference", clients, all[0].name, all[1].name)
+		return fmt.Sprintf("With %s no significant difference was detected between %s and %s", clients, all[0].name,
+			all[1].name)
 	case len(all) > 1:
 		return fmt.Sprintf("With %s %s writes %s as much as %s", clients, all[0].name, factor(all[0].of.PerS/all[1].of.PerS),
 			all[1].name)

@@ -31,6 +31,25 @@ func TestRatesWithoutAFloor(t *testing.T) {
 	}
 }
 
+// The range includes the loads at which the arm in the title loses, each against the fastest other arm there.
+func TestTitleRangeIncludesLosses(t *testing.T) {
+	var s study.Study
+	for system, rates := range map[string][2]float64{"raftmark": {500, 4000}, "a": {1000, 900}, "b": {600, 2000}} {
+		s.Arms = append(s.Arms, &study.Arm{Label: system, Arm: result.Arm{
+			Config: map[string]any{"system": system},
+			Closed: []result.ClosedPoint{
+				{Proposers: 1, PayloadBytes: 128, PerS: rates[0]}, {Proposers: 8, PayloadBytes: 128, PerS: rates[1]},
+			},
+		}})
+	}
+	at := busiest(&s, 128)
+	all, _ := standings(&s, at)
+	const want = " (128 B, 8 clients; over all 2 loads, raftmark reaches 0.5 to 2 times the best other rate)"
+	if got := conditions(&s, all, at); got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 // standing is an arm whose runs had these rates.
 func standing(system, name string, runs ...float64) reached {
 	sample := stat.Sorted(runs)
@@ -55,7 +74,7 @@ func TestATitleSaysWhoIsAhead(t *testing.T) {
 		{[]reached{standing("raftmark", "raftmark", 200e3), standing("etcd", "etcd", 170e3), standing("x", "x", 100e3)},
 			"raftmark commits 200 000 writes a second, the next library 170 000"},
 		{[]reached{of("a", 90e3, 100e3), of("b", 91e3, 99e3), of("c", 92e3, 98e3), of("d", 93e3, 95e3)},
-			"None of 4 is ahead: they commit about 95 000 writes a second"},
+			"Inconclusive: all 4 commit about 95 000 writes a second"},
 		{[]reached{of("a", 90e3), of("b", 80e3), of("c", 70e3), of("d", 45e3)},
 			"Settings decide: from 45 000 to 90 000 writes a second"},
 	} {
@@ -70,7 +89,7 @@ func TestATitleSaysWhoIsAhead(t *testing.T) {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
-	const lone = "With 1 client the cluster writes 1000 times a second"
+	const lone = "With 1 client and 128 B writes, the cluster writes 1000 times a second"
 	if got := ratesFinding([]reached{of("a", 1000)}, nil, point{1, 128}); got != lone {
 		t.Errorf("got %q, want %q", got, lone)
 	}

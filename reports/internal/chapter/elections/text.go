@@ -26,7 +26,7 @@ func (e *simulated) verdict() []string {
 			"paper, and %s with pre-vote and check-quorum (n = %s and %s)", timeouts(a), e.quantileCell(paper, .5).Text,
 			e.quantileCell(with, .5).Text, table.Count(int64(len(paper))), table.Count(int64(len(with))))
 		if disjoint, ok := stat.Disjoint(paper, with, .5); ok && !disjoint {
-			line += ": the trials show no difference"
+			line += ": no significant difference was detected"
 		}
 		lines = append(lines, line+".")
 	}

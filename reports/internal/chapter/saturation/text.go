@@ -95,7 +95,7 @@ func compareKnees(first *study.Arm, others []*study.Arm) (lines []string) {
 				"there are %d and %d.", first.Label, other.Label, stat.MinSample(.5), len(x),
 				len(y)))
 		case !disjoint:
-			lines = append(lines, fmt.Sprintf("%s and %s hold the same, as far as these runs show: their 95 %% "+
+			lines = append(lines, fmt.Sprintf("No significant difference was detected between %s and %s: their 95 %% "+
 				"intervals overlap, and the rates that were tried are %.0f %% apart.", first.Label, other.Label, step))
 		default:
 			more, less := first, other
