@@ -53,7 +53,8 @@ func TestTitleNamesWhatDiffers(t *testing.T) {
 				return compare(t, versus.Options{}, l.result(1, 3, 1), fresh)
 			}(), "With commit c0ffee1 requests took 1.9 to 2 times as long in 3 runs" + undetected,
 		},
-		{"nothing", results(1, func(*result.Result) {}), "Measured again, no significant difference detected in requests and outages"},
+		{"nothing", results(1, func(*result.Result) {}),
+			"Measured again, no significant difference detected in requests and outages"},
 		{
 			"one arm of a commit", results(1, func(r *result.Result) { commit(r); slower(&r.Summary.Arms[1], 3) }),
 			"With commit c0ffee1 requests of QUIC take 3 times as long" + undetected,
