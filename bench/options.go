@@ -12,7 +12,6 @@ import (
 
 	"github.com/raftmark/raftmark/bench/internal/agent"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
-	"github.com/raftmark/raftmark/bench/internal/service"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/program"
 	"github.com/raftmark/raftmark/internal/redact"
@@ -86,7 +85,7 @@ func ownCommand() []string { return slices.Concat([]string{filepath.Base(os.Args
 
 // redactor knows the secrets of the experiment.
 func (o Options) redactor() redact.Redactor {
-	return service.Redactor(*cmp.Or(o.Service, &Service{})).WithCommands(o.Command...).WithCommands(o.SSH, o.Kubectl)
+	return cmp.Or(o.Service, &Service{}).Redactor().WithCommands(o.Command...).WithCommands(o.SSH, o.Kubectl)
 }
 
 // redacted returns a copy without secrets in the text that is only recorded.

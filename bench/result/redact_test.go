@@ -3,8 +3,10 @@ package result_test
 import (
 	"bytes"
 	"errors"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -42,6 +44,28 @@ func withText(t *testing.T, option, text string) string {
 }
 
 func TestWriterRedacts(t *testing.T) { wantNoSecret(t, withText(t, "-a", secret)) }
+
+func TestInnocentTextIsKept(t *testing.T) {
+	r, err := result.Open(fixture(t))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("REDISCLI_AUTH", "1")
+	command := []string{"raftmark", "--start", "docker exec -u redis:redis r1 redis-server 2>&1", "--label", "auth=off"}
+	labels := map[string]string{"system": "redis", "auth": "off", "first-pass": "yes", "rack": "1"}
+	r.Manifest.Command, r.Manifest.Labels = command, labels
+	w := newWriter(t)
+	if err := errors.Join(w.WriteManifest(r.Manifest), w.WriteTrials(r.Trials), w.WriteSummary(r.Summary),
+		w.Close()); err != nil {
+		t.Fatal(err)
+	}
+	if r, err = result.Open(w.Dir()); err != nil {
+		t.Fatal(err)
+	}
+	if !slices.Equal(r.Manifest.Command, command) || !maps.Equal(r.Manifest.Labels, labels) {
+		t.Errorf("got %q, %v", r.Manifest.Command, r.Manifest.Labels)
+	}
+}
 
 // Earlier releases stored the secret. Open hides it, and Redact removes it from the files.
 func TestStoredSecretIsRedacted(t *testing.T) {

@@ -54,7 +54,7 @@ Exit codes: 0 ok, 1 run error, 2 usage or configuration, 3 threshold failed, 4 t
 5 invalid measurement, 6 safety violation, 130 interrupted (partial results are kept and marked).`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			err := f.run(cmd, args)
-			return f.service.redactor().WithCommands(f.ssh, f.kubectl).Error(err)
+			return f.service.Redactor().WithCommands(f.ssh, f.kubectl).Error(err)
 		},
 	}
 	cmd.AddCommand(newElectionsCommand())

@@ -3,14 +3,12 @@ package main
 import (
 	"errors"
 	"fmt"
-	"os"
 	"text/tabwriter"
 
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/internal/exit"
-	"github.com/raftmark/raftmark/internal/redact"
 )
 
 // serviceFlags are those of a benchmark of servers that are already there.
@@ -47,14 +45,9 @@ func (f *serviceFlags) options(cmd *cobra.Command) (*bench.Service, error) {
 	if err := f.login.read(); err != nil {
 		return nil, err
 	}
+	f.User, f.Password = f.login.user, f.login.password
 	service := f.Service
-	service.User, service.Password = f.login.user, f.login.password
 	return &service, nil
-}
-
-// redactor knows the password, once options has read it, and the secrets in the commands and the environment.
-func (f *serviceFlags) redactor() redact.Redactor {
-	return redact.New(f.login.password).WithEnvironment(os.Environ()).WithCommands(f.Kill, f.Stop, f.Start, f.LeaderOf)
 }
 
 // dry says who the servers are, and which commands would be run for each.
@@ -73,7 +66,7 @@ func (f *serviceFlags) dry(cmd *cobra.Command, service bench.Service) error {
 		for _, c := range [][2]string{{"kill", service.Kill}, {"stop", service.Stop}, {"start", service.Start}} {
 			if c[1] != "" {
 				command := bench.ServiceCommand(c[1], server.Address, server.Node)
-				fmt.Fprintf(table, "  %s\t%s\n", c[0], f.redactor().Text(command))
+				fmt.Fprintf(table, "  %s\t%s\n", c[0], service.Redactor().Command(command))
 			}
 		}
 	}

@@ -1,11 +1,11 @@
 // Package redact removes secrets from text before it is stored, printed or published.
 //
-//	known secrets, environment, commands ──► Redactor ──► Text, Args, Error
+//	known secrets, environment, commands ──► Redactor ──► Text, Command, Args, Error
 //
 // The smallest use:
 //
 //	r := redact.New(password).WithEnvironment(os.Environ()).WithCommands(kill)
-//	fmt.Println(r.Text(kill)) // redis-cli -a REDACTED shutdown
+//	fmt.Println(r.Command(kill)) // redis-cli -a REDACTED shutdown
 //
 // A Redactor removes the secrets that it knows, and any value in a form that usually carries one: -a and --password,
 // assignments such as PGPASSWORD=, credentials in URLs and HTTP headers. A reference such as "$REDISCLI_AUTH" is kept.

@@ -12,7 +12,10 @@ const (
 	secretFlag = `--?(?i:` + secretName + `)`
 	// wordStart precedes a word, and sameCommand skips to a later word of the same simple command.
 	wordStart   = `(?:^|[\s'"(;&|])`
-	sameCommand = `\b(?:[^;&|\n]*?\s)?`
+	sameCommand = `\b(?:(?:[^;&|\n]|\b&\b|\\\n)*?\s)?`
+	// commandStart precedes the name of a program. An error message quotes a command after a colon.
+	commandStart = `(?:^|^--[\w-]+=|[;&|('"\n]|: )\s*(?:(?:sudo|if|while|until|!|\w+=\S*|ssh [^\s-]\S*)\s+)*(?:\S*/)?`
+	quotedWord   = `'[^']*'|"[^"]*"`
 )
 
 // beforeSecret matches the text in front of a shell word that is a secret.
@@ -20,7 +23,8 @@ var beforeSecret = []*regexp.Regexp{
 	regexp.MustCompile(wordStart + secretFlag + `[ \t]+`),
 	regexp.MustCompile(`(?i)(?:^|[^\w.-])` + secretName + `(?:=|\\?":[ \t]*)`),
 	regexp.MustCompile(`(?i)\b(?:requirepass|masterauth|auth-pass[ \t]+\S+)[ \t]+`),
-	regexp.MustCompile(`\b(?:sshpass|(?:docker|podman) login)` + sameCommand + `-p[ \t]*`),
+	regexp.MustCompile(`\bsshpass(?:[ \t]+-v+|[ \t]+-P[ \t]*(?:` + quotedWord + `|\S+))*[ \t]+-p[ \t]*`),
+	regexp.MustCompile(`\b(?:docker|podman) login` + sameCommand + `-p[ \t]*`),
 	regexp.MustCompile(`\b(?:mysql|mariadb)\w*` + sameCommand + `-p`),
 	regexp.MustCompile(`\bipmitool` + sameCommand + `-P[ \t]*`),
 	regexp.MustCompile(`-cli` + sameCommand + `(?i:auth)[ \t]+`),
@@ -31,25 +35,32 @@ var beforeSecret = []*regexp.Regexp{
 var (
 	// optionA is the password option of redis-cli, and of scripts that wrap it.
 	optionA = regexp.MustCompile(wordStart + `-a[ \t]+`)
-	// switchA matches the start of a command in which -a takes no value.
-	switchA = regexp.MustCompile(`(?:^|[\s'"(;&|/])(?:cp|rsync|ls|ps|tee|uname|grep|pgrep|ss|netstat|docker \w+|` +
-		`podman \w+)(?:[ \t]+-\w+)*[ \t]*$`)
+	// otherA matches the start of a command in which -a has another meaning.
+	otherA = regexp.MustCompile(`(?:^|[\s'"(;&|/=])(?:cp|rsync|ls|ps|tee|uname|grep|pgrep|pkill|ss|netstat|docker \w+|` +
+		`podman \w+|ssh(?:[ \t]+-\w+|[ \t]+-[FiJlop][ \t]+\S+)*)(?:[ \t]+-\w+)*[ \t]*$|` +
+		commandStart + `(?:ansible|pkill|test|\[)(?:[ \t](?:[^;&|(\x60\n'"]|` + quotedWord + `)*)?$`)
 	// userAndPassword is the option of curl and etcdctl.
-	userAndPassword = regexp.MustCompile(wordStart + `(?:-u[ \t]*|--user[ \t=]+)(['"]?)[A-Za-z][\w.@-]*:`)
-	// inURL captures the scheme and the user information. A password may contain an unescaped slash or at sign.
-	inURL = regexp.MustCompile(`\b([A-Za-z][A-Za-z0-9+.-]*)://([^\s/:'",]*(?::[^\s,]*)?)@`)
-	// portAndPath follows a host name: an at sign after it is not the end of user information.
+	userAndPassword = regexp.MustCompile(`\b(?:curl|etcdctl)` + sameCommand +
+		`(?:-u[ \t]*|--user[ \t=]+)(['"]?)[A-Za-z][\w.@-]*:`)
+	// inURL captures the scheme and the user information. A password may contain any unescaped punctuation.
+	inURL = regexp.MustCompile(`\b([A-Za-z][A-Za-z0-9+.-]*)://([^\s/:'"]*(?::\S*)?)@`)
+	// inSSHURL captures the password of an ssh:// URL, which may be part of a comma-separated list of hosts.
+	inSSHURL = regexp.MustCompile(`ssh://[^\s/:'",]*:([^\s,]*)@`)
+	// portAndPath follows the host name in an ssh:// URL: an at sign after it is not the end of user information.
 	portAndPath = regexp.MustCompile(`^\d+[/=:]`)
 	// toSudo captures a password that is piped to sudo.
 	toSudo = regexp.MustCompile(`\becho[ \t]+([^|;&\n]*[^|;&\s])[ \t]*\|[ \t]*sudo[ \t]+(?:-\w+[ \t]+)*-S\b`)
-	// reference is a word that tells the shell where to find the secret.
-	reference = regexp.MustCompile(`^\\?"?\\?\$(?:\{?[A-Z_][A-Z0-9_]*\}?\\?"?$|\()`)
+	// reference is a word that tells the shell where to find the secret. A bare $word may be the secret itself.
+	reference = regexp.MustCompile(`^(?:\\?"?\\?\$(?:[A-Z_][A-Z0-9_]*|\{\w+\})|\\?"\\?\$\w+)\\?"?$|^\\?"?\\?\$\(`)
+	// toggle is a value that enables or disables a feature, as in auth=off.
+	toggle = regexp.MustCompile(`(?i)^(?:on|off|yes|no|true|false|none)$`)
 )
 
 // usualForms finds the values that are secrets by their position in a command.
 func usualForms(text string) (spans []span) {
 	add := func(from, to int) {
-		if to > from && !reference.MatchString(text[from:to]) && !strings.HasPrefix(text[from:], "$(") {
+		if to > from && !reference.MatchString(text[from:to]) && !toggle.MatchString(text[from:to]) &&
+			!strings.HasPrefix(text[from:], "$(") {
 			spans = append(spans, span{from, to})
 		}
 	}
@@ -59,7 +70,7 @@ func usualForms(text string) (spans []span) {
 		}
 	}
 	for _, m := range optionA.FindAllStringIndex(text, -1) {
-		if !switchA.MatchString(text[:m[0]]) {
+		if !otherA.MatchString(text[:m[0]]) {
 			add(m[1], wordEnd(text, m[1]))
 		}
 	}
@@ -72,11 +83,13 @@ func usualForms(text string) (spans []span) {
 		add(m[2], m[3])
 	}
 	for _, m := range inURL.FindAllStringSubmatchIndex(text, -1) {
-		user, password, both := strings.Cut(text[m[4]:m[5]], ":")
-		if both && !portAndPath.MatchString(password) {
-			add(m[4]+len(user)+1, m[5])
-		} else if !both && !strings.Contains(text[m[2]:m[3]], "ssh") { // redis://PASSWORD@host, https://TOKEN@host
-			add(m[4], m[5])
+		if !strings.HasSuffix(text[m[2]:m[3]], "ssh") { // without a colon: redis://PASSWORD@host, https://TOKEN@host
+			add(m[4]+strings.Index(text[m[4]:m[5]], ":")+1, m[5])
+		}
+	}
+	for _, m := range inSSHURL.FindAllStringSubmatchIndex(text, -1) {
+		if !portAndPath.MatchString(text[m[2]:m[3]]) {
+			add(m[2], m[3])
 		}
 	}
 	return spans

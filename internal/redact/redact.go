@@ -12,13 +12,9 @@ import (
 // Mask replaces each secret.
 const Mask = "REDACTED"
 
-const (
-	// distinctMin is the minimum length of a secret that is also removed from within a longer word. A shorter one would
-	// match unrelated words.
-	distinctMin = 8
-	// guessedMin is the minimum length of a value that is removed everywhere because a command uses it as a secret.
-	guessedMin = 4
-)
+// distinctMin is the minimum length of a secret that is removed wherever it appears. A shorter one would match
+// unrelated text, and the masks would reveal it.
+const distinctMin = 8
 
 // Redactor removes secrets from text. The zero value knows no secret and removes the usual forms only.
 type Redactor struct{ secrets []string }
@@ -57,15 +53,17 @@ func (r Redactor) WithEnvironment(environ []string) Redactor {
 }
 
 // WithCommands adds the secrets that the commands contain in one of the usual forms: a command may print them.
+// These are guesses, so short values are ignored.
 func (r Redactor) WithCommands(commands ...string) Redactor {
 	var secrets []string
 	for _, command := range commands {
 		for _, s := range usualForms(command) {
 			value := strings.Trim(command[s.from:s.to], `'"\`)
-			if decoded, err := url.PathUnescape(value); len(value) >= guessedMin && err == nil {
-				secrets = append(secrets, value, decoded)
-			} else if len(value) >= guessedMin {
-				secrets = append(secrets, value)
+			decoded, _ := url.PathUnescape(value) // empty if value is not URL-encoded
+			for _, guess := range []string{value, decoded} {
+				if len(guess) >= distinctMin {
+					secrets = append(secrets, guess)
+				}
 			}
 		}
 	}
@@ -75,9 +73,14 @@ func (r Redactor) WithCommands(commands ...string) Redactor {
 // span is the byte range [from, to) of a secret.
 type span struct{ from, to int }
 
-// Text returns text with each secret replaced by [Mask].
-func (r Redactor) Text(text string) string {
-	spans := append(usualForms(text), r.known(text)...)
+// Text returns text with each secret replaced by [Mask]. It finds a short secret only in one of the usual forms.
+func (r Redactor) Text(text string) string { return r.mask(text, false) }
+
+// Command is like Text, for a command or its output. It also replaces a short secret that is a whole shell word.
+func (r Redactor) Command(text string) string { return r.mask(text, true) }
+
+func (r Redactor) mask(text string, command bool) string {
+	spans := append(usualForms(text), r.known(text, command)...)
 	if len(spans) == 0 {
 		return text
 	}
@@ -94,7 +97,7 @@ func (r Redactor) Text(text string) string {
 }
 
 // known finds the known secrets.
-func (r Redactor) known(text string) (spans []span) {
+func (r Redactor) known(text string, command bool) (spans []span) {
 	for _, secret := range r.secrets {
 		for from := 0; ; from++ {
 			i := strings.Index(text[from:], secret)
@@ -103,12 +106,19 @@ func (r Redactor) known(text string) (spans []span) {
 			}
 			from += i
 			to := from + len(secret)
-			if len(secret) >= distinctMin || !alphanumericAt(text, from-1) && !alphanumericAt(text, to) {
+			if len(secret) >= distinctMin || command && wholeWord(text[:from], text[to:]) {
 				spans = append(spans, span{from, to})
 			}
 		}
 	}
 	return spans
+}
+
+// wholeWord reports whether the text between before and after is a shell word, with or without quotes.
+func wholeWord(before, after string) bool {
+	before, after = strings.TrimRight(before, `'"\`), strings.TrimLeft(after, `'"\`)
+	return (before == "" || strings.ContainsAny(before[len(before)-1:], " \t\r\n")) &&
+		(after == "" || strings.ContainsAny(after[:1], " \t\r\n;&|)"))
 }
 
 func alphanumericAt(text string, i int) bool {
@@ -125,7 +135,7 @@ var secretOption = regexp.MustCompile(`^(?:-a|` + secretFlag + `)$`)
 func (r Redactor) Args(args []string) []string {
 	out := slices.Clone(args)
 	for i, arg := range args {
-		if out[i] = r.Text(arg); i > 0 && secretOption.MatchString(args[i-1]) {
+		if out[i] = r.Command(arg); i > 0 && secretOption.MatchString(args[i-1]) && !toggle.MatchString(arg) {
 			out[i] = Mask
 		}
 	}

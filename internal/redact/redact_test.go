@@ -22,10 +22,20 @@ func TestUsualForms(t *testing.T) {
 		`curl -u me:«x» h`, `etcdctl --user='root:«a b»' get`, `curl -H "Authorization: Bearer «x»" h`,
 		`curl -d '{"password": «"x"» }'`, `sshpass -p «x» ssh -p 22 h`, `mysqladmin -uroot -p«x» shutdown`,
 		`ipmitool -H h -U me -P «x» power off`, `echo «x» | sudo -S reboot`, `redis-cli auth «me» «x»`,
+		`redis-cli -u redis://default:«12345=ab»@h:1 shutdown`, `redis://default:«hun,ter2x»@h:1`, `redis://«a,b»@h`,
+		`ssh://h,ssh://me:«x»@i`, `curl 'h?a=1&b=2' -u me:«x»`, `sshpass -v -P 'Key:' -p«x» ssh -p 22 h`,
+		`ansible h -a 'redis-cli -a «x» shutdown'`, `ssh -a h redis-cli -a «x»`, `ssh -t test ./stop.sh -a «x»`,
+		`./stop.sh -h test -a «x»`, `sudo -u ansible ./stop.sh -a «x»`, `test "$(redis-cli -a «x» ping)" = PONG`,
+		`redis-cli -a «'$pw'»`, `auth=«offline»`,
 		// No secrets:
+		`docker exec -u redis:redis r{node} redis-server`, `curl h && docker exec --user redis:redis r true`,
+		`ansible {host} -a 'systemctl stop redis'`, `run: ansible 'db*' -m shell -a reboot`, `ssh -a {host} reboot`,
+		`--kill=ssh -p 22 -a h reboot`, `pkill -a redis`, `test -f a -a -f b`, `ssh h [ -f a -a -f b ]`,
+		`sshpass -e ssh -p 2222 h`, `redis-cli -a "$pw"`, `redis-cli -a ${pw}`, `ssh h "redis-cli -a \"$pw\""`,
+		`auth=off first-pass=yes auth=on auth=no token=true token=False --auth none`,
 		`redis-cli -a "$REDISCLI_AUTH" --no-auth-warning`, `redis-cli -a $(cat f)`, `tool --password-file f`,
 		`rsync -a from to`, `docker ps -a -q`, `ssh://me@h:22,ssh://me@i:22`, `ssh://h:22,ssh://me@i`, `ssh -p 22 me@h`,
-		`http://h:80/a@b`, `docker run -u 1000:1000 r`, `PWD=/tmp tool --bypass x`, `NOAUTH Authentication required.`,
+		`ssh://h:22/a@b`, `docker run -u 1000:1000 r`, `PWD=/tmp tool --bypass x`, `NOAUTH Authentication required.`,
 	} {
 		text := strings.NewReplacer("«", "", "»", "").Replace(marked)
 		want := marked
@@ -44,24 +54,38 @@ func TestUsualForms(t *testing.T) {
 }
 
 func TestKnownSecrets(t *testing.T) {
-	r := New("it's a/secret", "abc").WithCommands("tool --password learned").
+	r := New("it's a/secret", "abc").WithCommands("tool --password learned-1 -a redis").
 		WithEnvironment([]string{"MY_TOKEN=from-environment", "USE_TOKEN=true", "PWD=/home/someone"})
 	for text, want := range map[string]string{
 		`x 'it'\''s a/secret' it%27s+a%2Fsecret`: `x 'REDACTED' REDACTED`,
-		"abc abcd -abc":                          "REDACTED abcd -REDACTED",
-		"wrong: learned, xfrom-environment":      "wrong: REDACTED, xREDACTED",
+		"abc abcd -abc":                          "abc abcd -abc",
+		"wrong: learned-1, xfrom-environment":    "wrong: REDACTED, xREDACTED",
+		"redis-cli -a redis; echo redis":         "redis-cli -a REDACTED; echo redis",
 		"true /home/someone":                     "true /home/someone",
 	} {
 		if got := r.Text(text); got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}
 	}
-	args := []string{"x", "--password", "y z", "abc"}
-	if got := r.Args(args); !slices.Equal(got, []string{"x", "--password", Mask, Mask}) {
+	args := []string{"x", "--password", "y z", "abc", "redis", "--auth", "off"}
+	if got := r.Args(args); !slices.Equal(got, []string{"x", "--password", Mask, Mask, "redis", "--auth", "off"}) {
 		t.Errorf("got %q", got)
 	}
-	if err := r.Error(fmt.Errorf("abc: %w", io.EOF)); !errors.Is(err, io.EOF) || err.Error() != "REDACTED: EOF" {
+	if err := r.Error(fmt.Errorf("learned-1: %w", io.EOF)); !errors.Is(err, io.EOF) || err.Error() != "REDACTED: EOF" {
 		t.Errorf("got %v", err)
+	}
+}
+
+func TestShortSecretIsRemovedOnlyAsWordOfCommand(t *testing.T) {
+	r := New().WithEnvironment([]string{"REDISCLI_AUTH=1"})
+	const command = `tool 127.0.0.1:35581 ? '?' "?"; ssh h "tool \"?\"" 1>f 2>&1 r1 -1 ?`
+	got, want := r.Command(strings.ReplaceAll(command, "?", "1")), strings.ReplaceAll(command, "?", Mask)
+	if got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+	const note = "leader-kill trial 1"
+	if got := r.Text(note); got != note {
+		t.Errorf("got %s, want %s", got, note)
 	}
 }
 

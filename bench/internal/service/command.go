@@ -66,17 +66,17 @@ func runCommand(ctx context.Context, r redact.Redactor, command string, env []st
 		return string(bytes.TrimSpace(stdout)), readErr
 	}
 	if ctx.Err() != nil {
-		return "", fmt.Errorf("%s: %w", r.Text(command), context.Cause(ctx))
+		return "", fmt.Errorf("%s: %w", r.Command(command), context.Cause(ctx))
 	}
 	stderr, _ := io.ReadAll(io.NewSectionReader(outputs[1], 0, outputBytesMax)) // the command's failure matters more
-	if said := strings.Fields(r.Text(string(stdout)) + " " + r.Text(string(stderr))); len(said) > 0 {
+	if said := strings.Fields(r.Command(string(stdout)) + " " + r.Command(string(stderr))); len(said) > 0 {
 		err = fmt.Errorf("%w: %s", err, strings.Join(said, " "))
 	}
-	return "", fmt.Errorf("%s: %w", r.Text(command), err)
+	return "", fmt.Errorf("%s: %w", r.Command(command), err)
 }
 
 // Redactor returns a redactor that knows the service's password, the secrets in its commands, and those in the
 // environment.
-func Redactor(o Options) redact.Redactor {
+func (o Options) Redactor() redact.Redactor {
 	return redact.New(o.Password).WithEnvironment(os.Environ()).WithCommands(o.Kill, o.Stop, o.Start, o.LeaderOf)
 }

@@ -53,8 +53,8 @@ func TestCommandSaysWhatWentWrong(t *testing.T) {
 }
 
 func TestFailedCommandRevealsNoSecret(t *testing.T) {
-	o := Options{Password: "known", Kill: "f() { echo known $2 >&2; exit 1; }; f -a hunter2"}
-	_, err := runCommand(t.Context(), Redactor(o), o.Kill, nil)
+	o := Options{Password: "known", Kill: "f() { echo known $2 >&2; exit 1; }; f -a hunter2x"}
+	_, err := runCommand(t.Context(), o.Redactor(), o.Kill, nil)
 	if err == nil || !strings.HasSuffix(err.Error(), "f -a REDACTED: exit status 1: REDACTED REDACTED") {
 		t.Errorf("got %v", err)
 	}

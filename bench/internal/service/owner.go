@@ -67,7 +67,7 @@ func (o Options) named(ctx context.Context, said string) (uint64, error) {
 		}
 	}
 	return 0, fmt.Errorf("the command that says who leads printed %.80q: want one of %s, or its number",
-		Redactor(o).Text(said), strings.Join(o.Targets, ", "))
+		o.Redactor().Command(said), strings.Join(o.Targets, ", "))
 }
 
 // resolved returns an address with each of the numbers that its host has; nothing when it has none.

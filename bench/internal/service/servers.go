@@ -53,7 +53,7 @@ func Open(ctx context.Context, o Options) (*Servers, error) {
 	if err := o.Validate(); err != nil {
 		return nil, err
 	}
-	s := &Servers{opts: o, clock: clock.New(), ended: make([]bool, len(o.Targets)), redactor: Redactor(o)}
+	s := &Servers{opts: o, clock: clock.New(), ended: make([]bool, len(o.Targets)), redactor: o.Redactor()}
 	for _, target := range o.Targets {
 		s.asked = append(s.asked, resp.NewServer(target, resp.Options{User: o.User, Password: o.Password}))
 	}
