@@ -177,13 +177,14 @@ func warnUntold(o Options) {
 	}
 }
 
-// createIdentity makes a folder without identity ours, unless it has data: then the identity was lost.
+// createIdentity makes a folder without identity ours, unless it has data: then the identity was lost. An empty log
+// directory is not data: it may be a mount point or a symbolic link to another disk.
 func createIdentity(o Options) (*Claim, error) {
 	watermark := filepath.Join(o.Dir, WatermarkName)
 	for _, part := range []string{
 		LogDir(o.Dir), MachineDir(o.Dir), OwnMachineDir(o.Dir), SnapshotDir(o.Dir), watermark,
 	} {
-		if _, err := os.Stat(part); err == nil {
+		if _, err := os.Stat(part); err == nil && (part != LogDir(o.Dir) || !isEmptyDir(part)) {
 			return nil, fmt.Errorf("data folder %s has %s but no %s: %w",
 				o.Dir, filepath.Base(part), identityName, ErrCorrupt)
 		}
@@ -204,6 +205,12 @@ func createIdentity(o Options) (*Claim, error) {
 	}
 	warnUntold(o)
 	return &Claim{dir: o.Dir, life: first, cluster: cluster}, nil
+}
+
+// isEmptyDir reports whether dir has no more entries than an empty file system.
+func isEmptyDir(dir string) bool {
+	entries, err := os.ReadDir(dir)
+	return err == nil && !slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return e.Name() != "lost+found" })
 }
 
 // NewNonce draws a number that was not drawn before, and is not 0.

@@ -205,7 +205,7 @@ func TestClaimRefusesAndChangesNothing(t *testing.T) {
 			same, ErrCorrupt, "no INCARNATION"},
 		{"lost identity", func(t *testing.T, dir string) {
 			remove(t, filepath.Join(dir, identityName))
-			if err := os.Mkdir(LogDir(dir), 0o755); err != nil {
+			if err := os.MkdirAll(filepath.Join(LogDir(dir), "salvage"), 0o755); err != nil {
 				t.Fatal(err)
 			}
 		}, same, ErrCorrupt, "no IDENTITY"},
