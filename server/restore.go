@@ -12,6 +12,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -47,7 +48,8 @@ type Restored struct {
 	// Committed is the highest index that the source knew to be committed, and LogEnd the last index that it had. They
 	// differ for a data directory only.
 	Committed, LogEnd raft.Index
-	// LogTruncated says that the source is a data directory whose disk had lost the end of its log.
+	// LogTruncated says that the source is a data directory whose disk had lost the end of its log, or the
+	// WATERMARK file that would reveal such a loss.
 	LogTruncated bool
 	// FromCluster, FromClusterID and FromNode identify the source.
 	FromCluster   string
@@ -59,7 +61,8 @@ type Restored struct {
 
 // Restore creates c.DataDir, which must be missing or empty, as node c.Node of a new cluster. The voters are c.Peers,
 // and the state is that of o.From. Call it once per node with the same source, token and node IDs, then [Start] each
-// node with its c. It uses Cluster, Node, DataDir, Peers, LogStorage, Machine, OpenMachine and Logger.
+// node with its c. It uses Cluster, Node, DataDir, Peers, LogStorage, Machine, OpenMachine and Logger. c.DataDir may
+// contain an empty log directory, such as a mount point or a symbolic link to another disk.
 //
 // The new cluster's ID is a hash of the token, the state and the node IDs. So nodes form a cluster only if all three
 // are equal, and nodes of the old cluster cannot join it. After an error the data directory is as it was before.
@@ -111,7 +114,8 @@ func (c Config) validateRestore(join bool, o RestoreOptions) error {
 	f.Check(c.LogStorage != StorageMem, "log_storage: mem keeps nothing, want %s or %s", StoragePebble, StorageSegments)
 	f.Check(o.Token != "" || len(c.Peers) <= 1,
 		"token: empty; for %d nodes choose a new one, and pass the same token when restoring each of them", len(c.Peers))
-	f.Check(!backup.Inside(c.DataDir, o.From), "data_dir: %s is inside the source", c.DataDir)
+	f.Check(!backup.Inside(c.DataDir, o.From) && !backup.Inside(storage.LogDir(c.DataDir), o.From),
+		"data_dir: %s or its log directory is inside the source", c.DataDir)
 	return errors.Join(f.Err(), c.Validate())
 }
 
@@ -131,45 +135,54 @@ func verifySource(ctx context.Context, c Config, o RestoreOptions) (r Restored, 
 // beginRestore marks dir as being restored, so that no node starts on it, even after a crash. The directory is filled
 // in place because it may be a mount point. undo returns dir to its previous state.
 func beginRestore(dir string) (undo func(cause error) error, err error) {
-	_, err = os.Lstat(dir)
-	existed, marker := err == nil, filepath.Join(dir, restoringName)
+	removeCreated := backup.NoteMissing(dir)
 	if err := storage.MakeDir(dir); err != nil {
+		removeCreated()
 		return nil, err
 	}
 	if _, err := readRestored(dir); IsConfig(err) {
 		return nil, err
 	}
-	if found, err := entriesOf(dir); err != nil {
+	found, err := entriesOf(dir)
+	if err != nil {
 		return nil, err
-	} else if len(found) > 0 {
+	}
+	marker, log := filepath.Join(dir, restoringName), storage.LogDir(dir)
+	inLog, err := entriesOf(log)
+	keepLog := err == nil && len(inLog) == 0 // it may be on a disk of its own
+	isKeptLog := func(name string) bool { return keepLog && name == filepath.Base(log) }
+	if found = slices.DeleteFunc(found, isKeptLog); len(found) > 0 {
 		return nil, ConfigError{fmt.Errorf("data directory %s is not empty (it has %q): restore into a new or empty one",
 			dir, found[0])}
 	}
 	if err := os.Mkdir(marker, 0o700); err != nil { // only one of two concurrent restores succeeds
 		return nil, err
 	}
-	undo = func(cause error) error {
-		found, err := entriesOf(dir)
-		if errors.Is(cause, storage.ErrLocked) { // a node has started there since the check: the files are its own
-			found, existed = nil, true
-		}
-		for _, name := range found {
-			if name != restoringName {
-				err = errors.Join(err, os.RemoveAll(filepath.Join(dir, name)))
+	undo = func(cause error) (err error) {
+		if !errors.Is(cause, storage.ErrLocked) { // otherwise the files belong to a node that started since the check
+			err = removeEntries(dir, func(name string) bool { return name == restoringName || isKeptLog(name) })
+			if keepLog {
+				err = errors.Join(err, removeEntries(log, func(string) bool { return false }))
 			}
 		}
 		if err == nil {
 			err = os.RemoveAll(marker)
 		}
-		if err == nil && !existed {
-			err = os.Remove(dir)
-		}
+		removeCreated()
 		return err
 	}
 	if err := storage.SyncDir(dir); err != nil {
 		return nil, errors.Join(err, undo(err))
 	}
 	return undo, nil
+}
+
+func removeEntries(dir string, keep func(name string) bool) error {
+	found, err := entriesOf(dir)
+	for _, name := range slices.DeleteFunc(found, keep) {
+		err = errors.Join(err, os.RemoveAll(filepath.Join(dir, name)))
+	}
+	return err
 }
 
 // entriesOf lists dir, except for what an empty file system has.
@@ -226,7 +239,8 @@ func (c Config) restore(s *source, token string) (err error) {
 		return err
 	}
 	return restoreRecord{
-		Version: restoredVersion, Machine: c.Machine, Kind: kind, LastFounder: founders.LastID,
+		Version: restoredVersion, Machine: c.Machine, Kind: kind,
+		Founders: sortedIDs(c.Peers), LastFounder: founders.LastID,
 		FromCluster: s.result.FromCluster, FromClusterID: s.result.FromClusterID, FromIndex: last.Index,
 	}.write(c.DataDir)
 }

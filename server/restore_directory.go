@@ -7,9 +7,11 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"strings"
 
 	"github.com/raftmark/raftmark/internal/backup"
+	"github.com/raftmark/raftmark/kv"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
 	"github.com/raftmark/raftmark/storage"
@@ -29,9 +31,15 @@ func (s *source) readDirectory(target Config, o RestoreOptions, scratch string, 
 		return err
 	}
 	c.DataDir = scratch
-	p, err := s.replay(c, o.CommittedOnly)
-	defer func() { err = errors.Join(err, p.close()) }()
-	if err != nil {
+	noWatermark := !hasFile(scratch, storage.WatermarkName)
+	if err := c.prepareCopy(); err != nil {
+		return err
+	}
+	p, err := s.replay(c, o.CommittedOnly, noWatermark)
+	defer func() { err = cmp.Or(err, p.close()) }() // a log that failed repeats its error
+	if errors.Is(err, kv.ErrStream) && c.hasNullState() {
+		return errors.New("its state machine is null, and has no state to restore")
+	} else if err != nil {
 		return renamedError{err, scratch, o.From}
 	}
 	if s.kind, err = c.kindOf(p.machine); err != nil {
@@ -66,7 +74,9 @@ func (c Config) describeStopped(dir string) (Config, error) {
 	} else if err != nil {
 		return c, err
 	}
-	if _, err := readRestored(dir); err != nil {
+	if _, err := readRestored(dir); IsConfig(err) { // its advice is for a target
+		return c, ConfigError{errors.New("it is the target of a restore that is in progress or was interrupted")}
+	} else if err != nil {
 		return c, err
 	}
 	stopped := Config{
@@ -76,7 +86,7 @@ func (c Config) describeStopped(dir string) (Config, error) {
 	switch {
 	case hasFile(storage.LogDir(dir), "*.segment"):
 		stopped.LogStorage = StorageSegments
-	case !hasFile(storage.LogDir(dir), "*"):
+	case !hasFile(storage.LogDir(dir), "marker.manifest.*") && !hasFile(storage.LogDir(dir), "converted-to-*"):
 		return c, errors.New("it has no raft log on disk")
 	}
 	switch {
@@ -91,6 +101,44 @@ func (c Config) describeStopped(dir string) (Config, error) {
 	return stopped.WithDefaults(), nil
 }
 
+// prepareCopy removes the obstacles that protect a voter, but do not matter for reading the state in the copy
+// c.DataDir. It drops RESTORED, and replaces a missing PEERS or WATERMARK file with that of a new node.
+func (c Config) prepareCopy() error {
+	dir := c.DataDir
+	if err := os.RemoveAll(filepath.Join(dir, restoredName)); err != nil {
+		return err
+	}
+	for _, name := range []string{"PEERS", storage.WatermarkName} {
+		if hasFile(dir, name) {
+			continue
+		}
+		c.DataDir, c.LogStorage = dir+"-new", StoragePebble
+		var p parts
+		err := p.openLog(c)
+		if err == nil {
+			_, err = p.log.Load()
+		}
+		if err := cmp.Or(err, p.close()); err != nil {
+			return err
+		}
+		err = os.Rename(filepath.Join(c.DataDir, name), filepath.Join(dir, name))
+		if err := cmp.Or(err, os.RemoveAll(c.DataDir)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// hasNullState reports whether the null state machine accepts a state file that the mem state machine has refused.
+func (c Config) hasNullState() bool {
+	if c.Machine != MachineMem {
+		return false
+	}
+	c.Machine = MachineNull
+	m, err := openMachine(c, nil)
+	return err == nil && m.Close() == nil
+}
+
 func hasFile(dir, pattern string) bool {
 	found, _ := fs.Glob(os.DirFS(dir), pattern) // only a malformed pattern is an error
 	return len(found) > 0
@@ -101,7 +149,7 @@ func hasFile(dir, pattern string) bool {
 //
 // A node learns that an entry is committed later than the client does, and stores that later still. So the entries
 // after its commit index usually include acknowledged writes, and by default all of them are applied.
-func (s *source) replay(c Config, committedOnly bool) (p parts, err error) {
+func (s *source) replay(c Config, committedOnly, noWatermark bool) (p parts, err error) {
 	bootErr := c.bootOnce()
 	if p, err = c.openStorage(); err != nil {
 		return p, cmp.Or(bootErr, err)
@@ -117,7 +165,7 @@ func (s *source) replay(c Config, committedOnly bool) (p parts, err error) {
 	r := &s.result
 	*r = Restored{
 		Committed: max(state.HardState.Commit, applied), LogEnd: max(state.Last.Index, applied),
-		LogTruncated: state.HardState.Recover != raft.EntryID{},
+		LogTruncated: noWatermark || state.HardState.Recover != raft.EntryID{},
 		FromCluster:  c.Cluster, FromClusterID: ClusterID(p.folder.Cluster().ID), FromNode: c.Node,
 	}
 	if r.LogTruncated && applied > state.Last.Index { // such a node cannot boot, but its state is intact
@@ -202,7 +250,10 @@ type renamedError struct {
 }
 
 // Error implements error.
-func (e renamedError) Error() string { return strings.ReplaceAll(e.err.Error(), e.copy, e.original) }
+func (e renamedError) Error() string {
+	cause, _, _ := strings.Cut(e.err.Error(), "\n") // closing the copy repeats the error
+	return strings.ReplaceAll(cause, e.copy, e.original)
+}
 
 // Unwrap returns the error as it was found.
 func (e renamedError) Unwrap() error { return e.err }

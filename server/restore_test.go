@@ -240,7 +240,7 @@ func TestRestoreRefusals(t *testing.T) {
 		{from: good, change: func(c *Config) { c.Node = 2 }, says: "not one of the peers"},
 	} {
 		parent := t.TempDir()
-		target := lone(filepath.Join(parent, "data"), false)
+		target := lone(filepath.Join(parent, "z", "y", "data"), false)
 		if c.change != nil {
 			c.change(&target)
 		}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/storage"
@@ -26,8 +27,9 @@ type restoreRecord struct {
 	// Machine is the Config.Machine that the state was restored into, and Kind that state machine's kind.
 	Machine string `json:"machine"`
 	Kind    string `json:"kind"`
-	// LastFounder is the highest node ID that the new cluster began with.
-	LastFounder raft.NodeID `json:"last_founder"`
+	// Founders are the node IDs that the new cluster began with, in ascending order. LastFounder is the highest.
+	Founders    []raft.NodeID `json:"founders"`
+	LastFounder raft.NodeID   `json:"last_founder"`
 	// The source, for the operator.
 	FromCluster   string     `json:"from_cluster"`
 	FromClusterID ClusterID  `json:"from_cluster_id,omitzero"`
@@ -83,6 +85,21 @@ func (c Config) checkRestored() (restoreRecord, error) {
 		return r, ConfigError{fmt.Errorf("machine: %s, but %s was restored with machine %s", c.Machine, c.DataDir, r.Machine)}
 	}
 	return r, nil
+}
+
+// checkRestoredPeers refuses a first start with other peers than the restore had. The log's configuration overrides the
+// settings, so nodes that were restored without their peers would each lead a cluster of their own.
+func (p *parts) checkRestoredPeers(c Config) error {
+	peers := sortedIDs(c.Peers)
+	if len(p.restored.Founders) == 0 || slices.Equal(peers, p.restored.Founders) {
+		return nil
+	}
+	state, err := p.log.Load()
+	if err != nil || state.Last.Index > p.restored.FromIndex {
+		return failing(PartLog, err)
+	}
+	return ConfigError{fmt.Errorf("peers: nodes %d, but %s was restored with nodes %d: pass the same peers to "+
+		"the restore and to the first start", peers, c.DataDir, p.restored.Founders)}
 }
 
 // checkRestoredKind tells one program's own state machine from another's, which is possible only once it is open. The

@@ -25,10 +25,13 @@ func Restore(ctx context.Context, o Options, from server.RestoreOptions) (r serv
 	if o.Network != nil || from.DryRun {
 		return r, server.ConfigError{Err: errors.New("restore a local cluster: Network or DryRun is set, want neither")}
 	}
+	if info, err := os.Stat(from.From); err == nil && !info.Mode().IsRegular() && !info.IsDir() {
+		return r, server.ConfigError{Err: fmt.Errorf(
+			"%s is not a regular file or a directory, and is read once per node: save the backup to a file first", from.From)}
+	}
 	found, err := os.ReadDir(o.Dir)
-	missing := errors.Is(err, fs.ErrNotExist)
 	switch {
-	case err != nil && !missing:
+	case err != nil && !errors.Is(err, fs.ErrNotExist):
 		return r, err
 	case len(found) > 0:
 		return r, server.ConfigError{Err: fmt.Errorf(
@@ -49,6 +52,7 @@ func Restore(ctx context.Context, o Options, from server.RestoreOptions) (r serv
 	if err != nil {
 		return r, err
 	}
+	removeCreated := backup.NoteMissing(o.Dir)
 	from.Token = cmp.Or(from.Token, rand.Text())
 	if r, err = restoreNodes(ctx, o, configs, from); err == nil {
 		return r, nil
@@ -56,9 +60,7 @@ func Restore(ctx context.Context, o Options, from server.RestoreOptions) (r serv
 	for _, c := range configs {
 		err = errors.Join(err, os.RemoveAll(o.nodeDir(c.Node)))
 	}
-	if missing {
-		_ = os.Remove(o.Dir) // it may not have been created
-	}
+	removeCreated()
 	return server.Restored{}, err
 }
 

@@ -167,6 +167,6 @@ func printSource(w io.Writer, r server.Restored) {
 		fmt.Fprintf(w, "the node did not know whether entries %d to %d were committed: %s\n", r.Committed+1, r.LogEnd, fate)
 	}
 	if r.LogTruncated {
-		fmt.Fprintln(w, "warning: the node's disk had lost the end of its log; another node may have more")
+		fmt.Fprintln(w, "warning: the node's disk may have lost the end of its log; another node may have more")
 	}
 }

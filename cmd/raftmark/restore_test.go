@@ -33,6 +33,8 @@ func TestBackUpAndRestoreALocalCluster(t *testing.T) {
 	do(0, "nothing was created", "restore raftmark-cluster/node-1/data --dry-run")
 	do(exit.UsageError, "not empty", "restore monday.backup --dir raftmark-cluster")
 	do(exit.UsageError, "node-N/data", "restore raftmark-cluster --dir other")
+	do(exit.UsageError, "not a regular file", "restore /dev/null --dir other")
+	do(exit.UsageError, "no such file", "restore missing.backup --dir z/y/x")
 	do(exit.UsageError, "token: empty", "restore monday.backup --peer 1=127.0.0.1:0 --peer 2=127.0.0.1:0")
 	do(exit.UsageError, "--id: not together with --dir", "restore monday.backup --dir other --id 2")
 	if err := os.RemoveAll(filepath.Join(dir, clusterDirDefault)); err != nil {
@@ -42,6 +44,6 @@ func TestBackUpAndRestoreALocalCluster(t *testing.T) {
 		t.Errorf("got %v, want only the backup", left)
 	}
 	do(0, "3 nodes of the new cluster", "restore monday.backup --dir raftmark-cluster")
-	do(0, "3 nodes", up)
+	do(0, "3 nodes", up+" --transport tls")
 	do(0, "hello", "ctl get greeting")
 }

@@ -91,6 +91,22 @@ func copyFile(from, to string) error {
 	return errors.Join(err, out.Close())
 }
 
+// NoteMissing returns a function that removes dir and its parents, as far as they are missing now and empty then.
+func NoteMissing(dir string) (remove func()) {
+	var missing []string
+	for dir = filepath.Clean(dir); dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		if _, err := os.Lstat(dir); !errors.Is(err, fs.ErrNotExist) {
+			break
+		}
+		missing = append(missing, dir)
+	}
+	return func() {
+		for _, dir := range missing {
+			_ = unix.Rmdir(dir) // it may not have been created, or another restore may be using it
+		}
+	}
+}
+
 // Inside reports whether path, which need not exist, is the directory dir or below it.
 func Inside(path, dir string) bool {
 	outer, err := os.Stat(dir)

@@ -1,0 +1,174 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/raftmark/raftmark/kv"
+	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/storage"
+	"github.com/raftmark/raftmark/storage/snapshot"
+)
+
+// stoppedNode returns the settings of a stopped node that has applied and persisted k=v.
+func stoppedNode(t *testing.T, log, machine string) Config {
+	t.Helper()
+	c := lone(t.TempDir(), false)
+	c.LogStorage, c.Machine = log, machine
+	n := startBackupSource(t, c)
+	mustSetKey(t, "k", "v", n)
+	if err := errors.Join(n.replica.Compact(t.Context()), n.Abort()); err != nil {
+		t.Fatal(err)
+	}
+	return c
+}
+
+func TestFirstStartNeedsThePeersOfTheRestore(t *testing.T) {
+	t.Parallel()
+	c := lone(t.TempDir(), false)
+	if _, err := Restore(t.Context(), c, RestoreOptions{From: stoppedNode(t, "", "").DataDir}); err != nil {
+		t.Fatal(err)
+	}
+	three := c
+	three.Peers = freshPeers(t, 1, 3)
+	three.Peers[1] = c.Peers[1]
+	n, err := Start(three)
+	if err == nil {
+		_ = n.Abort()
+	}
+	if !IsConfig(err) || !strings.Contains(err.Error(), "restored with nodes [1]") {
+		t.Fatalf("got %v", err)
+	}
+	n = startBackupSource(t, c)
+	mustSetKey(t, "k", "2", n)
+	_ = n.Abort()
+	_ = startBackupSource(t, three).Abort() // from now on the members may change
+
+	unstarted := restoreTCP(t, 2, three.Peers, c.DataDir, "token")
+	if _, err := Restore(t.Context(), c, RestoreOptions{From: unstarted.DataDir, DryRun: true}); err != nil {
+		t.Errorf("a restored directory as the source: %v", err)
+	}
+}
+
+func TestRestoreWithoutPeersOrWatermark(t *testing.T) {
+	t.Parallel()
+	for _, log := range []string{StoragePebble, StorageSegments} {
+		from := stoppedNode(t, log, MachinePebble).DataDir
+		for _, name := range []string{"PEERS", storage.WatermarkName} {
+			if err := os.Remove(filepath.Join(from, name)); err != nil {
+				t.Fatal(err)
+			}
+			n, r := restoreLone(t, lone(t.TempDir(), false), RestoreOptions{From: from})
+			if got := keysOf(t, n); got["k"] != "v" || r.LogTruncated != (name == storage.WatermarkName) {
+				t.Errorf("%s without %s: got %v, %+v", log, name, got, r)
+			}
+		}
+	}
+}
+
+func TestRestoreSaysOnceWhatIsWrongWithADirectory(t *testing.T) {
+	t.Parallel()
+	for says, change := range map[string]func(dir string) error{
+		"is null":         func(string) error { return nil },
+		"want 12288":      func(dir string) error { return os.Truncate(filepath.Join(dir, storage.WatermarkName), 1) },
+		"was interrupted": func(dir string) error { return os.Mkdir(filepath.Join(dir, restoringName), 0o700) },
+		"no raft log": func(dir string) error {
+			markers, _ := filepath.Glob(filepath.Join(storage.LogDir(dir), "marker.manifest.*"))
+			return os.Remove(markers[0])
+		},
+	} {
+		from := stoppedNode(t, StoragePebble, MachineNull).DataDir
+		if err := change(from); err != nil {
+			t.Fatal(err)
+		}
+		target := lone(t.TempDir(), false)
+		_, err := Restore(t.Context(), target, RestoreOptions{From: from})
+		has := func(s string) bool { return strings.Contains(err.Error(), s) }
+		if err == nil || strings.Count(err.Error(), says) != 1 ||
+			slices.ContainsFunc([]string{"\n", "remove", "empty the", target.DataDir}, has) {
+			t.Errorf("got %q, want %q once", err, says)
+		}
+		if says == "is null" && errors.Is(err, storage.ErrCorrupt) {
+			t.Errorf("got %v", err)
+		}
+	}
+}
+
+func TestRestoreToALogOnItsOwnDisk(t *testing.T) {
+	t.Parallel()
+	from := RestoreOptions{From: backUpToFile(t, startBackupSource(t, stoppedNode(t, "", "")))}
+	for _, log := range []string{StoragePebble, StorageSegments} {
+		c, disk := lone(t.TempDir(), false), t.TempDir()
+		c.LogStorage = log
+		err := errors.Join(os.Symlink(disk, storage.LogDir(c.DataDir)), os.Mkdir(filepath.Join(disk, "lost+found"), 0o700))
+		if err != nil {
+			t.Fatal(err)
+		}
+		ctx, cancel := context.WithCancel(t.Context())
+		_, err = Restore(ctx, c, RestoreOptions{From: from.From, Progress: func(int64) { cancel() }})
+		cancel()
+		inData, _ := os.ReadDir(c.DataDir)
+		inLog, _ := os.ReadDir(storage.LogDir(c.DataDir))
+		if !errors.Is(err, context.Canceled) || len(inData) != 1 || len(inLog) != 1 {
+			t.Fatalf("got %v, and left %v and %v", err, inData, inLog)
+		}
+		n, _ := restoreLone(t, c, from)
+		if onDisk, _ := entriesOf(disk); keysOf(t, n)["k"] != "v" || len(onDisk) == 0 {
+			t.Errorf("%s: got %v, and %v on the log's disk", log, keysOf(t, n), onDisk)
+		}
+		c.DataDir = t.TempDir()
+		if err := os.Symlink(disk, storage.LogDir(c.DataDir)); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := Restore(t.Context(), c, from); !IsConfig(err) {
+			t.Errorf("%s: a log directory in use: got %v", log, err)
+		}
+	}
+}
+
+// The node stops after it has staged a snapshot: before or after the snapshot has replaced its log.
+func TestRestoreDuringAStagedInstall(t *testing.T) {
+	t.Parallel()
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, logReplaced := range []bool{false, true} {
+		c := stoppedNode(t, StoragePebble, MachinePebble).WithDefaults()
+		p, err := c.openStorage()
+		must(err)
+		state, err := p.log.Load()
+		must(err)
+		command := kv.AppendSet(nil, []byte("k"), []byte("new"), 0)
+		set := raft.Entry{Term: state.Last.Term, Kind: raft.EntryCommand, Data: command}
+		leader, span := kv.NewMem(), raft.Span{Entries: slices.Repeat([]raft.Entry{set}, 50)}
+		must(leader.Apply(span, nil))
+		view, err := leader.Snapshot()
+		must(err)
+		sent := raft.Snapshot{Last: span.Last(), Configuration: state.Configuration}
+		folder, err := snapshot.Open(snapshot.Options{Dir: storage.SnapshotDir(c.DataDir), Stager: stagerOf(p.machine)})
+		must(err)
+		must(folder.Create(sent, view.Stream))
+		chunk, err := folder.Read(sent.Last, 0, 1<<20)
+		must(err)
+		must(folder.Store(chunk))
+		if logReplaced {
+			must(p.log.Compact(sent))
+		}
+		must(errors.Join(view.Close(), folder.Close(), p.close()))
+		if !hasFile(c.DataDir, "kv/staged/*.sst") || !hasFile(c.DataDir, "snapshot/received.snap") {
+			t.Fatal("the snapshot is not staged")
+		}
+		n, r := restoreLone(t, lone(t.TempDir(), false), RestoreOptions{From: c.DataDir})
+		if got := keysOf(t, n); got["k"] != "new" || r.Last != sent.Last {
+			t.Errorf("log replaced %t: got %v, %+v", logReplaced, got, r)
+		}
+	}
+}
