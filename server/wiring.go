@@ -82,6 +82,9 @@ func openParts(c Config) (p parts, err error) {
 	if err := p.openLog(c); err != nil {
 		return p, failing(PartLog, adviseCopied(err))
 	}
+	if err := p.checkRestoredPeers(c); err != nil {
+		return p, err
+	}
 	if err := p.remember(&c); err != nil {
 		return p, failing(PartLog, err)
 	}
