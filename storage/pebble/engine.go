@@ -20,12 +20,16 @@ const EngineFormat = pebble.FormatValueSeparation
 // opens; when it then cannot open, it takes its caches down under that compaction, which panics on a goroutine that
 // nobody can guard: a disk that fails at that moment would end the process without a reason.
 //
-// If the manifest is missing or corrupt, the tables that Pebble would delete are moved to DIR/salvage first.
+// If the manifest is missing or corrupt, the tables that Pebble would delete are moved to DIR/salvage first. Each
+// call that opens the store for writing warns about the sets that are there.
 func OpenEngine(dir string, opts *pebble.Options) (*pebble.DB, error) {
 	if !opts.ReadOnly {
 		complete := opts.Clone()
 		complete.EnsureDefaults()
 		if err := saveUnlistedTables(dir, complete); err != nil {
+			return nil, err
+		}
+		if err := warnOfSalvage(dir, complete); err != nil {
 			return nil, err
 		}
 	}

@@ -45,6 +45,7 @@ func OpenAfter(o storage.Options, fs vfs.FS, check func() error) (*Log, error) {
 	}
 	var l *Log
 	if err = needCreated(o, fs, claim); err == nil {
+		logkind.RemoveStaging(fs, o)
 		l, err = open(o, fs, tuning{}, claim)
 	}
 	if err != nil {

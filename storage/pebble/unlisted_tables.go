@@ -55,8 +55,24 @@ func saveUnlistedTables(dir string, opts *pebble.Options) error {
 	if err != nil {
 		return fmt.Errorf("save the tables that the manifest of %s does not list: %w", dir, err)
 	}
-	opts.Logger.Errorf("the manifest is missing, torn or corrupt; %d unlisted tables are saved in %s", len(names), set)
 	return errors.Join(SyncDir(fsys, set), SyncDir(fsys, dir))
+}
+
+// warnOfSalvage logs each saved set.
+func warnOfSalvage(dir string, opts *pebble.Options) error {
+	root := opts.FS.PathJoin(dir, watermark.SalvageName)
+	names, err := opts.FS.List(root)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("list saved tables: %w", err)
+	}
+	slices.Sort(names)
+	for _, name := range names {
+		if n, _ := strconv.Atoi(name); n > 0 {
+			opts.Logger.Errorf("tables that a missing, torn or corrupt manifest did not list are saved in %s; delete them "+
+				"after the node has recovered", opts.FS.PathJoin(root, name))
+		}
+	}
+	return nil
 }
 
 // validManifest reports whether all records of a manifest can be read. A missing file is left for Pebble to report.

@@ -60,5 +60,10 @@ func TestUnlistedTablesAreSaved(t *testing.T) {
 			!strings.Contains(out.String(), set) {
 			t.Fatalf("round %d: sets %q, files %q; want the table and the manifest, named in:\n%s", round, sets, names, &out)
 		}
+		out.Reset()
+		use(func(*pebble.DB) error { return nil })
+		if got := strings.Count(out.String(), "/kv/salvage/"); got != len(sets) {
+			t.Fatalf("round %d: the next start names %d sets, want %d:\n%s", round, got, len(sets), &out)
+		}
 	}
 }

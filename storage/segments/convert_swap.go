@@ -31,7 +31,7 @@ func (c conversion) path(names ...string) string {
 }
 
 func (c conversion) log() string     { return storage.LogDir(c.options.Dir) }
-func (c conversion) staging() string { return filepath.Join(c.log(), "converting") }
+func (c conversion) staging() string { return logkind.StagingDir(c.options.Dir) }
 
 func (c conversion) exists(path string) (bool, error) {
 	_, err := c.fs.Stat(path)

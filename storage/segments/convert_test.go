@@ -310,3 +310,54 @@ func TestRefusedConvertChangesNothing(t *testing.T) {
 		}
 	})
 }
+
+// A volume with a Kubernetes fsGroup belongs to root, and the node's user cannot give a directory that owner.
+func TestNewDirectoriesGetTheOwnerOfTheLogFiles(t *testing.T) {
+	o, _ := stoppedNode(t, logkind.Segments)
+	disk, err := newOwnerFS(vfs.Default, o.Dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	uid, gid := ownerOf(disk.file)
+	disk.dir = otherOwner{disk.dir}
+	staging := logkind.StagingDir(o.Dir)
+	if err := disk.MkdirAll(staging, 0o700); err != nil {
+		t.Fatal(err)
+	}
+	info, err := os.Stat(staging)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if u, g := ownerOf(info); u != uid || g != gid || info.Mode() != disk.dir.Mode() {
+		t.Errorf("got %d:%d %v, want %d:%d %v", u, g, info.Mode(), uid, gid, disk.dir.Mode())
+	}
+}
+
+type otherOwner struct{ fs.FileInfo }
+
+func (otherOwner) Sys() any { return &syscall.Stat_t{Uid: 4321, Gid: 8765} }
+
+func TestStartRemovesAnInterruptedConversion(t *testing.T) {
+	eachKind(t, func(t *testing.T, kind string) {
+		o, model := stoppedNode(t, kind)
+		c := conversion{o.WithDefaults(), pebble.SystemFS()}
+		claim, err := storage.NewClaim(o)
+		if err = errors.Join(err, c.stage(kind, otherKind(kind))); err != nil {
+			t.Fatal(err)
+		}
+		_, _, err = openAs(o, kind)
+		if found, _ := c.exists(c.staging()); err == nil || !found {
+			t.Fatalf("start during a conversion: %v, staged log exists: %v; want an error and the log", err, found)
+		}
+		if err := claim.Close(); err != nil {
+			t.Fatal(err)
+		}
+		l, state, err := openAs(o, kind)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if found, err := c.exists(c.staging()); errors.Join(err, l.Close()) != nil || found || !model.Is(state) {
+			t.Errorf("staged log exists: %v, %v; state %+v, want only the old log %v", found, err, state, model)
+		}
+	})
+}

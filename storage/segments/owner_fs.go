@@ -17,6 +17,8 @@ import (
 
 // ownerFS is the operating system's file system, except that each new file or directory gets the owner and mode of
 // an existing one as soon as it is created. A node can then use what root wrote, even after a crash.
+//
+// Directories get the owner of the model file: the log directory may be a group-writable volume that belongs to root.
 type ownerFS struct {
 	vfs.FS
 	file, dir fs.FileInfo // the models
@@ -101,7 +103,7 @@ func (f *ownerFS) MkdirAll(dir string, perm os.FileMode) error {
 	if err := f.FS.MkdirAll(dir, perm); err != nil {
 		return err
 	}
-	return adopt(dir, f.dir)
+	return adopt(dir, f.file, f.dir.Mode())
 }
 
 // adopted calls adopt on a file that was just created, unless its creation failed.
@@ -109,14 +111,14 @@ func adopted(file vfs.File, err error, name string, model fs.FileInfo) (vfs.File
 	if err != nil {
 		return nil, err
 	}
-	if err := adopt(name, model); err != nil {
+	if err := adopt(name, model, model.Mode()); err != nil {
 		return nil, errors.Join(err, file.Close())
 	}
 	return file, nil
 }
 
-// adopt gives a new file or directory the owner and mode of model. If that fails, adopt removes it.
-func adopt(name string, model fs.FileInfo) error {
+// adopt gives a new file or directory the owner of model, and the mode. If that fails, adopt removes it.
+func adopt(name string, model fs.FileInfo, mode fs.FileMode) error {
 	file, err := os.OpenFile(name, os.O_RDONLY|syscall.O_NOFOLLOW, 0)
 	if err != nil {
 		return err
@@ -128,12 +130,12 @@ func adopt(name string, model fs.FileInfo) error {
 			err = file.Chown(uid, gid)
 		}
 	}
-	if err == nil && info.Mode() != model.Mode() {
-		err = file.Chmod(model.Mode())
+	if err == nil && info.Mode() != mode {
+		err = file.Chmod(mode)
 	}
 	if err = errors.Join(err, file.Close()); err != nil {
 		return errors.Join(fmt.Errorf("keep owner %d:%d and mode %v: %w; run this as that owner or as root",
-			uid, gid, model.Mode(), err), os.Remove(name))
+			uid, gid, mode, err), os.Remove(name))
 	}
 	return nil
 }

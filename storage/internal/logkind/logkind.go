@@ -16,6 +16,7 @@ import (
 const (
 	Pebble   = "pebble"
 	Segments = "segments"
+	Mem      = "mem" // has no files
 )
 
 // File names of a log in segments.
@@ -85,7 +86,12 @@ func Check(list Lister, dir, kind string) error {
 		}
 	}
 	found, err := Of(list, dir)
-	if err == nil && found != "" && found != kind {
+	switch {
+	case err != nil || found == "" || found == kind:
+	case kind == Mem:
+		err = fmt.Errorf("log_storage: mem, but %s has a durable raft log: use --log-storage %s, or another directory",
+			dir, found)
+	default:
 		err = fmt.Errorf("log_storage: %s, but the raft log in %s is of kind %s: start the node with --log-storage %s, "+
 			"or convert the log with raftmark convert-log --to %s %s", kind, dir, found, found, kind, dir)
 	}

@@ -1,0 +1,26 @@
+package logkind
+
+import (
+	"log/slog"
+	"path/filepath"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/raftmark/raftmark/storage"
+)
+
+// StagingDir returns the directory in which a conversion writes the new log of the data directory dir.
+func StagingDir(dir string) string { return filepath.Join(storage.LogDir(dir), "converting") }
+
+// RemoveStaging removes the copy of the log that an interrupted conversion left. The caller holds the lock on the data
+// directory, and Check has passed. The node can run with the copy in place, so a failure is only logged.
+func RemoveStaging(fsys vfs.FS, o storage.Options) {
+	dir := StagingDir(o.Dir)
+	if _, err := fsys.Stat(dir); err != nil {
+		return
+	}
+	if err := fsys.RemoveAll(dir); err != nil {
+		o.Logger.Warn("cannot remove the files of an interrupted log conversion", slog.String("dir", dir),
+			slog.Any("err", err))
+	}
+}
