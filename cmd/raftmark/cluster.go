@@ -69,7 +69,8 @@ remove nodes instead. A member whose data were deleted is named, and not started
 
 The settings are saved in the directory's settings.yaml, and apply to later starts. A flag or --set that differs from a
 saved setting replaces it once the cluster is up. If the nodes refuse the change, as they do another name or a log
-storage that convert-log has not prepared, the saved settings stay.`,
+storage that convert-log has not prepared, the saved settings stay. A change between --log-storage mem and a durable log
+is refused. A saved setting is dropped if it does not apply to the new transport or mode.`,
 		Args: noArguments,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			o.Dir = *dir
@@ -78,11 +79,8 @@ storage that convert-log has not prepared, the saved settings stay.`,
 			} else if o.Nodes < 1 {
 				return exit.Usage(fmt.Errorf("nodes: %d, want 1 to %d", o.Nodes, cluster.NodesMax))
 			}
-			saved, err := loadSettings(cmd, &o)
+			saved, err := resolveSettings(cmd, set, &o)
 			if err != nil {
-				return exit.Usage(err)
-			}
-			if err := set.apply(cmd, &o.Config); err != nil {
 				return exit.Usage(err)
 			}
 			if err := o.WithDefaults().Validate(); err != nil {

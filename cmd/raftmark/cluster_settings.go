@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -13,12 +14,52 @@ import (
 	"github.com/raftmark/raftmark/internal/localcluster"
 	"github.com/raftmark/raftmark/internal/settings"
 	"github.com/raftmark/raftmark/server"
+	linkfaults "github.com/raftmark/raftmark/transport/faults"
 )
 
 // savedSettings are the settings that cluster up found in the cluster's directory.
 type savedSettings struct {
 	config server.Config
 	file   string // empty for a new cluster
+}
+
+// resolveSettings combines the saved settings, the flags and --set in o.
+func resolveSettings(cmd *cobra.Command, set setFlag, o *cluster.Options) (savedSettings, error) {
+	given := o.Config
+	if err := set.apply(cmd, &given); err != nil {
+		return savedSettings{}, err
+	}
+	saved, err := loadSettings(cmd, o)
+	if err == nil {
+		err = set.apply(cmd, &o.Config)
+	}
+	if err != nil || saved.file == "" {
+		return saved, err
+	}
+	dropInapplicable(&o.Config, given)
+	return saved, localcluster.CheckLogStorage(o.Dir, saved.config.LogStorage, o.Config.LogStorage)
+}
+
+// dropInapplicable removes the saved settings that do not apply to the transport and modes of c. Those that the command
+// line has given stay, so that validation refuses them.
+func dropInapplicable(c *server.Config, given server.Config) {
+	if c.Reads != server.ReadsLease {
+		c.Lease = given.Lease
+	}
+	level := linkfaults.ConnectionLevel
+	if c.Transport == server.TransportQUIC {
+		c.Congestion, level = given.Congestion, linkfaults.DatagramLevel
+	} else {
+		c.AppendStreams, c.HeartbeatDatagrams = given.AppendStreams, given.HeartbeatDatagrams
+	}
+	if !c.EnableFaults {
+		c.DiskFaults, c.LinkFaults = given.DiskFaults, given.LinkFaults
+	}
+	if len(given.LinkFaults) == 0 {
+		c.LinkFaults = slices.DeleteFunc(slices.Clone(c.LinkFaults), func(r linkfaults.Rule) bool {
+			return linkfaults.Validate(level, []linkfaults.Rule{r}) != nil
+		})
+	}
 }
 
 // loadSettings puts the saved settings into o, to which the flags of cmd are bound. A saved setting replaces a flag's

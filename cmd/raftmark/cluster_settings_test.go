@@ -3,12 +3,15 @@ package main
 import (
 	"os"
 	"path/filepath"
+	"reflect"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/raftmark/raftmark/internal/localcluster"
 	"github.com/raftmark/raftmark/server"
+	"github.com/raftmark/raftmark/storage/faultfs"
+	linkfaults "github.com/raftmark/raftmark/transport/faults"
 )
 
 // A cluster starts with its saved settings. A flag replaces one for good, but only if the nodes accept it.
@@ -29,7 +32,8 @@ func TestClusterRemembersItsSettings(t *testing.T) {
 	}
 	t.Cleanup(func() { run(0, "", "cluster down") })
 	run(0, "over tls", "cluster up --detach -n 1 --name blue --transport tls --log-storage segments --heartbeat 20ms "+
-		"--enable-faults --disk-reserve off --set client.keys_max=77 --set raft.no_pre_vote=true --set wal_prime_bytes=-1")
+		"--enable-faults --disk-reserve off --set client.keys_max=77 --set raft.no_pre_vote=true --set wal_prime_bytes=-1 "+
+		"--reads lease --lease 50ms")
 	run(0, "OK", "ctl set greeting hello")
 	run(0, "stopped", "cluster down")
 
@@ -37,6 +41,8 @@ func TestClusterRemembersItsSettings(t *testing.T) {
 	if err := os.Remove(filepath.Join(dir, clusterDirDefault, localcluster.SettingsFile)); err != nil {
 		t.Fatal(err)
 	}
+	run(2, "has a durable raft log", "cluster up --detach --log-storage mem")
+	run(2, "unless reads is lease", "cluster up --detach --reads index --lease 50ms")
 	run(1, "convert-log", "cluster up --detach --log-storage pebble --heartbeat 30ms")
 	if out := run(0, "over tls", "cluster up --detach"); strings.Contains(out, "Changed") {
 		t.Errorf("no flag was given, but:\n%s", out)
@@ -48,12 +54,46 @@ func TestClusterRemembersItsSettings(t *testing.T) {
 	run(0, "stopped", "cluster down")
 
 	run(0, "converted", "convert-log --to pebble "+filepath.Join(clusterDirDefault, "node-1", "data"))
-	run(0, "transport: tcp (was tls)|raft.no_pre_vote: default (was true)", "cluster up --detach --transport tcp "+
-		"--log-storage pebble --enable-faults=false --disk-reserve 1MiB --set raft.no_pre_vote=false")
+	run(0, "transport: tcp (was tls)|raft.no_pre_vote: default (was true)|lease: default (was 50ms)",
+		"cluster up --detach --transport tcp --reads index --log-storage pebble "+
+			"--enable-faults=false --disk-reserve 1MiB --set raft.no_pre_vote=false")
 	run(0, "stopped", "cluster down")
 	run(0, "over tcp", "cluster up --detach")
 	if c := node(); c.EnableFaults || c.Raft.NoPreVote || c.DiskReserve != 1<<20 || c.Client.KeysMax != 77 {
 		t.Errorf("got %+v, want the changed settings and the others", c)
 	}
 	run(0, "hello", "ctl get greeting")
+}
+
+func TestClusterInMemoryStaysInMemory(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	t.Cleanup(func() { program(t, dir, 0, nil, "cluster", "down") })
+	for range 2 {
+		program(t, dir, 0, nil, "cluster", "up", "--detach", "-n", "1", "--log-storage", "mem")
+		program(t, dir, 0, nil, "cluster", "down")
+		program(t, dir, 2, []string{"created with mem"}, "cluster", "up", "--detach", "--log-storage", "pebble")
+	}
+}
+
+func TestInapplicableSettingsAreDropped(t *testing.T) {
+	type config = server.Config
+	anyLevel := linkfaults.Rule{Direction: linkfaults.Out, Action: linkfaults.Drop, Probability: 0.5}
+	oneLane := anyLevel
+	oneLane.Lane = "append"
+	rules := []linkfaults.Rule{oneLane, anyLevel}
+	for _, c := range []struct{ merged, want config }{
+		{config{Transport: "tcp", AppendStreams: 4, HeartbeatDatagrams: true}, config{Transport: "tcp"}},
+		{config{Transport: "tls", Congestion: "reno"}, config{Transport: "tls", Congestion: "reno"}},
+		{config{Transport: "quic", Congestion: "reno", AppendStreams: 4}, config{Transport: "quic", AppendStreams: 4}},
+		{config{DiskFaults: make([]faultfs.Rule, 1), LinkFaults: rules}, config{}},
+		{
+			config{Transport: "quic", EnableFaults: true, LinkFaults: rules},
+			config{Transport: "quic", EnableFaults: true, LinkFaults: rules[1:]},
+		},
+	} {
+		if dropInapplicable(&c.merged, config{}); !reflect.DeepEqual(c.merged, c.want) {
+			t.Errorf("got %+v, want %+v", c.merged, c.want)
+		}
+	}
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/raftmark/raftmark/server"
 	"github.com/raftmark/raftmark/storage"
+	"github.com/raftmark/raftmark/storage/mem"
 )
 
 // SettingsFile holds the settings that all nodes of a local cluster share, in the format of a node's configuration
@@ -112,4 +113,27 @@ func byKey(c server.Config) (map[string]string, error) {
 		}
 	}
 	return values, err
+}
+
+// CheckLogStorage refuses a change between a log in memory and a durable log for the cluster in dir, whose nodes have
+// data. The logs on disk take precedence over the saved value, which an earlier release may have overwritten.
+func CheckLogStorage(dir, saved, wanted string) error {
+	entries, err := os.ReadDir(dir)
+	if err != nil {
+		return fmt.Errorf("read the cluster directory: %w", err)
+	}
+	var durable error
+	for _, entry := range entries {
+		if isNode, _ := filepath.Match("node-*", entry.Name()); isNode && !entry.Type().IsRegular() {
+			durable = cmp.Or(durable, mem.CheckDir(filepath.Join(dir, entry.Name(), "data")))
+		}
+	}
+	switch {
+	case wanted == server.StorageMem:
+		return durable
+	case saved == server.StorageMem && durable == nil:
+		return fmt.Errorf("log_storage: %s, but the cluster in %s was created with mem: use another directory, or "+
+			"delete this one", wanted, dir)
+	}
+	return nil
 }
