@@ -85,6 +85,9 @@ func openParts(c Config) (p parts, err error) {
 	if err := p.remember(&c); err != nil {
 		return p, failing(PartLog, err)
 	}
+	if err := p.checkState(c); err != nil {
+		return p, err
+	}
 	if p.machine, err = openMachine(c, p.faults); err != nil {
 		return p, failing(PartMachine, err)
 	}
@@ -131,7 +134,7 @@ func (p *parts) openLog(c Config) error {
 		}
 		p.log, p.folder = log, log.Claim()
 	case StorageMem:
-		claim, err := storage.NewClaimAfter(o, check)
+		claim, err := storage.NewClaimAfter(o, func() error { return cmp.Or(logmem.CheckDir(o.Dir), check()) })
 		if err != nil {
 			return err
 		}

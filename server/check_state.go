@@ -1,0 +1,30 @@
+package server
+
+import (
+	"fmt"
+
+	"github.com/raftmark/raftmark/kv"
+	"github.com/raftmark/raftmark/storage"
+	"github.com/raftmark/raftmark/storage/snapshot"
+)
+
+// checkState refuses a Pebble state machine that lacks compacted entries, before opening it deletes any table. A
+// received snapshot supplies those entries.
+func (p *parts) checkState(c Config) error {
+	if c.Machine != MachinePebble || c.OpenMachine != nil {
+		return nil
+	}
+	machine := kv.Options{Dir: storage.MachineDir(c.DataDir), Logger: c.Logger}
+	snapshots := snapshot.Options{Dir: storage.SnapshotDir(c.DataDir)}
+	if p.faults != nil { // a nil pointer would be a file system
+		machine.FS, snapshots.FS = p.faults, p.faults
+	}
+	if received, err := snapshot.HasReceived(snapshots); err != nil || received {
+		return failing(PartSnapshots, err)
+	}
+	state, err := p.log.Load()
+	if err != nil {
+		return failing(PartLog, fmt.Errorf("load the log: %w", err))
+	}
+	return failing(PartMachine, kv.CheckApplied(machine, state.First.Index))
+}
