@@ -69,6 +69,10 @@ func Convert(o storage.Options, to string) (changed bool, err error) {
 	return changed, err
 }
 
+// RemoveLeftovers removes the partial log of an interrupted conversion, as opening either kind of log does. The caller
+// must hold the lock on the data directory. A failure is only logged.
+func RemoveLeftovers(o storage.Options) { logkind.RemoveStaging(pebble.SystemFS(), o.WithDefaults()) }
+
 // checkNode returns an error if the data directory belongs to another node than o names.
 func checkNode(o storage.Options) error {
 	cluster, node, err := storage.Owner(o.Dir)

@@ -13,7 +13,7 @@ import (
 func StagingDir(dir string) string { return filepath.Join(storage.LogDir(dir), "converting") }
 
 // RemoveStaging removes the copy of the log that an interrupted conversion left. The caller holds the lock on the data
-// directory, and Check has passed. The node can run with the copy in place, so a failure is only logged.
+// directory. The node can run with the copy in place, so a failure is only logged.
 func RemoveStaging(fsys vfs.FS, o storage.Options) {
 	dir := StagingDir(o.Dir)
 	if _, err := fsys.Stat(dir); err != nil {
