@@ -8,6 +8,7 @@ import (
 	"github.com/raftmark/raftmark/kv"
 	"github.com/raftmark/raftmark/raft/replica"
 	"github.com/raftmark/raftmark/storage"
+	"github.com/raftmark/raftmark/storage/segments"
 	"github.com/raftmark/raftmark/storage/snapshot"
 )
 
@@ -53,6 +54,7 @@ func (r *diskRoom) admitAfterCleanup(c Config) error {
 		if err := checkFormats(c.DataDir, nil); err != nil {
 			return err
 		}
+		segments.RemoveLeftovers(storage.Options{Dir: c.DataDir, Logger: c.Logger})
 		received, err := snapshot.RemoveLeftovers(snapshot.Options{Dir: storage.SnapshotDir(c.DataDir)})
 		if err == nil {
 			err = kv.RemoveLeftovers(kv.Options{Dir: storage.MachineDir(c.DataDir)}, received)

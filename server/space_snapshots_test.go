@@ -39,7 +39,7 @@ func TestLeftoversDoNotKeepANodeFromStarting(t *testing.T) {
 	dir := t.TempDir()
 	leftovers := []string{
 		"snapshot/incoming.tmp", "snapshot/created.snap", "snapshot/create.tmp", "kv/restore/000001.sst",
-		"kv/staged/000001.sst", "kv/STATE.tmp",
+		"kv/staged/000001.sst", "kv/STATE.tmp", "log/converting/WATERMARK",
 	}
 	left := func() (n int) {
 		for _, name := range leftovers {
