@@ -103,5 +103,6 @@ func afterLoss(hs raft.HardState, m Mark) raft.HardState {
 
 // Forgotten says that a log, which was created, is not all there.
 func Forgotten(what string) error {
-	return corrupt("%s: the node has forgotten its votes; remove its folder, and add it under a new id", what)
+	return corrupt("%s: the node has forgotten its votes; add a new node under a new id, "+
+		"or use raftmark restore if no quorum is left", what)
 }
