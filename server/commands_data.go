@@ -62,6 +62,7 @@ type op struct {
 // connection are proposed, and so applied, in the order in which they came.
 func (s *commands) propose(c *resp.Conn, r request) {
 	o := &op{commands: s, read: r.read, reserved: r.reserved, session: r.session}
+	o.call.ReadOnly = r.read.data != nil
 	o.proposal.Data = r.data
 	o.proposal.Done = o.done
 	begin := c.Begin
@@ -96,7 +97,8 @@ func (o *op) AppendReplyWithin(dst []byte, p resp.Protocol, limit int) (out []by
 	switch {
 	case o.proposal.Err != nil:
 		return resp.AppendError(dst, o.commands.refusal(o.proposal.Err, o.proposal.Data)), 0
-	case o.omitted():
+	case o.omitted() || o.stale():
+		o.proposal.Result = omittedResult // frees a stale result
 		return o.appendOmitted(dst, p, limit)
 	}
 	result := o.proposal.Result

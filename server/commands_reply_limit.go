@@ -78,15 +78,25 @@ var omittedResult = kv.AppendReply(nil, kv.Reply{Kind: kv.ReplyError, Text: kv.R
 
 func (o *op) omitted() bool { return bytes.Equal(o.proposal.Result, omittedResult) }
 
-// appendOmitted answers a command whose reply Apply has omitted. A read is repeated on the local state machine, which
-// is linearizable because the read's entry is applied. It must not overtake later commands of its pipeline.
+// stale reports whether o is a read that must be repeated because an earlier read of its pipeline was. Its result could
+// otherwise be older than that read's. An error, such as an expired session, contains no value and is kept.
+func (o *op) stale() bool {
+	if !o.call.ReadOnly || !o.call.Stale() {
+		return false
+	}
+	reply, err := kv.DecodeReply(o.proposal.Result)
+	return err == nil && reply.Kind != kv.ReplyError
+}
+
+// appendOmitted answers a command whose reply is omitted or stale. A read is repeated on the local state machine, which
+// is linearizable because the read's entry is applied. It must not see later writes of its pipeline.
 func (o *op) appendOmitted(dst []byte, p resp.Protocol, limit int) (out []byte, need int) {
 	if o.read.data == nil && o.session { // the session has recorded the command
 		o.commands.unknown.Add(1)
 		return resp.AppendError(dst, "UNKNOWN no memory for the reply: send it again with the same sequence number"), 0
 	}
 	if o.read.data != nil && o.call.Latest() {
-		if out, need = o.commands.appendRead(dst, o.read, p, limit); o.call.Latest() {
+		if out, need = o.commands.appendRead(dst, o.read, p, limit); need > 0 || o.call.Repeated() {
 			return out, need
 		}
 	}
@@ -112,7 +122,7 @@ func replyWithin(c *resp.Conn, bound int, build func() []byte) {
 		c.Reply(build())
 		return
 	}
-	if r := (&immediate{}); c.Begin(&r.call, r, bound) {
+	if r := (&immediate{call: resp.Call{ReadOnly: true}}); c.Begin(&r.call, r, bound) {
 		r.reply = build()
 		r.call.Complete(0)
 	}

@@ -2,7 +2,9 @@ package server
 
 import (
 	"strings"
+	"sync"
 	"testing"
+	"time"
 
 	"github.com/raftmark/raftmark/kv"
 	"github.com/raftmark/raftmark/server/resp"
@@ -87,6 +89,49 @@ func TestOmittedReplies(t *testing.T) {
 	eventually(t, "the pipeline has begun", func() bool { return leader.commands.served.Load() == served+3 })
 	close(begun)
 	c.expect("-"+kv.ReplyOmitted+notExecuted, "+OK", "+PONG")
+}
+
+// gatedReads calls before ahead of each read outside the log.
+type gatedReads struct {
+	limitedMachine
+	before func()
+}
+
+func (g gatedReads) ReadWithin(command []byte, limit int) (reply []byte, size int, err error) {
+	g.before()
+	return g.limitedMachine.ReadWithin(command, limit)
+}
+
+// Omitted reads of a read-only pipeline are repeated, and the reads after them do not return older values.
+func TestReadOnlyPipelineIsRepeatedInOrder(t *testing.T) {
+	old, later := strings.Repeat("o", 10_000), strings.Repeat("l", 10_000)
+	leader, _ := leaderOf(startCluster(t, 3, func(c *Config) {
+		c.Reads, c.Client.RequestTimeout = ReadsLog, time.Minute
+	}))
+	repeat := make(chan struct{})
+	release := sync.OnceFunc(func() { close(repeat) })
+	defer release()
+	leader.commands.limited = gatedReads{leader.commands.limited, func() { <-repeat }}
+	leader.commands.limited.LimitReplies(func() int { return 0 })
+	c, writer := dial(t, leader.ClientAddr()), dial(t, leader.ClientAddr())
+	c.sendArray("SET", "k", old)
+	c.expect("+OK")
+	session := c.openSession()
+
+	served := leader.commands.served.Load()
+	c.say("GET k", "GET flag", "EXISTS flag", "SESSION DO "+session+" 1 0 GET k", "SESSION DO 999999 1 0 GET flag", "PING")
+	eventually(t, "the reads are proposed", func() bool { return leader.commands.served.Load() == served+6 })
+	writer.say("SET flag set")
+	writer.sendArray("SET", "k", later)
+	writer.expect("+OK", "+OK")
+	release()
+	c.expectBulk(later)
+	c.expectBulk("set")
+	c.expect(":1")
+	c.expectBulk(later)
+	if line, err := c.r.ReadString('\n'); err != nil || line[0] != '-' {
+		t.Errorf("a read in an unknown session got %q, %v, want its error", line, err)
+	}
 }
 
 // The reply to SET ... GET cannot be omitted, so its size is reserved before the command is proposed.

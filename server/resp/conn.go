@@ -12,6 +12,9 @@ import (
 
 // Call is a request whose answer is not there yet. The zero Call is ready for [Conn.Begin], once.
 type Call struct {
+	// ReadOnly says that the request cannot change what another request reads; see [Call.Latest]. Set it before Begin.
+	ReadOnly bool
+
 	conn     *Conn
 	replier  Replier
 	protocol Protocol
@@ -79,8 +82,9 @@ type Conn struct {
 	protocol      Protocol // only the reader's goroutine touches it; a call takes a copy
 
 	// Only the writer's goroutine touches these.
-	lateGuess int       // expected size of a late reply that cannot be measured
-	refusedAt time.Time // when a read last gave up waiting for memory
+	lateGuess  int       // expected size of a late reply that cannot be measured
+	refusedAt  time.Time // when a read last gave up waiting for memory
+	repeatedAt uint64    // begun when a read was last repeated
 
 	mu        sync.Mutex
 	room      sync.Cond // the queue became shorter, or the connection is closing
@@ -92,6 +96,7 @@ type Conn struct {
 	late      lateCalls // not rendered yet
 	built     builtReplies
 	begun     uint64    // calls of Begin and BeginRead that returned true
+	lastWrite uint64    // number of the last of these that is not ReadOnly
 	served    time.Time // when the last call began, or was answered
 	draining  bool      // no more calls will come; the writer ends after the last
 	broken    bool      // the socket is gone; nothing will be answered
@@ -175,6 +180,9 @@ func (c *Conn) begin(call *Call, r Replier, bytes int) bool {
 	}
 	if call.state == callPending && !call.late {
 		c.begun++
+		if !call.ReadOnly {
+			c.lastWrite = c.begun
+		}
 	}
 	call.number = c.begun
 	c.queue = append(c.queue, call)
@@ -209,11 +217,19 @@ func (c *Conn) takeRoom(call *Call, bytes int) bool {
 		return true
 	}
 	taken, ok := c.all.tryTake(call.bytes)
-	if !ok {
-		// A replier that bounds its reply does not depend on the guess, so slow readers need not keep it waiting.
-		if _, bounded := call.replier.(BoundedReplier); bounded && len(c.queue) == 0 && bytes <= freeBytes {
-			return true
+	// A replier that bounds its reply does not depend on the guess, so slow readers need not keep it waiting. While they
+	// hold the budget, the connection's small requests are served one at a time.
+	if _, bounded := call.replier.(BoundedReplier); bounded && bytes <= freeBytes {
+		for !ok && len(c.queue) > 0 && !c.draining {
+			c.room.Wait()
+			call.started, call.bytes = time.Now(), bytes+c.reserve(call)
+			taken, ok = c.all.tryTake(call.bytes)
 		}
+		if !ok {
+			return !c.broken && !c.draining
+		}
+	}
+	if !ok {
 		c.mu.Unlock()
 		ctx, cancel := context.WithTimeout(c.ctx, c.o.RequestTimeout)
 		taken, ok = c.all.take(ctx, call.bytes)

@@ -15,14 +15,30 @@ type BoundedReplier interface {
 	AppendReplyWithin(dst []byte, p Protocol, limit int) (out []byte, need int)
 }
 
-// Latest reports whether no later request of the connection has begun with Begin or BeginRead. If it is true after a
-// BoundedReplier has read a state, then the reply has not overtaken a later request.
+// Latest reports whether no later request of the connection that can write has begun with Begin or BeginRead.
 func (call *Call) Latest() bool {
 	c := call.conn
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return call.number == c.begun
+	return call.number >= c.lastWrite
 }
+
+// Repeated records that the call's Replier has just read the current state, instead of the state at the call's turn.
+// The later calls that have begun become [Call.Stale]. Repeated returns false, and records nothing, if the call is no
+// longer [Call.Latest]: the Replier may have seen a later write, and must discard what it read.
+func (call *Call) Repeated() bool {
+	c := call.conn
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if call.number < c.lastWrite {
+		return false
+	}
+	c.repeatedAt = c.begun
+	return true
+}
+
+// Stale reports whether an earlier reply may show a newer state than the call has read. Only its Replier calls Stale.
+func (call *Call) Stale() bool { return call.number <= call.conn.repeatedAt }
 
 // countedReplyBytes is the size above which a reply counts in [Server.ReplyBytesAvailable].
 const countedReplyBytes = 4 << 10

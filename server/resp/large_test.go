@@ -205,3 +205,62 @@ func TestSlowReaderCannotHoldTheRequestBudget(t *testing.T) {
 		}
 	})
 }
+
+// Clients that fill the shared limit and read steadily wait for themselves. They are neither refused nor cut.
+func TestSteadyReadersAtTheSharedLimitAreServed(t *testing.T) {
+	const limit, large, replies = 2 << 20, 100_000, 20
+	synctest.Test(t, func(t *testing.T) {
+		s, _ := startOnPipe(t, &store{}, Options{UnreadBytesMax: limit, UnreadBytesAllMax: limit})
+		var clients sync.WaitGroup
+		for i := range 3 {
+			c := dialPipe(t, s)
+			say(t, c, strings.Repeat(fmt.Sprintf("GET %d\r\n", large), replies))
+			clients.Go(func() {
+				r := bufio.NewReader(c)
+				for n := range replies {
+					time.Sleep(DefaultWriteTimeout / 2)
+					if got, err := r.ReadString('\n'); len(got) != large {
+						t.Errorf("client %d, reply %d: got %.80q, %v", i, n, got, err)
+						return
+					}
+				}
+			})
+		}
+		clients.Wait()
+	})
+}
+
+// The wait for other clients is bounded from the moment at which a connection's own backlog has drained.
+func TestTimeoutStartsWhenTheBacklogHasDrained(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := &unreadBudget{max: 100}
+		var own, other account
+		b.take(t.Context(), &other, 70, 0)
+		b.take(t.Context(), &own, 5, 0)
+		time.AfterFunc(time.Minute, func() { b.give(&own, 5) })
+		begin := time.Now()
+		if b.take(t.Context(), &own, 50, time.Second) || time.Since(begin) != time.Minute+time.Second {
+			t.Errorf("the wait ended after %v, want a refusal one second after the backlog drained", time.Since(begin))
+		}
+		if !b.shortage.within(time.Second) {
+			t.Error("the wait for other clients was not recorded as a shortage")
+		}
+	})
+}
+
+func TestSmallPipelineIsServedWhileAStalledClientHoldsTheRequestBudget(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const all = 1 << 20
+		s, stalled := startOnPipe(t, &store{}, Options{
+			InflightBytesMax: all, InflightBytesAllMax: all, UnreadBytesMax: writeBatchBytes,
+		})
+		say(t, stalled, fmt.Sprintf("LOGGET %d\r\n", all-1))
+		synctest.Wait()
+		c, begin := dialPipe(t, s), time.Now()
+		say(t, c, strings.Repeat("LOGGET 4\r\n", 5))
+		expect(t, bufio.NewReader(c), "+x", "+x", "+x", "+x", "+x")
+		if took := time.Since(begin); took >= DefaultRequestTimeout {
+			t.Errorf("the pipeline took %v, want no wait for the stalled client", took)
+		}
+	})
+}

@@ -73,7 +73,7 @@ type Options struct {
 	RequestTimeout time.Duration
 	// TimeoutReply is the error sent then, without its leading '-'. Default "UNKNOWN outcome not known: timed out".
 	TimeoutReply string
-	// WriteTimeout is the longest that a client may take for 64 KiB of replies while its connection is at UnreadBytesMax,
+	// WriteTimeout is the longest that a client may take for 64 KiB of replies while a limit on unread replies is reached,
 	// and the longest that it may leave a reply unread while other connections are short of the memory that it holds. It
 	// then gets an error that names the limit, and is closed. Default 10 s.
 	WriteTimeout time.Duration

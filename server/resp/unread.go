@@ -76,13 +76,7 @@ func (u *unread) reserve(n int, timeout time.Duration) (held reservation, ok boo
 	if !ok {
 		return reservation{}, false
 	}
-	ctx := u.ctx
-	if timeout > 0 {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, timeout)
-		defer cancel()
-	}
-	if !u.all.take(ctx, &u.account, n) {
+	if !u.all.take(u.ctx, &u.account, n, timeout) {
 		u.own.give(own)
 		return reservation{}, false
 	}
@@ -176,8 +170,9 @@ func (u *unread) writeChunk(c chunk) error {
 }
 
 // judge decides about a client whose oldest reply has been unread for WriteTimeout; stalled says that it has read less
-// than 64 KiB in that time. At its own limit, the client only has to make progress. If other connections are short of
-// the memory that it holds, progress is not enough: it is cut, and has one more WriteTimeout to read the rest.
+// than 64 KiB in that time. While connections only wait for their own clients, the client only has to make progress. If
+// other connections are short of the memory that it holds, progress is not enough: it is cut, and has one more
+// WriteTimeout to read the rest.
 func (u *unread) judge(stalled bool) error {
 	c, o := u.conn, &u.conn.o
 	c.mu.Lock()
@@ -192,7 +187,7 @@ func (u *unread) judge(stalled bool) error {
 		}
 	case (stalled || inflightShort) && u.own.shortage.now():
 		u.cut(fmt.Sprintf("ERR unread_bytes_max: %d bytes of replies are unread", o.UnreadBytesMax))
-	case unreadShort:
+	case unreadShort, (stalled || inflightShort) && u.all.backpressure.within(o.WriteTimeout):
 		u.cut(fmt.Sprintf("ERR unread_bytes_all_max: %d bytes of replies to all clients are unread", o.UnreadBytesAllMax))
 	}
 	return nil
