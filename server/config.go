@@ -254,7 +254,9 @@ type ClientLimits struct {
 	// InflightBytesMax.
 	InflightBytesAllMax int `yaml:"inflight_bytes_all_max,omitempty" json:"inflight_bytes_all_max"`
 	// UnreadBytesMax and UnreadBytesAllMax bound the replies that the client of a connection, and all clients, have not
-	// read. At the bound a client is not served on; one that then reads less than 64 KiB in 10 s is told and closed.
+	// read. At either bound a connection waits for its client to read. The client gets an error and is disconnected if it
+	// then reads less than 64 KiB in 10 s, or if it leaves a reply unread for 10 s while another client, with no unread
+	// replies, waits for that memory. The other client's read gets TRYAGAIN after RequestTimeout.
 	// Defaults 64 and 256 MiB. Higher: longer pipelines written before the first reply is read, more memory.
 	UnreadBytesMax    ByteLimit `yaml:"unread_bytes_max,omitempty" json:"unread_bytes_max"`
 	UnreadBytesAllMax ByteLimit `yaml:"unread_bytes_all_max,omitempty" json:"unread_bytes_all_max"`
