@@ -45,7 +45,7 @@ func OpenAfter(o storage.Options, fs vfs.FS, check func() error) (*Log, error) {
 	}
 	var l *Log
 	if err = needCreated(o, fs, claim); err == nil {
-		logkind.RemoveStaging(fs, o)
+		logkind.RemoveStaging(fs.List, fs.RemoveAll, o)
 		l, err = open(o, fs, tuning{}, claim)
 	}
 	if err != nil {

@@ -71,7 +71,10 @@ func Convert(o storage.Options, to string) (changed bool, err error) {
 
 // RemoveLeftovers removes the partial log of an interrupted conversion, as opening either kind of log does. The caller
 // must hold the lock on the data directory. A failure is only logged.
-func RemoveLeftovers(o storage.Options) { logkind.RemoveStaging(pebble.SystemFS(), o.WithDefaults()) }
+func RemoveLeftovers(o storage.Options) {
+	fsys := pebble.SystemFS()
+	logkind.RemoveStaging(fsys.List, fsys.RemoveAll, o.WithDefaults())
+}
 
 // checkNode returns an error if the data directory belongs to another node than o names.
 func checkNode(o storage.Options) error {

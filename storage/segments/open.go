@@ -46,7 +46,7 @@ func OpenAfter(o storage.Options, fsys vfs.FS, check func() error) (*Log, error)
 		err = watermark.Forgotten(dir + " has no log any more")
 	}
 	if err == nil {
-		logkind.RemoveStaging(fsys, o)
+		logkind.RemoveStaging(fsys.List, fsys.RemoveAll, o)
 		l, err = OpenFS(o, fsys)
 	}
 	if err != nil {

@@ -4,8 +4,6 @@ import (
 	"log/slog"
 	"path/filepath"
 
-	"github.com/cockroachdb/pebble/v2/vfs"
-
 	"github.com/raftmark/raftmark/storage"
 )
 
@@ -14,12 +12,12 @@ func StagingDir(dir string) string { return filepath.Join(storage.LogDir(dir), "
 
 // RemoveStaging removes the copy of the log that an interrupted conversion left. The caller holds the lock on the data
 // directory. The node can run with the copy in place, so a failure is only logged.
-func RemoveStaging(fsys vfs.FS, o storage.Options) {
+func RemoveStaging(list Lister, removeAll func(dir string) error, o storage.Options) {
 	dir := StagingDir(o.Dir)
-	if _, err := fsys.Stat(dir); err != nil {
+	if _, err := list(dir); err != nil {
 		return
 	}
-	if err := fsys.RemoveAll(dir); err != nil {
+	if err := removeAll(dir); err != nil {
 		o.Logger.Warn("cannot remove the files of an interrupted log conversion", slog.String("dir", dir),
 			slog.Any("err", err))
 	}
