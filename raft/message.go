@@ -27,7 +27,8 @@ const (
 	// leader's commit index, or the index of its no-op until that is committed; 0 from earlier versions. Uses Seq.
 	MsgHeartbeat MessageKind = 7
 	// MsgHeartbeatReply answers it with the same Seq. The core does not look at Reject: drivers say with it that the
-	// sender has no room for more entries. It does not look at Match and Commit either.
+	// sender has no room for more entries. It does not look at Match and Commit either, or at Transfer, with which
+	// such a sender says that it still accepts commands that free space.
 	MsgHeartbeatReply MessageKind = 8
 	// MsgSnapshot is InstallSnapshot (Figure 13): a chunk of a snapshot for a follower that fell behind the
 	// log. Uses Chunk, Seq. The core ignores Match, in which a driver may announce the size of the snapshot.

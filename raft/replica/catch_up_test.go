@@ -259,6 +259,41 @@ func TestCommandsThatFreeSpaceAreAcceptedOnFullDisks(t *testing.T) {
 	})
 }
 
+func TestDeletesAreRefusedUnlessAMajorityTakesThem(t *testing.T) {
+	o := replica.Options{FreesSpace: func(command []byte) bool { return string(command) == "del" }}
+	for _, behind := range []bool{false, true} {
+		inClusterOf(t, 3, logmem.Options{}, o, func(c *cluster) {
+			id, leader := c.leader()
+			_, first := c.follower()
+			if behind { // first has space for deletes, but not for the write that precedes them
+				first.SetDisk(low())
+				settle()
+				c.mustPropose(leader, strings.Repeat("x", 500))
+			}
+			for other, n := range c.nodes {
+				if other != id && (n != first || !behind) {
+					n.SetDisk(hollow())
+				}
+			}
+			settle()
+			before := leader.Status().LastIndex
+			ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+			defer cancel()
+			_, err := leader.ProposeWait(ctx, []byte("del"))
+			if after := leader.Status().LastIndex; !errors.Is(err, replica.ErrDiskFull) || after != before {
+				c.t.Fatalf("behind=%t: got %v and %d new entries, want ErrDiskFull and none", behind, err, after-before)
+			}
+			for other, n := range c.nodes {
+				if other != id && n != first {
+					n.SetDisk(low())
+				}
+			}
+			settle()
+			c.mustPropose(leader, "del")
+		})
+	}
+}
+
 func TestShrinkBoundsTheLogInBytes(t *testing.T) {
 	inClusterOf(t, 1, logmem.Options{}, replica.Options{SnapshotLogBytes: replica.SnapshotOff}, func(c *cluster) {
 		_, leader := c.leader()

@@ -32,9 +32,11 @@ type space struct {
 	refusal error // why it refuses proposals, or nil
 	term    raft.Term
 	full    map[raft.NodeID]bool // the members that answered a heartbeat of term, and whether they have no room
+	deletes map[raft.NodeID]bool // whether they accept commands that free space
 
 	refused     raft.Term     // of the leader whose entries were not taken last
 	lastRoom    bool          // as hasLastRoom said last
+	deleteRoom  bool          // as hasSpaceForDeletes said last
 	grace       int           // bytes of commands that are taken yet, see takesMessage
 	compactAt   time.Duration // when the log may be compacted for the room, again, if that did nothing
 	compactFrom raft.Index    // where it began at the last attempt
@@ -90,8 +92,9 @@ func (l *loop) watchRoom() {
 	}
 	had := s.own == nil
 	s.over = over
-	if last := l.hasLastRoom(); last != s.lastRoom {
-		s.lastRoom, s.refused = last, 0 // let the leader ask
+	last, deletes := l.hasLastRoom(), l.hasSpaceForDeletes(deletesReservePart)
+	if last != s.lastRoom || deletes != s.deleteRoom {
+		s.lastRoom, s.deleteRoom, s.refused = last, deletes, 0 // let the leader ask
 	}
 	switch {
 	case s.disk.Low:
@@ -172,7 +175,7 @@ func (l *loop) takesMessage(m *raft.Message) bool {
 func (l *loop) commandBytes(m *raft.Message) (bytes int, some bool) {
 	for i := range m.Span.Entries {
 		e := &m.Span.Entries[i]
-		if e.Kind == raft.EntryCommand && (e.Term == m.Term || !l.space.lastRoom) && !l.acceptsOnFullDisk(e.Data) {
+		if e.Kind == raft.EntryCommand && (e.Term == m.Term || !l.space.lastRoom) && !l.takesOnFullDisk(e.Data) {
 			bytes, some = bytes+e.Size(), true
 		}
 	}
@@ -197,11 +200,11 @@ func (l *loop) noteRoomOf(m *raft.Message) {
 		return
 	}
 	if s.term != m.Term {
-		s.term, s.full = m.Term, map[raft.NodeID]bool{}
+		s.term, s.full, s.deletes = m.Term, map[raft.NodeID]bool{}, map[raft.NodeID]bool{}
 	}
 	configuration, _ := l.core.Configuration()
 	if _, member := configuration.Member(m.From); member {
-		s.full[m.From] = m.Reject
+		s.full[m.From], s.deletes[m.From] = m.Reject, !m.Reject || m.Transfer
 	}
 }
 
@@ -210,10 +213,12 @@ func (s *space) lacksSpace(follower raft.NodeID, term raft.Term) bool {
 	return s.term == term && s.full[follower]
 }
 
-// sayRoom makes an answer to a heartbeat say that this server has no room.
+// sayRoom makes an answer to a heartbeat say that this server has no room (Reject), and whether it still accepts
+// commands that free space (Transfer, which earlier versions neither set nor read there).
 func (l *loop) sayRoom(m *raft.Message) {
 	if m.Kind == raft.MsgHeartbeatReply {
 		m.Reject = l.space.own != nil || l.refusesSnapshots()
+		m.Transfer = m.Reject && l.offersDeletes()
 	}
 }
 
