@@ -10,9 +10,12 @@ import (
 // catchUpSilence is how long a leader keeps the snapshot and the log for a follower that does not answer.
 const catchUpSilence = 10 * time.Second
 
+// catchUpEntriesMax bounds the applied entries that a log without a budget keeps for a catch-up.
+const catchUpEntriesMax = 1 << 20
+
 // catchUp is a leader's record of a follower that catches up by snapshot. It lasts from the request for the first chunk
 // until the follower has also received the entries that were appended meanwhile. Until then compactions keep those
-// entries. Only the log's budget and the disk's reserve take precedence.
+// entries. Only the log's budget (or catchUpEntriesMax, without one) and the disk's reserve take precedence.
 type catchUp struct {
 	term     raft.Term
 	needs    raft.Index // the follower needs the entries after this one
@@ -93,13 +96,16 @@ func (l *loop) advanceCatchUp(c *catchUp, p *raft.PeerStatus) (over bool) {
 }
 
 // keptForCatchUps lowers index, up to which the log is to be compacted, to what every catch-up still needs. It does not
-// if less than twice the reserve is free: a growing log would soon make the leader refuse writes.
+// if less than twice the reserve is free: a growing log would soon make the leader refuse writes. A catch-up
+// ends when the log is compacted past what it needs.
 func (l *loop) keptForCatchUps(index raft.Index) raft.Index {
 	if d := &l.space.disk; d.FreeBytes/2 < d.ReserveBytes {
 		return index
 	}
 	for _, c := range l.catchUps {
-		index = min(index, c.needs)
+		if l.logBytesMax != LogBytesUnbounded || l.appliedIndex <= c.needs+catchUpEntriesMax {
+			index = min(index, c.needs)
+		}
 	}
 	return index
 }
