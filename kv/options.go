@@ -37,6 +37,9 @@ type Options struct {
 	// CacheBytes is the cache of table blocks, in bytes; less while more than one memtable is in use. Raised:
 	// faster reads of what is not in memory. Default: 32 MiB.
 	CacheBytes int `json:"cache_bytes"`
+	// KeepFreeBytes is the disk space that compactions leave free. A compaction that would use it is aborted and
+	// retried later. Default: 0, no limit.
+	KeepFreeBytes uint64 `json:"keep_free_bytes,omitempty"`
 	// FS is the file system that Dir is on. Default: the operating system's.
 	FS vfs.FS `json:"-"`
 	// Logger takes life events. Default: none.

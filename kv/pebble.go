@@ -29,6 +29,7 @@ type Pebble struct {
 	mu      sync.RWMutex
 	db      *pebble.DB
 	options *pebble.Options
+	space   *compactionSpaceFS
 	dir     string
 	closed  bool
 
@@ -52,7 +53,10 @@ func OpenPebble(o Options) (*Pebble, error) {
 		return nil, err
 	}
 	m := &Pebble{failure: storage.NewFailure("state machine engine", o.Logger), dir: o.Dir}
-	m.options = engineOptions(o, logpebble.NewFailStopFS(o.FS, m.failure), m.failure)
+	m.space = &compactionSpaceFS{
+		FS: logpebble.NewFailStopFS(o.FS, m.failure), disk: o.FS, dir: o.Dir, keep: o.KeepFreeBytes,
+	}
+	m.options = engineOptions(o, m.space, m.failure)
 	m.options.EventListener.FlushEnd = func(info pebble.FlushInfo) {
 		m.deleted.Store(0)
 		for _, table := range info.Output {
@@ -157,7 +161,11 @@ func engineOptions(o Options, fs vfs.FS, f *storage.Failure) *pebble.Options {
 		MaxOpenFiles:                openFilesMax,
 		Logger:                      f,
 		EventListener: &pebble.EventListener{
-			BackgroundError: f.Background,
+			BackgroundError: func(err error) {
+				if !errors.Is(err, errCompactionSpace) {
+					f.Background(err)
+				}
+			},
 			DataCorruption: func(info pebble.DataCorruptionInfo) {
 				f.Found(fmt.Errorf("%s: %w", info.String(), storage.ErrCorrupt))
 			},

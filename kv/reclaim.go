@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync/atomic"
 
 	"github.com/cockroachdb/pebble/v2"
 )
@@ -44,7 +45,7 @@ const reclaimStepBytes = 128 << 20
 //
 // A compaction writes its output before it deletes its input, so Reclaim works through the keys in steps. Before each
 // step, available says how many bytes it may write. Reclaim skips a step that needs more, and returns the largest such
-// need as lacking.
+// need as lacking. That check is an estimate, which ignores open views. Options.KeepFreeBytes is the hard limit.
 func (m *Pebble) Reclaim(ctx context.Context, available func() uint64) (lacking uint64, err error) {
 	err = m.flush()
 	for from := appliedKey(); err == nil && from != nil; {
@@ -100,12 +101,40 @@ func (m *Pebble) reclaimStep(
 				return nil
 			}
 		}
-		if err := m.db.Compact(ctx, step.first, step.last, false); err != nil && !errors.Is(err, ctx.Err()) {
-			return err
+		fits, err := m.compact(ctx, step)
+		if !fits {
+			lacking = slices.MaxFunc(inputs, func(a, b tableSpan) int { return cmp.Compare(a.bytes, b.bytes) }).bytes
 		}
-		return nil
+		return err
 	})
 	return next, lacking, err
+}
+
+// stepAbortsMax is how many compactions may be aborted while a step waits. Pebble runs automatic compactions first, and
+// may retry one of level 0 without end.
+const stepAbortsMax = 4
+
+// compact compacts the keys of step, and reports false if that failed for lack of space.
+func (m *Pebble) compact(ctx context.Context, step tableSpan) (fits bool, _ error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	var aborts atomic.Int32
+	aborted := func() {
+		if aborts.Add(1) == stepAbortsMax {
+			cancel()
+		}
+	}
+	m.space.aborted.Store(&aborted)
+	defer m.space.aborted.CompareAndSwap(&aborted, nil)
+	err := m.db.Compact(ctx, step.first, step.last, false)
+	switch {
+	case errors.Is(err, errCompactionSpace):
+		return false, nil
+	case err != nil && errors.Is(err, ctx.Err()):
+		return aborts.Load() < stepAbortsMax, nil
+	default:
+		return true, err
+	}
 }
 
 // tableSpan is the key range, with both ends included, and the size of one or more tables.

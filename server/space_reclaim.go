@@ -33,7 +33,7 @@ const (
 	// next one waits twice as long each time, up to reclaimRetryMax.
 	reclaimPoll     = time.Second
 	reclaimRetryMax = time.Minute
-	// reclaimKeepsPart is the part of the reserve that a compaction leaves free.
+	// reclaimKeepsPart is the part of the reserve that every compaction of the state machine leaves free.
 	reclaimKeepsPart = 4
 )
 
@@ -92,8 +92,8 @@ func (n *Node) reclaimMachine(ctx context.Context, m reclaimer) error {
 		return err
 	}
 	if lacking > 0 {
-		return fmt.Errorf("%w: compacting part of the state machine needs %d bytes of temporary space, and %d are "+
-			"available; delete more keys or free space", replica.ErrDiskFull, lacking, n.room.freeAbove(keep))
+		return fmt.Errorf("%w: compacting part of the state machine needs up to %d bytes of temporary space, and %d "+
+			"are available; delete more keys or free space", replica.ErrDiskFull, lacking, n.room.freeAbove(keep))
 	}
 	after, _ := m.DiskUsage()
 	n.config.Logger.Info("state machine compacted", "node", uint64(n.config.Node), "bytes_before", before, "bytes", after)
