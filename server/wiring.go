@@ -179,6 +179,7 @@ func openMachine(c Config, faults *faultfs.FS) (machine, error) {
 	durable := c.LogStorage != StorageMem
 	dir := storage.MachineDir(c.DataDir)
 	o, memory := kv.Options{Dir: dir, Logger: c.Logger}, kv.MemOptions{Dir: dir}
+	o.KeepFreeBytes = uint64(max(0, int64(c.DiskReserve))) / reclaimKeepsPart
 	if faults != nil { // a nil pointer would be a file system
 		o.FS, memory.FS = faults, faults
 	}
