@@ -13,7 +13,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/kv"
 	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/raft/replica"
 	"github.com/raftmark/raftmark/storage"
 )
 
@@ -34,6 +36,10 @@ func TestSmallDisk(t *testing.T) {
 		}
 		t.Run("refused", func(t *testing.T) { refusedOnSmallDisk(t, filepath.Join(dir, "a")) })
 		if err := os.RemoveAll(filepath.Join(dir, "a")); err != nil {
+			t.Fatal(err)
+		}
+		t.Run("compaction", func(t *testing.T) { compactionOnSmallDisk(t, filepath.Join(dir, "c")) })
+		if err := os.RemoveAll(filepath.Join(dir, "c")); err != nil {
 			t.Fatal(err)
 		}
 		t.Run("failed", func(t *testing.T) { failedOnSmallDisk(t, filepath.Join(dir, "b")) })
@@ -121,7 +127,7 @@ func refusedOnSmallDisk(t *testing.T, dir string) {
 	c := dial(t, n.ClientAddr())
 	c.say("SET k before")
 	c.expect("+OK")
-	release := fillUpTo(t, dir, reserve/4)
+	release := fillUpTo(t, dir, reserve/32)
 	set := func(value string) string {
 		c.say("SET k " + value)
 		line, err := c.r.ReadString('\n')
@@ -144,7 +150,7 @@ func refusedOnSmallDisk(t *testing.T, dir string) {
 		t.Fatal(err)
 	}
 	if _, err := onSmallDisk(t, dir, reserve); !errors.Is(err, ErrNoRoom) {
-		t.Fatalf("started with a quarter of the reserve: %v", err)
+		t.Fatalf("started with 1/32 of the reserve: %v", err)
 	}
 	release()
 	if n, err = onSmallDisk(t, dir, reserve); err != nil {
@@ -160,6 +166,53 @@ func refusedOnSmallDisk(t *testing.T, dir string) {
 	if err := n.Abort(); err != nil {
 		t.Fatal(err)
 	}
+}
+
+// compactionOnSmallDisk: a compaction whose output does not fit is aborted, and the node keeps running. An open view
+// keeps the deleted values, so the output is as large as the state. The node also restarts with the minimum of free
+// space that deletes leave.
+func compactionOnSmallDisk(t *testing.T, dir string) {
+	const reserve = 16 << 20
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	n, err := onSmallDisk(t, dir, reserve)
+	must(err)
+	m := n.machine.(*kv.Pebble)
+	var keys [][]byte
+	for i := range 64 {
+		keys = append(keys, fmt.Appendf(nil, "k%d", i))
+		_, err := proposeSet(n, string(keys[i]), strings.Repeat("v", 256<<10))
+		must(err)
+	}
+	must(n.reclaimMachine(t.Context(), m))
+	view, err := m.Snapshot()
+	must(err)
+	release := fillUpTo(t, dir, reserve/2)
+	_, err = n.Replica().ProposeWait(t.Context(), kv.AppendDel(nil, keys[1:]...))
+	must(err)
+	if err := n.reclaimMachine(t.Context(), m); !errors.Is(err, replica.ErrDiskFull) {
+		t.Fatalf("with an open view: got %v, want ErrDiskFull", err)
+	}
+	must(m.Failure().Get())
+	must(view.Close())
+	eventually(t, "the space is reclaimed", func() bool {
+		err := n.reclaimMachine(t.Context(), m)
+		tables, _ := m.DiskUsage()
+		return err == nil && tables < 1<<20
+	})
+	must(n.Abort())
+	release()
+	defer fillUpTo(t, dir, reserve/12)()
+	n, err = onSmallDisk(t, dir, reserve)
+	must(err)
+	c := dial(t, n.ClientAddr())
+	c.say("GET k0")
+	c.expect(fmt.Sprintf("$%d", 256<<10))
+	must(n.Abort())
 }
 
 // failedOnSmallDisk: without a reserve a write meets the end of the disk, and ends the node; what was acknowledged is

@@ -34,10 +34,13 @@ const (
 	roomPoll     = time.Second
 	roomPollNear = 100 * time.Millisecond
 	roomNear     = 4
-	// startReserves and roomAgain are parts of a reserve: what a start needs, and what is to be free, beside it, before
-	// commands are taken again.
+	// startReserves and roomAgain are parts of a reserve: what a first start needs, and what is to be free, beside it,
+	// before commands are taken again.
 	startReserves = 2
 	roomAgain     = 4
+	// restartReserves is the part of the reserve that a node needs to start again. It is less than what the node's own
+	// work leaves free: a quarter after compactions, whose partial output survives a crash, and a twelfth after deletes.
+	restartReserves = 16
 	// primeRoom is how many times what the log writes in advance must be free beside that, for it to do so: other nodes
 	// may be on the same disk.
 	primeRoom = 8
@@ -72,17 +75,17 @@ func (c Config) measurer() func(string) (storage.Space, error) {
 	return storage.MeasureSpace
 }
 
-// admit measures the room before anything is written, and returns an error when it is too little to start with: a node
-// that ran out of room starts again, and waits for more, as long as half of the reserve is left.
-func (r *diskRoom) admit() error {
+// admit measures the room before anything is written, and returns an error when it is too little to start with: less
+// than 1/part of the reserve.
+func (r *diskRoom) admit(part int64) error {
 	if r.reserve == 0 {
 		return nil
 	}
 	r.observe(r.measure(r.dir))
 	s := r.status()
-	if r.err == nil && s.FreeBytes < s.ReserveBytes/startReserves {
-		return fmt.Errorf("%w: %d bytes free on the file system of %s, want %d to start, half of disk_reserve %s",
-			ErrNoRoom, s.FreeBytes, r.dir, s.ReserveBytes/startReserves, ByteLimit(s.ReserveBytes))
+	if r.err == nil && s.FreeBytes < s.ReserveBytes/part {
+		return fmt.Errorf("%w: %d bytes free on the file system of %s, want %d to start, 1/%d of disk_reserve %s",
+			ErrNoRoom, s.FreeBytes, r.dir, s.ReserveBytes/part, part, ByteLimit(s.ReserveBytes))
 	}
 	return nil
 }

@@ -39,9 +39,10 @@ func stagerOf(m machine) snapshot.Stager {
 	return stager
 }
 
-// admitAfterCleanup is admit, except that temporary files of an earlier process do not keep the node from starting.
+// admitAfterCleanup checks the free space at startup. A node that has run before needs less than a new one, and
+// removes the temporary files of its last run first.
 func (r *diskRoom) admitAfterCleanup(c Config) error {
-	refusal := r.admit()
+	refusal := r.admit(startReserves)
 	if refusal == nil {
 		return nil
 	}
@@ -67,5 +68,5 @@ func (r *diskRoom) admitAfterCleanup(c Config) error {
 	if !errors.Is(err, done) {
 		return errors.Join(refusal, err)
 	}
-	return r.admit()
+	return r.admit(restartReserves)
 }
