@@ -92,8 +92,8 @@ func (n *Node) reclaimMachine(ctx context.Context, m reclaimer) error {
 		return err
 	}
 	if lacking > 0 {
-		return fmt.Errorf("%w: compacting part of the state machine needs up to %d bytes of temporary space, and %d "+
-			"are available; delete more keys or free space", replica.ErrDiskFull, lacking, n.room.freeAbove(keep))
+		return fmt.Errorf("%w: compacting part of the state machine needs up to %d bytes of temporary space, more "+
+			"than was available; delete more keys or free space", replica.ErrDiskFull, lacking)
 	}
 	after, _ := m.DiskUsage()
 	n.config.Logger.Info("state machine compacted", "node", uint64(n.config.Node), "bytes_before", before, "bytes", after)
