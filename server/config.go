@@ -159,9 +159,10 @@ type Config struct {
 	DiskStallMax StallLimit `yaml:"disk_stall_max,omitempty" json:"disk_stall_max"`
 	// DiskReserve is how much of the file system of DataDir is to stay free, as in 256MiB, or off. With less the
 	// node refuses commands with -DISKFULL, takes no entries from its leader, and hands leadership over, until a
-	// quarter more than that is free again; with less than half of it, it does not start. Votes, reads and what frees
-	// room go on. Default 256MiB; off with LogStorage mem. Lower: more of the disk can be used; what is under way when
-	// it is noticed, within a tenth of a second, may no longer fit, and a write that does not fit ends the node.
+	// quarter more than that is free again. A new node needs half of it to start, an existing one a sixteenth.
+	// Votes, reads and what frees room go on. Default 256MiB; off with LogStorage mem. Lower: more of the disk can be
+	// used; what is under way when it is noticed, within a tenth of a second, may no longer fit, and a write that does
+	// not fit ends the node.
 	DiskReserve ByteLimit `yaml:"disk_reserve,omitempty" json:"disk_reserve"`
 	// LogBytesMax is the budget of the raft log, as in 1GiB, or off: see replica.Options.LogBytesMax. Default 1GiB, or
 	// four times the greater of Raft.SnapshotLogBytes and Raft.UncommittedBytesMax when that is more. Lower: less disk;
