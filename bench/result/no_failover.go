@@ -27,18 +27,18 @@ func (n NoFailover) String() string {
 
 // Censor accounts for a trial of the summary's kind that had no failover, and ignores any other. It removes the
 // quantiles: with the trial they would report the benchmark's own wait, and without it they would be too low.
-func (f *FaultSummary) Censor(t Trial) {
-	if t.Kind != f.Kind || t.NoFailoverMs <= 0 {
+func (s *FaultSummary) Censor(t Trial) {
+	if t.Kind != s.Kind || t.NoFailoverMs <= 0 {
 		return
 	}
-	if f.NoFailover == nil {
-		f.NoFailover = &NoFailover{WithinMs: t.NoFailoverMs}
+	if s.NoFailover == nil {
+		s.NoFailover = &NoFailover{WithinMs: t.NoFailoverMs}
 	}
-	f.NoFailover.Trials++
-	f.NoFailover.WithinMs = min(f.NoFailover.WithinMs, t.NoFailoverMs)
-	f.OutageMs, f.LeaderlessMs, f.LatencyDebtOpS = Quantiles{}, Quantiles{}, Quantiles{}
-	for name := range f.PhasesMs {
-		f.PhasesMs[name] = Quantiles{}
+	s.NoFailover.Trials++
+	s.NoFailover.WithinMs = min(s.NoFailover.WithinMs, t.NoFailoverMs)
+	s.OutageMs, s.LeaderlessMs, s.LatencyDebtOpS = Quantiles{}, Quantiles{}, Quantiles{}
+	for name := range s.PhasesMs {
+		s.PhasesMs[name] = Quantiles{}
 	}
 }
 

@@ -4,24 +4,10 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/raftmark/raftmark/reports/internal/show"
 	"github.com/raftmark/raftmark/reports/table"
 )
-
-// spanned writes the range of values.
-func spanned(values []float64, text func(float64) string) string {
-	least, greatest := text(slices.Min(values)), text(slices.Max(values))
-	if least == greatest {
-		return least
-	}
-	number, unit, _ := strings.Cut(least, " ")
-	if strings.HasSuffix(greatest, " "+unit) {
-		least = number
-	}
-	return least + " to " + greatest
-}
 
 func percent(share float64) string { return fmt.Sprintf("%.3g %%", 100*share) }
 
