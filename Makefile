@@ -62,7 +62,7 @@ build: ## build bin/raftmark
 	@mkdir -p bin
 	$(GO) build $(TRIMPATH) -buildvcs=$(BUILDVCS) -o $(BIN) ./cmd/raftmark
 
-test: ## run all tests, and 50 simulated minutes (under 6 minutes on 2 cores)
+test: ## run all tests, and 50 simulated minutes (6 to 11 minutes on 2 cores)
 	@echo 'Packages report in their order: there is nothing to see while the first ones are built and run.'
 	$(GOTEST) $(TESTFLAGS) $(PKG)
 

@@ -89,7 +89,10 @@ func (m *Pebble) checkTable(path string) error {
 }
 
 // Unstage implements snapshot.Stager.
-func (m *Pebble) Unstage() error { return removeAll(m.options.FS, m.stagedDir()) }
+func (m *Pebble) Unstage() error {
+	// The file system reports errors only through m.failure.
+	return m.guard(func() error { return removeAll(m.options.FS, m.stagedDir()) })
+}
 
 // RemoveLeftovers removes the temporary files that an earlier process left in o.Dir, for any kind of state machine. It
 // also removes a staged state, unless keepStaged is set. The caller must hold the lock on the data directory.
