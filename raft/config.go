@@ -71,6 +71,11 @@ type Config struct {
 	// ApplyBytesMax limits the entries passed to the state machine and not yet applied. Default 4 MiB. A higher value
 	// allows larger batches and uses more memory.
 	ApplyBytesMax int
+	// ApplyUnsynced lets a leader apply the entries that it has committed before its own disk has them (thesis §10.2.1),
+	// so a slow or stalled disk does not delay its replies. The driver must then keep the state machine from making an
+	// entry durable before the log has: after a crash, the state machine must not be ahead of the log. Default: only
+	// locally durable entries are applied.
+	ApplyUnsynced bool
 
 	// SnapshotChunkBytes is the size of a snapshot chunk. SnapshotInflightBytes limits the chunks that a follower has not
 	// yet acknowledged as stored. Defaults 256 KiB and 2 MiB. Lower values slow the transfer, use less memory and leave

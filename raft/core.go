@@ -36,8 +36,9 @@ type Core struct {
 	tail        tail
 	first       EntryID // the log begins after it: zero, or the last compacted entry (§7)
 
-	// Volatile state (Figure 2). Invariant: applied <= applying <= min(commitIndex, durable) <= tail.last().
+	// Volatile state (Figure 2). Invariant: applied <= applying <= applicable() <= commitIndex <= tail.last().
 	commitIndex Index
+	ownCommit   Index // the last index that this server committed as leader, with Config.ApplyUnsynced
 	lastApplied Index
 	applying    Index // handed over to be applied
 	applyBytes  int   // of the entries in (lastApplied, applying], as far as they were in memory

@@ -68,14 +68,15 @@
 //  4. Send SendAfterSync only after this Ready's write, if any, and all earlier writes are durable.
 //  5. Apply and restore in order, then call Applied. Answer Fetch, ReadChunks and StoreChunks, in order, with Fetched,
 //     ChunkRead and ChunkStored, passing any error. A completely stored snapshot must survive a crash, and be installed
-//     first at the next start.
+//     first at the next start. With Config.ApplyUnsynced, make no state durable before the log is durable up to there.
 //  6. Call Compact only for entries that the state machine holds durably, and discard no more than it returns.
 //  7. After a restart, call New with exactly the durable state and a higher Incarnation. If once-durable entries are
 //     missing, set HardState.Recover. Term and vote must never be lost.
 //
 // # Invariants
 //
-//  1. lastApplied <= applying <= min(commitIndex, durable), and commitIndex <= last index.
+//  1. lastApplied <= applying <= commitIndex <= last index. Applied entries are also durable locally, except for those
+//     that this server committed as leader with Config.ApplyUnsynced.
 //  2. All entries above commitIndex are in memory. Entries passed to the driver are never overwritten.
 //  3. A server votes at most once per term, and sends votes and acknowledgements only after they are durable (§5.2,
 //     §5.3).

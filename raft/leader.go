@@ -208,6 +208,9 @@ func (c *Core) maybeCommit() {
 	invariant.Check2(c.tail.term(index) == c.currentTerm, "commit %v in term %d", c.tail.id(index), c.currentTerm)
 	before := c.commitIndex
 	c.setCommit(index)
+	if c.cfg.ApplyUnsynced {
+		c.ownCommit = index
+	}
 	if before < max(c.configurationAt().Index, c.termStart) {
 		c.followChange()
 	}

@@ -150,11 +150,14 @@ func (c *Core) handOverWrite(r *Ready) {
 	r.Append, r.Write = c.disk.handOver(r.Append, c.lastIndex())
 }
 
-// handOverApply appends what may be applied: committed, durable here, and within the cap of what is under
-// way. Waiting for the own disk keeps the state machine from ever being ahead of the log that it would be
-// rebuilt from.
+// applicable returns how far the log may be applied: what is committed and durable here, or committed by this server as
+// leader. A leader's log was durable when it was elected and has only grown since, so its disk holds a prefix of what
+// it applies. A follower's disk may still hold entries that were replaced, so a follower waits.
+func (c *Core) applicable() Index { return max(min(c.commitIndex, c.disk.durable), c.ownCommit) }
+
+// handOverApply appends what may be applied, within the limit of what is under way.
 func (c *Core) handOverApply(apply []Apply) []Apply {
-	upto := min(c.commitIndex, c.disk.durable)
+	upto := c.applicable()
 	if c.incoming.ready {
 		return apply // the snapshot has it
 	}

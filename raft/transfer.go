@@ -88,15 +88,19 @@ func (c *Core) beginTransfer(to NodeID) {
 	c.advanceTransfer()
 }
 
-// advanceTransfer tells the successor to campaign as soon as its log is complete. A leader that was removed
-// first sees all of its log committed: nobody will tell it afterwards what became of the rest.
+// advanceTransfer tells the successor to campaign as soon as its log is complete. Two kinds of leader first commit all
+// of their log, because they could not answer for the rest afterwards: one that was removed hears nothing more, and
+// one that applies unsynced entries would have to wait for its disk as a follower.
 func (c *Core) advanceTransfer() {
 	t := &c.transfer
 	if !t.active() || t.sent {
 		return
 	}
 	p := c.peer(t.to)
-	if p == nil || Index(p.progress.Match) < c.lastIndex() || (c.retired() && c.commitIndex < c.lastIndex()) {
+	if p == nil || Index(p.progress.Match) < c.lastIndex() {
+		return
+	}
+	if (c.retired() || c.cfg.ApplyUnsynced) && c.commitIndex < c.lastIndex() {
 		return
 	}
 	t.sent, t.everSent = true, true

@@ -115,7 +115,8 @@ func (c *Cluster) Crash(id raft.NodeID, kept int, applied raft.Index) {
 		return
 	}
 	s := &n.server
-	s.Durable = c.world.Check.SumsAt(max(s.Durable.Index, min(s.Applied, applied))) // it was on a disk
+	applied = min(applied, s.Applied, s.Disk.Log.LastIndex())
+	s.Durable = c.world.Check.SumsAt(max(s.Durable.Index, applied)) // it was on a disk
 	c.world.Crash(s, kept)
 	n.fetches, n.reading, n.storing, n.discard, n.held = nil, nil, nil, nil, false
 }

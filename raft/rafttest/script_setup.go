@@ -43,7 +43,7 @@ func setOption(o *Options, key, value string) error {
 	cfg := &o.Config
 	flags := map[string]*bool{"no-pre-vote": &cfg.NoPreVote, "no-check-quorum": &cfg.NoCheckQuorum,
 		"adaptive-window": &cfg.AdaptiveWindow, "adaptive-timeout": &cfg.AdaptiveTimeout,
-		"disconnect-hints": &cfg.DisconnectHints}
+		"disconnect-hints": &cfg.DisconnectHints, "apply-unsynced": &cfg.ApplyUnsynced}
 	if flag, ok := flags[key]; ok {
 		*flag = true
 		return nil

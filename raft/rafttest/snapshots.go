@@ -70,7 +70,7 @@ func (c *Cluster) Compact(id raft.NodeID, index raft.Index) bool {
 		return false
 	}
 	c.world.MakeDurable(s)
-	if !c.world.Compact(s, index) {
+	if index > s.Durable.Index || !c.world.Compact(s, index) {
 		c.tracef("%d  has nothing to compact", id)
 		return false
 	}

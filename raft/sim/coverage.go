@@ -19,6 +19,7 @@ type Coverage struct {
 	Operations, Shed, Proposals, Repeated         uint64
 	Outcomes                                      [3]uint64 // unknown, ok, failed
 	Sessions, Committed, Applied                  uint64
+	AppliedUnsynced                               uint64 // batches that a leader applied before its own disk had them
 	ReadsLog, ReadsLeader, ReadsFollower          uint64
 	ReadsLease, ReadsRefused                      uint64
 	Elections, Transfers, TransfersDone           uint64
@@ -65,6 +66,7 @@ func (c *Coverage) counters() []counter {
 		{"operations shed", &c.Shed, false}, {"commands proposed", &c.Proposals, true},
 		{"commands repeated", &c.Repeated, true}, {"sessions", &c.Sessions, true},
 		{"entries committed", &c.Committed, true}, {"entries applied", &c.Applied, true},
+		{"batches applied unsynced", &c.AppliedUnsynced, true},
 		{"reads through the log", &c.ReadsLog, true}, {"reads at the leader", &c.ReadsLeader, true},
 		{"reads at followers", &c.ReadsFollower, true}, {"reads by lease", &c.ReadsLease, true},
 		{"reads refused", &c.ReadsRefused, true},

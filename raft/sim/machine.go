@@ -119,6 +119,9 @@ func (w *world) applyPart(n *node, span raft.Span) {
 		return
 	}
 	w.cov.Applied += uint64(len(span.Entries))
+	if n.Applied > n.Disk.Log.LastIndex() {
+		w.cov.AppliedUnsynced++
+	}
 	if results != nil {
 		w.answer(n, span, results)
 	}

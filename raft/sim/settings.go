@@ -116,6 +116,7 @@ func (w *world) configure(n *node) raft.Config {
 	cfg.ElectionTicksMin, cfg.ElectionTicksMax = s.electionMin, s.electionMax
 	cfg.LeaseNanos, cfg.QuietTicks = int64(s.lease), n.quiet
 	cfg.DisconnectHints, cfg.AdaptiveTimeout = s.hints, s.silence
+	cfg.ApplyUnsynced = (cfg.Seed+uint64(n.ID)+uint64(n.life))%4 != 0 // as with a state machine that allows it, or not
 	n.heard, n.trusts, n.startedAt = nil, true, w.now
 	return cfg
 }

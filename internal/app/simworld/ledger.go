@@ -207,7 +207,9 @@ func (k *Checker) applies(n *Node, span raft.Span, upto raft.Index) bool {
 			n.ID, n.Applied, span.Prev.Index, span.LastIndex(), upto)
 		return false
 	}
-	if upto > n.Core.CommitIndex() || upto > n.Disk.Log.LastIndex() {
+	// The disk may lag, but must not differ: the driver compares only indexes before it makes the state durable.
+	durable := min(upto, n.Disk.Log.LastIndex())
+	if upto > n.Core.CommitIndex() || durable < upto && !n.Config.ApplyUnsynced {
 		k.breach(RuleOrder, "server %d applies up to %d, committed is %d, durable is %d",
 			n.ID, upto, n.Core.CommitIndex(), n.Disk.Log.LastIndex())
 		return false
@@ -218,6 +220,10 @@ func (k *Checker) applies(n *Node, span raft.Span, upto raft.Index) bool {
 			k.breach(RuleStateMachineSafety, "server %d applies another entry at %d than was committed there", n.ID, index)
 			return false
 		}
+	}
+	if !n.Disk.Log.has(durable, k.sumAt(durable)) {
+		k.breach(RuleOrder, "server %d applies up to %d, but its disk has other entries up to %d", n.ID, upto, durable)
+		return false
 	}
 	return true
 }

@@ -125,9 +125,10 @@ func (w *World) stateOf(n *Node) []byte {
 	return state
 }
 
-// MakeDurable lets no crash take the machine's state below what it is now. It reports whether that is new.
+// MakeDurable lets no crash take the machine's state below what it is now, unless the log on the disk is still behind
+// that state. It reports whether the durable state has changed.
 func (w *World) MakeDurable(n *Node) bool {
-	if n.Durable.Index == n.Applied {
+	if n.Durable.Index == n.Applied || n.Applied > n.Disk.Log.LastIndex() {
 		return false
 	}
 	n.Durable = State{Index: n.Applied, Bytes: w.stateOf(n)}
