@@ -1,10 +1,10 @@
 package kv
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/hex"
-	"errors"
 
 	"github.com/raftmark/raftmark/raft"
 )
@@ -45,33 +45,18 @@ func dataOnly(yield func(key, value []byte) error) func(key, value []byte) error
 }
 
 // Dump calls yield for every client key in order, and returns the applied index of that state. yield must not retain
-// key or value. Dump may be called concurrently with Apply.
+// key or value. Dump flushes the cache, and may be called concurrently with Apply.
 func (m *Pebble) Dump(yield func(key, value []byte) error) (index raft.Index, err error) {
 	return m.records(dataOnly(yield))
 }
 
-func (m *Pebble) records(yield func(key, value []byte) error) (index raft.Index, err error) {
-	if err := m.enter(); err != nil {
+func (m *Pebble) records(yield func(key, value []byte) error) (raft.Index, error) {
+	v, err := m.view()
+	if err != nil {
 		return 0, err
 	}
-	defer m.mu.RUnlock()
-	var stopped error
-	err = m.engine(func() (err error) {
-		snapshot := m.db.NewSnapshot()
-		defer func() { err = errors.Join(err, snapshot.Close()) }()
-		if index, err = readApplied(snapshot); err != nil {
-			return err
-		}
-		err = scan(snapshot, prefixData, func(key, value []byte) error {
-			stopped = yield(key, value)
-			return stopped
-		})
-		if stopped != nil {
-			return nil
-		}
-		return err
-	})
-	return index, errors.Join(stopped, err)
+	err = v.records(yield)
+	return v.Index(), cmp.Or(err, v.Close())
 }
 
 // Hash reads all records, and returns their hash and applied index.

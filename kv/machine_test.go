@@ -247,7 +247,7 @@ func TestCrashKeepsPrefix(t *testing.T) {
 			mustApply(t, m, commands...)
 			log = append(log, commands...)
 			if i == round { // what is flushed by itself depends on how busy the machine is
-				if err := m.db.Flush(); err != nil {
+				if err := m.flush(); err != nil {
 					t.Fatal(err)
 				}
 				flushed = len(log)

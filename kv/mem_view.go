@@ -24,8 +24,8 @@ func (v *memView) Index() raft.Index { return v.index }
 
 // Persist implements raft.View. Without a folder there is nothing to persist to.
 func (v *memView) Persist() error {
-	if v.machine.file == nil {
-		return nil
+	if err := v.machine.log.wait(v.index); err != nil || v.machine.file == nil {
+		return err
 	}
 	return v.machine.file.Save(v.index, func(write func([]byte) error) error {
 		written := 0

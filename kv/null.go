@@ -89,8 +89,8 @@ func (v nullView) Index() raft.Index { return v.index }
 
 // Persist implements raft.View. Without a folder there is nothing to persist to.
 func (v nullView) Persist() error {
-	if v.machine.file == nil {
-		return nil
+	if err := v.machine.log.wait(v.index); err != nil || v.machine.file == nil {
+		return err
 	}
 	return v.machine.file.Save(v.index, v.Stream)
 }

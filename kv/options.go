@@ -30,10 +30,11 @@ const (
 type Options struct {
 	// Dir is the directory of the state machine, which must be its only user. It is created if missing. Required.
 	Dir string `json:"dir"`
-	// MemTableBytes is the size of a memtable. A higher value reduces disk writes, but uses more memory (up to four
-	// times this size) and replays more commands after a crash. Default: 32 MiB.
+	// MemTableBytes is how much the write-back cache collects before it flushes. The whole cache takes up to four times
+	// this size. A higher value serves more reads from memory and reduces disk writes, but replays more commands after a
+	// crash. Default: 32 MiB.
 	MemTableBytes int `json:"mem_table_bytes"`
-	// CacheBytes is the size of the block cache, which shrinks while more than one memtable is in use. Default: 32 MiB.
+	// CacheBytes is the size of the block cache, for keys that are not in the write-back cache. Default: 32 MiB.
 	CacheBytes int `json:"cache_bytes"`
 	// KeepFreeBytes is the disk space that compactions leave free. A compaction that would use it is aborted and
 	// retried later. Default: 0, no limit.

@@ -15,32 +15,42 @@ import (
 
 	"github.com/raftmark/raftmark/internal/app/telemetry"
 	"github.com/raftmark/raftmark/internal/invariant"
+	"github.com/raftmark/raftmark/internal/procs"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/storage"
 	logpebble "github.com/raftmark/raftmark/storage/pebble"
 )
 
-// Pebble is the on-disk state machine, backed by Pebble.
+// Pebble is the on-disk state machine: a bounded write-back cache in front of Pebble.
 type Pebble struct {
-	failure *storage.Failure
-	batch   *pebble.Batch
-	span    *pebbleSpan
-	execute executor
+	failure   *storage.Failure
+	telemetry *telemetry.Recorder
+	log       logGate
 
-	// mu is held for reading by whoever uses the engine, so that Close and the moment of Restore wait.
+	// mu is held for reading by callers that use the engine or the cache, so that Close and the moment of Restore wait.
+	// Flushes do not take it: both wait for the last flush instead.
 	mu      sync.RWMutex
 	db      *pebble.DB
 	options *pebble.Options
 	space   *compactionSpaceFS
 	dir     string
 	closed  bool
+	closing chan struct{}
 
-	panicked atomic.Bool
-	reported atomic.Bool   // a call has returned the failure
-	applied  atomic.Uint64 // a raft.Index
-	durable  atomic.Uint64 // a raft.Index that is on the disk. Invariant: durable <= applied.
-	flushed  atomic.Int64  // bytes of the tables that were written since the last Persist
-	deleted  atomic.Uint64 // see pebbleSpan.deleted
+	// cacheMu is taken after mu. Apply holds it for a whole span, so reads see whole spans.
+	cacheMu    sync.RWMutex
+	execute    executor
+	state      pebbleState
+	applied    raft.Index
+	flushBytes int      // of dirty records that start a flush
+	flushes    []*flush // that have not succeeded yet, oldest first
+	lastFlush  *flush
+
+	panicked   atomic.Bool
+	reported   atomic.Bool   // a call has returned the failure
+	flushed    atomic.Int64  // bytes of the tables that were written since the last Persist
+	flushCount atomic.Uint64 // since OpenPebble
+	compacted  chan struct{} // capacity 1: a compaction has ended
 
 	viewsMu sync.Mutex
 	views   []*pebbleView // the open ones
@@ -55,22 +65,27 @@ func OpenPebble(o Options) (*Pebble, error) {
 	if err := logpebble.MakeDir(o.FS, o.Dir); err != nil {
 		return nil, err
 	}
-	m := &Pebble{failure: storage.NewFailure("state machine engine", o.Logger), dir: o.Dir}
+	m := &Pebble{
+		failure: storage.NewFailure("state machine engine", o.Logger), telemetry: telemetry.Of(o.Telemetry), dir: o.Dir,
+		flushBytes: o.MemTableBytes, closing: make(chan struct{}), compacted: make(chan struct{}, 1),
+	}
 	m.space = &compactionSpaceFS{
 		FS: logpebble.NewFailStopFS(o.FS, m.failure), disk: o.FS, dir: o.Dir, keep: o.KeepFreeBytes,
 	}
 	m.options = engineOptions(o, m.space, m.failure)
-	m.options.EventListener.FlushEnd = func(info pebble.FlushInfo) {
-		telemetry.Of(o.Telemetry).Finished(telemetry.Compaction, time.Now().Add(-info.TotalDuration))
-		m.deleted.Store(0)
-		for _, table := range info.Output {
-			m.flushed.Add(int64(table.Size))
+	m.options.EventListener.CompactionBegin = func(pebble.CompactionInfo) { procs.Borrow() }
+	m.options.EventListener.CompactionEnd = func(info pebble.CompactionInfo) {
+		procs.Return()
+		m.telemetry.Finished(telemetry.Compaction, time.Now().Add(-info.TotalDuration))
+		select {
+		case m.compacted <- struct{}{}:
+		default:
 		}
 	}
 	m.options.EnsureDefaults()
 	opened := make(chan *pebble.DB, 1)
 	err := m.failure.Open(func() error {
-		if err := m.removeTables(); err != nil {
+		if err := errors.Join(m.removeTables(), m.removeFlushed()); err != nil {
 			return err
 		}
 		db, err := logpebble.OpenEngine(o.Dir, m.options)
@@ -92,16 +107,12 @@ func OpenPebble(o Options) (*Pebble, error) {
 		return nil, fmt.Errorf("open state machine: %w", err)
 	}
 	m.db = <-opened
-	m.batch = m.db.NewBatch()
-	m.span = &pebbleSpan{
-		engine: engineState{reader: m.db}, batch: m.batch, written: map[string]write{}, deleted: &m.deleted,
-	}
-	m.execute.state = m.span
-	o.Logger.Info("state machine open", "dir", o.Dir, "index", m.applied.Load())
+	m.execute.state = &m.state
+	o.Logger.Info("state machine open", "dir", o.Dir, "index", m.applied)
 	return m, nil
 }
 
-// load reads from db what the machine has in memory.
+// load reads the applied index and the sessions from db, and empties the cache. No flush may be running.
 func (m *Pebble) load(db *pebble.DB) (err error) {
 	applied, err := readApplied(db)
 	if err != nil {
@@ -111,8 +122,11 @@ func (m *Pebble) load(db *pebble.DB) (err error) {
 	if err := scan(db, prefixSession, sessions.add); err != nil {
 		return err
 	}
-	m.applied.Store(uint64(applied))
-	m.durable.Store(uint64(applied))
+	if m.state.cache != nil {
+		m.state.cache.close()
+	}
+	m.applied, m.lastFlush = applied, doneFlush(applied)
+	m.state = pebbleState{cache: newCache(cacheFlushes*m.flushBytes, applied == 0), engine: engineReader{db: db}}
 	m.execute.sessions, err = sessions.finish()
 	return err
 }
@@ -142,35 +156,33 @@ func scanIter(iter *pebble.Iterator, yield func(key, value []byte) error) error 
 
 // Limits of the engine beside those of Options.
 const (
-	memTablesMax       = 4
-	openFilesMax       = 512
-	compactionsMax     = 2
-	sublevelsToCompact = 4
+	// cacheFlushes is the size of the write-back cache, in units of Options.MemTableBytes.
+	cacheFlushes   = 4
+	openFilesMax   = 512
+	compactionsMax = 2
+	// The engine compacts level 0 at half of sublevelsToCompact. A deep level 0 lowers write amplification, and the
+	// cache serves the keys that were written last.
+	sublevelsToCompact = 16
 	sublevelsToStop    = 64
 	filterBitsPerKey   = 10
+	blockBytes         = 16 << 10
+	// unusedMemTableBytes is the size of the engine's memtable, which stays empty because flushes are ingested.
+	unusedMemTableBytes = 256 << 10
 )
 
 func engineOptions(o Options, fs vfs.FS, f *storage.Failure) *pebble.Options {
-	var stalled time.Time // the engine reports write stalls under its lock
 	opts := &pebble.Options{
-		FS:                 fs,
-		FormatMajorVersion: logpebble.EngineFormat,
-		DisableWAL:         true,
-		// Pebble takes its memtables from the size of the cache: this is what is left of it beside one of them.
-		CacheSize:                   int64(o.CacheBytes) + int64(o.MemTableBytes),
-		MemTableSize:                uint64(o.MemTableBytes),
-		MemTableStopWritesThreshold: memTablesMax,
-		L0CompactionThreshold:       sublevelsToCompact,
-		L0StopWritesThreshold:       sublevelsToStop,
-		CompactionConcurrencyRange:  func() (int, int) { return 1, compactionsMax },
-		MaxOpenFiles:                openFilesMax,
-		Logger:                      f,
+		FS:                         fs,
+		FormatMajorVersion:         logpebble.EngineFormat,
+		DisableWAL:                 true,
+		CacheSize:                  int64(o.CacheBytes) + unusedMemTableBytes,
+		MemTableSize:               unusedMemTableBytes,
+		L0CompactionThreshold:      sublevelsToCompact,
+		L0StopWritesThreshold:      sublevelsToStop,
+		CompactionConcurrencyRange: func() (int, int) { return 1, compactionsMax },
+		MaxOpenFiles:               openFilesMax,
+		Logger:                     f,
 		EventListener: &pebble.EventListener{
-			CompactionEnd: func(info pebble.CompactionInfo) {
-				telemetry.Of(o.Telemetry).Finished(telemetry.Compaction, time.Now().Add(-info.TotalDuration))
-			},
-			WriteStallBegin: func(pebble.WriteStallBeginInfo) { stalled = time.Now() },
-			WriteStallEnd:   func() { telemetry.Of(o.Telemetry).Finished(telemetry.WriteStall, stalled) },
 			BackgroundError: func(err error) {
 				if !errors.Is(err, errCompactionSpace) {
 					f.Background(err)
@@ -183,6 +195,7 @@ func engineOptions(o Options, fs vfs.FS, f *storage.Failure) *pebble.Options {
 	}
 	for i := range opts.Levels {
 		opts.Levels[i].FilterPolicy = bloom.FilterPolicy(filterBitsPerKey)
+		opts.Levels[i].BlockSize = blockBytes
 	}
 	opts.ApplyCompressionSettings(func() pebble.DBCompressionSettings { return pebble.DBCompressionNone })
 	return opts
@@ -209,7 +222,9 @@ func (m *Pebble) Applied() (raft.Index, error) {
 		return 0, err
 	}
 	defer m.mu.RUnlock()
-	return raft.Index(m.applied.Load()), nil
+	m.cacheMu.RLock()
+	defer m.cacheMu.RUnlock()
+	return m.applied, nil
 }
 
 // enter takes mu for reading, unless the engine must not be called.
@@ -262,63 +277,28 @@ func (m *Pebble) Apply(span raft.Span, results [][]byte) error {
 		return err
 	}
 	defer m.mu.RUnlock()
-	applied := raft.Index(m.applied.Load())
-	invariant.Check(span.Prev.Index == applied, "span after %v applied at %d", span.Prev, applied)
+	m.cacheMu.Lock()
+	defer m.cacheMu.Unlock()
+	invariant.Check2(span.Prev.Index == m.applied, "span after %v applied at %d", span.Prev, m.applied)
 	if len(span.Entries) == 0 {
 		return nil
 	}
-	if err := m.guard(func() error { return m.apply(span, results) }); err != nil {
-		return m.failure.Set(fmt.Errorf("apply (%d, %d]: %w", span.Prev.Index, span.LastIndex(), err))
+	err := m.makeRoom()
+	if err == nil {
+		err = m.engine(func() error { return errors.Join(m.execute.run(span, results), m.state.engine.release()) })
 	}
-	m.applied.Store(uint64(span.LastIndex()))
+	if err != nil {
+		_ = m.report()
+		return fmt.Errorf("apply (%d, %d]: %w", span.Prev.Index, span.LastIndex(), err)
+	}
+	m.applied = span.LastIndex()
+	if m.state.cache.dirtyBytes >= m.flushBytes {
+		m.startFlush()
+	}
 	return nil
 }
 
-func (m *Pebble) apply(span raft.Span, results [][]byte) error {
-	m.span.begin(reads(span.Entries))
-	err := m.execute.run(span, results)
-	if err = errors.Join(err, m.span.end()); err != nil {
-		return err
-	}
-	value := binary.LittleEndian.AppendUint64(nil, uint64(span.LastIndex()))
-	if err := m.batch.Set(appliedKey(), value, nil); err != nil {
-		return err
-	}
-	if err := m.db.Apply(m.batch, pebble.NoSync); err != nil {
-		return err
-	}
-	m.batch.Reset()
-	return nil
-}
-
-// reads reports whether some entry does more than to set a key.
-func reads(entries []raft.Entry) bool {
-	for i := range entries {
-		data := entries[i].Data
-		if entries[i].Kind != raft.EntryCommand {
-			continue
-		}
-		if len(data) >= 2 && Op(data[1]) == OpSession {
-			data = inner(data)
-		}
-		if len(data) < 3 || Op(data[1]) != OpSet || data[2] != 0 {
-			return true
-		}
-	}
-	return false
-}
-
-// inner returns the command in a session's command, or nothing of use when that is malformed.
-func inner(data []byte) []byte {
-	d := decoder{rest: data[2:]}
-	for range 3 {
-		d.uvarint("number")
-	}
-	return d.rest
-}
-
-// Close implements replica.Machine. It closes open views, and flushes the memtables so that their commands need no
-// replay.
+// Close implements replica.Machine. It closes open views, and flushes the cache so that its commands need no replay.
 func (m *Pebble) Close() error {
 	m.mu.Lock()
 	closed := m.closed
@@ -327,6 +307,10 @@ func (m *Pebble) Close() error {
 	if closed {
 		return fmt.Errorf("state machine: %w", raft.ErrClosed)
 	}
+	close(m.closing)
+	m.cacheMu.Lock()
+	last := m.startFlush()
+	m.cacheMu.Unlock()
 	m.viewsMu.Lock()
 	views := slices.Clone(m.views)
 	m.viewsMu.Unlock()
@@ -336,17 +320,12 @@ func (m *Pebble) Close() error {
 	for _, v := range views {
 		_ = v.Close() // its own user may have been first
 	}
+	_ = last.wait() // a disk error is in m.failure; if the log never got this far, its entries are applied again
+	m.state.cache.close()
 	if m.panicked.Load() {
 		return nil
 	}
-	healthy := m.failure.Get() == nil
-	err, _ := m.failure.Guard(func() error {
-		err := m.batch.Close()
-		if healthy {
-			err = errors.Join(err, m.db.Flush())
-		}
-		return errors.Join(err, m.db.Close())
-	})
+	err, _ := m.failure.Guard(m.db.Close)
 	if err == nil && !m.reported.Load() {
 		err = m.failure.Get() // of a background job, or of the flush: the engine does not return it
 	}

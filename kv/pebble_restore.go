@@ -3,15 +3,12 @@ package kv
 import (
 	"bufio"
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 
 	"github.com/cockroachdb/pebble/v2"
-	"github.com/cockroachdb/pebble/v2/objstorage/objstorageprovider"
-	"github.com/cockroachdb/pebble/v2/sstable"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/raftmark/raftmark/raft"
@@ -73,7 +70,7 @@ func (m *Pebble) build(dir string, index raft.Index, r io.Reader) ([]string, err
 	if err := m.enter(); err != nil {
 		return nil, err
 	}
-	b := tableBuilder{fs: m.options.FS, dir: dir, options: m.options.MakeWriterOptions(tableLevel, m.db.TableFormat())}
+	b := m.newTableBuilder(dir, tableLevel, tableBytesMax)
 	m.mu.RUnlock()
 	err := m.guard(func() error {
 		if err := removeAll(b.fs, dir); err != nil {
@@ -90,7 +87,7 @@ func (m *Pebble) build(dir string, index raft.Index, r io.Reader) ([]string, err
 
 // take makes the state in tables the machine's.
 func (m *Pebble) take(tables []string) error {
-	// With nothing in memory, the engine takes the tables at once, and nobody waits for long below.
+	// Open views get their snapshots, and no flush of the old state can follow the new one.
 	if err := m.flush(); err != nil {
 		return err
 	}
@@ -119,79 +116,19 @@ func (m *Pebble) take(tables []string) error {
 	return nil
 }
 
-func (m *Pebble) flush() error {
-	if err := m.enter(); err != nil {
-		return err
-	}
-	defer m.mu.RUnlock()
-	return m.engine(m.db.Flush)
-}
-
 func (m *Pebble) tablesDir() string { return m.options.FS.PathJoin(m.dir, tablesName) }
 
 // removeTables removes what Restore built.
 func (m *Pebble) removeTables() error { return removeAll(m.options.FS, m.tablesDir()) }
+
+// removeFlushed removes what an interrupted flush built.
+func (m *Pebble) removeFlushed() error {
+	return removeAll(m.options.FS, m.options.FS.PathJoin(m.dir, flushName))
+}
 
 func removeAll(fsys vfs.FS, path string) error {
 	if err := fsys.RemoveAll(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("remove %s: %w", path, err)
 	}
 	return nil
-}
-
-// tablePath returns the path of the table with the given number, counted from 1.
-func tablePath(fsys vfs.FS, dir string, number int) string {
-	return fsys.PathJoin(dir, fmt.Sprintf("%06d.sst", number))
-}
-
-// tableBuilder writes records to tables of the engine.
-type tableBuilder struct {
-	fs      vfs.FS
-	dir     string
-	options sstable.WriterOptions
-	tables  []string
-	writer  *sstable.Writer // of the last table, nil when it is complete
-}
-
-// build writes the applied index, and the state that r streams after it.
-func (b *tableBuilder) build(index raft.Index, r io.Reader) (raft.Index, error) {
-	if err := b.fs.MkdirAll(b.dir, 0o755); err != nil {
-		return 0, err
-	}
-	err := b.add(appliedKey(), binary.LittleEndian.AppendUint64(nil, uint64(index)))
-	if err != nil {
-		return 0, errors.Join(err, b.finish())
-	}
-	got, _, err := readStream(r, b.add)
-	return got, errors.Join(err, b.finish())
-}
-
-// add adds a record.
-func (b *tableBuilder) add(key, value []byte) error {
-	if b.writer == nil {
-		path := tablePath(b.fs, b.dir, len(b.tables)+1)
-		file, err := b.fs.Create(path, vfs.WriteCategoryUnspecified)
-		if err != nil {
-			return err
-		}
-		b.tables = append(b.tables, path)
-		b.writer = sstable.NewWriter(objstorageprovider.NewFileWritable(file), b.options)
-	}
-	if err := b.writer.Set(key, value); err != nil {
-		return err
-	}
-	if b.writer.Raw().EstimatedSize() < tableBytesMax {
-		return nil
-	}
-	return b.finish()
-}
-
-// finish completes the last table and makes it durable.
-func (b *tableBuilder) finish() error {
-	if b.writer == nil {
-		return nil
-	}
-	err := b.writer.Close()
-	b.writer = nil
-	return err
 }

@@ -1,75 +1,88 @@
 package kv
 
 import (
-	"sync/atomic"
+	"encoding/binary"
+	"errors"
+	"io"
 
 	"github.com/cockroachdb/pebble/v2"
 )
 
-// pebbleSpan is the state that the commands of one span see: the engine's, and above it what the span wrote
-// so far.
-//
-// Note: an indexed batch does the same and costs an index of all that is written; most spans read nothing
-// that they wrote.
-type pebbleSpan struct {
-	engine engineState
-	batch  *pebble.Batch
-	// written holds what the span wrote, when tracked. Values alias the commands, which are immutable.
-	written map[string]write
-	tracked bool
+// pebbleState is the state that commands see: the cache, and below it the engine. Its user holds Pebble.cacheMu.
+type pebbleState struct {
+	cache  *cache
+	engine engineReader // without a database, get only notes that it was needed
+	missed bool
 	// lastValueBytes is the size of the value that get returned last. A key is read before it is deleted.
 	lastValueBytes int
-	// deleted counts the bytes of the keys and values that were deleted since the last flush.
-	deleted *atomic.Uint64
-}
-
-// begin starts a span; tracked says that it may read.
-func (s *pebbleSpan) begin(tracked bool) { s.tracked = tracked }
-
-// end ends the span.
-func (s *pebbleSpan) end() error {
-	clear(s.written)
-	return s.engine.release()
+	// deleted counts the bytes of the keys and values that were deleted in the current epoch.
+	deleted uint64
 }
 
 // get implements state.
-func (s *pebbleSpan) get(key []byte) (value []byte, found bool, err error) {
-	if w, ok := s.written[string(key)]; ok {
-		value, found = w.value, !w.removed
-	} else {
-		value, found, err = s.engine.get(key)
+func (s *pebbleState) get(key []byte) (value []byte, found bool, err error) {
+	value, found, known := s.cache.get(key)
+	if !known {
+		if s.missed = true; s.engine.db != nil {
+			value, found, err = s.engine.get(key)
+		}
 	}
 	s.lastValueBytes = len(value)
 	return value, found, err
 }
 
 // set implements state.
-func (s *pebbleSpan) set(key, value []byte) error {
-	if s.tracked {
-		s.written[string(key)] = write{value: value}
-	}
-	op := s.batch.SetDeferred(1+len(key), len(value))
-	op.Key[0] = prefixData
-	copy(op.Key[1:], key)
-	copy(op.Value, value)
-	return op.Finish()
+func (s *pebbleState) set(key, value []byte) error {
+	s.cache.put(&change{prefix: prefixData, key: key, value: value})
+	return nil
 }
 
-// del implements state.
-func (s *pebbleSpan) del(key []byte) error {
-	if s.tracked {
-		s.written[string(key)] = write{removed: true}
-	}
-	// The size lets the engine estimate how much space a compaction of the tombstone frees.
-	s.deleted.Add(uint64(len(key) + s.lastValueBytes))
-	op := s.batch.DeleteSizedDeferred(1+len(key), uint32(s.lastValueBytes))
-	op.Key[0] = prefixData
-	copy(op.Key[1:], key)
-	return op.Finish()
+// del implements state. The size lets the engine estimate how much space a compaction of the tombstone frees.
+func (s *pebbleState) del(key []byte) error {
+	s.deleted += uint64(len(key) + s.lastValueBytes)
+	var buf [binary.MaxVarintLen64]byte
+	size := binary.AppendUvarint(buf[:0], uint64(1+len(key)+s.lastValueBytes))
+	s.cache.put(&change{prefix: prefixData, key: key, value: size, tombstone: true})
+	return nil
 }
 
 // setRecord implements state.
-func (s *pebbleSpan) setRecord(key, value []byte) error { return s.batch.Set(key, value, nil) }
+func (s *pebbleState) setRecord(key, value []byte) error {
+	s.cache.put(&change{prefix: key[0], key: key[1:], value: value})
+	return nil
+}
 
 // delRecord implements state.
-func (s *pebbleSpan) delRecord(key []byte) error { return s.batch.Delete(key, nil) }
+func (s *pebbleState) delRecord(key []byte) error {
+	s.cache.put(&change{prefix: key[0], key: key[1:], tombstone: true})
+	return nil
+}
+
+// engineReader reads clients' keys from the engine.
+type engineReader struct {
+	db   *pebble.DB
+	held io.Closer // the engine's hold on the value returned last
+	key  []byte    // buffer
+}
+
+// get returns a value that is valid until the next get or release.
+func (r *engineReader) get(key []byte) (value []byte, found bool, err error) {
+	if err := r.release(); err != nil {
+		return nil, false, err
+	}
+	r.key = append(append(r.key[:0], prefixData), key...)
+	value, r.held, err = r.db.Get(r.key)
+	if errors.Is(err, pebble.ErrNotFound) {
+		return nil, false, nil
+	}
+	return value, err == nil, err
+}
+
+func (r *engineReader) release() error {
+	if r.held == nil {
+		return nil
+	}
+	held := r.held
+	r.held = nil
+	return held.Close()
+}

@@ -12,12 +12,12 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// pebbleView is a view of a machine on Pebble: a snapshot of the engine. An open snapshot costs the disk
-// space of what was overwritten since; an open iterator keeps the tables in memory of its time too, so
-// there is none before Stream.
+// pebbleView is a view of a machine on Pebble: a snapshot of the engine, taken when the cache is flushed up to the
+// view's index. An open snapshot costs the disk space of what was overwritten since. An open iterator also keeps whole
+// tables, so there is none before Stream.
 type pebbleView struct {
 	machine *Pebble
-	index   raft.Index
+	flush   *flush
 	ending  atomic.Bool // the machine closes
 
 	mu      sync.Mutex // one call at a time
@@ -26,27 +26,52 @@ type pebbleView struct {
 
 	// engineMu is held to make and to close what follows; it is taken after the machine's mu.
 	engineMu sync.Mutex
-	snapshot *pebble.Snapshot // nil when closed
+	released bool
+	snapshot *pebble.Snapshot // nil before the flush has succeeded, and when closed
 	pinned   *pebble.Iterator // nil until a Restore; set while the machine's mu is held for writing
 }
 
-// Snapshot implements replica.Machine. It copies nothing.
+// Snapshot implements replica.Machine. It copies nothing, and starts a flush.
 func (m *Pebble) Snapshot() (raft.View, error) {
+	v, err := m.view()
+	if err != nil {
+		return nil, err
+	}
+	return v, nil
+}
+
+func (m *Pebble) view() (*pebbleView, error) {
 	if err := m.enter(); err != nil {
 		return nil, err
 	}
 	defer m.mu.RUnlock()
-	v := &pebbleView{machine: m, index: raft.Index(m.applied.Load()), snapshot: m.db.NewSnapshot()}
+	m.cacheMu.Lock()
+	v := &pebbleView{machine: m, flush: m.startFlush()}
+	if len(m.flushes) == 0 {
+		v.attach()
+	} else {
+		v.flush.views = append(v.flush.views, v)
+	}
+	m.cacheMu.Unlock()
 	m.viewsMu.Lock()
 	defer m.viewsMu.Unlock()
 	m.views = append(m.views, v)
 	return v, nil
 }
 
-// Index implements raft.View.
-func (v *pebbleView) Index() raft.Index { return v.index }
+// attach takes the snapshot. The engine must have the state of the view's index.
+func (v *pebbleView) attach() {
+	v.engineMu.Lock()
+	defer v.engineMu.Unlock()
+	if !v.released {
+		v.snapshot = v.machine.db.NewSnapshot()
+	}
+}
 
-// Persist implements raft.View: it has the engine write what is in memory to tables. Apply goes on meanwhile.
+// Index implements raft.View.
+func (v *pebbleView) Index() raft.Index { return v.flush.index }
+
+// Persist implements raft.View: it waits for the view's flush. Apply goes on meanwhile.
 func (v *pebbleView) Persist() error {
 	v.mu.Lock()
 	defer v.mu.Unlock()
@@ -54,16 +79,10 @@ func (v *pebbleView) Persist() error {
 	if err := m.enter(); err != nil {
 		return err
 	}
-	defer m.mu.RUnlock()
-	if raft.Index(m.durable.Load()) >= v.index {
-		return nil
+	m.mu.RUnlock()
+	if err := m.await(v.flush); err != nil {
+		return fmt.Errorf("persist state machine at %d: %w", v.Index(), err)
 	}
-	// Whatever was applied by now is in the tables that are written.
-	applied := m.applied.Load()
-	if err := m.engine(m.db.Flush); err != nil {
-		return fmt.Errorf("persist state machine at %d: %w", v.index, err)
-	}
-	m.durable.Store(max(m.durable.Load(), applied))
 	v.written = int(m.flushed.Swap(0))
 	return nil
 }
@@ -77,19 +96,25 @@ func (v *pebbleView) Written() int {
 
 // Stream implements raft.View.
 func (v *pebbleView) Stream(write func([]byte) error) error {
+	w := newStreamWriter(v.Index(), write)
+	if err := v.records(w.record); err != nil {
+		return err
+	}
+	return w.finish()
+}
+
+// records calls yield for every record, in order.
+func (v *pebbleView) records(yield func(key, value []byte) error) error {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	if v.closed {
 		return raft.ErrClosed
 	}
-	w := newStreamWriter(v.index, write)
-	for from := []byte{prefixData}; from != nil; {
-		var err error
-		if from, err = v.streamBatch(w, from); err != nil {
-			return err
-		}
+	err := v.machine.await(v.flush)
+	for from := []byte{prefixData}; err == nil && from != nil; {
+		from, err = v.streamBatch(yield, from)
 	}
-	return w.finish()
+	return err
 }
 
 // streamBatchBytes is how much Stream reads from one iterator. An iterator keeps every table that existed when it was
@@ -98,7 +123,7 @@ const streamBatchBytes = 16 << 20
 
 // streamBatch writes about streamBatchBytes of records, starting at the key from. It returns the next key, or nil at
 // the end.
-func (v *pebbleView) streamBatch(w *streamWriter, from []byte) (next []byte, err error) {
+func (v *pebbleView) streamBatch(yield func(key, value []byte) error, from []byte) (next []byte, err error) {
 	m := v.machine
 	if err := m.enter(); err != nil {
 		return nil, err
@@ -127,7 +152,7 @@ func (v *pebbleView) streamBatch(w *streamWriter, from []byte) (next []byte, err
 			}
 			size += len(iter.Key()) + len(value)
 			if stopped = raft.ErrClosed; !v.ending.Load() {
-				stopped = w.record(iter.Key(), value)
+				stopped = yield(iter.Key(), value)
 			}
 		}
 		return iter.Error()
@@ -157,6 +182,7 @@ func (v *pebbleView) pin() (err error) {
 // EstimateStreamBytes implements replica.StreamableView. It adds up the tables that have no table below them, so it
 // counts no key twice and tends to be too low.
 func (v *pebbleView) EstimateStreamBytes() uint64 {
+	_ = v.flush.wait() // Stream reports the error
 	levels, err := v.machine.levels()
 	if err != nil {
 		return 0 // Stream reports the error
@@ -187,7 +213,7 @@ func (v *pebbleView) Close() error {
 	m.viewsMu.Unlock()
 	v.engineMu.Lock()
 	defer v.engineMu.Unlock()
-	if m.panicked.Load() {
+	if v.released = true; m.panicked.Load() || v.snapshot == nil {
 		return nil
 	}
 	err, _ := m.failure.Guard(func() (err error) {

@@ -1,13 +1,6 @@
 package kv
 
-import (
-	"errors"
-	"io"
-
-	"github.com/cockroachdb/pebble/v2"
-
-	"github.com/raftmark/raftmark/internal/invariant"
-)
+import "errors"
 
 // readOnly reports whether op changes nothing.
 func readOnly(op Op) bool { return op == OpGet || op == OpMGet || op == OpExists }
@@ -61,66 +54,64 @@ func (m *Pebble) ReadWithin(command []byte, limit int) (reply []byte, size int, 
 	return m.read(command, max(limit, 1))
 }
 
+// read answers from the cache if it can. Otherwise it first loads the missing keys, so that Apply does not wait for the
+// disk behind cacheMu.
 func (m *Pebble) read(command []byte, limit int) (reply []byte, size int, err error) {
 	if err := m.enter(); err != nil {
 		return nil, 0, err
 	}
 	defer m.mu.RUnlock()
-	err = m.engine(func() (err error) {
-		st := &engineState{reader: m.db}
-		if op, _ := decodeHeader(command); op != OpGet {
-			snapshot := m.db.NewSnapshot()
-			defer func() { err = errors.Join(err, snapshot.Close()) }()
-			st.reader = snapshot
-		}
+	st := &pebbleState{cache: m.state.cache}
+	execute := func() (err error) {
+		m.cacheMu.RLock()
+		defer m.cacheMu.RUnlock()
 		reply, size, err = readWithin(st, command, limit)
-		return errors.Join(err, st.release())
+		return err
+	}
+	err = m.engine(func() error {
+		if err := execute(); err != nil || !st.missed {
+			return err
+		}
+		st.engine.db = m.db
+		err := m.loadKeys(&st.engine, command)
+		if err == nil {
+			err = execute()
+		}
+		return errors.Join(err, st.engine.release())
 	})
 	return reply, size, err
 }
 
-// engineState is the engine as a state that is only read.
-type engineState struct {
-	reader pebble.Reader
-	held   io.Closer // the engine's hold on the value returned last
-	key    []byte    // buffer
-}
+// cachedValueBytesMax is the largest value that a read copies to the cache. A larger one is in the block cache.
+const cachedValueBytesMax = 64 << 10
 
-func (s *engineState) release() error {
-	if s.held == nil {
-		return nil
+// loadKeys copies the keys that a command reads from the engine to the cache, or notes that they do not exist.
+func (m *Pebble) loadKeys(engine *engineReader, command []byte) error {
+	var c Command
+	if err := c.Decode(command); err != nil {
+		return err
 	}
-	held := s.held
-	s.held = nil
-	return held.Close()
-}
-
-// get implements state.
-func (s *engineState) get(key []byte) (value []byte, found bool, err error) {
-	if err := s.release(); err != nil {
-		return nil, false, err
+	if c.Op == OpGet {
+		c.Keys = [][]byte{c.Key}
 	}
-	s.key = append(append(s.key[:0], prefixData), key...)
-	value, s.held, err = s.reader.Get(s.key)
-	if errors.Is(err, pebble.ErrNotFound) {
-		return nil, false, nil
+	cache := m.state.cache
+	for _, key := range c.Keys {
+		m.cacheMu.RLock()
+		_, _, known := cache.get(key)
+		mark := cache.mark()
+		m.cacheMu.RUnlock()
+		if known {
+			continue
+		}
+		value, found, err := engine.get(key)
+		if err != nil {
+			return err
+		}
+		if len(value) <= cachedValueBytesMax {
+			m.cacheMu.Lock()
+			cache.fill(&change{prefix: prefixData, key: key, value: value, tombstone: !found}, mark)
+			m.cacheMu.Unlock()
+		}
 	}
-	return value, err == nil, err
-}
-
-func (s *engineState) change() error {
-	invariant.Check(false, "a command that only reads changes something")
 	return nil
 }
-
-// set implements state.
-func (s *engineState) set([]byte, []byte) error { return s.change() }
-
-// del implements state.
-func (s *engineState) del([]byte) error { return s.change() }
-
-// setRecord implements state.
-func (s *engineState) setRecord([]byte, []byte) error { return s.change() }
-
-// delRecord implements state.
-func (s *engineState) delRecord([]byte) error { return s.change() }

@@ -22,16 +22,31 @@ func FreesSpace(command []byte) bool {
 	return err == nil && (op == OpDel || op == OpOpenSession)
 }
 
+// inner returns the command in a session's command, or nothing of use when that is malformed.
+func inner(data []byte) []byte {
+	d := decoder{rest: data[2:]}
+	for range 3 {
+		d.uvarint("number")
+	}
+	return d.rest
+}
+
 // DiskUsage returns the size of the tables, and an estimate of the part of it that deleted keys occupy.
 func (m *Pebble) DiskUsage() (total, deleted uint64) {
 	if m.enter() != nil {
 		return 0, 0
 	}
 	defer m.mu.RUnlock()
+	m.cacheMu.RLock()
+	deleted = m.state.deleted
+	for _, f := range m.flushes {
+		deleted += f.deleted
+	}
+	m.cacheMu.RUnlock()
 	_ = m.engine(func() error { // the error is sticky
 		metrics := m.db.Metrics()
 		total = metrics.Table.Local.LiveSize
-		deleted = metrics.Table.Garbage.PointDeletionsBytesEstimate + m.deleted.Load()
+		deleted += metrics.Table.Garbage.PointDeletionsBytesEstimate
 		return nil
 	})
 	return total, deleted

@@ -18,7 +18,11 @@ type resident struct {
 	closed  bool
 
 	file *statefile.File // nil without a folder
+	log  logGate
 }
+
+// AwaitLog implements replica.WriteBackMachine.
+func (m *resident) AwaitLog(await func(raft.Index) error) { m.log.await.Store(&await) }
 
 func (m *resident) usable() error {
 	if m.closed {

@@ -253,6 +253,13 @@ type RaftLimits struct {
 	// AdaptiveWindow varies each follower's in-flight window between 4 messages and [RaftLimits.InflightMessagesMax]:
 	// narrow while the follower keeps up, wide while it lags. Default: false.
 	AdaptiveWindow bool `yaml:"adaptive_window,omitempty" json:"adaptive_window"`
+	// AwaitLeaderSync makes a leader wait for its own fsync before it replies, even if a majority has the entry without
+	// it. A slow leader disk then delays every write. A program's own state machine always waits. Default: false.
+	AwaitLeaderSync bool `yaml:"await_leader_sync,omitempty" json:"await_leader_sync,omitempty"`
+	// HoldMax makes new requests wait for the round under way while at least 16 are in flight and a round takes less
+	// than this. Batches become larger, which saves CPU time and adds up to one round of latency. A negative value
+	// disables it. Default: 4ms in raftmark node if the loopback peers are at least as many as the CPUs, otherwise off.
+	HoldMax time.Duration `yaml:"hold_max,omitempty" json:"hold_max,omitempty"`
 	// PromoteLagMax is how many entries a learner may lag behind when it is promoted. Default: 4096.
 	PromoteLagMax int `yaml:"promote_lag_max,omitempty" json:"promote_lag_max"`
 	// SnapshotChunkBytes is the size of one chunk of a snapshot transfer. Default: 256KiB.

@@ -151,6 +151,8 @@ func (n *Node) open() (err error) {
 	o.Logger, o.Observe = n.config.Logger.With("node", uint64(n.config.Node)), n.observe
 	o.Telemetry = p.telemetry.Handle()
 	n.configureSpace(&o)
+	_, writesBack := p.machine.(replica.WriteBackMachine)
+	o.Core.ApplyUnsynced = writesBack && !n.config.Raft.AwaitLeaderSync
 	o.Core.Incarnation, o.Core.QuietTicks = n.incarnation, n.quietTicks()
 	if err := o.WithDefaults().Validate(); err != nil {
 		n.recorder.close()

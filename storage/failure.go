@@ -40,9 +40,12 @@ func (f *Failure) Set(err error) error {
 
 // Get returns the sticky error, or nil.
 func (f *Failure) Get() error {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	return f.err
+	select {
+	case <-f.failed: // err no longer changes
+		return f.err
+	default:
+		return nil
+	}
 }
 
 // Failed returns a channel that is closed when an error is recorded, including one from background work.

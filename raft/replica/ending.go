@@ -49,6 +49,7 @@ func (r *Replica) awaitEnd() {
 	<-r.stop
 	r.inbox.close()
 	r.writes.close()
+	r.durable.close()
 	r.fetches.close()
 	r.snapshotTasks.close()
 	compactions := r.compactions.close()

@@ -32,7 +32,7 @@ const (
 // gather lets other goroutines run before the loop takes what waits, when that is nothing but proposals to a leader.
 // Ticks, messages, reads and completions do not wait for it, unless they come during it.
 func (l *loop) gather() {
-	if l.core.Role() != raft.Leader || !l.inbox.onlyProposals() {
+	if l.core.Role() != raft.Leader || !l.inbox.hasRequests() {
 		return
 	}
 	began := l.clock()

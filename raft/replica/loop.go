@@ -43,7 +43,8 @@ type loop struct {
 	reviewAt  time.Duration
 	catchUps  map[raft.NodeID]*catchUp
 
-	gathering gathering
+	gathering              gathering
+	proposalHold, readHold hold
 
 	stall   stall
 	size    logMeter

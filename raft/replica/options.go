@@ -41,14 +41,19 @@ type Options struct {
 
 	// DiskStallMax is the longest that a log write (from queued to durable) or an Apply call may take. Beyond it, the
 	// server gives up leadership and does not campaign until the operation completes. Otherwise a leader with a stalled
-	// disk would keep its followers but serve no client, because it applies only locally durable entries. Default 1 s;
-	// DiskStallIgnored for no limit. A lower value shortens the outage, but brief stalls cause more leader changes.
+	// disk would keep its followers but serve no client: at once, or with Core.ApplyUnsynced when the unsynced entries
+	// reach Core.UncommittedEntriesMax or Core.UncommittedBytesMax. Default 1 s; DiskStallIgnored for no limit. A lower
+	// value shortens the outage, but brief stalls cause more leader changes.
 	DiskStallMax time.Duration
 
 	// QueueEntriesMax and QueueBytesMax limit the proposals that wait for the loop and, separately, the inbound messages.
 	// At the limit, proposals fail with ErrBusy and messages are dropped. The same limits apply to proposals that wait to
 	// enter the log, and to those in the log that wait for the applier. Defaults 65536 and 64 MiB.
 	QueueEntriesMax, QueueBytesMax int
+	// HoldMax, if positive, makes new proposals and reads wait for the round that is under way, so that batches are larger.
+	// It applies only while at least 16 are under way and a round takes less than HoldMax. It raises throughput if CPU
+	// time is scarce, and otherwise adds up to one round of latency. Default 0: requests never wait for a batch.
+	HoldMax time.Duration
 	// SnapshotLogBytes (by Entry.Size) and SnapshotLogEntries set how much is applied between log compactions (§7). The
 	// thresholds drop to an eighth while persisting the state machine writes at most a quarter as much. Defaults 64 MiB
 	// and 1048576; set SnapshotLogBytes to SnapshotOff to disable both. Lower values shrink the log and speed up startup,
@@ -145,6 +150,8 @@ func (o Options) Validate() error {
 		"DiskStallMax: %v; want at least TickInterval %v, or DiskStallIgnored", o.DiskStallMax, o.TickInterval)
 	f.Check(o.Log != nil && o.Transport != nil && o.Machine != nil && o.Snapshots != nil,
 		"Log, Transport, Machine, Snapshots: nil; want all four")
+	_, writesBack := o.Machine.(WriteBackMachine)
+	f.Check(!o.Core.ApplyUnsynced || writesBack, "Core.ApplyUnsynced: true with a %T; want a WriteBackMachine", o.Machine)
 	f.Check(o.ReadTimeout >= o.TickInterval,
 		"ReadTimeout: %v; want at least TickInterval %v", o.ReadTimeout, o.TickInterval)
 	f.Check(o.SnapshotLogBytes >= 1 || o.SnapshotLogBytes == SnapshotOff,

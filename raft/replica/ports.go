@@ -75,6 +75,16 @@ type Machine interface {
 	Close() error
 }
 
+// WriteBackMachine is a Machine that can keep applied entries in memory until the log has them. Core.ApplyUnsynced
+// requires one.
+type WriteBackMachine interface {
+	Machine
+	// AwaitLog is called once, before the first Apply. From then on, the state machine calls await before it makes the
+	// state of an index durable, except in Restore. await blocks until the log is durable up to that index. It fails if
+	// the replica stops first, and the state must then not be written.
+	AwaitLog(await func(raft.Index) error)
+}
+
 // Snapshots stores two snapshot files: one created locally for lagging followers, and one received from a leader. One
 // goroutine at a time calls it. The chunk format is private to the implementation.
 //

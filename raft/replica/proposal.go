@@ -101,6 +101,7 @@ func (l *loop) propose() {
 	l.backlog = append(l.backlog, l.work.proposals...)
 	l.backlogBytes += sizeOf(l.work.proposals)
 	handsOver := l.handsOver() // it notes since when, also while there is nothing to propose
+	l.proposalHold.reach(uint64(l.core.CommitIndex()), l.turned)
 	if len(l.backlog) == 0 {
 		return
 	}
@@ -117,12 +118,17 @@ func (l *loop) propose() {
 			return
 		}
 	}
+	if l.proposalHold.holds(int(l.core.LastIndex()-l.core.CommitIndex()), l.turned) {
+		l.refuseOverflow()
+		return
+	}
 	entries := make([]raft.Entry, l.room())
 	for i := range entries {
 		entries[i].Data = l.backlog[i].Data
 	}
 	before, term := l.core.LastIndex(), l.core.Term()
 	n := l.core.Propose(entries)
+	l.proposalHold.begin(uint64(l.core.LastIndex()), l.turned)
 	l.meter.proposals.Add(uint64(n))
 	l.meter.batches.Add(1)
 	for i, p := range l.backlog[:n] {

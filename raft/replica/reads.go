@@ -100,7 +100,15 @@ func (l *loop) ask() {
 	if len(l.waiting) == 0 || len(l.asked) >= askedMax {
 		return
 	}
+	underWay := 0
+	for _, b := range l.asked {
+		underWay += len(b.reads)
+	}
+	if l.readHold.holds(underWay, l.turned) {
+		return
+	}
 	l.lastToken++
+	l.readHold.begin(l.lastToken, l.turned)
 	l.meter.readBatches.Add(1)
 	l.asked = append(l.asked, readBatch{token: l.lastToken, asked: l.clock(), reads: slices.Clone(l.waiting)})
 	l.waiting = emptied(l.waiting)
@@ -141,6 +149,7 @@ func (l *loop) unconfirmed() error {
 // takeRead takes the answer to a token. Reads wait on for the machine where the machine is, with the applier, unless it
 // is known to be there already.
 func (l *loop) takeRead(answer raft.Read) {
+	l.readHold.reach(answer.Token, l.turned)
 	i := slices.IndexFunc(l.asked, func(b readBatch) bool { return b.token == answer.Token })
 	if i < 0 {
 		return // it was asked again since

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/app/telemetry"
+	"github.com/raftmark/raftmark/internal/procs"
 	"github.com/raftmark/raftmark/raft"
 )
 
@@ -21,6 +22,7 @@ type Replica struct {
 	logger    *slog.Logger
 	observe   func(Event)
 
+	durable       *durableLog
 	inbox         *inbox
 	writes        *queue[writeTask]
 	applies       *queue[applyTask]
@@ -30,6 +32,7 @@ type Replica struct {
 
 	waiters sync.Pool // of *waiter, none of them with a proposal under way
 
+	slowDisk   procs.Blocking // belongs to the writer
 	meter      *meter
 	tracer     tracer
 	journal    journal
@@ -82,8 +85,13 @@ func Start(o Options) (*Replica, error) {
 	if err != nil {
 		return nil, errors.Join(err, r.closePorts())
 	}
+	r.durable.set(booted.core.LastIndex())
+	if o.Core.ApplyUnsynced {
+		o.Machine.(WriteBackMachine).AwaitLog(r.durable.await)
+	}
 	l := &loop{
 		Replica: r, core: booted.core, appliedIndex: booted.applied.Index, size: booted.size,
+		proposalHold: hold{max: o.HoldMax}, readHold: hold{max: o.HoldMax},
 		connections: map[raft.NodeID]int{}, catchUps: map[raft.NodeID]*catchUp{},
 	}
 	l.standBackFor = 2 * time.Duration(o.Core.ElectionTicksMax) * o.TickInterval
@@ -112,7 +120,7 @@ func newReplica(o Options) *Replica {
 	return &Replica{
 		id: o.Core.ID, log: o.Log, transport: o.Transport, machine: o.Machine, snapshots: snapshotFiles{port: o.Snapshots},
 		logger: o.Logger, observe: o.Observe,
-		inbox:  newInbox(o.QueueEntriesMax, o.QueueBytesMax),
+		durable: newDurableLog(), inbox: newInbox(o.QueueEntriesMax, o.QueueBytesMax),
 		writes: newQueue[writeTask](), applies: newQueue[applyTask](), fetches: newQueue[raft.Fetch](),
 		compactions: newQueue[*compaction](), snapshotTasks: newQueue[snapshotTask](),
 		started: started, stallMax: o.DiskStallMax, logBytesMax: o.LogBytesMax,

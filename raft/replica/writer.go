@@ -24,6 +24,7 @@ type writeTask struct {
 // leader, and at a follower one sync for many messages, without added delay. Then the messages that waited
 // for it leave.
 func (r *Replica) runWriter() {
+	defer r.slowDisk.Took(0)
 	var merged writeTask
 	for tasks := range r.writes.batches() {
 		for rest := tasks; len(rest) > 0; {
@@ -54,6 +55,7 @@ func (r *Replica) write(t *writeTask) error {
 		if err := r.compactLog(t.install.snapshot); err != nil {
 			return err
 		}
+		r.durable.set(t.install.snapshot.Last.Index)
 		close(t.install.logged)
 	}
 	if t.write != 0 {
@@ -66,6 +68,9 @@ func (r *Replica) write(t *writeTask) error {
 	}
 	if t.write != 0 {
 		r.inbox.post(func(w *work) { w.synced = t.write })
+	}
+	if n := len(t.spans); n > 0 { // after the post, so the core hears of the write before any compaction that it allows
+		r.durable.set(t.spans[n-1].LastIndex())
 	}
 	if t.compact != nil {
 		if err := r.compactLog(t.compact.snapshot); err != nil {
@@ -91,6 +96,7 @@ func (r *Replica) append(t *writeTask) error {
 	}
 	r.writeBegan.Store(0)
 	took := time.Since(begin)
+	r.slowDisk.Took(took)
 	r.meter.synced(took, t.spans)
 	r.tracer.wrote(t.spans, begin.Sub(r.started), begin.Sub(r.started)+took)
 	if n := len(t.spans); n > 0 && r.journal.Active() {

@@ -1,6 +1,7 @@
 package pebble
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -114,8 +115,17 @@ func (f *FailStopFS) OpenDir(name string) (vfs.File, error) {
 	return f.file(name, func() (vfs.File, error) { return f.FS.OpenDir(name) })
 }
 
+// Link returns errors.ErrUnsupported on a file system without hard links. The engine then copies the file.
 func (f *FailStopFS) Link(oldname, newname string) error {
-	return f.name(func() error { return f.FS.Link(oldname, newname) })
+	var unsupported error
+	answer := f.name(func() error {
+		err := f.FS.Link(oldname, newname)
+		if errors.Is(err, errors.ErrUnsupported) || errors.Is(err, syscall.EPERM) {
+			unsupported, err = errors.ErrUnsupported, nil
+		}
+		return err
+	})
+	return cmp.Or(answer, unsupported)
 }
 
 func (f *FailStopFS) Remove(name string) error {

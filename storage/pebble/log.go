@@ -25,12 +25,17 @@ type Log struct {
 	fs      vfs.FS // FailStopFS
 	readers sync.WaitGroup
 
+	closing       chan struct{}
+	priming       sync.WaitGroup
+	primePanicked bool // read after priming.Wait
+
 	// mu orders writes, and keeps the fields below.
 	mu        sync.RWMutex
 	db        *pebble.DB
 	closed    bool
 	panicked  bool // the engine may hold its locks for ever; do not call it
 	loaded    bool
+	unprimed  bool // the WALs are prefilled from the first entry on
 	state     raft.LogState
 	end       watermark.End // of the last batch
 	lowest    raft.Index    // no run has a lower first index. Invariant: lowest <= state.First.Index+1
@@ -132,6 +137,9 @@ func (l *Log) Append(hs *raft.HardState, spans []raft.Span) (wait func() error, 
 		return nil, l.failure.Set(fmt.Errorf("append to log: %w", err))
 	}
 	l.noteMemtable(p)
+	if len(p.Spans) > 0 {
+		l.primeLater()
+	}
 	l.state.Last, l.state.HardState = p.Last, next
 	return wait, nil
 }
@@ -192,7 +200,12 @@ func (l *Log) Close() error {
 	l.closed = true
 	panicked := l.panicked
 	l.mu.Unlock()
+	close(l.closing)
 	l.readers.Wait()
+	if !panicked {
+		l.priming.Wait()
+		panicked = l.primePanicked
+	}
 	var err error
 	if !panicked {
 		err, _ = l.failure.Guard(l.db.Close) // it syncs what was appended

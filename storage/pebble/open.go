@@ -14,6 +14,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/raftmark/raftmark/internal/app/telemetry"
+	"github.com/raftmark/raftmark/internal/procs"
 	"github.com/raftmark/raftmark/storage"
 	"github.com/raftmark/raftmark/storage/internal/logkind"
 )
@@ -68,7 +69,7 @@ func OpenFS(o storage.Options, fs vfs.FS) (*Log, error) {
 func open(o storage.Options, base vfs.FS, t tuning, claim *storage.Claim) (*Log, error) {
 	started := time.Now()
 	l := &Log{
-		options: o, tuning: t, claim: claim, fs: base, wals: new(atomic.Uint64),
+		options: o, tuning: t, claim: claim, fs: base, wals: new(atomic.Uint64), closing: make(chan struct{}),
 		failure: storage.NewFailure("raft log engine", o.Logger),
 	}
 	if !t.failStopOff {
@@ -79,7 +80,7 @@ func open(o storage.Options, base vfs.FS, t tuning, claim *storage.Claim) (*Log,
 		return l, nil // Load returns the reason
 	}
 	if err == nil {
-		err = l.startEngine(func() (*pebble.DB, error) { return openEngine(o, l.fs, l.failure, t, l.wals) })
+		err = l.startEngine(l.openEngine)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("open raft log: %w", markCorrupt(err))
@@ -107,11 +108,10 @@ func (l *Log) startEngine(open func() (*pebble.DB, error)) error {
 	return err
 }
 
-// openEngine opens Pebble so that every WAL that will be written to has the newest format, and syncs fast. It counts
-// the WALs that are begun in wals.
-func openEngine(
-	o storage.Options, fs vfs.FS, f *storage.Failure, t tuning, wals *atomic.Uint64,
-) (*pebble.DB, error) {
+// openEngine opens Pebble so that every WAL that will be written to has the newest format, and syncs fast. Only a new
+// store is prefilled here. After a restart, clients are waiting: see primeLater.
+func (l *Log) openEngine() (*pebble.DB, error) {
+	o, fs, f, t, wals := l.options, l.fs, l.failure, l.tuning, l.wals
 	dir := storage.LogDir(o.Dir)
 	if err := MakeDir(fs, dir); err != nil {
 		return nil, err
@@ -137,7 +137,11 @@ func openEngine(
 	if err := t.placeGuard(db); err != nil {
 		return db, err
 	}
-	if o.WALPrimeBytes != storage.WALPrimeOff {
+	switch {
+	case o.WALPrimeBytes == storage.WALPrimeOff:
+	case found.Exists:
+		l.unprimed = true
+	default:
 		if err := Prime(db, fillerKey(), uint64(o.Node), o.MemTableBytes, o.WALPrimeBytes); err != nil {
 			return db, fmt.Errorf("prefill write-ahead log: %w", err)
 		}
@@ -215,11 +219,15 @@ func engineOptions(
 		DisableTableStats:          true,
 		Logger:                     f,
 		EventListener: &pebble.EventListener{
-			WALCreated: func(pebble.WALCreateInfo) { wals.Add(1) },
+			WALCreated:      func(pebble.WALCreateInfo) { wals.Add(1) },
+			FlushBegin:      func(pebble.FlushInfo) { procs.Borrow() },
+			CompactionBegin: func(pebble.CompactionInfo) { procs.Borrow() },
 			FlushEnd: func(info pebble.FlushInfo) {
+				procs.Return()
 				telemetry.Of(o.Telemetry).Finished(telemetry.Compaction, time.Now().Add(-info.TotalDuration))
 			},
 			CompactionEnd: func(info pebble.CompactionInfo) {
+				procs.Return()
 				telemetry.Of(o.Telemetry).Finished(telemetry.Compaction, time.Now().Add(-info.TotalDuration))
 			},
 			WriteStallBegin: func(pebble.WriteStallBeginInfo) { stalled = time.Now() },

@@ -14,6 +14,7 @@ type sender struct {
 	peer  *Peer
 	lane  transport.Lane
 	queue *Queue
+	direct direct
 	// kicked has one slot: full when the next attempt should not wait.
 	kicked chan struct{}
 
@@ -207,16 +208,21 @@ func (s *sender) pump(out Outgoing) error {
 		defer ticker.Stop()
 		tick = ticker.C
 	}
-	wrote := false // since the last tick
+	s.direct.use(out)
+	defer s.direct.use(nil)
+	wrote := false // since the last tick; direct writes do not count
 	var batch Batch
 	for {
 		batch = s.queue.Take(batch)
 		if len(batch.Messages) == 0 {
 			select {
 			case <-s.queue.Wake():
+				if err := s.direct.exclusively(nil); err != nil {
+					return err
+				}
 			case <-tick:
 				if !wrote {
-					if err := prober.Probe(); err != nil {
+					if err := s.direct.exclusively(prober.Probe); err != nil {
 						return err
 					}
 				}
@@ -230,7 +236,11 @@ func (s *sender) pump(out Outgoing) error {
 		}
 		for begin := 0; begin < len(batch.Messages); {
 			end, bytes := s.cut(batch, begin)
-			written, err := out.Write(batch.Messages[begin:end])
+			var written int
+			err := s.direct.exclusively(func() (err error) {
+				written, err = out.Write(batch.Messages[begin:end])
+				return err
+			})
 			if err != nil {
 				s.abort(batch, begin)
 				return err

@@ -1,0 +1,323 @@
+package kv
+
+import (
+	"bytes"
+	"encoding/binary"
+	"hash/maphash"
+	"slices"
+
+	"github.com/raftmark/raftmark/internal/invariant"
+)
+
+// cache is the write-back hash table in front of Pebble. Records are appended to segments, which hold no pointers and
+// are evicted oldest first. An open-addressing index points to the latest record of each key.
+//
+// Each record carries the epoch in which it was written, and each flush ends an epoch:
+//
+//	epoch == current              dirty: listed in dirty, and overwritten in place
+//	flushed < epoch < current     frozen: a flush reads it without a lock, so a write appends a new record
+//	epoch <= flushed              clean: Pebble has it, so it may be evicted or overwritten
+//
+// Invariant: for a key that is not in the index, Pebble has the latest value. The caller does the locking.
+type cache struct {
+	segments
+	seed  maphash.Seed
+	slots slots // linear probing; the length is a power of two
+	shift uint  // from a hash to its first slot
+	keys  int
+
+	limit        int // of size; evict enforces it
+	segmentBytes int
+	allocated    int
+	spare        []byte // an evicted segment, for reuse
+
+	current, flushed epoch
+	dirty            []location
+	dirtyBytes       int
+
+	// complete says that Pebble has no key that the index lacks, so a miss needs no lookup.
+	complete bool
+}
+
+// epoch numbers the flushes. Epoch 0 marks records that need no flush: copies from Pebble, and replaced ones.
+type epoch uint32
+
+// slot is a key's 32-bit hash, which is never 0, and the location of its record. An empty slot is 0.
+type slot uint64
+
+func (s slot) hash() uint32       { return uint32(s >> 32) }
+func (s slot) location() location { return location(s) }
+
+// slots is an array of slots in memory from allocate.
+type slots []byte
+
+const slotBytes = 8
+
+func (s slots) len() int           { return len(s) / slotBytes }
+func (s slots) get(i int) slot     { return slot(binary.LittleEndian.Uint64(s[i*slotBytes:])) }
+func (s slots) set(i int, to slot) { binary.LittleEndian.PutUint64(s[i*slotBytes:], uint64(to)) }
+func (s slots) next(i int) int     { return (i + 1) & (s.len() - 1) }
+
+// location is the low bits of a segment's number, and an offset in units of recordAlign.
+type location uint32
+
+const (
+	segmentBytesMax = 2 << 20 // one huge page; a larger record gets a segment of its own
+	recordAlign     = 8
+	offsetBits      = 18
+	segmentsMax     = 1 << (32 - offsetBits)
+	slotBitsMin     = 10
+	// dirtyOverheadBytes is what a flush needs to list and sort one record.
+	dirtyOverheadBytes = 36
+)
+
+// segments are the segments that have not been evicted, oldest first.
+type segments struct {
+	list  []*segment
+	first uint64 // the number of list[0]
+}
+
+type segment struct {
+	memory []byte
+	used   int
+	epoch  epoch // the latest of its records
+}
+
+func (s *segments) position(at location) int {
+	return int((uint64(at>>offsetBits) - s.first) % segmentsMax)
+}
+
+func (s *segments) record(at location) cacheRecord {
+	return s.list[s.position(at)].memory[at%(1<<offsetBits)*recordAlign:]
+}
+
+// cacheRecord starts with: key length and tombstone bit, value length, epoch (4 B each) | key, with its prefix | value.
+type cacheRecord []byte
+
+const (
+	recordHeaderBytes = 12
+	tombstoneBit      = 1 << 31
+)
+
+func (r cacheRecord) keyBytes() int    { return int(binary.LittleEndian.Uint32(r) &^ tombstoneBit) }
+func (r cacheRecord) valueBytes() int  { return int(binary.LittleEndian.Uint32(r[4:])) }
+func (r cacheRecord) tombstone() bool  { return binary.LittleEndian.Uint32(r)&tombstoneBit != 0 }
+func (r cacheRecord) epoch() epoch     { return epoch(binary.LittleEndian.Uint32(r[8:])) }
+func (r cacheRecord) setEpoch(e epoch) { binary.LittleEndian.PutUint32(r[8:], uint32(e)) }
+func (r cacheRecord) key() []byte      { return r[recordHeaderBytes:][:r.keyBytes()] }
+func (r cacheRecord) value() []byte    { return r[recordHeaderBytes+r.keyBytes():][:r.valueBytes()] }
+func (r cacheRecord) size() int        { return recordSize(r.keyBytes(), r.valueBytes()) }
+
+func recordSize(keyBytes, valueBytes int) int {
+	return (recordHeaderBytes + keyBytes + valueBytes + recordAlign - 1) &^ (recordAlign - 1)
+}
+
+// change is a new value for a key, or a tombstone. A tombstone's value is empty, or the size of what it deletes.
+type change struct {
+	prefix     byte
+	key, value []byte
+	tombstone  bool
+}
+
+func (ch *change) size() int { return recordSize(1+len(ch.key), len(ch.value)) }
+
+func (ch *change) writeTo(r cacheRecord, e epoch) {
+	keyBytes := uint32(1 + len(ch.key))
+	if ch.tombstone {
+		keyBytes |= tombstoneBit
+	}
+	binary.LittleEndian.PutUint32(r, keyBytes)
+	binary.LittleEndian.PutUint32(r[4:], uint32(len(ch.value)))
+	r.setEpoch(e)
+	r[recordHeaderBytes] = ch.prefix
+	copy(r[recordHeaderBytes+1:], ch.key)
+	copy(r[recordHeaderBytes+1+len(ch.key):], ch.value)
+}
+
+func newCache(limit int, complete bool) *cache {
+	return &cache{
+		seed: maphash.MakeSeed(), slots: allocate(slotBytes << slotBitsMin), shift: 32 - slotBitsMin,
+		limit: limit, segmentBytes: min(segmentBytesMax, limit/16), current: 1, complete: complete,
+	}
+}
+
+// size returns the memory of the segments and the index.
+func (c *cache) size() int { return c.allocated + len(c.slots) }
+
+func (c *cache) hash(key []byte) uint32 { return uint32(maphash.Bytes(c.seed, key)) | 1 }
+
+// find returns the slot of a key and its record, or the empty slot for it and nil.
+func (c *cache) find(hash uint32, prefix byte, key []byte) (int, cacheRecord) {
+	for i := int(hash >> c.shift); ; i = c.slots.next(i) {
+		switch s := c.slots.get(i); {
+		case s == 0:
+			return i, nil
+		case s.hash() == hash:
+			if r := c.record(s.location()); r.key()[0] == prefix && bytes.Equal(r.key()[1:], key) {
+				return i, r
+			}
+		}
+	}
+}
+
+// get looks up a client's key. If known is false, only Pebble has the answer. The value is valid until the next change.
+func (c *cache) get(key []byte) (value []byte, found, known bool) {
+	switch _, r := c.find(c.hash(key), prefixData, key); {
+	case r == nil:
+		return nil, false, c.complete
+	case r.tombstone():
+		return nil, false, true
+	default:
+		return r.value(), true, true
+	}
+}
+
+// put stores a change for the next flush.
+func (c *cache) put(ch *change) {
+	hash := c.hash(ch.key)
+	i, old := c.find(hash, ch.prefix, ch.key)
+	at, listed := c.slots.get(i).location(), old != nil && old.epoch() == c.current
+	if old != nil && old.size() == ch.size() && (listed || old.epoch() <= c.flushed && !c.aging(at)) {
+		ch.writeTo(old, c.current)
+		if listed {
+			return
+		}
+	} else {
+		if listed {
+			old.setEpoch(0)
+		}
+		at = c.append(ch, c.current)
+		c.link(i, hash, at)
+	}
+	c.list[c.position(at)].epoch = c.current
+	c.dirty = append(c.dirty, at)
+	c.dirtyBytes += ch.size() + dirtyOverheadBytes
+}
+
+// aging reports whether a record will soon be evicted. Overwriting it would make the eviction wait for a flush.
+func (c *cache) aging(at location) bool {
+	return c.size() > c.limit/4*3 && c.position(at) <= len(c.list)/4
+}
+
+// mark returns the argument for a later call of fill.
+func (c *cache) mark() uint64 { return c.first + uint64(max(0, len(c.list)-1)) }
+
+// fill stores what Pebble returned for a key that was missing at mark. It does nothing if the key may have been written
+// since, or if there is no room without a flush.
+func (c *cache) fill(ch *change, mark uint64) {
+	if !c.evict() || c.first > mark { // a later write would be in a segment from mark on
+		return
+	}
+	hash := c.hash(ch.key)
+	if i, old := c.find(hash, ch.prefix, ch.key); old == nil {
+		c.link(i, hash, c.append(ch, 0))
+	}
+}
+
+func (c *cache) append(ch *change, e epoch) location {
+	size := ch.size()
+	if n := len(c.list); n == 0 || c.list[n-1].used+size > c.segmentBytes {
+		invariant.Check(n < segmentsMax, "the cache has %d segments", n)
+		s := &segment{}
+		if size <= len(c.spare) {
+			s.memory, c.spare = c.spare, nil
+		} else {
+			s.memory = allocate(max(size, c.segmentBytes))
+		}
+		c.list = append(c.list, s)
+		c.allocated += len(s.memory)
+	}
+	last := len(c.list) - 1
+	s := c.list[last]
+	at := location(c.first+uint64(last))<<offsetBits | location(s.used/recordAlign)
+	ch.writeTo(s.memory[s.used:], e)
+	s.used += size
+	return at
+}
+
+// link makes slot i point to a record, and doubles the index when it is three quarters full.
+func (c *cache) link(i int, hash uint32, at location) {
+	if c.slots.get(i) == 0 {
+		c.keys++
+	}
+	c.slots.set(i, slot(hash)<<32|slot(at))
+	if c.keys <= c.slots.len()/4*3 {
+		return
+	}
+	old := c.slots
+	c.slots, c.shift = allocate(2*len(old)), c.shift-1
+	for j := range old.len() {
+		if s := old.get(j); s != 0 {
+			for i = int(s.hash() >> c.shift); c.slots.get(i) != 0; {
+				i = c.slots.next(i)
+			}
+			c.slots.set(i, s)
+		}
+	}
+	free(old)
+}
+
+// unlink empties slot i, and moves later slots back so that no probe sequence has a gap.
+func (c *cache) unlink(i int) {
+	mask := c.slots.len() - 1
+	for j := c.slots.next(i); c.slots.get(j) != 0; j = c.slots.next(j) {
+		if s := c.slots.get(j); (j-int(s.hash()>>c.shift))&mask >= (j-i)&mask {
+			c.slots.set(i, s)
+			i = j
+		}
+	}
+	c.slots.set(i, 0)
+	c.keys--
+}
+
+// evict drops the oldest segments until the cache is within its limit. It returns false if that needs a flush first.
+func (c *cache) evict() bool {
+	for c.size() > c.limit && len(c.list) > 0 {
+		s := c.list[0]
+		if s.epoch > c.flushed {
+			return false
+		}
+		for offset := 0; offset < s.used; {
+			r := cacheRecord(s.memory[offset:])
+			i, latest := c.find(c.hash(r.key()[1:]), r.key()[0], r.key()[1:])
+			if latest != nil && &latest[0] == &r[0] {
+				c.unlink(i)
+			}
+			offset += r.size()
+		}
+		c.list, c.first, c.complete = slices.Delete(c.list, 0, 1), c.first+1, false
+		c.allocated -= len(s.memory)
+		if c.spare == nil && len(s.memory) == c.segmentBytes {
+			c.spare = s.memory
+		} else {
+			free(s.memory)
+		}
+	}
+	return true
+}
+
+// frozen is the records of one epoch. They do not change until the cache is told that the epoch is flushed.
+type frozen struct {
+	segments
+	epoch   epoch
+	records []location // including those that were replaced within the epoch
+}
+
+// freeze ends the current epoch.
+func (c *cache) freeze() frozen {
+	f := frozen{segments: segments{list: slices.Clone(c.list), first: c.first}, epoch: c.current, records: c.dirty}
+	c.current, c.dirty, c.dirtyBytes = c.current+1, nil, 0
+	return f
+}
+
+// close frees the memory. No flush may be running.
+func (c *cache) close() {
+	for _, s := range c.list {
+		free(s.memory)
+	}
+	if c.spare != nil {
+		free(c.spare)
+	}
+	free(c.slots)
+	*c = cache{}
+}

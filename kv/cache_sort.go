@@ -1,0 +1,101 @@
+package kv
+
+import (
+	"bytes"
+	"encoding/binary"
+	"iter"
+	"slices"
+)
+
+// sortItem is a record, and eight bytes of its key. Sorting by those avoids a CPU cache miss per comparison.
+type sortItem struct {
+	digits uint64
+	at     location
+}
+
+const (
+	// Below sortItemsMin records, or beyond sortDepthMax equal bytes, whole keys are compared.
+	sortItemsMin = 64
+	sortDepthMax = 256
+	// prefetchRecords is how many records are loaded together, so that their CPU cache misses overlap.
+	prefetchRecords = 32
+)
+
+// sorted yields the latest record of each key, in key order.
+func (f *frozen) sorted() iter.Seq[cacheRecord] {
+	items := make([]sortItem, 0, len(f.records))
+	for _, at := range f.records {
+		if f.record(at).epoch() == f.epoch {
+			items = append(items, sortItem{at: at})
+		}
+	}
+	f.sort(items, make([]sortItem, len(items)), 0)
+	return func(yield func(cacheRecord) bool) {
+		var records [prefetchRecords]cacheRecord
+		for chunk := range slices.Chunk(items, prefetchRecords) {
+			for i, item := range chunk {
+				r := f.record(item.at)
+				records[i] = r[:r.size()]
+			}
+			for _, r := range records[:len(chunk)] {
+				if !yield(r) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// sort orders items whose keys, padded with zeros, are equal in their first depth bytes. spare is as long as items.
+func (f *frozen) sort(items, spare []sortItem, depth int) {
+	if len(items) < sortItemsMin || depth >= sortDepthMax {
+		slices.SortFunc(items, func(a, b sortItem) int { return bytes.Compare(f.record(a.at).key(), f.record(b.at).key()) })
+		return
+	}
+	for i := range items {
+		var digits [8]byte
+		key := f.record(items[i].at).key()
+		copy(digits[:], key[min(depth, len(key)):])
+		items[i].digits = binary.BigEndian.Uint64(digits[:])
+	}
+	radixSort(items, spare)
+	for len(items) > 0 {
+		n := 1
+		for n < len(items) && items[n].digits == items[0].digits {
+			n++
+		}
+		if n > 1 {
+			f.sort(items[:n], spare[:n], depth+8)
+		}
+		items = items[n:]
+	}
+}
+
+// radixSort orders items by their digits, with one pass for each byte in which they differ.
+func radixSort(items, spare []sortItem) {
+	var differing uint64
+	for _, item := range items {
+		differing |= item.digits ^ items[0].digits
+	}
+	from, to := items, spare
+	for shift := 0; shift < 64; shift += 8 {
+		if byte(differing>>shift) == 0 {
+			continue
+		}
+		var next [256]int
+		for _, item := range from {
+			next[byte(item.digits>>shift)]++
+		}
+		start := 0
+		for digit, count := range next {
+			next[digit], start = start, start+count
+		}
+		for _, item := range from {
+			digit := byte(item.digits >> shift)
+			to[next[digit]] = item
+			next[digit]++
+		}
+		from, to = to, from
+	}
+	copy(items, from)
+}

@@ -1,0 +1,158 @@
+package kv
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/raftmark/raftmark/internal/app/telemetry"
+	"github.com/raftmark/raftmark/internal/procs"
+	"github.com/raftmark/raftmark/raft"
+)
+
+const (
+	// flushName is the subdirectory in which a flush builds its tables.
+	flushName = "flush"
+	// flushTableBytes is the size of those tables. A compaction can take small tables a few at a time.
+	flushTableBytes = 8 << 20
+)
+
+// flush writes one epoch of the cache and the applied index to sorted tables, which the engine ingests in one edit of
+// its manifest. Flushes run in order, each on its own goroutine.
+type flush struct {
+	index raft.Index
+	done  chan struct{}
+	err   error // set before done is closed
+
+	// Guarded by Pebble.cacheMu.
+	deleted uint64        // see pebbleState.deleted
+	views   []*pebbleView // of index; they get their snapshots when the engine has that state
+}
+
+func (f *flush) wait() error {
+	<-f.done
+	return f.err
+}
+
+// doneFlush stands for the state that the engine already has.
+func doneFlush(index raft.Index) *flush {
+	f := &flush{index: index, done: make(chan struct{})}
+	close(f.done)
+	return f
+}
+
+// AwaitLog implements replica.WriteBackMachine.
+func (m *Pebble) AwaitLog(await func(raft.Index) error) { m.log.await.Store(&await) }
+
+// startFlush returns the flush that covers everything applied, and starts it if there is none. It needs cacheMu.
+func (m *Pebble) startFlush() *flush {
+	previous := m.lastFlush
+	if previous.index == m.applied {
+		return previous
+	}
+	f, records := &flush{index: m.applied, done: make(chan struct{}), deleted: m.state.deleted}, m.state.cache.freeze()
+	m.state.deleted, m.lastFlush, m.flushes = 0, f, append(m.flushes, f)
+	go func() {
+		defer close(f.done)
+		if f.err = previous.wait(); f.err == nil {
+			f.err = m.write(f.index, &records)
+		}
+		if f.err != nil { // it stays first in flushes, and its records stay in the cache
+			return
+		}
+		m.cacheMu.Lock()
+		defer m.cacheMu.Unlock()
+		m.state.cache.flushed, m.flushes = records.epoch, m.flushes[1:]
+		for _, v := range f.views {
+			v.attach()
+		}
+		f.views = nil
+	}()
+	return f
+}
+
+// write makes the state at index durable, once the log is.
+func (m *Pebble) write(index raft.Index, records *frozen) error {
+	if err := m.log.wait(index); err != nil {
+		return err
+	}
+	m.awaitCompactions()
+	procs.Borrow()
+	defer procs.Return()
+	defer m.telemetry.Finished(telemetry.Compaction, time.Now())
+	b := m.newTableBuilder(m.options.FS.PathJoin(m.dir, flushName), 0, flushTableBytes)
+	err := m.background(func() error { return b.buildFrom(index, records) })
+	if err == nil {
+		err = m.background(func() error { return m.db.Ingest(context.Background(), b.tables) })
+	}
+	if err != nil {
+		return fmt.Errorf("flush the state at %d: %w", index, err)
+	}
+	m.flushCount.Add(1)
+	m.flushed.Add(int64(b.bytes))
+	return nil
+}
+
+// background is engine for work that no caller may be waiting for, so its failure does not count as reported.
+func (m *Pebble) background(call func() error) error {
+	if err := m.failure.Get(); err != nil {
+		return err
+	}
+	err, panicked := m.failure.Guard(call)
+	if panicked {
+		m.panicked.Store(true)
+	}
+	return m.failure.Set(err)
+}
+
+// awaitCompactions waits while level 0 is too deep. The engine stalls writes at that depth, but not ingestions.
+func (m *Pebble) awaitCompactions() {
+	for m.failure.Get() == nil && m.db.Metrics().Levels[0].Sublevels >= sublevelsToStop {
+		select {
+		case <-m.compacted:
+		case <-m.failure.Failed():
+		case <-m.closing:
+			return
+		}
+	}
+}
+
+// makeRoom evicts until the cache is within its limit, and waits for the flushes that this needs. It needs cacheMu,
+// which it releases while it waits.
+func (m *Pebble) makeRoom() error {
+	for !m.state.cache.evict() {
+		if len(m.flushes) == 0 {
+			m.startFlush()
+		}
+		oldest, began := m.flushes[0], time.Now()
+		m.cacheMu.Unlock()
+		err := oldest.wait()
+		m.telemetry.Finished(telemetry.WriteStall, began)
+		m.cacheMu.Lock()
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// flush makes everything that is applied durable.
+func (m *Pebble) flush() error {
+	if err := m.enter(); err != nil {
+		return err
+	}
+	m.cacheMu.Lock()
+	f := m.startFlush()
+	m.cacheMu.Unlock()
+	m.mu.RUnlock()
+	return m.await(f)
+}
+
+// await waits for a flush on behalf of a caller.
+func (m *Pebble) await(f *flush) error {
+	err := f.wait()
+	if failure := m.report(); err == nil {
+		return failure
+	}
+	return err
+}

@@ -1,0 +1,129 @@
+package kv
+
+import (
+	"bufio"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
+
+	"github.com/cockroachdb/pebble/v2"
+	"github.com/cockroachdb/pebble/v2/sstable"
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/raftmark/raftmark/raft"
+)
+
+// tableWriteBytes is how much of a table is written at once and then passed to the disk. Left to the final fsync, a whole
+// table would delay the fsyncs of the log.
+const tableWriteBytes = 256 << 10
+
+// tablePath returns the path of the table with the given number, counted from 1.
+func tablePath(fsys vfs.FS, dir string, number int) string {
+	return fsys.PathJoin(dir, fmt.Sprintf("%06d.sst", number))
+}
+
+// tableBuilder writes records, in key order, to tables that the engine can ingest.
+type tableBuilder struct {
+	fs       vfs.FS
+	dir      string
+	options  sstable.WriterOptions
+	bytesMax uint64 // of one table, about
+
+	tables []string
+	bytes  int             // of all tables
+	writer *sstable.Writer // of the last table, nil when it is complete
+	added  uint64          // bytes of keys and values in the last table
+}
+
+func (m *Pebble) newTableBuilder(dir string, level int, bytesMax uint64) *tableBuilder {
+	options := m.options.MakeWriterOptions(level, m.db.TableFormat())
+	return &tableBuilder{fs: m.options.FS, dir: dir, options: options, bytesMax: bytesMax}
+}
+
+// build writes the applied index, and the state that r streams after it.
+func (b *tableBuilder) build(index raft.Index, r io.Reader) (raft.Index, error) {
+	if err := b.begin(index); err != nil {
+		return 0, errors.Join(err, b.finish())
+	}
+	got, _, err := readStream(r, func(key, value []byte) error { return b.add(pebble.InternalKeyKindSet, key, value) })
+	return got, errors.Join(err, b.finish())
+}
+
+// buildFrom writes the applied index and the records of an epoch.
+func (b *tableBuilder) buildFrom(index raft.Index, records *frozen) error {
+	if err := b.begin(index); err != nil {
+		return errors.Join(err, b.finish())
+	}
+	for r := range records.sorted() {
+		kind := pebble.InternalKeyKindSet
+		if r.tombstone() {
+			kind = pebble.InternalKeyKindDeleteSized // an empty size is valid
+		}
+		if err := b.add(kind, r.key(), r.value()); err != nil {
+			return errors.Join(err, b.finish())
+		}
+	}
+	return b.finish()
+}
+
+func (b *tableBuilder) begin(index raft.Index) error {
+	if err := b.fs.MkdirAll(b.dir, 0o755); err != nil {
+		return err
+	}
+	return b.add(pebble.InternalKeyKindSet, appliedKey(), binary.LittleEndian.AppendUint64(nil, uint64(index)))
+}
+
+func (b *tableBuilder) add(kind pebble.InternalKeyKind, key, value []byte) error {
+	if b.writer == nil {
+		path := tablePath(b.fs, b.dir, len(b.tables)+1)
+		file, err := b.fs.Create(path, vfs.WriteCategoryUnspecified)
+		if err != nil {
+			return err
+		}
+		file = vfs.NewSyncingFile(file, vfs.SyncingFileOptions{BytesPerSync: tableWriteBytes})
+		b.tables, b.added = append(b.tables, path), 0
+		out := &tableFile{file: file, buffer: bufio.NewWriterSize(file, tableWriteBytes), bytes: &b.bytes}
+		b.writer = sstable.NewWriter(out, b.options)
+	}
+	if err := b.writer.Raw().Add(pebble.MakeInternalKey(key, 0, kind), value, false); err != nil {
+		return err
+	}
+	if b.added += uint64(len(key) + len(value)); b.added < b.bytesMax {
+		return nil
+	}
+	return b.finish()
+}
+
+// finish completes the last table and makes it durable.
+func (b *tableBuilder) finish() error {
+	if b.writer == nil {
+		return nil
+	}
+	err := b.writer.Close()
+	b.writer = nil
+	return err
+}
+
+// tableFile implements objstorage.Writable. Pebble's own implementation makes a system call per block.
+type tableFile struct {
+	file   vfs.File
+	buffer *bufio.Writer
+	bytes  *int
+}
+
+func (t *tableFile) Write(p []byte) error {
+	*t.bytes += len(p)
+	_, err := t.buffer.Write(p)
+	return err
+}
+
+func (t *tableFile) Finish() error {
+	err := t.buffer.Flush()
+	if err == nil {
+		err = t.file.Sync()
+	}
+	return errors.Join(err, t.file.Close())
+}
+
+func (t *tableFile) Abort() { _ = t.file.Close() }

@@ -1,0 +1,71 @@
+package link
+
+import (
+	"sync"
+
+	"github.com/raftmark/raftmark/raft"
+)
+
+// directWriter is an Outgoing that can also write without blocking. No two of its writes run at once.
+type directWriter interface {
+	// TryWrite writes a frame with m and returns its size, or 0 if this connection does not support that. If the socket
+	// takes only a part, complete is false, and the next write must be Flush.
+	TryWrite(m raft.Message) (bytes int, complete bool)
+	// Flush writes the rest of that frame, and reports the error that kept it back.
+	Flush() error
+}
+
+// directBytesMax is the largest message that Send writes itself. Copying a larger one takes longer than a wake-up.
+const directBytesMax = 16 << 10
+
+// direct lets Send write to an idle connection on the caller's goroutine. Waking the sender costs more than the write.
+type direct struct {
+	mu        sync.Mutex   // held for every write; Send only tries it
+	out       directWriter // nil without such a connection
+	unflushed bool
+}
+
+// trySend writes m and returns true, unless the connection is busy or earlier messages are still queued.
+func (s *sender) trySend(m raft.Message, size int) bool {
+	d := &s.direct
+	if size > directBytesMax || !d.mu.TryLock() {
+		return false
+	}
+	defer d.mu.Unlock()
+	if d.out == nil || d.unflushed || !s.queue.idle() {
+		return false
+	}
+	bytes, complete := d.out.TryWrite(m)
+	if bytes == 0 {
+		return false
+	}
+	s.peer.node.counters.lanes[s.lane].sent(1, bytes)
+	if d.unflushed = !complete; d.unflushed {
+		s.queue.ring()
+	}
+	return true
+}
+
+// use sets the connection, which may be nil.
+func (d *direct) use(out Outgoing) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.out, _ = out.(directWriter)
+	d.unflushed = false
+}
+
+// exclusively calls write, if not nil, when no part of a direct frame is left.
+func (d *direct) exclusively(write func() error) error {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.unflushed {
+		if err := d.out.Flush(); err != nil {
+			return err
+		}
+		d.unflushed = false
+	}
+	if write == nil {
+		return nil
+	}
+	return write()
+}
