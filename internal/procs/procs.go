@@ -49,6 +49,13 @@ func adjust() {
 	}
 }
 
+// YieldIfSingle lets the other runnable goroutines run if there is only one P. Call it before a system call that blocks.
+func YieldIfSingle() {
+	if runtime.GOMAXPROCS(0) == 1 {
+		runtime.Gosched()
+	}
+}
+
 // Blocking borrows the Ps for as long as a repeated system call, such as fsync, is slow. The runtime lets a call keep
 // its P for up to about a millisecond. One goroutine uses it.
 type Blocking struct{ slow int }

@@ -200,7 +200,7 @@ func (l *loop) handOverWrite() {
 		return
 	}
 	task := writeTask{
-		handed: l.clock(), install: in, write: rd.Write,
+		handed: l.clock(), install: in, write: rd.Write, leads: l.core.Role() == raft.Leader,
 		spans: slices.Clone(rd.Append), sends: slices.Clone(rd.SendAfterSync),
 	}
 	for i := range task.sends {

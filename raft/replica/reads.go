@@ -100,11 +100,11 @@ func (l *loop) ask() {
 	if len(l.waiting) == 0 || len(l.asked) >= askedMax {
 		return
 	}
-	underWay := 0
+	reads := len(l.waiting)
 	for _, b := range l.asked {
-		underWay += len(b.reads)
+		reads += len(b.reads)
 	}
-	if l.readHold.holds(underWay, l.turned) {
+	if l.readHold.holds(reads, l.turned) {
 		return
 	}
 	l.lastToken++

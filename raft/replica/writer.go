@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/app/telemetry"
+	"github.com/raftmark/raftmark/internal/procs"
 	"github.com/raftmark/raftmark/raft"
 )
 
@@ -17,6 +18,7 @@ type writeTask struct {
 	spans     []raft.Span
 	write     raft.WriteID // 0 when nothing is to be written
 	sends     []raft.Message
+	leads     bool        // this server was the leader
 	compact   *compaction // at any time after the write
 }
 
@@ -27,6 +29,9 @@ func (r *Replica) runWriter() {
 	defer r.slowDisk.Took(0)
 	var merged writeTask
 	for tasks := range r.writes.batches() {
+		if tasks[0].leads {
+			procs.YieldIfSingle() // the transport sends first, so that the followers write in parallel
+		}
 		for rest := tasks; len(rest) > 0; {
 			n := mergeable(rest)
 			merged.merge(rest[:n])
