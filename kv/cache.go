@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/raftmark/raftmark/internal/invariant"
-	"github.com/raftmark/raftmark/raft"
 )
 
 // cache is the write-back hash table in front of Pebble. Records are appended to segments, which hold no pointers and
@@ -22,11 +21,10 @@ import (
 // Invariant: for a key that is not in the index, Pebble has the latest value. The caller does the locking.
 type cache struct {
 	segments
-	seed   maphash.Seed
-	slots  slots // linear probing; the length is a power of two
-	shift  uint  // from a hash to its first slot
-	keys   int
-	loaded slot // keeps the compiler from removing the loads of prefetch
+	seed  maphash.Seed
+	slots slots // linear probing; the length is a power of two
+	shift uint  // from a hash to its first slot
+	keys  int
 
 	limit        int // of size; evict enforces it
 	segmentBytes int
@@ -158,21 +156,6 @@ func (c *cache) find(hash uint32, prefix byte, key []byte) (int, cacheRecord) {
 			if r := c.record(s.location()); r.key()[0] == prefix && bytes.Equal(r.key()[1:], key) {
 				return i, r
 			}
-		}
-	}
-}
-
-// prefetch loads the slots that the SETs among entries will need. Loads in one short loop overlap their CPU cache misses.
-func (c *cache) prefetch(entries []raft.Entry) {
-	var hashes [prefetchRecords]uint32
-	for chunk := range slices.Chunk(entries, prefetchRecords) {
-		for i := range chunk {
-			if data := chunk[i].Data; len(data) > 3 && Op(data[1]) == OpSet && int(data[3]) <= len(data)-4 {
-				hashes[i] = c.hash(data[4:][:data[3]])
-			}
-		}
-		for _, hash := range hashes[:len(chunk)] {
-			c.loaded += c.slots.get(int(hash >> c.shift))
 		}
 	}
 }

@@ -285,7 +285,6 @@ func (m *Pebble) Apply(span raft.Span, results [][]byte) error {
 	}
 	err := m.makeRoom()
 	if err == nil {
-		m.state.cache.prefetch(span.Entries)
 		err = m.engine(func() error { return errors.Join(m.execute.run(span, results), m.state.engine.release()) })
 	}
 	if err != nil {

@@ -13,11 +13,9 @@ type hold struct {
 	end    uint64
 	began  time.Duration
 	took   time.Duration // the last one
-
-	load int // the most requests that were under way or waiting at once; each round halves it
 }
 
-// holdRequestsMin is how many requests must have been under way or waiting before any is held. With fewer, a batch would gain little.
+// holdRequestsMin is how many requests must be under way before others wait. With fewer, a batch would gain little.
 const holdRequestsMin = 16
 
 // begin notes that the round that ends with the given number has begun.
@@ -30,12 +28,11 @@ func (h *hold) begin(end uint64, now time.Duration) {
 // reach notes that all rounds up to the given number have ended.
 func (h *hold) reach(number uint64, now time.Duration) {
 	if h.timing && number >= h.end {
-		h.timing, h.took, h.load = false, now-h.began, h.load/2
+		h.timing, h.took = false, now-h.began
 	}
 }
 
 // holds reports whether new requests wait. They do not if rounds are slow: a slow network or disk needs pipelining.
-func (h *hold) holds(requests int, now time.Duration) bool {
-	h.load = max(h.load, requests)
-	return h.load >= holdRequestsMin && h.timing && h.took < h.max && now-h.began < h.max
+func (h *hold) holds(underWay int, now time.Duration) bool {
+	return underWay >= holdRequestsMin && h.timing && h.took < h.max && now-h.began < h.max
 }

@@ -118,7 +118,7 @@ func (l *loop) propose() {
 			return
 		}
 	}
-	if l.proposalHold.holds(len(l.pending)+len(l.backlog), l.turned) {
+	if l.proposalHold.holds(int(l.core.LastIndex()-l.core.CommitIndex()), l.turned) {
 		l.refuseOverflow()
 		return
 	}

@@ -100,11 +100,11 @@ func (l *loop) ask() {
 	if len(l.waiting) == 0 || len(l.asked) >= askedMax {
 		return
 	}
-	reads := len(l.waiting)
+	underWay := 0
 	for _, b := range l.asked {
-		reads += len(b.reads)
+		underWay += len(b.reads)
 	}
-	if l.readHold.holds(reads, l.turned) {
+	if l.readHold.holds(underWay, l.turned) {
 		return
 	}
 	l.lastToken++
