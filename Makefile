@@ -16,6 +16,8 @@ TIME         ?= 60s
 FUZZ         ?=
 OF           ?=
 ARGS         ?=
+ALSO         ?=
+comma        := ,
 # make bench runs the overview. ARGS that change a scenario or its output apply to the standard scenario alone.
 SCENARIO     ?= $(if $(filter-out --dry-run --quiet -q,$(ARGS)),standard,overview)
 REF          ?= main
@@ -199,6 +201,11 @@ bench-redis: build ## redis-benchmark and our generator in turns on the same clu
 	$(BIN) cluster up --detach --dir "$$dir" >"$$dir/up.txt" && \
 	targets=$$($(BIN) cluster status --dir "$$dir" | awk 'NR > 1 { printf "%s%s", sep, $$(NF-2); sep = "," }') && \
 	$(GO) test ./loadgen/resp -run '^$$' -bench '^BenchmarkBesideRedisBenchmark$$' -benchtime=1x -redis-targets "$$targets"
+
+.PHONY: bench-beside-redis
+bench-beside-redis: build ## redis-benchmark against raftmark and a Redis primary with two replicas, in turns (4 minutes, on a quiet Linux host); ALSO=path adds another build
+	$(GOTEST) -v -count=1 -tags campaign -run '^TestBesideRedis$$' -timeout 0 ./internal/app/testbed \
+		-builds $(CURDIR)/$(BIN)$(if $(ALSO),$(comma)$(abspath $(ALSO))) $(ARGS)
 
 bench-generator: ## what the generator reaches on one core, and with its client against a server that does nothing (1 minute)
 	$(GO) test ./loadgen -run '^$$' -bench '^BenchmarkNullTarget$$' -benchtime=1x

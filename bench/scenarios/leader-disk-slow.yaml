@@ -1,5 +1,5 @@
 name: leader-disk-slow
-description: Latency while each fsync of the leader's log takes 20 ms longer. The followers can commit an entry, but the reply waits for the leader's disk.
+description: Latency while each fsync of the leader's log takes 20 ms longer. The followers commit without it, so the reply waits only with raft.await_leader_sync.
 placement: process
 nodes: 3
 transport: tcp

@@ -10,7 +10,7 @@ import (
 // gathering says when a leader lets those who can run go first. A proposer that wakes the loop is often the first of
 // many that were answered together, and the scheduler runs what was woken last: the loop would take one proposal a
 // turn. A yield is short when the others are proposers. When they compute, the loop stands behind their time slices:
-// hence it yields before proposals only, and after a long yield not for a while.
+// hence it yields before requests only, and after a long yield not for a while.
 type gathering struct {
 	yield       func() // nil: runtime.Gosched
 	pausedUntil time.Duration
@@ -29,8 +29,8 @@ const (
 	gatherDecay    = 16
 )
 
-// gather lets other goroutines run before the loop takes what waits, when that is nothing but proposals to a leader.
-// Ticks, messages, reads and completions do not wait for it, unless they come during it.
+// gather lets other goroutines run before the loop takes what waits, if that includes requests to a leader.
+// A tick does not wait for it, unless it comes during it.
 func (l *loop) gather() {
 	if l.core.Role() != raft.Leader || !l.inbox.hasRequests() {
 		return

@@ -1,7 +1,6 @@
 package replica
 
 import (
-	"reflect"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -59,40 +58,24 @@ func (g *gatherer) turned(t *testing.T, add func(*work)) bool {
 	return g.yields > before
 }
 
-// TestOnlyProposalsWaitForOthers: whatever else waits, the loop takes it at once.
-func TestOnlyProposalsWaitForOthers(t *testing.T) {
-	others := map[string]func(*work){
-		"reads":        func(w *work) { w.reads = append(w.reads, &Read{}) },
-		"messages":     func(w *work) { w.messages = append(w.messages, raft.Message{Kind: raft.MsgHeartbeat}) },
-		"synced":       func(w *work) { w.synced = 1 },
-		"applied":      func(w *work) { w.applied = 1 },
-		"fetched":      func(w *work) { w.fetched = append(w.fetched, fetched{}) },
-		"chunksRead":   func(w *work) { w.chunksRead = append(w.chunksRead, chunkRead{}) },
-		"chunksStored": func(w *work) { w.chunksStored = append(w.chunksStored, chunkStored{}) },
-		"installed":    func(w *work) { w.installed = append(w.installed, raft.EntryID{}) },
-		"compactions":  func(w *work) { w.compactions = append(w.compactions, &compaction{}) },
-		"peers":        func(w *work) { w.peers = append(w.peers, peerHint{}) },
-		"disk":         func(w *work) { w.disk = &Disk{} },
-		"commands":     func(w *work) { w.commands = append(w.commands, func(*loop) {}) },
-		"inspect":      func(w *work) { w.inspect = append(w.inspect, func(*raft.Core) {}) },
-	}
+func TestLeaderYieldsOnlyBeforeRequests(t *testing.T) {
 	g := newGatherer(t)
 	if g.turned(t, nil) {
 		t.Error("a follower yielded: it only refuses proposals")
 	}
 	g.lead(t)
-	if !g.turned(t, nil) {
-		t.Error("no yield before a proposal alone")
-	}
-	for i := range reflect.TypeFor[work]().NumField() {
-		name := reflect.TypeFor[work]().Field(i).Name
-		if add := others[name]; name != "proposals" && (add == nil || g.turned(t, add)) {
-			t.Errorf("%s: waited behind a yield, or is not in this test", name)
-		}
+	message := func(w *work) { w.messages = append(w.messages, raft.Message{Kind: raft.MsgHeartbeat}) }
+	if !g.turned(t, nil) || !g.turned(t, message) {
+		t.Error("no yield before a proposal")
 	}
 	before := g.yields
+	g.inbox.post(message)
 	if g.gather(); g.yields > before {
-		t.Error("yielded before nothing")
+		t.Error("yielded before a message alone")
+	}
+	g.inbox.read(&Read{})
+	if g.gather(); g.yields == before {
+		t.Error("no yield before a read")
 	}
 }
 

@@ -16,7 +16,8 @@ import (
 // ledger is a state machine that remembers every command, in order. What it holds is lost in a crash, but for what a
 // view made durable, and what was restored.
 type ledger struct {
-	disk *ledgerDisk
+	disk     *ledgerDisk
+	awaitLog func(raft.Index) error
 
 	mu       sync.Mutex
 	applied  raft.Index
@@ -25,6 +26,8 @@ type ledger struct {
 	fail     error
 	held     <-chan struct{} // applying waits for its end
 }
+
+func (l *ledger) AwaitLog(await func(raft.Index) error) { l.awaitLog = await }
 
 // hold makes Apply wait until goOn is closed.
 func (l *ledger) hold(goOn <-chan struct{}) {

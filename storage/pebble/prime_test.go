@@ -1,11 +1,13 @@
 package pebble
 
 import (
+	"errors"
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/storage"
 )
 
@@ -50,5 +52,38 @@ func TestPrimedStore(t *testing.T) {
 	}
 	if err := db.Close(); err != nil {
 		t.Fatal(err)
+	}
+}
+
+// A store that exists opens without prefilling, which then runs concurrently with appends and loses none of them.
+func TestRestartPrefillsInTheBackground(t *testing.T) {
+	fs, o := vfs.NewMem(), testOptions("/node")
+	o.WALPrimeBytes = 4 * o.MemTableBytes
+	var last raft.EntryID
+	for life := range 3 {
+		l, err := OpenFS(o, fs)
+		if err != nil {
+			t.Fatal(err)
+		}
+		primed := func() bool { return l.db.Metrics().WAL.BytesIn >= uint64(o.WALPrimeBytes/2) }
+		if state, err := l.Load(); err != nil || state.Last != last || primed() != (life == 0) {
+			t.Fatalf("life %d: the log ends at %v (%v), want %v; prefilled: %v", life, state.Last, err, last, primed())
+		}
+		for range 200 {
+			span := raft.Span{Prev: last, Entries: []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: []byte("x")}}}
+			wait, err := l.Append(&raft.HardState{Term: 1}, []raft.Span{span})
+			if err != nil || wait() != nil {
+				t.Fatalf("life %d: append after %v: %v", life, last, errors.Join(err, l.failure.Get()))
+			}
+			last = span.Last()
+		}
+		if life == 2 { // the life before is closed while it may still be prefilling
+			if l.priming.Wait(); !primed() {
+				t.Error("not prefilled after the first append")
+			}
+		}
+		if err := l.Close(); err != nil {
+			t.Fatal(err)
+		}
 	}
 }

@@ -1,0 +1,104 @@
+package kv
+
+import (
+	"bytes"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// TestCacheAgainstAModel writes, flushes late, evicts and fills in random order. The cache and the flushed records
+// together must always hold the latest value of each key.
+func TestCacheAgainstAModel(t *testing.T) {
+	for seed := range uint64(4) {
+		rng := rand.New(rand.NewPCG(seed, 1))
+		c := newCache(256<<10, true)
+		latest, engine := map[string]string{}, map[string]string{}
+		var flushes []frozen
+		flushOne := func() {
+			if len(flushes) == 0 {
+				flushes = append(flushes, c.freeze())
+			}
+			for r := range flushes[0].sorted() {
+				if engine[string(r.key()[1:])] = string(r.value()); r.tombstone() {
+					delete(engine, string(r.key()[1:]))
+				}
+			}
+			c.flushed, flushes = flushes[0].epoch, flushes[1:]
+		}
+		var fills []func()
+		for step := range 40_000 {
+			key := fmt.Append(nil, rng.IntN(1+rng.IntN(5000)))
+			switch n := rng.IntN(1000); {
+			case n < 450:
+				value := fmt.Sprint(step, strings.Repeat("v", 40*rng.IntN(3)+20_000*(rng.IntN(2000)/1999)))
+				c.put(&change{prefix: prefixData, key: key, value: []byte(value)})
+				latest[string(key)] = value
+			case n < 500:
+				c.put(&change{prefix: prefixData, key: key, tombstone: true})
+				delete(latest, string(key))
+			case n < 503:
+				flushes = append(flushes, c.freeze())
+			case n < 505:
+				flushOne()
+			case n < 510 && len(fills) > 0:
+				fills[0]()
+				fills = fills[1:]
+			default:
+				value, found, known := c.get(key)
+				if !known {
+					stored, has := engine[string(key)]
+					value, found = []byte(stored), has
+					ch, mark := &change{prefix: prefixData, key: key, value: value, tombstone: !found}, c.mark()
+					if fill := func() { c.fill(ch, mark) }; n < 600 { // it is delayed for long
+						fills = append(fills, fill)
+					} else {
+						fill()
+					}
+				}
+				if want, has := latest[string(key)]; found != has || string(value) != want {
+					t.Fatalf("seed %d, step %d: key %s is %.20q, %v; want %.20q, %v", seed, step, key, value, found, want, has)
+				}
+			}
+			for !c.evict() {
+				flushOne()
+			}
+		}
+		for flushes = append(flushes, c.freeze()); len(flushes) > 0; {
+			flushOne()
+		}
+		if !maps.Equal(engine, latest) || c.complete || c.size() > c.limit {
+			t.Errorf("seed %d: %d keys flushed, want %d; complete %v; %d bytes", seed, len(engine), len(latest), c.complete,
+				c.size())
+		}
+		c.close()
+	}
+}
+
+// Keys with long common prefixes, zero bytes and different lengths reach every branch of the sort.
+func TestFrozenRecordsAreSorted(t *testing.T) {
+	rng := rand.New(rand.NewPCG(1, 1))
+	c := newCache(64<<20, true)
+	defer c.close()
+	keys := map[string]bool{}
+	for range 20_000 {
+		key := bytes.Repeat([]byte{0}, []int{0, 7, 30, sortDepthMax + 9}[rng.IntN(4)])
+		for range rng.IntN(6) {
+			key = append(key, []byte{0, 1, 'a', 0xff}[rng.IntN(4)])
+		}
+		prefix := []byte{prefixData, prefixSession}[rng.IntN(2)]
+		c.put(&change{prefix: prefix, key: key, value: make([]byte, rng.IntN(30))})
+		keys[string(prefix)+string(key)] = true
+	}
+	var got []string
+	f := c.freeze()
+	for r := range f.sorted() {
+		got = append(got, string(r.key()))
+	}
+	if want := slices.Sorted(maps.Keys(keys)); !slices.Equal(got, want) {
+		t.Errorf("got %d keys, want %d in order", len(got), len(want))
+	}
+}

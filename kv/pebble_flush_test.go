@@ -1,0 +1,120 @@
+package kv
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"strings"
+	"sync"
+	"syscall"
+	"testing"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/raftmark/raftmark/raft"
+)
+
+// No way of persisting writes a state whose entries the log does not have.
+func TestStateIsNeverDurableAheadOfTheLog(t *testing.T) {
+	type guarded interface {
+		machine
+		AwaitLog(func(raft.Index) error)
+	}
+	for name, open := range map[string]func(vfs.FS) (guarded, error){
+		"pebble": func(fs vfs.FS) (guarded, error) {
+			return OpenPebble(Options{Dir: "kv", MemTableBytes: MemTableBytesMin, FS: fs})
+		},
+		"mem":  func(fs vfs.FS) (guarded, error) { return OpenMem(MemOptions{Dir: "kv", FS: fs}) },
+		"null": func(fs vfs.FS) (guarded, error) { return OpenNull(MemOptions{Dir: "kv", FS: fs}) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			disk := vfs.NewMem()
+			m, err := open(disk)
+			if err != nil {
+				t.Fatal(err)
+			}
+			m.AwaitLog(func(index raft.Index) error {
+				if index > 1 {
+					return raft.ErrClosed
+				}
+				return nil
+			})
+			for _, want := range []error{nil, raft.ErrClosed} {
+				mustApply(t, m, AppendSet(nil, []byte("k"), make([]byte, MemTableBytesMin), 0)) // starts a flush
+				view, err := m.Snapshot()
+				if err != nil {
+					t.Fatal(err)
+				}
+				if err := errors.Join(view.Persist(), view.Close()); !errors.Is(err, want) {
+					t.Errorf("Persist at %d = %v, want %v", view.Index(), err, want)
+				}
+			}
+			if err := m.Close(); err != nil {
+				t.Errorf("Close() = %v", err)
+			}
+			if m, err = open(disk); err != nil {
+				t.Fatal(err)
+			}
+			if applied, err := m.Applied(); applied != 1 || errors.Join(err, m.Close()) != nil {
+				t.Errorf("opened again at %d (%v), want 1", applied, err)
+			}
+		})
+	}
+}
+
+// Each span sets a pair of keys to the same value. Concurrent reads must see whole spans and never an older one, while
+// a state of ten times the cache passes through it.
+func TestReadsOfAStateTenTimesTheCache(t *testing.T) {
+	const pairs, padding = 5200, 4 << 10
+	m, model := openMem(t, vfs.NewMem()), NewMem()
+	pair := func(i int) [][]byte { return [][]byte{fmt.Append(nil, "a", i), fmt.Append(nil, "b", i)} }
+	done := make(chan struct{})
+	var readers sync.WaitGroup
+	readers.Go(func() {
+		seen := map[int]string{}
+		for i := 0; ; i = (i + 61) % pairs {
+			result, err := m.Read(AppendMGet(nil, pair(i)...))
+			reply, _ := DecodeReply(result)
+			if err != nil || string(reply.Array[0].Bulk) != string(reply.Array[1].Bulk) || string(reply.Array[0].Bulk) < seen[i] {
+				t.Errorf("pair %d after %.8q: %.40v, %v", i, seen[i], reply, err)
+				return
+			}
+			seen[i] = string(reply.Array[0].Bulk)
+			select {
+			case <-done:
+				return
+			default:
+			}
+		}
+	})
+	for step := range pairs * 3 / 2 {
+		keys, value := pair(step%pairs), fmt.Appendf(nil, "%08d%s", step, strings.Repeat(".", padding))
+		for _, target := range []machine{m, model} {
+			mustApply(t, target, AppendSet(nil, keys[0], value, 0), AppendSet(nil, keys[1], value, 0))
+		}
+		m.cacheMu.RLock()
+		size, c := m.state.cache.size(), m.state.cache
+		m.cacheMu.RUnlock()
+		if size > c.limit+2*c.segmentBytes {
+			t.Fatalf("the cache has %d bytes, its limit is %d", size, c.limit)
+		}
+	}
+	close(done)
+	readers.Wait()
+	sameHash(t, m, model)
+}
+
+// noLinksFS is a file system without hard links, such as FAT.
+type noLinksFS struct{ vfs.FS }
+
+func (noLinksFS) Link(_, name string) error {
+	return &fs.PathError{Op: "link", Path: name, Err: syscall.EPERM}
+}
+
+func TestFlushWithoutHardLinks(t *testing.T) {
+	m, model := openMem(t, noLinksFS{vfs.NewMem()}), NewMem()
+	for _, target := range []machine{m, model} {
+		mustApply(t, target, AppendSet(nil, []byte("k"), []byte("v"), 0))
+	}
+	sameHash(t, m, model)
+}

@@ -1,0 +1,86 @@
+package replica_test
+
+import (
+	"errors"
+	"fmt"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/raft/replica"
+	logmem "github.com/raftmark/raftmark/storage/mem"
+)
+
+// stallingLog is a log whose syncs wait for a value from goOn while stalled is set.
+type stallingLog struct {
+	*logmem.Log
+	stalled atomic.Bool
+	goOn    chan struct{}
+}
+
+func (l *stallingLog) Append(hs *raft.HardState, spans []raft.Span) (func() error, error) {
+	wait, err := l.Log.Append(hs, spans)
+	return func() error {
+		if l.stalled.Load() {
+			<-l.goOn
+		}
+		return wait()
+	}, err
+}
+
+// withStalledLeader runs test on a cluster whose leader has just lost its disk.
+func withStalledLeader(t *testing.T, stallMax time.Duration, test func(*cluster, *node, *stallingLog)) {
+	o := replica.Options{Core: raft.Config{ApplyUnsynced: true}, DiskStallMax: stallMax}
+	inClusterOf(t, 3, logmem.Options{}, o, func(c *cluster) {
+		disk := &stallingLog{goOn: make(chan struct{})}
+		defer close(disk.goOn)
+		_, leader := c.leaderWith(func(o *replica.Options, _ raft.NodeID, log *logmem.Log) { disk.Log, o.Log = log, disk })
+		c.mustPropose(leader, "before")
+		synctest.Wait()
+		disk.stalled.Store(true)
+		test(c, leader, disk)
+	})
+}
+
+func TestLeaderWithAStalledDiskAnswersUntilItHandsOver(t *testing.T) {
+	withStalledLeader(t, 100*time.Millisecond, func(c *cluster, leader *node, _ *stallingLog) {
+		for i := 0; ; i++ {
+			began := time.Now()
+			_, err := leader.ProposeWait(t.Context(), fmt.Append(nil, i))
+			if took := time.Since(began); took > 10*time.Millisecond || i > 200 {
+				t.Fatalf("proposal %d took %v: %v", i, took, err)
+			}
+			if redirect := (replica.ErrNotLeader{}); errors.As(err, &redirect) && redirect.Leader != raft.None && i > 90 {
+				return
+			} else if err != nil {
+				t.Fatalf("proposal %d: %v", i, err)
+			}
+			time.Sleep(time.Millisecond)
+		}
+	})
+}
+
+func TestStateMachineWaitsUntilTheLogIsDurable(t *testing.T) {
+	withStalledLeader(t, replica.DiskStallIgnored, func(c *cluster, leader *node, disk *stallingLog) {
+		awaitLast := func(command string) <-chan error {
+			c.mustPropose(leader, command)
+			done, index := make(chan error, 1), leader.Status().LastIndex
+			go func() { done <- leader.ledger.awaitLog(index) }()
+			if synctest.Wait(); len(done) > 0 {
+				t.Fatalf("entry %d may be persisted before the log has it", index)
+			}
+			return done
+		}
+		first, second := awaitLast("first"), awaitLast("second")
+		disk.goOn <- struct{}{}
+		if err := <-first; err != nil {
+			t.Errorf("after the sync: %v", err)
+		}
+		go func() { _ = leader.Halt() }()
+		if err := <-second; !errors.Is(err, raft.ErrClosed) {
+			t.Errorf("after the replica stopped without a sync: %v, want ErrClosed", err)
+		}
+	})
+}
