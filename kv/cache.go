@@ -141,8 +141,8 @@ func newCache(limit int, complete bool) *cache {
 	}
 }
 
-// size returns the memory of the segments and the index.
-func (c *cache) size() int { return c.allocated + len(c.slots) }
+// size returns the memory of the segments and the index. The index never shrinks, so it cannot claim the whole limit.
+func (c *cache) size() int { return c.allocated + min(len(c.slots), c.limit/2) }
 
 func (c *cache) hash(key []byte) uint32 { return uint32(maphash.Bytes(c.seed, key)) | 1 }
 
@@ -177,7 +177,8 @@ func (c *cache) put(ch *change) {
 	hash := c.hash(ch.key)
 	i, old := c.find(hash, ch.prefix, ch.key)
 	at, listed := c.slots.get(i).location(), old != nil && old.epoch() == c.current
-	if old != nil && old.size() == ch.size() && (listed || old.epoch() <= c.flushed && !c.aging(at)) {
+	writable := listed || old != nil && old.epoch() <= c.flushed && c.position(at) >= c.agingSegments()
+	if writable && old.size() == ch.size() {
 		ch.writeTo(old, c.current)
 		if listed {
 			return
@@ -194,9 +195,17 @@ func (c *cache) put(ch *change) {
 	c.dirtyBytes += ch.size() + dirtyOverheadBytes
 }
 
-// aging reports whether a record will soon be evicted. Overwriting it would make the eviction wait for a flush.
-func (c *cache) aging(at location) bool {
-	return c.size() > c.limit/4*3 && c.position(at) <= len(c.list)/4
+// agingSegments returns how many segments will soon be evicted. Writing to one would make that wait for a flush.
+func (c *cache) agingSegments() int {
+	if c.size() <= c.limit/4*3 {
+		return 0
+	}
+	return (len(c.list) + 3) / 4
+}
+
+// dirtyRecordsAging reports whether reads have pushed dirty records close to their eviction, so a flush should start.
+func (c *cache) dirtyRecordsAging() bool {
+	return slices.ContainsFunc(c.list[:c.agingSegments()], func(s *segment) bool { return s.epoch == c.current })
 }
 
 // mark returns the argument for a later call of fill.

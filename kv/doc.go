@@ -1,7 +1,7 @@
 // Package kv is the replicated key-value store: a map of byte strings and a table of client sessions. [Pebble], [Mem]
 // and [Null] each implement replica.Machine.
 //
-//	client ─► AppendSet(...) ─► raft log ─► Apply(span) ─► one batch: data + sessions + applied index
+//	client ─► AppendSet(...) ─► raft log ─► Apply(span) ─► cache ─► tables: data + sessions + applied index
 //	client ◄─ DecodeReply    ◄─ results  ◄─────┘
 //	client ─► AppendGet(...) ─► ReadIndex ─► Read(command) ─► reply      Snapshot() ─► View ─► Restore
 //
@@ -61,11 +61,12 @@
 //
 // # Durability
 //
-// The Raft log is the redo log. Pebble runs without a WAL, and each batch includes the applied index. After a crash,
-// the state reflects a prefix of the log, [Pebble.Applied] returns its end, and the replica replays the rest.
+// The Raft log is the redo log. [Pebble] applies commands to a bounded write-back cache, and each flush of that cache
+// includes the applied index. After a crash, the state reflects a prefix of the log, [Pebble.Applied] returns its end,
+// and the replica replays the rest. After [Pebble.AwaitLog], that prefix is never longer than the durable log.
 //
-// A view's Persist extends that prefix. Pebble flushes its memtables concurrently with Apply, and Mem and Null write
-// their file. Without a directory they persist nothing, so they need a log that is also in memory.
+// A view's Persist extends that prefix. Pebble flushes concurrently with Apply, for every view, Dump and Hash. Mem and
+// Null write their file. Without a directory they persist nothing, so they need a log that is also in memory.
 //
 // Restore builds the new state separately and switches to it atomically, by one edit of Pebble's manifest or by a
 // rename. [Pebble.Stage] builds it in advance, while a snapshot arrives.

@@ -45,7 +45,7 @@ func wantFailed(t *testing.T, what string, f *storage.Failure, want error) {
 // Every error of the disk stops the machine, of a read, too.
 func TestReadErrorsAreSticky(t *testing.T) {
 	for what, read := range map[string]func(*Pebble) error{
-		"Read": func(m *Pebble) error { _, err := m.Read(AppendGet(nil, []byte("key-1"))); return err },
+		"Read": func(m *Pebble) error { _, err := m.Read(AppendGet(nil, []byte("key-50"))); return err },
 		"Hash": func(m *Pebble) error { _, _, err := m.Hash(); return err },
 		"Stream": func(m *Pebble) error {
 			view, err := m.Snapshot()
@@ -60,9 +60,10 @@ func TestReadErrorsAreSticky(t *testing.T) {
 		for i := range 100 {
 			mustApply(t, m, AppendSet(nil, fmt.Appendf(nil, "key-%d", i), make([]byte, 1000), 0))
 		}
-		if err := persisted(m); err != nil {
+		if err := m.Close(); err != nil {
 			t.Fatal(err)
 		}
+		m = openMem(t, fs) // with an empty cache
 		mustAdd(t, fs, faultfs.Rule{Op: faultfs.Read, Action: faultfs.Error, Count: 1})
 		if err := read(m); !errors.Is(err, syscall.EIO) {
 			t.Errorf("%s: got %v, want EIO", what, err)

@@ -311,9 +311,9 @@ func TestFailedFlushStops(t *testing.T) {
 	base, broken := vfs.NewMem(), errorfs.Toggle{Injector: errorfs.ErrInjected.If(errorfs.Writes)}
 	m := openMem(t, errorfs.Wrap(base, &broken))
 	broken.On()
-	set := AppendSet(nil, []byte("k"), make([]byte, 100<<10), 0)
 	deadline := time.Now().Add(time.Minute)
 	for index := raft.Index(0); ; index++ {
+		set := AppendSet(nil, fmt.Append(nil, index), make([]byte, 100<<10), 0)
 		err := m.Apply(spanOf(index, set), make([][]byte, 1))
 		if injected(err) {
 			break

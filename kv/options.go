@@ -45,6 +45,8 @@ type Options struct {
 	Logger *slog.Logger `json:"-"`
 	// Telemetry is set by package server, for raftmark explain. Other callers leave it zero.
 	Telemetry storage.Telemetry `json:"-"`
+	// Procs is set by package server, for a node that shares CPUs. Other callers leave it zero.
+	Procs storage.Procs `json:"-"`
 }
 
 // WithDefaults returns a copy with every zero field set to its default.

@@ -25,6 +25,7 @@ import (
 type Pebble struct {
 	failure   *storage.Failure
 	telemetry *telemetry.Recorder
+	procs     *procs.Limiter
 	log       logGate
 
 	// mu is held for reading by callers that use the engine or the cache, so that Close and the moment of Restore wait.
@@ -35,7 +36,6 @@ type Pebble struct {
 	space   *compactionSpaceFS
 	dir     string
 	closed  bool
-	closing chan struct{}
 
 	// cacheMu is taken after mu. Apply holds it for a whole span, so reads see whole spans.
 	cacheMu    sync.RWMutex
@@ -50,7 +50,7 @@ type Pebble struct {
 	reported   atomic.Bool   // a call has returned the failure
 	flushed    atomic.Int64  // bytes of the tables that were written since the last Persist
 	flushCount atomic.Uint64 // since OpenPebble
-	compacted  chan struct{} // capacity 1: a compaction has ended
+	compacted  chan error    // capacity 1: how a compaction has ended
 
 	viewsMu sync.Mutex
 	views   []*pebbleView // the open ones
@@ -67,18 +67,18 @@ func OpenPebble(o Options) (*Pebble, error) {
 	}
 	m := &Pebble{
 		failure: storage.NewFailure("state machine engine", o.Logger), telemetry: telemetry.Of(o.Telemetry), dir: o.Dir,
-		flushBytes: o.MemTableBytes, closing: make(chan struct{}), compacted: make(chan struct{}, 1),
+		flushBytes: o.MemTableBytes, procs: procs.Of(o.Procs), compacted: make(chan error, 1),
 	}
 	m.space = &compactionSpaceFS{
 		FS: logpebble.NewFailStopFS(o.FS, m.failure), disk: o.FS, dir: o.Dir, keep: o.KeepFreeBytes,
 	}
 	m.options = engineOptions(o, m.space, m.failure)
-	m.options.EventListener.CompactionBegin = func(pebble.CompactionInfo) { procs.Borrow() }
+	m.options.EventListener.CompactionBegin = func(pebble.CompactionInfo) { m.procs.Borrow() }
 	m.options.EventListener.CompactionEnd = func(info pebble.CompactionInfo) {
-		procs.Return()
+		m.procs.Return()
 		m.telemetry.Finished(telemetry.Compaction, time.Now().Add(-info.TotalDuration))
 		select {
-		case m.compacted <- struct{}{}:
+		case m.compacted <- info.Err:
 		default:
 		}
 	}
@@ -292,7 +292,7 @@ func (m *Pebble) Apply(span raft.Span, results [][]byte) error {
 		return fmt.Errorf("apply (%d, %d]: %w", span.Prev.Index, span.LastIndex(), err)
 	}
 	m.applied = span.LastIndex()
-	if m.state.cache.dirtyBytes >= m.flushBytes {
+	if c := m.state.cache; c.dirtyBytes >= m.flushBytes || c.dirtyRecordsAging() {
 		m.startFlush()
 	}
 	return nil
@@ -307,7 +307,6 @@ func (m *Pebble) Close() error {
 	if closed {
 		return fmt.Errorf("state machine: %w", raft.ErrClosed)
 	}
-	close(m.closing)
 	m.cacheMu.Lock()
 	last := m.startFlush()
 	m.cacheMu.Unlock()

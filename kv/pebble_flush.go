@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/app/telemetry"
-	"github.com/raftmark/raftmark/internal/procs"
 	"github.com/raftmark/raftmark/raft"
 )
 
@@ -15,6 +14,7 @@ const (
 	flushName = "flush"
 	// flushTableBytes is the size of those tables. A compaction can take small tables a few at a time.
 	flushTableBytes = 8 << 20
+	compactionPoll  = 100 * time.Millisecond
 )
 
 // flush writes one epoch of the cache and the applied index to sorted tables, which the engine ingests in one edit of
@@ -77,8 +77,8 @@ func (m *Pebble) write(index raft.Index, records *frozen) error {
 		return err
 	}
 	m.awaitCompactions()
-	procs.Borrow()
-	defer procs.Return()
+	m.procs.Borrow()
+	defer m.procs.Return()
 	defer m.telemetry.Finished(telemetry.Compaction, time.Now())
 	b := m.newTableBuilder(m.options.FS.PathJoin(m.dir, flushName), 0, flushTableBytes)
 	err := m.background(func() error { return b.buildFrom(index, records) })
@@ -105,14 +105,20 @@ func (m *Pebble) background(call func() error) error {
 	return m.failure.Set(err)
 }
 
-// awaitCompactions waits while level 0 is too deep. The engine stalls writes at that depth, but not ingestions.
+// awaitCompactions waits while level 0 is too deep and compactions make progress. The engine stalls writes at that
+// depth, but not ingestions. On a full disk compactions are aborted, and the flush may be what frees space.
 func (m *Pebble) awaitCompactions() {
-	for m.failure.Get() == nil && m.db.Metrics().Levels[0].Sublevels >= sublevelsToStop {
-		select {
-		case <-m.compacted:
-		case <-m.failure.Failed():
-		case <-m.closing:
+	for m.failure.Get() == nil {
+		if now := m.db.Metrics(); now.Levels[0].Sublevels < sublevelsToStop || now.Compact.NumInProgress == 0 {
 			return
+		}
+		select {
+		case err := <-m.compacted:
+			if err != nil {
+				return
+			}
+		case <-time.After(compactionPoll): // the engine counts a compaction for a moment after it has reported its end
+		case <-m.failure.Failed():
 		}
 	}
 }

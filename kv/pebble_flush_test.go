@@ -75,7 +75,7 @@ func TestReadsOfAStateTenTimesTheCache(t *testing.T) {
 		for i := 0; ; i = (i + 61) % pairs {
 			result, err := m.Read(AppendMGet(nil, pair(i)...))
 			reply, _ := DecodeReply(result)
-			if err != nil || string(reply.Array[0].Bulk) != string(reply.Array[1].Bulk) || string(reply.Array[0].Bulk) < seen[i] {
+			if a := reply.Array; err != nil || string(a[0].Bulk) != string(a[1].Bulk) || string(a[0].Bulk) < seen[i] {
 				t.Errorf("pair %d after %.8q: %.40v, %v", i, seen[i], reply, err)
 				return
 			}
@@ -117,4 +117,19 @@ func TestFlushWithoutHardLinks(t *testing.T) {
 		mustApply(t, target, AppendSet(nil, []byte("k"), []byte("v"), 0))
 	}
 	sameHash(t, m, model)
+}
+
+// Reads of missing keys fill the cache. The flush of an old write must start before an eviction has to wait for it.
+func TestReadsStartTheFlushOfAgingWrites(t *testing.T) {
+	m := openMem(t, vfs.NewMem())
+	m.state.cache.complete = false
+	mustApply(t, m, AppendSet(nil, []byte("k"), nil, 0))
+	for i := 0; m.state.cache.size() < m.state.cache.limit/8*7; i++ {
+		if _, err := m.Read(AppendGet(nil, fmt.Appendf(nil, "%01000d", i))); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if mustApply(t, m, nil); m.lastFlush.index != 2 {
+		t.Errorf("the last flush is of index %d, want 2", m.lastFlush.index)
+	}
 }

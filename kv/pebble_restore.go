@@ -70,6 +70,8 @@ func (m *Pebble) build(dir string, index raft.Index, r io.Reader) ([]string, err
 	if err := m.enter(); err != nil {
 		return nil, err
 	}
+	m.procs.Borrow()
+	defer m.procs.Return()
 	b := m.newTableBuilder(dir, tableLevel, tableBytesMax)
 	m.mu.RUnlock()
 	err := m.guard(func() error {

@@ -110,6 +110,8 @@ func (v *pebbleView) records(yield func(key, value []byte) error) error {
 	if v.closed {
 		return raft.ErrClosed
 	}
+	v.machine.procs.Borrow()
+	defer v.machine.procs.Return()
 	err := v.machine.await(v.flush)
 	for from := []byte{prefixData}; err == nil && from != nil; {
 		from, err = v.streamBatch(yield, from)

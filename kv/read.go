@@ -82,9 +82,6 @@ func (m *Pebble) read(command []byte, limit int) (reply []byte, size int, err er
 	return reply, size, err
 }
 
-// cachedValueBytesMax is the largest value that a read copies to the cache. A larger one is in the block cache.
-const cachedValueBytesMax = 64 << 10
-
 // loadKeys copies the keys that a command reads from the engine to the cache, or notes that they do not exist.
 func (m *Pebble) loadKeys(engine *engineReader, command []byte) error {
 	var c Command
@@ -107,7 +104,7 @@ func (m *Pebble) loadKeys(engine *engineReader, command []byte) error {
 		if err != nil {
 			return err
 		}
-		if len(value) <= cachedValueBytesMax {
+		if len(value) <= cache.segmentBytes {
 			m.cacheMu.Lock()
 			cache.fill(&change{prefix: prefixData, key: key, value: value, tombstone: !found}, mark)
 			m.cacheMu.Unlock()

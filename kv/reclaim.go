@@ -62,6 +62,8 @@ const reclaimStepBytes = 128 << 20
 // step, available says how many bytes it may write. Reclaim skips a step that needs more, and returns the largest such
 // need as lacking. That check is an estimate, which ignores open views. Options.KeepFreeBytes is the hard limit.
 func (m *Pebble) Reclaim(ctx context.Context, available func() uint64) (lacking uint64, err error) {
+	m.procs.Borrow()
+	defer m.procs.Return()
 	err = m.flush()
 	for from := appliedKey(); err == nil && from != nil; {
 		var need uint64

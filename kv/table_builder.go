@@ -14,8 +14,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// tableWriteBytes is how much of a table is written at once and then passed to the disk. Left to the final fsync, a whole
-// table would delay the fsyncs of the log.
+// tableWriteBytes is how much of a table is written at once and then passed to the disk. Left to the final fsync, a
+// whole table would delay the fsyncs of the log.
 const tableWriteBytes = 256 << 10
 
 // tablePath returns the path of the table with the given number, counted from 1.

@@ -24,8 +24,8 @@ var errNullBackup = errors.New("the state machine is null, and has no state to b
 
 // Backup writes a backup of the state machine to w, and returns the index of the last entry in it. The backup contains
 // every command that any node acknowledged before the call. It needs a quorum, but not leadership. The node goes on
-// serving, and writes nothing to its own disk for it. Stopping the node aborts the backup, but waits for a Write in
-// progress. See [Restore].
+// serving. It flushes its state machine first, but writes no copy to its own disk. Stopping the node aborts the backup,
+// but waits for a Write in progress. See [Restore].
 func (n *Node) Backup(ctx context.Context, w io.Writer) (raft.Index, error) {
 	return n.backUp(ctx, func(context.Context) io.Writer { return w })
 }

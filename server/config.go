@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/app/telemetry"
+	"github.com/raftmark/raftmark/internal/procs"
 	"github.com/raftmark/raftmark/internal/settings"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
@@ -169,8 +170,8 @@ type Config struct {
 	// followers then need a snapshot. Above it, the node rejects writes. Default: 1GiB, and at least four times
 	// [RaftLimits.SnapshotLogBytes] and [RaftLimits.UncommittedBytesMax].
 	LogBytesMax ByteLimit `yaml:"log_bytes_max,omitempty" json:"log_bytes_max"`
-	// WALPrimeBytes is how much the Raft log preallocates by writing at startup, so that fsync is fast from the first
-	// write. A lower value speeds up the start, and -1 disables it. Default: 64MiB, or none on a nearly full disk.
+	// WALPrimeBytes is how much the Raft log preallocates by writing, so that fsync is fast. The first start waits for
+	// it, and later ones do it in the background. -1 disables it. Default: 64MiB, or none on a nearly full disk.
 	WALPrimeBytes int `yaml:"wal_prime_bytes,omitempty" json:"wal_prime_bytes,omitempty"`
 	// TraceOneIn is the sampling interval of the stage traces in /stages: one entry in this many, or none with -1. All
 	// nodes need the same value. -1 also disables /telemetry, which raftmark explain reads. Default: 16.
@@ -204,6 +205,9 @@ type Config struct {
 	PeerListener   net.Listener `yaml:"-" json:"-"`
 	ClientListener net.Listener `yaml:"-" json:"-"`
 	AdminListener  net.Listener `yaml:"-" json:"-"`
+	// OwnsProcess says that the process runs nothing but this node, as in raftmark node. If the peers on loopback are at
+	// least as many as the CPUs, the node then sets GOMAXPROCS to 1, except during background work.
+	OwnsProcess bool `yaml:"-" json:"-"`
 	// Logger receives lifecycle events; nil discards them.
 	Logger *slog.Logger `yaml:"-" json:"-"`
 
@@ -211,6 +215,7 @@ type Config struct {
 	// none at a node that waits to be added. nil: the folder is new, and the settings say it.
 	known        *raft.Configuration
 	telemetry    *telemetry.Recorder                     // set while the parts are opened; nil if tracing is off
+	procs        *procs.Limiter                          // nil unless the node shares CPUs
 	measureSpace func(dir string) (storage.Space, error) // in the place of storage.MeasureSpace, in tests
 }
 

@@ -24,7 +24,8 @@ type LogChain struct {
 // not committed is not hashed: nodes may differ there.
 func (n *Node) serveLogChain(w http.ResponseWriter, r *http.Request) {
 	now := n.replica.Status()
-	answer := LogChain{Node: n.config.Node, First: now.FirstIndex, After: now.FirstIndex, Upto: now.LastApplied}
+	answer := LogChain{Node: n.config.Node, First: now.FirstIndex, After: now.FirstIndex}
+	answer.Upto = min(now.LastApplied, now.DurableIndex)
 	query := r.URL.Query()
 	if err := errors.Join(indexParam(query, "after", &answer.After), indexParam(query, "upto", &answer.Upto)); err != nil {
 		http.Error(w, err.Error(), http.StatusBadRequest)

@@ -129,6 +129,8 @@ func (n *Node) open() (err error) {
 	if n.files, err = newDescriptorGuard(n.config.Logger); err != nil {
 		return err
 	}
+	n.config.shareCPUs()
+	defer n.config.procs.Return()
 	n.room = newDiskRoom(n.config)
 	if err := n.room.admitAfterCleanup(n.config); err != nil {
 		return err
@@ -149,10 +151,10 @@ func (n *Node) open() (err error) {
 	o := n.config.replicaOptions()
 	o.Log, o.Transport, o.Machine, o.Snapshots = p.log, n.reach, p.machine, p.snapshots
 	o.Logger, o.Observe = n.config.Logger.With("node", uint64(n.config.Node)), n.observe
-	o.Telemetry = p.telemetry.Handle()
+	o.Telemetry, o.Procs = p.telemetry.Handle(), n.config.procs.Handle()
 	n.configureSpace(&o)
 	_, writesBack := p.machine.(replica.WriteBackMachine)
-	o.Core.ApplyUnsynced = writesBack && !n.config.Raft.AwaitLeaderSync
+	o.Core.ApplyUnsynced = o.Core.ApplyUnsynced && writesBack
 	o.Core.Incarnation, o.Core.QuietTicks = n.incarnation, n.quietTicks()
 	if err := o.WithDefaults().Validate(); err != nil {
 		n.recorder.close()

@@ -29,6 +29,7 @@ func (c Config) core() raft.Config {
 		HeartbeatTicks: c.ticks(c.Heartbeat), LeaseNanos: c.Lease.Nanoseconds(), Seed: c.Seed,
 	}
 	settings.Pass(&core, c.Raft)
+	core.ApplyUnsynced = !c.Raft.AwaitLeaderSync
 	if c.known == nil {
 		core.Bootstrap = c.founders()
 	}

@@ -15,7 +15,10 @@ func TestSettingsReachTheirParts(t *testing.T) {
 	numbered(&c.Raft, 1000)
 	numbered(&c.Client, 2000)
 	o := c.replicaOptions()
-	wantPassed(t, c.Raft, nil, o.Core, o)
+	wantPassed(t, c.Raft, []string{"AwaitLeaderSync"}, o.Core, o)
+	if o.Core.ApplyUnsynced || !validConfig("d").WithDefaults().replicaOptions().Core.ApplyUnsynced {
+		t.Error("ApplyUnsynced must be the opposite of AwaitLeaderSync")
+	}
 	wantPassed(t, c.Client, own, c.respOptions())
 
 	c.DeadPeerTimeout, c.Congestion, c.AppendStreams, c.HeartbeatDatagrams = time.Second, "bbr", 3, true

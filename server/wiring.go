@@ -119,6 +119,7 @@ func (p *parts) openLog(c Config) error {
 	o := storage.Options{
 		Dir: c.DataDir, Cluster: c.Cluster, Node: c.Node, Sync: c.Sync,
 		AdoptCopied: c.AdoptCopiedFolder, WALPrimeBytes: c.WALPrimeBytes, Logger: c.Logger, Telemetry: c.telemetry.Handle(),
+		Procs: c.procs.Handle(),
 	}
 	fs, check := pebble.SystemFS(), func() error { return checkFormats(o.Dir, p.faults) }
 	if p.faults != nil { // a nil pointer would be a file system
@@ -182,6 +183,7 @@ func openMachine(c Config, faults *faultfs.FS) (machine, error) {
 	durable := c.LogStorage != StorageMem
 	dir := storage.MachineDir(c.DataDir)
 	o, memory := kv.Options{Dir: dir, Logger: c.Logger, Telemetry: c.telemetry.Handle()}, kv.MemOptions{Dir: dir}
+	o.Procs = c.procs.Handle()
 	o.KeepFreeBytes = uint64(max(0, int64(c.DiskReserve))) / reclaimKeepsPart
 	if faults != nil { // a nil pointer would be a file system
 		o.FS, memory.FS = faults, faults

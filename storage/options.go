@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/app/telemetry"
+	"github.com/raftmark/raftmark/internal/procs"
 	"github.com/raftmark/raftmark/internal/valid"
 	"github.com/raftmark/raftmark/raft"
 )
@@ -63,11 +64,11 @@ type Options struct {
 	// CacheBytes is the size of the block cache for entries read from Pebble's tables. It shrinks while more than one
 	// memtable is in use. A higher value helps when several followers catch up at once. Default: 8 MiB.
 	CacheBytes int `json:"cache_bytes"`
-	// WALPrimeBytes is how much is written at startup to prefill write-ahead logs and memtables for reuse. An fsync is
-	// faster when it overwrites a file than when it extends one, and touched memory causes no page faults. A higher value
-	// bridges the time until Pebble recycles its own files, but slows startup. WALPrimeOff disables it. Default: 64 MiB
-	// with SyncFsync. From four times MemTableBytes on, memtables start at full size. The segment log instead prefills one
-	// segment at a time, and keeps up to this many bytes of spare segments.
+	// WALPrimeBytes is how much is written to prefill write-ahead logs and memtables for reuse: before Open returns for a
+	// new log, and otherwise in the background. An fsync is faster when it overwrites a file than when it extends one, and
+	// touched memory causes no page faults. A higher value bridges the time until Pebble recycles its own files.
+	// WALPrimeOff disables it. Default: 64 MiB with SyncFsync. From four times MemTableBytes on, memtables start at full
+	// size. The segment log instead prefills one segment at a time, and keeps up to this many bytes of spare segments.
 	WALPrimeBytes int `json:"wal_prime_bytes"`
 	// Joins means that a node with a new directory waits to be added to a running cluster. See Cluster.Joined.
 	Joins bool `json:"joins,omitempty"`
@@ -84,6 +85,8 @@ type Options struct {
 	Logger *slog.Logger `json:"-"`
 	// Telemetry is set by package server, for raftmark explain. Other callers leave it zero.
 	Telemetry Telemetry `json:"-"`
+	// Procs is set by package server, for a node that shares CPUs. Other callers leave it zero.
+	Procs Procs `json:"-"`
 }
 
 // WithDefaults returns a copy with every zero field set to its default.
@@ -145,3 +148,6 @@ func SnapshotDir(dir string) string { return filepath.Join(dir, "snapshot") }
 
 // Telemetry is an opaque handle to the recorder of a node.
 type Telemetry = telemetry.Handle
+
+// Procs is an opaque handle with which background work raises GOMAXPROCS.
+type Procs = procs.Handle

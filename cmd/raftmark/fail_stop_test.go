@@ -211,7 +211,8 @@ func TestFailingDiskEndsTheProcess(t *testing.T) {
 				t.Fatalf("%d writes were acknowledged, want 50", n)
 			}
 			if strings.HasPrefix(what, "read") {
-				b.compact() // so that reads go to the disk
+				b.process.end(t, syscall.SIGTERM) // a restart empties the cache, so that reads go to the disk
+				b.start()
 			}
 			b.breakDisk(c.flags)
 			c.do(b)

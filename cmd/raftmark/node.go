@@ -1,13 +1,11 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"log/slog"
-	"net"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -18,7 +16,6 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/raftmark/raftmark/internal/exit"
-	"github.com/raftmark/raftmark/internal/procs"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/server"
 )
@@ -29,9 +26,6 @@ const nodeStopGrace = 3 * time.Second
 // nodeLastGrace is how long a node that is told to end may take, whatever its disk does: perhaps nobody is left who
 // would kill it.
 const nodeLastGrace = 3 * nodeStopGrace
-
-// sharedHoldMax is the default of raft.hold_max for nodes that share CPUs.
-const sharedHoldMax = 4 * time.Millisecond
 
 // errParentGone says why a node with --exit-with-parent stops.
 var errParentGone = errors.New("the parent process is gone")
@@ -154,6 +148,7 @@ func (f *nodeFlags) run(cmd *cobra.Command) error {
 		level = slog.LevelDebug
 	}
 	c.Logger = slog.New(slog.NewTextHandler(cmd.ErrOrStderr(), &slog.HandlerOptions{Level: level}))
+	c.OwnsProcess = true
 	ctx := cmd.Context()
 	if f.exitWithParent {
 		var cancel context.CancelCauseFunc
@@ -171,13 +166,7 @@ func watchParent(pipe io.Reader, cancel context.CancelCauseFunc) {
 
 // runNode runs a node until ctx ends or the node fails.
 func runNode(ctx context.Context, c server.Config) error {
-	procs.Borrow() // recovery is background work
-	if nodes := localNodes(c.Peers); procs.Share(nodes) {
-		c.Raft.HoldMax = cmp.Or(c.Raft.HoldMax, sharedHoldMax)
-		c.Logger.Info("sharing CPUs: GOMAXPROCS is 1 except during background work", "local_nodes", nodes)
-	}
 	n, err := server.Start(c)
-	procs.Return()
 	if server.IsConfig(err) {
 		return exit.Usage(err)
 	}
@@ -200,16 +189,6 @@ func runNode(ctx context.Context, c server.Config) error {
 	case <-time.After(nodeLastGrace):
 		return fmt.Errorf("node %d did not stop within %v: %w", c.Node, nodeLastGrace, context.Cause(ctx))
 	}
-}
-
-// localNodes counts the nodes that have a loopback address, and so run on this host.
-func localNodes(peers map[raft.NodeID]server.Peer) (n int) {
-	for _, p := range peers {
-		if host, _, _ := net.SplitHostPort(p.Peer); host == "localhost" || net.ParseIP(host).IsLoopback() {
-			n++
-		}
-	}
-	return n
 }
 
 // storageError gives an error of the disk its own exit code: whoever starts nodes again must look at the disk first.

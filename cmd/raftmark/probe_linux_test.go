@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/internal/app/probe/record"
+	"github.com/raftmark/raftmark/internal/app/systemfile"
 	"github.com/raftmark/raftmark/internal/exit"
 )
 
@@ -15,9 +16,15 @@ func TestProbeDelaysWritesAndDetectsLoss(t *testing.T) {
 	for _, durability := range []string{"hardened", "none"} {
 		t.Run(durability, func(t *testing.T) {
 			t.Parallel()
-			dir := t.TempDir()
-			code, out, said := systemRun(t, dir, "probe", "--set", "durability="+durability, "--set", "election_timeout=1500",
-				"-d", "1ms", "-o", "out")
+			builtin, err := systemfile.Load("raftmark")
+			if err != nil {
+				t.Fatal(err)
+			}
+			// The leader waits for its disk, so that a delay of any disk must show.
+			text := strings.Replace(string(builtin.Text()), " node ", " node --set raft.await_leader_sync=true ", 1)
+			dir := writeFiles(t, map[string]string{"waits.yaml": text})
+			code, out, said := systemRun(t, dir, "probe", "--system", "waits.yaml", "--set", "durability="+durability,
+				"--set", "election_timeout=1500", "-d", "1ms", "-o", "out")
 			if code == exit.CannotResolve || code == exit.Invalid {
 				t.Skipf("the host lacks FUSE and namespaces, or is too busy for a stable leader: %s", said)
 			}

@@ -5,8 +5,8 @@
 // requests that arrive meanwhile form a batch. But a goroutine that computes or waits for the disk then delays every
 // request, so such work must borrow the other Ps:
 //
-//	procs.Borrow()
-//	defer procs.Return()
+//	limiter.Borrow()
+//	defer limiter.Return()
 //
-// Both calls do nothing until [Share] is called. A change stops the world briefly, so it is not for every request.
+// A change stops the world briefly, so it is not for every request.
 package procs

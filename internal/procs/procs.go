@@ -7,49 +7,43 @@ import (
 	"time"
 )
 
-// state is global because GOMAXPROCS is.
-var state struct {
-	sync.Mutex
-	all       int // GOMAXPROCS before Share; 0 if it is not managed
+// Limiter keeps GOMAXPROCS at 1 unless somebody borrows. The nil Limiter changes nothing.
+type Limiter struct {
+	all int // GOMAXPROCS before Share
+
+	mu        sync.Mutex
 	borrowers int
 }
 
-// Share limits the process to one P if its host runs at least as many nodes as it has CPUs, and reports whether it did.
-// The environment variable GOMAXPROCS overrides it.
-func Share(nodes int) bool {
-	state.Lock()
-	defer state.Unlock()
-	if all := runtime.GOMAXPROCS(0); state.all == 0 && all > 1 && nodes >= all && os.Getenv("GOMAXPROCS") == "" {
-		state.all = all
-		adjust()
+// Share returns a Limiter if the host runs at least as many nodes as it has CPUs, and the environment variable
+// GOMAXPROCS is not set. Otherwise it returns nil. The caller is the first borrower.
+func Share(nodes int) *Limiter {
+	if all := runtime.GOMAXPROCS(0); nodes >= max(all, 2) && os.Getenv("GOMAXPROCS") == "" {
+		return &Limiter{all: all, borrowers: 1}
 	}
-	return state.all != 0
+	return nil
 }
 
-// Borrow gives the process all its Ps until the matching [Return].
-func Borrow() { add(1) }
+// Borrow gives the process all its Ps until the matching [Limiter.Return].
+func (l *Limiter) Borrow() { l.add(1) }
 
-// Return ends a [Borrow].
-func Return() { add(-1) }
+// Return ends a [Limiter.Borrow].
+func (l *Limiter) Return() { l.add(-1) }
 
-func add(n int) {
-	state.Lock()
-	defer state.Unlock()
-	state.borrowers += n
-	adjust()
-}
-
-func adjust() {
-	switch {
-	case state.all == 0:
-	case state.borrowers > 0:
-		runtime.GOMAXPROCS(state.all)
-	default:
+func (l *Limiter) add(n int) {
+	if l == nil {
+		return
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.borrowers += n; l.borrowers > 0 {
+		runtime.GOMAXPROCS(l.all)
+	} else {
 		runtime.GOMAXPROCS(1)
 	}
 }
 
-// YieldIfSingle lets the other runnable goroutines run if there is only one P. Call it before a system call that blocks.
+// YieldIfSingle lets the other runnable goroutines run if there is only one P. Call it before a blocking system call.
 func YieldIfSingle() {
 	if runtime.GOMAXPROCS(0) == 1 {
 		runtime.Gosched()
@@ -58,7 +52,10 @@ func YieldIfSingle() {
 
 // Blocking borrows the Ps for as long as a repeated system call, such as fsync, is slow. The runtime lets a call keep
 // its P for up to about a millisecond. One goroutine uses it.
-type Blocking struct{ slow int }
+type Blocking struct {
+	Limiter *Limiter
+	slow    int
+}
 
 const (
 	slowCall  = 2 * time.Millisecond
@@ -70,12 +67,21 @@ func (b *Blocking) Took(d time.Duration) {
 	switch {
 	case d < slowCall:
 		if b.slow == slowCalls {
-			Return()
+			b.Limiter.Return()
 		}
 		b.slow = 0
 	case b.slow < slowCalls:
 		if b.slow++; b.slow == slowCalls {
-			Borrow()
+			b.Limiter.Borrow()
 		}
 	}
 }
+
+// Handle passes a Limiter through the options of public packages without adding its methods to their API.
+type Handle struct{ limiter *Limiter }
+
+// Handle returns the handle of l, which may be nil.
+func (l *Limiter) Handle() Handle { return Handle{l} }
+
+// Of returns the Limiter of h, or nil.
+func Of(h Handle) *Limiter { return h.limiter }

@@ -7,8 +7,14 @@ import (
 
 func TestSharedProcessHasOnePUnlessItBorrows(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(3))
-	defer func() { state.all = 0 }()
-	var disk Blocking
+	if t.Setenv("GOMAXPROCS", "3"); Share(3) != nil {
+		t.Error("limited although the user has set GOMAXPROCS")
+	}
+	if t.Setenv("GOMAXPROCS", ""); Share(2) != nil {
+		t.Error("limited although there are more CPUs than nodes")
+	}
+	l := Share(3)
+	disk := Blocking{Limiter: l}
 	slowCallsOf := func(n int) {
 		for range n {
 			disk.Took(slowCall)
@@ -19,12 +25,10 @@ func TestSharedProcessHasOnePUnlessItBorrows(t *testing.T) {
 		do   func()
 		want int
 	}{
-		{"not shared", func() { Borrow(); Return() }, 3},
-		{"set by the user", func() { t.Setenv("GOMAXPROCS", "3"); Share(3) }, 3},
-		{"more CPUs than nodes", func() { t.Setenv("GOMAXPROCS", ""); Share(2) }, 3},
-		{"shared", func() { Share(3) }, 1},
-		{"one of two borrowers left", func() { Borrow(); Borrow(); Return() }, 3},
-		{"none left", Return, 1},
+		{"no limiter", Of(Handle{}).Return, 3},
+		{"started", l.Return, 1},
+		{"one of two borrowers left", func() { l.Borrow(); l.Borrow(); l.Return() }, 3},
+		{"none left", l.Return, 1},
 		{"a few slow calls", func() { slowCallsOf(slowCalls - 1) }, 1},
 		{"many slow calls", func() { slowCallsOf(5) }, 3},
 		{"a fast call", func() { disk.Took(0) }, 1},

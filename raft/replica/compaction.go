@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/app/telemetry"
-	"github.com/raftmark/raftmark/internal/procs"
 	"github.com/raftmark/raftmark/raft"
 )
 
@@ -119,8 +118,8 @@ func (r *Replica) runCompactor() {
 func (r *Replica) prepare(c *compaction) error {
 	if c.view != nil {
 		defer r.journal.Finished(telemetry.Snapshot, time.Now())
-		procs.Borrow()
-		defer procs.Return()
+		r.procs.Borrow()
+		defer r.procs.Return()
 		err := c.view.Persist()
 		if err == nil && c.covers > 0 {
 			r.cheapToCompact.Store(c.view.Written() <= c.covers/machineShare)

@@ -15,7 +15,7 @@
 //	                                         └─────────┘      └─────────┘
 //
 // One goroutine, the loop, owns the core, and only the loop produces replies to peers. It passes all queued events to
-// the core as one batch, and processes the resulting Ready. If only proposals are queued, a leader first yields so that
+// the core as one batch, and processes the resulting Ready. If requests are queued, a leader first yields so that
 // more can arrive. AppendEntries messages are sent at once. The other goroutines do the slow work:
 //
 //   - The writer merges all writes that arrived during an fsync into one batch (group commit). It then sends the votes
@@ -84,7 +84,8 @@
 //  2. Writes reach the log in Ready order, and entries reach the state machine in log order. A snapshot installation
 //     respects both orders.
 //  3. Each proposal and each read completes exactly once.
-//  4. The log never starts after the state machine's durable index, except in the middle of an installation.
+//  4. The log never starts after the state machine's durable index, except in the middle of an installation. It
+//     never ends before that index either: with Core.ApplyUnsynced, a [WriteBackMachine] waits for the log.
 //  5. Every queue is bounded: proposals, messages and a leader's writes by the queue limits, a follower's writes by the
 //     leader's window, applies by Core.ApplyBytesMax, and reads by ReadsMax. There is one fetch and one chunk read per
 //     follower, SnapshotInflightBytes plus one chunk to store, one compaction, and one snapshot each created, incoming

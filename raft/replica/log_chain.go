@@ -34,6 +34,8 @@ func (s ChainSum) add(index raft.Index, e *raft.Entry) (next ChainSum) {
 // every call, concurrently with normal operation. The error wraps raft.ErrCompacted if the range was compacted, and
 // raft.ErrOutOfRange if the log ends before upto.
 func (r *Replica) LogChain(ctx context.Context, after, upto raft.Index) (ChainSum, error) {
+	r.procs.Borrow()
+	defer r.procs.Return()
 	var sum ChainSum
 	if after > upto {
 		return sum, fmt.Errorf("hash the log (%d, %d]: %w", after, upto, raft.ErrOutOfRange)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/app/telemetry"
+	"github.com/raftmark/raftmark/internal/procs"
 	"github.com/raftmark/raftmark/internal/valid"
 	"github.com/raftmark/raftmark/raft"
 )
@@ -50,9 +51,9 @@ type Options struct {
 	// At the limit, proposals fail with ErrBusy and messages are dropped. The same limits apply to proposals that wait to
 	// enter the log, and to those in the log that wait for the applier. Defaults 65536 and 64 MiB.
 	QueueEntriesMax, QueueBytesMax int
-	// HoldMax, if positive, makes new proposals and reads wait for the round that is under way, so that batches are larger.
-	// It applies only while at least 16 are under way and a round takes less than HoldMax. It raises throughput if CPU
-	// time is scarce, and otherwise adds up to one round of latency. Default 0: requests never wait for a batch.
+	// HoldMax, if positive, makes new proposals and reads wait for the round that is under way, so that batches are
+	// larger. It applies only while at least 16 are under way and a round takes less than HoldMax. It raises throughput
+	// if CPU time is scarce, and otherwise adds up to one round of latency. Default 0: requests never wait for a batch.
 	HoldMax time.Duration
 	// SnapshotLogBytes (by Entry.Size) and SnapshotLogEntries set how much is applied between log compactions (§7). The
 	// thresholds drop to an eighth while persisting the state machine writes at most a quarter as much. Defaults 64 MiB
@@ -88,6 +89,8 @@ type Options struct {
 
 	// Telemetry is set by package server, for raftmark explain. Other callers leave it zero.
 	Telemetry Telemetry
+	// Procs is set by package server, for a node that shares CPUs. Other callers leave it zero.
+	Procs Procs
 
 	// Logger receives lifecycle events; nil discards them.
 	Logger *slog.Logger
@@ -178,3 +181,6 @@ func (o Options) Validate() error {
 
 // Telemetry is an opaque handle to the recorder of a node.
 type Telemetry = telemetry.Handle
+
+// Procs is an opaque handle with which background work raises GOMAXPROCS.
+type Procs = procs.Handle

@@ -97,7 +97,10 @@ func newWaiter() *waiter {
 
 // propose gives the core what it has room for.
 func (l *loop) propose() {
-	held := len(l.backlog)
+	held := len(l.backlog) // by a limit
+	if l.proposalHold.active {
+		held, l.proposalHold.active = 0, false
+	}
 	l.backlog = append(l.backlog, l.work.proposals...)
 	l.backlogBytes += sizeOf(l.work.proposals)
 	handsOver := l.handsOver() // it notes since when, also while there is nothing to propose

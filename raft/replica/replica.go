@@ -32,6 +32,7 @@ type Replica struct {
 
 	waiters sync.Pool // of *waiter, none of them with a proposal under way
 
+	procs      *procs.Limiter
 	slowDisk   procs.Blocking // belongs to the writer
 	meter      *meter
 	tracer     tracer
@@ -125,6 +126,7 @@ func newReplica(o Options) *Replica {
 		compactions: newQueue[*compaction](), snapshotTasks: newQueue[snapshotTask](),
 		started: started, stallMax: o.DiskStallMax, logBytesMax: o.LogBytesMax,
 		freesSpace: o.FreesSpace, measureSpare: o.SpareDiskBytes,
+		procs: procs.Of(o.Procs), slowDisk: procs.Blocking{Limiter: procs.Of(o.Procs)},
 		meter: newMeter(), tracer: newTracer(o.TraceOneIn, o.TraceKeptMax),
 		journal:    journal{Recorder: recorder, origin: recorder.At(started)},
 		compacting: make(chan struct{}, 1), trigger: newCompactionTrigger(o),

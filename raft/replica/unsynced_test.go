@@ -48,14 +48,14 @@ func TestLeaderWithAStalledDiskAnswersUntilItHandsOver(t *testing.T) {
 	withStalledLeader(t, 100*time.Millisecond, func(c *cluster, leader *node, _ *stallingLog) {
 		for i := 0; ; i++ {
 			began := time.Now()
-			_, err := leader.ProposeWait(t.Context(), fmt.Append(nil, i))
+			_, err := leader.ProposeWait(c.t.Context(), fmt.Append(nil, i))
 			if took := time.Since(began); took > 10*time.Millisecond || i > 200 {
-				t.Fatalf("proposal %d took %v: %v", i, took, err)
+				c.t.Fatalf("proposal %d took %v: %v", i, took, err)
 			}
 			if redirect := (replica.ErrNotLeader{}); errors.As(err, &redirect) && redirect.Leader != raft.None && i > 90 {
 				return
 			} else if err != nil {
-				t.Fatalf("proposal %d: %v", i, err)
+				c.t.Fatalf("proposal %d: %v", i, err)
 			}
 			time.Sleep(time.Millisecond)
 		}
@@ -69,18 +69,18 @@ func TestStateMachineWaitsUntilTheLogIsDurable(t *testing.T) {
 			done, index := make(chan error, 1), leader.Status().LastIndex
 			go func() { done <- leader.ledger.awaitLog(index) }()
 			if synctest.Wait(); len(done) > 0 {
-				t.Fatalf("entry %d may be persisted before the log has it", index)
+				c.t.Fatalf("entry %d may be persisted before the log has it", index)
 			}
 			return done
 		}
 		first, second := awaitLast("first"), awaitLast("second")
 		disk.goOn <- struct{}{}
 		if err := <-first; err != nil {
-			t.Errorf("after the sync: %v", err)
+			c.t.Errorf("after the sync: %v", err)
 		}
 		go func() { _ = leader.Halt() }()
 		if err := <-second; !errors.Is(err, raft.ErrClosed) {
-			t.Errorf("after the replica stopped without a sync: %v, want ErrClosed", err)
+			c.t.Errorf("after the replica stopped without a sync: %v, want ErrClosed", err)
 		}
 	})
 }

@@ -35,7 +35,11 @@ func newLostTail(c *cluster) (l *lostTail, err error) {
 		c.startAll,
 		func() error { return l.lead(l.keep) },
 		func() error { return l.write(90) },
-		c.converge,
+		func() error { // without a hash, which would flush the state machine
+			return c.await("the third has all", func() bool {
+				return c.node(l.third).Status().DurableIndex == c.node(l.keep).Status().LastIndex
+			})
+		},
 		// Fewer than the zeros will cost the victim: it ends before the third then.
 		func() error { c.link(l.third, false); return l.write(8) },
 		func() error {

@@ -55,8 +55,9 @@
 // storage.SyncNone, waits return at once.
 //
 // Pebble writes a new store's first WAL in its oldest format, in which corruption looks like the end of the file. A new
-// store is therefore closed and reopened before use. Each Open also prefills a few WALs (Options.WALPrimeBytes):
+// store is therefore closed and reopened before use. A few WALs are also prefilled (Options.WALPrimeBytes), because
 // overwriting a file syncs faster than extending it, and Pebble recycles only WALs that it created since it opened.
+// Open does that for a new store. After a restart it runs in the background, from the first appended entry on.
 //
 // # Watermark
 //

@@ -197,7 +197,6 @@ const (
 func engineOptions(
 	o storage.Options, fs vfs.FS, f *storage.Failure, t tuning, wals *atomic.Uint64,
 ) *pebble.Options {
-	var stalled time.Time // the engine reports write stalls under its lock
 	opts := &pebble.Options{
 		FS:                 fs,
 		FormatMajorVersion: EngineFormat,
@@ -218,31 +217,7 @@ func engineOptions(
 		MaxOpenFiles:               openFilesMax,
 		DisableTableStats:          true,
 		Logger:                     f,
-		EventListener: &pebble.EventListener{
-			WALCreated:      func(pebble.WALCreateInfo) { wals.Add(1) },
-			FlushBegin:      func(pebble.FlushInfo) { procs.Borrow() },
-			CompactionBegin: func(pebble.CompactionInfo) { procs.Borrow() },
-			FlushEnd: func(info pebble.FlushInfo) {
-				procs.Return()
-				telemetry.Of(o.Telemetry).Finished(telemetry.Compaction, time.Now().Add(-info.TotalDuration))
-			},
-			CompactionEnd: func(info pebble.CompactionInfo) {
-				procs.Return()
-				telemetry.Of(o.Telemetry).Finished(telemetry.Compaction, time.Now().Add(-info.TotalDuration))
-			},
-			WriteStallBegin: func(pebble.WriteStallBeginInfo) { stalled = time.Now() },
-			WriteStallEnd:   func() { telemetry.Of(o.Telemetry).Finished(telemetry.WriteStall, stalled) },
-			// A flush or compaction that fails is an error of a write: the engine would try again, we do not.
-			// One that gives way to the removal of compacted runs did not fail.
-			BackgroundError: func(err error) {
-				if !errors.Is(err, pebble.ErrCancelledCompaction) {
-					f.Background(err)
-				}
-			},
-			DataCorruption: func(info pebble.DataCorruptionInfo) {
-				f.Found(fmt.Errorf("%s: %w: %w", info.Path, info.Details, storage.ErrCorrupt)) // its String has a stack
-			},
-		},
+		EventListener:              engineEvents(o, f, wals),
 	}
 	if o.WALPrimeBytes != storage.WALPrimeOff {
 		// What prime writes is synced by nobody. Left to the system it goes to the disk in lumps of many megabytes, and
@@ -265,4 +240,34 @@ func engineOptions(
 		t.engine(opts)
 	}
 	return opts
+}
+
+func engineEvents(o storage.Options, f *storage.Failure, wals *atomic.Uint64) *pebble.EventListener {
+	var stalled time.Time // the engine reports write stalls under its lock
+	limiter := procs.Of(o.Procs)
+	return &pebble.EventListener{
+		WALCreated:      func(pebble.WALCreateInfo) { wals.Add(1) },
+		FlushBegin:      func(pebble.FlushInfo) { limiter.Borrow() },
+		CompactionBegin: func(pebble.CompactionInfo) { limiter.Borrow() },
+		FlushEnd: func(info pebble.FlushInfo) {
+			limiter.Return()
+			telemetry.Of(o.Telemetry).Finished(telemetry.Compaction, time.Now().Add(-info.TotalDuration))
+		},
+		CompactionEnd: func(info pebble.CompactionInfo) {
+			limiter.Return()
+			telemetry.Of(o.Telemetry).Finished(telemetry.Compaction, time.Now().Add(-info.TotalDuration))
+		},
+		WriteStallBegin: func(pebble.WriteStallBeginInfo) { stalled = time.Now() },
+		WriteStallEnd:   func() { telemetry.Of(o.Telemetry).Finished(telemetry.WriteStall, stalled) },
+		// A flush or compaction that fails is an error of a write: the engine would try again, we do not.
+		// One that gives way to the removal of compacted runs did not fail.
+		BackgroundError: func(err error) {
+			if !errors.Is(err, pebble.ErrCancelledCompaction) {
+				f.Background(err)
+			}
+		},
+		DataCorruption: func(info pebble.DataCorruptionInfo) {
+			f.Found(fmt.Errorf("%s: %w: %w", info.Path, info.Details, storage.ErrCorrupt)) // its String has a stack
+		},
+	}
 }

@@ -111,12 +111,10 @@ const giveWayMax = 10 * time.Millisecond
 // same disk or the same processors would answer nobody meanwhile.
 func (p *primer) givingWay(work func() error) error {
 	began := time.Now()
-	if err := work(); err != nil {
-		return err
-	}
+	err := work()
 	select {
 	case <-time.After(min(time.Since(began), giveWayMax)):
-		return nil
+		return err
 	case <-p.stop:
 	case <-p.failed:
 	}
@@ -131,8 +129,8 @@ func (l *Log) primeLater() {
 	l.unprimed = false
 	p, o := &primer{db: l.db, key: fillerKey(), stop: l.closing, failed: l.failure.Failed()}, &l.options
 	l.priming.Go(func() {
-		procs.Borrow()
-		defer procs.Return()
+		procs.Of(o.Procs).Borrow()
+		defer procs.Of(o.Procs).Return()
 		err, panicked := l.failure.Guard(func() error { return p.run(uint64(o.Node), o.MemTableBytes, o.WALPrimeBytes) })
 		l.primePanicked = panicked
 		if err != nil && !errors.Is(err, errPrimeStopped) {

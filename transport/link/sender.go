@@ -11,9 +11,9 @@ import (
 
 // sender owns the outgoing connection of one peer and lane.
 type sender struct {
-	peer  *Peer
-	lane  transport.Lane
-	queue *Queue
+	peer   *Peer
+	lane   transport.Lane
+	queue  *Queue
 	direct direct
 	// kicked has one slot: full when the next attempt should not wait.
 	kicked chan struct{}

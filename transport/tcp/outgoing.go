@@ -31,7 +31,7 @@ type outgoing struct {
 	rate        int
 	encoder     wire.Encoder
 	frame       net.Buffers
-	direct directFrame
+	direct      directFrame
 	quiet       func(err error) // told why nothing more was read
 
 	once sync.Once

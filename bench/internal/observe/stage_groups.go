@@ -112,9 +112,9 @@ func (s *stageSums) add(r *result.StageRow, f *result.FollowerStageRow) {
 		s.parts[result.PartNotDivided] += quorum - r.AppendedUs
 	}
 	s.parts[result.PartCommit] += r.CommitUs - quorum
-	own := int64(0) // the machine applies only what the own disk has
-	if r.DurableUs >= 0 {
-		own = max(0, min(r.DurableUs, r.AppliedUs)-r.CommitUs)
+	own := int64(0)
+	if r.DurableUs >= 0 && r.DurableUs <= r.AppliedUs { // otherwise the leader did not wait for its disk
+		own = max(0, r.DurableUs-r.CommitUs)
 	}
 	s.parts[result.PartOwnDisk] += own
 	s.parts[result.PartApply] += r.AppliedUs - r.CommitUs - own

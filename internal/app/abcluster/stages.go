@@ -50,7 +50,10 @@ func typicalStages(traces []replica.Trace) []ab.Stage {
 	}
 	for _, t := range traces {
 		// An entry can commit before it is durable on the leader. If its apply waits for that, the wait is fsync time.
-		synced := min(t.Durable, t.Applied)
+		synced := t.Durable
+		if synced > t.Applied {
+			synced = t.Committed
+		}
 		ready, fsync := max(t.Committed, synced), max(0, synced-t.Writing)
 		for i, d := range []time.Duration{
 			t.Batched - t.Proposed, t.Appended - t.Batched, fsync, ready - t.Appended - fsync,

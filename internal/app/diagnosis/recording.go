@@ -79,13 +79,16 @@ type Commit struct {
 	Held     bool   `json:"held,omitempty"`    // a limit on uncommitted entries kept it out of the log
 	Pending  uint64 `json:"pending,omitempty"` // earlier entries that were not applied when it was proposed
 	Write    Work   `json:"write"`             // to the leader's log
-	// Quorum is the follower whose acknowledgement, with the leader's write, made a majority. It is the leader in a
-	// cluster of one, and 0 if it is not known.
+	// Quorum is the follower whose acknowledgement, with the leader's write, made a majority, or without that write if
+	// the entry was applied first. It is the leader in a cluster of one, and 0 if it is not known.
 	Quorum    uint64 `json:"quorum"`
 	Paths     []Path `json:"paths,omitempty"`
 	Committed Micros `json:"committed_us"`
 	Apply     Work   `json:"apply"`
 }
+
+// syncedFirst reports whether the leader's own write was complete when it applied the entry.
+func (c *Commit) syncedFirst() bool { return c.Write.To != 0 && c.Write.To <= c.Apply.From }
 
 // Work is a log write or a call of the state machine.
 type Work struct {

@@ -79,11 +79,11 @@ func (c *cursor) roundTrip(leader uint64, p *Path) {
 	}
 }
 
-// replicate adds the segments from the batch until the entry could be applied. That takes a majority and the leader's
-// own write, and the later of the two is on the critical path.
+// replicate adds the segments from the batch until the entry could be applied. If the leader's own write was complete
+// by then, the later of that write and the majority is on the critical path.
 func (c *cursor) replicate(m *Commit) {
 	switch p := m.quorumPath(); {
-	case p != nil && p.Acked > m.Write.To:
+	case p != nil && (p.Acked > m.Write.To || !m.syncedFirst()):
 		if p.Passed != 0 {
 			c.until(p.Passed, windowWait, m.Leader, p.Node)
 			c.until(p.Released, messageWait, m.Leader, p.Node)
@@ -91,7 +91,7 @@ func (c *cursor) replicate(m *Commit) {
 		c.until(p.Released, windowWait, m.Leader, p.Node)
 		c.until(p.Sent, handoff, m.Leader, m.Leader)
 		c.roundTrip(m.Leader, p)
-	case p != nil || m.Quorum == m.Leader || m.Write.To >= m.Committed:
+	case p != nil || m.Quorum == m.Leader || m.Write.To >= m.Committed && m.syncedFirst():
 		c.work(m.Write, m.Leader, writeQueue, write)
 	default:
 		c.until(m.Committed, untraced, m.Leader, m.Leader)

@@ -121,7 +121,10 @@ func requestsOfRows(rows []result.StageRow, followers []result.FollowerStageRow)
 			Leader: row.Node, Term: row.Term, Index: row.Index, Proposed: start, Batched: at(row.AppendedUs),
 			Write: written(row.AppendedUs, row.WritingUs, row.DurableUs), Quorum: row.QuorumBy, Committed: at(row.CommitUs),
 			Paths: paths[entry{row.Arm, row.Run, row.Term, row.Index}],
-			Apply: Work{From: at(max(row.CommitUs, row.DurableUs)), To: at(row.AppliedUs)},
+			Apply: Work{From: at(row.CommitUs), To: at(row.AppliedUs)},
+		}
+		if row.DurableUs <= row.AppliedUs { // otherwise the leader did not wait for its disk
+			c.Apply.From = at(max(row.CommitUs, row.DurableUs))
 		}
 		slices.SortFunc(c.Paths, func(a, b Path) int { return cmp.Compare(a.Acked, b.Acked) })
 		byArm[row.Arm] = append(byArm[row.Arm], Request{Intended: start, Sent: start, Done: c.Apply.To, Commit: c})

@@ -157,12 +157,17 @@ func (t *timeline) commit(leader uint64, p mark) *Commit {
 		}
 	}
 	slices.SortStableFunc(c.Paths, func(a, b Path) int { return cmp.Compare(a.Acked, b.Acked) })
-	ready := max(c.Write.To, c.Committed)
-	switch needed := len(t.voters) / 2; {
+	c.Apply.From = covering(applied, p.term, p.index).at
+	needed, written := len(t.voters)/2, c.Write.To
+	if !c.syncedFirst() { // the followers alone made the majority
+		needed, written = needed+1, 0
+	}
+	ready := max(written, c.Committed)
+	switch {
 	case len(t.voters) == 1:
 		c.Quorum = leader
 	case needed > 0 && needed <= len(c.Paths) && c.Paths[needed-1].Acked <= c.Committed:
-		c.Quorum, ready = c.Paths[needed-1].Node, max(c.Write.To, c.Paths[needed-1].Acked)
+		c.Quorum, ready = c.Paths[needed-1].Node, max(written, c.Paths[needed-1].Acked)
 	}
 	c.Apply = work(applied, p.term, p.index, ready)
 	return c

@@ -111,7 +111,7 @@ func newGCReader() func() (uint64, bool) {
 		{Name: "/cpu/classes/gc/pause:cpu-seconds"}, {Name: "/cpu/classes/gc/mark/assist:cpu-seconds"},
 		{Name: "/cpu/classes/gc/mark/dedicated:cpu-seconds"},
 	}
-	procs := float64(runtime.GOMAXPROCS(0))
+	var cpuSeconds, total float64
 	return func() (uint64, bool) {
 		metrics.Read(samples)
 		seconds := 0.0
@@ -121,6 +121,7 @@ func newGCReader() func() (uint64, bool) {
 			}
 			seconds += s.Value.Float64()
 		}
-		return uint64(seconds / procs * 1e9), true
+		total, cpuSeconds = total+(seconds-cpuSeconds)/float64(runtime.GOMAXPROCS(0)), seconds // GOMAXPROCS may change
+		return uint64(total * 1e9), true
 	}
 }

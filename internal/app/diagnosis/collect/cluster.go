@@ -205,7 +205,11 @@ func stageSamples(ctx context.Context, client *http.Client, m member) (diagnosis
 		add(telemetry.Wrote, 0, t.Writing, t.Durable)
 		if t.Proposed != replica.NotSeen {
 			add(telemetry.Committed, 0, t.Committed, t.Committed)
-			add(telemetry.Applied, 0, max(t.Committed, t.Durable), t.Applied)
+			ready := t.Committed
+			if t.Durable <= t.Applied { // otherwise the leader did not wait for its disk
+				ready = max(ready, t.Durable)
+			}
+			add(telemetry.Applied, 0, ready, t.Applied)
 		}
 		for _, p := range t.Peers {
 			add(telemetry.Sent, uint64(p.ID), p.Sent, p.Sent)

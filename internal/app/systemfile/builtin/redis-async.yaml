@@ -3,11 +3,15 @@ name: redis-async
 title: Redis with asynchronous replicas
 install: apt install redis-server
 server_version: redis-server --version
+vars: {durability: {default: hardened, one_of: [hardened, shipped, none]}}
 # There is no Sentinel, and so no failover: use this file for throughput and latency, and the file redis for faults.
-promise: synced by the primary alone; replication is asynchronous, and reads are not linearizable
+promise: >
+  {{if durability == "hardened"}}synced by{{else if durability == "none"}}written without fsync by{{else}}in the memory of{{end}}
+  the primary alone; replication is asynchronous
+renewal: 10s # repl-ping-replica-period
 start: >
-  redis-server --bind {{host}} --port {{client.port}} --protected-mode no --save ""
-  --appendonly yes --appendfsync always --repl-diskless-sync-delay 0
+  redis-server --bind {{host}} --port {{client.port}} --protected-mode no --repl-diskless-sync-delay 0
+  {{if durability != "shipped"}}--save "" --appendonly yes --appendfsync {{if durability == "none"}}no{{else}}always{{end}}{{end}}
   {{if not first}}--replicaof {{first.host}} {{first.client.port}}{{end}}
 form:
   - {resp: INFO replication, ok: field.connected_slaves == last.index and not body matches "state=(wait_bgsave|send_bulk)"}

@@ -155,7 +155,7 @@ func Chapter(s *study.Study) (frame.Chapter, error) {
 		s.Number("Throughput", l.medians(at, throughput, show.Ops)),
 		s.Number(name+" service time", l.medians(at, latency, show.Time)),
 	}, stops.Numbers...)
-	c.Cautions = append(l.baselineCautions(), stops.Cautions...)
+	c.Cautions = stops.Cautions
 	c.Charts = slices.Concat([]page.Block{l.bars(), l.latencyThroughput()}, stops.Charts)
 	return c, nil
 }
@@ -194,7 +194,7 @@ func (l *loops) ranking(at point) string {
 	}
 }
 
-// title is quoted without its page, so it carries its load, the range over all loads, and the implausible points.
+// title is quoted without its page, so it carries its load and the range over all loads.
 func (l *loops) title(at point) string {
 	ranking, notes := l.ranking(at), []string{at.String()}
 	if ranking == "" {
@@ -212,9 +212,6 @@ func (l *loops) title(at point) string {
 	if len(ratios) > 1 && l.comparesSystems() {
 		notes = append(notes, fmt.Sprintf("%.2f to %.2f times the best other system over all %d loads",
 			slices.Min(ratios), slices.Max(ratios), len(ratios)))
-	}
-	if exceeded, near, _ := l.implausible(); len(exceeded)+len(near) > 0 {
-		notes = append(notes, show.Plural(len(exceeded)+len(near), "point")+" flagged as implausible")
 	}
 	return ranking + " (" + strings.Join(notes, "; ") + ")"
 }

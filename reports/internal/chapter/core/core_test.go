@@ -23,11 +23,6 @@ func TestClosedGolden(t *testing.T) {
 	reporttest.Golden(t, *update, "closed.golden.md", text)
 	reporttest.Golden(t, *update, "closed-throughput.golden.svg",
 		reporttest.Read(t, dir, "report", "figures", "closed-throughput.svg"))
-	for _, never := range []string{"was exceeded", "Flagged as implausible"} {
-		if strings.Contains(text, never) {
-			t.Errorf("the report says %q of systems that are slower than the floor", never)
-		}
-	}
 	html := reporttest.Read(t, rendered.Page)
 	t.Run("needs nothing from elsewhere", func(t *testing.T) { reporttest.SelfContained(t, dir, html) })
 }
@@ -77,7 +72,7 @@ func TestClaimsCarryTheirConditions(t *testing.T) {
 		said    map[string]bool
 	}{
 		{resulttest.ClosedOptions{}, map[string]bool{inProcess: true, offered: false, unpaired: false}},
-		{resulttest.ClosedOptions{Hints: true, Near: true}, map[string]bool{inProcess: true, offered: true, unpaired: true}},
+		{resulttest.ClosedOptions{Hints: true}, map[string]bool{inProcess: true, offered: true, unpaired: true}},
 		{resulttest.ClosedOptions{Hints: true, Default: true}, map[string]bool{offered: true, unpaired: false}},
 	} {
 		rendered := reporttest.Render(t, write(t, test.options))
@@ -91,11 +86,6 @@ func TestClaimsCarryTheirConditions(t *testing.T) {
 		}
 		if !strings.Contains(d.Title, "times the best other system over all 10 loads") {
 			t.Errorf("%+v: the title %q lacks its load or the range", test.options, d.Title)
-		}
-		for _, text := range []string{d.Title, strings.Join(d.Cautions, " ")} {
-			if strings.Contains(text, "as implausible") != test.options.Near {
-				t.Errorf("%+v: want a warning only near the baseline, got %q", test.options, text)
-			}
 		}
 	}
 }
@@ -116,29 +106,14 @@ func TestACliffIsSaid(t *testing.T) {
 	}
 }
 
-// Whoever is faster than the bound, or nearly as fast, is named in the findings.
-func TestAFloorThatIsNoneIsSaid(t *testing.T) {
-	for _, test := range []struct {
-		name        string
-		options     resulttest.ClosedOptions
-		want, never string
-	}{
-		{"beaten", resulttest.ClosedOptions{Beaten: true}, "It was exceeded by raftmark (1024 clients, 128 B) and " +
-			"raftmark (1024 clients, 1 KiB).", "Flagged as implausible"},
-		{"near", resulttest.ClosedOptions{Near: true}, "above 95% of the baseline's throughput: raftmark (1024 " +
-			"clients, 128 B)", "was exceeded"},
-		{"beaten in its only run", resulttest.ClosedOptions{Beaten: true, Runs: 1}, "It was exceeded by raftmark (1024",
-			"Flagged as implausible"},
-	} {
-		t.Run(test.name, func(t *testing.T) {
-			text := reporttest.Read(t, reporttest.Render(t, write(t, test.options)).Markdown)
-			if !strings.Contains(text, test.want) {
-				t.Errorf("the report does not say %q", test.want)
-			}
-			if strings.Contains(text, test.never) {
-				t.Errorf("the report says %q", test.never)
-			}
-		})
+func TestBaselineIsAReferenceAndNotALimit(t *testing.T) {
+	plain := reporttest.Render(t, write(t, resulttest.ClosedOptions{}))
+	for _, o := range []resulttest.ClosedOptions{{Beaten: true}, {Near: true}} {
+		rendered := reporttest.Render(t, write(t, o))
+		if text := reporttest.Read(t, rendered.Markdown); !strings.Contains(text, "It is a reference, not a limit.") ||
+			len(rendered.Document.Cautions) != len(plain.Document.Cautions) {
+			t.Errorf("%+v: the baseline is not explained, or reaching it adds a caution: %q", o, rendered.Document.Cautions)
+		}
 	}
 }
 

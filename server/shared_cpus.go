@@ -1,0 +1,30 @@
+package server
+
+import (
+	"cmp"
+	"net"
+	"time"
+
+	"github.com/raftmark/raftmark/internal/procs"
+)
+
+// sharedHoldMax is the default of raft.hold_max for a node that shares CPUs.
+const sharedHoldMax = 4 * time.Millisecond
+
+// shareCPUs adapts a node to a host that has no more CPUs than nodes: see package procs. The caller must return the Ps
+// of c.procs when the node has started.
+func (c *Config) shareCPUs() {
+	if !c.OwnsProcess {
+		return
+	}
+	local := 0
+	for _, p := range c.Peers {
+		if host, _, _ := net.SplitHostPort(p.Peer); host == "localhost" || net.ParseIP(host).IsLoopback() {
+			local++
+		}
+	}
+	if c.procs = procs.Share(local); c.procs != nil {
+		c.Raft.HoldMax = cmp.Or(c.Raft.HoldMax, sharedHoldMax)
+		c.Logger.Info("sharing CPUs: GOMAXPROCS is 1 except during background work", "local_nodes", local)
+	}
+}
