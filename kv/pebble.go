@@ -160,9 +160,9 @@ const (
 	cacheFlushes   = 4
 	openFilesMax   = 512
 	compactionsMax = 2
-	// The engine compacts level 0 at half of sublevelsToCompact. A deep level 0 lowers write amplification, and the
-	// cache serves the keys that were written last.
-	sublevelsToCompact = 16
+	// The engine compacts level 0 at half of sublevelsToCompact. A deeper level 0 lowers write amplification, but its
+	// compaction must fit in a node's disk reserve.
+	sublevelsToCompact = 8
 	sublevelsToStop    = 64
 	filterBitsPerKey   = 10
 	blockBytes         = 16 << 10
