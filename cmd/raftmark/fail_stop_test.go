@@ -211,7 +211,13 @@ func TestFailingDiskEndsTheProcess(t *testing.T) {
 				t.Fatalf("%d writes were acknowledged, want 50", n)
 			}
 			if strings.HasPrefix(what, "read") {
-				b.process.end(t, syscall.SIGTERM) // a restart empties the cache, so that reads go to the disk
+				// A restart empties the caches, except for the first block of keys, which these values fill.
+				b.converse(func(say func(string) string) {
+					for i := range 40 {
+						say(fmt.Sprintf("SET a%d %01000d", i, i))
+					}
+				})
+				b.process.end(t, syscall.SIGTERM)
 				b.start()
 			}
 			b.breakDisk(c.flags)

@@ -228,3 +228,27 @@ func FuzzDecode(f *testing.F) {
 		}
 	})
 }
+
+// A leader that replied before its own write ended has waited for the second follower, and not for its disk.
+func TestUnsyncedApplyHasNoLeaderWriteOnItsPath(t *testing.T) {
+	marks := func(at, until Micros) []mark { return []mark{{term: 1, index: 1, at: at, until: until}} }
+	for written, want := range map[Micros]struct{ quorum, writer uint64 }{250: {2, 1}, 20_000: {3, 0}} {
+		committed := min(written, 300)
+		line := &timeline{voters: []uint64{1, 2, 3}, series: map[seriesKey][]mark{
+			{1, telemetry.Wrote, 0}: marks(20, written),
+			{1, telemetry.Sent, 2}:  marks(20, 20), {1, telemetry.Acked, 2}: marks(200, 200),
+			{1, telemetry.Sent, 3}: marks(20, 20), {1, telemetry.Acked, 3}: marks(300, 300),
+			{1, telemetry.Committed, 0}: marks(committed, committed), {1, telemetry.Applied, 0}: marks(310, 320),
+		}}
+		c := line.commit(1, marks(10, 20)[0])
+		var writer uint64
+		for _, s := range criticalPath(&Request{Done: 400, Commit: c}) {
+			if s.stage == write {
+				writer = s.node
+			}
+		}
+		if c.Quorum != want.quorum || writer != want.writer {
+			t.Errorf("leader's write ends at %d: quorum by %d, a write of node %d; want %+v", written, c.Quorum, writer, want)
+		}
+	}
+}
