@@ -21,7 +21,7 @@ func TestGivingWayPausesAsLongAsTheWork(t *testing.T) {
 			time.Second:          time.Second + giveWayMax, // a disk that hangs is not waited for twice
 		} {
 			began := time.Now()
-			err := new(primer).givingWay(func() error { time.Sleep(took); return failed })
+			err := givingWay(func() error { time.Sleep(took); return failed })
 			if got := time.Since(began); got != want || !errors.Is(err, failed) {
 				t.Errorf("work of %v took %v and returned %v, want %v and its error", took, got, err, want)
 			}

@@ -65,7 +65,7 @@ func TestRestartPrefillsInTheBackground(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		primed := func() bool { return l.db.Metrics().WAL.BytesIn >= uint64(o.WALPrimeBytes/2) }
+		primed := func() bool { return l.db.Metrics().WAL.ObsoletePhysicalSize >= uint64(o.MemTableBytes) }
 		if state, err := l.Load(); err != nil || state.Last != last || primed() != (life == 0) {
 			t.Fatalf("life %d: the log ends at %v (%v), want %v; prefilled: %v", life, state.Last, err, last, primed())
 		}

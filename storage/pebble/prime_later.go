@@ -1,0 +1,69 @@
+package pebble
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/raftmark/raftmark/internal/procs"
+)
+
+const (
+	// laterWALs is how many WALs the engine needs to always have one to recycle.
+	laterWALs = 2
+	// laterPieceBytes bounds the filler that an append's fsync may have to wait for.
+	laterPieceBytes = 256 << 10
+	// laterPause is the pause after a piece, as a multiple of its duration: prefilling takes a tenth of the disk's time.
+	laterPause = 9
+)
+
+// primeLater starts the prefilling that Open has left out, if any. Unlike [Prime], it runs concurrently with appends,
+// so it is slow, and leaves the memtables alone. It needs mu.
+func (l *Log) primeLater() {
+	if !l.unprimed {
+		return
+	}
+	l.unprimed = false
+	l.priming.Go(func() {
+		limiter := procs.Of(l.options.Procs)
+		limiter.Borrow()
+		defer limiter.Return()
+		var err error
+		if err, l.primePanicked = l.failure.Guard(l.fillWALs); err != nil {
+			_ = l.failure.Set(fmt.Errorf("prefill write-ahead log: %w", err))
+		}
+	})
+}
+
+// fillWALs returns nil as soon as the log closes or fails.
+func (l *Log) fillWALs() error {
+	full := min(l.options.WALPrimeBytes/primedWALsMin, l.options.MemTableBytes)
+	piece := make([]byte, min(full, laterPieceBytes))
+	for range laterWALs {
+		for left := full; left > 0; left -= len(piece) {
+			began := time.Now()
+			if err := l.db.LogData(piece, pebble.Sync); err != nil {
+				return err
+			}
+			if !whileOpen(l, time.After(laterPause*time.Since(began))) {
+				return nil
+			}
+		}
+		if flushed, err := l.db.AsyncFlush(); err != nil || !whileOpen(l, flushed) {
+			return err
+		}
+	}
+	return nil
+}
+
+// whileOpen waits for done, and reports false if the log closes or fails first.
+func whileOpen[T any](l *Log, done <-chan T) bool {
+	select {
+	case <-done:
+		return true
+	case <-l.closing:
+	case <-l.failure.Failed():
+	}
+	return false
+}
