@@ -107,8 +107,7 @@ import "github.com/raftmark/raftmark/bench/internal/scenario"
 //   - Raft.AwaitLeaderSync bool (raft.await_leader_sync): Reply only after the leader's own fsync, even if a majority
 //     has the entry without it. Default: false.
 //   - Raft.HoldMax time.Duration (raft.hold_max): With at least 16 requests in flight, new ones wait for the current
-//     round if rounds are shorter than this. A negative value disables it. Default: 4ms if the nodes are at least as
-//     many as the CPUs.
+//     round if rounds are shorter than this. A negative value disables it. Default: 4ms on shared CPUs.
 //   - Raft.PromoteLagMax int (raft.promote_lag_max): Maximum lag at which a learner can be promoted. Default: 4096.
 //   - Raft.SnapshotChunkBytes int (raft.snapshot_chunk_bytes): Chunk size for sending a snapshot. Default: 262144.
 //   - Raft.SnapshotInflightBytes int (raft.snapshot_inflight_bytes): Maximum unacknowledged snapshot data per follower.

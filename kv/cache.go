@@ -177,7 +177,8 @@ func (c *cache) put(ch *change) {
 	hash := c.hash(ch.key)
 	i, old := c.find(hash, ch.prefix, ch.key)
 	at, listed := c.slots.get(i).location(), old != nil && old.epoch() == c.current
-	writable := listed || old != nil && old.epoch() <= c.flushed && c.position(at) >= c.agingSegments()
+	// A record in the older half moves to the end, or it would soon start a flush of its own: see dirtyRecordsAging.
+	writable := listed || old != nil && old.epoch() <= c.flushed && c.position(at) >= c.oldest(2)
 	if writable && old.size() == ch.size() {
 		ch.writeTo(old, c.current)
 		if listed {
@@ -195,17 +196,17 @@ func (c *cache) put(ch *change) {
 	c.dirtyBytes += ch.size() + dirtyOverheadBytes
 }
 
-// agingSegments returns how many segments will soon be evicted. Writing to one would make that wait for a flush.
-func (c *cache) agingSegments() int {
-	if c.size() <= c.limit/4*3 {
+// oldest returns how many segments make up the oldest 1/parts of a cache that is about to evict, and otherwise 0.
+func (c *cache) oldest(parts int) int {
+	if c.size() <= c.limit/8*7 {
 		return 0
 	}
-	return (len(c.list) + 3) / 4
+	return (len(c.list) + parts - 1) / parts
 }
 
-// dirtyRecordsAging reports whether reads have pushed dirty records close to their eviction, so a flush should start.
+// dirtyRecordsAging reports whether dirty records are close to their eviction, so that a flush should start.
 func (c *cache) dirtyRecordsAging() bool {
-	return slices.ContainsFunc(c.list[:c.agingSegments()], func(s *segment) bool { return s.epoch == c.current })
+	return slices.ContainsFunc(c.list[:c.oldest(4)], func(s *segment) bool { return s.epoch == c.current })
 }
 
 // mark returns the argument for a later call of fill.

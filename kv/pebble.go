@@ -292,9 +292,7 @@ func (m *Pebble) Apply(span raft.Span, results [][]byte) error {
 		return fmt.Errorf("apply (%d, %d]: %w", span.Prev.Index, span.LastIndex(), err)
 	}
 	m.applied = span.LastIndex()
-	if c := m.state.cache; c.dirtyBytes >= m.flushBytes || c.dirtyRecordsAging() {
-		m.startFlush()
-	}
+	m.flushIfDue()
 	return nil
 }
 

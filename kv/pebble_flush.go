@@ -44,6 +44,13 @@ func doneFlush(index raft.Index) *flush {
 // AwaitLog implements replica.WriteBackMachine.
 func (m *Pebble) AwaitLog(await func(raft.Index) error) { m.log.await.Store(&await) }
 
+// flushIfDue starts a flush if enough has changed, or before an eviction would have to wait for one. It needs cacheMu.
+func (m *Pebble) flushIfDue() {
+	if c := m.state.cache; c.dirtyBytes >= m.flushBytes || c.dirtyRecordsAging() {
+		m.startFlush()
+	}
+}
+
 // startFlush returns the flush that covers everything applied, and starts it if there is none. It needs cacheMu.
 func (m *Pebble) startFlush() *flush {
 	previous := m.lastFlush

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"math/rand/v2"
 	"strings"
 	"sync"
 	"syscall"
@@ -124,12 +125,27 @@ func TestReadsStartTheFlushOfAgingWrites(t *testing.T) {
 	m := openMem(t, vfs.NewMem())
 	m.state.cache.complete = false
 	mustApply(t, m, AppendSet(nil, []byte("k"), nil, 0))
-	for i := 0; m.state.cache.size() < m.state.cache.limit/8*7; i++ {
+	for i := 0; m.state.cache.size() < m.state.cache.limit/16*15; i++ {
 		if _, err := m.Read(AppendGet(nil, fmt.Appendf(nil, "%01000d", i))); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if mustApply(t, m, nil); m.lastFlush.index != 2 {
-		t.Errorf("the last flush is of index %d, want 2", m.lastFlush.index)
+	if m.lastFlush.index != 1 {
+		t.Errorf("the last flush is of index %d, want 1", m.lastFlush.index)
+	}
+}
+
+// Overwrites in a full cache must not start a flush with every eviction.
+func TestOverwritesOfALargeStateFlushInLargeBatches(t *testing.T) {
+	const flushes, valueBytes = 24, 4 << 10
+	m, rng := openMem(t, vfs.NewMem()), rand.New(rand.NewPCG(1, 1))
+	for range flushes * MemTableBytesMin / valueBytes {
+		mustApply(t, m, AppendSet(nil, fmt.Appendf(nil, "%04d", rng.IntN(2000)), make([]byte, valueBytes), 0))
+		if err := m.lastFlush.wait(); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if got := m.Tables().Flushes; got > flushes*3/2 {
+		t.Errorf("%d flushes, want about %d", got, flushes)
 	}
 }

@@ -107,6 +107,7 @@ func (m *Pebble) loadKeys(engine *engineReader, command []byte) error {
 		if len(value) <= cache.segmentBytes {
 			m.cacheMu.Lock()
 			cache.fill(&change{prefix: prefixData, key: key, value: value, tombstone: !found}, mark)
+			m.flushIfDue()
 			m.cacheMu.Unlock()
 		}
 	}

@@ -263,7 +263,8 @@ type RaftLimits struct {
 	AwaitLeaderSync bool `yaml:"await_leader_sync,omitempty" json:"await_leader_sync,omitempty"`
 	// HoldMax makes new requests wait for the round under way while at least 16 are in flight and a round takes less
 	// than this. Batches become larger, which saves CPU time and adds up to one round of latency. A negative value
-	// disables it. Default: 4ms in raftmark node if the loopback peers are at least as many as the CPUs, otherwise off.
+	// disables it. Default: off, or 4ms in raftmark node if the loopback peers are at least as many as the CPUs and
+	// GOMAXPROCS is not set.
 	HoldMax time.Duration `yaml:"hold_max,omitempty" json:"hold_max,omitempty"`
 	// PromoteLagMax is how many entries a learner may lag behind when it is promoted. Default: 4096.
 	PromoteLagMax int `yaml:"promote_lag_max,omitempty" json:"promote_lag_max"`

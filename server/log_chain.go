@@ -20,8 +20,8 @@ type LogChain struct {
 	Sum   string      `json:"sum"`
 }
 
-// serveLogChain answers for ?after=A&upto=B; without them from the log's beginning to the last applied entry. What is
-// not committed is not hashed: nodes may differ there.
+// serveLogChain answers for ?after=A&upto=B; without them from the log's beginning to the last applied and durable
+// entry. What is not committed is not hashed: nodes may differ there.
 func (n *Node) serveLogChain(w http.ResponseWriter, r *http.Request) {
 	now := n.replica.Status()
 	answer := LogChain{Node: n.config.Node, First: now.FirstIndex, After: now.FirstIndex}

@@ -6,8 +6,7 @@ import "time"
 // that is under way, like small segments in Nagle's algorithm. It needs no timer, because the end of the round, the
 // next request and the next tick each wake the loop. See Options.HoldMax.
 type hold struct {
-	max    time.Duration // 0: never hold
-	active bool          // the last answer of holds
+	max time.Duration // 0: never hold
 
 	// One round at a time is timed. Rounds are identified by a growing number: a log index, or a read token.
 	timing bool
@@ -35,6 +34,5 @@ func (h *hold) reach(number uint64, now time.Duration) {
 
 // holds reports whether new requests wait. They do not if rounds are slow: a slow network or disk needs pipelining.
 func (h *hold) holds(underWay int, now time.Duration) bool {
-	h.active = underWay >= holdRequestsMin && h.timing && h.took < h.max && now-h.began < h.max
-	return h.active
+	return underWay >= holdRequestsMin && h.timing && h.took < h.max && now-h.began < h.max
 }

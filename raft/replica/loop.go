@@ -18,6 +18,7 @@ type loop struct {
 	pending []*Proposal // in the log, by index, and not yet with the applier
 
 	backlogBytes, pendingBytes int // by Proposal.size
+	limited                    int // of the backlog, which a limit kept out of the last batch
 
 	connections map[raft.NodeID]int // of each peer, as the transport hinted
 

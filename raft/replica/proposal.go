@@ -97,10 +97,6 @@ func newWaiter() *waiter {
 
 // propose gives the core what it has room for.
 func (l *loop) propose() {
-	held := len(l.backlog) // by a limit
-	if l.proposalHold.active {
-		held, l.proposalHold.active = 0, false
-	}
 	l.backlog = append(l.backlog, l.work.proposals...)
 	l.backlogBytes += sizeOf(l.work.proposals)
 	handsOver := l.handsOver() // it notes since when, also while there is nothing to propose
@@ -138,18 +134,19 @@ func (l *loop) propose() {
 		p.ID = raft.EntryID{Term: term, Index: before + raft.Index(i) + 1}
 	}
 	l.tracedBatch(l.backlog[:n])
-	l.journalBatch(l.backlog[:n], held)
+	l.journalBatch(l.backlog[:n], l.limited)
 	taken := sizeOf(l.backlog[:n])
 	l.pendingBytes += taken
 	l.backlogBytes -= taken
 	l.pending = append(l.pending, l.backlog[:n]...)
 	l.backlog = slices.Delete(l.backlog, 0, n)
 	l.refuseOverflow()
+	l.limited = len(l.backlog)
 }
 
 func (l *loop) refuseBacklog(err error) {
 	refuse(l.backlog, err)
-	l.backlog, l.backlogBytes = emptied(l.backlog), 0
+	l.backlog, l.backlogBytes, l.limited = emptied(l.backlog), 0, 0
 }
 
 // room returns how many of the backlog the core is offered: pending holds a queue's length. The core's cap does

@@ -10,6 +10,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/raftmark/raftmark/internal/procs"
 	"github.com/raftmark/raftmark/storage"
 	"github.com/raftmark/raftmark/storage/internal/logkind"
 	"github.com/raftmark/raftmark/storage/internal/watermark"
@@ -81,6 +82,7 @@ func (l *Log) open() (err error) {
 	}
 	l.supply = supply{
 		fs: l.fs, failure: l.failure, dir: dir, reading: &l.reading, large: l.segmentBytes() + l.segmentBytes()/4,
+		procs: procs.Of(l.options.Procs),
 	}
 	if l.options.WALPrimeBytes != storage.WALPrimeOff {
 		l.supply.bytes = min(l.segmentBytes(), int64(l.options.WALPrimeBytes))

@@ -8,6 +8,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/raftmark/raftmark/internal/procs"
 	"github.com/raftmark/raftmark/storage"
 	"github.com/raftmark/raftmark/storage/pebble"
 )
@@ -27,6 +28,7 @@ const (
 //	                     └────► removed, when there are many          ▲
 //	                            new, filled with zeros ───────────────┘
 type supply struct {
+	procs   *procs.Limiter
 	fs      vfs.FS
 	failure *storage.Failure
 	dir     string
@@ -118,7 +120,9 @@ func (s *supply) work() bool {
 	case len(emptied) > 0:
 		err = s.retire(emptied[0])
 	case !ready:
+		s.procs.Borrow()
 		err = s.prepare(number, spare)
+		s.procs.Return()
 	case len(spare) > s.spares:
 		if err = s.remove(spare[0]); err == nil {
 			return s.pause(removePause)

@@ -89,7 +89,7 @@ func Transports(arms []Arm) []calibrate.Transport {
 }
 
 // FloorUs returns what a commit of the scenario costs by its parts, from medians of the calibration: the client's round
-// trip to the leader, and the time until the leader's disk and those of a majority have the entry (rule R15). All
+// trip to the leader, and the time until the disks of a majority have the entry (rule R15). All
 // followers are on one host, and so alike. Nil when the calibration lacks a part of it.
 func FloorUs(s Scenario, c *result.Calibration) *float64 {
 	client, disk, peer := 0.0, 0.0, 0.0
@@ -118,7 +118,7 @@ func FloorUs(s Scenario, c *result.Calibration) *float64 {
 		}
 		peer = *c.Transports[i].RTTUs.P50 + float64(s.majorityTrip().Nanoseconds())/1000
 	}
-	floor := client + peer + disk // the leader's own disk is done before
+	floor := client + peer + disk
 	return &floor
 }
 

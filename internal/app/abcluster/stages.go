@@ -52,7 +52,7 @@ func typicalStages(traces []replica.Trace) []ab.Stage {
 		// An entry can commit before it is durable on the leader. If its apply waits for that, the wait is fsync time.
 		synced := t.Durable
 		if synced > t.Applied {
-			synced = t.Committed
+			synced = 0
 		}
 		ready, fsync := max(t.Committed, synced), max(0, synced-t.Writing)
 		for i, d := range []time.Duration{

@@ -83,7 +83,8 @@ func (a *accountant) findFloors() {
 		segments := criticalPath(&a.Body[i])
 		if m := a.Body[i].Commit; m != nil && m.quorumPath() != nil {
 			p := m.quorumPath()
-			if roundTrips = append(roundTrips, p.Acked-p.Sent); p.Acked <= m.Write.To { // not critical, but a sample
+			roundTrips = append(roundTrips, p.Acked-p.Sent)
+			if p.Acked <= m.Write.To && m.syncedFirst() { // not critical, but a sample
 				c := cursor{at: p.Sent, end: p.Acked}
 				c.roundTrip(m.Leader, p)
 				segments = append(segments, c.segments...)

@@ -90,7 +90,9 @@ func (t *tracer) request(rank int, r *Request) {
 	}
 	c := cursor{at: m.Proposed, end: m.Apply.To}
 	c.until(m.Batched, map[bool]stage{false: handoff, true: held}[m.Held], m.Leader, m.Leader)
-	c.work(m.Write, m.Leader, writeQueue, write)
+	if m.syncedFirst() { // otherwise it overlaps the apply
+		c.work(m.Write, m.Leader, writeQueue, write)
+	}
 	c.at = max(c.at, m.Committed)
 	c.work(m.Apply, m.Leader, applyQueue, apply)
 	add(m.Leader, c)
