@@ -59,6 +59,9 @@ func (f *benchFlags) onSystems(cmd *cobra.Command, name string, s *bench.Scenari
 	if err := f.systemAxis(s); err != nil {
 		return err
 	}
+	if len(f.system.names) == 0 && s.Placement == bench.PlacementTestbed && bench.BuiltinYAML(name) != nil {
+		f.system.names = s.Axes["system"] // embedded files; a user's scenario never makes raftmark run a file
+	}
 	if len(f.system.names) == 0 {
 		if len(f.system.set) > 0 {
 			return errors.New("--set requires --system; use -L to change a setting of raftmark's own nodes")
