@@ -104,13 +104,10 @@ func testOrder(e *env) {
 			}
 		}
 	}
-	sent, received := nodes[0].Metrics().Lanes[1], nodes[1].Metrics().Lanes[1]
-	if sent.MessagesSent != total || sent.FramesSent > total {
-		e.Errorf("metrics: sent %d messages in %d frames, want %d messages", sent.MessagesSent, sent.FramesSent, total)
-	}
-	e.eventually("as much is received as sent", func() bool {
-		received = nodes[1].Metrics().Lanes[1]
-		return received.MessagesReceived == total && received.FramesReceived == sent.FramesSent
+	e.eventually("every message is counted as sent and as received", func() bool { // a frame is counted after its write
+		sent, received := nodes[0].Metrics().Lanes[1], nodes[1].Metrics().Lanes[1]
+		return sent.MessagesSent == total && sent.FramesSent <= total &&
+			received.MessagesReceived == total && received.FramesReceived == sent.FramesSent
 	})
 }
 
@@ -144,9 +141,9 @@ func testChunks(e *env) {
 			e.Errorf("chunk %d was overwritten by later ones", i)
 		}
 	}
-	if sent := nodes[0].Metrics().Lanes[transport.LaneSnapshot].MessagesSent; sent != chunks {
-		e.Errorf("%d messages were sent on the snapshot lane, want %d", sent, chunks)
-	}
+	e.eventually("every chunk is counted as sent on the snapshot lane", func() bool {
+		return nodes[0].Metrics().Lanes[transport.LaneSnapshot].MessagesSent == chunks
+	})
 	nodes[1].push(exampleOf(raft.MsgSnapshotReply, 2, 1))
 	nodes[0].receive()
 	if got := nodes[0].Metrics().Lanes[transport.LaneControl].MessagesReceived; got > 1 {
