@@ -12,6 +12,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/raft"
 )
 
@@ -66,7 +67,8 @@ func TestStateIsNeverDurableAheadOfTheLog(t *testing.T) {
 // Each span sets a pair of keys to the same value. Concurrent reads must see whole spans and never an older one, while
 // a state of ten times the cache passes through it.
 func TestReadsOfAStateTenTimesTheCache(t *testing.T) {
-	const pairs, padding = 5200, 4 << 10
+	const padding = 4 << 10
+	pairs := race.Pick(5200, 1100) // under the race detector, twice the cache
 	m, model := openMem(t, vfs.NewMem()), NewMem()
 	pair := func(i int) [][]byte { return [][]byte{fmt.Append(nil, "a", i), fmt.Append(nil, "b", i)} }
 	done := make(chan struct{})
