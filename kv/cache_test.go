@@ -102,3 +102,25 @@ func TestFrozenRecordsAreSorted(t *testing.T) {
 		t.Errorf("got %d keys, want %d in order", len(got), len(want))
 	}
 }
+
+// A read that is slow to return from the engine must not store its value after a newer one was flushed and evicted.
+func TestLateFillIsDropped(t *testing.T) {
+	c := newCache(256<<10, false)
+	defer c.close()
+	key, mark := []byte("k"), c.mark()
+	c.put(&change{prefix: prefixData, key: key, value: []byte("new")})
+	for i, known := 0, true; known; _, _, known = c.get(key) {
+		i++
+		c.put(&change{prefix: prefixData, key: fmt.Append(nil, i), value: make([]byte, 1000)})
+		c.flushed = c.freeze().epoch
+		c.evict()
+	}
+	c.fill(&change{prefix: prefixData, key: key, value: []byte("old")}, mark)
+	if value, _, known := c.get(key); known {
+		t.Errorf("the cache has %q, although the engine has a newer value", value)
+	}
+	c.fill(&change{prefix: prefixData, key: key, value: []byte("new")}, c.mark())
+	if value, _, _ := c.get(key); string(value) != "new" {
+		t.Errorf("a timely fill stored %q, want new", value)
+	}
+}
