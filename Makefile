@@ -202,9 +202,9 @@ bench-redis: build ## redis-benchmark and our generator in turns on the same clu
 	targets=$$($(BIN) cluster status --dir "$$dir" | awk 'NR > 1 { printf "%s%s", sep, $$(NF-2); sep = "," }') && \
 	$(GO) test ./loadgen/resp -run '^$$' -bench '^BenchmarkBesideRedisBenchmark$$' -benchtime=1x -redis-targets "$$targets"
 
-.PHONY: bench-beside-redis
-bench-beside-redis: build ## redis-benchmark against raftmark and a Redis primary with two replicas, in turns (4 minutes, on a quiet Linux host); ALSO=path adds another build
-	$(GOTEST) -v -count=1 -tags campaign -run '^TestBesideRedis$$' -timeout 0 ./internal/app/testbed \
+.PHONY: bench-versus-redis
+bench-versus-redis: build ## redis-benchmark against raftmark and a Redis primary with two replicas, interleaved (4 minutes, on a quiet Linux host); ALSO=path adds another build
+	$(GOTEST) -v -count=1 -tags campaign -run '^TestVersusRedis$$' -timeout 0 ./internal/app/testbed \
 		-builds $(CURDIR)/$(BIN)$(if $(ALSO),$(comma)$(abspath $(ALSO))) $(ARGS)
 
 bench-generator: ## what the generator reaches on one core, and with its client against a server that does nothing (1 minute)

@@ -15,10 +15,11 @@ type directWriter interface {
 	Flush() error
 }
 
-// directBytesMax is the largest message that Send writes itself. Copying a larger one takes longer than a wake-up.
+// directBytesMax is the largest message that Send writes itself. It bounds how long a write delays the caller.
 const directBytesMax = 16 << 10
 
-// direct lets Send write to an idle connection on the caller's goroutine. Waking the sender costs more than the write.
+// direct lets Send write to an idle connection on the caller's goroutine. The message then does not wait for
+// the sender to be scheduled.
 type direct struct {
 	mu        sync.Mutex   // held for every write; Send only tries it
 	out       directWriter // nil without such a connection

@@ -1,4 +1,4 @@
-name: beside-redis
+name: versus-redis
 description: Maximum write throughput of raftmark and of a Redis primary with two replicas, all with fsync. Redis acknowledges before it replicates. Needs redis-server.
 placement: testbed
 nodes: 3

@@ -20,31 +20,31 @@ import (
 
 var (
 	builds = flag.String("builds", "", "raftmark executables to compare with Redis, with commas")
-	rounds = flag.Int("rounds", 5, "fresh clusters of each system, in turns")
+	rounds = flag.Int("rounds", 5, "fresh clusters of each system, interleaved")
 )
 
-// besideLoads run in this order on one cluster, so about half of the GETs find a key.
-var besideLoads = []struct{ name, args string }{
+// versusLoads run in this order on one cluster, so about half of the GETs find a key.
+var versusLoads = []struct{ name, args string }{
 	{"SET, 1 connection", "-t set -c 1 -P 1 -n 6000"},
 	{"SET, 64 connections", "-t set -c 64 -P 1 -n 120000"},
 	{"SET, 64 × 16 pipelined", "-t set -c 64 -P 16 -n 600000"},
 	{"GET, 64 × 16 pipelined", "-t get -c 64 -P 16 -n 600000"},
 }
 
-// besideSystem is one system, and its measurements by load and round.
-type besideSystem struct {
+// versusSystem is one system, and its measurements by load and round.
+type versusSystem struct {
 	name         string
 	file         *systemfile.File
 	perS, p99    [4][]float64
 	peakResident float64 // MiB, of one process
 }
 
-// TestBesideRedis prints the table of make bench-beside-redis.
-func TestBesideRedis(t *testing.T) {
-	systems := []*besideSystem{{name: "Redis", file: must(systemfile.Load("redis-async"))(t)}}
+// TestVersusRedis prints the table of make bench-versus-redis.
+func TestVersusRedis(t *testing.T) {
+	systems := []*versusSystem{{name: "Redis", file: must(systemfile.Load("redis-async"))(t)}}
 	for build := range strings.SplitSeq(*builds, ",") {
 		file := must(must(systemfile.Load("raftmark"))(t).WithServer(nil, build))(t)
-		systems = append(systems, &besideSystem{name: filepath.Base(build), file: file})
+		systems = append(systems, &versusSystem{name: filepath.Base(build), file: file})
 	}
 	for round := range *rounds {
 		for i := range systems {
@@ -52,7 +52,7 @@ func TestBesideRedis(t *testing.T) {
 		}
 	}
 	fmt.Println("| Load | System | Median (ops/s) | Range | Ratio | p99 (ms) |\n| --- | --- | --: | --: | --: | --: |")
-	for i, load := range besideLoads {
+	for i, load := range versusLoads {
 		for _, s := range systems {
 			fmt.Printf("| %s | %s | %.0f | %.0f to %.0f | %.2f | %.1f |\n", load.name, s.name, median(s.perS[i]),
 				slices.Min(s.perS[i]), slices.Max(s.perS[i]), median(s.perS[i])/median(systems[0].perS[i]), median(s.p99[i]))
@@ -63,13 +63,13 @@ func TestBesideRedis(t *testing.T) {
 	}
 }
 
-func (s *besideSystem) measure(t *testing.T) {
+func (s *versusSystem) measure(t *testing.T) {
 	dir := t.TempDir()
 	c := must(Start(t.Context(), Options{Product: must(s.file.Product(nil))(t), Dir: dir, SamePriority: true}))(t)
 	defer os.RemoveAll(dir)
 	defer c.Close()
 	host, port, _ := strings.Cut(c.Found()[must(c.Leader(t.Context()))(t)-1].Address, ":")
-	for i, load := range besideLoads {
+	for i, load := range versusLoads {
 		args := append(strings.Fields(load.args), "-h", host, "-p", port, "-d", "128", "-r", "1000000", "--csv")
 		out := must(exec.CommandContext(t.Context(), "redis-benchmark", args...).Output())(t) // fails on an error reply
 		rows := must(csv.NewReader(strings.NewReader(string(out))).ReadAll())(t)
