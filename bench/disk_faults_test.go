@@ -16,6 +16,7 @@ func TestToyDiskFaults(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "result")
 	s := toy(t)
 	s.Load.Rate, s.DiskStallMax = 300, scenario.StallLimit(300*time.Millisecond)
+	s.Raft.AwaitLeaderSync = true // otherwise no response shows that the disk was slowed
 	s.Trial.Watch = scenario.Duration(700 * time.Millisecond)
 	s.Faults = []scenario.FaultPlan{
 		{Kind: fault.LeaderDiskStall, Trials: 1}, {Kind: fault.LeaderDiskSlow, Trials: 1}, {Kind: fault.PowerLoss, Trials: 1},

@@ -38,7 +38,10 @@ type settings struct {
 	Links     []any
 	Client    map[string]any `json:"client_link"`
 	Slow      float64        `json:"slow_follower"`
-	Load      struct {
+	Raft      struct {
+		AwaitLeaderSync bool `json:"await_leader_sync"`
+	}
+	Load struct {
 		Schedule, Payload string
 		ReadShare         float64 `json:"read_share"`
 	}
@@ -80,6 +83,7 @@ func BaselineOf(r *result.Result, arm *result.Arm, path Path) (Baseline, error) 
 		}
 		payload, _ := quantity.Bytes(s.Load.Payload)
 		b.Window = int(max(1, min(limit("raft.inflight_messages_max"), limit("raft.inflight_bytes_max")/max(1, payload))))
+		b.Path.LeaderDisk = s.Raft.AwaitLeaderSync
 		if arm.Durability != "fsync" {
 			b.Path.Serial, b.Path.Replica = 0, 0
 		}

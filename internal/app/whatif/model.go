@@ -30,8 +30,8 @@ type Path struct {
 	GroupCommit bool `json:"group_commit"`
 }
 
-// Raftmark returns the path of raftmark's own nodes.
-func Raftmark() Path { return Path{Replica: 1, RoundTrips: 1, LeaderDisk: true, GroupCommit: true} }
+// Raftmark returns the path of raftmark's own nodes with default settings.
+func Raftmark() Path { return Path{Replica: 1, RoundTrips: 1, GroupCommit: true} }
 
 const (
 	waitsMax = 64

@@ -66,6 +66,10 @@ func TestBaselineOf(t *testing.T) {
 	if got, err := of("name", "quick"); got != want || err != nil {
 		t.Errorf("got %+v and %v, want %+v", got, err, want)
 	}
+	want.Path.LeaderDisk = true
+	if got, err := of("raft", map[string]any{"await_leader_sync": true}); got != want || err != nil {
+		t.Errorf("got %+v and %v, want %+v", got, err, want)
+	}
 	for key, value := range map[string]any{
 		"placement": "remote", "nodes": 0, "link": map[string]any{"loss": 0.01}, "links": []any{1}, "sync_delay": "x",
 		"load": map[string]any{"schedule": "poisson", "read_share": 0.9}, "client_link": map[string]any{"delay": "1ms"},
