@@ -11,10 +11,10 @@ import (
 	"github.com/raftmark/raftmark/internal/exit"
 )
 
-// A published result has only stage samples.
+// Results of earlier releases have only stage samples.
 func TestExplainAResultOfAnEarlierRelease(t *testing.T) {
 	var out, notes bytes.Buffer
-	dir := filepath.Join(repository, "docs", "results", "20261221T204923Z-standard")
+	dir := filepath.Join("testdata", "result-4c592123")
 	code := run(t.Context(), []string{"explain", dir, "--json", "--trace", filepath.Join(t.TempDir(), "t")}, &out, &notes)
 	var arms []struct {
 		Arm    string

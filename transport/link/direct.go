@@ -2,6 +2,7 @@ package link
 
 import (
 	"sync"
+	"time"
 
 	"github.com/raftmark/raftmark/raft"
 )
@@ -15,8 +16,17 @@ type directWriter interface {
 	Flush() error
 }
 
-// directBytesMax is the largest message that Send writes itself. It bounds how long a write delays the caller.
-const directBytesMax = 16 << 10
+const (
+	// directBytesMax is the largest message that Send writes itself. It bounds how long a write delays the caller.
+	directBytesMax = 16 << 10
+	// burstGap is about the cost of a write. Messages that follow each other more closely are queued, so that they
+	// share frames and system calls.
+	burstGap = 10 * time.Microsecond
+	// After a burst of longBurst messages, all are queued for longBurstPause. A direct write of each burst's first
+	// message would split every frame in two.
+	longBurst      = 4
+	longBurstPause = time.Millisecond
+)
 
 // direct lets Send write to an idle connection on the caller's goroutine. The message then does not wait for
 // the sender to be scheduled.
@@ -24,19 +34,36 @@ type direct struct {
 	mu        sync.Mutex   // held for every write; Send only tries it
 	out       directWriter // nil without such a connection
 	unflushed bool
+
+	last       time.Time // when trySend last returned
+	burst      int       // messages in the current burst
+	pauseUntil time.Time
 }
 
-// trySend writes m and returns true, unless the connection is busy or earlier messages are still queued.
+// bursting counts a message, and reports whether it should share a write with others.
+func (d *direct) bursting(now time.Time) bool {
+	if now.Sub(d.last) >= burstGap {
+		d.burst = 0
+	}
+	d.last = now
+	if d.burst++; d.burst >= longBurst {
+		d.pauseUntil = now.Add(longBurstPause)
+	}
+	return d.burst > 1 || now.Before(d.pauseUntil)
+}
+
+// trySend writes m and returns true, unless m is part of a burst, the connection is busy, or messages are queued.
 func (s *sender) trySend(m raft.Message, size int) bool {
 	d := &s.direct
 	if size > directBytesMax || !d.mu.TryLock() {
 		return false
 	}
 	defer d.mu.Unlock()
-	if d.out == nil || d.unflushed || !s.queue.idle() {
+	if d.out == nil || d.unflushed || d.bursting(time.Now()) || !s.queue.idle() {
 		return false
 	}
 	bytes, complete := d.out.TryWrite(m)
+	d.last = time.Now()
 	if bytes == 0 {
 		return false
 	}

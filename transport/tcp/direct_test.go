@@ -1,7 +1,9 @@
 package tcp_test
 
 import (
+	"runtime"
 	"testing"
+	"time"
 
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/transport"
@@ -29,7 +31,13 @@ func TestDirectWritesKeepTheOrderWhenTheSocketFills(t *testing.T) {
 	m := raft.Message{Kind: raft.MsgAppend, From: 1, To: 2, Term: 1, Span: raft.Span{
 		Entries: []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: make([]byte, 15_000)}},
 	}}
-	send := func() bool { m.Seq++; return a.Send(m) }
+	send := func() bool {
+		for began := time.Now(); time.Since(began) < 50*time.Microsecond; { // a burst would be queued
+			runtime.Gosched()
+		}
+		m.Seq++
+		return a.Send(m)
+	}
 	sent := func() uint64 { return a.Metrics().Lanes[transport.LaneAppend].MessagesSent }
 	for direct := false; !direct; <-delivered { // until the connection is up and idle
 		if !send() || m.Seq > 1000 {
