@@ -16,7 +16,6 @@ func TestToyDiskFaults(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "result")
 	s := toy(t)
 	s.Load.Rate, s.DiskStallMax = 300, scenario.StallLimit(300*time.Millisecond)
-	s.Raft.AwaitLeaderSync = true // otherwise no response shows that the disk was slowed
 	s.Trial.Watch = scenario.Duration(700 * time.Millisecond)
 	s.Faults = []scenario.FaultPlan{
 		{Kind: fault.LeaderDiskStall, Trials: 1}, {Kind: fault.LeaderDiskSlow, Trials: 1}, {Kind: fault.PowerLoss, Trials: 1},
@@ -50,6 +49,24 @@ func TestToyDiskFaults(t *testing.T) {
 	checkPowerLoss(t, r)
 }
 
+// By default, the leader replies without its disk. One that waits for it shows that the fault slows the disk down.
+func TestToySlowDiskDelaysALeaderThatAwaitsIt(t *testing.T) {
+	t.Parallel()
+	dir := filepath.Join(t.TempDir(), "result")
+	s := toy(t)
+	s.Raft.AwaitLeaderSync, s.Trial.Watch = true, scenario.Duration(700*time.Millisecond)
+	s.Faults = []scenario.FaultPlan{{Kind: fault.LeaderDiskSlow, Trials: 1}}
+	o := Options{Scenario: s, Dir: dir, Executable: executable(t), evenly: true, CalibrateEach: 40 * ms}
+	if _, err := Run(t.Context(), o); err != nil {
+		t.Fatal(err)
+	}
+	r, err := result.Open(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	checkSlowDisk(t, r, 20_000)
+}
+
 func trialOf(t *testing.T, r *result.Result, kind string) (result.Trial, result.FaultSummary) {
 	t.Helper()
 	for i, trial := range r.Trials {
@@ -74,12 +91,17 @@ func checkBrokenDisks(t *testing.T, r *result.Result) {
 	if summary.Under == nil || summary.Under.OK == 0 {
 		t.Errorf("got %+v, want what clients saw while the disk was broken", summary.Under)
 	}
+	checkSlowDisk(t, r, 0)
+}
+
+func checkSlowDisk(t *testing.T, r *result.Result, medianMinUs float64) {
+	t.Helper()
 	slow, summary := trialOf(t, r, fault.LeaderDiskSlow)
 	if slow.CommitUs >= 0 { // the machine is so busy that the leader changed: another disk was measured
 		t.Logf("got %+v", slow)
 	} else if slow.HealUs-slow.InjectUs < 700_000 || summary.Under == nil || summary.Under.ResponseUs.P50 == nil ||
-		*summary.Under.ResponseUs.P50 < 20_000 {
-		t.Errorf("got %+v, %+v, want 0.7 s in which responses take a sync of 20 ms at least", slow, summary.Under)
+		*summary.Under.ResponseUs.P50 < medianMinUs {
+		t.Errorf("got %+v, %+v, want 0.7 s of responses with a median of at least %.0f µs", slow, summary.Under, medianMinUs)
 	}
 }
 

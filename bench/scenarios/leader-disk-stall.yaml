@@ -1,5 +1,5 @@
 name: leader-disk-stall
-description: Outage when the leader's disk stalls for four seconds, with and without stepping down on a disk stall.
+description: The leader's disk stalls for four seconds, with and without stepping down. Clients wait for that disk only with raft.await_leader_sync.
 placement: process
 nodes: 3
 transport: tcp

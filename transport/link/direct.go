@@ -22,8 +22,8 @@ const (
 	// burstGap is about the cost of a write. Messages that follow each other more closely are queued, so that they
 	// share frames and system calls.
 	burstGap = 10 * time.Microsecond
-	// After a burst of longBurst messages, all are queued for longBurstPause. A direct write of each burst's first
-	// message would split every frame in two.
+	// After a burst of longBurst messages, all messages are queued for longBurstPause. A direct write of each burst's
+	// first message would split every frame in two.
 	longBurst      = 4
 	longBurstPause = time.Millisecond
 )
@@ -35,7 +35,7 @@ type direct struct {
 	out       directWriter // nil without such a connection
 	unflushed bool
 
-	last       time.Time // when trySend last returned
+	last       time.Time // when the last message was counted or written
 	burst      int       // messages in the current burst
 	pauseUntil time.Time
 }

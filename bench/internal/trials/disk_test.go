@@ -40,7 +40,7 @@ func TestStallWithANewLeader(t *testing.T) {
 	}
 }
 
-// Without it the leader leads on and answers nobody until its disk does: no election is nothing odd then.
+// Without it, a leader that awaits its own fsync stays the leader and answers nobody. No election is expected then.
 func TestStallThatIsSatOut(t *testing.T) {
 	entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
 		if e.Intended >= 1000*ms && e.Intended < 2000*ms {

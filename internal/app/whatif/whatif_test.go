@@ -38,6 +38,17 @@ func TestPredictionsMatchQueueingTheory(t *testing.T) {
 	}
 }
 
+// Without a round trip, a majority is the median of three disks. Waiting for the leader's disk can only add to that.
+func TestWaitingForTheLeadersDiskTakesLonger(t *testing.T) {
+	awaiting := baseline(0.1, Raftmark())
+	awaiting.Path.LeaderDisk = true
+	with, errWith := Predict(awaiting, Hardware{FsyncUs: 10_000})
+	without, errWithout := Predict(baseline(0.1, Raftmark()), Hardware{FsyncUs: 10_000})
+	if err := errors.Join(errWith, errWithout); err != nil || with.MedianUs < without.MedianUs+100 {
+		t.Errorf("got %.0f µs with the leader's disk, %.0f µs without it, and %v", with.MedianUs, without.MedianUs, err)
+	}
+}
+
 func TestRefusals(t *testing.T) {
 	busy, narrow, miscalibrated := baseline(100, Raftmark()), baseline(4000, Raftmark()), baseline(100, Raftmark())
 	busy.MedianUs, narrow.Window, miscalibrated.FsyncUs = 50_000, 64, 20_000
