@@ -151,11 +151,7 @@ func (n *Node) Send(m raft.Message) bool {
 	if size > n.options.FrameBytesMax-wire.HeaderBytes {
 		return n.Dropped(transport.DropTooLarge, 1)
 	}
-	sender := peer.senders[transport.LaneOf(m.Kind)]
-	if sender.trySend(m, size) {
-		return true
-	}
-	if reason, ok := sender.queue.Put(&m, size); !ok {
+	if reason, ok := peer.senders[transport.LaneOf(m.Kind)].queue.Put(&m, size); !ok {
 		if reason == transport.DropClosed {
 			reason = n.dropWhenGone()
 		}

@@ -58,23 +58,12 @@ func (q *Queue) Put(m *raft.Message, size int) (reason transport.Drop, ok bool) 
 	first := len(q.waiting.Messages) == 1
 	q.mu.Unlock()
 	if first {
-		q.ring()
+		select {
+		case q.wake <- struct{}{}:
+		default:
+		}
 	}
 	return 0, true
-}
-
-func (q *Queue) ring() {
-	select {
-	case q.wake <- struct{}{}:
-	default:
-	}
-}
-
-// idle reports whether the queue is open and every message is released.
-func (q *Queue) idle() bool {
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	return q.messages == 0 && !q.closed
 }
 
 // Wake is ready when there may be something to take.

@@ -11,10 +11,9 @@ import (
 
 // sender owns the outgoing connection of one peer and lane.
 type sender struct {
-	peer   *Peer
-	lane   transport.Lane
-	queue  *Queue
-	direct direct
+	peer  *Peer
+	lane  transport.Lane
+	queue *Queue
 	// kicked has one slot: full when the next attempt should not wait.
 	kicked chan struct{}
 
@@ -208,21 +207,16 @@ func (s *sender) pump(out Outgoing) error {
 		defer ticker.Stop()
 		tick = ticker.C
 	}
-	s.direct.use(out)
-	defer s.direct.use(nil)
-	wrote := false // since the last tick; direct writes do not count
+	wrote := false // since the last tick
 	var batch Batch
 	for {
 		batch = s.queue.Take(batch)
 		if len(batch.Messages) == 0 {
 			select {
 			case <-s.queue.Wake():
-				if err := s.direct.exclusively(nil); err != nil {
-					return err
-				}
 			case <-tick:
 				if !wrote {
-					if err := s.direct.exclusively(prober.Probe); err != nil {
+					if err := prober.Probe(); err != nil {
 						return err
 					}
 				}
@@ -236,11 +230,7 @@ func (s *sender) pump(out Outgoing) error {
 		}
 		for begin := 0; begin < len(batch.Messages); {
 			end, bytes := s.cut(batch, begin)
-			var written int
-			err := s.direct.exclusively(func() (err error) {
-				written, err = out.Write(batch.Messages[begin:end])
-				return err
-			})
+			written, err := out.Write(batch.Messages[begin:end])
 			if err != nil {
 				s.abort(batch, begin)
 				return err

@@ -31,7 +31,6 @@ type outgoing struct {
 	rate        int
 	encoder     wire.Encoder
 	frame       net.Buffers
-	direct      directFrame
 	quiet       func(err error) // told why nothing more was read
 
 	once sync.Once
@@ -67,7 +66,6 @@ func (t *Transport) dial(ctx context.Context, peer *link.Peer, lane transport.La
 	if t.options.Identity != nil {
 		o.encoder.SharedBytesMin = sharedBytesMinTLS
 	}
-	o.allowDirect()
 	if !t.node.Go(func() {
 		defer t.guard(conn, func() { _ = o.Close() })()
 		defer t.listen(raw)()
@@ -141,8 +139,8 @@ func (o *outgoing) watch() {
 }
 
 func (o *outgoing) Probe() error {
-	if err := o.allow(0); err != nil {
-		return err
+	if err := o.conn.SetWriteDeadline(time.Now().Add(o.timeout)); err != nil {
+		return fmt.Errorf("set write deadline: %w", err)
 	}
 	if _, err := o.conn.Write(wire.KeepAlive()); err != nil {
 		return fmt.Errorf("write probe: %w", err)
@@ -155,8 +153,9 @@ func (o *outgoing) Write(messages []raft.Message) (int, error) {
 	for i := range messages {
 		o.encoder.Add(&messages[i])
 	}
-	if err := o.allow(o.encoder.Bytes()); err != nil {
-		return 0, err
+	allowed := o.timeout + time.Duration(o.encoder.Bytes())*time.Second/time.Duration(o.rate)
+	if err := o.conn.SetWriteDeadline(time.Now().Add(allowed)); err != nil {
+		return 0, fmt.Errorf("set write deadline: %w", err)
 	}
 	o.frame = o.encoder.Frame()
 	n, err := o.writeFrame()
