@@ -40,7 +40,7 @@ func TestStallWithANewLeader(t *testing.T) {
 	}
 }
 
-// Without it, a leader that awaits its own fsync stays the leader and answers nobody. No election is expected then.
+// Without it, a leader that waits for its own fsync stays the leader and sends no replies. No election is expected.
 func TestStallThatIsSatOut(t *testing.T) {
 	entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
 		if e.Intended >= 1000*ms && e.Intended < 2000*ms {
