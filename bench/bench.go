@@ -21,6 +21,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/transports"
 	"github.com/raftmark/raftmark/bench/internal/trials"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/app/hostwatch"
 	"github.com/raftmark/raftmark/internal/app/netlab"
 	"github.com/raftmark/raftmark/internal/clock"
 	"github.com/raftmark/raftmark/internal/version"
@@ -96,6 +97,10 @@ func Run(ctx context.Context, opts Options) (outcome Outcome, err error) {
 		return Outcome{}, err
 	}
 	b.hostWarnings, b.systems = found.Warnings, systems
+	if on == nil && servers == nil {
+		b.Host = hostwatch.Start(opts.Executable)
+		defer b.Host.Stop()
+	}
 	if servers != nil {
 		b.Service, b.manifest.Service = servers, serversOf(servers.Found())
 	}

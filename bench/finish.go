@@ -139,6 +139,7 @@ func (b *bench) disturbances() (findings []result.Finding) {
 		}
 		findings = append(findings, f)
 	}
+	findings = append(findings, b.Measured.Findings()...)
 	if shared {
 		findings = append(findings, result.NewFinding(finding.SharedHost, 0, nil))
 	}

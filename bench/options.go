@@ -55,8 +55,9 @@ type Options struct {
 	SSH, Kubectl string
 	// CalibrateEach is the duration of each calibration step. Default 800 ms.
 	CalibrateEach time.Duration
-	// Again is the maximum number of runs to discard and repeat because the load generator or the network lab fell
-	// behind schedule. The summary lists each one. Default 0: such a run makes the result invalid.
+	// Again is the maximum number of runs to discard and repeat because the host disturbed them: other processes
+	// were busy, the host paused, the clock was stepped, or the network lab fell behind. The summary lists each one with
+	// its measurements. Default 0.
 	Again int
 	// Profile stores a CPU profile of each node process for each steady phase, as cpu-*.pprof in the result.
 	Profile bool

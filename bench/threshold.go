@@ -14,6 +14,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/app/analysis"
+	"github.com/raftmark/raftmark/internal/app/finding"
 	"github.com/raftmark/raftmark/internal/quantity"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/loadgen"
@@ -220,6 +221,8 @@ type subject struct {
 	scale float64 // units of q per millisecond
 	part  bool    // of another subject: it can fail a threshold, and is ignored if its sample is too small
 
+	inflated string // the lowest quantile that is only an upper bound
+
 	noFailover *result.NoFailover // set if only a lower bound is known
 	trials     int
 
@@ -256,9 +259,11 @@ func (t Threshold) subjects(arm result.Arm) (all []subject) {
 	if t.name.Metric == "service" {
 		return append(all, subject{name: "steady phase", q: arm.Steady.ServiceUs, scale: 1000})
 	}
-	all = append(all, subject{name: "steady phase", q: arm.Steady.ResponseUs, scale: 1000})
+	all = append(all, subject{name: "steady phase", q: arm.Steady.ResponseUs, scale: 1000, inflated: arm.Steady.Inflated})
 	for _, run := range arm.SteadyRuns {
-		all = append(all, subject{name: fmt.Sprintf("run %d", run.Run), q: run.ResponseUs, scale: 1000, part: true})
+		all = append(all, subject{
+			name: fmt.Sprintf("run %d", run.Run), q: run.ResponseUs, scale: 1000, part: true, inflated: run.Inflated,
+		})
 	}
 	return all
 }
@@ -346,6 +351,9 @@ func (t Threshold) judge(s subject) (Held, string) {
 		return HeldUnknown, fmt.Sprintf("%s: inconclusive, the sample is too small (n = %d)", s.name, s.q.N)
 	}
 	held, ms := HeldNo, *value/s.scale
+	if ms >= t.limit && finding.Inflates(s.inflated, t.name.Statistic) {
+		return HeldUnknown, fmt.Sprintf("%s: inconclusive, send lag makes %gms an upper bound", s.name, ms)
+	}
 	if t.above && ms > t.limit || !t.above && ms < t.limit {
 		held = HeldYes
 	}

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/app/finding"
 	"github.com/raftmark/raftmark/internal/clock"
 )
 
@@ -23,8 +22,7 @@ type Self struct {
 }
 
 const (
-	gcPausesMin    = 100    // below, a p99 would be the maximum: one pause of seldom ones is not what operations meet
-	gcPauseMaxUs   = 10_000 // what the longest may be, however few there are
+	gcPausesMin    = 100 // below, a p99 would be the maximum: one pause of seldom ones is not what operations meet
 	clockStepMaxUs = 10_000
 	gcPauseMetric  = "/sched/pauses/total/gc:seconds"
 )
@@ -106,25 +104,4 @@ func (w *selfWatch) wallAhead() time.Duration {
 		}
 	}
 	return ahead
-}
-
-// violations checks the generator's process in an open loop whose median response time was p50 µs.
-func (s Self) violations(p50 *float64) (found []Violation) {
-	paused := func(statistic string, us, limit float64) bool {
-		if p50 == nil || us <= limit || us <= lagShareMax**p50 {
-			return false
-		}
-		found = append(found, Violation{finding.GeneratorPaused, finding.Values{
-			"pauses": s.GCPauses, "statistic": statistic, "pause_us": us, "limit_us": limit, "percent": lagShareMax * 100,
-			"response_us": *p50,
-		}})
-		return true
-	}
-	if !paused("p99", s.GCPauseP99Us, lagP99MaxUs) {
-		paused("maximum", s.GCPauseMaxUs, gcPauseMaxUs)
-	}
-	if math.Abs(s.ClockStepUs) > clockStepMaxUs {
-		found = append(found, Violation{finding.ClockStep, finding.Values{"step_ms": s.ClockStepUs / 1000}})
-	}
-	return found
 }

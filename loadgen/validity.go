@@ -2,6 +2,8 @@ package loadgen
 
 import (
 	"cmp"
+	"fmt"
+	"math"
 
 	"github.com/raftmark/raftmark/internal/app/finding"
 )
@@ -9,9 +11,6 @@ import (
 // Bounds of a valid measurement (rule R16).
 const (
 	achievedShareMin = 0.99
-	lagP99MaxUs      = 1000
-	lagShareMax      = 0.10
-	lateShareMax     = 0.05
 	immediateMaxUs   = 1e6 // a server's own timeout may be much shorter than the client's
 )
 
@@ -46,7 +45,7 @@ func (s Stats) Invalid() []string { return messages(s.Violations()) }
 // operations that fail tend to be the slowest.
 func (s Stats) Unserved() []string { return messages(s.unserved()) }
 
-// Disturbed returns the messages about the generator: send lag, garbage collection pauses and clock errors.
+// Disturbed returns the messages about the generator: send lag and clock errors.
 func (s Stats) Disturbed() []string { return messages(s.disturbed()) }
 
 func (s Stats) unserved() (found []Violation) {
@@ -89,7 +88,7 @@ func (s Stats) cause() string {
 	}
 	missingUs := 1e6 * s.DurationS * (1 - s.AchievedPerS/s.OfferedPerS)
 	switch {
-	case missingUs <= 2**lag.Max && s.Failed+s.Unknown == 0 && *lag.Max > max(lagP99MaxUs, lagShareMax**service.Max):
+	case missingUs <= 2**lag.Max && s.Failed+s.Unknown == 0 && finding.Material(*lag.Max, *service.Max):
 		return finding.Noisy
 	case missingUs > 4**lag.Max && (s.Shed == 0 || *cmp.Or(service.P50, service.Max) > *cmp.Or(lag.P99, lag.Max)):
 		return finding.Backlog
@@ -111,20 +110,29 @@ func (s Stats) refused() bool {
 		s.AchievedPerS >= achievedShareMin*s.OfferedPerS*(1-float64(immediate)/float64(s.Offered))
 }
 
+// late returns the violation for the lowest quantile of the response time that send lag has changed materially. Lag has
+// added at most its own p99, and at most the difference between response time and service time. The generator's garbage
+// collection needs no rule of its own, because its pauses are send lag.
+func (s Stats) late() []Violation {
+	for _, q := range []float64{.5, .9, .95, .99} {
+		response, ok := s.ResponseUs.At(q)
+		service, _ := s.ServiceUs.At(q)
+		if lag := s.SendLagUs.P99; ok && lag != nil && finding.Material(min(*lag, response-service), response) {
+			return []Violation{{finding.GeneratorLate, finding.Values{
+				"lag_us": *lag, "added_us": min(*lag, response-service), "limit_us": finding.LagMinUs,
+				"percent": 100 * finding.LagShareMin, "quantile": fmt.Sprintf("p%.0f", 100*q), "response_us": response,
+			}}}
+		}
+	}
+	return nil
+}
+
 func (s Stats) disturbed() (found []Violation) {
-	if lag, response := s.SendLagUs.P99, s.ResponseUs.P50; !s.Closed && lag != nil && response != nil &&
-		*lag > lagP99MaxUs && *lag > lagShareMax**response {
-		found = append(found, Violation{finding.GeneratorLate, finding.Values{
-			"lag_us": *lag, "limit_us": lagP99MaxUs, "percent": lagShareMax * 100, "quantile": "p50", "response_us": *response,
-		}})
+	if !s.Closed {
+		found = s.late()
 	}
-	if sends := float64(s.SendLagUs.N); !s.Closed && float64(s.Late) > lateShareMax*sends {
-		found = append(found, Violation{finding.LateSends, finding.Values{
-			"late": s.Late, "sends": sends, "limit_ms": lateAfter, "percent": lateShareMax * 100,
-		}})
-	}
-	if s.Self != nil && !s.Closed {
-		found = append(found, s.Self.violations(s.ResponseUs.P50)...)
+	if s.Self != nil && !s.Closed && math.Abs(s.Self.ClockStepUs) > clockStepMaxUs {
+		found = append(found, Violation{finding.ClockStep, finding.Values{"step_ms": s.Self.ClockStepUs / 1000}})
 	}
 	if s.Early > 0 || s.Negative > 0 {
 		found = append(found, Violation{finding.TimingError, finding.Values{"early": s.Early, "negative": s.Negative}})

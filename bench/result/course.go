@@ -6,6 +6,7 @@ type SteadyRun struct {
 	OfferedPerS  float64   `json:"offered_per_s"`
 	AchievedPerS float64   `json:"achieved_per_s"`
 	ResponseUs   Quantiles `json:"response_us"`
+	Inflated     string    `json:"inflated,omitempty"` // see Steady
 }
 
 // Course is one run of an operational scenario: a fixed sequence of steps under load. Timestamps use the arm's clock;

@@ -34,9 +34,11 @@ const (
 type Saturation struct {
 	// MaxPerS is the median of the runs' knees, or 0 if no run has one.
 	MaxPerS float64 `json:"max_per_s"`
+	// ConfirmS is the time for which each knee was confirmed. Without it, a knee is a burst of saturation.hold.
+	ConfirmS float64 `json:"confirm_s,omitempty"`
 	// SLOP99Us is the limit for the p99 response time.
 	SLOP99Us float64 `json:"slo_p99_us"`
-	// Step is the factor between adjacent rates of the search, which is the resolution of the knee.
+	// Step is the resolution of the knee: the factor between adjacent rates of the search, or a wider bracket.
 	Step float64 `json:"step"`
 	Knee Median  `json:"knee_per_s"` // over the runs that have one
 	// LowerBound is set if the generator or the range of rates, not the system, stopped the search in any run.
@@ -53,10 +55,12 @@ type SaturationRun struct {
 	NextPerS *float64 `json:"next_per_s"` // the lowest rate that was not sustained, or null
 	Bound    string   `json:"bound"`      // system, generator or range
 	Why      string   `json:"why"`        // a message for display about NextPerS
+	// BurstPerS is the highest rate that was held before the confirmation, if there was one.
+	BurstPerS *float64 `json:"burst_per_s,omitempty"`
 }
 
-// SaturationPoint summarizes one offered rate with medians over all attempts. Attempts with a late generator are
-// counted but excluded from the medians.
+// SaturationPoint summarizes one offered rate with medians over its short attempts. Attempts with a late
+// generator are counted but excluded from the medians.
 type SaturationPoint struct {
 	OfferedPerS  float64 `json:"offered_per_s"`
 	AchievedPerS float64 `json:"achieved_per_s"`
@@ -123,6 +127,8 @@ type SaturationRow struct {
 	BacklogTo    int64   `csv:"backlog_to"`   // and at its end
 	Outcome      string  `csv:"outcome"`      // held, missed or invalid
 	Why          string  `csv:"why"`          // a message for display, unless the outcome is held
+	// ConfirmS is the planned duration of an attempt that confirms the knee, and otherwise 0. A miss ends early.
+	ConfirmS float64 `csv:"confirm_s,absent=0"`
 }
 
 // WriteSaturation writes saturation.csv. Call it before WriteSummary.

@@ -162,6 +162,9 @@ type Steady struct {
 	Failed       int64     `json:"failed"`         // known not to have taken effect
 	Unknown      int64     `json:"unknown"`        // may or may not have taken effect
 	Shed         int64     `json:"shed"`           // never sent, because of the in-flight limit
+	// Inflated is the lowest quantile of ResponseUs that send lag changed materially in any run, such as "p99". That
+	// quantile and the higher ones are upper bounds.
+	Inflated string `json:"inflated,omitempty"`
 }
 
 // SteadyStep summarizes one step of the load schedule in one run. An operation belongs to the step of its intended
@@ -178,8 +181,9 @@ type SteadyStep struct {
 
 // ClosedPoint is one point of a closed loop whose proposers and nodes share one process.
 type ClosedPoint struct {
-	Proposers    int      `json:"proposers"`       // concurrent proposers
-	Batch        int      `json:"batch,omitempty"` // commands per proposal; absent for one
+	Proposers    int      `json:"proposers"`        // concurrent proposers
+	Batch        int      `json:"batch,omitempty"`  // commands per proposal; absent for one
+	Active       int      `json:"active,omitempty"` // with closed.saturate, the proposers that were started
 	PayloadBytes int      `json:"payload_bytes"`
 	PerS         float64  `json:"per_s"`             // commands committed per second
 	N            int64    `json:"n"`                 // commands that were timed
@@ -343,7 +347,7 @@ type Trial struct {
 	PhaseUs int64  `csv:"phase_us"` // the random delay before the fault
 	// CommandUs is when the benchmark started to inject the fault.
 	CommandUs int64 `csv:"command_us"`
-	// InjectUs is when the fault took effect, for example when the last process had exited. It equals CommandUs for
+	// InjectUs is when the fault took effect, for example when a killed leader stopped answering. It equals CommandUs for
 	// graceful faults (leader-shutdown, leader-transfer, rolling-restart).
 	InjectUs  int64 `csv:"inject_us"`
 	LastAckUs int64 `csv:"last_ack_us"` // the last acknowledgement before the outage

@@ -6,10 +6,11 @@ transport: tcp
 log: pebble
 machine: "null"
 closed:
-  proposers: [64]
+  proposers: [16384]
+  saturate: true # each arm gets as many proposers as it needs to be the limit
   payload: 128B
-  warmup: 200ms
-  duration: 800ms
+  warmup: 500ms
+  duration: 600ms
 runs: 3
 axes:
   batching: ["off", "on"]

@@ -1,19 +1,19 @@
 name: failover-loaded
-description: Throughput dip, backlog and recovery time after a leader kill under heavy load.
+description: Throughput dip, backlog and recovery time of TCP and QUIC after a leader kill under heavy load.
 placement: process
 nodes: 3
-transport: tcp
 log: pebble
 machine: pebble
 load:
-  rate: 10000/s # raftmark bench overview replaces this with 70% of the measured maximum
+  rate: 10000/s # raftmark bench overview replaces this with 70% of the lower sustained rate
   payload: 128B
   key_dist: sequential # every acknowledged write is read back
   read_share: 0.1
-  lag_tolerance: 50ms # under heavy load, the nodes delay a generator on the same CPUs
   max_inflight: 262144 # the backlog of an outage must queue, not be shed
 warmup: 1s
 steady: 2s
 faults:
-  - {kind: leader-kill, trials: 4} # each adds about 100,000 writes to read back
+  - {kind: leader-kill, trials: 3} # each adds about 60,000 writes to read back
 trial: {settle: 300ms, watch: 700ms, recover: 5s, recovery_optional: true}
+axes:
+  transport: [tcp, quic]

@@ -19,6 +19,7 @@ saturation:
   refine: 3
   warmup: 500ms
   hold: 2s
+  confirm: 30s
   shares: [0.3, 0.6, 0.8]
   share_hold: 4s
 runs: 3

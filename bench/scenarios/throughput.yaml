@@ -1,14 +1,14 @@
 name: throughput
-description: A short search for the maximum throughput of TCP and QUIC, with one run per arm. The saturation scenario is more precise.
+description: The throughput that TCP and QUIC sustain for 30 s, with one run per arm. The saturation scenario is more precise.
 placement: process
 nodes: 3
 log: pebble
 machine: pebble
 load:
   payload: 128B
-  key_dist: sequential # every acknowledged write is read back
+  key_dist: sequential # every write has a new key, so the state keeps growing
   read_share: 0.1
-  lag_tolerance: 50ms # near saturation, the nodes delay a generator on the same CPUs
+  max_inflight: 65536 # an overload must queue, not be shed
 saturation:
   slo_p99: 50ms # above the noise of a shared host, and below the queueing delay of a short overload
   from: 1000/s
@@ -17,6 +17,7 @@ saturation:
   refine: 2 # the rates are 19% apart
   warmup: 300ms
   hold: 1s
+  confirm: 30s # across flushes, compactions and snapshots
   shares: []
 axes:
   transport: [tcp, quic]

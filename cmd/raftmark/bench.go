@@ -149,7 +149,7 @@ func (f *benchFlags) one(
 	outcome, err := bench.Run(cmd.Context(), bench.Options{
 		Scenario: s, Dir: dir, Labels: labels, Report: alsoLive(cmd, show.update), Hosts: f.hosts, Profile: f.pprof,
 		LoadHost: f.loadHost, SSH: f.ssh, Kubectl: f.kubectl, Service: f.measured, HostPrograms: f.hostPrograms,
-		SystemFiles: f.system.names,
+		SystemFiles: f.system.names, Again: repeats(s),
 	})
 	show.clear()
 	if outcome.Dir == "" {
@@ -169,6 +169,15 @@ func (f *benchFlags) one(
 	printLocations(cmd, outcome)
 	printEvidence(out, err)
 	return verdict(cmd, outcome, thresholds, errors.Join(err, renderErr))
+}
+
+// repeats returns how many disturbed runs of a scenario may be replaced: about one in three.
+func repeats(s bench.Scenario) int {
+	runs := s.Runs
+	for _, values := range s.Axes {
+		runs *= len(values)
+	}
+	return (runs + 1) / 3
 }
 
 // printLocations prints the result directory, and any node data or stopped servers that the run left behind.
@@ -193,7 +202,11 @@ func printFindings(out io.Writer, summary result.Summary) {
 		}
 		for _, f := range summary.FindingsOf(arm.Name) {
 			if !f.Severity.Fails() {
-				fmt.Fprintf(out, "  %s: %s\n", arm.Name, f.Line())
+				if name := summary.Arms[0].Name; !shared(summary, f) {
+					fmt.Fprintf(out, "  %s: %s\n", arm.Name, f.Line())
+				} else if arm.Name == name {
+					fmt.Fprintf(out, "  all arms: %s\n", f.Line())
+				}
 				continue
 			}
 			fmt.Fprintf(out, "  %s: %s [%s]\n", arm.Name, f, f.Code)
@@ -205,6 +218,13 @@ func printFindings(out io.Writer, summary result.Summary) {
 	for _, text := range advice {
 		fmt.Fprintf(out, "advice: %s\n", text)
 	}
+}
+
+// shared reports whether there are several arms, and all have the finding.
+func shared(s result.Summary, f result.Finding) bool {
+	return len(s.Arms) > 1 && !slices.ContainsFunc(s.Arms, func(a result.Arm) bool {
+		return !slices.Contains(a.Validity, f.Line())
+	})
 }
 
 // overloadBounds describes the steady phase of an overloaded arm, if it has one.

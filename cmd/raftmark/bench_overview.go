@@ -15,6 +15,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/app/hostwatch"
 	"github.com/raftmark/raftmark/internal/app/overview"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/interrupt"
@@ -23,11 +24,8 @@ import (
 
 const (
 	overviewDescription = "Throughput, batching and pipelining, and failover, from four scenarios on one page."
-	// loadedShare is the fraction of the maximum rate at which the last part kills leaders.
+	// loadedShare is the fraction of the sustained rate at which the last part kills leaders.
 	loadedShare = 0.7
-	// loadedRepeats is how often that part may start again because the load generator was late in its steady phase, which
-	// is likely near the maximum rate on a host with few cores. The report lists each repetition.
-	loadedRepeats = 4
 	// shortCalibration is the duration of each calibration step in the parts after the first.
 	shortCalibration = 300 * time.Millisecond
 )
@@ -47,10 +45,11 @@ func newOverviewCommand(measure func(context.Context, bench.Options) (bench.Outc
 
   How fast is it?                       throughput
   What do batching and pipelining buy?  batching-pipelining
-  What does a leader failure cost?      standard, and failover-loaded at 70% of the maximum rate
+  What does a leader failure cost?      standard, and failover-loaded at 70% of the sustained rate
 
 Each part is an ordinary result with its own report. A scenario file replaces the part that has its name. If a part is
-invalid or fails, the page says so, and the other parts still run.
+invalid or fails, the page says so, and the other parts still run. A run that other processes disturb is repeated. If
+they keep the host busy for the first 15 seconds, nothing is measured, and the exit code is 5.
 
 The exit code is the most severe one of the parts; see raftmark bench --help. A cluster that does not keep up or
 recover in failover-loaded is a result, not an error.`,
@@ -117,6 +116,9 @@ func (o *overviewCommand) run(cmd *cobra.Command, files []string) error {
 		}
 		return nil
 	}
+	if err := hostwatch.AwaitQuiet(cmd.Context()); err != nil {
+		return err
+	}
 	if err := index.Write(dir); err != nil {
 		return fmt.Errorf("create the overview: %w", err)
 	}
@@ -147,13 +149,13 @@ func (o *overviewCommand) runParts(cmd *cobra.Command, parts []bench.Options) (e
 				counted(len(parts)-i, "part"))})
 		}
 		name, show := part.Scenario.Name, newProgressView(cmd.ErrOrStderr(), o.progress, o.quiet)
-		part.Report = show.update
+		part.Report, part.Again = show.update, repeats(part.Scenario)+1
 		if name != overview.Standard {
 			part.CalibrateEach = shortCalibration
 		}
 		var err error
 		if name == overview.Loaded {
-			part.Again, err = loadedRepeats, setLoadedRate(&part.Scenario, search)
+			err = setLoadedRate(&part.Scenario, search)
 		}
 		if err == nil {
 			show.note(fmt.Sprintf("part %d of %d: %s, about %s", i+1, len(parts), name, about(part.Scenario.Planned())))
@@ -205,6 +207,7 @@ func setLoadedRate(s *bench.Scenario, search result.Summary) error {
 		return exit.Error{Code: exit.Invalid, Err: fmt.Errorf("skipped, because %s found no maximum rate for %s",
 			overview.Throughput, strings.Join(transports, " and "))}
 	}
-	s.Load.Rate = bench.Rate(math.Round(loadedShare * perS))
+	unit := math.Pow(10, max(0, math.Floor(math.Log10(loadedShare*perS))-2)) // three digits
+	s.Load.Rate = bench.Rate(math.Round(loadedShare*perS/unit) * unit)
 	return nil
 }

@@ -2,11 +2,13 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"net"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -17,6 +19,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/app/diagnosis"
 	"github.com/raftmark/raftmark/internal/app/diagnosis/collect"
+	"github.com/raftmark/raftmark/internal/app/overview"
 	"github.com/raftmark/raftmark/internal/atomicfile"
 	"github.com/raftmark/raftmark/internal/exit"
 )
@@ -131,7 +134,32 @@ func (f *explainFlags) cluster(cmd *cobra.Command) ([]explained, error) {
 	return []explained{{seen.Name, d, []diagnosis.Recording{seen.Recording}}}, nil
 }
 
+// explainOverview explains the parts of an overview that have network clients.
+func explainOverview(dir string) (all []explained, err error) {
+	index, err := overview.Read(dir)
+	if err != nil {
+		return nil, err
+	}
+	for _, part := range overview.Parts() {
+		if path := index.Find(dir, part); path != "" && part != overview.Batching {
+			arms, partErr := explainResult(filepath.Join(dir, path))
+			for _, e := range arms {
+				e.arm = part + ", " + e.arm
+				all = append(all, e)
+			}
+			err = errors.Join(err, partErr)
+		}
+	}
+	if len(all) == 0 {
+		return nil, cmp.Or(err, fmt.Errorf("%s: the overview has no part to explain", dir))
+	}
+	return all, nil
+}
+
 func explainResult(dir string) (all []explained, err error) {
+	if overview.Is(dir) {
+		return explainOverview(dir)
+	}
 	r, err := result.Open(dir)
 	if err != nil {
 		return nil, err

@@ -13,6 +13,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/app/overview"
 	"github.com/raftmark/raftmark/internal/app/probe/record"
 	"github.com/raftmark/raftmark/internal/app/systemfile"
 	"github.com/raftmark/raftmark/internal/app/whatif"
@@ -68,6 +69,9 @@ func (f *whatIfFlags) run(cmd *cobra.Command, dir string) error {
 		if probed, err = record.Open(f.probe); err != nil {
 			return exit.Usage(fmt.Errorf("--probe: %w", err))
 		}
+	}
+	if index, err := overview.Read(dir); err == nil && overview.Is(dir) { // the model needs a light load
+		dir = filepath.Join(dir, index.Find(dir, overview.Standard))
 	}
 	r, err := result.Open(dir)
 	if err != nil {

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"time"
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/internal/statusline"
@@ -11,7 +12,7 @@ import (
 
 // The forms of progress.
 const (
-	progressAuto  = "auto" // one line that is rewritten on a terminal, else plain
+	progressAuto  = "auto" // a status line that is rewritten on a terminal; elsewhere, one per minute of silence
 	progressPlain = "plain"
 	progressJSON  = "json"
 )
@@ -30,13 +31,17 @@ type progressView struct {
 	out  io.Writer
 	json bool
 	line *statusline.Line
+	// sparse omits the status line while notes show progress. noted is the elapsed time of the last line.
+	sparse bool
+	noted  float64
 }
 
 func newProgressView(out io.Writer, form string, quiet bool) *progressView {
 	if quiet {
 		out = io.Discard
 	}
-	return &progressView{out: out, json: form == progressJSON, line: statusline.New(out, form == progressPlain)}
+	line := statusline.New(out, form == progressPlain)
+	return &progressView{out: out, json: form == progressJSON, line: line, sparse: form == progressAuto && !line.Rewrites()}
 }
 
 // update shows one update. It ignores write errors.
@@ -48,8 +53,10 @@ func (v *progressView) update(u bench.Update) {
 			fmt.Fprintf(v.out, "%s\n", line)
 		}
 	case u.Note != "":
+		v.noted = u.ElapsedS
 		v.line.Note(u.String())
-	default:
+	case !v.sparse || u.ElapsedS >= v.noted+time.Minute.Seconds():
+		v.noted = u.ElapsedS
 		v.line.Show(u.String())
 	}
 }

@@ -13,8 +13,10 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/internal/app/hostwatch"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/interrupt"
+	"github.com/raftmark/raftmark/internal/program"
 	"github.com/raftmark/raftmark/internal/version"
 )
 
@@ -95,7 +97,10 @@ func addSubcommands(root *cobra.Command) {
 	for _, cmd := range []*cobra.Command{
 		newAgentCommand(), newCarriedCommand(), newWireCommand(), newExchangeEndCommand(), newManCommand(),
 		newDiskCommand(), newSupervisorCommand(),
-		newNATSClientCommand(),
+		newNATSClientCommand(), {
+			Use: program.HostWatch, Short: "Record host pauses and the CPU use of other processes (internal)", Args: noArguments,
+			RunE: func(cmd *cobra.Command, _ []string) error { return hostwatch.Main(cmd.OutOrStdout()) },
+		},
 	} {
 		cmd.Hidden = true
 		root.AddCommand(cmd)

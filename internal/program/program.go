@@ -15,6 +15,7 @@ const (
 	Carried        = "carried"
 	Disk           = "disk"
 	Keep           = "keep"
+	HostWatch      = "host-watch"
 )
 
 // ErrStartedAsNode reports that this process was started as a child, but tried to start children of its own.

@@ -49,6 +49,9 @@ func New(out io.Writer, plain bool) *Line {
 	return l
 }
 
+// Rewrites reports whether Show overwrites the previous status.
+func (l *Line) Rewrites() bool { return l.rewrite }
+
 // Show shows where the run stands. What cannot be written is nobody's concern.
 func (l *Line) Show(text string) {
 	if l.rewrite {

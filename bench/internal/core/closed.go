@@ -5,14 +5,17 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"math"
 	"runtime"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 
 	"github.com/raftmark/raftmark/bench/internal/machine"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/app/finding"
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/kv"
@@ -44,19 +47,21 @@ var errNotAnswered = fmt.Errorf("commands were not answered within %v", closedDr
 // leave out the slowest. Commands that fail are counted, and proposed again. A point at which nothing is committed, or
 // commands are not answered, has a reason in Why; the error is of ctx.
 // CPU and allocations are of the whole process: all nodes and the loop itself.
+//
+// With saturate, n is a maximum; see closedLoop.queued. The second result is the median service time as a multiple of
+// the minimum, which includes the warm-up.
 func closedPoint(
-	ctx context.Context, p proposer, n, batch, payload int, warmup, duration time.Duration,
-) (result.ClosedPoint, error) {
+	ctx context.Context, p proposer, n, batch, payload int, warmup, duration time.Duration, saturate bool,
+) (result.ClosedPoint, float64, error) {
 	loop := &closedLoop{
-		proposer: p, batch: batch, payload: payload, from: time.Now().Add(warmup),
+		proposer: p, proposers: n, batch: batch, payload: payload, from: time.Now().Add(warmup),
 		responses: hdrhistogram.New(1000, int64(time.Minute), 3),
 	}
 	loop.to = loop.from.Add(duration)
+	loop.fastest.Store(math.MaxInt64)
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	var workers sync.WaitGroup
-	for i := range n {
-		workers.Go(func() { loop.work(ctx, i) })
+	for loop.start(ctx) && (!saturate || warmup == 0) {
 	}
 	err := await.Pause(ctx, warmup)
 	var before, after resources
@@ -67,18 +72,21 @@ func closedPoint(
 	}
 	drain := time.AfterFunc(closedDrainMax, func() { cancel(errNotAnswered) })
 	defer drain.Stop()
-	workers.Wait()
+	loop.workers.Wait()
 	if err == nil {
 		err = context.Cause(ctx)
 	}
 	if err != nil && !errors.Is(err, errNotAnswered) {
-		return result.ClosedPoint{}, fmt.Errorf("closed loop of %d: %w", n, err)
+		return result.ClosedPoint{}, 0, fmt.Errorf("closed loop of %d: %w", n, err)
 	}
 	point := loop.point(n, duration, before, after)
 	if err != nil {
 		point.Why = err.Error()
 	}
-	return point, nil
+	if saturate {
+		point.Active = min(n, int(loop.started.Load()))
+	}
+	return point, 1000 * point.P50Us / float64(max(1, loop.fastest.Load())), nil
 }
 
 // closedLoop is what the workers of one point share.
@@ -88,11 +96,36 @@ type closedLoop struct {
 	payload  int
 	from, to time.Time
 
+	proposers int
+	workers   sync.WaitGroup
+	started   atomic.Int64 // calls of start
+	fastest   atomic.Int64 // the minimum service time, in nanoseconds
+
 	mu        sync.Mutex
 	responses *hdrhistogram.Histogram // of what was proposed in the window, nanoseconds
 	completed int64                   // in the window, whenever it was proposed
 	failed    int64
 	failure   error // the first one
+}
+
+// start starts another proposer, unless all are running.
+func (l *closedLoop) start(ctx context.Context) bool {
+	worker := int(l.started.Add(1))
+	if worker <= l.proposers {
+		l.workers.Go(func() { l.work(ctx, worker-1) })
+	}
+	return worker <= l.proposers
+}
+
+// queued reports whether a command's service time shows a queue. Until one does, each command of the warm-up starts
+// another proposer, as in TCP slow start. A slow arm thus gets a short queue, and a fast one enough proposers.
+func (l *closedLoop) queued(took time.Duration) bool {
+	const queueMin = 60 * time.Millisecond
+	fastest := l.fastest.Load()
+	for int64(took) < fastest && !l.fastest.CompareAndSwap(fastest, int64(took)) {
+		fastest = l.fastest.Load()
+	}
+	return took > queueMin && int64(took)/(finding.QueueingMin+1) > fastest
 }
 
 // work proposes until the end of the window. It notes its times apart and hands them over once, so that the loop
@@ -109,6 +142,9 @@ func (l *closedLoop) work(ctx context.Context, worker int) {
 		}
 		err := l.commit(ctx, key, value)
 		end := time.Now()
+		if err == nil && !l.queued(end.Sub(start)) && end.Before(l.from) {
+			l.start(ctx)
+		}
 		if !start.Before(l.from) {
 			own = append(own, end.Sub(start)) // also when it ends late or never: the slowest are those that do
 		}

@@ -30,6 +30,7 @@ type armRuns struct {
 	closed   [][]result.ClosedPoint
 	open     [][]result.OpenPoint
 	missed   map[scenario.Rate][]result.Finding // the violations at each rate of the open loop
+	queueing []float64                          // of each run at its most proposers: the median service time over the minimum
 	settings map[string]string                  // of the system
 }
 
@@ -54,6 +55,10 @@ func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) {
 	}
 	if len(sum.Closed) == 0 {
 		arm.Report(finding.NothingMeasured, 0, nil)
+	}
+	if ratio := observe.MedianOf(sums.queueing).Median; ratio != nil && *ratio < finding.QueueingMin {
+		arm.Report(finding.ConcurrencyLimit, 0,
+			finding.Values{"clients": slices.Max(arm.Scenario.Closed.Proposers), "ratio": *ratio})
 	}
 	if scenario.IgnoresLink(arm.Scenario) {
 		arm.Report(finding.LinkIgnored, 0, finding.Values{"system": arm.Scenario.System})
@@ -102,10 +107,24 @@ func (k *Kind) runInproc(ctx context.Context, arm *experiment.Arm, number int, d
 	if err != nil {
 		return fmt.Errorf("start %s: %w", s.System, err)
 	}
-	defer func() { err = errors.Join(err, system.Close()) }()
+	defer func() {
+		if closeErr := system.Close(); errors.Is(err, experiment.ErrAgain) && closeErr != nil {
+			err = closeErr
+		} else {
+			err = errors.Join(err, closeErr)
+		}
+	}()
+	from, sums, findings := k.Clock.Now(), *k.arms[arm], len(arm.Findings)
 	if err := k.runClosed(ctx, arm, number, system); err != nil {
 		return err
 	}
+	host, points, own := k.Host.Between(from, k.Clock.Now()), k.arms[arm].closed[len(sums.closed)], len(arm.Findings)
+	if last := points[len(points)-1]; k.Replace(arm, number, host.Disturbances(), closedNote(last),
+		finding.Values{"achieved_per_s": last.PerS, "p50_us": last.P50Us}) {
+		*k.arms[arm], arm.Findings = sums, slices.Delete(arm.Findings, findings, own)
+		return experiment.ErrAgain
+	}
+	k.Measured = append(k.Measured, host...)
 	if err := k.runOpen(ctx, arm, number, system); err != nil {
 		return err
 	}
@@ -134,15 +153,17 @@ func (k *Kind) runClosed(ctx context.Context, arm *experiment.Arm, number int, s
 	sums := k.arms[arm]
 	defer func() { sums.closed = append(sums.closed, points) }()
 	for at, payload := range scenario.SizesOf(closed) {
-		for i, n := range closed.Proposers {
-			k.Progress.Phase(fmt.Sprintf("%d proposers, %s", n, payload),
-				at*len(closed.Proposers)+i+1, len(closed.Proposers)*len(scenario.SizesOf(closed)))
-			point, err := closedPoint(ctx, system, n, max(1, closed.Batch), int(payload),
-				time.Duration(closed.Warmup), time.Duration(closed.Duration))
+		for _, n := range closed.Proposers {
+			k.Progress.Phase(fmt.Sprintf("%d proposers, %s", n, payload), 0, 0)
+			point, queueing, err := closedPoint(ctx, system, n, max(1, closed.Batch), int(payload),
+				time.Duration(closed.Warmup), time.Duration(closed.Duration), closed.Saturate)
 			if err != nil {
 				return err
 			}
-			k.Progress.Note("%d proposers, %s: %s", n, payload, closedNote(point))
+			if at == 0 && n == slices.Max(closed.Proposers) && point.N > 0 {
+				sums.queueing = append(sums.queueing, queueing)
+			}
+			k.Progress.Note("%d proposers, %s: %s", cmp.Or(point.Active, n), payload, closedNote(point))
 			points = append(points, point)
 			// These findings concern one system, so the measurement continues.
 			at := fmt.Sprintf("closed loop of %d proposers, %s", n, payload)

@@ -91,7 +91,7 @@ func (k *Kind) runOpen(ctx context.Context, arm *experiment.Arm, number int, sys
 		stats.Self = generator.Self()
 		// A system that cannot keep up, or that starves the generator, does not affect the other arms: its point gets
 		// warnings. The result fails only if no arm sustains the rate; see ratesNobodyHeld.
-		reasons := observe.Violations(&stats)
+		reasons := k.Host.Check(stats)
 		result.AttributeOverload(reasons)
 		sums.missed[rate] = append(sums.missed[rate], reasons...)
 		located := observe.In(number, finding.Values{finding.At: openLoopAt(rate)}, reasons...)

@@ -13,6 +13,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/app/finding"
+	"github.com/raftmark/raftmark/internal/app/hostwatch"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/raft/replica"
 )
@@ -41,7 +42,7 @@ func (r *courseRun) Record(a *experiment.Arm) {
 		Marks: []result.Mark{}, Leaderless: []result.Gap{}, Steps: []result.Step{},
 	}
 	for _, s := range c.segments {
-		segment, findings := segmentOf(o, s, a.Clock)
+		segment, findings := segmentOf(o, s, a.Clock, r.Host)
 		course.Segments = append(course.Segments, segment)
 		r.Findings = append(r.Findings, observe.In(r.Number, finding.Values{finding.At: "segment " + s.name}, findings...)...)
 	}
@@ -67,7 +68,9 @@ func (r *courseRun) Record(a *experiment.Arm) {
 
 // segmentOf summarizes a segment. Control segments must meet the conditions of a steady phase. The others may miss the
 // rate, but the generator must not be the cause of their latency.
-func segmentOf(o observe.Observations, s segmentRecord, arm observe.Clock) (result.Segment, []result.Finding) {
+func segmentOf(
+	o observe.Observations, s segmentRecord, arm observe.Clock, host *hostwatch.Meter,
+) (result.Segment, []result.Finding) {
 	stats := loadgen.StatsOf(o.Entries, s.from, s.to)
 	gap := o.Outage(s.from, s.to)
 	segment := result.Segment{
@@ -80,9 +83,9 @@ func segmentOf(o observe.Observations, s segmentRecord, arm observe.Clock) (resu
 		return segment, nil // it is the steady phase, and judged there
 	}
 	if !s.control {
-		return segment, append(observe.Unusable(&stats), observe.Late(&stats)...)
+		return segment, observe.During(stats, host)
 	}
-	return segment, observe.Violations(&stats)
+	return segment, host.Check(stats)
 }
 
 func stepOf(o observe.Observations, s stepRecord, gaps []observe.Gap, arm observe.Clock) result.Step {

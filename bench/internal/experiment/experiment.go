@@ -15,6 +15,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/app/finding"
+	"github.com/raftmark/raftmark/internal/app/hostwatch"
 	"github.com/raftmark/raftmark/internal/app/product"
 	"github.com/raftmark/raftmark/internal/app/system"
 	"github.com/raftmark/raftmark/internal/clock"
@@ -51,12 +52,30 @@ type Experiment struct {
 
 	// Runs is of how many the progress tells: those of all arms, but for a kind that runs its arms together.
 	Runs int
-	// Again is how many runs may still be made once more, because the machine disturbed them.
+	// Again is how many more runs may be replaced because the host disturbed them.
 	Again int
+	// Host watches the host. It is nil unless the nodes are descendants of this process.
+	Host *hostwatch.Meter
+	// Measured holds the host's samples for the measurements that were kept.
+	Measured hostwatch.Window
 }
 
 // ErrAgain is returned by a run that left nothing behind and is to be made once more.
 var ErrAgain = errors.New("the run will be repeated")
+
+// Replace reports whether a run is replaced for the disturbances, which must be evidence about the host. If so, it uses
+// up one of Again, and adds a note to the arm with the run's measurements, which summary describes.
+func (e *Experiment) Replace(arm *Arm, run int, why []result.Finding, summary string, values finding.Values) bool {
+	if e.Again == 0 || len(why) == 0 {
+		return false
+	}
+	e.Again--
+	values["replaced_run"] = run
+	values[finding.Detail] = fmt.Sprintf("run %d: %s; it had measured %s", run, observe.Messages(why), summary)
+	arm.Report(finding.MeasuredAgain, 0, values)
+	e.Progress.Note("repeating the run: %s", observe.Messages(why))
+	return true
+}
 
 // DataDir returns the folder of the nodes' data, which is there while runs need it.
 func (e *Experiment) DataDir() string { return filepath.Join(e.Dir, dataDir) }

@@ -51,7 +51,7 @@ func (u Update) String() string {
 	}
 	if u.Note != "" {
 		field(u.Arm != "", "%s", u.Arm)
-		field(phase != "", "%s", phase)
+		field(u.Trials > 0, "%s", phase)
 		return line + "  " + u.Note
 	}
 	field(u.Leader != 0, "leader %d", u.Leader)
@@ -76,6 +76,12 @@ func ShortUs(us int64) string {
 	default:
 		return fmt.Sprintf("%.1fms", float64(us)/1000)
 	}
+}
+
+// Summary describes the operations of a window in a few words.
+func Summary(s loadgen.Stats) string {
+	us := func(q *float64) string { return ShortUs(int64(*cmp.Or(q, new(float64)))) }
+	return fmt.Sprintf("%.0f/s, p50 %s, p99 %s", s.AchievedPerS, us(s.ResponseUs.P50), us(s.ResponseUs.P99))
 }
 
 // Progress gathers the update and hands it out once a second. Its setters may be called from any goroutine.

@@ -1,7 +1,6 @@
 package observe
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -9,30 +8,29 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/app/finding"
+	"github.com/raftmark/raftmark/internal/app/hostwatch"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// Violations returns the conditions of a steady phase (rule R16) that the measurement did not meet.
-func Violations(stats *loadgen.Stats) (findings []result.Finding) {
-	for _, v := range stats.Violations() {
-		findings = append(findings, result.NewFinding(result.FindingCode(v.Code), 0, v.Values))
+// Tolerate turns the finding about a late generator into a warning if the p99 send lag is within the tolerance.
+// Response times count from the intended start, so they include that delay.
+func Tolerate(findings []result.Finding, tolerance time.Duration) []result.Finding {
+	for i, f := range findings {
+		if lag, _ := f.Values["lag_us"].(float64); f.Code == finding.GeneratorLate && lag <= float64(tolerance.Microseconds()) {
+			findings[i] = result.NewFinding(finding.LatencyInflated, f.Run, f.Values)
+		}
 	}
 	return findings
 }
 
-// Tolerate applies load.lag_tolerance: if the p99 send lag is within it, the findings about a delayed generator become
-// warnings. Response times count from the intended start, so they include that delay.
-func Tolerate(findings []result.Finding, stats *loadgen.Stats, tolerance time.Duration) []result.Finding {
-	lag := cmp.Or(stats.SendLagUs.P99, stats.SendLagUs.Max)
-	if tolerance == 0 || lag == nil || *lag > float64(tolerance.Microseconds()) {
-		return findings
-	}
-	for i, f := range findings {
-		if f.Code == finding.GeneratorLate || f.Code == finding.LateSends || f.Code == finding.GeneratorPaused {
-			findings[i].Severity = result.SeverityWarning
+// Inflated returns the lowest quantile that send lag inflated according to the findings, or "".
+func Inflated(findings []result.Finding) (lowest string) {
+	for _, f := range findings {
+		if q, _ := f.Values["quantile"].(string); q != "" && !finding.Inflates(lowest, q) {
+			lowest = q
 		}
 	}
-	return findings
+	return lowest
 }
 
 // In returns copies of the findings with a run and additional values, such as the trial.
@@ -65,32 +63,10 @@ func Messages(findings []result.Finding) string {
 	return strings.Join(texts, "; ")
 }
 
-// During a fault or a step, the p99 send lag may be lagMaxUs, or this fraction of the p99 response time.
-const (
-	lagOfP99Max = 0.1
-	lagMaxUs    = 1000
-)
-
-// Unusable checks a period with a fault or a step, in which operations may fail, but not all of them.
-func Unusable(stats *loadgen.Stats) (findings []result.Finding) {
-	if stats.OK == 0 {
-		findings = append(findings, result.NewFinding(finding.NoneAcknowledged, 0, finding.Values{"offered": stats.Offered}))
+// During checks a period with a fault or a step. Operations may fail there, but not all of them.
+func During(stats loadgen.Stats, host *hostwatch.Meter) []result.Finding {
+	if stats.OK > 0 { // leaves only the conditions for the generator
+		stats.Failed, stats.Unknown, stats.Shed, stats.AchievedPerS = 0, 0, 0, stats.OfferedPerS
 	}
-	if stats.Early > 0 || stats.Negative > 0 {
-		findings = append(findings,
-			result.NewFinding(finding.TimingError, 0, finding.Values{"early": stats.Early, "negative": stats.Negative}))
-	}
-	return findings
-}
-
-// Late checks the send lag of a period with a fault or a step. Such a period is reported for its tail latency, so the
-// generator's own tail must be a small part of it.
-func Late(stats *loadgen.Stats) []result.Finding {
-	lag, tail := stats.SendLagUs.P99, stats.ResponseUs.P99
-	if lag == nil || tail == nil || *lag <= lagMaxUs || *lag <= lagOfP99Max**tail {
-		return nil
-	}
-	return []result.Finding{result.NewFinding(finding.GeneratorLate, 0, finding.Values{
-		"lag_us": *lag, "limit_us": lagMaxUs, "percent": lagOfP99Max * 100, "quantile": "p99", "response_us": *tail,
-	})}
+	return host.Check(stats)
 }

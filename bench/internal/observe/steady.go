@@ -6,6 +6,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/app/finding"
+	"github.com/raftmark/raftmark/internal/app/hostwatch"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/loadgen"
 )
@@ -24,6 +25,7 @@ type Steady struct {
 	acked        float64
 	Runs         []result.SteadyRun
 	findings     []result.Finding
+	Host         *hostwatch.Meter
 	Moves        bool          // the rate changes: no drift is looked for
 	LagTolerance time.Duration // see Tolerate
 }
@@ -37,10 +39,11 @@ func NewSteady() *Steady { return &Steady{Histograms: loadgen.NewHistograms()} }
 func (s *Steady) Add(run int, entries []loadgen.Entry, from, to time.Duration, self *loadgen.Self) {
 	one := s.Window(entries, from, to)
 	one.Self = self
+	findings := Tolerate(s.Host.Check(one), s.LagTolerance)
 	s.Runs = append(s.Runs, result.SteadyRun{
 		Run: run, OfferedPerS: one.OfferedPerS, AchievedPerS: one.AchievedPerS, ResponseUs: result.Quantiles(one.ResponseUs),
+		Inflated: Inflated(findings),
 	})
-	findings := Tolerate(Violations(&one), &one, s.LagTolerance)
 	if one.NotOK() > 0 {
 		findings = In(run, censoring(entries, from, to), findings...)
 	}
@@ -69,6 +72,13 @@ func censoring(entries []loadgen.Entry, from, to time.Duration) finding.Values {
 		values[finding.WaitedP50], values[finding.WaitedP99] = stats.Median(waited), stats.Quantile(waited, 0.99)
 	}
 	return values
+}
+
+// AddDuring records a period with a fault, [from, to), and returns its findings.
+func (s *Steady) AddDuring(entries []loadgen.Entry, from, to time.Duration) []result.Finding {
+	findings := During(s.Window(entries, from, to), s.Host)
+	s.findings = append(s.findings, findings...)
+	return findings
 }
 
 // Window takes what was due in [from, to), and returns it summed up by itself.
@@ -106,8 +116,8 @@ func (s *Steady) Sums() *result.Steady {
 	return &result.Steady{
 		DurationS: stats.DurationS, OfferedPerS: stats.OfferedPerS, AchievedPerS: stats.AchievedPerS,
 		ResponseUs: result.Quantiles(stats.ResponseUs), ServiceUs: result.Quantiles(stats.ServiceUs),
-		SendLagUs: result.Quantiles(stats.SendLagUs),
-		OK:        stats.OK, Failed: stats.Failed, Unknown: stats.Unknown, Shed: stats.Shed,
+		SendLagUs: result.Quantiles(stats.SendLagUs), Inflated: Inflated(s.findings),
+		OK: stats.OK, Failed: stats.Failed, Unknown: stats.Unknown, Shed: stats.Shed,
 	}
 }
 

@@ -2,44 +2,43 @@ package run
 
 import (
 	"slices"
-	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/experiment"
-	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/app/finding"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// again reports whether a run is discarded and repeated because noise invalidated it. An unsafe run is never discarded.
-// Each repetition uses up one of Experiment.Again and leaves a note in the arm.
+// again reports whether a run is replaced because the host disturbed it. An unsafe run is never replaced.
 func (c *Clusters) again(arm *experiment.Arm, r *Run) bool {
-	if c.Again == 0 || slices.ContainsFunc(r.Findings, experiment.Unsafe) {
+	why := r.abandoned
+	if len(why) == 0 {
+		why = r.disturbances()
+	}
+	if len(why) == 0 || slices.ContainsFunc(r.Findings, experiment.Unsafe) {
 		return false
 	}
-	noise := r.abandoned
-	if len(noise) == 0 {
-		noise = r.noise(r.Entries)
+	s := loadgen.StatsOf(r.Entries, r.SteadyFrom, r.SteadyTo)
+	values := finding.Values{"achieved_per_s": s.AchievedPerS, "not_ok": s.NotOK()}
+	for name, us := range map[string]*float64{"p50_us": s.ResponseUs.P50, "p99_us": s.ResponseUs.P99} {
+		if us != nil {
+			values[name] = *us
+		}
 	}
-	if len(noise) == 0 {
-		return false
-	}
-	c.Again--
-	why := observe.Messages(noise)
-	arm.Report(finding.MeasuredAgain, 0, finding.Values{finding.Detail: why})
-	c.Progress.Note("measured again: %s", why)
-	return true
+	return c.Replace(arm, r.Number, why, experiment.Summary(s), values)
 }
 
-// noise returns the findings about a late generator in the steady phase, or a late network lab.
-func (r *Run) noise(entries []loadgen.Entry) []result.Finding {
-	findings := slices.Clone(r.Findings)
-	if r.SteadyTo > r.SteadyFrom {
-		steady := loadgen.StatsOf(entries, r.SteadyFrom, r.SteadyTo)
-		steady.Self = r.self()
-		violations := observe.Tolerate(observe.Violations(&steady), &steady, time.Duration(r.Scenario.Load.LagTolerance))
-		findings = append(findings, observe.In(r.Number, nil, violations...)...)
+// disturbances returns the evidence that the host disturbed the steady phase or the network lab. It never looks at the
+// operations: a choice by their latency would flatter the system.
+func (r *Run) disturbances() []result.Finding {
+	why := slices.DeleteFunc(slices.Clone(r.Findings), func(f result.Finding) bool { return !f.Noise() })
+	for _, f := range r.Host.Check(loadgen.Stats{Self: r.self()}) {
+		if f.Code == finding.ClockStep {
+			why = append(why, f)
+		}
 	}
-	result.AttributeOverload(findings) // discarding overloaded runs would flatter the system
-	return slices.DeleteFunc(findings, func(f result.Finding) bool { return !f.Noise() })
+	for i := range why {
+		why[i].Run = 0
+	}
+	return append(why, r.Host.Between(r.SteadyFrom, r.SteadyTo).Disturbances()...)
 }

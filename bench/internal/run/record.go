@@ -49,6 +49,7 @@ func (a *record) take(r *Run, p Procedure, ops *result.OpsWriter) error {
 	a.Follow(r.from, bins*observe.BinWidth)
 	a.runs++
 	if r.SteadyTo > r.SteadyFrom {
+		a.steady.Host = r.Host
 		a.steady.Add(r.Number, r.Entries, r.SteadyFrom, r.SteadyTo, r.self())
 	}
 	a.recordSteps(r)
@@ -215,7 +216,7 @@ func (c *Clusters) Measure(ctx context.Context) error {
 		if c.Service != nil {
 			r.serve(c.Service)
 		}
-		r.repeatable, r.product, r.profile = c.Again > 0, arm.Product, c.Profile
+		r.Host, r.Repeatable, r.product, r.profile = c.Host, c.Again > 0, arm.Product, c.Profile
 		p := c.procedure(r)
 		err := r.execute(ctx, func(ctx context.Context) (System, error) {
 			if c.Service != nil {
@@ -228,6 +229,10 @@ func (c *Clusters) Measure(ctx context.Context) error {
 		}, p)
 		if err == nil && c.again(arm, r) {
 			return experiment.ErrAgain
+		}
+		if r.SteadyTo > r.SteadyFrom {
+			c.Measured = append(c.Measured, c.Host.Between(r.SteadyFrom, r.To)...)
+			c.Progress.Note("steady state: %s", experiment.Summary(loadgen.StatsOf(r.Entries, r.SteadyFrom, r.SteadyTo)))
 		}
 		before := len(arm.Findings)
 		err = errors.Join(err, c.records[arm].take(r, p, c.Ops))

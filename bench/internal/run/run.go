@@ -16,6 +16,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/app/finding"
+	"github.com/raftmark/raftmark/internal/app/hostwatch"
 	"github.com/raftmark/raftmark/internal/app/live"
 	"github.com/raftmark/raftmark/internal/app/netlab/wire"
 	"github.com/raftmark/raftmark/internal/app/product"
@@ -69,8 +70,9 @@ type Run struct {
 	dropped              map[uint64]uint64 // events, by node
 	Findings             []result.Finding
 
-	repeatable bool             // the run may be discarded and repeated
-	abandoned  []result.Finding // the noise for which it ended after its steady phase
+	Host       *hostwatch.Meter
+	Repeatable bool             // a disturbed measurement may be replaced
+	abandoned  []result.Finding // the disturbances for which the run ended after its steady phase
 
 	Entries []loadgen.Entry
 	Events  []observe.Event
@@ -345,13 +347,10 @@ func (r *Run) measure(ctx context.Context, then func(context.Context) error) (er
 	if len(r.Scenario.Faults) > 0 || r.Scenario.Course != nil { // otherwise it continues while a backlog drains
 		r.telemetry.Stop()
 	}
-	entries := r.trace.Entries()
-	r.Baseline = observe.BaselineOf(entries, r.SteadyFrom, r.SteadyTo)
-	// If operations may still be in flight, the entries are incomplete, and an overload could look like noise.
-	if r.repeatable && len(r.Scenario.Faults) > 0 && r.Baseline.P99 < settleLeast {
-		if r.abandoned = r.noise(entries); len(r.abandoned) > 0 {
-			return nil // the run will be discarded, so its trials would only take time
-		}
+	r.Baseline = observe.BaselineOf(r.trace.Entries(), r.SteadyFrom, r.SteadyTo)
+	if why := r.disturbances(); r.Repeatable && len(why) > 0 {
+		r.abandoned = why
+		return nil // the run will be replaced, so its trials would only take time
 	}
 	return then(ctx)
 }

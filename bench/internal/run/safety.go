@@ -58,6 +58,9 @@ func (r *Run) AddLoad(part, name string, trace *loadgen.Trace, o loadgen.Options
 	r.loads = append(r.loads, &load{part: part, name: name, trace: trace, options: o})
 }
 
+// Unchecked counts acknowledged writes that are not part of any load's history.
+func (r *Run) Unchecked(writes int64) { r.safety.Acked += writes }
+
 // checkLoad reads the keys of one load back and judges it.
 func (r *Run) checkLoad(ctx context.Context, l *load) error {
 	history, err := r.readBack(ctx, l.trace, l.options)

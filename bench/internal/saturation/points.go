@@ -1,9 +1,11 @@
 package saturation
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"slices"
 	"time"
@@ -14,6 +16,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/app/finding"
+	"github.com/raftmark/raftmark/internal/app/hostwatch"
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/loadgen"
 )
@@ -35,7 +38,9 @@ type heldPoint struct {
 	stats     loadgen.Stats
 	outcome   string
 	why       []result.Finding // the reasons for an outcome other than held
-	tolerated []result.Finding // the warnings of a point that was held within load.lag_tolerance
+	inflated  []result.Finding // the warnings about send lag at a rate that was held
+	confirm   bool             // the attempt confirms the knee
+	disturbed []result.Finding // the evidence that the host disturbed the measured time
 }
 
 // saturate looks for the knee, and then holds the shares of it in an order drawn from the seed.
@@ -48,16 +53,25 @@ func (r *search) saturate(ctx context.Context) error {
 			break
 		}
 		p := &heldPoint{phase: result.SaturationSearch, share: -1, rate: rateOf(o, number), number: number, attempt: attempt}
-		if err := r.hold(ctx, p, time.Duration(o.Hold)); err != nil {
+		if settled, err := r.attempt(ctx, p, o.Hold); err != nil || !settled {
 			return err
 		}
-		p.judge(time.Duration(o.SLOP99), time.Duration(r.Scenario.Load.LagTolerance))
 		r.rates.learn(p.outcome)
 		r.keepTelemetry(p)
-		r.notePoint(p)
-		if settled, err := r.settleSaturated(ctx); err != nil || !settled {
+	}
+	if knee, ok := r.rates.knee(); ok && o.Confirm > 0 {
+		r.burst = new(rateOf(o, knee))
+		r.Progress.Note("%s was held for %s; confirming for %s", scenario.Rate(*r.burst), o.Hold, o.Confirm)
+	}
+	for !r.confirmed && r.burst != nil && r.rates.low >= 0 {
+		p := &heldPoint{
+			phase: result.SaturationSearch, share: -1, rate: rateOf(o, r.rates.low), number: r.rates.low, attempt: 1,
+			confirm: true,
+		}
+		if settled, err := r.attempt(ctx, p, o.Confirm); err != nil || !settled {
 			return err
 		}
+		r.confirmed = r.rates.confirm(p.outcome)
 	}
 	knee, ok := r.rates.knee()
 	if !ok {
@@ -70,12 +84,7 @@ func (r *search) saturate(ctx context.Context) error {
 			p := &heldPoint{
 				phase: result.SaturationShare, share: share, rate: share * rateOf(o, knee), number: -1, attempt: attempt,
 			}
-			if err := r.hold(ctx, p, time.Duration(o.ShareHold)); err != nil {
-				return err
-			}
-			p.judge(time.Duration(o.SLOP99), time.Duration(r.Scenario.Load.LagTolerance))
-			r.notePoint(p)
-			if settled, err := r.settleSaturated(ctx); err != nil || !settled {
+			if settled, err := r.attempt(ctx, p, o.ShareHold); err != nil || !settled {
 				return err
 			}
 			if p.outcome != result.OutcomeInvalid {
@@ -86,70 +95,121 @@ func (r *search) saturate(ctx context.Context) error {
 	return nil
 }
 
+// attempt measures and judges a point, and waits for the cluster to settle.
+func (r *search) attempt(ctx context.Context, p *heldPoint, length scenario.Duration) (settled bool, err error) {
+	if err := r.hold(ctx, p, time.Duration(length)); err != nil {
+		return false, err
+	}
+	p.judge(time.Duration(r.Scenario.Saturation.SLOP99), time.Duration(r.Scenario.Load.LagTolerance), r.Host)
+	line := fmt.Sprintf("%s %s in %.0fs: %s", scenario.Rate(p.rate), p.outcome, p.stats.DurationS,
+		experiment.Summary(p.stats))
+	if p.outcome == result.OutcomeInvalid {
+		line += " (" + observe.Messages(p.why) + ")"
+	}
+	if r.Act(p.outcome, 0, line); p.confirm || p.phase == result.SaturationShare {
+		r.Progress.Note("%s", line)
+	}
+	return r.settleSaturated(ctx)
+}
+
 // hold offers the point's rate, with a warm-up of its own, until every operation has ended.
 func (r *search) hold(ctx context.Context, p *heldPoint, length time.Duration) error {
 	o := r.LoadOptions()
 	number := uint64(len(r.points) + 1)
-	o.Rate, o.Warmup, o.Duration = p.rate, time.Duration(r.Scenario.Saturation.Warmup), length
+	o.Rate, o.Warmup = p.rate, time.Duration(r.Scenario.Saturation.Warmup)
 	o.Seed = rand.New(rand.NewPCG(r.Seed, number)).Uint64()
 	o.Workload.KeyPrefix = fmt.Sprintf("%06x.%d:", loadgen.RunID(r.Seed), number) // no point shares a key with another
-	trace := loadgen.NewTrace(o.Seed, 0)
-	window := &observe.WindowNote{}
-	generator, err := loadgen.New(o, r.Target, loadgen.Tee(trace, window))
+	w := &window{length: length, slo: time.Duration(r.Scenario.Saturation.SLOP99), slowMax: math.MaxInt}
+	if r.kind.Again > 0 {
+		w.host = r.Host
+	}
+	trace := loadgen.NewTrace(o.Seed, math.MaxInt) // the window bounds it
+	checked, recorder := trace, loadgen.Tee(trace, w)
+	if p.confirm {
+		checked, w.slowMax = loadgen.NewTrace(o.Seed, math.MaxInt), int(p.rate*length.Seconds()/100)
+		recorder = loadgen.Tee(trace, w, keySample{checked})
+	}
+	generator, err := loadgen.New(o, r.Target, recorder)
 	if err != nil {
 		return err
 	}
 	r.points = append(r.points, p)
-	r.AddLoad(fmt.Sprintf("point%d", number), scenario.Rate(p.rate).String(), trace, generator.Options())
+	r.AddLoad(fmt.Sprintf("point%d", number), scenario.Rate(p.rate).String(), checked, generator.Options())
 	r.Begin(p.phase)
 	r.Act(result.EventOffer, 0, fmt.Sprintf("%s, attempt %d", scenario.Rate(p.rate), p.attempt))
-	r.Progress.Phase(p.phase, 0, 0)
 	r.Progress.Load(generator.Counters)
-	if p.phase == result.SaturationSearch {
+	if p.phase == result.SaturationSearch && !p.confirm {
 		p.telemetry = r.StartTelemetry(ctx, o.Warmup, length)
 		defer p.telemetry.Stop()
 	}
-	err = generator.Run(ctx)
+	load, stop := context.WithCancel(ctx)
+	defer stop()
+	ended, replace := make(chan error, 1), false
+	go func() { ended <- generator.Run(load) }()
+	for over := false; !over && len(ended) == 0 && await.Pause(ctx, 20*time.Millisecond) == nil; {
+		over, replace = w.over(r.Clock.Now())
+	}
+	stop()
+	err = <-ended
 	r.Progress.Load(nil)
-	p.from, p.to = window.Window()
 	p.entries = trace.Entries()
-	p.stats = loadgen.StatsOf(p.entries, p.from, p.to)
+	r.measured(p, w, replace)
 	p.stats.Self = generator.Self()
 	r.To = r.Clock.Now()
 	r.Phases.End(r.To)
-	if dropped := trace.Dropped(); dropped > 0 {
-		r.Report(finding.TraceFull,
-			finding.Values{finding.At: scenario.Rate(p.rate), "dropped": dropped, "limit": trace.Len()})
-	}
-	if cause := context.Cause(ctx); err != nil && cause != nil {
-		err = cause
-	}
-	return err
+	return cmp.Or(context.Cause(ctx), err)
 }
 
-// judge sets the outcome. The rate was missed if the system exceeded a limit and send lag is a small part of the tail
-// latency. It was held if all conditions of a steady phase were met (rule R16). Otherwise the point is invalid.
-func (p *heldPoint) judge(slo, lagTolerance time.Duration) {
-	missed := p.over(slo)
-	late := slices.DeleteFunc(observe.Violations(&p.stats), ofSystem)
-	if len(missed) > 0 { // the rule for send lag is then that of a tail
-		late = append(observe.Late(&p.stats), slices.DeleteFunc(late, func(f result.Finding) bool {
-			return f.Code == finding.GeneratorLate || f.Code == finding.LateSends
-		})...)
-	} else if !slices.ContainsFunc(observe.Tolerate(slices.Clone(late), &p.stats, lagTolerance), invalid) {
-		p.tolerated, late = observe.As(result.SeverityWarning, late...), nil
+// measured summarizes a point. With replace, it leaves out the time in which the host was disturbed, and notes that.
+func (r *search) measured(p *heldPoint, w *window, replace bool) {
+	p.from, p.to = w.Window()
+	host, spans := r.Host.Between(p.from, p.to), w.excluded(p.from, p.to)
+	if !replace || hostwatch.Total(spans) >= p.to-p.from {
+		r.kind.Again, spans = r.kind.Again-min(1, len(spans)), nil
 	}
+	p.stats = statsWithout(p.entries, p.from, p.to, spans)
+	host = slices.DeleteFunc(slices.Clone(host), func(s hostwatch.Sample) bool { return within(spans, s.From+s.Length()/2) })
+	r.kind.Measured, p.disturbed = append(r.kind.Measured, host...), host.Disturbances()
+	if replaced := hostwatch.Total(spans).Seconds(); replaced > 0 {
+		r.Findings = append(r.Findings, result.NewFinding(finding.MeasuredAgain, 0, finding.Values{
+			"replaced_s": replaced, finding.Detail: fmt.Sprintf(
+				"run %d: %.1f s at %s, because the host was disturbed; with that time, the attempt measured %s", r.Number,
+				replaced, scenario.Rate(p.rate), experiment.Summary(loadgen.StatsOf(p.entries, p.from, p.to))),
+		}))
+	}
+	for i := range p.entries {
+		if e := &p.entries[i]; p.confirm && !sampled(e.Key) && e.Kind.Writes() && e.Outcome == loadgen.OK {
+			r.Unchecked(1)
+		}
+	}
+}
+
+// judge sets the outcome. Send lag only adds to the response time, so it cannot change the outcome held. A miss is
+// invalid if the generator or the host may have caused it. A fraction of the knee is measured for its latency, so there
+// the lag must not change the median.
+func (p *heldPoint) judge(slo, lagTolerance time.Duration, host *hostwatch.Meter) {
+	missed, own := p.over(slo), slices.DeleteFunc(host.Check(p.stats), ofSystem)
+	lowest, service := observe.Inflated(own), p.stats.ServiceUs.P99
+	tolerance := time.Duration(math.MaxInt64)
 	switch {
-	case len(late) > 0:
-		p.outcome, p.why = result.OutcomeInvalid, late
+	case len(missed) > 0 && (lowest == "p50" || service != nil && *service <= float64(slo.Microseconds())):
+		own = observe.As(result.SeverityInvalid, own...)
+		tolerance = 0
+	case p.phase == result.SaturationShare && lowest == "p50":
+		tolerance = lagTolerance
+	}
+	own = observe.Tolerate(own, tolerance)
+	switch why := slices.DeleteFunc(slices.Clone(own), func(f result.Finding) bool { return !f.Severity.Fails() }); {
+	case len(why) > 0:
+		p.outcome, p.why = result.OutcomeInvalid, why
+	case len(missed) > 0 && len(p.disturbed) > 0:
+		p.outcome, p.why = result.OutcomeInvalid, observe.As(result.SeverityInvalid, p.disturbed...)
 	case len(missed) > 0:
 		p.outcome, p.why = result.OutcomeMissed, missed
 	default:
-		p.outcome = result.OutcomeHeld
+		p.outcome, p.inflated = result.OutcomeHeld, own
 	}
 }
-
-func invalid(f result.Finding) bool { return f.Severity == result.SeverityInvalid }
 
 // ofSystem reports whether a violation concerns the system, not the generator.
 func ofSystem(f result.Finding) bool { return finding.Of(string(f.Code)).Symptom }
@@ -161,26 +221,11 @@ func (p *heldPoint) over(slo time.Duration) (over []result.Finding) {
 	} else if *q.P99 > limit {
 		over = append(over, result.NewFinding(finding.TailAboveLimit, 0, finding.Values{"p99_us": *q.P99, "limit_us": limit}))
 	}
-	unserved := slices.DeleteFunc(observe.Violations(&p.stats), func(f result.Finding) bool { return !ofSystem(f) })
-	return slices.Concat(over, unserved, observe.DriftOf(p.entries, p.from, p.to))
-}
-
-// notePoint tells whoever waits.
-func (r *search) notePoint(p *heldPoint) {
-	text := func(us *float64) string {
-		if us == nil {
-			return "-"
-		}
-		return experiment.ShortUs(int64(*us))
+	unserved := slices.DeleteFunc((*hostwatch.Meter)(nil).Check(p.stats), func(f result.Finding) bool { return !ofSystem(f) })
+	if over = append(over, unserved...); p.confirm || p.stats.DurationS < (p.to-p.from).Seconds() {
+		return over // a growing queue would have exceeded the objective by now, and replaced time is no drift
 	}
-	s := &p.stats
-	line := fmt.Sprintf("%s %s: achieved %.0f/s  p50 %s  p99 %s", scenario.Rate(p.rate), p.outcome, s.AchievedPerS,
-		text(s.ResponseUs.P50), text(s.ResponseUs.P99))
-	if len(p.why) > 0 {
-		line += "  (" + observe.Messages(p.why) + ")"
-	}
-	r.Progress.Note("%s", line)
-	r.Act(p.outcome, 0, line)
+	return append(over, observe.DriftOf(p.entries, p.from, p.to)...)
 }
 
 // settleSaturated waits until every node has applied what was committed, so that no point pays for the one before. A
@@ -237,9 +282,11 @@ func New(e *experiment.Experiment) *Kind {
 // search is that of one run.
 type search struct {
 	*run.Run
-	kind   *Kind
-	rates  *rateSearch // nil before the first rate
-	points []*heldPoint
+	kind      *Kind
+	rates     *rateSearch // nil before the first rate
+	points    []*heldPoint
+	burst     *float64 // the knee before its confirmation; nil without one
+	confirmed bool
 	// The highest rate that was sustained, the lowest that was not, and the next one above that; see keepTelemetry.
 	knee, limit, above *heldPoint
 }

@@ -1,6 +1,7 @@
 package saturation
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"math"
@@ -31,15 +32,20 @@ func (r *search) Record(a *experiment.Arm) {
 		if p.outcome == "" {
 			continue // it was broken off
 		}
-		sums.rows = append(sums.rows, rowOf(a, r.Number, p))
+		row := rowOf(a, r.Number, p)
+		if p.confirm {
+			row.ConfirmS = time.Duration(o.Confirm).Seconds()
+		}
+		sums.rows = append(sums.rows, row)
 	}
-	run := result.SaturationRun{Run: r.Number, Bound: r.rates.bound}
-	if knee, ok := r.rates.knee(); ok {
+	run := result.SaturationRun{Run: r.Number, Bound: r.rates.bound, BurstPerS: r.burst}
+	unconfirmed := o.Confirm > 0 && !r.confirmed && r.rates.low >= 0 // the run ended early
+	if knee, ok := r.rates.knee(); ok && !unconfirmed {
 		rate := rateOf(o, knee)
 		run.KneePerS = &rate
 	}
 	var why []result.Finding
-	if high := r.rates.high; high <= topOf(o) {
+	if high := r.rates.high; high <= topOf(o) && !unconfirmed {
 		rate := rateOf(o, high)
 		why = whyNotHeld(r.points, high, run.Bound)
 		run.NextPerS, run.Why = &rate, observe.Messages(why)
@@ -49,16 +55,18 @@ func (r *search) Record(a *experiment.Arm) {
 	}
 	sums.runs = append(sums.runs, run)
 	r.Findings = append(r.Findings, shareFaults(r.Number, r.points)...)
-	r.Findings = append(r.Findings, worstTolerated(r.Number, r.points)...)
+	r.Findings = append(r.Findings, inflation(r.Number, r.points)...)
+	if run.KneePerS != nil && o.Confirm == 0 {
+		r.Progress.Note("%s was held for %s", scenario.Rate(*run.KneePerS), o.Hold)
+	}
 }
 
-// worstTolerated returns the warnings of the held point with the largest send lag.
-func worstTolerated(run int, points []*heldPoint) (warnings []result.Finding) {
-	worst := -1.0
-	for _, p := range points {
-		if lag := observe.OrAbsent(p.stats.SendLagUs.P99); len(p.tolerated) > 0 && lag >= worst {
-			worst = lag
-			warnings = observe.In(run, finding.Values{finding.At: "at " + scenario.Rate(p.rate).String()}, p.tolerated...)
+// inflation returns the warnings about the attempts whose latency a report quotes.
+func inflation(run int, points []*heldPoint) (warnings []result.Finding) {
+	for i, p := range points {
+		if i == 0 || p.confirm || p.phase == result.SaturationShare {
+			at := finding.Values{finding.At: "at " + scenario.Rate(p.rate).String()}
+			warnings = append(warnings, observe.In(run, at, p.inflated...)...)
 		}
 	}
 	return warnings
@@ -155,12 +163,13 @@ func (s *armSums) summary(o *scenario.Saturation) (*result.Saturation, []result.
 	}
 	sum := &result.Saturation{
 		SLOP99Us: float64(o.SLOP99) / 1e3, Step: rateOf(o, topOf(o)) / rateOf(o, max(0, topOf(o)-1)), Runs: s.runs,
-		Points: s.points(), Shares: s.shares(o),
+		ConfirmS: time.Duration(o.Confirm).Seconds(), Points: s.points(), Shares: s.shares(o),
 	}
 	var knees []float64
 	for _, run := range s.runs {
 		if run.KneePerS != nil {
 			knees = append(knees, *run.KneePerS)
+			sum.Step = max(sum.Step, *cmp.Or(run.NextPerS, run.KneePerS) / *run.KneePerS)
 			sum.LowerBound = sum.LowerBound || run.Bound != result.BoundSystem
 		}
 	}
@@ -174,7 +183,7 @@ func (s *armSums) summary(o *scenario.Saturation) (*result.Saturation, []result.
 func (s *armSums) points() []result.SaturationPoint {
 	byRate := map[float64][]*result.SaturationRow{}
 	for i := range s.rows {
-		if row := &s.rows[i]; row.Phase == result.SaturationSearch {
+		if row := &s.rows[i]; row.Phase == result.SaturationSearch && row.ConfirmS == 0 {
 			byRate[row.RatePerS] = append(byRate[row.RatePerS], row)
 		}
 	}

@@ -20,6 +20,7 @@ type rateSearch struct {
 	low, high   int // held, not held; -1 and top+1 while there is none
 	at          int // under way
 	attempts    []string
+	lowered     int // confirmations that failed
 	// bound is what the rate number high was not held for: BoundSystem or BoundGenerator; BoundRange while all were held.
 	bound string
 }
@@ -73,12 +74,32 @@ func (s *rateSearch) learn(outcome string) {
 	s.attempts = nil
 }
 
+// confirm takes the outcome of a long attempt at the knee, and reports whether that confirms it. Otherwise it lowers the
+// knee: by one step at first, and then by twice as many each time, which bounds the number of attempts.
+func (s *rateSearch) confirm(outcome string) bool {
+	const singleSteps = 3
+	if outcome == result.OutcomeHeld {
+		return true
+	}
+	s.high, s.bound = s.low, result.BoundSystem
+	if outcome == result.OutcomeInvalid {
+		s.bound = result.BoundGenerator
+	}
+	s.lowered++
+	s.low = max(s.low-1<<max(0, s.lowered-singleSteps), min(0, s.low-1))
+	return false
+}
+
 // knee returns the number of the highest rate that was held; not ok when none was.
 func (s *rateSearch) knee() (rate int, ok bool) { return s.low, s.low >= 0 }
 
 // rateOf returns the rate number i of the grid on which all runs and arms search: they meet at the same rates.
 func rateOf(o *scenario.Saturation, i int) float64 {
 	rate := float64(o.From) * math.Pow(o.Growth, float64(i)/float64(strideOf(o)))
+	if step := math.Pow(o.Growth, 1/float64(strideOf(o))); i > 0 && rate >= 1000 && step > 1.02 {
+		unit := math.Pow(10, math.Floor(math.Log10(rate))-2) // three digits, which a report can quote exactly
+		return math.Round(rate/unit) * unit
+	}
 	if rate < 100 {
 		return math.Round(rate*10) / 10
 	}

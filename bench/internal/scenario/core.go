@@ -9,6 +9,7 @@ import (
 // Closed configures a closed loop: each proposer submits its next command when the previous one has been applied.
 type Closed struct {
 	Proposers []int    `yaml:"proposers"`
+	Saturate  bool     `yaml:"saturate,omitempty"`
 	Batch     int      `yaml:"batch,omitempty"`
 	Payload   Size     `yaml:"payload"`
 	Payloads  []Size   `yaml:"payloads,omitempty"`

@@ -19,6 +19,7 @@ type Saturation struct {
 	Refine    int       `yaml:"refine"`
 	Warmup    Duration  `yaml:"warmup"`
 	Hold      Duration  `yaml:"hold"`
+	Confirm   Duration  `yaml:"confirm,omitempty"`
 	Shares    []float64 `yaml:"shares" unit:"share"`
 	ShareHold Duration  `yaml:"share_hold"`
 }
@@ -45,6 +46,8 @@ const (
 	saturationRefineMax = 6
 	saturationClimbMax  = 40 // rates of the climb
 	saturationSharesMax = 10
+	// saturationConfirmMax bounds the memory of an attempt, which keeps all its operations.
+	saturationConfirmMax = Duration(5 * time.Minute)
 	// saturationTimeoutMax bounds the timeout of clients: a point that is over the limit drains for so long.
 	saturationTimeoutMax = Duration(30 * time.Second)
 )
@@ -95,6 +98,8 @@ func (s Scenario) validateSaturation(f *faults) {
 	length := time.Duration(o.Warmup + max(o.Hold, o.ShareHold)).Seconds()
 	f.need(float64(o.To)*length <= operationsPerRunMax, at+"to", o.To,
 		"at most %.0f/s, so that a point has %d operations or fewer", operationsPerRunMax/max(1, length), operationsPerRunMax)
+	f.need(o.Confirm == 0 || o.Confirm > o.Hold && o.Confirm <= saturationConfirmMax, at+"confirm", o.Confirm,
+		"0s, or above hold (%s) and at most %s", o.Hold, saturationConfirmMax)
 	for i, share := range o.Shares {
 		f.need(share > 0 && share < 1 && !slices.Contains(o.Shares[:i], share), fmt.Sprintf("%sshares[%d]", at, i), share,
 			"above 0, below 1, and listed once")
@@ -119,7 +124,7 @@ func (o *Saturation) planned() time.Duration {
 	climb := math.Log(float64(o.To/o.From)) / math.Log(o.Growth) * 2 / 3
 	points := climb + 1.5*float64(o.Refine) + 2
 	each := time.Duration(o.Warmup+o.Hold) + SaturationPause + time.Second/2
-	total := time.Duration(points * float64(each))
+	total := time.Duration(points*float64(each)) + time.Duration(o.Confirm)*3/2
 	for range o.Shares {
 		total += time.Duration(o.Warmup+o.ShareHold) + SaturationPause
 	}

@@ -1,7 +1,9 @@
 package trials
 
 import (
+	"cmp"
 	"context"
+	"math"
 	"slices"
 	"sort"
 	"time"
@@ -116,6 +118,16 @@ func assess(o observe.Observations, t trialRecord, arm observe.Clock) (row resul
 	return row, oddity(t, out, e, row.Terms, first, recovered)
 }
 
+// onset returns when a killed leader stopped serving (rule R11). A process stops when SIGKILL arrives, but its exit is
+// confirmed only once the kernel has freed its memory, which can take tens of milliseconds.
+func (t *trialRecord) onset(o observe.Observations) time.Duration {
+	out := o.Outage(t.command, t.end)
+	if !t.traits().Kills || t.traits().Election != fault.ElectionSure || t.inTurn || out.To <= t.inject {
+		return t.inject
+	}
+	return min(t.inject, max(t.command, out.From))
+}
+
 // noFailoverMs returns how long the trial waited in vain for a failover, or 0. Clients decide: if their writes were
 // acknowledged in the second half of the wait, the service was available, whichever server it named as its leader.
 // Reads do not count, since replicas may serve them, unless the load has no writes.
@@ -187,19 +199,13 @@ const aroundFault = time.Second
 // Kind is the kind of experiment that breaks a cluster on purpose, again and again, and looks at what clients saw.
 type Kind struct {
 	*run.Clusters
-	arms map[*experiment.Arm]*faultSums
-}
-
-// faultSums is what is known of an arm's trials beside their rows.
-type faultSums struct {
-	under map[string]*observe.Steady // while the fault lasted, by its kind
-	late  []result.Finding           // trials in which the generator was late: see lateness
+	under map[*experiment.Arm]map[string]*observe.Steady // the operations during each kind of lasting fault
 }
 
 // New returns the kind for the arms of an experiment.
 func New(e *experiment.Experiment) *Kind {
-	k := &Kind{arms: experiment.Each(e, func(*experiment.Arm) *faultSums {
-		return &faultSums{under: map[string]*observe.Steady{}}
+	k := &Kind{under: experiment.Each(e, func(*experiment.Arm) map[string]*observe.Steady {
+		return map[string]*observe.Steady{}
 	})}
 	k.Clusters = run.NewClusters(e, func(r *run.Run) run.Procedure { return &trials{Run: r, kind: k} })
 	return k
@@ -231,6 +237,14 @@ func (r *trials) Record(a *experiment.Arm) {
 				t.number++
 			}
 		}
+		if onset := t.onset(o); onset < t.inject {
+			for i := range r.Actions {
+				if r.Actions[i].At == t.inject {
+					r.Actions[i].At = onset
+				}
+			}
+			t.inject = onset
+		}
 		row, odd := assess(o, t, a.Clock)
 		odd = r.tolerate(odd...)
 		a.Trials = append(a.Trials, row)
@@ -260,42 +274,54 @@ func (t *trialRecord) locate(run int, findings []result.Finding) []result.Findin
 	return observe.In(run, finding.Values{finding.Fault: t.kind, finding.Trial: t.number}, findings...)
 }
 
-// recordUnder takes what was due while a disk was broken. It is published for its tail: the generator's own must be a
-// small part of that.
+// recordUnder records the operations that were due during a lasting fault.
 func (r *trials) recordUnder(a *experiment.Arm, t *trialRecord) {
 	if !t.traits().Lasts() || t.heal == observe.Never {
 		return
 	}
-	sums := r.kind.arms[a]
-	under := sums.under[t.kind]
+	under := r.kind.under[a][t.kind]
 	if under == nil {
 		under = observe.NewSteady()
-		sums.under[t.kind] = under
+		under.Host, r.kind.under[a][t.kind] = r.Host, under
 	}
-	one := under.Window(r.Entries, t.inject, t.heal)
-	a.Findings = append(a.Findings, t.locate(r.Number, observe.Unusable(&one))...)
-	sums.late = append(sums.late, t.locate(r.Number, observe.Late(&one))...)
-}
-
-// lateTrialsMax is the part of an arm's trials in which the generator may have been late: that of late sends in rule
-// R16.
-const lateTrialsMax = 0.05
-
-// lateness turns the findings about late trials into warnings if there are few of them. No such trial is excluded:
-// response times start at the intended time, so send lag can only make the system look slower, while selecting trials
-// could make it look faster.
-func lateness(late []result.Finding, trials int) []result.Finding {
-	if float64(len(late)) > lateTrialsMax*float64(trials) {
-		return late
-	}
-	return observe.As(result.SeverityWarning, late...)
+	a.Findings = append(a.Findings, t.locate(r.Number, under.AddDuring(r.Entries, t.inject, t.heal))...)
 }
 
 // Summarise adds the faults to what there is of each cluster.
 func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) {
 	k.Clusters.Summarise(arm, sum)
 	sum.Faults = k.faults(arm)
-	arm.Findings = append(arm.Findings, lateness(k.arms[arm].late, len(arm.Trials))...)
+	for i, f := range arm.Findings { // under heavy load, a flush or a compaction is enough for a drift
+		if f.Code == finding.LatencyDrift && arm.Scenario.Trial.RecoveryOptional && len(arm.Trials) > 0 {
+			arm.Findings[i].Severity = result.SeverityWarning
+		}
+	}
+	weighLag(arm.Findings, sum.Faults)
+	observe.Tolerate(arm.Findings, time.Duration(arm.Scenario.Load.LagTolerance))
+}
+
+// weighLag decides what send lag means for an experiment that measures outages. It invalidates the result if it can
+// change a median outage materially. Otherwise it only makes some latencies upper bounds, provided that it has not
+// caused another failure in its run.
+func weighLag(findings []result.Finding, faults []result.FaultSummary) {
+	outageUs := math.Inf(1)
+	for _, f := range faults {
+		if ms := cmp.Or(f.OutageMs.P50, f.OutageMs.Min); ms != nil && f.Kind != fault.NoOp && !result.Survived(f.Kind) {
+			outageUs = min(outageUs, 1000**ms)
+		}
+	}
+	for i, f := range findings {
+		lag, late := f.Values["lag_us"].(float64)
+		failed := func(o result.Finding) bool { return o.Run == f.Run && o.Severity.Fails() && o.Code != f.Code }
+		switch {
+		case !late || math.IsInf(outageUs, 1):
+		case f.Values[finding.Fault] == nil && finding.Material(lag, outageUs):
+			f.Values[finding.Detail] = "that is also a material part of the median outage"
+			findings[i] = result.NewFinding(finding.GeneratorLate, f.Run, f.Values)
+		case !slices.ContainsFunc(findings, failed):
+			findings[i] = result.NewFinding(finding.LatencyInflated, f.Run, f.Values)
+		}
+	}
 }
 
 // faults sums the trials up by kind, in the order of the scenario.
@@ -330,7 +356,7 @@ func (k *Kind) faults(a *experiment.Arm) []result.FaultSummary {
 		for _, t := range a.Trials {
 			f.Censor(t)
 		}
-		if under := k.arms[a].under[plan.Kind]; under != nil {
+		if under := k.under[a][plan.Kind]; under != nil {
 			f.Under, f.UnderStagesUs = under.Sums(), observe.StageQuantiles(a.Stages, a.Followers, plan.Kind)
 		}
 		summaries = append(summaries, f)

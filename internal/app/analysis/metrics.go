@@ -90,7 +90,9 @@ func (ms *metrics) addSteady(r *result.Result, arm *result.Arm) {
 	}
 	runs := arm.SteadyRuns
 	if len(runs) == 0 { // a single run
-		runs = []result.SteadyRun{{AchievedPerS: arm.Steady.AchievedPerS, ResponseUs: arm.Steady.ResponseUs}}
+		runs = []result.SteadyRun{{
+			AchievedPerS: arm.Steady.AchievedPerS, ResponseUs: arm.Steady.ResponseUs, Inflated: arm.Steady.Inflated,
+		}}
 	}
 	// While every arm keeps up, an open loop's throughput is the offered rate and not a property of the system.
 	limited, overloaded, abandoned, byRun := false, false, false, map[int]finding.Values{}
@@ -113,6 +115,12 @@ func (ms *metrics) addSteady(r *result.Result, arm *result.Arm) {
 				return min(orZero(response), waited)
 			}
 			return orZero(response)
+		}
+		if finding.Inflates(run.Inflated, "p99") && !overloaded { // an upper bound cannot be compared
+			run.ResponseUs.P99 = nil
+		}
+		if run.Inflated == "p50" && !overloaded {
+			run.ResponseUs.P50 = nil
 		}
 		ms.add(ResponseP50, "", known(run.ResponseUs.P50, finding.WaitedP50)).LowerBound = overloaded
 		ms.add(ResponseP99, "", known(run.ResponseUs.P99, finding.WaitedP99)).LowerBound = overloaded

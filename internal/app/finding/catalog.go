@@ -3,15 +3,15 @@ package finding
 // Advice that several codes share.
 const (
 	// AdviceOverload applies to any finding that an overload explains.
-	AdviceOverload = "The offered load exceeds the capacity of this configuration. To measure its latency, lower --rate " +
-		"or change the configuration. To find its maximum rate, run the saturation scenario."
+	AdviceOverload = "The offered load exceeds the capacity of this configuration. To measure its latency, lower the " +
+		"rate or change the configuration. To find its maximum rate, run the saturation scenario."
 	adviceNoise = "The load generator or the host was short of CPU time. Repeat the run on a quieter machine, or with a " +
-		"lower --rate."
+		"lower rate."
 	adviceUnsafe = "Keep the result directory and the nodes' data. raftmark check DIR repeats the check."
 	adviceErrors = "Operations failed without a fault being injected. Check the server logs. If the generator was late " +
 		"too, fix that first."
 	adviceLogs       = "Check the server logs, and events.jsonl in the result directory."
-	adviceQuota      = "Raise the container's CPU limit, or lower --rate."
+	adviceQuota      = "Raise the container's CPU limit, or lower the rate."
 	adviceProgram    = "Install the same build on the host, or pass it with --host-program."
 	adviceDurability = "Do not compare these numbers with those of a system that syncs its writes."
 	adviceRecover    = "If the system needs more time, raise trial.recover. Otherwise check the server logs."
@@ -76,10 +76,10 @@ var catalog = []Kind{
 			"logs."},
 	{Code: LinearizabilityUndecided, Severity: invalid, Symptom: true,
 		Message: "linearizability of {undecided:0} of {operations:0} operations was not decided",
-		Advice:  "The checker reached its time limit. Use more keys (load.keys), a lower --rate or a shorter run."},
+		Advice:  "The checker reached its time limit. Use more keys (load.keys), a lower rate or a shorter run."},
 	{Code: ReplicasBehind, Severity: invalid, Symptom: true,
 		Message: "the logs could not be compared in full: the nodes did not reach the same index within {limit_ms:d}",
-		Advice:  "A follower was still catching up or was stuck. Check its log, or lower --rate.",
+		Advice:  "A follower was still catching up or was stuck. Check its log, or lower the rate.",
 		old:     []string{"logs undecided: the nodes did not reach the same index within {limit_ms:d}"}},
 	{Code: LogsUndecided, Severity: invalid, Advice: adviceLogs,
 		Message: "the logs could not be compared",
@@ -118,7 +118,7 @@ var catalog = []Kind{
 	{Code: LatencyDrift, Severity: invalid, Symptom: true,
 		Message: "latency was not steady: the median response time went from {first_ms:d} in the first half to " +
 			"{second_ms:d} in the second",
-		Advice: "If latency fell, lengthen --warmup. If it rose, a queue was growing: lower --rate.",
+		Advice: "If latency fell, lengthen the warm-up. If it rose, a queue was growing: lower the rate.",
 		old: []string{
 			"the steady phase was not steady: the median response went from {first_ms:d} in its first half to " +
 				"{second_ms:d} in its second",
@@ -145,8 +145,12 @@ var catalog = []Kind{
 		Advice:  "The system stalls occasionally. Look for compactions, snapshots or garbage collection."},
 	{Code: ClosedLoopStalled, Severity: invalid,
 		Message: "the closed loop stalled",
-		Advice:  "Check that the system elects a leader. If it is only slow, lengthen --duration.",
+		Advice:  "Check that the system elects a leader. If it is only slow, lengthen closed.duration.",
 		old:     []string{"nothing was committed within the measured time", "commands were not answered within"}},
+	{Code: ConcurrencyLimit, Severity: warning,
+		Message: "the closed loop may be limited by its {clients:0} clients and not by the system: the median service " +
+			"time is only {ratio:1} times the minimum",
+		Advice: "To measure the capacity, use more clients, or set closed.saturate."},
 	{Code: ProposalsFailed, Severity: warning,
 		Message: "{failed:0} proposals failed and were retried; first error",
 		Advice:  "Their latency includes the retries. The usual cause is a leader change under load.",
@@ -160,6 +164,17 @@ var catalog = []Kind{
 				"response {quantile} {response_us:0} µs",
 			"the generator was late",
 		}},
+	{Code: LatencyInflated, Severity: warning, Advice: adviceNoise,
+		Message: "send lag added up to {added_us:0} µs to the {quantile} of {response_us:0} µs, so that quantile and " +
+			"the higher ones are upper bounds"},
+	{Code: HostPaused, Severity: warning,
+		Message: "the host paused all processes for {percent:1}% of the time, in {pauses:0} pauses with a median of " +
+			"{median_ms:1} ms and a maximum of {max_ms:1} ms",
+		Advice: "Latencies include the pauses. A regular cycle suggests a CPU quota of the hypervisor: use dedicated CPUs."},
+	{Code: HostBusy, Severity: warning, Noise: true,
+		Message: "other processes used at least {percent:0}% of the CPUs for {busy_s:1} s of {observed_s:1} s",
+		Advice:  "Stop the other processes, or use another host."},
+	// This version stores neither of the next two.
 	{Code: LateSends, Severity: invalid, Noise: true, Advice: adviceNoise,
 		Message: "the generator was late: {late:0} of {sends:0} sends were more than {limit_ms:d} late, above " +
 			"{percent:0}%",
@@ -183,7 +198,7 @@ var catalog = []Kind{
 		Advice:  "The clock or the load generator is faulty. If it happens again, report a bug."},
 	{Code: TraceFull, Severity: invalid,
 		Message: "{dropped:0} operations exceeded the limit of {limit:0} that a run can record",
-		Advice:  "Lower --rate or --duration, and use more --runs instead.",
+		Advice:  "Lower the rate or the duration, and use more runs instead.",
 		old:     []string{"{dropped:0} operations were beyond the {limit:0} that"}},
 	{Code: CPUQuotaExhausted, Severity: invalid, Advice: adviceQuota,
 		Message: "the CPU quota of {cpus:g} CPUs was exhausted in {percent:1}% of its periods, above " +
@@ -245,7 +260,7 @@ var catalog = []Kind{
 		}},
 	{Code: WireLoss, Severity: invalid,
 		Message: "the network lab dropped {packets:0} packets in addition to the configured loss",
-		Advice:  "The packet relay could not keep up. Lower --rate or --payload.",
+		Advice:  "The packet relay could not keep up. Lower the rate or the payload size.",
 		old:     []string{"the wire of the network lab lost {packets:0} packets that it should have carried"}},
 	// Durability.
 	{Code: DurabilityNone, Severity: warning, Advice: adviceDurability,
@@ -319,7 +334,7 @@ var catalog = []Kind{
 	// Operational scenarios.
 	{Code: CatchUpIncomplete, Severity: invalid,
 		Message: "the follower did not catch up",
-		Advice:  "Raise course.step_max, or lower --rate."},
+		Advice:  "Raise course.step_max, or lower the rate."},
 	{Code: BacklogShort, Severity: invalid, Advice: adviceLogs,
 		Message: "the backlog had {entries:0} entries, not {expected:0}",
 		old: []string{

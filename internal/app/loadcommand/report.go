@@ -13,6 +13,9 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/raftmark/raftmark/bench/check"
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/app/finding"
+	"github.com/raftmark/raftmark/internal/app/hostwatch"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/loadgen"
 )
@@ -28,6 +31,7 @@ type Report struct {
 	Stats       loadgen.Stats     `json:"stats"`
 	Steps       []loadgen.Stats   `json:"steps,omitempty"` // of --steps, each by itself
 	Invalid     []string          `json:"invalid"`
+	Warnings    []string          `json:"warnings,omitempty"`
 	Verified    *check.LostReport `json:"verified,omitempty"`
 	Failures    []string          `json:"failures,omitempty"` // of what came after the figures, or ended them early
 }
@@ -46,9 +50,14 @@ func newReport(r *loadRun, interrupted bool, cpu time.Duration) Report {
 	}
 	report.Stats.Closed = r.opts.Closed
 	report.Stats.Self = r.generator.Self()
-	report.Invalid = report.Stats.Invalid()
+	report.add("", r.host.Check(report.Stats))
+	report.add("", r.host.Between(report.Stats.From, report.Stats.To).Paused())
+	if p50, ns := report.Stats.ServiceUs.P50, float64(r.fastest.ns.Load()); p50 != nil && 1000**p50 < finding.QueueingMin*ns {
+		report.add("", []result.Finding{result.NewFinding(finding.ConcurrencyLimit, 0,
+			finding.Values{"clients": report.Options.Clients, "ratio": 1000 * *p50 / ns})})
+	}
 	if r.steps != nil {
-		report.judgeSteps(r.steps.Stats())
+		report.judgeSteps(r.steps.Stats(), r.host)
 	}
 	if offered := r.generator.Counters().Offered; offered > 0 {
 		report.CPUUsPerOp = float64(cpu.Nanoseconds()) / 1000 / float64(offered)
@@ -56,17 +65,26 @@ func newReport(r *loadRun, interrupted bool, cpu time.Duration) Report {
 	return report
 }
 
+// add lists each finding as a reason for an invalid result, or as a warning.
+func (r *Report) add(prefix string, findings []result.Finding) {
+	for _, f := range findings {
+		if f.Severity.Fails() {
+			r.Invalid = append(r.Invalid, prefix+f.String())
+		} else {
+			r.Warnings = append(r.Warnings, prefix+f.String())
+		}
+	}
+}
+
 // judgeSteps adds the figures of each step. One step that does not hold makes the measurement invalid: in the figures
 // of all of them, it may not show.
-func (r *Report) judgeSteps(steps []loadgen.Stats) {
+func (r *Report) judgeSteps(steps []loadgen.Stats, host *hostwatch.Meter) {
 	r.Steps = steps
 	for i, s := range steps {
 		if s.Offered == 0 {
 			continue // at a low rate, or interrupted, before its first operation was due
 		}
-		for _, reason := range s.Invalid() {
-			r.Invalid = append(r.Invalid, fmt.Sprintf("step %d: %s", i+1, reason))
-		}
+		r.add(fmt.Sprintf("step %d: ", i+1), host.Check(s))
 	}
 }
 
@@ -269,6 +287,9 @@ func (r Report) verdict(b *strings.Builder) {
 	}
 	for _, failure := range r.Failures {
 		fmt.Fprintf(b, "ERROR: %s\n", failure)
+	}
+	for _, warning := range r.Warnings {
+		fmt.Fprintf(b, "warning: %s\n", warning)
 	}
 	for _, reason := range r.Invalid {
 		fmt.Fprintf(b, "INVALID: %s\n", reason)

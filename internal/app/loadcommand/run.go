@@ -8,7 +8,9 @@ import (
 	"io"
 	"os"
 	"strings"
+	"sync/atomic"
 
+	"github.com/raftmark/raftmark/internal/app/hostwatch"
 	"github.com/raftmark/raftmark/internal/clock"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/interrupt"
@@ -25,6 +27,8 @@ type loadRun struct {
 	histograms *loadgen.Histograms
 	steps      *loadgen.StepStats // nil without steps
 	history    *history           // nil when neither --history nor --verify
+	host       *hostwatch.Meter   // nil unless the servers share this host
+	fastest    fastest
 	report     Report
 }
 
@@ -53,6 +57,10 @@ func (f *loadFlags) run(ctx context.Context, stdout, stderr io.Writer) (err erro
 	}
 	if r.generator, err = loadgen.New(f.opts, r.target, r.recorder()); err != nil {
 		return exit.Usage(exit.OneLine(err))
+	}
+	if sameHost(f.addrs) {
+		r.host = hostwatch.StartOwn()
+		defer r.host.Stop()
 	}
 	stop := startLoadProgress(f, r.generator, r.target, stderr)
 	cpu := processCPU()
@@ -104,6 +112,9 @@ func (r *loadRun) offer(ctx context.Context) error {
 // recorder keeps what the flags ask for.
 func (r *loadRun) recorder() loadgen.Recorder {
 	recorders := []loadgen.Recorder{r.histograms}
+	if r.opts.Closed {
+		recorders = append(recorders, &r.fastest)
+	}
 	if r.history != nil {
 		recorders = append(recorders, r.history.start())
 	}
@@ -112,6 +123,18 @@ func (r *loadRun) recorder() loadgen.Recorder {
 		recorders = append(recorders, r.steps)
 	}
 	return loadgen.Tee(recorders...)
+}
+
+// fastest records the minimum service time, including the warm-up, whose first operations meet no queue.
+type fastest struct{ ns atomic.Int64 }
+
+// Record implements loadgen.Recorder.
+func (f *fastest) Record(op *loadgen.Op) {
+	for took := int64(op.Done - op.Sent); op.Outcome == loadgen.OK; {
+		if old := f.ns.Load(); old != 0 && old <= took || f.ns.CompareAndSwap(old, took) {
+			return
+		}
+	}
 }
 
 func (r *loadRun) connect(ctx context.Context) error {

@@ -1,0 +1,12 @@
+// Package hostwatch records what the host does to a measurement: pauses of the whole host, and the CPU use of other
+// processes. The record does not depend on the system under test or on its latency.
+//
+//	raftmark host-watch ──one sample per 200 ms──► Meter ──Between──► Window ──► findings, repeated runs
+//
+// As in jHiccup, a thread sleeps for 1 ms at a time and records how late it wakes. It subtracts the time that it waited
+// in the kernel's run queue, so busy CPUs do not count. What remains is time in which the kernel did not run at all, as
+// when a hypervisor enforces a CPU quota. The thread has its own process, because in the load generator it would hold
+// one of the Go runtime's Ps, and would be stopped by the garbage collector.
+//
+// It needs Linux. Inside a container, it sees only the processes of that container.
+package hostwatch

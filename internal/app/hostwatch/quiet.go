@@ -1,0 +1,51 @@
+package hostwatch
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/raftmark/raftmark/internal/await"
+	"github.com/raftmark/raftmark/internal/clock"
+	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/program"
+)
+
+// StartOwn is Start with this program.
+func StartOwn() *Meter {
+	own, _ := program.Own() // Start refuses an empty path
+	return Start(own)
+}
+
+// AwaitQuiet returns once other processes have left the CPUs alone for a second. If they do not within 15 s, it returns
+// an error with the exit code for an invalid measurement.
+func AwaitQuiet(ctx context.Context) error {
+	m := StartOwn()
+	if m == nil {
+		return nil
+	}
+	defer m.Stop()
+	return m.awaitQuiet(ctx, clock.New().Now, 15*time.Second)
+}
+
+func (m *Meter) awaitQuiet(ctx context.Context, now func() time.Duration, limit time.Duration) error {
+	from := now()
+	quiet, err := await.Until(ctx, limit, func() bool {
+		return now()-from > time.Second && len(m.Between(now()-time.Second, now()).Busy()) == 0
+	})
+	if err != nil {
+		return exit.Error{Code: exit.Interrupted, Err: fmt.Errorf("interrupted: %w", err)}
+	}
+	w, used, top := m.Between(from, now()), 0.0, Sample{}
+	if quiet || len(w) == 0 {
+		return nil
+	}
+	for _, s := range w {
+		if used += s.Others / float64(len(w)); s.Others > top.Others {
+			top = s
+		}
+	}
+	return exit.Error{Code: exit.Invalid, Err: fmt.Errorf("INVALID: the host is too busy to measure on: other processes, "+
+		"such as %q, used %.0f%% of the CPUs for %v, and the limit is %.0f%%; stop them, or use another host",
+		top.Top, 100*used, limit, 100*BusyMin)}
+}

@@ -1,0 +1,139 @@
+package hostwatch
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"io"
+	"os"
+	"runtime"
+	"runtime/debug"
+	"strconv"
+	"time"
+
+	"github.com/prometheus/procfs"
+	"golang.org/x/sys/unix"
+
+	"github.com/raftmark/raftmark/internal/clock"
+	"github.com/raftmark/raftmark/internal/sleep"
+)
+
+// Main writes samples to out as JSON lines until a write fails, as it does once the parent process has exited.
+func Main(out io.Writer) error {
+	proc, err := procfs.NewDefaultFS()
+	if err != nil {
+		return err
+	}
+	runtime.GOMAXPROCS(1)
+	debug.SetGCPercent(-1) // a collection during a sleep would look like a pause
+	clk, lines, thread := clock.New(), json.NewEncoder(out), &sleeper{}
+	usage := usage{proc: proc, root: os.Getppid(), kernel: map[int]bool{}}
+	usage.sample()
+	s, length := Sample{Span: Span{To: clk.Now()}}, sampleMin
+	for n := 1; ; n++ {
+		for s = (Sample{Span: Span{s.To, s.To}}); s.Length() < length; s.To = clk.Now() {
+			if pause := thread.sleep(clk); pause.Length() >= pauseMin {
+				s.Pauses = append(s.Pauses, pause)
+			}
+		}
+		s.Others, s.Top = usage.sample()
+		if err := lines.Encode(s); err != nil {
+			return fmt.Errorf("write a sample: %w", err)
+		}
+		length = min(max(sampleMin, scansPerSample*(clk.Now()-s.To)), sampleMax)
+		if n%collectEvery == 0 {
+			runtime.GC()
+		}
+	}
+}
+
+const (
+	pauseMin = 2 * time.Millisecond
+	// A sample is longer on a host with many processes, so that reading them takes 2% of one CPU.
+	sampleMin, sampleMax, scansPerSample = 200 * time.Millisecond, time.Second, 50
+	collectEvery                         = 25 // samples
+)
+
+// sleeper sleeps on the current thread. The goroutine is not locked to one, because the runtime would then hand its P
+// to another thread at each preemption, and that thread's wait for a CPU would look like a pause.
+type sleeper struct {
+	thread, file int
+	text         [64]byte
+}
+
+// sleep sleeps for the interval, and returns the time by which the kernel overslept. It is empty if that is unknown.
+func (s *sleeper) sleep(clk clock.Clock) Span {
+	if thread := unix.Gettid(); thread != s.thread {
+		if s.thread != 0 {
+			_ = unix.Close(s.file)
+		}
+		s.thread = thread
+		s.file, _ = unix.Open(fmt.Sprintf("/proc/self/task/%d/schedstat", thread), unix.O_RDONLY, 0) // -1 on failure
+		sleep.ShortSlice()
+	}
+	before := s.queued()
+	due := clk.Now() + interval
+	sleep.For(interval)
+	woke, after := clk.Now(), s.queued()
+	if after <= 0 || unix.Gettid() != s.thread {
+		return Span{}
+	}
+	return Span{due, woke - (after - before)}
+}
+
+// queued returns the total time for which the thread has waited for a CPU, or 0 if the kernel does not count it.
+func (s *sleeper) queued() time.Duration {
+	n, _ := unix.Pread(s.file, s.text[:], 0)
+	_, rest, _ := bytes.Cut(s.text[:max(n, 0)], []byte(" "))
+	field, _, _ := bytes.Cut(rest, []byte(" "))
+	ns, _ := strconv.ParseInt(string(field), 10, 64)
+	return time.Duration(ns)
+}
+
+// usage tracks the CPU time of the processes that do not descend from root. Times are in seconds.
+type usage struct {
+	proc   procfs.FS
+	root   int
+	kernel map[int]bool // kernel threads, which mostly work for the system under test
+
+	total, busy, own, others float64
+	byProcess                map[int]float64
+}
+
+// sample returns the fraction of the CPUs that other processes have used since the last call, and the top user's name.
+func (u *usage) sample() (share float64, top string) {
+	const kernelThread, ticksPerS = 0x00200000, 100 // PF_KTHREAD, USER_HZ
+	processes, _ := u.proc.AllProcs()               // none, if the system hides them
+	all, before, most := map[int]procfs.ProcStat{}, *u, 0.0
+	u.own, u.others, u.byProcess, u.kernel = 0, 0, map[int]float64{}, map[int]bool{}
+	for _, p := range processes {
+		if before.kernel[p.PID] {
+			u.kernel[p.PID] = true
+		} else if stat, err := p.Stat(); err == nil { // otherwise it has exited
+			all[p.PID], u.kernel[p.PID] = stat, stat.Flags&kernelThread != 0
+		}
+	}
+	for pid, stat := range all {
+		used, ancestor := stat.CPUTime()+float64(stat.CUTime+stat.CSTime)/ticksPerS, pid
+		for steps := 0; ancestor != u.root && ancestor != 0 && steps < len(all); steps++ {
+			ancestor = all[ancestor].PPID
+		}
+		if ancestor == u.root {
+			u.own += used
+		} else if !u.kernel[pid] {
+			u.others, u.byProcess[pid] = u.others+used, stat.CPUTime()
+			if recent := stat.CPUTime() - before.byProcess[pid]; recent > most {
+				most, top = recent, stat.Comm
+			}
+		}
+	}
+	host, _ := u.proc.Stat()
+	c := host.CPUTotal
+	u.busy = c.User + c.Nice + c.System
+	if u.total = u.busy + c.Idle + c.Iowait + c.IRQ + c.SoftIRQ + c.Steal; u.total <= before.total {
+		return 0, ""
+	}
+	// The sum over processes jumps if one is reaped during the scan, and the host's total includes the kernel's work.
+	others := min(u.others-before.others, u.busy-before.busy-(u.own-before.own))
+	return min(1, max(0, others)/(u.total-before.total)), top
+}

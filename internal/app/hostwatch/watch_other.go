@@ -1,0 +1,11 @@
+//go:build !linux
+
+package hostwatch
+
+import (
+	"errors"
+	"io"
+)
+
+// Main is not supported on this system.
+func Main(io.Writer) error { return errors.ErrUnsupported }
