@@ -15,7 +15,7 @@ type Answer struct {
 	Findings []Excerpt
 }
 
-// Excerpt is the first screen of another page. It shows the title, the lead, the numbers, the blocks in First, the
+// Excerpt is the first screen of another page. It shows the title, the lead, the blocks in First, the numbers, the
 // cautions and the validity of its document. If the document has a stamp, it shows only the stamp and the reasons.
 type Excerpt struct {
 	Document
@@ -47,10 +47,10 @@ func (w *writer) excerpt(e Excerpt) {
 		if e.Lead != "" {
 			Paragraph(e.Lead).html(w)
 		}
-		w.numbers(e.Numbers)
 		for _, b := range e.First {
 			b.html(w)
 		}
+		w.numbers(e.Numbers)
 		w.conditions(e.Document)
 		w.trust(e.Document)
 	}

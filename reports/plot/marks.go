@@ -134,9 +134,9 @@ func vertical(at float64, style draw.LineStyle, label string, text draw.TextStyl
 		if label == "" {
 			return
 		}
-		place := vg.Point{X: pos + 4, Y: c.Max.Y - 1}
+		place, text := vg.Point{X: pos + 4, Y: c.Max.Y - 1}, text
 		if place.X+text.Width(label) > c.Max.X {
-			place.X = pos - 4 - text.Width(label)
+			place.X, text.XAlign = pos-4, draw.XRight
 		}
 		c.FillText(text, place, label)
 	}

@@ -8,6 +8,8 @@ import (
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
+
+	"github.com/raftmark/raftmark/reports/table"
 )
 
 // OverlayArm holds the trials of one arm, aligned so that each fault is at time 0.
@@ -36,6 +38,7 @@ type OverlayOptions struct {
 	OfferedPS  float64
 	// RateBand and ResponseBand name what is between low and high: "minimum to maximum", "p10 to p90".
 	RateBand, ResponseBand string
+	Compact                bool // omit the phases, and shorten the labels
 }
 
 // FaultOverlay draws goodput and response time around the fault.
@@ -74,7 +77,23 @@ func describeOverlay(o OverlayOptions, arms []OverlayArm) string {
 	return text
 }
 
+func composeCompactOverlay(s *sheet, o OverlayOptions, arms []OverlayArm) {
+	var key []keyEntry
+	for i, arm := range arms {
+		key = append(key, keyEntry{label: arm.Label, tint: armTint(i, arm.Label), dash: seriesDash(i)})
+	}
+	s.key(key...)
+	s.label("throughput, ops/s (clipped at the top)")
+	s.panel(overlayGoodput(o, arms), 140)
+	s.label("median response time (log)")
+	s.panel(overlayResponse(o, arms), 160)
+}
+
 func composeOverlay(s *sheet, o OverlayOptions, arms []OverlayArm) {
+	if o.Compact {
+		composeCompactOverlay(s, o, arms)
+		return
+	}
 	var key []keyEntry
 	for i, arm := range arms {
 		key = append(key, keyEntry{label: fmt.Sprintf("%s, median (n = "+
@@ -82,7 +101,7 @@ func composeOverlay(s *sheet, o OverlayOptions, arms []OverlayArm) {
 	}
 	s.key(append(key, keyEntry{label: "band: " + o.RateBand + " of trials", tint: muted, box: true, alpha: .2})...)
 	s.gap(2)
-	label := fmt.Sprintf("throughput, ops/s (offered: %s)", grouped(math.Round(o.OfferedPS), 1))
+	label := fmt.Sprintf("throughput, ops/s (offered: %s)", table.Significant(o.OfferedPS))
 	peak := 0.0
 	for _, arm := range arms {
 		for _, b := range arm.Bins {
@@ -135,6 +154,10 @@ func overlayX(p *plot.Plot, o OverlayOptions, arms []OverlayArm) {
 		p.X.Min, p.X.Max = min(p.X.Min, arm.Bins[0].StartMs), max(p.X.Max, last)
 	}
 	p.X.Tick.Marker = linear(10, plain)
+	if o.Compact {
+		p.X.Min, p.X.Max = max(p.X.Min, -200), .8*p.X.Max
+		p.X.Tick.Marker = linear(5, plain)
+	}
 }
 
 func overlayGoodput(o OverlayOptions, arms []OverlayArm) *plot.Plot {
@@ -154,7 +177,7 @@ func overlayGoodput(o OverlayOptions, arms []OverlayArm) *plot.Plot {
 		lines = append(lines, line(stepped(starts, mid, o.BinMs), armTint(i, arm.Label).line(1.75, seriesDash(i)...)))
 	}
 	p.Add(lines...)
-	p.Add(vertical(0, ink.line(1.25), "fault takes effect", textStyle(ink, textSize-1, false)))
+	p.Add(vertical(0, ink.line(1.25), "fault", textStyle(ink, textSize-1, false)))
 	p.Y.Min, p.Y.Max = 0, rateTop(high, o.OfferedPS)
 	p.Y.Tick.Marker = linear(4, grouped)
 	return p
@@ -201,7 +224,7 @@ func overlayResponse(o OverlayOptions, arms []OverlayArm) *plot.Plot {
 	p := newPlot()
 	addGrid(p, true, true)
 	overlayX(p, o, arms)
-	p.X.Label.Text = "time after the fault took effect, ms"
+	p.X.Label.Text = "time after the fault, ms"
 	low, high := math.Inf(1), 0.0
 	for _, arm := range arms {
 		for _, b := range arm.Bins {

@@ -1,9 +1,11 @@
 package plot
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
@@ -11,10 +13,11 @@ import (
 )
 
 // SaturationPoint is one attempt at an offered rate, with its latency in microseconds. P99 is NaN if the sample was too
-// small.
+// small, and +Inf if the operation at that quantile got no reply.
 type SaturationPoint struct {
 	OfferedPS, P50, P99 float64
 	Held                bool // within the limit
+	Long                bool // the attempt confirms the knee
 }
 
 // SaturationMedian is a rate over all runs that offered it.
@@ -33,7 +36,9 @@ type SaturationArm struct {
 type SaturationOptions struct {
 	Name, Title     string
 	SLOUs, FloorUs  float64
-	IntervalOfKnees string // what the band of a knee is
+	IntervalOfKnees string // what the band of a knee is; empty if there is no band
+	Short, Long     string // the durations of the two kinds of attempts, if there are long ones
+	Compact         bool   // draw only p99
 }
 
 // Saturation draws latency against offered load, p99 above p50, on one scale, with each arm's knee.
@@ -46,11 +51,12 @@ func Saturation(o SaturationOptions, arms []SaturationArm) Figure {
 	low, high, most := math.Inf(1), 1.5*o.SLOUs, 0.0 // room above the limit
 	for _, a := range arms {
 		for _, p := range a.Points {
-			f.rows = append(f.rows, []string{a.Label, "attempt", number(p.OfferedPS), number(p.P50), numberOrNone(p.P99),
+			kind := map[bool]string{false: "attempt", true: "confirmation"}[p.Long]
+			f.rows = append(f.rows, []string{a.Label, kind, number(p.OfferedPS), number(p.P50), numberOrNone(p.P99),
 				fmt.Sprint(p.Held)})
-			low, high, most = min(low, p.P50), max(high, p.P50), max(most, p.OfferedPS)
+			low, high, most = min(low, p.P50), max(high, finite(p.P50)), max(most, p.OfferedPS)
 			if !math.IsNaN(p.P99) {
-				high = max(high, p.P99)
+				high = max(high, finite(p.P99))
 			}
 		}
 		for _, p := range a.Medians {
@@ -60,6 +66,9 @@ func Saturation(o SaturationOptions, arms []SaturationArm) Figure {
 			f.rows = append(f.rows, []string{a.Label, "knee", number(a.Knee), "", "", ""})
 			f.Alt += fmt.Sprintf("%s: the knee is at %s ops/s. ", a.Label, countShort(roundTo3(a.Knee)))
 		}
+	}
+	if o.Compact {
+		o.FloorUs, low, f.Alt = 0, max(low, min(1000, o.SLOUs/10)), strings.Replace(f.Alt, "above and p50 below", "only", 1)
 	}
 	if o.FloorUs > 0 {
 		low = min(low, o.FloorUs)
@@ -72,6 +81,14 @@ func Saturation(o SaturationOptions, arms []SaturationArm) Figure {
 	return f
 }
 
+// finite returns x, or 0 if it is infinite.
+func finite(x float64) float64 {
+	if math.IsInf(x, 0) {
+		return 0
+	}
+	return x
+}
+
 // saturationTop is the multiple of the limit at which the chart is clipped. Latency under overload grows without bound.
 const saturationTop = 100
 
@@ -81,8 +98,15 @@ func composeSaturation(s *sheet, o SaturationOptions, arms []SaturationArm, low,
 		key = append(key, keyEntry{label: a.Label, tint: armTint(i, a.Label), dash: seriesDash(i)})
 	}
 	key = append(key, keyEntry{label: "sustained", tint: muted, glyph: draw.CircleGlyph{}},
-		keyEntry{label: "missed", tint: muted, glyph: draw.RingGlyph{}},
-		keyEntry{label: "knee: " + o.IntervalOfKnees, tint: muted, box: true, alpha: kneeBand})
+		keyEntry{label: "missed", tint: muted, glyph: draw.RingGlyph{}})
+	if o.Long != "" {
+		key[len(key)-2].label = "held " + o.Short
+		key = append(key, keyEntry{label: "sustained " + o.Long, tint: muted, glyph: draw.BoxGlyph{}},
+			keyEntry{label: "missed within " + o.Long, tint: muted, glyph: draw.SquareGlyph{}})
+	}
+	if o.IntervalOfKnees != "" {
+		key = append(key, keyEntry{label: "knee: " + o.IntervalOfKnees, tint: muted, box: true, alpha: kneeBand})
+	}
 	s.key(key...)
 	for _, panel := range []struct {
 		label  string
@@ -90,7 +114,7 @@ func composeSaturation(s *sheet, o SaturationOptions, arms []SaturationArm, low,
 		median func(SaturationMedian) float64
 		slo    bool
 	}{
-		{"p99 response time (log; clipped at the top)", func(p SaturationPoint) float64 { return p.P99 },
+		{"p99 response time (log)", func(p SaturationPoint) float64 { return p.P99 },
 			func(p SaturationMedian) float64 { return p.P99 }, true},
 		{"p50 response time (same scale)", func(p SaturationPoint) float64 { return p.P50 },
 			func(p SaturationMedian) float64 { return p.P50 }, false},
@@ -106,15 +130,20 @@ func composeSaturation(s *sheet, o SaturationOptions, arms []SaturationArm, low,
 		addLevel(p, o.FloorUs, "estimated minimum", muted, p.X.Max)
 		if panel.slo {
 			addLevel(p, o.SLOUs, "limit", danger, p.X.Max)
-		} else {
+		}
+		if !panel.slo || o.Compact {
 			p.X.Label.Text = "offered load, ops/s"
 		}
 		for i, a := range arms {
 			addCurve(p, i, a, func(pt SaturationPoint) float64 { return min(panel.of(pt), high) },
-				func(m SaturationMedian) float64 { return min(panel.median(m), high) })
+				func(m SaturationMedian) float64 { return min(cmp.Or(finite(panel.median(m)), math.NaN()), high) })
 		}
 		s.gap(3)
 		s.label(panel.label)
+		if o.Compact {
+			s.panel(p, 280)
+			return
+		}
 		s.panel(p, 190)
 	}
 }
@@ -133,7 +162,7 @@ func addKnee(p *plot.Plot, i int, a SaturationArm) {
 	p.Add(vertical(a.Knee, look.line(1.5, seriesDash(i)...), "", draw.TextStyle{}))
 }
 
-// addLevel draws a level across the plot, named at its right end.
+// addLevel draws a level across the plot, named at its left end.
 func addLevel(p *plot.Plot, us float64, name string, look tint, right float64) {
 	if us <= 0 {
 		return
@@ -143,7 +172,7 @@ func addLevel(p *plot.Plot, us float64, name string, look tint, right float64) {
 	text := name + " " + microseconds(roundTo3(us))
 	p.Add(mark(func(c *draw.Canvas, x, y func(float64) vg.Length) {
 		style.YAlign = draw.YBottom
-		c.FillText(style, vg.Point{X: c.Max.X - style.Width(text) - 3, Y: y(us) + 2}, text)
+		c.FillText(style, vg.Point{X: c.Min.X + 3, Y: y(us) + 2}, text)
 	}))
 }
 
@@ -151,25 +180,23 @@ func addCurve(
 	p *plot.Plot, i int, a SaturationArm, of func(SaturationPoint) float64, median func(SaturationMedian) float64,
 ) {
 	look := armTint(i, a.Label)
-	var joined, held, missed []point
+	var joined []point
 	for _, m := range a.Medians {
 		if v := median(m); !math.IsNaN(v) {
 			joined = append(joined, point{m.OfferedPS, v})
 		}
 	}
 	slices.SortFunc(joined, func(a, b point) int { return int(math.Copysign(1, a.X-b.X)) })
+	p.Add(line(joined, look.line(1.75, seriesDash(i)...)))
 	for _, pt := range a.Points {
-		switch v := of(pt); {
-		case math.IsNaN(v):
-		case pt.Held:
-			held = append(held, point{pt.OfferedPS, v})
-		default:
-			missed = append(missed, point{pt.OfferedPS, v})
+		style := map[[2]bool]draw.GlyphStyle{
+			{false, true}: {Radius: 2.6, Shape: draw.CircleGlyph{}}, {false, false}: {Radius: 3.2, Shape: draw.RingGlyph{}},
+			{true, true}: {Radius: 5.5, Shape: draw.BoxGlyph{}}, {true, false}: {Radius: 5.5, Shape: draw.SquareGlyph{}},
+		}[[2]bool{pt.Long, pt.Held}]
+		if style.Color = look.light; !math.IsNaN(of(pt)) {
+			p.Add(glyphs([]point{{pt.OfferedPS, of(pt)}}, style))
 		}
 	}
-	p.Add(line(joined, look.line(1.75, seriesDash(i)...)))
-	p.Add(glyphs(held, draw.GlyphStyle{Color: look.light, Radius: 2.6, Shape: draw.CircleGlyph{}}))
-	p.Add(glyphs(missed, draw.GlyphStyle{Color: look.light, Radius: 3.2, Shape: draw.RingGlyph{}}))
 }
 
 // LoadDot is a rate that was offered once, and a percentile of its response times.

@@ -199,12 +199,16 @@ func (e *Effects) bestClause(key analysis.Key, metric string) string {
 	if i < 0 || len(e.arms) <= 2 {
 		return ""
 	}
+	scope := ""
+	if all, _ := study.Injected(e.arms); len(e.arms) < len(slices.DeleteFunc(slices.Clone(e.s.Arms), (*study.Arm).Baseline)) {
+		scope = "with " + show.Named(all, "injected impairment") + ", " // other arms may be better
+	}
 	names := append([]string{e.best[i].Arm}, e.best[i].Indistinguishable...)
 	switch labels := e.labels(names); len(names) {
 	case 1:
-		return fmt.Sprintf("the best arm for %s is “%s”", metric, labels[0])
+		return scope + fmt.Sprintf("the best arm for %s is “%s”", metric, labels[0])
 	case 2:
-		return fmt.Sprintf("the best arm for %s is “%s”, but the runs do not separate it from “%s”", metric,
+		return scope + fmt.Sprintf("the best arm for %s is “%s”, but the runs do not separate it from “%s”", metric,
 			labels[0], labels[1])
 	}
 	axes, values := analysis.Axes(names[0])
@@ -218,7 +222,7 @@ func (e *Effects) bestClause(key analysis.Key, metric string) string {
 	if len(shared) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("the %d best arms, all %s, are indistinguishable", len(names), show.Listed(shared))
+	return scope + fmt.Sprintf("the %d best arms, all %s, are indistinguishable", len(names), show.Listed(shared))
 }
 
 func (e *Effects) labels(names []string) (labels []string) {

@@ -98,7 +98,7 @@ func (s *Trials) Section() page.Section {
 		details := append([]page.Block{s.cdfFigure(kind), s.phaseFigure(kind), s.scatterFigure(kind)},
 			s.spaceTimeFigures(kind)...)
 		blocks := append(frame.Tables(s.outageTable(kind), s.recoveryTable(kind), s.underTable(kind),
-			s.phaseTable(kind)), s.Overlay(kind))
+			s.phaseTable(kind)), s.Overlay(kind, false))
 		if len(s.Kinds) > 1 {
 			blocks, details = blocks[:len(blocks)-1], append([]page.Block{blocks[len(blocks)-1]}, details...)
 		}

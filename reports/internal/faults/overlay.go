@@ -12,7 +12,7 @@ import (
 )
 
 // Overlay draws throughput and response time around a kind of fault. It returns nil without operations.
-func (s *Trials) Overlay(kind string) page.Block {
+func (s *Trials) Overlay(kind string, compact bool) page.Block {
 	few, offered := false, 0.0
 	var laid []*study.Arm
 	for _, a := range s.Arms {
@@ -23,7 +23,7 @@ func (s *Trials) Overlay(kind string) page.Block {
 		laid = append(laid, a)
 		few = few || len(e.windows) < stat.MinSample(.9)
 		if a.Steady != nil {
-			offered = max(offered, a.Steady.OfferedPerS)
+			offered = max(offered, a.Rate())
 		}
 	}
 	if len(laid) == 0 {
@@ -41,7 +41,7 @@ func (s *Trials) Overlay(kind string) page.Block {
 	return page.Figure{
 		Figure: plot.FaultOverlay(plot.OverlayOptions{
 			Name: "overlay-" + show.Slug(kind), Kind: kind, Alt: "Throughput and response time around the fault.",
-			BinMs: binMs, OfferedPS: offered, RateBand: bandName, ResponseBand: "p10 to p90",
+			BinMs: binMs, OfferedPS: offered, RateBand: bandName, ResponseBand: "p10 to p90", Compact: compact,
 		}, arms),
 		Caption: "All trials, with the fault at 0. Top: throughput, as the median over trials; an overshoot is the backlog " +
 			"draining. Bottom: response time of the operations due in each bin. Operations without a response count as " +

@@ -20,6 +20,8 @@ type Recovery struct {
 	// window of that length.
 	Dip100ms, Dip1s float64
 	Backlog         float64 // the peak number of operations in flight
+	PeakUs          float64 // the longest response time of an acknowledged operation
+	Unknown         int64   // operations with an unknown outcome, in all trials together
 	Shed            bool    // the in-flight limit capped the backlog in some trial
 	// Us is the time from the fault until latency was back to normal. It is +Inf unless most trials recovered.
 	Us          float64
@@ -31,13 +33,15 @@ type Recovery struct {
 // RecoveryOf computes the recovery from the timeline and the trials.
 func RecoveryOf(s *study.Study, a *study.Arm, kind string) Recovery {
 	r := Recovery{WaitedUs: math.Inf(1)}
-	var short, long, backlogs, times []float64
+	var short, long, backlogs, times, peaks []float64
 	for _, t := range a.Trials[kind] {
 		bins := between(a.Bins, t.CommandUs, t.EndUs)
 		if t.CommandUs < 0 || len(bins) == 0 {
 			continue
 		}
 		peak := slices.MaxFunc(bins, func(x, y result.TimelineBin) int { return cmp.Compare(x.InFlight, y.InFlight) })
+		slowest := slices.MaxFunc(bins, func(x, y result.TimelineBin) int { return cmp.Compare(x.MaxUs, y.MaxUs) })
+		peaks, r.Unknown = append(peaks, float64(max(0, slowest.MaxUs))), r.Unknown+t.Unknown
 		us := float64(t.RecoverUs - t.CommandUs)
 		if t.RecoverUs < 0 || timedOut(s, t) {
 			us, r.Unrecovered, r.WaitedUs = math.Inf(1), r.Unrecovered+1, min(r.WaitedUs, float64(t.EndUs-t.CommandUs))
@@ -51,6 +55,7 @@ func RecoveryOf(s *study.Study, a *study.Arm, kind string) Recovery {
 	}
 	if r.Trials > 0 {
 		r.Dip100ms, r.Dip1s, r.Backlog = *study.Median(short), *study.Median(long), *study.Median(backlogs)
+		r.PeakUs = *study.Median(peaks)
 		if r.Us = math.Inf(1); 2*r.Unrecovered < r.Trials {
 			r.Us = *study.Median(times)
 		}
@@ -120,15 +125,15 @@ func (s *Trials) recoveryTable(kind string) *table.Table {
 	t := s.Table("Recovery from "+kind+": medians over trials. The throughput dip is the share of the offered rate that "+
 		"is missing in the worst window. The backlog counts operations in flight. The recovery time runs from the fault "+
 		"until the backlog has drained and p99 is within twice, or within 10 ms of, its steady-state value.", 0,
-		"dip, worst 100 ms", "dip, worst second", "peak backlog", "recovery time", "trials not recovered")
+		"dip, worst 100 ms", "dip, worst second", "peak backlog", "peak latency", "recovery time", "trials not recovered")
 	for _, a := range s.Arms {
 		if r := RecoveryOf(s.Study, a, kind); r.Trials > 0 {
 			took := table.Cell{Text: "not recovered", Tone: table.Bad}
 			if !math.IsInf(r.Us, 1) {
 				took = table.Time(r.Us)
 			}
-			a.Row(t, table.Ofn("%.0f%%", 100*r.Dip100ms), table.Ofn("%.0f%%", 100*r.Dip1s), table.Of(r.BacklogText()), took,
-				show.Bad(int64(r.Unrecovered)))
+			a.Row(t, table.Ofn("%.0f%%", 100*r.Dip100ms), table.Ofn("%.0f%%", 100*r.Dip1s), table.Of(r.BacklogText()),
+				table.Time(r.PeakUs), took, show.Bad(int64(r.Unrecovered)))
 		}
 	}
 	return t

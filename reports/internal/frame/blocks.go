@@ -94,6 +94,11 @@ func Figure(d page.Document, name string) (found page.Figure, ok bool) {
 
 // eachFigure lets change amend the figures of a page, with those in details.
 func eachFigure(d *page.Document, change func(*page.Figure)) {
+	for _, a := range d.Answers {
+		for _, e := range a.Findings {
+			eachFigureIn(e.First, change)
+		}
+	}
 	eachFigureIn(d.First, change)
 	eachFigureIn(d.Next, change)
 	eachFigureOf(d.Sections, change)

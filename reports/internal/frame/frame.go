@@ -39,6 +39,8 @@ type Chapter struct {
 	Metrics  []analysis.Key // what the axes are compared by, most important first
 	Tables   []*table.Table // the main numbers, which the console shows too
 	Sections []page.Section
+	// Brief is a small version of the main chart, for an overview.
+	Brief page.Block
 	// Diagnosis names the main cause on the first screen. The section DiagnosisID has the details.
 	Diagnosis string
 
@@ -81,7 +83,7 @@ func Open(s *study.Study, c Chapter, e *effects.Effects) (Opening, []page.Block)
 	}
 	o.Numbers = slices.DeleteFunc(append(slices.Clone(o.Numbers), LostWrites(s)),
 		func(n page.Number) bool { return n.Value == "" })
-	o.Cautions = show.Distinct(slices.Concat(safetyCautions(s), overloads(s), toleratedLag(s), o.Cautions)...)
+	o.Cautions = show.Distinct(slices.Concat(safetyCautions(s), overloads(s), HostCautions(s), o.Cautions)...)
 	return o, later
 }
 

@@ -63,17 +63,24 @@ func Judge(s *study.Study) (stamp string, reasons []string) {
 	}
 }
 
-// findings returns the messages of the findings with one of the severities.
+// findings returns the messages of the findings with one of the severities. Arms with the same message share a line.
 func findings(s *study.Study, severities ...result.Severity) (lines []string) {
+	arms := map[string][]string{}
 	for _, f := range s.Summary.Findings {
 		if !slices.Contains(severities, f.Severity) {
 			continue
 		}
 		text := s.Hosts.Named(f.String())
-		if i := slices.IndexFunc(s.Arms, func(a *study.Arm) bool { return a.Name == f.Arm }); i >= 0 {
-			text = s.Arms[i].Label + ": " + text
+		if arms[text] == nil {
+			lines = append(lines, text)
 		}
-		lines = append(lines, text)
+		arms[text] = show.Distinct(append(arms[text], s.Calls.Of(f.Arm))...)
+	}
+	for i, text := range lines {
+		if len(arms[text]) > 1 && len(arms[text]) == len(s.Arms) {
+			arms[text] = []string{"all arms"}
+		}
+		lines[i] = strings.Join(arms[text], "; ") + ": " + text
 	}
 	return lines
 }
@@ -84,7 +91,7 @@ func overloads(s *study.Study) (lines []string) {
 		if a.Overloaded && a.Steady != nil && a.Steady.AchievedPerS < .99*a.Steady.OfferedPerS {
 			lines = append(lines, fmt.Sprintf("OVERLOADED: “%s” achieved %s of the %s ops/s offered. Its latencies are "+
 				"lower bounds.", show.Arm(a.Label), table.Significant(a.Steady.AchievedPerS),
-				table.Significant(a.Steady.OfferedPerS)))
+				table.Significant(a.Rate())))
 		} else if a.Overloaded {
 			lines = append(lines, fmt.Sprintf("OVERLOADED: “%s” did not keep up with the offered load.", show.Arm(a.Label)))
 		}
@@ -96,18 +103,42 @@ func overloads(s *study.Study) (lines []string) {
 	return lines
 }
 
-// toleratedLag returns a caution if load.lag_tolerance accepted a late load generator.
-func toleratedLag(s *study.Study) []string {
-	worst := 0.0
-	for _, f := range s.Summary.Findings {
-		if lag, ok := f.Values["lag_us"].(float64); ok && f.Code == finding.GeneratorLate && !f.Severity.Fails() {
-			worst = max(worst, lag)
+// HostCautions returns one caution for each way in which the host or the load limits what the numbers show. If several
+// results or arms have the same kind of finding, it describes the worst.
+func HostCautions(all ...*study.Study) (cautions []string) {
+	worst := func(code result.FindingCode, by string) (found result.Finding, value float64) {
+		for _, s := range all {
+			for _, f := range s.Summary.Findings {
+				if v, _ := f.Values[by].(float64); f.Code == code && f.Severity == result.SeverityWarning && v > value {
+					found, value = f, v
+				}
+			}
 		}
+		return found, value
 	}
-	if worst == 0 {
-		return nil
+	if f, percent := worst(finding.HostPaused, "percent"); percent > 0 {
+		us := func(name string) float64 { ms, _ := f.Values[name].(float64); return 1000 * ms }
+		text := fmt.Sprintf("The host paused all processes for up to %.1f%% of the time: typically %s at once, at most %s",
+			percent, show.Time(us("median_ms")), show.Time(us("max_ms")))
+		if us("period_ms") > 0 {
+			text += ", on a " + show.Time(us("period_ms")) + " cycle"
+		}
+		cautions = append(cautions, text+". Latencies include these pauses.")
 	}
-	return []string{"The load generator sent up to " + show.Time(worst) + " late (p99). Latencies include that delay."}
+	if _, seconds := worst(finding.HostBusy, "busy_s"); seconds > 0 {
+		cautions = append(cautions, "Other processes competed for the CPUs during part of the measured time.")
+	}
+	if _, us := worst(finding.LatencyInflated, "added_us"); us > 0 {
+		cautions = append(cautions, "Send lag added up to "+show.Time(us)+" to some latency quantiles, which are upper "+
+			"bounds. Validity lists them.")
+	}
+	if _, us := worst(finding.GeneratorLate, "lag_us"); us > 0 {
+		cautions = append(cautions, "The load generator sent up to "+show.Time(us)+" late (p99). Latencies include that delay.")
+	}
+	if _, clients := worst(finding.ConcurrencyLimit, "clients"); clients > 0 {
+		cautions = append(cautions, "Requests barely queued in some arms, so the number of clients may limit their throughput.")
+	}
+	return cautions
 }
 
 func violations(safety result.Safety) (parts []string) {
@@ -211,7 +242,13 @@ func safetyChecks(s *study.Study) string {
 
 // warningCount points to the warnings, which do not invalidate a result but may have affected its numbers.
 func warningCount(s *study.Study) string {
-	if n := len(findings(s, result.SeverityWarning)); n > 0 {
+	var codes []string // one fact counts once, in however many arms and runs
+	for _, f := range s.Summary.Findings {
+		if f.Severity == result.SeverityWarning {
+			codes = append(codes, string(f.Code))
+		}
+	}
+	if n := len(show.Distinct(codes...)); n > 0 {
 		return show.Plural(n, "warning") + " under Validity"
 	}
 	return ""

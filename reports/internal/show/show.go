@@ -117,6 +117,9 @@ func Rate(perS float64) string { return table.Significant(perS) + "/s" }
 // Ops formats a throughput for a headline, with two significant digits.
 func Ops(perS float64) string { return About(perS, math.Round) + " ops/s" }
 
+// Offered formats a rate that was configured. It keeps all digits, so that a page has one spelling of it.
+func Offered(perS float64) string { return table.Count(int64(math.Round(perS))) + " ops/s" }
+
 // About formats a count with two significant digits. With math.Floor it never overstates.
 func About(x float64, round func(float64) float64) string {
 	power := math.Pow(10, max(0, math.Floor(math.Log10(max(x, 1)))-1))

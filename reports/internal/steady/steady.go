@@ -36,6 +36,9 @@ func Load(s *study.Study, rate string) string {
 			reads = append(reads, fmt.Sprintf("%.3g%% reads", 100*share))
 		}
 	}
+	if all := offered(s); rate == "" && len(all) == len(s.Arms) && len(all) > 0 && !strings.Contains(s.Setting("load.rate"), " or ") {
+		rate = all.Range()
+	}
 	rate = cmp.Or(rate, strings.ReplaceAll(s.Setting("load.rate"), "/s", " ops/s"))
 	return strings.Join(show.Distinct("open loop", rate, frame.Settings(s, "load.payload", "%s values"),
 		strings.Join(show.Distinct(reads...), " or ")), ", ")
@@ -55,7 +58,16 @@ func rates(s *study.Study, of func(*result.Steady) float64) study.Values {
 	}, show.Ops)
 }
 
-func offered(st *result.Steady) float64  { return st.OfferedPerS }
+// offered returns the configured rates, with the digits that the conditions have.
+func offered(s *study.Study) study.Values {
+	return s.Values(func(a *study.Arm) *float64 {
+		if a.Steady == nil {
+			return nil
+		}
+		return new(a.Rate())
+	}, show.Offered)
+}
+
 func achieved(st *result.Steady) float64 { return st.AchievedPerS }
 
 // Overloaded reports whether any arm did not keep up in the steady state.
@@ -66,7 +78,7 @@ func Overloaded(s *study.Study) bool {
 // Finding returns a clause about the steady state, or "" if there is none.
 func Finding(s *study.Study) string {
 	if Overloaded(s) {
-		return "the cluster achieves " + rates(s, achieved).Range() + " of the " + rates(s, offered).Range() + " offered"
+		return "the cluster achieves " + rates(s, achieved).Range() + " of the " + offered(s).Range() + " offered"
 	}
 	p50, p99 := s.Range(s.Latencies(study.P50)), s.Range(s.Latencies(study.P99))
 	if p50 == "" {
@@ -75,7 +87,7 @@ func Finding(s *study.Study) string {
 	if p99 != "" {
 		p99 = " and p99 is " + p99
 	}
-	return "p50 latency is " + p50 + p99 + " at " + rates(s, offered).Range()
+	return "p50 latency is " + p50 + p99 + " at " + offered(s).Range()
 }
 
 // Opening returns the first screen of an experiment without faults.
@@ -105,7 +117,7 @@ func OverRuns(s *study.Study) string {
 func bars(s *study.Study) page.Block {
 	title, unit, overloaded := "p50 latency of each arm", "p50 response time, µs", Overloaded(s)
 	if overloaded {
-		title, unit = "Achieved throughput of each arm, with "+rates(s, offered).Range()+" offered", "ops/s"
+		title, unit = "Achieved throughput of each arm, with "+offered(s).Range()+" offered", "ops/s"
 	}
 	var panel plot.BarPanel
 	for _, a := range s.Arms {
@@ -133,8 +145,15 @@ func Headline(s *study.Study) *table.Table {
 			if a.Overloaded {
 				rate.Text, rate.Tone = rate.Text+" OVERLOADED", table.Bad
 			}
-			a.Row(t, table.PerSecond(st.OfferedPerS), rate, a.Latency(study.Median(a.Runs(study.P50))),
-				a.Latency(study.Median(a.Runs(study.P99))), a.Latency(st.ResponseUs.Max), show.Bad(st.Failed+st.Unknown+st.Shed))
+			median := func(of func(result.Quantiles) *float64) table.Cell {
+				cell := a.Latency(study.Median(a.Runs(of)))
+				if a.Inflated(of) && !a.Overloaded && !cell.Blank {
+					cell.Text = "≤ " + cell.Text
+				}
+				return cell
+			}
+			a.Row(t, table.PerSecond(a.Rate()), rate, median(study.P50), median(study.P99), a.Latency(st.ResponseUs.Max),
+				show.Bad(st.Failed+st.Unknown+st.Shed))
 		}
 	}
 	return t

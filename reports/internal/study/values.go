@@ -2,10 +2,12 @@ package study
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/quantity"
 	"github.com/raftmark/raftmark/reports/internal/show"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/stat"
@@ -121,10 +123,30 @@ func (s *Study) Latencies(of func(result.Quantiles) *float64) (all Values) {
 			all = append(all, Value{show.Arm(a.Label), *us, show.Time(*us)})
 			if a.Overloaded {
 				all[len(all)-1].Text = show.AtLeast(*us)
+			} else if a.Inflated(of) {
+				all[len(all)-1].Text = "≤\u00a0" + show.Time(*us)
 			}
 		}
 	}
 	return all
+}
+
+// Inflated reports whether send lag makes a quantile of the arm's steady state an upper bound.
+func (a *Arm) Inflated(of func(result.Quantiles) *float64) bool {
+	if a.Steady == nil || a.Steady.Inflated == "" {
+		return false
+	}
+	return a.Steady.Inflated == "p50" || of(result.Quantiles{P50: new(float64)}) == nil
+}
+
+// Rate returns the rate of the arm's load: the configured one if it is constant, and otherwise the measured mean. Random
+// arrivals make the two differ slightly, and a page quotes only one.
+func (a *Arm) Rate() float64 {
+	text, _ := Flatten(a.Config)["load.rate"].(string)
+	if perS, ok := quantity.PerSecond(text); ok && math.Abs(perS-a.Steady.OfferedPerS) < perS/10 && len(a.SteadySteps) == 0 {
+		return perS
+	}
+	return a.Steady.OfferedPerS
 }
 
 // Latency returns the cell for a response time of the arm, as a lower bound under overload.

@@ -20,7 +20,7 @@ func (l *loops) bars() page.Block {
 			if len(values) == 0 || l.isHintedTwin(a) {
 				continue
 			}
-			title := strings.Join(append([]string{at.String()}, a.Injected()...), ", ")
+			title := strings.Join(append([]string{l.name(at)}, a.Injected()...), ", ")
 			i := slices.IndexFunc(panels, func(p plot.BarPanel) bool { return p.Title == title })
 			if i < 0 {
 				i, panels = len(panels), append(panels, plot.BarPanel{Title: title})

@@ -107,6 +107,14 @@ func (l *loops) latency(at point) (name string, of quantity) {
 
 func (l *loops) isHintedTwin(a *study.Arm) bool { return a.Plain() != a.Label && l.Default(a) != nil }
 
+// name describes a point. With closed.saturate, its number of clients is a maximum.
+func (l *loops) name(at point) string {
+	if l.Setting("closed.saturate") == "true" {
+		return "up to " + at.String()
+	}
+	return at.String()
+}
+
 // busiest returns the point at which any arm has the highest throughput.
 func (l *loops) busiest(points []point) point {
 	best, highest := points[0], 0.0
@@ -129,7 +137,7 @@ func Chapter(s *study.Study) (frame.Chapter, error) {
 	at, stops := l.busiest(l.points[0]), f.Opening()
 	c := frame.Chapter{
 		Question: "How many commands per second does the cluster commit?",
-		Load:     "closed loop; headline numbers at " + at.String(),
+		Load:     "closed loop; headline numbers at " + l.name(at),
 		Tables:   append(l.headline(), f.Headline()),
 		Method: append([]string{"Each client of a closed loop proposes its next command when the previous one is applied. " +
 			"Latencies are therefore service times, and omit the queueing that an open loop would show."}, f.Method()...),
@@ -196,7 +204,7 @@ func (l *loops) ranking(at point) string {
 
 // title is quoted without its page, so it carries its load and the range over all loads.
 func (l *loops) title(at point) string {
-	ranking, notes := l.ranking(at), []string{at.String()}
+	ranking, notes := l.ranking(at), []string{l.name(at)}
 	if ranking == "" {
 		return ""
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/study"
 	"github.com/raftmark/raftmark/reports/label"
 	"github.com/raftmark/raftmark/reports/page"
+	"github.com/raftmark/raftmark/reports/plot"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
@@ -39,30 +40,20 @@ func (p Part) excerpt(amend func(*page.Document)) page.Excerpt {
 		return e
 	}
 	e.Title = p.Sentence(study.Under(p.Arms, cmp.Or(p.Chapter.Title, "nothing was measured")))
-	e.Cautions, e.Overloaded, e.Trust = slices.Concat(d.Cautions, p.omissions()), d.Overloaded, []string{p.setup()}
-	amend(&e.Document)
-	if n := p.count(func(f result.Finding) bool { return f.Severity == result.SeverityWarning }); n > 0 {
-		e.Trust = append(e.Trust, show.Plural(n, "warning")+" in its report")
+	shared := frame.HostCautions(p.Study) // the page states them once
+	e.Cautions = slices.DeleteFunc(slices.Clone(d.Cautions), func(c string) bool { return slices.Contains(shared, c) })
+	if p.count(finding.NotSettled) > 0 {
+		e.Cautions = append(e.Cautions, "The cluster did not settle after a fault, so the remaining trials were skipped.")
 	}
+	e.Overloaded, e.Trust = d.Overloaded, []string{p.setup()}
+	amend(&e.Document)
 	return e
 }
 
-// omissions returns cautions about the runs and trials that the part's numbers leave out.
-func (p Part) omissions() (cautions []string) {
-	if n := p.count(func(f result.Finding) bool { return f.Code == finding.MeasuredAgain }); n > 0 {
-		cautions = append(cautions, "The benchmark discarded and repeated "+show.Plural(n, "noisy run")+
-			", so these numbers may be optimistic.")
-	}
-	if p.count(func(f result.Finding) bool { return f.Code == finding.NotSettled }) > 0 {
-		cautions = append(cautions, "The cluster did not settle after a fault, so the remaining trials were skipped.")
-	}
-	return cautions
-}
-
-// count returns the number of the part's findings that match.
-func (p Part) count(match func(result.Finding) bool) (n int) {
+// count returns the number of the part's findings with a code.
+func (p Part) count(code result.FindingCode) (n int) {
 	for _, f := range p.Summary.Findings {
-		if match(f) {
+		if f.Code == code {
 			n++
 		}
 	}
@@ -85,109 +76,133 @@ func (p Part) setup() string {
 		frame.Settings(p.Study, "runs", runs)), ", ")
 }
 
-// speed adds each arm's knee, and its latency at the lowest rate of the search.
+// speed adds the chart, and the rates that enclose each arm's knee.
 func (p Part) speed(d *page.Document) {
-	if hold := p.Setting("saturation.hold"); hold != "" {
-		d.Cautions = append(d.Cautions, "Each rate was held for "+hold+". A longer run may sustain less.")
-	}
-	rate := 0.0
-	light := p.Values(func(a *study.Arm) *float64 {
-		if a.Saturation == nil || len(a.Saturation.Points) == 0 || a.Saturation.Points[0].Held == 0 {
-			return nil
-		}
-		rate = a.Saturation.Points[0].OfferedPerS
-		return &a.Saturation.Points[0].P50Us
-	}, show.Time)
-	numbers := append(slices.Clone(p.Chapter.Numbers[:min(1, len(p.Chapter.Numbers))]),
-		p.Number("p50 latency at "+show.Ops(rate), light))
-	d.Numbers = slices.DeleteFunc(numbers, func(n page.Number) bool { return n.Value == "" })
+	d.First = p.brief()
+	d.Numbers = slices.DeleteFunc(slices.Clone(p.Chapter.Numbers), func(n page.Number) bool { return n.Value == "" })
 }
 
+// batching shows the four combinations, with a panel for each value of the other axes. The title describes the last.
 func (p Part) batching(d *page.Document) {
-	d.Title, d.First = p.Report.Title, frame.Present(page.Table{Table: p.switches()})
+	d.Title = p.Report.Title
+	panels := p.switches()
+	if len(panels) == 0 {
+		if chart, ok := frame.Figure(p.Report.Document, "rates"); ok {
+			d.First = []page.Block{chart}
+		}
+		return
+	}
+	last, text := panels[len(panels)-1], func(b plot.Bar) string { return show.About(b.Value, math.Round) }
+	d.Title = fmt.Sprintf("%s, Raft commits %s ops/s with neither, %s with pipelining, %s with batching and %s with both",
+		last.Title, text(last.Bars[0]), text(last.Bars[1]), text(last.Bars[2]), text(last.Bars[3]))
+	d.First = []page.Block{page.Figure{
+		Figure: plot.Bars("rates", "Throughput with and without batching and pipelining", "ops/s", panels),
+		Caption: "A bar is the median over runs, and a dot is one run. Each panel has its own scale. Without batching, a " +
+			"message carries one entry. Without pipelining, one message is in flight per follower.",
+	}}
 }
 
-// switches tabulates the throughput of the four combinations, with a column for each value of the other axes.
-func (p Part) switches() *table.Table {
-	t := show.Table("Throughput in ops/s, as the median of the runs.", 1, "enabled")
-	cells := map[[2]string]table.Cell{}
+// switches returns the throughput of the four combinations, or nil if the user has changed the scenario.
+func (p Part) switches() (panels []plot.BarPanel) {
+	names := []string{"neither", "pipelining", "batching", "both"}
 	for _, a := range p.Arms {
-		var enabled, others []string
+		var others []string
 		axes, values := analysis.Axes(a.Name)
+		row := 0
 		for i, axis := range axes {
 			switch value := values[i]; {
 			case axis == "rtt" && len(a.Injected()) == 0:
-				others = append(others, "loopback")
+				others = append(others, "on loopback")
 			case axis == "rtt":
-				others = append(others, strings.Replace(value, "ms", " ms", 1)+" round trip")
+				others = append(others, "with "+show.Listed(a.Injected()))
 			case axis != "batching" && axis != "pipelining":
-				others = append(others, label.Axis(axis)+" "+value)
+				others = append(others, "with "+label.Axis(axis)+" "+value)
 			case value == "on" || value == "true":
-				enabled = append(enabled, axis)
+				row += slices.Index(names, axis)
 			}
 		}
-		if len(axes)-len(others) != 2 || len(a.Closed) != 1 { // the user has changed the scenario
-			return show.Table("", 0)
+		if len(axes)-len(others) != 2 || len(a.Closed) != 1 {
+			return nil
 		}
-		column := table.Column{Name: cmp.Or(strings.Join(others, ", "), "throughput")}
-		if !slices.Contains(t.Columns, column) {
-			t.Columns = append(t.Columns, column)
+		title := show.Titled(cmp.Or(strings.Join(others, ", "), "in one process"))
+		i := slices.IndexFunc(panels, func(p plot.BarPanel) bool { return p.Title == title })
+		if i < 0 {
+			i, panels = len(panels), append(panels, plot.BarPanel{Title: title, Bars: make([]plot.Bar, len(names))})
 		}
-		row := []string{"neither", strings.Join(enabled, "") + " only", "both"}[len(enabled)]
-		cells[[2]string{row, column.Name}] = table.Of(table.Significant(a.Closed[0].PerS))
+		bar := plot.Bar{Label: names[row], Value: a.Closed[0].PerS}
+		for _, run := range slices.Concat(a.ClosedRuns...) {
+			bar.Runs = append(bar.Runs, run.PerS)
+		}
+		panels[i].Bars[row] = bar
 	}
-	for _, name := range []string{"neither", "batching only", "pipelining only", "both"} {
-		row := []table.Cell{table.Of(name)}
-		for _, column := range t.Columns[1:] {
-			row = append(row, cmp.Or(cells[[2]string{name, column.Name}], show.Missing()))
-		}
-		t.Add(row...)
+	if len(p.Arms) != len(names)*len(panels) {
+		return nil
 	}
-	return t
+	return panels
 }
 
-// outage adds the chapter's first sentence, which says how much of the outage is the election timeout.
+// outage states the outage under light load, and how much of it is the election timeout.
 func (p Part) outage(d *page.Document) {
+	if all := p.outages(); len(all) > 0 && p.Arms[0].Steady != nil {
+		d.Title = "At " + show.Offered(p.Arms[0].Rate()) + ", the median outage is " + p.Range(all)
+	}
 	if len(p.Chapter.Lead) > 0 {
 		d.Lead = p.Chapter.Lead[0]
 	}
 }
 
-// recovery describes the arm that was slowest to recover from a leader kill. search is the part that set its rate.
+func (p Part) outages() study.Values {
+	return p.Values(func(a *study.Arm) *float64 { return study.Median(a.Outages(result.KindLeaderKill)) },
+		func(ms float64) string { return show.Time(1e3 * ms) })
+}
+
+// recovery describes a leader kill under load, with a column per arm. search is the part that set the rate.
 func (p Part) recovery(d *page.Document, search Part) {
-	var r faults.Recovery
+	t, slowest := show.Table("Medians over trials; unknown outcomes are totals.", 1, "after the kill"), faults.Recovery{}
+	for _, name := range []string{
+		"trials", "outage", "peak latency", "recovery time", "peak backlog", "dip over 1 s", "unknown outcomes",
+	} {
+		t.Add(table.Of(name))
+	}
+	var transports []string
 	var arm *study.Arm
 	for _, a := range p.Arms {
-		if one := faults.RecoveryOf(p.Study, a, result.KindLeaderKill); one.Trials > 0 && one.Us >= r.Us {
-			r, arm = one, a
+		r := faults.RecoveryOf(p.Study, a, result.KindLeaderKill)
+		if r.Trials == 0 || a.Steady == nil {
+			continue
+		}
+		if r.Us >= slowest.Us {
+			slowest, arm = r, a
+		}
+		took := "none"
+		if !math.IsInf(r.Us, 1) {
+			took = show.Time(r.Us)
+		}
+		t.Columns, transports = append(t.Columns, table.Column{Name: show.Arm(a.Label)}), append(transports, a.Settings()["transport"])
+		for i, text := range []string{
+			fmt.Sprint(r.Trials), show.Time(1e3 * *study.Median(a.Outages(result.KindLeaderKill))), show.Time(r.PeakUs), took,
+			r.BacklogText(), fmt.Sprintf("%.0f%%", 100*r.Dip1s), table.Count(r.Unknown),
+		} {
+			t.Rows[i] = append(t.Rows[i], table.Of(text))
 		}
 	}
-	if arm == nil || arm.Steady == nil { // the part's own title says that there was no failover
+	if arm == nil { // the part's own title says that there was no failover
 		return
 	}
-	rate := "At " + show.Ops(arm.Steady.OfferedPerS)
-	transport, _ := arm.Config["transport"].(string)
+	rate := "At " + show.Offered(arm.Rate())
 	if search.valid() {
-		if perS, lowerBound := overview.Maximum(search.Summary, transport); perS > 0 {
-			name := map[bool]string{false: "maximum", true: "highest measured rate"}[lowerBound]
-			rate += fmt.Sprintf(" (%.0f%% of the %s)", 5*math.Round(20*arm.Steady.OfferedPerS/perS), name)
+		if perS, lowerBound := overview.Maximum(search.Summary, transports...); perS > 0 {
+			name := map[bool]string{false: "limit", true: "highest measured rate"}[lowerBound]
+			if len(transports) > 1 {
+				name += " of the slower transport"
+			}
+			rate += fmt.Sprintf(" (%.0f%% of the %s)", 5*math.Round(20*arm.Rate()/perS), name)
 		}
 	}
-	d.Title = rate + ", " + cmp.Or(r.Failure(), "latency is back to normal "+show.Time(r.Us)+" after the kill")
-	d.Numbers = []page.Number{
-		{Name: "Outage", Value: "*" + show.Time(1e3**study.Median(arm.Outages(result.KindLeaderKill))) + "*"},
-		{Name: "Peak backlog", Value: "*" + r.BacklogText() + "* operations"},
-		{Name: "Throughput dip", Value: fmt.Sprintf("*%.0f%%* over 100 ms · *%.0f%%* over 1 s",
-			100*r.Dip100ms, 100*r.Dip1s)},
-	}
-	if r.Unrecovered > 0 && !math.IsInf(r.Us, 1) {
-		d.Numbers = append(d.Numbers, page.Number{Name: "Recovery time", Value: "*" + show.Time(r.Us) + "*"})
-	}
-	d.Cautions = slices.DeleteFunc(slices.Clone(d.Cautions), func(c string) bool { // the title says it
-		return c == show.Titled(r.Failure())+"."
+	d.Title = rate + ", " + cmp.Or(slowest.Failure(), "the median outage is "+p.outages().Range()+
+		", and latency is back to normal after "+show.Time(slowest.Us)+map[bool]string{true: " or less"}[len(transports) > 1])
+	d.First = p.brief(page.Table{Table: t})
+	d.Cautions = slices.DeleteFunc(d.Cautions, func(c string) bool { // the title says it
+		return c == show.Titled(slowest.Failure())+"."
 	})
-	d.Trust = append(d.Trust, "medians of "+show.Plural(r.Trials, "trial"))
-	if len(p.Arms) > 1 {
-		d.Lead = "These are the numbers of the slowest arm, " + show.Arm(arm.Label) + "."
-	}
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/app/finding"
 	"github.com/raftmark/raftmark/internal/app/overview"
 	"github.com/raftmark/raftmark/reports/internal/frame"
 	"github.com/raftmark/raftmark/reports/internal/show"
@@ -28,16 +29,14 @@ type Part struct {
 // valid reports whether the part's numbers may be quoted. Those of an overloaded part may.
 func (p Part) valid() bool { return p.Study != nil && p.Report.Document.Stamp == "" }
 
-// chart returns the named chart of a valid part. If the part has a fixed rate, the title says it.
-func (p Part) chart(name string) page.Block {
-	f, ok := frame.Figure(p.Report.Document, name)
-	if !ok || !p.valid() {
-		return nil
+// brief returns the blocks with the small chart of a part.
+func (p Part) brief(more ...page.Block) []page.Block {
+	f, ok := p.Chapter.Brief.(page.Figure)
+	if !ok {
+		return frame.Present(more...)
 	}
-	if f.Page = p.Href; p.Arms[0].Steady != nil {
-		f.Finding = cmp.Or(f.Finding, f.Title) + ", at " + show.Ops(p.Arms[0].Steady.OfferedPerS)
-	}
-	return f
+	f.Figure, f.Page = f.Named(p.Calls.Names()), p.Href
+	return frame.Present(append([]page.Block{f}, more...)...)
 }
 
 // New lays out the overview. Its stamp is the most severe one of its parts, and a part without a result is invalid.
@@ -53,17 +52,12 @@ func New(parts map[string]Part) frame.Report {
 		{Question: "How fast is it?", Findings: []page.Excerpt{search.excerpt(search.speed)}},
 		{Question: "What do batching and pipelining buy?", Findings: []page.Excerpt{matrix.excerpt(matrix.batching)}},
 		{Question: "What does a leader failure cost?", Findings: []page.Excerpt{
-			standard.excerpt(standard.outage), loaded.excerpt(func(d *page.Document) { loaded.recovery(d, search) }),
+			loaded.excerpt(func(d *page.Document) { loaded.recovery(d, search) }), standard.excerpt(standard.outage),
 		}},
 	}
-	for i, charts := range [][]page.Block{
-		{search.chart("saturation")}, {matrix.chart("rates")},
-		{standard.chart("waits-" + result.KindLeaderKill), loaded.chart("overlay-" + result.KindLeaderKill)},
-	} {
-		if charts = frame.Present(charts...); len(charts) > 0 {
-			id := []string{"throughput", "batching", "failover"}[i]
-			r.Sections = append(r.Sections, page.Section{ID: id, Title: r.Answers[i].Question, Blocks: charts})
-		}
+	if chart, ok := frame.Figure(standard.Report.Document, "waits-"+result.KindLeaderKill); ok && standard.valid() {
+		chart.Page = standard.Href
+		r.Sections = []page.Section{{ID: "failover", Title: "Each kill under light load", Blocks: []page.Block{chart}}}
 	}
 	r.Sections = append(r.Sections, partsSection(parts))
 	describe(&r, parts)
@@ -76,6 +70,8 @@ func describe(r *frame.Report, parts map[string]Part) {
 	severity := []string{"", frame.StampOverloaded, frame.StampInvalid, frame.StampUnsafe}
 	var measured []Part
 	var void []string
+	var quoted []*study.Study
+	replaced := 0
 	for _, name := range overview.Parts() {
 		p, stamp := parts[name], frame.StampInvalid
 		if p.Study != nil {
@@ -84,10 +80,16 @@ func describe(r *frame.Report, parts map[string]Part) {
 		}
 		if !p.valid() {
 			void = append(void, name)
+		} else {
+			quoted, replaced = append(quoted, p.Study), replaced+p.count(finding.MeasuredAgain)
 		}
 		if slices.Index(severity, stamp) > slices.Index(severity, r.Stamp) {
 			r.Stamp = stamp
 		}
+	}
+	if r.Cautions = frame.HostCautions(quoted...); replaced > 0 {
+		r.Cautions = append(r.Cautions, "The benchmark replaced "+show.Plural(replaced, "measurement")+" that the host "+
+			"disturbed. Each part lists its own under Validity.")
 	}
 	r.Conditions = []page.Fact{{Name: "Valid parts", Value: fmt.Sprintf("%d of %d", len(parts)-len(void), len(parts))}}
 	if len(measured) > 0 {
@@ -164,5 +166,5 @@ func console(d page.Document) string {
 	if len(d.Warnings) > 0 {
 		fmt.Fprintf(&b, "NOT DURABLE\n  %s\n\n", strings.Join(d.Warnings, "\n  "))
 	}
-	return show.Words(b.String() + d.Lead + "\n")
+	return show.Words(b.String() + strings.Join(slices.Concat(d.Cautions, []string{d.Lead}), "\n") + "\n")
 }

@@ -11,10 +11,16 @@ import (
 )
 
 // curves draws latency against offered load.
-func curves(s *study.Study, all []search) page.Block {
+func curves(s *study.Study, all []search, compact bool) page.Block {
 	o := plot.SaturationOptions{
 		Name: "saturation", Title: "Latency against offered load", SLOUs: all[0].Saturation.SLOP99Us,
-		IntervalOfKnees: "median and range of the runs",
+		Compact: compact,
+	}
+	if len(all[0].Saturation.Runs) > 1 {
+		o.IntervalOfKnees = "median and range of the runs"
+	}
+	if all[0].Saturation.ConfirmS > 0 {
+		o.Short, o.Long = seconds(s, "hold"), seconds(s, "confirm")
 	}
 	var arms []plot.SaturationArm
 	for _, x := range all {
@@ -31,7 +37,10 @@ func curves(s *study.Study, all []search) page.Block {
 		for i := range s.Saturation {
 			r := &s.Saturation[i]
 			if r.Arm == x.Name && r.Phase == result.SaturationSearch && r.Outcome != result.OutcomeInvalid && r.P50Us > 0 {
-				p := plot.SaturationPoint{OfferedPS: r.RatePerS, P50: r.P50Us, P99: r.P99Us, Held: r.Outcome == result.OutcomeHeld}
+				p := plot.SaturationPoint{
+					OfferedPS: r.RatePerS, P50: answered(r, .5, r.P50Us), P99: answered(r, .99, r.P99Us),
+					Held: r.Outcome == result.OutcomeHeld, Long: r.ConfirmS > 0,
+				}
 				if p.P99 < 0 {
 					p.P99 = math.NaN()
 				}
@@ -40,16 +49,39 @@ func curves(s *study.Study, all []search) page.Block {
 		}
 		for _, p := range x.Saturation.Points {
 			if p.Held+p.Missed > 0 {
-				arm.Medians = append(arm.Medians, plot.SaturationMedian{OfferedPS: p.OfferedPerS, P50: p.P50Us, P99: p.P99Us})
+				p50, p99 := x.medians(s, p)
+				arm.Medians = append(arm.Medians, plot.SaturationMedian{OfferedPS: p.OfferedPerS, P50: p50, P99: p99})
 			}
 		}
 		arms = append(arms, arm)
 	}
 	return page.Figure{
 		Figure: plot.Saturation(o, arms),
-		Caption: "A dot is one attempt at a rate, and the lines join the medians. Attempts with a late load generator are " +
-			"omitted. Beyond the knee the queue grows, so latency there depends on how long the rate is offered.",
+		Caption: "A mark is one attempt at a rate, and the lines join the medians of the short ones. A vertical line is a " +
+			"knee. Invalid attempts are omitted, and a mark at the top edge is off the scale or had no reply. " +
+			"Beyond the knee the queue grows, so latency there depends on how long the rate is offered.",
 	}
+}
+
+// answered returns quantile q of an attempt, or +Inf if the operation there got no reply. The stored value is then the
+// client's timeout, not a measured time.
+func answered(r *result.SaturationRow, q, us float64) float64 {
+	if lost := r.Failed + r.Unknown + r.Shed; us >= 0 && float64(lost) > (1-q)*float64(r.N) {
+		return math.Inf(1)
+	}
+	return us
+}
+
+// medians returns the latencies of a point. One is +Inf if any of the point's attempts has no measured value.
+func (x search) medians(s *study.Study, p result.SaturationPoint) (p50, p99 float64) {
+	p50, p99 = p.P50Us, p.P99Us
+	for i := range s.Saturation {
+		if r := &s.Saturation[i]; r.Arm == x.Name && r.RatePerS == p.OfferedPerS && r.Phase == result.SaturationSearch &&
+			r.ConfirmS == 0 && r.Outcome != result.OutcomeInvalid {
+			p50, p99 = answered(r, .5, p50), answered(r, .99, p99)
+		}
+	}
+	return p50, p99
 }
 
 // attempts draws the p99 of every attempt, including those after the search.
@@ -59,7 +91,8 @@ func attempts(s *study.Study, all []search) page.Block {
 		panel := plot.LoadPanel{Label: x.Label, HeldPS: x.sustained}
 		for i := range s.Saturation {
 			if r := &s.Saturation[i]; r.Arm == x.Name && r.Outcome != result.OutcomeInvalid && r.P99Us > 0 {
-				panel.Dots = append(panel.Dots, plot.LoadDot{PerS: r.RatePerS, Us: r.P99Us, Held: r.Outcome == result.OutcomeHeld})
+				panel.Dots = append(panel.Dots, plot.LoadDot{PerS: r.RatePerS, Us: answered(r, .99, r.P99Us),
+					Held: r.Outcome == result.OutcomeHeld})
 			}
 		}
 		panels = append(panels, panel)

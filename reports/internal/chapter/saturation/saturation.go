@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"time"
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/app/analysis"
@@ -48,7 +49,7 @@ func searches(s *study.Study) (all []search) {
 			}
 			x.sustained = r.perS
 		}
-		if x.failed == 0 || x.failed >= knee {
+		if x.failed == 0 || x.failed >= knee || a.Saturation.ConfirmS > 0 { // a long attempt outweighs the short ones
 			x.sustained, x.failed = knee, 0
 		}
 		all = append(all, x)
@@ -62,15 +63,16 @@ func Chapter(s *study.Study) (frame.Chapter, error) {
 	first := all[0].Saturation
 	return frame.Chapter{
 		Opening: opening(s, all), Question: "What is the highest rate that the cluster sustains, and at what latency?",
-		Load: steady.Load(s, "rising rates"), Metrics: []analysis.Key{{Name: analysis.Throughput, At: analysis.Knee}},
-		Tables: []*table.Table{kneeTable(s, all), shareTable(s, all)},
+		Load: steady.Load(s, "rising rates") + keys(s), Metrics: []analysis.Key{{Name: analysis.Throughput, At: analysis.Knee}},
+		Tables: []*table.Table{kneeTable(s, all), confirmTable(s), shareTable(s, all)}, Brief: curves(s, all, true),
 		Sections: []page.Section{{ID: "saturation", Title: "The search", Blocks: []page.Block{
 			page.Table{Table: runsTable(s, all)}, frame.Fold("Every rate", page.Table{Table: ratesTable(s, all)}),
 			frame.Fold("Throughput over time", steady.ThroughputTimeline(s)),
 		}}},
 		Method: append(steady.Method(),
 			"A rate is sustained if p99 is within the limit, 99% of the offered operations are acknowledged in time, none "+
-				"fails or is shed, and the load generator is on time. A miss is retried, and the best of three attempts counts.",
+				"fails or is shed. A miss is retried, and the best of three attempts counts. With saturation.confirm, the rate "+
+				"is then lowered until one attempt lasts for that long.",
 			fmt.Sprintf("Each run searches on a new cluster: it raises the rate until one is missed, and then bisects. The "+
 				"rates lie on a grid with steps of %.0f%%, which limits the precision of the knee.", 100*(first.Step-1)),
 			"After the search, each run measures fractions of its own knee in a random order."),
@@ -78,12 +80,51 @@ func Chapter(s *study.Study) (frame.Chapter, error) {
 	}, nil
 }
 
+// keys describes the key space.
+func keys(s *study.Study) string {
+	switch s.Setting("load.key_dist") {
+	case "":
+		return ""
+	case "sequential":
+		return ", a new key per write"
+	}
+	return ", " + s.Setting("load.keys") + " keys (" + s.Setting("load.key_dist") + ")"
+}
+
+// seconds returns a duration of the search as text, or "" if the result does not have it.
+func seconds(s *study.Study, key string) string {
+	d, err := time.ParseDuration(s.Setting("saturation." + key))
+	if err != nil {
+		return s.Setting("saturation." + key)
+	}
+	return fmt.Sprintf("%g s", d.Seconds())
+}
+
+// bracket returns the key numbers that enclose the knee: the lowest rate that was missed, and the burst.
+func bracket(s *study.Study) []page.Number {
+	median := func(of func(result.SaturationRun) *float64) study.Values {
+		return s.Values(func(a *study.Arm) *float64 {
+			var rates []float64
+			for _, run := range cmp.Or(a.Saturation, &result.Saturation{}).Runs {
+				if perS := of(run); perS != nil && run.Bound == result.BoundSystem {
+					rates = append(rates, *perS)
+				}
+			}
+			return study.Median(rates)
+		}, show.Offered)
+	}
+	return []page.Number{
+		s.Number("Next rate, missed", median(func(r result.SaturationRun) *float64 { return r.NextPerS })),
+		s.Number("Burst of "+seconds(s, "hold"), median(func(r result.SaturationRun) *float64 { return r.BurstPerS })),
+	}
+}
+
 func opening(s *study.Study, all []search) (o frame.Opening) {
 	var sustained, rates, limits, light study.Values
 	atLeast := ""
 	var bounded, unstable, none []string
 	for _, x := range all {
-		name, text := show.Arm(x.Label), show.About(x.sustained, math.Floor)
+		name, text := show.Arm(x.Label), table.Count(int64(x.sustained))
 		if x.Saturation.LowerBound {
 			bounded = append(bounded, name)
 		}
@@ -109,6 +150,14 @@ func opening(s *study.Study, all []search) (o frame.Opening) {
 	}
 	limit := "p99 within " + limits.Range()
 	o.Title = "the cluster sustains " + atLeast + s.Range(rates) + " with " + limit
+	name := "Sustained with " + limit
+	if hold := seconds(s, "hold"); all[0].Saturation.ConfirmS > 0 {
+		o.Title = "the cluster sustains " + atLeast + s.Range(rates) + " for " + seconds(s, "confirm") + " with " + limit
+		name = "Sustained for " + seconds(s, "confirm")
+	} else if hold != "" {
+		o.Cautions = append(o.Cautions, "This is a burst: each rate was held for only "+hold+". To measure the sustained "+
+			"rate, set `saturation.confirm`.")
+	}
 	if len(sustained) == 0 {
 		o.Title = "no rate is sustained with " + limit + " in every run"
 	}
@@ -120,12 +169,12 @@ func opening(s *study.Study, all []search) (o frame.Opening) {
 			"are the rates below the first miss.")
 	}
 	if len(bounded) > 0 {
-		o.Cautions = append(o.Cautions, "The load generator or the end of the search range stopped a search with "+
+		o.Cautions = append(o.Cautions, "The load generator, the host or the end of the range stopped a search with "+
 			show.Named(bounded, "arm")+", so that knee is a lower bound.")
 	}
-	o.Numbers = []page.Number{s.Number("Sustained with "+limit, sustained),
-		s.Number("p50 latency under light load", light)}
-	o.Charts = []page.Block{curves(s, all), attempts(s, all)}
+	o.Numbers = slices.Concat([]page.Number{s.Number(name, sustained)}, bracket(s),
+		[]page.Number{s.Number("p50 latency under light load", light)})
+	o.Charts = []page.Block{curves(s, all, false), attempts(s, all)}
 	return o
 }
 

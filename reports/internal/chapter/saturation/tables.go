@@ -1,6 +1,8 @@
 package saturation
 
 import (
+	"math"
+
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/reports/internal/show"
 	"github.com/raftmark/raftmark/reports/internal/study"
@@ -65,12 +67,40 @@ func runsTable(s *study.Study, all []search) *table.Table {
 	return t
 }
 
+func latency(us float64) table.Cell {
+	if math.IsInf(us, 1) {
+		return table.Cell{Text: "no reply", Tone: table.Bad}
+	}
+	return table.Time(us)
+}
+
+func confirmTable(s *study.Study) *table.Table {
+	t := s.Table("Confirmations. A miss ends as soon as it is certain. Log compactions are counted on all nodes.", 0,
+		"run", "offered", "outcome", "duration", "operations", "p50", "p99", "max", "log compactions")
+	for i := range s.Saturation {
+		r, compactions := &s.Saturation[i], 0
+		if r.ConfirmS == 0 {
+			continue
+		}
+		for _, e := range s.Events {
+			if e.Arm == r.Arm && e.Kind == "compacted" && e.TimeUs >= r.FromUs && e.TimeUs < r.ToUs {
+				compactions++
+			}
+		}
+		t.Add(table.Of(s.Calls.Of(r.Arm)), show.Count(r.Run), table.PerSecond(r.RatePerS), table.Of(r.Outcome),
+			table.Time(float64(r.ToUs-r.FromUs)), show.Count(r.N), latency(answered(r, .5, r.P50Us)),
+			latency(answered(r, .99, r.P99Us)), table.Time(r.MaxUs), show.Count(compactions))
+	}
+	return t
+}
+
 func ratesTable(s *study.Study, all []search) *table.Table {
-	t := s.Table("Every rate: medians over the valid attempts.", 0,
+	t := s.Table("Every rate: medians over the valid short attempts.", 0,
 		"offered", "achieved", "p50", "p99", "runs", "sustained", "missed", "invalid")
 	for _, x := range all {
 		for _, p := range x.Saturation.Points {
-			rate, p50, p99 := table.PerSecond(p.AchievedPerS), table.Time(p.P50Us), table.Time(p.P99Us)
+			median, tail := x.medians(s, p)
+			rate, p50, p99 := table.PerSecond(p.AchievedPerS), latency(median), latency(tail)
 			if p.Held+p.Missed == 0 {
 				rate, p50, p99 = show.Missing(), show.Missing(), show.Missing()
 			}

@@ -3,6 +3,7 @@ package trials
 import (
 	"slices"
 
+	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/reports/internal/faults"
 	"github.com/raftmark/raftmark/reports/internal/frame"
 	"github.com/raftmark/raftmark/reports/internal/stages"
@@ -40,6 +41,7 @@ func Chapter(s *study.Study) (frame.Chapter, error) {
 	return frame.Chapter{
 		Opening: o, Question: "What is the latency of a commit, and what does a fault cost?",
 		Load: steady.Load(s, ""), Metrics: append(f.Metrics(), steady.Metrics()...),
+		Brief:    f.Overlay(result.KindLeaderKill, true),
 		Tables:   []*table.Table{f.Headline(), steady.Headline(s)},
 		Sections: []page.Section{f.Section(), details, stages.Section(s)},
 		Method:   append(steady.Method(), f.Method()...),
