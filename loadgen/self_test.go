@@ -55,7 +55,7 @@ func TestBrokenConditionsOfTheGeneratorAreInvalid(t *testing.T) {
 	us := func(v float64) *float64 { return &v }
 	good := Stats{
 		OK: 1000, Offered: 1000, OfferedPerS: 1000, AchievedPerS: 1000, ResponseUs: Quantiles{P50: us(500)},
-		SendLagUs: Quantiles{N: 1000, P99: us(100)}, Late: 50, Self: &Self{GCPauses: 200, GCPauseP99Us: 900},
+		ServiceUs: Quantiles{P50: us(450)}, SendLagUs: Quantiles{N: 1000, P99: us(5000)}, Self: &Self{},
 	}
 	if got := good.Invalid(); len(got) != 0 {
 		t.Fatalf("valid figures: got %q", got)
@@ -64,12 +64,9 @@ func TestBrokenConditionsOfTheGeneratorAreInvalid(t *testing.T) {
 		breaks func(*Stats)
 		want   string
 	}{
-		{func(s *Stats) { s.Late = 51 }, "51 of 1000 sends were more than 1ms late"},
-		{func(s *Stats) { s.Self = &Self{GCPauses: 300, GCPauseP99Us: 1100} }, "300 pauses, p99 1100 µs"},
-		{func(s *Stats) { s.Self = &Self{GCPauses: 3, GCPauseMaxUs: 10_001} }, "3 pauses, maximum 10001 µs"},
 		{func(s *Stats) { s.Self = &Self{ClockStepUs: -20_000} }, "moved by -20 ms"},
 		{func(s *Stats) { s.AchievedPerS = 989 }, "achieved 989.0 of"},
-		{func(s *Stats) { s.SendLagUs.P99 = us(1001) }, "send lag p99"},
+		{func(s *Stats) { s.SendLagUs.P99, s.ResponseUs.P50 = us(1001), us(1600) }, "send lag p99"},
 		{func(s *Stats) { s.Early = 1 }, "dispatched early"},
 		{func(s *Stats) { s.OK = 0 }, "none of"},
 	} {
@@ -79,7 +76,7 @@ func TestBrokenConditionsOfTheGeneratorAreInvalid(t *testing.T) {
 			t.Errorf("got %q, want %q alone", got, c.want)
 		}
 		s.Closed = true // which has no schedule to be late for
-		if got := s.Invalid(); strings.Contains(c.want, "sends") && len(got) != 0 {
+		if got := s.Invalid(); strings.Contains(c.want, "send lag") && len(got) != 0 {
 			t.Errorf("closed: got %q", got)
 		}
 	}

@@ -6,17 +6,20 @@ import (
 	"errors"
 	"io"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/app/finding"
 	"github.com/raftmark/raftmark/internal/app/overview"
 	"github.com/raftmark/raftmark/internal/exit"
 )
 
 func TestOverviewRunsItsParts(t *testing.T) {
-	const all = "standard throughput batching-pipelining failover-loaded@14000/s"
+	const all = "standard throughput batching-pipelining failover-loaded@6300/s"
 	for _, c := range []struct {
 		part, event, ran string
 		code             exit.Code
@@ -78,4 +81,17 @@ func TestOverviewPlan(t *testing.T) {
 	wantRun(t, 0, "overview: 4 parts, expected duration 6m", "bench", "overview", "--dry-run")
 	wantRun(t, 2, `name "quick": must be the part that it replaces`, "bench", "overview", "--dry-run", "quick")
 	wantRun(t, 2, "its parts are standard, throughput", "list", "scenarios", "overview")
+}
+
+// Advice must work for make bench too, which has few flags. The listed codes cannot occur there.
+func TestAdviceNamesNoFlagThatTheOverviewRejects(t *testing.T) {
+	flags := newOverviewCommand(nil).Flags()
+	for _, kind := range finding.Catalog() {
+		elsewhere := slices.Contains([]string{finding.HostVersion, finding.HostBuild, finding.ServerDown}, kind.Code)
+		for _, flag := range regexp.MustCompile(`--([a-z-]+)`).FindAllStringSubmatch(kind.Advice+finding.AdviceOverload, -1) {
+			if !elsewhere && flags.Lookup(flag[1]) == nil {
+				t.Errorf("%s: the advice names %s", kind.Code, flag[0])
+			}
+		}
+	}
 }

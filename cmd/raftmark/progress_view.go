@@ -41,7 +41,8 @@ func newProgressView(out io.Writer, form string, quiet bool) *progressView {
 		out = io.Discard
 	}
 	line := statusline.New(out, form == progressPlain)
-	return &progressView{out: out, json: form == progressJSON, line: line, sparse: form == progressAuto && !line.Rewrites()}
+	sparse := form == progressAuto && !line.Rewrites()
+	return &progressView{out: out, json: form == progressJSON, line: line, sparse: sparse}
 }
 
 // update shows one update. It ignores write errors.

@@ -23,7 +23,7 @@ func (p *slowProposer) Propose(ctx context.Context, data []byte) error {
 
 func TestClosedLoopMeasuresWhatItsProposersDo(t *testing.T) {
 	p := &slowProposer{takes: 5 * ms}
-	point, err := closedPoint(context.Background(), p, 4, 1, 64, 50*ms, 300*ms)
+	point, _, err := closedPoint(context.Background(), p, 4, 1, 64, 50*ms, 300*ms, false)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -53,7 +53,7 @@ func (p stallingProposer) Propose(ctx context.Context, _ []byte) error {
 func TestClosedLoopSeesAStallAtItsEnd(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := stallingProposer{from: time.Now().Add(300*ms - ms/2)} // the last millisecond of the window
-		point, err := closedPoint(t.Context(), p, 8, 1, 64, 100*ms, 200*ms)
+		point, _, err := closedPoint(t.Context(), p, 8, 1, 64, 100*ms, 200*ms, false)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -64,7 +64,7 @@ func TestClosedLoopSeesAStallAtItsEnd(t *testing.T) {
 			t.Errorf("got %v/s, want 8 proposers a millisecond each", point.PerS)
 		}
 		stall := stallingProposer{from: time.Now().Add(190 * ms)}
-		if point, err = closedPoint(t.Context(), stall, 8, 1, 64, 100*ms, 100*ms); err != nil {
+		if point, _, err = closedPoint(t.Context(), stall, 8, 1, 64, 100*ms, 100*ms, false); err != nil {
 			t.Fatal(err)
 		}
 		if point.P99Us == nil || *point.P99Us < 499_000 {
@@ -90,7 +90,7 @@ func TestClosedLoopOutlivesAnElection(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		start := time.Now()
 		p := electingProposer{from: start.Add(120 * ms), to: start.Add(170 * ms)}
-		point, err := closedPoint(t.Context(), p, 8, 1, 64, 100*ms, 100*ms)
+		point, _, err := closedPoint(t.Context(), p, 8, 1, 64, 100*ms, 100*ms, false)
 		if err != nil || point.Why != "" || point.Failed != 8*5 || point.Failure != errElecting.Error() {
 			t.Errorf("got %+v, %v; want 8 proposers that failed every 10 ms for 50 ms", point, err)
 		}
@@ -101,7 +101,7 @@ func TestClosedLoopOutlivesAnElection(t *testing.T) {
 			t.Errorf("got %v/s, want 8 proposers for 50 of 100 ms", point.PerS)
 		}
 		p = electingProposer{from: start, to: start.Add(time.Hour)}
-		point, err = closedPoint(t.Context(), p, 8, 1, 64, 100*ms, 200*ms)
+		point, _, err = closedPoint(t.Context(), p, 8, 1, 64, 100*ms, 200*ms, false)
 		if err != nil || point.Why == "" || point.Failure != errElecting.Error() || point.PerS != 0 {
 			t.Errorf("got %+v, %v; want no figures, and why", point, err)
 		}
@@ -112,7 +112,7 @@ func TestClosedLoopEndsWithItsContext(t *testing.T) {
 	ctx, cancel := context.WithTimeout(context.Background(), 50*ms)
 	defer cancel()
 	p := &slowProposer{takes: ms}
-	if _, err := closedPoint(ctx, p, 2, 1, 64, time.Minute, time.Minute); !errors.Is(err, context.DeadlineExceeded) {
+	if _, _, err := closedPoint(ctx, p, 2, 1, 64, time.Minute, time.Minute, false); !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("got %v, want the context's error", err)
 	}
 }
@@ -133,7 +133,7 @@ func (p silentProposer) Propose(ctx context.Context, _ []byte) error {
 func TestClosedLoopOfASystemThatDoesNotAnswer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		start := time.Now()
-		point, err := closedPoint(t.Context(), silentProposer{}, 8, 1, 64, 100*ms, 200*ms)
+		point, _, err := closedPoint(t.Context(), silentProposer{}, 8, 1, 64, 100*ms, 200*ms, false)
 		if err != nil || point.Why == "" || point.PerS != 0 || point.N != 0 || point.P99Us != nil {
 			t.Errorf("got %+v, %v; want a point without figures, and why", point, err)
 		}
@@ -141,7 +141,7 @@ func TestClosedLoopOfASystemThatDoesNotAnswer(t *testing.T) {
 			t.Errorf("took %v, want the window and %v", took, closedDrainMax)
 		}
 		half := silentProposer{until: time.Now().Add(200 * ms)} // of each 101 commands end in the window
-		point, err = closedPoint(t.Context(), half, 8, 1, 64, 100*ms, 200*ms)
+		point, _, err = closedPoint(t.Context(), half, 8, 1, 64, 100*ms, 200*ms, false)
 		if err != nil || point.Why == "" || point.PerS != 4040 || point.N != 808 {
 			t.Errorf("got %+v, %v; want what was answered, and the 8 that were not", point, err)
 		}
@@ -149,4 +149,30 @@ func TestClosedLoopOfASystemThatDoesNotAnswer(t *testing.T) {
 			t.Errorf("got a p99 of %v, want 1 ms: the 8 are 1 in 101", point.P99Us)
 		}
 	})
+}
+
+// queueProposer serves a limited number of commands at a time, each in 10 ms.
+type queueProposer chan struct{}
+
+func (q queueProposer) Propose(context.Context, []byte) error {
+	q <- struct{}{}
+	defer func() { <-q }()
+	time.Sleep(10 * ms)
+	return nil
+}
+
+func TestSaturatingLoopFindsTheCapacityAndAFixedOneShowsItsLimit(t *testing.T) {
+	for _, c := range []struct {
+		slots, proposers int
+		saturate         bool
+		perS             float64
+	}{{1, 4096, true, 100}, {256, 4096, true, 25_600}, {256, 64, false, 6400}} {
+		synctest.Test(t, func(t *testing.T) {
+			got, queueing, err := closedPoint(t.Context(), make(queueProposer, c.slots), c.proposers, 1, 64, 505*ms,
+				time.Second, c.saturate)
+			if err != nil || got.PerS != c.perS || (queueing >= 3) != c.saturate || got.P50Us > 300_000 {
+				t.Errorf("%+v: got %+v, queueing %.1f, %v", c, got, queueing, err)
+			}
+		})
+	}
 }

@@ -30,7 +30,7 @@ type armRuns struct {
 	closed   [][]result.ClosedPoint
 	open     [][]result.OpenPoint
 	missed   map[scenario.Rate][]result.Finding // the violations at each rate of the open loop
-	queueing []float64                          // of each run at its most proposers: the median service time over the minimum
+	queueing []float64                          // per run: the median service time over the minimum
 	settings map[string]string                  // of the system
 }
 

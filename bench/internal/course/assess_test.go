@@ -106,12 +106,12 @@ func TestSegmentWithALateGeneratorIsInvalid(t *testing.T) {
 		by   time.Duration
 		want int
 	}{{ms / 2, 0}, {2 * ms, 0}, {5 * ms, 1}} {
-		if _, faults := segmentOf(observe.New(late(c.by), nil, calm), s, observe.Clock{}); len(faults) != c.want {
+		if _, faults := segmentOf(observe.New(late(c.by), nil, calm), s, observe.Clock{}, nil); len(faults) != c.want {
 			t.Errorf("late by %v: got %q, want %d faults", c.by, faults, c.want)
 		}
 	}
 	s.control, s.name = true, segmentAfter
-	if _, faults := segmentOf(observe.New(late(5*ms), nil, calm), s, observe.Clock{}); len(faults) == 0 {
+	if _, faults := segmentOf(observe.New(late(5*ms), nil, calm), s, observe.Clock{}, nil); len(faults) == 0 {
 		t.Error("a control with a late generator has no fault")
 	}
 }

@@ -16,7 +16,8 @@ import (
 // Response times count from the intended start, so they include that delay.
 func Tolerate(findings []result.Finding, tolerance time.Duration) []result.Finding {
 	for i, f := range findings {
-		if lag, _ := f.Values["lag_us"].(float64); f.Code == finding.GeneratorLate && lag <= float64(tolerance.Microseconds()) {
+		lag, _ := f.Values["lag_us"].(float64)
+		if f.Code == finding.GeneratorLate && lag <= float64(tolerance.Microseconds()) {
 			findings[i] = result.NewFinding(finding.LatencyInflated, f.Run, f.Values)
 		}
 	}

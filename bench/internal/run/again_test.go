@@ -9,6 +9,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/app/finding"
+	"github.com/raftmark/raftmark/internal/app/hostwatch"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -25,21 +26,27 @@ func TestOnlyDisturbedRunsAreMadeOnceMore(t *testing.T) {
 		ops   func(*loadgen.Entry)
 		found []result.FindingCode
 		left  int
+		busy  bool
 		want  bool
 	}{
 		{name: "nothing happened", ops: calm, left: 1},
-		{name: "the generator was late", ops: late, left: 1, want: true},
-		{name: "none may be made again", ops: late},
+		{name: "the generator was late", ops: late, left: 1},
+		{name: "other processes were busy", ops: calm, busy: true, left: 1, want: true},
+		{name: "none may be made again", ops: late, busy: true},
 		{name: "the wire was late", ops: calm, found: []result.FindingCode{finding.WireLate}, left: 1, want: true},
 		{name: "the system was slow", ops: slow, left: 1},
 		{name: "overloaded, and a little late", ops: func(e *loadgen.Entry) { late(e); e.Done += e.Intended }, left: 1},
 		{name: "an operation failed", ops: failed, left: 1},
-		{name: "late, and unsafe", ops: late, found: []result.FindingCode{finding.WritesLost}, left: 1},
+		{name: "busy, and unsafe", ops: late, busy: true,
+			found: []result.FindingCode{finding.WritesLost}, left: 1},
 	} {
 		arm := experiment.NewArm(scenario.Arm{Name: "a", Scenario: scenario.Default()})
 		e := &experiment.Experiment{Arms: []*experiment.Arm{arm}, Again: c.left}
 		e.Progress = experiment.StartProgress(nil, time.Second, 1)
 		r := &Run{Number: 3, SteadyTo: 4000 * ms, Entries: benchtest.Ops(0, 4000*ms, c.ops)}
+		if r.Host = new(hostwatch.Meter); c.busy {
+			r.Host.Add(hostwatch.Sample{Span: hostwatch.Span{To: time.Second}, Others: 0.5})
+		}
 		for _, code := range c.found {
 			r.Report(code, nil)
 		}

@@ -168,7 +168,9 @@ func (r *search) measured(p *heldPoint, w *window, replace bool) {
 		r.kind.Again, spans = r.kind.Again-min(1, len(spans)), nil
 	}
 	p.stats = statsWithout(p.entries, p.from, p.to, spans)
-	host = slices.DeleteFunc(slices.Clone(host), func(s hostwatch.Sample) bool { return within(spans, s.From+s.Length()/2) })
+	host = slices.DeleteFunc(slices.Clone(host), func(s hostwatch.Sample) bool {
+		return within(spans, s.From+s.Length()/2)
+	})
 	r.kind.Measured, p.disturbed = append(r.kind.Measured, host...), host.Disturbances()
 	if replaced := hostwatch.Total(spans).Seconds(); replaced > 0 {
 		r.Findings = append(r.Findings, result.NewFinding(finding.MeasuredAgain, 0, finding.Values{
@@ -221,7 +223,7 @@ func (p *heldPoint) over(slo time.Duration) (over []result.Finding) {
 	} else if *q.P99 > limit {
 		over = append(over, result.NewFinding(finding.TailAboveLimit, 0, finding.Values{"p99_us": *q.P99, "limit_us": limit}))
 	}
-	unserved := slices.DeleteFunc((*hostwatch.Meter)(nil).Check(p.stats), func(f result.Finding) bool { return !ofSystem(f) })
+	unserved := slices.DeleteFunc(new(hostwatch.Meter).Check(p.stats), func(f result.Finding) bool { return !ofSystem(f) })
 	if over = append(over, unserved...); p.confirm || p.stats.DurationS < (p.to-p.from).Seconds() {
 		return over // a growing queue would have exceeded the objective by now, and replaced time is no drift
 	}

@@ -165,10 +165,10 @@ func TestPointsAreJudged(t *testing.T) {
 			result.OutcomeMissed, "shed", ""},
 		"none": {func(e *loadgen.Entry) { benchtest.End(e, true, loadgen.Unknown) },
 			result.OutcomeMissed, "none of 4000", ""},
-		"backlog": {func(e *loadgen.Entry) { e.Done += e.Intended / 600 }, result.OutcomeMissed, "not steady", ""},
-		"late":    {lateBy(2*ms, 10), result.OutcomeInvalid, "generator was late", ""},
+		"backlog":                    {func(e *loadgen.Entry) { e.Done += e.Intended / 600 }, result.OutcomeMissed, "not steady", ""},
+		"late, but within the limit": {lateBy(2*ms, 10), result.OutcomeHeld, "", ""},
 		"too late": {
-			lateBy(15*ms, 10), result.OutcomeInvalid, "generator was late: send lag p99", "achieved",
+			lateBy(15*ms, 10), result.OutcomeInvalid, "send lag", "achieved",
 		},
 		"overload, and a lag that is small against it": {
 			func(e *loadgen.Entry) { lateBy(2*ms, 10)(e); e.Done += e.Intended / 4 },
@@ -176,7 +176,7 @@ func TestPointsAreJudged(t *testing.T) {
 		},
 	} {
 		p := pointOf(c.end)
-		p.judge(10*ms, 0)
+		p.judge(10*ms, 0, nil)
 		why := observe.Messages(p.why)
 		if p.outcome != c.outcome || !strings.Contains(why, c.want) || c.not != "" && strings.Contains(why, c.not) {
 			t.Errorf("%s: got %s because of %q, want %s because of %q", name, p.outcome, why, c.outcome, c.want)
@@ -184,7 +184,7 @@ func TestPointsAreJudged(t *testing.T) {
 	}
 	p := pointOf(later(20 * ms))
 	p.stats.Self = &loadgen.Self{ClockStepUs: 1e6}
-	if p.judge(10*ms, 0); p.outcome != result.OutcomeInvalid {
+	if p.judge(10*ms, 0, nil); p.outcome != result.OutcomeInvalid {
 		t.Errorf("got %s with a clock that was set, want invalid", p.outcome)
 	}
 }
@@ -195,7 +195,7 @@ func TestSharesHoldTheConditionsOfASteadyPhase(t *testing.T) {
 	share := func(share float64, end func(e *loadgen.Entry)) *heldPoint {
 		p := pointOf(end)
 		p.phase, p.share = result.SaturationShare, share
-		p.judge(10*ms, 0)
+		p.judge(10*ms, 0, nil)
 		return p
 	}
 	late := func(e *loadgen.Entry) {
@@ -303,23 +303,12 @@ func TestMissedFirstRateIsAnOverloadUnlessTheGeneratorWasLate(t *testing.T) {
 	}
 }
 
-func TestLagToleranceCountsALatePointOnlyWithinTheObjective(t *testing.T) {
-	for _, c := range []struct {
-		lag, tolerance time.Duration
-		want           string
-	}{
-		{2 * ms, 5 * ms, result.OutcomeHeld},
-		{6 * ms, 5 * ms, result.OutcomeInvalid},
-		{15 * ms, 20 * ms, result.OutcomeInvalid}, // the lag alone exceeds the objective
-	} {
-		p := pointOf(func(e *loadgen.Entry) {
-			if e.Seq%10 == 0 {
-				e.Dispatched, e.Sent, e.Done = e.Dispatched+c.lag, e.Sent+c.lag, e.Done+c.lag
-			}
-		})
-		p.judge(10*ms, c.tolerance)
-		if p.outcome != c.want || (len(p.tolerated) > 0) != (c.want == result.OutcomeHeld) {
-			t.Errorf("%+v: got %s with warnings %v", c, p.outcome, p.tolerated)
+func TestMissOnADisturbedHostIsInvalid(t *testing.T) {
+	for delay, want := range map[time.Duration]string{0: result.OutcomeHeld, 20 * ms: result.OutcomeInvalid} {
+		p := pointOf(func(e *loadgen.Entry) { e.Done += delay })
+		p.disturbed = reasons("host-busy")
+		if p.judge(10*ms, 0, nil); p.outcome != want {
+			t.Errorf("delay %v: got %s, want %s", delay, p.outcome, want)
 		}
 	}
 }

@@ -74,8 +74,8 @@ func (s *rateSearch) learn(outcome string) {
 	s.attempts = nil
 }
 
-// confirm takes the outcome of a long attempt at the knee, and reports whether that confirms it. Otherwise it lowers the
-// knee: by one step at first, and then by twice as many each time, which bounds the number of attempts.
+// confirm takes the outcome of a long attempt at the knee, and reports whether that confirms it. Otherwise it lowers
+// the knee: by one step at first, and then by twice as many each time, which bounds the number of attempts.
 func (s *rateSearch) confirm(outcome string) bool {
 	const singleSteps = 3
 	if outcome == result.OutcomeHeld {

@@ -1,29 +1,53 @@
 package trials
 
 import (
-	"slices"
 	"testing"
+	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/benchtest"
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/app/finding"
+	"github.com/raftmark/raftmark/loadgen"
 )
 
 func (a anomalies) text() string  { return observe.Messages(a) }
 func (a anomalies) invalid() bool { return benchtest.Count(a, result.SeverityInvalid) > 0 }
 
-// One late trial in twenty is said and no more; two are too many, and so is one of a few.
-func TestFewLateTrialsAreSaidAndManyAreInvalid(t *testing.T) {
+func TestLagInvalidatesOnlyAnOutageThatItCanChange(t *testing.T) {
 	for _, c := range []struct {
-		late, of          int
-		invalid, warnings int
-	}{{0, 20, 0, 0}, {1, 20, 0, 1}, {2, 20, 2, 0}, {1, 19, 1, 0}, {5, 100, 0, 5}} {
-		late := slices.Repeat(anomaly(finding.GeneratorLate, nil), c.late)
-		got := lateness(late, c.of)
-		if benchtest.Count(got, result.SeverityInvalid) != c.invalid ||
-			benchtest.Count(got, result.SeverityWarning) != c.warnings {
-			t.Errorf("%d of %d: got %q", c.late, c.of, benchtest.Lines(got))
+		code     result.FindingCode
+		lagUs    float64
+		outageMs float64 // 0 is an experiment without faults
+		invalid  bool
+	}{
+		{finding.GeneratorLate, 1400, 200, false}, {finding.GeneratorLate, 1400, 0, true},
+		{finding.LatencyInflated, 1400, 0, false}, {finding.LatencyInflated, 30_000, 200, true},
+	} {
+		got := anomaly(c.code, finding.Values{"lag_us": c.lagUs})
+		faults := []result.FaultSummary{{Kind: result.KindNoOp, OutageMs: result.Quantiles{P50: new(5.0)}}}
+		if c.outageMs > 0 {
+			faults = append(faults,
+				result.FaultSummary{Kind: result.KindLeaderKill, OutageMs: result.Quantiles{P50: &c.outageMs}})
+		}
+		if weighLag(got, faults); got.invalid() != c.invalid {
+			t.Errorf("%+v: got %q", c, benchtest.Lines(got))
+		}
+	}
+}
+
+func TestKillTakesEffectWhenTheLeaderStopsAnswering(t *testing.T) {
+	const ms = time.Millisecond
+	entries := benchtest.Ops(0, 1000*ms, func(e *loadgen.Entry) {
+		if e.Done = e.Intended; e.Intended > 402*ms {
+			e.Done = max(e.Done, 600*ms)
+		}
+	})
+	o := observe.New(entries, nil, observe.Baseline{})
+	for kind, want := range map[string]time.Duration{result.KindLeaderKill: 402 * ms, result.KindNoOp: 430 * ms} {
+		trial := trialRecord{kind: kind, command: 400 * ms, inject: 430 * ms, end: 900 * ms}
+		if got := trial.onset(o); got != want {
+			t.Errorf("%s: got %v, want %v", kind, got, want)
 		}
 	}
 }

@@ -52,7 +52,8 @@ func newReport(r *loadRun, interrupted bool, cpu time.Duration) Report {
 	report.Stats.Self = r.generator.Self()
 	report.add("", r.host.Check(report.Stats))
 	report.add("", r.host.Between(report.Stats.From, report.Stats.To).Paused())
-	if p50, ns := report.Stats.ServiceUs.P50, float64(r.fastest.ns.Load()); p50 != nil && 1000**p50 < finding.QueueingMin*ns {
+	p50, ns := report.Stats.ServiceUs.P50, float64(r.fastest.ns.Load())
+	if p50 != nil && 1000**p50 < finding.QueueingMin*ns {
 		report.add("", []result.Finding{result.NewFinding(finding.ConcurrencyLimit, 0,
 			finding.Values{"clients": report.Options.Clients, "ratio": 1000 * *p50 / ns})})
 	}

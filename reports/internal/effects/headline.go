@@ -200,7 +200,8 @@ func (e *Effects) bestClause(key analysis.Key, metric string) string {
 		return ""
 	}
 	scope := ""
-	if all, _ := study.Injected(e.arms); len(e.arms) < len(slices.DeleteFunc(slices.Clone(e.s.Arms), (*study.Arm).Baseline)) {
+	all, _ := study.Injected(e.arms)
+	if len(e.arms) < len(slices.DeleteFunc(slices.Clone(e.s.Arms), (*study.Arm).Baseline)) {
 		scope = "with " + show.Named(all, "injected impairment") + ", " // other arms may be better
 	}
 	names := append([]string{e.best[i].Arm}, e.best[i].Indistinguishable...)

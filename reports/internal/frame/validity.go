@@ -133,10 +133,12 @@ func HostCautions(all ...*study.Study) (cautions []string) {
 			"bounds. Validity lists them.")
 	}
 	if _, us := worst(finding.GeneratorLate, "lag_us"); us > 0 {
-		cautions = append(cautions, "The load generator sent up to "+show.Time(us)+" late (p99). Latencies include that delay.")
+		cautions = append(cautions, "The load generator sent up to "+show.Time(us)+" late (p99). Latencies include "+
+			"that delay.")
 	}
 	if _, clients := worst(finding.ConcurrencyLimit, "clients"); clients > 0 {
-		cautions = append(cautions, "Requests barely queued in some arms, so the number of clients may limit their throughput.")
+		cautions = append(cautions, "Requests barely queued in some arms, so the number of clients may limit "+
+			"their throughput.")
 	}
 	return cautions
 }

@@ -36,7 +36,8 @@ func Load(s *study.Study, rate string) string {
 			reads = append(reads, fmt.Sprintf("%.3g%% reads", 100*share))
 		}
 	}
-	if all := offered(s); rate == "" && len(all) == len(s.Arms) && len(all) > 0 && !strings.Contains(s.Setting("load.rate"), " or ") {
+	all := offered(s)
+	if rate == "" && len(all) == len(s.Arms) && len(all) > 0 && !strings.Contains(s.Setting("load.rate"), " or ") {
 		rate = all.Range()
 	}
 	rate = cmp.Or(rate, strings.ReplaceAll(s.Setting("load.rate"), "/s", " ops/s"))

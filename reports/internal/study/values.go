@@ -139,11 +139,12 @@ func (a *Arm) Inflated(of func(result.Quantiles) *float64) bool {
 	return a.Steady.Inflated == "p50" || of(result.Quantiles{P50: new(float64)}) == nil
 }
 
-// Rate returns the rate of the arm's load: the configured one if it is constant, and otherwise the measured mean. Random
-// arrivals make the two differ slightly, and a page quotes only one.
+// Rate returns the rate of the arm's load: the configured one if it is constant, and otherwise the measured mean.
+// Random arrivals make the two differ slightly, and a page quotes only one.
 func (a *Arm) Rate() float64 {
 	text, _ := Flatten(a.Config)["load.rate"].(string)
-	if perS, ok := quantity.PerSecond(text); ok && math.Abs(perS-a.Steady.OfferedPerS) < perS/10 && len(a.SteadySteps) == 0 {
+	perS, ok := quantity.PerSecond(text)
+	if ok && math.Abs(perS-a.Steady.OfferedPerS) < perS/10 && len(a.SteadySteps) == 0 {
 		return perS
 	}
 	return a.Steady.OfferedPerS

@@ -178,7 +178,8 @@ func (p Part) recovery(d *page.Document, search Part) {
 		if !math.IsInf(r.Us, 1) {
 			took = show.Time(r.Us)
 		}
-		t.Columns, transports = append(t.Columns, table.Column{Name: show.Arm(a.Label)}), append(transports, a.Settings()["transport"])
+		t.Columns = append(t.Columns, table.Column{Name: show.Arm(a.Label)})
+		transports = append(transports, a.Settings()["transport"])
 		for i, text := range []string{
 			fmt.Sprint(r.Trials), show.Time(1e3 * *study.Median(a.Outages(result.KindLeaderKill))), show.Time(r.PeakUs), took,
 			r.BacklogText(), fmt.Sprintf("%.0f%%", 100*r.Dip1s), table.Count(r.Unknown),

@@ -63,8 +63,9 @@ func Chapter(s *study.Study) (frame.Chapter, error) {
 	first := all[0].Saturation
 	return frame.Chapter{
 		Opening: opening(s, all), Question: "What is the highest rate that the cluster sustains, and at what latency?",
-		Load: steady.Load(s, "rising rates") + keys(s), Metrics: []analysis.Key{{Name: analysis.Throughput, At: analysis.Knee}},
-		Tables: []*table.Table{kneeTable(s, all), confirmTable(s), shareTable(s, all)}, Brief: curves(s, all, true),
+		Load:    steady.Load(s, "rising rates") + keys(s),
+		Metrics: []analysis.Key{{Name: analysis.Throughput, At: analysis.Knee}},
+		Tables:  []*table.Table{kneeTable(s, all), confirmTable(s), shareTable(s, all)}, Brief: curves(s, all, true),
 		Sections: []page.Section{{ID: "saturation", Title: "The search", Blocks: []page.Block{
 			page.Table{Table: runsTable(s, all)}, frame.Fold("Every rate", page.Table{Table: ratesTable(s, all)}),
 			frame.Fold("Throughput over time", steady.ThroughputTimeline(s)),

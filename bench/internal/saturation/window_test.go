@@ -1,0 +1,74 @@
+package saturation
+
+import (
+	"testing"
+	"time"
+
+	"github.com/raftmark/raftmark/bench/internal/benchtest"
+	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/app/hostwatch"
+	"github.com/raftmark/raftmark/loadgen"
+)
+
+func TestAttemptReplacesOnlyTheTimeThatTheHostDisturbed(t *testing.T) {
+	const s = time.Second
+	for name, c := range map[string]struct {
+		busy, slow hostwatch.Span
+		end        time.Duration
+		replace    bool
+	}{
+		"quiet":              {end: 30 * s, replace: true},
+		"the system stalls":  {slow: hostwatch.Span{From: 5 * s, To: 7 * s}, end: 6 * s, replace: true},
+		"the host stalls it": {hostwatch.Span{From: 5 * s, To: 7 * s}, hostwatch.Span{From: 5 * s, To: 8 * s}, 35 * s, true},
+		"always busy":        {busy: hostwatch.Span{To: 60 * s}, end: 30 * s},
+	} {
+		w := &window{host: &hostwatch.Meter{}, length: 30 * s, slo: 50 * ms, slowMax: 300}
+		w.SetWindow(0, loadgen.Forever)
+		for at := time.Duration(0); at < 60*s; at += s {
+			sample := hostwatch.Sample{Span: hostwatch.Span{From: at, To: at + s}}
+			if at >= c.busy.From && at < c.busy.To {
+				sample.Others = 0.5
+			}
+			w.host.Add(sample)
+		}
+		for at := c.slow.From; at < c.slow.To; at += ms {
+			w.Record(&loadgen.Op{Intended: at, Done: at + s, Outcome: loadgen.OK})
+		}
+		now, over, replace := time.Duration(0), false, false
+		for !over {
+			now += s
+			over, replace = w.over(now)
+		}
+		if now != c.end || replace != c.replace {
+			t.Errorf("%s: ended at %v with replace %v, want %v and %v", name, now, replace, c.end, c.replace)
+		}
+	}
+	stall := []hostwatch.Span{{From: s, To: 2 * s}}
+	got := statsWithout(benchtest.Ops(0, 4*s, func(e *loadgen.Entry) {
+		if within(stall, e.Intended) {
+			e.Done += s
+		}
+	}), 0, 4*s, stall)
+	if got.DurationS != 3 || got.OfferedPerS != 1000 || *got.ResponseUs.Max > 50_000 || len(got.Violations()) > 0 {
+		t.Errorf("without the stall: got %v", got)
+	}
+}
+
+func TestConfirmationLowersABurstToWhatLasts(t *testing.T) {
+	o := scenario.DefaultSaturation()
+	within := func(limit, rate float64) string {
+		return map[bool]string{true: result.OutcomeHeld, false: result.OutcomeMissed}[rate <= limit]
+	}
+	for _, lasts := range []float64{500, 1000, 19_000, 30_000, 40_000} {
+		s, _ := searchFor(t, o, func(rate float64, _ int) string { return within(32_000, rate) })
+		attempts := 1
+		for ; s.low >= 0 && !s.confirm(within(lasts, rateOf(&o, s.low))); attempts++ {
+		}
+		knee, ok := s.knee()
+		if ok != (lasts >= 1000) || ok && rateOf(&o, knee) > lasts || rateOf(&o, s.high) <= min(lasts, 32_000) ||
+			attempts > 11 {
+			t.Errorf("%v/s lasts: got rates %d to %d after %d attempts", lasts, knee, s.high, attempts)
+		}
+	}
+}

@@ -1,0 +1,62 @@
+package hostwatch
+
+import (
+	"os"
+	"os/exec"
+	"slices"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/prometheus/procfs"
+
+	"github.com/raftmark/raftmark/internal/await"
+	"github.com/raftmark/raftmark/internal/program"
+	"github.com/raftmark/raftmark/loadgen"
+)
+
+func TestMain(m *testing.M) {
+	if os.Args[len(os.Args)-1] == program.HostWatch {
+		_ = Main(os.Stdout)
+		return
+	}
+	os.Exit(m.Run())
+}
+
+// To the meter, SIGSTOP is a pause of its host: it neither runs nor waits for a CPU.
+func TestMeterSeesAPause(t *testing.T) {
+	if _, err := os.Stat("/proc/self/schedstat"); err != nil {
+		t.Skip("the kernel has no scheduler statistics")
+	}
+	cmd := exec.Command(os.Args[0], program.HostWatch)
+	m := start(cmd)
+	defer m.Stop()
+	seen, _ := await.Until(t.Context(), time.Minute, func() bool {
+		_ = cmd.Process.Signal(syscall.SIGSTOP)
+		_ = await.Pause(t.Context(), 2*longPause)
+		_ = cmd.Process.Signal(syscall.SIGCONT)
+		return slices.ContainsFunc(m.Between(0, loadgen.Forever).pauses(), func(p Span) bool { return p.Length() > longPause })
+	})
+	if !seen {
+		t.Error("the meter reported no long pause")
+	}
+}
+
+func TestOnlyOtherProcessesAreCounted(t *testing.T) {
+	spin := exec.CommandContext(t.Context(), "sh", "-c", "while :; do :; done")
+	proc, err := procfs.NewDefaultFS()
+	if err != nil || spin.Start() != nil {
+		t.Fatal("no /proc, or no shell")
+	}
+	defer func() { _, _ = spin.Process.Kill(), spin.Wait() }()
+	parent, stranger := usage{proc: proc, root: os.Getpid()}, usage{proc: proc, root: -1}
+	stranger.sample()
+	counted, _ := await.Until(t.Context(), time.Minute, func() bool {
+		share, _ := stranger.sample()
+		return share > 0 && stranger.byProcess[spin.Process.Pid] > 0
+	})
+	parent.sample()
+	if _, other := parent.byProcess[spin.Process.Pid]; !counted || other || parent.own == 0 {
+		t.Errorf("counted by a stranger: %v, by its parent: %v; want true and false", counted, other)
+	}
+}
