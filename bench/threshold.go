@@ -221,7 +221,8 @@ type subject struct {
 	scale float64 // units of q per millisecond
 	part  bool    // of another subject: it can fail a threshold, and is ignored if its sample is too small
 
-	inflated string // the lowest quantile that is only an upper bound
+	lag      result.Quantiles // the send lag, which may explain the statistics beyond p99
+	inflated string           // the lowest quantile that is only an upper bound
 
 	noFailover *result.NoFailover // set if only a lower bound is known
 	trials     int
@@ -259,10 +260,13 @@ func (t Threshold) subjects(arm result.Arm) (all []subject) {
 	if t.name.Metric == "service" {
 		return append(all, subject{name: "steady phase", q: arm.Steady.ServiceUs, scale: 1000})
 	}
-	all = append(all, subject{name: "steady phase", q: arm.Steady.ResponseUs, scale: 1000, inflated: arm.Steady.Inflated})
+	all = append(all, subject{
+		name: "steady phase", q: arm.Steady.ResponseUs, scale: 1000, inflated: arm.Steady.Inflated, lag: arm.Steady.SendLagUs,
+	})
 	for _, run := range arm.SteadyRuns {
 		all = append(all, subject{
 			name: fmt.Sprintf("run %d", run.Run), q: run.ResponseUs, scale: 1000, part: true, inflated: run.Inflated,
+			lag: arm.Steady.SendLagUs,
 		})
 	}
 	return all
@@ -351,7 +355,9 @@ func (t Threshold) judge(s subject) (Held, string) {
 		return HeldUnknown, fmt.Sprintf("%s: inconclusive, the sample is too small (n = %d)", s.name, s.q.N)
 	}
 	held, ms := HeldNo, *value/s.scale
-	if ms >= t.limit && finding.Inflates(s.inflated, t.name.Statistic) {
+	lag := map[string]*float64{"p999": s.lag.P999, "max": s.lag.Max}[t.name.Statistic]
+	explained := lag != nil && finding.Material(*lag, *value) && (*value-*lag)/s.scale < t.limit
+	if ms >= t.limit && (explained || finding.Inflates(s.inflated, t.name.Statistic)) {
 		return HeldUnknown, fmt.Sprintf("%s: inconclusive, send lag makes %gms an upper bound", s.name, ms)
 	}
 	if t.above && ms > t.limit || !t.above && ms < t.limit {

@@ -117,7 +117,8 @@ func (s Stats) late() []Violation {
 	for _, q := range []float64{.5, .9, .95, .99} {
 		response, ok := s.ResponseUs.At(q)
 		service, _ := s.ServiceUs.At(q)
-		if lag := s.SendLagUs.P99; ok && lag != nil && finding.Material(min(*lag, response-service), response) {
+		lag := cmp.Or(s.SendLagUs.P99, s.SendLagUs.Max)
+		if ok && lag != nil && finding.Material(min(*lag, response-service), response) {
 			return []Violation{{finding.GeneratorLate, finding.Values{
 				"lag_us": *lag, "added_us": min(*lag, response-service), "limit_us": finding.LagMinUs,
 				"percent": 100 * finding.LagShareMin, "quantile": fmt.Sprintf("p%.0f", 100*q), "response_us": response,

@@ -57,21 +57,14 @@ func (r *search) saturate(ctx context.Context) error {
 			return err
 		}
 		r.rates.learn(p.outcome)
+		if overloaded := p.stats.AchievedPerS < 0.9*p.stats.OfferedPerS; o.Confirm > 0 && attempt == 1 && overloaded &&
+			p.outcome == result.OutcomeMissed {
+			r.rates.learn(p.outcome) // another attempt would only leave more compaction work for the confirmation
+		}
 		r.keepTelemetry(p)
 	}
-	if knee, ok := r.rates.knee(); ok && o.Confirm > 0 {
-		r.burst = new(rateOf(o, knee))
-		r.Progress.Note("%s was held for %s; confirming for %s", scenario.Rate(*r.burst), o.Hold, o.Confirm)
-	}
-	for !r.confirmed && r.burst != nil && r.rates.low >= 0 {
-		p := &heldPoint{
-			phase: result.SaturationSearch, share: -1, rate: rateOf(o, r.rates.low), number: r.rates.low, attempt: 1,
-			confirm: true,
-		}
-		if settled, err := r.attempt(ctx, p, o.Confirm); err != nil || !settled {
-			return err
-		}
-		r.confirmed = r.rates.confirm(p.outcome)
+	if settled, err := r.confirm(ctx); err != nil || !settled {
+		return err
 	}
 	knee, ok := r.rates.knee()
 	if !ok {
@@ -95,12 +88,52 @@ func (r *search) saturate(ctx context.Context) error {
 	return nil
 }
 
+// confirm moves the knee to a rate that lasts for saturation.confirm. An invalid attempt is repeated once.
+func (r *search) confirm(ctx context.Context) (settled bool, err error) {
+	o := r.Scenario.Saturation
+	if o.Confirm == 0 || r.rates.low < 0 {
+		return true, nil
+	}
+	r.burst = new(rateOf(o, r.rates.low))
+	r.Progress.Note("%s was held for %s; confirming for %s", scenario.Rate(*r.burst), o.Hold, o.Confirm)
+	for attempt := 1; !r.confirmed && r.rates.low >= 0; attempt++ {
+		p := &heldPoint{
+			phase: result.SaturationSearch, share: -1, rate: rateOf(o, r.rates.low), number: r.rates.low, attempt: attempt,
+			confirm: true,
+		}
+		if settled, err := r.attempt(ctx, p, o.Confirm); err != nil || !settled {
+			return false, err
+		}
+		if p.outcome != result.OutcomeInvalid || attempt > 1 {
+			roomy := observe.OrAbsent(p.stats.ResponseUs.P99) < 0.45*float64(time.Duration(o.SLOP99).Microseconds())
+			r.confirmed, attempt = r.rates.confirm(p.outcome, roomy), 0
+		}
+	}
+	return true, nil
+}
+
+// rest waits until the nodes have finished the flushes and compactions of a miss, which would fail the next attempt.
+func (r *search) rest(ctx context.Context) error {
+	const restMax, idleMax = 5 * time.Second, 0.2
+	from := r.Clock.Now() - scenario.SaturationPause
+	_, err := await.Until(ctx, restMax, func() bool {
+		last := r.Host.Last(0)
+		return last == nil || last[0].From > from && last[0].Own < idleMax
+	})
+	return err
+}
+
 // attempt measures and judges a point, and waits for the cluster to settle.
 func (r *search) attempt(ctx context.Context, p *heldPoint, length scenario.Duration) (settled bool, err error) {
 	if err := r.hold(ctx, p, time.Duration(length)); err != nil {
 		return false, err
 	}
 	p.judge(time.Duration(r.Scenario.Saturation.SLOP99), time.Duration(r.Scenario.Load.LagTolerance), r.Host)
+	short := p.stats.DurationS < 0.9*time.Duration(length).Seconds()
+	if short && p.confirm && p.outcome == result.OutcomeHeld {
+		// It ended as a miss, which the host's latest samples then explained.
+		p.outcome, p.why = result.OutcomeInvalid, r.Host.Between(p.from, p.to).Disturbances()
+	}
 	line := fmt.Sprintf("%s %s in %.0fs: %s", scenario.Rate(p.rate), p.outcome, p.stats.DurationS,
 		experiment.Summary(p.stats))
 	if p.outcome == result.OutcomeInvalid {
@@ -109,7 +142,10 @@ func (r *search) attempt(ctx context.Context, p *heldPoint, length scenario.Dura
 	if r.Act(p.outcome, 0, line); p.confirm || p.phase == result.SaturationShare {
 		r.Progress.Note("%s", line)
 	}
-	return r.settleSaturated(ctx)
+	if settled, err = r.settleSaturated(ctx); settled && p.outcome != result.OutcomeHeld {
+		err = r.rest(ctx)
+	}
+	return settled, err
 }
 
 // hold offers the point's rate, with a warm-up of its own, until every operation has ended.
@@ -191,10 +227,11 @@ func (r *search) measured(p *heldPoint, w *window, replace bool) {
 // the lag must not change the median.
 func (p *heldPoint) judge(slo, lagTolerance time.Duration, host *hostwatch.Meter) {
 	missed, own := p.over(slo), slices.DeleteFunc(host.Check(p.stats), ofSystem)
-	lowest, service := observe.Inflated(own), p.stats.ServiceUs.P99
+	lowest, service, lag := observe.Inflated(own), p.stats.ServiceUs.P99, p.stats.SendLagUs.P99
+	limit := float64(slo.Microseconds())
 	tolerance := time.Duration(math.MaxInt64)
 	switch {
-	case len(missed) > 0 && (lowest == "p50" || service != nil && *service <= float64(slo.Microseconds())):
+	case len(missed) > 0 && (observe.OrAbsent(lag) > limit && lowest == "p50" || service != nil && *service <= limit):
 		own = observe.As(result.SeverityInvalid, own...)
 		tolerance = 0
 	case p.phase == result.SaturationShare && lowest == "p50":

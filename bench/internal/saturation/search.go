@@ -21,12 +21,16 @@ type rateSearch struct {
 	at          int // under way
 	attempts    []string
 	lowered     int // confirmations that failed
+	lasts       int // the highest confirmed rate, or -1
 	// bound is what the rate number high was not held for: BoundSystem or BoundGenerator; BoundRange while all were held.
 	bound string
 }
 
 func newRateSearch(o *scenario.Saturation) *rateSearch {
-	return &rateSearch{stride: strideOf(o), top: topOf(o), low: -1, high: topOf(o) + 1, bound: result.BoundRange}
+	return &rateSearch{
+		stride: strideOf(o), top: topOf(o), low: -1, high: topOf(o) + 1, bound: result.BoundRange,
+		lasts: -1,
+	}
 }
 
 // next returns the number of the rate to hold and which attempt this is, from 1; more is false when the search is over.
@@ -74,20 +78,25 @@ func (s *rateSearch) learn(outcome string) {
 	s.attempts = nil
 }
 
-// confirm takes the outcome of a long attempt at the knee, and reports whether that confirms it. Otherwise it lowers
-// the knee: by one step at first, and then by twice as many each time, which bounds the number of attempts.
-func (s *rateSearch) confirm(outcome string) bool {
-	const singleSteps = 3
+// confirm takes the outcome of a long attempt at the knee, and reports whether the knee is now confirmed. A miss lowers
+// it: by one step at first, and later by twice as many each time, which bounds the number of attempts. If the first rate
+// lasts with room to spare, a stall has ended the short search early, and the knee is raised.
+func (s *rateSearch) confirm(outcome string, roomy bool) bool {
+	const singleSteps, raise = 6, 3
 	if outcome == result.OutcomeHeld {
-		return true
+		if s.lasts = s.low; !roomy || s.lowered > 0 || s.low == s.top {
+			return true
+		}
+		s.low, s.high, s.bound = min(s.low+raise, s.top), s.top+1, result.BoundRange
+		return false
 	}
 	s.high, s.bound = s.low, result.BoundSystem
 	if outcome == result.OutcomeInvalid {
 		s.bound = result.BoundGenerator
 	}
 	s.lowered++
-	s.low = max(s.low-1<<max(0, s.lowered-singleSteps), min(0, s.low-1))
-	return false
+	s.low = max(s.low-1<<max(0, s.lowered-singleSteps), min(0, s.low-1), s.lasts)
+	return s.lasts >= 0 && s.low == s.lasts
 }
 
 // knee returns the number of the highest rate that was held; not ok when none was.

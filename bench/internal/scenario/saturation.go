@@ -46,8 +46,8 @@ const (
 	saturationRefineMax = 6
 	saturationClimbMax  = 40 // rates of the climb
 	saturationSharesMax = 10
-	// saturationConfirmMax bounds the memory of an attempt, which keeps all its operations.
-	saturationConfirmMax = Duration(5 * time.Minute)
+	// confirmOperationsMax bounds the memory of an attempt, which keeps all its operations.
+	confirmOperationsMax = 30_000_000
 	// saturationTimeoutMax bounds the timeout of clients: a point that is over the limit drains for so long.
 	saturationTimeoutMax = Duration(30 * time.Second)
 )
@@ -98,8 +98,8 @@ func (s Scenario) validateSaturation(f *faults) {
 	length := time.Duration(o.Warmup + max(o.Hold, o.ShareHold)).Seconds()
 	f.need(float64(o.To)*length <= operationsPerRunMax, at+"to", o.To,
 		"at most %.0f/s, so that a point has %d operations or fewer", operationsPerRunMax/max(1, length), operationsPerRunMax)
-	f.need(o.Confirm == 0 || o.Confirm > o.Hold && o.Confirm <= saturationConfirmMax, at+"confirm", o.Confirm,
-		"0s, or above hold (%s) and at most %s", o.Hold, saturationConfirmMax)
+	f.need(o.Confirm >= 0 && float64(o.To)*time.Duration(o.Confirm).Seconds() <= confirmOperationsMax, at+"confirm",
+		o.Confirm, "0s or more, and at most %d operations at saturation.to (%s)", confirmOperationsMax, o.To)
 	for i, share := range o.Shares {
 		f.need(share > 0 && share < 1 && !slices.Contains(o.Shares[:i], share), fmt.Sprintf("%sshares[%d]", at, i), share,
 			"above 0, below 1, and listed once")
@@ -124,7 +124,7 @@ func (o *Saturation) planned() time.Duration {
 	climb := math.Log(float64(o.To/o.From)) / math.Log(o.Growth) * 2 / 3
 	points := climb + 1.5*float64(o.Refine) + 2
 	each := time.Duration(o.Warmup+o.Hold) + SaturationPause + time.Second/2
-	total := time.Duration(points*float64(each)) + time.Duration(o.Confirm)*3/2
+	total := time.Duration(points*float64(each)) + time.Duration(o.Confirm)
 	for range o.Shares {
 		total += time.Duration(o.Warmup+o.ShareHold) + SaturationPause
 	}

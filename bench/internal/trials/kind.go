@@ -314,7 +314,7 @@ func weighLag(findings []result.Finding, faults []result.FaultSummary) {
 		lag, late := f.Values["lag_us"].(float64)
 		failed := func(o result.Finding) bool { return o.Run == f.Run && o.Severity.Fails() && o.Code != f.Code }
 		switch {
-		case !late || math.IsInf(outageUs, 1):
+		case !late || math.IsInf(outageUs, 1) && f.Values[finding.Fault] == nil:
 		case f.Values[finding.Fault] == nil && finding.Material(lag, outageUs):
 			f.Values[finding.Detail] = "that is also a material part of the median outage"
 			findings[i] = result.NewFinding(finding.GeneratorLate, f.Run, f.Values)

@@ -76,12 +76,16 @@ func TestLagIsTheGeneratorsUnlessTheHostPaused(t *testing.T) {
 func TestOnlyAHostThatStaysBusyIsInvalid(t *testing.T) {
 	for busySamples, want := range map[int]exit.Code{0: exit.OK, 20: exit.OK, 200: exit.Invalid} {
 		synctest.Test(t, func(t *testing.T) {
-			m, start := record(func(i int, s *Sample) {
+			m, start := &Meter{}, time.Now()
+			all := record(func(i int, s *Sample) {
 				if i < busySamples {
 					s.Others, s.Top = 1, "spin"
 				}
-			}), time.Now()
-			err := m.awaitQuiet(t.Context(), func() time.Duration { return time.Since(start) }, 15*time.Second)
+			})
+			err := m.awaitQuiet(t.Context(), func() time.Duration {
+				m.samples = all.Between(0, time.Since(start)) // as they arrive
+				return time.Since(start)
+			}, 15*time.Second)
 			if exit.Of(err) != want || err != nil && !strings.Contains(err.Error(), `"spin", used 100%`) {
 				t.Errorf("%d busy samples: got %v, want exit code %d", busySamples, err, want)
 			}

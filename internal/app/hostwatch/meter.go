@@ -3,6 +3,7 @@ package hostwatch
 import (
 	"debug/buildinfo"
 	"encoding/json"
+	"math"
 	"os/exec"
 	"sort"
 	"sync"
@@ -25,6 +26,7 @@ func (s Span) Length() time.Duration { return s.To - s.From }
 type Sample struct {
 	Span
 	Others float64 // the fraction of all CPUs that other processes used
+	Own    float64 // the fraction that the measurement's own processes used
 	Top    string  `json:",omitempty"` // the name of the one that used the most
 	Pauses []Span  `json:",omitempty"`
 }
@@ -79,6 +81,17 @@ func (m *Meter) Stop() {
 	if m != nil {
 		m.stop()
 	}
+}
+
+// Last returns the latest samples that together cover d, or nil if there are too few.
+func (m *Meter) Last(d time.Duration) Window {
+	all := m.Between(0, math.MaxInt64)
+	for i := len(all) - 1; i >= 0; i-- {
+		if all[len(all)-1].To-all[i].From >= d {
+			return all[i:]
+		}
+	}
+	return nil
 }
 
 // Between returns the samples received so far whose midpoint is in [from, to).

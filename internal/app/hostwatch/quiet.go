@@ -31,7 +31,8 @@ func AwaitQuiet(ctx context.Context) error {
 func (m *Meter) awaitQuiet(ctx context.Context, now func() time.Duration, limit time.Duration) error {
 	from := now()
 	quiet, err := await.Until(ctx, limit, func() bool {
-		return now()-from > time.Second && len(m.Between(now()-time.Second, now()).Busy()) == 0
+		last := m.Last(time.Second)
+		return len(last) > 0 && len(last.Busy()) == 0 || now()-from > limit/3 && m.Last(0) == nil // or it cannot watch
 	})
 	if err != nil {
 		return exit.Error{Code: exit.Interrupted, Err: fmt.Errorf("interrupted: %w", err)}

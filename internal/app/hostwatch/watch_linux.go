@@ -36,7 +36,10 @@ func Main(out io.Writer) error {
 				s.Pauses = append(s.Pauses, pause)
 			}
 		}
-		s.Others, s.Top = usage.sample()
+		own, total := usage.own, usage.total
+		if s.Others, s.Top = usage.sample(); usage.total > total {
+			s.Own = (usage.own - own) / (usage.total - total)
+		}
 		if err := lines.Encode(s); err != nil {
 			return fmt.Errorf("write a sample: %w", err)
 		}

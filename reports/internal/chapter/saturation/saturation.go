@@ -75,7 +75,7 @@ func Chapter(s *study.Study) (frame.Chapter, error) {
 				"fails or is shed. A miss is retried, and the best of three attempts counts. With saturation.confirm, the rate "+
 				"is then lowered until one attempt lasts for that long.",
 			fmt.Sprintf("Each run searches on a new cluster: it raises the rate until one is missed, and then bisects. The "+
-				"rates lie on a grid with steps of %.0f%%, which limits the precision of the knee.", 100*(first.Step-1)),
+				"rates lie on a grid, so the knee is known to within %.0f%%.", 100*(first.Step-1)),
 			"After the search, each run measures fractions of its own knee in a random order."),
 		Anomalies: anomalies(s),
 	}, nil
