@@ -1,0 +1,328 @@
+package reports_test
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/app/overview"
+	"github.com/raftmark/raftmark/reports/internal/reporttest"
+	"github.com/raftmark/raftmark/reports/internal/show"
+	"github.com/raftmark/raftmark/reports/label"
+	"github.com/raftmark/raftmark/reports/page"
+	"github.com/raftmark/raftmark/reports/resulttest"
+)
+
+// datum is an arm's value in ops/s or µs. storedData lists them by metric, without the code that computes a report.
+type datum struct {
+	arm, label string
+	rttUs, x   float64
+}
+type storedData map[string][]datum
+
+func storedDataOf(t *testing.T, dir string) storedData {
+	t.Helper()
+	r, err := result.Open(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var names []string
+	for _, a := range r.Summary.Arms {
+		names = append(names, a.Name)
+	}
+	data := storedData{}
+	for _, a := range r.Summary.Arms {
+		for metric, sample := range samplesOf(r, a) {
+			slices.Sort(sample)
+			metric, _, _ = strings.Cut(metric, "/")
+			name, median := show.Arm(label.Of(names).Of(a.Name)), (sample[(len(sample)-1)/2]+sample[len(sample)/2])/2
+			data[metric] = append(data[metric], datum{a.Name, name, 2 * configuredUs(a, "link", "delay"), median})
+		}
+	}
+	return data
+}
+
+func configuredText(a result.Arm, section, key string) string {
+	settings, _ := a.Config[section].(map[string]any)
+	return fmt.Sprint(settings[key])
+}
+
+func configuredUs(a result.Arm, section, key string) float64 {
+	d, _ := time.ParseDuration(configuredText(a, section, key)) // 0 if it is not set
+	return float64(d.Microseconds())
+}
+
+// samplesOf returns the values of each run or trial, by metric. The kind of a fault follows a slash.
+func samplesOf(r *result.Result, a result.Arm) map[string][]float64 {
+	all := map[string][]float64{
+		"round trip": {2 * configuredUs(a, "link", "delay")}, "hold": {configuredUs(a, "saturation", "hold")},
+	}
+	add := func(values map[string]*float64) {
+		for metric, x := range values {
+			if x != nil {
+				all[metric] = append(all[metric], *x)
+			}
+		}
+	}
+	if s := a.Steady; s != nil {
+		rate, _ := strconv.ParseFloat(strings.TrimSuffix(configuredText(a, "load", "rate"), "/s"), 64)
+		add(map[string]*float64{"offered": new(cmp.Or(rate, s.OfferedPerS)), "throughput": &s.AchievedPerS})
+		if len(a.SteadyRuns) == 0 {
+			add(map[string]*float64{"p50": s.ResponseUs.P50, "p99": s.ResponseUs.P99})
+		}
+	}
+	for _, run := range a.SteadyRuns {
+		add(map[string]*float64{"p50": run.ResponseUs.P50, "p99": run.ResponseUs.P99})
+	}
+	for _, p := range slices.Concat(a.ClosedRuns...) { // the headline load has the maximum number of clients
+		if p.PayloadBytes == a.Closed[0].PayloadBytes && p.Proposers == a.Closed[len(a.Closed)-1].Proposers {
+			add(map[string]*float64{"throughput": &p.PerS, "p50": &p.P50Us, "p99": p.P99Us})
+		}
+	}
+	if s := a.Saturation; s != nil {
+		add(map[string]*float64{"limit": &s.SLOP99Us, "confirm": new(1e6 * s.ConfirmS)})
+		for _, run := range s.Runs {
+			if add(map[string]*float64{"knee": run.KneePerS}); run.Bound == result.BoundSystem {
+				add(map[string]*float64{"next": run.NextPerS, "burst": run.BurstPerS})
+			}
+		}
+		if len(s.Shares) > 0 {
+			add(map[string]*float64{"p50": s.Shares[0].P50Us.Median})
+		}
+	}
+	for _, t := range r.Trials {
+		if us, peak := 1e3*t.OutageMs, 0.0; t.Arm == a.Name && t.Kind == result.KindNoOp {
+			add(map[string]*float64{"control": &us})
+		} else if t.Arm == a.Name {
+			for _, b := range r.Timeline {
+				if b.Arm == a.Name && b.StartUs >= t.CommandUs && b.StartUs < t.EndUs {
+					peak = max(peak, float64(b.MaxUs))
+				}
+			}
+			recovery := float64(t.RecoverUs - t.CommandUs)
+			add(map[string]*float64{"outage/" + t.Kind: &us, "peak": &peak, "recovery": &recovery})
+			all["longest"] = []float64{slices.Max(append(all["longest"], us))}
+		}
+	}
+	return all
+}
+
+const numberPattern = `\d+(?:\x{a0}\d{3})*(?:\.\d+)?`
+
+var (
+	// The groups are: lower bound, start of a range, number, unit, combination of batching and pipelining.
+	quantityText = regexp.MustCompile(`(≥ )?(?:\b(` + numberPattern + `) to )?\b(` + numberPattern +
+		`)(?: ?(ops/s|µs|ms|s)\b(?: with (neither))?| with (pipelining|batching|both))`)
+	rateText = regexp.MustCompile(`(` + numberPattern + `)(?: ops)?/s\b`)
+	bestText = regexp.MustCompile(`(?i)(?:with a (\d+) ms round trip, )?the best arm for (\S+)[^“]* is “([^”]+)”` +
+		`(?:, but the runs do not separate it from “([^”]+)”)?`)
+	combinationArms = map[string]string{
+		"neither": "batching=off,pipelining=off", "pipelining": "batching=off,pipelining=on",
+		"batching": "batching=on,pipelining=off", "both": "batching=on,pipelining=on",
+	}
+	// The last of these phrases before a quantity names its metric. # stands for the quantity.
+	ratePhrases = map[string]string{
+		"sustain": "knee", "next rate": "next", "burst of": "burst", "at #": "offered", "of the #": "offered",
+		"commits": "throughput", "throughput": "throughput", "achieves": "throughput",
+	}
+	durationPhrases = map[string]string{
+		"p50": "p50", "p99": "p99", "within #": "limit", "for #": "confirm", "burst of #": "hold", "outage": "outage",
+		"longest outage in": "longest", "same measurement": "control", "peak latency": "peak", "rtt #": "round trip",
+		"recovery time": "recovery", "back to normal": "recovery", "with a #": "round trip",
+	}
+)
+
+func numberIn(text string) float64 {
+	x, _ := strconv.ParseFloat(strings.ReplaceAll(text, "\u00a0", ""), 64)
+	return x
+}
+
+// roundsTo reports whether text is x, rounded to the digits shown. Lower bounds and knees may round down.
+func roundsTo(x float64, text, metric string, lowerBound bool) bool {
+	_, decimals, _ := strings.Cut(text, ".")
+	shown, step := numberIn(text), math.Pow10(-len(decimals))
+	if twoDigits := math.Pow10(len(strconv.Itoa(int(shown))) - 2); metric == "throughput" || lowerBound {
+		if math.Mod(shown, twoDigits) == 0 {
+			step = max(step, twoDigits)
+		}
+	}
+	return math.Abs(x-shown) <= step*(.5+1e-9) || (lowerBound || metric == "knee") && shown <= x && x < shown+step
+}
+
+// disagreements returns the claims of a text that the data do not support, and the number of claims.
+func (data storedData) disagreements(text string) (wrong []string, claims int) {
+	text = strings.ReplaceAll(text, "*", "")
+	for _, at := range quantityText.FindAllStringIndex(text, -1) {
+		m := quantityText.FindStringSubmatch(text[at[0]:])
+		before, after := strings.ToLower(text[:at[0]])+"#", text[at[1]:]
+		phrases, unit, metric, last := ratePhrases, 1.0, "", -1
+		if us, ok := map[string]float64{"µs": 1, "ms": 1e3, "s": 1e6}[m[4]]; ok {
+			phrases, unit = durationPhrases, us
+		}
+		for phrase, name := range phrases {
+			if i := strings.LastIndex(before, phrase); i >= 0 && i+len(phrase) > last {
+				metric, last = name, i+len(phrase)
+			}
+		}
+		values := slices.SortedFunc(slices.Values(data[metric]), func(a, b datum) int { return cmp.Compare(a.x, b.x) })
+		if i := slices.IndexFunc(values, func(d datum) bool {
+			return strings.HasPrefix(after, " "+d.label) || strings.HasPrefix(after, " ("+d.label+")") ||
+				d.arm == combinationArms[m[5]+m[6]]+",rtt=10ms"
+		}); i >= 0 { // the text names an arm
+			values = values[i : i+1]
+		}
+		is := func(text string) func(datum) bool {
+			return func(d datum) bool { return roundsTo(d.x/unit, text, metric, m[1] != "") }
+		}
+		ok := slices.ContainsFunc(values, is(m[3]))
+		if ok && (m[2] != "" || metric == "longest") {
+			ok = is(m[3])(values[len(values)-1]) && (m[2] == "" || is(m[2])(values[0]))
+		}
+		if claims++; !ok {
+			wrong = append(wrong, fmt.Sprintf("%q in %q: the stored values of %q are %v", m[0], text, metric, values))
+		}
+	}
+	for _, m := range bestText.FindAllStringSubmatch(text, -1) {
+		arms := slices.DeleteFunc(slices.Clone(data[m[2]]), func(d datum) bool {
+			return m[1] != "" && d.rttUs != 1e3*numberIn(m[1])
+		})
+		i := slices.IndexFunc(arms, func(d datum) bool { return d.label == m[3] })
+		better := func(d datum) bool { // an arm that the text calls inseparable may have the better median
+			return d.label != m[4] && d.x != arms[i].x && (d.x > arms[i].x) == (m[2] == "throughput")
+		}
+		if claims++; i < 0 || slices.ContainsFunc(arms, better) {
+			wrong = append(wrong, fmt.Sprintf("%q: the stored values are %v", m[0], arms))
+		}
+	}
+	return wrong, claims
+}
+
+// otherSpellings returns the rates of a text that are within 5% of the configured rate, but are not spelled like it.
+func (data storedData) otherSpellings(text string) (wrong []string) {
+	text, _, _ = strings.Cut(text, "Achieved throughput:") // a measurement, rounded to two digits
+	for _, m := range rateText.FindAllStringSubmatch(text, -1) {
+		for _, d := range data["offered"] {
+			if math.Abs(numberIn(m[1])-d.x) < d.x/20 && m[1] != show.Count(int64(math.Round(d.x))).Text {
+				wrong = append(wrong, fmt.Sprintf("%q in %q: the configured rate is %v ops/s", m[0], text, d.x))
+			}
+		}
+	}
+	return wrong
+}
+
+// wantAgreement compares a first screen with the result in dir.
+func wantAgreement(t *testing.T, dir string, d page.Document) {
+	t.Helper()
+	data, texts, total := storedDataOf(t, dir), []string{d.Title, d.Lead}, 0
+	for _, n := range d.Numbers {
+		texts = append(texts, n.Name+": "+n.Value)
+	}
+	for _, block := range d.First {
+		if b, ok := block.(page.Table); ok {
+			for _, row := range b.Rows {
+				for i, cell := range row[1:] {
+					name := strings.TrimSuffix(row[0].Text, " over 1 s") // the window of the dip is a constant
+					texts = append(texts, name+": "+cell.Text+" "+b.Columns[i+1].Name)
+				}
+			}
+		}
+	}
+	for _, text := range texts {
+		wrong, claims := data.disagreements(text)
+		if total += claims; len(wrong) > 0 {
+			t.Error(strings.Join(wrong, "\n"))
+		}
+	}
+	if total == 0 || d.Stamp != "" {
+		t.Errorf("got %d claims and the stamp %q, want claims about a valid result", total, d.Stamp)
+	}
+	for _, c := range d.Conditions {
+		texts = append(texts, c.Value)
+	}
+	for _, text := range slices.Concat(texts, d.Trust, d.Cautions, d.Verdict) {
+		if wrong := data.otherSpellings(text); len(wrong) > 0 {
+			t.Error(strings.Join(wrong, "\n"))
+		}
+	}
+}
+
+func TestAgreementOfFirstScreensWithStoredData(t *testing.T) {
+	writers := map[string]func(dir string) error{}
+	for _, name := range []string{"throughput", "closed", "disconnect-hints", "cluster-sizes", "handover"} {
+		found, _ := filepath.Glob(filepath.Join("..", "docs", "results", "*Z-"+name))
+		for _, from := range found { // a downloaded module has no published results
+			writers[filepath.Base(from)] = func(dir string) error { return os.CopyFS(dir, os.DirFS(from)) }
+		}
+	}
+	for seed := range 4 {
+		random := rand.New(rand.NewPCG(52, uint64(seed)))
+		rate, noise := 1000+random.IntN(40_000), .002+.03*random.Float64()
+		configure := func(s *result.Summary, _ *[]result.Trial) { // random arrivals miss the configured rate slightly
+			for _, a := range s.Arms {
+				a.Config["load"] = map[string]any{"rate": fmt.Sprintf("%d/s", rate)}
+				a.Steady.OfferedPerS, a.Steady.AchievedPerS = 1.007*float64(rate), 1.007*float64(rate)
+			}
+		}
+		trials := resulttest.Options{Seed: random.Uint64(), Trials: 3 + seed, RatePS: 100, Runs: seed, Amend: configure}
+		search := resulttest.SaturationOptions{Runs: 1 + random.IntN(6), LateGenerator: seed%2 == 1}
+		axes := []string{"batching=off,on", "pipelining=off,on", "rtt=0,10ms"}[:2+seed%2]
+		for name, write := range map[string]func(string) error{
+			"trials":     func(dir string) error { return resulttest.Write(dir, trials) },
+			"saturation": func(dir string) error { return resulttest.WriteSaturation(dir, search) },
+			"closed":     reporttest.Matrix{Axes: axes, Runs: 3 + seed, Noise: noise}.Write,
+			"open":       reporttest.Matrix{Axes: axes, Runs: 3 + seed, Noise: noise, Offered: float64(rate)}.Write,
+			"overview": func(dir string) error {
+				// An overview quotes Arm.Closed, the median run. Matrix stores its last run there, so make them equal.
+				part, all := filepath.Join(dir, "..", "a-"+overview.Batching), append(axes[:2:2], "rtt=0,10ms")
+				return errors.Join(reporttest.Overview{Search: search, Loaded: configure}.Write(dir),
+					os.RemoveAll(part), reporttest.Matrix{Axes: all, Runs: 3, Noise: 1e-9}.Write(part))
+			},
+		} {
+			writers[fmt.Sprintf("%s-%d", name, seed)] = write
+		}
+	}
+	for name, write := range writers {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			dir := reporttest.Write(t, write)
+			d := reporttest.Render(t, dir).Document
+			if len(d.Answers) == 0 {
+				wantAgreement(t, dir, d)
+			}
+			for _, a := range d.Answers {
+				for _, e := range a.Findings { // the link leads to PART/report/index.html
+					wantAgreement(t, filepath.Join(dir, result.ReportDir, e.Link.Href, "..", ".."), e.Document)
+				}
+			}
+		})
+	}
+}
+
+func TestAgreementCheckRejectsFalseClaims(t *testing.T) {
+	data := storedData{"offered": {{label: "A", x: 22_400}}, "p99": {{label: "A", x: 2340}}, "throughput": {
+		{label: "A", x: 43_099}, {label: "B", rttUs: 1e4, x: 5285}, {label: "C", rttUs: 1e4, x: 84},
+	}, "round trip": {{label: "B", x: 1e4}}}
+	const text = "It commits 84 to 43\u00a0000 ops/s. Throughput: *5300 ops/s* (B). p99 is 2.3 ms at " +
+		"22\u00a0400 ops/s. With a 10 ms round trip, the best arm for throughput is “B”. Load: 22\u00a0400/s."
+	for _, edit := range [][2]string{
+		{"", ""}, {"5300", "5200"}, {"(B)", "(A)"}, {"84 to", "5300 to"}, {"2.3", "2.4"}, {"3 ms", "3 s"},
+		{"p99", "p50"}, {"“B”", "“C”"}, {"With a 10 ms round trip, ", ""}, {"\u00a0400/s", "400/s"}, {"400/s", "547/s"},
+	} {
+		altered := strings.Replace(text, edit[0], edit[1], 1)
+		wrong, _ := data.disagreements(altered)
+		if wrong = append(wrong, data.otherSpellings(altered)...); (len(wrong) == 0) != (altered == text) {
+			t.Errorf("%q replaced with %q: got the disagreements %q", edit[0], edit[1], wrong)
+		}
+	}
+}
