@@ -16,8 +16,8 @@ func TestSelfSeesCollectionsAndStepsOfTheWallClock(t *testing.T) {
 		runtime.GC()
 	}
 	if self := w.end(); self.GCPauses < 5 || self.GCPauseMaxUs <= 0 || self.GCPauseMaxUs < self.GCPauseP99Us ||
-		len(self.violations(nil)) != 0 {
-		t.Errorf("%+v, %v; want the pauses of 5 collections, and nothing invalid", self, self.violations(nil))
+		len((Stats{Self: &self}).Disturbed()) != 0 {
+		t.Errorf("%+v, %v; want the pauses of 5 collections, and nothing invalid", self, Stats{Self: &self}.Disturbed())
 	}
 	for _, step := range []time.Duration{-time.Second, 50 * time.Millisecond} {
 		w := newSelfWatch(clock.New())
@@ -25,8 +25,8 @@ func TestSelfSeesCollectionsAndStepsOfTheWallClock(t *testing.T) {
 		w.wall = func() time.Time { return time.Now().Add(step) }
 		self := w.end()
 		moved := time.Duration(self.ClockStepUs) * time.Microsecond
-		if (moved-step).Abs() > 10*time.Millisecond || len(self.violations(nil)) != 1 {
-			t.Errorf("step of %v: got %v, invalid: %v", step, moved, self.violations(nil))
+		if (moved-step).Abs() > 10*time.Millisecond || len((Stats{Self: &self}).Disturbed()) != 1 {
+			t.Errorf("step of %v: got %v, invalid: %v", step, moved, Stats{Self: &self}.Disturbed())
 		}
 	}
 }

@@ -118,6 +118,9 @@ func (s Stats) late() []Violation {
 		response, ok := s.ResponseUs.At(q)
 		service, _ := s.ServiceUs.At(q)
 		lag := cmp.Or(s.SendLagUs.P99, s.SendLagUs.Max)
+		if len(s.unserved()) > 0 { // a stall can shed operations or fill a queue, which the service time then includes
+			service = 0
+		}
 		if ok && lag != nil && finding.Material(min(*lag, response-service), response) {
 			return []Violation{{finding.GeneratorLate, finding.Values{
 				"lag_us": *lag, "added_us": min(*lag, response-service), "limit_us": finding.LagMinUs,

@@ -97,6 +97,11 @@ func samplesOf(r *result.Result, a result.Arm) map[string][]float64 {
 				add(map[string]*float64{"next": run.NextPerS, "burst": run.BurstPerS})
 			}
 		}
+		for _, name := range []string{"next", "burst"} { // an offered rate, never the midpoint of two
+			if rates := slices.Sorted(slices.Values(all[name])); len(rates) > 0 {
+				all[name] = rates[len(rates)/2:][:1]
+			}
+		}
 		if len(s.Shares) > 0 {
 			add(map[string]*float64{"p50": s.Shares[0].P50Us.Median})
 		}
@@ -148,7 +153,7 @@ func numberIn(text string) float64 {
 	return x
 }
 
-// roundsTo reports whether text is x, rounded to the digits shown. Lower bounds and knees may round down.
+// roundsTo reports whether text is x, rounded to the digits shown. Lower bounds may round down.
 func roundsTo(x float64, text, metric string, lowerBound bool) bool {
 	_, decimals, _ := strings.Cut(text, ".")
 	shown, step := numberIn(text), math.Pow10(-len(decimals))
@@ -157,7 +162,7 @@ func roundsTo(x float64, text, metric string, lowerBound bool) bool {
 			step = max(step, twoDigits)
 		}
 	}
-	return math.Abs(x-shown) <= step*(.5+1e-9) || (lowerBound || metric == "knee") && shown <= x && x < shown+step
+	return math.Abs(x-shown) <= step*(.5+1e-9) || lowerBound && shown <= x && x < shown+step
 }
 
 // disagreements returns the claims of a text that the data do not support, and the number of claims.

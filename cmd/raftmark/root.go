@@ -16,7 +16,6 @@ import (
 	"github.com/raftmark/raftmark/internal/app/hostwatch"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/interrupt"
-	"github.com/raftmark/raftmark/internal/program"
 	"github.com/raftmark/raftmark/internal/version"
 )
 
@@ -98,7 +97,7 @@ func addSubcommands(root *cobra.Command) {
 		newAgentCommand(), newCarriedCommand(), newWireCommand(), newExchangeEndCommand(), newManCommand(),
 		newDiskCommand(), newSupervisorCommand(),
 		newNATSClientCommand(), {
-			Use: program.HostWatch, Short: "Record host pauses and the CPU use of other processes (internal)", Args: noArguments,
+			Use: "host-watch", Short: "Record host pauses and the CPU use of other processes (internal)", Args: noArguments,
 			RunE: func(cmd *cobra.Command, _ []string) error { return hostwatch.Main(cmd.OutOrStdout()) },
 		},
 	} {

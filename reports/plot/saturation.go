@@ -68,7 +68,7 @@ func Saturation(o SaturationOptions, arms []SaturationArm) Figure {
 		}
 	}
 	if o.Compact {
-		o.FloorUs, low, f.Alt = 0, max(low, min(1000, o.SLOUs/10)), strings.Replace(f.Alt, "above and p50 below", "only", 1)
+		o.FloorUs, low, f.Alt = 0, max(low, min(1200, o.SLOUs/10)), strings.Replace(f.Alt, "above and p50 below", "only", 1)
 	}
 	if o.FloorUs > 0 {
 		low = min(low, o.FloorUs)
@@ -101,8 +101,8 @@ func composeSaturation(s *sheet, o SaturationOptions, arms []SaturationArm, low,
 		keyEntry{label: "missed", tint: muted, glyph: draw.RingGlyph{}})
 	if o.Long != "" {
 		key[len(key)-2].label = "held " + o.Short
-		key = append(key, keyEntry{label: "sustained " + o.Long, tint: muted, glyph: draw.BoxGlyph{}},
-			keyEntry{label: "missed within " + o.Long, tint: muted, glyph: draw.SquareGlyph{}})
+		key = append(key, keyEntry{label: "sustained " + o.Long, tint: muted, glyph: draw.PyramidGlyph{}},
+			keyEntry{label: "missed within " + o.Long, tint: muted, glyph: draw.CrossGlyph{}})
 	}
 	if o.IntervalOfKnees != "" {
 		key = append(key, keyEntry{label: "knee: " + o.IntervalOfKnees, tint: muted, box: true, alpha: kneeBand})
@@ -191,7 +191,7 @@ func addCurve(
 	for _, pt := range a.Points {
 		style := map[[2]bool]draw.GlyphStyle{
 			{false, true}: {Radius: 2.6, Shape: draw.CircleGlyph{}}, {false, false}: {Radius: 3.2, Shape: draw.RingGlyph{}},
-			{true, true}: {Radius: 5.5, Shape: draw.BoxGlyph{}}, {true, false}: {Radius: 5.5, Shape: draw.SquareGlyph{}},
+			{true, true}: {Radius: 6, Shape: draw.PyramidGlyph{}}, {true, false}: {Radius: 4.5, Shape: draw.CrossGlyph{}},
 		}[[2]bool{pt.Long, pt.Held}]
 		if style.Color = look.light; !math.IsNaN(of(pt)) {
 			p.Add(glyphs([]point{{pt.OfferedPS, of(pt)}}, style))

@@ -112,7 +112,8 @@ func TestClosedLoopEndsWithItsContext(t *testing.T) {
 	ctx, cancel := context.WithTimeout(context.Background(), 50*ms)
 	defer cancel()
 	p := &slowProposer{takes: ms}
-	if _, _, err := closedPoint(ctx, p, 2, 1, 64, time.Minute, time.Minute, false); !errors.Is(err, context.DeadlineExceeded) {
+	_, _, err := closedPoint(ctx, p, 2, 1, 64, time.Minute, time.Minute, false)
+	if !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("got %v, want the context's error", err)
 	}
 }

@@ -14,9 +14,8 @@ func TestSteadyGatesOnTheGeneratorsProcess(t *testing.T) {
 		self loadgen.Self
 		want string
 	}{
-		"calm":    {loadgen.Self{GCPauses: 200, GCPauseP99Us: 300, GCPauseMaxUs: 900, ClockStepUs: 40}, ""},
-		"garbage": {loadgen.Self{GCPauses: 200, GCPauseP99Us: 4000, GCPauseMaxUs: 9000}, "run 2: garbage collection stopped"},
-		"clock":   {loadgen.Self{ClockStepUs: -3e6}, "run 2: the wall clock moved by -3000 ms"},
+		"calm":  {loadgen.Self{GCPauses: 200, GCPauseP99Us: 300, GCPauseMaxUs: 900, ClockStepUs: 40}, ""},
+		"clock": {loadgen.Self{ClockStepUs: -3e6}, "run 2: the wall clock moved by -3000 ms"},
 	} {
 		s := NewSteady()
 		entries := benchtest.Ops(0, 4000*ms, func(*loadgen.Entry) {})

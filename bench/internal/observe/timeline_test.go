@@ -102,9 +102,11 @@ func TestSteadyGates(t *testing.T) {
 		"failed":   {func(e *loadgen.Entry) { benchtest.End(e, e.Seq == 7, loadgen.Failed) }, "1 failed"},
 		"unknown":  {func(e *loadgen.Entry) { benchtest.End(e, e.Seq == 7, loadgen.Unknown) }, "1 ended unknown"},
 		"achieved": {func(e *loadgen.Entry) { benchtest.End(e, e.Seq%50 == 0, loadgen.Failed) }, "below 99%"},
-		"late":     {func(e *loadgen.Entry) { e.Dispatched, e.Done = e.Dispatched+2*ms, e.Done+2*ms }, "generator was late"},
-		"drift":    {func(e *loadgen.Entry) { e.Done += e.Intended / 100 }, "was not steady"},
-		"none":     {func(e *loadgen.Entry) { benchtest.End(e, true, loadgen.Failed) }, "none of"},
+		"late": {func(e *loadgen.Entry) {
+			e.Dispatched, e.Sent, e.Done = e.Dispatched+2*ms, e.Sent+2*ms, e.Done+2*ms
+		}, "generator was late"},
+		"drift": {func(e *loadgen.Entry) { e.Done += e.Intended / 100 }, "was not steady"},
+		"none":  {func(e *loadgen.Entry) { benchtest.End(e, true, loadgen.Failed) }, "none of"},
 	} {
 		s := NewSteady()
 		s.Add(1, benchtest.Ops(0, 4000*ms, c.end), 0, 4000*ms, nil)
@@ -118,7 +120,7 @@ func TestSteadyGates(t *testing.T) {
 func TestSteadyGatesHoldForEachRun(t *testing.T) {
 	good := func(*loadgen.Entry) {}
 	for want, bad := range map[string]func(e *loadgen.Entry){
-		"run 2: the generator was late": func(e *loadgen.Entry) {
+		"run 2: send lag added up to 5003 µs to the p99": func(e *loadgen.Entry) {
 			if e.Seq%80 == 0 { // 1.25 % of its run, 0.1 % of all
 				e.Dispatched, e.Sent, e.Done = e.Dispatched+5*ms, e.Sent+5*ms, e.Done+5*ms
 			}

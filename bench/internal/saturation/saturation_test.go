@@ -165,8 +165,8 @@ func TestPointsAreJudged(t *testing.T) {
 			result.OutcomeMissed, "shed", ""},
 		"none": {func(e *loadgen.Entry) { benchtest.End(e, true, loadgen.Unknown) },
 			result.OutcomeMissed, "none of 4000", ""},
-		"backlog":                    {func(e *loadgen.Entry) { e.Done += e.Intended / 600 }, result.OutcomeMissed, "not steady", ""},
-		"late, but within the limit": {lateBy(2*ms, 10), result.OutcomeHeld, "", ""},
+		"backlog":       {func(e *loadgen.Entry) { e.Done += e.Intended / 600 }, result.OutcomeMissed, "not steady", ""},
+		"late, in time": {lateBy(2*ms, 10), result.OutcomeHeld, "", ""},
 		"too late": {
 			lateBy(15*ms, 10), result.OutcomeInvalid, "send lag", "achieved",
 		},

@@ -79,8 +79,8 @@ func (s *rateSearch) learn(outcome string) {
 }
 
 // confirm takes the outcome of a long attempt at the knee, and reports whether the knee is now confirmed. A miss lowers
-// it: by one step at first, and later by twice as many each time, which bounds the number of attempts. If the first rate
-// lasts with room to spare, a stall has ended the short search early, and the knee is raised.
+// it: by one step at first, and later by twice as many each time, which bounds the number of attempts. If the first
+// rate lasts with room to spare, a stall has ended the short search early, and the knee is raised.
 func (s *rateSearch) confirm(outcome string, roomy bool) bool {
 	const singleSteps, raise = 6, 3
 	if outcome == result.OutcomeHeld {

@@ -35,7 +35,8 @@ func TestMeterSeesAPause(t *testing.T) {
 		_ = cmd.Process.Signal(syscall.SIGSTOP)
 		_ = await.Pause(t.Context(), 2*longPause)
 		_ = cmd.Process.Signal(syscall.SIGCONT)
-		return slices.ContainsFunc(m.Between(0, loadgen.Forever).pauses(), func(p Span) bool { return p.Length() > longPause })
+		pauses := m.Between(0, loadgen.Forever).pauses()
+		return slices.ContainsFunc(pauses, func(p Span) bool { return p.Length() > longPause })
 	})
 	if !seen {
 		t.Error("the meter reported no long pause")

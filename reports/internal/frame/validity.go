@@ -71,10 +71,14 @@ func findings(s *study.Study, severities ...result.Severity) (lines []string) {
 			continue
 		}
 		text := s.Hosts.Named(f.String())
-		if arms[text] == nil {
+		if _, seen := arms[text]; !seen {
 			lines = append(lines, text)
 		}
-		arms[text] = show.Distinct(append(arms[text], s.Calls.Of(f.Arm))...)
+		label := f.Arm
+		if i := slices.IndexFunc(s.Arms, func(a *study.Arm) bool { return a.Name == f.Arm }); i >= 0 {
+			label = s.Arms[i].Label
+		}
+		arms[text] = show.Distinct(append(arms[text], label)...)
 	}
 	for i, text := range lines {
 		if len(arms[text]) > 1 && len(arms[text]) == len(s.Arms) {

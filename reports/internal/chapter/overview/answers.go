@@ -92,7 +92,10 @@ func (p Part) batching(d *page.Document) {
 		}
 		return
 	}
-	last, text := panels[len(panels)-1], func(b plot.Bar) string { return show.About(b.Value, math.Round) }
+	last, text := panels[len(panels)-1], func(b plot.Bar) string { // the digits of the bar's label
+		unit := math.Pow(10, max(0, math.Floor(math.Log10(max(b.Value, 1)))-2))
+		return table.Count(int64(math.Round(b.Value/unit) * unit))
+	}
 	d.Title = fmt.Sprintf("%s, Raft commits %s ops/s with neither, %s with pipelining, %s with batching and %s with both",
 		last.Title, text(last.Bars[0]), text(last.Bars[1]), text(last.Bars[2]), text(last.Bars[3]))
 	d.First = []page.Block{page.Figure{
@@ -132,6 +135,7 @@ func (p Part) switches() (panels []plot.BarPanel) {
 		bar := plot.Bar{Label: names[row], Value: a.Closed[0].PerS}
 		for _, run := range slices.Concat(a.ClosedRuns...) {
 			bar.Runs = append(bar.Runs, run.PerS)
+			bar.Value = *study.Median(bar.Runs)
 		}
 		panels[i].Bars[row] = bar
 	}
@@ -193,9 +197,9 @@ func (p Part) recovery(d *page.Document, search Part) {
 	rate := "At " + show.Offered(arm.Rate())
 	if search.valid() {
 		if perS, lowerBound := overview.Maximum(search.Summary, transports...); perS > 0 {
-			name := map[bool]string{false: "limit", true: "highest measured rate"}[lowerBound]
+			name := map[bool]string{false: "limit", true: "confirmed rate"}[lowerBound]
 			if len(transports) > 1 {
-				name += " of the slower transport"
+				name = "lower " + name
 			}
 			rate += fmt.Sprintf(" (%.0f%% of the %s)", 5*math.Round(20*arm.Rate()/perS), name)
 		}

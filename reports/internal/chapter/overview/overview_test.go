@@ -32,10 +32,11 @@ func TestThreeAnswersSurvivePublishing(t *testing.T) {
 	r := reporttest.Render(t, dir)
 	html := reporttest.Read(t, r.Page)
 	reporttest.Contains(t, r.Headline, "How fast is it?\n  The cluster sustains", "Through the client port", "!at least",
-		"With a 10 ms round trip, pipelining or batching raises throughput", "pipelining only", "loopback",
-		"not through the client port", "the median outage is", "latency is back to normal", "Peak backlog", "!INVALID")
+		"With a 10 ms round trip, Raft commits", "with pipelining",
+		"not through the client port", "the median outage is", "latency is back to normal", "peak backlog",
+		"peak latency", "unknown outcomes", "!INVALID")
 	reporttest.Contains(t, html, "4 of 4", `"fig-saturation"`, `"fig-rates"`, `"fig-overlay-leader-kill"`)
-	reporttest.Contains(t, reporttest.Read(t, r.Markdown), "## What does a leader failure cost?", "| both")
+	reporttest.Contains(t, reporttest.Read(t, r.Markdown), "## What does a leader failure cost?", "figures/rates.svg")
 	reporttest.Accessible(t, html)
 	wantLinks(t, r.Page)
 	if r.Stamp != "" {
@@ -91,7 +92,7 @@ func TestOmissionsAndWarningsAreOnThePage(t *testing.T) {
 		t.Fatal(err)
 	}
 	r := reporttest.Render(t, dir)
-	reporttest.Contains(t, r.Headline, "repeated 2 noisy runs", "remaining trials were skipped", "1 warning in its report")
+	reporttest.Contains(t, r.Headline, "replaced 4 measurements", "remaining trials were skipped")
 	reporttest.Contains(t, r.Document.Lead, "!warning")
 }
 
@@ -107,7 +108,7 @@ func TestBadPartsLeaveTheOthers(t *testing.T) {
 	r := reporttest.Render(t, dir)
 	for _, text := range []string{r.Headline, reporttest.Read(t, r.Page), reporttest.Read(t, r.Markdown)} {
 		reporttest.Contains(t, text, "INVALID", "!median outage", "!waits-leader-kill", "did not run", "cannot be read",
-			"raises throughput", "no valid result for standard, throughput and failover-loaded", "!"+filepath.Dir(dir))
+			"Raft commits", "no valid result for standard, throughput and failover-loaded", "!"+filepath.Dir(dir))
 	}
 	wantLinks(t, r.Page)
 	if r.Stamp != reports.StampInvalid {

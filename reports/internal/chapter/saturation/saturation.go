@@ -111,7 +111,10 @@ func bracket(s *study.Study) []page.Number {
 					rates = append(rates, *perS)
 				}
 			}
-			return study.Median(rates)
+			if slices.Sort(rates); len(rates) == 0 {
+				return nil
+			}
+			return &rates[len(rates)/2] // a rate that was offered, not a midpoint
 		}, show.Offered)
 	}
 	return []page.Number{
@@ -125,7 +128,7 @@ func opening(s *study.Study, all []search) (o frame.Opening) {
 	atLeast := ""
 	var bounded, unstable, none []string
 	for _, x := range all {
-		name, text := show.Arm(x.Label), table.Count(int64(x.sustained))
+		name, text := show.Arm(x.Label), table.Count(int64(math.Round(x.sustained)))
 		if x.Saturation.LowerBound {
 			bounded = append(bounded, name)
 		}

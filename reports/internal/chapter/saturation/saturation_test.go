@@ -44,9 +44,9 @@ func TestAKneeThatTheGeneratorBoundedIsALowerBound(t *testing.T) {
 // The end of a search is not a stable limit if a lower rate fails afterwards.
 func TestALimitIsStableWhenEachRepeatBelowItHeld(t *testing.T) {
 	reporttest.Contains(t, reporttest.Render(t, write(t, resulttest.SaturationOptions{})).Headline,
-		"Switching from TCP to QUIC lowers maximum throughput", "8300 ops/s TCP · 5200 ops/s QUIC", "!not stable", "!≥")
+		"Switching from TCP to QUIC lowers maximum throughput", "8389 ops/s TCP · 5243 ops/s QUIC", "!not stable", "!≥")
 	reporttest.Contains(t, reporttest.Render(t, write(t, resulttest.SaturationOptions{Unstable: true})).Headline,
-		"The limit is not stable", "8300 ops/s TCP · 3200 ops/s QUIC")
+		"The limit is not stable", "8389 ops/s TCP · 3277 ops/s QUIC")
 	// A miss bounds the sustained rate from above, even if the load generator ended another search.
 	both := reporttest.Render(t, write(t, resulttest.SaturationOptions{Unstable: true, LateGenerator: true})).Document
 	reporttest.Contains(t, both.Title+both.Numbers[0].Value, "!at least", "!≥")
