@@ -78,7 +78,7 @@ func TestOverviewRunsItsParts(t *testing.T) {
 }
 
 func TestOverviewPlan(t *testing.T) {
-	wantRun(t, 0, "overview: 4 parts, expected duration 6m", "bench", "overview", "--dry-run")
+	wantRun(t, 0, "overview: 4 parts, expected duration 7m", "bench", "overview", "--dry-run")
 	wantRun(t, 2, `name "quick": must be the part that it replaces`, "bench", "overview", "--dry-run", "quick")
 	wantRun(t, 2, "its parts are standard, throughput", "list", "scenarios", "overview")
 }

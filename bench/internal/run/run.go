@@ -83,6 +83,11 @@ type Run struct {
 	telemetry *Telemetry // of the steady phase
 	Recorded  []Recorded // for the diagnosis, other than that of the steady phase
 
+	// renew starts a new cluster. It is nil unless the nodes are local processes.
+	renew   func(context.Context) (System, error)
+	unwatch func() // see endWithNodes
+	cancel  context.CancelCauseFunc
+
 	loads     []*load
 	chainRows []result.LogChain // Arm is empty
 }
@@ -140,26 +145,54 @@ func (r *Run) execute(
 			err = errors.Join(err, fmt.Errorf("stop the cluster: %w", closeErr))
 		}
 	}()
-	ctx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	watched := r.endWithNodes(cancel)
-	defer watched()
+	ctx, r.cancel = context.WithCancelCause(ctx)
+	defer r.cancel(nil)
+	r.unwatch = r.endWithNodes(r.cancel)
+	defer func() { r.unwatch() }()
 	defer r.showLive(ctx)()
 	if err := r.connect(ctx); err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, r.Target.Close()) }()
-	clientFailure := r.endWithClient(ctx, cancel)
+	clientFailure := r.endWithClient(ctx, r.cancel)
 	defer func() { err = including(err, clientFailure()) }()
-	err = p.Do(ctx)
+	return r.conclude(ctx, p.Do(ctx))
+}
+
+// conclude collects the cluster's events and, unless the measurement failed with err, checks its safety.
+func (r *Run) conclude(ctx context.Context, err error) error {
 	r.Look(ctx)
 	r.judgeEvents()
 	events, eventsErr := r.nodeEvents()
-	r.Events = events
+	r.Events = append(r.Events, events...)
 	if err = errors.Join(err, r.noteNetwork(), eventsErr); err != nil {
 		return err
 	}
 	return r.checkSafety(ctx)
+}
+
+// Renew checks the cluster and replaces it with an empty one, if the nodes are local processes. It keeps a cluster
+// that failed a safety check.
+func (r *Run) Renew(ctx context.Context) error {
+	if r.renew == nil || r.live != nil {
+		return nil
+	}
+	if err := r.conclude(ctx, nil); err != nil || slices.ContainsFunc(r.Findings, experiment.Unsafe) {
+		return err
+	}
+	r.Begin(observe.PhaseStart)
+	sys, err := r.renew(ctx)
+	if err != nil {
+		return fmt.Errorf("start a new cluster: %w", err)
+	}
+	r.unwatch()
+	old, client := r.Sys, r.Target
+	r.Sys, r.dropped = sys, map[uint64]uint64{}
+	r.unwatch = r.endWithNodes(r.cancel)
+	if err := errors.Join(client.Close(), old.Release()); err != nil {
+		return fmt.Errorf("stop the cluster: %w", err)
+	}
+	return r.connect(ctx)
 }
 
 // endWithNodes breaks the run off when a node ends by itself: the rest would measure another cluster.
@@ -181,10 +214,12 @@ func (r *Run) endWithNodes(cancel context.CancelCauseFunc) (stop func()) {
 }
 
 // connect waits until the cluster serves.
-func (r *Run) connect(ctx context.Context) (err error) {
-	if r.Target, err = r.Sys.Client(r.Clock); err != nil {
+func (r *Run) connect(ctx context.Context) error {
+	target, err := r.Sys.Client(r.Clock)
+	if err != nil {
 		return fmt.Errorf("client: %w", err)
 	}
+	r.Target = target
 	within := experiment.BootMax
 	if r.Scenario.Placement == scenario.PlacementTestbed {
 		within = time.Duration(r.Scenario.Trial.Recover)

@@ -36,6 +36,9 @@ func (r *Run) checkSafety(ctx context.Context) error {
 	}
 	var faults []error
 	for _, l := range r.loads {
+		if l.history != nil {
+			continue // it ran on an earlier cluster
+		}
 		if err := r.checkLoad(ctx, l); err != nil {
 			faults = append(faults, err) // the others would not be answered either
 			break

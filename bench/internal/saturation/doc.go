@@ -6,5 +6,5 @@
 // or invalid because the generator was late. If the first attempt is not held, the best of three decides. The search
 // climbs and then bisects, on a grid of rates that all runs and arms share. Each run has one knee, and the confidence
 // interval is computed over runs. With saturation.confirm, the knee is then lowered until it lasts for that long. The
-// writes are read back after the last point: all of the short attempts, and one key in 16 of the long ones.
+// writes are read back after the last point: all of them, or with a confirmation one key in 16.
 package saturation

@@ -59,7 +59,7 @@ func (r *search) saturate(ctx context.Context) error {
 		r.rates.learn(p.outcome)
 		if overloaded := p.stats.AchievedPerS < 0.9*p.stats.OfferedPerS; o.Confirm > 0 && attempt == 1 && overloaded &&
 			p.outcome == result.OutcomeMissed {
-			r.rates.learn(p.outcome) // another attempt would only leave more compaction work for the confirmation
+			r.rates.learn(p.outcome) // no chance explains that, and the confirmation follows
 		}
 		r.keepTelemetry(p)
 	}
@@ -101,6 +101,9 @@ func (r *search) confirm(ctx context.Context) (settled bool, err error) {
 			phase: result.SaturationSearch, share: -1, rate: rateOf(o, r.rates.low), number: r.rates.low, attempt: attempt,
 			confirm: true,
 		}
+		if err := r.Renew(ctx); err != nil { // the state that earlier attempts wrote must not decide this one
+			return false, err
+		}
 		if settled, err := r.attempt(ctx, p, o.Confirm); err != nil || !settled {
 			return false, err
 		}
@@ -114,7 +117,7 @@ func (r *search) confirm(ctx context.Context) (settled bool, err error) {
 
 // rest waits until the nodes have finished the flushes and compactions of a miss, which would fail the next attempt.
 func (r *search) rest(ctx context.Context) error {
-	const restMax, idleMax = 5 * time.Second, 0.2
+	const restMax, idleMax = 2 * time.Second, 0.2
 	from := r.Clock.Now() - scenario.SaturationPause
 	_, err := await.Until(ctx, restMax, func() bool {
 		last := r.Host.Last(0)
@@ -142,7 +145,7 @@ func (r *search) attempt(ctx context.Context, p *heldPoint, length scenario.Dura
 	if r.Act(p.outcome, 0, line); p.confirm || p.phase == result.SaturationShare {
 		r.Progress.Note("%s", line)
 	}
-	if settled, err = r.settleSaturated(ctx); settled && p.outcome != result.OutcomeHeld {
+	if settled, err = r.settleSaturated(ctx); settled && p.outcome != result.OutcomeHeld && !p.confirm {
 		err = r.rest(ctx)
 	}
 	return settled, err
@@ -162,7 +165,10 @@ func (r *search) hold(ctx context.Context, p *heldPoint, length time.Duration) e
 	trace := loadgen.NewTrace(o.Seed, math.MaxInt) // the window bounds it
 	checked, recorder := trace, loadgen.Tee(trace, w)
 	if p.confirm {
-		checked, w.slowMax = loadgen.NewTrace(o.Seed, math.MaxInt), int(p.rate*length.Seconds()/100)
+		w.slowMax = int(p.rate * length.Seconds() / 100)
+	}
+	if r.Scenario.Saturation.Confirm > 0 {
+		checked = loadgen.NewTrace(o.Seed, math.MaxInt)
 		recorder = loadgen.Tee(trace, w, keySample{checked})
 	}
 	generator, err := loadgen.New(o, r.Target, recorder)
@@ -216,7 +222,8 @@ func (r *search) measured(p *heldPoint, w *window, replace bool) {
 		}))
 	}
 	for i := range p.entries {
-		if e := &p.entries[i]; p.confirm && !sampled(e.Key) && e.Kind.Writes() && e.Outcome == loadgen.OK {
+		e := &p.entries[i]
+		if r.Scenario.Saturation.Confirm > 0 && !sampled(e.Key) && e.Kind.Writes() && e.Outcome == loadgen.OK {
 			r.Unchecked(1)
 		}
 	}

@@ -82,7 +82,7 @@ func (s *rateSearch) learn(outcome string) {
 // it: by one step at first, and later by twice as many each time, which bounds the number of attempts. If the first
 // rate lasts with room to spare, a stall has ended the short search early, and the knee is raised.
 func (s *rateSearch) confirm(outcome string, roomy bool) bool {
-	const singleSteps, raise = 6, 3
+	const singleSteps, raise = 3, 2
 	if outcome == result.OutcomeHeld {
 		if s.lasts = s.low; !roomy || s.lowered > 0 || s.low == s.top {
 			return true

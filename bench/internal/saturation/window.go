@@ -91,7 +91,7 @@ func statsWithout(entries []loadgen.Entry, from, to time.Duration, spans []hostw
 	return s
 }
 
-// checkedOneIn is the sampling of keys whose history is checked after a long attempt, which writes millions.
+// checkedOneIn is the sampling of keys whose history is checked in a search with a confirmation, which writes millions.
 const checkedOneIn = 16
 
 // keySample passes the operations of one key in checkedOneIn to a trace.

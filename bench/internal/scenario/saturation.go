@@ -124,9 +124,12 @@ func (o *Saturation) planned() time.Duration {
 	climb := math.Log(float64(o.To/o.From)) / math.Log(o.Growth) * 2 / 3
 	points := climb + 1.5*float64(o.Refine) + 2
 	each := time.Duration(o.Warmup+o.Hold) + SaturationPause + time.Second/2
-	total := time.Duration(points*float64(each)) + time.Duration(o.Confirm)
+	total := time.Duration(points * float64(each))
 	for range o.Shares {
 		total += time.Duration(o.Warmup+o.ShareHold) + SaturationPause
+	}
+	if o.Confirm > 0 { // a miss, and the attempt that lasts
+		return total + time.Duration(o.Confirm)*3/2
 	}
 	return 2 * total // every key is read back
 }
