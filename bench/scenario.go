@@ -139,8 +139,8 @@ import "github.com/raftmark/raftmark/bench/internal/scenario"
 //   - Load.MaxInflight int (load.max_inflight): Maximum operations in flight. Operations beyond it are shed and
 //     counted. Default: 8192.
 //   - Load.Timeout Duration (load.timeout): Client timeout per operation, 10ms to 10m. Default: 10s.
-//   - Load.LagTolerance Duration (load.lag_tolerance): Send lag (p99) up to which a late load generator is a warning
-//     and not a reason for an invalid result, at most 1s. Latencies include the lag. Default: 0s.
+//   - Load.LagTolerance Duration (load.lag_tolerance): Send lag (p99) up to which a late load generator is only a
+//     warning even if it changes the median, at most 1s. Latencies include the lag. Default: 0s.
 //   - Warmup Duration (warmup): Time under load before the measurement starts. Default: 3s.
 //   - Steady Duration (steady): Length of the measured, fault-free phase, at least 1s. Default: 10s.
 //   - Faults []FaultPlan (faults): Faults to inject after the steady phase. The seed shuffles the trials of
@@ -154,8 +154,9 @@ import "github.com/raftmark/raftmark/bench/internal/scenario"
 //     the fault takes effect. Default: 1s.
 //   - Trial.Recover Duration (trial.recover): Timeout for each of settling, electing a leader and recovering. Exceeding
 //     it is recorded as an anomaly. Default: 15s.
-//   - Trial.RecoveryOptional bool (trial.recovery_optional): Whether a trial that exceeds trial.recover is a result
-//     with a warning. Otherwise it makes the measurement invalid. Default: false.
+//   - Trial.RecoveryOptional bool (trial.recovery_optional): Whether a trial that exceeds trial.recover or a steady
+//     phase whose latency drifts is a result with a warning. Otherwise it makes the measurement invalid. Default:
+//     false.
 //   - Runs int (runs): Runs per arm, each on a fresh cluster, 1 to 1000. Default: 1.
 //   - Seed uint64 (seed): Random seed for arrivals, keys, and the order and timing of faults. Default: 1.
 //   - System string (system): System under test. With closed, it can also be floor (the baseline: a replicated log
@@ -166,6 +167,8 @@ import "github.com/raftmark/raftmark/bench/internal/scenario"
 //   - Closed *Closed (closed): A closed loop that proposes directly to Raft, without the client port. Requires
 //     placement inproc. Replaces load, steady and faults.
 //   - Closed.Proposers []int (closed.proposers): Concurrency levels to measure. Default: [1, 64, 256, 1024].
+//   - Closed.Saturate bool (closed.saturate): Whether each of closed.proposers is a maximum. The warm-up then starts
+//     one proposer, and adds more until their commands queue. Default: false.
 //   - Closed.Batch int (closed.batch): Commands that a proposer submits per call, each with its own outcome. Default:
 //     1.
 //   - Closed.Payload Size (closed.payload): Size of each command. Default: 128B.
@@ -236,6 +239,8 @@ import "github.com/raftmark/raftmark/bench/internal/scenario"
 //   - Saturation.Warmup Duration (saturation.warmup): Warm-up at each rate. Default: 500ms.
 //   - Saturation.Hold Duration (saturation.hold): Measured time at each rate of the search. A longer time detects
 //     slowly growing queues and rare stalls. Default: 2s.
+//   - Saturation.Confirm Duration (saturation.confirm): Time for which the knee must be sustained after the search. The
+//     rate is lowered until it is. With 0s, the knee is only a burst. Default: 0s.
 //   - Saturation.Shares []float64 (saturation.shares): Fractions of the run's knee at which latency is measured after
 //     the search. Default: [0.3, 0.6, 0.8].
 //   - Saturation.ShareHold Duration (saturation.share_hold): Measured time at each of saturation.shares. Default: 4s.

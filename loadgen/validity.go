@@ -114,16 +114,17 @@ func (s Stats) refused() bool {
 // added at most its own p99, and at most the difference between response time and service time. The generator's garbage
 // collection needs no rule of its own, because its pauses are send lag.
 func (s Stats) late() []Violation {
+	lag := cmp.Or(s.SendLagUs.P99, s.SendLagUs.Max, new(float64))
 	for _, q := range []float64{.5, .9, .95, .99} {
 		response, ok := s.ResponseUs.At(q)
 		service, _ := s.ServiceUs.At(q)
-		lag := cmp.Or(s.SendLagUs.P99, s.SendLagUs.Max)
-		if len(s.unserved()) > 0 { // a stall can shed operations or fill a queue, which the service time then includes
-			service = 0
+		added := min(*lag, response-service)
+		if s.Shed > 0 { // the burst after a stall can shed operations, whose response time is only their timeout
+			added = *lag
 		}
-		if ok && lag != nil && finding.Material(min(*lag, response-service), response) {
+		if ok && finding.Material(added, response) {
 			return []Violation{{finding.GeneratorLate, finding.Values{
-				"lag_us": *lag, "added_us": min(*lag, response-service), "limit_us": finding.LagMinUs,
+				"lag_us": *lag, "added_us": added, "limit_us": finding.LagMinUs,
 				"percent": 100 * finding.LagShareMin, "quantile": fmt.Sprintf("p%.0f", 100*q), "response_us": response,
 			}}}
 		}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/app/hostwatch"
 	"github.com/raftmark/raftmark/internal/app/live"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/interrupt"
@@ -65,7 +66,7 @@ Exit codes: 0 ok, 1 run error, 2 usage or configuration error, 3 threshold faile
 			return f.service.Redactor().WithCommands(f.ssh, f.kubectl).Error(err)
 		},
 	}
-	cmd.AddCommand(newElectionsCommand(), newOverviewCommand(bench.Run))
+	cmd.AddCommand(newElectionsCommand(), newOverviewCommand(hostwatch.AwaitQuiet, bench.Run))
 	f.bind(cmd)
 	return cmd
 }

@@ -15,7 +15,6 @@ import (
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/app/hostwatch"
 	"github.com/raftmark/raftmark/internal/app/overview"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/interrupt"
@@ -33,11 +32,14 @@ const (
 // overviewCommand is raftmark bench overview.
 type overviewCommand struct {
 	benchFlags
-	measure func(context.Context, bench.Options) (bench.Outcome, error)
+	measure    func(context.Context, bench.Options) (bench.Outcome, error)
+	awaitQuiet func(context.Context) error
 }
 
-func newOverviewCommand(measure func(context.Context, bench.Options) (bench.Outcome, error)) *cobra.Command {
-	o := &overviewCommand{measure: measure}
+func newOverviewCommand(
+	awaitQuiet func(context.Context) error, measure func(context.Context, bench.Options) (bench.Outcome, error),
+) *cobra.Command {
+	o := &overviewCommand{measure: measure, awaitQuiet: awaitQuiet}
 	cmd := &cobra.Command{
 		Use:   overview.Name + " [FILE.yaml ...]",
 		Short: "Measure throughput, batching and pipelining, and failover, and show them on one page",
@@ -116,7 +118,7 @@ func (o *overviewCommand) run(cmd *cobra.Command, files []string) error {
 		}
 		return nil
 	}
-	if err := hostwatch.AwaitQuiet(cmd.Context()); err != nil {
+	if err := o.awaitQuiet(cmd.Context()); err != nil {
 		return err
 	}
 	if err := index.Write(dir); err != nil {

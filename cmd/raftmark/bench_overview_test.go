@@ -36,7 +36,8 @@ func TestOverviewRunsItsParts(t *testing.T) {
 	} {
 		ctx, cancel := context.WithCancel(t.Context())
 		var ran []string
-		cmd := newOverviewCommand(func(_ context.Context, o bench.Options) (bench.Outcome, error) {
+		quiet := func(context.Context) error { return nil }
+		cmd := newOverviewCommand(quiet, func(_ context.Context, o bench.Options) (bench.Outcome, error) {
 			if ran = append(ran, o.Scenario.Name); o.Scenario.Name == overview.Loaded {
 				ran[len(ran)-1] += "@" + o.Scenario.Load.Rate.String()
 			}
@@ -85,7 +86,7 @@ func TestOverviewPlan(t *testing.T) {
 
 // Advice must work for make bench too, which has few flags. The listed codes cannot occur there.
 func TestAdviceNamesNoFlagThatTheOverviewRejects(t *testing.T) {
-	flags := newOverviewCommand(nil).Flags()
+	flags := newOverviewCommand(nil, nil).Flags()
 	for _, kind := range finding.Catalog() {
 		elsewhere := slices.Contains([]string{finding.HostVersion, finding.HostBuild, finding.ServerDown}, kind.Code)
 		for _, flag := range regexp.MustCompile(`--([a-z-]+)`).FindAllStringSubmatch(kind.Advice+finding.AdviceOverload, -1) {

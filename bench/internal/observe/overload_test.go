@@ -51,7 +51,7 @@ func TestOverloadIsToldFromALateGenerator(t *testing.T) {
 		want string
 	}{
 		"saturated nodes delay the generator": {queueModel{1050 * us, 0, 40 * ms, time.Second, 8192},
-			"rate-not-achieved/overload generator-late/warning"},
+			"rate-not-achieved/overload"},
 		"one stall sheds operations": {queueModel{100 * us, 0, 60 * ms, phase, 16}, "not-acknowledged/invalid"},
 		"many stalls shed operations": {queueModel{100 * us, 0, 60 * ms, 400 * ms, 16},
 			"not-acknowledged/invalid rate-not-achieved/invalid generator-late/invalid"},
