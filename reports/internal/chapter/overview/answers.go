@@ -197,7 +197,7 @@ func (p Part) recovery(d *page.Document, search Part) {
 	rate := "At " + show.Offered(arm.Rate())
 	if search.valid() {
 		if perS, lowerBound := overview.Maximum(search.Summary, transports...); perS > 0 {
-			name := map[bool]string{false: "limit", true: "confirmed rate"}[lowerBound]
+			name := map[bool]string{false: "sustained rate", true: "highest measured rate"}[lowerBound]
 			if len(transports) > 1 {
 				name = "lower " + name
 			}
