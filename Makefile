@@ -178,7 +178,7 @@ mutants: ## run mutation tests of the Raft rules (20 minutes); select with MUTAN
 	$(GO) test -v -count=1 -tags mutants -run '^TestMutants$$' -timeout 2h ./raft/sim/mutants \
 		-mutants '$(MUTANTS)' -out $(CURDIR)/results/mutants.md
 
-bench: build ## throughput, batching, pipelining and failover on one page (about 7 minutes on 2 cores); SCENARIO=failover ARGS="-r 500/s"
+bench: build ## throughput, batching, pipelining and failover on one page (about 8 minutes on 2 cores); SCENARIO=failover ARGS="-r 500/s"
 	$(BIN) bench $(SCENARIO) $(ARGS)
 
 bench-smoke: build ## the same at toy size, for a first look (under a minute)
