@@ -88,7 +88,7 @@ func (r *search) saturate(ctx context.Context) error {
 	return nil
 }
 
-// confirm moves the knee to a rate that lasts for saturation.confirm. An invalid attempt is repeated once.
+// confirm moves the knee to the highest rate that lasts for saturation.confirm. An invalid attempt is repeated once.
 func (r *search) confirm(ctx context.Context) (settled bool, err error) {
 	o := r.Scenario.Saturation
 	if o.Confirm == 0 || r.rates.low < 0 {
@@ -96,6 +96,7 @@ func (r *search) confirm(ctx context.Context) (settled bool, err error) {
 	}
 	r.burst = new(rateOf(o, r.rates.low))
 	r.Progress.Note("%s was held for %s; confirming for %s", scenario.Rate(*r.burst), o.Hold, o.Confirm)
+	r.rates.beginConfirmation()
 	for attempt := 1; !r.confirmed && r.rates.low >= 0; attempt++ {
 		p := &heldPoint{
 			phase: result.SaturationSearch, share: -1, rate: rateOf(o, r.rates.low), number: r.rates.low, attempt: attempt,
@@ -137,7 +138,7 @@ func (r *search) attempt(ctx context.Context, p *heldPoint, length scenario.Dura
 		// It ended as a miss, which the host's latest samples then explained.
 		p.outcome, p.why = result.OutcomeInvalid, r.Host.Between(p.from, p.to).Disturbances()
 	}
-	line := fmt.Sprintf("%s %s in %.0fs: %s", scenario.Rate(p.rate), p.outcome, p.stats.DurationS,
+	line := fmt.Sprintf("%s %s over %.0fs: %s", scenario.Rate(p.rate), p.outcome, p.stats.DurationS,
 		experiment.Summary(p.stats))
 	if p.outcome == result.OutcomeInvalid {
 		line += " (" + observe.Messages(p.why) + ")"
@@ -165,7 +166,7 @@ func (r *search) hold(ctx context.Context, p *heldPoint, length time.Duration) e
 	trace := loadgen.NewTrace(o.Seed, math.MaxInt) // the window bounds it
 	checked, recorder := trace, loadgen.Tee(trace, w)
 	if p.confirm {
-		w.slowMax = int(p.rate * length.Seconds() / 100)
+		w.slowMax = int(p.rate * length.Seconds() / 2 / 100)
 	}
 	if r.Scenario.Saturation.Confirm > 0 {
 		checked = loadgen.NewTrace(o.Seed, math.MaxInt)
@@ -204,7 +205,9 @@ func (r *search) hold(ctx context.Context, p *heldPoint, length time.Duration) e
 
 // measured summarizes a point. With replace, it leaves out the time in which the host was disturbed, and notes that.
 func (r *search) measured(p *heldPoint, w *window, replace bool) {
-	p.from, p.to = w.Window()
+	if p.from, p.to = w.Window(); w.missed {
+		p.from = max(p.from, p.to-w.length/2) // the period that missed the objective
+	}
 	host, spans := r.Host.Between(p.from, p.to), w.excluded(p.from, p.to)
 	if !replace || hostwatch.Total(spans) >= p.to-p.from {
 		r.kind.Again, spans = r.kind.Again-min(1, len(spans)), nil

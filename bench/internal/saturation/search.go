@@ -78,16 +78,26 @@ func (s *rateSearch) learn(outcome string) {
 	s.attempts = nil
 }
 
-// confirm takes the outcome of a long attempt at the knee, and reports whether the knee is now confirmed. A miss lowers
-// it: by one step at first, and later by twice as many each time, which bounds the number of attempts. If the first
-// rate lasts with room to spare, a stall has ended the short search early, and the knee is raised.
+// beginConfirmation lowers the knee to the first rate to confirm. A burst rarely lasts, and a late miss costs as much
+// time as a confirmation.
+func (s *rateSearch) beginConfirmation() { s.low = max(0, s.low-s.stride/2) }
+
+// confirm takes the outcome of a long attempt at the knee, and reports whether the knee is now confirmed. Until the
+// first miss it rises by one step, or by two if the latency had room to spare. Such room also overrules a miss of the
+// short search, which one stall can cause. A miss lowers the knee: by one step at first, and later by twice as many each
+// time, which bounds the number of attempts.
 func (s *rateSearch) confirm(outcome string, roomy bool) bool {
-	const singleSteps, raise = 3, 2
+	const singleSteps = 3
 	if outcome == result.OutcomeHeld {
-		if s.lasts = s.low; !roomy || s.lowered > 0 || s.low == s.top {
+		if s.lasts = s.low; s.lowered > 0 || s.low == s.top || !roomy && s.low+1 == s.high {
 			return true
 		}
-		s.low, s.high, s.bound = min(s.low+raise, s.top), s.top+1, result.BoundRange
+		if s.low++; roomy {
+			s.low = min(s.low+1, s.top)
+		}
+		if s.low >= s.high {
+			s.high, s.bound = s.top+1, result.BoundRange
+		}
 		return false
 	}
 	s.high, s.bound = s.low, result.BoundSystem

@@ -18,8 +18,10 @@ type window struct {
 	host   *hostwatch.Meter // nil if no time may be replaced
 	length time.Duration
 	slo    time.Duration
-	// slowMax is the number of slow operations beyond which the p99 of the full window cannot meet the objective.
+	// slowMax is 1% of the operations in half of the length. If any such period has more slow ones, the attempt is a
+	// miss: the fast start of an empty cluster must not offset what follows.
 	slowMax int
+	missed  bool
 
 	mu   sync.Mutex
 	slow []time.Duration // the intended starts of the operations that exceeded the objective
@@ -72,11 +74,12 @@ func (w *window) over(now time.Duration) (over, replace bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, t := range w.slow {
-		if t >= from && t < now-sampleDelay && !within(spans, t) {
+		if t >= max(from, now-w.length/2) && t < now-sampleDelay && !within(spans, t) {
 			slow++
 		}
 	}
-	return now-from-replaced >= w.length || slow > w.slowMax, true
+	w.missed = slow > w.slowMax
+	return now-from-replaced >= w.length || w.missed, true
 }
 
 // statsWithout summarizes the operations that were due in [from, to) but not in the spans.

@@ -18,12 +18,13 @@ func TestAttemptReplacesOnlyTheTimeThatTheHostDisturbed(t *testing.T) {
 		end        time.Duration
 		replace    bool
 	}{
-		"quiet":              {end: 30 * s, replace: true},
-		"the system stalls":  {slow: hostwatch.Span{From: 5 * s, To: 7 * s}, end: 6 * s, replace: true},
-		"the host stalls it": {hostwatch.Span{From: 5 * s, To: 7 * s}, hostwatch.Span{From: 5 * s, To: 8 * s}, 35 * s, true},
-		"always busy":        {busy: hostwatch.Span{To: 60 * s}, end: 30 * s},
+		"quiet":               {end: 30 * s, replace: true},
+		"the system stalls":   {slow: hostwatch.Span{From: 5 * s, To: 7 * s}, end: 6 * s, replace: true},
+		"the host stalls it":  {hostwatch.Span{From: 5 * s, To: 7 * s}, hostwatch.Span{From: 5 * s, To: 8 * s}, 35 * s, true},
+		"a short, late stall": {slow: hostwatch.Span{From: 20 * s, To: 20*s + 160*ms}, end: 21 * s, replace: true},
+		"always busy":         {busy: hostwatch.Span{To: 60 * s}, end: 30 * s},
 	} {
-		w := &window{host: &hostwatch.Meter{}, length: 30 * s, slo: 50 * ms, slowMax: 300}
+		w := &window{host: &hostwatch.Meter{}, length: 30 * s, slo: 50 * ms, slowMax: 150}
 		w.SetWindow(0, loadgen.Forever)
 		for at := time.Duration(0); at < 60*s; at += s {
 			sample := hostwatch.Sample{Span: hostwatch.Span{From: at, To: at + s}}
@@ -63,6 +64,7 @@ func TestConfirmationLowersABurstToWhatLasts(t *testing.T) {
 	for _, lasts := range []float64{500, 1000, 19_000, 30_000, 40_000, 70_000} {
 		s, _ := searchFor(t, o, func(rate float64, _ int) string { return within(32_000, rate) })
 		attempts := 1
+		s.beginConfirmation()
 		for ; s.low >= 0 && !s.confirm(within(lasts, rateOf(&o, s.low)), rateOf(&o, s.low) < lasts/1.5); attempts++ {
 		}
 		knee, ok := s.knee()
