@@ -239,8 +239,8 @@ import "github.com/raftmark/raftmark/bench/internal/scenario"
 //   - Saturation.Warmup Duration (saturation.warmup): Warm-up at each rate. Default: 500ms.
 //   - Saturation.Hold Duration (saturation.hold): Measured time at each rate of the search. A longer time detects
 //     slowly growing queues and rare stalls. Default: 2s.
-//   - Saturation.Confirm Duration (saturation.confirm): Time for which the knee must be sustained after the search. The
-//     rate is lowered until it is. With 0s, the knee is only a burst. Default: 0s.
+//   - Saturation.Confirm Duration (saturation.confirm): Time for which the knee must be sustained after the search.
+//     With 0s, the knee is only a burst. Default: 0s.
 //   - Saturation.Shares []float64 (saturation.shares): Fractions of the run's knee at which latency is measured after
 //     the search. Default: [0.3, 0.6, 0.8].
 //   - Saturation.ShareHold Duration (saturation.share_hold): Measured time at each of saturation.shares. Default: 4s.

@@ -53,3 +53,37 @@ func TestToySaturation(t *testing.T) {
 		}
 	}
 }
+
+// TestToyConfirmation confirms a knee on a new cluster, and checks the safety of both clusters.
+func TestToyConfirmation(t *testing.T) {
+	t.Parallel()
+	s := toy(t)
+	o := scenario.DefaultSaturation()
+	const second = scenario.Duration(time.Second)
+	o.From, o.To, o.Growth, o.Refine, o.SLOP99 = 400, 800, 2, 0, 5*second
+	o.Warmup, o.Hold, o.Confirm, o.Shares = second/10, second, 2*second, nil
+	s.Faults, s.Saturation = nil, &o
+	dir := filepath.Join(t.TempDir(), "result")
+	outcome, err := Run(t.Context(), Options{
+		Scenario: s, Dir: dir, Executable: executable(t), evenly: true, CalibrateEach: 20 * ms,
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	arm := outcome.Summary.Arms[0]
+	if outcome.Summary.Verdict == result.VerdictUnsafe || arm.Safety.Lost != 0 || arm.Safety.Acked == 0 {
+		t.Errorf("got verdict %s, safety %+v", outcome.Summary.Verdict, arm.Safety)
+	}
+	r, err := result.Open(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	// A busy host can void every short attempt, which leaves nothing to confirm.
+	burst := arm.Saturation.Runs[0].BurstPerS != nil
+	confirmed := slices.ContainsFunc(r.Saturation, func(row result.SaturationRow) bool {
+		return row.ToUs-row.FromUs >= 2e6 && row.OK > 0
+	})
+	if burst != confirmed || arm.Saturation.ConfirmS != 2 {
+		t.Errorf("got %+v and the rows %+v", arm.Saturation, r.Saturation)
+	}
+}

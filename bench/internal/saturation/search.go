@@ -84,29 +84,36 @@ func (s *rateSearch) beginConfirmation() { s.low = max(0, s.low-s.stride/2) }
 
 // confirm takes the outcome of a long attempt at the knee, and reports whether the knee is now confirmed. Until the
 // first miss it rises by one step, or by two if the latency had room to spare. Such room also overrules a miss of the
-// short search, which one stall can cause. A miss lowers the knee: by one step at first, and later by twice as many each
-// time, which bounds the number of attempts.
+// short search, which one stall can cause. A miss lowers the knee: by one step at first, and later by twice as many
+// each time, which bounds the number of attempts. The steps that this skips are then bisected.
 func (s *rateSearch) confirm(outcome string, roomy bool) bool {
 	const singleSteps = 3
 	if outcome == result.OutcomeHeld {
-		if s.lasts = s.low; s.lowered > 0 || s.low == s.top || !roomy && s.low+1 == s.high {
-			return true
+		s.lasts = s.low
+	} else {
+		s.high, s.bound = s.low, result.BoundSystem
+		if outcome == result.OutcomeInvalid {
+			s.bound = result.BoundGenerator
 		}
-		if s.low++; roomy {
-			s.low = min(s.low+1, s.top)
-		}
-		if s.low >= s.high {
-			s.high, s.bound = s.top+1, result.BoundRange
-		}
+		s.lowered++
+	}
+	switch {
+	case s.lasts < 0:
+		s.low = max(s.low-1<<max(0, s.lowered-singleSteps), min(0, s.low-1))
 		return false
+	case s.lowered > 0:
+		s.low = (s.lasts + s.high) / 2
+		return s.low == s.lasts
+	case s.low == s.top || !roomy && s.low+1 == s.high:
+		return true
 	}
-	s.high, s.bound = s.low, result.BoundSystem
-	if outcome == result.OutcomeInvalid {
-		s.bound = result.BoundGenerator
+	if s.low++; roomy {
+		s.low = min(s.low+1, s.top)
 	}
-	s.lowered++
-	s.low = max(s.low-1<<max(0, s.lowered-singleSteps), min(0, s.low-1), s.lasts)
-	return s.lasts >= 0 && s.low == s.lasts
+	if s.low >= s.high {
+		s.high, s.bound = s.top+1, result.BoundRange
+	}
+	return false
 }
 
 // knee returns the number of the highest rate that was held; not ok when none was.

@@ -61,16 +61,16 @@ func TestConfirmationLowersABurstToWhatLasts(t *testing.T) {
 	within := func(limit, rate float64) string {
 		return map[bool]string{true: result.OutcomeHeld, false: result.OutcomeMissed}[rate <= limit]
 	}
-	for _, lasts := range []float64{500, 1000, 19_000, 30_000, 40_000, 70_000} {
+	for _, lasts := range []float64{500, 1000, 5000, 13_000, 19_000, 30_000, 40_000, 70_000} {
 		s, _ := searchFor(t, o, func(rate float64, _ int) string { return within(32_000, rate) })
 		attempts := 1
 		s.beginConfirmation()
 		for ; s.low >= 0 && !s.confirm(within(lasts, rateOf(&o, s.low)), rateOf(&o, s.low) < lasts/1.5); attempts++ {
 		}
 		knee, ok := s.knee()
-		if ok != (lasts >= 1000) || ok && rateOf(&o, knee) > lasts ||
+		if ok != (lasts >= 1000) || ok && (rateOf(&o, knee) > lasts || s.high != knee+1) ||
 			rateOf(&o, s.high) <= min(lasts, 32_000) ||
-			attempts > 13 || lasts == 70_000 && rateOf(&o, knee) < 45_000 {
+			attempts > 15 || lasts == 70_000 && rateOf(&o, knee) < 45_000 {
 			t.Errorf("%v/s lasts: got rates %d to %d after %d attempts", lasts, knee, s.high, attempts)
 		}
 	}
