@@ -4,6 +4,7 @@ import (
 	"embed"
 	"fmt"
 	"io/fs"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"strings"
@@ -45,16 +46,18 @@ func BuiltinYAML(name string) []byte {
 }
 
 // LoadScenario loads a scenario file or a built-in scenario. A name that ends in .yaml or .yml, or contains a slash, is
-// a file.
+// a file. It logs a warning with [slog.Default] for each key that has no effect.
 func LoadScenario(name string) (Scenario, error) {
-	s, _, err := LoadScenarioWith(name, nil)
+	s, notes, err := LoadScenarioWith(name, nil)
+	for _, note := range notes {
+		slog.Warn(note, "scenario", name)
+	}
 	return s, err
 }
 
-// LoadScenarioWith is LoadScenario for a caller that changes the scenario, as the flags of a command do. A key or an
-// axis of the scenario is an error only if it has no effect both before and after override. An axis that loses its
-// effect is reduced to its first value. The notes, which are for the user, name such axes and keys. [Arms] validates
-// the changes that override made.
+// LoadScenarioWith is LoadScenario for a caller that changes the scenario, as the flags of a command do. Instead of
+// logging, it returns a note about each key and axis that has no effect after override. An axis that loses its effect
+// through override is reduced to its first value. [Arms] validates the changes that override made.
 func LoadScenarioWith(name string, override func(*Scenario) error) (s Scenario, notes []string, err error) {
 	src := scenario.Source{Name: name}
 	if strings.Contains(name, "/") || strings.HasSuffix(name, ".yaml") || strings.HasSuffix(name, ".yml") {

@@ -9,20 +9,33 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// Earlier releases stored keys without an effect. Their results must still run again.
-func TestOnlyAStoredScenarioMayHaveKeysWithoutEffect(t *testing.T) {
-	dir := t.TempDir()
-	file := filepath.Join(dir, result.ScenarioFile)
-	if err := os.WriteFile(file, []byte("disk_delay: 5ms"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := bench.LoadScenario(file); err == nil {
-		t.Error("disk_delay is accepted without a disk fault")
-	}
-	if err := os.WriteFile(filepath.Join(dir, result.ManifestFile), []byte("{}"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := bench.LoadScenario(file); err != nil {
-		t.Error(err)
+// Earlier releases ran keys and axes without an effect. Only a new comparison of identical arms is refused.
+func TestScenariosOfEarlierReleasesLoad(t *testing.T) {
+	for _, c := range []struct {
+		text             string
+		inResult, refuse bool
+	}{
+		{text: "disk_delay: 5ms"},
+		{text: "axes: {batch: [64]}"},
+		{text: "axes: {batch: [1, 64]}", refuse: true},
+		{text: "axes: {batch: [1, 64]}", inResult: true},
+	} {
+		dir := t.TempDir()
+		files := map[string]string{result.ScenarioFile: c.text}
+		if c.inResult {
+			files[result.ManifestFile] = "{}"
+		}
+		for name, text := range files {
+			if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}
+		s, notes, err := bench.LoadScenarioWith(filepath.Join(dir, result.ScenarioFile), nil)
+		if _, plain := bench.LoadScenario(filepath.Join(dir, result.ScenarioFile)); (plain != nil) != c.refuse {
+			t.Errorf("%+v: got %v", c, plain)
+		}
+		if arms, _ := bench.Arms(s); err == nil && (len(notes) == 0 || len(arms) != 1) {
+			t.Errorf("%+v: got %d arms and the notes %q, want one arm and a note", c, len(arms), notes)
+		}
 	}
 }

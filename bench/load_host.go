@@ -102,7 +102,7 @@ func ServeCarried() error {
 	}
 	var j job
 	return agent.Carried(conn, &j, func(ctx context.Context, reach agent.Options, report func(any)) (any, error) {
-		s, err := scenario.ParseStored("the scenario", []byte(j.Scenario))
+		s, err := scenario.Parse("the scenario", []byte(j.Scenario))
 		if err != nil {
 			return nil, fmt.Errorf("read the scenario: %w", err)
 		}

@@ -92,9 +92,7 @@ func (f *benchFlags) run(cmd *cobra.Command, args []string) error {
 			if err := t.Possible(scenarios[i]); err != nil {
 				return exit.Usage(err)
 			}
-			if err := t.Decidable(scenarios[i]); err != nil && f.dryRun {
-				return exit.Usage(err)
-			} else if err != nil {
+			if err := t.Decidable(scenarios[i]); err != nil {
 				f.notes = append(f.notes, err.Error())
 			}
 		}

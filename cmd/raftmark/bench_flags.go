@@ -175,8 +175,7 @@ func (f *benchFlags) conflictingAxes() error {
 	return nil
 }
 
-// overrideAxes applies the -L flags. One flag can remove an axis, as stack removes transport. That is an error if
-// another flag asked for the axis, and a note if the axis belongs to the scenario.
+// overrideAxes applies the -L flags. One flag can remove an axis, as stack removes transport, which gives a note.
 func (f *benchFlags) overrideAxes(s *bench.Scenario) (faults []error) {
 	varied, removedBy := map[string]string{}, map[string]string{} // flags, by the key of the axis
 	for _, profile := range []bool{true, false} {                 // a profile replaces the link that others change
@@ -199,33 +198,34 @@ func (f *benchFlags) overrideAxes(s *bench.Scenario) (faults []error) {
 		}
 	}
 	for _, key := range slices.Sorted(maps.Keys(removedBy)) {
-		switch {
-		case s.Axes[key] != nil: // a later flag restored it
-		case varied[key] != "":
-			faults = append(faults, fmt.Errorf("-L %s: must be left out: the later -L %s replaces it", varied[key],
-				removedBy[key]))
-		default:
+		if s.Axes[key] == nil { // unless a later flag restored it
 			f.notes = append(f.notes, fmt.Sprintf("%s: -L %s replaces the axis %s", s.Name, removedBy[key], key))
 		}
 	}
 	return faults
 }
 
-// unused refuses flags that have no effect. It runs after all overrides, because one flag can enable another.
-// A single value for one of the scenario's own axes always has an effect: it removes the axis.
+// unused checks for flags that have no effect. It runs after all overrides, because one flag can enable another. It
+// refuses a comparison of identical arms, and the flags that no release accepted. Any other gives a note.
 func (f *benchFlags) unused(cmd *cobra.Command, s *bench.Scenario, own map[string][]string) (faults []error) {
-	removed := func(key string) bool { return own[key] != nil && s.Axes[key] == nil }
-	for _, flag := range []string{"rate", "payload", "schedule", "timeout", "max-inflight", "trials"} {
-		key := strings.ReplaceAll(flag, "-", "_")
-		if why := s.Unused(key); cmd.Flags().Changed(flag) && why != "" && !removed(key) {
-			faults = append(faults, fmt.Errorf("--%s: must be left out: %s", flag, why))
+	strict := []string{"rate", "schedule", "timeout", "max_inflight", "trials"}
+	check := func(flag, key string) {
+		switch why := s.Unused(key); {
+		case why == "", own[key] != nil && s.Axes[key] == nil: // a single value removes the scenario's axis
+		case len(s.Axes[key]) > 1 || slices.Contains(strict, key) || s.Placement == bench.PlacementService:
+			faults = append(faults, fmt.Errorf("%s: must be left out: %s", flag, why))
+		default:
+			f.notes = append(f.notes, fmt.Sprintf("%s: %s has no effect: %s", s.Name, flag, why))
+		}
+	}
+	for _, key := range append(strict, "payload") {
+		if flag := strings.ReplaceAll(key, "_", "-"); cmd.Flags().Changed(flag) {
+			check("--"+flag, key)
 		}
 	}
 	for _, axis := range f.axes {
 		key, _, _ := strings.Cut(axis, "=")
-		if why := s.Unused(key); why != "" && !removed(key) {
-			faults = append(faults, fmt.Errorf("-L %s: must be left out: %s", axis, why))
-		}
+		check("-L "+axis, key)
 	}
 	if f.quiet && cmd.Flags().Changed("progress") {
 		faults = append(faults, fmt.Errorf("--progress %s: must be left out: --quiet disables progress", f.progress))

@@ -245,7 +245,7 @@ func expand(s Scenario) ([]Arm, error) {
 	return arms, nil
 }
 
-// Arms returns all combinations of axis values, validated and in a fixed order. An axis without an effect is an error.
+// Arms returns all combinations of axis values, validated and in a fixed order. Identical arms are an error.
 // For others, see [Scenario.Validate].
 func Arms(s Scenario, others ...string) ([]Arm, error) {
 	arms, err := validArms(s, others...)
@@ -260,7 +260,7 @@ func Arms(s Scenario, others ...string) ([]Arm, error) {
 	return arms, nil
 }
 
-// validArms is Arms without the check for axes that have no effect.
+// validArms is Arms without the check for identical arms.
 func validArms(s Scenario, others ...string) ([]Arm, error) {
 	arms, err := expand(s)
 	if err != nil {

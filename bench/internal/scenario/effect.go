@@ -59,40 +59,38 @@ func ignoredByAll(arms []Arm) func(key string) string {
 	}
 }
 
-func noEffect(key string, value any, why string) *FieldError {
-	return &FieldError{Field: key, Value: value, Bound: "left out, because it has no effect: " + why}
-}
-
-// checkKeys returns an error for each key that has no effect. A key at its default is valid, because the scenario that
+// ineffectiveKeys says, for each key that has no effect, why. It omits a key at its default, because the scenario that
 // a result stores lists all keys.
-func checkKeys(s Scenario, arms []Arm) (errs []*FieldError) {
+func ineffectiveKeys(s Scenario, arms []Arm) map[string]string {
+	found := map[string]string{}
 	usual := Default()
 	if s.Course != nil {
 		course := DefaultCourse()
 		usual.Course = &course
 	}
 	values, defaults, ignored := s.resolved(), usual.resolved(), ignoredByAll(arms)
-	for _, key := range slices.Sorted(maps.Keys(values)) {
+	for key := range values {
 		// Set("payload") changes load.payload together with the key that takes effect.
 		mirrored := key == "load.payload" && (s.Closed != nil && s.Closed.Payload == s.Load.Payload ||
 			s.Exchange != nil && slices.Equal(s.Exchange.Sizes, []Size{s.Load.Payload}))
 		if why := ignored(key); why != "" && !mirrored && !reflect.DeepEqual(values[key], defaults[key]) {
-			errs = append(errs, noEffect(key, values[key], why))
+			found[key] = why
 		}
 	}
-	if trips := s.Election.RoundTrips; trips != 0 && s.hasOwnTimeouts() {
-		errs = append(errs, noEffect("election.round_trips", trips, "the scenario sets its own heartbeat or timeouts"))
+	if s.Election.RoundTrips != 0 && s.hasOwnTimeouts() {
+		found["election.round_trips"] = "the scenario sets its own heartbeat or timeouts"
 	}
-	return errs
+	return found
 }
 
-// checkAxis returns an error if an axis has no effect, or if two of its values run the same experiment in all
-// combinations with the other axes. The difference between such arms would be noise. It also returns the values
-// without these repetitions. The arms are in the order of expand.
+// checkAxis returns an error if two values of an axis run the same experiment in all combinations with the other axes.
+// The difference between such arms would be noise. It also returns the values without these repetitions. The arms are
+// in the order of expand.
 func checkAxis(s Scenario, arms []Arm, key string) (distinct []string, err error) {
 	values := s.Axes[key]
-	if why := s.Unused(key); why != "" {
-		return values[:1], noEffect("axes."+key, values, why)
+	if why := s.Unused(key); why != "" && len(values) > 1 {
+		bound := "left out, because it has no effect: " + why
+		return values[:1], &FieldError{Field: "axes." + key, Value: values, Bound: bound}
 	}
 	stride := 1 // the distance between arms with consecutive values of the axis
 	for other, list := range s.Axes {

@@ -88,13 +88,13 @@ func without(all, some string) string {
 	}), " ")
 }
 
-func TestARefusalNamesTheKeyThatWasMeant(t *testing.T) {
+func TestAWarningOrRefusalNamesTheKeyThatWasMeant(t *testing.T) {
 	const core = "placement: inproc\nclosed: {}\n"
 	const lab = "placement: netns\naxes: {link.delay: [1ms, 2ms]}\n"
 	for text, want := range map[string]string{
 		"axes: {batch: [1, 64]}":      "f:1: axes.batch is [1 64]: must be left out, because it has no effect: only a closed",
 		"axes: {batch: [64]}":         "did you mean batching?",
-		"runs: 2\ndisk_delay: 5ms":    "f:2: disk_delay is 5ms: must be left out",
+		"runs: 2\ndisk_delay: 5ms":    "disk_delay has no effect",
 		"disk_delay: 5ms":             "did you mean sync_delay?",
 		core + "steady: 1m":           "did you mean closed.duration?",
 		core + "load: {payload: 1KB}": "did you mean closed.payload?",
@@ -133,9 +133,14 @@ func TestARefusalNamesTheKeyThatWasMeant(t *testing.T) {
 		"placement: inproc\nclosed: {payload: 1KB}\nload: {payload: 1KB}":   "",
 		"election: {min: 10s, max: 20s}\ntrial: {recover: 20s}":             "",
 	} {
-		_, err := Parse("f", []byte(text))
-		if (want == "") != (err == nil) || err != nil && !strings.Contains(err.Error(), want) {
-			t.Errorf("%q: got %v, want %q", text, err, want)
+		_, notes, err := Source{Name: "f", Text: []byte(text)}.Load(nil)
+		if err != nil {
+			notes = []string{err.Error()}
+		}
+		compares := strings.Contains(text, "axes") && !strings.Contains(text, "[64]")
+		if got := strings.Join(notes, "\n"); (want == "") != (got == "") || !strings.Contains(got, want) ||
+			(err != nil) != (compares && want != "") {
+			t.Errorf("%q: got %q and the error %v, want %q", text, got, err, want)
 		}
 	}
 }
@@ -175,8 +180,8 @@ func TestPublishedScenariosAreValid(t *testing.T) {
 		arms, err := Arms(s, s.Axes["system"]...) // raftmark-peers has more systems
 		if err != nil {
 			t.Errorf("%s: %v", path, err)
-		} else if errs := checkKeys(s, arms); errs != nil {
-			t.Errorf("%s: %v", path, errs)
+		} else if keys := ineffectiveKeys(s, arms); len(keys) > 0 {
+			t.Errorf("%s: %v", path, keys)
 		}
 		return nil
 	})

@@ -32,16 +32,10 @@ func (e *Error) Error() string {
 // Unwrap returns the fault.
 func (e *Error) Unwrap() error { return e.Err }
 
-// Parse parses a scenario; file is its name in errors. Unknown keys and keys without an effect are errors. All invalid
-// values are reported together, each with its line.
+// Parse parses a scenario; file is its name in errors. Unknown keys are errors. All invalid values are reported
+// together, each with its line.
 func Parse(file string, text []byte) (Scenario, error) {
 	s, _, err := Source{Name: file, Text: text}.Load(nil)
-	return s, err
-}
-
-// ParseStored is Parse for a scenario that Marshal wrote; see [Source.Stored].
-func ParseStored(file string, text []byte) (Scenario, error) {
-	s, _, err := Source{Name: file, Text: text, Stored: true}.Load(nil)
 	return s, err
 }
 

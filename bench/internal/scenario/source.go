@@ -1,7 +1,7 @@
 package scenario
 
 import (
-	"errors"
+	"cmp"
 	"fmt"
 	"maps"
 	"reflect"
@@ -16,14 +16,13 @@ import (
 type Source struct {
 	Name string // for errors
 	Text []byte
-	// Stored says that Marshal wrote the file. It may have keys without an effect, which a program, a flag or an
-	// earlier release set.
+	// Stored says that the file belongs to a result. An earlier release may have run it with identical arms.
 	Stored bool
 }
 
-// Load parses the file and applies override, which may be nil. A key or an axis of the file is an error if it has no
-// effect both before and after the override. If it loses its effect through the override, Load returns a note about
-// it, and reduces an axis to the values that still differ. [Arms] validates the changes that override made.
+// Load parses the file and applies override, which may be nil. It returns a note about each key and axis of the file
+// that has no effect. An axis with identical arms is an error, unless the file is stored or the override caused it: the
+// axis is then reduced to the values that differ. [Arms] validates the changes that override made.
 func (src Source) Load(override func(*Scenario) error) (s Scenario, notes []string, err error) {
 	text, err := textfile.Document(src.Text, scenarioVersion)
 	if err != nil {
@@ -61,28 +60,26 @@ func (s *Scenario) reconcile(file Scenario, fileArms []Arm, stored bool) (notes 
 	if i := slices.IndexFunc(arms, func(a Arm) bool { return IgnoresLink(a.Scenario) }); i >= 0 {
 		notes = append(notes, finding.Message(finding.LinkIgnored, finding.Values{"system": arms[i].Scenario.System}))
 	}
-	var errs []error
-	was, now, ignored := valuesOf(file), valuesOf(*s), ignoredByAll(arms)
-	inFile := checkKeys(file, fileArms)
-	for _, found := range checkKeys(*s, arms) {
-		key := found.Field
-		if i := slices.IndexFunc(inFile, func(e *FieldError) bool { return e.Field == key }); i >= 0 {
-			if !stored {
-				errs = append(errs, inFile[i])
-			}
-		} else if why := ignored(key); why != "" && reflect.DeepEqual(was[key], now[key]) {
-			notes = append(notes, fmt.Sprintf("%s has no effect: %s", key, withoutSuggestion(why)))
+	was, now, inFile := valuesOf(file), valuesOf(*s), ineffectiveKeys(file, fileArms)
+	ineffective := ineffectiveKeys(*s, arms)
+	for _, key := range slices.Sorted(maps.Keys(ineffective)) {
+		if reflect.DeepEqual(was[key], now[key]) {
+			why := cmp.Or(inFile[key], withoutSuggestion(ineffective[key]))
+			notes = append(notes, fmt.Sprintf("%s has no effect: %s", key, why))
 		}
 	}
 	for _, key := range slices.Sorted(maps.Keys(file.Axes)) {
 		if !slices.Equal(s.Axes[key], file.Axes[key]) {
 			continue
 		}
+		if why := s.Unused(key); why != "" && len(s.Axes[key]) == 1 {
+			notes = append(notes, fmt.Sprintf("the axis %s has no effect: %s", key, why))
+		}
 		distinct, after := checkAxis(*s, arms, key)
 		if after == nil {
 			continue
 		}
-		if _, before := checkAxis(file, fileArms, key); before != nil {
+		if _, before := checkAxis(file, fileArms, key); before != nil && !stored {
 			return nil, before
 		}
 		why := "its other values run the same experiments"
@@ -100,7 +97,7 @@ func (s *Scenario) reconcile(file Scenario, fileArms []Arm, stored bool) (notes 
 			return nil, err
 		}
 	}
-	return notes, errors.Join(errs...)
+	return notes, nil
 }
 
 func withoutSuggestion(why string) string {
