@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"net"
 	"slices"
 
@@ -22,22 +23,52 @@ import (
 //
 // A member behind NAT announces addresses that no peer can use. So an announcement counts only if its peer address is
 // the one in use already, or the one in use has stopped working (see watchLinks).
+//
+// An operator may add a member with the client or admin address of a proxy. So an announcement replaces such an address
+// only if the logged one was the member's own (see replaces).
 
 // announcement is what a node has announced.
 type announcement struct {
 	Peer
-	preferred bool // even if the peer address differs from the one in use
+	preferred bool   // even if the peer address differs from the one in use
+	former    []Peer // its earlier announcements, at most formerMax
+}
+
+const formerMax = 4
+
+// replaces reports whether the announcement overrides one of the logged addresses, which get selects. It does if the
+// member announced that address earlier. Without earlier announcements, it does if the member has moved and the address
+// was on the same host as its peer address.
+func (a announcement) replaces(logged Peer, get func(Peer) string) bool {
+	address, alias := get(logged), false
+	for _, p := range a.former {
+		if get(p) == address {
+			return true
+		}
+		alias = alias || p.Peer == logged.Peer
+	}
+	host, _, _ := net.SplitHostPort(address)
+	peerHost, _, _ := net.SplitHostPort(logged.Peer)
+	return address == "" || !alias && a.Peer.Peer != logged.Peer && host == peerHost
 }
 
 // announcements are those of this node and its peers.
 type announcements map[raft.NodeID]announcement
 
-// of returns the announced addresses of a member that count, given the peer address in use.
-func (a announcements) of(id raft.NodeID, inUse string) Peer {
-	if said := a[id]; said.preferred || said.Peer.Peer == inUse {
-		return said.Peer
+// of returns the announced addresses of a member that count. given holds those from this node's settings.
+func (a announcements) of(id raft.NodeID, logged, given Peer) Peer {
+	said := a[id]
+	p := said.Peer
+	if !said.preferred && p.Peer != cmp.Or(given.Peer, logged.Peer) {
+		return Peer{}
 	}
-	return Peer{}
+	if p.Client != given.Client && !said.replaces(logged, func(p Peer) string { return p.Client }) {
+		p.Client = ""
+	}
+	if p.Admin != given.Admin && !said.replaces(logged, func(p Peer) string { return p.Admin }) {
+		p.Admin = ""
+	}
+	return p
 }
 
 // or returns p with the addresses that it lacks taken from fallback.
@@ -71,7 +102,7 @@ func (c *Config) peersOf(configuration raft.Configuration, announced announcemen
 	for i := range configuration.Members {
 		m := &configuration.Members[i]
 		logged, err := DecodePeer(m.Address)
-		p := c.Peers[m.ID].or(announced.of(m.ID, cmp.Or(c.Peers[m.ID].Peer, logged.Peer))).or(logged)
+		p := c.Peers[m.ID].or(announced.of(m.ID, logged, c.Peers[m.ID])).or(logged)
 		if err != nil && p.Peer == "" {
 			c.Logger.Warn("decoding the addresses of a member failed", "peer", uint64(m.ID), "err", err)
 		}
@@ -103,22 +134,43 @@ func (c *Config) toDial(peers map[raft.NodeID]Peer) map[raft.NodeID]string {
 	return addresses
 }
 
+// settingFor returns the addresses that this node's settings prescribe for a member. The own entry of a node that
+// joined prescribes nothing, because the operator gave its addresses to the leader.
+func (c *Config) settingFor(id raft.NodeID, announced announcements) Peer {
+	if id == c.Node && !announced[id].preferred {
+		return Peer{}
+	}
+	return c.Peers[id]
+}
+
 // readdressings returns the changes that bring the addresses in a configuration up to date.
 func (c *Config) readdressings(configuration raft.Configuration, announced announcements) []raft.Change {
 	var changes []raft.Change
 	for i := range configuration.Members {
 		m := &configuration.Members[i]
 		logged, _ := DecodePeer(m.Address) // an address that cannot be decoded is replaced
-		inUse := logged.Peer
-		if m.ID != c.Node {
-			inUse = cmp.Or(c.Peers[m.ID].Peer, inUse)
-		}
-		now := announced.of(m.ID, inUse).or(logged).Encode()
+		now := announced.of(m.ID, logged, c.settingFor(m.ID, announced)).or(logged).Encode()
 		if now != logged.Encode() && len(now) <= raft.AddressBytesMax {
 			changes = append(changes, raft.Change{Kind: raft.Readdress, ID: m.ID, Address: now})
 		}
 	}
 	return changes
+}
+
+// setAddresses returns the change that gives a member the client and admin addresses of c, where c has them.
+func (n *Node) setAddresses(c MemberChange) (raft.Change, error) {
+	m, _ := n.replica.Status().Configuration.Member(c.ID) // the replica refuses a change for an unknown node
+	logged, _ := DecodePeer(m.Address)
+	given := n.config.settingFor(c.ID, n.census.announced())
+	if c.Peer.Peer != "" || c.Client == "" && c.Admin == "" {
+		return raft.Change{}, fmt.Errorf("addresses: %.200q, want client, admin or both", c.Encode())
+	}
+	if given.or(c.Peer).Encode() != c.or(given).Encode() {
+		return raft.Change{}, fmt.Errorf("id: %d, whose addresses are set by --peer on node %d: change them there",
+			c.ID, n.config.Node)
+	}
+	n.census.forgetFormer(c.ID)
+	return raft.Change{Kind: raft.Readdress, ID: c.ID, Address: c.or(logged).Encode()}, nil
 }
 
 // recordAddresses makes the leader write the addresses that members announce into the replicated configuration.

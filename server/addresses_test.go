@@ -143,3 +143,30 @@ func TestWorkingAddressIsKept(t *testing.T) {
 		}
 	}
 }
+
+// TestAddressOfTheOperatorIsKept: node 2 is added with the client address of a proxy on its own host.
+func TestAddressOfTheOperatorIsKept(t *testing.T) {
+	t.Parallel()
+	nodes, peers := startTCP(t, 1)
+	places := freshPeers(t, 2, 3)
+	nodes[2] = joinTCP(t, 2, t.TempDir(), places[2])
+	change(t, nodes, MemberChange{Op: "add", ID: 2, Peer: Peer{Peer: places[2].Peer, Client: "127.0.0.1:1"}})
+	peers[2] = Peer{Client: "127.0.0.1:1"}.or(places[2])
+	awaitAddresses(t, nodes, peers) // with the admin address that node 2 announced
+
+	eventually(t, "the learner has caught up", func() bool { return nodes[2].Status().Ready && nodes[2].ClusterID() != 0 })
+	abort(t, nodes[2])
+	nodes[2], peers[2] = joinTCP(t, 2, nodes[2].config.DataDir, places[3]), Peer{Client: "127.0.0.1:1"}.or(places[3])
+	awaitAddresses(t, nodes, peers)
+
+	change(t, nodes, MemberChange{Op: "address", ID: 2, Peer: Peer{Client: places[2].Client}})
+	peers[2] = Peer{Client: places[2].Client}.or(places[3])
+	awaitAddresses(t, nodes, peers)
+	if got := nodes[1].peerOf(2); got != peers[2] {
+		t.Errorf("node 1 has node 2 at %v, want %v", got, peers[2])
+	}
+	request := MembersRequest{Changes: []MemberChange{{Op: "address", ID: 1, Peer: Peer{Client: "127.0.0.1:2"}}}}
+	if err := ask(t, nodes[1].AdminAddr(), "/members", request, &MembersAnswer{}); err == nil {
+		t.Error("an address that the leader's settings prescribe was changed")
+	}
+}

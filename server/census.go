@@ -127,7 +127,21 @@ func (s *census) noteAddresses(by transport.Greeting, member bool) {
 	if p == before.Peer || !known && !member && len(s.announced()) >= strangersMax+raft.MembersMax {
 		return
 	}
-	s.setAnnouncement(by.Node, announcement{Peer: p, preferred: before.preferred})
+	said := announcement{Peer: p, preferred: before.preferred}
+	if known {
+		said.former = append([]Peer{before.Peer}, before.former[:min(len(before.former), formerMax-1)]...)
+	}
+	s.setAnnouncement(by.Node, said)
+}
+
+// forgetFormer drops a member's earlier announcements, so that an operator can set one of those addresses again.
+func (s *census) forgetFormer(id raft.NodeID) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if said, known := s.announced()[id]; known {
+		said.former = nil
+		s.setAnnouncement(id, said)
+	}
 }
 
 // switchAddress changes from a member's logged addresses to its announced ones, or back.
@@ -135,7 +149,8 @@ func (s *census) switchAddress(id raft.NodeID) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if said, known := s.announced()[id]; known {
-		s.setAnnouncement(id, announcement{Peer: said.Peer, preferred: !said.preferred})
+		said.preferred = !said.preferred
+		s.setAnnouncement(id, said)
 	}
 }
 

@@ -103,10 +103,10 @@ func (n *Node) roleName(s *raft.Status) string {
 
 // MemberChange is one operation of a [MembersRequest].
 type MemberChange struct {
-	// Op is add (as a learner), promote, demote, remove or priority.
+	// Op is add (as a learner), promote, demote, remove, priority or address.
 	Op string      `json:"op"`
 	ID raft.NodeID `json:"id"`
-	// Peer holds the addresses for add, and the priority for add and priority.
+	// Peer holds the addresses for add and address, and the priority for add and priority.
 	Peer
 }
 
@@ -114,19 +114,19 @@ type MemberChange struct {
 func (c MemberChange) change() (raft.Change, error) {
 	kinds := map[string]raft.ChangeKind{
 		"add": raft.AddLearner, "promote": raft.Promote, "demote": raft.Demote, "remove": raft.Remove,
-		"priority": raft.Reprioritize,
+		"priority": raft.Reprioritize, "address": raft.Readdress,
 	}
 	change := raft.Change{Kind: kinds[c.Op], ID: c.ID, Priority: c.Priority}
 	switch {
 	case change.Kind == 0:
-		return change, fmt.Errorf("op: %.40q, want add, promote, demote, remove or priority", c.Op)
+		return change, fmt.Errorf("op: %.40q, want add, promote, demote, remove, priority or address", c.Op)
 	case c.ID == raft.None:
 		return change, fmt.Errorf("id: 0, want at least 1")
-	case change.Kind != raft.AddLearner:
+	case change.Kind != raft.AddLearner && change.Kind != raft.Readdress:
 		return change, nil
 	}
 	for _, a := range c.addresses() {
-		if *a.address == "" && a.kind != "peer" {
+		if *a.address == "" && (a.kind != "peer" || change.Kind == raft.Readdress) {
 			continue
 		}
 		if err := checkAddress(*a.address); err != nil {

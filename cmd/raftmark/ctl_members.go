@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"text/tabwriter"
@@ -43,7 +44,8 @@ membership change can be in progress at a time.`,
 	}
 	f.bind(members, 5*time.Second)
 	f.bind(list, 5*time.Second)
-	members.AddCommand(list, newMembersAddCommand(f), newMembersReplaceCommand(f), newMembersPriorityCommand(f))
+	members.AddCommand(list, newMembersAddCommand(f), newMembersReplaceCommand(f), newMembersPriorityCommand(f),
+		newMembersAddressCommand(f))
 	for _, op := range []struct{ name, short string }{
 		{"promote", "Promote learners to voters once they have caught up"},
 		{"demote", "Demote voters to learners"},
@@ -212,7 +214,8 @@ func newMembersReplaceCommand(f *ctlFlags) *cobra.Command {
 		Use:   "replace OLD NEW [OLD NEW]...",
 		Short: "Replace voters in one atomic membership change",
 		Long: `Promote each NEW node and remove each OLD node in one joint consensus change. Each NEW must be a learner, and
-the command waits until it has caught up. With a single pair and --peer, the command adds NEW first.
+the command waits until it has caught up. With a single pair and --peer, the command adds NEW first. If NEW
+reuses an address of OLD, then OLD must be down, and is removed before NEW is added.
 If the command is interrupted, run it again to resume.`,
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) < 2 || len(args)%2 != 0 {
@@ -235,7 +238,13 @@ If the command is interrupted, run it again to resume.`,
 			}
 			return f.do(cmd, func(ctx context.Context, c *control.Client) error {
 				if peer.Peer != "" {
-					if err := c.AddLearner(ctx, server.MemberChange{ID: ids[1], Peer: peer}); err != nil {
+					add := server.MemberChange{ID: ids[1], Peer: peer}
+					if removed, err := vacate(ctx, c, ids[0], add); err != nil {
+						return err
+					} else if removed {
+						changes = changes[:1]
+					}
+					if err := c.AddLearner(ctx, add); err != nil {
 						return err
 					}
 				}
@@ -248,6 +257,49 @@ If the command is interrupted, run it again to resume.`,
 	}
 	addressFlags(cmd, &peer)
 	f.bind(cmd, 5*time.Minute)
+	return cmd
+}
+
+// vacate removes the member old if it is down and the node to add reuses one of its addresses. A member that is down
+// counts toward no quorum, so that costs no availability. It reports whether old is removed, now or by an earlier run.
+func vacate(ctx context.Context, c *control.Client, old raft.NodeID, add server.MemberChange) (bool, error) {
+	now, err := c.AwaitMembers(ctx)
+	if err != nil {
+		return false, err
+	}
+	i := slices.IndexFunc(now.Members, func(m server.Member) bool { return m.ID == old })
+	if i < 0 {
+		return old <= now.LastID, nil
+	}
+	m, wanted := now.Members[i], []string{add.Peer.Peer, add.Client, add.Admin}
+	reuses := slices.ContainsFunc(wanted, func(a string) bool {
+		return a != "" && (a == m.Peer.Peer || a == m.Client || a == m.Admin)
+	})
+	if !reuses || m.Active || add.ID <= now.LastID { // the leader explains the last two
+		return false, nil
+	}
+	_, err = c.Change(ctx, server.MemberChange{Op: "remove", ID: old})
+	return err == nil, err
+}
+
+func newMembersAddressCommand(f *ctlFlags) *cobra.Command {
+	var peer server.Peer
+	cmd := &cobra.Command{
+		Use:   "address ID",
+		Short: "Change the client or admin address with which a node was added",
+		Args:  wantArguments(1, 1, "got %d node IDs, want one"),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			ids, err := parseIDs(args)
+			if err != nil {
+				return err
+			}
+			return f.change(cmd, []server.MemberChange{{Op: "address", ID: ids[0], Peer: peer}})
+		},
+	}
+	cmd.Flags().StringVar(&peer.Client, "client", "", "address to which clients are redirected, host:port")
+	cmd.Flags().StringVar(&peer.Admin, "node-admin", "", "admin address of the node, host:port")
+	cmd.MarkFlagsOneRequired("client", "node-admin")
+	f.bind(cmd, time.Minute)
 	return cmd
 }
 
