@@ -1,7 +1,6 @@
 package server
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -72,6 +71,10 @@ func (n *Node) backupHandler() http.HandlerFunc {
 		if !n.readAsked(w, r, &struct{}{}) {
 			return
 		}
+		if stall := n.diskStall(); stall != "" {
+			n.refuse(w, "unavailable", http.StatusServiceUnavailable, errors.New(stall))
+			return
+		}
 		select {
 		case slots <- struct{}{}:
 			defer func() { <-slots }()
@@ -79,14 +82,17 @@ func (n *Node) backupHandler() http.HandlerFunc {
 			n.refuse(w, "busy", http.StatusServiceUnavailable, fmt.Errorf("%d backups are in progress", backupsMax))
 			return
 		}
-		begun := false
-		_, err := n.backUp(r.Context(), func(ctx context.Context) io.Writer {
-			begun = true
-			w.Header().Set("Content-Type", "application/octet-stream")
-			w.Header().Set("Trailer", backup.ErrorTrailer)
-			w.Header().Set("Connection", "close") // the write deadline must not reach another request
-			return writerFunc(func(p []byte) (int, error) { return writeWithin(ctx, w, p) })
-		})
+		stream, begun := n.streamBackup(r.Context()), false
+		defer func() { _ = stream.Close() }()
+		_, err := io.Copy(writerFunc(func(p []byte) (int, error) {
+			if !begun {
+				begun = true
+				w.Header().Set("Content-Type", "application/octet-stream")
+				w.Header().Set("Trailer", backup.ErrorTrailer)
+				w.Header().Set("Connection", "close") // the write deadline must not reach another request
+			}
+			return writeWithin(w, p)
+		}), stream)
 		switch {
 		case err == nil:
 		case begun:
@@ -99,24 +105,34 @@ func (n *Node) backupHandler() http.HandlerFunc {
 	}
 }
 
-// writeWithin writes p to the client, and gives up after backupStallMax or when ctx ends.
-func writeWithin(ctx context.Context, w http.ResponseWriter, p []byte) (int, error) {
+// streamBackup takes a backup in another goroutine, so that reading it ends with ctx even if the disk hangs.
+func (n *Node) streamBackup(ctx context.Context) io.ReadCloser {
+	r, w := io.Pipe()
+	abortWith := func(ctx context.Context) (stop func() bool) {
+		return context.AfterFunc(ctx, func() { w.CloseWithError(context.Cause(ctx)) })
+	}
+	abortWith(ctx)
+	go func() {
+		_, err := n.backUp(ctx, func(view context.Context) io.Writer {
+			return writerFunc(func(p []byte) (int, error) {
+				defer abortWith(view)() // a stopping node does not wait for a slow client
+				return w.Write(p)
+			})
+		})
+		w.CloseWithError(err)
+	}()
+	return r
+}
+
+// writeWithin writes p to the client, and gives up after backupStallMax.
+func writeWithin(w http.ResponseWriter, p []byte) (int, error) {
 	c := http.NewResponseController(w)
 	if err := c.SetWriteDeadline(time.Now().Add(backupStallMax)); err != nil {
 		return 0, err
 	}
-	interrupted := make(chan struct{})
-	stop := context.AfterFunc(ctx, func() {
-		defer close(interrupted)
-		_ = c.SetWriteDeadline(time.Now()) // it fails only if the connection is closed
-	})
 	n, err := w.Write(p)
 	if err == nil {
 		err = c.Flush()
-	}
-	if !stop() {
-		<-interrupted // w must not be used after the handler has returned
-		err = cmp.Or(context.Cause(ctx), err)
 	}
 	return n, err
 }

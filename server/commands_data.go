@@ -86,7 +86,7 @@ func (o *op) done(p *replica.Proposal) {
 // Expired implements resp.Expirer.
 func (o *op) Expired() string {
 	o.commands.unknown.Add(1)
-	return "UNKNOWN outcome not known: timed out after " + o.commands.node.config.Client.RequestTimeout.String()
+	return "UNKNOWN outcome not known: timed out after " + o.commands.node.expiredAfter()
 }
 
 // AppendReply implements resp.Replier.

@@ -36,7 +36,7 @@ func (o *lateRead) done(*replica.Read) { o.call.Complete(0) }
 
 // Expired implements resp.Expirer. A read changes nothing: whoever gets no answer may ask again.
 func (o *lateRead) Expired() string {
-	return "TRYAGAIN read not confirmed within " + o.commands.node.config.Client.RequestTimeout.String() + notExecuted
+	return "TRYAGAIN read not confirmed within " + o.commands.node.expiredAfter() + notExecuted
 }
 
 // AppendReply implements resp.Replier.

@@ -156,7 +156,7 @@ type Config struct {
 	// TickInterval is the resolution of the Raft timers. The heartbeat interval and the election timeouts are rounded
 	// to it. A lower value causes more wake-ups. Default: 5ms.
 	TickInterval time.Duration `yaml:"tick_interval" json:"tick_interval_ns"`
-	// DiskStallMax is how long a log write may take before the node steps down and stops campaigning until the write
+	// DiskStallMax is how long a disk operation may take before the node steps down and stops campaigning until it
 	// completes. It is at least one tick, or off. A lower value shortens the outage if the leader's disk hangs, but
 	// causes more leader changes on a disk with latency spikes. Default: 1s.
 	DiskStallMax StallLimit `yaml:"disk_stall_max,omitempty" json:"disk_stall_max"`
@@ -208,7 +208,7 @@ type Config struct {
 	// OwnsProcess says that the process runs nothing but this node, as in raftmark node. If the peers on loopback are at
 	// least as many as the CPUs, the node then sets GOMAXPROCS to 1, except during background work.
 	OwnsProcess bool `yaml:"-" json:"-"`
-	// Logger receives lifecycle events; nil discards them.
+	// Logger receives lifecycle events through a bounded queue, so it may block; nil discards them.
 	Logger *slog.Logger `yaml:"-" json:"-"`
 
 	// known is what the data folder says of who belongs to the cluster: the members as of the beginning of the log,

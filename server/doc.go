@@ -91,7 +91,8 @@
 //  2. After Start fails or Wait returns, no goroutine, port or lock remains, except for an operation that is hung on a
 //     failed disk.
 //  3. The transport connects to the members of both the committed and the latest configuration.
-//  4. Events are written outside the replica's goroutines. If the queue is full, they are dropped and counted.
+//  4. Events and log lines are written outside the replica's goroutines. If their queue is full, they are dropped and
+//     counted.
 //
 // # Limits
 //

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 
 	"github.com/raftmark/raftmark/internal/clock"
+	"github.com/raftmark/raftmark/internal/hookfs"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
 	"github.com/raftmark/raftmark/storage"
@@ -58,6 +59,7 @@ type recorder struct {
 	node   raft.NodeID
 	clock  clock.Clock
 	file   *os.File
+	watch  *hookfs.Watch
 	logger *slog.Logger
 	// failure keeps the first error of the file: a disk that does not take events is not to be trusted with more.
 	failure *storage.Failure
@@ -69,14 +71,15 @@ type recorder struct {
 	dropped atomic.Uint64
 }
 
-func openRecorder(dir string, node raft.NodeID, c clock.Clock, logger *slog.Logger) (*recorder, error) {
-	file, err := os.OpenFile(filepath.Join(dir, EventsFile), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o644)
+func openRecorder(c Config, watch *hookfs.Watch) (*recorder, error) {
+	file, err := os.OpenFile(filepath.Join(c.DataDir, EventsFile), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o644)
 	if err != nil {
 		return nil, fmt.Errorf("open event file: %w", err)
 	}
 	r := &recorder{
-		node: node, clock: c, file: file, logger: logger, failure: storage.NewFailure("event file", logger),
-		queue: make(chan EventRecord, eventQueueMax), done: make(chan struct{}),
+		node: c.Node, clock: clock.New(), file: file, watch: watch, logger: c.Logger,
+		failure: storage.NewFailure("event file", c.Logger),
+		queue:   make(chan EventRecord, eventQueueMax), done: make(chan struct{}),
 	}
 	go r.run()
 	return r, nil
@@ -124,7 +127,9 @@ func (r *recorder) run() {
 		}
 		line, err := json.Marshal(e)
 		if err == nil {
+			slot := r.watch.Begin("write", r.file.Name())
 			_, err = r.file.Write(append(line, '\n'))
+			r.watch.End(slot)
 		}
 		if err != nil {
 			r.dropped.Add(1)

@@ -9,6 +9,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/logqueue"
 	"github.com/raftmark/raftmark/storage"
 )
 
@@ -156,7 +157,10 @@ func (n *Node) setCause(err error) {
 }
 
 // finish lets Wait return.
-func (n *Node) finish() { n.finished.Do(func() { close(n.ended) }) }
+func (n *Node) finish() {
+	logqueue.Flush(n.config.Logger)
+	n.finished.Do(func() { close(n.ended) })
+}
 
 // failure returns why the node stops by itself, or nil.
 func (n *Node) failure() error {

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"sync"
 
+	"github.com/raftmark/raftmark/internal/hookfs"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/storage"
 	"github.com/raftmark/raftmark/transport"
@@ -28,6 +29,7 @@ type gate struct {
 	lives  record // nil when nothing is kept on a disk
 	node   raft.NodeID
 	logger *slog.Logger
+	watch  *hookfs.Watch
 
 	// mu keeps the fields below. It is not held while the disk works.
 	mu      sync.Mutex
@@ -136,6 +138,7 @@ func (g *gate) consider(node raft.NodeID, life storage.Life) error {
 func (g *gate) ask(node raft.NodeID, life storage.Life, member bool) error {
 	g.mu.Unlock()
 	defer g.mu.Lock()
+	defer g.watch.End(g.watch.Begin("sync", "PEERS"))
 	return g.lives.Admit(node, life, member)
 }
 

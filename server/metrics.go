@@ -82,6 +82,7 @@ func collectStatus(out chan<- prometheus.Metric, s Status) {
 	gauge(out, "raftmark_disk_no_room", truth(s.Disk.NoRoom != ""))
 	collectFields(out, "raftmark_descriptors", s.Descriptors)
 	counter(out, "raftmark_events_dropped_total", float64(s.EventsDropped))
+	counter(out, "raftmark_log_lines_dropped_total", float64(s.LogLinesDropped))
 	collectFields(out, "raftmark_replica", s.Metrics)
 	collectFields(out, "raftmark_clients", s.Clients)
 	if s.Transport != nil {

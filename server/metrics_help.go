@@ -30,6 +30,7 @@ disk_no_room 1 while the node rejects writes because the disk or the log is full
 disk_reserve_bytes The disk_reserve setting; 0 if it is off.
 disk_total_bytes Size of the file system of the data directory.
 events_dropped_total Events that were not written to events.jsonl.
+log_lines_dropped_total Log lines that were dropped because the log output was blocked.
 identity_broken 1 while the certificate files on disk cannot be loaded.
 identity_not_after_seconds Expiry of the node's certificate, in Unix time.
 identity_rereads_failed_total Failed reloads of the certificate files.
@@ -58,7 +59,7 @@ replica_batches_total Batches of proposals taken by the Raft loop.
 replica_compactions_failed_total Failed log compactions.
 replica_compactions_total Log compactions.
 replica_config_changes_total Membership changes made through this node.
-replica_disk_stalls_total Log writes that took longer than disk_stall_max.
+replica_disk_stalls_total Times that a disk operation took longer than disk_stall_max.
 replica_elections_total Elections in which this node campaigned.
 replica_entries_a_write_p50 Median number of entries per log write.
 replica_entries_a_write_p99 p99 of the number of entries per log write.

@@ -11,7 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/clock"
+	"github.com/raftmark/raftmark/internal/logqueue"
 	"github.com/raftmark/raftmark/internal/version"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
@@ -68,6 +68,8 @@ func Start(c Config) (*Node, error) {
 	if err := c.Validate(); err != nil {
 		return nil, errors.Join(ConfigError{err}, c.closeListeners())
 	}
+	c.Logger = logqueue.Wrap(c.Logger)
+	defer logqueue.Flush(c.Logger)
 	if c.Seed == 0 {
 		c.Seed = uint64(time.Now().UnixNano())
 	}
@@ -145,13 +147,14 @@ func (n *Node) open() (err error) {
 	n.setMembers(n.config.begins(), 0)
 	n.muzzle = newMuzzle(p.transport, p.claims)
 	n.reach = &reachReports{Transport: n.muzzle}
-	if n.recorder, err = openRecorder(n.config.DataDir, n.config.Node, clock.New(), n.config.Logger); err != nil {
+	if n.recorder, err = openRecorder(n.config, p.watch); err != nil {
 		return failing(PartEvents, errors.Join(err, p.close()))
 	}
 	o := n.config.replicaOptions()
 	o.Log, o.Transport, o.Machine, o.Snapshots = p.log, n.reach, p.machine, p.snapshots
 	o.Logger, o.Observe = n.config.Logger.With("node", uint64(n.config.Node)), n.observe
 	o.Telemetry, o.Procs = p.telemetry.Handle(), n.config.procs.Handle()
+	o.OldestDiskOperation = func() time.Duration { return p.watch.Oldest().Age() }
 	n.configureSpace(&o)
 	_, writesBack := p.machine.(replica.WriteBackMachine)
 	o.Core.ApplyUnsynced = o.Core.ApplyUnsynced && writesBack
@@ -189,6 +192,7 @@ func (n *Node) serve() error {
 	}
 	if n.clients != nil {
 		n.serving.Go(func() { n.watchPort("client port", n.clients.Serve(), resp.ErrClosed) })
+		n.serving.Go(n.releaseClients)
 	}
 	n.serving.Go(n.watchReplica)
 	n.watchDisk()

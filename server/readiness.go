@@ -31,11 +31,14 @@ func removed(s *raft.Status, refusedBy map[string]uint64) bool {
 func (n *Node) notReady(s *raft.Status, status *Status, now time.Time) string {
 	oneWay := n.oneWayVoters.Load()
 	certificate, hasPeers := status.Identity, len(s.Configuration.Members) != 1
-	switch {
+	switch stall := n.diskStall(); {
 	case status.Removed:
 		return transport.RefusedRemoved.Advice()
 	case n.muzzle.silent():
-		return "quarantined: " + n.muzzle.reason().Advice() + n.awaited() + n.claims.describe()
+		_, advice := n.muzzle.reason(s.LastIndex)
+		return "quarantined: " + advice + n.awaited()
+	case stall != "":
+		return stall
 	case certificate != nil && hasPeers && now.After(certificate.NotAfter):
 		return fmt.Sprintf("its certificate expired at %s: renew it with raftmark certs renew",
 			certificate.NotAfter.UTC().Format(time.RFC3339))

@@ -2,6 +2,7 @@ package server
 
 import (
 	"errors"
+	"fmt"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -54,7 +55,7 @@ func TestWipedFounderAcknowledgesNothing(t *testing.T) {
 			eventually(t, "it has a new cluster ID", func() bool { return wiped.ClusterID() != 0 })
 			nodes[2] = joinTCP(t, 2, nodes[2].config.DataDir, second)
 		}
-		awaitNotReady(t, wiped, "must join under a new id")
+		awaitNotReady(t, wiped, map[bool]string{false: "quarantined: ", true: "If this node lost its data"}[late])
 		eventually(t, "it is quarantined", wiped.silenced.Load)
 		abort(t, nodes[2])
 		wiped.claims.last.Store(nil) // as if the claims had stopped long ago
@@ -66,6 +67,31 @@ func TestWipedFounderAcknowledgesNothing(t *testing.T) {
 		c.expect("-CLUSTERDOWN no leader; this attempt was not executed")
 		abort(t, wiped)
 	}
+}
+
+// TestNodeGrownByEditingPeersKeepsItsData follows the advice of the quarantined node.
+func TestNodeGrownByEditingPeersKeepsItsData(t *testing.T) {
+	t.Parallel()
+	peers := freshPeers(t, 1, 3)
+	first := onTCP(t, Config{Node: 1, DataDir: t.TempDir(), Peers: map[raft.NodeID]Peer{1: peers[1]}})
+	mustSetKey(t, "k", "v", first)
+	eventually(t, "it has a cluster ID", func() bool { return first.ClusterID() != 0 })
+	abort(t, first)
+	nodes := map[raft.NodeID]*Node{}
+	for id, dir := range []string{first.config.DataDir, t.TempDir(), t.TempDir()} {
+		nodes[raft.NodeID(id+1)] = onTCP(t, Config{Node: raft.NodeID(id + 1), DataDir: dir, Peers: peers})
+	}
+	eventually(t, "it is quarantined", nodes[1].silenced.Load)
+	awaitNotReady(t, nodes[1], fmt.Sprintf("its %d entries may be the only copy", nodes[1].replica.Status().LastIndex))
+	abort(t, nodes[2], nodes[3])
+	nodes = map[raft.NodeID]*Node{1: nodes[1]}
+	nodes[1].claims.last.Store(nil) // as if claimHold had passed
+	for id := raft.NodeID(2); id <= 3; id++ {
+		nodes[id] = joinTCP(t, id, t.TempDir(), peers[id])
+		change(t, nodes, MemberChange{Op: "add", ID: id, Peer: peers[id]})
+		change(t, nodes, MemberChange{Op: "promote", ID: id})
+	}
+	eventually(t, "node 3 has the key", func() bool { return keysOf(t, nodes[3])["k"] == "v" })
 }
 
 func TestNotReadyNamesTheCertificate(t *testing.T) {

@@ -135,7 +135,7 @@ func (c Config) hasNullState() bool {
 		return false
 	}
 	c.Machine = MachineNull
-	m, err := openMachine(c, nil)
+	m, err := new(parts).openMachine(c)
 	return err == nil && m.Close() == nil
 }
 
@@ -207,7 +207,7 @@ func (c Config) openStorage() (p parts, err error) {
 	if err := p.openLog(c); err != nil {
 		return p, err
 	}
-	p.machine, err = openMachine(c, nil)
+	p.machine, err = p.openMachine(c)
 	return p, err
 }
 

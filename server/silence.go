@@ -54,12 +54,14 @@ func (m *muzzle) refusals() uint64 {
 		m.claims.count.Load()
 }
 
-// reason returns why the node is quarantined.
-func (m *muzzle) reason() transport.Refusal {
-	if m.peers.TimesRefused(transport.RefusedLife) > 0 {
-		return transport.RefusedLife
+// reason returns why the node is quarantined, and what to do. last is its last log index.
+func (m *muzzle) reason(last raft.Index) (transport.Refusal, string) {
+	for _, refusal := range []transport.Refusal{transport.RefusedLife, transport.RefusedDisk} {
+		if m.peers.TimesRefused(refusal) > 0 {
+			return refusal, refusal.Advice()
+		}
 	}
-	return transport.RefusedDisk
+	return transport.RefusedCluster, m.claims.describe(last)
 }
 
 func (m *muzzle) silent() bool { return m.refusals() > m.forgiven.Load() }
@@ -114,10 +116,10 @@ func (n *Node) cleared() bool {
 // silence has all peers greet this node anew, and says why.
 func (n *Node) silence() {
 	_ = n.replica.Abstain(true) // it fails only if the replica has stopped
-	reason := n.muzzle.reason()
+	reason, advice := n.muzzle.reason(n.replica.Status().LastIndex)
 	n.muzzle.peers.Reconnect()
 	n.silenced.Store(true)
-	err := transport.Refused(reason, "%s", reason.Advice())
+	err := transport.Refused(reason, "%s", advice)
 	n.config.Logger.Error("node quarantined: it takes part no more until all peers accept it",
 		"node", uint64(n.config.Node), "err", err)
 	n.recorder.record(EventRecord{Kind: EventSilenced, Err: err.Error()})
@@ -139,6 +141,9 @@ const claimHold = 5 * time.Second
 // member of a cluster that it founded. That is what the founder of a cluster that has grown sees after it lost its data
 // directory and was started with its usual flags. A claim quarantines the node like a refusal for its disk. Peers
 // cannot send that refusal once the node has drawn a new cluster ID, because the handshake fails on the ID first.
+//
+// A single node sees the same if an operator tries to grow its cluster by listing it in the peers of new nodes, which
+// then found an empty cluster. The node cannot tell the two apart, and in both, two clusters would accept writes.
 type claims struct {
 	alone   atomic.Bool // the node is the sole member of a cluster that it founded
 	count   atomic.Uint64
@@ -172,12 +177,16 @@ func (c *claims) recent() bool {
 	return last != nil && time.Since(last.at) < claimHold
 }
 
-// describe names the latest claim, if there was one.
-func (c *claims) describe() string {
+// describe names the latest claim and its two possible causes. The advice is safe for both.
+func (c *claims) describe(entries raft.Index) string {
 	last := c.last.Load()
 	if last == nil {
 		return ""
 	}
-	return fmt.Sprintf("; node %d of cluster %v dials it as a member: "+
-		"if that node is a leftover, stop it and restart this one", last.by, last.cluster)
+	return fmt.Sprintf("node %d of cluster %v dials this single-node cluster as a member. "+
+		"Keep this node's data directory: its %d entries may be the only copy. "+
+		"If you edited --peer to grow this cluster, stop the other nodes, start them with --join and new data "+
+		"directories, and run raftmark ctl members add for each. "+
+		"If this node lost its data and belonged to that cluster, run raftmark ctl members replace there",
+		last.by, last.cluster, entries)
 }

@@ -149,6 +149,7 @@ func (n *Node) watchRoom() {
 			return
 		case <-timer.C:
 			go func() {
+				defer n.watch.End(n.watch.Begin("statfs", r.dir))
 				space, err := r.measure(r.dir)
 				answer <- measured{space, err}
 			}()

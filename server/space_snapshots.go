@@ -52,7 +52,7 @@ func (r *diskRoom) admitAfterCleanup(c Config) error {
 	// The claim provides the lock and the format checks. The error ends it before it writes.
 	done := errors.New("cleaned up")
 	_, err := storage.NewClaimAfter(storage.Options{Dir: c.DataDir, Cluster: c.Cluster, Node: c.Node}, func() error {
-		if err := checkFormats(c.DataDir, nil); err != nil {
+		if err := new(parts).checkFormats(c.DataDir); err != nil {
 			return err
 		}
 		segments.RemoveLeftovers(storage.Options{Dir: c.DataDir, Logger: c.Logger})

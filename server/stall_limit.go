@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/raft/replica"
 )
 
-// StallLimit bounds the duration of a disk write. It is written as "1s" or "off". Zero selects the default.
+// StallLimit bounds the duration of a disk operation. It is written as "1s" or "off". Zero selects the default.
 type StallLimit time.Duration
 
 // StallOff disables the limit.

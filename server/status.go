@@ -3,6 +3,7 @@ package server
 import (
 	"time"
 
+	"github.com/raftmark/raftmark/internal/logqueue"
 	"github.com/raftmark/raftmark/internal/readable"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
@@ -41,12 +42,14 @@ type Status struct {
 	StateHash  string     `json:"state_hash,omitempty"`
 	StateIndex raft.Index `json:"state_index,omitempty"`
 
-	Clients       ClientStatus       `json:"clients"`
-	EventsDropped uint64             `json:"events_dropped"`
-	Disk          DiskStatus         `json:"disk"`
-	Descriptors   DescriptorStatus   `json:"descriptors"`
-	Metrics       replica.Metrics    `json:"metrics"`
-	Transport     *transport.Metrics `json:"transport,omitempty"`
+	Clients       ClientStatus `json:"clients"`
+	EventsDropped uint64       `json:"events_dropped"`
+	// LogLinesDropped counts the log lines that were lost because the log output was blocked.
+	LogLinesDropped uint64             `json:"log_lines_dropped"`
+	Disk            DiskStatus         `json:"disk"`
+	Descriptors     DescriptorStatus   `json:"descriptors"`
+	Metrics         replica.Metrics    `json:"metrics"`
+	Transport       *transport.Metrics `json:"transport,omitempty"`
 	// Identity describes the node's certificate. It is nil if the transport is plaintext.
 	Identity *identity.Status `json:"identity,omitempty"`
 	// Insecure lists the unauthenticated ports that other hosts can reach; see [Config.Insecure].
@@ -114,7 +117,7 @@ func (n *Node) Status() Status {
 		Disk:          n.diskStatus(),
 		Descriptors:   n.files.status(),
 		EventsDropped: n.recorder.dropped.Load(), Metrics: n.replica.Metrics(), Refused: n.gate.list(),
-		Insecure: n.config.exposures(), Config: n.config,
+		Insecure: n.config.exposures(), Config: n.config, LogLinesDropped: logqueue.Dropped(n.config.Logger),
 	}
 	if n.identity != nil {
 		now := n.identity.Status()

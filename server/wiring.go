@@ -7,6 +7,7 @@ import (
 	"os"
 
 	"github.com/raftmark/raftmark/internal/app/telemetry"
+	"github.com/raftmark/raftmark/internal/hookfs"
 	"github.com/raftmark/raftmark/kv"
 	statemachine "github.com/raftmark/raftmark/machine"
 	"github.com/raftmark/raftmark/raft"
@@ -44,6 +45,7 @@ type parts struct {
 	adoptions    uint64
 	gate         *gate
 	faults       *faultfs.FS // under the log, the machine and the snapshots; nil unless faults are enabled
+	watch        *hookfs.Watch
 	links        *linkfaults.Links
 	restored     restoreRecord
 	telemetry    *telemetry.Recorder // nil if tracing is off
@@ -66,7 +68,7 @@ func openParts(c Config) (p parts, err error) {
 			err = errors.Join(err, p.close())
 		}
 	}()
-	p.telemetry = c.telemetry
+	p.telemetry, p.watch = c.telemetry, &hookfs.Watch{}
 	if c.EnableFaults {
 		p.faults = faultfs.NewIn(pebble.SystemFS(), c.DataDir)
 		if err := p.faults.Add(c.DiskFaults...); err != nil {
@@ -94,7 +96,7 @@ func openParts(c Config) (p parts, err error) {
 	if err := p.checkState(c); err != nil {
 		return p, err
 	}
-	if p.machine, err = openMachine(c, p.faults); err != nil {
+	if p.machine, err = p.openMachine(c); err != nil {
 		return p, failing(PartMachine, err)
 	}
 	if p.census.own.Machine, err = c.kindOf(p.machine); err != nil {
@@ -103,16 +105,25 @@ func openParts(c Config) (p parts, err error) {
 	if err := p.checkRestoredKind(c); err != nil {
 		return p, err
 	}
-	if p.snapshots, err = openSnapshots(c, p.faults, stagerOf(p.machine)); err != nil {
+	if p.snapshots, err = p.openSnapshots(c); err != nil {
 		return p, failing(PartSnapshots, err)
 	}
 	if p.gate, err = openGate(c); err != nil {
 		return p, failing(PartPeers, err)
 	}
+	p.gate.watch = p.watch
 	if p.transport, err = p.newTransport(c); err != nil || p.folder == nil {
 		return p, err
 	}
 	return p, failing(PartLog, p.folder.SetCluster(p.cluster)) // last: a start that fails decides nothing
+}
+
+// fs returns the file system of the log, the state machine and the snapshots.
+func (p *parts) fs() *hookfs.FS {
+	if p.faults != nil {
+		return p.watch.Over(p.faults)
+	}
+	return p.watch.Over(pebble.SystemFS())
 }
 
 func (p *parts) openLog(c Config) error {
@@ -121,10 +132,7 @@ func (p *parts) openLog(c Config) error {
 		AdoptCopied: c.AdoptCopiedFolder, WALPrimeBytes: c.WALPrimeBytes, Logger: c.Logger, Telemetry: c.telemetry.Handle(),
 		Procs: c.procs.Handle(),
 	}
-	fs, check := pebble.SystemFS(), func() error { return checkFormats(o.Dir, p.faults) }
-	if p.faults != nil { // a nil pointer would be a file system
-		fs = p.faults
-	}
+	fs, check := p.fs(), func() error { return p.checkFormats(o.Dir) }
 	switch c.LogStorage {
 	case StoragePebble:
 		c.fitLog(&o)
@@ -162,12 +170,9 @@ func (p *parts) openLog(c Config) error {
 
 // checkFormats looks at what is in the data folder beside the log, which looks at the rest, before anything is written:
 // what this program cannot read is for another one.
-func checkFormats(dir string, faults *faultfs.FS) error {
-	machine := kv.Options{Dir: storage.MachineDir(dir)}
-	snapshots := snapshot.Options{Dir: storage.SnapshotDir(dir)}
-	if faults != nil { // a nil pointer would be a file system
-		machine.FS, snapshots.FS = faults, faults
-	}
+func (p *parts) checkFormats(dir string) error {
+	machine := kv.Options{Dir: storage.MachineDir(dir), FS: p.fs()}
+	snapshots := snapshot.Options{Dir: storage.SnapshotDir(dir), FS: p.fs()}
 	if err := cmp.Or(kv.CheckFormats(machine), statemachine.CheckFormat(storage.OwnMachineDir(dir))); err != nil {
 		return err
 	}
@@ -176,7 +181,7 @@ func checkFormats(dir string, faults *faultfs.FS) error {
 
 // openMachine opens the state machine. It persists its state when the log is durable, because the log is
 // compacted up to there; with a log in memory both begin anew.
-func openMachine(c Config, faults *faultfs.FS) (machine, error) {
+func (p *parts) openMachine(c Config) (machine, error) {
 	if c.OpenMachine != nil {
 		return c.openOwnMachine()
 	}
@@ -185,9 +190,7 @@ func openMachine(c Config, faults *faultfs.FS) (machine, error) {
 	o, memory := kv.Options{Dir: dir, Logger: c.Logger, Telemetry: c.telemetry.Handle()}, kv.MemOptions{Dir: dir}
 	o.Procs = c.procs.Handle()
 	o.KeepFreeBytes = uint64(max(0, int64(c.DiskReserve))) / reclaimKeepsPart
-	if faults != nil { // a nil pointer would be a file system
-		o.FS, memory.FS = faults, faults
-	}
+	o.FS, memory.FS = p.fs(), p.fs()
 	switch c.Machine {
 	case MachinePebble:
 		m, err := kv.OpenPebble(o)
@@ -218,18 +221,14 @@ func opened[M machine](m M, err error) (machine, error) {
 
 // openSnapshots opens the folder of snapshots. One that was received belongs to the log that it came with:
 // when that was in memory, it is gone.
-func openSnapshots(c Config, faults *faultfs.FS, stager snapshot.Stager) (replica.Snapshots, error) {
+func (p *parts) openSnapshots(c Config) (replica.Snapshots, error) {
 	dir := storage.SnapshotDir(c.DataDir)
 	if c.LogStorage == StorageMem {
 		if err := os.RemoveAll(dir); err != nil {
 			return nil, fmt.Errorf("remove snapshots: %w", err)
 		}
 	}
-	o := snapshot.Options{Dir: dir, Stager: stager, Logger: c.Logger}
-	if faults != nil {
-		o.FS = faults
-	}
-	folder, err := snapshot.Open(o)
+	folder, err := snapshot.Open(snapshot.Options{Dir: dir, Stager: stagerOf(p.machine), Logger: c.Logger, FS: p.fs()})
 	if err != nil {
 		return nil, err
 	}

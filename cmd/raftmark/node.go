@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/logqueue"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/server"
 )
@@ -117,7 +118,7 @@ func addTimeFlags(cmd *cobra.Command, heartbeat, electionMin, electionMax *time.
 // addStallFlag adds the flag of the disk-stall policy, which node and cluster up share.
 func addStallFlag(cmd *cobra.Command, limit *server.StallLimit) {
 	cmd.Flags().TextVar(limit, "disk-stall-max", server.DefaultDiskStallMax,
-		"maximum duration of a log write before the leader steps down, or off")
+		"maximum duration of a disk operation before the leader steps down, or off")
 }
 
 // addSpaceFlags adds the flags of the room on the disk, which node and cluster up share.
@@ -147,7 +148,7 @@ func (f *nodeFlags) run(cmd *cobra.Command) error {
 	if f.verbose {
 		level = slog.LevelDebug
 	}
-	c.Logger = slog.New(slog.NewTextHandler(cmd.ErrOrStderr(), &slog.HandlerOptions{Level: level}))
+	c.Logger = logqueue.Wrap(slog.New(slog.NewTextHandler(cmd.ErrOrStderr(), &slog.HandlerOptions{Level: level})))
 	c.OwnsProcess = true
 	ctx := cmd.Context()
 	if f.exitWithParent {
@@ -155,7 +156,11 @@ func (f *nodeFlags) run(cmd *cobra.Command) error {
 		ctx, cancel = context.WithCancelCause(ctx)
 		go watchParent(cmd.InOrStdin(), cancel)
 	}
-	return runNode(ctx, c)
+	err = runNode(ctx, c)
+	if !logqueue.Flush(c.Logger) && err != nil {
+		return exit.Error{Code: exit.Of(err)} // printing the error would block too
+	}
+	return err
 }
 
 // watchParent cancels when the pipe from the parent ends, as it does however the parent ended.

@@ -30,6 +30,7 @@ func (f *file) WriteAt(p []byte, offset int64) (int, error) {
 }
 
 func (f *file) write(p []byte, write func([]byte) (int, error)) (int, error) {
+	defer f.fs.watch.End(f.fs.watch.Begin(Write.String(), f.path))
 	v := f.fs.hook.Before(Write, f.path)
 	defer f.fs.hook.After()
 	switch {
@@ -49,6 +50,11 @@ func (f *file) Preallocate(offset, length int64) error {
 func (f *file) Stat() (info vfs.FileInfo, err error) {
 	err = f.fs.do(Stat, f.path, func() (err error) { info, err = f.File.Stat(); return err })
 	return info, err
+}
+
+func (f *file) Close() error {
+	defer f.fs.watch.End(f.fs.watch.Begin("close", f.path))
+	return f.File.Close()
 }
 
 func (f *file) Sync() error     { return f.fs.do(Sync, f.path, f.File.Sync) }

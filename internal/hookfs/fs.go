@@ -10,14 +10,16 @@ import (
 
 // FS implements vfs.FS. It is for a struct to embed.
 type FS struct {
-	base vfs.FS
-	hook Hook
+	base  vfs.FS
+	hook  Hook
+	watch *Watch
 }
 
 // New returns a file system over base.
 func New(base vfs.FS, hook Hook) FS { return FS{base: base, hook: hook} }
 
 func (f *FS) do(kind Kind, path string, op func() error) error {
+	defer f.watch.End(f.watch.Begin(kind.String(), path))
 	v := f.hook.Before(kind, path)
 	defer f.hook.After()
 	if v.Skip {
@@ -91,8 +93,12 @@ func (f *FS) Stat(name string) (info vfs.FileInfo, err error) {
 	return info, err
 }
 
-func (f *FS) GetDiskUsage(path string) (vfs.DiskUsage, error) { return f.base.GetDiskUsage(path) }
-func (f *FS) PathBase(path string) string                     { return f.base.PathBase(path) }
-func (f *FS) PathJoin(elem ...string) string                  { return f.base.PathJoin(elem...) }
-func (f *FS) PathDir(path string) string                      { return f.base.PathDir(path) }
-func (f *FS) Unwrap() vfs.FS                                  { return f.base }
+func (f *FS) GetDiskUsage(path string) (vfs.DiskUsage, error) {
+	defer f.watch.End(f.watch.Begin("statfs", path))
+	return f.base.GetDiskUsage(path)
+}
+
+func (f *FS) PathBase(path string) string    { return f.base.PathBase(path) }
+func (f *FS) PathJoin(elem ...string) string { return f.base.PathJoin(elem...) }
+func (f *FS) PathDir(path string) string     { return f.base.PathDir(path) }
+func (f *FS) Unwrap() vfs.FS                 { return f.base }

@@ -130,7 +130,7 @@ var laws = []law{
 		Name: "L4", In: []string{"..."},
 		NotIn: []string{
 			"storage/pebble", "storage/segments", "storage/internal/watermark", "storage/faultfs", "storage/snapshot",
-			"storage/internal/hookfs", "kv", "internal/statefile", "internal/testkit/crashfs", "storage/sweep",
+			"internal/hookfs", "kv", "internal/statefile", "internal/testkit/crashfs", "storage/sweep",
 			"server/wholetest",
 		},
 		Deny: []string{"github.com/cockroachdb/pebble/v2/..."}, Tests: true,

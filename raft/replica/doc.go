@@ -65,9 +65,9 @@
 //
 // # Disk stalls
 //
-// If a log write, a log compaction or Machine.Apply takes longer than Options.DiskStallMax, the server gives up
-// leadership and does not campaign until the operation completes. View.Persist has no time limit, but the log grows
-// toward its budget while it blocks.
+// If a log write, a log compaction, Machine.Apply or Options.OldestDiskOperation takes longer than
+// Options.DiskStallMax, the server gives up leadership and does not campaign until the operation completes.
+// View.Persist as a whole has no time limit, but the log grows toward its budget while it blocks.
 //
 // # Requirements for the caller
 //

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/raftmark/raftmark/internal/logqueue"
 	"github.com/raftmark/raftmark/raft"
 )
 
@@ -60,6 +61,7 @@ func (r *Replica) awaitEnd() {
 	}
 	r.refuseLeftovers()
 	r.err = errors.Join(r.Err(), r.closePorts())
+	logqueue.Flush(r.logger)
 	close(r.done)
 }
 

@@ -17,7 +17,7 @@ const (
 	EventTermCommitted EventKind = "term_committed"
 	// EventFollower: this node became a follower in Term, or learned of its Leader.
 	EventFollower EventKind = "follower"
-	// EventDiskStall: a write exceeded Options.DiskStallMax. The node does not lead until it completes.
+	// EventDiskStall: a disk operation exceeded Options.DiskStallMax. The node does not lead until it completes.
 	EventDiskStall EventKind = "disk_stall"
 	// EventDiskFull: the node is out of disk space or log budget and rejects commands.
 	EventDiskFull EventKind = "disk_full"

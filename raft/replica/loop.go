@@ -236,7 +236,7 @@ func (l *loop) step(m raft.Message) {
 
 // tick advances the core's time, unless the own disk has stalled: see [stall]; or it lets others lead: see [space].
 func (l *loop) tick() {
-	stalled := l.stallMax != DiskStallIgnored && l.stall.tick(l, max(l.oldestWriteAge(), l.applyAge()) > l.stallMax)
+	stalled := l.stallMax != DiskStallIgnored && l.stall.tick(l)
 	if !stalled && !l.standsBack() {
 		l.core.Tick()
 	}

@@ -46,6 +46,9 @@ type Options struct {
 	// reach Core.UncommittedEntriesMax or Core.UncommittedBytesMax. Default 1 s; DiskStallIgnored for no limit. A lower
 	// value shortens the outage, but brief stalls cause more leader changes.
 	DiskStallMax time.Duration
+	// OldestDiskOperation, if not nil, returns the age of the oldest file operation in progress, such as a read of the
+	// state machine. DiskStallMax applies to it too. It is called on every tick, and must not block.
+	OldestDiskOperation func() time.Duration
 
 	// QueueEntriesMax and QueueBytesMax limit the proposals that wait for the loop and, separately, the inbound messages.
 	// At the limit, proposals fail with ErrBusy and messages are dropped. The same limits apply to proposals that wait to
@@ -92,7 +95,7 @@ type Options struct {
 	// Procs is set by package server, for a node that shares CPUs. Other callers leave it zero.
 	Procs Procs
 
-	// Logger receives lifecycle events; nil discards them.
+	// Logger receives lifecycle events through a bounded queue, so it may block; nil discards them.
 	Logger *slog.Logger
 	// Observe, if not nil, is called from the loop with each event. It must not block.
 	Observe func(Event)

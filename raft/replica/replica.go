@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/app/telemetry"
+	"github.com/raftmark/raftmark/internal/logqueue"
 	"github.com/raftmark/raftmark/internal/procs"
 	"github.com/raftmark/raftmark/raft"
 )
@@ -41,6 +42,8 @@ type Replica struct {
 	writeBegan atomic.Int64 // when the write under way was handed over, nanoseconds since started; 0 when none is
 	applyBegan atomic.Int64 // of the call of the machine under way, as writeBegan
 	stallMax   time.Duration
+	diskAge    func() time.Duration // Options.OldestDiskOperation
+	stalled    atomic.Bool          // as of the last tick
 
 	logBytesMax int
 	logBytes    atomic.Int64
@@ -78,6 +81,8 @@ func Start(o Options) (*Replica, error) {
 	if o.Core.Incarnation == 0 {
 		o.Core.Incarnation = incarnation(o.Log)
 	}
+	o.Logger = logqueue.Wrap(o.Logger)
+	defer logqueue.Flush(o.Logger)
 	r := newReplica(o)
 	booted, err := r.boot(o.Core)
 	if err == nil {
@@ -124,7 +129,7 @@ func newReplica(o Options) *Replica {
 		durable: newDurableLog(), inbox: newInbox(o.QueueEntriesMax, o.QueueBytesMax),
 		writes: newQueue[writeTask](), applies: newQueue[applyTask](), fetches: newQueue[raft.Fetch](),
 		compactions: newQueue[*compaction](), snapshotTasks: newQueue[snapshotTask](),
-		started: started, stallMax: o.DiskStallMax, logBytesMax: o.LogBytesMax,
+		started: started, stallMax: o.DiskStallMax, diskAge: o.OldestDiskOperation, logBytesMax: o.LogBytesMax,
 		freesSpace: o.FreesSpace, measureSpare: o.SpareDiskBytes,
 		procs: procs.Of(o.Procs), slowDisk: procs.Blocking{Limiter: procs.Of(o.Procs)},
 		meter: newMeter(), tracer: newTracer(o.TraceOneIn, o.TraceKeptMax),

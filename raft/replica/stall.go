@@ -4,16 +4,19 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// stall is what a server does about its own disk when that has stalled: it hands leadership over, if it leads and a
-// follower can take it, else gives it up; and it does not stand for election.
+// Stalled reports whether a disk operation or Machine.Apply currently exceeds Options.DiskStallMax.
+func (r *Replica) Stalled() bool { return r.stalled.Load() }
+
+// stall handles a stall of the server's own disk. A leader transfers its leadership if a follower can take it, and
+// otherwise steps down. The server does not campaign until the stall ends.
 type stall struct {
-	lasts     bool // at the last tick
-	handsOver bool // since it began, and that is not decided
+	handsOver bool // the transfer is in progress
 }
 
-// tick reports whether the core's time stands still.
-func (s *stall) tick(l *loop, stalled bool) bool {
-	if stalled && !s.lasts {
+// tick reports whether the core's timers are suspended.
+func (s *stall) tick(l *loop) bool {
+	stalled := max(l.oldestWriteAge(), l.applyAge()) > l.stallMax || l.diskAge != nil && l.diskAge() > l.stallMax
+	if before := l.stalled.Swap(stalled); stalled && !before {
 		l.meter.diskStalls.Add(1)
 		l.report(Event{Kind: EventDiskStall, Term: l.core.Term()})
 		if err := l.transfer(raft.None); err != nil {
@@ -21,7 +24,6 @@ func (s *stall) tick(l *loop, stalled bool) bool {
 		}
 		s.handsOver = true // if it is not, the next lines notice
 	}
-	s.lasts = stalled
 	if !stalled {
 		return false
 	}

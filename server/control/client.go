@@ -288,8 +288,9 @@ func (c *Client) checkStranger(ctx context.Context, now seen, add server.MemberC
 	if err != nil || stranger.Configuration == "" || stranger.ClusterID != 0 && stranger.ClusterID == now.ClusterID {
 		return nil
 	}
-	return fmt.Errorf("%w: node %d already belongs to a cluster with members %s: stop it, remove its data directory, "+
-		"and start it with --join", errOtherCluster, add.ID, stranger.Configuration)
+	return fmt.Errorf("%w: node %d already belongs to a cluster with members %s, and its %d entries may be the "+
+		"only copy: keep its data directory, and start it with --join and a new one",
+		errOtherCluster, add.ID, stranger.Configuration, stranger.CommitIndex)
 }
 
 // Promote is [Client.Change] for changes that include promotions: it retries until the learners have caught up.

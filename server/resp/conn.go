@@ -106,6 +106,9 @@ type Conn struct {
 	ctx context.Context // ends when draining or broken
 	end context.CancelFunc
 
+	rendering     atomic.Pointer[Call] // the read whose Replier the writer is calling
+	seenRendering atomic.Pointer[Call] // rendering at the last call of expire
+
 	wake      chan struct{} // capacity 1: the head may be complete, or draining or broken changed
 	waited    atomic.Bool   // a call came that has only a part of its time left
 	readEnded chan struct{} // closed when the reader's goroutine ends

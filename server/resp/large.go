@@ -76,6 +76,8 @@ func (c *Conn) render(buf []byte, call *Call) (out []byte, need int) {
 }
 
 func (c *Conn) renderWithin(buf []byte, call *Call, limit int) (out []byte, need int) {
+	c.rendering.Store(call)
+	defer c.rendering.Store(nil)
 	switch r := call.replier.(type) {
 	case BoundedReplier:
 		return r.AppendReplyWithin(buf, call.protocol, limit)

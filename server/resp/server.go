@@ -3,7 +3,9 @@ package resp
 import (
 	"context"
 	"errors"
+	"maps"
 	"net"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -159,6 +161,17 @@ func (s *Server) lastServed() time.Time {
 	return last
 }
 
+// Expire answers the pending calls that are older than age as if they had timed out. If the reply to such a read is
+// blocked in its Replier, Expire closes the connection instead. Call it periodically while Repliers may block.
+func (s *Server) Expire(age time.Duration) {
+	s.mu.Lock()
+	conns := slices.Collect(maps.Keys(s.conns))
+	s.mu.Unlock()
+	for _, c := range conns {
+		c.expire(age)
+	}
+}
+
 // Shutdown stops accepting and reading, answers what is under way, and closes. When ctx ends first it closes at
 // once and returns ctx's error.
 func (s *Server) Shutdown(ctx context.Context) error {
@@ -194,9 +207,5 @@ func (s *Server) closeListener() []*Conn {
 	defer s.mu.Unlock()
 	s.closed = true
 	_ = s.listener.Close()
-	conns := make([]*Conn, 0, len(s.conns))
-	for c := range s.conns {
-		conns = append(conns, c)
-	}
-	return conns
+	return slices.Collect(maps.Keys(s.conns))
 }

@@ -33,10 +33,10 @@ func (c *Conn) answer() error {
 			select {
 			case <-c.wake:
 				if c.waited.Swap(false) {
-					timeout.Reset(c.expireHead())
+					timeout.Reset(c.expireHead(c.o.RequestTimeout))
 				}
 			case <-timeout.C:
-				timeout.Reset(c.expireHead())
+				timeout.Reset(c.expireHead(c.o.RequestTimeout))
 			}
 			continue
 		}
@@ -122,12 +122,12 @@ func (c *Conn) finished() bool {
 
 // expireHead answers the calls that waited too long, and returns when to look again. Calls are queued in the order of
 // their start, so that the head is always the oldest.
-func (c *Conn) expireHead() time.Duration {
+func (c *Conn) expireHead(timeout time.Duration) time.Duration {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	now := time.Now()
 	for _, call := range c.queue {
-		left := c.o.RequestTimeout - now.Sub(call.started)
+		left := timeout - now.Sub(call.started)
 		if left > 0 {
 			return left
 		}
@@ -140,7 +140,18 @@ func (c *Conn) expireHead() time.Duration {
 			call.replier = encoded(AppendError(nil, text))
 		}
 	}
-	return c.o.RequestTimeout
+	return timeout
+}
+
+// expire implements [Server.Expire]. A reply that was being rendered at the previous call too counts as blocked.
+func (c *Conn) expire(age time.Duration) {
+	call := c.rendering.Load()
+	if c.seenRendering.Swap(call) == call && call != nil && time.Since(call.started) >= age {
+		c.breakOff()
+		return
+	}
+	c.expireHead(age)
+	c.wakeWriter()
 }
 
 // send renders the replies and writes them, whenever a batch is full and at the end. It returns the buffer for reuse.

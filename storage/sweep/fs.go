@@ -8,7 +8,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/raftmark/raftmark/storage/internal/hookfs"
+	"github.com/raftmark/raftmark/internal/hookfs"
 )
 
 // Kind is a kind of operation on a file system.

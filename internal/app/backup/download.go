@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"bufio"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -23,6 +24,7 @@ const ErrorTrailer = "Raftmark-Error"
 const (
 	retryPause      = 100 * time.Millisecond
 	refusalBytesMax = 4 << 10
+	heldBackBytes   = 1 << 20
 )
 
 // ErrUnreachable says that no admin port could be reached.
@@ -33,6 +35,7 @@ type Download struct {
 	// Admins are the admin ports to try, in order.
 	Admins []string
 	// Timeout bounds the wait for a node that can serve the backup, and each pause in the transfer, but not its duration.
+	// Every node except the last gets an equal share of it.
 	Timeout time.Duration
 	// Progress, if not nil, is called with the number of bytes received so far.
 	Progress func(bytes int64)
@@ -47,37 +50,76 @@ func (d Download) ToFile(ctx context.Context, path string) (h Header, size int64
 	if info, err := os.Lstat(path); err == nil && !info.Mode().IsRegular() {
 		return h, 0, fmt.Errorf("%s is not a regular file", path)
 	}
-	file, err := atomicfile.Create(path, atomicfile.Options{Mode: 0o600, Sync: atomicfile.SyncAll, Visible: true})
-	if err != nil {
-		return h, 0, err
+	var file *atomicfile.File
+	abort := func() {
+		if file != nil {
+			file.Abort()
+		}
 	}
-	defer file.Abort()
-	if h, size, err = d.To(ctx, file); err != nil {
+	defer abort()
+	h, size, err = d.run(ctx, func(int64) (_ io.Writer, err error) {
+		abort()
+		file, err = atomicfile.Create(path, atomicfile.Options{Mode: 0o600, Sync: atomicfile.SyncAll, Visible: true})
+		return file, err
+	})
+	if err != nil {
 		return h, 0, err
 	}
 	return h, size, file.Commit()
 }
 
-// To writes the backup to out and verifies it on the way. It tries other nodes only until one begins to send.
+// To writes the backup to out and verifies it on the way. It can change to another node only within the first
+// heldBackBytes, which it buffers.
 func (d Download) To(ctx context.Context, out io.Writer) (Header, int64, error) {
+	buffer := bufio.NewWriterSize(out, heldBackBytes)
+	h, size, err := d.run(ctx, func(received int64) (io.Writer, error) {
+		if received > heldBackBytes {
+			return nil, errors.New("the output cannot be rewound to try another node")
+		}
+		buffer.Reset(out)
+		return buffer, nil
+	})
+	if err != nil {
+		return h, size, err
+	}
+	return h, size, buffer.Flush()
+}
+
+// run tries the nodes in turn until one sends a whole backup. A node whose transfer failed is not asked again. rewind
+// returns an empty output, given the bytes that the previous one received.
+func (d Download) run(ctx context.Context, rewind func(received int64) (io.Writer, error)) (Header, int64, error) {
 	client := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
+	out, err := rewind(0)
+	if err != nil {
+		return Header{}, 0, err
+	}
+	failed := map[string]error{}
 	for end := time.Now().Add(d.Timeout); ; {
 		var reasons []string
-		answered, temporary := false, false
-		for _, admin := range d.Admins {
+		answered, temporary := len(failed) > 0, false
+		for i, admin := range d.Admins {
 			// A paused node must leave time for the others.
 			t := newTransfer(ctx, d.Timeout/time.Duration(len(d.Admins)))
-			response, err := t.request(client, admin)
-			if err == nil && response.StatusCode == http.StatusOK {
-				defer t.cancel(nil)
-				t.patience, t.out, t.progress = d.Timeout, out, d.Progress
-				h, err := t.receive(response)
-				if err != nil {
-					err = fmt.Errorf("%s: %w", admin, err)
-				}
-				return h, t.bytes, err
+			var response *http.Response
+			if err = failed[admin]; err == nil {
+				response, err = t.request(client, admin)
 			}
-			if err == nil {
+			if err == nil && response.StatusCode == http.StatusOK {
+				if t.out, t.progress = out, d.Progress; i == len(d.Admins)-1 {
+					t.patience = d.Timeout
+				}
+				var h Header
+				if h, err = t.receive(response); err == nil || t.writeErr != nil {
+					t.cancel(nil)
+					return h, t.bytes, err
+				}
+				answered, failed[admin] = true, err
+				var stuck error
+				if out, stuck = rewind(t.bytes); stuck != nil {
+					t.cancel(nil)
+					return h, t.bytes, fmt.Errorf("%s: %w; %w", admin, err, stuck)
+				}
+			} else if err == nil {
 				answered, err = true, refusal(response)
 				temporary = temporary || response.StatusCode == http.StatusServiceUnavailable
 			}

@@ -81,3 +81,27 @@ func TestFailedDownloadKeepsTheEarlierBackup(t *testing.T) {
 		}
 	}
 }
+
+func TestDownloadMovesOnFromANodeThatStalls(t *testing.T) {
+	file := encode(t, testHeader, pattern(3*heldBackBytes), 1000)
+	for _, sent := range []int{100, 2 * heldBackBytes} {
+		d := Download{Timeout: 2 * time.Second, Admins: []string{
+			serve(t, func(w http.ResponseWriter, r *http.Request) {
+				_, _ = w.Write(file[:sent])
+				w.(http.Flusher).Flush()
+				<-t.Context().Done()
+			}),
+			serve(t, func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(file) }),
+		}}
+		path := filepath.Join(t.TempDir(), "backup")
+		_, _, err := d.ToFile(t.Context(), path)
+		if got, _ := os.ReadFile(path); err != nil || !bytes.Equal(got, file) {
+			t.Errorf("stall after %d bytes: the file has %d of %d bytes, %v", sent, len(got), len(file), err)
+		}
+		var out bytes.Buffer
+		_, _, err = d.To(t.Context(), &out)
+		if whole := bytes.Equal(out.Bytes(), file); whole != (sent < heldBackBytes) || whole != (err == nil) {
+			t.Errorf("stall after %d bytes: the stream has %d of %d bytes, %v", sent, out.Len(), len(file), err)
+		}
+	}
+}

@@ -1,0 +1,134 @@
+// Package logqueue makes a logger asynchronous, so that a hung disk or a full pipe cannot block the code that logs.
+//
+// The queue is bounded. If it is full, the oldest record is dropped and counted, which keeps the last lines before a
+// fatal exit. A goroutine runs only while records are queued, so a queue needs no Close.
+package logqueue
+
+import (
+	"context"
+	"log/slog"
+	"sync"
+	"time"
+)
+
+const (
+	recordsMax = 4096
+	// flushMax is how long Flush waits for the output.
+	flushMax = time.Second
+)
+
+// Wrap returns a logger that queues the records of l. It returns l itself if that already has a queue.
+func Wrap(l *slog.Logger) *slog.Logger {
+	if queueOf(l) != nil || l.Handler() == slog.DiscardHandler {
+		return l
+	}
+	return slog.New(handler{l.Handler(), &queue{}})
+}
+
+// Flush waits until the queued records of l are written, and reports whether they were. It waits for at most flushMax,
+// less the time for which the current write has already been blocked.
+func Flush(l *slog.Logger) bool {
+	q := queueOf(l)
+	if q == nil {
+		return true
+	}
+	q.mu.Lock()
+	drained, since := q.drained, q.writingSince
+	q.mu.Unlock()
+	if drained == nil {
+		return true
+	}
+	select {
+	case <-drained:
+		return true
+	case <-time.After(flushMax - time.Since(since)):
+		return false
+	}
+}
+
+// Dropped returns the number of records of l that were dropped.
+func Dropped(l *slog.Logger) uint64 {
+	q := queueOf(l)
+	if q == nil {
+		return 0
+	}
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return q.dropped
+}
+
+func queueOf(l *slog.Logger) *queue {
+	h, _ := l.Handler().(handler)
+	return h.queue
+}
+
+type handler struct {
+	slog.Handler
+	queue *queue
+}
+
+// WithAttrs implements slog.Handler.
+func (h handler) WithAttrs(attrs []slog.Attr) slog.Handler {
+	return handler{h.Handler.WithAttrs(attrs), h.queue}
+}
+
+// WithGroup implements slog.Handler.
+func (h handler) WithGroup(name string) slog.Handler {
+	return handler{h.Handler.WithGroup(name), h.queue}
+}
+
+// Handle implements slog.Handler. The record is formatted later, so the caller must not change its values.
+func (h handler) Handle(_ context.Context, r slog.Record) error {
+	q := h.queue
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if len(q.entries) == recordsMax {
+		q.entries = q.entries[1:]
+		q.dropped++
+	}
+	q.entries = append(q.entries, entry{h.Handler, r.Clone()})
+	if q.drained == nil {
+		q.drained, q.writingSince = make(chan struct{}), time.Now()
+		go q.drain()
+	}
+	return nil
+}
+
+type entry struct {
+	output slog.Handler
+	record slog.Record
+}
+
+type queue struct {
+	mu                sync.Mutex
+	entries           []entry
+	dropped, reported uint64
+	drained           chan struct{} // closed when drain returns; nil if it is not running
+	writingSince      time.Time
+}
+
+func (q *queue) drain() {
+	for e, ok := q.next(); ok; e, ok = q.next() {
+		_ = e.output.Handle(context.Background(), e.record) // slog.Logger ignores this error too
+	}
+}
+
+// next returns the next record to write. A warning takes the place of dropped records.
+func (q *queue) next() (e entry, ok bool) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if len(q.entries) == 0 {
+		close(q.drained)
+		q.entries, q.drained = nil, nil
+		return e, false
+	}
+	e, q.writingSince = q.entries[0], time.Now()
+	if q.reported == q.dropped {
+		q.entries = q.entries[1:]
+		return e, true
+	}
+	e.record = slog.NewRecord(e.record.Time, slog.LevelWarn, "log lines dropped: the log output was blocked", 0)
+	e.record.AddAttrs(slog.Uint64("lines", q.dropped-q.reported))
+	q.reported = q.dropped
+	return e, true
+}

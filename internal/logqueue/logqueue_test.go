@@ -1,0 +1,50 @@
+package logqueue
+
+import (
+	"log/slog"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+type blockedOutput struct {
+	open chan struct{}
+	text strings.Builder
+}
+
+func (o *blockedOutput) Write(p []byte) (int, error) {
+	<-o.open
+	return o.text.Write(p)
+}
+
+func TestBlockedOutputLosesOnlyTheOldestLines(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		out := &blockedOutput{open: make(chan struct{})}
+		l := Wrap(slog.New(slog.NewTextHandler(out, nil))).With("node", 1)
+		if Wrap(l) != l {
+			t.Error("a logger with a queue got a second one")
+		}
+		l.Info("first")
+		synctest.Wait()
+		for i := range recordsMax + 10 {
+			l.Info("line", "i", i)
+		}
+		began := time.Now()
+		if Flush(l) || Flush(l) || time.Since(began) != flushMax || Dropped(l) != 10 {
+			t.Errorf("two flushes took %v, with %d lines dropped", time.Since(began), Dropped(l))
+		}
+		close(out.open)
+		synctest.Wait()
+		l.Error("last")
+		if !Flush(l) {
+			t.Fatal("Flush failed on a working output")
+		}
+		lines := strings.Split(strings.TrimSpace(out.text.String()), "\n")
+		for i, want := range map[int]string{0: "first node=1", 1: "lines=10", 2: "i=10", recordsMax + 2: "last node=1"} {
+			if !strings.HasSuffix(lines[i], want) {
+				t.Errorf("line %d is %q, want the suffix %q", i, lines[i], want)
+			}
+		}
+	})
+}

@@ -1,0 +1,193 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+
+	"github.com/raftmark/raftmark/bench/check"
+	"github.com/raftmark/raftmark/loadgen"
+	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/storage"
+	"github.com/raftmark/raftmark/storage/faultfs"
+)
+
+// hangingOutput is a log output that blocks while it is locked.
+type hangingOutput struct{ sync.Mutex }
+
+func (o *hangingOutput) Write(p []byte) (int, error) {
+	o.Lock()
+	defer o.Unlock()
+	return len(p), nil
+}
+
+func startWithFaults(t *testing.T, c Config, output *hangingOutput) *Node {
+	t.Helper()
+	own := c.Peers[c.Node]
+	c.Cluster, c.Sync, c.WALPrimeBytes, c.EnableFaults = "test", storage.SyncNone, storage.WALPrimeOff, true
+	c.PeerListen, c.ClientListen, c.AdminListen = own.Peer, own.Client, own.Admin
+	c.ElectionMin, c.Client.RequestTimeout = time.Second, patience // no request ends by its timeout
+	c.Logger = slog.New(slog.NewTextHandler(output, nil))
+	n, err := Start(c)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = n.Abort() })
+	return n
+}
+
+// stallClients record a history. Each client stays with a node until that returns an error.
+type stallClients struct {
+	began time.Time
+	mu    sync.Mutex
+	ops   []check.Op
+}
+
+// do sends a SET, or a GET if value is empty, and reports whether it succeeded.
+func (s *stallClients) do(c *redis.Client, key, value string) bool {
+	op := check.Op{Kind: loadgen.Set, Key: key, Value: value, Sent: time.Since(s.began), Outcome: loadgen.OK}
+	var err error
+	if value == "" {
+		op.Kind = loadgen.Get
+		op.Value, err = c.Get(context.Background(), key).Result()
+	} else {
+		err = c.Set(context.Background(), key, value, 0).Err()
+	}
+	if op.Done = time.Since(s.began); err != nil && !errors.Is(err, redis.Nil) {
+		op.Outcome = loadgen.Unknown
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	op.Seq = uint64(len(s.ops))
+	s.ops = append(s.ops, op)
+	return op.Outcome == loadgen.OK
+}
+
+// untilServedElsewhere uses a key, starting at the node from, until another node has served it.
+func (s *stallClients) untilServedElsewhere(t *testing.T, nodes map[raft.NodeID]*Node, from raft.NodeID, key string) {
+	pace, clients := time.NewTicker(2*time.Millisecond), map[raft.NodeID]*redis.Client{}
+	defer pace.Stop()
+	for id, n := range nodes {
+		clients[id] = client(t, n)
+	}
+	for at, i, end := from, 0, time.Now().Add(patience); time.Now().Before(end); i++ {
+		value := ""
+		if key != "cold" && i%2 == 1 {
+			value = fmt.Sprintf("%d-%d", time.Since(s.began), i)
+		}
+		if !s.do(clients[at], key, value) {
+			at = at%3 + 1
+		} else if at != from {
+			return
+		}
+		<-pace.C
+	}
+}
+
+func TestHungOperationOfALeaderHoldsNoClient(t *testing.T) {
+	t.Parallel()
+	for name, test := range map[string]struct {
+		rule               faultfs.Rule
+		machine            string
+		snapshot, logHangs bool
+	}{
+		"log write":         {rule: faultfs.Rule{Op: faultfs.Write, Path: "log/"}},
+		"log output":        {rule: faultfs.Rule{Op: faultfs.Any, Path: "log/"}, logHangs: true},
+		"state read":        {rule: faultfs.Rule{Op: faultfs.Read, Path: "kv/"}},
+		"state flush":       {rule: faultfs.Rule{Op: faultfs.Sync, Path: "kv/"}, snapshot: true},
+		"snapshot creation": {rule: faultfs.Rule{Op: faultfs.Create, Path: "kv/"}, snapshot: true, machine: MachineMem},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			peers, nodes := freshPeers(t, 1, 3), map[raft.NodeID]*Node{}
+			outputs, clients := make([]hangingOutput, 4), &stallClients{began: time.Now()}
+			for id := range peers {
+				c := Config{Node: id, DataDir: t.TempDir(), Peers: peers, Machine: test.machine}
+				nodes[id] = startWithFaults(t, c, &outputs[id])
+			}
+			eventually(t, "a key is set", func() bool { return clients.do(client(t, awaitLeader(t, nodes)), "cold", "1") })
+			if test.rule.Op == faultfs.Read {
+				restartWithColdCaches(t, nodes, outputs)
+			}
+			leader := awaitLeader(t, nodes)
+			if test.logHangs {
+				outputs[leader.config.Node].Lock()
+				defer outputs[leader.config.Node].Unlock()
+			}
+			if test.rule.Action = faultfs.Stall; leader.faults.Add(test.rule) != nil {
+				t.Fatal("the rule is not valid")
+			}
+			hung := time.Now()
+			var running sync.WaitGroup
+			for _, key := range []string{"cold", "a", "a", "b"} {
+				running.Go(func() { clients.untilServedElsewhere(t, nodes, leader.config.Node, key) })
+			}
+			if test.snapshot {
+				go func() { _ = leader.replica.Compact(t.Context()) }()
+			}
+			running.Wait()
+			took, bound := time.Since(hung), time.Duration(leader.config.DiskStallMax)+2*leader.config.ElectionMax
+			if t.Logf("all clients were served elsewhere after %v", took); took > bound {
+				t.Errorf("want at most %v", bound)
+			}
+			if status, text := fetch(t, leader, "/readyz"); status == http.StatusOK ||
+				!strings.Contains(text, "its disk is hung") || !strings.Contains(text, test.rule.Path) {
+				t.Errorf("/readyz = %d, %s", status, text)
+			}
+			if r := check.Linearizable(&check.History{Ops: clients.ops}, patience); r.Verdict != "ok" || r.Ops < 5 {
+				t.Errorf("got %+v", r)
+			}
+			leader.faults.Clear()
+			eventually(t, "the node is ready again", func() bool { return leader.Status().Ready })
+		})
+	}
+}
+
+// restartWithColdCaches leaves the state on disk only.
+func restartWithColdCaches(t *testing.T, nodes map[raft.NodeID]*Node, outputs []hangingOutput) {
+	index := awaitLeader(t, nodes).replica.Status().LastApplied
+	for _, n := range nodes {
+		eventually(t, "the state is flushed", func() bool {
+			return n.replica.Status().LastApplied >= index && n.replica.Compact(t.Context()) == nil
+		})
+	}
+	abort(t, nodes[1], nodes[2], nodes[3])
+	for id, n := range nodes {
+		nodes[id] = startWithFaults(t, Config{Node: id, DataDir: n.config.DataDir, Peers: n.config.Peers}, &outputs[id])
+	}
+}
+
+func TestAbandonedBackupFreesItsSlot(t *testing.T) {
+	t.Parallel()
+	c := Config{Node: 1, DataDir: t.TempDir(), Peers: freshPeers(t, 1, 1), DiskStallMax: StallOff}
+	n := startWithFaults(t, c, &hangingOutput{})
+	mustSetKey(t, "k", "v", n)
+	if err := n.faults.Add(faultfs.Rule{Op: faultfs.Any, Path: "kv/", Action: faultfs.Stall}); err != nil {
+		t.Fatal(err)
+	}
+	var abandoned atomic.Int32
+	handler := n.backupHandler()
+	for range backupsMax + 1 {
+		ctx, cancel := context.WithCancel(t.Context())
+		r, _ := http.NewRequestWithContext(ctx, http.MethodPost, "/backup", strings.NewReader("{}"))
+		r.Header.Set("Content-Type", "application/json")
+		w, want := httptest.NewRecorder(), abandoned.Load()+1
+		go func() { handler(w, r); abandoned.Add(1) }()
+		eventually(t, "an operation hangs", func() bool { return n.watch.Oldest().Age() > 10*time.Millisecond })
+		cancel()
+		eventually(t, "the handler returns", func() bool { return abandoned.Load() == want })
+		if strings.Contains(w.Body.String(), `"busy"`) {
+			t.Fatal("an abandoned backup still holds its slot")
+		}
+	}
+}
