@@ -147,7 +147,7 @@ lint: ## run golangci-lint with .golangci.yml
 cross: ## build for linux/arm64, and vet for macOS and WebAssembly
 	GOOS=linux GOARCH=arm64 $(GO) build ./...
 	GOOS=darwin GOARCH=arm64 $(GO) vet ./...
-	GOOS=js GOARCH=wasm $(GO) vet ./internal/app/learn/wasm
+	GOOS=js GOARCH=wasm $(GO) vet ./internal/commands/learn/wasm
 
 tidy: ## check that go.mod and go.sum are tidy
 	$(GO) mod tidy -diff
@@ -204,7 +204,7 @@ bench-redis: build ## redis-benchmark and our generator in turns on the same clu
 
 .PHONY: bench-versus-redis
 bench-versus-redis: build ## redis-benchmark against raftmark and a Redis primary with two replicas, interleaved (4 minutes, on a quiet Linux host); ALSO=path adds another build
-	$(GOTEST) -v -count=1 -tags campaign -run '^TestVersusRedis$$' -timeout 0 ./internal/app/testbed \
+	$(GOTEST) -v -count=1 -tags campaign -run '^TestVersusRedis$$' -timeout 0 ./internal/harness/testbed \
 		-builds $(CURDIR)/$(BIN)$(if $(ALSO),$(comma)$(abspath $(ALSO))) $(ARGS)
 
 bench-generator: ## what the generator reaches on one core, and with its client against a server that does nothing (1 minute)
@@ -226,11 +226,11 @@ bench-compare: ## the hot rooms at REF=main and here, ROUNDS=6 in turns, through
 
 .PHONY: ab-campaign test-overhead lint-workflows
 test-overhead: build ## measure the cost of telemetry and of the live page with the test of raftmark ab (up to 10 minutes each); select with OF=Telemetry or OF=TheLivePage
-	$(GOTEST) -v -count=1 -tags campaign -run '^TestOverheadOf$(OF)' -timeout 0 ./internal/app/abcluster \
+	$(GOTEST) -v -count=1 -tags campaign -run '^TestOverheadOf$(OF)' -timeout 0 ./internal/commands/abcluster \
 		-raftmark $(CURDIR)/$(BIN) $(ARGS)
 
 ab-campaign: ## measure the error rates of raftmark ab with planted slowdowns (3 hours at most); ARGS="-runs 2 -record 3m"; writes results/ab-campaign
-	$(GO) test -v -count=1 -tags campaign -run '^TestCampaign$$' -timeout 0 ./internal/app/abcampaign \
+	$(GO) test -v -count=1 -tags campaign -run '^TestCampaign$$' -timeout 0 ./internal/commands/abcampaign \
 		-out $(CURDIR)/results/ab-campaign $(ARGS)
 
 lint-workflows: ## check the GitHub workflows, and their use of action.yml, with actionlint
@@ -292,8 +292,8 @@ site: ## build the manual, the lessons and the published results into bin/site; 
 # The WebAssembly code is gzipped into a script, so that the page needs neither a server nor compression by its host.
 site-lessons: ## build only the lessons, as a static page in bin/site/learn
 	mkdir -p bin/site/learn
-	cp reports/page/style.css internal/app/clusterview/web/* internal/app/learn/web/* bin/site/learn
-	GOOS=js GOARCH=wasm $(GO) build -trimpath -ldflags=-s -o bin/lessons.wasm ./internal/app/learn/wasm
+	cp reports/page/style.css internal/harness/clusterview/web/* internal/commands/learn/web/* bin/site/learn
+	GOOS=js GOARCH=wasm $(GO) build -trimpath -ldflags=-s -o bin/lessons.wasm ./internal/commands/learn/wasm
 	{ cat "$$($(GO) env GOROOT)/lib/wasm/wasm_exec.js" && printf 'window.lessonsWasm = "' && \
 		gzip -9n < bin/lessons.wasm | base64 | tr -d '\n' && echo '";'; } > bin/site/learn/engine.js
 	cp "$$($(GO) env GOROOT)/LICENSE" bin/site/learn/GO-LICENSE.txt
@@ -302,7 +302,7 @@ check-site: ## type-check the scripts of the site, the results index, the live p
 	npx --yes --package typescript@5.9.3 tsc --noEmit --allowJs --checkJs --strict --skipLibCheck --target es2022 \
 		--moduleDetection force site/assets/search.js reports/site/side_by_side.js
 	npx --yes --package typescript@5.9.3 tsc --noEmit --allowJs --checkJs --strict --skipLibCheck --target es2022 \
-		internal/app/clusterview/web/*.js internal/app/learn/web/*.js internal/app/live/web/*.js
+		internal/harness/clusterview/web/*.js internal/commands/learn/web/*.js internal/harness/live/web/*.js
 
 .PHONY: package test-package
 package: ## build archives, deb, rpm, checksums and a Homebrew formula in bin/packages; PUBLISH=yes releases a tag

@@ -1,7 +1,7 @@
 package bench
 
 import (
-	"github.com/raftmark/raftmark/internal/app/netlab"
+	"github.com/raftmark/raftmark/internal/harness/netlab"
 )
 
 // EnterLab re-executes this program, with the same arguments and standard streams, in namespaces where [Run] can create

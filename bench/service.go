@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/internal/service"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/app/system"
+	"github.com/raftmark/raftmark/internal/harness/system"
 )
 
 // Service names the servers of a running Redis-protocol cluster, and the commands that control them.

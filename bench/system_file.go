@@ -13,10 +13,10 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/run"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/app/finding"
-	"github.com/raftmark/raftmark/internal/app/product"
-	"github.com/raftmark/raftmark/internal/app/systemfile"
-	"github.com/raftmark/raftmark/internal/app/testbed"
+	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/harness/systemfile"
+	"github.com/raftmark/raftmark/internal/harness/testbed"
 )
 
 // OnTestbed adapts a scenario to the system file with the given name; see Options.SystemFiles. It keeps the load, the

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"math"
 
-	"github.com/raftmark/raftmark/internal/app/finding"
+	"github.com/raftmark/raftmark/internal/finding"
 )
 
 // Bounds of a valid measurement (rule R16).

@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 
 	"github.com/raftmark/raftmark/bench/result"
-	index "github.com/raftmark/raftmark/internal/app/overview"
+	index "github.com/raftmark/raftmark/internal/analysis/overview"
 	"github.com/raftmark/raftmark/reports/internal/chapter/overview"
 	"github.com/raftmark/raftmark/reports/internal/frame"
 )

@@ -8,7 +8,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/app/backup"
+	"github.com/raftmark/raftmark/internal/node/backup"
 	"github.com/raftmark/raftmark/raft"
 )
 

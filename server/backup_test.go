@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/app/backup"
+	"github.com/raftmark/raftmark/internal/node/backup"
 	"github.com/raftmark/raftmark/kv"
 	statemachine "github.com/raftmark/raftmark/machine"
 	"github.com/raftmark/raftmark/raft"

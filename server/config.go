@@ -7,7 +7,7 @@ import (
 	"net"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/app/telemetry"
+	"github.com/raftmark/raftmark/internal/node/telemetry"
 	"github.com/raftmark/raftmark/internal/procs"
 	"github.com/raftmark/raftmark/internal/settings"
 	"github.com/raftmark/raftmark/raft"

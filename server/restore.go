@@ -16,7 +16,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/app/backup"
+	"github.com/raftmark/raftmark/internal/node/backup"
 	"github.com/raftmark/raftmark/internal/valid"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/storage"

@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/app/telemetry"
 	"github.com/raftmark/raftmark/internal/clock"
+	"github.com/raftmark/raftmark/internal/node/telemetry"
 	"github.com/raftmark/raftmark/raft/replica"
 	linkfaults "github.com/raftmark/raftmark/transport/faults"
 )

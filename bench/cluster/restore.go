@@ -10,8 +10,8 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/raftmark/raftmark/internal/app/backup"
 	"github.com/raftmark/raftmark/internal/loopback"
+	"github.com/raftmark/raftmark/internal/node/backup"
 	"github.com/raftmark/raftmark/server"
 )
 

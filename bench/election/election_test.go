@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/app/simworld"
+	"github.com/raftmark/raftmark/internal/node/simworld"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/raft"
 )

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/app/faultkind"
+	"github.com/raftmark/raftmark/internal/faultkind"
 )
 
 // DelayMax is the maximum of Options.Delay.

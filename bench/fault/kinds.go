@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/app/faultkind"
+	"github.com/raftmark/raftmark/internal/faultkind"
 )
 
 // The kinds of faults.

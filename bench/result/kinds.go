@@ -1,6 +1,6 @@
 package result
 
-import "github.com/raftmark/raftmark/internal/app/faultkind"
+import "github.com/raftmark/raftmark/internal/faultkind"
 
 // The fault kinds. docs/reference/faults.md describes them.
 const (

@@ -3,8 +3,8 @@ package result
 import (
 	"fmt"
 
-	"github.com/raftmark/raftmark/internal/app/faultkind"
-	"github.com/raftmark/raftmark/internal/app/finding"
+	"github.com/raftmark/raftmark/internal/faultkind"
+	"github.com/raftmark/raftmark/internal/finding"
 )
 
 // NoFailover describes the trials of one kind in which no server took over before the benchmark gave up and undid the

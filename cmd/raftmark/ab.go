@@ -12,9 +12,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/raftmark/raftmark/internal/app/ab"
-	"github.com/raftmark/raftmark/internal/app/abbuild"
-	"github.com/raftmark/raftmark/internal/app/abreport"
+	"github.com/raftmark/raftmark/internal/commands/ab"
+	"github.com/raftmark/raftmark/internal/commands/abbuild"
+	"github.com/raftmark/raftmark/internal/commands/abreport"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/interrupt"
 	"github.com/raftmark/raftmark/internal/statusline"

@@ -6,9 +6,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/raftmark/raftmark/internal/app/ab"
-	"github.com/raftmark/raftmark/internal/app/abbuild"
-	"github.com/raftmark/raftmark/internal/app/abcluster"
+	"github.com/raftmark/raftmark/internal/commands/ab"
+	"github.com/raftmark/raftmark/internal/commands/abbuild"
+	"github.com/raftmark/raftmark/internal/commands/abcluster"
 	"github.com/raftmark/raftmark/reports/versus"
 )
 

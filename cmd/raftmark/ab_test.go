@@ -8,8 +8,8 @@ import (
 	"runtime"
 	"testing"
 
-	"github.com/raftmark/raftmark/internal/app/ab"
-	"github.com/raftmark/raftmark/internal/app/abreport"
+	"github.com/raftmark/raftmark/internal/commands/ab"
+	"github.com/raftmark/raftmark/internal/commands/abreport"
 	"github.com/raftmark/raftmark/internal/exit"
 )
 

@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench"
-	"github.com/raftmark/raftmark/internal/app/advise"
+	"github.com/raftmark/raftmark/internal/commands/advise"
 	"github.com/raftmark/raftmark/internal/exit"
 	own "github.com/raftmark/raftmark/internal/program"
 	"github.com/raftmark/raftmark/internal/quantity"

@@ -10,8 +10,8 @@ import (
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/fault"
-	"github.com/raftmark/raftmark/internal/app/netlab"
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/harness/netlab"
 )
 
 // dry prints the arms and the expected duration of each scenario, and checks its hosts or targets.

@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench"
-	"github.com/raftmark/raftmark/internal/app/scenariodoc"
+	"github.com/raftmark/raftmark/internal/harness/scenariodoc"
 )
 
 // bind declares the flags of raftmark bench.

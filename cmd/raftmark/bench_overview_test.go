@@ -13,9 +13,9 @@ import (
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/app/finding"
-	"github.com/raftmark/raftmark/internal/app/overview"
+	"github.com/raftmark/raftmark/internal/analysis/overview"
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/finding"
 )
 
 func TestOverviewRunsItsParts(t *testing.T) {

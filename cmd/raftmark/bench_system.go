@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench"
-	"github.com/raftmark/raftmark/internal/app/systemfile"
-	"github.com/raftmark/raftmark/internal/app/testbed"
+	"github.com/raftmark/raftmark/internal/harness/systemfile"
+	"github.com/raftmark/raftmark/internal/harness/testbed"
 )
 
 // systemFlags select system files for raftmark bench.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/raftmark/raftmark/internal/app/localcluster"
+	"github.com/raftmark/raftmark/internal/harness/localcluster"
 )
 
 func newClusterAddCommand(dir *string) *cobra.Command {

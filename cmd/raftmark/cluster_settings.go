@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/raftmark/raftmark/bench/cluster"
-	"github.com/raftmark/raftmark/internal/app/localcluster"
+	"github.com/raftmark/raftmark/internal/harness/localcluster"
 	"github.com/raftmark/raftmark/internal/settings"
 	"github.com/raftmark/raftmark/server"
 	linkfaults "github.com/raftmark/raftmark/transport/faults"

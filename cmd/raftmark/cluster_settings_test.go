@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/app/localcluster"
+	"github.com/raftmark/raftmark/internal/harness/localcluster"
 	"github.com/raftmark/raftmark/server"
 	"github.com/raftmark/raftmark/storage/faultfs"
 	linkfaults "github.com/raftmark/raftmark/transport/faults"

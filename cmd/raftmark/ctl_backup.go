@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
-	"github.com/raftmark/raftmark/internal/app/backup"
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/node/backup"
 	"github.com/raftmark/raftmark/internal/statusline"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/server"

@@ -13,11 +13,11 @@ import (
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/app/overview"
-	"github.com/raftmark/raftmark/internal/app/probe/record"
-	"github.com/raftmark/raftmark/internal/app/systemfile"
-	"github.com/raftmark/raftmark/internal/app/whatif"
+	"github.com/raftmark/raftmark/internal/analysis/overview"
+	"github.com/raftmark/raftmark/internal/commands/probe/record"
+	"github.com/raftmark/raftmark/internal/commands/whatif"
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/harness/systemfile"
 	"github.com/raftmark/raftmark/reports/table"
 )
 

@@ -15,10 +15,10 @@ import (
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/fault"
-	"github.com/raftmark/raftmark/internal/app/overview"
-	"github.com/raftmark/raftmark/internal/app/scenariodoc"
-	"github.com/raftmark/raftmark/internal/app/spacetime"
+	"github.com/raftmark/raftmark/internal/analysis/overview"
+	"github.com/raftmark/raftmark/internal/commands/spacetime"
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/harness/scenariodoc"
 )
 
 const (

@@ -11,9 +11,9 @@ import (
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/cluster"
-	"github.com/raftmark/raftmark/internal/app/faultkind"
-	"github.com/raftmark/raftmark/internal/app/live"
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/faultkind"
+	"github.com/raftmark/raftmark/internal/harness/live"
 	"github.com/raftmark/raftmark/reports/page"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/raftmark/raftmark/internal/app/loadcommand"
+	"github.com/raftmark/raftmark/internal/commands/loadcommand"
 	"github.com/raftmark/raftmark/internal/textfile"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/loadgen/resp"

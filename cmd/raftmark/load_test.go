@@ -13,7 +13,7 @@ import (
 
 	"github.com/tidwall/redcon"
 
-	"github.com/raftmark/raftmark/internal/app/loadcommand"
+	"github.com/raftmark/raftmark/internal/commands/loadcommand"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/loadgen/resp/resptest"
 )

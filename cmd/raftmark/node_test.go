@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/app/localcluster"
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/harness/localcluster"
 	"github.com/raftmark/raftmark/internal/testkit/stored"
 )
 

@@ -14,12 +14,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench"
-	"github.com/raftmark/raftmark/internal/app/probe"
-	"github.com/raftmark/raftmark/internal/app/probe/record"
-	"github.com/raftmark/raftmark/internal/app/probe/view"
-	"github.com/raftmark/raftmark/internal/app/systemfile"
 	"github.com/raftmark/raftmark/internal/atomicfile"
+	"github.com/raftmark/raftmark/internal/commands/probe"
+	"github.com/raftmark/raftmark/internal/commands/probe/record"
+	"github.com/raftmark/raftmark/internal/commands/probe/view"
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/harness/systemfile"
 )
 
 // probeMax bounds probe --duration.

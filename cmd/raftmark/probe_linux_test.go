@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftmark/raftmark/internal/app/probe/record"
-	"github.com/raftmark/raftmark/internal/app/systemfile"
+	"github.com/raftmark/raftmark/internal/commands/probe/record"
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/harness/systemfile"
 )
 
 // A busy host can only lengthen a request, so the test asserts lower bounds of the samples instead of the counts.

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench"
-	"github.com/raftmark/raftmark/internal/app/scenariodoc"
+	"github.com/raftmark/raftmark/internal/harness/scenariodoc"
 )
 
 // TestScenariosPage checks the generated tables of docs/reference/scenarios.md and the generated doc comment of

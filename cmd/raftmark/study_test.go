@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/app/cells"
+	"github.com/raftmark/raftmark/internal/commands/cells"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/reports/resulttest"
 )

@@ -5,8 +5,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/raftmark/raftmark/internal/app/fusedisk"
-	"github.com/raftmark/raftmark/internal/app/supervisor"
+	"github.com/raftmark/raftmark/internal/harness/fusedisk"
+	"github.com/raftmark/raftmark/internal/harness/supervisor"
 	own "github.com/raftmark/raftmark/internal/program"
 )
 

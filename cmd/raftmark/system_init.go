@@ -10,9 +10,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/raftmark/raftmark/internal/app/natsclient"
-	"github.com/raftmark/raftmark/internal/app/systemfile"
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/harness/natsclient"
+	"github.com/raftmark/raftmark/internal/harness/systemfile"
 )
 
 func newSystemInitCommand() *cobra.Command {

@@ -12,7 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/raftmark/raftmark/internal/app/systemfile"
+	"github.com/raftmark/raftmark/internal/harness/systemfile"
 )
 
 func executeAlone(cmd *cobra.Command, args ...string) ([]byte, error) {

@@ -13,10 +13,10 @@ import (
 
 	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/app/finding"
-	"github.com/raftmark/raftmark/internal/app/fusedisk"
-	"github.com/raftmark/raftmark/internal/app/testbed"
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/harness/fusedisk"
+	"github.com/raftmark/raftmark/internal/harness/testbed"
 )
 
 // systemRun runs the program in dir, which is also its temporary directory. It fails the test if a process or a mount

@@ -3,7 +3,7 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"github.com/raftmark/raftmark/internal/app/netlab/wire"
+	"github.com/raftmark/raftmark/internal/harness/netlab/wire"
 )
 
 // newWireCommand returns the command that a network lab starts its wire with. Nobody else uses it.

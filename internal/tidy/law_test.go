@@ -33,6 +33,9 @@ var (
 	systemUnderTest = []string{
 		"./raft/...", "./transport/...", "./storage/...", "./kv/...", "./machine/...", "./server/...",
 	}
+	instrument = []string{
+		"./loadgen/...", "./bench/...", "./reports/...", "./internal/harness/...", "./internal/commands/...",
+	}
 	transports = []string{"transport/..."}
 	storages   = []string{"storage/..."}
 	// experiments are the kinds of experiments, in the form of law.Deny.
@@ -49,7 +52,7 @@ var laws = []law{
 		Why: "the core is pure: time is ticks, chance is injected, and no I/O, lock, log or goroutine is in reach",
 	},
 	{
-		Name: "L1", In: []string{"internal/app/simworld"},
+		Name: "L1", In: []string{"internal/node/simworld"},
 		Only: append([]string{"maps", "time", "./raft", "./raft/chronicle"}, pure...),
 		Why:  "the simulated world is as pure as the core: only the schedules that run it have time, chance and a machine",
 	},
@@ -138,7 +141,7 @@ var laws = []law{
 			"can be on, by those parts and by what tests them too",
 	},
 	{
-		Name: "L4", In: []string{"..."}, NotIn: []string{"cmd/raftmark", "internal/app/loadcommand"},
+		Name: "L4", In: []string{"..."}, NotIn: []string{"cmd/raftmark", "internal/commands/loadcommand"},
 		Deny: []string{"github.com/spf13/cobra/...", "github.com/spf13/pflag/..."}, Tests: true,
 		Why: "the command line is cmd/raftmark's (flags in, packages called, exit code out), but for the one command that " +
 			"a second program has, too",
@@ -149,7 +152,7 @@ var laws = []law{
 		Why:  "the Redis protocol is spoken at its two ends: server/resp and loadgen/resp",
 	},
 	{
-		Name: "L4", In: []string{"..."}, NotIn: []string{"internal/app/natsclient"},
+		Name: "L4", In: []string{"..."}, NotIn: []string{"internal/harness/natsclient"},
 		Deny: []string{"github.com/nats-io/..."},
 		Why:  "only the client process of the embedded NATS system file uses the NATS library",
 	},
@@ -168,9 +171,33 @@ var laws = []law{
 		Why: "only reports draw, and statistics belong in internal/stats",
 	},
 	{
-		Name: "helpers", In: []string{"internal/..."}, NotIn: []string{"internal/app/...", "internal/testkit/..."},
-		Deny: []string{"./internal/app/...", "./bench/...", "./reports/...", "./server/...", "./loadgen/..."},
-		Why:  "packages directly below internal are general helpers; application packages belong in internal/app",
+		Name: "helpers", In: []string{"internal/..."},
+		NotIn: []string{
+			"internal/node/...", "internal/analysis/...", "internal/harness/...", "internal/commands/...",
+			"internal/testkit/...",
+		},
+		Deny: append([]string{"./internal/node/...", "./internal/analysis/...", "./server/..."}, instrument...),
+		Why:  "packages directly below internal are general helpers and tables, which every layer may import",
+	},
+	{
+		Name: "layers", In: []string{"internal/node/..."},
+		Deny: append([]string{"./internal/analysis/...", "./server/..."}, instrument...),
+		Why:  "internal/node holds parts of the system under test, below the server",
+	},
+	{
+		Name: "layers", In: []string{"internal/analysis/..."},
+		Deny: append([]string{"os/exec", "./server/..."}, instrument...), Except: []string{"./bench/result/..."},
+		Why: "analysis reads stored results; it neither measures nor renders",
+	},
+	{
+		Name: "layers", In: []string{"internal/harness/..."}, Deny: []string{"./bench", "./reports/..."}, Reach: true,
+		Why: "the harness runs systems for bench, and renders no report",
+	},
+	{
+		Name: "layers", In: []string{"..."},
+		NotIn: []string{"cmd/...", "internal/commands/...", "internal/testkit/..."},
+		Deny:  []string{"./internal/commands/..."},
+		Why:   "internal/commands is the top layer: only programs import it",
 	},
 	{
 		Name: "L4", In: []string{"..."}, NotIn: []string{"bench/check", "raft/sim"},

@@ -3,7 +3,7 @@ package rafttest
 import (
 	"fmt"
 
-	"github.com/raftmark/raftmark/internal/app/simworld"
+	"github.com/raftmark/raftmark/internal/node/simworld"
 	"github.com/raftmark/raftmark/raft"
 )
 

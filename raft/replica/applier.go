@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/app/telemetry"
 	"github.com/raftmark/raftmark/internal/invariant"
+	"github.com/raftmark/raftmark/internal/node/telemetry"
 	"github.com/raftmark/raftmark/raft"
 )
 

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/app/simworld"
+	"github.com/raftmark/raftmark/internal/node/simworld"
 )
 
 // TestEndOfARunSeesBreaches breaks by hand what is looked at when all trouble has ended: that there is progress, and

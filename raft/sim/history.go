@@ -9,7 +9,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
-	"github.com/raftmark/raftmark/internal/app/simworld"
+	"github.com/raftmark/raftmark/internal/node/simworld"
 )
 
 // checkHistory decides whether what the clients saw is linearizable, key by key: registers by porcupine, counters by

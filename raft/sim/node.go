@@ -3,7 +3,7 @@ package sim
 import (
 	"time"
 
-	"github.com/raftmark/raftmark/internal/app/simworld"
+	"github.com/raftmark/raftmark/internal/node/simworld"
 	"github.com/raftmark/raftmark/raft"
 )
 

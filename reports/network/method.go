@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	codes "github.com/raftmark/raftmark/internal/app/finding"
+	codes "github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/reports/internal/frame"
 	"github.com/raftmark/raftmark/reports/internal/show"

@@ -14,11 +14,11 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/app/finding"
-	"github.com/raftmark/raftmark/internal/app/hostwatch"
-	"github.com/raftmark/raftmark/internal/app/product"
-	"github.com/raftmark/raftmark/internal/app/system"
 	"github.com/raftmark/raftmark/internal/clock"
+	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/harness/hostwatch"
+	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/harness/system"
 )
 
 // dataDir is where the nodes' data folders are, within the result directory, while runs need them.

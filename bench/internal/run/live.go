@@ -5,8 +5,8 @@ import (
 
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/app/faultkind"
-	"github.com/raftmark/raftmark/internal/app/live"
+	"github.com/raftmark/raftmark/internal/faultkind"
+	"github.com/raftmark/raftmark/internal/harness/live"
 )
 
 // showLive shows the cluster on the live page, if there is one, until stop is called.

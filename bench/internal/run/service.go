@@ -1,7 +1,7 @@
 package run
 
 import (
-	"github.com/raftmark/raftmark/internal/app/system"
+	"github.com/raftmark/raftmark/internal/harness/system"
 	"github.com/raftmark/raftmark/loadgen"
 )
 

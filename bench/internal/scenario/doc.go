@@ -3,7 +3,7 @@
 //
 //	text ──Parse──► Scenario ──Validate──► Arms ──► one Scenario per arm, without axes
 //
-// The fields are documented in one place, internal/app/scenariodoc/keys.txt, from which the doc comment of
+// The fields are documented in one place, internal/harness/scenariodoc/keys.txt, from which the doc comment of
 // bench.Scenario is generated.
 //
 // Each kind of experiment has a file with its section's type, defaults, bounds and duration estimate:

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftmark/raftmark/internal/app/scenariodoc"
+	"github.com/raftmark/raftmark/internal/harness/scenariodoc"
 	"github.com/raftmark/raftmark/internal/textfile"
 	"github.com/raftmark/raftmark/server"
 )
@@ -52,7 +52,7 @@ func TestEveryKeyIsDocumentedWithItsDefault(t *testing.T) {
 		}
 	}
 	for key := range defaults {
-		t.Errorf("%s is missing from internal/app/scenariodoc/keys.txt", key)
+		t.Errorf("%s is missing from internal/harness/scenariodoc/keys.txt", key)
 	}
 }
 
@@ -69,6 +69,6 @@ func TestEveryAxisIsDocumented(t *testing.T) {
 	}
 	want := append(AxisKeys(), "node.KEY")
 	if slices.Sort(names); !slices.Equal(names, slices.Sorted(slices.Values(want))) {
-		t.Errorf("internal/app/scenariodoc/axes.txt has %v, want %v", names, want)
+		t.Errorf("internal/harness/scenariodoc/axes.txt has %v, want %v", names, want)
 	}
 }

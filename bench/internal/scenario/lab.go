@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/calibrate"
-	"github.com/raftmark/raftmark/internal/app/netlab"
-	"github.com/raftmark/raftmark/internal/app/netlab/wire"
+	"github.com/raftmark/raftmark/internal/harness/netlab"
+	"github.com/raftmark/raftmark/internal/harness/netlab/wire"
 	linkfaults "github.com/raftmark/raftmark/transport/faults"
 )
 

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/app/netlab"
+	"github.com/raftmark/raftmark/internal/harness/netlab"
 )
 
 const ms = time.Millisecond

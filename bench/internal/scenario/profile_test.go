@@ -9,7 +9,7 @@ import (
 
 	"github.com/goccy/go-yaml"
 
-	"github.com/raftmark/raftmark/internal/app/netlab"
+	"github.com/raftmark/raftmark/internal/harness/netlab"
 )
 
 func TestEachProfileIsANetwork(t *testing.T) {

@@ -5,8 +5,8 @@ import (
 	"net"
 	"slices"
 
-	"github.com/raftmark/raftmark/internal/app/faultkind"
-	"github.com/raftmark/raftmark/internal/app/system"
+	"github.com/raftmark/raftmark/internal/faultkind"
+	"github.com/raftmark/raftmark/internal/harness/system"
 	"github.com/raftmark/raftmark/internal/valid"
 )
 

@@ -12,8 +12,8 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/run"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/app/finding"
 	"github.com/raftmark/raftmark/internal/await"
+	"github.com/raftmark/raftmark/internal/finding"
 )
 
 // What counts as recovered for the trial to end: the acknowledgements of the last recoveredWindow are nearly all that

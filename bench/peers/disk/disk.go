@@ -1,12 +1,12 @@
 // Package disk injects disk faults into third-party servers: stalls, slow syncs and power loss. Package
-// internal/app/fusedisk implements it, and documents the power-loss model and the obligations of the caller.
+// internal/harness/fusedisk implements it, and documents the power-loss model and the obligations of the caller.
 package disk
 
 import (
 	"context"
 	"io"
 
-	"github.com/raftmark/raftmark/internal/app/fusedisk"
+	"github.com/raftmark/raftmark/internal/harness/fusedisk"
 )
 
 // ErrUnavailable reports that the host has no /dev/fuse, or that this process may not mount.

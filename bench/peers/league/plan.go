@@ -8,8 +8,8 @@ import (
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/peers/league/product"
-	"github.com/raftmark/raftmark/internal/app/faultkind"
-	"github.com/raftmark/raftmark/internal/app/testbed"
+	"github.com/raftmark/raftmark/internal/faultkind"
+	"github.com/raftmark/raftmark/internal/harness/testbed"
 )
 
 // Election is the failure-detection timeout of the tuned rows.

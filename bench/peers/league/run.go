@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/peers/league/cluster"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/app/cells"
+	"github.com/raftmark/raftmark/internal/commands/cells"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 	"os"
 	"strconv"
 
-	"github.com/raftmark/raftmark/internal/app/fusedisk"
+	"github.com/raftmark/raftmark/internal/harness/fusedisk"
 	"github.com/raftmark/raftmark/internal/interrupt"
 	"github.com/raftmark/raftmark/internal/program"
 )

@@ -8,7 +8,7 @@ import (
 	"runtime"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/app/diagnosis"
+	"github.com/raftmark/raftmark/internal/analysis/diagnosis"
 )
 
 // none is the code of a run without a plant.

@@ -6,5 +6,5 @@
 // same rate, and then runs the setting. It writes DIR/validation.json, and exits with 1 if fewer than 18 predictions
 // are within the tolerance. Runs that DIR already has are not repeated.
 //
-// To publish a validation, copy that file to internal/app/whatif. After a change to the model, use a new seed.
+// To publish a validation, copy that file to internal/commands/whatif. After a change to the model, use a new seed.
 package main

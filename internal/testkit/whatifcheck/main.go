@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/app/whatif"
+	"github.com/raftmark/raftmark/internal/commands/whatif"
 )
 
 const settings, required = 20, 18

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/raftmark/raftmark/internal/app/analysis"
+	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/reports/internal/effects"
 	"github.com/raftmark/raftmark/reports/internal/show"
 	"github.com/raftmark/raftmark/reports/internal/study"

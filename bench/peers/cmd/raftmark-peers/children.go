@@ -7,8 +7,8 @@ import (
 
 	"github.com/raftmark/raftmark/bench/peers/disk"
 	"github.com/raftmark/raftmark/bench/peers/league/node"
-	"github.com/raftmark/raftmark/internal/app/natsclient"
-	"github.com/raftmark/raftmark/internal/app/netlab/wire"
+	"github.com/raftmark/raftmark/internal/harness/natsclient"
+	"github.com/raftmark/raftmark/internal/harness/netlab/wire"
 	"github.com/raftmark/raftmark/internal/program"
 )
 

@@ -16,9 +16,9 @@ import (
 	"github.com/raftmark/raftmark/bench/peers/league"
 	"github.com/raftmark/raftmark/bench/peers/league/page"
 	"github.com/raftmark/raftmark/bench/peers/league/product"
-	"github.com/raftmark/raftmark/internal/app/cells"
-	"github.com/raftmark/raftmark/internal/app/netlab"
+	"github.com/raftmark/raftmark/internal/commands/cells"
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/harness/netlab"
 	"github.com/raftmark/raftmark/internal/interrupt"
 )
 

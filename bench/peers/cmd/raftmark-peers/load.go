@@ -4,7 +4,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench/peers/etcdclient"
-	"github.com/raftmark/raftmark/internal/app/loadcommand"
+	"github.com/raftmark/raftmark/internal/commands/loadcommand"
 	"github.com/raftmark/raftmark/loadgen"
 )
 

@@ -1,10 +1,10 @@
 // Package client is the league's client. It is the same for all servers, except for how a single request is sent.
-// Package internal/app/failover implements it and describes its behavior.
+// Package internal/harness/failover implements it and describes its behavior.
 package client
 
 import (
-	"github.com/raftmark/raftmark/internal/app/failover"
-	"github.com/raftmark/raftmark/internal/app/product"
+	"github.com/raftmark/raftmark/internal/harness/failover"
+	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/loadgen"
 )
 

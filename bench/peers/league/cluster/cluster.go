@@ -1,11 +1,11 @@
 // Package cluster runs the nodes of one server product on this host, injects faults and finds the leader. Package
-// internal/app/testbed implements it.
+// internal/harness/testbed implements it.
 package cluster
 
 import (
 	"context"
 
-	"github.com/raftmark/raftmark/internal/app/testbed"
+	"github.com/raftmark/raftmark/internal/harness/testbed"
 )
 
 type (

@@ -9,7 +9,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/peers/league/internal/embedded"
 	"github.com/raftmark/raftmark/bench/peers/league/product"
-	"github.com/raftmark/raftmark/internal/app/systemfile"
+	"github.com/raftmark/raftmark/internal/harness/systemfile"
 )
 
 // Product returns NATS JetStream, as the embedded system file describes it.

@@ -1,11 +1,11 @@
 // Package node runs all processes of one server node, and kills, shuts down or pauses them together. Package
-// internal/app/supervisor implements it.
+// internal/harness/supervisor implements it.
 package node
 
 import (
 	"io"
 
-	"github.com/raftmark/raftmark/internal/app/supervisor"
+	"github.com/raftmark/raftmark/internal/harness/supervisor"
 )
 
 type (

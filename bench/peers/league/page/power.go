@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/fault"
-	"github.com/raftmark/raftmark/internal/app/faultkind"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/reports/table"
 )
 

@@ -8,8 +8,8 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/raftmark/raftmark/internal/app/probe/record"
-	"github.com/raftmark/raftmark/internal/app/probe/view"
+	"github.com/raftmark/raftmark/internal/commands/probe/record"
+	"github.com/raftmark/raftmark/internal/commands/probe/view"
 	"github.com/raftmark/raftmark/reports/page"
 )
 

@@ -18,9 +18,9 @@ import (
 	"github.com/raftmark/raftmark/bench/peers/league"
 	"github.com/raftmark/raftmark/bench/peers/league/product"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/app/cells"
-	"github.com/raftmark/raftmark/internal/app/finding"
-	"github.com/raftmark/raftmark/internal/app/probe/record"
+	"github.com/raftmark/raftmark/internal/commands/cells"
+	"github.com/raftmark/raftmark/internal/commands/probe/record"
+	"github.com/raftmark/raftmark/internal/finding"
 )
 
 // DataFile has all rows of a league.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/peers/league"
-	"github.com/raftmark/raftmark/internal/app/faultkind"
+	"github.com/raftmark/raftmark/internal/faultkind"
 )
 
 // faultWords are what a page calls a fault of the league.

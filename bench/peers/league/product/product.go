@@ -1,11 +1,11 @@
 // Package product defines what the league needs to know about a server: how to start its nodes, how to write and read a
-// key, and how to find the leader. Package internal/app/product has the definitions and the obligations of a product.
+// key, and how to find the leader. Package internal/harness/product has the definitions and the obligations of a product.
 package product
 
 import (
 	"context"
 
-	"github.com/raftmark/raftmark/internal/app/product"
+	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/loadgen"
 )
 

@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/app/product"
-	"github.com/raftmark/raftmark/internal/app/systemfile"
+	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/harness/systemfile"
 )
 
 // Values of the files' variable "durability".

@@ -1,0 +1,173 @@
+package analysis
+
+import (
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/stats"
+)
+
+func ptr(v float64) *float64 { return &v }
+
+func TestMetricsOfEachKind(t *testing.T) {
+	metric := func(name, at string, values ...float64) Metric {
+		return Metric{Key: Key{name, at}, Group: stats.Group{Values: values}}
+	}
+	const closed, kill = "proposers=8,payload=128B", result.KindLeaderKill
+	point := result.ClosedPoint{Proposers: 8, PayloadBytes: 128, PerS: 900, P50Us: 70}
+	for name, c := range map[string]struct {
+		arm  result.Arm
+		r    result.Result
+		want []Metric
+	}{
+		"steady, one run, too few samples for a p99": {
+			arm:  result.Arm{Steady: &result.Steady{AchievedPerS: 100, ResponseUs: result.Quantiles{P50: ptr(5)}}},
+			want: []Metric{metric(ResponseP50, "", 5)},
+		},
+		"closed loop": {
+			arm:  result.Arm{ClosedRuns: [][]result.ClosedPoint{{point}, {point}}},
+			want: []Metric{metric(Throughput, closed, 900, 900), metric(ServiceP50, closed, 70, 70)},
+		},
+		"saturation": {
+			arm: result.Arm{Saturation: &result.Saturation{Step: 1.2, Runs: []result.SaturationRun{
+				{KneePerS: ptr(500), Bound: result.BoundGenerator}, {Bound: result.BoundSystem},
+			}}},
+			want: []Metric{{Key{Throughput, Knee}, stats.Group{Values: []float64{500}, LowerBound: true, Step: 1.2}, 1}},
+		},
+		"faults": {
+			arm: result.Arm{Faults: []result.FaultSummary{{Kind: kill}, {Kind: result.KindNoOp}}},
+			r: result.Result{Trials: []result.Trial{
+				{Kind: kill, OutageMs: 3, LeaderlessMs: 2}, {Kind: kill, OutageMs: 9, NoFailoverMs: 7},
+				{Kind: result.KindNoOp, OutageMs: 1}, {Arm: "other", Kind: kill, OutageMs: 1},
+			}},
+			want: []Metric{
+				{Key{Outage, kill}, stats.Group{Values: []float64{3000, 7000}, LowerBound: true}, 0},
+				{Key{Leaderless, kill}, stats.Group{Values: []float64{2000}}, 1},
+			},
+		},
+		"transports": {
+			r: result.Result{Exchange: []result.ExchangeRow{
+				{Mode: "echo", SizeBytes: 1, InFlight: 1, P50Us: 20}, {Mode: "echo", SizeBytes: 1, InFlight: 8, PerS: 99},
+				{Mode: "echo", SizeBytes: 1, InFlight: 8, PerS: 1, Foreign: 0.5}, {Mode: "connect", P50Us: 1},
+			}},
+			want: []Metric{
+				metric(ServiceP50, ExchangePoint("echo", 1, 1), 20), metric(Throughput, ExchangePoint("echo", 1, 8), 99),
+			},
+		},
+	} {
+		if got := Metrics(&c.r, &c.arm); !reflect.DeepEqual(got, c.want) {
+			t.Errorf("%s: got %+v, want %+v", name, got, c.want)
+		}
+	}
+}
+
+// matrix returns a 2×2×2 result with 10% noise, in which b=1 multiplies the latencies by factor.
+func matrix(random *rand.Rand, runs int, factor float64) *result.Result {
+	r := &result.Result{}
+	for i := range 8 {
+		arm := result.Arm{Name: fmt.Sprintf("a=%d,b=%d,c=%d", i&1, i>>1&1, i>>2), Steady: &result.Steady{}}
+		noisy := func(v float64) *float64 {
+			return ptr(v * math.Pow(factor, float64(i>>1&1)) * math.Exp(0.1*random.NormFloat64()))
+		}
+		for range runs {
+			arm.SteadyRuns = append(arm.SteadyRuns, result.SteadyRun{
+				AchievedPerS: 1e6 / *noisy(1000), ResponseUs: result.Quantiles{P50: noisy(500), P99: noisy(2000)},
+			})
+		}
+		r.Summary.Arms = append(r.Summary.Arms, arm)
+	}
+	return r
+}
+
+func TestSyntheticMatrices(t *testing.T) {
+	const matrices = 200
+	random, claimed, found := rand.New(rand.NewPCG(1, 2)), 0, 0
+	for i := range matrices {
+		if _, best := Effects(matrix(random, 3+i%4, 1)); len(best) > 0 {
+			claimed++
+		}
+		effects, _ := Effects(matrix(random, 3+i%4, 1.5))
+		if e := effects[0]; e.Axis == "b" && e.To == "1" && e.Outcome == string(stats.Worse) {
+			found++
+		}
+	}
+	t.Logf("of %d matrices, %d claim an absent effect and %d rank the planted one first", matrices, claimed, found)
+	if claimed > matrices*5/100 || found < matrices*95/100 {
+		t.Error("want at most 5% and at least 95%")
+	}
+}
+
+func TestFindingsDecideWhatIsCompared(t *testing.T) {
+	with := func(severity result.Severity) ([]result.Effect, []result.Best) {
+		r := matrix(rand.New(rand.NewPCG(3, 4)), 4, 10)
+		for _, arm := range r.Summary.Arms {
+			if strings.Contains(arm.Name, "b=1") {
+				r.Summary.Findings = append(r.Summary.Findings, result.Finding{Arm: arm.Name, Severity: severity})
+			}
+		}
+		return Effects(r)
+	}
+	for _, severity := range []result.Severity{result.SeverityInvalid, result.SeverityUnsafe} {
+		if effects, _ := with(severity); slices.ContainsFunc(effects, func(e result.Effect) bool { return e.Axis == "b" }) {
+			t.Errorf("%s arms were compared: %v", severity, effects)
+		}
+	}
+	// Overloaded arms bound their latency from below. The other arms bound their throughput from below.
+	effects, best := with(result.SeverityOverload)
+	for _, e := range effects[:3] {
+		if e.Axis != "b" || e.Low == nil || *e.Low < 5 || e.High != nil {
+			t.Errorf("got %v, want an effect of b without an upper bound", e)
+		}
+	}
+	if best[0].Metric != Throughput || !strings.Contains(best[0].Arm, "b=0") {
+		t.Errorf("got %+v, want the highest throughput at b=0", best[0])
+	}
+}
+
+func TestThroughputUnderOverloadMayBeALowerBound(t *testing.T) {
+	for _, c := range []struct {
+		secondRun       float64
+		abandoned, want bool
+	}{{500, false, false}, {500, true, true}, {1000, false, true}} {
+		arm := result.Arm{Steady: &result.Steady{}, SteadyRuns: []result.SteadyRun{
+			{OfferedPerS: 1000, AchievedPerS: c.secondRun}, {OfferedPerS: 1000, AchievedPerS: 500},
+		}}
+		r := result.Result{Summary: result.Summary{Findings: []result.Finding{
+			{Severity: result.SeverityOverload, Values: finding.Values{finding.Abandoned: c.abandoned}},
+		}}}
+		if m := Metrics(&r, &arm)[0]; m.Name != Throughput || m.LowerBound != c.want {
+			t.Errorf("%+v: got %+v", c, m)
+		}
+	}
+}
+
+func TestOversizedMatrixIsNotAnalyzed(t *testing.T) {
+	for _, arms := range []int{sizeMax, sizeMax + 1} {
+		var r result.Result
+		for i := range arms {
+			r.Summary.Arms = append(r.Summary.Arms, result.Arm{
+				Name: fmt.Sprint("a=", i), Steady: &result.Steady{ResponseUs: result.Quantiles{P50: ptr(5)}},
+			})
+		}
+		if effects, _ := Effects(&r); (len(effects) > 0) != (arms == sizeMax) {
+			t.Errorf("%d arms: got %v", arms, effects)
+		}
+	}
+}
+
+func TestLatencyBoundIsNotTheTimeout(t *testing.T) {
+	arm := result.Arm{Steady: &result.Steady{ResponseUs: result.Quantiles{P50: ptr(10e6)}}}
+	r := result.Result{Summary: result.Summary{Findings: []result.Finding{
+		{Severity: result.SeverityOverload, Run: 1, Values: finding.Values{finding.WaitedP50: 1.5e6}},
+	}}}
+	if m := Metrics(&r, &arm)[0]; m.Name != ResponseP50 || !m.LowerBound || m.Values[0] != 1.5e6 {
+		t.Errorf("got %+v", m)
+	}
+}

@@ -1,0 +1,254 @@
+package diagnosis
+
+import (
+	"bytes"
+	"encoding/json"
+	"io"
+	"math"
+	"testing"
+	"time"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/node/telemetry"
+)
+
+const ms = time.Millisecond
+
+// costs are those of one synthetic commit.
+type costs struct{ lag, window, transit, fsync, apply time.Duration }
+
+// synthetic observes 1000 writes, one per second, through leader 1 and follower 2. change sets the costs of each, and
+// can add marks to the follower's journal; both nodes retransmit.
+func synthetic(change func(i int, c *costs, during func(telemetry.Kind, uint64, time.Duration))) Recording {
+	series := map[seriesKey][]telemetry.Mark{}
+	o := Observation{From: time.Second, To: 1001 * time.Second}
+	for i := range 1000 {
+		at := time.Duration(i+1) * time.Second
+		c := costs{lag: ms / 20, transit: ms / 20, fsync: ms / 5, apply: ms / 20}
+		change(i, &c, func(kind telemetry.Kind, amount uint64, length time.Duration) {
+			for _, key := range []seriesKey{{2, kind, 0}, {1, kind, 0}} {
+				if key.node == 2 || kind == telemetry.Retransmits {
+					series[key] = append(series[key], telemetry.Mark{Index: amount, At: at, Until: at + length})
+				}
+			}
+		})
+		op := Operation{Intended: at, Sent: at + c.lag, Write: true, OK: true}
+		at = op.Sent
+		step := func(node uint64, kind telemetry.Kind, peer uint64, wait, length time.Duration) {
+			key := seriesKey{node, kind, peer}
+			at += wait
+			series[key] = append(series[key], telemetry.Mark{Term: 1, Index: uint64(i + 1), At: at, Until: at + length})
+			at += length
+		}
+		step(1, telemetry.Proposed, 0, 0, ms/20)
+		step(1, telemetry.Wrote, 0, 0, 0)
+		step(1, telemetry.Sent, 2, c.window, 0)
+		step(2, telemetry.Received, 0, c.transit, 0)
+		step(2, telemetry.Wrote, 0, 0, c.fsync)
+		step(1, telemetry.Acked, 2, c.transit, 0)
+		step(1, telemetry.Committed, 0, 0, 0)
+		step(1, telemetry.Applied, 0, 0, c.apply)
+		op.Done = at
+		o.Operations = append(o.Operations, op)
+	}
+	for node := uint64(1); node <= 2; node++ {
+		j := telemetry.Journal{
+			Node: node, Now: time.Hour, Voters: []uint64{1, 2, 3},
+			Measured: []telemetry.Kind{telemetry.RunQueue, telemetry.Retransmits},
+		}
+		for key, marks := range series {
+			if key.node == node {
+				j.Series = append(j.Series, telemetry.Series{Kind: key.kind, Peer: key.peer, Marks: marks})
+			}
+		}
+		o.Journals = append(o.Journals, Journal{Journal: j})
+	}
+	return Digest(o)
+}
+
+func TestDiagnoseNamesTheCause(t *testing.T) {
+	type marker = func(telemetry.Kind, uint64, time.Duration)
+	always := func(change func(*costs)) func(int, *costs, marker) {
+		return func(_ int, c *costs, _ marker) { change(c) }
+	}
+	// stalls makes 1% of the fsyncs slow, and marks one write in every so many.
+	stalls := func(kind telemetry.Kind, amount time.Duration, every int) func(int, *costs, marker) {
+		return func(i int, c *costs, during marker) {
+			if i%100 == 0 {
+				c.fsync = 50 * ms
+			}
+			if i%every == 0 {
+				during(kind, uint64(amount), 51*ms)
+			}
+		}
+	}
+	for name, test := range map[string]struct {
+		change func(int, *costs, marker)
+		want   Cause
+	}{
+		"nothing":    {always(func(*costs) {}), Cause{}},
+		"slow disk":  {always(func(c *costs) { c.fsync = 40 * ms }), Cause{Code: Disk, Metric: Median, Node: 2}},
+		"slow link":  {always(func(c *costs) { c.transit = 5 * ms }), Cause{Code: LinkDelay, Metric: Median, Node: 2}},
+		"slow apply": {always(func(c *costs) { c.apply = 442 * ms }), Cause{Code: Apply, Metric: Median, Node: 1}},
+		"window":     {always(func(c *costs) { c.window = 9 * ms }), Cause{Code: Window, Metric: Median, Node: 2}},
+		"late sends": {always(func(c *costs) { c.lag = 9 * ms }), Cause{Code: Client, Metric: Median}},
+		"compaction": {stalls(telemetry.Compaction, 0, 100), Cause{Code: Compaction, Metric: Tail, Node: 2}},
+		"snapshot":   {stalls(telemetry.Snapshot, 0, 100), Cause{Code: Snapshot, Metric: Tail, Node: 2}},
+		"gc":         {stalls(telemetry.GC, 50*ms, 100), Cause{Code: GC, Metric: Tail, Node: 2}},
+		"run queue":  {stalls(telemetry.RunQueue, 100*ms, 100), Cause{Code: CPU, Metric: Tail, Node: 2}},
+
+		"one short stall": {func(i int, c *costs, _ marker) {
+			if i == 500 {
+				c.fsync = 300 * ms // a tenth of the slowest 1%
+			}
+		}, Cause{}},
+		"one long stall": {func(i int, c *costs, _ marker) {
+			if i == 500 {
+				c.fsync = 1500 * ms
+			}
+		}, Cause{Code: Disk, Metric: Tail, Node: 2}},
+		"the usual run-queue wait during stalls": {func(i int, c *costs, during marker) {
+			if i%100 == 0 {
+				c.fsync = 50 * ms
+			}
+			during(telemetry.RunQueue, uint64(time.Second), time.Second)
+			during(telemetry.CPUTime, uint64(400*ms), time.Second)
+		}, Cause{Code: Disk, Metric: Tail, Node: 2}},
+		"a compaction that also overlaps ordinary writes": {
+			stalls(telemetry.Compaction, 0, 1), Cause{Code: Disk, Metric: Tail, Node: 2},
+		},
+		"loss": {func(i int, c *costs, during marker) {
+			if i%100 == 0 {
+				c.transit = 200 * ms
+				during(telemetry.Retransmits, 1, 400*ms)
+			}
+		}, Cause{Code: LinkLoss, Metric: Tail, Node: 2}},
+	} {
+		d := Diagnose([]Recording{synthetic(test.change)})
+		got, _ := d.Reason()
+		if got.Code != test.want.Code || got.Metric != test.want.Metric || got.Node != test.want.Node {
+			t.Errorf("%s: got %+v, want %+v", name, d, test.want)
+		}
+		for _, f := range d.Findings {
+			sum := 0.0
+			for _, c := range f.Causes {
+				sum += c.Share
+			}
+			if math.Abs(sum-1) > 1e-9 {
+				t.Errorf("%s: the shares of %s add up to %v", name, f.Metric, sum)
+			}
+		}
+	}
+}
+
+func TestWindowThatIsFullBecauseOfLossIsNotBlamed(t *testing.T) {
+	r := synthetic(func(int, *costs, func(telemetry.Kind, uint64, time.Duration)) {})
+	for i := range r.Tail {
+		q := &r.Tail[i]
+		p, stall := q.Commit.quorumPath(), Micros(200_000)
+		p.Blocker = &Path{Node: 2, Sent: p.Sent, Received: p.Received + stall, Acked: p.Received + stall}
+		p.Released, p.Acked, q.Done = p.Released+stall, p.Acked+stall, q.Done+stall
+		r.Spans = append(r.Spans, Span{Kind: telemetry.Retransmits, Node: 1, From: q.Sent, To: q.Done, Amount: 1})
+	}
+	d := Diagnose([]Recording{r})
+	if got, _ := d.Reason(); got.Code != LinkLoss {
+		t.Errorf("got %+v, want link-loss", d)
+	}
+}
+
+func TestSystemWithoutStagesIsUnknownUnlessItsLeaderChanged(t *testing.T) {
+	o := Observation{From: time.Second, To: 11 * time.Second}
+	for i := range 1000 {
+		at := time.Second + time.Duration(i)*10*ms
+		op := Operation{Intended: at, Sent: at, Done: at + 5*ms, Write: true, OK: true, Retried: i < 20}
+		if op.Retried {
+			op.Done += 300 * ms
+		}
+		o.Operations = append(o.Operations, op)
+	}
+	for changed, want := range map[bool]Code{false: "", true: Election} {
+		o.LeaderChanged = changed
+		d := Diagnose([]Recording{Digest(o)})
+		if got, _ := d.Reason(); got.Code != want || d.Findings[0].Causes[0].Code != Unknown || len(d.Notes) == 0 {
+			t.Errorf("leader changed %v: got %+v, want reason %q, an unknown median and a note", changed, d, want)
+		}
+	}
+}
+
+func TestFailoversAreDueToElection(t *testing.T) {
+	kill := result.Trial{
+		Kind: "leader-kill", Terms: 1, LastAckUs: 1000, DetectUs: 151_000, CommitUs: 161_000, FirstAckUs: 201_000,
+		OutageMs: 200,
+	}
+	otherSystem, follower, gaveUp := kill, kill, kill
+	otherSystem.DetectUs, otherSystem.CommitUs, follower.Terms, gaveUp.NoFailoverMs = -1, -1, 0, 100
+	for trial, want := range map[result.Trial]Code{kill: Election, otherSystem: Election, follower: "", gaveUp: ""} {
+		d := OfArm(&result.Result{Trials: []result.Trial{trial}}, &result.Arm{}, nil)
+		if got, _ := d.Reason(); got.Code != want || want != "" && got.Time != 200_000 || d.Trials == "" {
+			t.Errorf("%+v: got %+v, want %q", trial, d, want)
+		}
+	}
+}
+
+func TestTraceHasTheSlowestRequestOnEveryNode(t *testing.T) {
+	var out bytes.Buffer
+	err := Trace(&out, []Recording{synthetic(func(i int, c *costs, _ func(telemetry.Kind, uint64, time.Duration)) {
+		if i == 333 {
+			c.fsync = 77 * ms
+		}
+	})})
+	var trace struct{ TraceEvents []traceEvent }
+	if err != nil || json.Unmarshal(out.Bytes(), &trace) != nil {
+		t.Fatalf("got %v: %s", err, &out)
+	}
+	processes, fsyncs := 0, 0
+	for _, e := range trace.TraceEvents {
+		if e.Name == "process_name" {
+			processes++
+		} else if e.Duration == 77_000 {
+			fsyncs++
+		}
+	}
+	if processes != 3 || fsyncs != 2 {
+		t.Errorf("got %d processes and %d slow fsyncs; want 3, and one each on the critical path and the follower",
+			processes, fsyncs)
+	}
+}
+
+func FuzzDecode(f *testing.F) {
+	f.Add([]byte(`{"schema":"` + Schema + `","recordings":[{"body":[{"done_us":9,"commit":{"held":true,"pending":999,` +
+		`"proposed_us":2,"batched_us":3,"quorum":2,"paths":[{"node":2,"released_us":5,"acked_us":7}]}}]}]}`))
+	f.Fuzz(func(t *testing.T, data []byte) {
+		if recordings, err := decode(data); err == nil {
+			d := Diagnose(recordings)
+			d.Advise(nil)
+			if _, err := json.Marshal(d.Causes()); err != nil || Trace(io.Discard, recordings) != nil {
+				t.Errorf("got %v for %s", err, d.Headline())
+			}
+		}
+	})
+}
+
+// A leader that replied before its own write ended has waited for the second follower, and not for its disk.
+func TestUnsyncedApplyHasNoLeaderWriteOnItsPath(t *testing.T) {
+	marks := func(at, until Micros) []mark { return []mark{{term: 1, index: 1, at: at, until: until}} }
+	for written, want := range map[Micros]struct{ quorum, writer uint64 }{250: {2, 1}, 20_000: {3, 0}} {
+		committed := min(written, 300)
+		line := &timeline{voters: []uint64{1, 2, 3}, series: map[seriesKey][]mark{
+			{1, telemetry.Wrote, 0}: marks(20, written),
+			{1, telemetry.Sent, 2}:  marks(20, 20), {1, telemetry.Acked, 2}: marks(200, 200),
+			{1, telemetry.Sent, 3}: marks(20, 20), {1, telemetry.Acked, 3}: marks(300, 300),
+			{1, telemetry.Committed, 0}: marks(committed, committed), {1, telemetry.Applied, 0}: marks(310, 320),
+		}}
+		c := line.commit(1, marks(10, 20)[0])
+		var writer uint64
+		for _, s := range criticalPath(&Request{Done: 400, Commit: c}) {
+			if s.stage == write {
+				writer = s.node
+			}
+		}
+		if c.Quorum != want.quorum || writer != want.writer {
+			t.Errorf("leader's write ends at %d: quorum by %d, a write of node %d; want %+v", written, c.Quorum, writer, want)
+		}
+	}
+}

@@ -1,0 +1,223 @@
+package diagnosis
+
+import (
+	"cmp"
+	"slices"
+	"sort"
+	"time"
+
+	"github.com/raftmark/raftmark/internal/node/telemetry"
+)
+
+// The bounds of a Recording.
+const (
+	bodyMax    = 200
+	tailMax    = 100
+	slowestMax = 20
+	spansMax   = 20_000
+	// commitsMax bounds the commits from which the samples are drawn.
+	commitsMax = 1 << 18
+)
+
+// Operation is an operation as its client saw it.
+type Operation struct {
+	Intended, Sent, Done time.Duration // Sent is 0 if it was never sent
+	Write, OK, Retried   bool
+}
+
+// Observation is everything that was measured in an interval.
+type Observation struct {
+	From, To time.Duration
+	// Operations may include some outside the interval. If it is nil, the leader's commits are the requests.
+	Operations []Operation
+	Journals   []Journal // in chronological order for each node
+	// LeaderChanged is set if a system without journals had another leader or term at the end.
+	LeaderChanged bool
+}
+
+// Digest reduces an observation to a recording.
+func Digest(o Observation) Recording {
+	t := newTimeline(o.Journals)
+	r := Recording{From: micros(o.From), To: micros(o.To), Clients: o.Operations != nil, Remote: t.clockError > 0}
+	var all []Request
+	if r.Clients {
+		all = r.requestsOf(o.Operations)
+	} else {
+		all = r.commitsOf(t)
+	}
+	total := len(all)
+	all = slices.DeleteFunc(all, func(q Request) bool {
+		return slices.ContainsFunc(t.gaps, func(g Span) bool { return q.Sent < g.To && q.Done > g.From })
+	})
+	r.Skipped = total - len(all)
+	r.sample(all, func(q *Request) { q.Commit = t.longestCommit(q.Sent, q.Done) })
+	spans := t.elections()
+	if o.LeaderChanged && len(spans) == 0 {
+		spans = append(spans, Span{Kind: LeaderChanged, From: r.From, To: r.To})
+	}
+	for _, id := range t.nodes() {
+		r.Nodes = append(r.Nodes, Node{ID: id, Measured: t.measured[id], Totals: map[telemetry.Kind]int64{}})
+	}
+	for key, marks := range t.series {
+		spans = r.addSeries(spans, key, marks)
+	}
+	r.keepSpans(spans)
+	return r
+}
+
+func (r *Recording) requestsOf(operations []Operation) []Request {
+	writes := slices.ContainsFunc(operations, func(op Operation) bool { return op.Write })
+	all := make([]Request, 0, len(operations))
+	for _, op := range operations {
+		q := Request{Intended: micros(op.Intended), Sent: micros(op.Sent), Done: micros(op.Done), Retried: op.Retried}
+		if op.OK && q.Done >= r.From && q.Done < r.To {
+			r.Completed++
+		}
+		if q.Intended < r.From || q.Intended >= r.To {
+			continue
+		}
+		if !op.Write {
+			r.Reads++
+		}
+		if r.Offered++; op.Write == writes && q.Sent != 0 {
+			all = append(all, q)
+		}
+	}
+	return all
+}
+
+// commitsOf returns a request for each entry that a leader applied. Beyond commitsMax, it returns an evenly spaced
+// sample and the slowest.
+func (r *Recording) commitsOf(t *timeline) (all []Request) {
+	const batchMax = 1 << 10 // bounds the weight of a mark that follows a gap
+	var batches []Request
+	var sizes []int
+	for _, node := range t.nodes() {
+		var previous mark
+		for _, p := range t.of(node, telemetry.Proposed, 0) {
+			entries := 1
+			if previous.term == p.term {
+				entries = int(min(p.index-previous.index, batchMax))
+			}
+			previous = p
+			end := covering(t.of(node, telemetry.Applied, 0), p.term, p.index).until
+			if end >= r.From && end < r.To {
+				r.Completed += entries
+			}
+			if p.at >= r.From && p.at < r.To {
+				if r.Offered += entries; end != 0 {
+					batches, sizes = append(batches, Request{Intended: p.at, Sent: p.at, Done: end}), append(sizes, entries)
+				}
+			}
+		}
+	}
+	oneIn, passed := 1+r.Offered/commitsMax, 0
+	for i, q := range batches {
+		for passed += sizes[i]; passed >= oneIn; passed -= oneIn {
+			all = append(all, q)
+		}
+	}
+	if oneIn > 1 && len(batches) > 0 {
+		all = append(all, slices.MaxFunc(batches, func(a, b Request) int { return cmp.Compare(a.latency(), b.latency()) }))
+	}
+	return all
+}
+
+// sample draws the samples from all requests. complete adds the commit to each that is kept.
+func (r *Recording) sample(all []Request, complete func(*Request)) {
+	slices.SortFunc(all, func(a, b Request) int {
+		return cmp.Or(cmp.Compare(a.latency(), b.latency()), cmp.Compare(a.Intended, b.Intended))
+	})
+	r.Requests = len(all)
+	spaced := func(from []Request, limit int) (kept []Request) {
+		n := min(limit, len(from))
+		for i := range n {
+			q := from[(2*i+1)*len(from)/(2*n)]
+			if complete(&q); q.Commit != nil {
+				c := *q.Commit
+				c.Paths = slices.DeleteFunc(slices.Clone(c.Paths), func(p Path) bool { return p.Node != c.Quorum })
+				q.Commit = &c
+			}
+			kept = append(kept, q)
+		}
+		return kept
+	}
+	cut := len(all) - len(all)/100
+	r.Body, r.Tail = spaced(all[:cut], bodyMax), spaced(all[cut:], tailMax)
+	for i := len(all) - 1; i >= 0 && len(r.Slowest) < slowestMax; i-- {
+		if q := all[i]; i == len(all)-1 || q != all[i+1] {
+			complete(&q)
+			r.Slowest = append(r.Slowest, q)
+		}
+	}
+}
+
+// addSeries adds a series to its node's totals and, unless it is a commit stage, to spans.
+func (r *Recording) addSeries(spans []Span, key seriesKey, marks []mark) []Span {
+	stage := key.kind.IsStage()
+	if stage && key.kind != telemetry.Wrote && key.kind != telemetry.Applied {
+		return spans
+	}
+	totals := r.Nodes[slices.IndexFunc(r.Nodes, func(n Node) bool { return n.ID == key.node })].Totals
+	for _, m := range marks {
+		s := Span{Kind: key.kind, Node: key.node, From: m.at, To: m.until}
+		total := int64(s.To - s.From)
+		if !stage && m.index > 0 {
+			if s.Amount = int64(m.index); key.kind != telemetry.Retransmits {
+				s.Amount = (s.Amount + 999) / 1000
+			}
+			total = s.Amount
+		}
+		if key.kind == telemetry.GC { // a cycle is counted at its end, and may have begun before the last sample
+			s.From = min(s.From, s.To-Micros(s.Amount))
+		}
+		if s.To > r.From && s.To <= r.To {
+			totals[key.kind] += total
+		}
+		if !stage && key.kind != telemetry.HostBusy && key.kind != telemetry.IOPressure {
+			spans = append(spans, s)
+		}
+	}
+	return spans
+}
+
+// keepSpans keeps the spans that concern a sampled request. At the bound, it drops the smallest.
+func (r *Recording) keepSpans(spans []Span) {
+	requests := slices.Concat(r.Body, r.Tail, r.Slowest)
+	slices.SortFunc(requests, func(a, b Request) int { return cmp.Compare(a.Intended, b.Intended) })
+	for i := 1; i < len(requests); i++ {
+		requests[i].Done = max(requests[i].Done, requests[i-1].Done)
+	}
+	spans = slices.DeleteFunc(spans, func(s Span) bool {
+		begun := sort.Search(len(requests), func(i int) bool { return requests[i].Intended > s.reach() })
+		return begun == 0 || requests[begun-1].Done < s.From
+	})
+	byStart := func(a, b Span) int {
+		return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(a.Node, b.Node), cmp.Compare(a.Kind, b.Kind),
+			cmp.Compare(a.To, b.To))
+	}
+	if len(spans) > spansMax {
+		size := func(s Span) int64 {
+			if s.Amount == 0 || s.Kind == telemetry.Retransmits {
+				return int64(s.To - s.From)
+			}
+			return s.Amount
+		}
+		slices.SortFunc(spans, func(a, b Span) int { return cmp.Or(cmp.Compare(size(b), size(a)), byStart(a, b)) })
+		spans = spans[:spansMax]
+	}
+	slices.SortFunc(spans, byStart)
+	r.Spans = spans
+}
+
+// retransmitTimeout is the minimum retransmission timeout of Linux.
+const retransmitTimeout Micros = 200_000
+
+// reach returns until when a span can delay a request. A lost packet blocks the messages behind it, and reduces the
+// congestion window, after it was counted.
+func (s *Span) reach() Micros {
+	if s.Kind == telemetry.Retransmits {
+		return s.To + retransmitTimeout
+	}
+	return s.To
+}

@@ -1,0 +1,147 @@
+package diagnosis
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/raftmark/raftmark/internal/node/telemetry"
+)
+
+// Micros is a duration, or a time on the load generator's monotonic clock, in microseconds. A time of 0 was not
+// observed.
+type Micros int64
+
+func micros(d time.Duration) Micros { return Micros(d.Microseconds()) }
+
+// String returns a duration with three significant digits.
+func (m Micros) String() string {
+	switch v := float64(m); {
+	case v < 999.5:
+		return fmt.Sprintf("%.0f µs", v)
+	case v < 999_500:
+		return fmt.Sprintf("%.3g ms", v/1e3)
+	case v < 999_500_000:
+		return fmt.Sprintf("%.3g s", v/1e6)
+	default:
+		return fmt.Sprintf("%.0f s", v/1e6)
+	}
+}
+
+// Recording holds the measurements of one interval under load. Its size does not depend on the length of the interval.
+type Recording struct {
+	Arm  string `json:"arm"`
+	Run  int    `json:"run"`
+	From Micros `json:"from_us"`
+	To   Micros `json:"to_us"`
+	// Limit is set if a saturation search found that the rate was not sustained.
+	Limit bool `json:"limit,omitempty"`
+	// Clients is set if the requests were timed by a client. Otherwise a request is a commit at the leader.
+	Clients bool `json:"clients,omitempty"`
+	// Remote is set if the processes did not all share one host.
+	Remote bool `json:"remote,omitempty"`
+	// Sampled is set if the commits come from the stage samples of an earlier release, which miss most slow commits.
+	Sampled bool `json:"sampled,omitempty"`
+	// Offered counts the operations that were due in the interval, and Completed those that succeeded in it.
+	Offered   int `json:"offered"`
+	Completed int `json:"completed"`
+	Reads     int `json:"reads,omitempty"` // among the offered operations
+	// Requests is the number of requests from which the samples were drawn, and Skipped that of the requests whose
+	// telemetry was lost. Only writes are requests, unless there are none.
+	Requests int `json:"requests"`
+	Skipped  int `json:"skipped,omitempty"`
+	// Body is a sample of the fastest 99% and Tail one of the slowest 1%, both evenly spaced by rank, fastest first.
+	// Slowest has the slowest requests with their paths through all followers, slowest first.
+	Body    []Request `json:"body"`
+	Tail    []Request `json:"tail"`
+	Slowest []Request `json:"slowest"`
+	Nodes   []Node    `json:"nodes"`
+	Spans   []Span    `json:"spans"` // those that overlap a request, by start
+}
+
+// Request is one operation of a client.
+type Request struct {
+	Intended Micros  `json:"intended_us"`
+	Sent     Micros  `json:"sent_us"`
+	Done     Micros  `json:"done_us"`
+	Retried  bool    `json:"retried,omitempty"`
+	Commit   *Commit `json:"commit,omitempty"` // the longest commit between Sent and Done
+}
+
+func (r *Request) latency() Micros { return max(0, r.Done-r.Intended) }
+
+// Commit is the path of one log entry.
+type Commit struct {
+	Leader   uint64 `json:"leader"`
+	Term     uint64 `json:"term"`
+	Index    uint64 `json:"index"`
+	Proposed Micros `json:"proposed_us"`
+	Batched  Micros `json:"batched_us"`
+	Held     bool   `json:"held,omitempty"`    // a limit on uncommitted entries kept it out of the log
+	Pending  uint64 `json:"pending,omitempty"` // earlier entries that were not applied when it was proposed
+	Write    Work   `json:"write"`             // to the leader's log
+	// Quorum is the follower whose acknowledgement, with the leader's write, made a majority, or without that write if
+	// the entry was applied first. It is the leader in a cluster of one, and 0 if it is not known.
+	Quorum    uint64 `json:"quorum"`
+	Paths     []Path `json:"paths,omitempty"`
+	Committed Micros `json:"committed_us"`
+	Apply     Work   `json:"apply"`
+}
+
+// syncedFirst reports whether the leader's own write was complete when it applied the entry.
+func (c *Commit) syncedFirst() bool { return c.Write.To != 0 && c.Write.To <= c.Apply.From }
+
+// Work is a log write or a call of the state machine.
+type Work struct {
+	// Queued is how long its goroutine was busy with earlier work while the entry was waiting for it.
+	Queued Micros `json:"queued_us,omitempty"`
+	From   Micros `json:"from_us"`
+	To     Micros `json:"to_us"`
+}
+
+// Path is the replication of an entry to one follower.
+type Path struct {
+	Node uint64 `json:"node"`
+	// Passed is when the leader first sent this follower a message that had no room for the entry.
+	Passed   Micros `json:"passed_us,omitempty"`
+	Released Micros `json:"released_us"` // the in-flight window had room for it
+	Sent     Micros `json:"sent_us"`
+	Received Micros `json:"received_us"`
+	Write    Work   `json:"write"`
+	Acked    Micros `json:"acked_us"`
+	// Blocker is the oldest message that was in flight when the entry had to wait for the window.
+	Blocker *Path `json:"blocker,omitempty"`
+}
+
+func (c *Commit) quorumPath() *Path {
+	for i := range c.Paths {
+		if c.Paths[i].Node == c.Quorum {
+			return &c.Paths[i]
+		}
+	}
+	return nil
+}
+
+// Node describes one process. Node 0 is the load generator.
+type Node struct {
+	ID       uint64           `json:"id"`
+	Measured []telemetry.Kind `json:"measured"`
+	// Totals has the sum of each series over the interval: microseconds, or a count of retransmissions.
+	Totals map[telemetry.Kind]int64 `json:"totals"`
+}
+
+// Kinds of spans in addition to those of package telemetry.
+const (
+	// Leaderless lasts from the last sign of one leader to the first commit of the next.
+	Leaderless telemetry.Kind = "leaderless"
+	// LeaderChanged is an interval at whose end another node was the leader, or the term was higher.
+	LeaderChanged telemetry.Kind = "leader-changed"
+)
+
+// Span is an activity of a process, or the increase of one of its counters.
+type Span struct {
+	Kind   telemetry.Kind `json:"kind"`
+	Node   uint64         `json:"node"`
+	From   Micros         `json:"from_us"`
+	To     Micros         `json:"to_us"`
+	Amount int64          `json:"amount,omitempty"` // of a counter, in the unit of Node.Totals
+}

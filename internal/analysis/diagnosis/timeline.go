@@ -1,0 +1,234 @@
+package diagnosis
+
+import (
+	"cmp"
+	"maps"
+	"math"
+	"slices"
+	"sort"
+	"time"
+
+	"github.com/raftmark/raftmark/internal/node/telemetry"
+)
+
+// Journal is a node's journal, with its relation to the load generator's clock.
+type Journal struct {
+	telemetry.Journal
+	// Offset converts its times, with an error of at most ClockError.
+	Offset, ClockError time.Duration
+}
+
+// mark is a telemetry.Mark on the load generator's clock.
+type mark struct {
+	term, index uint64
+	at, until   Micros
+}
+
+type seriesKey struct {
+	node uint64
+	kind telemetry.Kind
+	peer uint64
+}
+
+// timeline joins the journals of all processes.
+type timeline struct {
+	series     map[seriesKey][]mark // stages are strictly ordered by term and index
+	measured   map[uint64][]telemetry.Kind
+	voters     []uint64
+	gaps       []Span // in which a leader's journal is incomplete
+	clockError Micros
+}
+
+// newTimeline joins journals, which are in chronological order for each node.
+func newTimeline(journals []Journal) *timeline {
+	t := &timeline{series: map[seriesKey][]mark{}, measured: map[uint64][]telemetry.Kind{}}
+	newest, read := map[seriesKey]time.Duration{}, map[uint64]time.Duration{}
+	var end Micros
+	for _, j := range journals {
+		t.measured[j.Node], t.clockError = j.Measured, max(t.clockError, micros(j.ClockError))
+		for _, s := range j.Series {
+			key, stage := seriesKey{j.Node, s.Kind, s.Peer}, s.Kind.IsStage()
+			marks, known := t.series[key], newest[key]
+			for _, m := range s.Marks {
+				newest[key] = max(newest[key], m.Until)
+				next := mark{m.Term, m.Index, micros(m.At + j.Offset), micros(m.Until + j.Offset)}
+				if n := len(marks); stage && (n == 0 || marks[n-1].before(m.Term, m.Index)) || !stage && m.Until > known {
+					marks = append(marks, next)
+				}
+			}
+			t.series[key] = marks
+			if s.Kind == telemetry.Proposed && len(s.Marks) > 0 {
+				t.voters = j.Voters
+				if j.From > read[j.Node] {
+					t.gaps = append(t.gaps, Span{From: micros(read[j.Node] + j.Offset), To: micros(j.From + j.Offset)})
+				}
+			}
+		}
+		read[j.Node] = j.Now
+		if j.Node != 0 {
+			end = max(end, micros(j.Now+j.Offset))
+		}
+	}
+	if len(t.voters) > 0 {
+		t.gaps = append(t.gaps, Span{From: end, To: math.MaxInt64})
+	}
+	return t
+}
+
+func (m mark) before(term, index uint64) bool {
+	return m.term < term || m.term == term && m.index < index
+}
+
+func (t *timeline) nodes() []uint64 { return slices.Sorted(maps.Keys(t.measured)) }
+
+func (t *timeline) of(node uint64, kind telemetry.Kind, peer uint64) []mark {
+	return t.series[seriesKey{node, kind, peer}]
+}
+
+// covering returns the mark that covers an entry, or the zero mark.
+func covering(marks []mark, term, index uint64) mark {
+	i := sort.Search(len(marks), func(i int) bool { return !marks[i].before(term, index) })
+	if i == len(marks) || marks[i].term != term {
+		return mark{}
+	}
+	return marks[i]
+}
+
+// endingAfter returns the marks that end after the given time.
+func endingAfter(marks []mark, at Micros) []mark {
+	return marks[sort.Search(len(marks), func(i int) bool { return marks[i].until > at }):]
+}
+
+// work returns the work that covers an entry which was ready for it at the given time.
+func work(marks []mark, term, index uint64, ready Micros) Work {
+	own := covering(marks, term, index)
+	w := Work{From: own.at, To: own.until}
+	for _, m := range endingAfter(marks, ready) {
+		if m.at >= own.at {
+			break
+		}
+		w.Queued += m.until - max(m.at, ready)
+	}
+	return w
+}
+
+// longestCommit returns the longest commit that lies between from and to, or nil. Clients do not learn the index of
+// their entry, so a request is matched by time.
+func (t *timeline) longestCommit(from, to Micros) *Commit {
+	const resolution = 100 // proposals that are this close share a mark
+	var best mark
+	var leader uint64
+	longest := Micros(-1)
+	from, to = from-resolution-t.clockError, to+t.clockError
+	for _, node := range t.nodes() {
+		applied := t.of(node, telemetry.Applied, 0)
+		for _, p := range endingAfter(t.of(node, telemetry.Proposed, 0), from) {
+			end := covering(applied, p.term, p.index).until
+			if p.until > to || end > to {
+				break
+			}
+			if p.at >= from && end != 0 && end-p.at > longest {
+				best, leader, longest = p, node, end-p.at
+			}
+		}
+	}
+	if longest < 0 {
+		return nil
+	}
+	return t.commit(leader, best)
+}
+
+// commit returns the path of the last entry of a mark of proposals.
+func (t *timeline) commit(leader uint64, p mark) *Commit {
+	c := &Commit{
+		Leader: leader, Term: p.term, Index: p.index, Proposed: p.at, Batched: p.until,
+		Held:      covering(t.of(leader, telemetry.Held, 0), p.term, p.index).until == p.until,
+		Write:     work(t.of(leader, telemetry.Wrote, 0), p.term, p.index, p.until),
+		Committed: covering(t.of(leader, telemetry.Committed, 0), p.term, p.index).at,
+	}
+	applied := t.of(leader, telemetry.Applied, 0)
+	if done := len(applied) - len(endingAfter(applied, p.at)); done > 0 && applied[done-1].index < p.index {
+		c.Pending = p.index - applied[done-1].index - 1
+	}
+	for _, node := range t.voters {
+		if path := t.path(leader, node, p.term, p.index); path != nil {
+			t.addWindowWait(c, path)
+			c.Paths = append(c.Paths, *path)
+		}
+	}
+	slices.SortStableFunc(c.Paths, func(a, b Path) int { return cmp.Compare(a.Acked, b.Acked) })
+	c.Apply.From = covering(applied, p.term, p.index).at
+	needed, written := len(t.voters)/2, c.Write.To
+	if !c.syncedFirst() { // the followers alone made the majority
+		needed, written = needed+1, 0
+	}
+	ready := max(written, c.Committed)
+	switch {
+	case len(t.voters) == 1:
+		c.Quorum = leader
+	case needed > 0 && needed <= len(c.Paths) && c.Paths[needed-1].Acked <= c.Committed:
+		c.Quorum, ready = c.Paths[needed-1].Node, max(written, c.Paths[needed-1].Acked)
+	}
+	c.Apply = work(applied, p.term, p.index, ready)
+	return c
+}
+
+// path returns the replication of an entry to a follower, or nil if the follower did not acknowledge it.
+func (t *timeline) path(leader, node, term, index uint64) *Path {
+	sent := covering(t.of(leader, telemetry.Sent, node), term, index)
+	acked := covering(t.of(leader, telemetry.Acked, node), term, index)
+	if sent.until == 0 || acked.at < sent.until {
+		return nil
+	}
+	p := &Path{Node: node, Released: sent.at, Sent: sent.until, Acked: acked.at}
+	received := covering(t.of(node, telemetry.Received, 0), term, index).at
+	write := work(t.of(node, telemetry.Wrote, 0), term, index, received)
+	// The follower's part lies within the round trip. If its clock says otherwise, the part is moved or dropped.
+	shift := max(0, p.Sent-received) + min(0, p.Acked-write.To)
+	if received != 0 && write.From >= received && write.To-received <= p.Acked-p.Sent &&
+		max(shift, -shift) <= 2*t.clockError+2 {
+		p.Received, p.Write = received+shift, Work{Queued: write.Queued, From: write.From + shift, To: write.To + shift}
+	}
+	return p
+}
+
+// addWindowWait notes what an entry waited for, if it was not sent at once.
+func (t *timeline) addWindowWait(c *Commit, p *Path) {
+	if p.Released <= c.Batched {
+		return
+	}
+	sent, acked := t.of(c.Leader, telemetry.Sent, p.Node), t.of(c.Leader, telemetry.Acked, p.Node)
+	if later := endingAfter(sent, c.Batched); len(later) > 0 && later[0].at < p.Released {
+		p.Passed = max(c.Batched, later[0].at)
+	}
+	if before := len(acked) - len(endingAfter(acked, c.Batched)); before > 0 && acked[before-1].term == c.Term {
+		p.Blocker = t.path(c.Leader, p.Node, c.Term, acked[before-1].index+1)
+	}
+}
+
+// elections returns the intervals from the last entries that a follower received in one term to the first commit of a
+// later term.
+func (t *timeline) elections() (spans []Span) {
+	for _, leader := range t.nodes() {
+		var term uint64
+		for _, first := range t.of(leader, telemetry.Committed, 0) {
+			if first.term == term {
+				continue
+			}
+			term = first.term
+			var last Micros
+			for _, node := range t.nodes() {
+				received := t.of(node, telemetry.Received, 0)
+				// A deposed leader that resumes still sends entries, which may be the first that a node receives.
+				n := sort.Search(len(received), func(i int) bool { return received[i].term >= term || received[i].at > first.at })
+				if n > 0 {
+					last = max(last, received[n-1].at)
+				}
+			}
+			if last != 0 {
+				spans = append(spans, Span{Kind: Leaderless, Node: leader, From: last, To: first.at})
+			}
+		}
+	}
+	return spans
+}

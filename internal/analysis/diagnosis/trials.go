@@ -1,0 +1,74 @@
+package diagnosis
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
+)
+
+// OfArm returns the diagnosis of an arm of a result, with its fault trials and with advice.
+func OfArm(r *result.Result, arm *result.Arm, recordings []Recording) Diagnosis {
+	d := Diagnose(recordings)
+	d.addTrials(slices.DeleteFunc(slices.Clone(r.Trials), func(t result.Trial) bool {
+		return t.Arm != arm.Name || t.Kind == result.KindNoOp
+	}))
+	d.Advise(SettingsOf(arm.Config))
+	return d
+}
+
+// WithoutFaults returns the diagnosis without that of the fault trials.
+func (d *Diagnosis) WithoutFaults() Diagnosis {
+	steady := *d
+	steady.Trials = ""
+	steady.Findings = slices.DeleteFunc(slices.Clone(d.Findings), func(f Finding) bool { return f.Metric == Outage })
+	return steady
+}
+
+// addTrials divides the outages of the trials in which one failover was observed. The nodes' telemetry does not cover
+// trials, so the only evidence is the timestamps of the election and of the acknowledgements around it.
+func (d *Diagnosis) addTrials(trials []result.Trial) {
+	if len(trials) == 0 {
+		return
+	}
+	total := len(trials)
+	trials = slices.DeleteFunc(trials, func(t result.Trial) bool {
+		kind, _ := faultkind.Find(t.Kind) // a restart of all nodes, or a sequence of faults, is more than a failover
+		return t.Terms <= 0 || t.NoFailoverMs > 0 || t.LastAckUs < 0 || t.FirstAckUs <= t.LastAckUs || kind.All || kind.Mixed
+	})
+	if len(trials) == 0 {
+		d.Trials = "The fault trials are not diagnosed, because none had a single failover."
+		return
+	}
+	if len(trials) < total {
+		d.Notes = append(d.Notes, fmt.Sprintf("%d of %d fault trials are not diagnosed, because they did not have a single "+
+			"failover.", total-len(trials), total))
+	}
+	l := ledger{}
+	for _, t := range trials {
+		at, left := t.LastAckUs, 1000*t.OutageMs
+		until := func(to int64, how string) {
+			if us := min(float64(min(to, t.FirstAckUs)-at), left); us > 0 {
+				l[item{Election, 0, how}] += us / float64(len(trials))
+				at, left = to, left-us
+			}
+		}
+		if t.CommitUs < 0 {
+			until(t.FirstAckUs, "without service while the leader changed")
+		} else {
+			until(t.DetectUs, "until the election began")
+			until(t.CommitUs, "until the new leader's first commit")
+			until(t.FirstAckUs, "finding the new leader")
+		}
+		l[item{Unknown, 0, "apart from the leader change"}] += max(0, left) / float64(len(trials))
+	}
+	f := newFinding(Outage, l, l.of, facts{elections: len(trials)})
+	f.Summary = fmt.Sprintf("A failover stops the service for %v on average.", f.Time)
+	f.name(0)
+	f.cost = -1
+	d.Findings, d.Trials = append(d.Findings, f), "The cause of the outages in the fault trials is unknown."
+	if f.Named {
+		d.Trials = "In the fault trials with a failover, the main cause of the outage is election."
+	}
+}

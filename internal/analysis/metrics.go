@@ -1,0 +1,207 @@
+package analysis
+
+import (
+	"fmt"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/stats"
+)
+
+// Names of metrics.
+const (
+	Throughput  = "throughput"
+	ResponseP50 = "response.p50"
+	ResponseP99 = "response.p99"
+	ServiceP50  = "service.p50"
+	ServiceP99  = "service.p99"
+	Outage      = "outage"
+	Leaderless  = "leaderless"
+)
+
+// Key identifies a metric within an arm.
+type Key struct {
+	Name string
+	At   string // the fault kind or load point, if the metric has one
+}
+
+// HigherIsBetter reports the direction of the metric.
+func (k Key) HigherIsBetter() bool { return k.Name == Throughput }
+
+// Metric holds the values of one metric of one arm: operations per second for throughput, otherwise microseconds.
+type Metric struct {
+	Key
+	stats.Group
+	// Missing counts the runs or trials without a value. They are not small values, so the others may be biased.
+	Missing int
+}
+
+// metrics collects values in order of first appearance.
+type metrics struct {
+	all   []*Metric
+	byKey map[Key]*Metric
+}
+
+func (ms *metrics) add(name, at string, value float64) *Metric {
+	key := Key{name, at}
+	m := ms.byKey[key]
+	if m == nil {
+		m = &Metric{Key: key}
+		ms.byKey[key], ms.all = m, append(ms.all, m)
+	}
+	if value > 0 {
+		m.Values = append(m.Values, value)
+	} else {
+		m.Missing++
+	}
+	return m
+}
+
+func orZero(v *float64) float64 {
+	if v == nil {
+		return 0
+	}
+	return *v
+}
+
+// Metrics returns everything that can be compared about an arm.
+func Metrics(r *result.Result, arm *result.Arm) []Metric {
+	ms := metrics{byKey: map[Key]*Metric{}}
+	ms.addClosed(arm)
+	ms.addKnee(arm)
+	ms.addSteady(r, arm)
+	ms.addFaults(r, arm)
+	ms.addExchange(r, arm)
+	var all []Metric
+	for _, m := range ms.all {
+		if len(m.Values) > 0 {
+			all = append(all, *m)
+		}
+	}
+	return all
+}
+
+// keptUpMin is the share of the offered rate that a run achieves if it keeps up.
+const keptUpMin = 0.99
+
+func (ms *metrics) addSteady(r *result.Result, arm *result.Arm) {
+	if arm.Steady == nil {
+		return
+	}
+	runs := arm.SteadyRuns
+	if len(runs) == 0 { // a single run
+		runs = []result.SteadyRun{{
+			AchievedPerS: arm.Steady.AchievedPerS, ResponseUs: arm.Steady.ResponseUs, Inflated: arm.Steady.Inflated,
+		}}
+	}
+	// While every arm keeps up, an open loop's throughput is the offered rate and not a property of the system.
+	limited, overloaded, abandoned, byRun := false, false, false, map[int]finding.Values{}
+	for _, f := range r.Summary.Findings {
+		limited = limited || f.Severity == result.SeverityOverload
+		if f.Severity == result.SeverityOverload && f.Arm == arm.Name {
+			overloaded, abandoned = true, abandoned || f.Values[finding.Abandoned] == true
+			if f.Values[finding.WaitedP50] != nil {
+				byRun[f.Run] = f.Values
+			}
+		}
+	}
+	for _, run := range runs {
+		if limited { // the capacity may be higher if a run kept up, or if work that timed out was not counted
+			m, keptUp := ms.add(Throughput, "", run.AchievedPerS), run.AchievedPerS >= keptUpMin*run.OfferedPerS
+			m.LowerBound = m.LowerBound || !overloaded || abandoned || keptUp && run.OfferedPerS > 0
+		}
+		known := func(response *float64, name string) float64 { // a censored response time may never have elapsed
+			if waited, ok := byRun[max(1, run.Run)][name].(float64); ok && waited > 0 {
+				return min(orZero(response), waited)
+			}
+			return orZero(response)
+		}
+		if finding.Inflates(run.Inflated, "p99") && !overloaded { // an upper bound cannot be compared
+			run.ResponseUs.P99 = nil
+		}
+		if run.Inflated == "p50" && !overloaded {
+			run.ResponseUs.P50 = nil
+		}
+		ms.add(ResponseP50, "", known(run.ResponseUs.P50, finding.WaitedP50)).LowerBound = overloaded
+		ms.add(ResponseP99, "", known(run.ResponseUs.P99, finding.WaitedP99)).LowerBound = overloaded
+	}
+}
+
+func (ms *metrics) addClosed(arm *result.Arm) {
+	runs := arm.ClosedRuns
+	if len(runs) == 0 && len(arm.Closed) > 0 {
+		runs = [][]result.ClosedPoint{arm.Closed}
+	}
+	for _, run := range runs {
+		for _, p := range run {
+			at := ClosedPoint(p)
+			ms.add(Throughput, at, p.PerS)
+			ms.add(ServiceP50, at, p.P50Us)
+			ms.add(ServiceP99, at, orZero(p.P99Us))
+		}
+	}
+}
+
+// ClosedPoint returns [Key.At] for a point of a closed loop.
+func ClosedPoint(p result.ClosedPoint) string {
+	at := fmt.Sprintf("proposers=%d,payload=%dB", p.Proposers, p.PayloadBytes)
+	if p.Batch > 1 {
+		at += fmt.Sprintf(",batch=%d", p.Batch)
+	}
+	return at
+}
+
+// Knee is [Key.At] for the result of a saturation search.
+const Knee = "knee"
+
+func (ms *metrics) addKnee(arm *result.Arm) {
+	if arm.Saturation == nil {
+		return
+	}
+	for _, run := range arm.Saturation.Runs {
+		m := ms.add(Throughput, Knee, orZero(run.KneePerS))
+		m.Step = arm.Saturation.Step
+		m.LowerBound = m.LowerBound || run.Bound != result.BoundSystem
+	}
+}
+
+func (ms *metrics) addFaults(r *result.Result, arm *result.Arm) {
+	const usPerMs = 1000
+	for _, f := range arm.Faults {
+		if f.Kind == result.KindNoOp {
+			continue
+		}
+		for i := range r.Trials {
+			t := &r.Trials[i]
+			switch {
+			case t.Arm != arm.Name || t.Kind != f.Kind:
+			case t.NoFailoverMs > 0:
+				ms.add(Outage, f.Kind, usPerMs*t.NoFailoverMs).LowerBound = true
+				ms.add(Leaderless, f.Kind, 0)
+			default:
+				ms.add(Outage, f.Kind, usPerMs*t.OutageMs)
+				ms.add(Leaderless, f.Kind, usPerMs*t.LeaderlessMs)
+			}
+		}
+	}
+}
+
+func (ms *metrics) addExchange(r *result.Result, arm *result.Arm) {
+	for i := range r.Exchange {
+		row := &r.Exchange[i]
+		if row.Arm != arm.Name || row.Disturbed() || row.Mode != result.ModeEcho && row.Mode != result.ModeStream {
+			continue
+		}
+		at := ExchangePoint(row.Mode, row.SizeBytes, row.InFlight)
+		if row.InFlight > 1 {
+			ms.add(Throughput, at, row.PerS)
+		} else {
+			ms.add(ServiceP50, at, row.P50Us)
+		}
+	}
+}
+
+// ExchangePoint returns [Key.At] for a point of a transport measurement.
+func ExchangePoint(mode string, sizeBytes, inFlight int) string {
+	return fmt.Sprintf("mode=%s,payload=%dB,in_flight=%d", mode, sizeBytes, inFlight)
+}

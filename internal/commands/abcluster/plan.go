@@ -1,0 +1,101 @@
+package abcluster
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/internal/commands/ab"
+	"github.com/raftmark/raftmark/internal/harness/systemfile"
+	"github.com/raftmark/raftmark/loadgen"
+)
+
+// DefaultScenario names the built-in scenario that is made for comparing builds.
+const DefaultScenario = "ab"
+
+// Plan is the system and the scenario that both builds run.
+type Plan struct {
+	Scenario bench.Scenario
+	// Notes say which parts of the scenario are not used.
+	Notes []string
+
+	file *systemfile.File // nil for raftmark's own nodes
+}
+
+// NewPlan loads a scenario, and a system file unless system is empty. Each of the axes sets one value.
+func NewPlan(scenario, system string, axes []string) (p Plan, err error) {
+	var systems, dropped []string
+	if system != "" {
+		if p.file, err = systemfile.Load(system); err != nil {
+			return p, err
+		}
+		systems = []string{p.file.Name}
+	}
+	s, notes, err := bench.LoadScenarioWith(scenario, func(s *bench.Scenario) error {
+		if s.Faults = nil; p.file != nil {
+			*s, dropped = bench.OnTestbed(*s, p.file.Name)
+			if own, err := p.file.Product(nil); err == nil && s.Nodes == bench.DefaultScenario().Nodes {
+				s.Nodes = own.Nodes
+			}
+		}
+		for _, axis := range axes {
+			if err := s.Axis(axis); err != nil {
+				return fmt.Errorf("-L %s: %w", axis, err)
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		return p, err
+	}
+	if p.Scenario, err = onlyArm(s, systems); err != nil {
+		return p, err
+	}
+	if scenario != DefaultScenario {
+		p.Notes = append(notes, "Only the scenario's cluster and operations are used, not its rate, durations or faults.")
+		if len(dropped) > 0 {
+			p.Notes = append(p.Notes, "Left out, because only raftmark's nodes have them: "+strings.Join(dropped, ", ")+".")
+		}
+	}
+	if p.file != nil {
+		_, err = productOf(p.Scenario, p.file, "/server") // rejects unknown variables before anything is built
+	}
+	return p, err
+}
+
+func onlyArm(s bench.Scenario, systems []string) (bench.Scenario, error) {
+	for _, key := range slices.Sorted(maps.Keys(s.Axes)) {
+		if values := s.Axes[key]; len(values) > 1 {
+			return s, fmt.Errorf("scenario %s: axis %s has the values %s; choose one, such as -L %[2]s=%[4]s",
+				s.Name, key, strings.Join(values, ", "), values[0])
+		}
+	}
+	arms, err := bench.Arms(s, systems...)
+	if err != nil {
+		return s, err
+	}
+	s = arms[0].Scenario
+	local := s.Placement == bench.PlacementProcess || s.Placement == bench.PlacementTestbed && len(systems) > 0
+	if !local || s.Exchange != nil || bench.NeedsLab(s) {
+		return s, fmt.Errorf("scenario %s: has no cluster of local processes on loopback; want placement process", s.Name)
+	}
+	return s, nil
+}
+
+// Starter returns the starter of one build.
+func (p Plan) Starter(executable string) ab.Starter {
+	if p.file != nil {
+		return System(p.Scenario, p.file, executable)
+	}
+	return Raftmark(p.Scenario, executable)
+}
+
+// Workload returns the operations of the scenario.
+func (p Plan) Workload() loadgen.Workload {
+	l := p.Scenario.Load
+	return loadgen.Workload{
+		Keys: l.Keys, KeyDist: loadgen.KeyDist(l.KeyDist), ReadShare: l.ReadShare, PayloadBytes: int(l.Payload),
+	}
+}

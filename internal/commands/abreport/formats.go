@@ -1,0 +1,118 @@
+package abreport
+
+import (
+	"encoding/xml"
+	"fmt"
+	"slices"
+	"strings"
+	"text/tabwriter"
+
+	"github.com/raftmark/raftmark/internal/commands/ab"
+)
+
+// Text returns the report for a terminal. The outcome comes last, where the reader of a log looks first.
+func (r *Report) Text() string {
+	var text strings.Builder
+	text.WriteString(strings.Join(r.conditions(), "\n") + "\n\n")
+	if r.Blocks > 0 {
+		table := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
+		for _, row := range r.table() {
+			fmt.Fprintln(table, strings.Join(row, "\t"))
+		}
+		_ = table.Flush() // a strings.Builder does not fail
+		text.WriteString(strings.Replace(legend, ". ", ".\n", 1) + "\n\n")
+	}
+	outcome, sentence := r.headline()
+	for _, line := range slices.Concat([]string{outcome + ": " + sentence}, r.caveats(), r.movements()) {
+		text.WriteString(line + "\n")
+	}
+	return text.String()
+}
+
+func (r *Report) markdown() string {
+	var text strings.Builder
+	outcome, sentence := r.headline()
+	fmt.Fprintf(&text, "### raftmark ab: %s\n\n%s\n\n", outcome, escape(strings.ToUpper(sentence[:1])+sentence[1:]))
+	for _, line := range slices.Concat(r.caveats(), r.movements(), r.conditions()) {
+		text.WriteString("- " + escape(line) + "\n")
+	}
+	if r.Blocks == 0 {
+		return text.String()
+	}
+	for i, row := range r.table() {
+		for j := range row {
+			if row[j] = escape(row[j]); row[j] == string(ab.Regression) {
+				row[j] = "**" + row[j] + "**"
+			}
+		}
+		text.WriteString("\n| " + strings.Join(row, " | ") + " |")
+		if i == 0 {
+			text.WriteString("\n| --- | ---: | ---: | ---: | --- | ---: | --- | ---: | ---: | --- |")
+		}
+	}
+	return text.String() + "\n\n" + escape(legend) + "\n"
+}
+
+// escape keeps branch names and error messages from becoming markup, links or mentions.
+func escape(text string) string {
+	return strings.NewReplacer(
+		`\`, `\\`, "*", `\*`, "_", `\_`, "`", "\\`", "[", `\[`, "]", `\]`, "|", `\|`, "~", `\~`, "#", `\#`, "$", `\$`,
+		"<", "&lt;", ">", "&gt;", "&", "&amp;", "@", "@&#8203;", "\n", " ", "\r", " ",
+		"://", `\://`, "www.", `www\.`,
+	).Replace(text)
+}
+
+type junitSuite struct {
+	XMLName  xml.Name    `xml:"testsuite"`
+	Name     string      `xml:"name,attr"`
+	Tests    int         `xml:"tests,attr"`
+	Failures int         `xml:"failures,attr"`
+	Errors   int         `xml:"errors,attr"`
+	Skipped  int         `xml:"skipped,attr"`
+	Time     string      `xml:"time,attr"`
+	Cases    []junitCase `xml:"testcase"`
+	Out      string      `xml:"system-out"`
+}
+
+type junitCase struct {
+	Name    string        `xml:"name,attr"`
+	Class   string        `xml:"classname,attr"`
+	Failure *junitMessage `xml:"failure"`
+	Error   *junitMessage `xml:"error"`
+	Skipped *junitMessage `xml:"skipped"`
+}
+
+type junitMessage struct {
+	Message string `xml:"message,attr"`
+}
+
+// junit has one case per metric. A regression is a failure, and an undecided metric is skipped. If the comparison as a
+// whole neither passed nor failed, one more case has an error.
+func (r *Report) junit() ([]byte, error) {
+	class := "raftmark.ab." + r.Scenario
+	suite := junitSuite{Name: "raftmark ab", Time: fmt.Sprintf("%.1f", r.Seconds), Out: r.Text()}
+	for _, m := range r.Metrics {
+		c, message := junitCase{Name: m.Name, Class: class}, &junitMessage{string(m.Outcome)}
+		if m.Outcome != ab.NotAvailable {
+			message.Message += fmt.Sprintf(": %s (95%% interval %s), limit %s", change(m.Ratio), interval(m), percent(m.Limit))
+		}
+		if m.Outcome == ab.Regression {
+			c.Failure, suite.Failures = message, suite.Failures+1
+		} else if m.Outcome != ab.Pass {
+			c.Skipped, suite.Skipped = message, suite.Skipped+1
+		}
+		suite.Cases = append(suite.Cases, c)
+	}
+	if r.Error != "" || r.Outcome != ab.Pass && r.Outcome != ab.Regression {
+		outcome, sentence := r.headline()
+		suite.Errors++
+		suite.Cases = append(suite.Cases,
+			junitCase{Name: "comparison", Class: class, Error: &junitMessage{outcome + ": " + sentence}})
+	}
+	suite.Tests = len(suite.Cases)
+	body, err := xml.MarshalIndent(struct {
+		XMLName xml.Name `xml:"testsuites"`
+		Suite   junitSuite
+	}{Suite: suite}, "", "  ")
+	return []byte(xml.Header + string(body) + "\n"), err
+}

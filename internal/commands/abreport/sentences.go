@@ -1,0 +1,237 @@
+package abreport
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/raftmark/raftmark/internal/commands/ab"
+	"github.com/raftmark/raftmark/internal/commands/abbuild"
+	"github.com/raftmark/raftmark/internal/stats"
+)
+
+// functionsMax limits the functions that a summary names.
+const functionsMax = 3
+
+// headline returns the outcome in capitals, and one sentence about it.
+func (r *Report) headline() (outcome, sentence string) {
+	outcome = strings.ToUpper(string(r.Outcome))
+	switch {
+	case r.Error != "":
+		return "INCOMPLETE", r.Error
+	case r.Outcome == ab.Regression:
+		return outcome, "new is worse than base, beyond the limit, in " +
+			r.list(func(m ab.Row) bool { return m.Outcome == ab.Regression }, withChange) + "."
+	case r.Outcome == ab.Pass:
+		return outcome, "a regression beyond the limit is ruled out for " +
+			r.list(func(m ab.Row) bool { return m.Outcome == ab.Pass }, name) + "."
+	case r.Outcome == ab.Invalid:
+		return outcome, fmt.Sprintf("more than %.0f%% of the operations failed: base %.1f%%, control %.1f%%, new %.1f%%.",
+			100*ab.FailedShareMax, 100*r.FailedShare[ab.Base], 100*r.FailedShare[ab.Control], 100*r.FailedShare[ab.New])
+	}
+	if missing := r.list(func(m ab.Row) bool { return m.Required && m.Outcome == ab.NotAvailable }, name); r.Blocks > 0 &&
+		missing != "" {
+		return outcome, "a required metric is not available: " + missing + "."
+	}
+	if r.Blocks < stats.BlocksMin {
+		return outcome, fmt.Sprintf("a decision needs %d blocks, and the budget allowed %d. Raise --budget.",
+			stats.BlocksMin, r.Blocks)
+	}
+	return outcome, "the budget is spent, and a regression is neither established nor ruled out for " +
+		r.list(ab.Row.Blocking, name) + ". Raise --budget or --max-regression."
+}
+
+// list joins a description of each selected metric.
+func (r *Report) list(selected func(ab.Row) bool, describe func(ab.Row) string) string {
+	var parts []string
+	for _, m := range r.Metrics {
+		if selected(m) {
+			parts = append(parts, describe(m))
+		}
+	}
+	return strings.Join(parts, ", ")
+}
+
+func name(m ab.Row) string       { return m.Name }
+func withChange(m ab.Row) string { return m.Name + " (" + change(m.Ratio) + ")" }
+
+// caveats returns what the comparison did not establish.
+func (r *Report) caveats() (sentences []string) {
+	add := func(start string, selected func(ab.Row) bool, describe func(ab.Row) string) {
+		if list := r.list(selected, describe); list != "" {
+			sentences = append(sentences, start+list+".")
+		}
+	}
+	open := func(m ab.Row) bool { return (m.Outcome == ab.Inconclusive || m.Outcome == ab.Suspected) && m.Low > 0 }
+	if r.Outcome != ab.Regression {
+		add("Not ruled out: ", open, func(m ab.Row) string {
+			return fmt.Sprintf("%s worse by up to %s", m.Name, percent(m.Worst()))
+		})
+	}
+	add("Far beyond the limit in every block, but by amounts that vary, so that the interval is wide: ",
+		func(m ab.Row) bool {
+			return m.Outcome == ab.Regression && m.Low <= 1+m.Limit && m.High >= 1/(1+m.Limit)
+		}, name)
+	if r.Outcome == ab.Inconclusive {
+		add("Smallest regression that this run could have reported: ",
+			func(m ab.Row) bool { return m.Blocking() && m.Detectable > 0 },
+			func(m ab.Row) string { return m.Name + " " + percent(m.Detectable) })
+	}
+	if r.Blocks > 0 {
+		add("Not available for these builds on this host: ",
+			func(m ab.Row) bool { return m.Outcome == ab.NotAvailable }, name)
+	}
+	if worst := slices.Max(r.FailedShare[:]); worst > 0 && r.Outcome != ab.Invalid {
+		sentences = append(sentences, fmt.Sprintf("Operations failed: base %.2g%%, control %.2g%%, new %.2g%%.",
+			100*r.FailedShare[ab.Base], 100*r.FailedShare[ab.Control], 100*r.FailedShare[ab.New]))
+	}
+	return append(sentences, r.Notes...)
+}
+
+// movements says where the time went. After a pass there is nothing to explain.
+func (r *Report) movements() (sentences []string) {
+	if r.Outcome == ab.Pass && len(r.profiles) == 0 {
+		return nil
+	}
+	if len(r.Stages) > 0 {
+		if s := r.Stages[0]; s.ChangeUs > 0 {
+			doubt := ""
+			if !s.Significant {
+				doubt = " The change is not significant."
+			}
+			sentences = append(sentences, fmt.Sprintf("Stage: %s grew most, from %s to %s µs per commit with 1 client.%s",
+				s.Name, number(s.BaseUs), number(s.NewUs), doubt))
+		} else {
+			sentences = append(sentences, "Stage: none grew with 1 client.")
+		}
+	}
+	if len(r.BaseDiagnosis.Causes) > 0 && len(r.NewDiagnosis.Causes) > 0 {
+		sentences = append(sentences, r.diagnosis())
+	}
+	if len(r.profiles) == 0 {
+		return sentences
+	}
+	var grown []string
+	for _, f := range r.Functions {
+		if f.NewUs > f.BaseUs && len(grown) < functionsMax {
+			grown = append(grown, fmt.Sprintf("%s from %s to %s µs/op",
+				f.Function[strings.LastIndex(f.Function, "/")+1:], number(f.BaseUs), number(f.NewUs)))
+		}
+	}
+	if len(grown) == 0 {
+		grown = []string{"no function grew by more than the sampling error"}
+	}
+	return append(sentences, "CPU: "+strings.Join(grown, ", ")+". See "+FlameGraphFile+".")
+}
+
+// diagnosis names the cause that grew most. Diagnoses of different detail cannot be subtracted from each other.
+func (r *Report) diagnosis() string {
+	start, causes := fmt.Sprintf("Diagnosis with %d clients, from one observation: ", r.Clients), r.NewDiagnosis.Causes
+	if r.BaseDiagnosis.Coarse != r.NewDiagnosis.Coarse {
+		base := r.BaseDiagnosis.Causes[0]
+		return start + fmt.Sprintf("the largest part of a median commit is %s (%s µs) in base, and %s (%s µs) in new.",
+			base.Code, number(base.Us), causes[0].Code, number(causes[0].Us))
+	}
+	before := map[string]float64{}
+	for _, c := range r.BaseDiagnosis.Causes {
+		before[c.Code] = c.Us
+	}
+	c := slices.MaxFunc(causes, func(a, b ab.Cause) int { return cmp.Compare(a.Us-before[a.Code], b.Us-before[b.Code]) })
+	if c.Us <= before[c.Code] {
+		return start + "no cause grew."
+	}
+	return start + fmt.Sprintf("%s grew most, from %s to %s µs of a median commit.",
+		c.Code, number(before[c.Code]), number(c.Us))
+}
+
+// conditions returns the lines that identify the builds and the experiment.
+func (r *Report) conditions() []string {
+	lines := []string{
+		"base: " + identify(r.Base), "new: " + identify(r.New),
+		fmt.Sprintf("scenario %s, blocks %d, duration %s, CPUs %d, seed %d", r.Scenario, r.Blocks,
+			time.Duration(r.Seconds)*time.Second, r.CPUs, r.Seed),
+	}
+	if r.System != "" {
+		lines[2] = "system " + r.System + ", " + lines[2]
+	}
+	if r.Base.SHA256 == r.New.SHA256 && r.Blocks > 0 {
+		lines = append(lines, "Both builds are the same executable.")
+	}
+	return lines
+}
+
+func identify(b abbuild.Build) string {
+	if b.Commit != "" {
+		return fmt.Sprintf("%s (commit %.12s)", b.Name, b.Commit)
+	}
+	return fmt.Sprintf("%s (SHA-256 %.12s)", b.Name, b.SHA256)
+}
+
+const legend = "A pass needs the metrics marked *, and no other that is suspected. " +
+	"A/A is the typical difference between two clusters of the base in one block."
+
+// table returns a header and one row per measured metric.
+func (r *Report) table() [][]string {
+	rows := [][]string{{"metric", "clients", "base", "new", "unit", "change", "95% interval", "A/A", "limit", "outcome"}}
+	for _, m := range r.Metrics {
+		if m.Outcome == ab.NotAvailable {
+			continue
+		}
+		label, clients := m.Name, 1
+		if m.Required {
+			label += " *"
+		}
+		if m.Concurrent {
+			clients = r.Clients
+		}
+		rows = append(rows, []string{
+			label, fmt.Sprint(clients), number(m.Base), number(m.New), m.Unit, change(m.Ratio), interval(m),
+			fmt.Sprintf("%.1f%%", 100*m.Noise), percent(m.Limit), string(m.Outcome),
+		})
+	}
+	return rows
+}
+
+func interval(m ab.Row) string {
+	if m.Low == 0 {
+		return "none yet"
+	}
+	return change(m.Low) + " to " + change(m.High)
+}
+
+// change formats a ratio as a percentage, or as a factor if it is large.
+func change(ratio float64) string {
+	if ratio >= 3 {
+		return "×" + number(ratio)
+	}
+	return strings.Replace(fmt.Sprintf("%+.1f%%", 100*(ratio-1)), "-0.0", "+0.0", 1)
+}
+
+func percent(share float64) string { return number(100*share) + "%" }
+
+// number has three significant digits, but no exponent.
+func number(v float64) string {
+	if v >= 99.5 {
+		return fmt.Sprintf("%.0f", v)
+	}
+	if v < 0.001 {
+		return "0"
+	}
+	return fmt.Sprintf("%.3g", v)
+}
+
+// Progress returns the status line after a block.
+func Progress(v ab.Verdict, elapsed time.Duration) string {
+	line := fmt.Sprintf("block %d, %s", v.Blocks, elapsed.Round(time.Second))
+	for _, m := range v.Metrics {
+		if m.Required && m.Outcome != ab.NotAvailable {
+			line += "  " + m.Name + " " + change(m.Ratio)
+			if m.Low > 0 {
+				line += " (" + interval(m) + ")"
+			}
+		}
+	}
+	return line
+}

@@ -1,0 +1,283 @@
+package learn
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"math/rand/v2"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/raftmark/raftmark/internal/harness/clusterview"
+	"github.com/raftmark/raftmark/raft"
+)
+
+func scenes() (all []scene) {
+	for _, l := range lessons() {
+		all = append(all, l.Scenes...)
+	}
+	return all
+}
+
+func ask(t testing.TB, query string) (a answer) {
+	t.Helper()
+	if err := json.Unmarshal(Answer(query), &a); err != nil {
+		t.Fatal(err)
+	}
+	return a
+}
+
+// explained returns the frames of a scene that have an explanation, and all frames.
+func explained(t *testing.T, id string) (said, all []frame) {
+	t.Helper()
+	a := ask(t, "scene="+id)
+	if a.Error != "" {
+		t.Fatal(a.Error)
+	}
+	return slices.DeleteFunc(slices.Clone(a.Frames), func(f frame) bool { return f.Say == "" }), a.Frames
+}
+
+// summary writes each node as role, term, the terms of its log and its commit index, such as "l2:12/1".
+func summary(f frame) string {
+	var words []string
+	for _, n := range f.Nodes {
+		word := fmt.Sprintf("%.1s%d:", strings.Replace(n.Role, "learner", "+", 1), n.Term)
+		for _, run := range n.Log {
+			word += fmt.Sprint(run.Term)
+		}
+		words = append(words, fmt.Sprintf("%s/%d", word, n.Commit))
+	}
+	return strings.Join(words, " ")
+}
+
+func TestStoriesEnd(t *testing.T) {
+	for _, c := range scenes() {
+		said, all := explained(t, c.ID)
+		want := len(slices.DeleteFunc(slices.Clone(c.story), func(b beat) bool { return b.say == "" }))
+		last := all[len(all)-1]
+		if len(said) != want || last.Say == "" || all[0].Say == "" {
+			t.Errorf("%s: %d of %d explanations in %d steps; ends in %s", c.ID, len(said), want, len(all), summary(last))
+		}
+		if last.Violation != "" && c.ID != "direct-switch" {
+			t.Errorf("%s: %s", c.ID, last.Violation)
+		}
+		for step, f := range all {
+			if strings.Contains(f.Say, "{") {
+				t.Errorf("%s: a value is missing in %q", c.ID, f.Say)
+			}
+			if f.Say != "" {
+				t.Logf("%s %d: %s | %.70s", c.ID, step, summary(f), f.Say)
+			}
+		}
+	}
+}
+
+// Each row is the state that an explanation describes.
+func TestStoriesShowTheirPoint(t *testing.T) {
+	for _, c := range []struct {
+		scene       string
+		explanation int
+		want        string
+	}{
+		{"state-machine", 6, "l1:1111/4 f1:1111/4 f1:1111/4"},
+		{"election", 1, "f0:/0 f0:/0 f0:/0 c1:/0 f0:/0"},
+		{"election", 4, "f1:1/1 f1:1/1 f1:1/1 l1:1/1 f1:1/1"},
+		{"no-pre-vote", 2, "l1:1/1 f1:1/1 c3:1/1"},
+		{"no-pre-vote", 3, "f3:1/1 f1:1/1 c3:1/1"},
+		{"replication", 2, "l1:11/2 f1:11/1 f1:11/1 f1:11/1 f1:1/1"},
+		{"slow-follower", 1, "l1:111111/6 f1:111111/4 f1:111/1"},
+		{"crashed-follower", 2, "l1:1111/4 f1:1111/4 f1:1/1"},
+		{"crashed-follower", 3, "l1:1111/4 f1:1111/4 f1:1111/4"},
+		{"crashed-leader", 4, "f1:1111/2 l2:112/3 f2:112/3"},
+		{"crashed-leader", 5, "f2:112/3 l2:112/3 f2:112/3"},
+		{"figure-7", 4, "l8:11144556668/11" + strings.Repeat(" f8:11144556668/11", 6)},
+		{"election-restriction", 3, "d1:11/1 f2:11/2 c2:1/1"},
+		{"election-restriction", 4, "d1:11/1 l3:113/3 f3:113/3"},
+		{"figure-8", 1, "l2:12/1 f2:12/1 f2:1/1 f2:1/1 f2:1/1"},
+		{"figure-8", 2, "d2:12/1 f3:12/1 f3:1/1 f3:1/1 l3:13/1"},
+		{"figure-8", 4, "l4:124/1 f4:12/1 f4:12/1 f4:12/1 d3:13/1"},
+		{"figure-8", 6, "f5:135/3 f5:135/3 f5:135/3 f5:135/3 l5:135/3"},
+		{"figure-8e", 2, "d4:124/1 f5:124/1 f5:124/1 f5:1/1 c5:13/1"},
+		{"figure-8e", 3, "d4:124/1 l6:1246/4 f6:1246/4 f6:1246/4 f6:1246/4"},
+		{"direct-switch", 2, "l2:12/1 f2:1/1 f2:11/1 f2:11/1 l2:112/1"},
+		{"joint-consensus", 3, "l2:112/2 f2:11/2 f2:111/2 f2:111/2 c2:111/2"},
+		{"joint-consensus", 6, "l2:11222/5 f2:11222/5 f2:11222/5 f2:11222/5 f2:11222/5"},
+	} {
+		if said, _ := explained(t, c.scene); summary(said[c.explanation]) != c.want {
+			t.Errorf("%s: %q\n got %s\nwant %s", c.scene, said[c.explanation].Say, summary(said[c.explanation]), c.want)
+		}
+	}
+}
+
+func TestFigure8LeaderKnowsOfAMajority(t *testing.T) {
+	said, _ := explained(t, "figure-8")
+	if c := said[4].Nodes; c[2].Progress.Match != 2 || c[3].Progress.Match != 2 || c[0].Commit != 1 {
+		t.Errorf("got %+v, %+v and commit %d; want matches of 2 and no commit", c[2].Progress, c[3].Progress, c[0].Commit)
+	}
+}
+
+func TestVoteIsSplit(t *testing.T) {
+	said, all := explained(t, "split-vote")
+	var votes []raft.NodeID
+	for _, n := range said[2].Nodes {
+		votes = append(votes, n.Vote)
+	}
+	if !slices.Equal(votes, []raft.NodeID{1, 1, 4, 4, 0}) {
+		t.Errorf("votes %v, want two for node 1 and two for node 4", votes)
+	}
+	for _, f := range all {
+		if strings.Contains(summary(f), "l1:") {
+			t.Fatalf("term 1 has a leader: %s", summary(f))
+		}
+	}
+}
+
+func TestPreVoteKeepsTheLeader(t *testing.T) {
+	_, all := explained(t, "pre-vote")
+	for _, f := range all {
+		if f.Nodes[0].Role != "leader" || f.Nodes[2].Term != 1 {
+			t.Fatalf("got %s, want node 1 to lead term 1 throughout", summary(f))
+		}
+	}
+}
+
+func TestBatchingAndPipeliningAreFaster(t *testing.T) {
+	for id, want := range map[string]string{
+		"stop-and-wait": "42 steps and 12 messages", "batching": "14 steps and 4 messages",
+		"pipelining": "12 steps and 12 messages",
+	} {
+		if said, _ := explained(t, id); !strings.Contains(said[1].Say, want) {
+			t.Errorf("%s: %q, want %s", id, said[1].Say, want)
+		}
+	}
+}
+
+func TestDirectSwitchViolatesElectionSafety(t *testing.T) {
+	a := ask(t, "scene=direct-switch")
+	last := len(a.Frames) - 1
+	if a.Frames[last].Violated != a.Properties[0].Name || a.Frames[last-1].Violated != "" {
+		t.Errorf("got the violation %q, want %q in the last frame only", a.Frames[last].Violation, a.Properties[0].Name)
+	}
+}
+
+func TestElectionTimersRunDown(t *testing.T) {
+	_, all := explained(t, "election")
+	if first, later := all[0].Nodes[0].Timer, all[5].Nodes[0].Timer; first != 1 || later <= 0 || later >= first {
+		t.Errorf("the timer goes from %v to %v, want from 1 to less", first, later)
+	}
+}
+
+func TestActionChangesOnlyTheFuture(t *testing.T) {
+	story, acted := ask(t, "scene=figure-7").Frames, ask(t, "scene=figure-7&do=8.crash.1").Frames
+	for step := range 8 {
+		if summary(story[step]) != summary(acted[step]) || story[step].Say != acted[step].Say {
+			t.Fatalf("step %d differs before the action", step)
+		}
+	}
+	if slices.ContainsFunc(acted[8:], func(f frame) bool { return f.Say != "" }) {
+		t.Error("the story continues after the reader's action")
+	}
+	// The held timers run again, so another node takes over.
+	if end := summary(acted[len(acted)-1]); !strings.HasPrefix(end, "d") || !strings.Contains(end, " l") {
+		t.Errorf("ends in %s, want node 1 down and another leader", end)
+	}
+}
+
+func TestDroppedMessageDoesNotArrive(t *testing.T) {
+	sent := ask(t, "scene=replication").Frames[0].Messages[0]
+	frames := ask(t, fmt.Sprint("scene=replication&do=0.drop.", sent.ID)).Frames
+	want := sent
+	want.Lost = true
+	if got := frames[0].Messages[0]; !reflect.DeepEqual(got, want) || frames[3].Nodes[sent.To-1].Last != 1 {
+		t.Errorf("got %+v and %s, want the entry to be lost", got, summary(frames[3]))
+	}
+	if slices.ContainsFunc(frames[len(frames)-1].Nodes, func(n clusterview.Node) bool { return n.Applied != 2 }) {
+		t.Errorf("ends in %s, want the leader to resend the entry", summary(frames[len(frames)-1]))
+	}
+}
+
+func TestInvalidQueries(t *testing.T) {
+	for query, want := range map[string]string{
+		"scene=x":               `unknown scene "x"`,
+		"do=%":                  "read the address",
+		"do=1":                  `unknown verb ""`,
+		"do=1.crash":            "crash takes 1 arguments",
+		"do=1.crash.4":          "a node must be 1 to 3",
+		"do=401.heal":           "the step must be 0 to 400",
+		"do=5.heal_4.heal":      "the step must be 5 to 400",
+		"do=" + manyActions(61): "61 actions, want at most 60",
+	} {
+		if a := ask(t, query); !strings.Contains(a.Error, want) || a.Frames != nil {
+			t.Errorf("%s: got %q, want %q", query, a.Error, want)
+		}
+	}
+}
+
+func manyActions(n int) string { return strings.Repeat("0.write.1_", n-1) + "0.write.1" }
+
+func TestCodeLinksNameFunctions(t *testing.T) {
+	for _, c := range scenes() {
+		for _, link := range c.Code {
+			name, function, _ := strings.Cut(link, ":")
+			file, err := parser.ParseFile(token.NewFileSet(), "../../../raft/"+name, nil, parser.SkipObjectResolution)
+			if err != nil || !slices.ContainsFunc(file.Decls, func(d ast.Decl) bool {
+				f, ok := d.(*ast.FuncDecl)
+				return ok && f.Name.Name == function
+			}) {
+				t.Errorf("%s: raft/%s has no function %s (%v)", c.ID, name, function, err)
+			}
+		}
+	}
+}
+
+// checkAnswer fails if a query is not deterministic, is unbounded, or violates safety without the prepared disks.
+func checkAnswer(t *testing.T, query string) {
+	var a answer
+	a.Lessons = lessons()
+	if a.play(query) != nil {
+		return
+	}
+	if last := a.Frames[len(a.Frames)-1]; last.Violation != "" && a.Scene != "direct-switch" {
+		t.Errorf("%s: %s", query, last.Violation)
+	}
+	if len(a.Frames) > actionStepMax+freeSteps+1 {
+		t.Errorf("%s: %d frames", query, len(a.Frames))
+	}
+}
+
+func TestRandomActionsAreSafe(t *testing.T) {
+	verbs := []string{"write", "write", "crash", "restart", "restart", "timeout", "slow", "fast", "isolate", "cut", "heal"}
+	for _, c := range scenes() {
+		for seed := range uint64(3) {
+			random, step := rand.New(rand.NewPCG(seed, 0)), 0
+			var words []string
+			for range 40 {
+				step += random.IntN(5)
+				verb := verbs[random.IntN(len(verbs))]
+				word := fmt.Sprint(step, ".", verb)
+				for range arity[verb] {
+					word += fmt.Sprint(".", 1+random.IntN(c.voters+c.joining))
+				}
+				words = append(words, word)
+			}
+			query := "scene=" + c.ID + "&do=" + strings.Join(words, "_")
+			checkAnswer(t, query)
+			if seed == 0 && (ask(t, query).Error != "" || !bytes.Equal(Answer(query), Answer(query))) {
+				t.Errorf("%s: the answer is an error, or is not deterministic", query)
+			}
+		}
+	}
+}
+
+func FuzzAnswer(f *testing.F) {
+	f.Add("do=" + manyActions(actionsMax))
+	for _, c := range scenes() {
+		f.Add("scene=" + c.ID + "&do=3.crash.1_4.cut.2.3_9.restart.1_9.timeout.2_12.drop.20_20.heal_30.write.2")
+	}
+	f.Fuzz(checkAnswer)
+}

@@ -1,0 +1,159 @@
+package loadcommand
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+	"sync/atomic"
+
+	"github.com/raftmark/raftmark/internal/clock"
+	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/harness/hostwatch"
+	"github.com/raftmark/raftmark/internal/interrupt"
+	"github.com/raftmark/raftmark/loadgen"
+)
+
+// loadRun is one run of the command.
+type loadRun struct {
+	flags      *loadFlags
+	clock      clock.Clock
+	opts       loadgen.Options
+	target     Target
+	generator  *loadgen.Generator
+	histograms *loadgen.Histograms
+	steps      *loadgen.StepStats // nil without steps
+	history    *history           // nil when neither --history nor --verify
+	host       *hostwatch.Meter   // nil unless the servers share this host
+	fastest    fastest
+	report     Report
+}
+
+// run offers the load. What was measured is printed as soon as it is known: whatever fails after that is said below it.
+func (f *loadFlags) run(ctx context.Context, stdout, stderr io.Writer) (err error) {
+	interrupt.OutlivePipes()
+	r := &loadRun{flags: f, clock: f.opts.Clock, opts: f.opts, histograms: loadgen.NewHistograms()}
+	if f.history != "" || f.verify {
+		if r.history, err = openHistory(f.history, f.verify, f.opts); err != nil {
+			return exit.Usage(exit.OneLine(err))
+		}
+		defer r.history.end()
+		r.history.announce(f, stderr)
+	}
+	if r.target, err = f.to.Open(f.reach); err != nil {
+		return exit.Usage(exit.OneLine(err))
+	}
+	defer func() { _ = r.target.Close() }() // it has nothing to lose
+	if err := r.connect(ctx); err != nil {
+		return err
+	}
+	if r.history != nil {
+		if err := r.history.begin(); err != nil {
+			return err
+		}
+	}
+	if r.generator, err = loadgen.New(f.opts, r.target, r.recorder()); err != nil {
+		return exit.Usage(exit.OneLine(err))
+	}
+	if sameHost(f.addrs) {
+		r.host = hostwatch.StartOwn()
+		defer r.host.Stop()
+	}
+	stop := startLoadProgress(f, r.generator, r.target, stderr)
+	cpu := processCPU()
+	err = r.offer(ctx)
+	cpu = processCPU() - cpu
+	stop()
+	interrupted := errors.Is(err, context.Canceled)
+	if err != nil && !interrupted && r.generator.Counters().Offered == 0 {
+		return fmt.Errorf("offer load: %w", err)
+	}
+	r.report = newReport(r, interrupted, cpu)
+	if err != nil && !interrupted {
+		r.report.fail(fmt.Errorf("offer load: %w", err))
+	}
+	out := &keptWriter{to: stdout, notes: stderr, dirs: []string{".", os.TempDir()}}
+	if !f.json {
+		r.report.figures(out)
+	}
+	if r.history != nil {
+		r.history.complete(ctx, r)
+	}
+	if f.json {
+		r.report.json(out)
+	} else {
+		r.report.verdicts(out)
+	}
+	return r.report.exit()
+}
+
+// offer runs the generator, and stops it if the target fails.
+func (r *loadRun) offer(ctx context.Context) error {
+	target, ok := r.target.(Fallible)
+	if !ok {
+		return r.generator.Run(ctx)
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	go func() {
+		select {
+		case <-target.Failed():
+			cancel()
+		case <-ctx.Done():
+		}
+	}()
+	err := r.generator.Run(ctx)
+	return cmp.Or(target.Err(), err)
+}
+
+// recorder keeps what the flags ask for.
+func (r *loadRun) recorder() loadgen.Recorder {
+	recorders := []loadgen.Recorder{r.histograms}
+	if r.opts.Closed {
+		recorders = append(recorders, &r.fastest)
+	}
+	if r.history != nil {
+		recorders = append(recorders, r.history.start())
+	}
+	if len(r.opts.Steps) > 0 {
+		r.steps = loadgen.NewStepStats(r.opts.Steps)
+		recorders = append(recorders, r.steps)
+	}
+	return loadgen.Tee(recorders...)
+}
+
+// fastest records the minimum service time, including the warm-up, whose first operations meet no queue.
+type fastest struct{ ns atomic.Int64 }
+
+// Record implements loadgen.Recorder.
+func (f *fastest) Record(op *loadgen.Op) {
+	for took := int64(op.Done - op.Sent); op.Outcome == loadgen.OK; {
+		if old := f.ns.Load(); old != 0 && old <= took || f.ns.CompareAndSwap(old, took) {
+			return
+		}
+	}
+}
+
+func (r *loadRun) connect(ctx context.Context) error {
+	wait, cancel := context.WithTimeout(ctx, r.flags.connect)
+	defer cancel()
+	err := r.target.WaitReady(wait)
+	if ctx.Err() != nil {
+		return exit.Error{Code: exit.Interrupted, Err: errors.New("interrupted before the load began")}
+	}
+	if err == nil {
+		return nil
+	}
+	if target, ok := r.target.(Fallible); ok && target.Err() != nil {
+		return exit.OneLine(err)
+	}
+	said := exit.OneLine(fmt.Errorf("--%s %s within --connect-timeout %v: %w",
+		r.flags.to.AddressFlag, strings.Join(r.flags.addrs, ","), r.flags.connect, err))
+	if errors.Is(err, loadgen.ErrRefused) {
+		return exit.Error{Code: exit.Invalid, Err: fmt.Errorf("INVALID: nothing was measured: %w", said)}
+	}
+	return said
+}

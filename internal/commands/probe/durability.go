@@ -1,0 +1,115 @@
+package probe
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/raftmark/raftmark/internal/await"
+	"github.com/raftmark/raftmark/internal/commands/probe/record"
+	"github.com/raftmark/raftmark/internal/harness/product"
+)
+
+const (
+	loadClients = 32
+	loadWindows = 8
+	loadWindow  = 300 * time.Millisecond
+	// loadPause keeps a server that does not wait for its disk from saturating the CPUs.
+	loadPause = 5 * time.Millisecond
+
+	powerClients = 4
+	powerWrites  = 100
+)
+
+// groupCommit counts acknowledged writes and the leader's fsyncs while clients queue behind slow disks.
+func (p *prober) groupCommit(ctx context.Context) error {
+	if err := p.delay(ctx, record.Fsyncs, smallDelay); err != nil {
+		return err
+	}
+	var acked atomic.Int64
+	var clients errgroup.Group
+	running, stop := context.WithCancel(ctx)
+	for client := range loadClients {
+		clients.Go(func() error {
+			for await.Pause(running, loadPause) == nil {
+				if err := p.write(ctx, p.leader, fmt.Sprintf("probe:load:%d", client)); err != nil {
+					return err
+				}
+				acked.Add(1)
+			}
+			return nil
+		})
+	}
+	load := &record.Load{Clients: loadClients, DelayUs: smallDelay.Microseconds()}
+	var last record.Window
+	var errs []error
+	for i := range loadWindows + 1 { // the first is a warm-up
+		errs = append(errs, await.Pause(ctx, loadWindow))
+		counts, err := p.DiskCounts(p.leader)
+		now := record.Window{Writes: acked.Load(), Fsyncs: int64(counts.Syncs)}
+		if i > 0 {
+			load.Windows = append(load.Windows,
+				record.Window{Writes: now.Writes - last.Writes, Fsyncs: now.Fsyncs - last.Fsyncs})
+		}
+		last, errs = now, append(errs, err)
+	}
+	stop()
+	if err := cmp.Or(append(errs, p.delay(ctx, record.Fsyncs, 0), clients.Wait(), p.sameLeader(ctx))...); err != nil {
+		return err
+	}
+	p.result.Load = load
+	return nil
+}
+
+// powerLoss cuts the power of all nodes directly after the last acknowledgement, and reads the writes back. The disks
+// are slow, so that an fsync that follows its acknowledgement is likely to be incomplete.
+func (p *prober) powerLoss(ctx context.Context) error {
+	if err := p.delay(ctx, record.Fsyncs, smallDelay); err != nil {
+		return err
+	}
+	keys := make([]string, powerWrites)
+	clients, writing := errgroup.WithContext(ctx)
+	clients.SetLimit(powerClients)
+	for i := range keys {
+		keys[i] = fmt.Sprintf("probe:power:%d", i)
+		clients.Go(func() error { return p.write(writing, p.leader, keys[i]) })
+	}
+	// While a failed write times out, a periodic fsync could save the others and hide a loss.
+	if err := clients.Wait(); err != nil {
+		return err
+	}
+	if _, _, err := p.KillAll(ctx); err != nil {
+		return err
+	}
+	if err := p.RestartAll(ctx); err != nil {
+		return err
+	}
+	p.result.PowerLoss = &record.PowerLoss{Acknowledged: len(keys)}
+	err := p.readBack(ctx, keys)
+	return cmp.Or(p.Err(), err) // a node that does not survive its restart explains a failed read
+}
+
+func (p *prober) readBack(ctx context.Context, keys []string) error {
+	ctx, cancel := context.WithTimeout(ctx, serveWithin)
+	defer cancel()
+	loss := p.result.PowerLoss
+	return product.Until(ctx, func() error {
+		if err := p.reach(ctx, false); err != nil {
+			return err
+		}
+		for ; loss.Checked < len(keys); loss.Checked++ {
+			found, err := p.read(ctx, p.leader, keys[loss.Checked])
+			if err != nil {
+				return err
+			}
+			if !found {
+				loss.Lost++
+			}
+		}
+		return nil
+	})
+}

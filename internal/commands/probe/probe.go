@@ -1,0 +1,251 @@
+package probe
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"runtime"
+	"strings"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/raftmark/raftmark/bench/fault"
+	"github.com/raftmark/raftmark/internal/commands/probe/record"
+	"github.com/raftmark/raftmark/internal/harness/netlab"
+	"github.com/raftmark/raftmark/internal/harness/netlab/wire"
+	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/harness/testbed"
+	"github.com/raftmark/raftmark/loadgen"
+)
+
+// DefaultDuration is the default of Options.Duration.
+const DefaultDuration = 30 * time.Second
+
+const (
+	serveWithin   = time.Minute // after the start, a failed round or the power loss
+	requestWithin = 5 * time.Second
+	// linkDelay applies to every packet, also to those of the client.
+	linkDelay = 50 * time.Microsecond
+	// value has only characters that all drivers send unchanged.
+	value   = "0123456789abcdef0123456789abcdef"
+	readKey = "probe:read"
+)
+
+// The errors of a host on which nothing can be counted.
+var (
+	ErrCannotDelay = errors.New("cannot delay fsyncs or round trips")
+	ErrUnstable    = errors.New("the cluster is not stable")
+)
+
+// Options say what to probe.
+type Options struct {
+	Product product.Product
+	// Dir receives the directories and logs of the nodes. It must be new or empty.
+	Dir string
+	// Duration is the time for the rounds of delays. The probe takes longer if it needs more rounds for a confidence
+	// interval. Default 30 s.
+	Duration time.Duration
+	// NoLab is the reason why the caller could not enter the network lab, for the notes. Default: that of netlab.Ready.
+	NoLab error
+	// Progress receives the name of each phase. Default: none.
+	Progress func(phase string)
+}
+
+type prober struct {
+	Options
+	*testbed.Cluster
+	result       record.Probe
+	disks, links bool // can be delayed
+	// leader is the node that takes the writes, and follower is another node, or 0.
+	leader, follower uint64
+	conns            map[uint64]product.Conn
+}
+
+// Run starts a cluster, probes it and stops it.
+func Run(ctx context.Context, o Options) (_ *record.Probe, err error) {
+	began := time.Now()
+	o.Duration = cmp.Or(o.Duration, DefaultDuration)
+	if o.Progress == nil {
+		o.Progress = func(string) {}
+	}
+	p := &prober{Options: o, conns: map[uint64]product.Conn{}, result: record.Probe{
+		Schema: record.Schema, Started: began.UTC().Truncate(time.Second), System: o.Product.Name, Title: o.Product.Title,
+		Nodes: o.Product.Nodes, Promise: o.Product.Promise,
+		Host: fmt.Sprintf("%s/%s, %d CPUs", runtime.GOOS, runtime.GOARCH, runtime.NumCPU()),
+	}}
+	if err := p.start(ctx); err != nil {
+		return nil, err
+	}
+	defer func() {
+		p.disconnect()
+		err = errors.Join(err, p.Close())
+	}()
+	if err := p.phase(ctx, "count the waits in series", p.count); err != nil {
+		return nil, err
+	}
+	// The counts remain valid if a later phase fails.
+	optional := func(name string, run func(context.Context) error) {
+		if err := p.phase(ctx, name, run); err != nil {
+			p.result.Incomplete = true
+			p.note("A phase failed: %.*s.", 2*replyMax, err)
+		}
+	}
+	if p.disks {
+		optional("count writes per fsync", p.groupCommit)
+		optional("test a power loss", p.powerLoss)
+	}
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	p.result.Estimate()
+	p.result.TookS = time.Since(began).Round(time.Second).Seconds()
+	return &p.result, nil
+}
+
+func (p *prober) phase(ctx context.Context, name string, run func(context.Context) error) error {
+	p.Progress(name)
+	err := p.connect(ctx)
+	if err == nil {
+		err = run(ctx)
+	}
+	if err != nil {
+		return fmt.Errorf("%s: %w", name, err)
+	}
+	return nil
+}
+
+// start starts the cluster with the means of delay that this host has.
+func (p *prober) start(ctx context.Context) (err error) {
+	if err := testbed.Installed(p.Product); err != nil {
+		return err
+	}
+	noDisks, noLab := testbed.Unavailable(ctx, []string{fault.PowerLoss}), cmp.Or(p.NoLab, netlab.Ready())
+	if p.Product.Nodes == 1 {
+		noLab = errors.New("the cluster has one node")
+	}
+	if p.disks = noDisks == nil; !p.disks {
+		p.note("Fsyncs and power loss were not measured: %v.", noDisks)
+	}
+	if p.links = noLab == nil; !p.links {
+		p.note("Round trips were not measured: %v.", noLab)
+	}
+	if !p.disks && !p.links {
+		return fmt.Errorf("%w. %s", ErrCannotDelay, strings.Join(p.result.Notes, " "))
+	}
+	if p.Product.LeaderUnknown {
+		p.note("The system does not identify its leader, so only the first node that accepts writes was probed.")
+	}
+	if p.result.Version, err = p.Product.Version(ctx); err != nil {
+		return err
+	}
+	p.Progress("start the cluster")
+	// The probe sends no scheduled load, and a busy host would starve nodes of a lower priority.
+	p.Cluster, err = testbed.Start(ctx, testbed.Options{
+		Product: p.Product, Dir: p.Dir, Disks: p.disks, Hosts: p.links, SamePriority: true, StartWithin: 2 * serveWithin,
+	})
+	return err
+}
+
+func (p *prober) note(format string, args ...any) {
+	p.result.Notes = append(p.result.Notes, fmt.Sprintf(format, args...))
+}
+
+// connect waits until all nodes serve and the leader acknowledges a write, and chooses a follower.
+func (p *prober) connect(ctx context.Context) error {
+	err := p.reach(ctx, true)
+	if err != nil && !product.IsFatal(err) && p.result.Rounds+p.result.Discarded > 0 { // it has served before
+		return fmt.Errorf("%w: %w", ErrUnstable, err)
+	}
+	return err
+}
+
+// reach is connect. If all is false, it needs only the leader.
+func (p *prober) reach(ctx context.Context, all bool) error {
+	ctx, cancel := context.WithTimeout(ctx, serveWithin)
+	defer cancel()
+	p.leader, p.follower = 0, 0
+	return product.Until(ctx, func() (err error) {
+		p.disconnect()
+		if all && !p.Product.LeaderUnknown {
+			if err := p.AwaitCaughtUp(ctx); err != nil {
+				return err
+			}
+		}
+		if p.Product.LeaderUnknown {
+			p.leader = p.leader%uint64(p.Product.Nodes) + 1
+		} else if p.leader, err = p.Leader(ctx); err != nil {
+			return err
+		} else if all && p.Product.Nodes > 1 {
+			p.follower = p.leader%uint64(p.Product.Nodes) + 1
+		}
+		for _, node := range []uint64{p.leader, p.follower} {
+			if node == 0 {
+				continue
+			}
+			conn, err := p.Dial(ctx, node)
+			if err != nil {
+				return err
+			}
+			p.conns[node] = conn
+		}
+		return p.write(ctx, p.leader, readKey)
+	})
+}
+
+// sameLeader returns an error if the leader has changed since connect.
+func (p *prober) sameLeader(ctx context.Context) error {
+	if p.Product.LeaderUnknown {
+		return nil
+	}
+	if now, _ := p.Leader(ctx); now != p.leader {
+		return fmt.Errorf("node %d is no longer the leader", p.leader)
+	}
+	return nil
+}
+
+func (p *prober) disconnect() {
+	for _, conn := range p.conns {
+		_ = conn.Close() // no request is in flight
+	}
+	clear(p.conns)
+}
+
+func (p *prober) write(ctx context.Context, node uint64, key string) error {
+	ctx, cancel := context.WithTimeout(ctx, requestWithin)
+	defer cancel()
+	return p.conns[node].Do(ctx, &loadgen.Op{Kind: loadgen.Set, Key: []byte(key), Value: []byte(value)})
+}
+
+// read reports whether a key has the written value.
+func (p *prober) read(ctx context.Context, node uint64, key string) (bool, error) {
+	ctx, cancel := context.WithTimeout(ctx, requestWithin)
+	defer cancel()
+	op := &loadgen.Op{Kind: loadgen.Get, Key: []byte(key)}
+	err := p.conns[node].Do(ctx, op)
+	return err == nil && string(op.Value) == value, err
+}
+
+// delay applies a delay, or removes it if d is 0.
+func (p *prober) delay(ctx context.Context, what record.Delayed, d time.Duration) error {
+	if what == record.RoundTrips {
+		plan := wire.Plan{All: wire.Link{Delay: linkDelay + d/2}}
+		plan.Pairs = []wire.Pair{
+			{From: netlab.ClientHost, Link: wire.Link{Delay: linkDelay}},
+			{To: netlab.ClientHost, Link: wire.Link{Delay: linkDelay}},
+		}
+		return p.Lab().Wire.Set(plan)
+	}
+	var disks errgroup.Group
+	for _, node := range p.Members() {
+		switch {
+		case what == record.LeaderFsyncs && node != p.leader, what == record.FollowerFsyncs && node == p.leader:
+		case d > 0:
+			disks.Go(func() error { return p.BreakDisk(ctx, node, fault.DiskFault{Delay: d}) })
+		default:
+			disks.Go(func() error { return p.HealDisk(ctx, node) })
+		}
+	}
+	return disks.Wait()
+}

@@ -1,0 +1,168 @@
+package probe
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"time"
+
+	"github.com/raftmark/raftmark/internal/await"
+	"github.com/raftmark/raftmark/internal/commands/probe/record"
+	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/stats"
+)
+
+// The delays are far above the noise of a busy host, and far below the usual election timeouts.
+const (
+	smallDelay = 20 * time.Millisecond
+	largeDelay = 70 * time.Millisecond
+)
+
+const (
+	failuresMax = 10 // consecutive rounds
+	replyMax    = 200
+)
+
+// count runs rounds. Each round applies every delay once, in random order, so that a drift of the host affects all
+// delays alike.
+func (p *prober) count(ctx context.Context) error {
+	if err := p.plan(ctx); err != nil {
+		return err
+	}
+	random, failures := rand.New(rand.NewPCG(1, 1)), 0
+	for began := time.Now(); p.result.Rounds < stats.MinSample(0.5) || time.Since(began) < p.Duration; {
+		err := p.round(ctx, random)
+		if err == nil {
+			p.result.Rounds, failures = p.result.Rounds+1, 0
+			continue
+		}
+		if ctx.Err() != nil || product.IsFatal(err) {
+			return err
+		}
+		if p.result.Discarded, failures = p.result.Discarded+1, failures+1; failures == failuresMax {
+			return fmt.Errorf("%w: %d consecutive rounds failed, the last with: %w", ErrUnstable, failures, err)
+		}
+		if err := p.connect(ctx); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// plan finds the operations that the nodes serve, and the delays that apply to each.
+func (p *prober) plan(ctx context.Context) error {
+	p.result.DelaysUs = []int64{smallDelay.Microseconds(), largeDelay.Microseconds()}
+	places := []record.Place{record.Leader}
+	if p.Product.LeaderUnknown {
+		places = []record.Place{record.AnyNode}
+	} else if p.follower != 0 {
+		places = append(places, record.Follower)
+	}
+	for _, at := range places {
+		for _, op := range []record.Op{record.Write, record.Read} {
+			path := record.Path{Op: op, At: at, Status: record.Served}
+			_, err := p.time(ctx, &path)
+			for tries := 1; err != nil && tries < 3; tries++ {
+				_, err = p.time(ctx, &path)
+			}
+			switch {
+			case err == nil:
+				path.Counts = p.countsOf(&path)
+			case at != record.Follower:
+				return fmt.Errorf("%s: %w", path.Name(), err)
+			case product.IsRefused(err):
+				path.Status, path.Reply = record.Refused, fmt.Sprintf("%.*s", replyMax, err)
+			default:
+				path.Status, path.Reply = record.Failed, fmt.Sprintf("%.*s", replyMax, err)
+			}
+			p.result.Paths = append(p.result.Paths, path)
+		}
+	}
+	return nil
+}
+
+func (p *prober) countsOf(path *record.Path) (counts []record.Count) {
+	if p.disks {
+		counts = append(counts, record.Count{Of: record.Fsyncs})
+	}
+	if p.links {
+		counts = append(counts, record.Count{Of: record.RoundTrips})
+	}
+	if p.disks && p.follower != 0 && path.Op == record.Write && path.At == record.Leader {
+		counts = append(counts, record.Count{Of: record.LeaderFsyncs}, record.Count{Of: record.FollowerFsyncs})
+	}
+	return counts
+}
+
+// round adds one sample to every count, or none if it fails.
+func (p *prober) round(ctx context.Context, random *rand.Rand) error {
+	type trial struct {
+		path  *record.Path
+		count *record.Count // nil for the baseline
+		delay time.Duration
+	}
+	var trials []trial
+	for i := range p.result.Paths {
+		path := &p.result.Paths[i]
+		for j := range path.Counts {
+			trials = append(trials, trial{path, &path.Counts[j], smallDelay}, trial{path, &path.Counts[j], largeDelay})
+		}
+		if path.Status == record.Served {
+			trials = append(trials, trial{path: path})
+		}
+	}
+	took := map[trial]int64{}
+	for _, i := range random.Perm(len(trials)) {
+		t := trials[i]
+		delay := func(d time.Duration) error {
+			if t.count == nil {
+				return nil
+			}
+			return p.delay(ctx, t.count.Of, d)
+		}
+		if err := delay(t.delay); err != nil {
+			return product.Fatal(err)
+		}
+		latency, err := p.time(ctx, t.path)
+		// Work that follows the reply must end before the next request. The random part avoids a fixed phase relative
+		// to the server's timers.
+		pause := time.Duration((1 + random.Float64()) * float64(smallDelay) / 2)
+		if t.count != nil && t.count.Of == record.RoundTrips { // healing a disk ends its delays, but packets stay in flight
+			pause += t.delay / 2
+		}
+		if err := errors.Join(delay(0), await.Pause(ctx, pause)); err != nil {
+			return product.Fatal(err)
+		}
+		if err != nil {
+			return fmt.Errorf("%s: %w", t.path.Name(), err)
+		}
+		took[t] = latency.Microseconds()
+	}
+	if err := p.sameLeader(ctx); err != nil {
+		return err
+	}
+	for t, us := range took {
+		if t.delay == smallDelay {
+			t.count.RoundsUs = append(t.count.RoundsUs,
+				[]int64{took[trial{path: t.path}], us, took[trial{t.path, t.count, largeDelay}]})
+		}
+	}
+	return nil
+}
+
+// time returns the latency of one request.
+func (p *prober) time(ctx context.Context, path *record.Path) (_ time.Duration, err error) {
+	node := p.leader
+	if path.At == record.Follower {
+		node = p.follower
+	}
+	var found bool
+	began := time.Now()
+	if path.Op == record.Write {
+		err = p.write(ctx, node, "probe:write")
+	} else if found, err = p.read(ctx, node, readKey); err == nil && !found {
+		err = errors.New("the read did not return the written value")
+	}
+	return time.Since(began), err
+}

@@ -1,0 +1,48 @@
+package view
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/raftmark/raftmark/internal/commands/probe/record"
+)
+
+func read(t *testing.T, path string) string {
+	t.Helper()
+	data, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(data)
+}
+
+func TestPageShowsOnlyWhatWasMeasured(t *testing.T) {
+	p := &record.Probe{
+		Title: "<b>db", Version: "1.0", DelaysUs: []int64{20_000, 50_000}, Notes: []string{"Round trips were not measured."},
+		PowerLoss: &record.PowerLoss{Acknowledged: 100, Checked: 3},
+		Paths: []record.Path{
+			{Op: record.Write, At: record.Leader, Status: record.Served, Counts: []record.Count{
+				{Of: record.Fsyncs, Estimate: record.Estimate{Value: 1.2, Low: 0.9, High: 1.8}},
+			}},
+			{Op: record.Write, At: record.Follower, Status: record.Refused, Reply: "MOVED"},
+		},
+	}
+	dir := t.TempDir()
+	if err := Write(dir, p); err != nil {
+		t.Fatal(err)
+	}
+	html := read(t, filepath.Join(dir, PageFile))
+	for _, want := range []string{
+		"&lt;b&gt;db", "waits for 0.9 to 1.8 fsyncs", "Round trips were not measured", "redirected: MOVED", "only 3 of 100",
+	} {
+		if !strings.Contains(html, want) {
+			t.Errorf("the page lacks %q", want)
+		}
+	}
+	svg := read(t, filepath.Join(dir, "figures", "critical-path.svg"))
+	if strings.Contains(svg, ">fsync<") || strings.Contains(svg, ">round trip<") || strings.Contains(html, "<b>db") {
+		t.Error("the diagram has a box that the counts do not support, or the title is not escaped")
+	}
+}

@@ -1,0 +1,32 @@
+package study
+
+import (
+	"context"
+	"errors"
+	"path/filepath"
+	"testing"
+
+	"github.com/raftmark/raftmark/internal/commands/cells"
+)
+
+func TestSecondStudyInADirectoryIsRefused(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	empty := Options{Dir: filepath.Join(t.TempDir(), "new")}
+	first := empty
+	first.Plan = Quick()
+	first.Plan.Cells = first.Plan.Cells[:1]
+	first.Plan.Cells[0].Stacks = []string{QUIC}
+	var second error
+	first.Begin = func(Cell, int, int) {
+		second = Run(ctx, empty)
+		cancel()
+	}
+	_ = Run(ctx, first) // canceled before it measures
+	if !errors.Is(second, cells.ErrLocked) {
+		t.Errorf("during the first study: got %v, want %v", second, cells.ErrLocked)
+	}
+	if err := Run(t.Context(), empty); err != nil {
+		t.Errorf("after the first study: %v", err)
+	}
+}

@@ -1,0 +1,86 @@
+package study
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/internal/commands/cells"
+)
+
+// Options say what to measure and where to keep it.
+type Options struct {
+	Dir  string // created if it does not exist
+	Plan Plan
+	// Executable is as in bench.Options.
+	Executable string
+	// Begin is called before each cell with the number of finished cells and the total. It may be nil.
+	Begin func(c Cell, finished, cells int)
+	// Report is as in bench.Options.
+	Report func(bench.Update)
+}
+
+// Run measures the cells that are not finished, until ctx is done. A cell that a busy host invalidated is kept, and
+// measured again by the next call. If another Run is using the directory, the error wraps [cells.ErrLocked].
+func Run(ctx context.Context, o Options) error {
+	if err := o.Plan.possible(); err != nil {
+		return err
+	}
+	folder := cells.Folder{Path: o.Dir}
+	unlock, err := folder.Lock()
+	if err != nil {
+		return err
+	}
+	defer unlock()
+	for i, c := range o.Plan.Cells {
+		if ctx.Err() != nil {
+			return context.Cause(ctx)
+		}
+		s, err := c.Scenario(o.Plan.Runs)
+		if err != nil {
+			return err
+		}
+		done, err := folder.Finished(c.Name(), s)
+		if err != nil {
+			return fmt.Errorf("cell %s: %w", c.Name(), err)
+		}
+		if done {
+			continue
+		}
+		if o.Begin != nil {
+			o.Begin(c, i, len(o.Plan.Cells))
+		}
+		if err := folder.Measure(ctx, c.Name(), bench.Options{
+			Scenario: s, Executable: o.Executable, Report: o.Report, Again: max(1, len(c.Stacks)*o.Plan.Runs/againOneIn),
+		}); err != nil {
+			return fmt.Errorf("cell %s: %w", c.Name(), err)
+		}
+	}
+	return nil
+}
+
+// possible says what this kernel lacks for the plan.
+func (p Plan) possible() error {
+	const file = "/proc/sys/net/ipv4/tcp_available_congestion_control"
+	text, err := os.ReadFile(file)
+	if err != nil {
+		return fmt.Errorf("read the congestion controls of TCP: %w", err)
+	}
+	for _, c := range p.Cells {
+		for _, stack := range c.Stacks {
+			parts := strings.Split(stack, "/")
+			if parts[0] == "tls" && len(parts) > 1 && !slices.Contains(strings.Fields(string(text)), parts[1]) {
+				return fmt.Errorf("stack %s: congestion control %s is not available; try: sudo modprobe tcp_%s", stack,
+					parts[1], parts[1])
+			}
+		}
+	}
+	return nil
+}
+
+// againOneIn is how many runs there are in a cell for each that may be made once more: a busy moment of the machine
+// does not cost all others.
+const againOneIn = 5

@@ -1,0 +1,122 @@
+package study
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/commands/cells"
+)
+
+func TestEachCellIsAScenarioOfItsOwn(t *testing.T) {
+	for name, c := range map[string]struct {
+		plan  Plan
+		cells int
+		most  time.Duration
+	}{"quick": {Quick(), 4, 10 * time.Minute}, "full": {Full(), 26, 5 * time.Hour}} {
+		names, planned := map[string]bool{}, time.Duration(0)
+		for _, cell := range c.plan.Cells {
+			s, err := cell.Scenario(c.plan.Runs)
+			if err != nil {
+				t.Fatalf("%s: %v", cell.Name(), err)
+			}
+			if err := s.Validate(); err != nil {
+				t.Errorf("%s: %v", cell.Name(), err)
+			}
+			if len(s.Axes["stack"]) != len(cell.Stacks) || s.Runs != c.plan.Runs {
+				t.Errorf("%s: %d runs of %v, want %d of %v", cell.Name(), s.Runs, s.Axes["stack"], c.plan.Runs, cell.Stacks)
+			}
+			planned += s.Planned()
+			names[cell.Name()] = true
+		}
+		if len(names) != c.cells || planned > c.most || planned < c.most/2 {
+			t.Errorf("%s: %d cells that take %v, want %d in %v", name, len(names), planned, c.cells, c.most)
+		}
+	}
+}
+
+func TestFinishedCellsAreNotMeasuredAgain(t *testing.T) {
+	dir, plan := t.TempDir(), Quick()
+	for _, c := range plan.Cells[:3] {
+		keep(t, dir, plan, c, "{}")
+	}
+	stop := errors.New("enough")
+	ctx, cancel := context.WithCancelCause(t.Context())
+	var begun []string
+	err := Run(ctx, Options{Dir: dir, Plan: plan, Begin: func(c Cell, finished, cells int) {
+		begun = append(begun, c.Name())
+		if finished != 3 || cells != 4 {
+			t.Errorf("%d of %d cells are finished, want 3 of 4", finished, cells)
+		}
+		cancel(stop)
+	}})
+	if err == nil || len(begun) != 1 || begun[0] != plan.Cells[3].Name() {
+		t.Errorf("begun: %v, %v; want the last cell, and an error", begun, err)
+	}
+}
+
+// keep writes a cell as if it had been measured.
+func keep(t *testing.T, dir string, plan Plan, c Cell, summary string) {
+	t.Helper()
+	s, err := c.Scenario(plan.Runs)
+	if err != nil {
+		t.Fatal(err)
+	}
+	text, err := bench.MarshalScenario(s)
+	if err != nil {
+		t.Fatal(err)
+	}
+	cell := filepath.Join(dir, cells.Dir, c.Name())
+	err = errors.Join(os.MkdirAll(cell, 0o755), os.WriteFile(filepath.Join(cell, result.ScenarioFile), text, 0o600),
+		os.WriteFile(filepath.Join(cell, result.SummaryFile), []byte(summary), 0o600))
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestACellOfABusyMachineIsMeasuredAgain(t *testing.T) {
+	dir, plan := t.TempDir(), Quick()
+	plan.Cells = plan.Cells[:1]
+	keep(t, dir, plan, plan.Cells[0],
+		`{"arms": [{"validity": ["run 1: the wire was late: the machine was too busy"]}]}`)
+	again := false
+	ctx, cancel := context.WithCancel(t.Context())
+	_ = Run(ctx, Options{Dir: dir, Plan: plan, Begin: func(Cell, int, int) { again = true; cancel() }}) // it is broken off
+	if !again {
+		t.Error("a cell that the machine was too busy for is finished")
+	}
+}
+
+// Notes say what was on its way to be a fault; and what was lost beside a busy machine is not measured away.
+func TestACellThatHoldsIsFinished(t *testing.T) {
+	for _, summary := range []string{
+		`{"arms": [{"validity": ["note: measured again: run 1: the generator was late",
+			"warning: host-loss trial 1: the generator was late"]}]}`,
+		`{"arms": [{"validity": ["run 1: the generator was late"], "safety": {"lost": 3}}]}`,
+	} {
+		dir, plan := t.TempDir(), Quick()
+		plan.Cells = plan.Cells[:1]
+		keep(t, dir, plan, plan.Cells[0], summary)
+		err := Run(t.Context(), Options{Dir: dir, Plan: plan, Begin: func(Cell, int, int) {
+			t.Errorf("it is measured again: %s", summary)
+		}})
+		if err != nil {
+			t.Error(err)
+		}
+	}
+}
+
+func TestCellsOfAnotherPlanAreNotTaken(t *testing.T) {
+	dir, plan := t.TempDir(), Quick()
+	keep(t, dir, plan, plan.Cells[0], "{}")
+	plan.Runs++
+	if err := Run(t.Context(), Options{Dir: dir, Plan: plan}); err == nil || !strings.Contains(err.Error(), "--output") {
+		t.Errorf("got %v, want a hint to another folder", err)
+	}
+}

@@ -1,0 +1,136 @@
+package whatif
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"slices"
+
+	"github.com/raftmark/raftmark/internal/commands/probe/record"
+	"github.com/raftmark/raftmark/internal/stats"
+)
+
+// Hardware is the duration of one fsync, and of one round trip between the nodes.
+type Hardware struct {
+	FsyncUs float64 `json:"fsync_us"`
+	RTTUs   float64 `json:"rtt_us"`
+}
+
+// Path is the critical path of a write.
+type Path struct {
+	// Serial fsyncs are the leader's, and do not overlap replication. Replica fsyncs are on every node, and a majority
+	// must complete them.
+	Serial     int `json:"serial_fsyncs"`
+	Replica    int `json:"replica_fsyncs"`
+	RoundTrips int `json:"round_trips"`
+	// LeaderDisk is set if the leader's own fsyncs must also be complete.
+	LeaderDisk bool `json:"leader_disk"`
+	// GroupCommit is set if one fsync covers all writes that wait for it. Otherwise each write has its own.
+	GroupCommit bool `json:"group_commit"`
+}
+
+// Raftmark returns the path of raftmark's own nodes with default settings.
+func Raftmark() Path { return Path{Replica: 1, RoundTrips: 1, GroupCommit: true} }
+
+const (
+	waitsMax = 64
+	// groupMin is the number of writes per fsync from which a system counts as having group commit.
+	groupMin = 2
+)
+
+// PathOf derives the path from a probe.
+func PathOf(p *record.Probe) (Path, error) {
+	counts := map[record.Delayed]int{}
+	for _, of := range []record.Delayed{record.Fsyncs, record.RoundTrips, record.FollowerFsyncs} {
+		c := p.Write().Count(of)
+		if c == nil && p.Nodes == 1 && of != record.Fsyncs {
+			continue
+		}
+		if c == nil {
+			return Path{}, fmt.Errorf("the probe did not measure %s", of)
+		}
+		if !c.Linear() {
+			return Path{}, fmt.Errorf("the probe's %s depend on the delay, so a timer may be on the path", of)
+		}
+		n, whole := c.Whole()
+		if !whole || n > waitsMax {
+			return Path{}, fmt.Errorf("the probe's %s are %.2f to %.2f, want one whole number up to %d; probe again with a "+
+				"longer --duration", of, c.Low, c.High, waitsMax)
+		}
+		counts[of] = n
+	}
+	if p.Load == nil {
+		return Path{}, errors.New("the probe did not measure writes per fsync")
+	}
+	replica := min(counts[record.FollowerFsyncs], counts[record.Fsyncs])
+	return Path{
+		Serial: counts[record.Fsyncs] - replica, Replica: replica, RoundTrips: counts[record.RoundTrips],
+		LeaderDisk:  p.LeaderDisk != record.No,
+		GroupCommit: p.Load.WritesPerFsync == nil || p.Load.WritesPerFsync.Value >= groupMin,
+	}, nil
+}
+
+const (
+	simulatedWrites = 20_000
+	// spread is the relative variation of an fsync. Without it, the followers' fsyncs would stay in lockstep.
+	spread = 0.1
+)
+
+// simulate returns the median time that a write spends on disks and links, and the share of the writes that find the
+// in-flight window full.
+func (b *Baseline) simulate(h Hardware) (medianUs, blocked float64) {
+	random := rand.New(rand.NewPCG(1, 1))
+	arrivals, now := make([]float64, simulatedWrites), 0.0
+	for i := range arrivals {
+		gap := 1e6 / b.WritesPerS
+		if b.Poisson {
+			gap *= random.ExpFloat64()
+		}
+		now += gap
+		arrivals[i] = now
+	}
+	// fsyncs returns when each write has passed n fsyncs on one disk. A write that arrives meanwhile waits for all n.
+	fsyncs := func(n int, ready []float64) []float64 {
+		times := slices.Clone(ready)
+		start, end := math.Inf(-1), math.Inf(-1)
+		for i, at := range times {
+			if at > start || !b.Path.GroupCommit {
+				start = max(at, end)
+				end = start
+				for range n {
+					end += h.FsyncUs * (1 + spread*(2*random.Float64()-1))
+				}
+			}
+			times[i] = end
+		}
+		return times
+	}
+	sent := fsyncs(b.Path.Serial, arrivals)
+	durable := make([][]float64, b.Nodes) // the leader is first
+	for node := range durable {
+		durable[node] = fsyncs(b.Path.Replica, sent)
+	}
+	network := float64(b.Path.RoundTrips) * h.RTTUs
+	latencies, acks, oldest := make([]float64, len(sent)), make([]float64, b.Nodes), 0
+	for i := range sent {
+		for node := range acks {
+			acks[node] = durable[node][i] + network
+		}
+		acks[0] = durable[0][i]
+		slices.Sort(acks)
+		done := acks[b.Nodes/2]
+		if b.Path.LeaderDisk {
+			done = max(done, durable[0][i])
+		}
+		latencies[i] = done - arrivals[i]
+		for oldest < i && arrivals[oldest]+latencies[oldest] <= sent[i] {
+			oldest++
+		}
+		if b.Window > 0 && i-oldest >= b.Window {
+			blocked++
+		}
+	}
+	slices.Sort(latencies)
+	return stats.Median(latencies), blocked / simulatedWrites
+}

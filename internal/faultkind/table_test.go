@@ -1,0 +1,30 @@
+package faultkind
+
+import (
+	"os"
+	"strings"
+	"testing"
+)
+
+// A row that lacks a word leaves a hole in a sentence of a report.
+func TestEveryRowIsComplete(t *testing.T) {
+	seen := map[string]bool{}
+	for _, k := range append(table[:len(table):len(table)], leaderStop) {
+		if k.Name == "" || seen[k.Name] || k.Does == "" || k.Order == "" || k.Election == "" {
+			t.Errorf("%q: want a name of its own, what it does, and whether an election follows: %+v", k.Name, k)
+		}
+		seen[k.Name] = true
+	}
+}
+
+func TestReferencePageDescribesEveryKind(t *testing.T) {
+	page, err := os.ReadFile("../../docs/reference/faults.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, k := range table {
+		if row := "| `" + k.Name + "` | " + k.Does + " |"; !strings.Contains(string(page), row) {
+			t.Errorf("docs/reference/faults.md has no row that begins with %q", row)
+		}
+	}
+}

@@ -1,0 +1,220 @@
+package collect
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/raftmark/raftmark/internal/analysis/diagnosis"
+	"github.com/raftmark/raftmark/internal/await"
+	"github.com/raftmark/raftmark/internal/clock"
+	"github.com/raftmark/raftmark/internal/node/telemetry"
+	"github.com/raftmark/raftmark/raft/replica"
+	"github.com/raftmark/raftmark/server"
+)
+
+// Seen is the observation of a running cluster.
+type Seen struct {
+	Name      string // of the cluster
+	Recording diagnosis.Recording
+	Settings  diagnosis.Settings // of the leader
+	Notes     []string           // about nodes that did not respond
+}
+
+// Diagnose returns the diagnosis with its advice.
+func (s *Seen) Diagnose() diagnosis.Diagnosis {
+	d := diagnosis.Diagnose([]diagnosis.Recording{s.Recording})
+	d.Advise(s.Settings)
+	d.Notes = append(d.Notes, s.Notes...)
+	return d
+}
+
+// status is the part of GET /status that is needed here.
+type status struct {
+	Cluster string         `json:"cluster"`
+	Node    uint64         `json:"node"`
+	Config  map[string]any `json:"config"`
+	Raft    struct {
+		Leader  uint64            `json:"leader"`
+		Members server.Membership `json:"members"`
+	} `json:"raft"`
+	UptimeNs time.Duration `json:"uptime_ns"`
+}
+
+// member is a node that responded.
+type member struct {
+	status
+	address string
+	asked   time.Duration // when it reported its uptime
+}
+
+// Cluster observes a running cluster under its own load. One admin address is enough if the membership has the others.
+func Cluster(ctx context.Context, admins []string, duration time.Duration) (Seen, error) {
+	client, clk := &http.Client{Transport: &http.Transport{}, Timeout: requestTimeout}, clock.New()
+	defer client.CloseIdleConnections()
+	members, failures := findMembers(ctx, client, clk, admins)
+	if len(members) == 0 {
+		return Seen{}, errors.Join(failures...)
+	}
+	seen := Seen{Name: members[0].Cluster}
+	var sources []Source
+	var sampled []member
+	for _, m := range members {
+		if m.Node == m.Raft.Leader || seen.Settings == nil {
+			seen.Settings = diagnosis.SettingsOf(m.Config)
+		}
+		source, err := synchronized(ctx, Admin(client, m.address), clk)
+		switch {
+		case err == nil:
+			sources = append(sources, source)
+		case errors.Is(err, errNoRoute):
+			sampled = append(sampled, m)
+		default:
+			failures = append(failures, fmt.Errorf("read the telemetry of node %d: %w", m.Node, err))
+		}
+	}
+	if len(sources)+len(sampled) == 0 {
+		return Seen{}, errors.Join(failures...)
+	}
+	c := Start(ctx, sources)
+	o := diagnosis.Observation{From: clk.Now()}
+	err := await.Pause(ctx, duration)
+	o.To = clk.Now()
+	if c.Stop(); err != nil {
+		return Seen{}, err
+	}
+	o.Journals, failures = c.Journals(), append(failures, c.errs...)
+	for _, m := range sampled {
+		j, err := stageSamples(ctx, client, m)
+		if failures = append(failures, err); err == nil {
+			o.Journals = append(o.Journals, j)
+		}
+	}
+	seen.Recording = diagnosis.Digest(o)
+	seen.Recording.Arm, seen.Recording.Sampled = seen.Name, len(sampled) > 0
+	if seen.Recording.Sampled { // the counts are of samples
+		seen.Recording.Offered, seen.Recording.Completed = 0, 0
+	}
+	for _, err := range failures {
+		if err != nil {
+			seen.Notes = append(seen.Notes, fmt.Sprintf("A node's part is missing: %v.", err))
+		}
+	}
+	return seen, nil
+}
+
+// findMembers asks the given addresses, and those of the members that they name.
+func findMembers(
+	ctx context.Context, client *http.Client, clk clock.Clock, admins []string,
+) (members []member, failures []error) {
+	const addressesMax = 64
+	known := func(node uint64) bool {
+		return slices.ContainsFunc(members, func(m member) bool { return m.Node == node })
+	}
+	addresses, nodes := slices.Clone(admins), map[string]uint64{}
+	for i := 0; i < min(len(addresses), addressesMax); i++ {
+		m := member{address: addresses[i]}
+		if known(nodes[m.address]) {
+			continue
+		}
+		data, err := Get(ctx, client, m.address, "/status")
+		if m.asked = clk.Now(); err == nil && (json.Unmarshal(data, &m.status) != nil || m.Node == 0) {
+			err = errors.New("the response is not the status of a raftmark node")
+		}
+		if err == nil && len(members) > 0 && m.Cluster != members[0].Cluster {
+			err = fmt.Errorf("it belongs to cluster %.40q, not %.40q", m.Cluster, members[0].Cluster)
+		}
+		if err != nil {
+			failures = append(failures, fmt.Errorf("query %s: %w", m.address, err))
+			continue
+		}
+		if !known(m.Node) {
+			members = append(members, m)
+		}
+		for _, other := range m.Raft.Members.Members {
+			if other.Admin != "" && !slices.Contains(addresses, other.Admin) {
+				addresses, nodes[other.Admin] = append(addresses, other.Admin), uint64(other.ID)
+			}
+		}
+	}
+	return members, failures
+}
+
+// synchronized adds the node's clock to a source, from the fastest of a few round trips.
+func synchronized(ctx context.Context, s Source, clk clock.Clock) (Source, error) {
+	offset, bound := time.Duration(0), time.Duration(1<<62)
+	for range 5 {
+		before := clk.Now()
+		data, err := s.Read(ctx, 1<<62)
+		after := clk.Now()
+		if err != nil {
+			return s, err
+		}
+		j, err := telemetry.DecodeHeader(data)
+		if err != nil {
+			return s, err
+		}
+		if j.Now >= before && j.Now <= after { // it shares this host's clock
+			return s, nil
+		}
+		if half := (after - before) / 2; half < bound {
+			offset, bound = before+half-j.Now, half
+		}
+	}
+	s.Clock = func(at time.Duration) (time.Duration, time.Duration) { return at + offset, bound }
+	return s, nil
+}
+
+// stageSamples converts GET /stages of an earlier release to a journal.
+func stageSamples(ctx context.Context, client *http.Client, m member) (diagnosis.Journal, error) {
+	var answer server.StagesAnswer
+	data, err := Get(ctx, client, m.address, "/stages")
+	if err == nil {
+		err = json.Unmarshal(data, &answer)
+	}
+	if err != nil {
+		return diagnosis.Journal{}, fmt.Errorf("read the stages of node %d: %w", m.Node, err)
+	}
+	j := diagnosis.Journal{Journal: telemetry.Journal{Node: m.Node}, Offset: time.Duration(answer.StartedNs)}
+	// The replica started shortly after the node. If the clock disagrees with that, it is another host's.
+	if after := j.Offset - (m.asked - m.UptimeNs); after < -time.Second || after > time.Minute {
+		j.Offset, j.ClockError = m.asked-m.UptimeNs, time.Minute
+	}
+	j.Now = 1 << 62 // the samples reach beyond the observation
+	for _, id := range answer.Voters {
+		j.Voters = append(j.Voters, uint64(id))
+	}
+	for _, t := range answer.Traces {
+		add := func(kind telemetry.Kind, peer uint64, at, until time.Duration) {
+			if at == replica.NotSeen || until == replica.NotSeen {
+				return
+			}
+			i := slices.IndexFunc(j.Series, func(s telemetry.Series) bool { return s.Kind == kind && s.Peer == peer })
+			if i < 0 {
+				i, j.Series = len(j.Series), append(j.Series, telemetry.Series{Kind: kind, Peer: peer})
+			}
+			j.Series[i].Marks = append(j.Series[i].Marks,
+				telemetry.Mark{Term: uint64(t.ID.Term), Index: uint64(t.ID.Index), At: at, Until: until})
+		}
+		add(telemetry.Proposed, 0, t.Proposed, t.Appended)
+		add(telemetry.Received, 0, t.Received, t.Received)
+		add(telemetry.Wrote, 0, t.Writing, t.Durable)
+		if t.Proposed != replica.NotSeen {
+			add(telemetry.Committed, 0, t.Committed, t.Committed)
+			ready := t.Committed
+			if t.Durable <= t.Applied { // otherwise the leader did not wait for its disk
+				ready = max(ready, t.Durable)
+			}
+			add(telemetry.Applied, 0, ready, t.Applied)
+		}
+		for _, p := range t.Peers {
+			add(telemetry.Sent, uint64(p.ID), p.Sent, p.Sent)
+			add(telemetry.Acked, uint64(p.ID), p.Acked, p.Acked)
+		}
+	}
+	return j, nil
+}

@@ -1,0 +1,191 @@
+package collect
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/raftmark/raftmark/internal/adminhttp"
+	"github.com/raftmark/raftmark/internal/analysis/diagnosis"
+	"github.com/raftmark/raftmark/internal/node/telemetry"
+)
+
+const (
+	pollMin, pollMax = 250 * time.Millisecond, 15 * time.Second
+	// fillTarget is the fraction of a node's buffers that may fill between two polls.
+	fillTarget     = 0.6
+	requestTimeout = 2 * time.Second
+	responseMax    = 64 << 20
+	// keptMax bounds the bytes of a collector. Beyond it, of every two polls the one with the slower commit is kept.
+	keptMax = 32 << 20
+)
+
+// errNoRoute is the error of a node that does not have a route, because it is of an earlier release.
+var errNoRoute = errors.New("404 Not Found")
+
+// Source is one process.
+type Source struct {
+	// Read returns its encoded journal after a time on its own clock.
+	Read func(ctx context.Context, after time.Duration) ([]byte, error)
+	// Clock converts a time to the collector's clock, with a bound on the error. nil is the same clock.
+	Clock func(at time.Duration) (here, bound time.Duration)
+}
+
+// Admin returns the source of the node with an admin address.
+func Admin(client *http.Client, address string) Source {
+	return Source{Read: func(ctx context.Context, after time.Duration) ([]byte, error) {
+		return Get(ctx, client, address, fmt.Sprintf("/telemetry?after_ns=%d", after))
+	}}
+}
+
+// Local returns the source of a recorder in this process.
+func Local(r *telemetry.Recorder) Source {
+	return Source{Read: func(_ context.Context, after time.Duration) ([]byte, error) {
+		journal := r.Journal(after)
+		return journal.Encode(), nil
+	}}
+}
+
+// Get returns the response of an admin port.
+func Get(ctx context.Context, client *http.Client, address, path string) ([]byte, error) {
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+address+path, nil)
+	if err != nil {
+		return nil, err
+	}
+	response, err := adminhttp.Do(client, request)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = response.Body.Close() }()
+	data, err := io.ReadAll(io.LimitReader(response.Body, responseMax))
+	switch {
+	case response.StatusCode == http.StatusNotFound:
+		return nil, errNoRoute
+	case response.StatusCode != http.StatusOK:
+		return nil, fmt.Errorf("%s: %.200q", response.Status, strings.TrimSpace(string(data)))
+	}
+	return data, err
+}
+
+// poll holds the responses to one round of requests, by source. A source that failed has nil.
+type poll struct {
+	journals [][]byte
+	slowest  time.Duration
+}
+
+// Collector polls sources until it is stopped. A source that fails is asked again at the next poll.
+type Collector struct {
+	sources []Source
+	read    []time.Duration // by source: until when
+	errs    []error         // by source: of the last poll
+	polls   []poll
+	stop    chan struct{}
+	done    chan struct{}
+}
+
+// Start makes the sources record, and polls them in the background. The caller must call Stop.
+func Start(ctx context.Context, sources []Source) *Collector {
+	c := &Collector{
+		sources: sources, read: make([]time.Duration, len(sources)), errs: make([]error, len(sources)),
+		stop: make(chan struct{}), done: make(chan struct{}),
+	}
+	for i := range c.read {
+		c.read[i] = 1 << 62 // the first poll only learns the time
+	}
+	c.poll(ctx)
+	go func() {
+		defer close(c.done)
+		for wait := 2 * pollMin; ; wait = c.poll(ctx) {
+			select {
+			case <-time.After(wait):
+			case <-c.stop:
+				c.poll(context.WithoutCancel(ctx)) // an interrupted run keeps its telemetry
+				return
+			}
+		}
+	}()
+	return c
+}
+
+// poll asks all sources, and returns the time until the next poll.
+func (c *Collector) poll(ctx context.Context) time.Duration {
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	p, wait := poll{journals: make([][]byte, len(c.sources))}, pollMax
+	var asking sync.WaitGroup
+	for i, s := range c.sources {
+		asking.Go(func() { p.journals[i], c.errs[i] = s.Read(ctx, c.read[i]) })
+	}
+	asking.Wait()
+	for i, data := range p.journals {
+		var j telemetry.Journal
+		if c.errs[i] == nil {
+			j, c.errs[i] = telemetry.DecodeHeader(data)
+		}
+		if c.errs[i] != nil {
+			p.journals[i] = nil
+			continue
+		}
+		if j.From > j.Now {
+			p.journals[i] = nil
+		} else if j.Fill > 0 {
+			wait = min(wait, time.Duration(min(float64(j.Now-j.From)*fillTarget/j.Fill, float64(pollMax))))
+		}
+		c.read[i], p.slowest = j.Now, max(p.slowest, j.Slowest)
+	}
+	c.polls = thin(append(c.polls, p), keptMax)
+	return max(wait, pollMin)
+}
+
+// thin halves polls if they exceed limit bytes. The slowest commit is always kept.
+func thin(polls []poll, limit int) []poll {
+	for _, p := range polls {
+		for _, data := range p.journals {
+			limit -= len(data)
+		}
+	}
+	if limit >= 0 {
+		return polls
+	}
+	var kept []poll
+	for pair := range slices.Chunk(polls, 2) {
+		if last := pair[len(pair)-1]; last.slowest >= pair[0].slowest {
+			kept = append(kept, last)
+		} else {
+			kept = append(kept, pair[0])
+		}
+	}
+	return kept
+}
+
+// Stop polls once more.
+func (c *Collector) Stop() {
+	close(c.stop)
+	<-c.done
+}
+
+// Journals decodes what a stopped collector has read. It skips a journal that is malformed.
+func (c *Collector) Journals() (journals []diagnosis.Journal) {
+	for _, p := range c.polls {
+		for i, data := range p.journals {
+			decoded, err := telemetry.Decode(data)
+			if err != nil {
+				continue
+			}
+			j := diagnosis.Journal{Journal: decoded}
+			if clock := c.sources[i].Clock; clock != nil {
+				middle := j.From + (j.Now-j.From)/2
+				here, bound := clock(middle)
+				j.Offset, j.ClockError = here-middle, bound
+			}
+			journals = append(journals, j)
+		}
+	}
+	return journals
+}

@@ -1,0 +1,48 @@
+package driver
+
+import (
+	"bufio"
+	"bytes"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/loadgen"
+)
+
+func TestSilentProcessIsKilled(t *testing.T) {
+	p, err := StartProcess(ProcessOptions{Args: []string{"sleep", "600"}, InitTimeout: time.Millisecond})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := p.Ready(t.Context()); !product.IsFatal(err) || !strings.Contains(err.Error(), "did not reply to init") {
+		t.Errorf("got %v", err)
+	}
+	<-p.exited
+}
+
+func TestErrorCodesOfAWrite(t *testing.T) {
+	for code, definite := range map[int]bool{0: false, 11: true, 13: false, 14: true, 20: true, 1000: false} {
+		err := Response{Type: "error", Code: code}.apply(&loadgen.Op{Kind: loadgen.Set})
+		if err == nil || product.IsRefused(err) != definite {
+			t.Errorf("code %d: got %v, want definite = %v", code, err, definite)
+		}
+	}
+}
+
+func FuzzReplies(f *testing.F) {
+	f.Add([]byte("*3\r\n:1\r\n$-1\r\n*1\r\n$2\r\nab\r\n"))
+	f.Add([]byte("$9223372036854775807\r\n"))
+	f.Add([]byte(`{"type":"read_ok","in_reply_to":1,"value":"a"}`))
+	f.Fuzz(func(t *testing.T, data []byte) {
+		_, _ = readRESP(bufio.NewReader(bytes.NewReader(data)))
+		if r, err := parseResponse(data); err == nil {
+			_ = r.apply(&loadgen.Op{})
+		}
+		echo, err := readRESP(bufio.NewReader(bytes.NewReader(appendCommand(nil, []string{string(data)}))))
+		if err != nil || echo.Items[0] != string(data) {
+			t.Errorf("round trip: got %q, %v", echo.Items, err)
+		}
+	})
+}

@@ -1,0 +1,226 @@
+package driver
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"net"
+	"sync"
+
+	"github.com/raftmark/raftmark/internal/harness/product"
+)
+
+const (
+	respConnsDefault = 4
+	// The limits of one connection's pipeline.
+	pendingMax      = 1 << 16
+	pendingBytesMax = 64 << 20
+)
+
+// respClient is a pool of pipelined connections. A request takes the connection with the fewest users.
+type respClient struct {
+	options Options
+
+	mu     sync.Mutex
+	conns  []*respConn
+	users  []int
+	closed bool
+}
+
+// NewRESP returns a RESP client that connects on demand.
+func NewRESP(o Options) Client {
+	n := cmp.Or(o.Conns, respConnsDefault)
+	return &respClient{options: o, conns: make([]*respConn, n), users: make([]int, n)}
+}
+
+func (c *respClient) With(ctx context.Context, use func(Sender) error) error {
+	c.mu.Lock()
+	if c.closed {
+		c.mu.Unlock()
+		return product.Refused(errClosed)
+	}
+	at := 0
+	for i := 1; i < len(c.users) && c.users[at] > 0; i++ {
+		if c.users[i] < c.users[at] {
+			at = i
+		}
+	}
+	if c.conns[at] == nil || c.conns[at].open.Err() != nil {
+		c.conns[at] = newRESPConn(c.options)
+	}
+	conn := c.conns[at]
+	c.users[at]++
+	c.mu.Unlock()
+	defer func() {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.users[at]--
+	}()
+	select {
+	case <-conn.ready:
+		return use(conn)
+	case <-ctx.Done():
+		return product.Refused(fmt.Errorf("connect to %s: %w", c.options.Address, context.Cause(ctx)))
+	}
+}
+
+func (c *respClient) Close() error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.closed = true
+	for _, conn := range c.conns {
+		if conn != nil {
+			conn.fail(errClosed)
+		}
+	}
+	return nil
+}
+
+// respConn is one pipelined connection.
+type respConn struct {
+	address string
+	ready   chan struct{}   // closed when the connection attempt has finished
+	open    context.Context // its cause is the reason why the connection closed
+	fail    context.CancelCauseFunc
+	wake    chan struct{}
+
+	mu      sync.Mutex
+	out     []byte
+	pending []chan respResult
+	waiting int // pending requests whose callers still wait
+}
+
+type respResult struct {
+	reply Reply
+	err   error
+}
+
+func newRESPConn(o Options) *respConn {
+	c := &respConn{address: o.Address, ready: make(chan struct{}), wake: make(chan struct{}, 1)}
+	c.open, c.fail = context.WithCancelCause(context.Background())
+	go func() {
+		conn, in, err := dialRESP(c.open, o)
+		if err != nil {
+			c.fail(err)
+			close(c.ready)
+			return
+		}
+		close(c.ready)
+		context.AfterFunc(c.open, func() { _ = conn.Close() })
+		go c.write(conn)
+		c.read(in)
+	}()
+	return c
+}
+
+func dialRESP(ctx context.Context, o Options) (conn net.Conn, in *bufio.Reader, err error) {
+	ctx, cancel := context.WithTimeout(ctx, connectTimeout)
+	defer cancel()
+	if o.TLS != nil {
+		conn, err = (&tls.Dialer{Config: o.TLS}).DialContext(ctx, "tcp", o.Address)
+	} else {
+		conn, err = new(net.Dialer).DialContext(ctx, "tcp", o.Address)
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+	in = bufio.NewReaderSize(conn, lineBytesMax)
+	if o.Password == "" {
+		return conn, in, nil
+	}
+	args := []string{"AUTH", o.Password}
+	if o.User != "" {
+		args = []string{"AUTH", o.User, o.Password}
+	}
+	inTime := context.AfterFunc(ctx, func() { _ = conn.Close() })
+	var reply Reply
+	if _, err = conn.Write(appendCommand(nil, args)); err == nil {
+		reply, err = readRESP(in)
+	}
+	if !inTime() {
+		err = context.Cause(ctx)
+	} else if reply.Failed {
+		err = errors.New(reply.Error)
+	}
+	if err != nil {
+		_ = conn.Close()
+		return nil, nil, fmt.Errorf("authenticate at %s: %w", o.Address, err)
+	}
+	return conn, in, nil
+}
+
+func (c *respConn) Send(ctx context.Context, r Request) (Reply, error) {
+	done := make(chan respResult, 1)
+	c.mu.Lock()
+	err := context.Cause(c.open)
+	if err == nil && (len(c.pending) >= pendingMax || len(c.out) >= pendingBytesMax) {
+		err = fmt.Errorf("the pipeline to %s is full", c.address)
+	}
+	if err != nil {
+		c.mu.Unlock()
+		return Reply{}, product.Refused(err)
+	}
+	c.out, c.pending = appendCommand(c.out, r.Args), append(c.pending, done)
+	c.waiting++
+	c.mu.Unlock()
+	select {
+	case c.wake <- struct{}{}:
+	default:
+	}
+	var result respResult
+	abandoned := false
+	select {
+	case result = <-done:
+	case <-ctx.Done():
+		result.err, abandoned = fmt.Errorf("no reply from %s: %w", c.address, context.Cause(ctx)), true
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.waiting--; abandoned && c.waiting == 0 { // a blocked command would delay all later requests
+		c.fail(result.err)
+	}
+	return result.reply, result.err
+}
+
+func (c *respConn) write(conn net.Conn) {
+	var batch []byte
+	for {
+		select {
+		case <-c.open.Done():
+			return
+		case <-c.wake:
+		}
+		c.mu.Lock()
+		batch, c.out = c.out, batch[:0]
+		c.mu.Unlock()
+		if _, err := conn.Write(batch); err != nil {
+			c.fail(err)
+		}
+	}
+}
+
+// read delivers replies in order. When the connection closes, it fails all pending requests.
+func (c *respConn) read(in *bufio.Reader) {
+	for {
+		reply, err := readRESP(in)
+		c.mu.Lock()
+		if err == nil && len(c.pending) == 0 {
+			err = errors.New("the server replied without a request")
+		}
+		if err != nil {
+			c.fail(fmt.Errorf("no valid RESP reply from %s: %w", c.address, err))
+			for _, done := range c.pending {
+				done <- respResult{err: context.Cause(c.open)}
+			}
+			c.pending, c.out = nil, nil
+			c.mu.Unlock()
+			return
+		}
+		c.pending[0] <- respResult{reply: reply}
+		c.pending = c.pending[1:]
+		c.mu.Unlock()
+	}
+}

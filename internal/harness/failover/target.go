@@ -1,0 +1,247 @@
+package failover
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/loadgen"
+)
+
+// What a client waits for.
+const (
+	SuspectAfter = 250 * time.Millisecond // without an answer
+	pause        = time.Millisecond       // before a request is made again, and between all of those while no node serves
+	dialEvery    = 10 * time.Millisecond
+	dialTimeout  = time.Second
+)
+
+// probeKey is written to see whether a cluster serves.
+const probeKey = "raftmark:probe"
+
+// ErrClosed ends operations that the target's end has overtaken.
+var ErrClosed = errors.New("the client is closed")
+
+// Dial connects to a node.
+type Dial func(ctx context.Context, n product.Node) (product.Conn, error)
+
+// Target executes operations on a cluster. It implements [loadgen.Target].
+type Target struct {
+	clock loadgen.Clock
+	open  context.Context // until Close
+	end   context.CancelFunc
+	nodes []*endpoint
+
+	serves atomic.Int64 // place of the node that acknowledged last; -1 is none
+	turn   atomic.Uint64
+	turns  chan struct{} // taken by operations that were refused, one after the other
+
+	failed context.Context // its cause is the first fatal error
+	fail   context.CancelCauseFunc
+
+	mu     sync.RWMutex
+	closed bool // no operation is begun any more
+	calls  sync.WaitGroup
+}
+
+// New returns a target that begins to connect with the first operation.
+func New(nodes []product.Node, dial Dial, clk loadgen.Clock) *Target {
+	t := &Target{clock: clk, turns: make(chan struct{})}
+	t.open, t.end = context.WithCancel(context.Background())
+	t.failed, t.fail = context.WithCancelCause(context.Background())
+	t.serves.Store(-1)
+	for _, n := range nodes {
+		t.nodes = append(t.nodes, &endpoint{node: n, dial: dial, clock: clk})
+	}
+	t.calls.Go(t.giveTurns)
+	return t
+}
+
+// Err returns the first [product.Fatal] error of any request, or nil. After such an error, all operations fail at once.
+func (t *Target) Err() error { return context.Cause(t.failed) }
+
+// Failed returns a channel that is closed when Err becomes non-nil.
+func (t *Target) Failed() <-chan struct{} { return t.failed.Done() }
+
+// Serving returns the node that acknowledged last, unless it has since refused a request or become silent.
+func (t *Target) Serving() (product.Node, bool) {
+	if i := t.serving(); i >= 0 {
+		return t.nodes[i].node, true
+	}
+	return product.Node{}, false
+}
+
+// WaitReady blocks until a write is acknowledged. It returns a [product.Fatal] error at once. If ctx is done first, its
+// error wraps the last failure of each node.
+func (t *Target) WaitReady(ctx context.Context) error {
+	op := &loadgen.Op{Kind: loadgen.Set, Key: []byte(probeKey), Value: []byte("1")}
+	reasons := make([]error, len(t.nodes))
+	for t.Err() == nil {
+		i := t.pick()
+		try, cancel := context.WithTimeout(ctx, dialTimeout)
+		err := t.attempt(try, i, op)
+		cancel()
+		if err == nil || t.open.Err() != nil || product.IsFatal(err) {
+			return err
+		}
+		// An attempt that ctx interrupts says less than the one before it.
+		if reasons[i] == nil || !over(ctx) && !errors.Is(err, errNotConnected) {
+			reasons[i] = err
+		}
+		if !wait(ctx) {
+			return fmt.Errorf("%w: %w", context.Cause(ctx), t.join(reasons))
+		}
+	}
+	return t.Err()
+}
+
+// join returns the failures of the nodes on one line. Refusals come last, because every follower refuses.
+func (t *Target) join(reasons []error) (all error) {
+	if len(reasons) == 1 {
+		return reasons[0]
+	}
+	for _, refused := range []bool{false, true} {
+		for i, reason := range reasons {
+			switch id := t.nodes[i].node.ID; {
+			case reason == nil || product.IsRefused(reason) != refused:
+			case all == nil:
+				all = fmt.Errorf("node %d: %w", id, reason)
+			default:
+				all = fmt.Errorf("%w; node %d: %w", all, id, reason)
+			}
+		}
+	}
+	return all
+}
+
+// Submit implements [loadgen.Target].
+func (t *Target) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
+	op.Sent, op.Attempts, op.Redirects = -1, 0, 0
+	t.mu.RLock()
+	defer t.mu.RUnlock()
+	if t.closed {
+		op.Outcome, op.Err = loadgen.Failed, ErrClosed
+		done(op)
+		return
+	}
+	t.calls.Go(func() {
+		ctx, cancel := context.WithTimeout(t.open, op.Deadline-t.clock.Now())
+		defer cancel()
+		op.Outcome, op.Err = t.run(ctx, op)
+		op.Done = t.clock.Now()
+		done(op)
+	})
+}
+
+// run makes requests until the operation has an outcome.
+func (t *Target) run(ctx context.Context, op *loadgen.Op) (loadgen.Outcome, error) {
+	last := errors.New("no node could be reached")
+	for {
+		if err := t.Err(); err != nil {
+			return loadgen.Failed, err
+		}
+		err := t.attempt(ctx, t.pick(), op)
+		switch {
+		case err == nil:
+			return loadgen.OK, nil
+		case !product.IsRefused(err) && op.Kind.Writes():
+			return loadgen.Unknown, err
+		}
+		// A connection attempt that the deadline interrupts says less than the refusal before it.
+		interrupted := over(ctx) && product.IsRefused(err) && product.IsRefused(last)
+		if !errors.Is(err, errNotConnected) && !interrupted {
+			last = err
+		}
+		if !wait(ctx) || !t.awaitTurn(ctx) {
+			return loadgen.Failed, last
+		}
+	}
+}
+
+// attempt sends one request to node i, and updates which node serves.
+func (t *Target) attempt(ctx context.Context, i int, op *loadgen.Op) error {
+	acks := t.nodes[i].acks.Load()
+	err := t.nodes[i].do(ctx, t.open, op)
+	if product.IsFatal(err) {
+		t.fail(err)
+	}
+	switch {
+	case err == nil:
+		t.nodes[i].acks.Add(1)
+		t.serves.Store(int64(i))
+	case product.IsRefused(err), !op.Kind.Writes(),
+		!over(ctx) && t.nodes[i].acks.Load() == acks: // a former leader may fail every write with an indefinite error
+		t.serves.CompareAndSwap(int64(i), -1)
+	}
+	return err
+}
+
+// wait waits a moment, and returns false when ctx has ended.
+func wait(ctx context.Context) bool {
+	timer := time.NewTimer(pause)
+	defer timer.Stop()
+	select {
+	case <-ctx.Done():
+		return false
+	case <-timer.C:
+		return true
+	}
+}
+
+func (t *Target) awaitTurn(ctx context.Context) bool {
+	select {
+	case <-ctx.Done():
+		return false
+	case t.turns <- struct{}{}:
+		return true
+	}
+}
+
+// giveTurns lets operations that were refused ask again: all of them when a node serves, else one at a time. In a long
+// outage thousands wait, and if each of them asked, they would take the CPU that the election needs.
+func (t *Target) giveTurns() {
+	for {
+		select {
+		case <-t.open.Done():
+			return
+		case <-t.turns:
+		}
+		if t.serving() < 0 && !wait(t.open) {
+			return
+		}
+	}
+}
+
+// serving returns the place of the node that acknowledged last, and is not silent; -1 is none.
+func (t *Target) serving() int {
+	if i := int(t.serves.Load()); i >= 0 && !t.nodes[i].silent() {
+		return i
+	}
+	return -1
+}
+
+// pick returns the node that a request goes to.
+func (t *Target) pick() int {
+	if i := t.serving(); i >= 0 {
+		return i
+	}
+	// Silent nodes have their turn, too: one that waits for a leader serves when it has one, whatever it owes.
+	return int(t.turn.Add(1) % uint64(len(t.nodes)))
+}
+
+// Close implements [loadgen.Target]: what was sent and not answered ends Unknown if it writes, all else Failed.
+func (t *Target) Close() error {
+	t.mu.Lock()
+	t.closed = true
+	t.mu.Unlock()
+	t.end()
+	t.calls.Wait()
+	for _, n := range t.nodes {
+		n.close()
+	}
+	return nil
+}

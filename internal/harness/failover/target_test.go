@@ -1,0 +1,263 @@
+package failover
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/raftmark/raftmark/internal/await"
+	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/loadgen"
+)
+
+// fake is three nodes, each of which answers as the test says.
+type fake struct {
+	mu    sync.Mutex
+	does  map[int]func(ctx context.Context) error // by node
+	asked []int
+}
+
+func (f *fake) set(node int, does func(context.Context) error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.does[node], f.asked = does, nil
+}
+
+func (f *fake) dial(_ context.Context, n product.Node) (product.Conn, error) {
+	return &fakeConn{f, n.ID}, nil
+}
+
+type fakeConn struct {
+	fake *fake
+	node int
+}
+
+func (c *fakeConn) Do(ctx context.Context, _ *loadgen.Op) error {
+	c.fake.mu.Lock()
+	c.fake.asked = append(c.fake.asked, c.node)
+	does := c.fake.does[c.node]
+	c.fake.mu.Unlock()
+	return does(ctx)
+}
+
+func (*fakeConn) Close() error { return errors.New("the node had ended it") }
+
+func serves(context.Context) error  { return nil }
+func refuses(context.Context) error { return product.Refused(errors.New("not the leader")) }
+func hangs(ctx context.Context) error {
+	<-ctx.Done()
+	return ctx.Err()
+}
+
+func start(t *testing.T, does ...func(context.Context) error) (*fake, *Target, loadgen.Clock) {
+	t.Helper()
+	f := &fake{does: map[int]func(context.Context) error{}}
+	var nodes []product.Node
+	for i, d := range does {
+		f.does[i+1] = d
+		nodes = append(nodes, product.Node{ID: i + 1})
+	}
+	clk := loadgen.NewClock()
+	target := New(nodes, f.dial, clk)
+	t.Cleanup(func() { _ = target.Close() })
+	if err := target.WaitReady(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	return f, target, clk
+}
+
+// do has the target write, and returns when that has ended.
+func do(target *Target, clk loadgen.Clock, within time.Duration) *loadgen.Op {
+	op := &loadgen.Op{Kind: loadgen.Set, Key: []byte("k"), Deadline: clk.Now() + within}
+	done := make(chan struct{})
+	target.Submit(op, func(*loadgen.Op) { close(done) })
+	<-done
+	return op
+}
+
+func TestStaysWithWhoAcknowledges(t *testing.T) {
+	f, target, clk := start(t, refuses, serves, refuses)
+	f.set(2, serves)
+	for range 20 {
+		if op := do(target, clk, time.Minute); op.Outcome != loadgen.OK || op.Attempts != 1 {
+			t.Fatalf("got %v after %d attempts, %v", op.Outcome, op.Attempts, op.Err)
+		}
+	}
+	if f.mu.Lock(); slices.ContainsFunc(f.asked, func(n int) bool { return n != 2 }) {
+		t.Errorf("asked %v, want only node 2", f.asked)
+	}
+	f.mu.Unlock()
+	f.set(2, refuses) // it hands over
+	f.set(3, serves)
+	if op := do(target, clk, time.Minute); op.Outcome != loadgen.OK || op.Attempts < 2 {
+		t.Errorf("got %v after %d attempts, %v; want the new leader found", op.Outcome, op.Attempts, op.Err)
+	}
+}
+
+// A write that may have been applied is not made again, and the next ones go to somebody else.
+func TestLeaderThatFallsSilent(t *testing.T) {
+	f, target, clk := start(t, refuses, serves, refuses)
+	f.set(2, hangs)
+	if op := do(target, clk, 2*SuspectAfter); op.Outcome != loadgen.Unknown || op.Attempts != 1 {
+		t.Errorf("got %v after %d attempts, want unknown after 1", op.Outcome, op.Attempts)
+	}
+	f.set(1, serves)
+	waiting := make(chan struct{})
+	target.Submit(&loadgen.Op{Kind: loadgen.Set, Deadline: clk.Now() + time.Minute}, func(*loadgen.Op) { close(waiting) })
+	for began := clk.Now(); ; {
+		if op := do(target, clk, SuspectAfter); op.Outcome == loadgen.OK {
+			break
+		}
+		if clk.Now()-began > 30*time.Second {
+			t.Fatal("nobody else was asked")
+		}
+	}
+	if err := target.Close(); err != nil {
+		t.Error(err)
+	}
+	<-waiting
+}
+
+// ending is a context at its deadline, of which nobody was told yet.
+type ending struct{ context.Context }
+
+func (ending) Deadline() (time.Time, bool) { return time.Now(), true }
+
+// Libraries that give up by themselves at the deadline have not heard of the node either.
+func TestTimeoutOfALibraryIsNoAnswer(t *testing.T) {
+	f := &fake{does: map[int]func(context.Context) error{1: func(context.Context) error { return errors.New("timeout") }}}
+	clk := loadgen.NewClock()
+	e := &endpoint{clock: clk, conn: &connection{&fakeConn{f, 1}}, owes: 1, since: clk.Now() - time.Hour}
+	if err := e.do(ending{t.Context()}, t.Context(), &loadgen.Op{}); err == nil || !e.silent() {
+		t.Errorf("got %v, and the node silent: %t", err, e.silent())
+	}
+	if err := e.do(t.Context(), t.Context(), &loadgen.Op{}); err == nil || e.silent() {
+		t.Errorf("got an answer, %v, and the node silent: %t", err, e.silent())
+	}
+}
+
+// A request that failed on the way to a node that is gone is made again; one that may have arrived is not.
+func TestNodeThatIsGone(t *testing.T) {
+	for sent, want := range map[bool]loadgen.Outcome{false: loadgen.OK, true: loadgen.Unknown} {
+		f, target, clk := start(t, serves)
+		first := true
+		f.set(1, func(context.Context) error {
+			f.mu.Lock()
+			defer f.mu.Unlock()
+			if !first {
+				return nil
+			}
+			first = false
+			return product.Gone(errors.New("connection reset"), sent)
+		})
+		if op := do(target, clk, time.Minute); op.Outcome != want {
+			t.Errorf("sent %v: got %v, want %v", sent, op.Outcome, want)
+		}
+		if op := do(target, clk, time.Minute); op.Outcome != loadgen.OK {
+			t.Errorf("sent %v: got %v afterwards, %v", sent, op.Outcome, op.Err)
+		}
+	}
+}
+
+func TestNobodyServes(t *testing.T) {
+	f, target, clk := start(t, serves)
+	f.set(1, refuses)
+	if op := do(target, clk, 50*time.Millisecond); op.Outcome != loadgen.Failed || op.Err == nil || op.Attempts < 2 {
+		t.Errorf("got %v after %d attempts, %v; want failed, and why", op.Outcome, op.Attempts, op.Err)
+	}
+}
+
+// Those who wait for a leader leave the nodes the time to elect one.
+func TestManyWaitForALeader(t *testing.T) {
+	const operations = 500
+	f, target, clk := start(t, serves)
+	f.set(1, refuses)
+	began := clk.Now()
+	var all sync.WaitGroup
+	for range operations {
+		all.Go(func() { do(target, clk, 100*time.Millisecond) })
+	}
+	all.Wait()
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if most := operations + 1 + int((clk.Now()-began)/pause); len(f.asked) > most {
+		t.Errorf("%d operations made %d requests in %v, want at most %d", operations, len(f.asked), clk.Now()-began, most)
+	}
+}
+
+// Nodes that hold operations until there is a leader are asked as soon as there may be one, whatever they owe, and not
+// only the one that is gone and refuses at once.
+func TestNodesThatHoldOperations(t *testing.T) {
+	f, target, clk := start(t, serves, refuses, refuses)
+	f.set(2, hangs)
+	f.set(3, hangs)
+	f.set(1, refuses)
+	for range 20 {
+		target.Submit(&loadgen.Op{Kind: loadgen.Set, Deadline: clk.Now() + time.Hour}, func(*loadgen.Op) {})
+	}
+	hold, err := await.Until(t.Context(), time.Minute, func() bool {
+		return target.nodes[1].silent() && target.nodes[2].silent()
+	})
+	if err != nil || !hold {
+		t.Fatalf("the nodes hold no operations: %v", err)
+	}
+	f.set(2, serves)
+	served, err := await.Until(t.Context(), time.Minute, func() bool {
+		return do(target, clk, 50*time.Millisecond).Outcome == loadgen.OK
+	})
+	if err != nil || !served {
+		t.Errorf("the new leader was not found: %v", err)
+	}
+}
+
+// funcConn is not comparable.
+type funcConn func() error
+
+func (f funcConn) Do(context.Context, *loadgen.Op) error { return f() }
+func (funcConn) Close() error                            { return nil }
+
+func TestConnNeedNotBeComparable(t *testing.T) {
+	e := &endpoint{clock: loadgen.NewClock(), dial: func(context.Context, product.Node) (product.Conn, error) {
+		return funcConn(func() error { return product.Gone(errors.New("closed"), true) }), nil
+	}}
+	e.connect(t.Context())
+	if err := e.do(t.Context(), t.Context(), &loadgen.Op{}); !product.IsGone(err) || e.conn != nil {
+		t.Errorf("got %v and connection %v, want it dropped", err, e.conn)
+	}
+	e.close()
+}
+
+func TestLeavesNodeWithIndefiniteErrors(t *testing.T) {
+	f, target, clk := start(t, serves, refuses)
+	f.set(1, func(context.Context) error { return errors.New("not the leader") })
+	f.set(2, serves)
+	for range 1000 { // node 2 may have to connect first
+		if do(target, clk, time.Minute).Outcome == loadgen.OK {
+			return
+		}
+	}
+	t.Error("the client stays with the former leader")
+}
+
+func TestWaitReadyReportsEachNode(t *testing.T) {
+	f, target, _ := start(t, serves, refuses)
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	var asked [2]int
+	for i, err := range []error{refuses(ctx), errors.New("unknown command")} {
+		f.set(i+1, func(context.Context) error {
+			if asked[i]++; min(asked[0], asked[1]) > 1 {
+				cancel()
+			}
+			return err
+		})
+	}
+	const want = "node 2: unknown command; node 1: not the leader"
+	if err := target.WaitReady(ctx); err == nil || !strings.HasSuffix(err.Error(), want) {
+		t.Errorf("got %v, want %s", err, want)
+	}
+}

@@ -1,0 +1,94 @@
+package hostwatch
+
+import (
+	"math/rand/v2"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/loadgen"
+)
+
+const ms = time.Millisecond
+
+// record returns 20 s of samples, each of 100 ms and amended by change.
+func record(change func(i int, s *Sample)) *Meter {
+	m := &Meter{}
+	for i := range 200 {
+		s := Sample{Span: Span{time.Duration(i) * 100 * ms, time.Duration(i+1) * 100 * ms}}
+		change(i, &s)
+		m.Add(s)
+	}
+	return m
+}
+
+func TestPausesHaveASizeAndAPeriod(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 2))
+	for _, periodic := range []bool{true, false} {
+		w := record(func(_ int, s *Sample) {
+			end := s.To - time.Duration(random.IntN(1000))*time.Microsecond
+			if !periodic {
+				end -= time.Duration(random.IntN(90)) * ms
+			}
+			if random.IntN(4) > 0 { // a quota is not exhausted in every period
+				s.Pauses = []Span{{end - 8*ms, end}}
+			}
+		}).Between(0, time.Minute)
+		got := w.Findings()
+		if len(got) != 1 || got[0].Values["median_ms"] != 8.0 || (got[0].Values["period_ms"] == 100.0) != periodic ||
+			!periodic && got[0].Values["period_ms"] != nil || len(w.Disturbances()) != 0 {
+			t.Errorf("periodic %v: got %v and the disturbances %v", periodic, got, w.Disturbances())
+		}
+	}
+}
+
+func TestLagIsTheGeneratorsUnlessTheHostPaused(t *testing.T) {
+	paused := record(func(_ int, s *Sample) { s.Pauses = []Span{{s.To - 8*ms, s.To}} })
+	for _, c := range []struct {
+		name          string
+		host          *Meter
+		lag, p50, p99 float64 // the service time is 1 ms at p50, and 20 ms at p99
+		want          string
+	}{
+		{"small against the tail", nil, 1400, 1000, 21_400, ""},
+		{"inflates the tail", nil, 8000, 1000, 28_000, finding.LatencyInflated},
+		{"inflates the median", nil, 8000, 4000, 28_000, finding.GeneratorLate},
+		{"host pauses", paused, 8000, 4000, 28_000, ""},
+		{"more than the pauses", paused, 30_000, 1000, 50_000, finding.LatencyInflated},
+	} {
+		got := ""
+		for _, f := range c.host.Check(loadgen.Stats{
+			To: 20 * time.Second, OK: 1, SendLagUs: loadgen.Quantiles{P99: &c.lag},
+			ResponseUs: loadgen.Quantiles{P50: &c.p50, P99: &c.p99},
+			ServiceUs:  loadgen.Quantiles{P50: new(1000.0), P99: new(20_000.0)},
+		}) {
+			got += string(f.Code)
+		}
+		if got != c.want {
+			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
+		}
+	}
+}
+
+func TestOnlyAHostThatStaysBusyIsInvalid(t *testing.T) {
+	for busySamples, want := range map[int]exit.Code{0: exit.OK, 20: exit.OK, 200: exit.Invalid} {
+		synctest.Test(t, func(t *testing.T) {
+			m, start := &Meter{}, time.Now()
+			all := record(func(i int, s *Sample) {
+				if i < busySamples {
+					s.Others, s.Top = 1, "spin"
+				}
+			})
+			err := m.awaitQuiet(t.Context(), func() time.Duration {
+				m.samples = all.Between(0, time.Since(start)) // as they arrive
+				return time.Since(start)
+			}, 15*time.Second)
+			if exit.Of(err) != want || err != nil && !strings.Contains(err.Error(), `"spin", used 100%`) {
+				t.Errorf("%d busy samples: got %v, want exit code %d", busySamples, err, want)
+			}
+		})
+	}
+}

@@ -1,0 +1,149 @@
+package hostwatch
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"sort"
+	"time"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/stats"
+)
+
+const (
+	// BusyMin is the fraction of the CPUs from which other processes make a sample busy.
+	BusyMin = 0.25
+	// A window is disturbed if this fraction of it is busy, or if it has a pause this long. Shorter pauses are usually
+	// the host's reaction to the load, and would recur in a repeated run.
+	disturbedMin = 0.05
+	longPause    = 100 * time.Millisecond
+	// pausedMin is the fraction of the time from which shorter pauses are reported.
+	pausedMin = 0.005
+)
+
+// Window is a sequence of samples in chronological order. It may have gaps.
+type Window []Sample
+
+// Length returns the time that the samples cover.
+func (w Window) Length() (total time.Duration) {
+	for _, s := range w {
+		total += s.Length()
+	}
+	return total
+}
+
+// Busy returns the spans in which other processes used at least BusyMin of the CPUs.
+func (w Window) Busy() (spans []Span) {
+	for _, s := range w {
+		switch n := len(spans); {
+		case s.Others < BusyMin:
+		case n > 0 && spans[n-1].To == s.From:
+			spans[n-1].To = s.To
+		default:
+			spans = append(spans, s.Span)
+		}
+	}
+	return spans
+}
+
+// Total returns the summed length of spans.
+func Total(spans []Span) (total time.Duration) {
+	for _, s := range spans {
+		total += s.Length()
+	}
+	return total
+}
+
+func (w Window) pauses() (all []Span) {
+	for _, s := range w {
+		all = append(all, s.Pauses...)
+	}
+	return all
+}
+
+// Stalls returns the spans that make a window disturbed: the busy ones, and the long pauses.
+func (w Window) Stalls() []Span {
+	return append(w.Busy(), slices.DeleteFunc(w.pauses(), func(p Span) bool { return p.Length() < longPause })...)
+}
+
+// Disturbances returns the reasons for measuring the window again.
+func (w Window) Disturbances() []result.Finding {
+	return slices.Concat(w.busy(), w.paused(math.Inf(1)))
+}
+
+// Findings returns the warnings about the window.
+func (w Window) Findings() []result.Finding { return slices.Concat(w.busy(), w.Paused()) }
+
+// Paused returns the warning about the pauses, if they matter.
+func (w Window) Paused() []result.Finding { return w.paused(pausedMin) }
+
+func (w Window) busy() []result.Finding {
+	busy, length := Total(w.Busy()), w.Length()
+	if busy.Seconds() <= disturbedMin*length.Seconds() {
+		return nil
+	}
+	return []result.Finding{result.NewFinding(finding.HostBusy, 0, finding.Values{
+		"percent": 100 * BusyMin, "busy_s": busy.Seconds(), "observed_s": length.Seconds(),
+	})}
+}
+
+// paused describes the pauses if one is long, or if they make up a fraction of the window.
+func (w Window) paused(fraction float64) []result.Finding {
+	pauses := w.pauses()
+	var ms []float64
+	for _, p := range pauses {
+		ms = append(ms, p.Length().Seconds()*1000)
+	}
+	slices.Sort(ms)
+	share := Total(pauses).Seconds() / w.Length().Seconds()
+	if len(ms) == 0 || share < fraction && ms[len(ms)-1] < longPause.Seconds()*1000 {
+		return nil
+	}
+	values := finding.Values{
+		"pauses": len(ms), "median_ms": stats.Median(ms), "max_ms": ms[len(ms)-1], "percent": 100 * share,
+	}
+	if p := period(pauses).Round(time.Millisecond); p > 0 {
+		values["period_ms"], values[finding.Detail] = p, fmt.Sprintf("the pauses follow a %d ms cycle", p.Milliseconds())
+	}
+	return []result.Finding{result.NewFinding(finding.HostPaused, 0, values)}
+}
+
+// period returns the cycle on which most pauses end, or 0. A CPU quota ends each pause with the period that refills it,
+// and skips the periods in which it was not exhausted.
+func period(pauses []Span) time.Duration {
+	const gapsMin, cyclesMax, tolerance, shareMin = 8, 10, 0.04, 0.7
+	var gaps []float64
+	for i := 1; i < len(pauses); i++ {
+		gaps = append(gaps, float64(pauses[i].To-pauses[i-1].To))
+	}
+	if len(gaps) < gapsMin {
+		return 0
+	}
+	slices.Sort(gaps)
+	for _, guess := range []float64{gaps[len(gaps)/2], gaps[len(gaps)/4], gaps[len(gaps)/10]} {
+		var matches, sum, cycles float64
+		for _, gap := range gaps {
+			if n := math.Round(gap / guess); n >= 1 && n <= cyclesMax && math.Abs(gap/guess-n) <= tolerance {
+				matches, sum, cycles = matches+1, sum+gap, cycles+n
+			}
+		}
+		if matches >= shareMin*float64(len(gaps)) {
+			return time.Duration(sum / cycles)
+		}
+	}
+	return 0
+}
+
+// lagP99 returns the p99 send lag that the pauses alone cause: the wait that 1% of uniformly spread arrivals exceed.
+func (w Window) lagP99() time.Duration {
+	pauses, tail := w.pauses(), w.Length()/100
+	return time.Microsecond * time.Duration(sort.Search(int(w.Length().Microseconds()), func(us int) bool {
+		var longer time.Duration
+		for _, p := range pauses { // a pause began at some time during the sleep before it
+			longer += max(0, p.Length()+interval-time.Duration(us)*time.Microsecond)
+		}
+		return longer <= tail
+	}))
+}

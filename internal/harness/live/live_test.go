@@ -1,0 +1,223 @@
+package live
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/raftmark/raftmark/bench/cluster"
+	"github.com/raftmark/raftmark/internal/harness/clusterview"
+	"github.com/raftmark/raftmark/internal/localweb"
+	"github.com/raftmark/raftmark/loadgen"
+	"github.com/raftmark/raftmark/server"
+)
+
+const ms = time.Millisecond
+
+// acknowledge records an operation that took 2 ms for every 10 ms in [from, to].
+func acknowledge(m *meter, from, to time.Duration) {
+	for at := from; at <= to; at += 10 * ms {
+		m.record(&loadgen.Op{Intended: at - 2*ms, Done: at}, at)
+	}
+}
+
+func wantOutages(t *testing.T, m *meter, now time.Duration, want ...string) {
+	t.Helper()
+	var got []string
+	for _, f := range m.outages(now) {
+		got = append(got, fmt.Sprintf("%s %.2f%s", f.Name, f.To-f.From, map[bool]string{true: "+"}[f.AtLeast]))
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("at %v: got %q, want %q", now, got, want)
+	}
+}
+
+func TestOutageIsTheLongestGap(t *testing.T) {
+	m := newMeter()
+	m.fault("idle", 0)
+	m.setRunning(true, 0)
+	acknowledge(m, 0, 1000*ms)
+	m.fault("kill", 1005*ms)
+	acknowledge(m, 1010*ms, 1010*ms) // a reply that was already in flight
+	m.record(&loadgen.Op{Outcome: loadgen.Unknown}, 1200*ms)
+	wantOutages(t, m, 1310*ms, "idle 0.00", "kill 0.30+")
+	acknowledge(m, 1410*ms, 7000*ms)
+	acknowledge(m, 9000*ms, 9000*ms) // after the window
+	wantOutages(t, m, 9000*ms, "idle 0.00", "kill 0.40")
+
+	m.fault("pause", 9000*ms)
+	m.fault("heal", 29000*ms)
+	acknowledge(m, 29500*ms, 29600*ms)
+	m.setRunning(false, 29600*ms)
+	wantOutages(t, m, time.Minute, "idle 0.00", "kill 0.40", "pause 20.00+", "heal 20.50")
+}
+
+func TestSampleWithoutAcknowledgementsHasNoLatency(t *testing.T) {
+	m := newMeter()
+	acknowledge(m, 10*ms, 500*ms)
+	if s := m.sample(500 * ms); s.PerS != 100 || s.P99Us/100 != 20 {
+		t.Errorf("got %+v, want 100 per second and 2 ms", s)
+	}
+	m.record(&loadgen.Op{Outcome: loadgen.Failed}, 600*ms)
+	if s := m.sample(750 * ms); s != (sample{At: 0.75, Width: 0.25, Unacked: 1}) {
+		t.Errorf("got %+v, want only one unacknowledged operation", s)
+	}
+}
+
+func TestRecordAllocatesNothing(t *testing.T) {
+	b, op := NewBoard(""), &loadgen.Op{Done: ms}
+	if n := testing.AllocsPerRun(100, func() { b.Record(op) }); n > 0 {
+		t.Errorf("%v allocations per operation", n)
+	}
+}
+
+func TestTermsAreNeverGuessed(t *testing.T) {
+	known := terms{{After: 0, Upto: 1, Term: 1}, {After: 12, Upto: 13, Term: 3}}
+	known.extend(1, 10)
+	known.extend(1, 14) // contradicts term 3
+	known.extend(3, 15)
+	for want, s := range map[string]server.Raft{
+		"1:10 0:12 3:20": {Term: 3, CommitIndex: 15, LastIndex: 20}, // up to date
+		"1:14":           {Term: 1, CommitIndex: 9, LastIndex: 14},  // the deposed leader
+		"1:9 0:14":       {Term: 3, CommitIndex: 9, LastIndex: 14},  // the same, after it learned of term 3
+		"":               {Term: 1, CommitIndex: 4, LastIndex: 4},   // left of the visible range
+	} {
+		var got []string
+		for _, run := range known.logOf(s, 5) {
+			got = append(got, fmt.Sprint(run.Term, ":", run.Upto))
+		}
+		if strings.Join(got, " ") != want {
+			t.Errorf("%v: got %q, want %q", s, got, want)
+		}
+	}
+}
+
+func TestLeaderChangesWithinARunAreElections(t *testing.T) {
+	b := NewBoard("")
+	for _, seen := range [][3]uint64{{1, 1, 1}, {1, 1, 1}, {1, 0, 0}, {1, 2, 2}, {2, 3, 1}} {
+		b.SetLeader(int(seen[0]), seen[1], seen[2])
+	}
+	if got := b.snapshot().Elections; len(got) != 1 || got[0].Node != 2 {
+		t.Errorf("got %+v, want the election of node 2", got)
+	}
+}
+
+func TestAnotherSystemReplacesTheCluster(t *testing.T) {
+	b := NewBoard("")
+	b.change(func(s *state) { s.View, s.Diagnosis = &clusterview.View{}, []string{"of raftmark"} })
+	b.ClearCluster()
+	b.SetLeader(2, 1, 1)
+	b.SetLeader(2, 3, 2)
+	if s := b.snapshot(); s.View != nil || s.Diagnosis != nil || len(s.Elections) != 1 {
+		t.Errorf("got %+v, want only the election in the second system", s)
+	}
+}
+
+func serve(t *testing.T, b *Board, k *Controls) *localweb.Server {
+	t.Helper()
+	s, err := Serve(b, k, "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(s.Close)
+	return s
+}
+
+func request(t *testing.T, s *localweb.Server, method, path, body string) (int, string) {
+	t.Helper()
+	r, err := http.NewRequestWithContext(t.Context(), method, s.URL()+path, strings.NewReader(body))
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, token, _ := strings.Cut(s.PrivateURL(), "#")
+	r.Header.Set("Authorization", "Bearer "+token)
+	response, err := http.DefaultClient.Do(r)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = response.Body.Close() }()
+	text, err := io.ReadAll(response.Body)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return response.StatusCode, string(text)
+}
+
+func TestBenchmarkPageIsReadOnly(t *testing.T) {
+	b, page := NewBoard(""), filepath.Join(t.TempDir(), "index.html")
+	s := serve(t, b, nil)
+	if code, _ := request(t, s, "POST", "action", `{"do":"kill"}`); code != http.StatusMethodNotAllowed {
+		t.Errorf("an action: got status %d", code)
+	}
+	if err := os.WriteFile(page, []byte("report"), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	b.AddReport("", page)
+	for path, want := range map[string]int{"report/0": 200, "report/1": 404, "report/-1": 404, "view.js": 200} {
+		if code, _ := request(t, s, "GET", path, ""); code != want {
+			t.Errorf("%s: got status %d, want %d", path, code, want)
+		}
+	}
+}
+
+func TestInvalidActions(t *testing.T) {
+	b := NewBoard("")
+	s := serve(t, b, &Controls{board: b, cluster: &cluster.Cluster{}})
+	for body, want := range map[string]string{
+		`{`:                       "read the action",
+		`{"do":"explode"}`:        `action "explode": must be`,
+		`{"do":"rate","rate":-1}`: "rate -1: must be 0 to 50000",
+		`{"do":"kill","node":9}`:  "node 9 is not in the cluster",
+	} {
+		if code, text := request(t, s, "POST", "action", body); code < 400 || !strings.Contains(text, want) {
+			t.Errorf("%s: got %d %q, want %q", body, code, text, want)
+		}
+	}
+	if faults := b.snapshot().Faults; len(faults) > 0 {
+		t.Errorf("refused actions are on the timeline: %v", faults)
+	}
+}
+
+// The test hangs if a handler holds a lock while it writes, or if Close waits for the browser.
+func TestStalledBrowserBlocksNothing(t *testing.T) {
+	b := NewBoard(strings.Repeat("more than socket buffers hold", 1<<19))
+	s := serve(t, b, nil)
+	address, token, _ := strings.Cut(strings.TrimPrefix(s.PrivateURL(), "http://"), "/#")
+	browser, err := net.Dial("tcp", address)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = browser.Close() }()
+	fmt.Fprintf(browser, "GET /state HTTP/1.1\r\nHost: %s\r\nAuthorization: Bearer %s\r\n\r\n", address, token)
+	if _, err := browser.Read(make([]byte, 1)); err != nil {
+		t.Fatal(err)
+	}
+	stop := b.Measure()
+	b.Fault("kill")
+	b.Record(&loadgen.Op{})
+	b.Note("note")
+	stop()
+	s.Close()
+}
+
+func TestNoBoardIsNeeded(t *testing.T) {
+	b := From(context.Background())
+	b.Watch(nil, true)()
+	b.ClearCluster()
+	b.Measure()()
+	b.Record(&loadgen.Op{})
+	b.Fault("kill")
+	b.SetLeader(1, 1, 0)
+	b.AddReport("", "")
+	if b != nil {
+		t.Error("a plain context has a board")
+	}
+}

@@ -1,0 +1,146 @@
+package netlab
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"os/exec"
+	"runtime"
+	"sync"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/raftmark/raftmark/internal/harness/netlab/wire"
+)
+
+// Lab is some hosts and the wire between them. Its methods are safe for concurrent use.
+type Lab struct {
+	// Wire carries the packets.
+	Wire *wire.Wire
+
+	mu    sync.RWMutex // held while a thread is on a host
+	hosts []*os.File   // the network namespace of host i+1
+}
+
+// Open makes the hosts and starts the wire. It needs to be [Inside].
+func Open(o Options) (*Lab, error) {
+	if err := o.validate(); err != nil {
+		return nil, err
+	}
+	if err := Ready(); err != nil {
+		return nil, err
+	}
+	l := &Lab{}
+	devices, err := l.makeHosts(o)
+	defer func() {
+		for _, d := range devices { // the wire has its own
+			_ = d.File.Close()
+		}
+	}()
+	if err != nil {
+		return nil, errors.Join(fmt.Errorf("create the hosts of the network lab: %w", err), l.Close())
+	}
+	if l.Wire, err = wire.Start(o.Executable, devices, o.Plan); err != nil {
+		return nil, errors.Join(fmt.Errorf("start the packet relay: %w", err), l.Close())
+	}
+	return l, nil
+}
+
+// makeHosts makes all hosts on one thread, which ends in the namespace that it came from.
+func (l *Lab) makeHosts(o Options) (devices []wire.Device, err error) {
+	own, err := makeDevice(ClientHost, o.RetransmitMin)
+	if err != nil {
+		return nil, err
+	}
+	devices = append(devices, wire.Device{Host: ClientHost, File: own})
+	err = aside(func() error {
+		for host := 1; host <= o.Hosts; host++ {
+			if err := unix.Unshare(unix.CLONE_NEWNET); err != nil {
+				return fmt.Errorf("host %d: create a network namespace: %w", host, err)
+			}
+			here, err := os.Open(threadNamespace)
+			if err != nil {
+				return err
+			}
+			l.hosts = append(l.hosts, here)
+			device, err := makeDevice(host, o.RetransmitMin)
+			if err != nil {
+				return fmt.Errorf("host %d: %w", host, err)
+			}
+			devices = append(devices, wire.Device{Host: host, File: device})
+		}
+		return nil
+	})
+	return devices, err
+}
+
+// threadNamespace is the network namespace of the calling thread.
+const threadNamespace = "/proc/thread-self/ns/net"
+
+// aside calls do on a thread of its own, which may change its network namespace meanwhile.
+func aside(do func() error) error {
+	runtime.LockOSThread()
+	home, err := os.Open(threadNamespace)
+	if err != nil {
+		runtime.UnlockOSThread()
+		return err
+	}
+	defer func() { _ = home.Close() }()
+	err = do()
+	if back := unix.Setns(int(home.Fd()), unix.CLONE_NEWNET); back != nil {
+		return errors.Join(err, fmt.Errorf("return to the network namespace: %w", back)) // the thread ends with its goroutine
+	}
+	runtime.UnlockOSThread()
+	return err
+}
+
+// Hosts returns how many hosts there are beside the clients'.
+func (l *Lab) Hosts() int {
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	return len(l.hosts)
+}
+
+// On calls do on a thread that is on a host: what do opens itself, and processes that it starts, are there.
+func (l *Lab) On(host int, do func() error) error {
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	if host < 1 || host > len(l.hosts) {
+		return fmt.Errorf("host %d: the lab has only %d hosts", host, len(l.hosts))
+	}
+	return aside(func() error {
+		if err := unix.Setns(int(l.hosts[host-1].Fd()), unix.CLONE_NEWNET); err != nil {
+			return fmt.Errorf("enter host %d: %w", host, err)
+		}
+		return do()
+	})
+}
+
+// Start starts a process on a host, on the calling thread. Whatever it opens, and its children open, is there.
+func (l *Lab) Start(host int, cmd *exec.Cmd) error { return l.On(host, cmd.Start) }
+
+// Dial connects as a process on the host would.
+func (l *Lab) Dial(ctx context.Context, host int, network, address string) (conn net.Conn, err error) {
+	err = l.On(host, func() error {
+		conn, err = (&net.Dialer{}).DialContext(ctx, network, address)
+		return err
+	})
+	return conn, err
+}
+
+// Close ends the wire and leaves the hosts, which end with their processes.
+func (l *Lab) Close() error {
+	var errs []error
+	if l.Wire != nil {
+		errs = append(errs, l.Wire.Close())
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, host := range l.hosts {
+		errs = append(errs, host.Close())
+	}
+	l.hosts = nil
+	return errors.Join(errs...)
+}

@@ -1,0 +1,263 @@
+package netlab
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"os/exec"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/raftmark/raftmark/internal/harness/netlab/wire"
+	"github.com/raftmark/raftmark/internal/program"
+)
+
+// refusedEnv says why the system refuses a lab.
+const refusedEnv = "RAFTMARK_LAB_REFUSED"
+
+// TestMain runs the tests in a lab, and this binary as its wire.
+func TestMain(m *testing.M) {
+	if len(os.Args) == 2 && os.Args[1] == program.Wire {
+		if err := wire.Main(os.Stdin, os.Stdout); err != nil {
+			fmt.Fprintln(os.Stderr, err)
+			os.Exit(1)
+		}
+		return
+	}
+	if !Inside() {
+		code, err := Enter()
+		if err == nil {
+			os.Exit(code)
+		}
+		if err := os.Setenv(refusedEnv, err.Error()); err != nil {
+			panic(err)
+		}
+	}
+	os.Exit(m.Run())
+}
+
+// open opens a lab for the test, or skips it with the reason.
+func open(t *testing.T, o Options) *Lab {
+	t.Helper()
+	if why := os.Getenv(refusedEnv); why != "" {
+		t.Skip(why)
+	}
+	own, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	o.Executable = own
+	l, err := Open(o)
+	if err != nil && strings.Contains(err.Error(), "/dev/net/tun") {
+		t.Skip(err)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if err := l.Close(); err != nil {
+			t.Error(err)
+		}
+	})
+	return l
+}
+
+func TestHostsAreAsFarApartAsTheirLinks(t *testing.T) {
+	const near, far = 2 * time.Millisecond, 20 * time.Millisecond
+	l := open(t, Options{Hosts: 3, Plan: wire.Plan{
+		All: wire.Link{Delay: near}, Pairs: []wire.Pair{{To: 3, Link: wire.Link{Delay: far}}},
+	}})
+	for _, c := range []struct {
+		from, to int
+		want     time.Duration
+	}{{1, 2, 2 * near}, {1, 3, near + far}, {3, 2, near + far}} {
+		times, err := l.RoundTrips(c.from, c.to, 8, c.want)
+		if err != nil || len(times) == 0 {
+			t.Fatalf("from %d to %d: %v, %v", c.from, c.to, times, err)
+		}
+		if least := slices.Min(times); least < c.want {
+			t.Errorf("from %d to %d: a round trip took %v, and its links take %v", c.from, c.to, least, c.want)
+		}
+	}
+}
+
+// TestAPortBelongsToItsHost has the same port on two hosts.
+func TestAPortBelongsToItsHost(t *testing.T) {
+	l := open(t, Options{Hosts: 2})
+	var listeners []net.Listener
+	for host := 1; host <= 2; host++ { // the same port on both
+		err := l.On(host, func() error {
+			listener, err := net.Listen("tcp4", "0.0.0.0:7000")
+			listeners = append(listeners, listener)
+			return err
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	for i, listener := range listeners {
+		go func() {
+			conn, err := listener.Accept()
+			if err != nil {
+				return // the client has told
+			}
+			fmt.Fprintf(conn, "host %d", i+1)
+			_ = conn.Close()
+		}()
+		conn, err := net.Dial("tcp4", Addr(i+1).String()+":7000")
+		if err != nil {
+			t.Fatal(err)
+		}
+		said, err := io.ReadAll(conn)
+		if want := fmt.Sprintf("host %d", i+1); string(said) != want || err != nil {
+			t.Errorf("%q, %v answered, want %q", said, err, want)
+		}
+		_ = conn.Close()
+		_ = listener.Close()
+	}
+}
+
+func TestAProcessStartsOnItsHost(t *testing.T) {
+	l := open(t, Options{Hosts: 2})
+	cat := exec.Command("cat", "/proc/net/fib_trie")
+	var out strings.Builder
+	cat.Stdout = &out
+	if err := l.Start(2, cat); err != nil {
+		t.Fatal(err)
+	}
+	if err := cat.Wait(); err != nil {
+		t.Fatal(err)
+	}
+	if text := out.String(); !strings.Contains(text, "10.77.0.2") || strings.Contains(text, "10.77.0.250") {
+		t.Errorf("the addresses of a process on host 2 are\n%s", text)
+	}
+	if err := l.Start(3, exec.Command("true")); err == nil || err.Error() != "host 3: the lab has only 2 hosts" {
+		t.Errorf("a host that does not exist: %v", err)
+	}
+}
+
+func TestACutHostIsDialledFromInside(t *testing.T) {
+	l := open(t, Options{Hosts: 2})
+	if err := l.Wire.Cut(1); err != nil {
+		t.Fatal(err)
+	}
+	if times, err := l.RoundTrips(2, 1, 1, 0); err != nil || len(times) != 0 {
+		t.Errorf("a cut host answered after %v, %v", times, err)
+	}
+	if _, err := l.Dial(t.Context(), 1, "tcp4", "127.0.0.1:9"); !errors.Is(err, unix.ECONNREFUSED) {
+		t.Errorf("on the host itself: %v, want a refused connection", err)
+	}
+	if err := l.Wire.Cut(); err != nil {
+		t.Fatal(err)
+	}
+	if times, err := l.RoundTrips(2, 1, 4, 0); err != nil || len(times) == 0 {
+		t.Errorf("a healed host answered after %v, %v", times, err)
+	}
+}
+
+// TestTheLeastRetransmissionTimeout reads it from a connection: with a short round trip, TCP waits for it.
+func TestTheLeastRetransmissionTimeout(t *testing.T) {
+	for _, c := range []struct{ set, least, most time.Duration }{
+		{0, 200 * time.Millisecond, time.Second}, {10 * time.Millisecond, 10 * time.Millisecond, 199 * time.Millisecond},
+	} {
+		l := open(t, Options{Hosts: 1, RetransmitMin: c.set})
+		var listener net.Listener
+		if err := l.On(1, func() (err error) { listener, err = net.Listen("tcp4", "0.0.0.0:0"); return err }); err != nil {
+			t.Fatal(err)
+		}
+		_, port, err := net.SplitHostPort(listener.Addr().String())
+		if err != nil {
+			t.Fatal(err)
+		}
+		conn, err := net.Dial("tcp4", Addr(1).String()+":"+port)
+		if err != nil {
+			t.Fatal(err)
+		}
+		raw, err := conn.(*net.TCPConn).SyscallConn()
+		if err != nil {
+			t.Fatal(err)
+		}
+		var info *unix.TCPInfo
+		var infoErr error
+		if err := raw.Control(func(fd uintptr) {
+			info, infoErr = unix.GetsockoptTCPInfo(int(fd), unix.IPPROTO_TCP, unix.TCP_INFO)
+		}); err != nil || infoErr != nil {
+			t.Fatal(err, infoErr)
+		}
+		if rto := time.Duration(info.Rto) * time.Microsecond; rto < c.least || rto > c.most {
+			t.Errorf("RetransmitMin %v: the kernel waits for %v, want %v to %v", c.set, rto, c.least, c.most)
+		}
+		_, _ = conn.Close(), listener.Close()
+		if err := l.Close(); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+func TestOptionsNameWhatIsWrong(t *testing.T) {
+	for _, c := range []struct {
+		options Options
+		want    string
+	}{
+		{Options{Hosts: 1}, "Executable: empty, want the executable that runs the packet relay"},
+		{Options{Executable: "x"}, "Hosts: 0, want 1 to 249"},
+		{
+			Options{Executable: "x", Hosts: 1, RetransmitMin: 1500 * time.Microsecond},
+			"RetransmitMin: 1.5ms, want whole milliseconds",
+		},
+	} {
+		if _, err := Open(c.options); err == nil || err.Error() != c.want {
+			t.Errorf("got %v, want %s", err, c.want)
+		}
+	}
+}
+
+// TestAHostThatForgetsSendsNothingLater has a host vanish with something in its kernel that its peer never got.
+func TestAHostThatForgetsSendsNothingLater(t *testing.T) {
+	l := open(t, Options{Hosts: 1})
+	listener, err := net.Listen("tcp4", Addr(ClientHost).String()+":0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	theirs, err := l.Dial(t.Context(), 1, "tcp4", listener.Addr().String())
+	if err != nil {
+		t.Fatal(err)
+	}
+	ours, err := listener.Accept()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := l.Wire.Cut(1); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := theirs.Write([]byte("too late")); err != nil {
+		t.Fatal(err)
+	}
+	if err := errors.Join(theirs.Close(), l.Forget(1), l.Wire.Cut()); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := ours.Write([]byte("who is there?")); err != nil {
+		t.Fatal(err)
+	}
+	if text, err := io.ReadAll(ours); !errors.Is(err, unix.ECONNRESET) || len(text) > 0 {
+		t.Errorf("read %q, %v, want a reset", text, err)
+	}
+	_, _ = ours.Close(), listener.Close()
+}
+
+func TestKernelThatCannotForgetIsNamed(t *testing.T) {
+	open(t, Options{Hosts: 1})
+	err := canForget(func(_, _ net.Addr) error { return unix.EOPNOTSUPP })
+	if err == nil || !strings.Contains(err.Error(), "CONFIG_INET_DIAG_DESTROY") {
+		t.Errorf("got %v, want the name of the kernel option", err)
+	}
+	if err := CanForget(); err != nil && !errors.Is(err, unix.EOPNOTSUPP) {
+		t.Errorf("the probe failed for another reason: %v", err)
+	}
+}

@@ -1,0 +1,31 @@
+// Package wire relays IP packets between the hosts of a network lab, and delays, drops, reorders and rate-limits them.
+//
+//	Start ──commands──► raftmark wire: Main
+//	                        │
+//	host 1: TUN device ──► read ──► direction.schedule ──► waiting, by time ──► write ──► host 2: TUN device
+//	                                  │ lost: counted        single-threaded
+//
+// Example:
+//
+//	w, err := wire.Start(executable, devices, wire.Plan{All: wire.Link{Delay: 5 * time.Millisecond, Loss: 0.001}})
+//	defer w.Close()
+//	err = w.Cut(2)
+//	report, err := w.Report()
+//
+// Host n, 1 to 250, has the address 10.77.0.n. A [Link] is one direction, so a round trip has the delays of two.
+//
+// Each direction applies these steps in order: cut, loss, queue and rate limit, delay. Random decisions depend only on
+// [Plan.Seed], the pair of hosts and the packet's sequence number.
+//
+// The wire buffers at most PacketsMax packets and BytesMax bytes. It drops and counts packets beyond that.
+//
+// It does not carry IPv6, broadcast or multicast, and does not duplicate or corrupt packets. It cannot see packets that
+// a host's device drops before the wire reads them.
+//
+// # Precision
+//
+// No packet is delivered early. How late it is depends on the host's load, and [Report.Lateness] measures that in each
+// run. The benchmarks measure the added round-trip time and the throughput of one TCP connection:
+//
+//	go test -run '^$' -bench . ./internal/harness/netlab/wire
+package wire

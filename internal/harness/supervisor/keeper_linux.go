@@ -1,0 +1,267 @@
+package supervisor
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"os/signal"
+	"os/user"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"sync"
+	"syscall"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/raftmark/raftmark/internal/child"
+	"github.com/raftmark/raftmark/internal/harness/product"
+)
+
+// Main is the keeper's process: it reads orders until in ends, and ends all processes of its node then.
+func Main(in io.Reader, out io.Writer) error {
+	// No signal may end the supervisor before its servers. SIGPIPE would, if the parent dies during an order. The signals
+	// are caught instead of ignored, because servers would inherit ignored ones.
+	signal.Notify(make(chan os.Signal, 1), syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGPIPE)
+	if err := unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0); err != nil {
+		return fmt.Errorf("become a child subreaper: %w", err)
+	}
+	k := &keeper{ended: make(chan struct{}, 1), names: map[int]string{}}
+	children := make(chan os.Signal, 1)
+	signal.Notify(children, syscall.SIGCHLD)
+	go k.reap(children)
+	orders, answers := json.NewDecoder(in), json.NewEncoder(out)
+	for {
+		var o order
+		if err := orders.Decode(&o); err != nil {
+			killErr := k.kill()
+			if errors.Is(err, io.EOF) {
+				err = nil
+			}
+			return errors.Join(err, killErr)
+		}
+		a, err := k.do(o)
+		if err != nil {
+			a.Error = err.Error()
+		}
+		if err := answers.Encode(a); err != nil {
+			return errors.Join(err, k.kill())
+		}
+	}
+}
+
+// keeper has the processes of a node. Orders come one by one.
+type keeper struct {
+	ended chan struct{} // has something when a process ended since the last look
+
+	mu    sync.Mutex
+	names map[int]string // of the running commands, by pid
+	exits []string
+	pids  []int // of the commands, in the order of their start; those that ended are gone
+}
+
+func (k *keeper) do(o order) (a answer, err error) {
+	switch {
+	case o.Start != nil:
+		err = k.start(*o.Start)
+	case o.Kill:
+		err = k.kill()
+	case o.Stop > 0:
+		err = k.stop(o.Stop)
+	case o.Pause:
+		err = k.pause()
+	case o.Resume:
+		err = signalAll(syscall.SIGCONT)
+	case o.List:
+		var all []process
+		all, err = descendants()
+		for _, p := range all {
+			a.PIDs = append(a.PIDs, p.pid)
+		}
+	}
+	k.mu.Lock()
+	a.Running, a.Exits = len(k.pids), slices.Clone(k.exits)
+	k.mu.Unlock()
+	if err == nil && o.Look {
+		a.Stopped, err = allStopped()
+	}
+	return a, err
+}
+
+// reap takes what ended processes have left, also that of those that were inherited.
+func (k *keeper) reap(children <-chan os.Signal) {
+	for range children {
+		for {
+			var status unix.WaitStatus
+			pid, err := unix.Wait4(-1, &status, unix.WNOHANG, nil)
+			if err != nil || pid <= 0 {
+				break
+			}
+			k.mu.Lock()
+			if name, ok := k.names[pid]; ok {
+				delete(k.names, pid)
+				k.exits = append(k.exits, name+" "+ending(status))
+			}
+			k.pids = slices.DeleteFunc(k.pids, func(p int) bool { return p == pid })
+			k.mu.Unlock()
+		}
+		select {
+		case k.ended <- struct{}{}:
+		default:
+		}
+	}
+}
+
+func ending(status unix.WaitStatus) string {
+	if status.Signaled() {
+		return "was terminated by " + unix.SignalName(status.Signal())
+	}
+	return fmt.Sprintf("exited with status %d", status.ExitStatus())
+}
+
+func (k *keeper) commands() []int {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	return slices.Clone(k.pids)
+}
+
+func (k *keeper) start(o Options) error {
+	log, err := os.OpenFile(o.Log, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o644)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = log.Close() }() // the processes have their own
+	nothing, err := os.Open(os.DevNull)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = nothing.Close() }()
+	for _, command := range o.Commands {
+		if err := k.startOne(command, o, []*os.File{nothing, log, log}); err != nil {
+			return errors.Join(fmt.Errorf("start %s: %w", command.Program, err), k.kill())
+		}
+	}
+	return nil
+}
+
+func (k *keeper) startOne(c product.Command, o Options, files []*os.File) error {
+	path, err := exec.LookPath(c.Program)
+	if err != nil {
+		return err
+	}
+	attributes := &os.ProcAttr{
+		Dir: o.Dir, Env: append(os.Environ(), c.Env...), Files: files,
+		Sys: &syscall.SysProcAttr{Setpgid: true},
+	}
+	if c.Dir != "" {
+		attributes.Dir = c.Dir
+	}
+	if c.User != "" && os.Getuid() == 0 {
+		owner, err := credentialOf(c.User)
+		if err != nil {
+			return err
+		}
+		if err := os.Chown(attributes.Dir, int(owner.Uid), int(owner.Gid)); err != nil {
+			return err
+		}
+		attributes.Sys.Credential = owner
+	}
+	k.mu.Lock() // before it can be reaped
+	defer k.mu.Unlock()
+	process, err := os.StartProcess(path, append([]string{c.Program}, c.Args...), attributes)
+	if err != nil {
+		return err
+	}
+	k.pids, k.names[process.Pid] = append(k.pids, process.Pid), filepath.Base(c.Program)
+	if err := child.LowerPriority(process.Pid, o.Niceness); err != nil && !errors.Is(err, syscall.ESRCH) {
+		return err
+	}
+	return process.Release()
+}
+
+func credentialOf(name string) (*syscall.Credential, error) {
+	found, err := user.Lookup(name)
+	if err != nil {
+		return nil, err
+	}
+	uid, err := strconv.ParseUint(found.Uid, 10, 32)
+	if err != nil {
+		return nil, err
+	}
+	gid, err := strconv.ParseUint(found.Gid, 10, 32)
+	return &syscall.Credential{Uid: uint32(uid), Gid: uint32(gid)}, err
+}
+
+// Bounds of what processes take to follow a signal that they cannot refuse.
+const (
+	followWithin = 10 * time.Second
+	lookEvery    = time.Millisecond
+)
+
+// kill ends all processes. The groups of the commands come first, for they are known; the rest has to be looked for.
+func (k *keeper) kill() error {
+	for _, pid := range k.commands() {
+		_ = syscall.Kill(-pid, syscall.SIGKILL) // which may be gone
+	}
+	return until("end", func() (bool, error) {
+		left, err := descendants()
+		for _, p := range left {
+			_ = syscall.Kill(p.pid, syscall.SIGKILL)
+		}
+		return len(left) == 0, err
+	})
+}
+
+func (k *keeper) stop(within time.Duration) error {
+	deadline := time.After(within)
+	pids := k.commands()
+	slices.Reverse(pids)
+	for _, pid := range pids {
+		_ = syscall.Kill(pid, syscall.SIGTERM)
+		for slices.Contains(k.commands(), pid) {
+			select {
+			case <-k.ended:
+			case <-deadline:
+				return errors.Join(fmt.Errorf("process %d did not exit within %v of SIGTERM", pid, within), k.kill())
+			}
+		}
+	}
+	return k.kill() // what they left behind
+}
+
+// pause stops all processes, and looks again until no new one was started meanwhile.
+func (k *keeper) pause() error {
+	return until("stand still", func() (bool, error) {
+		if err := signalAll(syscall.SIGSTOP); err != nil {
+			return false, err
+		}
+		return allStopped()
+	})
+}
+
+func until(what string, done func() (bool, error)) error {
+	for began := time.Now(); time.Since(began) < followWithin; time.Sleep(lookEvery) {
+		if ok, err := done(); ok || err != nil {
+			return err
+		}
+	}
+	return fmt.Errorf("processes did not %s within %v", what, followWithin)
+}
+
+func signalAll(s syscall.Signal) error {
+	all, err := descendants()
+	for _, p := range all {
+		_ = syscall.Kill(p.pid, s) // which may be gone
+	}
+	return err
+}
+
+func allStopped() (bool, error) {
+	all, err := descendants()
+	runs := func(p process) bool { return p.state != 'T' && p.state != 'Z' }
+	return len(all) > 0 && !slices.ContainsFunc(all, runs), err
+}

@@ -1,0 +1,191 @@
+//go:build linux
+
+package supervisor
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/raftmark/raftmark/internal/await"
+	"github.com/raftmark/raftmark/internal/child"
+	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/program"
+)
+
+func TestMain(m *testing.M) {
+	if len(os.Args) == 2 && os.Args[1] == program.Keep {
+		if err := Main(os.Stdin, os.Stdout); err != nil {
+			fmt.Fprintln(os.Stderr, err)
+			os.Exit(1)
+		}
+		return
+	}
+	os.Exit(m.Run())
+}
+
+// server starts a node whose one command leaves a process behind that is no child of it any more, in a session of its
+// own, as servers do. It returns the ids of both.
+func server(t *testing.T, script string) (n *Node, pids []int) {
+	t.Helper()
+	dir := t.TempDir()
+	n, err := Start(Options{
+		Commands: []product.Command{{Program: "sh", Args: []string{"-c", script}}},
+		Dir:      dir, Log: filepath.Join(dir, "log"),
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = n.Close() })
+	for _, name := range []string{"left", "own"} {
+		pids = append(pids, pidIn(t, filepath.Join(dir, name)))
+	}
+	return n, pids
+}
+
+const leaves = `setsid sh -c 'sleep 600 & echo $! >left.new; mv left.new left' & wait; ` +
+	`echo $$ >own.new; mv own.new own; `
+
+func pidIn(t *testing.T, file string) (pid int) {
+	t.Helper()
+	found, err := await.Until(t.Context(), time.Minute, func() bool {
+		text, err := os.ReadFile(file)
+		if err == nil {
+			pid, err = strconv.Atoi(strings.TrimSpace(string(text)))
+		}
+		return err == nil
+	})
+	if err != nil || !found {
+		t.Fatalf("no process told its id in %s: %v", file, err)
+	}
+	return pid
+}
+
+func lives(pid int) bool { return syscall.Kill(pid, 0) == nil }
+
+func TestKillEndsAllThatRuns(t *testing.T) {
+	n, pids := server(t, leaves+"exec sleep 600")
+	if !lives(pids[0]) || !lives(pids[1]) {
+		t.Fatalf("processes %v do not run", pids)
+	}
+	if err := n.Kill(); err != nil {
+		t.Fatal(err)
+	}
+	if lives(pids[0]) || lives(pids[1]) {
+		t.Errorf("of the processes %v some still run", pids)
+	}
+	if running, err := n.Running(); running != 0 || err != nil {
+		t.Errorf("got %d running, %v", running, err)
+	}
+}
+
+// What is left goes with the keeper, and so with the program that started it.
+func TestCloseEndsAllThatRuns(t *testing.T) {
+	n, pids := server(t, leaves+"exec sleep 600")
+	if err := n.Close(); err != nil || lives(pids[0]) || lives(pids[1]) {
+		t.Errorf("got %v, and of the processes %v some still run", err, pids)
+	}
+}
+
+// If the parent is killed during an order, the supervisor's answer meets a closed pipe.
+func TestServersEndIfTheAnswerCannotBeSent(t *testing.T) {
+	dir, cmd := t.TempDir(), exec.Command(os.Args[0], program.Keep)
+	in, out, err := child.Pipes(cmd)
+	if err != nil {
+		t.Fatal(err)
+	}
+	orders := json.NewEncoder(in)
+	err = orders.Encode(order{Start: &Options{
+		Commands: []product.Command{{Program: "sh", Args: []string{"-c", leaves + "exec sleep 600"}}},
+		Dir:      dir, Log: filepath.Join(dir, "log"),
+	}})
+	if err = errors.Join(err, json.NewDecoder(out).Decode(new(answer))); err != nil {
+		t.Fatal(err)
+	}
+	pids := []int{pidIn(t, filepath.Join(dir, "left")), pidIn(t, filepath.Join(dir, "own"))}
+	if err := errors.Join(out.Close(), orders.Encode(order{}), in.Close()); err != nil {
+		t.Fatal(err)
+	}
+	ended := cmd.Wait()
+	for _, pid := range pids {
+		if syscall.Kill(pid, syscall.SIGKILL) == nil {
+			t.Errorf("process %d outlived the supervisor: %v", pid, ended)
+		}
+	}
+}
+
+func TestPause(t *testing.T) {
+	n, pids := server(t, leaves+"exec sleep 600")
+	if paused, err := n.Paused(); paused || err != nil {
+		t.Fatalf("got paused %v, %v before", paused, err)
+	}
+	if err := n.Pause(); err != nil {
+		t.Fatal(err)
+	}
+	for _, pid := range pids {
+		if p, ok := readProcess(pid); !ok || p.state != 'T' {
+			t.Errorf("process %d is %+v, want it to stand still", pid, p)
+		}
+	}
+	if err := n.Resume(); err != nil {
+		t.Fatal(err)
+	}
+	if paused, err := n.Paused(); paused || err != nil {
+		t.Errorf("got paused %v, %v after", paused, err)
+	}
+}
+
+// A server that ends in order has done its last work; one that does not end is killed, and that is said.
+func TestStop(t *testing.T) {
+	n, pids := server(t, `trap 'echo over >>last; exit' TERM; `+leaves+`while :; do sleep 0.01; done`)
+	dir := filepath.Dir(n.log)
+	if err := n.Stop(time.Minute); err != nil || lives(pids[0]) {
+		t.Errorf("got %v, process %d still runs: %v", err, pids[0], lives(pids[0]))
+	}
+	if text, err := os.ReadFile(filepath.Join(dir, "last")); string(text) != "over\n" {
+		t.Errorf("got %q, %v, want the server's last word", text, err)
+	}
+	n, pids = server(t, `trap '' TERM; `+leaves+`while :; do sleep 0.01; done`)
+	if err := n.Stop(50 * time.Millisecond); err == nil || !strings.Contains(err.Error(), "did not exit within") ||
+		lives(pids[1]) {
+		t.Errorf("got %v, want it to say that the server did not end, and the server gone", err)
+	}
+}
+
+func TestStartSaysWhatIsMissing(t *testing.T) {
+	dir := t.TempDir()
+	_, err := Start(Options{
+		Commands: []product.Command{{Program: "no-such-server"}}, Dir: dir, Log: filepath.Join(dir, "log"),
+	})
+	if err == nil || !strings.Contains(err.Error(), "no-such-server") {
+		t.Errorf("got %v", err)
+	}
+}
+
+func TestUserOwnsItsFolder(t *testing.T) {
+	if os.Getuid() != 0 {
+		t.Skip("only root can run a server as somebody else")
+	}
+	dir := t.TempDir()
+	if err := os.Chmod(filepath.Dir(dir), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	n, err := Start(Options{Commands: []product.Command{
+		{Program: "sh", Args: []string{"-c", "id -u >new; mv new own; exec sleep 600"}, User: "nobody"},
+	}, Dir: dir, Log: filepath.Join(dir, "log")})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = n.Close() })
+	if uid := pidIn(t, filepath.Join(dir, "own")); uid == 0 {
+		t.Error("the server runs as root")
+	}
+}

@@ -1,0 +1,138 @@
+package system
+
+import (
+	"context"
+	"time"
+
+	"github.com/raftmark/raftmark/bench/fault"
+	"github.com/raftmark/raftmark/internal/faultkind"
+	"github.com/raftmark/raftmark/internal/valid"
+	"github.com/raftmark/raftmark/loadgen"
+)
+
+// System is a running cluster.
+type System interface {
+	// Members returns all nodes, including those that are down.
+	Members() []uint64
+	// Look returns the nodes that are serving: the leader, and the followers that have caught up as far as is known.
+	Look(ctx context.Context) []Seen
+	// Client returns a new client for the load and the checks, which reads the given clock. The caller closes it.
+	Client(clk loadgen.Clock) (Client, error)
+	// Release is called at the end of each run. A system that outlives the run undoes the faults of an interrupted trial.
+	Release() error
+}
+
+// Service is a [System] that the benchmark did not start, and that all runs share.
+type Service interface {
+	System
+	// Found describes the servers as they were at the start.
+	Found() []Found
+}
+
+// Seen is a node that is serving.
+type Seen struct {
+	Node  uint64
+	Leads bool
+	Term  uint64 // if the system has no terms, the number of leader changes observed
+}
+
+// Found is a server as it was at the start.
+type Found struct {
+	Node    uint64
+	Address string
+	Program string // name and version; empty if unknown
+	Leads   bool
+}
+
+// Client sends operations to the system.
+type Client interface {
+	loadgen.Target
+	// WaitReady blocks until the system serves operations. If ctx is done first, it returns the last error.
+	WaitReady(ctx context.Context) error
+}
+
+// The optional abilities. [fault.Cluster] documents their methods.
+type (
+	// Killer terminates a node abruptly.
+	Killer interface {
+		Kill(ctx context.Context, node uint64) (commanded, gone time.Duration, err error)
+	}
+	// Stopper shuts down a node gracefully.
+	Stopper interface {
+		Stop(ctx context.Context, node uint64) (commanded, gone time.Duration, err error)
+	}
+	// Restarter starts a node that is down.
+	Restarter interface {
+		Restart(ctx context.Context, node uint64) error
+		Running(node uint64) bool
+	}
+	// Pauser suspends a node.
+	Pauser interface {
+		Pause(ctx context.Context, node uint64) (commanded, stopped time.Duration, err error)
+		Paused(node uint64) (bool, error)
+		Resume(ctx context.Context, node uint64) error
+	}
+	// Transferrer transfers leadership.
+	Transferrer interface {
+		HandOver(ctx context.Context, node uint64) (to uint64, err error)
+	}
+	// DiskBreaker delays or blocks a node's fsync calls.
+	DiskBreaker interface {
+		BreakDisk(ctx context.Context, node uint64, f fault.DiskFault) error
+		DiskHits(ctx context.Context, node uint64) (uint64, error)
+		HealDisk(ctx context.Context, node uint64) error
+	}
+	// PowerCutter kills a node and discards its unsynced data.
+	PowerCutter interface {
+		CutPower(ctx context.Context, node uint64) (commanded, gone time.Duration, err error)
+	}
+	// LinkCutter partitions the network between nodes.
+	LinkCutter interface {
+		CutLinks(ctx context.Context, node uint64, cuts ...fault.LinkCut) error
+		LinkHits(ctx context.Context, node uint64) (uint64, error)
+		HealLinks(ctx context.Context, node uint64) error
+	}
+)
+
+// Limited is a system whose configuration rules out some faults, although it has the methods for them.
+type Limited interface {
+	// Lacks returns the reason why a kind of fault is unavailable, or "".
+	Lacks(kind string) string
+}
+
+// Lacks returns the reason why s does not support a kind of fault, or "" if it does. It does not contact any node.
+func Lacks(s System, kind string) string {
+	if limited, ok := s.(Limited); ok {
+		if reason := limited.Lacks(kind); reason != "" {
+			return reason
+		}
+	}
+	has := map[faultkind.Ability]bool{
+		faultkind.Kill: is[Killer](s), faultkind.Stop: is[Stopper](s), faultkind.Restart: is[Restarter](s),
+		faultkind.Pause: is[Pauser](s), faultkind.Transfer: is[Transferrer](s), faultkind.BreakDisk: is[DiskBreaker](s),
+		faultkind.CutLinks: is[LinkCutter](s), faultkind.LoseHost: is[fault.HostLoser](s),
+		faultkind.DeletePod: is[fault.PodDeleter](s), faultkind.CutPower: is[PowerCutter](s),
+	}
+	k, _ := faultkind.Find(kind) // scenarios reject unknown kinds
+	for _, ability := range k.Needs() {
+		if !has[ability] {
+			return "the benchmark cannot " + string(ability) + " in this system"
+		}
+	}
+	return ""
+}
+
+// Check returns one line for each kind of fault that s does not support.
+func Check(s System, kinds ...string) error {
+	var errs valid.Faults
+	for _, kind := range kinds {
+		reason := Lacks(s, kind)
+		errs.Check(reason == "", "fault %s: %s", kind, reason)
+	}
+	return errs.Err()
+}
+
+func is[T any](s System) bool {
+	_, ok := s.(T)
+	return ok
+}

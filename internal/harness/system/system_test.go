@@ -1,0 +1,122 @@
+package system
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/raftmark/raftmark/bench/fault"
+	"github.com/raftmark/raftmark/internal/clock"
+	"github.com/raftmark/raftmark/internal/faultkind"
+	"github.com/raftmark/raftmark/loadgen"
+)
+
+// bare has only the required methods. Its lowest running node is the leader.
+type bare struct {
+	clock clock.Clock
+	down  [4]atomic.Bool
+}
+
+func (*bare) Members() []uint64                    { return []uint64{1, 2, 3} }
+func (*bare) Client(loadgen.Clock) (Client, error) { return nil, errors.ErrUnsupported }
+func (*bare) Release() error                       { return nil }
+
+func (b *bare) Look(context.Context) (seen []Seen) {
+	for _, node := range b.Members() {
+		if !b.down[node].Load() {
+			seen = append(seen, Seen{Node: node, Leads: len(seen) == 0})
+		}
+	}
+	return seen
+}
+
+type killable struct{ bare }
+
+func (k *killable) Running(node uint64) bool { return !k.down[node].Load() }
+
+func (k *killable) Restart(_ context.Context, node uint64) error {
+	k.down[node].Store(false)
+	return nil
+}
+
+func (k *killable) Kill(_ context.Context, node uint64) (commanded, gone time.Duration, err error) {
+	k.down[node].Store(true)
+	return k.clock.Now(), k.clock.Now(), nil
+}
+
+type stoppable struct{ killable }
+
+func (s *stoppable) Stop(ctx context.Context, node uint64) (commanded, gone time.Duration, err error) {
+	return s.Kill(ctx, node)
+}
+
+// Exactly the faults whose abilities a system has are accepted, and each of them runs.
+func TestSupportedFaultsRun(t *testing.T) {
+	clk := clock.New()
+	for want, s := range map[string]System{
+		"noop": &bare{clock: clk},
+		"leader-kill follower-kill power-loss noop":                                 &killable{bare{clock: clk}},
+		"leader-kill leader-shutdown rolling-restart follower-kill power-loss noop": &stoppable{killable{bare{clock: clk}}},
+	} {
+		kinds := slices.DeleteFunc(fault.Kinds(), func(kind string) bool { return Check(s, kind) != nil })
+		if got := strings.Join(kinds, " "); got != want {
+			t.Errorf("%T supports %s, want %s", s, got, want)
+		}
+		for _, kind := range kinds {
+			ctx, c := t.Context(), Adapt(s, clk)
+			f, err := fault.New(kind, fault.Options{})
+			if err = cmp.Or(err, f.Prepare(ctx, c)); err != nil {
+				t.Fatal(err)
+			}
+			injection, err := f.Inject(ctx, c)
+			if err = errors.Join(err, f.Check(ctx, c), f.Heal(ctx, c)); err != nil || len(s.Look(ctx)) != 3 ||
+				injection.Effective < injection.Commanded {
+				t.Errorf("%s: got %+v, %v, and then the nodes %v", kind, injection, err, s.Look(ctx))
+			}
+		}
+	}
+}
+
+type limited struct{ killable }
+
+func (*limited) Lacks(kind string) string {
+	return map[string]string{fault.PowerLoss: "the nodes share a disk"}[kind]
+}
+
+func TestCheckNamesTheFaultAndTheReason(t *testing.T) {
+	const want = "fault leader-pause: the benchmark cannot pause a node in this system\n" +
+		"fault power-loss: the nodes share a disk"
+	if err := Check(&limited{}, fault.LeaderKill, fault.LeaderPause, fault.PowerLoss); err == nil || err.Error() != want {
+		t.Errorf("got %v, want %s", err, want)
+	}
+}
+
+// Chaos can draw any fault that is not a sequence and needs no special placement.
+func TestChaosNeedsWhatItsFaultsNeed(t *testing.T) {
+	chaos, _ := faultkind.Find(fault.Chaos)
+	for _, name := range fault.Kinds() {
+		k, _ := faultkind.Find(name)
+		for _, ability := range k.Needs() {
+			if !k.Lab && !k.Pods && !k.Power && !slices.Contains(chaos.Needs(), ability) {
+				t.Errorf("%s needs to %s, but chaos does not declare that", name, ability)
+			}
+		}
+	}
+}
+
+type ownLeader struct{ bare }
+
+func (*ownLeader) Leader(context.Context) (uint64, error) { return 3, nil }
+
+func TestOwnMethodOverridesTheDerivedOne(t *testing.T) {
+	for want, s := range map[uint64]System{1: &bare{}, 3: &ownLeader{}} {
+		if got, err := Adapt(s, clock.New()).Leader(t.Context()); got != want || err != nil {
+			t.Errorf("%T: got leader %d, %v, want %d", s, got, err, want)
+		}
+	}
+}

@@ -1,0 +1,112 @@
+package systemfile
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/raftmark/raftmark/internal/harness/driver"
+	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/loadgen"
+)
+
+const (
+	calibrationPhase   = 400 * time.Millisecond
+	calibrationClients = 64
+	calibrationTimeout = 30 * time.Second
+	calibrationBytes   = 128
+)
+
+// Calibration is the cost of a driver without a server's work.
+type Calibration struct {
+	Driver string // "http", "resp" or "process"
+	// P50 and P99 are latencies with one request in flight.
+	P50, P99 time.Duration
+	// MaxRate is the requests per second with 64 in flight. The empty server shares the CPUs with the driver.
+	MaxRate float64
+	// Covers says what the numbers include.
+	Covers string
+}
+
+// Calibrate measures the file's driver for about a second, with the default variables. HTTP and RESP send the file's
+// write to an empty server in this process. A client process gets echo messages, and any reply counts.
+func (f *File) Calibrate(ctx context.Context) (Calibration, error) {
+	ctx, cancel := context.WithTimeout(ctx, calibrationTimeout)
+	defer cancel()
+	result := Calibration{Driver: f.Driver()}
+	call, end, err := f.emptyCall(ctx, &result)
+	if err == nil {
+		defer end()
+		err = measure(ctx, call, &result)
+	}
+	if err != nil {
+		return Calibration{}, fmt.Errorf("calibrate the %s driver: %w", result.Driver, err)
+	}
+	return result, nil
+}
+
+// emptyCall returns a function that sends one request without involving a real server, and one that cleans up.
+func (f *File) emptyCall(ctx context.Context, result *Calibration) (call func() error, end func(), err error) {
+	port, err := driver.ServeEmpty(ctx, result.Driver == kindRESP)
+	if err != nil {
+		return nil, nil, err
+	}
+	n := product.Node{ID: 1, Dir: os.TempDir(), Ports: slices.Repeat([]int{port}, len(f.spec.Ports))}
+	c := &cluster{
+		binding: &binding{File: f, vars: f.Vars(), nodes: []product.Node{n}}, clients: map[clientKey]driver.Client{},
+	}
+	if f.client != nil {
+		result.Covers = "the pipes, JSON and the client process's message loop, but not its client library"
+		echo := &request{field: "echo", kind: kindMessage, message: "echo"}
+		return func() error {
+			_, err := c.ask(ctx, echo, n, n)
+			return err
+		}, func() { _ = c.Close() }, nil
+	}
+	result.Covers = "templates, the protocol and loopback TCP for a 128 B write, but not TLS or conditions on replies"
+	conn, err := c.dial(n)
+	if err != nil {
+		return nil, nil, err
+	}
+	conn.unchecked = true
+	op := &loadgen.Op{Kind: loadgen.Set, Key: []byte("calibration"), Value: make([]byte, calibrationBytes)}
+	return func() error { return conn.Do(ctx, op) }, func() { _ = conn.Close() }, nil
+}
+
+func measure(ctx context.Context, call func() error, result *Calibration) error {
+	if err := call(); err != nil { // connects, or starts the process
+		return err
+	}
+	var latencies []time.Duration
+	for start := time.Now(); len(latencies) == 0 || time.Since(start) < calibrationPhase; {
+		sent := time.Now()
+		if err := call(); err != nil {
+			return err
+		}
+		latencies = append(latencies, time.Since(sent))
+	}
+	slices.Sort(latencies)
+	result.P50, result.P99 = latencies[len(latencies)/2], latencies[len(latencies)*99/100]
+	var clients errgroup.Group
+	var done atomic.Int64
+	start := time.Now()
+	for range calibrationClients {
+		clients.Go(func() error {
+			for first := true; first || time.Since(start) < calibrationPhase && ctx.Err() == nil; first = false {
+				if err := call(); err != nil {
+					return err
+				}
+				done.Add(1)
+			}
+			return nil
+		})
+	}
+	err := clients.Wait()
+	result.MaxRate = float64(done.Load()) / time.Since(start).Seconds()
+	return err
+}

@@ -1,0 +1,160 @@
+package systemfile
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+	"unicode"
+
+	"github.com/raftmark/raftmark/internal/harness/driver"
+	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/harness/systemfile/expr"
+	"github.com/raftmark/raftmark/loadgen"
+)
+
+// operation is the requests of a write, a read or a compare-and-set.
+type operation struct {
+	request *request
+	then    []*request
+	missing *expr.Expr // of a read
+	rawKey  bool       // an HTTP request has {{key}} without a filter
+	result  *expr.Expr // the value of a read, or whether a compare-and-set swapped
+}
+
+// conn executes operations over HTTP or RESP. It implements [product.Conn], and reconnects by itself.
+type conn struct {
+	driver.Client
+	scope scope
+	// unchecked accepts every reply, for calibration.
+	unchecked bool
+	see       func(request, reply string) // may be nil
+}
+
+// Observe implements [product.Observable].
+func (c *conn) Observe(see func(request, reply string)) { c.see = c.scope.sanitized(see) }
+
+func (c *conn) Do(ctx context.Context, op *loadgen.Op) error {
+	o, s := c.scope.operations[op.Kind], c.scope
+	if o == nil {
+		return product.Fatal(product.Refused(fmt.Errorf("%s has no request for %v operations", s.source, op.Kind)))
+	}
+	if s.key = string(op.Key); o.rawKey && strings.ContainsFunc(s.key, needsEscape) {
+		return product.Fatal(product.Refused(fmt.Errorf("%s: %s: the key %.60q needs escaping: use a key prefix of "+
+			"letters, digits and -_.:/, or the filter url, json or base64", s.source, o.request.field, s.key)))
+	}
+	if op.Kind.Writes() && o.request.kind == kindHTTP {
+		s.value, s.old = driver.Text(op.Value), driver.Text(op.Old)
+	} else if op.Kind.Writes() {
+		s.value, s.old = string(op.Value), string(op.Old)
+	}
+	x, err := o.request.prepare(s)
+	if err != nil {
+		return err
+	}
+	err = c.With(ctx, func(to driver.Sender) error {
+		err := x.send(ctx, to)
+		if err == nil && !c.unchecked {
+			err = o.apply(&x, op)
+		}
+		for i, first := 0, x.sent.Verb(); err == nil && i < len(o.then); i++ {
+			if err = c.confirm(ctx, to, o.then[i], &x); err != nil {
+				op.Swapped = false
+				return unconfirmed(first, x.sent.Verb(), err)
+			}
+		}
+		return err
+	})
+	if err == nil && c.see != nil {
+		c.see(x.sent.String(), x.reply.String())
+	}
+	return x.failure(err)
+}
+
+func needsEscape(r rune) bool {
+	return r > unicode.MaxASCII || !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("-_.:/", r)
+}
+
+// unconfirmed returns the error of a request of "then". It is never definite, because the first request has succeeded.
+func unconfirmed(first, then string, err error) error {
+	if product.IsFatal(err) {
+		return product.Fatal(errors.New(err.Error()))
+	}
+	return fmt.Errorf("%s succeeded, but %s failed: %s", first, then, err.Error())
+}
+
+// confirm sends a request of "then", which replaces x.
+func (c *conn) confirm(ctx context.Context, to driver.Sender, r *request, x *exchange) error {
+	s := x.scope
+	s.reply = nil
+	if applies, err := r.applies(s); !applies {
+		return err
+	}
+	next, err := r.prepare(s)
+	if err != nil {
+		return err
+	}
+	*x = next
+	if err := x.send(ctx, to); err != nil || c.unchecked {
+		return err
+	}
+	return x.check()
+}
+
+// apply interprets the reply, and stores the result in op.
+func (o *operation) apply(x *exchange, op *loadgen.Op) error {
+	err := x.check()
+	mayMiss := err == nil || x.reply.Failed && (x.reply.Status == http.StatusNotFound || x.mayMeet(o.missing))
+	if mayMiss && x.is(o.missing) {
+		op.Value = nil
+		return nil
+	}
+	if err != nil {
+		if x.is(x.definite) {
+			return product.Refused(err)
+		}
+		return err
+	}
+	if op.Kind == loadgen.CAS {
+		op.Swapped, err = o.result.True(x.scope)
+		return err
+	}
+	if op.Kind == loadgen.Get {
+		value, ok, err := o.result.Value(x.scope)
+		if err != nil {
+			return err
+		}
+		if !ok && o.missing != nil && !x.reply.Null {
+			return x.unexpected(", which neither has a value nor meets missing")
+		}
+		if op.Value = nil; ok {
+			op.Value = append([]byte{}, value...)
+		}
+	}
+	return nil
+}
+
+// processConn executes operations through a client process. The cluster owns the process.
+type processConn struct {
+	process *driver.Process
+	binding *binding
+	open    context.Context
+	close   context.CancelFunc
+	see     func(request, reply string) // may be nil
+}
+
+// Observe implements [product.Observable].
+func (c *processConn) Observe(see func(request, reply string)) { c.see = c.binding.sanitized(see) }
+
+func (c *processConn) Do(ctx context.Context, op *loadgen.Op) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer context.AfterFunc(c.open, cancel)()
+	return c.binding.sanitize(c.process.DoObserved(ctx, op, c.see))
+}
+
+func (c *processConn) Close() error {
+	c.close()
+	return nil
+}

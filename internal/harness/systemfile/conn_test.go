@@ -1,0 +1,196 @@
+package systemfile
+
+import (
+	"errors"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"github.com/raftmark/raftmark/internal/harness/failover"
+	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/loadgen"
+)
+
+// store is a key-value server. The keys "drop" and "moved" fail.
+type store struct {
+	values sync.Map
+	drops  atomic.Int64
+}
+
+func (s *store) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	body, _ := io.ReadAll(r.Body)
+	switch value, ok := s.values.Load(r.URL.Path); {
+	case r.URL.Path == "/kv/drop":
+		s.drops.Add(1)
+		panic(http.ErrAbortHandler)
+	case r.URL.Path == "/kv/moved":
+		http.Redirect(w, r, "/kv/other", http.StatusTemporaryRedirect)
+	case r.Header.Get("If-Match") != "" && r.Header.Get("If-Match") != string(value.([]byte)):
+		w.WriteHeader(http.StatusPreconditionFailed)
+	case r.Method == http.MethodPut:
+		s.values.Store(r.URL.Path, body)
+	case ok:
+		_, _ = w.Write(value.([]byte))
+	default:
+		http.NotFound(w, r)
+	}
+}
+
+func dial(t *testing.T, text, target string) product.Conn {
+	cluster, nodes, err := parse(t, head+text).Attach(nil, []string{target})
+	must(0, err)(t)
+	conn := must(cluster.Dial(t.Context(), nodes[0]))(t)
+	t.Cleanup(func() { _, _ = conn.Close(), cluster.Close() })
+	return patient{conn}
+}
+
+func set(t *testing.T, conn product.Conn, key string) error {
+	return conn.Do(t.Context(), &loadgen.Op{Kind: loadgen.Set, Key: []byte(key), Value: []byte("v\x00")})
+}
+
+func checkRoundTrip(t *testing.T, conn product.Conn) {
+	must(0, set(t, conn, "k"))(t)
+	checkRead(t, conn, "k", "v0")
+	checkRead(t, conn, "absent", "")
+}
+
+func checkRead(t *testing.T, conn product.Conn, key, want string) {
+	op := &loadgen.Op{Kind: loadgen.Get, Key: []byte(key), Value: []byte("stale")}
+	if err := conn.Do(t.Context(), op); err != nil || string(op.Value) != want || (op.Value == nil) != (want == "") {
+		t.Errorf("read %s: got %q, %v, want %q", key, op.Value, err, want)
+	}
+}
+
+func TestHTTPWriteIsSentOnceAndDefiniteOnlyByRule(t *testing.T) {
+	s := &store{}
+	server := httptest.NewServer(s)
+	defer server.Close()
+	checkRoundTrip(t, dial(t, httpKV, server.URL))
+	for text, definite := range map[string]bool{
+		httpKV: false, httpKV + "definite: status == 307": true,
+		"write: {http: PUT /kv/k, then: [{http: PUT /kv/moved}]}\nread: {http: GET /}\ndefinite: status == 307": false,
+	} {
+		if err := set(t, dial(t, text, server.URL), "moved"); err == nil || product.IsRefused(err) != definite {
+			t.Errorf("%s: got %v, want definite = %v", text, err, definite)
+		}
+	}
+	conn := dial(t, strings.ReplaceAll(httpKV, "PUT", "GET"), server.URL) // http.Transport would resend a GET
+	must(0, set(t, conn, "k"))(t)
+	if err := set(t, conn, "drop"); err == nil || product.IsRefused(err) || s.drops.Load() != 1 {
+		t.Errorf("got %v after %d requests, want an indefinite error after one", err, s.drops.Load())
+	}
+}
+
+func TestErrorIsNotAMissingKey(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		status, _ := strconv.Atoi(r.URL.Path[1:])
+		http.Error(w, `{"error": "x"}`, status)
+	}))
+	defer server.Close()
+	for read, missing := range map[string]bool{
+		"GET /404": true, "GET /503": false, "GET /200, value: json.v": true, "GET /503, value: json.v": false,
+		"GET /503, value: json.v, missing: not json.v":           false,
+		"GET /404, value: json.v, missing: not json.v":           true,
+		"GET /200, value: json.v, missing: status == 404":        false,
+		"GET /200, value: json.v, ok: not json.error":            false,
+		"GET /200, missing: not json.v, ok: not json.error":      false,
+		`GET /500, missing: status == 500 and json.error == "x"`: true,
+	} {
+		op := &loadgen.Op{Kind: loadgen.Get}
+		err := dial(t, "write: {http: PUT /}\nread: {http: "+read+"}", server.URL).Do(t.Context(), op)
+		if (err == nil) != missing || op.Value != nil {
+			t.Errorf("%s: got %q, %v, want missing = %v", read, op.Value, err, missing)
+		}
+	}
+}
+
+func TestKeyCannotLeaveThePath(t *testing.T) {
+	server := httptest.NewServer(&store{})
+	defer server.Close()
+	if err := set(t, dial(t, httpKV, server.URL), "a#1"); !product.IsFatal(err) || !product.IsRefused(err) {
+		t.Errorf("got %v, want a fatal error", err)
+	}
+	conn := dial(t, strings.ReplaceAll(httpKV, "{{key}}", "{{key | url}}"), server.URL)
+	must(0, set(t, conn, "a#1"))(t)
+	checkRead(t, conn, "a#1", "v0")
+	checkRead(t, conn, "a#2", "")
+}
+
+func TestPythonClientOfThePage(t *testing.T) {
+	if _, err := exec.LookPath("python3"); err != nil {
+		t.Skip("python3 is not installed")
+	}
+	_, code, _ := strings.Cut(string(must(os.ReadFile(page))(t)), "```python\n")
+	code, _, _ = strings.Cut(code, "```")
+	script := filepath.Join(t.TempDir(), "client.py")
+	must(0, os.WriteFile(script, []byte(code), 0o600))(t)
+	server := httptest.NewServer(&store{})
+	defer server.Close()
+	conn := dial(t, "client: [python3, '"+script+"']", server.URL)
+	checkRoundTrip(t, conn)
+	if err := conn.Do(t.Context(), &loadgen.Op{Kind: loadgen.CAS, Key: []byte("k")}); !product.IsFatal(err) {
+		t.Errorf("unsupported cas: got %v, want a fatal error", err)
+	}
+}
+
+func TestBrokenClientProcessEndsTheRun(t *testing.T) {
+	for script, want := range map[string]string{
+		"echo oops >&2; exit 3":      `exited unexpectedly (exit status 3); stderr: "oops"`,
+		"echo hello; exec sleep 600": `printed "hello"`,
+	} {
+		cluster, nodes, err := parse(t, head+"client: [sh, -c, '"+script+"']").Attach(nil, []string{"127.0.0.1:1"})
+		must(0, err)(t)
+		target := failover.New(nodes, cluster.Dial, loadgen.NewClock())
+		if err := target.WaitReady(t.Context()); !product.IsFatal(target.Err()) || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %v, want a fatal error with %s", script, err, want)
+		}
+		must(0, errors.Join(target.Close(), cluster.Close()))(t)
+	}
+}
+
+func TestCalibrate(t *testing.T) {
+	const client = `client:
+  - sh
+  - -c
+  - |
+    while IFS='":,}' read -r _ _ _ _ type _ _ _ _ id _; do echo "{\"type\":\"${type}_ok\",\"in_reply_to\":$id}"; done
+`
+	for _, f := range []*File{
+		must(Load("redis"))(t), parse(t, head+httpKV+"connections: 2"), parse(t, head+client),
+	} {
+		t.Run(f.Driver(), func(t *testing.T) {
+			t.Parallel()
+			if c := must(f.Calibrate(t.Context()))(t); c.P50 <= 0 || c.P99 < c.P50 || c.MaxRate <= 0 {
+				t.Errorf("got %+v", c)
+			}
+		})
+	}
+}
+
+func TestSuccessfulExchangesCanBeShown(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		_, _ = io.WriteString(w, `{"kvs":[]}`)
+	}))
+	defer server.Close()
+	c, nodes, err := parse(t, head+`write: {http: "PUT /{{key}}", body: "{{value}}"}
+read: {http: "GET /{{key}}", value: json.kv.0.value}
+leader: {http: GET /status, leads: json.typo}
+`).Attach(nil, []string{server.URL})
+	must(0, err)(t)
+	conn, got := must(c.Dial(t.Context(), nodes[0]))(t), ""
+	defer func() { _, _ = conn.Close(), c.Close() }()
+	conn.(product.Observable).Observe(func(request, reply string) { got = request + ", " + reply })
+	checkRead(t, patient{conn}, "k", "")
+	request, reply := c.(product.LeaderQuerier).LeaderQuery(t.Context(), nodes[0])
+	if got != `GET /k, HTTP 200 {"kvs":[]}` || request != "GET /status" || reply != `HTTP 200 {"kvs":[]}` {
+		t.Errorf("got %q for the read, and %q, %q for the leader", got, request, reply)
+	}
+}

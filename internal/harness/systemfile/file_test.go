@@ -1,0 +1,187 @@
+package systemfile
+
+import (
+	"encoding/binary"
+	"encoding/json"
+	"os"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"unicode/utf16"
+
+	"github.com/raftmark/raftmark/internal/harness/product"
+)
+
+const (
+	head   = "version: 1\nname: test\n"
+	httpKV = "write: {http: 'PUT /kv/{{key}}', body: '{{value}}'}\nread: {http: 'GET /kv/{{key}}'}\n"
+	page   = "../../../docs/reference/system-files.md"
+)
+
+func must[T any](value T, err error) func(testing.TB) T {
+	return func(t testing.TB) T {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+		return value
+	}
+}
+
+func parse(t testing.TB, text string) *File {
+	t.Helper()
+	return must(Parse("s.yaml", []byte(text)))(t)
+}
+
+func TestEmbeddedFilesAreValidAndStoredUnchanged(t *testing.T) {
+	parse(t, string(Starter()))
+	for _, name := range Builtin() {
+		f := must(Load(name))(t)
+		for _, durability := range []string{"hardened", "shipped", "none"} {
+			if p := must(f.Product(map[string]string{"durability": durability}))(t); p.Promise == "" || p.Renewal == 0 {
+				t.Errorf("%s: promise %q, renewal %v", name, p.Promise, p.Renewal)
+			}
+		}
+		if string(f.Text()) != string(f.text) {
+			t.Errorf("%s: Text masks something:\n%s", name, f.Text())
+		}
+		if _, err := f.Product(map[string]string{"typo": "1"}); err == nil {
+			t.Errorf("%s accepts an unknown variable", name)
+		}
+	}
+}
+
+func TestErrorsNameLineFieldAndValue(t *testing.T) {
+	for line, want := range map[string]string{
+		"nodes: 10":                                   "s.yaml:3: nodes: 10, want 1 to 9",
+		"nodes: many":                                 `s.yaml:3: nodes: "many", want a whole number`,
+		"begin: x":                                    `s.yaml:3: unknown field "begin"`,
+		"start: x {{prot}}":                           `s.yaml:3: start: unknown name "prot", want one of`,
+		"start: x {{if id == one}}y{{end}}":           "or text in quotes",
+		"start: {{dir}}/x":                            "needs quotes",
+		"start: x > log":                              "commands do not run in a shell",
+		"start: env sh -ec 'x {{dir}}'":               "not allowed in the script of sh -c",
+		"start: x {{if first}}":                       "no matching {{end}}",
+		"start: A=1 x":                                "use the key env",
+		"start: su u -c 'x {{dir}}'":                  "not allowed in the script of su -c",
+		"start: bash -c -o errexit '{{dir}}'":         "not allowed in the script of bash -c",
+		"start: sh -c 'exec \"$@\"' sh sh -c {{dir}}": "not allowed in the script of sh -c",
+		"tls:": "tls: no value",
+		"vars: {v: " + strings.Repeat("x", 1<<16) + "}\nstart: '" + strings.Repeat("{{v}} ", 1025) + "'": "maximum of 64 MiB",
+		"vars: {dir: 1}":                  `the name "dir" is already in use`,
+		"files: [{path: ../x}]\nstart: x": `files[0].path: "../x"`,
+		"leader: {http: GET /, port: p}":  `leader.port: "p", want one of client`,
+	} {
+		_, err := Parse("s.yaml", []byte(head+line+"\n"+httpKV))
+		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "\n") {
+			t.Errorf("%.80s: got %v, want one line with %q", line, err, want)
+		}
+	}
+}
+
+func TestCommandsKeepValuesWholeAndInitRunsOnce(t *testing.T) {
+	f := parse(t, head+httpKV+`vars: {v: x}
+files: [{path: c/once, text: "{{v}}", once: true}]
+init: [mkdir data]
+start: sh -c 'exec "$@"' sh {{v}} {{others " "}}-p {{id}}{{end}} {{if not first}}join{{end}} {{{node}}}
+`)
+	const value = `a "b' $(c)`
+	nodes := []product.Node{{ID: 1, Dir: t.TempDir(), Ports: []int{1}}, {ID: 2, Dir: t.TempDir(), Ports: []int{2}}}
+	c := must(must(f.Product(map[string]string{"v": value}))(t).New(product.Place{Nodes: nodes}))(t)
+	for _, content := range []string{value, "rewritten"} {
+		got := must(c.Commands(nodes[0]))(t)[0].Args
+		if want := []string{"-c", `exec "$@"`, "sh", value, "-p", "2", "{n1}"}; !slices.Equal(got, want) {
+			t.Errorf("got %q, want %q", got, want)
+		}
+		if got := must(os.ReadFile(nodes[0].Path("c/once")))(t); string(got) != content {
+			t.Errorf("the file has %q, want %q", got, content)
+		}
+		must(0, os.WriteFile(nodes[0].Path("c/once"), []byte("rewritten"), 0o600))(t)
+	}
+}
+
+func TestCommandsAsPeopleWriteThem(t *testing.T) {
+	place := product.Place{Nodes: []product.Node{{ID: 1, Dir: t.TempDir(), Ports: []int{1}}}}
+	for text, want := range map[string]string{
+		"start: |\n  x -a \\\n    -b '\\'":          `-a|-b|\`,
+		`start: sh -c 'exec "$@"' sh x -c {{node}}`: `-c|exec "$@"|sh|x|-c|n1`,
+		"start: sh run.sh -c {{node}}":              "run.sh|-c|n1",
+		"start: x\nenv: {A: 0755, B: 1.10}":         "A=0755|B=1.10",
+		"env: {A: &a 1, B: *a}\nstart: x":           "A=1|B=1",
+	} {
+		c := must(must(parse(t, head+httpKV+text).Product(nil))(t).New(place))(t)
+		got := must(c.Commands(place.Nodes[0]))(t)[0]
+		if got := strings.Join(append(got.Args, got.Env...), "|"); got != want {
+			t.Errorf("%s: got %s, want %s", text, got, want)
+		}
+	}
+	f := parse(t, head+httpKV+"vars: {v: a}\nfiles: [{path: run.sh, text: 'x {{v}}'}]\nstart: sh run.sh")
+	for value, safe := range map[string]bool{"a/b:1": true, "a b": false, "$a": false} {
+		if _, err := must(f.Product(map[string]string{"v": value}))(t).New(place); (err == nil) != safe {
+			t.Errorf("%q in a script: got %v", value, err)
+		}
+	}
+}
+
+func TestFilesAsEditorsSaveThem(t *testing.T) {
+	for _, name := range Builtin() {
+		want := must(Load(name))(t)
+		windows := "\ufeff" + strings.ReplaceAll(string(want.text), "\n", "\r\n")
+		wide := must(binary.Append(nil, binary.LittleEndian, utf16.Encode([]rune(windows))))(t)
+		for _, text := range []string{windows, string(wide)} {
+			if !reflect.DeepEqual(parse(t, text).spec, want.spec) {
+				t.Errorf("%s differs if it starts with %q", name, text[:4])
+			}
+		}
+	}
+}
+
+func TestStoredTextHasNoSecret(t *testing.T) {
+	const text = head + httpKV + `credentials: {password_env: LOGIN}
+env: {PGPASSWORD: hunter2, A_TOKEN: "{{ password }}"}
+start: x --password hunter2 --token {{password | hex}}
+leader: {http: GET /, headers: {Authorization: "hunter2"}}
+`
+	if got, want := string(parse(t, text).Text()), strings.ReplaceAll(text, "hunter2", "REDACTED"); got != want {
+		t.Errorf("got\n%s\nwant\n%s", got, want)
+	}
+}
+
+func TestSchemaAndPageHaveEveryKey(t *testing.T) {
+	schema, doc := must(Schema())(t), string(must(os.ReadFile(page))(t))
+	keys := regexp.MustCompile(`yaml:"(\w+)"`).FindAllStringSubmatch(string(must(os.ReadFile("spec.go"))(t)), -1)
+	if !json.Valid(schema) || len(keys) < 40 {
+		t.Fatalf("%d keys; schema: %s", len(keys), schema)
+	}
+	for _, key := range keys {
+		if !strings.Contains(string(schema), `"`+key[1]+`": {`) || !regexp.MustCompile("`"+key[1]+"[`:]").MatchString(doc) {
+			t.Errorf("the schema or the page lacks the key %s", key[1])
+		}
+	}
+}
+
+func FuzzParse(f *testing.F) {
+	f.Add(Starter())
+	for _, name := range Builtin() {
+		f.Add(must(Load(name))(f).text)
+	}
+	f.Fuzz(func(_ *testing.T, text []byte) {
+		if file, err := Parse("s.yaml", text); err == nil {
+			_, _ = file.Product(nil)
+			_ = file.Driver()
+		}
+	})
+}
+
+func FuzzReply(f *testing.F) {
+	f.Add(`{"a":[{"n":"x","v":1}]}`, "a.n=x.v")
+	f.Add("role: master\r\n", "role")
+	f.Fuzz(func(_ *testing.T, body, path string) {
+		r := &reply{}
+		r.Body = body
+		_, _, _ = r.lookup("json." + path)
+		_, _, _ = r.lookup("field." + path)
+	})
+}

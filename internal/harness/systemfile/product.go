@@ -1,0 +1,286 @@
+package systemfile
+
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"net"
+	"os"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/raftmark/raftmark/internal/harness/driver"
+	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/textfile"
+)
+
+// ElectionVar is the variable that [product.Place.Election] sets, in milliseconds, if the file has it.
+const ElectionVar = "election_timeout"
+
+const (
+	versionTimeout = time.Minute
+	renewalMax     = 10 * time.Minute
+	targetsMax     = 64
+	pemBytesMax    = 4 << 20
+)
+
+var versionNumber = regexp.MustCompile(`(?:^|[^\w.])v?(\d+\.\d+(?:[\w.+-]{0,60}\w)?)`)
+
+// Product returns the server with the given variables, which override the defaults.
+func (f *File) Product(vars map[string]string) (product.Product, error) {
+	all, err := f.resolve(vars)
+	if err != nil {
+		return product.Product{}, err
+	}
+	s := f.sample(all)
+	p := product.Product{
+		Name: f.Name, Title: cmp.Or(f.spec.Title, f.Name), Programs: f.programs(s), Install: f.spec.Install,
+		Nodes: f.nodeCount(), Ports: len(f.spec.Ports), LeaderUnknown: f.leader == nil,
+		Version: func(ctx context.Context) (string, error) {
+			version, err := f.findVersion(ctx, s)
+			return cmp.Or(version, product.VersionUnknown), err
+		},
+	}
+	_, tunable := all[ElectionVar]
+	if tunable {
+		p.Tuned = ElectionVar
+	}
+	p.New = func(place product.Place) (product.Cluster, error) {
+		own := maps.Clone(all)
+		if tunable && place.Election > 0 {
+			own[ElectionVar] = strconv.FormatInt(place.Election.Milliseconds(), 10)
+		}
+		return f.place(own, place.Nodes)
+	}
+	if p.Promise, err = f.promise.render(s); err != nil {
+		return product.Product{}, err
+	}
+	p.Promise = strings.Join(strings.Fields(p.Promise), " ")
+	renewal, err := f.renewal.render(s)
+	if err != nil || renewal == "" {
+		return p, err
+	}
+	if p.Renewal, err = time.ParseDuration(strings.TrimSpace(renewal)); err != nil || p.Renewal < 0 ||
+		p.Renewal > renewalMax {
+		return product.Product{}, fmt.Errorf("%s: %.60q, want a duration from 0 to %v", f.renewal.at, renewal, renewalMax)
+	}
+	return p, nil
+}
+
+// programs returns the programs that the file runs, except for those in a node's directory.
+func (f *File) programs(s scope) (programs []string) {
+	commands := slices.Concat(f.processes, f.init, []*command{f.client, f.serverVersion})
+	requests := []*request{f.leader, f.ready}
+	for _, step := range f.form {
+		requests = append(requests, step.request)
+	}
+	for _, r := range requests {
+		if r != nil && r.kind == kindRun && r.when == nil {
+			commands = append(commands, r.args)
+		}
+	}
+	var names []string
+	for _, c := range commands {
+		if c == nil {
+			continue
+		}
+		if words, _ := c.words(s); len(words) > 0 { // New reports the error
+			names = append(names, words[0].Text)
+		}
+	}
+	for _, name := range append(names, f.spec.Requires...) {
+		if strings.Contains(name, "/") {
+			name = f.path(name)
+		}
+		if !slices.Contains(programs, name) && !strings.HasPrefix(name, s.node.Dir+"/") {
+			programs = append(programs, name)
+		}
+	}
+	return programs
+}
+
+// findVersion returns the first version number that the file's command prints, or "".
+func (f *File) findVersion(ctx context.Context, s scope) (string, error) {
+	if f.serverVersion == nil {
+		return "", nil
+	}
+	args, err := f.serverVersion.render(s)
+	if err != nil {
+		return "", err
+	}
+	ctx, cancel := context.WithTimeout(ctx, versionTimeout)
+	defer cancel()
+	x := exchange{scope: s, request: &request{field: "server_version", kind: kindRun}, sent: driver.Request{Args: args}}
+	if err := x.send(ctx, driver.Command{Dir: f.here}); err != nil {
+		return "", x.failure(err)
+	}
+	if found := versionNumber.FindStringSubmatch(x.reply.Body + "\n" + x.reply.Error); found != nil {
+		return found[1], nil
+	}
+	if strings.Contains(x.reply.Body, "(devel)") { // a Go program that was not built from a release
+		return "(devel)", nil
+	}
+	return "", x.failure(x.check())
+}
+
+// place returns a cluster that raftmark starts. It renders all templates first, so that an error starts nothing.
+func (f *File) place(vars map[string]string, nodes []product.Node) (product.Cluster, error) {
+	if len(f.processes) == 0 {
+		return nil, fmt.Errorf("%s: start: missing, so the file works only with --targets", f.source)
+	}
+	if len(nodes) == 0 {
+		return nil, fmt.Errorf("%s: the cluster has no nodes", f.source)
+	}
+	c, err := f.newCluster(vars, nodes, false)
+	if err != nil {
+		return nil, err
+	}
+	if c.version, err = f.findVersion(context.Background(), f.sample(vars)); err != nil {
+		return nil, err
+	}
+	for _, n := range nodes {
+		if _, err := c.plan(n); err != nil {
+			return nil, err
+		}
+	}
+	return c, nil
+}
+
+// Attach returns a cluster that already runs, without connecting to it. Only its State, Dial and Close are for use.
+// A target is HOST:PORT, followed by /PORT for each further port of the file that its requests use. The prefixes
+// https:// and rediss:// enable TLS.
+func (f *File) Attach(vars map[string]string, targets []string) (product.Cluster, []product.Node, error) {
+	all, err := f.resolve(vars)
+	if err != nil {
+		return nil, nil, err
+	}
+	if len(targets) < 1 || len(targets) > targetsMax {
+		return nil, nil, fmt.Errorf("%d targets, want 1 to %d", len(targets), targetsMax)
+	}
+	nodes, secure := make([]product.Node, len(targets)), 0
+	for i, target := range targets {
+		scheme, address, ok := strings.Cut(target, "://")
+		switch {
+		case !ok:
+			address = target
+		case scheme == "https" || scheme == "rediss":
+			secure++
+		case scheme != "http" && scheme != "redis":
+			return nil, nil, fmt.Errorf("target: scheme %.20q, want http, https, redis, rediss or none", scheme)
+		}
+		if nodes[i], err = f.parseTarget(i+1, address); err != nil {
+			return nil, nil, err
+		}
+	}
+	if secure > 0 && (secure < len(targets) || f.client != nil) {
+		return nil, nil, errors.New("targets: https:// and rediss:// must be on all targets, and need HTTP or RESP")
+	}
+	c, err := f.newCluster(all, nodes, secure > 0)
+	if err != nil {
+		return nil, nil, err
+	}
+	return c, nodes, nil
+}
+
+func (f *File) parseTarget(id int, target string) (product.Node, error) {
+	if strings.Contains(target, "@") {
+		return product.Node{}, fmt.Errorf("target %d contains credentials: use the system file's key credentials", id)
+	}
+	host, ports, err := net.SplitHostPort(strings.TrimSuffix(target, "/"))
+	n, ok := product.Node{ID: id, Host: host}, err == nil && host != ""
+	for text := range strings.SplitSeq(ports, "/") {
+		port, err := strconv.Atoi(text)
+		n.Ports, ok = append(n.Ports, port), ok && err == nil && port >= 1 && port <= 65535
+	}
+	if !ok || len(n.Ports) > len(f.spec.Ports) {
+		return n, fmt.Errorf("target %.80q, want HOST:PORT with ports from 1 to 65535, or at most HOST:%s", target,
+			strings.ToUpper(strings.Join(f.spec.Ports, "/")))
+	}
+	return n, nil
+}
+
+// newCluster reads the password and the certificates.
+func (f *File) newCluster(vars map[string]string, nodes []product.Node, secure bool) (c *cluster, err error) {
+	c = &cluster{
+		binding: &binding{File: f, vars: vars, nodes: nodes},
+		clients: map[clientKey]driver.Client{}, initialized: map[int]bool{},
+	}
+	if login := f.spec.Credentials; login != nil {
+		if c.password, err = f.readPassword(*login); err != nil {
+			return nil, fmt.Errorf("%s: credentials: %w", f.source, err)
+		}
+		c.masker = newMasker(login.User, c.password)
+	}
+	if secure || f.spec.TLS != nil {
+		if c.tls, err = f.tlsConfig(c.scope(nodes[0])); err != nil {
+			return nil, fmt.Errorf("%s: tls: %w", f.source, err)
+		}
+	}
+	return c, nil
+}
+
+func (f *File) readPassword(login credentialsSpec) (string, error) {
+	password, from := os.Getenv(login.PasswordEnv), "the environment variable "+login.PasswordEnv
+	if login.PasswordFile != "" {
+		text, err := textfile.Read(f.path(login.PasswordFile))
+		if err != nil {
+			return "", err
+		}
+		password, from = strings.TrimRight(string(textfile.Decode(text)), "\n"), login.PasswordFile
+	}
+	if password == "" {
+		return "", fmt.Errorf("%s is empty, want the password", from)
+	}
+	return password, nil
+}
+
+func (f *File) tlsConfig(s scope) (*tls.Config, error) {
+	config := &tls.Config{MinVersion: tls.VersionTLS12}
+	if f.spec.TLS != nil {
+		config.ServerName = f.spec.TLS.ServerName
+	}
+	var pem [3][]byte
+	for i, t := range []*template{f.ca, f.cert, f.key} {
+		name, err := t.render(s)
+		if err == nil && name != "" {
+			pem[i], err = readPEM(f.path(name))
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	if pem[0] != nil {
+		if config.RootCAs = x509.NewCertPool(); !config.RootCAs.AppendCertsFromPEM(pem[0]) {
+			return nil, fmt.Errorf("ca: %s has no PEM certificate", f.spec.TLS.CA)
+		}
+	}
+	if pem[1] != nil {
+		pair, err := tls.X509KeyPair(pem[1], pem[2])
+		if err != nil {
+			return nil, fmt.Errorf("cert and key: %w", err)
+		}
+		config.Certificates = []tls.Certificate{pair}
+	}
+	return config, nil
+}
+
+func readPEM(name string) ([]byte, error) {
+	file, err := os.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = file.Close() }()
+	raw, err := io.ReadAll(io.LimitReader(file, pemBytesMax+1))
+	if len(raw) > pemBytesMax {
+		return nil, fmt.Errorf("%s is longer than the maximum of %d MiB", name, pemBytesMax>>20)
+	}
+	return textfile.Decode(raw), err
+}

@@ -1,0 +1,131 @@
+package systemfile
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/raftmark/raftmark/internal/harness/driver"
+)
+
+// reply provides the parts of a driver's reply to conditions.
+type reply struct {
+	driver.Reply
+	kind    string
+	decoded bool
+	tree    any
+	err     error // of decoding
+}
+
+func (r *reply) lookup(name string) (string, bool, error) {
+	switch prefix, rest, _ := strings.Cut(name, "."); prefix {
+	case "status":
+		return strconv.Itoa(r.Status), r.kind != kindRESP, nil
+	case "body":
+		return r.content(), !r.Null, nil
+	case "error":
+		return r.Error, r.Error != "", nil
+	case "header":
+		return r.Header.Get(rest), len(r.Header.Values(rest)) > 0, nil
+	case "field":
+		value, ok := field(r.Body, rest)
+		return value, ok, nil
+	default:
+		return r.json(rest)
+	}
+}
+
+// content returns the body, or a RESP array as JSON.
+func (r *reply) content() string {
+	if r.Items != nil {
+		return format(r.Items)
+	}
+	return r.Body
+}
+
+// String returns the reply as the errors show it.
+func (r *reply) String() string {
+	switch {
+	case r.kind == kindHTTP:
+		return strings.TrimSpace(fmt.Sprintf("HTTP %d %s", r.Status, r.Body))
+	case r.kind == kindRun:
+		return strings.TrimSpace(fmt.Sprintf("exit code %d %s %s", r.Status, r.Body, r.Error))
+	case r.Null:
+		return "(nil)"
+	case r.kind == kindRESP && r.Failed:
+		return r.Error
+	}
+	return r.content()
+}
+
+// field returns the value in the first line of the form "name:value", "name=value" or "name value".
+func field(text, name string) (string, bool) {
+	for line := range strings.Lines(text) {
+		rest, ok := strings.CutPrefix(strings.TrimSpace(line), name)
+		if ok && rest != "" && strings.ContainsRune(":= \t", rune(rest[0])) {
+			if rest = strings.TrimLeft(rest, " \t"); strings.IndexAny(rest, ":=") == 0 {
+				rest = rest[1:]
+			}
+			return strings.TrimSpace(rest), true
+		}
+	}
+	return "", false
+}
+
+// json returns the value at a path of keys, indexes and selectors, such as streams.name=orders.replicas.0.
+func (r *reply) json(path string) (string, bool, error) {
+	if !r.decoded {
+		r.decoded, r.tree = true, r.Items
+		if r.Null {
+			r.tree = nil
+		} else if r.Items == nil {
+			r.tree, r.err = decodeJSON(r.Body)
+		}
+	}
+	if r.err != nil {
+		return "", false, r.err
+	}
+	at := r.tree
+	for path != "" && at != nil {
+		var step string
+		step, path, _ = strings.Cut(path, ".")
+		at = child(at, step)
+	}
+	return format(at), at != nil, nil
+}
+
+func decodeJSON(text string) (tree any, err error) {
+	decoder := json.NewDecoder(strings.NewReader(text))
+	decoder.UseNumber() // IDs exceed the precision of a float
+	if decoder.Decode(&tree) != nil || strings.TrimSpace(text[decoder.InputOffset():]) != "" {
+		return nil, errors.New("the reply is not valid JSON")
+	}
+	return tree, nil
+}
+
+func child(parent any, step string) any {
+	if object, ok := parent.(map[string]any); ok {
+		return object[step]
+	}
+	list, _ := parent.([]any)
+	i, err := strconv.Atoi(step)
+	if key, want, isSelector := strings.Cut(step, "="); isSelector {
+		i, err = slices.IndexFunc(list, func(item any) bool { return format(child(item, key)) == want }), nil
+	}
+	if err != nil || i < 0 || i >= len(list) {
+		return nil
+	}
+	return list[i]
+}
+
+// format returns a string as it is, and any other value as JSON.
+func format(value any) string {
+	if text, ok := value.(string); ok {
+		return text
+	}
+	text, _ := json.Marshal(value) // it was decoded from JSON or RESP
+	return string(text)
+}

@@ -1,0 +1,219 @@
+package systemfile
+
+import (
+	"context"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"maps"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/raftmark/raftmark/internal/harness/driver"
+	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/harness/systemfile/expr"
+	"github.com/raftmark/raftmark/internal/redact"
+)
+
+// The kinds of requests, named by their keys.
+const (
+	kindHTTP    = "http"
+	kindRESP    = "resp"
+	kindRun     = "run"
+	kindMessage = "message"
+)
+
+// How much of a request or a reply an error shows.
+const (
+	exchangeBytesMax = 2 << 10
+	summaryBytesMax  = 160
+)
+
+// request is a request with placeholders.
+type request struct {
+	field      string
+	kind       string
+	port       int
+	method     string
+	path, body *template
+	headers    map[string]*template
+	args       *command
+	message    string
+	when, ok   *expr.Expr
+}
+
+func (r *request) render(s scope) (out driver.Request, err error) {
+	out = driver.Request{Method: r.method, Type: r.message}
+	if r.args != nil {
+		out.Args, err = r.args.render(s)
+		return out, err
+	}
+	if out.Path, err = r.path.render(s); err != nil {
+		return out, err
+	}
+	if len(r.headers) > 0 {
+		out.Header = map[string]string{}
+	}
+	for name, t := range r.headers {
+		if out.Header[name], err = t.render(s); err != nil {
+			return out, err
+		}
+	}
+	out.Body, err = r.body.render(s)
+	return out, err
+}
+
+// unfiltered reports whether the path, the body or a header has the placeholder {{name}}.
+func (r *request) unfiltered(name string) bool {
+	return slices.ContainsFunc(append(slices.Collect(maps.Values(r.headers)), r.path, r.body), func(t *template) bool {
+		return t != nil && t.parsed != nil && t.parsed.Unfiltered(name)
+	})
+}
+
+// applies evaluates the request's "if".
+func (r *request) applies(s scope) (bool, error) {
+	if r.when == nil {
+		return true, nil
+	}
+	return r.when.True(s)
+}
+
+// exchange is a request, and its reply if there is one.
+type exchange struct {
+	scope
+	request *request
+	sent    driver.Request
+}
+
+func (r *request) prepare(s scope) (exchange, error) {
+	sent, err := r.render(s)
+	if err != nil {
+		return exchange{}, product.Fatal(product.Refused(err))
+	}
+	return exchange{scope: s, request: r, sent: sent}, nil
+}
+
+func (x *exchange) send(ctx context.Context, to driver.Sender) error {
+	got, err := to.Send(ctx, x.sent)
+	if err == nil {
+		x.reply = &reply{Reply: got, kind: x.request.kind}
+	}
+	return err
+}
+
+// mayMeet reports whether a condition may accept the reply. Only one that tests status or error may accept a failed
+// reply, so that "not json.error" does not accept an HTTP 500.
+func (x *exchange) mayMeet(condition *expr.Expr) bool {
+	return !x.reply.Failed || condition != nil && (condition.Uses("status") || condition.Uses("error"))
+}
+
+// check returns an error unless the reply is a success.
+func (x *exchange) check() error {
+	ok := x.request.ok
+	if !x.mayMeet(ok) {
+		return x.unexpected("")
+	}
+	if ok != nil && !x.is(ok) {
+		return x.unexpected(", want " + ok.String())
+	}
+	return nil
+}
+
+// unexpected returns an error that quotes the start of the reply.
+func (x *exchange) unexpected(want string) error {
+	text := strings.Join(strings.Fields(shorten(x.hide(x.reply.String()), summaryBytesMax)), " ")
+	return fmt.Errorf("got %s%s", text, want)
+}
+
+// is evaluates an optional condition. A reply that the condition cannot parse does not meet it.
+func (x *exchange) is(condition *expr.Expr) bool {
+	if condition == nil {
+		return false
+	}
+	is, _ := condition.True(x.scope)
+	return is
+}
+
+// failure adds the request and the reply to an error.
+func (x *exchange) failure(err error) error {
+	if err == nil {
+		return nil
+	}
+	e := &product.ExchangeError{Request: x.sent.String(), Err: fmt.Errorf("%s: %w", x.request.field, err)}
+	if x.reply != nil {
+		e.Reply = x.reply.String()
+	}
+	return x.sanitize(e)
+}
+
+// sanitize removes the password from an error, and bounds its request and reply.
+func (b *binding) sanitize(err error) error {
+	e, ok := errors.AsType[*product.ExchangeError](err)
+	if !ok {
+		return b.hideError(err)
+	}
+	return &product.ExchangeError{Request: b.excerpt(e.Request), Reply: b.excerpt(e.Reply), Err: b.hideError(e.Err)}
+}
+
+// excerpt bounds a request or a reply, and removes the password from it.
+func (b *binding) excerpt(text string) string { return shorten(b.hide(text), exchangeBytesMax) }
+
+// sanitized returns a function that passes excerpts to see.
+func (b *binding) sanitized(see func(request, reply string)) func(request, reply string) {
+	return func(request, reply string) { see(b.excerpt(request), b.excerpt(reply)) }
+}
+
+// newMasker masks the encodings of a password. It is cheaper than package redact, which matters when every operation
+// of an outage fails.
+func newMasker(user, password string) *strings.Replacer {
+	inJSON, inGo := format([]string{password}), strconv.Quote(password)
+	var pairs []string
+	for _, secret := range []string{
+		base64.StdEncoding.EncodeToString([]byte(user + ":" + password)),
+		base64.StdEncoding.EncodeToString([]byte(password)), fmt.Sprintf("%x", password),
+		inJSON[2 : len(inJSON)-2], inGo[1 : len(inGo)-1], strings.ReplaceAll(url.QueryEscape(password), "+", "%20"), password,
+	} {
+		pairs = append(pairs, secret, redact.Mask)
+	}
+	return strings.NewReplacer(pairs...)
+}
+
+func (b *binding) hide(text string) string {
+	if b.masker == nil {
+		return text
+	}
+	return b.masker.Replace(text)
+}
+
+func (b *binding) hideError(err error) error {
+	if err == nil || b.masker == nil {
+		return err
+	}
+	return &maskedError{b.hide(err.Error()), err}
+}
+
+type maskedError struct {
+	text  string
+	cause error
+}
+
+func (e *maskedError) Error() string { return e.text }
+func (e *maskedError) Unwrap() error { return e.cause }
+
+// shorten bounds text, and replaces the bytes that a terminal would interpret.
+func shorten(text string, limit int) string {
+	if len(text) > limit {
+		text = text[:limit] + "…"
+	}
+	return strings.Map(func(r rune) rune {
+		switch {
+		case r == '\r':
+			return -1
+		case r < ' ' && r != '\n' && r != '\t', r >= 0x7f && r <= 0x9f:
+			return '\ufffd'
+		}
+		return r
+	}, text)
+}

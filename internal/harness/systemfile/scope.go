@@ -1,0 +1,294 @@
+package systemfile
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime/debug"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/harness/systemfile/expr"
+)
+
+// use is the set of name groups that a field may use. Every field may use the variables.
+type use uint8
+
+const (
+	forFile use = 0
+	forNode use = 1 << iota
+	forKey
+	forValue
+	forOld
+	forReply
+)
+
+var (
+	fileNames  = []string{"here", "raftmark"}
+	nodeNames  = []string{"node", "id", "index", "host", "dir", "first", "nodes", "majority", "version", "password"}
+	replyNames = []string{"status", "body", "error", "json"}
+	// replyPrefixes are followed by a path or a name.
+	replyPrefixes = []string{"json", "field", "header"}
+)
+
+func reservedNames() []string {
+	return slices.Concat(fileNames, nodeNames, replyNames, replyPrefixes,
+		strings.Fields("key value old last if else end each others fail and or not contains matches true false"))
+}
+
+// known returns the check of the names in a field.
+func (f *File) known(u use) expr.Known {
+	names := slices.Concat(slices.Sorted(maps.Keys(f.spec.Vars)), fileNames)
+	if u&forNode != 0 {
+		names = slices.Concat(names, f.spec.Ports, nodeNames)
+	}
+	for i, group := range [][]string{{"key"}, {"value"}, {"old"}, replyNames} {
+		if u&(forKey<<i) != 0 {
+			names = append(names, group...)
+		}
+	}
+	return func(name string) error {
+		prefix, rest, _ := strings.Cut(name, ".")
+		own := name
+		if prefix == "first" || prefix == "last" {
+			own = rest
+		}
+		switch {
+		case own == "password" && f.spec.Credentials == nil:
+			return errors.New("the name password needs the key credentials")
+		case slices.Contains(names, name), u&forReply != 0 && rest != "" && slices.Contains(replyPrefixes, prefix),
+			u&forNode != 0 && (slices.Contains(nodeNames, own) || f.port(strings.TrimSuffix(own, ".port")) >= 0):
+			return nil
+		case strings.HasPrefix(name, "{{"):
+			return errors.New("a condition is written without {{ and }}")
+		}
+		return fmt.Errorf("unknown name %.40q, want one of %s", name, strings.Join(names, ", "))
+	}
+}
+
+func (f *File) port(name string) int { return slices.Index(f.spec.Ports, name) }
+
+// binding is a file with the values that are the same for all nodes of a cluster.
+type binding struct {
+	*File
+	vars     map[string]string
+	nodes    []product.Node
+	version  string // of the server; "" if it is unknown
+	password string
+	masker   *strings.Replacer // nil without a password
+}
+
+// scope provides the names of one request or command. It implements [expr.Scope].
+type scope struct {
+	*binding
+	node            product.Node
+	key, value, old string
+	reply           *reply
+}
+
+// sample returns the scope of the first node of an imaginary cluster, to render templates before a cluster exists.
+func (f *File) sample(vars map[string]string) scope {
+	b := &binding{File: f, vars: vars, password: "password"}
+	for id := 1; id <= f.nodeCount(); id++ {
+		b.nodes = append(b.nodes, product.Node{ID: id, Dir: "/node", Ports: slices.Repeat([]int{1}, len(f.spec.Ports))})
+	}
+	return scope{binding: b, node: b.nodes[0], key: "1", value: "1", old: "1"}
+}
+
+func (f *File) nodeCount() int {
+	if f.spec.Nodes == nil {
+		return nodesDefault
+	}
+	return *f.spec.Nodes
+}
+
+func nodeName(n product.Node) string { return "n" + strconv.Itoa(n.ID) }
+
+// Members implements [expr.Scope].
+func (s scope) Members(others bool) (members []expr.Scope) {
+	for _, n := range s.nodes {
+		if member := s; !others || n.ID != s.node.ID {
+			member.node = n
+			members = append(members, member)
+		}
+	}
+	return members
+}
+
+// Lookup implements [expr.Scope].
+func (s scope) Lookup(name string) (value string, ok bool, err error) {
+	if own, ok := strings.CutPrefix(name, "first."); ok {
+		s.node, name = s.nodes[0], own
+	} else if own, ok := strings.CutPrefix(name, "last."); ok {
+		s.node, name = s.nodes[len(s.nodes)-1], own
+	}
+	switch name {
+	case "key":
+		value = s.key
+	case "value":
+		value = s.value
+	case "old":
+		value = s.old
+	case "node":
+		value = nodeName(s.node)
+	case "id":
+		value = strconv.Itoa(s.node.ID)
+	case "index":
+		value = strconv.Itoa(s.node.ID - 1)
+	case "host":
+		value = s.node.IP()
+	case "dir":
+		return s.node.Dir, s.node.Dir != "", nil
+	case "first":
+		value = strconv.FormatBool(s.node.ID == s.nodes[0].ID)
+	case "nodes":
+		value = strconv.Itoa(len(s.nodes))
+	case "majority":
+		value = strconv.Itoa(len(s.nodes)/2 + 1)
+	case "version":
+		return s.version, s.version != "", nil
+	case "password":
+		value = s.password
+	case "here":
+		value = s.here
+	case "raftmark":
+		value = raftmarkProgram()
+	default:
+		return s.declared(name)
+	}
+	return value, true, nil
+}
+
+// declared looks up a variable, a port, or a part of the reply.
+func (s scope) declared(name string) (string, bool, error) {
+	if value, ok := s.vars[name]; ok {
+		return value, true, nil
+	}
+	portName, onlyNumber := strings.CutSuffix(name, ".port")
+	port := s.port(portName)
+	if port < 0 {
+		return s.reply.lookup(name)
+	}
+	address, err := s.address(s.node, port)
+	if err == nil && onlyNumber {
+		address = strconv.Itoa(s.node.Ports[port])
+	}
+	return address, true, err
+}
+
+// address returns host:port. The target of a running cluster may omit ports.
+func (b *binding) address(n product.Node, port int) (string, error) {
+	if port >= len(n.Ports) {
+		return "", fmt.Errorf("target %s has no %s port: write it as HOST:%s", n.Address(0), b.spec.Ports[port],
+			strings.ToUpper(strings.Join(b.spec.Ports[:port+1], "/")))
+	}
+	return n.Address(port), nil
+}
+
+// raftmarkProgram returns this executable if it is raftmark, else the raftmark next to it, else the one on PATH.
+func raftmarkProgram() string {
+	const name = "raftmark"
+	own, err := os.Executable()
+	if err != nil {
+		return name
+	}
+	if info, ok := debug.ReadBuildInfo(); ok && strings.TrimSuffix(info.Path, ".test") == info.Main.Path+"/cmd/"+name {
+		return own
+	}
+	if sibling, err := exec.LookPath(filepath.Join(filepath.Dir(own), name)); err == nil {
+		return sibling
+	}
+	return name
+}
+
+// template is text with placeholders. The nil template is empty.
+type template struct {
+	parsed *expr.Template
+	at     string // its position, for errors
+	script bool   // a shell reads the text
+}
+
+func (t *template) render(s scope) (string, error) {
+	if t == nil {
+		return "", nil
+	}
+	render := t.parsed.Text
+	if t.script {
+		render = t.parsed.Script
+	}
+	text, err := render(s)
+	return text, s.locate(t.at, err)
+}
+
+// locate adds the position to the error of a template. The message of {{fail}} gets the server's version instead.
+func (b *binding) locate(at string, err error) error {
+	switch {
+	case err == nil:
+		return nil
+	case errors.As(err, new(*expr.Failure)):
+		at = strings.TrimSpace(b.Name + " " + b.version)
+	}
+	return fmt.Errorf("%s: %w", at, err)
+}
+
+// command is a list of arguments with placeholders.
+type command struct {
+	parts   []*expr.Template
+	at      string
+	split   bool // the only part is split at spaces
+	process bool // the first argument is a program
+}
+
+func (c *command) render(s scope) (args []string, err error) {
+	words, err := c.words(s)
+	if err == nil && len(words) == 0 {
+		err = errors.New("the command is empty")
+	}
+	if err == nil && c.process {
+		err = expr.CheckShell(words)
+	}
+	if err != nil {
+		return nil, s.locate(c.at, err)
+	}
+	for _, w := range words {
+		args = append(args, w.Text)
+	}
+	if c.process && strings.Contains(args[0], "/") {
+		args[0] = s.path(args[0])
+	}
+	return args, nil
+}
+
+func (c *command) words(s scope) (words []expr.Word, err error) {
+	defer func() {
+		if c.process && s.build != "" && len(words) > 0 && words[0].Text == s.server {
+			words[0].Text = s.build
+		}
+	}()
+	if c.split {
+		return c.parts[0].Words(s)
+	}
+	for _, part := range c.parts {
+		w, ok, err := part.Word(s)
+		if err != nil {
+			return words, err
+		}
+		if ok {
+			words = append(words, w)
+		}
+	}
+	return words, nil
+}
+
+// path resolves a path relative to the system file.
+func (f *File) path(name string) string {
+	if filepath.IsAbs(name) {
+		return name
+	}
+	return filepath.Join(f.here, name)
+}

@@ -1,0 +1,277 @@
+package testbed
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/raftmark/raftmark/internal/await"
+	"github.com/raftmark/raftmark/internal/harness/failover"
+	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/loadgen"
+)
+
+const (
+	// attemptWithin limits one operation of Check, which is then repeated.
+	attemptWithin = 2 * time.Second
+	// listenWithin is how long the step "start" watches a node that has neither opened its port nor exited.
+	listenWithin = 3 * time.Second
+)
+
+// Step is the outcome of one step of [Check].
+type Step struct {
+	Name   string
+	Detail string // what the step found, if it succeeded
+	Took   time.Duration
+	Err    error
+}
+
+// Check starts a product, and tests each part of its description once. It reports each step, and stops at the first
+// failure, which is a [NodeError] if a server may have caused it. Options.StartWithin limits each step.
+func Check(ctx context.Context, o Options, report func(Step)) (err error) {
+	k := &checker{Cluster: newCluster(o)}
+	defer func() {
+		if k.client != nil {
+			err = errors.Join(err, k.client.Close())
+		}
+		err = errors.Join(err, k.Close())
+	}()
+	for _, step := range []struct {
+		name string
+		do   func(context.Context) (string, error)
+	}{
+		{"start", k.start}, {"form", k.formed}, {"write", k.write}, {"read", k.read}, {"leader", k.leader},
+		{"kill", k.kill}, {"restart", k.restart},
+	} {
+		s, began := Step{Name: step.name}, time.Now()
+		if k.servers == nil { // there is nothing to guard yet
+			s.Detail, s.Err = step.do(ctx)
+		} else {
+			s.Err = k.guarded(ctx, func(ctx context.Context) (err error) {
+				s.Detail, err = step.do(ctx)
+				return err
+			})
+		}
+		if errors.Is(s.Err, errNoLeader) {
+			s.Err = k.withLeaderQuery(ctx, s.Err)
+		}
+		if s.Err != nil && k.servers != nil && !errors.As(s.Err, new(*NodeError)) && !product.IsFatal(s.Err) {
+			s.Err = withLog{s.Err, k.witness().failure(s.Err)}
+		}
+		s.Took = time.Since(began)
+		if report(s); s.Err != nil {
+			return fmt.Errorf("%s: %w", s.Name, s.Err)
+		}
+	}
+	return nil
+}
+
+// withLog adds the log of a node to an error that concerns the whole cluster, without changing its message.
+type withLog struct {
+	error
+	node error
+}
+
+func (w withLog) Unwrap() error { return w.node }
+
+type checker struct {
+	*Cluster
+	client *failover.Target
+	victim uint64
+	last   atomic.Pointer[product.ExchangeError] // the request and the reply of the last successful operation
+}
+
+// dial connects to a node, and observes the connection's operations.
+func (k *checker) dial(ctx context.Context, n product.Node) (product.Conn, error) {
+	conn, err := k.servers.Dial(ctx, n)
+	if o, ok := conn.(product.Observable); ok && err == nil {
+		o.Observe(func(request, reply string) { k.last.Store(&product.ExchangeError{Request: request, Reply: reply}) })
+	}
+	return conn, err
+}
+
+// wrongValue returns the error for a read that succeeded with a wrong result.
+func (k *checker) wrongValue(key string, got []byte, but string) error {
+	err := fmt.Errorf("key %s has the value %.80q, but %s", key, got, but)
+	if got == nil {
+		err = fmt.Errorf("the read of key %s found no value, but %s", key, but)
+	}
+	if last := k.last.Load(); last != nil {
+		return &product.ExchangeError{Request: last.Request, Reply: last.Reply, Err: err}
+	}
+	return err
+}
+
+// withLeaderQuery adds the leader query and the reply of each running node to err.
+func (k *checker) withLeaderQuery(ctx context.Context, err error) error {
+	querier, ok := k.servers.(product.LeaderQuerier)
+	if !ok {
+		return err
+	}
+	var requests, replies []string
+	for _, n := range k.nodes {
+		if !n.runs() {
+			continue
+		}
+		ask, cancel := context.WithTimeout(ctx, attemptWithin)
+		request, reply := querier.LeaderQuery(ask, n.at)
+		cancel()
+		requests = append(requests, fmt.Sprintf("node %d: %s", n.at.ID, request))
+		replies = append(replies, fmt.Sprintf("node %d: %s", n.at.ID, cmp.Or(reply, "(none)")))
+	}
+	return &product.ExchangeError{Request: strings.Join(requests, "\n"), Reply: strings.Join(replies, "\n"), Err: err}
+}
+
+// witness returns the first node that runs.
+func (k *checker) witness() *member {
+	for _, n := range k.nodes {
+		if n.runs() {
+			return n
+		}
+	}
+	return k.nodes[0]
+}
+
+func (k *checker) start(ctx context.Context) (string, error) {
+	p := k.opts.Product
+	if err := Installed(p); err != nil {
+		return "", err
+	}
+	version, err := p.Version(ctx)
+	if err == nil {
+		err = k.launch(ctx)
+	}
+	if err == nil {
+		err = k.awaitListening(ctx)
+	}
+	if p.Nodes == 1 {
+		return "1 node of " + withVersion(p.Title, version), err
+	}
+	return fmt.Sprintf("%d nodes of %s", p.Nodes, withVersion(p.Title, version)), err
+}
+
+// awaitListening returns an error if a server exits before all have opened their first port, as one that rejects its
+// arguments does. A port that stays closed is left to the next step, because a server may need longer.
+func (k *checker) awaitListening(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, listenWithin)
+	defer cancel()
+	for open := 0; open < len(k.nodes) && k.exited() == nil && await.Pause(ctx, askEvery) == nil; {
+		if conn, err := new(net.Dialer).DialContext(ctx, "tcp", k.nodes[open].at.Address(0)); err == nil {
+			_ = conn.Close() // nothing was sent
+			open++
+		}
+	}
+	return k.exited()
+}
+
+func (k *checker) formed(ctx context.Context) (string, error) { return "all nodes serve", k.form(ctx) }
+
+// The keys and the value of Check. The value has only characters that the drivers send unchanged.
+const (
+	checkKey   = "raftmark:check"
+	absentKey  = "raftmark:absent"
+	checkValue = "0123456789abcdef-raftmark.check"
+)
+
+func (k *checker) write(ctx context.Context) (string, error) {
+	k.client = failover.New(k.places(), k.dial, k.clock)
+	_, err := k.do(ctx, loadgen.Set, checkKey, []byte(checkValue))
+	return "acknowledged", err
+}
+
+func (k *checker) read(ctx context.Context) (string, error) {
+	got, err := k.do(ctx, loadgen.Get, checkKey, nil)
+	if err != nil {
+		return "", err
+	}
+	if !bytes.Equal(got, []byte(checkValue)) {
+		return "", k.wrongValue(checkKey, got, fmt.Sprintf("%q was written", checkValue))
+	}
+	if got, err = k.do(ctx, loadgen.Get, absentKey, nil); err == nil && got != nil {
+		err = k.wrongValue(absentKey, got, "was never written")
+	}
+	return "the value matches, and an unwritten key is absent", err
+}
+
+func (k *checker) leader(ctx context.Context) (string, error) {
+	if k.opts.Product.LeaderUnknown {
+		k.victim = 1
+		return "unknown: faults target the nodes in turn", nil
+	}
+	err := product.Until(ctx, func() error {
+		var leaders []int
+		states, _ := k.ask(ctx)
+		for i, s := range states {
+			if s != nil && s.Leads {
+				leaders, k.victim = append(leaders, i+1), uint64(i+1)
+			}
+		}
+		if len(leaders) == 0 {
+			return errNoLeader
+		}
+		if len(leaders) > 1 {
+			return fmt.Errorf("%d nodes report that they are the leader %v, want 1", len(leaders), leaders)
+		}
+		return nil
+	})
+	return fmt.Sprintf("node %d", k.victim), err
+}
+
+func (k *checker) kill(ctx context.Context) (string, error) {
+	if _, _, err := k.Kill(ctx, k.victim); err != nil || len(k.nodes) < 3 {
+		return fmt.Sprintf("killed node %d; a failover needs 3 nodes", k.victim), err
+	}
+	if _, err := k.do(ctx, loadgen.Set, checkKey+":2", []byte(checkValue)); err != nil {
+		return "", fmt.Errorf("write without node %d: %w", k.victim, err)
+	}
+	if k.opts.Product.LeaderUnknown {
+		return fmt.Sprintf("writes continue without node %d", k.victim), nil
+	}
+	var next uint64
+	err := product.Until(ctx, func() (err error) {
+		if next, err = k.Leader(ctx); err == nil && next == k.victim {
+			err = fmt.Errorf("node %d is still reported as the leader", next)
+		}
+		return err
+	})
+	return fmt.Sprintf("node %d took over from node %d", next, k.victim), err
+}
+
+func (k *checker) restart(ctx context.Context) (string, error) {
+	if err := k.Restart(ctx, k.victim); err != nil {
+		return "", err
+	}
+	if err := k.AwaitCaughtUp(ctx); err != nil {
+		return "", err
+	}
+	_, err := k.do(ctx, loadgen.Set, checkKey+":3", []byte(checkValue))
+	return fmt.Sprintf("node %d serves again", k.victim), err
+}
+
+// do repeats an operation until it is acknowledged, and returns its value.
+func (k *checker) do(ctx context.Context, kind loadgen.OpKind, key string, value []byte) ([]byte, error) {
+	var last error
+	for {
+		op := &loadgen.Op{Kind: kind, Key: []byte(key), Value: value, Deadline: k.clock.Now() + attemptWithin}
+		done := make(chan struct{})
+		k.client.Submit(op, func(*loadgen.Op) { close(done) })
+		if <-done; op.Outcome == loadgen.OK {
+			return op.Value, nil
+		}
+		if err := k.client.Err(); err != nil {
+			return nil, err
+		}
+		if last == nil || !errors.Is(op.Err, context.DeadlineExceeded) { // a reply says more than a timeout
+			last = op.Err
+		}
+		if err := await.Pause(ctx, askEvery); err != nil {
+			return nil, fmt.Errorf("%w: %w", err, last)
+		}
+	}
+}

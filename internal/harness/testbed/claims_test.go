@@ -1,0 +1,40 @@
+package testbed
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/raftmark/raftmark/internal/harness/product"
+)
+
+func TestWhoeverIsNewLeads(t *testing.T) {
+	var c claims
+	for i, step := range []struct {
+		say          []uint64 // that they lead; all others say that they do not
+		silent       uint64
+		leader, term uint64
+	}{
+		{nil, 0, 0, 0},
+		{[]uint64{1}, 0, 1, 1},
+		{[]uint64{1, 2}, 0, 2, 2}, // 1 is cut off, and does not know
+		{[]uint64{1, 2}, 0, 2, 2},
+		{[]uint64{1}, 2, 0, 2},
+		{[]uint64{2}, 1, 2, 2},
+		{[]uint64{1, 2}, 0, 2, 2},
+		{nil, 0, 0, 2},
+		{[]uint64{1}, 2, 1, 3},
+		{[]uint64{1, 3}, 0, 3, 4},
+		{[]uint64{1}, 2, 0, 4},
+		{[]uint64{1}, 0, 1, 5}, // it was no stale claim
+	} {
+		states := make([]*product.State, 3)
+		for i := range states {
+			if node := uint64(i + 1); node != step.silent {
+				states[i] = &product.State{Leads: slices.Contains(step.say, node)}
+			}
+		}
+		if leader := c.leader(states); leader != step.leader || c.term != step.term {
+			t.Errorf("step %d: got %d in term %d, want %d in term %d", i, leader, c.term, step.leader, step.term)
+		}
+	}
+}

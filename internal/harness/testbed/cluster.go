@@ -1,0 +1,195 @@
+package testbed
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/raftmark/raftmark/internal/await"
+	"github.com/raftmark/raftmark/internal/clock"
+	"github.com/raftmark/raftmark/internal/harness/cuts"
+	"github.com/raftmark/raftmark/internal/harness/failover"
+	"github.com/raftmark/raftmark/internal/harness/netlab"
+	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/harness/system"
+	"github.com/raftmark/raftmark/internal/loopback"
+	"github.com/raftmark/raftmark/loadgen"
+)
+
+const (
+	stateWithin = 500 * time.Millisecond
+	askEvery    = 100 * time.Millisecond // at most, because each query takes CPU time from the clients
+	niceness    = 10                     // below the load generator, like raftmark's own nodes
+)
+
+// Cluster is a running cluster. It implements [system.Servers].
+type Cluster struct {
+	system.Unable
+	opts    Options
+	clock   clock.Clock
+	servers product.Cluster
+	nodes   []*member
+	ports   loopback.Ports
+	lab     *netlab.Lab // with Hosts
+	cuts    *cuts.Cuts
+	found   []system.Found
+
+	changed atomic.Bool // a node was killed, stopped or paused since the last query began
+
+	mu    sync.Mutex
+	seen  []system.Seen // when the nodes were asked last
+	asked time.Duration
+	errs  []error // of that query, by node
+	heard claims
+	turns system.Turns
+}
+
+var _ system.Servers = (*Cluster)(nil)
+
+// Found returns the servers as they were at the start.
+func (c *Cluster) Found() []system.Found { return c.found }
+
+// Renewal returns the period of the servers' heartbeat or lease renewal, or 0 if it is unknown.
+func (c *Cluster) Renewal() time.Duration {
+	if p := c.opts.Product; c.opts.Election > 0 && p.RenewalAt != nil {
+		return p.RenewalAt(c.opts.Election)
+	}
+	return c.opts.Product.Renewal
+}
+
+// Client returns a client that finds the serving node by itself.
+func (c *Cluster) Client(clk loadgen.Clock) (system.Client, error) {
+	return failover.New(c.places(), c.servers.Dial, clk), nil
+}
+
+// Dial connects to one node.
+func (c *Cluster) Dial(ctx context.Context, id uint64) (product.Conn, error) {
+	return c.servers.Dial(ctx, c.nodes[id-1].at)
+}
+
+func (c *Cluster) places() []product.Node {
+	places := make([]product.Node, len(c.nodes))
+	for i, n := range c.nodes {
+		places[i] = n.at
+	}
+	return places
+}
+
+// Look returns the nodes that serve. It reuses a recent answer, unless a node has been taken down since.
+func (c *Cluster) Look(ctx context.Context) []system.Seen {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.changed.Swap(false) || c.asked == 0 || c.clock.Now()-c.asked >= askEvery {
+		states, errs := c.ask(ctx)
+		if c.errs == nil || ctx.Err() == nil { // the end of ctx says nothing about the nodes
+			c.errs = errs
+		}
+		c.asked, c.seen = c.clock.Now(), nil
+		leads := c.heard.leader(states)
+		for i, s := range states {
+			if node := uint64(i + 1); node == leads || s != nil && s.Follows && !s.Leads {
+				c.seen = append(c.seen, system.Seen{Node: node, Leads: node == leads, Term: c.heard.term})
+			}
+		}
+	}
+	if c.opts.Product.LeaderUnknown {
+		return c.turns.Mark(c.seen, len(c.nodes))
+	}
+	return c.seen
+}
+
+// ask queries all running nodes concurrently. A node that does not answer has an error instead of a state.
+func (c *Cluster) ask(ctx context.Context) ([]*product.State, []error) {
+	ctx, cancel := context.WithTimeout(ctx, stateWithin)
+	defer cancel()
+	states, errs := make([]*product.State, len(c.nodes)), make([]error, len(c.nodes))
+	var all sync.WaitGroup
+	for i, n := range c.nodes {
+		if !n.runs() {
+			continue
+		}
+		all.Go(func() {
+			var state product.State
+			if state, errs[i] = c.servers.State(ctx, n.at); errs[i] == nil {
+				states[i] = &state
+			}
+		})
+	}
+	all.Wait()
+	return states, errs
+}
+
+var errNoLeader = errors.New("no node reports that it is the leader")
+
+// Leader returns the leader. If the product does not identify it, each call returns the next node.
+func (c *Cluster) Leader(ctx context.Context) (uint64, error) {
+	if c.opts.Product.LeaderUnknown {
+		return c.turns.Take(len(c.nodes)), nil
+	}
+	for _, seen := range c.Look(ctx) {
+		if seen.Leads {
+			return seen.Node, nil
+		}
+	}
+	return 0, errNoLeader
+}
+
+// AwaitCaughtUp returns when all nodes serve.
+func (c *Cluster) AwaitCaughtUp(ctx context.Context) error {
+	var last error
+	for {
+		err := c.notServing(c.Look(ctx))
+		if err == nil || product.IsFatal(err) {
+			return err
+		}
+		if last == nil || ctx.Err() == nil {
+			last = err
+		}
+		if err := c.exited(); err != nil {
+			return err
+		}
+		if err := await.Pause(ctx, askEvery); err != nil {
+			return fmt.Errorf("wait until all nodes serve: %w: %w", err, last)
+		}
+	}
+}
+
+// notServing returns the first reason why the nodes are not a complete cluster, or nil.
+func (c *Cluster) notServing(seen []system.Seen) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for i, n := range c.nodes {
+		switch {
+		case slices.ContainsFunc(seen, func(s system.Seen) bool { return s.Node == uint64(i+1) }):
+		case c.errs[i] != nil:
+			return n.failure(c.errs[i])
+		default:
+			return n.failure(errors.New("it is neither the only leader nor a follower that is ready"))
+		}
+	}
+	if !slices.ContainsFunc(seen, func(s system.Seen) bool { return s.Leads }) {
+		return c.nodes[0].failure(errNoLeader)
+	}
+	return nil
+}
+
+// Close kills all nodes. Their directories stay.
+func (c *Cluster) Close() error {
+	err := c.each(func(n *member) error { return n.close() })
+	if c.servers != nil {
+		err = errors.Join(err, c.servers.Close())
+	}
+	if c.lab != nil {
+		err = errors.Join(err, c.lab.Close())
+	}
+	return errors.Join(err, c.ports.Close())
+}
+
+// each calls do for all nodes concurrently.
+func (c *Cluster) each(do func(*member) error) error {
+	return system.Each(c.Members(), func(id uint64) error { return do(c.nodes[id-1]) })
+}

@@ -1,0 +1,90 @@
+package testbed
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"testing"
+	"time"
+
+	"github.com/raftmark/raftmark/internal/harness/fusedisk"
+	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/harness/supervisor"
+	"github.com/raftmark/raftmark/internal/program"
+)
+
+func TestMain(m *testing.M) {
+	children := map[string]func(io.Reader, io.Writer) error{program.Keep: supervisor.Main, program.Disk: fusedisk.Main}
+	if len(os.Args) == 2 && children[os.Args[1]] != nil {
+		if err := children[os.Args[1]](os.Stdin, os.Stdout); err != nil {
+			fmt.Fprintln(os.Stderr, err)
+			os.Exit(1)
+		}
+		return
+	}
+	os.Exit(m.Run())
+}
+
+// idle is a cluster whose nodes do nothing, and report that node 1 leads.
+type idle struct{ product.Cluster }
+
+func (idle) Commands(product.Node) ([]product.Command, error) {
+	return []product.Command{{Program: "sleep", Args: []string{"600"}}}, nil
+}
+
+func (idle) State(_ context.Context, n product.Node) (product.State, error) {
+	return product.State{Leads: n.ID == 1, Follows: n.ID != 1}, nil
+}
+
+func (idle) Form(context.Context) error { return nil }
+func (idle) Close() error               { return nil }
+
+func startIdle(t *testing.T, disks bool) *Cluster {
+	t.Helper()
+	c, err := Start(t.Context(), Options{Dir: t.TempDir(), Disks: disks, Product: product.Product{
+		Name: "idle", Nodes: 3, Ports: 1, Version: func(context.Context) (string, error) { return "1.0", nil },
+		New: func(product.Place) (product.Cluster, error) { return idle{}, nil },
+	}})
+	if errors.Is(err, fusedisk.ErrUnavailable) {
+		t.Skip(err)
+	} else if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = c.Close() })
+	return c
+}
+
+func TestCutPowerIsSilentAndDiscardsUnsyncedData(t *testing.T) {
+	c := startIdle(t, true)
+	m := c.nodes[0]
+	processes, file := m.run, m.at.Path("unsynced")
+	if err := os.WriteFile(file, []byte("data"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if _, _, err := c.CutPower(t.Context(), 1); err != nil {
+		t.Fatal(err)
+	}
+	if paused, err := processes.Paused(); !paused || err != nil || c.Running(1) {
+		t.Errorf("got paused %v, running %v and %v, want paused processes of a node that is down", paused, c.Running(1), err)
+	}
+	if err := c.Restart(t.Context(), 1); err != nil {
+		t.Fatal(err)
+	}
+	if data, _ := os.ReadFile(file); len(data) > 0 || !c.Running(1) {
+		t.Errorf("got %q and running %v, want no data on a running node", data, c.Running(1))
+	}
+}
+
+// With a stale answer, a rolling restart would stop the next node before the previous one serves again.
+func TestLookDoesNotReuseAnAnswerFromBeforeAFault(t *testing.T) {
+	c := startIdle(t, false)
+	c.asked += time.Hour // the answer stays recent, however slow the test is
+	if _, _, err := c.Stop(t.Context(), 2); err != nil {
+		t.Fatal(err)
+	}
+	if seen := c.Look(t.Context()); len(seen) != 2 {
+		t.Errorf("got %+v, want nodes 1 and 3", seen)
+	}
+}

@@ -1,0 +1,68 @@
+package testbed
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"strings"
+
+	"github.com/raftmark/raftmark/internal/harness/product"
+)
+
+// Limits of the log excerpt in a NodeError.
+const (
+	tailBytes = 8 << 10
+	tailLines = 10
+	headLines = 5
+)
+
+// NodeError is the failure of one node.
+type NodeError struct {
+	Node int
+	Err  error
+	Log  string   // the path of the node's log
+	Tail []string // its last lines at the time of the failure
+	Head []string // if a process has exited: the first lines that are not in Tail
+}
+
+// Error implements error.
+func (e *NodeError) Error() string { return fmt.Sprintf("node %d: %v", e.Node, e.Err) }
+
+// Unwrap returns the cause.
+func (e *NodeError) Unwrap() error { return e.Err }
+
+// failure returns err with the end of the node's log. A fatal error gets no log, because its cause is the description
+// or the client process.
+func (m *member) failure(err error) error {
+	if product.IsFatal(err) {
+		return fmt.Errorf("node %d: %w", m.at.ID, err)
+	}
+	_, tail := excerpt(m.log)
+	return &NodeError{Node: m.at.ID, Err: err, Log: m.log, Tail: tail}
+}
+
+// exit returns err with both ends of the node's log, because a usage text often follows the reason for an exit.
+func (m *member) exit(err error) error {
+	head, tail := excerpt(m.log)
+	return &NodeError{Node: m.at.ID, Err: err, Log: m.log, Head: head, Tail: tail}
+}
+
+// excerpt returns the first and the last lines of a file, without overlap, or nothing if it is unreadable.
+func excerpt(path string) (head, tail []string) {
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, nil
+	}
+	defer func() { _ = file.Close() }()
+	size, _ := file.Seek(0, io.SeekEnd)
+	lines := func(from int64) []string {
+		text, _ := io.ReadAll(io.NewSectionReader(file, from, tailBytes))
+		return strings.FieldsFunc(string(text), func(c rune) bool { return c == '\n' || c == '\r' })
+	}
+	tail = lines(max(0, size-tailBytes))
+	cut := max(0, len(tail)-tailLines)
+	if head = tail[:cut]; size > tailBytes {
+		head = lines(0)
+	}
+	return head[:min(len(head), headLines)], tail[cut:]
+}

@@ -1,0 +1,64 @@
+package testbed
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/raftmark/raftmark/bench/fault"
+	"github.com/raftmark/raftmark/internal/harness/cuts"
+	"github.com/raftmark/raftmark/internal/harness/netlab"
+	"github.com/raftmark/raftmark/internal/harness/netlab/wire"
+	"github.com/raftmark/raftmark/internal/harness/supervisor"
+	"github.com/raftmark/raftmark/internal/program"
+)
+
+var errNoHosts = errors.New("the nodes are not in separate network namespaces")
+
+// linkDelay is negligible, but without a delay the relay does not measure its own lateness.
+const linkDelay = 50 * time.Microsecond
+
+// openLab creates a network with a host for each node, unless the options have one.
+func (c *Cluster) openLab() error {
+	if c.lab != nil {
+		c.cuts = cuts.New(c.lab)
+		return nil
+	}
+	own, err := program.Own()
+	if err != nil {
+		return err
+	}
+	if c.lab, err = netlab.Open(netlab.Options{
+		Executable: own, Hosts: c.opts.Product.Nodes, Plan: wire.Plan{All: wire.Link{Delay: linkDelay}},
+	}); err != nil {
+		return err
+	}
+	c.cuts = cuts.New(c.lab)
+	return nil
+}
+
+// Lab returns the network of the nodes, or nil without Hosts. Its Wire can change the delays of links.
+func (c *Cluster) Lab() *netlab.Lab { return c.lab }
+
+// LoseHost implements [fault.HostLoser].
+func (c *Cluster) LoseHost(_ context.Context, id uint64) (commanded, gone time.Duration, err error) {
+	if c.cuts == nil {
+		return 0, 0, errNoHosts
+	}
+	defer c.changed.Store(true)
+	return c.cuts.Lose(id, c.clock.Now, func() error { return c.nodes[id-1].end((*supervisor.Node).Kill) })
+}
+
+// CutLinks partitions a node from its peers. Clients still reach every node.
+func (c *Cluster) CutLinks(_ context.Context, id uint64, links ...fault.LinkCut) error {
+	if c.cuts == nil {
+		return errNoHosts
+	}
+	return c.cuts.Cut(id, c.Members(), links...)
+}
+
+// LinkHits returns the number of packets that CutLinks has dropped.
+func (c *Cluster) LinkHits(_ context.Context, id uint64) (uint64, error) { return c.cuts.Hits(id) }
+
+// HealLinks undoes CutLinks.
+func (c *Cluster) HealLinks(_ context.Context, id uint64) error { return c.cuts.Heal(id) }

@@ -1,0 +1,169 @@
+package testbed
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+
+	"github.com/raftmark/raftmark/bench/fault"
+	"github.com/raftmark/raftmark/internal/harness/fusedisk"
+	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/harness/supervisor"
+)
+
+// member is one node: its directory and ports, its processes and its disk.
+type member struct {
+	at       product.Node
+	log      string
+	options  fusedisk.Options // without a Mount, the directory is on the host's disk
+	niceness int
+	enter    func(start func() error) error
+
+	mu   sync.Mutex
+	run  *supervisor.Node // nil if the node is down
+	off  *supervisor.Node // the paused processes of a node without power
+	disk *fusedisk.Disk
+	held uint64 // syncs that were delayed before the current fault
+}
+
+func (m *member) runs() bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.run != nil
+}
+
+// start starts the node's processes. After a power loss, it mounts the disk again.
+func (m *member) start(ctx context.Context, servers product.Cluster) (err error) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.run != nil {
+		return nil
+	}
+	if err := m.discard(); err != nil {
+		return err
+	}
+	if m.options.Mount != "" && m.disk == nil {
+		if m.disk, err = fusedisk.Start(ctx, m.options); err != nil {
+			return err
+		}
+	}
+	commands, err := servers.Commands(m.at)
+	if err != nil {
+		return fmt.Errorf("node %d: %w", m.at.ID, err)
+	}
+	return m.enter(func() (err error) {
+		m.run, err = supervisor.Start(supervisor.Options{
+			Commands: commands, Dir: m.at.Dir, Log: m.log, Niceness: m.niceness,
+		})
+		return err
+	})
+}
+
+// check returns an error if a process has exited without a fault.
+func (m *member) check() error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.run == nil {
+		return nil
+	}
+	exits, err := m.run.Exits()
+	if err == nil && len(exits) > 0 {
+		err = fmt.Errorf("%s; see %s", exits[0], m.log)
+	}
+	if err != nil {
+		return m.exit(err)
+	}
+	return nil
+}
+
+// end terminates the processes with how, and waits for them.
+func (m *member) end(how func(*supervisor.Node) error) error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.run == nil {
+		return fmt.Errorf("node %d is not running", m.at.ID)
+	}
+	err := errors.Join(how(m.run), m.run.Close())
+	m.run = nil
+	return err
+}
+
+// does applies an action to the running processes.
+func (m *member) does(what func(*supervisor.Node) error) error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.run == nil {
+		return fmt.Errorf("node %d is not running", m.at.ID)
+	}
+	return what(m.run)
+}
+
+// age makes the files of a new server durable, as the kernel's writeback would after 30 s.
+func (m *member) age() error {
+	if m.disk == nil {
+		return nil
+	}
+	return m.disk.WriteBack()
+}
+
+// cut discards the unsynced data.
+func (m *member) cut() error {
+	if m.disk == nil {
+		return nil
+	}
+	return m.disk.Cut()
+}
+
+// powerOff cuts the disk of a paused node. Its processes remain until the next start, because their exit would close
+// their connections, which a host without power does not do. The kernel still acknowledges their TCP segments.
+func (m *member) powerOff() error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.off, m.run = m.run, nil
+	return m.cut()
+}
+
+// discard ends the processes and the disk that powerOff has left.
+func (m *member) discard() error {
+	if m.off == nil {
+		return nil
+	}
+	err := errors.Join(m.off.Kill(), m.off.Close(), m.unplug())
+	m.off = nil
+	return err
+}
+
+// unplug unmounts the disk. The next start mounts the data that survived.
+func (m *member) unplug() error {
+	if m.disk == nil {
+		return nil
+	}
+	err := m.disk.Close()
+	m.disk = nil
+	return err
+}
+
+func (m *member) close() error {
+	err := m.discard()
+	if m.disk != nil {
+		err = m.disk.Heal() // a process that is blocked in a stall cannot exit
+	}
+	if m.runs() {
+		err = errors.Join(err, m.end((*supervisor.Node).Kill))
+	}
+	return errors.Join(err, m.unplug())
+}
+
+// breakDisk stalls or delays the syncs.
+func (m *member) breakDisk(f fault.DiskFault) error {
+	counts, err := m.disk.Counts()
+	if err != nil {
+		return err
+	}
+	m.held = counts.HeldSyncs
+	if f.Delay == 0 {
+		return m.disk.Stall()
+	}
+	return m.disk.Slow(f.Delay)
+}

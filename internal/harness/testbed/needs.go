@@ -1,0 +1,99 @@
+package testbed
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/raftmark/raftmark/bench/fault"
+	"github.com/raftmark/raftmark/internal/faultkind"
+	"github.com/raftmark/raftmark/internal/harness/fusedisk"
+	"github.com/raftmark/raftmark/internal/harness/netlab"
+	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/harness/supervisor"
+)
+
+// NeedsDisks reports whether a kind of fault requires Options.Disks. Without them, a power loss is only a kill.
+func NeedsDisks(kind string) bool {
+	return fault.Of(kind).Disk || fault.Of(kind).Power || kind == fault.PowerLoss
+}
+
+// NeedsHosts reports whether a kind of fault requires Options.Hosts.
+func NeedsHosts(kind string) bool { return fault.Of(kind).Links || fault.Of(kind).Lab }
+
+// Unsupported returns the reason why no host can inject a kind of fault into a product, or "".
+func Unsupported(p product.Product, kind string) string {
+	k, known := faultkind.Find(kind)
+	switch {
+	case !known:
+		return "not a fault from 'raftmark list faults'"
+	case slices.Contains(k.Needs(), faultkind.Transfer):
+		return "it needs a leadership transfer, which a system file cannot describe"
+	case k.Pods:
+		return "the nodes do not run in pods"
+	case kind == fault.Flapping:
+		return "only raftmark's own nodes can flap their links"
+	case k.Follower && p.LeaderUnknown:
+		return "the system file does not identify the leader, so no node is known to be a follower"
+	}
+	return ""
+}
+
+// Installed returns an error if this host cannot start the product's nodes.
+func Installed(p product.Product) error {
+	if err := supervisor.Available(); err != nil {
+		return err
+	}
+	missing := p.Missing()
+	if len(missing) == 0 {
+		return nil
+	}
+	text := fmt.Sprintf("system %s: %s not found on PATH", p.Name, strings.Join(missing, ", "))
+	if p.Install != "" {
+		text += "; to install it: " + p.Install
+	}
+	return errors.New(text)
+}
+
+// Unavailable returns an error that names the kinds of faults that this process cannot inject, with the reason. It
+// mounts a FUSE disk if a kind needs one.
+func Unavailable(ctx context.Context, kinds []string) error {
+	var errs []error
+	for _, need := range []struct {
+		of    func(kind string) bool
+		probe func() error
+	}{
+		{NeedsDisks, func() error { return probeDisk(ctx) }},
+		{NeedsHosts, netlab.Ready},
+		{func(kind string) bool { return fault.Of(kind).Lab && netlab.Inside() }, netlab.CanForget},
+	} {
+		needing := slices.DeleteFunc(slices.Clone(kinds), func(kind string) bool { return !need.of(kind) })
+		if len(needing) == 0 {
+			continue
+		}
+		if err := need.probe(); err != nil {
+			errs = append(errs, fmt.Errorf("cannot inject %s: %w", strings.Join(needing, ", "), err))
+		}
+	}
+	return errors.Join(errs...)
+}
+
+func probeDisk(ctx context.Context) error {
+	dir, err := os.MkdirTemp("", "raftmark-disk-")
+	if err != nil {
+		return err
+	}
+	defer func() { _ = os.RemoveAll(dir) }()
+	d, err := fusedisk.Start(ctx, fusedisk.Options{Folder: filepath.Join(dir, "disk"), Mount: filepath.Join(dir, "data")})
+	if errors.Is(err, fusedisk.ErrUnavailable) {
+		return fmt.Errorf("%w; run as root, and start a container with --device /dev/fuse --cap-add SYS_ADMIN", err)
+	}
+	if err != nil {
+		return err
+	}
+	return d.Close()
+}
