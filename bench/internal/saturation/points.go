@@ -166,7 +166,7 @@ func (r *search) hold(ctx context.Context, p *heldPoint, length time.Duration) e
 	trace := loadgen.NewTrace(o.Seed, math.MaxInt) // the window bounds it
 	checked, recorder := trace, loadgen.Tee(trace, w)
 	if p.confirm {
-		w.slowMax = int(p.rate * length.Seconds() / 2 / 100)
+		w.slowMax = int(p.rate * length.Seconds() / 100)
 	}
 	if r.Scenario.Saturation.Confirm > 0 {
 		checked = loadgen.NewTrace(o.Seed, math.MaxInt)
@@ -205,7 +205,7 @@ func (r *search) hold(ctx context.Context, p *heldPoint, length time.Duration) e
 
 // measured summarizes a point. With replace, it leaves out the time in which the host was disturbed, and notes that.
 func (r *search) measured(p *heldPoint, w *window, replace bool) {
-	if p.from, p.to = w.Window(); w.missed {
+	if p.from, p.to = w.Window(); w.slowEnd {
 		p.from = max(p.from, p.to-w.length/2) // the period that missed the objective
 	}
 	host, spans := r.Host.Between(p.from, p.to), w.excluded(p.from, p.to)

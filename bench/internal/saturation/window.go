@@ -18,10 +18,11 @@ type window struct {
 	host   *hostwatch.Meter // nil if no time may be replaced
 	length time.Duration
 	slo    time.Duration
-	// slowMax is 1% of the operations in half of the length. If any such period has more slow ones, the attempt is a
-	// miss: the fast start of an empty cluster must not offset what follows.
+	// slowMax is 1% of the planned operations. With more slow ones, the attempt is a miss.
 	slowMax int
-	missed  bool
+	// slowEnd is set if the last half of the length exceeded its share of slowMax even without its worst stall. That is a
+	// miss too: the fast start of an empty cluster must not offset what follows.
+	slowEnd bool
 
 	mu   sync.Mutex
 	slow []time.Duration // the intended starts of the operations that exceeded the objective
@@ -73,13 +74,21 @@ func (w *window) over(now time.Duration) (over, replace bool) {
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	recent, worst, perSecond := 0, 0, map[time.Duration]int{}
 	for _, t := range w.slow {
-		if t >= max(from, now-w.length/2) && t < now-sampleDelay && !within(spans, t) {
-			slow++
+		if t < from || t >= now-sampleDelay || within(spans, t) {
+			continue
+		}
+		if slow++; t >= now-w.length/2 {
+			recent++
+			perSecond[t/time.Second]++
 		}
 	}
-	w.missed = slow > w.slowMax
-	return now-from-replaced >= w.length || w.missed, true
+	for second, n := range perSecond {
+		worst = max(worst, n+perSecond[second+1]) // a stall can span two seconds
+	}
+	w.slowEnd = recent-worst > w.slowMax/2
+	return now-from-replaced >= w.length || slow > w.slowMax || w.slowEnd, true
 }
 
 // statsWithout summarizes the operations that were due in [from, to) but not in the spans.

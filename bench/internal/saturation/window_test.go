@@ -17,14 +17,16 @@ func TestAttemptReplacesOnlyTheTimeThatTheHostDisturbed(t *testing.T) {
 		busy, slow hostwatch.Span
 		end        time.Duration
 		replace    bool
+		gap        time.Duration // between the slow operations, less 1 ms
 	}{
-		"quiet":               {end: 30 * s, replace: true},
-		"the system stalls":   {slow: hostwatch.Span{From: 5 * s, To: 7 * s}, end: 6 * s, replace: true},
-		"the host stalls it":  {hostwatch.Span{From: 5 * s, To: 7 * s}, hostwatch.Span{From: 5 * s, To: 8 * s}, 35 * s, true},
-		"a short, late stall": {slow: hostwatch.Span{From: 20 * s, To: 20*s + 160*ms}, end: 21 * s, replace: true},
-		"always busy":         {busy: hostwatch.Span{To: 60 * s}, end: 30 * s},
+		"quiet":           {end: 30 * s, replace: true},
+		"system stall":    {slow: hostwatch.Span{From: 5 * s, To: 7 * s}, end: 6 * s, replace: true},
+		"host stall":      {hostwatch.Span{From: 5 * s, To: 7 * s}, hostwatch.Span{From: 5 * s, To: 8 * s}, 35 * s, true, 0},
+		"one short stall": {slow: hostwatch.Span{From: 20 * s, To: 20*s + 250*ms}, end: 30 * s, replace: true},
+		"a slow end":      {slow: hostwatch.Span{From: 20 * s, To: 30 * s}, gap: 39 * ms, end: 29 * s, replace: true},
+		"always busy":     {busy: hostwatch.Span{To: 60 * s}, end: 30 * s},
 	} {
-		w := &window{host: &hostwatch.Meter{}, length: 30 * s, slo: 50 * ms, slowMax: 150}
+		w := &window{host: &hostwatch.Meter{}, length: 30 * s, slo: 50 * ms, slowMax: 300}
 		w.SetWindow(0, loadgen.Forever)
 		for at := time.Duration(0); at < 60*s; at += s {
 			sample := hostwatch.Sample{Span: hostwatch.Span{From: at, To: at + s}}
@@ -33,7 +35,7 @@ func TestAttemptReplacesOnlyTheTimeThatTheHostDisturbed(t *testing.T) {
 			}
 			w.host.Add(sample)
 		}
-		for at := c.slow.From; at < c.slow.To; at += ms {
+		for at := c.slow.From; at < c.slow.To; at += ms + c.gap {
 			w.Record(&loadgen.Op{Intended: at, Done: at + s, Outcome: loadgen.OK})
 		}
 		now, over, replace := time.Duration(0), false, false
