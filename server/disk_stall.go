@@ -37,7 +37,7 @@ func (n *Node) releaseClients() {
 }
 
 func (n *Node) replacedDuringStall() bool {
-	return n.replica.Stalled() && !n.leads() && n.leader.Load() != 0
+	return n.leader.Load() != 0 && !n.leads() && n.replica.Stalled()
 }
 
 // expiredAfter returns how long an expired request has waited, and why, for its reply.

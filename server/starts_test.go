@@ -85,7 +85,7 @@ func folders(peers map[raft.NodeID]Peer) []folder {
 			{waits, "`--peer` for itself, or none", "Keeps waiting, with a warning.", self, "", false, whoDecides, nil},
 		}},
 		{founded(self), []started{
-			{alone, "`--join`", "Stays alone. To join a cluster, delete the directory.",
+			{alone, "`--join`", "Stays alone. To join a cluster, start with a new data directory.",
 				join, "1", true, whoDecides, nil},
 			{alone, "`--peer` for 1, 2 and 3", "Stays alone. To grow, use `raftmark ctl members add`.",
 				all, "1", true, whoDecides, nil},

@@ -261,3 +261,32 @@ func filesOf(t *testing.T, dir string) map[string][]byte {
 	}
 	return files
 }
+
+func TestReplaceAtTheAddressesOfADeadNode(t *testing.T) {
+	t.Parallel()
+	dir, peers := t.TempDir(), freeNodes(t, 3)
+	start := func(id raft.NodeID, peers map[raft.NodeID]server.Peer) *nodeProcess {
+		return startNode(t, server.Config{
+			Node: id, DataDir: filepath.Join(dir, fmt.Sprint("node-", id)), Peers: peers, Join: id > 3,
+			Heartbeat: 30 * time.Millisecond, ElectionMin: 300 * time.Millisecond, WALPrimeBytes: storage.WALPrimeOff,
+		})
+	}
+	start(1, peers)
+	start(2, peers)
+	old, at := start(3, peers), peers[3]
+	soon(t, "node 3 is ready", func() bool { return strings.HasPrefix(readiness(at), "ok") })
+	replace := func() (int, string) {
+		code, stdout, stderr := raftmarkRun(t.Context(), "ctl", "members", "replace", "3", "4", "--admin", peers[1].Admin,
+			"--peer", at.Peer, "--client", at.Client, "--node-admin", at.Admin)
+		return code, stdout + stderr
+	}
+	if code, text := replace(); code == 0 || !strings.Contains(text, "cluster with members 1 2 3") {
+		t.Fatalf("replacing a running node: exit code %d, %s", code, text)
+	}
+	old.end(t, syscall.SIGKILL)
+	start(4, map[raft.NodeID]server.Peer{4: at})
+	soon(t, "node 4 has replaced node 3", func() bool {
+		code, text := replace()
+		return code == 0 && strings.Contains(text, "members 1 2 4,")
+	})
+}
