@@ -142,8 +142,8 @@ func (m *Mem) Snapshot() (raft.View, error) {
 // Restore implements replica.Machine. With a directory, the new state is durable when it returns.
 func (m *Mem) Restore(index raft.Index, r io.Reader) error {
 	s, sessions, got, err := readMemState(r)
-	if err == nil && got != index {
-		err = malformed("state of %d, want %d", got, index)
+	if want := streamIndex(index, r); err == nil && got != want {
+		err = malformed("state of %d, want %d", got, want)
 	}
 	if err == nil {
 		err = m.keep(index, func(write func([]byte) error) error {

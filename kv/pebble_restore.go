@@ -32,7 +32,7 @@ const (
 //
 // r may also hold the receipt that [Pebble.Stage] returned. The tables are then already built.
 func (m *Pebble) Restore(index raft.Index, r io.Reader) error {
-	tables, err := m.tablesOf(index, bufio.NewReaderSize(r, streamPieceBytes))
+	tables, err := m.tablesOf(index, r)
 	if err == nil {
 		err = m.take(tables)
 	}
@@ -49,9 +49,10 @@ func (m *Pebble) Restore(index raft.Index, r io.Reader) error {
 }
 
 // tablesOf returns the tables that hold the state in r, which is a stream or a receipt.
-func (m *Pebble) tablesOf(index raft.Index, r *bufio.Reader) ([]string, error) {
+func (m *Pebble) tablesOf(index raft.Index, state io.Reader) ([]string, error) {
+	r := bufio.NewReaderSize(state, streamPieceBytes)
 	if head, _ := r.Peek(len(receiptMagic)); string(head) != receiptMagic { // build reports a read error
-		return m.build(m.tablesDir(), index, r)
+		return m.build(m.tablesDir(), index, streamIndex(index, state), r)
 	}
 	receipt, err := io.ReadAll(io.LimitReader(r, int64(receiptBytes)+1))
 	if err != nil {
@@ -66,7 +67,7 @@ func (m *Pebble) tablesOf(index raft.Index, r *bufio.Reader) ([]string, error) {
 
 // build replaces the contents of dir by tables that hold the state in r. It holds no lock while it reads, because r may
 // wait for the network.
-func (m *Pebble) build(dir string, index raft.Index, r io.Reader) ([]string, error) {
+func (m *Pebble) build(dir string, index, want raft.Index, r io.Reader) ([]string, error) {
 	if err := m.enter(); err != nil {
 		return nil, err
 	}
@@ -79,8 +80,8 @@ func (m *Pebble) build(dir string, index raft.Index, r io.Reader) ([]string, err
 			return err
 		}
 		got, err := b.build(index, r)
-		if err == nil && got != index {
-			err = malformed("state of %d, want %d", got, index)
+		if err == nil && got != want {
+			err = malformed("state of %d, want %d", got, want)
 		}
 		return err
 	})

@@ -28,7 +28,7 @@ func (m *Pebble) stagedDir() string { return m.options.FS.PathJoin(m.dir, staged
 // Stage implements snapshot.Stager. It builds the tables that Restore would build, and makes them durable. It may be
 // called concurrently with Apply.
 func (m *Pebble) Stage(index raft.Index, state io.Reader) (receipt []byte, err error) {
-	tables, err := m.build(m.stagedDir(), index, state)
+	tables, err := m.build(m.stagedDir(), index, index, state)
 	if err == nil {
 		err = m.guard(func() error { // the file system reports errors only through m.failure
 			return errors.Join(logpebble.SyncDir(m.options.FS, m.stagedDir()), logpebble.SyncDir(m.options.FS, m.dir))

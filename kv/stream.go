@@ -112,6 +112,15 @@ func readStream(r io.Reader, take func(key, value []byte) error) (raft.Index, *s
 	return index, sessions, nil
 }
 
+// streamIndex returns the index that the stream in r must have to be restored at index. The two differ only for the
+// reader of server.Restore, which starts a new cluster at a higher index than its source had.
+func streamIndex(index raft.Index, r io.Reader) raft.Index {
+	if source, ok := r.(interface{ RestoredFromIndex() raft.Index }); ok {
+		return min(index, source.RestoredFromIndex())
+	}
+	return index
+}
+
 func malformed(format string, args ...any) error {
 	return fmt.Errorf("%w: "+format, append([]any{ErrStream}, args...)...)
 }

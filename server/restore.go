@@ -18,6 +18,8 @@ import (
 
 	"github.com/raftmark/raftmark/internal/node/backup"
 	"github.com/raftmark/raftmark/internal/valid"
+	"github.com/raftmark/raftmark/kv"
+	statemachine "github.com/raftmark/raftmark/machine"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/storage"
 )
@@ -66,6 +68,9 @@ type Restored struct {
 //
 // The new cluster's ID is a hash of the token, the state and the node IDs. So nodes form a cluster only if all three
 // are equal, and nodes of the old cluster cannot join it. After an error the data directory is as it was before.
+//
+// With a state machine of package kv or machine, the new log starts far above the source's last index, so that session
+// IDs and other identifiers derived from an index do not repeat. Any other state machine continues at that index.
 func Restore(ctx context.Context, c Config, o RestoreOptions) (r Restored, err error) {
 	defer func() {
 		if err != nil {
@@ -214,15 +219,17 @@ func (c Config) restore(s *source, token string) (err error) {
 	if _, err := p.log.Load(); err != nil {
 		return err
 	}
-	last := s.result.Last
+	last, founders := s.result.Last, c.founders()
+	if canSkipIndexes(p.machine) { // the hash omits the state, which has not been read yet
+		last.Index += indexGapMin + raft.Index(s.identity(token, c.Cluster, last.Index, founders)%indexGapSpread)
+	}
 	if err := p.machine.Restore(last.Index, s); err != nil {
 		return cmp.Or(s.err, err)
 	}
 	if _, err := io.Copy(io.Discard, s); err != nil { // a user's state machine may stop reading before the end
 		return err
 	}
-	founders := c.founders()
-	founders.ClusterID = s.newClusterID(token, c.Cluster, founders)
+	founders.ClusterID = s.identity(token, c.Cluster, last.Index, founders)
 	s.result.ClusterID = ClusterID(founders.ClusterID)
 	if err := p.log.Compact(raft.Snapshot{Last: last, Configuration: founders}); err != nil {
 		return err
@@ -241,8 +248,25 @@ func (c Config) restore(s *source, token string) (err error) {
 	return restoreRecord{
 		Version: restoredVersion, Machine: c.Machine, Kind: kind,
 		Founders: sortedIDs(c.Peers), LastFounder: founders.LastID,
-		FromCluster: s.result.FromCluster, FromClusterID: s.result.FromClusterID, FromIndex: last.Index,
+		FromCluster: s.result.FromCluster, FromClusterID: s.result.FromClusterID, SourceIndex: s.result.Last.Index,
+		FromIndex: last.Index,
 	}.write(c.DataDir)
+}
+
+// A restore skips indexGapMin indexes, for the entries that the source wrote after the backup, and up to indexGapSpread
+// more, to separate restores from each other. Indexes stay exact in a float64 for 500 successive restores.
+const indexGapMin, indexGapSpread = 1 << 36, 1 << 44
+
+// canSkipIndexes reports whether m restores a state at a higher index than the state had. replica.Machine does not
+// promise that: a stream may contain its index. So this tests for types, not for a method that a wrapper would inherit.
+func canSkipIndexes(m any) bool {
+	switch m := m.(type) {
+	case ownMachine:
+		return canSkipIndexes(m.Machine)
+	case *kv.Pebble, *kv.Mem, *statemachine.Machine:
+		return true
+	}
+	return false
 }
 
 func adviseKind(kind string) string {
@@ -280,12 +304,15 @@ func (s *source) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// newClusterID needs the whole state to have been read. Changing its formula would keep nodes that were restored by
-// different versions from forming a cluster.
-func (s *source) newClusterID(token, name string, founders raft.Configuration) uint64 {
+// RestoredFromIndex tells the state machines of package kv which index the stream has.
+func (s *source) RestoredFromIndex() raft.Index { return s.result.Last.Index }
+
+// identity hashes the restore and the state read so far. With the whole state and the index after which the new log
+// starts, it is the cluster ID. So nodes that different versions restored form a cluster only if their logs agree.
+func (s *source) identity(token, name string, index raft.Index, founders raft.Configuration) uint64 {
 	r := &s.result
 	text := fmt.Appendf(nil, "%q %q %d %d %d %x", token, name, uint64(r.FromClusterID), uint64(r.Last.Term),
-		uint64(r.Last.Index), s.digest.Sum(nil))
+		uint64(index), s.digest.Sum(nil))
 	for _, m := range founders.Members {
 		text = fmt.Appendf(text, " %d", uint64(m.ID))
 	}

@@ -171,6 +171,73 @@ func TestRestoreOwnMachine(t *testing.T) {
 	}
 }
 
+func TestSessionIDsDoNotRepeatAfterARestore(t *testing.T) {
+	t.Parallel()
+	for log, machine := range map[string]string{StoragePebble: MachineMem, StorageSegments: MachinePebble} {
+		t.Run(machine, func(t *testing.T) {
+			t.Parallel()
+			do := func(n *Node, command []byte) kv.Reply {
+				t.Helper()
+				result, err := n.replica.ProposeWait(t.Context(), command)
+				reply, decodeErr := kv.DecodeReply(result)
+				if err != nil || decodeErr != nil {
+					t.Fatal(err, decodeErr)
+				}
+				return reply
+			}
+			incr := func(id int64) []byte { return kv.AppendSession(nil, uint64(id), 1, 1, kv.AppendIncr(nil, []byte("n"))) }
+			var lost []int64
+			openSessions := func(n *Node) {
+				for range 8 {
+					lost = append(lost, do(n, kv.AppendOpenSession(nil)).Int)
+				}
+			}
+			old := startBackupSource(t, lone(t.TempDir(), false))
+			inherited := do(old, kv.AppendOpenSession(nil)).Int
+			do(old, incr(inherited))
+			file := backUpToFile(t, old)
+			openSessions(old)
+			for i := range 3 { // the same backup twice, then a backup of the second restored cluster
+				c := lone(t.TempDir(), false)
+				c.LogStorage, c.Machine = log, machine
+				n, _ := restoreLone(t, c, RestoreOptions{From: file, Token: fmt.Sprint(i)})
+				if i == 1 {
+					file = backUpToFile(t, n)
+				}
+				foreign := lost
+				openSessions(n)
+				_ = n.Abort()
+				n = startBackupSource(t, c)
+				for _, id := range foreign {
+					if got := do(n, incr(id)); !strings.HasPrefix(got.Text, kv.SessionExpired) {
+						t.Fatalf("restore %d: session %d of another cluster got %+v", i, id, got)
+					}
+				}
+				if got := do(n, incr(inherited)); got.Int != 1 {
+					t.Errorf("restore %d: a retry in an inherited session got %+v, want 1", i, got)
+				}
+			}
+		})
+	}
+}
+
+func TestRestoreSkipsIndexesOnlyForKnownStateMachines(t *testing.T) {
+	t.Parallel()
+	type wrapper struct{ *statemachine.Machine }
+	from := RestoreOptions{From: backUpToFile(t, startBackupSource(t, lone(t.TempDir(), true))), Token: "token"}
+	known, other := lone(t.TempDir(), true), lone(t.TempDir(), true)
+	other.OpenMachine = func(dir string) (replica.Machine, error) {
+		m, err := statemachine.Open(dir, &tally{})
+		return wrapper{m}, err
+	}
+	skipped, r := restoreLone(t, known, from)
+	dense, _ := restoreLone(t, other, from)
+	a, b := skipped.Status().Raft.LastIndex-r.Last.Index, dense.Status().Raft.LastIndex-r.Last.Index
+	if a < 1<<36 || b > 10 || skipped.ClusterID() == dense.ClusterID() {
+		t.Errorf("got gaps %d and %d, cluster IDs %v and %v", a, b, skipped.ClusterID(), dense.ClusterID())
+	}
+}
+
 // namedTally is a state machine that names its kind.
 type namedTally struct {
 	tally

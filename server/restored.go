@@ -33,7 +33,9 @@ type restoreRecord struct {
 	// The source, for the operator.
 	FromCluster   string     `json:"from_cluster"`
 	FromClusterID ClusterID  `json:"from_cluster_id,omitzero"`
-	FromIndex     raft.Index `json:"from_index"`
+	SourceIndex   raft.Index `json:"source_index"` // absent if the restore is older than the index gap
+	// FromIndex is the index after which the new log starts.
+	FromIndex raft.Index `json:"from_index"`
 }
 
 func (r restoreRecord) write(dir string) error {
