@@ -72,8 +72,8 @@ func takeBackup(cmd *cobra.Command, f *ctlFlags, path string) error {
 	return nil
 }
 
-func isTerminal(w io.Writer) bool {
-	file, ok := w.(*os.File)
+func isTerminal(stream any) bool {
+	file, ok := stream.(*os.File)
 	return ok && term.IsTerminal(int(file.Fd()))
 }
 

@@ -2,8 +2,11 @@ package main
 
 import (
 	"cmp"
+	"context"
+	"errors"
 	"fmt"
 	"io"
+	"os"
 	"strings"
 	"time"
 
@@ -29,6 +32,7 @@ func newRestoreCommand() *cobra.Command {
 		Short: "Create a new cluster from a backup or a stopped node's data directory",
 		Long: `Create the data directory of one node of a new cluster, or with --dir a whole local cluster. SOURCE is a file
 from raftmark ctl backup, or a stopped node's data directory. It is never modified. The target must be missing or empty.
+If SOURCE is -, the backup is read from standard input; --dir then keeps a temporary copy in $TMPDIR.
 
 The new cluster has a new ID, so nodes of the old cluster cannot join it. Run the command once per node, with the same
 source, --token and --peer list, and otherwise with the settings that raftmark node will get.
@@ -84,6 +88,8 @@ func (f *restoreFlags) check(cmd *cobra.Command) error {
 		return fmt.Errorf("--dir: empty, want a directory such as %s", clusterDirDefault)
 	case changed("nodes") && f.dir == "":
 		return fmt.Errorf("--nodes: %d, but only --dir creates several nodes at once", f.nodes)
+	case f.options.From == "-" && isTerminal(cmd.InOrStdin()):
+		return errors.New("SOURCE: -, but standard input is a terminal")
 	case f.nodes < 1:
 		return fmt.Errorf("--nodes: %d, want 1 to %d", f.nodes, cluster.NodesMax)
 	}
@@ -106,14 +112,7 @@ func (f *restoreFlags) run(cmd *cobra.Command) error {
 	}
 	show, endProgress := showBytes(cmd.ErrOrStderr(), "read")
 	f.options.Progress = show
-	var r server.Restored
-	if f.dir != "" && !f.options.DryRun {
-		r, err = cluster.Restore(cmd.Context(), cluster.Options{
-			Dir: f.dir, Nodes: f.nodes, Name: c.Cluster, Config: server.Config{LogStorage: c.LogStorage, Machine: c.Machine},
-		}, f.options)
-	} else {
-		r, err = server.Restore(cmd.Context(), c, f.options)
-	}
+	r, err := f.restore(cmd, c)
 	endProgress()
 	if err != nil {
 		return failedTransfer(cmd, err)
@@ -135,6 +134,64 @@ func (f *restoreFlags) run(cmd *cobra.Command) error {
 		fmt.Fprintln(out, "start raftmark node with the same settings")
 	}
 	return nil
+}
+
+func (f *restoreFlags) restore(cmd *cobra.Command, c server.Config) (r server.Restored, err error) {
+	o, wholeCluster := f.options, f.dir != "" && !f.options.DryRun
+	if o.From == "-" {
+		var release func(error) error
+		if o.From, release, err = inputAsFile(cmd.Context(), cmd.InOrStdin(), wholeCluster); err != nil {
+			return r, fmt.Errorf("restore from standard input: %w", err)
+		}
+		defer func() { err = release(err) }()
+	}
+	if !wholeCluster {
+		return server.Restore(cmd.Context(), c, o)
+	}
+	return cluster.Restore(cmd.Context(), cluster.Options{
+		Dir: f.dir, Nodes: f.nodes, Name: c.Cluster, Config: server.Config{LogStorage: c.LogStorage, Machine: c.Machine},
+	}, o)
+}
+
+// inputAsFile returns a path from which in can be read: once, or with reread repeatedly, from a temporary copy. It uses
+// a pipe of its own, because a read of /dev/stdin does not end with ctx, and a socket cannot be opened by that name.
+// release removes the path, and replaces it with "standard input" in the error of the restore.
+func inputAsFile(ctx context.Context, in io.Reader, reread bool) (path string, release func(error) error, err error) {
+	file, w, err := os.Pipe()
+	if err != nil {
+		return "", nil, err
+	}
+	ctx, end := context.WithCancelCause(ctx)
+	context.AfterFunc(ctx, func() { _ = w.Close() })
+	go func() { _, err := io.Copy(w, in); end(err) }()
+	path, remove := fmt.Sprint("/dev/fd/", file.Fd()), func() error { return nil }
+	release = func(err error) error {
+		if end(nil); err != nil && !errors.Is(context.Cause(ctx), context.Canceled) {
+			err = errors.Join(err, context.Cause(ctx))
+		}
+		if err = errors.Join(err, file.Close(), remove()); err == nil {
+			return nil
+		}
+		named := errors.New(strings.ReplaceAll(err.Error(), path, "standard input"))
+		if server.IsConfig(err) {
+			return server.ConfigError{Err: named}
+		}
+		return named
+	}
+	if !reread {
+		return path, release, nil
+	}
+	spool, err := os.CreateTemp("", "raftmark-restore-")
+	if err != nil {
+		return "", nil, release(err)
+	}
+	remove = func() error { return os.Remove(spool.Name()) }
+	_, err = io.Copy(spool, file)
+	if err = cmp.Or(err, spool.Close()); err != nil {
+		return "", nil, release(err)
+	}
+	path = spool.Name()
+	return path, release, nil
 }
 
 // upCommand returns the command that starts the restored local cluster.

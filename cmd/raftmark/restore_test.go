@@ -1,12 +1,20 @@
 package main
 
 import (
+	"bytes"
+	"context"
+	"errors"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/iotest"
 
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/node/backup"
+	"github.com/raftmark/raftmark/kv"
+	"github.com/raftmark/raftmark/raft"
 )
 
 // The steps of docs/how-to/backup.md for a local cluster.
@@ -46,4 +54,41 @@ func TestBackUpAndRestoreALocalCluster(t *testing.T) {
 	do(0, "3 nodes of the new cluster", "restore monday.backup --dir raftmark-cluster")
 	do(0, "3 nodes", up+" --transport tls")
 	do(0, "hello", "ctl get greeting")
+}
+
+func TestRestoreFromStandardInput(t *testing.T) {
+	dir := t.TempDir()
+	t.Chdir(dir)
+	t.Setenv("TMPDIR", dir)
+	m, file := kv.NewMem(), new(bytes.Buffer)
+	err := m.Apply(raft.Span{Entries: []raft.Entry{{Term: 1, Kind: raft.EntryNoop}}}, nil)
+	view, viewErr := m.Snapshot()
+	header := backup.Header{Index: 1, Term: 1, Machine: kv.Kind}
+	if err := errors.Join(err, viewErr, backup.Write(file, header, view.Stream)); err != nil {
+		t.Fatal(err)
+	}
+	for flag, creates := range map[string]int{"--dry-run": 0, "--data=new": 1, "--dir=new": 1} {
+		restore := func(ctx context.Context, in io.Reader, says string, want int) {
+			t.Helper()
+			cmd, out := newRestoreCommand(), new(bytes.Buffer)
+			cmd.SetArgs([]string{"-", flag})
+			cmd.SetIn(in)
+			cmd.SetOut(out)
+			cmd.SetErr(out)
+			err := cmd.ExecuteContext(ctx)
+			if left, _ := os.ReadDir(dir); !strings.Contains(out.String(), says) || len(left) != want {
+				t.Errorf("%s: got %v, %q and files %v, want %q and %d files", flag, err, out, left, says, want)
+			}
+		}
+		restore(t.Context(), bytes.NewReader(file.Bytes()[:file.Len()-1]), "standard input: backup is truncated", 0)
+		restore(t.Context(), iotest.ErrReader(errors.New("broken input")), "broken input", 0)
+		ctx, interrupt := context.WithCancel(t.Context())
+		stalled, w := io.Pipe()
+		go func() { _, _ = w.Write(file.Bytes()); interrupt() }()
+		restore(ctx, stalled, "interrupted", 0)
+		restore(t.Context(), bytes.NewReader(file.Bytes()), "up to index 1", creates)
+		if err := errors.Join(w.Close(), os.RemoveAll("new")); err != nil {
+			t.Fatal(err)
+		}
+	}
 }
