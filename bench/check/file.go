@@ -158,14 +158,14 @@ func (l ReadLimits) Validate() error {
 }
 
 // shortLines passes r through as long as its rows are short: keys and values are.
-type shortLines struct {
+type lineLimiter struct {
 	r       io.Reader
 	records textfile.Records
 	cut     bool // the file ended before its end: its writer was killed, or its disk was full
 }
 
 // Read implements io.Reader.
-func (s *shortLines) Read(p []byte) (int, error) {
+func (s *lineLimiter) Read(p []byte) (int, error) {
 	n, err := s.r.Read(p)
 	s.cut = s.cut || errors.Is(err, io.ErrUnexpectedEOF)
 	if long := s.records.Check(p[:n]); long != nil {
@@ -204,7 +204,7 @@ func read(r io.Reader, limits ReadLimits, p part, count bool) (h *History, ops i
 	if err != nil {
 		return nil, 0, fmt.Errorf("%w: %w", ErrNotHistory, err)
 	}
-	lines := &shortLines{r: unpacked}
+	lines := &lineLimiter{r: unpacked}
 	text := bufio.NewReader(lines)
 	first, err := text.ReadString('\n')
 	if err != nil {

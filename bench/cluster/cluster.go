@@ -65,7 +65,7 @@ func Start(ctx context.Context, o Options) (*Cluster, error) {
 	if o.Dir, err = filepath.Abs(o.Dir); err != nil {
 		return nil, err
 	}
-	earlier, err := readFolder(o.Dir, wanted)
+	earlier, err := readClusterDir(o.Dir, wanted)
 	if err != nil {
 		return nil, err
 	}
@@ -134,7 +134,7 @@ func (c *Cluster) start(ctx context.Context, earlier folder, samePorts bool) err
 	ctx, cancel := context.WithTimeout(ctx, c.options.ReadyTimeout)
 	defer cancel()
 	if err := c.AwaitReady(ctx); err != nil {
-		return fmt.Errorf("%w%s", err, earlier.without())
+		return fmt.Errorf("%w%s", err, earlier.missingNodes())
 	}
 	return nil
 }
@@ -298,7 +298,7 @@ func (c *Cluster) Close() error {
 	}
 	wg.Wait()
 	for _, n := range nodes {
-		errs = append(errs, n.bringHome())
+		errs = append(errs, n.downloadLogs())
 	}
 	c.http.CloseIdleConnections()
 	return errors.Join(append(errs, c.options.ports.Close())...)

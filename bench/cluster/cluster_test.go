@@ -146,12 +146,12 @@ func TestPauseAndResume(t *testing.T) {
 	t.Parallel()
 	c := startCluster(t, Options{Nodes: 3})
 	old := leaderWithin(t, c)
-	ordered, stopped, err := old.Pause()
+	exitRequested, stopped, err := old.Pause()
 	if err != nil {
 		t.Fatal(err)
 	}
-	if paused, err := old.Paused(); err != nil || !paused || stopped <= ordered {
-		t.Errorf("got paused %v, %v, ordered at %v, stopped at %v", paused, err, ordered, stopped)
+	if paused, err := old.Paused(); err != nil || !paused || stopped <= exitRequested {
+		t.Errorf("got paused %v, %v, ordered at %v, stopped at %v", paused, err, exitRequested, stopped)
 	}
 	leader := leaderWithin(t, c)
 	for leader == old {

@@ -96,7 +96,7 @@ func (n *Node) eventsBy(clock func(at time.Duration) (here, bound time.Duration)
 // together is how near two events of a node are whose distance is kept. On the node's own clock it is exact, while
 // each instant by itself is known only to a bound, and may be off by another part of it than the next one: a leader
 // would commit before it was elected. Of events farther apart the bound is a small part of the distance.
-const together = 100 * time.Millisecond
+const closeEventsMax = 100 * time.Millisecond
 
 // convert puts the events of a node on this machine's clock; here does so with one instant.
 func convert(events []TimedEvent, here func(time.Duration) (at, bound time.Duration)) {
@@ -104,7 +104,7 @@ func convert(events []TimedEvent, here func(time.Duration) (at, bound time.Durat
 	for i := range events {
 		there := time.Duration(events[i].Event.TimeNs)
 		at, bound := here(there)
-		if apart := there - before; i > 0 && apart >= 0 && apart <= together {
+		if apart := there - before; i > 0 && apart >= 0 && apart <= closeEventsMax {
 			bound += (was + apart - at).Abs()
 			at = was + apart
 		}

@@ -34,7 +34,7 @@ type folder struct {
 
 // readFolder reads what is there. Nodes is the number of nodes that the caller wants, or 0: another one than the
 // cluster began with is refused.
-func readFolder(dir string, nodes int) (folder, error) {
+func readClusterDir(dir string, nodes int) (folder, error) {
 	f := folder{
 		found: map[raft.NodeID]server.Config{}, removed: map[raft.NodeID]bool{}, began: map[raft.NodeID]server.Peer{},
 	}
@@ -74,7 +74,7 @@ func readFolder(dir string, nodes int) (folder, error) {
 }
 
 // without says which nodes of the beginning have no data, for whoever waits in vain for a majority.
-func (f folder) without() string {
+func (f folder) missingNodes() string {
 	var gone []string
 	for _, id := range slices.Sorted(maps.Keys(f.began)) {
 		if _, ok := f.found[id]; !ok {

@@ -68,7 +68,7 @@ func (o Options) place(id raft.NodeID, config []byte) error {
 }
 
 // bringHome copies what a node printed and recorded on another machine to its folder here.
-func (n *Node) bringHome() error {
+func (n *Node) downloadLogs() error {
 	m := n.cluster.options.machines()
 	if m == nil {
 		return nil

@@ -29,8 +29,8 @@ type Node struct {
 	logFile    string
 
 	mu   sync.Mutex
-	last *life // nil before the first
-	away bool  // its machine was deleted
+	last *incarnation // nil before the first
+	away bool         // its machine was deleted
 	// earlier are the events of the machines before this one, and earlierBytes what they take of the file.
 	earlier      []TimedEvent
 	earlierBytes int
@@ -68,7 +68,7 @@ func (n *Node) Pid() int {
 // Running reports whether the node's process exists.
 func (n *Node) Running() bool { return n.Pid() != 0 }
 
-func (n *Node) current() *life {
+func (n *Node) current() *incarnation {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return n.last
@@ -88,16 +88,16 @@ func (n *Node) start() error {
 	if err != nil {
 		return fmt.Errorf("start node %d: %w", n.id, err)
 	}
-	n.last = &life{Running: p}
+	n.last = &incarnation{Running: p}
 	n.cluster.options.Logger.Info("node process started", "node", uint64(n.id), "pid", p.Pid())
 	go n.watch(n.last)
 	return nil
 }
 
 // watch notes an end that nobody ordered.
-func (n *Node) watch(p *life) {
+func (n *Node) watch(p *incarnation) {
 	<-p.Done()
-	if p.ordered.Load() {
+	if p.exitRequested.Load() {
 		return
 	}
 	err := fmt.Errorf("node %d exited unexpectedly: %w", n.id, p.End())
@@ -119,7 +119,7 @@ func (n *Node) Kill() (commanded, effective time.Duration, err error) {
 	if !p.running() {
 		return 0, 0, fmt.Errorf("kill node %d: it is not running", n.id)
 	}
-	p.ordered.Store(true)
+	p.exitRequested.Store(true)
 	commanded = n.cluster.clock.Now()
 	if err := p.Signal(syscall.SIGKILL); err != nil {
 		return 0, 0, fmt.Errorf("kill node %d: %w", n.id, err)
@@ -241,7 +241,7 @@ func (n *Node) stop(grace <-chan struct{}) error {
 	if !p.running() {
 		return nil
 	}
-	p.ordered.Store(true)
+	p.exitRequested.Store(true)
 	err := errors.Join(p.Signal(syscall.SIGCONT), p.Signal(syscall.SIGTERM))
 	if err == nil {
 		select {

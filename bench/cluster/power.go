@@ -13,14 +13,14 @@ import (
 // request and the last exit. Unlike in a real power loss, unsynced data in the page cache survives.
 func (c *Cluster) KillAll() (commanded, effective time.Duration, err error) {
 	nodes := c.Nodes()
-	running := make([]*life, len(nodes))
+	running := make([]*incarnation, len(nodes))
 	for i, n := range nodes {
 		if running[i] = n.current(); !running[i].running() {
 			return 0, 0, fmt.Errorf("kill all nodes: node %d is not running", n.id)
 		}
 	}
 	for _, p := range running {
-		p.ordered.Store(true)
+		p.exitRequested.Store(true)
 	}
 	commanded = c.clock.Now()
 	errs := make([]error, len(nodes))

@@ -10,7 +10,7 @@ import (
 )
 
 // replaced are [machines] that can be deleted, and of which there is another one soon, with the same disk: pods.
-type replaced interface {
+type replaceable interface {
 	machines
 	// Delete returns when nothing runs there any more: when it was ordered, and when that was so, on internal/clock.
 	Delete(ctx context.Context, id raft.NodeID) (commanded, gone time.Duration, err error)
@@ -21,7 +21,7 @@ type replaced interface {
 // DeleteMachine deletes the pod of a running node, and waits for its processes to exit. It returns the same instants as
 // Kill. Restart waits for the replacement pod.
 func (n *Node) DeleteMachine(ctx context.Context) (commanded, effective time.Duration, err error) {
-	m, ok := n.cluster.options.Network.(replaced)
+	m, ok := n.cluster.options.Network.(replaceable)
 	if !ok {
 		return 0, 0, errors.New("only pods can be deleted")
 	}
@@ -29,9 +29,9 @@ func (n *Node) DeleteMachine(ctx context.Context) (commanded, effective time.Dur
 	if !p.running() {
 		return 0, 0, fmt.Errorf("delete the pod of node %d: the node is not running", n.id)
 	}
-	p.ordered.Store(true)
+	p.exitRequested.Store(true)
 	if commanded, effective, err = m.Delete(ctx, n.id); err != nil {
-		p.ordered.Store(false)
+		p.exitRequested.Store(false)
 		return 0, 0, err
 	}
 	<-p.Done()
@@ -49,7 +49,7 @@ func (n *Node) awaitMachine(ctx context.Context) error {
 	if !away {
 		return nil
 	}
-	m := n.cluster.options.Network.(replaced) // which deleted it
+	m := n.cluster.options.Network.(replaceable) // which deleted it
 	clock := m.Clock(n.id)
 	if err := m.Return(ctx, n.id); err != nil {
 		return err

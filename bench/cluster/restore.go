@@ -44,7 +44,7 @@ func Restore(ctx context.Context, o Options, from server.RestoreOptions) (r serv
 	}
 	o.ports = new(loopback.Ports)
 	defer func() { _ = o.ports.Close() }() // Start takes other ports if these are gone by then
-	empty, err := readFolder(o.Dir, o.Nodes)
+	empty, err := readClusterDir(o.Dir, o.Nodes)
 	if err != nil {
 		return r, err
 	}

@@ -170,7 +170,7 @@ func (c *cluster) advance() {
 	n.Core.Tick()
 	if role := n.Core.Role(); role == raft.Leader || role == raft.PreCandidate || role != n.Seen.Role ||
 		n.Core.Term() != n.Seen.Term {
-		c.pay(i) // else a tick has led to nothing
+		c.processReady(i) // else a tick has led to nothing
 	}
 }
 
@@ -205,12 +205,12 @@ func (c *cluster) step() {
 	case n.paused:
 		n.inbox = append(n.inbox, e)
 	default:
-		c.happen(e)
+		c.handle(e)
 	}
 }
 
 // happen gives an event to a server that runs.
-func (c *cluster) happen(e event) {
+func (c *cluster) handle(e event) {
 	n := &c.nodes[e.node]
 	switch e.kind {
 	case eventDeliver:
@@ -218,7 +218,7 @@ func (c *cluster) happen(e event) {
 	default:
 		c.synced(n)
 	}
-	c.pay(e.node)
+	c.processReady(e.node)
 }
 
 // propose gives a command to whoever leads.
@@ -230,14 +230,14 @@ func (c *cluster) propose() {
 	for i := range c.nodes {
 		if n := &c.nodes[i]; n.Leads() {
 			n.Core.Propose([]raft.Entry{{Data: make([]byte, 128)}})
-			c.pay(i)
+			c.processReady(i)
 			return
 		}
 	}
 }
 
 // pay pays what a core owes, as package replica does. There is no machine: what is committed is applied at once.
-func (c *cluster) pay(i int) {
+func (c *cluster) processReady(i int) {
 	n := &c.nodes[i]
 	for n.Core.Ready(&n.Ready) {
 		r := &n.Ready
@@ -341,7 +341,7 @@ func (c *cluster) resume(i int) {
 	n := &c.nodes[i]
 	n.paused = false
 	for _, missed := range n.inbox {
-		c.happen(missed)
+		c.handle(missed)
 	}
 	clear(n.inbox)
 	n.inbox = n.inbox[:0]

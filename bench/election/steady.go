@@ -40,7 +40,7 @@ func runHour(a Arm, o Options, seed uint64) (Hour, error) {
 		return Hour{}, fmt.Errorf("%s: %w", a.Name, err)
 	}
 	w := &watcher{cluster: c, top: c.nodes[0].Seen.Term, since: never}
-	c.watch = w.look
+	c.watch = w.onChange
 	c.disturbance = &o.Disturbance
 	c.start()
 	for i := range c.nodes {
@@ -59,7 +59,7 @@ func runHour(a Arm, o Options, seed uint64) (Hour, error) {
 }
 
 // look notes what changed at a server.
-func (w *watcher) look(i int) {
+func (w *watcher) onChange(i int) {
 	n := &w.nodes[i]
 	before := w.roles[i]
 	w.roles[i] = n.Seen.Role
@@ -68,16 +68,16 @@ func (w *watcher) look(i int) {
 	}
 	if n.Seen.Role == raft.Candidate && n.campaign != n.Seen.Term {
 		n.campaign = n.Seen.Term
-		w.stands(n.Seen.Term)
+		w.onCampaign(n.Seen.Term)
 	}
 	if n.Leads() && n.Seen.Term >= w.top && w.open {
-		w.wins(i, n.Seen.Term)
+		w.onElected(i, n.Seen.Term)
 	}
 	w.available()
 }
 
 // stands notes a candidacy; the first one after a victory begins an election.
-func (w *watcher) stands(term raft.Term) {
+func (w *watcher) onCampaign(term raft.Term) {
 	w.out.Stands++
 	if term <= w.top {
 		return
@@ -89,7 +89,7 @@ func (w *watcher) stands(term raft.Term) {
 	}
 }
 
-func (w *watcher) wins(i int, term raft.Term) {
+func (w *watcher) onElected(i int, term raft.Term) {
 	w.top, w.leader, w.open = term, i, false
 	w.out.Elections++
 	if w.needless {

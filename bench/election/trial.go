@@ -73,7 +73,7 @@ func (c *cluster) prologue() error {
 			return c.err
 		}
 		leader.Core.Tick()
-		c.pay(0)
+		c.processReady(0)
 		c.drain()
 	}
 	return fmt.Errorf("%w: server 1 was not elected within %d ticks", errModel, prologueTicksMax)
@@ -96,11 +96,11 @@ func (c *cluster) unequalLogs(order []int) {
 	}
 	for range order {
 		c.nodes[0].Core.Propose([]raft.Entry{{Data: []byte("x")}})
-		c.pay(0)
+		c.processReady(0)
 		c.drain()
 	}
 	c.nodes[0].Core.Propose([]raft.Entry{{Data: []byte("x")}})
-	c.pay(0)
+	c.processReady(0)
 	c.drain()
 	c.model = model
 }
@@ -108,7 +108,7 @@ func (c *cluster) unequalLogs(order []int) {
 // run lets the leader send heartbeats, makes it go at its phase, and waits for the next leader.
 func (t *trial) run(most time.Duration) error {
 	first := t.heartbeats
-	t.watch = t.look
+	t.watch = t.onChange
 	for t.err == nil {
 		due := never
 		if t.heartbeats > first+beatsBefore {
@@ -148,7 +148,7 @@ func (t *trial) leave() error {
 	if err := leader.Core.Transfer(raft.None); err != nil {
 		return fmt.Errorf("%s: shut the leader down: %w", t.arm.Name, err)
 	}
-	t.pay(0)
+	t.processReady(0)
 	return nil
 }
 
@@ -162,7 +162,7 @@ func (t *trial) end() {
 }
 
 // look notes what happens after the leader went.
-func (t *trial) look(i int) {
+func (t *trial) onChange(i int) {
 	n := &t.nodes[i]
 	if !t.gone || i == 0 || t.out.Commit != never {
 		return

@@ -169,7 +169,7 @@ func watch(ctx context.Context, p Place, d Detection, o VanishOptions, seed uint
 	}
 	v := &vanishing{cluster: c, since: never, top: c.nodes[0].Seen.Term}
 	v.out = Watch{Place: p, Detection: d, Length: o.Length}
-	c.watch = v.look
+	c.watch = v.onChange
 	c.disturbance = &Disturbance{
 		PauseEvery: p.PauseEvery, LossOneIn: p.LossOneIn, LossDelay: d.Heartbeat + 2*p.Model.OneWayMax,
 	}
@@ -225,7 +225,7 @@ func (v *vanishing) leader() int {
 }
 
 // look notes what changed at a server.
-func (v *vanishing) look(i int) {
+func (v *vanishing) onChange(i int) {
 	n := &v.nodes[i]
 	asks := n.Seen.Role == raft.PreCandidate
 	if asks && !v.asking[i] && v.gone < 0 {

@@ -89,7 +89,7 @@ func (b *beats) send(i int) {
 	b.mu.Unlock()
 	if !b.end.send(raft.Message{Kind: b.kind, Seq: b.number<<32 | uint64(i)}) {
 		b.mu.Lock()
-		b.less()
+		b.countDown()
 		b.mu.Unlock()
 	}
 }
@@ -104,13 +104,13 @@ func (b *beats) take(m *raft.Message) bool {
 	now := time.Since(b.start)
 	if i := int(m.Seq & 0xFFFF_FFFF); i < len(b.took) && b.took[i] < 0 {
 		b.took[i] = now - b.sent[i]
-		b.less()
+		b.countDown()
 	}
 	return true
 }
 
 // less needs mu.
-func (b *beats) less() {
+func (b *beats) countDown() {
 	b.left--
 	if b.left == 0 {
 		close(b.done)

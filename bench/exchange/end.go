@@ -177,7 +177,7 @@ func (e *end) send(m raft.Message) bool {
 }
 
 // An append that has this as its commit index comes back as it is.
-const comesBack = raft.Index(1)
+const echoCommit = raft.Index(1)
 
 // deliver answers as a node would, at once: there is no raft that has to think. Answers go to the receiver.
 func (e *end) deliver(m raft.Message) {
@@ -191,8 +191,8 @@ func (e *end) deliver(m raft.Message) {
 			(*f)(&m)
 		}
 		return
-	case m.Kind == raft.MsgAppend && m.Commit == comesBack:
-		reply.Kind, reply.Span, reply.Commit = raft.MsgAppend, m.Span, comesBack
+	case m.Kind == raft.MsgAppend && m.Commit == echoCommit:
+		reply.Kind, reply.Span, reply.Commit = raft.MsgAppend, m.Span, echoCommit
 	case m.Kind == raft.MsgAppend:
 		reply.Kind, reply.Match = raft.MsgAppendReply, m.Span.LastIndex()
 	case m.Kind == raft.MsgSnapshot:

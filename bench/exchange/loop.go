@@ -39,14 +39,14 @@ type loop struct {
 	to      time.Duration
 	done    chan struct{}
 
-	mu        sync.Mutex
-	start     time.Time
-	sent      []time.Duration // by slot
-	under     int             // messages under way
-	stopped   bool
-	messages  int64
-	completed int64
-	histogram *hdrhistogram.Histogram
+	mu          sync.Mutex
+	start       time.Time
+	sent        []time.Duration // by slot
+	outstanding int             // messages under way
+	stopped     bool
+	messages    int64
+	completed   int64
+	histogram   *hdrhistogram.Histogram
 }
 
 // newLoop makes the next load's loop.
@@ -62,7 +62,7 @@ func (e *end) newLoop(message raft.Message, inFlight int) *loop {
 func (e *end) runLoop(ctx context.Context, o Loop) (*loopResult, error) {
 	message := raft.Message{Kind: raft.MsgAppend, Span: spanOf(o.SizeBytes)}
 	if o.Mode == Echo {
-		message.Commit = comesBack
+		message.Commit = echoCommit
 	}
 	l := e.newLoop(message, o.InFlight)
 	l.from, l.to = o.Warmup, o.Warmup+o.Duration
@@ -92,7 +92,7 @@ func (e *end) complete(ctx context.Context, l *loop) error {
 func (l *loop) begin() {
 	l.mu.Lock()
 	l.start = time.Now()
-	l.under = len(l.sent)
+	l.outstanding = len(l.sent)
 	l.mu.Unlock()
 	for slot := range l.sent {
 		l.send(slot)
@@ -106,7 +106,7 @@ func (l *loop) send(slot int) {
 	l.sent[slot] = time.Since(l.start)
 	l.mu.Unlock()
 	if !l.end.send(m) {
-		l.end1()
+		l.finishOne()
 	}
 }
 
@@ -130,16 +130,16 @@ func (l *loop) take(m *raft.Message) {
 	if more {
 		l.send(slot)
 	} else {
-		l.end1()
+		l.finishOne()
 	}
 }
 
 // end1 notes that one message fewer is under way.
-func (l *loop) end1() {
+func (l *loop) finishOne() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.under--
-	if l.under == 0 {
+	l.outstanding--
+	if l.outstanding == 0 {
 		close(l.done)
 	}
 }
@@ -157,7 +157,7 @@ func (l *loop) wait(ctx context.Context, limit time.Duration) error {
 	if errors.Is(err, ErrLost) {
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		return fmt.Errorf("%d messages were not answered in %v: %w", l.under, limit, err)
+		return fmt.Errorf("%d messages were not answered in %v: %w", l.outstanding, limit, err)
 	}
 	return err
 }

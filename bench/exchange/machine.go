@@ -28,13 +28,13 @@ type Machine struct {
 
 // foreignLeast is the least CPU time, of all processors together, of which a share of foreign time is told: the kernel
 // counts whole ticks of 10 ms, and one of fewer than twenty is more than a twentieth.
-const foreignLeast = 200 * time.Millisecond
+const foreignCPUMin = 200 * time.Millisecond
 
 // since compares two readings; own is the CPU time of the ends and of this process between them.
 func (m counters) since(before counters, own time.Duration) Machine {
 	d := Machine{Foreign: -1, Softirq: -1, LoopbackBytes: -1, LoopbackPackets: -1}
 	if total := m.total - before.total; before.total >= 0 && total > 0 {
-		if total >= foreignLeast {
+		if total >= foreignCPUMin {
 			// Each is too low at times: a process may not be ours to see, and where the time of an interrupt is also that
 			// of the process that it interrupted, own has more than busy.
 			used := max(m.others-before.others, m.busy-before.busy-own, 0)

@@ -42,7 +42,7 @@ func (p *process) call(ctx context.Context, c command) (answer, error) { return 
 func (p *process) callFor(ctx context.Context, planned time.Duration, c command) (a answer, err error) {
 	switch err = p.Tell(ctx, planned, &c, &a); {
 	case err != nil && ctx.Err() == nil:
-		return a, fmt.Errorf("%w%s", err, p.lastWords())
+		return a, fmt.Errorf("%w%s", err, p.logTail())
 	case err != nil:
 		return a, err
 	case a.Lost:
@@ -54,7 +54,7 @@ func (p *process) callFor(ctx context.Context, planned time.Duration, c command)
 }
 
 // lastWords returns the end of the process's log, as a suffix for an error.
-func (p *process) lastWords() string {
+func (p *process) logTail() string {
 	if tail := child.Tail(p.log, 0); tail != "" {
 		return ": " + tail
 	}
@@ -64,7 +64,7 @@ func (p *process) lastWords() string {
 // close ends the end.
 func (p *process) close() error {
 	if err := p.Close(); err != nil {
-		return fmt.Errorf("%w%s", err, p.lastWords())
+		return fmt.Errorf("%w%s", err, p.logTail())
 	}
 	return nil
 }

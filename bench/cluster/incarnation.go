@@ -12,13 +12,13 @@ import (
 )
 
 // life is a process, and whether its end was ordered.
-type life struct {
+type incarnation struct {
 	child.Running
-	ordered atomic.Bool
+	exitRequested atomic.Bool
 }
 
 // running reports whether there is a process.
-func (l *life) running() bool {
+func (l *incarnation) running() bool {
 	if l == nil {
 		return false
 	}
