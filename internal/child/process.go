@@ -54,7 +54,7 @@ func Start(s Spec, start func(*exec.Cmd) error) (*Process, error) {
 	if start == nil {
 		start = (*exec.Cmd).Start
 	}
-	if err := startSlack(cmd, start); err != nil {
+	if err := startWithSlack(cmd, start); err != nil {
 		_ = parent.Close() // start may have
 		return nil, err
 	}

@@ -13,7 +13,7 @@ const (
 )
 
 // lastWord is how a program of ours begins the line that says why it ended.
-const lastWord = "raftmark: "
+const errorPrefix = "raftmark: "
 
 // Tail returns the last lines of a log file after offset from, joined into one line. If the log ends with the error
 // message of a raftmark program, it returns only that message.
@@ -31,7 +31,7 @@ func Tail(name string, from int64) string {
 		return ""
 	}
 	lines := strings.Split(strings.TrimSpace(string(text)), "\n")
-	if reason, ok := strings.CutPrefix(lines[len(lines)-1], lastWord); ok {
+	if reason, ok := strings.CutPrefix(lines[len(lines)-1], errorPrefix); ok {
 		return reason
 	}
 	return strings.Join(lines[max(0, len(lines)-tailLines):], " | ")

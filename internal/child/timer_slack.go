@@ -25,7 +25,7 @@ func TimerSlack() time.Duration {
 }
 
 // startSlack starts a process with [TimerSlack]: it inherits that of the thread that start starts it on.
-func startSlack(cmd *exec.Cmd, start func(*exec.Cmd) error) error {
+func startWithSlack(cmd *exec.Cmd, start func(*exec.Cmd) error) error {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
 	own, err := sleep.Slack()

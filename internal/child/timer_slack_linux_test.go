@@ -19,7 +19,7 @@ func TestNodesHaveTimerSlack(t *testing.T) {
 	var out strings.Builder
 	cmd := exec.Command("cat", "/proc/self/timerslack_ns")
 	cmd.Stdout = &out
-	if err := startSlack(cmd, (*exec.Cmd).Start); err != nil {
+	if err := startWithSlack(cmd, (*exec.Cmd).Start); err != nil {
 		t.Fatal(err)
 	}
 	if err := cmd.Wait(); err != nil {

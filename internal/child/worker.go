@@ -19,19 +19,19 @@ import (
 var ErrClosed = errors.New("already closed")
 
 // endMax is how long a worker whose pipes have failed may take to exit before it is killed.
-const endMax = time.Second
+const exitTimeout = time.Second
 
 // answerMax limits how long a worker may take to reply to an immediate command, and to exit.
-const answerMax = 30 * time.Second
+const replyTimeout = 30 * time.Second
 
 // Worker is a child process that reads commands and writes replies, one JSON line each, one exchange at a time. It
 // exits when its standard input closes, at the latest with this process. Its methods are safe for concurrent use.
 type Worker struct {
-	name  string // what errors call it
-	cmd   *exec.Cmd
-	ended chan struct{} // when the process has
-	err   error         // of its end; after ended
-	words firstWords    // what it said; after ended
+	name   string // what errors call it
+	cmd    *exec.Cmd
+	ended  chan struct{} // when the process has
+	err    error         // of its end; after ended
+	stderr headBuffer    // what it said; after ended
 
 	mu      sync.Mutex // of one exchange
 	in      io.WriteCloser
@@ -44,7 +44,7 @@ type Worker struct {
 func StartWorker(name string, cmd *exec.Cmd) (*Worker, error) {
 	c := &Worker{name: name, cmd: cmd, ended: make(chan struct{})}
 	if cmd.Stderr == nil {
-		cmd.Stderr = &c.words
+		cmd.Stderr = &c.stderr
 	}
 	var err error
 	if c.in, c.out, err = Pipes(cmd); err != nil {
@@ -70,7 +70,7 @@ func (c *Worker) Tell(ctx context.Context, takes time.Duration, command, answer 
 	if c.closed {
 		return fmt.Errorf("%s: %w", c.name, ErrClosed)
 	}
-	within := takes + answerMax
+	within := takes + replyTimeout
 	ctx, cancel := context.WithTimeoutCause(ctx, within, fmt.Errorf("%s did not reply within %v", c.name, within))
 	defer cancel()
 	inTime := context.AfterFunc(ctx, c.kill)
@@ -83,13 +83,13 @@ func (c *Worker) Tell(ctx context.Context, takes time.Duration, command, answer 
 	if err == nil {
 		return nil
 	}
-	late := time.AfterFunc(endMax, c.kill) // it may be about to end, and to say why
+	late := time.AfterFunc(exitTimeout, c.kill) // it may be about to end, and to say why
 	<-c.ended
 	late.Stop()
 	if errors.Is(err, io.EOF) || errors.Is(err, syscall.EPIPE) || errors.Is(err, os.ErrClosed) {
 		err = cmp.Or(c.err, err) // how it ended, and not that it did
 	}
-	return fmt.Errorf("%s exited: %w%s", c.name, err, c.words.after())
+	return fmt.Errorf("%s exited: %w%s", c.name, err, c.stderr.after())
 }
 
 // PID returns the id of the process.
@@ -108,28 +108,28 @@ func (c *Worker) Close() error {
 	}
 	c.closed = true
 	_ = c.in.Close() // an error says that the process is gone
-	stuck := time.AfterFunc(answerMax, c.kill)
+	stuck := time.AfterFunc(replyTimeout, c.kill)
 	<-c.ended
 	stuck.Stop()
 	_ = c.out.Close() // nobody reads it any more
 	if c.err != nil {
-		return fmt.Errorf("stop %s: %w%s", c.name, c.err, c.words.after())
+		return fmt.Errorf("stop %s: %w%s", c.name, c.err, c.stderr.after())
 	}
 	return nil
 }
 
 // firstWords keeps the beginning of what is written to it, which is where a program that fails says why.
-type firstWords struct{ text []byte }
+type headBuffer struct{ text []byte }
 
 // Write implements [io.Writer].
-func (f *firstWords) Write(text []byte) (int, error) {
+func (f *headBuffer) Write(text []byte) (int, error) {
 	const bytesMax = 4 << 10
 	f.text = append(f.text, text[:min(len(text), bytesMax-len(f.text))]...)
 	return len(text), nil
 }
 
 // after returns the words as they follow an error.
-func (f *firstWords) after() string {
+func (f *headBuffer) after() string {
 	if text := strings.TrimSpace(string(f.text)); text != "" {
 		return ": " + text
 	}

@@ -13,7 +13,7 @@ const (
 	// tablesMax is the most tables that an engine keeps open; one that reads more of them opens them again and again.
 	tablesMax = 512
 	// passing is how many files more are open while an engine flushes and compacts, and a snapshot is written.
-	passing = 16
+	transientFiles = 16
 	// adminShare is the part of the limit that only the admin port can have, beside the above.
 	adminShare = 32
 )
@@ -31,7 +31,7 @@ type Budget struct {
 // BudgetOf shares out a limit.
 func BudgetOf(limit int) Budget {
 	each := min(limit/share, tablesMax)
-	admin := limit - 3*each - passing
+	admin := limit - 3*each - transientFiles
 	return Budget{Limit: limit, Clients: admin - min(limit/adminShare, tablesMax), Admin: admin, Tables: max(1, each)}
 }
 

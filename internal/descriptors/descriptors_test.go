@@ -51,7 +51,7 @@ func TestInUseCountsWhatIsOpened(t *testing.T) {
 func TestBudgetKeepsWhatTheNodeNeeds(t *testing.T) {
 	for limit := 1; limit < 1<<17; limit = limit*5/4 + 1 {
 		b := BudgetOf(limit)
-		if b.Admin > limit-2*b.Tables-passing+2 || b.Clients > b.Admin || b.Tables < 1 {
+		if b.Admin > limit-2*b.Tables-transientFiles+2 || b.Clients > b.Admin || b.Tables < 1 {
 			t.Errorf("of %d: got %+v", limit, b)
 		}
 		if limit >= LimitMin && b.Clients <= 31 {

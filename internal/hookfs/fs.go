@@ -36,7 +36,7 @@ func (f *FS) file(kind Kind, path string, open func() (vfs.File, error)) (vfs.Fi
 	return opened, nil
 }
 
-func folder(name string) string { return strings.TrimSuffix(name, "/") + "/" }
+func dirPath(name string) string { return strings.TrimSuffix(name, "/") + "/" }
 
 func (f *FS) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
 	return f.file(Create, name, func() (vfs.File, error) { return f.base.Create(name, category) })
@@ -51,7 +51,7 @@ func (f *FS) OpenReadWrite(name string, category vfs.DiskWriteCategory, opts ...
 }
 
 func (f *FS) OpenDir(name string) (vfs.File, error) {
-	return f.file(Open, folder(name), func() (vfs.File, error) { return f.base.OpenDir(name) })
+	return f.file(Open, dirPath(name), func() (vfs.File, error) { return f.base.OpenDir(name) })
 }
 
 func (f *FS) ReuseForWrite(oldname, newname string, category vfs.DiskWriteCategory) (vfs.File, error) {
@@ -75,7 +75,7 @@ func (f *FS) Rename(oldname, newname string) error {
 }
 
 func (f *FS) MkdirAll(dir string, perm os.FileMode) error {
-	return f.do(MakeDir, folder(dir), func() error { return f.base.MkdirAll(dir, perm) })
+	return f.do(MakeDir, dirPath(dir), func() error { return f.base.MkdirAll(dir, perm) })
 }
 
 func (f *FS) Lock(name string) (lock io.Closer, err error) {

@@ -10,11 +10,11 @@ import (
 )
 
 // widthPreset is the width of a terminal that does not say it.
-const widthPreset = 80
+const widthDefault = 80
 
 // thinning is how many lines there are in each of the times 0 to t, at the end of which the next one comes t/thinning
 // later: about 500 in a day.
-const thinning = 60
+const intervalDivisor = 60
 
 // Line is the status of one run. It is not safe for concurrent use.
 type Line struct {
@@ -30,7 +30,7 @@ type Line struct {
 // New returns the line of a run that begins now. It is rewritten when out is a terminal that can do that, and plain is
 // false.
 func New(out io.Writer, plain bool) *Line {
-	l := &Line{out: out, width: func() int { return widthPreset }, now: time.Now, started: time.Now()}
+	l := &Line{out: out, width: func() int { return widthDefault }, now: time.Now, started: time.Now()}
 	file, ok := out.(*os.File)
 	if !ok || plain || !term.IsTerminal(int(file.Fd())) {
 		return l
@@ -44,7 +44,7 @@ func New(out io.Writer, plain bool) *Line {
 		if columns, _, err := term.GetSize(int(file.Fd())); err == nil && columns > 1 {
 			return columns
 		}
-		return widthPreset
+		return widthDefault
 	}
 	return l
 }
@@ -60,7 +60,7 @@ func (l *Line) Show(text string) {
 		return
 	}
 	now := l.now()
-	if !l.last.IsZero() && now.Sub(l.last) < now.Sub(l.started)/thinning {
+	if !l.last.IsZero() && now.Sub(l.last) < now.Sub(l.started)/intervalDivisor {
 		return
 	}
 	l.last = now

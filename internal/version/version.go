@@ -58,7 +58,7 @@ func Of() Build {
 
 // of asks the sources first. The toolchain takes any repository around them for theirs.
 func of(file, archive string, info *debug.BuildInfo) Build {
-	b, ok := ofFolder(file)
+	b, ok := ofDir(file)
 	if !ok {
 		b, ok = ofArchive(archive)
 	}
@@ -70,7 +70,7 @@ func of(file, archive string, info *debug.BuildInfo) Build {
 }
 
 // ofFolder reads MODULE@VERSION from the path of a source file, which is in the module cache or in an unpacked zip.
-func ofFolder(file string) (Build, bool) {
+func ofDir(file string) (Build, bool) {
 	_, after, found := strings.Cut(file, modulePath+"@")
 	version, _, _ := strings.Cut(after, "/")
 	// v0.0.0 is the placeholder with which a module in this repository requires this one.

@@ -30,7 +30,7 @@ type endpoint struct {
 	dialing sync.WaitGroup
 	busy    bool  // an attempt is under way
 	err     error // of the last one
-	owes    int   // requests that were not answered
+	pending int   // requests that were not answered
 	since   time.Duration
 }
 
@@ -38,7 +38,7 @@ type endpoint struct {
 func (e *endpoint) silent() bool {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	return e.owes > 0 && e.clock.Now()-e.since > SuspectAfter
+	return e.pending > 0 && e.clock.Now()-e.since > SuspectAfter
 }
 
 // do makes one request. open is the time that a new connection may take as long as.
@@ -53,7 +53,7 @@ func (e *endpoint) do(ctx, open context.Context, op *loadgen.Op) error {
 	err = conn.Do(ctx, op)
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if e.owes--; !over(ctx) { // which is no answer
+	if e.pending--; !expired(ctx) { // which is no answer
 		e.since = e.clock.Now()
 	}
 	if product.IsGone(err) && e.conn == conn {
@@ -64,7 +64,7 @@ func (e *endpoint) do(ctx, open context.Context, op *loadgen.Op) error {
 }
 
 // over says whether a request had all its time. Some libraries give up at its deadline, a moment before ctx ends.
-func over(ctx context.Context) bool {
+func expired(ctx context.Context) bool {
 	end, ok := ctx.Deadline()
 	return ctx.Err() != nil || ok && !time.Now().Before(end)
 }
@@ -75,7 +75,7 @@ func (e *endpoint) begin(open context.Context) (*connection, error) {
 	defer e.mu.Unlock()
 	now := e.clock.Now()
 	if e.conn != nil {
-		if e.owes++; e.owes == 1 {
+		if e.pending++; e.pending == 1 {
 			e.since = now
 		}
 		return e.conn, nil

@@ -89,7 +89,7 @@ func (t *Target) WaitReady(ctx context.Context) error {
 			return err
 		}
 		// An attempt that ctx interrupts says less than the one before it.
-		if reasons[i] == nil || !over(ctx) && !errors.Is(err, errNotConnected) {
+		if reasons[i] == nil || !expired(ctx) && !errors.Is(err, errNotConnected) {
 			reasons[i] = err
 		}
 		if !wait(ctx) {
@@ -152,7 +152,7 @@ func (t *Target) run(ctx context.Context, op *loadgen.Op) (loadgen.Outcome, erro
 			return loadgen.Unknown, err
 		}
 		// A connection attempt that the deadline interrupts says less than the refusal before it.
-		interrupted := over(ctx) && product.IsRefused(err) && product.IsRefused(last)
+		interrupted := expired(ctx) && product.IsRefused(err) && product.IsRefused(last)
 		if !errors.Is(err, errNotConnected) && !interrupted {
 			last = err
 		}
@@ -174,7 +174,7 @@ func (t *Target) attempt(ctx context.Context, i int, op *loadgen.Op) error {
 		t.nodes[i].acks.Add(1)
 		t.serves.Store(int64(i))
 	case product.IsRefused(err), !op.Kind.Writes(),
-		!over(ctx) && t.nodes[i].acks.Load() == acks: // a former leader may fail every write with an indefinite error
+		!expired(ctx) && t.nodes[i].acks.Load() == acks: // a former leader may fail every write with an indefinite error
 		t.serves.CompareAndSwap(int64(i), -1)
 	}
 	return err

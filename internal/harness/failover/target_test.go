@@ -131,7 +131,7 @@ func (ending) Deadline() (time.Time, bool) { return time.Now(), true }
 func TestTimeoutOfALibraryIsNoAnswer(t *testing.T) {
 	f := &fake{does: map[int]func(context.Context) error{1: func(context.Context) error { return errors.New("timeout") }}}
 	clk := loadgen.NewClock()
-	e := &endpoint{clock: clk, conn: &connection{&fakeConn{f, 1}}, owes: 1, since: clk.Now() - time.Hour}
+	e := &endpoint{clock: clk, conn: &connection{&fakeConn{f, 1}}, pending: 1, since: clk.Now() - time.Hour}
 	if err := e.do(ending{t.Context()}, t.Context(), &loadgen.Op{}); err == nil || !e.silent() {
 		t.Errorf("got %v, and the node silent: %t", err, e.silent())
 	}

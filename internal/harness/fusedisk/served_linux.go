@@ -41,9 +41,9 @@ func (s *served) start(o Options) error {
 	if err := available(); err != nil {
 		return err
 	}
-	if lives, err := clean(o.Mount); err != nil {
+	if live, err := clean(o.Mount); err != nil {
 		return err
-	} else if lives {
+	} else if live {
 		return fmt.Errorf("Mount %s: a disk that is in use is mounted there", o.Mount)
 	}
 	if err := errors.Join(os.MkdirAll(o.Folder, 0o755), os.MkdirAll(o.Mount, 0o755)); err != nil {
@@ -84,4 +84,4 @@ func (s *served) close() error {
 }
 
 // clean takes away what disks that were killed left at a place, and reports whether one is there that lives.
-func clean(at string) (lives bool, err error) { return volume.Clean(at) }
+func clean(at string) (live bool, err error) { return volume.Clean(at) }

@@ -55,7 +55,7 @@ func (l *Lab) makeHosts(o Options) (devices []wire.Device, err error) {
 		return nil, err
 	}
 	devices = append(devices, wire.Device{Host: ClientHost, File: own})
-	err = aside(func() error {
+	err = onLockedThread(func() error {
 		for host := 1; host <= o.Hosts; host++ {
 			if err := unix.Unshare(unix.CLONE_NEWNET); err != nil {
 				return fmt.Errorf("host %d: create a network namespace: %w", host, err)
@@ -80,7 +80,7 @@ func (l *Lab) makeHosts(o Options) (devices []wire.Device, err error) {
 const threadNamespace = "/proc/thread-self/ns/net"
 
 // aside calls do on a thread of its own, which may change its network namespace meanwhile.
-func aside(do func() error) error {
+func onLockedThread(do func() error) error {
 	runtime.LockOSThread()
 	home, err := os.Open(threadNamespace)
 	if err != nil {
@@ -110,7 +110,7 @@ func (l *Lab) On(host int, do func() error) error {
 	if host < 1 || host > len(l.hosts) {
 		return fmt.Errorf("host %d: the lab has only %d hosts", host, len(l.hosts))
 	}
-	return aside(func() error {
+	return onLockedThread(func() error {
 		if err := unix.Setns(int(l.hosts[host-1].Fd()), unix.CLONE_NEWNET); err != nil {
 			return fmt.Errorf("enter host %d: %w", host, err)
 		}

@@ -24,16 +24,16 @@ type Options struct {
 
 // patience is what an order may take: the keeper has limits of its own, and one that is killed leaves its servers
 // behind.
-const patience = time.Hour
+const requestTimeout = time.Hour
 
 // Node is processes that run, or have ended. Its methods are safe for concurrent use; one waits for the other.
 type Node struct {
-	keeper *child.Worker
+	worker *child.Worker
 	log    string
 }
 
 // order is a line that the keeper reads. It has one of these, and gets one answer.
-type order struct {
+type request struct {
 	Start  *Options      `json:",omitempty"`
 	Kill   bool          `json:",omitempty"`
 	Stop   time.Duration `json:",omitempty"` // how long they have
@@ -70,12 +70,12 @@ func Start(o Options) (*Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	keeper, err := child.StartWorker("node supervisor", exec.Command(own, program.Keep))
+	worker, err := child.StartWorker("node supervisor", exec.Command(own, program.Keep))
 	if err != nil {
 		return nil, err
 	}
-	n := &Node{keeper, o.Log}
-	if _, err := n.tell(order{Start: &o}); err != nil {
+	n := &Node{worker, o.Log}
+	if _, err := n.tell(request{Start: &o}); err != nil {
 		return nil, errors.Join(err, n.Close())
 	}
 	return n, nil
@@ -83,55 +83,55 @@ func Start(o Options) (*Node, error) {
 
 // Kill ends all processes at once (SIGKILL), and returns when they are gone.
 func (n *Node) Kill() error {
-	_, err := n.tell(order{Kill: true})
+	_, err := n.tell(request{Kill: true})
 	return err
 }
 
 // Stop tells the commands to end (SIGTERM), the last one first, and returns when all processes are gone. Those that are
 // not within the given time are killed, which is an error.
 func (n *Node) Stop(within time.Duration) error {
-	_, err := n.tell(order{Stop: within})
+	_, err := n.tell(request{Stop: within})
 	return err
 }
 
 // Pause makes all processes stand still (SIGSTOP), and returns when they do.
 func (n *Node) Pause() error {
-	_, err := n.tell(order{Pause: true})
+	_, err := n.tell(request{Pause: true})
 	return err
 }
 
 // Resume lets them go on.
 func (n *Node) Resume() error {
-	_, err := n.tell(order{Resume: true})
+	_, err := n.tell(request{Resume: true})
 	return err
 }
 
 // Paused says whether all processes stand still.
 func (n *Node) Paused() (bool, error) {
-	a, err := n.tell(order{Look: true})
+	a, err := n.tell(request{Look: true})
 	return a.Stopped, err
 }
 
 // Running returns how many of the commands run.
 func (n *Node) Running() (int, error) {
-	a, err := n.tell(order{})
+	a, err := n.tell(request{})
 	return a.Running, err
 }
 
 // Exits describes how each command ended that no longer runs, as in "etcd exited with status 1".
 func (n *Node) Exits() ([]string, error) {
-	a, err := n.tell(order{})
+	a, err := n.tell(request{})
 	return a.Exits, err
 }
 
 // PIDs returns the processes of the commands and all their descendants.
 func (n *Node) PIDs() ([]int, error) {
-	a, err := n.tell(order{List: true})
+	a, err := n.tell(request{List: true})
 	return a.PIDs, err
 }
 
-func (n *Node) tell(o order) (a answer, err error) {
-	if err := n.keeper.Tell(context.Background(), patience, o, &a); err != nil {
+func (n *Node) tell(o request) (a answer, err error) {
+	if err := n.worker.Tell(context.Background(), requestTimeout, o, &a); err != nil {
 		return a, err
 	}
 	if a.Error != "" {
@@ -141,4 +141,4 @@ func (n *Node) tell(o order) (a answer, err error) {
 }
 
 // Close ends all processes that are left, and the keeper.
-func (n *Node) Close() error { return n.keeper.Close() }
+func (n *Node) Close() error { return n.worker.Close() }

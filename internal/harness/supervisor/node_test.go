@@ -102,8 +102,8 @@ func TestServersEndIfTheAnswerCannotBeSent(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	orders := json.NewEncoder(in)
-	err = orders.Encode(order{Start: &Options{
+	requests := json.NewEncoder(in)
+	err = requests.Encode(request{Start: &Options{
 		Commands: []product.Command{{Program: "sh", Args: []string{"-c", leaves + "exec sleep 600"}}},
 		Dir:      dir, Log: filepath.Join(dir, "log"),
 	}})
@@ -111,7 +111,7 @@ func TestServersEndIfTheAnswerCannotBeSent(t *testing.T) {
 		t.Fatal(err)
 	}
 	pids := []int{pidIn(t, filepath.Join(dir, "left")), pidIn(t, filepath.Join(dir, "own"))}
-	if err := errors.Join(out.Close(), orders.Encode(order{}), in.Close()); err != nil {
+	if err := errors.Join(out.Close(), requests.Encode(request{}), in.Close()); err != nil {
 		t.Fatal(err)
 	}
 	ended := cmd.Wait()

@@ -14,7 +14,7 @@ type direction struct {
 	traffic Traffic
 
 	seed   uint64
-	chance *rand.Rand
+	rng    *rand.Rand
 	losing bool // the packet before was lost by chance
 
 	// Times are since the wire's start.
@@ -24,8 +24,8 @@ type direction struct {
 
 // change sets the link from now on. What is under way is not held up by it, nor does it hold up what follows.
 func (d *direction) change(link Link, seed uint64) {
-	if d.chance == nil || d.seed != seed {
-		d.seed, d.chance = seed, rand.New(rand.NewPCG(seed, uint64(d.way.From)<<32|uint64(d.way.To)))
+	if d.rng == nil || d.seed != seed {
+		d.seed, d.rng = seed, rand.New(rand.NewPCG(seed, uint64(d.way.From)<<32|uint64(d.way.To)))
 	}
 	if d.link != link {
 		d.link, d.losing, d.free, d.last = link, false, 0, 0
@@ -35,7 +35,7 @@ func (d *direction) change(link Link, seed uint64) {
 // schedule says when a packet is due at the other end. Not ok: it is lost, and counted by its cause.
 func (d *direction) schedule(now time.Duration, size int) (due time.Duration, ok bool) {
 	// Each packet takes three draws, whatever becomes of it: so chance treats the nth one alike under any other setting.
-	loss, reorder, jitter := d.chance.Float64(), d.chance.Float64(), d.chance.Float64()
+	loss, reorder, jitter := d.rng.Float64(), d.rng.Float64(), d.rng.Float64()
 	if d.cut {
 		d.traffic.Cut.add(size)
 		return 0, false

@@ -41,7 +41,7 @@ func Main(stdin io.Reader, stdout io.Writer) error {
 	for err == nil {
 		var c command
 		if err = commands.Decode(&c); err == nil {
-			err = answers.Encode(r.obey(c))
+			err = answers.Encode(r.execute(c))
 		}
 	}
 	if errors.Is(err, io.EOF) {
@@ -68,7 +68,7 @@ func (s start) relay() (*relay, error) {
 }
 
 // obey does what c says, and returns after it.
-func (r *relay) obey(c command) answer {
+func (r *relay) execute(c command) answer {
 	err := c.validate()
 	var report *Report
 	switch {
@@ -76,7 +76,7 @@ func (r *relay) obey(c command) answer {
 	case c.Set != nil:
 		err = r.do(func() { r.change(*c.Set) })
 	case c.Cut != nil:
-		err = r.do(func() { r.sever(*c.Cut) })
+		err = r.do(func() { r.setCuts(*c.Cut) })
 	case c.Report:
 		report, err = r.report()
 	default:
@@ -98,7 +98,7 @@ func (r *relay) report() (*Report, error) {
 		for i, d := range r.directions {
 			pairs[i] = PairTraffic{Way: d.way, Traffic: d.traffic}
 		}
-		all.Strange = r.strange
+		all.Strange = r.unroutable
 		late = r.late.Export().Counts
 	})
 	if err != nil {
@@ -110,7 +110,7 @@ func (r *relay) report() (*Report, error) {
 			all.All = all.All.plus(1, p.Traffic)
 		}
 	}
-	all.Lateness.Counts = withoutEnd(late)
+	all.Lateness.Counts = trimZeros(late)
 	var use unix.Rusage
 	if err := unix.Getrusage(unix.RUSAGE_SELF, &use); err != nil {
 		return nil, fmt.Errorf("read the CPU time: %w", err)

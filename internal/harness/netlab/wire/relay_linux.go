@@ -19,20 +19,20 @@ type relay struct {
 	buffer []byte
 
 	directions []*direction // by place of the sender, then of the receiver
-	strange    Count
+	unroutable Count
 	waiting    packets
 	count      uint64
 	pool       pool
 	late       *hdrhistogram.Histogram
 
-	bell  int // an eventfd that rings when calls has something
-	calls chan func()
-	ended bool
+	wakeFD int // an eventfd that rings when calls has something
+	calls  chan func()
+	ended  bool
 }
 
 // newRelay makes the relay of hosts, whose devices are files that do not block.
 func newRelay(hosts, files []int, plan Plan) (*relay, error) {
-	bell, err := unix.Eventfd(0, unix.EFD_CLOEXEC|unix.EFD_NONBLOCK)
+	wakeFD, err := unix.Eventfd(0, unix.EFD_CLOEXEC|unix.EFD_NONBLOCK)
 	if err != nil {
 		return nil, err
 	}
@@ -40,7 +40,7 @@ func newRelay(hosts, files []int, plan Plan) (*relay, error) {
 		began: time.Now(), hosts: hosts, buffer: make([]byte, packetBytesMax),
 		directions: make([]*direction, len(hosts)*len(hosts)),
 		pool:       pool{packetsMax: PacketsMax, bytesMax: BytesMax}, late: newLatenessHistogram(),
-		bell: bell, calls: make(chan func(), 1),
+		wakeFD: wakeFD, calls: make(chan func(), 1),
 	}
 	for i := range r.places {
 		r.places[i] = -1
@@ -49,7 +49,7 @@ func newRelay(hosts, files []int, plan Plan) (*relay, error) {
 		r.places[host] = place
 		r.poll = append(r.poll, unix.PollFd{Fd: int32(files[place]), Events: unix.POLLIN})
 	}
-	r.poll = append(r.poll, unix.PollFd{Fd: int32(bell), Events: unix.POLLIN})
+	r.poll = append(r.poll, unix.PollFd{Fd: int32(wakeFD), Events: unix.POLLIN})
 	for i := range r.directions {
 		r.directions[i] = &direction{way: Way{From: hosts[i/len(hosts)], To: hosts[i%len(hosts)]}}
 	}
@@ -65,7 +65,7 @@ func (r *relay) change(plan Plan) {
 }
 
 // sever cuts those ways, and no others.
-func (r *relay) sever(ways []Way) {
+func (r *relay) setCuts(ways []Way) {
 	for _, d := range r.directions {
 		d.cut = slices.ContainsFunc(ways, func(w Way) bool { return w.has(d.way) })
 	}
@@ -86,7 +86,7 @@ func (r *relay) run() {
 			r.receive(ready)
 		}
 	}
-	_ = unix.Close(r.bell) // nothing was written to it that could be lost
+	_ = unix.Close(r.wakeFD) // nothing was written to it that could be lost
 }
 
 // deliver hands over what is due.
@@ -97,12 +97,12 @@ func (r *relay) deliver() {
 			return
 		}
 		p := heap.Pop(&r.waiting).(*packet)
-		r.hand(p, now)
+		r.forward(p, now)
 		r.pool.give(p)
 	}
 }
 
-func (r *relay) hand(p *packet, now time.Duration) {
+func (r *relay) forward(p *packet, now time.Duration) {
 	size := len(p.data)
 	if p.from.cut {
 		p.from.traffic.Cut.add(size)
@@ -120,15 +120,15 @@ func (r *relay) hand(p *packet, now time.Duration) {
 
 // receive reads from all that is ready. The first packet came at about that instant, and is due accordingly.
 func (r *relay) receive(ready time.Duration) {
-	bell := len(r.poll) - 1
-	for place := range r.poll[:bell] {
+	wakeFD := len(r.poll) - 1
+	for place := range r.poll[:wakeFD] {
 		if r.poll[place].Revents != 0 {
 			r.read(place, ready)
 			ready = r.now()
 		}
 	}
-	if r.poll[bell].Revents != 0 {
-		_, _ = unix.Read(r.bell, r.buffer) // it stops ringing
+	if r.poll[wakeFD].Revents != 0 {
+		_, _ = unix.Read(r.wakeFD, r.buffer) // it stops ringing
 		(<-r.calls)()
 	}
 }
@@ -154,7 +154,7 @@ func (r *relay) read(place int, ready time.Duration) {
 func (r *relay) take(from int, data []byte, now time.Duration) {
 	host, ok := destination(data)
 	if !ok || r.places[host] < 0 {
-		r.strange.add(len(data))
+		r.unroutable.add(len(data))
 		return
 	}
 	to := r.places[host]
@@ -177,7 +177,7 @@ func (r *relay) take(from int, data []byte, now time.Duration) {
 func (r *relay) do(f func()) error {
 	done := make(chan struct{})
 	r.calls <- func() { f(); close(done) }
-	if _, err := unix.Write(r.bell, []byte{7: 1}); err != nil { // a counter of 8 bytes; any number rings
+	if _, err := unix.Write(r.wakeFD, []byte{7: 1}); err != nil { // a counter of 8 bytes; any number rings
 		return fmt.Errorf("wake the relay: %w", err)
 	}
 	<-done

@@ -76,7 +76,7 @@ func newLatenessHistogram() *hdrhistogram.Histogram {
 }
 
 // withoutEnd returns counts up to the last that is not 0.
-func withoutEnd(counts []int64) []int64 {
+func trimZeros(counts []int64) []int64 {
 	for len(counts) > 0 && counts[len(counts)-1] == 0 {
 		counts = counts[:len(counts)-1]
 	}
@@ -87,7 +87,7 @@ func latenessOf(counts []int64) Lateness {
 	all := newLatenessHistogram().Export()
 	copy(all.Counts, counts)
 	h := hdrhistogram.Import(all)
-	l := Lateness{Counts: withoutEnd(counts)}
+	l := Lateness{Counts: trimZeros(counts)}
 	if h.TotalCount() > 0 {
 		us := func(ns float64) float64 { return ns / float64(time.Microsecond) }
 		l.P50, l.P99 = us(stats.InHistogram(h, 0.5)), us(stats.InHistogram(h, 0.99))

@@ -15,17 +15,17 @@ import (
 // A processor that rests takes tens of microseconds to wake up, every time. So the sleeper learns how long that is,
 // aims that much earlier, and looks at the clock for the rest.
 type sleeper struct {
-	began    time.Time
-	usual    time.Duration // how late it wakes up: the median, as far as it is known
-	least    time.Duration // the same: the least of late
-	returned time.Duration // when it last went through Go's scheduler
-	timeout  unix.Timespec
+	began      time.Time
+	medianLate time.Duration // how late it wakes up: the median, as far as it is known
+	minLate    time.Duration // the same: the least of late
+	returned   time.Duration // when it last went through Go's scheduler
+	timeout    unix.Timespec
 }
 
 const (
-	usualMax  = 100 * time.Microsecond // more than that is not a rest's, but somebody else's turn
-	usualStep = 500 * time.Nanosecond
-	leastStep = 50 * time.Nanosecond // by which it is forgotten
+	lateMax    = 100 * time.Microsecond // more than that is not a rest's, but somebody else's turn
+	medianStep = 500 * time.Nanosecond
+	minStep    = 50 * time.Nanosecond // by which it is forgotten
 )
 
 // The runtime's monitor takes a goroutine for stuck that has not gone through the scheduler for 10 ms. From then on
@@ -58,7 +58,7 @@ func (s *sleeper) now() time.Duration { return time.Since(s.began) }
 // returns, or before; 0: none is.
 func (s *sleeper) wait(files []unix.PollFd, until time.Duration) (ready time.Duration) {
 	began := s.now()
-	nap := max(0, until-s.usual-began)
+	nap := max(0, until-s.medianLate-began)
 	if nap >= stuckAfter && until != never {
 		nap = napMax
 	}
@@ -72,7 +72,7 @@ func (s *sleeper) wait(files []unix.PollFd, until time.Duration) (ready time.Dur
 	switch {
 	case err != nil: // a signal
 	case n > 0:
-		return max(began, woke-s.least)
+		return max(began, woke-s.minLate)
 	case nap > 0:
 		s.learn(woke - began - nap)
 	}
@@ -81,11 +81,11 @@ func (s *sleeper) wait(files []unix.PollFd, until time.Duration) (ready time.Dur
 
 // learn takes note of how late a nap ended.
 func (s *sleeper) learn(late time.Duration) {
-	s.least = min(s.least+leastStep, late, usualMax)
-	if late > s.usual {
-		s.usual = min(s.usual+usualStep, usualMax)
+	s.minLate = min(s.minLate+minStep, late, lateMax)
+	if late > s.medianLate {
+		s.medianLate = min(s.medianLate+medianStep, lateMax)
 	} else {
-		s.usual = max(s.usual-usualStep, 0)
+		s.medianLate = max(s.medianLate-medianStep, 0)
 	}
 }
 

@@ -10,19 +10,19 @@ func TestASleeperLearnsHowLateItWakesUp(t *testing.T) {
 	for i := range 1000 { // 30 to 50 µs
 		s.learn(30*time.Microsecond + time.Duration(i%21)*time.Microsecond)
 	}
-	if s.usual < 38*time.Microsecond || s.usual > 42*time.Microsecond {
-		t.Errorf("usually: got %v, want about 40 µs", s.usual)
+	if s.medianLate < 38*time.Microsecond || s.medianLate > 42*time.Microsecond {
+		t.Errorf("usually: got %v, want about 40 µs", s.medianLate)
 	}
-	if s.least < 30*time.Microsecond || s.least > 32*time.Microsecond {
-		t.Errorf("at least: got %v, want 30 µs and a little", s.least)
+	if s.minLate < 30*time.Microsecond || s.minLate > 32*time.Microsecond {
+		t.Errorf("at least: got %v, want 30 µs and a little", s.minLate)
 	}
-	if s.learn(time.Microsecond); s.least != time.Microsecond {
-		t.Errorf("after 1 µs: got at least %v", s.least)
+	if s.learn(time.Microsecond); s.minLate != time.Microsecond {
+		t.Errorf("after 1 µs: got at least %v", s.minLate)
 	}
 	for range 10_000 { // somebody else's turn
 		s.learn(time.Second)
 	}
-	if s.usual != usualMax || s.least != usualMax {
-		t.Errorf("got %v and %v, want at most %v", s.usual, s.least, usualMax)
+	if s.medianLate != lateMax || s.minLate != lateMax {
+		t.Errorf("got %v and %v, want at most %v", s.medianLate, s.minLate, lateMax)
 	}
 }

@@ -123,14 +123,14 @@ func TestPacketsArriveAfterTheirDelay(t *testing.T) {
 
 func TestACutHoldsAtOnceAndUntilItIsHealed(t *testing.T) {
 	w, e := startWire(t, 3, Plan{All: Link{Delay: 30 * time.Millisecond}})
-	obey := func(err error) {
+	execute := func(err error) {
 		t.Helper()
 		if err != nil {
 			t.Fatal(err)
 		}
 	}
 	e.send(t, 1, ip(1, 2, "under way"))
-	obey(w.Cut(2))
+	execute(w.Cut(2))
 	e.send(t, 2, ip(2, 3, "from a host that is cut off"))
 	e.send(t, 1, ip(1, 3, "between others"))
 	if got := e.next(t, 3); got != "between others" {
@@ -139,14 +139,14 @@ func TestACutHoldsAtOnceAndUntilItIsHealed(t *testing.T) {
 	if r := untilCounted(t, w, 3); r.All.Cut.Packets != 2 {
 		t.Errorf("got %+v, want 2 packets cut", r.All)
 	}
-	obey(w.CutWays(Way{From: 1, To: 2}))
+	execute(w.CutWays(Way{From: 1, To: 2}))
 	e.send(t, 1, ip(1, 2, "the way that is cut"))
 	e.send(t, 2, ip(2, 1, "the way back"))
 	if got := e.next(t, 1); got != "the way back" {
 		t.Errorf("got %q, want the way back open", got)
 	}
 	untilCounted(t, w, 5)
-	obey(w.Cut())
+	execute(w.Cut())
 	e.send(t, 1, ip(1, 2, "healed"))
 	if got := e.next(t, 2); got != "healed" {
 		t.Errorf("got %q, want what came after the cut", got)

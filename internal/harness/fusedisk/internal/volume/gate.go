@@ -52,7 +52,7 @@ func (g *gate) sync() error {
 	}
 	g.hang()
 	if g.slow > 0 && !g.shut {
-		g.linger(g.slow)
+		g.delay(g.slow)
 		g.hang() // it may hang by now
 	}
 	return g.open()
@@ -74,7 +74,7 @@ func (g *gate) hang() {
 }
 
 // linger waits for as long as a slow disk takes, or until the disk changes.
-func (g *gate) linger(d time.Duration) {
+func (g *gate) delay(d time.Duration) {
 	late := false
 	timer := time.AfterFunc(d, func() { g.set(func(*gate) { late = true }) })
 	defer timer.Stop()

@@ -40,7 +40,7 @@ func (v *Volume) Mount(at string) error {
 func Unmount(at string) error { return syscall.Unmount(at, syscall.MNT_DETACH) }
 
 // Clean takes away the volumes at a folder whose processes are gone, and reports whether there is one that lives.
-func Clean(at string) (lives bool, err error) {
+func Clean(at string) (live bool, err error) {
 	for {
 		mounted, err := isMounted(at)
 		if err != nil || !mounted {

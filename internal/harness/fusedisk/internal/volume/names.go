@@ -43,11 +43,11 @@ func own(ctx context.Context, path string) error {
 		return nil
 	}
 	group := int(caller.Gid)
-	var folder syscall.Stat_t
-	if err := syscall.Stat(filepath.Dir(path), &folder); err != nil {
+	var dir syscall.Stat_t
+	if err := syscall.Stat(filepath.Dir(path), &dir); err != nil {
 		return err
 	}
-	if folder.Mode&syscall.S_ISGID != 0 {
+	if dir.Mode&syscall.S_ISGID != 0 {
 		group = -1
 	}
 	return syscall.Lchown(path, int(caller.Uid), group)
@@ -112,35 +112,35 @@ func (n *node) Rmdir(_ context.Context, name string) syscall.Errno { return n.re
 func (n *node) remove(name string) syscall.Errno {
 	path := n.path(name)
 	return errno(n.v.change(func() (change, error) {
-		bin, err := n.v.discard(path, syscall.Rename)
-		return change{bin: bin, undo: func() error { return syscall.Rename(bin.path, path) }}, err
+		trash, err := n.v.discard(path, syscall.Rename)
+		return change{trash: trash, undo: func() error { return syscall.Rename(trash.path, path) }}, err
 	}))
 }
 
 // discard puts what is at a path into the bin, by a second link or by renaming it. A folder must be empty.
-func (v *Volume) discard(path string, put func(from, to string) error) (inBin, error) {
+func (v *Volume) discard(path string, put func(from, to string) error) (trashEntry, error) {
 	var st syscall.Stat_t
 	if err := syscall.Lstat(path, &st); err != nil {
-		return inBin{}, err
+		return trashEntry{}, err
 	}
 	if st.Mode&syscall.S_IFMT == syscall.S_IFDIR {
 		put = syscall.Rename
 		if entries, err := os.ReadDir(path); err != nil || len(entries) > 0 {
-			return inBin{}, errors.Join(err, syscall.ENOTEMPTY)
+			return trashEntry{}, errors.Join(err, syscall.ENOTEMPTY)
 		}
 	}
-	v.bins++
-	b := inBin{filepath.Join(v.options.Folder, binName, fmt.Sprint(v.bins)), st.Ino}
+	v.trashCount++
+	b := trashEntry{filepath.Join(v.options.Folder, trashName, fmt.Sprint(v.trashCount)), st.Ino}
 	if err := put(path, b.path); err != nil {
-		return inBin{}, err
+		return trashEntry{}, err
 	}
-	v.binned[st.Ino]++
+	v.trashLinks[st.Ino]++
 	return b, nil
 }
 
 // recover takes something out of the bin whose removal did not come about.
-func (v *Volume) recover(b inBin, path string) error {
-	v.binned[b.inode]--
+func (v *Volume) recover(b trashEntry, path string) error {
+	v.trashLinks[b.inode]--
 	if _, err := os.Lstat(path); err == nil {
 		return os.Remove(b.path) // a second link
 	}
@@ -149,14 +149,14 @@ func (v *Volume) recover(b inBin, path string) error {
 
 // Rename implements fs.NodeRenamer. What it replaces is never missing in between.
 func (n *node) Rename(
-	_ context.Context, name string, folder fs.InodeEmbedder, newName string, flags uint32,
+	_ context.Context, name string, dir fs.InodeEmbedder, newName string, flags uint32,
 ) syscall.Errno {
 	if flags&^unix.RENAME_NOREPLACE != 0 {
 		return syscall.EINVAL // as file systems answer that cannot exchange names
 	}
-	from, to := n.path(name), folder.(*node).path(newName)
+	from, to := n.path(name), dir.(*node).path(newName)
 	return errno(n.v.change(func() (c change, err error) {
-		c.bin, err = n.v.discard(to, syscall.Link)
+		c.trash, err = n.v.discard(to, syscall.Link)
 		switch {
 		case errors.Is(err, syscall.ENOENT):
 			err = syscall.Rename(from, to)
@@ -170,9 +170,9 @@ func (n *node) Rename(
 			err = syscall.Rename(from, to)
 		}
 		if err != nil {
-			return c, errors.Join(err, n.v.recover(c.bin, to))
+			return c, errors.Join(err, n.v.recover(c.trash, to))
 		}
-		c.undo = func() error { return errors.Join(syscall.Rename(to, from), syscall.Rename(c.bin.path, to)) }
+		c.undo = func() error { return errors.Join(syscall.Rename(to, from), syscall.Rename(c.trash.path, to)) }
 		return n.v.flushed(c, to)
 	}))
 }

@@ -45,7 +45,7 @@ func (v *Volume) describe(st *syscall.Stat_t, out *fuse.Attr) {
 	out.FromStat(st)
 	v.mu.RLock()
 	defer v.mu.RUnlock()
-	out.Nlink -= min(out.Nlink, v.binned[st.Ino])
+	out.Nlink -= min(out.Nlink, v.trashLinks[st.Ino])
 }
 
 // child returns the node of what is in this one by some name.
@@ -62,7 +62,7 @@ func (n *node) Lookup(ctx context.Context, name string, out *fuse.EntryOut) (*fs
 	if err := n.v.power(); err != nil {
 		return nil, errno(err)
 	}
-	if n.IsRoot() && name == binName {
+	if n.IsRoot() && name == trashName {
 		return nil, syscall.ENOENT
 	}
 	child, err := n.child(ctx, name, out)
@@ -84,7 +84,7 @@ func (n *node) Readdir(context.Context) (fs.DirStream, syscall.Errno) {
 	list := make([]fuse.DirEntry, 0, len(entries))
 	for _, e := range entries {
 		info, err := e.Info()
-		if err != nil || n.IsRoot() && e.Name() == binName {
+		if err != nil || n.IsRoot() && e.Name() == trashName {
 			continue // removed since
 		}
 		st := info.Sys().(*syscall.Stat_t)
@@ -131,11 +131,11 @@ func (n *node) Fsync(ctx context.Context, h fs.FileHandle, flags uint32) syscall
 		return h.Fsync(ctx, flags)
 	}
 	return errno(n.v.sync(nil, func() error {
-		folder, err := os.Open(n.path(""))
+		dir, err := os.Open(n.path(""))
 		if err != nil {
 			return err
 		}
-		defer func() { _ = folder.Close() }()
-		return folder.Sync()
+		defer func() { _ = dir.Close() }()
+		return dir.Sync()
 	}))
 }

@@ -18,7 +18,7 @@ import (
 const keptBytesMax = 256 << 20
 
 // binName is the folder, in the backing folder, of what was removed and might come back.
-const binName = ".raftmark-disk"
+const trashName = ".raftmark-disk"
 
 // Options say what a volume is made of.
 type Options struct {
@@ -35,26 +35,26 @@ type Volume struct {
 	ended   chan struct{}
 	work    sync.WaitGroup
 
-	mu      sync.RWMutex // shared by writes to files; exclusive for names, ends of syncs and a cut
-	cut     bool
-	journal []change // what is not durable yet
-	durable int      // changes that were in the journal before
-	files   map[uint64]*file
-	binned  map[uint64]uint32 // links in the bin, by inode
-	removed []inBin           // those that nothing brings back any more
-	bins    int
+	mu         sync.RWMutex // shared by writes to files; exclusive for names, ends of syncs and a cut
+	cut        bool
+	journal    []change // what is not durable yet
+	durable    int      // changes that were in the journal before
+	files      map[uint64]*file
+	trashLinks map[uint64]uint32 // links in the bin, by inode
+	removed    []trashEntry      // those that nothing brings back any more
+	trashCount int
 }
 
 // change is an entry of the journal.
 type change struct {
-	undo func() error // nil when there is nothing to take back
-	file *file        // whose data up to a seal becomes durable with it, or nil
-	seal int
-	bin  inBin
+	undo  func() error // nil when there is nothing to take back
+	file  *file        // whose data up to a seal becomes durable with it, or nil
+	seal  int
+	trash trashEntry
 }
 
 // inBin is something that was removed.
-type inBin struct {
+type trashEntry struct {
 	path  string // empty when there is nothing
 	inode uint64
 }
@@ -63,10 +63,10 @@ type inBin struct {
 func New(o Options) (*Volume, error) {
 	v := &Volume{
 		options: o, gate: newGate(), ended: make(chan struct{}),
-		files: map[uint64]*file{}, binned: map[uint64]uint32{},
+		files: map[uint64]*file{}, trashLinks: map[uint64]uint32{},
 	}
-	bin := filepath.Join(o.Folder, binName)
-	if err := errors.Join(os.RemoveAll(bin), os.Mkdir(bin, 0o700)); err != nil {
+	trash := filepath.Join(o.Folder, trashName)
+	if err := errors.Join(os.RemoveAll(trash), os.Mkdir(trash, 0o700)); err != nil {
 		return nil, fmt.Errorf("create the trash directory: %w", err)
 	}
 	v.work.Go(v.commits)
@@ -137,7 +137,7 @@ func (v *Volume) Close() error {
 	v.gate.set(func(g *gate) { g.shut = true })
 	close(v.ended)
 	v.work.Wait()
-	return os.RemoveAll(filepath.Join(v.options.Folder, binName))
+	return os.RemoveAll(filepath.Join(v.options.Folder, trashName))
 }
 
 // change changes names, and enters that in the journal.
@@ -195,8 +195,8 @@ func (v *Volume) commit(mark int) {
 		if c.file != nil {
 			v.settle(c.file, c.seal)
 		}
-		if c.bin.path != "" {
-			v.removed = append(v.removed, c.bin)
+		if c.trash.path != "" {
+			v.removed = append(v.removed, c.trash)
 		}
 	}
 }
@@ -227,7 +227,7 @@ func (v *Volume) commits() {
 		}
 		if v.gate.commit() == nil {
 			v.writeBack(time.Now().Add(-v.options.Writeback))
-			v.emptyBin()
+			v.emptyTrash()
 		}
 	}
 }
@@ -251,13 +251,13 @@ func (v *Volume) writeBack(olderThan time.Time) {
 }
 
 // emptyBin removes what nothing brings back any more.
-func (v *Volume) emptyBin() {
+func (v *Volume) emptyTrash() {
 	v.mu.Lock()
 	removed := v.removed
 	v.removed = nil
 	for _, r := range removed {
-		if v.binned[r.inode]--; v.binned[r.inode] == 0 {
-			delete(v.binned, r.inode)
+		if v.trashLinks[r.inode]--; v.trashLinks[r.inode] == 0 {
+			delete(v.trashLinks, r.inode)
 		}
 	}
 	v.mu.Unlock()

@@ -30,14 +30,14 @@ func Main(in io.Reader, out io.Writer) error {
 	if err := unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0); err != nil {
 		return fmt.Errorf("become a child subreaper: %w", err)
 	}
-	k := &keeper{ended: make(chan struct{}, 1), names: map[int]string{}}
+	k := &supervisor{ended: make(chan struct{}, 1), names: map[int]string{}}
 	children := make(chan os.Signal, 1)
 	signal.Notify(children, syscall.SIGCHLD)
 	go k.reap(children)
-	orders, answers := json.NewDecoder(in), json.NewEncoder(out)
+	requests, answers := json.NewDecoder(in), json.NewEncoder(out)
 	for {
-		var o order
-		if err := orders.Decode(&o); err != nil {
+		var o request
+		if err := requests.Decode(&o); err != nil {
 			killErr := k.kill()
 			if errors.Is(err, io.EOF) {
 				err = nil
@@ -55,7 +55,7 @@ func Main(in io.Reader, out io.Writer) error {
 }
 
 // keeper has the processes of a node. Orders come one by one.
-type keeper struct {
+type supervisor struct {
 	ended chan struct{} // has something when a process ended since the last look
 
 	mu    sync.Mutex
@@ -64,7 +64,7 @@ type keeper struct {
 	pids  []int // of the commands, in the order of their start; those that ended are gone
 }
 
-func (k *keeper) do(o order) (a answer, err error) {
+func (k *supervisor) do(o request) (a answer, err error) {
 	switch {
 	case o.Start != nil:
 		err = k.start(*o.Start)
@@ -93,7 +93,7 @@ func (k *keeper) do(o order) (a answer, err error) {
 }
 
 // reap takes what ended processes have left, also that of those that were inherited.
-func (k *keeper) reap(children <-chan os.Signal) {
+func (k *supervisor) reap(children <-chan os.Signal) {
 	for range children {
 		for {
 			var status unix.WaitStatus
@@ -123,13 +123,13 @@ func ending(status unix.WaitStatus) string {
 	return fmt.Sprintf("exited with status %d", status.ExitStatus())
 }
 
-func (k *keeper) commands() []int {
+func (k *supervisor) commands() []int {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	return slices.Clone(k.pids)
 }
 
-func (k *keeper) start(o Options) error {
+func (k *supervisor) start(o Options) error {
 	log, err := os.OpenFile(o.Log, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o644)
 	if err != nil {
 		return err
@@ -148,7 +148,7 @@ func (k *keeper) start(o Options) error {
 	return nil
 }
 
-func (k *keeper) startOne(c product.Command, o Options, files []*os.File) error {
+func (k *supervisor) startOne(c product.Command, o Options, files []*os.File) error {
 	path, err := exec.LookPath(c.Program)
 	if err != nil {
 		return err
@@ -198,12 +198,12 @@ func credentialOf(name string) (*syscall.Credential, error) {
 
 // Bounds of what processes take to follow a signal that they cannot refuse.
 const (
-	followWithin = 10 * time.Second
-	lookEvery    = time.Millisecond
+	signalTimeout = 10 * time.Second
+	pollEvery     = time.Millisecond
 )
 
 // kill ends all processes. The groups of the commands come first, for they are known; the rest has to be looked for.
-func (k *keeper) kill() error {
+func (k *supervisor) kill() error {
 	for _, pid := range k.commands() {
 		_ = syscall.Kill(-pid, syscall.SIGKILL) // which may be gone
 	}
@@ -216,7 +216,7 @@ func (k *keeper) kill() error {
 	})
 }
 
-func (k *keeper) stop(within time.Duration) error {
+func (k *supervisor) stop(within time.Duration) error {
 	deadline := time.After(within)
 	pids := k.commands()
 	slices.Reverse(pids)
@@ -234,7 +234,7 @@ func (k *keeper) stop(within time.Duration) error {
 }
 
 // pause stops all processes, and looks again until no new one was started meanwhile.
-func (k *keeper) pause() error {
+func (k *supervisor) pause() error {
 	return until("stand still", func() (bool, error) {
 		if err := signalAll(syscall.SIGSTOP); err != nil {
 			return false, err
@@ -244,12 +244,12 @@ func (k *keeper) pause() error {
 }
 
 func until(what string, done func() (bool, error)) error {
-	for began := time.Now(); time.Since(began) < followWithin; time.Sleep(lookEvery) {
+	for began := time.Now(); time.Since(began) < signalTimeout; time.Sleep(pollEvery) {
 		if ok, err := done(); ok || err != nil {
 			return err
 		}
 	}
-	return fmt.Errorf("processes did not %s within %v", what, followWithin)
+	return fmt.Errorf("processes did not %s within %v", what, signalTimeout)
 }
 
 func signalAll(s syscall.Signal) error {

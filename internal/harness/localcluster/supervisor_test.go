@@ -20,7 +20,7 @@ func post(contentType string) *http.Request {
 }
 
 // The state file is removed after stop: a request that is under way must not write it again.
-func TestKeeperWaitsForRequestsUnderWay(t *testing.T) {
+func TestSupervisorWaitsForRequestsInProgress(t *testing.T) {
 	dir := t.TempDir()
 	k, stop, err := keep(&cluster.Cluster{}, dir, State{})
 	if err != nil {
@@ -56,7 +56,7 @@ func TestKeeperWaitsForRequestsUnderWay(t *testing.T) {
 	}
 }
 
-func TestKeeperReadsJSONOnly(t *testing.T) {
+func TestSupervisorReadsJSONOnly(t *testing.T) {
 	k, stop, err := keep(&cluster.Cluster{}, t.TempDir(), State{})
 	if err != nil {
 		t.Fatal(err)

@@ -19,7 +19,7 @@ const headerWithin = 2 * time.Second
 
 // keeper is the process that looks after a local cluster, as [Add] and [Remove] see it: an HTTP port on the loopback
 // network, whose address is in the state file.
-type keeper struct {
+type supervisor struct {
 	cluster *cluster.Cluster
 	dir     string
 
@@ -37,13 +37,13 @@ func Keep(c *cluster.Cluster, dir string, state State) (stop func(), err error) 
 }
 
 // keep is Keep, and returns who does it.
-func keep(c *cluster.Cluster, dir string, state State) (k *keeper, stop func(), err error) {
+func keep(c *cluster.Cluster, dir string, state State) (k *supervisor, stop func(), err error) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return nil, nil, fmt.Errorf("open the supervisor's port: %w", err)
 	}
 	state.Keeper = l.Addr().String()
-	k = &keeper{cluster: c, dir: dir, state: state}
+	k = &supervisor{cluster: c, dir: dir, state: state}
 	mux := http.NewServeMux()
 	mux.HandleFunc("POST /add", k.serve(k.add))
 	mux.HandleFunc("POST /remove", k.serve(k.remove))
@@ -66,14 +66,14 @@ func keep(c *cluster.Cluster, dir string, state State) (k *keeper, stop func(), 
 	return k, stop, nil
 }
 
-func (k *keeper) close() {
+func (k *supervisor) close() {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	k.closed = true
 }
 
 // begin notes a request, unless the keeper is closed.
-func (k *keeper) begin() bool {
+func (k *supervisor) begin() bool {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if !k.closed {
@@ -84,7 +84,7 @@ func (k *keeper) begin() bool {
 
 // serve answers a request with what do returns. Only what says that it is JSON is read: a page in a browser cannot send
 // that to another origin without asking.
-func (k *keeper) serve(do func(context.Context, Node) (Node, error)) http.HandlerFunc {
+func (k *supervisor) serve(do func(context.Context, Node) (Node, error)) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		if kind, _, err := mime.ParseMediaType(r.Header.Get("Content-Type")); err != nil || kind != "application/json" {
 			http.Error(w, "content type: want application/json", http.StatusUnsupportedMediaType)
@@ -112,7 +112,7 @@ func (k *keeper) serve(do func(context.Context, Node) (Node, error)) http.Handle
 	}
 }
 
-func (k *keeper) add(ctx context.Context, _ Node) (Node, error) {
+func (k *supervisor) add(ctx context.Context, _ Node) (Node, error) {
 	n, err := k.cluster.AddNode(ctx)
 	if err != nil {
 		return Node{}, err
@@ -120,12 +120,12 @@ func (k *keeper) add(ctx context.Context, _ Node) (Node, error) {
 	return Node{ID: n.ID(), Client: n.ClientAddr(), Admin: n.AdminAddr(), Dir: n.Dir()}, nil
 }
 
-func (k *keeper) remove(ctx context.Context, asked Node) (Node, error) {
+func (k *supervisor) remove(ctx context.Context, asked Node) (Node, error) {
 	return asked, k.cluster.RemoveNode(ctx, asked.ID)
 }
 
 // refresh writes the state file again.
-func (k *keeper) refresh() error {
+func (k *supervisor) refresh() error {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	k.state.Nodes = nodesOf(k.cluster)
