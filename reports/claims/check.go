@@ -74,7 +74,7 @@ func Write(files []string) (changed []string, err error) {
 type rewritten struct{ old, fresh string }
 
 func check(files []string) ([]Finding, []rewritten, error) {
-	l := &library{opened: map[string]*opened{}, read: map[string]*templates{}}
+	l := &sourceCache{opened: map[string]*opened{}, read: map[string]*templates{}}
 	var findings []Finding
 	var faults []error
 	var texts []rewritten
@@ -103,7 +103,7 @@ type checked struct {
 	claims   int
 }
 
-func (l *library) file(file string) (checked, error) {
+func (l *sourceCache) file(file string) (checked, error) {
 	var c checked
 	data, err := os.ReadFile(file)
 	if err != nil {
@@ -123,8 +123,8 @@ func (l *library) file(file string) (checked, error) {
 	at := 0
 	for _, claim := range doc.claims {
 		from := sources
-		if claim.apart {
-			from, err = l.apart(filepath.Dir(file), &claim)
+		if claim.external {
+			from, err = l.external(filepath.Dir(file), &claim)
 		}
 		var text string
 		var findings []Finding
@@ -168,7 +168,7 @@ func (c *claim) check(file string, sources map[string]*source, line int) (string
 		return text, findings, nil
 	}
 	// The text says something else than the result. Which value it is of follows from where they part.
-	where := parting(c.text, text)
+	where := firstDifference(c.text, text)
 	last := 0
 	for i, p := range parts {
 		if p.at <= where {
@@ -227,7 +227,7 @@ func (c *claim) render(sources map[string]*source) (string, []part, error) {
 }
 
 // parting is where two different texts begin to differ.
-func parting(a, b string) int {
+func firstDifference(a, b string) int {
 	for i := range min(len(a), len(b)) {
 		if a[i] != b[i] {
 			return i

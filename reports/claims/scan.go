@@ -32,7 +32,7 @@ type definition struct {
 type claim struct {
 	line     int    // of the first mark
 	template string // an expression in braces, or several with text between them
-	apart    bool   // the template is the name of one in another file
+	external bool   // the template is the name of one in another file
 	block    bool   // its marks are on lines of their own
 	from, to int    // of the text in the file
 	text     string
@@ -162,8 +162,8 @@ func (s *scanner) claim(line int, template string) error {
 	}
 	if rest, ok := strings.CutPrefix(strings.TrimLeft(template, " "), "\n"); ok {
 		c.block, c.template = true, strings.TrimSuffix(rest, "\n")
-	} else if _, _, ok := isApart(strings.TrimSpace(template)); ok {
-		c.apart, c.block, c.template = true, strings.HasPrefix(c.text, "\n"), strings.TrimSpace(template)
+	} else if _, _, ok := isExternal(strings.TrimSpace(template)); ok {
+		c.external, c.block, c.template = true, strings.HasPrefix(c.text, "\n"), strings.TrimSpace(template)
 	} else {
 		c.template = "{" + strings.TrimSpace(template) + "}"
 	}
@@ -232,15 +232,15 @@ type templates struct {
 }
 
 // isApart says whether a claim names a template of another file, as in "figures.txt#outages".
-func isApart(expression string) (file, name string, ok bool) {
+func isExternal(expression string) (file, name string, ok bool) {
 	file, name, ok = strings.Cut(expression, "#")
 	return file, name, ok && strings.HasSuffix(file, ".txt")
 }
 
 // apart puts the template in the place of its name, and returns the sources that it speaks of. Their paths are written
 // as the page, which lies in folder, has to write them.
-func (l *library) apart(folder string, c *claim) (map[string]*source, error) {
-	file, name, _ := isApart(c.template)
+func (l *sourceCache) external(folder string, c *claim) (map[string]*source, error) {
+	file, name, _ := isExternal(c.template)
 	t := l.templates(filepath.Join(folder, filepath.FromSlash(file)))
 	if t.err != nil {
 		return nil, fmt.Errorf("%s: %w", file, t.err)
@@ -260,7 +260,7 @@ func (l *library) apart(folder string, c *claim) (map[string]*source, error) {
 }
 
 // templates reads a file of templates once.
-func (l *library) templates(file string) *templates {
+func (l *sourceCache) templates(file string) *templates {
 	if t, ok := l.read[file]; ok {
 		return t
 	}

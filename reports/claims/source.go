@@ -15,7 +15,7 @@ import (
 )
 
 // unsound marks, behind its path, a source that is known not to hold.
-const unsound = "(invalid)"
+const invalidMarker = "(invalid)"
 
 // source is what a name stands for.
 type source struct {
@@ -26,19 +26,19 @@ type source struct {
 }
 
 // library opens results once, however many files quote them.
-type library struct {
+type sourceCache struct {
 	opened map[string]*opened
 	read   map[string]*templates
 }
 
 // opened is a result, or a CSV file, or why there is none.
 type opened struct {
-	root any
-	void string // why the result does not hold; "" when it does
-	err  error
+	root       any
+	whyInvalid string // why the result does not hold; "" when it does
+	err        error
 }
 
-func (l *library) open(path string) *opened {
+func (l *sourceCache) open(path string) *opened {
 	if o, ok := l.opened[path]; ok {
 		return o
 	}
@@ -46,14 +46,14 @@ func (l *library) open(path string) *opened {
 	if strings.HasSuffix(path, ".csv") {
 		o.root, o.err = readRows(path)
 	} else {
-		o.root, o.void, o.err = openResult(path)
+		o.root, o.whyInvalid, o.err = openResult(path)
 	}
 	l.opened[path] = o
 	return o
 }
 
 // resolve returns the sources of a file by their names. Paths are relative to base.
-func (l *library) resolve(base string, definitions []definition) (map[string]*source, error) {
+func (l *sourceCache) resolve(base string, definitions []definition) (map[string]*source, error) {
 	sources := map[string]*source{}
 	for _, d := range definitions {
 		if _, ok := sources[d.name]; ok {
@@ -68,7 +68,7 @@ func (l *library) resolve(base string, definitions []definition) (map[string]*so
 	return sources, nil
 }
 
-func (l *library) source(base string, d definition, known map[string]*source) (*source, error) {
+func (l *sourceCache) source(base string, d definition, known map[string]*source) (*source, error) {
 	if n := strings.IndexAny(d.from, ".["); n > 0 && known[d.from[:n]] != nil {
 		steps, err := parsePath(d.from)
 		if err != nil {
@@ -79,7 +79,7 @@ func (l *library) source(base string, d definition, known map[string]*source) (*
 		_, err = walk(part.root, part.steps)
 		return &part, err
 	}
-	path, flagged := strings.CutSuffix(d.from, unsound)
+	path, flagged := strings.CutSuffix(d.from, invalidMarker)
 	path = strings.TrimSpace(path)
 	o := l.open(filepath.Join(base, filepath.FromSlash(path)))
 	if o.err != nil {
@@ -87,16 +87,16 @@ func (l *library) source(base string, d definition, known map[string]*source) (*
 	}
 	s := &source{dir: path, root: o.root}
 	switch {
-	case o.void != "" && !flagged:
-		s.fault = fmt.Errorf("%s %s; to quote it regardless, add %s after the path", path, o.void, unsound)
-	case o.void == "" && flagged:
-		return nil, fmt.Errorf("%s is valid, but marked %s", path, unsound)
+	case o.whyInvalid != "" && !flagged:
+		s.fault = fmt.Errorf("%s %s; to quote it regardless, add %s after the path", path, o.whyInvalid, invalidMarker)
+	case o.whyInvalid == "" && flagged:
+		return nil, fmt.Errorf("%s is valid, but marked %s", path, invalidMarker)
 	}
 	return s, nil
 }
 
 // openResult checks a result and returns its tree.
-func openResult(dir string) (root any, void string, err error) {
+func openResult(dir string) (root any, whyInvalid string, err error) {
 	r, err := result.Open(dir)
 	if err != nil {
 		return nil, "", err
@@ -129,7 +129,7 @@ func openResult(dir string) (root any, void string, err error) {
 	} {
 		tree[field] = lazy(func() (any, error) { return readRows(filepath.Join(dir, name)) })
 	}
-	return tree, voidOf(r), nil
+	return tree, invalidReason(r), nil
 }
 
 // correct puts the sums of the arms as they were read, whose medians may be better than those in the file.
@@ -157,7 +157,7 @@ func correct(tree map[string]any, r *result.Result) error {
 }
 
 // voidOf says why a result does not hold, "" when it does.
-func voidOf(r *result.Result) string {
+func invalidReason(r *result.Result) string {
 	if r.Summary.Verdict != result.VerdictOK {
 		return "is " + string(r.Summary.Verdict)
 	}

@@ -43,7 +43,7 @@ func (s *Study) details() string {
 
 // runsMin returns the minimum number of runs of the reference in a network of the map.
 func (s *Study) runsMin() (n int) {
-	for _, c := range s.held() {
+	for _, c := range s.validCells() {
 		if st := c.stack(s.plainTCP()); st != nil && (n == 0 || len(st.SteadyRuns) < n) {
 			n = max(1, len(st.SteadyRuns))
 		}

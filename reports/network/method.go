@@ -29,7 +29,7 @@ func (s *Study) method() page.Section {
 			"if runs have too few writes for a p99. " + stats.Method,
 		"The correction covers the networks of one stack and payload, not all stacks and payloads together.",
 		fmt.Sprintf("A run that achieves less than %.0f%% of the offered rate is overloaded: its latency is that of a "+
-			"growing queue. One such run makes its network invalid.", 100*carriedLeast),
+			"growing queue. One such run makes its network invalid.", 100*achievedShareMin),
 		"The leader's process is killed, so its kernel still resets connections. A lost host is silent.",
 	}
 	if again := s.again(); len(again) > 0 {

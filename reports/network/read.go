@@ -149,7 +149,7 @@ func (s *Study) judge() {
 			}
 		}
 	}
-	if s.Stamp == "" && len(s.held()) == 0 {
+	if s.Stamp == "" && len(s.validCells()) == 0 {
 		s.Stamp, s.Reasons = frame.StampInvalid, []string{
 			fmt.Sprintf("No network is valid, of %d measured. The first reason: %s: %s", len(s.cells),
 				s.of(s.payload)[0].words(), s.of(s.payload)[0].why()),
@@ -173,7 +173,7 @@ func (s *Study) of(payload int64) []*cell {
 }
 
 // held are the networks of the map whose results hold.
-func (s *Study) held() []*cell {
+func (s *Study) validCells() []*cell {
 	return slices.DeleteFunc(s.of(s.payload), func(c *cell) bool { return c.stamp != "" })
 }
 

@@ -29,7 +29,7 @@ const stackKey = "stack="
 const medianRunsMin = 4
 
 // carriedLeast is the share of the offered rate that must be achieved.
-const carriedLeast = .99
+const achievedShareMin = .99
 
 func newStack(a *result.Arm) *stack {
 	s := &stack{Arm: a, name: strings.TrimPrefix(a.Name, stackKey)}
@@ -40,7 +40,7 @@ func newStack(a *result.Arm) *stack {
 		if q := r.ResponseUs.P95; q != nil {
 			s.p95s = append(s.p95s, *q)
 		}
-		if r.AchievedPerS < carriedLeast*r.OfferedPerS {
+		if r.AchievedPerS < achievedShareMin*r.OfferedPerS {
 			s.behind++
 		}
 	}
@@ -60,12 +60,12 @@ func (s *stack) isQUIC() bool { return strings.HasPrefix(s.name, "quic") }
 func (s *stack) short() bool { return len(s.p99s) < len(s.SteadyRuns) }
 
 // carries reports whether the offered rate was achieved. If not, latencies are those of a growing queue.
-func (s *stack) carries() bool {
-	return s.Steady != nil && s.Steady.AchievedPerS >= carriedLeast*s.Steady.OfferedPerS
+func (s *stack) sustainsRate() bool {
+	return s.Steady != nil && s.Steady.AchievedPerS >= achievedShareMin*s.Steady.OfferedPerS
 }
 
 // comparable reports whether the stack, which may be nil, has tail latencies to compare.
-func (s *stack) comparable() bool { return s != nil && s.carries() && len(s.p99s)+len(s.p95s) > 0 }
+func (s *stack) comparable() bool { return s != nil && s.sustainsRate() && len(s.p99s)+len(s.p95s) > 0 }
 
 // words are what a page calls a stack.
 func words(name string) string {

@@ -17,7 +17,7 @@ func (s *Study) Finding() (title, advice string, slowest *table.Table) {
 		switch {
 		case c.stamp != "":
 			return fmt.Sprintf("invalid; %d of %d overloaded", st.behind, len(st.SteadyRuns))
-		case !st.carries():
+		case !st.sustainsRate():
 			return "overloaded"
 		case st.tail == 0:
 			return ""
@@ -81,7 +81,7 @@ func (s *Study) table() *table.Table {
 				{Text: s.called(c), Href: cellsDir + "/" + c.name + "/" + result.SummaryFile}, table.Of(words(st.name)),
 			}
 			row = append(row, st.steadyCells()...)
-			row = append(row, st.outageCell(result.KindLeaderKill), st.outageCell(result.KindHostLoss), st.calmCell())
+			row = append(row, st.outageCell(result.KindLeaderKill), st.outageCell(result.KindHostLoss), st.spuriousCell())
 			holds := table.Of("yes")
 			if c.stamp != "" {
 				holds = table.Cell{Text: strings.ToLower(c.stamp), Tone: table.Bad}
@@ -101,7 +101,7 @@ func (s *stack) steadyCells() []table.Cell {
 		runs = table.Of(show.Span(table.Duration(s.p99s[0]), " to ", table.Duration(s.p99s[n-1])))
 	}
 	rate := table.PerSecond(s.Steady.AchievedPerS)
-	if !s.carries() {
+	if !s.sustainsRate() {
 		rate.Text, rate.Tone = rate.Text+" of "+show.Rate(s.Steady.OfferedPerS)+": overloaded", table.Bad
 	}
 	q := s.Steady.ResponseUs
@@ -115,7 +115,7 @@ func (s *stack) steadyCells() []table.Cell {
 func (s *stack) outageCell(kind string) table.Cell {
 	for _, f := range s.Faults {
 		switch q := f.OutageMs; {
-		case f.Kind != kind || q.Min == nil || q.Max == nil || !s.carries():
+		case f.Kind != kind || q.Min == nil || q.Max == nil || !s.sustainsRate():
 		case q.P50 != nil:
 			return show.Ms(*q.P50)
 		default:
@@ -126,7 +126,7 @@ func (s *stack) outageCell(kind string) table.Cell {
 }
 
 // calmCell returns the number of spurious elections, and the fault-free time in which they were counted.
-func (s *stack) calmCell() table.Cell {
+func (s *stack) spuriousCell() table.Cell {
 	seconds, elections := 0.0, 0
 	for _, n := range s.Network {
 		seconds, elections = seconds+n.CalmS, elections+n.CalmElections

@@ -19,7 +19,7 @@ type writer struct {
 	level int // of the heading that the next section has
 	// vectorsOnly is set if the charts have no PNG files.
 	vectorsOnly bool
-	void        bool           // the result is stamped, so charts show no findings
+	stamped     bool           // the result is stamped, so charts show no findings
 	tables      map[string]int // how many tables had this caption
 }
 
@@ -27,7 +27,7 @@ func (w *writer) printf(format string, args ...any) { fmt.Fprintf(w, format, arg
 
 // HTML writes the page.
 func HTML(d Document) string {
-	w := &writer{level: 2, vectorsOnly: d.VectorsOnly, void: d.Stamp != "", tables: map[string]int{}}
+	w := &writer{level: 2, vectorsOnly: d.VectorsOnly, stamped: d.Stamp != "", tables: map[string]int{}}
 	light, dark, figures := plot.StyleSheet()
 	w.printf("<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n")
 	w.printf("<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n")
@@ -44,7 +44,7 @@ func HTML(d Document) string {
 	if len(d.First) == 0 && !experiment {
 		w.verdict(d)
 	}
-	if !w.void {
+	if !w.stamped {
 		w.numbers(d.Numbers)
 	}
 	w.trust(d)
@@ -77,7 +77,7 @@ func (w *writer) header(d Document) {
 	if d.Kicker != "" {
 		w.printf("<p class=\"kicker\">%s</p>\n", inline(d.Kicker))
 	}
-	if w.void {
+	if w.stamped {
 		w.printf("<h1 class=\"bad\">%s</h1>\n</header>\n", inline(d.Stamp))
 		return
 	}
@@ -129,7 +129,7 @@ func (w *writer) trust(d Document) {
 	}
 	w.printf("<p class=\"trust\">")
 	switch {
-	case w.void:
+	case w.stamped:
 		w.printf("<b class=\"bad\">%s</b>", inline(d.Stamp))
 	case d.Overloaded:
 		w.printf("<b class=\"warn\">OVERLOADED</b>: the measurement itself is valid")
@@ -314,7 +314,7 @@ func (d Details) html(w *writer) {
 
 // titleOf returns a chart's finding, or its plain title if the result is stamped.
 func (w *writer) titleOf(f Figure) string {
-	if w.void {
+	if w.stamped {
 		return f.Title
 	}
 	return cmp.Or(f.Finding, f.Title)

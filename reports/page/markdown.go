@@ -11,12 +11,12 @@ import (
 
 // Markdown writes the document as Markdown.
 func Markdown(d Document) string {
-	w := &writer{level: 2, vectorsOnly: d.VectorsOnly, void: d.Stamp != ""}
+	w := &writer{level: 2, vectorsOnly: d.VectorsOnly, stamped: d.Stamp != ""}
 	w.printf("# %s\n\n", plain(titleOf(d)))
 	if d.Index != "" {
 		w.printf("[← All results](%s)\n\n", markdown.Target(d.Index+"/README.md"))
 	}
-	if lead := cmp.Or(d.Lead, d.Question); lead != "" && !w.void {
+	if lead := cmp.Or(d.Lead, d.Question); lead != "" && !w.stamped {
 		w.printf("%s\n\n", plain(lead))
 	}
 	var facts []string
@@ -51,7 +51,7 @@ func Markdown(d Document) string {
 		}
 		w.printf("\n")
 	}
-	if len(d.Numbers) > 0 && !w.void {
+	if len(d.Numbers) > 0 && !w.stamped {
 		for _, n := range d.Numbers {
 			w.printf("- %s: %s\n", plain(n.Name), emphasized(n.Value))
 		}
@@ -147,7 +147,7 @@ func (d Details) markdown(w *writer) {
 
 func (f Figure) markdown(w *writer) {
 	alt := strings.NewReplacer("[", "(", "]", ")").Replace(f.Alt)
-	if f.Finding != "" && !w.void {
+	if f.Finding != "" && !w.stamped {
 		w.printf("**%s**\n\n", plain(f.Finding))
 	}
 	w.printf("![%s](figures/%s.svg)\n\n*%s*\n\n", plain(strings.TrimSpace(alt)), f.Name, plain(f.Caption))

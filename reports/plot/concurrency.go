@@ -89,7 +89,7 @@ func composeConcurrency(s *sheet, o PanelOptions, panels []SystemPanel, all []Pa
 	s.grid(len(panels), columns, 270, func(i int) (string, *plot.Plot) {
 		p := newPlot()
 		p.X.Scale, p.Y.Scale = plot.LogScale{}, plot.LogScale{}
-		p.X.Min, p.X.Max, p.Y.Min, p.Y.Max = xLow, roomForNames(s, all[i], columns, xLow, xHigh), yLow, yHigh
+		p.X.Min, p.X.Max, p.Y.Min, p.Y.Max = xLow, axisEndForLabels(s, all[i], columns, xLow, xHigh), yLow, yHigh
 		p.X.Tick.Marker, p.Y.Tick.Marker = measuredTicks(all), unitTicks(o.Y)
 		if i+columns >= len(panels) { // the lowest of its column
 			p.X.Label.Text = o.XLabel
@@ -104,7 +104,7 @@ func composeConcurrency(s *sheet, o PanelOptions, panels []SystemPanel, all []Pa
 }
 
 // roomForNames returns the right end of an axis that leaves space for the labels after the last point.
-func roomForNames(s *sheet, p Panel, columns int, low, high float64) float64 {
+func axisEndForLabels(s *sheet, p Panel, columns int, low, high float64) float64 {
 	style, widest := textStyle(ink, textSize-1, false), vg.Length(0)
 	for _, series := range p.Series {
 		widest = max(widest, style.Width(series.Label))

@@ -51,7 +51,7 @@ func fixedCalibration(storage string) result.Calibration {
 }
 
 // floorOf returns the floor that fixedCalibration gives an arm with this transport in its name; tcp is the default.
-func floorOf(name string) *float64 {
+func minLatencyOf(name string) *float64 {
 	c := fixedCalibration("")
 	peer := c.Transports[0]
 	if strings.Contains(name, "quic") {
@@ -120,7 +120,7 @@ func (a *arm) summary(first bool) result.Arm {
 	s := result.Arm{
 		Name: a.name, Durability: a.Durability,
 		Config:  map[string]any{"nodes": 3, "election_timeout_ms": election / 1000, "heartbeat_ms": 50, "payload_bytes": 128},
-		FloorUs: floorOf(a.name), Steady: a.steady(),
+		FloorUs: minLatencyOf(a.name), Steady: a.steady(),
 		StagesUs: map[string]result.Quantiles{
 			"batched": a.stageQuantiles(func(r result.StageRow) int64 { return r.BatchedUs }),
 			"durable": a.stageQuantiles(func(r result.StageRow) int64 { return r.DurableUs }),

@@ -46,7 +46,7 @@ func Publish(out string, dirs []string, o Options) (*Published, error) {
 	if err != nil {
 		return nil, err
 	}
-	names, err := survey(out, dirs)
+	names, err := validateAll(out, dirs)
 	if err != nil {
 		return nil, err
 	}
@@ -106,14 +106,14 @@ func untraceable(m *result.Manifest) string {
 }
 
 // survey validates the site and all results before anything is written, and returns the names of the results.
-func survey(out string, dirs []string) (names []string, err error) {
+func validateAll(out string, dirs []string) (names []string, err error) {
 	var errs []error
 	if err := checkSite(out); err != nil {
 		errs = append(errs, err)
 	}
 	seen := map[string]string{}
 	for _, dir := range dirs {
-		name, err := surveyResult(out, dir)
+		name, err := validateResult(out, dir)
 		if other, twice := seen[name]; err == nil && twice {
 			err = fmt.Errorf("has the same name as %s", other)
 		}
@@ -127,7 +127,7 @@ func survey(out string, dirs []string) (names []string, err error) {
 	return names, errors.Join(errs...)
 }
 
-func surveyResult(out, dir string) (name string, err error) {
+func validateResult(out, dir string) (name string, err error) {
 	full, err := filepath.Abs(dir)
 	if err != nil {
 		return "", err
@@ -162,7 +162,7 @@ func checkSite(out string) error {
 }
 
 // spared reports whether a thin result omits the file: per-operation data, profiles, and exports of the summary.
-func spared(name string) bool {
+func omittedWhenThin(name string) bool {
 	suffixed := strings.HasSuffix(name, result.PercentilesSuffix) || strings.HasSuffix(name, result.ProfileSuffix)
 	return suffixed || slices.Contains([]string{
 		result.OpsFile, result.IntervalsFile, result.FollowersFile, result.SummaryCSVFile, result.BenchfmtFile,
@@ -189,7 +189,7 @@ func pack(dir string, thin bool) error {
 		switch {
 		case name == result.ChecksumsFile:
 			continue
-		case thin && spared(name):
+		case thin && omittedWhenThin(name):
 			if err := os.Remove(path); err != nil {
 				return err
 			}

@@ -15,24 +15,24 @@ import (
 // Trials holds the fault trials of a result.
 type Trials struct {
 	*study.Study
-	laid     map[*study.Arm]map[string]*epoch // trials aligned at the fault, by kind
-	watching []*watched                       // trials that are drawn individually
+	aligned  map[*study.Arm]map[string]*alignedTrials // trials aligned at the fault, by kind
+	watching []*watched                               // trials that are drawn individually
 }
 
 // Of aligns the trials of each kind and chooses those to draw individually. Pass the operations to Take next.
 func Of(s *study.Study) *Trials {
-	f := layTrials(s)
-	f.watchOdd()
+	f := alignTrials(s)
+	f.watchMedianAndWorst()
 	return f
 }
 
-func layTrials(s *study.Study) *Trials {
-	f := &Trials{Study: s, laid: map[*study.Arm]map[string]*epoch{}}
+func alignTrials(s *study.Study) *Trials {
+	f := &Trials{Study: s, aligned: map[*study.Arm]map[string]*alignedTrials{}}
 	for _, a := range s.Arms {
-		f.laid[a] = map[string]*epoch{}
+		f.aligned[a] = map[string]*alignedTrials{}
 	}
 	for _, kind := range s.Kinds {
-		f.layOut(kind)
+		f.alignKind(kind)
 	}
 	return f
 }
@@ -44,7 +44,7 @@ func (s *Trials) Take(a *study.Arm, op *result.OpRow, response float64) {
 			w.add(op)
 		}
 	}
-	for _, e := range s.laid[a] {
+	for _, e := range s.aligned[a] {
 		e.add(op, response)
 	}
 }
@@ -97,14 +97,14 @@ func (s *Trials) Section() page.Section {
 	for _, kind := range s.Kinds {
 		details := append([]page.Block{s.cdfFigure(kind), s.phaseFigure(kind), s.scatterFigure(kind)},
 			s.spaceTimeFigures(kind)...)
-		blocks := append(frame.Tables(s.outageTable(kind), s.recoveryTable(kind), s.underTable(kind),
+		blocks := append(frame.Tables(s.outageTable(kind), s.recoveryTable(kind), s.duringTable(kind),
 			s.phaseTable(kind)), s.Overlay(kind, false))
 		if len(s.Kinds) > 1 {
 			blocks, details = blocks[:len(blocks)-1], append([]page.Block{blocks[len(blocks)-1]}, details...)
 		}
 		section.Sections = append(section.Sections, page.Section{ID: kind, Title: kind, Blocks: append(blocks,
 			page.Details{Summary: "More charts of " + kind, Figures: true, Blocks: details},
-			frame.Fold("Each trial of "+kind, frame.Tables(s.trialsTable(kind), s.underStages(kind))...),
+			frame.Fold("Each trial of "+kind, frame.Tables(s.trialsTable(kind), s.duringStages(kind))...),
 		)})
 	}
 	section.Sections = append(section.Sections, page.Section{ID: "unusual", Title: "Unusual trials", Blocks: s.odd()})

@@ -114,7 +114,7 @@ func (s *Trials) scatterFigure(kind string) page.Block {
 				worst = w
 			}
 		}
-		if worst != nil && len(worst.ops) > 0 && s.laid[a][kind] != nil {
+		if worst != nil && len(worst.ops) > 0 && s.aligned[a][kind] != nil {
 			panels = append(panels, s.scatterPanel(a, worst))
 		}
 	}
@@ -127,7 +127,7 @@ func (s *Trials) scatterFigure(kind string) page.Block {
 
 func (s *Trials) scatterPanel(a *study.Arm, w *watched) plot.ScatterPanel {
 	t := w.trial
-	e := s.laid[a][t.Kind]
+	e := s.aligned[a][t.Kind]
 	ms := func(us int64) float64 { return float64(us-t.InjectUs) / 1e3 }
 	panel := plot.ScatterPanel{
 		Label:  fmt.Sprintf("%s, trial %d, outage %s", a.Label, t.Trial, show.Milliseconds(t.OutageMs)),

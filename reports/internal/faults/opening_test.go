@@ -67,7 +67,7 @@ func TestTheTimeoutIsNamed(t *testing.T) {
 // The median trial of two different arms together would be typical of neither.
 func TestTheMedianTrialBelongsToTheSlowerArm(t *testing.T) {
 	s := made(outages{result.KindLeaderKill: six(217)}, outages{result.KindLeaderKill: six(18)})
-	s.watchOdd()
+	s.watchMedianAndWorst()
 	i := slices.IndexFunc(s.watching, func(w *watched) bool { return w.rank == medianRank })
 	if w := s.watching[i]; w.n != 6 || w.arm.Label != "tcp" || w.trial.OutageMs != 217 {
 		t.Errorf("got trial %d of %s, of %d", w.trial.Trial, w.arm.Label, w.n)

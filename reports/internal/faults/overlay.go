@@ -14,30 +14,30 @@ import (
 // Overlay draws throughput and response time around a kind of fault. It returns nil without operations.
 func (s *Trials) Overlay(kind string, compact bool) page.Block {
 	few, offered := false, 0.0
-	var laid []*study.Arm
+	var aligned []*study.Arm
 	for _, a := range s.Arms {
-		e := s.laid[a][kind]
+		e := s.aligned[a][kind]
 		if e == nil || e.empty() {
 			continue
 		}
-		laid = append(laid, a)
+		aligned = append(aligned, a)
 		few = few || len(e.windows) < stat.MinSample(.9)
 		if a.Steady != nil {
 			offered = max(offered, a.Rate())
 		}
 	}
-	if len(laid) == 0 {
+	if len(aligned) == 0 {
 		return nil
 	}
 	var arms []plot.OverlayArm
-	for _, a := range laid {
+	for _, a := range aligned {
 		arms = append(arms, s.overlayArm(a, kind, few))
 	}
 	bandName := "p10 to p90"
 	if few {
 		bandName = "minimum to maximum"
 	}
-	binMs := float64(s.laid[laid[0]][kind].bin) / 1e3
+	binMs := float64(s.aligned[aligned[0]][kind].bin) / 1e3
 	return page.Figure{
 		Figure: plot.FaultOverlay(plot.OverlayOptions{
 			Name: "overlay-" + show.Slug(kind), Kind: kind, Alt: "Throughput and response time around the fault.",
@@ -59,7 +59,7 @@ func band(sample stat.Sample, few bool) (low, high float64) {
 
 // overlayArm sums up the trials for the figure.
 func (s *Trials) overlayArm(a *study.Arm, kind string, few bool) plot.OverlayArm {
-	e := s.laid[a][kind]
+	e := s.aligned[a][kind]
 	since := func(of func(*result.Trial) int64) float64 {
 		took := a.Sample(kind, func(t *result.Trial) (float64, bool) {
 			return float64(of(t)-t.InjectUs) / 1e3, of(t) >= 0 && t.InjectUs >= 0

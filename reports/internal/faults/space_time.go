@@ -23,9 +23,9 @@ type Asked struct {
 
 // Trace draws trials as space-time diagrams.
 func Trace(all *study.Study, o Asked) ([]plot.Figure, error) {
-	s := layTrials(all)
+	s := alignTrials(all)
 	if o == (Asked{}) {
-		s.watchOdd()
+		s.watchMedianAndWorst()
 	} else {
 		s.watchAsked(o)
 	}
@@ -47,7 +47,7 @@ func Trace(all *study.Study, o Asked) ([]plot.Figure, error) {
 // watchAsked watches one trial by its number, or the median and the worst of an arm or a kind.
 func (s *Trials) watchAsked(o Asked) {
 	if o.Trial == 0 {
-		narrowed := &Trials{Study: &study.Study{Result: s.Result}, laid: s.laid}
+		narrowed := &Trials{Study: &study.Study{Result: s.Result}, aligned: s.aligned}
 		for _, a := range s.Arms {
 			if o.Arm == "" || a.Name == o.Arm || a.Label == o.Arm {
 				narrowed.Arms = append(narrowed.Arms, a)
@@ -58,7 +58,7 @@ func (s *Trials) watchAsked(o Asked) {
 				narrowed.Kinds = append(narrowed.Kinds, kind)
 			}
 		}
-		narrowed.watchOdd()
+		narrowed.watchMedianAndWorst()
 		s.watching = narrowed.watching
 		return
 	}
@@ -103,9 +103,9 @@ func (s *Trials) spaceTime(w *watched) plot.SpaceTime {
 		until = t.EndUs
 	}
 	until = min(max(until+20_000, t.InjectUs+50_000), max(t.EndUs, t.InjectUs+50_000))
-	life := newNodeLives(s.eventsOf(w.arm.Name), min(t.CommandUs, t.InjectUs)-20_000, until, t.InjectUs)
-	d.From, d.To = ms(life.from), ms(life.to)
-	d.Nodes, d.Roles, d.Marks = life.nodes, life.spans, life.marks
+	tracker := newRoleTracker(s.eventsOf(w.arm.Name), min(t.CommandUs, t.InjectUs)-20_000, until, t.InjectUs)
+	d.From, d.To = ms(tracker.from), ms(tracker.to)
+	d.Nodes, d.Roles, d.Marks = tracker.nodes, tracker.spans, tracker.marks
 	s.clientMarks(w, &d, t, ms)
 	slices.SortStableFunc(d.Marks, func(a, b plot.SpaceMark) int { return cmp.Compare(a.At, b.At) })
 	all := len(d.Marks)

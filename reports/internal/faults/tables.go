@@ -82,7 +82,7 @@ func summaryOf(a *study.Arm, kind string) result.FaultSummary {
 }
 
 // underTable shows the operations that were due while a fault lasted.
-func (s *Trials) underTable(kind string) *table.Table {
+func (s *Trials) duringTable(kind string) *table.Table {
 	t := s.Table("Response time while "+kind+" lasted, all trials pooled.", 0,
 		"offered", "achieved", "errors", "n", "p50", "p90", "p99", "p99.9", "max")
 	for _, a := range s.Arms {
@@ -95,7 +95,7 @@ func (s *Trials) underTable(kind string) *table.Table {
 	return t
 }
 
-func (s *Trials) underStages(kind string) *table.Table {
+func (s *Trials) duringStages(kind string) *table.Table {
 	return stages.Table(s.Study, "Time from the proposal to each step at the affected leader during "+kind+".",
 		func(a *study.Arm) map[string]result.Quantiles { return summaryOf(a, kind).UnderStagesUs })
 }

@@ -31,7 +31,7 @@ func (s *Trials) watch(a *study.Arm, t result.Trial) *watched {
 		}
 	}
 	w := &watched{arm: a, trial: t, from: t.CommandUs - beforeFault, to: max(t.EndUs, t.InjectUs+afterFaultMin)}
-	if e := s.laid[a][t.Kind]; e != nil {
+	if e := s.aligned[a][t.Kind]; e != nil {
 		w.from, w.to = min(w.from, t.InjectUs-beforeFault), max(w.to, t.InjectUs-beforeFault+int64(e.bins)*e.bin)
 	}
 	s.watching = append(s.watching, w)
@@ -47,7 +47,7 @@ func (w *watched) add(op *result.OpRow) {
 
 // watchOdd chooses the trials that a report draws individually: for each kind, the worst trial of each arm and the
 // median trial of the arm with the longest median. The median of all arms together could be typical of none.
-func (s *Trials) watchOdd() {
+func (s *Trials) watchMedianAndWorst() {
 	for _, kind := range s.Kinds {
 		var slowest *study.Arm
 		var median result.Trial
@@ -93,7 +93,7 @@ const (
 const afterHealing = 1000
 
 // epoch holds the trials of one kind in one arm, aligned so that each fault is at 0.
-type epoch struct {
+type alignedTrials struct {
 	windows []study.Window // of the trials, in the order of time
 	bin     int64          // microseconds
 	bins    int
@@ -103,7 +103,7 @@ type epoch struct {
 }
 
 // layOut gives all arms the same window and bins for a kind, so that they can be compared.
-func (s *Trials) layOut(kind string) {
+func (s *Trials) alignKind(kind string) {
 	worst, offered := 0.0, 0.0
 	for _, a := range s.Arms {
 		if most, ok := a.Outages(kind).Max(); ok {
@@ -127,7 +127,7 @@ func (s *Trials) layOut(kind string) {
 	}
 	for _, a := range s.Arms {
 		if len(a.Trials[kind]) > 0 {
-			s.laid[a][kind] = newEpoch(a.Trials[kind], bin, after)
+			s.aligned[a][kind] = newAlignedTrials(a.Trials[kind], bin, after)
 		}
 	}
 }
@@ -160,8 +160,8 @@ func (s *Trials) untilNext(kind string) int64 {
 	return least / 500_000 * 500_000
 }
 
-func newEpoch(trials []result.Trial, bin, after int64) *epoch {
-	e := &epoch{bin: bin, bins: int((beforeFault + after) / bin)}
+func newAlignedTrials(trials []result.Trial, bin, after int64) *alignedTrials {
+	e := &alignedTrials{bin: bin, bins: int((beforeFault + after) / bin)}
 	for _, t := range trials {
 		if t.InjectUs >= 0 {
 			e.windows = append(e.windows, study.Window{From: t.InjectUs - beforeFault,
@@ -178,14 +178,14 @@ func newEpoch(trials []result.Trial, bin, after int64) *epoch {
 }
 
 // add counts an operation in every trial whose window it falls in; windows may overlap.
-func (e *epoch) add(op *result.OpRow, response float64) {
+func (e *alignedTrials) add(op *result.OpRow, response float64) {
 	e.each(op.IntendedUs, func(_, bin int) { e.responses[bin] = append(e.responses[bin], response) })
 	if op.Outcome == "ok" {
 		e.each(op.DoneUs, func(trial, bin int) { e.acked[trial][bin] += float64(op.SampledOneIn) })
 	}
 }
 
-func (e *epoch) each(t int64, visit func(trial, bin int)) {
+func (e *alignedTrials) each(t int64, visit func(trial, bin int)) {
 	first, _ := study.Find(e.windows, t)
 	for i := first; i < len(e.windows) && e.windows[i].From <= t; i++ {
 		if t < e.windows[i].To {
@@ -195,7 +195,7 @@ func (e *epoch) each(t int64, visit func(trial, bin int)) {
 }
 
 // empty says whether no operation fell into the windows.
-func (e *epoch) empty() bool {
+func (e *alignedTrials) empty() bool {
 	for _, values := range e.responses {
 		if len(values) > 0 {
 			return false

@@ -104,7 +104,7 @@ func Differences(was, now *Hosts) []Difference {
 	}
 	var all []Difference
 	if len(was.Shared) != len(now.Shared) {
-		all = append(all, Difference{What: "load generator", Was: was.beside(), Now: now.beside()})
+		all = append(all, Difference{What: "load generator", Was: was.generatorPlacement(), Now: now.generatorPlacement()})
 	}
 	for _, t := range traits() {
 		if len(was.All) > 0 && was.alike(t) && now.alike(t) {
@@ -131,7 +131,7 @@ func (h *Hosts) count() string {
 }
 
 // beside says where the load generator ran.
-func (h *Hosts) beside() string {
+func (h *Hosts) generatorPlacement() string {
 	if h.Apart() {
 		return "on a host of its own"
 	}

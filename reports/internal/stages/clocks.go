@@ -14,7 +14,7 @@ import (
 const partNetwork = "network"
 
 // blurred reports whether the clock offset between two hosts may exceed a one-way delay.
-func blurred(s *study.Study) bool {
+func offsetMayExceedDelay(s *study.Study) bool {
 	for _, a := range s.Arms {
 		if a.StageClock == nil || len(s.Hosts.All) == 0 {
 			continue
@@ -34,7 +34,7 @@ func blurred(s *study.Study) bool {
 // partNames returns the stages that the page shows.
 func partNames(s *study.Study) []string {
 	names := result.StageParts()
-	if blurred(s) {
+	if offsetMayExceedDelay(s) {
 		names[slices.Index(names, result.PartToFollower)] = partNetwork
 		names = slices.DeleteFunc(names, func(name string) bool { return name == result.PartAck })
 	}
@@ -44,7 +44,7 @@ func partNames(s *study.Study) []string {
 // groupsOf returns the groups of an arm in these parts.
 func groupsOf(s *study.Study, a *study.Arm) []result.StageGroup {
 	groups := slices.Clone(a.StageGroups)
-	if !blurred(s) {
+	if !offsetMayExceedDelay(s) {
 		return groups
 	}
 	for i := range groups {

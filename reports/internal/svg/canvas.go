@@ -25,30 +25,30 @@ type Canvas struct {
 	out           strings.Builder
 	width, height vg.Length
 	classes       Classes // nil: colours are written out
-	looks         []look
+	states        []state
 	open          string // attributes of the path that lines are added to; empty when there is none
 }
 
 // look is what Push keeps.
-type look struct {
+type state struct {
 	color  color.Color
 	dashes []vg.Length
 	offset vg.Length
 	width  vg.Length
-	at     placing
+	at     transform
 }
 
 // placing turns a point of the caller into one of the canvas: x' = a·x + c·y + e, y' = b·x + d·y + f.
-type placing struct{ a, b, c, d, e, f float64 }
+type transform struct{ a, b, c, d, e, f float64 }
 
-func (p placing) of(pt vg.Point) vg.Point {
+func (p transform) of(pt vg.Point) vg.Point {
 	x, y := float64(pt.X), float64(pt.Y)
 	return vg.Point{X: vg.Length(p.a*x + p.c*y + p.e), Y: vg.Length(p.b*x + p.d*y + p.f)}
 }
 
 // after does q first.
-func (p placing) after(q placing) placing {
-	return placing{
+func (p transform) after(q transform) transform {
+	return transform{
 		p.a*q.a + p.c*q.b, p.b*q.a + p.d*q.b, p.a*q.c + p.c*q.d, p.b*q.c + p.d*q.d,
 		p.a*q.e + p.c*q.f + p.e, p.b*q.e + p.d*q.f + p.f,
 	}
@@ -56,50 +56,50 @@ func (p placing) after(q placing) placing {
 
 // New returns an empty canvas. Colours are the classes of a page, or with nil written out, for a file.
 func New(width, height vg.Length, classes Classes) *Canvas {
-	v := &Canvas{width: width, height: height, classes: classes, looks: []look{{at: placing{a: 1, d: 1}}}}
+	v := &Canvas{width: width, height: height, classes: classes, states: []state{{at: transform{a: 1, d: 1}}}}
 	vg.Initialize(v)
 	return v
 }
 
-func (v *Canvas) look() *look { return &v.looks[len(v.looks)-1] }
+func (v *Canvas) state() *state { return &v.states[len(v.states)-1] }
 
 // Size implements vg.CanvasSizer, and what follows vg.Canvas.
 func (v *Canvas) Size() (w, h vg.Length) { return v.width, v.height }
 
 // SetLineWidth is of lines to come.
-func (v *Canvas) SetLineWidth(width vg.Length) { v.look().width = width }
+func (v *Canvas) SetLineWidth(width vg.Length) { v.state().width = width }
 
 // SetLineDash is of lines to come.
 func (v *Canvas) SetLineDash(pattern []vg.Length, offset vg.Length) {
-	v.look().dashes, v.look().offset = pattern, offset
+	v.state().dashes, v.state().offset = pattern, offset
 }
 
 // SetColor is of all that is to come.
-func (v *Canvas) SetColor(c color.Color) { v.look().color = c }
+func (v *Canvas) SetColor(c color.Color) { v.state().color = c }
 
 // Rotate turns what is to come, in radians.
 func (v *Canvas) Rotate(rad float64) {
 	sin, cos := math.Sincos(rad)
-	v.place(placing{cos, sin, -sin, cos, 0, 0})
+	v.place(transform{cos, sin, -sin, cos, 0, 0})
 }
 
 // Translate moves what is to come.
-func (v *Canvas) Translate(pt vg.Point) { v.place(placing{1, 0, 0, 1, float64(pt.X), float64(pt.Y)}) }
+func (v *Canvas) Translate(pt vg.Point) { v.place(transform{1, 0, 0, 1, float64(pt.X), float64(pt.Y)}) }
 
 // Scale stretches what is to come.
-func (v *Canvas) Scale(x, y float64) { v.place(placing{x, 0, 0, y, 0, 0}) }
+func (v *Canvas) Scale(x, y float64) { v.place(transform{x, 0, 0, y, 0, 0}) }
 
-func (v *Canvas) place(p placing) { v.look().at = v.look().at.after(p) }
+func (v *Canvas) place(p transform) { v.state().at = v.state().at.after(p) }
 
 // Push keeps the look until Pop.
-func (v *Canvas) Push() { v.looks = append(v.looks, *v.look()) }
+func (v *Canvas) Push() { v.states = append(v.states, *v.state()) }
 
 // Pop brings back the look of the last Push.
-func (v *Canvas) Pop() { v.looks = v.looks[:len(v.looks)-1] }
+func (v *Canvas) Pop() { v.states = v.states[:len(v.states)-1] }
 
 // Stroke draws lines. Opaque ones of one look are one path: they may lie on each other in any order.
 func (v *Canvas) Stroke(path vg.Path) {
-	l := v.look()
+	l := v.state()
 	if l.width <= 0 || len(path) == 0 {
 		return
 	}
@@ -134,7 +134,7 @@ func (v *Canvas) Fill(path vg.Path) {
 		return
 	}
 	v.end()
-	paint, _ := v.paint("fill", v.look().color)
+	paint, _ := v.paint("fill", v.state().color)
 	v.out.WriteString("<path" + paint + " d=\"")
 	v.trace(path)
 	v.out.WriteString("\"/>\n")
@@ -144,8 +144,8 @@ func (v *Canvas) Fill(path vg.Path) {
 // beside the text, or past the edge.
 func (v *Canvas) FillString(face font.Face, pt vg.Point, text string) {
 	v.end()
-	paint, _ := v.paint("fill", v.look().color)
-	at := v.look().at
+	paint, _ := v.paint("fill", v.state().color)
+	at := v.state().at
 	pt = at.of(pt)
 	x, y := Number(pt.X), Number(v.height-pt.Y)
 	if size := face.Font.Size; size != TextSize {

@@ -22,7 +22,7 @@ type Elastic struct {
 	Data        string     // attributes of the element
 	aligned     *alignment // of the words under way
 	marks       strings.Builder
-	pen         spot // where the last cell ended
+	pen         gridPoint // where the last cell ended
 	words       []elasticWord
 	link        Link // of the marks to come
 }
@@ -133,10 +133,10 @@ func areBoxes(path vg.Path) bool {
 // cell adds a box to a path of others as wide, which are half as long as lines of that width. No two of a colour
 // overlap.
 func (e *Elastic) cell(box vg.Rectangle) {
-	paint, _ := e.paint("stroke", e.look().color)
+	paint, _ := e.paint("stroke", e.state().color)
 	paint = strings.Replace(paint, "class=\"", "class=\"w ", 1) + " stroke-width=\"" + Number(box.Size().X) + "\""
-	foot := spot{tenths((box.Min.X + box.Max.X) / 2), tenths(e.height - box.Min.Y)}
-	t := tracer{out: &e.out, began: paint == e.open, at: e.pen}
+	foot := gridPoint{tenths((box.Min.X + box.Max.X) / 2), tenths(e.height - box.Min.Y)}
+	t := pathWriter{out: &e.out, began: paint == e.open, at: e.pen}
 	if !t.began {
 		e.end()
 		e.out.WriteString("<path" + paint + " d=\"")
@@ -145,14 +145,14 @@ func (e *Elastic) cell(box vg.Rectangle) {
 	if !t.began || foot != t.at { // and not on top of the last one
 		t.move(foot)
 	}
-	t.line(spot{foot.x, tenths(e.height - box.Max.Y)})
+	t.line(gridPoint{foot.x, tenths(e.height - box.Max.Y)})
 	t.flush()
 	e.pen = t.at
 }
 
 // dot adds a circle to a path of others: the round end of a line without length, which nothing stretches.
 func (e *Elastic) dot(box vg.Rectangle) {
-	paint, _ := e.paint("stroke", e.look().color)
+	paint, _ := e.paint("stroke", e.state().color)
 	paint += " stroke-linecap=\"round\" stroke-width=\"" + Number(box.Size().X) + "\""
 	if paint != e.open {
 		e.end()
@@ -181,7 +181,7 @@ func (e *Elastic) small(box vg.Rectangle) bool {
 
 // bounds is the box around a path on the canvas.
 func (e *Elastic) bounds(path vg.Path) vg.Rectangle {
-	at := e.look().at
+	at := e.state().at
 	low, high := vg.Point{X: math.MaxFloat64, Y: math.MaxFloat64}, vg.Point{X: -math.MaxFloat64, Y: -math.MaxFloat64}
 	for _, part := range path {
 		if part.Type == vg.CloseComp {
@@ -201,9 +201,9 @@ func (e *Elastic) mark(box vg.Rectangle, drawn func(*Canvas)) {
 	middle := vg.Point{X: (box.Min.X + box.Max.X) / 2, Y: (box.Min.Y + box.Max.Y) / 2}
 	share, beside := e.place(middle.X)
 	v := New(0, 0, e.classes)
-	now := *e.look()
-	now.at = placing{a: 1, d: 1, e: float64(beside - middle.X), f: -float64(middle.Y)}.after(now.at)
-	v.looks = []look{now}
+	now := *e.state()
+	now.at = transform{a: 1, d: 1, e: float64(beside - middle.X), f: -float64(middle.Y)}.after(now.at)
+	v.states = []state{now}
 	drawn(v)
 	element := fmt.Sprintf("<svg x=\"%s\" y=\"%s\">%s</svg>", share, Number(e.height-middle.Y),
 		strings.TrimSpace(v.Markup()))
@@ -217,7 +217,7 @@ func (e *Elastic) mark(box vg.Rectangle, drawn func(*Canvas)) {
 
 // FillString writes words, whose alignment it knows from [Words].
 func (e *Elastic) FillString(face font.Face, pt vg.Point, words string) {
-	paint, _ := e.paint("fill", e.look().color)
+	paint, _ := e.paint("fill", e.state().color)
 	w := elasticWord{at: alignment{at: pt.X}, y: e.height - pt.Y, paint: paint, text: words, width: face.Width(words)}
 	if e.aligned != nil {
 		w.at = *e.aligned

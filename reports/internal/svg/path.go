@@ -8,17 +8,17 @@ import (
 )
 
 // spot is a place on the canvas in tenths of a unit, from the upper left corner.
-type spot struct{ x, y int }
+type gridPoint struct{ x, y int }
 
-func (s spot) from(t spot) spot { return spot{s.x - t.x, s.y - t.y} }
+func (s gridPoint) from(t gridPoint) gridPoint { return gridPoint{s.x - t.x, s.y - t.y} }
 
 // trace writes the data of a path. Places are rounded before their distances are taken, so that no error adds up.
 func (v *Canvas) trace(path vg.Path) {
-	t := tracer{out: &v.out}
-	at := v.look().at
-	on := func(pt vg.Point) spot {
+	t := pathWriter{out: &v.out}
+	at := v.state().at
+	on := func(pt vg.Point) gridPoint {
 		pt = at.of(pt)
-		return spot{tenths(pt.X), tenths(v.height - pt.Y)}
+		return gridPoint{tenths(pt.X), tenths(v.height - pt.Y)}
 	}
 	for _, part := range path {
 		switch part.Type {
@@ -37,8 +37,8 @@ func (v *Canvas) trace(path vg.Path) {
 	t.flush()
 }
 
-func mapped(points []vg.Point, on func(vg.Point) spot) []spot {
-	spots := make([]spot, 0, len(points)+1)
+func mapped(points []vg.Point, on func(vg.Point) gridPoint) []gridPoint {
+	spots := make([]gridPoint, 0, len(points)+1)
 	for _, pt := range points {
 		spots = append(spots, on(pt))
 	}
@@ -47,17 +47,17 @@ func mapped(points []vg.Point, on func(vg.Point) spot) []spot {
 
 // tracer writes commands relative to where the last one ended. The last line waits until it is known whether the next
 // one goes on in its direction.
-type tracer struct {
+type pathWriter struct {
 	out      *strings.Builder
 	began    bool
-	start    spot // of the part of the path that Close closes
-	at       spot // where the next command begins
-	wait     spot // the line that waits, from at
-	command  byte // the last one: it need not be repeated
-	fraction bool // the last number had a point, so that another one can follow it at once
+	start    gridPoint // of the part of the path that Close closes
+	at       gridPoint // where the next command begins
+	wait     gridPoint // the line that waits, from at
+	command  byte      // the last one: it need not be repeated
+	fraction bool      // the last number had a point, so that another one can follow it at once
 }
 
-func (t *tracer) move(to spot) {
+func (t *pathWriter) move(to gridPoint) {
 	t.flush()
 	if !t.began { // nothing is before the first one of an element, or it is of another path
 		t.write('M', to.x, to.y)
@@ -68,20 +68,20 @@ func (t *tracer) move(to spot) {
 	t.command = 'm'
 }
 
-func (t *tracer) line(to spot) {
-	step := to.from(spot{t.at.x + t.wait.x, t.at.y + t.wait.y})
+func (t *pathWriter) line(to gridPoint) {
+	step := to.from(gridPoint{t.at.x + t.wait.x, t.at.y + t.wait.y})
 	flat := t.wait.y == 0 && step.y == 0 && t.wait.x*step.x >= 0
 	upright := t.wait.x == 0 && step.x == 0 && t.wait.y*step.y >= 0
-	if t.wait != (spot{}) && !flat && !upright {
+	if t.wait != (gridPoint{}) && !flat && !upright {
 		t.flush()
 	}
 	t.wait = to.from(t.at)
 }
 
-func (t *tracer) flush() {
+func (t *pathWriter) flush() {
 	step := t.wait
 	switch {
-	case step == spot{}:
+	case step == gridPoint{}:
 		return
 	case step.y == 0:
 		t.write('h', step.x)
@@ -90,10 +90,10 @@ func (t *tracer) flush() {
 	default:
 		t.write('l', step.x, step.y)
 	}
-	t.at, t.wait = spot{t.at.x + step.x, t.at.y + step.y}, spot{}
+	t.at, t.wait = gridPoint{t.at.x + step.x, t.at.y + step.y}, gridPoint{}
 }
 
-func (t *tracer) curve(points []spot) {
+func (t *pathWriter) curve(points []gridPoint) {
 	t.flush()
 	var numbers []int
 	for _, p := range points {
@@ -104,8 +104,8 @@ func (t *tracer) curve(points []spot) {
 }
 
 // arc writes a full circle as two halves: one arc cannot end where it began.
-func (t *tracer) arc(part vg.PathComp, on func(vg.Point) spot, scale float64) {
-	around := func(angle float64) spot {
+func (t *pathWriter) arc(part vg.PathComp, on func(vg.Point) gridPoint, scale float64) {
+	around := func(angle float64) gridPoint {
 		sin, cos := math.Sincos(angle)
 		return on(vg.Point{X: part.Pos.X + part.Radius*vg.Length(cos), Y: part.Pos.Y + part.Radius*vg.Length(sin)})
 	}
@@ -127,9 +127,9 @@ func (t *tracer) arc(part vg.PathComp, on func(vg.Point) spot, scale float64) {
 	}
 }
 
-func (t *tracer) close() {
+func (t *pathWriter) close() {
 	if t.start.from(t.at) == t.wait {
-		t.wait = spot{} // closing draws this line
+		t.wait = gridPoint{} // closing draws this line
 	}
 	t.flush()
 	t.out.WriteByte('z')
@@ -137,7 +137,7 @@ func (t *tracer) close() {
 }
 
 // write writes a command and its numbers, in tenths, with no more between them than is needed.
-func (t *tracer) write(command byte, numbers ...int) {
+func (t *pathWriter) write(command byte, numbers ...int) {
 	repeated := command == t.command && command != 'm' && command != 'M'
 	if !repeated {
 		t.out.WriteByte(command)

@@ -250,10 +250,10 @@ func (c *courseRun) picture(s *courses) plot.CourseRun {
 		r.BaseP99Us = *before.ResponseUs.P99
 	}
 	for _, m := range c.Marks {
-		if at := c.since(m.AtUs); r.Cut != nil && at > r.Cut.FromS && at < r.Cut.ToS && !isOrder(m.Kind) {
+		if at := c.since(m.AtUs); r.Cut != nil && at > r.Cut.FromS && at < r.Cut.ToS && !isCommand(m.Kind) {
 			continue
 		}
-		r.Marks = append(r.Marks, plot.CourseMark{AtS: c.since(m.AtUs), Text: m.Text, Order: isOrder(m.Kind)})
+		r.Marks = append(r.Marks, plot.CourseMark{AtS: c.since(m.AtUs), Text: m.Text, Order: isCommand(m.Kind)})
 	}
 	for _, lane := range s.Lanes(c.arm.Arm) {
 		lane.FromS, lane.ToS = max(0, lane.FromS-float64(c.FromUs)/1e6), min(r.LengthS, lane.ToS-float64(c.FromUs)/1e6)
@@ -266,7 +266,7 @@ func (c *courseRun) picture(s *courses) plot.CourseRun {
 }
 
 // isOrder reports whether a mark is a command of the benchmark.
-func isOrder(kind string) bool {
+func isCommand(kind string) bool {
 	switch kind {
 	case "joint", "left-joint", "transfer", "leader", "caught-up", "installed":
 		return false

@@ -79,7 +79,7 @@ func (e *simulated) rulesFigure() page.Figure {
 func (e *simulated) frontierFigure() page.Figure {
 	panels := [2]plot.FrontierPanel{{Title: "all elections"}, {Title: "spurious: the leader was running"}}
 	for _, l := range e.steadyLines() {
-		all, needless := plot.FrontierLine{Label: l.label}, plot.FrontierLine{Label: l.label}
+		all, spurious := plot.FrontierLine{Label: l.label}, plot.FrontierLine{Label: l.label}
 		for _, a := range l.arms {
 			crash := e.crashOf(a)
 			outage, ok := e.value(crash, "p50")
@@ -88,9 +88,9 @@ func (e *simulated) frontierFigure() page.Figure {
 				continue
 			}
 			all.Points = append(all.Points, frontierPoint(a, outage, s.elections, s.hours))
-			needless.Points = append(needless.Points, frontierPoint(a, outage, s.needless, s.hours))
+			spurious.Points = append(spurious.Points, frontierPoint(a, outage, s.spurious, s.hours))
 		}
-		panels[0].Lines, panels[1].Lines = append(panels[0].Lines, all), append(panels[1].Lines, needless)
+		panels[0].Lines, panels[1].Lines = append(panels[0].Lines, all), append(panels[1].Lines, spurious)
 	}
 	return page.Figure{
 		Figure: plot.Frontier("frontier", "Failover time against elections without a fault", panels),

@@ -161,17 +161,17 @@ func (e *simulated) commits(a *result.ElectionArm) table.Cell {
 
 // steadySums adds up the hours of an arm.
 type steadySums struct {
-	elections, needless, stands, preVotes int
-	hours                                 float64
-	without                               float64 // seconds
+	elections, spurious, campaigns, preVotes int
+	hours                                    float64
+	without                                  float64 // seconds
 }
 
 func (e *simulated) sums(arm string) steadySums {
 	var s steadySums
 	for _, h := range e.hours[arm] {
 		s.hours += h.LengthS / 3600
-		s.elections, s.needless = s.elections+h.Elections, s.needless+h.Needless
-		s.stands, s.preVotes = s.stands+h.Stands, s.preVotes+h.PreVotes
+		s.elections, s.spurious = s.elections+h.Elections, s.spurious+h.Needless
+		s.campaigns, s.preVotes = s.campaigns+h.Stands, s.preVotes+h.PreVotes
 		s.without += float64(h.WithoutUs) / 1e6
 	}
 	return s
@@ -193,8 +193,8 @@ func (e *simulated) steadyTable() *table.Table {
 		}
 		per := func(n int) table.Cell { return table.Of(table.Significant(float64(n) / s.hours)) }
 		t.Add(table.Of(timeouts(a)), table.Of(protocolName(a)), e.valueCell(e.crashOf(a), "p50"),
-			table.Of(table.Significant(s.hours)), per(s.elections), poissonCell(s.elections, s.hours), per(s.needless),
-			poissonCell(s.needless, s.hours), per(s.stands), per(s.preVotes),
+			table.Of(table.Significant(s.hours)), per(s.elections), poissonCell(s.elections, s.hours), per(s.spurious),
+			poissonCell(s.spurious, s.hours), per(s.campaigns), per(s.preVotes),
 			table.Ofn("%s s/h", table.Significant(s.without/s.hours)))
 	}
 	return t

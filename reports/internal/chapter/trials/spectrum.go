@@ -19,16 +19,16 @@ type spectrum struct {
 
 // armSpectrum is that of one arm.
 type armSpectrum struct {
-	calm   study.Latencies    // of operations meant to start in a steady phase
-	runs   []*study.Latencies // the same by phase: one per run
-	broken study.Latencies    // of operations in flight between a fault and the end of its trial
-	struck []study.Window
+	faultFree    study.Latencies    // of operations meant to start in a steady phase
+	runs         []*study.Latencies // the same by phase: one per run
+	aroundFault  study.Latencies    // of operations in flight between a fault and the end of its trial
+	faultWindows []study.Window
 }
 
 func newSpectrum(s *study.Study) *spectrum {
 	x := &spectrum{Study: s, seen: map[*study.Arm]*armSpectrum{}}
 	for _, a := range s.Arms {
-		x.seen[a] = &armSpectrum{struck: faults.Struck(a)}
+		x.seen[a] = &armSpectrum{faultWindows: faults.Struck(a)}
 	}
 	return x
 }
@@ -36,12 +36,12 @@ func newSpectrum(s *study.Study) *spectrum {
 func (x *spectrum) take(a *study.Arm, op *result.OpRow, response float64) {
 	of := x.seen[a]
 	if i, ok := study.Find(a.Calm, op.IntendedUs); ok {
-		of.calm.Add(op, response)
+		of.faultFree.Add(op, response)
 		of.run(i).Add(op, response)
 	}
-	_, due := study.Find(of.struck, op.IntendedUs)
-	if _, ended := study.Find(of.struck, op.DoneUs); due || ended {
-		of.broken.Add(op, response)
+	_, due := study.Find(of.faultWindows, op.IntendedUs)
+	if _, ended := study.Find(of.faultWindows, op.DoneUs); due || ended {
+		of.aroundFault.Add(op, response)
 	}
 }
 
@@ -60,8 +60,8 @@ func (x *spectrum) panels() []plot.SpectrumPanel {
 		label string
 		of    func(*armSpectrum) *study.Latencies
 	}{
-		{"Steady state", func(a *armSpectrum) *study.Latencies { return &a.calm }},
-		{"Around a fault", func(a *armSpectrum) *study.Latencies { return &a.broken }},
+		{"Steady state", func(a *armSpectrum) *study.Latencies { return &a.faultFree }},
+		{"Around a fault", func(a *armSpectrum) *study.Latencies { return &a.aroundFault }},
 	} {
 		panel := plot.SpectrumPanel{Label: w.label}
 		for _, a := range x.Arms {
@@ -73,7 +73,7 @@ func (x *spectrum) panels() []plot.SpectrumPanel {
 				Label: a.Label, N: l.Response.Len(), Response: study.Percentiles(&l.Response),
 				Service: study.Percentiles(&l.Service),
 			}
-			if l == &x.seen[a].calm {
+			if l == &x.seen[a].faultFree {
 				arm.Runs = runBand(x.seen[a].runs)
 			}
 			panel.Arms = append(panel.Arms, arm)
@@ -149,9 +149,9 @@ func (x *spectrum) fromIntervals() error {
 	}
 	for a, all := range counted {
 		kept := x.seen[a]
-		kept.runs, kept.calm.Response = all.runs, stat.Weighted{}
+		kept.runs, kept.faultFree.Response = all.runs, stat.Weighted{}
 		for _, run := range all.runs {
-			kept.calm.Response.Merge(&run.Response)
+			kept.faultFree.Response.Merge(&run.Response)
 		}
 	}
 	return nil

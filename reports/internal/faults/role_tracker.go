@@ -9,16 +9,16 @@ import (
 )
 
 // nodeLives tracks the role of each node from its events.
-type nodeLives struct {
+type roleTracker struct {
 	from, to, zero int64 // of the picture, and the instant that is 0
 	nodes          []uint64
-	now            map[uint64]*life
+	now            map[uint64]*nodeState
 	spans          []plot.RoleSpan
 	marks          []plot.SpaceMark
 }
 
 // life is a node's current role.
-type life struct {
+type nodeState struct {
 	since  int64
 	role   string
 	term   uint64
@@ -26,8 +26,8 @@ type life struct {
 	broken map[uint64]bool // peers it has said it lost
 }
 
-func newNodeLives(events []result.Event, from, to, zero int64) *nodeLives {
-	l := &nodeLives{from: from, to: to, zero: zero, now: map[uint64]*life{}}
+func newRoleTracker(events []result.Event, from, to, zero int64) *roleTracker {
+	l := &roleTracker{from: from, to: to, zero: zero, now: map[uint64]*nodeState{}}
 	for _, e := range events {
 		if e.Node != 0 && !slices.Contains(l.nodes, e.Node) {
 			l.nodes = append(l.nodes, e.Node)
@@ -35,7 +35,7 @@ func newNodeLives(events []result.Event, from, to, zero int64) *nodeLives {
 	}
 	slices.Sort(l.nodes)
 	for _, id := range l.nodes {
-		l.now[id] = &life{since: from, broken: map[uint64]bool{}}
+		l.now[id] = &nodeState{since: from, broken: map[uint64]bool{}}
 	}
 	for i := range events {
 		if e := &events[i]; e.TimeUs <= to {
@@ -48,10 +48,10 @@ func newNodeLives(events []result.Event, from, to, zero int64) *nodeLives {
 	return l
 }
 
-func (l *nodeLives) ms(us int64) float64 { return float64(us-l.zero) / 1e3 }
+func (l *roleTracker) ms(us int64) float64 { return float64(us-l.zero) / 1e3 }
 
 // become ends a node's current role and starts another.
-func (l *nodeLives) become(id uint64, at int64, role string, term uint64) {
+func (l *roleTracker) become(id uint64, at int64, role string, term uint64) {
 	n := l.now[id]
 	if n.role == role && n.term == term {
 		return
@@ -64,7 +64,7 @@ func (l *nodeLives) become(id uint64, at int64, role string, term uint64) {
 	n.since, n.role, n.term = at, role, term
 }
 
-func (l *nodeLives) mark(e *result.Event, kind plot.MarkKind, format string, args ...any) {
+func (l *roleTracker) mark(e *result.Event, kind plot.MarkKind, format string, args ...any) {
 	if e.TimeUs >= l.from {
 		l.marks = append(l.marks, plot.SpaceMark{Node: e.Node, At: l.ms(e.TimeUs), Kind: kind,
 			Text: fmt.Sprintf(format, args...)})
@@ -72,7 +72,7 @@ func (l *nodeLives) mark(e *result.Event, kind plot.MarkKind, format string, arg
 }
 
 // take applies one event and reports whether its kind is known.
-func (l *nodeLives) take(e *result.Event) bool {
+func (l *roleTracker) take(e *result.Event) bool {
 	n := l.now[e.Node]
 	if n == nil {
 		return false
@@ -150,7 +150,7 @@ var plainEvents = map[string]struct {
 	result.EventSnapshotInstalled: {plot.MarkEvent, "snapshot installed", false},
 }
 
-func (l *nodeLives) takeFollower(n *life, e *result.Event) {
+func (l *roleTracker) takeFollower(n *nodeState, e *result.Event) {
 	new := n.role != plot.RoleFollower || n.term != e.Term
 	l.become(e.Node, e.TimeUs, plot.RoleFollower, e.Term)
 	switch {
