@@ -163,15 +163,15 @@ func identify(o Options) (*Claim, error) {
 			return nil, err
 		}
 	}
-	warnUntold(o)
+	warnUndetectableCopies(o)
 	return &Claim{
 		dir: o.Dir, life: next, adoptions: found.adoptions, logCreated: last.logCreated, cluster: cluster,
 	}, nil
 }
 
 // warnUntold logs when a copy of the folder could not be told from it.
-func warnUntold(o Options) {
-	if now, err := originOfName(o.Dir, identityName); err == nil && !now.tells() {
+func warnUndetectableCopies(o Options) {
+	if now, err := originOfName(o.Dir, identityName); err == nil && !now.detectsCopies() {
 		o.Logger.Warn("cannot detect copies of the data directory: its file system has neither stable inode numbers nor "+
 			"birth times", "node", uint64(o.Node), "dir", o.Dir, "file_system", now.system)
 	}
@@ -203,7 +203,7 @@ func createIdentity(o Options) (*Claim, error) {
 	if err := writeIdentity(o, first.Disk, 0); err != nil {
 		return nil, err
 	}
-	warnUntold(o)
+	warnUndetectableCopies(o)
 	return &Claim{dir: o.Dir, life: first, cluster: cluster}, nil
 }
 

@@ -55,7 +55,7 @@ func (l Life) after(incarnation, nonce uint64) (ok, known bool) {
 }
 
 // lived is what the record of a life says.
-type lived struct {
+type incarnationRecord struct {
 	life       Life // without a disk before version 3
 	logCreated bool // see Claim.NoteLog
 	file       mark // what it was written to; zero in version 1
@@ -63,14 +63,14 @@ type lived struct {
 }
 
 // readIncarnation returns the record of the folder's last life.
-func readIncarnation(dir string) (lived, error) {
+func readIncarnation(dir string) (incarnationRecord, error) {
 	fields := []string{"incarnation", "nonce", "previous", "file", "disk", "log"}
 	r, err := readRecord(dir, incarnationName, format{incarnationHeader, fields}, format{incarnationHeader2, fields[:4]},
 		format{incarnationHeader1, fields[:1]})
 	if err != nil {
-		return lived{}, err
+		return incarnationRecord{}, err
 	}
-	said := lived{
+	said := incarnationRecord{
 		life: Life{
 			Disk: r.positive("disk"), Incarnation: r.positive("incarnation"), Nonce: r.positive("nonce"),
 			Previous: parsed(r, "previous", parseNonces),

@@ -30,7 +30,7 @@ type origin struct {
 // lasting reports whether the inode numbers of folders and files outlast a mount on that type of file system. On what
 // is not listed (FUSE, SMB, 9P, FAT) numbers may be given anew each time. On overlay that is so for folders, when the
 // layers are on several file systems.
-func lasting(system string) (folders, files bool) {
+func stableInodes(system string) (folders, files bool) {
 	switch system {
 	case "ext4", "xfs", "btrfs", "f2fs", "zfs", "bcachefs", "tmpfs", "nfs", "apfs", "hfs":
 		return true, true
@@ -53,7 +53,7 @@ func originOf(dir string, file *os.File) (origin, error) {
 	if err := errors.Join(systemErr, folderErr, fileErr); err != nil {
 		return origin{}, fmt.Errorf("stat %s: %w", file.Name(), err)
 	}
-	folders, files := lasting(system)
+	folders, files := stableInodes(system)
 	if !folders {
 		folderMark.inode = 0
 	}
@@ -74,7 +74,7 @@ func originOfName(dir, name string) (origin, error) {
 }
 
 // tells reports whether a copy made on the same file system would have another origin.
-func (o origin) tells() bool { return o.folder != mark{} || o.file != mark{} }
+func (o origin) detectsCopies() bool { return o.folder != mark{} || o.file != mark{} }
 
 // checkOrigins says how the folder and its records, as they are found, differ from where they were written, or "". What
 // is not known of both does not differ.

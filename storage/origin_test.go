@@ -187,11 +187,11 @@ func TestInodesAreComparedWhereTheyLast(t *testing.T) {
 		"ext4": {true, true}, "xfs": {true, true}, "btrfs": {true, true}, "apfs": {true, true}, "nfs": {true, true},
 		"overlay": {false, true}, "0x65735546": {false, false}, "": {false, false},
 	} {
-		if folders, files := lasting(system); folders != want[0] || files != want[1] {
+		if folders, files := stableInodes(system); folders != want[0] || files != want[1] {
 			t.Errorf("lasting(%q) = %v, %v, want %v", system, folders, files, want)
 		}
 	}
-	if (origin{system: "x"}).tells() || !(origin{file: mark{born: 1}}).tells() {
+	if (origin{system: "x"}).detectsCopies() || !(origin{file: mark{born: 1}}).detectsCopies() {
 		t.Error("tells() is wrong")
 	}
 }

@@ -35,11 +35,11 @@ type PeerLives struct {
 	failure *Failure
 	writing sync.Mutex // held while the file is written
 	mu      sync.RWMutex
-	seen    map[raft.NodeID]peerLife // what the file has; replaced as a whole, with both locks held
+	seen    map[raft.NodeID]peerRecord // what the file has; replaced as a whole, with both locks held
 }
 
 // peerLife is what is remembered of a peer.
-type peerLife struct {
+type peerRecord struct {
 	disk uint64
 	// incarnation and nonce are those of the newest life; 0 in a file from before there were lives.
 	incarnation, nonce uint64
@@ -151,11 +151,11 @@ func (p *PeerLives) Admit(node raft.NodeID, life Life, member bool) error {
 }
 
 // check returns why node is refused, or nil, and what is to be remembered of it, or nil.
-func (p *PeerLives) check(node raft.NodeID, life Life, member bool) (next *peerLife, err error) {
+func (p *PeerLives) check(node raft.NodeID, life Life, member bool) (next *peerRecord, err error) {
 	p.mu.RLock()
 	seen, ok := p.seen[node]
 	p.mu.RUnlock()
-	fresh := peerLife{disk: life.Disk, incarnation: life.Incarnation, nonce: life.Nonce, forked: seen.forked}
+	fresh := peerRecord{disk: life.Disk, incarnation: life.Incarnation, nonce: life.Nonce, forked: seen.forked}
 	switch {
 	case !ok && life.Disk == 0:
 		return nil, nil
@@ -184,7 +184,7 @@ func (p *PeerLives) check(node raft.NodeID, life Life, member bool) (next *peerL
 }
 
 // ifMember returns l when its node is a member.
-func (l peerLife) ifMember(member bool) *peerLife {
+func (l peerRecord) ifMember(member bool) *peerRecord {
 	if member {
 		return &l
 	}
@@ -193,8 +193,8 @@ func (l peerLife) ifMember(member bool) *peerLife {
 
 const forkedWord = "forked"
 
-func readPeers(dir string) (map[raft.NodeID]peerLife, error) {
-	seen := map[raft.NodeID]peerLife{}
+func readPeers(dir string) (map[raft.NodeID]peerRecord, error) {
+	seen := map[raft.NodeID]peerRecord{}
 	_, fields, err := readFields(dir, peersName, int64(peersBytesMax), peersHeader, peersHeader1)
 	if err != nil {
 		return seen, err
@@ -202,7 +202,7 @@ func readPeers(dir string) (map[raft.NodeID]peerLife, error) {
 	last := raft.None
 	for _, f := range fields {
 		node, nodeErr := parsePositive("node", f.name)
-		life, lifeErr := parsePeerLife(f.value)
+		life, lifeErr := parsePeerRecord(f.value)
 		if err := errors.Join(nodeErr, lifeErr); err != nil {
 			return nil, err
 		}
@@ -215,7 +215,7 @@ func readPeers(dir string) (map[raft.NodeID]peerLife, error) {
 	return seen, nil
 }
 
-func parsePeerLife(text string) (l peerLife, err error) {
+func parsePeerRecord(text string) (l peerRecord, err error) {
 	words := strings.SplitN(text, " ", 5)
 	if n := len(words); n == 4 && words[3] == forkedWord {
 		l.forked, words = true, words[:3]
@@ -235,7 +235,7 @@ func parsePeerLife(text string) (l peerLife, err error) {
 }
 
 // String is the inverse of parsePeerLife.
-func (l peerLife) String() string {
+func (l peerRecord) String() string {
 	text := strconv.FormatUint(l.disk, 10)
 	if l.incarnation == 0 {
 		return text
@@ -247,7 +247,7 @@ func (l peerLife) String() string {
 	return text
 }
 
-func writePeers(dir string, lives map[raft.NodeID]peerLife) error {
+func writePeers(dir string, lives map[raft.NodeID]peerRecord) error {
 	var fields []field
 	for _, node := range slices.SortedFunc(maps.Keys(lives), cmp.Compare) {
 		fields = append(fields, field{formatNode(node), lives[node].String()})

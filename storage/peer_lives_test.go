@@ -89,8 +89,8 @@ func TestRolledBackPeerIsRefused(t *testing.T) {
 		for back := range was { // the life that it is rolled back to
 			now := line(was[back], PreviousMax+lives+2)[1:] // each drew another nonce
 			for i, life := range now {
-				newest := peerLife{disk: 9, incarnation: was[seen].Incarnation, nonce: was[seen].Nonce}
-				p := &PeerLives{failure: failure, seen: map[raft.NodeID]peerLife{2: newest}}
+				newest := peerRecord{disk: 9, incarnation: was[seen].Incarnation, nonce: was[seen].Nonce}
+				p := &PeerLives{failure: failure, seen: map[raft.NodeID]peerRecord{2: newest}}
 				var want error
 				if back < seen && life.Incarnation-min(life.Incarnation, was[seen].Incarnation) <= PreviousMax {
 					want = ErrRolledBack
@@ -328,9 +328,9 @@ func TestFirstErrorOfAWriteIsTheLast(t *testing.T) {
 func TestPeersAreBounded(t *testing.T) {
 	dir := t.TempDir()
 	mustOpenPeers(t, dir) // which creates the file's folder
-	full := map[raft.NodeID]peerLife{}
+	full := map[raft.NodeID]peerRecord{}
 	for i := range PeersMax {
-		full[^raft.NodeID(i)] = peerLife{disk: ^uint64(i), incarnation: ^uint64(0), nonce: ^uint64(0), forked: true}
+		full[^raft.NodeID(i)] = peerRecord{disk: ^uint64(i), incarnation: ^uint64(0), nonce: ^uint64(0), forked: true}
 	}
 	if err := writePeers(dir, full); err != nil {
 		t.Fatal(err)

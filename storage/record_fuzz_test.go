@@ -30,7 +30,7 @@ func FuzzRecords(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text string) {
 		allocation.AtMost(t, 2*len(text)+allocation.Slack, func() {
 			_, _, _ = parseRecord(text, []string{peersHeader})
-			_, _ = parsePeerLife(text)
+			_, _ = parsePeerRecord(text)
 			_, _ = parseMark(text)
 			_, _ = parseNonces(text)
 		})

@@ -65,7 +65,7 @@ func (f *FailStopFS) name(op func() error) (answer error) {
 
 // file is name for an operation that opens the file path for writing.
 func (f *FailStopFS) file(path string, open func() (vfs.File, error)) (vfs.File, error) {
-	opened := &failStopFile{fs: f, File: nowhere(), path: path}
+	opened := &failStopFile{fs: f, File: placeholderFile(), path: path}
 	err := f.name(func() error {
 		file, err := open()
 		if err == nil {
@@ -193,7 +193,7 @@ func (f *failStopFile) Preallocate(offset, length int64) (answer error) {
 // Stat fails like a write: the engine asks for the size of a WAL that it is about to reuse, in the rotation that must
 // not be told of errors.
 func (f *failStopFile) Stat() (vfs.FileInfo, error) {
-	info, _ := nowhere().Stat() // has no error
+	info, _ := placeholderFile().Stat() // has no error
 	f.fs.write(func() error {
 		found, err := f.File.Stat()
 		if err == nil {
@@ -222,4 +222,4 @@ func (f *failStopFile) Close() error {
 
 // nowhere returns what stands for a file that was created after the file system froze: it is empty, and no write comes
 // as far as to it.
-func nowhere() vfs.File { return vfs.NewMemFile(nil) }
+func placeholderFile() vfs.File { return vfs.NewMemFile(nil) }

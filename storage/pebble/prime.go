@@ -59,7 +59,7 @@ func Prime(db *pebble.DB, key []byte, node uint64, memTableBytes, size int) erro
 // primeWAL writes to the WAL, and not to the memtable.
 func primeWAL(db *pebble.DB, piece []byte, times int) error {
 	for range times {
-		if err := givingWay(func() error { return db.LogData(piece, pebble.NoSync) }); err != nil {
+		if err := throttled(func() error { return db.LogData(piece, pebble.NoSync) }); err != nil {
 			return err
 		}
 	}
@@ -72,17 +72,17 @@ func primeMemTable(db *pebble.DB, key, piece []byte) error {
 	if err := errors.Join(b.Set(key, piece, nil), b.SingleDelete(key, nil)); err != nil {
 		return errors.Join(err, b.Close())
 	}
-	return errors.Join(givingWay(func() error { return b.Commit(pebble.NoSync) }), b.Close())
+	return errors.Join(throttled(func() error { return b.Commit(pebble.NoSync) }), b.Close())
 }
 
 // giveWayMax bounds the pause after one piece of work: a disk that hangs needs no more of it.
-const giveWayMax = 10 * time.Millisecond
+const throttlePauseMax = 10 * time.Millisecond
 
 // givingWay does a piece of work that nobody waits for, and pauses for as long as it took. A node that starts has
 // nobody to serve; others with the same disk, or the same processors, have, and would answer nobody meanwhile.
-func givingWay(work func() error) error {
+func throttled(work func() error) error {
 	began := time.Now()
 	err := work()
-	time.Sleep(min(time.Since(began), giveWayMax))
+	time.Sleep(min(time.Since(began), throttlePauseMax))
 	return err
 }

@@ -116,13 +116,13 @@ func (l *Log) runOf(index raft.Index) (h runHeader, entries []raft.Entry, err er
 // read may not be there after the next start.
 func (l *Log) Read(after, upto raft.Index, bytesMax int) (raft.Span, error) {
 	span, err := l.read(after, upto, bytesMax)
-	if err != nil && !isAnswer(err) {
+	if err != nil && !isCallerError(err) {
 		_ = l.failure.Set(err)
 	}
 	return span, err
 }
 
 // isAnswer reports whether err is of the question and not of the disk.
-func isAnswer(err error) bool {
+func isCallerError(err error) bool {
 	return errors.Is(err, raft.ErrCompacted) || errors.Is(err, raft.ErrOutOfRange) || errors.Is(err, raft.ErrClosed)
 }

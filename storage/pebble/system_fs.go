@@ -12,33 +12,33 @@ import (
 
 // SystemFS returns the operating system's file system as all parts of a node use it: who opens a file while the
 // process, or the system, has no descriptor left waits for one. The engine would take that for a failure of the disk.
-func SystemFS() vfs.FS { return patientFS{vfs.Default} }
+func SystemFS() vfs.FS { return fdWaitFS{vfs.Default} }
 
 // patientFS awaits descriptors for each operation of a file system that needs one.
-type patientFS struct{ vfs.FS }
+type fdWaitFS struct{ vfs.FS }
 
-func (p patientFS) Unwrap() vfs.FS { return p.FS }
+func (p fdWaitFS) Unwrap() vfs.FS { return p.FS }
 
-func (p patientFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
+func (p fdWaitFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
 	return descriptors.Await(func() (vfs.File, error) { return p.FS.Create(name, category) })
 }
 
-func (p patientFS) Open(name string, opts ...vfs.OpenOption) (vfs.File, error) {
+func (p fdWaitFS) Open(name string, opts ...vfs.OpenOption) (vfs.File, error) {
 	return descriptors.Await(func() (vfs.File, error) { return p.FS.Open(name, opts...) })
 }
 
-func (p patientFS) OpenReadWrite(
+func (p fdWaitFS) OpenReadWrite(
 	name string, category vfs.DiskWriteCategory, opts ...vfs.OpenOption,
 ) (vfs.File, error) {
 	return descriptors.Await(func() (vfs.File, error) { return p.FS.OpenReadWrite(name, category, opts...) })
 }
 
-func (p patientFS) OpenDir(name string) (vfs.File, error) {
+func (p fdWaitFS) OpenDir(name string) (vfs.File, error) {
 	return descriptors.Await(func() (vfs.File, error) { return p.FS.OpenDir(name) })
 }
 
 // ReuseForWrite implements vfs.FS. The file has its new name before it is opened: it may be there at the second try.
-func (p patientFS) ReuseForWrite(oldname, newname string, category vfs.DiskWriteCategory) (vfs.File, error) {
+func (p fdWaitFS) ReuseForWrite(oldname, newname string, category vfs.DiskWriteCategory) (vfs.File, error) {
 	file, err := p.FS.ReuseForWrite(oldname, newname, category)
 	if !descriptors.Short(err) {
 		return file, err
@@ -51,15 +51,15 @@ func (p patientFS) ReuseForWrite(oldname, newname string, category vfs.DiskWrite
 	})
 }
 
-func (p patientFS) List(dir string) ([]string, error) {
+func (p fdWaitFS) List(dir string) ([]string, error) {
 	return descriptors.Await(func() ([]string, error) { return p.FS.List(dir) })
 }
 
-func (p patientFS) Lock(name string) (io.Closer, error) {
+func (p fdWaitFS) Lock(name string) (io.Closer, error) {
 	return descriptors.Await(func() (io.Closer, error) { return p.FS.Lock(name) })
 }
 
-func (p patientFS) RemoveAll(name string) error {
+func (p fdWaitFS) RemoveAll(name string) error {
 	_, err := descriptors.Await(func() (struct{}, error) { return struct{}{}, p.FS.RemoveAll(name) })
 	return err
 }

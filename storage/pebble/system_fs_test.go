@@ -38,7 +38,7 @@ func TestConformanceWithScarceDescriptors(t *testing.T) {
 		o.WALPrimeBytes = 64 << 10
 		fs, refused := scarce(vfs.NewMem())
 		t.Cleanup(func() { sum.Add(refused.Load()) })
-		return storagetest.Disk{Open: func() (storagetest.Log, error) { return OpenFS(o, patientFS{fs}) }}
+		return storagetest.Disk{Open: func() (storagetest.Log, error) { return OpenFS(o, fdWaitFS{fs}) }}
 	})
 	if sum.Load() < 100 {
 		t.Errorf("got %d operations without a descriptor, want many", sum.Load())
@@ -58,7 +58,7 @@ func TestLogWithoutAFileSystemAwaitsDescriptors(t *testing.T) {
 		}
 	}()
 	for fs := l.fs; fs != nil; fs = fs.Unwrap() {
-		if _, awaits := fs.(patientFS); awaits {
+		if _, awaits := fs.(fdWaitFS); awaits {
 			return
 		}
 	}
@@ -87,7 +87,7 @@ func TestFileThatWasRenamedIsOpenedUnderItsNewName(t *testing.T) {
 	if err := old.Close(); err != nil {
 		t.Fatal(err)
 	}
-	file, err := patientFS{renamedFS{fs}}.ReuseForWrite("old", "new", vfs.WriteCategoryUnspecified)
+	file, err := fdWaitFS{renamedFS{fs}}.ReuseForWrite("old", "new", vfs.WriteCategoryUnspecified)
 	if err != nil {
 		t.Fatal(err)
 	}

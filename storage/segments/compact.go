@@ -67,6 +67,6 @@ func (l *Log) drop() {
 	if l.closed || n == 0 {
 		return
 	}
-	l.supply.give(l.segments[:n:n])
+	l.allocator.give(l.segments[:n:n])
 	l.segments = l.segments[n:]
 }

@@ -203,9 +203,9 @@ func TestSegmentUnderTwoNames(t *testing.T) {
 func awaitSupply(t *testing.T, l *Log) {
 	t.Helper()
 	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); runtime.Gosched() {
-		l.supply.mu.Lock()
-		done := l.supply.ready && len(l.supply.given)+len(l.supply.spare) == 0
-		l.supply.mu.Unlock()
+		l.allocator.mu.Lock()
+		done := l.allocator.ready && len(l.allocator.given)+len(l.allocator.spare) == 0
+		l.allocator.mu.Unlock()
 		if err := l.failure.Get(); err != nil {
 			t.Fatal(err)
 		}

@@ -60,7 +60,7 @@ func (l *Log) load() error {
 	if err != nil {
 		return err
 	}
-	file, err := l.segments[last].renew(l.fs, l.supply.bytes, lost)
+	file, err := l.segments[last].renew(l.fs, l.allocator.bytes, lost)
 	if err != nil {
 		return fmt.Errorf("%s: %w", l.segments[last].path, err)
 	}
@@ -83,7 +83,7 @@ func (l *Log) load() error {
 			return err
 		}
 	}
-	l.supply.start(l.segments[last].number + 1)
+	l.allocator.start(l.segments[last].number + 1)
 	return nil
 }
 

@@ -27,16 +27,16 @@ type Log struct {
 	reading sync.RWMutex
 
 	// mu orders writes, and keeps the fields below.
-	mu       sync.RWMutex
-	closed   bool
-	loaded   bool
-	contents contents
-	segments []*segment // from the lowest number to the one in use
-	writes   []writing  // files with records that may not be synced, the one in use last
-	supply   supply
-	batch    batch // its memory is used again
-	spans    []raft.Span
-	cutter   runs.Cutter
+	mu        sync.RWMutex
+	closed    bool
+	loaded    bool
+	contents  contents
+	segments  []*segment // from the lowest number to the one in use
+	writes    []writing  // files with records that may not be synced, the one in use last
+	allocator allocator
+	batch     batch // its memory is used again
+	spans     []raft.Span
+	cutter    runs.Cutter
 
 	watermark *watermark.Watermark // set by Load
 
@@ -124,7 +124,7 @@ func (l *Log) Close() error {
 	}
 	l.closed = true
 	l.mu.Unlock()
-	l.supply.end()
+	l.allocator.end()
 	err := l.sync(l.contents.end.Seq)
 	l.reading.Lock() // reads under way have ended
 	defer l.reading.Unlock()

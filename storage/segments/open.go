@@ -80,24 +80,24 @@ func (l *Log) open() (err error) {
 	if err := pebble.MakeDir(l.fs, dir); err != nil {
 		return err
 	}
-	l.supply = supply{
+	l.allocator = allocator{
 		fs: l.fs, failure: l.failure, dir: dir, reading: &l.reading, large: l.segmentBytes() + l.segmentBytes()/4,
 		procs: procs.Of(l.options.Procs),
 	}
 	if l.options.WALPrimeBytes != storage.WALPrimeOff {
-		l.supply.bytes = min(l.segmentBytes(), int64(l.options.WALPrimeBytes))
-		l.supply.spares = max(1, l.options.WALPrimeBytes/l.options.MemTableBytes)
+		l.allocator.bytes = min(l.segmentBytes(), int64(l.options.WALPrimeBytes))
+		l.allocator.spares = max(1, l.options.WALPrimeBytes/l.options.MemTableBytes)
 	}
-	if l.segments, l.supply.spare, err = list(l.fs, dir); err != nil {
+	if l.segments, l.allocator.spare, err = list(l.fs, dir); err != nil {
 		return err
 	}
 	// A crash can leave a segment under both names while it is retired: what is written to the spare one is in it, too.
 	for _, s := range l.segments {
-		if i := slices.Index(l.supply.spare, s.sparePath()); i >= 0 {
+		if i := slices.Index(l.allocator.spare, s.sparePath()); i >= 0 {
 			if err := removed(l.fs, s.sparePath()); err != nil {
 				return err
 			}
-			l.supply.spare = slices.Delete(l.supply.spare, i, i+1)
+			l.allocator.spare = slices.Delete(l.allocator.spare, i, i+1)
 		}
 	}
 	if len(l.segments) > 0 {
@@ -105,7 +105,7 @@ func (l *Log) open() (err error) {
 		return errors.Join(pebble.SyncDir(l.fs, dir), l.failure.Get())
 	}
 	first := newSegment(l.fs, dir, 1)
-	file, err := create(l.fs, first.path, l.supply.bytes, nil)
+	file, err := create(l.fs, first.path, l.allocator.bytes, nil)
 	if err = errors.Join(err, l.failure.Get()); err != nil {
 		return err
 	}

@@ -113,7 +113,7 @@ func (s *Subject[S]) Lives(sw *Sweep, seed uint64, lives int) error {
 	disk, ledger := vfs.NewCrashableMem(), NewLedger(s.Initial)
 	ops := 400 // how long a life is, about
 	for life := range lives {
-		l := aLife[S]{disk: disk, ledger: ledger, last: 1 + rng.IntN(ops), way: drawCut(rng)}
+		l := incarnation[S]{disk: disk, ledger: ledger, last: 1 + rng.IntN(ops), way: drawCut(rng)}
 		if rng.IntN(3) == 0 {
 			l.last = 1 + rng.IntN(60) // while it opens
 		}
@@ -145,7 +145,7 @@ func drawCut(rng *rand.Rand) cut {
 }
 
 // aLife is one life of a component, with the power cut at its last operation.
-type aLife[S any] struct {
+type incarnation[S any] struct {
 	disk   *vfs.MemFS
 	ledger *Ledger[S]
 	last   int
@@ -155,7 +155,7 @@ type aLife[S any] struct {
 	possible []S
 }
 
-func (l *aLife[S]) watch(op Op) *Fault {
+func (l *incarnation[S]) watch(op Op) *Fault {
 	if l.next == nil && op.Number >= l.last && op.Kind.Changes() {
 		l.possible = l.ledger.Possible()
 		l.next = l.way.clone(l.disk)

@@ -39,9 +39,9 @@ type active struct {
 	hits   atomic.Int64
 	healed atomic.Bool
 
-	mu      sync.Mutex
-	chances map[link]*rand.Rand
-	free    map[link]time.Time // of links without a lane: when the bandwidth is free again
+	mu   sync.Mutex
+	rngs map[link]*rand.Rand
+	free map[link]time.Time // of links without a lane: when the bandwidth is free again
 }
 
 func newActive(r Rule, seed, number uint64) *active {
@@ -50,7 +50,7 @@ func newActive(r Rule, seed, number uint64) *active {
 		a.seed = rand.NewPCG(seed, number).Uint64()
 	}
 	if r.Action != Cut {
-		a.chances, a.free = map[link]*rand.Rand{}, map[link]time.Time{}
+		a.rngs, a.free = map[link]*rand.Rand{}, map[link]time.Time{}
 	}
 	return a
 }
@@ -61,8 +61,8 @@ func (a *active) covers(at link) bool {
 }
 
 // chance returns the source of a link's chances. a.mu is held.
-func (a *active) chance(at link) *rand.Rand {
-	r := a.chances[at]
+func (a *active) rng(at link) *rand.Rand {
+	r := a.rngs[at]
 	if r == nil {
 		way := uint64(1)
 		if at.direction == In {
@@ -72,7 +72,7 @@ func (a *active) chance(at link) *rand.Rand {
 			way = way<<8 ^ way>>56 ^ uint64(b)
 		}
 		r = rand.New(rand.NewPCG(a.seed, uint64(at.peer)<<3^way))
-		a.chances[at] = r
+		a.rngs[at] = r
 	}
 	return r
 }
@@ -84,25 +84,25 @@ func (a *active) delayed(at link) time.Duration {
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return time.Duration(a.Delay) + time.Duration((2*a.chance(at).Float64()-1)*float64(a.Jitter))
+	return time.Duration(a.Delay) + time.Duration((2*a.rng(at).Float64()-1)*float64(a.Jitter))
 }
 
 // lost reports whether a datagram is lost.
 func (a *active) lost(at link) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return a.chance(at).Float64() < a.Probability
+	return a.rng(at).Float64() < a.Probability
 }
 
 // lostOf draws which of the packets of n bytes are lost: some that others follow, and the last one so many times.
 func (a *active) lostOf(at link, n int) (some bool, last int) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	chance := a.chance(at)
+	rng := a.rng(at)
 	if followed := (n - 1) / packetBytes; followed > 0 {
-		some = chance.Float64() < -math.Expm1(float64(followed)*math.Log1p(-a.Probability))
+		some = rng.Float64() < -math.Expm1(float64(followed)*math.Log1p(-a.Probability))
 	}
-	for last < lossesMax && chance.Float64() < a.Probability {
+	for last < lossesMax && rng.Float64() < a.Probability {
 		last++
 	}
 	return some, last
@@ -142,7 +142,7 @@ func (rs *rules) cut(at link) bool {
 }
 
 // passage is when bytes of a connection are through their link, cuts aside.
-type passage struct {
+type delivery struct {
 	due time.Time
 	// lost says that the last packet is lost, and that due is when it is sent again unless something follows: then a
 	// round trip after that, unless it is lost again.
@@ -152,8 +152,8 @@ type passage struct {
 }
 
 // schedule counts n bytes of a connection that go onto the link now, and says when they are through.
-func (rs *rules) schedule(at link, n int, now time.Time) passage {
-	p := passage{due: now, removals: rs.removals}
+func (rs *rules) schedule(at link, n int, now time.Time) delivery {
+	p := delivery{due: now, removals: rs.removals}
 	late, some := time.Duration(0), false
 	for _, a := range rs.list {
 		if !a.covers(at) {
@@ -190,7 +190,7 @@ func (rs *rules) schedule(at link, n int, now time.Time) passage {
 }
 
 // fate counts a datagram of n bytes that goes onto the link now, and says how long it is held, or that it is lost.
-func (rs *rules) fate(at link, n int, now time.Time) (hold time.Duration, pass bool) {
+func (rs *rules) scheduleDatagram(at link, n int, now time.Time) (hold time.Duration, pass bool) {
 	queued := time.Duration(0)
 	for _, a := range rs.list {
 		if !a.covers(at) {

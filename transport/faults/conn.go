@@ -28,11 +28,11 @@ type Conn struct {
 	hung   chan struct{} // the connection itself is closed
 	hang   sync.Once
 
-	out      half
-	draining bool // under out.mu: a goroutine writes what is held
-	farewell bool // under out.mu: it closes the connection then
-	stale    bool // under out.mu: the connection's own write deadline is another than out.deadline
-	broken   error
+	out             half
+	draining        bool // under out.mu: a goroutine writes what is held
+	closeAfterDrain bool // under out.mu: it closes the connection then
+	stale           bool // under out.mu: the connection's own write deadline is another than out.deadline
+	broken          error
 
 	in      half
 	pumping bool // under in.mu: a goroutine reads, for as long as the connection lives
@@ -62,7 +62,7 @@ func (c *Conn) touched(d Direction) *rules {
 }
 
 // hold says what keeps bytes from going its way: until when, or until a change. Both are zero when nothing does.
-func (c *Conn) hold(d Direction, held passage) (until time.Time, changed <-chan struct{}) {
+func (c *Conn) hold(d Direction, held delivery) (until time.Time, changed <-chan struct{}) {
 	rs := c.touched(d)
 	if rs == nil {
 		return time.Time{}, nil
@@ -77,12 +77,12 @@ func (c *Conn) hold(d Direction, held passage) (until time.Time, changed <-chan 
 }
 
 // onto returns the passage of n bytes that go onto the link now.
-func (c *Conn) onto(d Direction, n int) passage {
+func (c *Conn) onto(d Direction, n int) delivery {
 	now := time.Now()
 	if rs := c.touched(d); rs != nil {
 		return rs.schedule(c.link(d), n, now)
 	}
-	return passage{due: now}
+	return delivery{due: now}
 }
 
 // greeted names the connection and waits until the greeting, which was read, could have arrived.
@@ -174,7 +174,7 @@ func (c *Conn) give(part []byte) error {
 		}
 		c.out.wait(c.out.orDeadline(time.Time{}), nil, c.closed)
 	}
-	c.out.push(chunk{passage: c.onto(Out, len(part)), data: bytes.Clone(part)})
+	c.out.push(chunk{delivery: c.onto(Out, len(part)), data: bytes.Clone(part)})
 	if !c.draining {
 		c.draining, c.stale = true, true
 		_ = c.Conn.SetWriteDeadline(time.Time{}) // as a kernel, which has no deadline for what it took
@@ -190,7 +190,7 @@ func (c *Conn) drain() {
 	defer c.out.mu.Unlock()
 	for len(c.out.chunks) > 0 {
 		first := c.out.chunks[0]
-		if until, changed := c.hold(Out, first.passage); changed != nil {
+		if until, changed := c.hold(Out, first.delivery); changed != nil {
 			c.out.wait(until, changed, c.hung)
 			if c.isHung() {
 				break
@@ -208,7 +208,7 @@ func (c *Conn) drain() {
 	}
 	c.out.drop()
 	c.draining = false
-	if c.farewell || c.broken != nil {
+	if c.closeAfterDrain || c.broken != nil {
 		_ = c.hangUp() // nobody is left to tell
 	}
 }
@@ -259,10 +259,10 @@ func (c *Conn) startPump(read []byte, err error) {
 // arrived holds what was read until it is due. c.in.mu is held.
 func (c *Conn) arrived(read []byte, err error) {
 	if len(read) > 0 {
-		c.in.push(chunk{passage: c.onto(In, len(read)), data: bytes.Clone(read)})
+		c.in.push(chunk{delivery: c.onto(In, len(read)), data: bytes.Clone(read)})
 	}
 	if err != nil {
-		c.in.push(chunk{passage: c.onto(In, 1), err: err})
+		c.in.push(chunk{delivery: c.onto(In, 1), err: err})
 	}
 }
 
@@ -302,7 +302,7 @@ func (c *Conn) receive(p []byte) (int, error) {
 			continue
 		}
 		first := c.in.chunks[0]
-		if until, changed := c.hold(In, first.passage); changed != nil {
+		if until, changed := c.hold(In, first.delivery); changed != nil {
 			c.in.wait(c.in.orDeadline(until), changed, c.closed)
 			continue
 		}
@@ -326,7 +326,7 @@ func (c *Conn) SetReadDeadline(t time.Time) error {
 		return net.ErrClosed
 	}
 	c.in.deadline = t
-	c.in.tell()
+	c.in.notify()
 	if c.pumping {
 		return nil
 	}
@@ -340,7 +340,7 @@ func (c *Conn) SetWriteDeadline(t time.Time) error {
 		return net.ErrClosed
 	}
 	c.out.deadline = t
-	c.out.tell()
+	c.out.notify()
 	if c.draining {
 		c.stale = true
 		return nil
@@ -371,7 +371,7 @@ func (c *Conn) end() error {
 	c.out.mu.Lock()
 	defer c.out.mu.Unlock()
 	if c.draining {
-		c.farewell = true
+		c.closeAfterDrain = true
 		time.AfterFunc(lingerMax, func() { _ = c.hangUp() })
 		return nil
 	}

@@ -18,7 +18,7 @@ const (
 
 // chunk is what was written, or read, at once; or the error that a read ended with.
 type chunk struct {
-	passage
+	delivery
 	data []byte
 	err  error
 }
@@ -31,7 +31,7 @@ type half struct {
 	deadline time.Time
 
 	// news is closed when something else of this changed; it is nil when nobody waits for that.
-	news chan struct{}
+	updated chan struct{}
 }
 
 // push appends a chunk. When it arrives, those lost before it are missed there. h.mu is held.
@@ -44,7 +44,7 @@ func (h *half) push(c chunk) {
 	}
 	h.chunks = append(h.chunks, c)
 	h.bytes += len(c.data)
-	h.tell()
+	h.notify()
 }
 
 // pop removes n bytes of the first chunk, and the chunk with its last one. h.mu is held.
@@ -59,20 +59,20 @@ func (h *half) pop(n int) {
 	if len(h.chunks) == 0 {
 		h.chunks = nil
 	}
-	h.tell()
+	h.notify()
 }
 
 // drop forgets what is held. h.mu is held.
 func (h *half) drop() {
 	h.chunks, h.bytes = nil, 0
-	h.tell()
+	h.notify()
 }
 
 // tell wakes who waits. h.mu is held.
-func (h *half) tell() {
-	if h.news != nil {
-		close(h.news)
-		h.news = nil
+func (h *half) notify() {
+	if h.updated != nil {
+		close(h.updated)
+		h.updated = nil
 	}
 }
 
@@ -95,12 +95,12 @@ func (h *half) orDeadline(until time.Time) time.Time {
 
 // wait waits for news, for changed or ended, and for until where that is not zero. h.mu is held, but not meanwhile.
 func (h *half) wait(until time.Time, changed, ended <-chan struct{}) {
-	if h.news == nil {
-		h.news = make(chan struct{})
+	if h.updated == nil {
+		h.updated = make(chan struct{})
 	}
-	news := h.news
+	updated := h.updated
 	h.mu.Unlock()
-	waitFor(until, news, changed, ended)
+	waitFor(until, updated, changed, ended)
 	h.mu.Lock()
 }
 
@@ -116,7 +116,7 @@ func SleepUntil(at time.Time) {
 
 // waitFor waits for an instant, where it is not zero, or one of the channels. The last moments before the instant are
 // slept through: the runtime's timers may be a millisecond late.
-func waitFor(until time.Time, news, changed, ended <-chan struct{}) {
+func waitFor(until time.Time, updated, changed, ended <-chan struct{}) {
 	var expired <-chan time.Time
 	if !until.IsZero() {
 		left := time.Until(until)
@@ -130,7 +130,7 @@ func waitFor(until time.Time, news, changed, ended <-chan struct{}) {
 	}
 	select {
 	case <-expired:
-	case <-news:
+	case <-updated:
 	case <-changed:
 	case <-ended:
 	}

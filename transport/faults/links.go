@@ -193,7 +193,7 @@ func (l *Links) Datagram(peer raft.NodeID, outgoing bool, size int) (hold time.D
 	if outgoing {
 		at.direction = Out
 	}
-	return rs.fate(at, size, time.Now())
+	return rs.scheduleDatagram(at, size, time.Now())
 }
 
 // isCut reports whether a link is cut now.

@@ -151,7 +151,7 @@ func TestDatagramsAreHeldCutAndQueued(t *testing.T) {
 func TestLostPacketOfAConnectionIsSentAgain(t *testing.T) {
 	now := time.Now()
 	at := func(after time.Duration, lost, again bool) chunk {
-		return chunk{passage: passage{
+		return chunk{delivery: delivery{
 			due: now.Add(after), lost: lost, again: again, roundTrip: 10 * time.Millisecond,
 		}, data: []byte{1}}
 	}

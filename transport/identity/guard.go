@@ -21,9 +21,9 @@ type guard struct {
 	certs []*x509.Certificate // as the peer showed them
 	// vouched are the certificates that were vouched for it when it was connected: its authority may be no longer known
 	// when it is revoked.
-	vouched []*x509.Certificate
-	end     func(error)
-	timer   *time.Timer // set and used under guards.mu
+	verifiedChain []*x509.Certificate
+	end           func(error)
+	timer         *time.Timer // set and used under guards.mu
 }
 
 // Guard looks after a connection that was made with a configuration of this identity: end is called, once and in a
@@ -34,7 +34,7 @@ func (id *Identity) Guard(connection tls.ConnectionState, end func(err error)) (
 	g := &guard{certs: connection.PeerCertificates, end: end}
 	if len(g.certs) > 0 {
 		if chains, err := id.current.Load().chains(g.certs[0], g.certs[1:], time.Now()); err == nil {
-			g.vouched = chains[0]
+			g.verifiedChain = chains[0]
 		}
 	}
 	all := &id.guards
@@ -74,7 +74,7 @@ func (s *guards) due(id *Identity, g *guard) {
 // look ends the connection if its peer's certificate has expired or was revoked.
 func (s *guards) look(id *Identity, g *guard) {
 	_, err := id.verifyPeer(g.certs)
-	if id.current.Load().anyRevoked(g.vouched) {
+	if id.current.Load().anyRevoked(g.verifiedChain) {
 		err = refuse(ReasonRevoked, "serial %s, or its authority", Serial(g.certs[0]))
 	}
 	switch reasonOf(err) {

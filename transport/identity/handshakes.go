@@ -31,8 +31,8 @@ func (h *handshakes) note(state tls.ConnectionState) {
 
 // Handshakes returns what was counted since the identity was made.
 func (id *Identity) Handshakes() Handshakes {
-	h := Handshakes{Done: id.shaken.done.Load(), Resumed: id.shaken.resumed.Load()}
-	if latest := id.shaken.latest.Load(); latest != nil {
+	h := Handshakes{Done: id.handshakeCounts.done.Load(), Resumed: id.handshakeCounts.resumed.Load()}
+	if latest := id.handshakeCounts.latest.Load(); latest != nil {
 		h.Latest = *latest
 	}
 	return h

@@ -22,15 +22,15 @@ const resetLabel = "raftmark stateless reset 1\x00"
 // Identity is who a node is: its certificate and key, the authorities that it trusts, and what was revoked. One that
 // comes from files may change while it is used, see [Open]; its cluster and node never do.
 type Identity struct {
-	cluster   string
-	node      raft.NodeID
-	resetKey  [32]byte
-	changing  sync.Mutex // held while current or clusterID is checked and replaced
-	current   atomic.Pointer[state]
-	guards    guards
-	source    *source       // nil when it is of no files
-	shaken    handshakes    // counts
-	clusterID atomic.Uint64 // see OfCluster
+	cluster         string
+	node            raft.NodeID
+	resetKey        [32]byte
+	changing        sync.Mutex // held while current or clusterID is checked and replaced
+	current         atomic.Pointer[state]
+	guards          guards
+	source          *source       // nil when it is of no files
+	handshakeCounts handshakes    // counts
+	clusterID       atomic.Uint64 // see OfCluster
 }
 
 // material is what an identity is made of.
@@ -121,12 +121,12 @@ func (id *Identity) Revoke(serialOrFingerprint string) error {
 	if err != nil && reasonOf(err) != ReasonRevoked { // it may revoke itself
 		return err
 	}
-	id.become(next)
+	id.setState(next)
 	return nil
 }
 
 // become makes next what the identity is, and ends the connections that it must. id.changing is held.
-func (id *Identity) become(next *state) {
+func (id *Identity) setState(next *state) {
 	id.current.Store(next)
 	id.guards.check(id)
 }

@@ -52,7 +52,7 @@ func (id *Identity) serverTLS(o TLSOptions, remote net.Addr) *tls.Config {
 			o.Refused(remote, err)
 		}
 		if err == nil {
-			id.shaken.note(state)
+			id.handshakeCounts.note(state)
 		}
 		return err
 	}
@@ -75,7 +75,7 @@ func (id *Identity) ClientTLS(o TLSOptions, peer raft.NodeID) *tls.Config {
 			err = refuse(ReasonNode, "node %d, want node %d", node, peer)
 		}
 		if err == nil {
-			id.shaken.note(state)
+			id.handshakeCounts.note(state)
 		}
 		return err
 	}

@@ -61,13 +61,13 @@ type source struct {
 
 	mu   sync.Mutex
 	used contents // that the identity is made of
-	doubts
+	pendingReload
 
 	warned time.Time // of run only
 }
 
 // doubts are other contents than those in use.
-type doubts struct {
+type pendingReload struct {
 	// broken could not be used, and were seen that often; broke says why, once they were judged.
 	broken    contents
 	sightings int
@@ -143,7 +143,7 @@ func (s *source) reread(id *Identity, atOnce bool) (changed bool, err error) {
 	defer s.mu.Unlock()
 	c, err := s.options.Files.read()
 	if err == nil && c.equal(s.used) {
-		s.doubts = doubts{}
+		s.pendingReload = pendingReload{}
 		return false, nil
 	}
 	id.changing.Lock() // OfCluster must not run between the checks and the replacement
@@ -156,15 +156,15 @@ func (s *source) reread(id *Identity, atOnce bool) (changed bool, err error) {
 	if err == nil {
 		was, _ := parseRevoked(s.used.revoked) // it was used
 		if lost = was.lost(next.revoked); lost > 0 && (s.shorter == nil || !s.shorter.equal(c)) {
-			s.doubts = doubts{shorter: &c}
+			s.pendingReload = pendingReload{shorter: &c}
 			return false, errShorter
 		}
 	}
 	s.shorter = nil
 	if err == nil {
-		s.used, s.doubts = c, doubts{}
+		s.used, s.pendingReload = c, pendingReload{}
 		s.rereads.Add(1)
-		id.become(next)
+		id.setState(next)
 		if lost > 0 {
 			s.options.Logger.Warn("the list of revoked certificates has lost entries: those certificates are accepted again",
 				"node", uint64(id.node), "lost", lost, "revoked", len(next.revoked))
@@ -177,12 +177,12 @@ func (s *source) reread(id *Identity, atOnce bool) (changed bool, err error) {
 		}
 		return true, nil
 	}
-	s.judge(id, c, err, atOnce)
+	s.reportBroken(id, c, err, atOnce)
 	return false, err
 }
 
 // judge counts contents that cannot be used, once each. s.mu is held.
-func (s *source) judge(id *Identity, c contents, err error, atOnce bool) {
+func (s *source) reportBroken(id *Identity, c contents, err error, atOnce bool) {
 	if s.sightings == 0 || !s.broken.equal(c) {
 		s.broken, s.sightings, s.broke = c, 0, nil
 	}

@@ -55,7 +55,7 @@ func (n *Node) Metrics() transport.Metrics {
 		Refusals:  make(map[string]uint64, transport.RefusalCount),
 		RefusedBy: make(map[string]uint64, transport.RefusalCount),
 	}
-	m.Greetings, m.GreetingsMost = n.door.count()
+	m.Greetings, m.GreetingsMost = n.limiter.count()
 	if id := n.options.Identity; id != nil {
 		h := id.Handshakes()
 		m.Handshakes = &h

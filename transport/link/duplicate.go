@@ -8,7 +8,7 @@ import (
 )
 
 // rivalsMax bounds the processes that are remembered of one peer.
-const rivalsMax = 4
+const duplicatesMax = 4
 
 // refusalHold is how long a refusal stays in effect unless it is repeated. A refused process that is alive is refused
 // again within this time: it pauses for refusedPause and then makes another attempt. The result is 5s by default.
@@ -29,7 +29,7 @@ func processOf(h wire.Hello) process {
 }
 
 // rival is a process that was refused because another one of the same incarnation was alive.
-type rival struct {
+type duplicateProcess struct {
 	process
 	refused time.Time
 }
@@ -39,9 +39,9 @@ type rival struct {
 // one is left to dial or a newer incarnation comes. p.mu is held.
 func (p *Peer) checkDuplicate(by process) error {
 	now := time.Now()
-	var kept []rival
+	var kept []duplicateProcess
 	var other *process
-	for _, r := range p.rivals {
+	for _, r := range p.duplicates {
 		if r.incarnation < by.incarnation || now.Sub(r.refused) > p.node.refusalHold() {
 			continue
 		}
@@ -50,7 +50,7 @@ func (p *Peer) checkDuplicate(by process) error {
 			other = &r.process
 		}
 	}
-	p.rivals = kept
+	p.duplicates = kept
 	for _, live := range p.processes() {
 		if live.incarnation == by.incarnation && live != by {
 			other = &live
@@ -74,16 +74,16 @@ func (p *Peer) checkDuplicate(by process) error {
 
 // note remembers that a process was refused. p.mu is held.
 func (p *Peer) note(who process, now time.Time) {
-	for i := range p.rivals {
-		if p.rivals[i].process == who {
-			p.rivals[i].refused = now
+	for i := range p.duplicates {
+		if p.duplicates[i].process == who {
+			p.duplicates[i].refused = now
 			return
 		}
 	}
-	if len(p.rivals) == rivalsMax {
-		p.rivals = p.rivals[1:]
+	if len(p.duplicates) == duplicatesMax {
+		p.duplicates = p.duplicates[1:]
 	}
-	p.rivals = append(p.rivals, rival{process: who, refused: now})
+	p.duplicates = append(p.duplicates, duplicateProcess{process: who, refused: now})
 }
 
 // processes returns those that are connected, in either direction. p.mu is held.

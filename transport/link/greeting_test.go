@@ -260,9 +260,9 @@ func TestDuplicateIsOverWhenOneIsLeft(t *testing.T) {
 	first.leave()
 	p := n.Peer(2)
 	p.mu.Lock()
-	for i := range p.rivals {
-		if p.rivals[i].instance == 51 {
-			p.rivals[i].refused = time.Now().Add(-p.node.refusalHold() - time.Second)
+	for i := range p.duplicates {
+		if p.duplicates[i].instance == 51 {
+			p.duplicates[i].refused = time.Now().Add(-p.node.refusalHold() - time.Second)
 		}
 	}
 	p.mu.Unlock()

@@ -55,7 +55,7 @@ type Node struct {
 	hint    func(id raft.NodeID, up bool)
 
 	members members
-	door    doorway
+	limiter connLimiter
 
 	mu     sync.Mutex // of Go and closed; the last to be locked
 	closed bool
@@ -69,7 +69,7 @@ type Node struct {
 	duplicateLog logTimes
 
 	// doubt is when anybody refused this node for its disk, or the state of that, last.
-	doubt atomic.Pointer[time.Time]
+	lastRejected atomic.Pointer[time.Time]
 }
 
 // NewNode checks the options and returns a node that dials with dial. reach says why the transport would not connect
@@ -84,7 +84,7 @@ func NewNode(options transport.Options, dial Dial, reach func(address string) er
 	}
 	n := &Node{options: options, dial: dial, reach: reach, instance: rand.Uint64()}
 	n.members.addresses = options.Peers
-	n.door.expect(options.Peers)
+	n.limiter.expect(options.Peers)
 	n.options.Peers = nil
 	n.ctx, n.cancel = context.WithCancel(context.Background())
 	return n, nil
@@ -216,7 +216,7 @@ func (n *Node) RefusedBy(peer raft.NodeID, reason transport.Refusal) error {
 	if reason >= transport.RefusalCount {
 		reason = transport.RefusedNone // of a later version
 	}
-	n.doubted(peer, reason) // before it can be seen in the counts
+	n.rejected(peer, reason) // before it can be seen in the counts
 	n.counters.refusedBy[reason].Add(1)
 	if n.refusedByLog[reason].due() {
 		n.options.Logger.Warn("connection refused by peer", "node", n.options.Self, "err", err)

@@ -27,12 +27,12 @@ type Peer struct {
 	address  string
 	incoming [transport.LaneCount]*incoming
 	// answered is the process that was reached last, and rivals are those that are refused as duplicates.
-	answered process
-	rivals   []rival
+	answered   process
+	duplicates []duplicateProcess
 	// doubted is when the peer last refused this node for its disk, or the state of that, and trusts whether it has
 	// accepted it since; see Doubters.
-	doubted time.Time
-	trusts  bool
+	rejected  time.Time
+	acceptsUs bool
 	// Of a learned peer without connections: since when, and what will forget it.
 	idleSince time.Time
 	forget    *time.Timer
@@ -92,7 +92,7 @@ func (p *Peer) configure(address string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.learned.Swap(false) {
-		p.stayOnMind()
+		p.cancelForget()
 		for _, s := range p.senders {
 			s.kick(0) // it is dialed from now on without being asked to
 		}
@@ -181,7 +181,7 @@ func (p *Peer) stop() {
 			p.changed(false)
 		}
 	}
-	p.stayOnMind()
+	p.cancelForget()
 	p.cancel()
 }
 
@@ -202,7 +202,7 @@ func (p *Peer) changed(up bool) {
 		return
 	}
 	if p.connected() {
-		p.stayOnMind()
+		p.cancelForget()
 	} else {
 		p.idleSince = time.Now()
 		p.forget = time.AfterFunc(p.node.options.LearnedIdleTimeout, func() { p.node.forget(p) })
@@ -220,7 +220,7 @@ func (p *Peer) connected() bool {
 }
 
 // stayOnMind keeps the peer from being forgotten. p.mu is held.
-func (p *Peer) stayOnMind() {
+func (p *Peer) cancelForget() {
 	if p.forget != nil {
 		p.forget.Stop()
 		p.forget = nil
@@ -246,7 +246,7 @@ func (n *Node) Reconnect() {
 func (p *Peer) reconnect() (dropped int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.trusts = false
+	p.acceptsUs = false
 	p.disconnect(func(uint64) bool { return true })
 	for _, s := range p.senders {
 		dropped += s.queue.Drop()

@@ -35,7 +35,7 @@ func (p *Peer) Receive(lane transport.Lane, r *wire.Reader) error {
 		case wire.KindKeepAlive:
 			continue
 		case wire.KindWelcome:
-			return p.farewell(frame.Payload)
+			return p.readRefusal(frame.Payload)
 		default:
 			return transport.Refused(transport.RefusedMalformed, "%v frame after the handshake", frame.Kind)
 		}
@@ -69,13 +69,13 @@ func (p *Peer) Agreed(lane transport.Lane) error {
 	p.mu.Lock()
 	if err == nil {
 		in.greeting = nil
-		p.trust(in.since)
+		p.noteAccepted(in.since)
 	}
 	return err
 }
 
 // farewell reads why the peer, which dialed, refuses this node.
-func (p *Peer) farewell(payload []byte) error {
+func (p *Peer) readRefusal(payload []byte) error {
 	w, err := wire.DecodeWelcome(payload)
 	if err != nil {
 		return refusalOf(fmt.Errorf("decode refusal: %w", err))

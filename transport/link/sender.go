@@ -108,7 +108,7 @@ func (s *sender) connect() (Outgoing, error) {
 	}
 	if err == nil {
 		s.out, s.took = out, time.Since(s.begun)
-		p.trust(s.begun)
+		p.noteAccepted(s.begun)
 		select {
 		case <-s.kicked: // it was about this attempt
 		default:

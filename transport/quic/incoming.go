@@ -39,7 +39,7 @@ func (t *Transport) serve(conn *quicgo.Conn) {
 		t.node.Refuse(err, remote)
 		return // the peer hangs up when it has read why, or the connection idles out
 	}
-	if g := guestOf(conn); g != nil {
+	if g := connSlotOf(conn); g != nil {
 		g.greeted()
 	}
 	t.read(accepted(conn, hello))

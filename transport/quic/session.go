@@ -127,14 +127,14 @@ func (s *session) adopt(c *connection) {
 	}
 	c.since = time.Now()
 	s.current = c
-	s.tell()
+	s.notify()
 	if s.attempt != nil {
 		s.attempt()
 	}
 }
 
 // tell wakes who waits for a change. s.mu is held.
-func (s *session) tell() {
+func (s *session) notify() {
 	close(s.changed)
 	s.changed = make(chan struct{})
 }
@@ -146,7 +146,7 @@ func (s *session) confirm(c *connection, usable bool) {
 	defer s.mu.Unlock()
 	if now := s.current; now != nil && now.Conn == c.Conn && !now.ready {
 		now.ready = true
-		s.tell()
+		s.notify()
 	}
 }
 

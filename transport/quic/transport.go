@@ -47,12 +47,12 @@ func isCrossing(err error) bool {
 
 // Transport is one node's QUIC transport.
 type Transport struct {
-	node     *link.Node
-	options  transport.Options
-	socket   *socket
-	quic     *quicgo.Transport
-	listener *quicgo.Listener
-	gauge    gauge
+	node         *link.Node
+	options      transport.Options
+	socket       *socket
+	quic         *quicgo.Transport
+	listener     *quicgo.Listener
+	retryLimiter retryLimiter
 	// tokens are what peers gave this node to prove its address with when it comes back, and what the round trip was.
 	tokens quicgo.TokenStore
 

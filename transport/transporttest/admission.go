@@ -88,7 +88,7 @@ func testWrongFrom(e *env) {
 	if len(nodes[1].messages) > 0 {
 		e.Errorf("delivered %+v", <-nodes[1].messages)
 	}
-	nodes[0].insist(nodes[1], heartbeat(1, 2, 2))
+	nodes[0].sendUntilReceived(nodes[1], heartbeat(1, 2, 2))
 }
 
 // testIncarnation has three processes that call themselves node 1: the newest wins.
@@ -102,12 +102,12 @@ func testIncarnation(e *env) {
 	first, stale, newest := at(50), at(49), at(51)
 	b.start(map[raft.NodeID]string{1: first.addr})
 	first.start(map[raft.NodeID]string{2: b.addr})
-	first.insist(b, heartbeat(1, 2, 1))
+	first.sendUntilReceived(b, heartbeat(1, 2, 1))
 	b.drain()
 	stale.start(map[raft.NodeID]string{2: b.addr})
 	e.refused(stale, b, transport.RefusedStale)
 	newest.start(map[raft.NodeID]string{2: b.addr})
-	newest.insist(b, heartbeat(1, 2, 2))
+	newest.sendUntilReceived(b, heartbeat(1, 2, 2))
 	before := b.Metrics().Refusals[transport.RefusedStale.String()]
 	e.eventually("the first is refused once the newest is connected", func() bool {
 		first.Send(heartbeat(1, 2, 3))

@@ -42,14 +42,14 @@ func testCertificates(e *env) {
 	reread := func(err error) { e.Helper(); e.reread(err, a, b) }
 	a.start(map[raft.NodeID]string{2: b.addr})
 	b.start(nil) // so that nobody is dialed by both, and no connection given up for another
-	a.insist(b, heartbeat(1, 2, 1))
+	a.sendUntilReceived(b, heartbeat(1, 2, 1))
 	_, downs := b.heard(1)
 
 	reread(folder.Rotate(time.Hour))
 	second := renew(1)
 	renew(2)
 	reread(folder.DropOld())
-	a.insist(b, heartbeat(1, 2, 2))
+	a.sendUntilReceived(b, heartbeat(1, 2, 2))
 	if _, now := b.heard(1); now != downs {
 		e.Errorf("%d connections broke because certificates were replaced", now-downs)
 	}
@@ -57,7 +57,7 @@ func testCertificates(e *env) {
 	reread(folder.Revoke(first, "the one that the connections were made with"))
 	e.eventually("the connections with it end", func() bool { return b.Metrics().Refusals["revoked"] > 0 })
 	b.drain()
-	a.insist(b, heartbeat(1, 2, 3)) // with the new one
+	a.sendUntilReceived(b, heartbeat(1, 2, 3)) // with the new one
 
 	reread(folder.Revoke(second, "the one in use"))
 	e.eventually("no connection is left", func() bool { return b.connected(1) == 0 && a.connected(2) == 0 })

@@ -163,9 +163,9 @@ func testRestart(e *env) {
 		nodes[1] = e.open(options)
 		begin := time.Now()
 		nodes[1].start(peers)
-		nodes[1].insist(nodes[0], heartbeat(2, 1, 1))
+		nodes[1].sendUntilReceived(nodes[0], heartbeat(2, 1, 1))
 		towards := time.Since(begin)
-		nodes[0].insist(nodes[1], heartbeat(1, 2, 1))
+		nodes[0].sendUntilReceived(nodes[1], heartbeat(1, 2, 1))
 		e.Logf("round %d: heard from the restarted node after %v, reached it after %v", round, towards, time.Since(begin))
 		if took := time.Since(begin); took > 2*time.Second {
 			e.Errorf("round %d: connected again after %v", round, took)

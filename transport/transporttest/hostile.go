@@ -127,7 +127,7 @@ type hostile struct {
 const (
 	peerID     raft.NodeID = 1
 	victimID   raft.NodeID = 2
-	strangerID raft.NodeID = 7
+	attackerID raft.NodeID = 7
 )
 
 func newHostile(e *env) *hostile {

@@ -29,7 +29,7 @@ func attackLengths(h *hostile) string {
 		if length == 0 {
 			frame = wire.AppendFrame(nil, wire.KindMessages, nil) // in order but for the length
 		}
-		line := h.enter(strangerID, uint64(i+1))
+		line := h.enter(attackerID, uint64(i+1))
 		if _, err := line.Write(frame); err != nil {
 			h.Fatal(err)
 		}
@@ -38,7 +38,7 @@ func attackLengths(h *hostile) string {
 		}
 		h.refusedFor(transport.RefusedMalformed, uint64(i+1))
 	}
-	line := h.knock(strangerID)
+	line := h.knock(attackerID)
 	if welcome(line.Greet(header(1 << 31))) {
 		h.Error("a frame of 2 GiB passed for a hello")
 	}
@@ -79,7 +79,7 @@ func attackEndless(h *hostile) string {
 	lines := make([]Line, h.pick(4, 16))
 	begin := time.Now()
 	for i := range lines {
-		lines[i] = h.enter(strangerID+raft.NodeID(i), 1)
+		lines[i] = h.enter(attackerID+raft.NodeID(i), 1)
 		if _, err := lines[i].Write(append(header(frameBytesMax-wire.HeaderBytes), make([]byte, 1<<10)...)); err != nil {
 			h.Fatal(err)
 		}
@@ -107,9 +107,9 @@ func dribble(write func([]byte) error, data []byte) {
 }
 
 func attackSlowGreeting(h *hostile) string {
-	hello := frameOf(h.hello(strangerID, 1))
+	hello := frameOf(h.hello(attackerID, 1))
 	begin := time.Now()
-	line := h.knock(strangerID)
+	line := h.knock(attackerID)
 	var work sync.WaitGroup
 	defer work.Wait()
 	work.Go(func() { dribble(line.Utter, hello) })
@@ -125,7 +125,7 @@ func attackSlowFrame(h *hostile) string {
 	begin := time.Now()
 	var lines []Line
 	for i, begun := range [][]byte{header(1 << 20)[:1], header(1 << 20)} {
-		line := h.enter(strangerID+raft.NodeID(i), 1)
+		line := h.enter(attackerID+raft.NodeID(i), 1)
 		lines = append(lines, line)
 		work.Go(func() {
 			if _, err := line.Write(begun); err == nil {
@@ -143,14 +143,14 @@ func attackSlowFrame(h *hostile) string {
 
 // attackFrom sends messages of another node: in the hello, and in a message.
 func attackFrom(h *hostile) string {
-	line := h.knock(strangerID)
+	line := h.knock(attackerID)
 	if welcome(line.Greet(frameOf(h.hello(peerID, 1<<63)))) {
 		h.Error("a hello of another node than the certificate's was welcome")
 	}
 	h.refusedFor(transport.RefusedIdentity, 1)
 	times := h.pick(3, 100)
 	for i := range times {
-		line := h.enter(strangerID, uint64(i+1))
+		line := h.enter(attackerID, uint64(i+1))
 		m := heartbeat(peerID, victimID, unwanted)
 		m.Term = 1<<64 - 1
 		if _, err := line.Write(wire.AppendFrame(nil, wire.KindMessages, wire.AppendMessage(nil, &m))); err != nil {
@@ -176,10 +176,10 @@ func attackVersion(h *hostile) string {
 		{wire.Head{Protocol: wire.ProtocolMin - 1, ProtocolMin: 1}, transport.RefusedVersion},
 		{featured, transport.RefusedFeature},
 	} {
-		hello := h.hello(strangerID, 1)
+		hello := h.hello(attackerID, 1)
 		hello.Head = c.head
 		before := h.refusals(c.reason)
-		line := h.knock(strangerID)
+		line := h.knock(attackerID)
 		answer, err := line.Greet(frameOf(hello))
 		if err != nil || answer.Refusal != c.reason {
 			h.Errorf("head %+v: the hostile side was told %v, %v; want %v", c.head, answer.Refusal, err, c.reason)

@@ -21,18 +21,18 @@ import (
 // attackCertificates shows certificates that are not those of a node of the cluster, and greets with names that are not
 // the certificate's.
 func attackCertificates(h *hostile) string {
-	h.identity(clusterName, strangerID) // so that there is an authority
+	h.identity(clusterName, attackerID) // so that there is an authority
 	own := h.authorities[clusterName]
 	valid := identity.ValidFor(time.Hour)
 	past := identity.Validity{NotBefore: time.Now().Add(-2 * time.Hour), NotAfter: time.Now().Add(-time.Hour)}
-	revoked := h.sign(own, identity.PeerName(clusterName, strangerID), valid)
+	revoked := h.sign(own, identity.PeerName(clusterName, attackerID), valid)
 	if err := h.victim.identity.Revoke(identity.Serial(revoked.Leaf)); err != nil {
 		h.Fatal(err)
 	}
-	elsewhere := h.hello(strangerID, 1)
+	elsewhere := h.hello(attackerID, 1)
 	elsewhere.Cluster = "elsewhere"
-	other := h.hello(strangerID+1, 1)
-	inOrder := h.hello(strangerID, 1)
+	other := h.hello(attackerID+1, 1)
+	inOrder := h.hello(attackerID, 1)
 	cases := []struct {
 		name   string
 		cert   tls.Certificate
@@ -41,16 +41,16 @@ func attackCertificates(h *hostile) string {
 	}{
 		{"none", tls.Certificate{}, inOrder, transport.RefusedNoCertificate},
 		{"self-signed", selfSigned(h), inOrder, transport.RefusedSelfSigned},
-		{"other authority", h.sign(h.authority(clusterName), identity.PeerName(clusterName, strangerID), valid),
+		{"other authority", h.sign(h.authority(clusterName), identity.PeerName(clusterName, attackerID), valid),
 			inOrder, transport.RefusedAuthority},
-		{"other cluster", h.sign(h.authority("elsewhere"), identity.PeerName("elsewhere", strangerID), valid),
+		{"other cluster", h.sign(h.authority("elsewhere"), identity.PeerName("elsewhere", attackerID), valid),
 			inOrder, transport.RefusedCluster},
 		{"client", h.sign(own, identity.ClientName(clusterName, "c"), valid), inOrder, transport.RefusedRole},
-		{"expired", h.sign(own, identity.PeerName(clusterName, strangerID), past), inOrder, transport.RefusedExpired},
+		{"expired", h.sign(own, identity.PeerName(clusterName, attackerID), past), inOrder, transport.RefusedExpired},
 		{"revoked", revoked, inOrder, transport.RefusedRevoked},
-		{"other cluster in the hello", h.sign(own, identity.PeerName(clusterName, strangerID), valid),
+		{"other cluster in the hello", h.sign(own, identity.PeerName(clusterName, attackerID), valid),
 			elsewhere, transport.RefusedCluster},
-		{"other node in the hello", h.sign(own, identity.PeerName(clusterName, strangerID), valid),
+		{"other node in the hello", h.sign(own, identity.PeerName(clusterName, attackerID), valid),
 			other, transport.RefusedIdentity},
 	}
 	for _, c := range cases {
@@ -97,7 +97,7 @@ func selfSigned(h *hostile) tls.Certificate {
 	if err != nil {
 		h.Fatal(err)
 	}
-	name, err := url.Parse(identity.PeerName(clusterName, strangerID).String())
+	name, err := url.Parse(identity.PeerName(clusterName, attackerID).String())
 	if err != nil {
 		h.Fatal(err)
 	}
@@ -115,19 +115,19 @@ func selfSigned(h *hostile) tls.Certificate {
 
 // attackTwin has several programs with the certificate of one node.
 func attackTwin(h *hostile) string {
-	first := h.enter(strangerID, 5)
-	second := h.enter(strangerID, 6)
+	first := h.enter(attackerID, 5)
+	second := h.enter(attackerID, 6)
 	if !first.Closed(patience) {
 		h.Error("the connection of an earlier start stayed")
 	}
-	stale := h.knock(strangerID)
-	if welcome(stale.Greet(frameOf(h.hello(strangerID, 5)))) {
+	stale := h.knock(attackerID)
+	if welcome(stale.Greet(frameOf(h.hello(attackerID, 5)))) {
 		h.Error("an earlier start was welcome")
 	}
 	h.refusedFor(transport.RefusedStale, 1)
-	twin := h.hello(strangerID, 6)
+	twin := h.hello(attackerID, 6)
 	twin.Instance, twin.Address = 60, "127.0.0.1:10"
-	third := h.knock(strangerID)
+	third := h.knock(attackerID)
 	if welcome(third.Greet(frameOf(twin))) {
 		h.Error("a second program of the same start was welcome")
 	}
@@ -140,8 +140,8 @@ func attackTwin(h *hostile) string {
 
 // attackRemoved floods with greetings of a node that was removed.
 func attackRemoved(h *hostile) string {
-	h.victim.setPeers(map[raft.NodeID]string{peerID: h.nodes[0].addr}, strangerID)
-	config, hello := h.certified(strangerID), frameOf(h.hello(strangerID, 1))
+	h.victim.setPeers(map[raft.NodeID]string{peerID: h.nodes[0].addr}, attackerID)
+	config, hello := h.certified(attackerID), frameOf(h.hello(attackerID, 1))
 	const programs = 4
 	times := h.pick(5, 500)
 	begin := time.Now()

@@ -36,7 +36,7 @@ func (e *env) stranger(change func(*transport.Options)) (a, b *node) {
 
 func testAnswered(e *env) {
 	a, b := e.stranger(nil)
-	a.insist(b, heartbeat(1, 2, 1))
+	a.sendUntilReceived(b, heartbeat(1, 2, 1))
 	if b.Metrics().Connects != 0 {
 		e.Error("a learned peer was dialed although nothing was sent to it")
 	}
@@ -56,7 +56,7 @@ func testAnswered(e *env) {
 // testMadePeer learns a peer and is then told of it: nothing that is connected breaks.
 func testMadePeer(e *env) {
 	a, b := e.stranger(nil)
-	a.insist(b, heartbeat(1, 2, 1))
+	a.sendUntilReceived(b, heartbeat(1, 2, 1))
 	b.push(heartbeat(2, 1, 1))
 	a.receive()
 	b.setPeers(map[raft.NodeID]string{1: a.addr}, 1)
@@ -64,20 +64,20 @@ func testMadePeer(e *env) {
 		e.Errorf("%d peers and %d learned ones, want 1 and 0", m.Peers, m.LearnedPeers)
 	}
 	e.eventually("both lanes are connected without being used", func() bool { return b.Metrics().Connects >= 2 })
-	a.insist(b, heartbeat(1, 2, 2))
+	a.sendUntilReceived(b, heartbeat(1, 2, 2))
 	e.eventually("every lane in use is connected", func() bool { return b.connected(1) == 4 && a.connected(2) == 4 })
 }
 
 func testLearnedMost(e *env) {
 	a, b := e.stranger(func(o *transport.Options) { o.LearnedPeersMax = 1 })
-	a.insist(b, heartbeat(1, 2, 1))
+	a.sendUntilReceived(b, heartbeat(1, 2, 1))
 	third := e.open(e.options(3))
 	third.start(map[raft.NodeID]string{2: b.addr})
 	e.refused(third, b, transport.RefusedCrowd)
 	if err := a.Close(); err != nil {
 		e.Fatal(err)
 	}
-	third.insist(b, heartbeat(3, 2, 2)) // who is gone makes room
+	third.sendUntilReceived(b, heartbeat(3, 2, 2)) // who is gone makes room
 	if n := b.Metrics().LearnedPeers; n != 1 {
 		e.Errorf("%d learned peers, want 1", n)
 	}
@@ -85,7 +85,7 @@ func testLearnedMost(e *env) {
 
 func testForgotten(e *env) {
 	a, b := e.stranger(func(o *transport.Options) { o.LearnedIdleTimeout = 20 * time.Millisecond })
-	a.insist(b, heartbeat(1, 2, 1))
+	a.sendUntilReceived(b, heartbeat(1, 2, 1))
 	time.Sleep(2 * 20 * time.Millisecond) // as long as it is connected it is not idle
 	if !b.Send(heartbeat(2, 1, 1)) {
 		e.Error("a learned peer was forgotten while it was connected")
@@ -104,7 +104,7 @@ func testForgotten(e *env) {
 // testLearnedMoved starts a learned peer anew at another address, which it tells by connecting.
 func testLearnedMoved(e *env) {
 	a, b := e.stranger(nil)
-	a.insist(b, heartbeat(1, 2, 1))
+	a.sendUntilReceived(b, heartbeat(1, 2, 1))
 	b.push(heartbeat(2, 1, 1))
 	a.receive()
 	if err := a.Close(); err != nil {
@@ -112,8 +112,8 @@ func testLearnedMoved(e *env) {
 	}
 	moved := e.open(e.options(1))
 	moved.start(map[raft.NodeID]string{2: b.addr})
-	moved.insist(b, heartbeat(1, 2, 2))
-	b.insist(moved, heartbeat(2, 1, 3))
+	moved.sendUntilReceived(b, heartbeat(1, 2, 2))
+	b.sendUntilReceived(moved, heartbeat(2, 1, 3))
 }
 
 func testUselessAddress(e *env) {
@@ -125,8 +125,8 @@ func testUselessAddress(e *env) {
 	e.refused(a, b, transport.RefusedAddress)
 	e.refusedBy(a, transport.RefusedAddress)
 	b.setPeers(map[raft.NodeID]string{1: a.addr}, 0) // then nobody needs what it advertises
-	b.insist(a, heartbeat(2, 1, 1))
-	a.insist(b, heartbeat(1, 2, 1))
+	b.sendUntilReceived(a, heartbeat(2, 1, 1))
+	a.sendUntilReceived(b, heartbeat(1, 2, 1))
 }
 
 func testRemovedIsNotLearned(e *env) {
@@ -255,8 +255,8 @@ func testDiskAdmitted(e *env) {
 	peers := addresses(a, b)
 	a.start(peers)
 	b.start(peers)
-	a.insist(b, heartbeat(1, 2, 1))
-	b.insist(a, heartbeat(2, 1, 1))
+	a.sendUntilReceived(b, heartbeat(1, 2, 1))
+	b.sendUntilReceived(a, heartbeat(2, 1, 1))
 	if g1.times(2) == 0 || g2.times(1) == 0 {
 		e.Errorf("asked %d and %d times, want both before the first message", g1.times(2), g2.times(1))
 	}

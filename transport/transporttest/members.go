@@ -62,12 +62,12 @@ func testAdd(e *env) {
 		n.setPeers(peers, 0)
 	}
 	for i, n := range nodes {
-		n.insist(late, heartbeat(n.id, 3, uint64(i+1)))
+		n.sendUntilReceived(late, heartbeat(n.id, 3, uint64(i+1)))
 		if m := n.Metrics(); m.Peers != 2 || m.LearnedPeers != 0 {
 			e.Errorf("node %d has %d peers and %d learned ones, want 2 and 0", n.id, m.Peers, m.LearnedPeers)
 		}
 	}
-	nodes[0].insist(nodes[1], heartbeat(1, 2, 9))
+	nodes[0].sendUntilReceived(nodes[1], heartbeat(1, 2, 9))
 	e.eventually("the others are connected as before", func() bool {
 		return nodes[0].connected(2) == 4 && nodes[1].connected(1) == 4
 	})
@@ -101,7 +101,7 @@ func testRemove(e *env) {
 	if nodes[2].Send(heartbeat(3, 1, unwanted)); nodes[0].connected(3) != 0 || nodes[0].Metrics().LearnedPeers != 0 {
 		e.Error("a removed node is connected")
 	}
-	nodes[0].insist(nodes[1], heartbeat(1, 2, 1))
+	nodes[0].sendUntilReceived(nodes[1], heartbeat(1, 2, 1))
 	if len(nodes[0].messages) > 0 {
 		e.Errorf("node 1 received %+v from a removed node", nodes[0].receive())
 	}
@@ -114,11 +114,11 @@ func testPutBack(e *env) {
 	for seq := range uint64(3) {
 		nodes[0].setPeers(addresses(nodes[0], nodes[1]), 3)
 		nodes[0].setPeers(all, 3)
-		nodes[0].insist(nodes[2], heartbeat(1, 3, seq))
+		nodes[0].sendUntilReceived(nodes[2], heartbeat(1, 3, seq))
 		nodes[0].drain()
-		nodes[2].insist(nodes[0], heartbeat(3, 1, seq))
+		nodes[2].sendUntilReceived(nodes[0], heartbeat(3, 1, seq))
 	}
-	nodes[1].insist(nodes[2], heartbeat(2, 3, 9))
+	nodes[1].sendUntilReceived(nodes[2], heartbeat(2, 3, 9))
 }
 
 // testMove starts node 2 anew at another address, where it cannot reach node 1 by itself.
@@ -127,11 +127,11 @@ func testMove(e *env) {
 	moved := e.open(e.options(2))
 	moved.start(nil)
 	nodes[0].setPeers(addresses(nodes[0], moved), 0)
-	nodes[0].insist(moved, heartbeat(1, 2, 1))
+	nodes[0].sendUntilReceived(moved, heartbeat(1, 2, 1))
 	e.eventually("the connections to the old address are closed", func() bool { return nodes[1].connected(1) <= 2 })
 	nodes[1].drain()
 	nodes[0].setPeers(addresses(nodes...), 0)
-	nodes[0].insist(nodes[1], heartbeat(1, 2, 2))
+	nodes[0].sendUntilReceived(nodes[1], heartbeat(1, 2, 2))
 }
 
 // testChurn changes the peers while everybody sends, and counts the goroutines.

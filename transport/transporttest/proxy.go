@@ -16,13 +16,13 @@ type Proxy struct {
 	// Addr is where the one node dials to reach the other.
 	Addr string
 
-	network string // of the dialer
-	frozen  atomic.Bool
-	ice     sync.RWMutex // locked while it is frozen
-	mu      sync.Mutex
-	closed  bool
-	open    []io.Closer
-	work    sync.WaitGroup
+	network  string // of the dialer
+	frozen   atomic.Bool
+	freezeMu sync.RWMutex // locked while it is frozen
+	mu       sync.Mutex
+	closed   bool
+	open     []io.Closer
+	work     sync.WaitGroup
 	// said is what each connection said to target, as it was read.
 	said []*record
 }
@@ -87,9 +87,9 @@ func (p *Proxy) heard() [][][]byte {
 func (p *Proxy) Freeze(on bool) {
 	switch was := p.frozen.Swap(on); {
 	case on && !was:
-		p.ice.Lock()
+		p.freezeMu.Lock()
 	case was && !on:
-		p.ice.Unlock()
+		p.freezeMu.Unlock()
 	}
 }
 
@@ -123,8 +123,8 @@ func (p *Proxy) keep(c io.Closer) bool {
 
 // wait returns when the proxy is not frozen.
 func (p *Proxy) wait() {
-	p.ice.RLock()
-	defer p.ice.RUnlock()
+	p.freezeMu.RLock()
+	defer p.freezeMu.RUnlock()
 }
 
 // ProxyTCP makes a proxy of connections to target.

@@ -316,7 +316,7 @@ func (n *node) pass(to *node, m raft.Message) raft.Message {
 }
 
 // insist sends m until something arrives at to, which a connection that is not made yet may need.
-func (n *node) insist(to *node, m raft.Message) raft.Message {
+func (n *node) sendUntilReceived(to *node, m raft.Message) raft.Message {
 	n.env.Helper()
 	deadline := time.Now().Add(patience)
 	for time.Now().Before(deadline) {

@@ -18,7 +18,9 @@ import (
 func Log(open func(fs vfs.FS) (storagetest.Log, error), steps int, waits bool) *Subject[LogState] {
 	return &Subject[LogState]{
 		Live: func(fs vfs.FS, ledger *Ledger[LogState], rng *rand.Rand) error {
-			life := &logLife{open: func() (storagetest.Log, error) { return open(fs) }, ledger: ledger, rng: rng, waits: waits}
+			life := &logWorkload{
+				open: func() (storagetest.Log, error) { return open(fs) }, ledger: ledger, rng: rng, waits: waits,
+			}
 			return life.live(steps)
 		},
 		Check: func(fs vfs.FS, possible []LogState) error { return checkLog(open, fs, possible) },
@@ -71,7 +73,7 @@ func MemoryLog[L storagetest.Log](
 	sw *Sweep, seed uint64, steps int, log L, crash func(log L, percent int, seed uint64) L,
 ) error {
 	ledger := NewLedger(LogState{})
-	life := &logLife{ledger: ledger, rng: rand.New(rand.NewPCG(seed, 1)), waits: true}
+	life := &logWorkload{ledger: ledger, rng: rand.New(rand.NewPCG(seed, 1)), waits: true}
 	life.open = func() (storagetest.Log, error) {
 		log = crash(log, 100, 0)
 		return log, nil
@@ -93,7 +95,7 @@ func MemoryLog[L storagetest.Log](
 }
 
 // logLife is one life of a log.
-type logLife struct {
+type logWorkload struct {
 	open   func() (storagetest.Log, error)
 	ledger *Ledger[LogState]
 	rng    *rand.Rand
@@ -112,7 +114,7 @@ type pendingAppend struct {
 	wait   func() error
 }
 
-func (l *logLife) live(steps int) error {
+func (l *logWorkload) live(steps int) error {
 	if err := l.start(); err != nil {
 		return err
 	}
@@ -131,7 +133,7 @@ func (l *logLife) live(steps int) error {
 	return nil
 }
 
-func (l *logLife) start() error {
+func (l *logWorkload) start() error {
 	log, state, err := loadLog(l.open, l.ledger.Possible())
 	if err != nil {
 		return err
@@ -142,7 +144,7 @@ func (l *logLife) start() error {
 }
 
 // stop waits for all appends and closes the log.
-func (l *logLife) stop() error {
+func (l *logWorkload) stop() error {
 	if err := l.settle(0); err != nil {
 		return err
 	}
@@ -152,7 +154,7 @@ func (l *logLife) stop() error {
 }
 
 // stopped sees that a log that failed acknowledges nothing more, closes it, and returns err, why it failed.
-func (l *logLife) stopped(err error) error {
+func (l *logWorkload) stopped(err error) error {
 	if l.log == nil {
 		return err
 	}
@@ -183,7 +185,7 @@ func (l *logLife) stopped(err error) error {
 }
 
 // settle waits until at most so many appends are pending.
-func (l *logLife) settle(pending int) error {
+func (l *logWorkload) settle(pending int) error {
 	for len(l.pending) > pending {
 		p := l.pending[0]
 		l.pending = l.pending[1:]
@@ -197,7 +199,7 @@ func (l *logLife) settle(pending int) error {
 	return nil
 }
 
-func (l *logLife) step() error {
+func (l *logWorkload) step() error {
 	if l.rng.IntN(3) == 0 {
 		if err := l.settle(l.rng.IntN(6)); err != nil {
 			return err
@@ -222,7 +224,7 @@ func (l *logLife) step() error {
 }
 
 // append appends one or two spans, at the end or, with cut, in the place of what is not committed.
-func (l *logLife) append(cut bool) error {
+func (l *logWorkload) append(cut bool) error {
 	s, term := l.state, max(l.state.HardState.Term, l.state.Last().Term)
 	if cut || term == 0 {
 		term++
@@ -247,13 +249,13 @@ func (l *logLife) append(cut bool) error {
 }
 
 // vote appends a hard state alone.
-func (l *logLife) vote() error {
+func (l *logWorkload) vote() error {
 	hs := l.state.HardState
 	hs.Term, hs.Vote = hs.Term+1, raft.NodeID(1+l.rng.IntN(3))
 	return l.write(&hs, nil)
 }
 
-func (l *logLife) write(hs *raft.HardState, spans []raft.Span) error {
+func (l *logWorkload) write(hs *raft.HardState, spans []raft.Span) error {
 	next := l.state.Append(hs, spans)
 	number := l.ledger.Begin(next)
 	wait, err := l.log.Append(hs, spans)
@@ -266,7 +268,7 @@ func (l *logLife) write(hs *raft.HardState, spans []raft.Span) error {
 }
 
 // compact compacts to an entry of the log, or takes a snapshot in the place of all of it.
-func (l *logLife) compact() error {
+func (l *logWorkload) compact() error {
 	s := l.state
 	first, last := s.First().Index, s.Last().Index
 	var upto raft.Snapshot
@@ -290,7 +292,7 @@ func (l *logLife) compact() error {
 }
 
 // again closes the log and opens it again.
-func (l *logLife) again() error {
+func (l *logWorkload) again() error {
 	if err := l.stop(); err != nil {
 		return err
 	}

@@ -14,21 +14,21 @@ import (
 //
 // A quarter of the greetings is kept for addresses where a peer is: one of SetPeers that is named by its IP address, or
 // one that is connected. Strangers cannot hold it, however many addresses they have.
-type doorway struct {
+type connLimiter struct {
 	// hosts are the IP addresses among those of SetPeers; replaced, never changed.
 	hosts atomic.Pointer[map[netip.Addr]bool]
 
-	mu              sync.Mutex // the last to be locked
-	greetings, most int
-	visitors        map[netip.Addr]visitors
+	mu               sync.Mutex // the last to be locked
+	handshakes, most int
+	addressCounts    map[netip.Addr]addressCounts
 }
 
 // visitors are the connections of one address. There are entries only for those that have any.
-type visitors struct{ connections, greetings int }
+type addressCounts struct{ connections, handshakes int }
 
 // Visit is one accepted connection, greeted or not. Its methods are called by one goroutine at a time.
 type Visit struct {
-	door    *doorway
+	limiter *connLimiter
 	address netip.Addr
 	greeted bool
 	left    bool
@@ -37,46 +37,46 @@ type Visit struct {
 // Enter counts an accepted connection, or refuses it (RefusedCrowd, RefusedAddressCrowd). The caller calls Leave when
 // it ended.
 func (n *Node) Enter(remote net.Addr) (*Visit, error) {
-	return n.door.enter(addressOf(remote), &n.options)
+	return n.limiter.enter(addressOf(remote), &n.options)
 }
 
-func (d *doorway) enter(address netip.Addr, o *transport.Options) (*Visit, error) {
+func (d *connLimiter) enter(address netip.Addr, o *transport.Options) (*Visit, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	v := d.visitors[address]
+	v := d.addressCounts[address]
 	switch {
 	case v.connections >= o.ConnectionsPerAddressMax:
 		return nil, transport.Refused(transport.RefusedAddressCrowd, "%d connections", v.connections)
-	case v.greetings >= o.GreetingsPerAddressMax:
-		return nil, transport.Refused(transport.RefusedAddressCrowd, "%d handshakes in progress", v.greetings)
-	case d.greetings >= o.GreetingsMax,
-		d.greetings >= strangersMax(o) && v.connections == v.greetings && !d.expects(address):
-		return nil, transport.Refused(transport.RefusedCrowd, "%d handshakes in progress", d.greetings)
+	case v.handshakes >= o.GreetingsPerAddressMax:
+		return nil, transport.Refused(transport.RefusedAddressCrowd, "%d handshakes in progress", v.handshakes)
+	case d.handshakes >= o.GreetingsMax,
+		d.handshakes >= unknownHandshakesMax(o) && v.connections == v.handshakes && !d.expects(address):
+		return nil, transport.Refused(transport.RefusedCrowd, "%d handshakes in progress", d.handshakes)
 	}
-	if d.visitors == nil {
-		d.visitors = map[netip.Addr]visitors{}
+	if d.addressCounts == nil {
+		d.addressCounts = map[netip.Addr]addressCounts{}
 	}
-	d.visitors[address] = visitors{v.connections + 1, v.greetings + 1}
-	d.greetings++
-	d.most = max(d.most, d.greetings)
-	return &Visit{door: d, address: address}, nil
+	d.addressCounts[address] = addressCounts{v.connections + 1, v.handshakes + 1}
+	d.handshakes++
+	d.most = max(d.most, d.handshakes)
+	return &Visit{limiter: d, address: address}, nil
 }
 
 // strangersMax is how many greetings there may be when the next is of an address where no peer is known.
-func strangersMax(o *transport.Options) int { return o.GreetingsMax - o.GreetingsMax/4 }
+func unknownHandshakesMax(o *transport.Options) int { return o.GreetingsMax - o.GreetingsMax/4 }
 
 // expects reports whether a peer of SetPeers is at that address.
-func (d *doorway) expects(address netip.Addr) bool {
+func (d *connLimiter) expects(address netip.Addr) bool {
 	hosts := d.hosts.Load()
 	return hosts != nil && (*hosts)[address]
 }
 
 // expect replaces the addresses of SetPeers, of which only IP addresses count.
-func (d *doorway) expect(addresses map[raft.NodeID]string) {
+func (d *connLimiter) expect(addresses map[raft.NodeID]string) {
 	hosts := make(map[netip.Addr]bool, len(addresses))
 	for _, address := range addresses {
 		if a, err := netip.ParseAddrPort(address); err == nil {
-			hosts[shareOf(a.Addr())] = true
+			hosts[limitKey(a.Addr())] = true
 		}
 	}
 	d.hosts.Store(&hosts)
@@ -88,7 +88,7 @@ func (v *Visit) Greeted() {
 		return
 	}
 	v.greeted = true
-	v.door.change(v.address, 0, -1)
+	v.limiter.change(v.address, 0, -1)
 }
 
 // Leave says that the connection ended.
@@ -98,36 +98,36 @@ func (v *Visit) Leave() {
 	}
 	v.Greeted()
 	v.left = true
-	v.door.change(v.address, -1, 0)
+	v.limiter.change(v.address, -1, 0)
 }
 
-func (d *doorway) change(address netip.Addr, connections, greetings int) {
+func (d *connLimiter) change(address netip.Addr, connections, handshakes int) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.greetings += greetings
-	v := d.visitors[address]
+	d.handshakes += handshakes
+	v := d.addressCounts[address]
 	v.connections += connections
-	v.greetings += greetings
-	if v == (visitors{}) {
-		delete(d.visitors, address)
+	v.handshakes += handshakes
+	if v == (addressCounts{}) {
+		delete(d.addressCounts, address)
 	} else {
-		d.visitors[address] = v
+		d.addressCounts[address] = v
 	}
 }
 
-func (d *doorway) count() (greetings, most int) {
+func (d *connLimiter) count() (handshakes, most int) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return d.greetings, d.most
+	return d.handshakes, d.most
 }
 
 // addressOf returns the IP address of a remote end, as it counts, or the zero value of one that has none.
 func addressOf(remote net.Addr) netip.Addr {
 	switch remote := remote.(type) {
 	case *net.TCPAddr:
-		return shareOf(remote.AddrPort().Addr())
+		return limitKey(remote.AddrPort().Addr())
 	case *net.UDPAddr:
-		return shareOf(remote.AddrPort().Addr())
+		return limitKey(remote.AddrPort().Addr())
 	default:
 		return netip.Addr{}
 	}
@@ -135,7 +135,7 @@ func addressOf(remote net.Addr) netip.Addr {
 
 // shareOf returns the address that counts in the place of another: of IPv6 a network of 64 bits, which whoever has one
 // address of it has as a whole.
-func shareOf(address netip.Addr) netip.Addr {
+func limitKey(address netip.Addr) netip.Addr {
 	address = address.Unmap().WithZone("")
 	if address.Is6() {
 		if prefix, err := address.Prefix(64); err == nil {

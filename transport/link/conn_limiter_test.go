@@ -11,9 +11,11 @@ import (
 )
 
 // enter has count connections come from an address and returns those that may stay, and why the last may not.
-func enter(d *doorway, o *transport.Options, address string, count int) (visits []*Visit, refused transport.Refusal) {
+func enter(
+	d *connLimiter, o *transport.Options, address string, count int,
+) (visits []*Visit, refused transport.Refusal) {
 	for range count {
-		v, err := d.enter(shareOf(netip.MustParseAddr(address)), o)
+		v, err := d.enter(limitKey(netip.MustParseAddr(address)), o)
 		if err != nil {
 			refused = transport.OwnReasonOf(err)
 			continue
@@ -25,7 +27,7 @@ func enter(d *doorway, o *transport.Options, address string, count int) (visits 
 
 func TestOneAddressHasItsShareOfGreetings(t *testing.T) {
 	o := &transport.Options{GreetingsMax: 8, GreetingsPerAddressMax: 4, ConnectionsPerAddressMax: 5}
-	d := &doorway{}
+	d := &connLimiter{}
 	visits, refused := enter(d, o, "192.0.2.1", 10)
 	if len(visits) != 4 || refused != transport.RefusedAddressCrowd {
 		t.Fatalf("%d stay, %v; want 4, %v", len(visits), refused, transport.RefusedAddressCrowd)
@@ -47,17 +49,17 @@ func TestOneAddressHasItsShareOfGreetings(t *testing.T) {
 		v.Leave()
 		v.Leave() // counts once
 	}
-	if greetings, most := d.count(); greetings != 1 || most != 5 {
-		t.Errorf("%d greetings, at most %d; want 1 and 5", greetings, most)
+	if handshakes, most := d.count(); handshakes != 1 || most != 5 {
+		t.Errorf("%d greetings, at most %d; want 1 and 5", handshakes, most)
 	}
-	if len(d.visitors) != 1 {
-		t.Errorf("remembers %v, want the one address that is connected", d.visitors)
+	if len(d.addressCounts) != 1 {
+		t.Errorf("remembers %v, want the one address that is connected", d.addressCounts)
 	}
 }
 
 func TestStrangersLeaveRoomForPeers(t *testing.T) {
 	o := &transport.Options{GreetingsMax: 8, GreetingsPerAddressMax: 4, ConnectionsPerAddressMax: 100}
-	d := &doorway{}
+	d := &connLimiter{}
 	d.expect(map[raft.NodeID]string{1: "192.0.2.1:7000", 2: "example.org:7000", 3: "[2001:db8::1]:7000"})
 	known, _ := enter(d, o, "192.0.2.9", 1)
 	known[0].Greeted()

@@ -18,10 +18,10 @@ func TestGivingWayPausesAsLongAsTheWork(t *testing.T) {
 		failed := errors.New("failed")
 		for took, want := range map[time.Duration]time.Duration{
 			3 * time.Millisecond: 6 * time.Millisecond,
-			time.Second:          time.Second + giveWayMax, // a disk that hangs is not waited for twice
+			time.Second:          time.Second + throttlePauseMax, // a disk that hangs is not waited for twice
 		} {
 			began := time.Now()
-			err := givingWay(func() error { time.Sleep(took); return failed })
+			err := throttled(func() error { time.Sleep(took); return failed })
 			if got := time.Since(began); got != want || !errors.Is(err, failed) {
 				t.Errorf("work of %v took %v and returned %v, want %v and its error", took, got, err, want)
 			}

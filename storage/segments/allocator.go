@@ -27,7 +27,7 @@ const (
 //	compaction ──► NUMBER.spare ──► wiped, with the next number ──► next ──► Append
 //	                     └────► removed, when there are many          ▲
 //	                            new, filled with zeros ───────────────┘
-type supply struct {
+type allocator struct {
 	procs   *procs.Limiter
 	fs      vfs.FS
 	failure *storage.Failure
@@ -50,14 +50,14 @@ type supply struct {
 }
 
 // start begins to prepare the segment of that number.
-func (s *supply) start(number uint64) {
+func (s *allocator) start(number uint64) {
 	s.number = number
 	s.wake, s.stop, s.done = make(chan struct{}, 1), make(chan struct{}), make(chan struct{})
 	go s.run()
 	s.signal()
 }
 
-func (s *supply) signal() {
+func (s *allocator) signal() {
 	select {
 	case s.wake <- struct{}{}:
 	default:
@@ -65,7 +65,7 @@ func (s *supply) signal() {
 }
 
 // take returns the next segment, unless it is not ready, and has one more prepared.
-func (s *supply) take() (writing, bool) {
+func (s *allocator) take() (writing, bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if !s.ready {
@@ -78,7 +78,7 @@ func (s *supply) take() (writing, bool) {
 }
 
 // give takes over segments that nothing is looked up in any more, those with the lowest numbers of the log.
-func (s *supply) give(emptied []*segment) {
+func (s *allocator) give(emptied []*segment) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.given = append(s.given, emptied...)
@@ -86,7 +86,7 @@ func (s *supply) give(emptied []*segment) {
 }
 
 // end ends the goroutine, and lets go of the next segment.
-func (s *supply) end() {
+func (s *allocator) end() {
 	if s.done == nil {
 		return
 	}
@@ -97,7 +97,7 @@ func (s *supply) end() {
 	}
 }
 
-func (s *supply) run() {
+func (s *allocator) run() {
 	defer close(s.done)
 	for {
 		select {
@@ -111,7 +111,7 @@ func (s *supply) run() {
 }
 
 // work does one thing that is to be done; false says that there is none, or that the log ends. Errors are sticky.
-func (s *supply) work() bool {
+func (s *allocator) work() bool {
 	s.mu.Lock()
 	ready, number, emptied, spare := s.ready, s.number, s.given, s.spare
 	s.mu.Unlock()
@@ -137,7 +137,7 @@ func (s *supply) work() bool {
 var errStopped = errors.New("stopped")
 
 // pause waits, or until there is more to do; false says that the log ends.
-func (s *supply) pause(d time.Duration) bool {
+func (s *allocator) pause(d time.Duration) bool {
 	timer := time.NewTimer(d)
 	defer timer.Stop()
 	select {
@@ -151,7 +151,7 @@ func (s *supply) pause(d time.Duration) bool {
 
 // retire makes a spare one of a segment, when all reads have ended that may look into it: they began before it was
 // given.
-func (s *supply) retire(emptied *segment) error {
+func (s *allocator) retire(emptied *segment) error {
 	s.awaitReaders()
 	if emptied.used > s.large {
 		if err := removed(s.fs, emptied.path); err != nil {
@@ -171,13 +171,13 @@ func (s *supply) retire(emptied *segment) error {
 	return nil
 }
 
-func (s *supply) awaitReaders() {
+func (s *allocator) awaitReaders() {
 	s.reading.Lock()
 	defer s.reading.Unlock()
 }
 
 // remove removes the first of the spare files.
-func (s *supply) remove(path string) error {
+func (s *allocator) remove(path string) error {
 	if err := s.fs.Remove(path); err != nil {
 		return fmt.Errorf("remove spare segment: %w", err)
 	}
@@ -188,7 +188,7 @@ func (s *supply) remove(path string) error {
 }
 
 // prepare makes the segment of that number the next one, from the first of the spare files, if there is one.
-func (s *supply) prepare(number uint64, spare []string) error {
+func (s *allocator) prepare(number uint64, spare []string) error {
 	next := writing{segment: newSegment(s.fs, s.dir, number)}
 	var err error
 	if len(spare) > 0 {
