@@ -29,11 +29,11 @@ import (
 
 // kind is one kind of experiment on the arms of a scenario.
 type kind interface {
-	// Measure makes all runs of all arms. It keeps what there is also when it ends with an error.
+	// Measure executes all runs of all arms. It keeps partial results if it fails.
 	Measure(ctx context.Context) error
-	// Summarise adds what it measured of an arm to its summary, and to the arm what is to be said about that.
+	// Summarise adds an arm's measurements to its summary, and the resulting findings to the arm.
 	Summarise(arm *experiment.Arm, sum *result.Arm)
-	// Write writes the files that no other kind has.
+	// Write writes the files specific to this kind.
 	Write(out *result.Writer) error
 }
 
@@ -110,29 +110,29 @@ func Run(ctx context.Context, opts Options) (outcome Outcome, err error) {
 	}
 	interrupted := ctx.Err() != nil
 	if interrupted {
-		err = nil // what broke off because of it is no failure
+		err = nil // errors caused by the interruption are not failures
 	}
 	outcome, finishErr := b.finish(interrupted, err)
 	return outcome, errors.Join(err, finishErr)
 }
 
-// bench is an experiment under way, and what surrounds its kind.
+// bench holds the state of a running experiment that is independent of its kind.
 type bench struct {
 	*experiment.Experiment
 	kind     kind
 	opts     Options
 	manifest result.Manifest
-	before   machine.Reading // of the machine, at the start
-	changes  machine.Changes // since then, at the end
-	down     []string        // servers of the service that do not answer at the end
+	before   machine.Reading // host counters at the start
+	changes  machine.Changes // change of those counters by the end
+	down     []string        // servers of the service that are unreachable at the end
 
 	calibration  result.Calibration
 	hostWarnings []string
 	systems      descriptions
 }
 
-// begin makes the result directory, and writes what is known before the first run. Nodes stand on hosts, unless that is
-// nil.
+// begin creates the result directory and writes the files that are known before the first run. If on is not nil, the
+// nodes run on those hosts.
 func begin(opts Options, on *hosts.Hosts, known []result.Host) (*bench, error) {
 	s := opts.Scenario
 	arms, err := scenario.Arms(s, opts.others()...)
@@ -196,7 +196,7 @@ func begin(opts Options, on *hosts.Hosts, known []result.Host) (*bench, error) {
 	return b, err
 }
 
-// measure calibrates, and has the kind make its runs.
+// measure calibrates the host and executes the runs.
 func (b *bench) measure(ctx context.Context) error {
 	planned := b.Scenario.Planned(b.opts.others()...) + b.systems.planned()
 	b.Progress = experiment.StartProgress(b.opts.Report, planned, b.Runs)

@@ -26,7 +26,7 @@ func (b *bench) finish(interrupted bool, failed error) (Outcome, error) {
 	b.manifest.Environment.StealPercent = b.changes.StealPercent
 	b.manifest.Environment.ThrottledPercent = b.changes.ThrottledPercent
 	if b.Hosts != nil {
-		_ = b.Hosts.Busy(b.manifest.Hosts) // one that was lost says nothing, and the run has failed for it
+		_ = b.Hosts.Busy(b.manifest.Hosts) // a lost host reports nothing, and has already failed the run
 		outcome.HostData = b.Hosts.Kept()
 	}
 	outcome.Summary = b.summary(interrupted, failed)
@@ -34,12 +34,12 @@ func (b *bench) finish(interrupted bool, failed error) (Outcome, error) {
 	outcome.Summary.Effects, outcome.Summary.Best = b.effects(outcome.Summary)
 	err := errors.Join(
 		b.Writer.WriteManifest(b.manifest),
-		b.Writer.WriteSummary(outcome.Summary), // before its details, which the disk may have no room for
+		b.Writer.WriteSummary(outcome.Summary), // before the detail files, which may fill the disk
 		b.Ops.Close(),
 		b.Intervals.Close(),
 		b.WriteArms(),
 		b.kind.Write(b.Writer),
-		b.Writer.WriteSummary(outcome.Summary), // again, as some of its files quote them
+		b.Writer.WriteSummary(outcome.Summary), // again, because some summary files depend on the details
 		b.Writer.Close(),
 	)
 	if err != nil {
@@ -166,7 +166,7 @@ func (b *bench) storage(s scenario.Scenario) []result.Finding {
 	return []result.Finding{f}
 }
 
-// config returns the effective scenario of an arm as plain values, under the names of the file.
+// config returns the effective scenario of an arm as plain values, keyed as in a scenario file.
 func config(s scenario.Scenario) map[string]any {
 	s.Axes = nil
 	text, err := scenario.Marshal(s)

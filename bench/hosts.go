@@ -51,7 +51,7 @@ func (o Options) validateHosts() error {
 	return nil
 }
 
-// deletes returns the fault of the scenario that deletes pods, or "".
+// deletes returns the scenario's fault kind that deletes pods, or "".
 func (o Options) deletes() string {
 	for _, plan := range o.Scenario.Faults {
 		if fault.Of(plan.Kind).Pods {
@@ -61,17 +61,17 @@ func (o Options) deletes() string {
 	return ""
 }
 
-// nodesMost returns how many nodes the largest arm has.
+// maxNodes returns the node count of the largest arm.
 func (o Options) nodesMost() int {
 	most := o.Scenario.Nodes
-	arms, _ := scenario.Arms(o.Scenario) // the scenario's own check says what is wrong with them
+	arms, _ := scenario.Arms(o.Scenario) // Scenario.Validate reports the error
 	for _, arm := range arms {
 		most = max(most, arm.Scenario.Nodes)
 	}
 	return most
 }
 
-// way returns how hosts are reached.
+// agentOptions returns the options for connecting to the hosts.
 func (o Options) way() agent.Options {
 	if o.reach != nil {
 		return *o.reach
@@ -98,10 +98,10 @@ func CheckHosts(ctx context.Context, opts Options) (HostsFound, error) {
 // HostsFound is the result of [CheckHosts].
 type HostsFound = hosts.Found
 
-// openHosts reaches the hosts and checks them. They are open also when something is missing there, which is an error.
+// openHosts connects to the hosts and checks them. If the check fails, it returns the open hosts with the error.
 func (o Options) openHosts(ctx context.Context) (*hosts.Hosts, HostsFound, error) {
 	wanted := o.Hosts
-	if o.Scenario.Course == nil { // which adds nodes
+	if o.Scenario.Course == nil { // an operational scenario may add nodes
 		wanted = wanted[:o.nodesMost()]
 	}
 	all, err := hosts.Open(ctx, wanted, o.way())
@@ -121,9 +121,9 @@ func (o Options) openHosts(ctx context.Context) (*hosts.Hosts, HostsFound, error
 	return all, found, err
 }
 
-// networks returns what the nodes of a scenario speak over.
+// networks returns the networks (tcp, udp) that the nodes of a scenario use.
 func networks(s Scenario) (all []string) {
-	arms, _ := scenario.Arms(s) // which Validate has found to be right
+	arms, _ := scenario.Arms(s) // already validated
 	for _, arm := range arms {
 		network := "tcp"
 		if arm.Scenario.Transport == server.TransportQUIC {
@@ -136,8 +136,8 @@ func networks(s Scenario) (all []string) {
 	return all
 }
 
-// hostsCalibrated puts what was measured on the hosts into the calibration, where that is about nodes: of the slowest
-// disk and the farthest host.
+// hostsCalibrated replaces the node-related values of the calibration with the worst ones among the hosts: the slowest
+// disk and the longest round trip.
 func hostsCalibrated(c *result.Calibration, all []result.Host) {
 	for i, h := range all {
 		if h.Node == 0 {

@@ -17,7 +17,7 @@ import (
 	"github.com/raftmark/raftmark/internal/program"
 )
 
-// job is an experiment as it is given to the host of its clients.
+// job is an experiment as it is sent to the load host.
 type job struct {
 	Scenario      string            `json:"scenario"`
 	Hosts         []string          `json:"hosts"`
@@ -28,7 +28,7 @@ type job struct {
 	CalibrateEach time.Duration     `json:"calibrate_each"`
 }
 
-// runOnLoadHost has the host of the clients run the experiment, and brings its result home.
+// runOnLoadHost runs the experiment on the load host and downloads its result.
 func (o Options) runOnLoadHost(ctx context.Context) (outcome Outcome, err error) {
 	text, err := scenario.Marshal(o.Scenario)
 	if err != nil {
@@ -38,10 +38,10 @@ func (o Options) runOnLoadHost(ctx context.Context) (outcome Outcome, err error)
 	if err != nil {
 		return outcome, err
 	}
-	if _, err := result.Create(o.Dir); err != nil { // before hours of measuring, and not after
+	if _, err := result.Create(o.Dir); err != nil { // fail now, not after hours of measuring
 		return outcome, err
 	}
-	defer func() { _ = os.Remove(o.Dir) }() // which fails unless nothing came
+	defer func() { _ = os.Remove(o.Dir) }() // succeeds only if nothing was downloaded
 	clients, err := agent.ReachAll(ctx, where, o.way())
 	if err != nil {
 		return outcome, err
@@ -58,7 +58,7 @@ func (o Options) runOnLoadHost(ctx context.Context) (outcome Outcome, err error)
 			o.Report(u)
 		}
 	})
-	left := func(err error) error { // what was measured, and did not come home
+	left := func(err error) error { // keeps a result that was not downloaded
 		if keepErr := there.Keep(); keepErr != nil {
 			return err
 		}
@@ -87,7 +87,7 @@ func (o Options) runOnLoadHost(ctx context.Context) (outcome Outcome, err error)
 	return outcome, err
 }
 
-// carriedOutcome is what comes of a job.
+// carriedOutcome is the result of a job.
 type carriedOutcome struct {
 	Outcome Outcome `json:"outcome"`
 	Error   string  `json:"error"`

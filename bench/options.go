@@ -62,11 +62,11 @@ type Options struct {
 	// Profile stores a CPU profile of each node process for each steady phase, as cpu-*.pprof in the result.
 	Profile bool
 
-	// evenly gives the nodes the priority of this process: tests look at what they do, beside other tests, and need no
-	// punctual generator.
+	// evenly runs the nodes at this process's priority. It is for tests, which check the nodes' behavior concurrently with
+	// other tests and can tolerate send lag.
 	evenly bool
 
-	// reach, when it is not nil, is how a load host reaches the hosts, and clientsOn what it is called.
+	// reach and clientsOn are set on a load host: its options for connecting to the hosts, and its name.
 	reach     *agent.Options
 	clientsOn string
 }
@@ -87,10 +87,10 @@ func (o Options) WithDefaults() (Options, error) {
 	return o, nil
 }
 
-// ownCommand returns how this process was called, without the folder of its program: that is of this machine.
+// ownCommand returns this process's command line, without the host-specific directory of the executable.
 func ownCommand() []string { return slices.Concat([]string{filepath.Base(os.Args[0])}, os.Args[1:]) }
 
-// redactor knows the secrets of the experiment.
+// redactor returns a redactor for the secrets of the experiment.
 func (o Options) redactor() redact.Redactor {
 	return cmp.Or(o.Service, &Service{}).Redactor().WithCommands(o.Command...).WithCommands(o.SSH, o.Kubectl)
 }
@@ -120,7 +120,7 @@ func (o Options) Validate() error {
 	return err
 }
 
-// others returns the names of the systems that were given.
+// others returns the names in o.Systems.
 func (o Options) others() []string {
 	var names []string
 	for _, c := range o.Systems {

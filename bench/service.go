@@ -85,8 +85,8 @@ func (o Options) validateService() error {
 		checkSize("servers", len(o.Servers.Members()), o.Scenario))
 }
 
-// openService returns the cluster that is measured, and what ends the connections to it; nil when nodes are the bench's
-// own.
+// openService returns the external cluster to measure, and a function that closes the connections to it. The cluster is
+// nil if the benchmark starts its own nodes.
 func (o Options) openService(ctx context.Context, systems descriptions) (system.Service, func(), error) {
 	if o.Service == nil {
 		return o.Servers, func() {}, nil
@@ -129,7 +129,7 @@ func (o Options) connect(ctx context.Context, systems descriptions) (*service.Se
 	return service.OpenDescribed(ctx, o.controlled(), running)
 }
 
-// serversOf returns what the manifest says of a service.
+// serversOf converts the servers of a service for the manifest.
 func serversOf(found []system.Found) (all []result.Server) {
 	for _, f := range found {
 		all = append(all, result.Server{Node: f.Node, Address: f.Address, Program: f.Program})
@@ -137,8 +137,8 @@ func serversOf(found []system.Found) (all []result.Server) {
 	return all
 }
 
-// ofClients leaves of a calibration what is about this machine as that of the clients: a service has disks and networks
-// of its own.
+// keepClientCalibration clears the disk and network values of a calibration. They describe the client host, and a
+// service has its own disks and network.
 func ofClients(c *result.Calibration) {
 	c.FsyncUs, c.RTTUs, c.Storage, c.DurabilityClass = result.Quantiles{}, result.Quantiles{}, result.Storage{}, ""
 }

@@ -154,8 +154,8 @@ func (all descriptions) available(ctx context.Context, s Scenario) error {
 	return testbed.Unavailable(ctx, faultKinds(s))
 }
 
-// planned returns what the systems add to [Scenario.Planned]: the wait for the instant of each fault, and a failover
-// that takes at least one renewal period.
+// planned returns the time that the systems add to [Scenario.Planned]: the wait for the instant of each fault, and a
+// failover that takes at least one renewal period.
 func (all descriptions) planned() (more time.Duration) {
 	for _, d := range all {
 		for _, plan := range d.arm.Scenario.Faults {

@@ -219,7 +219,7 @@ type subject struct {
 	name  string
 	q     result.Quantiles
 	scale float64 // units of q per millisecond
-	part  bool    // of another subject: it can fail a threshold, and is ignored if its sample is too small
+	part  bool    // a subset of another subject: can fail a threshold; ignored if its sample is too small
 
 	lag      result.Quantiles // the send lag, which may explain the statistics beyond p99
 	inflated string           // the lowest quantile that is only an upper bound

@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/internal/atomicfile"
 )
 
-// atomicFile is a file of a result that appears on commit, and the checksum of its contents.
+// atomicFile is a result file that becomes visible only on commit. It computes the checksum of its contents.
 type atomicFile struct {
 	path string
 	file *atomicfile.File
@@ -33,7 +33,7 @@ func (f *atomicFile) Write(p []byte) (int, error) {
 	return n, err
 }
 
-// commit syncs the contents, gives them their final name and returns their SHA-256 in hexadecimal.
+// commit syncs the file, renames it to its final name, and returns its SHA-256 in hexadecimal.
 func (f *atomicFile) commit() (string, error) {
 	if err := f.file.Commit(); err != nil {
 		return "", fmt.Errorf("write %s: %w", f.path, err)

@@ -11,12 +11,12 @@ import (
 	"unicode"
 )
 
-// writeBenchfmt writes Go benchmark text that benchstat reads: a line for each run of the steady phase and of the
-// closed loop, so that benchstat has the runs as its sample, and a line for each trial. Times are in seconds. The axes
-// of an arm's name are sub-names, so that "benchstat -col /transport" compares them.
+// writeBenchfmt writes the Go benchmark format for benchstat. Each run of the steady phase or closed loop is one line,
+// so that the runs form the sample, and so is each trial. Times are in seconds. An arm's axes become sub-benchmark
+// names, so that "benchstat -col /transport" compares them.
 //
-// Note: the format is a page (golang.org/design/14313-benchmark-format) and is written here, because x/perf/benchfmt
-// brings the statistics of benchstat with it. It reads what is written here in the tests.
+// Note: the format is simple (golang.org/design/14313-benchmark-format). It is written directly because x/perf/benchfmt
+// would pull in benchstat's statistics. The tests use that package to parse the output.
 func (w *Writer) writeBenchfmt(out io.Writer, s Summary) error {
 	b := newBenchWriter(out, w.manifest)
 	b.config(w.manifest, s.Verdict)
@@ -45,8 +45,8 @@ func (w *Writer) writeBenchfmt(out io.Writer, s Summary) error {
 
 type benchWriter struct {
 	w io.Writer
-	// suffix ends all names, as those of Go's own benchmarks end: "-8" with GOMAXPROCS 8. Without it a reader would take
-	// the end of a name like "/election=150-300ms/last=1-3" for it.
+	// suffix is appended to all names, as in Go's own benchmarks: "-8" for GOMAXPROCS 8. Otherwise a parser would mistake
+	// the end of a name like "/election=150-300ms/last=1-3" for that suffix.
 	suffix string
 	err    error
 }
@@ -55,7 +55,7 @@ func newBenchWriter(w io.Writer, m Manifest) *benchWriter {
 	return &benchWriter{w: w, suffix: "-" + strconv.Itoa(max(1, m.Environment.GOMAXPROCS))}
 }
 
-// benchUnits are all units that are written, and whether more of them is better.
+// benchUnits maps each unit to its better direction: higher or lower.
 func benchUnits() map[string]string {
 	const higher, lower = "higher", "lower"
 	return map[string]string{
@@ -78,9 +78,8 @@ func (b *benchWriter) printf(format string, args ...any) {
 	}
 }
 
-// config writes the configuration lines; keys as Go's own benchmarks have them where they exist. benchstat makes a
-// table of its own for each configuration: what differs between two results that one wants to compare, the commit and
-// the seed, is a comment.
+// config writes the configuration lines, using Go's standard keys where they exist. benchstat prints a separate table
+// for each configuration, so the commit and the seed, which differ between compared results, go in a comment.
 func (b *benchWriter) config(m Manifest, verdict Verdict) {
 	b.printf("# commit %s, seed %d\n", cmp.Or(m.Commit, "-"), m.Seed)
 	for _, c := range [][2]string{
@@ -98,7 +97,7 @@ func (b *benchWriter) config(m Manifest, verdict Verdict) {
 	}
 }
 
-// processors are those that the nodes ran on.
+// processors returns the CPU models that the nodes ran on.
 func (m *Manifest) processors() string {
 	var models []string
 	for i := range m.Hosts {
@@ -109,7 +108,7 @@ func (m *Manifest) processors() string {
 	return cmp.Or(strings.Join(models, " / "), m.Environment.CPUModel)
 }
 
-// units says which direction is the better one.
+// units writes the unit metadata lines.
 func (b *benchWriter) units() {
 	units := benchUnits()
 	for _, unit := range slices.Sorted(maps.Keys(units)) {
@@ -126,7 +125,7 @@ func (b *benchWriter) line(name string, iterations int64, values []benchValue) {
 	b.printf("\n")
 }
 
-// seconds appends a time in microseconds, unless there is none.
+// seconds appends us, converted from microseconds to seconds, unless it is nil.
 func seconds(values []benchValue, unit string, us *float64) []benchValue {
 	if us == nil {
 		return values
@@ -134,7 +133,8 @@ func seconds(values []benchValue, unit string, us *float64) []benchValue {
 	return append(values, benchValue{value: *us / 1e6, unit: unit})
 }
 
-// steady writes the runs of the steady phase; without them all runs together, whose service times are known too.
+// steady writes one line per run of the steady phase. Without per-run data, it writes the pooled values, including
+// service times.
 func (b *benchWriter) steady(arm Arm) {
 	name := "Steady" + subNames(arm.Name)
 	for i := range arm.SteadyRuns {
@@ -150,7 +150,7 @@ func (b *benchWriter) steady(arm Arm) {
 	}
 }
 
-// closed writes the runs of the closed loop; without them the medians over runs.
+// closed writes one line per run and point of the closed loop. Without per-run data, it writes the medians.
 func (b *benchWriter) closed(arm Arm) {
 	runs := arm.ClosedRuns
 	if len(runs) == 0 {
@@ -185,7 +185,7 @@ func (b *benchWriter) trial(t Trial) {
 		{value: t.OutageMs / 1e3, unit: "outage-sec"},
 		{value: t.LatencyDebtOpS, unit: "latency-debt-op-sec"},
 	}
-	if t.LeaderlessMs >= 0 { // else it was not observed
+	if t.LeaderlessMs >= 0 { // negative if not observed
 		values = append(values, benchValue{value: t.LeaderlessMs / 1e3, unit: "leaderless-sec"})
 	}
 	b.line(benchName(t.Kind)+subNames(t.Arm), 1, values)

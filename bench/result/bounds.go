@@ -5,13 +5,13 @@ import (
 	"path/filepath"
 )
 
-// The bounds of the files that Open reads into memory. The largest of a study of several hours have 300 KB and 8 MB.
+// Size limits of the files that Open reads into memory. In a study of several hours, the largest are 300 KB and 8 MB.
 const (
 	documentBytesMax = 8 << 20
 	tableBytesMax    = 512 << 20
 )
 
-// checkSizes refuses files beyond their bound before anything reads them.
+// checkSizes rejects oversized files before they are read.
 func checkSizes(dir string) error {
 	for _, bound := range []struct {
 		most  int64
@@ -30,5 +30,5 @@ func checkSizes(dir string) error {
 			}
 		}
 	}
-	return nil // what is missing, or cannot be read, is said by who needs it
+	return nil // the readers report missing or unreadable files
 }

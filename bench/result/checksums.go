@@ -27,7 +27,7 @@ func writeChecksums(w io.Writer, sums map[string]string) error {
 	return nil
 }
 
-// sumFolder writes the checksums of all files in dir.
+// writeDirChecksums writes the checksums of all files in dir.
 func sumFolder(dir string) error {
 	entries, err := os.ReadDir(dir)
 	if err != nil {

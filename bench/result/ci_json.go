@@ -13,7 +13,7 @@ const (
 	BiggerIsBetterFile  = "ci-bigger-is-better.json"
 )
 
-// ciEntry is an entry of such a file. Values that a sample is too small for are left out: there is no null.
+// ciEntry is an entry of a CI file. The format has no null, so a value whose sample is too small is omitted.
 type ciEntry struct {
 	Name  string  `json:"name"`
 	Unit  string  `json:"unit"`
@@ -34,7 +34,8 @@ func (c *ciEntries) more(name, unit string, value float64) {
 	c.bigger = append(c.bigger, ciEntry{Name: name, Unit: unit, Value: value})
 }
 
-// ciEntriesOf lists what may be followed. Rates are of closed loops and searches only: that of an open loop is given.
+// ciEntriesOf lists the metrics to track. It includes rates only for closed loops and searches, because the rate of an
+// open loop is an input.
 func ciEntriesOf(s Summary) ciEntries {
 	var c ciEntries
 	for i := range s.Arms {
@@ -65,16 +66,16 @@ func ciEntriesOf(s Summary) ciEntries {
 	return c
 }
 
-// What both files say of the result itself, so that they have an entry whatever was measured: readers take an empty
-// list for a broken file, and one without figures for a good day.
+// Both files always have an entry about the validity of the result. Consumers treat an empty list as a broken file, and
+// missing measurements as a pass.
 const (
 	ciFaults     = "faults of the measurement"
 	ciHolds      = "the measurement holds"
-	ciReasonsMax = 10 // in the text
+	ciReasonsMax = 10 // reasons listed in the entry's text
 )
 
-// judge adds what the verdict is. Against a result that held, a reader that looks at the ratio to the last one sees one
-// that does not as infinitely worse.
+// judge adds the verdict. For a consumer that compares by ratio, an invalid result is then infinitely worse than a
+// valid one.
 func (c *ciEntries) judge(s Summary) {
 	if s.Verdict == VerdictOK {
 		c.smaller = append(c.smaller, ciEntry{Name: ciFaults, Unit: "faults"})
@@ -99,8 +100,8 @@ func (c *ciEntries) judge(s Summary) {
 	c.bigger = append(c.bigger, ciEntry{Name: ciHolds, Unit: "yes", Extra: why})
 }
 
-// writeCI writes both files. A result that is not ok has none of its figures in them, which an action would draw: it
-// has its reasons.
+// writeCI writes both files. Unless the verdict is ok, they contain only the reasons, because a CI action would plot
+// any measurements.
 func (w *Writer) writeCI(s Summary) error {
 	var c ciEntries
 	if s.Verdict == VerdictOK {

@@ -17,7 +17,7 @@ func CommandWithoutOutput(command []string) []string {
 			return append(kept, command[i:]...)
 		case slices.Contains([]string{"-o", "--output", "--out", "--ssh", "--kubectl", "--host-program"}, name):
 			if !joined {
-				i++ // what it is set to is the next word
+				i++ // skip the flag's value
 			}
 		case strings.HasPrefix(arg, "-o"): // -oDIR
 		default:

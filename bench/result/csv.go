@@ -18,7 +18,7 @@ type column struct {
 	name  string
 	index int
 	kind  reflect.Kind
-	// absent is what a record has whose file was written before there was such a column; without one it must be there.
+	// absent is the value for an older file that lacks this column. It applies only if optional is set.
 	absent   string
 	optional bool
 }
@@ -37,7 +37,7 @@ func columnsOf[T any]() []column {
 	return columns
 }
 
-// csvEncoder writes records of T below a header.
+// csvEncoder writes a header, followed by records of T.
 type csvEncoder[T any] struct {
 	w       *csv.Writer
 	columns []column
@@ -94,12 +94,12 @@ type csvDecoder[T any] struct {
 	file     string
 	r        *csv.Reader
 	columns  []column
-	position []int // of columns[i] in a row
+	position []int // index of columns[i] in a row
 	strings  map[string]string
-	line     int // of the row that decode returned last
+	line     int // line of the last decoded row
 }
 
-// newCSVDecoder reads the header. The name of the file is for errors.
+// newCSVDecoder reads the header. file names the input in errors.
 func newCSVDecoder[T any](file string, r io.Reader) (*csvDecoder[T], error) {
 	d := &csvDecoder[T]{
 		file:    file,
@@ -137,7 +137,7 @@ func newCSVDecoder[T any](file string, r io.Reader) (*csvDecoder[T], error) {
 	return d, nil
 }
 
-// decode reads the next row into record; io.EOF after the last.
+// decode reads the next row into record. It returns io.EOF after the last row.
 func (d *csvDecoder[T]) decode(record *T) error {
 	row, err := d.r.Read()
 	if errors.Is(err, io.EOF) {
@@ -210,11 +210,11 @@ func (d *csvDecoder[T]) readError(err error) error {
 	return fileErrorf(d.file, d.line+1, "", "read row: %w", err)
 }
 
-// errTruncated is what wholeLines says when the last line has no end.
+// errTruncated reports that the last line lacks its newline.
 var errTruncated = errors.New("the last line has no newline: the file is truncated")
 
-// wholeLines passes r through and turns its end into errTruncated when the last byte is no newline: a number cut in its
-// middle is still a number. Rows are bounded.
+// wholeLines wraps r and returns errTruncated instead of io.EOF if the last byte is not a newline, because a truncated
+// number would still parse. It also limits the length of a row.
 type wholeLines struct {
 	r       io.Reader
 	last    byte

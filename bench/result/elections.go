@@ -145,7 +145,7 @@ func (r *Result) Elections() (e *Elections, trials []ElectionTrial, hours []Elec
 	return e, trials, hours, errors.Join(e.validate(), e.checkRows(trials, hours))
 }
 
-// validate returns all faults of the settings.
+// validate returns all validation errors of the settings.
 func (e *Elections) validate() error {
 	var faults valid.Faults
 	for _, list := range [][]ElectionArm{e.Arms, e.Steady} {

@@ -18,16 +18,16 @@ const (
 	EventPeerUp            = "peer_up"
 	EventPeerDown          = "peer_down"
 	EventSilenced          = "silenced"
-	EventStart             = "start" // also of the bench, which lets a node join
-	EventStop              = "stop"  // also of the bench, which removed a node
+	EventStart             = "start" // also recorded by the benchmark when it starts a joining node
+	EventStop              = "stop"  // also recorded by the benchmark when it stops a removed node
 	EventFail              = "fail"
 	EventStorageFailed     = "storage_failed"
 
-	// What the bench did to a node.
+	// Actions of the benchmark on a node.
 	EventKill          = "kill"
 	EventOrderStop     = "order-stop"
 	EventRestart       = "restart"
-	EventCaughtUp      = "caught-up" // after a restart in turn: all nodes have
+	EventCaughtUp      = "caught-up" // all nodes have caught up after a step of a rolling restart
 	EventPause         = "pause"
 	EventResume        = "resume"
 	EventOrderTransfer = "order-transfer"
@@ -38,7 +38,7 @@ const (
 	EventSlow          = "slow"
 	EventEndSlow       = "end-slow"
 
-	// What the bench was doing. The outcome of a point of a search is an event of its own kind: OutcomeHeld and so on.
+	// Progress of the benchmark. A saturation search also uses each outcome, such as OutcomeHeld, as an event kind.
 	EventRun      = "run"
 	EventPhase    = "phase"
 	EventStep     = "step"

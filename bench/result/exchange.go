@@ -217,7 +217,7 @@ func (w *Writer) WriteExchange(rows []ExchangeRow) error {
 	return writeCSV(w, ExchangeFile, rows)
 }
 
-// readExchange reads exchange.csv of a result that has exchanges.
+// readExchange reads exchange.csv, if the summary has transport measurements.
 func (r *Result) readExchange() (err error) {
 	if !slices.ContainsFunc(r.Summary.Arms, func(a Arm) bool { return a.Exchange != nil }) {
 		return nil
@@ -288,8 +288,7 @@ func (t *summaryTable) exchange(arm Arm) {
 	}
 }
 
-// exchange writes a line for each point of each run, so that benchstat has the runs as its sample, without those that
-// are left out everywhere.
+// exchange writes one line per point and run, so that the runs form benchstat's sample. It skips disturbed rows.
 func (b *benchWriter) exchange(rows []ExchangeRow) {
 	for i := range rows {
 		r := &rows[i]

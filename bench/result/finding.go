@@ -28,7 +28,7 @@ const (
 // Fails reports whether a finding of this severity rules out the verdict ok.
 func (s Severity) Fails() bool { return s != SeverityWarning && s != SeverityNote }
 
-// prefix begins the lines of [Arm.Validity] that have this severity.
+// prefix returns the prefix of the lines of [Arm.Validity] with this severity.
 func (s Severity) prefix() string {
 	if s.Fails() {
 		return ""
@@ -62,7 +62,7 @@ func NewFinding(code FindingCode, run int, values map[string]any) Finding {
 	return Finding{Code: code, Severity: severity, Run: run, Values: values}.normalized()
 }
 
-// normalized returns a copy whose values are what a reader of the stored finding gets.
+// normalized returns a copy with the values as they would be read back from storage.
 func (f Finding) normalized() Finding {
 	values := make(map[string]any, len(f.Values))
 	for name, value := range f.Values {
@@ -246,7 +246,7 @@ func (f Finding) showsQueueing() bool {
 	}
 	shed, _ := f.Values["shed"].(float64)
 	return shed > 0 || f.Code == finding.RateNotAchieved ||
-		f.Code == finding.NoneAcknowledged && f.Values[finding.At] == nil // a step of a course may cause an outage
+		f.Code == finding.NoneAcknowledged && f.Values[finding.At] == nil // an operational step may cause an outage
 }
 
 var findingCodeForm = regexp.MustCompile(`^[a-z0-9][a-z0-9-]{0,63}$`)

@@ -17,7 +17,7 @@ import (
 // readable without it.
 const (
 	HistoryDir    = "history"
-	HistorySuffix = ".csv.gz" // ".csv.br" once they were packed to be published
+	HistorySuffix = ".csv.gz" // ".csv.br" after PackHistories
 	LogChainsFile = "logs.csv"
 )
 
@@ -44,7 +44,7 @@ func (w *Writer) WriteHistory(run, part string, fill func(io.Writer) error) erro
 	return w.writeHistory(run+HistorySuffix, fill)
 }
 
-// packedHistory is behind the name of a history that was packed: brotli takes half of the room.
+// packedHistory is the suffix of a packed history. Brotli halves its size.
 const packedHistory = ".csv.br"
 
 // Histories returns the history files in dir, the history directory.
@@ -97,7 +97,7 @@ func packHistory(from, to string) (err error) {
 	return os.Remove(from)
 }
 
-// partSeparator is in no name of a run.
+// partSeparator never occurs in the name of a run.
 const partSeparator = "~"
 
 // HistoryRun returns the name of the run that a history file belongs to.

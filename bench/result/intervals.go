@@ -57,7 +57,7 @@ func (i *IntervalsWriter) Write(arm, outcome, kind string, from, to time.Duratio
 	return nil
 }
 
-// tagOf replaces what a tag must not have: it ends at a comma, a line at a line break.
+// tagOf replaces the characters that are not allowed in a tag: commas, spaces and line breaks.
 func tagOf(name string) string {
 	return strings.Map(func(c rune) rune {
 		if strings.ContainsRune(", \r\n", c) {
@@ -76,14 +76,13 @@ func (i *IntervalsWriter) Close() error {
 	return i.end(nil)
 }
 
-// Bounds of the percentile files: lines for each halving of the distance to 100 %, and microseconds in the
-// milliseconds that are written.
+// Parameters of the percentile files: lines per halving of the distance to 100%, and microseconds per output unit.
 const (
 	percentileTicks = 5
 	percentileScale = 1000.0
 )
 
-// PercentilesSuffix ends the names of the files of WritePercentiles.
+// PercentilesSuffix is the suffix of the files that WritePercentiles writes.
 const PercentilesSuffix = ".hgrm"
 
 // WritePercentiles writes the percentiles of h to NAME.hgrm for HdrHistogram's plotters. The values of h are
@@ -112,7 +111,7 @@ func (w *Writer) WritePercentiles(name string, h *hdrhistogram.Histogram) error 
 		if err != nil {
 			return err
 		}
-		_, footer, _ := strings.Cut(printed.String(), "#[") // it has what the histogram does not tell otherwise
+		_, footer, _ := strings.Cut(printed.String(), "#[") // some footer values are not available from the API
 		_, err = io.WriteString(out, "#["+footer)
 		return err
 	})

@@ -18,11 +18,11 @@ import (
 // Interval is a line of intervals.hlog.
 type Interval struct {
 	Arm, Outcome, Kind string
-	From, To           time.Duration                 // of the arm's clock
+	From, To           time.Duration                 // on the arm's clock
 	Histogram          *hdrhistogram.PackedHistogram // in nanoseconds
 }
 
-// Intervals reads intervals.hlog line by line. A result without the file has none. After an error the sequence ends.
+// Intervals reads intervals.hlog line by line. The sequence is empty if the file is missing, and ends after an error.
 func (r *Result) Intervals() iter.Seq2[Interval, error] {
 	return func(yield func(Interval, error) bool) {
 		file, err := os.Open(filepath.Join(r.Dir, IntervalsFile))
@@ -38,11 +38,11 @@ func (r *Result) Intervals() iter.Seq2[Interval, error] {
 	}
 }
 
-// intervalLineMax is the longest line that is read: several times that of a histogram in which every bucket counts.
+// intervalLineMax is the maximum line length: several times that of a histogram with no empty bucket.
 const intervalLineMax = 1 << 20
 
-// Note: the library's own reader gives a counter for every bucket there is, 170 KB an interval for some dozens that
-// count, and cuts instants to milliseconds that floats have just missed.
+// Note: this avoids the library's reader. It allocates every bucket, 170 KB per interval for a few dozen used ones, and
+// it truncates floating-point timestamps, which can lose a millisecond.
 func (r *Result) yieldIntervals(file io.Reader, yield func(Interval, error) bool) {
 	names := map[string]string{}
 	for arm := range r.arms {
@@ -70,7 +70,7 @@ func (r *Result) yieldIntervals(file io.Reader, yield func(Interval, error) bool
 	}
 }
 
-// parseInterval reads Tag=TAG,FROM,LENGTH,MAXIMUM,HISTOGRAM, of which the times are seconds.
+// parseInterval parses Tag=TAG,FROM,LENGTH,MAXIMUM,HISTOGRAM. The times are in seconds.
 func parseInterval(line string, names map[string]string) (Interval, error) {
 	fields := strings.Split(line, ",")
 	if len(fields) != 5 || !strings.HasPrefix(fields[0], "Tag=") {
@@ -96,7 +96,7 @@ func parseInterval(line string, names map[string]string) (Interval, error) {
 	return i, err
 }
 
-// parseTag takes a tag apart: ARM/OUTCOME/OPERATION, and an arm may have slashes.
+// parseTag parses ARM/OUTCOME/OPERATION. ARM may contain slashes.
 func parseTag(tag string, names map[string]string) (Interval, error) {
 	parts := strings.Split(tag, "/")
 	if len(parts) < 3 {

@@ -30,7 +30,7 @@ const (
 	KindFlapping          = faultkind.Flapping
 )
 
-// kindOf returns the row of a kind.
+// kindOf looks up a fault kind.
 func kindOf(kind string) faultkind.Kind {
 	k, _ := faultkind.Find(kind)
 	return k

@@ -8,9 +8,8 @@ import (
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
-// correctMedians takes the medians of trials and of runs anew. Older programs wrote the lower of the two in the middle
-// where there is an even number of them; the figures of a report, which are made from the rows, would not agree with
-// it.
+// correctMedians recomputes the medians over trials and runs. For an even count, earlier releases stored the lower of
+// the two middle values, which would disagree with a report's charts, because those are computed from the rows.
 func (r *Result) correctMedians() {
 	for i := range r.Summary.Arms {
 		arm := &r.Summary.Arms[i]
@@ -113,14 +112,14 @@ func (r *Result) correctSaturation(arm string, s *Saturation) {
 		share, last := &s.Shares[i], map[int]*SaturationRow{}
 		for j := range r.Saturation {
 			if row := &r.Saturation[j]; row.Arm == arm && row.Phase == SaturationShare && row.Share == share.Share {
-				last[row.Run] = row // of several attempts
+				last[row.Run] = row // the last attempt wins
 			}
 		}
 		correctOver(slices.Collect(maps.Values(last)), share.OverRuns())
 	}
 }
 
-// correctOver corrects medians over the rows of runs; a row below 0 has no value.
+// correctOver corrects medians over per-run rows. A negative value is missing.
 func correctOver[R any](rows []*R, medians map[*Median]func(*R) float64) {
 	for m, of := range medians {
 		var values []float64
@@ -133,8 +132,8 @@ func correctOver[R any](rows []*R, medians map[*Median]func(*R) float64) {
 	}
 }
 
-// correctMedian replaces the lower one of the two in the middle of an even number of values, and says whether it did.
-// Any other value, and that of other values, stays.
+// correctMedian replaces *p50 with the true median if it is the lower middle value of an even-sized sample, and reports
+// whether it did. It changes nothing if *p50 or n does not match values.
 func correctMedian(n int, p50 **float64, values []float64) bool {
 	if *p50 == nil || n == 0 || n%2 == 1 || n != len(values) {
 		return false
@@ -153,7 +152,7 @@ func ClosedMedians(runs [][]ClosedPoint) []ClosedPoint {
 	order := func(a, b ClosedPoint) int { return cmp.Compare(a.PerS, b.PerS) }
 	return stats.MedianOfRuns(runs, order, func(a, b ClosedPoint) ClosedPoint {
 		if a.PerS == 0 {
-			return a // nothing was committed in half of the runs: there are no times to be between
+			return a // half of the runs committed nothing, so there are no latencies to interpolate
 		}
 		a.PerS, a.N = stats.Between(a.PerS, b.PerS), (a.N+b.N)/2
 		a.P50Us, a.P99Us = stats.Between(a.P50Us, b.P50Us), stats.BetweenBoth(a.P99Us, b.P99Us)

@@ -27,7 +27,7 @@ func (w *Writer) NewOpsWriter() (*OpsWriter, error) {
 		return nil, err
 	}
 	o := &OpsWriter{stream: file}
-	// The fastest level: the rows are written beside a measurement, and are mostly digits.
+	// Use the fastest level: the rows are written concurrently with a measurement, and are mostly digits.
 	if o.zip, err = gzip.NewWriterLevel(file.buffered, gzip.BestSpeed); err == nil {
 		o.encoder, err = newCSVEncoder[OpRow](o.zip)
 	}
@@ -49,8 +49,7 @@ func (o *OpsWriter) Write(row OpRow) error {
 // Close commits the file.
 func (o *OpsWriter) Close() error { return o.end(errors.Join(o.encoder.flush(), o.zip.Close())) }
 
-// Ops reads ops.csv.gz row by row, checking each. A result without the file has no rows. After an error the sequence
-// ends.
+// Ops reads and validates ops.csv.gz row by row. The sequence is empty if the file is missing, and ends after an error.
 func (r *Result) Ops() iter.Seq2[OpRow, error] {
 	return func(yield func(OpRow, error) bool) {
 		file, err := os.Open(filepath.Join(r.Dir, OpsFile))

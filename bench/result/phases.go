@@ -2,14 +2,14 @@ package result
 
 // The names of the phases of a trial (rule R12).
 const (
-	PhaseRestart     = "restart"      // power-loss: the restart, to the first election timeout
-	PhaseDetect      = "detect"       // the fault, to an election timeout, a detected stall or a transfer
-	PhaseElect       = "elect"        // to the election that lasted
-	PhaseFirstCommit = "first_commit" // to the commit of the new leader's no-op
-	PhaseClient      = "client"       // to the first acknowledgement
-	PhaseRecover     = "recover"      // to response times as in the steady phase
-	PhaseFirstWrite  = "first_write"  // power-loss: the restart, to the first acknowledged write
-	PhaseCatchUp     = "catch_up"     // healing, to all nodes having applied what was committed
+	PhaseRestart     = "restart"      // power-loss: from the restart to the first election timeout
+	PhaseDetect      = "detect"       // from the fault to an election timeout, detected stall or transfer
+	PhaseElect       = "elect"        // until the lasting leader is elected
+	PhaseFirstCommit = "first_commit" // until the new leader commits its no-op
+	PhaseClient      = "client"       // until the first acknowledgement
+	PhaseRecover     = "recover"      // until response times match the steady phase
+	PhaseFirstWrite  = "first_write"  // power-loss: from the restart to the first acknowledged write
+	PhaseCatchUp     = "catch_up"     // from healing until all nodes have applied the committed entries
 )
 
 // PhaseNames returns the names of the phases in display order.
@@ -42,8 +42,8 @@ func (t Trial) TooShort() (names []string) {
 	return names
 }
 
-// boundUs is by how much a phase may be off: by the bound of the clocks for each of its ends that is not of the load
-// generator's, unless both are of one node's clock.
+// boundUs returns the error bound of a phase: ClockBoundUs for each end that is not on the load generator's clock, or 0
+// if both ends are on the same node's clock.
 func (t Trial) boundUs(phase string) int64 {
 	switch phase {
 	case PhaseDetect, PhaseElect:
@@ -55,7 +55,7 @@ func (t Trial) boundUs(phase string) int64 {
 	}
 }
 
-// spans returns the phases in microseconds. One whose ends were noted in the wrong order is below 0.
+// spans returns the phases in microseconds. A phase is negative if its ends were recorded out of order.
 func (t Trial) spans() map[string]int64 {
 	phases := map[string]int64{}
 	span := func(name string, from, to int64) {
@@ -66,7 +66,7 @@ func (t Trial) spans() map[string]int64 {
 	switch {
 	case t.Kind == KindNoOp:
 		return phases
-	case Survived(t.Kind), Mixed(t.Kind): // it is over when it is healed
+	case Survived(t.Kind), Mixed(t.Kind): // recovery counts from the healing
 		span(PhaseRecover, t.HealUs, t.RecoverUs)
 		span(PhaseCatchUp, t.HealUs, t.CaughtUpUs)
 		return phases
@@ -80,9 +80,9 @@ func (t Trial) spans() map[string]int64 {
 	return phases
 }
 
-// failover tells span the phases of a change of leader.
+// failover calls span for each phase of a leader change.
 func (t Trial) failover(span func(name string, from, to int64)) {
-	if t.Kind == KindPowerLoss { // nobody is there who could detect anything
+	if t.Kind == KindPowerLoss { // all nodes are down, so there is no detection phase
 		span(PhaseRestart, t.HealUs, t.DetectUs)
 		span(PhaseFirstWrite, t.HealUs, t.FirstWriteUs)
 	} else {

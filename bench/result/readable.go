@@ -2,7 +2,7 @@ package result
 
 import "github.com/raftmark/raftmark/internal/readable"
 
-// What has a pointer in it is printed as it is stored, in JSON: fmt would write the address.
+// Types with pointer fields print as JSON, because fmt would print the addresses.
 
 // String implements fmt.Stringer.
 func (a Arm) String() string { return readable.Text(a) }

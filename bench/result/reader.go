@@ -149,7 +149,7 @@ func (r *Result) readOptional() error {
 	return nil
 }
 
-// readFile returns nil, and notes the name, when the file is not there.
+// readFile reads a file of the result. If it does not exist, readFile adds it to r.Missing and returns nil.
 func (r *Result) readFile(name string) ([]byte, error) {
 	data, err := ReadFile(filepath.Join(r.Dir, name))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -208,7 +208,7 @@ func decodeCSV[T any](name string, from io.Reader) ([]T, error) {
 	}
 }
 
-// decodeJSON names the line and the field of what does not fit.
+// decodeJSON decodes data. An error includes the line and the field.
 func decodeJSON(name string, data []byte, into any) error {
 	err := json.Unmarshal(data, into)
 	if err == nil {

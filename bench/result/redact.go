@@ -116,7 +116,7 @@ func Redact(dir string) (changed bool, err error) {
 	return true, nil
 }
 
-// rewrite replaces the files that contain the user's text. It adds none: a thin copy has fewer.
+// rewrite replaces the files that contain the user's text. It adds no files, because a published copy may omit some.
 func (r *Result) rewrite() error {
 	fresh, err := os.MkdirTemp(r.Dir, ".redacted-*")
 	if err != nil {

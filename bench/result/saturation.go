@@ -137,7 +137,7 @@ func (w *Writer) WriteSaturation(rows []SaturationRow) error {
 	return writeCSV(w, SaturationFile, rows)
 }
 
-// readSaturation reads saturation.csv of a result that has a search, and checks it against the summary.
+// readSaturation reads saturation.csv if the summary has a search, and checks it against the summary.
 func (r *Result) readSaturation() (err error) {
 	if !slices.ContainsFunc(r.Summary.Arms, func(a Arm) bool { return a.Saturation != nil }) {
 		return nil
@@ -209,7 +209,7 @@ func (t *summaryTable) saturation(arm Arm) {
 	}
 }
 
-// saturation writes a line for each run's knee, so that benchstat has the runs as its sample.
+// saturation writes one line for each run's knee, so that the runs form benchstat's sample.
 func (b *benchWriter) saturation(arm Arm) {
 	if arm.Saturation == nil {
 		return
@@ -221,7 +221,7 @@ func (b *benchWriter) saturation(arm Arm) {
 	}
 }
 
-// shares writes a line for each share of the knee of each run, unless the generator was late.
+// shares writes one line per run and fraction of the knee, unless the generator was late.
 func (b *benchWriter) shares(rows []SaturationRow) {
 	for i := range rows {
 		r := &rows[i]

@@ -44,8 +44,8 @@ type FollowerStageRow struct {
 	Phase      string `csv:"phase"`
 }
 
-// The parts of a proposal's time at its leader. Those between append and commit are of the server that completed the
-// majority.
+// The parts of a proposal's latency at the leader. The parts between append and commit refer to the node that completed
+// the majority.
 const (
 	PartQueue        = "queue"
 	PartAppend       = "append"

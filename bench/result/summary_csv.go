@@ -51,7 +51,7 @@ func (t *summaryTable) quantiles(arm, section, subject, metric, unit string, q Q
 	}
 }
 
-// median adds a median over runs, unless nothing was counted.
+// median adds a median over runs, unless it has no values.
 func (t *summaryTable) median(arm, section, subject, metric, unit string, m Median) {
 	if m.Median != nil {
 		t.rows = append(t.rows, summaryRow{

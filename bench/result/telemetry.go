@@ -13,7 +13,7 @@ import (
 // TelemetryFile holds the measurements from which raftmark explain and the report derive their diagnosis.
 const TelemetryFile = "telemetry.json.gz"
 
-// ProfileSuffix ends the names of the nodes' CPU profiles.
+// ProfileSuffix is the suffix of the nodes' CPU profiles.
 const ProfileSuffix = ".pprof"
 
 // WriteAttachment writes TelemetryFile or a profile, whose content this package does not interpret.

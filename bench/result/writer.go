@@ -22,8 +22,8 @@ type Writer struct {
 	trials     []Trial
 	exchange   []ExchangeRow
 	saturation []SaturationRow
-	checksums  map[string]string // name of the file to SHA-256 in hexadecimal
-	histories  map[string]string // the same, of those in HistoryDir
+	checksums  map[string]string // file name to hexadecimal SHA-256
+	histories  map[string]string // the same for the files in HistoryDir
 	redactor   redact.Redactor
 }
 
@@ -45,7 +45,7 @@ func Create(dir string) (*Writer, error) {
 	}, nil
 }
 
-// Dir is the directory given to Create.
+// Dir returns the directory given to Create.
 func (w *Writer) Dir() string { return w.dir }
 
 // WriteManifest writes manifest.json. It sets CSV and an empty Schema, and removes the output directory from the
@@ -80,7 +80,7 @@ func (w *Writer) WriteTrials(trials []Trial) error {
 	return writeCSV(w, TrialsFile, trials)
 }
 
-// WriteTimeline writes timeline.csv: the bins of all arms, each arm's in the order of time.
+// WriteTimeline writes timeline.csv: the bins of all arms, in chronological order within each arm.
 func (w *Writer) WriteTimeline(bins []TimelineBin) error { return writeCSV(w, TimelineFile, bins) }
 
 // WriteStages writes stages.csv.
@@ -180,7 +180,7 @@ func encodeCSV[T any](out io.Writer, rows []T) error {
 	return encoder.flush()
 }
 
-// write replaces a file by what fill writes, in one step.
+// write atomically replaces a file with the output of fill.
 func (w *Writer) write(name string, fill func(io.Writer) error) error {
 	sum, err := writeFile(w.dir, name, fill)
 	if err == nil {
@@ -189,7 +189,7 @@ func (w *Writer) write(name string, fill func(io.Writer) error) error {
 	return err
 }
 
-// stream is a file that is written while a run goes on, so that a long one needs no memory for it.
+// stream is a file that is written incrementally during a run, so that its contents need not fit in memory.
 type stream struct {
 	owner    *Writer
 	name     string
@@ -205,7 +205,7 @@ func (w *Writer) stream(name string) (stream, error) {
 	return stream{owner: w, name: name, file: file, buffered: bufio.NewWriterSize(file, 1<<16)}, nil
 }
 
-// end makes the file appear, unless err is what has kept it from being written.
+// end commits the file, or discards it if err is not nil.
 func (s *stream) end(err error) error {
 	if err := errors.Join(err, s.buffered.Flush()); err != nil {
 		s.Abort()
@@ -222,7 +222,7 @@ func (s *stream) end(err error) error {
 // Abort discards the file.
 func (s *stream) Abort() { s.file.abort() }
 
-// writeFile replaces a file of dir by what fill writes, in one step, and returns its SHA-256.
+// writeFile atomically replaces a file in dir with the output of fill, and returns its SHA-256.
 func writeFile(dir, name string, fill func(io.Writer) error) (sum string, err error) {
 	file, err := createAtomic(dir, name)
 	if err != nil {

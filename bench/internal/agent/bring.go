@@ -23,7 +23,7 @@ type build struct {
 	packed   []byte // compressed, for hosts that are reached over ssh
 }
 
-// builds returns the executables that hosts may be given. For each platform the first one counts.
+// builds returns the executables that can be uploaded to hosts. The first one for a platform takes precedence.
 func (o Options) builds() ([]build, error) {
 	var all []build
 	for _, file := range o.HostPrograms {
@@ -72,7 +72,7 @@ func CheckPrograms(files []string) error {
 	return nil
 }
 
-// images are the builds, compressed.
+// images are the compressed builds.
 type images []build
 
 // pack reads and compresses the builds.
@@ -101,9 +101,9 @@ func compress(file string) ([]byte, error) {
 	return out.Bytes(), err
 }
 
-// The lines of the script, each followed by the output of uname -sm.
+// Status lines that the script prints, each followed by the output of uname -sm.
 const (
-	wanted    = "raftmark wanted"    // the host lacks the build for its platform, and reads it
+	wanted    = "raftmark wanted"    // the host lacks the build for its platform, and reads it from stdin
 	installed = "raftmark installed" // there is no such build; ": " and the version of the host's own raftmark follow
 )
 
@@ -112,7 +112,7 @@ const (
 	// The echo ends an unfinished line of the login scripts. $w is the data directory, if one was given.
 	scriptStart = `echo; s=$(uname -sm); u=raftmark-$(id -u); c=${XDG_CACHE_HOME:-$HOME/.cache}/raftmark; ` +
 		`w=$1; case $w in "~"|"~/"*) w=$HOME${w#"~"};; esac; `
-	// writable makes a directory and tries it. In a shared directory another user may have made it first.
+	// writable creates a directory and tests it. In a shared directory, another user may have created it first.
 	scriptFunctions = `writable() { [ -n "$1" ] && mkdir -p -m 700 "$1" && ` +
 		`case $1 in */"$u") [ -O "$1" ] && [ ! -L "$1" ];; esac && t=$(mktemp "$1/part-XXXXXX") && rm -f "$t"; } ` +
 		`2>/dev/null; executable() { t=$(mktemp "$1/part-XXXXXX") && echo exit >"$t" && chmod 700 "$t" && "$t"; r=$?; ` +
@@ -143,7 +143,7 @@ func (all images) script(dir string) string {
 		scriptPlace + scriptRun + "' sh " + shell.Quote(dir)
 }
 
-// systemsOf returns what uname -sm may print on a platform, in lower case.
+// systemsOf returns the possible outputs of uname -sm on a platform, in lower case.
 func systemsOf(platform string) (systems []string) {
 	goos, arch, _ := strings.Cut(platform, "/")
 	machines := map[string]string{
@@ -156,7 +156,7 @@ func systemsOf(platform string) (systems []string) {
 	return systems
 }
 
-// runningOn returns the build for what uname -sm printed.
+// runningOn returns the build that matches an output of uname -sm.
 func (all images) runningOn(system string) (build, bool) {
 	for _, b := range all {
 		if slices.Contains(systemsOf(b.platform), strings.ToLower(system)) {
@@ -185,7 +185,7 @@ func checkInstalled(system, theirs, ours string) error {
 		"for it with --host-program FILE", system, runtime.GOOS, runtime.GOARCH, has, release(ours))
 }
 
-// versionWarning describes a host's build that is not known to have this program's sources; "" if it has.
+// versionWarning returns a warning if a host's build may have different sources than this program, or else "".
 func versionWarning(theirs, ours string) string {
 	switch theirs, ours = release(theirs), release(ours); {
 	case theirs != ours:

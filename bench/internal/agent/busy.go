@@ -8,13 +8,13 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// busy is what a host was busy with for some time.
+// busy is the interference on a host over a period.
 type busy struct {
 	lasted time.Duration
 	machine.Changes
 }
 
-// add makes of what it was busy with in the time after b that of the whole time.
+// add merges b with the period that follows it, weighting the percentages by duration.
 func (b busy) add(later busy) busy {
 	whole := max(b.lasted+later.lasted, 1)
 	mean := func(before, after float64) float64 {
@@ -27,8 +27,8 @@ func (b busy) add(later busy) busy {
 	}}
 }
 
-// Facts returns what the host is, and what it was busy with since it was reached first. For a pod that took the place
-// of another one, that counts the time of the other one, too.
+// Facts describes the host and the interference on it since the first connection. For a replacement pod, that includes
+// the time of its predecessors.
 func (c *Client) Facts() (result.Host, error) {
 	h, whole, err := c.facts()
 	h.Notes = whole.Warnings()

@@ -17,14 +17,14 @@ import (
 	"github.com/raftmark/raftmark/internal/child"
 )
 
-// A benchmark whose clients stand on a host of their own runs there as a whole. What it needs of other hosts it reaches
-// through the process that started it, which alone has the user's keys:
+// With a load host, the whole benchmark runs on that host. It connects to the other hosts through the process that
+// started it, because only that process has the user's keys:
 //
 //	this process ──ssh── load host: agent ── raftmark carried
-//	     │  ▲  "reach vm1" ◄─────────────────────┘
+//	     │  ▲ "reach vm1" ◄─────────────────────┘
 //	     └──ssh── vm1: agent
 
-// attach runs a process whose input and output are the call's. What it says beside that goes to a file.
+// attach runs a process with its stdin and stdout connected to the call. Its stderr goes to attachedLog.
 func (s *server) attach(call *stream, spec child.Spec) error {
 	if spec.Program == "" {
 		own, err := os.Executable()
@@ -46,7 +46,7 @@ func (s *server) attach(call *stream, spec child.Spec) error {
 	if err != nil {
 		return call.answer(nil, err)
 	}
-	cmd.Cancel, cmd.WaitDelay = in.Close, endWithin // it ends by itself, or is killed
+	cmd.Cancel, cmd.WaitDelay = in.Close, endWithin // close stdin, and kill it after the delay
 	if err := cmd.Start(); err != nil {
 		return call.answer(nil, err)
 	}
@@ -61,11 +61,12 @@ func (s *server) attach(call *stream, spec child.Spec) error {
 	return cmd.Wait()
 }
 
-// attachedLog is the file, in the session's folder, of what an attached process prints.
+// attachedLog is the file in the session directory that receives the stderr of an attached process.
 const attachedLog = "attached.log"
 
-// Carry runs a process on the host that calls [Carried], gives it a job, and the way to other hosts, until it has an
-// outcome. Seen takes what it reports. When ctx ends the process is told so, and still has an outcome.
+// Carry starts a process on the host that calls [Carried], sends it a job, and proxies its connections to other hosts
+// until it returns an outcome. seen receives its progress reports. If ctx is canceled, the process is asked to stop and
+// still returns an outcome.
 func (c *Client) Carry(
 	ctx context.Context, args []string, job any, o Options, seen func(json.RawMessage),
 ) (outcome json.RawMessage, err error) {
@@ -78,12 +79,12 @@ func (c *Client) Carry(
 		return nil, errors.Join(err, call.Close())
 	}
 	var calls sync.WaitGroup
-	defer calls.Wait() // which the end of the session ends
+	defer calls.Wait() // closing the session terminates the calls
 	defer func() { _ = session.Close() }()
 	if err := say(session, job); err != nil {
 		return nil, c.said("send the job", err)
 	}
-	stop := context.AfterFunc(ctx, func() { _ = say(session, "stop") }) // a lost process is seen below
+	stop := context.AfterFunc(ctx, func() { _ = say(session, "stop") }) // the loop below detects a lost process
 	defer stop()
 	b := &bridge{program: packed(o), options: o, seen: seen}
 	for {
@@ -107,7 +108,7 @@ func (c *Client) Carry(
 	}
 }
 
-// say opens a stream that says one thing.
+// say sends one message on a new stream.
 func say(session *yamux.Session, v any) error {
 	conn, err := session.OpenStream()
 	if err != nil {
@@ -117,12 +118,12 @@ func say(session *yamux.Session, v any) error {
 	return errors.Join(s.send(v), s.Close())
 }
 
-// bridge gives a carried process what it lacks.
+// bridge serves the requests of the process that Carry started.
 type bridge struct {
 	program func() (images, error)
 	options Options
 	seen    func(json.RawMessage)
-	reached sync.Map // by name, the pods that it may have deleted
+	reached sync.Map // names of the connected hosts; the process may delete only these pods
 }
 
 func (b *bridge) serve(ctx context.Context, s *stream, r request) {
@@ -143,7 +144,7 @@ func (b *bridge) serve(ctx context.Context, s *stream, r request) {
 			there, err = walkTo(ctx, h, b.options, b.program)
 		}
 		if err != nil {
-			_ = s.answer(nil, err) // who asked may be gone
+			_ = s.answer(nil, err) // the caller may have disconnected
 			return
 		}
 		defer there.end()
@@ -152,7 +153,7 @@ func (b *bridge) serve(ctx context.Context, s *stream, r request) {
 			return
 		}
 		go func() {
-			_, _ = io.Copy(there, s) // either end is the end of both
+			_, _ = io.Copy(there, s) // when one direction closes, close both
 			_ = there.Close()
 		}()
 		_, _ = io.Copy(s, there)
@@ -167,12 +168,12 @@ func (b *bridge) serve(ctx context.Context, s *stream, r request) {
 		if err == nil {
 			p, err = b.options.askPod(ctx, r.Do, h)
 		}
-		_ = s.answer(p, err) // who asked may be gone
+		_ = s.answer(p, err) // the caller may have disconnected
 	}
 }
 
-// Carried is the process on the other host. It reads the job from conn, and does run, with the way to other hosts and
-// something that takes reports. The context ends when the job is to be ended, or its owner is gone.
+// Carried is the remote side of [Client.Carry]. It reads the job from conn, and calls run with the options for
+// connecting to other hosts and a progress callback. The context is canceled on a stop request or a disconnect.
 func Carried(
 	conn io.ReadWriteCloser, job any, run func(ctx context.Context, o Options, report func(any)) (outcome any, err error),
 ) error {
@@ -190,7 +191,7 @@ func Carried(
 	}
 	ctx, cancel := context.WithCancelCause(context.Background())
 	go func() {
-		_, _ = session.AcceptStream() // that it is to stop, or an error when its owner is gone
+		_, _ = session.AcceptStream() // returns on a stop request or a disconnect
 		cancel(context.Canceled)
 	}()
 	reports, err := ask(session, "seen", nil)
@@ -213,7 +214,7 @@ func Carried(
 			err = errors.Join(s.replied(&p), s.Close())
 		}
 		return p, err
-	}}, func(update any) { _ = reports.send(update) }) // who does not hear has ended it
+	}}, func(update any) { _ = reports.send(update) }) // a disconnect cancels ctx
 	if err != nil {
 		return err
 	}
@@ -224,7 +225,7 @@ func Carried(
 	return s.replied(nil)
 }
 
-// ask begins a call.
+// ask opens a stream and sends a request on it.
 func ask(session *yamux.Session, do string, with any) (*stream, error) {
 	conn, err := session.OpenStream()
 	if err != nil {

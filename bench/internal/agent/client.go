@@ -25,35 +25,35 @@ import (
 )
 
 const (
-	// callMax bounds a call that does something small, the time on the way included.
+	// callMax is the timeout of a short call, including the network round trip.
 	callMax = 30 * time.Second
-	// readMax bounds a file that is read into memory: a log, or the events of a node.
+	// readMax is the maximum size of a file that is read into memory, such as a node's log or events.
 	readMax = 1 << 30
 )
 
-// Client is an agent on another host. Its methods are safe for concurrent use.
+// Client is a connection to an agent on another host. Its methods are safe for concurrent use.
 type Client struct {
 	host    Host
-	options Options // that it was reached with
-	uid     string  // of the pod that it is, where that is to come back
+	options Options // used to connect
+	uid     string  // pod UID; set by ExpectReturn
 	deleted atomic.Bool
-	kept    atomic.Bool        // by Keep
-	conn    io.ReadWriteCloser // of session
+	kept    atomic.Bool        // set by Keep
+	conn    io.ReadWriteCloser // underlies session
 	session *yamux.Session
 	hello   Hello
-	program string // on the host
-	warning string // about the version of that program
+	program string // path of the executable on the host
+	warning string // about that executable's version
 	reached time.Time
-	before  busy // the pods whose place this one took
+	before  busy // interference on the pods that this one replaced
 	clock   clock.Clock
-	// clockError bounds how far what the agent says of the host's clock is from that.
+	// clockError is the error bound of the agent's own clock readings.
 	clockError time.Duration
 
 	mu       sync.Mutex
-	readings []reading // in the order of time
+	readings []reading // in chronological order
 }
 
-// connect speaks with the agent behind a connection that has greeted.
+// connect returns a client for a connection on which the agent's handshake was received.
 func connect(h Host, conn io.ReadWriteCloser) (*Client, error) {
 	session, err := multiplex(conn, true)
 	if err != nil {
@@ -74,13 +74,13 @@ func connect(h Host, conn io.ReadWriteCloser) (*Client, error) {
 	return c, nil
 }
 
-// Name returns what the host was called.
+// Name returns the name of the host.
 func (c *Client) Name() string { return c.host.Name }
 
-// Hello returns what the agent says about itself; its program is the one that nodes run.
+// Hello returns the agent's description of itself. Its Program is the hash of the executable that nodes run.
 func (c *Client) Hello() Hello { return c.hello }
 
-// Address returns where other hosts reach this one.
+// Address returns the address at which other hosts reach this one.
 func (c *Client) Address() string {
 	if c.host.Address != "" {
 		return c.host.Address
@@ -88,23 +88,24 @@ func (c *Client) Address() string {
 	return c.hello.Address
 }
 
-// Lost is closed when the connection has ended.
+// Lost returns a channel that is closed when the connection is closed.
 func (c *Client) Lost() <-chan struct{} { return c.session.CloseChan() }
 
-// Close ends the agent, and with it what it started. What was written to the host goes, unless Keep was called.
+// Close stops the agent and its processes. The session's files are removed unless Keep was called.
 func (c *Client) Close() {
-	_ = c.session.Close() // it never fails
+	_ = c.session.Close() // never fails
 	end(c.conn)
 }
 
-// open begins a call. Who asked for more than the reply reads it from the stream, and closes that.
+// open sends a request and decodes the reply into out. The caller reads any further data from the stream, and closes
+// it.
 func (c *Client) open(do string, in, out any) (*stream, error) {
 	conn, err := c.session.OpenStream()
 	if err != nil {
 		return nil, c.said(do, err)
 	}
 	call := newStream(conn)
-	_ = conn.SetDeadline(time.Now().Add(callMax)) // it fails only on a stream that is closed
+	_ = conn.SetDeadline(time.Now().Add(callMax)) // fails only on a closed stream
 	if err = call.send(struct {
 		Do   string `json:"do"`
 		With any    `json:"with,omitempty"`
@@ -117,7 +118,7 @@ func (c *Client) open(do string, in, out any) (*stream, error) {
 	return call, conn.SetDeadline(time.Time{})
 }
 
-// call is open for whom the reply is all.
+// call is like open, for a request that has only a reply.
 func (c *Client) call(do string, in, out any) error {
 	call, err := c.open(do, in, out)
 	if err != nil {
@@ -126,10 +127,10 @@ func (c *Client) call(do string, in, out any) error {
 	return call.Close()
 }
 
-// ErrLost says that the connection to a host has ended. What the benchmark had there goes by itself.
+// ErrLost reports that the connection to a host was lost. The agent then cleans up on its own.
 var ErrLost = errors.New("the connection was lost")
 
-// said names the host in an error.
+// wrapError adds the host and the operation to err. If the connection was lost, it returns ErrLost instead.
 func (c *Client) said(do string, err error) error {
 	select {
 	case <-c.Lost():
@@ -142,7 +143,7 @@ func (c *Client) said(do string, err error) error {
 	}
 }
 
-// Write writes a file in the session's folder that only its owner reads, and makes the folders that it is in.
+// Write writes a file with mode 0600 in the session directory, creating parent directories as needed.
 func (c *Client) Write(name string, data []byte) error {
 	return c.write(file{Name: name, Size: int64(len(data))}, bytes.NewReader(data))
 }
@@ -167,7 +168,7 @@ func (c *Client) write(f file, data io.Reader) error {
 	return nil
 }
 
-// Read reads a file in the session's folder; the error matches [fs.ErrNotExist] when there is none.
+// Read reads a file in the session directory. If the file does not exist, the error matches [fs.ErrNotExist].
 func (c *Client) Read(name string) ([]byte, error) {
 	f := file{Name: name}
 	call, err := c.open("read", f, &f)
@@ -188,44 +189,44 @@ func (c *Client) Read(name string) ([]byte, error) {
 	return data, nil
 }
 
-// Remove removes a file or a folder in the session's folder.
+// Remove removes a file or directory in the session directory.
 func (c *Client) Remove(name string) error { return c.call("remove", file{Name: name}, nil) }
 
-// Keep has the agent leave the session's folder where it is when it ends.
+// Keep tells the agent to keep the session directory when it exits.
 func (c *Client) Keep() error {
 	c.kept.Store(true)
 	return c.call("keep", true, nil)
 }
 
-// Calibrate measures what the host can do at all, for some seconds.
+// Calibrate runs the calibration on the host, which takes a few seconds.
 func (c *Client) Calibrate() (result.Calibration, error) {
 	var answer result.Calibration
 	return answer, c.call("calibrate", nil, &answer)
 }
 
-// Dial connects to an address, from the host.
+// Dial connects from the host to an address.
 func (c *Client) Dial(_ context.Context, network, address string) (net.Conn, error) {
 	return c.open("dial", door{Network: network, Address: address}, nil)
 }
 
-// RoundTrips measures n round trips from the host to a port that echoes.
+// RoundTrips measures n round trips from the host to an echo port.
 func (c *Client) RoundTrips(network, address string, n int) (trips []time.Duration, err error) {
 	return trips, c.call("reach", door{Network: network, Address: address, Count: n}, &trips)
 }
 
-// claim are ports that a host holds.
+// claim is a reservation of ports on a host.
 type claim struct{ *stream }
 
-// Close returns when the ports are free.
+// Close releases the ports and waits until they are free.
 func (c *claim) Close() error {
-	err := c.stream.Close() // the end of what this side says
+	err := c.stream.Close() // closes only the sending direction
 	_ = c.SetReadDeadline(time.Now().Add(callMax))
 	_, readErr := io.Copy(io.Discard, c.stream)
 	return errors.Join(err, readErr)
 }
 
-// Claim takes ports at an address of the host, those that are wanted or the next free ones. They echo until held is
-// closed.
+// Claim reserves the wanted ports, or the next free ones, at an address of the host. They run an echo server until held
+// is closed.
 func (c *Client) Claim(address string, wanted ...int) (ports []int, held io.Closer, err error) {
 	got := claimed{Address: address, Ports: wanted}
 	call, err := c.open("claim", got, &got)
@@ -239,7 +240,7 @@ func (c *Client) Claim(address string, wanted ...int) (ports []int, held io.Clos
 	return nil, nil, err
 }
 
-// bring gives the host the build for its platform, unless it has it. Without such a build, its own program runs there.
+// upload sends the host the build for its platform, unless it has it. Without such a build, the host uses its own.
 func (c *Client) bring(o Options) error {
 	builds, err := o.builds()
 	if err != nil {
@@ -266,7 +267,7 @@ func (c *Client) bring(o Options) error {
 	return c.write(file{Name: c.program, Size: info.Size(), Run: true}, in)
 }
 
-// Start starts a process on the host. Its program is the one that the client was given, wherever that lies there.
+// Start starts a process on the host. It replaces s.Program with the host's raftmark executable.
 func (c *Client) Start(s child.Spec) (child.Running, error) {
 	s.Program = c.program
 	p := &process{client: c, done: make(chan struct{})}
@@ -278,15 +279,15 @@ func (c *Client) Start(s child.Spec) (child.Running, error) {
 	return p, nil
 }
 
-// process is one on the host.
+// process is a process on the remote host.
 type process struct {
 	started
 	client *Client
 	done   chan struct{}
-	end    child.End // read after done
+	end    child.End // valid once done is closed
 }
 
-// await waits for the second reply.
+// await waits for the second reply, which reports the exit.
 func (p *process) await(call *stream) {
 	defer func() { _ = call.Close() }()
 	var e ended

@@ -9,18 +9,18 @@ import (
 )
 
 const (
-	// clockEvery is how often a host's clock is read while there is a connection, each time with clockReads exchanges, of
-	// which the quickest counts.
+	// clockEvery is the interval between samples of a host's clock. Each sample uses the fastest of clockReads round
+	// trips.
 	clockEvery = 500 * time.Millisecond
 	clockReads = 8
-	// clockFirst are those of the first time.
+	// clockFirst is the number of round trips for the first sample.
 	clockFirst = 32
-	// clockDrift bounds how fast two clocks part. Quartz keeps within 50 millionths, and time servers may correct it
-	// by up to 500 for a while.
+	// clockDrift bounds the relative drift of two clocks. Quartz stays within 50 ppm, and time synchronization may
+	// temporarily slew a clock by up to 500 ppm.
 	clockDrift = 500e-6
 )
 
-// tell says how far off its words may be, and then answers each byte with the host's clock.
+// serveClock replies with the clock's error bound, and then answers each byte with the current time.
 func (s *server) tell(call *stream) error {
 	if err := call.answer(s.clock.Error(), nil); err != nil {
 		return err
@@ -37,10 +37,10 @@ func (s *server) tell(call *stream) error {
 	}
 }
 
-// reading says that this machine's clock read here, give or take bound, when the host's read there.
+// reading is a clock sample: the local clock showed here ± bound when the remote clock showed there.
 type reading struct{ there, here, bound time.Duration }
 
-// readClock reads the host's clock some times, and keeps the reading that took least.
+// readClock reads the remote clock several times, and keeps the reading with the shortest round trip.
 func (c *Client) readClock(call *stream, times int) error {
 	best := reading{bound: math.MaxInt64}
 	var word [8]byte
@@ -63,7 +63,7 @@ func (c *Client) readClock(call *stream, times int) error {
 	return nil
 }
 
-// followClock reads the clock until the connection ends.
+// followClock samples the remote clock until the connection closes.
 func (c *Client) followClock(call *stream) {
 	defer func() { _ = call.Close() }()
 	ticker := time.NewTicker(clockEvery)
@@ -80,7 +80,7 @@ func (c *Client) followClock(call *stream) {
 	}
 }
 
-// Here returns what this machine's clock read when the host's read at, and how far off that may be.
+// Here converts an instant from the host's clock to the local clock, and returns the error bound.
 func (c *Client) Here(at time.Duration) (here, bound time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -95,7 +95,7 @@ func (c *Client) Here(at time.Duration) (here, bound time.Duration) {
 	return here, best
 }
 
-// ClockBound returns how far off the last reading of the host's clock may be.
+// ClockBound returns the error bound of the latest sample of the host's clock.
 func (c *Client) ClockBound() time.Duration {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -9,10 +9,10 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// calibrateEach is the time for each of the measurements on a host.
+// calibrateEach is the duration of each calibration step on a host.
 const calibrateEach = 300 * time.Millisecond
 
-// host says what the host is, and what it was busy with since the agent began.
+// host describes this host and the interference on it since the agent started.
 func (s *server) host() (result.Host, error) {
 	h := result.Host{Environment: machine.Environment(s.dir, "remote"), Network: machine.Network(address())}
 	changes := machine.Read("/").Since(s.before)
@@ -21,7 +21,6 @@ func (s *server) host() (result.Host, error) {
 	return h, nil
 }
 
-// calibrate measures what the host can do at all.
 func (s *server) calibrate() (result.Calibration, error) {
 	return calibrate.Run(context.Background(), calibrate.Options{Dir: s.dir, Each: calibrateEach})
 }

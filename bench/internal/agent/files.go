@@ -11,14 +11,14 @@ import (
 	"strings"
 )
 
-// file is a file on the host, by its whole path.
+// file identifies a file on the host by its absolute path.
 type file struct {
 	Name string `json:"name"`
-	Size int64  `json:"size,omitempty"` // of what follows
-	Run  bool   `json:"run,omitempty"`  // its owner may run it
+	Size int64  `json:"size,omitempty"` // length of the data that follows
+	Run  bool   `json:"run,omitempty"`  // executable by its owner
 }
 
-// within returns the name of a file in the folder of the session.
+// within returns name relative to the session directory, or an error if it is outside.
 func (s *server) within(name string) (string, error) {
 	own, ok := strings.CutPrefix(name, s.dir+"/")
 	if !ok || !filepath.IsLocal(own) {
@@ -30,7 +30,7 @@ func (s *server) within(name string) (string, error) {
 func (s *server) write(call *stream, f file) error {
 	return call.answer(nil, func() error {
 		data := io.LimitReader(call, f.Size)
-		defer func() { _, _ = io.Copy(io.Discard, data) }() // who sends listens only when it has sent all
+		defer func() { _, _ = io.Copy(io.Discard, data) }() // the sender reads the reply only after sending everything
 		name, err := s.within(f.Name)
 		if err != nil {
 			return err
@@ -68,7 +68,7 @@ func (s *server) read(call *stream, f file) error {
 	if err != nil {
 		return call.answer(nil, err)
 	}
-	f.Size = info.Size() // a log may grow meanwhile
+	f.Size = info.Size() // a log may grow during the copy
 	if err := call.answer(f, nil); err != nil {
 		return err
 	}
@@ -84,7 +84,7 @@ func (s *server) remove(call *stream, f file) error {
 	return call.answer(nil, err)
 }
 
-// hashOf returns the hash of a file.
+// hashOf returns the SHA-256 of a file, in hexadecimal.
 func hashOf(name string) (string, error) {
 	in, err := os.Open(name)
 	if err != nil {

@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 )
 
-// folder sends all files of a folder.
+// folder sends a directory as a tar archive.
 func (s *server) folder(call *stream, f file) error {
 	name, err := s.within(f.Name)
 	if err != nil {
@@ -23,10 +23,10 @@ func (s *server) folder(call *stream, f file) error {
 	if err == nil {
 		err = out.AddFS(root)
 	}
-	return call.answer(nil, errors.Join(err, out.Close())) // again: the end of the archive may be that of the connection
+	return call.answer(nil, errors.Join(err, out.Close())) // this reply distinguishes completion from a disconnect
 }
 
-// ReadFolder copies all files of a folder in the session's folder into one here.
+// ReadFolder copies a directory within the session directory to the local directory into.
 func (c *Client) ReadFolder(name, into string) (err error) {
 	call, err := c.open("folder", file{Name: name}, nil)
 	if err != nil {
@@ -58,7 +58,7 @@ func (c *Client) ReadFolder(name, into string) (err error) {
 	}
 }
 
-// unpack writes a file or makes a folder.
+// unpack extracts one file or directory.
 func unpack(root *os.Root, header *tar.Header, data io.Reader) error {
 	if header.Typeflag == tar.TypeDir {
 		return root.MkdirAll(header.Name, 0o755)

@@ -10,24 +10,24 @@ import (
 	"strings"
 )
 
-// Local is the name of this machine, reached without ssh: to try what is meant for others.
+// Local names this host, reached without ssh. It allows testing a remote setup locally.
 const Local = "local"
 
-// Host says how a host is reached.
+// Host specifies how to connect to a host.
 type Host struct {
-	// Name is what ssh takes, an ssh:// URL, pod/NAME, pod/NAMESPACE/NAME and the like for kubectl, or Local.
+	// Name is an ssh destination, an ssh:// URL, a kubectl resource such as pod/NAME or pod/NAMESPACE/NAME, or Local.
 	Name string
-	// Address is where the other hosts reach it. Default: what its agent says.
+	// Address is the address at which other hosts reach it. Default: the address that its agent reports.
 	Address string
-	// Dir is the folder that takes its data; ~ is the home directory there. Default: that of the user's cache there.
+	// Dir is its data directory; ~ is the remote home directory. Default: the remote user's cache directory.
 	Dir string
 }
 
-// sshScheme begins the name of a host that is given as a URL.
+// sshScheme is the prefix of a host that is given as a URL.
 const sshScheme = "ssh://"
 
-// ParseHost reads NAME, NAME=ADDRESS, NAME:DIR or NAME=ADDRESS:DIR, where DIR begins with / or ~/. NAME may be
-// ssh://[USER@]HOST[:PORT], which /DIR or /~/DIR may also follow.
+// ParseHost parses NAME, NAME=ADDRESS, NAME:DIR or NAME=ADDRESS:DIR, where DIR begins with / or ~/. NAME may be
+// ssh://[USER@]HOST[:PORT], optionally followed by /DIR or /~/DIR.
 func ParseHost(text string) (Host, error) {
 	h, err := parseHost(text)
 	if err != nil {
@@ -59,7 +59,7 @@ func parseHost(text string) (h Host, err error) {
 		return h, errors.New("it has no name")
 	case strings.HasPrefix(h.Dir, "~") && h.Dir != "~" && !strings.HasPrefix(h.Dir, "~/"):
 		return h, errors.New("the directory must begin with / or ~/")
-	case strings.HasPrefix(name, "-"), // ssh would take it for an option
+	case strings.HasPrefix(name, "-"), // ssh would parse it as an option
 		strings.ContainsAny(name, " \t\n\x00"), strings.Count(name, "/") > 2:
 		return h, fmt.Errorf("want an ssh destination, pod/NAME, pod/NAMESPACE/NAME, or %s", Local)
 	case isURL:
@@ -96,7 +96,7 @@ func (h Host) destination() ([]string, error) {
 	return []string{"-p", m[4], m[1] + m[2] + m[3]}, nil
 }
 
-// pod returns the host as kubectl takes it, and its namespace when it has one.
+// pod returns the host's kubectl resource name, and its namespace if it has one.
 func (h Host) pod() (name, namespace string, ok bool) {
 	if h.overSSH() {
 		return "", "", false
@@ -111,15 +111,15 @@ func (h Host) pod() (name, namespace string, ok bool) {
 	return "", "", false
 }
 
-// IsPod says whether the host is a pod by its own name, and not whichever a Job, say, has.
+// IsPod reports whether the host names a pod directly, rather than through a resource such as a Job.
 func (h Host) IsPod() bool { return strings.HasPrefix(h.Name, "pod/") }
 
-// overSSH says whether ssh leads there.
+// overSSH reports whether the host is reached over ssh.
 func (h Host) overSSH() bool {
 	return strings.HasPrefix(h.Name, sshScheme) || h.Name != Local && !strings.Contains(h.Name, "/")
 }
 
-// command returns what speaks with an agent on the host.
+// command returns the command line that starts an agent on the host.
 func (h Host) command(o Options, programs images) []string {
 	var folder []string
 	if h.Dir != "" {
@@ -135,8 +135,8 @@ func (h Host) command(o Options, programs images) []string {
 		}
 		return append(append(command, "--", "raftmark", "agent"), folder...)
 	}
-	destination, _ := h.destination() // ParseHost has checked it
-	// The shell splits what somebody set, as it does for git and rsync.
+	destination, _ := h.destination() // validated by ParseHost
+	// The shell splits the user's ssh command into words, as it does for git and rsync.
 	return slices.Concat([]string{"sh", "-c", o.ssh() + ` -T -o BatchMode=yes "$@"`, "ssh"}, destination,
 		[]string{programs.script(h.Dir)})
 }

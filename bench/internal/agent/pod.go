@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-// pod is what Kubernetes says of a pod, as far as it matters here.
+// pod is the subset of the Kubernetes Pod object that this package uses.
 type pod struct {
 	Metadata struct {
 		UID    string `json:"uid"`
@@ -43,7 +43,7 @@ type pod struct {
 	} `json:"status"`
 }
 
-// comesBack says whether somebody makes the pod again, under its name, when it is deleted.
+// comesBack reports whether a StatefulSet recreates the pod under the same name after a deletion.
 func (p *pod) comesBack() bool {
 	for _, owner := range p.Metadata.Owners {
 		if owner.Kind == "StatefulSet" {
@@ -53,7 +53,7 @@ func (p *pod) comesBack() bool {
 	return false
 }
 
-// keeps says whether a folder is on a volume that outlives the pod.
+// keeps reports whether dir is on a volume that outlives the pod.
 func (p *pod) keeps(dir string) bool {
 	volume, at := "", ""
 	for _, c := range p.Spec.Containers {
@@ -71,7 +71,7 @@ func (p *pod) keeps(dir string) bool {
 	return false
 }
 
-// lacks says why the pod is not ready; "" when it is.
+// lacks returns the reason why the pod is not ready, or "" if it is ready.
 func (p *pod) lacks() string {
 	why := cmp.Or(p.Status.Phase, "not found")
 	for _, c := range p.Status.Conditions {
@@ -85,13 +85,13 @@ func (p *pod) lacks() string {
 	return why
 }
 
-// What Kubernetes is asked about the pod of a host.
+// Operations on the pod of a host.
 const (
 	podLook   = "get the pod"
 	podDelete = "delete the pod"
 )
 
-// askPod has kubectl look at the pod of a host, or delete it. One that is not there is empty.
+// askPod gets or deletes the pod of a host with kubectl. It returns the zero pod if the pod does not exist.
 func (o Options) askPod(ctx context.Context, do string, h Host) (p pod, err error) {
 	if o.throughPod != nil {
 		return o.throughPod(do, h)
@@ -101,7 +101,7 @@ func (o Options) askPod(ctx context.Context, do string, h Host) (p pod, err erro
 	if namespace != "" {
 		command = append(command, "-n", namespace)
 	}
-	if do == podDelete { // by force, as tools that make chaos do
+	if do == podDelete { // force the deletion, as chaos testing tools do
 		command = append(command, "delete", name, "--grace-period=0", "--force", "--wait=false")
 	} else {
 		command = append(command, "get", name, "--ignore-not-found", "--output=json")

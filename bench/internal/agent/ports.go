@@ -15,20 +15,20 @@ import (
 )
 
 const (
-	// portTries is how many ports are tried for one that is wanted, upwards.
+	// portTries is the number of consecutive ports to try, starting at the wanted one.
 	portTries = 100
-	// reachWithin bounds how long a port is waited for, and each answer of it.
+	// reachWithin is the timeout for connecting to a port, and for each reply from it.
 	reachWithin = 3 * time.Second
 	// tripsMax bounds the round trips of one call.
 	tripsMax = 1000
 )
 
-// address returns the address at which this host was reached, or its first one that others may reach.
+// address returns the server address of the ssh connection, or else this host's first global unicast address.
 func address() string {
 	if fields := strings.Fields(os.Getenv("SSH_CONNECTION")); len(fields) == 4 { // client, server, each with a port
 		return fields[2]
 	}
-	addresses, _ := net.InterfaceAddrs() // none: it has loopback only
+	addresses, _ := net.InterfaceAddrs() // on error, fall back to loopback
 	for _, a := range addresses {
 		if ip, ok := a.(*net.IPNet); ok && ip.IP.IsGlobalUnicast() {
 			return ip.IP.String()
@@ -37,14 +37,14 @@ func address() string {
 	return "127.0.0.1"
 }
 
-// door is an address of some host, as Dial takes it.
+// endpoint is a network address in the form that Dial accepts.
 type door struct {
 	Network string `json:"network"`
 	Address string `json:"address"`
 	Count   int    `json:"count,omitempty"` // round trips
 }
 
-// dial connects, and carries bytes both ways until one side has said all.
+// dial connects to an endpoint, and proxies data in both directions until one side closes.
 func (s *server) dial(call *stream, to door) error {
 	conn, err := net.DialTimeout(to.Network, to.Address, reachWithin)
 	if err != nil {
@@ -57,7 +57,7 @@ func (s *server) dial(call *stream, to door) error {
 	var back sync.WaitGroup
 	back.Go(func() {
 		_, _ = io.Copy(call, conn)
-		_ = call.Close() // and the other end closes its side, too
+		_ = call.Close() // the client then closes its side
 	})
 	_, err = io.Copy(conn, call)
 	_ = conn.Close()
@@ -65,13 +65,13 @@ func (s *server) dial(call *stream, to door) error {
 	return err
 }
 
-// claimed are ports of a host, at one of its addresses.
+// claimed lists ports at one address of a host.
 type claimed struct {
 	Address string `json:"address"`
 	Ports   []int  `json:"ports"`
 }
 
-// claim takes ports, those that are wanted or the next free ones, and echoes what arrives there until the call ends.
+// claim reserves the wanted ports, or the next free ones, and runs echo servers on them until the call is closed.
 func (s *server) claim(call *stream, wanted claimed) error {
 	var held []io.Closer
 	defer func() {
@@ -94,7 +94,7 @@ func (s *server) claim(call *stream, wanted claimed) error {
 	return err
 }
 
-// take listens at the first port from wanted on that is free for TCP and UDP.
+// take listens on the first port at or above wanted that is free for both TCP and UDP.
 func take(address string, wanted int) (port int, held []io.Closer, err error) {
 	for port = wanted; port < wanted+portTries; port++ {
 		at := net.JoinHostPort(address, strconv.Itoa(port))
@@ -146,7 +146,7 @@ func (s *server) reach(call *stream, to door) error {
 	return call.answer(RoundTrips(context.Background(), to.Network, to.Address, to.Count))
 }
 
-// RoundTrips measures n round trips, in a row, to a port that echoes.
+// RoundTrips measures n sequential round trips to an echo port.
 func RoundTrips(ctx context.Context, network, address string, n int) ([]time.Duration, error) {
 	ctx, cancel := context.WithTimeout(ctx, reachWithin)
 	defer cancel()
@@ -159,13 +159,13 @@ func RoundTrips(ctx context.Context, network, address string, n int) ([]time.Dur
 	for word, failures := byte(0), 0; len(trips) < n; word++ {
 		began := time.Now()
 		wait := reachWithin
-		if network == "udp" { // where a packet may be lost
+		if network == "udp" { // packets may be lost, so retry sooner
 			wait /= 10
 		}
-		_ = conn.SetDeadline(began.Add(wait)) // it fails only when the connection has, as the next line does
+		_ = conn.SetDeadline(began.Add(wait)) // fails only on a broken connection, which Write reports
 		echo := []byte{word}
 		_, err := conn.Write(echo)
-		for echo[0]++; err == nil && echo[0] != word; { // a late answer is one to an earlier word
+		for echo[0]++; err == nil && echo[0] != word; { // skip late replies to earlier probes
 			_, err = io.ReadFull(conn, echo)
 		}
 		if err == nil {

@@ -11,18 +11,18 @@ import (
 	"github.com/raftmark/raftmark/internal/child"
 )
 
-// started is a process of the host.
+// started identifies a process on the host.
 type started struct {
 	PID int `json:"pid"`
 }
 
-// ended is how a process ended, at an instant of the host's clock.
+// ended describes the exit of a process. At is on the host's clock.
 type ended struct {
 	At time.Duration `json:"at"`
 	child.End
 }
 
-// start starts a process and answers twice: with its id, and when it has ended.
+// start starts a process and replies twice: first with its PID, then with its exit status.
 func (s *server) start(call *stream, spec child.Spec) error {
 	p, err := s.run(spec)
 	if err != nil {
@@ -59,7 +59,7 @@ func (s *server) run(spec child.Spec) (p *child.Process, err error) {
 	return p, err
 }
 
-// signalled is a signal to a process, by its name: systems have numbers of their own.
+// signalled is a request to signal a process. It uses the signal's name, because the numbers depend on the OS.
 type signalled struct {
 	started
 	Signal string `json:"signal"`

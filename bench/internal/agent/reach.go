@@ -16,27 +16,28 @@ import (
 )
 
 const (
-	// greetWithin bounds how long a host may take to greet, and greetLines what it may say before, as login shells do.
+	// handshakeTimeout bounds the wait for an agent's handshake. handshakeLinesMax bounds the output before it, such as
+	// that of a login shell.
 	greetWithin = 30 * time.Second
 	greetLines  = 100
-	// bringWithin bounds how long it may take when it has to be brought the program first.
+	// uploadTimeout replaces handshakeTimeout if the executable must be uploaded first.
 	bringWithin = 10 * time.Minute
 )
 
-// Options say how hosts are reached.
+// Options configure the connections to hosts.
 type Options struct {
-	// Program is this program's file, which hosts are brought. Required.
+	// Program is the path of this executable, which is uploaded to the hosts. Required.
 	Program string
 	// HostPrograms are builds of this program for hosts, one per platform. They take precedence over Program. A host of
 	// a platform without a build runs its own raftmark, which must have the same version.
 	HostPrograms []string
-	// SSH is the command that takes the place of ssh, as in "ssh -F config". Default: ssh.
+	// SSH replaces the ssh command, as in "ssh -F config". Default: ssh.
 	SSH string
-	// Kubectl is the command that takes the place of kubectl, as in "kubectl --context lab". Default: kubectl.
+	// Kubectl replaces the kubectl command, as in "kubectl --context lab". Default: kubectl.
 	Kubectl string
 
-	// through, when it is not nil, leads to an agent that has greeted, in the place of ssh and kubectl, and throughPod
-	// does what askPod does.
+	// through, if not nil, replaces ssh and kubectl. It returns a connection to an agent after the handshake. throughPod
+	// likewise replaces askPod.
 	through    func(Host) (io.ReadWriteCloser, error)
 	throughPod func(do string, h Host) (pod, error)
 }
@@ -44,13 +45,13 @@ type Options struct {
 func (o Options) ssh() string     { return cmp.Or(o.SSH, "ssh") }
 func (o Options) kubectl() string { return cmp.Or(o.Kubectl, "kubectl") }
 
-// ReachAll starts an agent on each host, and returns them in the same order, or with the errors of all that were not
-// reached.
+// ReachAll starts an agent on each host, and returns the clients in the same order. If any host fails, it returns the
+// errors of all failed hosts.
 func ReachAll(ctx context.Context, hosts []Host, o Options) ([]*Client, error) {
 	program := packed(o)
 	if o.through == nil && !slices.ContainsFunc(hosts, func(h Host) bool { return h.Name != Local }) {
 		hosts = slices.Clone(hosts)
-		for i := range hosts { // no port is open to other machines without need
+		for i := range hosts { // all hosts are local, so listen on loopback only
 			hosts[i].Address = cmp.Or(hosts[i].Address, "127.0.0.1")
 		}
 	}
@@ -62,7 +63,7 @@ func ReachAll(ctx context.Context, hosts []Host, o Options) ([]*Client, error) {
 	all.Wait()
 	err := errors.Join(errs...)
 	if ctx.Err() != nil {
-		err = context.Cause(ctx) // once, and not what it did to each of them
+		err = context.Cause(ctx) // report the cancellation once, not per host
 	}
 	if err == nil {
 		return clients, nil
@@ -75,12 +76,12 @@ func ReachAll(ctx context.Context, hosts []Host, o Options) ([]*Client, error) {
 	return nil, err
 }
 
-// packed packs the program of o for the first host that is reached over ssh: pods and this machine have one.
+// packed returns a function that compresses the builds on first use. Only ssh hosts need them.
 func packed(o Options) func() (images, error) {
 	return sync.OnceValues(func() (images, error) { return pack(o) })
 }
 
-// reach starts an agent on a host, and gives it this program.
+// reach starts an agent on a host, and uploads this executable if necessary.
 func reach(ctx context.Context, h Host, o Options, program func() (images, error)) (*Client, error) {
 	c, err := greet(ctx, h, o, program)
 	if err != nil {
@@ -94,7 +95,7 @@ func reach(ctx context.Context, h Host, o Options, program func() (images, error
 	return c, nil
 }
 
-// greet starts an agent on a host.
+// startAgent starts an agent on a host and connects to it.
 func greet(ctx context.Context, h Host, o Options, program func() (images, error)) (*Client, error) {
 	walk := o.through
 	if walk == nil {
@@ -114,7 +115,7 @@ func greet(ctx context.Context, h Host, o Options, program func() (images, error
 	return c, nil
 }
 
-// walkTo starts what speaks with an agent on the host, which has greeted.
+// openTunnel starts the process that connects to an agent on the host, and waits for the handshake.
 func walkTo(ctx context.Context, h Host, o Options, program func() (images, error)) (*way, error) {
 	var own images
 	if h.overSSH() {
@@ -135,14 +136,14 @@ func walkTo(ctx context.Context, h Host, o Options, program func() (images, erro
 	return w, nil
 }
 
-// greeted waits for the agent's first line, and brings the program when the host lacks it.
+// awaitHandshake waits for the agent's first line, and uploads the executable if the host asks for it.
 func (w *way) greeted(programs images) error {
 	within := greetWithin
 	late := time.AfterFunc(within, func() { _ = w.Close() })
 	defer late.Stop()
 	for range greetLines {
 		text, err := w.out.ReadSlice('\n')
-		if err != nil && !errors.Is(err, bufio.ErrBufferFull) { // of a longer line, each part counts as one
+		if err != nil && !errors.Is(err, bufio.ErrBufferFull) { // each chunk of a long line counts as a line
 			if !late.Stop() {
 				return fmt.Errorf("no response within %v", within)
 			}

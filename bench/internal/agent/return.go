@@ -13,17 +13,17 @@ import (
 )
 
 const (
-	// goneWithin bounds the time from the order to delete a pod until nothing runs there any more.
+	// goneWithin bounds the time from a pod's delete request until its processes have exited.
 	goneWithin = time.Minute
-	// backWithin bounds the time until there is another one: its volume may have to move to another machine.
+	// backWithin bounds the wait for the replacement pod, whose volume may have to move to another host.
 	backWithin = 5 * time.Minute
-	// backEvery is how often Kubernetes is asked for it, and feltEvery how often the old one whether it is still there.
+	// backEvery is the polling interval for the replacement pod, and probeEvery that for the deleted pod.
 	backEvery = 200 * time.Millisecond
 	feltEvery = time.Millisecond
 )
 
-// ExpectReturn looks whether the host is a pod that comes back when it is deleted, with what it has stored, and has
-// others reach it by its name from now on: its address will be another one.
+// ExpectReturn verifies that the host is a pod that is recreated with its data after a deletion. From then on, other
+// hosts reach it by its DNS name, because its IP address will change.
 func (c *Client) ExpectReturn(ctx context.Context) error {
 	now, err := c.options.askPod(ctx, podLook, c.host)
 	switch {
@@ -42,7 +42,7 @@ func (c *Client) ExpectReturn(ctx context.Context) error {
 	return nil
 }
 
-// name returns what this host is called in its network, whatever its address is.
+// name returns this host's DNS name, which is independent of its address.
 func (s *server) name() (string, error) {
 	names, err := net.LookupAddr(address())
 	for _, name := range names {
@@ -53,11 +53,11 @@ func (s *server) name() (string, error) {
 	return "", errors.Join(errors.New("the pod has no DNS name: its StatefulSet needs a headless Service"), err)
 }
 
-// Delete deletes the pod that the host is, and returns when nothing runs there any more: when it was ordered, and when
-// that was so. ExpectReturn has looked at it before.
+// Delete deletes the host's pod and waits until its processes have exited. It returns the times of the request and of
+// the exit. Call ExpectReturn first.
 //
-// The session's folder stays from then on until the next pod has it: the agent here may outlive its connection, and
-// would remove it under that one.
+// The session directory is kept until the replacement pod takes it over. Otherwise the old agent, which may outlive its
+// connection, would remove the directory while the new pod uses it.
 func (c *Client) Delete(ctx context.Context) (commanded, gone time.Duration, err error) {
 	if err := c.call("keep", true, nil); err != nil {
 		return 0, 0, err
@@ -83,7 +83,7 @@ func (c *Client) Delete(ctx context.Context) (commanded, gone time.Duration, err
 			cancel(err)
 		}
 	}()
-	// All processes of a pod end at one instant. So the node was there as long as the agent answered.
+	// All processes of a pod exit at the same instant, so the node was alive as long as the agent responded.
 	var word [8]byte
 	for err == nil {
 		gone = c.clock.Now()
@@ -98,7 +98,7 @@ func (c *Client) Delete(ctx context.Context) (commanded, gone time.Duration, err
 		<-ordered
 	}
 	if ctx.Err() != nil {
-		_ = c.call("keep", c.kept.Load(), nil) // who is not there any more was deleted after all
+		_ = c.call("keep", c.kept.Load(), nil) // fails if the pod was deleted after all
 		return 0, 0, c.said(podDelete, context.Cause(ctx))
 	}
 	<-c.Lost()
@@ -107,10 +107,10 @@ func (c *Client) Delete(ctx context.Context) (commanded, gone time.Duration, err
 	return commanded, gone, nil
 }
 
-// Deleted says whether the host was a pod that was deleted, and is waited for.
+// Deleted reports whether the host is a deleted pod that awaits its replacement.
 func (c *Client) Deleted() bool { return c.deleted.Load() }
 
-// Return reaches the pod that took the place of the one that was deleted. What that had stored is where it was.
+// Return connects to the pod that replaced the deleted one. The stored files keep their paths.
 func (c *Client) Return(ctx context.Context) (*Client, error) {
 	late := errors.New("late")
 	ctx, cancel := context.WithTimeoutCause(ctx, backWithin, late)
@@ -126,7 +126,7 @@ func (c *Client) Return(ctx context.Context) (*Client, error) {
 				return next, nil
 			}
 		}
-		if err != nil && ctx.Err() == nil { // it may be well in a moment
+		if err != nil && ctx.Err() == nil { // the error may be transient
 			why = err.Error()
 		}
 		if err = await.Pause(ctx, backEvery); errors.Is(err, late) {
@@ -138,11 +138,11 @@ func (c *Client) Return(ctx context.Context) (*Client, error) {
 	}
 }
 
-// next reaches the agent of the next pod, which goes on in the folder of this one.
+// next connects to the agent of the replacement pod, which resumes in the same session directory.
 func (c *Client) next(ctx context.Context, uid string) (*Client, error) {
 	h := c.host
 	h.Dir = c.hello.Dir
-	next, err := greet(ctx, h, c.options, nil) // no pod is brought the program over ssh
+	next, err := greet(ctx, h, c.options, nil) // only ssh hosts need the compressed builds
 	if err != nil {
 		return nil, err
 	}

@@ -22,40 +22,40 @@ import (
 	"github.com/raftmark/raftmark/internal/version"
 )
 
-// endWithin is how long processes have to end by themselves when their agent's input has ended.
+// endWithin is the grace period for processes to exit after the agent's input closes.
 const endWithin = 2 * time.Second
 
-// Hello is what an agent says about itself.
+// Hello is an agent's description of itself.
 type Hello struct {
 	Protocol int    `json:"protocol"`
 	Version  string `json:"version"`
 	OS       string `json:"os"`
 	Arch     string `json:"arch"`
-	// Dir is the folder of the session, on the host.
+	// Dir is the session directory on the host.
 	Dir string `json:"dir"`
-	// Address is where the host is reached, as far as it knows.
+	// Address is the agent's best guess at the host's reachable address.
 	Address string `json:"address"`
-	// Program is the hash of the agent's own program.
+	// Program is the hash of the agent's executable.
 	Program string `json:"program"`
 }
 
-// server is an agent at work.
+// server is the state of a running agent.
 type server struct {
 	dir    string
-	files  *os.Root // dir
+	files  *os.Root // rooted at dir
 	clock  clock.Clock
 	before machine.Reading
 
 	mu        sync.Mutex
 	processes map[int]*child.Process
-	ending    bool // no process is started any more
-	keep      bool // the folder stays
+	ending    bool // shutting down: start no more processes
+	keep      bool // keep the session directory on exit
 }
 
-// sessionPrefix begins the names of the folders of sessions.
+// sessionPrefix is the name prefix of session directories.
 const sessionPrefix = "session-"
 
-// sessionFolder returns a new folder within dir; or dir itself, when that is the folder of a session that goes on.
+// sessionDir creates a session directory within dir. If dir is itself a session directory, that session is resumed.
 func sessionFolder(dir string) (folder string, goesOn bool, err error) {
 	if strings.HasPrefix(filepath.Base(dir), sessionPrefix) {
 		_, err := os.Stat(dir)
@@ -68,9 +68,9 @@ func sessionFolder(dir string) (folder string, goesOn bool, err error) {
 	return folder, false, err
 }
 
-// Serve answers at the other end of conn until that or ctx ends, and keeps what it is given in a new folder within dir,
-// or goes on in dir when that is the folder of a session that was cut short: that stays until it is told otherwise.
-// Closing conn has to end a Read that waits.
+// Serve handles requests on conn until it closes or ctx is done. It stores files in a new session directory within dir.
+// If dir is the directory of an interrupted session, Serve resumes there and keeps it unless told otherwise. Closing
+// conn must unblock a pending Read.
 func Serve(ctx context.Context, conn io.ReadWriteCloser, dir string) (err error) {
 	s := &server{clock: clock.New(), processes: map[int]*child.Process{}, before: machine.Read("/")}
 	if s.dir, s.keep, err = sessionFolder(dir); err != nil {
@@ -92,20 +92,20 @@ func Serve(ctx context.Context, conn io.ReadWriteCloser, dir string) (err error)
 	defer func() { s.end(); calls.Wait() }()
 	for {
 		one, err := session.AcceptStream()
-		if err != nil { // the other end is gone, which is how it ends
+		if err != nil { // a client disconnect is the normal shutdown
 			return nil
 		}
 		calls.Go(func() { s.serve(one) })
 	}
 }
 
-// end ends what was started: processes of ours end by themselves when nobody holds their input.
+// end stops all processes. It closes their stdin, which makes them exit, and kills any that outlast endWithin.
 func (s *server) end() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.ending = true
 	for _, p := range s.processes {
-		_ = p.Abandon() // it may be gone
+		_ = p.Abandon() // it may have exited
 	}
 	grace, cancel := context.WithTimeout(context.Background(), endWithin)
 	defer cancel()
@@ -113,13 +113,13 @@ func (s *server) end() {
 		select {
 		case <-p.Done():
 		case <-grace.Done():
-			_ = p.Signal(syscall.SIGKILL) // it may be gone
+			_ = p.Signal(syscall.SIGKILL) // it may have exited
 			<-p.Done()
 		}
 	}
 }
 
-// tidy removes what was written, unless it is to be kept.
+// cleanUp removes the session directory, unless keep is set.
 func (s *server) tidy() error {
 	var err error
 	if s.files != nil {
@@ -131,16 +131,16 @@ func (s *server) tidy() error {
 	return errors.Join(err, os.RemoveAll(s.dir))
 }
 
-// serve answers one call.
+// serve handles one call.
 func (s *server) serve(conn *yamux.Stream) {
 	call := newStream(conn)
 	defer func() { _ = call.Close() }()
 	var r request
 	if err := call.receive(&r); err != nil {
-		_ = call.answer(nil, fmt.Errorf("read the request: %w", err)) // who asked may be gone
+		_ = call.answer(nil, fmt.Errorf("read the request: %w", err)) // the caller may have disconnected
 		return
 	}
-	_ = s.do(call, r) // who asked has the error, or is gone
+	_ = s.do(call, r) // the caller has received the error, or has disconnected
 }
 
 func (s *server) do(call *stream, r request) error {
@@ -184,7 +184,7 @@ func (s *server) do(call *stream, r request) error {
 	}
 }
 
-// with reads what a call comes with.
+// with decodes the request's argument and passes it to do.
 func with[In any](call *stream, r request, do func(*stream, In) error) error {
 	var in In
 	if err := json.Unmarshal(r.With, &in); err != nil {

@@ -11,12 +11,12 @@ import (
 // standard is the standard input and output of this process.
 type standard struct{ in, out *os.File }
 
-// Standard returns the standard input and output of this process as one connection. Nothing else may use them any more.
+// Standard returns this process's standard input and output as one connection, which then has exclusive use of them.
 //
-// Note: [os.Stdin] will not do. Where a host loses its network, its sshd keeps the pipes open for hours, and closing
-// that file would leave a Read waiting, and with it the nodes running.
+// Note: [os.Stdin] is unsuitable. If a host loses its network, sshd keeps the pipes open for hours. Closing os.Stdin
+// would not unblock a pending Read, so the nodes would keep running.
 func Standard() (io.ReadWriteCloser, error) {
-	for fd := range 2 { // both first: they may be one socket
+	for fd := range 2 { // set both before NewFile: they may be the same socket
 		if err := syscall.SetNonblock(fd, true); err != nil {
 			return nil, fmt.Errorf("prepare standard input and output: %w", err)
 		}

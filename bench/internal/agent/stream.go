@@ -14,32 +14,32 @@ import (
 	"github.com/hashicorp/yamux"
 )
 
-// protocol counts what agents and benchmarks of different versions would misunderstand.
+// protocol is the version of the agent protocol. It increases with each incompatible change.
 const protocol = 1
 
-// greeting is the first line that an agent writes: before it there may be words of a login shell.
+// handshakeLine starts the first line that an agent writes. Output of a login shell may precede it.
 const greeting = "raftmark agent"
 
 const (
 	// lineMax bounds the JSON at the beginning of a stream.
 	lineMax = 1 << 20
-	// aliveEvery is how often each end asks whether the other is there, and aliveWithin how long that may take to answer.
+	// aliveEvery is the keepalive interval of both ends, and aliveWithin is the keepalive timeout.
 	aliveEvery  = 2 * time.Second
 	aliveWithin = 10 * time.Second
 )
 
-// multiplex makes streams of a connection.
+// multiplex starts a yamux session on conn.
 func multiplex(conn io.ReadWriteCloser, client bool) (*yamux.Session, error) {
 	config := yamux.DefaultConfig()
 	config.KeepAliveInterval, config.ConnectionWriteTimeout = aliveEvery, aliveWithin
-	config.LogOutput = io.Discard // each stream has the error
+	config.LogOutput = io.Discard // the streams report the errors
 	if client {
 		return yamux.Client(conn, config)
 	}
 	return yamux.Server(conn, config)
 }
 
-// stream is one call.
+// stream carries one call.
 type stream struct {
 	net.Conn
 	in *bufio.Reader
@@ -47,12 +47,12 @@ type stream struct {
 
 func newStream(conn net.Conn) *stream { return &stream{conn, bufio.NewReader(conn)} }
 
-// Read reads what follows the JSON.
+// Read reads the raw bytes that follow the JSON.
 func (s *stream) Read(p []byte) (int, error) { return s.in.Read(p) }
 
 var errLine = fmt.Errorf("line longer than %d bytes", lineMax)
 
-// send writes a line.
+// send writes v as one line of JSON.
 func (s *stream) send(v any) error {
 	line, err := json.Marshal(v)
 	if err == nil && len(line) > lineMax {
@@ -65,7 +65,7 @@ func (s *stream) send(v any) error {
 	return err
 }
 
-// receive reads a line.
+// receive reads one line of JSON.
 func (s *stream) receive(into any) error {
 	var line []byte
 	for {
@@ -82,19 +82,19 @@ func (s *stream) receive(into any) error {
 	}
 }
 
-// request begins a stream.
+// request is the first message of a stream.
 type request struct {
 	Do   string          `json:"do"`
 	With json.RawMessage `json:"with,omitempty"`
 }
 
-// reply answers it.
+// reply is the response to a request.
 type reply struct {
 	Answer json.RawMessage `json:"answer,omitempty"`
 	Error  string          `json:"error,omitempty"`
-	// Missing says that the error is a file that is not there.
+	// Missing marks the error as fs.ErrNotExist.
 	Missing bool `json:"missing,omitempty"`
-	// NoAddress says that the error is EADDRNOTAVAIL, whose number and text depend on the OS. Earlier agents omit it.
+	// NoAddress marks the error as EADDRNOTAVAIL, whose number and text depend on the OS. Earlier agents omit it.
 	NoAddress bool `json:"no_address,omitempty"`
 }
 

@@ -15,29 +15,29 @@ import (
 )
 
 const (
-	// leaveWithin is how long the process that leads to a host may take to end once its input has: the agent there ends
-	// nodes and removes their data meanwhile.
+	// leaveWithin is the grace period for a tunnel process to exit after its input closes. During that time, the agent
+	// stops the nodes and removes their data.
 	leaveWithin = 5 * time.Second
-	// wordsMax bounds what is kept of what ssh or kubectl say.
+	// stderrMax is the number of bytes of ssh's or kubectl's stderr to keep.
 	wordsMax = 4 << 10
 )
 
-// way is the process that leads to an agent: ssh, kubectl, or the agent itself.
+// tunnel is the local process that connects to an agent: ssh, kubectl, or the agent itself.
 type way struct {
 	cmd   *exec.Cmd
 	in    io.WriteCloser
 	said  output
-	out   *bufio.Reader // of said
+	out   *bufio.Reader // buffers the process's stdout
 	words ending
-	done  chan struct{} // closed when the process is gone
+	done  chan struct{} // closed when the process has exited
 	once  sync.Once
 }
 
-// walk starts the process. It is ended in order, also after an interrupt at the terminal.
+// startTunnel starts the process. It is shut down gracefully, even after an interrupt from the terminal.
 func walk(command []string) (*way, error) {
 	w := &way{cmd: exec.Command(command[0], command[1:]...), done: make(chan struct{})}
 	w.cmd.Stderr = &w.words
-	// With ControlPersist, ssh leaves a process behind that keeps its standard error.
+	// With ControlPersist, ssh leaves a background process that keeps its stderr open.
 	w.cmd.WaitDelay = time.Second
 	in, out, err := child.Pipes(w.cmd)
 	if err != nil {
@@ -46,7 +46,7 @@ func walk(command []string) (*way, error) {
 	w.in, w.said.file = in, out
 	w.out = bufio.NewReader(&w.said)
 	go func() {
-		_ = w.cmd.Wait() // how it ended says less than its words
+		_ = w.cmd.Wait() // stderr is more informative than the exit status
 		close(w.done)
 	}()
 	return w, nil
@@ -58,40 +58,40 @@ func (w *way) Read(p []byte) (int, error) { return w.out.Read(p) }
 // Write implements [io.Writer].
 func (w *way) Write(p []byte) (int, error) { return w.in.Write(p) }
 
-// Close ends the input of the process, which the agent at its other end takes for the end, and all reading. It does not
-// wait for the process: end does.
+// Close closes the process's stdin, which shuts the agent down, and unblocks all reads. Unlike end, it does not wait
+// for the process.
 func (w *way) Close() error {
 	w.once.Do(func() {
-		_ = w.in.Close() // the process may have ended by itself
+		_ = w.in.Close() // the process may have exited
 		go w.said.drain()
 		go func() {
 			select {
 			case <-w.done:
 			case <-time.After(leaveWithin):
-				_ = syscall.Kill(-w.cmd.Process.Pid, syscall.SIGKILL) // with what a shell began
+				_ = syscall.Kill(-w.cmd.Process.Pid, syscall.SIGKILL) // the whole group, including a shell's children
 			}
 		}()
 	})
 	return nil
 }
 
-// end returns when the process is gone.
+// end closes the tunnel and waits for the process to exit.
 func (w *way) end() {
-	_ = w.Close() // it never fails
+	_ = w.Close() // never fails
 	<-w.done
 	_ = w.said.file.Close() // a process that ssh left behind may hold the other end
 }
 
-// end closes a connection, and returns when the process is gone that leads there.
+// end closes a connection. If it is a tunnel, end also waits for its process to exit.
 func end(conn io.Closer) {
 	if w, ok := conn.(*way); ok {
 		w.end()
 	} else {
-		_ = conn.Close() // it may have ended by itself
+		_ = conn.Close() // it may be closed already
 	}
 }
 
-// why returns what the process said last, after it ended by itself.
+// why returns the reason for an unexpected exit: the last line of the process's stderr.
 func (w *way) why() error {
 	w.end()
 	if said := w.words.last(); said != "" {
@@ -100,11 +100,11 @@ func (w *way) why() error {
 	return errors.New("the connection closed before the agent's handshake")
 }
 
-// output is what a process writes.
+// output is the stdout of a process.
 type output struct {
 	file  *os.File
-	mu    sync.Mutex // held while somebody reads
-	ended bool       // for readers
+	mu    sync.Mutex // held during Read
+	ended bool       // Read returns io.EOF
 }
 
 // Read implements [io.Reader].
@@ -117,9 +117,9 @@ func (o *output) Read(p []byte) (int, error) {
 	return o.file.Read(p)
 }
 
-// drain ends all reading, and takes what still comes: a process that cannot write would not end.
+// drain unblocks all readers and discards the remaining output, because a process blocked in a write would not exit.
 func (o *output) drain() {
-	_ = o.file.SetReadDeadline(time.Now()) // it fails on a closed file only, as reading does
+	_ = o.file.SetReadDeadline(time.Now()) // fails only on a closed file, where reads fail too
 	o.mu.Lock()
 	o.ended = true
 	o.mu.Unlock()
@@ -127,7 +127,7 @@ func (o *output) drain() {
 	_, _ = io.Copy(io.Discard, o.file)
 }
 
-// ending keeps the end of what is written.
+// tailBuffer keeps the last stderrMax bytes written to it.
 type ending struct {
 	mu   sync.Mutex
 	text []byte
@@ -142,7 +142,7 @@ func (w *ending) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// forget has what was said until now not be the last.
+// forget discards the buffered text.
 func (w *ending) forget() {
 	w.mu.Lock()
 	defer w.mu.Unlock()

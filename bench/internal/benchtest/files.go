@@ -10,10 +10,10 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// Files are what a kernel shows below a root, by name.
+// Files maps paths to contents, to fake kernel files such as those in /proc.
 type Files map[string]string
 
-// Root writes them below a new root.
+// Root writes the files to a new temporary directory, and returns its path.
 func (f Files) Root(t *testing.T) string {
 	t.Helper()
 	root := t.TempDir()
@@ -29,7 +29,7 @@ func (f Files) Root(t *testing.T) string {
 	return root
 }
 
-// Documented checks that a condition that was broken is said in one line, and that a table in a page has it so.
+// Documented checks that a violated condition produced exactly one message, and that page has a table row for it.
 func Documented(t *testing.T, page, name, broken string, verdict any, said []string) {
 	t.Helper()
 	if len(said) != 1 {

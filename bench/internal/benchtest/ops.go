@@ -6,7 +6,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// Ops returns one write every millisecond of [from, to), answered after half a millisecond, each changed by end.
+// Ops returns one write per millisecond in [from, to), each with a latency of 0.5 ms. end may modify each entry.
 func Ops(from, to time.Duration, end func(e *loadgen.Entry)) []loadgen.Entry {
 	var entries []loadgen.Entry
 	for at := from; at < to; at += time.Millisecond {
@@ -20,7 +20,7 @@ func Ops(from, to time.Duration, end func(e *loadgen.Entry)) []loadgen.Entry {
 	return entries
 }
 
-// End gives an operation another outcome when it is to have one.
+// End sets the outcome of an operation if when is true.
 func End(e *loadgen.Entry, when bool, outcome loadgen.Outcome) {
 	if when {
 		e.Outcome = outcome

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// Program builds the program, which nodes are processes of, in a folder.
+// Program builds the raftmark executable in dir and returns its path. It skips the test in short mode.
 func Program(t *testing.T, dir string) string {
 	t.Helper()
 	if testing.Short() {

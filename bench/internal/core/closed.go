@@ -22,31 +22,30 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// proposer is what a closed loop drives: Propose returns when data is committed and applied.
+// proposer is the target of a closed loop. Propose returns once data is committed and applied.
 type proposer interface {
 	Propose(ctx context.Context, data []byte) error
 }
 
-// batcher is a proposer that takes many commands at once, and returns when each is committed and applied.
+// batcher is a proposer that accepts a batch of commands, and returns once all are committed and applied.
 type batcher interface {
 	ProposeBatch(ctx context.Context, commands [][]byte) error
 }
 
-// closedDrainMax bounds the wait for the commands that are under way when a point ends. It is the longest time that the
-// histogram holds: what has not ended then counts as having taken as long as it was waited for.
+// closedDrainMax bounds the wait for in-flight commands at the end of a point. It is also the histogram's maximum. A
+// command that is still in flight then is recorded with its latency so far.
 const closedDrainMax = time.Minute
 
-// closedRetry is how long a proposer waits after a failure: a system that lost its leader is electing one.
+// closedRetry is a proposer's backoff after a failure, which gives the system time to elect a leader.
 const closedRetry = 10 * time.Millisecond
 
-// errNotAnswered ends the commands that were not answered within closedDrainMax.
+// errNotAnswered cancels the commands that are still in flight after closedDrainMax.
 var errNotAnswered = fmt.Errorf("commands were not answered within %v", closedDrainMax)
 
-// closedPoint runs n proposers, each with one command under way, for duration after the warm-up: the rate is of what is
-// applied within it, the times are of all that is proposed within it. Times of what is applied within it only would
-// leave out the slowest. Commands that fail are counted, and proposed again. A point at which nothing is committed, or
-// commands are not answered, has a reason in Why; the error is of ctx.
-// CPU and allocations are of the whole process: all nodes and the loop itself.
+// closedPoint runs n proposers, each with one command in flight, for duration after the warm-up. Throughput counts the
+// commands applied in that window. Latency covers all commands proposed in it, so that the slowest are included. Failed
+// commands are counted and retried. If nothing is committed or commands time out, Why gives the reason; only ctx causes
+// an error. CPU time and allocations cover the whole process: all nodes and the loop itself.
 //
 // With saturate, n is a maximum; see closedLoop.queued. The second result is the median service time as a multiple of
 // the minimum, which includes the warm-up.
@@ -89,10 +88,10 @@ func closedPoint(
 	return point, 1000 * point.P50Us / float64(max(1, loop.fastest.Load())), nil
 }
 
-// closedLoop is what the workers of one point share.
+// closedLoop is the state shared by the workers of one point.
 type closedLoop struct {
 	proposer proposer
-	batch    int // commands that are proposed at once
+	batch    int // commands per proposal
 	payload  int
 	from, to time.Time
 
@@ -102,10 +101,10 @@ type closedLoop struct {
 	fastest   atomic.Int64 // the minimum service time, in nanoseconds
 
 	mu        sync.Mutex
-	responses *hdrhistogram.Histogram // of what was proposed in the window, nanoseconds
-	completed int64                   // in the window, whenever it was proposed
+	responses *hdrhistogram.Histogram // latency of commands proposed in the window, in nanoseconds
+	completed int64                   // commands completed in the window, whenever proposed
 	failed    int64
-	failure   error // the first one
+	failure   error // the first failure
 }
 
 // start starts another proposer, unless all are running.
@@ -128,12 +127,12 @@ func (l *closedLoop) queued(took time.Duration) bool {
 	return took > queueMin && int64(took)/(finding.QueueingMin+1) > fastest
 }
 
-// work proposes until the end of the window. It notes its times apart and hands them over once, so that the loop
-// measures the cluster and not a lock.
+// work proposes until the end of the window. It buffers its latencies and merges them once, so that lock contention
+// does not distort the measurement.
 func (l *closedLoop) work(ctx context.Context, worker int) {
 	key := binary.BigEndian.AppendUint64(nil, uint64(worker))
 	value := make([]byte, l.payload)
-	var own []time.Duration // of each batch: all of its commands are answered then
+	var own []time.Duration // one latency per batch, shared by its commands
 	var completed int64
 	for {
 		start := time.Now()
@@ -146,7 +145,7 @@ func (l *closedLoop) work(ctx context.Context, worker int) {
 			l.start(ctx)
 		}
 		if !start.Before(l.from) {
-			own = append(own, end.Sub(start)) // also when it ends late or never: the slowest are those that do
+			own = append(own, end.Sub(start)) // even if it completes late or never: those are the slowest
 		}
 		if err == nil && !end.Before(l.from) && end.Before(l.to) {
 			completed += int64(l.batch)
@@ -156,12 +155,11 @@ func (l *closedLoop) work(ctx context.Context, worker int) {
 	defer l.mu.Unlock()
 	l.completed += completed
 	for _, d := range own {
-		_ = l.responses.RecordValues(min(int64(d), int64(time.Minute)), int64(l.batch)) // it has room for each of these
+		_ = l.responses.RecordValues(min(int64(d), int64(time.Minute)), int64(l.batch)) // always within range
 	}
 }
 
-// commit proposes a command until it is committed: a client whose command failed tries again, and has waited since the
-// first time.
+// commit retries a command until it is committed. As for a real client, the latency counts from the first attempt.
 func (l *closedLoop) commit(ctx context.Context, key, value []byte) error {
 	for {
 		err := l.propose(ctx, key, value)
@@ -175,7 +173,7 @@ func (l *closedLoop) commit(ctx context.Context, key, value []byte) error {
 	}
 }
 
-// propose proposes commands once, with a fresh buffer for each: the log keeps what it is given.
+// propose makes one attempt. It allocates a new buffer, because the log retains the data.
 func (l *closedLoop) propose(ctx context.Context, key, value []byte) error {
 	if l.batch == 1 {
 		return l.proposer.Propose(ctx, kv.AppendSet(nil, key, value, 0))
@@ -202,7 +200,7 @@ func (l *closedLoop) fail(err error) {
 	}
 }
 
-// point sums the loop up. Nothing is said of the times and the costs of a point at which nothing was committed.
+// point summarizes the loop. If nothing was committed, it omits latencies and costs.
 func (l *closedLoop) point(n int, duration time.Duration, before, after resources) result.ClosedPoint {
 	point := result.ClosedPoint{Proposers: n, PayloadBytes: l.payload, Failed: l.failed}
 	if l.batch > 1 {
@@ -226,7 +224,7 @@ func (l *closedLoop) point(n int, duration time.Duration, before, after resource
 	return point
 }
 
-// resources is a reading of what the process has used.
+// resources is a snapshot of this process's resource usage.
 type resources struct {
 	cpu     time.Duration // user and system
 	mallocs uint64

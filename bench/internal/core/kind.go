@@ -25,16 +25,16 @@ type Kind struct {
 	arms    map[*experiment.Arm]*armRuns
 }
 
-// armRuns are what the runs of an arm measured, in the order of the runs.
+// armRuns holds the measurements of an arm, in run order.
 type armRuns struct {
 	closed   [][]result.ClosedPoint
 	open     [][]result.OpenPoint
 	missed   map[scenario.Rate][]result.Finding // the violations at each rate of the open loop
 	queueing []float64                          // per run: the median service time over the minimum
-	settings map[string]string                  // of the system
+	settings map[string]string                  // Candidate.Settings
 }
 
-// New returns the kind for the arms of an experiment; systems are those that the runner has beside its own.
+// New returns the Kind for an experiment. systems are available in addition to the built-in ones.
 func New(e *experiment.Experiment, systems []Candidate) *Kind {
 	arms := experiment.Each(e, func(*experiment.Arm) *armRuns {
 		return &armRuns{missed: map[scenario.Rate][]result.Finding{}}
@@ -42,10 +42,10 @@ func New(e *experiment.Experiment, systems []Candidate) *Kind {
 	return &Kind{Experiment: e, systems: systems, arms: arms}
 }
 
-// Measure makes all runs.
+// Measure executes all runs.
 func (k *Kind) Measure(ctx context.Context) error { return k.EachRun(ctx, k.runInproc) }
 
-// Summarise sums an arm up.
+// Summarise summarizes an arm.
 func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) {
 	sums := k.arms[arm]
 	sum.Closed, sum.ClosedRuns = result.ClosedMedians(sums.closed), sums.closed
@@ -85,10 +85,10 @@ func notSustained(rate scenario.Rate, why string, missed []result.Finding) resul
 	return f
 }
 
-// Write has nothing to write that others do not have.
+// Write does nothing, because this kind has no files of its own.
 func (k *Kind) Write(*result.Writer) error { return nil }
 
-// runInproc measures one system in this process: the closed loop, the open one, and what it takes to lose its leader.
+// runInproc measures one system in this process: the closed loop, the open loop, and leader failover.
 func (k *Kind) runInproc(ctx context.Context, arm *experiment.Arm, number int, dir string) (err error) {
 	s := arm.Scenario
 	k.Progress.Phase(observe.PhaseStart, 0, 0)
@@ -97,7 +97,7 @@ func (k *Kind) runInproc(ctx context.Context, arm *experiment.Arm, number int, d
 		return err
 	}
 	k.arms[arm].settings = candidate.Settings
-	runtime.GC() // what the system before has left is not this one's
+	runtime.GC() // do not charge this system for the previous one's garbage
 	boot, cancel := context.WithTimeout(ctx, experiment.BootMax)
 	defer cancel()
 	system, err := candidate.Start(boot, SystemOptions{
@@ -191,14 +191,14 @@ func closedNote(p result.ClosedPoint) string {
 	return fmt.Sprintf("%.0f/s  p50 %.0fµs  p99 %s", p.PerS, p.P50Us, p99)
 }
 
-// openPoints returns, for each rate, the run of median p99. One that did not hold is slower than any that did: its
-// latency is that of a queue, and leaving it out would make a system look better by its failures.
+// openPoints returns, for each rate, the run with the median p99. Invalid runs rank as slowest, because their latency
+// is queueing delay. Omitting them would reward a system for its failures.
 func openPoints(runs [][]result.OpenPoint) []result.OpenPoint {
 	points := stats.MedianOfRuns(runs, func(a, b result.OpenPoint) int {
 		return cmp.Or(cmp.Compare(b.Held, a.Held), cmp.Compare(a.P99Us, b.P99Us))
 	}, func(a, b result.OpenPoint) result.OpenPoint {
 		if a.Held != b.Held {
-			return a // as many held as did not: the other's latency is that of a queue
+			return a // half of the runs are valid; b's latency is queueing delay
 		}
 		a.AchievedPerS, a.P50Us = stats.Between(a.AchievedPerS, b.AchievedPerS), stats.Between(a.P50Us, b.P50Us)
 		a.P99Us, a.P999Us = stats.Between(a.P99Us, b.P99Us), stats.BetweenBoth(a.P999Us, b.P999Us)
@@ -218,7 +218,7 @@ func openPoints(runs [][]result.OpenPoint) []result.OpenPoint {
 	return points
 }
 
-// ratesNobodyHeld returns the rates of the open loop that no arm held: they measured nothing.
+// unsustainedRates returns the open-loop rates that no arm sustained.
 func (k *Kind) ratesNobodyHeld() map[scenario.Rate]bool {
 	nobody := map[scenario.Rate]bool{}
 	for arm, sums := range k.arms {

@@ -18,10 +18,10 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// openTimeout is when a command of an open loop at the core is given up: far beyond any outage that is measured.
+// openTimeout is the timeout of an open-loop command. It is far longer than any measured outage.
 const openTimeout = 10 * time.Second
 
-// coreTarget hands the generator's operations to a system, a goroutine each.
+// coreTarget proposes the generator's operations to a system, with one goroutine per operation.
 type coreTarget struct {
 	system System
 	clock  clock.Clock
@@ -49,14 +49,14 @@ func (t *coreTarget) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
 	})
 }
 
-// Close ends what is under way, and returns when it has.
+// Close cancels the in-flight operations and waits for them.
 func (t *coreTarget) Close() error {
 	t.cancel()
 	t.work.Wait()
 	return nil
 }
 
-// openLoad returns the load of an open loop at the core.
+// openLoad returns the generator options for an open loop at the given rate.
 func (k *Kind) openLoad(s scenario.Scenario, rate scenario.Rate, number int) loadgen.Options {
 	return loadgen.Options{
 		Rate: float64(rate), Schedule: loadgen.ScheduleConst, InflightMax: s.Load.MaxInflight, Timeout: openTimeout,
@@ -90,7 +90,7 @@ func (k *Kind) runOpen(ctx context.Context, arm *experiment.Arm, number int, sys
 		stats := histograms.Stats()
 		stats.Self = generator.Self()
 		// A system that cannot keep up, or that starves the generator, does not affect the other arms: its point gets
-		// warnings. The result fails only if no arm sustains the rate; see ratesNobodyHeld.
+		// warnings. The result fails only if no arm sustains the rate; see unsustainedRates.
 		reasons := k.Host.Check(stats)
 		result.AttributeOverload(reasons)
 		sums.missed[rate] = append(sums.missed[rate], reasons...)
@@ -124,7 +124,7 @@ func judgeTail(a *experiment.Arm, run int, rate scenario.Rate, p result.OpenPoin
 	}
 }
 
-// tailText says how the two high percentiles stand to each other.
+// tailText formats the p99.9 and its ratio to the p99.
 func tailText(p result.OpenPoint) string {
 	tail := p.Tail()
 	if tail == nil {
@@ -133,13 +133,13 @@ func tailText(p result.OpenPoint) string {
 	return fmt.Sprintf("p99.9 %.0fµs, %.2f times the p99", *p.P999Us, *tail)
 }
 
-// worker is a System that knows what its nodes did beside serving.
+// worker is a System that reports the background work of its nodes.
 type worker interface {
-	// Work returns the sum over the nodes that run.
+	// Work returns the sum over all running nodes.
 	Work() server.Work
 }
 
-// workOf returns what the nodes of a system did until now, or false when it does not say.
+// workOf returns a system's background work so far, or false if the system does not report it.
 func workOf(system System) (server.Work, bool) {
 	w, ok := system.(worker)
 	if !ok {
@@ -148,7 +148,7 @@ func workOf(system System) (server.Work, bool) {
 	return w.Work(), true
 }
 
-// openWork returns what the nodes did between two readings; nil when the system does not say.
+// openWork returns the background work since before, or nil if the system does not report it.
 func openWork(before server.Work, system System) *result.OpenWork {
 	after, ok := workOf(system)
 	if !ok {

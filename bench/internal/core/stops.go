@@ -17,14 +17,14 @@ import (
 // stopAnswerMax bounds the failover of a trial, and separately the catch-up of the restarted node.
 const stopAnswerMax = time.Minute
 
-// stopTrial is one leader that was stopped.
+// stopTrial records one leader stop.
 type stopTrial struct {
 	node                       uint64
-	command, effect, heal, end time.Duration // on the clock
+	command, effect, heal, end time.Duration // on the experiment's clock
 }
 
-// runStops stops the leader again and again under an open loop. The load goes on through all of it; which gap belongs
-// to which trial is decided afterwards, by the acknowledgements.
+// runStops repeatedly stops the leader under a continuous open loop. Outages are attributed to trials afterwards, from
+// the acknowledgements.
 func (k *Kind) runStops(ctx context.Context, arm *experiment.Arm, number int, system System) error {
 	plan := arm.Scenario.Stops
 	if plan == nil {
@@ -50,7 +50,7 @@ func (k *Kind) runStops(ctx context.Context, arm *experiment.Arm, number int, sy
 			break
 		}
 		if err2 != nil && ctx.Err() == nil {
-			// Nothing is said of the outage that did not end; without it the others would look better than they are.
+			// This outage has no known length. Dropping it silently would bias the distribution downward.
 			arm.Report(finding.StopFailed, number, finding.Values{"number": i + 1, finding.Detail: err2})
 			break
 		}
@@ -69,8 +69,8 @@ func (k *Kind) runStops(ctx context.Context, arm *experiment.Arm, number int, sy
 	return nil
 }
 
-// stopLeader makes one trial: when it returns, one node leads and the stopped one is back. Without the latter, the next
-// stop would take the majority away, and its outage would be the time in which a node reads its log.
+// stopLeader runs one trial. On return, there is a leader and the stopped node has caught up. Otherwise the next stop
+// would break the quorum, and its outage would measure a node's log replay.
 func (k *Kind) stopLeader(
 	ctx context.Context, system System, recent *observe.Recent, settle time.Duration,
 ) (stopTrial, error) {
@@ -84,7 +84,7 @@ func (k *Kind) stopLeader(
 	if t.node, err = system.Leader(wait); err != nil {
 		return t, err
 	}
-	// A pause that began before the stop is not its outage.
+	// Wait for a fresh acknowledgement, so that an earlier stall does not count toward this outage.
 	calm := k.Clock.Now()
 	if err := awaitServed(wait, recent, calm, "before"); err != nil {
 		return t, err
@@ -97,7 +97,7 @@ func (k *Kind) stopLeader(
 	if _, err := system.Leader(wait); err != nil {
 		return t, err
 	}
-	// Twice the distance of two commands behind the new leader's first answer.
+	// The outage ends with the first acknowledgement after the kill.
 	if err := awaitServed(wait, recent, t.effect, "of"); err != nil {
 		return t, err
 	}
@@ -118,7 +118,7 @@ func (k *Kind) stopLeader(
 	return t, nil
 }
 
-// awaitServed waits until a command was acknowledged after an instant.
+// awaitServed waits until a command is acknowledged after since.
 func awaitServed(ctx context.Context, recent *observe.Recent, since time.Duration, when string) error {
 	served, err := await.Until(ctx, stopAnswerMax, func() bool { return recent.WroteSince(since) })
 	if err != nil || !served {
@@ -127,7 +127,7 @@ func awaitServed(ctx context.Context, recent *observe.Recent, since time.Duratio
 	return nil
 }
 
-// awaitReturn waits until a node that was started again has applied what is committed now.
+// awaitReturn waits until a restarted node has applied the entries that are committed at the time of the call.
 func awaitReturn(ctx context.Context, system System, node uint64) error {
 	ctx, cancel := context.WithTimeout(ctx, stopAnswerMax)
 	defer cancel()
@@ -143,7 +143,7 @@ func awaitReturn(ctx context.Context, system System, node uint64) error {
 	return nil
 }
 
-// recordStops makes rows of the trials, on the arm's clock.
+// recordStops converts the trials to result rows, on the arm's clock.
 func recordStops(a *experiment.Arm, entries []loadgen.Entry, trials []stopTrial, from, to time.Duration) {
 	a.Follow(from, to-from)
 	o := observe.New(entries, nil, observe.Baseline{})
@@ -161,7 +161,7 @@ func recordStops(a *experiment.Arm, entries []loadgen.Entry, trials []stopTrial,
 	}
 }
 
-// stopsOf sums the trials up; nil without any.
+// stopsOf summarizes the trials. It returns nil if there are none.
 func stopsOf(trials []result.Trial) []result.FaultSummary {
 	var outages []float64
 	for _, t := range trials {

@@ -53,7 +53,7 @@ type Candidate struct {
 	Start func(context.Context, SystemOptions) (System, error)
 }
 
-// ours are the systems that every runner has.
+// builtinSystems returns the systems that are always available.
 func ours(s scenario.Scenario) []Candidate {
 	return []Candidate{
 		{Name: scenario.SystemRaftmark, Start: func(ctx context.Context, o SystemOptions) (System, error) {
@@ -76,10 +76,10 @@ func ours(s scenario.Scenario) []Candidate {
 	}
 }
 
-// raftmarkSystem is this project's own.
+// raftmarkSystem adapts an in-process raftmark cluster to System.
 type raftmarkSystem struct{ *cluster.Inproc }
 
-// Leader waits for a node that leads and has committed in its term.
+// Leader waits for a leader that has committed an entry in its term.
 func (s raftmarkSystem) Leader(ctx context.Context) (uint64, error) {
 	node, err := s.Inproc.Leader(ctx)
 	if err != nil {
@@ -88,7 +88,7 @@ func (s raftmarkSystem) Leader(ctx context.Context) (uint64, error) {
 	return uint64(node.Replica().Status().ID), nil
 }
 
-// floorSystem has one leader for ever.
+// floorSystem adapts the baseline log to System. Its leader is fixed.
 type floorSystem struct{ *floor.Log }
 
 func (floorSystem) Leader(context.Context) (uint64, error) { return 1, nil }

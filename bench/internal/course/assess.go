@@ -18,18 +18,18 @@ import (
 	"github.com/raftmark/raftmark/raft/replica"
 )
 
-// covers says whether t is in the part of a run that belongs to its course; nil covers nothing.
+// covers reports whether t falls within the operational scenario. A nil record covers nothing.
 func (c *record) covers(t time.Duration) bool {
 	if c == nil || len(c.segments) == 0 || t < c.segments[0].from || t >= c.end {
 		return false
 	}
-	// The backlog is written for its own sake; what the load sees meanwhile is sampled.
+	// The backlog step only prepares data, so the load's operations during it are sampled.
 	return !slices.ContainsFunc(c.steps, func(s stepRecord) bool {
 		return s.kind == stepBacklog && t >= s.from && t < s.end
 	})
 }
 
-// Record sums the course of a run up, and notes what makes it invalid.
+// Record summarizes the operational scenario of a run, and reports findings that invalidate it.
 func (r *courseRun) Record(a *experiment.Arm) {
 	c := r.course
 	if c == nil {
@@ -80,7 +80,7 @@ func segmentOf(
 		OK:    stats.OK, Failed: stats.Failed, Unknown: stats.Unknown, Shed: stats.Shed,
 	}
 	if s.name == segmentBefore {
-		return segment, nil // it is the steady phase, and judged there
+		return segment, nil // already checked as the steady phase
 	}
 	if !s.control {
 		return segment, observe.During(stats, host)
@@ -109,9 +109,9 @@ func stepOf(o observe.Observations, s stepRecord, gaps []observe.Gap, arm observ
 	return step
 }
 
-// leaderless returns the times of [from, to] in which no leader could commit. One ends by the leader's own word (it
-// follows, or has told another to campaign), or when the bench ended its process; a leader that commits in a later term
-// before any of that leaves no gap.
+// leaderless returns the intervals of [from, to] in which no leader could commit. A leadership ends when the leader
+// steps down or starts a transfer, or when the benchmark stops its process. There is no interval if a new leader
+// commits in a later term before that.
 func leaderless(o observe.Observations, actions []run.Action, from, to time.Duration) []observe.Gap {
 	type change struct {
 		at     time.Duration
@@ -126,7 +126,7 @@ func leaderless(o observe.Observations, actions []run.Action, from, to time.Dura
 			changes = append(changes, change{e.At, e.Node, true})
 		case replica.EventFollower, replica.EventTransfer:
 			changes = append(changes, change{e.At, e.Node, false})
-		default: // says nothing of who leads
+		default: // irrelevant to leadership
 		}
 	}
 	for _, a := range actions {
@@ -154,7 +154,7 @@ func leaderless(o observe.Observations, actions []run.Action, from, to time.Dura
 	return gaps
 }
 
-// memberships returns the configurations as they began to count on the first node that had them.
+// memberships returns each configuration with the time at which it first took effect on any node.
 func memberships(o observe.Observations, from, to time.Duration, arm observe.Clock) []result.Mark {
 	var marks []result.Mark
 	latest := uint64(0) // index of the newest configuration seen
@@ -173,7 +173,7 @@ func memberships(o observe.Observations, from, to time.Duration, arm observe.Clo
 	return marks
 }
 
-// marksOf are the instants that a picture shows: the steps, and what the nodes said about them.
+// marksOf returns the annotations for a chart: the steps and the related node events.
 func marksOf(o observe.Observations, c *record, arm observe.Clock) []result.Mark {
 	var marks []result.Mark
 	add := func(at time.Duration, kind, format string, args ...any) {
@@ -219,7 +219,7 @@ func marksOf(o observe.Observations, c *record, arm observe.Clock) []result.Mark
 			add(e.At, "leader", "%d leads", e.Node)
 		case replica.EventSnapshotInstalled:
 			add(e.At, "installed", "%d installed a snapshot", e.Node)
-		default: // of no step
+		default: // unrelated to any step
 		}
 	}
 	slices.SortStableFunc(marks, func(x, y result.Mark) int { return cmp.Compare(x.AtUs, y.AtUs) })

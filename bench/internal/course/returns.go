@@ -17,16 +17,16 @@ import (
 	"github.com/raftmark/raftmark/loadgen/resp"
 )
 
-// restartRecord is one restart of a follower. Instants are on the machine's clock.
+// restartRecord is one restart of a follower. Instants are on the host's clock.
 type restartRecord struct {
 	node     uint64
-	entries  uint64        // in its log when it was killed
-	start    time.Duration // its process was ordered to start
-	answers  time.Duration // its ports answered
-	caughtUp time.Duration // it had applied what was committed at the start
+	entries  uint64        // length of its log at the kill
+	start    time.Duration // when the restart was requested
+	answers  time.Duration // when its ports responded
+	caughtUp time.Duration // when it reached the commit index of the start
 }
 
-// runRestart kills one follower again and again, and starts it at once: what a start costs with a log of this length.
+// runRestart repeatedly kills and immediately restarts one follower, to measure the startup time for this log length.
 func (r *courseRun) runRestart(ctx context.Context) error {
 	node, err := r.Follower(ctx)
 	if err != nil {
@@ -71,7 +71,7 @@ func (r *courseRun) restartOnce(ctx context.Context, node uint64, number int) er
 	})
 }
 
-// leaderAnd waits until the leader and a follower answer, and returns what they say.
+// leaderAnd waits until the leader and the given follower respond, and returns their statuses.
 func (r *courseRun) leaderAnd(ctx context.Context, node uint64) (leader, follower run.NodeStatus, err error) {
 	answered, err := await.Until(ctx, time.Duration(r.Scenario.Course.StepMax), func() bool {
 		statuses := r.Look(ctx)
@@ -94,7 +94,7 @@ func (r *courseRun) leaderAnd(ctx context.Context, node uint64) (leader, followe
 	return leader, follower, nil
 }
 
-// awaitApplied waits until a node has applied what was committed up to an index, and returns what it says then.
+// awaitApplied waits until a node's applied index reaches commit, and returns its status.
 func (r *courseRun) awaitApplied(ctx context.Context, node, commit uint64) (run.NodeStatus, error) {
 	for {
 		if s, err := r.Nodes().NodeStatus(ctx, node); err == nil && s.Applied >= commit {
@@ -106,7 +106,7 @@ func (r *courseRun) awaitApplied(ctx context.Context, node, commit uint64) (run.
 	}
 }
 
-// restartResults are the restarts of a course as the result has them.
+// restartResults converts the restarts for the result.
 func (c *record) restartResults(arm observe.Clock) []result.Restart {
 	var all []result.Restart
 	for _, x := range c.restarts {
@@ -131,7 +131,7 @@ func (r *courseRun) judgeRestarts(restarts []result.Restart) {
 	}
 }
 
-// returnPoll is how often the follower that comes back is asked.
+// returnPoll is the interval for polling a restarted follower.
 const returnPoll = 10 * time.Millisecond
 
 // runSnapshot stops a follower, commits the backlog, and starts the follower again.
@@ -162,7 +162,7 @@ func (r *courseRun) runSnapshot(ctx context.Context) error {
 		return err
 	}
 	r.endStep(r.Clock.Now())
-	// The state machines write and compact what the backlog left: that is not what the control is to show.
+	// Let the state machines flush and compact the backlog, which would otherwise distort the control segment.
 	r.Begin(observe.PhaseSettle)
 	if err := r.coursePause(ctx); err != nil {
 		return err
@@ -182,7 +182,7 @@ func appliedBy(statuses []run.NodeStatus, node uint64) uint64 {
 	return 0
 }
 
-// commitBacklog writes in a closed loop until as many writes as asked for were acknowledged.
+// commitBacklog writes in a closed loop until the planned number of writes is acknowledged.
 func (r *courseRun) commitBacklog(ctx context.Context) (b backlogRecord, err error) {
 	plan := r.Scenario.Course.Backlog
 	target, err := resp.New(resp.Options{Addrs: r.Nodes().ClientAddrs(), Clock: r.Clock})
@@ -217,7 +217,7 @@ func (r *courseRun) commitBacklog(ctx context.Context) (b backlogRecord, err err
 	return b, err
 }
 
-// bringBack starts the follower and waits until it has applied what was committed then.
+// bringBack restarts the follower and waits until it has applied the entries that were committed at the restart.
 func (r *courseRun) bringBack(ctx context.Context, c *catchUpRecord) error {
 	leader, ok := run.LeaderOf(r.Look(ctx))
 	if !ok {

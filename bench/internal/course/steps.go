@@ -18,7 +18,7 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// Segments of a course: what the load saw while nothing was done, or while one thing was.
+// Segments of an operational scenario. The load is summarized separately for each.
 const (
 	segmentBefore = "before" // the steady phase
 	segmentDuring = "during" // members, restart-time: from the first step to the last
@@ -39,7 +39,7 @@ const (
 	stepRestart = "restart"
 )
 
-// record is what the run loop notes of a course. Instants are on the machine's clock.
+// record is the raw record of an operational scenario. Instants are on the host's clock.
 type record struct {
 	kind     string
 	steps    []stepRecord
@@ -49,41 +49,41 @@ type record struct {
 	restarts []restartRecord
 }
 
-// stepRecord is one order and what it took.
+// stepRecord holds the timing of one step.
 type stepRecord struct {
 	kind, name string
 	nodes      []uint64
-	from, to   time.Duration // ordered; done, as the bench saw it
-	end        time.Duration // of its aftermath: the next order
+	from, to   time.Duration // when it was requested, and when the benchmark saw it complete
+	end        time.Duration // end of its observation window: the start of the next step
 }
 
-// segmentRecord is a part of a course that is summed up.
+// segmentRecord is a period that is summarized separately.
 type segmentRecord struct {
 	name     string
 	from, to time.Duration
-	control  bool // nothing was done in it
+	control  bool // no step ran during it
 }
 
-// catchUpRecord is the return of a follower.
+// catchUpRecord describes the restart and catch-up of a follower.
 type catchUpRecord struct {
 	node           uint64
 	appliedAtStop  uint64
 	commitAtReturn uint64
-	start          time.Duration // its process was ordered to start
-	answers        time.Duration // its ports answered
-	caughtUp       time.Duration // it had applied what was committed at the start
-	snapshotBytes  uint64        // received by it
+	start          time.Duration // when the restart was requested
+	answers        time.Duration // when its ports responded
+	caughtUp       time.Duration // when it had applied commitAtReturn
+	snapshotBytes  uint64        // received by the follower
 	backlog        backlogRecord
-	logFirst       uint64 // of the leader at the return: its log begins after it
+	logFirst       uint64 // at the restart, the leader's log began after this index
 }
 
-// backlogRecord is a number of writes that were committed as fast as they could be.
+// backlogRecord describes a bulk of writes that were committed at maximum speed.
 type backlogRecord struct {
 	from, to time.Duration
 	acked    int
 }
 
-// runCourse goes through the steps. What was recorded until an error is kept.
+// runCourse executes the steps. After an error, the partial record is kept.
 func (r *courseRun) runCourse(ctx context.Context) error {
 	r.course = &record{kind: r.Scenario.Course.Kind}
 	r.course.segments = append(r.course.segments,
@@ -110,7 +110,7 @@ func (r *courseRun) runCourse(ctx context.Context) error {
 	return err
 }
 
-// preload commits the backlog of a course that has data at its begin.
+// preload commits the backlog for an operational scenario that starts with data.
 func (r *courseRun) preload(ctx context.Context) error {
 	c := r.Scenario.Course
 	if c.Kind == scenario.CourseSnapshot || c.Backlog.Entries == 0 {
@@ -125,7 +125,7 @@ func (r *courseRun) preload(ctx context.Context) error {
 	return nil
 }
 
-// segment watches the load for a while, and notes the time as a control.
+// segment waits for d, and records that period as a control segment.
 func (r *courseRun) segment(ctx context.Context, name string, d time.Duration) error {
 	s := segmentRecord{name: name, from: r.Clock.Now(), control: true}
 	r.Begin(name)
@@ -135,7 +135,7 @@ func (r *courseRun) segment(ctx context.Context, name string, d time.Duration) e
 	return err
 }
 
-// step does one thing within course.step_max, and notes when it was ordered and when it was done.
+// step runs do with the timeout course.step_max, and records its start and completion.
 func (r *courseRun) step(ctx context.Context, kind, name string, nodes []uint64, do func(context.Context) error) error {
 	limit := time.Duration(r.Scenario.Course.StepMax)
 	ctx, cancel := context.WithTimeoutCause(ctx, limit, fmt.Errorf("it took longer than course.step_max (%v)", limit))
@@ -157,7 +157,7 @@ func (r *courseRun) step(ctx context.Context, kind, name string, nodes []uint64,
 	return nil
 }
 
-// endStep ends the aftermath of the last step, if it has not ended yet.
+// endStep closes the observation window of the last step, if it is still open.
 func (r *courseRun) endStep(at time.Duration) {
 	if n := len(r.course.steps); n > 0 && r.course.steps[n-1].end == observe.Never {
 		r.course.steps[n-1].end = at
@@ -168,9 +168,9 @@ func (r *courseRun) coursePause(ctx context.Context) error {
 	return await.Pause(ctx, time.Duration(r.Scenario.Course.Pause))
 }
 
-// runMembers grows the cluster by two nodes, which join as learners and are promoted in one joint change; then it adds
-// a third, and in another joint change promotes that and removes all that the cluster began with. The leader is one of
-// these: it hands over.
+// runMembers adds two learners and promotes them in one joint consensus change. It then adds a third learner, and in a
+// second joint change promotes it and removes all original nodes. The leader is one of those, so it transfers
+// leadership.
 func (r *courseRun) runMembers(ctx context.Context) error {
 	var original []uint64
 	for _, s := range r.Look(ctx) {
@@ -215,7 +215,7 @@ func (r *courseRun) runMembers(ctx context.Context) error {
 
 // join starts n nodes, adds them as learners in one change, and waits until they have caught up.
 func (r *courseRun) join(ctx context.Context, n int) (nodes []uint64, err error) {
-	// The names are known when the processes run; they run before the step, which is the change of the membership.
+	// Start the processes first: the step's name needs their IDs, and the step covers only the membership change.
 	for range n {
 		node, err := r.Nodes().AddNode(ctx)
 		if err != nil {
@@ -241,8 +241,8 @@ func (r *courseRun) join(ctx context.Context, n int) (nodes []uint64, err error)
 	return nodes, errors.Join(err, r.coursePause(ctx))
 }
 
-// caughtUpWith waits until the nodes have applied what was committed at the call; that they have not by the end of the
-// step is an error.
+// caughtUpWith waits until the nodes have applied the entries that were committed at the time of the call. It returns
+// an error after course.step_max.
 func (r *courseRun) caughtUpWith(ctx context.Context, nodes []uint64) error {
 	commit, limit := uint64(0), time.Duration(r.Scenario.Course.StepMax)
 	reached, err := await.Until(ctx, limit, func() bool {
@@ -276,27 +276,27 @@ func memberChanges(op string, nodes []uint64) []server.MemberChange {
 	return changes
 }
 
-// Kind is the kind of experiment that leads a cluster through a fixed order of steps under the load.
+// Kind is the kind of experiment that runs a fixed sequence of steps on a cluster under load.
 type Kind struct {
 	*run.Clusters
 	courses map[*experiment.Arm][]result.Course // by run
 }
 
-// New returns the kind for the arms of an experiment.
+// New returns the Kind for an experiment.
 func New(e *experiment.Experiment) *Kind {
 	k := &Kind{courses: map[*experiment.Arm][]result.Course{}}
 	k.Clusters = run.NewClusters(e, func(r *run.Run) run.Procedure { return &courseRun{Run: r, kind: k} })
 	return k
 }
 
-// courseRun is the course of one run.
+// courseRun is one run of an operational scenario.
 type courseRun struct {
 	*run.Run
 	kind   *Kind
 	course *record // nil before the first step
 }
 
-// Do runs the course after the steady phase, under its load.
+// Do runs the steps after the steady phase, under the same load.
 func (r *courseRun) Do(ctx context.Context) error {
 	if err := r.preload(ctx); err != nil {
 		return err
@@ -304,10 +304,10 @@ func (r *courseRun) Do(ctx context.Context) error {
 	return r.UnderLoad(ctx, r.runCourse)
 }
 
-// Whole says that all operations of the course are kept.
+// Whole reports whether all operations at the given time are stored, rather than a sample.
 func (r *courseRun) Whole(at time.Duration) bool { return r.course.covers(at) }
 
-// Summarise adds the courses to what there is of each cluster.
+// Summarise adds the operational scenarios to the common cluster summary.
 func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) {
 	k.Clusters.Summarise(arm, sum)
 	sum.Courses = k.courses[arm]

@@ -15,7 +15,7 @@ import (
 	"github.com/raftmark/raftmark/internal/version"
 )
 
-// Name is that of the study, as of a scenario.
+// Name is the name of the study, used like a scenario name.
 const Name = "elections"
 
 // Options configures [Run].
@@ -24,13 +24,13 @@ type Options struct {
 	Study electionsim.Options
 	// Dir is the result directory, new or empty. Required.
 	Dir string
-	// Command is the command line for the manifest. Default that of the process.
+	// Command is the command line for the manifest. Default: this process's command line.
 	Command []string
 	// Labels are recorded in the manifest. Default none.
 	Labels map[string]string
 }
 
-// Run simulates the study and writes its result directory. Without a summary nothing was written.
+// Run simulates the study and writes its result directory. If the summary is nil, nothing was written.
 func Run(ctx context.Context, opts Options) (*result.Summary, error) {
 	writer, err := result.Create(opts.Dir)
 	if err != nil {
@@ -63,7 +63,7 @@ func Run(ctx context.Context, opts Options) (*result.Summary, error) {
 	return &summary, err
 }
 
-// summaryOf names the arms; their numbers are in files of their own.
+// summaryOf lists the arms. Their measurements are in separate files.
 func summaryOf(s *electionsim.Study) result.Summary {
 	summary := result.Summary{Schema: result.SummarySchema, Verdict: result.VerdictOK}
 	for i := range s.Arms {
@@ -109,7 +109,7 @@ func armOf(a *electionsim.Arm) result.ElectionArm {
 	return arm
 }
 
-// timesOf sums up the times to the next leader. A trial without one is longer than all others.
+// timesOf summarizes the times to elect a leader. A trial without a leader counts as infinitely long.
 func timesOf(trials []electionsim.Trial) (q result.Quantiles, mean *float64, without int) {
 	times, sum := make([]float64, 0, len(trials)), 0.0
 	for i := range trials {
@@ -134,7 +134,7 @@ func timesOf(trials []electionsim.Trial) (q result.Quantiles, mean *float64, wit
 	return q, mean, without
 }
 
-// figurePoints are what the text of §9.3 says of Figure 16, and the least outage that it expects.
+// figurePoints returns the values that §9.3 of the Raft paper quotes for Figure 16.
 func figurePoints() []result.ElectionPoint {
 	return []result.ElectionPoint{
 		{Group: result.ElectionRandomness, MinMs: 150, MaxMs: 150, What: "min", ValueMs: 10_000, AtLeast: true},
@@ -167,7 +167,7 @@ func rowsOf(s *electionsim.Study) (trials []result.ElectionTrial, hours []result
 	return trials, hours
 }
 
-// microsecondsOr keeps what never happened.
+// microsecondsOr converts d to microseconds. It returns -1 for a negative d, which means "never".
 func microsecondsOr(d time.Duration) int64 {
 	if d < 0 {
 		return -1

@@ -21,50 +21,50 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/system"
 )
 
-// dataDir is where the nodes' data folders are, within the result directory, while runs need them.
+// dataDir is the subdirectory of the result that holds the nodes' data directories during the runs.
 const dataDir = "data"
 
-// BootMax bounds how long a fresh cluster, or a node that was started again, may take to serve: nodes give way to
-// others, so that a busy machine keeps them waiting.
+// BootMax bounds the time until a new cluster or a restarted node serves requests. It is long because nodes run at a
+// low priority, so a busy host delays them.
 const BootMax = 3 * time.Minute
 
-// NodeNiceness is how far the nodes' scheduling priority is below the load generator's, which shares their cores: a
-// generator that waits for a node would send late, and measure itself.
+// NodeNiceness lowers the nodes' scheduling priority below that of the load generator, which shares their cores. A
+// starved generator would send late and measure its own delay.
 const NodeNiceness = 10
 
-// Experiment is a scenario under way, as its kind sees it.
+// Experiment is the state of a running scenario that its kind uses.
 type Experiment struct {
-	Scenario   scenario.Scenario // with its axes
+	Scenario   scenario.Scenario // including its axes
 	Arms       []*Arm
 	Clock      clock.Clock
 	Progress   *Progress
-	Dir        string // of the result
-	Executable string // that is started as a node
-	Niceness   int    // of the nodes, beyond that of this process
+	Dir        string // the result directory
+	Executable string // the program that runs a node
+	Niceness   int    // niceness of the nodes relative to this process
 	Profile    bool   // store CPU profiles of the nodes
 
-	Hosts   *hosts.Hosts   // that nodes stand on; nil when that is this machine
-	Service system.Service // that is measured; nil when the nodes are the bench's own
+	Hosts   *hosts.Hosts   // remote hosts of the nodes; nil for local nodes
+	Service system.Service // external cluster; nil if the benchmark starts the nodes
 
 	Writer    *result.Writer
 	Ops       *result.OpsWriter
 	Intervals *result.IntervalsWriter
 
-	// Runs is of how many the progress tells: those of all arms, but for a kind that runs its arms together.
+	// Runs is the total for progress reports: the runs of all arms, unless the kind runs its arms together.
 	Runs int
 	// Again is how many more runs may be replaced because the host disturbed them.
 	Again int
-	// Host watches the host. It is nil unless the nodes are descendants of this process.
+	// Host monitors the host. It is nil unless the nodes are descendants of this process.
 	Host *hostwatch.Meter
 	// Measured holds the host's samples for the measurements that were kept.
 	Measured hostwatch.Window
 }
 
-// ErrAgain is returned by a run that left nothing behind and is to be made once more.
+// ErrAgain is returned by a run that recorded nothing and must be repeated.
 var ErrAgain = errors.New("the run will be repeated")
 
-// Replace reports whether a run is replaced for the disturbances, which must be evidence about the host. If so, it uses
-// up one of Again, and adds a note to the arm with the run's measurements, which summary describes.
+// Replace reports whether to repeat a run because of the disturbances in why, which must concern the host. If so, it
+// decrements Again and adds a note to the arm with summary, a description of the run's measurements.
 func (e *Experiment) Replace(arm *Arm, run int, why []result.Finding, summary string, values finding.Values) bool {
 	if e.Again == 0 || len(why) == 0 {
 		return false
@@ -77,12 +77,11 @@ func (e *Experiment) Replace(arm *Arm, run int, why []result.Finding, summary st
 	return true
 }
 
-// DataDir returns the folder of the nodes' data, which is there while runs need it.
+// DataDir returns the directory for the nodes' data. It exists only while runs need it.
 func (e *Experiment) DataDir() string { return filepath.Join(e.Dir, dataDir) }
 
-// EachRun makes the runs of all arms, interleaved, each with an empty folder for data. It ends with the first error but
-// [ErrAgain].
-// The directory is removed unless the run fails, is unsafe, or sets [Arm.KeepData].
+// EachRun executes the runs of all arms, interleaved, each with an empty data directory. It stops at the first error
+// other than [ErrAgain]. The directory is removed unless the run fails, is unsafe, or sets [Arm.KeepData].
 func (e *Experiment) EachRun(
 	ctx context.Context, run func(ctx context.Context, arm *Arm, number int, dir string) error,
 ) error {
@@ -116,14 +115,14 @@ func (e *Experiment) EachRun(
 	return nil
 }
 
-// InDir gives do a folder for the data of one run, and removes it when do says that all is well.
+// InDir calls do with a data directory for one run, and removes the directory if do reports success.
 func (e *Experiment) InDir(name string, do func(dir string) (well bool, err error)) error {
 	dir := filepath.Join(e.DataDir(), name)
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return fmt.Errorf("create the run's data directory: %w", err)
 	}
 	well, err := do(dir)
-	if e.Service != nil { // which has its data elsewhere
+	if e.Service != nil { // a service stores its data elsewhere
 		return errors.Join(err, os.RemoveAll(dir))
 	}
 	if err != nil || !well {
@@ -148,8 +147,8 @@ type slot struct {
 	arm int
 }
 
-// order interleaves the runs of n arms so that a drift of the machine hits all of them alike (rule R18): each round
-// runs every arm once; every second round goes backwards (ABBA), and every two rounds start one arm later.
+// order interleaves the runs so that a drift of the host affects all arms equally (rule R18). Each round runs every arm
+// once. Every second round is reversed (ABBA), and each pair of rounds starts one arm later.
 func order(arms, runs int) []slot {
 	slots := make([]slot, 0, arms*runs)
 	for run := range runs {
@@ -165,15 +164,15 @@ func order(arms, runs int) []slot {
 	return slots
 }
 
-// Arm is what the runs of one arm come to, for the files that several kinds of experiments have in common. Instants are
-// on the arm's clock.
+// Arm accumulates the records of one arm's runs, for the files that several kinds of experiment share. Instants are on
+// the arm's clock.
 type Arm struct {
 	scenario.Arm
 	// Product is the system of the arm's system file; nil without one.
 	Product *product.Product
 
-	Clock observe.Clock // of the run under way
-	end   time.Duration // of the last run
+	Clock observe.Clock // for the current run
+	end   time.Duration // end of the last run
 
 	Trials    []result.Trial
 	Timeline  []result.TimelineBin
@@ -199,7 +198,7 @@ func Unsafe(f result.Finding) bool { return f.Severity == result.SeverityUnsafe 
 // NewArm returns an arm without runs.
 func NewArm(a scenario.Arm) *Arm { return &Arm{Arm: a, Clock: observe.Clock{Name: a.Name}} }
 
-// Each returns what a kind keeps of each arm, as of makes it.
+// Each maps every arm to the state that of creates for it.
 func Each[T any](e *Experiment, of func(*Arm) T) map[*Arm]T {
 	all := map[*Arm]T{}
 	for _, arm := range e.Arms {
@@ -208,7 +207,7 @@ func Each[T any](e *Experiment, of func(*Arm) T) map[*Arm]T {
 	return all
 }
 
-// Follow puts a run, which began at from on the machine's clock, behind the earlier ones on the arm's.
+// Follow appends a run to the arm's timeline. from is its start on the host's clock.
 func (a *Arm) Follow(from, length time.Duration) {
 	a.Clock = a.Clock.Next(from, a.end)
 	a.end += length

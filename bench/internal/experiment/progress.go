@@ -44,7 +44,7 @@ func (u Update) String() string {
 	}
 	phase := u.Phase
 	if phase == faultkind.NoOp {
-		phase = "undisturbed" // as pages call it
+		phase = "undisturbed" // the term that reports use
 	}
 	if u.Trials > 0 {
 		phase += fmt.Sprintf(" trial %d/%d", u.Trial, u.Trials)
@@ -66,7 +66,7 @@ func (u Update) String() string {
 	return strings.TrimRight(line, " ")
 }
 
-// ShortUs writes microseconds in a few characters; "-" of none.
+// ShortUs formats microseconds compactly. It returns "-" if us is not positive.
 func ShortUs(us int64) string {
 	switch {
 	case us <= 0:
@@ -84,12 +84,12 @@ func Summary(s loadgen.Stats) string {
 	return fmt.Sprintf("%.0f/s, p50 %s, p99 %s", s.AchievedPerS, us(s.ResponseUs.P50), us(s.ResponseUs.P99))
 }
 
-// Progress gathers the update and hands it out once a second. Its setters may be called from any goroutine.
+// Progress maintains an Update and reports it once per second. Its setters may be called from any goroutine.
 type Progress struct {
-	mouth   sync.Mutex // one report at a time
+	mouth   sync.Mutex // serializes calls of report
 	report  func(Update)
 	started time.Time
-	planned time.Duration // the whole experiment, as estimated before it
+	planned time.Duration // initial estimate for the whole experiment
 	stopped chan struct{}
 	done    sync.WaitGroup
 
@@ -97,13 +97,14 @@ type Progress struct {
 	update   Update
 	runsDone int
 	runsTook time.Duration
-	runBegan time.Duration // since started; of the run under way
+	runBegan time.Duration // start of the current run, relative to started
 	counters func() loadgen.Counters
 	offered  int64 // at the last update
 	at       time.Duration
 }
 
-// StartProgress tells report, which may be nil, once a second until Stop. planned and runs are of the whole experiment.
+// StartProgress calls report, which may be nil, once per second until Stop. planned and runs are the experiment's
+// totals.
 func StartProgress(report func(Update), planned time.Duration, runs int) *Progress {
 	if report == nil {
 		report = func(Update) {}
@@ -173,7 +174,7 @@ func (p *Progress) left(elapsed time.Duration) time.Duration {
 	return max(mean-(elapsed-p.runBegan), 0) + mean*time.Duration(p.update.Runs-p.update.Run)
 }
 
-// BeginRun is told when a run of an arm begins.
+// BeginRun records the start of a run of an arm.
 func (p *Progress) BeginRun(arm string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -181,21 +182,21 @@ func (p *Progress) BeginRun(arm string) {
 	p.runBegan = time.Since(p.started)
 }
 
-// OneMore is told when a run is to be made once more.
+// OneMore adds a repeated run to the total.
 func (p *Progress) OneMore() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.update.Runs++
 }
 
-// Load says where the counters of the load are; nil when there is none.
+// Load sets the source of the load counters, or nil if there is no load.
 func (p *Progress) Load(counters func() loadgen.Counters) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.counters, p.offered, p.at = counters, 0, 0
 }
 
-// EndRun is told when it has ended, and what it took.
+// EndRun records the end of a run and its duration.
 func (p *Progress) EndRun(took time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -203,7 +204,7 @@ func (p *Progress) EndRun(took time.Duration) {
 	p.runsTook += took
 }
 
-// Phase says what is done now: a trial of some, or of none.
+// Phase sets the current phase and trial. trials is 0 in a phase without trials.
 func (p *Progress) Phase(name string, trial, trials int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -217,7 +218,7 @@ func (p *Progress) Leader(node, term uint64) {
 	p.update.Leader, p.update.Term = node, cmp.Or(term, p.update.Term)
 }
 
-// Note reports a line of its own at once.
+// Note immediately reports a message on its own line.
 func (p *Progress) Note(format string, args ...any) {
 	p.mu.Lock()
 	u := p.update

@@ -15,17 +15,17 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// checkTrips are the round trips that are measured each way: enough for a median.
+// checkTrips is the number of round trips to measure in each direction: enough for a median.
 const checkTrips = 16
 
-// Found is what a check of hosts found.
+// Found is the result of [Hosts.Check].
 type Found struct {
 	Hosts []result.Host
-	// Trips has the median round trip from each host to each other, over the way that nodes will take; 0 to itself.
+	// Trips[i][j] is the median round trip from host i to host j on the nodes' network path, or 0 if i == j.
 	Trips [][]time.Duration
-	// Missing says what keeps the benchmark from running there, a line each.
+	// Missing lists the unmet requirements that prevent the benchmark from running.
 	Missing []string
-	// Warnings name the hosts that are one machine.
+	// Warnings reports host names that refer to the same host.
 	Warnings []string
 }
 
@@ -37,11 +37,11 @@ func (f *Found) Slowest() (slowest time.Duration) {
 	return slowest
 }
 
-// Check looks whether nodes can run on the hosts, and measures them: disks, clocks, and the round trips between all of
-// them and, when the clients are here, this machine. Networks are those that nodes speak over: tcp, udp or both. When
-// ctx ends meanwhile, the hosts are closed.
+// Check verifies that nodes can run on the hosts. It measures their disks, their clocks and the round trips between
+// them, and also from this host if clientsHere is set. networks lists the nodes' protocols: tcp, udp or both. If ctx is
+// canceled during the check, the hosts are closed.
 func (h *Hosts) Check(ctx context.Context, networks []string, clientsHere bool) (Found, error) {
-	defer context.AfterFunc(ctx, h.Close)() // which ends all calls
+	defer context.AfterFunc(ctx, h.Close)() // aborts all calls
 	f := Found{Hosts: make([]result.Host, len(h.agents)), Trips: make([][]time.Duration, len(h.agents))}
 	err := h.each(func(i int, c *agent.Client) (err error) {
 		f.Trips[i] = make([]time.Duration, len(h.agents))
@@ -68,18 +68,18 @@ func (h *Hosts) Check(ctx context.Context, networks []string, clientsHere bool) 
 	return f, ctx.Err()
 }
 
-// door is where a node of a host would listen, for other nodes and for clients.
+// endpoint holds the peer and client addresses on which a host's node would listen.
 type door struct{ peers, clients string }
 
-// openDoors has each host listen there.
+// claimEndpoints starts echo servers on each host's endpoint.
 func (h *Hosts) openDoors() (doors []door, closeAll func(), err error) {
 	var claims []io.Closer
 	closeAll = func() {
 		for _, c := range claims {
-			_ = c.Close() // the host may be lost, which the next call says
+			_ = c.Close() // if the host is lost, the next call reports it
 		}
 	}
-	for _, c := range h.agents { // one after the other, as several may be one machine
+	for _, c := range h.agents { // sequentially, because several names may refer to one host
 		if c.Hello().OS != "linux" {
 			err = fmt.Errorf("host %s: it runs %s; benchmark nodes need Linux", c.Name(), c.Hello().OS)
 		}
@@ -94,7 +94,7 @@ func (h *Hosts) openDoors() (doors []door, closeAll func(), err error) {
 		}
 		claims = append(claims, claim)
 		d := door{peers: at(c.Address(), ports[0]), clients: at(c.Address(), ports[1])}
-		if slices.Contains(doors, d) { // both hold it: they are two machines, each behind a router of its own
+		if slices.Contains(doors, d) { // two hosts with the same address, each behind its own router
 			closeAll()
 			return nil, nil, fmt.Errorf("host %s: another host also has the address %s; give a unique address, "+
 				"as in %s=10.0.0.5", c.Name(), c.Address(), c.Name())
@@ -104,7 +104,7 @@ func (h *Hosts) openDoors() (doors []door, closeAll func(), err error) {
 	return doors, closeAll, nil
 }
 
-// checkWays measures the way to each host, from this machine and from each other host.
+// checkPaths measures the round trip to each host, from this host and from every other host.
 func (f *Found) checkWays(ctx context.Context, h *Hosts, doors []door, networks []string, clientsHere bool) {
 	var mu sync.Mutex
 	const firewall = "check the firewall."
@@ -114,7 +114,7 @@ func (f *Found) checkWays(ctx context.Context, h *Hosts, doors []door, networks 
 		f.Missing = append(f.Missing, fmt.Sprintf("%s cannot reach %s at %s over %s: %s (%v)",
 			from, to, door, network, ask, err))
 	}
-	for to, door := range doors { // one after the other, as each has only so many processors
+	for to, door := range doors { // one target at a time, to avoid CPU contention on it
 		if clientsHere {
 			trips, err := agent.RoundTrips(ctx, "tcp", door.clients, checkTrips)
 			if err != nil && ctx.Err() == nil {
@@ -153,7 +153,7 @@ func microseconds(all []time.Duration) []float64 {
 	return us
 }
 
-// Here returns what this machine is, as the host of the clients.
+// Here describes this host in its role as the load host.
 func Here(name string) result.Host {
 	return result.Host{
 		Name: name, Machine: machine.Identity(), Environment: machine.Environment(".", "remote"),
@@ -161,7 +161,7 @@ func Here(name string) result.Host {
 	}
 }
 
-// aliases returns a warning for each machine that hosts nodes under several names.
+// aliases returns a warning for each host that runs nodes under several names.
 func aliases(all []result.Host) (warnings []string) {
 	names := map[string][]string{}
 	for _, h := range all {

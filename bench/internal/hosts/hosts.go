@@ -16,8 +16,8 @@ import (
 // Hosts are the hosts of an experiment, with an agent on each. Its methods are safe for concurrent use.
 type Hosts struct {
 	mu     sync.Mutex
-	agents []*agent.Client // replaced, never written to
-	kept   map[string]bool // by what Kept returns
+	agents []*agent.Client // copy-on-write
+	kept   map[string]bool // the set that Kept returns
 }
 
 // Open starts an agent on each of the named hosts: see [agent.ParseHost].
@@ -33,7 +33,7 @@ func Open(ctx context.Context, names []string, o agent.Options) (*Hosts, error) 
 	return &Hosts{agents: agents, kept: map[string]bool{}}, nil
 }
 
-// Parse reads the names of hosts, and returns all faults.
+// Parse parses host names, and returns all validation errors.
 func Parse(names []string) (all []agent.Host, err error) {
 	seen := map[string]bool{}
 	for _, name := range names {
@@ -47,20 +47,20 @@ func Parse(names []string) (all []agent.Host, err error) {
 	return all, err
 }
 
-// all returns the agents as they are now.
+// all returns the current agents.
 func (h *Hosts) all() []*agent.Client {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	return h.agents
 }
 
-// of returns the agent of the host that a node stands on.
+// of returns the agent of the host that runs a node.
 func (h *Hosts) of(node uint64) *agent.Client {
 	all := h.all()
 	return all[(node-1)%uint64(len(all))]
 }
 
-// each does something on all hosts at once.
+// each calls do for all hosts concurrently.
 func (h *Hosts) each(do func(i int, c *agent.Client) error) error {
 	agents := h.all()
 	errs := make([]error, len(agents))
@@ -72,24 +72,24 @@ func (h *Hosts) each(do func(i int, c *agent.Client) error) error {
 	return errors.Join(errs...)
 }
 
-// ExpectReturn looks whether all hosts are pods that come back when they are deleted: see [agent.Client.ExpectReturn].
+// ExpectReturn verifies that all hosts are pods that are recreated after a deletion: see [agent.Client.ExpectReturn].
 func (h *Hosts) ExpectReturn(ctx context.Context) error {
 	return h.each(func(_ int, c *agent.Client) error { return c.ExpectReturn(ctx) })
 }
 
-// Remove removes what the hosts have of a run.
+// Remove deletes a run's files from all hosts.
 func (h *Hosts) Remove(run string) error {
 	return h.each(func(_ int, c *agent.Client) error { return c.Remove(path.Join(c.Hello().Dir, run)) })
 }
 
-// Keep has the hosts keep the data of the runs that were not removed. Those that were lost do not.
+// Keep tells the hosts to keep the data of the runs that were not removed. It skips lost hosts.
 func (h *Hosts) Keep() error {
 	return h.each(func(_ int, c *agent.Client) error {
 		err := c.Keep()
 		if errors.Is(err, agent.ErrLost) && !c.Deleted() {
 			return nil
 		}
-		if c.Deleted() { // and nobody tidied up
+		if c.Deleted() { // a deleted pod keeps its directory
 			err = nil
 		}
 		if err == nil {
@@ -101,14 +101,14 @@ func (h *Hosts) Keep() error {
 	})
 }
 
-// Kept returns where data were kept, as scp takes it.
+// Kept returns the kept directories as HOST:DIR, the format of scp.
 func (h *Hosts) Kept() []string {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	return slices.Sorted(maps.Keys(h.kept))
 }
 
-// Busy adds to what is known of the hosts what they were busy with.
+// Busy updates known with the interference that each host has seen.
 func (h *Hosts) Busy(known []result.Host) error {
 	return h.each(func(i int, c *agent.Client) error {
 		now, err := c.Facts()
@@ -117,7 +117,7 @@ func (h *Hosts) Busy(known []result.Host) error {
 		}
 		known[i].Environment.StealPercent = now.Environment.StealPercent
 		known[i].Environment.ThrottledPercent = now.Environment.ThrottledPercent
-		known[i].Notes = nil // of the time until the check
+		known[i].Notes = nil // these covered only the time until Check
 		for _, note := range now.Notes {
 			known[i].Notes = append(known[i].Notes, fmt.Sprintf("%s (host %s)", note, c.Name()))
 		}
@@ -125,7 +125,7 @@ func (h *Hosts) Busy(known []result.Host) error {
 	})
 }
 
-// Close ends all agents, and with them what they started.
+// Close stops all agents and their processes.
 func (h *Hosts) Close() {
 	_ = h.each(func(_ int, c *agent.Client) error { c.Close(); return nil })
 }

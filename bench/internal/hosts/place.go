@@ -21,14 +21,14 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// The ports that nodes have, unless somebody else has them.
+// The preferred ports of a node. If one is in use, the next free port is used.
 const (
 	clientPort = 7000
 	peerPort   = 7100
 	adminPort  = 7200
 )
 
-// Place is where the nodes of one run stand. It implements what package cluster asks of machines.
+// Place locates the nodes of one run on remote hosts, on behalf of package cluster.
 type Place struct {
 	hosts *Hosts
 	run   string
@@ -37,16 +37,16 @@ type Place struct {
 	claims []io.Closer // ports of nodes that have not started
 }
 
-// Place returns the place for the nodes of a run; its name is that of a folder.
+// Place returns the Place for a run. run is used as a directory name.
 func (h *Hosts) Place(run string) *Place { return &Place{hosts: h, run: run} }
 
-// Folder returns where a node's files are on its host.
+// Folder returns a node's directory on its host.
 func (p *Place) Folder(id raft.NodeID) string {
 	return path.Join(p.hosts.of(uint64(id)).Hello().Dir, p.run, fmt.Sprintf("node-%d", id))
 }
 
-// Addresses returns ports of a node's host that are free until a node starts. The admin port is on its loopback
-// network, at an address that tells the node.
+// Addresses reserves ports on a node's host until a node starts. The admin port is on a loopback address whose last
+// byte is the node's ID.
 func (p *Place) Addresses(id raft.NodeID) (server.Peer, error) {
 	c := p.hosts.of(uint64(id))
 	ports, claim, err := c.Claim(c.Address(), peerPort, clientPort)
@@ -68,7 +68,7 @@ func (p *Place) Addresses(id raft.NodeID) (server.Peer, error) {
 
 func at(address string, port int) string { return net.JoinHostPort(address, strconv.Itoa(port)) }
 
-// release gives the claimed ports back, to the nodes that start.
+// release frees the reserved ports so that the nodes can bind them.
 func (p *Place) release() (err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -87,12 +87,12 @@ func (p *Place) Run(id raft.NodeID, s child.Spec) (child.Running, error) {
 	return p.hosts.of(uint64(id)).Start(s)
 }
 
-// Start is for places that share this machine's files.
+// Start always fails: it applies only to placements that share this host's file system.
 func (p *Place) Start(id raft.NodeID, _ *exec.Cmd) error {
 	return fmt.Errorf("node %d runs on another host", id)
 }
 
-// DialAdmin connects on the node's host.
+// DialAdmin connects to a node's admin address from that node's host.
 func (p *Place) DialAdmin(ctx context.Context, network, address string) (net.Conn, error) {
 	at, err := netip.ParseAddrPort(address)
 	if err != nil {
@@ -106,7 +106,7 @@ func (p *Place) Write(id raft.NodeID, name string, data []byte) error {
 	return p.hosts.of(uint64(id)).Write(name, data)
 }
 
-// Read reads one. A host that was lost has none any more: its agent removes them.
+// Read reads a file on a node's host. For a lost host it returns fs.ErrNotExist, because the agent removes its files.
 func (p *Place) Read(id raft.NodeID, name string) ([]byte, error) {
 	data, err := p.hosts.of(uint64(id)).Read(name)
 	if errors.Is(err, agent.ErrLost) {
@@ -115,18 +115,18 @@ func (p *Place) Read(id raft.NodeID, name string) ([]byte, error) {
 	return data, err
 }
 
-// Clock returns what converts instants of the machine that a node stands on now: to what this machine's clock read
-// then, and how far off that may be.
+// Clock returns a function that converts an instant from the clock of a node's current host to the local clock, with an
+// error bound.
 func (p *Place) Clock(id raft.NodeID) func(at time.Duration) (here, bound time.Duration) {
 	return p.hosts.of(uint64(id)).Here
 }
 
-// Delete deletes the pod that a node stands in: see [agent.Client.Delete].
+// Delete deletes the pod that runs a node: see [agent.Client.Delete].
 func (p *Place) Delete(ctx context.Context, id raft.NodeID) (commanded, gone time.Duration, err error) {
 	return p.hosts.of(uint64(id)).Delete(ctx)
 }
 
-// Return reaches the pod that took its place.
+// Return connects to the pod that replaced a node's deleted pod.
 func (p *Place) Return(ctx context.Context, id raft.NodeID) error {
 	was := p.hosts.of(uint64(id))
 	now, err := was.Return(ctx)

@@ -10,9 +10,9 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// Environment captures the machine; what it does not say stays empty.
+// Environment describes this host. Values that the OS does not report stay empty.
 //
-// Note: a library for this was rejected: what a report needs is five short files of Linux and a few sysctls of darwin.
+// Note: this needs no library: a report uses only five short files on Linux and a few sysctls on darwin.
 func Environment(dataDir, placement string) result.Environment {
 	e := result.Environment{
 		OS: runtime.GOOS, Arch: runtime.GOARCH, CPUs: runtime.NumCPU(), GOMAXPROCS: runtime.GOMAXPROCS(0),
@@ -31,8 +31,8 @@ func Environment(dataDir, placement string) result.Environment {
 	return e
 }
 
-// processorOf returns the processor's name from the text of /proc/cpuinfo. On arm64 Linux gives numbers in its place,
-// of who made a core and of which kind it is, and a machine may have cores of several kinds.
+// processorOf extracts the processor name from the text of /proc/cpuinfo. On arm64, Linux reports only implementer and
+// part numbers, and a host may have several types of core.
 func processorOf(cpuinfo string) string {
 	var kinds []string
 	maker := ""
@@ -52,8 +52,8 @@ func processorOf(cpuinfo string) string {
 	return strings.Join(kinds, " + ")
 }
 
-// armCore names the cores of servers, of boards that people build clusters of, and of virtual machines on a Mac; others
-// keep their numbers, which tell them apart as well.
+// armCore names the cores that are common in servers, single-board clusters and virtual machines on a Mac. Other cores
+// are identified by their numbers.
 func armCore(maker, part string) string {
 	switch maker + " " + part {
 	case "0x41 0xd03":

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// procField returns what follows the colon in the first line of a file that begins with the field's name.
+// procField returns the value of the first "field: value" line of a file.
 func procField(file, field string) string {
 	text, err := os.ReadFile(file)
 	if err != nil {
@@ -23,7 +23,7 @@ func procField(file, field string) string {
 }
 
 func cpuModel() string {
-	text, _ := os.ReadFile("/proc/cpuinfo") // without it, the name is not known
+	text, _ := os.ReadFile("/proc/cpuinfo") // on error, the name is unknown
 	return processorOf(string(text))
 }
 
@@ -38,7 +38,7 @@ func memoryBytes() uint64 {
 
 func filesystem(dir string) string { return MountOf(dir).Kind }
 
-// virtualization returns the hypervisor, or the container, as far as the system lets it be known.
+// virtualization returns the hypervisor and container type, if they can be detected.
 func virtualization() string {
 	var found []string
 	if text, err := os.ReadFile("/sys/class/dmi/id/sys_vendor"); err == nil {

@@ -6,10 +6,10 @@ import (
 	"os"
 )
 
-// Identity identifies the running kernel, until its next boot; "" if that is not possible. Containers and network
-// namespaces on one machine have the same identity, as they share its processors.
+// Identity identifies the running kernel until its next boot, or returns "" if it cannot. Containers and network
+// namespaces on one host have the same identity, because they share its processors.
 //
-// Note: /etc/machine-id would not do: clones of an image share it, and containers do not.
+// Note: /etc/machine-id is unsuitable: clones of an image share it, and containers on one host do not.
 func Identity() string {
 	id, err := os.ReadFile("/proc/sys/kernel/random/boot_id")
 	if err != nil || len(id) == 0 {

@@ -17,7 +17,7 @@ import (
 //	│  │  device     point options of the mount
 type Mount struct {
 	Device, Point, Kind, Source string
-	Options                     []string // of the mount and of its file system
+	Options                     []string // both mount and file system options
 }
 
 // Option returns the value of name=value, or "".
@@ -30,7 +30,7 @@ func (m Mount) Option(name string) string {
 	return ""
 }
 
-// MountOf returns the mount that the folder is in, which is empty when the kernel does not say.
+// MountOf returns the mount that contains dir, or the zero Mount if it is unknown.
 func MountOf(dir string) Mount {
 	resolved, err := filepath.Abs(dir)
 	if err != nil {
@@ -39,11 +39,11 @@ func MountOf(dir string) Mount {
 	if real, err := filepath.EvalSymlinks(resolved); err == nil {
 		resolved = real
 	}
-	table, _ := os.ReadFile("/proc/self/mountinfo") // none: the system hides it
+	table, _ := os.ReadFile("/proc/self/mountinfo") // may be hidden
 	return mountIn(string(table), resolved)
 }
 
-// mountIn returns of the mounts above the folder the deepest, and of these the last, which hides the others.
+// mountIn returns the deepest mount that contains dir. Among equally deep mounts, the last one shadows the others.
 func mountIn(table, dir string) Mount {
 	var found Mount
 	for line := range strings.Lines(table) {
@@ -65,7 +65,7 @@ func mountIn(table, dir string) Mount {
 	return found
 }
 
-// unescape undoes what the kernel does to white space in names.
+// unescape decodes the kernel's octal escapes in mountinfo fields.
 func unescape(name string) string {
 	return strings.NewReplacer(`\040`, " ", `\011`, "\t", `\012`, "\n", `\054`, ",", `\134`, `\`).Replace(name)
 }

@@ -9,10 +9,10 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// Network returns how the system is set for its network, at the interface with an address.
+// Network returns the kernel's network settings, and the MTU of the interface with the given address.
 func Network(address string) result.HostNetwork {
 	setting := func(name string) string {
-		text, _ := os.ReadFile("/proc/sys/net/" + name) // another system has none
+		text, _ := os.ReadFile("/proc/sys/net/" + name) // exists only on Linux
 		return strings.TrimSpace(string(text))
 	}
 	number := func(name string) int64 {

@@ -17,25 +17,25 @@ import (
 	"github.com/raftmark/raftmark/internal/finding"
 )
 
-// stealWarning is the CPU steal, in percent, from which a result carries a warning.
+// stealWarning is the CPU steal, in percent, above which a result gets a warning.
 const stealWarning = 1.0
 
-// Reading is what a machine, and the limits of this process on it, had counted at one instant.
+// Reading is a snapshot of the host's counters and of this process's cgroup limits.
 type Reading struct {
 	cpu    cpuTimes
 	counts counts
 	limits Limits
 }
 
-// Read reads the files of Linux below root; what another system does not say is zero.
+// Read reads the Linux /proc and /sys files below root. On other systems, the values are zero.
 func Read(root string) Reading {
 	return Reading{cpu: readCPU(root), counts: readCounts(root), limits: ReadLimits(root)}
 }
 
-// Changes are what the machine did between two readings.
+// Changes describes the interference between two readings.
 type Changes struct {
-	// StealPercent is the share of the CPU time that the host gave to others, ThrottledPercent that of the periods in
-	// which the CPU quota was used up.
+	// StealPercent is the share of CPU time that the hypervisor gave to other guests. ThrottledPercent is the share of
+	// cgroup periods in which the CPU quota was exhausted.
 	StealPercent, ThrottledPercent float64
 	// Notes holds the other warnings as lines of text, the form in which agents of any version send them.
 	Notes []string
@@ -56,7 +56,7 @@ func warning(code result.FindingCode, values finding.Values) string {
 	return result.NewFinding(code, 0, values).Line()
 }
 
-// Since returns what happened from before until now.
+// Since returns the changes from before to r.
 func (r Reading) Since(before Reading) Changes {
 	return Changes{
 		StealPercent: r.cpu.stealSince(before.cpu), ThrottledPercent: r.limits.throttledSince(before.limits),
@@ -64,16 +64,16 @@ func (r Reading) Since(before Reading) Changes {
 	}
 }
 
-// cpuTimes is a reading of all CPUs' time, in any unit; zero where the system does not say.
+// cpuTimes holds the time of all CPUs, in an arbitrary unit. It is zero if unavailable.
 type cpuTimes struct{ total, steal float64 }
 
 // readCPU reads the first line of /proc/stat: user, nice, system, idle, iowait, irq, softirq, steal.
 func readCPU(root string) (times cpuTimes) {
-	text, _ := os.ReadFile(filepath.Join(root, "proc/stat")) // none: another system
+	text, _ := os.ReadFile(filepath.Join(root, "proc/stat")) // exists only on Linux
 	line, _, _ := strings.Cut(string(text), "\n")
 	for i, field := range strings.Fields(line) {
 		value, err := strconv.ParseFloat(field, 64)
-		if err != nil || i > 8 { // the label; guest times are part of user already
+		if err != nil || i > 8 { // skip the label, and the guest times, which user already includes
 			continue
 		}
 		times.total += value
@@ -84,7 +84,7 @@ func readCPU(root string) (times cpuTimes) {
 	return times
 }
 
-// stealSince returns the share of CPU time, in percent, that the host gave to others since before.
+// stealSince returns the CPU steal since before, in percent.
 func (t cpuTimes) stealSince(before cpuTimes) float64 {
 	if t.total <= before.total {
 		return 0
@@ -92,19 +92,19 @@ func (t cpuTimes) stealSince(before cpuTimes) float64 {
 	return 100 * (t.steal - before.steal) / (t.total - before.total)
 }
 
-// counts are what a machine has done to all of its programs since it started; 0 where the system does not say.
+// counts are host-wide event counters since boot. They are 0 if unavailable.
 type counts struct {
 	swapped int64 // pages, in and out
-	slowed  int64 // how often a core was slowed down for its heat
+	slowed  int64 // thermal throttling events
 }
 
-// readCounts reads them from the files of Linux below root.
+// readCounts reads the counters from the Linux files below root.
 func readCounts(root string) (c counts) {
 	number := func(text []byte) int64 {
-		n, _ := strconv.ParseInt(string(bytes.TrimSpace(text)), 10, 64) // 0 of what is no number
+		n, _ := strconv.ParseInt(string(bytes.TrimSpace(text)), 10, 64) // 0 if malformed
 		return n
 	}
-	memory, _ := os.ReadFile(filepath.Join(root, "proc/vmstat")) // none: another system
+	memory, _ := os.ReadFile(filepath.Join(root, "proc/vmstat")) // exists only on Linux
 	for line := range bytes.Lines(memory) {
 		if name, value, _ := bytes.Cut(line, []byte(" ")); string(name) == "pswpin" || string(name) == "pswpout" {
 			c.swapped += number(value)
@@ -118,7 +118,7 @@ func readCounts(root string) (c counts) {
 	return c
 }
 
-// since says what happened from before until now, a note each.
+// since returns a warning for each counter that has increased since before.
 func (c counts) since(before counts) (notes []string) {
 	if n := c.swapped - before.swapped; n > 0 {
 		notes = append(notes, warning(finding.Swapped, finding.Values{"pages": n}))
@@ -129,7 +129,7 @@ func (c counts) since(before counts) (notes []string) {
 	return notes
 }
 
-// ProcessCPU returns the CPU time that this process has used, 0 when the system does not say.
+// ProcessCPU returns the CPU time that this process has used, or 0 if it is unavailable.
 func ProcessCPU() time.Duration {
 	var usage unix.Rusage
 	if err := unix.Getrusage(unix.RUSAGE_SELF, &usage); err != nil {
@@ -138,26 +138,26 @@ func ProcessCPU() time.Duration {
 	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
 }
 
-// throttledMax is the share of a quota's periods, in percent, in which a steady phase may have used it up. Each stops
-// all processes for what is left of the period, up to 100 ms: more of them decide the 99th percentile.
+// throttledMax is the acceptable share of throttled cgroup periods, in percent. Throttling pauses all processes for the
+// rest of the period, up to 100 ms, so a higher share would determine the p99.
 const throttledMax = 1.0
 
-// memoryUnlimited is from when on version 1 means no limit.
+// memoryUnlimited is the value from which a cgroup v1 memory limit means "unlimited".
 const memoryUnlimited = 1 << 60
 
-// Limits is what the control groups of this process allow it, and how often they stopped it. Those above a group
-// bind it, too. Zero where there is no limit, or another system than Linux.
+// Limits holds the cgroup limits of this process, including those of ancestor groups, and how often they were hit.
+// Values are zero if there is no limit or the OS is not Linux.
 type Limits struct {
-	processors float64 // quota of processor time in each period
+	processors float64 // CPU quota, in cores
 	memory     uint64  // bytes
-	periods    int64   // that began since the groups exist
-	throttled  int64   // of those, in how many the quota was used up
+	periods    int64   // quota periods since the groups were created
+	throttled  int64   // periods in which the quota was exhausted
 	full       int64   // how often the memory limit was reached
 }
 
-// ReadLimits reads the files of Linux below root, of version 1 and 2, which can be there side by side.
+// ReadLimits reads the cgroup v1 and v2 files below root. Both versions can be mounted at once.
 func ReadLimits(root string) (l Limits) {
-	mounts, _ := os.ReadFile(filepath.Join(root, "proc/self/mountinfo")) // none: another system
+	mounts, _ := os.ReadFile(filepath.Join(root, "proc/self/mountinfo")) // exists only on Linux
 	groups, _ := os.ReadFile(filepath.Join(root, "proc/self/cgroup"))
 	for line := range strings.Lines(string(mounts)) {
 		mount, source, _ := strings.Cut(line, " - ")
@@ -191,7 +191,7 @@ func ReadLimits(root string) (l Limits) {
 	return l
 }
 
-// groupOf returns the group of a controller in the text of /proc/self/cgroup; that of version 2 has no name.
+// groupOf returns a controller's group from the text of /proc/self/cgroup. The controller "" selects cgroup v2.
 func groupOf(groups, controller string) string {
 	for line := range strings.Lines(groups) {
 		fields := strings.SplitN(strings.TrimSpace(line), ":", 3)
@@ -202,14 +202,14 @@ func groupOf(groups, controller string) string {
 	return "/"
 }
 
-// read takes the limits of one group, whose files are in dir.
+// read merges in the limits of the group whose files are in dir.
 func (l *Limits) read(dir string) {
 	words := func(file string) []string {
-		text, _ := os.ReadFile(filepath.Join(dir, file)) // none: of the other version, or no such limit
+		text, _ := os.ReadFile(filepath.Join(dir, file)) // missing in the other cgroup version, or without a limit
 		return append(strings.Fields(string(text)), "", "")
 	}
 	number := func(word string) float64 {
-		n, _ := strconv.ParseFloat(word, 64) // 0 of "max"
+		n, _ := strconv.ParseFloat(word, 64) // "max" yields 0
 		return n
 	}
 	least := func(limit *float64, found float64) {
@@ -223,7 +223,7 @@ func (l *Limits) read(dir string) {
 	}
 	processors := 0.0
 	if period := number(quota[1]); period > 0 {
-		processors = max(0, number(quota[0])/period) // version 1 says -1 for none
+		processors = max(0, number(quota[0])/period) // cgroup v1 uses -1 for no limit
 	}
 	least(&l.processors, processors)
 	for _, file := range []string{"memory.max", "memory.limit_in_bytes"} {
@@ -251,7 +251,7 @@ func (l *Limits) read(dir string) {
 	}
 }
 
-// throttledSince returns in which share of the periods since before, in percent, the quota was used up.
+// throttledSince returns the share of periods since before in which the quota was exhausted, in percent.
 func (l Limits) throttledSince(before Limits) float64 {
 	if l.periods <= before.periods {
 		return 0
@@ -259,7 +259,7 @@ func (l Limits) throttledSince(before Limits) float64 {
 	return 100 * float64(l.throttled-before.throttled) / float64(l.periods-before.periods)
 }
 
-// since says how often the limit of memory was reached from before until now.
+// since returns a warning if the memory limit was reached since before.
 func (l Limits) since(before Limits) (notes []string) {
 	if n := l.full - before.full; n > 0 {
 		notes = append(notes, warning(finding.MemoryLimit, finding.Values{"limit_mib": l.memory >> 20, "times": n}))

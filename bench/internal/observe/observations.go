@@ -12,16 +12,16 @@ import (
 	"github.com/raftmark/raftmark/raft/replica"
 )
 
-// Observations are what a run saw, as the assessment of its trials needs it.
+// Observations holds the records of a run, indexed for the assessment of its trials.
 type Observations struct {
-	Entries  []loadgen.Entry // in the order of Intended
-	acks     []time.Duration // Done of the ok entries, in order
-	Writes   []time.Duration // those of writes
-	Events   []Event         // in the order of time
+	Entries  []loadgen.Entry // sorted by Intended
+	acks     []time.Duration // sorted completion times of the successful entries
+	Writes   []time.Duration // the subset of acks that belongs to writes
+	Events   []Event         // sorted by time
 	baseline Baseline
 }
 
-// New returns what a run saw; entries are in the order of their intended start, events in that of time.
+// New indexes the records of a run. entries must be sorted by intended start, and events by time.
 func New(entries []loadgen.Entry, events []Event, baseline Baseline) Observations {
 	o := Observations{Entries: entries, Events: events, baseline: baseline}
 	for i := range entries {
@@ -37,13 +37,13 @@ func New(entries []loadgen.Entry, events []Event, baseline Baseline) Observation
 	return o
 }
 
-// Gap is a time without acknowledgements.
+// Gap is a period without acknowledgements.
 type Gap struct {
 	From, To time.Duration
-	Open     bool // no acknowledgement ended it: to is a lower bound
+	Open     bool // no acknowledgement ended it, so To is a lower bound
 }
 
-// Closed ends a gap that is open with the first acknowledgement behind it: the load goes on when a trial is over.
+// Closed extends an open gap to the next acknowledgement, if any. The load continues after a trial, so one may follow.
 func (o Observations) Closed(g Gap) Gap {
 	if ack := o.FirstAck(g.To, loadgen.Forever); ack != Never {
 		return Gap{From: g.From, To: ack}
@@ -51,9 +51,8 @@ func (o Observations) Closed(g Gap) Gap {
 	return g
 }
 
-// Election follows the events of [from, to] to the first commit of a term above term: the first election timeout, or
-// the disk that a node saw hang, or the order of a leader that hands over, the victory that lasted, and the rounds that
-// were needed.
+// Election scans the events in [from, to] up to the first commit in a term above term. Detect is the first election
+// timeout, disk stall or leadership transfer. Elect is the win of the leader that committed. Rounds counts campaigns.
 func (o Observations) Election(term uint64, from, to time.Duration) Election {
 	e := Election{Detect: Never, Elect: Never, Commit: Never}
 	victories := map[uint64]time.Duration{}
@@ -80,13 +79,13 @@ func (o Observations) Election(term uint64, from, to time.Duration) Election {
 				e.Elect, e.Commit, e.Term = at, event.At, won
 				return e
 			}
-		default: // of no step of an election
+		default: // unrelated to elections
 		}
 	}
 	return e
 }
 
-// ClockBound returns how far off an instant that nodes noted in [from, to] may be.
+// ClockBound returns the maximum clock error of the node events in [from, to].
 func (o Observations) ClockBound(from, to time.Duration) (bound time.Duration) {
 	for i := range o.Events {
 		if e := &o.Events[i]; e.At >= from && e.At <= to {
@@ -96,10 +95,10 @@ func (o Observations) ClockBound(from, to time.Duration) (bound time.Duration) {
 	return bound
 }
 
-// FirstAck returns the first acknowledgement at or after t and not after to, or never.
+// FirstAck returns the first acknowledgement in [t, to], or Never.
 func (o Observations) FirstAck(t, to time.Duration) time.Duration { return FirstOf(o.acks, t, to) }
 
-// LastAck returns the last acknowledgement before t, or never.
+// LastAck returns the last acknowledgement before t, or Never.
 func (o Observations) LastAck(t time.Duration) time.Duration {
 	if i, _ := slices.BinarySearch(o.acks, t); i > 0 {
 		return o.acks[i-1]
@@ -107,10 +106,9 @@ func (o Observations) LastAck(t time.Duration) time.Duration {
 	return Never
 }
 
-// Outage returns the longest gap between consecutive acknowledgements that overlaps [from, to]: the first begins with
-// the last acknowledgement at or before from (with from when there is none). It is made of acknowledgements only: how
-// long an operation waited, or after which timeout it was given up, does not enter it (trap T12). A gap that reaches to
-// is open.
+// Outage returns the longest gap between consecutive acknowledgements that overlaps [from, to]. The first gap starts at
+// the last acknowledgement at or before from, or at from if there is none. Only acknowledgements count, not latencies
+// or timeouts (trap T12). A gap that extends to the end of the range is open.
 func (o Observations) Outage(from, to time.Duration) Gap {
 	first := sort.Search(len(o.acks), func(i int) bool { return o.acks[i] > from })
 	last := from
@@ -133,12 +131,12 @@ func (o Observations) Outage(from, to time.Duration) Gap {
 	return longest
 }
 
-// Recovery returns the first instant from which on the clients were served as in the steady phase, or never: the 99th
-// percentile of the operations due in the window that begins there is near the steady one's, and nothing that is
-// answered later has been waiting for longer than that. It is made of the recorded operations of [since, to] alone, and
-// does not depend on when the bench looked.
+// Recovery returns the first instant at or after from at which service is back to the steady state, or Never. At that
+// instant, the p99 of the operations due in the next RecoveryWindow is within [Baseline.Limit], and no pending
+// operation has waited longer than that limit. The result depends only on the recorded operations in [since, to], not
+// on when the benchmark polled.
 //
-// Note: what was given up is no backlog. It has its place in the tally, and in the percentile of its own window.
+// Note: abandoned operations do not count as pending. They count in Tally, and in the p99 of their own window.
 func (o Observations) Recovery(since, from, to time.Duration) time.Duration {
 	limit := o.baseline.Limit()
 	index := func(t time.Duration) int {
@@ -166,14 +164,14 @@ func (o Observations) Recovery(since, from, to time.Duration) time.Duration {
 	return Never
 }
 
-// Tally counts the operations that a trial touched by outcome: those intended in [from, to), and those intended in
-// [since, from) that were still under way at from, most of which a kill leaves unknown. Their latency debt is in
-// operation-seconds: sum of max(0, response - baseline). An operation that did not succeed is charged until a new try
-// could have: until the first acknowledgement after it was given up, so that errors, however quick, never reduce the
-// debt (rule R5).
+// Tally counts by outcome the operations that a trial affected: those intended in [from, to), and those intended in
+// [since, from) that were still in flight at from. After a kill, most of the latter are unknown. Their latency debt, in
+// operation-seconds, is the sum of max(0, response - baseline). An unsuccessful operation is charged until a retry
+// could have succeeded, which is the first acknowledgement after it ended. Fast errors thus never reduce the debt (rule
+// R5).
 //
-// Note: from is the instant of the order, not of the effect. A dying process closes its connections before it is gone:
-// counted from there, the operations that died with it would be in no trial at all.
+// Note: from is when the fault was requested, not when it took effect. A dying process closes its connections before it
+// exits, so counting from the exit would leave those operations out of every trial.
 func (o Observations) Tally(since, from, to time.Duration) (byOutcome [loadgen.Shed + 1]int64, debt float64) {
 	first := sort.Search(len(o.Entries), func(i int) bool { return o.Entries[i].Intended >= since })
 	for i := first; i < len(o.Entries) && o.Entries[i].Intended < to; i++ {
@@ -193,8 +191,8 @@ func (o Observations) Tally(since, from, to time.Duration) (byOutcome [loadgen.S
 	return byOutcome, debt
 }
 
-// Turmoil is what is said of the elections of [from, to] when there may be several: how many rounds were started, and
-// by how much the term rose to the last that committed.
+// Turmoil summarizes several elections in [from, to]. It returns the number of campaigns, and the increase from term to
+// the highest term with a commit.
 func (o Observations) Turmoil(term uint64, from, to time.Duration) (rounds, terms int) {
 	for _, event := range o.Events {
 		switch {
@@ -208,7 +206,7 @@ func (o Observations) Turmoil(term uint64, from, to time.Duration) (rounds, term
 	return rounds, terms
 }
 
-// FirstOf returns the first of some sorted instants at or after t and not after to, or never.
+// FirstOf returns the first of the sorted instants in [t, to], or Never.
 func FirstOf(instants []time.Duration, t, to time.Duration) time.Duration {
 	if i, _ := slices.BinarySearch(instants, t); i < len(instants) && instants[i] <= to {
 		return instants[i]
@@ -219,20 +217,20 @@ func FirstOf(instants []time.Duration, t, to time.Duration) time.Duration {
 // Never is an instant that was not observed.
 const Never = time.Duration(-1)
 
-// Event is a step in the life of a node, on the machine's clock.
+// Event is an event that a node recorded, on the host's clock.
 type Event struct {
 	At time.Duration
-	// ClockBound is how far off At may be: more than 0 of a node on another host.
+	// ClockBound is the error bound of At. It is positive for a node on another host.
 	ClockBound time.Duration
 	Node       uint64
 	Event      replica.Event
 
-	// Members is the configuration, of replica.EventConfig; snapshot the last index, of events of snapshots.
+	// Members is the configuration of a replica.EventConfig. Snapshot is the last index of a snapshot event.
 	Members  string
 	Snapshot uint64
 }
 
-// Note returns what the event says beside its numbers.
+// Note describes the event's configuration or snapshot, if it has one.
 func (e *Event) Note() string {
 	switch {
 	case e.Members != "":
@@ -243,18 +241,18 @@ func (e *Event) Note() string {
 	return ""
 }
 
-// Election is what the nodes said about the change of leader (rule R12).
+// Election describes a leader change, as reported by the nodes (rule R12).
 type Election struct {
 	Detect, Elect, Commit time.Duration
 	Rounds                int
-	Term                  uint64 // of the new leader; 0 when there was none
+	Term                  uint64 // the new leader's term; 0 without a new leader
 }
 
-// Milliseconds returns d as results have it.
+// Milliseconds converts d to milliseconds, with microsecond resolution.
 func Milliseconds(d time.Duration) float64 { return float64(d.Microseconds()) / 1000 }
 
-// RecoveryWindow is how long clients must be served as before for a recovery to have begun; recoveryStep is its
-// resolution.
+// RecoveryWindow is how long service must match the steady state to count as recovered. recoveryStep is the resolution
+// of the recovery time.
 const (
 	RecoveryWindow = 100 * time.Millisecond
 	recoveryStep   = 5 * time.Millisecond
@@ -263,8 +261,8 @@ const (
 // recentMax is the number of acknowledgements that Recent keeps. It must cover a trial's recovery window at any rate.
 const recentMax = 1 << 18
 
-// Recent is the Recorder that remembers the latest acknowledgements, so that the run loop can see when a cluster serves
-// again. What is published is computed from the full trace afterwards.
+// Recent is a Recorder that keeps the latest acknowledgements, so that the run loop can detect when a cluster serves
+// again. Published results are computed afterwards from the full trace.
 type Recent struct {
 	mu   sync.Mutex
 	ring [recentMax]acknowledgement
@@ -303,13 +301,13 @@ func (r *Recent) Window(t time.Duration) (n int, p99 time.Duration) {
 	return len(responses), responses[stats.Rank(len(responses), 0.99)-1]
 }
 
-// WroteSince says whether a write was acknowledged at or after t.
+// WroteSince reports whether a write was acknowledged at or after t.
 func (r *Recent) WroteSince(t time.Duration) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for i := r.n - 1; i >= max(0, r.n-recentMax); i-- {
 		a := &r.ring[i%recentMax]
-		if a.done < t-time.Second { // completions are only nearly in order
+		if a.done < t-time.Second { // completions are only roughly ordered
 			return false
 		}
 		if a.write && a.done >= t {
@@ -324,7 +322,7 @@ type acknowledgement struct {
 	write          bool
 }
 
-// WindowNote is the Recorder that notes the measured window.
+// WindowNote is a Recorder that stores only the measurement window.
 type WindowNote struct {
 	mu       sync.Mutex
 	from, to time.Duration
@@ -340,7 +338,7 @@ func (w *WindowNote) SetWindow(from, to time.Duration) {
 	w.from, w.to = from, to
 }
 
-// Window returns the measured window; zero before it was set.
+// Window returns the measurement window, or zeros before it is set.
 func (w *WindowNote) Window() (from, to time.Duration) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -29,7 +29,7 @@ func QuantilesOf(values []float64) result.Quantiles {
 	return q
 }
 
-// HistogramQuantiles sums a histogram of nanoseconds up in microseconds, as far as its sample allows (rule R9).
+// HistogramQuantiles converts a nanosecond histogram to the microsecond quantiles that its sample supports (rule R9).
 func HistogramQuantiles(h *hdrhistogram.Histogram) result.Quantiles {
 	if h == nil || h.TotalCount() == 0 {
 		return result.Quantiles{}
@@ -51,7 +51,7 @@ func HistogramQuantiles(h *hdrhistogram.Histogram) result.Quantiles {
 	}
 }
 
-// MedianOf takes the median over runs, and its 95 % interval where there are runs enough.
+// MedianOf returns the median over runs, with its 95% confidence interval if there are enough runs.
 func MedianOf(values []float64) result.Median {
 	sorted := slices.Sorted(slices.Values(values))
 	m := result.Median{N: len(sorted)}
@@ -74,7 +74,7 @@ func OrZero(m result.Median) float64 {
 	return *m.Median
 }
 
-// OrAbsent returns a value as rows have it: -1 when it is not known.
+// OrAbsent returns *v, or -1, which marks an unknown value in a row.
 func OrAbsent(v *float64) float64 {
 	if v == nil {
 		return -1

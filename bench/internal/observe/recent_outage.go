@@ -13,7 +13,7 @@ func (r *Recent) Outage(from, to time.Duration) (gap Gap, ok bool) {
 	for i := r.n - 1; i >= max(0, r.n-recentMax); i-- {
 		done := r.ring[i%recentMax].done
 		o.acks, ok = append(o.acks, done), ok || done <= from
-		if done < from-time.Second { // completions are only nearly in order
+		if done < from-time.Second { // completions are only roughly ordered
 			break
 		}
 	}

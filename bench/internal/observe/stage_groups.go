@@ -7,11 +7,11 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// stageGroupLeast is how many proposals a group needs for its means to be published: the least for an interval of a
-// median (rule R9).
+// stageGroupMin is the minimum number of proposals for publishing a group's means. It equals the minimum sample for a
+// median's confidence interval (rule R9).
 const stageGroupLeast = 6
 
-// stageGroup is a range of ranks: of n proposals those in [from*n, to*n).
+// stageGroup is a range of latency ranks: [from*n, to*n) among n proposals.
 type stageGroup struct {
 	name     string
 	from, to float64
@@ -23,8 +23,8 @@ func stageGroupsWanted() []stageGroup {
 	}
 }
 
-// StageGroupsOf says where the time of the proposals of a phase went, by how long they took. Ranks are within each run:
-// a run that was slow as a whole does not fill the group of the slowest.
+// StageGroupsOf breaks down the latency of a phase's proposals, grouped by latency rank. Ranks are computed per run, so
+// that one uniformly slow run does not fill the slowest group.
 func StageGroupsOf(rows []result.StageRow, followers []result.FollowerStageRow, phase string) []result.StageGroup {
 	type entry struct {
 		run         int
@@ -68,7 +68,7 @@ func StageGroupsOf(rows []result.StageRow, followers []result.FollowerStageRow, 
 	return groups
 }
 
-// stageSums adds up where the time of proposals went.
+// stageSums accumulates the latency breakdown of proposals.
 type stageSums struct {
 	n, byLeader              int
 	total                    int64
@@ -79,9 +79,8 @@ type stageSums struct {
 
 func newStageSums() *stageSums { return &stageSums{parts: map[string]int64{}} }
 
-// add divides the time of one proposal; f is what is known of the follower that completed its majority, nil when that
-// was the leader, or is not known. The parts of each proposal add up to its time exactly: each begins where another
-// ends.
+// add splits the latency of one proposal into contiguous parts, which sum to it exactly. f is the follower that
+// completed the quorum, or nil if that was the leader or is unknown.
 func (s *stageSums) add(r *result.StageRow, f *result.FollowerStageRow) {
 	s.n++
 	s.total += r.AnsweredUs
@@ -95,7 +94,7 @@ func (s *stageSums) add(r *result.StageRow, f *result.FollowerStageRow) {
 	s.parts[result.PartAppend] += r.AppendedUs - r.BatchedUs
 	quorum := r.QuorumUs
 	switch {
-	case quorum < 0 || quorum > r.CommitUs: // somebody else's entries were counted: a change of the membership
+	case quorum < 0 || quorum > r.CommitUs: // other voters decided, during a membership change
 		quorum = r.CommitUs
 		s.parts[result.PartNotDivided] += quorum - r.AppendedUs
 	case r.QuorumBy == r.Node && r.WritingUs >= 0:
@@ -138,8 +137,8 @@ func (s *stageSums) into(g *result.StageGroup) {
 	}
 }
 
-// StageQuantiles returns the distribution of each step's instant in a phase, microseconds since the proposal. Those of
-// followers are of the one of each proposal whose acknowledgement came first.
+// StageQuantiles returns the distribution of each stage's timestamp in a phase, in microseconds since the proposal.
+// Follower stages use the follower that acknowledged each proposal first.
 func StageQuantiles(
 	rows []result.StageRow, followers []result.FollowerStageRow, phase string,
 ) map[string]result.Quantiles {

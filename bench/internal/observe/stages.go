@@ -14,36 +14,35 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// StageSample is what the nodes saw of the sampled proposals of one leader, joined.
+// StageSample joins the traces of all nodes for one leader's sampled proposals.
 type StageSample struct {
 	rows      []result.StageRow
 	followers []followerSample
-	// clockErrorUs bounds how far two nodes' clocks differ.
+	// clockErrorUs bounds the difference between two nodes' clocks.
 	clockErrorUs float64
-	// keptAfter is the index after which all nodes that answered still had what they saw. What is before is left out.
+	// keptAfter is the index after which all responding nodes still had their traces. Earlier proposals are omitted.
 	keptAfter uint64
 }
 
-// followerSample is a row, and how many of its steps had another one before, and how many of these seem to have
-// happened before that by more than the clocks' error.
+// followerSample is a follower's row. compared counts its pairs of consecutive steps, and disordered counts those that
+// are out of order by more than the clock error.
 type followerSample struct {
 	result.FollowerStageRow
 	compared, disordered int
 }
 
-// StageRecord is what the samples of a run come to: what is in its files, and nothing that was left out of them.
+// StageRecord accumulates the samples of a run, exactly as they are written to the result.
 type StageRecord struct {
 	Rows         []result.StageRow
 	Followers    []result.FollowerStageRow
 	ClockErrorUs float64
-	// Steps were compared in these rows, and disordered of them are out of order.
+	// Steps counts the compared steps, and Disordered those that were out of order.
 	Steps, Disordered int
 	Findings          []result.Finding
 }
 
-// Take adds the sample of a phase of a run. A follower of which one step is out of order has another clock than it
-// says: none of its instants is taken, as no time between two nodes means anything then. What the leader's own clock
-// says of it stays.
+// Take adds the sample of one phase of a run. If any step of a follower is out of order, its clock exceeds its error
+// bound, so all of its own timestamps are dropped. The leader's timestamps for that follower are kept.
 func (s *StageRecord) Take(sample StageSample, run int, phase string) {
 	for _, row := range sample.rows {
 		row.Run, row.Phase = run, phase
@@ -73,8 +72,8 @@ func (s *StageRecord) Take(sample StageSample, run int, phase string) {
 	s.ClockErrorUs = max(s.ClockErrorUs, sample.clockErrorUs)
 }
 
-// TakeSteady adds the sample of the steady phase, in which the log was committed from an index up to another, if these
-// are known, and says so when the nodes do not have all of it any more.
+// TakeSteady adds the sample of the steady phase, which committed the indexes (from, upto] if those are known. It adds
+// a finding if the nodes no longer have the traces for that whole range.
 func (s *StageRecord) TakeSteady(sample StageSample, run int, from, upto uint64) {
 	s.Take(sample.Between(from, upto), run, PhaseSteady)
 	if from < sample.keptAfter && from < upto {
@@ -84,7 +83,7 @@ func (s *StageRecord) TakeSteady(sample StageSample, run int, from, upto uint64)
 	}
 }
 
-// Between keeps what was appended to the log after the index from, and up to another, if these are known.
+// Between keeps the entries with an index in (from, upto]. An upto of 0 means no upper bound.
 func (s StageSample) Between(from, upto uint64) StageSample {
 	if upto == 0 {
 		upto = math.MaxUint64
@@ -98,16 +97,16 @@ func (s StageSample) Between(from, upto uint64) StageSample {
 	return s
 }
 
-// Of keeps what a node led.
+// Of returns the sample if node was its leader, and otherwise an empty one.
 func (s StageSample) Of(node uint64) StageSample {
-	if len(s.rows) > 0 && s.rows[0].Node != node { // a sample is of one leader
+	if len(s.rows) > 0 && s.rows[0].Node != node { // a sample has only one leader
 		return StageSample{}
 	}
 	return s
 }
 
-// JoinStages puts the way of each proposal together: its leader's part, and by the entry's term and index what the
-// followers saw of it. All instants are on the machine's clock, up to the error of each node's tie to it.
+// JoinStages joins the leader's trace of each proposal with the followers' traces, by term and index. All instants are
+// on the host's clock, within each node's clock error.
 func JoinStages(leader server.StagesAnswer, followers []server.StagesAnswer) StageSample {
 	sample := StageSample{keptAfter: uint64(leader.KeptAfter)}
 	seen := map[raft.NodeID]followerTraces{}
@@ -120,7 +119,7 @@ func JoinStages(leader server.StagesAnswer, followers []server.StagesAnswer) Sta
 	for i := range leader.Traces {
 		t := &leader.Traces[i]
 		if t.Proposed == replica.NotSeen || uint64(t.ID.Index) <= sample.keptAfter {
-			continue // of another leader; or somebody's part of it is gone
+			continue // proposed under another leader, or a node has dropped its trace
 		}
 		own := func(at time.Duration) int64 { return stageUs(at-t.Proposed, at != replica.NotSeen) }
 		row := result.StageRow{
@@ -136,7 +135,7 @@ func JoinStages(leader server.StagesAnswer, followers []server.StagesAnswer) Sta
 			sample.followers = append(sample.followers, f)
 			durable = append(durable, replicaDurable{p.ID, f.AckedUs})
 		}
-		if t.ID.Index > leader.VotersFrom { // other voters may have decided about those before
+		if t.ID.Index > leader.VotersFrom { // earlier entries may have had other voters
 			row.QuorumUs, row.QuorumBy = quorumOf(durable, leader.Voters)
 		}
 		sample.rows = append(sample.rows, row)
@@ -144,12 +143,12 @@ func JoinStages(leader server.StagesAnswer, followers []server.StagesAnswer) Sta
 	return sample
 }
 
-// followerTraces are what a follower saw. What is added to its instants makes them the leader's; the zero value saw
-// nothing.
+// followerTraces holds a follower's traces. Adding shift converts its instants to the leader's clock. The zero value
+// has no traces.
 type followerTraces struct {
 	byEntry    map[raft.EntryID]*replica.Trace
 	shift      time.Duration
-	clockError time.Duration // of the two nodes' together
+	clockError time.Duration // sum of both nodes' errors
 }
 
 func newFollowerTraces(leader, follower *server.StagesAnswer) followerTraces {
@@ -164,9 +163,9 @@ func newFollowerTraces(leader, follower *server.StagesAnswer) followerTraces {
 	return f
 }
 
-// sample joins what the leader noted about this follower with what that saw.
+// sample joins the leader's trace of this follower with the follower's own trace.
 func (f followerTraces) sample(t *replica.Trace, p *replica.TracePeer) followerSample {
-	// An instant may come before the proposal when the clocks are wrong: what was not seen is marked, not negative.
+	// Clock error can put an instant before the proposal, so a flag marks a missing step, not a negative value.
 	type step struct {
 		at   time.Duration // since the proposal
 		seen bool
@@ -200,11 +199,11 @@ func (f followerTraces) sample(t *replica.Trace, p *replica.TracePeer) followerS
 	return s
 }
 
-// notObservedUs is a step that no node has seen.
+// notObservedUs marks a step that no node observed.
 const notObservedUs = -1
 
-// stageUs returns an instant since the proposal in microseconds. One before it, within the clocks' error, is at it;
-// beyond that it is left out as a whole.
+// stageUs converts a time since the proposal to microseconds. It clamps a negative time to 0. Take drops a follower
+// whose times are off by more than the clock error.
 func stageUs(at time.Duration, seen bool) int64 {
 	if !seen {
 		return notObservedUs
@@ -212,14 +211,14 @@ func stageUs(at time.Duration, seen bool) int64 {
 	return max(0, at.Microseconds())
 }
 
-// replicaDurable is when a leader knew an entry to be durable at a server; notObservedUs when it did not.
+// replicaDurable is the time at which the leader learned that an entry was durable on a node, or notObservedUs.
 type replicaDurable struct {
 	node raft.NodeID
 	us   int64
 }
 
-// quorumOf returns when an entry was durable at a majority of the voters, as far as their leader knew, and at whom
-// last. Without voters nobody is.
+// quorumOf returns when the leader knew an entry to be durable on a majority of the voters, and the node that completed
+// that majority. It returns notObservedUs if there is no such majority.
 func quorumOf(durable []replicaDurable, voters []raft.NodeID) (us int64, by uint64) {
 	durable = slices.DeleteFunc(durable, func(d replicaDurable) bool {
 		return d.us == notObservedUs || !slices.Contains(voters, d.node)

@@ -11,14 +11,14 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// steadyDrift and steadyDriftLeast bound the drift of a steady phase: the medians of its two halves, each the median
-// of per-second medians, differ by less than this factor, or by less than this time.
+// steadyDrift and steadyDriftMin bound the drift of a steady phase. The medians of its two halves, each taken over
+// per-second medians, must differ by less than this factor or by less than this duration.
 const (
 	steadyDrift      = 2.0
 	steadyDriftLeast = 2 * time.Millisecond
 )
 
-// Steady gathers the steady phases of an arm's runs.
+// Steady accumulates the steady phases of an arm's runs.
 type Steady struct {
 	Histograms   *loadgen.Histograms
 	Duration     time.Duration
@@ -26,11 +26,11 @@ type Steady struct {
 	Runs         []result.SteadyRun
 	findings     []result.Finding
 	Host         *hostwatch.Meter
-	Moves        bool          // the rate changes: no drift is looked for
+	Moves        bool          // the rate varies, so skip the drift check
 	LagTolerance time.Duration // see Tolerate
 }
 
-// NewSteady returns one without runs.
+// NewSteady returns an empty Steady.
 func NewSteady() *Steady { return &Steady{Histograms: loadgen.NewHistograms()} }
 
 // Add records the steady phase of one run, [from, to), and checks its conditions (rule R16). Each run is checked by
@@ -81,7 +81,7 @@ func (s *Steady) AddDuring(entries []loadgen.Entry, from, to time.Duration) []re
 	return findings
 }
 
-// Window takes what was due in [from, to), and returns it summed up by itself.
+// Window adds the operations due in [from, to), and returns the statistics of that window alone.
 func (s *Steady) Window(entries []loadgen.Entry, from, to time.Duration) loadgen.Stats {
 	one := loadgen.StatsOf(entries, from, to)
 	s.acked += one.AchievedPerS * one.DurationS
@@ -107,7 +107,7 @@ func (s *Steady) Summary() (*result.Steady, []result.Finding) {
 	return s.Sums(), s.findings
 }
 
-// Sums returns all windows together.
+// Sums returns the statistics of all windows combined.
 func (s *Steady) Sums() *result.Steady {
 	stats := s.Histograms.Stats()
 	stats.DurationS = s.Duration.Seconds()
@@ -154,7 +154,7 @@ func DriftOf(entries []loadgen.Entry, from, to time.Duration) []result.Finding {
 	}
 }
 
-// responseOf returns how long the user waited; in vain, at least to the deadline.
+// responseOf returns an operation's response time. An unsuccessful one counts at least until its deadline.
 func responseOf(e *loadgen.Entry) time.Duration {
 	if e.Outcome == loadgen.OK {
 		return e.Done - e.Intended
@@ -168,16 +168,16 @@ func middle(values []time.Duration) time.Duration {
 	return stats.Median(values)
 }
 
-// Baseline is what the steady phase of a run looked like: what recovery returns to.
+// Baseline holds the steady-phase statistics of a run, against which recovery is measured.
 type Baseline struct {
 	P50, P99 time.Duration
 	PerS     float64
 }
 
-// Limit is the longest 99th percentile of the response that counts as near the steady one.
+// Limit returns the maximum p99 response time that counts as recovered.
 func (b Baseline) Limit() time.Duration { return max(recoveredFactor*b.P99, b.P99+recoveredMargin) }
 
-// BaselineOf takes what was due in [from, to).
+// BaselineOf computes the baseline from the operations due in [from, to).
 func BaselineOf(entries []loadgen.Entry, from, to time.Duration) Baseline {
 	var responses []time.Duration
 	for i := range entries {
@@ -195,7 +195,7 @@ func BaselineOf(entries []loadgen.Entry, from, to time.Duration) Baseline {
 	}
 }
 
-// A 99th percentile of the response is near the steady phase's within a factor, or within a time.
+// A p99 response time counts as recovered if it is within this factor or this margin of the steady-phase p99.
 const (
 	recoveredFactor = 2
 	recoveredMargin = 10 * time.Millisecond

@@ -15,7 +15,7 @@ import (
 // BinWidth is the resolution of the timeline.
 const BinWidth = 10 * time.Millisecond
 
-// Names of the phases that are no fault.
+// Names of the phases other than faults.
 const (
 	PhaseStart  = "start"
 	PhaseWarmup = "warmup"
@@ -24,29 +24,29 @@ const (
 	PhaseDrain  = "drain"
 )
 
-// span is a phase of a run: [from, to) on the machine's clock.
+// span is a phase of a run: [from, to) on the host's clock.
 type span struct {
 	name     string
 	from, to time.Duration
 }
 
-// PhaseLog notes the phases of a run as they begin; each ends where the next one begins.
+// PhaseLog records the phases of a run. Each phase ends where the next one begins.
 type PhaseLog struct{ spans []span }
 
-// Begin begins a phase.
+// Begin ends the current phase and starts a new one.
 func (p *PhaseLog) Begin(name string, at time.Duration) {
 	p.End(at)
 	p.spans = append(p.spans, span{name: name, from: at, to: at})
 }
 
-// End ends the last one.
+// End ends the current phase.
 func (p *PhaseLog) End(at time.Duration) {
 	if n := len(p.spans); n > 0 {
 		p.spans[n-1].to = at
 	}
 }
 
-// at returns the phase's name at t, which may be of any order.
+// at returns the name of the phase at t. Queries may come in any order.
 func (p *PhaseLog) at(t time.Duration) string {
 	i, found := slices.BinarySearchFunc(p.spans, t, func(s span, t time.Duration) int { return int(s.from - t) })
 	if !found {
@@ -58,8 +58,8 @@ func (p *PhaseLog) at(t time.Duration) string {
 	return p.spans[i].name
 }
 
-// Timeline returns the bins of a run, every one of them (trap T10). Offered counts intended starts; outcomes count
-// completions, except shed, which counts where it was intended; in flight is at the bin's end.
+// Timeline returns all bins of a run, including empty ones (trap T10). Offered and Shed are binned by intended start,
+// and the other outcomes by completion. InFlight is the count at the end of the bin.
 func Timeline(entries []loadgen.Entry, phases *PhaseLog, arm Clock, from, to time.Duration) []result.TimelineBin {
 	n := int((to - from + BinWidth - 1) / BinWidth)
 	bins := make([]result.TimelineBin, n)
@@ -117,21 +117,21 @@ func Timeline(entries []loadgen.Entry, phases *PhaseLog, arm Clock, from, to tim
 	return bins
 }
 
-// Clock turns the machine's clock into an arm's: microseconds since the arm's epoch. The runs of an arm are
-// interleaved with those of others; the time between them is left out, so that each run begins where the last one
-// ended. Within a run the arm's clock is the machine's clock minus a constant.
+// Clock converts the host's clock to an arm's clock: microseconds since the arm's epoch. Runs of different arms are
+// interleaved, so an arm's clock skips the time between its runs. Within a run, it is the host's clock minus a
+// constant.
 type Clock struct {
 	Name   string
-	offset time.Duration // arm = machine - offset
+	offset time.Duration // arm = host - offset
 }
 
-// Next returns the clock of a run that begins at from on the machine's clock and at armFrom on the arm's.
+// Next returns the clock of a run that starts at from on the host's clock and at armFrom on the arm's clock.
 func (c Clock) Next(from, armFrom time.Duration) Clock {
 	c.offset = from - armFrom
 	return c
 }
 
-// Us converts an instant; never stays -1.
+// Us converts an instant to microseconds on the arm's clock. Never becomes -1.
 func (c Clock) Us(at time.Duration) int64 {
 	if at == Never {
 		return -1
@@ -139,28 +139,27 @@ func (c Clock) Us(at time.Duration) int64 {
 	return (at - c.offset).Microseconds()
 }
 
-// intervalWidth is what one line of intervals.hlog sums up (rule R7): long enough for a distribution at some hundred
-// operations a second, short enough to part an outage from what is around it. The timeline has bins of 10 ms.
+// intervalWidth is the period of one line of intervals.hlog (rule R7). It is long enough for a distribution at a few
+// hundred operations per second, and short enough to isolate an outage. The timeline has 10 ms bins.
 const intervalWidth = 250 * time.Millisecond
 
-// class is what the operations of one histogram have in common.
+// class is the key of a histogram.
 type class struct {
 	outcome loadgen.Outcome
 	kind    loadgen.OpKind
 }
 
-// intervals sums up operations, by interval of their intended start and by class.
+// intervals aggregates operations by class and by the interval of their intended start.
 type intervals struct {
 	arm  string
-	at   func(time.Duration) time.Duration // an instant of the run on the arm's clock
+	at   func(time.Duration) time.Duration // converts an instant to the arm's clock
 	out  *result.IntervalsWriter
-	from time.Duration // of the interval under way
-	seen []class       // in this run, so far: a class without operations is a line too, not a gap
+	from time.Duration // start of the current interval
+	seen []class       // classes seen in this run; each gets a line even in an empty interval
 	sums map[class]*hdrhistogram.PackedHistogram
 }
 
-// WriteIntervals writes the response times of a run that began at from and whose entries are in the order of their
-// intended start.
+// WriteIntervals writes the response times of a run that started at from. entries must be sorted by intended start.
 func WriteIntervals(out *result.IntervalsWriter, arm Clock, entries []loadgen.Entry, from time.Duration) error {
 	i := intervals{
 		arm: arm.Name, out: out, from: from, sums: map[class]*hdrhistogram.PackedHistogram{},
@@ -190,10 +189,10 @@ func (i *intervals) add(e *loadgen.Entry) {
 		})
 	}
 	response := min(max(responseOf(e), loadgen.HistogramMin), loadgen.HistogramMax)
-	_ = h.RecordValue(int64(response)) // within the range
+	_ = h.RecordValue(int64(response)) // clamped to the range above
 }
 
-// flush writes the interval under way and begins the next one.
+// flush writes the current interval and starts the next one.
 func (i *intervals) flush() error {
 	for _, c := range i.seen {
 		h := i.sums[c]

@@ -28,8 +28,8 @@ func (c *Clusters) again(arm *experiment.Arm, r *Run) bool {
 	return c.Replace(arm, r.Number, why, experiment.Summary(s), values)
 }
 
-// disturbances returns the evidence that the host disturbed the steady phase or the network lab. It never looks at the
-// operations: a choice by their latency would flatter the system.
+// disturbances returns the evidence that the host disturbed the steady phase or the network lab. It ignores the
+// operations, because selecting runs by their latency would bias the result in the system's favor.
 func (r *Run) disturbances() []result.Finding {
 	why := slices.DeleteFunc(slices.Clone(r.Findings), func(f result.Finding) bool { return !f.Noise() })
 	for _, f := range r.Host.Check(loadgen.Stats{Self: r.self()}) {

@@ -1,9 +1,9 @@
-// Package run has what experiments on clusters of processes have in common: a fresh cluster for each run, the load of
-// its clients, what is done to it, the checks at its end, and the record that all of that comes to.
+// Package run provides the common parts of experiments on multi-process clusters: a fresh cluster per run, the client
+// load, fault injection, the final safety checks, and the recording of results.
 //
-//	Clusters ──a run──► start ──► serves ──► Procedure.Do ──► every node's events ──► lost writes, histories, logs
-//	                                             │
-//	            UnderLoad: warm-up │ steady │ what the kind does │ drain        one schedule of load through all of it
+//	Clusters ──a run──► start ──► ready ──► Procedure.Do ──► collect events ──► check writes, histories, logs
+//	                                            │
+//	           UnderLoad: warm-up │ steady │ the kind's steps │ drain       one load schedule throughout
 //
-// A kind brings a [Procedure]. What was seen until an error is recorded.
+// Each kind of experiment supplies a [Procedure]. If a run fails, its partial results are recorded.
 package run

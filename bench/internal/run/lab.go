@@ -20,23 +20,23 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// lab is the network that nodes stand in with placement netns.
+// lab is the emulated network of placement netns.
 type lab struct {
 	*netlab.Lab
 	configured time.Duration   // round trip of the slowest link
-	measured   []time.Duration // the same, before there was a load
+	measured   []time.Duration // samples of that round trip, taken without load
 }
 
 const (
-	// The ports of each node, which has all ports of its host.
+	// The ports of every node. They cannot collide, because each node has its own network namespace.
 	labPeerPort   = 7100
 	labClientPort = 7000
 	labAdminPort  = 7200
-	// labProbes are the round trips that are measured: enough for a median.
+	// labProbes is the number of round trips to measure: enough for a median.
 	labProbes = 8
 )
 
-// openLab opens the lab of a run.
+// openLab creates the network lab of a run, and measures its slowest link.
 func openLab(executable string, s scenario.Scenario, seed uint64) (*lab, error) {
 	opened, err := netlab.Open(netlab.Options{
 		Executable: executable, Hosts: s.Nodes, Plan: scenario.LabPlan(s, seed),
@@ -80,7 +80,7 @@ func (l *lab) DialAdmin(ctx context.Context, network, address string) (net.Conn,
 // Start implements cluster.Network.
 func (l *lab) Start(id raft.NodeID, cmd *exec.Cmd) error { return l.Lab.Start(int(id), cmd) }
 
-// record returns what the wire did in a run, from reports at its end and about its steady phase.
+// record summarizes the network emulator's activity, from its reports for the whole run and for the steady phase.
 func (l *lab) record(number int, r, steady wire.Report) result.Network {
 	measured := make([]float64, len(l.measured))
 	for i, d := range l.measured {
@@ -96,7 +96,7 @@ func (l *lab) record(number int, r, steady wire.Report) result.Network {
 	}
 }
 
-// labLateLeast is how late the wire may be whatever the round trip is; on slow links it may be a tenth of that.
+// labLateMin is the minimum tolerance for the emulator's lateness. On slow links it is a tenth of the round trip.
 const labLateLeast = time.Millisecond
 
 // judgeNetwork checks that the lab emulated the configured network, without extra delay or loss.
@@ -113,7 +113,7 @@ func (r *Run) judgeNetwork(n result.Network) {
 	}
 }
 
-// calm counts the elections that nobody needed.
+// steadyElections returns the length of the steady phase and the number of elections in it, which are all spurious.
 func (r *Run) calm() (time.Duration, int) {
 	n := 0
 	for i := range r.Events {
@@ -125,7 +125,7 @@ func (r *Run) calm() (time.Duration, int) {
 	return r.SteadyTo - r.SteadyFrom, n
 }
 
-// lab returns the network lab that the nodes stand in, or nil.
+// lab returns the nodes' network lab, or nil.
 func (r *Run) lab() *lab {
 	switch s := r.Sys.(type) {
 	case *processes:
@@ -140,7 +140,7 @@ func (r *Run) lab() *lab {
 	return nil
 }
 
-// readLab returns what the wire has done until now; nothing without one.
+// readLab returns the network emulator's counters, or zeros without a lab.
 func (r *Run) readLab() (wire.Report, error) {
 	if l := r.lab(); l != nil {
 		return l.Wire.Report()
@@ -148,7 +148,7 @@ func (r *Run) readLab() (wire.Report, error) {
 	return wire.Report{}, nil
 }
 
-// noteNetwork keeps what the wire did until now, when the nodes have one.
+// noteNetwork records and checks the network emulator's report, if there is a lab.
 func (r *Run) noteNetwork() error {
 	l := r.lab()
 	if l == nil {

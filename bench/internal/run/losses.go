@@ -10,10 +10,10 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// lossesNamed is how many lost writes of a service are named one by one: some lose many by design.
+// lossesNamed is the maximum number of lost writes to list for another system. Some lose many by design.
 const lossesNamed = 3
 
-// injected are the instants at which something was broken, in their order, each with the phase that it belongs to.
+// injected returns the fault injections in chronological order, each with its phase as the note.
 func injected(actions []Action) (faults []Action) {
 	phase := ""
 	for _, a := range actions {
@@ -28,8 +28,8 @@ func injected(actions []Action) (faults []Action) {
 	return faults
 }
 
-// lossesText says which fault came next after the lost writes, and how long before it they were sent: what was not
-// copied yet is lost at the end, and what was on no disk goes back further. It is "" without faults.
+// lossesText groups the lost writes by the next fault, and reports how long before it they were sent. Unreplicated
+// writes are lost just before a fault, and unsynced ones go back further. It returns "" if there were no faults.
 func lossesText(sent []time.Duration, actions []Action) string {
 	type loss struct {
 		next    string
@@ -66,7 +66,7 @@ func lossesText(sent []time.Duration, actions []Action) string {
 	return strings.Join(parts, ", ")
 }
 
-// named are the examples of lost writes that the result has.
+// named returns the examples of lost writes to include in the result.
 func (r *Run) named(examples []string) []string {
 	if scenario.Foreign(r.Scenario) {
 		return examples[:min(len(examples), lossesNamed)]

@@ -22,21 +22,21 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// stagesTimeout bounds the question for stages.
+// stagesTimeout bounds the requests for stage traces.
 const stagesTimeout = 2 * time.Second
 
-// processes is a system of one operating system process a node.
+// processes is a System with one operating system process per node.
 type processes struct {
 	cluster *cluster.Cluster
 	clock   clock.Clock
 	lab     *lab       // nil on loopback
-	cuts    *cuts.Cuts // in the lab
+	cuts    *cuts.Cuts // nil without a lab
 }
 
 // startProcesses starts the scenario's cluster in dir.
 //
-// Note: the nodes' election timeouts are not seeded from the scenario. A node that is started again would draw the same
-// ones as after its last start, and the outages of a run would not be independent.
+// Note: the nodes' election timeouts are not seeded from the scenario. A restarted node would repeat the timeouts of
+// its previous start, and the outages of a run would not be independent.
 func startProcesses(
 	ctx context.Context, e *experiment.Experiment, dir string, s scenario.Scenario, seed uint64,
 ) (System, error) {
@@ -81,7 +81,7 @@ func (p *processes) Leader(ctx context.Context) (uint64, error) {
 	return uint64(leader.ID()), nil
 }
 
-// node returns a node that the cluster has.
+// node returns the node with the given ID, which must exist.
 func (p *processes) node(id uint64) *cluster.Node {
 	node := p.cluster.Node(raft.NodeID(id))
 	invariant.Check(node != nil, "no node %d", id)
@@ -95,7 +95,7 @@ func (p *processes) Kill(_ context.Context, id uint64) (commanded, gone time.Dur
 func (p *processes) Running(id uint64) bool { return p.node(id).Running() }
 
 func (p *processes) Restart(ctx context.Context, id uint64) error {
-	if err := p.cuts.Heal(id); err != nil { // its host had vanished
+	if err := p.cuts.Heal(id); err != nil { // undo a host loss
 		return err
 	}
 	return p.node(id).Restart(ctx)
@@ -189,8 +189,8 @@ func (p *processes) Release() error {
 	return err
 }
 
-// Stages asks all nodes; a cluster without a leader, or whose leader does not answer, has none. A follower that does
-// not answer is left out.
+// Stages collects the traces of all nodes. The sample is empty if there is no leader or it does not respond.
+// Unresponsive followers are omitted.
 func (p *processes) Stages(ctx context.Context) observe.StageSample {
 	ctx, cancel := context.WithTimeout(ctx, stagesTimeout)
 	defer cancel()
@@ -214,25 +214,25 @@ func (p *processes) Stages(ctx context.Context) observe.StageSample {
 	return observe.JoinStages(own, others)
 }
 
-// NodeStatus is what a node says about itself.
+// NodeStatus is the status that a node reports.
 type NodeStatus struct {
 	Node    uint64
-	Leads   bool // it leads, and has committed in its term
+	Leads   bool // it is the leader, and has committed in its term
 	Term    uint64
 	Commit  uint64
 	Applied uint64
-	hash    string // of the state at applied; "" when the node does not say
-	dropped uint64 // events that it could not note, since its start
+	hash    string // hash of the state at Applied; "" if not reported
+	dropped uint64 // events dropped since the process started
 
-	First, Last   uint64 // its log holds (first, last]
-	SnapshotBytes uint64 // received in its life
+	First, Last   uint64 // its log holds (First, Last]
+	SnapshotBytes uint64 // received since the process started
 
-	writes       uint64                  // of its log, synced, since its start
+	writes       uint64                  // synced log writes since the process started
 	messagesSent uint64                  // to other nodes, on all lanes
-	socket       transport.SocketMetrics // zero when its transport does not count
+	socket       transport.SocketMetrics // zero if the transport has no socket metrics
 }
 
-// LeaderOf returns the node that leads with the highest term among statuses, or false.
+// LeaderOf returns the leader with the highest term among statuses, or false if there is none.
 func LeaderOf(statuses []NodeStatus) (leader NodeStatus, ok bool) {
 	for _, s := range statuses {
 		if s.Leads && (!ok || s.Term > leader.Term) {
@@ -242,7 +242,7 @@ func LeaderOf(statuses []NodeStatus) (leader NodeStatus, ok bool) {
 	return leader, ok
 }
 
-// FollowerOf returns one of the nodes among statuses that follow their leader.
+// FollowerOf returns a node other than the leader. It fails if there is no leader or no other node.
 func FollowerOf(statuses []NodeStatus) (node uint64, err error) {
 	leader, ok := LeaderOf(statuses)
 	if !ok {
@@ -256,7 +256,7 @@ func FollowerOf(statuses []NodeStatus) (node uint64, err error) {
 	return 0, errors.New("no follower responds")
 }
 
-// CaughtUp says whether all n nodes answered and have applied up to commit.
+// CaughtUp reports whether all n nodes responded and have applied up to commit.
 func CaughtUp(statuses []NodeStatus, n int, commit uint64) bool {
 	if len(statuses) < n {
 		return false

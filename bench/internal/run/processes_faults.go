@@ -54,7 +54,7 @@ func (p *processes) HealDisk(ctx context.Context, id uint64) error {
 	return err
 }
 
-// trialRules is the name of the rules of a trial, beside which there may be those of the arm.
+// trialRules names the link rules of a trial, to distinguish them from those of the arm.
 const trialRules = "trial"
 
 func (p *processes) CutLinks(ctx context.Context, id uint64, cuts ...fault.LinkCut) error {
@@ -101,7 +101,7 @@ func (p *processes) HealLinks(ctx context.Context, id uint64) error {
 	return err
 }
 
-// flaps says whether cuts come and go, which the node does by itself.
+// flaps reports whether any cut is intermittent. The node implements those, not the lab.
 func flaps(cuts []fault.LinkCut) bool {
 	return slices.ContainsFunc(cuts, func(c fault.LinkCut) bool { return c.FlapMax > 0 })
 }
@@ -131,7 +131,7 @@ func (p *processes) Paused(id uint64) (bool, error) { return p.node(id).Paused()
 func (p *processes) Resume(_ context.Context, id uint64) error { return p.node(id).Resume() }
 
 func (p *processes) Stop(ctx context.Context, id uint64) (commanded, gone time.Duration, err error) {
-	if commanded, gone, err = p.node(id).Stop(ctx); err == nil && ctx.Err() != nil { // then it was killed
+	if commanded, gone, err = p.node(id).Stop(ctx); err == nil && ctx.Err() != nil { // it was killed at the deadline
 		err = fmt.Errorf("node %d did not stop in time: %w", id, context.Cause(ctx))
 	}
 	return commanded, gone, err
@@ -142,7 +142,7 @@ func (p *processes) HandOver(ctx context.Context, id uint64) (uint64, error) {
 	return uint64(to), err
 }
 
-// AwaitCaughtUp implements fault.Cluster. The goal is what was committed when a leader was seen first.
+// AwaitCaughtUp implements fault.Cluster. The target is the commit index of the first leader observed.
 func (p *processes) AwaitCaughtUp(ctx context.Context) error {
 	commit := uint64(0)
 	for {

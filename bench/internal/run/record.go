@@ -17,35 +17,35 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// sampledOneIn is the sampling of operations where nothing was done to the cluster.
+// sampledOneIn is the sampling ratio for operations outside faults and steps.
 const sampledOneIn = 20
 
-// record gathers what the runs of an arm measured on clusters.
+// record accumulates the measurements of an arm's runs.
 type record struct {
 	*experiment.Arm
 	steady     *observe.Steady
 	steps      []result.SteadyStep
-	wire       wireCost           // of the steady phases
+	wire       wireCost           // transport cost of the steady phases
 	network    []result.Network   // by run
 	stageClock *result.StageClock // nil without stages
 	recorded   []Recorded
 	safety     result.Safety
-	runs       int // recorded
+	runs       int // number of recorded runs
 }
 
 func newRecord(arm *experiment.Arm) *record {
 	a := &record{Arm: arm, steady: observe.NewSteady(), safety: result.Safety{Linearizable: "ok", Logs: "ok"}}
 	if scenario.Foreign(arm.Scenario) {
-		a.safety.Logs = "" // nobody shows them
+		a.safety.Logs = "" // other systems do not expose their logs
 	}
 	a.steady.Moves = scenario.Moves(arm.Scenario.Load)
 	a.steady.LagTolerance = time.Duration(arm.Scenario.Load.LagTolerance)
 	return a
 }
 
-// take takes over what a run saw, complete or not, and writes its operations.
+// take records a run, complete or not, and writes its operations.
 func (a *record) take(r *Run, p Procedure, ops *result.OpsWriter) error {
-	// Whole bins, so that the next run's begin where these end.
+	// Round up to whole bins, so that the next run's bins are contiguous with these.
 	bins := (r.To - r.from + observe.BinWidth - 1) / observe.BinWidth
 	a.Follow(r.from, bins*observe.BinWidth)
 	a.runs++
@@ -72,7 +72,7 @@ func (a *record) take(r *Run, p Procedure, ops *result.OpsWriter) error {
 	return a.writeOps(r, p, ops)
 }
 
-// Summarise sums an arm up, with its steady phases.
+// Summarise summarizes an arm, including its steady phases.
 func (c *Clusters) Summarise(arm *experiment.Arm, sum *result.Arm) {
 	c.SummariseClusters(arm, sum)
 	a := c.records[arm]
@@ -84,7 +84,7 @@ func (c *Clusters) Summarise(arm *experiment.Arm, sum *result.Arm) {
 	}
 }
 
-// SummariseClusters sums up what there is of every cluster, whatever load it had.
+// SummariseClusters fills in the parts of the summary that do not depend on the kind of load.
 func (c *Clusters) SummariseClusters(arm *experiment.Arm, sum *result.Arm) {
 	a := c.records[arm]
 	sum.Safety, sum.Network = a.safety, a.network
@@ -99,7 +99,7 @@ func (c *Clusters) SummariseClusters(arm *experiment.Arm, sum *result.Arm) {
 	sum.StageClock, sum.LogWrites = a.stageClock, a.wire.logWritesPerCommit()
 }
 
-// recordStages takes the stages of a run.
+// recordStages adds the stage traces of a run.
 func (a *record) recordStages(s *observe.StageRecord) {
 	for _, row := range s.Rows {
 		row.Arm = a.Name
@@ -144,14 +144,14 @@ func (a *record) recordEvents(r *Run) {
 }
 
 func (a *record) addSafety(s result.Safety) {
-	s.Linearizable = cmp.Or(s.Linearizable, string(check.VerdictUnknown)) // of a run that was not checked
+	s.Linearizable = cmp.Or(s.Linearizable, string(check.VerdictUnknown)) // the run was not checked
 	if !scenario.Foreign(a.Scenario) {
 		s.Logs = cmp.Or(s.Logs, string(check.VerdictUnknown))
 	}
 	a.safety = sumOf(a.safety, s)
 }
 
-// writeOps writes the operations of a run: all where the procedure wants them whole, a sample elsewhere.
+// writeOps writes a run's operations: all of them where [Procedure.Whole] is true, and a sample elsewhere.
 func (a *record) writeOps(r *Run, p Procedure, ops *result.OpsWriter) error {
 	for i := range r.Entries {
 		e := &r.Entries[i]
@@ -177,7 +177,7 @@ func (a *record) writeOps(r *Run, p Procedure, ops *result.OpsWriter) error {
 	return nil
 }
 
-// recordSteps sums each step of a run up by itself, by the intended instant.
+// recordSteps summarizes each load step of a run separately, assigning operations by intended start.
 func (a *record) recordSteps(r *Run) {
 	from, to := r.window.Window()
 	if r.SteadyTo == 0 || to <= from {
@@ -197,20 +197,20 @@ func (a *record) recordSteps(r *Run) {
 	}
 }
 
-// Clusters measures the arms of an experiment on clusters of processes, a fresh one for each run, and keeps what comes
-// of them. A kind of experiment says what is done in a run.
+// Clusters measures the arms of an experiment on a fresh multi-process cluster per run, and records the results. A
+// [Procedure] defines what happens in a run.
 type Clusters struct {
 	*experiment.Experiment
 	procedure func(*Run) Procedure
 	records   map[*experiment.Arm]*record
 }
 
-// NewClusters returns them without runs; p makes the procedure of each run.
+// NewClusters returns a Clusters that calls p to create the procedure of each run.
 func NewClusters(e *experiment.Experiment, p func(*Run) Procedure) *Clusters {
 	return &Clusters{Experiment: e, procedure: p, records: experiment.Each(e, newRecord)}
 }
 
-// Measure makes all runs, and records what there is also of one that failed.
+// Measure executes all runs. It also records the partial results of a failed run.
 func (c *Clusters) Measure(ctx context.Context) error {
 	return c.EachRun(ctx, func(ctx context.Context, arm *experiment.Arm, number int, dir string) error {
 		r := New(arm.Scenario, number, c.Clock, c.Progress)

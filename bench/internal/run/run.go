@@ -27,18 +27,17 @@ import (
 	"github.com/raftmark/raftmark/loadgen/resp"
 )
 
-// Procedure is what one kind of experiment does in one run, on a cluster of its own.
+// Procedure is the part of a run that is specific to one kind of experiment.
 type Procedure interface {
-	// Do measures, from when the cluster serves until every operation has ended.
+	// Do performs the measurement on a ready cluster, and returns when all operations have completed.
 	Do(ctx context.Context) error
-	// Record takes what it saw into the arm, on whose clock the run is by then.
+	// Record adds the results to the arm, whose clock is already set for this run.
 	Record(arm *experiment.Arm)
-	// Whole says whether all operations due at an instant are kept one by one; of others it is a sample.
+	// Whole reports whether all operations due at the given time are stored, rather than a sample.
 	Whole(at time.Duration) bool
 }
 
-// Run is one run of one arm on a cluster of its own, as all kinds have it. What belongs to which phase is decided
-// afterwards, by intended time.
+// Run is the common state of one run of one arm. Operations are assigned to phases afterwards, by intended start.
 type Run struct {
 	Scenario scenario.Scenario
 	Number   int
@@ -49,25 +48,25 @@ type Run struct {
 	live     *live.Board // nil without a live page
 
 	Sys       System
-	service   system.Service   // that is measured; nil: nodes of the bench's own
-	product   *product.Product // of the system file, or nil
-	keys      string           // begins all keys; "" is by the seed
+	service   system.Service   // external cluster; nil if the benchmark starts the nodes
+	product   *product.Product // from the system file, or nil
+	keys      string           // key prefix; if empty, it derives from the seed
 	Target    system.Client
 	generator *loadgen.Generator
 	trace     *loadgen.Trace
 	Recent    *observe.Recent
-	window    observe.WindowNote // of the generator
+	window    observe.WindowNote // the generator's measurement window
 
-	from, To             time.Duration // on the machine's clock
+	from, To             time.Duration // on the host's clock
 	SteadyFrom, SteadyTo time.Duration
-	wire                 wireCost // of the steady phase
+	wire                 wireCost // transport cost of the steady phase
 	network              *result.Network
-	calmWire             wire.Report // of a lab, in the steady phase
-	earlierWire          wire.Report // of a lab that is older than the run
+	calmWire             wire.Report // the lab's counters for the steady phase
+	earlierWire          wire.Report // counters of a lab that predates the run
 	Phases               observe.PhaseLog
 	Baseline             observe.Baseline
 	Actions              []Action
-	dropped              map[uint64]uint64 // events, by node
+	dropped              map[uint64]uint64 // dropped events, by node
 	Findings             []result.Finding
 
 	Host       *hostwatch.Meter
@@ -80,19 +79,19 @@ type Run struct {
 	safety  result.Safety
 
 	profile   bool       // take CPU profiles of the nodes
-	telemetry *Telemetry // of the steady phase
-	Recorded  []Recorded // for the diagnosis, other than that of the steady phase
+	telemetry *Telemetry // covers the steady phase
+	Recorded  []Recorded // additional recordings for the diagnosis
 
 	// renew starts a new cluster. It is nil unless the nodes are local processes.
 	renew   func(context.Context) (System, error)
-	unwatch func() // see endWithNodes
+	unwatch func() // see cancelOnNodeExit
 	cancel  context.CancelCauseFunc
 
 	loads     []*load
 	chainRows []result.LogChain // Arm is empty
 }
 
-// Action is something that the bench did to the cluster.
+// Action is something that the benchmark did to the cluster.
 type Action struct {
 	At   time.Duration
 	Node uint64
@@ -100,9 +99,9 @@ type Action struct {
 	Note string
 }
 
-// New returns a run that has not begun.
+// New returns a run that has not started.
 func New(s scenario.Scenario, number int, clk clock.Clock, p *experiment.Progress) *Run {
-	// Runs of the same number have the same seed in all arms: the same arrivals, keys, order and instants of faults.
+	// Run n has the same seed in every arm, and so the same arrivals, keys, and order and timing of faults.
 	seed := s.Seed + uint64(number)*0x9e3779b97f4a7c15
 	return &Run{
 		Scenario: s, Number: number, Seed: seed, Clock: clk, Progress: p,
@@ -115,13 +114,13 @@ func (r *Run) Report(code result.FindingCode, values finding.Values) {
 	r.Findings = append(r.Findings, result.NewFinding(code, r.Number, values))
 }
 
-// Act notes something that is done to the cluster now; its kind is one of package result.
+// Act records an action on the cluster at the current time. kind is an event kind of package result.
 func (r *Run) Act(kind string, node uint64, note string) {
 	r.Actions = append(r.Actions, Action{At: r.Clock.Now(), Node: node, Kind: kind, Note: note})
 	r.markLive(kind, note)
 }
 
-// Begin begins a phase, which ends the one before.
+// Begin ends the current phase and starts a new one.
 func (r *Run) Begin(phase string) {
 	now := r.Clock.Now()
 	r.Phases.Begin(phase, now)
@@ -129,8 +128,8 @@ func (r *Run) Begin(phase string) {
 	r.Progress.Phase(phase, 0, 0)
 }
 
-// execute measures. What was seen until an error is kept, and is the caller's to record. The cluster is closed at the
-// end in any case.
+// execute starts the cluster, runs p, and always releases the cluster. After an error, the partial results remain for
+// the caller to record.
 func (r *Run) execute(
 	ctx context.Context, start func(context.Context) (System, error), p Procedure,
 ) (err error) {
@@ -195,7 +194,7 @@ func (r *Run) Renew(ctx context.Context) error {
 	return r.connect(ctx)
 }
 
-// endWithNodes breaks the run off when a node ends by itself: the rest would measure another cluster.
+// cancelOnNodeExit cancels the run if a node exits unexpectedly, because the rest would measure a different cluster.
 func (r *Run) endWithNodes(cancel context.CancelCauseFunc) (stop func()) {
 	s, ok := r.Sys.(supervisor)
 	if !ok {
@@ -213,7 +212,7 @@ func (r *Run) endWithNodes(cancel context.CancelCauseFunc) (stop func()) {
 	return func() { close(stopped); <-done }
 }
 
-// connect waits until the cluster serves.
+// connect creates the client and waits until the cluster serves requests.
 func (r *Run) connect(ctx context.Context) error {
 	target, err := r.Sys.Client(r.Clock)
 	if err != nil {
@@ -236,14 +235,14 @@ func (r *Run) connect(ctx context.Context) error {
 	return nil
 }
 
-// Know tells the clients of nodes that were added: those that knew only nodes that are removed would find nobody.
+// Know gives the clients the addresses of added nodes, which they need once all original nodes are removed.
 func (r *Run) Know() {
 	if target, ok := r.Target.(*resp.Target); ok {
 		target.Know(r.Nodes().ClientAddrs()...)
 	}
 }
 
-// Look asks the nodes, and shows the leader.
+// Look polls the status of the nodes, and updates the leader in the progress report.
 func (r *Run) Look(ctx context.Context) []NodeStatus {
 	statuses := r.status(ctx, false)
 	r.noteDropped(statuses)
@@ -254,11 +253,11 @@ func (r *Run) Look(ctx context.Context) []NodeStatus {
 	return statuses
 }
 
-// followerMax is how long it may take until a follower is found.
+// followerMax bounds the search for a follower.
 const followerMax = 30 * time.Second
 
-// Follower returns a node that follows whoever leads. On a busy machine the leader may not answer at the first look, or
-// another one may be elected just then.
+// Follower returns a follower of the current leader. It retries, because on a busy host the leader may not respond at
+// first, or an election may be in progress.
 func (r *Run) Follower(ctx context.Context) (node uint64, err error) {
 	_, ended := await.Until(ctx, followerMax, func() bool {
 		node, err = FollowerOf(r.Look(ctx))
@@ -267,7 +266,7 @@ func (r *Run) Follower(ctx context.Context) (node uint64, err error) {
 	return node, cmp.Or(ended, err)
 }
 
-// noteDropped remembers the most events that a node said it had dropped; a restart begins its count anew.
+// noteDropped keeps each node's maximum count of dropped events, because a restart resets the count.
 func (r *Run) noteDropped(statuses []NodeStatus) {
 	for _, s := range statuses {
 		if s.dropped > r.dropped[s.Node] {
@@ -276,7 +275,7 @@ func (r *Run) noteDropped(statuses []NodeStatus) {
 	}
 }
 
-// judgeEvents makes the run invalid when events are missing: instants of a failover may be among them (rule R12).
+// judgeEvents invalidates the run if events were dropped, because they may include failover timestamps (rule R12).
 func (r *Run) judgeEvents() {
 	for _, node := range slices.Sorted(maps.Keys(r.dropped)) {
 		r.Report(finding.EventsDropped, finding.Values{"node": node, "events": r.dropped[node]})
@@ -290,8 +289,8 @@ func (r *Run) LoadOptions() loadgen.Options {
 	return o
 }
 
-// UnderLoad has one schedule of load go through warm-up, steady phase and what then does, and returns when every
-// operation has ended.
+// UnderLoad applies one continuous load through the warm-up, the steady phase and the call of then. It returns when all
+// operations have completed.
 func (r *Run) UnderLoad(ctx context.Context, then func(context.Context) error) (err error) {
 	r.trace = loadgen.NewTrace(r.Seed, scenario.OperationsKeptMax)
 	r.generator, err = loadgen.New(r.LoadOptions(), r.Target, loadgen.Tee(r.trace, r.Recent, &r.window, r.live))
@@ -327,7 +326,7 @@ func (r *Run) UnderLoad(ctx context.Context, then func(context.Context) error) (
 	return err
 }
 
-// self returns what happened to the generator's process from the end of the warm-up on; nil before the load has ended.
+// self returns the statistics of the generator's process since the warm-up, or nil until the load has ended.
 func (r *Run) self() *loadgen.Self {
 	if r.generator == nil {
 		return nil
@@ -335,7 +334,7 @@ func (r *Run) self() *loadgen.Self {
 	return r.generator.Self()
 }
 
-// measure goes through the phases under load.
+// measure steps through the phases while the load runs.
 func (r *Run) measure(ctx context.Context, then func(context.Context) error) (err error) {
 	if r.service != nil {
 		if r.earlierWire, err = r.readLab(); err != nil {
@@ -347,7 +346,7 @@ func (r *Run) measure(ctx context.Context, then func(context.Context) error) (er
 	if err := await.Pause(ctx, time.Duration(r.Scenario.Warmup)); err != nil {
 		return err
 	}
-	// The generator anchors its schedule anew after the warm-up; it says where.
+	// The generator re-anchors its schedule after the warm-up. Wait until it has.
 	anchored, err := await.Until(ctx, time.Second, func() bool { return !r.generator.Counters().Warmup })
 	if err != nil || !anchored {
 		return errors.Join(err, errors.New("the generator did not finish its warm-up"))
@@ -373,11 +372,11 @@ func (r *Run) measure(ctx context.Context, then func(context.Context) error) (er
 	after := r.readWire(ctx)
 	r.noteWire(before, after)
 	r.Begin(observe.PhaseSettle)
-	// What is still under way was intended in the steady phase, too: its latency counts.
+	// Operations still in flight were intended in the steady phase, so their latency counts.
 	if err := await.Pause(ctx, settleLeast); err != nil {
 		return err
 	}
-	// Of the calm leader: the next one has been through an election.
+	// Sample the steady-state leader now, before a fault replaces it.
 	r.Stages.TakeSteady(r.SampleStages(ctx), r.Number, before.commit, after.commit)
 	if len(r.Scenario.Faults) > 0 || r.Scenario.Course != nil { // otherwise it continues while a backlog drains
 		r.telemetry.Stop()
@@ -390,19 +389,19 @@ func (r *Run) measure(ctx context.Context, then func(context.Context) error) (er
 	return then(ctx)
 }
 
-// judgeLimits makes the run invalid when the quota of processor time decided its steady phase.
+// judgeLimits invalidates the run if the CPU quota throttled its steady phase.
 func (r *Run) judgeLimits(before, after machine.Limits) {
 	r.Findings = append(r.Findings, after.Exhausted(before, r.Number)...)
 }
 
-// settleLeast lets the last operations of the steady phase end before the baseline is taken.
+// settleMin lets the last operations of the steady phase complete before the baseline is computed.
 const settleLeast = 200 * time.Millisecond
 
-// slowTurn is how long a slow follower is stopped and goes on once.
+// slowPeriod is the length of one pause-and-resume cycle of a slow follower.
 const slowTurn = 100 * time.Millisecond
 
-// slowFollower stops one follower for its share of each turn until the function it returns is called, which lets it go
-// on and says what failed. It does nothing when the scenario wants none.
+// slowFollower pauses one follower for the configured share of each slowPeriod. The returned function resumes it and
+// reports any error. slowFollower does nothing if that share is 0.
 func (r *Run) slowFollower(ctx context.Context) (end func() error, err error) {
 	share := r.Scenario.SlowFollower
 	if share == 0 {
@@ -419,7 +418,7 @@ func (r *Run) slowFollower(ctx context.Context) (end func() error, err error) {
 	return func() error { cancel(); return <-ended }, nil
 }
 
-// slowDown takes turns until ctx ends; the node goes on afterwards.
+// slowDown alternately pauses and resumes a node until ctx is done, and leaves it running.
 func (r *Run) slowDown(ctx context.Context, node uint64, stopped time.Duration) error {
 	for ctx.Err() == nil {
 		if s, err := r.Nodes().NodeStatus(ctx, node); err == nil && s.Leads {
@@ -427,7 +426,7 @@ func (r *Run) slowDown(ctx context.Context, node uint64, stopped time.Duration) 
 			continue
 		}
 		_, _, err := r.Faults().Pause(ctx, node)
-		_ = await.Pause(ctx, stopped) // it ends early with ctx
+		_ = await.Pause(ctx, stopped) // returns early if ctx is done
 		if err = errors.Join(err, r.Faults().Resume(ctx, node)); err != nil {
 			return fmt.Errorf("slow node %d down: %w", node, err)
 		}

@@ -17,16 +17,15 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// Bounds of the checks after a run.
+// Timeouts of the checks after a run.
 const (
 	readBackTimeout   = 10 * time.Second
 	linearizableLimit = 10 * time.Second
 	stateHashLimit    = 5 * time.Second
 )
 
-// checkSafety reads every written key back through the cluster and decides whether an acknowledged write is lost,
-// whether what the clients saw is linearizable, and whether the nodes hold the same log and state (rule R21). What the
-// verdict is made from is kept: see writeHistories.
+// checkSafety reads back every written key. It checks that no acknowledged write was lost, that the client history is
+// linearizable, and that the nodes have the same log and state (rule R21). writeHistories stores the evidence.
 func (r *Run) checkSafety(ctx context.Context) error {
 	r.Progress.Phase("check", 0, 0)
 	if r.Scenario.Machine == "null" {
@@ -40,23 +39,23 @@ func (r *Run) checkSafety(ctx context.Context) error {
 			continue // it ran on an earlier cluster
 		}
 		if err := r.checkLoad(ctx, l); err != nil {
-			faults = append(faults, err) // the others would not be answered either
+			faults = append(faults, err) // the remaining reads would fail too
 			break
 		}
 	}
-	// The logs are compared also when the clients cannot be asked: they may be why.
+	// Compare the logs even if the reads failed, because a divergence may be the cause.
 	return errors.Join(append(faults, r.checkLogs(ctx))...)
 }
 
-// load is what clients did with keys of their own in a run: the run's load, or one beside it or in its place.
+// load is a client workload with its own keys: the run's main load, or an additional or replacement one.
 type load struct {
-	part, name string // of the file of its history, and in what is said of it; "" is the run's own
+	part, name string // for its history file and for findings; "" for the main load
 	trace      *loadgen.Trace
 	options    loadgen.Options
-	history    *check.History // once its keys were read back
+	history    *check.History // set once its keys are read back
 }
 
-// AddLoad has the keys of a load read back at the end of the run.
+// AddLoad registers a load whose keys are read back at the end of the run.
 func (r *Run) AddLoad(part, name string, trace *loadgen.Trace, o loadgen.Options) {
 	r.loads = append(r.loads, &load{part: part, name: name, trace: trace, options: o})
 }
@@ -64,7 +63,7 @@ func (r *Run) AddLoad(part, name string, trace *loadgen.Trace, o loadgen.Options
 // Unchecked counts acknowledged writes that are not part of any load's history.
 func (r *Run) Unchecked(writes int64) { r.safety.Acked += writes }
 
-// checkLoad reads the keys of one load back and judges it.
+// checkLoad reads back the keys of one load and checks its history.
 func (r *Run) checkLoad(ctx context.Context, l *load) error {
 	history, err := r.readBack(ctx, l.trace, l.options)
 	if err != nil {
@@ -76,8 +75,8 @@ func (r *Run) checkLoad(ctx context.Context, l *load) error {
 	return nil
 }
 
-// writeHistories writes what the clients of a run saw, for raftmark check. Of the run's own load, when its keys were
-// not read back, that is what they saw until then.
+// writeHistories writes the client histories of a run, for raftmark check. If the main load's keys were not read back,
+// its history is written without the final reads.
 func (r *Run) writeHistories(arm *experiment.Arm, out *result.Writer) error {
 	var errs []error
 	for _, l := range r.loads {
@@ -88,11 +87,11 @@ func (r *Run) writeHistories(arm *experiment.Arm, out *result.Writer) error {
 			errs = append(errs, out.WriteHistory(fmt.Sprintf("run%d-%s", r.Number, arm.FileName()), l.part, l.history.Write))
 		}
 	}
-	r.loads = nil // they are large
+	r.loads = nil // free the large traces
 	return errors.Join(errs...)
 }
 
-// readBack returns what the clients of a load saw, with a read of each written key at the end.
+// readBack returns the history of a load, followed by a final read of each written key.
 func (r *Run) readBack(ctx context.Context, trace *loadgen.Trace, o loadgen.Options) (*check.History, error) {
 	history := check.FromTrace(trace, o.Workload)
 	final := loadgen.NewTrace(o.Seed, 0)
@@ -139,7 +138,7 @@ func (r *Run) judge(name string, lost check.LostReport, linear check.Result) {
 	}
 }
 
-// sumOf adds the findings of two checks; the worse verdict is that of both.
+// sumOf combines the results of two checks, keeping the worse verdicts.
 func sumOf(a, b result.Safety) result.Safety {
 	return result.Safety{
 		Acked: a.Acked + b.Acked, Checkable: a.Checkable + b.Checkable, Lost: a.Lost + b.Lost,
@@ -148,7 +147,7 @@ func sumOf(a, b result.Safety) result.Safety {
 	}
 }
 
-// worseOf returns the worse of two verdicts; "" is none.
+// worseOf returns the worse of two verdicts. "" means no verdict.
 func worseOf(a, b string) string {
 	for _, verdict := range []check.Verdict{check.VerdictViolation, check.VerdictUnknown, check.VerdictOK} {
 		if v := string(verdict); a == v || b == v {
@@ -158,15 +157,15 @@ func worseOf(a, b string) string {
 	return ""
 }
 
-// chainTries is how often the nodes are asked for the same part of their logs: one compacted meanwhile has less.
+// chainTries is the number of attempts to hash a common log range. An attempt fails if a node compacts it meanwhile.
 const chainTries = 3
 
-// checkLogs compares the state of all nodes once they have applied the same index, and the entries that all of them
-// still hold. Nodes that do not get there, or do not answer, leave it undecided, but what there is of them is compared
-// all the same: one whose log went another way may be the one that got stuck.
+// checkLogs compares the states of all nodes once they have applied the same index, and the entries that all still
+// have. A lagging or unresponsive node leaves the verdict undecided. The available data is still compared, because a
+// diverged log may be the reason why a node is stuck.
 func (r *Run) checkLogs(ctx context.Context) error {
 	if scenario.Foreign(r.Scenario) {
-		return nil // which shows none
+		return nil // other systems do not expose their logs
 	}
 	var statuses []NodeStatus
 	aligned, err := await.Until(ctx, stateHashLimit, func() bool {
@@ -209,7 +208,7 @@ func (r *Run) differentLogs(code result.FindingCode, values finding.Values) {
 	r.Report(code, values)
 }
 
-// compareChains compares the chain hashes of the entries that all nodes that answer hold and have applied.
+// compareChains compares the chain hashes of the entries that all responding nodes still have and have applied.
 func (r *Run) compareChains(ctx context.Context, statuses []NodeStatus) error {
 	var rows []result.LogChain
 	var err error
@@ -235,7 +234,7 @@ func (r *Run) compareChains(ctx context.Context, statuses []NodeStatus) error {
 	return nil
 }
 
-// judgeChains makes a verdict of the chains. A node that has no row leaves it undecided, and so do nodes that have
+// judgeChains derives a verdict from the chain hashes. It is undecided if a node has no row, or if the nodes have
 // neither entries nor a state to compare.
 func (r *Run) judgeChains(ctx context.Context, rows []result.LogChain) {
 	first := rows[0]
@@ -263,14 +262,14 @@ func (r *Run) judgeChains(ctx context.Context, rows []result.LogChain) {
 	}
 }
 
-// sameState reports whether all nodes told their state, and that of the same index.
+// sameState reports whether all nodes reported a state hash at the same index.
 func sameState(rows []result.LogChain) bool {
 	return !slices.ContainsFunc(rows, func(row result.LogChain) bool {
 		return row.State == "" || row.StateIndex != rows[0].StateIndex
 	})
 }
 
-// chains asks the nodes for the chain hash of what all of them hold.
+// chains requests from each node the chain hash of the log range that all of them have.
 func (r *Run) chains(ctx context.Context, statuses []NodeStatus) ([]result.LogChain, error) {
 	after := slices.MaxFunc(statuses, func(a, b NodeStatus) int { return cmp.Compare(a.First, b.First) }).First
 	upto := slices.MinFunc(statuses, func(a, b NodeStatus) int { return cmp.Compare(a.Applied, b.Applied) }).Applied
@@ -293,7 +292,7 @@ func (r *Run) chains(ctx context.Context, statuses []NodeStatus) ([]result.LogCh
 
 // firstDifference bisects the range in which the logs of two nodes diverge, as long as both answer.
 func (r *Run) firstDifference(ctx context.Context, a, b *result.LogChain) finding.Values {
-	same, other := a.After, a.Upto // equal up to here, and different up to there
+	same, other := a.After, a.Upto // the logs match up to same, and differ at other
 	for other-same > 1 {
 		middle := same + (other-same)/2
 		x, errX := r.logChain(ctx, a.Node, a.After, middle)

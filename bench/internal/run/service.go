@@ -5,15 +5,15 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// serve has the run measure a service. Its keys are its own: those of earlier runs are still there.
+// serve makes the run measure a service. It uses a fresh key prefix, because the keys of earlier runs remain there.
 func (r *Run) serve(s system.Service) {
 	r.service, r.keys = s, serviceKeys+loadgen.FreshKeyPrefix()
 }
 
-// serviceKeys begins all keys that are written to a service, so that their owner can tell them from others.
+// serviceKeys prefixes all keys written to a service, so that its operator can identify them.
 const serviceKeys = "raftmark:"
 
-// keysNote says how the keys begin that stay at a service.
+// keysNote describes the prefix of the keys that remain on a service.
 func (r *Run) keysNote() string {
 	if r.keys == "" {
 		return ""

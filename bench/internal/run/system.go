@@ -70,7 +70,7 @@ var _ interface {
 // Faults returns the system as the cluster that faults act on.
 func (r *Run) Faults() fault.Cluster { return system.Adapt(r.Sys, r.Clock) }
 
-// Nodes returns the system's nodes. Scenario validation rejects what needs them on other systems.
+// Nodes returns the system's nodes. Validation rejects scenarios that need them on other systems.
 func (r *Run) Nodes() Nodes {
 	nodes, ok := r.Sys.(Nodes)
 	invariant.Check(ok, "%T has no raftmark nodes", r.Sys)

@@ -19,7 +19,7 @@ import (
 )
 
 const (
-	// recordingsMax bounds the recordings of an arm. The last place goes to the slowest of all further ones.
+	// recordingsMax bounds the recordings of an arm. The last slot holds the slowest of the remaining ones.
 	recordingsMax = 10
 	// profileMax bounds the length of a CPU profile, and profileGrace how much longer its request may take.
 	profileMax, profileGrace = 30 * time.Second, 10 * time.Second
@@ -122,7 +122,7 @@ func (t *Telemetry) Digest(entries []loadgen.Entry, from, to time.Duration) Reco
 	return Recorded{diagnosis.Digest(o), t.profiles}
 }
 
-// recordTelemetry takes the recordings of a run.
+// recordTelemetry adds the recordings of a run.
 func (a *record) recordTelemetry(r *Run) {
 	if r.telemetry != nil && r.SteadyTo > r.SteadyFrom {
 		r.Recorded = append(r.Recorded, r.telemetry.Digest(r.Entries, r.SteadyFrom, r.SteadyTo))

@@ -95,11 +95,11 @@ func (r *Run) needsLogs(findings []result.Finding) bool {
 	})
 }
 
-// clientEvery is how often a run looks for a failure of its client.
+// clientEvery is the interval at which a run checks its client for a failure.
 const clientEvery = 100 * time.Millisecond
 
-// endWithClient cancels the run if its client fails permanently, as a client process that prints garbage does. The
-// rest of the run would count that as an outage of the system.
+// cancelOnClientFailure cancels the run if its client fails permanently, for example if a client process prints
+// garbage. The rest of the run would count that as an outage of the system.
 func (r *Run) endWithClient(ctx context.Context, cancel context.CancelCauseFunc) (stop func() error) {
 	client, ok := r.Target.(interface{ Err() error })
 	if !ok {

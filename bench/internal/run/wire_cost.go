@@ -7,18 +7,18 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// wireReading is what the nodes' transports had counted at one instant, and how much was committed.
+// wireReading is a snapshot of the nodes' transport counters and of the commit index.
 type wireReading struct {
 	answered int
-	ok       bool // all nodes answered, and count at their sockets
+	ok       bool // all nodes responded and have socket metrics
 	commit   uint64
 	messages uint64
-	writes   map[uint64]uint64 // of the logs, by node
+	writes   map[uint64]uint64 // synced log writes, by node
 	leader   uint64
-	socket   transport.SocketMetrics // each byte where it was sent
+	socket   transport.SocketMetrics // bytes are counted at the sender only
 }
 
-// readWire asks all nodes.
+// readWire sums the counters of all nodes.
 func (r *Run) readWire(ctx context.Context) wireReading {
 	statuses := r.Look(ctx)
 	reading := wireReading{ok: len(statuses) == r.Scenario.Nodes, answered: len(statuses), writes: map[uint64]uint64{}}
@@ -38,18 +38,18 @@ func (r *Run) readWire(ctx context.Context) wireReading {
 	return reading
 }
 
-// wireCost is what the transports did between two readings, for all that was committed meanwhile.
+// wireCost is the transport activity between two readings, with the number of entries committed meanwhile.
 type wireCost struct {
 	commits, messages, bytes, segments, calls uint64
 
-	logCommits, logWrites, leaderWrites uint64 // also of transports that do not count
+	logCommits, logWrites, leaderWrites uint64 // available even without socket metrics
 }
 
-// noteWire keeps what the steady phase cost on the wire, where that is known.
+// noteWire records the transport cost of the steady phase, if it is known.
 func (r *Run) noteWire(before, after wireReading) {
 	r.noteLogWrites(before, after)
 	if !before.ok || !after.ok || after.commit <= before.commit || after.socket.SendBytes < before.socket.SendBytes {
-		return // a node has not answered, or is another one by now
+		return // a node did not respond, or has restarted
 	}
 	a, b := after.socket, before.socket
 	w := &r.wire
@@ -58,7 +58,7 @@ func (r *Run) noteWire(before, after wireReading) {
 	w.calls = a.Sends + a.Receives - b.Sends - b.Receives
 }
 
-// noteLogWrites keeps how often the logs were synced between two readings of the same processes under one leader.
+// noteLogWrites records the log syncs between two readings, if the leader and all processes stayed the same.
 func (r *Run) noteLogWrites(before, after wireReading) {
 	if after.commit <= before.commit || before.leader == 0 || before.leader != after.leader ||
 		before.answered != r.Scenario.Nodes || after.answered != r.Scenario.Nodes {
@@ -68,7 +68,7 @@ func (r *Run) noteLogWrites(before, after wireReading) {
 	for node, writes := range after.writes {
 		was, known := before.writes[node]
 		if !known || writes < was {
-			return // it was started again
+			return // the node has restarted
 		}
 		all += writes - was
 	}
@@ -87,7 +87,7 @@ func (w *wireCost) add(other wireCost) {
 	w.leaderWrites += other.leaderWrites
 }
 
-// logWritesPerCommit returns the synced writes of the logs for a commit; nil when they are not known.
+// logWritesPerCommit returns the synced log writes per commit, or nil if they are unknown.
 func (w wireCost) logWritesPerCommit() *result.LogWrites {
 	if w.logCommits == 0 {
 		return nil
@@ -98,7 +98,7 @@ func (w wireCost) logWritesPerCommit() *result.LogWrites {
 	}
 }
 
-// perCommit is the cost as the result has it; nil when it is not known.
+// perCommit returns the transport cost per commit, or nil if it is unknown.
 func (w wireCost) perCommit() *result.WirePerCommit {
 	if w.commits == 0 {
 		return nil

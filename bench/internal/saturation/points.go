@@ -21,15 +21,15 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// shareAttemptsMax is how often a share of the knee is held when the generator was late.
+// shareAttemptsMax is the maximum number of attempts at a fraction of the knee, if the generator is late.
 const shareAttemptsMax = 2
 
-// heldPoint is one rate that was held for a while, with an open loop of its own.
+// heldPoint is one attempt at one rate, with its own open loop.
 type heldPoint struct {
 	phase    string  // result.SaturationSearch or SaturationShare
-	share    float64 // of the knee; -1 in the search
+	share    float64 // fraction of the knee; -1 in the search
 	rate     float64
-	number   int // of the rate in the grid; -1 of a share
+	number   int // index of the rate in the grid; -1 for a fraction
 	attempt  int
 	from, to time.Duration
 
@@ -43,7 +43,7 @@ type heldPoint struct {
 	disturbed []result.Finding // the evidence that the host disturbed the measured time
 }
 
-// saturate looks for the knee, and then holds the shares of it in an order drawn from the seed.
+// saturate searches for the knee, and then measures the fractions of it in a seeded random order.
 func (r *search) saturate(ctx context.Context) error {
 	o := r.Scenario.Saturation
 	r.rates = newRateSearch(o)
@@ -59,7 +59,7 @@ func (r *search) saturate(ctx context.Context) error {
 		r.rates.learn(p.outcome)
 		if overloaded := p.stats.AchievedPerS < 0.9*p.stats.OfferedPerS; o.Confirm > 0 && attempt == 1 && overloaded &&
 			p.outcome == result.OutcomeMissed {
-			r.rates.learn(p.outcome) // no chance explains that, and the confirmation follows
+			r.rates.learn(p.outcome) // count it twice: this is not noise, and the confirmation follows
 		}
 		r.keepTelemetry(p)
 	}
@@ -68,7 +68,7 @@ func (r *search) saturate(ctx context.Context) error {
 	}
 	knee, ok := r.rates.knee()
 	if !ok {
-		return nil // Record says so
+		return nil // Record reports the missing knee
 	}
 	shares := slices.Clone(o.Shares)
 	r.Random.Shuffle(len(shares), func(i, j int) { shares[i], shares[j] = shares[j], shares[i] })
@@ -135,7 +135,7 @@ func (r *search) attempt(ctx context.Context, p *heldPoint, length scenario.Dura
 	p.judge(time.Duration(r.Scenario.Saturation.SLOP99), time.Duration(r.Scenario.Load.LagTolerance), r.Host)
 	short := p.stats.DurationS < 0.9*time.Duration(length).Seconds()
 	if short && p.confirm && p.outcome == result.OutcomeHeld {
-		// It ended as a miss, which the host's latest samples then explained.
+		// The attempt ended early as a miss, but the host's latest samples then showed a disturbance.
 		p.outcome, p.why = result.OutcomeInvalid, r.Host.Between(p.from, p.to).Disturbances()
 	}
 	line := fmt.Sprintf("%s %s over %.0fs: %s", scenario.Rate(p.rate), p.outcome, p.stats.DurationS,
@@ -152,7 +152,7 @@ func (r *search) attempt(ctx context.Context, p *heldPoint, length scenario.Dura
 	return settled, err
 }
 
-// hold offers the point's rate, with a warm-up of its own, until every operation has ended.
+// hold offers the point's rate, after a separate warm-up, and waits until all operations have completed.
 func (r *search) hold(ctx context.Context, p *heldPoint, length time.Duration) error {
 	o := r.LoadOptions()
 	number := uint64(len(r.points) + 1)
@@ -272,13 +272,13 @@ func (p *heldPoint) over(slo time.Duration) (over []result.Finding) {
 	}
 	unserved := slices.DeleteFunc(new(hostwatch.Meter).Check(p.stats), func(f result.Finding) bool { return !ofSystem(f) })
 	if over = append(over, unserved...); p.confirm || p.stats.DurationS < (p.to-p.from).Seconds() {
-		return over // a growing queue would have exceeded the objective by now, and replaced time is no drift
+		return over // a growing queue would have exceeded the objective by now, and replaced time is not drift
 	}
 	return append(over, observe.DriftOf(p.entries, p.from, p.to)...)
 }
 
-// settleSaturated waits until every node has applied what was committed, so that no point pays for the one before. A
-// cluster that does not get there ends the search of its run, and makes it invalid.
+// settleSaturated waits until every node has applied the committed entries, so that one point's backlog does not affect
+// the next. A timeout ends the search and invalidates the run.
 func (r *search) settleSaturated(ctx context.Context) (bool, error) {
 	r.Begin(observe.PhaseSettle)
 	if err := await.Pause(ctx, scenario.SaturationPause); err != nil {
@@ -299,8 +299,8 @@ func (r *search) settleSaturated(ctx context.Context) (bool, error) {
 	return settled, err
 }
 
-// saturationEntries returns the operations of all points, in the order of their intended start. The points' own are
-// parts of it from then on: there are millions.
+// saturationEntries returns the operations of all points, sorted by intended start. To save memory, each point's
+// entries become a subslice of the result.
 func (r *search) saturationEntries() []loadgen.Entry {
 	n := 0
 	for _, p := range r.points {
@@ -315,20 +315,20 @@ func (r *search) saturationEntries() []loadgen.Entry {
 	return all
 }
 
-// Kind is the kind of experiment that searches for the highest rate that a cluster holds.
+// Kind is the kind of experiment that searches for the highest rate that a cluster sustains.
 type Kind struct {
 	*run.Clusters
 	sums map[*experiment.Arm]*armSums
 }
 
-// New returns the kind for the arms of an experiment.
+// New returns the Kind for an experiment.
 func New(e *experiment.Experiment) *Kind {
 	k := &Kind{sums: experiment.Each(e, func(*experiment.Arm) *armSums { return &armSums{} })}
 	k.Clusters = run.NewClusters(e, func(r *run.Run) run.Procedure { return &search{Run: r, kind: k} })
 	return k
 }
 
-// search is that of one run.
+// search is the state of one run's search.
 type search struct {
 	*run.Run
 	kind      *Kind
@@ -340,16 +340,16 @@ type search struct {
 	knee, limit, above *heldPoint
 }
 
-// Do searches, and has the operations of all points at its end.
+// Do runs the search, and then collects the operations of all points.
 func (r *search) Do(ctx context.Context) error {
 	defer func() { r.Entries, r.Recorded = r.saturationEntries(), r.recordings() }()
 	return r.saturate(ctx)
 }
 
-// Whole says that a sample of the operations is enough: there are millions.
+// Whole returns false: there are millions of operations, so only a sample is stored.
 func (r *search) Whole(time.Duration) bool { return false }
 
-// Summarise adds the search to what there is of each cluster.
+// Summarise adds the search results to the common cluster summary.
 func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) {
 	k.SummariseClusters(arm, sum)
 	saturation, findings := k.sums[arm].summary(arm.Scenario.Saturation)

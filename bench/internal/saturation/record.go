@@ -16,13 +16,13 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// armSums gathers the searches of an arm.
+// armSums accumulates the searches of an arm.
 type armSums struct {
 	rows []result.SaturationRow
 	runs []result.SaturationRun
 }
 
-// Record takes the search of a run over.
+// Record adds the search of a run to the arm.
 func (r *search) Record(a *experiment.Arm) {
 	if r.rates == nil {
 		return // nothing was offered
@@ -30,7 +30,7 @@ func (r *search) Record(a *experiment.Arm) {
 	o, sums := r.Scenario.Saturation, r.kind.sums[a]
 	for _, p := range r.points {
 		if p.outcome == "" {
-			continue // it was broken off
+			continue // the attempt was aborted
 		}
 		row := rowOf(a, r.Number, p)
 		if p.confirm {
@@ -156,7 +156,7 @@ func backlogAt(entries []loadgen.Entry, t time.Duration) (n int64) {
 	return n
 }
 
-// summary sums all runs up, and returns what makes them invalid.
+// summary summarizes all runs, and returns the findings that invalidate them.
 func (s *armSums) summary(o *scenario.Saturation) (*result.Saturation, []result.Finding) {
 	if len(s.rows) == 0 {
 		return nil, []result.Finding{result.NewFinding(finding.NothingMeasured, 0, nil)}
@@ -179,7 +179,7 @@ func (s *armSums) summary(o *scenario.Saturation) (*result.Saturation, []result.
 	return sum, nil
 }
 
-// points sums the search up by rate.
+// points summarizes the search by rate.
 func (s *armSums) points() []result.SaturationPoint {
 	byRate := map[float64][]*result.SaturationRow{}
 	for i := range s.rows {
@@ -214,7 +214,7 @@ func (s *armSums) points() []result.SaturationPoint {
 	return points
 }
 
-// shares sums the shares of the knee up, the last attempt of each run.
+// shares summarizes each fraction of the knee, using the last attempt of each run.
 func (s *armSums) shares(o *scenario.Saturation) []result.SaturationShares {
 	shares := []result.SaturationShares{}
 	for _, share := range slices.Sorted(slices.Values(o.Shares)) {

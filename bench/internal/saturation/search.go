@@ -7,22 +7,22 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// rateSearch looks for the highest rate of a grid that is held: a climb in strides while rates are held, then halving
-// between the highest that was and the lowest that was not. It is pure: the same answers give the same questions.
+// rateSearch finds the highest sustained rate on a grid. It climbs in strides until a rate is missed, and then bisects
+// between the highest sustained and the lowest missed rate. It is deterministic: the same outcomes yield the same
+// rates.
 //
-// The noise of a shared machine must neither end a climb nor lift a knee, so a rate that was not held at its first
-// attempt is tried again and the best of three counts: held with two, not held with two.
+// Noise on a shared host must neither end the climb nor raise the knee. If the first attempt at a rate fails, the best
+// of three therefore decides.
 //
-// Invariant: low < high; every rate that counts as held has a number of at most low, when rates are held up to some
-// rate and not above it.
+// Invariant: low < high. If the outcomes are monotonic in the rate, every sustained rate has an index of at most low.
 type rateSearch struct {
 	stride, top int
-	low, high   int // held, not held; -1 and top+1 while there is none
-	at          int // under way
+	low, high   int // highest sustained and lowest missed index; initially -1 and top+1
+	at          int // index of the current rate
 	attempts    []string
 	lowered     int // confirmations that failed
 	lasts       int // the highest confirmed rate, or -1
-	// bound is what the rate number high was not held for: BoundSystem or BoundGenerator; BoundRange while all were held.
+	// bound is the reason why rate high was not sustained: BoundSystem or BoundGenerator. It is BoundRange until a miss.
 	bound string
 }
 
@@ -33,7 +33,7 @@ func newRateSearch(o *scenario.Saturation) *rateSearch {
 	}
 }
 
-// next returns the number of the rate to hold and which attempt this is, from 1; more is false when the search is over.
+// next returns the index of the next rate and its attempt number, from 1. more is false when the search is over.
 func (s *rateSearch) next() (rate, attempt int, more bool) {
 	if len(s.attempts) > 0 {
 		return s.at, len(s.attempts) + 1, true
@@ -51,7 +51,7 @@ func (s *rateSearch) next() (rate, attempt int, more bool) {
 	return s.at, 1, true
 }
 
-// learn takes what became of the rate that next returned: OutcomeHeld, OutcomeMissed or OutcomeInvalid.
+// learn records the outcome of the rate that next returned: OutcomeHeld, OutcomeMissed or OutcomeInvalid.
 func (s *rateSearch) learn(outcome string) {
 	s.attempts = append(s.attempts, outcome)
 	held, missed := 0, 0
@@ -82,10 +82,10 @@ func (s *rateSearch) learn(outcome string) {
 // time as a confirmation.
 func (s *rateSearch) beginConfirmation() { s.low = max(0, s.low-s.stride/2) }
 
-// confirm takes the outcome of a long attempt at the knee, and reports whether the knee is now confirmed. Until the
-// first miss it rises by one step, or by two if the latency had room to spare. Such room also overrules a miss of the
-// short search, which one stall can cause. A miss lowers the knee: by one step at first, and later by twice as many
-// each time, which bounds the number of attempts. The steps that this skips are then bisected.
+// confirm records the outcome of a long attempt at the knee, and reports whether the knee is now confirmed. Until the
+// first miss, the knee rises by one step, or by two if the latency had headroom (roomy). Headroom also overrules a miss
+// of the short search, which one stall can cause. A miss lowers the knee: by one step at first, and later by twice as
+// many each time, which bounds the number of attempts. The skipped steps are then bisected.
 func (s *rateSearch) confirm(outcome string, roomy bool) bool {
 	const singleSteps = 3
 	if outcome == result.OutcomeHeld {
@@ -116,10 +116,10 @@ func (s *rateSearch) confirm(outcome string, roomy bool) bool {
 	return false
 }
 
-// knee returns the number of the highest rate that was held; not ok when none was.
+// knee returns the index of the highest sustained rate. ok is false if no rate was sustained.
 func (s *rateSearch) knee() (rate int, ok bool) { return s.low, s.low >= 0 }
 
-// rateOf returns the rate number i of the grid on which all runs and arms search: they meet at the same rates.
+// rateOf returns the rate at index i of the grid. All runs and arms share the grid, so their rates are comparable.
 func rateOf(o *scenario.Saturation, i int) float64 {
 	rate := float64(o.From) * math.Pow(o.Growth, float64(i)/float64(strideOf(o)))
 	if step := math.Pow(o.Growth, 1/float64(strideOf(o))); i > 0 && rate >= 1000 && step > 1.02 {
@@ -132,13 +132,13 @@ func rateOf(o *scenario.Saturation, i int) float64 {
 	return math.Round(rate)
 }
 
-// strideOf is how many rates of the grid the climb takes at once.
+// strideOf returns the number of grid steps per stride of the climb.
 func strideOf(o *scenario.Saturation) int { return 1 << o.Refine }
 
-// topOf returns the number of the highest rate of the grid.
+// topOf returns the index of the highest rate of the grid.
 func topOf(o *scenario.Saturation) int {
 	top := int(math.Log(float64(o.To/o.From)) / math.Log(o.Growth) * float64(strideOf(o)))
-	for rateOf(o, top+1) <= float64(o.To) { // logarithms round
+	for rateOf(o, top+1) <= float64(o.To) { // correct the rounding error of the logarithms
 		top++
 	}
 	for top > 0 && rateOf(o, top) > float64(o.To) {

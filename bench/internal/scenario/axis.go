@@ -22,7 +22,7 @@ type Arm struct {
 	Scenario Scenario
 }
 
-// setters says how each axis key sets its field from text. A pointer result is decoded into.
+// setters maps each axis key to the target into which setText decodes its value.
 func setters(s *Scenario) map[string]any {
 	// An axis of an absent section sets a dummy, and is later refused as having no effect.
 	course, closed := cmp.Or(s.Course, &Course{}), cmp.Or(s.Closed, &Closed{})
@@ -193,13 +193,13 @@ func (s *Scenario) Axis(text string) error {
 		}
 	}
 	if key == "link.profile" && s.Link.Profile == "" {
-		s.Link = Link{} // its values are those of another network
+		s.Link = Link{} // the old values describe a different network
 	}
-	if key == "durability" && !Foreign(*s) { // which says what log and sync are
+	if key == "durability" && !Foreign(*s) { // durability determines log and sync
 		delete(s.Axes, "log")
 		delete(s.Axes, "sync")
 	}
-	if key == "stack" && !Foreign(*s) { // which includes the transport
+	if key == "stack" && !Foreign(*s) { // a stack includes the transport
 		delete(s.Axes, "transport")
 	}
 	delete(s.Axes, sameKey(key))
@@ -292,11 +292,11 @@ func validArms(s Scenario, others ...string) ([]Arm, error) {
 	return arms, nil
 }
 
-// electionAxis sets all times of an election from one text, as an axis of settings needs them:
-// "150ms..300ms/75ms" is the minimum, the maximum and the heartbeat.
+// electionAxis sets all election timings from one value, so that they can vary together. "150ms..300ms/75ms" gives the
+// minimum timeout, the maximum timeout and the heartbeat interval.
 type electionAxis struct{ scenario *Scenario }
 
-// UnmarshalText sets the times.
+// UnmarshalText implements encoding.TextUnmarshaler.
 func (t electionAxis) UnmarshalText(text []byte) error {
 	wrong := syntaxError{string(text), "MIN..MAX/HEARTBEAT, such as 150ms..300ms/75ms"}
 	bounds, heartbeat, ok := strings.Cut(string(text), "/")
@@ -320,11 +320,10 @@ func (t electionAxis) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// durabilityAxis sets the log and its sync from the class of what an acknowledged write has behind it: fsync, none or
-// mem.
+// durabilityAxis sets log and sync from a durability class: fsync, none or mem.
 type durabilityAxis struct{ scenario *Scenario }
 
-// UnmarshalText sets both.
+// UnmarshalText implements encoding.TextUnmarshaler.
 func (d durabilityAxis) UnmarshalText(text []byte) error {
 	onDisk := d.scenario.Log
 	if onDisk == server.StorageMem {

@@ -17,19 +17,19 @@ import (
 	linkfaults "github.com/raftmark/raftmark/transport/faults"
 )
 
-// ClusterOptions returns the scenario's cluster.
+// ClusterOptions returns the options for starting the scenario's cluster.
 func ClusterOptions(s Scenario, dir, executable string) cluster.Options {
-	c, _ := s.processConfig() // Validate has found what is wrong
+	c, _ := s.processConfig() // Validate reports the error
 	return cluster.Options{Nodes: s.Nodes, Dir: dir, Binary: executable, Name: "bench", Config: c}
 }
 
-// processConfig returns the settings of nodes that are processes.
+// processConfig returns the configuration of nodes that run as separate processes.
 func (s Scenario) processConfig() (server.Config, error) {
 	c := s.nodeConfig()
 	c.Heartbeat, c.TickInterval = time.Duration(s.Heartbeat), time.Duration(s.Tick)
 	c.ElectionMin, c.ElectionMax = time.Duration(s.Election.Min), time.Duration(s.Election.Max)
 	c.DiskStallMax, c.EnableFaults = server.StallLimit(s.DiskStallMax), NeedsFaultPorts(s)
-	// Nobody but the clients reaches a lab; on hosts, the clients' port has to be open to them.
+	// Only the clients can reach a lab. On remote hosts, the client port must be open to them.
 	c.Insecure = s.Placement == PlacementNetns || s.Placement == PlacementRemote
 	var errs []error
 	for _, key := range slices.Sorted(maps.Keys(s.Node)) {
@@ -38,12 +38,12 @@ func (s Scenario) processConfig() (server.Config, error) {
 	return c, errors.Join(errs...)
 }
 
-// nodeConfig returns the settings of the nodes that both placements have.
+// nodeConfig returns the configuration that in-process nodes and node processes share.
 func (s Scenario) nodeConfig() server.Config {
 	c := TransportConfig(s)
 	c.LogStorage, c.Machine, c.Sync, c.Raft = s.Log, s.Machine, storage.Sync(s.Sync), s.Raft
 	c.TraceOneIn, c.DiskFaults = s.traceOneIn(), s.diskRules()
-	if s.Placement != PlacementNetns { // where the wire does it
+	if s.Placement != PlacementNetns { // in a lab, the network emulator applies the link
 		c.LinkFaults = s.Link.rules()
 	}
 	return c
@@ -56,7 +56,7 @@ func TransportConfig(s Scenario) server.Config {
 	return c
 }
 
-// traceOneIn returns it as a node has it.
+// traceOneIn converts Tracing to server.Config.TraceOneIn.
 func (s Scenario) traceOneIn() int {
 	if s.Tracing == TracingOff {
 		return replica.TraceOff
@@ -64,14 +64,14 @@ func (s Scenario) traceOneIn() int {
 	return 0
 }
 
-// InprocOptions returns the scenario's cluster within this process, but for what every system is told.
+// InprocOptions returns the options of an in-process cluster, except for those that all systems share.
 func InprocOptions(s Scenario) cluster.InprocOptions {
 	c := s.nodeConfig()
 	c.EnableFaults = NeedsFaultPorts(s)
 	return cluster.InprocOptions{Config: c}
 }
 
-// validateNode has a node check its settings.
+// validateNode validates the node section as a node configuration.
 func (s Scenario) validateNode(f *faults) {
 	if len(s.Node) == 0 {
 		return
@@ -100,7 +100,7 @@ func (s Scenario) validateRaft(f *faults) {
 		"-1 (none) or more")
 }
 
-// NeedsFaultPorts says whether something of the scenario needs the nodes' fault ports.
+// NeedsFaultPorts reports whether the scenario needs the nodes' fault injection ports.
 func NeedsFaultPorts(s Scenario) bool {
 	if s.Placement == PlacementTestbed {
 		return false
@@ -109,7 +109,7 @@ func NeedsFaultPorts(s Scenario) bool {
 		slices.ContainsFunc(s.Faults, func(p FaultPlan) bool { return fault.Of(p.Kind).FaultPorts })
 }
 
-// diskRules returns what each node's disk does from the start.
+// diskRules returns the disk fault rules that each node starts with.
 func (s Scenario) diskRules() []faultfs.Rule {
 	if s.SyncDelay == 0 {
 		return nil
@@ -119,7 +119,7 @@ func (s Scenario) diskRules() []faultfs.Rule {
 	}}
 }
 
-// rules returns what each node does to what it sends.
+// rules returns the link fault rules that each node applies to its outgoing messages.
 func (l Link) rules() []linkfaults.Rule {
 	var rules []linkfaults.Rule
 	add := func(r linkfaults.Rule) {
@@ -147,17 +147,17 @@ func (s Scenario) validateSyncDelay(f *faults) {
 		"left out with log mem or sync none: the log is never fsynced")
 	f.need(d == 0 || s.System == SystemRaftmark && s.Exchange == nil, "sync_delay", d,
 		"left out with an exchange or a system other than raftmark: only raftmark's log can be slowed")
-	for _, plan := range s.Faults { // the end of such a trial heals the disk, of this, too
-		disk := fault.Of(plan.Kind).Disk || plan.Kind == fault.Chaos // which draws from them
+	for _, plan := range s.Faults { // healing a disk fault would also remove the sync delay
+		disk := fault.Of(plan.Kind).Disk || plan.Kind == fault.Chaos // chaos includes disk faults
 		f.need(d == 0 || !disk, "sync_delay", d, "left out with the fault %s", plan.Kind)
 	}
 }
 
-// DurabilityOf returns the class of the scenario's cluster: what an acknowledged write has behind it (rule R20).
+// DurabilityOf returns the durability class of the scenario's acknowledged writes (rule R20).
 func DurabilityOf(s Scenario) result.Durability {
 	switch {
 	case s.Exchange != nil, Foreign(s):
-		return "" // nothing is written, or nobody says
+		return "" // nothing is written, or the durability is unknown
 	case s.Log == server.StorageMem:
 		return result.DurabilityMem
 	case s.Sync == string(storage.SyncNone):

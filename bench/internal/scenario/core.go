@@ -40,7 +40,7 @@ func DefaultClosed() Closed {
 	}
 }
 
-// UnmarshalYAML decodes over the defaults, so that what is absent is the default and what is zero stays zero.
+// UnmarshalYAML decodes over the defaults, so absent keys keep their default and explicit zeros stay zero.
 func (c *Closed) UnmarshalYAML(unmarshal func(any) error) error {
 	type plain Closed
 	*c = DefaultClosed()
@@ -63,7 +63,7 @@ func (o *Open) clone() *Open {
 	return o
 }
 
-// SizesOf returns all payloads, the first one first.
+// SizesOf returns the distinct payload sizes, starting with c.Payload.
 func SizesOf(c *Closed) []Size {
 	sizes := []Size{c.Payload}
 	for _, size := range c.Payloads {
@@ -103,7 +103,7 @@ func (s Scenario) validateClosed(f *faults) {
 	s.validateOpen(f)
 }
 
-// validateOpen looks at what follows the closed loop.
+// validateOpen validates the open and stops sections.
 func (s Scenario) validateOpen(f *faults) {
 	if o := s.Open; o != nil {
 		f.need(len(o.Rates) > 0, "open.rates", o.Rates, "at least one rate")
@@ -125,9 +125,9 @@ func (s Scenario) validateOpen(f *faults) {
 	}
 }
 
-// inprocPlanned estimates a run, its start and end left out.
+// inprocPlanned estimates the duration of an in-process run, excluding startup and shutdown.
 func (s Scenario) inprocPlanned() time.Duration {
-	const trial = time.Second // what a stop takes beside its settling
+	const trial = time.Second // duration of a stop, excluding its settle time
 	points := len(s.Closed.Proposers) * len(SizesOf(s.Closed))
 	total := time.Duration(points) * time.Duration(s.Closed.Warmup+s.Closed.Duration)
 	if o := s.Open; o != nil {

@@ -2,13 +2,13 @@ package scenario
 
 import "time"
 
-// The courses.
+// The kinds of operational scenario.
 const (
-	// CourseMembers grows a cluster of 3 to 5 nodes and shrinks it to 3 others, the leader not among them.
+	// CourseMembers grows a cluster from 3 to 5 nodes, and then shrinks it to 3 new nodes, removing the leader.
 	CourseMembers = "members"
-	// CourseSnapshot stops a follower until the log was compacted past it, and brings it back by snapshot.
+	// CourseSnapshot stops a follower until the log is compacted past it, so that it must catch up from a snapshot.
 	CourseSnapshot = "snapshot-catch-up"
-	// CourseRestart kills one follower again and again, and starts it at once, with a log of a given length.
+	// CourseRestart repeatedly kills and immediately restarts one follower, with a log of a given length.
 	CourseRestart = "restart-time"
 )
 
@@ -54,7 +54,7 @@ const (
 	restartsMax       = 100
 )
 
-// membersSteps is how many pauses there are between the steps of members.
+// membersSteps is the number of pauses between the steps of CourseMembers.
 const membersSteps = 5
 
 func (s Scenario) validateCourse(f *faults) {
@@ -88,10 +88,10 @@ func (s Scenario) validateCourse(f *faults) {
 	f.need(b.Keys >= 1 && b.Keys <= backlogKeysMax, "course.backlog.keys", b.Keys, "1 to %d", backlogKeysMax)
 }
 
-// planned estimates how long a course takes.
+// planned estimates the duration of an operational scenario.
 func (c *Course) planned() time.Duration {
 	const stepTime = time.Second
-	const perS = 10_000 // writes of the backlog; a guess
+	const perS = 10_000 // assumed write rate of the backlog
 	total := time.Duration(c.After) + time.Duration(c.Backlog.Entries)*time.Second/perS
 	switch c.Kind {
 	case CourseMembers:

@@ -11,8 +11,8 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// Unused says why a value from a command line or an axis has no effect in any arm of the scenario, and which key was
-// probably meant. The key is "trials", or one of [AxisKeys]. Unused returns "" if the value has an effect.
+// Unused explains why a value from a command line or an axis has no effect in any arm of the scenario, and suggests the
+// intended key. The key is "trials", or one of [AxisKeys]. Unused returns "" if the value has an effect.
 func (s Scenario) Unused(key string) string {
 	if s.Placement == PlacementService && key == "nodes" {
 		return "the servers are a service, whose size is the number of targets"
@@ -59,8 +59,8 @@ func ignoredByAll(arms []Arm) func(key string) string {
 	}
 }
 
-// ineffectiveKeys says, for each key that has no effect, why. It omits a key at its default, because the scenario that
-// a result stores lists all keys.
+// ineffectiveKeys maps each key that has no effect to the reason. It omits keys at their default, because the scenario
+// stored in a result lists all keys.
 func ineffectiveKeys(s Scenario, arms []Arm) map[string]string {
 	found := map[string]string{}
 	usual := Default()

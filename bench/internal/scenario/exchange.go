@@ -40,7 +40,7 @@ func (x *Exchange) UnmarshalYAML(unmarshal func(any) error) error {
 const (
 	exchangeSizeMax   = 4 << 20
 	exchangeFlightMax = 4096
-	// ExchangeWindowMax bounds what an echo has under way: half of what a transport queues for a peer.
+	// ExchangeWindowMax bounds the in-flight bytes of an echo loop: half of a transport's per-peer queue.
 	ExchangeWindowMax = 16 << 20
 	exchangePointsMax = 400
 )
@@ -89,13 +89,13 @@ func (s Scenario) validateExchange(f *faults) {
 // planned estimates how long one run of one arm takes.
 func (x *Exchange) planned() time.Duration {
 	const (
-		start   = 250 * time.Millisecond // of the processes, their end, and the connections
+		start   = 250 * time.Millisecond // process startup and shutdown, and connection setup
 		between = 4 * time.Millisecond
 		beside  = 60 * time.Millisecond // before and after heartbeats
-		// backgrounds are those beside which heartbeats are timed.
+		// backgrounds is the number of background loads under which heartbeats are timed.
 		backgrounds = 4
 	)
-	loops := len(x.Sizes) // of streams
+	loops := len(x.Sizes) // one stream per size
 	for _, n := range x.InFlight {
 		for _, size := range x.Sizes {
 			if n*int(size) <= ExchangeWindowMax {

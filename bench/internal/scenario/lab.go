@@ -15,7 +15,7 @@ import (
 // its packets.
 const PlacementNetns = "netns"
 
-// Processes says whether nodes are processes of the bench's own, wherever they stand.
+// Processes reports whether the nodes are separate processes that the benchmark starts, on any host.
 func Processes(s Scenario) bool {
 	return s.Placement != PlacementInproc && !Foreign(s)
 }
@@ -35,10 +35,10 @@ type LabLink struct {
 	Queue   Size    `yaml:"queue,omitempty"`
 }
 
-// defaultRoundTrips is that of Election.RoundTrips: what etcd's manual asks of its election timeout.
+// defaultRoundTrips is the default of Election.RoundTrips. etcd's manual recommends it for the election timeout.
 const defaultRoundTrips = 10
 
-// paced returns the scenario with the values of its links' profiles, and the times of elections that its links ask for.
+// paced returns the scenario with its link profiles applied, and its election timings scaled to its links.
 func (s Scenario) paced() Scenario {
 	s = s.profiled()
 	if s.Placement != PlacementNetns {
@@ -48,8 +48,8 @@ func (s Scenario) paced() Scenario {
 	return Paced(s, slowest)
 }
 
-// Paced returns the scenario with times of elections that suit the slowest round trip between its nodes, unless it has
-// times of its own.
+// Paced returns the scenario with election timings scaled to the slowest round trip between its nodes, unless it sets
+// its own timings.
 func Paced(s Scenario, slowest time.Duration) Scenario {
 	own := Default()
 	if s.hasOwnTimeouts() || Foreign(s) {
@@ -61,7 +61,7 @@ func Paced(s Scenario, slowest time.Duration) Scenario {
 	}
 	least := Duration(trips) * Duration(slowest)
 	if grown := float64(least) / float64(s.Election.Min); grown > 1 {
-		grow := func(d Duration) Duration { // whole microseconds read well
+		grow := func(d Duration) Duration { // rounded for readability
 			return Duration((time.Duration(float64(d) * grown)).Round(time.Microsecond))
 		}
 		s.Election.Min, s.Election.Max, s.Heartbeat = least, grow(s.Election.Max), grow(s.Heartbeat)
@@ -78,8 +78,8 @@ func (s Scenario) hasOwnTimeouts() bool {
 	return s.Heartbeat != usual.Heartbeat || s.Election.Min != usual.Election.Min || s.Election.Max != usual.Election.Max
 }
 
-// SlowestLink returns two nodes between which a round trip takes longest, and what their links add to it. It is 0
-// without a second node.
+// SlowestLink returns the pair of nodes with the longest emulated round trip, and that round trip. It returns zeros for
+// a single node.
 func SlowestLink(s Scenario) (from, to int, roundTrip time.Duration) {
 	roundTrip = -1
 	plan := LabPlan(s, 0)
@@ -93,7 +93,7 @@ func SlowestLink(s Scenario) (from, to int, roundTrip time.Duration) {
 	return from, to, max(0, roundTrip)
 }
 
-// LabPlan returns what the wire of a lab does to the packets of nodes and clients.
+// LabPlan returns the network emulator's configuration for the links of nodes and clients.
 func LabPlan(s Scenario, seed uint64) wire.Plan {
 	plan := wire.Plan{All: s.Link.wire(), Seed: seed}
 	add := func(from, to int, link wire.Link) {
@@ -105,7 +105,7 @@ func LabPlan(s Scenario, seed uint64) wire.Plan {
 			add(pair.To, pair.From, pair.wire())
 		}
 	}
-	add(netlab.ClientHost, 0, s.ClientLink.wire()) // last, and so what counts
+	add(netlab.ClientHost, 0, s.ClientLink.wire()) // added last, so it takes precedence
 	add(0, netlab.ClientHost, s.ClientLink.wire())
 	return plan
 }
@@ -179,8 +179,8 @@ func (l Link) validateLab(f *faults, field string) {
 	f.need(l.Burst == 0 || l.Loss > 0, field+".burst", l.Burst, "left out unless a loss is set")
 }
 
-// calibrated returns the scenario's transport as calibration measures it, on loopback: in a lab without its links,
-// which add what they are set to. It leaves out packet loss, because calibration does not resend a lost message.
+// calibrated returns the scenario's transport as calibration measures it, on loopback. It omits a lab's links, whose
+// configured delay is added later. It also omits packet loss, because calibration does not resend a lost message.
 func (s Scenario) calibrated() calibrate.Transport {
 	t := calibrate.Transport{Name: s.Transport, PayloadBytes: s.payload()}
 	if s.Placement != PlacementNetns {
@@ -190,8 +190,7 @@ func (s Scenario) calibrated() calibrate.Transport {
 	return t
 }
 
-// majorityTrip returns what the links of a lab add to the round trip from a leader to as many followers as a majority
-// needs, for the leader that has them nearest.
+// majorityTrip returns the emulated round trip from a leader to its nearest quorum, for the best-placed leader.
 func (s Scenario) majorityTrip() time.Duration {
 	if !s.emulated() || s.Nodes < 2 {
 		return 0

@@ -40,7 +40,7 @@ func (s Scenario) validateLink(f *faults) {
 	if s.emulated() {
 		return // see validateLab
 	}
-	// Two round trips must fit into an election timeout, or there is no leader for long.
+	// Two round trips must fit into an election timeout, or leadership is unstable.
 	f.need(l.Delay >= 0 && l.Delay <= s.Election.Min/4, "link.delay", l.Delay,
 		"0s to a quarter of election.min (%s, an rtt of %s); a longer delay needs a longer election timeout",
 		s.Election.Min/4, s.Election.Min/2)
@@ -54,7 +54,7 @@ func (s Scenario) validateLink(f *faults) {
 // Bandwidth is a number of bytes per second, written with a unit: 100MB/s.
 type Bandwidth int64
 
-// String returns the bandwidth as scenarios write it.
+// String formats the bandwidth as in a scenario file.
 func (b Bandwidth) String() string {
 	for _, u := range []struct {
 		name  string
@@ -80,7 +80,7 @@ func (b *Bandwidth) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// UnmarshalYAML decodes a scalar; its errors know their line.
+// UnmarshalYAML decodes a scalar. Errors include the line number.
 func (b *Bandwidth) UnmarshalYAML(node ast.Node) error { return decodeUnit(b, node) }
 
 // String describes the link's conditions, or returns "" if it has none.

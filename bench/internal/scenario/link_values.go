@@ -12,7 +12,7 @@ import (
 	"github.com/goccy/go-yaml"
 )
 
-// profiled returns the scenario with the values of its links' profiles.
+// profiled returns the scenario with its link profiles applied.
 func (s Scenario) profiled() Scenario {
 	if !s.emulated() {
 		return s
@@ -25,8 +25,8 @@ func (s Scenario) profiled() Scenario {
 	return s
 }
 
-// profiled returns the link with the values of its profile in place of those that it was not given. They give way to
-// given ones that they do not go with: a jitter above the delay, a burst without a loss.
+// profiled fills the link's unset values from its profile. Explicit values win in a conflict: the profile's jitter is
+// capped at the delay, and its burst is dropped if there is no loss.
 func (l Link) profiled() Link {
 	all := LinkProfiles()
 	i := slices.IndexFunc(all, func(p LinkProfile) bool { return p.Name == l.Profile })
@@ -56,8 +56,8 @@ func profileNames() []string {
 	return names
 }
 
-// linkZeros are the values of a link that were given and are 0, a bit for each of Link.values: beside a profile,
-// {loss: 0} is no loss, and not that of the profile.
+// linkZeros marks the values of a link that were explicitly set to 0, with one bit per element of Link.values. With a
+// profile, {loss: 0} thus means no loss rather than the profile's loss.
 type linkZeros uint8
 
 func (z linkZeros) has(i int) bool { return z&(1<<i) != 0 }
@@ -67,7 +67,7 @@ type linkValue struct {
 	value reflect.Value
 }
 
-// values returns all that a profile has, too.
+// values returns the fields that a profile can set.
 func (l *Link) values() []linkValue {
 	of := func(field any) reflect.Value { return reflect.ValueOf(field).Elem() }
 	return []linkValue{
@@ -76,7 +76,7 @@ func (l *Link) values() []linkValue {
 	}
 }
 
-// gave notes which of the values that are 0 were given: those whose keys given has.
+// markExplicit updates l.zeros for the keys in given.
 func (l *Link) gave(given map[string]any) {
 	for i, v := range l.values() {
 		if _, ok := given[v.key]; ok {
@@ -88,10 +88,10 @@ func (l *Link) gave(given map[string]any) {
 	}
 }
 
-// gaveLinks notes which values of links the file has.
+// markExplicitLinks records which link values the file explicitly sets to 0.
 func (s *Scenario) gaveLinks(text []byte) error {
 	if !s.emulated() {
-		return nil // there are no profiles, and a link of zeros is none
+		return nil // without profiles, 0 is the same as unset
 	}
 	var given struct {
 		Link       map[string]any   `yaml:"link"`
@@ -109,7 +109,7 @@ func (s *Scenario) gaveLinks(text []byte) error {
 	return nil
 }
 
-// marshalLinks has links written with those of their values that were given and are 0.
+// marshalLinks is an encoder option that preserves the explicit zeros of links.
 func marshalLinks(e *yaml.Encoder) error {
 	return errors.Join(
 		yaml.CustomMarshaler(func(l Link) ([]byte, error) { return l.marshal(l) })(e),
@@ -117,7 +117,7 @@ func marshalLinks(e *yaml.Encoder) error {
 	)
 }
 
-// marshal writes what the link is or is in.
+// marshal encodes whole, which is l or embeds it, and appends l's explicit zeros.
 func (l Link) marshal(whole any) ([]byte, error) {
 	text, err := yaml.MarshalWithOptions(whole, yaml.CustomMarshaler(decimal))
 	if err != nil || l.zeros == 0 {
@@ -132,8 +132,8 @@ func (l Link) marshal(whole any) ([]byte, error) {
 	return text, nil
 }
 
-// decimal writes a number without an exponent: the decoder takes 3e-05 for text where it does not know what is wanted,
-// as in what a result has of an arm.
+// decimal formats a number without an exponent. The decoder reads 3e-05 as a string if the target is untyped, as is an
+// arm's configuration in a result.
 func decimal(number float64) ([]byte, error) {
 	text := strconv.FormatFloat(number, 'f', -1, 64)
 	if !strings.Contains(text, ".") {

@@ -32,7 +32,7 @@ type Steps []loadgen.Step
 // MarshalText implements encoding.TextMarshaler.
 func (s Steps) MarshalText() ([]byte, error) { return []byte(s.String()), nil }
 
-// String returns the steps as scenarios write them.
+// String formats the steps as in a scenario file.
 func (s Steps) String() string {
 	parts := make([]string, len(s))
 	for i, step := range s {
@@ -51,7 +51,7 @@ func (s *Steps) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// UnmarshalYAML decodes a scalar; its errors know their line.
+// UnmarshalYAML decodes a scalar. Errors include the line number.
 func (s *Steps) UnmarshalYAML(node ast.Node) error { return decodeUnit(s, node) }
 
 func (s Steps) total() (sum time.Duration) {
@@ -61,12 +61,12 @@ func (s Steps) total() (sum time.Duration) {
 	return sum
 }
 
-// Moves says whether the rate changes during the steady phase: there is nothing to be steady about then.
+// Moves reports whether the rate varies during the steady phase, in which case there is no steady state to check.
 func Moves(l Load) bool {
 	return l.Schedule == string(loadgen.ScheduleStep) || l.Schedule == string(loadgen.ScheduleRamp)
 }
 
-// operations returns how many operations are due in a warm-up and a steady phase, about.
+// operations estimates the number of operations in a warm-up and a steady phase.
 func (l Load) operations(warmup, steady time.Duration) float64 {
 	return loadgen.Options{
 		Rate: float64(l.Rate), RampTo: float64(l.RampTo), Schedule: loadgen.ScheduleKind(l.Schedule), Steps: l.Steps,
@@ -74,7 +74,7 @@ func (l Load) operations(warmup, steady time.Duration) float64 {
 	}.Operations()
 }
 
-// LoadOptions returns the load of the scenario's clients, but for its seed and clock.
+// LoadOptions returns the generator options for the scenario's clients, without the seed and the clock.
 func LoadOptions(s Scenario) loadgen.Options {
 	l := s.Load
 	o := loadgen.Options{

@@ -17,7 +17,7 @@ import (
 // Error is an error in a scenario file, with its location.
 type Error struct {
 	File string // as the caller named it
-	Line int    // from 1; 0 when the fault has no line of its own
+	Line int    // from 1; 0 if the error has no specific line
 	Err  error
 }
 
@@ -29,7 +29,7 @@ func (e *Error) Error() string {
 	return fmt.Sprintf("%s:%d: %v", e.File, e.Line, e.Err)
 }
 
-// Unwrap returns the fault.
+// Unwrap returns the underlying error.
 func (e *Error) Unwrap() error { return e.Err }
 
 // Parse parses a scenario; file is its name in errors. Unknown keys are errors. All invalid values are reported
@@ -39,10 +39,10 @@ func Parse(file string, text []byte) (Scenario, error) {
 	return s, err
 }
 
-// scenarioVersion is the newest version of a scenario file that is known, see package fileversion.
+// scenarioVersion is the newest supported version of the scenario file format; see package fileversion.
 const scenarioVersion = 1
 
-// scenarioFile is what a scenario file has.
+// scenarioFile is the top-level structure of a scenario file.
 type scenarioFile struct {
 	Version  int `yaml:"version"`
 	Scenario `yaml:",inline"`
@@ -56,7 +56,7 @@ func decodeScenario(text []byte) (Scenario, error) {
 	return s.Scenario, s.gaveLinks(text)
 }
 
-// Marshal returns s as a file that Parse reads back.
+// Marshal encodes s as YAML that Parse accepts.
 func Marshal(s Scenario) ([]byte, error) {
 	text, err := yaml.MarshalWithOptions(s, yaml.IndentSequence(true), marshalLinks)
 	if err != nil {
@@ -68,7 +68,7 @@ func Marshal(s Scenario) ([]byte, error) {
 	return text, nil
 }
 
-// atLine turns the decoder's error, which carries a drawing of the source, into one line.
+// atLine reduces a decoder error, which includes a source excerpt, to one line with a location.
 func atLine(file string, err error) error {
 	var unit *unitError
 	if errors.As(err, &unit) {
@@ -93,7 +93,7 @@ func atLine(file string, err error) error {
 	return &Error{File: file, Err: errors.New(firstLine(err.Error()))}
 }
 
-// wrongKind says which value is of the wrong kind, in the words of the file.
+// wrongKind describes a type error in terms of YAML rather than Go types.
 func wrongKind(e *yaml.TypeError) error {
 	key := ""
 	if colon := e.Token.Prev; colon != nil && colon.Type == token.MappingValueType && colon.Prev != nil {
@@ -121,7 +121,7 @@ func firstLine(message string) string {
 	return line
 }
 
-// locate gives each joined fault the line of its field.
+// locate adds to each joined validation error the line of its field.
 func locate(file string, text []byte, err error) error {
 	root, parseErr := parser.ParseBytes(text, 0)
 	if parseErr != nil {
@@ -143,7 +143,7 @@ func locate(file string, text []byte, err error) error {
 	return errors.Join(located...)
 }
 
-// lineOf returns the line of the field, or of the nearest section that the file has, or 0.
+// lineOf returns the line of the field, or of its nearest enclosing section in the file, or 0.
 func lineOf(root *ast.File, field string) int {
 	for field != "" {
 		if path, err := yaml.PathString("$." + field); err == nil {

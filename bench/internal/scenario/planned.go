@@ -10,13 +10,13 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// CalibrateEach is the time for each of the calibrations, of which there are calibrations.
+// CalibrateEach is the duration of each calibration step, and calibrations is the number of steps.
 const (
 	CalibrateEach = 800 * time.Millisecond
 	calibrations  = 5
 )
 
-// runOverhead is about what a run takes beside its load: boot, drain, checks.
+// runOverhead estimates the time that a run takes in addition to its load: startup, drain and checks.
 const runOverhead = 6 * time.Second
 
 // inprocOverhead is the same for raftmark in one process, which starts no processes and reads nothing back.
@@ -36,8 +36,8 @@ func (s Scenario) Planned(systems ...string) time.Duration {
 	return total
 }
 
-// TooMany says that a run has more operations than are kept until it was checked; "" when it has not. What comes before
-// the trials is bounded by Validate.
+// TooMany returns a warning if a run is expected to exceed OperationsKeptMax, or else "". Validate bounds only the
+// operations before the trials.
 func TooMany(s Scenario) string {
 	if !HasSteady(s) {
 		return ""
@@ -52,7 +52,7 @@ func TooMany(s Scenario) string {
 		"will be invalid; use fewer trials per run or a lower load.rate", ops/1e6, OperationsKeptMax/1e6)
 }
 
-// loadKeys are the axes that say what the clients of a cluster do.
+// loadKeys are the axes that configure the client load.
 var loadKeys = [...]string{"rate", "schedule", "timeout", "keys", "key_dist", "read_share", "max_inflight"}
 
 // payload returns the length of the commands whose commits are timed.
@@ -63,14 +63,14 @@ func (s Scenario) payload() int {
 	return int(s.Load.Payload)
 }
 
-// hasFloor says whether a commit of the scenario goes over a transport that calibration can measure: other systems have
-// their own, a transport that is measured alone commits nothing, and calibration knows the default tuning only.
+// hasFloor reports whether calibration can estimate the minimum commit latency. It cannot for other systems, which have
+// their own transport, for a transport benchmark, which commits nothing, or for a non-default tuning.
 func (s Scenario) hasFloor() bool {
 	return s.Exchange == nil && s.System == SystemRaftmark && s.Tuning == Tuning{} && s.Placement != PlacementRemote &&
 		!Foreign(s)
 }
 
-// Transports returns what calibration has to measure for the floors of the arms, each once.
+// Transports returns the distinct transports that calibration must measure to estimate the arms' minimum latency.
 func Transports(arms []Arm) []calibrate.Transport {
 	var all []calibrate.Transport
 	for _, arm := range arms {
@@ -88,15 +88,15 @@ func Transports(arms []Arm) []calibrate.Transport {
 	return all
 }
 
-// FloorUs returns what a commit of the scenario costs by its parts, from medians of the calibration: the client's round
-// trip to the leader, and the time until the disks of a majority have the entry (rule R15). All
-// followers are on one host, and so alike. Nil when the calibration lacks a part of it.
+// FloorUs estimates the minimum commit latency from the calibration's medians: the client's round trip to the leader,
+// plus the time until the entry is durable on a majority (rule R15). All followers share one host, so they are treated
+// as equal. It returns nil if the calibration lacks a component.
 func FloorUs(s Scenario, c *result.Calibration) *float64 {
 	client, disk, peer := 0.0, 0.0, 0.0
 	if !s.hasFloor() {
 		return nil
 	}
-	if s.Closed == nil { // else the proposer is within the leader
+	if s.Closed == nil { // a closed loop proposes within the leader's process
 		if c.RTTUs.P50 == nil {
 			return nil
 		}

@@ -5,15 +5,15 @@ import "time"
 // LinkProfile is a named set of network conditions.
 type LinkProfile struct {
 	Name    string
-	About   string       // what it is, in words
-	Link    Link         // its values, one way
-	Sources []LinkSource // of each value
+	About   string       // a short description
+	Link    Link         // one-way conditions
+	Sources []LinkSource // the origin of each value
 }
 
 // LinkSource gives the origin of a profile's values.
 type LinkSource struct {
-	Values string // by their keys: "delay, jitter"
-	Says   string // what was measured and where to read it, in Markdown; or that the value is assumed
+	Values string // their keys, as in "delay, jitter"
+	Says   string // the measurement and its reference in Markdown, or "assumed"
 }
 
 // LinkProfiles returns all profiles. Their values are assumptions, not measurements.

@@ -48,11 +48,11 @@ const (
 	saturationSharesMax = 10
 	// confirmOperationsMax bounds the memory of an attempt, which keeps all its operations.
 	confirmOperationsMax = 30_000_000
-	// saturationTimeoutMax bounds the timeout of clients: a point that is over the limit drains for so long.
+	// saturationTimeoutMax bounds the client timeout, because an overloaded point takes that long to drain.
 	saturationTimeoutMax = Duration(30 * time.Second)
 )
 
-// SaturationPause is the least quiet time between two points.
+// SaturationPause is the minimum idle time between two points.
 const SaturationPause = 300 * time.Millisecond
 
 func (o *Saturation) clone() *Saturation {
@@ -88,7 +88,7 @@ func (s Scenario) validateSaturation(f *faults) {
 	for _, hold := range []struct {
 		field string
 		value Duration
-		rate  float64 // the least that is held for so long
+		rate  float64 // the lowest rate that is offered for this duration
 	}{{"hold", o.Hold, float64(o.From)}, {"share_hold", o.ShareHold, float64(o.From) * leastShare(o.Shares)}} {
 		least := loadgen.MinimumSample(0.99)
 		f.need(hold.value >= Duration(time.Second) && hold.value <= phaseMax, at+hold.field, hold.value, "1s to %s", phaseMax)
@@ -119,7 +119,7 @@ func leastShare(shares []float64) float64 {
 	return slices.Min(shares)
 }
 
-// planned estimates how long one run takes, when the knee is in the middle of the climb.
+// planned estimates the duration of one run, assuming that the knee is midway through the climb.
 func (o *Saturation) planned() time.Duration {
 	climb := math.Log(float64(o.To/o.From)) / math.Log(o.Growth) * 2 / 3
 	points := climb + 1.5*float64(o.Refine) + 2
@@ -128,7 +128,7 @@ func (o *Saturation) planned() time.Duration {
 	for range o.Shares {
 		total += time.Duration(o.Warmup+o.ShareHold) + SaturationPause
 	}
-	if o.Confirm > 0 { // a miss, and the attempt that lasts
+	if o.Confirm > 0 { // one miss, and one successful confirmation
 		return total + time.Duration(o.Confirm)*3/2
 	}
 	return 2 * total // every key is read back

@@ -17,9 +17,9 @@ import (
 
 // The placements.
 const (
-	PlacementProcess = "process" // an operating system process a node
+	PlacementProcess = "process" // one operating system process per node
 	PlacementInproc  = "inproc"  // all nodes in this process; closed loop at the core
-	PlacementRemote  = "remote"  // a process a node, each on a host of its own
+	PlacementRemote  = "remote"  // one process per node, each on its own host
 )
 
 // The systems.
@@ -130,12 +130,12 @@ func (s Scenario) Clone() Scenario {
 	return s
 }
 
-// HasSteady says whether the kind of experiment has a steady phase under one load, and all else under it, too.
+// HasSteady reports whether the experiment has a steady phase, and applies one continuous load throughout a run.
 func HasSteady(s Scenario) bool { return s.Exchange == nil && s.Closed == nil && s.Saturation == nil }
 
-// plannedRun estimates one run of an arm.
+// plannedRun estimates the duration of one run of an arm.
 func (s Scenario) plannedRun() time.Duration {
-	election := time.Second // of a kill: the outage, the restart
+	election := time.Second // per kill: the outage and the restart
 	if s.Placement == PlacementTestbed {
 		election = 3 * time.Second // most servers ship with a timeout of a second or more
 	}
@@ -160,7 +160,7 @@ func (s Scenario) plannedRun() time.Duration {
 	return one
 }
 
-// copyOf returns a copy of what a pointer points to; nil of none.
+// copyOf returns a pointer to a copy of *p, or nil if p is nil.
 func copyOf[T any](p *T) *T {
 	if p == nil {
 		return nil
@@ -181,11 +181,11 @@ const (
 	proposersMax    = 1 << 16
 	batchMax        = 1 << 10
 	armsMax         = 64
-	// operationsPerRunMax bounds the memory of a run: all operations of a run are kept until it was checked.
+	// operationsPerRunMax bounds the memory of a run, which keeps all its operations until the final checks.
 	operationsPerRunMax = 4_000_000
-	// OperationsKeptMax is how many are kept, those of the trials included, whose number nobody knows before.
+	// OperationsKeptMax is the hard limit on kept operations. It includes the trials, whose length is unpredictable.
 	OperationsKeptMax = 1 << 22
-	// openCommandsMax bounds what a point of an open loop at the core writes; only its histograms are kept.
+	// openCommandsMax bounds the commands of one in-process open-loop point, which keeps only histograms.
 	openCommandsMax = 50_000_000
 	phaseMax        = Duration(24 * time.Hour)
 )
@@ -194,7 +194,7 @@ const (
 type FieldError struct {
 	Field string // as in the file: load.rate
 	Value any
-	Bound string // what it must be
+	Bound string // the requirement that the value violates
 }
 
 // Error implements error.
@@ -202,7 +202,7 @@ func (f *FieldError) Error() string {
 	return fmt.Sprintf("%s is %v: must be %s", f.Field, f.Value, f.Bound)
 }
 
-// faults collects what is wrong.
+// fieldErrors collects validation errors.
 type faults []error
 
 func (f *faults) need(ok bool, field string, value any, bound string, args ...any) {

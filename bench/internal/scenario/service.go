@@ -12,18 +12,18 @@ import (
 // PlacementService is an existing cluster that the benchmark does not start or configure.
 const PlacementService = "service"
 
-// serviceKeys are those parts of a scenario that are about clients and faults; the others are settings of nodes.
+// serviceKeys are the scenario keys that concern clients and faults. All other keys configure nodes.
 var serviceKeys = [...]string{
 	"name", "description", "placement", "nodes", "load", "warmup", "steady", "faults", "trial", "runs", "seed", "axes",
 	"vars",
 }
 
-// serviceRecover is how long a service has at least for a failover, unless its own scenario says less: the default of
-// Redis Sentinel misses a leader after 30 s.
+// serviceRecover is the minimum failover timeout for a service, unless a scenario written for a service sets less. By
+// default, Redis Sentinel takes 30 s to detect a failed leader.
 const serviceRecover = Duration(2 * time.Minute)
 
-// OnService returns a scenario for a service of so many servers: its load and its faults, without the settings of
-// nodes. One that was written for a service is only told their number.
+// OnService adapts a scenario to a service with the given number of servers. It keeps the load and the faults, and
+// drops the node settings. If the scenario was written for a service, only its node count changes.
 func OnService(s Scenario, servers int) Scenario {
 	if s.Placement == PlacementService {
 		s.Nodes = servers
@@ -35,15 +35,15 @@ func OnService(s Scenario, servers int) Scenario {
 	on.Runs, on.Seed, on.Axes = s.Runs, s.Seed, maps.Clone(s.Axes)
 	on.Vars = maps.Clone(s.Vars)
 	on.Trial.Recover = max(on.Trial.Recover, serviceRecover)
-	on.Closed, on.Course, on.Exchange, on.Saturation = s.Closed, s.Course, s.Exchange, s.Saturation // to be refused
+	on.Closed, on.Course, on.Exchange, on.Saturation = s.Closed, s.Course, s.Exchange, s.Saturation // rejected later
 	maps.DeleteFunc(on.Axes, func(key string, _ []string) bool { return !ofClients(key) })
 	return on
 }
 
-// ofClients says whether an axis is about what clients do.
+// ofClients reports whether an axis configures the client load.
 func ofClients(key string) bool { return key == "payload" || slices.Contains(loadKeys[:], key) }
 
-// validateService refuses what only a cluster of the bench's own can do.
+// validateService rejects settings that need a cluster started by the benchmark.
 func (s Scenario) validateService(f *faults) {
 	if s.Placement != PlacementService {
 		return
@@ -60,7 +60,7 @@ func (s Scenario) validateService(f *faults) {
 	}
 	mine, usual := plain(s), plain(Default())
 	for _, key := range slices.Sorted(maps.Keys(mine)) {
-		own := slices.Contains([]string{"closed", "course", "exchange", "saturation"}, key) // said already
+		own := slices.Contains([]string{"closed", "course", "exchange", "saturation"}, key) // reported above
 		f.need(own || slices.Contains(serviceKeys[:], key) || reflect.DeepEqual(mine[key], usual[key]), key, mine[key],
 			bound+": the servers have their own configuration")
 	}
@@ -69,16 +69,16 @@ func (s Scenario) validateService(f *faults) {
 	}
 }
 
-// plain returns a scenario as the values of its file.
+// plain returns a scenario as untyped YAML values.
 func plain(s Scenario) map[string]any {
 	var values map[string]any
 	if text, err := yaml.MarshalWithOptions(s, marshalLinks); err == nil {
-		_ = yaml.Unmarshal(text, &values) // what was written can be read
+		_ = yaml.Unmarshal(text, &values) // cannot fail on Marshal's output
 	}
 	return values
 }
 
-// withoutNodes takes the settings of nodes out of the file of a scenario for a service, which has others.
+// withoutNodes removes the node settings from an encoded scenario, because other systems have their own configuration.
 func withoutNodes(text []byte, testbed bool) ([]byte, error) {
 	var all yaml.MapSlice
 	if err := yaml.UnmarshalWithOptions(text, &all, yaml.UseOrderedMap()); err != nil {
@@ -91,9 +91,9 @@ func withoutNodes(text []byte, testbed bool) ([]byte, error) {
 	return yaml.MarshalWithOptions(all, yaml.IndentSequence(true))
 }
 
-// FaultWithin returns how long after a trial is ready its fault comes at the latest, at random: within a heartbeat, so
-// that no outage is shortened or lengthened by a habit of the bench (rule R10). That of a service is not known, and
-// taken to be a second or less.
+// FaultWithin returns the range of the random delay before a trial's fault. It is one heartbeat interval, so that the
+// benchmark's timing does not bias the outage (rule R10). For other systems that interval is unknown, and assumed to be
+// at most one second.
 func FaultWithin(s Scenario) time.Duration {
 	if Foreign(s) {
 		return time.Second

@@ -16,7 +16,7 @@ import (
 type Source struct {
 	Name string // for errors
 	Text []byte
-	// Stored says that the file belongs to a result. An earlier release may have run it with identical arms.
+	// Stored is set if the file belongs to a result. An earlier release may have run it with identical arms.
 	Stored bool
 }
 

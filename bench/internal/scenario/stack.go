@@ -6,12 +6,12 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// stackAxis sets a transport with the settings that decide how it does on a bad link, from one text:
-// "tls/cubic/rto=10ms" is TLS over the kernel's TCP with that congestion control and that least retransmission timeout,
-// "quic/datagrams" is QUIC with heartbeats as datagrams.
+// stackAxis sets a transport together with the settings that matter on a bad link. "tls/cubic/rto=10ms" is TLS over
+// kernel TCP with that congestion control and minimum retransmission timeout. "quic/datagrams" is QUIC with heartbeats
+// as datagrams.
 type stackAxis struct{ scenario *Scenario }
 
-// UnmarshalText sets the transport, and its tuning anew.
+// UnmarshalText sets the transport and replaces its tuning.
 func (a stackAxis) UnmarshalText(text []byte) error {
 	transport, rest, _ := strings.Cut(string(text), "/")
 	tuning, retransmit := Tuning{}, Duration(0)

@@ -48,7 +48,7 @@ func (s Scenario) validatePhases(f *faults) {
 			"left out with nodes %d: no majority would remain", s.Nodes)
 		f.need(!traits.Kills || s.Log != "mem", field+".kind", quoted(plan.Kind),
 			"left out with log mem: a node that loses its log and its vote cannot rejoin")
-		hosts := s.Placement == PlacementNetns || Foreign(s) // which says itself what it lacks
+		hosts := s.Placement == PlacementNetns || Foreign(s) // other systems report their own limitations
 		f.need(!traits.Lab || hosts, field+".kind", quoted(plan.Kind),
 			"left out unless placement is %s, where each node has its own network stack", PlacementNetns)
 		f.need(!traits.Pods || s.Placement == PlacementRemote, field+".kind", quoted(plan.Kind),
@@ -70,7 +70,8 @@ type Profile struct {
 	Runs int
 }
 
-// Profiles returns the profiles: 10 trials have a median, 100 a p95, and 1000 a p99, like Figure 16 of the paper.
+// Profiles returns the presets: 10 trials for a median, 100 for a p95, and 1000 for a p99, as in Figure 16 of the
+// paper.
 func Profiles() []Profile {
 	return []Profile{{"quick", 10, 2}, {"standard", 100, 5}, {"paper", 1000, 20}}
 }

@@ -13,25 +13,25 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// UnmarshalYAML decodes a scalar; its errors know their line.
+// UnmarshalYAML decodes a scalar. Errors include the line number.
 func (d *Duration) UnmarshalYAML(node ast.Node) error { return decodeUnit(d, node) }
 
-// UnmarshalYAML decodes a scalar; its errors know their line.
+// UnmarshalYAML decodes a scalar. Errors include the line number.
 func (s *Size) UnmarshalYAML(node ast.Node) error { return decodeUnit(s, node) }
 
-// UnmarshalYAML decodes a scalar; its errors know their line.
+// UnmarshalYAML decodes a scalar. Errors include the line number.
 func (r *Rate) UnmarshalYAML(node ast.Node) error { return decodeUnit(r, node) }
 
-// UnmarshalYAML decodes a scalar; its errors know their line.
+// UnmarshalYAML decodes a scalar. Errors include the line number.
 func (l *StallLimit) UnmarshalYAML(node ast.Node) error { return decodeUnit(l, node) }
 
-// syntaxError is text that does not parse, and a description of the text that would.
+// syntaxError holds text that does not parse, and a description of the expected format.
 type syntaxError struct{ text, want string }
 
 // Error implements error.
 func (e syntaxError) Error() string { return fmt.Sprintf("%q is not %s", e.text, e.want) }
 
-// unitError is a scalar that is not what its field wants.
+// unitError reports a scalar that is invalid for its field.
 type unitError struct {
 	line  int
 	field string
@@ -50,7 +50,7 @@ func decodeUnit(into encoding.TextUnmarshaler, node ast.Node) error {
 	return nil
 }
 
-// scalar returns the text of a node, whichever way it is written.
+// scalar returns the text of a node, unwrapping anchors, tags and block literals.
 func scalar(node ast.Node) string {
 	switch node := node.(type) {
 	case *ast.AnchorNode:
@@ -66,7 +66,7 @@ func scalar(node ast.Node) string {
 // Duration is a time.Duration that scenarios write as text: "50ms".
 type Duration time.Duration
 
-// String returns the duration as scenarios write it.
+// String formats the duration as in a scenario file.
 func (d Duration) String() string { return time.Duration(d).String() }
 
 // MarshalText implements encoding.TextMarshaler.
@@ -85,7 +85,7 @@ func (d *Duration) UnmarshalText(text []byte) error {
 // Size is a number of bytes that scenarios write as a number or with a unit: 128, "256B", "4KiB".
 type Size int
 
-// String returns the size as scenarios write it.
+// String formats the size as in a scenario file.
 func (s Size) String() string { return strconv.Itoa(int(s)) + "B" }
 
 // MarshalText implements encoding.TextMarshaler.
@@ -104,7 +104,7 @@ func (s *Size) UnmarshalText(text []byte) error {
 // Rate is a number of operations per second, written with or without its unit: 2000, "2000/s".
 type Rate float64
 
-// String returns the rate as scenarios write it.
+// String formats the rate as in a scenario file.
 func (r Rate) String() string { return strconv.FormatFloat(float64(r), 'f', -1, 64) + "/s" }
 
 // MarshalText implements encoding.TextMarshaler.
@@ -123,7 +123,7 @@ func (r *Rate) UnmarshalText(text []byte) error {
 // StallLimit is a server.StallLimit: a duration, or "off".
 type StallLimit server.StallLimit
 
-// String returns the limit as scenarios write it.
+// String formats the limit as in a scenario file.
 func (l StallLimit) String() string { return server.StallLimit(l).String() }
 
 // MarshalText implements encoding.TextMarshaler.
@@ -137,5 +137,5 @@ func (l *StallLimit) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// clean strips what YAML may leave around a scalar.
+// clean strips white space and quotes around a YAML scalar.
 func clean(text []byte) string { return strings.Trim(strings.TrimSpace(string(text)), `"'`) }

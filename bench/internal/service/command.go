@@ -23,7 +23,7 @@ const (
 	outputBytesMax = 4 << 10
 )
 
-// Command returns the command for the node at an address, and the variables that it has beside those of this process.
+// Command expands the placeholders of a command for one node, and returns its additional environment variables.
 func Command(text, address string, node uint64) (command string, env []string) {
 	host, port, _ := net.SplitHostPort(address)
 	var pairs []string
@@ -39,7 +39,7 @@ func Command(text, address string, node uint64) (command string, env []string) {
 // runCommand runs a command and returns the beginning of its standard output. The command has no terminal, so a
 // password prompt fails at once. An error quotes the command and both outputs, redacted by r.
 //
-// Note: the output goes to files, not to pipes. A server that the command leaves behind may hold them open for ever.
+// Note: the output goes to files, because a server that the command starts could hold pipes open forever.
 func runCommand(ctx context.Context, r redact.Redactor, command string, env []string) (string, error) {
 	var outputs [2]*os.File
 	for i := range outputs {

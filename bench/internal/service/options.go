@@ -69,7 +69,7 @@ func (s *Servers) Lacks(kind string) string {
 	return ""
 }
 
-// called is what an error calls a server.
+// label identifies a server in error messages.
 func (o Options) called(node uint64) string {
 	return fmt.Sprintf("node %d (%s)", node, o.Targets[node-1])
 }

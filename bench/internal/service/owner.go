@@ -10,17 +10,17 @@ import (
 	"time"
 )
 
-// wordEvery is how often the owner's command is asked at most: it takes time from the clients.
+// leaderOfEvery is the minimum interval between runs of the --leader-of command, which competes with the clients.
 const wordEvery = 200 * time.Millisecond
 
-// word is what the owner's command said, and when.
+// leaderReply is a cached result of the --leader-of command.
 type word struct {
 	leader uint64
 	err    error
 	at     time.Duration
 }
 
-// askOwner returns who leads by the owner's command; 0 is nobody.
+// askLeaderOf returns the leader according to the --leader-of command, or 0 if there is none.
 func (s *Servers) askOwner(ctx context.Context) (uint64, error) {
 	s.mu.Lock()
 	last := s.word
@@ -40,8 +40,8 @@ func (s *Servers) askOwner(ctx context.Context) (uint64, error) {
 	return now.leader, now.err
 }
 
-// named returns the node that the output of the owner's command names: by an address, by a host and a port, as Redis
-// Sentinel does, or by its number.
+// named parses the output of the --leader-of command: an address, a host and a port as Redis Sentinel prints them, or a
+// node number.
 func (o Options) named(ctx context.Context, said string) (uint64, error) {
 	fields := strings.Fields(said)
 	address := said
@@ -70,7 +70,7 @@ func (o Options) named(ctx context.Context, said string) (uint64, error) {
 		o.Redactor().Command(said), strings.Join(o.Targets, ", "))
 }
 
-// resolved returns an address with each of the numbers that its host has; nothing when it has none.
+// resolved returns IP:port for each IP address of the address's host, or nil if the lookup fails.
 func resolved(ctx context.Context, address string) (all []string) {
 	host, port, err := net.SplitHostPort(address)
 	if err != nil {

@@ -16,11 +16,11 @@ import (
 	"github.com/raftmark/raftmark/loadgen/resp"
 )
 
-// goneWithin bounds how long after its command a server may still answer: one that only sends a signal has returned
-// before the process is gone.
+// goneWithin bounds how long a server may still respond after its kill or stop command. A command that only sends a
+// signal returns before the process exits.
 const goneWithin = 10 * time.Second
 
-// Servers are those of a service. The methods are safe for concurrent use.
+// Servers controls the servers of a service. Its methods are safe for concurrent use.
 type Servers struct {
 	opts  Options
 	clock clock.Clock
@@ -32,11 +32,11 @@ type Servers struct {
 	redactor redact.Redactor
 
 	mu      sync.Mutex
-	ended   []bool        // by us, and not started again
+	ended   []bool        // killed or stopped by the benchmark, and not yet restarted
 	started time.Duration // when the last start command returned; 0 if none ran
-	leader  uint64        // who was seen to lead last; 0 is nobody yet
+	leader  uint64        // the last observed leader; 0 before the first
 	term    uint64
-	word    word // of the owner's command
+	word    word // cached by askLeaderOf
 	found   []system.Found
 }
 
@@ -48,7 +48,7 @@ var _ interface {
 	system.Limited
 } = (*Servers)(nil)
 
-// Open connects to the servers, all of which have to serve under one leader.
+// Open connects to the servers. All must be reachable and have one leader.
 func Open(ctx context.Context, o Options) (*Servers, error) {
 	if err := o.Validate(); err != nil {
 		return nil, err
@@ -75,8 +75,8 @@ func (s *Servers) open(ctx context.Context) (_ *Servers, err error) {
 // Found returns the servers as they were at the start.
 func (s *Servers) Found() []system.Found { return s.found }
 
-// suspectAfter is how long a service's leader may owe an answer before the clients ask the other servers. One that was
-// started again may take itself for the leader for a while: nobody is to ask it because of a slow moment.
+// suspectAfter is how long clients wait for the leader's reply before they try other servers. A restarted server may
+// briefly consider itself the leader, so a short delay must not send clients there.
 const suspectAfter = time.Second
 
 // Client implements [system.System].
@@ -90,7 +90,7 @@ func (s *Servers) Client(clk loadgen.Clock) (system.Client, error) {
 	})
 }
 
-// find looks at the servers for the first time, and says everything that is in the way.
+// find makes the initial check of the servers, and reports every problem that prevents a run.
 func (s *Servers) find(ctx context.Context) ([]system.Found, error) {
 	var missing []error
 	var leaders []string
@@ -125,7 +125,7 @@ func (s *Servers) find(ctx context.Context) ([]system.Found, error) {
 	return all, nil
 }
 
-// wantsPassword says whether a server answers nothing to who has not said who he is.
+// wantsPassword reports whether err is an authentication error.
 func wantsPassword(err error) bool {
 	var said resp.ReplyError
 	code := ""
@@ -135,15 +135,15 @@ func wantsPassword(err error) bool {
 	return code == "NOAUTH" || code == "WRONGPASS"
 }
 
-// state is what a server answered.
+// state is a server's response to ROLE.
 type state struct {
 	answers bool
-	tells   bool // its role
+	tells   bool // it reported its role
 	role    resp.Role
 	err     error
 }
 
-// ask asks all servers at once.
+// ask queries all servers concurrently.
 func (s *Servers) ask(ctx context.Context) []state {
 	states := make([]state, len(s.asked))
 	var all sync.WaitGroup
@@ -159,8 +159,8 @@ func (s *Servers) ask(ctx context.Context) []state {
 	return states
 }
 
-// leads returns who leads, and notes a change. A leader that is back stays the last one seen, and so does one that has
-// not heard yet that another was chosen.
+// leads returns the leader, and increments the term if it changed. If several servers claim to be the leader, such as a
+// restarted or deposed one, the last observed leader takes precedence.
 func (s *Servers) leads(ctx context.Context, states []state) (leader uint64, err error) {
 	if s.opts.LeaderOf != "" {
 		if leader, err = s.askOwner(ctx); err != nil {
@@ -187,7 +187,7 @@ func (s *Servers) leads(ctx context.Context, states []state) (leader uint64, err
 	return leader, nil
 }
 
-// nobody says why no leader is known.
+// noLeaderError explains why no leader is known.
 func (s *Servers) nobody(states []state) error {
 	for i, one := range states {
 		if one.answers && !one.tells {
@@ -198,7 +198,7 @@ func (s *Servers) nobody(states []state) error {
 	return errors.New("no server reports that it is the leader")
 }
 
-// Look returns the servers that serve. One that does not tell its role is taken to follow.
+// Look returns the servers that are serving. A server that does not report its role counts as a follower.
 func (s *Servers) Look(ctx context.Context) (all []system.Seen) {
 	states := s.ask(ctx)
 	leader, err := s.leads(ctx, states)
@@ -234,7 +234,7 @@ func (s *Servers) Members() []uint64 {
 	return members
 }
 
-// Running says whether a server was not ended, or was started again.
+// Running reports whether a server was never killed or stopped, or has been restarted since.
 func (s *Servers) Running(node uint64) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -247,25 +247,25 @@ func (s *Servers) setEnded(node uint64, ended bool) {
 	s.ended[node-1] = ended
 }
 
-// Kill ends a server at once, and returns when it is gone: the instant of the order and of that.
+// Kill terminates a server abruptly, and waits until it is down. It returns the times of the command and of the exit.
 func (s *Servers) Kill(ctx context.Context, node uint64) (commanded, gone time.Duration, err error) {
 	return s.end(ctx, s.opts.Kill, node)
 }
 
-// Stop ends a server in order.
+// Stop shuts down a server gracefully.
 func (s *Servers) Stop(ctx context.Context, node uint64) (commanded, gone time.Duration, err error) {
 	return s.end(ctx, s.opts.Stop, node)
 }
 
-// end runs a command that ends a server. It watches the server meanwhile, because the command may return long after the
-// server is gone, even after the failover.
+// end runs a kill or stop command. It polls the server concurrently, because the command may return long after the
+// server is down, even after the failover.
 func (s *Servers) end(ctx context.Context, command string, node uint64) (commanded, gone time.Duration, err error) {
 	server := s.asked[node-1]
-	if _, err := server.Role(ctx); err != nil && !server.Alive(ctx) { // it connects
+	if _, err := server.Role(ctx); err != nil && !server.Alive(ctx) { // establishes the connection
 		return 0, 0, fmt.Errorf("%s was already unreachable before the fault: %w", s.opts.called(node), err)
 	}
 	s.setEnded(node, true)
-	ctx = context.WithoutCancel(ctx) // seen through: one that is about to end would still tell Start that it runs
+	ctx = context.WithoutCancel(ctx) // always finish: Restart would skip a server that is about to exit
 	commanded = s.clock.Now()
 	watching, stop := context.WithCancel(ctx)
 	defer stop()
@@ -273,7 +273,7 @@ func (s *Servers) end(ctx context.Context, command string, node uint64) (command
 	go func() {
 		defer close(ended)
 		for await.Pause(watching, time.Millisecond) == nil {
-			// The instant of the request: a host that has vanished is noticed only at the timeout.
+			// Use the time of the request, because a lost host is detected only at the timeout.
 			if asked := s.clock.Now(); !server.Alive(ctx) {
 				ended <- asked
 				return
@@ -294,7 +294,7 @@ func (s *Servers) end(ctx context.Context, command string, node uint64) (command
 	return commanded, gone, nil
 }
 
-// Restart starts a server that was ended, unless somebody else did, and returns when the command has.
+// Restart runs the start command for a server, unless it is already up again, and waits for the command to return.
 func (s *Servers) Restart(ctx context.Context, node uint64) error {
 	if _, err := s.asked[node-1].Role(ctx); err != nil {
 		if err := s.run(ctx, s.opts.Start, node); err != nil {
@@ -308,7 +308,7 @@ func (s *Servers) Restart(ctx context.Context, node uint64) error {
 	return nil
 }
 
-// Release starts all servers that were ended.
+// Release restarts all servers that were killed or stopped.
 func (s *Servers) Release() error {
 	ctx, cancel := context.WithTimeout(context.Background(), commandMax)
 	defer cancel()
@@ -348,7 +348,7 @@ func (s *Servers) run(ctx context.Context, command string, node uint64) error {
 	return err
 }
 
-// Close ends the connections.
+// Close closes the connections.
 func (s *Servers) Close() {
 	for _, server := range s.asked {
 		server.Close()

@@ -5,11 +5,11 @@ import (
 	"strings"
 )
 
-// plain is what a shell takes as it is.
+// plain matches words that need no quoting.
 var plain = regexp.MustCompile(`^[A-Za-z0-9_.:/@%+-]+$`)
 
-// Quote returns words as a shell reads them. What needs no quotes has none, so that it can stand within those of a
-// command.
+// Quote joins words into a shell command line. It quotes only the words that need it, so that plain words can be
+// embedded in an already quoted command.
 func Quote(words ...string) string {
 	quoted := make([]string, len(words))
 	for i, word := range words {

@@ -19,7 +19,7 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// rowKey names a point of all runs.
+// rowKey identifies a point across runs.
 type rowKey struct {
 	mode, beside   string
 	size, inFlight int
@@ -29,16 +29,16 @@ func keyOf(r *result.ExchangeRow) rowKey {
 	return rowKey{mode: r.Mode, beside: r.Beside, size: r.SizeBytes, inFlight: r.InFlight}
 }
 
-// record gathers what the runs of one arm measured of its transport.
+// record accumulates the transport measurements of one arm.
 type record struct {
 	arm    *experiment.Arm
 	rows   []result.ExchangeRow
-	times  map[rowKey]*hdrhistogram.Histogram // of all runs
+	times  map[rowKey]*hdrhistogram.Histogram // merged over all runs
 	lags   map[rowKey]*hdrhistogram.Histogram
 	dues   map[rowKey]*hdrhistogram.Histogram
-	took   map[rowKey][]float64 // of connections, microseconds
+	took   map[rowKey][]float64 // connection setup times, in microseconds
 	ledger *result.TransportLedger
-	// handshakes and resumed are of connections that were made again.
+	// handshakes and resumed count the TLS handshakes of reconnections, and the resumed ones among them.
 	handshakes, resumed uint64
 }
 
@@ -110,7 +110,7 @@ func (x *record) addConnections(r *result.ExchangeRow, o *exchange.Connect, c ex
 		x.took[keyOf(r)] = append(x.took[keyOf(r)], took...)
 	}
 	if c.Socket != nil {
-		// Of the connecting node alone, both directions: the other end's are the same bytes again.
+		// Count both directions at the connecting node only. The other end would count the same bytes again.
 		r.SocketBytes = float64(c.Socket.SendBytes+c.Socket.ReceiveBytes) / float64(r.N)
 	}
 	x.rows = append(x.rows, *r)
@@ -127,7 +127,7 @@ func setTimes(r *result.ExchangeRow, h *hdrhistogram.Histogram) {
 	}
 }
 
-// setUsed divides what was used by the messages.
+// setUsed sets the resource usage per message.
 func setUsed(r *result.ExchangeRow, u exchange.Used, s *transport.SocketMetrics, messages int64) {
 	r.Foreign = u.Foreign
 	if messages == 0 {
@@ -151,7 +151,7 @@ func setUsed(r *result.ExchangeRow, u exchange.Used, s *transport.SocketMetrics,
 	}
 }
 
-// noteLedger keeps what is to be known of the arm's sockets, once.
+// noteLedger records the arm's socket settings. It is called once per arm.
 func (x *record) noteLedger(ctx context.Context, pair *exchange.Pair) error {
 	facts, err := pair.Facts(ctx)
 	if err != nil {
@@ -185,7 +185,7 @@ func ledgerOf(f exchange.Facts) result.TransportLedger {
 	return l
 }
 
-// overRuns takes the median of the values that were counted, and its interval.
+// overRuns returns the median of the measured values, with its confidence interval.
 func overRuns(rows []*result.ExchangeRow, of func(*result.ExchangeRow) float64) result.Median {
 	var values []float64
 	for _, r := range rows {
@@ -196,7 +196,7 @@ func overRuns(rows []*result.ExchangeRow, of func(*result.ExchangeRow) float64) 
 	return observe.MedianOf(values)
 }
 
-// summary sums all runs up, and returns what makes them invalid.
+// summary summarizes all runs, and returns the findings that invalidate them.
 func (x *record) summary() (*result.Exchange, []result.Finding) {
 	if len(x.rows) == 0 {
 		return nil, []result.Finding{result.NewFinding(finding.NothingMeasured, 0, nil)}
@@ -245,7 +245,7 @@ func (x *record) summary() (*result.Exchange, []result.Finding) {
 	return s, append(faults, x.disturbed(out)...)
 }
 
-// modeScale leaves the windows of streams, which follow from the sizes, out of the order.
+// modeScale excludes a stream's window from the sort order, because it derives from the message size.
 func modeScale(mode string) int {
 	if mode == result.ModeStream {
 		return 0
@@ -287,7 +287,7 @@ func (x *record) delay(o *exchange.Beat, by map[rowKey][]*result.ExchangeRow) re
 	for median, of := range d.OverRuns() {
 		*median = overRuns(rows, of)
 	}
-	for i := range x.rows { // of all rows: a message that is lost is lost on a busy machine too
+	for i := range x.rows { // include disturbed rows: a busy host does not excuse a lost message
 		if keyOf(&x.rows[i]) == key {
 			d.Lost += x.rows[i].Lost
 		}

@@ -17,9 +17,9 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// Measure goes through all runs. In a run the ends of all arms exist, and each point is measured at one arm after the
-// other, so that a drift of the machine hits all of them alike (rule R18). Who is first changes from point to point and
-// from run to run. Arms that are idle ask for signs of life a few times a second, and do nothing else.
+// Measure executes all runs. A run starts the endpoints of all arms, and measures each point on one arm after another,
+// so that a drift of the host affects all arms equally (rule R18). The first arm changes with each point and each run.
+// Idle arms send only a few keepalives per second.
 func (k *Kind) Measure(ctx context.Context) error {
 	for number := 1; number <= k.Scenario.Runs; number++ {
 		if err := ctx.Err(); err != nil {
@@ -39,9 +39,9 @@ func (k *Kind) Measure(ctx context.Context) error {
 	return nil
 }
 
-// turn returns which arm comes at a place in a point's turn of n arms.
+// turn returns the index of the arm that is measured at the given position, out of n, for a point.
 func turn(place, n, run, point int) int {
-	if (run+point/n)%2 == 1 { // and every second time backwards
+	if (run+point/n)%2 == 1 { // reverse every second rotation
 		place = n - 1 - place
 	}
 	return (place + point) % n
@@ -80,7 +80,7 @@ func (k *Kind) exchangeRun(ctx context.Context, number int, dir string) (err err
 	return nil
 }
 
-// ofArm says whose error it is.
+// ofArm prefixes an error with the name of the arm.
 func ofArm(arm *experiment.Arm, err error) error {
 	if err == nil {
 		return nil
@@ -101,8 +101,8 @@ func (k *Kind) startPair(ctx context.Context, arm *experiment.Arm, dir string) (
 	})
 }
 
-// measure measures one point and keeps what came of it. A message that was lost makes the arm invalid, and the others
-// are still of interest.
+// measure measures and records one point. A lost message invalidates the arm, but is not an error, so that the other
+// arms continue.
 func (x *record) measure(ctx context.Context, pair *exchange.Pair, run int, p point) error {
 	if p.skipped != "" {
 		return nil
@@ -136,7 +136,7 @@ func (x *record) measure(ctx context.Context, pair *exchange.Pair, run int, p po
 	return err
 }
 
-// String says which point it is.
+// String describes the point.
 func (p point) String() string {
 	switch {
 	case p.loop != nil:
@@ -169,19 +169,19 @@ func newRow(arm string, run int) *result.ExchangeRow {
 	}
 }
 
-// Kind is the kind of experiment that measures transports alone, without raft.
+// Kind is the kind of experiment that measures transports without Raft.
 type Kind struct {
 	*experiment.Experiment
 	arms map[*experiment.Arm]*record
 }
 
-// New returns the kind for the arms of an experiment, which are all in each run.
+// New returns the Kind for an experiment. Each run covers all arms.
 func New(e *experiment.Experiment) *Kind {
 	e.Runs = e.Scenario.Runs
 	return &Kind{Experiment: e, arms: experiment.Each(e, newRecord)}
 }
 
-// Summarise sums an arm up.
+// Summarise summarizes an arm.
 func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) {
 	exchange, findings := k.arms[arm].summary()
 	sum.Exchange, arm.Findings = exchange, append(arm.Findings, findings...)
@@ -190,16 +190,16 @@ func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) {
 // Write writes the rows of all arms.
 func (k *Kind) Write(out *result.Writer) error { return out.WriteExchange(k.Rows()) }
 
-// point is one thing that is measured; one field is set.
+// point is one measurement. Exactly one of loop, beat and connect is set.
 type point struct {
 	loop    *exchange.Loop
 	beat    *exchange.Beat
 	connect *exchange.Connect
-	// skipped says why a loop is left out.
+	// skipped is the reason why a loop is skipped.
 	skipped string
 }
 
-// pointsOf returns what is measured in each run, in order.
+// pointsOf returns the points of a run, in order.
 func pointsOf(x *scenario.Exchange) []point {
 	var points []point
 	for _, n := range x.InFlight {
@@ -236,15 +236,15 @@ func loopOf(x *scenario.Exchange, mode exchange.Mode, size, inFlight int) *excha
 	}
 }
 
-// The loops of an exchange are closed, so that nothing else shows that other programs used the machine. A row in which
-// they used too much (result.ExchangeForeignMax) is left out; with more than these shares of all rows, or of the runs
-// of one point, left out the exchange is invalid.
+// An exchange uses closed loops, which slow down silently under interference. A row is excluded if other processes used
+// more than result.ExchangeForeignMax. The exchange is invalid if more than these shares of all rows, or of one point's
+// runs, are excluded.
 const (
 	disturbedMax      = 0.10
 	disturbedPointMax = 1.0 / 3
 )
 
-// key returns what names the point in rows.
+// key returns the point's rowKey.
 func (p point) key() rowKey {
 	switch {
 	case p.loop != nil:
@@ -258,8 +258,8 @@ func (p point) key() rowKey {
 	}
 }
 
-// disturbed says what was left out because other programs used the machine, and whether too much was; out counts it by
-// point. It also notes that too few runs were made for an interval.
+// disturbed reports the rows that were excluded because of interference, and returns findings if there are too many.
+// out counts them by point. It also reports if there are too few runs for a confidence interval.
 func (x *record) disturbed(out map[rowKey]int) (faults []result.Finding) {
 	all, known := 0, false
 	for i := range x.rows {

@@ -17,25 +17,25 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// trialRecord is what the run loop notes of a trial. Instants are on the machine's clock.
+// trialRecord is the raw record of a trial. Instants are on the host's clock.
 type trialRecord struct {
 	kind     string
 	number   int    // from 1, within the arm and kind
-	node     uint64 // who was hit; of all nodes the one that led; 0 is nobody
+	node     uint64 // the target; the leader if all nodes are hit; 0 for none
 	term     uint64 // before the fault
 	wait     time.Duration
-	from     time.Duration // settling began
+	from     time.Duration // start of the settle phase
 	command  time.Duration
 	inject   time.Duration
 	heal     time.Duration
-	caughtUp time.Duration // all nodes had; as polled
-	recover  time.Duration // and clients were served again; as polled
+	caughtUp time.Duration // when polling showed that all nodes had caught up
+	recover  time.Duration // when polling showed that clients were served again
 	end      time.Duration
 	injected bool
-	note     string // what was drawn for it
-	silent   bool   // the nodes tell no events
+	note     string // the fault's random choices
+	silent   bool   // the nodes report no events
 	inTurn   bool   // the leader is unknown, so the target may be a follower
-	seen     int    // changes of the leader, of silent nodes
+	seen     int    // leader changes observed by polling, if silent
 	gaveUp   bool   // no new leader answered within trial.recover
 }
 
@@ -48,17 +48,17 @@ func anomaly(code result.FindingCode, values finding.Values) anomalies {
 	return anomalies{result.NewFinding(code, 0, values)}
 }
 
-// assess computes a trial's row, and says what is odd about it.
+// assess computes a trial's row and its anomalies.
 func assess(o observe.Observations, t trialRecord, arm observe.Clock) (row result.Trial, odd anomalies) {
-	// From the order, not from the effect: clients lose their leader when the signal arrives, milliseconds before the
-	// process is gone.
+	// Start at the request, not at the effect: clients lose their leader when the signal arrives, milliseconds before the
+	// process exits.
 	out := o.Outage(t.command, t.end)
 	if out.Open && t.recover != observe.Never {
-		out = o.Closed(out) // it ended, as nothing was left to wait for, between two acknowledgements
+		out = o.Closed(out) // the trial had recovered, and merely ended between two acknowledgements
 	}
 	end := max(t.end, out.To)
-	// On several hosts the instants of the fault and of the nodes' events are each off by up to bound. Those of
-	// acknowledgements never are.
+	// With several hosts, the timestamps of the fault and of node events each have an error of up to bound. Those of
+	// acknowledgements are exact.
 	bound := o.ClockBound(t.from, t.end)
 	e := o.Election(t.term, t.inject-2*bound, t.end)
 	if t.traits().Mixed {
@@ -146,13 +146,13 @@ func (t *trialRecord) noFailoverMs(o observe.Observations) float64 {
 	return observe.Milliseconds(t.heal - t.inject)
 }
 
-// overWhenHealed says whether the trial's recovery is counted from its healing: clients were served all the time, or
-// now and then.
+// overWhenHealed reports whether recovery is measured from the healing of the fault. That applies if clients were
+// served during the fault, continuously or intermittently.
 func (t *trialRecord) overWhenHealed() bool {
 	return t.traits().Lasts() && (t.traits().Election == fault.ElectionNone || t.traits().Mixed)
 }
 
-// oddity says what is odd about a trial.
+// anomaliesOf returns the anomalies of a trial.
 func oddity(t trialRecord, out observe.Gap, e observe.Election, terms int, first, recovered time.Duration) anomalies {
 	traits := t.traits()
 	if t.inTurn { // leader changes cannot be observed
@@ -173,13 +173,13 @@ func oddity(t trialRecord, out observe.Gap, e observe.Election, terms int, first
 		return anomaly(finding.NotRecovered, nil)
 	case e.Commit != observe.Never && t.node != 0 && out.To != first && !traits.Orderly:
 		return anomaly(finding.OutageAfterFailover, finding.Values{"after_ms": out.To - first})
-	case recovered == observe.Never && t.kind != fault.NoOp: // whose longest gap may be its last moment
+	case recovered == observe.Never && t.kind != fault.NoOp: // a control trial's longest gap may be at its very end
 		return anomaly(finding.RecoveryUnknown, finding.Values{"window_ms": observe.RecoveryWindow})
 	}
 	return nil
 }
 
-// withoutNeed says why no new leader was needed in a trial.
+// whySpurious explains why a trial needed no election.
 func withoutNeed(t trialRecord) string {
 	switch traits := t.traits(); {
 	case t.node == 0:
@@ -193,16 +193,16 @@ func withoutNeed(t trialRecord) string {
 	}
 }
 
-// aroundFault is how long before a fault all operations are kept.
+// aroundFault is the time before a fault from which all operations are stored.
 const aroundFault = time.Second
 
-// Kind is the kind of experiment that breaks a cluster on purpose, again and again, and looks at what clients saw.
+// Kind is the kind of experiment that injects faults repeatedly and measures their effect on clients.
 type Kind struct {
 	*run.Clusters
 	under map[*experiment.Arm]map[string]*observe.Steady // the operations during each kind of lasting fault
 }
 
-// New returns the kind for the arms of an experiment.
+// New returns the Kind for an experiment.
 func New(e *experiment.Experiment) *Kind {
 	k := &Kind{under: experiment.Each(e, func(*experiment.Arm) map[string]*observe.Steady {
 		return map[string]*observe.Steady{}
@@ -211,23 +211,23 @@ func New(e *experiment.Experiment) *Kind {
 	return k
 }
 
-// trials are those of one run.
+// trials holds the trials of one run.
 type trials struct {
 	*run.Run
 	kind    *Kind
 	records []trialRecord
 }
 
-// Do runs the trials after the steady phase, under its load.
+// Do runs the trials after the steady phase, under the same load.
 func (r *trials) Do(ctx context.Context) error { return r.UnderLoad(ctx, r.runTrials) }
 
-// Whole says that all operations around faults are kept.
+// Whole reports whether at is near a fault, where all operations are stored.
 func (r *trials) Whole(at time.Duration) bool {
 	i := sort.Search(len(r.records), func(i int) bool { return r.records[i].end >= at })
 	return i < len(r.records) && at >= r.records[i].inject-aroundFault
 }
 
-// Record makes a row of each trial, and says what is odd about it.
+// Record adds a row for each trial, and reports its anomalies.
 func (r *trials) Record(a *experiment.Arm) {
 	o := observe.New(r.Entries, r.Events, r.Baseline)
 	for _, t := range r.records {
@@ -287,7 +287,7 @@ func (r *trials) recordUnder(a *experiment.Arm, t *trialRecord) {
 	a.Findings = append(a.Findings, t.locate(r.Number, under.AddDuring(r.Entries, t.inject, t.heal))...)
 }
 
-// Summarise adds the faults to what there is of each cluster.
+// Summarise adds the fault summaries to the common cluster summary.
 func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) {
 	k.Clusters.Summarise(arm, sum)
 	sum.Faults = k.faults(arm)
@@ -324,7 +324,7 @@ func weighLag(findings []result.Finding, faults []result.FaultSummary) {
 	}
 }
 
-// faults sums the trials up by kind, in the order of the scenario.
+// faults summarizes the trials by kind, in the order of the scenario.
 func (k *Kind) faults(a *experiment.Arm) []result.FaultSummary {
 	var summaries []result.FaultSummary
 	for _, plan := range a.Scenario.Faults {

@@ -16,20 +16,20 @@ import (
 	"github.com/raftmark/raftmark/internal/finding"
 )
 
-// What counts as recovered for the trial to end: the acknowledgements of the last recoveredWindow are nearly all that
-// were due, and the 99th percentile of their response is near the steady phase's.
+// A trial has recovered once the last recoveredWindow has at least recoveredShare of the expected acknowledgements, and
+// their p99 response time is close to that of the steady phase.
 const (
 	recoveredWindow = 400 * time.Millisecond
 	recoveredShare  = 0.8
 )
 
-// briefly is how long answers are waited for while a node is paused.
+// pausedTimeout bounds a status poll while a node is paused.
 const briefly = 250 * time.Millisecond
 
-// releaseLimit bounds the healing when a trial was broken off.
+// releaseLimit bounds the healing of an aborted trial.
 const releaseLimit = 2 * time.Second
 
-// errNotSettled ends the trials of a run: a fault in a cluster that is not well measures something else.
+// errNotSettled ends the trials of a run, because a fault in an unhealthy cluster would measure something else.
 var errNotSettled = errors.New("the cluster did not settle within trial.recover")
 
 // runTrials runs the trials of all kinds in an order shuffled from the seed.
@@ -108,14 +108,14 @@ func (r *trials) trial(ctx context.Context, t *trialRecord, n, total int) error 
 	return r.afterFault(ctx, f, t)
 }
 
-// note takes what was done to nodes among the events.
+// note records the steps of a fault as actions.
 func (r *trials) note(steps []fault.Step) {
 	for _, s := range steps {
 		r.Actions = append(r.Actions, run.Action{At: s.At, Node: s.Node, Kind: s.Kind, Note: s.Note})
 	}
 }
 
-// release heals what its trial left broken: a node whose disk hangs could not end.
+// release heals a fault that its trial left active. A node with a stalled disk could not exit.
 func (r *trials) release(f fault.Fault, t *trialRecord) {
 	if t.heal != observe.Never {
 		return
@@ -127,7 +127,7 @@ func (r *trials) release(f fault.Fault, t *trialRecord) {
 	}
 }
 
-// afterFault watches, heals, and waits for recovery.
+// afterFault observes the fault, heals it, and waits for recovery.
 func (r *trials) afterFault(ctx context.Context, f fault.Fault, t *trialRecord) error {
 	committed := uint64(0)
 	if t.traits().Disk {
@@ -190,15 +190,15 @@ func (r *trials) settle(ctx context.Context, delay time.Duration) (term uint64, 
 	return term, err
 }
 
-// stagesUnder takes the sampled proposals of the node whose disk is broken, if it still leads: those after the entry
-// that was committed when the fault had taken effect.
+// stagesUnder records the sampled proposals of the node with the disk fault, if it is still the leader. It keeps only
+// those after committed, the commit index at the time when the fault took effect.
 func (r *trials) stagesUnder(ctx context.Context, t *trialRecord, committed uint64) {
 	r.Stages.Take(r.SampleStages(ctx).Of(t.node).Between(committed, 0), r.Number, t.kind)
 }
 
-// watch lets the fault last. When a new leader is to be waited for, it waits until a leader of a later term has
-// answered a write, and then a while; when none does within the limit the trial goes on to its healing, and the
-// assessment notes it.
+// watch keeps the fault active for the observation window. If the fault calls for a new leader, the window starts once
+// a leader of a later term has acknowledged a write. If none does within trial.recover, the trial proceeds to healing,
+// and the assessment reports it.
 func (r *trials) watch(ctx context.Context, t *trialRecord) error {
 	if !t.traits().WatchLeader {
 		return await.Pause(ctx, time.Duration(r.Scenario.Trial.Watch)-(r.Clock.Now()-t.inject))
@@ -208,12 +208,12 @@ func (r *trials) watch(ctx context.Context, t *trialRecord) error {
 			asked := r.Clock.Now()
 			leader, ok := run.LeaderOf(r.lookBriefly(ctx, t))
 			switch {
-			case !ok, t.silent && t.traits().Links && leader.Node == t.node: // cut off, it may still say that it leads
+			case !ok, t.silent && t.traits().Links && leader.Node == t.node: // a partitioned leader may still claim to lead
 				return false
-			case leader.Term <= t.term && !t.silent: // a service may also bring the old one back by itself
+			case leader.Term <= t.term && !t.silent: // another system may restart its old leader by itself
 				return false
 			}
-			// Only the new leader can have answered since: the old one was gone, or cut off, before it was elected.
+			// Any write since asked was acknowledged by the new leader: the old one was down or partitioned by then.
 			answered, _ := await.Until(ctx, await.Every, func() bool { return r.Recent.WroteSince(asked) })
 			return answered
 		})
@@ -225,7 +225,7 @@ func (r *trials) watch(ctx context.Context, t *trialRecord) error {
 	return await.Pause(ctx, time.Duration(r.Scenario.Trial.Watch))
 }
 
-// lookBriefly is look for those that answer: a paused node would keep each look waiting for it.
+// lookBriefly is Look with a short timeout if the fault pauses a node, which would otherwise delay every poll.
 func (r *trials) lookBriefly(ctx context.Context, t *trialRecord) []run.NodeStatus {
 	if t.traits().Pauses {
 		within, cancel := context.WithTimeout(ctx, briefly)
@@ -235,9 +235,9 @@ func (r *trials) lookBriefly(ctx context.Context, t *trialRecord) []run.NodeStat
 	return r.Look(ctx)
 }
 
-// recovered waits until all nodes run and have caught up with what was committed at the call, and the clients see what
-// they saw in the steady phase; what they saw before since does not count. It returns false at the limit. In at it
-// notes when the nodes had caught up.
+// recovered waits until all nodes have applied the entries that were committed at the time of the call, and service
+// matches the steady phase. Acknowledgements before since do not count. It returns false after trial.recover. It stores
+// in at the time when the nodes caught up.
 func (r *trials) recovered(ctx context.Context, since time.Duration, at *time.Duration) (bool, error) {
 	*at = observe.Never
 	commit := uint64(0)
@@ -258,15 +258,15 @@ func (r *trials) recovered(ctx context.Context, since time.Duration, at *time.Du
 	})
 }
 
-// servedAsBefore looks at the acknowledgements of the last window.
+// servedAsBefore reports whether the throughput and p99 of the last recoveredWindow match the steady phase.
 func (r *trials) servedAsBefore() bool {
 	n, p99 := r.Recent.Window(r.Clock.Now() - recoveredWindow)
 	due := r.Baseline.PerS * recoveredWindow.Seconds()
 	return float64(n) >= recoveredShare*due && p99 <= r.Baseline.Limit()
 }
 
-// randomPhase returns where in the heartbeat interval a fault is to fall: uniform in [0, heartbeat), so that no trial's
-// outage is shortened or lengthened by a habit of the bench (rule R10).
+// randomPhase returns a fault's delay, uniform in [0, heartbeat), so that the benchmark's timing does not bias the
+// outage (rule R10).
 func randomPhase(random *rand.Rand, heartbeat time.Duration) time.Duration {
 	return time.Duration(random.Int64N(max(1, int64(heartbeat))))
 }
