@@ -14,7 +14,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// The durability classes of what is measured on a disk, as long as the nodes sync at all.
+// Durability classes of a measurement on disk, provided that the nodes sync.
 const (
 	DurabilityFsync    = "fsync"
 	DurabilityVolatile = "volatile"
@@ -22,13 +22,13 @@ const (
 
 // Options says where and how long to measure.
 type Options struct {
-	// Dir is the folder whose disk is measured; it must exist. Default: the current folder.
+	// Dir is a directory on the disk to measure; it must exist. Default: the current directory.
 	Dir string
-	// Each is the time for each of the measurements, and for the honesty probe. Default 1 s. Raised, the tails are known
-	// better.
+	// Each is the duration of each measurement, including the durability probe. Default 1 s. A longer duration gives
+	// better tail estimates.
 	Each time.Duration
-	// Transports are those between nodes whose round trips are measured, each for Each or [TransportEachMax], whichever
-	// is shorter. Default none.
+	// Transports lists the peer transports whose round trips are measured, each for the shorter of Each and
+	// [TransportEachMax]. Default none.
 	Transports []Transport
 }
 
@@ -39,7 +39,7 @@ func (o Options) WithDefaults() Options {
 	return o
 }
 
-// Validate returns all faults of options that have their defaults.
+// Validate returns all validation errors. Call it after WithDefaults.
 func (o Options) Validate() error {
 	if o.Each < 10*time.Millisecond || o.Each > time.Minute {
 		return fmt.Errorf("Each = %v: must be 10ms to 1m", o.Each)
@@ -47,7 +47,7 @@ func (o Options) Validate() error {
 	return nil
 }
 
-// Run measures, one thing after the other. It leaves nothing behind.
+// Run performs the measurements sequentially and removes its temporary files.
 func Run(ctx context.Context, opts Options) (result.Calibration, error) {
 	opts = opts.WithDefaults()
 	if err := opts.Validate(); err != nil {
@@ -82,7 +82,7 @@ func Run(ctx context.Context, opts Options) (result.Calibration, error) {
 	return c, nil
 }
 
-// ClassOf returns the durability class of what is synced to a storage.
+// ClassOf returns the durability class of data that is synced to s.
 func ClassOf(s result.Storage) string {
 	if s.Stable() {
 		return DurabilityFsync
@@ -90,7 +90,7 @@ func ClassOf(s result.Storage) string {
 	return DurabilityVolatile
 }
 
-// microseconds sums up a sample; values that it is too small for stay nil.
+// microseconds summarizes a sample. A quantile stays nil if the sample is too small for it.
 func microseconds(sample []time.Duration) result.Quantiles {
 	q := result.Quantiles{N: len(sample)}
 	if q.N == 0 {
@@ -112,7 +112,7 @@ func microseconds(sample []time.Duration) result.Quantiles {
 	return q
 }
 
-// quantile returns the smallest value with a share of at least p at or below it. The sample must not be empty.
+// quantile returns the nearest-rank p-quantile. The sample must not be empty.
 func quantile(sorted []time.Duration, p float64) time.Duration {
 	return sorted[stats.Rank(len(sorted), p)-1]
 }

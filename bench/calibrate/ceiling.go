@@ -9,10 +9,10 @@ import (
 	"github.com/raftmark/raftmark/loadgen/resp"
 )
 
-// ceilingClients keeps the connections busy without a queue that grows.
+// ceilingClients is enough to keep the connections busy without building up a queue.
 const ceilingClients = 256
 
-// measureGenerator runs the generator and its client as fast as they go against a server that does nothing.
+// measureGenerator returns the maximum throughput of the generator and its client against a no-op server.
 func measureGenerator(ctx context.Context, each time.Duration) (perS float64, err error) {
 	server, err := startNullServer()
 	if err != nil {

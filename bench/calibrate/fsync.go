@@ -8,13 +8,13 @@ import (
 	"time"
 )
 
-// The shape of a raft log's write: small, appended, into space that the file has already.
+// The writes mimic those of a Raft log: small sequential writes to preallocated space.
 const (
 	fsyncBytes     = 512
 	fsyncFileBytes = 4 << 20
 )
 
-// filledFile makes a file whose space is there already, and says how to be rid of it.
+// filledFile creates a zero-filled temporary file. remove closes and deletes it.
 func filledFile(dir string) (file *os.File, remove func() error, err error) {
 	file, err = os.CreateTemp(dir, ".calibrate-*")
 	if err != nil {
@@ -30,8 +30,8 @@ func filledFile(dir string) (file *os.File, remove func() error, err error) {
 	return file, remove, nil
 }
 
-// measureWrites writes over a file in steps of some bytes, one after the other, with sync after each, and returns how
-// long each took.
+// measureWrites overwrites a file sequentially in blocks of the given size, calls sync after each write, and returns
+// the latencies.
 func measureWrites(
 	ctx context.Context, dir string, bytes int, each time.Duration, sync func(*os.File) error,
 ) (took []time.Duration, err error) {

@@ -8,10 +8,10 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// timerRate is one due instant a millisecond: most waits sleep, as in a measurement at a moderate rate.
+// timerRate is one operation per millisecond, so that most waits sleep, as in a run at a moderate rate.
 const timerRate = 1000
 
-// measureTimer lets the generator pace operations that cost nothing: their send lag is the lateness of its sleep.
+// measureTimer runs the generator with no-op operations, so that their send lag equals the timer's lateness.
 func measureTimer(ctx context.Context, each time.Duration, into *result.Calibration) error {
 	options := loadgen.Options{Rate: timerRate, Duration: each, Warmup: each / 10}.WithDefaults()
 	histograms := loadgen.NewHistograms()
@@ -26,7 +26,7 @@ func measureTimer(ctx context.Context, each time.Duration, into *result.Calibrat
 	return nil
 }
 
-// instantTarget answers every operation where it is submitted.
+// instantTarget completes every operation synchronously in Submit.
 type instantTarget struct{ options loadgen.Options }
 
 func (t instantTarget) Submit(op *loadgen.Op, done func(*loadgen.Op)) {

@@ -43,7 +43,7 @@ func (s *nullServer) accept() {
 		s.mu.Lock()
 		if s.closed {
 			s.mu.Unlock()
-			_ = conn.Close() // nobody waits for it
+			_ = conn.Close() // the server is shutting down
 			continue
 		}
 		s.conns[conn] = true
@@ -59,7 +59,7 @@ func (s *nullServer) serve(conn net.Conn) {
 	for {
 		set, err := readCommand(in)
 		if err != nil {
-			return // the client left, or speaks something else: this ends its connection, at close
+			return // EOF or protocol error; close releases the connection
 		}
 		reply := "$-1\r\n"
 		if set {
@@ -74,7 +74,7 @@ func (s *nullServer) serve(conn net.Conn) {
 	}
 }
 
-// readCommand reads one command and says whether it is a SET.
+// readCommand reads one command and reports whether it is a SET.
 func readCommand(in *bufio.Reader) (set bool, err error) {
 	arguments, err := readNumber(in, '*')
 	if err != nil {
@@ -115,7 +115,7 @@ func (s *nullServer) close() error {
 	s.mu.Lock()
 	s.closed = true
 	for conn := range s.conns {
-		_ = conn.Close() // the client has closed it, mostly
+		_ = conn.Close() // usually already closed by the client
 	}
 	s.mu.Unlock()
 	s.handlers.Wait()

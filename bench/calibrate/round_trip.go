@@ -26,7 +26,7 @@ func measureRoundTrip(ctx context.Context, each time.Duration) (took []time.Dura
 	return took, errors.Join(err, conn.Close(), <-echoed, listener.Close())
 }
 
-// echo answers one connection until it ends.
+// echo serves one connection until the client closes it.
 func echo(listener net.Listener) error {
 	conn, err := listener.Accept()
 	if err != nil {

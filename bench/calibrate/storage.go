@@ -12,23 +12,23 @@ import (
 	"github.com/raftmark/raftmark/internal/datasync"
 )
 
-// overwriteBytes is what the honesty probe writes at once: a block of every file system and device that there is.
+// overwriteBytes is the write size of the durability probe: a whole block on common file systems and devices.
 const overwriteBytes = 4 << 10
 
-// honestSyncMin is the median, of an overwrite of 4 KiB with its fdatasync, below which the sync is not believed: see
-// the package comment for where it comes from.
+// honestSyncMin is the minimum plausible median time to overwrite 4 KiB and call fdatasync. The package comment
+// explains the value.
 const honestSyncMin = 20 * time.Microsecond
 
-// place is what the system says of where a folder is.
+// place describes the storage under a directory, as reported by the operating system.
 type place struct {
 	filesystem string // "ext4"; "overlay on tmpfs"
-	device     string // the block device, "nvme0n1p1"; "" when there is none, or none is known
-	writeCache string // of the device: write back, write through, or "" when the system does not say
-	unstable   string // why nothing there outlives the machine's power; "" when that is not known
-	suspicious string // what speaks against its syncs; "" when nothing does
+	device     string // block device, such as "nvme0n1p1"; "" if none or unknown
+	writeCache string // the device's mode: "write back", "write through", or "" if unknown
+	unstable   string // why data does not survive a power loss; "" if no reason is known
+	suspicious string // why syncs may not be durable; "" if no reason is known
 }
 
-// probeStorage finds out where dir is and what its syncs are worth.
+// probeStorage identifies the storage under dir and estimates whether its syncs are durable.
 func probeStorage(ctx context.Context, dir string, each time.Duration) (result.Storage, error) {
 	where := placeOf(dir)
 	synced, err := measureWrites(ctx, dir, overwriteBytes, each, datasync.File)
@@ -45,7 +45,7 @@ func probeStorage(ctx context.Context, dir string, each time.Duration) (result.S
 	}, nil
 }
 
-// judge returns the verdict on a place where overwrites and their syncs took so long.
+// judge returns the verdict for p, given the latencies of synced overwrites.
 func (p place) judge(synced []time.Duration) string {
 	switch {
 	case p.unstable != "":
@@ -62,7 +62,7 @@ func (p place) judge(synced []time.Duration) string {
 	return result.StorageHonest
 }
 
-// on returns what is known of a place that has another one below it.
+// on combines p with the storage layer below it.
 func (p place) on(below place) place {
 	p.filesystem = strings.TrimSuffix(p.filesystem+" on "+below.filesystem, " on ")
 	if p.unstable == "" {

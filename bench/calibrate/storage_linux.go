@@ -14,10 +14,10 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/machine"
 )
 
-// layersMax bounds how many file systems are looked for below one another.
+// layersMax is the maximum depth of stacked file systems to inspect.
 const layersMax = 4
 
-// placeOf asks the kernel where dir is; what it does not say stays empty.
+// placeOf queries the kernel for the storage under dir. Unknown fields stay empty.
 func placeOf(dir string) place { return placeBelow(dir, layersMax) }
 
 func placeBelow(dir string, layers int) place {
@@ -37,14 +37,14 @@ func placeBelow(dir string, layers int) place {
 		}
 		upper := m.Option("upperdir")
 		if _, err := os.Stat(upper); err != nil || upper == "" {
-			return p // a path of whoever mounted it: within a container it leads nowhere, as a rule
+			return p // upperdir is a host path, which usually does not exist in a container
 		}
 		return p.on(placeBelow(upper, layers-1))
 	}
 	return onDevice(p, m, layers)
 }
 
-// memoryOf recognizes what is kept in memory by the number that the kernel gives its kind.
+// memoryOf detects in-memory file systems by their statfs magic number.
 func memoryOf(p place, dir string) place {
 	var s unix.Statfs_t
 	if err := unix.Statfs(dir, &s); err != nil {
@@ -59,10 +59,10 @@ func memoryOf(p place, dir string) place {
 	return p
 }
 
-// onDevice looks at the block device below a file system.
+// onDevice inspects the block device under a file system.
 func onDevice(p place, m machine.Mount, layers int) place {
 	number := m.Device
-	if major, _, _ := strings.Cut(number, ":"); major == "0" { // of several devices, as Btrfs has it
+	if major, _, _ := strings.Cut(number, ":"); major == "0" { // anonymous device, as with Btrfs, which can span several
 		number = numberOf(m.Source)
 	}
 	if number == "" {
@@ -74,7 +74,7 @@ func onDevice(p place, m machine.Mount, layers int) place {
 	}
 	p.device = filepath.Base(link)
 	for _, queue := range []string{filepath.Join(link, "queue"), filepath.Join(filepath.Dir(link), "queue")} {
-		if mode, err := os.ReadFile(filepath.Join(queue, "write_cache")); err == nil { // a partition's is its disk's
+		if mode, err := os.ReadFile(filepath.Join(queue, "write_cache")); err == nil { // a partition uses its disk's
 			p.writeCache = strings.TrimSpace(string(mode))
 			break
 		}
@@ -90,7 +90,7 @@ func onDevice(p place, m machine.Mount, layers int) place {
 	return place{filesystem: p.filesystem + " on " + p.device}.on(below)
 }
 
-// numberOf returns "major:minor" of a device's file, or "".
+// numberOf returns the "major:minor" number of a block device file, or "".
 func numberOf(file string) string {
 	var s unix.Stat_t
 	if err := unix.Stat(file, &s); err != nil || s.Mode&unix.S_IFMT != unix.S_IFBLK {

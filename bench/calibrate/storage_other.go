@@ -2,5 +2,5 @@
 
 package calibrate
 
-// placeOf knows nothing: only the measurement speaks here.
+// placeOf returns no information on this platform, so the verdict depends only on the measured latency.
 func placeOf(string) place { return place{} }

@@ -13,24 +13,24 @@ import (
 	"github.com/raftmark/raftmark/transport/faults"
 )
 
-// Of a transport's time an eighth goes to the warm-up of each of its two lanes.
+// Each of the two lanes gets half of a transport's time, and spends an eighth of that on warm-up.
 const laneShare, laneWarmupShare = 2, 8
 
-// TransportEachMax is the longest time for one transport, its warm-ups included.
+// TransportEachMax is the maximum time spent on one transport, including warm-up.
 const TransportEachMax = 300 * time.Millisecond
 
-// Transport is a transport between nodes whose round trips are measured.
+// Transport describes a peer transport whose round trips are measured.
 type Transport struct {
 	// Name is tcp, tls or quic. Required.
 	Name string
 	// PayloadBytes is the length of the entry in each append.
 	PayloadBytes int
-	// Links are what each end does to all that it sends, which Link names. Default nothing.
+	// Links are the fault rules that each endpoint applies to outgoing traffic, and Link is their name. Default none.
 	Links []faults.Rule
 	Link  string
 }
 
-// measureTransports times the round trips of each transport between two ends in this process.
+// measureTransports times the round trips of each transport between two endpoints in this process.
 func measureTransports(
 	ctx context.Context, dir string, each time.Duration, transports []Transport,
 ) (all []result.TransportRTT, err error) {

@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// number reads a counter's value: 0 when the key is missing, and false when it is none.
+// number parses a counter's value. A missing key counts as 0. ok is false if the value is not a valid count.
 func (op *Op) number() (n int64, ok bool) {
 	if op.Value == "" {
 		return 0, true
@@ -18,7 +18,7 @@ func (op *Op) number() (n int64, ok bool) {
 	return n, err == nil && n >= 0
 }
 
-// checkCounter is LostWrites of a key that only INCR writes.
+// checkCounter implements LostWrites for a key that only INCR writes.
 func (r *LostReport) checkCounter(ops []*Op) {
 	var acked, unknown int64
 	var final *Op
@@ -43,7 +43,7 @@ func (r *LostReport) checkCounter(ops []*Op) {
 		return
 	}
 	if unknown == 0 {
-		r.Checkable += acked // each one is in the number
+		r.Checkable += acked // the final count reflects every increment
 	}
 	n, ok := final.number()
 	switch {
@@ -59,17 +59,17 @@ func (r *LostReport) checkCounter(ops []*Op) {
 	}
 }
 
-// increments are the operations on a counter that say something.
+// increments holds the operations that constrain a counter's history.
 type increments struct {
-	took    map[int64]*Op   // the acknowledged INCR that returned a number
-	reads   map[int64][]*Op // the reads that returned it
-	unknown []time.Duration // when the unanswered INCRs were sent, in order
-	highest int64           // number that somebody saw
+	took    map[int64]*Op   // acknowledged INCRs, by returned value
+	reads   map[int64][]*Op // reads, by returned value
+	unknown []time.Duration // send times of the unanswered INCRs, sorted
+	highest int64           // highest value observed
 	ops     int64
 }
 
-// gather returns what ops say, and false when two INCRs returned the same number, or one returned none: no counter
-// does that.
+// gather indexes ops. It returns false if two INCRs returned the same value or an operation returned an invalid one,
+// which no correct counter does.
 func gather(ops []*Op) (in increments, ok bool) {
 	in = increments{took: map[int64]*Op{}, reads: map[int64][]*Op{}}
 	ok = true
@@ -102,21 +102,20 @@ func gather(ops []*Op) (in increments, ok bool) {
 	return in, ok
 }
 
-// checkCounterOrder decides whether a counter can have answered as it did, and returns how many operations said
-// something. Numbers are taken one after the other: an acknowledged INCR took the number it returned, an unanswered
-// one, from its sending on, one that is missing, or none. Each number, and each read of it, is given the earliest
-// instant at which it can have taken effect; when that is after the answer, no order explains what was seen.
+// checkCounterOrder checks a counter for linearizability and returns the number of constraining operations. It visits
+// the values in increasing order. An acknowledged INCR produced the value that it returned. An unanswered INCR may
+// produce one missing value at any time after it was sent. Each value and each read is assigned its earliest possible
+// linearization point. If that point is after the reply, no valid order exists.
 //
-// Note: porcupine could decide it, too, but an INCR that may or may not have happened makes its model branch at every
-// step. The earliest instants are exact: missing numbers rise with the time at which they are taken, so the one who was
-// sent first takes the first of them.
+// Porcupine could also decide this, but every unanswered INCR makes its search branch at each step. The greedy
+// assignment is exact: missing values increase with time, so the unanswered INCR sent first takes the lowest one.
 func checkCounterOrder(ops []*Op) (Verdict, int64) {
 	in, ok := gather(ops)
 	if !ok {
 		return VerdictViolation, in.ops
 	}
 	if in.highest > int64(len(in.took)+len(in.unknown)) {
-		return VerdictViolation, in.ops // more than was asked for, however the unanswered ended
+		return VerdictViolation, in.ops // the value exceeds the number of INCRs that may have taken effect
 	}
 	at := time.Duration(-1 << 62) // when the counter became n
 	for n := int64(0); n <= in.highest; n++ {
@@ -128,12 +127,12 @@ func checkCounterOrder(ops []*Op) (Verdict, int64) {
 				return VerdictViolation, in.ops
 			}
 		case len(in.unknown) == 0:
-			return VerdictViolation, in.ops // nobody can have taken n
+			return VerdictViolation, in.ops // no INCR can have produced n
 		default:
 			at = max(at, in.unknown[0])
 			in.unknown = in.unknown[1:]
 		}
-		next := at // when it can become n+1: all have read n
+		next := at // earliest time of n+1, after all reads of n
 		for _, read := range in.reads[n] {
 			seen := max(at, read.Sent)
 			if seen > read.Done {

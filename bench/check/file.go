@@ -19,24 +19,23 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// The history file is csv, gzipped, or packed with brotli once it is published, in two parts: a comment line with the
-// schema's version and the dropped count, and a table of one operation a row. Instants are microseconds of the run's
-// clock, rounded outwards (sent down, done up), so that no order is claimed which was not seen; -1 is never. Values are
-// ids.
+// The history file is CSV, compressed with gzip, or with brotli once published. A comment line with the schema version
+// and the dropped count is followed by one row per operation. Times are microseconds on the run's clock, and -1 means
+// never. They are rounded outward (sent down, done up), so that rounding adds no ordering. Values are IDs.
 //
 //	# raftmark.history/1 dropped=0
 //	seq,kind,key,value,sent_us,done_us,outcome
 //	17,set,a1b2c3:000000000004,a1b2c30000000011,1030211,1031877,ok
 //
-// The value of an incr, and of the final read of what it counts in, is the number. That of a cas is "old>new", and
-// the kind of one that was answered and did not find old is cas-refused.
+// The value of an incr, and of a counter's final read, is the count. The value of a cas is "old>new". A cas that
+// completed without finding the old value has the kind cas-refused.
 const (
 	fileSchema  = "raftmark.history/1"
 	kindFinal   = "final"
 	kindRefused = "cas-refused"
 )
 
-// ErrNotHistory is returned for a file that is not a history of a version known here.
+// ErrNotHistory is returned for a file that is not a history or has an unsupported version.
 var ErrNotHistory = errors.New("not a " + fileSchema + " file")
 
 const keyColumn = 2
@@ -81,7 +80,7 @@ func (h *History) Write(w io.Writer) error {
 	return errors.Join(table.Error(), zipped.Close())
 }
 
-// row returns the operation as it stands in the table.
+// row returns the operation as a CSV row.
 func (op *Op) row() []string {
 	kind, value := op.columns()
 	return []string{
@@ -90,7 +89,7 @@ func (op *Op) row() []string {
 	}
 }
 
-// columns returns what stands in the columns kind and value.
+// columns returns the contents of the kind and value columns.
 func (op *Op) columns() (kind, value string) {
 	kind, value = op.Kind.String(), op.Value
 	if op.Kind == loadgen.CAS {
@@ -105,7 +104,7 @@ func (op *Op) columns() (kind, value string) {
 	return kind, value
 }
 
-// setKind is the inverse of columns, once the outcome is known.
+// setKind is the inverse of columns. The outcome must already be set.
 func (op *Op) setKind(kind string) error {
 	switch kind {
 	case loadgen.Get.String():
@@ -135,11 +134,11 @@ func microseconds(at, roundUp time.Duration) string {
 	return strconv.FormatInt(int64((at+roundUp)/time.Microsecond), 10)
 }
 
-// ReadLimits bound what reading a history costs. It takes about 300 B an operation in memory, and a history file is
-// gzipped: a small one can hold a lot.
+// ReadLimits bounds the memory used to read a history. Each operation takes about 300 B, and a small compressed file
+// can contain many operations.
 type ReadLimits struct {
-	// OpsMax is how many operations are read. What comes after them counts as dropped, so that no check finds ok. Higher:
-	// more memory. Default 8 Mi, about 2.5 GB: twice what one run of the bench keeps.
+	// OpsMax is the maximum number of operations to read. Further ones count as dropped, so no check returns ok. Default 8
+	// Mi (about 2.5 GB), twice the number that one benchmark run keeps.
 	OpsMax int
 }
 
@@ -149,7 +148,7 @@ func (l ReadLimits) WithDefaults() ReadLimits {
 	return l
 }
 
-// Validate returns all faults of limits that have their defaults.
+// Validate returns all validation errors. Call it after WithDefaults.
 func (l ReadLimits) Validate() error {
 	if l.OpsMax < 1 {
 		return fmt.Errorf("OpsMax = %d: want above 0", l.OpsMax)
@@ -157,11 +156,11 @@ func (l ReadLimits) Validate() error {
 	return nil
 }
 
-// shortLines passes r through as long as its rows are short: keys and values are.
+// lineLimiter reads from r and fails on an overlong row. Valid keys and values are short.
 type lineLimiter struct {
 	r       io.Reader
 	records textfile.Records
-	cut     bool // the file ended before its end: its writer was killed, or its disk was full
+	cut     bool // the file is truncated: its writer was killed, or the disk was full
 }
 
 // Read implements io.Reader.
@@ -188,7 +187,8 @@ func ReadFile(path string, limits ReadLimits) (*History, error) {
 	return h, nil
 }
 
-// Read reads a history from r. Of a file that is cut short it reads what is there, and counts one operation as dropped.
+// Read reads a history from r. If the input is truncated, it returns the complete rows and counts one dropped
+// operation.
 func Read(r io.Reader, limits ReadLimits) (*History, error) {
 	limits = limits.WithDefaults()
 	if err := limits.Validate(); err != nil {
@@ -198,7 +198,8 @@ func Read(r io.Reader, limits ReadLimits) (*History, error) {
 	return h, err
 }
 
-// read reads the operations of one part, and returns how many it has in r: with count, those beyond the limit, too.
+// read reads the operations of part p and returns their number. If count is set, the number includes operations beyond
+// the limit.
 func read(r io.Reader, limits ReadLimits, p part, count bool) (h *History, ops int64, err error) {
 	unpacked, err := unpack(r)
 	if err != nil {
@@ -217,14 +218,14 @@ func read(r io.Reader, limits ReadLimits, p part, count bool) (h *History, ops i
 	table := csv.NewReader(text)
 	table.FieldsPerRecord = len(fileColumns())
 	table.ReuseRecord = true
-	strs := map[string]string{} // keys and ids occur often
+	strs := map[string]string{} // interns keys and IDs, which repeat often
 	for row := 0; ; row++ {
 		record, err := table.Read()
 		switch {
 		case errors.Is(err, io.EOF):
 			return h, ops, nil
 		case err != nil && lines.cut:
-			h.Dropped++ // at least
+			h.Dropped++ // a lower bound
 			return h, ops, nil
 		case err != nil:
 			return nil, 0, err
@@ -238,7 +239,7 @@ func read(r io.Reader, limits ReadLimits, p part, count bool) (h *History, ops i
 		}
 		ops++
 		if len(h.Ops) == limits.OpsMax {
-			h.Dropped++ // at least
+			h.Dropped++ // a lower bound
 			if !count {
 				return h, ops, nil
 			}
@@ -252,7 +253,7 @@ func read(r io.Reader, limits ReadLimits, p part, count bool) (h *History, ops i
 	}
 }
 
-// unpack returns the text of a history that was packed in one of the two ways. Brotli has no magic bytes.
+// unpack decompresses a gzip or brotli stream. Brotli has no magic bytes, so it is the fallback.
 func unpack(r io.Reader) (io.Reader, error) {
 	packed := bufio.NewReader(r)
 	if magic, _ := packed.Peek(2); string(magic) == "\x1f\x8b" {

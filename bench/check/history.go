@@ -13,34 +13,34 @@ import (
 type Op struct {
 	Seq     uint64
 	Kind    loadgen.OpKind
-	Final   bool // a read of the end, for LostWrites
+	Final   bool // a final read, for LostWrites
 	Key     string
-	Value   string // id of the value written or read, or a counter's number; "" when nothing was read
-	Old     string // id of the value that a CAS expected
-	Swapped bool   // whether a CAS that was answered found it, and wrote
+	Value   string // ID of the value written or read, or a counter's value; "" if nothing was read
+	Old     string // ID of the value that a CAS expected
+	Swapped bool   // whether a completed CAS found Old and wrote Value
 	Sent    time.Duration
 	Done    time.Duration
 	Outcome loadgen.Outcome
 }
 
-// ForeignValue stands for a value read that no operation of the run wrote.
+// ForeignValue represents a value that was read but that no operation of the run wrote.
 const ForeignValue = "foreign"
 
-// History is everything that the clients of a run saw.
+// History is the set of operations that the clients of a run observed.
 type History struct {
 	Ops []Op
-	// Dropped counts operations that are missing in Ops, because a cap was reached.
+	// Dropped counts the operations that are missing from Ops because a limit was reached.
 	Dropped int64
 }
 
-// FromTrace returns the history of a run whose workload was w: its effective one, with defaults.
+// FromTrace returns the history of a run. w is the run's effective workload, with defaults applied.
 func FromTrace(trace *loadgen.Trace, w loadgen.Workload) *History {
 	h := &History{}
 	h.add(trace, w, false)
 	return h
 }
 
-// AddFinal adds the reads of the end, a trace of loadgen.ReadBack.
+// AddFinal adds the final reads, given as a trace of loadgen.ReadBack.
 func (h *History) AddFinal(reads *loadgen.Trace, w loadgen.Workload) { h.add(reads, w, true) }
 
 func (h *History) add(trace *loadgen.Trace, w loadgen.Workload, final bool) {
@@ -59,7 +59,7 @@ func (h *History) add(trace *loadgen.Trace, w loadgen.Workload, final bool) {
 	}
 }
 
-// opOf returns the entry e of a run, an operation on key.
+// opOf converts the trace entry e to an operation on key.
 func opOf(e *loadgen.Entry, run uint64, key string, final bool) Op {
 	op := Op{
 		Seq: e.Seq, Kind: e.Kind, Final: final, Key: key, Sent: e.Sent, Done: e.Done, Outcome: e.Outcome,
@@ -71,7 +71,7 @@ func opOf(e *loadgen.Entry, run uint64, key string, final bool) Op {
 	return op
 }
 
-// valueName writes the value of an entry as a history has it.
+// valueName formats a trace entry's value for the history.
 func valueName(run uint64, value int64, counter bool) string {
 	switch {
 	case value == loadgen.ValueNone:
@@ -84,7 +84,7 @@ func valueName(run uint64, value int64, counter bool) string {
 	return loadgen.FormatValueID(run, uint64(value))
 }
 
-// WrittenKeys returns the keys that a write may have changed, in order: what has to be read at the end.
+// WrittenKeys returns the sorted keys that a write may have changed. Each of them needs a final read.
 func (h *History) WrittenKeys() []string {
 	seen := map[string]bool{}
 	var keys []string
@@ -102,12 +102,12 @@ func (op *Op) mayHaveWritten() bool {
 	return op.hasWritten() || op.Kind.Writes() && op.Outcome == loadgen.Unknown
 }
 
-// hasWritten says that a write was acknowledged. A CAS that found another value than it expected wrote nothing.
+// hasWritten reports whether op is an acknowledged write. A CAS that found an unexpected value wrote nothing.
 func (op *Op) hasWritten() bool {
 	return op.Kind.Writes() && op.Outcome == loadgen.OK && (op.Kind != loadgen.CAS || op.Swapped)
 }
 
-// isCounter says whether these are the operations of a counter, which only INCR writes.
+// isCounter reports whether ops belong to a counter, which is a key that only INCR writes.
 func isCounter(ops []*Op) bool {
 	return hasIncr(ops) && !slices.ContainsFunc(ops, func(op *Op) bool {
 		return op.Kind != loadgen.Incr && op.Kind != loadgen.Get
@@ -118,7 +118,7 @@ func hasIncr(ops []*Op) bool {
 	return slices.ContainsFunc(ops, func(op *Op) bool { return op.Kind == loadgen.Incr })
 }
 
-// byKey returns the operations of each key, the keys and each key's operations in order.
+// byKey groups the operations by key. Groups are sorted by key, and operations by send time.
 func (h *History) byKey() [][]*Op {
 	index := map[string]int{}
 	var groups [][]*Op

@@ -16,32 +16,32 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// segmentOpsMin is how many operations of a key are checked at once before the next cut is taken.
+// segmentOpsMin is the minimum number of operations in a segment before a key's history is cut.
 const segmentOpsMin = 64
 
-// searchBytesMax bounds what one search remembers. Porcupine keeps a bit for each operation of the segment at each step
-// forward, and forgets none: minutes of a search that leads nowhere would take all memory.
+// searchBytesMax bounds the memory of one search. At each forward step Porcupine caches one bit per operation of the
+// segment, and it never evicts them, so a long unsuccessful search would exhaust memory.
 const searchBytesMax = 256 << 20
 
-// Result is what Linearizable found.
+// Result is the result of Linearizable.
 type Result struct {
 	Verdict Verdict `json:"verdict"`
-	Ops     int64   `json:"ops"`     // that say something: ok reads, writes that are ok or were read
-	Checked int64   `json:"checked"` // of these, in keys that were checked to the end
+	Ops     int64   `json:"ops"`     // constraining operations: ok reads, and ok or observed writes
+	Checked int64   `json:"checked"` // the subset of Ops whose keys were checked completely
 	Keys    int     `json:"keys"`
-	// Violation describes the first key, in order, that is not linearizable.
+	// Violation describes the first key, in sorted order, that is not linearizable.
 	Violation string `json:"violation,omitempty"`
 }
 
-// Linearizable checks every key as a register that is missing at the start, final reads included. INCR takes a missing
-// key for 0. Failed writes never happen; unknown ones may happen at any time after they were sent, or never. If the
+// Linearizable checks every key, including its final read, as a register that is initially missing. INCR treats a
+// missing key as 0. Failed writes never take effect; unknown ones may do so at any time after they were sent. If the
 // timeout expires or a key needs too much memory, the verdict is unknown, unless a violation was found.
 //
-// A register without CAS whose values are unique is decided by its values; porcupine searches all others. Three
-// reductions keep the search small, and none changes a verdict. An unknown write of a unique value took effect before
-// the first read of that value ended; an unknown write of a repeated value stays pending forever. An unknown write
-// that no operation observed is left out, unless a refused CAS cannot be explained without it. The history is cut
-// after an operation that overlaps with no other of its key and leaves a known value.
+// A register with unique values and no CAS is checked directly; Porcupine searches all others. Three reductions keep
+// the search small without changing the verdict. First, an unknown write of a unique value took effect before the first
+// read of that value returned (one of a repeated value stays pending forever). Second, an unknown write that no
+// operation observed is omitted, unless it is needed to explain a refused CAS. Third, the history is cut after an
+// operation that overlaps no other on its key and leaves a known value.
 func Linearizable(h *History, timeout time.Duration) Result {
 	result := Result{Verdict: VerdictOK}
 	deadline := time.Now().Add(timeout)
@@ -73,12 +73,12 @@ func Linearizable(h *History, timeout time.Duration) Result {
 		}
 	}
 	if h.Dropped > 0 {
-		result.Verdict = VerdictUnknown // even a violation: the write that is missing may be among the dropped
+		result.Verdict = VerdictUnknown // overrides a violation too: a dropped write may explain it
 	}
 	return result
 }
 
-// checkOrder checks the operations of one key, and returns how many said something.
+// checkOrder checks the operations of one key and returns the number of constraining operations.
 func checkOrder(ops []*Op, deadline time.Time) (Verdict, int64) {
 	if isCounter(ops) {
 		return checkCounterOrder(ops)
@@ -97,7 +97,7 @@ func checkOrder(ops []*Op, deadline time.Time) (Verdict, int64) {
 	return verdict, int64(len(constraining))
 }
 
-// access is the input of one operation on a register; the state is the id of its value, "" when missing.
+// access is the input of one register operation. The model's state is the ID of the value, or "" if it is missing.
 type access struct {
 	kind       loadgen.OpKind
 	value, old string
@@ -105,7 +105,7 @@ type access struct {
 	swapped    bool
 }
 
-// register is the model of one key that holds initial.
+// register returns the model of one key with the given initial value.
 func register(initial string) porcupine.Model {
 	return porcupine.Model{
 		Init: func() any { return initial },
@@ -130,7 +130,7 @@ func register(initial string) porcupine.Model {
 	}
 }
 
-// leaves returns what a CAS makes of state.
+// leaves returns the state after a CAS.
 func (a access) leaves(state any) any {
 	if state == a.old {
 		return a.value
@@ -148,7 +148,7 @@ func incremented(state any) (any, bool) {
 	return strconv.FormatInt(n+1, 10), true
 }
 
-// known returns the register's value after a, and false when that depends on the one before.
+// known returns the register's value after a, or false if that depends on the previous value.
 func (a access) known() (value string, ok bool) {
 	return a.value, a.kind == loadgen.Set || a.answered && (a.kind != loadgen.CAS || a.swapped)
 }
@@ -167,9 +167,10 @@ func repeatedValues(ops []*Op) map[string]bool {
 	return repeated
 }
 
-// observed returns for each value when somebody had seen it at the latest: a read of it ended, or a CAS that found it,
-// or a read of what an unanswered CAS made of it. refused says that a CAS did not find what it expected. The time
-// of a repeated value is Forever: an observation does not tell which of its writes took effect.
+// observed returns, for each observed value, the time by which it must have been written. That is the earliest
+// completion of a read of it, of a CAS that found it, or of an observation of what an unanswered CAS replaced it with.
+// A repeated value gets Forever, because an observation does not identify the write. refused reports whether any CAS
+// found an unexpected value.
 func observed(ops []*Op) (seen map[string]time.Duration, refused bool) {
 	seen = map[string]time.Duration{}
 	repeated := repeatedValues(ops)
@@ -207,8 +208,8 @@ func observed(ops []*Op) (seen map[string]time.Duration, refused bool) {
 	return seen, refused
 }
 
-// registerOps returns the operations of one key, in the order of their calls, that constrain a register: with all, also
-// the unanswered writes of values that nobody saw.
+// registerOps returns the operations of one key that constrain a register, in call order. If all is set, it includes
+// unanswered writes whose values were never observed.
 func registerOps(ops []*Op, seen map[string]time.Duration, all bool) []porcupine.Operation {
 	var out []porcupine.Operation
 	for _, op := range ops {
@@ -219,7 +220,7 @@ func registerOps(ops []*Op, seen map[string]time.Duration, all bool) []porcupine
 			at, ok := seen[op.Value]
 			switch {
 			case ok:
-				done = max(at, op.Sent) // before Sent: it cannot be, and the model will say so
+				done = max(at, op.Sent) // the model rejects an observation before Sent
 			case all:
 				done = loadgen.Forever
 			default:
@@ -248,7 +249,7 @@ func checkRegister(ops []porcupine.Operation, deadline time.Time) Verdict {
 			return VerdictUnknown
 		}
 		found, ok := checkValues(ops[:n], initial)
-		if !ok { // porcupine sorts what it is given
+		if !ok { // clone, because Porcupine sorts its input
 			found = search(slices.Clone(ops[:n]), initial, left, searchBytesMax)
 		}
 		switch found {
@@ -259,19 +260,19 @@ func checkRegister(ops []porcupine.Operation, deadline time.Time) Verdict {
 		case porcupine.Ok:
 		}
 		last, _ := ops[n-1].Input.(access)
-		initial, _ = last.known() // or this was the last segment
+		initial, _ = last.known() // always known, except after the last segment
 		ops = ops[n:]
 	}
 	return VerdictOK
 }
 
-// stepBytes is what porcupine remembers of a step forward, beside the bit set: headers, the state, a place in a map.
+// stepBytes is Porcupine's memory per forward step in addition to the bit set: headers, the state and a map entry.
 const stepBytes = 160
 
-// search is porcupine within bounds of time and memory.
+// search runs Porcupine with time and memory limits.
 //
-// Note: porcupine has no bound of memory. But it asks the model at each step: one that allows nothing any more ends the
-// search soon, with an answer that counts for nothing.
+// Porcupine has no memory limit of its own. Once the budget is spent, the model rejects every step, which stops the
+// search quickly. The result is then reported as unknown.
 func search(ops []porcupine.Operation, initial string, limit time.Duration, bytesMax int) porcupine.CheckResult {
 	model := register(initial)
 	step := model.Step
@@ -294,10 +295,10 @@ func search(ops []porcupine.Operation, initial string, limit time.Duration, byte
 	return found
 }
 
-// cut returns the length of the first segment: it ends with an operation that overlaps with no other and leaves a known
-// value, which is the register's when the next one is called. Otherwise all of ops are one segment.
+// cut returns the length of the first segment. A segment ends with an operation that overlaps no other and leaves a
+// known value, which is the initial value of the next segment. Without such an operation, ops is one segment.
 func cut(ops []porcupine.Operation) int {
-	var ended int64 = -1 << 62 // when all before i have returned
+	var ended int64 = -1 << 62 // latest return among the operations before i
 	for i, op := range ops {
 		alone := op.Call > ended && (i+1 == len(ops) || op.Return < ops[i+1].Call)
 		if a, _ := op.Input.(access); alone && i+1 >= segmentOpsMin {

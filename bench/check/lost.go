@@ -9,34 +9,34 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// examplesMax is how many faults a report describes; it counts all.
+// examplesMax is the maximum number of violations that a report describes. All of them are counted.
 const examplesMax = 20
 
-// Verdict is what a check found.
+// Verdict is the outcome of a check.
 type Verdict string
 
-// The verdicts. VerdictUnknown is of a check that could not be finished: it is not ok.
+// The verdicts. VerdictUnknown means that the check could not be completed; it is not a pass.
 const (
 	VerdictOK        Verdict = "ok"
 	VerdictViolation Verdict = "violation"
 	VerdictUnknown   Verdict = "unknown"
 )
 
-// LostReport is what LostWrites found.
+// LostReport is the result of LostWrites.
 type LostReport struct {
 	Acked     int64    `json:"acked"`     // acknowledged writes
-	Checkable int64    `json:"checkable"` // of these, such that the final read would have shown the loss of this one alone
-	Lost      int64    `json:"lost"`      // acknowledged, and missing though nothing later can have written over them
-	Phantom   int64    `json:"phantom"`   // final values that no write can have left: never written, or failed
-	Keys      int      `json:"keys"`      // with an acknowledged or unknown write
-	Unread    int      `json:"unread"`    // of these, without an answered final read
-	Dropped   int64    `json:"dropped"`   // operations that the history does not have
-	Examples  []string `json:"examples"`  // the first few faults in words
+	Checkable int64    `json:"checkable"` // acknowledged writes whose individual loss the final read would show
+	Lost      int64    `json:"lost"`      // acknowledged writes that are missing and were not overwritten
+	Phantom   int64    `json:"phantom"`   // final values that were never written, or only by a failed write
+	Keys      int      `json:"keys"`      // keys with an acknowledged or unknown write
+	Unread    int      `json:"unread"`    // the subset of Keys without a successful final read
+	Dropped   int64    `json:"dropped"`   // operations missing from the history
+	Examples  []string `json:"examples"`  // descriptions of the first few violations
 
-	Sent []time.Duration `json:"-"` // when the lost writes were sent, in order; those of counters are not known
+	Sent []time.Duration `json:"-"` // sorted send times of the lost writes; unknown for counters
 }
 
-// Verdict sums the report up.
+// Verdict summarizes the report.
 func (r LostReport) Verdict() Verdict {
 	switch {
 	case r.Lost > 0 || r.Phantom > 0 && r.Dropped == 0:
@@ -53,16 +53,15 @@ func (r *LostReport) example(format string, args ...any) {
 	}
 }
 
-// LostWrites compares the final read of every key with the writes of the history. The final value must come from a
-// write w, acknowledged or unknown, such that no acknowledged write w' began after w had ended (an unknown one never
-// ends): each such w' should have written over w, and is lost. Where the key is missing, every acknowledged write of
-// it is lost.
+// LostWrites compares the final read of every key with the writes in the history. The final value must come from an
+// acknowledged or unknown write w. Any acknowledged write that began after w completed should have overwritten w, and
+// counts as lost. An unknown write never completes. If the key is missing, all its acknowledged writes are lost.
 //
-// A counter's final number must be at least the number of acknowledged INCRs, and at most that of all that may have
-// taken effect.
+// A counter's final value must be at least the number of acknowledged INCRs, and at most the number of INCRs that may
+// have taken effect.
 //
-// A key's final read can show the loss of one write only: of an acknowledged one that began after all others had ended.
-// Those are counted as checkable. Where every key is written once, all acknowledged writes are.
+// A key's final read can reveal the individual loss of only one write: an acknowledged write that began after all
+// others completed. Such writes count as checkable. If every key is written once, all acknowledged writes are.
 func LostWrites(h *History) LostReport {
 	report := LostReport{Dropped: h.Dropped}
 	for _, ops := range h.byKey() {
@@ -76,17 +75,17 @@ func LostWrites(h *History) LostReport {
 	return report
 }
 
-// writer is a write that may have left its value.
+// writer is a write that may have taken effect.
 type writer struct {
 	value       string
 	anyValue    bool          // an unknown INCR, whose result is not recorded
-	sent, ended time.Duration // ended: Forever when unknown
+	sent, ended time.Duration // ended is Forever if the outcome is unknown
 	acked       bool
 }
 
 func (r *LostReport) checkKey(ops []*Op) {
 	var writes []writer
-	var ackedSent []time.Duration // in order, as ops are
+	var ackedSent []time.Duration // sorted, like ops
 	var final *Op
 	for _, op := range ops {
 		switch {
@@ -123,7 +122,7 @@ func (r *LostReport) checkKey(ops []*Op) {
 	}
 }
 
-// wrote reports whether w can have left value.
+// wrote reports whether w may have written value.
 func (w writer) wrote(value string) bool {
 	if w.anyValue {
 		_, err := strconv.ParseInt(value, 10, 64)
@@ -145,7 +144,7 @@ func lastIsAlone(writes []writer) bool {
 }
 
 func (r *LostReport) checkFinal(final *Op, writes []writer, ackedSent []time.Duration) {
-	// If several writes can have left the value, the one that ended last leaves the fewest writes unexplained.
+	// If several writes may have written the value, the one that completed last leaves the fewest writes unexplained.
 	var w writer
 	written := false
 	for _, candidate := range writes {

@@ -2,11 +2,11 @@ package check
 
 import "fmt"
 
-// NodeLog is what one node held when a run had ended: the chain hash over its entries (After, Upto], and the hash of
-// its state at StateIndex.
+// NodeLog is one node's state at the end of a run: the chain hash over its entries (After, Upto], and the hash of its
+// state machine at StateIndex.
 type NodeLog struct {
-	Run         string // which run of what
-	Nodes       int    // of the run's cluster
+	Run         string // identifies the run
+	Nodes       int    // cluster size
 	Node        uint64
 	After, Upto uint64
 	Chain       string
@@ -14,11 +14,11 @@ type NodeLog struct {
 	State       string
 }
 
-// LogsReport is what SameLogs found.
+// LogsReport is the result of SameLogs.
 type LogsReport struct {
 	Verdict  Verdict  `json:"verdict"`
 	Runs     int      `json:"runs"`
-	Entries  uint64   `json:"entries"` // compared, of all runs
+	Entries  uint64   `json:"entries"` // entries compared, over all runs
 	Examples []string `json:"examples"`
 }
 
@@ -31,8 +31,8 @@ func (r *LogsReport) fault(v Verdict, format string, args ...any) {
 	}
 }
 
-// SameLogs compares the nodes of each run with the first one: equal entries, equal states. Different ones are
-// a violation of State Machine Safety; nodes that are missing, or were asked for different entries, leave it unknown.
+// SameLogs compares the entries and state of each node with those of the first node of the same run. A difference
+// violates State Machine Safety. If a node is missing or hashed a different range, the verdict is unknown.
 func SameLogs(nodes []NodeLog) LogsReport {
 	report := LogsReport{Verdict: VerdictOK}
 	first := map[string]*NodeLog{}

@@ -9,7 +9,7 @@ import (
 	"slices"
 )
 
-// part selects the keys whose hash is number modulo of; all when that is 0 or 1.
+// part selects the keys for which hash % of == number. If of is 0 or 1, it selects all keys.
 type part struct {
 	number, of uint64
 	seed       maphash.Seed
@@ -19,10 +19,9 @@ func (p part) has(key string) bool {
 	return p.of < 2 || maphash.String(p.seed, key)%p.of == p.number
 }
 
-// EachPart reads the history at path and calls f with it: with all of it, or, when it has more than limits.OpsMax
-// operations, with one part after the other, each with all operations of its keys. Checks of a history are checks of
-// its keys: what they find in the parts can be added up. Only a key that alone has more operations than that has some
-// dropped. Each part takes another reading of the file.
+// EachPart reads the history at path and passes it to f. A history with more than limits.OpsMax operations is
+// partitioned by key, and f is called once per part. All checks are per key, so the results of the parts can be added.
+// Operations are dropped only if a single key exceeds the limit. Each part rereads the file.
 func EachPart(path string, limits ReadLimits, f func(*History) error) error {
 	limits = limits.WithDefaults()
 	if err := limits.Validate(); err != nil {
@@ -31,7 +30,7 @@ func EachPart(path string, limits ReadLimits, f func(*History) error) error {
 	return eachPart(path, limits, part{of: 1, seed: maphash.MakeSeed()}, f)
 }
 
-// eachPart calls f with p, or with the parts that p has to be divided into.
+// eachPart calls f with p, or subdivides p if it is too large.
 func eachPart(path string, limits ReadLimits, p part, f func(*History) error) error {
 	h, ops, err := readPart(path, limits, p)
 	if err != nil {
@@ -40,8 +39,8 @@ func eachPart(path string, limits ReadLimits, p part, f func(*History) error) er
 	if ops <= int64(limits.OpsMax) || !h.hasTwoKeys() {
 		return f(h)
 	}
-	h = nil                                              // before the parts take its place
-	into := uint64((ops-1)*9/8/int64(limits.OpsMax) + 1) // keys do not spread evenly
+	h = nil                                              // free it before reading the smaller parts
+	into := uint64((ops-1)*9/8/int64(limits.OpsMax) + 1) // headroom for an uneven key distribution
 	for number := range max(2, into) {
 		smaller := part{number: p.number + number*p.of, of: p.of * max(2, into), seed: p.seed}
 		if err := eachPart(path, limits, smaller, f); err != nil {
@@ -55,7 +54,7 @@ func (h *History) hasTwoKeys() bool {
 	return slices.ContainsFunc(h.Ops, func(op Op) bool { return op.Key != h.Ops[0].Key })
 }
 
-// readPart reads one part, and returns how many operations it has in the file.
+// readPart reads one part and returns its total number of operations in the file.
 func readPart(path string, limits ReadLimits, p part) (h *History, ops int64, err error) {
 	file, err := os.Open(path)
 	if err != nil {
@@ -69,7 +68,7 @@ func readPart(path string, limits ReadLimits, p part) (h *History, ops int64, er
 	return h, ops, nil
 }
 
-// Add adds what was found in another part of the same history.
+// Add merges the report for another part of the same history.
 func (r *LostReport) Add(other LostReport) {
 	r.Acked += other.Acked
 	r.Checkable += other.Checkable
@@ -85,7 +84,7 @@ func (r *LostReport) Add(other LostReport) {
 	}
 }
 
-// Add adds what was found in another part of the same history.
+// Add merges the result for another part of the same history.
 func (r *Result) Add(other Result) {
 	r.Verdict = Worse(r.Verdict, other.Verdict)
 	r.Ops += other.Ops

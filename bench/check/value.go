@@ -11,26 +11,25 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// value is when a register can have held one value: its write and the reads that saw it take effect with no other value
-// in between.
+// value describes the interval in which a register held one value. The write and the reads of that value must take
+// effect with no other write in between.
 type value struct {
-	written int64 // call of the write
-	ended   int64 // the first return of these operations: it was written by then
-	called  int64 // the last call of them: it was still there then
+	written int64 // call time of the write
+	ended   int64 // earliest return of these operations; the value was written by then
+	called  int64 // latest call of these operations; the value was still present then
 }
 
-// spans reports whether the value was the register's from ended to called. If not, one instant between called and ended
-// is enough for all of its operations.
+// spans reports whether the register must hold the value from ended to called. Otherwise all its operations can take
+// effect at one instant between called and ended.
 func (v value) spans() bool { return v.ended < v.called }
 
-// checkValues decides about a register that was only read and written, and each value written once. ok is false for any
-// other.
+// checkValues checks a register that has only reads and writes of unique values. ok is false for any other history.
 //
-// Two values contradict each other when each has an operation that ended before one of the other was called. A history
-// is linearizable if none do, and no value was read before it was written: of a longer circle of values, each called
-// after the one before it ended, the one that ended first contradicts the one before it. (Gibbons and Korach, Testing
-// Shared Memories, 1997.) So the work grows with the operations, however many overlap. A machine that answers late
-// makes them all overlap, and a search of their orders does not end then.
+// Two values conflict if each has an operation that returned before an operation of the other was called. The history
+// is linearizable if no two values conflict and no value was read before it was written. Pairs suffice: in any longer
+// cycle, the value that ended first conflicts with its predecessor (Gibbons and Korach, Testing Shared Memories, 1997).
+// The cost therefore depends on the number of operations, not on their overlap. On a slow host all operations overlap,
+// and a search over their orders would not finish.
 func checkValues(ops []porcupine.Operation, initial string) (found porcupine.CheckResult, ok bool) {
 	values := map[string]value{initial: {written: math.MinInt64, ended: math.MinInt64, called: math.MinInt64}}
 	for _, op := range ops {
@@ -61,7 +60,7 @@ func checkValues(ops []porcupine.Operation, initial string) (found porcupine.Che
 	return porcupine.Ok, true
 }
 
-// contradict reports whether two values do.
+// contradict reports whether any two values conflict.
 func contradict(values map[string]value) bool {
 	var spans []value
 	for _, v := range values {
@@ -79,7 +78,7 @@ func contradict(values map[string]value) bool {
 		if v.spans() {
 			continue
 		}
-		// No two spans overlap: only the last that began before v can go on after it.
+		// The spans are disjoint, so only the last one that began before v can extend past it.
 		i := sort.Search(len(spans), func(i int) bool { return spans[i].ended >= v.called }) - 1
 		if i >= 0 && v.ended < spans[i].called {
 			return true

@@ -13,29 +13,29 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// headerFormat is the first line of a history whose dropped count is known at its end only: it always has the same
-// length, and is a gzip member of its own that is not compressed, so that it can be replaced.
+// headerFormat is the first line of a streamed history, whose dropped count is not known until the end. The line has a
+// fixed length and is a separate, uncompressed gzip member, so that it can be overwritten in place.
 const headerFormat = "# " + fileSchema + " dropped=%020d\n"
 
-// Writer writes a history file while the run goes on, so that memory does not limit how long it is. Until Close, the
-// file says that operations are missing.
+// Writer streams a history to a file during the run, so that memory does not limit its length. Until Close, the header
+// states that operations are missing.
 type Writer struct {
 	run      uint64
 	workload loadgen.Workload
 
 	file    *os.File
-	created bool // by this writer
-	regular bool // its beginning can be replaced
+	created bool // this writer created the file
+	regular bool // a regular file, whose header can be overwritten
 	begun   bool
-	broken  bool // something that was to be written is not there
+	broken  bool // a write failed
 
 	buffered *bufio.Writer
 	zipped   *gzip.Writer
 	table    *csv.Writer // nil between members
 }
 
-// Create opens the file at path for the history of the run of seed, whose workload, with defaults, is w. A file that is
-// there already stays as it is until the first Write or Close.
+// Create opens path for the history of the run with the given seed. w is the workload, with defaults applied. An
+// existing file is not modified until the first Write or Close.
 func Create(path string, seed uint64, w loadgen.Workload) (*Writer, error) {
 	_, err := os.Stat(path)
 	created := errors.Is(err, os.ErrNotExist)
@@ -55,10 +55,10 @@ func Create(path string, seed uint64, w loadgen.Workload) (*Writer, error) {
 	}, err
 }
 
-// Path returns where the history is.
+// Path returns the path of the history file.
 func (w *Writer) Path() string { return w.file.Name() }
 
-// Regular says that the history can be read again: it goes to a file, and not to a pipe or a device.
+// Regular reports whether the output is a regular file, which can be read back, rather than a pipe or a device.
 func (w *Writer) Regular() bool { return w.regular }
 
 // header writes the first line.
@@ -71,7 +71,7 @@ func (w *Writer) header(to io.Writer, dropped int64) error {
 	return errors.Join(err, zipped.Close())
 }
 
-// begin replaces what the file had.
+// begin truncates the file and writes the header and the column names.
 func (w *Writer) begin() error {
 	w.begun = true
 	missing := int64(0)
@@ -87,7 +87,7 @@ func (w *Writer) begin() error {
 	return w.member().Write(fileColumns())
 }
 
-// member returns the table of the gzip member that is written now.
+// member returns the CSV writer of the current gzip member.
 func (w *Writer) member() *csv.Writer {
 	if w.table == nil {
 		w.zipped.Reset(w.buffered)
@@ -96,7 +96,7 @@ func (w *Writer) member() *csv.Writer {
 	return w.table
 }
 
-// Write adds operations, or, with final, the reads of the end.
+// Write appends operations. If final is set, they are final reads.
 func (w *Writer) Write(entries []loadgen.Entry, final bool) error {
 	if !w.begun {
 		if err := w.begin(); err != nil {
@@ -113,7 +113,7 @@ func (w *Writer) Write(entries []loadgen.Entry, final bool) error {
 	return nil
 }
 
-// Flush gives everything to the file, which can be read then.
+// Flush writes all buffered data, after which the file is readable.
 func (w *Writer) Flush() error {
 	if !w.begun {
 		if err := w.begin(); err != nil {
@@ -124,7 +124,7 @@ func (w *Writer) Flush() error {
 		return nil
 	}
 	w.table.Flush()
-	err := cmp.Or(w.table.Error(), w.zipped.Close(), w.buffered.Flush()) // the first is the others' reason
+	err := cmp.Or(w.table.Error(), w.zipped.Close(), w.buffered.Flush()) // the first error causes the others
 	w.table = nil
 	if err != nil {
 		w.broken = true
@@ -133,24 +133,24 @@ func (w *Writer) Flush() error {
 	return nil
 }
 
-// Close completes the file, which says then that dropped operations are missing.
+// Close completes the file and records the number of dropped operations.
 func (w *Writer) Close(dropped int64) error {
 	err := w.Flush()
 	if w.broken {
-		dropped = max(1, dropped) // at least
+		dropped = max(1, dropped) // a lower bound
 	}
 	switch {
-	case err != nil: // the file still says that operations are missing
+	case err != nil: // the header still states that operations are missing
 	case w.regular:
 		err = w.header(&writerAt{w.file, 0}, dropped)
-	case dropped > 0: // the first line is gone: a file that is cut short says the same
+	case dropped > 0: // the header cannot be rewritten, so make the stream look truncated
 		w.zipped.Reset(w.buffered)
 		err = cmp.Or(w.zipped.Flush(), w.buffered.Flush())
 	}
 	return errors.Join(err, w.file.Close())
 }
 
-// Abandon closes a file that nothing was written to, and removes it when it was not there before.
+// Abandon closes a file that was never written to, and removes it if Create created it.
 func (w *Writer) Abandon() error {
 	err := w.file.Close()
 	if w.created && w.regular {
@@ -159,7 +159,7 @@ func (w *Writer) Abandon() error {
 	return err
 }
 
-// writerAt writes from an offset on.
+// writerAt writes sequentially, starting at an offset.
 type writerAt struct {
 	to io.WriterAt
 	at int64

@@ -11,7 +11,7 @@ func WriteCertificates(dir, name string, n int) error {
 	return writeCertificates(dir, name, firstIDs(n))
 }
 
-// firstIDs returns the ids of the nodes that a new cluster begins with.
+// firstIDs returns the IDs of a new cluster's initial nodes.
 func firstIDs(n int) []raft.NodeID {
 	ids := make([]raft.NodeID, n)
 	for i := range ids {

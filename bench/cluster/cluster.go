@@ -18,11 +18,11 @@ import (
 )
 
 const (
-	// pollInterval is how often nodes are asked while something is waited for.
+	// pollInterval is the interval between status queries while waiting for a condition.
 	pollInterval = 20 * time.Millisecond
-	// statusTimeout bounds one question to a node, which may be paused.
+	// statusTimeout bounds one query to a node, which may be paused.
 	statusTimeout = time.Second
-	// startTriesMax bounds the starts with other ports after one was taken by another program.
+	// startTriesMax bounds the start attempts when another program has taken a port.
 	startTriesMax = 3
 )
 
@@ -41,13 +41,13 @@ type Cluster struct {
 	clock   clock.Clock
 	http    *http.Client
 
-	changing sync.Mutex // one AddNode or RemoveNode at a time
+	changing sync.Mutex // serializes AddNode and RemoveNode
 
 	mu     sync.Mutex
-	nodes  []*Node       // by id; replaced, never written to
-	gone   []*Node       // that were removed
-	failed error         // the first node that ended by itself
-	fault  chan struct{} // closed then
+	nodes  []*Node       // sorted by ID; copy-on-write
+	gone   []*Node       // removed nodes
+	failed error         // the first unexpected exit of a node
+	fault  chan struct{} // closed when failed is set
 	closed bool
 }
 
@@ -90,8 +90,8 @@ func Start(ctx context.Context, o Options) (*Cluster, error) {
 	}
 }
 
-// prepare makes the folder, and a certificate for each node that is started and has none: the cluster may have been
-// extended while its nodes needed none.
+// prepare creates the directory and any missing node certificates. Some may be missing because nodes were added while
+// the cluster ran without TLS.
 func prepare(o Options, configs []server.Config) error {
 	if err := os.MkdirAll(o.Dir, 0o755); err != nil {
 		return fmt.Errorf("create cluster directory: %w", err)
@@ -109,8 +109,8 @@ func prepare(o Options, configs []server.Config) error {
 	return nil
 }
 
-// start starts all nodes and waits until they are ready. Nodes that were here earlier have their ports of
-// then; when those are taken, only a node that was added needs them, since all others know it by them.
+// start starts all nodes and waits until they are ready. If samePorts is set, existing nodes reuse their ports. Added
+// nodes always do, because their peers know them only by those addresses.
 func (c *Cluster) start(ctx context.Context, earlier folder, samePorts bool) error {
 	configs, err := earlier.configs(c.options, samePorts)
 	if err != nil {
@@ -165,7 +165,7 @@ func (c *Cluster) Nodes() []*Node {
 	return c.nodes
 }
 
-// Node returns the node with the id, or nil.
+// Node returns the node with the given ID, or nil.
 func (c *Cluster) Node(id raft.NodeID) *Node {
 	for _, n := range c.Nodes() {
 		if n.id == id {
@@ -254,7 +254,7 @@ func (c *Cluster) Leader(ctx context.Context) (*Node, error) {
 	return leader, nil
 }
 
-// fail notes the first node that ended by itself.
+// fail records the first unexpected exit of a node.
 func (c *Cluster) fail(err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

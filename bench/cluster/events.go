@@ -57,7 +57,7 @@ func (c *Cluster) TimedEvents() ([]TimedEvent, error) {
 	return all, nil
 }
 
-// events returns what the node has recorded, on this machine's clock.
+// events returns the node's recorded events, on this host's clock.
 func (n *Node) events() ([]TimedEvent, error) {
 	m := n.cluster.options.machines()
 	if m == nil {
@@ -75,8 +75,8 @@ func (n *Node) events() ([]TimedEvent, error) {
 	return events, err
 }
 
-// eventsBy returns what the node has recorded on other machines, the last of which has this clock, and how many bytes
-// that is in its file.
+// eventsBy returns the events of a remote node and the size of its event file. clock converts the times of the node's
+// most recent host.
 func (n *Node) eventsBy(clock func(at time.Duration) (here, bound time.Duration)) ([]TimedEvent, int, error) {
 	text, err := n.cluster.options.machines().Read(n.id, path.Join(n.DataDir(), server.EventsFile))
 	n.mu.Lock()
@@ -93,14 +93,14 @@ func (n *Node) eventsBy(clock func(at time.Duration) (here, bound time.Duration)
 	return slices.Concat(earlier, events), len(text), err
 }
 
-// together is how near two events of a node are whose distance is kept. On the node's own clock it is exact, while
-// each instant by itself is known only to a bound, and may be off by another part of it than the next one: a leader
-// would commit before it was elected. Of events farther apart the bound is a small part of the distance.
+// closeEventsMax is the maximum interval between two events of a node that conversion preserves exactly. The interval
+// is exact on the node's clock, but converting each time separately adds independent errors, so a leader could appear
+// to commit before its election. For longer intervals the error is relatively small.
 const closeEventsMax = 100 * time.Millisecond
 
-// convert puts the events of a node on this machine's clock; here does so with one instant.
+// convert translates a node's events to this host's clock. here converts a single time.
 func convert(events []TimedEvent, here func(time.Duration) (at, bound time.Duration)) {
-	var before, was time.Duration // the instant of the event before, there and here
+	var before, was time.Duration // time of the previous event, on the remote and the local clock
 	for i := range events {
 		there := time.Duration(events[i].Event.TimeNs)
 		at, bound := here(there)
@@ -113,8 +113,8 @@ func convert(events []TimedEvent, here func(time.Duration) (at, bound time.Durat
 	}
 }
 
-// convertStages puts what a node saw of sampled entries on this machine's clock: each entry by itself, as over a run
-// the clocks of two hosts part by more than either is off at any instant of it.
+// convertStages translates a node's traces of sampled entries to this host's clock. It converts each entry separately,
+// because clock drift over a run exceeds the error of a single conversion.
 func convertStages(a *server.StagesAnswer, here func(time.Duration) (at, bound time.Duration)) {
 	there := time.Duration(a.StartedNs)
 	started, worst := here(there)
@@ -139,20 +139,20 @@ func convertStages(a *server.StagesAnswer, here func(time.Duration) (at, bound t
 	a.StartedNs, a.ClockErrorNs = int64(started), a.ClockErrorNs+int64(worst)
 }
 
-// readEvents reads whole lines.
+// readEvents parses the complete lines of an event file.
 func readEvents(file io.Reader) ([]TimedEvent, error) {
 	var events []TimedEvent
 	lines := bufio.NewReaderSize(file, eventLineBytesMax)
 	for {
 		line, err := lines.ReadSlice('\n')
 		if errors.Is(err, io.EOF) {
-			return events, nil // without its end, the last line is not whole
+			return events, nil // a last line without a newline is incomplete
 		}
 		if err != nil {
 			return nil, err
 		}
 		var e TimedEvent
-		if json.Unmarshal(line, &e.Event) == nil { // a line that goes on where a kill cut one short is neither
+		if json.Unmarshal(line, &e.Event) == nil { // skip a line that a kill truncated and a restart continued
 			events = append(events, e)
 		}
 	}

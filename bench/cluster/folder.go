@@ -14,26 +14,25 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// Names in the folder of a node.
+// File names in a node's directory.
 const (
 	configName = "node.yaml"
 	dataName   = "data"
-	// removedName marks the folder of a node that was removed from the cluster: it is not started again.
+	// removedName marks the directory of a removed node, which is not started again.
 	removedName = "REMOVED"
 )
 
-// folder is what was found in the folder of a cluster that was used before. Who is in the cluster stands with the data
-// of its nodes, so those that have data are started again, and no others: one more, or one with an empty disk in the
-// place of data that were deleted, would be a stranger to the others, or begin a cluster beside them.
+// folder describes an existing cluster directory. The membership is stored in the nodes' data, so only nodes with data
+// are restarted. An extra node, or one whose data was deleted, would be rejected by its peers or would bootstrap a
+// second cluster.
 type folder struct {
-	found   map[raft.NodeID]server.Config // of all nodes with data
+	found   map[raft.NodeID]server.Config // all nodes with data
 	removed map[raft.NodeID]bool
-	// began has the nodes that the cluster began with; none of them need have data any more.
+	// began holds the cluster's initial nodes, whose data may no longer exist.
 	began map[raft.NodeID]server.Peer
 }
 
-// readFolder reads what is there. Nodes is the number of nodes that the caller wants, or 0: another one than the
-// cluster began with is refused.
+// readClusterDir reads a cluster directory. It fails if nodes is neither 0 nor the cluster's initial size.
 func readClusterDir(dir string, nodes int) (folder, error) {
 	f := folder{
 		found: map[raft.NodeID]server.Config{}, removed: map[raft.NodeID]bool{}, began: map[raft.NodeID]server.Peer{},
@@ -61,7 +60,7 @@ func readClusterDir(dir string, nodes int) (folder, error) {
 			maps.Copy(f.began, config.Peers)
 		}
 	}
-	for id := range f.began { // what a node says of itself is newer than what one says that was removed
+	for id := range f.began { // prefer a node's own configuration: a removed node's copy may be stale
 		if own, ok := f.found[id]; ok {
 			f.began[id] = own.Peers[id]
 		}
@@ -73,7 +72,7 @@ func readClusterDir(dir string, nodes int) (folder, error) {
 	return f, nil
 }
 
-// without says which nodes of the beginning have no data, for whoever waits in vain for a majority.
+// missingNodes returns an error suffix that lists the initial nodes without data, to explain a missing quorum.
 func (f folder) missingNodes() string {
 	var gone []string
 	for _, id := range slices.Sorted(maps.Keys(f.began)) {
@@ -87,7 +86,7 @@ func (f folder) missingNodes() string {
 	return "; not started because the data directory is missing: node " + strings.Join(gone, ", ")
 }
 
-// configs returns the configurations of the nodes to start, by id.
+// configs returns the configurations of the nodes to start, sorted by ID.
 func (f folder) configs(o Options, samePorts bool) ([]server.Config, error) {
 	began, ids := maps.Clone(f.began), slices.Sorted(maps.Keys(f.found))
 	if len(ids) == 0 {
@@ -130,7 +129,7 @@ func (f folder) configs(o Options, samePorts bool) ([]server.Config, error) {
 	return configs, nil
 }
 
-// joinConfig returns the configuration of a node that joins, or has joined; peers are those that it can know.
+// joinConfig returns the configuration of a node that joins or has joined an existing cluster with the given peers.
 func (o Options) joinConfig(id raft.NodeID, peers map[raft.NodeID]server.Peer) server.Config {
 	c := o.configOf(id, peers)
 	c.Join = true

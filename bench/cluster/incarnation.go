@@ -11,13 +11,13 @@ import (
 	"github.com/raftmark/raftmark/internal/program"
 )
 
-// life is a process, and whether its end was ordered.
+// incarnation is one process of a node, and records whether its exit was requested.
 type incarnation struct {
 	child.Running
 	exitRequested atomic.Bool
 }
 
-// running reports whether there is a process.
+// running reports whether the process has started and not yet exited.
 func (l *incarnation) running() bool {
 	if l == nil {
 		return false
@@ -30,7 +30,7 @@ func (l *incarnation) running() bool {
 	}
 }
 
-// run starts the process of a node, where the node stands.
+// run starts a node's process on the node's host.
 func (c *Cluster) run(n *Node) (child.Running, error) {
 	config, log, m := n.configFile, n.logFile, c.options.machines()
 	if m != nil {
@@ -54,11 +54,11 @@ func addressInUse(err error) bool {
 	return errors.As(err, &end) && strings.Contains(end.Tail, syscall.EADDRINUSE.Error())
 }
 
-// refused reports whether err is the end of a node that refused its configuration or its data folder.
+// refused reports whether err is the exit of a node that rejected its configuration or data directory.
 func refused(err error) bool {
 	var end child.End
 	return errors.As(err, &end) && end.Code == usageExitCode
 }
 
-// usageExitCode is how the program says that its caller is at fault.
+// usageExitCode is the program's exit code for a usage error.
 const usageExitCode = 2

@@ -24,7 +24,7 @@ import (
 	"github.com/raftmark/raftmark/transport/mem"
 )
 
-// InprocOptions configure [StartInproc]. Zero fields are the defaults of server.Config.
+// InprocOptions configure [StartInproc]. Zero fields select the defaults of server.Config.
 type InprocOptions struct {
 	// Nodes is the size of the cluster. Default 3.
 	Nodes int
@@ -39,13 +39,13 @@ type InprocOptions struct {
 	Sync storage.Sync
 	// Heartbeat, ElectionMin and ElectionMax are the Raft timeouts.
 	Heartbeat, ElectionMin, ElectionMax time.Duration
-	// LinkFaults are those of server.Config; none with Transport mem.
+	// LinkFaults is passed to server.Config. Transport mem does not support it.
 	LinkFaults []linkfaults.Rule
-	// DiskFaults are those of server.Config.
+	// DiskFaults is passed to server.Config.
 	DiskFaults []faultfs.Rule
-	// TraceOneIn is that of server.Config.
+	// TraceOneIn is passed to server.Config.
 	TraceOneIn int
-	// Raft are the limits of the protocol.
+	// Raft holds the protocol's limits.
 	Raft server.RaftLimits
 	// Logger receives lifecycle events; nil discards them.
 	Logger *slog.Logger
@@ -59,14 +59,14 @@ type Inproc struct {
 	leader  atomic.Pointer[server.Node]
 
 	searching chan struct{} // capacity 1: full while a proposal polls for the leader
-	found     atomic.Uint64 // counts the searches that found one
+	found     atomic.Uint64 // number of successful leader searches
 
-	batches sync.Pool // of *proposals, none of them under way
+	batches sync.Pool // idle *proposals
 
 	starting sync.Mutex // serializes Restart, which must not hold mu while a node opens its log
 
 	mu    sync.Mutex
-	nodes []*server.Node // nil where one was killed
+	nodes []*server.Node // nil for a killed node
 }
 
 // StartInproc starts the nodes and waits for a leader that can commit.
@@ -91,7 +91,7 @@ func StartInproc(ctx context.Context, o InprocOptions) (*Inproc, error) {
 	return c, nil
 }
 
-// configs makes one configuration a node.
+// configs returns one configuration per node.
 func (o InprocOptions) configs(ports *loopback.Ports) ([]server.Config, error) {
 	if errs := checkOwn(o.Config); len(errs) > 0 {
 		return nil, server.ConfigError{Err: errors.Join(errs...)}
@@ -141,7 +141,7 @@ func memTransport(
 	return network.Transport(transport.Options{Self: id, Cluster: server.DefaultCluster, Peers: addresses})
 }
 
-// leaderPoll is the interval at which Leader asks the nodes. bench/peers uses the same for other libraries.
+// leaderPoll is the interval at which Leader polls the nodes. bench/peers uses the same for other libraries.
 const leaderPoll = time.Millisecond
 
 // Leader waits for a leader that has committed an entry in its term.
@@ -231,7 +231,7 @@ func (c *Inproc) ProposeBatch(ctx context.Context, commands [][]byte) error {
 	return nil
 }
 
-// proposals are those of a batch, to be used again when all have an outcome.
+// proposals holds the proposals of one batch. It can be reused once all have completed.
 type proposals struct {
 	all    []replica.Proposal
 	handed []*replica.Proposal

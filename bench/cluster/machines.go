@@ -15,34 +15,32 @@ import (
 	"github.com/raftmark/raftmark/transport/identity"
 )
 
-// logName is the file in a node's folder that takes what its process prints.
+// logName is the file in a node's directory that receives the process's output.
 const logName = "node.log"
 
-// machines is a [Network] whose nodes stand on other machines, with files and clocks of their own. Names of files are
-// whole paths there.
+// machines is a [Network] whose nodes run on remote hosts with their own file systems and clocks. File names are full
+// paths on those hosts.
 type machines interface {
 	Network
-	// Folder returns where a node's files are.
+	// Folder returns a node's directory.
 	Folder(id raft.NodeID) string
-	// Write writes a file that only its owner reads, and makes the folders that it is in.
+	// Write writes a file that only its owner can read, creating parent directories as needed.
 	Write(id raft.NodeID, name string, data []byte) error
-	// Read reads a file; the error matches [fs.ErrNotExist] when there is none.
+	// Read reads a file. The error matches [fs.ErrNotExist] if the file is missing.
 	Read(id raft.NodeID, name string) ([]byte, error)
-	// Run starts a process. Its program is this one, wherever it lies there.
+	// Run starts a process from the remote copy of this program.
 	Run(id raft.NodeID, s child.Spec) (child.Running, error)
-	// Clock returns what converts instants of the machine that the node stands on now: to what this machine's clock read
-	// then, and how far off that may be.
+	// Clock returns a function that converts a time on the node's current host to this host's clock, with an error bound.
 	Clock(id raft.NodeID) func(at time.Duration) (here, bound time.Duration)
 }
 
-// machines returns the machines that nodes stand on, or nil when that is this one.
+// machines returns the remote hosts, or nil if the nodes run on this host.
 func (o Options) machines() machines {
 	m, _ := o.Network.(machines)
 	return m
 }
 
-// place gives the machine of a node, if it has one, what the node needs there: its configuration, and its own
-// certificate. The authority's key stays here.
+// place uploads a remote node's configuration and certificate. The certificate authority's key is not uploaded.
 func (o Options) place(id raft.NodeID, config []byte) error {
 	m := o.machines()
 	if m == nil {
@@ -67,7 +65,7 @@ func (o Options) place(id raft.NodeID, config []byte) error {
 	return nil
 }
 
-// bringHome copies what a node printed and recorded on another machine to its folder here.
+// downloadLogs copies a remote node's log and events to its local directory.
 func (n *Node) downloadLogs() error {
 	m := n.cluster.options.machines()
 	if m == nil {
@@ -79,7 +77,7 @@ func (n *Node) downloadLogs() error {
 	} {
 		data, err := m.Read(n.id, from)
 		if errors.Is(err, fs.ErrNotExist) {
-			continue // it never ran
+			continue // the node never ran
 		}
 		if err == nil {
 			err = os.WriteFile(to, data, 0o644)

@@ -64,7 +64,7 @@ func (c *Cluster) AddNode(ctx context.Context) (*Node, error) {
 	return n, nil
 }
 
-// giveUp undoes what was done to add n.
+// giveUp rolls back a failed attempt to add n.
 func (c *Cluster) giveUp(n *Node) error {
 	ctx, cancel := context.WithTimeout(context.Background(), c.options.StopGrace)
 	defer cancel()
@@ -95,7 +95,7 @@ func (c *Cluster) startJoining(ctx context.Context) (*Node, error) {
 		id = max(id, n.id)
 	}
 	c.mu.Unlock()
-	for { // a folder may have been left by a node that was never added
+	for { // skip directories left by nodes that were never added
 		id++
 		if _, err := os.Stat(c.options.nodeDir(id)); os.IsNotExist(err) {
 			break

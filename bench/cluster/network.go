@@ -15,13 +15,13 @@ import (
 type Network interface {
 	// Addresses returns a node's addresses. Its peers and this process can reach them directly, except the admin port.
 	Addresses(id raft.NodeID) (server.Peer, error)
-	// Start starts a node's process at its place, on the calling thread.
+	// Start starts a node's process in the node's network, on the calling thread.
 	Start(id raft.NodeID, cmd *exec.Cmd) error
 	// DialAdmin connects to a node's admin port. It must work during partitions between nodes.
 	DialAdmin(ctx context.Context, network, address string) (net.Conn, error)
 }
 
-// transport returns how the nodes' admin ports are reached.
+// transport returns the HTTP transport for the nodes' admin ports.
 func (o Options) transport() *http.Transport {
 	t := &http.Transport{MaxIdleConnsPerHost: 2}
 	if o.Network != nil {
@@ -30,7 +30,7 @@ func (o Options) transport() *http.Transport {
 	return t
 }
 
-// freshPeers returns addresses for nodes that have none.
+// freshPeers allocates addresses for the given nodes.
 func (o Options) freshPeers(ids ...raft.NodeID) (peers []server.Peer, err error) {
 	if o.Network == nil {
 		free, err := o.ports.Addresses(3 * len(ids))
@@ -49,7 +49,7 @@ func (o Options) freshPeers(ids ...raft.NodeID) (peers []server.Peer, err error)
 	return peers, nil
 }
 
-// starter returns what starts the process of a node.
+// starter returns the function that starts a node's process.
 func (o Options) starter(id raft.NodeID) func(*exec.Cmd) error {
 	if o.Network == nil {
 		return (*exec.Cmd).Start

@@ -17,7 +17,7 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// statusBytesMax bounds what is read of an answer of an admin port.
+// statusBytesMax bounds the size of a response from an admin port.
 const statusBytesMax = 64 << 20
 
 // Node is a member of the cluster, running or not. Its methods are safe for concurrent use.
@@ -29,20 +29,20 @@ type Node struct {
 	logFile    string
 
 	mu   sync.Mutex
-	last *incarnation // nil before the first
-	away bool         // its machine was deleted
-	// earlier are the events of the machines before this one, and earlierBytes what they take of the file.
+	last *incarnation // nil before the first start
+	away bool         // the node's pod was deleted
+	// earlier holds the events recorded on the node's previous hosts, and earlierBytes their size in the event file.
 	earlier      []TimedEvent
 	earlierBytes int
 }
 
-// ID returns the node's id.
+// ID returns the node's ID.
 func (n *Node) ID() raft.NodeID { return n.id }
 
 // ClientAddr returns the address for Redis clients.
 func (n *Node) ClientAddr() string { return n.config.ClientListen }
 
-// AdminAddr returns the address for HTTP.
+// AdminAddr returns the address of the HTTP admin port.
 func (n *Node) AdminAddr() string { return n.config.AdminListen }
 
 // Dir returns the directory with the node's configuration, log file and data.
@@ -74,11 +74,10 @@ func (n *Node) current() *incarnation {
 	return n.last
 }
 
-// start starts the node's process.
 func (n *Node) start() error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if err := n.cluster.usable(); err != nil { // seen here or, by Close, the process that is started below
+	if err := n.cluster.usable(); err != nil { // if Close comes later, it sees the process started below
 		return err
 	}
 	if n.last.running() {
@@ -94,7 +93,7 @@ func (n *Node) start() error {
 	return nil
 }
 
-// watch notes an end that nobody ordered.
+// watch waits for p to exit and fails the cluster if the exit was not requested.
 func (n *Node) watch(p *incarnation) {
 	<-p.Done()
 	if p.exitRequested.Load() {
@@ -126,7 +125,7 @@ func (n *Node) Kill() (commanded, effective time.Duration, err error) {
 	}
 	<-p.Done()
 	n.cluster.options.Logger.Info("node process killed", "node", uint64(n.id))
-	// Another machine's clock is known up to a bound.
+	// A remote host's clock is approximate, so the exit may appear to precede the request.
 	return commanded, max(commanded, n.cluster.clock.At(p.End().At)), nil
 }
 
@@ -156,7 +155,7 @@ func (n *Node) Restart(ctx context.Context) error {
 	return n.run(ctx, "restart")
 }
 
-// run starts the node's process and waits until its ports answer.
+// run starts the node's process and waits until it responds.
 func (n *Node) run(ctx context.Context, verb string) error {
 	if err := n.start(); err != nil {
 		return err
@@ -190,7 +189,7 @@ func (n *Node) StatusWithHash(ctx context.Context) (server.Status, error) {
 	return s, n.get(ctx, "/status?hash=1", &s)
 }
 
-// LogChain asks for the chain hash over the stored entries (after, upto].
+// LogChain returns the chain hash over the stored entries (after, upto].
 func (n *Node) LogChain(ctx context.Context, after, upto raft.Index) (server.LogChain, error) {
 	var c server.LogChain
 	return c, n.get(ctx, fmt.Sprintf("/log/chain?after=%d&upto=%d", after, upto), &c)
@@ -210,7 +209,7 @@ func (n *Node) get(ctx context.Context, path string, into any) error {
 	return n.ask(ctx, http.MethodGet, path, nil, into)
 }
 
-// ask sends one request to the node's admin port; a body is JSON, as the answer is.
+// ask sends one request to the node's admin port. The request and response bodies are JSON.
 func (n *Node) ask(ctx context.Context, method, path string, body []byte, into any) error {
 	request, err := http.NewRequestWithContext(ctx, method, "http://"+n.AdminAddr()+path, bytes.NewReader(body))
 	if err != nil {
@@ -235,7 +234,7 @@ func (n *Node) ask(ctx context.Context, method, path string, body []byte, into a
 	return nil
 }
 
-// stop orders the node to end, and kills it when it has not by the time that grace is closed.
+// stop sends SIGTERM, and kills the node if it is still running when grace is closed.
 func (n *Node) stop(grace <-chan struct{}) error {
 	p := n.current()
 	if !p.running() {
@@ -251,12 +250,12 @@ func (n *Node) stop(grace <-chan struct{}) error {
 		}
 	}
 	select {
-	case <-p.Done(): // it ended before the signals
+	case <-p.Done(): // the process had already exited
 		return nil
 	default:
 	}
 	n.cluster.options.Logger.Warn("node did not stop, killing it", "node", uint64(n.id))
-	_ = p.Signal(syscall.SIGKILL) // it fails only when the process is gone
+	_ = p.Signal(syscall.SIGKILL) // fails only if the process has exited
 	<-p.Done()
 	return nil
 }

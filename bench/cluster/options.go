@@ -29,7 +29,7 @@ const NodesMax = 15
 // NicenessMax is the maximum of Options.Niceness.
 const NicenessMax = child.NicenessMax
 
-// Options configure a cluster. A zero field selects the default; server.Config documents those of node settings.
+// Options configure a cluster. A zero field selects the default; see server.Config for the defaults of node settings.
 type Options struct {
 	// Nodes is the initial number of nodes, 1 to 15. Default 3, or the initial size of the cluster in Dir.
 	Nodes int
@@ -46,31 +46,31 @@ type Options struct {
 	// below override those of the same name in Config; Raft and Client do so field by field.
 	Config server.Config
 
-	// Transport, LogStorage, Machine and Sync are those of server.Config.
+	// Transport, LogStorage, Machine and Sync are passed to server.Config.
 	Transport, LogStorage, Machine string
 	Sync                           storage.Sync
-	// Congestion, AppendStreams and HeartbeatDatagrams are those of server.Config.
+	// Congestion, AppendStreams and HeartbeatDatagrams are passed to server.Config.
 	Congestion         string
 	AppendStreams      int
 	HeartbeatDatagrams bool
-	// Heartbeat, ElectionMin, ElectionMax and TickInterval are those of server.Config.
+	// Heartbeat, ElectionMin, ElectionMax and TickInterval are passed to server.Config.
 	Heartbeat, ElectionMin, ElectionMax, TickInterval time.Duration
-	// DiskStallMax is that of server.Config.
+	// DiskStallMax is passed to server.Config.
 	DiskStallMax server.StallLimit
-	// DiskReserve and LogBytesMax are those of server.Config.
+	// DiskReserve and LogBytesMax are passed to server.Config.
 	DiskReserve, LogBytesMax server.ByteLimit
-	// EnableFaults is that of server.Config; the faults of Control need it.
+	// EnableFaults is passed to server.Config. Fault injection through Control requires it.
 	EnableFaults bool
-	// LinkFaults are those of server.Config, the same at each node; they need EnableFaults.
+	// LinkFaults is passed to every node's server.Config and requires EnableFaults.
 	LinkFaults []linkfaults.Rule
-	// DiskFaults are those of server.Config, the same at each node; they need EnableFaults.
+	// DiskFaults is passed to every node's server.Config and requires EnableFaults.
 	DiskFaults []faultfs.Rule
-	// TraceOneIn is that of server.Config.
+	// TraceOneIn is passed to server.Config.
 	TraceOneIn int
-	// Reads and Lease are those of server.Config.
+	// Reads and Lease are passed to server.Config.
 	Reads string
 	Lease time.Duration
-	// Raft and Client are the limits of server.Config.
+	// Raft and Client are passed to server.Config.
 	Raft   server.RaftLimits
 	Client server.ClientLimits
 	// Seed seeds the election timeouts, differently for each node; 0 chooses a random seed.
@@ -85,7 +85,7 @@ type Options struct {
 
 	// Network places the nodes. Default: this host's loopback interface, on automatically chosen ports.
 	Network Network
-	ports   *loopback.Ports // that they chose
+	ports   *loopback.Ports // the automatically chosen ports
 
 	// ReadyTimeout bounds how long Start and Restart wait. Default 30s.
 	ReadyTimeout time.Duration
@@ -108,7 +108,7 @@ func (o Options) WithDefaults() Options {
 	return o
 }
 
-// Validate returns all errors in options whose defaults are set, including errors in the node settings.
+// Validate returns all validation errors, including those in the node settings. Call it after WithDefaults.
 func (o Options) Validate() error {
 	var errs valid.Faults
 	errs.Check(o.Nodes >= 1 && o.Nodes <= NodesMax, "nodes: %d, want 1 to %d", o.Nodes, NodesMax)
@@ -140,7 +140,7 @@ func (o Options) Validate() error {
 	return server.ConfigError{Err: errs.Err()}
 }
 
-// configOf returns the configuration of a node; peers has its addresses.
+// configOf returns a node's configuration. peers must include the node's own addresses.
 func (o Options) configOf(id raft.NodeID, peers map[raft.NodeID]server.Peer) server.Config {
 	c := o.config()
 	folder, tls := o.nodeDir(id), filepath.Join(o.Dir, "tls")
@@ -156,15 +156,15 @@ func (o Options) configOf(id raft.NodeID, peers map[raft.NodeID]server.Peer) ser
 	return c
 }
 
-// config returns what the configurations of all nodes have in common.
+// config returns the settings that all nodes share.
 func (o Options) config() server.Config {
 	c := o.Config
 	settings.Pass(&c, o)
-	c.Logger = nil // each node is a process, with its own
+	c.Logger = nil // each node process has its own logger
 	return c
 }
 
-// checkOwn refuses settings that are each node's own, and the cluster's to choose.
+// checkOwn rejects per-node settings, which the cluster chooses itself.
 func checkOwn(c server.Config) []error {
 	own := map[string]bool{
 		"cluster": c.Cluster != "", "node": c.Node != 0, "data_dir": c.DataDir != "",

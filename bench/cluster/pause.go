@@ -14,9 +14,9 @@ import (
 )
 
 const (
-	// stoppedWithin bounds the time from SIGSTOP until all threads of a process stand still.
+	// stoppedWithin bounds the time from SIGSTOP until all threads of a process have stopped.
 	stoppedWithin = 5 * time.Second
-	// stoppedPoll is how often that is looked at.
+	// stoppedPoll is the polling interval during that wait.
 	stoppedPoll = 500 * time.Microsecond
 )
 

@@ -24,7 +24,7 @@ func (c *Cluster) KillAll() (commanded, effective time.Duration, err error) {
 	}
 	commanded = c.clock.Now()
 	errs := make([]error, len(nodes))
-	var wg sync.WaitGroup // on other machines, each signal takes a round trip
+	var wg sync.WaitGroup // signal concurrently: on remote hosts each signal takes a round trip
 	for i, p := range running {
 		wg.Go(func() { errs[i] = p.Signal(syscall.SIGKILL) })
 	}
@@ -32,7 +32,7 @@ func (c *Cluster) KillAll() (commanded, effective time.Duration, err error) {
 	if err := errors.Join(errs...); err != nil {
 		return 0, 0, fmt.Errorf("kill all nodes: %w", err)
 	}
-	effective = commanded // another machine's clock is known up to a bound
+	effective = commanded // lower bound, because remote clocks are approximate
 	for _, p := range running {
 		<-p.Done()
 		effective = max(effective, c.clock.At(p.End().At))

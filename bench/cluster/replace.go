@@ -9,12 +9,12 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// replaced are [machines] that can be deleted, and of which there is another one soon, with the same disk: pods.
+// replaceable is implemented by [machines] that are pods: a deleted pod is soon replaced by one with the same disk.
 type replaceable interface {
 	machines
-	// Delete returns when nothing runs there any more: when it was ordered, and when that was so, on internal/clock.
+	// Delete waits until the pod's processes have exited. It returns the request and exit times, on internal/clock.
 	Delete(ctx context.Context, id raft.NodeID) (commanded, gone time.Duration, err error)
-	// Return returns when there is another one.
+	// Return waits for the replacement pod.
 	Return(ctx context.Context, id raft.NodeID) error
 }
 
@@ -41,7 +41,7 @@ func (n *Node) DeleteMachine(ctx context.Context) (commanded, effective time.Dur
 	return commanded, effective, nil
 }
 
-// awaitMachine returns when the node has a machine. What it recorded on the last one is on the clock of that.
+// awaitMachine waits for the replacement of a deleted pod, and converts the old pod's events with that pod's clock.
 func (n *Node) awaitMachine(ctx context.Context) error {
 	n.mu.Lock()
 	away := n.away
@@ -49,7 +49,7 @@ func (n *Node) awaitMachine(ctx context.Context) error {
 	if !away {
 		return nil
 	}
-	m := n.cluster.options.Network.(replaceable) // which deleted it
+	m := n.cluster.options.Network.(replaceable) // DeleteMachine checked the type
 	clock := m.Clock(n.id)
 	if err := m.Return(ctx, n.id); err != nil {
 		return err

@@ -15,8 +15,8 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// Restore creates o.Dir, which must be missing or empty, as the directory of a new cluster on this host whose nodes all
-// have the state of from: see server.Restore. [Start] then starts that cluster. After an error o.Dir is as it was.
+// Restore creates a new local cluster in o.Dir, which must be missing or empty, and restores every node from the given
+// source; see server.Restore. [Start] then starts that cluster. After an error, o.Dir is unchanged.
 func Restore(ctx context.Context, o Options, from server.RestoreOptions) (r server.Restored, err error) {
 	o = o.WithDefaults()
 	if err := o.Validate(); err != nil {
@@ -43,7 +43,7 @@ func Restore(ctx context.Context, o Options, from server.RestoreOptions) (r serv
 		return r, err
 	}
 	o.ports = new(loopback.Ports)
-	defer func() { _ = o.ports.Close() }() // Start takes other ports if these are gone by then
+	defer func() { _ = o.ports.Close() }() // Start chooses other ports if these are taken by then
 	empty, err := readClusterDir(o.Dir, o.Nodes)
 	if err != nil {
 		return r, err

@@ -8,35 +8,35 @@ import (
 // Timeouts are the bounds of an election timeout.
 type Timeouts struct{ Min, Max time.Duration }
 
-// String returns the paper's way to write them.
+// String formats the range as the paper does.
 func (t Timeouts) String() string {
 	return fmt.Sprintf("%d–%d ms", t.Min.Milliseconds(), t.Max.Milliseconds())
 }
 
-// Heartbeat is the interval of heartbeats: half of the minimum timeout, as in the paper.
+// Heartbeat returns the heartbeat interval, which is half of the minimum timeout, as in the paper.
 func (t Timeouts) Heartbeat() time.Duration { return t.Min / 2 }
 
 func ms(low, high int) Timeouts {
 	return Timeouts{Min: time.Duration(low) * time.Millisecond, Max: time.Duration(high) * time.Millisecond}
 }
 
-// Randomness returns the lines of the paper's first panel.
+// Randomness returns the timeouts of the first panel of the paper's Figure 16.
 func Randomness() []Timeouts {
 	return []Timeouts{ms(150, 150), ms(150, 151), ms(150, 155), ms(150, 175), ms(150, 200), ms(150, 300)}
 }
 
-// Scale returns the lines of the paper's second panel.
+// Scale returns the timeouts of the second panel of the paper's Figure 16.
 func Scale() []Timeouts {
 	return []Timeouts{ms(12, 24), ms(25, 50), ms(50, 100), ms(100, 200), ms(150, 300)}
 }
 
-// Protocol says which rules of an election are on.
+// Protocol selects the election extensions.
 type Protocol struct {
 	PreVote     bool // thesis §9.6
 	CheckQuorum bool // thesis §6.2, §4.2.3
 }
 
-// paper is the protocol of the paper, product that of the product.
+// paper returns the basic protocol of the Raft paper, and product returns raftmark's default.
 func paper() Protocol   { return Protocol{} }
 func product() Protocol { return Protocol{PreVote: true, CheckQuorum: true} }
 
@@ -54,41 +54,41 @@ func (p Protocol) String() string {
 	}
 }
 
-// Ending is how the leader goes.
+// Ending is how the leader stops.
 type Ending string
 
 // The endings.
 const (
 	Crash    Ending = "crash"
-	Shutdown Ending = "shutdown" // it hands leadership over first (thesis §3.10)
+	Shutdown Ending = "shutdown" // the leader transfers leadership first (thesis §3.10)
 )
 
-// Priorities says who is preferred as a leader.
+// Priorities selects the preferred leader.
 type Priorities string
 
 // The priorities.
 const (
 	Equal         Priorities = "equal"
-	LeaderFirst   Priorities = "leader first"   // the leader that goes is the preferred one
-	FollowerFirst Priorities = "follower first" // one of the others is
+	LeaderFirst   Priorities = "leader first"   // the leader that stops is preferred
+	FollowerFirst Priorities = "follower first" // one of the followers is preferred
 )
 
-// Group is what an arm is compared with.
+// Group is a set of arms that are compared with each other.
 type Group string
 
 // The groups.
 const (
 	GroupRandomness  Group = "randomness"  // the paper's first panel
 	GroupScale       Group = "scale"       // the paper's second panel
-	GroupProtocol    Group = "protocol"    // rules on and off, in the paper's set-up
-	GroupOperations  Group = "operations"  // under load, with priorities, with a shutdown in order
-	GroupSensitivity Group = "sensitivity" // other ways to spend the broadcast time
+	GroupProtocol    Group = "protocol"    // extensions on and off, in the paper's setup
+	GroupOperations  Group = "operations"  // load, priorities and graceful shutdown
+	GroupSensitivity Group = "sensitivity" // other breakdowns of the broadcast time
 	// GroupProductRandomness and GroupProductScale are the two panels with pre-vote and check-quorum.
 	GroupProductRandomness Group = "product randomness"
 	GroupProductScale      Group = "product scale"
 )
 
-// Arm is one setting.
+// Arm is one configuration under study.
 type Arm struct {
 	Name       string
 	Groups     []Group
@@ -96,8 +96,8 @@ type Arm struct {
 	Protocol   Protocol
 	Ending     Ending
 	Priorities Priorities
-	Load       bool  // logs differ by what is on its way; else by the worst that Raft allows
-	Model      Model // of messages and disks
+	Load       bool  // logs differ by the entries in flight, not by Raft's worst case
+	Model      Model // network and disk latencies
 
 	servers   int           // 0: five
 	heartbeat time.Duration // 0: half of the minimum timeout
@@ -106,7 +106,7 @@ type Arm struct {
 	afterCrash *Disturbance
 }
 
-// arms returns those of a study that crash leaders.
+// arms returns the arms in which the leader stops.
 func (o Options) arms() []Arm {
 	var all []Arm
 	add := func(a Arm, groups ...Group) {
@@ -158,7 +158,7 @@ func (o Options) arms() []Arm {
 	return all
 }
 
-// steadyArms returns those in which no leader crashes.
+// steadyArms returns the arms in which no leader crashes.
 func (o Options) steadyArms() []Arm {
 	var all []Arm
 	for _, p := range []Protocol{paper(), product()} {
@@ -171,7 +171,7 @@ func (o Options) steadyArms() []Arm {
 	return all
 }
 
-// name tells the arm from all others.
+// name returns a name that uniquely identifies the arm.
 func (a Arm) name() string {
 	name := fmt.Sprintf("election=%v..%v,protocol=%s", a.Timeouts.Min, a.Timeouts.Max, a.Protocol)
 	if a.Load {

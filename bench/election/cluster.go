@@ -16,37 +16,37 @@ import (
 // servers is the size of the paper's cluster.
 const servers = 5
 
-// lanes keep the order of what is sent on them: a large append never holds up a vote.
+// lanes is the number of ordered channels between two servers. With two, a large append never delays a vote.
 const lanes = 2
 
 type eventKind uint8
 
 const (
 	eventDeliver eventKind = iota // a message arrives
-	eventSynced                   // a disk has done what it was doing
-	eventPropose                  // a command of the load is due
+	eventSynced                   // a disk sync completes
+	eventPropose                  // the load proposes a command
 	eventPause                    // a server is paused
-	eventResume                   // and goes on
+	eventResume                   // a paused server resumes
 )
 
-// event is something that will happen.
+// event is a scheduled simulation event.
 type event struct {
 	kind    eventKind
 	node    int
 	message *raft.Message
-	sum     uint64 // of the message, when it was sent
+	sum     uint64 // checksum of the message at send time
 }
 
-// node is one server, and when it does what it owes.
+// node is one server and its scheduling state.
 type node struct {
 	simworld.Node
 	paused   bool
-	inbox    []event   // what came while it was paused
-	syncing  int       // how many writes the sync under way covers
-	campaign raft.Term // the last one it stood in
+	inbox    []event   // events that arrived during a pause
+	syncing  int       // number of writes covered by the sync in progress
+	campaign raft.Term // the last term in which it campaigned
 }
 
-// tickPhase is when in a round a server's clock ticks.
+// tickPhase is the offset of a server's tick within a round.
 type tickPhase struct {
 	node int
 	at   time.Duration
@@ -57,33 +57,33 @@ type cluster struct {
 	world *simworld.World
 	model Model
 	tick  time.Duration
-	rng   *rand.Rand // of messages, disks and load
+	rng   *rand.Rand // for messages, disks and load
 	now   time.Duration
 	queue simworld.Queue[event]
-	size  int // of the cluster
+	size  int // number of servers
 	nodes [servers]node
-	// Clocks tick round after round, each at its place in the order: too often for the heap.
+	// Ticks are too frequent for the event queue, so they run in rounds, sorted by phase.
 	ticks    [servers]tickPhase
-	nextTick int           // of ticks
+	nextTick int           // index into ticks
 	round    time.Duration // when the round began
-	// arrival is when the last message of a lane between two servers comes.
+	// arrival is the arrival time of the last message on each lane between two servers.
 	arrival [servers][servers][lanes]time.Duration
-	// logMax, when it is not 0, is how far a server's log may get: what reaches beyond is lost on its way.
+	// logMax, if not 0, caps a server's log. Appends beyond it are dropped.
 	logMax [servers]raft.Index
-	// followersFrom is when the clocks of all but the first leader begin.
+	// followersFrom is the time at which the initial followers start ticking.
 	followersFrom time.Duration
 	// disturbance, when not nil, delays messages.
 	disturbance *Disturbance
-	pauses      []Quantile // when there are some, pauses are drawn from them
-	ratePerS    float64    // of the load; 0: none
+	pauses      []Quantile // if not empty, the distribution of pause lengths
+	ratePerS    float64    // proposals per second; 0: no load
 
 	// delay, if not nil, returns how much later a message arrives.
 	delay func(*raft.Message) time.Duration
 
-	gone int // the server whose machine is gone; -1: none
-	sent int // messages
+	gone int // the server whose host has disappeared; -1: none
+	sent int // number of messages sent
 
-	watch func(n int) // called when something is new at a server
+	watch func(n int) // called when a server's state changes
 
 	heartbeats int // broadcasts by server 0 so far
 	beatAt     time.Duration
@@ -91,12 +91,12 @@ type cluster struct {
 }
 
 var (
-	// ErrUnsafe is what a study ends with in which the core broke a rule.
+	// ErrUnsafe is returned by a study in which the core violated a safety invariant.
 	ErrUnsafe = errors.New("Raft invariant violated")
 	errModel  = errors.New("the simulation does not model this case")
 )
 
-// newCluster makes five servers that have not run. Randomness comes from seed alone.
+// newCluster creates the servers of an arm, five by default. seed is the only source of randomness.
 func newCluster(a Arm, tick time.Duration, seed uint64) (*cluster, error) {
 	c := &cluster{
 		model: a.Model, tick: tick, rng: rand.New(rand.NewPCG(seed, 1)), watch: func(int) {},
@@ -128,8 +128,8 @@ func newCluster(a Arm, tick time.Duration, seed uint64) (*cluster, error) {
 	return c, nil
 }
 
-// start lets time pass: each clock has a phase of its own. What was said before is as if it took its time: the others'
-// clocks begin when it arrives.
+// start starts the clocks, each with a random phase. Earlier messages were delivered instantly, so the followers'
+// clocks start one message delay later to compensate.
 func (c *cluster) start() {
 	ticks := c.ticks[:c.size]
 	for i := range ticks {
@@ -142,7 +142,7 @@ func (c *cluster) start() {
 	}
 }
 
-// next returns when the next thing happens.
+// next returns the time of the next event or tick.
 func (c *cluster) next() time.Duration {
 	at := c.round + c.ticks[c.nextTick].at
 	if due, some := c.queue.Next(); some {
@@ -151,7 +151,7 @@ func (c *cluster) next() time.Duration {
 	return at
 }
 
-// advance makes the next thing happen.
+// advance runs the next event or tick.
 func (c *cluster) advance() {
 	at := c.round + c.ticks[c.nextTick].at
 	if due, some := c.queue.Next(); some && due <= at {
@@ -163,14 +163,14 @@ func (c *cluster) advance() {
 		c.nextTick, c.round = 0, c.round+c.tick
 	}
 	n := &c.nodes[i]
-	if !n.Up() || n.paused || i > 0 && at < c.followersFrom { // the clock stands still
+	if !n.Up() || n.paused || i > 0 && at < c.followersFrom { // no tick
 		return
 	}
 	c.now = at
 	n.Core.Tick()
 	if role := n.Core.Role(); role == raft.Leader || role == raft.PreCandidate || role != n.Seen.Role ||
 		n.Core.Term() != n.Seen.Term {
-		c.processReady(i) // else a tick has led to nothing
+		c.processReady(i) // other ticks produce no work
 	}
 }
 
@@ -186,7 +186,7 @@ func (c *cluster) proposeLater() {
 	c.queue.Push(c.now+wait, event{kind: eventPropose})
 }
 
-// step makes the next event of the heap happen.
+// step runs the next event in the queue.
 func (c *cluster) step() {
 	var e event
 	c.now, e = c.queue.Pop()
@@ -209,7 +209,7 @@ func (c *cluster) step() {
 	}
 }
 
-// happen gives an event to a server that runs.
+// handle delivers an event to a running server.
 func (c *cluster) handle(e event) {
 	n := &c.nodes[e.node]
 	switch e.kind {
@@ -221,7 +221,7 @@ func (c *cluster) handle(e event) {
 	c.processReady(e.node)
 }
 
-// propose gives a command to whoever leads.
+// propose proposes a command at the leader, if there is one.
 func (c *cluster) propose() {
 	if c.ratePerS == 0 {
 		return
@@ -236,7 +236,8 @@ func (c *cluster) propose() {
 	}
 }
 
-// pay pays what a core owes, as package replica does. There is no machine: what is committed is applied at once.
+// processReady processes a core's Ready, as package replica does. There is no state machine, so committed entries are
+// applied immediately.
 func (c *cluster) processReady(i int) {
 	n := &c.nodes[i]
 	for n.Core.Ready(&n.Ready) {
@@ -262,7 +263,7 @@ func (c *cluster) processReady(i int) {
 	c.observe(i)
 }
 
-// startSync lets the disk take all that waits, when it is free: also what came during the last sync.
+// startSync starts a sync of all pending writes if the disk is idle.
 func (c *cluster) startSync(i int) {
 	if n := &c.nodes[i]; n.syncing == 0 && len(n.Disk.Writes) > 0 {
 		n.syncing = len(n.Disk.Writes)
@@ -270,7 +271,7 @@ func (c *cluster) startSync(i int) {
 	}
 }
 
-// synced takes the end of a sync: what waited for it leaves.
+// synced completes a sync and sends the messages that waited for it.
 func (c *cluster) synced(n *node) {
 	var last raft.WriteID
 	for range n.syncing {
@@ -281,7 +282,7 @@ func (c *cluster) synced(n *node) {
 	n.Core.Synced(last)
 }
 
-// send puts a message on its way.
+// send schedules the delivery of a message.
 func (c *cluster) send(_ *simworld.Node, m *raft.Message) {
 	from, to := int(m.From)-1, int(m.To)-1
 	if m.Kind == raft.MsgHeartbeat && from == 0 && to == c.size-1 {
@@ -312,13 +313,13 @@ func (c *cluster) send(_ *simworld.Node, m *raft.Message) {
 	c.queue.Push(at, event{kind: eventDeliver, node: to, message: &message, sum: simworld.SumMessage(m)})
 }
 
-// crash ends a server. What it has sent arrives.
+// crash stops a server. Messages that it has already sent are still delivered.
 func (c *cluster) crash(i int) {
 	c.world.Crash(&c.nodes[i].Node, 0)
 	c.watch(i)
 }
 
-// pause stops a server, or lets it go on: then it takes what came meanwhile, before its clock ticks.
+// pause pauses or resumes a server. A resumed server handles its queued events before its next tick.
 func (c *cluster) pause(e event) {
 	n := &c.nodes[e.node]
 	if e.kind == eventPause {
@@ -357,7 +358,7 @@ func pareto(rng *rand.Rand, d *Disturbance) time.Duration {
 	return time.Duration(min(lasts, float64(d.PauseMax)))
 }
 
-// observe looks at a core after its debts were taken.
+// observe checks the invariants after a core's Ready was processed, and reports state changes to watch.
 func (c *cluster) observe(i int) {
 	n, check := &c.nodes[i], &c.world.Check
 	changed := n.Observed() != n.Seen

@@ -8,8 +8,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// Incident is one disturbance of a three-node cluster with the product's rules. Simulating only the time around an
-// incident makes rare ones cheap to count. Equal seeds give equal phases and equal quantiles of the randomized
+// Incident is one disturbance of a three-node cluster with pre-vote and check-quorum. Simulating only the time around
+// an incident makes rare ones cheap to count. Equal seeds give equal phases and equal quantiles of the randomized
 // timeouts for all Timeouts (common random numbers).
 type Incident struct {
 	Model    Model
@@ -29,7 +29,7 @@ func (i Incident) arm() Arm {
 	return a
 }
 
-// tick is that of a node. Long timeouts get 1% of the minimum instead, so that they cost no more than short ones.
+// tick returns a real node's tick interval, or 1% of the minimum timeout if that is longer, to bound the cost.
 func (i Incident) tick() time.Duration { return max(vanishTick, i.Timeouts.Min/100) }
 
 // Harmless reports whether the silence that the incident causes is too short for any election.

@@ -8,55 +8,55 @@ import (
 	"github.com/raftmark/raftmark/internal/valid"
 )
 
-// Options are what a study is made of. Zero fields mean their defaults.
+// Options configure a study. Zero fields select the defaults.
 type Options struct {
-	// Seed is what everything is drawn from. Default 1.
+	// Seed is the source of all randomness. Default 1.
 	Seed uint64
-	// Trials are the crashes of each arm. Default 1000, as in the paper: its p99 needs 368. Higher: narrower
-	// intervals, and more time.
+	// Trials is the number of crashes per arm. Default 1000, as in the paper; a p99 needs 368. More trials give narrower
+	// confidence intervals and take longer.
 	Trials int
-	// TrialsWithoutRandomness are those of the arm whose election timeouts are all the same. Default a tenth of Trials,
-	// as in the paper: they are long.
+	// TrialsWithoutRandomness replaces Trials for arms with a fixed election timeout, whose trials are long. Default a
+	// tenth of Trials, as in the paper.
 	TrialsWithoutRandomness int
-	// Hours are virtual hours of steady running of each arm that elections without need are counted in. Default 4.
-	// Higher: narrower intervals of the rate, and more time.
+	// Hours is the number of virtual steady-state hours per arm in which spurious elections are counted. Default 4. More
+	// hours give a narrower confidence interval and take longer.
 	Hours int
-	// HourLength is how long each of Hours is. Default 1 h. Shorter is for trying things out.
+	// HourLength is the length of each of those hours. Default 1 h. Use a shorter one for quick experiments.
 	HourLength time.Duration
-	// Tick is the length of a core's tick in a trial: what election timeouts are rounded to. Default 100 µs. Lower:
-	// closer to the paper's continuous timeouts; proportionally slower.
+	// Tick is the core's tick interval in a trial, and so the resolution of election timeouts. Default 100 µs. A shorter
+	// tick is closer to the paper's continuous timeouts, and proportionally slower.
 	Tick time.Duration
-	// SteadyTick is the same for the hours of steady running. Default 1 ms.
+	// SteadyTick is the tick interval in the steady-state hours. Default 1 ms.
 	SteadyTick time.Duration
-	// TrialMax ends a trial without a leader. Default 30 s: three times what the paper calls too long.
+	// TrialMax is the maximum wait for a new leader. Default 30 s, three times what the paper considers too long.
 	TrialMax time.Duration
-	// RatePerS is the load of the arms that have one, in proposals a second (Poisson). Default 1000.
+	// RatePerS is the load in arms with load, in proposals per second (Poisson). Default 1000.
 	RatePerS float64
-	// Model is what messages and disks take. Default [PaperModel].
+	// Model sets the network and disk latencies. Default [PaperModel].
 	Model Model
-	// Disturbance is what happens in steady running. Default [DefaultDisturbance].
+	// Disturbance sets the pauses and message loss in the steady state. Default [DefaultDisturbance].
 	Disturbance Disturbance
-	// Workers are the trials that run at a time. It changes no result. Default one a processor.
+	// Workers is the number of concurrent trials. It does not affect the results. Default one per processor.
 	Workers int
-	// Report, when not nil, is called with how much of the work is done, from several goroutines.
+	// Report, if not nil, receives progress updates. It is called from several goroutines.
 	Report func(done, total int)
 }
 
-// Model is what messages and disks take: each time is uniform between its bounds. A vote takes two ways and two
-// syncs: the candidate's and the voter's.
+// Model describes network and disk latencies, each uniformly distributed between its bounds. A vote takes one round
+// trip and two syncs: the candidate's and the voter's.
 type Model struct {
 	Name      string        `json:"name"`
 	OneWayMin time.Duration `json:"one_way_min_ns"`
 	OneWayMax time.Duration `json:"one_way_max_ns"`
 	SyncMin   time.Duration `json:"sync_min_ns"`
 	SyncMax   time.Duration `json:"sync_max_ns"`
-	// RequestsEarly lets requests for votes leave before the candidate's own vote is durable, which the core does not
-	// do: see "Differs from §5.2" there.
+	// RequestsEarly sends vote requests before the candidate's own vote is durable. The core does not do this; see
+	// "Differs from §5.2" in package raft.
 	RequestsEarly bool `json:"requests_early"`
 }
 
-// PaperModel spends 15 ms on a vote, nearly all of it on two syncs of a disk: the paper's cluster had a broadcast
-// time of "roughly 15 ms", which it explains with what servers must store.
+// PaperModel returns a model in which a vote takes 15 ms, nearly all of it in two disk syncs. The paper reports a
+// broadcast time of "roughly 15 ms" and attributes it to stable storage.
 func PaperModel() Model {
 	return Model{
 		Name: "two syncs", OneWayMin: 400 * time.Microsecond, OneWayMax: 600 * time.Microsecond,
@@ -64,7 +64,7 @@ func PaperModel() Model {
 	}
 }
 
-// Models returns other ways to spend the same 15 ms, to see how much depends on what the paper does not say.
+// Models returns other breakdowns of the same 15 ms, which the paper does not specify, for a sensitivity analysis.
 func Models() []Model {
 	return []Model{
 		{
@@ -82,22 +82,22 @@ func Models() []Model {
 	}
 }
 
-// Disturbance is what disturbs a cluster in which nothing fails. Pauses are those of a whole process: the scheduler, a
-// collection, a migration of its machine.
+// Disturbance describes the pauses and message loss in a fault-free cluster. A pause affects a whole process, as with
+// scheduling delays, garbage collection or a VM migration.
 type Disturbance struct {
-	// PauseEvery is the mean time between pauses of one server (exponential); each lasts longer than d with a
-	// probability of (PauseMin/d)^PauseShape (Pareto), and at most PauseMax.
+	// PauseEvery is the mean time between pauses of one server (exponential). A pause lasts longer than d with probability
+	// (PauseMin/d)^PauseShape (Pareto), and at most PauseMax.
 	PauseEvery time.Duration `json:"pause_every_ns"`
 	PauseMin   time.Duration `json:"pause_min_ns"`
 	PauseMax   time.Duration `json:"pause_max_ns"`
 	PauseShape float64       `json:"pause_shape"`
-	// One in LossOneIn messages is lost and comes LossDelay later, with all that follow it on its lane: what TCP does with
-	// a lone lost segment.
+	// One in LossOneIn messages is lost and arrives LossDelay late, delaying all later messages on its lane. This models a
+	// TCP retransmission of a single lost segment.
 	LossOneIn int           `json:"loss_one_in"`
 	LossDelay time.Duration `json:"loss_delay_ns"`
 }
 
-// DefaultDisturbance is a busy shared machine and a network that loses one message in 100 000.
+// DefaultDisturbance models a busy shared host and a network that loses one message in 100,000.
 func DefaultDisturbance() Disturbance {
 	return Disturbance{
 		PauseEvery: 5 * time.Second, PauseMin: time.Millisecond, PauseMax: 2 * time.Second, PauseShape: 1.2,
@@ -105,7 +105,7 @@ func DefaultDisturbance() Disturbance {
 	}
 }
 
-// WithDefaults returns a copy with the zero fields set.
+// WithDefaults returns a copy with defaults for zero fields.
 func (o Options) WithDefaults() Options {
 	o.Seed = cmp.Or(o.Seed, 1)
 	o.Trials = cmp.Or(o.Trials, 1000)
@@ -134,7 +134,7 @@ const (
 	tickMax = time.Millisecond
 )
 
-// Validate returns all faults of options whose defaults are set.
+// Validate returns all validation errors. Call it after WithDefaults.
 func (o Options) Validate() error {
 	var faults valid.Faults
 	faults.Check(o.Trials >= 1 && o.Trials <= trialsMax, "Trials: %d; want 1 to %d", o.Trials, trialsMax)
@@ -157,7 +157,7 @@ func (o Options) Validate() error {
 	return append(faults, o.Model.Validate(), o.Disturbance.Validate()).Err()
 }
 
-// Validate returns all faults of a model.
+// Validate returns all validation errors.
 func (m Model) Validate() error {
 	var faults valid.Faults
 	faults.Check(m.OneWayMin >= 0 && m.OneWayMax >= m.OneWayMin,
@@ -167,7 +167,7 @@ func (m Model) Validate() error {
 	return faults.Err()
 }
 
-// Validate returns all faults of a disturbance.
+// Validate returns all validation errors.
 func (d Disturbance) Validate() error {
 	var faults valid.Faults
 	faults.Check(d.PauseEvery > 0 && d.PauseMin > 0 && d.PauseMax >= d.PauseMin && d.PauseShape > 0,

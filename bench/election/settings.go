@@ -5,8 +5,8 @@ import (
 	"fmt"
 )
 
-// Of measures settings of the caller's choice, with the product's rules: o.Trials crashes of each, under load, and
-// o.Hours without a crash or a load. Arms and Steady of the study are in the order of the settings.
+// Of runs a study of the given timeouts with pre-vote and check-quorum. Each setting gets o.Trials crashes under load,
+// and o.Hours without crashes or load. The study's Arms and Steady are in the order of settings.
 func Of(ctx context.Context, o Options, settings ...Timeouts) (*Study, error) {
 	o = o.WithDefaults()
 	if err := o.Validate(); err != nil {
@@ -17,7 +17,7 @@ func Of(ctx context.Context, o Options, settings ...Timeouts) (*Study, error) {
 		a := Arm{Timeouts: t, Protocol: product(), Ending: Crash, Priorities: Equal, Load: true, Model: o.Model}
 		a.Name = a.name()
 		s.Arms = append(s.Arms, a)
-		a.Load = false // which hides nothing, and costs time
+		a.Load = false // load would only slow down the simulation
 		a.Name = a.name()
 		s.Steady = append(s.Steady, a)
 	}

@@ -7,30 +7,30 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// Hour is a virtual hour, or a part of one, in which no server failed.
+// Hour is the result of one fault-free virtual hour, or of a shorter Options.HourLength.
 type Hour struct {
-	Elections int // that ended with a leader
-	// Needless are those of them that began while the leader ran; the others replaced one that was paused, or had stepped
-	// down.
+	Elections int // elections that produced a leader
+	// Needless counts the spurious elections, which began while the leader was running. The others replaced a leader that
+	// was paused or had stepped down.
 	Needless int
-	Stands   int           // candidacies
-	PreVotes int           // rounds in which a server asked whether it would be elected
-	Without  time.Duration // no server led that was not paused
+	Stands   int           // campaigns
+	PreVotes int           // pre-vote rounds
+	Without  time.Duration // time without a running leader
 }
 
-// watcher counts what happens in an hour.
+// watcher collects the counts of an Hour.
 type watcher struct {
 	*cluster
 	out      Hour
-	leader   int // who won the last election
+	leader   int // winner of the last election
 	open     bool
 	needless bool
 	top      raft.Term
-	since    time.Duration // nobody leads; never: somebody does
+	since    time.Duration // start of the current leaderless period, or never
 	roles    [servers]raft.Role
 }
 
-// runHour runs a cluster for a while with nothing but its disturbance.
+// runHour simulates a cluster for one hour with no faults other than its disturbance.
 func runHour(a Arm, o Options, seed uint64) (Hour, error) {
 	c, err := newCluster(a, o.SteadyTick, seed)
 	if err != nil {
@@ -58,7 +58,7 @@ func runHour(a Arm, o Options, seed uint64) (Hour, error) {
 	return w.out, nil
 }
 
-// look notes what changed at a server.
+// onChange records a state change at server i.
 func (w *watcher) onChange(i int) {
 	n := &w.nodes[i]
 	before := w.roles[i]
@@ -76,7 +76,7 @@ func (w *watcher) onChange(i int) {
 	w.available()
 }
 
-// stands notes a candidacy; the first one after a victory begins an election.
+// onCampaign records a campaign. The first one after a victory starts a new election.
 func (w *watcher) onCampaign(term raft.Term) {
 	w.out.Stands++
 	if term <= w.top {
@@ -97,7 +97,7 @@ func (w *watcher) onElected(i int, term raft.Term) {
 	}
 }
 
-// available keeps the time without a leader that works.
+// available accumulates the time without a running leader.
 func (w *watcher) available() {
 	leads := false
 	for i := range w.nodes {

@@ -9,42 +9,42 @@ import (
 	"sync/atomic"
 )
 
-// Study is what was measured.
+// Study holds the results of a study.
 type Study struct {
-	Options Options // with their defaults
+	Options Options // with defaults applied
 	Arms    []Arm
 	Trials  [][]Trial // by arm
-	Steady  []Arm     // arms in which nothing failed
-	Hours   [][]Hour  // by arm of Steady
+	Steady  []Arm     // fault-free arms
+	Hours   [][]Hour  // indexed like Steady
 }
 
 // job is a trial or an hour.
 type job struct {
 	run  func() error
-	cost int // in the unit of progress
+	cost int // weight in progress reports
 }
 
-// hourCost is about how many trials an hour takes as long as.
+// hourCost is the approximate running time of an hour, relative to a trial.
 const hourCost = 200
 
-// equalTimeoutsCost is how much longer a trial without randomness takes than another.
+// equalTimeoutsCost is the running time of a trial without randomness, relative to other trials.
 const equalTimeoutsCost = 20
 
-// Run makes the study. It ends early, with an error, when ctx does or a rule of safety is broken.
+// Run runs the study. It returns an error if ctx is done or a safety invariant is violated.
 func Run(ctx context.Context, o Options) (*Study, error) {
 	o = o.WithDefaults()
 	if err := o.Validate(); err != nil {
 		return nil, fmt.Errorf("options of the election study: %w", err)
 	}
 	s := &Study{Options: o, Arms: o.arms(), Steady: o.steadyArms()}
-	jobs := append(s.hourJobs(), s.trialJobs()...) // the long ones first
+	jobs := append(s.hourJobs(), s.trialJobs()...) // longest jobs first
 	if err := work(ctx, o, jobs); err != nil {
 		return nil, err
 	}
 	return s, nil
 }
 
-// TrialsOf returns how many crashes an arm has.
+// TrialsOf returns the number of trials for an arm.
 func (o Options) TrialsOf(a Arm) int {
 	if a.Timeouts.Min == a.Timeouts.Max {
 		return o.TrialsWithoutRandomness
@@ -86,14 +86,14 @@ func (s *Study) hourJobs() []job {
 	return jobs
 }
 
-// seedOf makes the seed of one trial: no two share one, and none depends on which others there are.
+// seedOf derives a distinct seed for one trial, independent of which other trials exist.
 func seedOf(seed uint64, name string, number int) uint64 {
 	h := fnv.New64a()
 	fmt.Fprintf(h, "%d %s %d", seed, name, number)
 	return h.Sum64()
 }
 
-// work does all jobs, several at a time, and returns the first error in the order of jobs.
+// work runs the jobs concurrently, stops after a failure, and returns the errors in job order.
 func work(ctx context.Context, o Options, jobs []job) error {
 	total := 0
 	for _, j := range jobs {

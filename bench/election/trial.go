@@ -11,34 +11,34 @@ import (
 // never marks an instant that was not reached.
 const never = time.Duration(-1)
 
-// Trial is one leader that went. Times count from its crash, or from its order to hand over.
+// Trial is the result of one leader failure. Times are relative to the crash or the start of the leadership transfer.
 type Trial struct {
-	Phase  time.Duration // since its last heartbeats were sent
-	Detect time.Duration // the first server that asked for votes, or whether it would get them
-	Elect  time.Duration // the victory
-	Commit time.Duration // of the new leader's no-op
-	Stands int           // candidacies until the victory
-	Terms  int           // by how much the term rose
+	Phase  time.Duration // time from the leader's last heartbeats to its failure
+	Detect time.Duration // first vote or pre-vote request
+	Elect  time.Duration // election of the new leader
+	Commit time.Duration // commit of the new leader's no-op
+	Stands int           // campaigns until a leader was elected
+	Terms  int           // increase of the term
 }
 
 // Elected reports whether there was a new leader within Options.TrialMax.
 func (t *Trial) Elected() bool { return t.Elect != never }
 
-// beatsBefore is how many rounds of heartbeats a leader sends before the one that it crashes after.
+// beatsBefore is the number of heartbeat rounds that precede the leader's last one.
 const beatsBefore = 1
 
-// prologueTicksMax bounds the ticks of the server that is to lead first.
+// prologueTicksMax bounds the ticks needed to elect the initial leader.
 const prologueTicksMax = 1 << 20
 
-// trial is one crash under way.
+// trial is a trial in progress.
 type trial struct {
 	*cluster
 	arm    Arm
 	out    Trial
 	from   time.Duration
 	base   raft.Term
-	gone   bool // the leader was told to go
-	ending bool // it has gone
+	gone   bool // the crash or shutdown has begun
+	ending bool // the leader has stopped
 }
 
 // runTrial crashes one leader and waits for the next one.
@@ -62,7 +62,7 @@ func runTrial(a Arm, o Options, seed uint64) (Trial, error) {
 	return t.out, t.run(o.TrialMax)
 }
 
-// prologue makes the first server the leader, without time passing.
+// prologue makes the first server the leader without advancing virtual time.
 func (c *cluster) prologue() error {
 	model := c.model
 	c.model = Model{}
@@ -79,20 +79,20 @@ func (c *cluster) prologue() error {
 	return fmt.Errorf("%w: server 1 was not elected within %d ticks", errModel, prologueTicksMax)
 }
 
-// drain makes everything happen that is under way.
+// drain runs events until the queue is empty.
 func (c *cluster) drain() {
 	for _, some := c.queue.Next(); some; _, some = c.queue.Next() {
 		c.step()
 	}
 }
 
-// unequalLogs gives all servers logs of different lengths, the worst that Raft allows: the leader has an entry that
-// nobody has, of the four others two have all that was committed, two do not. order says which.
+// unequalLogs gives the servers logs of different lengths, the worst case that Raft allows. The leader has an entry
+// that no follower has. Two followers have all committed entries and two do not, as selected by order.
 func (c *cluster) unequalLogs(order []int) {
 	model := c.model
 	c.model = Model{}
 	for i, follower := range order {
-		c.logMax[follower+1] = raft.Index(2 + i) // the first entry is the no-op of the term
+		c.logMax[follower+1] = raft.Index(2 + i) // index 1 is the leader's no-op
 	}
 	for range order {
 		c.nodes[0].Core.Propose([]raft.Entry{{Data: []byte("x")}})
@@ -105,7 +105,7 @@ func (c *cluster) unequalLogs(order []int) {
 	c.model = model
 }
 
-// run lets the leader send heartbeats, makes it go at its phase, and waits for the next leader.
+// run lets the leader send heartbeats, stops it at the chosen phase, and waits for the next leader.
 func (t *trial) run(most time.Duration) error {
 	first := t.heartbeats
 	t.watch = t.onChange
@@ -131,7 +131,7 @@ func (t *trial) run(most time.Duration) error {
 	return fmt.Errorf("%s: %w", t.arm.Name, t.err)
 }
 
-// leave makes the leader go.
+// leave crashes the leader or starts its shutdown.
 func (t *trial) leave() error {
 	leader := &t.nodes[0]
 	if !leader.Leads() {
@@ -139,7 +139,7 @@ func (t *trial) leave() error {
 	}
 	t.gone, t.from, t.base = true, t.now, leader.Seen.Term
 	t.disturbance = t.arm.afterCrash
-	t.logMax = [servers]raft.Index{} // the next leader's log may reach everybody
+	t.logMax = [servers]raft.Index{} // the next leader may replicate without limit
 	if t.arm.Ending != Shutdown {
 		t.ending = true
 		t.crash(0)
@@ -152,7 +152,7 @@ func (t *trial) leave() error {
 	return nil
 }
 
-// end stops the process of a leader that was told to shut down: when it has handed over, or has given that up.
+// end stops a leader that is shutting down, once its leadership transfer has completed or was abandoned.
 func (t *trial) end() {
 	leader := &t.nodes[0]
 	if t.gone && !t.ending && (!leader.Leads() || leader.Core.TransferTo() == raft.None) {
@@ -161,7 +161,7 @@ func (t *trial) end() {
 	}
 }
 
-// look notes what happens after the leader went.
+// onChange records a state change at server i after the leader's failure.
 func (t *trial) onChange(i int) {
 	n := &t.nodes[i]
 	if !t.gone || i == 0 || t.out.Commit != never {

@@ -13,14 +13,14 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// Detection is how followers find out that the machine of their leader is gone.
+// Detection holds the settings with which followers detect the loss of the leader's host.
 type Detection struct {
 	Timeouts  Timeouts
 	Heartbeat time.Duration
 	Adaptive  bool // raft.Config.AdaptiveTimeout
 }
 
-// Detections returns those of the study: what nodes do by default, longer and shorter timeouts, and the adaptive one.
+// Detections returns the study's settings: the default, longer and shorter timeouts, and adaptive timeouts.
 func Detections() []Detection {
 	const msec = time.Millisecond
 	return []Detection{
@@ -34,20 +34,20 @@ func Detections() []Detection {
 	}
 }
 
-// Place is where a cluster of three runs.
+// Place is the environment in which a three-node cluster runs.
 type Place struct {
 	Name  string
 	Model Model
-	// LossOneIn is one in how many messages is lost on its way; 0: none is. It comes again, with all that follow it,
-	// when the answer to the next heartbeat has shown that it is missing.
+	// One in LossOneIn messages is lost; 0 means no loss. The message and those behind it are retransmitted once the reply
+	// to the next heartbeat reveals the loss.
 	LossOneIn int
-	// PauseEvery is the mean time between pauses of a server (exponential); 0: it has none. Pauses says how long they
-	// last.
+	// PauseEvery is the mean time between pauses of a server (exponential); 0 means no pauses. Pauses is the distribution
+	// of their lengths.
 	PauseEvery time.Duration
 	Pauses     []Quantile
 }
 
-// Quantile says that a share of all pauses is shorter than Below. Between two of them pauses are spread evenly.
+// Quantile states that the fraction Share of pauses is shorter than Below. Quantiles are interpolated linearly.
 type Quantile struct {
 	Share float64
 	Below time.Duration
@@ -60,7 +60,7 @@ func drawPause(rng *rand.Rand, of []Quantile) time.Duration {
 	return low.Below + time.Duration((x-low.Share)/(high.Share-low.Share)*float64(high.Below-low.Below))
 }
 
-// Places returns those of the study.
+// Places returns the study's environments.
 func Places() []Place {
 	lan := Model{
 		Name: "LAN", OneWayMin: 40 * time.Microsecond, OneWayMax: 100 * time.Microsecond,
@@ -75,9 +75,9 @@ func Places() []Place {
 	}
 }
 
-// busyEvery and busyPauses are how often and how late a process woke from sleeps of 1 ms, where that was 10 ms or more:
-// 843 times in 53 minutes on a virtual machine of 2 cores, whose other processes (compilers, tests, databases) kept 26
-// threads ready to run on average. The longest time was 232 ms.
+// busyEvery and busyPauses describe measured wake-ups from 1 ms sleeps that were at least 10 ms late. There were 843 in
+// 53 minutes on a 2-core VM, where other processes (compilers, tests, databases) kept 26 threads runnable on average.
+// The maximum was 232 ms.
 const busyEvery = 3770 * time.Millisecond
 
 func busyPauses() []Quantile {
@@ -89,32 +89,32 @@ func busyPauses() []Quantile {
 	}
 }
 
-// Watch is a time in which the machine of the leader vanished now and then, and came back.
+// Watch is the result of one observation window, in which the leader's host repeatedly disappeared and returned.
 type Watch struct {
 	Place     Place
 	Detection Detection
 	Length    time.Duration
-	// Outages are the times from each vanishing, under load, to the next leader's first commit, in order of length.
+	// Outages holds the sorted times from each host loss, under load, to the next leader's first commit.
 	Outages  []time.Duration
-	Needless int // elections while no machine was gone
-	Asked    int // rounds of pre-votes while no machine was gone
-	Messages int // sent while no machine was gone and no client wrote
+	Needless int // elections while all hosts were up
+	Asked    int // pre-vote rounds while all hosts were up
+	Messages int // messages sent while all hosts were up and there was no load
 }
 
-// VanishOptions are what a study of vanishing leaders is made of. Zero fields mean their defaults.
+// VanishOptions configure [Vanish]. Zero fields select the defaults.
 type VanishOptions struct {
-	// Seed is what everything is drawn from. Default 1.
+	// Seed is the source of all randomness. Default 1.
 	Seed uint64
-	// Length is how long each cluster is watched, in virtual time. Default 24 h.
+	// Length is how long each cluster is observed, in virtual time. Default 24 h.
 	Length time.Duration
-	// Every is how long it is between two vanishings. Default 10 min.
+	// Every is the interval between host losses. Default 10 min.
 	Every time.Duration
-	// Workers are the clusters that run at a time. Default one a processor.
+	// Workers is the number of clusters simulated concurrently. Default one per processor.
 	Workers int
 }
 
-// Vanish watches a cluster in each place with each detection, in their order. It ends early, with an error, when ctx
-// does or a rule of safety is broken.
+// Vanish simulates a cluster for each combination of place and detection, and returns the results in that order. It
+// returns an error if ctx is done or a safety invariant is violated.
 func Vanish(ctx context.Context, o VanishOptions, places []Place, detections []Detection) ([]Watch, error) {
 	o.Seed, o.Workers = cmp.Or(o.Seed, 1), cmp.Or(o.Workers, runtime.GOMAXPROCS(0))
 	o.Length, o.Every = cmp.Or(o.Length, 24*time.Hour), cmp.Or(o.Every, 10*time.Minute)
@@ -140,17 +140,17 @@ func Vanish(ctx context.Context, o VanishOptions, places []Place, detections []D
 
 const (
 	vanishServers = 3
-	vanishTick    = 5 * time.Millisecond // of a node
-	// vanishGone is how long a machine is gone, and clients write from vanishLoad before to the end of that.
+	vanishTick    = 5 * time.Millisecond // a real node's tick interval
+	// vanishGone is how long a host is down. Clients write from vanishLoad before the loss until the host returns.
 	vanishGone = 2 * time.Second
 	vanishLoad = 500 * time.Millisecond
 )
 
-// vanishing is a watch under way.
+// vanishing is a Watch in progress.
 type vanishing struct {
 	*cluster
 	out    Watch
-	since  time.Duration // a leader is gone that has no successor yet; never: none is
+	since  time.Duration // start of the current outage, or never
 	asking [servers]bool
 	top    raft.Term
 }
@@ -190,7 +190,7 @@ func watch(ctx context.Context, p Place, d Detection, o VanishOptions, seed uint
 	return v.out, nil
 }
 
-// until lets time pass.
+// until advances the simulation to the given time.
 func (v *vanishing) until(at time.Duration) {
 	for v.err == nil && v.next() <= at {
 		v.advance()
@@ -198,7 +198,7 @@ func (v *vanishing) until(at time.Duration) {
 	v.now = at
 }
 
-// vanish runs the cluster up to when its leader's machine vanishes and comes back.
+// vanish runs the cluster through one loss and return of the leader's host.
 func (v *vanishing) vanish(at time.Duration) {
 	before := v.sent
 	v.until(at - vanishLoad)
@@ -213,7 +213,7 @@ func (v *vanishing) vanish(at time.Duration) {
 	v.gone, v.since, v.ratePerS = -1, never, 0
 }
 
-// leader returns who leads, or -1.
+// leader returns the index of the leader with the highest term, or -1.
 func (v *vanishing) leader() int {
 	leader, term := -1, raft.Term(0)
 	for i := range v.nodes[:v.size] {
@@ -224,7 +224,7 @@ func (v *vanishing) leader() int {
 	return leader
 }
 
-// look notes what changed at a server.
+// onChange records a state change at server i.
 func (v *vanishing) onChange(i int) {
 	n := &v.nodes[i]
 	asks := n.Seen.Role == raft.PreCandidate

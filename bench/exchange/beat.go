@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// Sizes of what keeps a lane full: a leader's defaults.
+// Sizes used to saturate a lane. They match a leader's defaults.
 const (
 	fullMessageBytes      = 1 << 20
 	fullMessages          = windowBytes / fullMessageBytes
@@ -18,7 +18,7 @@ const (
 	snapshotInflightBytes = 2 << 20
 )
 
-// beats are the heartbeats of one command.
+// beats tracks the heartbeats of one command.
 type beats struct {
 	end    *end
 	kind   raft.MessageKind
@@ -26,13 +26,13 @@ type beats struct {
 
 	mu    sync.Mutex
 	start time.Time
-	sent  []time.Duration // -1 before; by heartbeat
-	took  []time.Duration // likewise
-	left  int             // sent or to be sent, and not answered
+	sent  []time.Duration // send time of each heartbeat; -1 until it is sent
+	took  []time.Duration // round-trip time of each heartbeat; -1 until it is answered
+	left  int             // unanswered heartbeats, including unsent ones
 	done  chan struct{}
 }
 
-// runBeat sends heartbeats when they are due, whatever became of those before, beside the background.
+// runBeat sends heartbeats in an open loop, concurrently with the background traffic.
 func (e *end) runBeat(ctx context.Context, o Beat) (*beatResult, error) {
 	e.loads++
 	n := int(o.Duration / o.Every)
@@ -52,7 +52,7 @@ func (e *end) runBeat(ctx context.Context, o Beat) (*beatResult, error) {
 	})
 	defer stop()
 	background.begin()
-	if err := await.Pause(ctx, settle); err != nil { // until the lane is full
+	if err := await.Pause(ctx, settle); err != nil { // let the lane fill up
 		return nil, err
 	}
 	before, ended := background.bytes(), len(background.snapshots())
@@ -63,17 +63,17 @@ func (e *end) runBeat(ctx context.Context, o Beat) (*beatResult, error) {
 		sleepUntil(start, time.Duration(i)*o.Every)
 		b.send(i)
 	}
-	// Over the time it really took: a sender that is late is so for longer than was asked.
+	// Use the actual duration: a sender that falls behind takes longer than requested.
 	lasted, moved := time.Since(start), background.bytes()-before
 	took := background.snapshots()[ended:]
-	_ = answered(ctx, b.done, answerMax) // those that are not are lost
+	_ = answered(ctx, b.done, answerMax) // unanswered heartbeats count as lost
 	if err := background.stop(ctx); err != nil {
 		return nil, fmt.Errorf("heartbeats with background traffic %s: %w", o.Background, err)
 	}
 	return b.result(o, lasted, moved, took)
 }
 
-// settle is how long a background runs before heartbeats are timed.
+// settle is how long the background traffic runs before heartbeats are timed.
 const settle = 50 * time.Millisecond
 
 func (b *beats) begin() time.Time {
@@ -94,7 +94,7 @@ func (b *beats) send(i int) {
 	}
 }
 
-// take returns whether it was the answer to a heartbeat.
+// take records m and returns true if it is a reply to one of these heartbeats.
 func (b *beats) take(m *raft.Message) bool {
 	if m.Seq>>32 != b.number {
 		return false
@@ -109,7 +109,7 @@ func (b *beats) take(m *raft.Message) bool {
 	return true
 }
 
-// less needs mu.
+// countDown marks one heartbeat as finished. The caller must hold mu.
 func (b *beats) countDown() {
 	b.left--
 	if b.left == 0 {
@@ -146,7 +146,7 @@ func (b *beats) result(o Beat, lasted time.Duration, moved int64, snapshots []ti
 	return r, err
 }
 
-// background is what goes on beside the heartbeats.
+// background is the traffic that runs concurrently with the heartbeats.
 type background interface {
 	begin()
 	take(m *raft.Message)
@@ -169,7 +169,7 @@ func (e *end) newBackground(o Beat) background {
 	}
 }
 
-// quiet does nothing.
+// quiet sends no background traffic.
 type quiet struct{}
 
 func (quiet) begin()                     {}
@@ -178,7 +178,7 @@ func (quiet) bytes() int64               { return 0 }
 func (quiet) snapshots() []time.Duration { return nil }
 func (quiet) stop(context.Context) error { return nil }
 
-// fullLane keeps the append lane full.
+// fullLane saturates the append lane.
 type fullLane struct{ *loop }
 
 func (f fullLane) bytes() int64 {

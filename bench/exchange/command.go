@@ -8,17 +8,17 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// The ends, and the node that connects anew again and again.
+// Node IDs of the two endpoints, and of the node that reconnects repeatedly.
 const (
 	driverNode = raft.NodeID(1)
 	echoNode   = raft.NodeID(2)
 	freshNode  = raft.NodeID(3)
 )
 
-// clusterName is the cluster of the ends.
+// clusterName is the cluster name that the endpoints use.
 const clusterName = "exchange"
 
-// command is what an end is told: a line of JSON. One field is set.
+// command is a request to an endpoint, encoded as one line of JSON. One field is set.
 type command struct {
 	Open    *openCommand `json:"open,omitempty"`
 	Peer    *peerCommand `json:"peer,omitempty"`
@@ -29,19 +29,19 @@ type command struct {
 	Facts   *struct{}    `json:"facts,omitempty"`
 }
 
-// openCommand opens the end's transport.
+// openCommand opens the endpoint's transport.
 type openCommand struct {
 	Node   raft.NodeID   `json:"node"`
 	Config server.Config `json:"config"`
 }
 
-// peerCommand names the other end.
+// peerCommand identifies the other endpoint.
 type peerCommand struct {
 	Node    raft.NodeID `json:"node"`
 	Address string      `json:"address"`
 }
 
-// answer is what an end says: a line of JSON. One field is set.
+// answer is an endpoint's reply, encoded as one line of JSON. One field is set.
 type answer struct {
 	Err     string       `json:"err,omitempty"`
 	Lost    bool         `json:"lost,omitempty"` // Err is ErrLost
@@ -53,7 +53,7 @@ type answer struct {
 	Facts   *Facts       `json:"facts,omitempty"`
 }
 
-// Mode says what a loop exchanges.
+// Mode selects the messages that a loop exchanges.
 type Mode string
 
 // The modes.
@@ -65,39 +65,39 @@ const (
 // Loop is a closed loop of messages of one size.
 type Loop struct {
 	Mode      Mode `json:"mode"`
-	SizeBytes int  `json:"size_bytes"` // of the entry that each message carries
-	// InFlight is how many messages are under way at any time; of a stream it follows from the size, see StreamWindow.
+	SizeBytes int  `json:"size_bytes"` // size of the entry in each message
+	// InFlight is the number of messages in flight. For a stream it depends on the size; see StreamWindow.
 	InFlight int `json:"in_flight"`
-	// Warmup is what is not timed at the begin, Duration what is.
+	// Warmup is the untimed initial period, and Duration the timed period.
 	Warmup   time.Duration `json:"warmup_ns"`
 	Duration time.Duration `json:"duration_ns"`
 }
 
-// The window of a stream: a leader's defaults for bytes, and for messages more, because a leader puts small entries
-// into one message.
+// The window of a stream. The byte limit is a leader's default. The message limit is higher than a leader's, because a
+// leader batches small entries into one message.
 const (
 	windowBytes    = 8 << 20
 	windowMessages = 1024
 )
 
-// StreamWindow returns how many messages of a size a stream has under way.
+// StreamWindow returns the number of messages of the given size that a stream keeps in flight.
 func StreamWindow(sizeBytes int) int {
 	return max(1, min(windowMessages, windowBytes/max(1, sizeBytes)))
 }
 
-// Background says what the other lanes do while heartbeats are timed.
+// Background selects the traffic on the other lanes while heartbeats are timed.
 type Background string
 
 // The backgrounds.
 const (
 	Idle     Background = "idle"
-	Append   Background = "append"   // the append lane is kept full of messages of 1 MiB
-	Snapshot Background = "snapshot" // snapshots go on the snapshot lane, one after the other
-	// OneLane is the control: the append lane is kept full, and the heartbeat takes it too.
+	Append   Background = "append"   // 1 MiB messages saturate the append lane
+	Snapshot Background = "snapshot" // snapshots are sent back to back on the snapshot lane
+	// OneLane is the control: the heartbeats share the saturated append lane.
 	OneLane Background = "one-lane"
 )
 
-// Beat times heartbeats beside a background.
+// Beat configures a measurement of heartbeats under background traffic.
 type Beat struct {
 	Background Background    `json:"background"`
 	Every      time.Duration `json:"every_ns"`
@@ -106,42 +106,41 @@ type Beat struct {
 	SnapshotBytes int `json:"snapshot_bytes"`
 }
 
-// Connect makes connections anew.
+// Connect configures a measurement of connection setup.
 type Connect struct {
 	Count   int    `json:"count"`
 	Address string `json:"address"`
-	// Again connects one transport to its peer again and again; else each connection is of a transport of its own, as
-	// after a start.
+	// Again reconnects the same transport each time. Otherwise each connection uses a new transport, as after a restart.
 	Again bool `json:"again,omitempty"`
 }
 
-// loopResult is what the driver measured. Times are nanoseconds; Histogram is encoded.
+// loopResult is the driver's measurement of a loop. Histogram is encoded, with times in nanoseconds.
 type loopResult struct {
-	Messages  int64  `json:"messages"`  // all that were answered, warm-up included
-	Completed int64  `json:"completed"` // within the timed window
-	Histogram []byte `json:"histogram"` // of what was sent within it
+	Messages  int64  `json:"messages"`  // answered messages, including the warm-up
+	Completed int64  `json:"completed"` // messages answered in the timed window
+	Histogram []byte `json:"histogram"` // round trips of messages sent in that window
 }
 
-// beatResult is what the driver measured of heartbeats.
+// beatResult is the driver's measurement of heartbeats.
 type beatResult struct {
 	Sent      int    `json:"sent"`
 	Lost      int    `json:"lost"`
 	Histogram []byte `json:"histogram"` // from Send to the reply, nanoseconds
-	Lag       []byte `json:"lag"`       // from when each was due to Send
-	FromDue   []byte `json:"from_due"`  // from when each was due to the reply
-	// LastedNs is how long the sending took. BackgroundBytes were answered on the other lane within it; SnapshotsNs are
-	// the times of those snapshots that ended in it.
+	Lag       []byte `json:"lag"`       // from the scheduled time to Send
+	FromDue   []byte `json:"from_due"`  // from the scheduled time to the reply
+	// LastedNs is the length of the sending period. BackgroundBytes counts the bytes acknowledged on the other lane in
+	// that period, and SnapshotsNs holds the durations of the snapshots that completed in it.
 	LastedNs        int64   `json:"lasted_ns"`
 	BackgroundBytes int64   `json:"background_bytes"`
 	SnapshotsNs     []int64 `json:"snapshots_ns,omitempty"`
 }
 
-// connectDone is what the driver measured of connections.
+// connectDone is the driver's measurement of connection setup.
 type connectDone struct {
 	TookNs []int64 `json:"took_ns"`
-	// Handshakes are those that the connections' own transports made, of which so many resumed a session.
+	// Handshakes counts the handshakes of the connecting transports, and Resumed those that resumed a session.
 	Handshakes uint64 `json:"handshakes"`
 	Resumed    uint64 `json:"resumed"`
-	// Socket is what their sockets did, in both directions; nil when the transport does not count.
+	// Socket holds their socket counters for both directions; nil if the transport has none.
 	Socket *transport.SocketMetrics `json:"socket,omitempty"`
 }

@@ -10,10 +10,10 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// firstLanes is how many lanes are connected before there is a snapshot: control and append.
+// firstLanes is the number of lanes that connect before any snapshot is sent: control and append.
 const firstLanes = 2
 
-// runConnect connects a node to the other end, which knows it only from its greeting and has nothing to tell it.
+// runConnect times connections to the other endpoint, which learns of the node from its handshake and sends it nothing.
 func (e *end) runConnect(ctx context.Context, o Connect) (*connectDone, error) {
 	var done connectDone
 	if o.Again {
@@ -33,7 +33,7 @@ func (e *end) runConnect(ctx context.Context, o Connect) (*connectDone, error) {
 	return &done, nil
 }
 
-// connectAgain connects the same transport Count times, after a first time that does not count.
+// connectAgain reconnects the same transport Count times, after an untimed first connection.
 func (e *end) connectAgain(ctx context.Context, o Connect, done *connectDone) (err error) {
 	c, err := e.openConnecting()
 	if err != nil {
@@ -56,7 +56,7 @@ func (e *end) connectAgain(ctx context.Context, o Connect, done *connectDone) (e
 	return err
 }
 
-// count adds what a transport did.
+// count adds a transport's counters, minus before if it is not nil.
 func (d *connectDone) count(now transport.Metrics, before *transport.Metrics) {
 	s := now.Socket
 	if h := now.Handshakes; h != nil {
@@ -77,15 +77,15 @@ func (d *connectDone) count(now transport.Metrics, before *transport.Metrics) {
 	d.Socket = &s
 }
 
-// connecting is a transport that is connected to the other end, and used for nothing else.
+// connecting is a transport that is used only to time connections.
 type connecting struct {
 	transport server.PeerTransport
-	up        chan struct{} // a value for each lane that was connected
+	up        chan struct{} // receives one value per connected lane
 }
 
 func (e *end) openConnecting() (*connecting, error) {
 	c := configOf(&openCommand{Node: freshNode, Config: e.config})
-	c.Logger = nil // each connection would be a few lines
+	c.Logger = nil // it would log several lines per connection
 	t, err := server.OpenTransport(c)
 	if err != nil {
 		return nil, err
@@ -95,7 +95,7 @@ func (e *end) openConnecting() (*connecting, error) {
 		if up {
 			select {
 			case made.up <- struct{}{}:
-			default: // nobody counts so many
+			default: // more than connect waits for
 			}
 		}
 	})
@@ -105,7 +105,7 @@ func (e *end) openConnecting() (*connecting, error) {
 	return made, nil
 }
 
-// connect notes how long it takes until the first lanes are greeted.
+// connect records the time until the handshakes of the first lanes complete.
 func (c *connecting) connect(ctx context.Context, address string, done *connectDone) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, connectMax, errors.New("no connection"))
 	defer cancel()

@@ -17,14 +17,14 @@ import (
 )
 
 const (
-	// connectMax bounds the wait for a connection, and answerMax that for what is under way when a loop ends: longer than
-	// a busy machine holds it up.
+	// connectMax bounds the wait for a connection, and answerMax the wait for messages in flight at the end of a loop.
+	// Both exceed the delays on a busy host.
 	connectMax = 10 * time.Second
 	answerMax  = 20 * time.Second
 )
 
-// Serve runs one end: it takes commands from in, one after the other, and answers on out, until in ends. An error of a
-// command is an answer; an error of Serve is one of its input or output.
+// Serve runs one endpoint. It reads commands from in until EOF, runs them sequentially, and replies on out. A command's
+// error is sent in its reply; Serve itself fails on input or output errors.
 func Serve(ctx context.Context, in io.Reader, out io.Writer) (err error) {
 	e := &end{}
 	defer func() { err = errors.Join(err, e.close()) }()
@@ -50,16 +50,16 @@ func Serve(ctx context.Context, in io.Reader, out io.Writer) (err error) {
 	return ctx.Err()
 }
 
-// end is one side of an exchange.
+// end is one endpoint of an exchange.
 type end struct {
 	self, peer raft.NodeID
 	config     server.Config
 	transport  server.PeerTransport
-	// dropped counts what Send refused, of answers too.
+	// dropped counts the messages that Send rejected, including replies.
 	dropped atomic.Int64
-	// received takes what is delivered and needs no answer, while a command waits for it.
+	// received handles incoming replies while a command is waiting for them.
 	received atomic.Pointer[func(m *raft.Message)]
-	loads    uint64 // started so far: the high half of the numbers of their messages
+	loads    uint64 // number of loads started; the high 32 bits of their messages' Seq
 }
 
 func (e *end) do(ctx context.Context, c *command) (a answer, err error) {
@@ -87,13 +87,13 @@ func (e *end) do(ctx context.Context, c *command) (a answer, err error) {
 	return a, err
 }
 
-// configOf returns the configuration of an end, which listens on any port.
+// configOf returns an endpoint's configuration, which listens on an ephemeral port.
 func configOf(o *openCommand) server.Config {
 	const anyPort = "127.0.0.1:0"
 	c := o.Config
 	c.Cluster, c.Node, c.PeerListen = clusterName, o.Node, anyPort
 	c.Peers = map[raft.NodeID]server.Peer{o.Node: {Peer: anyPort}}
-	c.Logger = slog.New(slog.NewTextHandler(os.Stderr, nil)) // life events, which an exchange that goes well has few of
+	c.Logger = slog.New(slog.NewTextHandler(os.Stderr, nil)) // lifecycle events, which are rare in a healthy exchange
 	return c
 }
 
@@ -117,7 +117,7 @@ func (e *end) openWith(self raft.NodeID, config server.Config) (address string, 
 	return t.Addr(), nil
 }
 
-// connectTo names the peer. The driver waits until a heartbeat was answered.
+// connectTo sets the peer. The driver also waits for a reply on each lane.
 func (e *end) connectTo(ctx context.Context, c *peerCommand) error {
 	e.peer = c.Node
 	if err := e.transport.SetPeers(map[raft.NodeID]string{c.Node: c.Address}, raft.None); err != nil {
@@ -128,7 +128,7 @@ func (e *end) connectTo(ctx context.Context, c *peerCommand) error {
 	}
 	ctx, cancel := context.WithTimeoutCause(ctx, connectMax, errors.New("the other endpoint does not reply"))
 	defer cancel()
-	for _, kind := range []raft.MessageKind{raft.MsgHeartbeat, raft.MsgAppend} { // each on a lane of its own
+	for _, kind := range []raft.MessageKind{raft.MsgHeartbeat, raft.MsgAppend} { // one per lane
 		if err := e.awaitAnswer(ctx, kind); err != nil {
 			return err
 		}
@@ -136,7 +136,7 @@ func (e *end) connectTo(ctx context.Context, c *peerCommand) error {
 	return nil
 }
 
-// awaitAnswer sends a small message again and again until one is answered.
+// awaitAnswer resends a small message until it receives a reply.
 func (e *end) awaitAnswer(ctx context.Context, kind raft.MessageKind) error {
 	answered := make(chan struct{})
 	var once sync.Once
@@ -149,7 +149,7 @@ func (e *end) awaitAnswer(ctx context.Context, kind raft.MessageKind) error {
 	ticker := time.NewTicker(5 * time.Millisecond)
 	defer ticker.Stop()
 	for {
-		e.transport.Send(raft.Message{Kind: kind, From: e.self, To: e.peer, Term: 1}) // dropped while nobody is there
+		e.transport.Send(raft.Message{Kind: kind, From: e.self, To: e.peer, Term: 1}) // dropped until the lane is connected
 		select {
 		case <-answered:
 			return nil
@@ -160,13 +160,13 @@ func (e *end) awaitAnswer(ctx context.Context, kind raft.MessageKind) error {
 	}
 }
 
-// receive has f called with what is delivered, until stop.
+// receive passes incoming replies to f until stop is called.
 func (e *end) receive(f func(m *raft.Message)) (stop func()) {
 	e.received.Store(&f)
 	return func() { e.received.Store(nil) }
 }
 
-// send sends a message of the driver, and counts it when it is dropped.
+// send sends a message from the driver, and counts it if it is dropped.
 func (e *end) send(m raft.Message) bool {
 	m.From, m.To, m.Term = e.self, e.peer, 1
 	if e.transport.Send(m) {
@@ -176,10 +176,11 @@ func (e *end) send(m raft.Message) bool {
 	return false
 }
 
-// An append that has this as its commit index comes back as it is.
+// An append with echoCommit as its commit index is echoed unchanged.
 const echoCommit = raft.Index(1)
 
-// deliver answers as a node would, at once: there is no raft that has to think. Answers go to the receiver.
+// deliver replies to requests as a node would, but immediately, because there is no Raft. It passes replies to
+// received.
 func (e *end) deliver(m raft.Message) {
 	reply := raft.Message{From: e.self, To: m.From, Term: 1, Seq: m.Seq}
 	switch {
@@ -214,7 +215,7 @@ func (e *end) close() error {
 	return e.transport.Close()
 }
 
-// spanOf returns one command of so many bytes, encoded once as a leader does.
+// spanOf returns a span with one command of the given size, pre-encoded as on a leader.
 func spanOf(sizeBytes int) raft.Span {
 	span := raft.Span{Entries: []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: make([]byte, sizeBytes)}}}
 	span.Encoded = raft.AppendEntries(nil, span.Entries)

@@ -6,30 +6,30 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// Facts are what one must know of a transport to compare it with another. What is not known is empty or 0.
+// Facts are the properties needed to compare transports. Unknown values are empty or 0.
 type Facts struct {
 	Sockets []Socket `json:"sockets"`
-	// TLS is the version and the cipher suite of the latest handshake, "" of plaintext.
+	// TLS is the version and cipher suite of the latest handshake, or "" for plaintext.
 	TLS string `json:"tls"`
-	// Congestion says who controls congestion, and how, where that is not a matter of each socket.
+	// Congestion names the congestion controller, if it is not a per-socket setting.
 	Congestion string `json:"congestion,omitempty"`
-	// Offload is what is known of segmentation offload.
+	// Offload describes the use of segmentation offload.
 	Offload string `json:"offload,omitempty"`
-	// SendBufferMax and ReceiveBufferMax are what the kernel grants a socket at most.
+	// SendBufferMax and ReceiveBufferMax are the kernel's limits on socket buffer sizes.
 	SendBufferMax    int `json:"send_buffer_max"`
 	ReceiveBufferMax int `json:"receive_buffer_max"`
 	InterfaceMTU     int `json:"interface_mtu"`
 }
 
-// Socket is what the kernel says of one socket of an end. A field that it does not tell is zero or empty.
+// Socket holds the kernel's information about one socket of an endpoint. Unreported fields are zero or empty.
 type Socket struct {
 	Network string `json:"network"` // tcp, udp
-	// Congestion is the congestion control of a TCP connection by the kernel's name.
+	// Congestion is the kernel's name for a TCP connection's congestion control algorithm.
 	Congestion string `json:"congestion,omitempty"`
-	// SendBufferBytes and ReceiveBufferBytes are as granted, with the kernel's own overhead; those of TCP grow and shrink.
+	// SendBufferBytes and ReceiveBufferBytes are the granted sizes, including kernel overhead. TCP adjusts them.
 	SendBufferBytes    int `json:"send_buffer_bytes"`
 	ReceiveBufferBytes int `json:"receive_buffer_bytes"`
-	// SegmentBytes is the largest segment that a TCP connection sends, PathMTU what the kernel believes of its path.
+	// SegmentBytes is a TCP connection's maximum segment size, and PathMTU the kernel's estimate of its path MTU.
 	SegmentBytes int `json:"segment_bytes,omitempty"`
 	PathMTU      int `json:"path_mtu,omitempty"`
 }

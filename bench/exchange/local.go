@@ -15,28 +15,28 @@ import (
 	"github.com/raftmark/raftmark/transport/faults"
 )
 
-// LocalOptions say what to time between two ends in this process.
+// LocalOptions configure [MeasureLocal].
 type LocalOptions struct {
-	// Dir takes the certificates; it must exist. Required for tls and quic.
+	// Dir is the directory for the certificates; it must exist. Required for tls and quic.
 	Dir string
 	// Transport is tcp, tls or quic. Required.
 	Transport string
-	// Links are what each end does to all that it sends. Default nothing.
+	// Links are the fault rules that each endpoint applies to outgoing traffic. Default none.
 	Links []faults.Rule
 	// SizeBytes is the length of the entry in each append. Required.
 	SizeBytes int
-	// Warmup is not timed, Duration is, of each of the two lanes. Duration is required.
+	// Warmup is the untimed period and Duration the timed period, per lane. Duration is required.
 	Warmup, Duration time.Duration
 }
 
-// RoundTrips are those of two lanes, in nanoseconds: of an append with its acknowledgement, and of a heartbeat with its
-// answer. Both are from Send to delivery, one message under way.
+// RoundTrips holds the round-trip times of appends and heartbeats, in nanoseconds. They are measured from Send to
+// delivery of the reply, with one message in flight.
 type RoundTrips struct {
 	Append, Heartbeat *hdrhistogram.Histogram
 }
 
-// MeasureLocal opens two ends in this process, each with the transport that a node has, and times round trips between
-// them. Nothing of it is left when it returns. Two processes, as [Start] has them, take longer: they wake each other.
+// MeasureLocal opens two endpoints in this process with a node's transport, times round trips between them, and closes
+// them. Round trips between two processes, as with [Start], are slower because of cross-process wake-ups.
 func MeasureLocal(ctx context.Context, o LocalOptions) (trips RoundTrips, err error) {
 	faulty := Options{Executable: "none", Dir: o.Dir, Transport: o.Transport}.Validate()
 	if o.Transport == server.TransportTCP && o.Dir == "" {
@@ -67,7 +67,7 @@ func MeasureLocal(ctx context.Context, o LocalOptions) (trips RoundTrips, err er
 			return trips, err
 		}
 	}
-	for _, id := range []raft.NodeID{echoNode, driverNode} { // the driver waits until it is answered
+	for _, id := range []raft.NodeID{echoNode, driverNode} { // the driver goes last, because it waits for a reply
 		peer := driverNode + echoNode - id
 		if err := ends[id].connectTo(ctx, &peerCommand{Node: peer, Address: addresses[peer]}); err != nil {
 			return trips, err
@@ -76,8 +76,7 @@ func MeasureLocal(ctx context.Context, o LocalOptions) (trips RoundTrips, err er
 	return ends[driverNode].roundTrips(ctx, o)
 }
 
-// windowsMax is how often a lane is timed until a round trip falls into the time for it: a busy machine may take all
-// of it away.
+// windowsMax bounds the attempts to time a lane. On a busy host, a whole window may pass without a round trip.
 const windowsMax = 5
 
 func (e *end) roundTrips(ctx context.Context, o LocalOptions) (trips RoundTrips, err error) {

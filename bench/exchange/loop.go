@@ -12,14 +12,14 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// histogramMax is the longest time that is told apart, in nanoseconds.
+// histogramMax is the highest trackable value, in nanoseconds.
 const histogramMax = int64(time.Minute)
 
 func newHistogram() *hdrhistogram.Histogram { return hdrhistogram.New(100, histogramMax, 3) }
 
-// record takes a time, at least 100 ns and at most a minute.
+// record records d, clamped to between 100 ns and one minute.
 func record(h *hdrhistogram.Histogram, d time.Duration) {
-	_ = h.RecordValue(min(max(int64(d), 100), histogramMax)) // within the range, which is all that can fail
+	_ = h.RecordValue(min(max(int64(d), 100), histogramMax)) // fails only for a value out of range
 }
 
 func encodeHistogram(h *hdrhistogram.Histogram) ([]byte, error) {
@@ -30,26 +30,26 @@ func encodeHistogram(h *hdrhistogram.Histogram) ([]byte, error) {
 	return text, nil
 }
 
-// loop is a closed loop under way at the driver.
+// loop is a closed loop in progress at the driver.
 type loop struct {
 	end     *end
-	message raft.Message  // what is sent, but for its number
-	number  uint64        // of the loop, in the high half of Seq
-	from    time.Duration // of what is timed, since start
+	message raft.Message  // template for each message, without Seq
+	number  uint64        // identifies the loop in the high 32 bits of Seq
+	from    time.Duration // beginning of the timed window, relative to start
 	to      time.Duration
 	done    chan struct{}
 
 	mu          sync.Mutex
 	start       time.Time
 	sent        []time.Duration // by slot
-	outstanding int             // messages under way
+	outstanding int             // messages in flight
 	stopped     bool
 	messages    int64
 	completed   int64
 	histogram   *hdrhistogram.Histogram
 }
 
-// newLoop makes the next load's loop.
+// newLoop creates a loop with the next load number.
 func (e *end) newLoop(message raft.Message, inFlight int) *loop {
 	e.loads++
 	return &loop{
@@ -58,7 +58,7 @@ func (e *end) newLoop(message raft.Message, inFlight int) *loop {
 	}
 }
 
-// runLoop keeps messages under way until the time is over, and waits for the last ones.
+// runLoop keeps messages in flight for the configured time, then waits for the remaining replies.
 func (e *end) runLoop(ctx context.Context, o Loop) (*loopResult, error) {
 	message := raft.Message{Kind: raft.MsgAppend, Span: spanOf(o.SizeBytes)}
 	if o.Mode == Echo {
@@ -73,7 +73,7 @@ func (e *end) runLoop(ctx context.Context, o Loop) (*loopResult, error) {
 	return &loopResult{Messages: l.messages, Completed: l.completed, Histogram: text}, err
 }
 
-// complete runs a loop to its end.
+// complete runs a loop to completion.
 func (e *end) complete(ctx context.Context, l *loop) error {
 	dropped := e.dropped.Load()
 	stop := e.receive(l.take)
@@ -110,17 +110,17 @@ func (l *loop) send(slot int) {
 	}
 }
 
-// take is called with each answer.
+// take handles a reply.
 func (l *loop) take(m *raft.Message) {
 	slot := int(m.Seq & 0xFFFF_FFFF)
 	if m.Seq>>32 != l.number || slot >= len(l.sent) {
-		return // of an earlier load, or none of a loop
+		return // belongs to an earlier load, or not to a loop
 	}
 	l.mu.Lock()
 	now := time.Since(l.start)
 	l.messages++
 	if sent := l.sent[slot]; sent >= l.from && sent < l.to {
-		record(l.histogram, now-sent) // also when it ends late: the slowest are those that do
+		record(l.histogram, now-sent) // include replies after the window, which are the slowest
 	}
 	if now >= l.from && now < l.to {
 		l.completed++
@@ -134,7 +134,7 @@ func (l *loop) take(m *raft.Message) {
 	}
 }
 
-// end1 notes that one message fewer is under way.
+// finishOne decrements the number of messages in flight.
 func (l *loop) finishOne() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -144,7 +144,7 @@ func (l *loop) finishOne() {
 	}
 }
 
-// stop has no message sent again, and waits for those under way.
+// stop stops sending and waits for the messages in flight.
 func (l *loop) stop(ctx context.Context) error {
 	l.mu.Lock()
 	l.stopped = true
@@ -162,7 +162,7 @@ func (l *loop) wait(ctx context.Context, limit time.Duration) error {
 	return err
 }
 
-// answered waits until done is closed; at the limit it returns [ErrLost].
+// answered waits until done is closed. It returns [ErrLost] if limit expires first.
 func answered(ctx context.Context, done <-chan struct{}, limit time.Duration) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, limit, ErrLost)
 	defer cancel()
@@ -174,5 +174,5 @@ func answered(ctx context.Context, done <-chan struct{}, limit time.Duration) er
 	}
 }
 
-// ErrLost says that a transport lost a message, or dropped one, although nothing was broken.
+// ErrLost means that a transport lost or dropped a message although no fault was injected.
 var ErrLost = errors.New("the transport lost a message")

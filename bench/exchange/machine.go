@@ -2,41 +2,40 @@ package exchange
 
 import "time"
 
-// counters is a reading of what the whole machine did. Counters that it does not have are -1.
+// counters is a snapshot of host-wide counters. Unavailable counters are -1.
 type counters struct {
 	at time.Time
-	// busy is user and system time of all processes, softirq that of interrupts that the kernel works off for nobody in
-	// particular, total all time there was.
+	// busy is the user and system time of all processes, softirq the time in software interrupts, and total all CPU time,
+	// including idle time.
 	busy, softirq, total time.Duration
-	// others is the time of all processes that are not part of the measurement, of their ended children too.
+	// others is the CPU time of all processes outside the measurement, including their exited children.
 	others time.Duration
-	// loopback counters, of all processes: frames as the kernel passes them on, which may hold several segments.
+	// Loopback counters for all processes. With offload, one packet may contain several segments.
 	loBytes, loPackets int64
 }
 
-// Machine is what the machine did while a command ran.
+// Machine describes the host's activity while a command ran.
 type Machine struct {
-	// Foreign is the share of all CPU time that processes other than the ends and this one used; -1 when it is not known,
-	// or when the time was too short for the ticks in which the kernel counts.
+	// Foreign is the fraction of CPU time used by processes other than the endpoints and this one. It is -1 if unknown, or
+	// if the interval was too short for the kernel's tick resolution.
 	Foreign float64
-	// Softirq is the time of interrupts worked off; -1 when it is not known.
+	// Softirq is the time spent in software interrupts, or -1 if unknown.
 	Softirq time.Duration
-	// LoopbackBytes and LoopbackPackets are of the interface, all processes together, headers included; -1 when they are
-	// not known.
+	// LoopbackBytes and LoopbackPackets count the loopback traffic of all processes, including headers; -1 if unknown.
 	LoopbackBytes, LoopbackPackets int64
 }
 
-// foreignLeast is the least CPU time, of all processors together, of which a share of foreign time is told: the kernel
-// counts whole ticks of 10 ms, and one of fewer than twenty is more than a twentieth.
+// foreignCPUMin is the minimum CPU time, summed over all processors, for which Foreign is reported. The kernel counts
+// 10 ms ticks, so with fewer than 20 ticks a single tick is more than 5%.
 const foreignCPUMin = 200 * time.Millisecond
 
-// since compares two readings; own is the CPU time of the ends and of this process between them.
+// since returns the difference of two snapshots. own is the CPU time of the endpoints and this process in between.
 func (m counters) since(before counters, own time.Duration) Machine {
 	d := Machine{Foreign: -1, Softirq: -1, LoopbackBytes: -1, LoopbackPackets: -1}
 	if total := m.total - before.total; before.total >= 0 && total > 0 {
 		if total >= foreignCPUMin {
-			// Each is too low at times: a process may not be ours to see, and where the time of an interrupt is also that
-			// of the process that it interrupted, own has more than busy.
+			// Either estimate can be too low: some processes may be hidden, and if interrupt time is charged to the interrupted
+			// process, own can exceed busy.
 			used := max(m.others-before.others, m.busy-before.busy-own, 0)
 			d.Foreign = min(1, float64(used)/float64(total))
 		}

@@ -18,24 +18,24 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// Options say which ends to start.
+// Options configure the two endpoints.
 type Options struct {
-	// Executable is the program that is started as an end, with "exchange-end" as its argument. Required.
+	// Executable is the program that runs an endpoint, with "exchange-end" as its argument. Required.
 	Executable string
-	// Dir takes the certificates and what the ends print; it must exist. Required.
+	// Dir is the directory for the certificates and the endpoints' logs; it must exist. Required.
 	Dir string
-	// Config are the settings of the ends' transport, by the names of server.Config, which refuses what a transport lacks.
-	// The fields below are from before there was Config, and go first. Default none.
+	// Config holds the transport settings; server.Config rejects those that the transport does not support. The older
+	// fields below take precedence. Default none.
 	Config *server.Config
 	// Transport is tcp, tls or quic. Required.
 	Transport string
-	// Congestion, AppendStreams and HeartbeatDatagrams are those of server.Config.
+	// Congestion, AppendStreams and HeartbeatDatagrams are passed to server.Config.
 	Congestion         string
 	AppendStreams      int
 	HeartbeatDatagrams bool
 }
 
-// Validate returns all faults.
+// Validate returns all validation errors.
 func (o Options) Validate() error {
 	var faults valid.Faults
 	faults.Check(o.Executable != "", `Executable = "": want the program`)
@@ -48,7 +48,7 @@ func (o Options) Validate() error {
 	return faults.Err()
 }
 
-// config returns the settings of both ends.
+// config returns the settings of both endpoints.
 func (o Options) config() server.Config {
 	var c server.Config
 	if o.Config != nil {
@@ -58,51 +58,51 @@ func (o Options) config() server.Config {
 	return c
 }
 
-// Pair is two ends that are connected. One goroutine uses it at a time.
+// Pair is two connected endpoints. It is not safe for concurrent use.
 type Pair struct {
 	driver, echo *process
-	address      string // of the echo
+	address      string // address of the echo endpoint
 }
 
-// Used is what a command used, at both ends together.
+// Used is the resource usage of a command, summed over both endpoints.
 type Used struct {
 	CPU                time.Duration
 	Allocs, AllocBytes int64
-	// Socket is nil when the transport does not count.
+	// Socket is nil if the transport has no socket counters.
 	Socket *transport.SocketMetrics
 	Machine
 }
 
-// Cell is a loop that was measured.
+// Cell is the result of a loop.
 type Cell struct {
-	Messages  int64 // all that Used is of
+	Messages  int64 // all messages that Used covers
 	Completed int64 // within Loop.Duration
 	Times     *hdrhistogram.Histogram
 	Used      Used
 }
 
-// Beats are heartbeats that were measured.
+// Beats is the result of a heartbeat measurement.
 type Beats struct {
 	Sent, Lost      int
 	Times, Lag      *hdrhistogram.Histogram
-	FromDue         *hdrhistogram.Histogram // from when each was due to its reply
-	Lasted          time.Duration           // of the sending, which BackgroundBytes and Snapshots are of
+	FromDue         *hdrhistogram.Histogram // from the scheduled time to the reply
+	Lasted          time.Duration           // the sending period, which BackgroundBytes and Snapshots cover
 	BackgroundBytes int64
 	Snapshots       []time.Duration
 	Used            Used
 }
 
-// Connections are connections that were made.
+// Connections is the result of a connection measurement.
 type Connections struct {
 	Took []time.Duration
-	// Handshakes are those of TLS, of which so many resumed a session.
+	// Handshakes counts the TLS handshakes, and Resumed those that resumed a session.
 	Handshakes, Resumed uint64
-	// Socket is what the connecting node's sockets did until it had closed; nil when the transport does not count.
+	// Socket holds the connecting node's socket counters up to its close; nil if the transport has none.
 	Socket *transport.SocketMetrics
 	Used   Used
 }
 
-// Start starts both ends and waits until they are connected.
+// Start starts both endpoints and waits until they are connected.
 func Start(ctx context.Context, o Options) (*Pair, error) {
 	if err := o.Validate(); err != nil {
 		return nil, fmt.Errorf("exchange options: %w", err)
@@ -183,7 +183,7 @@ func (p *Pair) Beat(ctx context.Context, o Beat) (b Beats, err error) {
 	return b, errors.Join(err, lagErr, dueErr)
 }
 
-// Connect makes connections to the echo.
+// Connect times new connections to the echo endpoint.
 func (p *Pair) Connect(ctx context.Context, o Connect) (c Connections, err error) {
 	o.Address = p.address
 	var done *connectDone
@@ -200,7 +200,7 @@ func (p *Pair) Connect(ctx context.Context, o Connect) (c Connections, err error
 	return c, nil
 }
 
-// Facts returns what is known of the driver's sockets and of their kernel.
+// Facts returns information about the driver's sockets and the kernel's settings.
 func (p *Pair) Facts(ctx context.Context) (f Facts, err error) {
 	a, err := p.driver.call(ctx, command{Facts: &struct{}{}})
 	if err == nil && a.Facts != nil {
@@ -209,7 +209,7 @@ func (p *Pair) Facts(ctx context.Context) (f Facts, err error) {
 	return f, err
 }
 
-// measure runs a command and returns what it used.
+// measure runs a command and returns its resource usage.
 func (p *Pair) measure(ctx context.Context, run func() error) (used Used, err error) {
 	ends := [2]*process{p.driver, p.echo}
 	ids := []int{os.Getpid(), p.driver.PID(), p.echo.PID()}
@@ -256,7 +256,7 @@ func (p *process) usage(ctx context.Context) (*usage, error) {
 	return a.Usage, err
 }
 
-// Close ends both ends.
+// Close stops both endpoints.
 func (p *Pair) Close() error {
 	var errs []error
 	for _, end := range []*process{p.driver, p.echo} {

@@ -12,21 +12,21 @@ import (
 	"github.com/raftmark/raftmark/internal/program"
 )
 
-// process is an end as the process that started it sees it.
+// process is the parent's handle to an endpoint process.
 type process struct {
 	*child.Worker
 	name string
-	log  string // file that takes what it prints to standard error
+	log  string // file that receives its standard error
 }
 
-// startProcess starts an end.
+// startProcess starts an endpoint.
 func startProcess(executable, dir, name string) (*process, error) {
 	p := &process{name: name, log: filepath.Join(dir, name+".log")}
 	log, err := os.Create(p.log)
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = log.Close() }() // the child has its own
+	defer func() { _ = log.Close() }() // the child has its own descriptor
 	cmd := exec.Command(executable, program.ExchangeEnd)
 	cmd.Stderr = log
 	if p.Worker, err = child.StartWorker(name, cmd); err != nil {
@@ -35,10 +35,10 @@ func startProcess(executable, dir, name string) (*process, error) {
 	return p, nil
 }
 
-// call has the end do what is done at once.
+// call runs a command that completes immediately.
 func (p *process) call(ctx context.Context, c command) (answer, error) { return p.callFor(ctx, 0, c) }
 
-// callFor has the end do what is planned to take so long.
+// callFor runs a command that is expected to take the planned time.
 func (p *process) callFor(ctx context.Context, planned time.Duration, c command) (a answer, err error) {
 	switch err = p.Tell(ctx, planned, &c, &a); {
 	case err != nil && ctx.Err() == nil:
@@ -53,7 +53,7 @@ func (p *process) callFor(ctx context.Context, planned time.Duration, c command)
 	return a, nil
 }
 
-// lastWords returns the end of the process's log, as a suffix for an error.
+// logTail returns the end of the process's log, as a suffix for an error.
 func (p *process) logTail() string {
 	if tail := child.Tail(p.log, 0); tail != "" {
 		return ": " + tail
@@ -61,7 +61,6 @@ func (p *process) logTail() string {
 	return ""
 }
 
-// close ends the end.
 func (p *process) close() error {
 	if err := p.Close(); err != nil {
 		return fmt.Errorf("%w%s", err, p.logTail())
@@ -69,7 +68,7 @@ func (p *process) close() error {
 	return nil
 }
 
-// lostError is ErrLost of an end.
+// lostError is an ErrLost reported by an endpoint.
 type lostError struct{ text string }
 
 // Error implements error.

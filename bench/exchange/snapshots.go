@@ -10,18 +10,18 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// snapshots sends one snapshot after the other, in chunks as a leader does: so many bytes under way at most that the
-// other end has not said to have stored.
+// snapshots sends snapshots back to back. Like a leader, it sends them in chunks and limits the unacknowledged bytes in
+// flight.
 type snapshots struct {
 	end    *end
-	number uint64 // of the load, in the high half of Seq
+	number uint64 // identifies the load in the high 32 bits of Seq
 	length uint64
 	data   []byte
-	idle   chan struct{} // closed when it was stopped and nothing is under way
+	idle   chan struct{} // closed once stopped with nothing in flight
 
 	mu      sync.Mutex
 	name    raft.Snapshot
-	sent    uint64 // of the snapshot under way
+	sent    uint64 // bytes sent of the current snapshot
 	stored  uint64
 	began   time.Time
 	took    []time.Duration
@@ -46,13 +46,13 @@ func (s *snapshots) begin() {
 	s.fill()
 }
 
-// fill sends what there is room for. It needs mu; Send does not block.
+// fill sends chunks until the window is full. The caller must hold mu; Send does not block.
 func (s *snapshots) fill() {
 	for !s.stopped && s.sent < s.length && s.sent-s.stored < snapshotInflightBytes {
 		n := min(snapshotChunkBytes, s.length-s.sent)
 		chunk := &raft.Chunk{Snapshot: s.name, Offset: s.sent, Data: s.data[:n], Done: s.sent+n == s.length}
 		if !s.end.send(raft.Message{Kind: raft.MsgSnapshot, Chunk: chunk, Seq: s.number << 32}) {
-			s.stopped = true // it is counted as dropped
+			s.stopped = true // send counted the drop
 			break
 		}
 		s.sent += n
@@ -60,7 +60,7 @@ func (s *snapshots) fill() {
 	s.maybeEnd()
 }
 
-// maybeEnd needs mu.
+// maybeEnd closes idle once sending has stopped and all chunks are acknowledged. The caller must hold mu.
 func (s *snapshots) maybeEnd() {
 	if s.stopped && !s.ended && s.stored == s.sent {
 		s.ended = true

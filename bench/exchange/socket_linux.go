@@ -10,9 +10,8 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// sockets asks the kernel about the sockets of this process: TCP connections, and UDP.
-//
-// Note: transports could be asked instead. The kernel cannot be wrong about what it granted.
+// sockets describes this process's TCP connections and UDP sockets. It queries the kernel rather than the transports,
+// because only the kernel knows what it granted.
 func sockets() []Socket {
 	entries, err := os.ReadDir("/proc/self/fd")
 	if err != nil {
@@ -31,7 +30,7 @@ func sockets() []Socket {
 	return found
 }
 
-// socketAt describes a file descriptor that is a socket of the internet, and a connection if it is of TCP.
+// socketAt describes fd if it is a UDP socket or a connected TCP socket.
 func socketAt(fd int) (s Socket, ok bool) {
 	domain, err := unix.GetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_DOMAIN)
 	if err != nil || domain != unix.AF_INET && domain != unix.AF_INET6 {
@@ -58,7 +57,7 @@ func socketAt(fd int) (s Socket, ok bool) {
 	return s, true
 }
 
-// bufferLimits returns net.core.wmem_max and rmem_max; 0 for what cannot be read.
+// bufferLimits returns net.core.wmem_max and rmem_max, or 0 for a value that cannot be read.
 func bufferLimits() (send, receive int) {
 	read := func(name string) int {
 		text, err := os.ReadFile("/proc/sys/net/core/" + name)
@@ -76,11 +75,11 @@ func bufferLimits() (send, receive int) {
 
 // Options of a UDP socket (linux/udp.h).
 const (
-	udpSegment = 103 // reads as the size of segments that the kernel cuts, where it can
-	udpGRO     = 104 // reads as 1 on a socket that takes joined datagrams
+	udpSegment = 103 // UDP_SEGMENT: the GSO segment size; readable if GSO is supported
+	udpGRO     = 104 // UDP_GRO: 1 if the socket accepts coalesced datagrams
 )
 
-// offload says what the kernel can do and was asked to do for this process's sockets.
+// offload describes which offloads the kernel supports and which are enabled for this process's sockets.
 func offload(transport string) string {
 	if transport != server.TransportQUIC {
 		return "TSO and GRO of the kernel"

@@ -2,7 +2,7 @@
 
 package exchange
 
-// sockets knows no way to list this process's sockets.
+// sockets is not implemented on this platform.
 func sockets() []Socket { return nil }
 
 func bufferLimits() (send, receive int) { return 0, 0 }

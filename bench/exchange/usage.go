@@ -8,12 +8,12 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// usage is what an end has used since it was started.
+// usage is an endpoint's resource usage since it started.
 type usage struct {
 	CPU        time.Duration            `json:"cpu_ns"` // user and system
 	Allocs     uint64                   `json:"allocs"`
 	AllocBytes uint64                   `json:"alloc_bytes"`
-	Socket     *transport.SocketMetrics `json:"socket,omitempty"` // nil when the transport does not count
+	Socket     *transport.SocketMetrics `json:"socket,omitempty"` // nil if the transport has no counters
 	Dropped    int64                    `json:"dropped"`
 }
 
@@ -28,8 +28,8 @@ func (e *end) usage() *usage {
 	return u
 }
 
-// socketOf returns what the transport counted at its sockets, or nil when it counted nothing: no exchange is possible
-// without a call of the system.
+// socketOf returns the transport's socket counters, or nil if all are zero. Any exchange makes system calls, so zero
+// means that the transport does not count them.
 func socketOf(m transport.Metrics) *transport.SocketMetrics {
 	if m.Socket == (transport.SocketMetrics{}) {
 		return nil
@@ -37,7 +37,7 @@ func socketOf(m transport.Metrics) *transport.SocketMetrics {
 	return &m.Socket
 }
 
-// since returns what was used between two readings.
+// since returns the difference between two readings.
 func (u *usage) since(before *usage) usage {
 	d := usage{
 		CPU: u.CPU - before.CPU, Allocs: u.Allocs - before.Allocs, AllocBytes: u.AllocBytes - before.AllocBytes,
