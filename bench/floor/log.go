@@ -84,7 +84,7 @@ func Start(o Options) (*Log, error) {
 	if err := l.start(o); err != nil {
 		return nil, errors.Join(err, l.Close())
 	}
-	l.work.Go(l.sendWhatWaits)
+	l.work.Go(l.sendLoop)
 	return l, nil
 }
 
@@ -154,7 +154,7 @@ func (l *Log) ProposeBatch(ctx context.Context, commands [][]byte) error {
 }
 
 // sendWhatWaits sends what came while others sent.
-func (l *Log) sendWhatWaits() {
+func (l *Log) sendLoop() {
 	for range l.wake {
 		for l.sendOne() {
 		}

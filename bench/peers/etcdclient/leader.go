@@ -8,17 +8,17 @@ import (
 )
 
 // leaderBoard knows which server leads, from what each says of itself.
-type leaderBoard struct {
+type leaderTracker struct {
 	leader atomic.Pointer[server]
 
 	mu    sync.Mutex
 	terms map[*server]uint64 // of those that say that they lead
 }
 
-func newLeaderBoard() *leaderBoard { return &leaderBoard{terms: map[*server]uint64{}} }
+func newLeaderTracker() *leaderTracker { return &leaderTracker{terms: map[*server]uint64{}} }
 
 // told takes one answer. Of two servers that say that they lead the one of the later term does.
-func (b *leaderBoard) told(s *server, leads bool, term uint64) {
+func (b *leaderTracker) update(s *server, leads bool, term uint64) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	delete(b.terms, s)
@@ -35,12 +35,12 @@ func (b *leaderBoard) told(s *server, leads bool, term uint64) {
 }
 
 // mind asks s whether it leads, again and again, until ctx ends.
-func (b *leaderBoard) mind(ctx context.Context, s *server, pause, timeout time.Duration) {
+func (b *leaderTracker) poll(ctx context.Context, s *server, pause, timeout time.Duration) {
 	ticker := time.NewTicker(pause)
 	defer ticker.Stop()
 	for {
 		leads, term := s.leads(ctx, timeout)
-		b.told(s, leads, term)
+		b.update(s, leads, term)
 		select {
 		case <-ctx.Done():
 			return

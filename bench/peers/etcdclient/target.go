@@ -19,9 +19,9 @@ type Target struct {
 	ctx     context.Context // ends with Close
 	cancel  context.CancelFunc
 	servers []*server
-	board   *leaderBoard
+	tracker *leaderTracker
 	next    atomic.Uint64  // of servers in turn
-	minders sync.WaitGroup // of the board
+	pollers sync.WaitGroup // of the board
 	work    sync.WaitGroup // operations under way
 
 	mu     sync.RWMutex
@@ -34,7 +34,7 @@ func New(opts Options) (*Target, error) {
 	if err := opts.Validate(); err != nil {
 		return nil, fmt.Errorf("target options: %w", err)
 	}
-	t := &Target{opts: opts, clock: opts.Clock, board: newLeaderBoard()}
+	t := &Target{opts: opts, clock: opts.Clock, tracker: newLeaderTracker()}
 	t.ctx, t.cancel = context.WithCancel(context.Background())
 	for _, addr := range opts.Addrs {
 		s, err := newServer(addr, opts)
@@ -44,7 +44,7 @@ func New(opts Options) (*Target, error) {
 		t.servers = append(t.servers, s)
 	}
 	for _, s := range t.servers {
-		t.minders.Go(func() { t.board.mind(t.ctx, s, opts.StatusInterval, opts.DialTimeout) })
+		t.pollers.Go(func() { t.tracker.poll(t.ctx, s, opts.StatusInterval, opts.DialTimeout) })
 	}
 	return t, nil
 }
@@ -54,7 +54,7 @@ func (t *Target) Options() Options { return t.opts }
 
 // Leader returns the address of the server that leads, or "".
 func (t *Target) Leader() string {
-	if s := t.board.leader.Load(); s != nil {
+	if s := t.tracker.leader.Load(); s != nil {
 		return s.addr
 	}
 	return ""
@@ -85,7 +85,7 @@ func (t *Target) WaitReady(ctx context.Context) error {
 
 // pick returns where the given try of an operation, counted from 0, goes.
 func (t *Target) pick(try int) *server {
-	if leader := t.board.leader.Load(); leader != nil && try == 0 && t.opts.At == AtLeader {
+	if leader := t.tracker.leader.Load(); leader != nil && try == 0 && t.opts.At == AtLeader {
 		return leader
 	}
 	return t.servers[t.next.Add(1)%uint64(len(t.servers))]
@@ -118,7 +118,7 @@ func (t *Target) Close() error {
 	t.mu.Unlock()
 	t.cancel()
 	t.work.Wait()
-	t.minders.Wait()
+	t.pollers.Wait()
 	if was {
 		return nil
 	}

@@ -41,7 +41,7 @@ type Cluster struct {
 	leader atomic.Pointer[member]
 	// lookout is held by the one who asks the nodes for a leader, for all who want one. Thousands of commands wait through
 	// an outage, and if each of them asked, they would take the CPU that the election needs.
-	lookout chan struct{}
+	searching chan struct{}
 
 	mu      sync.Mutex
 	members []*member // nil where one does not run
@@ -54,7 +54,7 @@ type member struct {
 
 // NewCluster returns a cluster of n nodes that open starts, with ids from 1; none runs before Start.
 func NewCluster(n int, open func(ctx context.Context, id uint64) (Node, error)) *Cluster {
-	return &Cluster{open: open, lookout: make(chan struct{}, 1), members: make([]*member, n)}
+	return &Cluster{open: open, searching: make(chan struct{}, 1), members: make([]*member, n)}
 }
 
 // Dir returns the folder of a node.
@@ -112,8 +112,8 @@ func (c *Cluster) Propose(ctx context.Context, data []byte) error {
 // Leader implements bench.System.
 func (c *Cluster) Leader(ctx context.Context) (uint64, error) {
 	select {
-	case c.lookout <- struct{}{}:
-		defer func() { <-c.lookout }()
+	case c.searching <- struct{}{}:
+		defer func() { <-c.searching }()
 	case <-ctx.Done():
 		return 0, fmt.Errorf("wait for a leader: %w", ctx.Err())
 	}

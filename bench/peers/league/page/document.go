@@ -39,7 +39,7 @@ func (l *League) figure(name string) plot.Figure {
 		}
 		for _, r := range l.under(kind) {
 			row := plot.ServerRow{
-				Server: slices.Index(servers, r.Server), Ms: r.sample(), Endless: len(r.Endless), Lost: r.Lost, Void: !r.holds(),
+				Server: slices.Index(servers, r.Server), Ms: r.sample(), Endless: len(r.Endless), Lost: r.Lost, Void: !r.valid(),
 				Settings: slices.Index(series, r.settings()),
 			}
 			p.Rows = append(p.Rows, row)
@@ -121,8 +121,8 @@ func (l *League) sections() []page.Section {
 	if void := l.void(); len(void) > 0 {
 		sections = append(sections, list("void", "Invalid rows", void))
 	}
-	if odd := l.odd(); len(odd) > 0 {
-		sections = append(sections, list("odd", "Validity warnings", odd))
+	if warnings := l.warnings(); len(warnings) > 0 {
+		sections = append(sections, list("odd", "Validity warnings", warnings))
 	}
 	method := []string{
 		"All nodes and the client are processes on one host. The node counts are the league's choice, and not always what " +

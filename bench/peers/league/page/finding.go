@@ -51,7 +51,7 @@ func (l *League) timeout(server string) time.Duration {
 
 // ranked are the wanted, valid rows of a fault, by their medians.
 func (l *League) ranked(kind string, wanted func(*Row) bool) []*Row {
-	rows := slices.DeleteFunc(l.under(kind), func(r *Row) bool { return !wanted(r) || !r.holds() })
+	rows := slices.DeleteFunc(l.under(kind), func(r *Row) bool { return !wanted(r) || !r.valid() })
 	slices.SortStableFunc(rows, func(a, b *Row) int { return cmp.Compare(a.median(), b.median()) })
 	return rows
 }

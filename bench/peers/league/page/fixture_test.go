@@ -150,7 +150,7 @@ func read(t *testing.T, path ...string) string {
 }
 
 // holds looks for texts in the page and in the README.
-func holds(t *testing.T, dir string, all ...string) {
+func valid(t *testing.T, dir string, all ...string) {
 	t.Helper()
 	markup, markdown := html.UnescapeString(read(t, dir, "index.html")), read(t, dir, "README.md")
 	for _, want := range all {

@@ -96,7 +96,7 @@ func (l *League) earlierSection() page.Section {
 		page.Figure{Figure: l.earlierFigure(), Apart: true},
 		page.Table{Table: l.rowsTable(l.rows)},
 	}}
-	if flagged := slices.Concat(l.void(), l.odd()); len(flagged) > 0 {
+	if flagged := slices.Concat(l.void(), l.warnings()); len(flagged) > 0 {
 		s.Blocks = append(s.Blocks, page.Paragraph("Invalid rows and validity warnings:"), page.List{Items: flagged})
 	}
 	return s

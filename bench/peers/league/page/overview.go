@@ -85,8 +85,8 @@ func (l *League) ratio(server string) string {
 // outage is a cell of the overview.
 func (l *League) outage(server string, s settings, kind string) string {
 	r, mark := l.find(server, s, kind)
-	if r != nil && !r.holds() && l.earlier != nil {
-		if before, _ := l.earlier.find(server, s, kind); before != nil && before.holds() {
+	if r != nil && !r.valid() && l.earlier != nil {
+		if before, _ := l.earlier.find(server, s, kind); before != nil && before.valid() {
 			r, mark = before, earlierMark
 		}
 	}
@@ -102,7 +102,7 @@ func (l *League) outage(server string, s settings, kind string) string {
 		return "not allowed"
 	case r == nil:
 		return "not measured"
-	case !r.holds():
+	case !r.valid():
 		return "invalid" + mark
 	}
 	text := r.wait() + " (" + r.span() + ")"
@@ -126,7 +126,7 @@ func (l *League) caveats() []string {
 	var bound []string
 	for _, r := range l.all() {
 		silent := r.Fault == fault.LeaderPause || r.Fault == fault.HostLoss || r.Fault == faultkind.LeaderPowerLoss
-		if silent && r.holds() && r.median() <= clientBoundMax*float64(client.SuspectAfter.Milliseconds()) {
+		if silent && r.valid() && r.median() <= clientBoundMax*float64(client.SuspectAfter.Milliseconds()) {
 			bound = append(bound, l.called(r)+l.mark(r))
 		}
 	}

@@ -128,7 +128,7 @@ func (l *League) readData() error {
 		})
 		if i < 0 {
 			l.rows = append(l.rows, r)
-		} else if own := l.rows[i]; !own.holds() && (r.Lost > own.Lost || r.holds() && r.Lost == own.Lost) {
+		} else if own := l.rows[i]; !own.valid() && (r.Lost > own.Lost || r.valid() && r.Lost == own.Lost) {
 			l.rows[i] = r
 		}
 	}

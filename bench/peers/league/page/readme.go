@@ -62,7 +62,7 @@ func (l *League) markdownRows() string {
 			fmt.Fprintf(&b, "\n%s:\n\n- %s\n", part.head, strings.Join(part.items, "\n- "))
 		}
 	}
-	if warned := len(l.odd()); warned > 0 {
+	if warned := len(l.warnings()); warned > 0 {
 		fmt.Fprintf(&b, "\nThe benchmark's own validity checks, which are stricter than the league's, flagged %d of %s: "+
 			"[index.html](index.html#odd) lists them.\n", warned, plural(len(l.rows), "row"))
 	}

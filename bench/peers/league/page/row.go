@@ -132,7 +132,7 @@ func endless(r *Row, at int) int {
 }
 
 // holds reports whether the row has valid outages.
-func (r *Row) holds() bool { return r.Void == "" && len(r.WaitsMs) > 0 }
+func (r *Row) valid() bool { return r.Void == "" && len(r.WaitsMs) > 0 }
 
 // median is that of the trials there are.
 func (r *Row) median() float64 { return r.sample().OrderStatistic(.5) }

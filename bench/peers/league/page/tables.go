@@ -24,7 +24,7 @@ func (l *League) rowsTable(rows []*Row) *table.Table {
 			trials += fmt.Sprintf(" of %d", r.Planned)
 		}
 		median, span, interval := table.Cell{Text: "invalid", Tone: table.Bad}, "", ""
-		if r.holds() {
+		if r.valid() {
 			median, interval = table.Of(r.wait()), r.interval()
 		}
 		if len(r.WaitsMs) > 0 {
@@ -158,7 +158,7 @@ func because(what, why string) string {
 // void lists the invalid rows with their reasons.
 func (l *League) void() (items []string) {
 	for _, r := range l.rows {
-		if !r.holds() {
+		if !r.valid() {
 			items = append(items, l.called(r)+": "+r.Void+".")
 		}
 	}
@@ -166,7 +166,7 @@ func (l *League) void() (items []string) {
 }
 
 // odd lists the benchmark's findings by row.
-func (l *League) odd() (items []string) {
+func (l *League) warnings() (items []string) {
 	for _, r := range l.rows {
 		if len(r.Notes) > 0 {
 			items = append(items, l.called(r)+": "+strings.Join(r.Notes, "; ")+".")

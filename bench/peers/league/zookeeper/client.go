@@ -98,7 +98,7 @@ func (c *client) Do(ctx context.Context, op *loadgen.Op) error {
 		} else {
 			own.Value, err = c.read(path)
 		}
-		return judge(err)
+		return classify(err)
 	})
 }
 
@@ -145,7 +145,7 @@ func (c *client) read(path string) ([]byte, error) {
 }
 
 // judge says what became of a request.
-func judge(err error) error {
+func classify(err error) error {
 	switch {
 	case errors.Is(err, zk.ErrNoServer): // it was never sent
 		return product.Gone(err, false)
