@@ -223,7 +223,7 @@ func (b *bench) measure(ctx context.Context) error {
 	}
 	hostsCalibrated(&calibration, b.manifest.Hosts)
 	if b.Service != nil {
-		ofClients(&calibration)
+		keepClientCalibration(&calibration)
 	}
 	b.calibration = calibration
 	b.manifest.Storage = calibration.Storage.Verdict

@@ -39,8 +39,8 @@ func (o Options) validateHosts() error {
 		}
 	}
 	switch n := len(o.Hosts); {
-	case remote && n < o.nodesMost():
-		return fmt.Errorf("hosts: %d, want one for each of the %d nodes", n, o.nodesMost())
+	case remote && n < o.maxNodes():
+		return fmt.Errorf("hosts: %d, want one for each of the %d nodes", n, o.maxNodes())
 	case !remote && o.LoadHost != "":
 		return fmt.Errorf("load host: set, want it left out with placement %s", o.Scenario.Placement)
 	case !remote && len(o.HostPrograms) > 0:
@@ -62,7 +62,7 @@ func (o Options) deletes() string {
 }
 
 // maxNodes returns the node count of the largest arm.
-func (o Options) nodesMost() int {
+func (o Options) maxNodes() int {
 	most := o.Scenario.Nodes
 	arms, _ := scenario.Arms(o.Scenario) // Scenario.Validate reports the error
 	for _, arm := range arms {
@@ -72,7 +72,7 @@ func (o Options) nodesMost() int {
 }
 
 // agentOptions returns the options for connecting to the hosts.
-func (o Options) way() agent.Options {
+func (o Options) agentOptions() agent.Options {
 	if o.reach != nil {
 		return *o.reach
 	}
@@ -102,9 +102,9 @@ type HostsFound = hosts.Found
 func (o Options) openHosts(ctx context.Context) (*hosts.Hosts, HostsFound, error) {
 	wanted := o.Hosts
 	if o.Scenario.Course == nil { // an operational scenario may add nodes
-		wanted = wanted[:o.nodesMost()]
+		wanted = wanted[:o.maxNodes()]
 	}
-	all, err := hosts.Open(ctx, wanted, o.way())
+	all, err := hosts.Open(ctx, wanted, o.agentOptions())
 	if err != nil {
 		return nil, HostsFound{}, err
 	}

@@ -42,7 +42,7 @@ func (o Options) runOnLoadHost(ctx context.Context) (outcome Outcome, err error)
 		return outcome, err
 	}
 	defer func() { _ = os.Remove(o.Dir) }() // succeeds only if nothing was downloaded
-	clients, err := agent.ReachAll(ctx, where, o.way())
+	clients, err := agent.ReachAll(ctx, where, o.agentOptions())
 	if err != nil {
 		return outcome, err
 	}
@@ -52,7 +52,7 @@ func (o Options) runOnLoadHost(ctx context.Context) (outcome Outcome, err error)
 	answer, err := there.Carry(ctx, []string{program.Carried}, job{
 		Scenario: string(text), Hosts: o.Hosts, LoadHost: where[0].Name, Dir: far, Command: o.Command, Labels: o.Labels,
 		CalibrateEach: o.CalibrateEach,
-	}, o.way(), func(text json.RawMessage) {
+	}, o.agentOptions(), func(text json.RawMessage) {
 		var u Update
 		if json.Unmarshal(text, &u) == nil && o.Report != nil {
 			o.Report(u)

@@ -139,6 +139,6 @@ func serversOf(found []system.Found) (all []result.Server) {
 
 // keepClientCalibration clears the disk and network values of a calibration. They describe the client host, and a
 // service has its own disks and network.
-func ofClients(c *result.Calibration) {
+func keepClientCalibration(c *result.Calibration) {
 	c.FsyncUs, c.RTTUs, c.Storage, c.DurabilityClass = result.Quantiles{}, result.Quantiles{}, result.Storage{}, ""
 }

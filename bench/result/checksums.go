@@ -28,7 +28,7 @@ func writeChecksums(w io.Writer, sums map[string]string) error {
 }
 
 // writeDirChecksums writes the checksums of all files in dir.
-func sumFolder(dir string) error {
+func writeDirChecksums(dir string) error {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		return err

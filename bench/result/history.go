@@ -72,7 +72,7 @@ func PackHistories(dir string) error {
 			}
 		}
 	}
-	return sumFolder(dir)
+	return writeDirChecksums(dir)
 }
 
 func packHistory(from, to string) (err error) {

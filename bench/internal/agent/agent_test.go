@@ -183,7 +183,7 @@ func TestAgentEndsThoughItsInputDoesNot(t *testing.T) {
 		t.Fatal(err)
 	}
 	conn := held{bufio.NewReader(out), in}
-	if line, err := conn.Reader.(*bufio.Reader).ReadString('\n'); err != nil || !strings.HasPrefix(line, greeting) {
+	if line, err := conn.Reader.(*bufio.Reader).ReadString('\n'); err != nil || !strings.HasPrefix(line, handshakeLine) {
 		t.Fatalf("got %q, %v", line, err)
 	}
 	c, err := connect(Host{Name: "vm1"}, conn)

@@ -82,7 +82,7 @@ func (c *Client) Carry(
 	defer calls.Wait() // closing the session terminates the calls
 	defer func() { _ = session.Close() }()
 	if err := say(session, job); err != nil {
-		return nil, c.said("send the job", err)
+		return nil, c.wrapError("send the job", err)
 	}
 	stop := context.AfterFunc(ctx, func() { _ = say(session, "stop") }) // the loop below detects a lost process
 	defer stop()
@@ -91,12 +91,12 @@ func (c *Client) Carry(
 		conn, err := session.AcceptStream()
 		if err != nil {
 			words, _ := c.Read(path.Join(c.hello.Dir, attachedLog))
-			return nil, c.said("run the benchmark", fmt.Errorf("it exited: %s", (&ending{text: words}).last()))
+			return nil, c.wrapError("run the benchmark", fmt.Errorf("it exited: %s", (&tailBuffer{text: words}).last()))
 		}
 		s := newStream(conn)
 		var r request
 		if err := s.receive(&r); err != nil {
-			return nil, c.said("read the benchmark's output", err)
+			return nil, c.wrapError("read the benchmark's output", err)
 		}
 		if r.Do == "outcome" {
 			return r.With, s.answer(nil, nil)
@@ -139,9 +139,9 @@ func (b *bridge) serve(ctx context.Context, s *stream, r request) {
 	case "reach":
 		var h Host
 		err := json.Unmarshal(r.With, &h)
-		var there *way
+		var there *tunnel
 		if err == nil {
-			there, err = walkTo(ctx, h, b.options, b.program)
+			there, err = openTunnel(ctx, h, b.options, b.program)
 		}
 		if err != nil {
 			_ = s.answer(nil, err) // the caller may have disconnected

@@ -68,7 +68,7 @@ func connect(h Host, conn io.ReadWriteCloser) (*Client, error) {
 		return nil, err
 	}
 	if err := c.readClock(ticks, clockFirst); err != nil {
-		return nil, c.said("read the clock", err)
+		return nil, c.wrapError("read the clock", err)
 	}
 	go c.followClock(ticks)
 	return c, nil
@@ -102,7 +102,7 @@ func (c *Client) Close() {
 func (c *Client) open(do string, in, out any) (*stream, error) {
 	conn, err := c.session.OpenStream()
 	if err != nil {
-		return nil, c.said(do, err)
+		return nil, c.wrapError(do, err)
 	}
 	call := newStream(conn)
 	_ = conn.SetDeadline(time.Now().Add(callMax)) // fails only on a closed stream
@@ -113,7 +113,7 @@ func (c *Client) open(do string, in, out any) (*stream, error) {
 		err = call.replied(out)
 	}
 	if err != nil {
-		return nil, c.said(do, errors.Join(err, call.Close()))
+		return nil, c.wrapError(do, errors.Join(err, call.Close()))
 	}
 	return call, conn.SetDeadline(time.Time{})
 }
@@ -131,11 +131,11 @@ func (c *Client) call(do string, in, out any) error {
 var ErrLost = errors.New("the connection was lost")
 
 // wrapError adds the host and the operation to err. If the connection was lost, it returns ErrLost instead.
-func (c *Client) said(do string, err error) error {
+func (c *Client) wrapError(do string, err error) error {
 	select {
 	case <-c.Lost():
-		if w, ok := c.conn.(*way); ok && w.words.last() != "" {
-			return fmt.Errorf("host %s: %w: %s", c.host.Name, ErrLost, w.words.last())
+		if w, ok := c.conn.(*tunnel); ok && w.stderr.last() != "" {
+			return fmt.Errorf("host %s: %w: %s", c.host.Name, ErrLost, w.stderr.last())
 		}
 		return fmt.Errorf("host %s: %w", c.host.Name, ErrLost)
 	default:
@@ -151,7 +151,7 @@ func (c *Client) Write(name string, data []byte) error {
 func (c *Client) write(f file, data io.Reader) error {
 	conn, err := c.session.OpenStream()
 	if err != nil {
-		return c.said("write "+f.Name, err)
+		return c.wrapError("write "+f.Name, err)
 	}
 	call := newStream(conn)
 	defer func() { _ = call.Close() }()
@@ -163,7 +163,7 @@ func (c *Client) write(f file, data io.Reader) error {
 		err = call.replied(nil)
 	}
 	if err != nil {
-		return c.said("write "+f.Name, err)
+		return c.wrapError("write "+f.Name, err)
 	}
 	return nil
 }
@@ -177,14 +177,14 @@ func (c *Client) Read(name string) ([]byte, error) {
 	}
 	defer func() { _ = call.Close() }()
 	if f.Size > readMax {
-		return nil, c.said("read "+name, fmt.Errorf("%d bytes, want at most %d", f.Size, readMax))
+		return nil, c.wrapError("read "+name, fmt.Errorf("%d bytes, want at most %d", f.Size, readMax))
 	}
 	data, err := io.ReadAll(io.LimitReader(call, f.Size))
 	if err == nil && int64(len(data)) < f.Size {
 		err = io.ErrUnexpectedEOF
 	}
 	if err != nil {
-		return nil, c.said("read "+name, err)
+		return nil, c.wrapError("read "+name, err)
 	}
 	return data, nil
 }
@@ -206,12 +206,12 @@ func (c *Client) Calibrate() (result.Calibration, error) {
 
 // Dial connects from the host to an address.
 func (c *Client) Dial(_ context.Context, network, address string) (net.Conn, error) {
-	return c.open("dial", door{Network: network, Address: address}, nil)
+	return c.open("dial", endpoint{Network: network, Address: address}, nil)
 }
 
 // RoundTrips measures n round trips from the host to an echo port.
 func (c *Client) RoundTrips(network, address string, n int) (trips []time.Duration, err error) {
-	return trips, c.call("reach", door{Network: network, Address: address, Count: n}, &trips)
+	return trips, c.call("reach", endpoint{Network: network, Address: address, Count: n}, &trips)
 }
 
 // claim is a reservation of ports on a host.
@@ -241,7 +241,7 @@ func (c *Client) Claim(address string, wanted ...int) (ports []int, held io.Clos
 }
 
 // upload sends the host the build for its platform, unless it has it. Without such a build, the host uses its own.
-func (c *Client) bring(o Options) error {
+func (c *Client) upload(o Options) error {
 	builds, err := o.builds()
 	if err != nil {
 		return err
@@ -292,7 +292,7 @@ func (p *process) await(call *stream) {
 	defer func() { _ = call.Close() }()
 	var e ended
 	if err := call.replied(&e); err != nil {
-		p.end = child.End{At: time.Now(), How: p.client.said("wait for a process", err).Error(), Code: -1}
+		p.end = child.End{At: time.Now(), How: p.client.wrapError("wait for a process", err).Error(), Code: -1}
 	} else {
 		here, _ := p.client.Here(e.At)
 		p.end = e.End

@@ -21,7 +21,7 @@ const (
 )
 
 // serveClock replies with the clock's error bound, and then answers each byte with the current time.
-func (s *server) tell(call *stream) error {
+func (s *server) serveClock(call *stream) error {
 	if err := call.answer(s.clock.Error(), nil); err != nil {
 		return err
 	}

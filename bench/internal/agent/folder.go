@@ -50,7 +50,7 @@ func (c *Client) ReadFolder(name, into string) (err error) {
 			}
 		}
 		if err != nil {
-			return c.said("read "+name, err)
+			return c.wrapError("read "+name, err)
 		}
 		if err := unpack(root, header, in); err != nil {
 			return err

@@ -108,7 +108,7 @@ func (o Options) askPod(ctx context.Context, do string, h Host) (p pod, err erro
 	}
 	ctx, cancel := context.WithTimeoutCause(ctx, callMax, fmt.Errorf("kubectl timed out after %v", callMax))
 	defer cancel()
-	var words ending
+	var words tailBuffer
 	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
 	cmd.Stderr, cmd.WaitDelay = &words, time.Second
 	said, err := cmd.Output()

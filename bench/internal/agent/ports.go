@@ -38,14 +38,14 @@ func address() string {
 }
 
 // endpoint is a network address in the form that Dial accepts.
-type door struct {
+type endpoint struct {
 	Network string `json:"network"`
 	Address string `json:"address"`
 	Count   int    `json:"count,omitempty"` // round trips
 }
 
 // dial connects to an endpoint, and proxies data in both directions until one side closes.
-func (s *server) dial(call *stream, to door) error {
+func (s *server) dial(call *stream, to endpoint) error {
 	conn, err := net.DialTimeout(to.Network, to.Address, reachWithin)
 	if err != nil {
 		return call.answer(nil, err)
@@ -139,7 +139,7 @@ func echoPackets(l net.PacketConn) {
 	}
 }
 
-func (s *server) reach(call *stream, to door) error {
+func (s *server) reach(call *stream, to endpoint) error {
 	if to.Count < 1 || to.Count > tripsMax {
 		return call.answer(nil, fmt.Errorf("%d round trips, want 1 to %d", to.Count, tripsMax))
 	}

@@ -18,10 +18,10 @@ import (
 const (
 	// handshakeTimeout bounds the wait for an agent's handshake. handshakeLinesMax bounds the output before it, such as
 	// that of a login shell.
-	greetWithin = 30 * time.Second
-	greetLines  = 100
+	handshakeTimeout  = 30 * time.Second
+	handshakeLinesMax = 100
 	// uploadTimeout replaces handshakeTimeout if the executable must be uploaded first.
-	bringWithin = 10 * time.Minute
+	uploadTimeout = 10 * time.Minute
 )
 
 // Options configure the connections to hosts.
@@ -83,12 +83,12 @@ func packed(o Options) func() (images, error) {
 
 // reach starts an agent on a host, and uploads this executable if necessary.
 func reach(ctx context.Context, h Host, o Options, program func() (images, error)) (*Client, error) {
-	c, err := greet(ctx, h, o, program)
+	c, err := startAgent(ctx, h, o, program)
 	if err != nil {
 		return nil, err
 	}
 	defer context.AfterFunc(ctx, func() { _ = c.conn.Close() })()
-	if err := c.bring(o); err != nil {
+	if err := c.upload(o); err != nil {
 		end(c.conn)
 		return nil, err
 	}
@@ -96,12 +96,12 @@ func reach(ctx context.Context, h Host, o Options, program func() (images, error
 }
 
 // startAgent starts an agent on a host and connects to it.
-func greet(ctx context.Context, h Host, o Options, program func() (images, error)) (*Client, error) {
-	walk := o.through
-	if walk == nil {
-		walk = func(h Host) (io.ReadWriteCloser, error) { return walkTo(ctx, h, o, program) }
+func startAgent(ctx context.Context, h Host, o Options, program func() (images, error)) (*Client, error) {
+	dial := o.through
+	if dial == nil {
+		dial = func(h Host) (io.ReadWriteCloser, error) { return openTunnel(ctx, h, o, program) }
 	}
-	conn, err := walk(h)
+	conn, err := dial(h)
 	if err != nil {
 		return nil, fmt.Errorf("host %s: %w", h.Name, err)
 	}
@@ -116,7 +116,7 @@ func greet(ctx context.Context, h Host, o Options, program func() (images, error
 }
 
 // openTunnel starts the process that connects to an agent on the host, and waits for the handshake.
-func walkTo(ctx context.Context, h Host, o Options, program func() (images, error)) (*way, error) {
+func openTunnel(ctx context.Context, h Host, o Options, program func() (images, error)) (*tunnel, error) {
 	var own images
 	if h.overSSH() {
 		var err error
@@ -124,12 +124,12 @@ func walkTo(ctx context.Context, h Host, o Options, program func() (images, erro
 			return nil, fmt.Errorf("read the executable: %w", err)
 		}
 	}
-	w, err := walk(h.command(o, own))
+	w, err := startTunnel(h.command(o, own))
 	if err != nil {
 		return nil, err
 	}
 	defer context.AfterFunc(ctx, func() { _ = w.Close() })()
-	if err := w.greeted(own); err != nil {
+	if err := w.awaitHandshake(own); err != nil {
 		w.end()
 		return nil, err
 	}
@@ -137,11 +137,11 @@ func walkTo(ctx context.Context, h Host, o Options, program func() (images, erro
 }
 
 // awaitHandshake waits for the agent's first line, and uploads the executable if the host asks for it.
-func (w *way) greeted(programs images) error {
-	within := greetWithin
+func (w *tunnel) awaitHandshake(programs images) error {
+	within := handshakeTimeout
 	late := time.AfterFunc(within, func() { _ = w.Close() })
 	defer late.Stop()
-	for range greetLines {
+	for range handshakeLinesMax {
 		text, err := w.out.ReadSlice('\n')
 		if err != nil && !errors.Is(err, bufio.ErrBufferFull) { // each chunk of a long line counts as a line
 			if !late.Stop() {
@@ -155,7 +155,7 @@ func (w *way) greeted(programs images) error {
 			if !ok {
 				return checkInstalled(system, "", version.Of().String())
 			}
-			within = bringWithin
+			within = uploadTimeout
 			late.Reset(within)
 			if _, err := w.Write(program.packed); err != nil {
 				return w.why()
@@ -168,14 +168,14 @@ func (w *way) greeted(programs images) error {
 				return err
 			}
 		}
-		if theirs, ok := strings.CutPrefix(line, greeting+" "); ok {
+		if theirs, ok := strings.CutPrefix(line, handshakeLine+" "); ok {
 			if theirs != fmt.Sprint(protocol) {
 				return fmt.Errorf("its raftmark is an incompatible release (protocol %s, here %d): "+
 					"install the same release on both", theirs, protocol)
 			}
-			w.words.forget()
+			w.stderr.forget()
 			return nil
 		}
 	}
-	return fmt.Errorf("no agent handshake in the first %d lines of output", greetLines)
+	return fmt.Errorf("no agent handshake in the first %d lines of output", handshakeLinesMax)
 }

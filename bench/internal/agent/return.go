@@ -18,8 +18,8 @@ const (
 	// backWithin bounds the wait for the replacement pod, whose volume may have to move to another host.
 	backWithin = 5 * time.Minute
 	// backEvery is the polling interval for the replacement pod, and probeEvery that for the deleted pod.
-	backEvery = 200 * time.Millisecond
-	feltEvery = time.Millisecond
+	backEvery  = 200 * time.Millisecond
+	probeEvery = time.Millisecond
 )
 
 // ExpectReturn verifies that the host is a pod that is recreated with its data after a deletion. From then on, other
@@ -28,7 +28,7 @@ func (c *Client) ExpectReturn(ctx context.Context) error {
 	now, err := c.options.askPod(ctx, podLook, c.host)
 	switch {
 	case err != nil:
-		return c.said(podLook, err)
+		return c.wrapError(podLook, err)
 	case !now.comesBack():
 		return fmt.Errorf("host %s: the pod does not belong to a StatefulSet that would recreate it", c.host.Name)
 	case !now.keeps(c.hello.Dir):
@@ -91,7 +91,7 @@ func (c *Client) Delete(ctx context.Context) (commanded, gone time.Duration, err
 			_, err = io.ReadFull(felt, word[:])
 		}
 		if err == nil {
-			err = await.Pause(ctx, feltEvery)
+			err = await.Pause(ctx, probeEvery)
 		}
 	}
 	if ctx.Err() == nil {
@@ -99,7 +99,7 @@ func (c *Client) Delete(ctx context.Context) (commanded, gone time.Duration, err
 	}
 	if ctx.Err() != nil {
 		_ = c.call("keep", c.kept.Load(), nil) // fails if the pod was deleted after all
-		return 0, 0, c.said(podDelete, context.Cause(ctx))
+		return 0, 0, c.wrapError(podDelete, context.Cause(ctx))
 	}
 	<-c.Lost()
 	c.before = was
@@ -142,7 +142,7 @@ func (c *Client) Return(ctx context.Context) (*Client, error) {
 func (c *Client) next(ctx context.Context, uid string) (*Client, error) {
 	h := c.host
 	h.Dir = c.hello.Dir
-	next, err := greet(ctx, h, c.options, nil) // only ssh hosts need the compressed builds
+	next, err := startAgent(ctx, h, c.options, nil) // only ssh hosts need the compressed builds
 	if err != nil {
 		return nil, err
 	}

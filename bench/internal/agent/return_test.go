@@ -75,7 +75,7 @@ func testReturn(t *testing.T, signal string) {
 	}
 	h := c.host
 	h.Dir = c.Hello().Dir
-	first, err := greet(t.Context(), h, c.options, nil) // a contact that fails leaves what is stored, too
+	first, err := startAgent(t.Context(), h, c.options, nil) // a contact that fails leaves what is stored, too
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -56,7 +56,7 @@ type server struct {
 const sessionPrefix = "session-"
 
 // sessionDir creates a session directory within dir. If dir is itself a session directory, that session is resumed.
-func sessionFolder(dir string) (folder string, goesOn bool, err error) {
+func sessionDir(dir string) (folder string, goesOn bool, err error) {
 	if strings.HasPrefix(filepath.Base(dir), sessionPrefix) {
 		_, err := os.Stat(dir)
 		return dir, true, err
@@ -73,14 +73,14 @@ func sessionFolder(dir string) (folder string, goesOn bool, err error) {
 // conn must unblock a pending Read.
 func Serve(ctx context.Context, conn io.ReadWriteCloser, dir string) (err error) {
 	s := &server{clock: clock.New(), processes: map[int]*child.Process{}, before: machine.Read("/")}
-	if s.dir, s.keep, err = sessionFolder(dir); err != nil {
+	if s.dir, s.keep, err = sessionDir(dir); err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, s.tidy()) }()
+	defer func() { err = errors.Join(err, s.cleanUp()) }()
 	if s.files, err = os.OpenRoot(s.dir); err != nil {
 		return err
 	}
-	if _, err := fmt.Fprintln(conn, greeting, protocol); err != nil {
+	if _, err := fmt.Fprintln(conn, handshakeLine, protocol); err != nil {
 		return err
 	}
 	session, err := multiplex(conn, false)
@@ -120,7 +120,7 @@ func (s *server) end() {
 }
 
 // cleanUp removes the session directory, unless keep is set.
-func (s *server) tidy() error {
+func (s *server) cleanUp() error {
 	var err error
 	if s.files != nil {
 		err = s.files.Close()
@@ -148,7 +148,7 @@ func (s *server) do(call *stream, r request) error {
 	case "hello":
 		return call.answer(s.hello())
 	case "clock":
-		return s.tell(call)
+		return s.serveClock(call)
 	case "calibrate":
 		return call.answer(s.calibrate())
 	case "name":

@@ -18,7 +18,7 @@ import (
 const protocol = 1
 
 // handshakeLine starts the first line that an agent writes. Output of a login shell may precede it.
-const greeting = "raftmark agent"
+const handshakeLine = "raftmark agent"
 
 const (
 	// lineMax bounds the JSON at the beginning of a stream.

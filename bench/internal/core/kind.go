@@ -63,7 +63,7 @@ func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) {
 	if scenario.IgnoresLink(arm.Scenario) {
 		arm.Report(finding.LinkIgnored, 0, finding.Values{"system": arm.Scenario.System})
 	}
-	nobody := k.ratesNobodyHeld()
+	nobody := k.unsustainedRates()
 	for i, p := range sum.Open {
 		if rate := arm.Scenario.Open.Rates[i]; nobody[rate] {
 			arm.Findings = append(arm.Findings, notSustained(rate, p.Why, sums.missed[rate]))
@@ -133,7 +133,7 @@ func (k *Kind) runInproc(ctx context.Context, arm *experiment.Arm, number int, d
 
 // candidate returns the system that a scenario names.
 func (k *Kind) candidate(s scenario.Scenario) (Candidate, error) {
-	for _, c := range slices.Concat(ours(s), k.systems) {
+	for _, c := range slices.Concat(builtinSystems(s), k.systems) {
 		if c.Name == s.System {
 			return c, nil
 		}
@@ -219,7 +219,7 @@ func openPoints(runs [][]result.OpenPoint) []result.OpenPoint {
 }
 
 // unsustainedRates returns the open-loop rates that no arm sustained.
-func (k *Kind) ratesNobodyHeld() map[scenario.Rate]bool {
+func (k *Kind) unsustainedRates() map[scenario.Rate]bool {
 	nobody := map[scenario.Rate]bool{}
 	for arm, sums := range k.arms {
 		for i := range openPoints(sums.open) {

@@ -34,7 +34,7 @@ func TestARateThatNobodyHeldIsInvalid(t *testing.T) {
 			}
 			k.arms[experiment.NewArm(scenario.Arm{Scenario: scenario.Scenario{Open: &scenario.Open{Rates: a.rates}}})] = sums
 		}
-		return k.ratesNobodyHeld()
+		return k.unsustainedRates()
 	}
 	rates := []scenario.Rate{100, 200, 400}
 	if got := nobody(arm{rates, []int{3, 1, 0}}, arm{rates, []int{0, 1, 2}}); len(got) != 1 || !got[200] {

@@ -54,7 +54,7 @@ type Candidate struct {
 }
 
 // builtinSystems returns the systems that are always available.
-func ours(s scenario.Scenario) []Candidate {
+func builtinSystems(s scenario.Scenario) []Candidate {
 	return []Candidate{
 		{Name: scenario.SystemRaftmark, Start: func(ctx context.Context, o SystemOptions) (System, error) {
 			options := scenario.InprocOptions(s)

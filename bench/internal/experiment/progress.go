@@ -86,12 +86,12 @@ func Summary(s loadgen.Stats) string {
 
 // Progress maintains an Update and reports it once per second. Its setters may be called from any goroutine.
 type Progress struct {
-	mouth   sync.Mutex // serializes calls of report
-	report  func(Update)
-	started time.Time
-	planned time.Duration // initial estimate for the whole experiment
-	stopped chan struct{}
-	done    sync.WaitGroup
+	reportMu sync.Mutex // serializes calls of report
+	report   func(Update)
+	started  time.Time
+	planned  time.Duration // initial estimate for the whole experiment
+	stopped  chan struct{}
+	done     sync.WaitGroup
 
 	mu       sync.Mutex
 	update   Update
@@ -229,7 +229,7 @@ func (p *Progress) Note(format string, args ...any) {
 }
 
 func (p *Progress) tell(u Update) {
-	p.mouth.Lock()
-	defer p.mouth.Unlock()
+	p.reportMu.Lock()
+	defer p.reportMu.Unlock()
 	p.report(u)
 }

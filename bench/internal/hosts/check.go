@@ -56,12 +56,12 @@ func (h *Hosts) Check(ctx context.Context, networks []string, clientsHere bool) 
 		return f, err
 	}
 	f.Warnings = aliases(f.Hosts)
-	doors, closeAll, err := h.openDoors()
+	endpoints, closeAll, err := h.claimEndpoints()
 	if err != nil {
 		return f, err
 	}
 	defer closeAll()
-	f.checkWays(ctx, h, doors, networks, clientsHere)
+	f.checkPaths(ctx, h, endpoints, networks, clientsHere)
 	for i, c := range h.agents {
 		f.Hosts[i].ClockBoundUs = float64(c.ClockBound().Nanoseconds()) / 1000
 	}
@@ -69,10 +69,10 @@ func (h *Hosts) Check(ctx context.Context, networks []string, clientsHere bool) 
 }
 
 // endpoint holds the peer and client addresses on which a host's node would listen.
-type door struct{ peers, clients string }
+type endpoint struct{ peers, clients string }
 
 // claimEndpoints starts echo servers on each host's endpoint.
-func (h *Hosts) openDoors() (doors []door, closeAll func(), err error) {
+func (h *Hosts) claimEndpoints() (endpoints []endpoint, closeAll func(), err error) {
 	var claims []io.Closer
 	closeAll = func() {
 		for _, c := range claims {
@@ -93,32 +93,32 @@ func (h *Hosts) openDoors() (doors []door, closeAll func(), err error) {
 			return nil, nil, err
 		}
 		claims = append(claims, claim)
-		d := door{peers: at(c.Address(), ports[0]), clients: at(c.Address(), ports[1])}
-		if slices.Contains(doors, d) { // two hosts with the same address, each behind its own router
+		d := endpoint{peers: at(c.Address(), ports[0]), clients: at(c.Address(), ports[1])}
+		if slices.Contains(endpoints, d) { // two hosts with the same address, each behind its own router
 			closeAll()
 			return nil, nil, fmt.Errorf("host %s: another host also has the address %s; give a unique address, "+
 				"as in %s=10.0.0.5", c.Name(), c.Address(), c.Name())
 		}
-		doors = append(doors, d)
+		endpoints = append(endpoints, d)
 	}
-	return doors, closeAll, nil
+	return endpoints, closeAll, nil
 }
 
 // checkPaths measures the round trip to each host, from this host and from every other host.
-func (f *Found) checkWays(ctx context.Context, h *Hosts, doors []door, networks []string, clientsHere bool) {
+func (f *Found) checkPaths(ctx context.Context, h *Hosts, endpoints []endpoint, networks []string, clientsHere bool) {
 	var mu sync.Mutex
 	const firewall = "check the firewall."
-	lacks := func(from, to, door, network, ask string, err error) {
+	lacks := func(from, to, endpoint, network, ask string, err error) {
 		mu.Lock()
 		defer mu.Unlock()
 		f.Missing = append(f.Missing, fmt.Sprintf("%s cannot reach %s at %s over %s: %s (%v)",
-			from, to, door, network, ask, err))
+			from, to, endpoint, network, ask, err))
 	}
-	for to, door := range doors { // one target at a time, to avoid CPU contention on it
+	for to, endpoint := range endpoints { // one target at a time, to avoid CPU contention on it
 		if clientsHere {
-			trips, err := agent.RoundTrips(ctx, "tcp", door.clients, checkTrips)
+			trips, err := agent.RoundTrips(ctx, "tcp", endpoint.clients, checkTrips)
 			if err != nil && ctx.Err() == nil {
-				lacks("the load host", h.agents[to].Name(), door.clients, "tcp",
+				lacks("the load host", h.agents[to].Name(), endpoint.clients, "tcp",
 					firewall+" To run the clients elsewhere, use --load-host", err)
 			}
 			f.Hosts[to].RoundTripUs = observe.QuantilesOf(microseconds(trips))
@@ -131,9 +131,9 @@ func (f *Found) checkWays(ctx context.Context, h *Hosts, doors []door, networks 
 				return nil
 			}
 			for _, network := range networks {
-				trips, err := c.RoundTrips(network, door.peers, checkTrips)
+				trips, err := c.RoundTrips(network, endpoint.peers, checkTrips)
 				if err != nil {
-					lacks(c.Name(), h.agents[to].Name(), door.peers, network, firewall, err)
+					lacks(c.Name(), h.agents[to].Name(), endpoint.peers, network, firewall, err)
 					continue
 				}
 				slices.Sort(trips)

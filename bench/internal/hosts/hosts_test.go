@@ -68,7 +68,7 @@ func openAt(t *testing.T, address string, names ...string) *Hosts {
 func TestFirewallIsNamed(t *testing.T) {
 	t.Parallel()
 	h := open(t, "vm1", "vm2", "vm3")
-	doors, closeAll, err := h.openDoors()
+	endpoints, closeAll, err := h.claimEndpoints()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -81,10 +81,10 @@ func TestFirewallIsNamed(t *testing.T) {
 	if err := nobody.Close(); err != nil {
 		t.Fatal(err)
 	}
-	doors[1].peers, doors[2].clients = closed, closed
+	endpoints[1].peers, endpoints[2].clients = closed, closed
 	f := Found{Hosts: make([]result.Host, 3), Trips: [][]time.Duration{make([]time.Duration, 3), nil, nil}}
 	f.Trips[1], f.Trips[2] = slices.Clone(f.Trips[0]), slices.Clone(f.Trips[0])
-	f.checkWays(t.Context(), h, doors, []string{"tcp", "udp"}, true)
+	f.checkPaths(t.Context(), h, endpoints, []string{"tcp", "udp"}, true)
 	want := []string{
 		"the load host cannot reach vm3 at " + closed + " over tcp: check the firewall. To run the clients elsewhere",
 		"vm1 cannot reach vm2 at " + closed + " over tcp: check the firewall.",

@@ -9,7 +9,7 @@ import (
 
 // stageGroupMin is the minimum number of proposals for publishing a group's means. It equals the minimum sample for a
 // median's confidence interval (rule R9).
-const stageGroupLeast = 6
+const stageGroupMin = 6
 
 // stageGroup is a range of latency ranks: [from*n, to*n) among n proposals.
 type stageGroup struct {
@@ -122,7 +122,7 @@ func (s *stageSums) add(r *result.StageRow, f *result.FollowerStageRow) {
 
 func (s *stageSums) into(g *result.StageGroup) {
 	g.N = s.n
-	if s.n < stageGroupLeast {
+	if s.n < stageGroupMin {
 		return
 	}
 	n := float64(s.n)

@@ -14,8 +14,8 @@ import (
 // steadyDrift and steadyDriftMin bound the drift of a steady phase. The medians of its two halves, each taken over
 // per-second medians, must differ by less than this factor or by less than this duration.
 const (
-	steadyDrift      = 2.0
-	steadyDriftLeast = 2 * time.Millisecond
+	steadyDrift    = 2.0
+	steadyDriftMin = 2 * time.Millisecond
 )
 
 // Steady accumulates the steady phases of an arm's runs.
@@ -146,7 +146,7 @@ func DriftOf(entries []loadgen.Entry, from, to time.Duration) []result.Finding {
 	half := len(medians) / 2
 	first, second := middle(slices.Clone(medians[:half])), middle(slices.Clone(medians[len(medians)-half:]))
 	low, high := min(first, second), max(first, second)
-	if high-low < steadyDriftLeast || float64(high) < steadyDrift*float64(low) {
+	if high-low < steadyDriftMin || float64(high) < steadyDrift*float64(low) {
 		return nil
 	}
 	return []result.Finding{

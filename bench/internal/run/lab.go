@@ -97,11 +97,11 @@ func (l *lab) record(number int, r, steady wire.Report) result.Network {
 }
 
 // labLateMin is the minimum tolerance for the emulator's lateness. On slow links it is a tenth of the round trip.
-const labLateLeast = time.Millisecond
+const labLateMin = time.Millisecond
 
 // judgeNetwork checks that the lab emulated the configured network, without extra delay or loss.
 func (r *Run) judgeNetwork(n result.Network) {
-	allowed := max(float64(labLateLeast.Microseconds()), n.ConfiguredRTTUs/10)
+	allowed := max(float64(labLateMin.Microseconds()), n.ConfiguredRTTUs/10)
 	if n.LateUs.P99 > allowed {
 		r.Report(finding.WireLate, finding.Values{"late_ms": n.LateUs.P99 / 1000, "limit_ms": allowed / 1000})
 	}
@@ -114,7 +114,7 @@ func (r *Run) judgeNetwork(n result.Network) {
 }
 
 // steadyElections returns the length of the steady phase and the number of elections in it, which are all spurious.
-func (r *Run) calm() (time.Duration, int) {
+func (r *Run) steadyElections() (time.Duration, int) {
 	n := 0
 	for i := range r.Events {
 		e := &r.Events[i]
@@ -159,9 +159,9 @@ func (r *Run) noteNetwork() error {
 		return fmt.Errorf("read the network emulator's report: %w", err)
 	}
 	report = report.Sub(r.earlierWire)
-	n := l.record(r.Number, report, r.calmWire)
+	n := l.record(r.Number, report, r.steadyWire)
 	if !scenario.Foreign(r.Scenario) { // other systems record no elections
-		calm, elections := r.calm()
+		calm, elections := r.steadyElections()
 		n.CalmS, n.CalmElections = calm.Seconds(), elections
 	}
 	r.network = &n

@@ -61,7 +61,7 @@ type Run struct {
 	SteadyFrom, SteadyTo time.Duration
 	wire                 wireCost // transport cost of the steady phase
 	network              *result.Network
-	calmWire             wire.Report // the lab's counters for the steady phase
+	steadyWire           wire.Report // the lab's counters for the steady phase
 	earlierWire          wire.Report // counters of a lab that predates the run
 	Phases               observe.PhaseLog
 	Baseline             observe.Baseline
@@ -146,14 +146,14 @@ func (r *Run) execute(
 	}()
 	ctx, r.cancel = context.WithCancelCause(ctx)
 	defer r.cancel(nil)
-	r.unwatch = r.endWithNodes(r.cancel)
+	r.unwatch = r.cancelOnNodeExit(r.cancel)
 	defer func() { r.unwatch() }()
 	defer r.showLive(ctx)()
 	if err := r.connect(ctx); err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, r.Target.Close()) }()
-	clientFailure := r.endWithClient(ctx, r.cancel)
+	clientFailure := r.cancelOnClientFailure(ctx, r.cancel)
 	defer func() { err = including(err, clientFailure()) }()
 	return r.conclude(ctx, p.Do(ctx))
 }
@@ -187,7 +187,7 @@ func (r *Run) Renew(ctx context.Context) error {
 	r.unwatch()
 	old, client := r.Sys, r.Target
 	r.Sys, r.dropped = sys, map[uint64]uint64{}
-	r.unwatch = r.endWithNodes(r.cancel)
+	r.unwatch = r.cancelOnNodeExit(r.cancel)
 	if err := errors.Join(client.Close(), old.Release()); err != nil {
 		return fmt.Errorf("stop the cluster: %w", err)
 	}
@@ -195,7 +195,7 @@ func (r *Run) Renew(ctx context.Context) error {
 }
 
 // cancelOnNodeExit cancels the run if a node exits unexpectedly, because the rest would measure a different cluster.
-func (r *Run) endWithNodes(cancel context.CancelCauseFunc) (stop func()) {
+func (r *Run) cancelOnNodeExit(cancel context.CancelCauseFunc) (stop func()) {
 	s, ok := r.Sys.(supervisor)
 	if !ok {
 		return func() {}
@@ -367,13 +367,13 @@ func (r *Run) measure(ctx context.Context, then func(context.Context) error) (er
 	if err != nil {
 		return err
 	}
-	r.calmWire = now.Sub(lab)
+	r.steadyWire = now.Sub(lab)
 	r.judgeLimits(limits, machine.ReadLimits("/"))
 	after := r.readWire(ctx)
 	r.noteWire(before, after)
 	r.Begin(observe.PhaseSettle)
 	// Operations still in flight were intended in the steady phase, so their latency counts.
-	if err := await.Pause(ctx, settleLeast); err != nil {
+	if err := await.Pause(ctx, settleMin); err != nil {
 		return err
 	}
 	// Sample the steady-state leader now, before a fault replaces it.
@@ -395,10 +395,10 @@ func (r *Run) judgeLimits(before, after machine.Limits) {
 }
 
 // settleMin lets the last operations of the steady phase complete before the baseline is computed.
-const settleLeast = 200 * time.Millisecond
+const settleMin = 200 * time.Millisecond
 
 // slowPeriod is the length of one pause-and-resume cycle of a slow follower.
-const slowTurn = 100 * time.Millisecond
+const slowPeriod = 100 * time.Millisecond
 
 // slowFollower pauses one follower for the configured share of each slowPeriod. The returned function resumes it and
 // reports any error. slowFollower does nothing if that share is 0.
@@ -411,10 +411,10 @@ func (r *Run) slowFollower(ctx context.Context) (end func() error, err error) {
 	if err != nil {
 		return nil, fmt.Errorf("choose a follower to slow down: %w", err)
 	}
-	r.Act(result.EventSlow, victim, fmt.Sprintf("stopped for %.0f %% of each %v", share*100, slowTurn))
+	r.Act(result.EventSlow, victim, fmt.Sprintf("stopped for %.0f %% of each %v", share*100, slowPeriod))
 	ctx, cancel := context.WithCancel(ctx)
 	ended := make(chan error, 1)
-	go func() { ended <- r.slowDown(ctx, victim, time.Duration(share*float64(slowTurn))) }()
+	go func() { ended <- r.slowDown(ctx, victim, time.Duration(share*float64(slowPeriod))) }()
 	return func() error { cancel(); return <-ended }, nil
 }
 
@@ -422,7 +422,7 @@ func (r *Run) slowFollower(ctx context.Context) (end func() error, err error) {
 func (r *Run) slowDown(ctx context.Context, node uint64, stopped time.Duration) error {
 	for ctx.Err() == nil {
 		if s, err := r.Nodes().NodeStatus(ctx, node); err == nil && s.Leads {
-			_ = await.Pause(ctx, slowTurn)
+			_ = await.Pause(ctx, slowPeriod)
 			continue
 		}
 		_, _, err := r.Faults().Pause(ctx, node)
@@ -430,7 +430,7 @@ func (r *Run) slowDown(ctx context.Context, node uint64, stopped time.Duration) 
 		if err = errors.Join(err, r.Faults().Resume(ctx, node)); err != nil {
 			return fmt.Errorf("slow node %d down: %w", node, err)
 		}
-		_ = await.Pause(ctx, slowTurn-stopped)
+		_ = await.Pause(ctx, slowPeriod-stopped)
 	}
 	return nil
 }

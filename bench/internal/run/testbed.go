@@ -100,7 +100,7 @@ const clientEvery = 100 * time.Millisecond
 
 // cancelOnClientFailure cancels the run if its client fails permanently, for example if a client process prints
 // garbage. The rest of the run would count that as an outage of the system.
-func (r *Run) endWithClient(ctx context.Context, cancel context.CancelCauseFunc) (stop func() error) {
+func (r *Run) cancelOnClientFailure(ctx context.Context, cancel context.CancelCauseFunc) (stop func() error) {
 	client, ok := r.Target.(interface{ Err() error })
 	if !ok {
 		return func() error { return nil }

@@ -127,7 +127,7 @@ func (s *Scenario) Set(key, text string) error {
 		key = sameKey(key)
 	}
 	if value, ok := strings.CutPrefix(key, "link."); ok && s.emulated() {
-		s.Link.gave(map[string]any{value: text})
+		s.Link.markExplicit(map[string]any{value: text})
 	}
 	if key == "payload" && s.Closed != nil {
 		s.Closed.Payload, s.Closed.Payloads = s.Load.Payload, nil

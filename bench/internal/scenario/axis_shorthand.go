@@ -81,7 +81,7 @@ func controlRTT(arms []Arm) error {
 		if err := s.checkObjective(); err != nil {
 			return fmt.Errorf("arm %s: %w", arms[i].Name, err)
 		}
-		s.Link.gave(map[string]any{"delay": nil})
+		s.Link.markExplicit(map[string]any{"delay": nil})
 		if s.Placement == PlacementNetns {
 			_, _, trip := SlowestLink(s.profiled())
 			slowest = max(slowest, trip)

@@ -72,7 +72,7 @@ func InprocOptions(s Scenario) cluster.InprocOptions {
 }
 
 // validateNode validates the node section as a node configuration.
-func (s Scenario) validateNode(f *faults) {
+func (s Scenario) validateNode(f *fieldErrors) {
 	if len(s.Node) == 0 {
 		return
 	}
@@ -85,7 +85,7 @@ func (s Scenario) validateNode(f *faults) {
 	f.need(err == nil, "node", "set", "a valid node configuration: %v", err)
 }
 
-func (s Scenario) validateRaft(f *faults) {
+func (s Scenario) validateRaft(f *fieldErrors) {
 	if s.Raft == (server.RaftLimits{}) {
 		return
 	}
@@ -140,7 +140,7 @@ func (l Link) rules() []linkfaults.Rule {
 	return rules
 }
 
-func (s Scenario) validateSyncDelay(f *faults) {
+func (s Scenario) validateSyncDelay(f *fieldErrors) {
 	d := s.SyncDelay
 	f.need(d >= 0 && d <= s.Election.Min/4, "sync_delay", d, "0s to a quarter of election.min (%s)", s.Election.Min/4)
 	f.need(d == 0 || s.Log != "mem" && s.Sync != string(storage.SyncNone), "sync_delay", d,

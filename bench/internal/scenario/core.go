@@ -74,7 +74,7 @@ func SizesOf(c *Closed) []Size {
 	return sizes
 }
 
-func (s Scenario) validateClosed(f *faults) {
+func (s Scenario) validateClosed(f *fieldErrors) {
 	if s.Closed == nil {
 		f.need(s.Open == nil, "open", "set", "left out without a closed section")
 		f.need(s.Stops == nil, "stops", "set", "left out without a closed section")
@@ -104,7 +104,7 @@ func (s Scenario) validateClosed(f *faults) {
 }
 
 // validateOpen validates the open and stops sections.
-func (s Scenario) validateOpen(f *faults) {
+func (s Scenario) validateOpen(f *fieldErrors) {
 	if o := s.Open; o != nil {
 		f.need(len(o.Rates) > 0, "open.rates", o.Rates, "at least one rate")
 		for i, r := range o.Rates {

@@ -57,7 +57,7 @@ const (
 // membersSteps is the number of pauses between the steps of CourseMembers.
 const membersSteps = 5
 
-func (s Scenario) validateCourse(f *faults) {
+func (s Scenario) validateCourse(f *fieldErrors) {
 	if s.Course == nil {
 		return
 	}

@@ -54,7 +54,7 @@ func (x *Exchange) clone() *Exchange {
 	return x
 }
 
-func (s Scenario) validateExchange(f *faults) {
+func (s Scenario) validateExchange(f *fieldErrors) {
 	if s.Exchange == nil {
 		return
 	}

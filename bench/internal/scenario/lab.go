@@ -123,7 +123,7 @@ const (
 	labReorderMax   = 0.5
 )
 
-func (s Scenario) validateLab(f *faults) {
+func (s Scenario) validateLab(f *fieldErrors) {
 	lab := s.emulated()
 	for _, only := range []struct {
 		field string
@@ -163,7 +163,7 @@ func (s Scenario) validateLab(f *faults) {
 		"two round trips (%s) or more", 2*slowest)
 }
 
-func (l Link) validateLab(f *faults, field string) {
+func (l Link) validateLab(f *fieldErrors, field string) {
 	if l.Profile != "" {
 		f.oneOf(field+".profile", l.Profile, profileNames()...)
 	}

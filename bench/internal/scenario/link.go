@@ -35,7 +35,7 @@ const (
 // IsZero reports whether the link has no emulated conditions.
 func (l Link) IsZero() bool { return l == Link{} }
 
-func (s Scenario) validateLink(f *faults) {
+func (s Scenario) validateLink(f *fieldErrors) {
 	l := s.Link
 	if s.emulated() {
 		return // see validateLab
@@ -118,7 +118,7 @@ type Tuning struct {
 
 var congestionName = regexp.MustCompile(`^[a-z0-9_-]{1,15}$`)
 
-func (s Scenario) validateTransport(f *faults) {
+func (s Scenario) validateTransport(f *fieldErrors) {
 	transports := []string{server.TransportTCP, server.TransportTLS, server.TransportQUIC}
 	if s.Placement == PlacementInproc {
 		transports = append(transports, server.TransportMem)

@@ -77,7 +77,7 @@ func (l *Link) values() []linkValue {
 }
 
 // markExplicit updates l.zeros for the keys in given.
-func (l *Link) gave(given map[string]any) {
+func (l *Link) markExplicit(given map[string]any) {
 	for i, v := range l.values() {
 		if _, ok := given[v.key]; ok {
 			l.zeros &^= 1 << i
@@ -89,7 +89,7 @@ func (l *Link) gave(given map[string]any) {
 }
 
 // markExplicitLinks records which link values the file explicitly sets to 0.
-func (s *Scenario) gaveLinks(text []byte) error {
+func (s *Scenario) markExplicitLinks(text []byte) error {
 	if !s.emulated() {
 		return nil // without profiles, 0 is the same as unset
 	}
@@ -101,10 +101,10 @@ func (s *Scenario) gaveLinks(text []byte) error {
 	if err := yaml.Unmarshal(text, &given); err != nil {
 		return err
 	}
-	s.Link.gave(given.Link)
-	s.ClientLink.gave(given.ClientLink)
+	s.Link.markExplicit(given.Link)
+	s.ClientLink.markExplicit(given.ClientLink)
 	for i := range min(len(s.Links), len(given.Links)) {
-		s.Links[i].gave(given.Links[i])
+		s.Links[i].markExplicit(given.Links[i])
 	}
 	return nil
 }

@@ -99,7 +99,7 @@ func LoadOptions(s Scenario) loadgen.Options {
 	return o
 }
 
-func (s Scenario) validateLoad(f *faults) {
+func (s Scenario) validateLoad(f *fieldErrors) {
 	l := s.Load
 	f.need(l.Rate > 0 && l.Rate <= 1e6, "load.rate", l.Rate, "above 0 and at most 1000000/s")
 	s.validateSchedule(f)
@@ -121,7 +121,7 @@ func (s Scenario) validateLoad(f *faults) {
 		s.Warmup+s.Steady, operationsPerRunMax)
 }
 
-func (s Scenario) validateSchedule(f *faults) {
+func (s Scenario) validateSchedule(f *fieldErrors) {
 	l := s.Load
 	f.oneOf("load.schedule", l.Schedule, "poisson", "const", "step", "ramp")
 	step, ramp := l.Schedule == string(loadgen.ScheduleStep), l.Schedule == string(loadgen.ScheduleRamp)

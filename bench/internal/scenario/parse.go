@@ -53,7 +53,7 @@ func decodeScenario(text []byte) (Scenario, error) {
 	if err := textfile.Unmarshal(text, &s); err != nil {
 		return s.Scenario, err
 	}
-	return s.Scenario, s.gaveLinks(text)
+	return s.Scenario, s.markExplicitLinks(text)
 }
 
 // Marshal encodes s as YAML that Parse accepts.

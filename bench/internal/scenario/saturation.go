@@ -63,7 +63,7 @@ func (o *Saturation) clone() *Saturation {
 	return o
 }
 
-func (s Scenario) validateSaturation(f *faults) {
+func (s Scenario) validateSaturation(f *fieldErrors) {
 	o := s.Saturation
 	if o == nil {
 		return

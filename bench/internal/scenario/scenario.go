@@ -203,15 +203,15 @@ func (f *FieldError) Error() string {
 }
 
 // fieldErrors collects validation errors.
-type faults []error
+type fieldErrors []error
 
-func (f *faults) need(ok bool, field string, value any, bound string, args ...any) {
+func (f *fieldErrors) need(ok bool, field string, value any, bound string, args ...any) {
 	if !ok {
 		*f = append(*f, &FieldError{Field: field, Value: value, Bound: fmt.Sprintf(bound, args...)})
 	}
 }
 
-func (f *faults) oneOf(field, value string, allowed ...string) {
+func (f *fieldErrors) oneOf(field, value string, allowed ...string) {
 	f.need(slices.Contains(allowed, value), field, quoted(value), "one of %s", strings.Join(allowed, ", "))
 }
 
@@ -222,7 +222,7 @@ var validName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$`)
 // Validate returns all validation errors of s as joined [FieldError] values, or nil. It does not check the combinations
 // of the axes; [Arms] does. others names the systems that the runner has in addition to its own.
 func (s Scenario) Validate(others ...string) error {
-	var f faults
+	var f fieldErrors
 	s = s.paced()
 	f.need(validName.MatchString(s.Name), "name", quoted(s.Name),
 		"1 to 64 letters, digits, '-', '_' or '.'")

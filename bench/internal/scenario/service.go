@@ -44,7 +44,7 @@ func OnService(s Scenario, servers int) Scenario {
 func ofClients(key string) bool { return key == "payload" || slices.Contains(loadKeys[:], key) }
 
 // validateService rejects settings that need a cluster started by the benchmark.
-func (s Scenario) validateService(f *faults) {
+func (s Scenario) validateService(f *fieldErrors) {
 	if s.Placement != PlacementService {
 		return
 	}

@@ -90,7 +90,7 @@ func (s Scenario) variable(axis string) (name string, ok bool) {
 	return name, ok || s.Placement == PlacementTestbed && !testbedAxis(axis)
 }
 
-func (s Scenario) validateTestbed(f *faults) {
+func (s Scenario) validateTestbed(f *fieldErrors) {
 	f.need(len(s.Vars) == 0 || Foreign(s), "vars", "set", "left out without a system file (--system)")
 	if s.Placement != PlacementTestbed {
 		return

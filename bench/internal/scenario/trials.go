@@ -32,7 +32,7 @@ func (p *FaultPlan) UnmarshalYAML(unmarshal func(any) error) error {
 	return unmarshal((*plain)(p))
 }
 
-func (s Scenario) validatePhases(f *faults) {
+func (s Scenario) validatePhases(f *fieldErrors) {
 	f.need(s.Warmup >= 0 && s.Warmup <= phaseMax, "warmup", s.Warmup, "0s to %s", phaseMax)
 	f.need(s.Steady >= Duration(time.Second) && s.Steady <= phaseMax, "steady", s.Steady, "1s to %s", phaseMax)
 	f.need(s.Trial.Settle >= 0 && s.Trial.Settle <= phaseMax, "trial.settle", s.Trial.Settle, "0s to %s", phaseMax)

@@ -70,6 +70,6 @@ func (s *Servers) Lacks(kind string) string {
 }
 
 // label identifies a server in error messages.
-func (o Options) called(node uint64) string {
+func (o Options) label(node uint64) string {
 	return fmt.Sprintf("node %d (%s)", node, o.Targets[node-1])
 }

@@ -31,13 +31,13 @@ type Servers struct {
 
 	redactor redact.Redactor
 
-	mu      sync.Mutex
-	ended   []bool        // killed or stopped by the benchmark, and not yet restarted
-	started time.Duration // when the last start command returned; 0 if none ran
-	leader  uint64        // the last observed leader; 0 before the first
-	term    uint64
-	word    word // cached by askLeaderOf
-	found   []system.Found
+	mu          sync.Mutex
+	ended       []bool        // killed or stopped by the benchmark, and not yet restarted
+	started     time.Duration // when the last start command returned; 0 if none ran
+	leader      uint64        // the last observed leader; 0 before the first
+	term        uint64
+	leaderReply leaderReply // cached by askLeaderOf
+	found       []system.Found
 }
 
 var _ interface {
@@ -97,10 +97,10 @@ func (s *Servers) find(ctx context.Context) ([]system.Found, error) {
 	states := s.ask(ctx)
 	for i, state := range states {
 		if !state.answers {
-			missing = append(missing, fmt.Errorf("%s is unreachable: %w", s.opts.called(uint64(i+1)), state.err))
+			missing = append(missing, fmt.Errorf("%s is unreachable: %w", s.opts.label(uint64(i+1)), state.err))
 		} else if wantsPassword(state.err) {
 			missing = append(missing, fmt.Errorf("%s: %w: give the password in REDISCLI_AUTH or with --password-file",
-				s.opts.called(uint64(i+1)), state.err))
+				s.opts.label(uint64(i+1)), state.err))
 		} else if state.role.Leads {
 			leaders = append(leaders, s.opts.Targets[i])
 		}
@@ -163,11 +163,11 @@ func (s *Servers) ask(ctx context.Context) []state {
 // restarted or deposed one, the last observed leader takes precedence.
 func (s *Servers) leads(ctx context.Context, states []state) (leader uint64, err error) {
 	if s.opts.LeaderOf != "" {
-		if leader, err = s.askOwner(ctx); err != nil {
+		if leader, err = s.askLeaderOf(ctx); err != nil {
 			return 0, err
 		}
 		if leader != 0 && !states[leader-1].answers {
-			return 0, fmt.Errorf("%s is the leader but does not respond", s.opts.called(leader))
+			return 0, fmt.Errorf("%s is the leader but does not respond", s.opts.label(leader))
 		}
 	}
 	s.mu.Lock()
@@ -178,7 +178,7 @@ func (s *Servers) leads(ctx context.Context, states []state) (leader uint64, err
 		}
 	}
 	if leader == 0 {
-		return 0, s.nobody(states)
+		return 0, s.noLeaderError(states)
 	}
 	if leader != s.leader {
 		s.leader = leader
@@ -188,11 +188,11 @@ func (s *Servers) leads(ctx context.Context, states []state) (leader uint64, err
 }
 
 // noLeaderError explains why no leader is known.
-func (s *Servers) nobody(states []state) error {
+func (s *Servers) noLeaderError(states []state) error {
 	for i, one := range states {
 		if one.answers && !one.tells {
 			return fmt.Errorf("no server reports that it is the leader, and %s does not support ROLE (%w): "+
-				"give a command that prints the leader (--leader-of)", s.opts.called(uint64(i+1)), one.err)
+				"give a command that prints the leader (--leader-of)", s.opts.label(uint64(i+1)), one.err)
 		}
 	}
 	return errors.New("no server reports that it is the leader")
@@ -262,7 +262,7 @@ func (s *Servers) Stop(ctx context.Context, node uint64) (commanded, gone time.D
 func (s *Servers) end(ctx context.Context, command string, node uint64) (commanded, gone time.Duration, err error) {
 	server := s.asked[node-1]
 	if _, err := server.Role(ctx); err != nil && !server.Alive(ctx) { // establishes the connection
-		return 0, 0, fmt.Errorf("%s was already unreachable before the fault: %w", s.opts.called(node), err)
+		return 0, 0, fmt.Errorf("%s was already unreachable before the fault: %w", s.opts.label(node), err)
 	}
 	s.setEnded(node, true)
 	ctx = context.WithoutCancel(ctx) // always finish: Restart would skip a server that is about to exit
@@ -286,7 +286,7 @@ func (s *Servers) end(ctx context.Context, command string, node uint64) (command
 	defer time.AfterFunc(goneWithin, stop).Stop()
 	gone, ok := <-ended
 	if err == nil && !ok {
-		err = fmt.Errorf("%s still responds after the kill or stop command", s.opts.called(node))
+		err = fmt.Errorf("%s still responds after the kill or stop command", s.opts.label(node))
 	}
 	if err != nil {
 		return 0, 0, err
@@ -333,7 +333,7 @@ func (s *Servers) Down(ctx context.Context) (down []string) {
 		down = nil
 		for i, state := range s.ask(ctx) {
 			if !state.answers {
-				down = append(down, s.opts.called(uint64(i+1)))
+				down = append(down, s.opts.label(uint64(i+1)))
 			}
 		}
 		if len(down) == 0 || started == 0 || s.clock.Now()-started > upWithin || await.Pause(ctx, await.Every) != nil {

@@ -220,7 +220,7 @@ func TestSlowKillCommandThatHitsTwoServers(t *testing.T) {
 	if returned := <-returns; err != nil || gone >= returned {
 		t.Errorf("got %v, gone at %v; want it before the command returned at %v", err, gone, returned)
 	}
-	if down := s.Down(t.Context()); !slices.Equal(down, []string{o.called(2), o.called(3)}) {
+	if down := s.Down(t.Context()); !slices.Equal(down, []string{o.label(2), o.label(3)}) {
 		t.Errorf("got %q down, want nodes 2 and 3", down)
 	}
 }

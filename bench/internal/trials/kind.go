@@ -115,7 +115,7 @@ func assess(o observe.Observations, t trialRecord, arm observe.Clock) (row resul
 		}
 		return row, odd
 	}
-	return row, oddity(t, out, e, row.Terms, first, recovered)
+	return row, anomaliesOf(t, out, e, row.Terms, first, recovered)
 }
 
 // onset returns when a killed leader stopped serving (rule R11). A process stops when SIGKILL arrives, but its exit is
@@ -153,7 +153,9 @@ func (t *trialRecord) overWhenHealed() bool {
 }
 
 // anomaliesOf returns the anomalies of a trial.
-func oddity(t trialRecord, out observe.Gap, e observe.Election, terms int, first, recovered time.Duration) anomalies {
+func anomaliesOf(
+	t trialRecord, out observe.Gap, e observe.Election, terms int, first, recovered time.Duration,
+) anomalies {
 	traits := t.traits()
 	if t.inTurn { // leader changes cannot be observed
 		traits.Election, traits.Mixed = fault.ElectionPossible, false
@@ -168,7 +170,7 @@ func oddity(t trialRecord, out observe.Gap, e observe.Election, terms int, first
 	case traits.Mixed && traits.All && terms == 0:
 		return anomaly(finding.NoNewLeader, finding.Values{finding.Detail: "all nodes were restarted"})
 	case traits.Election == fault.ElectionNone && (e.Commit != observe.Never || t.silent && terms > 0):
-		return anomaly(finding.SpuriousElection, finding.Values{"condition": withoutNeed(t)})
+		return anomaly(finding.SpuriousElection, finding.Values{"condition": whySpurious(t)})
 	case t.recover == observe.Never:
 		return anomaly(finding.NotRecovered, nil)
 	case e.Commit != observe.Never && t.node != 0 && out.To != first && !traits.Orderly:
@@ -180,7 +182,7 @@ func oddity(t trialRecord, out observe.Gap, e observe.Election, terms int, first
 }
 
 // whySpurious explains why a trial needed no election.
-func withoutNeed(t trialRecord) string {
+func whySpurious(t trialRecord) string {
 	switch traits := t.traits(); {
 	case t.node == 0:
 		return "no fault was injected"

@@ -24,7 +24,7 @@ const (
 )
 
 // pausedTimeout bounds a status poll while a node is paused.
-const briefly = 250 * time.Millisecond
+const pausedTimeout = 250 * time.Millisecond
 
 // releaseLimit bounds the healing of an aborted trial.
 const releaseLimit = 2 * time.Second
@@ -228,7 +228,7 @@ func (r *trials) watch(ctx context.Context, t *trialRecord) error {
 // lookBriefly is Look with a short timeout if the fault pauses a node, which would otherwise delay every poll.
 func (r *trials) lookBriefly(ctx context.Context, t *trialRecord) []run.NodeStatus {
 	if t.traits().Pauses {
-		within, cancel := context.WithTimeout(ctx, briefly)
+		within, cancel := context.WithTimeout(ctx, pausedTimeout)
 		defer cancel()
 		ctx = within
 	}

@@ -11,32 +11,32 @@ import (
 )
 
 // leaderOfEvery is the minimum interval between runs of the --leader-of command, which competes with the clients.
-const wordEvery = 200 * time.Millisecond
+const leaderOfEvery = 200 * time.Millisecond
 
 // leaderReply is a cached result of the --leader-of command.
-type word struct {
+type leaderReply struct {
 	leader uint64
 	err    error
 	at     time.Duration
 }
 
 // askLeaderOf returns the leader according to the --leader-of command, or 0 if there is none.
-func (s *Servers) askOwner(ctx context.Context) (uint64, error) {
+func (s *Servers) askLeaderOf(ctx context.Context) (uint64, error) {
 	s.mu.Lock()
-	last := s.word
+	last := s.leaderReply
 	s.mu.Unlock()
-	if last.at != 0 && s.clock.Now()-last.at < wordEvery {
+	if last.at != 0 && s.clock.Now()-last.at < leaderOfEvery {
 		return last.leader, last.err
 	}
 	said, err := runCommand(ctx, s.redactor, s.opts.LeaderOf, nil)
-	now := word{err: err}
+	now := leaderReply{err: err}
 	if err == nil {
 		now.leader, now.err = s.opts.named(ctx, said)
 	}
 	now.at = s.clock.Now()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.word = now
+	s.leaderReply = now
 	return now.leader, now.err
 }
 

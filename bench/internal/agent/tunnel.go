@@ -19,32 +19,32 @@ const (
 	// stops the nodes and removes their data.
 	leaveWithin = 5 * time.Second
 	// stderrMax is the number of bytes of ssh's or kubectl's stderr to keep.
-	wordsMax = 4 << 10
+	stderrMax = 4 << 10
 )
 
 // tunnel is the local process that connects to an agent: ssh, kubectl, or the agent itself.
-type way struct {
-	cmd   *exec.Cmd
-	in    io.WriteCloser
-	said  output
-	out   *bufio.Reader // buffers the process's stdout
-	words ending
-	done  chan struct{} // closed when the process has exited
-	once  sync.Once
+type tunnel struct {
+	cmd    *exec.Cmd
+	in     io.WriteCloser
+	stdout output
+	out    *bufio.Reader // buffers the process's stdout
+	stderr tailBuffer
+	done   chan struct{} // closed when the process has exited
+	once   sync.Once
 }
 
 // startTunnel starts the process. It is shut down gracefully, even after an interrupt from the terminal.
-func walk(command []string) (*way, error) {
-	w := &way{cmd: exec.Command(command[0], command[1:]...), done: make(chan struct{})}
-	w.cmd.Stderr = &w.words
+func startTunnel(command []string) (*tunnel, error) {
+	w := &tunnel{cmd: exec.Command(command[0], command[1:]...), done: make(chan struct{})}
+	w.cmd.Stderr = &w.stderr
 	// With ControlPersist, ssh leaves a background process that keeps its stderr open.
 	w.cmd.WaitDelay = time.Second
 	in, out, err := child.Pipes(w.cmd)
 	if err != nil {
 		return nil, err
 	}
-	w.in, w.said.file = in, out
-	w.out = bufio.NewReader(&w.said)
+	w.in, w.stdout.file = in, out
+	w.out = bufio.NewReader(&w.stdout)
 	go func() {
 		_ = w.cmd.Wait() // stderr is more informative than the exit status
 		close(w.done)
@@ -53,17 +53,17 @@ func walk(command []string) (*way, error) {
 }
 
 // Read implements [io.Reader].
-func (w *way) Read(p []byte) (int, error) { return w.out.Read(p) }
+func (w *tunnel) Read(p []byte) (int, error) { return w.out.Read(p) }
 
 // Write implements [io.Writer].
-func (w *way) Write(p []byte) (int, error) { return w.in.Write(p) }
+func (w *tunnel) Write(p []byte) (int, error) { return w.in.Write(p) }
 
 // Close closes the process's stdin, which shuts the agent down, and unblocks all reads. Unlike end, it does not wait
 // for the process.
-func (w *way) Close() error {
+func (w *tunnel) Close() error {
 	w.once.Do(func() {
 		_ = w.in.Close() // the process may have exited
-		go w.said.drain()
+		go w.stdout.drain()
 		go func() {
 			select {
 			case <-w.done:
@@ -76,15 +76,15 @@ func (w *way) Close() error {
 }
 
 // end closes the tunnel and waits for the process to exit.
-func (w *way) end() {
+func (w *tunnel) end() {
 	_ = w.Close() // never fails
 	<-w.done
-	_ = w.said.file.Close() // a process that ssh left behind may hold the other end
+	_ = w.stdout.file.Close() // a process that ssh left behind may hold the other end
 }
 
 // end closes a connection. If it is a tunnel, end also waits for its process to exit.
 func end(conn io.Closer) {
-	if w, ok := conn.(*way); ok {
+	if w, ok := conn.(*tunnel); ok {
 		w.end()
 	} else {
 		_ = conn.Close() // it may be closed already
@@ -92,9 +92,9 @@ func end(conn io.Closer) {
 }
 
 // why returns the reason for an unexpected exit: the last line of the process's stderr.
-func (w *way) why() error {
+func (w *tunnel) why() error {
 	w.end()
-	if said := w.words.last(); said != "" {
+	if said := w.stderr.last(); said != "" {
 		return errors.New(strings.TrimPrefix(said, "raftmark: "))
 	}
 	return errors.New("the connection closed before the agent's handshake")
@@ -128,29 +128,29 @@ func (o *output) drain() {
 }
 
 // tailBuffer keeps the last stderrMax bytes written to it.
-type ending struct {
+type tailBuffer struct {
 	mu   sync.Mutex
 	text []byte
 }
 
 // Write implements [io.Writer].
-func (w *ending) Write(p []byte) (int, error) {
+func (w *tailBuffer) Write(p []byte) (int, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.text = append(w.text, p...)
-	w.text = w.text[max(0, len(w.text)-wordsMax):]
+	w.text = w.text[max(0, len(w.text)-stderrMax):]
 	return len(p), nil
 }
 
 // forget discards the buffered text.
-func (w *ending) forget() {
+func (w *tailBuffer) forget() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.text = nil
 }
 
 // last returns the last line.
-func (w *ending) last() string {
+func (w *tailBuffer) last() string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	lines := strings.Split(strings.TrimSpace(string(w.text)), "\n")
