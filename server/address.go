@@ -59,7 +59,7 @@ func (p *Peer) addresses() [3]addressOf {
 }
 
 // begins returns the members that this node starts with: those that it remembers, or else those of the settings.
-func (c Config) begins() raft.Configuration {
+func (c Config) initialMembers() raft.Configuration {
 	if c.known != nil {
 		return *c.known
 	}

@@ -113,7 +113,7 @@ func (c *Config) peersOf(configuration raft.Configuration, announced announcemen
 }
 
 func (n *Node) peersOf(configuration raft.Configuration) map[raft.NodeID]Peer {
-	return n.config.peersOf(configuration, n.census.announced())
+	return n.config.peersOf(configuration, n.settingsCheck.announced())
 }
 
 // toDial returns the peer addresses for the transport. It leaves out those that the transport would refuse: one bad
@@ -161,7 +161,7 @@ func (c *Config) readdressings(configuration raft.Configuration, announced annou
 func (n *Node) setAddresses(c MemberChange) (raft.Change, error) {
 	m, _ := n.replica.Status().Configuration.Member(c.ID) // the replica refuses a change for an unknown node
 	logged, _ := DecodePeer(m.Address)
-	given := n.config.settingFor(c.ID, n.census.announced())
+	given := n.config.settingFor(c.ID, n.settingsCheck.announced())
 	if c.Peer.Peer != "" || c.Client == "" && c.Admin == "" {
 		return raft.Change{}, fmt.Errorf("addresses: %.200q, want client, admin or both", c.Encode())
 	}
@@ -169,7 +169,7 @@ func (n *Node) setAddresses(c MemberChange) (raft.Change, error) {
 		return raft.Change{}, fmt.Errorf("id: %d, whose addresses are set by --peer on node %d: change them there",
 			c.ID, n.config.Node)
 	}
-	n.census.forgetFormer(c.ID)
+	n.settingsCheck.forgetFormer(c.ID)
 	return raft.Change{Kind: raft.Readdress, ID: c.ID, Address: c.or(logged).Encode()}, nil
 }
 
@@ -178,7 +178,7 @@ func (n *Node) recordAddresses() {
 	if !n.leads() {
 		return
 	}
-	changes := n.config.readdressings(n.members.Load().configuration, n.census.announced())
+	changes := n.config.readdressings(n.members.Load().configuration, n.settingsCheck.announced())
 	if len(changes) == 0 {
 		return
 	}

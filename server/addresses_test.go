@@ -133,7 +133,7 @@ func TestWorkingAddressIsKept(t *testing.T) {
 	configuration := raft.Configuration{Members: []raft.Member{{ID: 2, Voter: true, Address: logged.Encode()}}}
 	for _, self := range []raft.NodeID{1, 2} {
 		c := Config{Node: self, Peers: map[raft.NodeID]Peer{self: private}}
-		s := newCensus(c, storage.Cluster{Joined: true})
+		s := newSettingsCheck(c, storage.Cluster{Joined: true})
 		s.noteAddresses(transport.Greeting{Node: 2, Standing: transport.Standing{Addresses: private.Encode()}}, true)
 		if changes := c.readdressings(configuration, s.announced()); len(changes) > 0 {
 			t.Errorf("node %d as the leader proposes %v", self, changes)

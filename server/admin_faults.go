@@ -67,7 +67,7 @@ func addRules[R any](n *Node, w http.ResponseWriter, r *http.Request, done strin
 	var asked struct {
 		Rules []R `json:"rules"`
 	}
-	if !n.readAsked(w, r, &asked) {
+	if !n.decodeRequest(w, r, &asked) {
 		return
 	}
 	err := errNoRules

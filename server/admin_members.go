@@ -15,9 +15,9 @@ import (
 
 const (
 	// askedBytesMax bounds the body of a request to the admin port.
-	askedBytesMax = 64 << 10
+	adminBodyBytesMax = 64 << 10
 	// askedTimeMax bounds how long one may take; what becomes of it after that is not known.
-	askedTimeMax = time.Minute
+	adminRequestTimeout = time.Minute
 )
 
 // MembersAnswer is the response to GET and POST /members.
@@ -124,10 +124,10 @@ func (n *Node) membersAnswer() MembersAnswer {
 
 func (n *Node) serveChange(w http.ResponseWriter, r *http.Request) {
 	var asked MembersRequest
-	if !n.readAsked(w, r, &asked) {
+	if !n.decodeRequest(w, r, &asked) {
 		return
 	}
-	if !n.meant(w, asked.ClusterID) {
+	if !n.checkClusterID(w, asked.ClusterID) {
 		return
 	}
 	changes := make([]raft.Change, len(asked.Changes))
@@ -157,10 +157,10 @@ func (n *Node) serveChange(w http.ResponseWriter, r *http.Request) {
 
 func (n *Node) serveTransfer(w http.ResponseWriter, r *http.Request) {
 	var asked TransferRequest
-	if !n.readAsked(w, r, &asked) {
+	if !n.decodeRequest(w, r, &asked) {
 		return
 	}
-	if !n.meant(w, asked.ClusterID) {
+	if !n.checkClusterID(w, asked.ClusterID) {
 		return
 	}
 	n.answer(w, r, func(ctx context.Context) error { return n.replica.Transfer(ctx, asked.To) },
@@ -168,7 +168,7 @@ func (n *Node) serveTransfer(w http.ResponseWriter, r *http.Request) {
 }
 
 func (n *Node) serveSnapshot(w http.ResponseWriter, r *http.Request) {
-	if !n.readAsked(w, r, &struct{}{}) {
+	if !n.decodeRequest(w, r, &struct{}{}) {
 		return
 	}
 	n.answer(w, r, n.replica.Compact, func() any {
@@ -179,13 +179,13 @@ func (n *Node) serveSnapshot(w http.ResponseWriter, r *http.Request) {
 
 // readAsked decodes the body of a request; if it cannot, it has answered. Only what says that it is JSON is
 // read: a page in a browser cannot send that to another origin without asking.
-func (n *Node) readAsked(w http.ResponseWriter, r *http.Request, into any) bool {
+func (n *Node) decodeRequest(w http.ResponseWriter, r *http.Request, into any) bool {
 	kind, _, err := mime.ParseMediaType(r.Header.Get("Content-Type"))
 	if err != nil || kind != "application/json" {
 		n.refuse(w, codeBadRequest, http.StatusUnsupportedMediaType, errors.New("content type: want application/json"))
 		return false
 	}
-	d := json.NewDecoder(http.MaxBytesReader(w, r.Body, askedBytesMax))
+	d := json.NewDecoder(http.MaxBytesReader(w, r.Body, adminBodyBytesMax))
 	d.DisallowUnknownFields()
 	if err := d.Decode(into); err != nil {
 		n.refuse(w, codeBadRequest, http.StatusBadRequest, fmt.Errorf("request: %w", err))
@@ -195,7 +195,7 @@ func (n *Node) readAsked(w http.ResponseWriter, r *http.Request, into any) bool 
 }
 
 // meant reports whether a request is for this cluster; if not, it has answered.
-func (n *Node) meant(w http.ResponseWriter, id ClusterID) bool {
+func (n *Node) checkClusterID(w http.ResponseWriter, id ClusterID) bool {
 	own := n.ClusterID()
 	if id == 0 || own == 0 || id == own {
 		return true
@@ -207,7 +207,7 @@ func (n *Node) meant(w http.ResponseWriter, id ClusterID) bool {
 
 // answer does what was asked for and answers with the result.
 func (n *Node) answer(w http.ResponseWriter, r *http.Request, do func(context.Context) error, result func() any) {
-	ctx, cancel := context.WithTimeout(r.Context(), askedTimeMax)
+	ctx, cancel := context.WithTimeout(r.Context(), adminRequestTimeout)
 	defer cancel()
 	if err := do(ctx); err != nil {
 		code, status := codeOf(err)

@@ -41,7 +41,7 @@ func (n *Node) backUp(ctx context.Context, begin func(context.Context) io.Writer
 		index = last.Index
 		h := backup.Header{
 			Cluster: n.config.Cluster, ClusterID: uint64(n.ClusterID()), Node: n.config.Node,
-			Index: last.Index, Term: last.Term, Machine: n.census.now().Machine, Taken: time.Now().UTC(),
+			Index: last.Index, Term: last.Term, Machine: n.settingsCheck.now().Machine, Taken: time.Now().UTC(),
 		}
 		w := begin(ctx)
 		return backup.Write(writerFunc(func(p []byte) (int, error) {
@@ -68,7 +68,7 @@ func (f writerFunc) Write(p []byte) (int, error) { return f(p) }
 func (n *Node) backupHandler() http.HandlerFunc {
 	slots := make(chan struct{}, backupsMax)
 	return func(w http.ResponseWriter, r *http.Request) {
-		if !n.readAsked(w, r, &struct{}{}) {
+		if !n.decodeRequest(w, r, &struct{}{}) {
 			return
 		}
 		if stall := n.diskStall(); stall != "" {

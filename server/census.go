@@ -16,7 +16,7 @@ import (
 
 // census compares what this node and its peers say of their cluster when they greet: which cluster it is, whom it is to
 // begin with, and how long each keeps still for a leader with a lease.
-type census struct {
+type settingsCheck struct {
 	node   raft.NodeID
 	lease  time.Duration // that this node trusts as a leader; 0: none
 	logger *slog.Logger
@@ -49,12 +49,12 @@ type LeaseDispute struct {
 	Lease    time.Duration `json:"lease_ns"`
 }
 
-func newCensus(c Config, of storage.Cluster) *census {
+func newSettingsCheck(c Config, of storage.Cluster) *settingsCheck {
 	own := transport.Standing{ClusterID: of.ID, Founders: of.Founders, Addresses: c.ownAddresses()}
 	if c.Lease > 0 {
 		own.LeaseMax = c.leaseMax()
 	}
-	s := &census{
+	s := &settingsCheck{
 		node: c.Node, lease: c.Lease, logger: c.Logger, own: own, said: map[raft.NodeID]said{}, trusted: true,
 		moved: make(chan struct{}, 1),
 	}
@@ -75,7 +75,7 @@ func founding(c raft.Configuration) uint64 {
 }
 
 // now implements transport.Options.Standing.
-func (s *census) now() transport.Standing {
+func (s *settingsCheck) now() transport.Standing {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.own
@@ -83,7 +83,7 @@ func (s *census) now() transport.Standing {
 
 // name has this node say which cluster it is of. Unless it keeps nothing, it goes on saying whom that began with: those
 // that were to begin another one with some of the same nodes may not know yet which that is.
-func (s *census) name(id uint64, keeps bool) {
+func (s *settingsCheck) name(id uint64, keeps bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.own.ClusterID = id
@@ -93,7 +93,7 @@ func (s *census) name(id uint64, keeps bool) {
 }
 
 // compare returns why a node is not of this cluster, or nil when it may be: where one of the two does not know yet.
-func (s *census) compare(by transport.Greeting) error {
+func (s *settingsCheck) compare(by transport.Greeting) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	switch own := s.own; {
@@ -115,16 +115,16 @@ func (s *census) compare(by transport.Greeting) error {
 }
 
 // announced returns the addresses that nodes have announced. The caller must not change the map.
-func (s *census) announced() announcements { return *s.addresses.Load() }
+func (s *settingsCheck) announced() announcements { return *s.addresses.Load() }
 
 // noteAddresses keeps the addresses that an admitted node announces.
-func (s *census) noteAddresses(by transport.Greeting, member bool) {
+func (s *settingsCheck) noteAddresses(by transport.Greeting, member bool) {
 	p, _ := DecodePeer(by.Addresses) // addresses that cannot be decoded are not used
 	p = p.dialable()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	before, known := s.announced()[by.Node]
-	if p == before.Peer || !known && !member && len(s.announced()) >= strangersMax+raft.MembersMax {
+	if p == before.Peer || !known && !member && len(s.announced()) >= nonMembersMax+raft.MembersMax {
 		return
 	}
 	said := announcement{Peer: p, preferred: before.preferred}
@@ -135,7 +135,7 @@ func (s *census) noteAddresses(by transport.Greeting, member bool) {
 }
 
 // forgetFormer drops a member's earlier announcements, so that an operator can set one of those addresses again.
-func (s *census) forgetFormer(id raft.NodeID) {
+func (s *settingsCheck) forgetFormer(id raft.NodeID) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if said, known := s.announced()[id]; known {
@@ -145,7 +145,7 @@ func (s *census) forgetFormer(id raft.NodeID) {
 }
 
 // switchAddress changes from a member's logged addresses to its announced ones, or back.
-func (s *census) switchAddress(id raft.NodeID) {
+func (s *settingsCheck) switchAddress(id raft.NodeID) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if said, known := s.announced()[id]; known {
@@ -155,7 +155,7 @@ func (s *census) switchAddress(id raft.NodeID) {
 }
 
 // setAnnouncement needs mu.
-func (s *census) setAnnouncement(id raft.NodeID, said announcement) {
+func (s *settingsCheck) setAnnouncement(id raft.NodeID, said announcement) {
 	next := maps.Clone(s.announced())
 	next[id] = said
 	s.addresses.Store(&next)
@@ -166,17 +166,17 @@ func (s *census) setAnnouncement(id raft.NodeID, said announcement) {
 }
 
 // protocolOf returns the newest protocol version of a peer, or 0 if it has not connected since this node started.
-func (s *census) protocolOf(id raft.NodeID) uint64 {
+func (s *settingsCheck) protocolOf(id raft.NodeID) uint64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.said[id].protocol
 }
 
 // note keeps what an admitted node says of itself.
-func (s *census) note(by transport.Greeting, member bool) error {
+func (s *settingsCheck) note(by transport.Greeting, member bool) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if _, known := s.said[by.Node]; !known && !member && len(s.said) >= strangersMax+raft.MembersMax {
+	if _, known := s.said[by.Node]; !known && !member && len(s.said) >= nonMembersMax+raft.MembersMax {
 		return transport.Refused(transport.RefusedCrowd, "too many unknown nodes: %d have connected", len(s.said))
 	}
 	s.said[by.Node] = said{protocol: by.Protocol, leaseMax: by.LeaseMax}
@@ -185,7 +185,7 @@ func (s *census) note(by transport.Greeting, member bool) error {
 
 // compareLeases tells the replica whether everybody bears its lease. It needs mu: a greeting is not over before the
 // replica knows, so that no answer of the greeted node counts for a lease that it does not bear.
-func (s *census) compareLeases() error {
+func (s *settingsCheck) compareLeases() error {
 	trusted := len(s.disputes()) == 0
 	if s.lease == 0 || trusted == s.trusted {
 		return nil
@@ -207,7 +207,7 @@ func (s *census) compareLeases() error {
 }
 
 // disputes returns who does not bear the lease, by id. It needs mu.
-func (s *census) disputes() []LeaseDispute {
+func (s *settingsCheck) disputes() []LeaseDispute {
 	var list []LeaseDispute
 	for _, id := range sortedIDs(s.said) {
 		if most := s.said[id].leaseMax; most < s.lease {
@@ -217,21 +217,21 @@ func (s *census) disputes() []LeaseDispute {
 	return list
 }
 
-func (s *census) leaseDisputes() []LeaseDispute {
+func (s *settingsCheck) leaseDisputes() []LeaseDispute {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.disputes()
 }
 
 // start has the comparison of leases tell the replica.
-func (s *census) start(trust func(bool) error) {
+func (s *settingsCheck) start(trust func(bool) error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.trust = trust
 }
 
 // follow forgets who was removed: its word counts no more.
-func (s *census) follow(committed raft.Configuration) {
+func (s *settingsCheck) follow(committed raft.Configuration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for id := range s.said {
@@ -247,7 +247,7 @@ func (s *census) follow(committed raft.Configuration) {
 
 // readsIDs reports whether every member reads a configuration with the cluster's id. Of one that was not heard since
 // this node started nobody knows; unheard says whether that will do.
-func (s *census) readsIDs(members []raft.Member, unheard bool) bool {
+func (s *settingsCheck) readsIDs(members []raft.Member, unheard bool) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return !slices.ContainsFunc(members, func(m raft.Member) bool {

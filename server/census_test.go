@@ -42,7 +42,7 @@ func TestWhoIsOfThisCluster(t *testing.T) {
 		{"founds what has begun", transport.Standing{ClusterID: 7}, greets(transport.Standing{Founders: 4}),
 			transport.RefusedNone},
 	} {
-		s := newCensus(Config{Node: 1}.WithDefaults(), storage.Cluster{})
+		s := newSettingsCheck(Config{Node: 1}.WithDefaults(), storage.Cluster{})
 		s.own = c.own
 		if got := transport.OwnReasonOf(s.compare(c.by)); got != c.want {
 			t.Errorf("%s: refused for %v, want %v", c.name, got, c.want)
@@ -104,7 +104,7 @@ func TestLeaseNeedsEverybody(t *testing.T) {
 func TestStrangersOfTheSameName(t *testing.T) {
 	ours, peers := startTCP(t, 3)
 	theirs := freshPeers(t, 1, 3)
-	strangers := map[raft.NodeID]*Node{}
+	nonMembers := map[raft.NodeID]*Node{}
 	named := func(nodes map[raft.NodeID]*Node) func() bool {
 		return func() bool {
 			for _, n := range nodes {
@@ -119,15 +119,15 @@ func TestStrangersOfTheSameName(t *testing.T) {
 	folders := map[raft.NodeID]string{}
 	for id := range theirs {
 		folders[id] = t.TempDir()
-		strangers[id] = onTCP(t, Config{Node: id, DataDir: folders[id], Peers: theirs})
+		nonMembers[id] = onTCP(t, Config{Node: id, DataDir: folders[id], Peers: theirs})
 	}
-	eventually(t, "theirs have an id", named(strangers))
-	if err := errors.Join(ours[3].Abort(), strangers[3].Abort()); err != nil {
+	eventually(t, "theirs have an id", named(nonMembers))
+	if err := errors.Join(ours[3].Abort(), nonMembers[3].Abort()); err != nil {
 		t.Fatal(err)
 	}
 	delete(ours, 3)
 	theirs[3] = peers[3] // given away
-	strangers[3] = onTCP(t, Config{Node: 3, DataDir: folders[3], Peers: theirs})
+	nonMembers[3] = onTCP(t, Config{Node: 3, DataDir: folders[3], Peers: theirs})
 	eventually(t, "ours refuse node 3 of theirs", func() bool {
 		var refused uint64
 		for _, n := range ours {
@@ -136,12 +136,12 @@ func TestStrangersOfTheSameName(t *testing.T) {
 		}
 		return refused > 0
 	})
-	for _, nodes := range []map[raft.NodeID]*Node{ours, strangers} {
+	for _, nodes := range []map[raft.NodeID]*Node{ours, nonMembers} {
 		if got := awaitLeader(t, nodes).Status().Raft.Members.Configuration; got != "1 2 3" {
 			t.Errorf("members %s, want 1 2 3", got)
 		}
 	}
-	if a, b := ours[1].ClusterID(), strangers[1].ClusterID(); a == b {
+	if a, b := ours[1].ClusterID(), nonMembers[1].ClusterID(); a == b {
 		t.Errorf("both clusters are %v", a)
 	}
 }

@@ -37,7 +37,7 @@ func (id *ClusterID) UnmarshalText(text []byte) error {
 }
 
 // ClusterID returns the cluster's ID, or zero if this node does not know it yet.
-func (n *Node) ClusterID() ClusterID { return ClusterID(n.census.now().ClusterID) }
+func (n *Node) ClusterID() ClusterID { return ClusterID(n.settingsCheck.now().ClusterID) }
 
 // followCluster keeps the data directory and the replicated configuration up to date, until the replica stops: the
 // cluster's ID, the lease promise of this node, and the addresses of the members.
@@ -91,7 +91,7 @@ func (n *Node) followClusterID(committed raft.Configuration) error {
 			return ConfigError{fmt.Errorf("tls_dir: %w", err)}
 		}
 	}
-	n.census.name(id, n.folder != nil)
+	n.settingsCheck.name(id, n.folder != nil)
 	n.config.Logger.Info("cluster ID recorded", "node", uint64(n.config.Node), "cluster_id", ClusterID(id).String())
 	return nil
 }
@@ -101,7 +101,7 @@ func (n *Node) followClusterID(committed raft.Configuration) error {
 func (n *Node) nameCluster(s *raft.Status) {
 	unheard := n.founds || n.config.Transport == TransportMem
 	if s.Role != raft.Leader || !s.TermCommitted || s.Configuration.ClusterID != 0 || s.Configuration.Joint() ||
-		s.ConfigurationIndex > s.CommitIndex || !n.census.readsIDs(s.Configuration.Members, unheard) {
+		s.ConfigurationIndex > s.CommitIndex || !n.settingsCheck.readsIDs(s.Configuration.Members, unheard) {
 		return
 	}
 	id := uint64(n.ClusterID())

@@ -61,7 +61,7 @@ func (s *commands) members(leader raft.NodeID) []member {
 func (s *commands) leadership() raft.Status {
 	status := s.node.replica.Status()
 	if status.Leader == raft.None {
-		status.Leader = s.node.insteadOf(s.redirects.Load())
+		status.Leader = s.node.redirectTarget(s.redirects.Load())
 	}
 	return status
 }

@@ -169,7 +169,7 @@ func (s *commands) refusal(err error, command []byte) string {
 func (s *commands) moved(leader raft.NodeID, command []byte) string {
 	address := ""
 	if leader == raft.None {
-		leader = s.node.insteadOf(s.redirects.Load())
+		leader = s.node.redirectTarget(s.redirects.Load())
 	}
 	if leader != raft.None && leader != s.node.config.Node {
 		address = redisAddress(s.node.peerOf(leader).Client)

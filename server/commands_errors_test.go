@@ -25,7 +25,7 @@ var sentAgain = map[string]bool{
 // said to be unknown.
 func TestErrorsAreTrueForRetries(t *testing.T) {
 	n := &Node{config: Config{Node: 1, Peers: map[raft.NodeID]Peer{1: {}, 2: {Client: "h:1"}}}}
-	n.members.Store(&members{configuration: n.config.begins(), peers: n.config.Peers})
+	n.members.Store(&members{configuration: n.config.initialMembers(), peers: n.config.Peers})
 	s := newCommands(n)
 	definite := []error{
 		replica.ErrBusy, replica.ErrDiskFull, replica.ErrTooLarge, replica.ErrUnconfirmed, replica.ErrNotLeader{},

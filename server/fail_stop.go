@@ -64,14 +64,14 @@ func failing(part string, err error) error {
 }
 
 // standing is a part of a node, and what keeps the first error of its disk.
-type standing struct {
+type diskPart struct {
 	part    string
 	failure *storage.Failure
 }
 
 // standing returns the parts of the node that stand on its disk.
-func (n *Node) standing() []standing {
-	var all []standing
+func (n *Node) diskParts() []diskPart {
+	var all []diskPart
 	for _, c := range []struct {
 		part string
 		of   any
@@ -79,12 +79,12 @@ func (n *Node) standing() []standing {
 		{PartLog, n.log}, {PartMachine, n.machine}, {PartSnapshots, n.snapshots}, {PartEvents, n.recorder},
 		{PartPeers, n.gate},
 	} {
-		keeper, ok := c.of.(interface{ Failure() *storage.Failure })
+		reporter, ok := c.of.(interface{ Failure() *storage.Failure })
 		if !ok {
 			continue // in memory
 		}
-		if f := keeper.Failure(); f != nil {
-			all = append(all, standing{c.part, f})
+		if f := reporter.Failure(); f != nil {
+			all = append(all, diskPart{c.part, f})
 		}
 	}
 	return all
@@ -93,7 +93,7 @@ func (n *Node) standing() []standing {
 // causeOf returns why the node stops, given what somebody who noticed says: the first error of the disk if there is
 // one, which others only follow from.
 func (n *Node) causeOf(err error) error {
-	for _, s := range n.standing() {
+	for _, s := range n.diskParts() {
 		if first := s.failure.Get(); first != nil {
 			return failed(s.part, first)
 		}
@@ -103,7 +103,7 @@ func (n *Node) causeOf(err error) error {
 
 // watchDisk stops the node when its disk fails under a part, whether anybody waits for that part or not.
 func (n *Node) watchDisk() {
-	for _, s := range n.standing() {
+	for _, s := range n.diskParts() {
 		n.serving.Go(func() {
 			select {
 			case <-s.failure.Failed():

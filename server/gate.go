@@ -16,7 +16,7 @@ const (
 	// refusedMax bounds the nodes that a gate remembers having refused.
 	refusedMax = 64
 	// strangersMax bounds the nodes that are no members whose life it remembers.
-	strangersMax = 2 * raft.MembersMax
+	nonMembersMax = 2 * raft.MembersMax
 )
 
 // What a claim tells fits in a greeting.
@@ -26,10 +26,10 @@ const _ = uint(transport.PreviousMax - storage.PreviousMax)
 // so that a node whose data folder was wiped, rolled back or copied is not taken for who it was. Only what is known of
 // members is remembered durably: anybody may greet.
 type gate struct {
-	lives  record // nil when nothing is kept on a disk
-	node   raft.NodeID
-	logger *slog.Logger
-	watch  *hookfs.Watch
+	incarnations record // nil when nothing is kept on a disk
+	node         raft.NodeID
+	logger       *slog.Logger
+	watch        *hookfs.Watch
 
 	// mu keeps the fields below. It is not held while the disk works.
 	mu      sync.Mutex
@@ -37,7 +37,7 @@ type gate struct {
 	members map[raft.NodeID]bool
 	// strangers are the nodes that were admitted and are no members yet, with the life that each had last: it
 	// is recorded when they become members.
-	strangers map[raft.NodeID]storage.Life
+	nonMembers map[raft.NodeID]storage.Life
 }
 
 // record is *storage.PeerLives.
@@ -57,30 +57,30 @@ type RefusedPeer struct {
 
 func openGate(c Config) (*gate, error) {
 	g := &gate{
-		node: c.Node, logger: c.Logger, refused: map[raft.NodeID]RefusedPeer{}, members: membersOf(c.begins()),
-		strangers: map[raft.NodeID]storage.Life{},
+		node: c.Node, logger: c.Logger, refused: map[raft.NodeID]RefusedPeer{}, members: membersOf(c.initialMembers()),
+		nonMembers: map[raft.NodeID]storage.Life{},
 	}
 	if c.LogStorage == StorageMem {
 		return g, nil
 	}
-	lives, err := storage.OpenPeerLives(c.DataDir, c.Logger)
+	incarnations, err := storage.OpenPeerLives(c.DataDir, c.Logger)
 	if err != nil {
 		return nil, err
 	}
-	g.lives = lives
+	g.incarnations = incarnations
 	return g, nil
 }
 
 // Failure keeps the first error of what the gate writes; nil when it writes nothing.
 func (g *gate) Failure() *storage.Failure {
-	if g == nil || g.lives == nil {
+	if g == nil || g.incarnations == nil {
 		return nil
 	}
-	return g.lives.Failure()
+	return g.incarnations.Failure()
 }
 
 // greeted implements transport.Options.Admit.
-func (g *gate) greeted(by transport.Greeting) error {
+func (g *gate) admitHandshake(by transport.Greeting) error {
 	life := storage.Life{Disk: by.Disk, Incarnation: by.Incarnation, Nonce: by.Nonce, Previous: by.Previous}
 	admit := g.admit
 	if by.Proposed {
@@ -106,7 +106,7 @@ func (g *gate) member(node raft.NodeID) bool {
 
 // admit returns why node is refused in that life, or nil.
 func (g *gate) admit(node raft.NodeID, life storage.Life) error {
-	if g.lives == nil {
+	if g.incarnations == nil {
 		return nil
 	}
 	g.mu.Lock()
@@ -120,7 +120,7 @@ func (g *gate) admit(node raft.NodeID, life storage.Life) error {
 			g.remember(node, life)
 		}
 	}
-	if g.lives.Failure().Get() == nil { // which is no fault of the peer, and ends the node
+	if g.incarnations.Failure().Get() == nil { // which is no fault of the peer, and ends the node
 		g.note(node, life, err)
 	}
 	return err
@@ -128,7 +128,7 @@ func (g *gate) admit(node raft.NodeID, life storage.Life) error {
 
 // consider returns why node is refused in that life, or nil. Only of one that is refused anything is remembered.
 func (g *gate) consider(node raft.NodeID, life storage.Life) error {
-	if g.lives == nil || g.lives.Admit(node, life, false) == nil {
+	if g.incarnations == nil || g.incarnations.Admit(node, life, false) == nil {
 		return nil
 	}
 	return g.admit(node, life)
@@ -139,7 +139,7 @@ func (g *gate) ask(node raft.NodeID, life storage.Life, member bool) error {
 	g.mu.Unlock()
 	defer g.mu.Lock()
 	defer g.watch.End(g.watch.Begin("sync", "PEERS"))
-	return g.lives.Admit(node, life, member)
+	return g.incarnations.Admit(node, life, member)
 }
 
 // note keeps whether node was refused, and says so when that has changed. It needs mu.
@@ -162,19 +162,19 @@ func (g *gate) note(node raft.NodeID, life storage.Life, err error) {
 
 // remember notes the life of a stranger, in the place of any other when there are too many. It needs mu.
 func (g *gate) remember(node raft.NodeID, life storage.Life) {
-	if _, known := g.strangers[node]; !known && len(g.strangers) >= strangersMax {
-		for other := range g.strangers {
-			delete(g.strangers, other)
+	if _, known := g.nonMembers[node]; !known && len(g.nonMembers) >= nonMembersMax {
+		for other := range g.nonMembers {
+			delete(g.nonMembers, other)
 			break
 		}
 	}
-	g.strangers[node] = life
+	g.nonMembers[node] = life
 }
 
 // follow tells the gate who is a member: of any of the configurations. The lives of those that were strangers
 // are durable when it returns nil.
 func (g *gate) follow(configurations ...raft.Configuration) error {
-	if g.lives == nil {
+	if g.incarnations == nil {
 		return nil
 	}
 	g.mu.Lock()
@@ -183,14 +183,14 @@ func (g *gate) follow(configurations ...raft.Configuration) error {
 	g.members = members
 	var errs []error
 	// Who becomes a member during this loop was none of the strangers: it is recorded by admit.
-	for node, life := range maps.Clone(g.strangers) {
+	for node, life := range maps.Clone(g.nonMembers) {
 		if !members[node] {
 			continue
 		}
 		err := g.ask(node, life, true)
 		if err == nil || errors.Is(err, storage.ErrOtherDisk) || errors.Is(err, storage.ErrRolledBack) {
 			// In the last two cases it is refused when it greets again.
-			delete(g.strangers, node)
+			delete(g.nonMembers, node)
 			continue
 		}
 		errs = append(errs, err)

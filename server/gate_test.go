@@ -44,13 +44,13 @@ func TestErrorOfWritingPeersEndsTheNode(t *testing.T) {
 		t.Fatal(err)
 	}
 	by := transport.Greeting{Node: 1, Disk: 9, Incarnation: 1, Nonce: 5}
-	if err := n.gate.greeted(by); err == nil {
+	if err := n.gate.admitHandshake(by); err == nil {
 		t.Error("a peer that cannot be remembered is admitted")
 	}
 	if err := os.RemoveAll(obstacle); err != nil {
 		t.Fatal(err)
 	}
-	if err := n.gate.greeted(by); err == nil {
+	if err := n.gate.admitHandshake(by); err == nil {
 		t.Error("it is tried again")
 	}
 	wantEnded(t, n, PartPeers, syscall.ENOTEMPTY)
@@ -117,8 +117,8 @@ func TestGateAnswersWhileItsDiskHangs(t *testing.T) {
 			if err := g.admit(3, life); err != nil {
 				t.Fatal(err)
 			}
-			stalled := stalledRecord{record: g.lives, entered: make(chan struct{}), resume: make(chan struct{})}
-			g.lives = stalled
+			stalled := stalledRecord{record: g.incarnations, entered: make(chan struct{}), resume: make(chan struct{})}
+			g.incarnations = stalled
 			done := make(chan error, 1)
 			go func() { done <- do(g) }()
 			<-stalled.entered
@@ -148,20 +148,20 @@ func TestStrangerThatBecomesAMemberMeanwhileIsRecorded(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	joins := joiningRecord{record: g.lives, join: func() {
+	joins := joiningRecord{record: g.incarnations, join: func() {
 		if err := g.follow(raft.Configuration{Members: []raft.Member{{ID: 1}, {ID: 3}}}); err != nil {
 			t.Error(err)
 		}
 	}}
-	g.lives = joins
+	g.incarnations = joins
 	if err := g.admit(3, storage.Life{Disk: 3, Incarnation: 1, Nonce: 4}); err != nil {
 		t.Fatal(err)
 	}
 	if text := readFile(t, filepath.Join(c.DataDir, "PEERS")); !strings.Contains(text, "\n3: 3 1 4\n") {
 		t.Errorf("it is not recorded:\n%s", text)
 	}
-	if len(g.strangers) > 0 {
-		t.Errorf("strangers %+v, want none", g.strangers)
+	if len(g.nonMembers) > 0 {
+		t.Errorf("strangers %+v, want none", g.nonMembers)
 	}
 }
 
@@ -201,7 +201,7 @@ func TestWhoOnlyProposesIsNotRemembered(t *testing.T) {
 		{"left behind, again", transport.Greeting{Node: 3, Disk: 7, Incarnation: 2, Nonce: 8, Proposed: true},
 			transport.RefusedDisk},
 	} {
-		if err := g.greeted(step.greeting); transport.OwnReasonOf(err) != step.refusal {
+		if err := g.admitHandshake(step.greeting); transport.OwnReasonOf(err) != step.refusal {
 			t.Errorf("%s: %v, want %v", step.what, err, step.refusal)
 		}
 	}
@@ -212,7 +212,8 @@ func TestWhoOnlyProposesIsNotRemembered(t *testing.T) {
 		t.Errorf("refused %+v, want the one that was left behind", refused)
 	}
 	// Another line of lives is remembered when it is refused, by whoever it was proposed.
-	if err := g.greeted(transport.Greeting{Node: 3, Disk: 9, Incarnation: 1, Nonce: 5, Proposed: true}); err == nil {
+	proposal := transport.Greeting{Node: 3, Disk: 9, Incarnation: 1, Nonce: 5, Proposed: true}
+	if err := g.admitHandshake(proposal); err == nil {
 		t.Error("a copy was admitted")
 	}
 	if text := readFile(t, filepath.Join(c.DataDir, "PEERS")); !strings.Contains(text, "\n3: 9 1 4 forked\n") {

@@ -24,7 +24,7 @@ func TestNodeLeftBehind(t *testing.T) {
 	}
 	eventually(t, "both are silent, and say whom they wait for", func() bool {
 		for _, n := range nodes {
-			if text := n.Status().NotReady; !n.silenced.Load() || !strings.HasSuffix(text, "waiting for [3]") {
+			if text := n.Status().NotReady; !n.quarantined.Load() || !strings.HasSuffix(text, "waiting for [3]") {
 				return false
 			}
 		}
@@ -34,11 +34,11 @@ func TestNodeLeftBehind(t *testing.T) {
 		t.Fatal(err)
 	}
 	nodes[3] = start(3)
-	eventually(t, "nobody is silent", func() bool { return !nodes[1].silenced.Load() && !nodes[2].silenced.Load() })
+	eventually(t, "nobody is silent", func() bool { return !nodes[1].quarantined.Load() && !nodes[2].quarantined.Load() })
 	awaitLeader(t, nodes)
 	eventually(t, "all are ready", func() bool {
 		for _, n := range nodes {
-			if s := n.Status(); !s.Ready || n.silenced.Load() || len(s.Refused) > 0 {
+			if s := n.Status(); !s.Ready || n.quarantined.Load() || len(s.Refused) > 0 {
 				return false
 			}
 		}

@@ -54,7 +54,7 @@ func (n *Node) watchLinks(links oneWayLinks, now time.Time) {
 		}
 		if now.Sub(link.switched) > patience && slices.Contains(from, id) {
 			link.switched = now
-			n.census.switchAddress(id)
+			n.settingsCheck.switchAddress(id)
 		}
 		links[id] = link
 	}

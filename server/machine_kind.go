@@ -39,7 +39,7 @@ func compatibleMachines(a, b string) bool {
 }
 
 // checkMachineFolder refuses the data directory of a node that has another kind of state machine.
-func (c Config) checkMachineFolder() error {
+func (c Config) checkMachineDir() error {
 	other, what := storage.OwnMachineDir(c.DataDir), "a program's own state machine: start it with that program"
 	if c.OpenMachine != nil {
 		other, what = storage.MachineDir(c.DataDir), "the state machine of package kv, not that of OpenMachine"

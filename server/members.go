@@ -37,7 +37,7 @@ func (n *Node) refreshAddresses() {
 
 // sayWhoDecides says so when the settings name other members than the data folder does: that counts. Nodes are often
 // started for good with the members that the cluster began with; that is no difference.
-func (n *Node) sayWhoDecides() {
+func (n *Node) warnIfMembersDiffer() {
 	if n.known == nil {
 		return
 	}
@@ -85,10 +85,10 @@ func (n *Node) peerOf(id raft.NodeID) Peer { return n.members.Load().peers[id] }
 // insteadOf returns where clients should turn when this node was removed, so that those that know nobody else
 // find the cluster: whom it handed leadership to, the first time, and then the voters by turns. It is
 // raft.None when this node was not removed, as far as it knows.
-func (n *Node) insteadOf(turn uint64) raft.NodeID {
+func (n *Node) redirectTarget(turn uint64) raft.NodeID {
 	now := n.members.Load()
 	c := &now.configuration
-	if _, member := c.Member(n.config.Node); (member || n.config.Node > c.LastID) && !n.shunned.Load() {
+	if _, member := c.Member(n.config.Node); (member || n.config.Node > c.LastID) && !n.refusedAsRemoved.Load() {
 		return raft.None
 	}
 	var voters []raft.NodeID
@@ -137,13 +137,13 @@ func (n *Node) followMembers() {
 		case <-n.replica.Done():
 			return
 		case <-n.membersChanged:
-		case <-n.census.moved:
+		case <-n.settingsCheck.moved:
 			n.refreshAddresses()
 		case now := <-retry.C:
 			n.watchLinks(links, now)
 			n.updateReach()
 			if hasLeader = n.trackLeaderLoss(hasLeader); !hasLeader {
-				n.shunned.Store(n.timesRefused(transport.RefusedRemoved) > 0)
+				n.refusedAsRemoved.Store(n.timesRefused(transport.RefusedRemoved) > 0)
 			}
 			if settled {
 				continue
@@ -155,7 +155,7 @@ func (n *Node) followMembers() {
 		if s.Configuration.IsZero() {
 			continue // it joins: what it was told to begin with is all it knows
 		}
-		n.census.follow(s.Committed)
+		n.settingsCheck.follow(s.Committed)
 		if err := n.gate.follow(s.Configuration, s.Committed); err != nil {
 			n.config.Logger.Error("recording the members' disk IDs failed", "node", uint64(n.config.Node), "err", err)
 			settled = false

@@ -446,7 +446,7 @@ func TestWipedNodeIsRefused(t *testing.T) {
 				}
 			}
 		}
-		return refusals > 0 && wiped.silenced.Load()
+		return refusals > 0 && wiped.quarantined.Load()
 	})
 	if s := wiped.Status(); s.Raft.Role == raft.Leader.String() || s.Raft.CommitIndex > 0 {
 		t.Errorf("the wiped node takes part: %+v", s.Raft)

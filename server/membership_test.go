@@ -52,7 +52,7 @@ func TestTransportKnowsTheMembersOfBothConfigurations(t *testing.T) {
 		return raft.Member{ID: id, Voter: true, Address: Peer{Peer: address}.Encode()}
 	}
 	n := &Node{config: Config{Node: 1, Transport: TransportTCP, Logger: slog.New(slog.DiscardHandler)}}
-	n.census = newCensus(n.config, storage.Cluster{})
+	n.settingsCheck = newSettingsCheck(n.config, storage.Cluster{})
 	own, second := member(1, "127.0.0.1:1"), member(2, "127.0.0.1:2")
 	third, fourth := member(3, "127.0.0.1:3"), member(4, "h:4")
 	peers, removedUpTo := n.transportPeers(&raft.Status{
@@ -93,11 +93,11 @@ func TestDiskIsRecordedWhenANodeBecomesAMember(t *testing.T) {
 	}
 	admit(2, 20, nil)
 	admit(2, 21, storage.ErrOtherDisk)
-	for node := raft.NodeID(100); node < 100+2*strangersMax; node++ {
+	for node := raft.NodeID(100); node < 100+2*nonMembersMax; node++ {
 		admit(node, 1, nil)
 	}
-	if n := len(g.strangers); n > strangersMax {
-		t.Errorf("%d strangers are remembered, want at most %d", n, strangersMax)
+	if n := len(g.nonMembers); n > nonMembersMax {
+		t.Errorf("%d strangers are remembered, want at most %d", n, nonMembersMax)
 	}
 	admit(3, 32, nil)
 	member := func(id raft.NodeID) raft.Member { return raft.Member{ID: id, Voter: true} }

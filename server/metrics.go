@@ -32,7 +32,7 @@ func (nodeCollector) Describe(chan<- *prometheus.Desc) {}
 
 // Collect implements prometheus.Collector.
 func (c nodeCollector) Collect(out chan<- prometheus.Metric) {
-	for _, s := range c.node.standing() {
+	for _, s := range c.node.diskParts() {
 		gauge(out, "raftmark_storage_failed", truth(s.failure.Get() != nil), label{"part", s.part})
 	}
 	if c.node.failure() != nil {
@@ -132,7 +132,7 @@ func collectFields(out chan<- prometheus.Metric, prefix string, v any, labels ..
 			counter(out, name+"_total", float64(field.Uint()), labels...)
 		case field.Type() == reflect.TypeFor[time.Duration]():
 			gauge(out, name+"_seconds", time.Duration(field.Int()).Seconds(), labels...)
-		case countsUnnamed(name):
+		case isUnsuffixedCounter(name):
 			counter(out, name, float64(field.Int()), labels...)
 		case field.CanInt():
 			gauge(out, name, float64(field.Int()), labels...)
@@ -142,7 +142,7 @@ func collectFields(out chan<- prometheus.Metric, prefix string, v any, labels ..
 
 // countsUnnamed reports whether a signed number counts since the start although its name, which dashboards know, does
 // not end in _total. Terms and positions in the log are no counts, and a log that conflicts is cut.
-func countsUnnamed(name string) bool {
+func isUnsuffixedCounter(name string) bool {
 	switch name {
 	case "raftmark_clients_accepted", "raftmark_clients_refused":
 		return true

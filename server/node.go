@@ -31,25 +31,25 @@ type Node struct {
 	replica  *replica.Replica
 	recorder *recorder
 	commands *commands
-	room     *diskRoom
+	room     *diskSpace
 	files    *descriptorGuard
 	clients  *resp.Server // nil without a client port
 	admin    *http.Server // nil without an admin port
 	adminNet net.Listener
 
-	changing       sync.RWMutex // see changeInBackground
-	membersMu      sync.Mutex   // orders the writers of members
-	members        atomic.Pointer[members]
-	membersChanged chan struct{} // capacity 1
-	leader         atomic.Uint64 // as far as the replica's loop knows
-	connected      connected
-	handedTo       atomic.Uint64                     // whom this node last told to lead
-	shunned        atomic.Bool                       // peers refuse it as removed, and nobody leads it
-	silenced       atomic.Bool                       // a peer refuses it for its disk, see muzzle
-	muzzle         *muzzle                           // wraps the transport
-	reach          *reachReports                     // wraps the muzzle: the transport of the replica
-	oneWayVoters   atomic.Pointer[[]raft.NodeID]     // see watchLinks
-	atLeaderLoss   atomic.Pointer[transport.Metrics] // see trackLeaderLoss
+	changing         sync.RWMutex // see changeInBackground
+	membersMu        sync.Mutex   // orders the writers of members
+	members          atomic.Pointer[members]
+	membersChanged   chan struct{} // capacity 1
+	leader           atomic.Uint64 // as far as the replica's loop knows
+	connected        connected
+	handedTo         atomic.Uint64                     // whom this node last told to lead
+	refusedAsRemoved atomic.Bool                       // peers refuse it as removed, and nobody leads it
+	quarantined      atomic.Bool                       // a peer refuses it for its disk, see muzzle
+	quarantine       *quarantine                       // wraps the transport
+	reach            *reachReports                     // wraps the muzzle: the transport of the replica
+	oneWayVoters     atomic.Pointer[[]raft.NodeID]     // see watchLinks
+	atLeaderLoss     atomic.Pointer[transport.Metrics] // see trackLeaderLoss
 
 	serving sync.WaitGroup // the accept loops and the watch of the replica
 	ending  atomic.Bool
@@ -133,7 +133,7 @@ func (n *Node) open() (err error) {
 	}
 	n.config.shareCPUs()
 	defer n.config.procs.Return()
-	n.room = newDiskRoom(n.config)
+	n.room = newDiskSpace(n.config)
 	if err := n.room.admitAfterCleanup(n.config); err != nil {
 		return err
 	}
@@ -144,9 +144,9 @@ func (n *Node) open() (err error) {
 		return err
 	}
 	n.parts, n.incarnation, n.config.known = p, p.life.Incarnation, p.known
-	n.setMembers(n.config.begins(), 0)
-	n.muzzle = newMuzzle(p.transport, p.claims)
-	n.reach = &reachReports{Transport: n.muzzle}
+	n.setMembers(n.config.initialMembers(), 0)
+	n.quarantine = newQuarantine(p.transport, p.claims)
+	n.reach = &reachReports{Transport: n.quarantine}
 	if n.recorder, err = openRecorder(n.config, p.watch); err != nil {
 		return failing(PartEvents, errors.Join(err, p.close()))
 	}
@@ -167,8 +167,8 @@ func (n *Node) open() (err error) {
 		n.recorder.close()
 		return n.causeOf(errors.Join(err, p.release()))
 	}
-	n.census.start(n.replica.TrustLeases)
-	n.sayWhoDecides()
+	n.settingsCheck.start(n.replica.TrustLeases)
+	n.warnIfMembersDiffer()
 	return nil
 }
 
@@ -196,7 +196,7 @@ func (n *Node) serve() error {
 	}
 	n.serving.Go(n.watchReplica)
 	n.watchDisk()
-	n.serving.Go(n.watchRoom)
+	n.serving.Go(n.watchDiskSpace)
 	n.serving.Go(n.watchDeletes)
 	n.serving.Go(n.followMembers)
 	n.serving.Go(n.followCluster)

@@ -321,7 +321,7 @@ func TestNoLeader(t *testing.T) {
 
 func TestRefusals(t *testing.T) {
 	n := &Node{config: Config{Node: 1, Peers: map[raft.NodeID]Peer{1: {}, 2: {Client: "h:1"}, 3: {}}}}
-	n.members.Store(&members{configuration: n.config.begins(), peers: n.config.Peers})
+	n.members.Store(&members{configuration: n.config.initialMembers(), peers: n.config.Peers})
 	s := newCommands(n)
 	for _, c := range []struct {
 		err  error

@@ -27,8 +27,8 @@ func (ownMachine) Hash() (raft.Index, kv.Hash, error) { return 0, kv.Hash{}, err
 
 // Failure returns what keeps the first error of the machine's disk, if it has that.
 func (m ownMachine) Failure() *storage.Failure {
-	if keeper, ok := m.Machine.(interface{ Failure() *storage.Failure }); ok {
-		return keeper.Failure()
+	if reporter, ok := m.Machine.(interface{ Failure() *storage.Failure }); ok {
+		return reporter.Failure()
 	}
 	return nil
 }

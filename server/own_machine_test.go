@@ -99,18 +99,18 @@ func TestOwnMachineOfTheFutureIsLeftAlone(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	state, lives := filepath.Join(storage.OwnMachineDir(dir), "STATE"), filepath.Join(dir, "INCARNATION")
+	state, incarnations := filepath.Join(storage.OwnMachineDir(dir), "STATE"), filepath.Join(dir, "INCARNATION")
 	if err := errors.Join(n.Stop(t.Context()), os.WriteFile(state, []byte("rmstate\x09"), 0o600)); err != nil {
 		t.Fatal(err)
 	}
-	before, err := os.ReadFile(lives)
+	before, err := os.ReadFile(incarnations)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if _, err := Start(lone(dir, true)); !errors.Is(err, storage.ErrFormat) {
 		t.Errorf("got %v, want %v", err, storage.ErrFormat)
 	}
-	if after, err := os.ReadFile(lives); err != nil || !bytes.Equal(after, before) {
+	if after, err := os.ReadFile(incarnations); err != nil || !bytes.Equal(after, before) {
 		t.Errorf("got %s, %v, want the folder as it was: %s", after, err, before)
 	}
 }

@@ -27,7 +27,10 @@ type PeerTransport interface {
 // disk ID and does not check those of its peers.
 func OpenTransport(c Config) (PeerTransport, error) {
 	c = c.WithDefaults()
-	p := parts{gate: &gate{node: c.Node, logger: c.Logger}, census: newCensus(c, storage.Cluster{}), claims: newClaims()}
+	p := parts{
+		gate: &gate{node: c.Node, logger: c.Logger}, claims: newClaims(),
+		settingsCheck: newSettingsCheck(c, storage.Cluster{}),
+	}
 	if err := p.openIdentity(c); err != nil {
 		return nil, err
 	}

@@ -99,7 +99,7 @@ func (n *Node) checkPromotions(changes []raft.Change) error {
 		return nil //nolint:nilerr // the core refuses the change, with a better reason
 	}
 	for _, c := range changes {
-		if c.Kind != raft.Promote || n.census.protocolOf(c.ID) < transport.AnnouncingProtocol {
+		if c.Kind != raft.Promote || n.settingsCheck.protocolOf(c.ID) < transport.AnnouncingProtocol {
 			continue
 		}
 		report := n.reach.last(c.ID)

@@ -34,8 +34,8 @@ func (n *Node) notReady(s *raft.Status, status *Status, now time.Time) string {
 	switch stall := n.diskStall(); {
 	case status.Removed:
 		return transport.RefusedRemoved.Advice()
-	case n.muzzle.silent():
-		_, advice := n.muzzle.reason(s.LastIndex)
+	case n.quarantine.silent():
+		_, advice := n.quarantine.reason(s.LastIndex)
 		return "quarantined: " + advice + n.awaited()
 	case stall != "":
 		return stall

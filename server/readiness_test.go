@@ -56,7 +56,7 @@ func TestWipedFounderAcknowledgesNothing(t *testing.T) {
 			nodes[2] = joinTCP(t, 2, nodes[2].config.DataDir, second)
 		}
 		awaitNotReady(t, wiped, map[bool]string{false: "quarantined: ", true: "If this node lost its data"}[late])
-		eventually(t, "it is quarantined", wiped.silenced.Load)
+		eventually(t, "it is quarantined", wiped.quarantined.Load)
 		abort(t, nodes[2])
 		wiped.claims.last.Store(nil) // as if the claims had stopped long ago
 		if s := wiped.replica.Status(); s.Role != raft.Follower || wiped.cleared() {
@@ -81,7 +81,7 @@ func TestNodeGrownByEditingPeersKeepsItsData(t *testing.T) {
 	for id, dir := range []string{first.config.DataDir, t.TempDir(), t.TempDir()} {
 		nodes[raft.NodeID(id+1)] = onTCP(t, Config{Node: raft.NodeID(id + 1), DataDir: dir, Peers: peers})
 	}
-	eventually(t, "it is quarantined", nodes[1].silenced.Load)
+	eventually(t, "it is quarantined", nodes[1].quarantined.Load)
 	awaitNotReady(t, nodes[1], fmt.Sprintf("its %d entries may be the only copy", nodes[1].replica.Status().LastIndex))
 	abort(t, nodes[2], nodes[3])
 	nodes = map[raft.NodeID]*Node{1: nodes[1]}

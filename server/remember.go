@@ -35,12 +35,12 @@ func (p *parts) remember(c *Config) error {
 		c.known = &state.Configuration
 	}
 	p.known = c.known
-	if p.founds = !begun && !c.begins().IsZero(); p.founds {
-		of.Founders = founding(c.begins())
+	if p.founds = !begun && !c.initialMembers().IsZero(); p.founds {
+		of.Founders = founding(c.initialMembers())
 	}
 	p.foundedAlone = of.Founders == founding(raft.NewConfiguration(c.Node))
 	of.Quiet = max(of.Quiet, c.quiet()) // durable before it is promised
-	p.cluster, p.census, p.claims = of, newCensus(*c, of), newClaims()
+	p.cluster, p.settingsCheck, p.claims = of, newSettingsCheck(*c, of), newClaims()
 	return nil
 }
 

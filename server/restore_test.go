@@ -333,8 +333,8 @@ func TestRestoredClusterRefusesOtherNodes(t *testing.T) {
 	} {
 		other := onTCP(t, c)
 		eventually(t, name+" is refused", func() bool { return other.timesRefused(transport.RefusedCluster) > 0 })
-		if _ = other.Abort(); n.muzzle.silent() || n.Status().IsLeader() {
-			t.Fatalf("%s: quarantined %v, leads %v", name, n.muzzle.silent(), n.Status().IsLeader())
+		if _ = other.Abort(); n.quarantine.silent() || n.Status().IsLeader() {
+			t.Fatalf("%s: quarantined %v, leads %v", name, n.quarantine.silent(), n.Status().IsLeader())
 		}
 	}
 	if got := keysOf(t, onTCP(t, restoreTCP(t, 2, peers, file, "token"))); got["k"] != "1" {

@@ -105,7 +105,7 @@ func (p *parts) checkRestoredPeers(c Config) error {
 // checkRestoredKind tells one program's own state machine from another's, which is possible only once it is open. The
 // check ends when the new cluster has written its first entry, so that the program can be upgraded to another kind.
 func (p *parts) checkRestoredKind(c Config) error {
-	kind := p.census.now().Machine
+	kind := p.settingsCheck.now().Machine
 	if compatibleMachines(kind, p.restored.Kind) {
 		return nil
 	}
@@ -125,7 +125,7 @@ func (p *parts) admitAcrossRestore(by transport.Greeting) error {
 	if p.restored.Version == 0 {
 		// Refuse here, before the gate takes the restored node for a wiped member and so has it quarantined.
 		restored := by.ClusterID != 0 && by.Founders == by.ClusterID
-		if restored && p.census.now().ClusterID == 0 && p.folder != nil && !p.folder.Cluster().Joined {
+		if restored && p.settingsCheck.now().ClusterID == 0 && p.folder != nil && !p.folder.Cluster().Joined {
 			return transport.Refused(transport.RefusedCluster,
 				"node %d belongs to the restored cluster %v, but this node was neither restored nor started to join",
 				by.Node, ClusterID(by.ClusterID))

@@ -101,7 +101,7 @@ func TestRolledBackNodeIsRefused(t *testing.T) {
 		return code == http.StatusServiceUnavailable && strings.Contains(text, "was rolled back or copied")
 	})
 	eventually(t, "it is silent", func() bool { return log.count("node quarantined") == 1 })
-	if rolled.muzzle.Send(raft.Message{Kind: raft.MsgVote, From: id, To: id%3 + 1}) {
+	if rolled.quarantine.Send(raft.Message{Kind: raft.MsgVote, From: id, To: id%3 + 1}) {
 		t.Error("it still says something")
 	}
 	s := rolled.Status()
@@ -148,7 +148,7 @@ func TestGateLogsChangesOnly(t *testing.T) {
 	}
 	greet := func(incarnation, nonce uint64, want transport.Refusal) {
 		t.Helper()
-		err := g.greeted(transport.Greeting{Node: 2, Disk: 20, Incarnation: incarnation, Nonce: nonce})
+		err := g.admitHandshake(transport.Greeting{Node: 2, Disk: 20, Incarnation: incarnation, Nonce: nonce})
 		if got := transport.ReasonOf(err); got != want {
 			t.Errorf("greeted by incarnation %d with nonce %d: %v, want %v", incarnation, nonce, err, want)
 		}
@@ -169,7 +169,7 @@ func TestGateLogsChangesOnly(t *testing.T) {
 		t.Errorf("%d lines about its admission, want 1; refused: %+v", n, g.list())
 	}
 	greet(7, 0, transport.RefusedUndecided)
-	if err := g.greeted(transport.Greeting{Node: 2, Disk: 21, Incarnation: 8, Nonce: 1}); transport.ReasonOf(err) !=
+	if err := g.admitHandshake(transport.Greeting{Node: 2, Disk: 21, Incarnation: 8, Nonce: 1}); transport.ReasonOf(err) !=
 		transport.RefusedDisk {
 		t.Errorf("another disk: %v, want %v", err, transport.RefusedDisk)
 	}

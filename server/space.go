@@ -31,25 +31,25 @@ var ErrNoRoom = errors.New("not enough free disk space")
 const (
 	// roomPoll is how often the room is measured, and roomPollNear how often when less than roomNear reserves are left: a
 	// fast disk is filled with a reserve in less than a second.
-	roomPoll     = time.Second
-	roomPollNear = 100 * time.Millisecond
-	roomNear     = 4
+	spacePoll     = time.Second
+	spacePollNear = 100 * time.Millisecond
+	nearReserves  = 4
 	// startReserves and roomAgain are parts of a reserve: what a first start needs, and what is to be free, beside it,
 	// before commands are taken again.
-	startReserves = 2
-	roomAgain     = 4
+	startReserves  = 2
+	resumeReserves = 4
 	// restartReserves is the part of the reserve that a node needs to start again. It is less than what the node's own
 	// work leaves free: a quarter after compactions, whose partial output survives a crash, and a twelfth after deletes.
 	restartReserves = 16
 	// primeRoom is how many times what the log writes in advance must be free beside that, for it to do so: other nodes
 	// may be on the same disk.
-	primeRoom = 8
+	primeFactor = 8
 	// memTablesOfDisk is how many memtables of the log a file system has room for at least.
 	memTablesOfDisk = 64
 )
 
 // diskRoom watches the room on the file system of the data folder.
-type diskRoom struct {
+type diskSpace struct {
 	dir     string
 	reserve int64                               // 0: none
 	measure func(string) (storage.Space, error) // may hang as long as the disk does
@@ -62,8 +62,8 @@ type diskRoom struct {
 	err   error
 }
 
-func newDiskRoom(c Config) *diskRoom {
-	return &diskRoom{
+func newDiskSpace(c Config) *diskSpace {
+	return &diskSpace{
 		dir: c.DataDir, reserve: max(0, int64(c.DiskReserve)), measure: c.measurer(), reclaiming: make(chan struct{}, 1),
 	}
 }
@@ -77,7 +77,7 @@ func (c Config) measurer() func(string) (storage.Space, error) {
 
 // admit measures the room before anything is written, and returns an error when it is too little to start with: less
 // than 1/part of the reserve.
-func (r *diskRoom) admit(part int64) error {
+func (r *diskSpace) admit(part int64) error {
 	if r.reserve == 0 {
 		return nil
 	}
@@ -91,7 +91,7 @@ func (r *diskRoom) admit(part int64) error {
 }
 
 // observe takes a measurement. When it is none, what was known stays.
-func (r *diskRoom) observe(space storage.Space, err error) {
+func (r *diskSpace) observe(space storage.Space, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.err = err; err != nil {
@@ -99,12 +99,12 @@ func (r *diskRoom) observe(space storage.Space, err error) {
 	}
 	r.space = space
 	free := clampBytes(space.FreeBytes)
-	r.low = free < r.reserve || r.low && free < r.reserve+r.reserve/roomAgain
+	r.low = free < r.reserve || r.low && free < r.reserve+r.reserve/resumeReserves
 }
 
 func clampBytes(n uint64) int64 { return int64(min(n, 1<<62)) }
 
-func (r *diskRoom) status() DiskStatus {
+func (r *diskSpace) status() DiskStatus {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	s := DiskStatus{
@@ -118,22 +118,22 @@ func (r *diskRoom) status() DiskStatus {
 }
 
 // disk returns what the replica is told.
-func (r *diskRoom) disk() replica.Disk {
+func (r *diskSpace) disk() replica.Disk {
 	s := r.status()
 	return replica.Disk{Low: s.Low, FreeBytes: uint64(s.FreeBytes), ReserveBytes: uint64(s.ReserveBytes)}
 }
 
 // pause returns how long to wait for the next measurement.
-func (r *diskRoom) pause() time.Duration {
-	if s := r.status(); s.Err == "" && s.FreeBytes/roomNear < s.ReserveBytes {
-		return roomPollNear
+func (r *diskSpace) pause() time.Duration {
+	if s := r.status(); s.Err == "" && s.FreeBytes/nearReserves < s.ReserveBytes {
+		return spacePollNear
 	}
-	return roomPoll
+	return spacePoll
 }
 
 // watchRoom measures the room until the replica has stopped, and tells it. A measurement that hangs, as those of
 // network file systems can, is left behind.
-func (n *Node) watchRoom() {
+func (n *Node) watchDiskSpace() {
 	r := n.room
 	type measured struct {
 		space storage.Space
@@ -193,7 +193,7 @@ func (c Config) fitLog(o *storage.Options) {
 	free, total := clampBytes(space.FreeBytes), clampBytes(space.TotalBytes)
 	o.MemTableBytes = int(min(max(total>>20/memTablesOfDisk<<20, storage.MemTableBytesMin), storage.MemTableBytesDefault))
 	reserve := max(0, int64(c.DiskReserve))
-	if free < reserve+reserve/roomAgain+primeRoom*storage.WALPrimeBytesDefault {
+	if free < reserve+reserve/resumeReserves+primeFactor*storage.WALPrimeBytesDefault {
 		o.WALPrimeBytes = storage.WALPrimeOff
 	}
 }

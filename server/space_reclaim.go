@@ -102,7 +102,7 @@ func (n *Node) reclaimMachine(ctx context.Context, m reclaimer) error {
 
 // serveReclaim compacts the log and the state machine. It has no time limit of its own: a large state takes minutes.
 func (n *Node) serveReclaim(w http.ResponseWriter, r *http.Request) {
-	if !n.readAsked(w, r, &struct{}{}) {
+	if !n.decodeRequest(w, r, &struct{}{}) {
 		return
 	}
 	answer := ReclaimAnswer{Node: n.config.Node, FreeBytesBefore: clampBytes(n.room.freeAbove(0))}

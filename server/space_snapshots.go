@@ -18,14 +18,14 @@ func (n *Node) configureSpace(o *replica.Options) {
 		o.EncodeSnapshot = folder.Encode
 	}
 	// A snapshot leaves as much free as a node needs to accept commands again.
-	o.SpareDiskBytes = func() uint64 { return n.room.freeAbove(n.room.reserve + n.room.reserve/roomAgain) }
+	o.SpareDiskBytes = func() uint64 { return n.room.freeAbove(n.room.reserve + n.room.reserve/resumeReserves) }
 	if n.config.OpenMachine == nil {
 		o.FreesSpace = kv.FreesSpace
 	}
 }
 
 // freeAbove measures how many bytes are free in addition to keep. If the measurement fails, there is no limit.
-func (r *diskRoom) freeAbove(keep int64) uint64 {
+func (r *diskSpace) freeAbove(keep int64) uint64 {
 	space, err := r.measure(r.dir)
 	if err != nil {
 		return math.MaxUint64
@@ -41,7 +41,7 @@ func stagerOf(m machine) snapshot.Stager {
 
 // admitAfterCleanup checks the free space at startup. A node that has run before needs less than a new one, and
 // removes the temporary files of its last run first.
-func (r *diskRoom) admitAfterCleanup(c Config) error {
+func (r *diskSpace) admitAfterCleanup(c Config) error {
 	refusal := r.admit(startReserves)
 	if refusal == nil {
 		return nil

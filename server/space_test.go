@@ -101,7 +101,7 @@ func checkDiskStatus(t *testing.T, n *Node) {
 }
 
 func TestLowDiskIsLeftAQuarterAboveTheReserve(t *testing.T) {
-	r := diskRoom{reserve: 1000}
+	r := diskSpace{reserve: 1000}
 	for _, step := range []struct {
 		free uint64
 		low  bool

@@ -174,7 +174,7 @@ func TestFailedFirstStartDecidesNothing(t *testing.T) {
 			}
 			c.Join = join
 			n := onTCP(t, c)
-			waits, founders := n.replica.Status().Configuration.IsZero(), n.census.now().Founders
+			waits, founders := n.replica.Status().Configuration.IsZero(), n.settingsCheck.now().Founders
 			if waits != join || (founders == 0) != join {
 				t.Errorf("%s, then join %v: waits %v, founders %x", name, join, waits, founders)
 			}

@@ -104,7 +104,7 @@ func (s Status) IsLeader() bool { return s.Raft.Role == raft.Leader.String() && 
 func (n *Node) Status() Status {
 	s := n.replica.Status()
 	status := Status{
-		Cluster: n.config.Cluster, ClusterID: n.ClusterID(), LeaseDisputes: n.census.leaseDisputes(),
+		Cluster: n.config.Cluster, ClusterID: n.ClusterID(), LeaseDisputes: n.settingsCheck.leaseDisputes(),
 		Node: n.config.Node, PID: n.pid, Version: n.version, Incarnation: n.incarnation,
 		Adoptions: n.adoptions,
 		UptimeNs:  time.Since(n.started).Nanoseconds(), DataDir: n.config.DataDir, Reads: n.config.Reads,

@@ -28,27 +28,27 @@ import (
 // parts are what a node is built from: its names in the configuration, turned into objects here and nowhere
 // else.
 type parts struct {
-	log          replica.Log
-	machine      machine
-	transport    replica.Transport
-	identity     *identity.Identity // nil unless the transport encrypts
-	snapshots    replica.Snapshots
-	claim        *storage.Claim      // when the log does not hold it itself
-	folder       *storage.Claim      // the same, or the log's; nil if the log is in memory
-	known        *raft.Configuration // see Config.known
-	founds       bool                // the log is empty, and this node is one of those that the cluster begins with
-	foundedAlone bool                // this node was the only initial member of its cluster
-	cluster      storage.Cluster     // what the data directory is to remember if the start succeeds
-	claims       *claims
-	census       *census
-	life         storage.Life // without a disk when nothing is kept on one
-	adoptions    uint64
-	gate         *gate
-	faults       *faultfs.FS // under the log, the machine and the snapshots; nil unless faults are enabled
-	watch        *hookfs.Watch
-	links        *linkfaults.Links
-	restored     restoreRecord
-	telemetry    *telemetry.Recorder // nil if tracing is off
+	log           replica.Log
+	machine       machine
+	transport     replica.Transport
+	identity      *identity.Identity // nil unless the transport encrypts
+	snapshots     replica.Snapshots
+	claim         *storage.Claim      // when the log does not hold it itself
+	folder        *storage.Claim      // the same, or the log's; nil if the log is in memory
+	known         *raft.Configuration // see Config.known
+	founds        bool                // the log is empty, and this node is one of those that the cluster begins with
+	foundedAlone  bool                // this node was the only initial member of its cluster
+	cluster       storage.Cluster     // what the data directory is to remember if the start succeeds
+	claims        *claims
+	settingsCheck *settingsCheck
+	life          storage.Life // without a disk when nothing is kept on one
+	adoptions     uint64
+	gate          *gate
+	faults        *faultfs.FS // under the log, the machine and the snapshots; nil unless faults are enabled
+	watch         *hookfs.Watch
+	links         *linkfaults.Links
+	restored      restoreRecord
+	telemetry     *telemetry.Recorder // nil if tracing is off
 }
 
 // machine is what every state machine of package kv can do.
@@ -78,7 +78,7 @@ func openParts(c Config) (p parts, err error) {
 	if p.restored, err = c.checkRestored(); err != nil {
 		return p, err
 	}
-	if err := c.checkMachineFolder(); err != nil {
+	if err := c.checkMachineDir(); err != nil {
 		return p, err
 	}
 	if err := p.openIdentity(c); err != nil {
@@ -99,7 +99,7 @@ func openParts(c Config) (p parts, err error) {
 	if p.machine, err = p.openMachine(c); err != nil {
 		return p, failing(PartMachine, err)
 	}
-	if p.census.own.Machine, err = c.kindOf(p.machine); err != nil {
+	if p.settingsCheck.own.Machine, err = c.kindOf(p.machine); err != nil {
 		return p, err
 	}
 	if err := p.checkRestoredKind(c); err != nil {
@@ -238,24 +238,24 @@ func (p *parts) openSnapshots(c Config) (replica.Snapshots, error) {
 // admit implements transport.Options.Admit. Of a node of another cluster nothing is remembered, and what a node says of
 // itself is noted when it is the one that it was.
 func (p *parts) admit(by transport.Greeting) error {
-	own := p.census.now().ClusterID
+	own := p.settingsCheck.now().ClusterID
 	p.claims.check(by, own)
 	if err := p.admitAcrossRestore(by); err != nil {
 		return err
 	}
-	if err := p.census.compare(by); err != nil {
+	if err := p.settingsCheck.compare(by); err != nil {
 		return err
 	}
-	if err := p.gate.greeted(by); err != nil {
+	if err := p.gate.admitHandshake(by); err != nil {
 		return err
 	}
 	if !by.Proposed || own != 0 && own == by.ClusterID { // a learner that has moved dials, but sends no message
-		p.census.noteAddresses(by, p.gate.member(by.Node))
+		p.settingsCheck.noteAddresses(by, p.gate.member(by.Node))
 	}
 	if by.Proposed { // it may still refuse this node
 		return nil
 	}
-	return p.census.note(by, p.gate.member(by.Node))
+	return p.settingsCheck.note(by, p.gate.member(by.Node))
 }
 
 // openIdentity loads the certificates, if the transport needs them.
@@ -277,10 +277,10 @@ func (p *parts) newTransport(c Config) (replica.Transport, error) {
 	}
 	o := c.transportOptions()
 	o.Incarnation, o.Nonce, o.Previous, o.Disk = p.life.Incarnation, p.life.Nonce, p.life.Previous, p.life.Disk
-	o.Admit, o.Standing = p.admit, p.census.now
+	o.Admit, o.Standing = p.admit, p.settingsCheck.now
 	peers := c.Peers // of a cluster that a joining node has yet to hear of, too
-	if begins := c.begins(); !begins.IsZero() {
-		peers = c.peersOf(begins, nil)
+	if initial := c.initialMembers(); !initial.IsZero() {
+		peers = c.peersOf(initial, nil)
 	}
 	o.Peers = c.toDial(peers)
 	for id := range peers {
@@ -289,7 +289,7 @@ func (p *parts) newTransport(c Config) (replica.Transport, error) {
 		}
 	}
 	if o.Identity = p.identity; p.identity != nil {
-		if err := p.identity.OfCluster(p.census.now().ClusterID); err != nil {
+		if err := p.identity.OfCluster(p.settingsCheck.now().ClusterID); err != nil {
 			return nil, ConfigError{fmt.Errorf("tls_dir: %w", err)}
 		}
 	}

@@ -266,7 +266,7 @@ func (c *Client) AddLearner(ctx context.Context, add server.MemberChange) error 
 		return nil
 	}
 	if !isMember { // whose data nobody should remove
-		if err := c.checkStranger(ctx, now, add); err != nil {
+		if err := c.checkForeignNode(ctx, now, add); err != nil {
 			return err
 		}
 	}
@@ -278,19 +278,19 @@ func (c *Client) AddLearner(ctx context.Context, add server.MemberChange) error 
 // checkStranger returns an error that wraps errOtherCluster when the node that is to be added says that it belongs to
 // another cluster, as one does that was started by itself before: who waits to be added knows no members. One that does
 // not answer is let in: the members refuse to talk to it.
-func (c *Client) checkStranger(ctx context.Context, now seen, add server.MemberChange) error {
+func (c *Client) checkForeignNode(ctx context.Context, now seen, add server.MemberChange) error {
 	if add.Admin == "" {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
 	defer cancel()
-	stranger, err := ask[server.MembersAnswer](ctx, c, add.Admin, http.MethodGet, "/members", nil)
-	if err != nil || stranger.Configuration == "" || stranger.ClusterID != 0 && stranger.ClusterID == now.ClusterID {
+	foreign, err := ask[server.MembersAnswer](ctx, c, add.Admin, http.MethodGet, "/members", nil)
+	if err != nil || foreign.Configuration == "" || foreign.ClusterID != 0 && foreign.ClusterID == now.ClusterID {
 		return nil
 	}
 	return fmt.Errorf("%w: node %d already belongs to a cluster with members %s, and its %d entries may be the "+
 		"only copy: keep its data directory, and start it with --join and a new one",
-		errOtherCluster, add.ID, stranger.Configuration, stranger.CommitIndex)
+		errOtherCluster, add.ID, foreign.Configuration, foreign.CommitIndex)
 }
 
 // Promote is [Client.Change] for changes that include promotions: it retries until the learners have caught up.
@@ -348,14 +348,14 @@ func (c *Client) atLeader(ctx context.Context, path string, body func(server.Clu
 			return err
 		}
 		err = c.call(ctx, now.from, http.MethodPost, path, body(now.ClusterID), into)
-		if !passes(err) || pause(ctx) != nil {
+		if !isTransient(err) || pause(ctx) != nil {
 			return err
 		}
 	}
 }
 
 // passes reports whether err is a refusal that passes by itself.
-func passes(err error) bool {
+func isTransient(err error) bool {
 	var refused server.AdminError
 	if !errors.As(err, &refused) {
 		return false

@@ -83,14 +83,14 @@ func TestStrangerAtTheAddressOfAMember(t *testing.T) {
 			}
 			await(t, "nobody leads it", func() bool { return n.Status().Raft.Leader == raft.None })
 		}
-		stranger := admins(other).start(t, 1)
-		await(t, "the stranger leads", func() bool { return stranger.Status().IsLeader() && stranger.ClusterID() != 0 })
+		foreign := admins(other).start(t, 1)
+		await(t, "the stranger leads", func() bool { return foreign.Status().IsLeader() && foreign.ClusterID() != 0 })
 		got, err := New(own).Members(t.Context())
 		if !errors.Is(err, ErrNoLeader) || got.Configuration != "1 2" {
 			t.Errorf("named %v: got the members %q, %v; want those of the node that was named, and %v",
 				named, got.Configuration, err, ErrNoLeader)
 		}
-		if err := errors.Join(n.Abort(), stranger.Abort()); err != nil {
+		if err := errors.Join(n.Abort(), foreign.Abort()); err != nil {
 			t.Error(err)
 		}
 	}

@@ -25,28 +25,28 @@ const EventSilenced replica.EventKind = "silenced"
 // life durable before, so a member that counted one that is forgotten refuses the node for as long as it has its own
 // disk; that it cannot be reached is no consent. And a member that is silent itself is no help to another: it consents
 // only when it knows nothing, and then the others must consent, too.
-type muzzle struct {
+type quarantine struct {
 	replica.Transport
-	peers  doubtful
+	peers  refusalSource
 	claims *claims
 	// forgiven is how many refusals do not count any more.
 	forgiven atomic.Uint64
 }
 
 // doubtful is a transport that says what the peers make of this node's disk.
-type doubtful interface {
+type refusalSource interface {
 	TimesRefused(reason transport.Refusal) uint64
 	Doubters() []raft.NodeID
 	Reconnect()
 }
 
 // newMuzzle returns one for t, which lets everything pass when t says nothing about refusals.
-func newMuzzle(t replica.Transport, claims *claims) *muzzle {
-	peers, _ := t.(doubtful)
-	return &muzzle{Transport: t, peers: peers, claims: claims}
+func newQuarantine(t replica.Transport, claims *claims) *quarantine {
+	peers, _ := t.(refusalSource)
+	return &quarantine{Transport: t, peers: peers, claims: claims}
 }
 
-func (m *muzzle) refusals() uint64 {
+func (m *quarantine) refusals() uint64 {
 	if m.peers == nil {
 		return 0
 	}
@@ -55,7 +55,7 @@ func (m *muzzle) refusals() uint64 {
 }
 
 // reason returns why the node is quarantined, and what to do. last is its last log index.
-func (m *muzzle) reason(last raft.Index) (transport.Refusal, string) {
+func (m *quarantine) reason(last raft.Index) (transport.Refusal, string) {
 	for _, refusal := range []transport.Refusal{transport.RefusedLife, transport.RefusedDisk} {
 		if m.peers.TimesRefused(refusal) > 0 {
 			return refusal, refusal.Advice()
@@ -64,10 +64,10 @@ func (m *muzzle) reason(last raft.Index) (transport.Refusal, string) {
 	return transport.RefusedCluster, m.claims.describe(last)
 }
 
-func (m *muzzle) silent() bool { return m.refusals() > m.forgiven.Load() }
+func (m *quarantine) silent() bool { return m.refusals() > m.forgiven.Load() }
 
 // Start implements replica.Transport.
-func (m *muzzle) Start(deliver func(raft.Message), peer func(id raft.NodeID, up bool)) error {
+func (m *quarantine) Start(deliver func(raft.Message), peer func(id raft.NodeID, up bool)) error {
 	return m.Transport.Start(func(message raft.Message) {
 		if !m.silent() {
 			deliver(message)
@@ -76,7 +76,7 @@ func (m *muzzle) Start(deliver func(raft.Message), peer func(id raft.NodeID, up 
 }
 
 // Send implements replica.Transport.
-func (m *muzzle) Send(message raft.Message) bool { return !m.silent() && m.Transport.Send(message) }
+func (m *quarantine) Send(message raft.Message) bool { return !m.silent() && m.Transport.Send(message) }
 
 // watchRefusals says when the node turns silent, and ends that, until the replica stops.
 func (n *Node) watchRefusals() {
@@ -89,15 +89,15 @@ func (n *Node) watchRefusals() {
 		case <-look.C:
 		case <-n.claims.arrived:
 		}
-		refusals := n.muzzle.refusals() // before it is asked who doubts
-		if refusals == n.muzzle.forgiven.Load() {
+		refusals := n.quarantine.refusals() // before it is asked who doubts
+		if refusals == n.quarantine.forgiven.Load() {
 			continue
 		}
-		if !n.silenced.Load() {
-			n.silence()
+		if !n.quarantined.Load() {
+			n.enterQuarantine()
 		} else if n.cleared() {
-			n.muzzle.forgiven.Store(refusals)
-			n.silenced.Store(false)
+			n.quarantine.forgiven.Store(refusals)
+			n.quarantined.Store(false)
 			_ = n.replica.Abstain(false) // it fails only if the replica has stopped
 			n.config.Logger.Info("quarantine ended: node takes part again, because all peers accept it",
 				"node", uint64(n.config.Node))
@@ -109,16 +109,16 @@ func (n *Node) watchRefusals() {
 // that could accept it: it resumes only if its data directory had a cluster ID before this start.
 func (n *Node) cleared() bool {
 	members := len(n.members.Load().configuration.Members)
-	return (members > 1 || members == 1 && n.cluster.ID != 0) && len(n.muzzle.peers.Doubters()) == 0 &&
+	return (members > 1 || members == 1 && n.cluster.ID != 0) && len(n.quarantine.peers.Doubters()) == 0 &&
 		!n.claims.recent()
 }
 
 // silence has all peers greet this node anew, and says why.
-func (n *Node) silence() {
+func (n *Node) enterQuarantine() {
 	_ = n.replica.Abstain(true) // it fails only if the replica has stopped
-	reason, advice := n.muzzle.reason(n.replica.Status().LastIndex)
-	n.muzzle.peers.Reconnect()
-	n.silenced.Store(true)
+	reason, advice := n.quarantine.reason(n.replica.Status().LastIndex)
+	n.quarantine.peers.Reconnect()
+	n.quarantined.Store(true)
 	err := transport.Refused(reason, "%s", advice)
 	n.config.Logger.Error("node quarantined: it takes part no more until all peers accept it",
 		"node", uint64(n.config.Node), "err", err)
@@ -127,11 +127,11 @@ func (n *Node) silence() {
 
 // awaited says whose consent a silent node waits for.
 func (n *Node) awaited() string {
-	doubters := slices.DeleteFunc(n.muzzle.peers.Doubters(), func(id raft.NodeID) bool { return id == raft.None })
-	if len(doubters) == 0 {
+	rejecting := slices.DeleteFunc(n.quarantine.peers.Doubters(), func(id raft.NodeID) bool { return id == raft.None })
+	if len(rejecting) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("; the quarantine ends when all peers accept it; waiting for %v", doubters)
+	return fmt.Sprintf("; the quarantine ends when all peers accept it; waiting for %v", rejecting)
 }
 
 // claimHold is how long a claim counts. A peer that is still running repeats it at least once per second.
