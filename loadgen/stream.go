@@ -34,7 +34,7 @@ func NewStream(seed uint64, keep func([]Entry) error) *Stream {
 func newStream(seed uint64, keep func([]Entry) error, idle int) *Stream {
 	s := &Stream{run: RunID(seed), keep: keep, idle: idle, done: make(chan struct{})}
 	s.changed.L = &s.mu
-	go s.handOn()
+	go s.writeLoop()
 	return s
 }
 
@@ -58,7 +58,7 @@ func (s *Stream) Record(op *Op) {
 }
 
 // handOn gives away what waits, as long as it is much, or the end.
-func (s *Stream) handOn() {
+func (s *Stream) writeLoop() {
 	defer close(s.done)
 	s.mu.Lock()
 	defer s.mu.Unlock()

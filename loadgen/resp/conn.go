@@ -75,7 +75,7 @@ func (c *conn) run() {
 			}
 		}
 		if err != nil {
-			c.node.trouble.Store(&err)
+			c.node.lastErr.Store(&err)
 		}
 		c.t.pause(backoff)
 		backoff = min(2*backoff, c.t.opts.BackoffMax)
@@ -94,7 +94,7 @@ func (c *conn) serve(sock net.Conn) (answered bool, fault error) {
 	c.mu.Lock()
 	c.sock = sock
 	c.mu.Unlock()
-	c.t.kickMinder()
+	c.t.wakeTracker()
 	dead := make(chan struct{})
 	go func() {
 		defer close(dead)
@@ -169,7 +169,7 @@ func (c *conn) read(sock net.Conn) (answered bool, fault error) {
 	for {
 		got, err := sock.Read(buf[end:])
 		if err != nil {
-			if !answered && c.owed() {
+			if !answered && c.replyPending() {
 				fault = errNoAnswer
 			}
 			return answered, fault
@@ -184,8 +184,8 @@ func (c *conn) read(sock net.Conn) (answered bool, fault error) {
 			if n == 0 {
 				break
 			}
-			call, owed := c.pop()
-			if !owed {
+			call, pending := c.pop()
+			if !pending {
 				return answered, unasked(reply)
 			}
 			answered = true
@@ -215,14 +215,14 @@ func makeRoom(buf []byte, start, end int) ([]byte, int, int) {
 }
 
 // owed says whether an answer is awaited.
-func (c *conn) owed() bool {
+func (c *conn) replyPending() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.n > 0
 }
 
 // pop takes the call that the next reply belongs to: nil when it was given up, false when none is owed.
-func (c *conn) pop() (call *call, owed bool) {
+func (c *conn) pop() (call *call, pending bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.n == 0 {
@@ -256,7 +256,7 @@ func (c *conn) broken() {
 	c.mu.Unlock()
 
 	now := c.t.clock.Now()
-	c.t.letGo(c.node)
+	c.t.dropLeader(c.node)
 	for _, call := range written {
 		c.t.unanswered(c.node, call, ErrBroken, now)
 	}

@@ -14,7 +14,7 @@ func (t *Target) redirect(n *node, c *call, addr string, now time.Duration) {
 	if addr != "" {
 		to = t.nodeAt(addr)
 	}
-	t.letGo(n)
+	t.dropLeader(n)
 	switch {
 	case c.op.Redirects == 1:
 		t.again(c, now)

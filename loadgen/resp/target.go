@@ -50,7 +50,7 @@ type node struct {
 	next     atomic.Uint32 // calls given to connections
 	probing  atomic.Bool
 	probedAt atomic.Int64
-	trouble  atomic.Pointer[error] // why it did not serve when it was last tried
+	lastErr  atomic.Pointer[error] // why it did not serve when it was last tried
 	readOnly atomic.Bool           // it refused a write as replicas do, or led before: it has to take one first
 }
 
@@ -66,7 +66,7 @@ func New(opts Options) (*Target, error) {
 	for _, addr := range opts.Addrs {
 		t.nodeAt(addr)
 	}
-	t.work.Go(t.mind)
+	t.work.Go(t.track)
 	return t, nil
 }
 
@@ -87,13 +87,13 @@ func (t *Target) WaitReady(ctx context.Context) error {
 	ticker := time.NewTicker(t.opts.ProbeInterval)
 	defer ticker.Stop()
 	for t.leader.Load() == nil {
-		troubles := t.troubles()
-		if i := slices.IndexFunc(troubles, wantsPassword); i >= 0 {
-			return troubles[i]
+		errs := t.lastErrors()
+		if i := slices.IndexFunc(errs, wantsPassword); i >= 0 {
+			return errs[i]
 		}
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("wait for a leader: %w", errors.Join(append(troubles, ctx.Err())...))
+			return fmt.Errorf("wait for a leader: %w", errors.Join(append(errs, ctx.Err())...))
 		case <-t.ctx.Done():
 			return ErrClosed
 		case <-ticker.C:
@@ -241,7 +241,7 @@ func (t *Target) answered(n *node, c *call, reply redcon.RESP, now time.Duration
 		n.readOnly.Store(true)
 		t.redirect(n, c, "", now)
 	case leaderless:
-		t.letGo(n)
+		t.dropLeader(n)
 		t.again(c, now)
 	case tryAgain:
 		t.delay(c, t.opts.BackoffMax, now)
@@ -269,8 +269,8 @@ func late(op *loadgen.Op) error {
 }
 
 // delay lets c wait for its back-off, which doubles up to most, then for a leader.
-func (t *Target) delay(c *call, most, now time.Duration) {
-	c.backoff = min(max(2*c.backoff, t.opts.BackoffMin), most)
+func (t *Target) delay(c *call, limit, now time.Duration) {
+	c.backoff = min(max(2*c.backoff, t.opts.BackoffMin), limit)
 	c.retryAt = now + c.backoff
 	t.mu.Lock()
 	if t.closed || len(t.delayed) >= t.opts.WaitingMax {
@@ -280,7 +280,7 @@ func (t *Target) delay(c *call, most, now time.Duration) {
 	}
 	t.delayed = append(t.delayed, c)
 	t.mu.Unlock()
-	t.kickMinder()
+	t.wakeTracker()
 }
 
 // unanswered takes back c, which was written to n and not answered, because of err.
@@ -290,7 +290,7 @@ func (t *Target) unanswered(n *node, c *call, err error, now time.Duration) {
 		n.probing.Store(false)
 		if errors.Is(err, ErrDeadline) {
 			silent := error(errSilent)
-			n.trouble.Store(&silent)
+			n.lastErr.Store(&silent)
 		}
 	case c.isWrite():
 		t.end(c, loadgen.Unknown, err, now)

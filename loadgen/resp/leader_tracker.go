@@ -10,10 +10,10 @@ import (
 )
 
 // mindInterval is the minder's pace while a leader serves: deadlines are met to within it.
-const mindInterval = 10 * time.Millisecond
+const trackInterval = 10 * time.Millisecond
 
 // mind gives up what is too late, lets go what was delayed, and finds the leader.
-func (t *Target) mind() {
+func (t *Target) track() {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	for {
@@ -34,7 +34,7 @@ func (t *Target) mind() {
 		delayed := t.releaseDelayed(now)
 		searching := t.search(nodes, now)
 		t.drainWaiting()
-		pace := mindInterval
+		pace := trackInterval
 		if delayed || searching {
 			pace = t.opts.ProbeInterval
 		}
@@ -43,7 +43,7 @@ func (t *Target) mind() {
 }
 
 // kickMinder makes the minder look at once.
-func (t *Target) kickMinder() {
+func (t *Target) wakeTracker() {
 	select {
 	case t.kick <- struct{}{}:
 	default:
@@ -157,7 +157,7 @@ func (t *Target) probed(n *node, c *call, reply redcon.RESP, now time.Duration) 
 	case leaderless, tryAgain, unknown, denied:
 	}
 	said := error(ReplyError(reply.Data))
-	n.trouble.Store(&said)
+	n.lastErr.Store(&said)
 }
 
 // follow makes n the leader, unless another serves already.
@@ -167,7 +167,7 @@ func (t *Target) follow(n *node, now time.Duration) {
 		return
 	}
 	if old != nil {
-		t.doubt(old)
+		t.requireWriteProbe(old)
 		t.suspect.Store(false)
 		for _, c := range old.conns {
 			c.reclaimReads(now)
@@ -177,16 +177,16 @@ func (t *Target) follow(n *node, now time.Duration) {
 }
 
 // letGo ends the leadership of n, if it is the one followed, and starts the search.
-func (t *Target) letGo(n *node) {
+func (t *Target) dropLeader(n *node) {
 	if t.leader.CompareAndSwap(n, nil) {
-		t.doubt(n)
-		t.kickMinder()
+		t.requireWriteProbe(n)
+		t.wakeTracker()
 	}
 }
 
 // doubt has a node that led asked for a write before it is followed again: it may come back as a replica, which answers
 // reads with what was true a while ago.
-func (t *Target) doubt(n *node) {
+func (t *Target) requireWriteProbe(n *node) {
 	if t.opts.Writes {
 		n.readOnly.Store(true)
 	}

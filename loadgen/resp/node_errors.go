@@ -94,10 +94,10 @@ func unasked(reply redcon.RESP) error {
 }
 
 // troubles returns why the nodes did not serve when they were last tried.
-func (t *Target) troubles() []error {
+func (t *Target) lastErrors() []error {
 	var all []error
 	for _, n := range t.known() {
-		if err := n.trouble.Load(); err != nil {
+		if err := n.lastErr.Load(); err != nil {
 			all = append(all, fmt.Errorf("%s: %w", n.addr, *err))
 		}
 	}
