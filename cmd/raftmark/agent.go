@@ -30,7 +30,7 @@ stops the nodes, removes their data and exits.`,
 		Args: noArguments,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if wait {
-				return waitAsFirst(cmd.Context())
+				return runAsInit(cmd.Context())
 			}
 			folder, err := agentDir(dir)
 			if err != nil {

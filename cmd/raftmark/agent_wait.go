@@ -14,7 +14,7 @@ import (
 // protects the first process of a container from SIGKILL, and from all signals that it does not handle.
 //
 // It reaps every child of this process, also those that others wait for.
-func waitAsFirst(ctx context.Context) error {
+func runAsInit(ctx context.Context) error {
 	if err := adoptOrphans(); err != nil {
 		return fmt.Errorf("become a subreaper: %w", err)
 	}

@@ -63,7 +63,7 @@ func waitAboveOrphans(t *testing.T) {
 	if err := shell.Start(); err != nil {
 		t.Fatal(err)
 	}
-	if err := waitAsFirst(ctx); err != nil || !errors.Is(ctx.Err(), context.Canceled) {
+	if err := runAsInit(ctx); err != nil || !errors.Is(ctx.Err(), context.Canceled) {
 		t.Errorf("got %v before the end", err)
 	}
 }

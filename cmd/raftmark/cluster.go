@@ -166,14 +166,14 @@ func clusterUp(cmd *cobra.Command, o cluster.Options, saved savedSettings, page 
 		}
 	}
 	fmt.Fprintln(cmd.OutOrStdout(), "\nCtrl-C stops it.")
-	lookAfter(cmd.Context(), cmd.ErrOrStderr(), c)
+	superviseNodes(cmd.Context(), cmd.ErrOrStderr(), c)
 	err = stopPage()
 	stop()
 	return errors.Join(err, c.Close())
 }
 
 // lookAfter starts nodes again that have ended, until ctx ends.
-func lookAfter(ctx context.Context, w io.Writer, c *cluster.Cluster) {
+func superviseNodes(ctx context.Context, w io.Writer, c *cluster.Cluster) {
 	due := map[*cluster.Node]time.Time{}
 	tick := time.NewTicker(clusterPoll)
 	defer tick.Stop()

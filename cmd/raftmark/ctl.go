@@ -60,7 +60,7 @@ func newCtlCommand() *cobra.Command {
 			if slices.ContainsFunc(answers, func(a answer) bool { return a.err == nil }) {
 				return err
 			}
-			return whereTo(cmd, err)
+			return suggestAdmin(cmd, err)
 		},
 	}
 	status.Flags().BoolVar(&asJSON, "json", false, "print the full status as JSON")
@@ -124,7 +124,7 @@ func (f *ctlFlags) do(cmd *cobra.Command, request func(context.Context, *control
 	case cmd.Context().Err() != nil:
 		return exit.Error{Code: exit.Interrupted, Err: fmt.Errorf("interrupted: %w", err)}
 	case errors.Is(err, control.ErrNoAnswer):
-		return whereTo(cmd, err)
+		return suggestAdmin(cmd, err)
 	case ctx.Err() != nil:
 		return fmt.Errorf("timed out after --timeout %v: %w", f.timeout, err)
 	default:
@@ -150,7 +150,7 @@ func (f *ctlFlags) onEach(cmd *cobra.Command, request func(context.Context, *con
 }
 
 // whereTo says what to do when nobody answers where nobody was named.
-func whereTo(cmd *cobra.Command, err error) error {
+func suggestAdmin(cmd *cobra.Command, err error) error {
 	if err == nil || cmd.Flags().Changed("admin") {
 		return err
 	}

@@ -62,7 +62,7 @@ func takeBackup(cmd *cobra.Command, f *ctlFlags, path string) error {
 	}
 	endProgress()
 	if errors.Is(err, backup.ErrUnreachable) {
-		err = whereTo(cmd, err)
+		err = suggestAdmin(cmd, err)
 	}
 	if err != nil {
 		return failedTransfer(cmd, fmt.Errorf("back up to %s: %w", path, err))

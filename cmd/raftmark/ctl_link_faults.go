@@ -115,7 +115,7 @@ func (r linkFlags) parse() ([]faults.Rule, error) {
 	}
 	var errs []error
 	if r.cut || r.flap != "" {
-		least, most, err := parseTurns(r.flap)
+		least, most, err := parseFlapRange(r.flap)
 		errs = append(errs, err)
 		add(faults.Cut, func(rule *faults.Rule) { rule.FlapMin, rule.FlapMax = least, most })
 	}
@@ -156,7 +156,7 @@ func (r linkFlags) validate(rules []faults.Rule) error {
 }
 
 // parseTurns reads 50ms-500ms, or nothing.
-func parseTurns(text string) (least, most faults.Duration, err error) {
+func parseFlapRange(text string) (least, most faults.Duration, err error) {
 	if text == "" {
 		return 0, 0, nil
 	}

@@ -205,14 +205,14 @@ func storageError(err error) error {
 }
 
 // besideConfig are the flags that may be given with --config: the others say what stands in the file.
-var besideConfig = []string{"config", "set", "exit-with-parent", "verbose"}
+var allowedWithConfig = []string{"config", "set", "exit-with-parent", "verbose"}
 
 // load returns the configuration of the file, or of the flags.
 func (f *nodeFlags) load(cmd *cobra.Command) (server.Config, error) {
 	if f.configFile != "" {
 		var both error
 		cmd.Flags().Visit(func(flag *pflag.Flag) {
-			if both == nil && !slices.Contains(besideConfig, flag.Name) {
+			if both == nil && !slices.Contains(allowedWithConfig, flag.Name) {
 				both = fmt.Errorf("--%s cannot be combined with --config: use --set", flag.Name)
 			}
 		})
