@@ -58,7 +58,8 @@ func (p *Peer) addresses() [3]addressOf {
 	return [3]addressOf{{"peer", &p.Peer}, {"client", &p.Client}, {"admin", &p.Admin}}
 }
 
-// begins returns the members that this node starts with: those that it remembers, or else those of the settings.
+// initialMembers returns the members that this node starts with: those in its data directory, or else those in the
+// settings.
 func (c Config) initialMembers() raft.Configuration {
 	if c.known != nil {
 		return *c.known
@@ -66,8 +67,8 @@ func (c Config) initialMembers() raft.Configuration {
 	return c.founders()
 }
 
-// founders returns the configuration that the cluster begins with by the settings: all peers vote. It is empty for a
-// node that joins.
+// founders returns the initial configuration from the settings, in which all peers are voters. It is empty for a
+// joining node.
 func (c Config) founders() raft.Configuration {
 	var b raft.Configuration
 	if c.Join {
@@ -81,7 +82,7 @@ func (c Config) founders() raft.Configuration {
 	return b
 }
 
-// advertise returns the address at which other nodes can answer, or "" for the one listened on.
+// advertise returns the address that other nodes can dial, or "" to use the listen address.
 func (c Config) advertise() string {
 	address := c.Peers[c.Node].Peer
 	if _, port, err := net.SplitHostPort(address); err != nil || port == "0" {
@@ -101,7 +102,7 @@ func checkAddress(address string) error {
 	return nil
 }
 
-// checkLoopback refuses addresses that other machines could reach, where nobody is asked who is there.
+// checkLoopback rejects addresses that other hosts could reach. It guards the unauthenticated ports.
 func checkLoopback(address string) error {
 	if err := checkAddress(address); err != nil {
 		return err

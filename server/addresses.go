@@ -27,7 +27,7 @@ import (
 // An operator may add a member with the client or admin address of a proxy. So an announcement replaces such an address
 // only if the logged one was the member's own (see replaces).
 
-// announcement is what a node has announced.
+// announcement holds the addresses that a node sent in its handshake.
 type announcement struct {
 	Peer
 	preferred bool   // even if the peer address differs from the one in use
@@ -52,10 +52,10 @@ func (a announcement) replaces(logged Peer, get func(Peer) string) bool {
 	return address == "" || !alias && a.Peer.Peer != logged.Peer && host == peerHost
 }
 
-// announcements are those of this node and its peers.
+// announcements holds the announcements of this node and its peers.
 type announcements map[raft.NodeID]announcement
 
-// of returns the announced addresses of a member that count. given holds those from this node's settings.
+// of returns the announced addresses of a member that take effect. given holds those from this node's settings.
 func (a announcements) of(id raft.NodeID, logged, given Peer) Peer {
 	said := a[id]
 	p := said.Peer

@@ -21,7 +21,7 @@ const (
 	adminIdleTimeout    = time.Minute
 )
 
-// newAdmin returns the admin port: health, status, metrics and profiles, for this machine only.
+// newAdmin returns the HTTP server of the admin port.
 func newAdmin(n *Node) *http.Server {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprintln(w, "ok") })
@@ -96,14 +96,15 @@ func (n *Node) serveStages(w http.ResponseWriter, _ *http.Request) {
 	clock, status := n.recorder.clock, n.replica.Status()
 	traces, after := n.replica.TracesAfter()
 	w.Header().Set("Content-Type", "application/json")
-	_ = json.NewEncoder(w).Encode(StagesAnswer{ // as it comes, without indents: it may be long
+	_ = json.NewEncoder(w).Encode(StagesAnswer{ // not indented, because the response can be large
 		Node: n.config.Node, StartedNs: clock.At(n.replica.Started()).Nanoseconds(),
 		ClockErrorNs: clock.Error().Nanoseconds(), TraceOneIn: n.replica.TraceOneIn(), KeptAfter: after,
 		Voters: votersOf(status.Configuration), VotersFrom: status.ConfigurationIndex, Traces: traces,
 	})
 }
 
-// votersOf returns whose majority decides; none of a joint configuration, in which that of two sets does.
+// votersOf returns the voters that form the quorum. It returns nil for a joint configuration, which needs two
+// majorities.
 func votersOf(c raft.Configuration) (voters []raft.NodeID) {
 	for i := range c.Members {
 		if c.Members[i].Voter && !c.Joint() {

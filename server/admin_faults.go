@@ -23,14 +23,12 @@ type FaultsAnswer struct {
 	Links []linkfaults.RuleState `json:"links"`
 }
 
-// errNoRules says that a request adds nothing.
 var errNoRules = errors.New("rules: none, want at least one")
 
-// errFaultsOff says how a node gets /faults.
 var errFaultsOff = errors.New(
 	"fault injection is disabled: start the node with --enable-faults (enable_faults in its configuration)")
 
-// faultsEnabled reports whether this node has faults; if not, it has answered.
+// faultsEnabled reports whether fault injection is enabled. If it is not, it writes the error response.
 func (n *Node) faultsEnabled(w http.ResponseWriter) bool {
 	if n.faults == nil {
 		n.refuse(w, "faults_off", http.StatusNotFound, errFaultsOff)
@@ -38,9 +36,9 @@ func (n *Node) faultsEnabled(w http.ResponseWriter) bool {
 	return n.faults != nil
 }
 
-// endFaults lets go on what faults hold up, so that the node can stop.
+// endFaults releases the operations that injected faults are blocking, so that the node can stop.
 func (n *Node) endFaults() {
-	_ = n.links.Close() // neither has an error
+	_ = n.links.Close() // neither Close can fail
 	if n.faults != nil {
 		_ = n.faults.Close()
 	}
@@ -62,7 +60,7 @@ func (n *Node) serveAddFaults(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// addRules adds the rules that are asked for, all of them or none, and answers with those in force.
+// addRules atomically adds the rules in the request, and responds with the active rules.
 func addRules[R any](n *Node, w http.ResponseWriter, r *http.Request, done string, add func(...R) error) {
 	var asked struct {
 		Rules []R `json:"rules"`

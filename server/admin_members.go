@@ -14,9 +14,9 @@ import (
 )
 
 const (
-	// askedBytesMax bounds the body of a request to the admin port.
+	// adminBodyBytesMax bounds the body of an admin request.
 	adminBodyBytesMax = 64 << 10
-	// askedTimeMax bounds how long one may take; what becomes of it after that is not known.
+	// adminRequestTimeout bounds the duration of an admin request. After it, the outcome is unknown.
 	adminRequestTimeout = time.Minute
 )
 
@@ -81,14 +81,14 @@ const (
 	codeBadRequest       = "bad_request"
 )
 
-// codeOf returns the word and the HTTP status for an error of the replica.
+// codeOf returns the error code and the HTTP status for a replica error.
 func codeOf(err error) (string, int) {
 	for _, c := range []struct {
 		err    error
 		code   string
 		status int
 	}{
-		{replica.ErrUnknown, CodeUnknown, http.StatusGatewayTimeout}, // before what it may wrap
+		{replica.ErrUnknown, CodeUnknown, http.StatusGatewayTimeout}, // first, because it may wrap the others
 		{raft.ErrNotLeader, CodeNotLeader, http.StatusMisdirectedRequest},
 		{raft.ErrTermNotCommitted, CodeTermNotCommitted, http.StatusServiceUnavailable},
 		{raft.ErrTransferring, CodeTransferring, http.StatusServiceUnavailable},
@@ -177,8 +177,8 @@ func (n *Node) serveSnapshot(w http.ResponseWriter, r *http.Request) {
 	})
 }
 
-// readAsked decodes the body of a request; if it cannot, it has answered. Only what says that it is JSON is
-// read: a page in a browser cannot send that to another origin without asking.
+// decodeRequest decodes the request body, or writes the error response and returns false. It requires the JSON content
+// type, which a web page cannot send cross-origin without a CORS preflight.
 func (n *Node) decodeRequest(w http.ResponseWriter, r *http.Request, into any) bool {
 	kind, _, err := mime.ParseMediaType(r.Header.Get("Content-Type"))
 	if err != nil || kind != "application/json" {
@@ -194,7 +194,7 @@ func (n *Node) decodeRequest(w http.ResponseWriter, r *http.Request, into any) b
 	return true
 }
 
-// meant reports whether a request is for this cluster; if not, it has answered.
+// checkClusterID reports whether a request is for this cluster. If it is not, it writes the error response.
 func (n *Node) checkClusterID(w http.ResponseWriter, id ClusterID) bool {
 	own := n.ClusterID()
 	if id == 0 || own == 0 || id == own {
@@ -205,7 +205,7 @@ func (n *Node) checkClusterID(w http.ResponseWriter, id ClusterID) bool {
 	return false
 }
 
-// answer does what was asked for and answers with the result.
+// answer runs do with a timeout, and responds with the result or the error.
 func (n *Node) answer(w http.ResponseWriter, r *http.Request, do func(context.Context) error, result func() any) {
 	ctx, cancel := context.WithTimeout(r.Context(), adminRequestTimeout)
 	defer cancel()

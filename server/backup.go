@@ -29,7 +29,7 @@ func (n *Node) Backup(ctx context.Context, w io.Writer) (raft.Index, error) {
 	return n.backUp(ctx, func(context.Context) io.Writer { return w })
 }
 
-// backUp calls begin when nothing but the transfer can fail any more, with a context that ends when the node stops.
+// backUp calls begin once only the transfer itself can still fail, with a context that is canceled when the node stops.
 func (n *Node) backUp(ctx context.Context, begin func(context.Context) io.Writer) (index raft.Index, err error) {
 	if n.config.Machine == MachineNull {
 		return 0, errNullBackup
@@ -105,7 +105,7 @@ func (n *Node) backupHandler() http.HandlerFunc {
 	}
 }
 
-// streamBackup takes a backup in another goroutine, so that reading it ends with ctx even if the disk hangs.
+// streamBackup takes a backup in another goroutine, so that canceling ctx interrupts the reader even if the disk hangs.
 func (n *Node) streamBackup(ctx context.Context) io.ReadCloser {
 	r, w := io.Pipe()
 	abortWith := func(ctx context.Context) (stop func() bool) {

@@ -13,7 +13,7 @@ type ByteLimit int64
 // BytesOff disables a limit or a reserve.
 const BytesOff ByteLimit = -1
 
-// bytesOff is how BytesOff is written.
+// bytesOff is the text form of BytesOff.
 const bytesOff = "off"
 
 type byteUnit struct {

@@ -14,27 +14,26 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// census compares what this node and its peers say of their cluster when they greet: which cluster it is, whom it is to
-// begin with, and how long each keeps still for a leader with a lease.
+// settingsCheck compares each peer's handshake with this node's cluster ID, initial voters and maximum lease.
 type settingsCheck struct {
 	node   raft.NodeID
-	lease  time.Duration // that this node trusts as a leader; 0: none
+	lease  time.Duration // this node's lease as leader; 0 if leases are off
 	logger *slog.Logger
 
-	// addresses are those that this node and its peers have announced. The map is replaced, never changed: the replica's
-	// loop reads it, and must not wait for mu. moved has capacity 1, and is filled when it was replaced.
+	// addresses holds the announcements of this node and its peers. The map is copy-on-write, because the replica's loop
+	// reads it and must not wait for mu. moved has capacity 1, and signals that the map was replaced.
 	addresses atomic.Pointer[announcements]
 	moved     chan struct{}
 
 	mu   sync.Mutex
 	own  transport.Standing
-	said map[raft.NodeID]said // by whoever was greeted, at most strangersMax beside the members
-	// trust tells the replica whether all bear its lease; nil until it runs.
+	said map[raft.NodeID]said // bounded by nonMembersMax in addition to the members
+	// trust tells the replica whether all peers honor its lease. It is nil until the replica runs.
 	trust   func(bool) error
-	trusted bool // as told
+	trusted bool // the last value passed to trust
 }
 
-// said is what a peer said last.
+// said holds the settings from a peer's latest handshake.
 type said struct {
 	protocol uint64
 	leaseMax time.Duration
@@ -64,7 +63,7 @@ func newSettingsCheck(c Config, of storage.Cluster) *settingsCheck {
 	return s
 }
 
-// founding returns a digest of the voters, which is not 0 when there are some.
+// founding returns a digest of the voters. It is 0 only for an empty configuration.
 func founding(c raft.Configuration) uint64 {
 	if c.IsZero() {
 		return 0
@@ -81,18 +80,18 @@ func (s *settingsCheck) now() transport.Standing {
 	return s.own
 }
 
-// name has this node say which cluster it is of. Unless it keeps nothing, it goes on saying whom that began with: those
-// that were to begin another one with some of the same nodes may not know yet which that is.
+// name sets the cluster ID in this node's handshakes. A node with durable storage (keeps) still sends its founders
+// digest, because the founders of another cluster with overlapping nodes may not know their own cluster ID yet.
 func (s *settingsCheck) name(id uint64, keeps bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.own.ClusterID = id
-	if !keeps { // its peers begin with their present settings at each start
+	if !keeps { // its peers bootstrap from their current settings at each start
 		s.own.Founders = 0
 	}
 }
 
-// compare returns why a node is not of this cluster, or nil when it may be: where one of the two does not know yet.
+// compare returns an error if the peer belongs to another cluster. A value that either side does not know yet matches.
 func (s *settingsCheck) compare(by transport.Greeting) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -117,7 +116,7 @@ func (s *settingsCheck) compare(by transport.Greeting) error {
 // announced returns the addresses that nodes have announced. The caller must not change the map.
 func (s *settingsCheck) announced() announcements { return *s.addresses.Load() }
 
-// noteAddresses keeps the addresses that an admitted node announces.
+// noteAddresses records the addresses that an admitted node announces.
 func (s *settingsCheck) noteAddresses(by transport.Greeting, member bool) {
 	p, _ := DecodePeer(by.Addresses) // addresses that cannot be decoded are not used
 	p = p.dialable()
@@ -154,7 +153,7 @@ func (s *settingsCheck) switchAddress(id raft.NodeID) {
 	}
 }
 
-// setAnnouncement needs mu.
+// setAnnouncement requires mu to be held.
 func (s *settingsCheck) setAnnouncement(id raft.NodeID, said announcement) {
 	next := maps.Clone(s.announced())
 	next[id] = said
@@ -172,7 +171,7 @@ func (s *settingsCheck) protocolOf(id raft.NodeID) uint64 {
 	return s.said[id].protocol
 }
 
-// note keeps what an admitted node says of itself.
+// note records the protocol version and the maximum lease of an admitted node.
 func (s *settingsCheck) note(by transport.Greeting, member bool) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -183,8 +182,8 @@ func (s *settingsCheck) note(by transport.Greeting, member bool) error {
 	return s.compareLeases()
 }
 
-// compareLeases tells the replica whether everybody bears its lease. It needs mu: a greeting is not over before the
-// replica knows, so that no answer of the greeted node counts for a lease that it does not bear.
+// compareLeases tells the replica whether all peers honor its lease. The caller holds mu. The handshake completes only
+// after the replica has been told, so a peer's reply never extends a lease that the peer does not honor.
 func (s *settingsCheck) compareLeases() error {
 	trusted := len(s.disputes()) == 0
 	if s.lease == 0 || trusted == s.trusted {
@@ -206,7 +205,7 @@ func (s *settingsCheck) compareLeases() error {
 	return nil
 }
 
-// disputes returns who does not bear the lease, by id. It needs mu.
+// disputes returns the peers that do not honor the lease, sorted by ID. The caller holds mu.
 func (s *settingsCheck) disputes() []LeaseDispute {
 	var list []LeaseDispute
 	for _, id := range sortedIDs(s.said) {
@@ -223,14 +222,14 @@ func (s *settingsCheck) leaseDisputes() []LeaseDispute {
 	return s.disputes()
 }
 
-// start has the comparison of leases tell the replica.
+// start sets the callback that reports the result of compareLeases to the replica.
 func (s *settingsCheck) start(trust func(bool) error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.trust = trust
 }
 
-// follow forgets who was removed: its word counts no more.
+// follow drops the settings and addresses of removed members.
 func (s *settingsCheck) follow(committed raft.Configuration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -242,11 +241,11 @@ func (s *settingsCheck) follow(committed raft.Configuration) {
 	kept := maps.Clone(s.announced())
 	maps.DeleteFunc(kept, func(id raft.NodeID, _ announcement) bool { return committed.Removed(id) })
 	s.addresses.Store(&kept)
-	_ = s.compareLeases() // it is asked again
+	_ = s.compareLeases() // a later call retries
 }
 
-// readsIDs reports whether every member reads a configuration with the cluster's id. Of one that was not heard since
-// this node started nobody knows; unheard says whether that will do.
+// readsIDs reports whether every member can decode a configuration with a cluster ID. unheard is the answer to assume
+// for members that have not connected since this node started.
 func (s *settingsCheck) readsIDs(members []raft.Member, unheard bool) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()

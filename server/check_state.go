@@ -16,7 +16,7 @@ func (p *parts) checkState(c Config) error {
 	}
 	machine := kv.Options{Dir: storage.MachineDir(c.DataDir), Logger: c.Logger}
 	snapshots := snapshot.Options{Dir: storage.SnapshotDir(c.DataDir)}
-	if p.faults != nil { // a nil pointer would be a file system
+	if p.faults != nil { // a nil pointer would make the interface non-nil
 		machine.FS, snapshots.FS = p.faults, p.faults
 	}
 	if received, err := snapshot.HasReceived(snapshots); err != nil || received {

@@ -68,8 +68,8 @@ func (n *Node) followCluster() {
 	}
 }
 
-// followClusterID learns the cluster's id from the committed configuration, once. A log and a folder of two clusters
-// end the node.
+// followClusterID records the cluster ID of the committed configuration, once. It returns a fatal error if the log and
+// the data directory belong to different clusters.
 func (n *Node) followClusterID(committed raft.Configuration) error {
 	id, known := committed.ClusterID, uint64(n.ClusterID())
 	switch {
@@ -96,8 +96,8 @@ func (n *Node) followClusterID(committed raft.Configuration) error {
 	return nil
 }
 
-// nameCluster gives a cluster without an id one, when this node leads it and every member can read that: at once in a
-// new cluster, and in one of an earlier version when the last of its nodes has been replaced.
+// nameCluster assigns an ID to a cluster without one, if this node is the leader and every member can decode it. That
+// happens immediately in a new cluster, and after the last node is upgraded in a cluster of an earlier version.
 func (n *Node) nameCluster(s *raft.Status) {
 	unheard := n.founds || n.config.Transport == TransportMem
 	if s.Role != raft.Leader || !s.TermCommitted || s.Configuration.ClusterID != 0 || s.Configuration.Joint() ||
@@ -109,7 +109,7 @@ func (n *Node) nameCluster(s *raft.Status) {
 		id = storage.NewNonce()
 	}
 	err := n.changeInBackground([]raft.Change{{Kind: raft.NameCluster, ClusterID: id}})
-	if err != nil && !errors.Is(err, raft.ErrClosed) { // whoever leads then tries again
+	if err != nil && !errors.Is(err, raft.ErrClosed) { // the next leader retries
 		n.config.Logger.Info("assigning a cluster ID failed; the leader will retry",
 			"node", uint64(n.config.Node), "err", err)
 	}

@@ -7,14 +7,13 @@ import (
 	"github.com/raftmark/raftmark/server/resp"
 )
 
-// commands serves the client port: what changes keys goes through the log (commands_data.go,
-// commands_session.go), what reads them to the state machine (commands_read.go), the rest is answered at
-// once (commands_connection.go, commands_command.go, commands_cluster.go, commands_transaction.go).
-// commands_table.go has them all.
+// commands serves the client port. Writes go through the log (commands_data.go, commands_session.go), and reads go to
+// the state machine (commands_read.go). Other commands are answered immediately (commands_connection.go,
+// commands_command.go, commands_cluster.go, commands_transaction.go). commands_table.go lists all commands.
 type commands struct {
 	node  *Node
 	rows  []command
-	table map[string]*command // of the rows, by name
+	table map[string]*command // indexes rows by name
 	// limited is the state machine, or nil if all of its replies are small.
 	limited limitedMachine
 
@@ -52,8 +51,8 @@ func (s *commands) Serve(c *resp.Conn, args [][]byte) {
 	}
 }
 
-// find returns the row of a command, which is that of the subcommand when it is one, and why it is refused, if it is
-// unknown, or does not take so many arguments.
+// find returns the table row of a command or subcommand. It returns an error text if the command is unknown or has the
+// wrong number of arguments.
 func (s *commands) find(args [][]byte) (*command, string) {
 	var name [commandNameMax]byte
 	row := s.table[string(lower(name[:0], args[0]))]
@@ -73,7 +72,7 @@ func (s *commands) find(args [][]byte) (*command, string) {
 	return row, ""
 }
 
-// takes reports whether a command may have n arguments, its name included.
+// takes reports whether the command accepts n arguments, including its name.
 func (k *command) takes(n int) bool {
 	if k.arity > 0 {
 		return n == k.arity
@@ -91,7 +90,7 @@ func (k *command) part(name []byte) *command {
 	return nil
 }
 
-// lower appends name in small letters to dst; of a longer name than dst has room for, nothing.
+// lower appends name in lower case to dst. It appends nothing if name exceeds the capacity of dst.
 func lower(dst, name []byte) []byte {
 	if len(name) > cap(dst) {
 		return dst
@@ -105,7 +104,7 @@ func lower(dst, name []byte) []byte {
 	return dst
 }
 
-// printable returns b in the form of an error message, which has no line ends.
+// printable escapes and truncates b for an error message, which must not contain line breaks.
 func printable(b []byte) string {
 	quoted := fmt.Sprintf("%.64q", b)
 	return quoted[1 : len(quoted)-1]

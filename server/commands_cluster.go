@@ -15,7 +15,7 @@ import (
 	"github.com/raftmark/raftmark/server/resp"
 )
 
-// redisRole returns the word that Redis clients know for a node's part in the cluster.
+// redisRole returns the Redis name of the node's role.
 func redisRole(s raft.Status) string {
 	if s.Role == raft.Leader {
 		return "master"
@@ -31,10 +31,10 @@ type member struct {
 	id   raft.NodeID
 	host string
 	port int
-	gone bool // this node's connections with it broke
+	gone bool // all connections to it have broken
 }
 
-// members returns the members of the cluster that have a client port, learners too, the leader first.
+// members returns the voters and learners that have a client port, with the leader first.
 func (s *commands) members(leader raft.NodeID) []member {
 	var list []member
 	peers := s.node.members.Load().peers
@@ -57,7 +57,7 @@ func (s *commands) members(leader raft.NodeID) []member {
 	return list
 }
 
-// leadership returns what the node knows. One that was removed knows no leader, and names another member instead.
+// leadership returns the replica's status. A removed node knows no leader, so it reports another member as the leader.
 func (s *commands) leadership() raft.Status {
 	status := s.node.replica.Status()
 	if status.Leader == raft.None {
@@ -74,8 +74,8 @@ func (s *commands) clusterMyID(c *resp.Conn, _ [][]byte) {
 	replyValue(c, redisID(s.node.config.Node))
 }
 
-// topology is an answer about who leads. It waits until a leader was confirmed after the question: who asks has often
-// just lost the leader in which the followers still believe, and would otherwise be sent back to it.
+// topology is a pending topology query. It waits until a leader is confirmed after the query arrived. The client has
+// often just lost its connection to a leader that the followers still follow, and would otherwise be sent back to it.
 type topology struct {
 	call     resp.Call
 	read     replica.Read
@@ -83,16 +83,16 @@ type topology struct {
 	form     topologyForm
 }
 
-// topologyForm returns the answer as a value.
+// topologyForm builds the reply to a topology query.
 type topologyForm func(members []member, s raft.Status) any
 
 func (s *commands) serveTopology(c *resp.Conn, form topologyForm) {
 	if status := s.leadership(); !memberOf(&status) && status.Leader != raft.None {
-		replyValue(c, form(s.members(status.Leader), status)) // no leader answers who was removed
+		replyValue(c, form(s.members(status.Leader), status)) // the leader ignores a removed node
 		return
 	}
 	o := &topology{commands: s, form: form}
-	o.read.ConfirmOnly = true // who is far behind knows who leads, too
+	o.read.ConfirmOnly = true // a lagging follower can still name the leader
 	o.read.Done = func(*replica.Read) { o.call.Complete(0) }
 	if c.Begin(&o.call, o, 0) {
 		s.node.replica.Read(&o.read)
@@ -120,11 +120,11 @@ func (s *commands) clusterSlots(c *resp.Conn, _ [][]byte)  { s.serveTopology(c, 
 func (s *commands) clusterShards(c *resp.Conn, _ [][]byte) { s.serveTopology(c, shardsOf) }
 func (s *commands) clusterNodes(c *resp.Conn, _ [][]byte)  { s.serveTopology(c, nodesOf) }
 
-// noLeader answers who asks for slots that nobody serves.
+// noLeader is the error reply to a topology query while there is no leader.
 const noLeader = "CLUSTERDOWN no leader"
 
-// slotsOf returns the one range of slots, the leader's, with its replicas. As with Redis, those that are gone are not
-// among them: clients would go on trying to read there.
+// slotsOf returns the single slot range, with the leader and its replicas. Like Redis, it omits unreachable replicas,
+// because clients would keep trying to read from them.
 func slotsOf(members []member, s raft.Status) any {
 	if s.Leader == raft.None {
 		return failure(noLeader)
@@ -200,7 +200,7 @@ func nodesOf(members []member, s raft.Status) any {
 	return b.String()
 }
 
-// role is ROLE: the leader tells where its followers are, a follower where its leader is.
+// role serves ROLE. The leader reports its followers' addresses, and a follower reports the leader's.
 func (s *commands) role(c *resp.Conn, _ [][]byte) {
 	status := s.node.replica.Status()
 	members := s.members(status.Leader)
@@ -225,7 +225,7 @@ func (s *commands) role(c *resp.Conn, _ [][]byte) {
 	replyValue(c, array{"master", int(status.LastApplied), followers})
 }
 
-// info is INFO [section ...]: the sections server, raft, clients and cluster.
+// info serves INFO [section ...], with the sections server, raft, clients, replication and cluster.
 func (s *commands) info(c *resp.Conn, args [][]byte) {
 	status := s.node.Status()
 	wanted := map[string]bool{}

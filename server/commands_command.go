@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/server/resp"
 )
 
-// command is COMMAND: all rows of the table.
+// command serves COMMAND, which describes all commands.
 func (s *commands) command(c *resp.Conn, _ [][]byte) {
 	var rows array
 	for i := range s.rows {
@@ -19,7 +19,7 @@ func (s *commands) command(c *resp.Conn, _ [][]byte) {
 
 func (s *commands) commandCount(c *resp.Conn, _ [][]byte) { replyValue(c, len(s.rows)) }
 
-// commandInfo is COMMAND INFO [name ...]; a name that is no command has null.
+// commandInfo serves COMMAND INFO [name ...]. An unknown name yields null.
 func (s *commands) commandInfo(c *resp.Conn, args [][]byte) {
 	if len(args) == 2 {
 		s.command(c, args)
@@ -47,8 +47,8 @@ func (s *commands) infoOf(names [][]byte) array {
 	return rows
 }
 
-// info returns the ten elements that Redis 7 has. There is no access control, and so no category; and there are no
-// tips, because no command has to be divided between shards.
+// info returns the ten-element command description of Redis 7. It has no ACL categories, because there is no access
+// control, and no tips, because no command spans shards.
 func (k *command) info(container string) any {
 	first, keys, parts := 0, unordered{}, unordered{}
 	if k.keysLast != 0 {
@@ -62,7 +62,7 @@ func (k *command) info(container string) any {
 	}
 }
 
-// keySpec returns where the keys are in the newer way, in which the last one is counted from the first.
+// keySpec returns the Redis 7 key specification, in which the last key is relative to the first.
 func (k *command) keySpec() any {
 	return dict{
 		"flags", words(k.keyFlags),
@@ -78,7 +78,7 @@ func words(flags string) (all unordered) {
 	return all
 }
 
-// commandDocs is COMMAND DOCS [name ...]; names that are no command are left out.
+// commandDocs serves COMMAND DOCS [name ...]. Unknown names are omitted.
 func (s *commands) commandDocs(c *resp.Conn, args [][]byte) {
 	names := args[2:]
 	replyValueWithin(c, describedBytesMax*cmp.Or(len(names), len(s.rows)), func() any { return s.docsOf(names) })
@@ -112,8 +112,8 @@ func (k *command) docs(group string) dict {
 	return docs
 }
 
-// commandList is COMMAND LIST [FILTERBY PATTERN glob | ACLCAT category | MODULE name]; there are neither categories nor
-// modules.
+// commandList serves COMMAND LIST [FILTERBY PATTERN glob | ACLCAT category | MODULE name]. There are no categories or
+// modules, so those filters match nothing.
 func (s *commands) commandList(c *resp.Conn, args [][]byte) {
 	filter := ""
 	if len(args) == 5 && strings.EqualFold(string(args[2]), "FILTERBY") {
@@ -142,7 +142,7 @@ func (s *commands) commandList(c *resp.Conn, args [][]byte) {
 	replyValue(c, names)
 }
 
-// commandGetKeys is COMMAND GETKEYS command ...
+// commandGetKeys serves COMMAND GETKEYS command ...
 func (s *commands) commandGetKeys(c *resp.Conn, args [][]byte) {
 	var keys [][]byte
 	for args = args[2:]; keys == nil; {

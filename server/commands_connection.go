@@ -9,10 +9,10 @@ import (
 	"github.com/raftmark/raftmark/server/resp"
 )
 
-// clientNameBytesMax bounds the name of a connection, which it keeps for its life.
+// clientNameBytesMax bounds a connection's name, which stays in memory until the connection closes.
 const clientNameBytesMax = 256
 
-// named gives the connection a name, or replies why not.
+// named sets the connection's name, or replies with an error and returns false.
 func named(c *resp.Conn, name []byte) bool {
 	if len(name) > clientNameBytesMax {
 		c.ReplyError(fmt.Sprintf("ERR client name too large: %d bytes, at most %d", len(name), clientNameBytesMax))
@@ -26,17 +26,16 @@ func named(c *resp.Conn, name []byte) bool {
 	return true
 }
 
-// redisVersion is the version of Redis whose protocol is spoken; clients choose features by it.
+// redisVersion is the Redis version reported to clients, which select features by it.
 const redisVersion = "7.2.0"
 
-// readOnly is READONLY: from now on the connection's reads are served here, whoever leads. They are
-// linearizable, too.
+// readOnly serves READONLY: this node serves the connection's later reads even as a follower. They stay linearizable.
 func (s *commands) readOnly(c *resp.Conn, _ [][]byte) {
 	c.ReadOnly = true
 	c.Reply(resp.AppendOK(nil))
 }
 
-// readWrite is READWRITE: reads go to the leader again.
+// readWrite serves READWRITE: reads go to the leader again.
 func (s *commands) readWrite(c *resp.Conn, _ [][]byte) {
 	c.ReadOnly = false
 	c.Reply(resp.AppendOK(nil))
@@ -62,8 +61,8 @@ func (s *commands) selectDB(c *resp.Conn, args [][]byte) {
 	c.Reply(resp.AppendOK(nil))
 }
 
-// hello is HELLO [protocol [AUTH default password] [SETNAME name]]. There are no users but the one that Redis without
-// users has, who may have any password. With an error nothing has changed.
+// hello serves HELLO [protocol [AUTH default password] [SETNAME name]]. As in Redis without ACLs, the only user is
+// "default", and any password is accepted. An error leaves the connection unchanged.
 func (s *commands) hello(c *resp.Conn, args [][]byte) {
 	protocol, name := c.Protocol(), []byte(c.ClientName)
 	if len(args) > 1 {
@@ -108,7 +107,7 @@ func (s *commands) clientSetName(c *resp.Conn, args [][]byte) {
 	}
 }
 
-// clientGetName is CLIENT GETNAME: null of a connection without a name.
+// clientGetName serves CLIENT GETNAME. It replies null if the connection has no name.
 func (s *commands) clientGetName(c *resp.Conn, _ [][]byte) {
 	if c.ClientName == "" {
 		replyValue(c, nil)
@@ -117,12 +116,12 @@ func (s *commands) clientGetName(c *resp.Conn, _ [][]byte) {
 	replyValue(c, c.ClientName)
 }
 
-// clientSetInfo is CLIENT SETINFO LIB-NAME | LIB-VER text, which nobody can ask for.
+// clientSetInfo serves CLIENT SETINFO LIB-NAME | LIB-VER text. The value is discarded, because no command returns it.
 func (s *commands) clientSetInfo(c *resp.Conn, _ [][]byte) { c.Reply(resp.AppendOK(nil)) }
 
 func (s *commands) clientID(c *resp.Conn, _ [][]byte) { replyValue(c, int(c.ID())) }
 
-// configGet is CONFIG GET name ..., of the two settings that benchmarks ask for: no snapshots by time, and a log.
+// configGet serves CONFIG GET name ... for the two settings that benchmark tools query: save and appendonly.
 func (s *commands) configGet(c *resp.Conn, args [][]byte) {
 	var pairs dict
 	for _, name := range args[2:] {

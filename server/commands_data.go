@@ -14,19 +14,19 @@ import (
 	"github.com/raftmark/raftmark/server/resp"
 )
 
-// request is a command that can be executed, or the text that refuses it.
+// request is an encoded command, or the error text that rejects it.
 type request struct {
 	data    []byte
 	refusal string
-	values  bool // its reply has values in it, so that it may be far larger than the request
-	// oldValue says that the reply is the value that the command replaces; reserved is the size of that value now.
+	values  bool // the reply contains values, so it can be much larger than the request
+	// oldValue is set if the reply is the value that the command replaces. reserved is that value's current size.
 	oldValue bool
 	reserved int
 	read     readCommand // the command without its session, if it only reads
 	session  bool
 }
 
-// footprint returns what the command touches, as the connection needs to know it for its order of requests.
+// footprint returns the keys that the command accesses, which the connection uses to order its requests.
 func (k *command) footprint(args [][]byte) resp.Footprint {
 	if k.keysLast < 0 && len(args) > 2 {
 		return resp.Footprint{}
@@ -34,7 +34,7 @@ func (k *command) footprint(args [][]byte) resp.Footprint {
 	return resp.FootprintOf(args[1])
 }
 
-// serveKeys serves a command about keys.
+// serveKeys serves a key-value command.
 func (s *commands) serveKeys(c *resp.Conn, row *command, args [][]byte) {
 	r := s.encode(row, args)
 	switch {
@@ -48,18 +48,18 @@ func (s *commands) serveKeys(c *resp.Conn, row *command, args [][]byte) {
 	}
 }
 
-// op is a command on its way through the log.
+// op is a command that has been proposed to the log.
 type op struct {
 	call     resp.Call
 	proposal replica.Proposal
 	commands *commands
-	read     readCommand // as in request, as are the next two
+	read     readCommand // this field and the next two are as in request
 	reserved int
 	session  bool
 }
 
-// propose hands the command over to the replica; its reply takes its turn on the connection. Requests of a
-// connection are proposed, and so applied, in the order in which they came.
+// propose submits the command to the replica and queues its reply on the connection. A connection's requests are
+// proposed, and therefore applied, in arrival order.
 func (s *commands) propose(c *resp.Conn, r request) {
 	o := &op{commands: s, read: r.read, reserved: r.reserved, session: r.session}
 	o.call.ReadOnly = r.read.data != nil
@@ -74,10 +74,10 @@ func (s *commands) propose(c *resp.Conn, r request) {
 	}
 }
 
-// done runs on one of the replica's goroutines: the reply is made later, on the connection's.
+// done runs on a replica goroutine. The reply is built later, on the connection's goroutine.
 func (o *op) done(p *replica.Proposal) {
 	size := len(p.Result)
-	if size > 0 { // Complete takes 0 for a refusal
+	if size > 0 { // Complete treats 0 as a rejection
 		size = max(1, size-o.reserved)
 	}
 	o.call.Complete(size)
@@ -106,7 +106,7 @@ func (o *op) AppendReplyWithin(dst []byte, p resp.Protocol, limit int) (out []by
 	return appendResult(slices.Grow(dst, len(result)+framingBytes*(o.read.keys+1)), result, p), 0
 }
 
-// appendResult appends what the state machine replied.
+// appendResult decodes the state machine's result and appends it as RESP.
 func appendResult(dst, result []byte, p resp.Protocol) []byte {
 	reply, err := kv.DecodeReply(result)
 	if err != nil {
@@ -136,13 +136,13 @@ func appendReply(dst []byte, r kv.Reply, p resp.Protocol) []byte {
 	return resp.AppendError(dst, r.Text)
 }
 
-// notExecuted ends the errors that say so. Client libraries send a command again by themselves, after a timeout or a
-// lost connection, and show the last answer only: it speaks of the attempt that it answers, and not of those before.
+// notExecuted is the suffix of errors that guarantee that the command was not executed. It covers only this attempt:
+// client libraries retry after a timeout or a lost connection, and report only the last reply.
 const notExecuted = "; this attempt was not executed"
 
-// refusal turns an error into the one that Redis clients understand. UNKNOWN says that nobody knows whether the command
-// was executed, or will be; no client library sends it again for that. All others say that it was not, and never will
-// be. Of these MOVED, CLUSTERDOWN and TRYAGAIN make client libraries send it again.
+// refusal converts err to a Redis error. UNKNOWN means that the command may have been executed, or may be later; client
+// libraries do not retry it. All other errors mean that it was not executed and never will be. Client libraries retry
+// after MOVED, CLUSTERDOWN and TRYAGAIN.
 func (s *commands) refusal(err error, command []byte) string {
 	var notLeader replica.ErrNotLeader
 	switch {
@@ -164,8 +164,8 @@ func (s *commands) refusal(err error, command []byte) string {
 	}
 }
 
-// moved sends the client to the leader, when there is one that clients can reach, and away from a node that was
-// removed in any case.
+// moved redirects the client to the leader, if the leader has a client address. A removed node that knows no leader
+// redirects to another member.
 func (s *commands) moved(leader raft.NodeID, command []byte) string {
 	address := ""
 	if leader == raft.None {
@@ -181,7 +181,7 @@ func (s *commands) moved(leader raft.NodeID, command []byte) string {
 	return fmt.Sprintf("MOVED %d %s", slot.Of(commandKey(command)), address)
 }
 
-// redisAddress returns an address as Redis writes it: an IPv6 host has no brackets, the port is after the last colon.
+// redisAddress formats an address as Redis does: an IPv6 host has no brackets, and the port follows the last colon.
 func redisAddress(address string) string {
 	return strings.NewReplacer("[", "", "]", "").Replace(address)
 }
@@ -198,7 +198,7 @@ func commandKey(data []byte) []byte {
 	return c.Key
 }
 
-// encode makes a request of a command about keys, if these, and what comes after them, are within the limits.
+// encode checks the keys and values of a key-value command against the limits, and encodes it.
 func (s *commands) encode(row *command, args [][]byte) request {
 	l, keys := s.node.config.Client, row.keysOf(args)
 	if len(keys) > l.KeysMax {
@@ -223,7 +223,7 @@ func (s *commands) encode(row *command, args [][]byte) request {
 	return r
 }
 
-// commandSlack is room for the framing of a command, so that encoding one allocates once.
+// commandSlack is extra capacity for a command's framing, so that encoding allocates only once.
 const commandSlack = 32
 
 // room returns a buffer for a command with these arguments.

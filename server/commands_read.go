@@ -6,10 +6,9 @@ import (
 	"github.com/raftmark/raftmark/server/resp"
 )
 
-// lateRead is a read that is served by the state machine of this node, beside the log: when the replica has
-// confirmed that the machine may be read, and when the replies before it on the connection were made. So it
-// sees the writes that the connection sent before it; that it does not see later ones of the same key is
-// what AwaitLate is for.
+// lateRead is a read that the local state machine serves without a log entry. It executes after the replica has
+// confirmed the read and the connection's earlier replies are built, so it sees the connection's earlier writes.
+// AwaitLate keeps it from seeing later writes to the same key.
 type lateRead struct {
 	call     resp.Call
 	read     replica.Read
@@ -17,8 +16,8 @@ type lateRead struct {
 	commands *commands
 }
 
-// read serves a command that only reads: at the leader and, when the connection asked for it with READONLY,
-// at any node, which then asks the leader how far its machine must have come.
+// read serves a read-only command on the leader. After READONLY, a follower serves it too, using the read index that it
+// gets from the leader.
 func (s *commands) read(c *resp.Conn, command readCommand, keys resp.Footprint) {
 	if leader := raft.NodeID(s.node.leader.Load()); leader != s.node.config.Node && !c.ReadOnly {
 		c.ReplyError(s.moved(leader, command.data))
@@ -31,10 +30,10 @@ func (s *commands) read(c *resp.Conn, command readCommand, keys resp.Footprint) 
 	}
 }
 
-// done runs on one of the replica's goroutines; the machine is read on the connection's.
+// done runs on a replica goroutine. The state machine is read later, on the connection's goroutine.
 func (o *lateRead) done(*replica.Read) { o.call.Complete(0) }
 
-// Expired implements resp.Expirer. A read changes nothing: whoever gets no answer may ask again.
+// Expired implements resp.Expirer. A read has no side effects, so the client can safely retry it.
 func (o *lateRead) Expired() string {
 	return "TRYAGAIN read not confirmed within " + o.commands.node.expiredAfter() + notExecuted
 }

@@ -8,15 +8,15 @@ import (
 	"github.com/raftmark/raftmark/server/resp"
 )
 
-// sessionArgs are the arguments of SESSION DO before the command: SESSION DO id seq ack.
+// sessionArgs is the number of arguments before the inner command: SESSION DO id seq ack.
 const sessionArgs = 5
 
-// sessionOpen is SESSION OPEN.
+// sessionOpen serves SESSION OPEN.
 func (s *commands) sessionOpen(c *resp.Conn, _ [][]byte) {
 	s.propose(c, request{data: kv.AppendOpenSession(nil)})
 }
 
-// sessionDo is SESSION DO id seq ack command ...: a command that is executed once, however often it is sent.
+// sessionDo serves SESSION DO id seq ack command ..., which executes the command at most once despite retries.
 func (s *commands) sessionDo(c *resp.Conn, args [][]byte) {
 	numbers, args := args[2:sessionArgs], args[sessionArgs:]
 	var id, seq, ack uint64
@@ -49,7 +49,7 @@ func (s *commands) sessionDo(c *resp.Conn, args [][]byte) {
 	}
 	r.data = kv.AppendSession(room(r.data), id, seq, ack, r.data)
 	r.session = true
-	r.values = true // a command that was executed before has the reply of then
+	r.values = true // a duplicate returns the cached reply
 	c.AwaitLate(row.footprint(args))
 	s.propose(c, r)
 }

@@ -6,27 +6,27 @@ import (
 	"github.com/raftmark/raftmark/server/resp"
 )
 
-// command is one row of the table of commands, by which they are dispatched, and which COMMAND tells.
+// command is one row of the command table, which drives dispatch and the reply to COMMAND.
 type command struct {
 	name string // in lower case
-	// arity is how many arguments the command takes, its name and its container's included, as Redis counts: -n
-	// is n or more. argsMax, when it is not 0, bounds these.
+	// arity is the number of arguments, including the command and subcommand names. As in Redis, -n means at least n.
+	// argsMax, if not 0, is the maximum in that case.
 	arity, argsMax int
-	// flags are Redis's words for how clients may treat it.
+	// flags are the Redis command flags.
 	flags string
-	group string // of Redis's documentation
+	group string // as in the Redis documentation
 	about string
 
-	// keysLast is the last of the arguments that are keys, from the first on: 0 is none, -1 the last argument. keyFlags
-	// are Redis's words for what happens to them.
+	// keysLast is the position of the last key; keys start at position 1. 0 means no keys, and -1 the last argument.
+	// keyFlags are the Redis key specification flags.
 	keysLast int
 	keyFlags string
-	// carried is the place of the command that this one has as arguments: its keys are that one's.
+	// carried is the position of a nested command in the arguments. The keys are those of the nested command.
 	carried int
 
-	// A row has encode when it is a command about keys, which sessions can carry, and otherwise serve, or parts.
+	// Key-value commands, which can run in a session, have encode. Other commands have serve or parts.
 	encode func(args [][]byte) request
-	reads  bool // it changes nothing, so that it does not need the log
+	reads  bool // read-only, so it needs no log entry
 	serve  func(s *commands, c *resp.Conn, args [][]byte)
 	parts  []command // subcommands
 }
@@ -150,7 +150,7 @@ func clusterCommands() []command {
 	}
 }
 
-// keysOf returns the keys among the arguments of a command that takes so many.
+// keysOf returns the keys in args. The caller has checked the arity.
 func (k *command) keysOf(args [][]byte) [][]byte {
 	switch {
 	case k.keysLast == 0:

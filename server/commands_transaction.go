@@ -7,18 +7,18 @@ import (
 	"github.com/raftmark/raftmark/server/resp"
 )
 
-// There are no transactions. Clients that send MULTI, the commands and EXEC in one go hear of it as of a faulty command
-// in Redis: MULTI opens, each command is refused, EXEC aborts. Nothing between is executed.
+// Transactions are not supported. A client sees the same replies as for a Redis transaction with an invalid command:
+// MULTI succeeds, each command is rejected, and EXEC aborts. No command in between is executed.
 //
-// Note: an error for MULTI itself would leave both sides in different states. Who waits for it takes the transaction
-// for not begun, and sends no EXEC; go-redis returns at once, and leaves the other replies on a connection of its pool.
+// Rejecting MULTI itself would desynchronize client and server. A client that waits for that reply sends no EXEC, and
+// go-redis returns immediately, leaving the remaining replies unread on a pooled connection.
 
 const (
 	transactionRefusal = "ERR transactions are not supported: no command is executed until EXEC or DISCARD"
 	transactionAborted = "EXECABORT Transaction discarded because of previous errors."
 )
 
-// servedInTransaction reports whether a command is not refused between MULTI and EXEC.
+// servedInTransaction reports whether a command is allowed between MULTI and EXEC.
 func servedInTransaction(name []byte) bool {
 	return slices.Contains([]string{"EXEC", "DISCARD", "MULTI", "WATCH", "QUIT"}, strings.ToUpper(string(name)))
 }
@@ -58,5 +58,5 @@ func (s *commands) watch(c *resp.Conn, _ [][]byte) {
 	c.ReplyError("ERR transactions are not supported: instead of WATCH, use CAS key expected new")
 }
 
-// unwatch has nothing to forget; clients send it when they give a connection back.
+// unwatch does nothing. Clients send UNWATCH when they return a connection to their pool.
 func (s *commands) unwatch(c *resp.Conn, _ [][]byte) { c.Reply(resp.AppendOK(nil)) }

@@ -205,18 +205,18 @@ type Config struct {
 	PeerListener   net.Listener `yaml:"-" json:"-"`
 	ClientListener net.Listener `yaml:"-" json:"-"`
 	AdminListener  net.Listener `yaml:"-" json:"-"`
-	// OwnsProcess says that the process runs nothing but this node, as in raftmark node. If the peers on loopback are at
+	// OwnsProcess is set if the process runs nothing but this node, as in raftmark node. If the peers on loopback are at
 	// least as many as the CPUs, the node then sets GOMAXPROCS to 1, except during background work.
 	OwnsProcess bool `yaml:"-" json:"-"`
 	// Logger receives lifecycle events through a bounded queue, so it may block; nil discards them.
 	Logger *slog.Logger `yaml:"-" json:"-"`
 
-	// known is what the data folder says of who belongs to the cluster: the members as of the beginning of the log,
-	// none at a node that waits to be added. nil: the folder is new, and the settings say it.
+	// known is the membership stored in the data directory, as of the start of the log. It is empty on a node that waits
+	// to be added. It is nil if the directory is new, in which case the settings decide.
 	known        *raft.Configuration
 	telemetry    *telemetry.Recorder                     // set while the parts are opened; nil if tracing is off
 	procs        *procs.Limiter                          // nil unless the node shares CPUs
-	measureSpace func(dir string) (storage.Space, error) // in the place of storage.MeasureSpace, in tests
+	measureSpace func(dir string) (storage.Space, error) // replaces storage.MeasureSpace in tests
 }
 
 // RaftLimits are the limits and options of the Raft protocol. A zero field selects its default.
@@ -358,7 +358,7 @@ func (c Config) WithDefaults() Config {
 	return c
 }
 
-// withDefaults takes those of the client port where it has a limit of the name.
+// withDefaults fills in the defaults. Limits that resp.Options has under the same name take their default from there.
 func (l ClientLimits) withDefaults() ClientLimits {
 	var port resp.Options
 	settings.Pass(&port, l)

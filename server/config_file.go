@@ -10,10 +10,10 @@ import (
 	"github.com/raftmark/raftmark/internal/textfile"
 )
 
-// configFileVersion is the newest version of a configuration file that is known, see package fileversion.
+// configFileVersion is the newest supported version of the configuration file; see package fileversion.
 const configFileVersion = 1
 
-// configFile is what a configuration file has.
+// configFile is the schema of a configuration file.
 type configFile struct {
 	Version int `yaml:"version,omitempty"`
 	Config  `yaml:",inline"`
@@ -56,7 +56,7 @@ func ParseConfig(data []byte) (Config, error) {
 // Encode returns the configuration as the text of a configuration file.
 func (c Config) Encode() ([]byte, error) { return yaml.Marshal(c) }
 
-// oneLine keeps the first line of a message, which has the place and the reason.
+// oneLine returns the first line of a message, which holds the position and the reason.
 func oneLine(s string) string {
 	line, _, _ := strings.Cut(strings.TrimSpace(s), "\n")
 	return line

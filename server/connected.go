@@ -7,10 +7,10 @@ import (
 	"github.com/raftmark/raftmark/raft/replica"
 )
 
-// connected counts the connections with each peer, so that clients are not sent to one that is gone.
+// connected counts the connections to each peer, so that clients are not redirected to an unreachable node.
 type connected struct {
 	mu          sync.Mutex
-	connections map[raft.NodeID]int // of the peers that there was one with
+	connections map[raft.NodeID]int // only peers that have ever connected
 }
 
 func (r *connected) observe(e replica.Event) {
@@ -29,7 +29,7 @@ func (r *connected) observe(e replica.Event) {
 	}
 }
 
-// gone reports whether the last connection with a peer broke. A peer that this node never met may be starting.
+// gone reports whether the last connection to a peer has broken. A peer that never connected may still be starting.
 func (r *connected) gone(id raft.NodeID) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -22,21 +22,21 @@ type DescriptorStatus struct {
 }
 
 const (
-	// refusalWait bounds how long a refused connection is written to: it has room for a line.
+	// refusalWait is the write timeout for a rejected connection. Its send buffer has space for the error.
 	refusalWait = time.Millisecond
-	// refusalLogPause is the least time between two lines in the log about refused connections.
+	// refusalLogPause is the minimum interval between log lines about rejected connections.
 	refusalLogPause = time.Minute
 )
 
-// descriptorGuard keeps the ports of a node from taking the descriptors that its files need.
+// descriptorGuard keeps the node's ports from using the file descriptors reserved for its files.
 type descriptorGuard struct {
 	budget  descriptors.Budget
 	logger  *slog.Logger
 	refused atomic.Uint64
-	logged  atomic.Int64 // when, in nanoseconds since 1970
+	logged  atomic.Int64 // Unix time of the last log line, in nanoseconds
 }
 
-// newDescriptorGuard looks at the limit, and refuses one that a node cannot live with.
+// newDescriptorGuard reads the file descriptor limit, and fails if it is too low for a node.
 func newDescriptorGuard(logger *slog.Logger) (*descriptorGuard, error) {
 	limit, err := descriptors.Limit()
 	if err != nil {
@@ -49,14 +49,14 @@ func newDescriptorGuard(logger *slog.Logger) (*descriptorGuard, error) {
 	return &descriptorGuard{budget: descriptors.BudgetOf(limit), logger: logger}, nil
 }
 
-// clients returns the listener of the client port without the connections that there is no descriptor for.
+// clients wraps the client listener so that it rejects connections beyond the descriptor budget.
 func (g *descriptorGuard) clients(l net.Listener) net.Listener {
 	line := fmt.Sprintf("-ERR max number of clients reached: %d of %d file descriptors are reserved for the node\r\n",
 		g.kept(), g.budget.Limit)
 	return g.bound(l, g.budget.Clients, line)
 }
 
-// admin is clients of the admin port, which goes on when clients have taken what they can.
+// admin wraps the admin listener likewise. Its budget is larger, so it works after clients have exhausted theirs.
 func (g *descriptorGuard) admin(l net.Listener) net.Listener {
 	const text = "too few file descriptors are left\n"
 	return g.bound(l, g.budget.Admin, fmt.Sprintf("HTTP/1.1 503 Service Unavailable\r\nConnection: close\r\n"+
@@ -72,7 +72,7 @@ func (g *descriptorGuard) bound(l net.Listener, below int, answer string) net.Li
 				"limit", g.budget.Limit, "kept", g.kept(), "refused", g.refused.Load())
 		}
 		_ = c.SetWriteDeadline(time.Now().Add(refusalWait))
-		_, _ = c.Write([]byte(answer)) // or the client sees only that it is closed
+		_, _ = c.Write([]byte(answer)) // best effort; otherwise the client sees only the close
 	})
 }
 
@@ -80,12 +80,12 @@ func (g *descriptorGuard) kept() int { return g.budget.Limit - g.budget.Clients 
 
 func (g *descriptorGuard) status() DescriptorStatus {
 	s := DescriptorStatus{Limit: g.budget.Limit, Kept: g.kept(), Refused: g.refused.Load()}
-	s.InUse, _ = descriptors.InUse() // 0 where the system does not say
+	s.InUse, _ = descriptors.InUse() // 0 if the OS does not report it
 	return s
 }
 
-// failed returns what the first error of a disk means for the node: that no descriptor was left is no fault of the
-// disk, and who starts the node again need not look at it.
+// failed classifies the first I/O error of a component. Descriptor exhaustion is not a StorageError, because the
+// operator need not inspect the disk before a restart.
 func failed(part string, first error) error {
 	if descriptors.Short(first) {
 		return fmt.Errorf("no file descriptor left for the %s: %w", part, first)

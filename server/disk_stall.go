@@ -17,8 +17,8 @@ func (n *Node) diskStall() string {
 		n.config.DiskStallMax)
 }
 
-// releaseClients ends the requests that a hung disk holds, until the replica stops. If another node leads, clients
-// need not wait for the request timeout to turn to it.
+// releaseClients expires the requests that are blocked on a hung disk, until the replica stops. If another node is the
+// leader, clients can switch to it without waiting for the request timeout.
 func (n *Node) releaseClients() {
 	look := time.NewTicker(n.config.Heartbeat)
 	defer look.Stop()

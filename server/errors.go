@@ -25,13 +25,13 @@ func IsConfig(err error) bool {
 		errors.Is(err, storage.ErrCopied)
 }
 
-// copiedAdvice says what a copied data folder may do, and the two ways out.
+// copiedAdvice explains the risk of a copied data directory and the two fixes.
 const copiedAdvice = "a copy can vote twice or lack entries, which loses acknowledged writes; " +
 	"add a node with a new ID and an empty directory (raftmark ctl members add), " +
 	"or, if the directory was moved unchanged and the " +
 	"original is never used again, start once with raftmark node --adopt-copied-folder (adopt_copied_folder: true)"
 
-// adviseCopied adds the advice to an error that needs it.
+// adviseCopied appends copiedAdvice if err is storage.ErrCopied.
 func adviseCopied(err error) error {
 	if errors.Is(err, storage.ErrCopied) {
 		return fmt.Errorf("%w; %s", err, copiedAdvice)

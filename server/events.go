@@ -51,20 +51,20 @@ type EventRecord struct {
 	Err  string `json:"err,omitempty"`
 }
 
-// eventQueueMax bounds the events that wait for the file; beyond it they are dropped and counted.
+// eventQueueMax bounds the queue of unwritten events. Further events are dropped and counted.
 const eventQueueMax = 4096
 
-// recorder writes events to a file, off the goroutines that they happen on.
+// recorder writes events to a file from its own goroutine.
 type recorder struct {
 	node   raft.NodeID
 	clock  clock.Clock
 	file   *os.File
 	watch  *hookfs.Watch
 	logger *slog.Logger
-	// failure keeps the first error of the file: a disk that does not take events is not to be trusted with more.
+	// failure holds the file's first error. It stops the node, because the disk is then not reliable for other data.
 	failure *storage.Failure
 
-	mu      sync.Mutex // a channel is not sent to after its close
+	mu      sync.Mutex // prevents a send on the closed queue
 	closed  bool
 	queue   chan EventRecord
 	done    chan struct{}
@@ -85,7 +85,7 @@ func openRecorder(c Config, watch *hookfs.Watch) (*recorder, error) {
 	return r, nil
 }
 
-// observe takes a replica's event; it never blocks.
+// observe records a replica event. It never blocks.
 func (r *recorder) observe(e replica.Event) {
 	record := EventRecord{
 		Kind: e.Kind, Term: e.Term, Leader: e.Leader, Peer: e.Peer, Index: e.Index,
@@ -113,11 +113,11 @@ func (r *recorder) record(e EventRecord) {
 	}
 }
 
-// Failure returns what keeps the first error of the file.
+// Failure returns the holder of the file's first error.
 func (r *recorder) Failure() *storage.Failure { return r.failure }
 
-// run writes each event as it comes: they are rare, and a process that is killed keeps what it wrote. After
-// an error of the file events are dropped and counted.
+// run writes each event unbuffered: events are rare, and written ones survive a kill of the process. After a write
+// error, events are dropped and counted.
 func (r *recorder) run() {
 	defer close(r.done)
 	for e := range r.queue {

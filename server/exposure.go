@@ -6,8 +6,8 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// exposures returns what of the node can be reached, read and changed from other machines by anybody, as text: ports
-// outside of the loopback network that neither encrypt nor ask who is there. There are none unless Config.Insecure.
+// exposures describes the plaintext, unauthenticated ports and connections on non-loopback addresses. There are none
+// unless Config.Insecure is set.
 func (c Config) exposures() []string {
 	var all []string
 	outside := func(address string) bool { return address != "" && transport.CheckLoopback(address) != nil }
@@ -30,14 +30,14 @@ func (c Config) exposures() []string {
 	return all
 }
 
-// warnOfExposures says at the start what anybody can do.
+// warnOfExposures logs a warning for each exposure at startup.
 func (n *Node) warnOfExposures() {
 	for _, exposure := range n.config.exposures() {
 		n.config.Logger.Warn("insecure port exposed to the network", "node", uint64(n.config.Node), "exposed", exposure)
 	}
 }
 
-// checkPlaintext returns why nodes of this configuration do not connect to a peer at that address, or nil.
+// checkPlaintext returns an error if this configuration forbids a plaintext connection to address.
 func (c Config) checkPlaintext(address string) error {
 	if c.Transport != TransportTCP || c.Insecure {
 		return nil

@@ -24,7 +24,7 @@ const (
 	PartData = "data"
 )
 
-// failGrace is how long a node that failed may take to end. A call that hangs in the disk is left behind then.
+// failGrace is how long a failed node may take to shut down. After that, it abandons any hung disk operation.
 const failGrace = 2 * time.Second
 
 // StorageError reports a storage failure that stopped the node or prevented its start.
@@ -47,7 +47,7 @@ func IsStorage(err error) bool {
 	return errors.As(err, &storage)
 }
 
-// failing returns err as a StorageError if it is the disk's.
+// failing wraps err in a StorageError if it is an I/O error or corruption.
 func failing(part string, err error) error {
 	var known StorageError
 	if err == nil || errors.As(err, &known) {
@@ -63,13 +63,13 @@ func failing(part string, err error) error {
 	return err
 }
 
-// standing is a part of a node, and what keeps the first error of its disk.
+// diskPart is a component that uses the disk, with the holder of its first error.
 type diskPart struct {
 	part    string
 	failure *storage.Failure
 }
 
-// standing returns the parts of the node that stand on its disk.
+// diskParts returns the node's components that use the disk.
 func (n *Node) diskParts() []diskPart {
 	var all []diskPart
 	for _, c := range []struct {
@@ -90,8 +90,8 @@ func (n *Node) diskParts() []diskPart {
 	return all
 }
 
-// causeOf returns why the node stops, given what somebody who noticed says: the first error of the disk if there is
-// one, which others only follow from.
+// causeOf returns the root cause of the observed error err. That is the first disk error, if there is one, because
+// later errors are only its consequences.
 func (n *Node) causeOf(err error) error {
 	for _, s := range n.diskParts() {
 		if first := s.failure.Get(); first != nil {
@@ -101,7 +101,7 @@ func (n *Node) causeOf(err error) error {
 	return failing(PartData, err)
 }
 
-// watchDisk stops the node when its disk fails under a part, whether anybody waits for that part or not.
+// watchDisk stops the node when a component's disk fails, even if no operation is waiting for that component.
 func (n *Node) watchDisk() {
 	for _, s := range n.diskParts() {
 		n.serving.Go(func() {
@@ -114,8 +114,8 @@ func (n *Node) watchDisk() {
 	}
 }
 
-// fail stops the node for a reason of its own: nothing is retried, and what was acknowledged is durable. Only the first
-// reason counts.
+// fail stops the node after a fatal error. Nothing is retried, and acknowledged writes are durable. Only the first
+// error is kept.
 func (n *Node) fail(err error) {
 	err = n.causeOf(err)
 	if !n.failed.CompareAndSwap(nil, &err) {
@@ -133,8 +133,8 @@ func (n *Node) fail(err error) {
 	go n.giveUp()
 }
 
-// giveUp ends a node that failed even if a call of its disk does not return. What it leaves behind acknowledges nothing
-// more, and ends with the process.
+// giveUp lets Wait return after failGrace, even if a disk operation is hung. The abandoned goroutines acknowledge
+// nothing more, and exit with the process.
 func (n *Node) giveUp() {
 	timer := time.NewTimer(failGrace)
 	defer timer.Stop()
@@ -147,7 +147,7 @@ func (n *Node) giveUp() {
 	}
 }
 
-// setCause notes why the node stopped, unless that is known.
+// setCause records why the node stopped, unless a cause is already recorded.
 func (n *Node) setCause(err error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -162,7 +162,7 @@ func (n *Node) finish() {
 	n.finished.Do(func() { close(n.ended) })
 }
 
-// failure returns why the node stops by itself, or nil.
+// failure returns the fatal error that is stopping the node, or nil.
 func (n *Node) failure() error {
 	if err := n.failed.Load(); err != nil {
 		return *err
@@ -170,8 +170,8 @@ func (n *Node) failure() error {
 	return nil
 }
 
-// unlessFailed is the admin port of a node that is well, or why it is not: what the replica would say may not come any
-// more. Metrics, profiles and faults stay.
+// unlessFailed makes the admin port respond with the fatal error once the node has failed, because the replica may no
+// longer answer. Metrics, profiles and fault injection remain available.
 func (n *Node) unlessFailed(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		err, path := n.failure(), r.URL.Path

@@ -13,34 +13,34 @@ import (
 )
 
 const (
-	// refusedMax bounds the nodes that a gate remembers having refused.
+	// refusedMax bounds the refused nodes that a gate tracks.
 	refusedMax = 64
-	// strangersMax bounds the nodes that are no members whose life it remembers.
+	// nonMembersMax bounds the non-members whose incarnation a gate tracks.
 	nonMembersMax = 2 * raft.MembersMax
 )
 
-// What a claim tells fits in a greeting.
+// A claim's previous incarnations must fit in a handshake.
 const _ = uint(transport.PreviousMax - storage.PreviousMax)
 
-// gate admits peers: each with the disk that it was first seen with, in the newest life that was seen or one after it,
-// so that a node whose data folder was wiped, rolled back or copied is not taken for who it was. Only what is known of
-// members is remembered durably: anybody may greet.
+// gate admits a peer only with the disk ID that it first presented, and with the newest known incarnation or a later
+// one. This rejects a node whose data directory was wiped, rolled back or copied. Only members are recorded durably,
+// because any process can attempt a handshake.
 type gate struct {
-	incarnations record // nil when nothing is kept on a disk
+	incarnations record // nil if the log is in memory
 	node         raft.NodeID
 	logger       *slog.Logger
 	watch        *hookfs.Watch
 
-	// mu keeps the fields below. It is not held while the disk works.
+	// mu guards the fields below. It is not held during disk I/O.
 	mu      sync.Mutex
 	refused map[raft.NodeID]RefusedPeer
 	members map[raft.NodeID]bool
-	// strangers are the nodes that were admitted and are no members yet, with the life that each had last: it
-	// is recorded when they become members.
+	// nonMembers holds the latest incarnation of each admitted node that is not yet a member. The incarnation is persisted
+	// when the node becomes a member.
 	nonMembers map[raft.NodeID]storage.Life
 }
 
-// record is *storage.PeerLives.
+// record is implemented by *storage.PeerLives.
 type record interface {
 	Admit(node raft.NodeID, life storage.Life, member bool) error
 	Failure() *storage.Failure
@@ -71,7 +71,7 @@ func openGate(c Config) (*gate, error) {
 	return g, nil
 }
 
-// Failure keeps the first error of what the gate writes; nil when it writes nothing.
+// Failure returns the holder of the gate's first write error, or nil if the gate persists nothing.
 func (g *gate) Failure() *storage.Failure {
 	if g == nil || g.incarnations == nil {
 		return nil
@@ -79,7 +79,7 @@ func (g *gate) Failure() *storage.Failure {
 	return g.incarnations.Failure()
 }
 
-// greeted implements transport.Options.Admit.
+// admitHandshake checks the disk ID and the incarnation in a peer's handshake.
 func (g *gate) admitHandshake(by transport.Greeting) error {
 	life := storage.Life{Disk: by.Disk, Incarnation: by.Incarnation, Nonce: by.Nonce, Previous: by.Previous}
 	admit := g.admit
@@ -104,7 +104,7 @@ func (g *gate) member(node raft.NodeID) bool {
 	return g.members[node]
 }
 
-// admit returns why node is refused in that life, or nil.
+// admit returns an error if this incarnation of node is refused.
 func (g *gate) admit(node raft.NodeID, life storage.Life) error {
 	if g.incarnations == nil {
 		return nil
@@ -114,19 +114,19 @@ func (g *gate) admit(node raft.NodeID, life storage.Life) error {
 	member := g.members[node]
 	err := g.ask(node, life, member)
 	if err == nil && !member {
-		if g.members[node] { // it has become one
+		if g.members[node] { // it became a member while mu was released
 			err = g.ask(node, life, true)
 		} else {
 			g.remember(node, life)
 		}
 	}
-	if g.incarnations.Failure().Get() == nil { // which is no fault of the peer, and ends the node
+	if g.incarnations.Failure().Get() == nil { // a local disk failure stops this node, and is not the peer's fault
 		g.note(node, life, err)
 	}
 	return err
 }
 
-// consider returns why node is refused in that life, or nil. Only of one that is refused anything is remembered.
+// consider is like admit, but records nothing unless the node is refused.
 func (g *gate) consider(node raft.NodeID, life storage.Life) error {
 	if g.incarnations == nil || g.incarnations.Admit(node, life, false) == nil {
 		return nil
@@ -134,7 +134,7 @@ func (g *gate) consider(node raft.NodeID, life storage.Life) error {
 	return g.admit(node, life)
 }
 
-// ask is lives.Admit, which may sync, without mu. It needs mu, and has it again when it returns.
+// ask calls incarnations.Admit, which may fsync. The caller holds mu, which ask releases during the call.
 func (g *gate) ask(node raft.NodeID, life storage.Life, member bool) error {
 	g.mu.Unlock()
 	defer g.mu.Lock()
@@ -142,12 +142,12 @@ func (g *gate) ask(node raft.NodeID, life storage.Life, member bool) error {
 	return g.incarnations.Admit(node, life, member)
 }
 
-// note keeps whether node was refused, and says so when that has changed. It needs mu.
+// note records whether node was refused, and logs any change. The caller holds mu.
 func (g *gate) note(node raft.NodeID, life storage.Life, err error) {
 	before, known := g.refused[node]
 	switch {
 	case err == nil && known:
-		delete(g.refused, node) // it is back with its own disk
+		delete(g.refused, node) // it has returned with its original disk
 		g.logger.Info("peer admitted again", "node", uint64(g.node), "peer", uint64(node), "incarnation", life.Incarnation)
 	case err != nil && (known || len(g.refused) < refusedMax):
 		now := RefusedPeer{
@@ -160,7 +160,7 @@ func (g *gate) note(node raft.NodeID, life storage.Life, err error) {
 	}
 }
 
-// remember notes the life of a stranger, in the place of any other when there are too many. It needs mu.
+// remember records the incarnation of a non-member, evicting an arbitrary one at the limit. The caller holds mu.
 func (g *gate) remember(node raft.NodeID, life storage.Life) {
 	if _, known := g.nonMembers[node]; !known && len(g.nonMembers) >= nonMembersMax {
 		for other := range g.nonMembers {
@@ -171,8 +171,8 @@ func (g *gate) remember(node raft.NodeID, life storage.Life) {
 	g.nonMembers[node] = life
 }
 
-// follow tells the gate who is a member: of any of the configurations. The lives of those that were strangers
-// are durable when it returns nil.
+// follow sets the members to the union of the configurations. If it returns nil, the incarnations of former non-members
+// are durable.
 func (g *gate) follow(configurations ...raft.Configuration) error {
 	if g.incarnations == nil {
 		return nil
@@ -182,14 +182,14 @@ func (g *gate) follow(configurations ...raft.Configuration) error {
 	members := membersOf(configurations...)
 	g.members = members
 	var errs []error
-	// Who becomes a member during this loop was none of the strangers: it is recorded by admit.
+	// A node that is missing from this copy is persisted by admit instead.
 	for node, life := range maps.Clone(g.nonMembers) {
 		if !members[node] {
 			continue
 		}
 		err := g.ask(node, life, true)
 		if err == nil || errors.Is(err, storage.ErrOtherDisk) || errors.Is(err, storage.ErrRolledBack) {
-			// In the last two cases it is refused when it greets again.
+			// In the last two cases, its next handshake is refused.
 			delete(g.nonMembers, node)
 			continue
 		}
@@ -208,7 +208,7 @@ func membersOf(configurations ...raft.Configuration) map[raft.NodeID]bool {
 	return ids
 }
 
-// list returns the nodes that were refused, by id.
+// list returns the refused nodes, sorted by ID.
 func (g *gate) list() []RefusedPeer {
 	g.mu.Lock()
 	defer g.mu.Unlock()

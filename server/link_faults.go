@@ -13,7 +13,7 @@ type LinkFaultsRequest struct {
 	Rules []linkfaults.Rule `json:"rules"`
 }
 
-// linkLevel returns what link faults act upon with a transport, or "" when it has none.
+// linkLevel returns the level at which link faults apply to a transport, or "" if it does not support them.
 func linkLevel(transport string) linkfaults.Level {
 	switch transport {
 	case TransportTCP, TransportTLS:
@@ -25,7 +25,7 @@ func linkLevel(transport string) linkfaults.Level {
 	}
 }
 
-// checkLinkFaults finds what is wrong with the rules of links.
+// checkLinkFaults validates the link fault rules.
 func (c Config) checkLinkFaults(f *valid.Faults) {
 	if len(c.LinkFaults) == 0 {
 		return
@@ -41,20 +41,19 @@ func (c Config) checkLinkFaults(f *valid.Faults) {
 	}
 }
 
-// openLinks returns the links of the node's transport, with the rules of the configuration; nil unless faults are
-// enabled.
+// openLinks returns the transport's link fault injector with the configured rules, or nil if faults are disabled.
 func (p *parts) openLinks(c Config) (*linkfaults.Links, error) {
 	if !c.EnableFaults {
 		return nil, nil
 	}
 	p.links = linkfaults.New(linkLevel(c.Transport), c.Seed+uint64(c.Node))
 	if err := p.links.Add(c.LinkFaults...); err != nil {
-		return nil, ConfigError{fmt.Errorf("link_faults: %w", err)} // Validate has found it before
+		return nil, ConfigError{fmt.Errorf("link_faults: %w", err)} // already checked by Validate
 	}
 	return p.links, nil
 }
 
-// linksEnabled reports whether the links of this node have faults; if not, it has answered.
+// linksEnabled reports whether link faults are available. If they are not, it writes the error response.
 func (n *Node) linksEnabled(w http.ResponseWriter) bool {
 	if !n.faultsEnabled(w) {
 		return false
@@ -72,7 +71,7 @@ func (n *Node) serveAddLinkFaults(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// serveClearLinkFaults removes the rules of the name that is asked for, or all.
+// serveClearLinkFaults removes the rules with the requested name, or all rules if there is no name.
 func (n *Node) serveClearLinkFaults(w http.ResponseWriter, r *http.Request) {
 	if !n.linksEnabled(w) {
 		return

@@ -7,8 +7,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// connections returns the peers that have dialed this node and those that it has dialed, or false if the transport does
-// not tell.
+// connections returns the peers that have dialed this node and those that it has dialed. known is false if the
+// transport does not report them.
 func (n *Node) connections() (from, to []raft.NodeID, known bool) {
 	t, known := n.transport.(interface {
 		Connections() (from, to []raft.NodeID)
@@ -30,7 +30,7 @@ func (n *Node) connectedPeers() (both []raft.NodeID, known bool) {
 type oneWayLinks map[raft.NodeID]oneWayLink
 
 type oneWayLink struct {
-	since, switched time.Time // switched is when this node last turned to another address of the member
+	since, switched time.Time // switched is when this node last tried another address of the member
 }
 
 // watchLinks updates the links, and tries the other address of each member that dials this node but cannot be dialed.

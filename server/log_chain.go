@@ -20,8 +20,8 @@ type LogChain struct {
 	Sum   string      `json:"sum"`
 }
 
-// serveLogChain answers for ?after=A&upto=B; without them from the log's beginning to the last applied and durable
-// entry. What is not committed is not hashed: nodes may differ there.
+// serveLogChain hashes the range ?after=A&upto=B. The default range is from the start of the log to the last entry that
+// is applied and durable. Uncommitted entries are never hashed, because they may differ between nodes.
 func (n *Node) serveLogChain(w http.ResponseWriter, r *http.Request) {
 	now := n.replica.Status()
 	answer := LogChain{Node: n.config.Node, First: now.FirstIndex, After: now.FirstIndex}
@@ -49,7 +49,7 @@ func (n *Node) serveLogChain(w http.ResponseWriter, r *http.Request) {
 	writeJSON(w, answer)
 }
 
-// indexParam reads a parameter that may be absent.
+// indexParam parses an optional query parameter.
 func indexParam(query url.Values, name string, to *raft.Index) error {
 	if !query.Has(name) {
 		return nil

@@ -10,15 +10,13 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// members is the configuration that counts in this node's log, and where its members can be reached. It is
-// immutable.
+// members is the latest configuration in this node's log, with the members' addresses. It is immutable.
 type members struct {
 	configuration raft.Configuration
 	index         raft.Index
 	peers         map[raft.NodeID]Peer
 }
 
-// setMembers replaces the configuration.
 func (n *Node) setMembers(configuration raft.Configuration, index raft.Index) {
 	n.membersMu.Lock()
 	defer n.membersMu.Unlock()
@@ -35,8 +33,8 @@ func (n *Node) refreshAddresses() {
 	n.members.Store(&now)
 }
 
-// sayWhoDecides says so when the settings name other members than the data folder does: that counts. Nodes are often
-// started for good with the members that the cluster began with; that is no difference.
+// warnIfMembersDiffer logs a warning if the settings name other members than the data directory, which takes
+// precedence. Nodes are often restarted with the cluster's initial members, so that list causes no warning.
 func (n *Node) warnIfMembersDiffer() {
 	if n.known == nil {
 		return
@@ -61,7 +59,7 @@ func (n *Node) warnIfMembersDiffer() {
 		"node", uint64(n.config.Node), "data", remembered, "settings", said)
 }
 
-// observe takes the replica's events, on its loop.
+// observe handles the replica's events. It runs on the replica's loop.
 func (n *Node) observe(e replica.Event) {
 	n.recorder.observe(e)
 	n.leader.Store(uint64(e.Leader))
@@ -79,12 +77,12 @@ func (n *Node) observe(e replica.Event) {
 	}
 }
 
-// peerOf returns where a member can be reached, or the zero Peer.
+// peerOf returns the addresses of a member, or the zero Peer.
 func (n *Node) peerOf(id raft.NodeID) Peer { return n.members.Load().peers[id] }
 
-// insteadOf returns where clients should turn when this node was removed, so that those that know nobody else
-// find the cluster: whom it handed leadership to, the first time, and then the voters by turns. It is
-// raft.None when this node was not removed, as far as it knows.
+// redirectTarget returns the member to which a removed node redirects clients, so that clients without another address
+// find the cluster. It returns the target of its leadership transfer once, and then the voters round-robin. It returns
+// raft.None if this node is not known to be removed.
 func (n *Node) redirectTarget(turn uint64) raft.NodeID {
 	now := n.members.Load()
 	c := &now.configuration
@@ -97,7 +95,7 @@ func (n *Node) redirectTarget(turn uint64) raft.NodeID {
 		if !m.Voter || m.ID == n.config.Node || now.peers[m.ID].Client == "" {
 			continue
 		}
-		if n.handedTo.CompareAndSwap(uint64(m.ID), uint64(raft.None)) { // it may be gone by the next time
+		if n.handedTo.CompareAndSwap(uint64(m.ID), uint64(raft.None)) { // only once: it may be down by the next call
 			return m.ID
 		}
 		voters = append(voters, m.ID)
@@ -108,8 +106,8 @@ func (n *Node) redirectTarget(turn uint64) raft.NodeID {
 	return voters[turn%uint64(len(voters))]
 }
 
-// timesRefused returns how often peers refused this node for reason. It is asked at each heartbeat, and so not taken
-// from the transport's metrics: to sum these up takes a system call for each connection.
+// timesRefused returns how often peers refused this node for reason. It runs every heartbeat interval, so it avoids the
+// transport's metrics, which cost a system call per connection.
 func (n *Node) timesRefused(reason transport.Refusal) uint64 {
 	t, ok := n.transport.(interface {
 		TimesRefused(transport.Refusal) uint64
@@ -125,8 +123,8 @@ type peerSetter interface {
 	SetPeers(peers map[raft.NodeID]string, removedUpTo raft.NodeID) error
 }
 
-// followMembers tells the transport and the gate who the members are, beside the replica's loop, until the
-// replica stops. What could not be told is told again.
+// followMembers passes membership changes to the transport and the gate, outside the replica's loop, until the replica
+// stops. It retries failed updates.
 func (n *Node) followMembers() {
 	retry := time.NewTicker(n.config.Heartbeat)
 	defer retry.Stop()
@@ -153,7 +151,7 @@ func (n *Node) followMembers() {
 		waits := !settled
 		settled = s.ConfigurationIndex <= s.CommitIndex
 		if s.Configuration.IsZero() {
-			continue // it joins: what it was told to begin with is all it knows
+			continue // a joining node knows only the peers in its settings
 		}
 		n.settingsCheck.follow(s.Committed)
 		if err := n.gate.follow(s.Configuration, s.Committed); err != nil {
@@ -166,7 +164,7 @@ func (n *Node) followMembers() {
 			continue
 		}
 		if err := setter.SetPeers(peers, removedUpTo); errors.Is(err, raft.ErrClosed) {
-			return // the replica has stopped, or the node is silenced
+			return // the replica has stopped, or the node is quarantined
 		} else if err != nil {
 			n.config.Logger.Error("updating the transport's peers failed", "node", uint64(n.config.Node), "err", err)
 			settled, told = false, nil
@@ -176,9 +174,8 @@ func (n *Node) followMembers() {
 	}
 }
 
-// transportPeers returns what the transport is told. A configuration that is not committed yet may be rolled
-// back: until then the members of the committed one are peers, too, and nobody counts as removed because of
-// it.
+// transportPeers returns the arguments for SetPeers. An uncommitted configuration may be rolled back. Until it commits,
+// the members of the committed one remain peers, and its removals do not take effect.
 func (n *Node) transportPeers(s *raft.Status) (peers map[raft.NodeID]string, removedUpTo raft.NodeID) {
 	all := n.peersOf(s.Committed)
 	maps.Copy(all, n.peersOf(s.Configuration))

@@ -84,7 +84,7 @@ func (n *Node) membership(s *raft.Status) Membership {
 	return m
 }
 
-// roleName names what the node is: a follower that is no voter is a learner.
+// roleName returns the node's role for display. A follower that is not a voter is a learner, joining or removed.
 func (n *Node) roleName(s *raft.Status) string {
 	m, member := s.Configuration.Member(s.ID)
 	switch {
@@ -110,7 +110,7 @@ type MemberChange struct {
 	Peer
 }
 
-// change translates it.
+// change validates c and converts it to a raft.Change.
 func (c MemberChange) change() (raft.Change, error) {
 	kinds := map[string]raft.ChangeKind{
 		"add": raft.AddLearner, "promote": raft.Promote, "demote": raft.Demote, "remove": raft.Remove,
@@ -144,11 +144,11 @@ func (c MemberChange) change() (raft.Change, error) {
 	return change, nil
 }
 
-// checkAdded returns why the nodes that are to be added could not be told from others, or not be reached.
+// checkAdded returns an error if a node to be added has a duplicate address, or one that this node may not dial.
 func (n *Node) checkAdded(changes []MemberChange) error {
 	s := n.replica.Status()
 	if s.Role != raft.Leader {
-		return nil // who leads knows who has which address
+		return nil // only the leader has current addresses
 	}
 	owners := map[string]raft.NodeID{}
 	for id, p := range n.peersOf(s.Configuration) {

@@ -15,7 +15,7 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// newRegistry returns the metrics of one node, in a registry of its own.
+// newRegistry returns a separate registry with the metrics of one node.
 func newRegistry(n *Node) *prometheus.Registry {
 	r := prometheus.NewRegistry()
 	r.MustRegister(collectors.NewGoCollector(),
@@ -23,11 +23,11 @@ func newRegistry(n *Node) *prometheus.Registry {
 	return r
 }
 
-// nodeCollector exports one snapshot a scrape. The names are those of the fields that the numbers come from, so
-// that a dashboard, /status and a report say the same.
+// nodeCollector exports one status snapshot per scrape. Metrics are named after their source fields, so that
+// dashboards, /status and reports use the same names.
 type nodeCollector struct{ node *Node }
 
-// Describe sends nothing: the metrics follow the structs that they come from (an unchecked collector).
+// Describe sends nothing, which makes this an unchecked collector: the metrics are derived from structs.
 func (nodeCollector) Describe(chan<- *prometheus.Desc) {}
 
 // Collect implements prometheus.Collector.
@@ -36,7 +36,7 @@ func (c nodeCollector) Collect(out chan<- prometheus.Metric) {
 		gauge(out, "raftmark_storage_failed", truth(s.failure.Get() != nil), label{"part", s.part})
 	}
 	if c.node.failure() != nil {
-		return // the replica may not answer any more
+		return // the replica may no longer respond
 	}
 	collectStatus(out, c.node.Status())
 	l := c.node.replica.Latencies()
@@ -118,8 +118,8 @@ func collectTransport(out chan<- prometheus.Metric, m transport.Metrics) {
 
 type label struct{ name, value string }
 
-// collectFields exports the number fields of a struct: an unsigned one counts since the start, unless it is
-// what is queued; a duration is in seconds, and any other number is a level, but for those of countsUnnamed.
+// collectFields exports the numeric fields of a struct. Unsigned fields are counters, except for queue lengths.
+// Durations are gauges in seconds. Other signed fields are gauges, unless isUnsuffixedCounter lists them.
 func collectFields(out chan<- prometheus.Metric, prefix string, v any, labels ...label) {
 	value := reflect.ValueOf(v)
 	for i := range value.NumField() {
@@ -140,8 +140,8 @@ func collectFields(out chan<- prometheus.Metric, prefix string, v any, labels ..
 	}
 }
 
-// countsUnnamed reports whether a signed number counts since the start although its name, which dashboards know, does
-// not end in _total. Terms and positions in the log are no counts, and a log that conflicts is cut.
+// isUnsuffixedCounter reports whether a signed field is a counter whose name, which dashboards depend on, lacks the
+// _total suffix. Terms and log indexes are not counters: a conflicting log is truncated.
 func isUnsuffixedCounter(name string) bool {
 	switch name {
 	case "raftmark_clients_accepted", "raftmark_clients_refused":
@@ -174,7 +174,7 @@ func truth(b bool) float64 {
 	return 0
 }
 
-// snake turns a field's name into a metric's: SyncP99 is sync_p99.
+// snake converts a field name to snake case: SyncP99 becomes sync_p99.
 func snake(name string) string {
 	var b strings.Builder
 	runes := []rune(name)

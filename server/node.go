@@ -38,27 +38,27 @@ type Node struct {
 	adminNet net.Listener
 
 	changing         sync.RWMutex // see changeInBackground
-	membersMu        sync.Mutex   // orders the writers of members
+	membersMu        sync.Mutex   // serializes writes to members
 	members          atomic.Pointer[members]
 	membersChanged   chan struct{} // capacity 1
-	leader           atomic.Uint64 // as far as the replica's loop knows
+	leader           atomic.Uint64 // as last reported by the replica's loop
 	connected        connected
-	handedTo         atomic.Uint64                     // whom this node last told to lead
-	refusedAsRemoved atomic.Bool                       // peers refuse it as removed, and nobody leads it
-	quarantined      atomic.Bool                       // a peer refuses it for its disk, see muzzle
+	handedTo         atomic.Uint64                     // target of this node's last leadership transfer
+	refusedAsRemoved atomic.Bool                       // it has no leader, and peers refuse it as removed
+	quarantined      atomic.Bool                       // see quarantine
 	quarantine       *quarantine                       // wraps the transport
-	reach            *reachReports                     // wraps the muzzle: the transport of the replica
+	reach            *reachReports                     // wraps quarantine; used by the replica
 	oneWayVoters     atomic.Pointer[[]raft.NodeID]     // see watchLinks
 	atLeaderLoss     atomic.Pointer[transport.Metrics] // see trackLeaderLoss
 
-	serving sync.WaitGroup // the accept loops and the watch of the replica
+	serving sync.WaitGroup // the accept loops and background goroutines
 	ending  atomic.Bool
-	// ended is closed when nothing of the node is left, or nothing that its disk would let go.
+	// ended is closed when the node has shut down, or has abandoned a hung disk operation.
 	ended    chan struct{}
 	finished sync.Once
-	failed   atomic.Pointer[error] // why it stops by itself
+	failed   atomic.Pointer[error] // the first fatal error
 	mu       sync.Mutex
-	cause    error // why it stopped: that, or what closing gave
+	cause    error // the result of Wait: the fatal error, or an error from closing
 }
 
 // Start validates c, opens the data directory and starts the node. The node runs until [Node.Stop], [Node.Abort] or a
@@ -94,7 +94,7 @@ func Start(c Config) (*Node, error) {
 	return n, nil
 }
 
-// listen opens the ports before anything else, so that an occupied one changes nothing on disk.
+// listen opens the ports first, so that a port conflict changes nothing on disk.
 func (n *Node) listen() error {
 	for _, p := range []struct {
 		field, address string
@@ -126,7 +126,7 @@ func (c Config) closeListeners() error {
 	return nil
 }
 
-// open opens what is on disk and starts the replica on it.
+// open opens the data directory and starts the replica.
 func (n *Node) open() (err error) {
 	if n.files, err = newDescriptorGuard(n.config.Logger); err != nil {
 		return err
@@ -163,7 +163,7 @@ func (n *Node) open() (err error) {
 		n.recorder.close()
 		return errors.Join(ConfigError{err}, p.close())
 	}
-	if n.replica, err = replica.Start(o); err != nil { // it has closed the parts
+	if n.replica, err = replica.Start(o); err != nil { // Start has closed the parts
 		n.recorder.close()
 		return n.causeOf(errors.Join(err, p.release()))
 	}
@@ -172,8 +172,8 @@ func (n *Node) open() (err error) {
 	return nil
 }
 
-// serve starts the ports and the watch of the replica. A port that fails at once ends the node, which closes what is
-// there and waits for what serves: so everything is there before the first is served, and counted before that may end.
+// serve starts the ports and the background goroutines. A port that fails immediately triggers a shutdown, which closes
+// both servers and waits for n.serving. So serve creates both before it starts either, and holds n.serving throughout.
 func (n *Node) serve() error {
 	n.serving.Add(1)
 	defer n.serving.Done()
@@ -204,14 +204,14 @@ func (n *Node) serve() error {
 	return nil
 }
 
-// watchPort stops the node when one of its ports cannot be served any more.
+// watchPort stops the node if serving one of its ports has failed.
 func (n *Node) watchPort(name string, err, expected error) {
 	if err != nil && !errors.Is(err, expected) {
 		n.fail(fmt.Errorf("serve %s: %w", name, err))
 	}
 }
 
-// watchReplica stops the node when its replica stops by itself.
+// watchReplica stops the node if its replica fails.
 func (n *Node) watchReplica() {
 	<-n.replica.Done()
 	if err := n.replica.Err(); err != nil {
@@ -240,25 +240,25 @@ func (n *Node) handOver(ctx context.Context) {
 	}
 }
 
-// A stopping node goes on sending its clients to the leader until none has asked for lull, for lullMax at most.
+// A stopping node keeps redirecting clients to the leader until it has been idle for lull, but for at most lullMax.
 const (
 	lull    = 10 * time.Millisecond
 	lullMax = 200 * time.Millisecond
 )
 
-// dismissClients closes the client port when the clients have turned to the leader, and what is under way is answered.
+// dismissClients closes the client port after clients have moved to the leader and requests in flight are answered.
 func (n *Node) dismissClients(ctx context.Context) {
 	if n.clients == nil {
 		return
 	}
 	if !n.leads() {
 		n.sendClientsOn(ctx)
-		if n.leads() { // another that stops has chosen this one meanwhile
+		if n.leads() { // another stopping node has transferred leadership here
 			n.handOver(ctx)
 			n.sendClientsOn(ctx)
 		}
 	}
-	_ = n.clients.Shutdown(ctx) // what ctx cut off has been closed
+	_ = n.clients.Shutdown(ctx) // if ctx expires, Shutdown closes the remaining connections
 }
 
 func (n *Node) sendClientsOn(ctx context.Context) {
@@ -283,7 +283,7 @@ func (n *Node) closeClients() {
 	}
 }
 
-// shutDown ends everything, once; whoever comes second waits for the first.
+// shutDown stops all components, once. Later callers wait for the first.
 func (n *Node) shutDown(ctx context.Context, endClients func()) {
 	if n.ending.CompareAndSwap(false, true) {
 		endClients()
@@ -299,7 +299,7 @@ func (n *Node) shutDown(ctx context.Context, endClients func()) {
 		}
 		n.finish()
 	}
-	<-n.ended // by the first, or because the disk lets go of nothing
+	<-n.ended // closed by the first caller, or by giveUp
 }
 
 // Wait blocks until the node has stopped. It returns nil after Stop or Abort, and otherwise the cause: a [StorageError]

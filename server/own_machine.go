@@ -25,7 +25,7 @@ func (ownMachine) Read([]byte) ([]byte, error) { return nil, errOwnMachine }
 // Hash implements machine.
 func (ownMachine) Hash() (raft.Index, kv.Hash, error) { return 0, kv.Hash{}, errOwnMachine }
 
-// Failure returns what keeps the first error of the machine's disk, if it has that.
+// Failure returns the holder of the state machine's first disk error, or nil if it has none.
 func (m ownMachine) Failure() *storage.Failure {
 	if reporter, ok := m.Machine.(interface{ Failure() *storage.Failure }); ok {
 		return reporter.Failure()

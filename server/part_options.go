@@ -10,18 +10,18 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// ticks returns a time in ticks: rounded, at least one.
+// ticks converts d to the nearest number of ticks, and at least one.
 func (c Config) ticks(d time.Duration) int { return max(1, int((d+c.TickInterval/2)/c.TickInterval)) }
 
-// leaseMax returns the longest lease that this node bears: two ticks less than it keeps still for, rounded to them.
+// leaseMax returns the longest lease that this node honors: ElectionMin, rounded to ticks, minus two ticks.
 func (c Config) leaseMax() time.Duration {
 	return time.Duration(c.ticks(c.ElectionMin)-2) * c.TickInterval
 }
 
-// What the parts have of a node's settings they have under the same names, see package settings: the functions below
-// name what is called otherwise there.
+// settings.Pass copies the settings that a component's options have under the same name. The functions below set only
+// the options whose names differ.
 
-// core returns the configuration of the protocol.
+// core returns the configuration of the Raft core.
 func (c Config) core() raft.Config {
 	core := raft.Config{
 		ID:               c.Node,
@@ -36,7 +36,7 @@ func (c Config) core() raft.Config {
 	return core
 }
 
-// replicaOptions returns those of the driver, without its ports.
+// replicaOptions returns the replica's options, without the log, transport, state machine and snapshots.
 func (c Config) replicaOptions() replica.Options {
 	o := replica.Options{Core: c.core()}
 	settings.Pass(&o, c)
@@ -44,7 +44,7 @@ func (c Config) replicaOptions() replica.Options {
 	return o
 }
 
-// transportOptions returns those of the transport, without what the data folder says.
+// transportOptions returns the transport's options, except those that come from the data directory.
 func (c Config) transportOptions() transport.Options {
 	o := transport.Options{Self: c.Node, Listen: c.PeerListen, Listener: c.PeerListener, Advertise: c.advertise()}
 	settings.Pass(&o, c)
@@ -54,13 +54,12 @@ func (c Config) transportOptions() transport.Options {
 	return o
 }
 
-// respOptions returns those of the client port.
+// respOptions returns the options of the client port.
 func (c Config) respOptions() resp.Options {
 	l := c.Client
 	o := resp.Options{
 		ArgsMax: l.KeysMax + sessionArgs + 8,
-		// What is larger than an entry cannot be a command, whatever the limits of its keys and values add
-		// up to.
+		// A command must fit in one entry, even if the key and value limits add up to more.
 		RequestBytesMax: min(max(l.KeysMax*l.KeyBytesMax, 2*l.ValueBytesMax), raft.EntryDataBytesMax) + 4<<10,
 		Logger:          c.Logger,
 	}

@@ -45,16 +45,16 @@ func OpenTransport(c Config) (PeerTransport, error) {
 	return aloneTransport{opened, &p}, nil
 }
 
-// aloneTransport closes what else was opened for it.
+// aloneTransport is a transport without a node. It owns the parts that were opened for it.
 type aloneTransport struct {
 	PeerTransport
 	parts *parts
 }
 
-// Close closes the transport, then the rest.
+// Close closes the transport, then releases the parts.
 func (t aloneTransport) Close() error { return errors.Join(t.PeerTransport.Close(), t.parts.release()) }
 
-// transportNotBetweenProcesses is the error of a transport that OpenTransport cannot open, by name.
+// transportNotBetweenProcesses is the error for an in-process transport, which OpenTransport cannot open.
 type transportNotBetweenProcesses string
 
 // Error implements error.

@@ -19,7 +19,7 @@ import (
 // Every member has a bit.
 const _ = uint(64 - raft.MembersMax)
 
-// reach is one report.
+// reach is a learner's connectivity report.
 type reach struct {
 	configuration raft.Index
 	members       uint64

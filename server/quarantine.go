@@ -14,33 +14,32 @@ import (
 // EventSilenced: the node is quarantined, because a peer reports its data directory as wiped, copied or rolled back.
 const EventSilenced replica.EventKind = "silenced"
 
-// muzzle is the transport as the replica has it. It passes no message, either way, from the moment at which a peer
-// refuses this node for its disk, or the state of that. What the node has promised to that peer may be forgotten;
-// others that have not heard of it would count its votes, and with them could undo what that peer and this node had
-// made safe.
+// quarantine wraps the replica's transport. It drops all messages in both directions once a peer refuses this node's
+// disk ID or incarnation. The node may have lost votes or entries that it acknowledged to that peer. Other peers that
+// do not know this would count its votes, and could overwrite entries committed with its help.
 //
-// Nodes greet each other as before, and the silence ends when all members have accepted this node anew, and nobody has
-// refused it for some seconds: it was refused by a process of another cluster, left behind on a port of this one, say.
-// This takes nothing from the protection. Whoever counts a vote or an acknowledgement of a node has made that node's
-// life durable before, so a member that counted one that is forgotten refuses the node for as long as it has its own
-// disk; that it cannot be reached is no consent. And a member that is silent itself is no help to another: it consents
-// only when it knows nothing, and then the others must consent, too.
+// Handshakes continue. The quarantine ends when all members have accepted this node again and no peer has refused it
+// for a few seconds. This covers a refusal from, say, a leftover process of another cluster on one of this cluster's
+// ports. It is safe because a member persists a node's incarnation before it counts that node's vote or
+// acknowledgement. A member that counted a lost one therefore refuses the node for as long as its own disk is intact,
+// and an unreachable member does not count as accepting. Two quarantined members cannot release each other: one accepts
+// the other only if it has no record of it, and all other members must accept too.
 type quarantine struct {
 	replica.Transport
 	peers  refusalSource
 	claims *claims
-	// forgiven is how many refusals do not count any more.
+	// forgiven is the number of refusals when the last quarantine ended.
 	forgiven atomic.Uint64
 }
 
-// doubtful is a transport that says what the peers make of this node's disk.
+// refusalSource is a transport that reports whether peers refuse this node's data directory.
 type refusalSource interface {
 	TimesRefused(reason transport.Refusal) uint64
 	Doubters() []raft.NodeID
 	Reconnect()
 }
 
-// newMuzzle returns one for t, which lets everything pass when t says nothing about refusals.
+// newQuarantine wraps t. If t does not report refusals, all messages pass.
 func newQuarantine(t replica.Transport, claims *claims) *quarantine {
 	peers, _ := t.(refusalSource)
 	return &quarantine{Transport: t, peers: peers, claims: claims}
@@ -78,7 +77,7 @@ func (m *quarantine) Start(deliver func(raft.Message), peer func(id raft.NodeID,
 // Send implements replica.Transport.
 func (m *quarantine) Send(message raft.Message) bool { return !m.silent() && m.Transport.Send(message) }
 
-// watchRefusals says when the node turns silent, and ends that, until the replica stops.
+// watchRefusals starts and ends quarantines until the replica stops.
 func (n *Node) watchRefusals() {
 	look := time.NewTicker(n.config.Heartbeat)
 	defer look.Stop()
@@ -89,7 +88,7 @@ func (n *Node) watchRefusals() {
 		case <-look.C:
 		case <-n.claims.arrived:
 		}
-		refusals := n.quarantine.refusals() // before it is asked who doubts
+		refusals := n.quarantine.refusals() // must be read before Doubters
 		if refusals == n.quarantine.forgiven.Load() {
 			continue
 		}
@@ -105,7 +104,7 @@ func (n *Node) watchRefusals() {
 	}
 }
 
-// cleared reports whether the quarantine can end. A joining node does not know whom to ask. A sole member has no peer
+// cleared reports whether the quarantine can end. A joining node does not know its peers. A sole member has no peer
 // that could accept it: it resumes only if its data directory had a cluster ID before this start.
 func (n *Node) cleared() bool {
 	members := len(n.members.Load().configuration.Members)
@@ -113,7 +112,7 @@ func (n *Node) cleared() bool {
 		!n.claims.recent()
 }
 
-// silence has all peers greet this node anew, and says why.
+// enterQuarantine makes the replica abstain, forces new handshakes with all peers, and logs the reason.
 func (n *Node) enterQuarantine() {
 	_ = n.replica.Abstain(true) // it fails only if the replica has stopped
 	reason, advice := n.quarantine.reason(n.replica.Status().LastIndex)
@@ -125,7 +124,7 @@ func (n *Node) enterQuarantine() {
 	n.recorder.record(EventRecord{Kind: EventSilenced, Err: err.Error()})
 }
 
-// awaited says whose consent a silent node waits for.
+// awaited describes the peers that have yet to accept this quarantined node.
 func (n *Node) awaited() string {
 	rejecting := slices.DeleteFunc(n.quarantine.peers.Doubters(), func(id raft.NodeID) bool { return id == raft.None })
 	if len(rejecting) == 0 {

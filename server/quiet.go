@@ -4,10 +4,10 @@ import (
 	"time"
 )
 
-// A node that bears leases has promised leaders to give nobody its vote for a time, and keeps that promise when it is
-// started again meanwhile, with whatever settings: the data folder remembers the longest one (storage.Cluster.Quiet).
+// A node that honors leases promises the leader not to vote for some time. The promise must survive a restart, even
+// with different settings, so the data directory stores the longest one (storage.Cluster.Quiet).
 
-// quiet returns for how long this node keeps still with its present settings.
+// quiet returns how long this node withholds its vote under its current settings.
 func (c Config) quiet() time.Duration {
 	if c.Lease == 0 {
 		return 0
@@ -15,7 +15,7 @@ func (c Config) quiet() time.Duration {
 	return time.Duration(c.ticks(c.ElectionMin)) * c.TickInterval
 }
 
-// promised returns for how long this node may have promised to keep still before it was started.
+// promised returns the longest time for which this node may have promised to withhold its vote before this start.
 func (n *Node) promised() time.Duration {
 	if n.folder == nil {
 		return n.config.quiet()
@@ -23,7 +23,7 @@ func (n *Node) promised() time.Duration {
 	return max(n.config.quiet(), n.folder.Cluster().Quiet)
 }
 
-// quietTicks returns for how many ticks the node votes for nobody after its start.
+// quietTicks returns the number of ticks after startup during which the node grants no vote.
 func (n *Node) quietTicks() int {
 	if promised := n.promised(); promised > 0 {
 		return n.config.ticks(promised + n.config.TickInterval/2) // never rounded down
@@ -35,7 +35,7 @@ func (n *Node) quietSettled() bool {
 	return n.folder == nil || n.folder.Cluster().Quiet == n.config.quiet()
 }
 
-// settleQuiet forgets a longer promise of an earlier start when it is over.
+// settleQuiet replaces the stored promise of an earlier start with the current one, once it has expired.
 func (n *Node) settleQuiet() error {
 	if n.quietSettled() || time.Since(n.started) <= 2*n.promised() {
 		return nil

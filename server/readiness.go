@@ -12,9 +12,9 @@ import (
 )
 
 const (
-	// readyApplyLagMax is how many committed entries a ready leader may have yet to apply.
+	// readyApplyLagMax is the maximum number of committed but unapplied entries on a ready leader.
 	readyApplyLagMax = 1000
-	// readyLagMin is how far in time a ready follower may be behind its leader, or four heartbeats if that is longer.
+	// readyLagMin is how long a ready follower may lag behind its leader. The limit is at least four heartbeats.
 	readyLagMin = time.Second
 )
 

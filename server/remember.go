@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// remember decides who belongs to the cluster: the data directory if it can tell, otherwise the settings.
+// remember determines the membership: from the data directory if possible, otherwise from the settings.
 // docs/reference/startup.md has the table. It writes nothing.
 func (p *parts) remember(c *Config) error {
 	state, err := p.log.Load()
@@ -39,13 +39,14 @@ func (p *parts) remember(c *Config) error {
 		of.Founders = founding(c.initialMembers())
 	}
 	p.foundedAlone = of.Founders == founding(raft.NewConfiguration(c.Node))
-	of.Quiet = max(of.Quiet, c.quiet()) // durable before it is promised
+	of.Quiet = max(of.Quiet, c.quiet()) // must be durable before the node promises it
 	p.cluster, p.settingsCheck, p.claims = of, newSettingsCheck(*c, of), newClaims()
 	return nil
 }
 
-// checkForgetful reports whether a node whose log does not begin with a configuration has met other members: it is then
-// not a cluster of its own. If no later entry names the members either, only Config.Peers can, and the start fails.
+// checkForgetful reports whether a node whose log does not begin with a configuration has connected to other members.
+// If so, it is not a single-node cluster. If no later entry names the members either, the start fails, because only
+// Config.Peers can supply them.
 func (p *parts) checkForgetful(c *Config, state raft.LogState) (bool, error) {
 	met, err := storage.HasMetPeers(c.DataDir)
 	if err != nil || !met {

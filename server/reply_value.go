@@ -6,17 +6,17 @@ import (
 	"github.com/raftmark/raftmark/server/resp"
 )
 
-// What commands tell of the node and the cluster they reply as values: strings, numbers and these, in each other. The
-// keys of clients go another way, without any allocation: see appendReply.
+// Replies about the node and the cluster are built from strings, integers and these types, which can nest. Key-value
+// replies use appendReply instead, which does not allocate.
 type (
 	array     []any
 	unordered []any  // a set
-	dict      []any  // keys and values by turns
+	dict      []any  // alternating keys and values
 	word      string // a simple string
 	failure   string // an error
 )
 
-// replyValue answers the request that is being served with a value of a few KiB at most.
+// replyValue answers the current request with a value of at most a few KiB.
 func replyValue(c *resp.Conn, v any) {
 	reply := appendValue(nil, v, c.Protocol())
 	replyWithin(c, len(reply), func() []byte { return reply })

@@ -32,7 +32,7 @@ type RestoreOptions struct {
 	// CommittedOnly drops the log entries of a data directory that its node did not know to be committed. They may
 	// include acknowledged writes. Default: the whole log is applied.
 	CommittedOnly bool
-	// DryRun reads and verifies the whole source, and creates nothing. Of the Config only OpenMachine is used.
+	// DryRun reads and verifies the whole source, and creates nothing. It uses only the OpenMachine field of Config.
 	DryRun bool
 	// Progress, if not nil, is called with the number of bytes of state read so far.
 	Progress func(bytes int64)
@@ -48,8 +48,8 @@ type Restored struct {
 	// Committed is the highest index that the source knew to be committed, and LogEnd the last index that it had. They
 	// differ for a data directory only.
 	Committed, LogEnd raft.Index
-	// LogTruncated says that the source is a data directory whose disk had lost the end of its log, or the
-	// WATERMARK file that would reveal such a loss.
+	// LogTruncated reports that the source is a data directory that had lost the end of its log, or the WATERMARK file
+	// that would reveal such a loss.
 	LogTruncated bool
 	// FromCluster, FromClusterID and FromNode identify the source.
 	FromCluster   string
@@ -185,7 +185,7 @@ func removeEntries(dir string, keep func(name string) bool) error {
 	return err
 }
 
-// entriesOf lists dir, except for what an empty file system has.
+// entriesOf lists dir, except for lost+found.
 func entriesOf(dir string) (names []string, err error) {
 	entries, err := os.ReadDir(dir)
 	for _, e := range entries {

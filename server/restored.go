@@ -102,8 +102,8 @@ func (p *parts) checkRestoredPeers(c Config) error {
 		"the restore and to the first start", peers, c.DataDir, p.restored.Founders)}
 }
 
-// checkRestoredKind tells one program's own state machine from another's, which is possible only once it is open. The
-// check ends when the new cluster has written its first entry, so that the program can be upgraded to another kind.
+// checkRestoredKind rejects a custom state machine of another kind than the restored one. The kind is known only once
+// it is open. The check stops applying after the new cluster's first entry, so that the program can change its kind.
 func (p *parts) checkRestoredKind(c Config) error {
 	kind := p.settingsCheck.now().Machine
 	if compatibleMachines(kind, p.restored.Kind) {
@@ -123,7 +123,7 @@ func (p *parts) checkRestoredKind(c Config) error {
 // joins may lack it.
 func (p *parts) admitAcrossRestore(by transport.Greeting) error {
 	if p.restored.Version == 0 {
-		// Refuse here, before the gate takes the restored node for a wiped member and so has it quarantined.
+		// Refuse here, before the gate mistakes the restored node for a wiped member, which would quarantine it.
 		restored := by.ClusterID != 0 && by.Founders == by.ClusterID
 		if restored && p.settingsCheck.now().ClusterID == 0 && p.folder != nil && !p.folder.Cluster().Joined {
 			return transport.Refused(transport.RefusedCluster,

@@ -11,8 +11,8 @@ import (
 // sharedHoldMax is the default of raft.hold_max for a node that shares CPUs.
 const sharedHoldMax = 4 * time.Millisecond
 
-// shareCPUs adapts a node to a host that has no more CPUs than nodes: see package procs. The caller must return the Ps
-// of c.procs when the node has started.
+// shareCPUs adapts a node to a host that has no more CPUs than nodes; see package procs. The caller must call
+// c.procs.Return once the node has started.
 func (c *Config) shareCPUs() {
 	if !c.OwnsProcess {
 		return

@@ -29,30 +29,30 @@ type DiskStatus struct {
 var ErrNoRoom = errors.New("not enough free disk space")
 
 const (
-	// roomPoll is how often the room is measured, and roomPollNear how often when less than roomNear reserves are left: a
-	// fast disk is filled with a reserve in less than a second.
+	// spacePoll is the interval between free space measurements. spacePollNear applies if less than nearReserves times the
+	// reserve is free, because a fast disk can write a whole reserve in under a second.
 	spacePoll     = time.Second
 	spacePollNear = 100 * time.Millisecond
 	nearReserves  = 4
-	// startReserves and roomAgain are parts of a reserve: what a first start needs, and what is to be free, beside it,
-	// before commands are taken again.
+	// startReserves and resumeReserves divide the reserve. They give the free space that a first start needs, and the free
+	// space above the reserve at which writes resume.
 	startReserves  = 2
 	resumeReserves = 4
 	// restartReserves is the part of the reserve that a node needs to start again. It is less than what the node's own
 	// work leaves free: a quarter after compactions, whose partial output survives a crash, and a twelfth after deletes.
 	restartReserves = 16
-	// primeRoom is how many times what the log writes in advance must be free beside that, for it to do so: other nodes
-	// may be on the same disk.
+	// The log is preallocated only if primeFactor times the preallocated size is also free, because other nodes may share
+	// the disk.
 	primeFactor = 8
-	// memTablesOfDisk is how many memtables of the log a file system has room for at least.
+	// memTablesOfDisk limits a memtable of the log to 1/memTablesOfDisk of the file system.
 	memTablesOfDisk = 64
 )
 
-// diskRoom watches the room on the file system of the data folder.
+// diskSpace tracks the free space on the file system of the data directory.
 type diskSpace struct {
 	dir     string
-	reserve int64                               // 0: none
-	measure func(string) (storage.Space, error) // may hang as long as the disk does
+	reserve int64                               // 0 if disabled
+	measure func(string) (storage.Space, error) // blocks if the disk hangs
 
 	reclaiming chan struct{} // capacity 1: holds a token while the state machine is compacted
 
@@ -75,8 +75,7 @@ func (c Config) measurer() func(string) (storage.Space, error) {
 	return storage.MeasureSpace
 }
 
-// admit measures the room before anything is written, and returns an error when it is too little to start with: less
-// than 1/part of the reserve.
+// admit measures the free space before anything is written. It fails if less than 1/part of the reserve is free.
 func (r *diskSpace) admit(part int64) error {
 	if r.reserve == 0 {
 		return nil
@@ -90,7 +89,7 @@ func (r *diskSpace) admit(part int64) error {
 	return nil
 }
 
-// observe takes a measurement. When it is none, what was known stays.
+// observe records a measurement. After an error, it keeps the previous values.
 func (r *diskSpace) observe(space storage.Space, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -117,7 +116,7 @@ func (r *diskSpace) status() DiskStatus {
 	return s
 }
 
-// disk returns what the replica is told.
+// disk returns the disk state for the replica.
 func (r *diskSpace) disk() replica.Disk {
 	s := r.status()
 	return replica.Disk{Low: s.Low, FreeBytes: uint64(s.FreeBytes), ReserveBytes: uint64(s.ReserveBytes)}
@@ -131,8 +130,8 @@ func (r *diskSpace) pause() time.Duration {
 	return spacePoll
 }
 
-// watchRoom measures the room until the replica has stopped, and tells it. A measurement that hangs, as those of
-// network file systems can, is left behind.
+// watchDiskSpace reports the free space to the replica until the replica stops. It abandons a measurement that is hung
+// at that point, as can happen on network file systems.
 func (n *Node) watchDiskSpace() {
 	r := n.room
 	type measured struct {
@@ -165,7 +164,7 @@ func (n *Node) watchDiskSpace() {
 	}
 }
 
-// logMeasurable says that the room on the disk cannot be measured any more, or can again.
+// logMeasurable logs that measuring the free space has started to fail, or works again.
 func (n *Node) logMeasurable(err error) {
 	if err != nil {
 		n.config.Logger.Warn("measuring free disk space failed", "node", uint64(n.config.Node), "err", err)
@@ -174,7 +173,7 @@ func (n *Node) logMeasurable(err error) {
 	n.config.Logger.Info("measuring free disk space works again", "node", uint64(n.config.Node))
 }
 
-// diskStatus returns the room as the node sees it.
+// diskStatus returns the last measurement and the replica's reason for rejecting writes, if any.
 func (n *Node) diskStatus() DiskStatus {
 	s := n.room.status()
 	if why := n.replica.Room(); why != nil {
@@ -183,8 +182,8 @@ func (n *Node) diskStatus() DiskStatus {
 	return s
 }
 
-// fitLog makes what the log keeps in reserve fit the file system: it prepares each file for a little more than the size
-// of a memtable, and nodes share disks.
+// fitLog scales the log's preallocation to the file system. The log preallocates each file to slightly more than a
+// memtable, and several nodes may share a disk.
 func (c Config) fitLog(o *storage.Options) {
 	space, err := c.measurer()(c.DataDir)
 	if err != nil {

@@ -49,7 +49,7 @@ func (r *diskSpace) admitAfterCleanup(c Config) error {
 	if _, err := os.Stat(storage.SnapshotDir(c.DataDir)); err != nil {
 		return refusal // no node has run in this directory
 	}
-	// The claim provides the lock and the format checks. The error ends it before it writes.
+	// Claiming the directory takes the lock and checks the formats. Returning done aborts the claim before it writes.
 	done := errors.New("cleaned up")
 	_, err := storage.NewClaimAfter(storage.Options{Dir: c.DataDir, Cluster: c.Cluster, Node: c.Node}, func() error {
 		if err := new(parts).checkFormats(c.DataDir); err != nil {

@@ -13,7 +13,7 @@ type StallLimit time.Duration
 // StallOff disables the limit.
 const StallOff = StallLimit(replica.DiskStallIgnored)
 
-// stallOff is how StallOff is written.
+// stallOff is the text form of StallOff.
 const stallOff = "off"
 
 // String formats the limit as in a configuration file.

@@ -33,15 +33,15 @@ const (
 	unreadBytesMin      = ByteLimit(64 << 10)
 	unreadBytesLimit    = ByteLimit(1 << 30)
 	unreadBytesAllLimit = ByteLimit(1 << 34)
-	// deadPeerDefaultMin is the least default of dead_peer_timeout: the kernel repeats a lost segment of TCP after
-	// 200 ms at the earliest, so that below twice that one lost packet looks like a dead peer.
+	// deadPeerDefaultMin is the minimum default of dead_peer_timeout. The kernel retransmits a TCP segment after 200 ms at
+	// the earliest, so with a timeout below twice that, one lost packet looks like a dead peer.
 	deadPeerDefaultMin = 500 * time.Millisecond
-	// A message of this size, or with the one longest entry, fits in the transport's default frame. A
-	// longer one would be dropped each time that it is sent.
+	// A message of this size, or with a single entry of maximum size, fits in the transport's default frame. A larger one
+	// would be dropped on every attempt.
 	messageBytesLimit = raft.EntryDataBytesMax
 )
 
-// One SET at its limits fits in an entry, with its framing.
+// A SET with the largest key and value must fit in an entry, including its framing.
 const _ = uint(raft.EntryDataBytesMax - valueBytesLimit - keyBytesLimit - 1<<10)
 
 // Validate returns all validation errors, each with the field, its value and the bound. Call [Config.WithDefaults]
@@ -154,7 +154,7 @@ func (c Config) checkParts(f *valid.Faults) {
 		"machine: pebble needs a durable log, want mem or null with log_storage mem")
 }
 
-// checkTransport checks what only some transports can do; nothing is ignored silently.
+// checkTransport rejects settings that the selected transport does not support, instead of ignoring them.
 func (c Config) checkTransport(f *valid.Faults) {
 	overTCP := c.Transport == TransportTCP || c.Transport == TransportTLS
 	f.Check(c.Congestion == "" || overTCP,
@@ -194,7 +194,7 @@ func (c Config) checkTimes(f *valid.Faults) {
 	f.Check(c.ElectionMax >= c.ElectionMin && c.ElectionMax <= electionLimit,
 		"election_max: %v, want election_min %v to %v", c.ElectionMax, c.ElectionMin, electionLimit)
 	f.Check(c.Lease == 0 || c.Reads == ReadsLease, "lease: %v, want none unless reads is lease", c.Lease)
-	if c.Reads == ReadsLease && c.TickInterval > 0 { // the rounded timeout is what followers keep
+	if c.Reads == ReadsLease && c.TickInterval > 0 { // followers use the rounded timeout
 		most := c.leaseMax()
 		f.Check(c.Lease > 0 && c.Lease <= most,
 			"lease: %v, want more than 0 and at most %v (election_min, rounded to ticks, minus two ticks)", c.Lease, most)

@@ -25,43 +25,41 @@ import (
 	"github.com/raftmark/raftmark/transport/tcp"
 )
 
-// parts are what a node is built from: its names in the configuration, turned into objects here and nowhere
-// else.
+// parts are the components of a node. Only this file maps their names in the configuration to implementations.
 type parts struct {
 	log           replica.Log
 	machine       machine
 	transport     replica.Transport
 	identity      *identity.Identity // nil unless the transport encrypts
 	snapshots     replica.Snapshots
-	claim         *storage.Claim      // when the log does not hold it itself
-	folder        *storage.Claim      // the same, or the log's; nil if the log is in memory
+	claim         *storage.Claim      // set only if the log does not own the claim
+	folder        *storage.Claim      // the log's claim on the data directory; nil if the log is in memory
 	known         *raft.Configuration // see Config.known
-	founds        bool                // the log is empty, and this node is one of those that the cluster begins with
+	founds        bool                // the log is empty, and this node is an initial member
 	foundedAlone  bool                // this node was the only initial member of its cluster
-	cluster       storage.Cluster     // what the data directory is to remember if the start succeeds
+	cluster       storage.Cluster     // persisted in the data directory if the start succeeds
 	claims        *claims
 	settingsCheck *settingsCheck
-	life          storage.Life // without a disk when nothing is kept on one
+	life          storage.Life // has no disk ID if the log is in memory
 	adoptions     uint64
 	gate          *gate
-	faults        *faultfs.FS // under the log, the machine and the snapshots; nil unless faults are enabled
+	faults        *faultfs.FS // used by the log, the state machine and the snapshots; nil unless faults are enabled
 	watch         *hookfs.Watch
 	links         *linkfaults.Links
 	restored      restoreRecord
 	telemetry     *telemetry.Recorder // nil if tracing is off
 }
 
-// machine is what every state machine of package kv can do.
+// machine is implemented by every state machine of package kv.
 type machine interface {
 	replica.Machine
-	// Read executes a command that only reads, beside Apply.
+	// Read executes a read-only command. It may run concurrently with Apply.
 	Read(command []byte) (reply []byte, err error)
-	// Hash returns the hash of the whole state, beside Apply.
+	// Hash returns the hash of the whole state. It may run concurrently with Apply.
 	Hash() (raft.Index, kv.Hash, error)
 }
 
-// openParts opens the log, which claims the data folder, then the machine and the snapshots, then the peer
-// port.
+// openParts opens the log, which locks the data directory, then the state machine, the snapshots and the transport.
 func openParts(c Config) (p parts, err error) {
 	defer func() {
 		if err != nil {
@@ -72,7 +70,7 @@ func openParts(c Config) (p parts, err error) {
 	if c.EnableFaults {
 		p.faults = faultfs.NewIn(pebble.SystemFS(), c.DataDir)
 		if err := p.faults.Add(c.DiskFaults...); err != nil {
-			return p, ConfigError{err} // Validate has found it before
+			return p, ConfigError{err} // already checked by Validate
 		}
 	}
 	if p.restored, err = c.checkRestored(); err != nil {
@@ -115,7 +113,7 @@ func openParts(c Config) (p parts, err error) {
 	if p.transport, err = p.newTransport(c); err != nil || p.folder == nil {
 		return p, err
 	}
-	return p, failing(PartLog, p.folder.SetCluster(p.cluster)) // last: a start that fails decides nothing
+	return p, failing(PartLog, p.folder.SetCluster(p.cluster)) // last, so that a failed start persists no decision
 }
 
 // fs returns the file system of the log, the state machine and the snapshots.
@@ -168,8 +166,8 @@ func (p *parts) openLog(c Config) error {
 	return nil
 }
 
-// checkFormats looks at what is in the data folder beside the log, which looks at the rest, before anything is written:
-// what this program cannot read is for another one.
+// checkFormats checks the format versions of the state machine and the snapshots before anything is written, so that
+// files of another version stay untouched. The log checks the remaining files.
 func (p *parts) checkFormats(dir string) error {
 	machine := kv.Options{Dir: storage.MachineDir(dir), FS: p.fs()}
 	snapshots := snapshot.Options{Dir: storage.SnapshotDir(dir), FS: p.fs()}
@@ -179,8 +177,8 @@ func (p *parts) checkFormats(dir string) error {
 	return snapshot.CheckFormats(snapshots, kv.CheckStreamFormat)
 }
 
-// openMachine opens the state machine. It persists its state when the log is durable, because the log is
-// compacted up to there; with a log in memory both begin anew.
+// openMachine opens the state machine. If the log is durable, the state machine must persist its state, because the log
+// is compacted up to that state. With an in-memory log, both start empty.
 func (p *parts) openMachine(c Config) (machine, error) {
 	if c.OpenMachine != nil {
 		return c.openOwnMachine()
@@ -211,7 +209,7 @@ func (p *parts) openMachine(c Config) (machine, error) {
 	return nil, fmt.Errorf("machine: %q is not known", c.Machine)
 }
 
-// opened makes no machine of a nil pointer.
+// opened converts the result of a constructor, without wrapping a nil pointer in the interface.
 func opened[M machine](m M, err error) (machine, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open state machine: %w", err)
@@ -219,8 +217,8 @@ func opened[M machine](m M, err error) (machine, error) {
 	return m, nil
 }
 
-// openSnapshots opens the folder of snapshots. One that was received belongs to the log that it came with:
-// when that was in memory, it is gone.
+// openSnapshots opens the snapshot directory. A received snapshot is valid only together with its log, so it is deleted
+// if the log is in memory.
 func (p *parts) openSnapshots(c Config) (replica.Snapshots, error) {
 	dir := storage.SnapshotDir(c.DataDir)
 	if c.LogStorage == StorageMem {
@@ -235,8 +233,8 @@ func (p *parts) openSnapshots(c Config) (replica.Snapshots, error) {
 	return folder, nil
 }
 
-// admit implements transport.Options.Admit. Of a node of another cluster nothing is remembered, and what a node says of
-// itself is noted when it is the one that it was.
+// admit implements transport.Options.Admit. It records nothing about a node of another cluster, and records a peer's
+// settings only after the gate has verified its identity.
 func (p *parts) admit(by transport.Greeting) error {
 	own := p.settingsCheck.now().ClusterID
 	p.claims.check(by, own)
@@ -252,7 +250,7 @@ func (p *parts) admit(by transport.Greeting) error {
 	if !by.Proposed || own != 0 && own == by.ClusterID { // a learner that has moved dials, but sends no message
 		p.settingsCheck.noteAddresses(by, p.gate.member(by.Node))
 	}
-	if by.Proposed { // it may still refuse this node
+	if by.Proposed { // the peer may still refuse this node
 		return nil
 	}
 	return p.settingsCheck.note(by, p.gate.member(by.Node))
@@ -278,7 +276,7 @@ func (p *parts) newTransport(c Config) (replica.Transport, error) {
 	o := c.transportOptions()
 	o.Incarnation, o.Nonce, o.Previous, o.Disk = p.life.Incarnation, p.life.Nonce, p.life.Previous, p.life.Disk
 	o.Admit, o.Standing = p.admit, p.settingsCheck.now
-	peers := c.Peers // of a cluster that a joining node has yet to hear of, too
+	peers := c.Peers // a joining node does not know the members yet
 	if initial := c.initialMembers(); !initial.IsZero() {
 		peers = c.peersOf(initial, nil)
 	}
@@ -306,13 +304,12 @@ func (p *parts) newTransport(c Config) (replica.Transport, error) {
 	default:
 		err = fmt.Errorf("%q is not known", c.Transport)
 	}
-	if err != nil { // t may hold a nil pointer then
+	if err != nil { // t may hold a typed nil pointer
 		return nil, fmt.Errorf("open transport %s: %w", c.Transport, err)
 	}
 	return t, nil
 }
 
-// close closes what was opened.
 func (p *parts) close() error {
 	var errs []error
 	if p.transport != nil {
@@ -330,7 +327,7 @@ func (p *parts) close() error {
 	return errors.Join(append(errs, p.release())...)
 }
 
-// release gives up what the replica does not close.
+// release closes the parts that the replica does not own.
 func (p *parts) release() error {
 	errs := []error{p.links.Close()}
 	if p.identity != nil {
@@ -342,13 +339,13 @@ func (p *parts) release() error {
 	return errors.Join(errs...)
 }
 
-// stateHash is the machine's hash at an index.
+// stateHash is the state machine's hash at an index.
 type stateHash struct {
 	index raft.Index
 	sum   string
 }
 
-// stateHash reads the whole state; it may be called beside everything else.
+// stateHash hashes the whole state. It is safe for concurrent use.
 func (p *parts) stateHash() (stateHash, error) {
 	index, sum, err := p.machine.Hash()
 	return stateHash{index: index, sum: sum.String()}, err

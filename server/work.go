@@ -9,7 +9,7 @@ type Work struct {
 	SnapshotsSent  uint64            // to followers that needed compacted entries
 }
 
-// Add returns the sum.
+// Add returns the sum of w and other.
 func (w Work) Add(other Work) Work {
 	return Work{
 		Log: w.Log.Add(other.Log), Machine: w.Machine.Add(other.Machine),

@@ -22,11 +22,11 @@ import (
 )
 
 const (
-	// lookTimeout bounds one question about who leads: a node may be paused.
+	// lookTimeout bounds one search for the leader, because a node may be paused.
 	lookTimeout = 2 * time.Second
-	// retryPause is the time between two tries.
+	// retryPause is the delay between attempts.
 	retryPause = 50 * time.Millisecond
-	// answerBytesMax bounds what is read of an answer.
+	// answerBytesMax bounds the size of a response body.
 	answerBytesMax = 1 << 20
 )
 
@@ -38,7 +38,7 @@ var (
 	ErrNoAnswer = errors.New("no node answers")
 	// ErrNoLeader means that none of the responding nodes is the leader.
 	ErrNoLeader = errors.New("no leader")
-	// errOtherCluster says that a node belongs to another cluster than the one that is meant.
+	// errOtherCluster means that a node does not belong to the target cluster.
 	errOtherCluster = errors.New("another cluster")
 	// ErrOtherAddress means that the node is already a member, with different addresses.
 	ErrOtherAddress = errors.New("address mismatch")
@@ -51,8 +51,8 @@ type Client struct {
 	given []string
 
 	mu     sync.Mutex
-	admins []string // those given, and those that nodes have named
-	// meant is the cluster of those given, as far as they say.
+	admins []string // the given addresses, plus those learned from responses
+	// meant identifies the target cluster, which is that of the given addresses, as far as their nodes have reported it.
 	meant struct {
 		name string
 		id   server.ClusterID
@@ -89,7 +89,7 @@ func (c *Client) AwaitMembers(ctx context.Context) (server.MembersAnswer, error)
 	return now.MembersAnswer, err
 }
 
-// seen is an answer and the admin port that it came from.
+// seen is a response and the admin address that it came from.
 type seen struct {
 	server.MembersAnswer
 	from string
@@ -140,8 +140,8 @@ func (c *Client) look(ctx context.Context) (seen, error) {
 	return best, fmt.Errorf("%w: reported by node %d in term %d", ErrNoLeader, best.Node, best.Term)
 }
 
-// belongs returns an error that wraps errOtherCluster when an answer is of another cluster than the one that is meant.
-// The first of the nodes given to say so decides which that is.
+// belongs returns an error that wraps errOtherCluster if a response is not from the target cluster. The first given
+// node that reports a cluster determines the target.
 func (c *Client) belongs(a *seen) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -156,8 +156,8 @@ func (c *Client) belongs(a *seen) error {
 	return nil
 }
 
-// best returns the leader's answer or, without a leader, that of the highest term. As long as no id tells the cluster
-// from others, only whom one of the nodes given follows is a leader.
+// best returns the leader's response or, without a leader, the one with the highest term. If there is no cluster ID to
+// compare, a node counts as the leader only if one of the given nodes follows it.
 func (c *Client) best(all []seen) seen {
 	c.mu.Lock()
 	told := c.meant.id != 0
@@ -265,7 +265,7 @@ func (c *Client) AddLearner(ctx context.Context, add server.MemberChange) error 
 		}
 		return nil
 	}
-	if !isMember { // whose data nobody should remove
+	if !isMember { // the error's advice does not apply to a member
 		if err := c.checkForeignNode(ctx, now, add); err != nil {
 			return err
 		}
@@ -275,9 +275,9 @@ func (c *Client) AddLearner(ctx context.Context, add server.MemberChange) error 
 	return err
 }
 
-// checkStranger returns an error that wraps errOtherCluster when the node that is to be added says that it belongs to
-// another cluster, as one does that was started by itself before: who waits to be added knows no members. One that does
-// not answer is let in: the members refuse to talk to it.
+// checkForeignNode returns an error that wraps errOtherCluster if the node to be added belongs to another cluster, for
+// example because it once ran standalone. A joining node has no members. An unreachable node passes, because the
+// members would refuse its handshake anyway.
 func (c *Client) checkForeignNode(ctx context.Context, now seen, add server.MemberChange) error {
 	if add.Admin == "" {
 		return nil
@@ -320,8 +320,8 @@ func member(m server.Membership, id raft.NodeID) (server.Member, bool) {
 	return m.Members[i], true
 }
 
-// leaderWithin is AwaitMembers, with where the answer came from. A look that ctx cuts short says less than the one
-// before it.
+// leaderWithin is AwaitMembers, but also returns the responding address. If ctx interrupts an attempt, it returns the
+// previous attempt's result, which is more informative.
 func (c *Client) leaderWithin(ctx context.Context) (seen, error) {
 	var last seen
 	var lastErr error
@@ -340,7 +340,7 @@ func (c *Client) leaderWithin(ctx context.Context) (seen, error) {
 	}
 }
 
-// atLeader sends a request to the leader, and again when it is refused for a reason that passes.
+// atLeader sends a request to the leader, and retries after transient rejections.
 func (c *Client) atLeader(ctx context.Context, path string, body func(server.ClusterID) any, into any) error {
 	for {
 		now, err := c.leaderWithin(ctx)
@@ -354,7 +354,7 @@ func (c *Client) atLeader(ctx context.Context, path string, body func(server.Clu
 	}
 }
 
-// passes reports whether err is a refusal that passes by itself.
+// isTransient reports whether err is a rejection that is worth retrying.
 func isTransient(err error) bool {
 	var refused server.AdminError
 	if !errors.As(err, &refused) {
@@ -377,7 +377,7 @@ func pause(ctx context.Context) error {
 	}
 }
 
-// ask makes one request and returns the answer.
+// ask makes one request and returns the decoded response.
 func ask[T any](ctx context.Context, c *Client, address, method, path string, body any) (answer T, err error) {
 	err = c.call(ctx, address, method, path, body, &answer)
 	return answer, err
@@ -422,7 +422,7 @@ func (c *Client) call(ctx context.Context, address, method, path string, body, i
 	return refused
 }
 
-// lost is the error of a request that got no answer. One that could not even connect did nothing.
+// lost returns the error for an unanswered request. The outcome is unknown, except for a GET or a refused connection.
 func lost(method string, err error) error {
 	if method == http.MethodGet || errors.Is(err, syscall.ECONNREFUSED) {
 		return err

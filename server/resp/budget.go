@@ -8,8 +8,8 @@ import (
 	"golang.org/x/sync/semaphore"
 )
 
-// budget is bytes that several may hold together, as the unanswered requests of all connections of a server. Who waits
-// for some is served in the order of coming, so that small requests do not keep a large one out.
+// budget is a shared memory limit, such as that for the unanswered requests of all connections. Waiters are served in
+// FIFO order, so small requests cannot starve a large one.
 type budget struct {
 	max      int
 	room     *semaphore.Weighted
@@ -47,7 +47,7 @@ func newBudget(most int) *budget {
 	return &budget{max: most, room: semaphore.NewWeighted(int64(most))}
 }
 
-// take waits for n bytes and takes them; false says that ctx ended first. A request that is larger than all takes all.
+// take waits for n bytes and acquires them. ok is false if ctx is done first. n is capped at the whole budget.
 func (b *budget) take(ctx context.Context, n int) (taken int, ok bool) {
 	if taken, ok = b.tryTake(n); ok {
 		return taken, true

@@ -10,23 +10,23 @@ import (
 	"github.com/raftmark/raftmark/internal/invariant"
 )
 
-// Call is a request whose answer is not there yet. The zero Call is ready for [Conn.Begin], once.
+// Call is a request whose reply is pending. A zero Call can be passed to [Conn.Begin] once.
 type Call struct {
-	// ReadOnly says that the request cannot change what another request reads; see [Call.Latest]. Set it before Begin.
+	// ReadOnly marks a request that cannot change what another request reads; see [Call.Latest]. Set it before Begin.
 	ReadOnly bool
 
 	conn     *Conn
 	replier  Replier
 	protocol Protocol
-	started  time.Time // when its connection had room for it
+	started  time.Time // when its connection admitted it
 	bytes    int       // guarded by conn.mu, as are reserved, taken and state
-	reserved int       // of bytes, for the reply to a read
-	taken    int       // of the budget of all connections
-	built    int       // in builtReplies
+	reserved int       // the part of bytes reserved for a read's reply
+	taken    int       // bytes acquired from the shared budget
+	built    int       // bytes counted in builtReplies
 	number   uint64    // Conn.begun after it began
 	read     bool
 	late     bool
-	reads    Footprint // of a late call
+	reads    Footprint // set for a late call
 	state    callState
 }
 
@@ -38,8 +38,8 @@ const (
 	callExpired // answered with the timeout reply, or its connection is gone
 )
 
-// Complete says that the call's Replier can be asked, and that its reply holds that many bytes until it is
-// sent. It never blocks, and may be called from any goroutine.
+// Complete signals that the call's Replier is ready, and that the reply occupies replyBytes until it is sent. It never
+// blocks, and may be called from any goroutine.
 func (call *Call) Complete(replyBytes int) {
 	c := call.conn
 	c.mu.Lock()
@@ -71,47 +71,47 @@ type Conn struct {
 	net     net.Conn
 	o       Options
 	handler Handler
-	all     *budget // of all connections
+	all     *budget // shared by all connections
 	unread  *unread
 
-	// ClientName is what CLIENT SETNAME gave, ReadOnly what READONLY and READWRITE said, and InTransaction whether MULTI
-	// came and neither EXEC nor DISCARD yet; only the handler touches them.
+	// ClientName is set by CLIENT SETNAME, and ReadOnly by READONLY and READWRITE. InTransaction is true between MULTI and
+	// EXEC or DISCARD. Only the handler accesses these fields.
 	ClientName    string
 	ReadOnly      bool
 	InTransaction bool
-	protocol      Protocol // only the reader's goroutine touches it; a call takes a copy
+	protocol      Protocol // owned by the reader goroutine; each call takes a copy
 
-	// Only the writer's goroutine touches these.
+	// These fields are owned by the writer goroutine.
 	lateGuess  int       // expected size of a late reply that cannot be measured
 	refusedAt  time.Time // when a read last gave up waiting for memory
-	repeatedAt uint64    // begun when a read was last repeated
+	repeatedAt uint64    // value of begun when a read was last repeated
 
 	mu        sync.Mutex
 	room      sync.Cond // the queue became shorter, or the connection is closing
 	queue     []*Call   // unanswered, oldest first
-	inflight  int       // bytes announced by the calls in the queue and in the writer's hands
-	taken     int       // what these took of all
-	readGuess int       // bytes that the reply to a read may hold
-	readSeen  bool      // the guess is one
+	inflight  int       // bytes of the calls that are queued or being written
+	taken     int       // bytes that these calls acquired from the shared budget
+	readGuess int       // estimated size of a read's reply
+	readSeen  bool      // readGuess is based on an actual reply
 	late      lateCalls // not rendered yet
 	built     builtReplies
 	begun     uint64    // calls of Begin and BeginRead that returned true
 	lastWrite uint64    // number of the last of these that is not ReadOnly
 	served    time.Time // when the last call began, or was answered
-	draining  bool      // no more calls will come; the writer ends after the last
-	broken    bool      // the socket is gone; nothing will be answered
-	left      bool      // all was answered, and only the client's end of the stream is waited for
-	shut      bool      // not even that
+	draining  bool      // no more calls will begin; the writer exits after the last
+	broken    bool      // the socket is closed; no more replies are sent
+	left      bool      // all replies are sent; waiting for the client to close
+	shut      bool      // shutting down; do not wait for the client to close
 
-	ctx context.Context // ends when draining or broken
+	ctx context.Context // canceled when draining or broken
 	end context.CancelFunc
 
 	rendering     atomic.Pointer[Call] // the read whose Replier the writer is calling
 	seenRendering atomic.Pointer[Call] // rendering at the last call of expire
 
 	wake      chan struct{} // capacity 1: the head may be complete, or draining or broken changed
-	waited    atomic.Bool   // a call came that has only a part of its time left
-	readEnded chan struct{} // closed when the reader's goroutine ends
+	waited    atomic.Bool   // a call used part of its timeout waiting for the shared budget
+	readEnded chan struct{} // closed when the reader goroutine exits
 }
 
 func newConn(id uint64, nc net.Conn, s *Server) *Conn {
@@ -127,43 +127,43 @@ func newConn(id uint64, nc net.Conn, s *Server) *Conn {
 	return c
 }
 
-// ID returns the connection's number, unique for the server's life.
+// ID returns the connection's number, which is unique within the server.
 func (c *Conn) ID() uint64 { return c.id }
 
 // RemoteAddr returns the client's address.
 func (c *Conn) RemoteAddr() string { return c.net.RemoteAddr().String() }
 
-// Protocol returns the protocol that replies are in from now on; only the handler calls it.
+// Protocol returns the protocol of subsequent replies. Only the handler may call it.
 func (c *Conn) Protocol() Protocol { return c.protocol }
 
 // SetProtocol changes the protocol of this and all later replies; only the handler calls it.
 func (c *Conn) SetProtocol(p Protocol) { c.protocol = p }
 
-// Reply answers the request that is being served with one encoded reply, which the connection keeps.
+// Reply answers the current request with one encoded reply. The connection takes ownership of reply.
 func (c *Conn) Reply(reply []byte) {
 	c.begin(&Call{state: callComplete}, encoded(reply), len(reply))
 }
 
-// ReplyError answers the request that is being served with an error.
+// ReplyError answers the current request with an error.
 func (c *Conn) ReplyError(text string) { c.Reply(AppendError(nil, text)) }
 
-// ReplyAndClose is Reply as the last reply of this connection.
+// ReplyAndClose is like Reply, but closes the connection after this reply.
 func (c *Conn) ReplyAndClose(reply []byte) {
 	c.Reply(reply)
 	c.drain()
 }
 
-// Begin takes the place of the request that is being served in the order of replies; r is asked after
-// call.Complete. bytes is what the request holds in memory until then. It blocks while the connection is at
-// its limits. It returns false when the request must not be served: nobody will read the reply any more, or all
-// connections together had no room for RequestTimeout, which the client is told.
+// Begin reserves the current request's position in the reply order. r is called after call.Complete, and bytes is the
+// memory that the request occupies until then. Begin blocks while the connection is at its limits. If it returns false,
+// the handler must not serve the request: either the connection is closing, or the shared budget stayed exhausted for
+// RequestTimeout and the client gets an error.
 func (c *Conn) Begin(call *Call, r Replier, bytes int) bool {
 	invariant.Check(call.conn == nil, "a call was begun twice")
 	return c.begin(call, r, bytes)
 }
 
-// BeginRead is Begin for a request whose reply may be far larger than itself: it takes room for a reply as
-// large as those that the connection read lately, until Complete says what the reply holds.
+// BeginRead is Begin for a request whose reply may be much larger than the request. It reserves the size of the
+// connection's recent read replies until Complete reports the actual size.
 func (c *Conn) BeginRead(call *Call, r Replier, bytes int) bool {
 	invariant.Check(call.conn == nil, "a call was begun twice")
 	call.read = true
@@ -204,18 +204,18 @@ func (call *Call) refuse(text string) {
 	call.state, call.late, call.replier, call.bytes = callComplete, false, encoded(reply), len(reply)
 }
 
-// takeRoom waits until the connection, and all of them together, have room for the call, and takes it. False says that
-// nobody will read the reply, or that there was no room in time. c.mu is held, but for the waiting.
+// takeRoom waits until the connection's limits and the shared budget admit the call, and acquires its bytes. It returns
+// false if the connection is closing or the wait times out. The caller holds c.mu, which is released while waiting.
 func (c *Conn) takeRoom(call *Call, bytes int) bool {
 	call.bytes = bytes + c.reserve(call)
 	for !c.broken && !c.draining && c.full(call.bytes) {
 		c.room.Wait()
-		call.bytes = bytes + c.reserve(call) // replies have come meanwhile
+		call.bytes = bytes + c.reserve(call) // new replies may have changed the estimate
 	}
 	if c.broken || c.draining {
 		return false
 	}
-	call.started = time.Now() // a client that reads slowly has waited for itself
+	call.started = time.Now() // waiting for its own slow client does not count
 	if call.state == callComplete || len(c.queue) == 0 && call.bytes <= freeBytes {
 		return true
 	}
@@ -249,8 +249,8 @@ func (c *Conn) takeRoom(call *Call, bytes int) bool {
 	return true
 }
 
-// retake makes what the call took of the budget what it holds, or as much of that as there is: its reply exists
-// already.
+// retake adjusts the call's share of the budget to its actual size. The reply already exists, so retake never waits: if
+// the budget is exhausted, the excess is not counted.
 func (c *Conn) retake(call *Call) {
 	if more := call.bytes - call.taken; more > 0 {
 		taken, _ := c.all.tryTake(more)
@@ -264,17 +264,16 @@ func (c *Conn) retake(call *Call) {
 }
 
 const (
-	// freeBytes is the largest request that a connection with nothing under way may make beside the budget of all:
-	// others who hold that cannot keep everybody out.
+	// freeBytes is the largest request that an idle connection may make outside the shared budget, so that connections
+	// that exhaust the budget cannot block all others.
 	freeBytes = 16 << 10
-	// firstReadsMax bounds the reads under way on a connection that has no answer to one yet.
+	// firstReadsMax bounds the reads in flight on a connection until its first read completes.
 	firstReadsMax = 16
-	// readGuessDecay is how slowly large replies are forgotten: by this part of the guess with each smaller
-	// one.
+	// readGuessDecay sets the decay of the estimate: each smaller reply reduces it by 1/readGuessDecay.
 	readGuessDecay = 64
 )
 
-// reserve returns the room that the call takes for its reply.
+// reserve sets and returns the bytes that the call reserves for its reply.
 func (c *Conn) reserve(call *Call) int {
 	call.reserved = 0
 	if call.read {
@@ -283,10 +282,10 @@ func (c *Conn) reserve(call *Call) int {
 	return call.reserved
 }
 
-// learn guesses how much the next replies to reads hold: as much as the largest, of late a little less.
+// learn updates the estimated size of read replies, which is a slowly decaying maximum.
 func (c *Conn) learn(call *Call, replyBytes int) {
 	switch {
-	case !call.read || replyBytes == 0: // or refused
+	case !call.read || replyBytes == 0: // 0 means rejected
 	case !c.readSeen:
 		c.readGuess, c.readSeen = replyBytes, true
 	default:
@@ -294,14 +293,13 @@ func (c *Conn) learn(call *Call, replyBytes int) {
 	}
 }
 
-// full reports whether one more call of that many bytes has to wait. A connection with nothing under way is
-// never full.
+// full reports whether a new call of that size has to wait. A connection with nothing in flight is never full.
 func (c *Conn) full(bytes int) bool {
 	return c.inflight > 0 && c.inflight+bytes > c.o.InflightBytesMax ||
 		len(c.queue) >= c.o.InflightRequestsMax
 }
 
-// encoded is a reply that is there already.
+// encoded is a reply that is already encoded.
 type encoded []byte
 
 // AppendReply implements Replier.
@@ -314,14 +312,14 @@ func (c *Conn) wakeWriter() {
 	}
 }
 
-// linger bounds the time for which the client is read once all is answered. c.mu is held.
+// linger sets the read deadline after all replies are sent. The caller holds c.mu.
 func (c *Conn) linger() {
 	if c.left && !c.shut {
 		_ = c.net.SetReadDeadline(time.Now().Add(lingerMax))
 	}
 }
 
-// shutDown stops reading and answers what is under way.
+// shutDown stops reading and answers the calls in flight.
 func (c *Conn) shutDown() {
 	c.mu.Lock()
 	c.shut = true
@@ -330,7 +328,7 @@ func (c *Conn) shutDown() {
 	c.drain()
 }
 
-// lastServed returns until when the client waited for an answer: it is about to ask again then.
+// lastServed returns when the client was last waiting for a reply. Its next request is likely to follow soon after.
 func (c *Conn) lastServed() time.Time {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -346,7 +344,7 @@ func (c *Conn) ended() bool {
 	return c.draining || c.broken
 }
 
-// drain says that no more calls will come.
+// drain stops accepting new calls.
 func (c *Conn) drain() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -356,7 +354,7 @@ func (c *Conn) drain() {
 	c.wakeWriter()
 }
 
-// breakOff ends the connection now; calls under way are forgotten.
+// breakOff closes the connection immediately and discards the calls in flight.
 func (c *Conn) breakOff() {
 	c.unread.end()
 	c.mu.Lock()

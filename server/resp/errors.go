@@ -8,7 +8,7 @@ import (
 // ErrClosed is returned by Serve after Shutdown or Close.
 var ErrClosed = errors.New("resp server closed")
 
-// tooLargeError says that a request was read to its end but not kept; the connection can go on.
+// tooLargeError reports an oversized request that was read and discarded. The connection remains usable.
 type tooLargeError struct{ text string }
 
 // Error implements error.
@@ -18,7 +18,7 @@ func tooLargeErrorf(format string, args ...any) error {
 	return tooLargeError{text: fmt.Sprintf(format, args...)}
 }
 
-// protocolError says that the stream cannot be understood any further; its text is the reply before the close.
+// protocolError reports malformed input. Its text is the last reply before the connection closes.
 type protocolError struct{ text string }
 
 // Error implements error.
@@ -28,10 +28,10 @@ func protocolErrorf(format string, args ...any) error {
 	return protocolError{text: fmt.Sprintf(format, args...)}
 }
 
-// noRoom refuses a request that found no room among those of all connections; the time that it waited follows.
+// noRoom rejects a request that timed out waiting for the shared budget. The timeout is appended to it.
 const noRoom = "TRYAGAIN too many requests in flight: this one was not admitted within "
 
-// notExecuted ends an error that refuses one request. It says nothing about later requests of a pipeline.
+// notExecuted is the suffix of an error that rejects one request. It does not cover later requests of a pipeline.
 const notExecuted = "; this attempt was not executed"
 
 // noReplyMemory refuses a read whose reply was not built.

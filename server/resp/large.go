@@ -46,7 +46,7 @@ const countedReplyBytes = 4 << 10
 // builtReplies counts the large replies of completed BeginRead calls that are not written yet. The guess of BeginRead
 // may have been too low for them.
 type builtReplies struct {
-	all  *atomic.Int64 // of all connections
+	all  *atomic.Int64 // total of all connections
 	held int           // guarded by the connection's mutex
 }
 
@@ -69,7 +69,7 @@ func (c *Conn) render(buf []byte, call *Call) (out []byte, need int) {
 		return call.replier.AppendReply(buf, call.protocol), 0
 	}
 	limit := writeBatchBytes
-	if c.unread.over.Load() != nil { // replies to a connection that was cut are outside of all budgets
+	if c.unread.over.Load() != nil { // replies on a connection that was cut are outside all budgets
 		limit = 0
 	}
 	return c.renderWithin(buf, call, limit)

@@ -6,8 +6,8 @@ import (
 	"github.com/raftmark/raftmark/internal/invariant"
 )
 
-// Footprint says which part of the state a late call reads: enough to know who must wait for it. The zero Footprint is
-// all of it.
+// Footprint identifies the part of the state that a late call reads, and so the writes that must wait for it. The zero
+// Footprint covers the whole state.
 type Footprint struct {
 	one    bool
 	bucket uint8
@@ -24,9 +24,9 @@ func FootprintOf(key []byte) Footprint {
 
 // lateCalls counts the late calls that are not rendered yet, by footprint. It is guarded by the connection's mutex.
 type lateCalls struct {
-	rendered sync.Cond // there are fewer, or the connection is gone
+	rendered sync.Cond // signaled when a count drops or the connection breaks
 	all      int
-	whole    int // of all, those of the zero Footprint
+	whole    int // calls with the zero Footprint; included in all
 	buckets  [256]uint32
 }
 
@@ -62,17 +62,17 @@ func (l *lateCalls) overlaps(f Footprint) bool {
 	return l.whole > 0 || l.buckets[f.bucket] > 0
 }
 
-// BeginLate is Begin for a request whose reply is made when its turn has come: after Complete, and when all replies
-// before it were rendered. So it sees what the requests before it did. That it does not see what those after it do is
-// for [Conn.AwaitLate]. Its reply takes no room before.
+// BeginLate is Begin for a request whose reply is built late: after Complete, and after all earlier replies are
+// rendered. It therefore sees the effects of earlier requests. [Conn.AwaitLate] keeps it from seeing later ones. No
+// memory is reserved for the reply in advance.
 func (c *Conn) BeginLate(call *Call, r Replier, bytes int, reads Footprint) bool {
 	invariant.Check(call.conn == nil, "a call was begun twice")
 	call.late, call.reads = true, reads
 	return c.begin(call, r, bytes)
 }
 
-// AwaitLate blocks until the replies of all late calls that overlap with changes are rendered: what begins then is not
-// seen by them. It returns at once when there are none, and when the connection is gone.
+// AwaitLate blocks until all late calls that overlap with changes are rendered, so that they cannot see a write that
+// begins afterwards. It returns immediately if there are none, or if the connection is broken.
 func (c *Conn) AwaitLate(changes Footprint) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -81,7 +81,7 @@ func (c *Conn) AwaitLate(changes Footprint) {
 	}
 }
 
-// rendered says that the replies of calls exist, though they may not be written yet.
+// rendered records that the replies to calls are built, though not necessarily written.
 func (c *Conn) rendered(calls []*Call) {
 	late := false
 	for _, call := range calls {

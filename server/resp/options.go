@@ -18,23 +18,23 @@ const (
 	DefaultUnreadBytesAllMax   = 256 << 20
 	DefaultRequestBytesMax     = 4 << 20
 	DefaultArgsMax             = 1024
-	// DefaultRequestTimeout is less than the clients wait that wait least, and then send a request again by themselves:
-	// Jedis 2 s, go-redis 3 or 5 s.
+	// DefaultRequestTimeout is below the shortest timeouts after which client libraries retry: 2 s in Jedis, and 3 or 5 s
+	// in go-redis.
 	DefaultRequestTimeout = 1500 * time.Millisecond
 	DefaultWriteTimeout   = 10 * time.Second
 )
 
 const (
-	// LineBytesMax bounds one line: a length header, or a request typed by hand (inline).
+	// LineBytesMax bounds one line: a length header or an inline command.
 	LineBytesMax = 16 << 10
-	// RequestBytesSkipMax bounds what is read and thrown away to keep the connection after a request that is too
-	// large. Redis takes as much.
+	// RequestBytesSkipMax is the largest oversized request that is discarded without closing the connection. Redis has the
+	// same limit.
 	RequestBytesSkipMax = 512 << 20
 	// argsSkipMax bounds the arguments of such a request.
 	argsSkipMax = 1 << 20
-	// writeNowMax is how long replies are offered to the socket before they are kept for the client to take later.
+	// writeNowMax is how long a direct socket write may block before the rest is buffered as unread.
 	writeNowMax = 100 * time.Millisecond
-	// lingerMax is how long a client may take to end a stream that this side has ended.
+	// lingerMax is how long the server waits for the client to close after its own half-close.
 	lingerMax = 10 * time.Second
 	// writeBatchBytes is how much is rendered before it is handed to the socket.
 	writeBatchBytes = 64 << 10
@@ -42,42 +42,42 @@ const (
 	bufferKeepBytes = 64 << 10
 )
 
-// Options configure a [Server]. Zero is the default.
+// Options configure a [Server]. A zero field selects its default.
 type Options struct {
-	// ConnectionsMax bounds the connections served at once; one more is told so and closed. Default 1024. Raising it
-	// raises memory: about 40 KiB each, and up to RequestBytesMax for a request that is being read.
+	// ConnectionsMax bounds the concurrent connections; a further client gets an error and is disconnected. Default 1024.
+	// Each connection uses about 40 KiB, plus up to RequestBytesMax while a request is being read.
 	ConnectionsMax int
-	// InflightRequestsMax bounds the unanswered requests of a connection; at the bound the connection is not read.
+	// InflightRequestsMax bounds the unanswered requests of a connection. At the limit, the server stops reading from it.
 	// Default 1024.
 	InflightRequestsMax int
-	// InflightBytesMax bounds the bytes that the unanswered requests of a connection announced in Begin, and with
-	// them the replies that wait; at the bound the connection is not read. Reads count with room for a reply as large
-	// as those before. One request may exceed it. Default 16 MiB.
+	// InflightBytesMax bounds the bytes of a connection's unanswered requests, as passed to Begin, plus its queued
+	// replies. At the limit, the server stops reading from it. A read counts with the estimated size of its reply. A
+	// single request may exceed the limit. Default 16 MiB.
 	InflightBytesMax int
-	// InflightBytesAllMax bounds the same for all connections together; at the bound none of them is read until others
-	// were answered, but for a small request on a connection with nothing under way, and for replies that are there.
-	// Default 64 MiB, at least InflightBytesMax. Raised: more memory; lower: clients with large requests
-	// wait for each other, and are refused after RequestTimeout.
+	// InflightBytesAllMax is the same limit for all connections together. Immediate replies, and a small request on an
+	// idle connection, are exempt. A higher value uses more memory. With a lower one, clients with large requests wait for
+	// each other, and are rejected after RequestTimeout. Default 64 MiB, at least InflightBytesMax.
 	InflightBytesAllMax int
-	// UnreadBytesMax bounds the replies of a connection that its client has not read, so that a pipeline of any length can
-	// be written before the first reply is read. At the bound the connection is not served on; see WriteTimeout. Default
-	// 64 MiB, at least 64 KiB.
+	// UnreadBytesMax bounds the replies buffered for a client that has not read them. The buffer lets a client write a
+	// long pipeline before it reads the first reply. At the limit, the server stops serving the connection; see
+	// WriteTimeout. Default 64 MiB, at least 64 KiB.
 	UnreadBytesMax int
-	// UnreadBytesAllMax bounds the same for all connections together. Default 256 MiB, at least UnreadBytesMax.
+	// UnreadBytesAllMax is the same limit for all connections together. Default 256 MiB, at least UnreadBytesMax.
 	UnreadBytesAllMax int
-	// RequestBytesMax bounds the arguments of one request together, in bytes. Default 4 MiB.
+	// RequestBytesMax bounds the total size of one request's arguments. Default 4 MiB.
 	RequestBytesMax int
 	// ArgsMax bounds the number of arguments of a request, its name included. Default 1024.
 	ArgsMax int
-	// RequestTimeout is the longest that a request waits for its completion. Default 1.5 s.
+	// RequestTimeout is the maximum time that a request waits for its completion. Default 1.5 s.
 	RequestTimeout time.Duration
-	// TimeoutReply is the error sent then, without its leading '-'. Default "UNKNOWN outcome not known: timed out".
+	// TimeoutReply is the error sent after RequestTimeout, without its leading '-'. Default "UNKNOWN outcome not known:
+	// timed out".
 	TimeoutReply string
-	// WriteTimeout is the longest that a client may take for 64 KiB of replies while a limit on unread replies is reached,
-	// and the longest that it may leave a reply unread while other connections are short of the memory that it holds. It
-	// then gets an error that names the limit, and is closed. Default 10 s.
+	// WriteTimeout is how long a client may take to read 64 KiB while an unread limit is reached, and how long it may
+	// leave a reply unread while other connections wait for that memory. The client then gets an error that names the
+	// limit, and is disconnected. Default 10 s.
 	WriteTimeout time.Duration
-	// Logger takes events of connections at Debug; nil discards.
+	// Logger receives connection events at level Debug; nil discards them.
 	Logger *slog.Logger
 }
 
@@ -98,13 +98,13 @@ func (o Options) WithDefaults() Options {
 	return o
 }
 
-// Validate returns every fault of options whose defaults are filled in.
+// Validate returns all validation errors. Call [Options.WithDefaults] first.
 func (o Options) Validate() error {
 	var f valid.Faults
 	for _, limit := range []struct {
 		name         string
 		value, least int
-		as           string // of the bound
+		as           string // label of the minimum in the error
 	}{
 		{"ConnectionsMax", o.ConnectionsMax, 1, ""}, {"InflightRequestsMax", o.InflightRequestsMax, 1, ""},
 		{"InflightBytesMax", o.InflightBytesMax, 1, ""}, {"ArgsMax", o.ArgsMax, 1, ""},

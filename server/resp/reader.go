@@ -7,7 +7,7 @@ import (
 	"io"
 )
 
-// reader parses requests: arrays of bulk strings, or lines typed by hand.
+// reader parses requests, which are arrays of bulk strings or inline commands.
 //
 //	*<count>\r\n  ( $<length>\r\n <length bytes> \r\n ) x count
 //	PING\r\n
@@ -16,12 +16,12 @@ type reader struct {
 	argsMax  int
 	bytesMax int
 
-	buf  []byte   // the arguments of the request read last, one after the other
+	buf  []byte   // the concatenated arguments of the last request
 	ends []int    // where each ends in buf
 	args [][]byte // slices of buf
 }
 
-// growStepBytes is how much memory is taken ahead of the bytes that have arrived.
+// growStepBytes bounds the memory allocated ahead of the bytes that have arrived.
 const growStepBytes = 64 << 10
 
 func newReader(src io.Reader, o Options) *reader {
@@ -30,8 +30,8 @@ func newReader(src io.Reader, o Options) *reader {
 	}
 }
 
-// next returns the arguments of the next request, which are valid until the next call. A tooLargeError leaves the
-// stream at the start of the next request; any other error ends it.
+// next returns the arguments of the next request, which are valid until the next call. After a tooLargeError, the
+// stream is at the start of the next request. Any other error is fatal.
 func (r *reader) next() ([][]byte, error) {
 	r.reset()
 	for {
@@ -40,7 +40,7 @@ func (r *reader) next() ([][]byte, error) {
 			return nil, err
 		}
 		if len(line) == 0 {
-			continue // an empty line typed by hand
+			continue // an empty inline command
 		}
 		if line[0] != '*' {
 			args, err := r.inline(line)
@@ -103,7 +103,7 @@ func (r *reader) bulks(count int) ([][]byte, error) {
 	return r.args, nil
 }
 
-// bulk reads size bytes and the line end behind them.
+// bulk reads size bytes and the CRLF that follows them.
 func (r *reader) bulk(size int, keep bool) error {
 	if keep {
 		for left := size; left > 0; {
@@ -130,7 +130,7 @@ func (r *reader) bulk(size int, keep bool) error {
 	return err
 }
 
-// line returns the next line without its end; it is valid until the next read.
+// line returns the next line without its terminator. It is valid until the next read.
 func (r *reader) line() ([]byte, error) {
 	line, err := r.br.ReadSlice('\n')
 	if errors.Is(err, bufio.ErrBufferFull) {
@@ -142,7 +142,7 @@ func (r *reader) line() ([]byte, error) {
 	return bytes.TrimSuffix(line[:len(line)-1], []byte{'\r'}), nil
 }
 
-// unexpected turns an end of the stream inside a request into io.ErrUnexpectedEOF.
+// unexpected converts io.EOF inside a request to io.ErrUnexpectedEOF.
 func unexpected(err error) error {
 	if errors.Is(err, io.EOF) {
 		return io.ErrUnexpectedEOF
@@ -150,8 +150,8 @@ func unexpected(err error) error {
 	return err
 }
 
-// parseLength reads a decimal length of at most nine digits; more is larger than any cap. Negative ones, which the
-// protocol allows as null, are not accepted in requests.
+// parseLength parses a decimal length of at most nine digits; a longer one exceeds every limit. Negative lengths, which
+// encode null in RESP, are not valid in requests.
 func parseLength(b []byte) (int, bool) {
 	if len(b) == 0 || len(b) > 9 {
 		return 0, false

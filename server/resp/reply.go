@@ -15,14 +15,13 @@ const (
 	RESP3 Protocol = 3
 )
 
-// Replier gives the reply of a completed call.
+// Replier builds the reply of a completed call.
 type Replier interface {
 	// AppendReply appends exactly one encoded reply to dst and returns the extended slice.
 	AppendReply(dst []byte, p Protocol) []byte
 }
 
-// Expirer is a Replier that knows what it means when its call is not complete in time. For others Options.TimeoutReply
-// is sent.
+// Expirer is a Replier with its own error for a call that times out. Other calls get Options.TimeoutReply.
 type Expirer interface {
 	// Expired returns the error to send, without its leading '-'. It must not block.
 	Expired() string
@@ -31,7 +30,7 @@ type Expirer interface {
 // AppendOK appends the simple string OK.
 func AppendOK(dst []byte) []byte { return redcon.AppendOK(dst) }
 
-// AppendSimple appends a simple string; s has no line end.
+// AppendSimple appends a simple string. s must not contain a line break.
 func AppendSimple(dst []byte, s string) []byte { return redcon.AppendString(dst, s) }
 
 // AppendError appends an error; s starts with its code, as in "ERR no such thing".

@@ -5,7 +5,7 @@ import (
 	"io"
 )
 
-// read parses and hands out requests until the stream ends, or this side has ended it.
+// read parses and dispatches requests until either side closes the connection.
 func (c *Conn) read() {
 	defer close(c.readEnded)
 	ended := c.serve()
@@ -15,7 +15,7 @@ func (c *Conn) read() {
 	}
 }
 
-// serve reports whether the client has ended the stream.
+// serve runs the request loop, and reports whether the client closed the stream.
 func (c *Conn) serve() (ended bool) {
 	r := newReader(c.net, c.o)
 	for {
@@ -31,7 +31,7 @@ func (c *Conn) serve() (ended bool) {
 	}
 }
 
-// refuse answers what the reader could not take, and reports whether there may be more to read.
+// refuse replies to a request that could not be parsed, and reports whether reading can continue.
 func (c *Conn) refuse(err error) bool {
 	switch {
 	case errors.As(err, new(tooLargeError)):
@@ -45,7 +45,7 @@ func (c *Conn) refuse(err error) bool {
 	return false
 }
 
-// discard throws away what still comes, so that a client that writes all before it reads gets to reading.
+// discard drops the remaining input, so that a client that writes a whole pipeline before it reads does not block.
 func (c *Conn) discard() {
 	c.mu.Lock()
 	c.linger()

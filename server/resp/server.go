@@ -11,10 +11,10 @@ import (
 	"time"
 )
 
-// Handler serves requests; the package comment has its obligations.
+// Handler serves requests. The package comment lists its requirements.
 type Handler interface {
-	// Serve takes one request of a connection; args has at least one element, the command's name. Calls of one
-	// connection follow each other, those of several are concurrent.
+	// Serve handles one request. args has at least one element, the command name. Calls for one connection are sequential,
+	// and calls for different connections are concurrent.
 	Serve(c *Conn, args [][]byte)
 }
 
@@ -23,7 +23,7 @@ type Server struct {
 	listener net.Listener
 	handler  Handler
 	o        Options
-	all      *budget // of what the requests of all connections hold
+	all      *budget // memory for the unanswered requests of all connections
 	unread   *unreadBudget
 	built    atomic.Int64 // see builtReplies
 
@@ -37,7 +37,7 @@ type Server struct {
 	accepted atomic.Int64
 }
 
-// NewServer returns a server for the connections of l, which it owns from now on.
+// NewServer returns a server that takes ownership of l.
 func NewServer(l net.Listener, h Handler, o Options) (*Server, error) {
 	o = o.WithDefaults()
 	if err := o.Validate(); err != nil {
@@ -52,17 +52,17 @@ func NewServer(l net.Listener, h Handler, o Options) (*Server, error) {
 // Addr returns the listener's address.
 func (s *Server) Addr() net.Addr { return s.listener.Addr() }
 
-// Connections returns how many connections are open, were accepted ever, and were refused for the limit.
+// Connections returns the number of open connections, and the totals accepted and rejected at ConnectionsMax.
 func (s *Server) Connections() (open int, accepted, refused int64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return len(s.conns), s.accepted.Load(), s.refused.Load()
 }
 
-// InflightBytes returns what the unanswered requests of all connections hold, see Options.InflightBytesAllMax.
+// InflightBytes returns the size of all unanswered requests; see Options.InflightBytesAllMax.
 func (s *Server) InflightBytes() int64 { return s.all.used.Load() }
 
-// unreadBytes returns what the replies hold that clients have not read, see Options.UnreadBytesMax.
+// unreadBytes returns the size of all unread replies; see Options.UnreadBytesMax.
 func (s *Server) unreadBytes() int64 { return int64(s.unread.usedBytes()) }
 
 // Serve accepts connections until Shutdown or Close; it returns ErrClosed then, or the listener's error.
@@ -83,10 +83,10 @@ func (s *Server) Serve() error {
 	}
 }
 
-// acceptRetryDelay is the pause after the machine had no descriptor left for a connection.
+// acceptRetryDelay is the pause after a temporary accept error, such as descriptor exhaustion.
 const acceptRetryDelay = 10 * time.Millisecond
 
-// retryAccept reports whether the listener still works after err: out of descriptors, or the client was gone already.
+// retryAccept reports whether err is temporary, such as descriptor exhaustion or an aborted connection.
 func retryAccept(err error) bool {
 	var ne net.Error
 	return !errors.Is(err, net.ErrClosed) && errors.As(err, &ne)
@@ -130,8 +130,8 @@ func (s *Server) isClosed() bool {
 	return s.closed
 }
 
-// Lull returns when for d from now on no request has come and none was under way, or ctx ends. Clients that the handler
-// sends elsewhere have gone by then: who writes into a connection that closes does not know what became of it.
+// Lull blocks until the server has been idle for d, or ctx is done. By then, redirected clients have left. Closing
+// earlier would leave a client that has just sent a request unsure of its outcome.
 func (s *Server) Lull(ctx context.Context, d time.Duration) {
 	timer := time.NewTimer(d)
 	defer timer.Stop()
@@ -172,8 +172,8 @@ func (s *Server) Expire(age time.Duration) {
 	}
 }
 
-// Shutdown stops accepting and reading, answers what is under way, and closes. When ctx ends first it closes at
-// once and returns ctx's error.
+// Shutdown stops accepting and reading, answers the calls in flight, and closes the connections. If ctx is done first,
+// it closes them immediately and returns ctx's error.
 func (s *Server) Shutdown(ctx context.Context) error {
 	for _, c := range s.closeListener() {
 		c.shutDown()
@@ -193,7 +193,7 @@ func (s *Server) Shutdown(ctx context.Context) error {
 	}
 }
 
-// Close stops at once: calls under way get no reply. It returns when all goroutines of the server have ended.
+// Close stops the server immediately: calls in flight get no reply. It returns when all its goroutines have exited.
 func (s *Server) Close() {
 	for _, c := range s.closeListener() {
 		c.breakOff()
@@ -201,7 +201,7 @@ func (s *Server) Close() {
 	s.wg.Wait()
 }
 
-// closeListener returns the connections that are open.
+// closeListener stops accepting and returns the open connections.
 func (s *Server) closeListener() []*Conn {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -11,33 +11,33 @@ import (
 	"time"
 )
 
-// errUnread ends a connection whose client was told that it leaves too much unread, and went on.
+// errUnread closes a connection whose client still does not read its replies after it was cut.
 var errUnread = errors.New("replies stay unread")
 
-// unread is the replies that a client has not taken yet. While there are any, a goroutine of their own writes them, so
-// that a client may write a pipeline of any length before it reads the first reply. At the limits the connection is not
-// served on. A client that keeps it there is cut (see judge): it gets the replies to the calls that have begun, and an
-// error that names the limit.
+// unread buffers the replies that a client has not read yet. A separate goroutine writes them, so that a client may
+// write a long pipeline before it reads the first reply. At the limits, the server stops serving the connection. A
+// client that stays at a limit is cut (see judge): it gets the replies to the calls that have begun, then an error that
+// names the limit.
 type unread struct {
 	conn    *Conn
-	own     *budget // of this connection
+	own     *budget // this connection's budget
 	all     *unreadBudget
-	account account         // in all
-	ctx     context.Context // ends when nobody waits for room any more
+	account account         // this connection's share of all
+	ctx     context.Context // canceled when the connection is cut or broken
 	end     context.CancelFunc
 	over    atomic.Pointer[string] // the error that names the limit, once the connection is cut
-	cutAt   time.Time              // only the writing goroutine touches it
+	cutAt   time.Time              // owned by the writing goroutine
 
 	mu      sync.Mutex
 	chunks  []chunk
-	writing chan struct{} // closed when the goroutine ends; nil while there is none
-	gone    bool          // nobody will write any more
+	writing chan struct{} // closed when the writing goroutine exits; nil if it is not running
+	gone    bool          // a write failed; new chunks are dropped
 }
 
-// reservation is bytes taken from the connection's budget and from that of all connections.
+// reservation holds the bytes acquired from the connection's budget and from the shared one.
 type reservation struct{ own, all int }
 
-// chunk is bytes that were not written yet.
+// chunk holds reply bytes that are not yet written.
 type chunk struct {
 	bytes  []byte
 	held   reservation
@@ -51,14 +51,14 @@ func newUnread(c *Conn, all *unreadBudget) *unread {
 	return u
 }
 
-// pending reports whether there are any. Only the writer's goroutine adds some.
+// pending reports whether any replies are buffered. Only the writer goroutine adds replies.
 func (u *unread) pending() bool {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	return u.writing != nil
 }
 
-// add keeps a copy of b until the client has taken it. It blocks at the limits, unless the connection is cut.
+// add buffers a copy of b until the client has read it. It blocks at the limits, unless the connection is cut.
 func (u *unread) add(b []byte) error {
 	for piece := range slices.Chunk(b, writeBatchBytes) {
 		held, _ := u.reserve(len(piece), 0)
@@ -116,7 +116,7 @@ func (u *unread) give(held reservation) {
 	u.own.give(held.own)
 }
 
-// next returns the oldest chunk, or false, and that the goroutine has ended, when there is none.
+// next removes and returns the oldest chunk. If there is none, it marks the goroutine as exited and returns false.
 func (u *unread) next() (chunk, bool) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -130,7 +130,7 @@ func (u *unread) next() (chunk, bool) {
 	return oldest, true
 }
 
-// write writes until there is nothing left, or the connection ends.
+// write writes chunks until none is left or the connection fails.
 func (u *unread) write(done chan struct{}) {
 	defer close(done)
 	for {
@@ -169,10 +169,9 @@ func (u *unread) writeChunk(c chunk) error {
 	return nil
 }
 
-// judge decides about a client whose oldest reply has been unread for WriteTimeout; stalled says that it has read less
-// than 64 KiB in that time. While connections only wait for their own clients, the client only has to make progress. If
-// other connections are short of the memory that it holds, progress is not enough: it is cut, and has one more
-// WriteTimeout to read the rest.
+// judge handles a client whose oldest reply has been unread for WriteTimeout. stalled means that it has read less than
+// 64 KiB in that time. While connections wait only for their own clients, the client only has to make progress. If
+// other connections wait for the memory that it holds, it is cut, and has one more WriteTimeout to read the rest.
 func (u *unread) judge(stalled bool) error {
 	c, o := u.conn, &u.conn.o
 	c.mu.Lock()
@@ -193,8 +192,8 @@ func (u *unread) judge(stalled bool) error {
 	return nil
 }
 
-// cut ends the requests of the connection. The replies to those that were begun are kept above the limits: they hold
-// what they took as requests until the connection ends.
+// cut stops accepting requests on the connection. Replies to calls that have begun are buffered beyond the limits, and
+// those calls keep their in-flight reservation until the connection closes.
 func (u *unread) cut(reason string) {
 	reason += "; this command and all later ones were not executed"
 	u.cutAt = time.Now()
@@ -203,7 +202,7 @@ func (u *unread) cut(reason string) {
 	u.conn.drain()
 }
 
-// drop forgets all that was not written.
+// drop discards all unwritten chunks.
 func (u *unread) drop() {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -214,7 +213,7 @@ func (u *unread) drop() {
 	u.chunks = nil
 }
 
-// wait returns when the client has taken all, or is gone.
+// wait blocks until all chunks are written or the connection fails.
 func (u *unread) wait() {
 	u.mu.Lock()
 	done := u.writing

@@ -18,7 +18,7 @@ func (c *Conn) write() {
 	c.leave()
 }
 
-// answer sends the replies until there will be no more.
+// answer sends replies until the connection is drained or broken.
 func (c *Conn) answer() error {
 	timeout := time.NewTimer(c.o.RequestTimeout)
 	defer timeout.Stop()
@@ -51,8 +51,8 @@ func (c *Conn) answer() error {
 	}
 }
 
-// nameLimit says why the connection was cut, if it was. It comes after the replies to all calls that have begun, so
-// only this error can say that no later request was executed.
+// nameLimit sends the reason why the connection was cut, if it was. It follows the replies to all calls that have
+// begun, so only this error can state that no later request was executed.
 func (c *Conn) nameLimit() error {
 	if reason := c.unread.over.Load(); reason != nil {
 		return c.put(AppendError(nil, *reason))
@@ -60,7 +60,7 @@ func (c *Conn) nameLimit() error {
 	return nil
 }
 
-// put writes b at once, when the client takes it, and otherwise leaves a copy to unread.
+// put writes b directly if the socket accepts it, and otherwise buffers a copy of the rest in c.unread.
 func (c *Conn) put(b []byte) error {
 	rest, err := c.writeNow(b)
 	if err != nil {
@@ -74,7 +74,7 @@ func (c *Conn) writeNow(b []byte) (rest []byte, err error) {
 	if len(b) == 0 || c.unread.pending() {
 		return b, nil
 	}
-	_ = c.net.SetWriteDeadline(time.Now().Add(writeNowMax)) // fails as Write does
+	_ = c.net.SetWriteDeadline(time.Now().Add(writeNowMax)) // if this fails, Write fails too
 	n, err := c.net.Write(b)
 	if errors.Is(err, os.ErrDeadlineExceeded) {
 		return b[n:], nil
@@ -82,8 +82,8 @@ func (c *Conn) writeNow(b []byte) (rest []byte, err error) {
 	return nil, err
 }
 
-// leave ends a drained connection when the client has taken the replies. What it has sent meanwhile is read and thrown
-// away: closing a socket with unread bytes in it takes back replies that the client has not read.
+// leave half-closes a drained connection after all replies are written. Further input is read and discarded, because
+// closing a socket with unread input resets it, which can destroy replies that the client has not read.
 func (c *Conn) leave() {
 	c.unread.wait()
 	half, ok := c.net.(interface{ CloseWrite() error })
@@ -113,15 +113,15 @@ func (c *Conn) takeReady(ready []*Call) []*Call {
 	return ready
 }
 
-// finished reports whether there is nothing more to write, ever.
+// finished reports whether the writer can exit.
 func (c *Conn) finished() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.broken || c.draining && len(c.queue) == 0
 }
 
-// expireHead answers the calls that waited too long, and returns when to look again. Calls are queued in the order of
-// their start, so that the head is always the oldest.
+// expireHead answers the calls that have timed out, and returns the time until the next check. Calls are queued in
+// start order, so the head is always the oldest.
 func (c *Conn) expireHead(timeout time.Duration) time.Duration {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -185,7 +185,7 @@ func (c *Conn) send(buf []byte, ready []*Call) ([]byte, error) {
 	return buf, nil
 }
 
-// release gives the room of answered calls back to the reader.
+// release frees the memory reserved by answered calls and wakes the reader.
 func (c *Conn) release(ready []*Call) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
