@@ -6,11 +6,11 @@ import (
 	"time"
 )
 
-// runClosed keeps Options.Clients operations under way until the end.
+// runClosed keeps Options.Clients operations in flight until the measured phase ends.
 func (g *Generator) runClosed(ctx context.Context, from time.Duration) {
-	g.watch.begin() // warm-up included: there is no moment between it and the measured phase
+	g.watch.begin() // includes the warm-up, which runs straight into the measured phase
 	to := g.end(from)
-	abandon := make(chan struct{}) // closed when a client may not wait any longer
+	abandon := make(chan struct{}) // closed when clients must stop waiting for replies
 	var clients sync.WaitGroup
 	for range g.opts.Clients {
 		clients.Go(func() { g.client(to, abandon) })
@@ -22,7 +22,7 @@ func (g *Generator) runClosed(ctx context.Context, from time.Duration) {
 	<-ended
 }
 
-// awaitClients returns when all clients have, or when the drain after the end is over (see Run).
+// awaitClients returns when all clients have exited, or when the drain period has expired (see Run).
 func (g *Generator) awaitClients(ctx context.Context, to time.Duration, ended <-chan struct{}) {
 	done := ctx.Done()
 	var over <-chan time.Time
@@ -45,8 +45,8 @@ func (g *Generator) awaitClients(ctx context.Context, to time.Duration, ended <-
 	}
 }
 
-// client runs one operation after the other. An operation is intended when the client is free for it: there is no
-// schedule, and so no waiting that could be seen.
+// client runs operations sequentially. An operation's intended start is when the client becomes free. There is no
+// schedule, so queueing delay is not visible.
 func (g *Generator) client(to time.Duration, abandon <-chan struct{}) {
 	source := g.source.clone()
 	free := make(chan struct{}, 1)

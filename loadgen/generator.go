@@ -12,10 +12,10 @@ import (
 	"github.com/raftmark/raftmark/internal/sleep"
 )
 
-// stuckAfter is how long a closed target has to end its operations.
+// stuckAfter is how long a closed target may take to complete its operations.
 const stuckAfter = time.Second
 
-// interruptedDrain bounds Options.Drain when the run was interrupted: somebody waits for it to end.
+// interruptedDrain bounds Options.Drain after an interruption, because the user is waiting for the run to stop.
 const interruptedDrain = time.Second
 
 // Generator drives a Target with the load of its Options. Create it with [New].
@@ -25,7 +25,7 @@ type Generator struct {
 	target   Target
 	recorder Recorder
 	live     *live
-	source   *source   // of the open loop
+	source   *source   // used by the open loop
 	ops      sync.Pool // *Op
 	done     func(*Op) // finish, bound once
 	sleeper  func(clock.Clock) (sleepUntil func(time.Duration), release func())
@@ -34,13 +34,13 @@ type Generator struct {
 	seq      atomic.Uint64
 	ran      atomic.Bool
 
-	start   atomic.Int64  // on the clock; 0 before Run
-	stopped atomic.Bool   // no operation is started any more
+	start   atomic.Int64  // clock reading; 0 before Run
+	stopped atomic.Bool   // no more operations are started
 	idle    chan struct{} // signalled when stopped and nothing is in flight
 
 	mu        sync.Mutex
-	from, to  time.Duration // the measured phase as planned
-	stoppedAt time.Duration // when the context ended; Forever when it did not
+	from, to  time.Duration // the planned measured phase
+	stoppedAt time.Duration // when the context was canceled, or Forever
 }
 
 // New returns a generator that has not started.
@@ -133,7 +133,7 @@ func (g *Generator) end(from time.Duration) time.Duration {
 	return from + g.opts.Duration
 }
 
-// stop ends the starting of operations, and the measured phase with it.
+// stop ends the measured phase, so that no more operations start.
 func (g *Generator) stop() {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -142,7 +142,7 @@ func (g *Generator) stop() {
 	g.tellWindow()
 }
 
-// setWindow plans the measured phase.
+// setWindow sets the planned bounds of the measured phase.
 func (g *Generator) setWindow(from, to time.Duration) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -156,21 +156,21 @@ func (g *Generator) tellWindow() {
 	}
 }
 
-// stopAt returns when the context ended: what was due before is still started.
+// stopAt returns when the context was canceled. Operations that were due earlier are still started.
 func (g *Generator) stopAt() time.Duration {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return g.stoppedAt
 }
 
-// cut says whether the context ended before the measured phase did.
+// cut reports whether the context was canceled before the measured phase ended.
 func (g *Generator) cut() bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return g.stoppedAt < g.to
 }
 
-// newOp returns operation seq, intended at the given instant.
+// newOp returns operation seq with the given intended start.
 func (g *Generator) newOp(source *source, seq uint64, intended time.Duration) *Op {
 	op, ok := g.ops.Get().(*Op)
 	invariant.Check(ok, "the pool holds operations")
@@ -183,13 +183,13 @@ func (g *Generator) newOp(source *source, seq uint64, intended time.Duration) *O
 	return op
 }
 
-// submit hands op to the target. The clock is read here, after op was made: what the generator took is its own lag.
+// submit passes op to the target. It reads the clock after op is built, so that time counts as send lag.
 func (g *Generator) submit(op *Op, done func(*Op)) {
 	op.Dispatched = g.clock.Now()
 	g.target.Submit(op, done)
 }
 
-// finish is called by the target with each operation that ended.
+// finish is the target's callback for each completed operation.
 func (g *Generator) finish(op *Op) {
 	op.settle(g.clock)
 	g.live.ended(op, op.Done-time.Duration(g.start.Load()))
@@ -206,12 +206,12 @@ func (g *Generator) finish(op *Op) {
 	}
 }
 
-// drain waits until no operation is in flight. After limit it closes the target, which must end them.
+// drain waits until no operation is in flight. After limit, it closes the target, which must complete them.
 func (g *Generator) drain(limit time.Duration) error {
 	if g.waitIdle(limit) {
 		return nil
 	}
-	// Close may itself hang on a broken target; the run ends all the same.
+	// Close can hang on a broken target, so it must not block the run.
 	closed := make(chan error, 1)
 	go func() { closed <- g.target.Close() }()
 	if g.waitIdle(stuckAfter) {

@@ -14,7 +14,7 @@ const (
 	HistogramDigits = 3
 )
 
-// lateAfter is the send lag from which an operation counts as late.
+// lateAfter is the send lag above which an operation counts as late.
 const lateAfter = time.Millisecond
 
 // Histograms is a Recorder of latency distributions for the operations that were due within the window: response time
@@ -24,14 +24,14 @@ type Histograms struct {
 	from, to time.Duration
 
 	response  *hdrhistogram.Histogram // ok, and all others as censored samples
-	service   *hdrhistogram.Histogram // ok
-	lag       *hdrhistogram.Histogram // all that were dispatched
+	service   *hdrhistogram.Histogram // ok operations
+	lag       *hdrhistogram.Histogram // all dispatched operations
 	byOutcome [Shed + 1]*hdrhistogram.Histogram
 
-	last  time.Duration // the latest instant seen
-	acked int64         // ok operations that ended within the window, whenever they were intended
-	trend trend         // of the response of ok operations
-	why   *reasons      // of those that were not ok
+	last  time.Duration // the latest timestamp seen
+	acked int64         // ok operations that completed within the window, whenever they were due
+	trend trend         // response time trend of ok operations
+	why   *reasons      // errors of unsuccessful operations
 	stats Stats         // counters only
 }
 
@@ -94,8 +94,8 @@ func (h *Histograms) Record(op *Op) {
 	h.record(h.byOutcome[op.Outcome], op.Done-op.Intended)
 }
 
-// waited returns how long the user of op waited: to the answer, or in vain, and then at least to the deadline, so that
-// no error improves a percentile.
+// waited returns the response time of op. An unsuccessful operation counts at least until its deadline, so that errors
+// never improve a percentile.
 func (h *Histograms) waited(op *Op) time.Duration {
 	if op.Outcome == OK {
 		return op.Done - op.Intended
@@ -114,8 +114,8 @@ func (h *Histograms) recordLag(lag time.Duration) {
 	h.record(h.lag, lag)
 }
 
-// record rounds up to microseconds: nothing takes no time, and a wait is never shown shorter than it was. A negative
-// duration, which no operation should have, is recorded as zero and counted.
+// record rounds d up to at least one microsecond, so that a latency is never understated. A negative duration should
+// not occur; it is counted and treated as zero.
 func (h *Histograms) record(into *hdrhistogram.Histogram, d time.Duration) {
 	if d < 0 {
 		h.stats.Negative++
@@ -127,17 +127,17 @@ func (h *Histograms) record(into *hdrhistogram.Histogram, d time.Duration) {
 	}
 	us := max(1, int64((d+time.Microsecond-1)/time.Microsecond))
 	if err := into.RecordValue(us); err != nil {
-		h.stats.Capped++ // cannot be: d is within the range
+		h.stats.Capped++ // unreachable: d is within the range
 	}
 }
 
-// Response returns a copy of the response histogram, microseconds, all outcomes.
+// Response returns a copy of the response time histogram of all outcomes, in microseconds.
 func (h *Histograms) Response() *hdrhistogram.Histogram { return h.clone(h.response) }
 
-// Service returns a copy of the service histogram, microseconds, ok operations.
+// Service returns a copy of the service time histogram of ok operations, in microseconds.
 func (h *Histograms) Service() *hdrhistogram.Histogram { return h.clone(h.service) }
 
-// SendLag returns a copy of the send lag histogram, microseconds, all operations that were dispatched.
+// SendLag returns a copy of the send lag histogram of all dispatched operations, in microseconds.
 func (h *Histograms) SendLag() *hdrhistogram.Histogram { return h.clone(h.lag) }
 
 // ResponseOf returns a copy of the response histogram for one outcome. It is uncensored: each sample ends when the

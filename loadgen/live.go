@@ -24,14 +24,14 @@ type Counters struct {
 	LastP99  time.Duration `json:"last_p99_ns"`
 }
 
-// live counts a run while it goes on.
+// live holds the counters of a run in progress.
 type live struct {
 	offered   atomic.Int64
 	byOutcome [Shed + 1]atomic.Int64
 	inflight  atomic.Int64
 
 	mu       sync.Mutex
-	second   int64 // that current counts
+	second   int64 // the second of the run that current covers
 	current  *hdrhistogram.Histogram
 	previous *hdrhistogram.Histogram
 }
@@ -43,7 +43,7 @@ func newLive() *live {
 	return &live{current: two(), previous: two()}
 }
 
-// ended counts an operation's end, sinceStart after the run began.
+// ended counts an operation that completed sinceStart after the run began.
 func (l *live) ended(op *Op, sinceStart time.Duration) {
 	l.byOutcome[op.Outcome].Add(1)
 	if op.Outcome != OK {
@@ -53,10 +53,10 @@ func (l *live) ended(op *Op, sinceStart time.Duration) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.rotate(int64(sinceStart / time.Second))
-	_ = l.current.RecordValue(us) // within the range
+	_ = l.current.RecordValue(us) // cannot fail: us is within the range
 }
 
-// rotate makes second the current one.
+// rotate advances the histograms to the given second.
 func (l *live) rotate(second int64) {
 	if second <= l.second {
 		return

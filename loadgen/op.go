@@ -62,8 +62,8 @@ type Op struct {
 	Err       error
 }
 
-// settle notes the instants that the target has left out: it knows the outcome now, and what was done was sent as soon
-// as the target had it.
+// settle fills in the timestamps that the target left unset. Done defaults to now. Sent defaults to Dispatched, if the
+// operation may have been applied.
 func (o *Op) settle(clk Clock) {
 	if o.Done < 0 {
 		o.Done = clk.Now()

@@ -8,14 +8,14 @@ import (
 // sleepMax bounds one sleep so that a stop is noticed.
 const sleepMax = 20 * time.Millisecond
 
-// sleepMin is the shortest sleep. At more than 20,000 operations a second several are sent at each wake-up, up to
-// sleepMin late: one for each would take from the cluster's processors more than it gives. The send lag shows it.
+// sleepMin is the minimum sleep. Above 20,000 operations per second, each wake-up sends several operations, up to
+// sleepMin late. A wake-up per operation would take too much CPU from the cluster. The delay appears as send lag.
 const sleepMin = 50 * time.Microsecond
 
-// overrun is how long after its end the open loop still sends what was due before; the rest is shed.
+// overrun is how long after the measured phase the open loop still sends overdue operations. The rest are shed.
 const overrun = time.Second
 
-// runOpen paces the warm-up and the measured phase on a thread of its own.
+// runOpen paces the warm-up and the measured phase on a dedicated OS thread.
 func (g *Generator) runOpen(start time.Duration) {
 	finished := make(chan struct{})
 	go func() {
@@ -29,7 +29,7 @@ func (g *Generator) runOpen(start time.Duration) {
 		p.schedule.Warm(start)
 
 		from := start + g.opts.Warmup
-		p.run(from, from) // what is late at the end of the warm-up is left out
+		p.run(from, from) // operations still overdue when the warm-up ends are skipped
 		g.watch.begin()
 		from = max(from, g.clock.Now())
 		if g.opts.Warmup == 0 {
@@ -55,9 +55,9 @@ type pacer struct {
 	now        time.Duration // the last reading of the clock
 }
 
-// run starts every operation due before end, the late ones at once. It returns when they are started, when the
-// generator was stopped, and in the warm-up (giveUp = end) when the end has come. From giveUp on, in the measured
-// phase, what is still due is shed.
+// run starts every operation that is due before end, and overdue ones immediately. It returns when all have started or
+// the generator is stopped. In the warm-up (giveUp == end), it also returns at end. In the measured phase, it sheds the
+// operations that are still overdue at giveUp.
 func (p *pacer) run(end, giveUp time.Duration) {
 	for {
 		due := p.schedule.Next()
@@ -79,11 +79,10 @@ func (p *pacer) run(end, giveUp time.Duration) {
 	}
 }
 
-// waitUntil sleeps until the clock reads due, without spinning. It returns false when the generator was stopped before
-// due.
+// waitUntil sleeps until due. It returns false if the generator was stopped before due.
 //
-// Note: spinning the last microseconds was rejected: the core it burns is the cluster's. The lateness is measured as
-// send lag instead, and belongs to the response time.
+// It does not spin for the last microseconds, because that would take a core from the cluster. The resulting delay is
+// measured as send lag, and is part of the response time.
 func (p *pacer) waitUntil(due time.Duration) bool {
 	for {
 		if p.g.stopped.Load() && due >= p.g.stopAt() {

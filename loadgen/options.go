@@ -84,7 +84,7 @@ func (o Options) WithDefaults() Options {
 	return o
 }
 
-// inflightPreset returns the default of Options.InflightMax for values of up to that length.
+// inflightPreset returns the default of Options.InflightMax for the given maximum value size.
 func inflightPreset(payload int) int {
 	return min(1<<16, max(1, InflightBytes/max(1, payload)))
 }

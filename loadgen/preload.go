@@ -8,12 +8,12 @@ import (
 	"time"
 )
 
-// preloadInflight is how many writes a preload keeps under way.
+// preloadInflight is the number of writes that a preload keeps in flight.
 const preloadInflight = 128
 
-// preload writes every key once. Its writes are recorded, outside of every window; all have to end ok, because reads
-// that find nothing would be another workload. Writes that do not end in time are ended by closing the target, as in
-// drain: after an interruption in a second.
+// preload writes every key once. The writes are recorded outside any window. All must succeed, because reads of missing
+// keys would change the workload. As in drain, it closes the target to abort writes that time out, or that are still in
+// flight one second after an interruption.
 func (g *Generator) preload(ctx context.Context) error {
 	if w, ok := g.recorder.(Windowed); ok {
 		w.SetWindow(Forever, Forever)
@@ -53,8 +53,8 @@ func (g *Generator) preload(ctx context.Context) error {
 	return errors.Join(err, bad.first())
 }
 
-// takeSlot waits until one more write may be under way. It returns false when ctx has ended, or when no write ended for
-// longer than each of them may take.
+// takeSlot waits until another write may start. It returns false if ctx is done, or if no write has completed within
+// the timeout.
 func (g *Generator) takeSlot(ctx context.Context, slots chan<- struct{}) bool {
 	select {
 	case slots <- struct{}{}:
@@ -72,7 +72,7 @@ func (g *Generator) takeSlot(ctx context.Context, slots chan<- struct{}) bool {
 	return false
 }
 
-// awaitPreload waits for all writes to end, and closes the target when they do not.
+// awaitPreload waits for all writes to complete, and closes the target if they do not.
 func (g *Generator) awaitPreload(ctx context.Context, all <-chan struct{}) error {
 	late := time.After(g.opts.Timeout + stuckAfter)
 	select {
@@ -86,7 +86,7 @@ func (g *Generator) awaitPreload(ctx context.Context, all <-chan struct{}) error
 		case <-time.After(interruptedDrain):
 		}
 	}
-	// Close may itself hang on a broken target; the run ends all the same.
+	// Close can hang on a broken target, so it must not block the run.
 	closed := make(chan error, 1)
 	go func() { closed <- g.target.Close() }()
 	select {
@@ -100,7 +100,7 @@ func (g *Generator) awaitPreload(ctx context.Context, all <-chan struct{}) error
 	}
 }
 
-// badWrites keeps the first write that did not end ok.
+// badWrites keeps the error of the first unsuccessful write.
 type badWrites struct {
 	mu  sync.Mutex
 	err error

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// readBackInflight is how many reads a ReadBack keeps under way.
+// readBackInflight is the number of reads that ReadBack keeps in flight.
 const readBackInflight = 128
 
 // ReadBack reads every key once after the load and records each read, so that lost writes can be detected. Seq starts

@@ -17,14 +17,14 @@ const (
 // Reason counts the unsuccessful operations that had the same error message.
 type Reason struct {
 	Outcome string `json:"outcome"`
-	Text    string `json:"text"` // of the first of them; numbers in it may differ in the others
+	Text    string `json:"text"` // the first message; the others may differ in their numbers
 	N       int64  `json:"n"`
 }
 
 // String formats the reason for reports.
 func (r Reason) String() string { return fmt.Sprintf("%d %s: %s", r.N, r.Outcome, r.Text) }
 
-// reasons counts errors by what they say, numbers aside: slots and ports make no other reason.
+// reasons counts errors by message. It ignores digits, so that slots and ports do not create separate reasons.
 type reasons struct {
 	index map[string]int
 	all   []Reason
@@ -57,7 +57,7 @@ func (r *reasons) add(outcome Outcome, err error) {
 	r.all[at].N++
 }
 
-// sorted returns a copy, the most frequent first; nil without one.
+// sorted returns a copy with the most frequent reason first, or nil if there are none.
 func (r *reasons) sorted() *[]Reason {
 	if len(r.all) == 0 {
 		return nil
@@ -67,7 +67,7 @@ func (r *reasons) sorted() *[]Reason {
 	return &all
 }
 
-// printable makes one short line of a text that a server sent: what it says is shown on terminals.
+// printable truncates a server's text and replaces unprintable characters, because it is shown on terminals.
 func printable(text string) string {
 	if len(text) > reasonTextBytes {
 		text = strings.ToValidUTF8(text[:reasonTextBytes], "") + "..."

@@ -36,19 +36,19 @@ type Schedule struct {
 	random  *rand.Rand
 
 	anchor time.Duration
-	warm   bool    // the first rate, for ever
-	at     int     // the line that the last instant was on
+	warm   bool    // hold the initial rate indefinitely
+	at     int     // index of the line that contains the last due time
 	area   float64 // operations since the anchor
 	first  bool    // the next operation is the first one
 }
 
-// line is a part of a schedule along which the rate changes evenly, or not at all. Times are in nanoseconds since the
-// anchor, rates in operations a nanosecond.
+// line is a segment of a schedule with a constant or linearly changing rate. Times are in nanoseconds since the anchor,
+// and rates in operations per nanosecond.
 type line struct {
-	from, area float64 // where it begins: time, and operations before it
-	rate       float64 // where it begins
-	slope      float64 // change of the rate in a nanosecond
-	operations float64 // that are due on it
+	from, area float64 // start time, and number of operations before it
+	rate       float64 // initial rate
+	slope      float64 // change of the rate per nanosecond
+	operations float64 // number of operations due in this segment
 }
 
 // NewSchedule returns a schedule that starts at anchor. The options must have their defaults applied.
@@ -62,7 +62,7 @@ func NewSchedule(o Options, anchor time.Duration) *Schedule {
 	return s
 }
 
-// linesOf returns the rate's course. The last line goes on at its last rate: a schedule has no end.
+// linesOf returns the segments of the schedule. The last one holds the final rate indefinitely.
 func linesOf(o Options) []line {
 	const second = float64(time.Second)
 	var lines []line
@@ -112,14 +112,14 @@ func (s *Schedule) Next() time.Duration {
 	return s.anchor + time.Duration(math.Round(s.lines[s.at].due(s.area)))
 }
 
-// due returns when the area under the course has reached area: by one formula from the line's beginning, so that no
-// error adds up.
+// due returns when the integral of the rate reaches area. It uses a closed form from the start of the line, so rounding
+// errors do not accumulate.
 func (l line) due(area float64) float64 {
 	left := area - l.area
 	if l.slope == 0 {
 		return l.from + left/l.rate
 	}
-	// rate·t + slope·t²/2 = left, solved without the difference of two large numbers.
+	// Solve rate·t + slope·t²/2 = left in a form that avoids catastrophic cancellation.
 	root := math.Sqrt(max(0, l.rate*l.rate+2*l.slope*left))
 	return l.from + 2*left/(l.rate+root)
 }

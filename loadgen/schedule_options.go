@@ -42,7 +42,7 @@ func (o Options) Operations() float64 {
 	return o.FirstRate()*o.Warmup.Seconds() + sum
 }
 
-// validateSchedule returns all faults of the fields that make the schedule.
+// validateSchedule returns all validation errors of the schedule's fields.
 func (o Options) validateSchedule() error {
 	var faults valid.Faults
 	rate := func(field string, r float64) {

@@ -14,7 +14,7 @@ type Self struct {
 	// The number and length of stop-the-world GC pauses. Lengths are the lower bounds of the runtime's histogram
 	// buckets, which are about 25% wide.
 	GCPauses     int64   `json:"gc_pauses"`
-	GCPauseP99Us float64 `json:"gc_pause_p99_us"` // 0 of fewer than gcPausesMin, which have none
+	GCPauseP99Us float64 `json:"gc_pause_p99_us"` // 0 with fewer than gcPausesMin pauses
 	GCPauseMaxUs float64 `json:"gc_pause_max_us"`
 	// ClockStepUs is the change of the wall clock relative to the monotonic clock. Both are slewed alike, so a
 	// difference means that the clock was stepped or the host was suspended.
@@ -22,15 +22,15 @@ type Self struct {
 }
 
 const (
-	gcPausesMin    = 100 // below, a p99 would be the maximum: one pause of seldom ones is not what operations meet
+	gcPausesMin    = 100 // with fewer, p99 would be the maximum, which few operations experience
 	clockStepMaxUs = 10_000
 	gcPauseMetric  = "/sched/pauses/total/gc:seconds"
 )
 
-// selfWatch takes the difference between two looks at the process.
+// selfWatch computes Self from two samples of the process.
 type selfWatch struct {
 	clock  clock.Clock
-	wall   func() time.Time // which a test replaces
+	wall   func() time.Time // replaced in tests
 	ahead  time.Duration
 	counts []uint64
 	edges  []float64
@@ -38,13 +38,13 @@ type selfWatch struct {
 
 func newSelfWatch(clk clock.Clock) *selfWatch { return &selfWatch{clock: clk, wall: time.Now} }
 
-// begin takes the first look.
+// begin takes the first sample.
 func (w *selfWatch) begin() {
 	w.counts, w.edges = gcPauses()
 	w.ahead = w.wallAhead()
 }
 
-// end takes the second one.
+// end takes the second sample and returns the difference.
 func (w *selfWatch) end() Self {
 	self := Self{ClockStepUs: float64(w.wallAhead()-w.ahead) / float64(time.Microsecond)}
 	counts, _ := gcPauses()
@@ -57,7 +57,7 @@ func (w *selfWatch) end() Self {
 	return self
 }
 
-// pauses sums up a histogram: counts[i] pauses of edges[i] seconds or more.
+// pauses summarizes a histogram that has counts[i] pauses of at least edges[i] seconds.
 func (s *Self) pauses(counts []uint64, edges []float64) {
 	for _, n := range counts {
 		s.GCPauses += int64(n)
@@ -79,7 +79,8 @@ func (s *Self) pauses(counts []uint64, edges []float64) {
 	}
 }
 
-// gcPauses reads the runtime's histogram of all pauses since the process began; none when this runtime has none.
+// gcPauses reads the runtime's histogram of all GC pauses since the process started. It returns nil if the runtime
+// lacks that metric.
 func gcPauses() (counts []uint64, edges []float64) {
 	sample := []metrics.Sample{{Name: gcPauseMetric}}
 	metrics.Read(sample)
@@ -90,8 +91,8 @@ func gcPauses() (counts []uint64, edges []float64) {
 	return slices.Clone(h.Counts), slices.Clone(h.Buckets)
 }
 
-// wallAhead returns the wall clock minus the monotonic one. The tightest of a few bracketed readings counts, so that
-// losing the processor between two of them does not look like a step.
+// wallAhead returns the wall clock minus the monotonic clock. It uses the tightest of several bracketed readings, so
+// that preemption between two reads does not look like a clock step.
 func (w *selfWatch) wallAhead() time.Duration {
 	const attempts = 8
 	width, ahead := Forever, time.Duration(0)

@@ -117,7 +117,7 @@ func parseList(text string) (s Sizes, err error) {
 	return s, nil
 }
 
-// String writes the sizes as ParseSizes reads them; "" when they are fixed.
+// String formats the sizes for ParseSizes. It returns "" for a fixed size.
 func (s Sizes) String() string {
 	size := func(n int) string { return units.Size(n).String() }
 	switch s.Dist {
@@ -195,7 +195,7 @@ func (w Workload) validateSizes() error {
 	return faults.Err()
 }
 
-// size draws a length. A fixed one draws nothing.
+// size draws a value size. A fixed size consumes no random numbers.
 func (w Workload) size(random *rand.Rand) int {
 	s := &w.Sizes
 	switch s.Dist {

@@ -6,18 +6,18 @@ import (
 	"sync/atomic"
 )
 
-// fillerBytes is the length of the block that fillers are windows of, each at an offset of its own.
+// fillerBytes is the range of offsets in the shared block from which each value's filler is copied.
 const fillerBytes = 1 << 16
 
-// preloadSeq is the number of the first write of a preload; its last 40 bits are in the value's id. The load itself
-// counts from 0 and gets there never.
+// preloadSeq is the sequence number of the first preload write. It fits in the 40 bits of a value's ID. The load itself
+// counts from 0 and never reaches it.
 const preloadSeq = 1 << 39
 
-// lookBackMax bounds the search for a write before a given operation.
+// lookBackMax bounds the backward search for a write.
 const lookBackMax = 2000
 
-// source makes operations: what operation seq does depends on the seed and seq alone, but for the value that a CAS
-// expects. It is not safe for concurrent use.
+// source generates operations. Operation seq depends only on the seed and seq, except for the value that a CAS expects.
+// It is not safe for concurrent use.
 type source struct {
 	workload Workload
 	run      uint64
@@ -26,7 +26,7 @@ type source struct {
 	random   *rand.Rand
 	zipf     *rand.Zipf
 	filler   []byte
-	inserts  uint64 // number of the key that operation 0 would write, when every write has its own
+	inserts  uint64 // key number of operation 0, if every write uses a new key
 	lookBack int
 	seen     *seen // nil without CAS; shared by clones
 }
@@ -36,7 +36,7 @@ func newSource(workload Workload, seed uint64) *source {
 	if workload.Preload {
 		s.inserts = uint64(workload.Keys)
 	}
-	s.lookBack = lookBackMax // e^-20 are left where it is less
+	s.lookBack = lookBackMax // below this cap, a search finds no write with probability e^-20
 	if share := workload.SetShare(); share > 0 {
 		s.lookBack = int(min(lookBackMax, math.Ceil(20/share)))
 	}
@@ -71,7 +71,7 @@ func makeFiller(workload Workload, seed uint64) []byte {
 	return block
 }
 
-// fill sets what op does from its Seq, in the op's own buffers.
+// fill generates the operation from op.Seq, reusing the buffers of op.
 func (s *source) fill(op *Op) {
 	op.Kind = s.kind(op.Seq)
 	key := s.key(op.Kind, op.Seq)
@@ -91,7 +91,7 @@ func (s *source) fill(op *Op) {
 	}
 }
 
-// kind reseeds the randomness for operation seq and draws its kind first.
+// kind reseeds the generator for operation seq and draws its kind. It must be the first draw.
 func (s *source) kind(seq uint64) OpKind {
 	s.pcg.Seed(s.seed, scramble(seq))
 	if seq >= preloadSeq {
@@ -109,7 +109,7 @@ func (s *source) kind(seq uint64) OpKind {
 	return Set
 }
 
-// key draws the key's number, after the kind.
+// key draws the key number. It must follow kind.
 func (s *source) key(kind OpKind, seq uint64) uint64 {
 	if seq >= preloadSeq {
 		return seq - preloadSeq
@@ -145,8 +145,8 @@ func (s *source) chosen() uint64 {
 	return s.random.Uint64N(uint64(w.Keys))
 }
 
-// writeBefore returns the last SET from operation n down, as far as it is near. It draws from n's randomness: nothing
-// may be drawn after it.
+// writeBefore returns the last SET at or before operation n, searching at most lookBack operations. It reseeds the
+// generator, so it must be the operation's last draw.
 func (s *source) writeBefore(n uint64) uint64 {
 	for tries := 0; tries < s.lookBack && n > 0 && s.kind(n) != Set; tries++ {
 		n--
@@ -154,7 +154,7 @@ func (s *source) writeBefore(n uint64) uint64 {
 	return n
 }
 
-// recent draws a key by its age: how many writes ago it was written.
+// recent draws a key by its age, measured in writes.
 func (s *source) recent(seq uint64) uint64 {
 	age := s.zipf.Uint64()
 	back := age
@@ -164,7 +164,7 @@ func (s *source) recent(seq uint64) uint64 {
 	if back < seq {
 		return s.inserts + s.writeBefore(seq-1-back)
 	}
-	if s.inserts == 0 { // nothing is that old
+	if s.inserts == 0 { // no key is that old
 		return s.writeBefore(seq - 1)
 	}
 	return s.inserts - 1 - age%s.inserts
@@ -184,7 +184,7 @@ func (s *source) appendValueOf(b []byte, seq uint64) []byte {
 	return s.appendValue(b, seq)
 }
 
-// seen is what the generator last saw under each key: the operation that wrote it, plus one; 0 is none.
+// seen holds, for each key, the Seq of the last observed write plus one, or 0 if it is unknown.
 type seen struct{ writers []atomic.Uint64 }
 
 func (s *seen) writer(key uint64) (seq uint64, known bool) {
@@ -192,7 +192,7 @@ func (s *seen) writer(key uint64) (seq uint64, known bool) {
 	return n - 1, n > 0
 }
 
-// learn takes what op, which has ended, says about its key.
+// learn updates the key's last observed write from a completed operation.
 func (s *seen) learn(op *Op, run uint64) {
 	key, ok := KeyNumber(op.Key)
 	if !ok || key >= uint64(len(s.writers)) || op.Outcome != OK {
@@ -202,7 +202,7 @@ func (s *seen) learn(op *Op, run uint64) {
 	case op.Kind == Set, op.Kind == CAS && op.Swapped:
 		s.writers[key].Store(op.Seq + 1)
 	case op.Kind == CAS:
-		s.writers[key].Store(0) // it was not what was expected, and is not known
+		s.writers[key].Store(0) // the CAS failed, so the current value is unknown
 	case op.Kind == Get:
 		if of, seq, ok := ValueID(op.Value); ok && of == run {
 			s.writers[key].Store(seq + 1)

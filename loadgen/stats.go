@@ -39,11 +39,11 @@ type Stats struct {
 	Closed       bool          `json:"closed"`         // closed loop: response is service time
 	OfferedPerS  float64       `json:"offered_per_s"`  // intended within the window
 	AchievedPerS float64       `json:"achieved_per_s"` // acknowledged; see setWindow
-	ResponseUs   Quantiles     `json:"response_us"`    // all outcomes; not ok: at least to the deadline
+	ResponseUs   Quantiles     `json:"response_us"`    // all outcomes; if not ok, at least until the deadline
 	ServiceUs    Quantiles     `json:"service_us"`     // ok only
-	SendLagUs    Quantiles     `json:"send_lag_us"`    // all that were dispatched
-	FailedUs     Quantiles     `json:"failed_us"`      // response of the failed, to the instant it was known
-	UnknownUs    Quantiles     `json:"unknown_us"`     // response of the unknown, to the instant it was given up
+	SendLagUs    Quantiles     `json:"send_lag_us"`    // all dispatched operations
+	FailedUs     Quantiles     `json:"failed_us"`      // response time of failed operations, uncensored
+	UnknownUs    Quantiles     `json:"unknown_us"`     // response time of unknown operations, uncensored
 	Offered      int64         `json:"offered"`
 	OK           int64         `json:"ok"`
 	Failed       int64         `json:"failed"`
@@ -51,8 +51,8 @@ type Stats struct {
 	Shed         int64         `json:"shed"`
 	Attempts     int64         `json:"attempts"`
 	Redirects    int64         `json:"redirects"`
-	Late         int64         `json:"late"`     // dispatched more than 1 ms after the intended instant
-	Early        int64         `json:"early"`    // dispatched before it: a fault of the pacing
+	Late         int64         `json:"late"`     // dispatched more than 1 ms after the intended start
+	Early        int64         `json:"early"`    // dispatched before the intended start: a pacing error
 	Negative     int64         `json:"negative"` // latencies below zero, recorded as zero
 	Capped       int64         `json:"capped"`   // latencies beyond the histogram's range: quantiles are lower bounds
 	Censored     int64         `json:"censored"` // response samples that are lower bounds
@@ -67,9 +67,9 @@ type Stats struct {
 // String returns the statistics as JSON.
 func (s Stats) String() string { return readable.Text(s) }
 
-// setWindow derives the rates. Achieved is what was acknowledged within the window, or, where that is more, the rate at
-// which the operations due in it were answered: each answer may take its time, and the last ones come after the window,
-// as long as they do not come later and later. growth is by how much they do; see trend.
+// setWindow derives the rates. The achieved rate is the larger of two: acknowledgements within the window per second
+// and, in an open loop, the rate at which the operations due in it were answered. The latter counts replies that arrive
+// after the window, but is discounted by growth, the slope of the response time; see trend.
 func (s *Stats) setWindow(from, to time.Duration, acked int64, growth float64) {
 	s.From, s.To = from, to
 	if length := to - from; length > 0 {
@@ -82,7 +82,7 @@ func (s *Stats) setWindow(from, to time.Duration, acked int64, growth float64) {
 	}
 }
 
-// MinimumSample returns the sample that quantile q needs: the smallest n with a finite two-sided 95 % interval.
+// MinimumSample returns the minimum sample size that gives quantile q a finite two-sided 95% confidence interval.
 func MinimumSample(q float64) int { return stats.MinSample(q) }
 
 func quantilesOf(h *hdrhistogram.Histogram) Quantiles {

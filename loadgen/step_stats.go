@@ -21,7 +21,7 @@ func NewStepStats(steps []Step) *StepStats {
 	return s
 }
 
-// SetWindow implements Windowed: the steps follow each other from its beginning, and none outlasts it.
+// SetWindow implements Windowed. The steps run consecutively from the start of the window, and are clipped to its end.
 func (s *StepStats) SetWindow(from, to time.Duration) {
 	at := from
 	for i, step := range s.steps {

@@ -4,8 +4,8 @@ import "sync"
 
 // Bounds of a Stream, in chunks of traceChunk operations.
 const (
-	streamChunksMax  = traceEntriesMax / traceChunk // that wait to be kept, 320 MiB
-	streamChunksIdle = streamChunksMax / 2          // that wait before anybody is disturbed
+	streamChunksMax  = traceEntriesMax / traceChunk // maximum backlog, 320 MiB
+	streamChunksIdle = streamChunksMax / 2          // backlog above which writing starts
 )
 
 // Stream is a Recorder that passes all operations to a writer in chunks, so it supports runs of any length. It starts
@@ -17,7 +17,7 @@ type Stream struct {
 	done chan struct{}
 
 	mu      sync.Mutex
-	changed sync.Cond // of full, closing
+	changed sync.Cond // signals a change of full or closing
 	chunk   []Entry
 	full    [][]Entry
 	closing bool
@@ -57,7 +57,7 @@ func (s *Stream) Record(op *Op) {
 	}
 }
 
-// handOn gives away what waits, as long as it is much, or the end.
+// writeLoop passes chunks to keep while the backlog exceeds idle, and passes all of them on Close.
 func (s *Stream) writeLoop() {
 	defer close(s.done)
 	s.mu.Lock()

@@ -17,7 +17,7 @@ func TargetFunc(f func(ctx context.Context, op *Op) error) Target {
 
 type targetFunc struct {
 	call   func(context.Context, *Op) error
-	open   context.Context // until Close
+	open   context.Context // canceled by Close
 	cancel func()
 	calls  sync.WaitGroup
 }

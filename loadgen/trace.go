@@ -11,8 +11,8 @@ import (
 
 // Values of Entry.Value that do not refer to an operation.
 const (
-	ValueNone    = -1 // nothing was read: the key does not exist, or there was no answer
-	ValueForeign = -2 // something was read that no operation of this run wrote
+	ValueNone    = -1 // no value: the key does not exist, or there was no reply
+	ValueForeign = -2 // a value that this run did not write
 )
 
 // Entry is an operation without its payload.
@@ -23,14 +23,14 @@ type Entry struct {
 	Sent       time.Duration
 	Done       time.Duration
 	Deadline   time.Duration
-	Key        uint64 // number of the key, see KeyNumber; KeyForeign when it has none
-	Value      int64  // Seq of the operation that wrote the value written or read; of counters the number; or a constant
+	Key        uint64 // key number (see KeyNumber), or KeyForeign
+	Value      int64  // Seq of the value's writer, a counter's value, ValueNone or ValueForeign
 	Old        int64  // Seq of the operation that wrote the value that CAS expected
 	Attempts   uint16
 	Redirects  uint16
 	Kind       OpKind
 	Outcome    Outcome
-	Swapped    bool // of CAS
+	Swapped    bool // CAS only
 }
 
 // KeyForeign is the number of a key that Workload.Key did not generate.
@@ -47,7 +47,7 @@ type Trace struct {
 	max int
 
 	mu      sync.Mutex
-	chunks  [][]Entry // all full but the last
+	chunks  [][]Entry // only the last may be partly filled
 	n       int
 	dropped int64
 }
@@ -58,7 +58,7 @@ func NewTrace(seed uint64, entriesMax int) *Trace {
 	return &Trace{run: RunID(seed), max: cmp.Or(entriesMax, traceEntriesMax)}
 }
 
-// entryOf returns what is kept of op, an operation of run.
+// entryOf converts an operation of the given run to an Entry.
 func entryOf(op *Op, run uint64) Entry {
 	e := Entry{
 		Seq: op.Seq, Intended: op.Intended, Dispatched: op.Dispatched, Sent: op.Sent, Done: op.Done, Deadline: op.Deadline,
@@ -117,7 +117,7 @@ func valueOf(op *Op, run uint64, counter bool) int64 {
 	return writerOf(op.Value, run)
 }
 
-// writerOf returns the operation of run that wrote value.
+// writerOf returns the Seq of the operation that wrote value, or ValueForeign if it belongs to another run.
 func writerOf(value []byte, run uint64) int64 {
 	of, seq, ok := ValueID(value)
 	if !ok || of != run {

@@ -5,11 +5,11 @@ import (
 	"time"
 )
 
-// trend is the straight line through the response times over their intended instants, by least squares and with one
-// operation at a time: a server that is offered more than it does answers each later than the one before.
+// trend is an online least-squares regression of response time on intended start. The slope is positive if the server
+// is overloaded, because its backlog grows.
 type trend struct {
-	n, at, took                float64 // how many, and their means, seconds
-	atSquares, both, tookAbout float64 // sums of products of the distances from the means
+	n, at, took                float64 // count, and the means of both variables in seconds
+	atSquares, both, tookAbout float64 // sums of squares and cross products of the deviations
 }
 
 func (t *trend) add(intended, response time.Duration) {
@@ -23,8 +23,8 @@ func (t *trend) add(intended, response time.Duration) {
 	t.tookAbout += dy * (y - t.took)
 }
 
-// growth returns by how many seconds the response grows in each second: what is left after two standard errors, so that
-// a few operations of a distant server do not look like a backlog; 0 when it does not grow.
+// growth returns the slope in seconds per second, minus two standard errors, and at least 0. The margin keeps a small,
+// noisy sample from looking like a backlog.
 func (t *trend) growth() float64 {
 	if t.n < 3 || t.atSquares <= 0 {
 		return 0

@@ -2,12 +2,12 @@ package loadgen
 
 import "strings"
 
-// IDBytes is the length of the id at the start of each written value: 6 hex digits of the run, 10 of the operation.
+// IDBytes is the length of the ID that starts each written value: 6 hex digits for the run and 10 for the operation.
 const IDBytes = 16
 
 const keyDigits = 12
 
-// counterKeys is added to the number of a key that INCR counts in: a counter holds a number, and no value with an id.
+// counterKeys is the offset of the key numbers that INCR uses. Counters hold plain numbers without an ID.
 const counterKeys = 900_000_000_000
 
 // IsCounter reports whether key number n is a counter, which only INCR writes.
@@ -44,7 +44,7 @@ func parseDigits(b []byte, base uint64) (n uint64, ok bool) {
 	return n, true
 }
 
-// KeyNumber returns the number of a key that Workload.Key made.
+// KeyNumber is the inverse of Workload.Key.
 func KeyNumber(key []byte) (n uint64, ok bool) {
 	if len(key) < keyDigits {
 		return 0, false

@@ -27,7 +27,7 @@ type Filler string
 const (
 	FillerRandom   Filler = "random"   // 8 bits per byte: incompressible
 	FillerText     Filler = "text"     // 4 bits per byte
-	FillerConstant Filler = "constant" // none: compresses to nothing
+	FillerConstant Filler = "constant" // no entropy: fully compressible
 )
 
 // Workload describes the operations.
@@ -89,12 +89,12 @@ func (w Workload) validate() error {
 	return faults.Err()
 }
 
-// Limits of workloads that keep something for each key.
+// Limits of workloads that keep state per key.
 const (
 	casKeysMax     = 1 << 22 // 8 B each
 	preloadKeysMax = 1 << 20
-	latestSetShare = 0.01 // below, the last writes are too far back to look for
-	shareSlack     = 1e-9 // of sums of shares
+	latestSetShare = 0.01 // with fewer SETs, the search for recent writes is too long
+	shareSlack     = 1e-9 // rounding tolerance for sums of shares
 )
 
 // SetShare returns the share of SETs.
@@ -106,7 +106,7 @@ func (w Workload) SetShare() float64 {
 	return rest
 }
 
-// validateMix returns all faults of what the operations are and of the keys that they need.
+// validateMix returns all validation errors of the operation mix and its key requirements.
 func (w Workload) validateMix() error {
 	var faults valid.Faults
 	for _, share := range []struct {

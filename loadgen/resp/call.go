@@ -8,19 +8,19 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// call is an operation under way, or a probe. It has one owner at a time: the waiting list, or a connection.
+// call is an operation in progress, or a probe. It has one owner at a time: the waiting list or a connection.
 type call struct {
-	op   *loadgen.Op // nil: a probe
+	op   *loadgen.Op // nil for a probe
 	done func(*loadgen.Op)
 
-	writes  bool          // of a probe: it asks for a write
-	to      *node         // that a redirect named; nil: the leader
-	queued  time.Duration // handed to a connection, this attempt
+	writes  bool          // the probe is a write
+	to      *node         // target of a redirect; nil for the leader
+	queued  time.Duration // when the current attempt was queued on a connection
 	retryAt time.Duration // after a TRYAGAIN or a redirect
 	backoff time.Duration
 }
 
-// isWrite says that an unanswered attempt may have had an effect.
+// isWrite reports whether an unanswered attempt may have had an effect.
 func (c *call) isWrite() bool { return c.op != nil && c.op.Kind.Writes() }
 
 func (c *call) bytes() int64 { return int64(len(c.op.Key) + len(c.op.Value) + len(c.op.Old)) }
@@ -50,12 +50,12 @@ func appendCommand(b []byte, name string, args int) []byte {
 	return redcon.AppendBulkString(redcon.AppendArray(b, 1+args), name)
 }
 
-// keep takes what the answer says into the operation.
+// keep stores the reply's result in the operation.
 func (c *call) keep(reply redcon.RESP) {
 	switch c.op.Kind {
 	case loadgen.Set:
 	case loadgen.Incr:
-		c.op.Number = -1 // no server of the protocol answers anything but a number
+		c.op.Number = -1 // invalid, unless the reply is an integer as RESP requires
 		if reply.Type == redcon.Integer {
 			c.op.Number = reply.Int()
 		}

@@ -16,7 +16,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// slotsBytesMax bounds the answer to CLUSTER SLOTS.
+// slotsBytesMax bounds the reply to CLUSTER SLOTS.
 const slotsBytesMax = 1 << 20
 
 // Cluster sends each operation to the master of its key's slot. It reads the slot map once, in WaitReady. Each master
@@ -24,7 +24,7 @@ const slotsBytesMax = 1 << 20
 type Cluster struct {
 	seed *Target
 
-	mu     sync.Mutex // of what follows until WaitReady has returned
+	mu     sync.Mutex // guards the fields below until WaitReady has returned
 	closed bool
 	shards []*Target
 	of     *[slot.Count]*Target // nil: one server holds all keys
@@ -82,10 +82,10 @@ func (c *Cluster) WaitReady(ctx context.Context) error {
 			return err
 		}
 	}
-	return c.seed.Close() // it would look for a leader of all keys when a master dies
+	return c.seed.Close() // it would search for a single leader if a master failed
 }
 
-// split makes a Target for each master.
+// split creates a Target for each master.
 func (c *Cluster) split(ranges []slotRange) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -135,13 +135,13 @@ func (c *Cluster) Close() error {
 	c.mu.Unlock()
 	var closing sync.WaitGroup
 	for _, target := range append([]*Target{c.seed}, shards...) {
-		closing.Go(func() { _ = target.Close() }) // it has no error
+		closing.Go(func() { _ = target.Close() }) // never fails
 	}
 	closing.Wait()
 	return nil
 }
 
-// slotRange is a row of CLUSTER SLOTS: the slots from .. to, their master and its replicas.
+// slotRange is a row of CLUSTER SLOTS: an inclusive range of slots, with its master followed by its replicas.
 type slotRange struct {
 	from, to int
 	nodes    []string
@@ -155,8 +155,8 @@ func mastersOf(ranges []slotRange) map[string]bool {
 	return masters
 }
 
-// slots asks the node at addr who holds which keys. A server that is no cluster has no answer: then there are none. It
-// says so, or says nothing, or hangs up, as proxies do that know no such command.
+// slots fetches the slot map from the node at addr. It returns no ranges if the server is not a cluster. Such a server
+// may reply with an error, stay silent, or close the connection, as proxies without that command do.
 func (t *Target) slots(addr string) ([]slotRange, error) {
 	dialer := net.Dialer{Timeout: t.opts.DialTimeout}
 	sock, err := dialer.DialContext(t.ctx, "tcp", addr)
@@ -175,7 +175,7 @@ func (t *Target) slots(addr string) ([]slotRange, error) {
 	return parseSlots(reply, addr)
 }
 
-// parseSlots reads [[from, to, [host, port, ...], ...], ...], an answer of the node at from.
+// parseSlots parses [[from, to, [host, port, ...], ...], ...], the reply of the node at the address asked.
 func parseSlots(reply redcon.RESP, asked string) (ranges []slotRange, err error) {
 	reply.ForEach(func(row redcon.RESP) bool {
 		r, fields := slotRange{from: -1, to: -1}, 0
@@ -202,7 +202,7 @@ func parseSlots(reply redcon.RESP, asked string) (ranges []slotRange, err error)
 	return ranges, err
 }
 
-// nodeAddress reads [host, port, ...]. Where a node does not know its host, it is where it was asked.
+// nodeAddress parses [host, port, ...]. An unknown host defaults to that of asked.
 func nodeAddress(node redcon.RESP, asked string) string {
 	var fields []string
 	node.ForEach(func(field redcon.RESP) bool {
@@ -215,7 +215,7 @@ func nodeAddress(node redcon.RESP, asked string) string {
 	return movedTo([]byte("MOVED 0 "+fields[0]+":"+fields[1]), asked)
 }
 
-// keyWithin returns a key like key whose slot is within r.
+// keyWithin appends a suffix to key so that its slot is within r.
 func keyWithin(key string, r slotRange) string {
 	for n := 0; ; n++ {
 		near := key + ":" + strconv.Itoa(n)

@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/internal/invariant"
 )
 
-// Bounds of one encoded batch: it is made under the lock that Submit wants, and written outside of it.
+// Bounds of one encoded batch. A batch is encoded under the lock that Submit needs, and written outside it.
 const (
 	batchCallsMax  = 128
 	batchBytesFull = 32 << 10
@@ -18,29 +18,29 @@ const (
 
 const readBufferBytes = 64 << 10
 
-// conn is one connection to a node, made again for as long as the target lives. A writer sends what is queued in one
-// write; a reader matches replies with what was written, oldest first.
+// conn is a connection to a node, which reconnects until the target closes. A writer goroutine sends the queued calls
+// in batches, and a reader goroutine matches replies to them in FIFO order.
 //
 // Invariant: len(queue) + n <= len(await).
 type conn struct {
 	t    *Target
 	node *node
-	wake chan struct{} // capacity 1: something is queued
+	wake chan struct{} // capacity 1: signals a non-empty queue
 
 	mu       sync.Mutex
-	sock     net.Conn // nil: not connected
+	sock     net.Conn // nil if not connected
 	queue    []*call  // to be written
-	await    []*call  // ring of what was written, nil where the call was given up
+	await    []*call  // ring buffer of written calls; nil marks an abandoned one
 	head, n  int
-	live     int           // of the n, not nil
-	earliest time.Duration // no call of queue and await expires before it
+	live     int           // non-nil entries among the n in await
+	earliest time.Duration // lower bound on the expiry of all calls in queue and await
 }
 
 func newConn(t *Target, n *node) *conn {
 	return &conn{t: t, node: n, wake: make(chan struct{}, 1), await: make([]*call, t.opts.InflightPerConnMax)}
 }
 
-// push queues c and takes it over, or returns false when the connection is down or full.
+// push queues the call and takes ownership of it. It returns false if the connection is down or full.
 func (c *conn) push(call *call, now time.Duration) bool {
 	c.mu.Lock()
 	if c.sock == nil || len(c.queue)+c.n >= len(c.await) {
@@ -62,7 +62,7 @@ func (c *conn) push(call *call, now time.Duration) bool {
 	return true
 }
 
-// run connects, serves and connects again until the target closes.
+// run connects, serves and reconnects until the target closes.
 func (c *conn) run() {
 	backoff := c.t.opts.BackoffMin
 	dialer := net.Dialer{Timeout: c.t.opts.DialTimeout}
@@ -82,8 +82,8 @@ func (c *conn) run() {
 	}
 }
 
-// serve carries calls over sock until it breaks. It returns whether any was answered, and what was wrong with the
-// server at the other end, if anything was.
+// serve sends calls over sock until it breaks. It reports whether any call was answered, and returns the login or
+// protocol error, if there was one.
 func (c *conn) serve(sock net.Conn) (answered bool, fault error) {
 	unwatch := context.AfterFunc(c.t.ctx, func() { _ = sock.Close() })
 	defer unwatch()
@@ -124,12 +124,12 @@ func (c *conn) write(sock net.Conn, dead <-chan struct{}) {
 			return
 		}
 		if cap(batch) > 2*batchBytesFull {
-			batch = nil // one large value does not stay for ever
+			batch = nil // do not retain the buffer of a large value
 		}
 	}
 }
 
-// take encodes the next batch. From here on its calls count as written, and the first attempts among them as sent.
+// take encodes the next batch. Its calls now count as written, and first attempts get their Sent time.
 func (c *conn) take(batch []byte) []byte {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -161,8 +161,8 @@ func (c *conn) take(batch []byte) []byte {
 	return batch
 }
 
-// read matches replies until the connection breaks. It returns whether there was any, and a fault when what came was no
-// answer.
+// read matches replies to calls until the connection breaks. It reports whether any reply arrived, and returns an error
+// if the server sent invalid data or closed without ever replying.
 func (c *conn) read(sock net.Conn) (answered bool, fault error) {
 	buf := make([]byte, readBufferBytes)
 	start, end := 0, 0
@@ -201,7 +201,7 @@ func (c *conn) read(sock net.Conn) (answered bool, fault error) {
 	}
 }
 
-// makeRoom moves the rest to the start of the buffer, and doubles it when it is full.
+// makeRoom compacts the buffer, or doubles it if one reply fills it.
 func makeRoom(buf []byte, start, end int) ([]byte, int, int) {
 	switch {
 	case start == end:
@@ -214,14 +214,15 @@ func makeRoom(buf []byte, start, end int) ([]byte, int, int) {
 	return buf, 0, copy(buf, buf[start:end])
 }
 
-// owed says whether an answer is awaited.
+// replyPending reports whether a reply is outstanding.
 func (c *conn) replyPending() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.n > 0
 }
 
-// pop takes the call that the next reply belongs to: nil when it was given up, false when none is owed.
+// pop removes the call that the next reply belongs to. call is nil if it was abandoned. pending is false if no reply is
+// outstanding.
 func (c *conn) pop() (call *call, pending bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -238,7 +239,7 @@ func (c *conn) pop() (call *call, pending bool) {
 	return call, true
 }
 
-// broken gives back all calls: what was not written is tried again, what was written is unknown.
+// broken returns all calls to the target. Unwritten calls are retried, and written ones are treated as unanswered.
 func (c *conn) broken() {
 	c.mu.Lock()
 	c.sock = nil

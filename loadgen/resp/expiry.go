@@ -7,11 +7,11 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// probeTimeout is how long a node may owe the answer to a probe. It says nothing about outages: the others are asked
-// meanwhile.
+// probeTimeout is how long a probe waits for its reply. It does not affect measured outages, because the other nodes
+// are probed concurrently.
 const probeTimeout = time.Second
 
-// expires returns when the call is given up.
+// expires returns the call's deadline.
 func (c *call) expires() time.Duration {
 	if c.op == nil {
 		return c.queued + probeTimeout
@@ -19,8 +19,8 @@ func (c *call) expires() time.Duration {
 	return c.op.Deadline
 }
 
-// expire gives up the calls whose time is over: not written, they were certainly not applied; written, the place of
-// their answer is kept. A connection that owes nothing but answers nobody waits for is closed.
+// expire abandons the calls whose deadline has passed. An unwritten call was definitely not applied. A written call
+// keeps its slot, so that later replies still match. A connection with only abandoned calls is closed.
 func (c *conn) expire(now time.Duration) {
 	c.mu.Lock()
 	if c.live == 0 && len(c.queue) == 0 || now < c.earliest {
@@ -69,8 +69,8 @@ func (c *conn) expire(now time.Duration) {
 	}
 }
 
-// reclaimReads takes back the reads that were written and not answered: they have no effect, another node may
-// answer.
+// reclaimReads retries the unanswered reads and the unwritten calls elsewhere. Reads have no side effects, so another
+// node can answer them.
 func (c *conn) reclaimReads(now time.Duration) {
 	c.mu.Lock()
 	var reads []*call
@@ -93,7 +93,7 @@ func (c *conn) reclaimReads(now time.Duration) {
 	}
 }
 
-// silentFor returns for how long the oldest answer is owed; 0 when none is.
+// silentFor returns the age of the oldest unanswered call, or 0 if there is none.
 func (c *conn) silentFor(now time.Duration) time.Duration {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -102,7 +102,7 @@ func (c *conn) silentFor(now time.Duration) time.Duration {
 		return 0
 	case c.n == 0:
 		return now - c.queue[0].queued
-	case c.await[c.head] == nil: // given up already
+	case c.await[c.head] == nil: // already abandoned
 		return loadgen.Forever
 	}
 	return now - c.await[c.head].queued

@@ -9,10 +9,10 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// mindInterval is the minder's pace while a leader serves: deadlines are met to within it.
+// trackInterval is the tracker's polling interval while a leader is serving. It is the resolution of deadlines.
 const trackInterval = 10 * time.Millisecond
 
-// mind gives up what is too late, lets go what was delayed, and finds the leader.
+// track runs the leader tracker. It expires overdue calls, releases calls after their backoff, and finds the leader.
 func (t *Target) track() {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
@@ -42,7 +42,7 @@ func (t *Target) track() {
 	}
 }
 
-// kickMinder makes the minder look at once.
+// wakeTracker makes the tracker run immediately.
 func (t *Target) wakeTracker() {
 	select {
 	case t.kick <- struct{}{}:
@@ -60,7 +60,7 @@ func (t *Target) pause(d time.Duration) {
 	}
 }
 
-// expireWaiting ends what waited to its deadline: it was never applied.
+// expireWaiting fails the waiting calls whose deadline has passed. They were never applied.
 func (t *Target) expireWaiting(now time.Duration) {
 	if t.waitingN.Load() == 0 {
 		return
@@ -82,7 +82,7 @@ func (t *Target) expireWaiting(now time.Duration) {
 	}
 }
 
-// releaseDelayed moves calls whose back-off is over to those that wait. It returns whether any is left.
+// releaseDelayed moves calls whose backoff has expired to the waiting list. It reports whether any are still delayed.
 func (t *Target) releaseDelayed(now time.Duration) bool {
 	t.mu.Lock()
 	var due []*call
@@ -101,7 +101,7 @@ func (t *Target) releaseDelayed(now time.Duration) bool {
 	return left
 }
 
-// search asks the nodes who leads, when that is not known or in doubt. It returns whether it is.
+// search probes the nodes if the leader is unknown or unresponsive, and reports whether that is the case.
 func (t *Target) search(nodes []*node, now time.Duration) bool {
 	leader := t.leader.Load()
 	if leader != nil {
@@ -122,8 +122,8 @@ func (t *Target) search(nodes []*node, now time.Duration) bool {
 	return true
 }
 
-// probe asks n for a key, or for a write where reads do not tell, unless it owes the answer already or was asked less
-// than the probe interval ago.
+// probe sends n a read, or a write if a read cannot identify the leader. It does nothing if a probe is in flight, or
+// was sent within the probe interval.
 func (t *Target) probe(n *node, now time.Duration) {
 	if now-time.Duration(n.probedAt.Load()) < t.opts.ProbeInterval || !n.probing.CompareAndSwap(false, true) {
 		return
@@ -135,11 +135,11 @@ func (t *Target) probe(n *node, now time.Duration) {
 	}
 }
 
-// probed takes the answer of n to the probe c.
+// probed handles the reply of n to the probe c.
 func (t *Target) probed(n *node, c *call, reply redcon.RESP, now time.Duration) {
 	n.probing.Store(false)
 	switch classify(reply) {
-	case served, refused: // refused: then the operations shall say so
+	case served, refused: // after a refusal, the operations will report the error
 		if c.writes {
 			t.written.Store(true)
 			n.readOnly.Store(false)
@@ -160,7 +160,7 @@ func (t *Target) probed(n *node, c *call, reply redcon.RESP, now time.Duration) 
 	n.lastErr.Store(&said)
 }
 
-// follow makes n the leader, unless another serves already.
+// follow makes n the leader, unless the current leader is responsive.
 func (t *Target) follow(n *node, now time.Duration) {
 	old := t.leader.Load()
 	if old == n || old != nil && !t.suspect.Load() || !t.leader.CompareAndSwap(old, n) {
@@ -176,7 +176,7 @@ func (t *Target) follow(n *node, now time.Duration) {
 	t.drainWaiting()
 }
 
-// letGo ends the leadership of n, if it is the one followed, and starts the search.
+// dropLeader clears the leader if it is n, and starts the search for a new one.
 func (t *Target) dropLeader(n *node) {
 	if t.leader.CompareAndSwap(n, nil) {
 		t.requireWriteProbe(n)
@@ -184,8 +184,8 @@ func (t *Target) dropLeader(n *node) {
 	}
 }
 
-// doubt has a node that led asked for a write before it is followed again: it may come back as a replica, which answers
-// reads with what was true a while ago.
+// requireWriteProbe makes a former leader accept a write before it is used again. It may return as a replica, which
+// serves stale reads.
 func (t *Target) requireWriteProbe(n *node) {
 	if t.opts.Writes {
 		n.readOnly.Store(true)

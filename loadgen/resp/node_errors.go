@@ -10,16 +10,16 @@ import (
 	"github.com/tidwall/redcon"
 )
 
-// errSilent is of a server that takes a connection and says nothing.
+// errSilent reports a server that accepts a connection but does not reply.
 var errSilent = fmt.Errorf("no answer within %v: the server is unresponsive, or the port is wrong", probeTimeout)
 
-// loginBytesMax bounds the answer to AUTH.
+// loginBytesMax bounds the reply to AUTH.
 const loginBytesMax = 4 << 10
 
-// login gives the password, when there is one, before anything else is asked.
+// login sends AUTH as the first request, if a password is set.
 //
-// Note: a server that knows no passwords answers ERR, as Redis does when none is set. That is no reason not to try: the
-// password may come from an environment that is meant for many servers. When one is wanted after all, NOAUTH follows.
+// A server without passwords replies ERR, which login ignores: the password may come from an environment variable that
+// is meant for other servers. If the server does require one, it replies NOAUTH to the next request.
 func (o Options) login(sock net.Conn) error {
 	if o.Password == "" {
 		return nil
@@ -35,7 +35,7 @@ func (o Options) login(sock net.Conn) error {
 	return err
 }
 
-// ask sends a request on a connection that carries nothing else, and returns the answer.
+// ask sends a request on an idle connection and returns the reply.
 func ask(sock net.Conn, request []byte, bytesMax int, timeout time.Duration) (reply redcon.RESP, err error) {
 	if err := sock.SetDeadline(time.Now().Add(timeout)); err != nil {
 		return reply, err
@@ -63,7 +63,7 @@ func ask(sock net.Conn, request []byte, bytesMax int, timeout time.Duration) (re
 	return reply, fmt.Errorf("%w: it is longer than %d bytes", ErrProtocol, bytesMax)
 }
 
-// plausible says that b can become a reply, and that redcon can be asked about it (see nextReply).
+// plausible reports whether b can be the start of a reply, and is safe to pass to redcon (see nextReply).
 func plausible(b []byte) bool {
 	if redcon.Type(b[0]) != redcon.Array {
 		_, _, ok := nextReply(b)
@@ -77,15 +77,15 @@ func plausible(b []byte) bool {
 	return true
 }
 
-// notProtocol says what came instead of a reply.
+// notProtocol returns the error for data that is not RESP.
 func notProtocol(b []byte) error {
-	if len(b) >= 2 && b[0] == 21 && b[1] == 3 { // an alert of TLS 1.x
+	if len(b) >= 2 && b[0] == 21 && b[1] == 3 { // a TLS 1.x alert
 		return fmt.Errorf("%w but of TLS: the port wants TLS, which is not spoken here", ErrProtocol)
 	}
 	return fmt.Errorf("%w: %.40q; another port?", ErrProtocol, b)
 }
 
-// unasked is what a server said before it was asked: why it does not want the connection.
+// unasked returns the error for an unsolicited reply, with which a server usually rejects the connection.
 func unasked(reply redcon.RESP) error {
 	if reply.Type == redcon.Error {
 		return ReplyError(reply.Data)
@@ -93,7 +93,7 @@ func unasked(reply redcon.RESP) error {
 	return fmt.Errorf("%w: unsolicited reply", ErrProtocol)
 }
 
-// troubles returns why the nodes did not serve when they were last tried.
+// lastErrors returns the last error of each node.
 func (t *Target) lastErrors() []error {
 	var all []error
 	for _, n := range t.known() {
@@ -104,7 +104,7 @@ func (t *Target) lastErrors() []error {
 	return all
 }
 
-// wantsPassword says whether a server refuses everything until it knows who asks.
+// wantsPassword reports whether err means that the server requires authentication.
 func wantsPassword(err error) bool {
 	var said ReplyError
 	return errors.As(err, &said) && classify(redcon.RESP{Type: redcon.Error, Data: []byte(said)}) == denied

@@ -9,11 +9,11 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// NodesMax bounds the nodes known, those named by MOVED replies included.
+// NodesMax bounds the known nodes, including those learned from MOVED replies.
 const NodesMax = 64
 
-// redirectBackoffMax bounds the pause before an operation follows one more redirect: servers that redirect to each
-// other get a few requests for each operation, not thousands.
+// redirectBackoffMax bounds the backoff between redirects. Servers that redirect to each other then get a few requests
+// per operation instead of thousands.
 const redirectBackoffMax = 500 * time.Millisecond
 
 // Options configures a Target. Only Addrs has no default.

@@ -2,12 +2,11 @@ package resp
 
 import "time"
 
-// redirect takes c back from n, which did not apply it because another node leads: the one at addr, or one that it does
-// not name.
+// redirect handles a call that n did not apply because another node is the leader. addr is that node's address, or "".
 //
-// The first redirect of an operation says that the leader changed: it waits for the next one, as all others do. An
-// operation that is redirected again met servers that share the keys, or that do not agree who leads. It follows the
-// address by itself, and waits longer each time.
+// An operation's first redirect means that the leader changed, so it waits for the new leader like all others. A
+// further redirect means that the servers shard the keys or disagree about the leader. The operation then follows the
+// address on its own, with exponential backoff.
 func (t *Target) redirect(n *node, c *call, addr string, now time.Duration) {
 	c.op.Redirects++
 	var to *node

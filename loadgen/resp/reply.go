@@ -8,21 +8,21 @@ import (
 	"github.com/tidwall/redcon"
 )
 
-// verdict is what a reply says about the attempt it answers.
+// verdict classifies the reply to an attempt.
 type verdict uint8
 
 const (
-	served     verdict = iota // done as asked
-	moved                     // not applied: another node leads
-	leaderless                // not applied: no node leads, or this one is not ready
-	tryAgain                  // not applied: this node cannot take it now
-	readOnly                  // not applied: this node is a replica, and does not say whose
-	denied                    // not applied: this node does not know who asks
+	served     verdict = iota // succeeded
+	moved                     // not applied: another node is the leader
+	leaderless                // not applied: there is no leader, or this node is not ready
+	tryAgain                  // not applied: temporarily unavailable
+	readOnly                  // not applied: this node is a replica, and names no master
+	denied                    // not applied: authentication is missing or failed
 	unknown                   // may have been applied
 	refused                   // not applied, and never will be
 )
 
-// classify reads an error reply's code.
+// classify returns the verdict for a reply, based on its error code.
 func classify(reply redcon.RESP) verdict {
 	if reply.Type != redcon.Error {
 		return served
@@ -37,7 +37,7 @@ func classify(reply redcon.RESP) verdict {
 		return readOnly
 	case "NOAUTH", "WRONGPASS":
 		return denied
-	case "TRYAGAIN", "ASK": // ASK: the key's slot is on its way to another node, and will be there
+	case "TRYAGAIN", "ASK": // ASK: the key's slot is migrating to another node
 		return tryAgain
 	case "UNKNOWN":
 		return unknown
@@ -46,8 +46,8 @@ func classify(reply redcon.RESP) verdict {
 	}
 }
 
-// movedTo returns the address in a "MOVED slot host:port" reply of the node at from, or "" when there is none. Redis
-// writes IPv6 addresses without brackets, and an empty host or a question mark where it knows none: that is from's.
+// movedTo returns the address in a "MOVED slot host:port" reply from the node at from, or "" if there is none. Redis
+// writes IPv6 addresses without brackets. An empty host or "?" means the host of from.
 func movedTo(reply []byte, from string) string {
 	fields := strings.Fields(string(reply))
 	if len(fields) != 3 {
@@ -64,13 +64,14 @@ func movedTo(reply []byte, from string) string {
 	return net.JoinHostPort(host, port)
 }
 
-// lengthDigitsMax is how many digits the length of a bulk reply may have.
+// lengthDigitsMax is the maximum number of digits in the length of a bulk reply.
 const lengthDigitsMax = 10
 
-// nextReply takes one reply off the start of b: n is its length, 0 when it is not complete. It returns false when b
-// cannot become a reply to SET, GET, INCR or CAS.
+// nextReply parses the first reply in b. n is its length, or 0 if it is incomplete. ok is false if b cannot be the
+// start of a reply to SET, GET, INCR or CAS.
 //
-// Note: redcon.ReadNextRESP answers 0 for both, and panics when a bulk length is near 2^63; hence the look before.
+// The header is checked first, because redcon.ReadNextRESP returns 0 in both cases, and panics on a bulk length near
+// 2^63.
 func nextReply(b []byte) (n int, reply redcon.RESP, ok bool) {
 	if len(b) == 0 {
 		return 0, reply, true
@@ -90,7 +91,7 @@ func nextReply(b []byte) (n int, reply redcon.RESP, ok bool) {
 	}
 	n, reply = redcon.ReadNextRESP(b)
 	if n == 0 && redcon.Type(b[0]) != redcon.Bulk {
-		return 0, reply, false // the line is there and makes no sense
+		return 0, reply, false // the line is complete but malformed
 	}
 	return n, reply, true
 }

@@ -12,13 +12,11 @@ import (
 	"github.com/tidwall/redcon"
 )
 
-// answerBytesMax bounds what a server says of itself.
+// answerBytesMax bounds the reply to a status query.
 const answerBytesMax = 8 << 10
 
-// errSentinel is of a target that only watches others.
 var errSentinel = errors.New("it is a Redis Sentinel: want the servers that it watches")
 
-// errNotConnected is of a question on a connection that there is none of.
 var errNotConnected = errors.New("not connected")
 
 // Server queries one server's status on a connection separate from the load. Its methods are safe for concurrent use,
@@ -28,7 +26,7 @@ type Server struct {
 	opts Options
 
 	mu   sync.Mutex
-	sock net.Conn // nil: not connected
+	sock net.Conn // nil if not connected
 }
 
 // NewServer returns the server at addr without connecting. It uses the credentials from opts, and DialTimeout, which
@@ -87,11 +85,11 @@ func (s *Server) Program(ctx context.Context) string {
 		key, value, _ := strings.Cut(strings.TrimSpace(line), ":")
 		facts[key] = value
 	}
-	name := cmp.Or(facts["server_name"], "redis") // others also name the Redis that they are like
+	name := cmp.Or(facts["server_name"], "redis") // other servers also report a compatible redis_version
 	return strings.TrimSpace(name + " " + facts[name+"_version"])
 }
 
-// ask sends one request; connect says that a connection that is missing or broken is made anew.
+// ask sends one request. If connect is set, it replaces a missing or broken connection.
 func (s *Server) ask(ctx context.Context, connect bool, request []byte) (reply redcon.RESP, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -115,7 +113,7 @@ func (s *Server) ask(ctx context.Context, connect bool, request []byte) (reply r
 	return s.askOnce(ctx, request)
 }
 
-// askOnce drops the connection when it broke.
+// askOnce sends the request on the current connection, and drops the connection if it breaks.
 func (s *Server) askOnce(ctx context.Context, request []byte) (redcon.RESP, error) {
 	sock := s.sock
 	unwatch := context.AfterFunc(ctx, func() { _ = sock.Close() })
@@ -130,11 +128,11 @@ func (s *Server) askOnce(ctx context.Context, request []byte) (redcon.RESP, erro
 }
 
 func (s *Server) drop() {
-	_ = s.sock.Close() // it is given up
+	_ = s.sock.Close() // the connection is being discarded
 	s.sock = nil
 }
 
-// Close ends the connection.
+// Close closes the connection.
 func (s *Server) Close() {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -19,39 +19,38 @@ import (
 type Target struct {
 	opts   Options
 	clock  clock.Clock
-	ctx    context.Context // ends with Close
+	ctx    context.Context // canceled by Close
 	cancel context.CancelFunc
-	work   sync.WaitGroup // connections and the minder
+	work   sync.WaitGroup // connections and the leader tracker
 	calls  sync.Pool
-	kick   chan struct{} // capacity 1: the minder looks now
+	kick   chan struct{} // capacity 1: wakes the leader tracker
 
 	leader  atomic.Pointer[node]
-	suspect atomic.Bool // the leader owes an answer for too long
-	written atomic.Bool // a server took a write, see Options.Writes
+	suspect atomic.Bool // a reply from the leader is overdue
+	written atomic.Bool // a server has accepted a write; see Options.Writes
 
-	waitingN atomic.Int64 // len(waiting), to look without the lock
+	waitingN atomic.Int64 // len(waiting), readable without mu
 
-	mu           sync.Mutex // before conn.mu, never after it
+	mu           sync.Mutex // acquired before conn.mu
 	closed       bool
 	nodes        []*node
-	waiting      []*call // for a leader with room, oldest first
+	waiting      []*call // waiting for a leader or a free connection, oldest first
 	waitingBytes int64
-	delayed      []*call // after TRYAGAIN
+	delayed      []*call // in backoff after TRYAGAIN or a redirect
 }
 
-// stickyCalls is how many calls in a row go to the same connection, so that those of one burst leave in one
-// write.
+// stickyCalls is the number of consecutive calls that use the same connection, so that a burst needs only one write.
 const stickyCalls = 16
 
 // node is one server.
 type node struct {
 	addr     string
 	conns    []*conn
-	next     atomic.Uint32 // calls given to connections
+	next     atomic.Uint32 // counts calls, to select a connection
 	probing  atomic.Bool
 	probedAt atomic.Int64
-	lastErr  atomic.Pointer[error] // why it did not serve when it was last tried
-	readOnly atomic.Bool           // it refused a write as replicas do, or led before: it has to take one first
+	lastErr  atomic.Pointer[error] // why its last attempt failed
+	readOnly atomic.Bool           // a replica or a former leader: it must accept a write before it is used
 }
 
 // New starts connecting to the nodes and returns at once; WaitReady waits for a leader.
@@ -105,7 +104,7 @@ func (t *Target) WaitReady(ctx context.Context) error {
 func (t *Target) known() []*node {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.nodes // only ever appended to
+	return t.nodes // append-only
 }
 
 // Know adds node addresses to the target, for example after a membership change.
@@ -115,8 +114,7 @@ func (t *Target) Know(addrs ...string) {
 	}
 }
 
-// nodeAt returns the node at addr, which it makes known when it is new; nil when there are too many, or
-// after Close.
+// nodeAt returns the node at addr, and adds it if it is new. It returns nil at NodesMax or after Close.
 func (t *Target) nodeAt(addr string) *node {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -153,7 +151,7 @@ func (t *Target) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
 	t.drainWaiting()
 }
 
-// trySend gives c to a connection of the leader, or of the node that a redirect named, which then owns it.
+// trySend queues c on a connection to its redirect target or the leader. On success, the connection owns c.
 func (t *Target) trySend(c *call, now time.Duration) bool {
 	if to := c.to; to != nil {
 		c.to = nil
@@ -194,7 +192,7 @@ func (t *Target) wait(c *call, now time.Duration) {
 	t.mu.Unlock()
 }
 
-// drainWaiting gives to the leader what waits, as far as there is room.
+// drainWaiting sends waiting calls to the leader until its connections are full.
 func (t *Target) drainWaiting() {
 	if t.waitingN.Load() == 0 || t.leader.Load() == nil {
 		return
@@ -204,7 +202,7 @@ func (t *Target) drainWaiting() {
 	now := t.clock.Now()
 	sent := 0
 	for _, c := range t.waiting {
-		size := c.bytes() // before it is another's
+		size := c.bytes() // read before trySend transfers ownership
 		if !t.trySend(c, now) {
 			break
 		}
@@ -214,14 +212,14 @@ func (t *Target) drainWaiting() {
 	t.shiftWaiting(sent)
 }
 
-// shiftWaiting drops the first n of the waiting list.
+// shiftWaiting removes the first n calls from the waiting list.
 func (t *Target) shiftWaiting(n int) {
 	clear(t.waiting[:n])
 	t.waiting = t.waiting[n:]
 	t.waitingN.Store(int64(len(t.waiting)))
 }
 
-// answered takes the reply to c from n.
+// answered handles the reply to c from n.
 func (t *Target) answered(n *node, c *call, reply redcon.RESP, now time.Duration) {
 	if c.op == nil {
 		t.probed(n, c, reply, now)
@@ -252,7 +250,7 @@ func (t *Target) answered(n *node, c *call, reply redcon.RESP, now time.Duration
 	}
 }
 
-// again lets c, which was definitely not applied, wait for a leader.
+// again requeues a call that was definitely not applied, or fails it after its deadline.
 func (t *Target) again(c *call, now time.Duration) {
 	if now >= c.op.Deadline {
 		t.end(c, loadgen.Failed, late(c.op), now)
@@ -268,14 +266,14 @@ func late(op *loadgen.Op) error {
 	return fmt.Errorf("%w; last answer: %w", ErrDeadline, op.Err)
 }
 
-// delay lets c wait for its back-off, which doubles up to most, then for a leader.
+// delay requeues c after an exponential backoff that is capped at limit.
 func (t *Target) delay(c *call, limit, now time.Duration) {
 	c.backoff = min(max(2*c.backoff, t.opts.BackoffMin), limit)
 	c.retryAt = now + c.backoff
 	t.mu.Lock()
 	if t.closed || len(t.delayed) >= t.opts.WaitingMax {
 		t.mu.Unlock()
-		t.wait(c, now) // which knows what to say
+		t.wait(c, now) // wait reports ErrClosed or ErrOverload
 		return
 	}
 	t.delayed = append(t.delayed, c)
@@ -283,7 +281,7 @@ func (t *Target) delay(c *call, limit, now time.Duration) {
 	t.wakeTracker()
 }
 
-// unanswered takes back c, which was written to n and not answered, because of err.
+// unanswered handles a call that was written to n, but got no definite reply because of err.
 func (t *Target) unanswered(n *node, c *call, err error, now time.Duration) {
 	switch {
 	case c.op == nil:
@@ -299,7 +297,7 @@ func (t *Target) unanswered(n *node, c *call, err error, now time.Duration) {
 	}
 }
 
-// unsent takes back c, which was never written to n.
+// unsent handles a call that was never written to n.
 func (t *Target) unsent(n *node, c *call, now time.Duration) {
 	if c.op == nil {
 		n.probing.Store(false)
@@ -308,7 +306,7 @@ func (t *Target) unsent(n *node, c *call, now time.Duration) {
 	t.again(c, now)
 }
 
-// end hands the operation back with its outcome.
+// end completes the operation with its outcome.
 func (t *Target) end(c *call, outcome loadgen.Outcome, err error, at time.Duration) {
 	op, done := c.op, c.done
 	*c = call{}

@@ -14,7 +14,7 @@ type Rate struct {
 	Max       bool
 }
 
-// RateMax is the largest rate that can be written.
+// RateMax is the maximum rate that ParseRate accepts.
 const RateMax = 1e7
 
 // ParseRate reads 5000, 5_000/s, 5k/s, 1M/s, 300/m or max.
@@ -31,7 +31,7 @@ func ParseRate(s string) (Rate, error) {
 	return Rate{PerSecond: value}, nil
 }
 
-// String writes the rate as ParseRate reads it.
+// String formats the rate for ParseRate.
 func (r Rate) String() string {
 	if r.Max {
 		return "max"
@@ -51,7 +51,7 @@ func (*Rate) Type() string { return "rate" }
 // Size is a number of bytes.
 type Size int64
 
-// SizeMax is the largest size that can be written: 1 TiB.
+// SizeMax is the maximum size that ParseSize accepts: 1 TiB.
 const SizeMax Size = 1 << 40
 
 // ParseSize reads 128, 128B, 4KiB, 4kB, 1MiB, 1MB, 1GiB or 1GB; KiB is 1024, kB is 1000.
@@ -63,7 +63,7 @@ func ParseSize(s string) (Size, error) {
 	return Size(value), nil
 }
 
-// String writes the size as ParseSize reads it, in the largest unit that leaves it whole.
+// String formats the size for ParseSize, in the largest unit that divides it.
 func (s Size) String() string {
 	for _, u := range []struct {
 		name  string

@@ -21,13 +21,13 @@ var presetFiles embed.FS
 
 const presetDir = "presets"
 
-// mixSlack is how far from 1 the shares of a mix may be in sum.
+// mixSlack is how far the sum of a mix's shares may deviate from 1.
 const mixSlack = 1e-6
 
-// fileVersion is the newest version of a workload file that is known, see package fileversion.
+// fileVersion is the newest supported version of a workload file; see package fileversion.
 const fileVersion = 1
 
-// document is a workload file. Pointers tell what is absent from what is zero.
+// document is the schema of a workload file. Pointers distinguish absent keys from zero values.
 type document struct {
 	Version     int      `yaml:"version"`
 	Description string   `yaml:"description"`
@@ -122,7 +122,7 @@ func parse(file string, text []byte) (w loadgen.Workload, description string, er
 	return w, d.Description, nil
 }
 
-// workload returns what the document asks for.
+// workload validates the document and converts it to a Workload.
 func (d document) workload() (w loadgen.Workload, err error) {
 	var faults valid.Faults
 	fault := func(bad bool, format string, args ...any) {
@@ -164,7 +164,7 @@ func (d document) workload() (w loadgen.Workload, err error) {
 	return w, loadgen.Options{Workload: w, InflightMax: 1}.WithDefaults().Validate()
 }
 
-// atLine turns the decoder's error, which carries a drawing of the source, into one line.
+// atLine reduces a decoder error, which includes a source excerpt, to one line with its position.
 func atLine(file string, err error) error {
 	var fault *textfile.Error
 	if errors.As(err, &fault) && fault.Line > 0 {

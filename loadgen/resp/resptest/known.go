@@ -41,13 +41,14 @@ type Gap struct{ From, To time.Duration }
 
 // Exchange records how a Known server handled one SET. Timestamps are on the server's clock.
 type Exchange struct {
-	Value    string        // its first 16 bytes, which tell requests apart
-	Delay    time.Duration // that was drawn
+	Value    string        // the first 16 bytes, which identify the request
+	Delay    time.Duration // the drawn service time
 	Arrived  time.Duration // read from the socket
-	Answered time.Duration // just before the answer was given to the socket
+	Answered time.Duration // just before the reply was written to the socket
 }
 
-// exchangesMax bounds the record; pendingMax the requests that wait on one connection, beyond which it is not read.
+// exchangesMax bounds the recorded exchanges. pendingMax bounds the pending requests per connection; at the limit, the
+// server stops reading.
 const (
 	exchangesMax = 1 << 20
 	pendingMax   = 1 << 14
@@ -67,11 +68,11 @@ type Known struct {
 	exchanges []Exchange
 }
 
-// pending is a request that waits for its answer.
+// pending is a request whose reply is not yet due.
 type pending struct {
 	exchange Exchange
 	reply    string
-	due      time.Duration // without a gap
+	due      time.Duration // ignoring any gap
 }
 
 // StartKnown listens on a free port of 127.0.0.1.
@@ -100,7 +101,7 @@ func (k *Known) Exchanges() []Exchange {
 	return append([]Exchange(nil), k.exchanges...)
 }
 
-// serve reads ahead of the answers.
+// serve handles one connection. It keeps reading requests while replies are delayed.
 func (k *Known) serve(sock net.Conn) {
 	waiting := make(chan pending, pendingMax)
 	k.work.Go(func() {
@@ -109,11 +110,11 @@ func (k *Known) serve(sock net.Conn) {
 	})
 	k.answer(sock, waiting)
 	_ = sock.Close()
-	for range waiting { // the reader may be about to hand over one more
+	for range waiting { // unblock the reader, which may be sending one more
 	}
 }
 
-// read takes requests off the socket until it breaks.
+// read parses requests until the connection breaks.
 func (k *Known) read(sock net.Conn, waiting chan<- pending) {
 	requests := redcon.NewReader(bufio.NewReader(sock))
 	for {
@@ -140,7 +141,7 @@ func (k *Known) number() int {
 	return k.arrived - 1
 }
 
-// answer gives each request its answer when it is due, in the order of arrival.
+// answer writes each reply when it is due, in order of arrival.
 func (k *Known) answer(sock net.Conn, waiting <-chan pending) {
 	for p := range waiting {
 		for {

@@ -7,7 +7,7 @@ import (
 	"sync"
 )
 
-// listener takes connections until it is closed, and breaks them then.
+// listener accepts connections until it is closed, and then resets them.
 type listener struct {
 	net  net.Listener
 	work sync.WaitGroup
@@ -17,7 +17,7 @@ type listener struct {
 	closed bool
 }
 
-// listen listens on addr, and has serve deal with each connection.
+// listen listens on addr, and calls serve in a new goroutine for each connection.
 func (l *listener) listen(addr string, serve func(net.Conn)) (err error) {
 	if l.net, err = net.Listen("tcp", addr); err != nil {
 		return fmt.Errorf("listen on %s: %w", addr, err)
@@ -54,13 +54,13 @@ func (l *listener) accept(serve func(net.Conn)) {
 	}
 }
 
-// Close breaks all connections at once and stops listening, as the death of a process does.
+// Close resets all connections and stops listening, which simulates a process crash.
 func (l *listener) Close() error {
 	l.mu.Lock()
 	l.closed = true
 	for sock := range l.socks {
 		if tcp, ok := sock.(*net.TCPConn); ok {
-			_ = tcp.SetLinger(0) // RST, not an orderly end
+			_ = tcp.SetLinger(0) // send RST instead of FIN
 		}
 		_ = sock.Close()
 	}

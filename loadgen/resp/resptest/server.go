@@ -11,13 +11,13 @@ import (
 	"github.com/tidwall/redcon"
 )
 
-// Bounds of the server. Beyond them a connection is closed, or a key not stored.
+// Limits of the server. A larger request closes the connection, and further keys are rejected.
 const (
 	requestBytesMax = 64 << 20
 	keysMax         = 1 << 20
 )
 
-// Request is a command as it arrived. Its bytes are valid until the answer is returned.
+// Request is a received command. Its bytes are valid until the Answer function returns.
 type Request struct {
 	Name []byte // SET, GET, ...
 	Args [][]byte
@@ -88,7 +88,7 @@ func (s *Server) Put(key string, value []byte) {
 	s.store[key] = value
 }
 
-// serve answers what one read brought with one write.
+// serve answers all requests from one read with a single write.
 func (s *Server) serve(sock net.Conn) {
 	buf := make([]byte, 64<<10)
 	var out []byte
@@ -169,7 +169,7 @@ func (s *Server) reply(out []byte, args [][]byte) []byte {
 	}
 }
 
-// count increments the number under key. The store is locked.
+// count increments the number under key. The caller holds s.data.
 func (s *Server) count(out []byte, key string) []byte {
 	n := int64(0)
 	if value, ok := s.store[key]; ok {
