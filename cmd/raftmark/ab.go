@@ -146,7 +146,7 @@ func (f *abFlags) makeBuilds(
 	return nil
 }
 
-// createABOutput creates the result directory. It ignores itself, so that it never shows up in git status.
+// createABOutput creates the result directory, with a .gitignore that hides it from git status.
 func createABOutput(dir string) (string, error) {
 	if entries, _ := os.ReadDir(dir); len(entries) > 0 {
 		return "", fmt.Errorf("--output: %s is not empty", dir)

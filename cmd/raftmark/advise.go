@@ -14,7 +14,7 @@ import (
 	"github.com/raftmark/raftmark/internal/valid"
 )
 
-// adviseFlags are those of advise.
+// adviseFlags are the flags of raftmark advise.
 type adviseFlags struct {
 	options advise.Options
 	to      []string

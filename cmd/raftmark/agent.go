@@ -13,10 +13,10 @@ import (
 	"github.com/raftmark/raftmark/internal/interrupt"
 )
 
-// agentDirVariable names the folder of an agent that is told none.
+// agentDirVariable is the environment variable for the agent's data directory, if --dir is not set.
 const agentDirVariable = "RAFTMARK_AGENT_DIR"
 
-// newAgentCommand returns the far end of bench --hosts.
+// newAgentCommand returns the command that bench --hosts runs on each remote host.
 func newAgentCommand() *cobra.Command {
 	var dir string
 	var wait bool
@@ -46,7 +46,7 @@ stops the nodes, removes their data and exits.`,
 	return cmd
 }
 
-// newCarriedCommand returns the command that a benchmark starts on the host of its clients. Nobody else uses it.
+// newCarriedCommand returns the internal command that a benchmark runs on the load host.
 func newCarriedCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:    "carried",
@@ -65,7 +65,7 @@ func agentDir(given string) (string, error) {
 		if dir != "~" && !strings.HasPrefix(dir, "~/") {
 			return filepath.Abs(dir)
 		}
-		home, err := os.UserHomeDir() // no shell has expanded it in a pod
+		home, err := os.UserHomeDir() // in a pod, no shell has expanded the tilde
 		return filepath.Join(home, dir[1:]), err
 	}
 	cache, err := os.UserCacheDir()

@@ -9,11 +9,11 @@ import (
 	"syscall"
 )
 
-// waitAsFirst is all that the first process of a container does for a benchmark: until ctx ends it takes over processes
-// whose parent has ended, and reaps them. Whatever is measured is started beside it, and can be killed: the kernel
-// protects the first process of a container from SIGKILL, and from all signals that it does not handle.
+// runAsInit acts as PID 1 of a benchmark container: it reaps orphaned processes until ctx is done. The measured
+// processes run separately so that they can be killed, because the kernel shields PID 1 from SIGKILL and from all
+// signals that it does not handle.
 //
-// It reaps every child of this process, also those that others wait for.
+// It reaps every child of this process, including those that other goroutines wait for.
 func runAsInit(ctx context.Context) error {
 	if err := adoptOrphans(); err != nil {
 		return fmt.Errorf("become a subreaper: %w", err)
@@ -28,12 +28,12 @@ func runAsInit(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-ended: // one signal may stand for several
+		case <-ended: // signals may be coalesced
 		}
 	}
 }
 
-// reapEnded forgets all children that have ended.
+// reapEnded reaps all children that have exited.
 func reapEnded() error {
 	for {
 		pid, err := syscall.Wait4(-1, nil, syscall.WNOHANG, nil)

@@ -2,5 +2,5 @@
 
 package main
 
-// adoptOrphans does nothing: there are no containers here.
+// adoptOrphans does nothing, because containers run only on Linux.
 func adoptOrphans() error { return nil }

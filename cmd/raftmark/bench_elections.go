@@ -24,7 +24,8 @@ type electionFlags struct {
 	quiet  bool
 }
 
-// newElectionsCommand is a subcommand of bench: the scenario with its name is simulated, and has flags of its own.
+// newElectionsCommand returns bench elections. It is a subcommand because this scenario is simulated and has its own
+// flags.
 func newElectionsCommand() *cobra.Command {
 	var f electionFlags
 	cmd := &cobra.Command{
@@ -55,7 +56,7 @@ Exit codes: 0 ok, 1 run error, 2 usage error, 6 safety violation in the simulati
 	return cmd
 }
 
-// checked returns the options of the study, or all that is wrong with the flags.
+// checked returns the options of the study and its labels, or all validation errors.
 func (f *electionFlags) checked() (election.Options, map[string]string, error) {
 	labels, err := parseLabels(f.labels)
 	faults := []error{err}

@@ -206,7 +206,7 @@ func (f *benchFlags) overrideAxes(s *bench.Scenario) (faults []error) {
 }
 
 // unused checks for flags that have no effect. It runs after all overrides, because one flag can enable another. It
-// refuses a comparison of identical arms, and the flags that no release accepted. Any other gives a note.
+// rejects a comparison of identical arms, and the flags that no release accepted. Other such flags produce a note.
 func (f *benchFlags) unused(cmd *cobra.Command, s *bench.Scenario, own map[string][]string) (faults []error) {
 	strict := []string{"rate", "schedule", "timeout", "max_inflight", "trials"}
 	check := func(flag, key string) {
@@ -233,7 +233,7 @@ func (f *benchFlags) unused(cmd *cobra.Command, s *bench.Scenario, own map[strin
 	return faults
 }
 
-// overrideTimes sets how long the phases are that the scenario has.
+// overrideTimes applies --duration and --warmup to the phases of the scenario.
 func (f *benchFlags) overrideTimes(cmd *cobra.Command, s *bench.Scenario) (faults []error) {
 	given := cmd.Flags().Changed
 	duration := func(flag, value string, into ...*bench.Duration) {

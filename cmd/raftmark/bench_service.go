@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/bench"
 )
 
-// serviceFlags are those of a benchmark of servers that are already there.
+// serviceFlags are the flags for benchmarking servers that are already running.
 type serviceFlags struct {
 	bench.Service
 	login loadLogin
@@ -28,7 +28,7 @@ func (f *serviceFlags) bind(cmd *cobra.Command) {
 	f.login.bind(cmd)
 }
 
-// options returns the service; nil when none is named.
+// options returns the service to measure, or nil without --targets.
 func (f *serviceFlags) options(cmd *cobra.Command) (*bench.Service, error) {
 	if len(f.Targets) == 0 {
 		for _, flag := range []string{"kill", "start", "stop", "leader-of", "user", "password-file"} {

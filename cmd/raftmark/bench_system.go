@@ -16,7 +16,7 @@ import (
 
 // systemFlags select system files for raftmark bench.
 type systemFlags struct {
-	names []string // of files, or of built-in systems
+	names []string // file names or built-in systems
 	set   []string
 }
 
@@ -102,8 +102,8 @@ func (f *benchFlags) onSystems(cmd *cobra.Command, name string, s *bench.Scenari
 	return nil
 }
 
-// onTestbed makes the scenario start the systems. A built-in scenario loses what does not apply to them, with a note.
-// In the user's own scenario, that is an error.
+// onTestbed makes the scenario start the systems. Settings that do not apply to them are dropped from a built-in
+// scenario, with a note. In a user's scenario, they are an error.
 func (f *benchFlags) onTestbed(s *bench.Scenario, files []*systemfile.File, builtin bool) error {
 	on, dropped := bench.OnTestbed(*s, files[0].Name)
 	if len(dropped) > 0 && !builtin {

@@ -55,7 +55,7 @@ detect a disk or hypervisor that ignores flushes but is as slow as a real disk.`
 	return cmd
 }
 
-// calibratedPayload is the length of the entry in the appends whose round trips are measured: that of the echo.
+// calibratedPayload is the entry size for measuring append round trips. It matches the size of the TCP echo.
 const calibratedPayload = 256
 
 func calibrationTable(c result.Calibration) *table.Table {
@@ -81,7 +81,7 @@ func calibrationTable(c result.Calibration) *table.Table {
 
 func orUnknown(text string) string { return cmp.Or(text, "unknown") }
 
-// durationCell shows microseconds, or that the sample was too small.
+// durationCell formats a duration in microseconds, or "n/a" if the sample was too small.
 func durationCell(us *float64) table.Cell {
 	if us == nil {
 		return table.Cell{Text: "n/a", Tone: table.Missing}

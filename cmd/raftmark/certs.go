@@ -63,12 +63,12 @@ disconnect revoked peers. They log and ignore files that are not valid.
 	return cmd
 }
 
-// next prints what to do now.
+// next prints the user's next step.
 func next(cmd *cobra.Command, format string, args ...any) {
 	fmt.Fprintf(cmd.OutOrStdout(), "next: "+format+"\n", args...)
 }
 
-// daysFlag adds the flag of a validity.
+// daysFlag adds a flag for a validity period in days.
 func daysFlag(cmd *cobra.Command, days *int, name string, lifetime time.Duration) {
 	cmd.Flags().IntVar(days, name, int(lifetime/day), "validity period in days")
 }
@@ -80,7 +80,7 @@ func lifetimeOf(name string, days int) (time.Duration, error) {
 	return time.Duration(days) * day, nil
 }
 
-// openCerts opens the folder of an authority.
+// openCerts opens the directory of a certificate authority.
 func openCerts(dir string) (*identity.Folder, error) {
 	f, err := identity.OpenFolder(dir)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -155,13 +155,13 @@ client certificate. Peer ports do not accept client certificates.`,
 	return cmd
 }
 
-// clusterIDFlag adds the flag that makes certificates those of one cluster among several of the same name.
+// clusterIDFlag adds --cluster-id, which restricts certificates to one of several clusters with the same name.
 func clusterIDFlag(cmd *cobra.Command, id *server.ClusterID) {
 	cmd.Flags().TextVar(id, "cluster-id", server.ClusterID(0),
 		"restrict the certificates to this cluster ID, shown by raftmark ctl status (default: any cluster of that name)")
 }
 
-// namesOf returns who is meant; at least one.
+// namesOf returns the certificate names of the given nodes and clients. It requires at least one.
 func namesOf(f *identity.Folder, ids, clients []string) (names []identity.Name, err error) {
 	var nodes []raft.NodeID
 	if len(ids) > 0 {
@@ -241,7 +241,7 @@ func newCertsRenewCommand(dir *string) *cobra.Command {
 	return cmd
 }
 
-// issued returns who has a certificate that is not revoked.
+// issued returns the nodes and clients that have an unrevoked certificate.
 func issued(cmd *cobra.Command, f *identity.Folder) (names []identity.Name, err error) {
 	entries, err := f.List()
 	for _, e := range entries {

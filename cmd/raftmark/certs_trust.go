@@ -51,8 +51,8 @@ certificate from another tool, give its fingerprint, which is added to the revoc
 	return cmd
 }
 
-// revokeOne revokes what a node's id, a serial number or a fingerprint names. Digits may be an id or a serial number:
-// an id that was issued certificates here comes first.
+// revokeOne revokes by node ID, serial number or fingerprint. A number is treated as a node ID if that node was issued
+// certificates from this directory, and otherwise as a serial number.
 func revokeOne(cmd *cobra.Command, f *identity.Folder, arg string) error {
 	if id, err := strconv.ParseUint(arg, 10, 64); err == nil && id > 0 {
 		name := identity.PeerName(f.Cluster(), raft.NodeID(id))
@@ -81,7 +81,7 @@ func revokeOne(cmd *cobra.Command, f *identity.Folder, arg string) error {
 	return nil
 }
 
-// revokeHolder revokes all certificates that somebody was issued.
+// revokeHolder revokes all certificates issued to a node or client.
 func revokeHolder(cmd *cobra.Command, f *identity.Folder, name identity.Name) error {
 	serials, err := f.RevokeHolder(name)
 	if err == nil && len(serials) == 0 {

@@ -79,7 +79,7 @@ func (f *checkFlags) run(w io.Writer, path string) error {
 	return errors.Join(err, exitOf(report.verdict()))
 }
 
-// checkReport is what raftmark check found in one history, and its JSON.
+// checkReport is the result of checking one history. It also defines the JSON output.
 type checkReport struct {
 	History      string            `json:"history"`
 	Operations   int               `json:"operations"`

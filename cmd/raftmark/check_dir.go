@@ -13,18 +13,18 @@ import (
 	"github.com/raftmark/raftmark/internal/exit"
 )
 
-// dirReport is what raftmark check found in a result directory, and its JSON.
+// dirReport is the result of checking a result directory. It also defines the JSON output.
 type dirReport struct {
 	Directory string           `json:"directory"`
 	Verdict   check.Verdict    `json:"verdict"`
 	Histories []checkReport    `json:"histories"`
 	Logs      check.LogsReport `json:"logs"`
-	Missing   []string         `json:"missing"` // why the verdict is unknown, beside what the checks say
+	Missing   []string         `json:"missing"` // missing data that makes the verdict unknown
 
-	foreign bool // the result is of another system, so it has no logs
+	foreign bool // the result belongs to another system, so it has no logs
 }
 
-// runDir checks all histories of a result directory, or of its folder of histories.
+// runDir checks all histories in dir, which is a result directory or its history subdirectory.
 func (f *checkFlags) runDir(w io.Writer, dir string) error {
 	folder := filepath.Join(dir, result.HistoryDir)
 	if _, err := os.Stat(folder); errors.Is(err, os.ErrNotExist) {
@@ -97,7 +97,7 @@ func (r *dirReport) compareLogs(folder string) error {
 		return err
 	}
 	if r.foreign = len(rows) == 0 && ofForeignSystem(folder); r.foreign {
-		r.Logs.Verdict = check.VerdictUnknown // the verdict is that of the histories, as in the benchmark
+		r.Logs.Verdict = check.VerdictUnknown // as in the benchmark, only the histories decide the verdict
 		return nil
 	}
 	nodes := make([]check.NodeLog, len(rows))

@@ -24,11 +24,11 @@ import (
 
 const (
 	clusterDirDefault = "raftmark-cluster"
-	// clusterOutput is what the process of a detached cluster writes.
+	// clusterOutput is the log file of a detached cluster's supervisor.
 	clusterOutput = "cluster.log"
-	// clusterPoll is how often the nodes are looked at.
+	// clusterPoll is the interval at which the nodes are polled.
 	clusterPoll = 200 * time.Millisecond
-	// clusterRestartDelay is how long a node that ended stays away: long enough to see the others go on.
+	// clusterRestartDelay is how long an exited node stays down: long enough to watch the others continue without it.
 	clusterRestartDelay = 3 * time.Second
 	// clusterDownTimeout is how long cluster down waits.
 	clusterDownTimeout = 30 * time.Second
@@ -75,7 +75,7 @@ is refused. A saved setting is dropped if it does not apply to the new transport
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			o.Dir = *dir
 			if !cmd.Flags().Changed("nodes") {
-				o.Nodes = 0 // 3, or as many as there were
+				o.Nodes = 0 // selects 3, or the size of the existing cluster
 			} else if o.Nodes < 1 {
 				return exit.Usage(fmt.Errorf("nodes: %d, want 1 to %d", o.Nodes, cluster.NodesMax))
 			}
@@ -172,7 +172,7 @@ func clusterUp(cmd *cobra.Command, o cluster.Options, saved savedSettings, page 
 	return errors.Join(err, c.Close())
 }
 
-// lookAfter starts nodes again that have ended, until ctx ends.
+// superviseNodes restarts nodes that have exited, until ctx is done.
 func superviseNodes(ctx context.Context, w io.Writer, c *cluster.Cluster) {
 	due := map[*cluster.Node]time.Time{}
 	tick := time.NewTicker(clusterPoll)
@@ -186,7 +186,7 @@ func superviseNodes(ctx context.Context, w io.Writer, c *cluster.Cluster) {
 		for _, n := range c.Nodes() {
 			at, waits := due[n]
 			switch {
-			case n.Running() || n.Failure() == nil: // the latter is about to be started for the first time
+			case n.Running() || n.Failure() == nil: // a stopped node without a failure has yet to start
 			case !waits:
 				fmt.Fprintf(w, "raftmark: node %d exited: %v; restarting it in %v\n", n.ID(), n.Failure(), clusterRestartDelay)
 				due[n] = time.Now().Add(clusterRestartDelay)
@@ -200,7 +200,7 @@ func superviseNodes(ctx context.Context, w io.Writer, c *cluster.Cluster) {
 	}
 }
 
-// printClusterHelp says how to talk to the cluster.
+// printClusterHelp prints the nodes' addresses and example commands.
 func printClusterHelp(w io.Writer, s localcluster.State, dir string) {
 	fmt.Fprintf(w, "%d nodes over %s, data in %s\n\n", len(s.Nodes), s.Transport, dir)
 	for _, n := range s.Nodes {
@@ -229,7 +229,7 @@ Talk to it:
 }
 
 func portOf(n localcluster.Node) string {
-	_, port, _ := net.SplitHostPort(n.Client) // of an address that was listened on
+	_, port, _ := net.SplitHostPort(n.Client) // a listen address is always valid
 	return port
 }
 
@@ -264,8 +264,8 @@ func clusterDetach(cmd *cobra.Command, dir string) error {
 	return awaitDetached(cmd, dir, child, ended)
 }
 
-// attached returns the arguments of a command that detaches, for one that does not. A flag has many spellings, of which
-// the last one counts.
+// attached returns args with detaching turned off. It adds --detach=false instead of removing the flag, because the
+// flag has many spellings and the last one wins.
 func attached(args []string) []string {
 	flags := slices.Index(args, "--")
 	if flags < 0 {
@@ -274,18 +274,18 @@ func attached(args []string) []string {
 	return slices.Insert(slices.Clone(args), flags, "--detach=false")
 }
 
-// awaitDetached waits for the state file of the child, for its end, or for an interrupt, which ends it.
+// awaitDetached waits until the child writes its state file or exits. An interrupt terminates the child.
 func awaitDetached(cmd *cobra.Command, dir string, child *exec.Cmd, ended <-chan error) error {
 	tick := time.NewTicker(clusterPoll)
 	defer tick.Stop()
 	for {
 		select {
 		case <-ended:
-			text, _ := os.ReadFile(filepath.Join(dir, clusterOutput)) // without it, the exit code says what there is to say
+			text, _ := os.ReadFile(filepath.Join(dir, clusterOutput)) // on error, only the exit code is reported
 			fmt.Fprint(cmd.ErrOrStderr(), string(text))
 			return exit.Error{Code: exit.Code(max(1, child.ProcessState.ExitCode()))}
 		case <-cmd.Context().Done():
-			_ = child.Process.Signal(syscall.SIGTERM) // it fails only when the child is gone
+			_ = child.Process.Signal(syscall.SIGTERM) // fails only if the child has exited
 			<-ended
 			return exit.Error{Code: exit.Interrupted, Err: errors.New("interrupted")}
 		case <-tick.C:
@@ -312,7 +312,7 @@ func clusterStatus(cmd *cobra.Command, dir string) error {
 	return printStatus(cmd.OutOrStdout(), answers)
 }
 
-// clusterDown stops the process that looks after the cluster, which stops the nodes.
+// clusterDown stops the cluster's supervisor process, which stops the nodes.
 func clusterDown(cmd *cobra.Command, dir string) error {
 	s, running, err := localcluster.Running(dir)
 	if err != nil {
@@ -342,7 +342,7 @@ func clusterDown(cmd *cobra.Command, dir string) error {
 	}
 }
 
-// leaderAmong returns the node that leads, or any.
+// leaderAmong returns the leader, or the first node if there is none.
 func leaderAmong(ctx context.Context, c *cluster.Cluster) raft.NodeID {
 	if n, err := c.Leader(ctx); err == nil {
 		return n.ID()

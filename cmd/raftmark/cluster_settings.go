@@ -91,8 +91,8 @@ func settingsOf(o cluster.Options) server.Config {
 	return c
 }
 
-// beforeStart writes the settings that stay if the start fails. A start overwrites the nodes' configuration files even
-// if it fails, so these cannot serve.
+// beforeStart writes the settings that remain if the start fails. The nodes' configuration files cannot hold them,
+// because even a failed start overwrites those files.
 func (s savedSettings) beforeStart(o cluster.Options) error {
 	if s.file == "" {
 		return localcluster.WriteSettings(o.Dir, settingsOf(o))
@@ -100,7 +100,7 @@ func (s savedSettings) beforeStart(o cluster.Options) error {
 	return localcluster.WriteSettings(o.Dir, s.config)
 }
 
-// explain adds to an error that the command line was not the only source of settings.
+// explain adds a note to err that some settings came from the saved file.
 func (s savedSettings) explain(err error) error {
 	if s.file == "" {
 		return err

@@ -150,7 +150,7 @@ func (f *compareFlags) gates() ([]versus.Limit, []bench.Threshold, error) {
 	return limits, thresholds, nil
 }
 
-// checkThresholds applies conditions to all arms of a result. None passes unless the verdict is ok.
+// checkThresholds checks the thresholds against all arms of a result. No threshold passes unless the verdict is ok.
 func checkThresholds(thresholds []bench.Threshold, r *result.Result) (gate versus.Gate, lines []string, err error) {
 	if len(thresholds) > 0 && r.Summary.Verdict != result.VerdictOK {
 		gate = versus.GateUnknown

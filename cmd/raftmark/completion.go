@@ -17,10 +17,10 @@ var choice = regexp.MustCompile(`^(?:[^:]*: )?([\w-]+(?:, [\w-]+)*),? or ([\w-]+
 // remark matches a remark in parentheses, which may follow any value of such a list.
 var remark = regexp.MustCompile(` \([^)]*\)`)
 
-// addCompletions has the shell offer what the help says, for cmd and all commands below it.
+// addCompletions derives shell completions from the help texts of cmd and all its subcommands.
 func addCompletions(cmd *cobra.Command) {
 	cmd.LocalFlags().VisitAll(func(f *pflag.Flag) {
-		// An error says that the flag was seen before, at a command above.
+		// An error means that a parent command has already registered the flag.
 		_ = cmd.RegisterFlagCompletionFunc(f.Name, valuesOf(f))
 	})
 	if cmd.ValidArgsFunction == nil {
@@ -31,7 +31,7 @@ func addCompletions(cmd *cobra.Command) {
 	}
 }
 
-// valuesOf returns what completes the value of a flag.
+// valuesOf returns the completion function for a flag's value.
 func valuesOf(f *pflag.Flag) cobra.CompletionFunc {
 	switch words := choice.FindStringSubmatch(remark.ReplaceAllString(f.Usage, "")); {
 	case f.Name == "axis":
@@ -60,7 +60,7 @@ func valuesOf(f *pflag.Flag) cobra.CompletionFunc {
 	}
 }
 
-// argumentsOf returns what completes the arguments of a command, by the words of its usage line.
+// argumentsOf returns the completion function for a command's arguments, based on its usage line.
 func argumentsOf(cmd *cobra.Command) cobra.CompletionFunc {
 	switch _, arguments, _ := strings.Cut(cmd.Use, " "); {
 	case strings.Contains(arguments, "SCENARIO"):
@@ -74,7 +74,7 @@ func argumentsOf(cmd *cobra.Command) cobra.CompletionFunc {
 	}
 }
 
-// scenarioNames offers the scenarios that are built in, and files where none begins so.
+// scenarioNames completes the built-in scenarios, and file names if no scenario matches.
 func scenarioNames(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 	scenarios, err := bench.Builtin()
 	if err != nil {

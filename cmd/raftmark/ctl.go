@@ -71,7 +71,7 @@ func newCtlCommand() *cobra.Command {
 	return ctl
 }
 
-// ctlFlags are those of all commands that talk to a cluster.
+// ctlFlags are the flags that all ctl commands share.
 type ctlFlags struct {
 	admins  []string
 	timeout time.Duration
@@ -81,8 +81,7 @@ func (f *ctlFlags) bind(cmd *cobra.Command, timeout time.Duration) {
 	cmd.Flags().DurationVar(&f.timeout, "timeout", timeout, "maximum time to wait, including retries")
 }
 
-// client returns a client for the nodes that --admin names or, without it, for those of the local cluster
-// that runs here.
+// client returns a client for the nodes in --admin or, without that flag, for the running local cluster.
 func (f *ctlFlags) client(cmd *cobra.Command) (*control.Client, context.Context, context.CancelFunc, error) {
 	admins, err := f.addresses(cmd)
 	if err != nil {
@@ -95,7 +94,7 @@ func (f *ctlFlags) client(cmd *cobra.Command) (*control.Client, context.Context,
 	return control.New(admins...), ctx, cancel, nil
 }
 
-// addresses returns the admin ports to talk to.
+// addresses returns the admin addresses to contact.
 func (f *ctlFlags) addresses(cmd *cobra.Command) ([]string, error) {
 	if !cmd.Flags().Changed("admin") {
 		if s, running, err := localcluster.Running(clusterDirDefault); err == nil && running && len(s.Nodes) > 0 {
@@ -110,7 +109,7 @@ func (f *ctlFlags) addresses(cmd *cobra.Command) ([]string, error) {
 	return f.admins, nil
 }
 
-// do runs one request with a client, and turns the end of the time into an error that says so.
+// do runs one request with a client, and reports a timeout or an interrupt as such.
 func (f *ctlFlags) do(cmd *cobra.Command, request func(context.Context, *control.Client) error) error {
 	c, ctx, cancel, err := f.client(cmd)
 	if err != nil {
@@ -149,7 +148,7 @@ func (f *ctlFlags) onEach(cmd *cobra.Command, request func(context.Context, *con
 	})
 }
 
-// whereTo says what to do when nobody answers where nobody was named.
+// suggestAdmin adds a hint to an error about unreachable nodes, unless --admin was given.
 func suggestAdmin(cmd *cobra.Command, err error) error {
 	if err == nil || cmd.Flags().Changed("admin") {
 		return err
@@ -157,8 +156,8 @@ func suggestAdmin(cmd *cobra.Command, err error) error {
 	return fmt.Errorf("%w; start a cluster with raftmark cluster up, or name an admin port with --admin", err)
 }
 
-// prepareCtl is what all ctl commands begin with. They share the variables of their flags, in which the default that
-// was bound last stands: each command gets its own. And what is no address is not worth asking a node about.
+// prepareCtl runs before every ctl command. The commands share their flag variables, which hold the default that was
+// bound last, so it restores this command's default. It also validates addresses before any node is contacted.
 func prepareCtl(cmd *cobra.Command) error {
 	flags := cmd.Flags()
 	if timeout := flags.Lookup("timeout"); timeout != nil && !timeout.Changed {
@@ -177,7 +176,7 @@ func prepareCtl(cmd *cobra.Command) error {
 	return nil
 }
 
-// checkAddress wants host:port, as the servers do.
+// checkAddress requires host:port, as the server does.
 func checkAddress(address string) error {
 	host, port, err := net.SplitHostPort(address)
 	if err != nil || host == "" {
@@ -260,15 +259,15 @@ A node also does this automatically after many keys were deleted.`,
 	return cmd
 }
 
-// answer is what one admin port said.
+// answer is the status response of one admin port.
 type answer struct {
 	address string
-	known   localcluster.Node // what is known of the node beside that, when it is of a local cluster
+	known   localcluster.Node // the node's entry in the state file, for a local cluster
 	status  server.Status
 	err     error
 }
 
-// askAll asks all admin ports at once.
+// askAll fetches the status from all admin ports concurrently.
 func askAll(ctx context.Context, addresses []string) []answer {
 	answers := make([]answer, len(addresses))
 	var wg sync.WaitGroup
@@ -336,7 +335,7 @@ func printStatus(w io.Writer, answers []answer) error {
 	return exit.OneLine(errors.Join(errs...))
 }
 
-// versionsOf says which version the nodes run, one by one when that is not the same.
+// versionsOf returns the common version of the nodes, or one line per node if their versions differ.
 func versionsOf(answers []answer) []string {
 	var each, versions []string
 	for _, a := range answers {
@@ -352,7 +351,7 @@ func versionsOf(answers []answer) []string {
 	return versions
 }
 
-// notesOf says what is unusual about a node.
+// notesOf returns warnings about a node's status.
 func notesOf(s *server.Status) []string {
 	var notes []string
 	if !s.Ready {
@@ -378,7 +377,7 @@ func notesOf(s *server.Status) []string {
 	return notes
 }
 
-// diskText says how much room a node's disk has, and whether that is too little.
+// diskText formats a node's free disk space, and whether it is low.
 func diskText(d *server.DiskStatus) string {
 	if d.Err != "" {
 		return "unknown"

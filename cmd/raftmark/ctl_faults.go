@@ -17,7 +17,7 @@ import (
 	"github.com/raftmark/raftmark/storage/faultfs"
 )
 
-// addFaultsFlag adds the flag that lets a node's disk be broken on purpose, which node and cluster up share.
+// addFaultsFlag adds --enable-faults, which node and cluster up share.
 func addFaultsFlag(cmd *cobra.Command, enable *bool) {
 	cmd.Flags().BoolVar(enable, "enable-faults", false, "allow disk and link fault injection with raftmark ctl faults")
 }
@@ -95,7 +95,7 @@ func newFaultsAddCommand(f *ctlFlags) *cobra.Command {
 	return cmd
 }
 
-// parse returns the rule that the flags make.
+// parse builds the rule from the flags.
 func (r faultFlags) parse() (faultfs.Rule, error) {
 	rule := r.rule
 	rule.Op, rule.Delay = faultfs.Op(r.op), faultfs.Duration(r.delay)
@@ -121,7 +121,7 @@ func (r faultFlags) parse() (faultfs.Rule, error) {
 	return rule, nil
 }
 
-// faults makes a request to each node and prints the rules that are in force then.
+// faults sends a request to each node and prints the resulting active rules.
 func (f *ctlFlags) faults(
 	cmd *cobra.Command, ask func(c *control.Client, ctx context.Context, admin string) (server.FaultsAnswer, error),
 ) error {
@@ -139,7 +139,7 @@ func (f *ctlFlags) faults(
 	return cmp.Or(printFaults(cmd.OutOrStdout(), answers), err)
 }
 
-// printFaults prints the rules of nodes, and says of whose disk there are none.
+// printFaults prints each node's rules, and "no faults" for a node without disk rules.
 func printFaults(w io.Writer, answers []server.FaultsAnswer) error {
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "NODE\tRULE\tOP\tPATH\tACTION\tAFTER\tCOUNT\tMATCHED\tHITS\tWAITING")
@@ -165,7 +165,7 @@ func countText(count int64) string {
 	return fmt.Sprint(count)
 }
 
-// actionText says what a rule does: delay 20ms, error EIO.
+// actionText describes a rule's action, such as "delay 20ms" or "error EIO".
 func actionText(r faultfs.Rule) string {
 	switch r.Action {
 	case faultfs.Delay:

@@ -14,7 +14,7 @@ import (
 	"github.com/raftmark/raftmark/server/control"
 )
 
-// newKeyCommands are get and set: a first look at a cluster that needs no Redis client.
+// newKeyCommands returns get and set, which let users try a cluster without a Redis client.
 func newKeyCommands(f *ctlFlags) []*cobra.Command {
 	get := &cobra.Command{
 		Use: "get KEY", Short: "Read a key (linearizable)",
@@ -48,7 +48,7 @@ func newKeyCommands(f *ctlFlags) []*cobra.Command {
 	return []*cobra.Command{get, set}
 }
 
-// operate does one operation at the leader, wherever that is.
+// operate finds the leader and executes one operation on it.
 func (f *ctlFlags) operate(cmd *cobra.Command, op *loadgen.Op) error {
 	return f.do(cmd, func(ctx context.Context, c *control.Client) error {
 		now, err := c.Members(ctx)
@@ -79,7 +79,7 @@ func (f *ctlFlags) operate(cmd *cobra.Command, op *loadgen.Op) error {
 	})
 }
 
-// submit returns when op has ended. One without an answer may have been done.
+// submit executes op and waits for it. An operation without a reply may have been applied.
 func submit(target *resp.Target, op *loadgen.Op) error {
 	ended := make(chan struct{})
 	target.Submit(op, func(*loadgen.Op) { close(ended) })

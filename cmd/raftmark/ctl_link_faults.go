@@ -102,7 +102,7 @@ func newLinkFaultsAddCommand(f *ctlFlags) *cobra.Command {
 	return cmd
 }
 
-// parse returns the rules that the flags make, one for each action.
+// parse builds one rule per action from the flags.
 func (r linkFlags) parse() ([]faults.Rule, error) {
 	base := r.rule
 	base.Peer, base.Direction = raft.NodeID(r.peer), faults.Direction(r.direction)
@@ -141,7 +141,7 @@ func (r linkFlags) parse() ([]faults.Rule, error) {
 	return rules, errors.Join(errs...)
 }
 
-// validate returns the faults that rules have with every transport; the node knows its own.
+// validate returns the errors that apply to every transport. The node validates the rules for its own transport.
 func (r linkFlags) validate(rules []faults.Rule) error {
 	level := faults.ConnectionLevel
 	if r.drop == 1 && r.retransmit == 0 {
@@ -155,7 +155,7 @@ func (r linkFlags) validate(rules []faults.Rule) error {
 	return nil
 }
 
-// parseTurns reads 50ms-500ms, or nothing.
+// parseFlapRange parses a range such as 50ms-500ms. An empty text gives zeros.
 func parseFlapRange(text string) (least, most faults.Duration, err error) {
 	if text == "" {
 		return 0, 0, nil
@@ -170,7 +170,7 @@ func parseFlapRange(text string) (least, most faults.Duration, err error) {
 	return least, most, nil
 }
 
-// printLinkFaults prints the rules of nodes' links, and nothing when there are none.
+// printLinkFaults prints the nodes' link rules, if there are any.
 func printLinkFaults(w io.Writer, answers []server.FaultsAnswer) error {
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	titled := false
@@ -194,7 +194,7 @@ func printLinkFaults(w io.Writer, answers []server.FaultsAnswer) error {
 	return table.Flush()
 }
 
-// linkActionText says what a rule does: delay 5ms ± 1ms, cut.
+// linkActionText describes a rule's action, such as "delay 5ms ± 1ms" or "cut".
 func linkActionText(r faults.RuleState) string {
 	switch r.Action {
 	case faults.Cut:

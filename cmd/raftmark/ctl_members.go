@@ -56,8 +56,7 @@ membership change can be in progress at a time.`,
 	return members
 }
 
-// printMembers prints the leader's view or, when nobody leads, that of the node that knows most, with the
-// error.
+// printMembers prints the leader's view or, without a leader, that of the node with the highest term. It returns err.
 func printMembers(w io.Writer, now *server.MembersAnswer, err error, asJSON bool) error {
 	switch {
 	case now.Node == raft.None:
@@ -69,7 +68,7 @@ func printMembers(w io.Writer, now *server.MembersAnswer, err error, asJSON bool
 	}
 }
 
-// printChanged prints the members after a change, which may have cost the leader its place.
+// printChanged prints the members after a change. It waits for a leader, because the change may have deposed one.
 func printChanged(ctx context.Context, w io.Writer, c *control.Client) error {
 	now, err := c.AwaitMembers(ctx)
 	return printMembers(w, &now, err, false)
@@ -134,7 +133,7 @@ func newMembersOpCommand(f *ctlFlags, op, short string) *cobra.Command {
 	return cmd
 }
 
-// change makes the changes and prints what came of them.
+// change applies the changes and prints the resulting membership.
 func (f *ctlFlags) change(cmd *cobra.Command, changes []server.MemberChange) error {
 	return f.do(cmd, func(ctx context.Context, c *control.Client) error {
 		if err := c.Promote(ctx, progressOf(cmd), changes...); err != nil {
@@ -144,7 +143,7 @@ func (f *ctlFlags) change(cmd *cobra.Command, changes []server.MemberChange) err
 	})
 }
 
-// progressOf tells how far learners are, at most once a second.
+// progressOf returns a function that prints the learners' progress at most once per second.
 func progressOf(cmd *cobra.Command) func(server.MembersAnswer) {
 	last := time.Now()
 	return func(now server.MembersAnswer) {
@@ -199,7 +198,8 @@ When it has caught up, it is promoted to voter. If the command is interrupted, r
 	return cmd
 }
 
-// addressFlags adds the flags that say where a node is. Its admin port is not --admin, which says whom to ask.
+// addressFlags adds the flags for a new node's addresses. Its admin address is --node-admin, because --admin selects
+// the nodes to contact.
 func addressFlags(cmd *cobra.Command, peer *server.Peer) {
 	flags := cmd.Flags()
 	flags.StringVar(&peer.Peer, "peer", "", "peer address of the new node, host:port (required)")
@@ -275,7 +275,7 @@ func vacate(ctx context.Context, c *control.Client, old raft.NodeID, add server.
 	reuses := slices.ContainsFunc(wanted, func(a string) bool {
 		return a != "" && (a == m.Peer.Peer || a == m.Client || a == m.Admin)
 	})
-	if !reuses || m.Active || add.ID <= now.LastID { // the leader explains the last two
+	if !reuses || m.Active || add.ID <= now.LastID { // the leader reports the error in the last two cases
 		return false, nil
 	}
 	_, err = c.Change(ctx, server.MemberChange{Op: "remove", ID: old})
@@ -326,7 +326,7 @@ func newMembersPriorityCommand(f *ctlFlags) *cobra.Command {
 	return cmd
 }
 
-// parseIDs reads node ids; a comma separates them, too.
+// parseIDs parses node IDs from separate or comma-separated arguments.
 func parseIDs(args []string) ([]raft.NodeID, error) {
 	var ids []raft.NodeID
 	for text := range strings.SplitSeq(strings.Join(args, ","), ",") {

@@ -24,14 +24,14 @@ import (
 const (
 	listAll     = "all"
 	listScripts = "scripts"
-	// listWidth is how wide the lines of the overview are at most.
+	// listWidth is the maximum line width of the overview.
 	listWidth = 100
 )
 
-// topic is one kind of things that an experiment can be made of.
+// topic is a category that raftmark list shows, such as scenarios or faults.
 type topic struct {
 	name, title string
-	rows        [][]string // a thing each; its name first, its description last
+	rows        [][]string // one row per item, with its name first and its description last
 }
 
 func newListCommand() *cobra.Command {
@@ -198,7 +198,7 @@ func wrapWords(text string, width int) (lines []string) {
 	return lines
 }
 
-// scenarioRows are the scenarios by name, but first those to begin with: quick, and what runs when none is named.
+// scenarioRows returns the scenarios sorted by name, except that quick, the default and the overview come first.
 func scenarioRows() ([][]string, error) {
 	scenarios, err := bench.Builtin()
 	if err != nil {
@@ -220,10 +220,10 @@ func scenarioRows() ([][]string, error) {
 	return rows, nil
 }
 
-// quickScenario is the one for a first look.
+// quickScenario is the scenario recommended for a first run.
 const quickScenario = "quick"
 
-// printOverview prints the scenarios, each in a line, and where the rest is.
+// printOverview prints one line per scenario, and lists the other topics.
 func printOverview(out io.Writer, topics []topic) error {
 	var text strings.Builder
 	if err := printTopics(&text, topics[:1]); err != nil {
@@ -239,7 +239,7 @@ func printOverview(out io.Writer, topics []topic) error {
 	return err
 }
 
-// shortened returns the words of a line that have room, and says when there are more.
+// shortened truncates a line to width at a word boundary, and marks the cut with an ellipsis.
 func shortened(line string, width int) string {
 	if utf8.RuneCountInString(line) <= width {
 		return line
@@ -248,7 +248,7 @@ func shortened(line string, width int) string {
 	return strings.TrimRight(line[:strings.LastIndexByte(line, ' ')], " ,;:.") + " …"
 }
 
-// printTopics prints all that is known. The descriptions of a topic are in one column.
+// printTopics prints the topics in full, with each topic's descriptions aligned in one column.
 func printTopics(out io.Writer, topics []topic) error {
 	var errs []error
 	for _, t := range topics {
@@ -262,7 +262,7 @@ func printTopics(out io.Writer, topics []topic) error {
 	return errors.Join(errs...)
 }
 
-// about says how long something takes, as far as it can be known before.
+// about formats an estimated duration.
 func about(d time.Duration) string {
 	switch {
 	case d <= 0:

@@ -48,7 +48,7 @@ func alsoLive(cmd *cobra.Command, show func(bench.Update)) func(bench.Update) {
 	if board == nil {
 		return show
 	}
-	board.ClearCluster() // of the previous scenario
+	board.ClearCluster() // left over from the previous scenario
 	return func(u bench.Update) {
 		show(u)
 		if u.Note != "" {

@@ -15,13 +15,13 @@ import (
 	"github.com/raftmark/raftmark/loadgen/resp"
 )
 
-// passwordVariable is the environment variable that redis-cli reads, too.
+// passwordVariable is the environment variable for the password, as in redis-cli.
 const passwordVariable = "REDISCLI_AUTH"
 
-// passwordBytesMax bounds the file of a password.
+// passwordBytesMax bounds the password in a password file.
 const passwordBytesMax = 4 << 10
 
-// newLoadCommand returns the load command, offered to the Redis protocol.
+// newLoadCommand returns the load command, which uses the Redis protocol by default.
 func newLoadCommand() *cobra.Command {
 	var login loadLogin
 	var system loadSystem
@@ -61,7 +61,7 @@ Exit code 5: the measurement is invalid or the server was overloaded. Exit code 
 			if system.name != "" || len(system.vars) > 0 {
 				return system.check(reach, load)
 			}
-			if err := login.read(); err != nil || len(reach.Addrs) == 0 { // no address: said already
+			if err := login.read(); err != nil || len(reach.Addrs) == 0 { // a missing address is already reported
 				return err
 			}
 			return login.options(reach).Validate()
@@ -76,7 +76,8 @@ Exit code 5: the measurement is invalid or the server was overloaded. Exit code 
 	})
 }
 
-// loadLogin is who the load says it is. A password is no flag: every user of the machine sees those of all processes.
+// loadLogin holds the credentials for the load. There is no password flag, because command lines are visible to all
+// users of the host.
 type loadLogin struct {
 	user, file, password string
 }
@@ -86,7 +87,7 @@ func (l *loadLogin) bind(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&l.file, "password-file", "", "file that contains the password (default $"+passwordVariable+")")
 }
 
-// read takes the password from where it is.
+// read loads the password from --password-file or the environment.
 func (l *loadLogin) read() error {
 	l.password = os.Getenv(passwordVariable)
 	if l.file != "" {
@@ -94,7 +95,7 @@ func (l *loadLogin) read() error {
 		if err != nil {
 			return fmt.Errorf("--password-file: %w", err)
 		}
-		l.password = strings.TrimRight(string(textfile.Decode(text)), "\n") // Windows puts a mark before it
+		l.password = strings.TrimRight(string(textfile.Decode(text)), "\n") // Decode strips a byte order mark
 		if l.password == "" || len(l.password) > passwordBytesMax {
 			return fmt.Errorf("--password-file %s: %d bytes: want 1 to %d", l.file, len(l.password), passwordBytesMax)
 		}
@@ -112,10 +113,10 @@ func (l *loadLogin) options(reach loadcommand.Reach) resp.Options {
 	}.WithDefaults()
 }
 
-// respTarget is a resp.Cluster that says its settings.
+// respTarget is a resp.Cluster that reports its settings.
 type respTarget struct{ *resp.Cluster }
 
-// WaitReady implements loadcommand.Target: who is asked for a password learns how to give one.
+// WaitReady implements loadcommand.Target. After NOAUTH, its error explains how to supply a password.
 func (t respTarget) WaitReady(ctx context.Context) error {
 	err := t.Cluster.WaitReady(ctx)
 	var said resp.ReplyError
@@ -128,7 +129,7 @@ func (t respTarget) WaitReady(ctx context.Context) error {
 // Settings implements loadcommand.Target.
 func (t respTarget) Settings() any { return respSettings{t.Options(), t.Masters()} }
 
-// respSettings are what the report says about the way to the servers.
+// respSettings are the connection settings shown in the report.
 type respSettings struct {
 	resp.Options
 	Masters int

@@ -65,7 +65,7 @@ func manual(root *cobra.Command) string {
 	return b.String()
 }
 
-// writeCommands writes a section for each command below above.
+// writeCommands writes a section for each subcommand of above, recursively.
 func writeCommands(b *strings.Builder, above *cobra.Command) {
 	for _, cmd := range above.Commands() {
 		if !cmd.IsAvailableCommand() {
@@ -84,7 +84,7 @@ func writeCommands(b *strings.Builder, above *cobra.Command) {
 	}
 }
 
-// writeFlag writes what --help says of a flag.
+// writeFlag writes a flag's help text.
 func writeFlag(b *strings.Builder, f *pflag.Flag) {
 	if f.Hidden || f.Name == "help" {
 		return
@@ -109,7 +109,7 @@ func defaultNote(f *pflag.Flag) string {
 	return " (default " + f.DefValue + ")"
 }
 
-// writeText writes the paragraphs of a help text; what is indented there keeps its lines.
+// writeText writes the paragraphs of a help text. Indented paragraphs keep their line breaks.
 func writeText(b *strings.Builder, text string) {
 	for i, paragraph := range strings.Split(strings.TrimSpace(text), "\n\n") {
 		switch {
@@ -129,7 +129,7 @@ func writeExample(b *strings.Builder, text string) {
 	}
 }
 
-// roff escapes text: no line of it is a request, and its dashes and quotes can be copied into a shell.
+// roff escapes text so that no line is read as a roff request, and dashes and quotes can be copied into a shell.
 func roff(text string) string {
 	text = strings.NewReplacer(`\`, `\e`, "-", `\-`, "'", `\(aq`, "`", `\(ga`, "^", `\(ha`, "~", `\(ti`).Replace(text)
 	return strings.ReplaceAll("\n"+text, "\n.", "\n\\&.")[1:]

@@ -21,17 +21,16 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// nodeStopGrace is how long a node that is told to end answers what is under way.
+// nodeStopGrace is how long a stopping node may take to answer the requests in flight.
 const nodeStopGrace = 3 * time.Second
 
-// nodeLastGrace is how long a node that is told to end may take, whatever its disk does: perhaps nobody is left who
-// would kill it.
+// nodeLastGrace is the hard limit on a shutdown, even if the disk hangs. No parent may be left to kill the node.
 const nodeLastGrace = 3 * nodeStopGrace
 
-// errParentGone says why a node with --exit-with-parent stops.
+// errParentGone is the reason why a node with --exit-with-parent stops.
 var errParentGone = errors.New("the parent process is gone")
 
-// peerExample are the addresses of a node that is a cluster of its own.
+// peerExample holds the default addresses of a single-node cluster.
 const peerExample = "127.0.0.1:7101/127.0.0.1:7001/127.0.0.1:7201"
 
 // nodeFlags are the flags of raftmark node.
@@ -107,7 +106,7 @@ func addInsecureFlag(cmd *cobra.Command, insecure *bool) {
 		"allow plaintext, unauthenticated ports on non-loopback addresses: --transport tcp, client and admin")
 }
 
-// addTimeFlags adds the flags of the protocol's times, which node and cluster up share.
+// addTimeFlags adds the Raft timing flags, which node and cluster up share.
 func addTimeFlags(cmd *cobra.Command, heartbeat, electionMin, electionMax *time.Duration) {
 	flags := cmd.Flags()
 	flags.DurationVar(heartbeat, "heartbeat", server.DefaultHeartbeat, "heartbeat interval")
@@ -115,13 +114,13 @@ func addTimeFlags(cmd *cobra.Command, heartbeat, electionMin, electionMax *time.
 	flags.DurationVar(electionMax, "election-max", 0, "maximum election timeout (default twice --election-min)")
 }
 
-// addStallFlag adds the flag of the disk-stall policy, which node and cluster up share.
+// addStallFlag adds --disk-stall-max, which node and cluster up share.
 func addStallFlag(cmd *cobra.Command, limit *server.StallLimit) {
 	cmd.Flags().TextVar(limit, "disk-stall-max", server.DefaultDiskStallMax,
 		"maximum duration of a disk operation before the leader steps down, or off")
 }
 
-// addSpaceFlags adds the flags of the room on the disk, which node and cluster up share.
+// addSpaceFlags adds the disk space flags, which node and cluster up share.
 func addSpaceFlags(cmd *cobra.Command, reserve, logMax *server.ByteLimit) {
 	cmd.Flags().TextVar(reserve, "disk-reserve", server.ByteLimit(0),
 		"free disk space below which writes are rejected, such as 1GiB, or off (default 256MiB)")
@@ -129,7 +128,7 @@ func addSpaceFlags(cmd *cobra.Command, reserve, logMax *server.ByteLimit) {
 		"maximum size of the Raft log, such as 4GiB, or off (default 1GiB)")
 }
 
-// addReadFlags adds the flags of how reads are served, which node and cluster up share.
+// addReadFlags adds the read mode flags, which node and cluster up share.
 func addReadFlags(cmd *cobra.Command, reads *string, lease *time.Duration) {
 	cmd.Flags().StringVar(reads, "reads", server.ReadsIndex,
 		"how reads are served: index (ReadIndex), log, or lease (relies on bounded clock drift)")
@@ -163,7 +162,7 @@ func (f *nodeFlags) run(cmd *cobra.Command) error {
 	return err
 }
 
-// watchParent cancels when the pipe from the parent ends, as it does however the parent ended.
+// watchParent calls cancel when the pipe from the parent closes, which happens however the parent exits.
 func watchParent(pipe io.Reader, cancel context.CancelCauseFunc) {
 	_, _ = io.Copy(io.Discard, pipe)
 	cancel(errParentGone)
@@ -196,7 +195,7 @@ func runNode(ctx context.Context, c server.Config) error {
 	}
 }
 
-// storageError gives an error of the disk its own exit code: whoever starts nodes again must look at the disk first.
+// storageError gives a storage failure its own exit code, because the disk must be checked before a restart.
 func storageError(err error) error {
 	if server.IsStorage(err) {
 		return exit.Error{Code: exit.Storage, Err: err}
@@ -204,10 +203,10 @@ func storageError(err error) error {
 	return err
 }
 
-// besideConfig are the flags that may be given with --config: the others say what stands in the file.
+// allowedWithConfig lists the flags that may be combined with --config. The others duplicate settings of the file.
 var allowedWithConfig = []string{"config", "set", "exit-with-parent", "verbose"}
 
-// load returns the configuration of the file, or of the flags.
+// load returns the configuration from --config, or else from the flags.
 func (f *nodeFlags) load(cmd *cobra.Command) (server.Config, error) {
 	if f.configFile != "" {
 		var both error
@@ -245,7 +244,7 @@ func (f *nodeFlags) load(cmd *cobra.Command) (server.Config, error) {
 	return c, nil
 }
 
-// parsePeer reads ID=PEER/CLIENT/ADMIN; the last two may be left out.
+// parsePeer parses ID=PEER/CLIENT/ADMIN. The last two addresses are optional.
 func parsePeer(text string) (raft.NodeID, server.Peer, error) {
 	number, addresses, ok := strings.Cut(text, "=")
 	id, err := strconv.ParseUint(number, 10, 64)

@@ -111,7 +111,7 @@ func probeError(err error) error {
 	return exit.OneLine(err)
 }
 
-// options also returns the variables that differ from their defaults.
+// options validates the flags. It returns the probe's options and the variables that differ from their defaults.
 func (f *probeFlags) options() (o probe.Options, changed map[string]string, err error) {
 	if f.duration <= 0 || f.duration > probeMax {
 		return o, nil, fmt.Errorf("--duration: %v, want above 0s and at most %v", f.duration, probeMax)

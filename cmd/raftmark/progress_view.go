@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/internal/statusline"
 )
 
-// The forms of progress.
+// The values of --progress.
 const (
 	progressAuto  = "auto" // a status line that is rewritten on a terminal; elsewhere, one per minute of silence
 	progressPlain = "plain"

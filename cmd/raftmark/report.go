@@ -17,8 +17,8 @@ import (
 	"github.com/raftmark/raftmark/reports/network"
 )
 
-// newReportCommand returns raftmark report. As with bench, the exit code is that of the measurement: an invalid or
-// unsafe result gets a stamped page, but a script that would use its numbers must stop (L9).
+// newReportCommand returns raftmark report. As with bench, the exit code reflects the measurement: an invalid or unsafe
+// result gets a stamped page, but a script that would use its numbers must stop (L9).
 func newReportCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "report DIR",

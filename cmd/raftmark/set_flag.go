@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// setFlag is --set, which gives a node any setting of its configuration file.
+// setFlag is --set, which overrides any setting of a node's configuration file.
 type setFlag []string
 
 func (f *setFlag) bind(cmd *cobra.Command) {
@@ -18,10 +18,10 @@ func (f *setFlag) bind(cmd *cobra.Command) {
 		"KEY=VALUE: any node setting, such as client.keys_max=100 (repeatable; see docs/reference/node-settings.md)")
 }
 
-// ownFlags are the flags of settings that decide others, such as the addresses and the data folder.
+// ownFlags maps settings that need their own flag to that flag, because other settings are derived from them.
 var ownFlags = map[string]string{"node": "id", "peers": "peer", "data_dir": "data"}
 
-// apply sets what was given.
+// apply writes the --set values to c.
 func (f *setFlag) apply(cmd *cobra.Command, c *server.Config) error {
 	seen := map[string]bool{}
 	for _, text := range *f {

@@ -16,7 +16,7 @@ import (
 	"github.com/raftmark/raftmark/raft/sim"
 )
 
-// simSeedsFull is how many runs of the default length exercise everything, so that what is missing then is a fault.
+// simSeedsFull is the number of default-length runs from which incomplete coverage is an error.
 const simSeedsFull = 100
 
 // simFlags are the flags of raftmark sim.
@@ -76,7 +76,7 @@ unexercised. With fewer runs, such a gap is only reported as a note.`,
 	return cmd
 }
 
-// simFlagsTogether refuses flags that would not be looked at: those of many runs with --seed, and that of one without.
+// simFlagsTogether rejects flags that would be ignored: --seeds and --from with --seed, and --trace without it.
 func simFlagsTogether(cmd *cobra.Command) error {
 	one := cmd.Flags().Changed("seed")
 	if !one && cmd.Flags().Changed("trace") {
@@ -105,14 +105,14 @@ func (f *simFlags) options() (sim.Options, error) {
 	if f.seconds == 0 {
 		return sim.Options{}, errors.New("--seconds = 0: want above 0")
 	}
-	if f.seeds < 1 { // 0 is the default to sim
+	if f.seeds < 1 { // package sim would treat 0 as its default
 		return sim.Options{}, fmt.Errorf("--seeds = %d: want at least 1", f.seeds)
 	}
 	campaign := sim.CampaignOptions{From: f.from, Seeds: f.seeds, Parallel: f.parallel, Run: o}
 	return o, campaign.WithDefaults().Validate()
 }
 
-// runSimSeed makes one run, with its trace if that is wanted. It does not make it smaller: that is done.
+// runSimSeed executes one run, with its trace if --trace is set. It does not shrink a failing run.
 func runSimSeed(ctx context.Context, w io.Writer, f *simFlags, o sim.Options) error {
 	var failed error
 	if f.trace {
@@ -191,7 +191,8 @@ func runSimSeeds(ctx context.Context, w, progress io.Writer, f *simFlags, o sim.
 	return nil
 }
 
-// simCovered says what runs did not exercise. Few runs may miss something by chance; many are there to miss nothing.
+// simCovered reports what the runs never exercised. That is a note for few runs, which may miss something by chance,
+// and an error from simSeedsFull runs.
 func simCovered(notes io.Writer, c *sim.Coverage) error {
 	missing := strings.Join(c.Missing(), ", ")
 	switch {
@@ -206,7 +207,7 @@ func simCovered(notes io.Writer, c *sim.Coverage) error {
 	}
 }
 
-// campaign makes the runs, within the time that there is.
+// campaign executes the runs, within the time limit of --for.
 func (f *simFlags) campaign(ctx context.Context, o sim.CampaignOptions, now func() time.Time) (sim.Summary, error) {
 	if f.atMost == 0 {
 		return sim.Campaign(ctx, o, now)
@@ -220,7 +221,7 @@ func (f *simFlags) campaign(ctx context.Context, o sim.CampaignOptions, now func
 	return s, err
 }
 
-// printSimFailure prints a violation and what repeats it, and writes the file.
+// printSimFailure prints a violation and the command that reproduces it. With --out, it also writes a regression test.
 func printSimFailure(w io.Writer, f *simFlags, r sim.Result) error {
 	if len(r.Tail) > 0 {
 		if _, err := fmt.Fprintf(w, "%s\n", strings.Join(r.Tail, "\n")); err != nil {

@@ -17,7 +17,7 @@ import (
 	"github.com/raftmark/raftmark/reports/network"
 )
 
-// studyFlags are those of study.
+// studyFlags are the flags of raftmark study.
 type studyFlags struct {
 	dir      string
 	quick    bool
@@ -94,8 +94,8 @@ func (f *studyFlags) run(cmd *cobra.Command) error {
 	}
 }
 
-// drawStudy makes the page of the networks that are finished, and says what was found and where the page is. Its exit
-// code is that of the measurements, as with bench.
+// drawStudy renders the page for the finished networks, and prints the finding and the page's path. As with bench, the
+// exit code reflects the measurements.
 func drawStudy(cmd *cobra.Command, dir string) error {
 	s, err := network.Read(dir)
 	if err != nil {
@@ -113,15 +113,15 @@ func drawStudy(cmd *cobra.Command, dir string) error {
 	return renderedExit(reports.Rendered{Stamp: s.Stamp})
 }
 
-// inLab enters the lab when this process is not in it: here says that the caller is, and goes on. Else err is
-// how the program ended there.
+// inLab re-executes the command in the network lab, unless this process is already in it. If here is true, the caller
+// continues. Otherwise err is the result of the child process, or the reason why it could not start.
 func inLab() (here bool, err error) {
 	entered, code, err := bench.EnterLab()
 	switch {
 	case err != nil:
 		return false, fmt.Errorf("placement %s: %w", bench.PlacementNetns, err)
 	case entered && code != 0:
-		return false, exit.Error{Code: exit.Code(code)} // which it has explained
+		return false, exit.Error{Code: exit.Code(code)} // the child has printed the error
 	}
 	return !entered, nil
 }

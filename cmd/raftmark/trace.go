@@ -111,7 +111,7 @@ func unknownScript(name string) error {
 	return exit.Usage(fmt.Errorf("%s: no such file, directory or built-in script (see 'raftmark list scripts')", name))
 }
 
-// validate refuses what would not be looked at.
+// validate rejects invalid flags, and flags that would be ignored.
 func (f *traceFlags) validate(args []string) error {
 	sources := len(args)
 	for _, is := range []bool{f.hasSeed, f.script != ""} {
@@ -173,7 +173,7 @@ func (f *traceFlags) run(cmd *cobra.Command, args []string) error {
 	return nil
 }
 
-// seedFigures makes the run of a seed and draws a part of it.
+// seedFigures simulates the run of a seed and draws part of it.
 func (f *traceFlags) seedFigures() ([]plot.Figure, error, error) {
 	o := sim.Options{Seed: f.seed, Duration: time.Duration(f.seconds * float64(time.Second)),
 		Chronicle: &chronicle.Recorder{}}

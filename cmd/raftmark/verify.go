@@ -76,7 +76,7 @@ func verify(cmd *cobra.Command, files []string, quiet bool) error {
 	return nil
 }
 
-// findingText is a value with its query; of a whole section only how long it is.
+// findingText formats a value with its query. For a long section, it shows only the length.
 func findingText(f claims.Finding) string {
 	if f.Value == f.Text && len(f.Text) > 60 {
 		return fmt.Sprintf("%d characters of %s  %s", len(f.Text), f.Source, f.Expression)

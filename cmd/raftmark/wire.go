@@ -6,7 +6,7 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/netlab/wire"
 )
 
-// newWireCommand returns the command that a network lab starts its wire with. Nobody else uses it.
+// newWireCommand returns the internal command that relays packets for the network lab.
 func newWireCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:    "wire",
