@@ -13,18 +13,18 @@ import (
 )
 
 const (
-	// chaosFaults is how many faults a trial of chaos is made of.
+	// chaosFaults is the number of faults in a chaos trial.
 	chaosFaults = faultkind.ChaosFaults
-	// chaosHoldMin and chaosHoldMax bound how long one lasts.
+	// chaosHoldMin and chaosHoldMax bound the duration of each fault.
 	chaosHoldMin = 100 * time.Millisecond
 	chaosHoldMax = faultkind.ChaosHoldMax
-	// chaosHealWithin bounds the healing of one, also of a trial that was broken off.
+	// chaosHealWithin bounds the healing of one fault, even if the trial was canceled.
 	chaosHealWithin = 30 * time.Second
-	// chaosCalmWithin bounds the wait for a leader and for all nodes to have caught up, before each and after the last.
+	// chaosCalmWithin bounds the wait, after each fault, for a leader and for all nodes to catch up.
 	chaosCalmWithin = 60 * time.Second
 )
 
-// chaosKinds are those that chaos is mixed of: each that is over in one step.
+// chaosKinds returns the kinds that chaos chooses from. Each consists of a single step.
 func chaosKinds() []string {
 	var kinds []string
 	for _, kind := range Kinds() {
@@ -35,22 +35,21 @@ func chaosKinds() []string {
 	return kinds
 }
 
-// chaosStep is one fault of the mix.
+// chaosStep is one fault of the sequence.
 type chaosStep struct {
 	kind string
 	hold time.Duration
 	seed uint64
 }
 
-// chaos does some other faults, drawn from the seed, one after another; each is healed, and the nodes have caught up,
-// before the next, so that a majority is never lost by two of them. Inject does all of it.
-//
-// Note: a fault of the mix that does not take effect is an error, as it is in a trial of its own.
+// chaos injects a sequence of other faults, chosen by the seed. Each is healed and all nodes catch up before the next,
+// so that two faults never combine to lose the quorum. Inject runs the whole sequence. A fault that does not take
+// effect is an error, as it would be in its own trial.
 type chaos struct {
 	victim
 	options Options
 	plan    []chaosStep
-	done    int // that took effect and were healed
+	done    int // number of faults that took effect and were healed
 }
 
 func newChaos(o Options) *chaos {
@@ -86,7 +85,7 @@ func (f *chaos) Inject(ctx context.Context, c Cluster) (Injection, error) {
 	return all, nil
 }
 
-// step goes through one fault, and heals it in any case. Its steps are told in the injection that it returns.
+// step injects one fault and always heals it. The returned injection lists its steps.
 func (f *chaos) step(ctx context.Context, c Cluster, step chaosStep) (one Injection, err error) {
 	options := f.options
 	options.Seed = step.seed
@@ -115,7 +114,7 @@ func (f *chaos) step(ctx context.Context, c Cluster, step chaosStep) (one Inject
 	return one, c.AwaitCaughtUp(calm)
 }
 
-// healWithin heals whatever became of the trial, in bounded time.
+// healWithin heals f with a timeout, even if ctx is canceled.
 func healWithin(ctx context.Context, f Fault, c Cluster) error {
 	ctx, cancel := context.WithTimeoutCause(context.WithoutCancel(ctx), chaosHealWithin,
 		fmt.Errorf("not healed within %v", chaosHealWithin))
@@ -123,7 +122,7 @@ func healWithin(ctx context.Context, f Fault, c Cluster) error {
 	return f.Heal(ctx, c)
 }
 
-// Check says whether all of the mix took effect: each was looked at in its turn.
+// Check verifies that all faults of the sequence took effect. Inject has already checked each one.
 func (f *chaos) Check(context.Context, Cluster) error {
 	if f.done < len(f.plan) {
 		return fmt.Errorf("%d of %d faults in the sequence took effect", f.done, len(f.plan))

@@ -27,7 +27,7 @@ func (o Options) WithDefaults() Options {
 	return o
 }
 
-// Validate checks options whose defaults are set.
+// Validate checks the options. Call it after WithDefaults.
 func (o Options) Validate() error {
 	if o.Delay < 0 || o.Delay > DelayMax {
 		return fmt.Errorf("Delay: %v, want above 0 and at most %v", o.Delay, DelayMax)

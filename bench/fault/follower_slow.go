@@ -7,23 +7,23 @@ import (
 	"time"
 )
 
-// The turns of a slow follower: it stands still for slowStopped, and goes on for the rest of slowTurn. That is shorter
-// than any election timeout worth having, so that it is slow and not away.
+// The duty cycle of a slow follower: it is paused for slowStopped out of every slowTurn. The pause is shorter than any
+// practical election timeout, so the follower appears slow rather than failed.
 const (
 	slowTurn    = 100 * time.Millisecond
 	slowStopped = 80 * time.Millisecond
-	// slowCheckTurns is how many turns Check waits for, within slowCheckWithin.
+	// slowCheckTurns is the number of cycles that Check waits for, within slowCheckWithin.
 	slowCheckTurns  = 2
 	slowCheckWithin = 10 * time.Second
 )
 
-// followerSlow stops the process of a follower, chosen by the seed, for a part of each turn, until Heal. It takes
-// effect with the first stop.
+// followerSlow pauses a follower, chosen by the seed, for part of each cycle until Heal. It takes effect at the first
+// pause.
 type followerSlow struct {
 	victim
 
 	stop  chan struct{} // closed by Heal
-	turns chan struct{} // one for each stop after the first that was seen to stand still, as long as Check listens
+	turns chan struct{} // signals each confirmed pause after the first to Check
 	ended chan error
 }
 
@@ -38,7 +38,7 @@ func (f *followerSlow) Inject(ctx context.Context, c Cluster) (Injection, error)
 	return Injection{Node: f.node, Commanded: commanded, Effective: stopped}, nil
 }
 
-// slowDown begins with the node standing still, and ends with it going on.
+// slowDown runs the cycles. The node is paused on entry and running on return.
 func (f *followerSlow) slowDown(ctx context.Context, c Cluster, stop <-chan struct{}) error {
 	for {
 		again := sleepUnless(stop, slowStopped)
@@ -53,12 +53,12 @@ func (f *followerSlow) slowDown(ctx context.Context, c Cluster, stop <-chan stru
 		}
 		select {
 		case f.turns <- struct{}{}:
-		default: // Check has seen enough
+		default: // Check needs no more signals
 		}
 	}
 }
 
-// sleepUnless returns false when stop ended it.
+// sleepUnless sleeps for d. It returns false if stop is closed first.
 func sleepUnless(stop <-chan struct{}, d time.Duration) bool {
 	timer := time.NewTimer(d)
 	defer timer.Stop()
@@ -70,7 +70,7 @@ func sleepUnless(stop <-chan struct{}, d time.Duration) bool {
 	}
 }
 
-// Check waits for turns: each is a process that the system has shown standing still.
+// Check waits for further pauses, each confirmed by the operating system.
 func (f *followerSlow) Check(ctx context.Context, _ Cluster) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, slowCheckWithin,
 		fmt.Errorf("node %d was not paused %d more times within %v", f.node, slowCheckTurns, slowCheckWithin))
@@ -85,7 +85,7 @@ func (f *followerSlow) Check(ctx context.Context, _ Cluster) error {
 	return nil
 }
 
-// Heal ends the turns, and says what failed in them. There is nothing to heal without an injection.
+// Heal stops the cycles and returns their error, if any. It does nothing if the fault was not injected.
 func (f *followerSlow) Heal(ctx context.Context, _ Cluster) error {
 	if f.stop == nil {
 		return nil

@@ -14,7 +14,7 @@ type HostLoser interface {
 	LoseHost(ctx context.Context, node uint64) (commanded, gone time.Duration, err error)
 }
 
-// hostLoss has the leader's host vanish: nothing resets its connections.
+// hostLoss disconnects the leader's host without resetting its connections.
 type hostLoss struct{ kill }
 
 func (f *hostLoss) Inject(ctx context.Context, c Cluster) (Injection, error) {

@@ -57,7 +57,7 @@ const (
 // Traits describe a kind of fault: its target, its requirements and its expected effect.
 type Traits = faultkind.Traits
 
-// Of returns the traits of a kind. An unknown kind has those of [NoOp].
+// Of returns the traits of a kind. An unknown kind has the traits of [NoOp].
 func Of(kind string) Traits {
 	k, ok := faultkind.Find(kind)
 	if !ok {
@@ -66,8 +66,8 @@ func Of(kind string) Traits {
 	return k.Traits
 }
 
-// verbs are the names of what Inject and Heal do to the nodes that are hit; "" when it is nothing, or when the
-// injection tells its steps.
+// verbs returns the event names for what Inject and Heal do to the affected nodes. A name is "" if there is no action,
+// or if the injection lists its own steps.
 func verbs(t Traits) (hit, heal string) {
 	switch {
 	case t.Mixed:

@@ -5,9 +5,9 @@ import (
 	"fmt"
 )
 
-// leaderDisk makes the syncs of the log slow, or hang, at the node that leads when the fault is injected.
+// leaderDisk delays or blocks the fsyncs of the leader's log.
 //
-// The effect is when the node's fault port has said that the rule is there: no sync that begins later escapes it.
+// It takes effect when the node confirms the rule, which then applies to every later fsync.
 type leaderDisk struct {
 	victim
 	fault DiskFault
@@ -21,7 +21,7 @@ func (f *leaderDisk) Inject(ctx context.Context, c Cluster) (Injection, error) {
 	return Injection{Node: f.node, Commanded: commanded, Effective: c.Now()}, nil
 }
 
-// Check waits until a sync has met the fault.
+// Check waits until the fault has affected an fsync.
 func (f *leaderDisk) Check(ctx context.Context, c Cluster) error {
 	return awaitHit(ctx, f.node, c.DiskHits)
 }

@@ -8,13 +8,13 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// handOverWithin bounds a hand-over.
+// handOverWithin bounds a leadership transfer.
 const handOverWithin = 15 * time.Second
 
-// leaderTransfer tells the leader to hand leadership over to whoever is best prepared. Nobody dies.
+// leaderTransfer asks the leader to transfer leadership to the best candidate. No process exits.
 //
-// Note: it takes effect with the order, from which on the leader takes no new commands. The answer to the order comes
-// when another node leads.
+// It takes effect at the request, because the leader then stops accepting commands. The reply arrives once another node
+// is the leader.
 type leaderTransfer struct {
 	victim
 	to uint64
@@ -35,7 +35,7 @@ func (f *leaderTransfer) Inject(ctx context.Context, c Cluster) (Injection, erro
 	}, nil
 }
 
-// Check looks at who was named as the new leader: some other node.
+// Check verifies that the reported new leader is a different node.
 func (f *leaderTransfer) Check(context.Context, Cluster) error {
 	if f.to == 0 || f.to == f.node {
 		return fmt.Errorf("node %d did not transfer leadership: the reported leader is node %d", f.node, f.to)

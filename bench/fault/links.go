@@ -9,21 +9,21 @@ import (
 	"time"
 )
 
-// The turns of flapping.
+// Bounds of the interval at which a flapping link changes state.
 const (
 	flapMin = 50 * time.Millisecond
 	flapMax = 500 * time.Millisecond
 )
 
-// links cuts links of the node that leads when the fault is injected, and of others. Cuts are made at one end: a node
-// that does not send to another, and does not hear it, is enough.
+// links cuts links of the current leader, and possibly of other nodes. Each link is cut at only one end, which can
+// block both sending and receiving.
 //
-// The effect is when the last node's fault port has said that its rules are there.
+// It takes effect when the last node confirms its rules.
 type links struct {
 	plan func(leader uint64, members []uint64) (map[uint64][]LinkCut, error)
 
 	victim
-	cuts map[uint64][]LinkCut // by the node that makes them
+	cuts map[uint64][]LinkCut // keyed by the node that applies them
 }
 
 // isolate cuts the leader's links to all others.
@@ -33,7 +33,7 @@ func isolate(cut LinkCut) func(uint64, []uint64) (map[uint64][]LinkCut, error) {
 	}
 }
 
-// loseOne cuts the link between the leader and the follower with the lowest id.
+// loseOne cuts the link between the leader and the follower with the lowest ID.
 func loseOne(leader uint64, members []uint64) (map[uint64][]LinkCut, error) {
 	followers := followersOf(leader, members)
 	if len(followers) == 0 {
@@ -42,15 +42,15 @@ func loseOne(leader uint64, members []uint64) (map[uint64][]LinkCut, error) {
 	return map[uint64][]LinkCut{leader: {{Peer: followers[0], Send: true, Receive: true}}}, nil
 }
 
-// bridge cuts each link between two sides that share the follower with the highest id; with it, the leader's side is a
-// majority.
+// bridge splits the cluster into two sides that are connected only through the follower with the highest ID. Including
+// that follower, the leader's side is a majority.
 func bridge(leader uint64, members []uint64) (map[uint64][]LinkCut, error) {
 	followers := followersOf(leader, members)
 	if len(followers) < 2 {
 		return nil, errors.New("bridge needs at least three nodes")
 	}
 	sides := followers[:len(followers)-1]
-	beside := (len(sides) - 1) / 2 // of the leader
+	beside := (len(sides) - 1) / 2 // number of followers on the leader's side
 	cuts := map[uint64][]LinkCut{}
 	for _, here := range append([]uint64{leader}, sides[:beside]...) {
 		for _, there := range sides[beside:] {
@@ -60,7 +60,7 @@ func bridge(leader uint64, members []uint64) (map[uint64][]LinkCut, error) {
 	return cuts, nil
 }
 
-// Prepare plans the cuts, too.
+// Prepare chooses the target and plans the cuts.
 func (f *links) Prepare(ctx context.Context, c Cluster) (err error) {
 	if err := f.victim.Prepare(ctx, c); err != nil {
 		return err
@@ -69,7 +69,7 @@ func (f *links) Prepare(ctx context.Context, c Cluster) (err error) {
 	return err
 }
 
-// nodes are those that make the cuts, by id.
+// nodes returns the sorted IDs of the nodes that apply cuts.
 func (f *links) nodes() []uint64 { return slices.Sorted(maps.Keys(f.cuts)) }
 
 func (f *links) Inject(ctx context.Context, c Cluster) (Injection, error) {
@@ -82,7 +82,7 @@ func (f *links) Inject(ctx context.Context, c Cluster) (Injection, error) {
 	return Injection{Node: f.node, Commanded: commanded, Effective: c.Now()}, nil
 }
 
-// Check waits until something has met the cuts of each node.
+// Check waits until the cuts have affected traffic at each node.
 func (f *links) Check(ctx context.Context, c Cluster) error {
 	for _, node := range f.nodes() {
 		if err := awaitHit(ctx, node, c.LinkHits); err != nil {

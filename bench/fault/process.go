@@ -34,12 +34,12 @@ func (f *kill) Heal(ctx context.Context, c Cluster) error {
 	return nil
 }
 
-// stopWithin bounds an orderly end.
+// stopWithin bounds a graceful shutdown.
 const stopWithin = 15 * time.Second
 
-// shutdown ends the process of a node in order: it hands leadership over, answers what is under way, and ends.
+// shutdown shuts a node down gracefully: it transfers leadership, answers the requests in flight, and exits.
 //
-// Note: it takes effect with the order. When the process is gone a new leader has been answering for some time.
+// It takes effect at the request, because a new leader is serving before the process exits.
 type shutdown struct{ kill }
 
 func (f *shutdown) Inject(ctx context.Context, c Cluster) (Injection, error) {
@@ -57,7 +57,7 @@ func (f *shutdown) Inject(ctx context.Context, c Cluster) (Injection, error) {
 	}, nil
 }
 
-// powerLoss sends SIGKILL to all processes at one instant.
+// powerLoss sends SIGKILL to all processes at once.
 type powerLoss struct{ victim }
 
 func (f *powerLoss) Inject(ctx context.Context, c Cluster) (Injection, error) {
@@ -84,8 +84,8 @@ func (f *powerLoss) Heal(ctx context.Context, c Cluster) error {
 	return nil
 }
 
-// pause freezes the process of a node: its sockets stay open, its peers and clients hear nothing. A leader that goes on
-// takes itself for the leader, until it hears of the new one.
+// pause freezes a node's process. Its sockets stay open, but peers and clients get no responses. A resumed leader
+// considers itself the leader until it learns of its successor.
 type pause struct{ victim }
 
 func (f *pause) Inject(ctx context.Context, c Cluster) (Injection, error) {
@@ -107,7 +107,7 @@ func (f *pause) Check(_ context.Context, c Cluster) error {
 	return nil
 }
 
-// Heal lets it go on. A process that went on before has ended the fault too early.
+// Heal resumes the process. It returns an error if the process had resumed early.
 func (f *pause) Heal(ctx context.Context, c Cluster) error {
 	return errors.Join(f.Check(ctx, c), c.Resume(ctx, f.node))
 }

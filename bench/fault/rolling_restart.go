@@ -9,14 +9,14 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// turnWithin bounds the restart of one node, until all have caught up.
+// turnWithin bounds the restart of one node, including the wait for all nodes to catch up.
 const turnWithin = 60 * time.Second
 
-// rollingRestart stops each node in order, by id, starts it again, and goes on when all have caught up: what an upgrade
-// does. Inject does all of it.
+// rollingRestart gracefully restarts each node in ID order, as an upgrade would, and waits for all nodes to catch up in
+// between. Inject runs the whole sequence.
 type rollingRestart struct {
 	victim
-	done map[uint64]bool // was gone, and came back
+	done map[uint64]bool // nodes that exited and came back
 }
 
 func (f *rollingRestart) Inject(ctx context.Context, c Cluster) (Injection, error) {
@@ -55,7 +55,7 @@ func (f *rollingRestart) turn(ctx context.Context, c Cluster, node uint64) ([]St
 	}, nil
 }
 
-// Check says whether each node was gone, and runs again.
+// Check verifies that each node exited and is running again.
 func (f *rollingRestart) Check(_ context.Context, c Cluster) error {
 	var errs []error
 	for _, node := range c.Members() {

@@ -9,15 +9,15 @@ import (
 	"time"
 )
 
-// victim is the node that a fault hits, or the one that a trial is written down under: the leader, or a follower that
-// the seed decides.
+// victim is the node that a fault targets, or to which the trial is attributed: the leader, or a follower chosen by the
+// seed.
 type victim struct {
 	follower bool
 	seed     uint64
 	node     uint64
 }
 
-// Prepare chooses the node, so that Inject has nothing to ask.
+// Prepare chooses the node, so that Inject needs no lookup.
 func (v *victim) Prepare(ctx context.Context, c Cluster) error {
 	leader, err := c.Leader(ctx)
 	if err != nil {
@@ -35,19 +35,19 @@ func (v *victim) Prepare(ctx context.Context, c Cluster) error {
 	return nil
 }
 
-// followersOf returns all but the leader, by id.
+// followersOf returns the sorted IDs of all members except the leader.
 func followersOf(leader uint64, members []uint64) []uint64 {
 	return slices.DeleteFunc(slices.Sorted(slices.Values(members)), func(n uint64) bool { return n == leader })
 }
 
-// How long awaitHit waits for something to meet a fault, and how often it looks. Under load there are many syncs a
-// second, and messages with each heartbeat.
+// The timeout and polling interval of awaitHit. Under load there are many fsyncs per second, and every heartbeat
+// produces messages.
 const (
 	hitWithin = 3 * time.Second
 	hitPoll   = 5 * time.Millisecond
 )
 
-// awaitHit waits until something has met a fault at a node; hits counts it.
+// awaitHit waits until the fault has affected an operation at the node, as counted by hits.
 func awaitHit(ctx context.Context, node uint64, hits func(context.Context, uint64) (uint64, error)) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, hitWithin,
 		fmt.Errorf("the fault at node %d affected no fsync or message within %v", node, hitWithin))

@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/internal/datasync"
 )
 
-// disk writes frames to a file that was written before, round and round, with one sync for all that wait.
+// disk writes frames circularly to a prefilled file, with one sync for all pending frames.
 type disk struct {
 	file  *os.File
 	size  int
@@ -25,7 +25,7 @@ type disk struct {
 	closed bool
 }
 
-// openDisk makes the file, and writes all of it. done is told, in order and by one goroutine, what is durable.
+// openDisk creates and prefills the file. One goroutine calls done, in order, with the last durable command.
 func openDisk(path string, size int, done func(uint64, error)) (*disk, error) {
 	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_TRUNC, 0o644)
 	if err != nil {
@@ -44,7 +44,7 @@ func openDisk(path string, size int, done func(uint64, error)) (*disk, error) {
 	return d, nil
 }
 
-// write takes a frame, which is the disk's from now on.
+// write queues a frame and takes ownership of it.
 func (d *disk) write(f *frame) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -75,7 +75,7 @@ func (d *disk) run() {
 	}
 }
 
-// sync makes frames durable, behind what was written before or from the beginning again.
+// sync appends frames to the file, wrapping around at its end, and makes them durable.
 func (d *disk) sync(frames []*frame) error {
 	for _, f := range frames {
 		if len(f.bytes) > d.size {

@@ -8,7 +8,7 @@ import (
 	"sync"
 )
 
-// follower writes what its leader sends, and says when it is durable.
+// follower writes the leader's frames and acknowledges them once they are durable.
 type follower struct {
 	listener net.Listener
 	disk     *disk
@@ -19,7 +19,7 @@ type follower struct {
 	closed bool
 }
 
-// readBuffer is how much a follower reads at once.
+// readBuffer is the size of a follower's read buffer.
 const readBuffer = 256 << 10
 
 func newFollower(open func(done func(uint64, error)) (*disk, error)) (*follower, error) {
@@ -35,7 +35,7 @@ func newFollower(open func(done func(uint64, error)) (*disk, error)) (*follower,
 	return f, nil
 }
 
-// serve takes the frames of one leader.
+// serve accepts the leader's connection and receives its frames.
 func (f *follower) serve() {
 	conn, err := f.listener.Accept()
 	if err != nil {
@@ -50,7 +50,7 @@ func (f *follower) serve() {
 	for r := bufio.NewReaderSize(conn, readBuffer); ; {
 		next := f.disk.spare.empty()
 		if err := next.read(r); err != nil {
-			_ = conn.Close() // which the leader sees
+			_ = conn.Close() // signals the failure to the leader
 			return
 		}
 		f.disk.write(next)
@@ -66,7 +66,7 @@ func (f *follower) acknowledge(upto uint64, err error) {
 		_ = conn.Close()
 		return
 	}
-	_, _ = conn.Write(binary.LittleEndian.AppendUint64(nil, upto)) // the leader sees the end of the connection
+	_, _ = conn.Write(binary.LittleEndian.AppendUint64(nil, upto)) // the leader detects a broken connection
 }
 
 func (f *follower) close() error {

@@ -8,24 +8,24 @@ import (
 	"sync"
 )
 
-// A frame is the bytes after this header, and the number of the last command in it, both little-endian; then each
-// command with its length before it. An acknowledgement is the number of a command.
+// A frame's header holds the length of its body (4 bytes) and the number of its last command (8 bytes), both
+// little-endian. The body is a sequence of length-prefixed commands. An acknowledgement is a command number.
 const (
 	headerBytes = 4 + 8
 	ackBytes    = 8
 	frameMax    = 1 << 30
 )
 
-// frame is what goes to the nodes at once, its header included. Its memory is used again.
+// frame is one batch of commands, including its header. Its memory is reused.
 type frame struct {
 	bytes []byte
-	upto  uint64 // the last command in it
+	upto  uint64 // number of the last command
 }
 
-// frames is memory for frames that are written.
+// frames is a pool of reusable frames.
 type frames struct{ sync.Pool }
 
-// empty returns a frame with room for a header.
+// empty returns an empty frame with space reserved for the header.
 func (p *frames) empty() *frame {
 	f, _ := p.Get().(*frame)
 	if f == nil {
@@ -49,7 +49,7 @@ func (f *frame) seal() {
 	binary.LittleEndian.PutUint64(f.bytes[4:], f.upto)
 }
 
-// read reads one frame in the place of what f has.
+// read replaces the contents of f with the next frame from r.
 func (f *frame) read(r io.Reader) error {
 	if _, err := io.ReadFull(r, f.bytes[:headerBytes]); err != nil {
 		return err

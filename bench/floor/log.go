@@ -15,13 +15,13 @@ import (
 	"github.com/raftmark/raftmark/internal/valid"
 )
 
-// Options of a Log. Zero fields have defaults.
+// Options configure a Log. Zero fields select the defaults.
 type Options struct {
-	// Dir takes a file a node. It must exist. Required.
+	// Dir holds one file per node. It must exist. Required.
 	Dir string
-	// Nodes is how many there are, the leader included. Default 3.
+	// Nodes is the number of nodes, including the leader. Default 3.
 	Nodes int
-	// FileBytes is the length of each file, which is written in full before anything is measured. Default 64 MiB.
+	// FileBytes is the size of each file, which is filled before the measurement. Default 64 MiB.
 	FileBytes int
 }
 
@@ -39,7 +39,7 @@ func (o Options) WithDefaults() Options {
 	return o
 }
 
-// Validate returns all faults of options that have their defaults.
+// Validate returns all validation errors. Call it after WithDefaults.
 func (o Options) Validate() error {
 	var errs valid.Faults
 	errs.Check(o.Dir != "", "floor.Dir: empty, need a directory")
@@ -57,24 +57,24 @@ type Log struct {
 	followers []*follower
 	links     []net.Conn
 	work      sync.WaitGroup
-	wake      chan struct{} // capacity 1: more waits than who proposes sends by himself
+	wake      chan struct{} // capacity 1; hands the remaining commands from a proposer to sendLoop
 
 	mu      sync.Mutex
 	sending bool
-	next    *frame    // what waits to be sent
-	last    uint64    // commands taken
-	durable []uint64  // by node, the leader first: how many it has
-	waiting []waiting // in the order of their commands
+	next    *frame    // commands waiting to be sent
+	last    uint64    // number of commands accepted
+	durable []uint64  // number of durable commands per node, leader first
+	waiting []waiting // in command order
 	err     error
 }
 
-// waiting is somebody who waits until the commands up to last are durable.
+// waiting is a caller that waits for the commands up to last to become durable.
 type waiting struct {
 	last uint64
 	done chan error
 }
 
-// Start makes the files, and connects the nodes.
+// Start creates the files and connects the nodes.
 func Start(o Options) (*Log, error) {
 	o = o.WithDefaults()
 	if err := o.Validate(); err != nil {
@@ -140,9 +140,9 @@ func (l *Log) ProposeBatch(ctx context.Context, commands [][]byte) error {
 	l.sending = true
 	l.mu.Unlock()
 	if first {
-		runtime.Gosched() // what others who can run propose goes along
+		runtime.Gosched() // let other runnable proposers join the batch
 		if l.sendOne() {
-			l.wake <- struct{}{} // whoever proposes sends once at most, or it would send for all others
+			l.wake <- struct{}{} // a proposer sends at most once, or it could keep sending for others
 		}
 	}
 	select {
@@ -153,7 +153,7 @@ func (l *Log) ProposeBatch(ctx context.Context, commands [][]byte) error {
 	}
 }
 
-// sendWhatWaits sends what came while others sent.
+// sendLoop sends the commands that arrived while a proposer was sending.
 func (l *Log) sendLoop() {
 	for range l.wake {
 		for l.sendOne() {
@@ -161,8 +161,8 @@ func (l *Log) sendLoop() {
 	}
 }
 
-// sendOne sends what waits to all nodes, and reports whether more has come. One goroutine at a time is in it: who set
-// sending, or was handed it.
+// sendOne sends the pending frame to all nodes and reports whether more commands have arrived. Only one goroutine calls
+// it at a time: the proposer that set sending, or sendLoop after a handoff.
 func (l *Log) sendOne() (more bool) {
 	l.mu.Lock()
 	f := l.next
@@ -186,7 +186,7 @@ func (l *Log) sendOne() (more bool) {
 	return l.sending
 }
 
-// receive takes a follower's acknowledgements.
+// receive reads a follower's acknowledgements.
 func (l *Log) receive(node int, conn net.Conn) {
 	for {
 		upto, err := readAck(conn)
@@ -197,7 +197,7 @@ func (l *Log) receive(node int, conn net.Conn) {
 	}
 }
 
-// acknowledge notes that a node has the first upto commands, and answers those that a majority has.
+// acknowledge records that a node has the first upto commands, and completes those that are durable on a majority.
 func (l *Log) acknowledge(node int, upto uint64, err error) {
 	if err != nil {
 		l.fail(err)
@@ -206,20 +206,20 @@ func (l *Log) acknowledge(node int, upto uint64, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.err != nil {
-		return // everybody was answered
+		return // all callers already got the error
 	}
 	l.durable[node] = max(l.durable[node], upto)
 	var ordered [nodesMax]uint64
 	all := ordered[:copy(ordered[:], l.durable)]
 	slices.Sort(all)
-	committed := all[(len(all)-1)/2] // at least as many have as much
+	committed := all[(len(all)-1)/2] // a majority has at least this many
 	for len(l.waiting) > 0 && l.waiting[0].last <= committed {
 		l.waiting[0].done <- nil
 		l.waiting = l.waiting[1:]
 	}
 }
 
-// fail ends the log: everybody who waits, and comes, gets the first error.
+// fail stops the log. All pending and future proposals get the first error.
 func (l *Log) fail(err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -233,10 +233,10 @@ func (l *Log) fail(err error) {
 	l.waiting = nil
 }
 
-// closeWait bounds the wait for a sender that is about to hand over.
+// closeWait is the interval at which Close checks whether the sender has finished.
 const closeWait = time.Millisecond
 
-// Close ends the nodes, and returns when all of their goroutines have ended.
+// Close stops the nodes and waits for their goroutines to exit.
 func (l *Log) Close() error {
 	l.fail(ErrClosed)
 	for l.busy() {

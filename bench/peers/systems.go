@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/bench/peers/hashicorp"
 )
 
-// Systems returns all peers.
+// Systems returns all third-party systems.
 func Systems() []bench.Candidate {
 	return slices.Concat(
 		[]bench.Candidate{etcdraft.Candidate(), hashicorp.Candidate()}, dragonboat.Candidates(),

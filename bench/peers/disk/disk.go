@@ -21,7 +21,7 @@ const (
 type (
 	// Options configure a disk.
 	Options = fusedisk.Options
-	// Counts are the operations of a disk since its start.
+	// Counts holds a disk's operation counts since it started.
 	Counts = fusedisk.Counts
 	// Disk is a mounted file system.
 	Disk = fusedisk.Disk

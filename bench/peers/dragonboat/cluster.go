@@ -22,7 +22,7 @@ import (
 
 const (
 	shard       = 1
-	rtt         = 10 * time.Millisecond // the unit of its timeouts: the tick of its clock
+	rtt         = 10 * time.Millisecond // dragonboat's tick, which is the unit of its timeouts
 	proposeWait = 10 * time.Second
 )
 
@@ -93,11 +93,11 @@ func (m *member) Holds(_ context.Context, data []byte) (bool, error) { return m.
 
 // Kill implements local.Node.
 func (m *member) Kill() error {
-	m.host.Close() // it hands nothing over
+	m.host.Close() // does not transfer leadership
 	return nil
 }
 
-// cluster is what the nodes have in common.
+// cluster holds the settings that all nodes share.
 type cluster struct {
 	bench.SystemOptions
 	onTan     bool
@@ -128,8 +128,8 @@ func (c cluster) open(_ context.Context, id uint64) (local.Node, error) {
 	}
 	if c.onTan {
 		hostConfig.Expert.LogDBFactory = tan.Factory
-		// It allocates 16 buffers of KVWriteBufferSize, 2 GiB by default, which a node that starts again in the same
-		// process takes seconds to clear. A write that needs a larger one gets it.
+		// The default allocates 16 buffers of KVWriteBufferSize, 2 GiB in total, which take seconds to zero when a node
+		// restarts in the same process. Buffers still grow for larger writes.
 		hostConfig.Expert.LogDB = config.GetSmallMemLogDBConfig()
 	}
 	host, err := dragonboat.NewNodeHost(hostConfig)
@@ -152,7 +152,7 @@ func (c cluster) open(_ context.Context, id uint64) (local.Node, error) {
 	return m, nil
 }
 
-// machine is a state machine that keeps nothing but what tests look for.
+// machine is a state machine that discards commands, except when tests record them.
 type machine struct{ of *member }
 
 // Update implements statemachine.IConcurrentStateMachine.
@@ -164,10 +164,10 @@ func (m machine) Update(entries []statemachine.Entry) ([]statemachine.Entry, err
 	return entries, nil
 }
 
-// Lookup implements statemachine.IConcurrentStateMachine; nobody asks.
+// Lookup implements statemachine.IConcurrentStateMachine. The benchmark does not read.
 func (machine) Lookup(any) (any, error) { return nil, errors.ErrUnsupported }
 
-// PrepareSnapshot implements statemachine.IConcurrentStateMachine; none is taken.
+// PrepareSnapshot implements statemachine.IConcurrentStateMachine. Snapshots are disabled.
 func (machine) PrepareSnapshot() (any, error) { return nil, errors.ErrUnsupported }
 
 // SaveSnapshot implements statemachine.IConcurrentStateMachine.
@@ -175,7 +175,7 @@ func (machine) SaveSnapshot(any, io.Writer, statemachine.ISnapshotFileCollection
 	return errors.ErrUnsupported
 }
 
-// RecoverFromSnapshot implements statemachine.IConcurrentStateMachine; none is there.
+// RecoverFromSnapshot implements statemachine.IConcurrentStateMachine. Snapshots are disabled.
 func (machine) RecoverFromSnapshot(io.Reader, []statemachine.SnapshotFile, <-chan struct{}) error {
 	return errors.ErrUnsupported
 }

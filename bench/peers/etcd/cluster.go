@@ -24,9 +24,9 @@ import (
 )
 
 const (
-	connections   = 16 // of clients to each node
+	connections   = 16 // client connections per node
 	snapshotCount = 100_000
-	quietMax      = 200 * time.Millisecond // without an entry while a node starts
+	quietMax      = 200 * time.Millisecond // interval between writes while a node starts
 	quotaBytes    = 8 << 30
 	keyBytes      = 24
 	dialWait      = 5 * time.Second
@@ -47,7 +47,7 @@ func Candidate() bench.Candidate {
 	}
 }
 
-// member is one server with clients of its own.
+// member is one server and its clients.
 type member struct {
 	server  *embed.Etcd
 	clients []*clientv3.Client
@@ -68,7 +68,7 @@ func (m *member) Propose(ctx context.Context, data []byte) error {
 // Applied implements local.Node.
 func (m *member) Applied() uint64 { return m.server.Server.AppliedIndex() }
 
-// Holds implements local.Node; the server answers by itself.
+// Holds implements local.Node with a serializable (local) read.
 func (m *member) Holds(ctx context.Context, data []byte) (bool, error) {
 	answer, err := m.client().Get(ctx, key(data), clientv3.WithSerializable())
 	if err != nil {
@@ -79,7 +79,7 @@ func (m *member) Holds(ctx context.Context, data []byte) (bool, error) {
 
 // Kill implements local.Node.
 func (m *member) Kill() error {
-	m.server.Server.HardStop() // Close would hand leadership over
+	m.server.Server.HardStop() // Close alone would transfer leadership
 	m.server.Close()
 	var errs []error
 	for _, client := range m.clients {
@@ -88,14 +88,14 @@ func (m *member) Kill() error {
 	return errors.Join(errs...)
 }
 
-// key returns the key of a command: what it begins with names who proposed it.
+// key returns a command's key, which is the prefix that identifies its proposer.
 func key(data []byte) string { return string(data[:min(keyBytes, len(data))]) }
 
 // Cluster is a cluster of servers in this process.
 type Cluster struct {
 	*local.Cluster
 	options        bench.SystemOptions
-	peers, clients []string // addresses by node
+	peers, clients []string // addresses, by node
 }
 
 func start(ctx context.Context, o bench.SystemOptions) (bench.System, error) {
@@ -122,7 +122,7 @@ func (c *Cluster) config(id uint64) *embed.Config {
 	config.ListenPeerUrls, config.AdvertisePeerUrls = at(c.peers[id-1]), at(c.peers[id-1])
 	config.ListenClientUrls, config.AdvertiseClientUrls = at(c.clients[id-1]), at(c.clients[id-1])
 	config.InitialCluster = strings.Join(cluster, ",")
-	config.TickMs = uint(min(c.options.Heartbeat, c.options.ElectionMin/5) / time.Millisecond) // it insists on a fifth
+	config.TickMs = uint(min(c.options.Heartbeat, c.options.ElectionMin/5) / time.Millisecond) // etcd's maximum
 	config.ElectionMs = uint(c.options.ElectionMin / time.Millisecond)
 	config.SnapshotCount = snapshotCount
 	config.QuotaBackendBytes = quotaBytes
@@ -131,8 +131,8 @@ func (c *Cluster) config(id uint64) *embed.Config {
 	return config
 }
 
-// answerPanics makes an error of a panic. After HardStop a server still takes requests for a moment, and finds its database
-// closed: a process that was killed would have broken the connection.
+// answerPanics converts a handler's panic to an error. After HardStop, a server briefly accepts requests although its
+// database is closed. A killed process would have broken the connection instead.
 func answerPanics(
 	ctx context.Context, request any, _ *grpc.UnaryServerInfo, handle grpc.UnaryHandler,
 ) (answer any, err error) {
@@ -144,11 +144,11 @@ func answerPanics(
 	return handle(ctx, request)
 }
 
-// Endpoints returns the addresses for clients, by node.
+// Endpoints returns the client address of each node.
 func (c *Cluster) Endpoints() []string { return slices.Clone(c.clients) }
 
-// open returns when the server takes clients: not before it has told the others its
-// addresses, through the log. If it became the leader earlier, its clients would wait for that, for 5 s if it was lost.
+// open starts a server and waits until it accepts clients, which requires publishing its addresses through the log. If
+// it became the leader before that, its clients would block, for 5 s if that proposal was lost.
 func (c *Cluster) open(ctx context.Context, id uint64) (local.Node, error) {
 	server, err := embed.StartEtcd(c.config(id))
 	if err != nil {
@@ -170,9 +170,9 @@ func (c *Cluster) open(ctx context.Context, id uint64) (local.Node, error) {
 	return m, nil
 }
 
-// awaitReady waits until a server takes clients, and writes through the leader meanwhile. A server that is brought back
-// by a snapshot of more than 5000 entries refuses all writes, its own among them, until it has applied an entry after
-// that snapshot (v3.7.3: applySnapshot leaves the applied index as it was). In a cluster without load there would be none.
+// awaitReady waits until a server accepts clients, and writes through the leader meanwhile. After restoring a snapshot
+// of more than 5000 entries, a server rejects all writes, including its own, until it applies a later entry (in v3.7.3,
+// applySnapshot does not update the applied index). An idle cluster would never produce that entry.
 func (c *Cluster) awaitReady(ctx context.Context, server *embed.Etcd) error {
 	quiet := time.NewTicker(quietMax)
 	defer quiet.Stop()
@@ -190,9 +190,9 @@ func (c *Cluster) awaitReady(ctx context.Context, server *embed.Etcd) error {
 	}
 }
 
-// write commits an entry, if it can be done soon.
+// write tries to commit an entry within quietMax.
 func (c *Cluster) write(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, quietMax)
 	defer cancel()
-	_ = c.Propose(ctx, []byte("quiet")) // the next one comes soon
+	_ = c.Propose(ctx, []byte("quiet")) // retried on the next tick
 }

@@ -10,24 +10,24 @@ import (
 	"github.com/raftmark/raftmark/internal/clock"
 )
 
-// attempt is one call of the client, as gRPC sees it.
+// attempt records the gRPC requests of one client call.
 type attempt struct {
-	sentAt atomic.Int64 // when the first request was handed to a connection; -1: none was
-	sent   atomic.Int64 // requests handed to one: more than 1 when gRPC tried again
+	sentAt atomic.Int64 // when the first request was passed to a connection; -1 if none
+	sent   atomic.Int64 // number of requests sent; more than 1 if gRPC retried
 }
 
 type attemptKey struct{}
 
-// withAttempt returns a context whose call is noted in a.
+// withAttempt returns a context whose requests are recorded in a.
 func withAttempt(ctx context.Context, a *attempt) context.Context {
 	a.sentAt.Store(-1)
 	return context.WithValue(ctx, attemptKey{}, a)
 }
 
-// sendTimes notes when requests leave. It implements stats.Handler.
+// sendTimes records when requests are sent. It implements stats.Handler.
 type sendTimes struct{ clock clock.Clock }
 
-// HandleRPC notes the header of a request: it is given to the transport before anything of the payload is.
+// HandleRPC records a request's header, which reaches the transport before any payload.
 func (s sendTimes) HandleRPC(ctx context.Context, event stats.RPCStats) {
 	if _, is := event.(*stats.OutHeader); !is {
 		return
@@ -47,5 +47,5 @@ func (sendTimes) TagConn(ctx context.Context, _ *stats.ConnTagInfo) context.Cont
 // HandleConn implements stats.Handler.
 func (sendTimes) HandleConn(context.Context, stats.ConnStats) {}
 
-// first returns when the first request was handed to a connection, or -1.
+// first returns when the first request was passed to a connection, or -1.
 func (a *attempt) first() time.Duration { return time.Duration(a.sentAt.Load()) }

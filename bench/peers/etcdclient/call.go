@@ -12,24 +12,24 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// call is one operation under way.
+// call is one operation in flight.
 type call struct {
 	target  *Target
 	op      *loadgen.Op
 	key     string
 	backoff time.Duration
-	counter counter // of Incr
+	counter counter // used by Incr
 }
 
-// counter is what Incr knows of its key: it is counted up when the revision is still this one.
+// counter is the last known state of an Incr's key. The increment succeeds if the revision is unchanged.
 type counter struct {
-	revision int64 // of its last write; 0: there is none
+	revision int64 // revision of the last write; 0 if the key is missing
 	number   int64
 }
 
 func newCall(t *Target, op *loadgen.Op) *call { return &call{target: t, op: op, key: string(op.Key)} }
 
-// run executes the operation to its end.
+// run executes the operation to completion.
 func (c *call) run() {
 	ctx, cancel := context.WithTimeout(c.target.ctx, c.op.Deadline-c.target.clock.Now())
 	defer cancel()
@@ -37,7 +37,7 @@ func (c *call) run() {
 	c.op.Outcome, c.op.Err, c.op.Done = outcome, err, c.target.clock.Now()
 }
 
-// outcome tries until there is one.
+// outcome retries the operation until it has a final outcome.
 func (c *call) outcome(ctx context.Context) (loadgen.Outcome, error) {
 	var last error
 	for try := 0; ; try++ {
@@ -61,7 +61,7 @@ func (c *call) outcome(ctx context.Context) (loadgen.Outcome, error) {
 	}
 }
 
-// late says why no more is tried, when that is the reason, and the last answer.
+// late wraps the last error in ErrClosed or ErrDeadline if either stopped the retries.
 func (c *call) late(ctx context.Context, last error) error {
 	var why error
 	switch {
@@ -78,7 +78,7 @@ func (c *call) late(ctx context.Context, last error) error {
 	return fmt.Errorf("%w; last answer: %w", why, last)
 }
 
-// pause waits for the back-off, or for the end of ctx.
+// pause waits for the backoff or until ctx is done.
 func (c *call) pause(ctx context.Context) {
 	o := c.target.opts
 	c.backoff = min(max(2*c.backoff, o.BackoffMin), o.BackoffMax)
@@ -90,7 +90,7 @@ func (c *call) pause(ctx context.Context) {
 	}
 }
 
-// try asks s once.
+// try makes one attempt at s.
 func (c *call) try(ctx context.Context, s *server) (verdict, error) {
 	var a attempt
 	done, err := c.ask(withAttempt(ctx, &a), s.client())
@@ -105,8 +105,7 @@ func (c *call) try(ctx context.Context, s *server) (verdict, error) {
 	return classify(err, sent > 0), err
 }
 
-// ask makes the one request of an attempt. done is false when it was answered and nothing was written, because
-// somebody else wrote before.
+// ask sends the single request of an attempt. done is false if a concurrent write made an Incr's transaction fail.
 func (c *call) ask(ctx context.Context, client *clientv3.Client) (done bool, err error) {
 	switch c.op.Kind {
 	case loadgen.Set:
@@ -131,7 +130,7 @@ func (c *call) ask(ctx context.Context, client *clientv3.Client) (done bool, err
 	return true, nil
 }
 
-// value returns the value that was read, in buffer as far as it has room; nil when there is no such key.
+// value returns the value that was read, reusing buffer, or nil if the key is missing.
 func value(found []*mvccpb.KeyValue, buffer []byte) []byte {
 	if len(found) == 0 {
 		return nil
@@ -142,7 +141,7 @@ func value(found []*mvccpb.KeyValue, buffer []byte) []byte {
 	return append(buffer[:0], found[0].Value...)
 }
 
-// count writes one more than was read, unless somebody wrote since: then it reads.
+// count increments the counter if it is unchanged since the last read. Otherwise it reads the counter again.
 func (c *call) count(ctx context.Context, client *clientv3.Client) (done bool, err error) {
 	next := c.counter.number + 1
 	answer, err := client.Txn(ctx).If(clientv3.Compare(clientv3.ModRevision(c.key), "=", c.counter.revision)).
@@ -160,10 +159,10 @@ func (c *call) count(ctx context.Context, client *clientv3.Client) (done bool, e
 	return false, nil
 }
 
-// readCounter takes the counter out of the other branch of count.
+// readCounter parses the result of the Else branch of count's transaction.
 func readCounter(answer *clientv3.TxnResponse) (counter, error) {
 	if len(answer.Responses) == 0 || len(answer.Responses[0].GetResponseRange().GetKvs()) == 0 {
-		return counter{}, nil // it is gone again
+		return counter{}, nil // the key was deleted
 	}
 	kv := answer.Responses[0].GetResponseRange().GetKvs()[0]
 	number, err := strconv.ParseInt(string(kv.Value), 10, 64)

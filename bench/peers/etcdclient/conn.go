@@ -6,10 +6,10 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// Conn is a connection to one server, for who chooses the server for each request himself.
+// Conn is a connection to one server, for callers that choose the server for each request.
 type Conn struct{ server *server }
 
-// Dial starts connecting to the server at an address, and returns at once. Of the options it uses those of one server.
+// Dial starts connecting to addr and returns immediately. It uses only the per-server options.
 func Dial(addr string, o Options) (*Conn, error) {
 	s, err := newServer(addr, o.WithDefaults())
 	if err != nil {
@@ -18,7 +18,7 @@ func Dial(addr string, o Options) (*Conn, error) {
 	return &Conn{s}, nil
 }
 
-// Do makes one attempt at a GET or a SET. With an error, unapplied says that it certainly had no effect.
+// Do makes one attempt at a GET or a SET. After an error, unapplied reports that it definitely had no effect.
 func (c *Conn) Do(ctx context.Context, op *loadgen.Op) (unapplied bool, err error) {
 	var a attempt
 	_, err = (&call{op: op, key: string(op.Key)}).ask(withAttempt(ctx, &a), c.server.client())
@@ -26,11 +26,11 @@ func (c *Conn) Do(ctx context.Context, op *loadgen.Op) (unapplied bool, err erro
 	return said == notApplied || said == refused, err
 }
 
-// Status returns whom the server takes for the leader, and its own id; 0 is nobody.
+// Status returns the ID of the leader known to the server, or 0, and the server's own ID.
 func (c *Conn) Status(ctx context.Context) (leader, own uint64, err error) {
 	answer, err := c.server.status(ctx)
 	return answer.GetLeader(), answer.GetHeader().GetMemberId(), err
 }
 
-// Close ends the connection.
+// Close closes the connection.
 func (c *Conn) Close() error { return c.server.close() }

@@ -7,17 +7,17 @@ import (
 	"time"
 )
 
-// leaderBoard knows which server leads, from what each says of itself.
+// leaderTracker tracks the leader from the status that each server reports.
 type leaderTracker struct {
 	leader atomic.Pointer[server]
 
 	mu    sync.Mutex
-	terms map[*server]uint64 // of those that say that they lead
+	terms map[*server]uint64 // terms of the servers that claim leadership
 }
 
 func newLeaderTracker() *leaderTracker { return &leaderTracker{terms: map[*server]uint64{}} }
 
-// told takes one answer. Of two servers that say that they lead the one of the later term does.
+// update records one server's status. If several servers claim leadership, the highest term wins.
 func (b *leaderTracker) update(s *server, leads bool, term uint64) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -34,7 +34,7 @@ func (b *leaderTracker) update(s *server, leads bool, term uint64) {
 	b.leader.Store(best)
 }
 
-// mind asks s whether it leads, again and again, until ctx ends.
+// poll queries the status of s periodically until ctx is done.
 func (b *leaderTracker) poll(ctx context.Context, s *server, pause, timeout time.Duration) {
 	ticker := time.NewTicker(pause)
 	defer ticker.Stop()

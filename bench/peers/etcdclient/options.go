@@ -14,34 +14,34 @@ import (
 
 // Where operations are sent.
 const (
-	AtLeader = "leader" // to the server that says that it leads; to any while none does
-	AtAny    = "any"    // to all in turn, as a client without a choice does: followers forward
+	AtLeader = "leader" // to the leader, or to any server while there is none
+	AtAny    = "any"    // round robin over all servers; followers forward
 )
 
-// ServersMax bounds the addresses.
+// ServersMax is the maximum number of addresses.
 const ServersMax = 64
 
 // Options configures a Target. Only Addrs has no default.
 type Options struct {
 	// Addrs are the client addresses of the servers, host:port.
 	Addrs []string
-	// Conns is the number of clients, each with a connection of its own, to each server, 1 to 256. More spread the work
-	// over more connections; fewer make larger writes. Default 4.
+	// Conns is the number of clients per server, each with its own connection, 1 to 256. More clients spread the load;
+	// fewer batch more requests per write. Default 4.
 	Conns int
 	// At is AtLeader or AtAny. Default AtLeader.
 	At string
-	// DialTimeout bounds one attempt to connect, and one question who leads. Default 1 s.
+	// DialTimeout bounds one connection attempt and one status query. Default 1 s.
 	DialTimeout time.Duration
-	// StatusInterval is the pause between two questions to a server whether it leads. Lower costs the servers more, and
-	// finds a new leader sooner. Default 100 ms.
+	// StatusInterval is the interval between status queries to a server. A shorter one finds a new leader sooner, but adds
+	// load. Default 100 ms.
 	StatusInterval time.Duration
-	// BackoffMin and BackoffMax bound the pause, doubled each time, before an operation that was definitely not applied
-	// is tried again, and between two attempts to connect. Default 1 ms and 20 ms.
+	// BackoffMin and BackoffMax bound the exponential backoff between connection attempts, and before retrying an
+	// operation that was definitely not applied. Default 1 ms and 20 ms.
 	BackoffMin time.Duration
 	BackoffMax time.Duration
-	// ProbeKey is read to see whether operations are served. Default "raftmark:probe".
+	// ProbeKey is read to check that the cluster is serving. Default "raftmark:probe".
 	ProbeKey string
-	// Clock is the run's clock: give the generator's. Default: a new one of this machine.
+	// Clock is the run's clock, and should be the generator's. Default: a new clock on this host.
 	Clock loadgen.Clock `json:"-"`
 }
 
@@ -60,7 +60,7 @@ func (o Options) WithDefaults() Options {
 	return o
 }
 
-// Validate returns all faults of options that have their defaults.
+// Validate returns all validation errors. Call it after WithDefaults.
 func (o Options) Validate() error {
 	var faults valid.Faults
 	faults.Check(len(o.Addrs) > 0 && len(o.Addrs) <= ServersMax,
@@ -79,13 +79,13 @@ func (o Options) Validate() error {
 	return faults.Err()
 }
 
-// Settings are the effective options, and what the client was told beside.
+// Settings holds the effective options and the client's fixed configuration.
 type Settings struct {
 	Options
 	Client          string // the library and its version
 	MaxUnaryRetries uint   // clientv3.Config.MaxUnaryRetries: 1 is one attempt
-	GRPCRetries     bool   // by service config; the transparent one cannot be switched off
-	WaitForReady    bool   // whether a call waits for a server that cannot be reached
+	GRPCRetries     bool   // service config retries; transparent ones cannot be disabled
+	WaitForReady    bool   // whether a call waits for an unreachable server
 }
 
 // Settings returns the effective settings, for a report.
@@ -95,7 +95,7 @@ func (o Options) Settings() Settings {
 	}
 }
 
-// String returns a line for a reader.
+// String returns a one-line summary.
 func (s Settings) String() string {
 	at := "the leader"
 	if s.At == AtAny {

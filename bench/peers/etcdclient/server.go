@@ -18,10 +18,10 @@ import (
 // unaryAttempts is clientv3.Config.MaxUnaryRetries: the number of attempts, the first one included.
 const unaryAttempts = 1
 
-// requestSlack is what a request has beside its value.
+// requestSlack is the space allowed for a request in addition to its value.
 const requestSlack = 1 << 20
 
-// server is one server, with clients of its own.
+// server is one server and its clients.
 type server struct {
 	addr    string
 	clients []*clientv3.Client
@@ -45,14 +45,14 @@ func newServer(addr string, o Options) (*server, error) {
 		if err != nil {
 			return nil, errors.Join(err, s.close())
 		}
-		client.ActiveConnection().Connect() // not with the first operation
+		client.ActiveConnection().Connect() // connect now, not on the first operation
 		s.clients = append(s.clients, client)
 	}
 	return s, nil
 }
 
-// failFast lets a call fail at once when its server cannot be reached. The client's own default is to wait for that server
-// until the deadline, even when another one leads by then.
+// failFast makes a call fail immediately if its server is unreachable. By default the client waits for that server
+// until the deadline, even if another one has become the leader.
 func failFast(
 	ctx context.Context, method string, req, reply any, conn *grpc.ClientConn, invoke grpc.UnaryInvoker,
 	opts ...grpc.CallOption,
@@ -62,7 +62,7 @@ func failFast(
 
 func (s *server) client() *clientv3.Client { return s.clients[s.next.Add(1)%uint64(len(s.clients))] }
 
-// leads asks the server whether it leads, and in which term.
+// leads returns whether the server is the leader, and its term.
 func (s *server) leads(ctx context.Context, timeout time.Duration) (bool, uint64) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
@@ -73,9 +73,7 @@ func (s *server) leads(ctx context.Context, timeout time.Duration) (bool, uint64
 	return answer.GetLeader() != 0 && answer.GetLeader() == answer.GetHeader().GetMemberId(), answer.GetRaftTerm()
 }
 
-// status asks the server for its state.
-//
-// Note: clientv3's Status would open a connection for each question.
+// status queries the server's status. It bypasses clientv3's Status, which opens a connection per call.
 func (s *server) status(ctx context.Context) (*pb.StatusResponse, error) {
 	answer, err := pb.NewMaintenanceClient(s.clients[0].ActiveConnection()).Status(ctx, &pb.StatusRequest{})
 	if err == nil && answer.GetHeader() == nil {

@@ -16,19 +16,19 @@ import (
 type Target struct {
 	opts    Options
 	clock   clock.Clock
-	ctx     context.Context // ends with Close
+	ctx     context.Context // canceled by Close
 	cancel  context.CancelFunc
 	servers []*server
 	tracker *leaderTracker
-	next    atomic.Uint64  // of servers in turn
-	pollers sync.WaitGroup // of the board
-	work    sync.WaitGroup // operations under way
+	next    atomic.Uint64  // round-robin counter
+	pollers sync.WaitGroup // the tracker's goroutines
+	work    sync.WaitGroup // operations in flight
 
 	mu     sync.RWMutex
-	closed bool // no operation is begun any more
+	closed bool // new operations are rejected
 }
 
-// New starts connecting to the servers and returns at once; WaitReady waits until operations are served.
+// New starts connecting to the servers and returns immediately. Use WaitReady to wait until the cluster is serving.
 func New(opts Options) (*Target, error) {
 	opts = opts.WithDefaults()
 	if err := opts.Validate(); err != nil {
@@ -52,7 +52,7 @@ func New(opts Options) (*Target, error) {
 // Options returns the effective options.
 func (t *Target) Options() Options { return t.opts }
 
-// Leader returns the address of the server that leads, or "".
+// Leader returns the leader's address, or "".
 func (t *Target) Leader() string {
 	if s := t.tracker.leader.Load(); s != nil {
 		return s.addr
@@ -60,7 +60,8 @@ func (t *Target) Leader() string {
 	return ""
 }
 
-// WaitReady returns when a server leads and a read is answered, or with the context's error and the last answer.
+// WaitReady waits until there is a leader and a read succeeds. If ctx is done first, it returns the context's error
+// joined with the last read error.
 func (t *Target) WaitReady(ctx context.Context) error {
 	ticker := time.NewTicker(t.opts.BackoffMax)
 	defer ticker.Stop()
@@ -71,7 +72,7 @@ func (t *Target) WaitReady(ctx context.Context) error {
 			return nil
 		}
 		if err != nil && ctx.Err() == nil {
-			last = err // what the end of ctx does to a call says nothing
+			last = err // errors caused by ctx are not informative
 		}
 		select {
 		case <-ctx.Done():
@@ -83,7 +84,7 @@ func (t *Target) WaitReady(ctx context.Context) error {
 	}
 }
 
-// pick returns where the given try of an operation, counted from 0, goes.
+// pick returns the server for an operation's given attempt, counted from 0.
 func (t *Target) pick(try int) *server {
 	if leader := t.tracker.leader.Load(); leader != nil && try == 0 && t.opts.At == AtLeader {
 		return leader
@@ -110,7 +111,8 @@ func (t *Target) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
 	}()
 }
 
-// Close implements loadgen.Target: what was sent and not answered ends Unknown if it writes, all else Failed.
+// Close implements loadgen.Target. Writes that were sent but not answered complete as Unknown, and all other pending
+// operations as Failed.
 func (t *Target) Close() error {
 	t.mu.Lock()
 	was := t.closed

@@ -8,18 +8,18 @@ import (
 	"google.golang.org/grpc/status"
 )
 
-// verdict is what an answer says about the attempt it ends.
+// verdict classifies the result of an attempt.
 type verdict uint8
 
 const (
-	served     verdict = iota // done as asked
-	conflicted                // not applied, because somebody else wrote: again, at once
-	notApplied                // not applied: again, later and elsewhere
+	served     verdict = iota // succeeded
+	conflicted                // lost to a concurrent write; retry immediately
+	notApplied                // not applied; retry at another server after a backoff
 	unknown                   // may have been applied
-	refused                   // not applied, and never will be
+	refused                   // not applied; do not retry
 )
 
-// classify reads an error. sent says that something of the request was given to a connection.
+// classify returns the verdict for an error. sent reports whether any part of the request reached a connection.
 func classify(err error, sent bool) verdict {
 	switch {
 	case err == nil:
@@ -31,7 +31,7 @@ func classify(err error, sent bool) verdict {
 	case errors.Is(err, rpctypes.ErrNoSpace):
 		return refused
 	}
-	switch codeOf(err) { // of the server's checks before it proposes, or of what a state machine refuses
+	switch codeOf(err) { // these codes come from checks before the proposal, or from a state machine rejection
 	case codes.InvalidArgument, codes.PermissionDenied, codes.Unauthenticated, codes.FailedPrecondition, codes.NotFound,
 		codes.OutOfRange, codes.Unimplemented:
 		return refused

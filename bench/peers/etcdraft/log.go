@@ -14,26 +14,27 @@ import (
 	engine "github.com/raftmark/raftmark/storage/pebble"
 )
 
-// The keys: the hard state, what the log begins after, and entries by index.
+// Key prefixes: the hard state, the compaction point, and entries by index.
 const (
 	keyHardState = 'h'
 	keyStart     = 's'
 	keyEntry     = 'e'
-	keyFiller    = 'z' // never there, see engine.Prime
+	keyFiller    = 'z' // never stored; see engine.Prime
 )
 
-// memTable is the size of Pebble's memtable, and primed how much is written in advance: as raftmark's own log has it.
+// memTable is the size of Pebble's memtable, and primed the amount of WAL written in advance. Both match raftmark's
+// log.
 const (
 	memTable = storage.MemTableBytesDefault
 	primed   = storage.WALPrimeBytesDefault
 )
 
-// log is a raft log in Pebble, with its recent end in memory.
+// log is a Raft log in Pebble, with its tail cached in memory.
 type log struct {
 	*raft.MemoryStorage
 	db   *pebble.DB
 	conf *pb.ConfState
-	last uint64 // index of the last entry; of the append goroutine
+	last uint64 // index of the last entry; owned by the append goroutine
 }
 
 // InitialState implements raft.Storage: the members are fixed.
@@ -44,7 +45,7 @@ func (l *log) InitialState() (*pb.HardState, *pb.ConfState, error) {
 
 func entryKey(index uint64) []byte { return binary.BigEndian.AppendUint64([]byte{keyEntry}, index) }
 
-// openLog reads the log of a node.
+// openLog opens and loads a node's log.
 func openLog(dir string, id uint64, voters []uint64) (*log, error) {
 	db, err := pebble.Open(dir, &pebble.Options{
 		FormatMajorVersion: pebble.FormatNewest, MemTableSize: memTable, Logger: quiet{},
@@ -62,7 +63,7 @@ func openLog(dir string, id uint64, voters []uint64) (*log, error) {
 	return l, nil
 }
 
-// get returns a copy of a value, nil when there is none.
+// get returns a copy of a value, or nil if the key is missing.
 func (l *log) get(key byte) ([]byte, error) {
 	value, closer, err := l.db.Get([]byte{key})
 	if errors.Is(err, pebble.ErrNotFound) {
@@ -124,7 +125,7 @@ func (l *log) loadEntries() (err error) {
 	return l.Append(entries)
 }
 
-// write makes what messages carry durable, all with one sync, or with none when nobody waits for it.
+// write persists the state and entries in messages in one batch. It syncs only if a response depends on the write.
 func (l *log) write(messages []*pb.Message) error {
 	batch := l.db.NewBatch()
 	defer batch.Close()
@@ -154,7 +155,7 @@ func (l *log) write(messages []*pb.Message) error {
 		if len(m.GetEntries()) == 0 {
 			continue
 		}
-		if first := m.GetEntries()[0].GetIndex(); first <= l.last { // a conflict: what follows is another leader's
+		if first := m.GetEntries()[0].GetIndex(); first <= l.last { // truncate a conflicting suffix
 			if err := batch.DeleteRange(entryKey(first), entryKey(l.last+1), nil); err != nil {
 				return err
 			}
@@ -202,7 +203,7 @@ func (l *log) compact(index uint64) error {
 	return l.Compact(index)
 }
 
-// quiet discards what Pebble tells.
+// quiet discards Pebble's log output.
 type quiet struct{}
 
 func (quiet) Infof(string, ...any)           {}

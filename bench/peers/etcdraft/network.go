@@ -14,13 +14,13 @@ import (
 )
 
 const (
-	queueMax    = 8192     // messages that wait for a peer; more are dropped, which raft is made for
+	queueMax    = 8192     // queued messages per peer; Raft tolerates dropping the excess
 	frameMax    = 64 << 20 // bytes
 	bufferBytes = 256 << 10
 	redialEvery = 10 * time.Millisecond
 )
 
-// sender sends messages to one peer, and dials it again when its connection breaks.
+// sender sends messages to one peer, and reconnects if the connection breaks.
 type sender struct {
 	address string
 	broken  func()
@@ -38,7 +38,7 @@ func newSender(address string, broken func()) *sender {
 	return s
 }
 
-// send queues m, or drops it when too much waits.
+// send queues m, or drops it if the queue is full.
 func (s *sender) send(m *pb.Message) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -80,13 +80,13 @@ func appendFrame(bytes []byte, m *pb.Message) []byte {
 	at := len(bytes)
 	bytes, err := proto.MarshalOptions{}.MarshalAppend(append(bytes, 0, 0, 0, 0), m)
 	if err != nil {
-		return bytes[:at] // as if it were lost
+		return bytes[:at] // treat the message as lost
 	}
 	binary.LittleEndian.PutUint32(bytes[at:], uint32(len(bytes)-at-4))
 	return bytes
 }
 
-// write writes bytes to the connection, which it opens when there is none.
+// write writes bytes to the connection, dialing first if necessary.
 func (s *sender) write(bytes []byte) bool {
 	s.mu.Lock()
 	conn := s.conn
@@ -123,7 +123,7 @@ func (s *sender) close() {
 	s.more.Signal()
 }
 
-// receiver takes the messages of all peers.
+// receiver receives the messages of all peers.
 type receiver struct {
 	listener net.Listener
 	take     func([]*pb.Message)
@@ -155,14 +155,14 @@ func (r *receiver) run() {
 		}
 		r.mu.Unlock()
 		r.work.Go(func() {
-			_ = r.serve(conn) // the peer dials again
+			_ = r.serve(conn) // the peer reconnects
 			_ = conn.Close()
 		})
 	}
 	r.work.Wait()
 }
 
-// serve reads messages, and hands over all that came with one read at once.
+// serve reads messages and delivers all buffered ones as a batch.
 func (r *receiver) serve(conn net.Conn) error {
 	in := bufio.NewReaderSize(conn, bufferBytes)
 	var frame []byte

@@ -21,7 +21,7 @@ const (
 	sizePerMsg    = 1 << 20
 	inflightMsgs  = 256
 	inflightBytes = 64 << 20
-	keepEntries   = 200_000 // of the log, behind what is applied
+	keepEntries   = 200_000 // applied entries retained after compaction
 	compactEvery  = 50_000
 )
 
@@ -49,9 +49,9 @@ type node struct {
 	proposals []proposal
 	broken    []uint64 // peers that could not be reached
 	applied   uint64
-	leads     bool // and has committed in its term
+	leads     bool // is the leader and has committed in its term
 	err       error
-	waiting   map[uint64]chan error // by number
+	waiting   map[uint64]chan error // by proposal number
 	next      uint64
 }
 
@@ -60,7 +60,7 @@ type proposal struct {
 	data   []byte
 }
 
-// queue takes local messages for one goroutine.
+// queue holds local storage messages for one goroutine.
 type queue struct {
 	mu     sync.Mutex
 	more   sync.Cond
@@ -81,7 +81,7 @@ func (q *queue) put(m *pb.Message) {
 	q.more.Signal()
 }
 
-// take returns all that waits; false when the queue was closed.
+// take waits for messages and returns all of them. It returns false if the queue is closed.
 func (q *queue) take(into []*pb.Message) ([]*pb.Message, bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -148,7 +148,7 @@ func (n *node) signal() {
 	}
 }
 
-// step has the loop step messages.
+// step queues messages for the Raft loop.
 func (n *node) step(messages []*pb.Message) {
 	n.mu.Lock()
 	n.messages = append(n.messages, messages...)
@@ -188,7 +188,7 @@ func (n *node) Propose(ctx context.Context, data []byte) error {
 	}
 }
 
-// An entry begins with the node that proposed it and the number it gave.
+// entry encodes the proposal, prefixed with the proposer's ID and the proposal number.
 func (p proposal) entry(id uint64) *pb.Entry {
 	data := make([]byte, 0, 16+len(p.data))
 	data = binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(data, id), p.number)
@@ -221,7 +221,7 @@ func (n *node) run() {
 			n.raw.ReportUnreachable(peer)
 		}
 		for _, m := range messages {
-			_ = n.raw.Step(m) // what does not fit is dropped, as from a network
+			_ = n.raw.Step(m) // drop a rejected message, as a network might
 		}
 		n.proposeAll(proposals)
 		for n.raw.HasReady() {
@@ -234,7 +234,7 @@ func (n *node) run() {
 	}
 }
 
-// proposeAll proposes what waits at once.
+// proposeAll proposes all pending commands in one message.
 func (n *node) proposeAll(proposals []proposal) {
 	if len(proposals) == 0 {
 		return
@@ -253,7 +253,7 @@ func (n *node) proposeAll(proposals []proposal) {
 	}
 }
 
-// answer ends a proposal. The lock is held.
+// answer completes a proposal. The caller must hold mu.
 func (n *node) answer(number uint64, err error) {
 	if done, ok := n.waiting[number]; ok {
 		delete(n.waiting, number)
@@ -261,7 +261,7 @@ func (n *node) answer(number uint64, err error) {
 	}
 }
 
-// handle gives the messages of a Ready to those they are for.
+// handle dispatches the messages of a Ready.
 func (n *node) handle(ready raft.Ready) {
 	for _, m := range ready.Messages {
 		switch to := m.GetTo(); to {
@@ -277,7 +277,7 @@ func (n *node) handle(ready raft.Ready) {
 	}
 }
 
-// noteRole remembers whether the node serves, and ends what waits when it stops leading.
+// noteRole records whether the node can serve, and fails the pending proposals if it is not the leader.
 func (n *node) noteRole(applied uint64) {
 	status := n.raw.BasicStatus()
 	leads := status.RaftState == raft.StateLeader
@@ -297,9 +297,9 @@ func (n *node) noteRole(applied uint64) {
 	}
 }
 
-// compact removes what all followers have, up to index.
+// compact removes the entries up to index that all followers have.
 func (n *node) compact(index uint64) uint64 {
-	for _, p := range n.raw.Status().Progress { // of a leader only
+	for _, p := range n.raw.Status().Progress { // empty except on the leader
 		index = min(index, p.Match)
 	}
 	if first, err := n.log.FirstIndex(); err != nil || index < first {
@@ -328,7 +328,7 @@ func (n *node) runAppends() {
 	}
 }
 
-// respond delivers the messages that had to wait for m.
+// respond delivers the responses that were waiting for m.
 func (n *node) respond(m *pb.Message) {
 	var own []*pb.Message
 	for _, r := range m.GetResponses() {
@@ -355,7 +355,7 @@ func (n *node) runApplies() {
 	}
 }
 
-// apply answers those who wait for the entries.
+// apply applies entries and completes their proposals.
 func (n *node) apply(entries []*pb.Entry) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -363,7 +363,7 @@ func (n *node) apply(entries []*pb.Entry) {
 		n.applied = e.GetIndex()
 		data := e.GetData()
 		if len(data) < 16 {
-			continue // of a new leader
+			continue // a new leader's empty entry
 		}
 		n.kept.Apply(data[16:])
 		if binary.BigEndian.Uint64(data) == n.id {
@@ -372,7 +372,7 @@ func (n *node) apply(entries []*pb.Entry) {
 	}
 }
 
-// fail ends the node for those who use it.
+// fail marks the node as failed and completes the pending proposals with err.
 func (n *node) fail(err error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -402,7 +402,7 @@ func (n *node) Applied() uint64 {
 // Holds implements local.Node.
 func (n *node) Holds(_ context.Context, data []byte) (bool, error) { return n.kept.Has(data), nil }
 
-// Kill implements local.Node; what waits to be written or sent is lost.
+// Kill implements local.Node. Pending writes and messages are lost.
 func (n *node) Kill() error {
 	n.fail(errStopped)
 	n.in.close()

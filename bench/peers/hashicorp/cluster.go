@@ -20,10 +20,10 @@ import (
 )
 
 const (
-	appendEntries = 1024 // the most that the library allows
+	appendEntries = 1024 // the library's maximum
 	cacheEntries  = 8192
-	applyWait     = 10 * time.Second // for a place in the queue of the leader
-	snapshotEvery = time.Second      // to twice that, when there are 8192 new entries (its default)
+	applyWait     = 10 * time.Second // timeout for enqueuing a command at the leader
+	snapshotEvery = time.Second      // randomized up to 2x; needs 8192 new entries (the default)
 	snapshotsKept = 2
 	ioTimeout     = 10 * time.Second
 )
@@ -49,21 +49,21 @@ type member struct {
 	log       *store
 	transport *raft.NetworkTransport
 	kept      *local.Kept
-	dead      chan struct{} // closed when it was killed
+	dead      chan struct{} // closed by Kill
 }
 
 // Leads implements local.Node.
 func (m *member) Leads() bool { return m.raft.State() == raft.Leader }
 
-// Propose implements local.Node. Of a node that is shut down, the library forgets what waits in its buffer (BatchApplyCh)
-// and never answers: so somebody else waits for that.
+// Propose implements local.Node. After a shutdown, the library never completes the futures in its buffer
+// (BatchApplyCh), so a separate goroutine waits for the future.
 func (m *member) Propose(_ context.Context, data []byte) error {
 	done := make(chan error, 1)
 	future := m.raft.Apply(data, applyWait)
 	go func() { done <- future.Error() }()
 	select {
 	case err := <-done:
-		if errors.Is(err, raft.ErrNotLeader) { // any other error leaves open whether it was committed
+		if errors.Is(err, raft.ErrNotLeader) { // after any other error the outcome is unknown
 			return local.ErrDropped
 		}
 		return err
@@ -81,21 +81,21 @@ func (m *member) Holds(_ context.Context, data []byte) (bool, error) { return m.
 // Kill implements local.Node.
 func (m *member) Kill() error {
 	close(m.dead)
-	err := m.raft.Shutdown().Error() // it hands nothing over, and closes its transport
-	m.transport.CloseStreams()       // but not the connections that its transport keeps for later
+	err := m.raft.Shutdown().Error() // closes the transport, without a leadership transfer
+	m.transport.CloseStreams()       // Shutdown leaves pooled connections open
 	return errors.Join(err, m.log.Close())
 }
 
-// store is a log with the small database that names its segments, which it does not close by itself.
+// store is a WAL and its segment metadata database, which the WAL does not close.
 type store struct {
 	*wal.WAL
 	meta *metadb.BoltMetaDB
 }
 
-// Close closes both.
+// Close closes the WAL and the database.
 func (s *store) Close() error { return errors.Join(s.WAL.Close(), s.meta.Close()) }
 
-// cluster is what the nodes have in common.
+// cluster holds the settings that all nodes share.
 type cluster struct {
 	bench.SystemOptions
 	addresses []string
@@ -159,7 +159,7 @@ func (c cluster) open(_ context.Context, id uint64) (n local.Node, err error) {
 		})
 	}
 	err = raft.BootstrapCluster(config, cache, log, snapshots, transport, raft.Configuration{Servers: servers})
-	if err != nil && !errors.Is(err, raft.ErrCantBootstrap) { // it has a log
+	if err != nil && !errors.Is(err, raft.ErrCantBootstrap) { // the node already has state
 		return nil, errors.Join(err, transport.Close())
 	}
 	m := &member{log: log, transport: transport, kept: local.NewKept(c.Keep), dead: make(chan struct{})}
@@ -169,8 +169,8 @@ func (c cluster) open(_ context.Context, id uint64) (n local.Node, err error) {
 	return m, nil
 }
 
-// newRaft returns as an error what the library panics with when it cannot read its log. With raft-wal v0.4.0 that happens
-// at the second return of a node that had to drop entries at its first (hashicorp/raft-wal#31, mended after v0.4.0).
+// newRaft converts the library's panic on an unreadable log to an error. With raft-wal v0.4.0, that happens on a node's
+// second restart if it truncated entries after the first (hashicorp/raft-wal#31, fixed after v0.4.0).
 func newRaft(
 	config *raft.Config, fsm raft.FSM, logs raft.LogStore, stable raft.StableStore, snapshots raft.SnapshotStore,
 	transport raft.Transport,
@@ -183,7 +183,7 @@ func newRaft(
 	return raft.NewRaft(config, fsm, logs, stable, snapshots, transport)
 }
 
-// machine is a state machine that keeps nothing but what tests look for.
+// machine is a state machine that discards commands, except when tests record them.
 type machine struct{ kept *local.Kept }
 
 // Apply implements raft.FSM.
@@ -210,10 +210,10 @@ func (m machine) Restore(from io.ReadCloser) error {
 	return errors.Join(m.kept.Load(from), from.Close())
 }
 
-// snapshot is what a machine had applied: nothing, but in tests.
+// snapshot is a copy of the machine's state, which is empty except in tests.
 type snapshot struct{ kept *local.Kept }
 
-// Persist implements raft.FSMSnapshot; the library ends the sink.
+// Persist implements raft.FSMSnapshot. The library closes the sink.
 func (s snapshot) Persist(sink raft.SnapshotSink) error { return s.kept.Save(sink) }
 
 // Release implements raft.FSMSnapshot.
@@ -221,7 +221,7 @@ func (snapshot) Release() {}
 
 // openLog opens the log of a node.
 func openLog(dir string) (*store, error) {
-	if err := os.MkdirAll(dir, 0o755); err != nil { // the library wants it there
+	if err := os.MkdirAll(dir, 0o755); err != nil { // the library requires an existing directory
 		return nil, err
 	}
 	meta := &metadb.BoltMetaDB{}

@@ -11,10 +11,10 @@ import (
 	"strings"
 )
 
-// missingFile says why cells and servers are not in a folder.
+// missingFile records why cells or servers are missing from a league's directory.
 const missingFile = "missing.json"
 
-// Missing returns why cells, or all those of a server, could not be measured, by their names.
+// Missing returns the reasons why cells or whole servers could not be measured, keyed by name.
 func Missing(dir string) (why map[string]string, err error) {
 	text, err := os.ReadFile(filepath.Join(dir, missingFile))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -29,7 +29,7 @@ func Missing(dir string) (why map[string]string, err error) {
 	return why, nil
 }
 
-// NoteMissing adds to what Missing returns: the first line of each reason.
+// NoteMissing stores the first line of each reason, for Missing to return.
 func NoteMissing(dir string, why map[string]string) error {
 	all, err := Missing(dir)
 	if err != nil || len(why) == 0 {

@@ -18,7 +18,7 @@ const Election = time.Second
 // ShortElection is the failure-detection timeout of the short rows.
 const ShortElection = 150 * time.Millisecond
 
-// Method numbers the way in which rows are measured. Rows of different methods are never compared.
+// Method is the version of the measurement method. Rows of different methods are never compared.
 // docs/peers/league/README.md describes the methods.
 const Method = 2
 
@@ -39,13 +39,13 @@ func Settings() []string {
 type Cell struct {
 	Product product.Product
 	Tuned   bool // the failure-detection timeout is [Election] instead of the server's default
-	Short   bool // with Tuned: it is [ShortElection]
-	Shipped bool // Product has the durability settings that the server ships with, and not the league's
+	Short   bool // with Tuned: the timeout is [ShortElection]
+	Shipped bool // Product uses the server's shipped durability settings, not the league's
 	Fault   string
 	Trials  int
 }
 
-// Settings returns what a row calls its settings.
+// Settings returns the name of the cell's settings.
 func (c Cell) Settings() string {
 	switch {
 	case c.Shipped:
@@ -68,13 +68,13 @@ func (c Cell) Name() string {
 	return fmt.Sprintf("%s-%s-%s-m%d", c.Product.Name, c.Settings(), c.Fault, Method)
 }
 
-// Disks says whether the nodes need disks that can be broken.
+// Disks reports whether the cell needs disks with fault injection.
 func (c Cell) Disks() bool { return testbed.NeedsDisks(c.Fault) }
 
-// Hosts says whether the nodes need hosts whose links can be cut: [Run] has to be in a network lab then.
+// Hosts reports whether the cell needs hosts whose links can be cut. If so, [Run] must run in a network lab.
 func (c Cell) Hosts() bool { return fault.Of(c.Fault).Links || fault.Of(c.Fault).Lab }
 
-// Faults are those of the league, in the order of its rows.
+// Faults returns the league's fault kinds, in row order.
 func Faults() []string {
 	return []string{
 		fault.LeaderKill, fault.LeaderShutdown, fault.LeaderPause, fault.PowerLoss, faultkind.LeaderPowerLoss,
@@ -82,11 +82,12 @@ func Faults() []string {
 	}
 }
 
-// Plan is the cells of a league, in the order in which they are measured.
+// Plan lists the cells of a league in measurement order.
 type Plan []Cell
 
-// Of returns the cells of servers under faults. Each server runs with its default timeouts, and with the common ones
-// that it allows. A hardened server also loses power as shipped. The last arguments count trials.
+// Of returns the cells for the given servers and faults. Each server runs with its default timeouts, and with the
+// common ones that it allows. A hardened server also runs the power losses with its shipped settings. kills is the
+// number of trials for leader kills, and others for the other faults.
 func Of(products []product.Product, faults []string, kills, others int) (p Plan) {
 	for _, kind := range Faults() {
 		if !slices.Contains(faults, kind) {
@@ -105,7 +106,7 @@ func Of(products []product.Product, faults []string, kills, others int) (p Plan)
 
 func cellsOf(one product.Product, kind string, trials int) Plan {
 	p := Plan{{Product: one, Fault: kind, Trials: trials}}
-	if one.Tuned != "" && kind != faultkind.LeaderPowerLoss { // the other nodes detect that fault as they do a pause
+	if one.Tuned != "" && kind != faultkind.LeaderPowerLoss { // detected like a pause, which has tuned rows
 		p = append(p, Cell{Product: one, Tuned: true, Fault: kind, Trials: trials})
 	}
 	if one.Tuned != "" && one.TimeoutMin <= ShortElection && (kind == fault.LeaderKill || kind == fault.LeaderPause) {
@@ -117,7 +118,7 @@ func cellsOf(one product.Product, kind string, trials int) Plan {
 	return p
 }
 
-// DefaultsFirst returns the cells with those of default settings first.
+// DefaultsFirst returns a copy in which the cells with default settings come first.
 func (p Plan) DefaultsFirst() Plan {
 	p = slices.Clone(p)
 	slices.SortStableFunc(p, func(a, b Cell) int {
@@ -126,7 +127,7 @@ func (p Plan) DefaultsFirst() Plan {
 	return p
 }
 
-// Parted returns the cells that can be measured anywhere, and those for a network lab.
+// Parted splits the plan into cells that can run anywhere and cells that need a network lab.
 func (p Plan) Parted() (anywhere, lab Plan) {
 	for _, c := range p {
 		if c.Hosts() {
@@ -138,11 +139,11 @@ func (p Plan) Parted() (anywhere, lab Plan) {
 	return anywhere, lab
 }
 
-// DiskBroken is how long a disk hangs, or is slow, in a trial. Servers that have not replaced their leader by then keep
-// their clients waiting until its end.
+// DiskBroken is how long a disk is stalled or slow in a trial. If a server does not replace its leader, its clients
+// wait until the end of that time.
 const DiskBroken = 10 * time.Second
 
-// Scenario returns what is measured in the cell.
+// Scenario returns the cell's benchmark scenario.
 func (c Cell) Scenario() (bench.Scenario, error) {
 	watch := 500 * time.Millisecond
 	if fault.Of(c.Fault).Disk {

@@ -14,28 +14,30 @@ import (
 )
 
 const (
-	// serversDir has the servers' directories of the cell in progress, and of one that failed until the next begins.
+	// serversDir holds the servers' directories for the cell in progress. After a failure, they remain until the next
+	// cell.
 	serversDir = "servers"
 	// logsDir keeps the servers' logs of each cell.
 	logsDir = "logs"
 )
 
-// Options say what to measure and where to keep it.
+// Options select what to measure and where to store the results.
 type Options struct {
-	Dir  string // made when it is missing
+	Dir  string // created if missing
 	Plan Plan
-	// Begin is called before each cell: how many are finished, and of how many. Nil: nobody is told.
+	// Begin, if not nil, is called before each cell with the number of finished cells and the total.
 	Begin func(c Cell, finished, cells int)
-	// Failed takes a cell that could not be measured, and why; the league goes on. Nil ends it with the error.
+	// Failed is called for a cell that could not be measured, and the league continues. If it is nil, Run returns the
+	// error.
 	Failed func(c Cell, err error)
 	// Report is as in bench.Options.
 	Report func(bench.Update)
 }
 
-// kept is the cells of a folder.
+// kept returns the cell store in dir.
 func kept(dir string) cells.Folder { return cells.Folder{Path: dir, Kept: []string{result.TrialsFile}} }
 
-// Left returns the cells that are not finished in a folder.
+// Left returns the cells that have no finished result in dir.
 func (p Plan) Left(dir string) (left Plan, err error) {
 	for _, c := range p {
 		s, err := c.Scenario()
@@ -53,7 +55,7 @@ func (p Plan) Left(dir string) (left Plan, err error) {
 	return left, nil
 }
 
-// Run measures the cells that are not finished, until ctx ends. If another Run is using the directory, the error wraps
+// Run measures the unfinished cells until ctx is done. If another Run is using the directory, the error wraps
 // [cells.ErrLocked].
 func Run(ctx context.Context, o Options) error {
 	unlock, err := kept(o.Dir).Lock()

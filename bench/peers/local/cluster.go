@@ -12,39 +12,39 @@ import (
 	"github.com/raftmark/raftmark/internal/loopback"
 )
 
-// leaderPoll is how often the nodes are asked who leads.
+// leaderPoll is the interval at which Leader polls the nodes.
 const leaderPoll = time.Millisecond
 
-// ErrDropped is what Node.Propose returns for a command that was definitely not taken.
+// ErrDropped is returned by Node.Propose for a command that was definitely not accepted.
 var ErrDropped = errors.New("not the leader: the command was dropped")
 
-// Node is a node that runs, of any library.
+// Node is a running node of any library.
 type Node interface {
-	// Leads says whether the node takes commands as the leader.
+	// Leads reports whether the node is the leader and accepts commands.
 	Leads() bool
-	// Propose returns when the node has committed data, or an error. Only with ErrDropped is it proposed again.
+	// Propose returns once the node has committed data. The command is retried only after ErrDropped.
 	Propose(ctx context.Context, data []byte) error
 	// Applied returns the index of the last entry that the node has applied.
 	Applied() uint64
-	// Holds says whether the node has applied data; with bench.SystemOptions.Keep.
+	// Holds reports whether the node has applied data. It requires bench.SystemOptions.Keep.
 	Holds(ctx context.Context, data []byte) (bool, error)
-	// Kill ends the node, which hands nothing over.
+	// Kill stops the node without a leadership transfer.
 	Kill() error
 }
 
 // Cluster is a bench.System of nodes in this process.
 type Cluster struct {
-	// Ports are those of the nodes, which nobody else takes until Close. Nil: they have none.
+	// Ports reserves the nodes' ports until Close. It is nil if they use none.
 	Ports *loopback.Ports
 
 	open   func(ctx context.Context, id uint64) (Node, error)
 	leader atomic.Pointer[member]
-	// lookout is held by the one who asks the nodes for a leader, for all who want one. Thousands of commands wait through
-	// an outage, and if each of them asked, they would take the CPU that the election needs.
+	// searching lets only one caller at a time poll for a leader. Thousands of commands wait during an outage, and if all
+	// of them polled, they would starve the election of CPU.
 	searching chan struct{}
 
 	mu      sync.Mutex
-	members []*member // nil where one does not run
+	members []*member // nil for a node that is not running
 }
 
 type member struct {
@@ -52,15 +52,15 @@ type member struct {
 	id uint64
 }
 
-// NewCluster returns a cluster of n nodes that open starts, with ids from 1; none runs before Start.
+// NewCluster returns a cluster of n nodes with IDs from 1, which open starts. No node runs before Start.
 func NewCluster(n int, open func(ctx context.Context, id uint64) (Node, error)) *Cluster {
 	return &Cluster{open: open, searching: make(chan struct{}, 1), members: make([]*member, n)}
 }
 
-// Dir returns the folder of a node.
+// Dir returns a node's directory.
 func Dir(parent string, id uint64) string { return filepath.Join(parent, fmt.Sprintf("node-%d", id)) }
 
-// Start starts all nodes, at once because some wait for a majority, and returns when one leads.
+// Start starts all nodes and waits for a leader. It starts them concurrently, because some libraries wait for a quorum.
 func (c *Cluster) Start(ctx context.Context) error {
 	failures := make([]error, len(c.members))
 	var starts sync.WaitGroup
@@ -98,7 +98,7 @@ func (c *Cluster) Propose(ctx context.Context, data []byte) error {
 			if err == nil {
 				return nil
 			}
-			c.leader.CompareAndSwap(m, nil) // a follower may take commands, too, and hand them on
+			c.leader.CompareAndSwap(m, nil) // a former leader might keep accepting and forwarding commands
 			if !errors.Is(err, ErrDropped) {
 				return err
 			}
@@ -170,7 +170,7 @@ func (c *Cluster) Applied(id uint64) uint64 {
 	return 0
 }
 
-// Holds says whether a node has applied data; with SystemOptions.Keep.
+// Holds reports whether a node has applied data. It requires SystemOptions.Keep.
 func (c *Cluster) Holds(ctx context.Context, id uint64, data []byte) (bool, error) {
 	if m := c.member(id); m != nil {
 		return m.Holds(ctx, data)

@@ -7,13 +7,13 @@ import (
 	"sync"
 )
 
-// Kept is a state machine that remembers what it applied, for tests; nil remembers nothing, and costs nothing.
+// Kept is a state machine that records applied commands for tests. A nil Kept records nothing.
 type Kept struct {
 	mu      sync.Mutex
 	applied map[string]bool
 }
 
-// NewKept returns one that remembers, or nil.
+// NewKept returns an empty Kept if keep is set, and otherwise nil.
 func NewKept(keep bool) *Kept {
 	if !keep {
 		return nil
@@ -21,7 +21,7 @@ func NewKept(keep bool) *Kept {
 	return &Kept{applied: map[string]bool{}}
 }
 
-// Apply takes a command.
+// Apply records a command.
 func (k *Kept) Apply(data []byte) {
 	if k == nil {
 		return
@@ -31,7 +31,7 @@ func (k *Kept) Apply(data []byte) {
 	k.applied[string(data)] = true
 }
 
-// Has says whether data was applied.
+// Has reports whether data was applied.
 func (k *Kept) Has(data []byte) bool {
 	if k == nil {
 		return false
@@ -51,7 +51,7 @@ func (k *Kept) Clone() *Kept {
 	return &Kept{applied: maps.Clone(k.applied)}
 }
 
-// Save writes all that was applied; nil writes nothing.
+// Save writes all recorded commands. A nil Kept writes nothing.
 func (k *Kept) Save(w io.Writer) error {
 	if k == nil {
 		return nil
@@ -61,7 +61,7 @@ func (k *Kept) Save(w io.Writer) error {
 	return gob.NewEncoder(w).Encode(k.applied)
 }
 
-// Load replaces what was applied by what Save wrote.
+// Load replaces the recorded commands with the output of Save.
 func (k *Kept) Load(r io.Reader) error {
 	if k == nil {
 		return nil

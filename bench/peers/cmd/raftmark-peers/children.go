@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/internal/program"
 )
 
-// newChildCommands returns what this program is when it was started by itself.
+// newChildCommands returns the hidden commands that this program runs in its child processes.
 func newChildCommands() (all []*cobra.Command) {
 	for _, child := range []struct {
 		name, short string

@@ -22,7 +22,7 @@ import (
 	"github.com/raftmark/raftmark/internal/interrupt"
 )
 
-// leagueFlags are those of league.
+// leagueFlags holds the flags of the league command.
 type leagueFlags struct {
 	dir      string
 	servers  []string
@@ -33,10 +33,10 @@ type leagueFlags struct {
 	quick    bool
 	draw     bool
 
-	missing map[string]string // why cells and servers were not measured, by their names
+	missing map[string]string // reasons why cells or servers were not measured, by name
 }
 
-// quickWithin is how long --quick measures: the rest of its ten minutes is for ending servers, and for the page.
+// quickWithin is the measuring time of --quick. The rest of its ten minutes is for shutdown and rendering the page.
 const quickWithin = 9*time.Minute + 30*time.Second
 
 var errQuickOver = errors.New("reached the time limit of --quick")
@@ -110,7 +110,7 @@ func (f *leagueFlags) plan(out io.Writer) (league.Plan, error) {
 		}
 		if missing := all[i].Missing(); len(missing) > 0 {
 			why := fmt.Sprintf("%s not found; %s", strings.Join(missing, ", "), all[i].Install)
-			if !netlab.Inside() { // else it was said
+			if !netlab.Inside() { // the parent process has already printed it
 				fmt.Fprintf(out, "skipping %s: %s\n", all[i].Title, why)
 			}
 			f.missing[name] = why
@@ -157,7 +157,7 @@ func (f *leagueFlags) run(cmd *cobra.Command) error {
 	}
 	if err == nil && cmd.Context().Err() == nil && len(lab) > 0 {
 		code, why := f.enterLab()
-		if why == nil { // it has measured the rest, and made the page
+		if why == nil { // the lab process measured the rest and rendered the page
 			return ending(code, failed, len(here))
 		}
 		if lab, err = lab.Left(f.dir); err == nil {
@@ -184,7 +184,7 @@ func (f *leagueFlags) run(cmd *cobra.Command) error {
 	return drawn
 }
 
-// measure returns how many cells could not be measured. The error is of what ended the others, too.
+// measure runs the plan and returns the number of cells that failed. An error means that the whole run stopped.
 func (f *leagueFlags) measure(cmd *cobra.Command, plan league.Plan) (failed int, err error) {
 	errOut := cmd.ErrOrStderr()
 	if netlab.Inside() {
@@ -221,7 +221,7 @@ func (f *leagueFlags) measure(cmd *cobra.Command, plan league.Plan) (failed int,
 	return failed, err
 }
 
-// leaveOut notes why cells cannot be measured, and returns how many they are.
+// leaveOut records why cells cannot be measured, and returns their number.
 func (f *leagueFlags) leaveOut(out io.Writer, cells league.Plan, why error) int {
 	fmt.Fprintf(out, "%d cells cannot be measured: %v\n", len(cells), why)
 	for _, c := range cells {
@@ -230,7 +230,7 @@ func (f *leagueFlags) leaveOut(out io.Writer, cells league.Plan, why error) int 
 	return len(cells)
 }
 
-// enterLab has this program go on in a network lab, and returns how it ended there.
+// enterLab re-executes this program in a network lab and returns its exit code.
 func (f *leagueFlags) enterLab() (exit.Code, error) {
 	if err := league.NoteMissing(f.dir, f.missing); err != nil {
 		return 0, err
@@ -242,20 +242,20 @@ func (f *leagueFlags) enterLab() (exit.Code, error) {
 	return exit.Code(code), err
 }
 
-// ending says how a league ended in which cells could not be measured here, or which ended otherwise in the lab.
+// ending combines an exit code, such as the lab process's, with the number of cells that failed in this process.
 func ending(code exit.Code, failed, cells int) error {
 	if failed == 0 {
 		if code == exit.OK {
 			return nil
 		}
-		return exit.Error{Code: code} // which was explained
+		return exit.Error{Code: code} // the cause was already printed
 	}
 	return exit.Error{
 		Code: cmp.Or(code, exit.Invalid), Err: fmt.Errorf("%d of %d cells were not measured", failed, cells),
 	}
 }
 
-// page makes the page of what is in the folder, and says what it found.
+// page renders the page from the output directory and prints its findings.
 func (f *leagueFlags) page(cmd *cobra.Command) error {
 	l, err := page.Read(f.dir, league.Products())
 	if err != nil {

@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// newLoadCommand returns the load command, offered to etcd.
+// newLoadCommand returns the load command for etcd.
 func newLoadCommand() *cobra.Command {
 	at := etcdclient.AtLeader
 	options := func(reach loadcommand.Reach) etcdclient.Options {
@@ -39,7 +39,7 @@ Exit code 5: the measurement is invalid or the cluster was overloaded. Exit code
 		},
 		Check: func(reach loadcommand.Reach, _ loadgen.Options) error {
 			if len(reach.Addrs) == 0 {
-				return nil // said already
+				return nil // reported by loadcommand
 			}
 			return options(reach).Validate()
 		},
@@ -50,7 +50,7 @@ Exit code 5: the measurement is invalid or the cluster was overloaded. Exit code
 	})
 }
 
-// etcdTarget is an etcdclient.Target that says its settings.
+// etcdTarget is an etcdclient.Target that reports its settings.
 type etcdTarget struct{ *etcdclient.Target }
 
 // Settings implements loadcommand.Target.

@@ -20,7 +20,7 @@ import (
 	"github.com/raftmark/raftmark/reports"
 )
 
-// flags are what a user chooses.
+// flags holds the flags of the root command.
 type flags struct {
 	proposers []int
 	payloads  []string
@@ -38,14 +38,14 @@ func main() {
 	os.Exit(int(run(context.Background(), os.Args[1:], os.Stdout, os.Stderr)))
 }
 
-// run is the whole program: arguments in, exit code out. The first interrupt cancels the command's context (see package
+// run runs the program and returns its exit code. The first interrupt cancels the command's context (see package
 // interrupt).
 func run(ctx context.Context, args []string, out, errOut io.Writer) exit.Code {
 	ctx, stop := interrupt.Context(ctx)
 	defer stop()
 	interrupt.OutlivePipes()
 	command := newCommand()
-	command.SetArgs(append([]string{}, args...)) // nil would be the process's
+	command.SetArgs(append([]string{}, args...)) // with nil, cobra would use os.Args
 	command.SetOut(out)
 	command.SetErr(errOut)
 	err := command.ExecuteContext(ctx)
@@ -98,7 +98,7 @@ func (f *flags) register(command *cobra.Command) {
 	set.StringVarP(&f.dir, "output", "o", "", "result directory (default results/<utc>-peers)")
 }
 
-// names returns all systems, the floor first.
+// names returns the names of all systems, starting with the baseline.
 func names() []string {
 	all := []string{bench.SystemFloor, bench.SystemRaftmark}
 	for _, c := range peers.Systems() {
@@ -107,7 +107,7 @@ func names() []string {
 	return all
 }
 
-// scenario returns the experiment that the flags ask for.
+// scenario builds the scenario from the flags.
 func (f *flags) scenario() (bench.Scenario, error) {
 	s := bench.DefaultScenario()
 	s.Name, s.Placement, s.Machine = "peers", bench.PlacementInproc, "null"

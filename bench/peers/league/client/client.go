@@ -21,7 +21,7 @@ type (
 	Target = failover.Target
 )
 
-// New returns a client of the nodes.
+// New returns a client for the nodes.
 func New(nodes []product.Node, dial Dial, clk loadgen.Clock) *Target {
 	return failover.New(nodes, dial, clk)
 }

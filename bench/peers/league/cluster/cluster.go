@@ -9,11 +9,11 @@ import (
 )
 
 type (
-	// Options say which servers run, and where.
+	// Options select which servers run, and where.
 	Options = testbed.Options
 	// Cluster is a running cluster. It implements bench.Servers.
 	Cluster = testbed.Cluster
 )
 
-// Start starts the servers, and returns when all of them serve.
+// Start starts the servers and waits until all are serving.
 func Start(ctx context.Context, o Options) (*Cluster, error) { return testbed.Start(ctx, o) }

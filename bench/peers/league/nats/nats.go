@@ -26,7 +26,8 @@ func with(durability string) product.Product {
 	return p
 }
 
-// file returns the system file. raftmark-peers is its own client process, so that it does not need raftmark.
+// file returns the system file. In raftmark-peers it uses the running executable as the client process, so that
+// raftmark need not be installed.
 func file() *systemfile.File {
 	f := embedded.File("nats")
 	own, err := os.Executable()

@@ -11,7 +11,7 @@ import (
 type (
 	// Options list the processes of a node.
 	Options = supervisor.Options
-	// Node is the processes of one node.
+	// Node is the set of processes of one node.
 	Node = supervisor.Node
 )
 

@@ -11,10 +11,10 @@ import (
 	"github.com/raftmark/raftmark/reports/plot"
 )
 
-// figureName is that of the files of the figure.
+// figureName is the base name of the chart's files.
 const figureName = "waits"
 
-// figure is all trials.
+// figure returns the chart of all trials.
 func (l *League) figure(name string) plot.Figure {
 	servers := l.servers()
 	o := plot.ServerOptions{
@@ -59,7 +59,7 @@ func (l *League) otherTimeouts() (text string) {
 	return text
 }
 
-// document is the page.
+// document builds the page.
 func (l *League) document() page.Document {
 	d := page.Document{
 		Title:  l.Finding(),
@@ -158,7 +158,7 @@ func (l *League) nodeCounts() string {
 	for _, name := range l.servers() {
 		if p := l.of(name); p.Nodes > 0 {
 			if name == "patroni" && l.method() == 1 {
-				p.Nodes-- // etcd had no node of its own
+				p.Nodes-- // method 1 had no separate etcd node
 			}
 			counts = append(counts, fmt.Sprintf("%s %d", p.Title, p.Nodes))
 		}

@@ -13,12 +13,12 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// under are the rows of a fault.
+// under returns the rows of a fault kind.
 func (l *League) under(kind string) []*Row {
 	return slices.DeleteFunc(slices.Clone(l.rows), func(r *Row) bool { return r.Fault != kind })
 }
 
-// faults are those that were measured, the leader's death first.
+// faults returns the measured fault kinds, starting with the leader kill.
 func (l *League) faults() (kinds []string) {
 	for _, r := range l.rows {
 		if !slices.Contains(kinds, r.Fault) {
@@ -28,7 +28,7 @@ func (l *League) faults() (kinds []string) {
 	return kinds
 }
 
-// servers are those that were measured: first those of the headline, by their median outage, then the others.
+// servers returns the measured servers: first those in the headline, sorted by median outage, then the others.
 func (l *League) servers() (names []string) {
 	first := l.rows[0].Fault
 	for _, r := range slices.Concat(l.equalRows(first), l.ranked(first, byDefault.has), l.rows) {
@@ -44,19 +44,20 @@ func (l *League) equalTimeout(r *Row) bool {
 	return tuned.has(r) && l.timeout(r.Server) == league.Election
 }
 
-// timeout is the failure-detection timeout that the league sets for a server.
+// timeout returns the failure-detection timeout that the league sets for a server.
 func (l *League) timeout(server string) time.Duration {
 	return max(league.Election, l.of(server).TimeoutMin)
 }
 
-// ranked are the wanted, valid rows of a fault, by their medians.
+// ranked returns the valid rows of a fault kind that match wanted, sorted by median.
 func (l *League) ranked(kind string, wanted func(*Row) bool) []*Row {
 	rows := slices.DeleteFunc(l.under(kind), func(r *Row) bool { return !wanted(r) || !r.valid() })
 	slices.SortStableFunc(rows, func(a, b *Row) int { return cmp.Compare(a.median(), b.median()) })
 	return rows
 }
 
-// equalRows returns the ranked rows with the common timeout, all from the latest method that has the most.
+// equalRows returns the ranked rows with the common timeout, all from the method that has the most. The later method
+// wins a tie.
 func (l *League) equalRows(kind string) (ranked []*Row) {
 	for e := l; e != nil; e = e.earlier {
 		if rows := e.ranked(kind, l.equalTimeout); len(rows) > len(ranked) {
@@ -86,8 +87,8 @@ func (l *League) headlineRows() (ranked []*Row, condition string) {
 	return nil, ""
 }
 
-// Finding is the headline: the outages with equal timeouts, or with default timeouts if there are no such rows. It is ""
-// if there is no valid row to make it from.
+// Finding returns the headline: the outages with equal timeouts, or with default timeouts if there are no such rows. It
+// returns "" if there is no valid row.
 func (l *League) Finding() string {
 	kind := l.rows[0].Fault
 	ranked, condition := l.headlineRows()
@@ -109,7 +110,7 @@ func (l *League) Finding() string {
 	return text + last.spoken() + " (" + l.level(ranked, stats.Better) + ")"
 }
 
-// level names the first of the ranked, and the others whose comparison with it does not have the expected outcome.
+// level names the first ranked server, and any others whose comparison with it lacks the expected outcome.
 func (l *League) level(ranked []*Row, expected stats.Outcome) string {
 	var equivalent, inconclusive []string
 	for _, r := range ranked[1:] {
@@ -129,8 +130,8 @@ func (l *League) level(ranked []*Row, expected stats.Outcome) string {
 	return name
 }
 
-// compareRows compares the outages of b with those of a. It corrects for all pairs of the ranked rows, because the data
-// choose which are first and last.
+// compareRows compares the outages of b with those of a. It corrects for all pairs of ranked rows, because the first
+// and last are selected from the data.
 func compareRows(ranked []*Row, a, b *Row) stats.Comparison {
 	group := func(r *Row) stats.Group { return stats.Group{Values: r.WaitsMs, LowerBound: len(r.Endless) > 0} }
 	return stats.Rule{Comparisons: len(ranked) * (len(ranked) - 1) / 2}.Compare(group(a), group(b))
@@ -151,7 +152,7 @@ func spread(ranked []*Row) string {
 	return ranked[0].spoken() + " to " + ranked[len(ranked)-1].spoken()
 }
 
-// lead follows the headline: the servers that it leaves out, and the outages after a silent failure.
+// lead returns the paragraph after the headline: the outages after a silent failure, and the omitted servers.
 func (l *League) lead() string {
 	compared := l.equalRows(l.rows[0].Fault)
 	if len(compared) == 0 {
@@ -210,7 +211,7 @@ func (l *League) durability() string {
 // rows of [League.ShippedLosses].
 func (l *League) Losses() []string { return l.lossLines(func(r *Row) bool { return !r.Shipped }) }
 
-// losses says which servers lost what they had acknowledged.
+// losses describes which servers lost acknowledged writes.
 func (l *League) losses() string {
 	var lost, unsure []string
 	for _, name := range l.servers() {
@@ -233,12 +234,12 @@ func (l *League) losses() string {
 	return text + "."
 }
 
-// kept is what became of the acknowledged writes of a server, under all faults. It omits the rows as shipped.
+// kept summarizes a server's acknowledged and lost writes over all faults. It omits rows with shipped settings.
 type kept struct {
 	acked, lost int64
-	under       []string // faults that lost some, of so many
+	under       []string // descriptions of the faults that lost writes
 	faults      int
-	unsure      bool // not all could be looked for
+	unsure      bool // not all writes could be checked
 }
 
 func (l *League) kept(server string) (k kept) {
@@ -257,7 +258,7 @@ func (l *League) kept(server string) (k kept) {
 	return k
 }
 
-// String says it in a clause.
+// String returns a summary for use in a sentence.
 func (k kept) String() string {
 	switch {
 	case k.lost > 0:

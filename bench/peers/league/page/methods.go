@@ -12,7 +12,7 @@ import (
 // earlierMark follows a number that an earlier method measured.
 const earlierMark = " †"
 
-// method is that of l.rows.
+// method returns the method of l.rows.
 func (l *League) method() int { return l.rows[0].method() }
 
 // all returns the rows of all methods, the latest first.
@@ -23,7 +23,7 @@ func (l *League) all() []*Row {
 	return slices.Concat(l.rows, l.earlier.all())
 }
 
-// find returns a row by the latest method that measured it, or nil. mark is earlierMark for an earlier method than l's.
+// find returns a row from the latest method that measured it, or nil. mark is earlierMark if that method precedes l's.
 func (l *League) find(server string, s settings, kind string) (row *Row, mark string) {
 	for _, r := range l.all() {
 		if r.is(server, s, kind) {
@@ -56,7 +56,7 @@ func (l *League) earlierFigure() plot.Figure {
 	return l.figure(fmt.Sprintf("%s-method-%d", figureName, l.method()))
 }
 
-// methodText says how the rows of a method were measured, if that differs from today's method.
+// methodText describes how the rows were measured, if that differs from the current method.
 func (l *League) methodText() string {
 	if l.method() != 1 {
 		return ""
@@ -66,7 +66,7 @@ func (l *League) methodText() string {
 		"libraries in its own process."
 }
 
-// provenance says, for the first screen, where and how the rows were measured.
+// provenance describes where and how the rows were measured, for the first screen.
 func (l *League) provenance() (items []string) {
 	text := "Measured on " + strings.Join(l.machines(), " Also on ")
 	if l.machineKinds() > 1 {
@@ -89,7 +89,7 @@ func (l *League) earlierText() string {
 		strings.Join(l.machines(), " Also on ") + " " + l.methodText())
 }
 
-// earlierSection has the rows of an earlier method.
+// earlierSection returns the section for the rows of an earlier method.
 func (l *League) earlierSection() page.Section {
 	s := page.Section{ID: fmt.Sprintf("method-%d", l.method()), Title: l.earlierTitle(), Blocks: []page.Block{
 		page.Paragraph(l.earlierText()),

@@ -14,10 +14,10 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// unwrappedMax is the number of outage columns that fit the page as numbers, which do not wrap.
+// unwrappedMax is the number of outage columns that fit on the page without wrapping.
 const unwrappedMax = 3
 
-// overview is the table of the first screen: median outages and changed settings, a row per server.
+// overview returns the table of the first screen: median outages and changed settings, one row per server.
 func (l *League) overview(link func(server string) string) *table.Table {
 	type column struct {
 		kind string
@@ -49,7 +49,7 @@ func (l *League) overview(link func(server string) string) *table.Table {
 		t.Columns = append(t.Columns, table.Column{Name: wordsOf(c.kind).head + ", " + c.text(league.Election), Text: wrap})
 	}
 	t.Columns = slices.Insert(t.Columns, 2, table.Column{Name: "ratio to the first server", Text: true})
-	withSettings := l.powerTable() == nil // which lists them otherwise
+	withSettings := l.powerTable() == nil // otherwise the power table lists them
 	if withSettings {
 		t.Columns = append(t.Columns, table.Column{Name: "durability settings changed", Text: true})
 	}
@@ -82,7 +82,7 @@ func (l *League) ratio(server string) string {
 	return fmt.Sprintf("%.2f %s %s%s", c.Ratio, c.Bounds(), stats.Rule{}.Describe(c, "trial"), l.mark(ranked[i]))
 }
 
-// outage is a cell of the overview.
+// outage returns one cell of the overview table.
 func (l *League) outage(server string, s settings, kind string) string {
 	r, mark := l.find(server, s, kind)
 	if r != nil && !r.valid() && l.earlier != nil {
@@ -115,10 +115,10 @@ func (l *League) outage(server string, s settings, kind string) string {
 	return text + mark
 }
 
-// clientBoundMax is the median, as a multiple of the client's timeout, up to which that timeout explains an outage.
+// A median outage of up to clientBoundMax times the client's timeout is attributed to that timeout.
 const clientBoundMax = 1.2
 
-// caveats are needed to read the overview and the chart.
+// caveats returns the notes needed to interpret the overview and the chart.
 func (l *League) caveats() []string {
 	timeout := spoken(float64(client.SuspectAfter.Milliseconds()))
 	clientText := "The league's client tries other nodes after " + timeout + " without a reply, so it cannot observe a " +

@@ -12,7 +12,8 @@ import (
 
 func powerFaults() []string { return []string{fault.PowerLoss, faultkind.LeaderPowerLoss} }
 
-// powerTable has the writes that power losses cost, as shipped and hardened. It is nil without a row as shipped.
+// powerTable returns the table of writes lost in power losses, with shipped and hardened settings. It returns nil if no
+// row has shipped settings.
 func (l *League) powerTable() *table.Table {
 	if !slices.ContainsFunc(l.rows, shipped.has) {
 		return nil
@@ -53,7 +54,7 @@ func (l *League) powerTable() *table.Table {
 	return t
 }
 
-// lost is a cell of the power table.
+// lost returns one cell of the power table.
 func (l *League) lost(server string, s settings, kind string) table.Cell {
 	r, mark := l.find(server, s, kind)
 	if r == nil {

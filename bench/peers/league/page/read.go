@@ -23,7 +23,7 @@ import (
 	"github.com/raftmark/raftmark/internal/finding"
 )
 
-// DataFile has all rows of a league.
+// DataFile is the file that holds all rows of a league.
 const DataFile = "league.json"
 
 // The versions of DataFile. docs/peers/league/data.md describes them.
@@ -32,28 +32,28 @@ const (
 	schema2 = "raftmark.league/2"
 )
 
-// ErrEmpty is wrapped by the error of a folder without a finished cell.
+// ErrEmpty means that the directory has no finished cell.
 var ErrEmpty = errors.New("nothing was measured yet")
 
-// League is what was measured, with the servers' own words.
+// League holds the measured rows and the servers' descriptions.
 type League struct {
 	dir      string
 	products []product.Product
-	rows     []*Row            // by fault, server and settings; who waits least is first
-	missing  map[string]string // why cells and servers are missing, by their names
+	rows     []*Row            // sorted by fault, server (shortest outage first) and settings
+	missing  map[string]string // reasons why cells or servers are missing, by name
 	probes   []*record.Probe   // in the order of their file names
-	earlier  *League           // the rows of earlier methods, or nil; all of rows have the same method
+	earlier  *League           // rows of earlier methods, or nil; rows has only one method
 }
 
-// data is league.json.
+// data is the content of league.json.
 type data struct {
 	Schema  string            `json:"schema"`
 	Rows    []*Row            `json:"rows"`
 	Missing map[string]string `json:"missing,omitempty"`
 }
 
-// Read reads the finished cells of a folder, and from its data the rows that it has no cell of: those that were
-// measured elsewhere.
+// Read reads the finished cells in dir, and adds the rows from league.json that were measured elsewhere and have no
+// cell.
 func Read(dir string, products []product.Product) (*League, error) {
 	l := &League{dir: dir, products: products}
 	entries, err := os.ReadDir(filepath.Join(dir, cells.Dir))
@@ -97,7 +97,7 @@ func (l *League) split() {
 	l.sort(func(r *Row) int { return slices.Index(ranked, r.Server) })
 }
 
-// sort sorts the rows by fault, place of the server, and settings.
+// sort sorts the rows by fault, server position and settings.
 func (l *League) sort(place func(*Row) int) {
 	faults := league.Faults()
 	slices.SortStableFunc(l.rows, func(a, b *Row) int {
@@ -142,7 +142,7 @@ func (l *League) readData() error {
 	return nil
 }
 
-// readCell reads what is published of a cell.
+// readCell converts a cell's result to a row.
 func (l *League) readCell(dir string) (*Row, error) {
 	stored, err := result.Open(dir)
 	if err != nil {
@@ -165,7 +165,7 @@ func (l *League) readCell(dir string) (*Row, error) {
 		r.Build = m.Commit[:7]
 	}
 	r.identify(filepath.Base(dir))
-	if len(m.Service) > 0 { // its title stands before the version
+	if len(m.Service) > 0 { // strip the title that precedes the version
 		r.Version = strings.TrimPrefix(m.Service[0].Program, strings.ToLower(l.of(r.Server).Title)+" ")
 	}
 	for i, t := range stored.Trials {
@@ -211,8 +211,8 @@ func (r *Row) identify(name string) {
 	}
 }
 
-// waitedShare is the part of a fault that an outage must cover to count as lasting until the fault was undone. Requests
-// that were in flight are still answered.
+// waitedShare is the fraction of a fault's duration that an outage must cover to count as lasting until the heal. It is
+// below 1 because requests in flight are still answered.
 const waitedShare = .9
 
 // untilHealed reports whether the outage lasted until the benchmark undid the fault, so that there was no failover.

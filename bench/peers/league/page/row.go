@@ -12,36 +12,36 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// Row is one server with its settings under one fault: what is published of a cell.
+// Row is the published result of a cell: one server, with one set of settings, under one fault.
 type Row struct {
-	Server  string `json:"server"`            // the name of its product
-	Version string `json:"version"`           // of its programs
+	Server  string `json:"server"`            // the product's name
+	Version string `json:"version"`           // the server's version
 	Tuned   bool   `json:"tuned,omitempty"`   // the league set its failure-detection timeout
-	Short   bool   `json:"short,omitempty"`   // with Tuned: to league.ShortElection
+	Short   bool   `json:"short,omitempty"`   // with Tuned: the timeout was league.ShortElection
 	Shipped bool   `json:"shipped,omitempty"` // the server's durability settings were not hardened
 	Fault   string `json:"fault"`
-	Planned int    `json:"planned"` // trials
-	// WaitsMs is the longest time without an acknowledgement in each trial. Endless are the trials, from 1, in which it
-	// ended only when the fault was undone, or not at all.
+	Planned int    `json:"planned"` // number of planned trials
+	// WaitsMs holds the longest time without an acknowledgement in each trial. Endless lists the trials, numbered from 1,
+	// whose outage lasted until the fault was healed or never ended.
 	WaitsMs []float64 `json:"waits_ms"`
 	Endless []int     `json:"endless,omitempty"`
-	Acked   int64     `json:"acked"` // writes
-	Lost    int64     `json:"lost"`  // of them, at the end
-	// Unsure says that not all of them could be looked for.
+	Acked   int64     `json:"acked"` // acknowledged writes
+	Lost    int64     `json:"lost"`  // acknowledged writes missing at the end
+	// Unsure means that not all acknowledged writes could be checked.
 	Unsure bool `json:"unsure,omitempty"`
 	// Void is the reason why the outages are invalid, or "". Notes lists the benchmark's own reasons.
 	Void    string    `json:"void,omitempty"`
 	Notes   []string  `json:"notes,omitempty"`
 	Started time.Time `json:"started"`
-	Build   string    `json:"build"` // of raftmark
+	Build   string    `json:"build"` // raftmark's version or commit
 	Machine Machine   `json:"machine"`
-	// Method is the league.Method that measured the row; 0 stands for 1.
+	// Method is the league.Method that measured the row; 0 means 1.
 	Method int `json:"method,omitempty"`
 	// Conditions are sentences that the publisher adds about the measurement, such as other work on the host.
 	Conditions string `json:"conditions,omitempty"`
 }
 
-// Machine is what all processes of a row shared.
+// Machine describes the host on which all processes of a row ran.
 type Machine struct {
 	System     string `json:"system"`
 	Processors int    `json:"processors"`
@@ -51,7 +51,7 @@ type Machine struct {
 	Virtual    bool   `json:"virtual,omitempty"`
 }
 
-// String says it in a clause.
+// String returns a description for use in a sentence.
 func (m Machine) String() string {
 	text := fmt.Sprintf("%d processors (%s), %.0f GiB of memory, %s on %s", m.Processors, m.Model,
 		float64(m.Memory)/(1<<30), m.System, m.Filesystem)
@@ -61,7 +61,7 @@ func (m Machine) String() string {
 	return text
 }
 
-// settings are those of a cell or a row.
+// settings identifies the configuration of a cell or a row.
 type settings int
 
 const (
@@ -101,14 +101,14 @@ func (s settings) text(timeout time.Duration) string {
 // settings names the settings of a row.
 func (l *League) settings(r *Row) string { return r.settings().text(l.timeout(r.Server)) }
 
-// is reports whether the row belongs to a server, with its settings, under a fault.
+// is reports whether the row matches the server, settings and fault kind.
 func (r *Row) is(server string, s settings, kind string) bool {
 	return r.Server == server && s.has(r) && r.Fault == kind
 }
 
 func (r *Row) method() int { return max(1, r.Method) }
 
-// sample is the waits from the shortest to the longest; the endless ones are at its end.
+// sample returns the outages in ascending order, with the unfinished ones last.
 func (r *Row) sample() stat.Sample {
 	order := make([]int, len(r.WaitsMs))
 	for i := range order {
@@ -131,16 +131,16 @@ func endless(r *Row, at int) int {
 	return 0
 }
 
-// holds reports whether the row has valid outages.
+// valid reports whether the row has valid outages.
 func (r *Row) valid() bool { return r.Void == "" && len(r.WaitsMs) > 0 }
 
-// median is that of the trials there are.
+// median returns the median outage of the recorded trials.
 func (r *Row) median() float64 { return r.sample().OrderStatistic(.5) }
 
-// wait writes the median, as a bound when half of the trials were endless.
+// wait formats the median, as a lower bound if at least half of the trials were unfinished.
 func (r *Row) wait() string { return r.bounded(len(r.WaitsMs)/2, r.median()) }
 
-// bounded writes a wait of the sample; place is where it, or the higher of the two that it is between, stands.
+// bounded formats an outage, as a lower bound if it is unfinished. place is its index in the sample, rounded up.
 func (r *Row) bounded(place int, ms float64) string {
 	text := table.Duration(1e3 * ms)
 	if place >= len(r.WaitsMs)-len(r.Endless) {
@@ -149,14 +149,14 @@ func (r *Row) bounded(place int, ms float64) string {
 	return text
 }
 
-// span writes the shortest and the longest wait.
+// span formats the minimum and maximum outage.
 func (r *Row) span() string {
 	waits := r.sample()
 	last := len(waits) - 1
 	return r.bounded(0, waits[0]) + " to " + r.bounded(last, waits[last])
 }
 
-// interval writes where the true median is with 95 %; "" of fewer than six trials (rule R9).
+// interval formats the 95% confidence interval of the median, or returns "" for fewer than six trials (rule R9).
 func (r *Row) interval() string {
 	waits := r.sample()
 	low, high, ok := waits.Interval(.5)
@@ -166,7 +166,7 @@ func (r *Row) interval() string {
 	return r.bounded(slices.Index(waits, low), low) + " to " + r.bounded(slices.Index(waits, high), high)
 }
 
-// of returns the product of a row; of one that is no more, what is known.
+// of returns a server's product, or a placeholder if the league no longer has it.
 func (l *League) of(server string) product.Product {
 	for _, p := range l.products {
 		if p.Name == server {

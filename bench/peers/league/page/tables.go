@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// rowsTable is each row with its numbers.
+// rowsTable returns the table of the given rows.
 func (l *League) rowsTable(rows []*Row) *table.Table {
 	t := &table.Table{Columns: []table.Column{
 		{Name: "server", Text: true}, {Name: "settings", Text: true}, {Name: "fault", Text: true}, {Name: "trials"},
@@ -40,7 +40,7 @@ func (l *League) rowsTable(rows []*Row) *table.Table {
 		t.Add(table.Of(l.of(r.Server).Title+" "+r.Version), table.Of(l.settings(r)), table.Of(wordsOf(r.Fault).head),
 			table.Of(trials), median, table.Of(interval), table.Of(span), table.Of(table.Count(r.Acked)), lost)
 	}
-	const intervals = 5 // which small samples have not
+	const intervals = 5 // the CI column, which is empty for small samples
 	if !slices.ContainsFunc(t.Rows, func(row []table.Cell) bool { return row[intervals].Text != "" }) {
 		t.Columns = slices.Delete(t.Columns, intervals, intervals+1)
 		for i := range t.Rows {
@@ -50,7 +50,7 @@ func (l *League) rowsTable(rows []*Row) *table.Table {
 	return t
 }
 
-// promises is what each server promised, what it kept, and what repeats its rows.
+// promises returns the table of each server's documented and observed durability, with the command to reproduce it.
 func (l *League) promises(link func(server string) string) *table.Table {
 	t := &table.Table{Columns: []table.Column{
 		{Name: "server", Text: true}, {Name: "as configured here, an acknowledged write is", Text: true}, {Name: "writes kept", Text: true},
@@ -59,7 +59,7 @@ func (l *League) promises(link func(server string) string) *table.Table {
 	for _, name := range l.servers() {
 		p := l.of(name)
 		k := l.kept(name)
-		if k.faults == 0 { // it has only earlier rows, or rows as shipped
+		if k.faults == 0 { // only rows of earlier methods or with shipped settings
 			continue
 		}
 		cell := table.Of(k.String())
@@ -76,7 +76,7 @@ func (l *League) promises(link func(server string) string) *table.Table {
 	return t
 }
 
-// command measures the first fault of a server again, with all its settings.
+// command returns the command that repeats a server's rows for the first fault kind.
 func (l *League) command(server string) string {
 	trials := 0
 	for _, r := range l.all() {
@@ -91,7 +91,7 @@ func (l *League) command(server string) string {
 	return fmt.Sprintf("raftmark-peers league --servers %s --faults %s %s %d", server, l.rows[0].Fault, flag, max(1, trials))
 }
 
-// versions are those of a server that were measured.
+// versions returns the measured versions of a server.
 func (l *League) versions(server string) (all []string) {
 	for _, r := range l.rows {
 		if r.Server == server && !slices.Contains(all, r.Version) {
@@ -101,7 +101,7 @@ func (l *League) versions(server string) (all []string) {
 	return all
 }
 
-// ownPage is the page of a server beside that of the league, if there is one.
+// ownPage returns the name of a server's page in the league's directory, or "" if there is none.
 func (l *League) ownPage(server string) string {
 	if _, err := os.Stat(filepath.Join(l.dir, server+".md")); err != nil {
 		return ""
@@ -109,7 +109,7 @@ func (l *League) ownPage(server string) string {
 	return server + ".md"
 }
 
-// absent says which rows are missing of the faults that were measured, and why.
+// absent lists the missing rows for the measured faults, with the reasons.
 func (l *League) absent() (items []string) {
 	for _, p := range l.products {
 		if !slices.ContainsFunc(l.all(), func(r *Row) bool { return r.Server == p.Name }) {
@@ -165,7 +165,7 @@ func (l *League) void() (items []string) {
 	return items
 }
 
-// odd lists the benchmark's findings by row.
+// warnings lists the benchmark's findings by row.
 func (l *League) warnings() (items []string) {
 	for _, r := range l.rows {
 		if len(r.Notes) > 0 {
@@ -175,17 +175,17 @@ func (l *League) warnings() (items []string) {
 	return items
 }
 
-// called names a row.
+// called returns a row's display name.
 func (l *League) called(r *Row) string {
 	return fmt.Sprintf("%s, %s, %s", l.of(r.Server).Title, l.settings(r), wordsOf(r.Fault).when)
 }
 
-// latest is when the last row was measured.
+// latest returns the start time of the most recent row.
 func (l *League) latest() time.Time {
 	return slices.MaxFunc(l.rows, func(a, b *Row) int { return a.Started.Compare(b.Started) }).Started
 }
 
-// machineKinds is how many kinds of machine rows were measured on.
+// machineKinds returns the number of distinct host types that the rows were measured on.
 func (l *League) machineKinds() int {
 	kinds := map[Machine]bool{}
 	for _, r := range l.rows {

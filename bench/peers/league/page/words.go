@@ -12,11 +12,11 @@ import (
 	"github.com/raftmark/raftmark/internal/faultkind"
 )
 
-// faultWords are what a page calls a fault of the league.
+// faultWords holds the page's descriptions of a fault kind.
 type faultWords struct {
-	head string // of a panel
-	when string // clients wait
-	done string // to the servers, exactly
+	head string // panel title
+	when string // clause that completes "the outage ..."
+	done string // exactly what is done to the servers
 }
 
 func wordsOf(kind string) faultWords {
@@ -63,7 +63,7 @@ func wordsOf(kind string) faultWords {
 	return faultWords{name, "after " + name, k.Does}
 }
 
-// shortHead is the title of a small panel, up to eight of which share the width of the chart.
+// shortHead returns the title of a small panel. Up to eight panels share the width of the chart.
 func shortHead(kind string) string {
 	return cmp.Or(map[string]string{
 		fault.LeaderShutdown: "SIGTERM", fault.LeaderPause: "Frozen", fault.PowerLoss: "Power loss",
@@ -79,7 +79,7 @@ func seconds(d time.Duration) string {
 	return fmt.Sprintf("%g s", d.Seconds())
 }
 
-// spoken writes milliseconds as one says them: two digits, in seconds from a tenth of one on.
+// spoken formats milliseconds with two significant digits, in seconds from 0.1 s upward.
 func spoken(ms float64) string {
 	if ms < 99.5 {
 		return twoDigits(ms) + " ms"
@@ -95,7 +95,7 @@ func twoDigits(x float64) string {
 	return fmt.Sprintf("%.*f", decimals, x)
 }
 
-// listed joins words as a sentence does.
+// listed joins words as "a, b and c".
 func listed(words []string) string {
 	last := len(words) - 1
 	if last < 1 {

@@ -20,8 +20,8 @@ const (
 	figuresDir = "figures"
 )
 
-// Write makes the page in the folder that was read, and returns its path. A README.md that is there gets its marked
-// parts; no other file of somebody else is touched.
+// Write renders the page into the league's directory and returns its path. It also regenerates the marked parts of an
+// existing README.md. It modifies no other file that it did not create.
 func (l *League) Write() (path string, err error) {
 	text, err := l.data()
 	if err == nil {
@@ -47,7 +47,7 @@ func replace(path string, text []byte) error {
 	return atomicfile.Write(path, text, atomicfile.Options{})
 }
 
-// data is league.json, a line a row.
+// data encodes league.json, with one row per line.
 func (l *League) data() ([]byte, error) {
 	var b bytes.Buffer
 	schema, rows := schema2, l.all()

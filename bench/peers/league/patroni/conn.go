@@ -15,11 +15,11 @@ import (
 )
 
 const (
-	connsMax  = 16                    // of a client, to the primary
-	lookEvery = 10 * time.Millisecond // whether a standby has become the primary
+	connsMax  = 16                    // connections per client to the primary
+	lookEvery = 10 * time.Millisecond // polling interval for a standby's promotion
 )
 
-// pool returns up to so many connections to a node, which are made when they are used.
+// pool returns a pool of up to conns connections to a node, which are opened on demand.
 func (c *cluster) pool(n product.Node, conns int32) (*pgxpool.Pool, error) {
 	o, err := pgxpool.ParseConfig(fmt.Sprintf(
 		"host=%s port=%d user=postgres password=%s dbname=postgres sslmode=disable", n.IP(), n.Ports[0], c.password))
@@ -27,11 +27,11 @@ func (c *cluster) pool(n product.Node, conns int32) (*pgxpool.Pool, error) {
 		return nil, err
 	}
 	o.MaxConns = conns
-	o.ShouldPing = func(context.Context, pgxpool.ShouldPingParams) bool { return false } // a round trip before the request
+	o.ShouldPing = func(context.Context, pgxpool.ShouldPingParams) bool { return false } // saves a round trip
 	return pgxpool.NewWithConfig(context.Background(), o)
 }
 
-// Dial returns when the node is the primary: writes at a standby are refused, and a connection costs it a process.
+// Dial waits until the node is the primary. A standby rejects writes, and each connection costs it a process.
 func (c *cluster) Dial(ctx context.Context, n product.Node) (product.Conn, error) {
 	if c.isStore(n) { // like a standby that is never promoted
 		<-ctx.Done()
@@ -56,7 +56,7 @@ func (c *cluster) Dial(ctx context.Context, n product.Node) (product.Conn, error
 	}
 }
 
-// conn is a client's connections to a node that was the primary when it was made.
+// conn is a client's connection pool for a node that was the primary at dial time.
 type conn struct{ pool *pgxpool.Pool }
 
 func (c conn) Close() error {
@@ -68,7 +68,7 @@ func (c conn) Do(ctx context.Context, op *loadgen.Op) error {
 	one, err := c.pool.Acquire(ctx)
 	if err != nil {
 		if ctx.Err() != nil {
-			return product.Refused(err) // all connections were waiting
+			return product.Refused(err) // all connections were busy
 		}
 		return product.Gone(err, false)
 	}
@@ -90,7 +90,7 @@ func (c conn) Do(ctx context.Context, op *loadgen.Op) error {
 	return classify(err)
 }
 
-// classify says what an error means for a statement that was its own transaction.
+// classify maps the error of an autocommit statement to its outcome.
 func classify(err error) error {
 	var said *pgconn.PgError
 	switch {
@@ -98,9 +98,9 @@ func classify(err error) error {
 		return product.Gone(err, !pgconn.SafeToRetry(err))
 	case said.Code == "25006": // read_only_sql_transaction: a standby
 		return product.Gone(err, false)
-	case said.SeverityUnlocalized == "ERROR": // it was rolled back
+	case said.SeverityUnlocalized == "ERROR": // the statement was rolled back
 		return product.Refused(err)
-	default: // the server ends the connection, maybe while a commit waits for the standby
+	default: // the server closes the connection, possibly while a commit waits for the standby
 		return product.Gone(err, true)
 	}
 }

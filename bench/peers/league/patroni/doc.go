@@ -1,3 +1,3 @@
-// Package patroni adds PostgreSQL under Patroni, with an etcd on each node, to the league. docs/peers/league/patroni.md
-// justifies each setting.
+// Package patroni adds PostgreSQL under Patroni, with etcd on a separate node, to the league.
+// docs/peers/league/patroni.md justifies each setting.
 package patroni

@@ -24,7 +24,7 @@ import (
 //go:embed patroni.yml
 var settings string
 
-// databases is the number of nodes that run PostgreSQL. One more node runs etcd, which no fault of the leader affects.
+// databases is the number of nodes that run PostgreSQL. One more node runs etcd, so leader faults do not affect it.
 const databases = 3
 
 // Product returns PostgreSQL under Patroni.
@@ -52,16 +52,16 @@ func with(synchronous bool) product.Product {
 	}
 }
 
-// programs returns the folder of the newest PostgreSQL, where Debian has it.
+// programs returns the bin directory of the newest PostgreSQL in Debian's layout.
 func programs() string {
-	found, _ := filepath.Glob("/usr/lib/postgresql/*/bin") // the pattern is a good one
+	found, _ := filepath.Glob("/usr/lib/postgresql/*/bin") // the pattern is valid
 	if len(found) == 0 {
 		return "/usr/lib/postgresql/15/bin"
 	}
 	return slices.Max(found)
 }
 
-// version has Patroni's too, which decides how long an outage is.
+// version returns the versions of PostgreSQL and of Patroni, which determines the length of an outage.
 func version(ctx context.Context) (string, error) {
 	own, err := product.VersionOf(programs()+"/postgres", "--version")(ctx)
 	if err != nil {
@@ -71,15 +71,15 @@ func version(ctx context.Context) (string, error) {
 	return fmt.Sprintf("%s (patroni %s)", own, patroni), err
 }
 
-// cluster is the nodes. Ports are PostgreSQL's and Patroni's, or on the last node those of etcd.
+// cluster implements product.Cluster. The ports are PostgreSQL's and Patroni's, or etcd's on the last node.
 type cluster struct {
 	place       product.Place
 	synchronous bool
 	password    string
-	asked       []*pgxpool.Pool // for their state, with one connection each
+	asked       []*pgxpool.Pool // one connection per node, for state queries
 	store       product.Cluster
-	storeNode   product.Node // the last node, as the only member of the store
-	records     product.Conn // to the store
+	storeNode   product.Node // the last node, which is etcd's only member
+	records     product.Conn // connection to etcd
 }
 
 func newCluster(p product.Place, synchronous bool) (product.Cluster, error) {
@@ -127,7 +127,7 @@ func (c *cluster) Commands(n product.Node) ([]product.Command, error) {
 	}}, os.MkdirAll(home, 0o700)
 }
 
-// Form makes the table, at whoever became the primary.
+// Form creates the table on whichever node became the primary.
 func (c *cluster) Form(ctx context.Context) error {
 	return product.Until(ctx, func() (err error) {
 		for _, pool := range c.asked {
@@ -147,8 +147,8 @@ func (c *cluster) Close() error {
 	return errors.Join(c.records.Close(), c.store.Close())
 }
 
-// State counts a standby when it streams. In synchronous mode, Patroni must also have recorded a synchronous standby,
-// because it promotes no other. The node of etcd follows while etcd serves.
+// State reports a standby as following if it is streaming. In synchronous mode, Patroni must also have recorded a
+// synchronous standby, because it promotes no other. The etcd node counts as following while etcd is serving.
 func (c *cluster) State(ctx context.Context, n product.Node) (s product.State, err error) {
 	if c.isStore(n) {
 		s, err = c.store.State(ctx, c.storeNode)
@@ -168,7 +168,7 @@ func (c *cluster) State(ctx context.Context, n product.Node) (s product.State, e
 	return s, err
 }
 
-// hasStandby says whether Patroni's record of who is synchronous names a standby.
+// hasStandby reports whether Patroni's sync record names a standby.
 func hasStandby(record []byte) (bool, error) {
 	if len(record) == 0 {
 		return false, nil

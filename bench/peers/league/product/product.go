@@ -14,9 +14,9 @@ type (
 	Product = product.Product
 	// Place is where a cluster runs.
 	Place = product.Place
-	// Node is the directory and the addresses of one node.
+	// Node holds the directory and addresses of one node.
 	Node = product.Node
-	// Cluster is the nodes of one server.
+	// Cluster is the set of nodes of one server product.
 	Cluster = product.Cluster
 	// Command is a process of a node.
 	Command = product.Command

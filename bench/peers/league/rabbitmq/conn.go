@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// closeWithin bounds the farewell to a node that may hang.
+// closeWithin bounds closing a connection to a node that may hang.
 const closeWithin = time.Second
 
 func dial(ctx context.Context, n product.Node) (*amqp.Connection, error) {
@@ -20,16 +20,16 @@ func dial(ctx context.Context, n product.Node) (*amqp.Connection, error) {
 		Dial: func(network, address string) (net.Conn, error) {
 			conn, err := (&net.Dialer{}).DialContext(ctx, network, address)
 			if end, ok := ctx.Deadline(); ok && err == nil {
-				err = conn.SetDeadline(end) // of the greeting; the library lifts it
+				err = conn.SetDeadline(end) // for the handshake; the library clears it afterwards
 			}
 			return conn, err
 		},
 	})
 }
 
-// Dial returns when the node has confirmed a message. In RabbitMQ 3.10 a channel that publishes for the first time after
-// the leader's node died can be refused until that node is back; one that has published before goes on with the next
-// leader.
+// Dial returns once the node has confirmed a message. In RabbitMQ 3.10, a channel that first publishes after the
+// leader's node has failed can be rejected until that node returns. A channel that has published before continues with
+// the next leader.
 func (c *cluster) Dial(ctx context.Context, n product.Node) (product.Conn, error) {
 	connection, err := dial(ctx, n)
 	if err != nil {
@@ -56,7 +56,7 @@ type conn struct {
 	node    product.Node
 }
 
-// Close ends the connection.
+// Close closes the connection.
 func (c *conn) Close() error { return c.CloseDeadline(time.Now().Add(closeWithin)) }
 
 func (c *conn) Do(ctx context.Context, op *loadgen.Op) (err error) {
@@ -71,7 +71,7 @@ func (c *conn) Do(ctx context.Context, op *loadgen.Op) (err error) {
 	return nil
 }
 
-// publish returns when the message was confirmed. A connection without a confirm until ctx ends is given up.
+// publish waits for the publisher confirm. If ctx is done first, the connection is reported as gone.
 func publish(ctx context.Context, channel *amqp.Channel, id string, body []byte) error {
 	confirmation, err := channel.PublishWithDeferredConfirm("", queue, false, false,
 		amqp.Publishing{DeliveryMode: amqp.Persistent, MessageId: id, Body: body})
@@ -86,7 +86,7 @@ func publish(ctx context.Context, channel *amqp.Channel, id string, body []byte)
 		return nil
 	case channel.IsClosed():
 		return product.Gone(errors.New("the connection closed before the publisher confirm"), true)
-	default: // it may refuse all that follow
+	default: // the node may also reject all later messages
 		return product.Gone(errors.New("the node rejected the message"), true)
 	}
 }

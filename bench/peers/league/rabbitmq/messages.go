@@ -16,16 +16,17 @@ import (
 
 const takeWithin = time.Minute
 
-// messages is what the queue had when it was gone through last. It is gone through again once a write was acknowledged.
+// messages caches the result of the last scan of the queue. Any acknowledged write invalidates it.
 type messages struct {
 	acknowledged atomic.Int64
 
 	mu     sync.Mutex
 	values map[string][]byte // by key
-	taken  int64             // acknowledged, before the queue was gone through
+	taken  int64             // value of acknowledged before the scan
 }
 
-// value takes longer than a client may want to wait when the queue has to be gone through: the others need that too.
+// value returns a key's value, scanning the queue if necessary. The scan ignores the caller's deadline, because other
+// readers need its result too.
 func (c *cluster) value(ctx context.Context, from product.Node, key string) ([]byte, error) {
 	m := &c.messages
 	m.mu.Lock()
@@ -42,13 +43,13 @@ func (c *cluster) value(ctx context.Context, from product.Node, key string) ([]b
 	return m.values[key], nil
 }
 
-// take goes through the queue up to a message that it puts there itself. The end of the connection gives all back.
+// take publishes a marker and scans the queue up to it. Closing the connection requeues all messages.
 func take(ctx context.Context, from product.Node) (map[string][]byte, error) {
 	connection, err := dial(ctx, from)
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = connection.CloseDeadline(time.Now().Add(closeWithin)) }() // it may have ended already
+	defer func() { _ = connection.CloseDeadline(time.Now().Add(closeWithin)) }() // it may already be closed
 	last, values := rand.Text(), map[string][]byte{}
 	channel, err := connection.Channel()
 	if err == nil {
@@ -58,7 +59,7 @@ func take(ctx context.Context, from product.Node) (map[string][]byte, error) {
 		err = publish(ctx, channel, last, nil)
 	}
 	for err == nil {
-		if channel, err = connection.Channel(); err != nil { // each holds so many messages that were not acknowledged
+		if channel, err = connection.Channel(); err != nil { // a channel limits its unacknowledged messages
 			break
 		}
 		if err = channel.Qos(math.MaxUint16, 0, false); err != nil {
@@ -76,7 +77,7 @@ func take(ctx context.Context, from product.Node) (map[string][]byte, error) {
 	return nil, err
 }
 
-// collect says whether the last message was among those of a channel.
+// collect stores one channel's deliveries in to, and reports whether it reached the marker last.
 func collect(ctx context.Context, from <-chan amqp.Delivery, last string, to map[string][]byte) (found bool, err error) {
 	for range math.MaxUint16 {
 		select {

@@ -23,16 +23,16 @@ import (
 
 const (
 	program = "rabbitmq-server"
-	debian  = "/usr/lib/rabbitmq/bin" // whose commands are on the PATH of root alone
+	debian  = "/usr/lib/rabbitmq/bin" // Debian puts these commands only on root's PATH
 	queue   = "raftmark"
-	lagsMax = 2000 // entries: some versions count them every 5 s
-	// deliveriesMax is how often a message may be given back, which each read of the queue does with all of them: by
-	// default it is dropped after 20 times.
+	lagsMax = 2000 // in entries; some versions update the count only every 5 s
+	// deliveriesMax is the queue's delivery limit. Each scan requeues all messages, and by default a message is dropped
+	// after 20 requeues.
 	deliveriesMax = 1 << 30
 )
 
-// stateProgram is run by each node, and tells who connects its role in the queue. RabbitMQ's own tools start an Erlang
-// for each question.
+// stateProgram runs in each node and reports the node's role in the queue to any client that connects. RabbitMQ's own
+// tools would start an Erlang VM for each query.
 //
 //go:embed state.erl
 var stateProgram string
@@ -53,8 +53,8 @@ func Product() product.Product {
 	}
 }
 
-// script returns the path of the program. What is on PATH may be a link to a wrapper, which lies beside it and would run
-// it as another user.
+// script returns the path of the program. The entry on PATH may be a symlink to a wrapper in the program's directory,
+// which would run it as another user.
 func script() string {
 	found, err := exec.LookPath(program)
 	if err == nil {
@@ -66,30 +66,30 @@ func script() string {
 	return filepath.Join(filepath.Dir(found), program)
 }
 
-// version takes it from the names of files: to ask RabbitMQ's tools starts an Erlang, and a port mapper that stays.
+// version reads the version from file names, because RabbitMQ's tools start an Erlang VM and leave epmd running.
 func version(context.Context) (string, error) {
 	root := filepath.Dir(filepath.Dir(script()))
 	for _, pattern := range []string{"plugins/rabbit-[0-9]*", "lib/rabbitmq_server-[0-9]*"} {
-		if found, _ := filepath.Glob(filepath.Join(root, pattern)); len(found) > 0 { // the patterns are good ones
+		if found, _ := filepath.Glob(filepath.Join(root, pattern)); len(found) > 0 { // the patterns are valid
 			return found[0][strings.LastIndexByte(found[0], '-')+1:], nil
 		}
 	}
 	return "", fmt.Errorf("no file below %s names RabbitMQ's version", root)
 }
 
-// cluster is the nodes. Ports are for clients, for their state, for the port mapper of the node, for its distribution
-// port as RabbitMQ checks it, and (that of the first node) as it is: the same one for all, each on an address of its own.
-// So nobody needs the port mapper of another node, which dies with that.
+// cluster implements product.Cluster. A node's ports are: clients, state queries, epmd, the distribution port that
+// RabbitMQ checks, and the actual distribution port. All nodes use the first node's distribution port, each on its own
+// address, so no node depends on another node's epmd, which dies with that node.
 type cluster struct {
 	place    product.Place
 	cookie   string
-	applied  atomic.Int64 // by the leader
+	applied  atomic.Int64 // the leader's applied index
 	messages messages
 }
 
 func address(n product.Node) string { return cmp.Or(n.Host, fmt.Sprintf("127.0.0.%d", n.ID+1)) }
 
-// tuple writes an address as Erlang does.
+// tuple formats an IP address as an Erlang tuple.
 func tuple(address string) string { return "{" + strings.ReplaceAll(address, ".", ",") + "}" }
 
 func (c *cluster) Commands(n product.Node) ([]product.Command, error) {
@@ -102,7 +102,7 @@ func (c *cluster) Commands(n product.Node) ([]product.Command, error) {
 	if t := c.place.Election; t > 0 {
 		settings += fmt.Sprintf(", {aten, [{poll_interval, %d}]}", t.Milliseconds())
 	}
-	cookie := n.Path(".erlang.cookie") // in its home; nodes with another one are strangers
+	cookie := n.Path(".erlang.cookie") // in the node's home; peers must have the same cookie
 	if err := os.Remove(cookie); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
@@ -115,7 +115,7 @@ func (c *cluster) Commands(n product.Node) ([]product.Command, error) {
 		Program: script(),
 		Args: []string{
 			"-erl_epmd_port", everywhere,
-			"-env", "ERL_ZFLAGS", "-erl_epmd_port " + everywhere + " -dist_listen false", // for the one that looks for nodes
+			"-env", "ERL_ZFLAGS", "-erl_epmd_port " + everywhere + " -dist_listen false", // for peer discovery
 			"-kernel", "inet_dist_use_interface", tuple(address(n)),
 			"-eval", strings.NewReplacer("PORT", strconv.Itoa(n.Ports[1]), "ADDRESS", tuple(n.IP())).Replace(stateProgram),
 		},
@@ -131,7 +131,7 @@ func (c *cluster) Commands(n product.Node) ([]product.Command, error) {
 	}}, nil
 }
 
-// Form declares the queue, when all nodes are there to have a member of it.
+// Form waits for all nodes to join and then declares the queue, so that each node gets a replica.
 func (c *cluster) Form(ctx context.Context) error {
 	for _, n := range c.place.Nodes {
 		if err := product.Until(ctx, func() error {
@@ -160,11 +160,11 @@ func (c *cluster) Form(ctx context.Context) error {
 	return one.Close()
 }
 
-// answer is what a node says of itself.
+// answer is a node's reply to a state query.
 type answer struct {
-	role    string // of its member of the queue
+	role    string // role of the node's queue replica
 	applied int64
-	nodes   int // of the cluster that run, as long as there is no queue
+	nodes   int // running cluster nodes; valid until the queue exists
 }
 
 func ask(ctx context.Context, n product.Node) (a answer, err error) {
@@ -175,7 +175,7 @@ func ask(ctx context.Context, n product.Node) (a answer, err error) {
 	return a, err
 }
 
-// Close has nothing to do: no connection is kept.
+// Close does nothing, because the cluster keeps no connections.
 func (*cluster) Close() error { return nil }
 
 func (c *cluster) State(ctx context.Context, n product.Node) (product.State, error) {

@@ -30,8 +30,8 @@ func version(ctx context.Context, binary string) (string, error) {
 	return parseVersion(string(out))
 }
 
-// parseVersion reads "raftmark v1.2.3, go1.26.8"; a build without a version says (devel), or has its commit at the end
-// of a version that Go made up.
+// parseVersion parses "raftmark v1.2.3, go1.26.8". An untagged build reports (devel) or a Go pseudo-version, from which
+// the commit is returned.
 func parseVersion(text string) (string, error) {
 	words, _, _ := strings.Cut(text, ",")
 	_, version, ok := strings.Cut(words, " ")

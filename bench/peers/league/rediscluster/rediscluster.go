@@ -11,8 +11,8 @@ import (
 )
 
 const (
-	shard = 3 // nodes that have the keys of the load: the first ones
-	// tag comes before all keys: what is in braces decides their slot, which is 3409.
+	shard = 3 // the first nodes form the shard that holds the load's keys
+	// tag is the hash tag that prefixes all keys and maps them to slot 3409.
 	tag = "{raftmark}"
 
 	defaultTimeout = 15 * time.Second // cluster-node-timeout
@@ -44,7 +44,7 @@ func with(hardened bool) product.Product {
 	}
 }
 
-// cluster is the nodes. Ports are for clients, and for the cluster bus.
+// cluster implements product.Cluster. A node's ports are for clients and for the cluster bus.
 type cluster struct {
 	*redisconn.Nodes
 	place    product.Place
@@ -66,7 +66,7 @@ func (c *cluster) Commands(n product.Node) ([]product.Command, error) {
 	return []product.Command{{Program: "redis-server", Args: args}}, nil
 }
 
-// Form has the nodes meet, gives the slots to the masters, and the replicas to the first of them.
+// Form introduces the nodes, assigns the slots to the masters, and attaches the replicas to the first master.
 func (c *cluster) Form(ctx context.Context) error {
 	first, slots := c.place.Nodes[0], [][2]int{{0, 5460}, {5461, 10922}, {10923, 16383}}
 	for i, n := range c.place.Nodes {
@@ -102,7 +102,7 @@ func (c *cluster) Form(ctx context.Context) error {
 			if err := at.ClusterReplicate(ctx, id).Err(); err != nil {
 				return fmt.Errorf("make node %d a replica: %w", n.ID, err)
 			}
-			// It is written, but not synced: a node that loses its power soon would not know it any more.
+			// Redis writes the new role without syncing it, so an early power loss would discard it.
 			if err := at.ClusterSaveConfig(ctx).Err(); err != nil {
 				return fmt.Errorf("save the cluster configuration of node %d: %w", n.ID, err)
 			}
@@ -111,7 +111,7 @@ func (c *cluster) Form(ctx context.Context) error {
 	return nil
 }
 
-// until returns when a node has a value in its CLUSTER INFO.
+// until waits until a field of the node's CLUSTER INFO has the wanted value.
 func (c *cluster) until(ctx context.Context, n product.Node, name, want string) error {
 	return product.Until(ctx, func() error {
 		info, err := c.info(ctx, n)
@@ -127,7 +127,8 @@ func (c *cluster) info(ctx context.Context, n product.Node) (redisconn.Info, err
 	return redisconn.ParseInfo(text), err
 }
 
-// State tells of the shard that has the keys. A master of another one follows as long as the cluster is whole for it.
+// State reports a node's role in the shard that holds the keys. A master of another shard counts as following while its
+// cluster_state is ok.
 func (c *cluster) State(ctx context.Context, n product.Node) (s product.State, err error) {
 	whole, err := c.info(ctx, n)
 	if err != nil || whole["cluster_state"] != "ok" {

@@ -17,35 +17,34 @@ import (
 )
 
 const (
-	// connsMax is how many requests are under way at a node: WAIT holds up the connection that it is sent on.
+	// connsMax is the maximum number of requests in flight per node. Each needs a connection, because WAIT blocks it.
 	connsMax = 256
-	// readConfirmWithin is how long a primary may take to show that it has replicas, before what it says is not believed.
+	// readConfirmWithin is how long a primary may take to confirm its replicas before a read fails.
 	readConfirmWithin = 100 * time.Millisecond
 )
 
-// Options say what is asked of the server beside the keys.
+// Options configure a connection.
 type Options struct {
-	// Replicas have to confirm a write before it counts as acknowledged, and to be there when a key is read: that they
-	// have synced it (WAITAOF, since Redis 7.2), or only that they have got it (WAIT). 0: what the server answers is
-	// enough.
+	// Replicas is the number of replicas that must confirm each write, and be connected during each read. They confirm an
+	// fsync (WAITAOF, since Redis 7.2) or only receipt (WAIT). With 0, the server's reply suffices.
 	Replicas int
-	// Prefix comes before each key.
+	// Prefix is prepended to each key.
 	Prefix string
 }
 
-// Conn is the connections to one node. It implements [product.Conn].
+// Conn is a connection pool for one node. It implements [product.Conn].
 type Conn struct {
 	client  *redis.Client
 	options Options
-	syncs   bool // the server knows WAITAOF
+	syncs   bool // the server supports WAITAOF
 }
 
-// Dial connects to a node, and returns when it answers.
+// Dial connects to a node and waits until it responds.
 func Dial(ctx context.Context, n product.Node, o Options) (product.Conn, error) {
 	c := &Conn{client: newClient(n), options: o}
 	err := c.client.Ping(ctx).Err()
 	if err == nil && o.Replicas > 0 {
-		var known []any // each command that is asked for, or nil
+		var known []any // one element per command; nil if unsupported
 		known, err = c.client.Do(ctx, "COMMAND", "INFO", "WAITAOF").Slice()
 		c.syncs = len(known) == 1 && known[0] != nil
 	}
@@ -56,7 +55,7 @@ func Dial(ctx context.Context, n product.Node, o Options) (product.Conn, error) 
 }
 
 func newClient(n product.Node) *redis.Client {
-	logging.Disable() // what it logs comes back as an error, too
+	logging.Disable() // logged errors are also returned
 	return redis.NewClient(&redis.Options{
 		Addr: n.Address(0), Protocol: 2, DisableIdentity: true,
 		MaxRetries: -1, DialerRetries: 1, PoolSize: connsMax, PoolTimeout: loadgen.TimeoutMax,
@@ -65,10 +64,10 @@ func newClient(n product.Node) *redis.Client {
 	})
 }
 
-// Do implements [product.Conn]. The library knows the deadline of a context, and not its end.
+// Do implements [product.Conn]. The library honors a context's deadline but not its cancellation.
 func (c *Conn) Do(ctx context.Context, op *loadgen.Op) error {
 	return product.Apart(ctx, op, func(own *loadgen.Op) (err error) {
-		on := c.client.Conn() // WAIT is about the writes of its connection
+		on := c.client.Conn() // WAIT covers only writes on the same connection
 		defer func() { _ = on.Close() }()
 		key := c.options.Prefix + string(own.Key)
 		if own.Kind.Writes() {
@@ -86,7 +85,7 @@ func (c *Conn) set(ctx context.Context, on *redis.Conn, key string, value []byte
 	return c.confirm(ctx, on, true)
 }
 
-// get reads a key. A replica of Redis would answer, too, and so would a primary that has been replaced and was not told.
+// get reads a key and confirms the replicas, because a Redis replica or a stale primary would also answer a GET.
 func (c *Conn) get(ctx context.Context, on *redis.Conn, key string) ([]byte, error) {
 	value, err := on.Get(ctx, key).Bytes()
 	if errors.Is(err, redis.Nil) {
@@ -98,12 +97,12 @@ func (c *Conn) get(ctx context.Context, on *redis.Conn, key string) ([]byte, err
 	return value, c.confirm(ctx, on, false)
 }
 
-// confirm returns when enough replicas have what was written on a connection, or are there when nothing was.
+// confirm waits until enough replicas have the connection's writes, or, after a read, are connected.
 func (c *Conn) confirm(ctx context.Context, on *redis.Conn, written bool) error {
 	if c.options.Replicas == 0 {
 		return nil
 	}
-	within := time.Duration(0) // for ever
+	within := time.Duration(0) // no timeout
 	if !written {
 		within = readConfirmWithin
 	}
@@ -117,12 +116,12 @@ func (c *Conn) confirm(ctx context.Context, on *redis.Conn, written bool) error 
 	return nil
 }
 
-// wait returns how many replicas have confirmed what was written on a connection.
+// wait returns the number of replicas that have confirmed the connection's writes.
 func (c *Conn) wait(ctx context.Context, on *redis.Conn, within time.Duration) (int64, error) {
 	if !c.syncs {
 		return on.Wait(ctx, c.options.Replicas, within).Result()
 	}
-	have, err := on.WaitAOF(ctx, 1, c.options.Replicas, within).Result() // of the primary (0 or 1), and of replicas
+	have, err := on.WaitAOF(ctx, 1, c.options.Replicas, within).Result() // local fsyncs (0 or 1), replica fsyncs
 	if err == nil && len(have) == 2 && have[0] == 1 {
 		return have[1], nil
 	}
@@ -132,18 +131,18 @@ func (c *Conn) wait(ctx context.Context, on *redis.Conn, within time.Duration) (
 // Close implements [product.Conn].
 func (c *Conn) Close() error { return c.client.Close() }
 
-// failure says what an error of the library means for a request, of which a part may have been written before.
+// failure classifies a library error. written means that the request's write has already been executed.
 func failure(ctx context.Context, err error, written bool) error {
 	var said redis.Error
 	var dial *net.OpError
 	switch {
 	case errors.As(err, &said):
-		// An error is the answer to a command that was not begun; but UNKNOWN, which is raftmark's.
+		// An error reply means that the command was not executed, except for raftmark's UNKNOWN.
 		if code, _, _ := strings.Cut(said.Error(), " "); written || code == "UNKNOWN" {
 			return err
 		}
 		return product.Refused(err)
-	case errors.Is(err, redis.ErrClosed), errors.As(err, &dial) && dial.Op == "dial": // a timeout, too
+	case errors.Is(err, redis.ErrClosed), errors.As(err, &dial) && dial.Op == "dial": // includes dial timeouts
 		return product.Gone(err, written)
 	case ctx.Err() != nil, isTimeout(err):
 		return err

@@ -11,16 +11,16 @@ import (
 	"github.com/raftmark/raftmark/bench/peers/league/product"
 )
 
-// Nodes asks the nodes of a cluster about themselves, each over connections that it keeps.
+// Nodes queries the state of a cluster's nodes over persistent connections.
 type Nodes struct {
 	mu      sync.Mutex
 	clients map[int]*redis.Client // by port
 }
 
-// NewNodes returns an asker that is not connected.
+// NewNodes returns a Nodes that connects on demand.
 func NewNodes() *Nodes { return &Nodes{clients: map[int]*redis.Client{}} }
 
-// At returns the client that speaks with a node.
+// At returns the client for a node.
 func (a *Nodes) At(n product.Node) *redis.Client {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -31,7 +31,7 @@ func (a *Nodes) At(n product.Node) *redis.Client {
 	return a.clients[port]
 }
 
-// Close ends the connections.
+// Close closes the connections.
 func (a *Nodes) Close() error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -42,13 +42,13 @@ func (a *Nodes) Close() error {
 	return errors.Join(errs...)
 }
 
-// Info returns what a node says in sections of INFO.
+// Info returns the given sections of a node's INFO.
 func (a *Nodes) Info(ctx context.Context, n product.Node, sections ...string) (Info, error) {
 	text, err := a.At(n).Info(ctx, sections...).Result()
 	return ParseInfo(text), err
 }
 
-// Info is the fields of INFO, or of CLUSTER INFO.
+// Info holds the fields of INFO or CLUSTER INFO.
 type Info map[string]string
 
 // ParseInfo reads lines of the form name:value.
@@ -62,8 +62,8 @@ func ParseInfo(text string) Info {
 	return info
 }
 
-// State returns the part of a Redis server in its replication. A primary without replicas is not taken for one: it has
-// been replaced, and was not told, or takes no writes.
+// State returns a Redis server's replication role. A primary without replicas does not count as the leader: either it
+// is stale or it accepts no writes.
 func (i Info) State() product.State {
 	return product.State{
 		Leads:   i["role"] == "master" && i.replicas() > 0,
@@ -71,7 +71,7 @@ func (i Info) State() product.State {
 	}
 }
 
-// replicas returns how many have all but the last moment. Each has a line, as in slave0:ip=…,port=…,state=online,….
+// replicas returns the number of online replicas. Each has a line such as slave0:ip=…,port=…,state=online,….
 func (i Info) replicas() (online int) {
 	for name, value := range i {
 		if strings.HasPrefix(name, "slave") && strings.Contains(value, ",state=online,") {

@@ -16,22 +16,22 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// sessionTimeout is how long a server keeps the session of a client that is silent.
+// sessionTimeout is how long a server keeps the session of a silent client.
 const sessionTimeout = 10 * time.Second
 
 var errEnded = errors.New("the connection is closed")
 
-// client is a session with one server. It ends with its connection: the library's own way is to go on with another one.
+// client is a session with one server. It is closed with its connection, whereas the library would reconnect.
 type client struct {
 	conn  *zk.Conn
 	ended chan struct{}
 
-	syncing sync.Mutex // one at a time
+	syncing sync.Mutex // serializes sync requests
 	mu      sync.Mutex
-	next    *catchUp // has not been sent yet; nil: nobody waits for one
+	next    *catchUp // the next sync request, not yet sent; nil if no read is waiting
 }
 
-// catchUp is a question to the server that all reads share which wait for it.
+// catchUp is one sync request, shared by all reads that wait for it.
 type catchUp struct {
 	done chan struct{}
 	err  error
@@ -39,7 +39,7 @@ type catchUp struct {
 
 func (c *cluster) Dial(ctx context.Context, n product.Node) (product.Conn, error) {
 	if _, err := c.State(ctx, n); err != nil {
-		return nil, err // it would hang up
+		return nil, err // the server would close the connection
 	}
 	first, err := new(net.Dialer).DialContext(ctx, "tcp", n.Address(0))
 	if err != nil {
@@ -75,7 +75,7 @@ func (c *cluster) Dial(ctx context.Context, n product.Node) (product.Conn, error
 	case <-ctx.Done():
 		err = context.Cause(ctx)
 	}
-	go conn.Close() // it waits for an answer, for a second at most
+	go conn.Close() // Close waits up to a second for a reply
 	return nil, err
 }
 
@@ -90,7 +90,7 @@ func (c *client) Do(ctx context.Context, op *loadgen.Op) error {
 		return product.Gone(errEnded, false)
 	default:
 	}
-	// The library knows no context, and may send the request when the operation has ended.
+	// The library does not support contexts, and may send the request after the operation has completed.
 	return product.Apart(ctx, op, func(own *loadgen.Op) (err error) {
 		path := "/" + string(own.Key)
 		if own.Kind.Writes() {
@@ -105,13 +105,13 @@ func (c *client) Do(ctx context.Context, op *loadgen.Op) error {
 func (c *client) write(path string, value []byte) error {
 	_, err := c.conn.Create(path, value, zk.FlagPersistent, zk.WorldACL(zk.PermAll))
 	if errors.Is(err, zk.ErrNodeExists) {
-		_, err = c.conn.Set(path, value, -1) // whatever its version is
+		_, err = c.conn.Set(path, value, -1) // -1 matches any version
 	}
 	return err
 }
 
-// sync returns when the server has caught up with what the leader had when it was called. A session's requests are
-// served one by one, and this one takes a way to the leader.
+// sync waits until the server has caught up with the leader's state at the time of the call. Reads share sync requests,
+// because a session's requests are served sequentially and each sync involves the leader.
 func (c *client) sync() error {
 	c.mu.Lock()
 	own := c.next
@@ -122,7 +122,7 @@ func (c *client) sync() error {
 			c.syncing.Lock()
 			defer c.syncing.Unlock()
 			c.mu.Lock()
-			c.next = nil // who comes from now on needs another one
+			c.next = nil // later reads need a new sync
 			c.mu.Unlock()
 			_, own.err = c.conn.Sync("/")
 			close(own.done)
@@ -144,10 +144,10 @@ func (c *client) read(path string) ([]byte, error) {
 	return value, err
 }
 
-// judge says what became of a request.
+// classify marks connection errors, and whether the request may have been sent.
 func classify(err error) error {
 	switch {
-	case errors.Is(err, zk.ErrNoServer): // it was never sent
+	case errors.Is(err, zk.ErrNoServer): // the request was never sent
 		return product.Gone(err, false)
 	case errors.Is(err, zk.ErrConnectionClosed), errors.Is(err, zk.ErrClosing), errors.Is(err, zk.ErrSessionExpired):
 		return product.Gone(err, true)

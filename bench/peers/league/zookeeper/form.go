@@ -11,14 +11,14 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// What makes Java compile the way of a write: so many through each server, so many at once.
+// Warm-up load that makes the JVM compile the write path: writes per server, and their concurrency.
 const (
 	warmWrites  = 4000
 	warmWriters = 32
 )
 
-// Form makes an ensemble that has run for a while of one that was just started: its Java is warm, and its first snapshots
-// are on the disk. The servers do not sync those, and do not start again without one.
+// Form brings a new ensemble to the state of a long-running one: the JVMs are warm and the initial snapshots are on
+// disk. The servers do not sync those snapshots, but cannot restart without one.
 func (c *cluster) Form(ctx context.Context) error {
 	errs := make([]error, len(c.place.Nodes))
 	var all sync.WaitGroup
@@ -43,7 +43,7 @@ func (c *cluster) warm(ctx context.Context, n product.Node) error {
 			for range warmWrites / warmWriters {
 				op := &loadgen.Op{Kind: loadgen.Set, Key: []byte("raftmark:warm"), Value: make([]byte, 128)}
 				if conn.Do(ctx, op) != nil {
-					return // a server that is not warm is slow, and the steady phase shows it
+					return // a cold server shows up as slow in the steady phase
 				}
 			}
 		})

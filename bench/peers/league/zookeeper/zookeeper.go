@@ -12,10 +12,10 @@ import (
 	"github.com/raftmark/raftmark/bench/peers/league/product"
 )
 
-// Where Debian's packages have what runs.
+// Paths in Debian's packages.
 const (
 	script    = "/usr/share/zookeeper/bin/zkServer.sh"
-	classPath = "/usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar" // the second one logs to stderr
+	classPath = "/usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar" // slf4j logs to stderr
 )
 
 // Product returns ZooKeeper.
@@ -33,14 +33,14 @@ func Product() product.Product {
 	}
 }
 
-// cluster is ZooKeeper's nodes. Ports are for clients, for followers, and for elections.
+// cluster implements product.Cluster. A node's ports are for clients, followers and elections.
 type cluster struct{ place product.Place }
 
 func (c *cluster) Commands(n product.Node) ([]product.Command, error) {
 	tick, initTicks := defaultTick, 5
 	if t := c.place.Election; t > 0 {
 		tick = t / syncTicks
-		initTicks = int(10 * time.Second / tick) // as long as before
+		initTicks = int(10 * time.Second / tick) // keep the default of 10 s
 	}
 	var text strings.Builder
 	fmt.Fprintf(&text, "tickTime=%d\ninitLimit=%d\nsyncLimit=%d\ndataDir=%s\nclientPort=%d\nclientPortAddress=%s\n"+
@@ -67,12 +67,12 @@ const (
 	defaultTick = 2 * time.Second
 	// syncTicks is how many ticks a follower waits for a leader, and a leader for a follower.
 	syncTicks = 2
-	// By default, a server limits session timeouts to sessionTicksMax ticks. The client asks for sessionMax.
+	// By default, a server limits session timeouts to sessionTicksMax ticks. The client requests sessionMax.
 	sessionTicksMax = 20
 	sessionMax      = 10 * time.Second
 )
 
-// State asks with the one command of four letters that servers answer unless told otherwise.
+// State uses srvr, the only four-letter command that is enabled by default.
 func (*cluster) State(ctx context.Context, n product.Node) (product.State, error) {
 	answer, err := n.Ask(ctx, 0, "srvr")
 	if err != nil {
@@ -81,7 +81,7 @@ func (*cluster) State(ctx context.Context, n product.Node) (product.State, error
 	return stateOf(answer)
 }
 
-// Close has nothing to do: no connection is kept.
+// Close does nothing, because the cluster keeps no connections.
 func (*cluster) Close() error { return nil }
 
 func stateOf(answer string) (product.State, error) {
