@@ -58,7 +58,7 @@ func openHistory(path string, verify bool, load loadgen.Options) (*history, erro
 }
 
 // announce says before the load when the disk has no room for its history.
-func (h *history) announce(f *loadFlags, notes io.Writer) {
+func (h *history) warnIfDiskFull(f *loadFlags, notes io.Writer) {
 	if !h.writer.Regular() {
 		return // to a pipe: it takes no disk
 	}

@@ -70,7 +70,7 @@ func TestRoomForTheHistory(t *testing.T) {
 			t.Fatal(err)
 		}
 		var notes bytes.Buffer
-		h.announce(f, &notes)
+		h.warnIfDiskFull(f, &notes)
 		h.end()
 		if got := strings.Contains(notes.String(), "it will be incomplete"); got != want {
 			t.Errorf("%s: said %q", path, notes.String())

@@ -41,7 +41,7 @@ func (f *loadFlags) run(ctx context.Context, stdout, stderr io.Writer) (err erro
 			return exit.Usage(exit.OneLine(err))
 		}
 		defer r.history.end()
-		r.history.announce(f, stderr)
+		r.history.warnIfDiskFull(f, stderr)
 	}
 	if r.target, err = f.to.Open(f.reach); err != nil {
 		return exit.Usage(exit.OneLine(err))
@@ -75,7 +75,7 @@ func (f *loadFlags) run(ctx context.Context, stdout, stderr io.Writer) (err erro
 	if err != nil && !interrupted {
 		r.report.fail(fmt.Errorf("offer load: %w", err))
 	}
-	out := &keptWriter{to: stdout, notes: stderr, dirs: []string{".", os.TempDir()}}
+	out := &fallbackWriter{to: stdout, notes: stderr, dirs: []string{".", os.TempDir()}}
 	if !f.json {
 		r.report.figures(out)
 	}

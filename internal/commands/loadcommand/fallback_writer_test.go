@@ -23,7 +23,7 @@ func (g *gone) Write(b []byte) (int, error) {
 func TestFiguresOutliveTheirReader(t *testing.T) {
 	t.Chdir(t.TempDir())
 	var notes bytes.Buffer
-	out := &keptWriter{to: &gone{left: 1}, notes: &notes, dirs: []string{"/nowhere", "."}}
+	out := &fallbackWriter{to: &gone{left: 1}, notes: &notes, dirs: []string{"/nowhere", "."}}
 	for _, text := range []string{"p50 1ms\n", "p99 2ms\n", "VALID\n"} {
 		if _, err := out.Write([]byte(text)); err != nil {
 			t.Fatal(err)
@@ -34,13 +34,13 @@ func TestFiguresOutliveTheirReader(t *testing.T) {
 		t.Errorf("got %q, %v; said %q", text, err, notes.String())
 	}
 	// Another run of the same terminal ends with it, and keeps its own.
-	other := &keptWriter{to: &gone{}, notes: &notes, dirs: []string{"."}}
+	other := &fallbackWriter{to: &gone{}, notes: &notes, dirs: []string{"."}}
 	if _, err := other.Write([]byte("p50 5ms\n")); err != nil || other.file.Name() == out.file.Name() {
 		t.Errorf("both are in %s, %v", out.file.Name(), err)
 	}
 	// Nowhere to write to: then they are said.
 	notes.Reset()
-	k := &keptWriter{to: &gone{}, notes: &notes, dirs: []string{"/nowhere"}, all: []byte("p50 1ms\n")}
+	k := &fallbackWriter{to: &gone{}, notes: &notes, dirs: []string{"/nowhere"}, all: []byte("p50 1ms\n")}
 	k.keep(errors.New("broken pipe"))
 	if !strings.HasSuffix(notes.String(), "\np50 1ms\n") {
 		t.Errorf("said %q", notes.String())

@@ -11,7 +11,7 @@ import (
 
 // keptWriter writes figures that nobody can measure again. When their reader is gone, or the disk full, all of them go
 // to a file in the first of dirs that takes one.
-type keptWriter struct {
+type fallbackWriter struct {
 	to, notes io.Writer
 	dirs      []string // where a file may go, in this order
 
@@ -21,7 +21,7 @@ type keptWriter struct {
 }
 
 // Write implements io.Writer. It never fails: there is nobody left to tell.
-func (k *keptWriter) Write(b []byte) (int, error) {
+func (k *fallbackWriter) Write(b []byte) (int, error) {
 	k.all = append(k.all, b...)
 	if !k.failed {
 		_, err := k.to.Write(b)
@@ -39,7 +39,7 @@ func (k *keptWriter) Write(b []byte) (int, error) {
 }
 
 // keep finds a place for what was written so far.
-func (k *keptWriter) keep(why error) {
+func (k *fallbackWriter) keep(why error) {
 	name := "raftmark-load-" + time.Now().UTC().Format("20060102T150405Z") + "-*.txt" // a terminal may end several runs
 	errs := []error{fmt.Errorf("print the results: %w", why)}
 	for _, dir := range k.dirs {
