@@ -24,7 +24,7 @@ type Cluster interface {
 	Close() error
 }
 
-// The optional abilities of a cluster.
+// Optional interfaces that a cluster may implement.
 type (
 	// Counter exposes counters that the operating system does not keep.
 	Counter interface {
@@ -67,7 +67,7 @@ type Stage struct {
 
 // Diagnosis divides the median latency of a commit among causes.
 type Diagnosis struct {
-	// Causes has the largest first.
+	// Causes is sorted, largest first.
 	Causes []Cause `json:"causes"`
 	// Coarse is set if the build records too little to tell some causes apart.
 	Coarse bool `json:"coarse"`

@@ -9,7 +9,7 @@ import (
 	"sync"
 )
 
-// clusters are those of one block. An element is nil if its start failed.
+// clusters holds the clusters of one block. An element is nil if its start failed.
 type clusters [arms]Cluster
 
 // start starts the three clusters concurrently. The order and the directories are random, so that neither can favour
@@ -58,7 +58,7 @@ func (all clusters) each(do func(Arm, Cluster) error) error {
 	return firstError(errs)
 }
 
-// firstError blames the new build only if the base is fine.
+// firstError returns the first error in arm order, so the new build is blamed only if the base succeeded.
 func firstError(errs [arms]error) error {
 	for arm, err := range errs {
 		if err != nil {

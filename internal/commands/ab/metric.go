@@ -34,8 +34,8 @@ type metric struct {
 	floor float64
 }
 
-// metrics lists them in the order of the reports. The serial phase has the counts that batching would change. The
-// concurrent phase has those that the cost of reading the counters would distort at a low rate.
+// metrics returns all metrics in report order. Counts that batching would change come from the serial phase. Counts
+// that the cost of reading the counters would distort at a low rate come from the concurrent phase.
 func metrics() []metric {
 	return []metric{
 		{name: Throughput, unit: "ops/s", concurrent: true, higherIsBetter: true, ofTurn: Turn.throughput},
@@ -72,7 +72,7 @@ func (m metric) sign() float64 {
 
 // sample is one metric in one block.
 type sample struct {
-	paired    stats.Block // of logarithms; positive is worse
+	paired    stats.Block // logarithms; positive is worse
 	base, new float64     // typical values
 }
 

@@ -28,7 +28,7 @@ const (
 type load struct {
 	loadgen.Options
 	turn  time.Duration
-	rates []float64 // of the base and the control in earlier turns, in operations per second
+	rates []float64 // throughput of the base and the control in earlier turns, in operations per second
 }
 
 func (r *runner) concurrentLoad() *load {

@@ -45,8 +45,8 @@ func (t *turnRecorder) Record(op *loadgen.Op) {
 	}
 }
 
-// runTurn runs about the given number of operations, and at least one. It starts none later than limit after the first
-// has completed. It returns their sorted latencies in microseconds.
+// runTurn runs about the given number of operations, and at least one, and returns their sorted latencies in
+// microseconds. It stops starting operations once limit has passed since the first one completed.
 func runTurn(
 	ctx context.Context, c Cluster, o loadgen.Options, operations int, limit time.Duration,
 ) (Turn, []float64, error) {

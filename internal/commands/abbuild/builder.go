@@ -48,7 +48,7 @@ type Builder struct {
 	built     map[string]string // executables by commit
 }
 
-// Resolve finds out what name refers to, without building it. A name that could be both is an error.
+// Resolve determines whether name is an executable or a revision, without building it. An ambiguous name is an error.
 func (b *Builder) Resolve(ctx context.Context, name string) (Build, error) {
 	info, err := os.Stat(name)
 	isFile := err == nil && info.Mode().IsRegular()

@@ -44,7 +44,7 @@ type raftmark struct {
 	diskRules []faultfs.Rule // the first one counts fsyncs
 }
 
-// A changed method signature must not silently remove an ability.
+// A changed method signature must not silently drop an optional interface.
 var _ interface {
 	ab.Counter
 	ab.Tracer
@@ -203,7 +203,7 @@ func (c *raftmark) Profile(ctx context.Context, d time.Duration) ([][]byte, erro
 	return profiles, nil
 }
 
-// get fetches a path from a node's admin port. takes is how long the node needs for it by design.
+// get fetches a path from a node's admin port. takes is the request's expected duration.
 func (c *raftmark) get(ctx context.Context, n *cluster.Node, path string, takes time.Duration) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, takes+adminTimeout)
 	defer cancel()

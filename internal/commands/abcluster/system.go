@@ -17,7 +17,7 @@ import (
 // programVar is the variable that receives the path of a build, if the system file declares it.
 const programVar = "program"
 
-// described is a cluster that a system file describes. It has only the metrics that can be seen from outside.
+// described is a cluster defined by a system file. It has only externally observable metrics.
 type described struct {
 	servers *testbed.Cluster
 	client  system.Client

@@ -90,7 +90,7 @@ func (r *Report) caveats() (sentences []string) {
 	return append(sentences, r.Notes...)
 }
 
-// movements says where the time went. After a pass there is nothing to explain.
+// movements describes where the additional time is spent. It returns nothing after a pass without profiles.
 func (r *Report) movements() (sentences []string) {
 	if r.Outcome == ab.Pass && len(r.profiles) == 0 {
 		return nil
@@ -211,7 +211,7 @@ func change(ratio float64) string {
 
 func percent(share float64) string { return number(100*share) + "%" }
 
-// number has three significant digits, but no exponent.
+// number formats v with three significant digits and no exponent.
 func number(v float64) string {
 	if v >= 99.5 {
 		return fmt.Sprintf("%.0f", v)

@@ -12,49 +12,49 @@ import (
 	"github.com/raftmark/raftmark/internal/valid"
 )
 
-// Network is what lies between the nodes.
+// Network describes the links between the nodes.
 type Network struct {
 	RoundTrip time.Duration
-	Jitter    time.Duration // of a round trip, up to so much more or less
-	Loss      float64       // share of packets
-	Bandwidth int64         // bytes a second; 0 is not known
+	Jitter    time.Duration // maximum deviation of a round trip, in either direction
+	Loss      float64       // fraction of packets
+	Bandwidth int64         // bytes per second; 0 if unknown
 }
 
-// Bounds of a network that advice is given for.
+// Bounds of the supported network parameters.
 const (
 	RoundTripMin = 100 * time.Microsecond
 	RoundTripMax = 2 * time.Second
 	LossMax      = 0.1
 )
 
-// Options say what to answer for. Zero fields have their defaults, but for the network.
+// Options describe the environment to advise on. Network is required; other zero fields select the defaults.
 type Options struct {
 	Network Network
-	// Sync is what a synced write takes.
+	// Sync is the latency of a synced write.
 	Sync time.Duration
 	// Needless is the acceptable number of spurious elections per day.
 	Needless float64
 	// Pauses describes the hosts. Default: the assumed quiet host.
 	Pauses Pauses
-	// Measured are the round trips that Network was derived from, if any.
+	// Measured holds the round trips that Network was derived from, if any.
 	Measured []RoundTrips
-	// Transports, when not nil, measures the transports on the network.
+	// Transports, if not nil, measures the transports on the network.
 	Transports func(context.Context, Network) ([]Transport, error)
 	// Trials is the number of simulated crashes per candidate. Default 1000.
 	Trials int
-	// Progress, when not nil, is told what is being done.
+	// Progress, if not nil, receives a description of each step.
 	Progress func(string)
 }
 
-// Transport is what the network lab measured of one.
+// Transport is the network lab's measurement of one transport.
 type Transport struct {
-	Name          string  // as scenarios have it
-	P99           float64 // of commits, in milliseconds
-	Low99, High99 float64 // the lowest and the highest of a run
-	Invalid       bool    // the measurement did not hold its own conditions
+	Name          string  // as in scenario files
+	P99           float64 // commit latency, in milliseconds
+	Low99, High99 float64 // minimum and maximum p99 over the runs
+	Invalid       bool    // the measurement failed its validity checks
 }
 
-// Price is what a setting costs.
+// Price is the cost of one timeout setting.
 type Price struct {
 	election.Timeouts
 	OutageP50, OutageP95 Estimate // seconds from the crash to the new leader's first commit
@@ -65,8 +65,8 @@ type Price struct {
 // Answer is the advice.
 type Answer struct {
 	Options    Options
-	Prices     []Price // by timeout
-	Best       int     // of Prices; -1: none is acceptable
+	Prices     []Price // sorted by timeout
+	Best       int     // index into Prices; -1 if none is acceptable
 	Transports []Transport
 	NoLab      error // why Transports is empty
 }
@@ -82,7 +82,7 @@ func (o Options) withDefaults() Options {
 	return o
 }
 
-// Validate returns all that is wrong, by the names of the flags.
+// Validate returns all validation errors, with the names of the command's flags.
 func (o Options) Validate() error {
 	var f valid.Faults
 	n := o.Network
@@ -136,8 +136,8 @@ func makeMonotone(prices []Price) {
 	}
 }
 
-// candidates are the least election timeouts that are tried, shortest first: from what a vote takes, in steps that an
-// operator would write.
+// candidates returns the election timeouts to try, shortest first. They are round numbers, starting at the time that a
+// vote takes.
 func candidates(o Options) []election.Timeouts {
 	vote := 2*(o.Network.RoundTrip+o.Network.Jitter) + 2*o.Sync
 	var all []election.Timeouts
@@ -150,14 +150,14 @@ func candidates(o Options) []election.Timeouts {
 }
 
 const (
-	// quicProbe is what quic-go waits for beside two round trips until it probes for a lost packet: the most that an
-	// acknowledgement may be delayed.
+	// quicProbe is the maximum acknowledgement delay. quic-go waits that long, in addition to two round trips, before it
+	// probes for a lost packet.
 	quicProbe = 25 * time.Millisecond
-	// tcpProbe is the least retransmission timeout of Linux.
+	// tcpProbe is Linux's minimum retransmission timeout.
 	tcpProbe = 200 * time.Millisecond
 )
 
-// lossDelay is how much later a heartbeat comes that was lost once.
+// lossDelay returns the additional delay of a heartbeat that was lost once.
 func (a Answer) lossDelay() time.Duration {
 	probe := tcpProbe
 	if best, clear := a.transport(); clear && best.Name == "quic" {

@@ -11,9 +11,9 @@ import (
 )
 
 const (
-	// measured is how many connections are opened to each host, one after another.
+	// measured is the number of sequential connections opened to each host.
 	measured = 20
-	// measureMax bounds one of them.
+	// measureMax bounds each connection attempt.
 	measureMax = 5 * time.Second
 )
 
@@ -29,8 +29,9 @@ func (r RoundTrips) String() string {
 		r.Min, r.Median, r.P90, r.Max)
 }
 
-// Measure opens connections to each address, HOST:PORT, and closes them: one takes a round trip, and so does a refusal.
-// The network is that of the slowest host: its median is the round trip, and its p90 minus its median is the jitter.
+// Measure times TCP connection attempts to each HOST:PORT address. An attempt takes one round trip, even if it is
+// refused. The result describes the slowest host: its median is the round trip, and its p90 minus its median is the
+// jitter.
 func Measure(ctx context.Context, to []string) (slowest Network, all []RoundTrips, err error) {
 	for _, address := range to {
 		// The first attempt is not counted, because it includes the DNS lookup.

@@ -26,7 +26,7 @@ const (
 	busyHost  = "20ms/5s,50ms/30s,130ms/2m,250ms/30m,1s/48h"
 )
 
-// Bounds of a description.
+// Limits of a pause specification.
 const (
 	pauseClassesMax = 20
 	pauseMax        = time.Minute
@@ -66,12 +66,12 @@ func (p Pauses) String() string {
 	return strings.Join(parts, ",")
 }
 
-// short writes 1h instead of 1h0m0s.
+// short formats a duration as 1h instead of 1h0m0s.
 func short(d time.Duration) string {
 	return strings.Replace(strings.Replace(d.String(), "m0s", "m", 1), "h0m", "h", 1)
 }
 
-// Bounds of a measurement.
+// Limits of the measurement's duration.
 const (
 	MeasureMin = time.Second
 	MeasureMax = 7 * 24 * time.Hour
@@ -79,8 +79,8 @@ const (
 	pauseMin = 5 * time.Millisecond
 )
 
-// MeasurePauses records for the given time how late this process wakes from sleeps of 1 ms. A measurement cannot
-// exclude pauses that are rarer than once per its length, so the result keeps those classes of assumed.
+// MeasurePauses records how late this process wakes from 1 ms sleeps, for the given time. A measurement cannot rule out
+// pauses whose interval exceeds its length, so the result keeps those classes from assumed.
 func MeasurePauses(ctx context.Context, length time.Duration, assumed Pauses) (Pauses, error) {
 	var h pauseHistogram
 	for last, end := time.Now(), time.Now().Add(length); last.Before(end); {

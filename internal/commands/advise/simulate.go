@@ -23,7 +23,8 @@ const (
 	eventsMax   = 4000
 	// rateMax is the number of spurious elections per day above which the exact rate is of no interest.
 	rateMax = 1000
-	// lossesMax is how often in a row one packet can be lost. At LossMax, more on both links is below 1e-14 per heartbeat.
+	// lossesMax is the maximum number of consecutive losses of one packet. At LossMax, the probability of more on both
+	// links is below 1e-14 per heartbeat.
 	lossesMax = 6
 )
 

@@ -42,7 +42,7 @@ func (a Answer) String() string {
 			p.perDay(), mark)
 		events += p.Events
 	}
-	_ = table.Flush() // to memory
+	_ = table.Flush() // a strings.Builder does not fail
 	fmt.Fprintf(&b, "\nSimulated: %d crashes per row, and %d pauses and losses in total.\n"+
 		"The brackets are 95%% confidence intervals. They do not cover errors in these assumptions:\n\n%s",
 		a.Options.Trials, events, a.assumptions())
@@ -69,7 +69,7 @@ func (e Estimate) format(number func(float64) string) string {
 	return fmt.Sprintf("%s [%s, %s]", number(e.Value), number(e.Low), number(e.High))
 }
 
-// perDay writes the rate of spurious elections.
+// perDay formats the rate of spurious elections.
 func (p Price) perDay() string {
 	switch e := p.Spurious; {
 	case e.Low > rateMax:
@@ -113,7 +113,7 @@ func (a Answer) elections() string {
 		p.Heartbeat(), a.Options.Needless, p.OutageP50.Value, p.OutageP95.Value)
 }
 
-// transport returns the one with the lowest p99, and whether it is clear of the others in every run.
+// transport returns the transport with the lowest p99, and whether all its runs beat all runs of the others.
 func (a Answer) transport() (best Transport, clear bool) {
 	for i, t := range a.Transports {
 		if i == 0 || t.P99 < best.P99 {

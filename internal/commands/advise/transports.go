@@ -15,8 +15,8 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// transportsScenario measures commits over each transport in turns. With four runs each, chance separates two equal
-// transports completely in 2 of 70 cases.
+// transportsScenario measures commit latency over each transport in interleaved runs. With four runs each, two equal
+// transports separate completely by chance in 2 of 70 cases.
 const transportsScenario = `name: advise
 placement: netns
 link: {delay: %s, jitter: %s, loss: %g, bandwidth: %s}
@@ -27,8 +27,8 @@ runs: 4
 axes: {transport: [tls, quic]}
 `
 
-// Lab returns what measures the transports in the network lab: program, which raftmark is, runs a scenario. The results
-// lie in the system's folder for such files meanwhile.
+// Lab returns a function that measures the transports in the network lab. It runs a scenario with program, the raftmark
+// executable, and keeps the results in a temporary directory.
 func Lab(program string) func(context.Context, Network) ([]Transport, error) {
 	return func(ctx context.Context, n Network) (all []Transport, err error) {
 		dir, err := os.MkdirTemp("", "raftmark-advise-")
@@ -42,7 +42,7 @@ func Lab(program string) func(context.Context, Network) ([]Transport, error) {
 			return nil, err
 		}
 		cmd := exec.CommandContext(ctx, program, "bench", file, "-o", out, "-q")
-		cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) } // which ends what it started
+		cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) } // lets it stop its child processes
 		cmd.WaitDelay = time.Minute
 		said, runErr := cmd.CombinedOutput()
 		measured, err := result.Open(out)
@@ -61,7 +61,7 @@ func Lab(program string) func(context.Context, Network) ([]Transport, error) {
 	}
 }
 
-// lastLine is where a program says why it ended.
+// lastLine returns the last line of a program's output, which holds its error message.
 func lastLine(said []byte) string {
 	lines := strings.Split(strings.TrimSpace(string(said)), "\n")
 	return strings.TrimPrefix(lines[len(lines)-1], "raftmark: ")

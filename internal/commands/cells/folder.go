@@ -54,7 +54,7 @@ func (f Folder) Finished(cell string, s bench.Scenario) (bool, error) {
 		return false, fmt.Errorf("%s: %w", result.SummaryFile, err)
 	}
 	summary.FillFindings()
-	// A safety violation is a result on any machine, and must not be replaced by a luckier run.
+	// A safety violation counts on any host, however noisy, and must not be replaced by a luckier run.
 	unsafe := slices.ContainsFunc(summary.Arms, func(arm result.Arm) bool { return arm.Safety.Violated() })
 	return unsafe || !slices.ContainsFunc(summary.Findings, result.Finding.Noise), nil
 }
@@ -81,7 +81,7 @@ func (f Folder) Measure(ctx context.Context, cell string, o bench.Options) error
 	return errors.Join(os.RemoveAll(home), os.Rename(dir, home))
 }
 
-// keepOnly removes all else from a folder.
+// keepOnly removes everything from dir except the named entries.
 func keepOnly(dir string, names []string) error {
 	entries, err := os.ReadDir(dir)
 	for _, e := range entries {

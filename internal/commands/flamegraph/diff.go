@@ -89,7 +89,7 @@ type Change struct {
 	NewUs    float64 `json:"new_us"`
 }
 
-// change also reports whether the difference exceeds the sampling error.
+// change returns a function's change, and whether it exceeds the sampling error.
 func (d *Diff) change(function string, n samples) (Change, bool) {
 	c := Change{Function: function, BaseUs: n[0] * d.usPerSample[0], NewUs: n[1] * d.usPerSample[1]}
 	standardError := math.Sqrt((n[0] + n[1]) * d.usPerSample[0] * d.usPerSample[1]) // if both sides cost the same

@@ -14,7 +14,7 @@ const (
 	actionStepMax = 400
 )
 
-// action is something that the story or the reader does. Its text form is STEP.VERB[.A[.B]].
+// action is an input from the story or the reader. Its text form is STEP.VERB[.A[.B]].
 type action struct {
 	step int
 	verb string
@@ -117,7 +117,7 @@ func (s *simulation) doTo(n *node, verb string) {
 	}
 }
 
-// sever cuts a link in both directions, and loses the messages on it.
+// sever cuts a link in both directions, and drops the messages in flight on it.
 func (s *simulation) sever(a, b raft.NodeID) {
 	if a == b {
 		return

@@ -22,7 +22,7 @@ type simulation struct {
 	sent    int
 	cut     map[link]bool
 	free    bool     // the reader has acted, so the story is over
-	events  []string // of the current step
+	events  []string // events of the current step
 	writes  int      // proposed so far
 	batches int      // AppendEntries messages that carried entries
 }

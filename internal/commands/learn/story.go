@@ -26,7 +26,7 @@ type lesson struct {
 type scene struct {
 	ID    string `json:"id"`
 	Title string `json:"title"`
-	Paper string `json:"paper"` // the section
+	Paper string `json:"paper"` // section number
 	// Thesis is set if the section belongs to Ongaro's dissertation.
 	Thesis bool `json:"thesis,omitempty"`
 	// Code lists the core's implementing functions, each as FILE:NAME.
@@ -38,7 +38,7 @@ type scene struct {
 	leader          raft.NodeID // elected before the first step, unless it is None
 	// HeldTimers stops the election timers during the story, which then chooses the candidates.
 	HeldTimers bool `json:"heldTimers,omitempty"`
-	delay      int  // of a message, in steps
+	delay      int  // message delay, in steps
 	delays     map[link]int
 	story      []beat
 }
@@ -120,7 +120,7 @@ func settled(s *simulation) bool {
 	})
 }
 
-// perform does what a beat does, and returns its explanation.
+// perform runs a beat's actions and returns its explanation.
 func (s *simulation) perform(b beat) string {
 	for word := range strings.FieldsSeq(b.do) {
 		a, err := parseAction("0."+word, 0, len(s.nodes))

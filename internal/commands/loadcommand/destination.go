@@ -11,10 +11,10 @@ import (
 
 // Reach holds the connection settings from the flags.
 type Reach struct {
-	Addrs []string    // as given, host:port each
+	Addrs []string    // host:port, as given
 	Conns int         // connections to each server
-	Write bool        // the load writes: a server that only answers reads will not do
-	Clock clock.Clock // of the run: latencies are on it
+	Write bool        // the load includes writes, so a read-only server is not enough
+	Clock clock.Clock // the run's clock, used for latencies
 }
 
 // Target is the system that receives the load.

@@ -9,18 +9,18 @@ import (
 	"time"
 )
 
-// keptWriter writes figures that nobody can measure again. When their reader is gone, or the disk full, all of them go
-// to a file in the first of dirs that takes one.
+// fallbackWriter writes results that must not be lost. If the output fails, as with a closed pipe or a full disk, it
+// saves all of them to a file in the first writable directory of dirs.
 type fallbackWriter struct {
 	to, notes io.Writer
-	dirs      []string // where a file may go, in this order
+	dirs      []string // fallback directories, in order of preference
 
 	all    []byte
 	failed bool
-	file   *os.File // open to the end of the program
+	file   *os.File // stays open until the program exits
 }
 
-// Write implements io.Writer. It never fails: there is nobody left to tell.
+// Write implements io.Writer. It never returns an error, because the caller has nowhere to report one.
 func (k *fallbackWriter) Write(b []byte) (int, error) {
 	k.all = append(k.all, b...)
 	if !k.failed {
@@ -33,14 +33,14 @@ func (k *fallbackWriter) Write(b []byte) (int, error) {
 		return len(b), nil
 	}
 	if k.file != nil {
-		_, _ = k.file.Write(b) // it worked before
+		_, _ = k.file.Write(b) // best effort
 	}
 	return len(b), nil
 }
 
-// keep finds a place for what was written so far.
+// keep saves the output so far to a fallback file, or to notes if that fails.
 func (k *fallbackWriter) keep(why error) {
-	name := "raftmark-load-" + time.Now().UTC().Format("20060102T150405Z") + "-*.txt" // a terminal may end several runs
+	name := "raftmark-load-" + time.Now().UTC().Format("20060102T150405Z") + "-*.txt" // runs may end simultaneously
 	errs := []error{fmt.Errorf("print the results: %w", why)}
 	for _, dir := range k.dirs {
 		file, err := writeNew(dir, name, k.all)
@@ -54,7 +54,7 @@ func (k *fallbackWriter) keep(why error) {
 	fmt.Fprintf(k.notes, "%v\n%s", errors.Join(errs...), k.all)
 }
 
-// writeNew writes text to a file in dir that was not there. The file knows its absolute path.
+// writeNew writes text to a new file in dir. The returned file's Name is an absolute path.
 func writeNew(dir, pattern string, text []byte) (*os.File, error) {
 	dir, err := filepath.Abs(dir)
 	if err != nil {

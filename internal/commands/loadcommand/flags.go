@@ -13,7 +13,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen/units"
 )
 
-// loadFlags is the command line.
+// loadFlags holds the command's flags.
 type loadFlags struct {
 	to       Destination
 	addrs    []string
@@ -36,7 +36,7 @@ type loadFlags struct {
 	quiet    bool
 	json     bool
 
-	opts  loadgen.Options // checked
+	opts  loadgen.Options // set by check
 	reach Reach
 }
 
@@ -80,7 +80,7 @@ func (f *loadFlags) bind(cmd *cobra.Command) {
 	}
 }
 
-// check finds every fault of the flags, and keeps what they mean for run.
+// check validates the flags and stores the resulting options for run.
 func (f *loadFlags) check(changed func(string) bool) error {
 	var err error
 	f.opts, f.reach, err = f.options(changed)
@@ -90,7 +90,7 @@ func (f *loadFlags) check(changed func(string) bool) error {
 	return nil
 }
 
-// options turns the flags into checked options.
+// options converts the flags to validated options.
 func (f *loadFlags) options(changed func(string) bool) (loadgen.Options, Reach, error) {
 	load := f.load
 	load.Clock = clock.New()
@@ -100,7 +100,7 @@ func (f *loadFlags) options(changed func(string) bool) (loadgen.Options, Reach, 
 		"--closed with --rate %v: use only one of them", f.rate)
 	faults.Check(!changed("clients") || load.Closed || f.rate.Max,
 		"--clients = %d in an open loop: add --closed", load.Clients)
-	for name, zero := range map[string]bool{ // zero would be taken for the default
+	for name, zero := range map[string]bool{ // zero would select the default
 		"clients": load.Clients == 0, "max-inflight": load.InflightMax == 0, "timeout": load.Timeout == 0,
 		"keys": load.Workload.Keys == 0 && changed("keys"), "conns": f.conns == 0,
 	} {
@@ -114,7 +114,7 @@ func (f *loadFlags) options(changed func(string) bool) (loadgen.Options, Reach, 
 		load.Seed = uint64(load.Clock.Now())
 	}
 	if !changed("max-inflight") {
-		load.InflightMax = 0 // what the longest value allows
+		load.InflightMax = 0 // derive the default from the maximum value size
 	}
 	if load.Workload.KeyPrefix == "" {
 		load.Workload.KeyPrefix = loadgen.FreshKeyPrefix()

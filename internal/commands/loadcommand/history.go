@@ -16,26 +16,27 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// verifyTimeout is how long one read of --verify may take: an election and some.
+// verifyTimeout bounds one read of --verify. It allows for an election, with a margin.
 const verifyTimeout = 10 * time.Second
 
-// verifyOpsMax is how many operations are looked at together, at about 300 B. A key that has more is not verified.
+// verifyOpsMax is the maximum number of operations checked at once, at about 300 B each. A key with more is not
+// verified.
 const verifyOpsMax = 1 << 22
 
-// historyOpBytes is about what an operation takes in the file.
+// historyOpBytes is the approximate size of an operation in the file.
 const historyOpBytes = 25
 
-// history is the file of all operations: --history names it, --verify needs one in any case.
+// history is the file of all operations. --history names it, and --verify alone uses a temporary one.
 type history struct {
 	seed      uint64
 	workload  loadgen.Workload
 	writer    *check.Writer
-	stream    *loadgen.Stream // nil before the load
+	stream    *loadgen.Stream // nil until the load starts
 	temporary bool
 	completed bool
 }
 
-// openHistory opens the file before the load, so that one that cannot be written is no surprise after it.
+// openHistory opens the file before the load starts, so that an unwritable path fails early.
 func openHistory(path string, verify bool, load loadgen.Options) (*history, error) {
 	h := &history{seed: load.Seed, workload: load.Workload}
 	if path == "" {
@@ -57,10 +58,10 @@ func openHistory(path string, verify bool, load loadgen.Options) (*history, erro
 	return h, nil
 }
 
-// announce says before the load when the disk has no room for its history.
+// warnIfDiskFull prints a warning if the expected history exceeds the free disk space.
 func (h *history) warnIfDiskFull(f *loadFlags, notes io.Writer) {
 	if !h.writer.Regular() {
-		return // to a pipe: it takes no disk
+		return // a pipe or device needs no disk space
 	}
 	var disk unix.Statfs_t
 	if err := unix.Statfs(filepath.Dir(h.writer.Path()), &disk); err != nil || f.opts.Closed || f.opts.Duration == 0 {
@@ -74,47 +75,47 @@ func (h *history) warnIfDiskFull(f *loadFlags, notes io.Writer) {
 	}
 }
 
-// begin replaces the history that was there: should this process be killed, nobody checks that one in place of the new.
+// begin overwrites any previous history, so that it is not mistaken for this run's if the process is killed.
 func (h *history) begin() error { return h.writer.Flush() }
 
-// start returns what records the load.
+// start returns the recorder that writes the history.
 func (h *history) start() loadgen.Recorder {
 	h.stream = loadgen.NewStream(h.seed, func(entries []loadgen.Entry) error { return h.writer.Write(entries, false) })
 	return h.stream
 }
 
-// end closes a history that nobody completed, and takes away what was opened for a load that never began, or for
-// --verify only.
+// end closes an incomplete history. It removes the file if it is temporary, or was created for a load that never
+// started.
 func (h *history) end() {
 	switch {
 	case h.completed:
 	case h.stream == nil:
 		_ = h.writer.Abandon() // nothing was written
 	default:
-		dropped, _ := h.stream.Close() // another error is said already
+		dropped, _ := h.stream.Close() // another error was already reported
 		_ = h.writer.Close(dropped)
 	}
 	if h.temporary {
-		_ = os.Remove(h.writer.Path()) // it may be gone
+		_ = os.Remove(h.writer.Path()) // it may already be removed
 	}
 }
 
-// complete writes the rest of the history, and reads back what was written when that was asked for. What fails is said
-// in the report.
+// complete writes the rest of the history and, with --verify, reads the written keys back. It adds errors to the
+// report.
 func (h *history) complete(ctx context.Context, r *loadRun) {
 	h.completed = true
-	stuck := r.generator.Counters().InFlight // they may have been applied, and nobody will record them
+	stuck := r.generator.Counters().InFlight // may have been applied, but will not be recorded
 	dropped, err := h.stream.Close()
 	dropped += stuck
 	err = cmp.Or(err, h.writer.Flush())
 	if err == nil && r.flags.verify && !r.report.Interrupted {
 		if r.opts.Duration == 0 {
-			ctx = context.WithoutCancel(ctx) // the interrupt ended the load, not the check
+			ctx = context.WithoutCancel(ctx) // the interrupt stopped the load, not the check
 		}
 		lost := check.LostReport{Dropped: dropped}
 		err = h.readBack(ctx, r, &lost)
 		if err != nil {
-			lost.Unread++ // at least: what comes after it was not read back
+			lost.Unread++ // a lower bound: the remaining keys were not read
 		}
 		if errors.Is(err, context.Canceled) {
 			err, r.report.Interrupted = nil, true
@@ -126,12 +127,12 @@ func (h *history) complete(ctx context.Context, r *loadRun) {
 	}
 }
 
-// readBack compares what every key has now with what was written to it.
+// readBack compares each key's current value with the writes to it.
 func (h *history) readBack(ctx context.Context, r *loadRun, lost *check.LostReport) error {
 	next := uint64(r.generator.Counters().Offered)
 	limits := check.ReadLimits{OpsMax: verifyOpsMax}
 	return check.EachPart(h.writer.Path(), limits, func(part *check.History) error {
-		part.Dropped-- // the writer has not closed the file
+		part.Dropped-- // the header counts one dropped operation until Close
 		keys := part.WrittenKeys()
 		reads := loadgen.NewTrace(h.seed, max(1, len(keys)))
 		err := loadgen.ReadBack(ctx, r.target, keys, next, verifyTimeout, r.clock, reads)

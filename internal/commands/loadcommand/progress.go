@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// startLoadProgress shows where a run stands, once a second, until stop is called.
+// startLoadProgress shows the run's progress once per second until stop is called.
 func startLoadProgress(f *loadFlags, g *loadgen.Generator, target Target, w io.Writer) (stop func()) {
 	if f.quiet {
 		return func() {}
@@ -39,14 +39,14 @@ func startLoadProgress(f *loadFlags, g *loadgen.Generator, target Target, w io.W
 	}
 }
 
-// loadProgressShow returns how one moment is shown, and what is done at the end.
+// loadProgressShow returns the functions that show one progress update and clean up at the end.
 func loadProgressShow(mode string, g *loadgen.Generator, w io.Writer) (
 	show func(c loadgen.Counters, leader string), end func(),
 ) {
 	if mode == "json" {
 		encoder := json.NewEncoder(w)
 		return func(c loadgen.Counters, leader string) {
-			_ = encoder.Encode(struct { // progress that nobody can read is no reason to stop
+			_ = encoder.Encode(struct { // a failed progress write does not stop the run
 				loadgen.Counters
 				Leader string `json:"leader"`
 			}{c, leader})
@@ -62,7 +62,7 @@ func loadProgressShow(mode string, g *loadgen.Generator, w io.Writer) (
 	}, line.Clear
 }
 
-// loadProgressLine says first what matters most: a narrow terminal shows only the beginning.
+// loadProgressLine puts the most important fields first, because a narrow terminal truncates the line.
 func loadProgressLine(c loadgen.Counters, leader string) string {
 	phase := ""
 	if c.Warmup {

@@ -23,20 +23,20 @@ import (
 // Report is the command's summary. --json prints it.
 type Report struct {
 	Options     loadgen.Options   `json:"options"`
-	Target      any               `json:"target"` // its effective settings
+	Target      any               `json:"target"` // the target's effective settings
 	Leader      string            `json:"leader"`
-	SameHost    bool              `json:"same_host"` // client and servers share this machine
+	SameHost    bool              `json:"same_host"` // client and servers share this host
 	Interrupted bool              `json:"interrupted"`
-	CPUUsPerOp  float64           `json:"cpu_us_per_op"` // of this process, warm-up included
+	CPUUsPerOp  float64           `json:"cpu_us_per_op"` // this process, including the warm-up
 	Stats       loadgen.Stats     `json:"stats"`
-	Steps       []loadgen.Stats   `json:"steps,omitempty"` // of --steps, each by itself
+	Steps       []loadgen.Stats   `json:"steps,omitempty"` // one per step of --steps
 	Invalid     []string          `json:"invalid"`
 	Warnings    []string          `json:"warnings,omitempty"`
 	Verified    *check.LostReport `json:"verified,omitempty"`
-	Failures    []string          `json:"failures,omitempty"` // of what came after the figures, or ended them early
+	Failures    []string          `json:"failures,omitempty"` // errors during or after the measurement
 }
 
-// fail adds what went wrong beside the measurement.
+// fail records an error in the report.
 func (r *Report) fail(err error) { r.Failures = append(r.Failures, exit.OneLine(err).Error()) }
 
 func newReport(r *loadRun, interrupted bool, cpu time.Duration) Report {
@@ -77,13 +77,13 @@ func (r *Report) add(prefix string, findings []result.Finding) {
 	}
 }
 
-// judgeSteps adds the figures of each step. One step that does not hold makes the measurement invalid: in the figures
-// of all of them, it may not show.
+// judgeSteps adds the results of each step. One invalid step invalidates the measurement, because the totals may hide
+// it.
 func (r *Report) judgeSteps(steps []loadgen.Stats, host *hostwatch.Meter) {
 	r.Steps = steps
 	for i, s := range steps {
 		if s.Offered == 0 {
-			continue // at a low rate, or interrupted, before its first operation was due
+			continue // the step or the run ended before its first operation was due
 		}
 		r.add(fmt.Sprintf("step %d: ", i+1), host.Check(s))
 	}
@@ -99,7 +99,7 @@ func sameHost(addrs []string) bool {
 	return false
 }
 
-// processCPU returns the processor time that this process has used; 0 when the system does not say.
+// processCPU returns this process's CPU time, or 0 if it is unavailable.
 func processCPU() time.Duration {
 	var usage unix.Rusage
 	if err := unix.Getrusage(unix.RUSAGE_SELF, &usage); err != nil {
@@ -108,7 +108,7 @@ func processCPU() time.Duration {
 	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
 }
 
-// exit returns the error that carries the exit code; what is wrong was printed.
+// exit returns an error that carries only the exit code. The report has already printed the cause.
 func (r Report) exit() error {
 	switch {
 	case r.Verified != nil && r.Verified.Verdict() == check.VerdictViolation:
@@ -127,11 +127,11 @@ func (r Report) json(w io.Writer) {
 	encoder := json.NewEncoder(w)
 	encoder.SetIndent("", "  ")
 	if err := encoder.Encode(r); err != nil {
-		fmt.Fprintf(w, "%v\n", err) // cannot be: all of it can be encoded
+		fmt.Fprintf(w, "%v\n", err) // unreachable: the report is always encodable
 	}
 }
 
-// figures prints what was measured, in one write.
+// figures prints the measurements in one write.
 func (r Report) figures(w io.Writer) {
 	var b strings.Builder
 	r.head(&b)
@@ -141,7 +141,7 @@ func (r Report) figures(w io.Writer) {
 	fmt.Fprint(w, b.String())
 }
 
-// verdicts prints what the figures are worth.
+// verdicts prints the verification result and the validity of the measurements.
 func (r Report) verdicts(w io.Writer) {
 	var b strings.Builder
 	r.verdict(&b)
@@ -200,7 +200,7 @@ func (r Report) table(b *strings.Builder) {
 	if s.Unknown > 0 {
 		row("unknown", s.UnknownUs, true)
 	}
-	_ = t.Flush() // to memory
+	_ = t.Flush() // a strings.Builder does not fail
 }
 
 // stepTable prints the response times of each step.
@@ -222,10 +222,10 @@ func (r Report) stepTable(b *strings.Builder) {
 	if more := len(r.Options.Steps) - loadgen.StepsReportedMax; more > 0 {
 		fmt.Fprintf(t, "and %d more\t\n", more)
 	}
-	_ = t.Flush() // to memory
+	_ = t.Flush() // a strings.Builder does not fail
 }
 
-// latency writes microseconds with three digits; "-" is of a sample too small for it.
+// latency formats microseconds with three significant digits, or as "-" if the sample was too small.
 func latency(us *float64) string {
 	switch {
 	case us == nil:

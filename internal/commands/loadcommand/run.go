@@ -26,13 +26,13 @@ type loadRun struct {
 	generator  *loadgen.Generator
 	histograms *loadgen.Histograms
 	steps      *loadgen.StepStats // nil without steps
-	history    *history           // nil when neither --history nor --verify
+	history    *history           // nil without --history or --verify
 	host       *hostwatch.Meter   // nil unless the servers share this host
 	fastest    fastest
 	report     Report
 }
 
-// run offers the load. What was measured is printed as soon as it is known: whatever fails after that is said below it.
+// run generates the load. It prints the measurements as soon as they are known, followed by any later errors.
 func (f *loadFlags) run(ctx context.Context, stdout, stderr io.Writer) (err error) {
 	interrupt.OutlivePipes()
 	r := &loadRun{flags: f, clock: f.opts.Clock, opts: f.opts, histograms: loadgen.NewHistograms()}
@@ -46,7 +46,7 @@ func (f *loadFlags) run(ctx context.Context, stdout, stderr io.Writer) (err erro
 	if r.target, err = f.to.Open(f.reach); err != nil {
 		return exit.Usage(exit.OneLine(err))
 	}
-	defer func() { _ = r.target.Close() }() // it has nothing to lose
+	defer func() { _ = r.target.Close() }() // no data depends on it
 	if err := r.connect(ctx); err != nil {
 		return err
 	}
@@ -109,7 +109,7 @@ func (r *loadRun) offer(ctx context.Context) error {
 	return cmp.Or(target.Err(), err)
 }
 
-// recorder keeps what the flags ask for.
+// recorder returns the recorders that the flags require.
 func (r *loadRun) recorder() loadgen.Recorder {
 	recorders := []loadgen.Recorder{r.histograms}
 	if r.opts.Closed {

@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen/workloads"
 )
 
-// applySchedule puts the flags of the schedule into load. --steps and --ramp say by themselves which schedule is meant.
+// applySchedule applies the schedule flags to load. --steps and --ramp imply their schedule.
 func (f *loadFlags) applySchedule(load *loadgen.Options, changed func(string) bool) error {
 	var faults valid.Faults
 	kind := loadgen.ScheduleKind(f.schedule)
@@ -51,7 +51,7 @@ func (f *loadFlags) applySchedule(load *loadgen.Options, changed func(string) bo
 	return append(faults, err).Err()
 }
 
-// applyWorkload puts --workload, and then the flags that were given, into w.
+// applyWorkload applies --workload to w, and then the explicitly set flags.
 func (f *loadFlags) applyWorkload(w *loadgen.Workload, changed func(string) bool) error {
 	flags := *w
 	named := f.workload != ""
@@ -97,10 +97,10 @@ func (f *loadFlags) applyWorkload(w *loadgen.Workload, changed func(string) bool
 	return faults.Err()
 }
 
-// mixSlack is how far from 1 the shares of --mix may be in sum.
+// mixSlack is the tolerance within which the shares of --mix must sum to 1.
 const mixSlack = 1e-6
 
-// applyMix reads shares such as get=0.5,set=0.5.
+// applyMix parses shares such as get=0.5,set=0.5.
 func applyMix(w *loadgen.Workload, text string) error {
 	w.ReadShare, w.IncrShare, w.CASShare = 0, 0, 0
 	set, sum := 0.0, 0.0
@@ -124,7 +124,7 @@ func applyMix(w *loadgen.Workload, text string) error {
 	return nil
 }
 
-// flagNames puts the names of flags in the place of those of fields, in errors of the form "Field = value: want ...".
+// flagNames replaces field names with flag names in errors of the form "Field = value: want ...".
 func flagNames(err error) error {
 	if err == nil {
 		return nil

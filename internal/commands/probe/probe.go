@@ -26,20 +26,20 @@ const DefaultDuration = 30 * time.Second
 const (
 	serveWithin   = time.Minute // after the start, a failed round or the power loss
 	requestWithin = 5 * time.Second
-	// linkDelay applies to every packet, also to those of the client.
+	// linkDelay applies to every packet, including the client's.
 	linkDelay = 50 * time.Microsecond
 	// value has only characters that all drivers send unchanged.
 	value   = "0123456789abcdef0123456789abcdef"
 	readKey = "probe:read"
 )
 
-// The errors of a host on which nothing can be counted.
+// Errors for a host on which the probe cannot measure anything.
 var (
 	ErrCannotDelay = errors.New("cannot delay fsyncs or round trips")
 	ErrUnstable    = errors.New("the cluster is not stable")
 )
 
-// Options say what to probe.
+// Options configure a probe.
 type Options struct {
 	Product product.Product
 	// Dir receives the directories and logs of the nodes. It must be new or empty.
@@ -47,7 +47,8 @@ type Options struct {
 	// Duration is the time for the rounds of delays. The probe takes longer if it needs more rounds for a confidence
 	// interval. Default 30 s.
 	Duration time.Duration
-	// NoLab is the reason why the caller could not enter the network lab, for the notes. Default: that of netlab.Ready.
+	// NoLab is the reason why the caller could not enter the network lab, for the notes. Default: the error of
+	// netlab.Ready.
 	NoLab error
 	// Progress receives the name of each phase. Default: none.
 	Progress func(phase string)
@@ -57,8 +58,8 @@ type prober struct {
 	Options
 	*testbed.Cluster
 	result       record.Probe
-	disks, links bool // can be delayed
-	// leader is the node that takes the writes, and follower is another node, or 0.
+	disks, links bool // whether each can be delayed
+	// leader is the node that accepts the writes, and follower is another node, or 0.
 	leader, follower uint64
 	conns            map[uint64]product.Conn
 }
@@ -116,7 +117,7 @@ func (p *prober) phase(ctx context.Context, name string, run func(context.Contex
 	return nil
 }
 
-// start starts the cluster with the means of delay that this host has.
+// start starts the cluster with the delay mechanisms that this host supports.
 func (p *prober) start(ctx context.Context) (err error) {
 	if err := testbed.Installed(p.Product); err != nil {
 		return err
@@ -155,13 +156,13 @@ func (p *prober) note(format string, args ...any) {
 // connect waits until all nodes serve and the leader acknowledges a write, and chooses a follower.
 func (p *prober) connect(ctx context.Context) error {
 	err := p.reach(ctx, true)
-	if err != nil && !product.IsFatal(err) && p.result.Rounds+p.result.Discarded > 0 { // it has served before
+	if err != nil && !product.IsFatal(err) && p.result.Rounds+p.result.Discarded > 0 { // the cluster was serving before
 		return fmt.Errorf("%w: %w", ErrUnstable, err)
 	}
 	return err
 }
 
-// reach is connect. If all is false, it needs only the leader.
+// reach implements connect. If all is false, it needs only the leader.
 func (p *prober) reach(ctx context.Context, all bool) error {
 	ctx, cancel := context.WithTimeout(ctx, serveWithin)
 	defer cancel()

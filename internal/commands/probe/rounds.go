@@ -20,7 +20,7 @@ const (
 )
 
 const (
-	failuresMax = 10 // consecutive rounds
+	failuresMax = 10 // consecutive failed rounds
 	replyMax    = 200
 )
 

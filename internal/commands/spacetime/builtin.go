@@ -17,7 +17,7 @@ func BuiltinNames() (names []string) {
 
 // Builtin returns the text of a built-in script, or nil if the name is unknown.
 func Builtin(name string) []byte {
-	text, _ := testdata.Scripts.ReadFile(name + ".txt") // an embedded file can only be missing
+	text, _ := testdata.Scripts.ReadFile(name + ".txt") // fails only for a missing file
 	return text
 }
 

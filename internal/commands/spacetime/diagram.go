@@ -11,10 +11,10 @@ import (
 	"github.com/raftmark/raftmark/reports/plot"
 )
 
-// scriptRowsMax caps the rows of a drawn script: a picture that is longer shows nobody anything.
+// scriptRowsMax is the maximum number of rows in a script's diagram. A longer diagram would be unreadable.
 const scriptRowsMax = 400
 
-// Script returns the diagram of a script, with a row a step.
+// Script returns the diagram of a script, with one row per step.
 func Script(name string, record chronicle.Record) plot.SpaceTime {
 	unit := func(t time.Duration) float64 { return float64(t) }
 	d := plot.SpaceTime{Name: "space-time-" + name, Scale: plot.TimeByRow, From: .4}
@@ -45,12 +45,13 @@ func Script(name string, record chronicle.Record) plot.SpaceTime {
 	return d
 }
 
-// Part says what to draw of a simulated run.
+// Part selects the part of a simulated run to draw.
 type Part struct {
 	Seed uint64
-	// From and To are its times. Both 0: the longest failover that can be read; only To: a second.
+	// From and To bound the time range. If both are 0, it is the longest failover short enough to draw. If only To is 0,
+	// the range is one second long.
 	From, To time.Duration
-	// MessagesMax is how many messages are drawn: beyond it whole families are left out, heartbeats first.
+	// MessagesMax is the maximum number of messages to draw. Above it, whole families are omitted, heartbeats first.
 	MessagesMax int
 }
 
@@ -84,8 +85,8 @@ func Seed(record chronicle.Record, p Part) (plot.SpaceTime, error) {
 	return d, nil
 }
 
-// longestFailover returns the longest time between one leader and another one, below failoverMax, and a little before
-// and after it.
+// longestFailover returns the longest leaderless period below failoverMax between two different leaders, with a margin
+// on both sides.
 func longestFailover(record chronicle.Record) (from, to time.Duration, ok bool) {
 	leading := map[raft.NodeID]bool{}
 	last := raft.None
@@ -116,10 +117,10 @@ func longestFailover(record chronicle.Record) (from, to time.Duration, ok bool) 
 	return from, to, ok
 }
 
-// failoverMax keeps times in which trouble allowed no leader for long out of a picture that nobody could read.
+// failoverMax excludes long leaderless periods, whose diagrams would be unreadable.
 const failoverMax = 600 * time.Millisecond
 
-// thinMessages leaves whole families out until few enough remain, and says which.
+// thinMessages omits whole message families until few enough messages remain, and returns a note that lists them.
 func thinMessages(d *plot.SpaceTime, most int) string {
 	var left []string
 	for _, f := range []struct {

@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/reports/plot"
 )
 
-// fill adds what happened between From and To.
+// fill adds the roles, events and messages between d.From and d.To.
 func fill(d *plot.SpaceTime, record chronicle.Record, unit func(time.Duration) float64) {
 	lives := map[raft.NodeID]plot.RoleSpan{}
 	end := func(id raft.NodeID, at float64, next plot.RoleSpan) {
@@ -59,7 +59,7 @@ func fill(d *plot.SpaceTime, record chronicle.Record, unit func(time.Duration) f
 	}
 }
 
-// addStep marks a step.
+// addStep adds the mark for a step.
 func addStep(d *plot.SpaceTime, s chronicle.Step, at float64, was plot.RoleSpan) {
 	mark := plot.SpaceMark{Node: uint64(s.Node), At: at}
 	switch s.Kind {
@@ -72,7 +72,7 @@ func addStep(d *plot.SpaceTime, s chronicle.Step, at float64, was plot.RoleSpan)
 			mark.Text = fmt.Sprintf("t%d", s.Term)
 		}
 	case chronicle.StepUp:
-		if was.Role == "" { // it was not down
+		if was.Role == "" { // the initial start, not a restart
 			return
 		}
 		mark.Kind, mark.Text = plot.MarkHeal, fmt.Sprintf("up, t%d", s.Term)
@@ -97,7 +97,7 @@ func addStep(d *plot.SpaceTime, s chronicle.Step, at float64, was plot.RoleSpan)
 	d.Marks = append(d.Marks, mark)
 }
 
-// leaderCommitted reports whether the first commit of a leader, since an instant, is marked already.
+// leaderCommitted reports whether the leader's first commit after since is already marked or may precede the diagram.
 func leaderCommitted(d *plot.SpaceTime, id raft.NodeID, since float64) bool {
 	return since < d.From || slices.ContainsFunc(d.Marks, func(m plot.SpaceMark) bool {
 		return m.Node == uint64(id) && m.Kind == plot.MarkCommit && m.At >= since

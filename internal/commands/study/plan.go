@@ -10,23 +10,23 @@ import (
 	"github.com/raftmark/raftmark/bench"
 )
 
-// Plan is the cells of a study, in the order in which they are measured.
+// Plan lists the cells of a study in measurement order.
 type Plan struct {
 	Cells []Cell
 	// Runs is the number of interleaved runs per stack and cell.
 	Runs int
 }
 
-// Cell is one network, and what is sent over it.
+// Cell is one network and its load.
 type Cell struct {
 	RoundTrip time.Duration
-	Loss      float64 // share of packets
+	Loss      float64 // fraction of packets
 	Payload   int     // bytes
 	Rate      float64 // operations per second
 	Stacks    []string
 }
 
-// Stacks. Each names its congestion control: kernels have different defaults.
+// The stacks. Each TLS stack names its congestion control, because kernel defaults differ.
 const (
 	Cubic      = "tls/cubic"
 	CubicQuick = "tls/cubic/rto=10ms" // minimum retransmission timeout of 10 ms instead of 200 ms
@@ -41,8 +41,8 @@ const (
 	largeBytes, largePerS = 16 << 10, 20
 )
 
-// Full returns the grid of round trips and losses, with all stacks and large commands in the middle of it. Ended early,
-// it is a coarser grid.
+// Full returns the grid of round-trip times and loss rates. Its central cells also cover all stacks and large commands.
+// The cells are ordered so that an interrupted study yields a coarser grid.
 func Full() Plan {
 	p := Plan{Runs: 6}
 	var large, between []Cell
@@ -86,13 +86,13 @@ func Quick() Plan {
 	return p
 }
 
-// Name returns the name of the cell's folder.
+// Name returns the name of the cell's directory.
 func (c Cell) Name() string {
 	return fmt.Sprintf("%dB-rtt%s-loss%s", c.Payload, c.RoundTrip,
 		strconv.FormatFloat(c.Loss*100, 'f', -1, 64))
 }
 
-// Scenario returns what is measured in the cell: steady-state latency, a leader kill and a host loss.
+// Scenario returns the cell's scenario: steady-state latency, a leader kill and a host loss.
 func (c Cell) Scenario(runs int) (bench.Scenario, error) {
 	text := fmt.Sprintf(`name: network-%s
 description: Commits over a round trip of %s that loses %g %% of packets.

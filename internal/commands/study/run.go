@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/internal/commands/cells"
 )
 
-// Options say what to measure and where to keep it.
+// Options select what to measure and where to store the results.
 type Options struct {
 	Dir  string // created if it does not exist
 	Plan Plan
@@ -62,7 +62,7 @@ func Run(ctx context.Context, o Options) error {
 	return nil
 }
 
-// possible says what this kernel lacks for the plan.
+// possible returns an error if the kernel lacks a congestion control that the plan needs.
 func (p Plan) possible() error {
 	const file = "/proc/sys/net/ipv4/tcp_available_congestion_control"
 	text, err := os.ReadFile(file)
@@ -81,6 +81,6 @@ func (p Plan) possible() error {
 	return nil
 }
 
-// againOneIn is how many runs there are in a cell for each that may be made once more: a busy moment of the machine
-// does not cost all others.
+// One in againOneIn runs of a cell may be repeated, so that a brief disturbance on the host does not invalidate the
+// cell.
 const againOneIn = 5

@@ -18,7 +18,7 @@ const (
 	nodesMax     = 64
 )
 
-// Baseline is what the model needs from one arm of a result.
+// Baseline holds the model's inputs from one arm of a result.
 type Baseline struct {
 	Hardware
 	MedianUs   float64 `json:"median_us"`

@@ -35,7 +35,7 @@ func Raftmark() Path { return Path{Replica: 1, RoundTrips: 1, GroupCommit: true}
 
 const (
 	waitsMax = 64
-	// groupMin is the number of writes per fsync from which a system counts as having group commit.
+	// groupMin is the minimum number of writes per fsync that counts as group commit.
 	groupMin = 2
 )
 

@@ -9,9 +9,9 @@ import (
 
 // The limits of the model.
 const (
-	blockedMax     = 1.0 / 3 // share of the writes that find the window full
-	utilizationMax = 0.8     // of a disk without group commit
-	otherMax       = 0.5     // share of the prediction that is neither disk nor network
+	blockedMax     = 1.0 / 3 // fraction of the writes that find the window full
+	utilizationMax = 0.8     // for a disk without group commit
+	otherMax       = 0.5     // fraction of the prediction that is neither disk nor network
 	durationMax    = 10 * time.Second
 )
 

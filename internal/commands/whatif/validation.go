@@ -29,10 +29,10 @@ type Case struct {
 	Target      Hardware `json:"target"`
 	PredictedUs float64  `json:"predicted_us"` // 0 if the model refused
 	MeasuredUs  float64  `json:"measured_us"`
-	Invalid     bool     `json:"invalid"` // the verdict of either run
+	Invalid     bool     `json:"invalid"` // either run was invalid
 }
 
-// Accuracy sums up a validation. A refusal counts as an error of 100%.
+// Accuracy summarizes a validation. A refusal counts as an error of 100%.
 type Accuracy struct {
 	Settings    int      `json:"settings"`
 	Within      int      `json:"within_tolerance"`

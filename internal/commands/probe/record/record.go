@@ -31,13 +31,13 @@ type Probe struct {
 	System  string            `json:"system"`
 	Title   string            `json:"title"`
 	Version string            `json:"version"`
-	Vars    map[string]string `json:"vars,omitempty"` // those that were set to other values than their defaults
+	Vars    map[string]string `json:"vars,omitempty"` // only those that differ from their defaults
 	Nodes   int               `json:"nodes"`
 	Promise string            `json:"promise,omitempty"`
 	// DelaysUs are the sizes of the added delay.
 	DelaysUs []int64 `json:"delays_us"`
 	Rounds   int     `json:"rounds"`
-	// Discarded counts the further rounds in which a request failed or the leader changed.
+	// Discarded counts the additional rounds in which a request failed or the leader changed.
 	Discarded int    `json:"discarded"`
 	Paths     []Path `json:"paths"` // the first is the write at the leader
 	// LeaderDisk says whether a write waits for the leader's own disk. It is empty if that was not measured.
@@ -58,7 +58,7 @@ type (
 	Answer  string
 )
 
-// Their values.
+// Values of the enumerations.
 const (
 	Write Op = "write"
 	Read  Op = "read"
@@ -86,7 +86,7 @@ type Path struct {
 	Op     Op      `json:"op"`
 	At     Place   `json:"at"`
 	Status Status  `json:"status"`
-	Reply  string  `json:"reply,omitempty"` // the error, unless it was served
+	Reply  string  `json:"reply,omitempty"` // the error, if the request was not served
 	Counts []Count `json:"counts,omitempty"`
 }
 
