@@ -93,10 +93,10 @@ func (n *Node) eventsBy(clock func(at time.Duration) (here, bound time.Duration)
 	return slices.Concat(earlier, events), len(text), err
 }
 
-// closeEventsMax is the maximum interval between two events of a node that conversion preserves exactly. The interval
+// exactIntervalMax is the maximum interval between two events of a node that conversion preserves exactly. The interval
 // is exact on the node's clock, but converting each time separately adds independent errors, so a leader could appear
 // to commit before its election. For longer intervals the error is relatively small.
-const closeEventsMax = 100 * time.Millisecond
+const exactIntervalMax = 100 * time.Millisecond
 
 // convert translates a node's events to this host's clock. here converts a single time.
 func convert(events []TimedEvent, here func(time.Duration) (at, bound time.Duration)) {
@@ -104,7 +104,7 @@ func convert(events []TimedEvent, here func(time.Duration) (at, bound time.Durat
 	for i := range events {
 		there := time.Duration(events[i].Event.TimeNs)
 		at, bound := here(there)
-		if apart := there - before; i > 0 && apart >= 0 && apart <= closeEventsMax {
+		if apart := there - before; i > 0 && apart >= 0 && apart <= exactIntervalMax {
 			bound += (was + apart - at).Abs()
 			at = was + apart
 		}
