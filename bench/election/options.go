@@ -51,7 +51,7 @@ type Model struct {
 	SyncMin   time.Duration `json:"sync_min_ns"`
 	SyncMax   time.Duration `json:"sync_max_ns"`
 	// RequestsEarly sends vote requests before the candidate's own vote is durable. The core does not do this; see
-	// "Differs from §5.2" in package raft.
+	// the note on §5.2 in raft/election.go.
 	RequestsEarly bool `json:"requests_early"`
 }
 
