@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/study"
 )
 
-// chapterOf is the one place that knows every kind of experiment.
+// chapterOf returns the chapter for a result. It is the only function that lists all kinds of experiment.
 func chapterOf(s *study.Study) (frame.Chapter, error) {
 	switch {
 	case elections.Is(s):

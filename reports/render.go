@@ -18,18 +18,18 @@ type Rendered struct {
 	Page     string // path of the HTML page
 	Markdown string // path of the Markdown version
 	Headline string // the finding, the conditions and the main tables, as text
-	// Question is what the result asks.
+	// Question is the question that the experiment answers.
 	Question string
-	// Verdict are the findings, as sentences.
+	// Verdict holds the findings, as sentences.
 	Verdict []string
-	// Stamp is UNSAFE, INVALID or OVERLOADED, and empty if the result's verdict is ok. Reasons say why.
+	// Stamp is UNSAFE, INVALID or OVERLOADED, or empty if the result's verdict is ok. Reasons explains it.
 	Stamp   string
 	Reasons []string
-	// Document is the whole report, from which a site takes its preview.
+	// Document is the whole report. Package site builds its preview from it.
 	Document page.Document
 }
 
-// The stamps.
+// Values of Rendered.Stamp.
 const (
 	StampInvalid = frame.StampInvalid
 	StampUnsafe  = frame.StampUnsafe
@@ -59,7 +59,7 @@ func render(dir string, vectorsOnly bool) (Rendered, error) {
 	return write(dir, frame.New(s, chapter), vectorsOnly)
 }
 
-// open reads all of a result. Its error wraps ErrResult.
+// open reads a whole result and builds its chapter. Its error wraps ErrResult.
 func open(dir string) (*study.Study, frame.Chapter, error) {
 	r, err := result.Open(dir)
 	if err != nil {

@@ -11,9 +11,9 @@ import (
 
 // TraceOptions selects the trials to draw. The default is the median and the worst trial of each fault kind.
 type TraceOptions struct {
-	Arm  string // the name or the label; default: all, with Trial the first arm that has the trial
-	Kind string // of the fault; default: all, with Trial the first one
-	// Trial is its number within the arm and kind, from 1; default 0: the median and the worst.
+	Arm  string // name or label; default: all arms or, if Trial is set, the first arm that has that trial
+	Kind string // fault kind; default: all kinds or, if Trial is set, the first kind
+	// Trial is the 1-based trial number within the arm and kind. The default, 0, selects the median and the worst.
 	Trial int
 }
 

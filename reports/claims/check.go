@@ -13,7 +13,7 @@ import (
 // State is the outcome of checking a claim.
 type State int
 
-// The states.
+// Values of State.
 const (
 	Holds  State = iota // the text matches the result
 	Parted              // the text does not match, or the result is invalid
@@ -22,7 +22,7 @@ const (
 // Finding is one value that a file quotes.
 type Finding struct {
 	File       string
-	Line       int    // the line of the value if the claim matches, and otherwise of its marker
+	Line       int    // the line of the value if the claim matches, otherwise the line of its marker
 	Expression string // as written
 	Value      string // as stored, or as computed
 	Text       string // the formatted value, which the file must contain
@@ -70,7 +70,7 @@ func Write(files []string) (changed []string, err error) {
 	return changed, nil
 }
 
-// rewritten is a file as it is and as it has to be.
+// rewritten holds the current and the updated content of a file.
 type rewritten struct{ old, fresh string }
 
 func check(files []string) ([]Finding, []rewritten, error) {
@@ -96,7 +96,7 @@ func check(files []string) ([]Finding, []rewritten, error) {
 	return findings, texts, nil
 }
 
-// checked is what came of a file.
+// checked is the outcome of checking one file.
 type checked struct {
 	rewritten
 	findings []Finding
@@ -144,7 +144,7 @@ func (l *sourceCache) file(file string) (checked, error) {
 	return c, errors.Join(faults...)
 }
 
-// check renders a claim whose text begins at a line, and compares.
+// check renders a claim and compares it with the file's text, which starts at the given line.
 func (c *claim) check(file string, sources map[string]*source, line int) (string, []Finding, error) {
 	text, parts, err := c.render(sources)
 	if err != nil {
@@ -167,7 +167,7 @@ func (c *claim) check(file string, sources map[string]*source, line int) (string
 	if text == c.text {
 		return text, findings, nil
 	}
-	// The text says something else than the result. Which value it is of follows from where they part.
+	// The text does not match the result. Attribute the mismatch to the last value at or before the first difference.
 	where := firstDifference(c.text, text)
 	last := 0
 	for i, p := range parts {
@@ -180,7 +180,7 @@ func (c *claim) check(file string, sources map[string]*source, line int) (string
 	return text, findings, nil
 }
 
-// part is an evaluated expression and where its text begins.
+// part is an evaluated expression and the offset of its text.
 type part struct {
 	evaluation
 	at int
@@ -226,7 +226,7 @@ func (c *claim) render(sources map[string]*source) (string, []part, error) {
 	return b.String(), parts, nil
 }
 
-// parting is where two different texts begin to differ.
+// firstDifference returns the offset of the first byte at which a and b differ.
 func firstDifference(a, b string) int {
 	for i := range min(len(a), len(b)) {
 		if a[i] != b[i] {
@@ -236,7 +236,7 @@ func firstDifference(a, b string) int {
 	return min(len(a), len(b))
 }
 
-// lineAt returns the line of text that holds the place.
+// lineAt returns the line of text that contains offset at.
 func lineAt(text string, at int) string {
 	at = min(at, len(text))
 	from := strings.LastIndexByte(text[:at], '\n') + 1
@@ -244,7 +244,7 @@ func lineAt(text string, at int) string {
 	return line
 }
 
-// replace writes a file in one step, with the mode that it has.
+// replace overwrites a file atomically and preserves its mode.
 func replace(file, text string) error {
 	info, err := os.Stat(file)
 	if err != nil {

@@ -13,13 +13,13 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// evaluation is what an expression came to.
+// evaluation is the result of evaluating an expression.
 type evaluation struct {
 	expression string
 	value      string // as stored, or as computed
 	text       string // as formatted
 	source     string
-	fault      error // why its figures may not be quoted
+	fault      error // set if a source is invalid and must not be quoted
 }
 
 // evaluate computes an expression: operands with operators between them, then a format.
@@ -51,12 +51,12 @@ func evaluate(text string, sources map[string]*source) (evaluation, error) {
 	return e, err
 }
 
-// wordsOf cuts at spaces outside of brackets.
+// wordsOf splits text at spaces and newlines outside brackets and quotes.
 func wordsOf(text string) []string {
 	return slices.DeleteFunc(cut(text, " \n"), func(word string) bool { return word == "" })
 }
 
-// cut cuts a text at some characters, where these are outside of brackets and quotes.
+// cut splits text at each of the characters in at, except inside brackets and quotes.
 func cut(text, at string) []string {
 	var parts []string
 	depth, quoted, from := 0, false, 0
@@ -76,7 +76,7 @@ func cut(text, at string) []string {
 	return append(parts, text[from:])
 }
 
-// operand returns the value of a number or a path: text or a number, nothing else.
+// operand evaluates a number or a path. The value must be a scalar.
 func (e *evaluation) operand(word string, sources map[string]*source) (any, error) {
 	if _, err := strconv.ParseFloat(word, 64); err == nil {
 		return json.Number(word), nil
@@ -167,7 +167,7 @@ func combine(left any, operator string, right any) (any, error) {
 	return json.Number(strconv.FormatFloat(x, 'g', -1, 64)), nil
 }
 
-// formatValue writes a value as the format says.
+// formatValue formats a value with the named format.
 func formatValue(value any, format string) (string, error) {
 	text := fmt.Sprint(value)
 	switch format {
@@ -200,7 +200,7 @@ func formatValue(value any, format string) (string, error) {
 	}
 }
 
-// formatNone writes text and whole numbers; how another number is rounded has to be said.
+// formatNone handles an expression without a format. It rejects fractions, whose rounding must be explicit.
 func formatNone(value any) (string, error) {
 	text := fmt.Sprint(value)
 	if _, isNumber := value.(json.Number); isNumber && strings.ContainsAny(text, ".eE") {
@@ -229,7 +229,7 @@ func formatVerb(x float64, format string) (string, error) {
 	return text, nil
 }
 
-// comma writes a whole number with commas between groups of three digits: 98,346.
+// comma formats an integer with thousands separators: 98,346.
 func comma(n int64) string {
 	if n < 0 {
 		return "-" + comma(-n)

@@ -14,12 +14,12 @@ import (
 // step is one step of a path: a field, a selection, or a function over a list.
 type step struct {
 	field    string
-	selector string // between brackets
-	call     string // of the function named field: what is between its parentheses
+	selector string // the text between brackets
+	call     string // the argument of the function named by field
 	isCall   bool
 }
 
-// parsePath cuts "run.arms[transport=tcp].steady" into its steps.
+// parsePath splits a path such as "run.arms[transport=tcp].steady" into steps.
 func parsePath(text string) ([]step, error) {
 	var steps []step
 	for rest, first := text, true; rest != ""; first = false {
@@ -61,7 +61,7 @@ func parsePath(text string) ([]step, error) {
 	return steps, nil
 }
 
-// closingBracket finds the end of a selection, outside of quotes.
+// closingBracket returns the index of the first unquoted ']', or -1.
 func closingBracket(text string) int {
 	quoted := false
 	for i, r := range text {
@@ -75,7 +75,7 @@ func closingBracket(text string) int {
 	return -1
 }
 
-// walk takes the steps from a node: a map, a list, a *lazy, or a scalar.
+// walk follows the steps from a node, which is a map, a list, a lazy or a scalar.
 func walk(node any, steps []step) (any, error) {
 	for _, s := range steps {
 		var err error
@@ -86,7 +86,7 @@ func walk(node any, steps []step) (any, error) {
 	return load(node)
 }
 
-// lazy is a node that is read when it is asked for.
+// lazy is a node that is loaded on demand.
 type lazy func() (any, error)
 
 func load(node any) (any, error) {
@@ -241,7 +241,7 @@ type condition struct {
 
 type conditions []condition
 
-// operators in the order in which they are looked for at one place.
+// operators lists the comparison operators in matching order, longest first.
 func operators() []string { return []string{"<=", ">=", "!=", "=", "<", ">"} }
 
 func parseConditions(text string) (conditions, error) {
@@ -278,14 +278,14 @@ func parseCondition(text string) (condition, error) {
 	return condition{}, fmt.Errorf("%q is not a valid comparison", text)
 }
 
-// fit says whether all conditions hold for the element.
+// fit reports whether the element satisfies all conditions.
 func (all conditions) fit(element any) (bool, error) {
 	for _, c := range all {
 		node, err := walk(element, c.path)
 		if err != nil {
 			return false, err
 		}
-		if node == nil { // null is neither more nor less than anything, and equal to nothing
+		if node == nil { // null fails every comparison
 			return false, nil
 		}
 		holds, err := c.holds(node)

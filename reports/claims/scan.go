@@ -9,14 +9,14 @@ import (
 	"strings"
 )
 
-// The marks.
+// Delimiters of the markers.
 const (
 	opening = "<!--"
 	closing = "-->"
 	ending  = "<!-- /claim -->"
 )
 
-// document is what a file says of claims.
+// document holds the sources and claims of a file.
 type document struct {
 	sources []definition
 	claims  []claim
@@ -28,24 +28,24 @@ type definition struct {
 	name, from string
 }
 
-// claim is a template and the text that it is for.
+// claim is a template and the text in the file that must match it.
 type claim struct {
-	line     int    // of the first mark
+	line     int    // line of the opening marker
 	template string // an expression in braces, or several with text between them
-	external bool   // the template is the name of one in another file
-	block    bool   // its marks are on lines of their own
-	from, to int    // of the text in the file
+	external bool   // template is a reference to a template in another file
+	block    bool   // the markers are on their own lines
+	from, to int    // byte offsets of text in the file
 	text     string
 }
 
-// scanner goes through a file once.
+// scanner parses a file in a single pass.
 type scanner struct {
 	text string
 	at   int
 	doc  document
 }
 
-// scan finds the marks of a file.
+// scan finds the source definitions and claims in a file.
 func scan(text string) (*document, error) {
 	s := &scanner{text: text}
 	for s.at < len(s.text) {
@@ -60,7 +60,7 @@ func scan(text string) (*document, error) {
 	return &s.doc, nil
 }
 
-// lineEnd returns where the line that holds at ends, its newline included.
+// lineEnd returns the offset just past the current line, including its newline.
 func (s *scanner) lineEnd() int {
 	if n := strings.IndexByte(s.text[s.at:], '\n'); n >= 0 {
 		return s.at + n + 1
@@ -68,7 +68,7 @@ func (s *scanner) lineEnd() int {
 	return len(s.text)
 }
 
-// fence returns the fence that the line begins, "" when it begins none.
+// fence returns the code fence that the current line opens, or "".
 func (s *scanner) fence() string {
 	line := strings.TrimLeft(s.text[s.at:s.lineEnd()], " ")
 	for _, mark := range []string{"`", "~"} {
@@ -90,7 +90,7 @@ func (s *scanner) skipFence(fence string) {
 	}
 }
 
-// scanLine looks at the comments that begin in one line.
+// scanLine processes the HTML comments that start on the current line.
 func (s *scanner) scanLine() error {
 	for {
 		end := s.lineEnd()
@@ -172,7 +172,7 @@ func (s *scanner) claim(line int, template string) error {
 	return nil
 }
 
-// isName says whether text may name a source.
+// isName reports whether text is a valid source name.
 func isName(text string) bool {
 	if text == "" {
 		return false
@@ -186,8 +186,8 @@ func isName(text string) bool {
 	return true
 }
 
-// repeat writes each line of a template that begins with "$name in a b c: " once for each value, with the value in the
-// place of $name. What is repeated may begin with another one.
+// repeat expands each template line that starts with "$name in a b c: " once per value, substituting the value for
+// $name. Repetitions may be nested.
 func repeat(template string) (string, error) {
 	var all []string
 	for line := range strings.SplitSeq(template, "\n") {
@@ -224,21 +224,21 @@ func repeatLine(line string) ([]string, error) {
 // heading matches the line above a template in a file of templates.
 var heading = regexp.MustCompile(`^\[([\w-]+)\]$`)
 
-// templates are those of one file, which pages name instead of holding them.
+// templates holds the sources and templates of a template file. Pages refer to the templates by name.
 type templates struct {
 	sources map[string]*source
 	texts   map[string]string
 	err     error
 }
 
-// isApart says whether a claim names a template of another file, as in "figures.txt#outages".
+// isExternal reports whether a claim refers to a template in another file, as in "figures.txt#outages".
 func isExternal(expression string) (file, name string, ok bool) {
 	file, name, ok = strings.Cut(expression, "#")
 	return file, name, ok && strings.HasSuffix(file, ".txt")
 }
 
-// apart puts the template in the place of its name, and returns the sources that it speaks of. Their paths are written
-// as the page, which lies in folder, has to write them.
+// external replaces the claim's reference with the template, and returns the template's sources. Their paths are
+// rewritten to be relative to the page's directory.
 func (l *sourceCache) external(folder string, c *claim) (map[string]*source, error) {
 	file, name, _ := isExternal(c.template)
 	t := l.templates(filepath.Join(folder, filepath.FromSlash(file)))
@@ -259,7 +259,7 @@ func (l *sourceCache) external(folder string, c *claim) (map[string]*source, err
 	return sources, nil
 }
 
-// templates reads a file of templates once.
+// templates reads and caches a template file.
 func (l *sourceCache) templates(file string) *templates {
 	if t, ok := l.read[file]; ok {
 		return t

@@ -14,27 +14,27 @@ import (
 	"github.com/raftmark/raftmark/reports/site"
 )
 
-// unsound marks, behind its path, a source that is known not to hold.
+// invalidMarker follows the path of a source that is known to be invalid.
 const invalidMarker = "(invalid)"
 
-// source is what a name stands for.
+// source is a named result, CSV file, or part of one.
 type source struct {
-	dir   string // as it was written
+	dir   string // the path as written
 	root  any
-	steps []step // of the part that is meant
-	fault error  // why its figures may not be quoted
+	steps []step // path from root to the selected part
+	fault error  // set if the result is invalid and must not be quoted
 }
 
-// library opens results once, however many files quote them.
+// sourceCache opens each result and template file once, however many files quote it.
 type sourceCache struct {
 	opened map[string]*opened
 	read   map[string]*templates
 }
 
-// opened is a result, or a CSV file, or why there is none.
+// opened is a loaded result or CSV file, or the error from loading it.
 type opened struct {
 	root       any
-	whyInvalid string // why the result does not hold; "" when it does
+	whyInvalid string // empty if the result is valid
 	err        error
 }
 
@@ -132,7 +132,8 @@ func openResult(dir string) (root any, whyInvalid string, err error) {
 	return tree, invalidReason(r), nil
 }
 
-// correct puts the sums of the arms as they were read, whose medians may be better than those in the file.
+// correct replaces the arms' summaries in tree with those of r, whose medians may be more accurate than the stored
+// ones.
 func correct(tree map[string]any, r *result.Result) error {
 	arms, _ := tree["arms"].([]any)
 	for i, arm := range arms {
@@ -156,7 +157,7 @@ func correct(tree map[string]any, r *result.Result) error {
 	return nil
 }
 
-// voidOf says why a result does not hold, "" when it does.
+// invalidReason returns why a result is invalid, or "" if it is valid.
 func invalidReason(r *result.Result) string {
 	if r.Summary.Verdict != result.VerdictOK {
 		return "is " + string(r.Summary.Verdict)
@@ -218,10 +219,10 @@ func readRows(path string) (any, error) {
 	return rows, nil
 }
 
-// sections are the parts of a published report: facts, and those with a heading of the second level by their titles.
+// sections maps the second-level headings of a published report to their text. The key "facts" holds the header.
 type sections map[string]string
 
-// readSections reads the report of a result of a site, whose checksums vouch for it.
+// readSections reads the report of a published result, after verifying it against the site's checksums.
 func readSections(dir string) (any, error) {
 	path := filepath.Join(dir, result.ReportDir, "report.md")
 	data, err := os.ReadFile(path)
@@ -243,7 +244,7 @@ func readSections(dir string) (any, error) {
 	return all, nil
 }
 
-// section returns the text of a section. One that leads to files beside the report cannot be quoted elsewhere.
+// section returns the text of a section. It rejects a section with links, which would break on another page.
 func (s sections) section(title string) (any, error) {
 	text, ok := s[title]
 	if !ok {

@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// Arms are the labels of the arms of one result.
+// Arms holds the labels of the arms of one result.
 type Arms struct {
 	// Axis is the header for a column of arms: their only axis, or else "arm".
 	Axis string
@@ -13,7 +13,7 @@ type Arms struct {
 	labels map[string]string // by name
 }
 
-// setting is a part of an arm's name.
+// setting is a key=value pair in an arm's name.
 type setting struct{ key, value string }
 
 // Of labels the arms of one result by their names.
@@ -45,7 +45,7 @@ func Of(names []string) Arms {
 	return named
 }
 
-// Of returns the label of an arm, or the name of one that is not known.
+// Of returns the label of an arm, or its name if it has no label.
 func (a Arms) Of(name string) string {
 	if text, ok := a.labels[name]; ok {
 		return text
@@ -53,7 +53,7 @@ func (a Arms) Of(name string) string {
 	return name
 }
 
-// Rename gives an arm another label.
+// Rename changes the label of an arm.
 func (a *Arms) Rename(name, text string) {
 	if a.labels == nil {
 		a.labels = map[string]string{}
@@ -61,7 +61,7 @@ func (a *Arms) Rename(name, text string) {
 	a.labels[name] = text
 }
 
-// Names returns the names by their labels.
+// Names returns a map from labels to arm names.
 func (a Arms) Names() map[string]string {
 	names := map[string]string{}
 	for name, text := range a.labels {

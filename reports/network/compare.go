@@ -11,7 +11,7 @@ import (
 // quicStack is QUIC with its defaults. Its variants appear only in the tables.
 const quicStack = "quic"
 
-// family is the comparisons of one stack with the reference, for one payload. Intervals are corrected for their number.
+// family holds one stack's comparisons with the reference for one payload. Intervals are corrected for their number.
 type family struct {
 	stats.Rule
 	quantile string // p99, or p95 if a run has too few writes for a p99
@@ -80,7 +80,7 @@ func (s *Study) plainTCP() string {
 	return most
 }
 
-// stack returns the stack of a name; nil if it was not measured in the network.
+// stack returns the named stack, or nil if it was not measured in this network.
 func (c *cell) stack(name string) *stack {
 	if i := slices.IndexFunc(c.stacks, func(st *stack) bool { return st.name == name }); i >= 0 {
 		return c.stacks[i]

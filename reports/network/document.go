@@ -14,7 +14,7 @@ import (
 // Title returns the finding in one sentence, or the stamp.
 func (s *Study) Title() string { return cmp.Or(s.Stamp, s.compare(quicStack, s.payload).title()) }
 
-// details gives the conditions of the title, the ratios of the networks that differ, and what was left out.
+// details describes the conditions behind the title, the significant ratios, and the excluded networks.
 func (s *Study) details() string {
 	f := s.compare(quicStack, s.payload)
 	text := fmt.Sprintf("The reference is %s, and writes have %s. The 95%% confidence intervals are corrected for %s.",

@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/reports/plot"
 )
 
-// axes are the round trips and the losses of the map, in their order.
+// axes holds the map's round-trip times and loss rates, in ascending order.
 type axes struct{ rtts, losses []float64 }
 
 func axesOf(cells []*cell) axes {

@@ -18,7 +18,7 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/study"
 )
 
-// cellsDir holds a folder for each finished network.
+// cellsDir holds a directory for each finished network.
 const cellsDir = "cells"
 
 // ErrNotStudy is wrapped by the error for a directory without a finished network.
@@ -27,22 +27,22 @@ var ErrNotStudy = errors.New("no finished network of a study")
 // Study holds the finished networks of a study.
 type Study struct {
 	dir   string
-	cells []*cell // by payload, loss and round trip
-	// payload is that of the map: most networks have it.
+	cells []*cell // sorted by payload, loss and round trip
+	// payload is the payload of the main map: the one measured in the most networks.
 	payload int64
 	// Stamp is INVALID if no network is valid, UNSAFE if a safety check failed, and otherwise empty. Reasons say why.
 	Stamp   string
 	Reasons []string
 }
 
-// cell is one network, and what was sent over it.
+// cell is the result for one network and payload.
 type cell struct {
 	*study.Study
 	name    string
 	rttUs   float64
-	loss    float64 // share of the packets
+	loss    float64 // fraction of packets
 	payload int64   // bytes
-	stamp   string  // empty when it holds
+	stamp   string  // empty if the result is valid
 	reasons []string
 	stacks  []*stack
 }
@@ -80,7 +80,7 @@ func Read(dir string) (*Study, error) {
 	return s, nil
 }
 
-// readCell reads the result of one network, and from its settings which one it is.
+// readCell reads the result of one network, and derives the round trip, loss and payload from its settings.
 func readCell(dir, name string) (*cell, error) {
 	r, err := readResult(filepath.Join(dir, cellsDir, name))
 	if err != nil {
@@ -91,7 +91,7 @@ func readCell(dir, name string) (*cell, error) {
 		a.Label = words(strings.TrimPrefix(a.Name, stackKey))
 	}
 	if c.stamp, c.reasons = frame.Judge(c.Study); c.stamp != "" {
-		c.reasons = c.reasons[:len(c.reasons)-1] // the last one is about a page of its own
+		c.reasons = c.reasons[:len(c.reasons)-1] // the last reason applies only to a standalone report
 	}
 	for i := range r.Summary.Arms {
 		c.stacks = append(c.stacks, newStack(&r.Summary.Arms[i]))
@@ -106,7 +106,7 @@ func readCell(dir, name string) (*cell, error) {
 		return nil, fmt.Errorf("%s: link.delay: %w", name, err)
 	}
 	c.rttUs = 2 * float64(delay) / float64(time.Microsecond)
-	c.loss, _ = options["link.loss"].(float64) // it is left out when nothing is lost
+	c.loss, _ = options["link.loss"].(float64) // absent if there is no loss
 	var ok bool
 	if c.payload, ok = quantity.Bytes(text("load.payload")); !ok {
 		return nil, fmt.Errorf("%s: load.payload %q is not a valid size", name, text("load.payload"))
@@ -114,7 +114,7 @@ func readCell(dir, name string) (*cell, error) {
 	return c, nil
 }
 
-// readResult reads what a study keeps of a result. [result.Open] wants the trials, too.
+// readResult reads the subset of a result's files that a study keeps. [result.Open] would also require the trials.
 func readResult(dir string) (*result.Result, error) {
 	r := &result.Result{Dir: dir}
 	for name, into := range map[string]any{result.ManifestFile: &r.Manifest, result.SummaryFile: &r.Summary} {
@@ -139,7 +139,7 @@ func readResult(dir string) (*result.Result, error) {
 	return r, err
 }
 
-// judge stamps the study when a network was unsafe, or none holds.
+// judge stamps the study if any network is unsafe, or if none is valid.
 func (s *Study) judge() {
 	for _, c := range s.cells {
 		if c.stamp == frame.StampUnsafe {
@@ -158,7 +158,7 @@ func (s *Study) judge() {
 	}
 }
 
-// why is the first reason why a network is invalid, and how many more there are.
+// why returns the first reason why a network is invalid, and the number of further reasons.
 func (c *cell) why() string {
 	text := strings.TrimSuffix(c.reasons[0], ".")
 	if more := len(c.reasons) - 1; more > 0 {
@@ -167,17 +167,17 @@ func (c *cell) why() string {
 	return text + "."
 }
 
-// of are the networks over which that much was sent.
+// of returns the networks that were measured with the payload.
 func (s *Study) of(payload int64) []*cell {
 	return slices.DeleteFunc(slices.Clone(s.cells), func(c *cell) bool { return c.payload != payload })
 }
 
-// held are the networks of the map whose results hold.
+// validCells returns the valid networks of the main map.
 func (s *Study) validCells() []*cell {
 	return slices.DeleteFunc(s.of(s.payload), func(c *cell) bool { return c.stamp != "" })
 }
 
-// others are the payloads beside that of the map.
+// others returns the payloads other than that of the main map.
 func (s *Study) others() []int64 {
 	var all []int64
 	for _, c := range s.cells {

@@ -10,10 +10,10 @@ import (
 	"github.com/raftmark/raftmark/reports/stat"
 )
 
-// stack is a transport with its settings, as it did in one network.
+// stack holds the measurements of one transport configuration in one network.
 type stack struct {
 	*result.Arm
-	name string // tls/cubic/rto=10ms
+	name string // such as tls/cubic/rto=10ms
 	// p99s and p95s have a value for each run with enough writes for that quantile, in microseconds.
 	p99s, p95s stat.Sample
 	// tail is the p99: the median of the runs, or the p99 of all writes if the runs are short or few.
@@ -22,13 +22,13 @@ type stack struct {
 	behind int
 }
 
-// stackKey begins the name of an arm.
+// stackKey is the prefix of an arm's name.
 const stackKey = "stack="
 
-// medianRunsMin is the number of runs from which the tail is their median.
+// medianRunsMin is the minimum number of runs for tail to be the median over runs.
 const medianRunsMin = 4
 
-// carriedLeast is the share of the offered rate that must be achieved.
+// achievedShareMin is the fraction of the offered rate that a stack must achieve.
 const achievedShareMin = .99
 
 func newStack(a *result.Arm) *stack {
@@ -59,7 +59,7 @@ func (s *stack) isQUIC() bool { return strings.HasPrefix(s.name, "quic") }
 // short reports whether a run had too few writes for a p99.
 func (s *stack) short() bool { return len(s.p99s) < len(s.SteadyRuns) }
 
-// carries reports whether the offered rate was achieved. If not, latencies are those of a growing queue.
+// sustainsRate reports whether the offered rate was achieved. If not, the latencies reflect a growing queue.
 func (s *stack) sustainsRate() bool {
 	return s.Steady != nil && s.Steady.AchievedPerS >= achievedShareMin*s.Steady.OfferedPerS
 }
@@ -67,7 +67,7 @@ func (s *stack) sustainsRate() bool {
 // comparable reports whether the stack, which may be nil, has tail latencies to compare.
 func (s *stack) comparable() bool { return s != nil && s.sustainsRate() && len(s.p99s)+len(s.p95s) > 0 }
 
-// words are what a page calls a stack.
+// words returns the display name of a stack.
 func words(name string) string {
 	transport, rest, _ := strings.Cut(name, "/")
 	text := map[string]string{"tls": "TCP", "tcp": "TCP without TLS", "quic": "QUIC"}[transport]
@@ -88,7 +88,7 @@ func words(name string) string {
 	return text
 }
 
-// spaced writes a duration of a setting as a page does: 10 ms.
+// spaced formats a duration setting for a page, such as "10 ms".
 func spaced(duration string) string {
 	d, err := time.ParseDuration(duration)
 	if err != nil {

@@ -125,7 +125,7 @@ func (s *stack) outageCell(kind string) table.Cell {
 	return show.Missing()
 }
 
-// calmCell returns the number of spurious elections, and the fault-free time in which they were counted.
+// spuriousCell returns the number of spurious elections, and the fault-free time in which they were counted.
 func (s *stack) spuriousCell() table.Cell {
 	seconds, elections := 0.0, 0
 	for _, n := range s.Network {

@@ -22,7 +22,7 @@ func plural(n int, noun string) string {
 
 func sortedKeys(m map[string]int) []string { return slices.Sorted(maps.Keys(m)) }
 
-// words name the network: 10 ms, 1 % loss.
+// words returns the display name of the network, such as "10 ms, 1 % loss".
 func (c *cell) words() string { return milliseconds(c.rttUs) + ", " + percent(c.loss) + " loss" }
 
 // called names a network in a table, with its payload if that is not the payload of the map.

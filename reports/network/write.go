@@ -44,7 +44,7 @@ func (s *Study) Write() (path string, err error) {
 	}
 	names, err := filepath.Glob(filepath.Join(fresh, figuresDir, "*"))
 	for _, name := range append(names, filepath.Join(fresh, pageFile)) {
-		to, _ := filepath.Rel(fresh, name) // it is below
+		to, _ := filepath.Rel(fresh, name) // cannot fail: name is inside fresh
 		err = errors.Join(err, os.Rename(name, filepath.Join(s.dir, to)))
 	}
 	for _, name := range []string{"quic-over-plain-tcp.svg", "quic-over-plain-tcp.csv", "outages.svg", "outages.csv"} {

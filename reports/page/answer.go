@@ -19,7 +19,7 @@ type Answer struct {
 // cautions and the validity of its document. If the document has a stamp, it shows only the stamp and the reasons.
 type Excerpt struct {
 	Document
-	Link Link // to the page; the link is omitted if it has no Href
+	Link Link // link to the quoted page; omitted if Href is empty
 }
 
 func (w *writer) answers(answers []Answer) {

@@ -14,7 +14,7 @@ type Document struct {
 	First    []Block  // the blocks before the sections
 	Next     []Block  // further blocks after First
 	Trust    []string // the scope of the result, shown with its validity
-	Question string   // what the experiment asks; shown if Lead is empty
+	Question string   // the experiment's question; shown if Lead is empty
 	Facts    []Fact   // such as the date and the commit
 	Badges   []Badge
 	// Stamp is INVALID or UNSAFE, or empty for a valid result. Reasons explain it.
@@ -33,7 +33,7 @@ type Document struct {
 	Diagnosis string
 	// Overloaded is set if the measurement worked, but the system did not keep up with the load in some arm.
 	Overloaded bool
-	// Answers come before everything else on a page that sums up other pages.
+	// Answers come first on a page that summarizes other pages.
 	Answers []Answer
 
 	// Index is the relative path of the directory whose index lists this page. If it is set, the page links back to it.
@@ -49,7 +49,7 @@ type Number struct{ Name, Value string }
 // Fact is a name and its value.
 type Fact struct{ Name, Value string }
 
-// Badge is a fact with a judgement.
+// Badge is a fact that is highlighted as good or bad.
 type Badge struct {
 	Name, Value string
 	Tone        table.Tone
@@ -68,7 +68,7 @@ type Block interface {
 	markdown(w *writer)
 }
 
-// Paragraph is a paragraph.
+// Paragraph is a block of text.
 type Paragraph string
 
 // Finding is the conclusion of a section in one sentence.
@@ -107,5 +107,5 @@ type Figure struct {
 	Page    string // the page to which the chart's links lead, if the chart is quoted from another page
 }
 
-// Table is a table.
+// Table is a block that shows a table.
 type Table struct{ *table.Table }

@@ -13,19 +13,19 @@ import (
 	"github.com/raftmark/raftmark/reports/plot"
 )
 
-// writer collects a page.
+// writer accumulates the markup of a page.
 type writer struct {
 	strings.Builder
-	level int // of the heading that the next section has
+	level int // heading level of the next section
 	// vectorsOnly is set if the charts have no PNG files.
 	vectorsOnly bool
-	stamped     bool           // the result is stamped, so charts show no findings
-	tables      map[string]int // how many tables had this caption
+	stamped     bool           // if set, charts show no findings
+	tables      map[string]int // number of tables so far, by caption
 }
 
 func (w *writer) printf(format string, args ...any) { fmt.Fprintf(w, format, args...) }
 
-// HTML writes the page.
+// HTML renders the document as a self-contained HTML page.
 func HTML(d Document) string {
 	w := &writer{level: 2, vectorsOnly: d.VectorsOnly, stamped: d.Stamp != "", tables: map[string]int{}}
 	light, dark, figures := plot.StyleSheet()
@@ -66,7 +66,7 @@ func HTML(d Document) string {
 	return w.String()
 }
 
-// titleOf returns the finding, or the stamp that voids it.
+// titleOf returns the stamp if there is one, and otherwise the title.
 func titleOf(d Document) string { return cmp.Or(d.Stamp, d.Title) }
 
 func (w *writer) header(d Document) {
@@ -349,13 +349,13 @@ func class(name string) string {
 	return " class=\"" + html.EscapeString(name) + "\""
 }
 
-// beforeUnit finds the space that would leave a number at the end of a line and its unit on the next.
+// beforeUnit matches the space between a number and its unit, where a line must not break.
 var beforeUnit = regexp.MustCompile(`(\d) (µs|ms\b|s\b|%|B\b|KiB\b|ops/s\b|CPUs\b)`)
 
-// inline escapes text and turns what is between backquotes into code.
+// inline escapes text and renders spans in backquotes as code.
 func inline(text string) string {
 	parts := strings.Split(text, "`")
-	if len(parts)%2 == 0 { // an odd backquote is a character
+	if len(parts)%2 == 0 { // unbalanced backquotes are literal
 		return html.EscapeString(show.Words(text))
 	}
 	var b strings.Builder
@@ -372,7 +372,7 @@ func inline(text string) string {
 	return b.String()
 }
 
-// styleSheet is put into each page; the marks /*light*/, /*dark*/ and /*figures*/ in it are replaced by the charts'
+// styleSheet is embedded in each page. The placeholders /*light*/, /*dark*/ and /*figures*/ are replaced by the charts'
 // styles.
 //
 //go:embed style.css

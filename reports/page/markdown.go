@@ -161,13 +161,13 @@ func (f Figure) markdown(w *writer) {
 	w.printf("Files: [PNG](figures/%[1]s.png), [data](figures/%[1]s.csv)\n\n", f.Name)
 }
 
-// plain escapes what Markdown would take for markup, outside of code.
+// plain escapes Markdown markup outside code spans.
 func plain(text string) string { return markdown.Text(text, show.Words) }
 
 // emphasized writes the value of a Number, in which asterisks enclose the numbers.
 func emphasized(value string) string {
 	parts := strings.Split(value, "*")
-	if len(parts)%2 == 0 { // one of them is the user's
+	if len(parts)%2 == 0 { // unbalanced asterisks are literal
 		return markdown.Cell(value)
 	}
 	for i := range parts {

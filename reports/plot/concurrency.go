@@ -91,7 +91,7 @@ func composeConcurrency(s *sheet, o PanelOptions, panels []SystemPanel, all []Pa
 		p.X.Scale, p.Y.Scale = plot.LogScale{}, plot.LogScale{}
 		p.X.Min, p.X.Max, p.Y.Min, p.Y.Max = xLow, axisEndForLabels(s, all[i], columns, xLow, xHigh), yLow, yHigh
 		p.X.Tick.Marker, p.Y.Tick.Marker = measuredTicks(all), unitTicks(o.Y)
-		if i+columns >= len(panels) { // the lowest of its column
+		if i+columns >= len(panels) { // bottom panel of its column
 			p.X.Label.Text = o.XLabel
 		}
 		addGrid(p, true, true)
@@ -103,13 +103,13 @@ func composeConcurrency(s *sheet, o PanelOptions, panels []SystemPanel, all []Pa
 	})
 }
 
-// roomForNames returns the right end of an axis that leaves space for the labels after the last point.
+// axisEndForLabels returns an x axis maximum that leaves space for the labels after the last point.
 func axisEndForLabels(s *sheet, p Panel, columns int, low, high float64) float64 {
 	style, widest := textStyle(ink, textSize-1, false), vg.Length(0)
 	for _, series := range p.Series {
 		widest = max(widest, style.Width(series.Label))
 	}
-	const axis = vg.Length(52) // about what the labels of the other axis take
+	const axis = vg.Length(52) // approximate width of the y axis labels
 	width := (s.width-2*margin)/vg.Length(columns) - axis
 	share := min(.6, float64((widest+namesGap+4)/width))
 	return low * math.Pow(high/1.4*1.06/low, 1/(1-share))
@@ -199,7 +199,7 @@ func endNames(lines []SystemLine, looks map[string]systemLook) mark {
 // spread moves overlapping labels apart, within low and high.
 func spread(names []endName, height, low, high vg.Length) {
 	slices.SortStableFunc(names, func(a, b endName) int { return cmp.Compare(a.wanted, b.wanted) })
-	for range 100 { // each round halves what overlaps
+	for range 100 { // each iteration halves the remaining overlap
 		moved := false
 		for i := range names {
 			names[i].y = min(max(names[i].y, low+height*vg.Length(i)), high-height*vg.Length(len(names)-1-i))

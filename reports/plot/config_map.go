@@ -17,8 +17,8 @@ type ConfigOptions struct {
 
 // ConfigAxis is a setting and its values, in the order in which they are drawn.
 type ConfigAxis struct {
-	Key    string // in the data
-	Words  string // in the picture
+	Key    string // column name in the CSV
+	Words  string // label in the chart
 	Values []string
 }
 
@@ -77,9 +77,9 @@ func extremes(cells []ConfigCell) (least, most ConfigCell) {
 	return least, most
 }
 
-// configAlpha is the shade of a value: equal ratios are equal steps.
+// configAlpha returns the opacity for a value, on a log scale.
 func configAlpha(value, least, most float64) float64 {
-	const palest, darkest = .05, .55 // on which the ink is readable
+	const palest, darkest = .05, .55 // the range in which text stays readable
 	return palest + (darkest-palest)*math.Log(value/least)/math.Log(max(most/least, configSpan))
 }
 

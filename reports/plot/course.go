@@ -17,14 +17,14 @@ type CourseRun struct {
 	// P50Us and P99Us cover the operations scheduled in each column; NaN if there were too few.
 	P50Us, P99Us                      []float64
 	MidWidthS, TailWidthS, SlowWidthS float64
-	// Slowest are the slowest operations due in each SlowWidthS.
+	// Slowest holds the slowest operation scheduled in each interval of SlowWidthS.
 	Slowest   []SlowOperation
-	BaseP99Us float64     // of the first control segment; 0 if unknown
-	Segments  []NamedSpan // Plain: a control
+	BaseP99Us float64     // p99 of the first control segment; 0 if unknown
+	Segments  []NamedSpan // Plain marks a control segment
 	Marks     []CourseMark
 	Leaders   []Lane
-	Members   []NamedSpan // Plain: not joint
-	// OriginS is where the labels of the axis count from.
+	Members   []NamedSpan // Plain marks a non-joint configuration
+	// OriginS is the time that the axis labels as 0.
 	OriginS float64
 	// Zoom is an interval to enlarge in a separate panel with its Label, or nil.
 	Zoom *CourseRun
@@ -104,8 +104,8 @@ const cutWidth = .05
 type axis struct {
 	cut    *NamedSpan
 	origin float64
-	length float64 // in the picture
-	shrunk float64 // width of the cut in the picture
+	length float64 // length after compression
+	shrunk float64 // width of the cut after compression
 }
 
 func newAxis(r CourseRun) axis {
@@ -133,7 +133,7 @@ func (a axis) at(t float64) float64 {
 
 func (a axis) inCut(t float64) bool { return a.cut != nil && t > a.cut.FromS && t < a.cut.ToS }
 
-// ticks are labelled with the true time.
+// ticks returns about count ticks, labelled with the uncompressed time.
 func (a axis) ticks(count int) plot.Ticker {
 	step := niceStep(a.length / float64(count))
 	end := a.length
@@ -228,7 +228,7 @@ func coursePanel(a axis, r CourseRun, groups []*markGroup) *plot.Plot {
 	p.Add(markLines(groups))
 	for _, g := range r.Segments {
 		if !g.Plain {
-			continue // lines of marks go through it
+			continue // the lines of the marks would cross the name
 		}
 		p.Add(segmentName(a.span(g.Span), g.Name))
 	}
@@ -251,7 +251,7 @@ func coursePanel(a axis, r CourseRun, groups []*markGroup) *plot.Plot {
 	return p
 }
 
-// segmentName writes the name of a segment at its upper left, where it fits.
+// segmentName writes the name of a segment in its upper left corner, if it fits.
 func segmentName(span Span, name string) mark {
 	text := textStyle(muted, textSize-1, false)
 	return func(c *draw.Canvas, x, _ func(float64) vg.Length) {
@@ -278,7 +278,7 @@ func courseBounds(r CourseRun) (low, high float64) {
 	return logBounds(low, high)
 }
 
-// columns joins the middles of the columns; one without a value is a gap, and so is the inside of a cut.
+// columns returns a point at the centre of each column. Columns without a value or inside the cut become gaps.
 func (a axis) columns(us []float64, width float64) []point {
 	var points []point
 	for i, v := range us {

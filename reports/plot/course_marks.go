@@ -10,21 +10,20 @@ import (
 
 // markGroup holds marks that are too close for separate labels.
 type markGroup struct {
-	at    float64 // on the picture's axis
+	at    float64 // position on the compressed axis
 	text  string
-	after string // what followed the first mark, with its distance
+	after string // the later marks, with their delay after the first
 	order bool
 
-	lines  []string // of the label, the first one bold
-	inline bool     // after follows in the first line
+	lines  []string // lines of the label; the first is bold
+	inline bool     // after fits on the first line
 	width  vg.Length
-	left   vg.Length // from the vertical axis, about
-	lane   int       // of the last line, from below
+	left   vg.Length // approximate distance from the y axis
+	lane   int       // lane of the last line, counted from the bottom
 }
 
-// markGroupGap is how near marks are put together, in units of the sheet; markLeft is about what the
-// vertical axis takes, markReach how far the lines of marks reach out of the strip of labels, to those in
-// the panel below.
+// Marks closer than markGroupGap are grouped. markLeft is the approximate width of the y axis. A mark's line extends
+// markReach below the label strip, to meet its line in the panel.
 const (
 	markGroupGap = vg.Length(16)
 	markLeft     = vg.Length(52)
@@ -41,7 +40,7 @@ func (g *markGroup) style() draw.LineStyle {
 
 // groupMarks merges close marks and assigns lanes to the labels, so that no label covers the line of a later mark.
 func groupMarks(s *sheet, a axis, marks []CourseMark) []*markGroup {
-	unit := float64(s.width-2*margin-markLeft) / a.length // units of the sheet per second, about
+	unit := float64(s.width-2*margin-markLeft) / a.length // approximate sheet units per second
 	var groups []*markGroup
 	first := 0.0
 	for _, m := range marks {
@@ -64,7 +63,7 @@ func groupMarks(s *sheet, a axis, marks []CourseMark) []*markGroup {
 		data := s.width - 2*margin - markLeft
 		at := vg.Length(g.at * unit)
 		s.breakLabel(g, data-at-markPad)
-		g.left = min(at, data-g.width) // near the right edge it goes over its line
+		g.left = min(at, data-g.width) // near the right edge, the label shifts left over its line
 		for _, later := range groups[i+1:] {
 			if later.left < g.left+g.width+markPad {
 				g.lane = max(g.lane, later.lane+len(later.lines))

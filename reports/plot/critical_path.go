@@ -8,7 +8,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 )
 
-// PathGroup is the critical paths of one system.
+// PathGroup holds the critical paths of one system.
 type PathGroup struct {
 	Label   string
 	Warning string // optional

@@ -14,7 +14,7 @@ import (
 // DuelOptions names the two systems and the axes of a [DuelMap].
 type DuelOptions struct {
 	ConfigOptions
-	First, Second string // as in "quic" and "tcp", which keep their colours
+	First, Second string // such as "quic" and "tcp", which keep their usual colours
 }
 
 // Ahead identifies which of two systems is significantly faster.
@@ -33,11 +33,11 @@ type DuelCell struct {
 	// FirstUs and SecondUs are the two latencies; NaN if the operation failed.
 	FirstUs, SecondUs float64
 	Ahead             Ahead
-	Text              string   // in the cell; empty: the ratio of the two
-	Notes             []string // small, below it
+	Text              string   // cell text; defaults to the ratio
+	Notes             []string // small lines below the text
 	Void              bool     // the measurement is invalid
-	// Estimate is the ratio of the first to the second with its interval, for the data file. The zero value stands for
-	// FirstUs / SecondUs without an interval.
+	// Estimate is the ratio of the first to the second with its interval, for the data file. The zero value means FirstUs
+	// / SecondUs without an interval.
 	Estimate RatioRow
 }
 
@@ -56,7 +56,7 @@ func (c DuelCell) text() string {
 	return times(c.ratio())
 }
 
-// times writes a ratio: 0.31, 1.2 or 14.
+// times formats a ratio: 0.31, 1.2 or 14.
 func times(ratio float64) string {
 	switch {
 	case ratio >= 9.95:
@@ -152,7 +152,7 @@ func (o DuelOptions) compose(s *sheet, cells []DuelCell, even []Border) {
 
 const (
 	duelRow                 = vg.Length(62)
-	duelPalest, duelDarkest = .16, .6 // on which the ink is readable, in light and in dark
+	duelPalest, duelDarkest = .16, .6 // opacities that keep text readable in both themes
 	evenWidth               = vg.Length(3.5)
 )
 

@@ -31,11 +31,11 @@ type PaperMark struct {
 type ElectionPanel struct {
 	Title          string
 	Lines          []ElectionLine
-	LowMs, HighMs  float64 // of the axis
+	LowMs, HighMs  float64 // range of the time axis
 	EndMs          float64 // the time limit of a trial
 	Log            bool
-	TimesLabel     string // of the axis
-	TimesLabelSlim string // on a phone
+	TimesLabel     string // label of the time axis
+	TimesLabelSlim string // unused
 }
 
 // Elections draws distributions of the time without a leader in two panels, which are stacked on a narrow screen.
@@ -132,7 +132,7 @@ func electionPlot(e *ElectionPanel) *plot.Plot {
 	return p
 }
 
-// staircase is a distribution from the left end of an axis to its right end.
+// staircase returns the empirical CDF as a step line from low to high.
 func staircase(times stat.Sample, low, high float64) []point {
 	points := []point{{low, 0}}
 	before := 0.0
@@ -159,9 +159,9 @@ func paperHeight(m PaperMark) float64 {
 	}
 }
 
-// outline is a glyph of strokes that are as wide as a line of the figure.
+// outline is a stroked glyph with about the line width of the chart.
 type outline struct {
-	corners []vg.Point // of its radius; a NaN lifts the pen
+	corners []vg.Point // in units of the radius; a NaN starts a new stroke
 }
 
 // DrawGlyph implements draw.GlyphDrawer.
@@ -192,7 +192,7 @@ func paperGlyph(m PaperMark) draw.GlyphDrawer {
 	}
 }
 
-// paperKey explains the marks that are drawn.
+// paperKey returns the legend entries for the paper's marks.
 func paperKey(panels [2]ElectionPanel) []keyEntry {
 	var key []keyEntry
 	for _, kind := range []struct {
@@ -214,7 +214,7 @@ func paperKey(panels [2]ElectionPanel) []keyEntry {
 	return key
 }
 
-// logMilliseconds marks decades, and the other multiples without a label.
+// logMilliseconds returns log-scale ticks, with labels only at powers of ten.
 func logMilliseconds(low, high float64) []plot.Tick {
 	var ticks []plot.Tick
 	for decade := math.Pow(10, math.Floor(math.Log10(low))); decade <= high*1.001; decade *= 10 {

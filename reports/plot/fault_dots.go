@@ -31,7 +31,7 @@ func (r FaultRow) words() string {
 	return strings.ReplaceAll(r.Kind, "-", " ")
 }
 
-// all are the outages of all arms.
+// all returns the outages of all arms.
 func (r FaultRow) all() stat.Sample { return stat.Sorted(slices.Concat(r.Outages...)) }
 
 // FaultDots draws one row per fault kind, mildest first, with a dot per trial and a tick at each arm's median. least is
@@ -55,7 +55,7 @@ func FaultDots(name string, arms []string, rows []FaultRow, least float64) Figur
 		for i, outages := range r.Outages {
 			for _, ms := range outages {
 				f.rows = append(f.rows, []string{r.Kind, arms[i], number(ms)})
-				if ms > 0 { // a log axis has no place for nothing
+				if ms > 0 { // a log axis cannot show zero
 					low, high = min(low, ms), max(high, ms)
 				}
 			}
@@ -124,7 +124,7 @@ func faultRow(arms []string, r FaultRow, at, first float64, lane vg.Length) mark
 	}
 }
 
-// upright is a short vertical line, as a glyph.
+// upright is a glyph: a short vertical line.
 type upright struct{}
 
 // DrawGlyph implements draw.GlyphDrawer.

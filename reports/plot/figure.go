@@ -22,19 +22,20 @@ import (
 
 // Figure is a chart that can be rendered in several formats.
 type Figure struct {
-	Name  string // of its files, without an extension
+	Name  string // base name of the chart's files
 	Title string // what it shows, with units and n
 	Alt   string // the alternative text
 
-	linked  bool       // its marks lead somewhere
+	linked  bool       // the marks are hyperlinks
 	rows    [][]string // the data drawn, with a header
 	compose func(*sheet)
 }
 
-// pngDPI makes the wide figure 1290 pixels wide.
+// pngDPI makes a chart 1290 pixels wide.
 const pngDPI = 108
 
-// textSize is that of most words; svgFont names Liberation Sans, by which all is laid out, and fonts as wide.
+// textSize is the default font size. svgFont lists Liberation Sans, which the layout assumes, and fonts with its
+// metrics.
 const (
 	textSize = svg.TextSize
 	svgFont  = "'Liberation Sans',Arial,Helvetica,sans-serif"
@@ -94,7 +95,7 @@ func (f Figure) PNG() ([]byte, error) {
 func (f Figure) CSV() []byte {
 	var b bytes.Buffer
 	w := csv.NewWriter(&b)
-	_ = w.WriteAll(f.rows) // a buffer takes everything
+	_ = w.WriteAll(f.rows) // writes to a bytes.Buffer cannot fail
 	return b.Bytes()
 }
 
@@ -143,7 +144,7 @@ func StyleSheet() (light, dark, rules string) {
 	return l.String(), d.String(), r.String()
 }
 
-// number writes a value of a data file.
+// number formats a value for a CSV file.
 func number(x float64) string { return strconv.FormatFloat(x, 'g', 6, 64) }
 
 // Write creates dir, and writes each chart into it as SVG, PNG and CSV.

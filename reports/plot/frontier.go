@@ -13,7 +13,7 @@ import (
 type FrontierPoint struct {
 	Label    string
 	OutageMs float64 // median
-	// PerHour is a rate with its 95 % interval.
+	// PerHour is the election rate. Low and High are its 95% confidence interval.
 	PerHour, Low, High float64
 }
 
@@ -48,7 +48,7 @@ func Frontier(name, title string, panels [2]FrontierPanel) Figure {
 			}
 		}
 	}
-	if slow == 0 { // no setting has a point: the axes alone
+	if slow == 0 { // no points: draw empty axes
 		fast, slow, high = 10, 1000, 10
 	}
 	if math.IsInf(low, 0) {
@@ -99,7 +99,7 @@ func frontierPlot(panel *FrontierPanel, b frontierBounds) *plot.Plot {
 			p.Add(line([]point{{pt.OutageMs, max(pt.Low, b.y0)}, {pt.OutageMs, pt.High}}, look.line(1.25)))
 			shape := draw.GlyphDrawer(draw.CircleGlyph{})
 			if pt.PerHour == 0 {
-				shape = draw.RingGlyph{} // none was counted: on the axis
+				shape = draw.RingGlyph{} // no elections: drawn on the axis
 			}
 			p.Add(glyphs([]point{at}, draw.GlyphStyle{Color: look.light, Radius: 4, Shape: shape}))
 			labels.add(at, max(pt.Low, b.y0), pt.High, pt.Label, textStyle(look, textSize-1, false))
@@ -111,7 +111,7 @@ func frontierPlot(panel *FrontierPanel, b frontierBounds) *plot.Plot {
 	return p
 }
 
-// rates labels decades, and 2 and 5 where there are few of them.
+// rates returns log-scale ticks. It labels powers of ten and, if the range is narrow, also their multiples 2 and 5.
 func rates(low, high float64) []plot.Tick {
 	few := math.Log10(high/low) < fewDecades
 	var ticks []plot.Tick
@@ -132,12 +132,12 @@ func rates(low, high float64) []plot.Tick {
 // labelSet places the labels of points so that they cover as little as possible.
 type labelSet struct {
 	labels []pointLabel
-	lines  [][]point // that labels keep off
+	lines  [][]point // lines that labels should not cover
 }
 
 type pointLabel struct {
 	at        point
-	low, high float64 // of the bar
+	low, high float64 // ends of the error bar
 	text      string
 	style     draw.TextStyle
 }
@@ -149,7 +149,7 @@ func (s *labelSet) add(at point, low, high float64, text string, style draw.Text
 // labelFar is the penalty, in covered area, for each step down the list of positions.
 const labelFar = 8
 
-// draw is a mark.
+// draw places and draws the labels. It has the signature of a mark.
 func (s *labelSet) draw(c *draw.Canvas, x, y func(float64) vg.Length) {
 	var taken []vg.Rectangle
 	for _, l := range s.labels {
@@ -210,7 +210,7 @@ func labelPlaces(x, y, width, height vg.Length) []vg.Rectangle {
 	return places
 }
 
-// overlap is the area that two rectangles share.
+// overlap returns the area of the intersection of two rectangles.
 func overlap(a, b vg.Rectangle) vg.Length {
 	width := min(a.Max.X, b.Max.X) - max(a.Min.X, b.Min.X)
 	height := min(a.Max.Y, b.Max.Y) - max(a.Min.Y, b.Min.Y)
@@ -220,7 +220,7 @@ func overlap(a, b vg.Rectangle) vg.Length {
 	return width * height
 }
 
-// outside is the area of a that is not in b.
+// outside returns the area of a that lies outside b.
 func outside(a, b vg.Rectangle) vg.Length {
 	return (a.Max.X-a.Min.X)*(a.Max.Y-a.Min.Y) - overlap(a, b)
 }

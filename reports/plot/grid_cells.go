@@ -8,10 +8,10 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 )
 
-// gridSeam is left free on each side of a cell.
+// gridSeam is the margin on each side of a cell.
 const gridSeam = vg.Length(1)
 
-// gridPlot is an empty plot of the cells of two settings.
+// gridPlot returns an empty plot with a cell for each combination of two settings.
 func gridPlot(o ConfigOptions) *plot.Plot {
 	p := newPlot()
 	p.X.Min, p.X.Max, p.Y.Min, p.Y.Max = 0, float64(len(o.Across.Values)), 0, float64(len(o.Up.Values))
@@ -40,11 +40,11 @@ func fillCell(p *plot.Plot, across, up int, fill color.Color, void bool) {
 	}))
 }
 
-// slants are lines that rise to the right, step apart, within a box.
+// slants returns diagonal hatching for a box, with lines step apart.
 func slants(box vg.Rectangle, step vg.Length) vg.Path {
 	var path vg.Path
 	size := box.Size()
-	for from := step - size.Y; from < size.X; from += step { // where a line would meet the foot of the box
+	for from := step - size.Y; from < size.X; from += step { // from is the line's x offset at the bottom edge
 		left, right := max(from, 0), min(from+size.Y, size.X)
 		path.Move(vg.Point{X: box.Min.X + left, Y: box.Min.Y + left - from})
 		path.Line(vg.Point{X: box.Min.X + right, Y: box.Min.Y + right - from})
@@ -63,7 +63,7 @@ func (hatchGlyph) DrawGlyph(c *draw.Canvas, style draw.GlyphStyle, at vg.Point) 
 	}, 5))
 }
 
-// cellText writes a text into the middle of a cell, and notes below it.
+// cellText draws text in the centre of a cell, with notes below it.
 func cellText(across, up int, text string, notes []string, size vg.Length, bold bool) mark {
 	return func(canvas *draw.Canvas, x, y func(float64) vg.Length) {
 		value, small := textStyle(ink, size, bold), textStyle(ink, textSize-2, false)
@@ -71,7 +71,7 @@ func cellText(across, up int, text string, notes []string, size vg.Length, bold 
 		const lineHeight = (textSize - 2) * 1.25
 		at := vg.Point{X: x(float64(across) + .5), Y: y(float64(up)+.5) + lineHeight*vg.Length(len(notes))/2}
 		if len(notes) == 0 {
-			at.Y += value.FontExtents().Descent // as the library does with the labels of an axis
+			at.Y += value.FontExtents().Descent // align with the library's axis labels
 		}
 		canvas.FillText(value, at, text)
 		at.Y -= size/2 + lineHeight/2 + 1

@@ -14,7 +14,7 @@ import (
 
 // GridRow is one metric in adjacent heat maps that share a colour scale.
 type GridRow struct {
-	Key    string // in the data, with its unit
+	Key    string // name in the CSV, including the unit
 	Title  string
 	Panels []GridPanel
 }
@@ -28,9 +28,9 @@ type GridPanel struct {
 // GridCell is the metric at the position (Across, Up).
 type GridCell struct {
 	Across, Up int
-	Value      float64 // NaN: the sample was too small for one
-	Low, High  float64 // the range that Value is from, or may be in
-	Text       string  // in the cell
+	Value      float64 // NaN if the sample was too small
+	Low, High  float64 // the observed range or the confidence interval of Value
+	Text       string  // cell text
 	Void       bool    // the measurement is invalid
 }
 
@@ -66,7 +66,7 @@ func GridRows(o ConfigOptions, rows []GridRow) Figure {
 
 const gridRowHeight = vg.Length(26)
 
-// gridRow adds maps side by side; on a narrow page they are below each other.
+// gridRow adds heat maps side by side. They are stacked on a narrow page.
 func (s *sheet) gridRow(o ConfigOptions, r GridRow) {
 	least, most := math.Inf(1), 0.0
 	for _, p := range r.Panels {
@@ -95,22 +95,22 @@ func (c GridCell) shaded() float64 {
 	return c.Value
 }
 
-// amount is a value of an axis without its unit, which the key has.
+// amount returns an axis value without its unit, which is part of the CSV column name.
 func amount(a ConfigAxis, i int) string {
 	number, _, _ := strings.Cut(a.Values[i], " ")
 	return number
 }
 
-// gridAlpha is the shade of a value: equal ratios are equal steps, and where there are zeros equal differences.
+// gridAlpha returns the opacity for a value, on a log scale or, if the minimum is zero, on a linear scale.
 func gridAlpha(value, least, most float64) float64 {
-	const palest, darkest = .08, .6 // on which the ink is readable
+	const palest, darkest = .08, .6 // the range in which text stays readable
 	if least > 0 {
 		return palest + (darkest-palest)*math.Log(value/least)/math.Log(max(most/least, configSpan))
 	}
 	return palest + (darkest-palest)*value/max(most, 1)
 }
 
-// beside returns plots as elements that are side by side, or below each other on a narrow page.
+// beside returns the plots as HTML elements side by side. They are stacked on a narrow page.
 func (s *sheet) beside(titles []string, plots []*plot.Plot, height vg.Length) string {
 	var b strings.Builder
 	b.WriteString("<div class=\"side\">\n")

@@ -12,7 +12,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 )
 
-// HeatArm is one arm's latencies over time. Cells lists those that are not empty.
+// HeatArm holds one arm's latencies over time. Cells lists only the non-empty cells.
 type HeatArm struct {
 	Label    string
 	N        int64 // operations
@@ -76,7 +76,7 @@ type heat struct {
 	low, high, end float64
 }
 
-// level is the shade of a count, from 0; the steps are equal in its logarithm.
+// level returns the zero-based shade of a count, on a log scale.
 func (h heat) level(count int64) int {
 	if h.most <= 1 {
 		return heatLevels - 1
@@ -122,7 +122,7 @@ func (h heat) compose(s *sheet, arms []HeatArm) {
 	}
 }
 
-// lastOf is the largest count of a shade.
+// lastOf returns the largest count that has the given shade.
 func (h heat) lastOf(level int) int64 {
 	at := int64(math.Ceil(math.Exp(math.Log(float64(h.most))*float64(level+1)/heatLevels))) - 1
 	for at > 1 && h.level(at) > level {

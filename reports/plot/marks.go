@@ -10,7 +10,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 )
 
-// mark draws something in the coordinates of a plot.
+// mark draws on a plot. x and y convert data coordinates to canvas coordinates.
 type mark func(c *draw.Canvas, x, y func(float64) vg.Length)
 
 // Plot implements plot.Plotter.
@@ -19,7 +19,7 @@ func (m mark) Plot(c draw.Canvas, p *plot.Plot) {
 	m(&c, x, y)
 }
 
-// point is a place in a plot. A NaN in Y ends a line: what follows begins a new one.
+// point is a position in data coordinates. A NaN in Y breaks a line.
 type point struct{ X, Y float64 }
 
 func addGrid(p *plot.Plot, horizontal, vertical bool) {
@@ -34,7 +34,7 @@ func addGrid(p *plot.Plot, horizontal, vertical bool) {
 	p.Add(g)
 }
 
-// segments cuts points at NaN.
+// segments splits points at each NaN.
 func segments(points []point) [][]point {
 	var all [][]point
 	var now []point
@@ -72,7 +72,7 @@ func line(points []point, style draw.LineStyle) mark {
 	}
 }
 
-// area fills between two lines that share their X; it ends where either is NaN.
+// area fills the region between two lines with the same X values. It leaves a gap where either is NaN.
 func area(low, high []point, fill color.Color) mark {
 	return func(c *draw.Canvas, x, y func(float64) vg.Length) {
 		var upper, lower []vg.Point
@@ -97,7 +97,7 @@ func area(low, high []point, fill color.Color) mark {
 	}
 }
 
-// rectangle fills a part of the plot; infinite ends are the plot's.
+// rectangle fills a part of the plot. An infinite bound extends to the plot's edge.
 func rectangle(x0, x1, y0, y1 float64, fill color.Color) mark {
 	return func(c *draw.Canvas, x, y func(float64) vg.Length) {
 		left, right := bounded(x, x0, c.Min.X, c.Max.X), bounded(x, x1, c.Min.X, c.Max.X)
@@ -109,8 +109,8 @@ func rectangle(x0, x1, y0, y1 float64, fill color.Color) mark {
 	}
 }
 
-// bounded places v between low and high. Infinite values do not go through the scale: a logarithm has no place for
-// them.
+// bounded maps v to the canvas and clamps it to [low, high]. Infinite values bypass the scale, because a log scale
+// cannot map them.
 func bounded(place func(float64) vg.Length, v float64, low, high vg.Length) vg.Length {
 	switch {
 	case math.IsInf(v, -1) || math.IsNaN(v):
@@ -122,8 +122,7 @@ func bounded(place func(float64) vg.Length, v float64, low, high vg.Length) vg.L
 	}
 }
 
-// vertical draws a line over the plot's height, with a label at its top, on the right of it or, near the edge, on the
-// left.
+// vertical draws a full-height line with a label at the top. The label is on its right, or on its left near the edge.
 func vertical(at float64, style draw.LineStyle, label string, text draw.TextStyle) mark {
 	return func(c *draw.Canvas, x, _ func(float64) vg.Length) {
 		pos := x(at)
@@ -157,7 +156,7 @@ func glyphs(points []point, style draw.GlyphStyle) mark {
 // rateMax is the multiple of the offered rate at which a panel is clipped. A draining backlog would flatten the rest.
 const rateMax = 2.5
 
-// rateTop is the upper end of a panel of rates.
+// rateTop returns the y axis maximum for a panel of rates.
 func rateTop(high, offered float64) float64 {
 	if offered > 0 {
 		high = min(max(high, offered), rateMax*offered)

@@ -23,7 +23,7 @@ type WaitRow struct {
 // Link is the hyperlink of a mark.
 type Link = svg.Link
 
-// Wait is one trial.
+// Wait is the outage of one trial.
 type Wait struct {
 	Ms float64
 	Link
@@ -109,7 +109,7 @@ func composeWaits(s *sheet, band Band, rows []WaitRow, high float64, wide bool) 
 	s.panel(p, waitLane*vg.Length(p.Y.Max-p.Y.Min)+24)
 }
 
-// waitRow draws the dots of an arm, and its median as a tick with its number.
+// waitRow draws the dots of an arm, and its median as a labelled tick.
 func waitRow(r WaitRow, series int, at float64) mark {
 	return func(c *draw.Canvas, x, y func(float64) vg.Length) {
 		middle := y(at + .12)
@@ -132,7 +132,7 @@ func waitRow(r WaitRow, series int, at float64) mark {
 	}
 }
 
-// milliTicks marks a logarithmic axis of milliseconds.
+// milliTicks returns the ticks for a log axis in milliseconds.
 func milliTicks(low, high float64) []plot.Tick {
 	ticks := logDuration(1e3*low, 1e3*high)
 	for i := range ticks {
@@ -141,7 +141,7 @@ func milliTicks(low, high float64) []plot.Tick {
 	return ticks
 }
 
-// CDFArm is the outages of one arm, in milliseconds.
+// CDFArm holds the outages of one arm, in milliseconds.
 type CDFArm struct {
 	Label   string
 	Outages stat.Sample
@@ -192,7 +192,7 @@ func needsLog(arms []CDFArm) bool {
 	return ok && sample[0] > 0 && most > linearSpread*sample.OrderStatistic(.5)
 }
 
-// cdfAxis makes the axis of the outages. It returns where lines begin.
+// cdfAxis configures the outage axis and returns its minimum.
 func cdfAxis(p *plot.Plot, arms []CDFArm, least, high float64, wide bool) float64 {
 	p.X.Min, p.X.Max = 0, niceCeil(high*1.02, 8)
 	p.X.Tick.Marker = linear(9, plain)
@@ -202,7 +202,7 @@ func cdfAxis(p *plot.Plot, arms []CDFArm, least, high float64, wide bool) float6
 	}
 	low := high
 	if least > 0 {
-		low = least // its line has to be in the picture, however long all outages were
+		low = least // keep the reference line visible, even if all outages are much longer
 	}
 	for _, arm := range arms {
 		if shortest, ok := arm.Outages.Min(); ok && shortest > 0 {
@@ -264,7 +264,7 @@ func composeCDF(s *sheet, arms []CDFArm, least, high float64, wide bool) {
 		before := 0.0
 		band := stat.DKW(len(arm.Outages))
 		for _, step := range arm.Outages.ECDF() {
-			step.X = max(step.X, begin) // a log axis has no place for an outage of nothing
+			step.X = max(step.X, begin) // a log axis cannot show an outage of zero
 			points = append(points, point{step.X, before}, point{step.X, step.P})
 			low = append(low, point{step.X, max(0, before-band)}, point{step.X, max(0, step.P-band)})
 			up = append(up, point{step.X, min(1, before+band)}, point{step.X, min(1, step.P+band)})

@@ -17,9 +17,9 @@ type OverlayArm struct {
 	Label string
 	N     int // trials
 	Bins  []OverlayBin
-	// Medians over the trials, ms after the fault; NaN when they were not observed.
+	// Medians over trials, in milliseconds after the fault; NaN if not observed.
 	Detect, Elect, Commit, FirstAck float64
-	Heal                            float64 // the disk healed, or the nodes started again
+	Heal                            float64 // when the disk was healed or the nodes were restarted
 }
 
 // OverlayBin is one time bin. Rates are statistics over trials. Response times cover all operations scheduled in the
@@ -36,7 +36,7 @@ type OverlayOptions struct {
 	Alt        string // the alternative text
 	BinMs      float64
 	OfferedPS  float64
-	// RateBand and ResponseBand name what is between low and high: "minimum to maximum", "p10 to p90".
+	// RateBand and ResponseBand describe the bands, such as "minimum to maximum" or "p10 to p90".
 	RateBand, ResponseBand string
 	Compact                bool // omit the phases, and shorten the labels
 }
@@ -121,7 +121,7 @@ func composeOverlay(s *sheet, o OverlayOptions, arms []OverlayArm) {
 	s.panel(overlayResponse(o, arms), 230)
 }
 
-// overlayKey explains the marks of the lanes; those of a failover only when there was one.
+// overlayKey returns the legend for the lanes. It lists the failover phases only if there was a failover.
 func overlayKey(arms []OverlayArm) []keyEntry {
 	some := func(of func(OverlayArm) float64) bool {
 		return slices.ContainsFunc(arms, func(a OverlayArm) bool { return !math.IsNaN(of(a)) })
@@ -243,7 +243,7 @@ func overlayResponse(o OverlayOptions, arms []OverlayArm) *plot.Plot {
 			x := b.StartMs + o.BinMs/2
 			down, up = append(down, point{x, min(b.ResponseLowUs, p.Y.Max)}), append(up, point{x, min(b.ResponseHiUs, p.Y.Max)})
 			if math.IsInf(b.ResponseMidUs, 1) {
-				b.ResponseMidUs = math.NaN() // no line where most had no answer
+				b.ResponseMidUs = math.NaN() // leave a gap if most operations got no reply
 			}
 			mid = append(mid, point{x, b.ResponseMidUs})
 		}

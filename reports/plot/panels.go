@@ -15,7 +15,7 @@ import (
 // Unit selects the number format of an axis.
 type Unit int
 
-// The units.
+// Values of Unit.
 const (
 	UnitMicroseconds Unit = iota
 	UnitBytes
@@ -44,10 +44,10 @@ type PanelOptions struct {
 	Name, Title, Alt string
 	XLabel, YLabel   string
 	X, Y             Unit
-	Columns          int // on a wide page
+	Columns          int // number of columns on a wide page
 }
 
-// Panels draws small multiples on log scales that all of them share.
+// Panels draws small multiples on shared log scales.
 func Panels(o PanelOptions, panels []Panel) Figure {
 	f := Figure{
 		Name: o.Name, Title: o.Title, Alt: o.Alt,
@@ -110,7 +110,7 @@ func composePanels(s *sheet, o PanelOptions, panels []Panel) {
 		p.X.Scale, p.Y.Scale = plot.LogScale{}, plot.LogScale{}
 		p.X.Min, p.X.Max, p.Y.Min, p.Y.Max = xLow, xHigh, yLow, yHigh
 		p.X.Tick.Marker, p.Y.Tick.Marker = unitTicks(o.X), unitTicks(o.Y)
-		if i+columns >= len(panels) { // the lowest of its column
+		if i+columns >= len(panels) { // bottom panel of its column
 			p.X.Label.Text = o.XLabel
 		}
 		addGrid(p, true, true)
@@ -165,7 +165,7 @@ func seriesGlyph(i int) draw.GlyphDrawer {
 	return shapes[i%len(shapes)]
 }
 
-// interval draws a vertical bar with short ends.
+// interval draws a vertical error bar with caps.
 func interval(at, low, high float64, style draw.LineStyle) mark {
 	return func(c *draw.Canvas, x, y func(float64) vg.Length) {
 		const half = vg.Length(2.5)
@@ -199,7 +199,7 @@ func panelBounds(panels []Panel) (xLow, xHigh, yLow, yHigh float64) {
 	return xLow / 1.4, xHigh * 1.4, yLow, yHigh
 }
 
-// unitTicks labels an axis.
+// unitTicks returns the ticker for a log axis in the given unit.
 func unitTicks(u Unit) plot.TickerFunc {
 	switch u {
 	case UnitMicroseconds:
@@ -215,7 +215,7 @@ func unitTicks(u Unit) plot.TickerFunc {
 	}
 }
 
-// powersOfTwo marks powers of two, and labels those of some exponents.
+// powersOfTwo puts a tick at each power of two, and labels those with the given exponents.
 func powersOfTwo(labelled []int, label func(float64) string) plot.TickerFunc {
 	return func(low, high float64) []plot.Tick {
 		var ticks []plot.Tick
@@ -234,7 +234,7 @@ func powersOfTwo(labelled []int, label func(float64) string) plot.TickerFunc {
 	}
 }
 
-// decadesOf marks 1 to 9 of each decade and labels 1, and where there are few decades 2 and 5 too.
+// decadesOf returns the ticks of logDuration with custom labels.
 func decadesOf(low, high float64, label func(float64) string) []plot.Tick {
 	ticks := logDuration(low, high)
 	for i := range ticks {
@@ -245,7 +245,7 @@ func decadesOf(low, high float64, label func(float64) string) []plot.Tick {
 	return ticks
 }
 
-// bytesShort writes a round number of bytes: 64 B, 16 KiB, 1 MiB.
+// bytesShort formats a number of bytes: 64 B, 16 KiB, 1 MiB.
 func bytesShort(x float64) string {
 	switch {
 	case x >= 1<<20:
@@ -318,7 +318,7 @@ func (s *sheet) columns(titles []string, plots []*plot.Plot, count int, height v
 		height := height - below
 		c.Min.Y = foot
 		width := (c.Max.X - c.Min.X - between*vg.Length(count-1)) / vg.Length(count)
-		left, right, bottom := vg.Length(0), vg.Length(0), vg.Length(0) // of the data areas, the widest of all
+		left, right, bottom := vg.Length(0), vg.Length(0), vg.Length(0) // the largest margins around the data areas
 		for _, p := range plots {
 			box := draw.Canvas{Canvas: c.Canvas, Rectangle: vg.Rectangle{Max: vg.Point{X: width, Y: height}}}
 			data := p.DataCanvas(box)
@@ -340,7 +340,7 @@ func (s *sheet) columns(titles []string, plots []*plot.Plot, count int, height v
 	}})
 }
 
-// describeSeries says in words where series begin and end.
+// describeSeries returns alternative text with the first and last value of each series.
 func describeSeries(p Panel, value func(float64) string) string {
 	text := strings.TrimSuffix(" "+p.Title+":", " :")
 	for _, series := range p.Series {
@@ -357,7 +357,7 @@ func describeSeries(p Panel, value func(float64) string) string {
 	return text
 }
 
-// written writes a number in its unit, with three digits.
+// written formats a number in its unit, with three significant digits.
 func written(u Unit, x float64) string {
 	x = roundTo3(x)
 	switch u {

@@ -9,11 +9,11 @@ import (
 	"gonum.org/v1/plot"
 )
 
-// PhaseArm is the phases of each trial of one arm.
+// PhaseArm holds the phases of each trial of one arm.
 type PhaseArm struct {
 	Label  string
 	Trials []PhaseTrial
-	// Left is how many trials are not drawn, because an instant of theirs was not observed.
+	// Left is the number of trials that are omitted because a phase was not observed.
 	Left int
 }
 
@@ -28,9 +28,9 @@ func (t PhaseTrial) total() float64 { return t.First + t.Elect + t.FirstCommit +
 // PhaseOptions describes the bars of a [PhaseStack].
 type PhaseOptions struct {
 	Name, Kind string
-	First      string // the first phase, as the table calls it: "detect"
-	Share      string // the same as a noun: "detection"
-	From       string // where it begins: "the fault"
+	First      string // name of the first phase, such as "detect"
+	Share      string // the first phase as a noun, such as "detection"
+	From       string // start of the first phase, such as "the fault"
 }
 
 // PhaseStack draws a bar for each trial, up to the first acknowledgement of the new leader.

@@ -9,7 +9,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 )
 
-// RatioRow is a ratio with its interval; Low and High are NaN where there is none.
+// RatioRow is a ratio with its interval. Low and High are NaN if it has no interval.
 type RatioRow struct {
 	Label            string
 	Ratio, Low, High float64
@@ -55,7 +55,7 @@ func composeRatios(s *sheet, panels []RatioPanel, columns int, low, high float64
 	for _, p := range panels {
 		most = max(most, len(p.Rows))
 	}
-	if columns == 1 { // takes any width
+	if columns == 1 { // a single column adapts to the width of the page
 		for _, p := range panels {
 			s.heading(p.Title, ink)
 			s.panel(ratioPlot(p, len(p.Rows), low, high), vg.Length(ratioLane*len(p.Rows))+26)
@@ -97,7 +97,7 @@ func ratioPlot(panel RatioPanel, most int, low, high float64) *plot.Plot {
 	return p
 }
 
-// ratioTicks labels halves and doubles.
+// ratioTicks returns the ticks for a log axis of ratios. A narrower range gets finer labels.
 func ratioTicks(low, high float64) []plot.Tick {
 	var ticks []plot.Tick
 	labelled := []float64{.1, .2, .5, 1, 2, 5, 10, 20, 50, 100}
@@ -179,7 +179,7 @@ func composeLanes(s *sheet, groups []LaneGroup, boundUs float64) {
 	if rows == 0 {
 		return
 	}
-	const titleRows = 1.3 // what a title takes, in rows
+	const titleRows = 1.3 // height of a title, in rows
 	height := float64(rows) + titleRows*float64(len(groups))
 	p := newPlot()
 	addGrid(p, false, true)
@@ -187,7 +187,7 @@ func composeLanes(s *sheet, groups []LaneGroup, boundUs float64) {
 	p.X.Min, p.X.Max = logBounds(low/1.1, high*1.1)
 	p.X.Tick.Marker = plot.TickerFunc(logDuration)
 	p.Y.Min, p.Y.Max = 0, height
-	p.Y.Tick.Marker = plot.ConstantTicks{{Label: "     "}} // room for half of the first label below
+	p.Y.Tick.Marker = plot.ConstantTicks{{Label: "     "}} // leaves space for the left half of the first x label
 	if boundUs > 0 {
 		p.Add(vertical(boundUs, danger.line(1.25, 4, 3), "limit", textStyle(danger, textSize-1, false)))
 	}
@@ -203,7 +203,7 @@ func composeLanes(s *sheet, groups []LaneGroup, boundUs float64) {
 	s.panel(p, vg.Length(15*height)+30)
 }
 
-// groupTitle writes at the left end of the plot.
+// groupTitle draws text at the left edge of the plot.
 func groupTitle(text string, at float64, style draw.TextStyle) mark {
 	return func(c *draw.Canvas, _, y func(float64) vg.Length) {
 		style.YAlign = draw.YCenter
@@ -220,7 +220,7 @@ func addLaneRow(p *plot.Plot, i int, r LaneRow, at float64) {
 	p.Add(glyphs([]point{{r.Max, at}}, draw.GlyphStyle{Color: look.light, Radius: 3.6, Shape: diamond{}}))
 }
 
-// diamond is a glyph of its outline.
+// diamond is a glyph: an unfilled diamond.
 type diamond struct{}
 
 // DrawGlyph implements draw.GlyphDrawer.
@@ -278,7 +278,7 @@ func composeCalibration(s *sheet, rows []CalibrationRow) {
 	p.X.Scale = plot.LogScale{}
 	p.X.Tick.Marker = plot.TickerFunc(logDuration)
 	p.Y.Min, p.Y.Max = -.6, float64(len(rows))-.4
-	p.Y.Tick.Marker = plot.ConstantTicks{{Label: "     "}} // room for half of the first label below
+	p.Y.Tick.Marker = plot.ConstantTicks{{Label: "     "}} // leaves space for the left half of the first x label
 	addGrid(p, false, true)
 	style := textStyle(ink, textSize, false)
 	for i, r := range rows {

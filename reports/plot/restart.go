@@ -84,7 +84,7 @@ func composeRestarts(s *sheet, points []RestartPoint) {
 	s.panel(p, 240)
 }
 
-// counts labels 1, 2 and 5 of each decade.
+// counts returns labelled ticks at 1, 2 and 5 times each power of ten.
 func counts(low, high float64) []plot.Tick {
 	var ticks []plot.Tick
 	for decade := 1.0; decade <= high; decade *= 10 {

@@ -80,7 +80,7 @@ func runPlot(s *sheet, panel RunPanel) *plot.Plot {
 	p.X.Min, p.X.Max = max(0, low-room), high+room
 	p.X.Tick.Marker = linear(8, func(x, _ float64) string { return microseconds(x) })
 	p.Y.Min, p.Y.Max = -.6, float64(len(panel.Rows))-.4
-	p.Y.Tick.Marker = plot.ConstantTicks{{Label: "     "}} // room for half of the first label below
+	p.Y.Tick.Marker = plot.ConstantTicks{{Label: "     "}} // leaves space for the left half of the first x label
 	addGrid(p, false, true)
 	style := textStyle(ink, textSize, false)
 	for i, r := range panel.Rows {
@@ -180,7 +180,7 @@ func ratePlot(panel BarPanel, unit string, last bool) *plot.Plot {
 			high = max(high, value)
 		}
 	}
-	p.X.Min, p.X.Max = 0, niceCeil(high*1.25, 10) // room for the numbers
+	p.X.Min, p.X.Max = 0, niceCeil(high*1.25, 10) // leave space for the value labels
 	p.X.Tick.Marker = linear(6, grouped)
 	p.Y.Min, p.Y.Max = -.5, float64(len(panel.Bars))-.5
 	if last {

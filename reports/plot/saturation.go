@@ -20,11 +20,11 @@ type SaturationPoint struct {
 	Long                bool // the attempt confirms the knee
 }
 
-// SaturationMedian is a rate over all runs that offered it.
+// SaturationMedian holds the median latencies at one rate, over all runs that offered it.
 type SaturationMedian struct{ OfferedPS, P50, P99 float64 }
 
-// SaturationArm is the curve of an arm: every attempt, the medians over runs that the line joins, and the knee with
-// its range. Knee is NaN where there is none.
+// SaturationArm is the curve of an arm: every attempt, the medians over runs that the line joins, and the knee with its
+// range. Knee is NaN if none was found.
 type SaturationArm struct {
 	Label              string
 	Points             []SaturationPoint
@@ -36,7 +36,7 @@ type SaturationArm struct {
 type SaturationOptions struct {
 	Name, Title     string
 	SLOUs, FloorUs  float64
-	IntervalOfKnees string // what the band of a knee is; empty if there is no band
+	IntervalOfKnees string // legend text for the band around a knee; empty if there is no band
 	Short, Long     string // the durations of the two kinds of attempts, if there are long ones
 	Compact         bool   // draw only p99
 }
@@ -48,7 +48,7 @@ func Saturation(o SaturationOptions, arms []SaturationArm) Figure {
 		Alt:  "Response time against offered load, p99 above and p50 below. ",
 		rows: [][]string{{"arm", "kind", "offered_per_s", "p50_us", "p99_us", "held"}},
 	}
-	low, high, most := math.Inf(1), 1.5*o.SLOUs, 0.0 // room above the limit
+	low, high, most := math.Inf(1), 1.5*o.SLOUs, 0.0 // leave space above the limit
 	for _, a := range arms {
 		for _, p := range a.Points {
 			kind := map[bool]string{false: "attempt", true: "confirmation"}[p.Long]
@@ -162,7 +162,7 @@ func addKnee(p *plot.Plot, i int, a SaturationArm) {
 	p.Add(vertical(a.Knee, look.line(1.5, seriesDash(i)...), "", draw.TextStyle{}))
 }
 
-// addLevel draws a level across the plot, named at its left end.
+// addLevel draws a horizontal reference line, labelled at its left end.
 func addLevel(p *plot.Plot, us float64, name string, look tint, right float64) {
 	if us <= 0 {
 		return
@@ -199,7 +199,7 @@ func addCurve(
 	}
 }
 
-// LoadDot is a rate that was offered once, and a percentile of its response times.
+// LoadDot is one attempt at a rate, with a percentile of its response times.
 type LoadDot struct {
 	PerS, Us float64
 	Held     bool // within the limit

@@ -10,12 +10,12 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 )
 
-// ScatterPanel is the operations around one fault, in milliseconds after it.
+// ScatterPanel holds the operations around one fault. Times are milliseconds after the fault.
 type ScatterPanel struct {
 	Label        string
 	Points       []ScatterPoint
 	FromMs, ToMs float64
-	// BrokenMs is how long the fault lasted; 0 when it is over at once or was not healed in the picture.
+	// BrokenMs is the duration of the fault. It is 0 if the fault is instantaneous or is not healed within the chart.
 	BrokenMs float64
 	Lanes    []Lane // the leaders, with times in milliseconds
 }
@@ -67,7 +67,7 @@ func ResponseScatter(name, kind string, panels []ScatterPanel) Figure {
 			microseconds(math.Round(worst)), without)
 	}
 	low, high = logBounds(low, high)
-	high *= 1.12 // an outage ends at a round number of ms for the slowest; its dot must not be half outside
+	high *= 1.12 // keep the slowest dot inside the plot if its latency falls on the axis maximum
 	f.compose = func(s *sheet) { composeScatter(s, panels, low, high) }
 	return f
 }
@@ -110,7 +110,7 @@ func composeScatter(s *sheet, panels []ScatterPanel, low, high float64) {
 	}
 }
 
-// Steps of the grid on which one dot stands for all.
+// Resolution of the grid that merges nearby dots, and the size of a dot.
 const (
 	scatterColumns = 280
 	scatterRows    = 70
@@ -141,7 +141,7 @@ func scatterPlot(panel ScatterPanel, from, to, low, high float64) *plot.Plot {
 	return p
 }
 
-// dots draws one box for all responses in the same step of the grid. A short, wide line is half the SVG of a box.
+// dots draws one square per occupied grid cell. It uses a short, thick line, which needs half the SVG of a rectangle.
 func dots(points []ScatterPoint, bounds [4]float64) mark {
 	return func(c *draw.Canvas, x, y func(float64) vg.Length) {
 		seen := map[[2]int]bool{}

@@ -18,7 +18,7 @@ import (
 type ServerOptions struct {
 	Name, Title string
 	Servers     []string // from top to bottom
-	Versions    []string // of the servers; only the large panel has room for them
+	Versions    []string // server versions, shown only in the large panel
 	Settings    []string
 }
 
@@ -28,7 +28,7 @@ type ServerPanel struct {
 	Rows        []ServerRow
 }
 
-// ServerRow is the trials of one server with one of the settings.
+// ServerRow holds the trials of one server with one of the settings.
 type ServerRow struct {
 	Server, Settings int
 	Ms               stat.Sample
@@ -55,7 +55,7 @@ func ServerWaits(o ServerOptions, panels []ServerPanel) Figure {
 					p.Kind, o.Servers[r.Server], o.Settings[r.Settings], fmt.Sprint(i + 1), number(ms),
 					fmt.Sprint(i < len(r.Ms)-r.Endless), fmt.Sprint(!r.Void),
 				})
-				if ms > 0 { // a log axis has no place for nothing
+				if ms > 0 { // a log axis cannot show zero
 					low, high = min(low, ms), max(high, ms)
 				}
 			}
@@ -107,8 +107,8 @@ func composeServers(s *sheet, o ServerOptions, panels []ServerPanel, bounds [2]f
 	}
 }
 
-// smallServers adds a row of small panels in the order of the rows above, which are named once; in a page, where each
-// may be below the other, each names its own.
+// smallServers adds a row of small panels, with the servers in the same order as above. In an image, only the first
+// panel names the servers. In a page, the panels may be stacked, so each one names them.
 func (s *sheet) smallServers(o ServerOptions, panels []ServerPanel, bounds [2]float64) {
 	var titles []string
 	var bare, named []*plot.Plot
@@ -131,7 +131,7 @@ func (s *sheet) smallServers(o ServerOptions, panels []ServerPanel, bounds [2]fl
 			box := draw.Canvas{Canvas: c.Canvas, Rectangle: vg.Rectangle{
 				Min: vg.Point{X: from, Y: c.Min.Y}, Max: vg.Point{X: from + width, Y: c.Min.Y + height},
 			}}
-			if i == 0 { // beside the names
+			if i == 0 { // include the server names
 				box.Min.X = c.Min.X
 			}
 			data := p.DataCanvas(box)
@@ -150,7 +150,7 @@ func rowsOf(panels []ServerPanel) (all [][]ServerRow) {
 	return all
 }
 
-// countOf says how many trials the rows have.
+// countOf returns a title suffix with the number of trials per row.
 func countOf(panels ...ServerPanel) string {
 	least, most := math.MaxInt, 0
 	for _, r := range slices.Concat(rowsOf(panels)...) {
@@ -170,14 +170,14 @@ func countOf(panels ...ServerPanel) string {
 	}
 }
 
-// serverRows are the rows of one panel.
+// serverRows draws the rows of one panel.
 type serverRows struct {
 	ServerOptions
 	panel  ServerPanel
 	bounds [2]float64 // in microseconds
 	lane   vg.Length  // height of a row
 	radius vg.Length
-	first  bool // the large one, which has the medians in numbers
+	first  bool // the large panel, which labels the medians
 }
 
 func (r serverRows) height() vg.Length {
@@ -227,7 +227,7 @@ func (r serverRows) plot(named bool) *plot.Plot {
 	return p
 }
 
-// row draws the trials, lanes above the middle of the server.
+// row draws the trials of a row. lanes is its offset above the centre of the server's band.
 func (r serverRows) row(row ServerRow, middle, lanes float64) mark {
 	return func(c *draw.Canvas, x, y func(float64) vg.Length) {
 		tint, shape := seriesTint(row.Settings), settingsGlyph(row.Settings)
@@ -271,8 +271,8 @@ func (r serverRows) write(c *draw.Canvas, row ServerRow, at, left, right vg.Leng
 	c.FillText(style, vg.Point{X: place, Y: at}, strings.Join(words, ", "))
 }
 
-// fewDurations is logDuration for a small panel: every second decade has a label, and none of those near an end, where
-// the next panel begins.
+// fewDurations is logDuration for a small panel. It labels only every second decade of a wide range, and omits the
+// labels near the ends, which would collide with the next panel.
 func fewDurations(low, high float64) []plot.Tick {
 	ticks := logDuration(low, high)
 	decades := math.Log10(high / low)
@@ -286,7 +286,7 @@ func fewDurations(low, high float64) []plot.Tick {
 	return ticks
 }
 
-// settingsGlyph is a shape for settings. Upright boxes, which a page joins, would hide how many there are.
+// settingsGlyph returns the shape for a setting. It avoids squares: a page merges them, which hides their number.
 func settingsGlyph(i int) draw.GlyphDrawer {
 	if i == 0 {
 		return draw.CircleGlyph{}
@@ -294,7 +294,7 @@ func settingsGlyph(i int) draw.GlyphDrawer {
 	return lozenge{}
 }
 
-// lozenge is a filled diamond, as a glyph.
+// lozenge is a glyph: a filled diamond.
 type lozenge struct{}
 
 // DrawGlyph implements draw.GlyphDrawer.

@@ -17,7 +17,7 @@ import (
 // Size is the width for which a chart was laid out. It no longer has an effect, because [Figure.HTML] fits any width.
 type Size int
 
-// The sizes.
+// Values of Size.
 const (
 	Wide Size = iota
 	Narrow
@@ -31,7 +31,7 @@ const (
 	margin     = vg.Length(6)
 )
 
-// sheet stacks rows from top to bottom, and knows its height when all are there.
+// sheet lays out a chart as rows from top to bottom. Its height grows with each row.
 type sheet struct {
 	width  vg.Length
 	height vg.Length
@@ -43,8 +43,8 @@ type row struct {
 	height vg.Length
 	draw   func(c draw.Canvas)
 	panels []*plot.Plot
-	html   func() string // the same as an element that takes any width; nil: none can
-	data   string        // attributes of a panel's element in a page
+	html   func() string // renders the row as responsive HTML; nil if it cannot
+	data   string        // extra HTML attributes of the panel's element
 }
 
 func newSheet() *sheet { return &sheet{width: sheetWidth, height: 2 * margin} }
@@ -58,13 +58,13 @@ func (s *sheet) gap(height vg.Length) {
 	s.add(row{height: height, html: func() string { return "" }})
 }
 
-// title writes the figure's title, wrapped.
+// title adds the chart's title, wrapped to the sheet's width.
 func (s *sheet) title(title string) { s.text("title", title, textStyle(ink, textSize+2, true), 4) }
 
-// label writes what a panel's vertical axis shows, above the panel.
+// label adds the y axis label above the next panel.
 func (s *sheet) label(label string) { s.text("unit", label, textStyle(muted, textSize, false), 4) }
 
-// heading writes a panel's name in its own colour.
+// heading adds a panel's name in the given colour.
 func (s *sheet) heading(name string, t tint) {
 	s.text("series", show.Arm(name), textStyle(t, textSize, true), 2)
 }
@@ -100,14 +100,14 @@ type keyEntry struct {
 	tint  tint
 	dash  []vg.Length
 	box   bool             // a filled box: a bar or a band
-	alpha float64          // of the box or the line; 0 is opaque
-	width vg.Length        // of the line; 0 is usual
-	glyph draw.GlyphDrawer // instead of a line
+	alpha float64          // opacity of the box or line; 0 means opaque
+	width vg.Length        // line width; 0 means the default
+	glyph draw.GlyphDrawer // drawn instead of a line
 }
 
 const keyMark = vg.Length(22)
 
-// key writes the entries in a line, or in several where they do not fit.
+// key adds a legend, wrapped onto several lines if needed.
 func (s *sheet) key(entries ...keyEntry) {
 	style := textStyle(ink, textSize, false)
 	lineHeight := style.Font.Size * 1.45
@@ -175,7 +175,7 @@ func drawKeyMark(c *draw.Canvas, e keyEntry, left, middle vg.Length) {
 	}
 }
 
-// panel adds a plot over the whole width. All such panels of a sheet have the same left and right ends.
+// panel adds a full-width plot. The data areas of all such panels in a sheet are aligned.
 func (s *sheet) panel(p *plot.Plot, height vg.Length) {
 	label := axisLabelOf(p)
 	if label == "" {
@@ -190,8 +190,8 @@ func (s *sheet) panel(p *plot.Plot, height vg.Length) {
 	})
 }
 
-// axisLabelOf takes the label off an axis, which the sheet writes itself: in a page it has a line of its own, and the
-// library looks for the middle of a logarithmic axis by its value, which is far on the right.
+// axisLabelOf removes and returns the x axis label, which the sheet draws itself. In a page it needs its own line, and
+// the library centres it by value, which is far to the right on a log axis.
 func axisLabelOf(p *plot.Plot) string {
 	label := p.X.Label.Text
 	p.X.Label.Text = ""
@@ -200,7 +200,7 @@ func axisLabelOf(p *plot.Plot) string {
 
 func (s *sheet) axisLine() vg.Length { return textSize * 1.3 }
 
-// axisLabel writes a label in the middle between left and right.
+// axisLabel draws a label centred between left and right.
 func (s *sheet) axisLabel(c *draw.Canvas, label string, left, right, top vg.Length) {
 	style := textStyle(muted, textSize, false)
 	style.XAlign = draw.XCenter
@@ -228,7 +228,7 @@ func (s *sheet) draw(c draw.Canvas) {
 	}
 }
 
-// dataEnds returns where the data area of every panel begins and ends.
+// dataEnds returns the left and right edges of the data area that all panels share.
 func (s *sheet) dataEnds(c draw.Canvas) (left, right vg.Length) {
 	left, right = c.Min.X, c.Max.X
 	for _, r := range s.rows {
@@ -243,7 +243,7 @@ func (s *sheet) dataEnds(c draw.Canvas) (left, right vg.Length) {
 	return left, right
 }
 
-// elements returns the rows as elements that take any width; not ok when one of them cannot.
+// elements returns the rows as responsive HTML. ok is false if any row cannot be rendered that way.
 func (s *sheet) elements() (parts string, ok bool) {
 	for _, r := range s.rows {
 		if r.html == nil && len(r.panels) == 0 {
@@ -262,7 +262,7 @@ func (s *sheet) elements() (parts string, ok bool) {
 	return b.String(), true
 }
 
-// elementOf returns a plot as an element that takes any width; ends says where its data are to begin and end.
+// elementOf returns a plot as a responsive element. ends returns the left and right edges of its data area.
 func elementOf(
 	p *plot.Plot, width, height vg.Length, attributes string, ends func(draw.Canvas) (left, right vg.Length),
 ) string {
@@ -277,14 +277,14 @@ func elementOf(
 	return e.Element()
 }
 
-// stretch is a part of a strip. Its name is shown if it fits.
+// stretch is a segment of a strip. Its name is shown if it fits.
 type stretch struct {
 	Span
 	name string
 	look color.Color
 }
 
-// strip draws stretches side by side, below a panel whose axis it shares.
+// strip returns a plot of labelled segments, to be placed below a panel with the same x axis.
 func strip(from, to float64, all []stretch) *plot.Plot {
 	p := bare(from, to)
 	text := textStyle(ink, textSize-2, false)
@@ -301,7 +301,7 @@ func strip(from, to float64, all []stretch) *plot.Plot {
 	return p
 }
 
-// bare returns a plot one high that shares an axis and shows none.
+// bare returns a plot with invisible axes, the given x range, and a y range of 0 to 1.
 func bare(from, to float64) *plot.Plot {
 	p := newPlot()
 	p.X.Min, p.X.Max = from, to

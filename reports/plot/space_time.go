@@ -11,14 +11,14 @@ import (
 // TimeScale selects how a space-time diagram maps time to height.
 type TimeScale uint8
 
-// The scales.
+// Values of TimeScale.
 const (
 	// TimeLinear draws time to scale.
 	TimeLinear TimeScale = iota
 	// TimeByEvent gives each event its own labelled position and compresses the time between events, so that both a 5 ms
 	// election and the half second after it are visible.
 	TimeByEvent
-	// TimeByRow counts the steps of a script, which has no time.
+	// TimeByRow gives each step of a script its own row. Scripts have no timestamps.
 	TimeByRow
 )
 
@@ -31,11 +31,11 @@ type SpaceTime struct {
 	Roles            []RoleSpan
 	Messages         []SpaceMessage
 	Marks            []SpaceMark
-	// Answers are when clients were answered; HasClients says that they were watched at all.
+	// Answers holds the responses to clients. HasClients is set if client operations were recorded.
 	Answers    []SpaceAnswer
 	HasClients bool
-	Rows       []SpaceRow // of TimeByRow
-	Logs       []SpaceLog // of TimeByRow, in order of time; those before From are the initial logs
+	Rows       []SpaceRow // for TimeByRow
+	Logs       []SpaceLog // for TimeByRow, in chronological order; those before From are the initial logs
 }
 
 // The roles of a server.
@@ -70,7 +70,7 @@ type SpaceMessage struct {
 // MessageFamily is the purpose of a message.
 type MessageFamily uint8
 
-// The families.
+// Values of MessageFamily.
 const (
 	FamilyAppend MessageFamily = iota
 	FamilyVote
@@ -79,7 +79,7 @@ const (
 	FamilyOther
 )
 
-// MarkKind is the look of a mark.
+// MarkKind selects the style of a mark.
 type MarkKind uint8
 
 // The kinds of marks.
@@ -95,7 +95,7 @@ const (
 // SpaceMark is a labelled event. Node 0 is the benchmark or the clients; see Clients.
 type SpaceMark struct {
 	Node    uint64
-	Clients bool // it is in the clients' lane
+	Clients bool // draw the mark in the clients' lane
 	At      float64
 	Kind    MarkKind
 	Text    string
@@ -210,7 +210,7 @@ func (d *SpaceTime) terms() []uint64 {
 	return slices.DeleteFunc(all, func(t uint64) bool { return t == 0 })
 }
 
-// termTint is the colour of a term; neighbours differ.
+// termTint returns the colour of a term. Consecutive terms have different colours.
 func termTint(term uint64) tint {
 	if term == 0 {
 		return rule
@@ -218,14 +218,14 @@ func termTint(term uint64) tint {
 	return seriesTint(int(term - 1))
 }
 
-// Heights of a diagram, in units.
+// Heights in a diagram, in sheet units.
 const (
 	rowHeight      = 17
 	linearMin      = 320
 	linearMax      = 1500
 	linearPerEvent = 15
 	eventGap       = 17
-	eventGapPerLog = 9 // for each doubling of the time between two instants, from a millisecond on
+	eventGapPerLog = 9 // added per doubling of the time between two events, starting at 1 ms
 )
 
 // places maps times to distances from the top.
@@ -245,7 +245,7 @@ func (p *places) of(t float64) float64 {
 
 func (p *places) height() float64 { return p.units[len(p.units)-1] }
 
-// places spends the height.
+// places computes the vertical layout for the diagram's time scale.
 func (d *SpaceTime) places() *places {
 	switch d.Scale {
 	case TimeByRow:

@@ -9,14 +9,14 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 )
 
-// spaceTime is a diagram on its sheet.
+// spaceTime holds the layout of a diagram while it is drawn.
 type spaceTime struct {
 	*SpaceTime
 	s      *sheet
 	places *places
-	left   vg.Length // of the lanes
-	lane   vg.Length // width of one
-	listed bool      // the lanes have numbers, and a list below has the labels
+	left   vg.Length // left edge of the first lane
+	lane   vg.Length // width of a lane
+	listed bool      // marks are numbered, and their labels are listed below
 	small  draw.TextStyle
 }
 
@@ -135,7 +135,7 @@ func familyLook(f MessageFamily) (width vg.Length, dash []vg.Length) {
 	}
 }
 
-// roleBar is how wide and how opaque the bar of a role is; line says that it is an outline.
+// roleBar returns the width and opacity of a role's bar, and whether it is only outlined.
 func roleBar(role string) (width vg.Length, alpha float64, line bool) {
 	switch role {
 	case RoleLeader:
@@ -149,7 +149,7 @@ func roleBar(role string) (width vg.Length, alpha float64, line bool) {
 	}
 }
 
-// roleGlyph is a bar of the key.
+// roleGlyph draws a role's bar in the legend.
 type roleGlyph string
 
 // DrawGlyph implements draw.GlyphDrawer.
@@ -171,7 +171,7 @@ func corners(r vg.Rectangle) []vg.Point {
 	return []vg.Point{r.Min, {X: r.Max.X, Y: r.Min.Y}, r.Max, {X: r.Min.X, Y: r.Max.Y}, r.Min}
 }
 
-// x is where a lane's bar is; the clients' lane is the last.
+// x returns the horizontal position of a node's bar, or false if the node has no lane.
 func (g *spaceTime) x(c *draw.Canvas, node uint64) (vg.Length, bool) {
 	for i, n := range g.Nodes {
 		if n == node {
@@ -214,7 +214,7 @@ func (g *spaceTime) draw(c draw.Canvas) {
 	g.drawMarks(&c)
 }
 
-// drawTimes writes instants, or the rows of a script, on the left, with a fine line across.
+// drawTimes draws the timestamps, or the rows of a script, in the left margin, each with a grid line.
 func (g *spaceTime) drawTimes(c *draw.Canvas) {
 	style := textStyle(muted, textSize-2, false)
 	style.YAlign = draw.YCenter
@@ -252,7 +252,7 @@ func (g *spaceTime) drawTimes(c *draw.Canvas) {
 	}
 }
 
-// shorten cuts text that does not fit.
+// shorten truncates text to the given width, with an ellipsis.
 func shorten(text string, style draw.TextStyle, width vg.Length) string {
 	if style.Width(text) <= width {
 		return text
@@ -285,7 +285,7 @@ func (g *spaceTime) drawRole(c *draw.Canvas, r RoleSpan) {
 	c.FillPolygon(termTint(r.Term).alpha(alpha), corners(box))
 }
 
-// drawAnswers draws where there were answers, as marks that are one unit high: a gap is an outage.
+// drawAnswers draws the responses to clients as ticks one unit high, so that an outage appears as a gap.
 func (g *spaceTime) drawAnswers(c *draw.Canvas) {
 	x := g.clientsX(c)
 	c.StrokeLine2(grid.line(1), x, g.y(c, g.To), x, g.y(c, g.From))
@@ -328,7 +328,7 @@ func (g *spaceTime) drawMessage(c *draw.Canvas, m SpaceMessage) {
 	}
 	a := vg.Point{X: x0 + side, Y: g.y(c, m.Sent)}
 	b := vg.Point{X: x1 - side, Y: g.y(c, end)}
-	if g.Scale != TimeByRow && m.Sent < g.From { // it left before the picture begins
+	if g.Scale != TimeByRow && m.Sent < g.From { // sent before the diagram starts
 		part := (g.From - m.Sent) / (end - m.Sent)
 		a = vg.Point{X: a.X + (b.X-a.X)*vg.Length(part), Y: g.y(c, g.From)}
 	}
@@ -348,7 +348,7 @@ func (g *spaceTime) drawMessage(c *draw.Canvas, m SpaceMessage) {
 	}
 }
 
-// arrow draws a head at b.
+// arrow draws an arrowhead at b.
 func (g *spaceTime) arrow(c *draw.Canvas, a, b vg.Point, style draw.LineStyle) {
 	length := math.Hypot(float64(b.X-a.X), float64(b.Y-a.Y))
 	if length == 0 {
@@ -360,7 +360,7 @@ func (g *spaceTime) arrow(c *draw.Canvas, a, b vg.Point, style draw.LineStyle) {
 	})
 }
 
-// drawMarks draws them with their words, none over another one of its lane.
+// drawMarks draws the marks and their labels. It shifts labels down so that they do not overlap within a lane.
 func (g *spaceTime) drawMarks(c *draw.Canvas) {
 	taken := map[vg.Length]vg.Length{}
 	step := g.small.Font.Size * 1.2
@@ -370,7 +370,7 @@ func (g *spaceTime) drawMarks(c *draw.Canvas) {
 		switch {
 		case m.Clients:
 			x = g.clientsX(c)
-		case !ok: // no node: across all lanes
+		case !ok: // not specific to a node: draw a line across all lanes
 			x = c.Min.X + g.left
 			c.StrokeLine2(danger.line(1, 5, 3), x-6, y, c.Max.X, y)
 		}

@@ -10,18 +10,18 @@ import (
 	"github.com/raftmark/raftmark/reports/stat"
 )
 
-// SpectrumPanel is one window of the run.
+// SpectrumPanel holds the latencies in one time window of the run.
 type SpectrumPanel struct {
-	Label string // which window
+	Label string // name of the window
 	Arms  []SpectrumArm
 }
 
-// SpectrumArm is the latencies of one arm in that window.
+// SpectrumArm holds the latencies of one arm in a window.
 type SpectrumArm struct {
 	Label             string
 	N                 int // operations recorded
 	Response, Service []Percentile
-	Runs              []PercentileRange // of response; nil when there was one run
+	Runs              []PercentileRange // range of Response over runs; nil for a single run
 }
 
 // PercentileRange is the range of a quantile over runs, in microseconds.
@@ -43,10 +43,10 @@ func SpectrumQuantiles(n int) []float64 {
 	}
 }
 
-// paleLine is the opacity of a wide line below a thin one.
+// paleLine is the opacity of a secondary line.
 const paleLine = .4
 
-// Spectrum draws response time against percentile, each panel on its own scale. The data have service time, too.
+// Spectrum draws response time against percentile, each panel on its own scale. The CSV also has the service times.
 func Spectrum(name string, panels []SpectrumPanel) Figure {
 	f := Figure{
 		Name:  name,
@@ -138,7 +138,7 @@ func (p SpectrumPanel) bounds() (low, high float64) {
 	return logBounds(low, high)
 }
 
-// runArea is the band between the lowest and the highest run.
+// runArea draws the band between the lowest and the highest run.
 func runArea(runs []PercentileRange, t tint) mark {
 	var low, high []point
 	for _, r := range runs {

@@ -33,10 +33,10 @@ var (
 	grid   = tint{"grid", rgb(0xE3E7EB), rgb(0x2B323A)}
 	shade  = tint{"shade", rgb(0xF0F3F6), rgb(0x1C232B)}
 	danger = tint{"danger", rgb(0xB42318), rgb(0xFF7B72)}
-	ground = tint{"ground", rgb(0xFFFFFF), rgb(0x0D1117)} // of the page
+	ground = tint{"ground", rgb(0xFFFFFF), rgb(0x0D1117)} // page background
 )
 
-// Okabe–Ito, in the order in which series take them; the dark looks are lighter steps of the same hues.
+// The Okabe–Ito palette, in the order in which series use it. The dark variants are lighter shades of the same hues.
 var (
 	blue      = tint{"blue", rgb(0x0072B2), rgb(0x58A6E8)}
 	vermilion = tint{"vermilion", rgb(0xD55E00), rgb(0xF0803C)}
@@ -106,7 +106,7 @@ func legible(t tint) tint {
 	return t
 }
 
-// contrast is the ratio of the luminances of two colours.
+// contrast returns the WCAG contrast ratio of two colours.
 func contrast(a, b color.NRGBA) float64 {
 	luminance := func(c color.NRGBA) float64 {
 		part := func(v uint8) float64 {

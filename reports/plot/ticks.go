@@ -14,7 +14,7 @@ func linear(count int, label func(x, step float64) string) plot.TickerFunc {
 		step := niceStep((high - low) / float64(count))
 		var ticks []plot.Tick
 		for i := math.Ceil(low/step - 1e-9); i*step <= high+step*1e-9; i++ {
-			x := i*step + 0 // and never the negative zero
+			x := i*step + 0 // adding 0 avoids negative zero
 			ticks = append(ticks, plot.Tick{Value: x, Label: label(x, step)})
 		}
 		return ticks
@@ -34,7 +34,7 @@ func niceStep(raw float64) float64 {
 	return 10 * power
 }
 
-// plain writes as many decimals as the step needs.
+// plain formats x with as many decimals as the step needs.
 func plain(x, step float64) string {
 	decimals := 0
 	for s := step; decimals < 6 && math.Abs(s-math.Round(s)) > 1e-9; decimals++ {
@@ -43,7 +43,7 @@ func plain(x, step float64) string {
 	return strconv.FormatFloat(x, 'f', decimals, 64)
 }
 
-// grouped writes thousands as 10k, and millions as 2M.
+// grouped abbreviates large numbers, as in 10k and 2M.
 func grouped(x, step float64) string {
 	if math.Abs(x) >= 1e6 && step >= 1e5 {
 		return strings.TrimSuffix(strconv.FormatFloat(x/1e6, 'f', 1, 64), ".0") + "M"
@@ -56,7 +56,7 @@ func grouped(x, step float64) string {
 
 func percent(x, _ float64) string { return strconv.Itoa(int(math.Round(x*100))) + " %" }
 
-// microseconds writes a round duration: 200 µs, 5 ms, 1 s.
+// microseconds formats a rounded duration: 200 µs, 5 ms, 1 s.
 func microseconds(us float64) string {
 	switch {
 	case us >= 1e6:
@@ -68,10 +68,10 @@ func microseconds(us float64) string {
 	}
 }
 
-// fewDecades is the range below which an axis also labels 2 and 5.
+// fewDecades is the range, in decades, below which a log axis also labels the multiples 2 and 5.
 const fewDecades = 2.3
 
-// logDuration marks decades of microseconds, and within few decades also 2 and 5.
+// logDuration returns log-scale ticks for microseconds. It labels powers of ten and, below fewDecades, also 2 and 5.
 func logDuration(low, high float64) []plot.Tick {
 	var ticks []plot.Tick
 	few := math.Log10(high/low) < fewDecades
@@ -90,13 +90,13 @@ func logDuration(low, high float64) []plot.Tick {
 	return ticks
 }
 
-// logTime makes an axis one of microseconds on a logarithmic scale.
+// logTime configures an axis as a log scale of microseconds.
 func logTime(a *plot.Axis, low, high float64) {
 	a.Scale, a.Min, a.Max, a.Tick.Marker = plot.LogScale{}, low, high, plot.TickerFunc(logDuration)
 }
 
-// logBounds widens a range of positive values to steps of 1, 2 or 5 of its decades, and a range of many decades to
-// whole ones, so that its ends have labels.
+// logBounds is like stepBounds, but widens a range of at least fewDecades to powers of ten, so that both ends have
+// labels.
 func logBounds(low, high float64) (float64, float64) {
 	low, high = stepBounds(low, high)
 	if math.Log10(high/low) >= fewDecades {
@@ -106,7 +106,7 @@ func logBounds(low, high float64) (float64, float64) {
 	return low, high
 }
 
-// stepBounds widens a range of positive values to steps of 1, 2 or 5 of its decades.
+// stepBounds rounds a range of positive values outwards to 1, 2 or 5 times a power of ten.
 func stepBounds(low, high float64) (float64, float64) {
 	if !(low > 0) || math.IsInf(low, 0) || !(high >= low) {
 		return 100, 10_000
@@ -131,7 +131,7 @@ func stepBounds(low, high float64) (float64, float64) {
 	return low, high
 }
 
-// niceCeil returns the first multiple of a nice step that is not below x.
+// niceCeil rounds x up to a multiple of the tick step for an axis with about count ticks.
 func niceCeil(x float64, count int) float64 {
 	if x <= 0 {
 		return 1

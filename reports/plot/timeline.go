@@ -14,7 +14,7 @@ import (
 	"github.com/raftmark/raftmark/reports/stat"
 )
 
-// TimelineArm is one arm over its whole time, in seconds since its start.
+// TimelineArm is the timeline of one arm. Times are seconds since its start.
 type TimelineArm struct {
 	Label  string
 	Points []TimelinePoint
@@ -26,13 +26,13 @@ type TimelineArm struct {
 // TimelinePoint is a time interval of an arm, drawn as one column.
 type TimelinePoint struct {
 	StartS, WidthS float64
-	// MidUs is the median of the bins' p50, HighUs the slowest operation; NaN when none completed.
+	// MidUs is the median of the bins' p50, and HighUs the maximum latency. Both are NaN if no operation completed.
 	MidUs, HighUs float64
-	// Rates in the interval, operations per second.
+	// Rates in the interval, in operations per second.
 	OfferedPS, OKPS, NotOKPS float64
 }
 
-// TimelineFault is when a fault took effect.
+// TimelineFault is the time at which a fault took effect.
 type TimelineFault struct {
 	AtS     float64
 	Control bool // a fault-free trial
@@ -48,7 +48,7 @@ type Lane struct {
 	Term uint64
 }
 
-// LatencyTimeline draws response times over each arm, faults and leaders marked.
+// LatencyTimeline plots each arm's response time over time, and marks the faults and leaders.
 func LatencyTimeline(name string, arms []TimelineArm) Figure {
 	f := Figure{
 		Name:  name,
@@ -98,7 +98,7 @@ func describeTimeline(arms []TimelineArm) string {
 	return text
 }
 
-// timelineX is the same for all arms.
+// timelineX configures an x axis that covers all arms.
 func timelineX(p *plot.Plot, arms []TimelineArm) {
 	p.X.Min, p.X.Max = 0, 1
 	for _, arm := range arms {
@@ -128,10 +128,10 @@ func timelineGround(p *plot.Plot, arm TimelineArm) {
 	p.Add(faultHeads(arm.Faults))
 }
 
-// faultLinesMax is up to how many faults have a line over the height of the panel: more would hide what they did.
+// faultLinesMax is the maximum number of faults that get full-height lines. More lines would hide the data.
 const faultLinesMax = 40
 
-// faultHeads marks faults at the upper edge of a panel: by arrows, or by ticks where arrows would touch each other.
+// faultHeads marks faults at the top edge of a panel with arrowheads, or with ticks if there are too many.
 func faultHeads(faults []TimelineFault) mark {
 	return func(c *draw.Canvas, x, _ func(float64) vg.Length) {
 		for _, fault := range faults {
@@ -147,7 +147,7 @@ func faultHeads(faults []TimelineFault) mark {
 	}
 }
 
-// arrowHead points down from the upper edge of a panel.
+// arrowHead draws a downward arrowhead at the top edge of a panel.
 func arrowHead(c *draw.Canvas, at vg.Length) {
 	if c.ContainsX(at) {
 		c.FillPolygon(danger.light, []vg.Point{
@@ -156,7 +156,7 @@ func arrowHead(c *draw.Canvas, at vg.Length) {
 	}
 }
 
-// arrowDown is the head as a glyph of the key.
+// arrowDown is the legend glyph for arrowHead.
 type arrowDown struct{}
 
 // DrawGlyph implements draw.GlyphDrawer.
@@ -232,7 +232,7 @@ func laneStrip(end float64, lanes []Lane) *plot.Plot {
 	return strip(0, end, all)
 }
 
-// ratePeaks returns the highest rate, and the median of what was offered.
+// ratePeaks returns the highest rate and the median offered rate.
 func ratePeaks(arms []TimelineArm) (high, offered float64) {
 	var due []float64
 	for _, arm := range arms {

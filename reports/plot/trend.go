@@ -70,7 +70,7 @@ func composeTrend(s *sheet, yLabel string, results []string, series []TrendSerie
 	s.panel(p, 230)
 }
 
-// trendGlyph is solid, so that a lone mark is seen.
+// trendGlyph returns a filled shape, so that an isolated point is visible.
 func trendGlyph(i int) draw.GlyphDrawer {
 	glyphs := [...]draw.GlyphDrawer{draw.CircleGlyph{}, draw.BoxGlyph{}, draw.PyramidGlyph{}}
 	return glyphs[i%len(glyphs)]

@@ -15,7 +15,7 @@ type WaterfallArm struct {
 	Groups []WaterfallGroup
 }
 
-// WaterfallGroup is a group of operations: its parts follow one another, and are in the same order in each group.
+// WaterfallGroup is a group of operations. Its parts are consecutive, and are in the same order in every group.
 type WaterfallGroup struct {
 	Label string
 	N     int
@@ -28,7 +28,7 @@ type WaterfallPart struct {
 	Us    float64
 }
 
-// waterfallLabelShare is the share of the scale from which a bar is labelled with its length.
+// waterfallLabelShare is the minimum length of a labelled bar, as a fraction of the axis.
 const waterfallLabelShare = .03
 
 // Waterfall draws the stages of an operation as steps, with a bar for each group. All panels share one scale.
@@ -99,7 +99,7 @@ func composeWaterfall(s *sheet, arms []WaterfallArm, high float64) {
 	}
 }
 
-// mostGroups returns the groups of the arm that has most.
+// mostGroups returns the groups of the arm with the most groups.
 func mostGroups(arms []WaterfallArm) []WaterfallGroup {
 	var most []WaterfallGroup
 	for _, a := range arms {
@@ -112,7 +112,7 @@ func mostGroups(arms []WaterfallArm) []WaterfallGroup {
 
 func waterfallTint(i int) tint { return [...]tint{sky, orange, purple}[i%3] }
 
-// addSteps adds the bars of group i of count, thin ones within each row, and a line that leads from step to step.
+// addSteps adds the bars of group i out of count groups, one per row, with lines that connect consecutive steps.
 func addSteps(p *plot.Plot, i, count int, g WaterfallGroup, high float64) {
 	look, at := waterfallTint(i), 0.0
 	const rowShare = .78
@@ -125,7 +125,7 @@ func addSteps(p *plot.Plot, i, count int, g WaterfallGroup, high float64) {
 		middle := top - thick/2
 		p.Add(rectangle(at, at+ms, top-thick*.94, top, look.light))
 		begin, end := at, at+ms
-		if ms < high/400 { // a trace of a bar: it is there, and short
+		if ms < high/400 { // draw a hairline, so that a very short bar stays visible
 			p.Add(line([]point{{begin, top - thick*.94}, {begin, top}}, look.line(1)))
 		}
 		at = end

@@ -8,27 +8,28 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// ClosedOptions choose a result of systems in one process, beside the floor.
+// ClosedOptions configures a synthetic result that compares in-process systems with the baseline.
 type ClosedOptions struct {
 	Batch int // commands that each client sends at once
 	Runs  int // default 3
-	// Beaten makes the second system faster than the floor at its most proposers.
+	// Beaten makes raftmark faster than the baseline at the highest number of proposers.
 	Beaten bool
-	// Near puts it to 0.97 of the floor there.
+	// Near makes raftmark reach 97% of the baseline's throughput at that load.
 	Near bool
-	// Cliff puts the p99.9 of the open loops, but for the floor's, far from their p99.
+	// Cliff raises the open-loop p99.9 far above the p99, for all systems except the baseline.
 	Cliff bool
-	// Hints measures raftmark with disconnect_hints, and Default without it too, which comes later.
+	// Hints runs raftmark with disconnect_hints. Default then appends an arm without them.
 	Hints, Default bool
 }
 
-// closedSystem is one system of the fixture: how much slower than the floor it is with one proposer, and with many.
+// closedSystem is one system of the fixture. alone and many are its slowdown relative to the baseline with one proposer
+// and with many.
 type closedSystem struct {
 	name        string
 	alone, many float64
-	outageMs    float64 // 0 cannot lose a node
-	openMax     float64 // a second
-	hints       bool    // disconnect_hints, which a part of the arm's name says
+	outageMs    float64 // 0 if the system cannot tolerate a node failure
+	openMax     float64 // maximum open-loop operations per second
+	hints       bool    // disconnect_hints is enabled
 }
 
 func closedSystems(o ClosedOptions) []closedSystem {
@@ -49,7 +50,7 @@ func closedSystems(o ClosedOptions) []closedSystem {
 	return all
 }
 
-// WriteClosed makes a result of eight systems, the first of them the floor.
+// WriteClosed writes a synthetic result with eight systems, of which the first is the baseline.
 func WriteClosed(dir string, o ClosedOptions) error {
 	if o.Runs == 0 {
 		o.Runs = 3
@@ -119,7 +120,7 @@ func (c closedSystem) arm(o ClosedOptions, random *rand.Rand) result.Arm {
 	return arm
 }
 
-// point invents one closed loop: a sync that all who wait share, and a cost of each command.
+// point generates one closed-loop point. It models a sync shared by all waiting commands, plus a cost per command.
 func (c closedSystem) point(o ClosedOptions, n, payload int, random *rand.Rand) result.ClosedPoint {
 	const syncUs, costUs = 400.0, 2.5
 	share := math.Log(float64(n)) / math.Log(1024)
@@ -141,7 +142,7 @@ func (c closedSystem) point(o ClosedOptions, n, payload int, random *rand.Rand) 
 	}
 }
 
-// stops invents the outages after ten stops of the leader.
+// stops generates the outages of ten leader stops.
 func (c closedSystem) stops(arm string) ([]result.FaultSummary, []result.Trial) {
 	const trials, second = 10, 1_000_000
 	var all []result.Trial

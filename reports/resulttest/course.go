@@ -10,19 +10,19 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// CourseOptions choose a course.
+// CourseOptions configures a synthetic operational scenario.
 type CourseOptions struct {
 	Seed   uint64
 	Kind   string // members (default) or snapshot-catch-up
 	Runs   int    // default 1
-	RatePS int    // offered operations a second; default 400
+	RatePS int    // offered operations per second; default 400
 }
 
-// courseLength is of one run, with the second between two runs, in microseconds.
+// courseLength is the duration of a run in microseconds, including the one-second pause between runs.
 const courseLength = 20 * second
 
-// planned is a step of a fixture: at is when it is ordered and took how long it takes, stall for how long nothing is
-// acknowledged from then on.
+// planned is a step of the scenario. at is its start, took its duration, and stall the length of the outage that begins
+// with it.
 type planned struct {
 	kind, name      string
 	at, took, stall int64
@@ -64,7 +64,7 @@ func courseSegments(kind string) []result.Segment {
 	}
 }
 
-// WriteCourse makes the result directory of a course at dir.
+// WriteCourse writes the synthetic result of an operational scenario to dir.
 func WriteCourse(dir string, o CourseOptions) error {
 	if o.Kind == "" {
 		o.Kind = "members"
@@ -102,7 +102,7 @@ func WriteCourse(dir string, o CourseOptions) error {
 	}.write(dir)
 }
 
-// courseRun invents one run.
+// courseRun generates one run.
 func courseRun(o CourseOptions, number int, arm string) (c result.Course, ops []result.OpRow, events []result.Event) {
 	random := rand.New(rand.NewPCG(o.Seed, uint64(number)))
 	base := int64(number-1) * courseLength
@@ -159,7 +159,7 @@ func courseRun(o CourseOptions, number int, arm string) (c result.Course, ops []
 	return c, ops, events
 }
 
-// courseMembers adds what the nodes said about the membership.
+// courseMembers adds the membership changes that the nodes report.
 func courseMembers(c *result.Course, base int64) {
 	for _, m := range []struct {
 		at                 int64
@@ -181,7 +181,8 @@ func courseMembers(c *result.Course, base int64) {
 	slices.SortStableFunc(c.Marks, func(x, y result.Mark) int { return int(x.AtUs - y.AtUs) })
 }
 
-// courseOps lets operations wait where nothing is acknowledged; the first of the longest stall ends unknown.
+// courseOps generates the operations and delays those in a stall. The first one in the longest stall gets an unknown
+// outcome.
 func courseOps(o CourseOptions, steps []planned, arm string, base int64, random *rand.Rand) []result.OpRow {
 	var ops []result.OpRow
 	gap := int64(second / o.RatePS)

@@ -8,23 +8,23 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// ExchangeOptions choose a result of transports alone.
+// ExchangeOptions configures a synthetic result of transports without Raft.
 type ExchangeOptions struct {
 	Runs int // default 6
-	// Late makes the heartbeats of the last transport exceed their bound beside a full append lane.
+	// Late makes the last transport's heartbeats exceed their limit while the append lane is saturated.
 	Late bool
-	// Uncounted leaves out what the sockets did, as on a system that does not count it.
+	// Uncounted omits the socket counters, as on a platform that lacks them.
 	Uncounted bool
 	Verdict   result.Verdict // default ok
 }
 
-// The sizes and numbers in flight of the fixture.
+// The fixture's message sizes and numbers of messages in flight.
 var (
 	exchangeSizes   = []int{64, 1 << 10, 1 << 20}
 	exchangeFlights = []int{1, 64}
 )
 
-// WriteExchange makes a result of three transports that were measured alone.
+// WriteExchange writes a synthetic result of three transports without Raft.
 func WriteExchange(dir string, o ExchangeOptions) error {
 	if o.Runs == 0 {
 		o.Runs = 6
@@ -48,7 +48,7 @@ func WriteExchange(dir string, o ExchangeOptions) error {
 	}.write(dir)
 }
 
-// exchangeArm is one transport in the making; slow multiplies its times.
+// exchangeArm builds the arm of one transport. slow multiplies its durations.
 type exchangeArm struct {
 	o      ExchangeOptions
 	name   string
@@ -117,7 +117,7 @@ func (a *exchangeArm) counted(v float64) result.Median {
 	return median(v)
 }
 
-// over sums the runs up; of fewer than six there is no interval.
+// over returns the median over runs, with an interval if there are at least six.
 func over(values []float64) result.Median {
 	sorted := slices.Sorted(slices.Values(values))
 	m := result.Median{N: len(sorted), Median: &sorted[(len(sorted)-1)/2]}

@@ -11,34 +11,34 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// Options choose the size and the look of a fixture.
+// Options configures the size and content of a fixture.
 type Options struct {
 	Seed    uint64
 	Arms    []string // default: transport=tcp, transport=quic
-	Kind    string   // of the trials that break something; default leader-kill
-	More    []string // other kinds, with as many trials each
-	Trials  int      // of Kind in each arm; default 12
-	Noops   int      // of noop in each arm; default 4
-	RatePS  int      // offered operations a second; default 200
+	Kind    string   // fault kind; default leader-kill
+	More    []string // additional fault kinds, with the same number of trials each
+	Trials  int      // trials per kind and arm; default 12
+	Noops   int      // control trials per arm; default 4
+	RatePS  int      // offered operations per second; default 200
 	SteadyS int      // length of the steady phase; default 5
-	// Durability of all arms, and the verdict on the storage. Default fsync, honest.
+	// Durability is the class of all arms; default fsync. Storage is the storage verdict; default honest.
 	Durability result.Durability
 	Storage    string
-	// Verdict of the summary; default ok. With VerdictInvalid the first arm says that its generator fell behind; with
-	// VerdictUnsafe it has lost writes.
+	// Verdict is the summary's verdict; default ok. With VerdictInvalid, the first arm reports that its load generator
+	// fell behind. With VerdictUnsafe, it reports lost writes.
 	Verdict result.Verdict
-	// Runs cuts the steady phase into so many runs, of which the summary has the response times. Default 0: one run, of
-	// which it has none.
+	// Runs splits the steady phase into that many runs, whose response times the summary lists. The default, 0, is a
+	// single run without per-run data.
 	Runs int
-	// Hosts are the names of hosts, a node each, that the result was made on. Default: one machine.
+	// Hosts names the host of each node. By default, all nodes share one host.
 	Hosts []string
-	// Service are the addresses of servers that were there before, in the place of nodes. Default: there are none.
+	// Service lists the addresses of existing servers, which replace the benchmark's own nodes. Default: none.
 	Service []string
-	// Amend changes what was invented before it is written: for results that lack something.
+	// Amend modifies the generated data before it is written, for example to test incomplete results.
 	Amend func(*result.Summary, *[]result.Trial)
 }
 
-// WithDefaults returns a copy with the zero fields set.
+// WithDefaults returns a copy with defaults in place of the zero fields.
 func (o Options) WithDefaults() Options {
 	if len(o.Arms) == 0 {
 		o.Arms = []string{"transport=tcp", "transport=quic"}
@@ -55,18 +55,18 @@ func (o Options) WithDefaults() Options {
 	return o
 }
 
-// The shape of an arm, in microseconds.
+// Parameters of the model. Durations are in microseconds.
 const (
 	second    = 1_000_000
 	warmup    = 2 * second
 	trialTime = 4 * second
 	binWidth  = 50_000
-	election  = 150_000 // election timeout minimum
-	capacity  = 20      // operations that drain at once, as a multiple of the rate
+	election  = 150_000 // minimum election timeout
+	capacity  = 20      // drain rate of a backlog, as a multiple of the offered rate
 	slowSync  = 25_000
 )
 
-// arm is one arm in the making.
+// arm accumulates the generated data of one arm.
 type arm struct {
 	Options
 	name   string
@@ -76,13 +76,13 @@ type arm struct {
 	stages []result.StageRow
 	events []result.Event
 	end    int64
-	// outages lists (start, first acknowledgement after it).
+	// outages lists the start of each outage and the first acknowledgement after it.
 	outages [][2]int64
-	// broken lists (from, to) of slow disks.
+	// broken lists the start and end of each slow-disk period.
 	broken [][2]int64
 }
 
-// Write makes a result directory at dir.
+// Write writes a synthetic result to dir.
 func Write(dir string, options Options) error {
 	o := options.WithDefaults()
 	calibration := fixedCalibration(o.Storage)
@@ -114,7 +114,7 @@ func Write(dir string, options Options) error {
 	}.write(dir)
 }
 
-// stored is what each result has, and more writes what only some have.
+// stored holds the files that every result has. more, if set, writes additional files.
 type stored struct {
 	manifest result.Manifest
 	scenario string
@@ -146,7 +146,7 @@ func newArm(o Options, name string, stream uint64) *arm {
 	return &arm{Options: o, name: name, random: rand.New(rand.NewPCG(o.Seed, stream))}
 }
 
-// run invents the faults first, and then the operations that met them.
+// run generates the faults, and then the operations that they affect.
 func (a *arm) run() {
 	a.event(0, 0, "phase", "warmup")
 	a.event(warmup, 0, "phase", "steady")
@@ -193,7 +193,8 @@ func (a *arm) noop(at int64, n int) {
 	})
 }
 
-// kill invents a failover: detection within one to two election timeouts of the last heartbeat, sometimes a split vote.
+// kill generates a failover. Detection takes one to two election timeouts from the last heartbeat, and the vote is
+// sometimes split.
 func (a *arm) kill(at int64, kind string, n int, leader, next, term uint64) {
 	phase := a.random.Int64N(50_000)
 	command := at + second + phase
@@ -230,7 +231,7 @@ func (a *arm) kill(at int64, kind string, n int, leader, next, term uint64) {
 		a.events = append(a.events, e)
 	}
 	heal := inject + second
-	if kind == result.KindPowerLoss { // what happens happens after that
+	if kind == result.KindPowerLoss { // restart before the election
 		heal = inject + 50_000
 	}
 	a.event(heal, leader, verbs[1], "")
@@ -243,7 +244,7 @@ func (a *arm) kill(at int64, kind string, n int, leader, next, term uint64) {
 	})
 }
 
-// slow invents a second in which the leader's disk takes slowSync longer for a sync.
+// slow generates a one-second period in which each sync of the leader takes slowSync longer.
 func (a *arm) slow(at int64, kind string, n int, leader uint64) {
 	phase := a.random.Int64N(50_000)
 	command := at + second + phase
@@ -260,7 +261,7 @@ func (a *arm) slow(at int64, kind string, n int, leader uint64) {
 	})
 }
 
-// operate gives each operation of the schedule its three times.
+// operate generates the intended, send and completion time of each operation.
 func (a *arm) operate() {
 	gap := int64(second / a.RatePS)
 	base := 1_500.0
@@ -317,7 +318,7 @@ func (a *arm) outageAt(intended, done int64) ([2]int64, bool) {
 	return [2]int64{}, false
 }
 
-// countTrials fills in what each trial's operations say.
+// countTrials computes each trial's counts and latency debt from its operations.
 func (a *arm) countTrials() {
 	for i := range a.trials {
 		t := &a.trials[i]

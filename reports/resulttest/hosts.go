@@ -7,10 +7,10 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// clockBoundUs is how far apart the clocks of hosts may be.
+// clockBoundUs is the maximum clock offset between hosts.
 const clockBoundUs = 190
 
-// place puts the nodes on the hosts of the options. The last one has another file system than the others.
+// place assigns the nodes to o.Hosts. The last host has a different file system.
 func (o Options) place(m *result.Manifest) {
 	if len(o.Hosts) == 0 {
 		return
@@ -37,12 +37,12 @@ func (o Options) place(m *result.Manifest) {
 		Network: result.HostNetwork{Congestion: "cubic", ReceiveBuffer: 212992, SendBuffer: 212992}})
 }
 
-// apart gives trials and stages the bound of several clocks.
+// apart adjusts a multi-host result: it adds the clock uncertainty to its trials and stages.
 func (o Options) apart(s *result.Summary, trials []result.Trial) {
 	if len(o.Hosts) == 0 {
 		return
 	}
-	s.Calibration.Transports = nil // between these hosts nobody measured them
+	s.Calibration.Transports = nil // not calibrated between hosts
 	for i := range trials {
 		trials[i].ClockBoundUs = clockBoundUs
 	}

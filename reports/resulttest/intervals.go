@@ -14,7 +14,7 @@ const (
 	clientTimeout = 10 * time.Second
 )
 
-// writeIntervals sums the operations up as the bench does: what did not end ok counts at the clients' timeout.
+// writeIntervals writes interval histograms as the benchmark does. Unsuccessful operations count at the client timeout.
 func writeIntervals(w *result.Writer, ops []result.OpRow) error {
 	out, err := w.NewIntervalsWriter()
 	if err != nil {

@@ -11,17 +11,17 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// NetworkOptions choose a study of transports over networks.
+// NetworkOptions configures a synthetic study of transports over a grid of networks.
 type NetworkOptions struct {
 	RoundTripsMs []float64 // default 1, 10, 50
 	LossPercent  []float64 // default 0, 1, 3
 	Stacks       []string  // default tls/cubic, quic
 	Payload      string    // default 128B
-	Runs         int       // of each stack; default 6
-	// P99Ms is the 99th percentile of a stack's commits in a network; 0: it was not measured there. Default: QUIC
-	// takes 1 ms longer, and loss makes TCP wait four times as long as QUIC.
+	Runs         int       // runs per stack; default 6
+	// P99Ms returns a stack's p99 commit latency in a network, or 0 if the stack was not measured there. By default, QUIC
+	// takes 1 ms longer, and packet loss delays TCP four times as much as QUIC.
 	P99Ms func(stack string, roundTripMs, lossPercent float64) float64
-	// Amend changes what was invented of a network before it is written.
+	// Amend modifies the generated summary of a network before it is written.
 	Amend func(roundTripMs, lossPercent float64, s *result.Summary)
 }
 
@@ -47,7 +47,7 @@ func (o NetworkOptions) withDefaults() NetworkOptions {
 	return o
 }
 
-// WriteNetworks makes a study in dir: a result for each network, with the files that a study keeps.
+// WriteNetworks writes a synthetic study to dir: one result per network, with only the files that a study keeps.
 func WriteNetworks(dir string, options NetworkOptions) error {
 	o := options.withDefaults()
 	for _, loss := range o.LossPercent {
@@ -94,7 +94,7 @@ func (o NetworkOptions) write(dir string, rtt, loss float64) error {
 	return err
 }
 
-// arm invents runs that differ by up to 2 %, and outages that grow with the round trip.
+// arm generates runs that differ by up to 2%, and outages that grow with the round trip.
 func (o NetworkOptions) arm(stack string, rtt, loss, p99 float64) result.Arm {
 	const rate, runS, runN = 200, 8, 1600
 	p50 := min(1000*rtt+1500, .9*p99)

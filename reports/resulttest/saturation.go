@@ -8,25 +8,25 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// SaturationOptions choose a result of a search for the knee.
+// SaturationOptions configures a synthetic saturation search.
 type SaturationOptions struct {
 	Runs int // default 6
-	// LateGenerator makes the generator of the last arm late at the rate above the knee.
+	// LateGenerator makes the last arm's load generator fall behind at the rate above the knee.
 	LateGenerator bool
 	// NoKnee makes the first rate too high for the last arm.
 	NoKnee bool
-	// Unstable makes the last arm miss the limit below its knee, when the search is over.
+	// Unstable makes the last arm miss the latency limit below its knee, after the search.
 	Unstable bool
 }
 
-// The search of the fixture.
+// Parameters of the search.
 const (
 	saturationFrom = 500.0
 	saturationStep = 1.6
 	saturationSLO  = 10_000.0
 )
 
-// WriteSaturation makes a result of two arms whose knee was searched for.
+// WriteSaturation writes a synthetic saturation search with two arms.
 func WriteSaturation(dir string, o SaturationOptions) error {
 	if o.Runs == 0 {
 		o.Runs = 6
@@ -52,11 +52,11 @@ func WriteSaturation(dir string, o SaturationOptions) error {
 	}.write(dir)
 }
 
-// saturationArm is one arm in the making.
+// saturationArm builds one arm.
 type saturationArm struct {
 	o        SaturationOptions
 	name     string
-	capacity float64 // operations a second
+	capacity float64 // operations per second
 	random   *rand.Rand
 	last     bool
 	rows     []result.SaturationRow
@@ -90,7 +90,7 @@ func (a *saturationArm) make() result.Arm {
 	return arm
 }
 
-// search climbs until a rate was not held twice.
+// search raises the rate until one is missed, and retries that rate once.
 func (a *saturationArm) search(run int) result.SaturationRun {
 	r := result.SaturationRun{Run: run, Bound: result.BoundRange}
 	for rate := saturationFrom; rate < 20_000; rate *= saturationStep {
@@ -111,7 +111,7 @@ func (a *saturationArm) search(run int) result.SaturationRun {
 	return r
 }
 
-// row invents one rate that was held for a while.
+// row generates one attempt at a rate.
 func (a *saturationArm) row(run int, phase string, share, rate float64, attempt int) result.SaturationRow {
 	use := rate / (a.capacity * (0.97 + .06*a.random.Float64()))
 	p50 := 1100 / math.Sqrt(max(.05, 1-min(use, .95)))
@@ -138,7 +138,7 @@ func (a *saturationArm) row(run int, phase string, share, rate float64, attempt 
 	return r
 }
 
-// points sums the rows up.
+// points aggregates the attempts by rate.
 func (a *saturationArm) points(x *result.Saturation) {
 	of := func(rows []result.SaturationRow, value func(result.SaturationRow) float64) result.Median {
 		var values []float64

@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// nameServers says which servers were measured.
+// nameServers records the servers of o.Service in the manifest.
 func (o Options) nameServers(m *result.Manifest) {
 	if len(o.Service) == 0 {
 		return
@@ -19,7 +19,7 @@ func (o Options) nameServers(m *result.Manifest) {
 	}
 }
 
-// serve leaves out what servers do not tell.
+// serve removes the data that cannot be observed on an existing service.
 func (o Options) serve(s *result.Summary, all *arm) {
 	if len(o.Service) == 0 {
 		return

@@ -9,10 +9,10 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// minimum sample of each quantile (rule R9).
+// minimum is the minimum sample size for each quantile (rule R9).
 var minimum = map[float64]int{.5: 6, .9: 36, .95: 72, .99: 368, .999: 3688}
 
-// quantiles sums up a sample; it sorts values.
+// quantiles summarizes a sample. It sorts values in place.
 func quantiles(values []float64) result.Quantiles {
 	slices.Sort(values)
 	n := len(values)
@@ -50,7 +50,7 @@ func fixedCalibration(storage string) result.Calibration {
 	}
 }
 
-// floorOf returns the floor that fixedCalibration gives an arm with this transport in its name; tcp is the default.
+// minLatencyOf returns an arm's estimated minimum latency under fixedCalibration. The transport defaults to tcp.
 func minLatencyOf(name string) *float64 {
 	c := fixedCalibration("")
 	peer := c.Transports[0]
@@ -61,7 +61,7 @@ func minLatencyOf(name string) *float64 {
 	return &floor
 }
 
-// timeline bins the whole arm: a row for each bin, also for those with nothing in them.
+// timeline returns the bins of the whole arm, including the empty ones.
 func (a *arm) timeline() []result.TimelineBin {
 	bins := make([]result.TimelineBin, a.end/binWidth)
 	latencies := make([][]float64, len(bins))
@@ -149,7 +149,8 @@ func (a *arm) summary(first bool) result.Arm {
 	return s
 }
 
-// stageGroups are proposals whose slowest wait for the leader's disk; there are too few of one group.
+// stageGroups returns groups in which the slowest proposals wait for the leader's disk. One group is too small for
+// means.
 func stageGroups() []result.StageGroup {
 	group := func(name string, n int, of map[string]float64) result.StageGroup {
 		g := result.StageGroup{Group: name, N: n, Batch: 3.5, Written: 5.25, InFlight: 1.5, ByLeader: .25}
@@ -188,7 +189,7 @@ func (a *arm) steady() *result.Steady {
 	return a.phase(float64(a.SteadyS), func(at int64) bool { return at >= warmup && at < end })
 }
 
-// steadyRuns are equal parts of the steady phase.
+// steadyRuns splits the steady phase into runs of equal length.
 func (a *arm) steadyRuns() []result.SteadyRun {
 	var runs []result.SteadyRun
 	for i := range a.Runs {
@@ -202,7 +203,7 @@ func (a *arm) steadyRuns() []result.SteadyRun {
 	return runs
 }
 
-// phase sums up the operations that were due in a phase.
+// phase summarizes the operations that were scheduled in a phase.
 func (a *arm) phase(seconds float64, due func(int64) bool) *result.Steady {
 	s := &result.Steady{DurationS: seconds, OfferedPerS: float64(a.RatePS)}
 	var response, service, lag []float64

@@ -15,7 +15,7 @@ import (
 func splitOverviews(out string, dirs []string) (results []string, overviews map[string]overview.Index, err error) {
 	results, overviews = slices.DeleteFunc(slices.Clone(dirs), overview.Is), map[string]overview.Index{}
 	for _, dir := range slices.DeleteFunc(slices.Clone(dirs), func(dir string) bool { return !overview.Is(dir) }) {
-		full, _ := filepath.Abs(dir) // checkName refuses the name of an empty path
+		full, _ := filepath.Abs(dir) // on error, checkName rejects the resulting name
 		name := filepath.Base(full)
 		x, err := overview.Read(dir)
 		if err == nil {

@@ -13,7 +13,7 @@ import (
 	"github.com/raftmark/raftmark/reports/page"
 )
 
-// The names that a site uses for itself.
+// File and directory names that a site reserves.
 const (
 	pageFile     = "index.html"
 	markdownFile = "README.md"

@@ -93,7 +93,7 @@ func Publish(out string, dirs []string, o Options) (*Published, error) {
 	return p, writeSums(out)
 }
 
-// untraceable says why readers cannot rebuild the program that measured a result; "" if they can.
+// untraceable returns why readers cannot rebuild the program that measured a result, or "" if they can.
 func untraceable(m *result.Manifest) string {
 	switch {
 	case m.Commit == "":
@@ -105,7 +105,7 @@ func untraceable(m *result.Manifest) string {
 	return ""
 }
 
-// survey validates the site and all results before anything is written, and returns the names of the results.
+// validateAll validates the site and all results before anything is written, and returns the names of the results.
 func validateAll(out string, dirs []string) (names []string, err error) {
 	var errs []error
 	if err := checkSite(out); err != nil {
@@ -161,7 +161,7 @@ func checkSite(out string) error {
 	return err
 }
 
-// spared reports whether a thin result omits the file: per-operation data, profiles, and exports of the summary.
+// omittedWhenThin reports whether a thin result omits the file: per-operation data, profiles and summary exports.
 func omittedWhenThin(name string) bool {
 	suffixed := strings.HasSuffix(name, result.PercentilesSuffix) || strings.HasSuffix(name, result.ProfileSuffix)
 	return suffixed || slices.Contains([]string{

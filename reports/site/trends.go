@@ -109,7 +109,7 @@ func classOf(arm *result.Arm) (string, error) {
 	for _, key := range []string{"description", "seed", "runs"} {
 		delete(config, key)
 	}
-	data, err := json.Marshal(config) // maps in order
+	data, err := json.Marshal(config) // sorts map keys, so the output is deterministic
 	return string(arm.Durability) + " " + string(data), err
 }
 

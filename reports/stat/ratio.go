@@ -44,12 +44,12 @@ func ratiosOf(a, b Sample) []float64 {
 	return ratios
 }
 
-// exactMax is up to how many pairs of values the distribution of their order is counted; above it the normal one is as
-// good.
+// exactMax is the maximum number of pairs for which the exact Mann-Whitney distribution is computed. Above it, the
+// normal approximation is accurate enough.
 const exactMax = 900
 
-// outside returns how many of the n*m sorted ratios lie below the interval, plus 1; 0 when there is none. The interval
-// misses the true ratio on each side with a probability of at most miss.
+// outside returns the 1-based rank of the interval's lower bound among the n*m sorted ratios, or 0 if there is no
+// interval. The interval misses the true ratio on each side with a probability of at most miss.
 func outside(n, m int, miss float64) int {
 	if n == 0 || m == 0 {
 		return 0
@@ -71,9 +71,9 @@ func outside(n, m int, miss float64) int {
 	return k
 }
 
-// orders returns in how many of all orders of n and m values u pairs are the wrong way round, for each u.
+// orders returns the null distribution of U: for each u, the number of orderings of n and m values with u inversions.
 func orders(n, m int) []float64 {
-	// of[j][u] is for i and j values, with i growing.
+	// In iteration i, of[j][u] is the count for samples of i and j values.
 	of := make([][]float64, m+1)
 	for j := range of {
 		of[j] = make([]float64, n*m+1)
@@ -83,9 +83,9 @@ func orders(n, m int) []float64 {
 		for j := 1; j <= m; j++ {
 			next := make([]float64, n*m+1)
 			for u := range next {
-				next[u] = of[j-1][u] // the largest is of the m
+				next[u] = of[j-1][u] // the largest value is in the second sample
 				if u >= j {
-					next[u] += of[j][u-j] // it is of the n: it is above all j of the others
+					next[u] += of[j][u-j] // the largest value is in the first sample, and adds j inversions
 				}
 			}
 			of[j] = next
@@ -99,8 +99,8 @@ func meanAndDeviation(n, m int) (mean, deviation float64) {
 	return pairs / 2, math.Sqrt(pairs * float64(n+m+1) / 12)
 }
 
-// approximateRankSum is RankSum by the normal distribution, for samples that are too large to be counted out. Ties make
-// it say a little too much; latencies hardly have any.
+// approximateRankSum is RankSum with the normal approximation, for samples too large for the exact test. Ties make the
+// p-value slightly conservative, but are rare in latencies.
 func approximateRankSum(a, b Sample) float64 {
 	wrong := 0.0
 	for _, x := range a {
@@ -112,7 +112,7 @@ func approximateRankSum(a, b Sample) float64 {
 		wrong += float64(low) + float64(high-low)/2
 	}
 	mean, deviation := meanAndDeviation(len(a), len(b))
-	distance := max(0, math.Abs(wrong-mean)-.5) // corrected for continuity
+	distance := max(0, math.Abs(wrong-mean)-.5) // continuity correction
 	return min(1, 2*(1-distuv.UnitNormal.CDF(distance/deviation)))
 }
 
@@ -125,11 +125,11 @@ func SampleFor(factor float64, s Sample, tests int) (n int, ok bool) {
 	}
 	share := 2 * tail / float64(max(1, tests))
 	perSide := distuv.UnitNormal.Quantile(1-share/2) + distuv.UnitNormal.Quantile(.8)
-	// The middle half of a normal distribution is 1.349 standard deviations wide.
+	// The interquartile range of a normal distribution is 1.349 standard deviations.
 	spread := math.Log(s.OrderStatistic(.75)/s.OrderStatistic(.25)) / 1.349
-	// 3/π: the test's efficiency beside one that knows the distribution.
+	// The test's asymptotic efficiency relative to the t-test is 3/π.
 	needed := 2 * math.Pow(perSide*spread/math.Log(factor), 2) * math.Pi / 3
-	least := 1 // 2 of all orders of n and n values are as far out as can be
+	least := 1 // the minimum two-sided p-value for n values per side is 2/C(2n, n)
 	for 2/combin.GeneralizedBinomial(2*float64(least), float64(least)) >= share {
 		least++
 	}

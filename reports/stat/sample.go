@@ -60,10 +60,10 @@ func Disjoint(a, b Sample, q float64) (disjoint, ok bool) {
 	return aHigh < bLow || bHigh < aLow, true
 }
 
-// Step is a corner of an empirical distribution: the share P of the sample is at most X.
+// Step is a step of an empirical CDF: the fraction P of the sample is at most X.
 type Step struct{ X, P float64 }
 
-// ECDF returns the corners of the empirical distribution function, from left to right, one for each distinct value.
+// ECDF returns the steps of the empirical distribution function in ascending order, one per distinct value.
 func (s Sample) ECDF() []Step {
 	var steps []Step
 	for i, x := range s {

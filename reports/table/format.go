@@ -6,22 +6,21 @@ import (
 	"strings"
 )
 
-// Time is a cell of a duration in microseconds; the page shows it to the nanosecond when asked.
+// Time returns the cell for a duration in microseconds. A page shows it to the nanosecond in a tooltip.
 func Time(us float64) Cell { return Cell{Text: Duration(us), Exact: exact(us, 3), Unit: "µs"} }
 
-// PerSecond is a cell of a rate.
+// PerSecond returns the cell for a rate.
 func PerSecond(rate float64) Cell {
 	return Cell{Text: Significant(rate) + "/s", Exact: exact(rate, 3), Unit: "/s"}
 }
 
-// exact writes at most so many digits after the point, and none that are zero at the end.
+// exact formats x with at most the given number of decimals, without trailing zeros.
 func exact(x float64, digits int) string {
 	scale := math.Pow(10, float64(digits))
 	return strconv.FormatFloat(math.Round(x*scale)/scale, 'f', -1, 64)
 }
 
-// Duration writes microseconds with the unit that reads best and three significant digits: "812 µs", "2.31 ms", "1.20
-// s".
+// Duration formats microseconds with a suitable unit and three significant digits: "812 µs", "2.31 ms", "1.20 s".
 func Duration(us float64) string {
 	switch abs := math.Abs(us); {
 	case abs < 999.5:
@@ -33,7 +32,7 @@ func Duration(us float64) string {
 	}
 }
 
-// Significant writes three significant digits, and more where the whole part has more, with thin groups of thousands.
+// Significant formats x with three significant digits. It keeps all integer digits, grouped as by [Count].
 func Significant(x float64) string {
 	switch abs := math.Abs(x); {
 	case abs == 0:
@@ -51,7 +50,7 @@ func Significant(x float64) string {
 	}
 }
 
-// Count writes a whole number in groups of three digits: "1 234 567", with no-break spaces. Four digits stay together.
+// Count formats an integer in groups of three digits with no-break spaces: "1 234 567". Four digits are not grouped.
 func Count(n int64) string {
 	digits := strconv.FormatInt(n, 10)
 	sign := ""

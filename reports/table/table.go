@@ -26,8 +26,8 @@ type Cell struct {
 	Tone Tone
 	// Href is the link target, relative to the page. Text output omits it.
 	Href string
-	// Exact is the number that Text rounds, in the base unit of its kind, as decimal digits, and Unit that unit. A page
-	// shows them as a tooltip and sorts by Exact. They are empty if Text is exact.
+	// Exact is the unrounded decimal value of Text, in the base unit Unit. A page shows both as a tooltip and sorts by
+	// Exact. They are empty if Text is exact.
 	Exact, Unit string
 	// Blank marks a placeholder for a missing value. A page omits a column that has only placeholders.
 	Blank bool
@@ -39,13 +39,13 @@ func Of(text string) Cell { return Cell{Text: text} }
 // Ofn returns a plain cell with formatted text.
 func Ofn(format string, args ...any) Cell { return Cell{Text: fmt.Sprintf(format, args...)} }
 
-// Column is the head of a column. Text is aligned left, numbers right.
+// Column is a column header. Text columns are left-aligned, and numeric columns are right-aligned.
 type Column struct {
 	Name string
 	Text bool
 }
 
-// Table is a table.
+// Table is a captioned table of formatted cells.
 type Table struct {
 	Caption string
 	Columns []Column
@@ -54,7 +54,7 @@ type Table struct {
 	IDs []string
 }
 
-// Columns returns the columns of the names: the first is text, the others are numbers.
+// Columns returns a text column followed by numeric columns, with the given names.
 func Columns(first string, others ...string) []Column {
 	columns := []Column{{Name: first, Text: true}}
 	for _, name := range others {

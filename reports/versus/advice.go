@@ -39,7 +39,7 @@ func (r *Row) inconclusive(moreRuns int, wider string) string {
 	return "inconclusive: more runs are unlikely to decide it"
 }
 
-// percentAbove returns the smallest whole percentage that covers a factor. It is NaN if the factor is.
+// percentAbove returns the smallest whole percentage that covers a factor, or NaN if the factor is NaN.
 func percentAbove(factor float64) float64 { return math.Floor(100*(factor-1)) + 1 }
 
 // outcome returns the last column of a row.

@@ -21,7 +21,7 @@ func (e *ConditionsError) Error() string {
 	return fmt.Sprintf("%s was measured under different conditions: %s", e.Dir, strings.Join(e.Differences, "; "))
 }
 
-// change is something that was not the same for two results, or, where arm is set, for one arm of them.
+// change is a difference between two results or, if arm is set, between their arms of that name.
 type change struct{ arm, what, now, was string }
 
 func (c change) String() string {
@@ -40,7 +40,7 @@ func changeTexts(all []change) []string {
 	return texts
 }
 
-// changes collects what differs.
+// changes collects differences.
 type changes []change
 
 func (all *changes) compare(what string, was, now any) {
@@ -49,8 +49,8 @@ func (all *changes) compare(what string, was, now any) {
 	}
 }
 
-// differences returns in what the conditions of two results differ that no difference of their figures could be told
-// from (rule R20): of the machine, and of the arms.
+// differences returns the host and arm conditions that differ between two results and would confound a comparison (rule
+// R20).
 func differences(base, other *result.Result, pairs []pair) []change {
 	var all changes
 	a, b := base.Manifest.Environment, other.Manifest.Environment
@@ -58,7 +58,7 @@ func differences(base, other *result.Result, pairs []pair) []change {
 	all.compare("architecture", a.Arch, b.Arch)
 	all.compare("processor", a.CPUModel, b.CPUModel)
 	all.compare("processors", a.CPUs, b.CPUs)
-	if a.CPUQuota > 0 && b.CPUQuota > 0 { // older results do not say
+	if a.CPUQuota > 0 && b.CPUQuota > 0 { // older results do not record the quota
 		all.compare("processors by the CPU quota", a.CPUQuota, b.CPUQuota)
 		all.compare("bytes of memory by its limit", a.MemoryLimitBytes, b.MemoryLimitBytes)
 	}
@@ -79,7 +79,7 @@ func variables(base, other *result.Result, pairs []pair) []change {
 	return all
 }
 
-// compareHosts compares the nodes' hosts in what is of a kind.
+// compareHosts compares the traits of one kind between the nodes' hosts.
 func (all *changes) compareHosts(base, other *result.Result, kind hosts.Kind) {
 	was, now := hosts.Of(&base.Manifest), hosts.Of(&other.Manifest)
 	for _, d := range hosts.Differences(&was, &now) {
@@ -119,7 +119,7 @@ func armDifferences(base, other *result.Result, pairs []pair, r role) []change {
 	return kept
 }
 
-// versions returns which software was not the same: what results are mostly compared for.
+// versions returns the differences in software versions, which are the usual subject of a comparison.
 func versions(base, other *result.Result) []change {
 	var all changes
 	commit := func(m result.Manifest) string {
@@ -134,7 +134,7 @@ func versions(base, other *result.Result) []change {
 		all.compare("commit", commit(a), commit(b))
 	}
 	all.compare("Go", strings.TrimPrefix(a.Environment.GoVersion, "go"), strings.TrimPrefix(b.Environment.GoVersion, "go"))
-	if len(all) == 0 { // else these say why the program is another one
+	if len(all) == 0 { // otherwise the commit or Go version already explains a different binary
 		all.compareHosts(base, other, hosts.Program)
 	}
 	all.compare("kernel", a.Environment.Kernel, b.Environment.Kernel)

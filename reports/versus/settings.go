@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// role is what a difference in a scenario key means for a comparison.
+// role classifies how a difference in a scenario key affects a comparison.
 type role int
 
 const (
@@ -31,7 +31,7 @@ func roleOf(key string) role {
 	}
 	switch {
 	case in("name description seed runs axes require_stable open.tail_max exchange.heartbeat_max"),
-		in("placement vars"): // the manifest has them
+		in("placement vars"): // compared through the manifest
 		return bookkeeping
 	case in("node.reads"):
 		return condition
@@ -59,7 +59,7 @@ func (all *changes) compareSettings(p pair, r role) {
 	}
 }
 
-// unset stands for a key that is absent or zero. A stored scenario omits most zeros, so the two are the same.
+// unset represents a key that is absent or zero. A stored scenario omits most zeros, so the two are the same.
 const unset = "(none)"
 
 // defaultOf returns the value of a key that a stored scenario omits, or "" if that value is zero.
@@ -71,7 +71,7 @@ func defaultOf(key string) string {
 		return "poisson"
 	case "system":
 		return "raftmark"
-	case "closed.batch", "append_streams", "link.burst", "client_link.burst", "burst": // the last one is in links
+	case "closed.batch", "append_streams", "link.burst", "client_link.burst", "burst": // "burst" is a key within links
 		return "1"
 	}
 	return ""

@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// systemOf returns what the system file of an arm says, or the zero value.
+// systemOf returns the manifest's record of an arm's system file, or the zero value.
 func systemOf(r *result.Result, arm *result.Arm) result.System {
 	if i := slices.IndexFunc(r.Manifest.Systems, func(s result.System) bool { return s.Arm == arm.Name }); i >= 0 {
 		return r.Manifest.Systems[i]

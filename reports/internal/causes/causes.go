@@ -14,7 +14,7 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// armsNamedMax is the number of arms that the first screen names for one cause.
+// armsNamedMax is the maximum number of arms that the first screen names for one cause.
 const armsNamedMax = 2
 
 type diagnosed struct {
@@ -22,7 +22,7 @@ type diagnosed struct {
 	diagnosis.Diagnosis
 }
 
-// Add adds the diagnosis to a chapter, or says that the result has no measurements for one.
+// Add adds the diagnosis to a chapter, or a note that the result lacks the telemetry for one.
 func Add(s *study.Study, c *frame.Chapter) error {
 	recordings, err := diagnosis.Load(s.Result)
 	if err != nil {

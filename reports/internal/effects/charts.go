@@ -15,7 +15,7 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// Table ranks the effects on the page's metrics. Unless it is full, only the first metric has its interactions.
+// Table ranks the effects on the page's metrics. Unless full is set, it shows interactions only for the first metric.
 func (e *Effects) Table(full bool) *table.Table {
 	t := effectTable("Effects of the axes, largest first. A ratio compares the second value of an axis with the first, " +
 		"averaged over the other axes. A row that starts with … shows an interaction.")
@@ -33,7 +33,8 @@ func effectTable(caption string) *table.Table {
 	return t
 }
 
-// wideFactor is the distance from its ratio beyond which the bound of an inconclusive interval says nothing.
+// wideFactor limits the inconclusive intervals that are printed: a bound further than this factor from the ratio is
+// uninformative.
 const wideFactor = 100
 
 func (c change) addTo(t *table.Table, rows []row) {
@@ -159,7 +160,7 @@ func (e *Effects) ByLoad(groups ...[]analysis.Key) page.Block {
 	}
 }
 
-// mapCellsMin is the number of arms from which a heat map says more than a table.
+// mapCellsMin is the minimum number of arms for which a heat map is more useful than a table.
 const mapCellsMin = 6
 
 // HeatMap draws the first metrics over two numeric axes, with one panel per combination of the remaining axes. It

@@ -19,12 +19,12 @@ import (
 type Effects struct {
 	s       *study.Study
 	arms    []*study.Arm
-	result  *result.Result // with only these arms
-	metrics []analysis.Key // those that the page is about, most important first
+	result  *result.Result // restricted to arms
+	metrics []analysis.Key // the page's metrics, most important first
 	changes []change       // largest first
 	best    []result.Best
-	pairs   map[[3]string][]change // see between
-	single  []analysis.Key         // the metrics of which some arm has only one value
+	pairs   map[[3]string][]change // cache of between
+	single  []analysis.Key         // the metrics for which some arm has only one value
 }
 
 // change is an effect in the direction in which a reader varies the axis: from off to on, from the smaller to the
@@ -141,8 +141,9 @@ func (c change) orient(levels []string) change {
 	return c
 }
 
-// qualify adds the conditions of a change that was measured at only one value of another axis. Arms may be missing. And
-// under an open loop, arms that kept up only show the offered rate, so a bound on throughput needs an overloaded arm.
+// qualify adds a condition to a change that was measured at only one value of another axis. That happens if arms are
+// missing, or if a bound on open-loop throughput rests on one overloaded arm: the other arms only show the offered
+// rate.
 func (e *Effects) qualify(c change) change {
 	if len(c.Given) > 0 {
 		return c
@@ -187,7 +188,7 @@ func differs(e result.Estimate) bool {
 	return stats.Comparison{Outcome: stats.Outcome(e.Outcome)}.Differs()
 }
 
-// size is the factor of an estimate, regardless of its direction.
+// size returns the factor of an estimate, regardless of its direction.
 func size(e result.Estimate) float64 { return max(e.Ratio, 1/e.Ratio) }
 
 // strongest returns the largest confirmed conditional effect. Without one it returns the main effect, with no axis.

@@ -13,7 +13,7 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/study"
 )
 
-// largeFactor is the size from which an effect leads the page even if it is unconfirmed or concerns a secondary metric.
+// largeFactor is the minimum size for an unconfirmed effect, or one on a secondary metric, to become the title.
 const largeFactor = 2
 
 // Headline is the finding about the axes.
@@ -74,8 +74,8 @@ func (e *Effects) sentence(clauses ...string) []string {
 	return []string{e.s.Sentence(strings.Join(clauses, "; ")) + "."}
 }
 
-// headline describes one metric. An impairment such as the round trip is a circumstance and not a choice. If one is an
-// axis, the title describes the other axes at its highest value, and the lead describes them at its lowest.
+// headline describes one metric. An impairment such as the round trip is part of the environment, not a setting to
+// choose. If one is an axis, the title describes the other axes at its highest value, and the lead at its lowest.
 func (e *Effects) headline(key analysis.Key) Headline {
 	changes := e.on(key)
 	impairment := func(c change) bool { return study.Impairs(c.Axis) && numeric(c.From, c.To) }

@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/study"
 )
 
-// alternativesMax is the number of alternatives up to which tables compare each of them.
+// alternativesMax is the maximum number of alternatives that tables compare individually.
 const alternativesMax = 8
 
 // between returns the change between two values of an axis, or nothing if they have no comparable arms.

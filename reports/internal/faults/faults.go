@@ -37,7 +37,7 @@ func alignTrials(s *study.Study) *Trials {
 	return f
 }
 
-// Take takes an operation into the trials around it.
+// Take adds an operation to the trials whose windows contain it.
 func (s *Trials) Take(a *study.Arm, op *result.OpRow, response float64) {
 	for _, w := range s.watching {
 		if w.arm == a {
@@ -49,7 +49,8 @@ func (s *Trials) Take(a *study.Arm, op *result.OpRow, response float64) {
 	}
 }
 
-// kindOf returns the traits of a kind. For an unknown kind, no text claims what it does or that a timeout bounds it.
+// kindOf returns the traits of a fault kind. For an unknown kind, the report claims neither what the fault does nor
+// that an election timeout bounds its outage.
 func kindOf(name string) faultkind.Kind {
 	k, known := faultkind.Find(name)
 	if !known {
@@ -72,7 +73,7 @@ func (s *Trials) Metrics() (keys []analysis.Key) {
 	return keys
 }
 
-// Method defines the outage and says how the faults were injected.
+// Method defines the outage and describes how the faults were injected.
 func (s *Trials) Method() []string {
 	if len(s.Kinds) == 0 {
 		return nil
@@ -91,7 +92,7 @@ func (s *Trials) Method() []string {
 	return items
 }
 
-// Section returns the details of each kind. With several kinds, their charts are folded.
+// Section returns the details of each fault kind. If there are several kinds, their charts are collapsed.
 func (s *Trials) Section() page.Section {
 	section := page.Section{ID: "failures", Title: "Failures"}
 	for _, kind := range s.Kinds {

@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	anomaliesMax = 12 // trials that are listed one by one
-	excerptMax   = 14 // events of each
+	anomaliesMax = 12 // trials that are listed individually
+	excerptMax   = 14 // events shown per trial
 )
 
 // anomaly is an unusual trial.
@@ -74,7 +74,7 @@ func (s *Trials) oddities(t result.Trial, outages stat.Sample) (why []string, we
 		return why, weight
 	}
 	switch {
-	case s.Foreign(): // its elections are not observable
+	case s.Foreign(): // an external system's elections are not observable
 	case t.CommitUs < 0 && result.ElectionFollows(t.Kind):
 		add(6, "no first commit of a new leader was observed")
 	case t.CommitUs >= 0 && result.Survived(t.Kind) && result.CutsLinks(t.Kind):

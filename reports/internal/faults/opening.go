@@ -86,7 +86,7 @@ func (s *Trials) numbers(kinds []string) []page.Number {
 	return []page.Number{s.Number("Longest outage in "+show.Plural(trials, "trial"), longest)}
 }
 
-// noFailover sums up the trials of a kind in which no server took over. It returns nil if there are none.
+// noFailover summarizes the trials of a kind in which no server took over. It returns nil if there are none.
 func noFailover(a *study.Arm, kind string) *result.NoFailover {
 	sum := result.FaultSummary{Kind: kind}
 	for _, t := range a.Censored[kind] {
@@ -136,8 +136,8 @@ func (s *Trials) control() string {
 	return ""
 }
 
-// timeoutShare says how much of the outages is the election timeout. It covers the kinds that wait for the timeout and
-// the arms without disconnect hints, which skip it.
+// timeoutShare describes the share of the outages that is due to the election timeout. It covers only the kinds that
+// wait for the timeout, and omits arms with disconnect hints, which skip that wait.
 func (s *Trials) timeoutShare(kinds ...string) string {
 	var shares study.Values
 	var covered []string

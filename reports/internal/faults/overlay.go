@@ -57,7 +57,7 @@ func band(sample stat.Sample, few bool) (low, high float64) {
 	return sample.OrderStatistic(.1), sample.OrderStatistic(.9)
 }
 
-// overlayArm sums up the trials for the figure.
+// overlayArm aggregates an arm's trials for the chart.
 func (s *Trials) overlayArm(a *study.Arm, kind string, few bool) plot.OverlayArm {
 	e := s.aligned[a][kind]
 	since := func(of func(*result.Trial) int64) float64 {

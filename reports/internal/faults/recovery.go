@@ -26,7 +26,7 @@ type Recovery struct {
 	// Us is the time from the fault until latency was back to normal. It is +Inf unless most trials recovered.
 	Us          float64
 	Unrecovered int     // trials that ended without a recovery
-	Relapsed    int     // those in which latency was normal for a moment, for example until the killed node returned
+	Relapsed    int     // unrecovered trials with briefly normal latency, for example until the killed node returned
 	WaitedUs    float64 // the duration of the shortest unrecovered trial
 }
 

@@ -8,22 +8,22 @@ import (
 	"github.com/raftmark/raftmark/reports/plot"
 )
 
-// nodeLives tracks the role of each node from its events.
+// roleTracker reconstructs the role of each node from its events.
 type roleTracker struct {
-	from, to, zero int64 // of the picture, and the instant that is 0
+	from, to, zero int64 // the diagram's time range and origin, in microseconds
 	nodes          []uint64
 	now            map[uint64]*nodeState
 	spans          []plot.RoleSpan
 	marks          []plot.SpaceMark
 }
 
-// life is a node's current role.
+// nodeState is a node's current role, term and leader.
 type nodeState struct {
 	since  int64
 	role   string
 	term   uint64
 	leader uint64
-	broken map[uint64]bool // peers it has said it lost
+	broken map[uint64]bool // peers that the node has reported as down
 }
 
 func newRoleTracker(events []result.Event, from, to, zero int64) *roleTracker {
@@ -104,7 +104,7 @@ func (l *roleTracker) take(e *result.Event) bool {
 		l.become(e.Node, e.TimeUs, plot.RoleFollower, e.Term)
 		clear(n.broken)
 		l.mark(e, plot.MarkHeal, "up")
-	case result.EventConfig, result.EventCompacted, result.EventSnapshotSent: // of no failover
+	case result.EventConfig, result.EventCompacted, result.EventSnapshotSent: // irrelevant to a failover
 	default:
 		said, ok := plainEvents[e.Kind]
 		if ok && said.ends {
@@ -118,7 +118,7 @@ func (l *roleTracker) take(e *result.Event) bool {
 	return true
 }
 
-// plainEvents lists the events that only add a mark or end a process.
+// plainEvents lists the events that only add a mark or record a process exit.
 var plainEvents = map[string]struct {
 	mark plot.MarkKind
 	text string

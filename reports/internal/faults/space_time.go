@@ -16,9 +16,9 @@ import (
 
 // Asked selects the trials to draw. The zero value selects the median and the worst trial of each kind.
 type Asked struct {
-	Arm   string // its name or label; "": all, with Trial the first arm that has the trial
-	Kind  string // of the fault; "": all, with Trial the first one
-	Trial int    // within the arm and kind, from 1; 0: the median and the worst
+	Arm   string // name or label; "" selects all arms or, if Trial is set, the first arm that has that trial
+	Kind  string // fault kind; "" selects all kinds or, if Trial is set, the first kind
+	Trial int    // 1-based number within the arm and kind; 0 selects the median and the worst trial
 }
 
 // Trace draws trials as space-time diagrams.
@@ -44,7 +44,7 @@ func Trace(all *study.Study, o Asked) ([]plot.Figure, error) {
 	return figures, nil
 }
 
-// watchAsked watches one trial by its number, or the median and the worst of an arm or a kind.
+// watchAsked selects one trial by its number, or the median and the worst trial of an arm or a kind.
 func (s *Trials) watchAsked(o Asked) {
 	if o.Trial == 0 {
 		narrowed := &Trials{Study: &study.Study{Result: s.Result}, aligned: s.aligned}
@@ -127,7 +127,7 @@ func (s *Trials) spaceTime(w *watched) plot.SpaceTime {
 	return d
 }
 
-// clientMarks adds what the clients saw.
+// clientMarks adds the responses that the clients received.
 func (s *Trials) clientMarks(w *watched, d *plot.SpaceTime, t result.Trial, ms func(int64) float64) {
 	for i := range w.ops {
 		op := &w.ops[i]

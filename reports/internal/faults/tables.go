@@ -81,7 +81,7 @@ func summaryOf(a *study.Arm, kind string) result.FaultSummary {
 	return result.FaultSummary{}
 }
 
-// underTable shows the operations that were due while a fault lasted.
+// duringTable shows the operations that were scheduled while a fault was active.
 func (s *Trials) duringTable(kind string) *table.Table {
 	t := s.Table("Response time while "+kind+" lasted, all trials pooled.", 0,
 		"offered", "achieved", "errors", "n", "p50", "p90", "p99", "p99.9", "max")

@@ -13,17 +13,17 @@ import (
 type watched struct {
 	arm   *study.Arm
 	trial result.Trial
-	// rank says which one it is of all trials of its kind, in words; empty when it was asked for by its number.
+	// rank describes the trial among those of its kind, such as "the longest outage". It may be empty.
 	rank     string
-	n        int   // trials of the kind that the rank is of
-	from, to int64 // of the operations that are kept, by their due time or their end
+	n        int   // the number of trials that rank refers to
+	from, to int64 // an operation is kept if it is scheduled or completes in this range
 	ops      []result.OpRow
 }
 
 // watchedOpsMax caps the operations of one trial.
 const watchedOpsMax = 200_000
 
-// watch keeps the operations of a trial from now on. The same trial is watched once.
+// watch starts collecting the operations of a trial. It is idempotent.
 func (s *Trials) watch(a *study.Arm, t result.Trial) *watched {
 	for _, w := range s.watching {
 		if w.arm == a && w.trial.Kind == t.Kind && w.trial.Trial == t.Trial {
@@ -45,8 +45,8 @@ func (w *watched) add(op *result.OpRow) {
 	}
 }
 
-// watchOdd chooses the trials that a report draws individually: for each kind, the worst trial of each arm and the
-// median trial of the arm with the longest median. The median of all arms together could be typical of none.
+// watchMedianAndWorst selects the trials to draw individually: for each kind, the worst trial of each arm and the
+// median trial of the arm with the longest median. The pooled median might not be typical of any arm.
 func (s *Trials) watchMedianAndWorst() {
 	for _, kind := range s.Kinds {
 		var slowest *study.Arm
@@ -77,7 +77,7 @@ func (s *Trials) watchMedianAndWorst() {
 
 const medianRank = "the median outage"
 
-// watchedOf returns what is kept of a kind, in the order in which it was chosen.
+// watchedOf returns the watched trials of a kind, in the order of selection.
 func (s *Trials) watchedOf(kind string) []*watched {
 	return slices.DeleteFunc(slices.Clone(s.watching), func(w *watched) bool { return w.trial.Kind != kind })
 }
@@ -92,17 +92,18 @@ const (
 // afterHealing is the minimum number of milliseconds shown after a fault ends.
 const afterHealing = 1000
 
-// epoch holds the trials of one kind in one arm, aligned so that each fault is at 0.
+// alignedTrials holds the trials of one kind in one arm, aligned so that each fault is at time 0.
 type alignedTrials struct {
-	windows []study.Window // of the trials, in the order of time
+	windows []study.Window // one per trial, in chronological order
 	bin     int64          // microseconds
 	bins    int
-	// acked[trial][bin] counts acknowledgements; responses[bin] are of the operations meant to start there, in all trials.
+	// acked[trial][bin] counts acknowledgements. responses[bin] holds the response times of the operations scheduled in
+	// that bin, over all trials.
 	acked     [][]float64
 	responses [][]float64
 }
 
-// layOut gives all arms the same window and bins for a kind, so that they can be compared.
+// alignKind aligns the trials of a kind. All arms get the same window and bins, so that they can be compared.
 func (s *Trials) alignKind(kind string) {
 	worst, offered := 0.0, 0.0
 	for _, a := range s.Arms {
@@ -194,7 +195,7 @@ func (e *alignedTrials) each(t int64, visit func(trial, bin int)) {
 	}
 }
 
-// empty says whether no operation fell into the windows.
+// empty reports whether the windows contain no operations.
 func (e *alignedTrials) empty() bool {
 	for _, values := range e.responses {
 		if len(values) > 0 {

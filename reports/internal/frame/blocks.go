@@ -17,7 +17,7 @@ func Tables(tables ...*table.Table) (blocks []page.Block) {
 	return blocks
 }
 
-// Fold returns blocks that are closed until the reader opens them.
+// Fold returns a block that stays collapsed until the reader opens it.
 func Fold(summary string, blocks ...page.Block) page.Block {
 	return page.Details{Summary: summary, Blocks: blocks}
 }
@@ -25,7 +25,7 @@ func Fold(summary string, blocks ...page.Block) page.Block {
 // List returns a list of the distinct, non-empty items.
 func List(items ...string) page.Block { return page.List{Items: show.Distinct(items...)} }
 
-// Titled gives a chart a finding as its title.
+// Titled sets a finding as the title of a chart.
 func Titled(b page.Block, finding string) page.Block {
 	if f, ok := b.(page.Figure); ok {
 		f.Finding = finding
@@ -82,7 +82,7 @@ func tidy(s *study.Study, section page.Section) page.Section {
 	return section
 }
 
-// Figure returns the chart of a page that has the name.
+// Figure returns the named chart of a page.
 func Figure(d page.Document, name string) (found page.Figure, ok bool) {
 	eachFigure(&d, func(f *page.Figure) {
 		if f.Name == name {
@@ -92,7 +92,7 @@ func Figure(d page.Document, name string) (found page.Figure, ok bool) {
 	return found, ok
 }
 
-// eachFigure lets change amend the figures of a page, with those in details.
+// eachFigure calls change on every chart of a page, including those in collapsed blocks.
 func eachFigure(d *page.Document, change func(*page.Figure)) {
 	for _, a := range d.Answers {
 		for _, e := range a.Findings {

@@ -14,7 +14,7 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// calibration shows what the idle hosts can do, compared with the measured response times.
+// calibration compares the calibration of the idle hosts with the measured response times.
 func calibration(s *study.Study) []page.Block {
 	c := s.Calibration
 	caption := "Calibration of the idle host before the run."

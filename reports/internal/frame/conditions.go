@@ -109,7 +109,7 @@ func placement(s *study.Study) string {
 	return cmp.Or(how[e.Placement], "separate processes") + " on " + where
 }
 
-// scope says how far the numbers can be generalized.
+// scope describes how far the numbers can be generalized.
 func scope(s *study.Study, c Chapter) string {
 	switch {
 	case c.Conditions != nil:
@@ -145,7 +145,7 @@ func nonDefault(s *study.Study) string {
 	return strings.Join(slices.Compact(parts), ", ")
 }
 
-// promises says what each durability class guarantees.
+// promises describes the guarantee of each durability class.
 var promises = map[result.Durability]string{
 	result.DurabilityFsync: "fsync on a majority before each acknowledgement",
 	result.DurabilityNone:  "no fsync, so a power loss can lose acknowledged writes",

@@ -34,9 +34,9 @@ type Opening struct {
 // Chapter is the content that one kind of experiment contributes. Empty texts, tables and charts are dropped.
 type Chapter struct {
 	Opening
-	Question string         // what the experiment asks, if its scenario has no description
-	Load     string         // for the conditions
-	Metrics  []analysis.Key // what the axes are compared by, most important first
+	Question string         // the experiment's question, used if its scenario has no description
+	Load     string         // description of the load, shown among the conditions
+	Metrics  []analysis.Key // the metrics by which arms are compared, most important first
 	Tables   []*table.Table // the main numbers, which the console shows too
 	Sections []page.Section
 	// Brief is a small version of the main chart, for an overview.
@@ -55,7 +55,7 @@ type Chapter struct {
 type Report struct {
 	page.Document
 	Headline string
-	Stamp    string // see Judge; the document has only the stamps that void its findings
+	Stamp    string // see Judge; Document.Stamp is set only if the stamp invalidates the findings
 	Reasons  []string
 }
 
@@ -75,7 +75,7 @@ func Open(s *study.Study, c Chapter, e *effects.Effects) (Opening, []page.Block)
 		}
 		o.Title, o.Charts, later = h.Title, slices.Insert(o.Charts, at, later...), nil
 		own := o.Lead[:min(1, len(o.Lead))]
-		if h.Metric == analysis.Outage { // the chapter says how much of an outage is a timeout setting
+		if h.Metric == analysis.Outage { // keep the chapter's sentence on the election timeout's share
 			o.Lead = append(own, h.Lead[:min(1, len(h.Lead))]...)
 		} else if o.Lead = h.Lead; len(h.Lead) == 0 {
 			o.Lead = own
@@ -101,7 +101,7 @@ func New(s *study.Study, c Chapter) Report {
 		Question: cmp.Or(asked(s.Scenario), c.Question), Facts: Facts(s), Conditions: Conditions(s, c),
 		Trust: show.Distinct(warningCount(s), scope(s, c)), Overloaded: r.Stamp == StampOverloaded, Verdict: verdict(s, c, o),
 	}
-	if r.Stamp != StampInvalid && r.Stamp != StampUnsafe { // such a result claims no finding
+	if r.Stamp != StampInvalid && r.Stamp != StampUnsafe { // an invalid or unsafe result has no diagnosis
 		d.Diagnosis = c.Diagnosis
 	}
 	if r.Stamp == StampInvalid || r.Stamp == StampUnsafe {
@@ -156,7 +156,7 @@ func console(d page.Document, tables []*table.Table) string {
 	if len(d.Warnings) > 0 {
 		parts = append(parts, "NOT DURABLE\n  "+strings.Join(d.Warnings, "\n  "))
 	}
-	return strings.Map(func(r rune) rune { // a label must not control the terminal
+	return strings.Map(func(r rune) rune { // strip control characters, so that a label cannot inject terminal escapes
 		if r != '\n' && unicode.IsControl(r) {
 			return ' '
 		}
@@ -171,7 +171,7 @@ func asked(scenario []byte) string {
 
 var plannedTrials = regexp.MustCompile(`, with \d+ trials (?:an|per) arm[^.]*`)
 
-// description returns the scenario's own sentence about itself.
+// description returns the description field of a scenario file.
 func description(scenario []byte) string {
 	for line := range strings.Lines(string(scenario)) {
 		if text, ok := strings.CutPrefix(line, "description:"); ok {

@@ -57,7 +57,7 @@ func clockMethod(s *study.Study) string {
 		"of the nodes' clocks were known to within %s %s.", table.Duration(within), when)
 }
 
-// ReproduceSection says how to repeat the experiment and how to render its page again.
+// ReproduceSection describes how to repeat the experiment and how to render its page again.
 func ReproduceSection(s *study.Study) page.Section {
 	m := s.Manifest
 	command := s.Hosts.Named(shellLine(m.Command))
@@ -165,7 +165,7 @@ func optionLines(options map[string]any) []string {
 	return lines
 }
 
-// optionsText lists the options that all arms share, and then for each arm those that are its own.
+// optionsText lists the options that all arms share, followed by the remaining options of each arm.
 func optionsText(s *study.Study) string {
 	var shared []string
 	all := make([][]string, len(s.Arms))

@@ -14,7 +14,7 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// ofSystems joins the distinct texts about the system files of a result. If systems differ, each text names its own.
+// ofSystems joins the distinct texts for a result's systems. If they differ, each is prefixed with its system's name.
 func ofSystems(s *study.Study, text func(result.System) string) string {
 	all := s.Manifest.Systems
 	several := slices.ContainsFunc(all, func(o result.System) bool { return o.Name != all[0].Name }) &&
@@ -33,7 +33,7 @@ func ofSystems(s *study.Study, text func(result.System) string) string {
 	return strings.Join(show.Distinct(texts...), "; or ")
 }
 
-// systemFacts returns the conditions that only a result of system files has.
+// systemFacts returns the conditions that apply only to systems started from system files.
 func systemFacts(s *study.Study) []page.Fact {
 	return []page.Fact{
 		{Name: "Client", Value: ofSystems(s, func(o result.System) string {
@@ -101,7 +101,7 @@ func systemLimits(s *study.Study) []string {
 	return items
 }
 
-// systemRepeat says how to repeat an experiment without the original system files.
+// systemRepeat describes how to repeat an experiment without the original system files.
 func systemRepeat(s *study.Study) []page.Block {
 	var files []string
 	for _, o := range s.Manifest.Systems {

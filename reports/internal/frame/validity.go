@@ -22,7 +22,7 @@ const (
 )
 
 // Judge returns the stamp of a result and the reasons for it, or "" if the result's verdict is ok. A failed safety
-// check counts even against the verdict.
+// check overrides the stored verdict.
 func Judge(s *study.Study) (stamp string, reasons []string) {
 	for _, a := range s.Arms {
 		if a.Safety.Violated() {
@@ -214,7 +214,7 @@ func writes(s *study.Study) (total result.Safety) {
 	return total
 }
 
-// safetyPassed says what was checked. It is empty unless all checks passed.
+// safetyPassed summarizes the safety checks. It returns "" unless all of them passed.
 func safetyPassed(s *study.Study) string {
 	total := writes(s)
 	if total.Acked == 0 || len(safetyCautions(s)) > 0 {
@@ -248,7 +248,7 @@ func safetyChecks(s *study.Study) string {
 
 // warningCount points to the warnings, which do not invalidate a result but may have affected its numbers.
 func warningCount(s *study.Study) string {
-	var codes []string // one fact counts once, in however many arms and runs
+	var codes []string // each code counts once, regardless of the number of arms and runs
 	for _, f := range s.Summary.Findings {
 		if f.Severity == result.SeverityWarning {
 			codes = append(codes, string(f.Code))

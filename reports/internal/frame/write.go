@@ -21,7 +21,7 @@ const (
 
 // Write writes the report to a temporary directory and renames it, so that a reader never sees a partial report.
 func Write(out string, d page.Document) error {
-	if err := checkReport(out); err != nil { // before the work, not after it
+	if err := checkReport(out); err != nil { // fail early, before rendering
 		return err
 	}
 	return atomicfile.ReplaceDir(out, func(fresh string) error {

@@ -10,16 +10,16 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/show"
 )
 
-// local is what the machine that begins a benchmark is called among hosts.
+// local is the name of the host that started the benchmark.
 const local = "local"
 
 // Hosts describes the hosts of a result's nodes. It is empty if everything ran on one host.
 type Hosts struct {
-	All []result.Host // of nodes, in their order
-	// Machines counts the different ones, and Shared lists the nodes on the load generator's host.
+	All []result.Host // one per node, in node order
+	// Machines is the number of distinct hosts. Shared lists the nodes on the load generator's host.
 	Machines int
 	Shared   []uint64
-	// Clients is the load generator's; nil if it was not recorded.
+	// Clients is the load generator's host, or nil if it was not recorded.
 	Clients *result.Host
 
 	named *strings.Replacer
@@ -65,13 +65,13 @@ func Name(typed string) string {
 	return strings.TrimPrefix(typed[strings.Index(typed, "@")+1:], scheme)
 }
 
-// scheme begins the name of a host that was given as a URL.
+// scheme is the prefix of a host that was given as a URL.
 const scheme = "ssh://"
 
-// identity is equal for entries that are the same host, by their reported identity or else by name.
+// identity returns a key that identifies a host: its reported identity, or else its canonical name.
 func identity(h *result.Host) string { return cmp.Or(h.Machine, machine(h.Name)) }
 
-// machine is a name that a machine has only one of, as far as names tell.
+// machine returns the canonical name of a host. It drops the user and maps loopback names to local.
 func machine(typed string) string {
 	switch name := Name(typed); name {
 	case "localhost", "127.0.0.1", "::1":

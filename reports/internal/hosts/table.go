@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// Table has a row for each node's host, with its calibration and the traits that differ. The caption lists the others.
+// Table returns a row per node with its host's calibration and differing traits. The caption lists the shared traits.
 func (h *Hosts) Table() *table.Table {
 	t := &table.Table{Columns: table.Columns("node", "host")}
 	t.Columns[1].Text = true

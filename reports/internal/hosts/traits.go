@@ -9,10 +9,11 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/show"
 )
 
-// Kind is what a trait of a host decides.
+// Kind classifies a trait of a host.
 type Kind int
 
-// The kinds: a condition is held equal, and software is what results are mostly compared for.
+// A Condition must be equal for results to be comparable. Kernel and Program are software, which is usually the subject
+// of a comparison.
 const (
 	Condition Kind = iota
 	Kernel
@@ -24,7 +25,8 @@ type trait struct {
 	name string
 	of   func(*result.Host) string
 	kind Kind
-	// network: the load generator's decides, too. What else that has is the machine of the result.
+	// network is set if the trait is also compared for the load generator's host. That host's other traits are in the
+	// result's environment.
 	network bool
 }
 
@@ -56,7 +58,7 @@ func traits() []trait {
 
 const unknown = "unknown"
 
-// buffers are the largest that a socket may have.
+// buffers describes the maximum socket buffer sizes.
 func buffers(h *result.Host) string {
 	in, out := h.Network.ReceiveBuffer, h.Network.SendBuffer
 	switch {
@@ -69,7 +71,7 @@ func buffers(h *result.Host) string {
 	}
 }
 
-// limits are those of the control groups, as a container has them.
+// limits describes the cgroup CPU and memory limits, such as those of a container.
 func limits(h *result.Host) string {
 	var all []string
 	if e := h.Environment; e.CPUQuota > 0 && e.CPUQuota != float64(e.CPUs) {
@@ -81,7 +83,7 @@ func limits(h *result.Host) string {
 	return cmp.Or(strings.Join(all, ", "), "none")
 }
 
-// alike says whether all hosts have the same of a trait.
+// alike reports whether all hosts have the same value of a trait.
 func (h *Hosts) alike(t trait) bool {
 	for i := range h.All {
 		if t.of(&h.All[i]) != t.of(&h.All[0]) {
@@ -130,7 +132,7 @@ func (h *Hosts) count() string {
 	return "one host"
 }
 
-// beside says where the load generator ran.
+// generatorPlacement describes where the load generator ran.
 func (h *Hosts) generatorPlacement() string {
 	if h.Apart() {
 		return "on a host of its own"

@@ -13,7 +13,7 @@ var (
 	blockStart = regexp.MustCompile(`^(?:[#>]|[-+](?: |$)|--|\d{1,9}[.)](?: |$))`)
 	// inline matches each character of inline markup.
 	inline = regexp.MustCompile("[<*_\\[\\\\`~$]|\\]\\(|&#?\\w+;")
-	// inlineInCell leaves alone what tables often contain and is harmless: intervals, "<1" and snake_case.
+	// inlineInCell is like inline, but skips harmless text that is common in tables: intervals, "<1" and snake_case.
 	inlineInCell = regexp.MustCompile("[*\\\\`~$]|&#?\\w+;|<[A-Za-z/!?]|<[^ <>*\\\\`~$&\\]]*@|\\][(\\[]|\\b_+|_+\\b")
 	escaped      = strings.NewReplacer("<", "&lt;", "&", "&amp;", "*", `\*`, "_", `\_`, "[", `\[`, "]", `\]`, `\`, `\\`,
 		"`", "\\`", "~", `\~`, "$", `\$`)

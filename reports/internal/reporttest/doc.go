@@ -1,2 +1,2 @@
-// Package reporttest renders made-up results for tests of reports, and checks pages.
+// Package reporttest renders synthetic results and checks the pages, for tests of reports.
 package reporttest

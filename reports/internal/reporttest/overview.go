@@ -12,7 +12,7 @@ import (
 // Overview describes the parts of a synthetic overview.
 type Overview struct {
 	Search resulttest.SaturationOptions
-	// Standard is the verdict of that part. Loaded amends the last part.
+	// Standard is the verdict of the standard part. Loaded modifies the result of the loaded part.
 	Standard result.Verdict
 	Loaded   func(*result.Summary, *[]result.Trial)
 }

@@ -22,24 +22,24 @@ func Write(t *testing.T, write func(dir string) error) string {
 	return dir
 }
 
-// WriteTrials makes a result of a cluster under load, with trials of faults.
+// WriteTrials writes a synthetic result with fault trials under load, and returns its directory.
 func WriteTrials(t *testing.T, o resulttest.Options) string {
 	t.Helper()
 	return Write(t, func(dir string) error { return resulttest.Write(dir, o) })
 }
 
-// Small is enough for everything to be drawn.
+// Small returns options for a small result that still produces every chart.
 func Small() resulttest.Options {
 	return resulttest.Options{Trials: 3, Noops: 1, RatePS: 100, SteadyS: 1}
 }
 
-// Render renders without the figures as PNG, which take most of the time; RenderAll is for the tests of those.
+// Render renders a report without the PNG charts, which take most of the time.
 func Render(t *testing.T, dir string) reports.Rendered {
 	t.Helper()
 	return rendered(t, dir, reports.RenderVectors)
 }
 
-// RenderAll renders everything.
+// RenderAll renders a report including the PNG charts.
 func RenderAll(t *testing.T, dir string) reports.Rendered {
 	t.Helper()
 	return rendered(t, dir, reports.Render)
@@ -54,7 +54,7 @@ func rendered(t *testing.T, dir string, by func(dir string) (reports.Rendered, e
 	return rendered
 }
 
-// Read returns a file.
+// Read returns the content of a file.
 func Read(t *testing.T, path ...string) string {
 	t.Helper()
 	data, err := os.ReadFile(filepath.Join(path...))
@@ -64,7 +64,7 @@ func Read(t *testing.T, path ...string) string {
 	return string(data)
 }
 
-// Golden compares with a golden file, or writes it when the test has the flag -update.
+// Golden compares got with a golden file in testdata. If update is set, it rewrites the file first.
 func Golden(t *testing.T, update bool, name, got string) {
 	t.Helper()
 	path := filepath.Join("testdata", name)

@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// Table returns an empty table. Its first texts columns hold text, the others numbers.
+// Table returns an empty table. texts is the number of leading text columns; the other columns are numeric.
 func Table(caption string, texts int, columns ...string) *table.Table {
 	t := &table.Table{Caption: caption}
 	for i, name := range columns {
@@ -24,7 +24,7 @@ func Table(caption string, texts int, columns ...string) *table.Table {
 // Missing returns the cell for a value that was not observed.
 func Missing() table.Cell { return table.Cell{Text: "n/a", Tone: table.Missing, Blank: true} }
 
-// TooFew returns the cell for quantile q of a sample of n values that has no such quantile.
+// TooFew returns the placeholder cell for quantile q if a sample of n values lacks it.
 func TooFew(n int, q float64) table.Cell {
 	if least := stat.MinSample(q); n < least {
 		return table.Cell{Text: fmt.Sprintf("too few (%d of %d)", n, least), Tone: table.Missing, Blank: true}
@@ -117,7 +117,7 @@ func Rate(perS float64) string { return table.Significant(perS) + "/s" }
 // Ops formats a throughput for a headline, with two significant digits.
 func Ops(perS float64) string { return About(perS, math.Round) + " ops/s" }
 
-// Offered formats a rate that was configured. It keeps all digits, so that a page has one spelling of it.
+// Offered formats a configured rate. It keeps all digits, so that the rate appears the same everywhere on a page.
 func Offered(perS float64) string { return table.Count(int64(math.Round(perS))) + " ops/s" }
 
 // About formats a count with two significant digits. With math.Floor it never overstates.
@@ -146,7 +146,7 @@ func AtLeast(us float64) string {
 	return "≥ " + strings.Replace(Time(math.Floor(us/power+1e-9)*power), ".0 ", " ", 1)
 }
 
-// Size writes a number of bytes.
+// Size formats a number of bytes.
 func Size(n int) string {
 	switch {
 	case n >= 1<<20 && n%(1<<20) == 0:

@@ -53,7 +53,7 @@ func Listed(words []string) string {
 	return strings.Join(words[:len(words)-1], ", ") + " and " + words[len(words)-1]
 }
 
-// Named lists words, or counts them as noun if there are more than ListMax.
+// Named lists the words. If there are more than ListMax, it returns their count with the noun instead.
 func Named(words []string, noun string) string {
 	if len(words) > ListMax {
 		return Plural(len(words), noun)
@@ -90,7 +90,7 @@ func Distinct(texts ...string) (kept []string) {
 	return kept
 }
 
-// Slug makes a part of a file name.
+// Slug converts a name to a string that is safe in a file name.
 func Slug(name string) string {
 	return strings.Map(func(r rune) rune {
 		switch {

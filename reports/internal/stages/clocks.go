@@ -13,14 +13,14 @@ import (
 // times are not.
 const partNetwork = "network"
 
-// blurred reports whether the clock offset between two hosts may exceed a one-way delay.
+// offsetMayExceedDelay reports whether the clock offset between two hosts may exceed a one-way delay.
 func offsetMayExceedDelay(s *study.Study) bool {
 	for _, a := range s.Arms {
 		if a.StageClock == nil || len(s.Hosts.All) == 0 {
 			continue
 		}
 		for _, g := range a.StageGroups {
-			for _, p := range g.Parts { // means over all proposals, of which some had their majority without a follower
+			for _, p := range g.Parts { // the means include proposals whose quorum the leader completed
 				if way := p.Name == result.PartToFollower || p.Name == result.PartAck; way && g.ByLeader < 1 &&
 					p.MeanUs/(1-g.ByLeader) < a.StageClock.ErrorUs {
 					return true
@@ -41,7 +41,7 @@ func partNames(s *study.Study) []string {
 	return names
 }
 
-// groupsOf returns the groups of an arm in these parts.
+// groupsOf returns the stage groups of an arm, with the stages of partNames.
 func groupsOf(s *study.Study, a *study.Arm) []result.StageGroup {
 	groups := slices.Clone(a.StageGroups)
 	if !offsetMayExceedDelay(s) {
@@ -60,7 +60,7 @@ func groupsOf(s *study.Study, a *study.Arm) []result.StageGroup {
 	return groups
 }
 
-// clockLimits says how precisely the timestamps of different nodes can be compared.
+// clockLimits describes how precisely the timestamps of different nodes can be compared.
 func clockLimits(s *study.Study) string {
 	worst, disordered, steps := 0.0, 0, 0
 	for _, a := range s.Arms {

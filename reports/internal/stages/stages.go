@@ -152,7 +152,7 @@ func Table(s *study.Study, caption string, of func(*study.Arm) map[string]result
 	return t
 }
 
-// bySlowness returns the groups by how long they took, those with means.
+// bySlowness returns the percentile groups that have per-stage means.
 func bySlowness(s *study.Study, a *study.Arm) []result.StageGroup {
 	return slices.DeleteFunc(groupsOf(s, a), func(g result.StageGroup) bool {
 		return g.Group == groupAll || len(g.Parts) == 0
@@ -167,7 +167,7 @@ func sumOfParts(g result.StageGroup) float64 {
 	return sum
 }
 
-// residual is what the parts do not explain, in microseconds; less than a nanosecond is the rounding of the sum.
+// residual returns the microseconds that the stages do not account for. It ignores rounding errors below 1 ns.
 func residual(g result.StageGroup) float64 {
 	left := g.TotalUs - sumOfParts(g)
 	if left < 1e-3 && left > -1e-3 {
@@ -189,7 +189,7 @@ func hasNotDivided(s *study.Study) bool {
 	return false
 }
 
-// stageOrder is the way of a proposal through the leader; stages with other names follow by name.
+// stageOrder lists the steps of a proposal in order. Table appends unknown steps, sorted by name.
 func stageOrder() []string {
 	return []string{
 		"proposed", "batched", "appended", "writing", "durable", "sent", "received", "follower_writing", "follower_durable",

@@ -12,10 +12,10 @@ import (
 	"github.com/raftmark/raftmark/reports/plot"
 )
 
-// heatColumnsMax is how many columns a heat map has at most.
+// heatColumnsMax is the maximum number of columns of a heat map.
 const heatColumnsMax = 120
 
-// heatCell is a place of a heat map: an interval, and a step of latency.
+// heatCell identifies a cell of a heat map by its time interval and latency bucket.
 type heatCell struct {
 	from time.Duration
 	step int
@@ -35,7 +35,7 @@ func heatMaps(s *study.Study) ([]plot.HeatArm, error) {
 		if counts[i.Arm] == nil {
 			counts[i.Arm], without[i.Arm] = map[heatCell]int64{}, map[time.Duration]int64{}
 		}
-		if i.Outcome != "ok" { // the file records them at their deadline
+		if i.Outcome != "ok" { // the file records failed operations at their deadline
 			without[i.Arm][i.From] += i.Histogram.TotalCount()
 			continue
 		}
@@ -58,7 +58,7 @@ func heatMaps(s *study.Study) ([]plot.HeatArm, error) {
 	return arms, nil
 }
 
-// heatOf puts what an arm's intervals hold into columns.
+// heatOf merges an arm's intervals into columns of the given width.
 func heatOf(
 	a *study.Arm, intervals map[heatCell]int64, without map[time.Duration]int64, column time.Duration,
 ) plot.HeatArm {

@@ -45,7 +45,7 @@ func Load(s *study.Study, rate string) string {
 		strings.Join(show.Distinct(reads...), " or ")), ", ")
 }
 
-// Metrics lists the metrics of the steady state. Throughput is one only if an arm was overloaded.
+// Metrics lists the metrics of the steady state. Throughput applies only if an arm was overloaded.
 func Metrics() []analysis.Key {
 	return []analysis.Key{{Name: analysis.Throughput}, {Name: analysis.ResponseP50}, {Name: analysis.ResponseP99}}
 }
@@ -59,7 +59,7 @@ func rates(s *study.Study, of func(*result.Steady) float64) study.Values {
 	}, show.Ops)
 }
 
-// offered returns the configured rates, with the digits that the conditions have.
+// offered returns the configured rates, formatted as in the conditions.
 func offered(s *study.Study) study.Values {
 	return s.Values(func(a *study.Arm) *float64 {
 		if a.Steady == nil {

@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/reports/stat"
 )
 
-// timelineArms merges the bins of every arm into at most about most columns of one width.
+// timelineArms merges each arm's bins into columns of equal width. most is the approximate maximum number of columns.
 func timelineArms(s *study.Study, most float64) []plot.TimelineArm {
 	longest := int64(0)
 	for _, a := range s.Arms {
@@ -100,7 +100,7 @@ func faultMarks(a *study.Arm) []plot.TimelineFault {
 	return marks
 }
 
-// The number of columns of a timeline, and of one that can be zoomed.
+// The maximum number of columns of a static and of a zoomable timeline.
 const (
 	columnsMax     = 240
 	zoomColumnsMax = 800

@@ -96,7 +96,7 @@ func Injected(arms []*Arm) (all, some []string) {
 	return show.Distinct(all...), show.Distinct(some...)
 }
 
-// Under puts the impairments that the arms share before a finding: "With a 10 ms round trip, ...".
+// Under prefixes a finding with the impairments that all arms share: "with a 10 ms round trip, ...".
 func Under(arms []*Arm, finding string) string {
 	all, _ := Injected(arms)
 	if len(all) == 0 || finding == "" {

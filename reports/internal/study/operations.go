@@ -64,7 +64,7 @@ func GaveUp(op *result.OpRow) float64 {
 	return float64(op.DoneUs - op.IntendedUs)
 }
 
-// Add takes an operation at its response time and, when it was answered, its service time.
+// Add records the response time of an operation and, if it succeeded, its service time.
 func (l *Latencies) Add(op *result.OpRow, response float64) {
 	weight := float64(op.SampledOneIn)
 	l.Response.Add(response, weight)
@@ -79,21 +79,21 @@ func (l *Latencies) Merge(other *Latencies) {
 	l.Service.Merge(&other.Service)
 }
 
-// Percentiles returns the percentiles of a sample, as far as the sample is large enough and has responses.
+// Percentiles returns the percentiles of a sample, up to the highest one that its size supports and that is finite.
 func Percentiles(w *stat.Weighted) []plot.Percentile {
 	qs := plot.SpectrumQuantiles(w.Len())
 	var line []plot.Percentile
 	for i, us := range w.Quantiles(qs) {
 		if math.IsInf(us, 1) {
-			break // from here on there was no answer
+			break // the remaining operations got no reply
 		}
 		line = append(line, plot.Percentile{Q: qs[i], Us: us})
 	}
 	return line
 }
 
-// P50 picks the median.
+// P50 returns the median.
 func P50(q result.Quantiles) *float64 { return q.P50 }
 
-// P99 picks the 99th percentile.
+// P99 returns the 99th percentile.
 func P99(q result.Quantiles) *float64 { return q.P99 }

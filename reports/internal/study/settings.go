@@ -9,12 +9,12 @@ import (
 // withHints is appended to the name of a system that runs with disconnect hints.
 const withHints = " with hints"
 
-// labelHints marks a system that runs with disconnect hints when it is compared with other systems. The setting is
-// off by default and decides the outage. The arm with the default comes first.
+// labelHints labels a system that runs with disconnect hints when it is compared with other systems. The setting is off
+// by default and dominates the outage. The arm without hints is ordered first.
 func (s *Study) labelHints() {
 	labels, taken, some := map[string]string{}, map[string]bool{}, false
 	if !slices.ContainsFunc(s.Arms, func(a *Arm) bool { return a.System() != s.Arms[0].System() }) {
-		return // there are no others
+		return // all arms run the same system
 	}
 	for _, a := range s.Arms {
 		system := a.System()
@@ -25,7 +25,7 @@ func (s *Study) labelHints() {
 			system, some = system+withHints, true
 		}
 		if taken[system] {
-			return // they differ in more than this
+			return // the arms also differ in other settings
 		}
 		taken[system], labels[a.Name] = true, system
 	}
@@ -91,7 +91,7 @@ func (s *Study) Default(hinted *Arm) *Arm {
 // Plain returns the label without the mention of hints.
 func (a *Arm) Plain() string { return strings.TrimSuffix(a.Label, withHints) }
 
-// Flatten turns nested options into dotted keys in lower case, in order.
+// Flatten converts nested options to a map with dotted, lower-case keys.
 func Flatten(options map[string]any) map[string]any {
 	flat := map[string]any{}
 	var walk func(prefix string, value any)
@@ -132,18 +132,18 @@ func duration(options map[string]any, names ...string) float64 {
 	return 0
 }
 
-// ElectionMin returns the shortest election timeout of an arm in milliseconds; 0 when it is not known.
+// ElectionMin returns the minimum election timeout of an arm in milliseconds, or 0 if it is unknown.
 func ElectionMin(options map[string]any) float64 {
 	return duration(options, "election.min", "election_min", "election_timeout_min", "election_timeout_ms",
 		"election_timeout", "electiontimeout", "electiontimeoutmin", "node.election.min")
 }
 
-// ElectionMax returns the longest election timeout of an arm in milliseconds; 0 when it is not known.
+// ElectionMax returns the maximum election timeout of an arm in milliseconds, or 0 if it is unknown.
 func ElectionMax(options map[string]any) float64 {
 	return duration(options, "election.max", "election_max", "election_timeout_max")
 }
 
-// Heartbeat returns the heartbeat interval of an arm in milliseconds; 0 when it is not known.
+// Heartbeat returns the heartbeat interval of an arm in milliseconds, or 0 if it is unknown.
 func Heartbeat(options map[string]any) float64 {
 	return duration(options, "heartbeat", "heartbeat_ms", "heartbeat_interval", "node.heartbeat")
 }

@@ -16,9 +16,9 @@ import (
 // Study is a result, arranged by arm and by kind of fault.
 type Study struct {
 	*result.Result
-	Calls label.Arms // what arms are called
+	Calls label.Arms // display labels of the arms
 	Arms  []*Arm
-	Kinds []string // of faults, in the order of the summary, without the control
+	Kinds []string // fault kinds in the order of the summary, without the control
 	Hosts hosts.Hosts
 
 	opsRead, IntervalsRead bool
@@ -27,7 +27,7 @@ type Study struct {
 // Arm holds the data of one arm.
 type Arm struct {
 	result.Arm
-	Label  string // for readers; files use Name
+	Label  string // for display; data files use Name
 	Bins   []result.TimelineBin
 	Trials map[string][]result.Trial
 	// Censored has all trials of each kind in which a trial had no failover. They are not in Trials: quantiles with that
@@ -36,10 +36,10 @@ type Arm struct {
 	// Overloaded is set if the arm did not keep up with the offered load. Its latencies are lower bounds.
 	Overloaded bool
 	Calm       []Window // phases without faults, one per run
-	Spans      []Window // where the timeline has no gap
+	Spans      []Window // contiguous ranges of the timeline
 }
 
-// Window is [from, to) in microseconds of the arm.
+// Window is the interval [From, To), in microseconds since the start of the arm.
 type Window struct{ From, To int64 }
 
 // Latencies holds sampled latencies, each weighted by the number of operations that it represents.
@@ -95,7 +95,7 @@ func New(r *result.Result) *Study {
 	return s
 }
 
-// addBin also notes where phases and gaps are.
+// addBin appends a timeline bin and updates Spans and Calm.
 func (a *Arm) addBin(b result.TimelineBin) {
 	a.Bins = append(a.Bins, b)
 	end := b.StartUs + b.WidthUs
@@ -138,7 +138,7 @@ func (a *Arm) Outages(kind string) stat.Sample {
 	return a.Sample(kind, func(t *result.Trial) (float64, bool) { return t.OutageMs, true })
 }
 
-// Find returns the window that holds t.
+// Find returns the index of the window that contains t, and whether there is one.
 func Find(windows []Window, t int64) (int, bool) {
 	i, _ := slices.BinarySearchFunc(windows, t, func(w Window, t int64) int { return cmp.Compare(w.To, t+1) })
 	return i, i < len(windows) && windows[i].From <= t

@@ -48,7 +48,7 @@ func (v Values) Ends() (least, most Value) {
 	return sorted[0], sorted[len(sorted)-1]
 }
 
-// Range returns a text that is true of every value, such as "181 to 186 ms". It is empty if v is.
+// Range formats the range of the values, such as "181 to 186 ms". It returns "" if v is empty.
 func (v Values) Range() string {
 	if len(v) == 0 {
 		return ""

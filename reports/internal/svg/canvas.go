@@ -14,22 +14,22 @@ import (
 	"gonum.org/v1/plot/vg"
 )
 
-// TextSize is that of words which do not say their own.
+// TextSize is the default font size.
 const TextSize = vg.Length(13)
 
-// Classes returns the class that a page's style sheet has for a colour, however translucent; "" when it has none.
+// Classes returns the CSS class of a colour, ignoring its alpha, or "" if the page's style sheet has none.
 type Classes func(color.NRGBA) string
 
-// Canvas writes elements. Lines of one look that follow each other are one path.
+// Canvas is a vg.Canvas that writes SVG elements. It merges consecutive strokes of the same style into one path.
 type Canvas struct {
 	out           strings.Builder
 	width, height vg.Length
-	classes       Classes // nil: colours are written out
+	classes       Classes // if nil, colours are written as literals
 	states        []state
-	open          string // attributes of the path that lines are added to; empty when there is none
+	open          string // attributes of the open path element, or "" if there is none
 }
 
-// look is what Push keeps.
+// state is the graphics state that Push saves.
 type state struct {
 	color  color.Color
 	dashes []vg.Length
@@ -38,7 +38,7 @@ type state struct {
 	at     transform
 }
 
-// placing turns a point of the caller into one of the canvas: x' = a·x + c·y + e, y' = b·x + d·y + f.
+// transform is an affine map from user to canvas coordinates: x' = a·x + c·y + e, y' = b·x + d·y + f.
 type transform struct{ a, b, c, d, e, f float64 }
 
 func (p transform) of(pt vg.Point) vg.Point {
@@ -46,7 +46,7 @@ func (p transform) of(pt vg.Point) vg.Point {
 	return vg.Point{X: vg.Length(p.a*x + p.c*y + p.e), Y: vg.Length(p.b*x + p.d*y + p.f)}
 }
 
-// after does q first.
+// after returns the transform that applies q and then p.
 func (p transform) after(q transform) transform {
 	return transform{
 		p.a*q.a + p.c*q.b, p.b*q.a + p.d*q.b, p.a*q.c + p.c*q.d, p.b*q.c + p.d*q.d,
@@ -54,7 +54,7 @@ func (p transform) after(q transform) transform {
 	}
 }
 
-// New returns an empty canvas. Colours are the classes of a page, or with nil written out, for a file.
+// New returns an empty canvas. For a page, classes maps colours to CSS classes. For a standalone file, pass nil.
 func New(width, height vg.Length, classes Classes) *Canvas {
 	v := &Canvas{width: width, height: height, classes: classes, states: []state{{at: transform{a: 1, d: 1}}}}
 	vg.Initialize(v)
@@ -63,41 +63,41 @@ func New(width, height vg.Length, classes Classes) *Canvas {
 
 func (v *Canvas) state() *state { return &v.states[len(v.states)-1] }
 
-// Size implements vg.CanvasSizer, and what follows vg.Canvas.
+// Size implements vg.CanvasSizer.
 func (v *Canvas) Size() (w, h vg.Length) { return v.width, v.height }
 
-// SetLineWidth is of lines to come.
+// SetLineWidth sets the width of subsequent strokes.
 func (v *Canvas) SetLineWidth(width vg.Length) { v.state().width = width }
 
-// SetLineDash is of lines to come.
+// SetLineDash sets the dash pattern of subsequent strokes.
 func (v *Canvas) SetLineDash(pattern []vg.Length, offset vg.Length) {
 	v.state().dashes, v.state().offset = pattern, offset
 }
 
-// SetColor is of all that is to come.
+// SetColor sets the drawing colour.
 func (v *Canvas) SetColor(c color.Color) { v.state().color = c }
 
-// Rotate turns what is to come, in radians.
+// Rotate rotates the coordinate system by rad radians.
 func (v *Canvas) Rotate(rad float64) {
 	sin, cos := math.Sincos(rad)
 	v.place(transform{cos, sin, -sin, cos, 0, 0})
 }
 
-// Translate moves what is to come.
+// Translate moves the origin to pt.
 func (v *Canvas) Translate(pt vg.Point) { v.place(transform{1, 0, 0, 1, float64(pt.X), float64(pt.Y)}) }
 
-// Scale stretches what is to come.
+// Scale scales the coordinate system.
 func (v *Canvas) Scale(x, y float64) { v.place(transform{x, 0, 0, y, 0, 0}) }
 
 func (v *Canvas) place(p transform) { v.state().at = v.state().at.after(p) }
 
-// Push keeps the look until Pop.
+// Push saves the graphics state.
 func (v *Canvas) Push() { v.states = append(v.states, *v.state()) }
 
-// Pop brings back the look of the last Push.
+// Pop restores the state saved by the last Push.
 func (v *Canvas) Pop() { v.states = v.states[:len(v.states)-1] }
 
-// Stroke draws lines. Opaque ones of one look are one path: they may lie on each other in any order.
+// Stroke draws the outline of a path. Opaque strokes of one style share an element, because their order is irrelevant.
 func (v *Canvas) Stroke(path vg.Path) {
 	l := v.state()
 	if l.width <= 0 || len(path) == 0 {
@@ -128,7 +128,7 @@ func (v *Canvas) Stroke(path vg.Path) {
 	}
 }
 
-// Fill fills areas.
+// Fill fills a path.
 func (v *Canvas) Fill(path vg.Path) {
 	if len(path) == 0 {
 		return
@@ -140,8 +140,8 @@ func (v *Canvas) Fill(path vg.Path) {
 	v.out.WriteString("\"/>\n")
 }
 
-// FillString writes text, and how wide it is: a viewer without the font takes another, which would run over what is
-// beside the text, or past the edge.
+// FillString draws text with an explicit width. Otherwise a viewer's fallback font could overlap adjacent elements or
+// overflow the edge.
 func (v *Canvas) FillString(face font.Face, pt vg.Point, text string) {
 	v.end()
 	paint, _ := v.paint("fill", v.state().color)
@@ -161,7 +161,7 @@ func (v *Canvas) FillString(face font.Face, pt vg.Point, text string) {
 	v.out.WriteString("<text x=\"" + x + "\" y=\"" + y + "\"" + paint + ">" + html.EscapeString(text) + "</text>\n")
 }
 
-// DrawImage is for pixels, of which no figure has any.
+// DrawImage does nothing, because no chart contains raster images.
 func (v *Canvas) DrawImage(vg.Rectangle, image.Image) {}
 
 // Markup returns the elements that were drawn.
@@ -170,7 +170,7 @@ func (v *Canvas) Markup() string {
 	return v.out.String()
 }
 
-// end closes the path that lines were added to.
+// end closes the open path element, if any.
 func (v *Canvas) end() {
 	if v.open != "" {
 		v.out.WriteString("\"/>\n")
@@ -178,7 +178,7 @@ func (v *Canvas) end() {
 	}
 }
 
-// paint returns the attributes of a colour, and whether it hides what is below it.
+// paint returns the attributes of a colour, and whether it is opaque.
 func (v *Canvas) paint(what string, c color.Color) (attributes string, opaque bool) {
 	n, _ := color.NRGBAModel.Convert(c).(color.NRGBA)
 	class := ""
@@ -196,13 +196,13 @@ func (v *Canvas) paint(what string, c color.Color) (attributes string, opaque bo
 	return attributes + " " + what + "-opacity=\"" + hundredths(int(math.Round(float64(n.A)/0xFF*100))) + "\"", false
 }
 
-// Number writes a length as a canvas does.
+// Number formats a length as the canvas does, rounded to tenths.
 func Number(x vg.Length) string { return short(tenths(x)) }
 
 // tenths rounds a length to tenths of a unit.
 func tenths(x vg.Length) int { return int(math.Round(float64(x) * 10)) }
 
-// short writes tenths without what an SVG path can do without: 12.5, -.5, 3.
+// short formats n tenths without redundant zeros: 12.5, -.5, 3.
 func short(n int) string { return trimmed(strconv.FormatFloat(float64(n)/10, 'f', -1, 64)) }
 
 func hundredths(n int) string { return trimmed(strconv.FormatFloat(float64(n)/100, 'f', -1, 64)) }

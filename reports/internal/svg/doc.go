@@ -1,13 +1,13 @@
-// Package svg is canvases for the drawing library that write short SVG.
+// Package svg provides gonum/plot canvases that write compact SVG.
 //
-//	Canvas    places are whole tenths of a unit, steps are relative, lines of one look are one path
-//	Elastic   a panel of a page that takes any width, and keeps the size of its words and marks
+//	Canvas   rounds coordinates to tenths, uses relative commands, and merges strokes of one style into one path
+//	Elastic  draws a panel that stretches to any width, while text and marks keep their size
 //
-// Smallest use:
+// Example:
 //
 //	c := svg.New(300, 200, nil)
 //	p.Draw(draw.New(c))
 //	elements := c.Markup()
 //
-// The library's own SVG is ten times as long; a page with a hundred figures consists of little else.
+// The library's own SVG is ten times as large, and would dominate the size of a page with a hundred charts.
 package svg

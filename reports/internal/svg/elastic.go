@@ -13,28 +13,28 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 )
 
-// Elastic is a canvas for a panel that takes any width and keeps the size of its words and marks. What lies between
-// Left and Right is placed by its share of the width between them; what lies beside that keeps its distance from the
-// nearer end. Lines and areas are stretched, without their strokes.
+// Elastic is a canvas for a panel that stretches to any width, while text and marks keep their size. Elements between
+// Left and Right are positioned proportionally. Elements outside that range keep their distance from the nearer end.
+// Lines and areas stretch, but stroke widths do not.
 type Elastic struct {
 	*Canvas
 	Left, Right vg.Length
-	Data        string     // attributes of the element
-	aligned     *alignment // of the words under way
+	Data        string     // extra attributes of the svg element
+	aligned     *alignment // alignment of the text being drawn
 	marks       strings.Builder
 	pen         gridPoint // where the last cell ended
 	words       []elasticWord
-	link        Link // of the marks to come
+	link        Link // applied to subsequent marks
 }
 
 // Link is the target and the tooltip of a mark on a page. An SVG file has neither.
 type Link struct {
 	Href, Text string
-	Arm        string  // whose timeline shows it, and
-	AtS        float64 // where
+	Arm        string  // the arm whose timeline shows the mark
+	AtS        float64 // the position on that timeline, in seconds
 }
 
-// elasticOf finds it below the canvases that the library puts around each other; nil when there is none.
+// elasticOf unwraps the library's nested canvases and returns the underlying Elastic, or nil.
 func elasticOf(c vg.Canvas) *Elastic {
 	for {
 		switch on := c.(type) {
@@ -50,7 +50,7 @@ func elasticOf(c vg.Canvas) *Elastic {
 	}
 }
 
-// Linked draws marks that lead somewhere.
+// Linked calls drawn and turns the marks that it draws into links.
 func Linked(c *draw.Canvas, to Link, drawn func()) {
 	if e := elasticOf(c); e != nil {
 		e.link = to
@@ -64,7 +64,7 @@ type alignment struct {
 	how draw.XAlignment
 }
 
-// elasticWord is a piece of text; narrow says on how narrow a page it is left out.
+// elasticWord is a piece of text. narrow is the CSS class that hides it on a narrow page, if any.
 type elasticWord struct {
 	font   font.Font
 	at     alignment
@@ -78,18 +78,18 @@ type elasticWord struct {
 // glyphMax is the maximum width and height of a shape that keeps its size.
 const glyphMax = vg.Length(13)
 
-// NewElastic returns an empty canvas of the size that the panel has on a wide page.
+// NewElastic returns an empty canvas. width and height are the panel's size on a wide page.
 func NewElastic(width, height vg.Length, classes Classes) *Elastic {
 	return &Elastic{Canvas: New(width, height, classes), Right: width}
 }
 
-// place returns x as a share of the data's width, in per cent, and what is to be added to that.
+// place returns x as a percentage of the data area's width, plus a fixed offset if x is outside that area.
 func (e *Elastic) place(x vg.Length) (share string, beside vg.Length) {
 	within := min(max(x, e.Left), e.Right)
 	return trimmed(fmt.Sprintf("%.2f", 100*float64(within-e.Left)/float64(e.Right-e.Left))) + "%", x - within
 }
 
-// Fill fills areas; small ones are marks.
+// Fill fills a path. Small shapes become fixed-size marks.
 func (e *Elastic) Fill(path vg.Path) {
 	box := e.bounds(path)
 	switch {
@@ -110,10 +110,10 @@ func isCircle(path vg.Path) bool {
 	return len(path) > 1 && path[1].Type == vg.ArcComp && math.Abs(path[1].Angle) >= 2*math.Pi
 }
 
-// boxSteps are those of a box in a path: four corners, and the way back.
+// boxSteps is the number of path components of a rectangle: four corners and a close.
 const boxSteps = 5
 
-// areBoxes says whether a path is nothing but upright boxes.
+// areBoxes reports whether a path consists only of axis-aligned rectangles.
 func areBoxes(path vg.Path) bool {
 	if len(path) == 0 || len(path)%boxSteps != 0 {
 		return false
@@ -130,8 +130,8 @@ func areBoxes(path vg.Path) bool {
 	return true
 }
 
-// cell adds a box to a path of others as wide, which are half as long as lines of that width. No two of a colour
-// overlap.
+// cell draws a rectangle as a thick line, which needs half the markup. Rectangles of the same width and colour share a
+// path, and must not overlap.
 func (e *Elastic) cell(box vg.Rectangle) {
 	paint, _ := e.paint("stroke", e.state().color)
 	paint = strings.Replace(paint, "class=\"", "class=\"w ", 1) + " stroke-width=\"" + Number(box.Size().X) + "\""
@@ -142,7 +142,7 @@ func (e *Elastic) cell(box vg.Rectangle) {
 		e.out.WriteString("<path" + paint + " d=\"")
 		e.open = paint
 	}
-	if !t.began || foot != t.at { // and not on top of the last one
+	if !t.began || foot != t.at { // no move is needed if the cell is stacked on the previous one
 		t.move(foot)
 	}
 	t.line(gridPoint{foot.x, tenths(e.height - box.Max.Y)})
@@ -150,7 +150,7 @@ func (e *Elastic) cell(box vg.Rectangle) {
 	e.pen = t.at
 }
 
-// dot adds a circle to a path of others: the round end of a line without length, which nothing stretches.
+// dot draws a circle as a zero-length line with round caps, which does not stretch. Dots of one style share a path.
 func (e *Elastic) dot(box vg.Rectangle) {
 	paint, _ := e.paint("stroke", e.state().color)
 	paint += " stroke-linecap=\"round\" stroke-width=\"" + Number(box.Size().X) + "\""
@@ -163,7 +163,7 @@ func (e *Elastic) dot(box vg.Rectangle) {
 	e.out.WriteString("M" + Number(x) + " " + Number(e.height-y) + "h0")
 }
 
-// Stroke draws lines; small rings and crosses are marks.
+// Stroke draws the outline of a path. Small rings and crosses become fixed-size marks.
 func (e *Elastic) Stroke(path vg.Path) {
 	box := e.bounds(path)
 	round := len(path) > 1 && path[1].Type == vg.ArcComp
@@ -179,7 +179,7 @@ func (e *Elastic) small(box vg.Rectangle) bool {
 	return box.Size().X <= glyphMax && box.Size().Y <= glyphMax
 }
 
-// bounds is the box around a path on the canvas.
+// bounds returns the bounding box of a path in canvas coordinates.
 func (e *Elastic) bounds(path vg.Path) vg.Rectangle {
 	at := e.state().at
 	low, high := vg.Point{X: math.MaxFloat64, Y: math.MaxFloat64}, vg.Point{X: -math.MaxFloat64, Y: -math.MaxFloat64}
@@ -196,7 +196,7 @@ func (e *Elastic) bounds(path vg.Path) vg.Rectangle {
 	return vg.Rectangle{Min: low, Max: high}
 }
 
-// mark draws something around the middle of its box, which is what moves with the width.
+// mark draws a fixed-size shape. Only the centre of its bounding box moves with the panel's width.
 func (e *Elastic) mark(box vg.Rectangle, drawn func(*Canvas)) {
 	middle := vg.Point{X: (box.Min.X + box.Max.X) / 2, Y: (box.Min.Y + box.Max.Y) / 2}
 	share, beside := e.place(middle.X)
@@ -215,7 +215,7 @@ func (e *Elastic) mark(box vg.Rectangle, drawn func(*Canvas)) {
 	e.marks.WriteString(element + "\n")
 }
 
-// FillString writes words, whose alignment it knows from [Words].
+// FillString draws text, with the alignment that [Words] recorded.
 func (e *Elastic) FillString(face font.Face, pt vg.Point, words string) {
 	paint, _ := e.paint("fill", e.state().color)
 	w := elasticWord{at: alignment{at: pt.X}, y: e.height - pt.Y, paint: paint, text: words, width: face.Width(words)}
@@ -226,7 +226,7 @@ func (e *Elastic) FillString(face font.Face, pt vg.Point, words string) {
 	e.words = append(e.words, w)
 }
 
-// Words tells an elastic canvas how text is aligned: a canvas is only told where it begins.
+// Words is a text handler that passes the alignment to an Elastic. A vg.Canvas receives only the start position.
 type Words struct{ text.Handler }
 
 // Draw implements text.Handler.
@@ -238,10 +238,10 @@ func (w Words) Draw(c vg.Canvas, txt string, style text.Style, pt vg.Point) {
 	w.Handler.Draw(c, txt, style, pt)
 }
 
-// phone is the width of a panel, with its axes, on the narrowest page.
+// phone is the width of a panel, including its axes, on the narrowest page.
 const phone = vg.Length(358)
 
-// thin marks every second label that does not fit on a phone, and then every second one of the rest.
+// thin marks every second centred label as hidden on narrow pages, and repeats until the rest fit on a phone.
 func (e *Elastic) thin() {
 	lines := map[int][]int{}
 	for i, w := range e.words {
@@ -264,7 +264,7 @@ func (e *Elastic) thin() {
 	}
 }
 
-// Element returns the panel.
+// Element returns the panel as an svg element.
 func (e *Elastic) Element() string {
 	e.thin()
 	var b strings.Builder

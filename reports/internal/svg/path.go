@@ -7,12 +7,12 @@ import (
 	"gonum.org/v1/plot/vg"
 )
 
-// spot is a place on the canvas in tenths of a unit, from the upper left corner.
+// gridPoint is a position in tenths of a unit, measured from the upper left corner of the canvas.
 type gridPoint struct{ x, y int }
 
 func (s gridPoint) from(t gridPoint) gridPoint { return gridPoint{s.x - t.x, s.y - t.y} }
 
-// trace writes the data of a path. Places are rounded before their distances are taken, so that no error adds up.
+// trace writes the data of a path. It rounds positions before it takes differences, so that errors do not accumulate.
 func (v *Canvas) trace(path vg.Path) {
 	t := pathWriter{out: &v.out}
 	at := v.state().at
@@ -45,21 +45,21 @@ func mapped(points []vg.Point, on func(vg.Point) gridPoint) []gridPoint {
 	return spots
 }
 
-// tracer writes commands relative to where the last one ended. The last line waits until it is known whether the next
-// one goes on in its direction.
+// pathWriter writes relative path commands. It buffers the last line segment, so that it can merge consecutive
+// horizontal or vertical segments.
 type pathWriter struct {
 	out      *strings.Builder
 	began    bool
-	start    gridPoint // of the part of the path that Close closes
-	at       gridPoint // where the next command begins
-	wait     gridPoint // the line that waits, from at
-	command  byte      // the last one: it need not be repeated
-	fraction bool      // the last number had a point, so that another one can follow it at once
+	start    gridPoint // start of the current subpath
+	at       gridPoint // start of the next command
+	wait     gridPoint // the buffered segment, relative to at
+	command  byte      // the last command, whose letter need not be repeated
+	fraction bool      // the last number had a decimal point, so ".5" may follow without a separator
 }
 
 func (t *pathWriter) move(to gridPoint) {
 	t.flush()
-	if !t.began { // nothing is before the first one of an element, or it is of another path
+	if !t.began { // absolute, because any earlier position in the element belongs to another path
 		t.write('M', to.x, to.y)
 	} else {
 		t.write('m', to.x-t.at.x, to.y-t.at.y)
@@ -103,7 +103,7 @@ func (t *pathWriter) curve(points []gridPoint) {
 	t.at = points[len(points)-1]
 }
 
-// arc writes a full circle as two halves: one arc cannot end where it began.
+// arc writes an arc. It splits a large one in two, because an SVG arc cannot end at its start point.
 func (t *pathWriter) arc(part vg.PathComp, on func(vg.Point) gridPoint, scale float64) {
 	around := func(angle float64) gridPoint {
 		sin, cos := math.Sincos(angle)
@@ -115,7 +115,7 @@ func (t *pathWriter) arc(part vg.PathComp, on func(vg.Point) gridPoint, scale fl
 	if math.Abs(part.Angle) > math.Pi {
 		pieces = 2
 	}
-	sweep := 0 // the canvas counts downwards
+	sweep := 0 // SVG's y axis points down
 	if part.Angle < 0 {
 		sweep = 1
 	}
@@ -129,14 +129,14 @@ func (t *pathWriter) arc(part vg.PathComp, on func(vg.Point) gridPoint, scale fl
 
 func (t *pathWriter) close() {
 	if t.start.from(t.at) == t.wait {
-		t.wait = gridPoint{} // closing draws this line
+		t.wait = gridPoint{} // the close command draws this segment
 	}
 	t.flush()
 	t.out.WriteByte('z')
 	t.at, t.command = t.start, 'z'
 }
 
-// write writes a command and its numbers, in tenths, with no more between them than is needed.
+// write writes a command and its arguments, given in tenths, with as few separators as possible.
 func (t *pathWriter) write(command byte, numbers ...int) {
 	repeated := command == t.command && command != 'm' && command != 'M'
 	if !repeated {

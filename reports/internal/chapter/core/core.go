@@ -202,7 +202,7 @@ func (l *loops) ranking(at point) string {
 	}
 }
 
-// title is quoted without its page, so it carries its load and the range over all loads.
+// title returns the headline. It may be quoted without its page, so it includes the load and the range over all loads.
 func (l *loops) title(at point) string {
 	ranking, notes := l.ranking(at), []string{l.name(at)}
 	if ranking == "" {

@@ -107,7 +107,7 @@ func openCells(p result.OpenPoint) []table.Cell {
 		cells[0] = table.Cell{Text: fmt.Sprintf("NO (%d of %d runs): %s", p.Held, p.Runs, p.Why), Tone: table.Bad}
 		return cells
 	}
-	if p.Runs > 0 { // older results do not count them
+	if p.Runs > 0 { // older results have no run count
 		cells[0] = table.Ofn("%d of %d runs", p.Held, p.Runs)
 	}
 	cells[1], cells[2], cells[3] = table.Time(p.P50Us), table.Time(p.P99Us), show.TooFew(p.N, .999)

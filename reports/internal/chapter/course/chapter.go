@@ -42,7 +42,7 @@ func Chapter(s *study.Study) (frame.Chapter, error) {
 	}, err
 }
 
-// medians returns each arm's median of the microseconds that of returns for its runs.
+// medians returns each arm's median of the durations, in microseconds, that the callback extracts from its runs.
 func (s *courses) medians(of func(*courseRun) []float64) study.Values {
 	return s.Values(func(a *study.Arm) *float64 {
 		var values []float64

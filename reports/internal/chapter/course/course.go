@@ -19,8 +19,8 @@ const (
 	courseRestart  = "restart-time"
 )
 
-// Widths of a chart's columns, in microseconds: the median and the slowest operation are
-// shown as finely as their samples allow, p99 in columns that hold enough operations for it (rule R9).
+// Widths of a chart's columns, in microseconds. The median and the maximum use the finest columns that their samples
+// allow. The p99 columns are widened until they hold enough operations (rule R9).
 const (
 	courseSlowWidth = 50_000
 	courseMidWidth  = 200_000
@@ -32,7 +32,7 @@ type courses struct {
 	arms []*courseArm
 }
 
-// courseArm is an arm with its courses, by run.
+// courseArm is an arm with the runs of its scenario.
 type courseArm struct {
 	*study.Arm
 	courses []*courseRun
@@ -66,7 +66,7 @@ func (s *courses) take(a *study.Arm, op *result.OpRow, response float64) {
 	}
 }
 
-// courseRun is one run of a course with its operations.
+// courseRun is one run of an operational scenario, with its operations.
 type courseRun struct {
 	*result.Course
 	arm       *courseArm
@@ -76,17 +76,17 @@ type courseRun struct {
 	tails     []stat.Weighted
 	slowest   []plot.SlowOperation
 	segments  map[string]*study.Latencies
-	zoom      *zoom // nil without a return
+	zoom      *zoom // nil unless a follower is restarted to catch up
 }
 
-// zoom is what happened around the return of a follower.
+// zoom holds the operations around the restart of a follower, for a magnified panel.
 type zoom struct {
 	from, to int64
 	mids     []stat.Weighted
 	slowest  []plot.SlowOperation
 }
 
-// Bounds and columns of a zoom, in microseconds.
+// Margins and column widths of a zoom, in microseconds.
 const (
 	zoomBefore    = 1_500_000
 	zoomAfter     = 2_500_000
@@ -121,7 +121,7 @@ func slowest(kept *plot.SlowOperation, op *result.OpRow, at int64) {
 	}
 }
 
-// picture prepares the panel.
+// picture returns the chart data of the magnified panel.
 func (z *zoom) picture(c *courseRun) *plot.CourseRun {
 	u := c.CatchUp
 	since := func(us int64) float64 { return float64(us-z.from) / 1e6 }
@@ -148,7 +148,7 @@ func (z *zoom) picture(c *courseRun) *plot.CourseRun {
 	return r
 }
 
-// observed drops columns in which nothing was due.
+// observed drops the columns without operations.
 func observed(columns []plot.SlowOperation) []plot.SlowOperation {
 	return slices.DeleteFunc(slices.Clone(columns), func(o plot.SlowOperation) bool { return o.Us <= 0 })
 }
@@ -176,7 +176,7 @@ func newCourseRun(a *courseArm, c *result.Course) *courseRun {
 	return s
 }
 
-// add takes an operation of the course's time, by its intended start.
+// add records an operation if its intended start falls within the run.
 func (c *courseRun) add(op *result.OpRow, response float64) {
 	at := op.IntendedUs - c.FromUs
 	if at < 0 || op.IntendedUs >= c.ToUs {
@@ -212,7 +212,7 @@ func (c *courseRun) label() string {
 	return fmt.Sprintf("%s, run %d", c.arm.Label, c.Run)
 }
 
-// segment returns the segment of a name, or nil.
+// segment returns the named segment, or nil.
 func (c *courseRun) segment(name string) *result.Segment {
 	for i := range c.Segments {
 		if c.Segments[i].Name == name {
@@ -222,10 +222,10 @@ func (c *courseRun) segment(name string) *result.Segment {
 	return nil
 }
 
-// since turns an instant of the arm into seconds since the course began.
+// since converts an arm timestamp to seconds since the start of the run.
 func (c *courseRun) since(us int64) float64 { return float64(us-c.FromUs) / 1e6 }
 
-// picture prepares the figure.
+// picture returns the chart data of the run.
 func (c *courseRun) picture(s *courses) plot.CourseRun {
 	r := plot.CourseRun{
 		Label: c.label(), LengthS: c.since(c.ToUs), MidWidthS: float64(c.midWidth) / 1e6,
@@ -265,7 +265,7 @@ func (c *courseRun) picture(s *courses) plot.CourseRun {
 	return r
 }
 
-// isOrder reports whether a mark is a command of the benchmark.
+// isCommand reports whether a mark is a command of the benchmark.
 func isCommand(kind string) bool {
 	switch kind {
 	case "joint", "left-joint", "transfer", "leader", "caught-up", "installed":

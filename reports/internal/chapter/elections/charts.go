@@ -9,13 +9,13 @@ import (
 	"github.com/raftmark/raftmark/reports/stat"
 )
 
-// The axes of the paper's two panels.
+// Axis ranges of the two panels in the paper's Figure 16.
 const (
 	randomnessLowMs, randomnessHighMs = 50, 100_000
 	scaleLowMs, scaleHighMs           = 0, 600
 )
 
-// lines are the lines of a panel; the paper's numbers are marked when marks is set.
+// lines returns the lines of a panel. If marks is set, they include the paper's numbers.
 func (e *simulated) lines(
 	group string, marks bool, label func(*result.ElectionArm) string,
 ) []plot.ElectionLine {
@@ -106,7 +106,7 @@ func frontierPoint(a *result.ElectionArm, outage float64, n int, hours float64) 
 	}
 }
 
-// steadyLine is the steady arms of one protocol, by timeout.
+// steadyLine holds the fault-free arms of one protocol variant, by timeout.
 type steadyLine struct {
 	label string
 	arms  []*result.ElectionArm

@@ -20,7 +20,7 @@ import (
 type simulated struct {
 	*study.Study
 	settings *result.Elections
-	times    map[string]stat.Sample // by arm, in milliseconds; +Inf where there was no leader at the end
+	times    map[string]stat.Sample // by arm, in milliseconds; +Inf if the trial ended without a leader
 	trials   map[string][]result.ElectionTrial
 	hours    map[string][]result.ElectionHour
 }
@@ -78,10 +78,10 @@ func (e *simulated) group(name string) []*result.ElectionArm {
 	return arms
 }
 
-// timeouts writes the bounds as the paper does.
+// timeouts formats the election timeout range as the paper does.
 func timeouts(a *result.ElectionArm) string { return fmt.Sprintf("%g–%g ms", a.MinMs, a.MaxMs) }
 
-// protocolName says which rules are on.
+// protocolName names the protocol extensions that are enabled.
 func protocolName(a *result.ElectionArm) string {
 	switch {
 	case a.PreVote && a.CheckQuorum:
@@ -95,7 +95,7 @@ func protocolName(a *result.ElectionArm) string {
 	}
 }
 
-// situation says how the leader is lost.
+// situation describes how the leader is lost.
 func situation(a *result.ElectionArm) string {
 	switch {
 	case a.Ending == "shutdown":

@@ -90,7 +90,7 @@ func (e *simulated) beyond() table.Cell {
 	return table.Of("> " + show.Milliseconds(e.settings.TrialMaxMs))
 }
 
-// quantileCell is a quantile of an arm, or that it is beyond the end of the trials.
+// quantileCell returns the cell for a quantile, as a lower bound if it exceeds the time limit of a trial.
 func (e *simulated) quantileCell(times stat.Sample, q float64) table.Cell {
 	v, ok := times.Quantile(q)
 	switch {
@@ -132,7 +132,7 @@ func (e *simulated) linesTable(groups ...string) *table.Table {
 	return t
 }
 
-// terms is the mean of how many terms an election took, of the trials that ended with a leader.
+// terms returns the mean number of terms per election, over the trials that elected a leader.
 func (e *simulated) terms(a *result.ElectionArm) table.Cell {
 	sum, n := 0, 0
 	for _, t := range e.trials[a.Name] {
@@ -146,7 +146,7 @@ func (e *simulated) terms(a *result.ElectionArm) table.Cell {
 	return table.Of(table.Significant(float64(sum) / float64(n)))
 }
 
-// commits is the median of the time to the commit of the new leader's no-op.
+// commits returns the median time until the new leader commits its no-op.
 func (e *simulated) commits(a *result.ElectionArm) table.Cell {
 	var values []float64
 	for _, t := range e.trials[a.Name] {
@@ -159,11 +159,11 @@ func (e *simulated) commits(a *result.ElectionArm) table.Cell {
 	return e.quantileCell(stat.Sorted(values), .5)
 }
 
-// steadySums adds up the hours of an arm.
+// steadySums holds the totals over the fault-free hours of an arm.
 type steadySums struct {
 	elections, spurious, campaigns, preVotes int
 	hours                                    float64
-	without                                  float64 // seconds
+	without                                  float64 // seconds without a leader
 }
 
 func (e *simulated) sums(arm string) steadySums {

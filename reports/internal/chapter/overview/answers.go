@@ -60,7 +60,7 @@ func (p Part) count(code result.FindingCode) (n int) {
 	return n
 }
 
-// setup says where the load enters the cluster, what the load is, and how large the sample is.
+// setup describes where the load enters the cluster, the load itself, and the number of runs.
 func (p Part) setup() string {
 	where, load := "Through the client port", p.Chapter.Load
 	if slices.ContainsFunc(p.Arms, func(a *study.Arm) bool { return len(a.Closed) > 0 }) {
@@ -92,7 +92,7 @@ func (p Part) batching(d *page.Document) {
 		}
 		return
 	}
-	last, text := panels[len(panels)-1], func(b plot.Bar) string { // the digits of the bar's label
+	last, text := panels[len(panels)-1], func(b plot.Bar) string { // rounded like the bar's label
 		unit := math.Pow(10, max(0, math.Floor(math.Log10(max(b.Value, 1)))-2))
 		return table.Count(int64(math.Round(b.Value/unit) * unit))
 	}
@@ -191,7 +191,7 @@ func (p Part) recovery(d *page.Document, search Part) {
 			t.Rows[i] = append(t.Rows[i], table.Of(text))
 		}
 	}
-	if arm == nil { // the part's own title says that there was no failover
+	if arm == nil { // the part's own title reports that there was no failover
 		return
 	}
 	rate := "At " + show.Offered(arm.Rate())
@@ -207,7 +207,7 @@ func (p Part) recovery(d *page.Document, search Part) {
 	d.Title = rate + ", " + cmp.Or(slowest.Failure(), "the median outage is "+p.outages().Range()+
 		", and latency is back to normal after "+show.Time(slowest.Us)+map[bool]string{true: " or less"}[len(transports) > 1])
 	d.First = p.brief(page.Table{Table: t})
-	d.Cautions = slices.DeleteFunc(d.Cautions, func(c string) bool { // the title says it
+	d.Cautions = slices.DeleteFunc(d.Cautions, func(c string) bool { // already in the title
 		return c == show.Titled(slowest.Failure())+"."
 	})
 }

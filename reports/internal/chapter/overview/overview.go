@@ -20,13 +20,13 @@ import (
 type Part struct {
 	*study.Study // nil if the part has no result
 	Name         string
-	Missing      string // why it has none
-	Href         string // of its page, relative to the overview's page
+	Missing      string // why the result is missing
+	Href         string // link to the part's page, relative to the overview's page
 	Chapter      frame.Chapter
 	Report       frame.Report
 }
 
-// valid reports whether the part's numbers may be quoted. Those of an overloaded part may.
+// valid reports whether the part's numbers may be quoted. An overloaded part counts as valid.
 func (p Part) valid() bool { return p.Study != nil && p.Report.Document.Stamp == "" }
 
 // brief returns the blocks with the small chart of a part.

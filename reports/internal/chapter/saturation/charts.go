@@ -63,8 +63,8 @@ func curves(s *study.Study, all []search, compact bool) page.Block {
 	}
 }
 
-// answered returns quantile q of an attempt, or +Inf if the operation there got no reply. The stored value is then the
-// client's timeout, not a measured time.
+// answered returns quantile q of an attempt, or +Inf if the operation at that quantile got no reply. The stored value
+// is then the client's timeout, not a measured time.
 func answered(r *result.SaturationRow, q, us float64) float64 {
 	if lost := r.Failed + r.Unknown + r.Shed; us >= 0 && float64(lost) > (1-q)*float64(r.N) {
 		return math.Inf(1)
@@ -72,7 +72,7 @@ func answered(r *result.SaturationRow, q, us float64) float64 {
 	return us
 }
 
-// medians returns the latencies of a point. One is +Inf if any of the point's attempts has no measured value.
+// medians returns the p50 and p99 of a point. A quantile is +Inf if any of the point's attempts did not measure it.
 func (x search) medians(s *study.Study, p result.SaturationPoint) (p50, p99 float64) {
 	p50, p99 = p.P50Us, p.P99Us
 	for i := range s.Saturation {

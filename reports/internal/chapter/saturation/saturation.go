@@ -25,7 +25,7 @@ func Is(s *study.Study) bool {
 // search is the outcome of one arm's searches.
 type search struct {
 	*study.Arm
-	knees []float64 // of the runs that have one
+	knees []float64 // one per run that found a knee
 	// sustained is the median knee. If a lower rate failed in some run, it is the highest rate below that failure.
 	sustained float64
 	failed    float64 // that lower rate, or 0
@@ -233,7 +233,7 @@ func repeats(s *study.Study, a *study.Arm) []repeat {
 		}
 	}
 	slices.SortFunc(all, func(x, y repeat) int {
-		return cmp.Or(cmp.Compare(x.perS, y.perS), cmp.Compare(y.missed, x.missed)) // at one rate failures are first
+		return cmp.Or(cmp.Compare(x.perS, y.perS), cmp.Compare(y.missed, x.missed)) // at equal rates, misses sort first
 	})
 	return all
 }

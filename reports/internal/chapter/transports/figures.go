@@ -30,7 +30,7 @@ func roundTripBars(s *study.Study, size, inFlight int) page.Block {
 	}
 }
 
-// panel has one line per arm over the message sizes.
+// panel plots a metric against message size, with one line per arm.
 func panel(s *study.Study, mode string, inFlight int, of metric) plot.Panel {
 	p := plot.Panel{Title: pointName(mode, inFlight)}
 	for _, a := range armsOf(s) {

@@ -13,7 +13,7 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// bySize has one row per message size and one column per arm.
+// bySize returns a table with one row per message size and one column per arm.
 func bySize(s *study.Study, name, mode string, inFlight int, of metric, format func(float64) string) *table.Table {
 	t := show.Table(name+". Values are medians over runs, with 95% confidence intervals.", 1, "size")
 	for _, a := range armsOf(s) {
@@ -64,7 +64,7 @@ func heartbeatTable(s *study.Study) *table.Table {
 func duration(m result.Median) table.Cell { return show.Maybe(m.Median, table.Duration) }
 func number(m result.Median) table.Cell   { return show.Maybe(m.Median, table.Significant) }
 
-// costs returns a folded table for each number in flight, and one for streams.
+// costs returns a collapsed table for each number of messages in flight, and one for streams.
 func costs(s *study.Study) (blocks []page.Block) {
 	for _, n := range append(flightsOf(s, result.ModeEcho), anyWindow) {
 		mode := result.ModeEcho

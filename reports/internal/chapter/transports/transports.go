@@ -78,7 +78,7 @@ func Chapter(s *study.Study) (frame.Chapter, error) {
 	return c, nil
 }
 
-// busyFlight returns the largest number in flight up to 64, which represents a busy lane.
+// busyFlight returns the largest measured number of messages in flight up to 64, which represents a busy lane.
 func busyFlight(s *study.Study) (busy int) {
 	for _, n := range flightsOf(s, result.ModeEcho) {
 		if n <= 64 || busy == 0 {
@@ -141,7 +141,7 @@ func method() []string {
 	}
 }
 
-// bias says how the setup favours a transport.
+// bias describes how the setup favours one transport.
 func bias(s *study.Study) []string {
 	var parts []string
 	for _, a := range armsOf(s) {

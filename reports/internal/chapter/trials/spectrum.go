@@ -17,11 +17,11 @@ type spectrum struct {
 	seen map[*study.Arm]*armSpectrum
 }
 
-// armSpectrum is that of one arm.
+// armSpectrum holds the latencies of one arm.
 type armSpectrum struct {
-	faultFree    study.Latencies    // of operations meant to start in a steady phase
-	runs         []*study.Latencies // the same by phase: one per run
-	aroundFault  study.Latencies    // of operations in flight between a fault and the end of its trial
+	faultFree    study.Latencies    // operations scheduled in a steady phase
+	runs         []*study.Latencies // faultFree split by run
+	aroundFault  study.Latencies    // operations in flight between a fault and the end of its trial
 	faultWindows []study.Window
 }
 
@@ -45,7 +45,7 @@ func (x *spectrum) take(a *study.Arm, op *result.OpRow, response float64) {
 	}
 }
 
-// run returns the operations of one steady phase, from 0.
+// run returns the latencies of the i-th steady phase, counting from 0.
 func (x *armSpectrum) run(i int) *study.Latencies {
 	for len(x.runs) <= i {
 		x.runs = append(x.runs, &study.Latencies{})
@@ -53,7 +53,7 @@ func (x *armSpectrum) run(i int) *study.Latencies {
 	return x.runs[i]
 }
 
-// panels prepares the windows for which operations were kept.
+// panels returns a panel for each window that has enough recorded operations.
 func (x *spectrum) panels() []plot.SpectrumPanel {
 	var panels []plot.SpectrumPanel
 	for _, w := range []struct {
@@ -140,7 +140,7 @@ func (x *spectrum) fromIntervals() error {
 		for ns, count := range i.Histogram.ForEachBucket {
 			us := float64(ns) / 1e3
 			if i.Outcome != "ok" {
-				us = math.Inf(1) // the file records it at its deadline
+				us = math.Inf(1) // the file records a failed operation at its deadline
 			}
 			for range count {
 				of.Response.Add(us, 1)
