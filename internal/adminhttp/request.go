@@ -10,7 +10,7 @@ import (
 	"sync/atomic"
 )
 
-// Do is client.Do, but its error omits the URL, which the caller names, and says so if the reply is not HTTP.
+// Do is like client.Do, but its error omits the URL, which the caller adds, and reports a reply that is not HTTP.
 func Do(client *http.Client, request *http.Request) (*http.Response, error) {
 	var replied atomic.Bool
 	trace := &httptrace.ClientTrace{GotFirstResponseByte: func() { replied.Store(true) }}
@@ -19,7 +19,7 @@ func Do(client *http.Client, request *http.Request) (*http.Response, error) {
 		return response, nil
 	}
 	err = errors.Unwrap(err) // a *url.Error
-	// net/http has no error type for a malformed response. It is what remains if the connection itself did not fail.
+	// net/http has no error type for a malformed response, so assume one if the connection itself did not fail.
 	var network net.Error
 	if replied.Load() && request.Context().Err() == nil && !errors.As(err, &network) &&
 		!errors.Is(err, io.ErrUnexpectedEOF) {

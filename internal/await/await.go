@@ -5,10 +5,10 @@ import (
 	"time"
 )
 
-// Every is how often [Until] looks.
+// Every is the polling interval of [Until].
 const Every = 40 * time.Millisecond
 
-// Until calls done every [Every] until it returns true, the limit has passed (false), or ctx ends (its error).
+// Until polls done until it returns true. It returns false if the limit expires first, or an error if ctx is done.
 func Until(ctx context.Context, limit time.Duration, done func() bool) (bool, error) {
 	deadline := time.NewTimer(limit)
 	defer deadline.Stop()
@@ -28,7 +28,7 @@ func Until(ctx context.Context, limit time.Duration, done func() bool) (bool, er
 	}
 }
 
-// Pause sleeps, or returns ctx's error early.
+// Pause sleeps for d. It returns early with an error if ctx is done.
 func Pause(ctx context.Context, d time.Duration) error {
 	if d <= 0 {
 		return ctx.Err()

@@ -6,7 +6,7 @@ import (
 	"syscall"
 )
 
-// NicenessMax is the lowest scheduling priority that there is.
+// NicenessMax is the maximum nice value, which is the lowest scheduling priority.
 const NicenessMax = 19
 
 // LowerPriority sets the nice value of a process group to this process's value plus niceness, at most NicenessMax.
@@ -24,14 +24,13 @@ func LowerPriority(group, niceness int) error {
 	return nil
 }
 
-// nicer returns the nice value that yields by niceness to own, as far as there is one. It is never below own: only root
-// may take a process there.
+// nicer returns own plus niceness, capped at NicenessMax. The result is never below own, which would require root.
 func nicer(own, niceness int) int { return min(own+niceness, NicenessMax) }
 
 // niceValue returns the nice value of a process, or of this one for 0.
 func niceValue(pid int) (int, error) {
 	value, err := syscall.Getpriority(syscall.PRIO_PROCESS, pid)
-	if runtime.GOOS == "linux" { // whose call answers 40 to 1, so that no answer is negative
+	if runtime.GOOS == "linux" { // the system call returns 40 to 1, to avoid negative results
 		value = 20 - value
 	}
 	return value, err

@@ -8,10 +8,10 @@ import (
 	"syscall"
 )
 
-// Pipes starts a process in a group of its own, so that an interrupt at the terminal reaches its parent only, and
-// returns its standard input and output. The output can be read to its end when the process is gone.
+// Pipes starts a process in its own process group, so that Ctrl-C reaches only the parent, and returns its standard
+// input and output. The output remains readable after the process exits.
 //
-// Note: [exec.Cmd.StdoutPipe] was rejected: Wait would close it under a reader.
+// It does not use [exec.Cmd.StdoutPipe], because Wait would close that pipe during a read.
 func Pipes(cmd *exec.Cmd) (in io.WriteCloser, out *os.File, err error) {
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	if in, err = cmd.StdinPipe(); err != nil {
@@ -23,7 +23,7 @@ func Pipes(cmd *exec.Cmd) (in io.WriteCloser, out *os.File, err error) {
 	}
 	cmd.Stdout = theirs
 	err = cmd.Start()
-	_ = theirs.Close() // the process has its own
+	_ = theirs.Close() // the child has its own copy
 	if err != nil {
 		return nil, nil, errors.Join(err, out.Close())
 	}

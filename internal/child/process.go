@@ -9,15 +9,15 @@ import (
 	"time"
 )
 
-// Spec says what to start.
+// Spec describes a process to start.
 type Spec struct {
 	Program string   `json:"program"`
 	Args    []string `json:"args"`
-	// Env is more of its environment, each NAME=VALUE: it goes before that of this process, which the child has too.
+	// Env holds NAME=VALUE pairs that extend or override the environment inherited from this process.
 	Env []string `json:"env,omitempty"`
-	// Log is the file that takes what the process prints, behind what is there.
+	// Log is the file to which the process's output is appended.
 	Log string `json:"log"`
-	// Niceness lowers its scheduling priority against this process, as far as there is a lower one.
+	// Niceness is added to this process's nice value to get the child's, up to [NicenessMax].
 	Niceness int `json:"niceness,omitempty"`
 }
 
@@ -25,27 +25,27 @@ type Spec struct {
 type Process struct {
 	cmd     *exec.Cmd
 	log     string
-	logFrom int64     // where this run's output begins
-	parent  io.Closer // the pipe that tells the child that this process lives
+	logFrom int64     // offset of this run's output in the log
+	parent  io.Closer // the child's stdin, which stays open while this process runs
 
-	done chan struct{} // closed when the process is gone
-	end  End           // read after done
+	done chan struct{} // closed when the process has exited
+	end  End           // valid once done is closed
 }
 
-// Start starts a process; start, when it is not nil, does what [exec.Cmd.Start] does, on the calling thread.
+// Start starts a process. If start is not nil, it replaces [exec.Cmd.Start], and must run on the calling thread.
 func Start(s Spec, start func(*exec.Cmd) error) (*Process, error) {
 	output, err := os.OpenFile(s.Log, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o644)
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = output.Close() }() // the child has its own
+	defer func() { _ = output.Close() }() // the child has its own copy
 	from, err := output.Seek(0, io.SeekEnd)
 	if err != nil {
 		return nil, err
 	}
 	cmd := exec.Command(s.Program, s.Args...)
 	cmd.Stdout, cmd.Stderr = output, output
-	cmd.Env = append(os.Environ(), s.Env...) // of one name the last one counts
+	cmd.Env = append(os.Environ(), s.Env...) // the last duplicate wins
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	parent, err := cmd.StdinPipe()
 	if err != nil {
@@ -55,7 +55,7 @@ func Start(s Spec, start func(*exec.Cmd) error) (*Process, error) {
 		start = (*exec.Cmd).Start
 	}
 	if err := startWithSlack(cmd, start); err != nil {
-		_ = parent.Close() // start may have
+		_ = parent.Close() // start may already have closed it
 		return nil, err
 	}
 	if err := LowerPriority(cmd.Process.Pid, s.Niceness); err != nil {
@@ -64,12 +64,12 @@ func Start(s Spec, start func(*exec.Cmd) error) (*Process, error) {
 	}
 	p := &Process{cmd: cmd, log: s.Log, logFrom: from, parent: parent, done: make(chan struct{})}
 	go func() {
-		err := cmd.Wait() // closes the pipe, too
+		err := cmd.Wait() // also closes the pipe
 		p.end = End{At: time.Now(), How: "exit status 0", Log: p.log, Code: cmd.ProcessState.ExitCode()}
 		if err != nil {
 			p.end.How = err.Error()
 		}
-		if p.end.Code >= 0 { // a signal says it all
+		if p.end.Code >= 0 { // a signal needs no further explanation
 			p.end.Tail = Tail(p.log, p.logFrom)
 		}
 		close(p.done)
@@ -77,32 +77,31 @@ func Start(s Spec, start func(*exec.Cmd) error) (*Process, error) {
 	return p, nil
 }
 
-// Pid returns the id of the process, also when it is gone.
+// Pid returns the process ID, even after the process has exited.
 func (p *Process) Pid() int { return p.cmd.Process.Pid }
 
-// Signal sends a signal. The error is [os.ErrProcessDone] when the process is gone.
+// Signal sends a signal. It returns [os.ErrProcessDone] if the process has exited.
 func (p *Process) Signal(s syscall.Signal) error { return p.cmd.Process.Signal(s) }
 
-// Stopped reports whether the process stands still, as the system sees it.
+// Stopped reports whether the kernel has stopped the process, as it does after SIGSTOP.
 func (p *Process) Stopped() (bool, error) { return processStopped(p.Pid()) }
 
-// Abandon ends the pipe that tells the process that its parent lives, as the system does when the parent is gone.
+// Abandon closes the child's standard input, which simulates the exit of its parent.
 func (p *Process) Abandon() error { return p.parent.Close() }
 
-// Done is closed when the process is gone.
+// Done returns a channel that is closed when the process has exited.
 func (p *Process) Done() <-chan struct{} { return p.done }
 
-// End says how the process ended. It is called after Done.
+// End returns how the process exited. Call it only after Done is closed.
 func (p *Process) End() End { return p.end }
 
-// End is how a process ended, as an error.
+// End describes how a process exited. It implements error.
 type End struct {
-	At  time.Time `json:"-"` // with a monotonic reading
-	How string    // as in "exit status 2" or "signal: killed"
-	// Code is its exit code, below 0 after a signal.
+	At  time.Time `json:"-"` // includes a monotonic reading
+	How string    // such as "exit status 2" or "signal: killed"
+	// Code is the exit code. It is negative if a signal terminated the process.
 	Code int
-	// Tail are the last lines that it printed to Log, on one line, or its last word when there is one. Empty after a
-	// signal, which says it all.
+	// Tail is the end of the file Log, as returned by [Tail]. It is empty if a signal terminated the process.
 	Tail, Log string
 }
 
@@ -114,13 +113,13 @@ func (e End) Error() string {
 	return fmt.Sprintf("%s: %s (see %s)", e.How, e.Tail, e.Log)
 }
 
-// Running is a process of a node, a child of this process or of an agent on another machine. All but End work at any
-// time.
+// Running is a node's process: a child of this process, or of an agent on another host. All methods except End may be
+// called at any time.
 type Running interface {
 	Pid() int
 	Signal(s syscall.Signal) error
 	Stopped() (bool, error)
 	Done() <-chan struct{}
-	// End is called after Done. Its instant is on this process's clock.
+	// End may be called only after Done is closed. Its timestamp is on this process's clock.
 	End() End
 }

@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// processStopped reports whether a process is stopped, as ps(1) says.
+// processStopped reports whether a process is stopped, according to ps(1).
 func processStopped(pid int) (bool, error) {
 	state, err := exec.Command("ps", "-o", "state=", "-p", strconv.Itoa(pid)).Output()
 	if err != nil {

@@ -6,13 +6,13 @@ import (
 	"strings"
 )
 
-// What the end of a process shows of its log.
+// Limits of the log excerpt that Tail returns.
 const (
 	tailLines = 5
 	tailBytes = 4 << 10
 )
 
-// lastWord is how a program of ours begins the line that says why it ended.
+// errorPrefix starts the line in which a raftmark program prints its fatal error.
 const errorPrefix = "raftmark: "
 
 // Tail returns the last lines of a log file after offset from, joined into one line. If the log ends with the error

@@ -9,11 +9,11 @@ import (
 	"github.com/raftmark/raftmark/internal/sleep"
 )
 
-// timerSlack lets the Go runtime of a node rest. The runtime's monitor sleeps for 20 µs at a time while anything runs,
-// and takes the processor from whoever it finds in the same system call twice: with the 50 µs of slack that Linux
-// gives, from most syncs of a log. Each costs an interrupt or the wake-up of a thread, and clients feel it: see
-// docs/measurements/write-path.md. systemd has the same as TimerSlackNSec=; the runtime has no such option (golang/go
-// issue 18236).
+// timerSlack makes the Go runtime's sysmon thread wake less often in a node. While any goroutine runs, sysmon sleeps
+// for 20 µs at a time, and retakes the P of a thread that it finds in the same system call twice. With Linux's default
+// slack of 50 µs, that affects most log syncs. Each time costs an interrupt or a thread wake-up, which adds client
+// latency; see docs/measurements/write-path.md. The systemd equivalent is TimerSlackNSec=. The runtime has no such
+// option (golang/go issue 18236).
 const timerSlack = 500 * time.Microsecond
 
 // TimerSlack returns the timer slack of processes that [Start] starts, or 0 if the system does not support it.
@@ -24,7 +24,7 @@ func TimerSlack() time.Duration {
 	return timerSlack
 }
 
-// startSlack starts a process with [TimerSlack]: it inherits that of the thread that start starts it on.
+// startWithSlack starts a process with [TimerSlack]. The child inherits the slack of the thread that starts it.
 func startWithSlack(cmd *exec.Cmd, start func(*exec.Cmd) error) error {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()

@@ -18,22 +18,22 @@ import (
 // ErrClosed is returned by [Worker.Tell] after Close.
 var ErrClosed = errors.New("already closed")
 
-// endMax is how long a worker whose pipes have failed may take to exit before it is killed.
+// exitTimeout is how long a worker whose pipes have failed may take to exit before it is killed.
 const exitTimeout = time.Second
 
-// answerMax limits how long a worker may take to reply to an immediate command, and to exit.
+// replyTimeout limits how long a worker may take to reply to an immediate command, and to exit.
 const replyTimeout = 30 * time.Second
 
 // Worker is a child process that reads commands and writes replies, one JSON line each, one exchange at a time. It
 // exits when its standard input closes, at the latest with this process. Its methods are safe for concurrent use.
 type Worker struct {
-	name   string // what errors call it
+	name   string // used in errors
 	cmd    *exec.Cmd
-	ended  chan struct{} // when the process has
-	err    error         // of its end; after ended
-	stderr headBuffer    // what it said; after ended
+	ended  chan struct{} // closed when the process has exited
+	err    error         // result of Wait; valid once ended is closed
+	stderr headBuffer    // valid once ended is closed
 
-	mu      sync.Mutex // of one exchange
+	mu      sync.Mutex // held for a whole exchange
 	in      io.WriteCloser
 	out     *os.File
 	answers *json.Decoder
@@ -83,19 +83,19 @@ func (c *Worker) Tell(ctx context.Context, takes time.Duration, command, answer 
 	if err == nil {
 		return nil
 	}
-	late := time.AfterFunc(exitTimeout, c.kill) // it may be about to end, and to say why
+	late := time.AfterFunc(exitTimeout, c.kill) // it may be about to print an error and exit
 	<-c.ended
 	late.Stop()
 	if errors.Is(err, io.EOF) || errors.Is(err, syscall.EPIPE) || errors.Is(err, os.ErrClosed) {
-		err = cmp.Or(c.err, err) // how it ended, and not that it did
+		err = cmp.Or(c.err, err) // the exit status is more useful than the pipe error
 	}
 	return fmt.Errorf("%s exited: %w%s", c.name, err, c.stderr.after())
 }
 
-// PID returns the id of the process.
+// PID returns the process ID.
 func (c *Worker) PID() int { return c.cmd.Process.Pid }
 
-// kill fails only when the process is gone.
+// kill ignores the error, which only means that the process has already exited.
 func (c *Worker) kill() { _ = c.cmd.Process.Kill() }
 
 // Close closes the worker's input and waits for it to exit. It is an error if the worker has to be killed. Later calls
@@ -107,18 +107,18 @@ func (c *Worker) Close() error {
 		return nil
 	}
 	c.closed = true
-	_ = c.in.Close() // an error says that the process is gone
+	_ = c.in.Close() // fails only if the process has exited
 	stuck := time.AfterFunc(replyTimeout, c.kill)
 	<-c.ended
 	stuck.Stop()
-	_ = c.out.Close() // nobody reads it any more
+	_ = c.out.Close() // no reader remains
 	if c.err != nil {
 		return fmt.Errorf("stop %s: %w%s", c.name, c.err, c.stderr.after())
 	}
 	return nil
 }
 
-// firstWords keeps the beginning of what is written to it, which is where a program that fails says why.
+// headBuffer keeps the first bytes written to it, where a failing program prints its error.
 type headBuffer struct{ text []byte }
 
 // Write implements [io.Writer].
@@ -128,7 +128,7 @@ func (f *headBuffer) Write(text []byte) (int, error) {
 	return len(text), nil
 }
 
-// after returns the words as they follow an error.
+// after returns the text as a suffix for an error message.
 func (f *headBuffer) after() string {
 	if text := strings.TrimSpace(string(f.text)); text != "" {
 		return ": " + text

@@ -8,16 +8,16 @@ import (
 	"github.com/raftmark/raftmark/internal/invariant"
 )
 
-// Clock reads the machine's monotonic clock: nanoseconds since an origin that all processes of one host share
-// until it restarts. Create it with [New] once a process; reading it costs no system call.
+// Clock reads the host's monotonic clock: nanoseconds since an origin that all processes on the host share until it
+// reboots. Call [New] once per process. Reading the clock needs no system call.
 type Clock struct {
 	start time.Time     // carries the process's monotonic reading
-	base  time.Duration // the machine's clock at start
-	bound time.Duration // of the error of base
+	base  time.Duration // the host's clock at start
+	bound time.Duration // maximum error of base
 }
 
-// New ties the process's monotonic clock to the machine's. The error of the tie is below half the time that the
-// tightest of a few bracketed readings took: well under a microsecond on an idle machine.
+// New calibrates the process's monotonic clock against the host's. It takes a few bracketed readings, and the error is
+// at most half the duration of the fastest one: well under a microsecond on an idle host.
 func New() Clock {
 	const attempts = 16
 	var best Clock
@@ -34,14 +34,14 @@ func New() Clock {
 	return best
 }
 
-// Error bounds how far the clock is from the machine's, as measured by New. Two processes' clocks differ by at most the
-// sum of theirs.
+// Error returns the maximum offset from the host's clock, as measured by New. The clocks of two processes differ by at
+// most the sum of their errors.
 func (c Clock) Error() time.Duration { return c.bound }
 
-// Now returns the machine's monotonic clock.
+// Now reads the host's monotonic clock.
 func (c Clock) Now() time.Duration { return c.base + time.Since(c.start) }
 
-// At returns what the clock read, or will read, at t, which must carry a monotonic reading.
+// At converts t, which must carry a monotonic reading, to a reading of this clock.
 func (c Clock) At(t time.Time) time.Duration { return c.base + t.Sub(c.start) }
 
 // Time is the inverse of At.

@@ -6,37 +6,37 @@ import (
 )
 
 const (
-	// LimitMin is the lowest limit that a node can live with: without peers and clients it has 31 descriptors open.
+	// LimitMin is the minimum limit that a node needs. Without peers and clients, it has 31 descriptors open.
 	LimitMin = 64
-	// share is the part of the limit that is kept for each of: peers, the tables of the log, those of the machine.
+	// 1/share of the limit is reserved for each of: peers, the log's tables, and the state machine's tables.
 	share = 16
-	// tablesMax is the most tables that an engine keeps open; one that reads more of them opens them again and again.
+	// tablesMax is the maximum number of tables that a storage engine keeps open. It reopens the others on demand.
 	tablesMax = 512
-	// passing is how many files more are open while an engine flushes and compacts, and a snapshot is written.
+	// transientFiles is the number of extra files that are open during flushes, compactions and snapshots.
 	transientFiles = 16
-	// adminShare is the part of the limit that only the admin port can have, beside the above.
+	// A further 1/adminShare of the limit is reserved for the admin port.
 	adminShare = 32
 )
 
-// Budget says who may have which descriptors; see the package comment.
+// Budget divides the file descriptor limit; see the package comment.
 type Budget struct {
-	// Limit is that of the process.
+	// Limit is the process's file descriptor limit.
 	Limit int
-	// Clients and Admin are what the numbers of the connections of these ports stay below.
+	// Clients and Admin are exclusive upper bounds on the descriptor numbers of connections to these ports.
 	Clients, Admin int
-	// Tables is how many tables each engine keeps open.
+	// Tables is the number of tables that each storage engine keeps open.
 	Tables int
 }
 
-// BudgetOf shares out a limit.
+// BudgetOf returns the budget for a limit.
 func BudgetOf(limit int) Budget {
 	each := min(limit/share, tablesMax)
 	admin := limit - 3*each - transientFiles
 	return Budget{Limit: limit, Clients: admin - min(limit/adminShare, tablesMax), Admin: admin, Tables: max(1, each)}
 }
 
-// Bound returns l without the connections whose descriptor is not below a number: they are given to refuse, which must
-// not wait, and closed.
+// Bound returns a listener that accepts only connections whose descriptor is less than below. It passes the others to
+// refuse, which must not block, and closes them.
 func Bound(l net.Listener, below int, refuse func(net.Conn)) net.Listener {
 	return &bounded{Listener: l, below: below, refuse: refuse}
 }
@@ -59,11 +59,11 @@ func (b *bounded) Accept() (net.Conn, error) {
 	}
 }
 
-// numberOf returns the descriptor of a connection, or 0 of one that has none.
+// numberOf returns the descriptor of a connection, or 0 if it has none.
 func numberOf(conn net.Conn) (number int) {
 	if socket, ok := conn.(syscall.Conn); ok {
 		if raw, err := socket.SyscallConn(); err == nil {
-			_ = raw.Control(func(fd uintptr) { number = int(fd) }) // it is open
+			_ = raw.Control(func(fd uintptr) { number = int(fd) }) // cannot fail on an open connection
 		}
 	}
 	return number

@@ -11,14 +11,14 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// awaitPause is the time between two tries to open a file.
+// awaitPause is the delay between attempts to open a file.
 const awaitPause = 2 * time.Millisecond
 
-// Short reports whether err says that the process, or the whole system, has no file descriptor left.
+// Short reports whether err means that the process or the system has run out of file descriptors.
 func Short(err error) bool { return errors.Is(err, syscall.EMFILE) || errors.Is(err, syscall.ENFILE) }
 
-// Await returns what open returns, once it is not for want of a descriptor that it fails. Open must leave nothing
-// behind when it is.
+// Await calls open, and retries for as long as it fails with EMFILE or ENFILE. Such a failure must have no side
+// effects.
 func Await[T any](open func() (T, error)) (T, error) {
 	for {
 		opened, err := open()
@@ -29,8 +29,7 @@ func Await[T any](open func() (T, error)) (T, error) {
 	}
 }
 
-// Limit returns how many descriptors this process may have: the soft limit, which Go raises to the hard one when a
-// program starts.
+// Limit returns the process's soft limit on file descriptors. Go raises it to the hard limit at startup.
 func Limit() (int, error) {
 	var limit unix.Rlimit
 	if err := unix.Getrlimit(unix.RLIMIT_NOFILE, &limit); err != nil {
@@ -39,7 +38,7 @@ func Limit() (int, error) {
 	return int(min(limit.Cur, math.MaxInt32)), nil
 }
 
-// InUse counts the descriptors of this process. Without one to look at them with, they are all in use.
+// InUse counts the open descriptors of this process. If none is free to list them with, it returns the limit.
 func InUse() (int, error) {
 	dir, err := os.Open("/dev/fd") // on Linux a link to /proc/self/fd
 	if Short(err) {
@@ -52,5 +51,5 @@ func InUse() (int, error) {
 	if err = errors.Join(err, dir.Close()); err != nil {
 		return 0, fmt.Errorf("count file descriptors: %w", err)
 	}
-	return len(names) - 1, nil // but for the folder's own
+	return len(names) - 1, nil // exclude the directory's own descriptor
 }

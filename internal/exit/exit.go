@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// Code is what the process says at its end; the meanings are part of the command line's contract.
+// Code is a process exit code. The meanings are part of the command line's contract.
 type Code int
 
 // The exit codes.
@@ -22,7 +22,7 @@ const (
 	Interrupted   Code = 130
 )
 
-// Error carries an exit code to the end of the program. A nil Err means that everything was said already.
+// Error is an error with an exit code. A nil Err means that the message has already been printed.
 type Error struct {
 	Code Code
 	Err  error
@@ -39,10 +39,10 @@ func (e Error) Error() string {
 // Unwrap returns the wrapped error.
 func (e Error) Unwrap() error { return e.Err }
 
-// Usage marks err as the caller's: exit code 2.
+// Usage marks err as a usage error, which has exit code 2.
 func Usage(err error) error { return Error{Code: UsageError, Err: err} }
 
-// Of returns the exit code of err: its own, or 1.
+// Of returns the exit code for err: 0 if it is nil, the code that it carries, or else 1.
 func Of(err error) Code {
 	var own Error
 	switch {
@@ -55,13 +55,13 @@ func Of(err error) Code {
 	}
 }
 
-// Said says that nothing about err is left to be printed: there is none, or it only carries a code.
+// Said reports whether err has no message left to print: it is nil, or it carries only an exit code.
 func Said(err error) bool {
 	var own Error
 	return err == nil || errors.As(err, &own) && own.Err == nil
 }
 
-// OneLine puts the lines of a joined error on one.
+// OneLine returns err with its lines joined by semicolons.
 func OneLine(err error) error {
 	if err == nil {
 		return nil

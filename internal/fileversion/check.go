@@ -8,10 +8,10 @@ import (
 	"github.com/goccy/go-yaml/parser"
 )
 
-// Error says that a file is of a version that is not known here.
+// Error reports that a file has an unsupported version.
 type Error struct {
-	Line  int    // of the version, from 1
-	Found string // as it stands there
+	Line  int    // 1-based line of the version key
+	Found string // as written in the file
 	Known int    // versions 1 to Known can be read
 }
 
@@ -27,8 +27,8 @@ func (e *Error) Error() string {
 	return fmt.Sprintf("version: found %s, this raftmark reads %s: upgrade raftmark to read this file", e.Found, known)
 }
 
-// Check returns an *Error when text has a version at its top that is none of 1 to known. Text that cannot be parsed is
-// left to whoever reads the rest of it.
+// Check returns an *Error if text has a top-level version outside the range 1 to known. It ignores text that does not
+// parse, and leaves that error to the decoder.
 func Check(text []byte, known int) error {
 	root, err := parser.ParseBytes(text, 0)
 	if err != nil {
@@ -39,7 +39,7 @@ func Check(text []byte, known int) error {
 		return err
 	}
 	node, err := path.FilterFile(root)
-	if err != nil || node == nil { // there is none
+	if err != nil || node == nil { // no version key
 		return nil
 	}
 	found := node.GetToken()

@@ -31,7 +31,7 @@ const (
 // Kind describes the findings with one code.
 type Kind struct {
 	Code     string
-	Severity string // the usual one
+	Severity string // the default severity
 	// Noise is set if a quieter machine would avoid the finding. Symptom is set if an overload can explain it.
 	Noise, Symptom  bool
 	Message, Advice string

@@ -129,7 +129,7 @@ func Scalar(value any) any {
 	return fmt.Sprint(value)
 }
 
-// FloorSeconds converts milliseconds to seconds with few digits. It rounds down, so a lower bound stays one.
+// FloorSeconds converts milliseconds to seconds with few digits. It rounds down, so a lower bound remains valid.
 func FloorSeconds(ms float64) float64 {
 	unit := 100.0
 	if ms >= 10_000 {

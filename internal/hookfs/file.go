@@ -6,7 +6,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// file is an open file or folder of an FS.
+// file is an open file or directory of an FS.
 type file struct {
 	vfs.File
 	fs   *FS

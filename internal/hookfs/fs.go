@@ -8,14 +8,14 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// FS implements vfs.FS. It is for a struct to embed.
+// FS implements vfs.FS. It is meant to be embedded in a struct.
 type FS struct {
 	base  vfs.FS
 	hook  Hook
 	watch *Watch
 }
 
-// New returns a file system over base.
+// New returns a file system that wraps base.
 func New(base vfs.FS, hook Hook) FS { return FS{base: base, hook: hook} }
 
 func (f *FS) do(kind Kind, path string, op func() error) error {

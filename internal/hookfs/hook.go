@@ -1,9 +1,9 @@
 package hookfs
 
-// Kind is a kind of operation on a file system.
+// Kind is a kind of file system operation.
 type Kind uint8
 
-// The kinds. Those from Create on change what is stored, or make it durable.
+// The kinds. Create and all later kinds modify or sync stored data.
 const (
 	Open Kind = iota
 	List
@@ -27,21 +27,21 @@ func (k Kind) String() string {
 	}[k]
 }
 
-// Changes reports whether an operation of kind k changes what is stored, or makes it durable.
+// Changes reports whether an operation of kind k modifies or syncs stored data.
 func (k Kind) Changes() bool { return k >= Create }
 
-// Hook is asked about operations. It may be called from any goroutine.
+// Hook intercepts operations. It must be safe for concurrent use.
 type Hook interface {
-	// Before says what becomes of an operation. Of one with two names path is the new one; that of a folder that is
-	// made or opened ends in a slash.
+	// Before decides the outcome of an operation. For a link or rename, path is the new name. The path of a directory that
+	// is created or opened ends in a slash.
 	Before(kind Kind, path string) Verdict
-	// After is called when it was done, or was not to be.
+	// After is called once the operation has completed or been skipped.
 	After()
 }
 
-// Verdict says what becomes of an operation. Of the zero Verdict it is done.
+// Verdict is a hook's decision about an operation. The zero value lets the operation proceed.
 type Verdict struct {
-	Skip bool  // it is not done, and returns Err, which may be nil
-	Half bool  // a write writes half of its bytes, and returns Err
-	Err  error // of these
+	Skip bool  // skip the operation and return Err, which may be nil
+	Half bool  // write only half of the bytes and return Err
+	Err  error // used with Skip or Half
 }

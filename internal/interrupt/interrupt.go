@@ -7,13 +7,12 @@ import (
 	"syscall"
 )
 
-// Context returns a context that ends with the first interrupt, request to terminate or loss of the terminal. A second
-// interrupt ends the process at once, as if nobody listened. A second SIGHUP does not: a terminal that closes sends
-// one, and its shell another.
+// Context returns a context that is canceled by the first SIGINT, SIGTERM or SIGHUP. A second SIGINT terminates the
+// process immediately. A second SIGHUP does not, because a closing terminal sends one and its shell sends another.
 func Context(parent context.Context) (context.Context, context.CancelFunc) {
 	ctx, stop := signal.NotifyContext(parent, os.Interrupt, syscall.SIGTERM)
 	context.AfterFunc(ctx, stop)
-	if signal.Ignored(syscall.SIGHUP) { // nohup: it shall go on
+	if signal.Ignored(syscall.SIGHUP) { // respect nohup
 		return ctx, stop
 	}
 	ctx, stopHangUp := signal.NotifyContext(ctx, syscall.SIGHUP)
@@ -23,9 +22,9 @@ func Context(parent context.Context) (context.Context, context.CancelFunc) {
 	}
 }
 
-// OutlivePipes makes a write to a pipe that nobody reads any more an error for the rest of the process's life. By
-// default, a write to such a standard output ends a Go program. In `raftmark bench 2>&1 | tee log` Ctrl-C ends tee,
-// too, and the next line of progress would end the bench before it has written its result.
+// OutlivePipes turns writes to a broken pipe into errors for the rest of the process. By default, SIGPIPE on standard
+// output terminates a Go program. In `raftmark bench 2>&1 | tee log`, Ctrl-C also terminates tee, so the next progress
+// line would kill the benchmark before it has written its result.
 //
-// Note: ignoring the signal was rejected: the programs that this one starts would inherit that.
+// The signal is caught instead of ignored, because child processes would inherit an ignored signal.
 func OutlivePipes() { signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) }

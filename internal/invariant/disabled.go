@@ -2,7 +2,7 @@
 
 package invariant
 
-// Enabled says that expensive checks are compiled in (build tag "invariants").
+// Enabled reports whether expensive checks are compiled in (build tag "invariants").
 const Enabled = false
 
 // Mangle overwrites a released buffer in builds with the tag "invariants", and does nothing in others.

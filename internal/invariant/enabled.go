@@ -2,10 +2,10 @@
 
 package invariant
 
-// Enabled says that expensive checks are compiled in (build tag "invariants").
+// Enabled reports whether expensive checks are compiled in (build tag "invariants").
 const Enabled = true
 
-// Mangle overwrites a buffer that was released, so that whoever still reads it notices.
+// Mangle overwrites a released buffer, to expose any use after release.
 func Mangle(b []byte) {
 	for i := range b {
 		b[i] = 0xdb

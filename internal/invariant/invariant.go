@@ -2,8 +2,8 @@ package invariant
 
 import "fmt"
 
-// Check panics with the formatted message when ok is false: a programmer's error, never an operating one.
-// Its arguments are boxed at every call; on a hot path use [Check1], [Check2] or [Check3].
+// Check panics with the formatted message if ok is false. Use it for programming errors, never for operational ones.
+// Every call boxes its arguments, so use [Check1], [Check2] or [Check3] on a hot path.
 func Check(ok bool, format string, args ...any) {
 	if !ok {
 		fail(format, args...)

@@ -12,24 +12,23 @@ import (
 	"time"
 )
 
-// The range that ports are taken from: below what systems hand out to outgoing connections, so that a node that comes
-// back finds its own free.
+// The port range. It lies below the ephemeral ports of outgoing connections, so a restarted node finds its ports free.
 const (
 	portMin  = 20000
 	portMax  = 32000
-	triesMax = 1000 // for one port
+	triesMax = 1000 // per port
 )
 
-// Ports are what a cluster has of them. Until Close, or the end of this process, no other process finds them here: they
-// are free for a node that was down. Programs that do not ask here may be faster, and who cannot bind one asks again.
-// The zero value has none.
+// Ports holds the port reservations of a cluster. Until Close or process exit, this package gives those ports to no
+// other process, so they stay free while a node is down. Other programs can still take them, so a caller that cannot
+// bind a port must ask for another. The zero value has no reservations.
 type Ports struct {
 	mu     sync.Mutex
 	claims []io.Closer
 }
 
-// claim takes an address. It is a socket with the name of the address, which nobody else can have then. Only Linux has
-// such names without files, and lets go of them with the process.
+// claim reserves an address by binding an abstract Unix socket named after it. Such a socket needs no file, and is
+// released when the process exits. Only Linux has them, so claim always succeeds on other systems.
 func (p *Ports) claim(address string) bool {
 	if runtime.GOOS != "linux" {
 		return true
@@ -44,14 +43,14 @@ func (p *Ports) claim(address string) bool {
 	return true
 }
 
-// Keep takes addresses of before, as far as nobody else has them.
+// Keep reserves previously used addresses. It skips those that are already reserved.
 func (p *Ports) Keep(addresses ...string) {
 	for _, address := range addresses {
 		p.claim(address)
 	}
 }
 
-// Close lets others find them.
+// Close releases all reservations.
 func (p *Ports) Close() error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -63,10 +62,10 @@ func (p *Ports) Close() error {
 	return errors.Join(errs...)
 }
 
-// Addresses returns n addresses that were free, for TCP and UDP, a moment ago.
+// Addresses reserves and returns n addresses that were free for both TCP and UDP at the time of the call.
 func (p *Ports) Addresses(n int) (addresses []string, err error) {
 	rng := rand.New(rand.NewPCG(uint64(time.Now().UnixNano()), uint64(os.Getpid())))
-	var held []io.Closer // until all are found, so that none is found twice
+	var held []io.Closer // kept open until all are found, to avoid duplicates
 	defer func() {
 		for _, h := range held {
 			err = errors.Join(err, h.Close())

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// Limiter keeps GOMAXPROCS at 1 unless somebody borrows. The nil Limiter changes nothing.
+// Limiter keeps GOMAXPROCS at 1 while it has no borrowers. A nil Limiter does nothing.
 type Limiter struct {
 	all int // GOMAXPROCS before Share
 
@@ -51,7 +51,7 @@ func YieldIfSingle() {
 }
 
 // Blocking borrows the Ps for as long as a repeated system call, such as fsync, is slow. The runtime lets a call keep
-// its P for up to about a millisecond. One goroutine uses it.
+// its P for up to about a millisecond. Blocking is not safe for concurrent use.
 type Blocking struct {
 	Limiter *Limiter
 	slow    int
@@ -62,7 +62,7 @@ const (
 	slowCalls = 8 // in a row, before the Ps are borrowed
 )
 
-// Took records the duration of a call. Took(0) returns what is borrowed.
+// Took records the duration of a call. Took(0) releases any borrowed Ps.
 func (b *Blocking) Took(d time.Duration) {
 	switch {
 	case d < slowCall:

@@ -7,16 +7,16 @@ import (
 	"time"
 )
 
-// exactMax is the largest number up to which every whole one is a float64.
+// exactMax is the bound up to which a float64 represents every integer exactly.
 const exactMax = 1 << 53
 
-// Number reads a finite number.
+// Number parses a finite number.
 func Number(text string) (n float64, ok bool) {
 	n, err := strconv.ParseFloat(plain(text), 64)
 	return n, err == nil && !math.IsNaN(n) && !math.IsInf(n, 0)
 }
 
-// Share reads a fraction, written as a number or as a percentage: 0.01 or 1%.
+// Share parses a fraction, written as a number or as a percentage: 0.01 or 1%.
 func Share(text string) (share float64, ok bool) {
 	number, percent := strings.CutSuffix(strings.TrimSpace(text), "%")
 	if share, ok = Number(number); !ok || !percent {
@@ -26,23 +26,23 @@ func Share(text string) (share float64, ok bool) {
 	return Number(strconv.FormatFloat(share, 'f', -1, 64) + "e-2")
 }
 
-// Whole reads a whole number.
+// Whole parses an integer.
 func Whole(text string) (n int64, ok bool) { return whole(text, 1) }
 
-// Bytes reads a whole number of bytes.
+// Bytes parses a whole number of bytes, with an optional unit.
 func Bytes(text string) (n int64, ok bool) {
 	number, unit := cutUnit(text)
 	return whole(number, unit)
 }
 
-// BytesPerSecond reads a bandwidth, which is a number of bytes with or without /s.
+// BytesPerSecond parses a bandwidth, which is a number of bytes with or without /s.
 func BytesPerSecond(text string) (perS float64, ok bool) {
 	number, unit := cutUnit(strings.TrimSuffix(strings.TrimSpace(text), "/s"))
 	perS, ok = Number(number)
 	return perS * float64(unit), ok
 }
 
-// cutUnit returns a number of units, and how many bytes the unit has.
+// cutUnit removes the unit from text, and returns the number and the unit's size in bytes.
 func cutUnit(text string) (number string, bytes int64) {
 	text = strings.TrimSpace(text)
 	for _, u := range []struct {
@@ -58,7 +58,7 @@ func cutUnit(text string) (number string, bytes int64) {
 	return text, 1
 }
 
-// PerSecond reads a rate.
+// PerSecond parses a rate.
 func PerSecond(text string) (perS float64, ok bool) {
 	number, per, divided := strings.Cut(text, "/")
 	number, seconds := strings.TrimSpace(number), 1.0
@@ -85,9 +85,9 @@ func PerSecond(text string) (perS float64, ok bool) {
 	return perS * factor / seconds, ok
 }
 
-// whole reads a number of units which is a whole number of ones.
+// whole parses a number and multiplies it by unit. ok is false unless the product is an integer.
 func whole(text string, unit int64) (n int64, ok bool) {
-	if n, err := strconv.ParseInt(plain(text), 10, 64); err == nil { // exact, whatever its size
+	if n, err := strconv.ParseInt(plain(text), 10, 64); err == nil { // exact at any magnitude
 		return n * unit, n <= math.MaxInt64/unit && n >= math.MinInt64/unit
 	}
 	value, ok := Number(text)
@@ -95,8 +95,8 @@ func whole(text string, unit int64) (n int64, ok bool) {
 	return int64(value), ok && value == math.Trunc(value) && math.Abs(value) <= exactMax
 }
 
-// plain returns a number without what people put around and between its digits. An underscore in another place stays,
-// and makes it no number.
+// plain removes surrounding white space, and underscores between digits. Any other underscore stays, so that parsing
+// fails.
 func plain(text string) string {
 	text = strings.TrimSpace(text)
 	digit := func(i int) bool { return i >= 0 && i < len(text) && '0' <= text[i] && text[i] <= '9' }

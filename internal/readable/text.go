@@ -2,16 +2,16 @@ package readable
 
 import "encoding/json"
 
-// Text returns v as it is stored, in JSON; null is what is missing.
+// Text returns v in its stored JSON form, in which missing values are null.
 func Text(v any) string {
 	text, err := json.Marshal(v)
-	if err != nil { // a number that is none, or infinite
+	if err != nil { // NaN or infinity
 		return err.Error()
 	}
 	return string(text)
 }
 
-// At returns the value of a quantile among those that are kept: the least, p50, p90, p95, p99, p99.9 and the greatest.
+// At returns one of the stored quantiles: minimum, p50, p90, p95, p99, p99.9 or maximum. ok is false if it is missing.
 func At(quantile float64, least, p50, p90, p95, p99, p999, most *float64) (value float64, ok bool) {
 	kept := map[float64]*float64{0: least, .5: p50, .9: p90, .95: p95, .99: p99, .999: p999, 1: most}[quantile]
 	if kept == nil {

@@ -2,7 +2,7 @@
 //
 //	known secrets, environment, commands ──► Redactor ──► Text, Command, Args, Error
 //
-// The smallest use:
+// Example:
 //
 //	r := redact.New(password).WithEnvironment(os.Environ()).WithCommands(kill)
 //	fmt.Println(r.Command(kill)) // redis-cli -a REDACTED shutdown
@@ -10,5 +10,5 @@
 // A Redactor removes the secrets that it knows, and any value in a form that usually carries one: -a and --password,
 // assignments such as PGPASSWORD=, credentials in URLs and HTTP headers. A reference such as "$REDISCLI_AUTH" is kept.
 //
-// What it does not do: it cannot recognize an unknown secret in an unusual form, such as a positional argument.
+// It cannot recognize an unknown secret in an unusual form, such as a positional argument.
 package redact

@@ -6,7 +6,7 @@ import (
 )
 
 const (
-	// secretName matches the name of a variable, a key or a flag whose value is a secret. It is used without case.
+	// secretName matches the name of a variable, a key or a flag whose value is a secret. Matching ignores case.
 	secretName = `(?:[\w.-]*(?:password|passwd|passphrase|secret|token|(?:api|access|secret)[_-]?key)|` +
 		`(?:[\w.-]*[_.-])?(?:pass|auth)|[\w.-]*_pwd|sshpass|requirepass|masterauth)`
 	secretFlag = `--?(?i:` + secretName + `)`

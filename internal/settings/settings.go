@@ -15,10 +15,9 @@ import (
 	"github.com/raftmark/raftmark/internal/textfile"
 )
 
-// Pass sets the fields of the struct that to points at from those of from, a struct, that have the same name, unless
-// these are zero, which is the default. Both are of one type, or both are whole numbers, such as a count of bytes and
-// an int. Others of the same name mean something else, and are left alone. Of a struct that has a value already, its
-// fields are passed in the same way.
+// Pass copies the nonzero fields of the struct from to the fields with the same names in the struct that to points to.
+// The two fields must have the same type, or both be integers, such as a byte count and an int. Other fields with the
+// same name are unrelated, and are skipped. If a destination field is a nonzero struct, Pass merges it recursively.
 func Pass(to, from any) {
 	target, source := reflect.ValueOf(to).Elem(), reflect.ValueOf(from)
 	for _, f := range reflect.VisibleFields(target.Type()) {
@@ -41,8 +40,8 @@ func Pass(to, from any) {
 
 func whole(t reflect.Type) bool { return t.Kind() == reflect.Int || t.Kind() == reflect.Int64 }
 
-// Set sets the field of the struct that to points at which has a key in a YAML file, as in "raft.tail_bytes_max", from
-// the text that a file would have there. once refuses a field that has a value already.
+// Set parses text as a YAML value, and stores it in the struct that to points to. key is the field's YAML path, such as
+// "raft.tail_bytes_max". If once is true, a field that is already set is an error.
 func Set(to any, key, text string, once bool) error {
 	field := reflect.ValueOf(to).Elem()
 	for part := range strings.SplitSeq(key, ".") {
@@ -53,7 +52,7 @@ func Set(to any, key, text string, once bool) error {
 	if once && !field.IsZero() {
 		return fmt.Errorf("%s: %q, but it is set already", key, text)
 	}
-	if plainNumber(field.Type()) && !isWhole(text) { // of 2.5 the decoder would take the 2
+	if plainNumber(field.Type()) && !isWhole(text) { // the decoder would truncate 2.5 to 2
 		return fmt.Errorf("%s: %q, want a whole number", key, text)
 	}
 	if err := textfile.Unmarshal([]byte(text), field.Addr().Interface()); errors.Is(err, textfile.ErrEmpty) {
@@ -65,21 +64,21 @@ func Set(to any, key, text string, once bool) error {
 	return nil
 }
 
-// isWhole reports whether a text is a whole number, as quantity has it or as a file may, up to the largest seed.
+// isWhole reports whether text is an integer in the syntax of package quantity or of YAML, up to the maximum uint64.
 func isWhole(text string) bool {
 	_, is := quantity.Whole(text)
 	_, err := strconv.ParseUint(text, 0, 64)
 	return is || err == nil
 }
 
-// plainNumber reports whether a field is a whole number without a unit.
+// plainNumber reports whether t is an integer type without a unit.
 func plainNumber(t reflect.Type) bool {
 	hasUnit := t == reflect.TypeFor[time.Duration]() ||
 		reflect.PointerTo(t).Implements(reflect.TypeFor[encoding.TextUnmarshaler]())
 	return !hasUnit && (whole(t) || t.Kind() == reflect.Uint64)
 }
 
-// byKey returns the field of a struct that has a key.
+// byKey returns the struct field with the given YAML key, or the zero Value.
 func byKey(of reflect.Value, key string) reflect.Value {
 	if of.Kind() != reflect.Struct {
 		return reflect.Value{}

@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/internal/clock"
 )
 
-// Margin is the last part of a wait that needs [For], because a timer of the runtime could be late by as much.
+// Margin is the final part of a wait that must use [For], because a runtime timer can be late by that much.
 const Margin = 1500 * time.Microsecond
 
 // For sleeps for d. It makes no system call if d is not positive.
@@ -19,16 +19,16 @@ func For(d time.Duration) {
 	}
 }
 
-// NewPacer tunes the calling thread for punctual wake-ups, and returns a sleep until an instant on the clock. Release
-// restores the thread's settings.
+// NewPacer tunes the calling thread for precise wake-ups, and returns a function that sleeps until a time on the clock.
+// release restores the thread's settings.
 //
-// Note: reading a timerfd through the runtime's poller was neither cheaper nor more punctual.
+// Note: reading a timerfd through the runtime's poller was neither cheaper nor more precise.
 func NewPacer(clock.Clock) (until func(time.Duration), release func()) {
 	slack, err := Slack()
 	if err != nil {
 		slack = 50 * time.Microsecond // the kernel's default
 	}
-	_ = SetSlack(time.Nanosecond) // if this fails, the caller measures later wake-ups
+	_ = SetSlack(time.Nanosecond) // on failure, wake-ups are later, which the caller measures
 	restoreSlice := ShortSlice()
 	until = func(at time.Duration) {
 		ts := unix.NsecToTimespec(int64(at)) // clock.Clock reads the same clock

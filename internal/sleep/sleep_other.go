@@ -9,13 +9,13 @@ import (
 	"github.com/raftmark/raftmark/internal/clock"
 )
 
-// Margin is the last part of a wait that needs [For].
+// Margin is the final part of a wait that must use [For].
 const Margin = 200 * time.Microsecond
 
 // For sleeps for d.
 func For(d time.Duration) { time.Sleep(d) }
 
-// NewPacer returns a sleep until an instant on the clock.
+// NewPacer returns a function that sleeps until a time on the clock.
 func NewPacer(clk clock.Clock) (until func(time.Duration), release func()) {
 	return func(at time.Duration) { time.Sleep(at - clk.Now()) }, func() {}
 }

@@ -2,18 +2,18 @@ package slot
 
 import "bytes"
 
-// Count is how many slots the keys are spread over.
+// Count is the number of hash slots.
 const Count = 1 << 14
 
-// Of returns the slot of key: of what is between the first '{' and the next '}', when that is not empty.
+// Of returns the slot of key. If the text between the first '{' and the next '}' is not empty, only that is hashed.
 func Of(key []byte) int {
 	if open := bytes.IndexByte(key, '{'); open >= 0 {
 		if length := bytes.IndexByte(key[open+1:], '}'); length > 0 {
 			key = key[open+1 : open+1+length]
 		}
 	}
-	// CRC-16/XMODEM, polynomial 0x1021: the eight steps of a byte at once, and without a branch, because it is between the
-	// instant at which an operation is due and the one at which it is sent.
+	// CRC-16/XMODEM, polynomial 0x1021. It processes a whole byte per step without branches, because it runs between an
+	// operation's intended and actual send times.
 	crc := uint16(0)
 	for _, b := range key {
 		x := crc>>8 ^ uint16(b)

@@ -1,8 +1,8 @@
 package stagger
 
-// Share returns a part of one, in [0, 1), that is far from that of each other node, whatever the size of the cluster,
-// as long as its ids are about one after the other.
+// Share returns a node's offset in [0, 1). The offsets are spread evenly for any cluster size, as long as the node IDs
+// are roughly consecutive.
 func Share(node uint64) float64 {
-	const goldenRatio = 0x9E3779B97F4A7C15 // of 2^64: its multiples, modulo that, lie as far apart as any can
+	const goldenRatio = 0x9E3779B97F4A7C15 // 2^64/φ, whose multiples modulo 2^64 are maximally spread
 	return float64(node*goldenRatio>>11) / (1 << 53)
 }

@@ -14,13 +14,13 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// Name is that of the file, in the machine's folder.
+// Name is the name of the file in the state machine's directory.
 const Name = "STATE"
 
 const temporaryName = Name + ".tmp"
 
-// File keeps the last persisted state of a machine that is in memory: a stream, replaced as a whole. Its first error is
-// sticky.
+// File holds the last persisted state of an in-memory state machine, as a stream that is replaced atomically. Its first
+// error is sticky.
 type File struct {
 	fs  vfs.FS
 	dir string
@@ -28,10 +28,10 @@ type File struct {
 	failure *storage.Failure
 
 	mu    sync.Mutex
-	index raft.Index // of the state in the file
+	index raft.Index // last applied index of the state in the file
 }
 
-// Open opens the file in dir and gives the state in it, if there is one, to load, which returns its index.
+// Open opens the file in dir. If the file exists, Open passes its content to load, which returns the state's index.
 func Open(fsys vfs.FS, dir string, load func(io.Reader) (raft.Index, error)) (*File, error) {
 	f := &File{
 		fs: fsys, dir: dir, failure: storage.NewFailure("state machine file", slog.New(slog.DiscardHandler)),
@@ -56,7 +56,7 @@ func Open(fsys vfs.FS, dir string, load func(io.Reader) (raft.Index, error)) (*F
 
 func (f *File) path(name string) string { return f.fs.PathJoin(f.dir, name) }
 
-// Failure returns what keeps the first error of a file, which may be nil.
+// Failure returns the holder of the file's first error. It returns nil if f is nil.
 func (f *File) Failure() *storage.Failure {
 	if f == nil {
 		return nil
@@ -64,7 +64,7 @@ func (f *File) Failure() *storage.Failure {
 	return f.failure
 }
 
-// Save makes the state of index, which stream streams, durable, unless a later one is.
+// Save durably writes the state that stream produces. It does nothing if the file is already at index or later.
 func (f *File) Save(index raft.Index, stream func(write func([]byte) error) error) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -74,7 +74,7 @@ func (f *File) Save(index raft.Index, stream func(write func([]byte) error) erro
 	return f.write(index, stream)
 }
 
-// Replace makes the state of index, which stream streams, durable, whatever is in the file.
+// Replace durably writes the state that stream produces, even if the file is at a later index.
 func (f *File) Replace(index raft.Index, stream func(write func([]byte) error) error) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -96,8 +96,8 @@ func (f *File) write(index raft.Index, stream func(write func([]byte) error) err
 	return nil
 }
 
-// writeFile writes what stream streams beside the file, and puts it in its place. When the stream was closed, and the
-// disk had nothing to say, it returns so, and the file is as it was.
+// writeFile writes the stream to a temporary file, and renames that over the state file. If the stream fails with
+// raft.ErrClosed, closed is true and the state file is unchanged.
 func (f *File) writeFile(stream func(write func([]byte) error) error) (closed bool, err error) {
 	file, err := f.fs.Create(f.path(temporaryName), vfs.WriteCategoryUnspecified)
 	if err != nil {

@@ -135,7 +135,7 @@ func summarize(g Group) summary {
 		s.mean = stat.Mean(logs, nil)
 	}
 	if s.n > 1 {
-		s.variance = max(0, stat.Variance(logs, nil)) // rounding can make that of equal values negative
+		s.variance = max(0, stat.Variance(logs, nil)) // rounding can make it negative for equal values
 	}
 	return s
 }
@@ -159,7 +159,7 @@ func (r Rule) contrast(terms []term) Comparison {
 	return r.evaluate(terms, func(more int) Outcome { return r.decide(terms, more) })
 }
 
-// evaluate estimates a contrast. outcome returns the decision, had each group that many more runs.
+// evaluate estimates a contrast. outcome returns the decision if each group had the given number of extra runs.
 func (r Rule) evaluate(terms []term, outcome func(more int) Outcome) Comparison {
 	if len(terms) == 0 || slices.ContainsFunc(terms, func(t term) bool { return t.n == 0 }) {
 		return Comparison{Ratio: math.NaN(), High: math.Inf(1), Outcome: Inconclusive}
@@ -178,7 +178,7 @@ func (r Rule) evaluate(terms []term, outcome func(more int) Outcome) Comparison 
 }
 
 // spread returns the standard error of a contrast, its degrees of freedom (Welch-Satterthwaite) and the maximum error
-// that grids add, had each group that many more runs. ok is false if a group has fewer than two runs.
+// that grids add, with the given number of extra runs per group. ok is false if a group has fewer than two runs.
 func spread(terms []term, more int) (deviation, freedom, grid float64, ok bool) {
 	var variance, squares float64
 	for _, t := range terms {
@@ -194,7 +194,7 @@ func spread(terms []term, more int) (deviation, freedom, grid float64, ok bool) 
 	return math.Sqrt(variance), variance * variance / squares, grid, true
 }
 
-// interval returns the confidence interval of the log ratio, had each group that many more runs.
+// interval returns the confidence interval of the log ratio, with the given number of extra runs per group.
 func (r Rule) interval(terms []term, more int) (low, high float64) {
 	deviation, freedom, half, ok := spread(terms, more)
 	if !ok {
@@ -215,8 +215,8 @@ func (r Rule) interval(terms []term, more int) (low, high float64) {
 	return low, high
 }
 
-// decide returns the outcome, had each group that many more runs. The correction guards against claiming a difference
-// where there is none. Applying it to the noise floor too would halve the power for small differences.
+// decide returns the outcome with the given number of extra runs per group. The correction guards against false
+// positives. Applying it to the noise floor too would halve the power for small differences.
 func (r Rule) decide(terms []term, more int) Outcome {
 	low, high := r.interval(terms, more)
 	singleLow, singleHigh := low, high

@@ -9,11 +9,11 @@ import (
 	"golang.org/x/term"
 )
 
-// widthPreset is the width of a terminal that does not say it.
+// widthDefault is the width of a terminal that does not report one.
 const widthDefault = 80
 
-// thinning is how many lines there are in each of the times 0 to t, at the end of which the next one comes t/thinning
-// later: about 500 in a day.
+// Without a terminal, the interval between lines is at least the elapsed time divided by intervalDivisor. That gives
+// about 500 lines in a day.
 const intervalDivisor = 60
 
 // Line is the status of one run. It is not safe for concurrent use.
@@ -24,11 +24,11 @@ type Line struct {
 	now     func() time.Time
 	started time.Time
 	last    time.Time
-	shown   bool // a line that is to be rewritten stands
+	shown   bool // a status line is on the screen
 }
 
-// New returns the line of a run that begins now. It is rewritten when out is a terminal that can do that, and plain is
-// false.
+// New returns the status line of a run that starts now. The line is rewritten in place if out is a terminal that
+// supports it, and plain is false.
 func New(out io.Writer, plain bool) *Line {
 	l := &Line{out: out, width: func() int { return widthDefault }, now: time.Now, started: time.Now()}
 	file, ok := out.(*os.File)
@@ -36,7 +36,7 @@ func New(out io.Writer, plain bool) *Line {
 		return l
 	}
 	switch os.Getenv("TERM") {
-	case "", "dumb": // knows no cursor that moves
+	case "", "dumb": // no cursor control
 		return l
 	}
 	l.rewrite = true
@@ -52,7 +52,7 @@ func New(out io.Writer, plain bool) *Line {
 // Rewrites reports whether Show overwrites the previous status.
 func (l *Line) Rewrites() bool { return l.rewrite }
 
-// Show shows where the run stands. What cannot be written is nobody's concern.
+// Show displays the current status. It ignores write errors.
 func (l *Line) Show(text string) {
 	if l.rewrite {
 		fmt.Fprintf(l.out, "\r\x1b[K%s", fit(text, l.width()-1)) // a full line would wrap, and scroll
@@ -83,13 +83,13 @@ func fit(text string, columns int) string {
 	return string(runes[:columns-1]) + "…"
 }
 
-// Note shows a line that stays.
+// Note prints a line that is not overwritten.
 func (l *Line) Note(text string) {
 	l.Clear()
 	fmt.Fprintln(l.out, text)
 }
 
-// Clear takes a line that is to be rewritten away.
+// Clear erases the status line from the terminal.
 func (l *Line) Clear() {
 	if l.shown {
 		fmt.Fprint(l.out, "\r\x1b[K")

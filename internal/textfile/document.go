@@ -16,14 +16,14 @@ import (
 	"github.com/raftmark/raftmark/internal/fileversion"
 )
 
-// The bounds of a file. The largest that comes with raftmark has 4 KiB, 5 levels and 200 values.
+// The limits of a file. The largest file that ships with raftmark has 4 KiB, 5 levels and 200 values.
 const (
 	BytesMax   = 128 << 10
 	NestingMax = 32
 	ValuesMax  = 10_000
 )
 
-// tokensMax is how many tokens a file of ValuesMax values can need: each with a key, a colon, a comma and a comment.
+// tokensMax allows each of ValuesMax values a key, a colon, a comma and a comment.
 const tokensMax = 5 * ValuesMax
 
 var (
@@ -35,20 +35,20 @@ var (
 	errDocuments  = errors.New("a second document begins here: a file must contain only one")
 )
 
-// Error is a fault of a file at a line.
+// Error is an error at a line of a file.
 type Error struct {
-	Line int // from 1; 0 when the fault has no line of its own
+	Line int // 1-based; 0 if the error has no specific line
 	Err  error
 }
 
-// Error implements error, without the line: each reader has its own way to say it.
+// Error implements error. It omits the line, which each caller formats in its own way.
 func (e *Error) Error() string { return e.Err.Error() }
 
-// Unwrap returns the fault.
+// Unwrap returns the cause.
 func (e *Error) Unwrap() error { return e.Err }
 
-// Document returns the text of a YAML or JSON file, ready for its decoder, or an *Error when the file is beyond a bound
-// or of a version that is none of 1 to known.
+// Document returns the text of a YAML or JSON file, ready for decoding. It returns an *Error if the file exceeds a
+// limit, or if its version is outside the range 1 to known.
 func Document(raw []byte, known int) ([]byte, error) {
 	if len(raw) > BytesMax {
 		return nil, &Error{Err: errTooLong}
@@ -77,11 +77,11 @@ func Document(raw []byte, known int) ([]byte, error) {
 	return text, nil
 }
 
-// noBreak matches the beginning of a line, up to its value, when there may be no-break spaces in it.
+// noBreak matches the start of a line up to its value, including any no-break spaces.
 var noBreak = regexp.MustCompile(`(?m)^[ \x{a0}]*(?:-[ \x{a0}]+)?(?:[\w.]+:)?\x{a0}*`)
 
-// plainSpaces turns the no-break spaces of text that was copied from a page into those that YAML knows. Within a value
-// they stay.
+// plainSpaces replaces no-break spaces, as in text copied from a web page, with the spaces that YAML expects. It leaves
+// those inside values unchanged.
 func plainSpaces(text []byte) []byte {
 	if !bytes.Contains(text, []byte("\u00a0")) {
 		return text
@@ -91,9 +91,9 @@ func plainSpaces(text []byte) []byte {
 	})
 }
 
-// checkTokens checks what the parser could not bear.
+// checkTokens rejects input that is unsafe to parse: a wrong encoding, deep nesting, or too many tokens.
 func checkTokens(tokens token.Tokens, foreign bool) error {
-	var columns []int // of the blocks that are open
+	var columns []int // indentation of the open blocks
 	brackets := 0
 	for i, t := range tokens {
 		if foreign && t.Type != token.CommentType && strings.ContainsAny(t.Value, "\x00\ufffd") {
@@ -107,7 +107,7 @@ func checkTokens(tokens token.Tokens, foreign bool) error {
 			brackets--
 		case token.MappingValueType, token.SequenceEntryType, token.MappingKeyType, token.AnchorType, token.TagType:
 			if t.Type == token.MappingValueType && i > 0 {
-				column = tokens[i-1].Position.Column // of the key
+				column = tokens[i-1].Position.Column // the key's column
 			}
 			for len(columns) > 0 && columns[len(columns)-1] >= column {
 				columns = columns[:len(columns)-1]
@@ -127,8 +127,8 @@ func checkTokens(tokens token.Tokens, foreign bool) error {
 	return nil
 }
 
-// checkDocuments returns an *Error when there is something after the first document, even an empty one: decoders would
-// take that, and ignore what follows.
+// checkDocuments returns an *Error if anything follows the first document, even if that document is empty. Decoders
+// would silently ignore the rest.
 func checkDocuments(tokens token.Tokens) error {
 	begun, ended, directive := false, false, false
 	for _, t := range tokens {
@@ -149,7 +149,7 @@ func checkDocuments(tokens token.Tokens) error {
 	return nil
 }
 
-// checkTree checks what the decoder would make of the file.
+// checkTree limits the number of values after alias expansion.
 func checkTree(root *ast.File) error {
 	for _, document := range root.Docs {
 		if document.Body == nil {
@@ -166,10 +166,10 @@ func checkTree(root *ast.File) error {
 	return nil
 }
 
-// weights are how many values the anchors of a document have, by name.
+// weights maps each anchor of a document to its number of values.
 type weights map[string]int
 
-// of returns how many values a node has, those that its aliases stand for included: ValuesMax+1 when there are more.
+// of returns the number of values in a node after alias expansion, capped at ValuesMax+1.
 func (w weights) of(node ast.Node) int {
 	n := 1
 	switch node := node.(type) {
@@ -192,7 +192,7 @@ func (w weights) of(node ast.Node) int {
 		n = w.of(node.Value)
 	case *ast.AnchorNode:
 		name := node.Name.GetToken().Value
-		w[name] = ValuesMax + 1 // for an alias within, which would never end
+		w[name] = ValuesMax + 1 // an alias inside its own anchor would expand forever
 		n = w.of(node.Value)
 		w[name] = n
 	case *ast.AliasNode:

@@ -9,7 +9,7 @@ import (
 	"unicode/utf16"
 )
 
-// Read returns the bytes of a file for Document. It reads no more than it must to see that there are too many.
+// Read returns the content of a file for Document. It reads at most one byte more than BytesMax.
 func Read(name string) ([]byte, error) {
 	file, err := os.Open(name)
 	if err != nil {
@@ -26,8 +26,8 @@ func Read(name string) ([]byte, error) {
 	return raw, nil
 }
 
-// Decode returns text as UTF-8 without a byte order mark and with \n as the end of lines. It knows UTF-16, as Windows
-// saves "Unicode", with a mark or without.
+// Decode returns text as UTF-8 without a byte order mark, and with \n line endings. It also accepts UTF-16, which
+// Windows calls "Unicode", with or without a byte order mark.
 func Decode(raw []byte) []byte {
 	text, marked := bytes.CutPrefix(raw, []byte("\xef\xbb\xbf"))
 	if !marked {
@@ -41,8 +41,8 @@ func Decode(raw []byte) []byte {
 	return bytes.ReplaceAll(bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n")), []byte("\r"), []byte("\n"))
 }
 
-// utf16Order returns the order of bytes of UTF-16, and nil of anything else. Without a mark it goes by the first
-// character, which is ASCII in all files that are read here, and no file begins with a zero.
+// utf16Order returns the byte order of UTF-16 text, or nil for any other text. Without a byte order mark, it uses the
+// first character, which is nonzero ASCII in all supported files.
 func utf16Order(raw []byte) binary.ByteOrder {
 	if len(raw) < 2 || len(raw)%2 != 0 {
 		return nil

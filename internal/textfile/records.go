@@ -5,17 +5,17 @@ import (
 	"fmt"
 )
 
-// RecordBytesMax bounds a row of the tables that raftmark writes and reads again; theirs have some hundred.
+// RecordBytesMax bounds a row of the CSV files that raftmark reads back. Its own rows have a few hundred bytes.
 const RecordBytesMax = 64 << 10
 
-// Records looks at a table in CSV while it is read, because a reader of CSV keeps a whole row in memory, and a small
-// compressed file can hold an endless one. The zero value is ready.
+// Records limits the row length of a CSV stream. A CSV reader keeps a whole row in memory, and a small compressed file
+// can contain a huge one. The zero value is ready to use.
 type Records struct {
-	length int  // of the row so far
-	quoted bool // a newline is a part of the row
+	length int  // bytes in the current row
+	quoted bool // inside quotes, where a newline does not end the row
 }
 
-// Check takes the next bytes of the table. It returns an error when a row is longer than RecordBytesMax.
+// Check consumes the next bytes of the stream. It returns an error if a row is longer than RecordBytesMax.
 func (r *Records) Check(p []byte) error {
 	for len(p) > 0 && r.length <= RecordBytesMax {
 		end := bytes.IndexByte(p, '\n') + 1

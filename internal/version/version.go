@@ -12,26 +12,24 @@ import (
 	"golang.org/x/mod/module"
 )
 
-// modulePath is that of this module.
 const modulePath = "github.com/raftmark/raftmark"
 
-// unknown is what the toolchain calls the version of sources that it knows nothing of.
+// unknown is the toolchain's placeholder for an unknown version.
 const unknown = "(devel)"
 
-// Build is what a program was built from.
+// Build identifies the sources and the toolchain of a program.
 type Build struct {
-	// Version is a tag, a pseudo-version, or "(devel)" when it is not known.
+	// Version is a tag, a pseudo-version, or "(devel)" if it is unknown.
 	Version string
-	// Commit is what git knows the commit by: its hash, of 12 digits at least, or its tag where the sources say no more;
-	// "" when it is not known.
+	// Commit is a git hash of at least 12 digits, or a tag if the hash is not available. It is "" if it is unknown.
 	Commit string
-	// Dirty: the commit's files had been changed.
+	// Dirty is set if the working tree had uncommitted changes.
 	Dirty bool
 	// Go is the version of the toolchain.
 	Go string
 }
 
-// String is the line that people are shown.
+// String returns the build as one line for display.
 func (b Build) String() string {
 	text := b.Version
 	if b.Commit != "" && b.Commit != b.Version {
@@ -46,7 +44,7 @@ func (b Build) String() string {
 //go:embed archive.txt
 var archive string
 
-// Of returns what this program was built from.
+// Of returns the build of the running program.
 func Of() Build {
 	_, file, _, _ := runtime.Caller(0)
 	info, ok := debug.ReadBuildInfo()
@@ -56,7 +54,7 @@ func Of() Build {
 	return of(file, archive, info)
 }
 
-// of asks the sources first. The toolchain takes any repository around them for theirs.
+// of prefers the information in the sources, because the toolchain stamps any repository that contains them.
 func of(file, archive string, info *debug.BuildInfo) Build {
 	b, ok := ofDir(file)
 	if !ok {
@@ -69,7 +67,7 @@ func of(file, archive string, info *debug.BuildInfo) Build {
 	return b
 }
 
-// ofFolder reads MODULE@VERSION from the path of a source file, which is in the module cache or in an unpacked zip.
+// ofDir parses MODULE@VERSION from the path of a source file in the module cache or in an unpacked zip.
 func ofDir(file string) (Build, bool) {
 	_, after, found := strings.Cut(file, modulePath+"@")
 	version, _, _ := strings.Cut(after, "/")
@@ -77,7 +75,7 @@ func ofDir(file string) (Build, bool) {
 	return Build{Version: version, Commit: commitOf(version)}, found && version != "v0.0.0"
 }
 
-// commitOf returns the commit of a pseudo-version. A tag is the name of its own.
+// commitOf returns the commit of a pseudo-version. It returns a tag unchanged.
 func commitOf(version string) string {
 	if commit, err := module.PseudoVersionRev(version); err == nil {
 		return commit
@@ -85,15 +83,15 @@ func commitOf(version string) string {
 	return version
 }
 
-// described is what git says of a commit after a tag: the tag, how many commits ago, and the commit.
+// described matches the output of git describe for a commit after a tag: TAG-DISTANCE-gHASH.
 var described = regexp.MustCompile(`^(.+)-[0-9]+-g[0-9a-f]+$`)
 
-// ofArchive reads archive.txt, which git filled in if the sources are from an archive of a commit.
+// ofArchive parses archive.txt, which git archive fills in.
 func ofArchive(text string) (Build, bool) {
 	fields := map[string]string{}
 	for line := range strings.Lines(text) {
 		name, value, _ := strings.Cut(strings.TrimSpace(line), " ")
-		// A git that does not know a placeholder leaves it as it is.
+		// Git leaves placeholders that it does not support unexpanded.
 		if !strings.ContainsAny(value, "$%") {
 			fields[name] = value
 		}
@@ -111,8 +109,8 @@ func ofArchive(text string) (Build, bool) {
 	return Build{Version: module.PseudoVersion("v0", tag, time.Unix(seconds, 0).UTC(), commit[:12]), Commit: commit}, true
 }
 
-// ofToolchain reads the toolchain's stamp. That of another module is of another repository, unless it is one below this
-// one; and so is a commit without a version, for the toolchain found no module where the repository begins.
+// ofToolchain reads the toolchain's VCS stamp. It ignores a stamp from another repository: the main module is neither
+// this one nor nested in it, or it has no version because the repository's root has no module.
 func ofToolchain(info *debug.BuildInfo) Build {
 	if info.Main.Path != modulePath && !strings.HasPrefix(info.Main.Path, modulePath+"/") {
 		return Build{Version: unknown}

@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/internal/node/telemetry"
 )
 
-// item is an entry of an account: a cause, the node concerned, and how the cause took the time.
+// item identifies what time is attributed to: a cause, the node concerned, and how the cause took the time.
 type item struct {
 	code Code
 	node uint64
@@ -267,7 +267,7 @@ func (b *bill) chargeElection(r *Request) {
 	if b.stage == sendLag {
 		return
 	}
-	// A client that was turned away needs time to find the new leader, also after the election.
+	// A rejected client needs time to find the new leader, even after the election.
 	if r.Retried && (b.stage == toLeader || b.stage == untraced) {
 		for _, kind := range []telemetry.Kind{Leaderless, LeaderChanged} {
 			if fraction, by := b.covered(kind, anyNode, b.from-findLeaderMax, b.to); fraction > 0 {
@@ -278,10 +278,10 @@ func (b *bill) chargeElection(r *Request) {
 	b.chargeBlocked(Leaderless, anyNode, Election, "without a leader")
 }
 
-// chargeQueue charges a wait for a limit. The limit is the cause as far as the work ahead took its usual time.
-// Whatever delayed that work is the cause of the rest.
+// chargeQueue charges a wait for a limit. The usual duration of the work ahead is charged to the limit. The rest is
+// charged to the causes that delayed that work.
 func (b *bill) chargeQueue(ahead []charge, limit item) {
-	usual := func(c charge) bool { return c.code != LinkLoss } // also if most round trips lose a packet
+	usual := func(c charge) bool { return c.code != LinkLoss } // even if most round trips lose a packet
 	total := 0.0
 	for _, c := range ahead {
 		if usual(c) {
@@ -312,8 +312,8 @@ func (b *bill) chargeLike(others []charge) {
 	}
 }
 
-// chargeStage charges the floor of a stage to the resource that the stage uses. The rest goes to the disturbances that
-// were measured at that time, the more specific ones first, and what remains to the resource again.
+// chargeStage charges the minimum time of a stage to the resource that the stage uses. It charges the excess to the
+// disturbances measured at that time, the more specific ones first, and any remainder to the resource.
 func (b *bill) chargeStage() {
 	own := b.resource()
 	b.charge(own, float64(b.floor(b.segment)))

@@ -58,8 +58,8 @@ func (b *bill) runQueueShare(node uint64) float64 {
 	return first*fraction + (1-first)*min(fraction, max(0, fraction-usual)/(1-usual))
 }
 
-// chargeRunQueue charges the wait for a CPU at either end of the segment. On a shared host, the garbage collectors of
-// all nodes are its cause as far as they occupied the CPUs.
+// chargeRunQueue charges the wait for a CPU at either end of the segment. On a shared host, it charges garbage
+// collection for the fraction of the time in which the collectors of any node occupied the CPUs.
 func (b *bill) chargeRunQueue() {
 	share, by := b.runQueueShare(b.node), b.node
 	if other := b.runQueueShare(b.peer); other > share {

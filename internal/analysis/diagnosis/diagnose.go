@@ -71,7 +71,7 @@ type Cause struct {
 // Finding is the diagnosis of one metric.
 type Finding struct {
 	Metric Metric
-	Time   Micros  // that the causes divide
+	Time   Micros  // the total that is divided among the causes
 	Causes []Cause // largest first; the shares add up to 1
 	// Named is set if the first cause stands out. Otherwise the shares are only a breakdown.
 	Named   bool
@@ -91,7 +91,7 @@ type Diagnosis struct {
 }
 
 // Reason returns the named cause that cost the requests the most time, or false if nothing stands out. If the load was
-// not sustained, a named cause of that takes precedence. The cause of the outages in fault trials comes last.
+// not sustained, the cause of the throughput limit takes precedence. The cause of outages in fault trials comes last.
 func (d *Diagnosis) Reason() (Cause, bool) {
 	var best *Finding
 	for i := range d.Findings {
@@ -125,7 +125,7 @@ func (d *Diagnosis) Causes() []Cause {
 // ledger holds the mean time per request of each item.
 type ledger map[item]float64
 
-// ledgers holds those of the groups of requests.
+// ledgers holds one ledger per group of requests.
 type ledgers struct {
 	ordinary, slow, all ledger
 	accountants         []*accountant
@@ -262,7 +262,7 @@ func throughput(beyond []*Recording, below facts) Finding {
 	return f
 }
 
-// newFinding ranks the causes by their time. l has the evidence.
+// newFinding ranks the causes by their time. l provides the evidence.
 func newFinding(metric Metric, l ledger, timeOf func(Code) float64, facts facts) Finding {
 	f, total := Finding{Metric: metric}, 0.0
 	for _, code := range Codes() {

@@ -213,8 +213,8 @@ func (r *Recording) keepSpans(spans []Span) {
 // retransmitTimeout is the minimum retransmission timeout of Linux.
 const retransmitTimeout Micros = 200_000
 
-// reach returns until when a span can delay a request. A lost packet blocks the messages behind it, and reduces the
-// congestion window, after it was counted.
+// reach returns the latest time at which a span can delay a request. A lost packet still blocks the messages behind it,
+// and reduces the congestion window, after it was counted.
 func (s *Span) reach() Micros {
 	if s.Kind == telemetry.Retransmits {
 		return s.To + retransmitTimeout

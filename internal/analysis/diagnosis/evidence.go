@@ -152,7 +152,7 @@ func (f facts) limit() string {
 	return fmt.Sprintf("%.0f of %.0f ops/s were completed.", f.perSecond(f.completed), f.perSecond(f.offered))
 }
 
-// notes says what the recordings lack.
+// notes describes the measurements that the recordings lack.
 func notes(recordings []*Recording) (notes []string) {
 	add := func(format string, args ...any) {
 		if note := fmt.Sprintf(format, args...); !slices.Contains(notes, note) {

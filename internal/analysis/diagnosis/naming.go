@@ -10,8 +10,8 @@ import (
 const (
 	// A cause dominates a metric with a majority of its time, or with a plurality and twice the share of the next one.
 	majority, plurality        = 0.5, 0.4
-	medianMin           Micros = 1_000  // that the cause adds to the median
-	tailMin             Micros = 10_000 // that the cause adds to the slowest 1%
+	medianMin           Micros = 1_000  // minimum time that the cause must add to the median
+	tailMin             Micros = 10_000 // minimum time that it must add to the slowest 1%
 	// In a short run, one hiccup of the host fills the slowest 1%. A cause without a recorded event must therefore
 	// recur in stallsMin separate stalls, or add longStall.
 	stallsMin        = 3
@@ -25,7 +25,7 @@ func (f *Finding) name(minimum Micros) {
 	f.Named = top.Code != Unknown && dominates && top.Time >= minimum
 }
 
-// unless withdraws the name of a cause that lacks evidence, and says why.
+// unless clears Named if the cause lacks evidence, and adds the reason to the summary.
 func (f *Finding) unless(lacking bool, why string) {
 	if f.Named && lacking {
 		f.Named = false

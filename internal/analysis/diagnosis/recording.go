@@ -45,8 +45,8 @@ type Recording struct {
 	Offered   int `json:"offered"`
 	Completed int `json:"completed"`
 	Reads     int `json:"reads,omitempty"` // among the offered operations
-	// Requests is the number of requests from which the samples were drawn, and Skipped that of the requests whose
-	// telemetry was lost. Only writes are requests, unless there are none.
+	// Requests is the number of requests from which the samples were drawn. Skipped counts the requests whose telemetry
+	// was lost. Only writes count as requests, unless there are no writes.
 	Requests int `json:"requests"`
 	Skipped  int `json:"skipped,omitempty"`
 	// Body is a sample of the fastest 99% and Tail one of the slowest 1%, both evenly spaced by rank, fastest first.

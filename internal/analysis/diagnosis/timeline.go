@@ -35,7 +35,7 @@ type timeline struct {
 	series     map[seriesKey][]mark // stages are strictly ordered by term and index
 	measured   map[uint64][]telemetry.Kind
 	voters     []uint64
-	gaps       []Span // in which a leader's journal is incomplete
+	gaps       []Span // intervals in which a leader's journal is incomplete
 	clockError Micros
 }
 
@@ -192,7 +192,7 @@ func (t *timeline) path(leader, node, term, index uint64) *Path {
 	return p
 }
 
-// addWindowWait notes what an entry waited for, if it was not sent at once.
+// addWindowWait records why an entry waited, if it was not sent immediately.
 func (t *timeline) addWindowWait(c *Commit, p *Path) {
 	if p.Released <= c.Batched {
 		return

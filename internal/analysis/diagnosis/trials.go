@@ -18,7 +18,7 @@ func OfArm(r *result.Result, arm *result.Arm, recordings []Recording) Diagnosis 
 	return d
 }
 
-// WithoutFaults returns the diagnosis without that of the fault trials.
+// WithoutFaults returns the diagnosis without the findings of the fault trials.
 func (d *Diagnosis) WithoutFaults() Diagnosis {
 	steady := *d
 	steady.Trials = ""

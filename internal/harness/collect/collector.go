@@ -22,18 +22,18 @@ const (
 	fillTarget     = 0.6
 	requestTimeout = 2 * time.Second
 	responseMax    = 64 << 20
-	// keptMax bounds the bytes of a collector. Beyond it, of every two polls the one with the slower commit is kept.
+	// keptMax bounds a collector's memory in bytes. Above it, only the poll with the slower commit of each pair is kept.
 	keptMax = 32 << 20
 )
 
-// errNoRoute is the error of a node that does not have a route, because it is of an earlier release.
+// errNoRoute means that a node does not serve a route, because it runs an earlier release.
 var errNoRoute = errors.New("404 Not Found")
 
 // Source is one process.
 type Source struct {
 	// Read returns its encoded journal after a time on its own clock.
 	Read func(ctx context.Context, after time.Duration) ([]byte, error)
-	// Clock converts a time to the collector's clock, with a bound on the error. nil is the same clock.
+	// Clock converts a time to the collector's clock, with a bound on the error. It is nil if the clocks are the same.
 	Clock func(at time.Duration) (here, bound time.Duration)
 }
 
@@ -82,8 +82,8 @@ type poll struct {
 // Collector polls sources until it is stopped. A source that fails is asked again at the next poll.
 type Collector struct {
 	sources []Source
-	read    []time.Duration // by source: until when
-	errs    []error         // by source: of the last poll
+	read    []time.Duration // per source: the time up to which it has been read
+	errs    []error         // per source: the error of the last poll
 	polls   []poll
 	stop    chan struct{}
 	done    chan struct{}
@@ -164,7 +164,7 @@ func thin(polls []poll, limit int) []poll {
 	return kept
 }
 
-// Stop polls once more.
+// Stop polls one last time, and stops the collector.
 func (c *Collector) Stop() {
 	close(c.stop)
 	<-c.done

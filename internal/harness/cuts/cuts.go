@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/netlab/wire"
 )
 
-// Cuts are what faults have cut in a lab, by the node that each names. Nil has none.
+// Cuts tracks the injected partitions of a lab, per target node. A nil *Cuts has none.
 type Cuts struct {
 	lab *netlab.Lab
 
@@ -21,13 +21,13 @@ type Cuts struct {
 
 type cut struct {
 	ways []wire.Way
-	from int64 // packets that cuts had lost before
+	from int64 // packets already dropped before this cut
 }
 
-// New returns the cuts of a lab in which nothing is cut.
+// New returns the Cuts of a lab that has no partitions yet.
 func New(lab *netlab.Lab) *Cuts { return &Cuts{lab: lab, all: map[uint64]cut{}} }
 
-// Cut has the wire lose what the cuts at a node say, in the place of those of before. Clients reach all nodes.
+// Cut partitions a node from its peers as specified, and replaces its earlier cuts. Clients still reach all nodes.
 func (c *Cuts) Cut(node uint64, members []uint64, cuts ...fault.LinkCut) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -39,7 +39,7 @@ func (c *Cuts) Cut(node uint64, members []uint64, cuts ...fault.LinkCut) error {
 	return c.hold(node, cut{ways: ways, from: lostToCuts(now, ways)})
 }
 
-// Heal undoes what was cut at a node, if anything was.
+// Heal removes a node's cuts, if it has any.
 func (c *Cuts) Heal(node uint64) error {
 	if !c.Has(node) {
 		return nil
@@ -49,8 +49,8 @@ func (c *Cuts) Heal(node uint64) error {
 	return c.hold(node, cut{})
 }
 
-// Lose takes a node's host off the network, and has kill end its processes then, of which nobody hears. It returns the
-// instants of the order, and from which on no packet arrives, by a clock.
+// Lose disconnects a node's host, and then calls kill, so peers do not notice that its processes exit. It returns the
+// time of the request, and the time after which no packet is delivered. Both are read from now.
 func (c *Cuts) Lose(node uint64, now func() time.Duration, kill func() error) (
 	commanded, gone time.Duration, err error,
 ) {
@@ -62,14 +62,14 @@ func (c *Cuts) Lose(node uint64, now func() time.Duration, kill func() error) (
 	return commanded, gone, errors.Join(kill(), c.lab.Forget(int(node)))
 }
 
-// separate loses no time with counting.
+// separate disconnects a host. Unlike Cut, it does not spend time reading the packet counters.
 func (c *Cuts) separate(node uint64) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.hold(node, cut{ways: []wire.Way{{From: int(node)}, {To: int(node)}}})
 }
 
-// hold has the wire lose what a cut says beside those at other nodes. c.mu is held.
+// hold replaces a node's cut, and sends the cuts of all nodes to the wire. c.mu must be held.
 func (c *Cuts) hold(node uint64, one cut) error {
 	if c.all[node] = one; len(one.ways) == 0 {
 		delete(c.all, node)
@@ -81,7 +81,7 @@ func (c *Cuts) hold(node uint64, one cut) error {
 	return c.lab.Wire.CutWays(ways...)
 }
 
-// Has says whether something is cut at a node.
+// Has reports whether a node has any cuts.
 func (c *Cuts) Has(node uint64) bool {
 	if c == nil {
 		return false
@@ -92,7 +92,7 @@ func (c *Cuts) Has(node uint64) bool {
 	return ok
 }
 
-// Hits returns how many packets have met what is cut at a node.
+// Hits returns the number of packets that a node's cuts have dropped.
 func (c *Cuts) Hits(node uint64) (uint64, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -110,7 +110,7 @@ func lostToCuts(r wire.Report, ways []wire.Way) (packets int64) {
 	return packets
 }
 
-// waysOf returns the directions that cuts at a node close: those between nodes.
+// waysOf returns the directions between nodes that a node's cuts block.
 func waysOf(node uint64, members []uint64, cuts []fault.LinkCut) (ways []wire.Way) {
 	for _, cut := range cuts {
 		for _, peer := range members {

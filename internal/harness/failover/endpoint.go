@@ -26,22 +26,22 @@ type endpoint struct {
 
 	mu      sync.Mutex
 	conn    *connection
-	dialed  time.Duration // the last attempt began; 0: there was none
+	dialed  time.Duration // start of the last dial; 0 if there was none
 	dialing sync.WaitGroup
-	busy    bool  // an attempt is under way
-	err     error // of the last one
-	pending int   // requests that were not answered
+	busy    bool  // a dial is in progress
+	err     error // error of the last dial
+	pending int   // requests awaiting a reply
 	since   time.Duration
 }
 
-// silent says whether the node has owed an answer for too long.
+// silent reports whether the node has pending requests and has not replied for SuspectAfter.
 func (e *endpoint) silent() bool {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return e.pending > 0 && e.clock.Now()-e.since > SuspectAfter
 }
 
-// do makes one request. open is the time that a new connection may take as long as.
+// do sends one request. open is the context for dialing, which may outlast the request.
 func (e *endpoint) do(ctx, open context.Context, op *loadgen.Op) error {
 	conn, err := e.begin(open)
 	if err != nil {
@@ -53,23 +53,23 @@ func (e *endpoint) do(ctx, open context.Context, op *loadgen.Op) error {
 	err = conn.Do(ctx, op)
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if e.pending--; !expired(ctx) { // which is no answer
+	if e.pending--; !expired(ctx) { // a timeout is not a reply
 		e.since = e.clock.Now()
 	}
 	if product.IsGone(err) && e.conn == conn {
 		e.conn = nil
-		e.dialing.Go(func() { _ = conn.Close() }) // it has ended already
+		e.dialing.Go(func() { _ = conn.Close() }) // the connection is already broken
 	}
 	return err
 }
 
-// over says whether a request had all its time. Some libraries give up at its deadline, a moment before ctx ends.
+// expired reports whether ctx is done or past its deadline. Some libraries time out just before ctx is done.
 func expired(ctx context.Context) bool {
 	end, ok := ctx.Deadline()
 	return ctx.Err() != nil || ok && !time.Now().Before(end)
 }
 
-// begin returns the connection for a request, or has one made and says that there is none yet.
+// begin returns the connection for a request. If there is none, it dials in the background and returns an error.
 func (e *endpoint) begin(open context.Context) (*connection, error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -104,8 +104,8 @@ func (e *endpoint) connect(open context.Context) {
 	e.conn = &connection{conn}
 }
 
-// close ends the connection. No request is under way, and none begins: that a node had ended it before, or says no
-// farewell, changes nothing that was measured.
+// close closes the connection. No request may be in flight or start afterwards. An error from closing cannot affect the
+// measurement, so it is ignored.
 func (e *endpoint) close() {
 	e.dialing.Wait()
 	if e.conn != nil {

@@ -12,18 +12,18 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// What a client waits for.
+// Timeouts and intervals of the client.
 const (
-	SuspectAfter = 250 * time.Millisecond // without an answer
-	pause        = time.Millisecond       // before a request is made again, and between all of those while no node serves
+	SuspectAfter = 250 * time.Millisecond // time without a reply
+	pause        = time.Millisecond       // before a retry, and between all retries while no node serves
 	dialEvery    = 10 * time.Millisecond
 	dialTimeout  = time.Second
 )
 
-// probeKey is written to see whether a cluster serves.
+// probeKey is the key that WaitReady writes.
 const probeKey = "raftmark:probe"
 
-// ErrClosed ends operations that the target's end has overtaken.
+// ErrClosed is the error of operations that are submitted after Close.
 var ErrClosed = errors.New("the client is closed")
 
 // Dial connects to a node.
@@ -32,23 +32,23 @@ type Dial func(ctx context.Context, n product.Node) (product.Conn, error)
 // Target executes operations on a cluster. It implements [loadgen.Target].
 type Target struct {
 	clock loadgen.Clock
-	open  context.Context // until Close
+	open  context.Context // canceled by Close
 	end   context.CancelFunc
 	nodes []*endpoint
 
-	serves atomic.Int64 // place of the node that acknowledged last; -1 is none
+	serves atomic.Int64 // index of the node that acknowledged last, or -1
 	turn   atomic.Uint64
-	turns  chan struct{} // taken by operations that were refused, one after the other
+	turns  chan struct{} // paces the retries of refused operations
 
 	failed context.Context // its cause is the first fatal error
 	fail   context.CancelCauseFunc
 
 	mu     sync.RWMutex
-	closed bool // no operation is begun any more
+	closed bool // new operations are rejected
 	calls  sync.WaitGroup
 }
 
-// New returns a target that begins to connect with the first operation.
+// New returns a target. It does not connect until the first operation.
 func New(nodes []product.Node, dial Dial, clk loadgen.Clock) *Target {
 	t := &Target{clock: clk, turns: make(chan struct{})}
 	t.open, t.end = context.WithCancel(context.Background())
@@ -88,7 +88,7 @@ func (t *Target) WaitReady(ctx context.Context) error {
 		if err == nil || t.open.Err() != nil || product.IsFatal(err) {
 			return err
 		}
-		// An attempt that ctx interrupts says less than the one before it.
+		// An attempt that ctx interrupts is less informative than the previous one.
 		if reasons[i] == nil || !expired(ctx) && !errors.Is(err, errNotConnected) {
 			reasons[i] = err
 		}
@@ -137,7 +137,7 @@ func (t *Target) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
 	})
 }
 
-// run makes requests until the operation has an outcome.
+// run sends requests until the operation has an outcome.
 func (t *Target) run(ctx context.Context, op *loadgen.Op) (loadgen.Outcome, error) {
 	last := errors.New("no node could be reached")
 	for {
@@ -151,7 +151,7 @@ func (t *Target) run(ctx context.Context, op *loadgen.Op) (loadgen.Outcome, erro
 		case !product.IsRefused(err) && op.Kind.Writes():
 			return loadgen.Unknown, err
 		}
-		// A connection attempt that the deadline interrupts says less than the refusal before it.
+		// A dial that the deadline interrupts is less informative than the previous refusal.
 		interrupted := expired(ctx) && product.IsRefused(err) && product.IsRefused(last)
 		if !errors.Is(err, errNotConnected) && !interrupted {
 			last = err
@@ -180,7 +180,7 @@ func (t *Target) attempt(ctx context.Context, i int, op *loadgen.Op) error {
 	return err
 }
 
-// wait waits a moment, and returns false when ctx has ended.
+// wait sleeps for the retry interval. It returns false if ctx is done first.
 func wait(ctx context.Context) bool {
 	timer := time.NewTimer(pause)
 	defer timer.Stop()
@@ -201,8 +201,8 @@ func (t *Target) awaitTurn(ctx context.Context) bool {
 	}
 }
 
-// giveTurns lets operations that were refused ask again: all of them when a node serves, else one at a time. In a long
-// outage thousands wait, and if each of them asked, they would take the CPU that the election needs.
+// giveTurns releases refused operations for a retry: all of them if a node serves, and otherwise one at a time.
+// Thousands wait during a long outage, and their retries would take the CPU time that the election needs.
 func (t *Target) giveTurns() {
 	for {
 		select {
@@ -216,7 +216,7 @@ func (t *Target) giveTurns() {
 	}
 }
 
-// serving returns the place of the node that acknowledged last, and is not silent; -1 is none.
+// serving returns the index of the node that acknowledged last, or -1 if there is none or it is silent.
 func (t *Target) serving() int {
 	if i := int(t.serves.Load()); i >= 0 && !t.nodes[i].silent() {
 		return i
@@ -229,11 +229,11 @@ func (t *Target) pick() int {
 	if i := t.serving(); i >= 0 {
 		return i
 	}
-	// Silent nodes have their turn, too: one that waits for a leader serves when it has one, whatever it owes.
+	// Include silent nodes: a node that waits for a leader serves once it has one, despite its pending requests.
 	return int(t.turn.Add(1) % uint64(len(t.nodes)))
 }
 
-// Close implements [loadgen.Target]: what was sent and not answered ends Unknown if it writes, all else Failed.
+// Close implements [loadgen.Target]. Writes in flight become Unknown, and all other pending operations Failed.
 func (t *Target) Close() error {
 	t.mu.Lock()
 	t.closed = true

@@ -13,26 +13,26 @@ import (
 	"github.com/raftmark/raftmark/internal/program"
 )
 
-// ErrUnavailable says that there can be no such disk here: the system has no /dev/fuse, or this process may not mount.
+// ErrUnavailable means that the host has no /dev/fuse, or that this process lacks permission to mount.
 var ErrUnavailable = errors.New("cannot mount a FUSE file system on this host")
 
-// Defaults of Options: what ext4 and Linux do (commit=5, vm.dirty_expire_centisecs).
+// Defaults of Options. They match ext4 and Linux (commit=5, vm.dirty_expire_centisecs).
 const (
 	DefaultCommit    = 5 * time.Second
 	DefaultWriteback = 30 * time.Second
 )
 
-// Options say what a disk is made of.
+// Options configure a disk.
 type Options struct {
-	// Folder is the backing folder: what survives is there, as ordinary files. It is made when it is missing.
+	// Folder is the backing directory, which stores the data as ordinary files. It is created if it is missing.
 	Folder string
-	// Mount is where servers find their files, outside of Folder. It is made when it is missing.
+	// Mount is the mount point that servers use. It must be outside Folder, and is created if it is missing.
 	Mount string
-	// Program has [Main] behind its command [program.Disk]. Empty is this program.
+	// Program is an executable that runs [Main] for its command [program.Disk]. Default: this program.
 	Program string
-	// Commit is how often names become durable when nothing syncs. 0 is DefaultCommit.
+	// Commit is the interval at which directory operations become durable without a sync. Default: DefaultCommit.
 	Commit time.Duration
-	// Writeback is the age at which data becomes durable when nothing syncs it; it is looked at once every Commit. 0 is
+	// Writeback is the age at which data becomes durable without a sync. It is checked once per Commit. Default:
 	// DefaultWriteback.
 	Writeback time.Duration
 }
@@ -48,7 +48,7 @@ func (o Options) WithDefaults() Options {
 	return o
 }
 
-// Validate returns all that is wrong with the options.
+// Validate returns all validation errors of the options.
 func (o Options) Validate() error {
 	var errs []error
 	if o.Folder == "" {
@@ -69,38 +69,38 @@ func (o Options) Validate() error {
 	return errors.Join(errs...)
 }
 
-// within reports whether a path is a folder or in it.
+// within reports whether path is the given directory or is inside it.
 func within(folder, path string) bool {
 	way, err := filepath.Rel(folder, path)
 	return err == nil && way != ".." && !strings.HasPrefix(way, "../")
 }
 
-// Counts says what came to a disk since its start.
+// Counts holds a disk's operation counters since its start.
 type Counts struct {
-	// Syncs are those that were asked for: fsync, fdatasync, msync, and each write with O_SYNC or O_DSYNC.
+	// Syncs counts the requested syncs: fsync, fdatasync, msync, and each write with O_SYNC or O_DSYNC.
 	Syncs uint64 `json:"syncs"`
-	// HeldSyncs had to wait as the disk hung or was slow.
+	// HeldSyncs counts the syncs that a stalled or slow disk delayed.
 	HeldSyncs uint64 `json:"held_syncs"`
-	// HeldWrites are writes and changes of names that had to wait behind a sync, as the disk hung.
+	// HeldWrites counts the writes and directory operations that blocked behind a stalled sync.
 	HeldWrites uint64 `json:"held_writes"`
-	// Waiting are the operations that wait at this moment.
+	// Waiting is the number of operations that are blocked now.
 	Waiting int `json:"waiting"`
 }
 
-// Disk is a file system that runs. Its methods may be called at any time, from any goroutine.
+// Disk is a mounted file system. It is safe for concurrent use.
 type Disk struct {
 	child *child.Worker
 	mount string
 }
 
-// Start mounts a disk, and returns when servers can use it. ctx bounds the start only. What an earlier disk left at the
-// same place when it was killed is cleaned up. The error is [ErrUnavailable] where there can be none.
+// Start mounts a disk, and returns when servers can use it. ctx bounds only the start. It removes a stale mount that a
+// killed disk process left at the mount point. It returns [ErrUnavailable] if the host cannot mount a disk.
 func Start(ctx context.Context, o Options) (*Disk, error) {
 	o = o.WithDefaults()
 	if err := o.Validate(); err != nil {
 		return nil, err
 	}
-	for _, path := range []*string{&o.Folder, &o.Mount} { // the process may see another working directory
+	for _, path := range []*string{&o.Folder, &o.Mount} { // the disk process may have another working directory
 		absolute, err := filepath.Abs(*path)
 		if err != nil {
 			return nil, err
@@ -125,7 +125,7 @@ func Start(ctx context.Context, o Options) (*Disk, error) {
 	return d, nil
 }
 
-// Stall makes the disk hang until [Disk.Heal]: no sync ends, and once one waits, no write does.
+// Stall blocks all syncs until [Disk.Heal]. Once a sync is waiting, writes block too.
 func (d *Disk) Stall() error { return d.do(command{Stall: true}) }
 
 // Slow makes each sync take longer by delay, until [Disk.Heal].
@@ -136,18 +136,17 @@ func (d *Disk) Slow(delay time.Duration) error {
 	return d.do(command{Slow: delay})
 }
 
-// Heal ends Stall and Slow: what waits goes on.
+// Heal undoes Stall and Slow, and releases blocked operations.
 func (d *Disk) Heal() error { return d.do(command{Heal: true}) }
 
-// WriteBack makes durable what was written so far, as Linux does by itself after half a minute. A disk that hangs
-// cannot.
+// WriteBack makes all earlier writes durable, as Linux writeback does after 30 s. It fails if the disk is stalled.
 func (d *Disk) WriteBack() error { return d.do(command{WriteBack: true}) }
 
-// Cut is a power loss. When it returns, the backing folder has what was durable, and stays like that. Each operation
-// since fails with EIO. What survived is seen by a new disk on the same folder, after [Disk.Close].
+// Cut simulates a power loss. When it returns, the backing directory contains only the durable state, and all later
+// operations fail with EIO. To read the surviving data, call [Disk.Close] and start a new disk on the same directory.
 func (d *Disk) Cut() error { return d.do(command{Cut: true}) }
 
-// Counts returns what came to the disk so far.
+// Counts returns the disk's operation counters.
 func (d *Disk) Counts() (Counts, error) {
 	a, err := d.call(context.Background(), command{Counts: true})
 	return a.Counts, err
@@ -170,10 +169,10 @@ func (d *Disk) call(ctx context.Context, c command) (a answer, err error) {
 	return a, nil
 }
 
-// Close heals the disk and unmounts it, also when servers still use it: they get errors. Without a cut, what was
-// written stays. It may be called again.
+// Close heals and unmounts the disk. Servers that still use it get errors. Without a Cut, all written data is kept.
+// Close is idempotent.
 func (d *Disk) Close() error {
 	err := d.child.Close()
-	_, cleanErr := clean(d.mount) // one that lives is another's
+	_, cleanErr := clean(d.mount) // a live mount belongs to another disk
 	return errors.Join(err, cleanErr)
 }

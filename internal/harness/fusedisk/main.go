@@ -9,9 +9,9 @@ import (
 	"github.com/raftmark/raftmark/internal/interrupt"
 )
 
-// command is a line that the disk's process reads. Each has one of these, and gets one answer.
+// command is one line of input to the disk process. It has exactly one field set, and gets one answer.
 type command struct {
-	Start     *Options      `json:"start,omitempty"` // the first one
+	Start     *Options      `json:"start,omitempty"` // must be the first command
 	Stall     bool          `json:"stall,omitempty"`
 	Slow      time.Duration `json:"slow,omitempty"`
 	Heal      bool          `json:"heal,omitempty"`
@@ -22,14 +22,14 @@ type command struct {
 
 type answer struct {
 	Error       string `json:"error,omitempty"`
-	Unavailable bool   `json:"unavailable,omitempty"` // what ErrUnavailable says
+	Unavailable bool   `json:"unavailable,omitempty"` // the error is ErrUnavailable
 	Counts      Counts `json:"counts"`
 }
 
-// Main is the disk's process: it reads commands until in ends, and unmounts then. A program that starts disks has it
-// behind its command [program.Disk].
+// Main runs the disk process. It reads commands until in is closed, and then unmounts. A program that starts disks must
+// call it for its command [program.Disk].
 func Main(in io.Reader, out io.Writer) (err error) {
-	interrupt.OutlivePipes() // or it would end without unmounting when nobody hears its answer
+	interrupt.OutlivePipes() // SIGPIPE would kill the process before it unmounts
 	var s served
 	defer func() { err = errors.Join(err, s.close()) }()
 	commands, answers := json.NewDecoder(in), json.NewEncoder(out)
@@ -45,7 +45,7 @@ func Main(in io.Reader, out io.Writer) (err error) {
 			a.Error, a.Unavailable = err.Error(), errors.Is(err, ErrUnavailable)
 		}
 		if err := answers.Encode(a); err != nil {
-			return nil // nobody is there any more
+			return nil // the parent has exited
 		}
 	}
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/fusedisk/internal/volume"
 )
 
-// served is what the disk's process serves.
+// served is the volume that the disk process has mounted.
 type served struct {
 	at     string
 	volume *volume.Volume
@@ -49,13 +49,13 @@ func (s *served) start(o Options) error {
 	if err := errors.Join(os.MkdirAll(o.Folder, 0o755), os.MkdirAll(o.Mount, 0o755)); err != nil {
 		return err
 	}
-	syscall.Umask(0) // the kernel has applied that of who makes a file
+	syscall.Umask(0) // the kernel has already applied the caller's umask
 	v, err := volume.New(volume.Options{Folder: o.Folder, Commit: o.Commit, Writeback: o.Writeback})
 	if err != nil {
 		return err
 	}
 	if err := v.Mount(o.Mount); err != nil {
-		_ = v.Close() // it holds nothing yet
+		_ = v.Close() // it has no data yet
 		err = fmt.Errorf("mount at %s: %w", o.Mount, err)
 		if errors.Is(err, syscall.EPERM) || errors.Is(err, syscall.EACCES) || errors.Is(err, syscall.ENODEV) {
 			return fmt.Errorf("%w: %w", ErrUnavailable, err)
@@ -66,7 +66,7 @@ func (s *served) start(o Options) error {
 	return nil
 }
 
-// available says why there can be no disk, as far as that can be told before.
+// available returns an error if /dev/fuse cannot be opened. Mounting may still fail.
 func available() error {
 	device, err := os.OpenFile("/dev/fuse", os.O_RDWR, 0)
 	if err != nil {
@@ -79,9 +79,9 @@ func (s *served) close() error {
 	if s.volume == nil {
 		return nil
 	}
-	s.volume.Heal() // the system waits for what waits
+	s.volume.Heal() // the kernel would wait for blocked operations
 	return errors.Join(volume.Unmount(s.at), s.volume.Close())
 }
 
-// clean takes away what disks that were killed left at a place, and reports whether one is there that lives.
+// clean removes stale mounts of killed disk processes, and reports whether a live mount remains.
 func clean(at string) (live bool, err error) { return volume.Clean(at) }

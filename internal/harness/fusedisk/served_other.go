@@ -4,7 +4,7 @@ package fusedisk
 
 import "fmt"
 
-// served is nothing: only Linux has what it takes.
+// served is a stub, because disks require Linux.
 type served struct{}
 
 func (served) do(command) (answer, error) {

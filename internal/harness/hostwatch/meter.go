@@ -27,7 +27,7 @@ type Sample struct {
 	Span
 	Others float64 // the fraction of all CPUs that other processes used
 	Own    float64 // the fraction that the measurement's own processes used
-	Top    string  `json:",omitempty"` // the name of the one that used the most
+	Top    string  `json:",omitempty"` // the name of the other process that used the most
 	Pauses []Span  `json:",omitempty"`
 }
 
@@ -64,7 +64,7 @@ func start(cmd *exec.Cmd) *Meter {
 			}
 			m.Add(s)
 		}
-		_, _ = out.Close(), cmd.Wait() // the samples so far stay valid, however it ended
+		_, _ = out.Close(), cmd.Wait() // the samples stay valid, whatever the exit status
 	}()
 	return m
 }
@@ -76,7 +76,7 @@ func (m *Meter) Add(samples ...Sample) {
 	m.samples = append(m.samples, samples...)
 }
 
-// Stop ends the process that Start started.
+// Stop kills the process that Start started.
 func (m *Meter) Stop() {
 	if m != nil {
 		m.stop()

@@ -32,7 +32,7 @@ func (m *Meter) awaitQuiet(ctx context.Context, now func() time.Duration, limit 
 	from := now()
 	quiet, err := await.Until(ctx, limit, func() bool {
 		last := m.Last(time.Second)
-		return len(last) > 0 && len(last.Busy()) == 0 || now()-from > limit/3 && m.Last(0) == nil // or it cannot watch
+		return len(last) > 0 && len(last.Busy()) == 0 || now()-from > limit/3 && m.Last(0) == nil // or no samples arrive
 	})
 	if err != nil {
 		return exit.Error{Code: exit.Interrupted, Err: fmt.Errorf("interrupted: %w", err)}

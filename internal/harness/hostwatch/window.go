@@ -13,13 +13,13 @@ import (
 )
 
 const (
-	// BusyMin is the fraction of the CPUs from which other processes make a sample busy.
+	// A sample is busy if other processes used at least the fraction BusyMin of the CPUs.
 	BusyMin = 0.25
 	// A window is disturbed if this fraction of it is busy, or if it has a pause this long. Shorter pauses are usually
 	// the host's reaction to the load, and would recur in a repeated run.
 	disturbedMin = 0.05
 	longPause    = 100 * time.Millisecond
-	// pausedMin is the fraction of the time from which shorter pauses are reported.
+	// Shorter pauses are reported if they make up at least the fraction pausedMin of the time.
 	pausedMin = 0.005
 )
 

@@ -77,7 +77,7 @@ type watcher struct {
 	seen  map[raft.NodeID]server.Raft // the last reply of each node
 	ends  []raft.Index                // the highest last index at recent polls
 	terms terms
-	// The event files were read this often for this term.
+	// reads counts how often the event files were read for the term readFor.
 	readFor raft.Term
 	reads   int
 }

@@ -16,21 +16,21 @@ import (
 )
 
 const (
-	// answerWithin bounds a request: a node that joins may need a snapshot.
+	// answerWithin bounds a request. It is long because a joining node may need a snapshot.
 	answerWithin   = 5 * time.Minute
 	answerBytesMax = 1 << 20
 )
 
-// Add has the cluster that runs in dir start one more node, which joins it.
+// Add starts a new node, and adds it to the cluster that runs in dir.
 func Add(ctx context.Context, dir string) (Node, error) { return ask(ctx, dir, "/add", Node{}) }
 
-// Remove has it remove a node for ever, and stop it.
+// Remove permanently removes a node from the cluster that runs in dir, and stops the node.
 func Remove(ctx context.Context, dir string, id raft.NodeID) error {
 	_, err := ask(ctx, dir, "/remove", Node{ID: id})
 	return err
 }
 
-// ask has the process that looks after the cluster in dir do something.
+// ask sends a request to the supervisor of the cluster in dir.
 func ask(ctx context.Context, dir, path string, asked Node) (answer Node, err error) {
 	s, running, err := Running(dir)
 	if err != nil {

@@ -18,27 +18,27 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// Names in the folder of a local cluster.
+// File names in the directory of a local cluster.
 const (
 	StateFile = "cluster.json"
 	lockFile  = "cluster.lock"
 )
 
-// stateVersion is the newest version of the state file that is known, see package fileversion.
+// stateVersion is the newest supported version of the state file; see package fileversion.
 const stateVersion = 1
 
-// State is what a cluster that runs leaves for others to find.
+// State describes a running cluster to other processes. It is the content of StateFile.
 type State struct {
-	PID       int           `json:"pid"` // of the process that looks after the nodes
+	PID       int           `json:"pid"` // the supervisor's process ID
 	Started   time.Time     `json:"started"`
 	Transport string        `json:"transport"`
-	Leader    raft.NodeID   `json:"leader"` // at the start
-	Keeper    string        `json:"keeper"` // where that process takes requests, host:port
+	Leader    raft.NodeID   `json:"leader"` // the leader at startup
+	Keeper    string        `json:"keeper"` // the supervisor's host:port
 	Nodes     []Node        `json:"nodes"`
-	Missing   []raft.NodeID `json:"missing,omitempty"` // members without data, at the start
+	Missing   []raft.NodeID `json:"missing,omitempty"` // members that had no data at startup
 }
 
-// Node is one of its nodes.
+// Node describes one node of the cluster.
 type Node struct {
 	ID     raft.NodeID `json:"id"`
 	Client string      `json:"client"`
@@ -46,14 +46,14 @@ type Node struct {
 	Dir    string      `json:"dir"`
 }
 
-// StateOf returns the state of a cluster that this process looks after.
+// StateOf returns the state of a cluster that this process supervises.
 func StateOf(c *cluster.Cluster, leader raft.NodeID, transport string) State {
 	return State{
 		PID: os.Getpid(), Started: time.Now().UTC(), Transport: transport, Leader: leader, Nodes: nodesOf(c),
 	}
 }
 
-// Node returns the node with the id, which the state has.
+// Node returns the node with the given ID, which must be in the state.
 func (s State) Node(id raft.NodeID) Node {
 	i := slices.IndexFunc(s.Nodes, func(n Node) bool { return n.ID == id })
 	return s.Nodes[max(i, 0)]
@@ -80,8 +80,8 @@ func (s State) write(dir string) error {
 	return nil
 }
 
-// Lock takes the folder's lock, which is held as long as a cluster runs there, by whatever process: so a state file
-// that a crash left behind is told from one that is true. ok is false when another process holds it.
+// Lock locks the cluster directory. The supervisor holds the lock while the cluster runs, which distinguishes a current
+// state file from one that a crash left behind. ok is false if another process holds the lock.
 func Lock(dir string) (release func(), ok bool, err error) {
 	file, err := os.OpenFile(filepath.Join(dir, lockFile), os.O_RDWR|os.O_CREATE, 0o644)
 	if err != nil {
@@ -99,7 +99,7 @@ func Lock(dir string) (release func(), ok bool, err error) {
 	return func() { _ = file.Close() }, true, nil
 }
 
-// Read returns what the last cluster in dir left, or false when there is nothing.
+// Read returns the state of the last cluster that ran in dir. ok is false if there is no state file.
 func Read(dir string) (s State, ok bool, err error) {
 	text, err := textfile.Read(filepath.Join(dir, StateFile))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -117,7 +117,7 @@ func Read(dir string) (s State, ok bool, err error) {
 	return s, true, nil
 }
 
-// Running returns the state of the cluster that runs in dir, or false when none does.
+// Running returns the state of the cluster in dir, and whether that cluster is running.
 func Running(dir string) (s State, running bool, err error) {
 	s, ok, err := Read(dir)
 	if err != nil || !ok {

@@ -14,11 +14,10 @@ import (
 	"github.com/raftmark/raftmark/internal/exit"
 )
 
-// headerWithin is how long a request may take to say what it is.
+// headerWithin is the timeout for reading the headers of a request.
 const headerWithin = 2 * time.Second
 
-// keeper is the process that looks after a local cluster, as [Add] and [Remove] see it: an HTTP port on the loopback
-// network, whose address is in the state file.
+// supervisor serves the requests of [Add] and [Remove] over HTTP on loopback. Its address is in the state file.
 type supervisor struct {
 	cluster *cluster.Cluster
 	dir     string
@@ -26,17 +25,17 @@ type supervisor struct {
 	mu      sync.Mutex
 	state   State
 	closed  bool
-	serving sync.WaitGroup // the requests under way; Add with mu, and not when closed
+	serving sync.WaitGroup // requests in progress; call Add only with mu held and closed false
 }
 
-// Keep has other processes add and remove nodes of a cluster that this one looks after, and writes the state file. stop
-// cuts off what is under way, and waits for its end: the state file is not written after it.
+// Keep writes the state file of c, and serves other processes' requests to add and remove nodes. stop cancels the
+// requests in progress and waits for them, so the state file is not written after it returns.
 func Keep(c *cluster.Cluster, dir string, state State) (stop func(), err error) {
 	_, stop, err = keep(c, dir, state)
 	return stop, err
 }
 
-// keep is Keep, and returns who does it.
+// keep is like Keep, but also returns the supervisor.
 func keep(c *cluster.Cluster, dir string, state State) (k *supervisor, stop func(), err error) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -52,7 +51,7 @@ func keep(c *cluster.Cluster, dir string, state State) (k *supervisor, stop func
 		Handler: mux, ReadHeaderTimeout: headerWithin, MaxHeaderBytes: 4 << 10,
 		BaseContext: func(net.Listener) context.Context { return ctx },
 	}
-	k.serving.Go(func() { _ = s.Serve(l) }) // it ends with Close
+	k.serving.Go(func() { _ = s.Serve(l) }) // returns at Close
 	stop = func() {
 		k.close()
 		cancel()
@@ -72,7 +71,7 @@ func (k *supervisor) close() {
 	k.closed = true
 }
 
-// begin notes a request, unless the keeper is closed.
+// begin registers a request. It returns false if the supervisor is closed.
 func (k *supervisor) begin() bool {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -82,8 +81,8 @@ func (k *supervisor) begin() bool {
 	return !k.closed
 }
 
-// serve answers a request with what do returns. Only what says that it is JSON is read: a page in a browser cannot send
-// that to another origin without asking.
+// serve returns a handler that replies with the result of do. It requires the JSON content type, because a web page
+// cannot send that to another origin without a CORS preflight.
 func (k *supervisor) serve(do func(context.Context, Node) (Node, error)) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		if kind, _, err := mime.ParseMediaType(r.Header.Get("Content-Type")); err != nil || kind != "application/json" {
@@ -108,7 +107,7 @@ func (k *supervisor) serve(do func(context.Context, Node) (Node, error)) http.Ha
 			http.Error(w, exit.OneLine(err).Error(), http.StatusConflict)
 			return
 		}
-		_ = json.NewEncoder(w).Encode(answer) // who asked is gone
+		_ = json.NewEncoder(w).Encode(answer) // fails only if the client has disconnected
 	}
 }
 
@@ -124,7 +123,7 @@ func (k *supervisor) remove(ctx context.Context, asked Node) (Node, error) {
 	return asked, k.cluster.RemoveNode(ctx, asked.ID)
 }
 
-// refresh writes the state file again.
+// refresh rewrites the state file.
 func (k *supervisor) refresh() error {
 	k.mu.Lock()
 	defer k.mu.Unlock()

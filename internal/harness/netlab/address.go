@@ -2,11 +2,11 @@ package netlab
 
 import "net/netip"
 
-// ClientHost is the host that this process is itself, and HostsMax how many others there can be.
+// ClientHost is the number of the host on which this process runs. HostsMax is the maximum number of other hosts.
 const (
 	ClientHost = 250
 	HostsMax   = ClientHost - 1
 )
 
-// Addr returns the address of a host on the network whose links are those of the plan.
+// Addr returns a host's address on the emulated network.
 func Addr(host int) netip.Addr { return netip.AddrFrom4([4]byte{10, 77, 0, byte(host)}) }

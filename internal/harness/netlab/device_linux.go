@@ -13,11 +13,11 @@ import (
 
 const (
 	deviceName = "eth0"
-	// queuePackets is how many packets wait in a device until the wire reads them.
+	// queuePackets is the number of packets that a device can queue until the wire reads them.
 	queuePackets = 10000
 )
 
-// makeDevice makes the device of a host in the namespace of the calling thread, and returns the wire's end of it.
+// makeDevice creates a host's TUN device in the calling thread's namespace, and returns the file for the wire.
 func makeDevice(host int, retransmitMin time.Duration) (*os.File, error) {
 	file, err := openTUN()
 	if err != nil {
@@ -29,7 +29,7 @@ func makeDevice(host int, retransmitMin time.Duration) (*os.File, error) {
 	return file, nil
 }
 
-// tunPath is the device that makes others.
+// tunPath is the clone device that creates TUN devices.
 const tunPath = "/dev/net/tun"
 
 func openTUN() (*os.File, error) {
@@ -62,7 +62,7 @@ func configure(host int, retransmitMin time.Duration) error {
 	if err != nil || retransmitMin == 0 {
 		return err
 	}
-	return netlink.RouteReplace(&netlink.Route{ // the one that the kernel made for the address
+	return netlink.RouteReplace(&netlink.Route{ // replaces the route that the kernel added for the address
 		LinkIndex: link.Attrs().Index, Dst: subnet(0), Src: subnet(host).IP, Scope: netlink.SCOPE_LINK,
 		Protocol: unix.RTPROT_KERNEL, RtoMin: int(retransmitMin.Milliseconds()), RtoMinLock: true,
 	})

@@ -13,17 +13,17 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// insideEnv has the network namespace that [Enter] was called in.
+// insideEnv is the environment variable that names the network namespace in which [Enter] was called.
 const insideEnv = "RAFTMARK_LAB"
 
-// Inside reports whether this process was started by [Enter], and so may set its network up.
+// Inside reports whether [Enter] started this process, which may then configure its network.
 func Inside() bool {
 	outside := os.Getenv(insideEnv)
 	here, err := os.Readlink(threadNamespace)
 	return outside != "" && err == nil && here != outside
 }
 
-// Ready says why this process cannot open a lab, or nil. Its own loopback device works afterwards.
+// Ready returns an error if this process cannot open a lab. It also brings up the process's loopback device.
 func Ready() error {
 	if !Inside() {
 		return errors.New("this process has not entered the network lab: call bench.EnterLab first")
@@ -38,8 +38,8 @@ func Ready() error {
 	return device.Close()
 }
 
-// Enter starts this program again, with its arguments, input and outputs, where it may make hosts, and returns how that
-// ended. Signals are passed on.
+// Enter re-executes this program in new namespaces, with the same arguments and standard streams. It forwards signals
+// to the child, and returns its exit code.
 func Enter() (code int, err error) {
 	path, err := os.Executable()
 	if err != nil {
@@ -54,12 +54,12 @@ func Enter() (code int, err error) {
 	}
 	cmd.Env = append(os.Environ(), insideEnv+"="+here)
 	cmd.SysProcAttr = namespaces()
-	// The end of the thread that started it ends the child.
+	// The child gets its parent-death signal when the thread that started it exits.
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
 	signals := make(chan os.Signal, 8)
 	passed := []os.Signal{syscall.SIGINT, syscall.SIGTERM, syscall.SIGQUIT, syscall.SIGTSTP}
-	if !signal.Ignored(syscall.SIGHUP) { // as nohup wants it
+	if !signal.Ignored(syscall.SIGHUP) { // respect nohup
 		passed = append(passed, syscall.SIGHUP)
 	}
 	signal.Notify(signals, passed...)
@@ -69,8 +69,8 @@ func Enter() (code int, err error) {
 	}
 	go func() {
 		for s := range signals {
-			_ = cmd.Process.Signal(s) // it may have ended
-			if s == syscall.SIGTSTP { // a shell stops both, and has both go on
+			_ = cmd.Process.Signal(s) // the child may have exited
+			if s == syscall.SIGTSTP { // job control must stop and resume both processes
 				_ = syscall.Kill(os.Getpid(), syscall.SIGSTOP)
 				_ = cmd.Process.Signal(syscall.SIGCONT)
 			}
@@ -86,12 +86,12 @@ func Enter() (code int, err error) {
 	return cmd.ProcessState.ExitCode(), nil
 }
 
-// namespaces are those of the lab. Root keeps its user, and with it what it may do; others get a user namespace in
-// which they are who they are, and may set up networks.
+// namespaces returns the attributes of the lab's process. Root keeps its user namespace and its privileges. Other users
+// get a user namespace in which they keep their IDs and may configure networks.
 func namespaces() *syscall.SysProcAttr {
 	attr := &syscall.SysProcAttr{
 		Cloneflags: syscall.CLONE_NEWNET, Pdeathsig: syscall.SIGTERM,
-		Setpgid: true, // an interrupt at the terminal comes through this process, once
+		Setpgid: true, // Ctrl-C reaches the child only once, through this process
 	}
 	if os.Geteuid() == 0 {
 		return attr
@@ -103,7 +103,7 @@ func namespaces() *syscall.SysProcAttr {
 	return attr
 }
 
-// refusalHint names the setting that keeps this user from making namespaces.
+// refusalHint names the setting that prevents this user from creating namespaces.
 func refusalHint(err error) string {
 	if !errors.Is(err, unix.EPERM) && !errors.Is(err, unix.EACCES) && !errors.Is(err, unix.ENOSPC) &&
 		!errors.Is(err, unix.EINVAL) {
@@ -122,7 +122,7 @@ func refusalHint(err error) string {
 	return "; start a container with --cap-add SYS_ADMIN --cap-add NET_ADMIN --device /dev/net/tun"
 }
 
-// deviceHint says what makes /dev/net/tun usable.
+// deviceHint returns advice for making /dev/net/tun usable.
 func deviceHint(err error) string {
 	switch {
 	case errors.Is(err, unix.ENOENT):

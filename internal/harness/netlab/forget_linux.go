@@ -9,9 +9,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Forget has the kernel of a host lose its TCP connections, as the end of a machine does. A process that was killed
-// leaves what it had sent to its kernel, which goes on until its peers have it. Resets of what is lost leave the
-// host: cut it off before.
+// Forget destroys a host's TCP connections, as a host failure would. Otherwise the kernel would keep retransmitting the
+// data of a killed process. Destroying a connection sends a reset, so disconnect the host first.
 func (l *Lab) Forget(host int) error {
 	return l.On(host, func() error {
 		sockets, err := netlink.SocketDiagTCP(unix.AF_INET)
@@ -20,11 +19,11 @@ func (l *Lab) Forget(host int) error {
 		}
 		for _, s := range sockets {
 			if s.ID.Destination.IsUnspecified() || s.ID.Source.IsLoopback() {
-				continue // a listener, or nobody else's
+				continue // a listener, or a connection within the host
 			}
 			err := netlink.SocketDestroy(&net.TCPAddr{IP: s.ID.Source, Port: int(s.ID.SourcePort)},
 				&net.TCPAddr{IP: s.ID.Destination, Port: int(s.ID.DestinationPort)})
-			if err != nil && !errors.Is(err, unix.ENOENT) { // it ended by itself
+			if err != nil && !errors.Is(err, unix.ENOENT) { // ENOENT: it has already closed
 				return fmt.Errorf("close a connection of host %d: %w", host, err)
 			}
 		}
@@ -32,8 +31,8 @@ func (l *Lab) Forget(host int) error {
 	})
 }
 
-// CanForget returns an error if the kernel cannot do what [Lab.Forget] needs. It tries it on a loopback connection of
-// its own, so the caller has to be [Inside].
+// CanForget returns an error if the kernel does not support [Lab.Forget]. It probes with a loopback connection of its
+// own, so the caller must be [Inside].
 func CanForget() error { return canForget(netlink.SocketDestroy) }
 
 func canForget(destroy func(local, remote net.Addr) error) error {

@@ -15,16 +15,16 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/netlab/wire"
 )
 
-// Lab is some hosts and the wire between them. Its methods are safe for concurrent use.
+// Lab is a set of emulated hosts and the wire between them. It is safe for concurrent use.
 type Lab struct {
-	// Wire carries the packets.
+	// Wire relays the packets.
 	Wire *wire.Wire
 
-	mu    sync.RWMutex // held while a thread is on a host
+	mu    sync.RWMutex // read-locked while a thread is in a host's namespace
 	hosts []*os.File   // the network namespace of host i+1
 }
 
-// Open makes the hosts and starts the wire. It needs to be [Inside].
+// Open creates the hosts and starts the wire. The caller must be [Inside].
 func Open(o Options) (*Lab, error) {
 	if err := o.validate(); err != nil {
 		return nil, err
@@ -35,7 +35,7 @@ func Open(o Options) (*Lab, error) {
 	l := &Lab{}
 	devices, err := l.makeHosts(o)
 	defer func() {
-		for _, d := range devices { // the wire has its own
+		for _, d := range devices { // the wire has its own copies
 			_ = d.File.Close()
 		}
 	}()
@@ -48,7 +48,7 @@ func Open(o Options) (*Lab, error) {
 	return l, nil
 }
 
-// makeHosts makes all hosts on one thread, which ends in the namespace that it came from.
+// makeHosts creates all hosts on one thread, which then returns to its original namespace.
 func (l *Lab) makeHosts(o Options) (devices []wire.Device, err error) {
 	own, err := makeDevice(ClientHost, o.RetransmitMin)
 	if err != nil {
@@ -79,7 +79,7 @@ func (l *Lab) makeHosts(o Options) (devices []wire.Device, err error) {
 // threadNamespace is the network namespace of the calling thread.
 const threadNamespace = "/proc/thread-self/ns/net"
 
-// aside calls do on a thread of its own, which may change its network namespace meanwhile.
+// onLockedThread calls do on a locked OS thread, and then restores the thread's network namespace.
 func onLockedThread(do func() error) error {
 	runtime.LockOSThread()
 	home, err := os.Open(threadNamespace)
@@ -90,20 +90,21 @@ func onLockedThread(do func() error) error {
 	defer func() { _ = home.Close() }()
 	err = do()
 	if back := unix.Setns(int(home.Fd()), unix.CLONE_NEWNET); back != nil {
-		return errors.Join(err, fmt.Errorf("return to the network namespace: %w", back)) // the thread ends with its goroutine
+		return errors.Join(err, fmt.Errorf("return to the network namespace: %w", back)) // the thread stays locked
 	}
 	runtime.UnlockOSThread()
 	return err
 }
 
-// Hosts returns how many hosts there are beside the clients'.
+// Hosts returns the number of hosts, excluding the client host.
 func (l *Lab) Hosts() int {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
 	return len(l.hosts)
 }
 
-// On calls do on a thread that is on a host: what do opens itself, and processes that it starts, are there.
+// On calls do on a thread in a host's namespace. Sockets and processes that do creates on that thread belong to the
+// host.
 func (l *Lab) On(host int, do func() error) error {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
@@ -118,7 +119,7 @@ func (l *Lab) On(host int, do func() error) error {
 	})
 }
 
-// Start starts a process on a host, on the calling thread. Whatever it opens, and its children open, is there.
+// Start starts a process on a host, from the calling thread. Its sockets and its children belong to that host.
 func (l *Lab) Start(host int, cmd *exec.Cmd) error { return l.On(host, cmd.Start) }
 
 // Dial connects as a process on the host would.
@@ -130,7 +131,7 @@ func (l *Lab) Dial(ctx context.Context, host int, network, address string) (conn
 	return conn, err
 }
 
-// Close ends the wire and leaves the hosts, which end with their processes.
+// Close stops the wire and releases the namespaces. Each namespace is destroyed when its last process exits.
 func (l *Lab) Close() error {
 	var errs []error
 	if l.Wire != nil {

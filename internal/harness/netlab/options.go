@@ -8,19 +8,19 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/netlab/wire"
 )
 
-// MTU is how many bytes a packet has at the most: that of Ethernet.
+// MTU is the maximum packet size in bytes, as on Ethernet.
 const MTU = 1500
 
-// Options say what lab to open.
+// Options configure a lab.
 type Options struct {
-	// Executable is the program that is the wire, with "wire" as its only argument: raftmark is. Required.
+	// Executable is a program, such as raftmark, that runs the wire if "wire" is its only argument. Required.
 	Executable string
-	// Hosts is how many hosts there are beside the clients', 1 to [HostsMax].
+	// Hosts is the number of hosts in addition to the client host, 1 to [HostsMax].
 	Hosts int
-	// Plan is what happens to packets on their way.
+	// Plan configures the links between the hosts.
 	Plan wire.Plan
-	// RetransmitMin is the least time after which the hosts' TCP sends again what was not acknowledged, in whole
-	// milliseconds. Default 0: the kernel's, which is 200 ms.
+	// RetransmitMin is the minimum TCP retransmission timeout of the hosts, in whole milliseconds. Default 0: the kernel's
+	// 200 ms.
 	RetransmitMin time.Duration
 }
 

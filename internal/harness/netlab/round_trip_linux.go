@@ -9,20 +9,19 @@ import (
 )
 
 const (
-	// closedPort is one that nothing listens on: the kernel of its host refuses a connection at once.
+	// closedPort has no listener, so the kernel refuses a connection to it immediately.
 	closedPort = 9
-	// probeLate is how much longer than expected a probe may take: the kernel sends a lost one again after a second.
+	// probeLate is the extra time that a probe may take. The kernel retransmits a lost probe after one second.
 	probeLate = 500 * time.Millisecond
 )
 
-// RoundTrips measures up to n round trips between two hosts, one after another, as their kernels have them: the time
-// until a connection is refused. Those that lost a packet, or were
-// interrupted, are left out.
+// RoundTrips measures up to n consecutive round trips between the kernels of two hosts, as the time until a connection
+// is refused. It omits probes that lost a packet or were interrupted.
 func (l *Lab) RoundTrips(from, to, n int, expected time.Duration) (times []time.Duration, err error) {
 	err = l.On(from, func() error {
 		for range n {
 			took, err := refused(to, expected+probeLate)
-			// It took longer; or a signal of Go's scheduler came, after which the kernel does not go on with a limited wait.
+			// The probe timed out, or Go's scheduler sent a signal. The kernel does not restart a call that has a timeout.
 			if errors.Is(err, unix.EINPROGRESS) || errors.Is(err, unix.EINTR) {
 				continue
 			}
@@ -36,8 +35,8 @@ func (l *Lab) RoundTrips(from, to, n int, expected time.Duration) (times []time.
 	return times, err
 }
 
-// refused returns how long it takes until a connection is refused, or EINPROGRESS. It blocks its thread: the scheduler
-// would add most of a millisecond.
+// refused returns the time until a connection is refused, or EINPROGRESS after a timeout. It blocks its thread, because
+// Go's scheduler would add almost a millisecond.
 func refused(host int, within time.Duration) (time.Duration, error) {
 	socket, err := unix.Socket(unix.AF_INET, unix.SOCK_STREAM|unix.SOCK_CLOEXEC, 0)
 	if err != nil {

@@ -7,8 +7,8 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// Apart makes a request with a client library that may go on after the end of ctx: it gets an operation of its own, and
-// what it reads into that is op's when it is in time.
+// Apart runs a request through a client library that may continue after ctx is done. do receives a copy of op, and its
+// value is copied back only if it succeeds in time.
 func Apart(ctx context.Context, op *loadgen.Op, do func(own *loadgen.Op) error) error {
 	own := &loadgen.Op{Kind: op.Kind, Key: bytes.Clone(op.Key), Value: bytes.Clone(op.Value)}
 	done := make(chan error, 1)

@@ -5,20 +5,20 @@ import (
 	"errors"
 )
 
-// Refused marks the error of a request that certainly had no effect: the node does not lead, or does not take writes
-// now. It is made again, maybe at another node.
+// Refused marks the error of a request that definitely had no effect, because the node is not the leader or does not
+// accept writes now. The client retries the request, possibly at another node.
 func Refused(err error) error { return &failure{err: err, refused: true} }
 
 // Gone marks the error of a request whose connection closed. If sent is true, the node may have received it.
 func Gone(err error, sent bool) error { return &failure{err: err, refused: !sent, gone: true} }
 
-// IsRefused says whether a request certainly had no effect.
+// IsRefused reports whether a request definitely had no effect.
 func IsRefused(err error) bool {
 	var f *failure
 	return errors.As(err, &f) && f.refused
 }
 
-// IsGone says whether the connection of a request has ended.
+// IsGone reports whether the connection of a request has closed.
 func IsGone(err error) bool {
 	var f *failure
 	return errors.As(err, &f) && f.gone
@@ -32,10 +32,10 @@ type failure struct {
 func (f *failure) Error() string { return f.err.Error() }
 func (f *failure) Unwrap() error { return f.err }
 
-// Fatal marks an error that no retry can cure, and that ends a run at once. An example is a client process that exits.
+// Fatal marks an error that no retry can fix, and that stops a run immediately, such as the exit of a client process.
 func Fatal(err error) error { return fatal{err} }
 
-// IsFatal reports whether err ends a run at once.
+// IsFatal reports whether err stops a run immediately.
 func IsFatal(err error) bool { return errors.As(err, new(fatal)) }
 
 type fatal struct{ error }

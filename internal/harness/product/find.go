@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// Missing returns the programs that the machine lacks.
+// Missing returns the required programs that are not installed on this host.
 func (p Product) Missing() (missing []string) {
 	for _, program := range p.Programs {
 		if _, err := exec.LookPath(program); err != nil {
@@ -18,7 +18,7 @@ func (p Product) Missing() (missing []string) {
 	return missing
 }
 
-// VersionOf returns a function that runs a program and takes the first version out of what it prints.
+// VersionOf returns a function that runs a program and extracts the first version number from its output.
 func VersionOf(program string, args ...string) func(context.Context) (string, error) {
 	return func(ctx context.Context) (string, error) {
 		out, err := exec.CommandContext(ctx, program, args...).CombinedOutput()

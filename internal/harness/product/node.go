@@ -10,26 +10,26 @@ import (
 	"time"
 )
 
-// Node is one of the places of a cluster.
+// Node is the directory and the addresses of one cluster member.
 type Node struct {
-	ID    int    // from 1
-	Dir   string // its folder, which outlives its processes; it is there
-	Host  string // the address of its ports; "" is 127.0.0.1
+	ID    int    // starts at 1
+	Dir   string // an existing directory that outlives the node's processes
+	Host  string // IP address; "" means 127.0.0.1
 	Ports []int
 }
 
-// IP returns the address of its ports, on which it listens and which all others know it by.
+// IP returns the address on which the node listens, and at which its peers and clients reach it.
 func (n Node) IP() string { return cmp.Or(n.Host, "127.0.0.1") }
 
-// Path returns a path below the node's folder.
+// Path returns a path in the node's directory.
 func (n Node) Path(elements ...string) string {
 	return filepath.Join(append([]string{n.Dir}, elements...)...)
 }
 
-// Address returns host:port of one of its ports, from 0.
+// Address returns the host:port of Ports[port].
 func (n Node) Address(port int) string { return net.JoinHostPort(n.IP(), strconv.Itoa(n.Ports[port])) }
 
-// Ask connects to one of its ports, sends a question, and returns all that comes until the node hangs up.
+// Ask connects to a port, sends a request, and reads the reply until the node closes the connection.
 func (n Node) Ask(ctx context.Context, port int, question string) (string, error) {
 	conn, err := new(net.Dialer).DialContext(ctx, "tcp", n.Address(port))
 	if err != nil {

@@ -7,24 +7,24 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// Product is a server that keeps what is written on several nodes under a leader.
+// Product is a server with leader-based replication.
 type Product struct {
-	// Name is that of its folder, and of --servers.
+	// Name is the name of the product's directory, and its value in --servers.
 	Name string
-	// Title is what its makers call it.
+	// Title is the product's official name.
 	Title string
-	// Programs have to be on the machine: names that are looked up on PATH, or paths.
+	// Programs lists the executables that must be installed, as paths or as names on PATH.
 	Programs []string
-	// Install is the line that installs them.
+	// Install is the command that installs the programs.
 	Install string
-	// Version returns the version of the programs, as in "3.7.3".
+	// Version returns the version of the programs, such as "3.7.3".
 	Version func(ctx context.Context) (string, error)
-	// Nodes is how many a cluster has, and Ports how many each needs.
+	// Nodes is the number of nodes in a cluster, and Ports the number of ports per node.
 	Nodes, Ports int
-	// Promise says in a sentence what an acknowledged write has behind it.
+	// Promise is one sentence that states the durability of an acknowledged write.
 	Promise string
-	// Tuned says in a few words what is set in the place of the defaults to miss a leader after Place.Election; "" when
-	// nothing can be, and there is only the row of the defaults.
+	// Tuned briefly names the settings that are changed to detect a failed leader within Place.Election. It is "" if the
+	// server has no such settings, and is then measured with its defaults only.
 	Tuned string
 	// TimeoutMin is the shortest failure-detection timeout that the server allows; 0 if it has no relevant minimum.
 	TimeoutMin time.Duration
@@ -49,50 +49,50 @@ type Product struct {
 // VersionUnknown is the version of a server that does not report one.
 const VersionUnknown = "unknown"
 
-// Place is where a cluster lives.
+// Place describes where a cluster runs.
 type Place struct {
 	Nodes []Node
 	// Election is how long a leader may be silent before it is replaced; 0 leaves the server's defaults.
 	Election time.Duration
 }
 
-// Cluster is the nodes of one server. Its methods are called from several goroutines.
+// Cluster is the nodes of one server. Its methods must be safe for concurrent use.
 type Cluster interface {
-	// Commands returns what runs on a node, in the order of its start. It is called before each start, the first one and
-	// those after a fault, and writes what the programs read.
+	// Commands writes a node's configuration files, and returns its processes in start order. It is called before every
+	// start, including restarts after a fault.
 	Commands(n Node) ([]Command, error)
-	// Form makes one cluster of the nodes, all of which were just started for the first time, and what the load writes
-	// to: a bucket, a queue, a table.
+	// Form joins the nodes into a cluster after their first start. It also creates the target of the load, such as a
+	// bucket, a queue or a table.
 	Form(ctx context.Context) error
-	// State asks a node. It is called up to ten times a second for each, has to cost the server next to nothing, and
-	// returns an error when the node does not answer by the end of ctx.
+	// State queries a node's role. It is called up to ten times per second per node, so it must be cheap for the server.
+	// It returns an error if the node does not reply before ctx is done.
 	State(ctx context.Context, n Node) (State, error)
-	// Dial connects to a node. The context is for this call only.
+	// Dial connects to a node. The context applies to this call only.
 	Dial(ctx context.Context, n Node) (Conn, error)
-	// Close ends the connections that were kept to ask the nodes. Those of Dial are their owners'.
+	// Close closes the connections used to query the nodes. Callers of Dial close their own connections.
 	Close() error
 }
 
-// Command is a process. It stays in the foreground; what it leaves behind is ended with it.
+// Command is a process. It must stay in the foreground. Its remaining descendants are killed with it.
 type Command struct {
 	Program string
 	Args    []string
 	Env     []string // NAME=VALUE, added to the environment of this process
-	Dir     string   // it works in; "" is the node's folder
-	User    string   // it runs as, when this process is root's, and the owner that Dir is given; "" is root
+	Dir     string   // working directory; "" means the node's directory
+	User    string   // if this process runs as root: the user that runs the command and owns Dir; "" means root
 }
 
-// State is what a node says of itself.
+// State is the role that a node reports.
 type State struct {
-	Leads   bool // it leads, and takes writes
-	Follows bool // it follows a leader, and has what that has but for the last moment
+	Leads   bool // it is the leader and accepts writes
+	Follows bool // it follows a leader and has caught up
 }
 
-// Conn is a connection to a node, or several behind one name. Do is called from many goroutines.
+// Conn is a connection or a connection pool to one node. Do must be safe for concurrent use.
 type Conn interface {
-	// Do writes op.Value to op.Key ([loadgen.Set]), or reads op.Key into op.Value ([loadgen.Get]; nil when it is not
-	// there). Without an error it was acknowledged. Errors are made by [Refused] and [Gone]; any other one is of a request
-	// that may have been applied, on a connection that goes on. The end of ctx is such an error.
+	// Do writes op.Value to op.Key ([loadgen.Set]), or reads op.Key into op.Value ([loadgen.Get]; nil if the key is
+	// absent). A nil error is an acknowledgement. [Refused] and [Gone] classify errors. Any other error, including the
+	// expiry of ctx, means that the request may have been applied and that the connection is still usable.
 	Do(ctx context.Context, op *loadgen.Op) error
 	// Close closes the connection, and fails the requests in flight.
 	Close() error

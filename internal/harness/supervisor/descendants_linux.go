@@ -7,13 +7,13 @@ import (
 	"strconv"
 )
 
-// process is one of the system.
+// process is an entry of /proc.
 type process struct {
 	pid, parent, threads int
 	state                byte // of the main thread, as in ps: T is stopped, Z has exited
 }
 
-// descendants returns all processes that this one has started, and what those have; not those that have ended.
+// descendants returns all descendants of this process that have not exited.
 func descendants() ([]process, error) {
 	entries, err := os.ReadDir("/proc")
 	if err != nil {
@@ -37,10 +37,10 @@ func descendants() ([]process, error) {
 	return found, nil
 }
 
-// readProcess reads what the system says of a process; false when it is gone.
+// readProcess parses /proc/PID/stat. ok is false if the process no longer exists.
 func readProcess(pid int) (p process, ok bool) {
 	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
-	end := bytes.LastIndexByte(text, ')') // of its name, which may have any
+	end := bytes.LastIndexByte(text, ')') // ends the command name, which may contain any character
 	if err != nil || end < 0 || end+2 >= len(text) {
 		return p, false
 	}

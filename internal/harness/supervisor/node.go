@@ -14,42 +14,42 @@ import (
 	"github.com/raftmark/raftmark/internal/program"
 )
 
-// Options say what runs on a node.
+// Options describe the processes of a node.
 type Options struct {
-	Commands []product.Command // in the order of their start
-	Dir      string            // that they work in, unless they say another one
-	Log      string            // takes what they print, behind what is there
-	Niceness int               // lowers their priority against this process
+	Commands []product.Command // in start order
+	Dir      string            // default working directory
+	Log      string            // file to which their output is appended
+	Niceness int               // added to this process's nice value
 }
 
-// patience is what an order may take: the keeper has limits of its own, and one that is killed leaves its servers
-// behind.
+// requestTimeout bounds a request. It is long because the supervisor has its own timeouts, and killing it would orphan
+// its servers.
 const requestTimeout = time.Hour
 
-// Node is processes that run, or have ended. Its methods are safe for concurrent use; one waits for the other.
+// Node controls the processes of one node. Its methods are safe for concurrent use, and run one at a time.
 type Node struct {
 	worker *child.Worker
 	log    string
 }
 
-// order is a line that the keeper reads. It has one of these, and gets one answer.
+// request is one line of input to the supervisor. It has at most one field set, and gets one answer.
 type request struct {
 	Start  *Options      `json:",omitempty"`
 	Kill   bool          `json:",omitempty"`
-	Stop   time.Duration `json:",omitempty"` // how long they have
+	Stop   time.Duration `json:",omitempty"` // the grace period
 	Pause  bool          `json:",omitempty"`
 	Resume bool          `json:",omitempty"`
 	Look   bool          `json:",omitempty"`
 	List   bool          `json:",omitempty"`
 }
 
-// answer says what was done.
+// answer is the supervisor's reply to a request.
 type answer struct {
 	Error   string   `json:",omitempty"`
-	Running int      // how many of the commands run
-	Exits   []string `json:",omitempty"` // how each command ended that no longer runs
-	PIDs    []int    `json:",omitempty"` // of all processes, after List
-	Stopped bool     // all processes stand still
+	Running int      // number of running commands
+	Exits   []string `json:",omitempty"` // how each finished command exited
+	PIDs    []int    `json:",omitempty"` // all processes; set for List
+	Stopped bool     // all processes are stopped; set for Look
 }
 
 // Available returns an error if this operating system cannot supervise nodes.
@@ -81,44 +81,44 @@ func Start(o Options) (*Node, error) {
 	return n, nil
 }
 
-// Kill ends all processes at once (SIGKILL), and returns when they are gone.
+// Kill sends SIGKILL to all processes, and returns when they have exited.
 func (n *Node) Kill() error {
 	_, err := n.tell(request{Kill: true})
 	return err
 }
 
-// Stop tells the commands to end (SIGTERM), the last one first, and returns when all processes are gone. Those that are
-// not within the given time are killed, which is an error.
+// Stop sends SIGTERM to the commands in reverse start order, and returns when all processes have exited. If the
+// commands do not exit within the given time, it kills them and returns an error.
 func (n *Node) Stop(within time.Duration) error {
 	_, err := n.tell(request{Stop: within})
 	return err
 }
 
-// Pause makes all processes stand still (SIGSTOP), and returns when they do.
+// Pause sends SIGSTOP to all processes, and returns when they are stopped.
 func (n *Node) Pause() error {
 	_, err := n.tell(request{Pause: true})
 	return err
 }
 
-// Resume lets them go on.
+// Resume sends SIGCONT to all processes.
 func (n *Node) Resume() error {
 	_, err := n.tell(request{Resume: true})
 	return err
 }
 
-// Paused says whether all processes stand still.
+// Paused reports whether all processes are stopped.
 func (n *Node) Paused() (bool, error) {
 	a, err := n.tell(request{Look: true})
 	return a.Stopped, err
 }
 
-// Running returns how many of the commands run.
+// Running returns the number of running commands.
 func (n *Node) Running() (int, error) {
 	a, err := n.tell(request{})
 	return a.Running, err
 }
 
-// Exits describes how each command ended that no longer runs, as in "etcd exited with status 1".
+// Exits describes how each finished command exited, such as "etcd exited with status 1".
 func (n *Node) Exits() ([]string, error) {
 	a, err := n.tell(request{})
 	return a.Exits, err
@@ -140,5 +140,5 @@ func (n *Node) tell(o request) (a answer, err error) {
 	return a, nil
 }
 
-// Close ends all processes that are left, and the keeper.
+// Close kills any remaining processes, and stops the supervisor.
 func (n *Node) Close() error { return n.worker.Close() }

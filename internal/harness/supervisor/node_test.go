@@ -87,7 +87,7 @@ func TestKillEndsAllThatRuns(t *testing.T) {
 	}
 }
 
-// What is left goes with the keeper, and so with the program that started it.
+// Remaining processes exit with the supervisor, and therefore with the program that started it.
 func TestCloseEndsAllThatRuns(t *testing.T) {
 	n, pids := server(t, leaves+"exec sleep 600")
 	if err := n.Close(); err != nil || lives(pids[0]) || lives(pids[1]) {

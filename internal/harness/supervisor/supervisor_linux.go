@@ -22,10 +22,10 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/product"
 )
 
-// Main is the keeper's process: it reads orders until in ends, and ends all processes of its node then.
+// Main runs the supervisor process. It serves requests until in is closed, and then kills all processes of its node.
 func Main(in io.Reader, out io.Writer) error {
-	// No signal may end the supervisor before its servers. SIGPIPE would, if the parent dies during an order. The signals
-	// are caught instead of ignored, because servers would inherit ignored ones.
+	// No signal may terminate the supervisor before its servers. SIGPIPE would, if the parent dies during a request. The
+	// signals are caught instead of ignored, because servers would inherit ignored ones.
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGPIPE)
 	if err := unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0); err != nil {
 		return fmt.Errorf("become a child subreaper: %w", err)
@@ -54,14 +54,14 @@ func Main(in io.Reader, out io.Writer) error {
 	}
 }
 
-// keeper has the processes of a node. Orders come one by one.
+// supervisor owns the processes of a node. It handles one request at a time.
 type supervisor struct {
-	ended chan struct{} // has something when a process ended since the last look
+	ended chan struct{} // signaled when a process exits
 
 	mu    sync.Mutex
-	names map[int]string // of the running commands, by pid
+	names map[int]string // names of the running commands, by PID
 	exits []string
-	pids  []int // of the commands, in the order of their start; those that ended are gone
+	pids  []int // PIDs of the running commands, in start order
 }
 
 func (k *supervisor) do(o request) (a answer, err error) {
@@ -92,7 +92,7 @@ func (k *supervisor) do(o request) (a answer, err error) {
 	return a, err
 }
 
-// reap takes what ended processes have left, also that of those that were inherited.
+// reap waits for exited children, including orphans that the supervisor has adopted.
 func (k *supervisor) reap(children <-chan os.Signal) {
 	for range children {
 		for {
@@ -134,7 +134,7 @@ func (k *supervisor) start(o Options) error {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = log.Close() }() // the processes have their own
+	defer func() { _ = log.Close() }() // the children have their own copies
 	nothing, err := os.Open(os.DevNull)
 	if err != nil {
 		return err
@@ -170,7 +170,7 @@ func (k *supervisor) startOne(c product.Command, o Options, files []*os.File) er
 		}
 		attributes.Sys.Credential = owner
 	}
-	k.mu.Lock() // before it can be reaped
+	k.mu.Lock() // record the PID before reap can process its exit
 	defer k.mu.Unlock()
 	process, err := os.StartProcess(path, append([]string{c.Program}, c.Args...), attributes)
 	if err != nil {
@@ -196,16 +196,16 @@ func credentialOf(name string) (*syscall.Credential, error) {
 	return &syscall.Credential{Uid: uint32(uid), Gid: uint32(gid)}, err
 }
 
-// Bounds of what processes take to follow a signal that they cannot refuse.
+// The timeout and polling interval for processes to react to SIGKILL or SIGSTOP.
 const (
 	signalTimeout = 10 * time.Second
 	pollEvery     = time.Millisecond
 )
 
-// kill ends all processes. The groups of the commands come first, for they are known; the rest has to be looked for.
+// kill kills all processes: first the known process groups of the commands, and then any other descendants.
 func (k *supervisor) kill() error {
 	for _, pid := range k.commands() {
-		_ = syscall.Kill(-pid, syscall.SIGKILL) // which may be gone
+		_ = syscall.Kill(-pid, syscall.SIGKILL) // the group may no longer exist
 	}
 	return until("end", func() (bool, error) {
 		left, err := descendants()
@@ -230,10 +230,10 @@ func (k *supervisor) stop(within time.Duration) error {
 			}
 		}
 	}
-	return k.kill() // what they left behind
+	return k.kill() // kill any remaining descendants
 }
 
-// pause stops all processes, and looks again until no new one was started meanwhile.
+// pause sends SIGSTOP to all processes, and repeats until any newly started ones are stopped too.
 func (k *supervisor) pause() error {
 	return until("stand still", func() (bool, error) {
 		if err := signalAll(syscall.SIGSTOP); err != nil {
@@ -255,7 +255,7 @@ func until(what string, done func() (bool, error)) error {
 func signalAll(s syscall.Signal) error {
 	all, err := descendants()
 	for _, p := range all {
-		_ = syscall.Kill(p.pid, s) // which may be gone
+		_ = syscall.Kill(p.pid, s) // the process may have exited
 	}
 	return err
 }

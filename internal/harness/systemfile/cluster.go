@@ -82,7 +82,7 @@ func (c *cluster) step(ctx context.Context, st step, n product.Node) error {
 	return product.Until(ctx, func() error {
 		attempt, cancel := context.WithTimeout(ctx, attemptTimeout)
 		defer cancel()
-		// An attempt that the step's deadline interrupts says less than the one before it.
+		// An attempt that the step's deadline interrupts is less informative than the previous one.
 		if err := c.succeeds(attempt, st.request, n, to); err == nil || last == nil || ctx.Err() == nil {
 			last = err
 		}

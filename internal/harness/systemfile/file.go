@@ -35,7 +35,7 @@ type File struct {
 	here   string // its directory
 	text   []byte
 	spec   spec
-	// server and build are set by WithServer: commands run build in the place of the program server.
+	// server and build are set by WithServer: commands run build instead of the program server.
 	server, build string
 	compiled
 }

@@ -154,9 +154,9 @@ func (f *File) place(vars map[string]string, nodes []product.Node) (product.Clus
 	return c, nil
 }
 
-// Attach returns a cluster that already runs, without connecting to it. Only its State, Dial and Close are for use.
-// A target is HOST:PORT, followed by /PORT for each further port of the file that its requests use. The prefixes
-// https:// and rediss:// enable TLS.
+// Attach returns a running cluster, without connecting to it. Only its State, Dial and Close may be used. A target is
+// HOST:PORT, followed by /PORT for each further port of the file that its requests use. The prefixes https:// and
+// rediss:// enable TLS.
 func (f *File) Attach(vars map[string]string, targets []string) (product.Cluster, []product.Node, error) {
 	all, err := f.resolve(vars)
 	if err != nil {

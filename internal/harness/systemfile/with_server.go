@@ -2,7 +2,7 @@ package systemfile
 
 import "fmt"
 
-// WithServer returns a copy in which every command runs the executable at the absolute path build in the place of the
+// WithServer returns a copy in which every command runs the executable at the absolute path build instead of the
 // program that "start" names.
 func (f *File) WithServer(vars map[string]string, build string) (*File, error) {
 	all, err := f.resolve(vars)

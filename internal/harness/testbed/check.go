@@ -267,7 +267,7 @@ func (k *checker) do(ctx context.Context, kind loadgen.OpKind, key string, value
 		if err := k.client.Err(); err != nil {
 			return nil, err
 		}
-		if last == nil || !errors.Is(op.Err, context.DeadlineExceeded) { // a reply says more than a timeout
+		if last == nil || !errors.Is(op.Err, context.DeadlineExceeded) { // a reply is more informative than a timeout
 			last = op.Err
 		}
 		if err := await.Pause(ctx, askEvery); err != nil {

@@ -22,7 +22,7 @@ import (
 
 const (
 	stateWithin = 500 * time.Millisecond
-	askEvery    = 100 * time.Millisecond // at most, because each query takes CPU time from the clients
+	askEvery    = 100 * time.Millisecond // minimum interval, because each query takes CPU time from the clients
 	niceness    = 10                     // below the load generator, like raftmark's own nodes
 )
 
@@ -41,7 +41,7 @@ type Cluster struct {
 	changed atomic.Bool // a node was killed, stopped or paused since the last query began
 
 	mu    sync.Mutex
-	seen  []system.Seen // when the nodes were asked last
+	seen  []system.Seen // result of the last query
 	asked time.Duration
 	errs  []error // of that query, by node
 	heard claims

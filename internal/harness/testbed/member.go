@@ -124,7 +124,7 @@ func (m *member) powerOff() error {
 	return m.cut()
 }
 
-// discard ends the processes and the disk that powerOff has left.
+// discard kills the processes and unmounts the disk that powerOff has left.
 func (m *member) discard() error {
 	if m.off == nil {
 		return nil

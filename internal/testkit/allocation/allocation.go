@@ -8,11 +8,11 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/race"
 )
 
-// Slack is what a decoder may allocate beside twice its input: buffers of its own, errors, small tables.
+// Slack is what a decoder may allocate in addition to twice its input, for buffers, errors and small tables.
 const Slack = 64 << 10
 
-// AtMost calls f, and reports an error when it allocates more than limit bytes, live or not. f is called several times
-// when it seems to, so that what another goroutine allocates meanwhile is not blamed on it.
+// AtMost calls f, and fails the test if f allocates more than limit bytes, live or not. It repeats a measurement that
+// exceeds the limit, so that allocations by other goroutines are not blamed on f.
 func AtMost(t testing.TB, limit int, f func()) {
 	t.Helper()
 	if race.Enabled {
@@ -34,11 +34,11 @@ func AtMost(t testing.TB, limit int, f func()) {
 	}
 }
 
-// unflushedBytes is more than what small objects that are not counted yet may be: a span of each of the size classes
-// that a decoder uses.
+// unflushedBytes bounds the small objects that the runtime has not counted yet: one span for each size class that a
+// decoder uses.
 const unflushedBytes = 32 << 10
 
-// approximate returns what f allocated, but for small objects that are not counted yet. It stops nobody.
+// approximate returns the bytes that f allocated, except for uncounted small objects. It does not stop the world.
 func approximate(f func()) uint64 {
 	sample := []metrics.Sample{{Name: "/gc/heap/allocs:bytes"}}
 	metrics.Read(sample)
@@ -48,7 +48,7 @@ func approximate(f func()) uint64 {
 	return sample[0].Value.Uint64() - before
 }
 
-// exact returns what was allocated while f ran. It stops the world twice.
+// exact returns the bytes allocated while f ran. It stops the world twice.
 func exact(f func()) uint64 {
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)

@@ -1,7 +1,7 @@
-// Package allocation says in tests how much a function may allocate, above all for what strangers send: a decoder that
-// takes memory on the word of a length is found by its first lie.
+// Package allocation lets tests limit how much a function allocates. It is mainly for decoders of untrusted input,
+// where it catches an allocation that is based on an unchecked length field.
 //
 //	allocation.AtMost(t, 2*len(src)+allocation.Slack, func() { _, _ = Decode(src) })
 //
-// Under the race detector, which allocates too, the function is only called.
+// The race detector allocates too, so under it the function is called but not measured.
 package allocation

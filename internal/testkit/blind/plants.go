@@ -37,7 +37,7 @@ type plant struct {
 	PauseClient time.Duration `json:"pause_client,omitempty"`
 }
 
-// abilities say what the host can plant from outside.
+// abilities lists the external fault injection that the host supports.
 type abilities struct{ fuse, lab bool }
 
 // plantOf returns the plant of a run.

@@ -20,7 +20,7 @@ import (
 const (
 	correctMin, wrongMax = 90, 3
 	improvedMin          = 90
-	// improvement is by how much advice must improve its metric to count.
+	// improvement is the minimum gain in the metric for advice to count as successful.
 	improvement = 10
 )
 

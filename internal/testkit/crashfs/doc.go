@@ -1,2 +1,2 @@
-// Package crashfs has the file system in memory that tests of machines crash while they work.
+// Package crashfs provides an in-memory file system that state machine tests can crash during concurrent operations.
 package crashfs

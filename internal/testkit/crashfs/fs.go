@@ -6,8 +6,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// FS is a crashable file system in memory that can be cloned beside every operation. Pebble's own waits for ever
-// when it is cloned while it links a file (v2.1.7): Link takes a lock for reading twice.
+// FS is a crashable in-memory file system that can be cloned concurrently with any operation. Pebble's MemFS (v2.1.7)
+// deadlocks if it is cloned during Link, because Link acquires a read lock twice.
 type FS struct {
 	*vfs.MemFS
 	links sync.RWMutex // held for reading in Link, and for writing while a clone is taken
@@ -20,7 +20,7 @@ func (c *FS) Link(from, to string) error {
 	return c.MemFS.Link(from, to)
 }
 
-// CrashClone returns what a crash now leaves.
+// CrashClone returns the state that a crash at this moment would leave.
 func (c *FS) CrashClone(cfg vfs.CrashCloneCfg) *vfs.MemFS {
 	c.links.Lock()
 	defer c.links.Unlock()

@@ -9,15 +9,15 @@ import (
 	"strings"
 )
 
-// The files of promises, in the directory given to Read.
+// The files that list the promised names, in the directory given to Read.
 const (
 	Released  = "released.txt"
 	Additions = "additions.txt"
-	// laterReleases matches the files of what each later release added, named by its commit.
+	// laterReleases matches the files that list the additions of each later release, named by its commit.
 	laterReleases = "released-*.txt"
 )
 
-// Promises are what the files say: what there is by name, and in which file each name stands.
+// Promises maps each promised name to its description and to the file that lists it.
 type Promises struct {
 	what, file map[string]string
 }
@@ -65,8 +65,8 @@ func (p Promises) add(file, text string) error {
 // Has reports whether a name was promised.
 func (p Promises) Has(name string) bool { return p.file[name] != "" }
 
-// Broken returns what differs between the promises and what there is now, in order of name. kept says whether what was
-// promised and what is there are the same to a user; nil wants the same words.
+// Broken returns the differences between the promises and the current surface, sorted by name. kept reports whether a
+// current description is compatible with the promised one. If kept is nil, the two must be equal.
 func (p Promises) Broken(now map[string]string, kept func(promised, is string) bool) error {
 	if kept == nil {
 		kept = func(promised, is string) bool { return promised == is }

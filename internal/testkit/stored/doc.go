@@ -1,32 +1,32 @@
-// Package stored has data directories written by released versions, so that tests can open them with today's code.
+// Package stored holds data directories written by released versions, so that tests can open them with today's code.
 //
 //	a released program ──► TestRecord ──► testdata/COMMIT/{data.tar.gz.gz, want.json, *.yaml, cluster.json, ...}
 //	                                               │
 //	tests of today's code ◄── Unpack, ReadWant ◄───┘
 //
-// The smallest use:
+// Example:
 //
-//	err := stored.Unpack(stored.First, dir)   // node-1, node-2, node-4, tls and node-ID.yaml are in dir then
+//	err := stored.Unpack(stored.First, dir)   // node-1, node-2, node-4, tls and node-ID.yaml are now in dir
 //	want, err := stored.ReadWant(stored.First)
 //
-// # What a sample holds
+// # Contents of a sample
 //
 // Three members of a cluster with TLS that began as nodes 1 to 3. Node 4 was added while it ran, and node 3 removed.
 // Clients have written, overwritten and deleted keys, and one has a session with replies that it did not acknowledge.
 //
 //	node-1   was shut down gracefully; its log is compacted
 //	node-2   was killed; its log was never compacted, and begins with the membership of its configuration
-//	node-4   has stopped while it installed a snapshot, which is still there
+//	node-4   stopped during a snapshot install; the snapshot file remains
 //
-// In the sample of e8195fe all logs are on Pebble. In that of 5bacaed7 nodes 2 and 4 have segment logs, and the cluster
+// In sample e8195fe, all logs are on Pebble. In sample 5bacaed7, nodes 2 and 4 have segment logs, and the cluster
 // has an ID (CLUSTER files, configurations of version 2). 5bacaed7-own-machine is the data directory of a single node
 // with a state machine of package machine.
 //
-// The archive is compressed twice, because write-ahead logs are filled in advance with zeros: 150 MB become 50 KB.
+// The archive is compressed twice, because write-ahead logs are preallocated with zeros: 150 MB become 50 KB.
 //
-// # Another sample
+// # Adding a sample
 //
-// Each release that changes a format gets one, made by its own program:
+// Each release that changes a format needs a sample, recorded with its own binary:
 //
 //	RAFTMARK_RECORD=/path/of/raftmark RAFTMARK_RECORD_AS=COMMIT go test -run 'TestRecord$' ./internal/testkit/stored
 //

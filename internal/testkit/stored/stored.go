@@ -31,30 +31,30 @@ const (
 //go:embed testdata
 var samples embed.FS
 
-// Want is what the program that made a sample said of it.
+// Want is the expected content of a sample, as reported by the release that wrote it.
 type Want struct {
 	// StateHash is the hash of the state machine, see package kv.
 	StateHash string `json:"state_hash"`
 	// ClusterID is empty if the release had no cluster IDs.
 	ClusterID string `json:"cluster_id,omitempty"`
-	// Members are the ids of all voters.
+	// Members holds the IDs of all voters.
 	Members []uint64 `json:"members"`
-	// Keys are all keys and their values; Gone some that were deleted.
+	// Keys holds all keys with their values. Gone lists some deleted keys.
 	Keys map[string]string `json:"keys"`
 	Gone []string          `json:"gone"`
-	// Session is the id of a client's session, and Replies are those that it has not acknowledged: the same commands,
-	// sent again, are answered with them, and not executed.
+	// Session is the ID of a client session, and Replies are its unacknowledged replies. If the client resends those
+	// commands, it must get the same replies, and the commands must not run again.
 	Session string  `json:"session"`
 	Replies []Reply `json:"replies"`
 }
 
-// Reply is the first line that was answered to a command.
+// Reply is a command and the first line of its reply.
 type Reply struct {
 	Command string `json:"command"`
 	Reply   string `json:"reply"`
 }
 
-// ReadWant returns what is known of a sample.
+// ReadWant returns the expected content of a sample.
 func ReadWant(sample string) (w Want, err error) {
 	text, err := ReadFile(sample, wantFile)
 	if err != nil {
@@ -63,12 +63,12 @@ func ReadWant(sample string) (w Want, err error) {
 	return w, json.Unmarshal(text, &w)
 }
 
-// ReadFile returns a file that is kept beside the archive of a sample.
+// ReadFile returns a file from the directory of a sample's archive.
 func ReadFile(sample, name string) ([]byte, error) {
 	return samples.ReadFile(path.Join("testdata", sample, name))
 }
 
-// Unpack writes the folders and files of a sample's archive to dir, which is there.
+// Unpack extracts a sample's archive into dir, which must exist.
 func Unpack(sample, dir string) error {
 	data, err := ReadFile(sample, dataFile)
 	if err != nil {

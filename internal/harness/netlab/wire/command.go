@@ -7,27 +7,27 @@ import (
 	"github.com/raftmark/raftmark/internal/valid"
 )
 
-// command is a line that the wire's process reads; it has one of the fields. The first line is a start, and no other.
+// command is one line of input to the wire process, with one field set. Start is set in the first line only.
 type command struct {
 	Start  *start `json:"start,omitempty"`
 	Set    *Plan  `json:"set,omitempty"`
-	Cut    *[]Way `json:"cut,omitempty"` // all that is cut from now on
+	Cut    *[]Way `json:"cut,omitempty"` // replaces the set of cut directions
 	Report bool   `json:"report,omitempty"`
 }
 
-// start says which host each device belongs to, from file 3.
+// start lists the host of each device. The devices are consecutive file descriptors, starting at 3.
 type start struct {
 	Hosts []int `json:"hosts"`
 	Plan  Plan  `json:"plan"`
 }
 
-// answer is the line that follows each command, when it is done.
+// answer is the line that the wire process writes after it has executed a command.
 type answer struct {
 	Error  string  `json:"error,omitempty"`
 	Report *Report `json:"report,omitempty"`
 }
 
-// validate is for both ends: not all that is wrong can be written as JSON.
+// validate runs in the sender too, because some invalid values cannot be encoded as JSON.
 func (c command) validate() error {
 	switch {
 	case c.Start != nil:

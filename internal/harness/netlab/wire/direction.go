@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// direction is what packets from one host to another go through, and what became of them. It has no clock and no
-// device: the same link, seed, times and sizes give the same decisions.
+// direction emulates the link from one host to another, and counts its packets. It has no clock and no device, so the
+// same link, seed, times and sizes give the same decisions.
 type direction struct {
 	way     Way
 	link    Link
@@ -15,14 +15,14 @@ type direction struct {
 
 	seed   uint64
 	rng    *rand.Rand
-	losing bool // the packet before was lost by chance
+	losing bool // the previous packet was dropped by random loss
 
-	// Times are since the wire's start.
-	free time.Duration // when Rate has sent all that waits for it
-	last time.Duration // when the last packet that did not skip Delay is due
+	// Times are relative to the wire's start.
+	free time.Duration // when the rate limiter's queue becomes empty
+	last time.Duration // due time of the last packet that did not skip Delay
 }
 
-// change sets the link from now on. What is under way is not held up by it, nor does it hold up what follows.
+// change applies new link settings. Packets in flight are unaffected, and do not delay packets on the changed link.
 func (d *direction) change(link Link, seed uint64) {
 	if d.rng == nil || d.seed != seed {
 		d.seed, d.rng = seed, rand.New(rand.NewPCG(seed, uint64(d.way.From)<<32|uint64(d.way.To)))
@@ -32,9 +32,9 @@ func (d *direction) change(link Link, seed uint64) {
 	}
 }
 
-// schedule says when a packet is due at the other end. Not ok: it is lost, and counted by its cause.
+// schedule returns a packet's delivery time. If ok is false, the packet was dropped and counted by cause.
 func (d *direction) schedule(now time.Duration, size int) (due time.Duration, ok bool) {
-	// Each packet takes three draws, whatever becomes of it: so chance treats the nth one alike under any other setting.
+	// Every packet consumes three random numbers, so the nth packet gets the same numbers under any link settings.
 	loss, reorder, jitter := d.rng.Float64(), d.rng.Float64(), d.rng.Float64()
 	if d.cut {
 		d.traffic.Cut.add(size)
@@ -62,10 +62,9 @@ func (d *direction) schedule(now time.Duration, size int) (due time.Duration, ok
 	return d.last, true
 }
 
-// lossNow is the probability that the next packet is lost by chance. It is the model of Gilbert: a chain of two
-// states, in one of which all is lost. Of each state's packets, the share that leaves it follows from how long a burst
-// is and how much is lost in all. When bursts are as long as independent losses make them, both states lose the same
-// share.
+// lossNow returns the probability of random loss for the next packet. It uses the Gilbert model: a Markov chain with
+// two states, one of which drops every packet. The transition probabilities follow from the mean burst length and the
+// loss rate. At the burst length that independent losses produce, both states give the same probability.
 func (d *direction) lossNow() float64 {
 	loss := d.link.Loss
 	if loss == 0 || loss == 1 {

@@ -11,13 +11,13 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// firstFile is what the first of [exec.Cmd.ExtraFiles] is in the child.
+// firstFile is the child's descriptor for the first of [exec.Cmd.ExtraFiles].
 const firstFile = 3
 
-// Main is the wire's process: it carries packets and obeys the commands in stdin, until stdin ends.
+// Main runs the wire process. It relays packets and executes the commands from stdin, until stdin is closed.
 func Main(stdin io.Reader, stdout io.Writer) error {
-	// What waits is bounded and used again, so there is next to no garbage, and no collector that takes time from
-	// packets. The limit is for the rest, such as reports.
+	// Packet buffers are bounded and reused, so there is almost no garbage. Disable the collector, which would delay
+	// packets. The memory limit handles the remaining garbage, such as reports.
 	debug.SetGCPercent(-1)
 	debug.SetMemoryLimit(BytesMax + 128<<20)
 	commands, answers := json.NewDecoder(stdin), json.NewEncoder(stdout)
@@ -59,7 +59,7 @@ func (s start) relay() (*relay, error) {
 	files := make([]int, len(s.Hosts))
 	for i := range files {
 		files[i] = firstFile + i
-		// Whoever handed the file over may have made it wait: see os.File.Fd.
+		// The parent may have put the file in blocking mode; see os.File.Fd.
 		if err := unix.SetNonblock(files[i], true); err != nil {
 			return nil, fmt.Errorf("device of host %d: %w", s.Hosts[i], err)
 		}
@@ -67,7 +67,7 @@ func (s start) relay() (*relay, error) {
 	return newRelay(s.Hosts, files, s.Plan)
 }
 
-// obey does what c says, and returns after it.
+// execute runs a command, and returns when it has taken effect.
 func (r *relay) execute(c command) answer {
 	err := c.validate()
 	var report *Report
@@ -88,8 +88,8 @@ func (r *relay) execute(c command) answer {
 	return answer{Report: report}
 }
 
-// report holds packets up only for as long as it takes to copy the counters. Whoever asked makes quantiles of them:
-// what is thrown away here stays in memory for long.
+// report delays packets only while it copies the counters. The parent computes the quantiles, because garbage in this
+// process stays in memory for a long time.
 func (r *relay) report() (*Report, error) {
 	all := &Report{}
 	pairs := make([]PairTraffic, len(r.directions))

@@ -7,5 +7,5 @@ import (
 	"io"
 )
 
-// Main says that there is no wire here.
+// Main is supported on Linux only.
 func Main(io.Reader, io.Writer) error { return errors.New("the network lab needs Linux") }

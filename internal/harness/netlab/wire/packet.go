@@ -2,17 +2,17 @@ package wire
 
 import "time"
 
-// packet is one that waits in the wire.
+// packet is a packet that is queued in the wire.
 type packet struct {
-	due    time.Duration // since the wire's start
-	number uint64        // in the order of arrival
-	to     int           // place of the receiver's device
+	due    time.Duration // relative to the wire's start
+	number uint64        // arrival order
+	to     int           // index of the receiver's device
 	from   *direction
 	data   []byte
-	class  int // of the buffer behind data
+	class  int // size class of data's buffer
 }
 
-// packets is a heap: the first is due first, and of two at one instant the older.
+// packets is a min-heap, ordered by due time and then by arrival.
 type packets []*packet
 
 func (q packets) Len() int { return len(q) }
@@ -21,10 +21,10 @@ func (q packets) Less(i, j int) bool {
 }
 func (q packets) Swap(i, j int) { q[i], q[j] = q[j], q[i] }
 
-// Push is heap.Interface's.
+// Push implements heap.Interface.
 func (q *packets) Push(x any) { *q = append(*q, x.(*packet)) }
 
-// Pop is heap.Interface's.
+// Pop implements heap.Interface.
 func (q *packets) Pop() any {
 	old, n := *q, len(*q)-1
 	p := old[n]
@@ -32,13 +32,13 @@ func (q *packets) Pop() any {
 	return p
 }
 
-// What the wire holds at most, all directions together. A packet that finds no room is lost, and counted.
+// The capacity of the wire, for all directions together. Packets that exceed it are dropped and counted.
 const (
 	PacketsMax = 1 << 17
-	BytesMax   = 256 << 20 // of buffers: a packet of 1500 bytes takes one of 2048
+	BytesMax   = 256 << 20 // total buffer size; a 1500-byte packet uses a 2048-byte buffer
 )
 
-// bufferSizes are for a usual Ethernet frame, a jumbo frame, and the largest IP packet.
+// bufferSizes fit a standard Ethernet frame, a jumbo frame, and the largest IP packet.
 var bufferSizes = [classes]int{2 << 10, 10 << 10, packetBytesMax}
 
 const (
@@ -46,14 +46,14 @@ const (
 	packetBytesMax = 1 << 16
 )
 
-// pool has the packets of the wire, and those that are free again: in the long run nothing is allocated.
+// pool recycles packets, so that the wire does not allocate in steady state.
 type pool struct {
 	packetsMax, bytesMax int
-	packets, bytes       int // that were allocated and are not forgotten
+	packets, bytes       int // allocated, whether in use or free
 	free                 [classes][]*packet
 }
 
-// take returns a packet with a copy of data, or nil when there is no room.
+// take returns a packet with a copy of data, or nil if the pool is exhausted.
 func (p *pool) take(data []byte) *packet {
 	class := 0
 	for bufferSizes[class] < len(data) {
@@ -69,7 +69,7 @@ func (p *pool) take(data []byte) *packet {
 	return taken
 }
 
-// allocate adds a free packet, if there is room for one.
+// allocate adds a free packet, if the limits allow it.
 func (p *pool) allocate(class int) bool {
 	size := bufferSizes[class]
 	fits := func() bool { return p.packets < p.packetsMax && p.bytes+size <= p.bytesMax }
@@ -85,7 +85,7 @@ func (p *pool) allocate(class int) bool {
 	return true
 }
 
-// forget leaves all free packets to the garbage collector: they are of other sizes than what is wanted.
+// forget releases all free packets to the garbage collector, to make space for another size class.
 func (p *pool) forget() {
 	for class, free := range p.free {
 		p.packets -= len(free)

@@ -9,36 +9,36 @@ import (
 
 // Bounds of a plan.
 const (
-	HostMax  = 250              // the greatest number of a host; the least is 1
+	HostMax  = 250              // maximum host number; the minimum is 1
 	DelayMax = 10 * time.Second // one way
-	BurstMax = 1000             // packets lost in a row, at the mean
-	RateMin  = 1000             // bytes a second
+	BurstMax = 1000             // mean number of consecutive losses
+	RateMin  = 1000             // bytes per second
 	QueueMax = 64 << 20         // bytes
 	PairsMax = HostMax * HostMax
 )
 
-// Link is what happens to packets one way, from one host to another. The zero value passes all at once.
+// Link configures one direction between two hosts. The zero value delivers every packet immediately.
 type Link struct {
-	// Delay is how long a packet takes, at most DelayMax.
+	// Delay is the one-way delay, at most DelayMax.
 	Delay time.Duration `json:"delay_ns,omitempty"`
-	// Jitter is up to how much more or less than Delay it may be, evenly distributed; at most Delay. It does not change
-	// the order: a packet waits for the one before it. So packets in quick succession take longer than Delay at the mean.
+	// Jitter is the maximum deviation from Delay, uniformly distributed; at most Delay. It does not reorder packets: each
+	// waits for the previous one. The mean delay of closely spaced packets therefore exceeds Delay.
 	Jitter time.Duration `json:"jitter_ns,omitempty"`
-	// Reorder is the share of packets, 0 to 1, that skip Delay and so overtake those that wait for its end.
+	// Reorder is the fraction of packets, 0 to 1, that skip Delay and so overtake the delayed ones.
 	Reorder float64 `json:"reorder,omitempty"`
-	// Loss is the share of packets that are lost, 0 to 1.
+	// Loss is the fraction of packets that are dropped, 0 to 1.
 	Loss float64 `json:"loss,omitempty"`
-	// Burst is how many packets are lost in a row at the mean, up to BurstMax. With 1, which is the default, each packet
-	// is lost or not whatever became of the one before it; that alone makes 1/(1-Loss) in a row, the least there is.
+	// Burst is the mean number of consecutive losses, up to BurstMax. The default of 1 makes losses independent, which
+	// gives the minimum possible mean of 1/(1-Loss).
 	Burst float64 `json:"burst,omitempty"`
-	// Rate is in bytes a second, from RateMin, and counts IP packets with their headers. 0 is no limit.
+	// Rate is the bandwidth in bytes per second, including IP headers; at least RateMin. 0 means no limit.
 	Rate int64 `json:"rate,omitempty"`
-	// Queue is how many bytes may wait for Rate, up to QueueMax: a packet that finds more ahead of it is lost. The default
-	// is what Rate carries in QueueTime, and at least QueueLeast.
+	// Queue is the size of the rate limiter's queue in bytes, up to QueueMax. A packet is dropped if more bytes are ahead
+	// of it. The default is Rate times QueueTime, and at least QueueLeast.
 	Queue int `json:"queue,omitempty"`
 }
 
-// The default of Link.Queue: routers are built to hold about one round trip's worth of packets.
+// The default of Link.Queue. Routers typically buffer about one round trip's worth of packets.
 const (
 	QueueTime  = 100 * time.Millisecond
 	QueueLeast = 64 << 10 // bytes
@@ -68,21 +68,21 @@ func (l Link) validate(f *valid.Faults, name string) {
 	f.Check(l.Queue >= 0 && l.Queue <= QueueMax, "%sQueue: %d, want 0 to %d bytes", name, l.Queue, QueueMax)
 }
 
-// Pair is a link of its own.
+// Pair overrides the link from one host to another.
 type Pair struct {
-	From int `json:"from,omitempty"` // 0 is each host
-	To   int `json:"to,omitempty"`   // 0 is each host
+	From int `json:"from,omitempty"` // 0 matches any host
+	To   int `json:"to,omitempty"`   // 0 matches any host
 	Link
 }
 
-// Plan is the links of a lab.
+// Plan configures the links of a lab.
 type Plan struct {
-	// All is the link from each host to each other one that no pair speaks of.
+	// All is the link between any two hosts that no pair matches.
 	All Link `json:"all"`
-	// Pairs have links of their own. Where several speak of the same two hosts, the last one counts.
+	// Pairs override All. If several match the same two hosts, the last one wins.
 	Pairs []Pair `json:"pairs,omitempty"`
-	// Seed is what chance is drawn from. What it does to the nth packet from one host to another is the same in each run
-	// with the same seed, whatever the other hosts do.
+	// Seed seeds the random decisions. With the same seed, the nth packet from one host to another gets the same decisions
+	// in every run, regardless of other hosts' traffic.
 	Seed uint64 `json:"seed,omitempty"`
 }
 
@@ -96,7 +96,7 @@ func (p Plan) Between(from, to int) Link {
 	return p.All.WithDefaults()
 }
 
-// Validate returns all faults, a line each: field, value and bound.
+// Validate returns all validation errors, one per line, each with the field, the value and the bound.
 func (p Plan) Validate() error {
 	var f valid.Faults
 	p.All.validate(&f, "All.")

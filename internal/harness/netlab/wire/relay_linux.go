@@ -10,27 +10,27 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// relay carries packets between devices. All of it belongs to the thread of run; others get there by do.
+// relay forwards packets between devices. Only the thread of run may access its state; other goroutines use do.
 type relay struct {
 	began  time.Time
-	hosts  []int // by place, as poll
+	hosts  []int // host numbers, indexed like poll
 	places [HostMax + 1]int
-	poll   []unix.PollFd // the devices, and last the bell
+	poll   []unix.PollFd // the devices, followed by wakeFD
 	buffer []byte
 
-	directions []*direction // by place of the sender, then of the receiver
+	directions []*direction // indexed by sender, then by receiver
 	unroutable Count
 	waiting    packets
 	count      uint64
 	pool       pool
 	late       *hdrhistogram.Histogram
 
-	wakeFD int // an eventfd that rings when calls has something
+	wakeFD int // eventfd that signals a function in calls
 	calls  chan func()
 	ended  bool
 }
 
-// newRelay makes the relay of hosts, whose devices are files that do not block.
+// newRelay returns the relay for hosts. files holds their devices, which must be non-blocking.
 func newRelay(hosts, files []int, plan Plan) (*relay, error) {
 	wakeFD, err := unix.Eventfd(0, unix.EFD_CLOEXEC|unix.EFD_NONBLOCK)
 	if err != nil {
@@ -57,14 +57,14 @@ func newRelay(hosts, files []int, plan Plan) (*relay, error) {
 	return r, nil
 }
 
-// change sets the links from now on.
+// change applies a new plan to all directions.
 func (r *relay) change(plan Plan) {
 	for _, d := range r.directions {
 		d.change(plan.Between(d.way.From, d.way.To), plan.Seed)
 	}
 }
 
-// sever cuts those ways, and no others.
+// setCuts cuts the given directions, and heals all others.
 func (r *relay) setCuts(ways []Way) {
 	for _, d := range r.directions {
 		d.cut = slices.ContainsFunc(ways, func(w Way) bool { return w.has(d.way) })
@@ -73,7 +73,7 @@ func (r *relay) setCuts(ways []Way) {
 
 func (r *relay) now() time.Duration { return time.Since(r.began) }
 
-// run carries packets until ended.
+// run forwards packets until r.ended is set.
 func (r *relay) run() {
 	sleeper := newSleeper(r.began)
 	for !r.ended {
@@ -86,10 +86,10 @@ func (r *relay) run() {
 			r.receive(ready)
 		}
 	}
-	_ = unix.Close(r.wakeFD) // nothing was written to it that could be lost
+	_ = unix.Close(r.wakeFD) // an eventfd has no data to lose
 }
 
-// deliver hands over what is due.
+// deliver forwards all packets that are due.
 func (r *relay) deliver() {
 	for len(r.waiting) > 0 {
 		now := r.now()
@@ -109,7 +109,7 @@ func (r *relay) forward(p *packet, now time.Duration) {
 		return
 	}
 	if p.from.link.Delay > 0 {
-		_ = r.late.RecordValue(int64(min(now-p.due, latenessMax))) // it has room for latenessMax
+		_ = r.late.RecordValue(int64(min(now-p.due, latenessMax))) // the histogram covers latenessMax
 	}
 	if _, err := unix.Write(int(r.poll[p.to].Fd), p.data); err != nil {
 		p.from.traffic.Refused.add(size)
@@ -118,7 +118,7 @@ func (r *relay) forward(p *packet, now time.Duration) {
 	}
 }
 
-// receive reads from all that is ready. The first packet came at about that instant, and is due accordingly.
+// receive reads from all ready files. ready is the approximate arrival time of the first packet.
 func (r *relay) receive(ready time.Duration) {
 	wakeFD := len(r.poll) - 1
 	for place := range r.poll[:wakeFD] {
@@ -128,12 +128,12 @@ func (r *relay) receive(ready time.Duration) {
 		}
 	}
 	if r.poll[wakeFD].Revents != 0 {
-		_, _ = unix.Read(r.wakeFD, r.buffer) // it stops ringing
+		_, _ = unix.Read(r.wakeFD, r.buffer) // resets the eventfd
 		(<-r.calls)()
 	}
 }
 
-// read takes up to readsMax packets from a device, so that those which are due do not wait long.
+// read reads up to readsMax packets from a device. The limit keeps due packets from waiting long.
 func (r *relay) read(place int, ready time.Duration) {
 	const readsMax = 32
 	for range readsMax {
@@ -144,13 +144,13 @@ func (r *relay) read(place int, ready time.Duration) {
 			continue
 		}
 		if err != unix.EAGAIN && err != unix.EINTR {
-			r.poll[place].Fd = -1 // the device is gone, and its end would wake each poll
+			r.poll[place].Fd = -1 // the device is gone, and would wake every poll
 		}
 		return
 	}
 }
 
-// take decides what becomes of a packet.
+// take schedules or drops a packet.
 func (r *relay) take(from int, data []byte, now time.Duration) {
 	host, ok := destination(data)
 	if !ok || r.places[host] < 0 {
@@ -173,11 +173,11 @@ func (r *relay) take(from int, data []byte, now time.Duration) {
 	heap.Push(&r.waiting, p)
 }
 
-// do has the relay's thread call f between two packets, and returns after it. It has one user at a time.
+// do runs f on the relay's thread between two packets, and waits for it. It must not be called concurrently.
 func (r *relay) do(f func()) error {
 	done := make(chan struct{})
 	r.calls <- func() { f(); close(done) }
-	if _, err := unix.Write(r.wakeFD, []byte{7: 1}); err != nil { // a counter of 8 bytes; any number rings
+	if _, err := unix.Write(r.wakeFD, []byte{7: 1}); err != nil { // any nonzero 8-byte value wakes the relay
 		return fmt.Errorf("wake the relay: %w", err)
 	}
 	<-done

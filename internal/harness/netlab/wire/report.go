@@ -9,16 +9,16 @@ import (
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
-// Report is what became of the packets since the wire's start, or in a phase, see [Report.Sub].
+// Report holds the packet statistics since the wire's start, or for one phase; see [Report.Sub].
 type Report struct {
 	All   Traffic       `json:"all"`
-	Pairs []PairTraffic `json:"pairs"` // in order of From, then To; those that nothing was sent from or to are left out
-	// Strange is what hosts sent to no host of the lab, or not with IPv4, and is in no other number.
+	Pairs []PairTraffic `json:"pairs"` // in device order, by sender and then receiver; omits pairs without traffic
+	// Strange counts packets that were not IPv4 or not addressed to a host of the lab. No other counter includes them.
 	Strange Count `json:"strange"`
-	// Lateness is how much later than they were due packets were handed over, on links with a delay. Until the wire had
-	// read them, they had no time to be due at.
+	// Lateness is the time from a packet's due time to its delivery, on links with a delay. It excludes the time before
+	// the wire read the packet.
 	Lateness Lateness `json:"lateness"`
-	// CPU is the processor time of the wire's process.
+	// CPU is the CPU time of the wire process.
 	CPU time.Duration `json:"cpu_ns"`
 }
 
@@ -28,17 +28,17 @@ type PairTraffic struct {
 	Traffic
 }
 
-// Traffic is what became of packets. Each is counted once, when that is decided: not those that are under way.
+// Traffic counts packets by outcome. Each packet is counted once, and packets in flight are not counted yet.
 type Traffic struct {
 	Passed  Count `json:"passed"`
-	Chance  Count `json:"lost_by_chance"`     // as Link.Loss says
+	Chance  Count `json:"lost_by_chance"`     // see Link.Loss
 	Queue   Count `json:"lost_to_full_queue"` // see Link.Queue
 	Cut     Count `json:"lost_to_cut"`
-	Room    Count `json:"lost_for_room"`   // the wire held as much as it may, see PacketsMax and BytesMax
-	Refused Count `json:"lost_as_refused"` // the receiver's device did not take it
+	Room    Count `json:"lost_for_room"`   // the wire was full; see PacketsMax and BytesMax
+	Refused Count `json:"lost_as_refused"` // the receiver's device rejected the packet
 }
 
-// Count is of IP packets; the bytes have their headers, too.
+// Count is a number of IP packets and their total size, including headers.
 type Count struct {
 	Packets int64 `json:"packets"`
 	Bytes   int64 `json:"bytes"`
@@ -58,16 +58,16 @@ func (t Traffic) plus(sign int64, other Traffic) Traffic {
 	}
 }
 
-// Lateness is a distribution in microseconds, exact to 1 %; all 0 when there was no packet.
+// Lateness is a distribution in microseconds, accurate to 1%. All fields are 0 if there were no packets.
 type Lateness struct {
 	P50 float64 `json:"p50_us"`
 	P99 float64 `json:"p99_us"`
 	Max float64 `json:"max_us"`
-	// Counts is the histogram behind them, for Sub.
+	// Counts is the underlying histogram, which Sub needs.
 	Counts []int64 `json:"counts,omitempty"`
 }
 
-// latenessMax is what a longer time is counted as.
+// latenessMax is the histogram's maximum. Larger values are clamped to it.
 const latenessMax = 10 * time.Second
 
 func newLatenessHistogram() *hdrhistogram.Histogram {
@@ -75,7 +75,7 @@ func newLatenessHistogram() *hdrhistogram.Histogram {
 	return hdrhistogram.New(tenth, int64(latenessMax), 2)
 }
 
-// withoutEnd returns counts up to the last that is not 0.
+// trimZeros returns counts without its trailing zeros.
 func trimZeros(counts []int64) []int64 {
 	for len(counts) > 0 && counts[len(counts)-1] == 0 {
 		counts = counts[:len(counts)-1]
@@ -96,7 +96,7 @@ func latenessOf(counts []int64) Lateness {
 	return l
 }
 
-// Sub returns what came after an earlier report of the same wire.
+// Sub returns the difference from an earlier report of the same wire.
 func (r Report) Sub(earlier Report) Report {
 	r.All = r.All.plus(-1, earlier.All)
 	r.Strange = r.Strange.plus(-1, earlier.Strange)

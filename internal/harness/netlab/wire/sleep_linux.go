@@ -10,36 +10,36 @@ import (
 	"github.com/raftmark/raftmark/internal/sleep"
 )
 
-// sleeper waits for files, and for instants, as punctually as the machine lets it, on a thread of its own.
+// sleeper waits for files and deadlines on a dedicated thread, as precisely as the host allows.
 //
-// A processor that rests takes tens of microseconds to wake up, every time. So the sleeper learns how long that is,
-// aims that much earlier, and looks at the clock for the rest.
+// An idle CPU takes tens of microseconds to wake up. The sleeper estimates that latency, wakes earlier by as much, and
+// spins for the remaining time.
 type sleeper struct {
 	began      time.Time
-	medianLate time.Duration // how late it wakes up: the median, as far as it is known
-	minLate    time.Duration // the same: the least of late
-	returned   time.Duration // when it last went through Go's scheduler
+	medianLate time.Duration // running estimate of the median wake-up latency
+	minLate    time.Duration // recent minimum of the wake-up latency
+	returned   time.Duration // when it last yielded to Go's scheduler
 	timeout    unix.Timespec
 }
 
 const (
-	lateMax    = 100 * time.Microsecond // more than that is not a rest's, but somebody else's turn
+	lateMax    = 100 * time.Microsecond // a longer latency comes from CPU contention
 	medianStep = 500 * time.Nanosecond
-	minStep    = 50 * time.Nanosecond // by which it is forgotten
+	minStep    = 50 * time.Nanosecond // per sleep, so that an old minimum expires
 )
 
-// The runtime's monitor takes a goroutine for stuck that has not gone through the scheduler for 10 ms. From then on
-// each sleep costs the goroutine its place, and wakes the monitor up: twice the processor time in all. So the sleeper
-// goes through the scheduler before, and takes long sleeps in parts, unless there is no end to them.
+// The runtime's sysmon preempts a goroutine that has not yielded for 10 ms. After that, each sleep loses the
+// goroutine's P and wakes sysmon, which doubles the CPU time. The sleeper therefore yields earlier, and splits long
+// sleeps unless they have no deadline.
 //
-// Note: system calls that the runtime is not told of would do, too, and take package unsafe.
+// Note: raw system calls, which bypass the runtime, would also work, but require package unsafe.
 const (
 	stuckAfter = 9 * time.Millisecond
 	napMax     = 5 * time.Millisecond
-	never      = time.Duration(math.MaxInt64) // an instant to wait for
+	never      = time.Duration(math.MaxInt64) // no deadline
 )
 
-// newSleeper makes the sleeper of the calling goroutine, which stays on its thread for good.
+// newSleeper returns a sleeper for the calling goroutine, and locks the goroutine to its thread.
 func newSleeper(began time.Time) *sleeper {
 	runtime.LockOSThread()
 	punctual()
@@ -54,8 +54,8 @@ func punctual() {
 
 func (s *sleeper) now() time.Duration { return time.Since(s.began) }
 
-// wait returns when a file is ready, at an instant, or for no reason. Ready files became so at the time that it
-// returns, or before; 0: none is.
+// wait returns when a file is ready or the deadline is reached, or spuriously. It returns a time by which the files had
+// become ready, or 0 if none is ready.
 func (s *sleeper) wait(files []unix.PollFd, until time.Duration) (ready time.Duration) {
 	began := s.now()
 	nap := max(0, until-s.medianLate-began)
@@ -70,7 +70,7 @@ func (s *sleeper) wait(files []unix.PollFd, until time.Duration) (ready time.Dur
 	n, err := unix.Ppoll(files, &s.timeout, nil)
 	woke := s.now()
 	switch {
-	case err != nil: // a signal
+	case err != nil: // interrupted by a signal
 	case n > 0:
 		return max(began, woke-s.minLate)
 	case nap > 0:
@@ -79,7 +79,7 @@ func (s *sleeper) wait(files []unix.PollFd, until time.Duration) (ready time.Dur
 	return 0
 }
 
-// learn takes note of how late a nap ended.
+// learn updates the estimates with the wake-up latency of one sleep.
 func (s *sleeper) learn(late time.Duration) {
 	s.minLate = min(s.minLate+minStep, late, lateMax)
 	if late > s.medianLate {
@@ -89,7 +89,7 @@ func (s *sleeper) learn(late time.Duration) {
 	}
 }
 
-// yield goes through the scheduler, which may put the goroutine on another thread.
+// yield yields to the scheduler, which may move the goroutine to another thread.
 func (s *sleeper) yield() {
 	runtime.UnlockOSThread()
 	runtime.Gosched()

@@ -2,7 +2,7 @@ package wire
 
 import "github.com/raftmark/raftmark/internal/valid"
 
-// Way is a direction between hosts; 0 stands for each of them.
+// Way is a direction between two hosts. 0 matches any host.
 type Way struct {
 	From int `json:"from,omitempty"`
 	To   int `json:"to,omitempty"`
@@ -18,9 +18,9 @@ func (w Way) validate(f *valid.Faults, name string) {
 	f.Check(w.From == 0 || w.From != w.To, "%sTo: %d, must differ from From", name, w.To)
 }
 
-// destination returns the host that an IPv4 packet is for. Not ok: it is for none.
+// destination returns the host to which an IPv4 packet is addressed. ok is false for any other packet.
 func destination(packet []byte) (host int, ok bool) {
-	const target = 16 // of the address in the header
+	const target = 16 // offset of the destination address in the header
 	if len(packet) < target+4 || packet[0]>>4 != 4 {
 		return 0, false
 	}

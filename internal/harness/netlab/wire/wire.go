@@ -10,17 +10,17 @@ import (
 	"github.com/raftmark/raftmark/internal/program"
 )
 
-// Device is what a host's packets leave and arrive by: a TUN device with IFF_NO_PI. While the wire runs, its file is
-// the wire's: even [os.File.Fd] changes it.
+// Device is a host's network interface: a TUN device with IFF_NO_PI. The caller must not use File while the wire runs,
+// because even [os.File.Fd] changes its mode.
 type Device struct {
 	Host int // 1 to HostMax
 	File *os.File
 }
 
-// Wire is the process that carries the packets of a lab. Its methods may be called at any time, from any goroutine.
+// Wire controls the process that relays the packets of a lab. It is safe for concurrent use.
 type Wire struct{ child *child.Worker }
 
-// Start runs a program, such as raftmark, whose command "wire" is [Main]. The files of devices stay open here.
+// Start runs a program, such as raftmark, whose command "wire" calls [Main]. It does not close the devices' files.
 func Start(executable string, devices []Device, plan Plan) (*Wire, error) {
 	cmd := exec.Command(executable, program.Wire)
 	first := start{Plan: plan}
@@ -42,15 +42,15 @@ func Start(executable string, devices []Device, plan Plan) (*Wire, error) {
 	return w, nil
 }
 
-// Set changes the links from now on, and returns when that holds. Packets that are under way arrive when they would
-// have, also behind later ones that are faster on a link that has changed.
+// Set changes the links, and returns when the change has taken effect. Packets in flight keep their delivery times, so
+// later packets may overtake them on a link that became faster.
 func (w *Wire) Set(plan Plan) error {
 	_, err := w.call(command{Set: &plan})
 	return err
 }
 
-// Cut separates hosts: they reach nobody, and nobody reaches them, not even with what is under way. It returns when
-// that holds. Each call undoes the cuts of the one before; without hosts it heals all.
+// Cut isolates hosts in both directions, and also drops their packets in flight. It returns when the cuts have taken
+// effect. Each call replaces the previous cuts, so a call without hosts heals all.
 func (w *Wire) Cut(hosts ...int) error {
 	var ways []Way
 	for _, host := range hosts {
@@ -59,16 +59,16 @@ func (w *Wire) Cut(hosts ...int) error {
 	return w.CutWays(ways...)
 }
 
-// CutWays is Cut for some directions only.
+// CutWays is like Cut, but for individual directions.
 func (w *Wire) CutWays(ways ...Way) error {
 	if ways == nil {
-		ways = []Way{} // none is something to say, and null is not
+		ways = []Way{} // JSON null would decode as an absent command
 	}
 	_, err := w.call(command{Cut: &ways})
 	return err
 }
 
-// Report returns what became of the packets since the start.
+// Report returns the packet statistics since the start.
 func (w *Wire) Report() (Report, error) {
 	a, err := w.call(command{Report: true})
 	if err != nil {
@@ -91,5 +91,5 @@ func (w *Wire) call(c command) (a answer, err error) {
 	return a, nil
 }
 
-// Close ends the wire: no packet arrives after it. More calls do nothing.
+// Close stops the wire. No packet is delivered afterwards. Later calls do nothing.
 func (w *Wire) Close() error { return w.child.Close() }

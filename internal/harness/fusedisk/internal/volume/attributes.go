@@ -14,7 +14,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// place is where something is in the backing folder.
+// place locates a file in the backing directory.
 type place struct {
 	path  string
 	flags int // AT_SYMLINK_NOFOLLOW, or 0
@@ -30,7 +30,7 @@ func (n *node) Setattr(ctx context.Context, h fs.FileHandle, in *fuse.SetAttrIn,
 			return errno(err)
 		}
 		defer n.v.release(f)
-		h, at = &handle{n.v, f}, place{path: fmt.Sprintf("/proc/self/fd/%d", f.fd)} // it may have no name
+		h, at = &handle{n.v, f}, place{path: fmt.Sprintf("/proc/self/fd/%d", f.fd)} // the file may be unlinked
 		if size, ok := in.GetSize(); ok {
 			if err := n.v.truncate(f, int64(size)); err != nil {
 				return errno(err)
@@ -46,7 +46,7 @@ func (n *node) Setattr(ctx context.Context, h fs.FileHandle, in *fuse.SetAttrIn,
 	return n.Getattr(ctx, h, out)
 }
 
-// setOwner changes who owns something, and who may do what with it.
+// setOwner changes a file's owner, group and mode.
 func (v *Volume) setOwner(at place, name string, in *fuse.SetAttrIn) error {
 	mode, newMode := in.GetMode()
 	uid, newUID := in.GetUID()
@@ -78,7 +78,7 @@ func (v *Volume) setOwner(at place, name string, in *fuse.SetAttrIn) error {
 				err = unix.Chmod(name, was.Mode&^unix.S_IFMT)
 			}
 			if errors.Is(err, unix.ENOENT) {
-				return nil // it had no name
+				return nil // the file was unlinked
 			}
 			return err
 		}
@@ -86,7 +86,7 @@ func (v *Volume) setOwner(at place, name string, in *fuse.SetAttrIn) error {
 	})
 }
 
-// setTimes changes the times of something. A power cut does not take them back.
+// setTimes changes a file's timestamps. A power loss does not revert them.
 func (p place) setTimes(in *fuse.SetAttrIn) error {
 	times := []unix.Timespec{{Nsec: unix.UTIME_OMIT}, {Nsec: unix.UTIME_OMIT}}
 	set := func(i int, t time.Time, ok bool) {

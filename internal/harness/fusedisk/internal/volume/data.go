@@ -20,7 +20,7 @@ type handle struct {
 	f *file
 }
 
-// open returns the file of an inode, to be released.
+// open returns the file of an inode. The caller must release it.
 func (v *Volume) open(inode uint64, path string) (*file, error) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
@@ -129,7 +129,6 @@ func (h *handle) Allocate(_ context.Context, off, size uint64, mode uint32) sysc
 	}))
 }
 
-// truncate changes the size of a file.
 func (v *Volume) truncate(f *file, size int64) error {
 	return v.reshape(f, size, math.MaxInt64-pageBytes, func(f *file) error {
 		f.emptied = f.emptied || size == 0
@@ -137,7 +136,7 @@ func (v *Volume) truncate(f *file, size int64) error {
 	})
 }
 
-// reshape does to a file what ext4 has in its journal. The content of a range goes with it.
+// reshape applies a file operation that ext4 journals and that changes the content of [from, to).
 func (v *Volume) reshape(f *file, from, to int64, do func(*file) error) error {
 	return v.change(func() (change, error) {
 		f.mu.Lock()
@@ -155,13 +154,13 @@ func (v *Volume) reshape(f *file, from, to int64, do func(*file) error) error {
 	})
 }
 
-// errno is what the kernel is told of an error.
+// errno converts an error to the errno for the kernel.
 func errno(err error) syscall.Errno {
 	var e syscall.Errno
 	switch {
 	case err == nil:
 		return 0
-	case errors.As(err, &e) && e != syscall.ENOSYS: // which would tell the kernel never to ask again
+	case errors.As(err, &e) && e != syscall.ENOSYS: // after ENOSYS, the kernel stops sending the operation
 		return e
 	}
 	return syscall.EIO

@@ -11,36 +11,36 @@ import (
 	"time"
 )
 
-// pageBytes is the unit in which earlier content is kept.
+// pageBytes is the granularity of undo data.
 const pageBytes = 4 << 10
 
-// runBytes is how much of it is read at once.
+// runBytes is the maximum amount of undo data that is read at once.
 const runBytes = 1 << 20
 
-// file is the data of a file that is open, or has data that is not durable. Its backing file has what was written; next
-// to that it keeps what a power cut would bring back.
+// file is a file that is open or has unsynced data. The backing file has the current content, and states holds the undo
+// data that a power loss would restore.
 //
 //	states[0] ◄── states[1] ◄── ... ◄── the backing file
-//	durable       durable when the sync that began then ends
+//	durable       durable when the sync that began at that point completes
 //
-// Invariant: what differs between a state and the one after it, below the size of the first, is among its pages.
+// Invariant: a state saves every page below its size that differs in the next state.
 type file struct {
 	inode   uint64
 	backing *os.File
-	fd      int // of backing: to ask for it costs a system call
-	opens   int // guarded by the volume
+	fd      int // descriptor of backing, cached to save a system call
+	opens   int // guarded by Volume.mu
 
 	mu      sync.Mutex
 	states  []state
-	settled int  // states that are gone, as something later is durable
-	emptied bool // truncated to nothing since it was last closed
+	settled int  // number of states dropped because a later one is durable
+	emptied bool // truncated to zero since it was last closed
 }
 
-// state is how a file was at an instant.
+// state describes a file at one point in time.
 type state struct {
 	since time.Time
 	size  int64
-	pages map[int64][]byte // content that has changed since, by its number; nil is zeros
+	pages map[int64][]byte // old content of the pages changed since, by page number; nil means zeros
 }
 
 func (f *file) size() (int64, error) {
@@ -51,7 +51,7 @@ func (f *file) size() (int64, error) {
 	return info.Size(), nil
 }
 
-// begin adds a state: how the file is now.
+// begin appends a state for the file's current content.
 func (f *file) begin() error {
 	size, err := f.size()
 	if err == nil {
@@ -60,7 +60,7 @@ func (f *file) begin() error {
 	return err
 }
 
-// keep keeps the content of a range that is about to change. It returns how many bytes that took.
+// keep saves the content of a range that is about to change. It returns the number of bytes saved.
 func (f *file) keep(from, to int64) (kept int64, err error) {
 	if len(f.states) == 0 {
 		if err := f.begin(); err != nil {
@@ -69,7 +69,7 @@ func (f *file) keep(from, to int64) (kept int64, err error) {
 	}
 	last := &f.states[len(f.states)-1]
 	if from >= last.size {
-		return 0, nil // behind its end there was nothing
+		return 0, nil // there is no content to save past the end
 	}
 	to = min(to, last.size)
 	for page := from / pageBytes; page*pageBytes < to; page++ {
@@ -111,7 +111,7 @@ func (s *state) read(from io.ReaderAt, page, end int64) (kept int64, err error) 
 
 var zeros = [pageBytes]byte{} // never written
 
-// seal returns what to settle once all that was written so far is durable.
+// seal returns a marker to pass to settle once all earlier writes are durable.
 func (f *file) seal() (int, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -126,7 +126,7 @@ func (f *file) sealed() (int, error) {
 	return f.settled + len(f.states) - 1, err
 }
 
-// settle forgets what was before a seal. It returns how many bytes that frees.
+// settle drops the states before a seal. It returns the number of bytes freed.
 func (f *file) settle(seal int) (freed int64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -150,21 +150,21 @@ func (f *file) drop() (freed int64) {
 	return freed
 }
 
-// changedBefore reports whether something has not been durable since before an instant.
+// changedBefore reports whether the file has unsynced changes that are older than t.
 func (f *file) changedBefore(t time.Time) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return len(f.states) > 0 && f.states[0].since.Before(t)
 }
 
-// clean reports whether all is durable.
+// clean reports whether all data is durable.
 func (f *file) clean() bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return len(f.states) == 0
 }
 
-// restore brings back what is durable.
+// restore reverts the file to its durable state.
 func (f *file) restore() error {
 	f.mu.Lock()
 	defer f.mu.Unlock()

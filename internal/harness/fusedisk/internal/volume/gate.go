@@ -8,32 +8,32 @@ import (
 	"time"
 )
 
-// Counts says what came to a volume.
+// Counts holds a volume's operation counters.
 type Counts struct {
-	// Syncs are those that were asked for: fsync, fdatasync, msync, and each write with O_SYNC or O_DSYNC.
+	// Syncs counts the requested syncs: fsync, fdatasync, msync, and each write with O_SYNC or O_DSYNC.
 	Syncs uint64 `json:"syncs"`
-	// HeldSyncs are those that had to wait since the start, for a disk that hung or was slow; HeldWrites are the
-	// writes, and the changes of names, that had to wait behind a sync that hung.
+	// HeldSyncs counts the syncs that a stalled or slow disk delayed. HeldWrites counts the writes and directory
+	// operations that blocked behind a stalled sync.
 	HeldSyncs  uint64 `json:"held_syncs"`
 	HeldWrites uint64 `json:"held_writes"`
-	// Waiting are the operations that wait now.
+	// Waiting is the number of operations that are blocked now.
 	Waiting int `json:"waiting"`
 }
 
-// gate is where operations wait for a disk that hangs or is slow.
+// gate blocks operations while the disk is stalled or slow.
 type gate struct {
 	mu      sync.Mutex
 	stalled bool
 	shut    bool
 	slow    time.Duration
-	changed chan struct{} // closed, and made anew, at each change of the above
-	commits int           // syncs and commits of the journal that wait for a disk that hangs
+	changed chan struct{} // closed and replaced whenever the fields above change
+	commits int           // syncs and journal commits that a stall is blocking
 	counts  Counts
 }
 
 func newGate() *gate { return &gate{changed: make(chan struct{})} }
 
-// set changes the gate; who waits looks again.
+// set changes the gate, and wakes all waiters.
 func (g *gate) set(change func(*gate)) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -42,7 +42,7 @@ func (g *gate) set(change func(*gate)) {
 	g.changed = make(chan struct{})
 }
 
-// sync lets a sync through when the disk lets it.
+// sync blocks a sync for as long as the injected fault requires.
 func (g *gate) sync() error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -53,12 +53,12 @@ func (g *gate) sync() error {
 	g.hang()
 	if g.slow > 0 && !g.shut {
 		g.delay(g.slow)
-		g.hang() // it may hang by now
+		g.hang() // the disk may have stalled in the meantime
 	}
 	return g.open()
 }
 
-// commit lets a commit of the journal through that nobody asked for.
+// commit blocks a periodic journal commit during a stall.
 func (g *gate) commit() error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -66,14 +66,14 @@ func (g *gate) commit() error {
 	return g.open()
 }
 
-// hang waits while the disk hangs.
+// hang waits while the disk is stalled.
 func (g *gate) hang() {
 	g.commits++
 	g.wait(func() bool { return g.stalled })
 	g.commits--
 }
 
-// linger waits for as long as a slow disk takes, or until the disk changes.
+// delay waits for d, or until the disk is healed.
 func (g *gate) delay(d time.Duration) {
 	late := false
 	timer := time.AfterFunc(d, func() { g.set(func(*gate) { late = true }) })
@@ -81,7 +81,7 @@ func (g *gate) delay(d time.Duration) {
 	g.wait(func() bool { return !late && g.slow > 0 })
 }
 
-// write lets a change through that is not to be durable yet. It needs the disk only while the journal is committed.
+// write admits an unsynced change. It blocks only while a sync or a journal commit is stalled.
 func (g *gate) write() error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -92,7 +92,7 @@ func (g *gate) write() error {
 	return g.open()
 }
 
-// wait waits while something holds and the gate is not shut. g.mu is held before and after.
+// wait blocks while the condition is true and the gate is not shut. g.mu must be held, and is released during the wait.
 func (g *gate) wait(while func() bool) {
 	g.counts.Waiting++
 	for while() && !g.shut {

@@ -16,13 +16,13 @@ import (
 	"github.com/hanwen/go-fuse/v2/fuse"
 )
 
-// kind is the type of these file systems in the list of mounts, behind "fuse.".
+// kind is the file system type in the mount table, after the prefix "fuse.".
 const kind = "raftmark-disk"
 
-// cached is how long the kernel may keep what it knows: nobody else changes the backing folder.
+// cached is the kernel's cache timeout. It can be long, because only this process changes the backing directory.
 const cached = time.Hour
 
-// Mount shows the volume at a folder. This process serves it, and so must not touch it.
+// Mount mounts the volume at a directory. This process serves the mount, so it must not access it.
 func (v *Volume) Mount(at string) error {
 	remember := cached
 	_, err := fs.Mount(at, &node{v: v}, &fs.Options{
@@ -36,17 +36,17 @@ func (v *Volume) Mount(at string) error {
 	return err
 }
 
-// Unmount takes volumes away from a folder, also when they are in use: who uses them gets errors.
+// Unmount detaches the volume at a directory, even if it is in use. Its users then get errors.
 func Unmount(at string) error { return syscall.Unmount(at, syscall.MNT_DETACH) }
 
-// Clean takes away the volumes at a folder whose processes are gone, and reports whether there is one that lives.
+// Clean unmounts the volumes at a directory whose processes have exited, and reports whether a live one remains.
 func Clean(at string) (live bool, err error) {
 	for {
 		mounted, err := isMounted(at)
 		if err != nil || !mounted {
 			return false, err
 		}
-		var st syscall.Statfs_t // which the kernel does not answer itself
+		var st syscall.Statfs_t // the kernel always forwards statfs to the FUSE process
 		if err := syscall.Statfs(at, &st); !errors.Is(err, syscall.ENOTCONN) && !errors.Is(err, syscall.ECONNABORTED) {
 			return true, nil
 		}
@@ -56,7 +56,7 @@ func Clean(at string) (live bool, err error) {
 	}
 }
 
-// isMounted reports whether a volume is what is seen at a folder (proc_pid_mountinfo(5)).
+// isMounted reports whether the topmost mount at a directory is a volume; see proc_pid_mountinfo(5).
 func isMounted(at string) (bool, error) {
 	list, err := os.Open("/proc/self/mountinfo")
 	if err != nil {
@@ -73,7 +73,7 @@ func isMounted(at string) (bool, error) {
 	return last, nil
 }
 
-// unescaped undoes how the list of mounts writes white space and backslashes.
+// unescaped decodes the escapes for white space and backslashes in the mount table.
 func unescaped(path string) string {
 	return strings.NewReplacer(`\040`, " ", `\011`, "\t", `\012`, "\n", `\134`, `\`).Replace(path)
 }

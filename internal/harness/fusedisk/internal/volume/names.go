@@ -15,7 +15,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// add gives something a new name, which remove takes back.
+// add creates a directory entry with make, and journals remove as its undo.
 func (n *node) add(ctx context.Context, name string, out *fuse.EntryOut, make func(path string) error,
 	remove func(string) error,
 ) (*fs.Inode, syscall.Errno) {
@@ -36,7 +36,7 @@ func (n *node) add(ctx context.Context, name string, out *fuse.EntryOut, make fu
 	return child, errno(err)
 }
 
-// own gives what was made to who asked for it. The group is the folder's when that says so.
+// own makes the caller the owner of a new file. In a setgid directory, the file keeps the directory's group.
 func own(ctx context.Context, path string) error {
 	caller, ok := fuse.FromContext(ctx)
 	if !ok || caller.Uid == 0 && caller.Gid == 0 {
@@ -117,7 +117,7 @@ func (n *node) remove(name string) syscall.Errno {
 	}))
 }
 
-// discard puts what is at a path into the bin, by a second link or by renaming it. A folder must be empty.
+// discard puts a file into the trash, by a hard link or a rename. A directory must be empty.
 func (v *Volume) discard(path string, put func(from, to string) error) (trashEntry, error) {
 	var st syscall.Stat_t
 	if err := syscall.Lstat(path, &st); err != nil {
@@ -138,21 +138,21 @@ func (v *Volume) discard(path string, put func(from, to string) error) (trashEnt
 	return b, nil
 }
 
-// recover takes something out of the bin whose removal did not come about.
+// recover takes a file out of the trash after its removal failed.
 func (v *Volume) recover(b trashEntry, path string) error {
 	v.trashLinks[b.inode]--
 	if _, err := os.Lstat(path); err == nil {
-		return os.Remove(b.path) // a second link
+		return os.Remove(b.path) // the trash has only a hard link
 	}
 	return syscall.Rename(b.path, path)
 }
 
-// Rename implements fs.NodeRenamer. What it replaces is never missing in between.
+// Rename implements fs.NodeRenamer. It replaces an existing target atomically.
 func (n *node) Rename(
 	_ context.Context, name string, dir fs.InodeEmbedder, newName string, flags uint32,
 ) syscall.Errno {
 	if flags&^unix.RENAME_NOREPLACE != 0 {
-		return syscall.EINVAL // as file systems answer that cannot exchange names
+		return syscall.EINVAL // like other file systems without RENAME_EXCHANGE
 	}
 	from, to := n.path(name), dir.(*node).path(newName)
 	return errno(n.v.change(func() (c change, err error) {
@@ -177,7 +177,7 @@ func (n *node) Rename(
 	}))
 }
 
-// flushed has a change make durable, with itself, the data of the file at a path, as auto_da_alloc does.
+// flushed makes the data of the file at path become durable together with c, as auto_da_alloc does.
 func (v *Volume) flushed(c change, path string) (change, error) {
 	var st syscall.Stat_t
 	err := syscall.Lstat(path, &st)

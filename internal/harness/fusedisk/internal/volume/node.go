@@ -14,18 +14,18 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// node is a name, or several, as the kernel knows it.
+// node is a FUSE inode. It may have several names.
 type node struct {
 	fs.Inode
 	v *Volume
 }
 
-// path returns where a node, or what is in it by some name, is in the backing folder.
+// path returns the path in the backing directory of the node's child name, or of the node itself if name is empty.
 func (n *node) path(name string) string {
 	return filepath.Join(n.v.options.Folder, n.Path(n.Root()), name)
 }
 
-// stat returns the attributes of what is at a path, and what tells it from others that had its inode before.
+// stat fills in a file's attributes, and returns an identity that stays unique if its inode number is reused.
 func (v *Volume) stat(path string, out *fuse.Attr) (fs.StableAttr, error) {
 	var st syscall.Stat_t
 	if err := syscall.Lstat(path, &st); err != nil {
@@ -40,7 +40,7 @@ func (v *Volume) stat(path string, out *fuse.Attr) (fs.StableAttr, error) {
 	return fs.StableAttr{Mode: st.Mode & syscall.S_IFMT, Ino: st.Ino, Gen: max(1, born)}, nil
 }
 
-// describe translates attributes. A link in the bin is none.
+// describe converts attributes. It excludes links in the trash from the link count.
 func (v *Volume) describe(st *syscall.Stat_t, out *fuse.Attr) {
 	out.FromStat(st)
 	v.mu.RLock()
@@ -48,7 +48,7 @@ func (v *Volume) describe(st *syscall.Stat_t, out *fuse.Attr) {
 	out.Nlink -= min(out.Nlink, v.trashLinks[st.Ino])
 }
 
-// child returns the node of what is in this one by some name.
+// child returns the inode of the directory entry name.
 func (n *node) child(ctx context.Context, name string, out *fuse.EntryOut) (*fs.Inode, error) {
 	id, err := n.v.stat(n.path(name), &out.Attr)
 	if err != nil {
@@ -85,7 +85,7 @@ func (n *node) Readdir(context.Context) (fs.DirStream, syscall.Errno) {
 	for _, e := range entries {
 		info, err := e.Info()
 		if err != nil || n.IsRoot() && e.Name() == trashName {
-			continue // removed since
+			continue // removed in the meantime, or the trash
 		}
 		st := info.Sys().(*syscall.Stat_t)
 		list = append(list, fuse.DirEntry{Name: e.Name(), Mode: st.Mode, Ino: st.Ino})
@@ -107,7 +107,7 @@ func (n *node) Statfs(_ context.Context, out *fuse.StatfsOut) syscall.Errno {
 func (n *node) Getattr(_ context.Context, h fs.FileHandle, out *fuse.AttrOut) syscall.Errno {
 	var st syscall.Stat_t
 	var err error
-	if h, ok := h.(*handle); ok { // it may have no name
+	if h, ok := h.(*handle); ok { // the file may be unlinked
 		err = syscall.Fstat(h.f.fd, &st)
 	} else {
 		err = syscall.Lstat(n.path(""), &st)
@@ -116,7 +116,7 @@ func (n *node) Getattr(_ context.Context, h fs.FileHandle, out *fuse.AttrOut) sy
 	return errno(err)
 }
 
-// Open implements fs.NodeOpener. The kernel checks who may, and truncates.
+// Open implements fs.NodeOpener. The kernel checks permissions and handles O_TRUNC.
 func (n *node) Open(context.Context, uint32) (fs.FileHandle, uint32, syscall.Errno) {
 	f, err := n.v.open(n.StableAttr().Ino, n.path(""))
 	if err != nil {
@@ -125,7 +125,7 @@ func (n *node) Open(context.Context, uint32) (fs.FileHandle, uint32, syscall.Err
 	return &handle{n.v, f}, fuse.FOPEN_KEEP_CACHE, 0
 }
 
-// Fsync implements fs.NodeFsyncer for folders too.
+// Fsync implements fs.NodeFsyncer for files and directories.
 func (n *node) Fsync(ctx context.Context, h fs.FileHandle, flags uint32) syscall.Errno {
 	if h, ok := h.(*handle); ok {
 		return h.Fsync(ctx, flags)

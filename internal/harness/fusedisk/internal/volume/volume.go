@@ -13,17 +13,17 @@ import (
 	"time"
 )
 
-// keptBytesMax bounds the earlier content that is kept in memory. Past it all data is taken for written back, as Linux
-// does it past vm.dirty_background_bytes.
+// keptBytesMax bounds the undo data in memory. Above it, all data counts as written back, as in Linux above
+// vm.dirty_background_bytes.
 const keptBytesMax = 256 << 20
 
-// binName is the folder, in the backing folder, of what was removed and might come back.
+// trashName is the subdirectory of the backing directory for removed files that a power loss could restore.
 const trashName = ".raftmark-disk"
 
-// Options say what a volume is made of.
+// Options configure a volume.
 type Options struct {
 	Folder string
-	// Commit is how often names become durable by themselves, Writeback the age at which data does.
+	// Commit is the interval of journal commits. Writeback is the age at which unsynced data becomes durable.
 	Commit, Writeback time.Duration
 }
 
@@ -35,31 +35,31 @@ type Volume struct {
 	ended   chan struct{}
 	work    sync.WaitGroup
 
-	mu         sync.RWMutex // shared by writes to files; exclusive for names, ends of syncs and a cut
+	mu         sync.RWMutex // shared for file writes; exclusive for directory operations, sync completion and Cut
 	cut        bool
-	journal    []change // what is not durable yet
-	durable    int      // changes that were in the journal before
+	journal    []change // changes that are not durable yet
+	durable    int      // number of changes that have left the journal
 	files      map[uint64]*file
-	trashLinks map[uint64]uint32 // links in the bin, by inode
-	removed    []trashEntry      // those that nothing brings back any more
+	trashLinks map[uint64]uint32 // number of links in the trash, by inode
+	removed    []trashEntry      // trash entries whose removal is durable
 	trashCount int
 }
 
 // change is an entry of the journal.
 type change struct {
-	undo  func() error // nil when there is nothing to take back
-	file  *file        // whose data up to a seal becomes durable with it, or nil
+	undo  func() error // nil if there is nothing to undo
+	file  *file        // if not nil, its data up to seal becomes durable with this change
 	seal  int
 	trash trashEntry
 }
 
-// inBin is something that was removed.
+// trashEntry is a removed file in the trash.
 type trashEntry struct {
-	path  string // empty when there is nothing
+	path  string // empty if the change removed nothing
 	inode uint64
 }
 
-// New opens a volume on a folder.
+// New opens a volume on a backing directory.
 func New(o Options) (*Volume, error) {
 	v := &Volume{
 		options: o, gate: newGate(), ended: make(chan struct{}),
@@ -73,23 +73,23 @@ func New(o Options) (*Volume, error) {
 	return v, nil
 }
 
-// Stall makes the disk hang.
+// Stall blocks all syncs until Heal.
 func (v *Volume) Stall() { v.gate.set(func(g *gate) { g.stalled = true }) }
 
 // Slow makes each sync take longer by d.
 func (v *Volume) Slow(d time.Duration) { v.gate.set(func(g *gate) { g.slow = d }) }
 
-// Heal ends Stall and Slow.
+// Heal undoes Stall and Slow.
 func (v *Volume) Heal() { v.gate.set(func(g *gate) { g.stalled, g.slow = false, 0 }) }
 
-// Counts returns what came so far.
+// Counts returns the operation counters.
 func (v *Volume) Counts() Counts {
 	v.gate.mu.Lock()
 	defer v.gate.mu.Unlock()
 	return v.gate.counts
 }
 
-// WriteBack makes durable what was written so far.
+// WriteBack makes all earlier writes durable.
 func (v *Volume) WriteBack() error {
 	v.gate.mu.Lock()
 	stalled := v.gate.stalled
@@ -101,7 +101,7 @@ func (v *Volume) WriteBack() error {
 	return v.power()
 }
 
-// Cut takes the power away: operations fail, and the backing folder has what was durable.
+// Cut simulates a power loss: it reverts the backing directory to the durable state, and later operations fail.
 func (v *Volume) Cut() error {
 	v.gate.set(func(g *gate) { g.shut = true })
 	v.mu.Lock()
@@ -122,7 +122,7 @@ func (v *Volume) Cut() error {
 	return errors.Join(errs...)
 }
 
-// power is the error of a volume that has none.
+// power returns EIO after a Cut.
 func (v *Volume) power() error {
 	v.mu.RLock()
 	defer v.mu.RUnlock()
@@ -132,7 +132,7 @@ func (v *Volume) power() error {
 	return nil
 }
 
-// Close ends the volume when it is no longer mounted. What was written stays, but after a cut.
+// Close stops the volume, which must be unmounted. Without a Cut, all written data is kept.
 func (v *Volume) Close() error {
 	v.gate.set(func(g *gate) { g.shut = true })
 	close(v.ended)
@@ -140,7 +140,7 @@ func (v *Volume) Close() error {
 	return os.RemoveAll(filepath.Join(v.options.Folder, trashName))
 }
 
-// change changes names, and enters that in the journal.
+// change performs a metadata operation, and appends it to the journal.
 func (v *Volume) change(do func() (change, error)) error {
 	if err := v.gate.write(); err != nil {
 		return err
@@ -157,7 +157,7 @@ func (v *Volume) change(do func() (change, error)) error {
 	return err
 }
 
-// sync makes a file durable (none when it is nil) and all names so far, when flush has flushed what is below.
+// sync calls flush to sync the backing file. It then marks the journal and f, which may be nil, as durable.
 func (v *Volume) sync(f *file, flush func() error) error {
 	if err := v.gate.sync(); err != nil {
 		return err
@@ -207,7 +207,7 @@ func (v *Volume) settle(f *file, seal int) {
 	v.forget(f)
 }
 
-// forget closes a file that nobody has open and that has nothing to take back.
+// forget closes a file that has no open handles and no undo data.
 func (v *Volume) forget(f *file) {
 	if f.opens == 0 && f.clean() && v.files[f.inode] == f {
 		delete(v.files, f.inode)
@@ -215,7 +215,7 @@ func (v *Volume) forget(f *file) {
 	}
 }
 
-// commits makes durable what Linux writes back by itself, until the volume ends.
+// commits emulates the periodic journal commit and writeback of Linux, until the volume is closed.
 func (v *Volume) commits() {
 	ticker := time.NewTicker(v.options.Commit)
 	defer ticker.Stop()
@@ -232,7 +232,7 @@ func (v *Volume) commits() {
 	}
 }
 
-// writeBack makes names durable, and the files that have something older than an instant.
+// writeBack commits the journal, and makes the files durable that have changes from before olderThan.
 func (v *Volume) writeBack(olderThan time.Time) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
@@ -250,7 +250,7 @@ func (v *Volume) writeBack(olderThan time.Time) {
 	}
 }
 
-// emptyBin removes what nothing brings back any more.
+// emptyTrash deletes the files whose removal is durable.
 func (v *Volume) emptyTrash() {
 	v.mu.Lock()
 	removed := v.removed
@@ -261,7 +261,7 @@ func (v *Volume) emptyTrash() {
 		}
 	}
 	v.mu.Unlock()
-	for _, r := range removed { // unlocked: a large file takes its time
-		_ = os.Remove(r.path) // the end of the volume removes what is left
+	for _, r := range removed { // without the lock, because deleting a large file is slow
+		_ = os.Remove(r.path) // Close removes any leftovers
 	}
 }
