@@ -102,13 +102,13 @@ func TestJitterKeepsTheOrder(t *testing.T) {
 		t.Error("packets in quick succession overtake each other")
 	}
 	const gap = 2*jitter + 1
-	minLate, most, sum := time.Duration(math.MaxInt64), time.Duration(0), time.Duration(0)
+	least, most, sum := time.Duration(math.MaxInt64), time.Duration(0), time.Duration(0)
 	for i, f := range send(newDirection(link, 3), n, gap) {
 		took := f.due - time.Duration(i)*gap
-		minLate, most, sum = min(minLate, took), max(most, took), sum+took
+		least, most, sum = min(least, took), max(most, took), sum+took
 	}
-	if minLate < delay-jitter || minLate > delay-jitter*99/100 || most > delay+jitter || most < delay+jitter*99/100 {
-		t.Errorf("packets far apart take %v to %v, want %v ± %v", minLate, most, delay, jitter)
+	if least < delay-jitter || least > delay-jitter*99/100 || most > delay+jitter || most < delay+jitter*99/100 {
+		t.Errorf("packets far apart take %v to %v, want %v ± %v", least, most, delay, jitter)
 	}
 	near(t, "their mean", float64(sum)/n, float64(delay), float64(jitter)/math.Sqrt(3*n))
 }
