@@ -107,7 +107,7 @@ func (c *Claim) Close() error {
 	return c.closeErr
 }
 
-// identify checks or creates the identity, and begins the next life.
+// identify checks or creates the identity, and starts the next incarnation.
 func identify(o Options) (*Claim, error) {
 	found, err := readIdentity(o.Dir)
 	switch {
@@ -143,7 +143,7 @@ func identify(o Options) (*Claim, error) {
 	if err := needPeers(o.Dir, last.old); err != nil {
 		return nil, err
 	}
-	rewrite := found.written.system == "" // a folder from before disks had ids, or files told where they are
+	rewrite := found.written.system == "" // the directory predates disk IDs or origins
 	if copied != "" {
 		found.adoptions++
 		rewrite = true
@@ -169,7 +169,7 @@ func identify(o Options) (*Claim, error) {
 	}, nil
 }
 
-// warnUntold logs when a copy of the folder could not be told from it.
+// warnUndetectableCopies logs a warning if the file system offers no way to detect a copy of the directory.
 func warnUndetectableCopies(o Options) {
 	if now, err := originOfName(o.Dir, identityName); err == nil && !now.detectsCopies() {
 		o.Logger.Warn("cannot detect copies of the data directory: its file system has neither stable inode numbers nor "+
@@ -177,8 +177,8 @@ func warnUndetectableCopies(o Options) {
 	}
 }
 
-// createIdentity makes a folder without identity ours, unless it has data: then the identity was lost. An empty log
-// directory is not data: it may be a mount point or a symbolic link to another disk.
+// createIdentity initializes a directory that has no identity. It fails if the directory has data, because the identity
+// was then lost. An empty log directory is not data: it may be a mount point or a symbolic link to another disk.
 func createIdentity(o Options) (*Claim, error) {
 	watermark := filepath.Join(o.Dir, WatermarkName)
 	for _, part := range []string{
@@ -207,7 +207,7 @@ func createIdentity(o Options) (*Claim, error) {
 	return &Claim{dir: o.Dir, life: first, cluster: cluster}, nil
 }
 
-// isEmptyDir reports whether dir has no more entries than an empty file system.
+// isEmptyDir reports whether dir contains nothing but lost+found.
 func isEmptyDir(dir string) bool {
 	entries, err := os.ReadDir(dir)
 	return err == nil && !slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return e.Name() != "lost+found" })
@@ -217,7 +217,7 @@ func isEmptyDir(dir string) bool {
 func NewNonce() uint64 {
 	for {
 		var raw [8]byte
-		_, _ = rand.Read(raw[:]) // never fails: the program ends instead
+		_, _ = rand.Read(raw[:]) // never returns an error; it crashes the program instead
 		if n := binary.LittleEndian.Uint64(raw[:]); n != 0 {
 			return n
 		}

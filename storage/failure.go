@@ -33,7 +33,7 @@ func (f *Failure) Set(err error) error {
 	if f.err == nil && err != nil {
 		f.err = err
 		close(f.failed)
-		f.logger.Warn(f.name+" stopped", "err", err) // whoever owns the engine says what becomes of the node
+		f.logger.Warn(f.name+" stopped", "err", err) // the engine's owner decides how the node reacts
 	}
 	return f.err
 }
@@ -55,7 +55,7 @@ func (f *Failure) Failed() <-chan struct{} { return f.failed }
 func (f *Failure) Background(err error) {
 	_ = f.Set(fmt.Errorf("%s: %w", f.name, err))
 	if f.opening.Load() {
-		// See Open: nobody will use this engine, and trying again would keep a processor busy for ever.
+		// See Open: the engine will never be used, and its retries would spin forever.
 		runtime.Goexit()
 	}
 }
@@ -64,7 +64,7 @@ func (f *Failure) Background(err error) {
 // its buffers. The engine then reports the same error to its caller or to Background.
 func (f *Failure) Found(damage error) { _ = f.Set(fmt.Errorf("%s: %w", f.name, damage)) }
 
-// openGrace is how long a failed opening may take to return by itself.
+// openGrace is how long Open waits for open to return after a failure.
 const openGrace = 200 * time.Millisecond
 
 // Open calls open, which opens the engine, and returns its error or the sticky error. Pebble flushes recovered data

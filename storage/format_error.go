@@ -29,7 +29,7 @@ func (e *FormatError) Error() string {
 // Unwrap returns ErrFormat.
 func (e *FormatError) Unwrap() error { return ErrFormat }
 
-// checkFormats looks at what a claim reads after it has begun to write, and then at what check does.
+// checkFormats checks the format of PEERS, which is otherwise read only after the claim has written, and calls check.
 func checkFormats(dir string, check func() error) error {
 	if _, err := readPeers(dir); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("read peer incarnations: %w", err)

@@ -11,11 +11,11 @@ import (
 const (
 	identityName    = "IDENTITY"
 	identityHeader  = "raftmark-identity 3"
-	identityHeader2 = "raftmark-identity 2" // without adoptions and origin; still read
-	identityHeader1 = "raftmark-identity 1" // without a disk, too; still read
+	identityHeader2 = "raftmark-identity 2" // no adoptions or origin; still readable
+	identityHeader1 = "raftmark-identity 1" // also no disk ID; still readable
 )
 
-// identity is what the file of that name says.
+// identity holds the contents of the IDENTITY file.
 type identity struct {
 	cluster, node string
 	disk          uint64 // 0 in version 1

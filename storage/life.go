@@ -10,8 +10,8 @@ import (
 const (
 	incarnationName    = "INCARNATION"
 	incarnationHeader  = "raftmark-incarnation 3"
-	incarnationHeader2 = "raftmark-incarnation 2" // without disk and log; still read
-	incarnationHeader1 = "raftmark-incarnation 1" // without nonces and origin; still read
+	incarnationHeader2 = "raftmark-incarnation 2" // no disk ID or log flag; still readable
+	incarnationHeader1 = "raftmark-incarnation 1" // also no nonces or origin; still readable
 
 	// PreviousMax is the number of earlier incarnations that a Life lists. A peer can detect a rollback across this many
 	// missed restarts. Each adds 8 bytes to the handshake.
@@ -30,7 +30,7 @@ type Life struct {
 	Previous []uint64
 }
 
-// next returns the life after l.
+// next returns the incarnation after l.
 func (l Life) next() Life {
 	n := Life{Disk: l.Disk, Incarnation: l.Incarnation + 1, Nonce: NewNonce()}
 	if l.Nonce != 0 {
@@ -39,8 +39,8 @@ func (l Life) next() Life {
 	return n
 }
 
-// after reports whether l is the life with that incarnation and nonce, of the same disk, or one that came after it.
-// known says whether l goes back far enough to tell; otherwise only its incarnation was compared.
+// after reports whether l is, or descends from, the given incarnation of the same disk. known is false if l.Previous
+// does not reach back far enough, in which case only the incarnation numbers were compared.
 func (l Life) after(incarnation, nonce uint64) (ok, known bool) {
 	switch back := l.Incarnation - incarnation; {
 	case l.Incarnation < incarnation:
@@ -54,15 +54,15 @@ func (l Life) after(incarnation, nonce uint64) (ok, known bool) {
 	}
 }
 
-// lived is what the record of a life says.
+// incarnationRecord holds the contents of the INCARNATION file.
 type incarnationRecord struct {
-	life       Life // without a disk before version 3
+	life       Life // no disk ID before version 3
 	logCreated bool // see Claim.NoteLog
-	file       mark // what it was written to; zero in version 1
-	old        bool // before version 3, so that there may be no PEERS
+	file       mark // the file's inode when written; zero in version 1
+	old        bool // older than version 3, so PEERS may be missing
 }
 
-// readIncarnation returns the record of the folder's last life.
+// readIncarnation reads the record of the directory's latest incarnation.
 func readIncarnation(dir string) (incarnationRecord, error) {
 	fields := []string{"incarnation", "nonce", "previous", "file", "disk", "log"}
 	r, err := readRecord(dir, incarnationName, format{incarnationHeader, fields}, format{incarnationHeader2, fields[:4]},

@@ -15,7 +15,7 @@ import (
 	"github.com/raftmark/raftmark/internal/descriptors"
 )
 
-// takeLock takes the lock of dir; closing the file, or the end of the process, releases it.
+// takeLock locks dir with flock. Closing the file or exiting the process releases the lock.
 func takeLock(dir string) (*os.File, error) {
 	lock, err := descriptors.Await(func() (*os.File, error) {
 		return os.OpenFile(filepath.Join(dir, lockName), os.O_CREATE|os.O_RDWR, 0o644)
@@ -40,8 +40,8 @@ func takeLock(dir string) (*os.File, error) {
 	return lock, nil
 }
 
-// lockHolder names the process that took the lock, as far as it wrote who it is. The lock is that of the open file: a
-// process that inherited it holds it when the one that took it is gone. Programs that Go starts do not inherit it.
+// lockHolder describes the process whose PID is in the lock file. The lock belongs to the open file, so a process that
+// inherited the descriptor holds it after the original exits. Processes started by Go do not inherit it.
 func lockHolder(lock *os.File) string {
 	buf := make([]byte, 20)
 	n, _ := lock.ReadAt(buf, 0)

@@ -105,7 +105,7 @@ func (o Options) WithDefaults() Options {
 	return o
 }
 
-// clusterLetters has the characters that the name of a cluster may have.
+// clusterLetters matches the characters allowed in a cluster name.
 var clusterLetters = regexp.MustCompile(`^[A-Za-z0-9._-]*$`)
 
 // Validate returns all validation errors. Call it on the result of WithDefaults.

@@ -12,24 +12,23 @@ import (
 	"github.com/raftmark/raftmark/internal/descriptors"
 )
 
-// mark is what a file system tells a file from all others by: what a copy cannot take along.
+// mark identifies a file within its file system by attributes that a copy does not preserve.
 type mark struct {
-	inode uint64 // 0: no number that lasts is known
-	born  int64  // nanoseconds since 1970; 0: not known
+	inode uint64 // 0 if unknown or not stable
+	born  int64  // birth time in Unix nanoseconds; 0 if unknown
 }
 
-// origin is where a record file was written: what the file says about itself.
+// origin identifies where a record file was written, and is stored in that file.
 //
-// Note: the device number is not part of it. It is given at each mount, in the order in which devices are found, so a
-// reboot may change it.
+// It omits the device number, which depends on the order of device discovery and can change on reboot.
 type origin struct {
-	system       string // the type of the file system; "" in a record from before there were origins
+	system       string // file system type; empty in records that predate origins
 	folder, file mark
 }
 
-// lasting reports whether the inode numbers of folders and files outlast a mount on that type of file system. On what
-// is not listed (FUSE, SMB, 9P, FAT) numbers may be given anew each time. On overlay that is so for folders, when the
-// layers are on several file systems.
+// stableInodes reports whether the inode numbers of directories and files survive a remount on this file system type.
+// Unlisted types (FUSE, SMB, 9P, FAT) may reassign them. Overlay does so for directories if its layers are on different
+// file systems.
 func stableInodes(system string) (folders, files bool) {
 	switch system {
 	case "ext4", "xfs", "btrfs", "f2fs", "zfs", "bcachefs", "tmpfs", "nfs", "apfs", "hfs":
@@ -40,7 +39,7 @@ func stableInodes(system string) (folders, files bool) {
 	return false, false
 }
 
-// originOf returns where file is, which is in dir.
+// originOf returns the origin of file, which is in dir.
 func originOf(dir string, file *os.File) (origin, error) {
 	folder, err := descriptors.Await(func() (*os.File, error) { return os.Open(dir) })
 	if err != nil {
@@ -63,7 +62,7 @@ func originOf(dir string, file *os.File) (origin, error) {
 	return origin{system: system, folder: folderMark, file: fileMark}, nil
 }
 
-// originOfName is originOf of dir/name.
+// originOfName returns the origin of dir/name.
 func originOfName(dir, name string) (origin, error) {
 	file, err := descriptors.Await(func() (*os.File, error) { return os.Open(filepath.Join(dir, name)) })
 	if err != nil {
@@ -73,11 +72,11 @@ func originOfName(dir, name string) (origin, error) {
 	return originOf(dir, file)
 }
 
-// tells reports whether a copy made on the same file system would have another origin.
+// detectsCopies reports whether a copy on the same file system would have a different origin.
 func (o origin) detectsCopies() bool { return o.folder != mark{} || o.file != mark{} }
 
-// checkOrigins says how the folder and its records, as they are found, differ from where they were written, or "". What
-// is not known of both does not differ.
+// checkOrigins describes how the current origins of the directory and its records differ from the recorded ones, or
+// returns "". It compares only attributes that are known on both sides.
 func checkOrigins(dir string, identity origin, incarnation mark) (string, error) {
 	now, err := originOfName(dir, identityName)
 	if err != nil {
@@ -110,7 +109,7 @@ func (m mark) differs(written mark) bool {
 		m.born != 0 && written.born != 0 && m.born != written.born
 }
 
-// String returns "inode 12 born 2026-01-02T15:04:05.000000006Z", each "unknown" if it is.
+// String returns "inode 12 born 2026-01-02T15:04:05.000000006Z", with "unknown" for a missing value.
 func (m mark) String() string {
 	inode, born := "unknown", "unknown"
 	if m.inode != 0 {
@@ -142,7 +141,7 @@ func parseMark(text string) (m mark, err error) {
 	return m, nil
 }
 
-// originFields are the names of what origin.fields returns.
+// originFields returns the names of the fields from origin.fields.
 func originFields() []string { return []string{"file system", "folder", "file"} }
 
 func (o origin) fields() []field {

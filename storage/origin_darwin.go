@@ -7,8 +7,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// markOf returns the inode number of file. Its birth is left out: here copying may take it along, and whoever moves a
-// file by hand may set it.
+// markOf returns the inode number of file. It omits the birth time, because on macOS a copy may preserve it and a user
+// may set it.
 func markOf(file *os.File) (mark, error) {
 	var s unix.Stat_t
 	if err := unix.Fstat(int(file.Fd()), &s); err != nil {
@@ -17,7 +17,7 @@ func markOf(file *os.File) (mark, error) {
 	return mark{inode: s.Ino}, nil
 }
 
-// systemOf names the type of file system that file is on.
+// systemOf returns the type of the file system that holds file.
 func systemOf(file *os.File) (string, error) {
 	var s unix.Statfs_t
 	if err := unix.Fstatfs(int(file.Fd()), &s); err != nil {

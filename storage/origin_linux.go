@@ -8,11 +8,11 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// markOf returns the inode number and the birth of file.
+// markOf returns the inode number and birth time of file.
 func markOf(file *os.File) (mark, error) {
 	var s unix.Statx_t
 	err := unix.Statx(int(file.Fd()), "", unix.AT_EMPTY_PATH, unix.STATX_INO|unix.STATX_BTIME, &s)
-	if errors.Is(err, unix.ENOSYS) || errors.Is(err, unix.EPERM) { // older kernels, and filters of system calls
+	if errors.Is(err, unix.ENOSYS) || errors.Is(err, unix.EPERM) { // old kernel, or a seccomp filter
 		var old unix.Stat_t
 		if err := unix.Fstat(int(file.Fd()), &old); err != nil {
 			return mark{}, fmt.Errorf("fstat: %w", err)
@@ -29,7 +29,7 @@ func markOf(file *os.File) (mark, error) {
 	return m, nil
 }
 
-// systemOf names the type of file system that file is on, by the magic number of statfs(2).
+// systemOf returns the type of the file system that holds file, from the magic number of statfs(2).
 func systemOf(file *os.File) (string, error) {
 	const magicZFS, magicBcachefs = 0x2fc12fc1, 0xca451a4e
 	var s unix.Statfs_t
@@ -37,7 +37,7 @@ func systemOf(file *os.File) (string, error) {
 		return "", fmt.Errorf("fstatfs: %w", err)
 	}
 	switch magic := uint32(s.Type); magic {
-	case unix.EXT4_SUPER_MAGIC: // of ext2 and ext3, too
+	case unix.EXT4_SUPER_MAGIC: // also ext2 and ext3
 		return "ext4", nil
 	case unix.XFS_SUPER_MAGIC:
 		return "xfs", nil

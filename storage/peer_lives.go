@@ -20,11 +20,11 @@ import (
 const (
 	peersName    = "PEERS"
 	peersHeader  = "raftmark-peers 2"
-	peersHeader1 = "raftmark-peers 1" // disks only; still read
+	peersHeader1 = "raftmark-peers 1" // disk IDs only; still readable
 	// PeersMax is the maximum number of recorded peers. IDs are never reused, so it also limits how many servers a server
 	// can ever meet.
 	PeersMax = 4096
-	// peersBytesMax has room for that many fields of four numbers of 20 digits and a word.
+	// peersBytesMax fits PeersMax lines, each with four 20-digit numbers and forkedWord.
 	peersBytesMax = PeersMax*(4*21+len(forkedWord)+2) + 256
 )
 
@@ -35,15 +35,15 @@ type PeerLives struct {
 	failure *Failure
 	writing sync.Mutex // held while the file is written
 	mu      sync.RWMutex
-	seen    map[raft.NodeID]peerRecord // what the file has; replaced as a whole, with both locks held
+	seen    map[raft.NodeID]peerRecord // the file's contents; copy-on-write, replaced with both locks held
 }
 
-// peerLife is what is remembered of a peer.
+// peerRecord is the stored information about one peer.
 type peerRecord struct {
 	disk uint64
-	// incarnation and nonce are those of the newest life; 0 in a file from before there were lives.
+	// incarnation and nonce identify the newest incarnation seen. They are 0 in version 1.
 	incarnation, nonce uint64
-	// forked says that another life was refused, once: from then on only what is known to be of this line is admitted.
+	// forked is set once a diverged incarnation was refused. From then on, only proven descendants are admitted.
 	forked bool
 }
 
@@ -71,7 +71,7 @@ func HasMetPeers(dir string) (bool, error) {
 // Failure holds the first write error. After one, no peer is admitted, because the stored record is unknown.
 func (p *PeerLives) Failure() *Failure { return p.failure }
 
-// createPeers writes the record of a folder that has met nobody. One that has met somebody is not new.
+// createPeers writes an empty PEERS file. It fails if the file lists peers, because the directory is then not new.
 func createPeers(dir string) error {
 	seen, err := readPeers(dir)
 	switch {
@@ -82,10 +82,10 @@ func createPeers(dir string) error {
 	case len(seen) > 0:
 		return fmt.Errorf("data directory %s has peers in %s but no %s: %w", dir, peersName, identityName, ErrCorrupt)
 	}
-	return nil // of a crash while the folder was created
+	return nil // left by a crash during initialization
 }
 
-// needPeers wants the record to be there; a folder from before each had one gets it.
+// needPeers returns an error if PEERS is missing. If the directory predates that file (old), it creates one instead.
 func needPeers(dir string, old bool) error {
 	_, err := os.Stat(filepath.Join(dir, peersName))
 	switch {
@@ -129,7 +129,7 @@ func (p *PeerLives) Admit(node raft.NodeID, life Life, member bool) error {
 	}
 	p.writing.Lock()
 	defer p.writing.Unlock()
-	if err := p.failure.Get(); err != nil { // while this call waited
+	if err := p.failure.Get(); err != nil { // a write failed while this call waited for the lock
 		return err
 	}
 	next, refused := p.check(node, life, member)
@@ -150,7 +150,7 @@ func (p *PeerLives) Admit(node raft.NodeID, life Life, member bool) error {
 	return refused
 }
 
-// check returns why node is refused, or nil, and what is to be remembered of it, or nil.
+// check returns the record to store for node, if any, and an error if node is refused.
 func (p *PeerLives) check(node raft.NodeID, life Life, member bool) (next *peerRecord, err error) {
 	p.mu.RLock()
 	seen, ok := p.seen[node]
@@ -172,8 +172,8 @@ func (p *PeerLives) check(node raft.NodeID, life Life, member bool) (next *peerR
 		}
 		return fresh.ifMember(member), nil
 	}
-	// Note: an older incarnation alone is no proof of another line, and nothing is remembered of it: it may be the
-	// greeting of a process that has ended since, on its way for long.
+	// An older incarnation alone does not prove a fork, so it is not recorded. It may be a delayed handshake from a
+	// process that has since exited.
 	if !seen.forked && life.Incarnation >= seen.incarnation {
 		seen.forked = true
 		next = seen.ifMember(member)
@@ -183,7 +183,7 @@ func (p *PeerLives) check(node raft.NodeID, life Life, member bool) (next *peerR
 		ErrRolledBack, node, life.Incarnation, seen.incarnation)
 }
 
-// ifMember returns l when its node is a member.
+// ifMember returns &l if member is true, and nil otherwise.
 func (l peerRecord) ifMember(member bool) *peerRecord {
 	if member {
 		return &l
@@ -221,7 +221,7 @@ func parsePeerRecord(text string) (l peerRecord, err error) {
 		l.forked, words = true, words[:3]
 	}
 	switch {
-	case len(words) == 1 && !l.forked: // of version 1, and not seen since
+	case len(words) == 1 && !l.forked: // from version 1; the peer has not connected since
 		l.disk, err = parsePositive("disk", words[0])
 		return l, err
 	case len(words) != 3:
@@ -234,7 +234,7 @@ func parsePeerRecord(text string) (l peerRecord, err error) {
 	return l, errors.Join(errs[:]...)
 }
 
-// String is the inverse of parsePeerLife.
+// String is the inverse of parsePeerRecord.
 func (l peerRecord) String() string {
 	text := strconv.FormatUint(l.disk, 10)
 	if l.incarnation == 0 {

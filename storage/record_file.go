@@ -14,11 +14,11 @@ import (
 	"github.com/raftmark/raftmark/internal/descriptors"
 )
 
-// A record file is a small text file of named values with a checksum; see the package comment for its form.
+// field is one named value in a record file, a small text file with a checksum. See the package comment for the format.
 
 type field struct{ name, value string }
 
-// recordFileBytesMax bounds what is read of a record file.
+// recordFileBytesMax is the maximum size of a record file.
 const recordFileBytesMax = 4 << 10
 
 func checksumLine(body string) string {
@@ -30,10 +30,10 @@ func writeRecordFile(dir, name, header string, fields []field) error {
 	return writeRecordOf(dir, name, header, func(*os.File) ([]field, error) { return fields, nil })
 }
 
-// writeRecordOf is writeRecordFile of fields that may say something about the file itself, which will be name.
+// writeRecordOf is like writeRecordFile, but computes the fields from the new file, so that they can include its inode.
 func writeRecordOf(dir, name, header string, fields func(file *os.File) ([]field, error)) error {
 	temporary := filepath.Join(dir, name+".tmp")
-	if err := os.Remove(temporary); err != nil && !errors.Is(err, fs.ErrNotExist) { // of a crash
+	if err := os.Remove(temporary); err != nil && !errors.Is(err, fs.ErrNotExist) { // left by a crash
 		return fmt.Errorf("remove %s: %w", temporary, err)
 	}
 	file, err := descriptors.Await(func() (*os.File, error) {
@@ -67,21 +67,21 @@ func recordText(header string, fields []field) string {
 	return body.String() + checksumLine(body.String())
 }
 
-// format is a version of a record: what it begins with, and its fields in order.
+// format describes one version of a record file: its header line and its ordered fields.
 type format struct {
 	header string
 	fields []string
 }
 
-// record is what a record file says. Fields that its version does not have are zero.
+// record is a parsed record file. Fields that its version lacks read as zero.
 type record struct {
 	values map[string]string
-	old    bool  // not of the newest version
-	err    error // of the first value that is not what it must be
+	old    bool  // not the newest version
+	err    error // the first parse error
 }
 
-// readRecord reads a record of one of the formats, the newest of which comes first. Its error is fs.ErrNotExist when
-// there is no such file.
+// readRecord reads a record in one of the formats, which are listed newest first. It returns fs.ErrNotExist if the file
+// is missing.
 func readRecord(dir, name string, formats ...format) (*record, error) {
 	headers := make([]string, len(formats))
 	for i, f := range formats {
@@ -101,7 +101,7 @@ func readRecord(dir, name string, formats ...format) (*record, error) {
 	return r, nil
 }
 
-// parsed returns what parse makes of a field.
+// parsed parses the named field, and stores the first error in r.err.
 func parsed[T any](r *record, name string, parse func(text string) (T, error)) (value T) {
 	text, ok := r.values[name]
 	if !ok || r.err != nil {
@@ -121,7 +121,7 @@ func (r *record) number(name string, base int) uint64 {
 	return parsed(r, name, func(text string) (uint64, error) { return strconv.ParseUint(text, base, 64) })
 }
 
-// either reports whether a field is yes; it may be no.
+// either reports whether the field equals yes. Any value other than yes or no is an error.
 func (r *record) either(name, yes, no string) bool {
 	return parsed(r, name, func(text string) (bool, error) {
 		if text != yes && text != no {
@@ -139,8 +139,8 @@ func parsePositive(what, text string) (uint64, error) {
 	return n, nil
 }
 
-// readFields returns all fields of a record file of at most bytesMax bytes, and which of the headers it has. Its error
-// is fs.ErrNotExist when there is no such file.
+// readFields returns the index of the file's header in headers, and all its fields. The file may have at most bytesMax
+// bytes. It returns fs.ErrNotExist if the file is missing.
 func readFields(dir, name string, bytesMax int64, headers ...string) (version int, fields []field, err error) {
 	path := filepath.Join(dir, name)
 	info, err := os.Stat(path)
@@ -182,7 +182,7 @@ func parseRecord(text string, headers []string) (version int, fields []field, er
 	return version, fields, nil
 }
 
-// versionsOf returns the versions in two headers, if they are of the same kind of record.
+// versionsOf returns the version numbers of two headers, if they name the same kind of record.
 func versionsOf(header, want string) (found, known int, ok bool) {
 	kind, _, _ := strings.Cut(want, " ")
 	_, foundErr := fmt.Sscanf(header, kind+" %d", &found)

@@ -2,12 +2,12 @@ package storage
 
 import "golang.org/x/sys/unix"
 
-// blockBytes is what the numbers of blocks count. It is not f_bsize, which says how much is best read at once: folders
-// that a virtual machine shares with its host have 1 MiB there, and blocks of 4 KiB. A kernel that says nothing of
-// fragments has no smaller ones.
+// blockBytes returns the unit of the block counts, f_frsize. f_bsize is the optimal I/O size, and can differ: a
+// directory that a VM shares with its host reports 1 MiB, with 4 KiB blocks. It is used only if f_frsize is not
+// reported.
 func blockBytes(s *unix.Statfs_t) uint64 {
 	if s.Frsize > 0 {
-		return uint64(s.Frsize) // of another type on each machine
+		return uint64(s.Frsize) // the field's type depends on the architecture
 	}
 	return uint64(s.Bsize)
 }

@@ -21,7 +21,7 @@ var (
 type Refusal uint8
 
 const (
-	// RefusedNone is no refusal.
+	// RefusedNone means that the connection was not refused.
 	RefusedNone Refusal = 0
 	// RefusedVersion: the peer speaks another version of the protocol.
 	RefusedVersion Refusal = 1
@@ -47,7 +47,8 @@ const (
 	RefusedCrowd Refusal = 11
 	// RefusedRemoved: the peer was removed from the cluster; see SetPeers.
 	RefusedRemoved Refusal = 12
-	// RefusedDisk: Options.Admit knows the node with another disk. A node that lost its disk must join under a new ID.
+	// RefusedDisk: Options.Admit has recorded another disk ID for the node. A node that lost its disk must join under a
+	// new ID.
 	RefusedDisk Refusal = 13
 	// RefusedAddress: the peer is not in Options.Peers, and its advertised address cannot be dialed.
 	RefusedAddress Refusal = 14
@@ -77,7 +78,7 @@ const (
 	RefusedFeature Refusal = 25
 	// RefusedDuplicate: two running processes claim to be the same incarnation of the peer.
 	RefusedDuplicate Refusal = 26
-	// RefusedMachine: the peer has another kind of state machine, or another version of its commands.
+	// RefusedMachine: the peer has a different kind of state machine, or a different command version.
 	RefusedMachine Refusal = 27
 )
 

@@ -17,7 +17,7 @@ type Greeting struct {
 	// still refuse this node, for example for its cluster ID. Options.Admit is called again without Proposed before the
 	// first message is delivered.
 	Proposed bool
-	// Protocol is the newest version of the protocol that the node speaks. Before version 5 it has no Standing.
+	// Protocol is the newest protocol version that the node supports. Versions before 5 have no Standing.
 	Protocol uint64
 	Standing
 }
@@ -32,6 +32,6 @@ type Standing struct {
 	LeaseMax time.Duration
 	// Machine names the kind of the node's state machine and the version of its commands, in at most MachineBytesMax
 	// bytes. Addresses is the node's current raft.Member.Address, in at most AddressesBytesMax bytes. Both are empty if
-	// the node does not say, and before AnnouncingProtocol.
+	// the node does not announce them, as in versions before AnnouncingProtocol.
 	Machine, Addresses string
 }

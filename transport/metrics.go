@@ -26,10 +26,9 @@ type Metrics struct {
 	Drops map[string]uint64
 	// Refusals counts connections refused or closed by this node, by [Refusal].
 	Refusals map[string]uint64
-	// RefusedBy counts connections that peers refused to this node, by [Refusal].
+	// RefusedBy counts this node's connections that peers refused, by [Refusal].
 	RefusedBy map[string]uint64
-	// DeadPeers counts connections of both directions that ended because nothing was heard for
-	// Options.DeadPeerTimeout.
+	// DeadPeers counts inbound and outbound connections that were closed after Options.DeadPeerTimeout of silence.
 	DeadPeers uint64
 	// Greetings is the number of pending inbound handshakes, and GreetingsMost its peak.
 	Greetings, GreetingsMost int

@@ -151,7 +151,7 @@ const (
 	StandingProtocol = 5
 	// AnnouncingProtocol is the first version whose handshake has Standing.Machine and Standing.Addresses.
 	AnnouncingProtocol = 6
-	// MachineBytesMax and AddressesBytesMax bound them, so that earlier versions still accept the handshake's length.
+	// MachineBytesMax and AddressesBytesMax limit those fields, so that older versions accept the handshake's length.
 	MachineBytesMax   = 64
 	AddressesBytesMax = 704
 	// LeaseLimit is the maximum of Standing.LeaseMax. A longer announced value is clamped to it.
@@ -162,12 +162,12 @@ const (
 	ReceiveWindowBytesMin   = 64 << 10
 	ReceiveWindowBytesLimit = 256 << 20
 
-	connectionsLimit = 1 << 16 // of the bounds on connections
+	connectionsLimit = 1 << 16 // maximum of the connection limits
 	bodyRateLimit    = 1 << 30
 	roundTripLimit   = 10 * time.Second
 )
 
-// The default frame has room for the longest entry.
+// Compile-time check that the largest entry fits in a default frame.
 const _ = uint(frameBytesDefault - raft.EntryDataBytesMax - FrameBytesMin)
 
 const frameBytesDefault = 16 << 20
@@ -199,7 +199,7 @@ func (o Options) WithDefaults() Options {
 	return o
 }
 
-// congestionName is what the kernel allows: TCP_CA_NAME_MAX less the end.
+// congestionName matches the names that the kernel allows: TCP_CA_NAME_MAX without the terminating NUL.
 var congestionName = regexp.MustCompile(`^[a-z0-9_-]{1,15}$`)
 
 var clusterName = regexp.MustCompile(`^[A-Za-z0-9_-]+(\.[A-Za-z0-9_-]+)*$`)
@@ -249,7 +249,7 @@ func (o Options) Validate() error {
 	return f.Err()
 }
 
-// validateLimits checks what bounds peers that are slow, many or gone, and how the bytes travel.
+// validateLimits checks the limits on slow, dead and excess connections, and the TCP and QUIC tuning options.
 func (o Options) validateLimits(check func(ok bool, format string, args ...any)) {
 	check(o.DeadPeerTimeout >= DeadPeerTimeoutMin && o.DeadPeerTimeout <= DeadPeerTimeoutLimit,
 		"DeadPeerTimeout = %v: want %v to %v", o.DeadPeerTimeout, DeadPeerTimeoutMin, DeadPeerTimeoutLimit)

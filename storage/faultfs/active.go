@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/internal/sleep"
 )
 
-// active is a rule in force.
+// active is an installed rule and its state.
 type active struct {
 	Rule
 	errno    syscall.Errno
@@ -26,7 +26,7 @@ func (a *active) state() RuleState {
 	return RuleState{Rule: a.Rule, Matched: a.matched.Load(), Hits: a.hits.Load(), Waiting: a.waiting.Load()}
 }
 
-// takes counts an operation, and reports whether the rule acts upon it.
+// takes counts a matching operation, and reports whether the rule applies to it.
 func (a *active) takes(op Op, path string) bool {
 	if a.Op != Any && a.Op != op || !strings.Contains(path, a.Path) {
 		return false
@@ -39,7 +39,7 @@ func (a *active) takes(op Op, path string) bool {
 	return true
 }
 
-// hold waits until the rule is cleared, or for d when that is not 0.
+// hold blocks until the rule is cleared, or for at most d if d is not 0.
 func (a *active) hold(d time.Duration) {
 	a.waiting.Add(1)
 	defer a.waiting.Add(-1)
@@ -53,16 +53,15 @@ func (a *active) hold(d time.Duration) {
 	select {
 	case <-timer.C:
 		sleep.For(time.Until(due))
-		time.Sleep(time.Until(due)) // if a signal has ended that sleep early
+		time.Sleep(time.Until(due)) // in case a signal interrupted the sleep
 	case <-a.released:
 	}
 }
 
-// rules are those in force, in their order.
+// rules is the ordered list of active rules.
 type rules []*active
 
-// before does to an operation what the rules say, and returns what becomes of it. seen is what rules see of its path,
-// name what the error names.
+// before applies the rules to an operation and returns the verdict. Rules match on seen, and errors report name.
 func (rs rules) before(op Op, seen, name string) hookfs.Verdict {
 	for _, a := range rs {
 		if !a.takes(op, seen) {

@@ -13,25 +13,25 @@ import (
 	"github.com/raftmark/raftmark/internal/hookfs"
 )
 
-// FS is a file system with faults. It is safe for concurrent use.
+// FS is a file system with fault injection. It is safe for concurrent use.
 type FS struct {
 	hooked
-	dir string // what paths are relative to, with a separator at its end; or empty
+	dir string // base for relative paths, with a trailing slash; may be empty
 
 	// inForce is nil without rules.
 	inForce atomic.Pointer[rules]
 
 	mu      sync.Mutex
 	closed  bool
-	release chan struct{} // of the rules in force
+	release chan struct{} // closed to release the operations that the active rules block
 }
 
 type hooked = hookfs.FS
 
-// New returns a file system over base, or over the operating system's when that is nil. It has no rules.
+// New returns an FS without rules that wraps base, or the operating system's file system if base is nil.
 func New(base vfs.FS) *FS { return NewIn(base, "") }
 
-// NewIn is New with paths that rules see relative to dir. Those elsewhere they see whole.
+// NewIn is like New, but rules match on paths relative to dir. Paths outside dir are matched in full.
 func NewIn(base vfs.FS, dir string) *FS {
 	if base == nil {
 		base = vfs.Default
@@ -44,10 +44,10 @@ func NewIn(base vfs.FS, dir string) *FS {
 	return f
 }
 
-// ErrClosed says that the file system takes no rules any more.
+// ErrClosed is returned by Add after Close.
 var ErrClosed = errors.New("fault file system closed")
 
-// Validate returns the faults of rules, each with the number of its rule; they get their defaults first.
+// Validate applies the defaults to rules and returns all validation errors, each with its rule's index.
 func Validate(rules []Rule) error {
 	var errs []error
 	if len(rules) > RulesMax {
@@ -61,7 +61,7 @@ func Validate(rules []Rule) error {
 	return errors.Join(errs...)
 }
 
-// Add puts rules in force, after those that are: all of them or, with an error, none.
+// Add atomically appends rules to the active ones. On error, it adds none.
 func (f *FS) Add(added ...Rule) error {
 	if err := Validate(added); err != nil {
 		return err
@@ -89,7 +89,7 @@ func (f *FS) Add(added ...Rule) error {
 	return nil
 }
 
-// Clear removes all rules. What they hold up goes on.
+// Clear removes all rules and releases blocked operations.
 func (f *FS) Clear() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -102,7 +102,7 @@ func (f *FS) clear() {
 	f.release = make(chan struct{})
 }
 
-// Close removes all rules, and takes no others from then on. Operations still go through.
+// Close removes all rules and rejects new ones. File operations keep working.
 func (f *FS) Close() error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -113,7 +113,7 @@ func (f *FS) Close() error {
 	return nil
 }
 
-// Rules returns the rules in force and what became of them, in their order.
+// Rules returns the active rules and their counters, in order.
 func (f *FS) Rules() []RuleState {
 	states := []RuleState{}
 	if now := f.inForce.Load(); now != nil {
@@ -124,7 +124,7 @@ func (f *FS) Rules() []RuleState {
 	return states
 }
 
-// hook has the rules in force act upon each operation.
+// hook applies the active rules to each operation.
 type hook struct{ of *FS }
 
 func (h hook) Before(kind hookfs.Kind, path string) hookfs.Verdict {

@@ -29,11 +29,11 @@ type Action string
 
 // Actions.
 const (
-	// Delay holds the operation up for Rule.Delay.
+	// Delay blocks the operation for Rule.Delay.
 	Delay Action = "delay"
-	// Stall holds it up until the rules are cleared, or the file system is closed.
+	// Stall blocks the operation until the rules are cleared or the file system is closed.
 	Stall Action = "stall"
-	// Error fails it with Rule.Error; nothing is done.
+	// Error fails the operation with Rule.Error, without running it.
 	Error Action = "error"
 	// Short writes half of the bytes, and then fails with Rule.Error.
 	Short Action = "short"
@@ -42,13 +42,13 @@ const (
 // Actions returns all actions.
 func Actions() []Action { return []Action{Delay, Stall, Error, Short} }
 
-// Names of the errors that a rule can give.
+// Names of the errors that a rule can inject.
 const (
 	EIO    = "EIO"
 	ENOSPC = "ENOSPC"
 )
 
-// errorNumber returns the error of a name.
+// errorNumber returns the errno with the given name.
 func errorNumber(name string) (syscall.Errno, bool) {
 	switch name {
 	case EIO:
@@ -59,7 +59,7 @@ func errorNumber(name string) (syscall.Errno, bool) {
 	return 0, false
 }
 
-// Bounds of rules.
+// Limits for rules.
 const (
 	RulesMax     = 64
 	PathBytesMax = 4096
@@ -67,7 +67,7 @@ const (
 	CountMax     = 1 << 40
 )
 
-// Duration is a time.Duration that is text in JSON: "20ms".
+// Duration is a time.Duration that is encoded as text in JSON, such as "20ms".
 type Duration time.Duration
 
 // MarshalText implements encoding.TextMarshaler.
@@ -83,22 +83,21 @@ func (d *Duration) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// Rule says what happens to which operations.
+// Rule selects operations and the fault to apply to them.
 type Rule struct {
 	// Op is the kind of operation. Required.
 	Op Op `json:"op" yaml:"op"`
-	// Path is a part of the path. Empty: all paths.
+	// Path is a substring that the path must contain. Empty matches all paths.
 	Path string `json:"path,omitempty" yaml:"path,omitempty"`
-	// Action is what happens. Required.
+	// Action is the fault to inject. Required.
 	Action Action `json:"action" yaml:"action"`
-	// Delay is for how long; with Delay only, and required there.
+	// Delay is the added latency. Required for action Delay, and invalid otherwise.
 	Delay Duration `json:"delay,omitzero" yaml:"delay,omitempty"`
-	// Error is what the operation fails with, EIO or ENOSPC; with Error and Short only. Defaults: EIO, and ENOSPC with
-	// Short.
+	// Error is EIO or ENOSPC, and is valid only for actions Error and Short. Default: EIO, or ENOSPC for Short.
 	Error string `json:"error,omitempty" yaml:"error,omitempty"`
-	// After is how many operations are skipped first. Default 0.
+	// After is the number of matching operations to skip first. Default 0.
 	After int64 `json:"after,omitempty" yaml:"after,omitempty"`
-	// Count is how many operations the rule acts upon. Default 0: all, for ever.
+	// Count is the number of operations to affect. Default 0: unlimited.
 	Count int64 `json:"count,omitempty" yaml:"count,omitempty"`
 }
 
@@ -113,7 +112,7 @@ func (r Rule) WithDefaults() Rule {
 	return r
 }
 
-// Validate returns all faults of r, which has its defaults, or nil.
+// Validate returns all validation errors. Call it on the result of WithDefaults.
 func (r Rule) Validate() error {
 	var f valid.Faults
 	fault := f.Check
@@ -140,13 +139,13 @@ func (r Rule) Validate() error {
 	return f.Err()
 }
 
-// RuleState is a rule and what became of it.
+// RuleState is a rule and its counters.
 type RuleState struct {
 	Rule
-	// Matched counts the operations that it is for, those included that it skipped or let pass.
+	// Matched counts the matching operations, including those outside After and Count.
 	Matched int64 `json:"matched"`
-	// Hits counts those that it acted upon.
+	// Hits counts the operations that the rule affected.
 	Hits int64 `json:"hits"`
-	// Waiting is how many it holds up now.
+	// Waiting is the number of operations that the rule currently blocks.
 	Waiting int64 `json:"waiting"`
 }

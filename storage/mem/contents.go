@@ -6,10 +6,10 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// contents is a log. Invariant: entries[i] has index first.Last.Index+1+i.
+// contents is the state of a log. Invariant: entries[i] has index first.Last.Index+1+i.
 type contents struct {
 	hs      raft.HardState
-	first   raft.Snapshot // what the log begins after
+	first   raft.Snapshot // the snapshot that precedes the first entry
 	entries []raft.Entry
 }
 
@@ -24,7 +24,7 @@ func (c *contents) last() raft.EntryID {
 	return raft.Span{Prev: c.first.Last, Entries: c.entries}.Last()
 }
 
-// term returns the term of the entry at index, which is in the log or its first.
+// term returns the term at index, which must be in the log or be the last compacted entry.
 func (c *contents) term(index raft.Index) raft.Term {
 	if index == c.first.Last.Index {
 		return c.first.Last.Term
@@ -32,12 +32,12 @@ func (c *contents) term(index raft.Index) raft.Term {
 	return c.entries[index-c.first.Last.Index-1].Term
 }
 
-// holds reports whether the log has that entry; by Log Matching (§5.3) it then has everything before it.
+// holds reports whether the log contains id. By Log Matching (§5.3), all earlier entries then match too.
 func (c *contents) holds(id raft.EntryID) bool {
 	return id.Index >= c.first.Last.Index && id.Index <= c.last().Index && c.term(id.Index) == id.Term
 }
 
-// apply applies a batch that passed check.
+// apply applies a validated batch.
 func (c *contents) apply(b *batch) {
 	for _, s := range b.spans {
 		if len(s.Entries) > 0 {
@@ -54,7 +54,7 @@ func (c *contents) apply(b *batch) {
 	}
 }
 
-// compact makes the log begin after upto. What follows stays when the log has that entry.
+// compact discards the log up to upto. Later entries are kept only if the log contains upto.Last.
 func (c *contents) compact(upto raft.Snapshot) {
 	var keep []raft.Entry
 	if c.holds(upto.Last) {

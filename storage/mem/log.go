@@ -13,10 +13,10 @@ import (
 	"github.com/raftmark/raftmark/storage/internal/runs"
 )
 
-// Options say how a log in memory syncs.
+// Options configure how the log simulates syncs.
 type Options struct {
-	// SyncDelay is how long a sync takes: a wait returns no earlier than this after its Append. Default: 0,
-	// appends are durable at once. At most SyncDelayMax. Not together with ManualSync.
+	// SyncDelay is the minimum time from an Append until its wait returns, at most SyncDelayMax. It cannot be combined
+	// with ManualSync. Default: 0, so appends are durable immediately.
 	SyncDelay time.Duration `json:"sync_delay"`
 	// ManualSync makes waits block until Log.Sync is called. Default: false.
 	ManualSync bool `json:"manual_sync"`
@@ -28,7 +28,7 @@ const SyncDelayMax = time.Minute
 // WithDefaults returns a copy with every zero field set to its default.
 func (o Options) WithDefaults() Options { return o }
 
-// Validate returns all faults of o, which has its defaults, or nil.
+// Validate returns all validation errors. Call it on the result of WithDefaults.
 func (o Options) Validate() error {
 	var f valid.Faults
 	f.Check(o.SyncDelay >= 0 && o.SyncDelay <= SyncDelayMax, "mem.SyncDelay: %v, need 0 to %v", o.SyncDelay, SyncDelayMax)
@@ -41,8 +41,8 @@ type Log struct {
 	options Options
 
 	mu      sync.Mutex
-	now     contents // what reads see
-	durable contents // what a crash leaves
+	now     contents // the state that reads see
+	durable contents // the state that survives a crash
 	pending []*batch // appended and not durable, in order
 	err     error    // sticky
 	loaded  bool
@@ -53,9 +53,9 @@ type Log struct {
 type batch struct {
 	hs       *raft.HardState
 	spans    []raft.Span
-	compact  *raft.Snapshot // of a compaction, which has nothing else
-	appended time.Time      // with SyncDelay
-	done     chan struct{}  // closed when it is durable, or never will be
+	compact  *raft.Snapshot // set for a compaction, which has no hs or spans
+	appended time.Time      // used for SyncDelay
+	done     chan struct{}  // closed when the batch is durable or has failed
 	err      error          // set before done is closed
 }
 
@@ -125,7 +125,7 @@ func (l *Log) Append(hs *raft.HardState, spans []raft.Span) (wait func() error, 
 	return func() error { return b.err }, nil
 }
 
-// syncLater waits until b's sync has taken long enough, and makes everything up to b durable.
+// syncLater waits for the rest of SyncDelay, and then makes all batches up to b durable.
 func (l *Log) syncLater(b *batch) error {
 	time.Sleep(time.Until(b.appended.Add(l.options.SyncDelay)))
 	l.mu.Lock()
@@ -134,7 +134,7 @@ func (l *Log) syncLater(b *batch) error {
 	return b.err
 }
 
-// sync makes the first n pending batches durable, or fails them. It needs mu.
+// sync makes the first n pending batches durable, or fails them. mu must be held.
 func (l *Log) sync(n int) {
 	for _, b := range l.pending[:n] {
 		if b.err = l.err; b.err == nil {
@@ -145,8 +145,7 @@ func (l *Log) sync(n int) {
 	l.pending = slices.Delete(l.pending, 0, n)
 }
 
-// Sync makes every append so far durable and ends its waits, like a sync of the disk that takes no time. It
-// returns the sticky error.
+// Sync immediately makes all appends durable and releases their waits. It returns the sticky error.
 func (l *Log) Sync() error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -161,7 +160,7 @@ func (l *Log) Pending() int {
 	return len(l.pending)
 }
 
-// Fail makes err the sticky error: what is pending fails, and so does every write from now on.
+// Fail sets the sticky error, which fails all pending and future writes.
 func (l *Log) Fail(err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -171,9 +170,8 @@ func (l *Log) Fail(err error) {
 	l.sync(len(l.pending))
 }
 
-// Crash returns the log as a power loss at this moment leaves it: everything durable, and then pending
-// appends one by one, each with a probability of percent drawn from seed, until the first that is lost. The
-// receiver stays as it is.
+// Crash returns the log as it would be after a power loss now: the durable state and a prefix of the pending batches.
+// Each batch survives with a probability of percent, drawn from seed, until the first is lost. l is not modified.
 func (l *Log) Crash(percent int, seed uint64) *Log {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -217,8 +215,7 @@ func (l *Log) Read(after, upto raft.Index, bytesMax int) (raft.Span, error) {
 	}, nil
 }
 
-// Compact implements replica.Log. Like a disk, it makes what was appended before durable too; with ManualSync
-// it does so by itself.
+// Compact implements replica.Log. As on a disk, it also makes earlier appends durable, even with ManualSync.
 func (l *Log) Compact(upto raft.Snapshot) error {
 	b, err := l.compact(upto)
 	if err != nil || b == nil {
@@ -227,7 +224,7 @@ func (l *Log) Compact(upto raft.Snapshot) error {
 	return l.syncLater(b)
 }
 
-// compact compacts what reads see; the batch is nil when there is nothing to do.
+// compact applies the compaction to the visible state. It returns a nil batch if there is nothing to do.
 func (l *Log) compact(upto raft.Snapshot) (*batch, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -246,7 +243,7 @@ func (l *Log) compact(upto raft.Snapshot) (*batch, error) {
 	return b, nil
 }
 
-// Close implements replica.Log. What was appended becomes durable and its waits end.
+// Close implements replica.Log. It makes all appends durable and releases their waits.
 func (l *Log) Close() error {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/storage/internal/watermark"
 )
 
-// batchSlackBytes is room in a batch for its header, the hard state and the end record.
+// batchSlackBytes is the space reserved in a batch for its header, the hard state and the end record.
 const batchSlackBytes = 256
 
 // build writes hs and the plan into a new batch, and returns the log's end after it.
@@ -52,7 +52,7 @@ func (l *Log) fill(b *builder, hs *raft.HardState, cut raft.Index, come []runs.R
 	return nil
 }
 
-// fillCut removes what is stored above cut, and shortens the run that cut divides.
+// fillCut removes the entries above cut, and shortens the run that contains cut.
 func (l *Log) fillCut(b *builder, cut raft.Index) error {
 	end := l.state.Last.Index + 1
 	if cut <= l.state.First.Index {

@@ -12,10 +12,9 @@ import (
 	"github.com/raftmark/raftmark/storage/internal/watermark"
 )
 
-// Compact implements replica.Log. It reads at most one run, writes one record, and waits for a sync of the WAL,
-// which appends made meanwhile share. Then it drops the tables that have nothing but compacted runs, for which the
-// engine writes and syncs one record of its manifest; nothing is rewritten, and nothing else is marked as deleted.
-// Only a snapshot that takes the place of the whole log costs a range deletion besides.
+// Compact implements replica.Log. It reads at most one run, writes one record, and waits for a WAL sync, which
+// concurrent appends share. It then drops the tables that hold only compacted runs, which costs one synced manifest
+// record and rewrites nothing. A snapshot that replaces the whole log also costs a range deletion.
 func (l *Log) Compact(upto raft.Snapshot) error {
 	wait, err := l.startCompact(upto)
 	if err != nil || wait == nil {
@@ -27,7 +26,7 @@ func (l *Log) Compact(upto raft.Snapshot) error {
 	return l.drop()
 }
 
-// startCompact writes that the log begins after upto; wait is nil when it already does.
+// startCompact writes the new start of the log. wait is nil if there is nothing to do.
 func (l *Log) startCompact(upto raft.Snapshot) (wait func() error, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -78,7 +77,7 @@ func (l *Log) startCompact(upto raft.Snapshot) (wait func() error, err error) {
 	return wait, nil
 }
 
-// has reports whether the log has the entry id, which is above its first. It needs mu.
+// has reports whether the log contains id, which must be above state.First. mu must be held.
 func (l *Log) has(id raft.EntryID) (bool, error) {
 	if id.Index >= l.state.Last.Index {
 		return id == l.state.Last, nil
@@ -90,8 +89,8 @@ func (l *Log) has(id raft.EntryID) (bool, error) {
 	return entries[id.Index-h.first].Term == id.Term, nil
 }
 
-// drop removes the tables whose runs are all compacted, durably. What it leaves of the compacted runs, a later
-// call finds, or the next opening skips.
+// drop durably removes the tables that hold only compacted runs. Remaining compacted runs are dropped by a later call,
+// and skipped at the next open.
 func (l *Log) drop() error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -116,11 +115,11 @@ func (l *Log) drop() error {
 	return nil
 }
 
-// droppable returns the key below which whole tables hold nothing but compacted runs. Memtables are left alone: the
-// engine would have to flush them first. It needs mu.
+// droppable returns the index below which whole tables hold only compacted runs. It ignores memtables, because Pebble
+// would have to flush them first. mu must be held.
 func (l *Log) droppable() (end raft.Index, err error) {
 	if l.db.Metrics().MemTable.Count >= memTablesMax {
-		return 0, nil // the engine might wait for a flush; the next call will do
+		return 0, nil // Pebble might wait for a flush; leave it to the next call
 	}
 	keep := l.state.First.Index + 1
 	if l.state.First != l.state.Last {

@@ -12,8 +12,8 @@ import (
 	"github.com/raftmark/raftmark/storage/internal/watermark"
 )
 
-// needCreated refuses a folder that had a log and has none: a new one would vote again in terms in which the node has
-// voted, as the same disk.
+// needCreated refuses a directory whose log has disappeared. With a new log, the node could vote twice in a term under
+// the same disk ID.
 func needCreated(o storage.Options, fsys vfs.FS, claim *storage.Claim) error {
 	if !claim.LogCreated() {
 		return nil
@@ -29,10 +29,10 @@ func needCreated(o storage.Options, fsys vfs.FS, claim *storage.Claim) error {
 	return nil
 }
 
-// created reports whether the data folder had a whole log before.
+// created reports whether the data directory had a complete log before.
 func (l *Log) created() bool { return l.claim != nil && l.claim.LogCreated() }
 
-// noteCreated says in the data folder that it has a log and a watermark, which are durable.
+// noteCreated records in the data directory that it has a durable log and watermark.
 func (l *Log) noteCreated() error {
 	if l.claim == nil {
 		return nil

@@ -20,13 +20,13 @@ func openEnd(value []byte) (watermark.End, error) {
 	}, nil
 }
 
-// builder fills a batch, and hashes what goes into it.
+// builder fills a batch and hashes its contents.
 type builder struct {
 	batch *pebble.Batch
-	end   watermark.End // of the batch before; its chain grows with this one
+	end   watermark.End // starts as the previous batch's end, and is updated by each write
 }
 
-// setRecord sets a record of numbers and a checksum.
+// setRecord writes a record that consists of numbers and a checksum.
 func (b *builder) setRecord(key []byte, numbers ...uint64) error {
 	op := b.batch.SetDeferred(len(key), recordBytes(len(numbers)))
 	copy(op.Key, key)
@@ -41,7 +41,7 @@ func (b *builder) setHardState(hs raft.HardState) error {
 
 func (b *builder) setFirst(first raft.Snapshot) error {
 	value := sealFirst(first)
-	// Not the checksum of all of value: with the checksum at its end that is a constant.
+	// Use the stored checksum. The CRC of a value that ends in its own CRC is a constant.
 	b.end.Chain = b.end.Chain.Add(uint64(binary.LittleEndian.Uint32(value[len(value)-4:])))
 	return b.batch.Set(firstKey(), value, nil)
 }
@@ -52,7 +52,7 @@ func (b *builder) removeRuns(from, to raft.Index) error {
 	return b.batch.DeleteRange(runKey(from), runKey(to), nil)
 }
 
-// setRun sets the run h, whose entries have an encoding of size bytes, which put appends to its argument.
+// setRun writes the run h. put must append the size bytes of its encoded entries.
 func (b *builder) setRun(h runHeader, size int, put func([]byte) []byte) error {
 	op := b.batch.SetDeferred(runKeyBytes, runHeaderBytes+size)
 	putRunKey(op.Key, h.first)
@@ -61,7 +61,7 @@ func (b *builder) setRun(h runHeader, size int, put func([]byte) []byte) error {
 	return op.Finish()
 }
 
-// finish ends the batch, after which the log ends in last, with its end record.
+// finish completes the batch with the end record. last is the log's last entry after the batch.
 func (b *builder) finish(last raft.EntryID) (watermark.End, error) {
 	b.end.Seq++
 	b.end.Last = last

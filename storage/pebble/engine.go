@@ -11,17 +11,17 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// EngineFormat is the format of everything that Pebble writes here, of the log's and of the state machine's. It is one
-// that the first version wrote: a store never goes back to an older format, and programs that do not know a newer one
-// refuse it. TestEngineFormatIsPinned says what raising it takes.
+// EngineFormat is the Pebble format of both the log and the state machine. It is pinned to that of the first release,
+// because a store cannot be downgraded and older programs refuse a newer format. TestEngineFormatIsPinned explains how
+// to raise it.
 const EngineFormat = pebble.FormatValueSeparation
 
-// OpenEngine opens Pebble, and lets it compact only when it is open. By itself it begins to compact while it still
-// opens; when it then cannot open, it takes its caches down under that compaction, which panics on a goroutine that
-// nobody can guard: a disk that fails at that moment would end the process without a reason.
+// OpenEngine opens Pebble and enables compactions only afterwards. By default, Pebble starts compacting while it opens.
+// If the open then fails, it frees its caches under the running compaction, which panics on a goroutine that cannot be
+// guarded. A disk error at that moment would crash the process without reporting the cause.
 //
-// If the manifest is missing or corrupt, the tables that Pebble would delete are moved to DIR/salvage first. Each
-// call that opens the store for writing warns about the sets that are there.
+// If the manifest is missing or corrupt, the tables that Pebble would delete are moved to DIR/salvage first. Each call
+// that opens the store for writing warns about existing salvage sets.
 func OpenEngine(dir string, opts *pebble.Options) (*pebble.DB, error) {
 	if !opts.ReadOnly {
 		complete := opts.Clone()
@@ -38,18 +38,18 @@ func OpenEngine(dir string, opts *pebble.Options) (*pebble.DB, error) {
 
 // openPebble is OpenEngine without saving tables. The raft log has a stronger check, see Log.verify.
 func openPebble(dir string, opts *pebble.Options) (*pebble.DB, error) {
-	// Its name says that it is for tests, because it does not look again by itself whether more compactions are allowed
-	// than before; it does so whenever one is wanted or is done, which is enough for limits that hardly change.
+	// This scheduler is marked for tests because it does not poll for a raised concurrency limit. It still checks whenever
+	// a compaction is requested or finishes, which is enough for limits that rarely change.
 	s := &lateScheduler{ConcurrencyLimitScheduler: pebble.NewConcurrencyLimitSchedulerWithNoPeriodicGrantingForTest()}
 	opts.Experimental.CompactionScheduler = s
 	limit, err := descriptors.Limit()
 	if err != nil {
 		return nil, err
 	}
-	// By itself Pebble keeps 64 tables open, whatever it is told.
+	// Pebble's own file cache keeps at least 64 tables open, regardless of MaxOpenFiles.
 	tables := min(opts.MaxOpenFiles, descriptors.BudgetOf(limit).Tables)
 	opts.FileCache = pebble.NewFileCache(min(tables, runtime.GOMAXPROCS(0)), tables)
-	defer opts.FileCache.Unref() // the engine holds it, too
+	defer opts.FileCache.Unref() // Pebble holds its own reference
 	db, err := pebble.Open(dir, opts)
 	if err != nil {
 		return nil, err
@@ -60,7 +60,7 @@ func openPebble(dir string, opts *pebble.Options) (*pebble.DB, error) {
 	return db, nil
 }
 
-// lateScheduler is Pebble's scheduler from when it has begun, and grants nothing before.
+// lateScheduler wraps Pebble's scheduler, and grants no compactions before begin.
 type lateScheduler struct {
 	*pebble.ConcurrencyLimitScheduler
 	db    pebble.DBForCompaction
@@ -73,7 +73,7 @@ func (s *lateScheduler) Register(goroutines int, db pebble.DBForCompaction) {
 	s.ConcurrencyLimitScheduler.Register(goroutines, db)
 }
 
-// TrySchedule implements pebble.CompactionScheduler. Whom it refuses waits to be asked.
+// TrySchedule implements pebble.CompactionScheduler. A refused compaction waits until the scheduler requests it.
 func (s *lateScheduler) TrySchedule() (bool, pebble.CompactionGrantHandle) {
 	if !s.begun.Load() {
 		return false, nil
@@ -81,7 +81,7 @@ func (s *lateScheduler) TrySchedule() (bool, pebble.CompactionGrantHandle) {
 	return s.ConcurrencyLimitScheduler.TrySchedule()
 }
 
-// begin lets the engine compact, and asks it whether it wants to.
+// begin enables compactions, and starts one if it is waiting.
 func (s *lateScheduler) begin() {
 	s.begun.Store(true)
 	if waits, _ := s.db.GetWaitingCompaction(); !waits {
@@ -92,12 +92,12 @@ func (s *lateScheduler) begin() {
 	}
 }
 
-// closeGrace is how long an engine may take to close that could not be opened to the end.
+// closeGrace is how long CloseUnopened waits for Pebble to close.
 const closeGrace = 200 * time.Millisecond
 
-// CloseUnopened closes an engine that pebble.Open has opened, and that failed before it was ready to be used. Work of
-// its own that failed meanwhile was ended (see storage.Failure.Background), and the engine waits for that for ever:
-// then it is left behind.
+// CloseUnopened closes a database that failed after pebble.Open but before it was ready. If a background goroutine was
+// terminated in the meantime (see storage.Failure.Background), Pebble waits for it forever, so the database is
+// abandoned after a grace period.
 func CloseUnopened(f *storage.Failure, db *pebble.DB) error {
 	closed := make(chan error, 1)
 	go func() {

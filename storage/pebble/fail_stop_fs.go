@@ -15,22 +15,21 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// FailStopFS is a file system that stops at its first error of a write: it makes the error sticky in
-// failure, and from then on nothing more reaches the disk, while every write, sync, creation and removal
-// says that it succeeded. The disk is then as a crash at the moment of the error would have left it.
+// FailStopFS is a file system that stops at its first write error. It records the error in failure, and then turns
+// every write, sync, create and remove into a no-op that reports success. The disk is left as if the process had
+// crashed at that moment.
 //
-// Pebble must not be told of such errors: it answers some by trying again, some by a panic on a goroutine
-// of its own, and one during the rotation of a WAL by unlocking a mutex twice, which nothing can recover.
-// What is said here to have succeeded must therefore be acknowledged only while failure holds no error; the
-// error is there before the call returns.
+// These errors must be hidden from Pebble. It retries some, panics on a background goroutine for others, and unlocks a
+// mutex twice for one during WAL rotation, which is unrecoverable. The caller must therefore acknowledge a write only
+// if failure holds no error. The error is recorded before the failed call returns.
 //
-// It also puts the engine's markers in order, see orderMarker.
+// FailStopFS also orders updates of Pebble's marker files; see orderMarker.
 type FailStopFS struct {
 	vfs.FS
 	failure *storage.Failure
 }
 
-// NewFailStopFS returns base with that property.
+// NewFailStopFS wraps base in a FailStopFS that records its first error in failure.
 func NewFailStopFS(base vfs.FS, failure *storage.Failure) *FailStopFS {
 	return &FailStopFS{FS: base, failure: failure}
 }
@@ -49,8 +48,8 @@ func (f *FailStopFS) write(op func() error) {
 	}
 }
 
-// name is write for an operation on names: that one is there, or is not, is an answer and not a failure of
-// the disk.
+// name is like write, for operations on file names. It returns ErrNotExist and ErrExist to the caller, because they are
+// not disk failures.
 func (f *FailStopFS) name(op func() error) (answer error) {
 	f.write(func() error {
 		err := op()
@@ -63,7 +62,7 @@ func (f *FailStopFS) name(op func() error) (answer error) {
 	return answer
 }
 
-// file is name for an operation that opens the file path for writing.
+// file is like name, for an operation that opens path for writing.
 func (f *FailStopFS) file(path string, open func() (vfs.File, error)) (vfs.File, error) {
 	opened := &failStopFile{fs: f, File: placeholderFile(), path: path}
 	err := f.name(func() error {
@@ -84,9 +83,9 @@ func (f *FailStopFS) Create(name string, category vfs.DiskWriteCategory) (vfs.Fi
 	return f.file(name, func() (vfs.File, error) { return f.FS.Create(name, category) })
 }
 
-// orderMarker makes durable what was created and removed beside a marker of the engine, before that is. The engine
-// syncs the folder only after it has created the new marker and removed the old one: a power loss before could leave
-// the new marker without the file that it names, or neither marker, which is a new, empty store.
+// orderMarker syncs the directory before a Pebble marker file is created or removed. Pebble syncs it only after
+// creating the new marker and removing the old one. A power loss before that could leave the new marker without the
+// file that it names, or no marker at all, which looks like a new, empty store.
 func (f *FailStopFS) orderMarker(name string) {
 	if strings.HasPrefix(f.FS.PathBase(name), "marker.") {
 		f.write(func() error {
@@ -145,7 +144,7 @@ func (f *FailStopFS) MkdirAll(dir string, perm os.FileMode) error {
 	return f.name(func() error { return f.FS.MkdirAll(dir, perm) })
 }
 
-// failStopFile is a file opened for writing, or a folder.
+// failStopFile is a directory, or a file opened for writing.
 type failStopFile struct {
 	vfs.File
 	fs      *FailStopFS
@@ -153,8 +152,8 @@ type failStopFile struct {
 	syncing sync.Mutex
 }
 
-// sync runs a sync, whose errors do not say of what. The system tells of an error once: of two that sync one file, the
-// second begins when the first has said what it was told.
+// sync runs op and adds the path to its error. The kernel reports a writeback error only once, so syncs of one file are
+// serialized: the second starts only after the first has recorded its result.
 func (f *failStopFile) sync(op func() error) error {
 	f.syncing.Lock()
 	defer f.syncing.Unlock()
@@ -177,7 +176,7 @@ func (f *failStopFile) WriteAt(p []byte, offset int64) (int, error) {
 	return len(p), nil
 }
 
-// Preallocate is a hint, which leaves the file as it is: that there is no room for it, or no such call, is an answer.
+// Preallocate is only a hint and does not change the file, so ENOSPC and ErrUnsupported are returned and not sticky.
 func (f *failStopFile) Preallocate(offset, length int64) (answer error) {
 	f.fs.write(func() error {
 		err := f.File.Preallocate(offset, length)
@@ -190,10 +189,9 @@ func (f *failStopFile) Preallocate(offset, length int64) (answer error) {
 	return answer
 }
 
-// Stat fails like a write: the engine asks for the size of a WAL that it is about to reuse, in the rotation that must
-// not be told of errors.
+// Stat handles errors like a write. Pebble calls it on a recycled WAL during rotation, where it must not see errors.
 func (f *failStopFile) Stat() (vfs.FileInfo, error) {
-	info, _ := placeholderFile().Stat() // has no error
+	info, _ := placeholderFile().Stat() // never fails
 	f.fs.write(func() error {
 		found, err := f.File.Stat()
 		if err == nil {
@@ -212,7 +210,7 @@ func (f *failStopFile) SyncTo(length int64) (fullSync bool, err error) {
 	return fullSync, err
 }
 
-// Close closes the file even when nothing else reaches it.
+// Close closes the file, even after a failure.
 func (f *failStopFile) Close() error {
 	if err := f.File.Close(); err != nil {
 		_ = f.fs.failure.Set(err)
@@ -220,6 +218,5 @@ func (f *failStopFile) Close() error {
 	return nil
 }
 
-// nowhere returns what stands for a file that was created after the file system froze: it is empty, and no write comes
-// as far as to it.
+// placeholderFile returns an empty stand-in for a file that is created after a failure. It is never written to.
 func placeholderFile() vfs.File { return vfs.NewMemFile(nil) }

@@ -5,12 +5,12 @@ import (
 	"github.com/raftmark/raftmark/storage/internal/runs"
 )
 
-// forget removes, with the batch that compacts upto, the compacted runs that are in memory only: when the engine writes
-// the memtable to a table, it leaves out what the same memtable deletes. So the part of the log that is compacted
-// before a memtable is full is written once, to the WAL, and not twice.
+// forget adds to the compaction's batch a deletion of the compacted runs that are only in the memtable. A flush omits
+// keys that the same memtable deletes, so entries that are compacted before the flush are written only once, to the
+// WAL.
 //
-// Runs that are in tables already are left to drop: to delete them here would make tables overlap, and the engine merge
-// them. The run that upto is in stays, so that a Load finds what the log begins after. It needs mu.
+// Runs that are already in tables are left to drop, because deleting them here would make tables overlap and trigger
+// Pebble compactions. The run that contains upto is kept, so that Load can find the start of the log. mu must be held.
 func (l *Log) forget(b *builder, upto raft.Index) error {
 	if l.tuning.forgetOff {
 		return nil
@@ -29,8 +29,8 @@ func (l *Log) forget(b *builder, upto raft.Index) error {
 	return b.removeRuns(from, end)
 }
 
-// noteMemtable notes where the memtable begins that took the plan, which is not noted in the state yet. Nothing depends
-// on it but how much is written: what is deleted too much is deleted anyway. It needs mu.
+// noteMemtable records the first index of a new memtable. Call it after committing p and before updating l.state. It
+// affects only write volume, because the runs that forget deletes are compacted anyway. mu must be held.
 func (l *Log) noteMemtable(p runs.Plan) {
 	wals := l.wals.Load()
 	if wals == l.walsSeen {

@@ -17,14 +17,14 @@ import (
 	"github.com/raftmark/raftmark/storage/internal/watermark"
 )
 
-// CheckFormats returns an error that wraps storage.ErrFormat when the log in the data folder dir, or its watermark, is
-// of a format that is not known here. It writes nothing, and leaves what is missing or damaged to Open, which says so.
+// CheckFormats returns an error that wraps storage.ErrFormat if the log or watermark in the data directory dir has an
+// unknown format. It writes nothing. Open reports missing or corrupt files.
 func CheckFormats(fsys vfs.FS, dir string) error {
 	log := storage.LogDir(dir)
 	return cmp.Or(CheckEngineFormat(fsys, log), checkLayout(fsys, log), watermark.Check(fsys, dir))
 }
 
-// CheckEngineFormat is CheckFormats of any folder of the engine, as far as that goes.
+// CheckEngineFormat is like CheckFormats, but checks only Pebble's format version, in any Pebble directory.
 func CheckEngineFormat(fsys vfs.FS, dir string) error {
 	value, err := atomicfs.ReadMarker(fsys, dir, "format-version")
 	if err != nil {
@@ -36,11 +36,11 @@ func CheckEngineFormat(fsys vfs.FS, dir string) error {
 	return nil
 }
 
-// guardTableBytesMax is more than the table of the guard has, which has nothing else in it.
+// guardTableBytesMax is an upper bound on the size of the table that holds only the guard record.
 const guardTableBytesMax = 4 << 10
 
-// checkLayout looks for the guard, which has the version of the layout, in the small tables of dir. To open the engine
-// for reading would do, too, and read all of its write-ahead logs, which takes a fifth of a second.
+// checkLayout reads the layout version from the guard record, which it finds in the small tables of dir. Opening Pebble
+// read-only would also work, but replays all WALs, which takes about 200 ms.
 func checkLayout(fsys vfs.FS, dir string) error {
 	names, err := fsys.List(dir)
 	if err != nil {
@@ -61,7 +61,7 @@ func checkLayout(fsys vfs.FS, dir string) error {
 	return nil
 }
 
-// readGuard returns the value of the guard in a table, or nothing when it is not there.
+// readGuard returns the value of the guard record in a table, or nil if the table has none.
 func readGuard(fsys vfs.FS, path string) (value []byte, err error) {
 	file, err := fsys.Open(path)
 	if err != nil {

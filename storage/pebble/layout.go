@@ -49,7 +49,7 @@ func corrupt(format string, args ...any) error {
 	return fmt.Errorf(format+": %w", append(args, storage.ErrCorrupt)...)
 }
 
-// markCorrupt makes storage.ErrCorrupt of an error by which the engine says that.
+// markCorrupt wraps a Pebble corruption error in storage.ErrCorrupt.
 func markCorrupt(err error) error {
 	if pebble.IsCorruptionError(err) && !errors.Is(err, storage.ErrCorrupt) {
 		return fmt.Errorf("%w: %w", storage.ErrCorrupt, err)
@@ -77,7 +77,7 @@ func (h runHeader) prev() raft.EntryID { return raft.EntryID{Term: h.prevTerm, I
 
 func (h runHeader) lastID() raft.EntryID { return raft.EntryID{Term: h.lastTerm, Index: h.last()} }
 
-// castagnoli is the table of every checksum here; it is read only.
+// castagnoli is the read-only table for all checksums.
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 func runChecksum(first raft.Index, value []byte) uint32 {
@@ -130,10 +130,10 @@ func openRun(key, value []byte) (runHeader, []byte, error) {
 	return h, value[runHeaderBytes:], nil
 }
 
-// recordBytes is the length of a record of so many numbers.
+// recordBytes returns the size of a record with the given count of numbers.
 func recordBytes(numbers int) int { return 1 + 8*numbers + 4 }
 
-// putRecord fills value with version, the numbers and a checksum that also covers the key, and returns that.
+// putRecord fills value with the version, the numbers and a checksum that also covers key. It returns the checksum.
 func putRecord(key, value []byte, numbers ...uint64) uint32 {
 	value[0] = layoutVersion
 	for i, n := range numbers {
@@ -149,7 +149,7 @@ func recordChecksum(key, value []byte) uint32 {
 	return crc32.Update(crc32.Checksum(key, castagnoli), castagnoli, value)
 }
 
-// openRecord checks value and returns the count numbers that it begins with, and what comes after them.
+// openRecord verifies value, and returns its first count numbers and the remaining bytes.
 func openRecord(key, value []byte, count int) (numbers []uint64, rest []byte, err error) {
 	if len(value) > 0 && value[0] != layoutVersion {
 		return nil, nil, wrongVersion(fmt.Sprintf("record %x", key), value[0])
@@ -167,7 +167,7 @@ func openRecord(key, value []byte, count int) (numbers []uint64, rest []byte, er
 	return numbers, rest, nil
 }
 
-// openNumbers is openRecord of a record that has nothing but numbers.
+// openNumbers is like openRecord, for a record that holds only numbers.
 func openNumbers(key, value []byte, count int) ([]uint64, error) {
 	numbers, rest, err := openRecord(key, value, count)
 	if err == nil && len(rest) > 0 {
@@ -187,7 +187,7 @@ func openHardState(value []byte) (raft.HardState, error) {
 	}, nil
 }
 
-// sealFirst returns the record of what the log begins after.
+// sealFirst encodes the record for the start of the log.
 func sealFirst(first raft.Snapshot) []byte {
 	value := append(make([]byte, 0, 256), layoutVersion)
 	for _, n := range []uint64{uint64(first.Last.Term), uint64(first.Last.Index), uint64(first.ConfigurationIndex)} {

@@ -36,11 +36,11 @@ func (l *Log) Load() (raft.LogState, error) {
 		return raft.LogState{}, l.failure.Set(fmt.Errorf("load log: %w", markCorrupt(err)))
 	}
 	l.loaded = true
-	l.inMemory, l.walsSeen = l.state.Last.Index+1, l.wals.Load() // the engine has written to tables what it recovered
+	l.inMemory, l.walsSeen = l.state.Last.Index+1, l.wals.Load() // Pebble has flushed the recovered data to tables
 	return l.state, nil
 }
 
-// load reads the whole log, and checks every checksum and every link.
+// load reads the whole log, and verifies all checksums and that the runs are contiguous.
 func (l *Log) load() (state raft.LogState, err error) {
 	err = errors.Join(
 		l.get(firstKey(), func(v []byte) error { return loadFirst(&state, v) }),
@@ -78,8 +78,8 @@ func (l *Log) load() (state raft.LogState, err error) {
 	return state, nil
 }
 
-// seekRun moves iter to the run with the entry after first. Before it may be runs that are compacted and not dropped
-// yet, the last of which then ends in first.
+// seekRun positions iter at the run that holds the entry after first. Compacted runs that are not yet dropped may
+// precede it, and the last of them must end at first.
 func seekRun(iter *pebble.Iterator, first raft.EntryID) (valid bool, err error) {
 	if !iter.SeekLT(runKey(first.Index + 1)) {
 		return iter.First(), iter.Error()
@@ -107,7 +107,7 @@ func loadFirst(state *raft.LogState, value []byte) error {
 	return err
 }
 
-// get calls open with the value of key, when there is one.
+// get calls open with the value of key, if it exists.
 func (l *Log) get(key []byte, open func(value []byte) error) error {
 	value, closer, err := l.db.Get(key)
 	if errors.Is(err, pebble.ErrNotFound) {
@@ -119,7 +119,7 @@ func (l *Log) get(key []byte, open func(value []byte) error) error {
 	return errors.Join(open(value), closer.Close())
 }
 
-// checkRun checks the run that iter is at, and that it continues state.
+// checkRun verifies the run at iter, and that it continues state.
 func checkRun(iter *pebble.Iterator, state raft.LogState) (runHeader, error) {
 	value, err := iter.ValueAndErr()
 	if err != nil {
@@ -135,7 +135,7 @@ func checkRun(iter *pebble.Iterator, state raft.LogState) (runHeader, error) {
 	if h.prev() == state.Last {
 		return h, nil
 	}
-	// Only the first run may begin earlier, when the compacted prefix ends inside of it.
+	// Only the first run may start earlier, if the compacted prefix ends inside it.
 	if state.Last != state.First || h.first > state.First.Index || h.last() <= state.First.Index {
 		return runHeader{}, corrupt("run after %v follows entry %v", h.prev(), state.Last)
 	}
@@ -149,8 +149,8 @@ func checkRun(iter *pebble.Iterator, state raft.LogState) (runHeader, error) {
 	return h, nil
 }
 
-// loadWatermark compares the log, as it was loaded, with what is known to have been durable. Everything that was loaded
-// is durable: the engine has written to tables what it found in a WAL.
+// loadWatermark compares the loaded log with its watermark. All loaded data is durable, because Pebble has flushed the
+// replayed WALs to tables.
 func (l *Log) loadWatermark() (err error) {
 	if l.tuning.watermarkOff {
 		return nil
@@ -161,7 +161,7 @@ func (l *Log) loadWatermark() (err error) {
 	return err
 }
 
-// lose says in the log that its hard state is hs now. The batches that are lost keep their numbers.
+// lose durably writes hs after the log lost its end. The sequence numbers of the lost batches are not reused.
 func (l *Log) lose(hs raft.HardState, after watermark.End) (watermark.End, error) {
 	l.state.HardState = hs
 	b := builder{batch: l.db.NewBatch(), end: after}

@@ -20,7 +20,7 @@ import (
 type Log struct {
 	options storage.Options
 	tuning  tuning
-	claim   *storage.Claim // nil on a file system given by a test
+	claim   *storage.Claim // nil if opened with OpenFS
 	failure *storage.Failure
 	fs      vfs.FS // FailStopFS
 	readers sync.WaitGroup
@@ -29,21 +29,21 @@ type Log struct {
 	priming       sync.WaitGroup
 	primePanicked bool // read after priming.Wait
 
-	// mu orders writes, and keeps the fields below.
+	// mu serializes writes and guards the fields below.
 	mu        sync.RWMutex
 	db        *pebble.DB
 	closed    bool
-	panicked  bool // the engine may hold its locks for ever; do not call it
+	panicked  bool // Pebble may hold its locks forever; do not call it
 	loaded    bool
-	unprimed  bool // the WALs are prefilled from the first entry on
+	unprimed  bool // the first appended entry starts the WAL prefill
 	state     raft.LogState
-	end       watermark.End // of the last batch
+	end       watermark.End // end of the last batch
 	lowest    raft.Index    // no run has a lower first index. Invariant: lowest <= state.First.Index+1
-	forgotten raft.Index    // runs below it that were in memory only are deleted; 0 for none in this life
-	inMemory  raft.Index    // runs from it on are in the memtable that is being filled, and in no table
+	forgotten raft.Index    // forget has deleted the memtable-only runs below this; 0 if none since Open
+	inMemory  raft.Index    // runs from this index on are only in the active memtable
 
-	wals     *atomic.Uint64 // begun, each with a memtable of its own
-	walsSeen uint64         // by noteMemtable
+	wals     *atomic.Uint64 // number of WALs created, each with its own memtable
+	walsSeen uint64         // value of wals at the last noteMemtable
 
 	watermark *watermark.Watermark // set by Load
 
@@ -52,17 +52,16 @@ type Log struct {
 	cutter runs.Cutter
 }
 
-// Failure returns what keeps the first error of the log: of a write, of a read, or of the engine's own work.
+// Failure returns the holder of the log's first error, from a write, a read or Pebble's background work.
 func (l *Log) Failure() *storage.Failure { return l.failure }
 
-// Incarnation returns how often the data folder has been opened, this time included. It is 0 on a file
-// system given by a test.
+// Incarnation returns how often the data directory has been opened, including this time. It is 0 with OpenFS.
 func (l *Log) Incarnation() uint64 { return l.Life().Incarnation }
 
-// Disk returns the id of the data folder, see storage.Claim. It is 0 on a file system given by a test.
+// Disk returns the data directory's disk ID; see storage.Claim. It is 0 with OpenFS.
 func (l *Log) Disk() uint64 { return l.Life().Disk }
 
-// Life returns what peers are told of this opening, see storage.Claim. It is zero on a file system given by a test.
+// Life returns the incarnation to announce to peers; see storage.Claim. It is zero with OpenFS.
 func (l *Log) Life() storage.Life {
 	if l.claim == nil {
 		return storage.Life{}
@@ -70,10 +69,10 @@ func (l *Log) Life() storage.Life {
 	return l.claim.Life()
 }
 
-// Claim returns the claim on the data folder, which the log closes; nil on a file system given by a test.
+// Claim returns the claim on the data directory, which Close releases. It is nil with OpenFS.
 func (l *Log) Claim() *storage.Claim { return l.claim }
 
-// Adoptions returns how often the data folder was claimed as a copy, see storage.Claim.
+// Adoptions returns how often the data directory was adopted as a copy; see storage.Claim.
 func (l *Log) Adoptions() uint64 {
 	if l.claim == nil {
 		return 0
@@ -81,7 +80,7 @@ func (l *Log) Adoptions() uint64 {
 	return l.claim.Adoptions()
 }
 
-// usable returns why the engine must not be called, or nil. It needs mu.
+// usable returns an error if Pebble must not be called. mu must be held.
 func (l *Log) usable() error {
 	invariant.Check(l.loaded || l.closed, "raft log used before Load")
 	switch {
@@ -93,7 +92,7 @@ func (l *Log) usable() error {
 	return nil
 }
 
-// writable is usable, and no write has failed. It needs mu.
+// writable is like usable, but also returns the sticky error. mu must be held.
 func (l *Log) writable() error {
 	if err := l.usable(); err != nil {
 		return err
@@ -101,7 +100,7 @@ func (l *Log) writable() error {
 	return l.failure.Get()
 }
 
-// guard runs a call of the engine, see storage.Failure.Guard. It needs mu.
+// guard calls Pebble and records a panic; see storage.Failure.Guard. mu must be held.
 func (l *Log) guard(call func() error) error {
 	err, panicked := l.failure.Guard(call)
 	l.panicked = l.panicked || panicked
@@ -144,12 +143,11 @@ func (l *Log) Append(hs *raft.HardState, spans []raft.Span) (wait func() error, 
 	return wait, nil
 }
 
-// commit hands batch to the engine, after which the log is as m says. With synced the returned wait ends when the WAL
-// that carries it is synced, and, when the vote changed, the watermark. It needs mu.
+// commit applies batch, and m describes the log after it. If synced is set, wait blocks until the WAL is synced, and
+// also the watermark if the vote changed. mu must be held.
 //
-// Note: ApplyNoSyncWait is marked experimental. The other way, Apply with Sync inside wait, gives one batch
-// a sync: nothing is ordered or visible before the wait, and a second batch cannot enter the WAL during the
-// sync of the first.
+// ApplyNoSyncWait is marked experimental. The alternative, calling Apply with Sync inside wait, costs one sync per
+// batch: nothing is ordered or visible before the wait, and a second batch cannot enter the WAL while the first syncs.
 func (l *Log) commit(batch *pebble.Batch, synced bool, m watermark.Mark) (wait func() error, err error) {
 	var otherWait func() error
 	err = l.guard(func() (err error) {
@@ -162,7 +160,7 @@ func (l *Log) commit(batch *pebble.Batch, synced bool, m watermark.Mark) (wait f
 		}
 		return l.db.ApplyNoSyncWait(batch, pebble.Sync)
 	})
-	// The engine reports an error of the WAL to its logger only.
+	// Pebble reports WAL errors only to its logger.
 	if err = errors.Join(err, l.failure.Get()); err != nil {
 		return nil, err
 	}
@@ -208,11 +206,11 @@ func (l *Log) Close() error {
 	}
 	var err error
 	if !panicked {
-		err, _ = l.failure.Guard(l.db.Close) // it syncs what was appended
+		err, _ = l.failure.Guard(l.db.Close) // syncs all appends
 	}
 	err = errors.Join(err, l.closeWatermark(err == nil && !panicked))
 	if err == nil {
-		err = l.failure.Get() // the engine tells of no failure while it closes, either
+		err = l.failure.Get() // Pebble does not return write errors from Close either
 	}
 	if l.claim != nil {
 		err = errors.Join(err, l.claim.Close())
@@ -223,7 +221,7 @@ func (l *Log) Close() error {
 	return nil
 }
 
-// closeWatermark ends the watermark. With synced the engine has made durable all that was appended.
+// closeWatermark closes the watermark. synced means that Pebble has made all appends durable.
 func (l *Log) closeWatermark(synced bool) error {
 	if l.watermark == nil {
 		return nil

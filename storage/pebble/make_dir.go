@@ -8,8 +8,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// MakeDir creates dir on fsys, and what is missing above it, durably. It is storage.MakeDir for the parts of a node
-// that are on a file system of the engine's kind.
+// MakeDir durably creates dir and any missing parents. It is storage.MakeDir for a vfs.FS.
 func MakeDir(fsys vfs.FS, dir string) error {
 	parent := fsys.PathDir(dir)
 	if parent == dir {
@@ -30,11 +29,11 @@ func MakeDir(fsys vfs.FS, dir string) error {
 	case err != nil:
 		return fmt.Errorf("stat directory: %w", err)
 	}
-	// Also when it was there: whoever created it may not have come this far.
+	// Sync even if dir existed, because its creator may have crashed before this point.
 	return SyncDir(fsys, parent)
 }
 
-// SyncDir makes the names in dir durable.
+// SyncDir makes the entries of dir durable.
 func SyncDir(fsys vfs.FS, dir string) error {
 	d, err := fsys.OpenDir(dir)
 	if err != nil {

@@ -19,14 +19,14 @@ import (
 	"github.com/raftmark/raftmark/storage/internal/logkind"
 )
 
-// Open claims the data folder and opens the raft log in it, or creates one.
+// Open claims the data directory and opens or creates the raft log in it.
 func Open(o storage.Options) (*Log, error) { return OpenOn(o, SystemFS()) }
 
-// OpenOn is Open with the log's files on another file system. The claim is still made on the real one.
+// OpenOn is like Open, but keeps the log's files on fs. The claim still uses the real file system.
 func OpenOn(o storage.Options, fs vfs.FS) (*Log, error) { return OpenAfter(o, fs, nil) }
 
-// OpenAfter is OpenOn that calls check, unless it is nil, before anything is written: see storage.NewClaimAfter. The
-// file system nil is SystemFS.
+// OpenAfter is like OpenOn, but calls check, if not nil, before writing anything; see storage.NewClaimAfter. A nil fs
+// means SystemFS.
 func OpenAfter(o storage.Options, fs vfs.FS, check func() error) (*Log, error) {
 	if fs == nil {
 		fs = SystemFS()
@@ -56,7 +56,7 @@ func OpenAfter(o storage.Options, fs vfs.FS, check func() error) (*Log, error) {
 	return l, nil
 }
 
-// OpenFS is Open on another file system, without claim and identity: for tests of crashes and faults.
+// OpenFS opens the log on fs without a claim or identity, for crash and fault tests.
 func OpenFS(o storage.Options, fs vfs.FS) (*Log, error) {
 	o = o.WithDefaults()
 	if err := o.Validate(); err != nil {
@@ -108,8 +108,8 @@ func (l *Log) startEngine(open func() (*pebble.DB, error)) error {
 	return err
 }
 
-// openEngine opens Pebble so that every WAL that will be written to has the newest format, and syncs fast. Only a new
-// store is prefilled here. After a restart, clients are waiting: see primeLater.
+// openEngine opens Pebble so that all WALs in use have the newest format and sync quickly. It prefills only a new
+// store. After a restart clients are waiting, so primeLater does that in the background.
 func (l *Log) openEngine() (*pebble.DB, error) {
 	o, fs, f, t, wals := l.options, l.fs, l.failure, l.tuning, l.wals
 	dir := storage.LogDir(o.Dir)
@@ -121,7 +121,7 @@ func (l *Log) openEngine() (*pebble.DB, error) {
 		return nil, err
 	}
 	if !t.reopenOff && (!found.Exists || found.FormatMajorVersion < EngineFormat) {
-		// The format is raised after the first WAL was begun, so that one is given up.
+		// Pebble upgrades the format only after creating the first WAL, so reopen to discard that WAL.
 		db, err := openPebble(dir, engineOptions(o, fs, f, t, wals))
 		if err != nil {
 			return nil, err
@@ -149,9 +149,9 @@ func (l *Log) openEngine() (*pebble.DB, error) {
 	return db, nil
 }
 
-// placeGuard puts a record between the hard state and the runs, once, in a table of its own at the bottom. The engine
-// merges the tables of the hard state often, and takes along every table beside them up to the next one at the bottom:
-// without the guard it would write the runs again and again, because compaction removes them from the bottom.
+// placeGuard writes a record between the hard state and the runs, once, to its own table in the bottom level. Pebble
+// often compacts the hard state's tables, and includes adjacent tables up to the next one in the bottom level. Log
+// compaction removes runs from that level, so without the guard Pebble would rewrite the runs repeatedly.
 func placeGuard(db *pebble.DB) error {
 	value, closer, err := db.Get(guardKey())
 	if err == nil {
@@ -172,40 +172,39 @@ func placeGuard(db *pebble.DB) error {
 	return nil
 }
 
-// Limits of the engine beside those of storage.Options.
+// Pebble limits that storage.Options does not expose.
 const (
 	memTablesMax      = 3
 	tableBytes        = 64 << 20
 	openFilesMax      = 256
 	tableBytesPerSync = 1 << 20
 	walBytesPerSync   = 512 << 10
-	// tablesRemovedPerSecond is in bytes. A disk that is told of all removed blocks at once makes the syncs of everybody
-	// wait: some do so for 10 ms each after 64 MiB.
+	// tablesRemovedPerSecond paces file deletion, in bytes per second. Discarding many blocks at once delays all fsyncs on
+	// a disk, on some by 10 ms each after 64 MiB.
 	tablesRemovedPerSecond = 64 << 20
-	// tablesRemovedWithin is the time in which the engine catches up when more than a fifth of its files are obsolete.
+	// tablesRemovedWithin is the time in which Pebble catches up if more than a fifth of its files are obsolete.
 	tablesRemovedWithin = 10 * time.Second
 	compactionsMax      = 1
 	sublevelsToCompact  = 8
 	sublevelsToStop     = 1 << 10
 	filesToCompact      = 1 << 12
-	// baseBytesMax is more than a log has: there is one level below level 0, the one of the guard. With a second one
-	// above it the guard would part nothing, and runs would be merged down.
+	// baseBytesMax exceeds any log's size, so that the guard's level is the only one below L0. With another level in
+	// between, the guard would separate nothing, and runs would be compacted downward.
 	baseBytesMax = 1 << 40
 )
 
-// engineOptions tune Pebble for keys that are written once, in order, and hardly ever read.
+// engineOptions tunes Pebble for keys that are written once, in order, and rarely read.
 func engineOptions(
 	o storage.Options, fs vfs.FS, f *storage.Failure, t tuning, wals *atomic.Uint64,
 ) *pebble.Options {
 	opts := &pebble.Options{
 		FS:                 fs,
 		FormatMajorVersion: EngineFormat,
-		// Pebble takes its memtables from the size of the cache: this is what is left of it beside one of them.
+		// Pebble charges memtables to the cache, so add the size of one memtable.
 		CacheSize:                   int64(o.CacheBytes) + int64(o.MemTableBytes),
 		MemTableSize:                uint64(o.MemTableBytes),
 		MemTableStopWritesThreshold: memTablesMax,
-		// Runs never overlap in key, so tables stay where they are flushed; only truncation and the hard
-		// state overlap.
+		// Runs have disjoint keys, so tables stay where they are flushed. Only truncations and the hard state overlap.
 		L0CompactionThreshold:      sublevelsToCompact,
 		L0CompactionFileThreshold:  filesToCompact,
 		L0StopWritesThreshold:      sublevelsToStop,
@@ -220,13 +219,13 @@ func engineOptions(
 		EventListener:              engineEvents(o, f, wals),
 	}
 	if o.WALPrimeBytes != storage.WALPrimeOff {
-		// What prime writes is synced by nobody. Left to the system it goes to the disk in lumps of many megabytes, and
-		// the syncs of everybody else with that disk stand behind them.
+		// Prime does not sync its writes. The kernel would write them back in bursts of many megabytes, which delay all other
+		// fsyncs on the disk.
 		opts.WALBytesPerSync = walBytesPerSync
 	}
 	opts.TargetFileSizes[0] = tableBytes
 	opts.Experimental.ReadSamplingMultiplier = -1
-	// The hard state gets tables of its own: in one with runs it would make all of them overlap. So does the guard.
+	// Put the hard state and the guard in their own tables. Mixed with runs, they would make all tables overlap.
 	opts.Experimental.SpanPolicyFunc = func(start []byte) (pebble.SpanPolicy, []byte, error) {
 		for _, end := range [][]byte{guardKey(), {prefixRun}} {
 			if bytes.Compare(start, end) < 0 {
@@ -259,15 +258,15 @@ func engineEvents(o storage.Options, f *storage.Failure, wals *atomic.Uint64) *p
 		},
 		WriteStallBegin: func(pebble.WriteStallBeginInfo) { stalled = time.Now() },
 		WriteStallEnd:   func() { telemetry.Of(o.Telemetry).Finished(telemetry.WriteStall, stalled) },
-		// A flush or compaction that fails is an error of a write: the engine would try again, we do not.
-		// One that gives way to the removal of compacted runs did not fail.
+		// A failed flush or compaction is a write error, and is not retried. A compaction that Excise canceled is not a
+		// failure.
 		BackgroundError: func(err error) {
 			if !errors.Is(err, pebble.ErrCancelledCompaction) {
 				f.Background(err)
 			}
 		},
 		DataCorruption: func(info pebble.DataCorruptionInfo) {
-			f.Found(fmt.Errorf("%s: %w: %w", info.Path, info.Details, storage.ErrCorrupt)) // its String has a stack
+			f.Found(fmt.Errorf("%s: %w: %w", info.Path, info.Details, storage.ErrCorrupt)) // info.String includes a stack trace
 		},
 	}
 }

@@ -9,29 +9,27 @@ import (
 	"github.com/raftmark/raftmark/internal/stagger"
 )
 
-// What Prime leaves to the engine: WALs of full length, and behind them the memtables that it uses in turns.
+// Parameters of Prime, which leaves Pebble with full-length WALs and memtables to recycle.
 const (
 	primedWALsMin = 4
-	// primePieces is in how many pieces a WAL is filled, of which the memtable holds all but one.
+	// primePieces is the number of writes that fill a WAL. The memtable receives all but one of them.
 	primePieces = 32
 )
 
-// Prime writes about size bytes that mean nothing to an engine that was just opened with memtables of memTableBytes,
-// and rotates WALs and memtables, so that it has files and memory to write to that were written to before. A sync that
-// overwrites a file has no metadata to write, and an entry that is copied to memory which was used before meets no page
-// fault: on a virtual machine whose host has yet to find the page, that costs more than all the rest of the append.
-// Nothing of it is left in the store: key must be one that is never used.
+// Prime writes about size bytes of filler to a newly opened database and rotates its WALs and memtables, so that later
+// writes reuse files and memory. An fsync that overwrites a file writes no metadata, and touched memory causes no page
+// faults. On a VM whose host has not mapped the page yet, a fault costs more than the rest of the append. The store
+// keeps none of the filler, but key must be otherwise unused.
 //
-// The memtable in use is left filled to a part that depends on the node, so that not all nodes write theirs to a table
-// at the same moment.
+// The active memtable is left partly full, to a level that depends on node, so that nodes do not all flush at once.
 func Prime(db *pebble.DB, key []byte, node uint64, memTableBytes, size int) error {
 	full := min(size/primedWALsMin, memTableBytes)
 	piece := make([]byte, max(1, full/primePieces))
-	if err := primeWAL(db, piece, primePieces); err != nil { // the one there is
+	if err := primeWAL(db, piece, primePieces); err != nil { // fill the current WAL
 		return err
 	}
-	// The engine begins with a small memtable, and each is twice as large as the one before. One batch of half the
-	// largest takes it there at once.
+	// Pebble starts with a small memtable and doubles the size of each new one. A batch of half the maximum size makes it
+	// reach the maximum at once.
 	if err := primeMemTable(db, key, make([]byte, full/2-full/primePieces)); err != nil {
 		return err
 	}
@@ -56,7 +54,7 @@ func Prime(db *pebble.DB, key []byte, node uint64, memTableBytes, size int) erro
 	return nil
 }
 
-// primeWAL writes to the WAL, and not to the memtable.
+// primeWAL writes only to the WAL.
 func primeWAL(db *pebble.DB, piece []byte, times int) error {
 	for range times {
 		if err := throttled(func() error { return db.LogData(piece, pebble.NoSync) }); err != nil {
@@ -66,7 +64,7 @@ func primeWAL(db *pebble.DB, piece []byte, times int) error {
 	return nil
 }
 
-// primeMemTable writes to both. The same batch deletes it, so that it is never in a table, whenever the process ends.
+// primeMemTable writes to the WAL and the memtable. The batch also deletes the key, so that it never reaches a table.
 func primeMemTable(db *pebble.DB, key, piece []byte) error {
 	b := db.NewBatch()
 	if err := errors.Join(b.Set(key, piece, nil), b.SingleDelete(key, nil)); err != nil {
@@ -75,11 +73,11 @@ func primeMemTable(db *pebble.DB, key, piece []byte) error {
 	return errors.Join(throttled(func() error { return b.Commit(pebble.NoSync) }), b.Close())
 }
 
-// giveWayMax bounds the pause after one piece of work: a disk that hangs needs no more of it.
+// throttlePauseMax limits the pause in throttled, so that a disk stall is not doubled.
 const throttlePauseMax = 10 * time.Millisecond
 
-// givingWay does a piece of work that nobody waits for, and pauses for as long as it took. A node that starts has
-// nobody to serve; others with the same disk, or the same processors, have, and would answer nobody meanwhile.
+// throttled runs work and then pauses for as long as it took. A starting node has no clients yet, but other nodes on
+// the same disk or CPUs do, and must not be starved.
 func throttled(work func() error) error {
 	began := time.Now()
 	err := work()

@@ -18,8 +18,8 @@ const (
 	laterPause = 9
 )
 
-// primeLater starts the prefilling that Open has left out, if any. Unlike [Prime], it runs concurrently with appends,
-// so it is slow, and leaves the memtables alone. It needs mu.
+// primeLater starts the prefill that Open deferred, if any. Unlike [Prime], it runs concurrently with appends, so it is
+// throttled more and does not fill memtables. mu must be held.
 func (l *Log) primeLater() {
 	if !l.unprimed {
 		return

@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/storage/internal/runs"
 )
 
-// read is Read without a memory of its errors.
+// read implements Read, but does not make errors sticky.
 func (l *Log) read(after, upto raft.Index, bytesMax int) (span raft.Span, err error) {
 	iter, first, err := l.startRead(after, upto)
 	if err != nil {
@@ -34,7 +34,7 @@ func (l *Log) read(after, upto raft.Index, bytesMax int) (span raft.Span, err er
 	return span, nil
 }
 
-// startRead checks the range and returns an iterator over the log as it is now; readers counts it.
+// startRead checks the range, increments l.readers, and returns an iterator over the current log.
 func (l *Log) startRead(after, upto raft.Index) (*pebble.Iterator, raft.EntryID, error) {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
@@ -60,7 +60,7 @@ func (l *Log) runs() (*pebble.Iterator, error) {
 	return l.db.NewIter(&pebble.IterOptions{LowerBound: []byte{prefixRun}, UpperBound: runsEnd()})
 }
 
-// collect reads from the run that holds after+1 on, until upto or bytesMax.
+// collect reads the entries (after, upto], or as many as fit in bytesMax.
 func collect(iter *pebble.Iterator, after, upto raft.Index, bytesMax int) (raft.Span, error) {
 	r := runs.NewReading(after, upto, bytesMax)
 	for valid := iter.SeekLT(runKey(after + 2)); valid; valid = iter.Next() {
@@ -75,7 +75,7 @@ func collect(iter *pebble.Iterator, after, upto raft.Index, bytesMax int) (raft.
 	return raft.Span{}, cmp.Or(iter.Error(), corrupt("no run holds entry %d", r.Next()))
 }
 
-// decodeRun checks and decodes the run that iter is at; the result does not alias iter's memory.
+// decodeRun verifies and decodes the run at iter. The result does not alias iter's memory.
 func decodeRun(iter *pebble.Iterator) (runHeader, []raft.Entry, error) {
 	value, err := iter.ValueAndErr()
 	if err != nil {
@@ -95,7 +95,7 @@ func decodeRun(iter *pebble.Iterator) (runHeader, []raft.Entry, error) {
 	return h, entries, nil
 }
 
-// runOf returns the run that holds index. It needs mu, and first.Index < index <= last.Index.
+// runOf returns the run that holds index. It requires first.Index < index <= last.Index, and mu must be held.
 func (l *Log) runOf(index raft.Index) (h runHeader, entries []raft.Entry, err error) {
 	iter, err := l.runs()
 	if err != nil {
@@ -112,8 +112,8 @@ func (l *Log) runOf(index raft.Index) (h runHeader, entries []raft.Entry, err er
 	return h, entries, err
 }
 
-// Read implements replica.Log. An error of the disk, or damage, is sticky like one of a write: a log that cannot be
-// read may not be there after the next start.
+// Read implements replica.Log. An I/O error or corruption is sticky, like a write error, because an unreadable log may
+// not survive a restart.
 func (l *Log) Read(after, upto raft.Index, bytesMax int) (raft.Span, error) {
 	span, err := l.read(after, upto, bytesMax)
 	if err != nil && !isCallerError(err) {
@@ -122,7 +122,7 @@ func (l *Log) Read(after, upto raft.Index, bytesMax int) (raft.Span, error) {
 	return span, err
 }
 
-// isAnswer reports whether err is of the question and not of the disk.
+// isCallerError reports whether err is caused by the request and not by the disk.
 func isCallerError(err error) bool {
 	return errors.Is(err, raft.ErrCompacted) || errors.Is(err, raft.ErrOutOfRange) || errors.Is(err, raft.ErrClosed)
 }

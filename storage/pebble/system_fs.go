@@ -10,11 +10,11 @@ import (
 	"github.com/raftmark/raftmark/internal/descriptors"
 )
 
-// SystemFS returns the operating system's file system as all parts of a node use it: who opens a file while the
-// process, or the system, has no descriptor left waits for one. The engine would take that for a failure of the disk.
+// SystemFS returns the operating system's file system, as used by all parts of a node. If the process or the system is
+// out of file descriptors, an open waits for one, because Pebble would treat the error as a disk failure.
 func SystemFS() vfs.FS { return fdWaitFS{vfs.Default} }
 
-// patientFS awaits descriptors for each operation of a file system that needs one.
+// fdWaitFS retries operations that fail for lack of a file descriptor.
 type fdWaitFS struct{ vfs.FS }
 
 func (p fdWaitFS) Unwrap() vfs.FS { return p.FS }
@@ -37,7 +37,7 @@ func (p fdWaitFS) OpenDir(name string) (vfs.File, error) {
 	return descriptors.Await(func() (vfs.File, error) { return p.FS.OpenDir(name) })
 }
 
-// ReuseForWrite implements vfs.FS. The file has its new name before it is opened: it may be there at the second try.
+// ReuseForWrite implements vfs.FS. The file is renamed before it is opened, so a retry may find it under newname.
 func (p fdWaitFS) ReuseForWrite(oldname, newname string, category vfs.DiskWriteCategory) (vfs.File, error) {
 	file, err := p.FS.ReuseForWrite(oldname, newname, category)
 	if !descriptors.Short(err) {

@@ -2,7 +2,7 @@ package pebble
 
 import "github.com/raftmark/raftmark/storage"
 
-// Tables returns what the engine did since the log was opened; nothing after Close.
+// Tables returns Pebble's flush and compaction counts since Open, or zero after Close.
 func (l *Log) Tables() storage.TableWork {
 	l.mu.RLock()
 	defer l.mu.RUnlock()

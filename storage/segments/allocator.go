@@ -14,42 +14,42 @@ import (
 )
 
 const (
-	// zerosBytes is how much is written at once to a new segment. The pause after it is as long as the write took, up to
-	// pauseMax: others with the same disk have somebody who waits.
+	// zerosBytes is the size of each write that prefills a new segment. Each write is followed by an equally long pause,
+	// up to pauseMax, so that other users of the disk are not starved.
 	zerosBytes = 256 << 10
 	pauseMax   = 10 * time.Millisecond
-	// removePause keeps a disk that is told of removed blocks from making the syncs of everybody wait.
+	// removePause paces file deletion, because discarding many blocks at once delays all fsyncs on the disk.
 	removePause = 250 * time.Millisecond
 )
 
-// supply has the segment that is written to next, and the files that are not needed any more.
+// allocator prepares the next segment, and recycles or deletes compacted ones.
 //
 //	compaction ──► NUMBER.spare ──► wiped, with the next number ──► next ──► Append
-//	                     └────► removed, when there are many          ▲
+//	                     └────► removed, if there are too many        ▲
 //	                            new, filled with zeros ───────────────┘
 type allocator struct {
 	procs   *procs.Limiter
 	fs      vfs.FS
 	failure *storage.Failure
 	dir     string
-	bytes   int64         // that a new segment is filled with
-	large   int64         // segments that grew beyond it are not used again
-	spares  int           // so many are kept
+	bytes   int64         // prefill size of a new segment
+	large   int64         // segments larger than this are not recycled
+	spares  int           // maximum number of spare files
 	reading *sync.RWMutex // see Log
 
 	wake chan struct{}
 	stop chan struct{}
-	done chan struct{} // closed by the goroutine; nil when there is none
+	done chan struct{} // closed by the goroutine; nil if it was never started
 
 	mu     sync.Mutex
 	next   writing
 	ready  bool
-	given  []*segment // to become spare, the lowest number first: numbers have no hole
+	given  []*segment // segments to retire, in ascending order to avoid gaps
 	spare  []string   // paths
-	number uint64     // of the next one to prepare
+	number uint64     // number of the next segment to prepare
 }
 
-// start begins to prepare the segment of that number.
+// start starts the goroutine, which first prepares the segment with the given number.
 func (s *allocator) start(number uint64) {
 	s.number = number
 	s.wake, s.stop, s.done = make(chan struct{}, 1), make(chan struct{}), make(chan struct{})
@@ -64,7 +64,7 @@ func (s *allocator) signal() {
 	}
 }
 
-// take returns the next segment, unless it is not ready, and has one more prepared.
+// take returns the next segment if it is ready, and triggers the preparation of another.
 func (s *allocator) take() (writing, bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -77,7 +77,7 @@ func (s *allocator) take() (writing, bool) {
 	return s.next, true
 }
 
-// give takes over segments that nothing is looked up in any more, those with the lowest numbers of the log.
+// give takes ownership of the log's oldest segments, which the index no longer refers to.
 func (s *allocator) give(emptied []*segment) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -85,7 +85,7 @@ func (s *allocator) give(emptied []*segment) {
 	s.signal()
 }
 
-// end ends the goroutine, and lets go of the next segment.
+// end stops the goroutine and closes the prepared segment.
 func (s *allocator) end() {
 	if s.done == nil {
 		return
@@ -110,7 +110,7 @@ func (s *allocator) run() {
 	}
 }
 
-// work does one thing that is to be done; false says that there is none, or that the log ends. Errors are sticky.
+// work performs one pending task. It returns false if there is none, or the log has closed or failed.
 func (s *allocator) work() bool {
 	s.mu.Lock()
 	ready, number, emptied, spare := s.ready, s.number, s.given, s.spare
@@ -133,10 +133,10 @@ func (s *allocator) work() bool {
 	return !errors.Is(err, errStopped) && s.failure.Set(err) == nil
 }
 
-// errStopped says that the log was closed.
+// errStopped means that the log was closed.
 var errStopped = errors.New("stopped")
 
-// pause waits, or until there is more to do; false says that the log ends.
+// pause waits for d, or until there is new work. It returns false if the log has closed or failed.
 func (s *allocator) pause(d time.Duration) bool {
 	timer := time.NewTimer(d)
 	defer timer.Stop()
@@ -149,8 +149,8 @@ func (s *allocator) pause(d time.Duration) bool {
 	return s.failure.Get() == nil
 }
 
-// retire makes a spare one of a segment, when all reads have ended that may look into it: they began before it was
-// given.
+// retire turns a segment into a spare, or deletes it if it is too large. It first waits for reads that started before
+// the segment was released.
 func (s *allocator) retire(emptied *segment) error {
 	s.awaitReaders()
 	if emptied.used > s.large {
@@ -187,7 +187,7 @@ func (s *allocator) remove(path string) error {
 	return nil
 }
 
-// prepare makes the segment of that number the next one, from the first of the spare files, if there is one.
+// prepare makes the segment with the given number ready, by recycling the first spare file if there is one.
 func (s *allocator) prepare(number uint64, spare []string) error {
 	next := writing{segment: newSegment(s.fs, s.dir, number)}
 	var err error
@@ -198,7 +198,7 @@ func (s *allocator) prepare(number uint64, spare []string) error {
 	}
 	if err = errors.Join(err, s.failure.Get()); err != nil {
 		if next.file != nil {
-			_ = next.file.Close() // the first error counts
+			_ = next.file.Close() // report the first error
 		}
 		return err
 	}
@@ -211,8 +211,8 @@ func (s *allocator) prepare(number uint64, spare []string) error {
 	return nil
 }
 
-// reuse makes an empty segment of a file that was one. It begins with nothing, so that a log that ends before it is not
-// taken for one that lost its middle.
+// reuse recycles a spare file as an empty segment. It zeroes the first header, so that Load does not mistake old
+// records for evidence of a gap in the log.
 func reuse(fs vfs.FS, from, path string) (vfs.File, error) {
 	if err := renamed(fs, from, path); err != nil {
 		return nil, err
@@ -225,8 +225,8 @@ func reuse(fs vfs.FS, from, path string) (vfs.File, error) {
 	return file, errors.Join(err, file.SyncData())
 }
 
-// create creates a segment with so many zeros, so that it and its name are durable. Pause, unless it is nil, is called
-// between pieces, and ends the work when it is false.
+// create durably creates a segment prefilled with bytes zeros. If pause is not nil, it is called between writes, and
+// aborts the prefill by returning false.
 func create(fs vfs.FS, path string, bytes int64, pause func(time.Duration) bool) (vfs.File, error) {
 	file, err := fs.Create(path, vfs.WriteCategoryUnspecified)
 	if err != nil {
@@ -236,7 +236,7 @@ func create(fs vfs.FS, path string, bytes int64, pause func(time.Duration) bool)
 	for at := int64(0); at < bytes && err == nil; at += int64(len(zeros)) {
 		began := time.Now()
 		if _, err = file.WriteAt(zeros, at); err == nil {
-			_, err = file.SyncTo(at + int64(len(zeros))) // else all of it goes to the disk at once
+			_, err = file.SyncTo(at + int64(len(zeros))) // avoids one large writeback at the end
 		}
 		if err == nil && pause != nil && !pause(min(time.Since(began), pauseMax)) {
 			err = errStopped

@@ -7,8 +7,8 @@ import (
 	"github.com/raftmark/raftmark/storage/internal/runs"
 )
 
-// Compact implements replica.Log. It writes one record, and waits for a sync, which appends made meanwhile share. Then
-// the segments that have nothing above upto are free to be used again.
+// Compact implements replica.Log. It writes one record and waits for a sync, which concurrent appends share. Segments
+// without entries above upto can then be recycled.
 func (l *Log) Compact(upto raft.Snapshot) error {
 	wait, err := l.startCompact(upto)
 	if err != nil || wait == nil {
@@ -21,7 +21,7 @@ func (l *Log) Compact(upto raft.Snapshot) error {
 	return nil
 }
 
-// startCompact writes that the log begins after upto; wait is nil when it already does.
+// startCompact writes the new start of the log. wait is nil if there is nothing to do.
 func (l *Log) startCompact(upto raft.Snapshot) (wait func() error, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -32,7 +32,7 @@ func (l *Log) startCompact(upto raft.Snapshot) (wait func() error, err error) {
 	if !log.Changes(upto) {
 		return nil, nil
 	}
-	has := upto.Last == raft.EntryID{} // what the cluster begins with
+	has := upto.Last == raft.EntryID{} // the cluster's initial configuration
 	if !has {
 		if has, err = l.has(upto.Last); err != nil {
 			return nil, l.failure.Set(fmt.Errorf("compact log: %w", err))
@@ -55,7 +55,7 @@ func (l *Log) startCompact(upto raft.Snapshot) (wait func() error, err error) {
 	return wait, nil
 }
 
-// drop gives up the segments before the one that the log begins in.
+// drop releases the segments before the one that holds the start of the log.
 func (l *Log) drop() {
 	l.mu.Lock()
 	defer l.mu.Unlock()

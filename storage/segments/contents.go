@@ -5,15 +5,15 @@ import (
 	"github.com/raftmark/raftmark/storage/internal/watermark"
 )
 
-// contents is what the records up to some point say. It changes by whole records only, so that a log that was written
-// and one that was loaded are the same.
+// contents is the state that results from applying records in order. Writing and loading apply the same records, so
+// both yield the same state.
 type contents struct {
 	state raft.LogState
 	end   watermark.End
 	index index
 }
 
-// apply takes the next record, which is in s.
+// apply applies the next record, which is stored in s.
 func (c *contents) apply(h record, s *segment) (err error) {
 	switch h.kind {
 	case kindEntries:
@@ -26,7 +26,7 @@ func (c *contents) apply(h record, s *segment) (err error) {
 	case kindHardState:
 		c.state.HardState, err = openHardState(h.payload)
 	case kindBegin:
-		if h.last != c.state.Last { // a snapshot took the place of everything
+		if h.last != c.state.Last { // a snapshot replaced the whole log
 			c.index = index{}
 		}
 		c.state.First = h.prev
@@ -40,7 +40,7 @@ func (c *contents) apply(h record, s *segment) (err error) {
 	return err
 }
 
-// check reports what is missing in a log that was loaded, or nil.
+// check returns an error if a loaded log is incomplete.
 func (c *contents) check() error {
 	s := &c.state
 	switch x := c.index.extents; {

@@ -15,10 +15,10 @@ import (
 	"github.com/raftmark/raftmark/storage/pebble"
 )
 
-// convertBytes is how much of a log is copied at once.
+// convertBytes is the size of each batch that a conversion copies.
 const convertBytes = 1 << 20
 
-// raftLog is what is converted: replica.Log.
+// raftLog mirrors replica.Log.
 type raftLog interface {
 	Load() (raft.LogState, error)
 	Append(hs *raft.HardState, spans []raft.Span) (wait func() error, err error)
@@ -27,7 +27,7 @@ type raftLog interface {
 	Close() error
 }
 
-// errDone ends a claim before it writes to the data directory.
+// errDone aborts a claim before it writes to the data directory.
 var errDone = errors.New("done")
 
 // Convert rewrites the raft log of a stopped node as segments, or for Pebble: to is a value of log_storage. Changed is
@@ -155,7 +155,7 @@ func openKind(o storage.Options, fsys vfs.FS, kind string) (raftLog, error) {
 	return l, err
 }
 
-// copyLog fills a new log with what old holds, and opens it again to see that it is there.
+// copyLog copies old to a new log, and reopens that to verify its state.
 func copyLog(old raftLog, open func() (raftLog, error)) error {
 	want, err := old.Load()
 	if err != nil {
@@ -179,7 +179,7 @@ func copyLog(old raftLog, open func() (raftLog, error)) error {
 	return errors.Join(err, renewed.Close())
 }
 
-// fillFrom writes what old holds, which is in the given state, to a new log.
+// fillFrom writes the contents of old, which has the given state, to renewed.
 func fillFrom(old raftLog, state raft.LogState, renewed raftLog) error {
 	if _, err := renewed.Load(); err != nil {
 		return err
@@ -187,7 +187,7 @@ func fillFrom(old raftLog, state raft.LogState, renewed raftLog) error {
 	begins := raft.Snapshot{
 		Last: state.First, Configuration: state.Configuration, ConfigurationIndex: state.ConfigurationIndex,
 	}
-	if err := renewed.Compact(begins); err != nil { // does nothing for a log that begins with nothing
+	if err := renewed.Compact(begins); err != nil { // a no-op if begins is zero
 		return err
 	}
 	write := func(hs *raft.HardState, spans ...raft.Span) error {

@@ -7,22 +7,22 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// extentBytes is how far apart in a segment the index has positions.
+// extentBytes is the distance between indexed offsets within a segment.
 const extentBytes = 64 << 10
 
-// extent is where the entries from first on are, up to the first of the next extent: runs that follow each other, with
-// other records between them.
+// extent locates the entries from first up to the next extent's first. They are stored in consecutive runs, possibly
+// with other records in between.
 type extent struct {
 	first   raft.Index
 	segment *segment
 	offset  int64
 }
 
-// index says where entries are. Readers keep parts of extents, so no element is ever changed.
+// index maps entries to file offsets. Readers retain subslices of extents, so elements are never modified.
 type index struct{ extents []extent }
 
-// add notes that the run whose first entry is first is at that offset of s. What the index has from first on is gone;
-// continues says that there is nothing, and no hole.
+// add records that the run starting at index first is at offset in s, replacing any entries from first on. continues
+// means that the run directly follows the last entry.
 func (x *index) add(first raft.Index, continues bool, s *segment, offset int64) {
 	if !continues {
 		x.cut(first)
@@ -34,18 +34,18 @@ func (x *index) add(first raft.Index, continues bool, s *segment, offset int64) 
 	x.extents = append(x.extents, extent{first, s, offset})
 }
 
-// cut forgets where the entries from first on are.
+// cut removes the extents that start at or above first.
 func (x *index) cut(first raft.Index) {
 	keep := sort.Search(len(x.extents), func(i int) bool { return x.extents[i].first >= first })
-	x.extents = slices.Clip(x.extents[:keep]) // the next one gets memory of its own
+	x.extents = slices.Clip(x.extents[:keep]) // makes the next append copy the slice
 }
 
-// compact forgets extents that have nothing above first.
+// compact removes the extents that have no entries above first.
 func (x *index) compact(first raft.Index) {
 	x.extents = x.extents[x.find(first+1):]
 }
 
-// find returns the number of the extent that has the entry, or 0.
+// find returns the position of the extent that holds entry, or 0.
 func (x *index) find(entry raft.Index) int {
 	return max(0, sort.Search(len(x.extents), func(i int) bool { return x.extents[i].first > entry })-1)
 }

@@ -11,10 +11,10 @@ import (
 	"github.com/raftmark/raftmark/storage/internal/watermark"
 )
 
-// loadBytes is how much is read at once.
+// loadBytes is the read size during Load.
 const loadBytes = 1 << 20
 
-// Load implements replica.Log. The first call reads the whole log, and checks every checksum and every link.
+// Load implements replica.Log. The first call reads the whole log, and verifies all checksums and the hash chain.
 func (l *Log) Load() (raft.LogState, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -87,7 +87,7 @@ func (l *Log) load() error {
 	return nil
 }
 
-// scan reads the records of all segments, and returns the number of the last segment that has some, or 0.
+// scan applies the records of all segments, and returns the position of the last non-empty segment, or 0.
 func (l *Log) scan() (last int, err error) {
 	for i, s := range l.segments {
 		file, err := l.fs.Open(s.path)
@@ -105,8 +105,8 @@ func (l *Log) scan() (last int, err error) {
 	return last, nil
 }
 
-// load applies the records of s, in whole appends. The first record of the oldest segment continues what is not there
-// any more.
+// load applies the records of all complete appends in s. The chain of the oldest segment's first record is not checked,
+// because its predecessor was deleted.
 func (c *contents) load(file io.ReaderAt, s *segment, oldest bool) error {
 	var pending []record
 	records := scanner{file: file, chunk: loadBytes}
@@ -140,8 +140,8 @@ func (c *contents) load(file io.ReaderAt, s *segment, oldest bool) error {
 	}
 }
 
-// begun returns the first of the segments that has a record of a later time than the log's end, but for the one that
-// continues it: what is damaged is its first append then. Nil says that there is none.
+// begun returns the first segment in rest that starts with a record newer than the log's end, or nil. It skips a
+// segment that continues the chain, because then only that segment's first append is corrupt.
 func (l *Log) begun(rest []*segment) (*segment, error) {
 	for _, s := range rest {
 		file, err := l.fs.Open(s.path)

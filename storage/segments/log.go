@@ -15,26 +15,26 @@ import (
 	"github.com/raftmark/raftmark/storage/internal/watermark"
 )
 
-// Log is a raft log in segments. It implements replica.Log.
+// Log is a raft log stored in segment files. It implements replica.Log.
 type Log struct {
 	options storage.Options
-	claim   *storage.Claim // nil on a file system given by a test
+	claim   *storage.Claim // nil if opened with OpenFS
 	failure *storage.Failure
-	fs      vfs.FS // storage/pebble's FailStopFS: writes return no error, failure has it
+	fs      vfs.FS // a pebble.FailStopFS, which reports write errors only to failure
 	base    vfs.FS // the file system under fs
 
-	// reading is held by reads, and taken by whoever waits for them to let go of a file.
+	// reading is read-locked by each read. Taking the write lock waits until reads have released their files.
 	reading sync.RWMutex
 
-	// mu orders writes, and keeps the fields below.
+	// mu serializes writes and guards the fields below.
 	mu        sync.RWMutex
 	closed    bool
 	loaded    bool
 	contents  contents
-	segments  []*segment // from the lowest number to the one in use
-	writes    []writing  // files with records that may not be synced, the one in use last
+	segments  []*segment // in ascending order; the last is active
+	writes    []writing  // files that may have unsynced records; the last is active
 	allocator allocator
-	batch     batch // its memory is used again
+	batch     batch // reused
 	spans     []raft.Span
 	cutter    runs.Cutter
 
@@ -45,14 +45,13 @@ type Log struct {
 	durable atomic.Uint64 // the sequence number up to which everything is synced
 }
 
-// Failure returns what keeps the first error of the log.
+// Failure returns the holder of the log's first error.
 func (l *Log) Failure() *storage.Failure { return l.failure }
 
-// Claim returns the claim on the data folder, which the log closes; nil on a file system given by a test.
+// Claim returns the claim on the data directory, which Close releases. It is nil with OpenFS.
 func (l *Log) Claim() *storage.Claim { return l.claim }
 
-// Incarnation returns how often the data folder has been opened, this time included. It is 0 on a file system given
-// by a test.
+// Incarnation returns how often the data directory has been opened, including this time. It is 0 with OpenFS.
 func (l *Log) Incarnation() uint64 {
 	if l.claim == nil {
 		return 0
@@ -60,7 +59,7 @@ func (l *Log) Incarnation() uint64 {
 	return l.claim.Incarnation()
 }
 
-// usable returns why the log cannot be used, or nil. It needs mu.
+// usable returns an error if the log is closed. mu must be held.
 func (l *Log) usable() error {
 	invariant.Check(l.loaded || l.closed, "raft log used before Load")
 	if l.closed {
@@ -69,7 +68,7 @@ func (l *Log) usable() error {
 	return nil
 }
 
-// writable is usable, and no write has failed. It needs mu.
+// writable is like usable, but also returns the sticky error. mu must be held.
 func (l *Log) writable() error {
 	if err := l.usable(); err != nil {
 		return err
@@ -126,7 +125,7 @@ func (l *Log) Close() error {
 	l.mu.Unlock()
 	l.allocator.end()
 	err := l.sync(l.contents.end.Seq)
-	l.reading.Lock() // reads under way have ended
+	l.reading.Lock() // wait for reads in progress
 	defer l.reading.Unlock()
 	var last *watermark.Mark
 	if err == nil {

@@ -17,11 +17,11 @@ import (
 	"github.com/raftmark/raftmark/storage/pebble"
 )
 
-// Open claims the data folder and opens the raft log in it, or creates one.
+// Open claims the data directory and opens or creates the raft log in it.
 func Open(o storage.Options) (*Log, error) { return OpenAfter(o, nil, nil) }
 
-// OpenAfter is Open with the log's files on another file system, unless that is nil, and with a check before anything
-// is written: see storage.NewClaimAfter. The claim is made on the system's.
+// OpenAfter is like Open, but keeps the log's files on fsys and calls check before writing anything; see
+// storage.NewClaimAfter. Both may be nil. The claim always uses the real file system.
 func OpenAfter(o storage.Options, fsys vfs.FS, check func() error) (*Log, error) {
 	if fsys == nil {
 		fsys = pebble.SystemFS()
@@ -57,7 +57,7 @@ func OpenAfter(o storage.Options, fsys vfs.FS, check func() error) (*Log, error)
 	return l, nil
 }
 
-// OpenFS is Open on another file system, without claim and identity: for tests of crashes and faults.
+// OpenFS opens the log on fsys without a claim or identity, for crash and fault tests.
 func OpenFS(o storage.Options, fsys vfs.FS) (*Log, error) {
 	o = o.WithDefaults()
 	if err := o.Validate(); err != nil {
@@ -91,7 +91,7 @@ func (l *Log) open() (err error) {
 	if l.segments, l.allocator.spare, err = list(l.fs, dir); err != nil {
 		return err
 	}
-	// A crash can leave a segment under both names while it is retired: what is written to the spare one is in it, too.
+	// A crash while retiring a segment can leave it under both names. Writing to the spare would then corrupt it.
 	for _, s := range l.segments {
 		if i := slices.Index(l.allocator.spare, s.sparePath()); i >= 0 {
 			if err := removed(l.fs, s.sparePath()); err != nil {
@@ -101,7 +101,7 @@ func (l *Log) open() (err error) {
 		}
 	}
 	if len(l.segments) > 0 {
-		// A process that was killed may have left names that are in memory only, and what follows relies on them.
+		// A killed process may have left directory entries unsynced, and later writes depend on them.
 		return errors.Join(pebble.SyncDir(l.fs, dir), l.failure.Get())
 	}
 	first := newSegment(l.fs, dir, 1)
@@ -113,8 +113,8 @@ func (l *Log) open() (err error) {
 	return file.Close()
 }
 
-// checkFormats looks at the first record of each segment: a program writes its newest version to the segments that it
-// begins. It leaves what is missing or damaged to Load.
+// checkFormats checks the version of each segment's first record, because a program starts segments with its newest
+// version. Load reports missing or corrupt files.
 func checkFormats(fsys vfs.FS, dir string) error {
 	log, _, err := list(fsys, dir)
 	if err != nil {

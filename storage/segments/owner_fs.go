@@ -21,7 +21,7 @@ import (
 // Directories get the owner of the model file: the log directory may be a group-writable volume that belongs to root.
 type ownerFS struct {
 	vfs.FS
-	file, dir fs.FileInfo // the models
+	file, dir fs.FileInfo // the models for the owner and mode
 }
 
 // newOwnerFS takes the models from the data directory dir: its log directory, and a file of the log. During a

@@ -8,11 +8,11 @@ import (
 	"github.com/raftmark/raftmark/storage/internal/runs"
 )
 
-// readBytes is how much is read at once: an extent, and a little.
+// readBytes is the read size, slightly more than one extent.
 const readBytes = extentBytes + 16<<10
 
-// Read implements replica.Log. An error of the disk, or damage, is sticky like one of a write: a log that cannot be
-// read may not be there after the next start.
+// Read implements replica.Log. An I/O error or corruption is sticky, like a write error, because an unreadable log may
+// not survive a restart.
 func (l *Log) Read(after, upto raft.Index, bytesMax int) (raft.Span, error) {
 	l.reading.RLock()
 	defer l.reading.RUnlock()
@@ -32,7 +32,7 @@ func (l *Log) Read(after, upto raft.Index, bytesMax int) (raft.Span, error) {
 	return span, nil
 }
 
-// find checks the range and returns where it is, and what the log begins after.
+// find checks the range, and returns the last compacted entry and the extents that hold the range.
 func (l *Log) find(after, upto raft.Index) (raft.EntryID, []extent, error) {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
@@ -49,7 +49,7 @@ func (l *Log) find(after, upto raft.Index) (raft.EntryID, []extent, error) {
 	return s.First, l.contents.index.between(after, upto), nil
 }
 
-// collect reads (after, upto], which is in extents, or as much as fits in bytesMax.
+// collect reads the entries (after, upto] from extents, or as many as fit in bytesMax.
 func (l *Log) collect(extents []extent, after, upto raft.Index, bytesMax int) (raft.Span, error) {
 	reading := runs.NewReading(after, upto, bytesMax)
 	for len(extents) > 0 {
@@ -73,7 +73,7 @@ func (l *Log) collect(extents []extent, after, upto raft.Index, bytesMax int) (r
 	return reading.Span(), nil
 }
 
-// collectFrom reads up to last from extents of one segment. True says that nothing more is wanted.
+// collectFrom reads up to last from the extents of one segment. It reports whether the read is complete.
 func (l *Log) collectFrom(extents []extent, last raft.Index, reading *runs.Reading) (done bool, err error) {
 	file, err := l.fs.Open(extents[0].segment.path)
 	if err != nil {
@@ -110,7 +110,7 @@ func (l *Log) collectFrom(extents []extent, last raft.Index, reading *runs.Readi
 	return done, nil
 }
 
-// decode returns the entries of a record up to last: those above it were cut off later.
+// decode returns a record's entries up to last. Any entries above last were truncated later.
 func decode(h header, record []byte, last raft.Index) ([]raft.Entry, error) {
 	if last <= h.prev.Index {
 		return nil, corrupt("found entries after %v, want entry %d", h.prev, last)
@@ -128,7 +128,7 @@ func decode(h header, record []byte, last raft.Index) ([]raft.Entry, error) {
 	return entries, nil
 }
 
-// has reports whether the log has the entry id, which is above its first. It needs mu.
+// has reports whether the log contains id, which must be above state.First. mu must be held.
 func (l *Log) has(id raft.EntryID) (bool, error) {
 	if id.Index >= l.contents.state.Last.Index {
 		return id == l.contents.state.Last, nil

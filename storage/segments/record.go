@@ -19,11 +19,11 @@ const (
 	crcOffset      = headerBytes - 4
 	hardStateBytes = 5 * 8
 
-	// payloadBytesMax is more than the largest record has: one entry of the largest size.
+	// payloadBytesMax is an upper bound on the largest payload, which is one entry of the maximum size.
 	payloadBytesMax = raft.EntryDataBytesMax + 1<<10
 )
 
-// kind is what a record says.
+// kind is the type of a record.
 type kind byte
 
 const (
@@ -39,15 +39,15 @@ const (
 type header struct {
 	kind  kind
 	final bool
-	bytes int // of the payload
+	bytes int // payload size
 	seq   uint64
-	chain watermark.Chain // of all before
+	chain watermark.Chain // hash of all earlier records
 	prev  raft.EntryID
 	last  raft.EntryID
 	salt  uint32 // random in the first record of a segment, else 0; only the checksum depends on it
 }
 
-// castagnoli is the table of every checksum here; it is read only.
+// castagnoli is the read-only table for all checksums.
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 func corrupt(format string, args ...any) error {
@@ -78,8 +78,8 @@ func putChecksum(record []byte) uint32 {
 	return sum
 }
 
-// openHeader reads the header at the front of record, which has one, and checks nothing but whether the payload can be
-// as long.
+// openHeader decodes the header at the start of record. It checks only that the sequence number and the payload length
+// are in range.
 func openHeader(record []byte) (h header, ok bool) {
 	h = header{
 		kind: kind(record[1] &^ finalBit), final: record[1]&finalBit != 0,
@@ -90,7 +90,7 @@ func openHeader(record []byte) (h header, ok bool) {
 	return h, h.seq > 0 && h.bytes <= payloadBytesMax
 }
 
-// next returns the chain after a record, which is whole.
+// next returns the chain after a verified record.
 func (h header) next(record []byte) watermark.Chain {
 	return h.chain.Add(uint64(binary.LittleEndian.Uint32(record[crcOffset:])))
 }
@@ -101,10 +101,10 @@ func putNumbers(dst []byte, numbers ...uint64) {
 	}
 }
 
-// number returns the i-th 8 bytes of src.
+// number returns the i-th 64-bit word of src.
 func number(src []byte, i int) uint64 { return binary.LittleEndian.Uint64(src[8*i:]) }
 
-// entryID returns the i-th 8 bytes of src and those after them.
+// entryID decodes an entry ID from words i and i+1 of src.
 func entryID(src []byte, i int) raft.EntryID {
 	return raft.EntryID{Term: raft.Term(number(src, i)), Index: raft.Index(number(src, i+1))}
 }
@@ -131,7 +131,7 @@ func openHardState(payload []byte) (raft.HardState, error) {
 	}, nil
 }
 
-// appendBegin appends the payload of a begin record: a log that was never told who its cluster is has no configuration.
+// appendBegin appends the payload of a begin record. It omits the configuration if the log has none yet.
 func appendBegin(dst []byte, log raft.LogState) []byte {
 	dst = appendNumbers(appendHardState(dst, log.HardState), uint64(log.ConfigurationIndex))
 	if log.Configuration.IsZero() {
@@ -140,7 +140,7 @@ func appendBegin(dst []byte, log raft.LogState) []byte {
 	return log.Configuration.AppendTo(dst)
 }
 
-// openBegin sets what a begin record says of log.
+// openBegin decodes the payload of a begin record into log.
 func openBegin(log *raft.LogState, payload []byte) (err error) {
 	if len(payload) < hardStateBytes+8 {
 		return corrupt("begin record of %d bytes", len(payload))

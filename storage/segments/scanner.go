@@ -12,10 +12,10 @@ import (
 // scanner reads the records of a segment.
 type scanner struct {
 	file   io.ReaderAt
-	offset int64 // of the next record
-	chunk  int   // how much is read at once, at least
+	offset int64 // offset of the next record
+	chunk  int   // minimum read size
 
-	buffer []byte // what the file has from at on
+	buffer []byte // file contents, starting at offset at
 	at     int64
 }
 
@@ -30,8 +30,8 @@ func (s *scanner) continues(end watermark.End) (bool, error) {
 	return watermark.Chain(number(head, 2)) == end.Chain && number(head, 1) > end.Seq, nil
 }
 
-// next returns the record at offset, until the next call, and moves on. It is whole as far as its checksum says; ok is
-// false where there is none.
+// next returns the record at offset and advances past it. The record is valid until the next call. ok is false if there
+// is no record with a valid checksum.
 func (s *scanner) next() (h header, record []byte, ok bool, err error) {
 	head, err := s.peek(headerBytes)
 	if err != nil || len(head) < headerBytes {
@@ -48,14 +48,14 @@ func (s *scanner) next() (h header, record []byte, ok bool, err error) {
 	if checksum(record) != binary.LittleEndian.Uint32(record[crcOffset:]) {
 		return header{}, nil, false, nil
 	}
-	if record[0] != formatVersion { // later ones keep the places of version, length, sequence, chain and checksum
+	if record[0] != formatVersion { // later versions keep the offsets of version, length, sequence, chain and checksum
 		return header{}, nil, false, &storage.FormatError{What: "raft log", Found: int(record[0]), Known: formatVersion}
 	}
 	s.offset += int64(length)
 	return h, record, true, nil
 }
 
-// peek returns the next n bytes, or what the file has of them.
+// peek returns the next n bytes, or fewer at the end of the file.
 func (s *scanner) peek(n int) ([]byte, error) {
 	if from := int(s.offset - s.at); from >= 0 && from+n <= len(s.buffer) {
 		return s.buffer[from : from+n], nil

@@ -15,26 +15,26 @@ import (
 	"github.com/raftmark/raftmark/storage/pebble"
 )
 
-// spareEnd is what the names of segments end in that compaction has emptied.
+// spareEnd is the file name suffix of segments that compaction has emptied.
 const spareEnd = logkind.SpareEnd
 
 // segment is a file of the log.
 type segment struct {
 	number uint64
 	path   string
-	used   int64 // where its records end
+	used   int64 // offset of the end of its records
 }
 
 func newSegment(fsys vfs.FS, dir string, number uint64) *segment {
 	return &segment{number: number, path: fsys.PathJoin(dir, fmt.Sprintf("%012d%s", number, logkind.SegmentEnd))}
 }
 
-// sparePath is where the segment is when compaction has emptied it.
+// sparePath returns the segment's path after compaction has emptied it.
 func (s *segment) sparePath() string {
 	return strings.TrimSuffix(s.path, logkind.SegmentEnd) + spareEnd
 }
 
-// writing is a segment that is open to be written to.
+// writing is a segment that is open for writing.
 type writing struct {
 	*segment
 	file vfs.File
@@ -72,7 +72,7 @@ func list(fsys vfs.FS, dir string) (log []*segment, spare []string, err error) {
 	return log, spare, nil
 }
 
-// renamed gives a file another name, durably.
+// renamed durably renames a file.
 func renamed(fsys vfs.FS, from, to string) error {
 	if err := fsys.Rename(from, to); err != nil {
 		return fmt.Errorf("rename segment: %w", err)
@@ -80,7 +80,7 @@ func renamed(fsys vfs.FS, from, to string) error {
 	return pebble.SyncDir(fsys, fsys.PathDir(to))
 }
 
-// removed removes a segment, durably: numbers have no hole, whenever the power fails.
+// removed durably removes a segment, so that a power loss cannot leave a gap in the segment numbers.
 func removed(fsys vfs.FS, path string) error {
 	if err := fsys.Remove(path); err != nil {
 		return fmt.Errorf("remove segment: %w", err)
@@ -88,9 +88,9 @@ func removed(fsys vfs.FS, path string) error {
 	return pebble.SyncDir(fsys, fsys.PathDir(path))
 }
 
-// renew puts a copy of the segment in its place, which is durable, and returns it open. What a sync failed to write
-// before the last end is in the system's memory, and counts as written there. The copy has so many bytes at least.
-// A segment without records needs no copy, unless its file was saved: that must not be overwritten.
+// renew replaces the segment with a durable copy of at least bytes bytes, and returns it open. After a failed fsync in
+// an earlier process, the page cache may hold data that is marked clean but never reached the disk. An empty segment
+// needs no copy, unless its file was saved for salvage and so must not be overwritten.
 func (s *segment) renew(fsys vfs.FS, bytes int64, saved bool) (vfs.File, error) {
 	if s.used == 0 && !saved {
 		return fsys.OpenReadWrite(s.path, vfs.WriteCategoryUnspecified)

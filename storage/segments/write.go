@@ -11,27 +11,27 @@ import (
 // batchBytesKept bounds the memory that a log keeps between appends.
 const batchBytesKept = 4 << 20
 
-// batch is the records of one append, which are written together.
+// batch holds the records of one append, which are written together.
 type batch struct {
 	bytes   []byte
 	records []record
 }
 
-// record is one of them, or one that was found.
+// record is a record in a batch, or one read from a segment.
 type record struct {
 	header
-	at      int64           // where it begins, in bytes or in its segment
-	next    watermark.Chain // after it
+	at      int64           // offset in batch.bytes or in the segment
+	next    watermark.Chain // the chain after this record
 	payload []byte
 }
 
-// add adds a record, with what payload appends.
+// add adds a record whose body is appended by payload.
 func (b *batch) add(h header, payload func(dst []byte) []byte) {
 	b.records = append(b.records, record{header: h, at: int64(len(b.bytes))})
 	b.bytes = payload(append(b.bytes, make([]byte, headerBytes)...))
 }
 
-// seal fills in the headers, of a log that ends in end.
+// seal fills in the headers, continuing from end.
 func (b *batch) seal(end watermark.End) {
 	for i := range b.records {
 		r, upto := &b.records[i], int64(len(b.bytes))
@@ -45,8 +45,8 @@ func (b *batch) seal(end watermark.End) {
 	}
 }
 
-// begin begins a batch of about size bytes, in the segment in use, or in the next one when that is ready and this one
-// is full. It needs mu.
+// begin starts a batch of about size bytes. It switches to the next segment if the active one is full and the next is
+// ready. mu must be held.
 func (l *Log) begin(size int) {
 	if cap(l.batch.bytes) > batchBytesKept {
 		l.batch.bytes = nil
@@ -68,12 +68,12 @@ func (l *Log) begin(size int) {
 
 func (l *Log) segmentBytes() int64 { return int64(l.options.MemTableBytes) }
 
-// write writes the batch. With synced the returned wait ends when it is durable, and, when the vote changed, the
-// watermark. It needs mu.
+// write writes the batch. If synced is set, wait blocks until the batch is durable, and also the watermark if the vote
+// changed. mu must be held.
 func (l *Log) write(synced bool) (wait func() error, err error) {
 	to := l.writes[len(l.writes)-1]
 	if to.used == 0 {
-		// So whoever finds a record in a segment knows that all before were durable.
+		// A record in a segment must imply that all earlier segments are durable.
 		if err := l.syncFull(); err != nil {
 			return nil, err
 		}
@@ -89,7 +89,7 @@ func (l *Log) write(synced bool) (wait func() error, err error) {
 	for _, r := range l.batch.records {
 		r.at += to.used
 		if err := l.contents.apply(r, to.segment); err != nil {
-			return nil, err // it would not load either
+			return nil, err // Load would reject the record too
 		}
 	}
 	to.used += int64(len(l.batch.bytes))
@@ -106,7 +106,7 @@ func (l *Log) write(synced bool) (wait func() error, err error) {
 	}, nil
 }
 
-// syncFull makes durable what was written before the segment in use, unless a wait has. It needs mu.
+// syncFull syncs the segments before the active one, unless a wait already did. mu must be held.
 func (l *Log) syncFull() error {
 	if l.durable.Load() >= l.contents.end.Seq {
 		return nil
@@ -129,7 +129,7 @@ func (l *Log) syncFull() error {
 	return nil
 }
 
-// sync returns when all records up to seq are durable. What was written meanwhile is synced with them.
+// sync blocks until all records up to seq are durable. It also syncs any records written since.
 func (l *Log) sync(seq uint64) error {
 	l.syncing.Lock()
 	defer l.syncing.Unlock()
@@ -164,7 +164,7 @@ func (l *Log) sync(seq uint64) error {
 	return nil
 }
 
-// lose says in the log that its hard state is hs now, durably. What was lost keeps its numbers.
+// lose durably writes hs after the log lost its end. The sequence numbers of the lost records are not reused.
 func (l *Log) lose(hs raft.HardState, after watermark.End) (watermark.End, error) {
 	l.begin(0)
 	l.contents.end.Seq = after.Seq

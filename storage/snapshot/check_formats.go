@@ -8,9 +8,9 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// CheckFormats returns an error that wraps storage.ErrFormat when the received snapshot in o.Dir is of a format that is
-// not known here, and otherwise what state says of the stream in it. It writes nothing, and leaves damage to whoever
-// installs the snapshot.
+// CheckFormats returns an error that wraps storage.ErrFormat if the received snapshot in o.Dir has an unknown format.
+// Otherwise it calls state to check the snapshot's data. It writes nothing. Corruption is reported when the snapshot is
+// installed.
 func CheckFormats(o Options, state func(what string, stream io.Reader) error) error {
 	o = o.WithDefaults()
 	path := o.FS.PathJoin(o.Dir, receivedName)

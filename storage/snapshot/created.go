@@ -8,8 +8,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// created is a snapshot made here. Its header and trailer are kept, and its blocks are verified when they are read, so
-// that what rots on disk goes to no follower.
+// created is a locally created snapshot. Its header and trailer are kept in memory, and its blocks are verified on each
+// read, so that corrupt data is never sent to a follower.
 type created struct {
 	name      raft.Snapshot
 	file      *file
@@ -27,7 +27,7 @@ func (c *created) size() uint64 {
 	return uint64(len(c.header)) + c.blocksBytes() + uint64(len(c.trailer))
 }
 
-// readAt fills p with the bytes of the file from offset on, which it has.
+// readAt fills p from the file at offset. The range must be within the file.
 func (c *created) readAt(p []byte, offset uint64) error {
 	begin, end := uint64(len(c.header)), uint64(len(c.header))+c.blocksBytes()
 	var block []byte

@@ -11,14 +11,14 @@ import (
 	"github.com/raftmark/raftmark/storage/pebble"
 )
 
-// disk is a file system that stops at its first error: it is sticky in failure, and from then on nothing reaches it but
-// the closing of files. Trying again could succeed while what was dropped before stays gone.
+// disk is a fail-stop file system. Its first error is sticky in failure, and all later operations except Close fail. A
+// retry could report success even though earlier data was lost.
 type disk struct {
 	fs      vfs.FS
 	failure *storage.Failure
 }
 
-// do runs op, unless something failed before. That a file is not there, or ends, is an answer.
+// do runs op, unless an earlier operation failed. ErrNotExist and EOF are not sticky.
 func (d disk) do(op func() error) error {
 	if err := d.failure.Get(); err != nil {
 		return err
@@ -38,7 +38,7 @@ func (d disk) file(open func() (vfs.File, error)) (*file, error) {
 	return f, nil
 }
 
-// create returns an empty file to write and to read.
+// create returns an empty file that is open for reading and writing.
 func (d disk) create(path string) (*file, error) {
 	return d.file(func() (vfs.File, error) { return d.fs.Create(path, vfs.WriteCategoryUnspecified) })
 }
@@ -61,20 +61,20 @@ func (d disk) exists(path string) (bool, error) {
 	return err == nil, err
 }
 
-// syncDir makes the names in dir durable.
+// syncDir makes the entries of dir durable.
 func (d disk) syncDir(dir string) error {
 	return d.do(func() error { return pebble.SyncDir(d.fs, dir) })
 }
 
-// file is an open file of a disk.
+// file is an open file on a disk.
 type file struct {
 	vfs.File
 	disk   disk
 	copied []byte
 }
 
-// Write writes a copy: a file of the engine's kind may change what it is given, and those in memory do, to show who
-// relies on it; chunks and blocks are used again.
+// Write writes a copy of p, because chunks and blocks are reused. A vfs.File may modify its argument, and the in-memory
+// implementation does so deliberately.
 func (f *file) Write(p []byte) (n int, err error) {
 	f.copied = append(f.copied[:0], p...)
 	err = f.disk.do(func() (err error) { n, err = f.File.Write(f.copied); return err })
@@ -93,7 +93,7 @@ func (f *file) Stat() (info vfs.FileInfo, err error) {
 	return info, err
 }
 
-// Close closes the file even when nothing else reaches it.
+// Close closes the file, even after a failure.
 func (f *file) Close() error {
 	err := f.File.Close()
 	if err != nil {

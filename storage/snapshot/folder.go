@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/storage/pebble"
 )
 
-// Names of the files of a folder.
+// File names in the snapshot directory.
 const (
 	createName   = "create.tmp"
 	createdName  = "created.snap"
@@ -20,7 +20,7 @@ const (
 	receivedName = "received.snap"
 )
 
-// Folder keeps snapshots. It implements replica.Snapshots.
+// Folder stores snapshots in a directory. It implements replica.Snapshots.
 type Folder struct {
 	options  Options
 	disk     disk
@@ -39,7 +39,7 @@ type incoming struct {
 	staging *staging
 }
 
-// Open opens the folder, or creates it, and removes everything but a received snapshot.
+// Open opens or creates the directory, and removes everything except a received snapshot.
 func Open(o Options) (*Folder, error) {
 	o = o.WithDefaults()
 	if err := o.Validate(); err != nil {
@@ -64,7 +64,7 @@ func (f *Folder) usable() error {
 	return f.disk.failure.Get()
 }
 
-// Failure returns what keeps the first error of the disk.
+// Failure returns the holder of the first disk error.
 func (f *Folder) Failure() *storage.Failure { return f.disk.failure }
 
 // Create implements replica.Snapshots.
@@ -120,7 +120,7 @@ func (f *Folder) encode(out io.Writer, s raft.Snapshot, stream func(write func([
 	if err != nil {
 		return nil, err
 	}
-	// A stream that ignores an error of write must not get away with it.
+	// Fail even if stream ignores a write error.
 	var failed error
 	err = stream(func(p []byte) error {
 		if failed == nil {
@@ -143,7 +143,7 @@ func (f *Folder) Created() (raft.Snapshot, bool) {
 	return f.created.name, true
 }
 
-// Read implements replica.Snapshots. A created snapshot that is found damaged is given up: there is none then.
+// Read implements replica.Snapshots. If the created snapshot is corrupt, Read removes it.
 func (f *Folder) Read(of raft.EntryID, offset uint64, bytesMax int) (raft.Chunk, error) {
 	if err := f.usable(); err != nil {
 		return raft.Chunk{}, err
@@ -168,8 +168,8 @@ func (f *Folder) Read(of raft.EntryID, offset uint64, bytesMax int) (raft.Chunk,
 	}, nil
 }
 
-// Store implements replica.Snapshots. A chunk that is not the next one is an error that wraps raft.ErrOutOfRange, and
-// changes nothing; after any other error the incoming snapshot is gone.
+// Store implements replica.Snapshots. An out-of-order chunk changes nothing, and the error wraps raft.ErrOutOfRange.
+// Any other error discards the incoming snapshot.
 func (f *Folder) Store(c raft.Chunk) error {
 	if err := f.usable(); err != nil {
 		return err
@@ -250,9 +250,9 @@ func (in *incoming) write(c raft.Chunk) error {
 	return err
 }
 
-// Received implements replica.Snapshots. The state's blocks are verified as they are read: its error wraps
-// storage.ErrCorrupt when the file is damaged, and is io.EOF only after all was verified. If the
-// snapshot was staged, the state is the Stager's receipt.
+// Received implements replica.Snapshots. Reads from state verify each block. They return an error that wraps
+// storage.ErrCorrupt if the file is corrupt, and io.EOF only after all of it was verified. If the snapshot was staged,
+// state is the Stager's receipt.
 func (f *Folder) Received() (s raft.Snapshot, state io.ReadCloser, ok bool, err error) {
 	if err := f.usable(); err != nil {
 		return raft.Snapshot{}, nil, false, err
@@ -300,7 +300,7 @@ func (f *Folder) Discard() error {
 	return nil
 }
 
-// Close implements replica.Snapshots. A received snapshot stays, everything else goes.
+// Close implements replica.Snapshots. It removes everything except a received snapshot.
 func (f *Folder) Close() error {
 	if f.closed {
 		return fmt.Errorf("snapshots: %w", raft.ErrClosed)

@@ -19,7 +19,7 @@ const (
 
 	headerFixedBytes = len(magic) + 1 + 4
 	checksumBytes    = 4
-	// nameBytesMax bounds an encoded raft.Snapshot; a configuration of the most and longest members fits.
+	// nameBytesMax limits an encoded raft.Snapshot. It fits the largest valid configuration.
 	nameBytesMax = 128 << 10
 	_            = uint(nameBytesMax - raft.MembersMax*(raft.AddressBytesMax+32) - 64)
 
@@ -30,7 +30,7 @@ const (
 	trailerBytes     = blockHeaderBytes + trailerDataBytes
 )
 
-// castagnoli is the table of every checksum here; it is read only.
+// castagnoli is the read-only table for all checksums.
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 func corrupt(format string, args ...any) error {
@@ -85,21 +85,21 @@ func encodeHeader(version byte, name []byte) []byte {
 	return binary.LittleEndian.AppendUint32(header, crc32.Checksum(header, castagnoli))
 }
 
-// blockChecksum is of the block with that number.
+// blockChecksum returns the checksum of a block's number and data.
 func blockChecksum(number uint64, data []byte) uint32 {
 	var prefix [8]byte
 	binary.LittleEndian.PutUint64(prefix[:], number)
 	return crc32.Update(crc32.Checksum(prefix[:], castagnoli), castagnoli, data)
 }
 
-// putBlockHeader writes the header of the block whose data of n bytes (0: a trailer's) follow it.
+// putBlockHeader fills in the header of a block with n bytes of data. n is 0 for the trailer.
 func putBlockHeader(block []byte, number uint64, n int) {
 	binary.LittleEndian.PutUint32(block, uint32(n))
 	binary.LittleEndian.PutUint32(block[4:], blockChecksum(number, block[blockHeaderBytes:]))
 }
 
-// encodeTrailer returns the trailer after so many blocks with so many bytes of data; whole is the checksum of all
-// before.
+// encodeTrailer returns the trailer for the given block count and data size. whole is the checksum of all earlier
+// bytes.
 func encodeTrailer(blocks, dataBytes uint64, whole uint32) []byte {
 	trailer := make([]byte, trailerBytes)
 	binary.LittleEndian.PutUint64(trailer[blockHeaderBytes:], dataBytes)

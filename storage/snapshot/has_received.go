@@ -6,7 +6,7 @@ import (
 	"io/fs"
 )
 
-// HasReceived reports whether o.Dir holds a received snapshot, which a start installs. It modifies no file.
+// HasReceived reports whether o.Dir holds a received snapshot, which the node installs at startup. It modifies no file.
 func HasReceived(o Options) (bool, error) {
 	o = o.WithDefaults()
 	_, err := o.FS.Stat(o.FS.PathJoin(o.Dir, receivedName))

@@ -18,19 +18,19 @@ const (
 	BytesMaxMax     = 1 << 46
 )
 
-// Options say where snapshots are kept and how large they may be.
+// Options configure the location and maximum size of snapshots.
 type Options struct {
-	// Dir is the folder, of snapshots only; created when missing. Required.
+	// Dir is a directory that holds only snapshots. It is created if missing. Required.
 	Dir string `json:"dir"`
-	// BytesMax bounds one snapshot file, made here or received, in bytes. A larger one is given up at the bound.
-	// Raised: a larger state can be handed to followers; up to four times this may be on disk. Default: 16 GiB.
+	// BytesMax is the maximum size of a created or received snapshot file. A higher value lets a larger state be sent to
+	// followers, but up to four times this may be on disk. Default: 16 GiB.
 	BytesMax int64 `json:"bytes_max"`
 	// Stager, if not nil, receives incoming snapshots in place of a file. It must be the replica's state machine. The
 	// first chunk of a snapshot then discards the snapshot that was received before. Default: none.
 	Stager Stager `json:"-"`
 	// FS is the file system that Dir is on. Default: the operating system's.
 	FS vfs.FS `json:"-"`
-	// Logger takes life events. Default: none.
+	// Logger receives lifecycle events. Default: none.
 	Logger *slog.Logger `json:"-"`
 }
 
@@ -42,7 +42,7 @@ func (o Options) WithDefaults() Options {
 	return o
 }
 
-// Validate returns all faults of o, which has its defaults, or nil.
+// Validate returns all validation errors. Call it on the result of WithDefaults.
 func (o Options) Validate() error {
 	var f valid.Faults
 	f.Check(o.Dir != "", "snapshot.Dir: empty, need a directory")
@@ -51,5 +51,5 @@ func (o Options) Validate() error {
 	return f.Err()
 }
 
-// ErrTooLarge says that a snapshot is larger than Options.BytesMax. Nothing of it is left.
+// ErrTooLarge means that a snapshot exceeds Options.BytesMax. The partial file is removed.
 var ErrTooLarge = errors.New("snapshot too large")

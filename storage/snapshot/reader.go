@@ -12,16 +12,16 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// reader reads a snapshot file and hands out its data, each block once it was verified. It says io.EOF only when the
-// trailer was verified too and nothing follows it; damage is storage.ErrCorrupt, and sticky.
+// reader returns the data of a snapshot file, and verifies each block first. It returns io.EOF only after verifying the
+// trailer and that nothing follows it. Corruption causes a sticky storage.ErrCorrupt.
 type reader struct {
 	in     *bufio.Reader
-	whole  uint32 // checksum of what was read before the trailer
+	whole  uint32 // checksum of all bytes read before the trailer
 	block  []byte
-	rest   []byte // verified, in block
+	rest   []byte // verified, unread part of block
 	blocks uint64
 	data   uint64
-	short  bool // the block before was not full: no other may follow
+	short  bool // the previous block was not full, so it must be the last
 	err    error
 
 	receipt bool // the data is a Stager's receipt
@@ -95,7 +95,7 @@ func (r *reader) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-// next reads and verifies a block; io.EOF says that the end was verified.
+// next reads and verifies a block. It returns io.EOF after verifying the trailer.
 func (r *reader) next() error {
 	if r.block == nil {
 		r.block = make([]byte, blockBytes)
@@ -134,7 +134,7 @@ func checkBlock(block []byte, number uint64) error {
 	return nil
 }
 
-// end verifies the trailer, whose first length was read, and that it is the end.
+// end verifies the trailer, whose block header was already read, and that nothing follows it.
 func (r *reader) end() error {
 	trailer := r.block[:trailerBytes]
 	if err := r.fill(trailer[blockHeaderBytes:]); err != nil {
@@ -147,6 +147,6 @@ func (r *reader) end() error {
 	case err == nil:
 		return corrupt("unexpected bytes after the snapshot trailer")
 	default:
-		return err // io.EOF, or why that is not known
+		return err // io.EOF, or a read error
 	}
 }

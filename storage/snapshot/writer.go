@@ -56,7 +56,7 @@ func (w *writer) flush() error {
 	return err
 }
 
-// finish writes what is left and the trailer, and returns that.
+// finish writes the last block and the trailer, and returns the trailer.
 func (w *writer) finish() (trailer []byte, err error) {
 	if len(w.block) > blockHeaderBytes {
 		if err := w.flush(); err != nil {

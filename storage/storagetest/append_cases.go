@@ -62,7 +62,7 @@ func testTruncateConflict(s *subject) {
 	for _, size := range []int{3, 1, 5} {
 		s.grow(1, size, 10)
 	}
-	// Cut in the middle of a run, at its ends, and of everything.
+	// Truncate in the middle of a run, at run boundaries, and the whole log.
 	for i, after := range []raft.Index{8, 9, 6, 4, 3, 1, 0} {
 		s.mustAppend(&raft.HardState{Term: raft.Term(2 + i)}, spanOf(s.model, after, raft.Term(2+i), 1+i%3, 30))
 		s.check()
@@ -120,7 +120,7 @@ func testCallerMistakes(s *subject) {
 	if _, err := s.log.Append(&raft.HardState{Term: 1, Commit: 4}, nil); !errors.Is(err, raft.ErrOutOfRange) {
 		s.Errorf("Append of a commit above the log = %v, want ErrOutOfRange", err)
 	}
-	// A refusal is not a failure of the disk.
+	// A rejected call is not a sticky error.
 	s.grow(1, 1, 10)
 	s.reopen()
 }

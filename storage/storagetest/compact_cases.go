@@ -43,12 +43,12 @@ func testCompact(s *subject) {
 	s.reopen()
 }
 
-// testBegins has a new log remember what the cluster begins with, once.
+// testBegins checks that a new log stores the initial configuration only once.
 func testBegins(s *subject) {
 	s.compact(logmodel.SnapshotOf(raft.EntryID{}))
 	s.check()
 	s.reopen()
-	s.compact(raft.Snapshot{Configuration: raft.NewConfiguration(1)}) // another one changes nothing
+	s.compact(raft.Snapshot{Configuration: raft.NewConfiguration(1)}) // a second initial configuration is ignored
 	s.grow(1, 6, 10)
 	s.compact(raft.Snapshot{Configuration: raft.NewConfiguration(1)})
 	s.reopen()
@@ -56,7 +56,7 @@ func testBegins(s *subject) {
 	s.reopen()
 }
 
-// testBeginsLate has a log remember it that was written by a program that did not.
+// testBeginsLate stores the initial configuration in a log that an older program wrote without one.
 func testBeginsLate(s *subject) {
 	s.grow(1, 6, 10)
 	s.compact(logmodel.SnapshotOf(raft.EntryID{}))
@@ -66,7 +66,7 @@ func testBeginsLate(s *subject) {
 	s.reopen()
 }
 
-// testCompactNothing compacts to at and below the first entry, with names of the same and of other entries.
+// testCompactNothing compacts at and below the start of the log, with matching and conflicting terms.
 func testCompactNothing(s *subject) {
 	s.grow(1, 6, 10)
 	s.compact(s.model.Snapshot(4))
@@ -96,7 +96,7 @@ func testCompactThenTruncate(s *subject) {
 		s.Errorf("Append below the compacted prefix = %v, want ErrCompacted", err)
 	}
 	s.reopen()
-	// A run that was cut at both ends.
+	// A run that is compacted at the front and truncated at the back.
 	s.grow(3, 12, 10)
 	s.compact(s.model.Snapshot(9))
 	s.mustAppend(nil, spanOf(s.model, 14, 4, 2, 10))
@@ -109,19 +109,19 @@ func testCompactThenTruncate(s *subject) {
 	s.reopen()
 }
 
-// testCompactDropsBeyond has snapshots that end after the log: each takes the place of all of it.
+// testCompactDropsBeyond uses snapshots beyond the end of the log. Each replaces the whole log.
 func testCompactDropsBeyond(s *subject) {
-	s.compact(logmodel.SnapshotOf(raft.EntryID{Term: 3, Index: 10})) // of an empty log
+	s.compact(logmodel.SnapshotOf(raft.EntryID{Term: 3, Index: 10})) // the log is empty
 	s.wantReadError(0, 10, raft.ErrCompacted)
 	s.wantReadError(10, 11, raft.ErrOutOfRange)
 	s.loadAgain()
 	s.mustAppend(&raft.HardState{Term: 4, Vote: 2, Commit: 11}, spanOf(s.model, 10, 4, 5, 30))
 	s.reopen()
-	s.compact(logmodel.SnapshotOf(raft.EntryID{Term: 4, Index: 16})) // by one
+	s.compact(logmodel.SnapshotOf(raft.EntryID{Term: 4, Index: 16})) // one entry beyond
 	s.wantReadError(15, 16, raft.ErrCompacted)
 	s.reopen()
 	s.grow(5, 3, 30)
-	s.compact(logmodel.SnapshotOf(raft.EntryID{Term: 7, Index: 1 << 40})) // by far
+	s.compact(logmodel.SnapshotOf(raft.EntryID{Term: 7, Index: 1 << 40})) // far beyond
 	wait := s.append(nil, spanOf(s.model, 1<<40, 7, 3, 30))
 	s.check()
 	if err := wait(); err != nil {
@@ -132,7 +132,7 @@ func testCompactDropsBeyond(s *subject) {
 	s.reopen()
 }
 
-// testCompactDropsConflict has snapshots that end in an entry that the log has with another term.
+// testCompactDropsConflict uses snapshots whose last entry has a different term in the log.
 func testCompactDropsConflict(s *subject) {
 	for i, at := range []raft.Index{1, 5, 6, 9, 10} {
 		first := s.model.First().Index
@@ -153,7 +153,7 @@ func testCompactDropsConflict(s *subject) {
 	}
 }
 
-// testCompactAfterTruncate compacts, in the same life, a log whose end was replaced, at all places of it.
+// testCompactAfterTruncate compacts a truncated log at each position, without reopening it first.
 func testCompactAfterTruncate(s *subject) {
 	for i := range 8 {
 		first := s.model.First().Index
@@ -182,12 +182,12 @@ func testCompactMistakes(s *subject) {
 		}
 		s.check()
 	}
-	// A refusal is not a failure of the disk.
+	// A rejected call is not a sticky error.
 	s.grow(2, 1, 10)
 	s.reopen()
 }
 
-// testCompactBesideReads reads while the log is compacted and replaced: what is read is right, or gone.
+// testCompactBesideReads reads during compactions. Each read must return the correct entries or ErrCompacted.
 func testCompactBesideReads(s *subject) {
 	s.grow(1, 40, 100)
 	all := s.model
@@ -236,7 +236,7 @@ func testLargeConfiguration(s *subject) {
 	upto.Configuration = raft.Configuration{Members: members, LastID: 1 << 60}
 	s.compact(upto)
 	s.reopen()
-	// And none at all: a server that was never told.
+	// Also test an empty configuration, as on a server that has not received one.
 	upto = s.model.Snapshot(4)
 	upto.Configuration, upto.ConfigurationIndex = raft.Configuration{}, 0
 	s.compact(upto)

@@ -19,7 +19,7 @@ func (s *subject) needsCrash() {
 	}
 }
 
-// testCrashKeepsAcknowledged crashes after each wait, and after an append whose wait was not called.
+// testCrashKeepsAcknowledged crashes after each acknowledged append.
 func testCrashKeepsAcknowledged(s *subject) {
 	s.needsCrash()
 	for i := range 12 {
@@ -34,8 +34,8 @@ func testCrashKeepsAcknowledged(s *subject) {
 	}
 }
 
-// testCrashKeepsPrefix crashes with appends under way: what is left is what some prefix of them made, and
-// all that were waited for are in it.
+// testCrashKeepsPrefix crashes with appends in flight. The surviving appends must form a prefix that includes all
+// acknowledged ones.
 func testCrashKeepsPrefix(s *subject) {
 	s.needsCrash()
 	rng := rand.New(rand.NewPCG(3, 4))
@@ -76,7 +76,7 @@ func (s *subject) recover(snapshots []logmodel.State) (int, error) {
 	if err != nil {
 		return 0, fmt.Errorf("load after a crash: %w", err)
 	}
-	// From the end: a step that changed nothing has the state of the one before.
+	// Search backward, because a step without effect has the same state as its predecessor.
 	for i, m := range slices.Backward(snapshots) {
 		if m.Is(state) {
 			s.model = m
@@ -126,7 +126,7 @@ func testFailureIsSticky(s *subject) {
 			s.Errorf("write after a failure = %v, want %v", err, cause)
 		}
 	}
-	// Close may or may not tell of the failure again; it must end.
+	// Close may or may not report the failure again, but it must return.
 	_ = s.log.Close()
 	s.log = nil
 }

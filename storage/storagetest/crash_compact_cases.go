@@ -8,12 +8,12 @@ import (
 	"github.com/raftmark/raftmark/storage/internal/logmodel"
 )
 
-// testCrashKeepsCompaction crashes after each Compact of every kind: it and all before it are there.
+// testCrashKeepsCompaction crashes after each kind of compaction. It and all earlier appends must survive.
 func testCrashKeepsCompaction(s *subject) {
 	s.needsCrash()
 	for i := range 16 {
 		term, first := raft.Term(1+i), s.model.First().Index
-		// Not waited for: a compaction makes what was appended before it durable.
+		// Skip the wait, because a compaction makes earlier appends durable.
 		s.append(&raft.HardState{Term: term, Commit: first}, spanOf(s.model, first, term, 6, 100))
 		upto := s.model.Snapshot(first + 1 + raft.Index(i%6))
 		switch i % 4 {
@@ -28,11 +28,11 @@ func testCrashKeepsCompaction(s *subject) {
 	}
 }
 
-// step is one thing done to a log that leaves another state.
+// step is one operation that changes the log's state.
 type step func(s *subject, term raft.Term) (wait func() error)
 
-// testCrashAroundCompaction crashes before and after compactions that have appends under way on both sides: what
-// is left is what some prefix of the steps made, with all that was acknowledged.
+// testCrashAroundCompaction crashes before and after compactions with appends in flight. The surviving steps must form
+// a prefix that includes all acknowledged ones.
 func testCrashAroundCompaction(s *subject) {
 	s.needsCrash()
 	grow := func(s *subject, term raft.Term) func() error {
@@ -70,7 +70,7 @@ func testCrashAroundCompaction(s *subject) {
 	}
 }
 
-// crashAfter takes the steps and crashes.
+// crashAfter runs the steps, crashes, and checks the recovered state.
 func (s *subject) crashAfter(steps []step, term raft.Term, seed uint64) {
 	s.Helper()
 	states, acknowledged := []logmodel.State{s.model}, 0
@@ -91,7 +91,7 @@ func (s *subject) crashAfter(steps []step, term raft.Term, seed uint64) {
 	}
 }
 
-// testCrashDuringCompaction crashes at a random moment of a compaction: it is there whole, or not at all.
+// testCrashDuringCompaction crashes at a random point in a compaction, which must be atomic.
 func testCrashDuringCompaction(s *subject) {
 	s.needsCrash()
 	rng := rand.New(rand.NewPCG(5, 6))

@@ -8,10 +8,10 @@ import (
 	"github.com/raftmark/raftmark/storage/internal/logmodel"
 )
 
-// readBytesMax is how much of a log is read at once, to compare it.
+// readBytesMax is the read size used to compare a log with the model.
 const readBytesMax = 1 << 20
 
-// spanOf returns count entries of term after index, which m has; data differ by term, index and size.
+// spanOf returns count entries of term that follow index after, which must be in m. Their data encodes term and index.
 func spanOf(m logmodel.State, after raft.Index, term raft.Term, count, dataBytes int) raft.Span {
 	s := raft.Span{Prev: raft.EntryID{Term: m.Term(after), Index: after}}
 	for i := range count {

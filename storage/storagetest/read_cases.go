@@ -51,7 +51,7 @@ func testReadLimits(s *subject) {
 	s.wantReadError(100, 200, raft.ErrOutOfRange)
 }
 
-// testReadOwnsNothing shows that the entries of a read are the caller's.
+// testReadOwnsNothing checks that the caller may modify the slice that Read returns.
 func testReadOwnsNothing(s *subject) {
 	s.grow(1, 5, 10)
 	got, err := s.log.Read(0, 5, 1<<20)

@@ -59,7 +59,7 @@ func Run(t *testing.T, newDisk func(t *testing.T) Disk) {
 	}
 }
 
-// subject is a log under test, the disk that it is on, and the model of what it must hold.
+// subject holds the log under test, its disk, and the model of its expected contents.
 type subject struct {
 	*testing.T
 	disk  Disk
@@ -67,7 +67,7 @@ type subject struct {
 	model logmodel.State
 }
 
-// open opens and loads the log, and compares what it loaded with the model.
+// open opens and loads the log, and compares it with the model.
 func (s *subject) open() {
 	s.Helper()
 	log, err := s.disk.Open()
@@ -85,7 +85,7 @@ func (s *subject) open() {
 	s.check()
 }
 
-// loadAgain loads the open log once more, and compares what it says with the model.
+// loadAgain calls Load on the open log again, and compares the result with the model.
 func (s *subject) loadAgain() {
 	s.Helper()
 	got, err := s.log.Load()
@@ -104,10 +104,10 @@ func (s *subject) close() {
 	s.log = nil
 }
 
-// crash replaces the disk by what a power loss leaves.
+// crash replaces the disk with its state after a power loss.
 func (s *subject) crash(percent int, seed uint64) {
 	after := s.disk.Crash(percent, seed)
-	// Whatever the old log still does, it does to a disk that is gone.
+	// Any remaining writes of the old log go to the discarded disk.
 	_ = s.log.Close()
 	s.log, s.disk = nil, after
 }
@@ -118,7 +118,7 @@ func (s *subject) reopen() {
 	s.open()
 }
 
-// append appends, to the log and to the model, without waiting.
+// append appends to the log and the model, without waiting.
 func (s *subject) append(hs *raft.HardState, spans ...raft.Span) (wait func() error) {
 	s.Helper()
 	wait, err := s.log.Append(hs, spans)
@@ -136,7 +136,7 @@ func (s *subject) mustAppend(hs *raft.HardState, spans ...raft.Span) {
 	}
 }
 
-// compact compacts, the log and the model.
+// compact compacts the log and the model.
 func (s *subject) compact(upto raft.Snapshot) {
 	s.Helper()
 	if err := s.log.Compact(upto); err != nil {

@@ -15,18 +15,18 @@ import (
 	"github.com/raftmark/raftmark/storage/storagetest"
 )
 
-// Alarm is a log whose watermark is to say nothing.
+// Alarm checks that a log's watermark raises no false alarms.
 type Alarm struct {
 	// Open opens the log on fs.
 	Open func(o storage.Options, fs vfs.FS) (storagetest.Log, error)
-	// Options are those of the log; the histories choose its class and the interval of syncs.
+	// Options configure the log. Each history chooses its own durability class and watermark sync interval.
 	Options storage.Options
-	// Disturb, unless it is nil, has the log do some work of its own.
+	// Disturb, if not nil, triggers background work in the log.
 	Disturb func(storagetest.Log) error
 }
 
-// Run runs the random history i over many lives, with crashes at any time that keep any part of what was not synced, in
-// both durability classes, and no damage: the watermark never says that something was lost.
+// Run runs random history i over several incarnations, in both durability classes. Crashes occur at any time and keep
+// any part of the unsynced data, but corrupt nothing. The watermark must never report a loss.
 func (a Alarm) Run(s *Sweep, i int) error {
 	h := history{
 		Alarm: a, sweep: s, rng: rand.New(rand.NewPCG(uint64(i), 0)), chance: rand.New(rand.NewPCG(uint64(i), 1)),
@@ -35,7 +35,7 @@ func (a Alarm) Run(s *Sweep, i int) error {
 	return h.run(5)
 }
 
-// history is the life of a disk.
+// history is a random sequence of operations and crashes on one disk.
 type history struct {
 	Alarm
 	sweep *Sweep
@@ -48,11 +48,11 @@ type history struct {
 	class storage.Sync
 
 	mu     sync.Mutex
-	chance *rand.Rand   // of crashes during operations
-	clones []*vfs.MemFS // what they left
+	chance *rand.Rand   // decides on crashes during operations
+	clones []*vfs.MemFS // the disks that those crashes left
 }
 
-// watch crashes before some operations of the disk, whoever does them.
+// watch takes a crash clone before randomly chosen disk operations, including background ones.
 func (h *history) watch(op Op) *Fault {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -64,7 +64,7 @@ func (h *history) watch(op Op) *Fault {
 	return nil
 }
 
-// checkClones checks what the crashes left.
+// checkClones checks the crash clones taken so far.
 func (h *history) checkClones() error {
 	h.mu.Lock()
 	clones := h.clones
@@ -113,7 +113,7 @@ func (h *history) run(lives int) error {
 	return nil
 }
 
-// check loads the log of fs, as after a crash.
+// check loads the log on fs, and verifies that it reports no loss and has the acknowledged term.
 func (h *history) check(fs vfs.FS, acked raft.HardState) (storagetest.Log, raft.LogState, error) {
 	l, err := h.Open(h.options(), fs)
 	if err != nil {
@@ -137,14 +137,14 @@ func (h *history) begin() (err error) {
 	return err
 }
 
-// crash returns what a crash at this moment leaves.
+// crash returns the disk as it would be after a crash now.
 func (h *history) crash() (fs *vfs.MemFS, percent int) {
 	percent = []int{0, 10, 50, 100}[h.rng.IntN(4)]
 	h.sweep.Clone()
 	return cut{percent, h.rng.Uint64()}.clone(h.fs), percent
 }
 
-// end ends a life: cleanly, or by a crash, whose disk the next life is on.
+// end finishes an incarnation with a clean shutdown or a crash. The next incarnation uses the resulting disk.
 func (h *history) end() error {
 	kind, fs := "clean end", h.fs
 	if h.rng.IntN(3) > 0 {
@@ -178,7 +178,7 @@ func (h *history) settle() error {
 func (h *history) step() error {
 	state := &h.state
 	switch h.rng.IntN(16) {
-	case 0: // look what a crash would leave
+	case 0: // check a crash clone
 		fs, percent := h.crash()
 		l, _, err := h.check(fs, h.acked)
 		if err != nil {
@@ -200,7 +200,7 @@ func (h *history) step() error {
 			return err
 		}
 		return h.compact(raft.EntryID{Term: span.Entries[0].Term, Index: index})
-	case 4: // an install
+	case 4: // install a snapshot
 		return h.compact(raft.EntryID{Term: state.Last.Term + 1, Index: state.Last.Index + 1 + raft.Index(h.rng.IntN(5))})
 	case 5:
 		return h.append(&raft.HardState{
@@ -249,7 +249,7 @@ func (h *history) appendEntries() error {
 	return h.append(hs, s)
 }
 
-// append appends, and waits now, or later.
+// append appends, and randomly waits now or later.
 func (h *history) append(hs *raft.HardState, spans ...raft.Span) error {
 	wait, err := h.log.Append(hs, spans)
 	if err != nil {

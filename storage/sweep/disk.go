@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/storage/storagetest"
 )
 
-// Disk returns fs as a disk of the conformance suite, which can crash and fail.
+// Disk adapts fs to a storagetest.Disk that supports crashes and failures.
 func Disk(fs *vfs.MemFS, open func(fs vfs.FS) (storagetest.Log, error)) storagetest.Disk {
 	var failing atomic.Pointer[Fault]
 	return storagetest.Disk{

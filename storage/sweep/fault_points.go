@@ -10,16 +10,16 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// FaultPoint is one operation of a life, and how it fails.
+// FaultPoint selects one operation of a workload, and the fault to inject there.
 type FaultPoint struct {
-	At    int // number of the operation
+	At    int // operation number
 	Fault Fault
-	// Stays says that every later change fails alike; else the disk works again.
+	// Stays makes all later writes fail the same way. Otherwise the fault is transient.
 	Stays bool
 }
 
-// FaultPoints returns every operation of the life with chance seed, with every fault, once and to stay; step leaves
-// out all but every step-th operation of each kind.
+// FaultPoints runs the workload for seed, and returns a point for every step-th operation of each kind with every
+// fault, both transient and permanent.
 func (s *Subject[S]) FaultPoints(seed uint64, step int) ([]FaultPoint, error) {
 	var seen []Kind
 	fs := NewFS(vfs.NewCrashableMem(), func(op Op) *Fault { seen = append(seen, op.Kind); return nil })
@@ -48,8 +48,8 @@ func (s *Subject[S]) FaultPoints(seed uint64, step int) ([]FaultPoint, error) {
 	return points, nil
 }
 
-// Fails makes one operation of the life with chance seed fail. The component must stop, and what it acknowledged must
-// be there after a crash.
+// Fails injects one fault into the workload for seed. The component must stop, and all acknowledged data must survive a
+// crash.
 func (s *Subject[S]) Fails(sw *Sweep, seed uint64, point FaultPoint) error {
 	disk, ledger := vfs.NewCrashableMem(), NewLedger(s.Initial)
 	var met Op
@@ -69,7 +69,7 @@ func (s *Subject[S]) Fails(sw *Sweep, seed uint64, point FaultPoint) error {
 	var failed Op
 	fs.Quiet(func() { failed = met })
 	if failed.Number == 0 {
-		sw.Outcome("not reached") // the engine's own work differs a little from run to run
+		sw.Outcome("not reached") // the engine's background work varies between runs
 		return err
 	}
 	sw.Fault(point.Fault.Name)
@@ -95,13 +95,13 @@ func (s *Subject[S]) Fails(sw *Sweep, seed uint64, point FaultPoint) error {
 	return nil
 }
 
-// faulty is a Subject of any state.
+// faulty is a Subject with any state type.
 type faulty interface {
 	FaultPoints(seed uint64, step int) ([]FaultPoint, error)
 	Fails(sw *Sweep, seed uint64, point FaultPoint) error
 }
 
-// EachFault fails every step-th operation of each kind of so many lives of subject, each with every fault.
+// EachFault runs lives workloads of subject, and injects every fault at every step-th operation of each kind.
 func (s *Sweep) EachFault(lives, step int, subject faulty) {
 	s.t.Helper()
 	type lifePoint struct {
@@ -119,7 +119,7 @@ func (s *Sweep) EachFault(lives, step int, subject faulty) {
 		}
 	}
 	s.Each(len(all), func(i int) error {
-		if i >= len(all) { // a single case that is repeated
+		if i >= len(all) { // a case selected with RAFTMARK_STORAGE_CASE may be out of range
 			return fmt.Errorf("this time there are %d cases, as many as the engine made operations", len(all))
 		}
 		return subject.Fails(s, all[i].seed, all[i].point)

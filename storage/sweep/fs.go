@@ -14,7 +14,7 @@ import (
 // Kind is a kind of operation on a file system.
 type Kind = hookfs.Kind
 
-// The kinds. Those from Create on change what is stored, or make it durable.
+// Operation kinds. Those from Create on modify stored data or make it durable.
 const (
 	Open     = hookfs.Open
 	List     = hookfs.List
@@ -31,24 +31,24 @@ const (
 	Lock     = hookfs.Lock
 )
 
-// Op is an operation that is about to be done.
+// Op is an operation that is about to run.
 type Op struct {
-	Number int // the first is 1
+	Number int // starts at 1
 	Kind   Kind
 	Path   string
 }
 
-// String returns how a failure names the operation.
+// String describes the operation for failure messages.
 func (o Op) String() string { return fmt.Sprintf("operation %d, %v %s", o.Number, o.Kind, o.Path) }
 
-// Fault is an error of the disk.
+// Fault is an injected disk error.
 type Fault struct {
 	Name  string // such as "EIO"
 	Err   error
 	Short bool // a write writes half of its bytes before it fails
 }
 
-// The faults that a disk has.
+// faults returns the faults that a sweep injects.
 func faults() []Fault {
 	return []Fault{
 		{Name: "EIO", Err: syscall.EIO}, {Name: "ENOSPC", Err: syscall.ENOSPC},
@@ -56,21 +56,21 @@ func faults() []Fault {
 	}
 }
 
-// FS is a file system that tells of each operation before it is done. Operations are done one at a time.
+// FS is a file system that serializes operations and reports each one before it runs.
 type FS struct {
 	hooked
 
-	mu      sync.Mutex // held while an operation is done
+	mu      sync.Mutex // held during each operation
 	watch   func(Op) *Fault
 	ops     int
-	lost    map[string]bool // paths of which a sync failed
+	lost    map[string]bool // paths with a failed sync
 	resyncs int
 }
 
 type hooked = hookfs.FS
 
-// NewFS returns a file system over base. Watch is called before each operation, which fails when it returns a fault; it
-// may look at base, and clone it, and must not call the FS. Nil watches nothing.
+// NewFS wraps base. If watch is not nil, it is called before each operation, and can fail it by returning a fault. It
+// may read or clone base, but must not call the FS.
 func NewFS(base vfs.FS, watch func(Op) *Fault) *FS {
 	if watch == nil {
 		watch = func(Op) *Fault { return nil }
@@ -80,26 +80,26 @@ func NewFS(base vfs.FS, watch func(Op) *Fault) *FS {
 	return f
 }
 
-// Resyncs returns how many syncs were tried of paths of which a sync had failed before.
+// Resyncs returns the number of syncs attempted on paths after a failed sync.
 func (f *FS) Resyncs() (n int) {
 	f.Quiet(func() { n = f.resyncs })
 	return n
 }
 
-// Quiet runs look with no operation under way, so that it may read what watch writes.
+// Quiet calls look while no operation is in progress, so that it can safely read what watch writes.
 func (f *FS) Quiet(look func()) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	look()
 }
 
-// Ops returns how many operations there were.
+// Ops returns the number of operations so far.
 func (f *FS) Ops() (n int) {
 	f.Quiet(func() { n = f.ops })
 	return n
 }
 
-// hook asks watch.
+// hook calls watch before each operation.
 type hook struct{ of *FS }
 
 func (h hook) Before(kind Kind, path string) hookfs.Verdict {
@@ -112,7 +112,7 @@ func (h hook) Before(kind Kind, path string) hookfs.Verdict {
 		f.resyncs++
 	}
 	if fault == nil {
-		return hookfs.Verdict{Skip: again} // which says that it succeeded
+		return hookfs.Verdict{Skip: again} // a repeated sync reports success without syncing
 	}
 	if kind == Sync {
 		f.lost[path] = true

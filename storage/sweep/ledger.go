@@ -5,20 +5,20 @@ import (
 	"sync"
 )
 
-// Ledger knows which states a component may be found in if it crashed now: the newest acknowledged one, and those that
-// operations under way lead to, in order.
+// Ledger tracks the states in which a component may be found after a crash: the newest acknowledged state, followed by
+// the results of the operations in flight.
 type Ledger[S any] struct {
 	mu     sync.Mutex
 	states []S // Invariant: not empty; the first is acknowledged.
-	gone   int // states that were before these
-	failed int // number of the first state that began after the disk failed, 0: it did not
-	late   int // states of those that were acknowledged
+	gone   int // number of states before states[0]
+	failed int // number of the first state begun after the disk failed; 0 if it has not failed
+	late   int // how many such states were acknowledged
 }
 
-// NewLedger returns a ledger of a component that is in state s.
+// NewLedger returns a ledger for a component in state s.
 func NewLedger[S any](s S) *Ledger[S] { return &Ledger[S]{states: []S{s}} }
 
-// Begin enters the state that the next operation leads to, and returns its number, for Done. It comes before the
+// Begin records the state that the next operation produces, and returns its number for Done. Call it before the
 // operation.
 func (l *Ledger[S]) Begin(s S) int {
 	l.mu.Lock()
@@ -27,7 +27,7 @@ func (l *Ledger[S]) Begin(s S) int {
 	return l.gone + len(l.states) - 1
 }
 
-// Done says that the state of that number, and so all before it, was acknowledged.
+// Done records that the given state, and thus all earlier ones, was acknowledged.
 func (l *Ledger[S]) Done(number int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -40,7 +40,7 @@ func (l *Ledger[S]) Done(number int) {
 	}
 }
 
-// Settle says that the component was opened and found in state s: so it stays.
+// Settle records that the component was opened in state s, which becomes the only possible state.
 func (l *Ledger[S]) Settle(s S) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -55,14 +55,14 @@ func (l *Ledger[S]) Possible() []S {
 	return slices.Clone(l.states)
 }
 
-// Fail says that the disk fails now: no state that begins later may be acknowledged.
+// Fail records a disk failure. No state begun after it may be acknowledged.
 func (l *Ledger[S]) Fail() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.failed = l.gone + len(l.states)
 }
 
-// Late returns how many states that began after the disk had failed were acknowledged.
+// Late returns the number of acknowledged states that were begun after the disk failed.
 func (l *Ledger[S]) Late() int {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -11,10 +11,10 @@ import (
 	"github.com/raftmark/raftmark/storage/storagetest"
 )
 
-// LogState is what a raft log holds. Its slices are never changed in place, so a copy of it stays.
+// LogState is the contents of a raft log. Its slices are never modified in place, so copies remain valid.
 type LogState = logmodel.State
 
-// sameEntries returns how the entries of log differ from those of s, which is a violation, or nil.
+// sameEntries returns a violation if the entries of log differ from those of s, or a read error.
 func sameEntries(s LogState, log storagetest.Log) error {
 	err := s.Holds(log, 64<<10)
 	if errors.As(err, new(logmodel.Difference)) {
@@ -23,7 +23,7 @@ func sameEntries(s LogState, log storagetest.Log) error {
 	return err
 }
 
-// drawSpan returns 1 to 4 entries of term after index; large ones fill the engine's memory.
+// drawSpan returns 1 to 4 random entries of term that follow index after. Large entries fill the memtable.
 func drawSpan(rng *rand.Rand, s LogState, after raft.Index, term raft.Term, large bool) raft.Span {
 	span := raft.Span{Prev: raft.EntryID{Term: s.Term(after), Index: after}}
 	for i := range 1 + rng.IntN(4) {

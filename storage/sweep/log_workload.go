@@ -13,8 +13,8 @@ import (
 	"github.com/raftmark/raftmark/storage/storagetest"
 )
 
-// Log returns raft logs as a subject; a life has so many steps. With waits an append is acknowledged when its wait
-// returns; without them only what Compact made durable is.
+// Log returns a Subject for a raft log, whose workload has the given number of steps. If waits is true, an append is
+// acknowledged when its wait returns. Otherwise only Compact acknowledges data.
 func Log(open func(fs vfs.FS) (storagetest.Log, error), steps int, waits bool) *Subject[LogState] {
 	return &Subject[LogState]{
 		Live: func(fs vfs.FS, ledger *Ledger[LogState], rng *rand.Rand) error {
@@ -38,7 +38,7 @@ func loadLog(open func() (storagetest.Log, error), possible []LogState) (storage
 		_ = log.Close()
 		return nil, LogState{}, fmt.Errorf("load: %w", err)
 	}
-	// From the end: a step that changed nothing has the state of the one before.
+	// Search backward, because a step without effect has the same state as its predecessor.
 	for _, s := range slices.Backward(possible) {
 		if s.Is(got) {
 			if err := sameEntries(s, log); err != nil {
@@ -53,7 +53,7 @@ func loadLog(open func() (storagetest.Log, error), possible []LogState) (storage
 		got, possible[0], len(possible)-1, possible[len(possible)-1])
 }
 
-// checkLog opens a log after a crash, finds a possible state in it, and that it goes on from there.
+// checkLog opens a log after a crash, and checks that it is in a possible state and accepts appends.
 func checkLog(open func(vfs.FS) (storagetest.Log, error), fs vfs.FS, possible []LogState) error {
 	log, s, err := loadLog(func() (storagetest.Log, error) { return open(fs) }, possible)
 	if err != nil {
@@ -67,8 +67,8 @@ func checkLog(open func(vfs.FS) (storagetest.Log, error), fs vfs.FS, possible []
 	return cmp.Or(err, log.Close())
 }
 
-// MemoryLog crashes a log that is its own disk after each of so many steps of a life with chance seed. Crash returns
-// what a power loss would leave of the log.
+// MemoryLog runs the workload for seed on an in-memory log, and crashes it after each step. crash returns the log as it
+// would be after a power loss.
 func MemoryLog[L storagetest.Log](
 	sw *Sweep, seed uint64, steps int, log L, crash func(log L, percent int, seed uint64) L,
 ) error {
@@ -94,21 +94,21 @@ func MemoryLog[L storagetest.Log](
 	return life.live(steps)
 }
 
-// logLife is one life of a log.
+// logWorkload runs random operations on a log.
 type logWorkload struct {
 	open   func() (storagetest.Log, error)
 	ledger *Ledger[LogState]
 	rng    *rand.Rand
 	waits  bool
 
-	stepped func() error // called after each step, unless it is nil
+	stepped func() error // called after each step, if not nil
 
 	log     storagetest.Log
 	state   LogState
 	pending []pendingAppend
 }
 
-// pendingAppend was not waited for yet.
+// pendingAppend is an append whose wait has not been called.
 type pendingAppend struct {
 	number int
 	wait   func() error
@@ -153,18 +153,18 @@ func (l *logWorkload) stop() error {
 	return err
 }
 
-// stopped sees that a log that failed acknowledges nothing more, closes it, and returns err, why it failed.
+// stopped checks that a log that failed with err acknowledges nothing more. It closes the log and returns err.
 func (l *logWorkload) stopped(err error) error {
 	if l.log == nil {
 		return err
 	}
-	defer func() { _ = l.log.Close() }() // may tell of it again
+	defer func() { _ = l.log.Close() }() // may report the failure again
 	if Violated(err) {
 		return err
 	}
 	for _, p := range l.pending {
 		if p.wait() == nil {
-			l.ledger.Done(p.number) // it may have been synced before
+			l.ledger.Done(p.number) // it may have been synced before the failure
 		}
 	}
 	for range 2 {
@@ -184,7 +184,7 @@ func (l *logWorkload) stopped(err error) error {
 	return err
 }
 
-// settle waits until at most so many appends are pending.
+// settle waits until at most pending appends are outstanding.
 func (l *logWorkload) settle(pending int) error {
 	for len(l.pending) > pending {
 		p := l.pending[0]
@@ -223,7 +223,7 @@ func (l *logWorkload) step() error {
 	}
 }
 
-// append appends one or two spans, at the end or, with cut, in the place of what is not committed.
+// append appends one or two spans. If cut is set, they may replace uncommitted entries.
 func (l *logWorkload) append(cut bool) error {
 	s, term := l.state, max(l.state.HardState.Term, l.state.Last().Term)
 	if cut || term == 0 {
@@ -248,7 +248,7 @@ func (l *logWorkload) append(cut bool) error {
 	return l.write(hs, spans)
 }
 
-// vote appends a hard state alone.
+// vote appends only a hard state.
 func (l *logWorkload) vote() error {
 	hs := l.state.HardState
 	hs.Term, hs.Vote = hs.Term+1, raft.NodeID(1+l.rng.IntN(3))
@@ -267,7 +267,7 @@ func (l *logWorkload) write(hs *raft.HardState, spans []raft.Span) error {
 	return nil
 }
 
-// compact compacts to an entry of the log, or takes a snapshot in the place of all of it.
+// compact compacts up to an entry of the log, or replaces the whole log with a snapshot.
 func (l *logWorkload) compact() error {
 	s := l.state
 	first, last := s.First().Index, s.Last().Index
@@ -276,7 +276,7 @@ func (l *logWorkload) compact() error {
 	case n > 0 && first < last:
 		index := first + 1 + raft.Index(l.rng.IntN(int(last-first)))
 		upto = logmodel.SnapshotOf(raft.EntryID{Term: s.Term(index), Index: index})
-	case max(first, s.HardState.Commit) < last: // an entry of another term stands there
+	case max(first, s.HardState.Commit) < last: // conflict with the term of the last entry
 		upto = logmodel.SnapshotOf(raft.EntryID{Term: s.Last().Term + 1, Index: last})
 	default:
 		upto = logmodel.SnapshotOf(raft.EntryID{Term: s.Last().Term + 1, Index: last + 1 + raft.Index(l.rng.IntN(4))})
@@ -291,7 +291,7 @@ func (l *logWorkload) compact() error {
 	return nil
 }
 
-// again closes the log and opens it again.
+// again closes and reopens the log.
 func (l *logWorkload) again() error {
 	if err := l.stop(); err != nil {
 		return err

@@ -9,26 +9,26 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// Subject is a component that keeps a state S on a disk.
+// Subject is a component that stores a state of type S on a disk.
 type Subject[S any] struct {
-	// Live opens the component on fs and finds one of ledger's possible states in it, with which it settles the ledger.
-	// Then it goes on by operations that rng decides, all of them entered in the ledger, and closes it. It returns the
-	// first error of the component, after it has seen that nothing is acknowledged any more, or a violation.
+	// Live opens the component on fs, checks that it is in one of the ledger's possible states, and settles the ledger. It
+	// then runs operations chosen by rng, records them in the ledger, and closes the component. It returns a violation, or
+	// the component's first error after checking that nothing more is acknowledged.
 	Live func(fs vfs.FS, ledger *Ledger[S], rng *rand.Rand) error
-	// Check opens the component on fs, where it crashed before, and returns an error unless it holds one of the
-	// possible states, whole.
+	// Check opens the component on fs after a crash, and returns an error unless it holds exactly one of the possible
+	// states.
 	Check func(fs vfs.FS, possible []S) error
-	// Initial is the state of a new one.
+	// Initial is the state of a new component.
 	Initial S
 }
 
-// violation is an error of a component that broke its promise, unlike one that the disk made it return.
+// violation is a broken guarantee of the component, as opposed to an error caused by the disk.
 type violation struct{ error }
 
 // Unwrap implements errors.Unwrap.
 func (v violation) Unwrap() error { return v.error }
 
-// Violation returns an error that no fault of the disk excuses.
+// Violation returns an error for a broken guarantee, which no disk fault can justify.
 func Violation(format string, args ...any) error { return violation{fmt.Errorf(format, args...)} }
 
 // Violated reports whether err is a violation.
@@ -37,20 +37,20 @@ func Violated(err error) bool {
 	return errors.As(err, &v)
 }
 
-// cut is one way that a crash can leave what was not synced.
+// cut selects the unsynced data that survives a crash.
 type cut struct {
 	percent int
 	seed    uint64
 }
 
-// clone returns the disk after a crash now.
+// clone returns the disk as it would be after a crash now.
 func (c cut) clone(disk *vfs.MemFS) *vfs.MemFS {
 	return disk.CrashClone(vfs.CrashCloneCfg{
 		UnsyncedDataPercent: c.percent, RNG: rand.New(rand.NewPCG(c.seed, uint64(c.percent))),
 	})
 }
 
-// cuts returns all ways at one moment: nothing unsynced is kept, all of it, or a part, drawn from so many seeds.
+// cuts returns the crash variants to try: no unsynced data survives, all of it, or a random part for each seed.
 func cuts(seeds int) []cut {
 	all := []cut{{percent: 0}, {percent: 100}}
 	for seed := range seeds {
@@ -59,7 +59,7 @@ func cuts(seeds int) []cut {
 	return all
 }
 
-// check crashes disk in the given ways and looks at what is left.
+// check crashes disk with each of the cuts, and checks the result.
 func (s *Subject[S]) check(sw *Sweep, disk *vfs.MemFS, possible []S, ways []cut) error {
 	for _, way := range ways {
 		sw.Clone()
@@ -72,8 +72,8 @@ func (s *Subject[S]) check(sw *Sweep, disk *vfs.MemFS, possible []S, ways []cut)
 	return nil
 }
 
-// EveryPoint crashes a life with chance seed before each change of the disk, and after the last, in all ways with so
-// many seeds each.
+// EveryPoint runs the workload for seed, and simulates a crash before each disk modification and after the last one.
+// Each crash is tried with all variants from cuts(seeds).
 func (s *Subject[S]) EveryPoint(sw *Sweep, seed uint64, seeds int) error {
 	disk, ledger := vfs.NewCrashableMem(), NewLedger(s.Initial)
 	var found error
@@ -86,7 +86,7 @@ func (s *Subject[S]) EveryPoint(sw *Sweep, seed uint64, seeds int) error {
 		return powerOff(found != nil, op)
 	})
 	err := s.Live(fs, ledger, rand.New(rand.NewPCG(seed, 1)))
-	fs.Quiet(func() { // an engine that failed may leave work behind
+	fs.Quiet(func() { // a failed engine may still have background work running
 		if found != nil {
 			err = found
 		}
@@ -97,8 +97,8 @@ func (s *Subject[S]) EveryPoint(sw *Sweep, seed uint64, seeds int) error {
 	return s.check(sw, disk, ledger.Possible(), cuts(seeds))
 }
 
-// powerOff lets nothing more reach the disk when the power is off. What is there can still be read: nobody will see
-// what the component makes of it, and it ends sooner.
+// powerOff fails all modifications if off is set. Reads still succeed, because their results are ignored and the
+// component then stops sooner.
 func powerOff(off bool, op Op) *Fault {
 	if !off || !op.Kind.Changes() {
 		return nil
@@ -106,21 +106,21 @@ func powerOff(off bool, op Op) *Fault {
 	return &Fault{Name: "power", Err: syscall.EIO}
 }
 
-// Lives cuts the power of so many lives of one component, each at a point drawn from rng, and the next begins with what
-// is left.
+// Lives runs consecutive incarnations of the component, and cuts the power at a random point in each. Each incarnation
+// starts from the disk that the previous one left.
 func (s *Subject[S]) Lives(sw *Sweep, seed uint64, lives int) error {
 	rng := rand.New(rand.NewPCG(seed, 2))
 	disk, ledger := vfs.NewCrashableMem(), NewLedger(s.Initial)
-	ops := 400 // how long a life is, about
+	ops := 400 // approximate number of operations per incarnation
 	for life := range lives {
 		l := incarnation[S]{disk: disk, ledger: ledger, last: 1 + rng.IntN(ops), way: drawCut(rng)}
 		if rng.IntN(3) == 0 {
-			l.last = 1 + rng.IntN(60) // while it opens
+			l.last = 1 + rng.IntN(60) // crash during open
 		}
 		fs := NewFS(disk, l.watch)
 		err := s.Live(fs, ledger, rand.New(rand.NewPCG(seed, uint64(100+life))))
-		fs.Quiet(func() { // an engine that failed may leave work behind
-			if l.next == nil && err == nil { // it ended by itself
+		fs.Quiet(func() { // a failed engine may still have background work running
+			if l.next == nil && err == nil { // the workload finished before the power was cut
 				ops = fs.ops
 				l.next, l.possible = l.way.clone(disk), ledger.Possible()
 			}
@@ -144,14 +144,14 @@ func drawCut(rng *rand.Rand) cut {
 	return cut{percent: []int{0, 10, 50, 100}[rng.IntN(4)], seed: rng.Uint64()}
 }
 
-// aLife is one life of a component, with the power cut at its last operation.
+// incarnation is one run of a component. The power is cut at operation number last.
 type incarnation[S any] struct {
 	disk   *vfs.MemFS
 	ledger *Ledger[S]
 	last   int
 	way    cut
 
-	next     *vfs.MemFS // the disk afterwards, nil before
+	next     *vfs.MemFS // the disk after the crash; nil until then
 	possible []S
 }
 

@@ -15,7 +15,7 @@ import (
 	"time"
 )
 
-// Variables of the environment, see the package comment.
+// Environment variables; see the package comment.
 const (
 	lengthVariable = "RAFTMARK_STORAGE"
 	rowsVariable   = "RAFTMARK_STORAGE_ROWS"
@@ -23,15 +23,15 @@ const (
 	untilVariable  = "RAFTMARK_STORAGE_UNTIL"
 )
 
-// failuresMax is how many cases may fail before a sweep ends: the rest fails alike.
+// failuresMax is the number of failed cases at which a sweep stops, because the rest would likely fail the same way.
 const failuresMax = 5
 
-// Sweep counts what a test tries. Its methods may be called from any goroutine.
+// Sweep runs the cases of a test and counts their results. It is safe for concurrent use.
 type Sweep struct {
 	t     *testing.T
 	what  string
 	began time.Time
-	until time.Time // when it has to end; zero: never
+	until time.Time // deadline; zero for none
 
 	mu       sync.Mutex
 	cases    int
@@ -41,8 +41,8 @@ type Sweep struct {
 	failures int
 }
 
-// Start begins the sweep that t is; what says in a few words what is swept. At the end of t its row is written, and t
-// fails when nothing was exercised.
+// Start starts a sweep for t, with the short description what. When t finishes, the summary row is written, and t fails
+// if nothing was exercised.
 func Start(t *testing.T, what string) *Sweep {
 	t.Helper()
 	s := &Sweep{t: t, what: what, began: time.Now(), faults: map[string]int{}, outcomes: map[string]int{}}
@@ -57,10 +57,10 @@ func Start(t *testing.T, what string) *Sweep {
 	return s
 }
 
-// Long reports whether all of it is wanted, and not a sample.
+// Long reports whether to run all cases instead of a sample.
 func (s *Sweep) Long() bool { return os.Getenv(lengthVariable) == "long" }
 
-// Pick returns sample, or long when all of it is wanted.
+// Pick returns long in a full run, and sample otherwise.
 func (s *Sweep) Pick(sample, long int) int {
 	if s.Long() {
 		return long
@@ -78,22 +78,21 @@ func (s *Sweep) CloneN(n int) {
 	s.clones += n
 }
 
-// Fault counts a fault of the disk that was met.
+// Fault counts an injected disk fault.
 func (s *Sweep) Fault(name string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.faults[name]++
 }
 
-// Outcome counts how something ended.
+// Outcome counts the named outcome.
 func (s *Sweep) Outcome(name string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.outcomes[name]++
 }
 
-// Each runs the cases 0 to n-1, as many at once as there are processors, and counts them. A case that returns an error
-// fails the test.
+// Each runs and counts the cases 0 to n-1, on GOMAXPROCS goroutines. A case that returns an error fails the test.
 func (s *Sweep) Each(n int, run func(i int) error) {
 	s.t.Helper()
 	if only := os.Getenv(caseVariable); only != "" {
@@ -124,7 +123,7 @@ func (s *Sweep) Each(n int, run func(i int) error) {
 	}
 }
 
-// late reports whether the sweep has to end.
+// late reports whether the deadline has passed.
 func (s *Sweep) late() bool { return !s.until.IsZero() && time.Now().After(s.until) }
 
 func (s *Sweep) givenUp() bool {
@@ -133,7 +132,6 @@ func (s *Sweep) givenUp() bool {
 	return s.failures >= failuresMax
 }
 
-// one runs one case.
 func (s *Sweep) one(i int, run func(i int) error) {
 	err := run(i)
 	s.mu.Lock()
@@ -146,7 +144,7 @@ func (s *Sweep) one(i int, run func(i int) error) {
 	}
 }
 
-// finish writes the row.
+// finish logs and writes the summary row.
 func (s *Sweep) finish() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -166,7 +164,7 @@ func (s *Sweep) finish() {
 	}
 }
 
-// row returns the row of the table, in Markdown: sweep, cases, clones, faults, outcomes, seconds.
+// row returns the summary as a Markdown table row: sweep, cases, clones, faults, outcomes, seconds.
 func (s *Sweep) row() string {
 	return fmt.Sprintf("| %s | %d | %d | %s | %s | %.1f |",
 		s.what, s.cases, s.clones, list(s.faults), list(s.outcomes), time.Since(s.began).Seconds())

@@ -11,37 +11,37 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// packetBytes is what a packet of a connection carries, for counting its losses.
+// packetBytes is the assumed payload of a TCP packet, used to model packet loss.
 const packetBytes = 1448
 
-// QueueDelayMax is how much a datagram waits for a bandwidth at most; what would wait longer is lost.
+// QueueDelayMax is the maximum time that a datagram queues under a bandwidth limit. Beyond it, the datagram is dropped.
 const QueueDelayMax = 100 * time.Millisecond
 
-// burst is how much of an unused bandwidth may be made up for.
+// burst is the maximum idle time that a bandwidth limit credits to later traffic.
 const burst = 5 * time.Millisecond
 
-// lossesMax bounds how often one packet is lost in a row.
+// lossesMax limits the consecutive losses of one packet.
 const lossesMax = 6
 
-// link is one directed link of this node, and the lane where that is known.
+// link identifies one directed link of this node, and its lane if known.
 type link struct {
-	peer      raft.NodeID // raft.None is unknown
+	peer      raft.NodeID // raft.None if unknown
 	direction Direction   // Out or In
 	lane      string
 }
 
-// active is a rule in force.
+// active is an installed rule and its state.
 type active struct {
 	Rule
 	seed    uint64
-	removed chan struct{} // closed then
+	removed chan struct{} // closed when the rule is removed
 
 	hits   atomic.Int64
 	healed atomic.Bool
 
 	mu   sync.Mutex
 	rngs map[link]*rand.Rand
-	free map[link]time.Time // of links without a lane: when the bandwidth is free again
+	free map[link]time.Time // time at which each link is idle again; keys have no lane
 }
 
 func newActive(r Rule, seed, number uint64) *active {
@@ -60,7 +60,7 @@ func (a *active) covers(at link) bool {
 		(a.Lane == "" || a.Lane == at.lane)
 }
 
-// chance returns the source of a link's chances. a.mu is held.
+// rng returns the link's random number generator. a.mu must be held.
 func (a *active) rng(at link) *rand.Rand {
 	r := a.rngs[at]
 	if r == nil {
@@ -94,7 +94,8 @@ func (a *active) lost(at link) bool {
 	return a.rng(at).Float64() < a.Probability
 }
 
-// lostOf draws which of the packets of n bytes are lost: some that others follow, and the last one so many times.
+// lostOf draws the packet losses for n bytes. some reports whether any packet before the last one is lost, and last is
+// the number of times that the last packet is lost.
 func (a *active) lostOf(at link, n int) (some bool, last int) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -108,8 +109,8 @@ func (a *active) lostOf(at link, n int) (some bool, last int) {
 	return some, last
 }
 
-// queued takes n bytes of the link's bandwidth and returns when the last of them is through; when that is not by the
-// limit after now, nothing is taken.
+// queued reserves bandwidth for n bytes and returns the time at which the last one is transmitted. If that is later
+// than now+limit, it reserves nothing and returns false.
 func (a *active) queued(at link, n int, now time.Time, limit time.Duration) (through time.Time, ok bool) {
 	at.lane = ""
 	a.mu.Lock()
@@ -129,7 +130,7 @@ func (a *active) queued(at link, n int, now time.Time, limit time.Duration) (thr
 	return free, true
 }
 
-// fit reports whether a rule is for the link.
+// fit reports whether any rule matches the link.
 func (rs *rules) fit(at link) bool {
 	return slices.ContainsFunc(rs.list, func(a *active) bool { return a.covers(at) })
 }
@@ -141,17 +142,17 @@ func (rs *rules) cut(at link) bool {
 	})
 }
 
-// passage is when bytes of a connection are through their link, cuts aside.
+// delivery describes when data on a connection arrives, ignoring cuts.
 type delivery struct {
 	due time.Time
-	// lost says that the last packet is lost, and that due is when it is sent again unless something follows: then a
-	// round trip after that, unless it is lost again.
+	// lost is set if the last packet was lost; due then includes the retransmission timeout. A later packet advances due
+	// to one round trip after its own arrival, unless the retransmission is also lost (again).
 	lost, again bool
 	roundTrip   time.Duration
-	removals    uint64 // of the rules that say so
+	removals    uint64 // rules.removals when this was scheduled
 }
 
-// schedule counts n bytes of a connection that go onto the link now, and says when they are through.
+// schedule applies the rules to n bytes sent on a connection at now, and returns their delivery.
 func (rs *rules) schedule(at link, n int, now time.Time) delivery {
 	p := delivery{due: now, removals: rs.removals}
 	late, some := time.Duration(0), false
@@ -189,7 +190,7 @@ func (rs *rules) schedule(at link, n int, now time.Time) delivery {
 	return p
 }
 
-// fate counts a datagram of n bytes that goes onto the link now, and says how long it is held, or that it is lost.
+// scheduleDatagram applies the rules to a datagram of n bytes sent at now. It returns the delay, or false for a drop.
 func (rs *rules) scheduleDatagram(at link, n int, now time.Time) (hold time.Duration, pass bool) {
 	queued := time.Duration(0)
 	for _, a := range rs.list {

@@ -9,11 +9,11 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// synBytes is about what it takes to open a connection.
+// synBytes is the approximate size of a TCP SYN packet.
 const synBytes = 60
 
-// Dial makes a connection to a peer with dial, as late as the link allows: while it is cut either way, not before ctx
-// ends.
+// Dial calls dial after the link's round-trip delay. While the link is cut in either direction, it blocks until the cut
+// heals or ctx is done.
 func (l *Links) Dial(
 	ctx context.Context, peer raft.NodeID, lane string, dial func(context.Context) (net.Conn, error),
 ) (net.Conn, error) {
@@ -31,7 +31,7 @@ func (l *Links) Dial(
 	return l.wrap(conn, who), nil
 }
 
-// awaitLink waits for the time of a round trip on a link that is not cut.
+// awaitLink waits until one round trip has passed and the link is not cut.
 func (l *Links) awaitLink(ctx context.Context, who link) error {
 	there, back := who, who
 	there.direction, back.direction = Out, In
@@ -58,7 +58,7 @@ func (l *Links) awaitLink(ctx context.Context, who link) error {
 	}
 }
 
-// Accepted returns an accepted connection with the faults of its link. Whose it is says Greeted.
+// Accepted wraps an inbound connection with fault injection. Call Greeted once its peer is known.
 func (l *Links) Accepted(conn net.Conn) net.Conn {
 	if l == nil {
 		return conn
@@ -66,8 +66,8 @@ func (l *Links) Accepted(conn net.Conn) net.Conn {
 	return l.wrap(conn, link{})
 }
 
-// Greeted says who is at the other end of a connection of Accepted, and on which lane. It returns when the link of that
-// peer lets the greeting through, or with the error of a read that it did not.
+// Greeted sets the peer and lane of a connection from Accepted. It blocks until that link's rules would have delivered
+// the handshake, and fails if the read deadline expires or the connection is closed first.
 func Greeted(conn net.Conn, peer raft.NodeID, lane string) error {
 	if c, ok := conn.(*Conn); ok {
 		return c.greeted(peer, lane)
@@ -75,7 +75,7 @@ func Greeted(conn net.Conn, peer raft.NodeID, lane string) error {
 	return nil
 }
 
-// WriteBuffers writes b to conn as net.Buffers does, also when conn has faults.
+// WriteBuffers is like b.WriteTo(conn), but also supports a [Conn].
 func WriteBuffers(conn net.Conn, b *net.Buffers) (int64, error) {
 	if c, ok := conn.(*Conn); ok {
 		return c.writeBuffers(b)

@@ -13,29 +13,29 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// lingerMax is how long what a closed connection was given may still take.
+// lingerMax is the maximum time for which a closed connection keeps writing buffered data.
 const lingerMax = time.Second
 
-// Conn is a connection whose links have faults. One goroutine may read and one write at a time; the rest is safe for
-// concurrent use.
+// Conn is a connection with fault injection. It allows one reader and one writer at a time. Its other methods are safe
+// for concurrent use.
 type Conn struct {
 	net.Conn
 	links *Links
-	who   atomic.Pointer[link] // without its direction
+	who   atomic.Pointer[link] // direction is unset
 
 	once   sync.Once
-	closed chan struct{} // Close was called
-	hung   chan struct{} // the connection itself is closed
+	closed chan struct{} // closed by Close
+	hung   chan struct{} // closed when the underlying connection is closed
 	hang   sync.Once
 
 	out             half
-	draining        bool // under out.mu: a goroutine writes what is held
-	closeAfterDrain bool // under out.mu: it closes the connection then
-	stale           bool // under out.mu: the connection's own write deadline is another than out.deadline
+	draining        bool // guarded by out.mu: the drain goroutine is running
+	closeAfterDrain bool // guarded by out.mu: drain closes the connection when done
+	stale           bool // guarded by out.mu: the underlying write deadline differs from out.deadline
 	broken          error
 
 	in      half
-	pumping bool // under in.mu: a goroutine reads, for as long as the connection lives
+	pumping bool // guarded by in.mu: the pump goroutine does all further reads
 }
 
 func (l *Links) wrap(conn net.Conn, who link) *Conn {
@@ -44,7 +44,7 @@ func (l *Links) wrap(conn net.Conn, who link) *Conn {
 	return c
 }
 
-// NetConn returns the connection below.
+// NetConn returns the underlying connection.
 func (c *Conn) NetConn() net.Conn { return c.Conn }
 
 func (c *Conn) link(d Direction) link {
@@ -53,7 +53,7 @@ func (c *Conn) link(d Direction) link {
 	return at
 }
 
-// touched returns the rules in force when one of them is for that direction, or else nil.
+// touched returns the active rules if any of them matches direction d, and nil otherwise.
 func (c *Conn) touched(d Direction) *rules {
 	if rs := c.links.inForce.Load(); rs != nil && rs.fit(c.link(d)) {
 		return rs
@@ -61,7 +61,8 @@ func (c *Conn) touched(d Direction) *rules {
 	return nil
 }
 
-// hold says what keeps bytes from going its way: until when, or until a change. Both are zero when nothing does.
+// hold returns what delayed data must wait for: a time, a rule change, or whichever comes first. Both results are zero
+// if the data can be delivered.
 func (c *Conn) hold(d Direction, held delivery) (until time.Time, changed <-chan struct{}) {
 	rs := c.touched(d)
 	if rs == nil {
@@ -76,7 +77,7 @@ func (c *Conn) hold(d Direction, held delivery) (until time.Time, changed <-chan
 	return time.Time{}, nil
 }
 
-// onto returns the passage of n bytes that go onto the link now.
+// onto schedules the delivery of n bytes that are sent now.
 func (c *Conn) onto(d Direction, n int) delivery {
 	now := time.Now()
 	if rs := c.touched(d); rs != nil {
@@ -85,7 +86,7 @@ func (c *Conn) onto(d Direction, n int) delivery {
 	return delivery{due: now}
 }
 
-// greeted names the connection and waits until the greeting, which was read, could have arrived.
+// greeted sets the peer and lane, and waits until the handshake that was already read would have arrived.
 func (c *Conn) greeted(peer raft.NodeID, lane string) error {
 	c.who.Store(&link{peer: peer, lane: lane})
 	greeting := c.onto(In, 1)
@@ -115,7 +116,7 @@ func (c *Conn) isClosed() bool {
 	}
 }
 
-// passes reports whether what is written now goes to the connection itself.
+// passes reports whether a write can go directly to the underlying connection.
 func (c *Conn) passes() bool {
 	if c.touched(Out) != nil {
 		return false
@@ -127,12 +128,12 @@ func (c *Conn) passes() bool {
 	}
 	if c.stale {
 		c.stale = false
-		_ = c.Conn.SetWriteDeadline(c.out.deadline) // the write will say what is wrong
+		_ = c.Conn.SetWriteDeadline(c.out.deadline) // the write reports any error
 	}
 	return true
 }
 
-// Write implements net.Conn. What is held counts as written.
+// Write implements net.Conn. Buffered data counts as written.
 func (c *Conn) Write(p []byte) (int, error) {
 	if c.passes() {
 		return c.Conn.Write(p)
@@ -147,16 +148,16 @@ func (c *Conn) Write(p []byte) (int, error) {
 	return written, nil
 }
 
-// writeBuffers is net.Buffers.WriteTo, with one system call where nothing is held.
+// writeBuffers is like net.Buffers.WriteTo. It makes one system call if no rule applies.
 func (c *Conn) writeBuffers(b *net.Buffers) (int64, error) {
 	if c.passes() {
 		return b.WriteTo(c.Conn)
 	}
-	n, err := c.Write(bytes.Join(*b, nil)) // packets are lost, and not slices
+	n, err := c.Write(bytes.Join(*b, nil)) // loss is modeled per packet, not per slice
 	return int64(n), err
 }
 
-// give holds a part of a write until it is due, when there is room for it.
+// give buffers part until it is due. It blocks while the buffer is full.
 func (c *Conn) give(part []byte) error {
 	c.out.mu.Lock()
 	defer c.out.mu.Unlock()
@@ -177,14 +178,14 @@ func (c *Conn) give(part []byte) error {
 	c.out.push(chunk{delivery: c.onto(Out, len(part)), data: bytes.Clone(part)})
 	if !c.draining {
 		c.draining, c.stale = true, true
-		_ = c.Conn.SetWriteDeadline(time.Time{}) // as a kernel, which has no deadline for what it took
+		_ = c.Conn.SetWriteDeadline(time.Time{}) // like a kernel, apply no deadline to accepted data
 		go c.drain()
 	}
 	return nil
 }
 
-// drain writes what is held, each part when it is due, until nothing is. It has no deadline: what was written counts as
-// taken.
+// drain writes each buffered chunk when it is due, until the buffer is empty. It has no deadline, because Write has
+// already accepted the data.
 func (c *Conn) drain() {
 	c.out.mu.Lock()
 	defer c.out.mu.Unlock()
@@ -209,7 +210,7 @@ func (c *Conn) drain() {
 	c.out.drop()
 	c.draining = false
 	if c.closeAfterDrain || c.broken != nil {
-		_ = c.hangUp() // nobody is left to tell
+		_ = c.hangUp() // no caller to report the error to
 	}
 }
 
@@ -234,14 +235,14 @@ func (c *Conn) Read(p []byte) (int, error) {
 		if c.touched(In) == nil || n == 0 && errors.Is(err, os.ErrDeadlineExceeded) {
 			return n, err
 		}
-		c.startPump(p[:n], err) // a rule came meanwhile: what was read arrived under it
+		c.startPump(p[:n], err) // a rule was added during the read and applies to this data
 	} else if !pumping {
 		c.startPump(nil, nil)
 	}
 	return c.receive(p)
 }
 
-// startPump lets a goroutine read from now on, after what was read already.
+// startPump buffers the result of a completed read and starts the pump goroutine.
 func (c *Conn) startPump(read []byte, err error) {
 	c.in.mu.Lock()
 	defer c.in.mu.Unlock()
@@ -249,14 +250,14 @@ func (c *Conn) startPump(read []byte, err error) {
 	if c.isClosed() {
 		return
 	}
-	_ = c.Conn.SetReadDeadline(time.Time{}) // the deadline is receive's now
+	_ = c.Conn.SetReadDeadline(time.Time{}) // receive now enforces the deadline
 	c.arrived(read, err)
 	if err == nil {
 		go c.pump()
 	}
 }
 
-// arrived holds what was read until it is due. c.in.mu is held.
+// arrived buffers the result of a read until it is due. c.in.mu must be held.
 func (c *Conn) arrived(read []byte, err error) {
 	if len(read) > 0 {
 		c.in.push(chunk{delivery: c.onto(In, len(read)), data: bytes.Clone(read)})
@@ -266,7 +267,7 @@ func (c *Conn) arrived(read []byte, err error) {
 	}
 }
 
-// pump reads until the connection ends. It has no deadline: that is receive's.
+// pump reads until the connection fails or is closed. The read deadline is enforced by receive.
 func (c *Conn) pump() {
 	buffer := make([]byte, chunkBytes)
 	c.in.mu.Lock()
@@ -286,7 +287,7 @@ func (c *Conn) pump() {
 	}
 }
 
-// receive takes what has arrived, and waits for it.
+// receive blocks until buffered data is due, and copies it to p.
 func (c *Conn) receive(p []byte) (int, error) {
 	c.in.mu.Lock()
 	defer c.in.mu.Unlock()
@@ -349,15 +350,15 @@ func (c *Conn) SetWriteDeadline(t time.Time) error {
 	return c.Conn.SetWriteDeadline(t)
 }
 
-// Close implements net.Conn. It returns at once; what was written and is held still goes its way for lingerMax. A peer
-// to which the way is cut does not hear of it before that is healed.
+// Close implements net.Conn. It does not block, and buffered data is still written for up to lingerMax. If the outbound
+// link is cut, the peer does not see the close until the cut heals.
 func (c *Conn) Close() error {
 	err := net.ErrClosed
 	c.once.Do(func() {
 		err = nil
 		c.in.mu.Lock()
 		close(c.closed)
-		_ = c.Conn.SetReadDeadline(time.Unix(1, 0)) // whoever reads returns; it may be closed by its peer
+		_ = c.Conn.SetReadDeadline(time.Unix(1, 0)) // unblocks a pending read; fails if already closed
 		c.in.mu.Unlock()
 		if !c.links.park(c) {
 			err = c.end()
@@ -366,7 +367,7 @@ func (c *Conn) Close() error {
 	return err
 }
 
-// end closes the connection when what is held is written.
+// end closes the connection once the buffered data is written.
 func (c *Conn) end() error {
 	c.out.mu.Lock()
 	defer c.out.mu.Unlock()
@@ -378,7 +379,7 @@ func (c *Conn) end() error {
 	return c.hangUp()
 }
 
-// hangUp closes the connection itself.
+// hangUp closes the underlying connection.
 func (c *Conn) hangUp() error {
 	var err error
 	c.hang.Do(func() {

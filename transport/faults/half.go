@@ -9,32 +9,32 @@ import (
 )
 
 const (
-	// HeldBytesMax bounds what is held of one direction of a connection. It is what Linux lets a TCP connection have under
-	// way by default.
+	// HeldBytesMax limits the buffered data per direction of a connection. It equals Linux's default limit on a TCP
+	// connection's data in flight.
 	HeldBytesMax = 4 << 20
-	// chunkBytes is how much of a longer write goes onto the link at once.
+	// chunkBytes is the size of the pieces into which a large write is split.
 	chunkBytes = 16 << 10
 )
 
-// chunk is what was written, or read, at once; or the error that a read ended with.
+// chunk is the data of one read or write, or a read error.
 type chunk struct {
 	delivery
 	data []byte
 	err  error
 }
 
-// half is one direction of a connection: what is held of it, in its order.
+// half is the FIFO buffer for one direction of a connection.
 type half struct {
 	mu       sync.Mutex
 	chunks   []chunk
 	bytes    int
 	deadline time.Time
 
-	// news is closed when something else of this changed; it is nil when nobody waits for that.
+	// updated is closed when any other field changes. It is nil if there is no waiter.
 	updated chan struct{}
 }
 
-// push appends a chunk. When it arrives, those lost before it are missed there. h.mu is held.
+// push appends a chunk. Its arrival triggers fast retransmission of the lost chunks before it. h.mu must be held.
 func (h *half) push(c chunk) {
 	for i := len(h.chunks) - 1; i >= 0 && !c.lost && h.chunks[i].lost; i-- {
 		before := &h.chunks[i]
@@ -47,7 +47,7 @@ func (h *half) push(c chunk) {
 	h.notify()
 }
 
-// pop removes n bytes of the first chunk, and the chunk with its last one. h.mu is held.
+// pop consumes n bytes of the first chunk, and removes the chunk once it is empty. h.mu must be held.
 func (h *half) pop(n int) {
 	first := &h.chunks[0]
 	first.data = first.data[n:]
@@ -62,13 +62,13 @@ func (h *half) pop(n int) {
 	h.notify()
 }
 
-// drop forgets what is held. h.mu is held.
+// drop discards all buffered data. h.mu must be held.
 func (h *half) drop() {
 	h.chunks, h.bytes = nil, 0
 	h.notify()
 }
 
-// tell wakes who waits. h.mu is held.
+// notify wakes all waiters. h.mu must be held.
 func (h *half) notify() {
 	if h.updated != nil {
 		close(h.updated)
@@ -84,8 +84,7 @@ func (h *half) overdue() error {
 	return nil
 }
 
-// orDeadline returns the earlier one of until and the deadline; zero is never. It is for those whom the deadline ends.
-// h.mu is held.
+// orDeadline returns the earlier of until and the deadline. The zero time means never. h.mu must be held.
 func (h *half) orDeadline(until time.Time) time.Time {
 	if until.IsZero() || !h.deadline.IsZero() && h.deadline.Before(until) {
 		return h.deadline
@@ -93,7 +92,8 @@ func (h *half) orDeadline(until time.Time) time.Time {
 	return until
 }
 
-// wait waits for news, for changed or ended, and for until where that is not zero. h.mu is held, but not meanwhile.
+// wait blocks until h is updated, changed or ended is closed, or a non-zero until is reached. h.mu must be held, and is
+// released while waiting.
 func (h *half) wait(until time.Time, changed, ended <-chan struct{}) {
 	if h.updated == nil {
 		h.updated = make(chan struct{})
@@ -104,18 +104,18 @@ func (h *half) wait(until time.Time, changed, ended <-chan struct{}) {
 	h.mu.Lock()
 }
 
-// SleepMax is the length of a wait that nothing ends early.
+// SleepMax is the maximum duration of an uninterruptible sleep.
 const SleepMax = sleep.Margin
 
-// SleepUntil sleeps until an instant that is SleepMax away or less; later ones it leaves to a timer of the caller's.
+// SleepUntil sleeps until at if that is at most SleepMax away. Otherwise it returns, and the caller must use a timer.
 func SleepUntil(at time.Time) {
 	if left := time.Until(at); left <= SleepMax {
 		sleep.For(left)
 	}
 }
 
-// waitFor waits for an instant, where it is not zero, or one of the channels. The last moments before the instant are
-// slept through: the runtime's timers may be a millisecond late.
+// waitFor waits for one of the channels, or for until if it is not zero. It sleeps through the last SleepMax, because
+// runtime timers can fire a millisecond late.
 func waitFor(until time.Time, updated, changed, ended <-chan struct{}) {
 	var expired <-chan time.Time
 	if !until.IsZero() {

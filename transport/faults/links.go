@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// Links are the faults of one node's links. A nil one has none. It is safe for concurrent use.
+// Links injects faults into one node's links. A nil *Links injects none. It is safe for concurrent use.
 type Links struct {
 	level Level
 	seed  uint64
@@ -22,33 +22,33 @@ type Links struct {
 
 	mu       sync.Mutex
 	closed   bool
-	added    uint64 // rules, ever
+	added    uint64 // total number of rules added
 	removals uint64
 	parked   map[*Conn]struct{}
 	flaps    sync.WaitGroup
 }
 
-// rules are those in force, in their order. They are replaced as a whole.
+// rules is an immutable, ordered set of active rules.
 type rules struct {
 	list []*active
-	// changed is closed when these are no longer in force, or a cut of theirs has flapped.
+	// changed is closed when this set is replaced, or one of its cuts flaps.
 	changed chan struct{}
-	// removals counts how often rules were removed: what was held before the last time is held by none of their delays.
+	// removals counts rule removals. Data that was buffered before the latest removal is no longer delayed.
 	removals uint64
 }
 
-// ErrClosed says that no rules are taken any more.
+// ErrClosed is returned by Add after Close.
 var ErrClosed = errors.New("link faults closed")
 
-// New returns links without rules. Chance is drawn from the seed.
+// New returns a Links without rules. All randomness derives from seed.
 func New(level Level, seed uint64) *Links {
 	return &Links{level: level, seed: seed, parked: map[*Conn]struct{}{}}
 }
 
-// Level returns what rules act upon.
+// Level returns the level at which the rules apply.
 func (l *Links) Level() Level { return l.level }
 
-// Validate returns the faults of rules at a level, each with the number of its rule; they get their defaults first.
+// Validate applies the level's defaults to rules and returns all validation errors, each with its rule's index.
 func Validate(level Level, rules []Rule) error {
 	var errs []error
 	if len(rules) > RulesMax {
@@ -62,7 +62,7 @@ func Validate(level Level, rules []Rule) error {
 	return errors.Join(errs...)
 }
 
-// Add puts rules in force, after those that are: all of them at one instant or, with an error, none.
+// Add atomically appends rules to the active ones. On error, it adds none.
 func (l *Links) Add(added ...Rule) error {
 	if err := Validate(l.level, added); err != nil {
 		return err
@@ -89,8 +89,8 @@ func (l *Links) Add(added ...Rule) error {
 	return nil
 }
 
-// Clear removes the rules of a name, all of them when it is empty, and returns how many. What is held goes on its way,
-// unless another rule cuts it.
+// Clear removes the rules with the given name, or all rules if name is empty, and returns their number. Delayed data is
+// released unless another rule cuts its link.
 func (l *Links) Clear(name string) int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -112,7 +112,7 @@ func (l *Links) clear(name string) int {
 	return len(now) - len(next)
 }
 
-// Close removes all rules, takes no others from then on, and returns when nothing of them is left.
+// Close removes all rules, rejects new ones, and waits for the flapping goroutines to exit.
 func (l *Links) Close() error {
 	if l == nil {
 		return nil
@@ -125,7 +125,7 @@ func (l *Links) Close() error {
 	return nil
 }
 
-// Rules returns the rules in force and what became of them, in their order.
+// Rules returns the active rules and their state, in order.
 func (l *Links) Rules() []RuleState {
 	states := []RuleState{}
 	if l == nil {
@@ -146,7 +146,7 @@ func (l *Links) list() []*active {
 	return nil
 }
 
-// replace puts other rules in force and tells those that wait. l.mu is held.
+// replace installs next as the active rules and wakes all waiters. l.mu must be held.
 func (l *Links) replace(next []*active) {
 	before := l.inForce.Load()
 	if len(next) == 0 {
@@ -165,7 +165,7 @@ func (l *Links) replace(next []*active) {
 	}
 }
 
-// park keeps a closed connection from telling its peer, for as long as its way out is cut; false says that it is not.
+// park defers closing c while its outbound link is cut. It returns false if the caller must close c now.
 func (l *Links) park(c *Conn) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -176,14 +176,14 @@ func (l *Links) park(c *Conn) bool {
 	return true
 }
 
-// parkedMax bounds the closed connections of which the peer does not know yet.
+// parkedMax limits the number of connections whose close is deferred.
 const parkedMax = 1024
 
 // Active reports whether there are rules.
 func (l *Links) Active() bool { return l != nil && l.inForce.Load() != nil }
 
-// Datagram says what happens to a datagram to a peer, or from it, that is at this end of the link now: it is lost
-// unless pass, and is held for so long. The peer is raft.None where that is not known.
+// Datagram applies the rules to a datagram to or from peer, which is raft.None if unknown. The caller must drop the
+// datagram if pass is false, and otherwise delay it by hold.
 func (l *Links) Datagram(peer raft.NodeID, outgoing bool, size int) (hold time.Duration, pass bool) {
 	rs := l.inForce.Load()
 	if rs == nil {
@@ -202,7 +202,7 @@ func (l *Links) isCut(at link) bool {
 	return now != nil && now.cut(at)
 }
 
-// flap heals and cuts in turns until the rule is removed.
+// flap alternately heals and cuts the link until the rule is removed.
 func (l *Links) flap(a *active) {
 	random := rand.New(rand.NewPCG(a.seed, 0))
 	span := int64(a.FlapMax-a.FlapMin) + 1

@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// Direction says which way a rule is for, as seen from this node.
+// Direction selects the traffic that a rule matches, from this node's point of view.
 type Direction string
 
 // Directions.
@@ -21,7 +21,7 @@ const (
 // Directions returns all directions.
 func Directions() []Direction { return []Direction{Out, In, Both} }
 
-// Action is what a rule does, see the package comment.
+// Action is the effect of a rule. See the package comment.
 type Action string
 
 // Actions.
@@ -35,10 +35,10 @@ const (
 // Actions returns all actions.
 func Actions() []Action { return []Action{Cut, Delay, Drop, Bandwidth} }
 
-// Lanes are the names of transport's lanes, which knows this package.
+// Lanes returns the lane names. They are duplicated here because package transport imports this package.
 func Lanes() []string { return []string{"control", "append", "snapshot"} }
 
-// Level says what rules act upon.
+// Level determines whether rules apply to connections or to datagrams.
 type Level string
 
 // Levels.
@@ -47,7 +47,7 @@ const (
 	DatagramLevel   Level = "datagram"
 )
 
-// Bounds of rules.
+// Limits and defaults for rules.
 const (
 	RulesMax     = 64
 	NameBytesMax = 64
@@ -55,11 +55,11 @@ const (
 	BandwidthMin = 1 << 10
 	BandwidthMax = 1 << 40
 	FlapLeast    = time.Millisecond
-	// RetransmitDefault is Linux's least retransmission time.
+	// RetransmitDefault is Linux's minimum retransmission timeout.
 	RetransmitDefault = 200 * time.Millisecond
 )
 
-// Duration is a time.Duration that is text in JSON and YAML: "20ms".
+// Duration is a time.Duration that is encoded as text in JSON and YAML, such as "20ms".
 type Duration time.Duration
 
 // MarshalText implements encoding.TextMarshaler.
@@ -75,34 +75,34 @@ func (d *Duration) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// Rule says what happens to which packets.
+// Rule selects packets and the fault to apply to them.
 type Rule struct {
-	// Name is for Clear to remove the rule by; rules may share one. Empty: none.
+	// Name identifies the rule for Clear. It is optional and need not be unique.
 	Name string `json:"name,omitempty" yaml:"name,omitempty"`
-	// Peer is the node at the other end. Default 0: each.
+	// Peer is the node at the other end. Default 0: all peers.
 	Peer raft.NodeID `json:"peer,omitempty" yaml:"peer,omitempty"`
 	// Direction is out, in or both. Required.
 	Direction Direction `json:"direction" yaml:"direction"`
 	// Lane is control, append or snapshot; at connection level only. Empty: all lanes.
 	Lane string `json:"lane,omitempty" yaml:"lane,omitempty"`
-	// Action is what happens. Required.
+	// Action is the fault to inject. Required.
 	Action Action `json:"action" yaml:"action"`
-	// Delay is how much later all arrives, with Action Delay only, and required there; at most DelayMax.
+	// Delay is the added latency, at most DelayMax. Required for action Delay, and invalid otherwise.
 	Delay Duration `json:"delay,omitzero" yaml:"delay,omitempty"`
-	// Jitter is how much more or less than Delay it may be, evenly distributed; at most Delay. Default 0.
+	// Jitter is the maximum deviation from Delay, uniformly distributed and at most Delay. Default 0.
 	Jitter Duration `json:"jitter,omitzero" yaml:"jitter,omitempty"`
-	// Probability is that of a packet to be lost, above 0 and at most 1, with Action Drop only, and required there; below
-	// 1 at connection level.
+	// Probability is the packet loss probability: above 0 and at most 1, or below 1 at connection level. Required for
+	// action Drop, and invalid otherwise.
 	Probability float64 `json:"probability,omitempty" yaml:"probability,omitempty" unit:"share"`
-	// Retransmit is how long a lost packet that nothing follows holds its connection up, with Action Drop at connection
-	// level only. Default 200ms, the least of Linux.
+	// Retransmit is how long a lost packet stalls its connection if no packet follows it. It is valid only for action Drop
+	// at connection level. Default 200ms, the Linux minimum.
 	Retransmit Duration `json:"retransmit,omitzero" yaml:"retransmit,omitempty"`
-	// Bandwidth is in bytes a second, BandwidthMin to BandwidthMax, with Action Bandwidth only, and required there.
+	// Bandwidth is in bytes per second, from BandwidthMin to BandwidthMax. Required for action Bandwidth only.
 	Bandwidth int64 `json:"bandwidth,omitempty" yaml:"bandwidth,omitempty"`
-	// FlapMin and FlapMax bound the turns of a cut that flaps; with Action Cut only, both or none. Default: it lasts.
+	// FlapMin and FlapMax bound the periods of a flapping Cut. Set both or neither. Default: the cut does not flap.
 	FlapMin Duration `json:"flap_min,omitzero" yaml:"flap_min,omitempty"`
 	FlapMax Duration `json:"flap_max,omitzero" yaml:"flap_max,omitempty"`
-	// Seed is what chance is drawn from. Default 0: from that of New and the number of the rule.
+	// Seed seeds the rule's randomness. Default 0: derived from the seed passed to New and the rule's number.
 	Seed uint64 `json:"seed,omitempty" yaml:"seed,omitempty"`
 }
 
@@ -114,7 +114,7 @@ func (r Rule) WithDefaults(level Level) Rule {
 	return r
 }
 
-// Validate returns all faults of r, which has its defaults, or nil.
+// Validate returns all validation errors. Call it on the result of WithDefaults.
 func (r Rule) Validate(level Level) error {
 	var f valid.Faults
 	fault := f.Check
@@ -173,14 +173,13 @@ func (r Rule) validateDrop(level Level, fault func(ok bool, format string, args 
 	fault(wait > 0 && wait <= DelayMax, "retransmit: %v, want more than 0 and at most %v", wait, DelayMax)
 }
 
-// RuleState is a rule and what became of it.
+// RuleState is a rule and its current state.
 type RuleState struct {
 	Rule
-	// Level is what it acts upon.
+	// Level is the level at which the rule applies.
 	Level Level `json:"level"`
-	// Hits counts what it acted upon: reads, writes and dials of connections, or datagrams. Those that a drop spared are
-	// none.
+	// Hits counts the reads, writes, dials or datagrams that the rule affected. For Drop, it counts only losses.
 	Hits int64 `json:"hits"`
-	// Healed says that a cut that flaps is in its turn of letting all pass.
+	// Healed is set while a flapping cut lets traffic pass.
 	Healed bool `json:"healed,omitempty"`
 }

@@ -17,19 +17,19 @@ import (
 )
 
 const (
-	// AuthorityLifetime and NodeLifetime are how long what is issued is valid, unless it is said otherwise.
+	// AuthorityLifetime and NodeLifetime are the default lifetimes of CA and node certificates.
 	AuthorityLifetime = 10 * 365 * 24 * time.Hour
 	NodeLifetime      = 2 * 365 * 24 * time.Hour
-	// LifetimeMax bounds both.
+	// LifetimeMax is the maximum of both lifetimes.
 	LifetimeMax = 100 * 365 * 24 * time.Hour
-	// clockSkew is how far the clock of a peer may be behind the one that issued its certificate.
+	// clockSkew is how far a peer's clock may lag behind the issuer's.
 	clockSkew = time.Hour
 )
 
-// Validity is when a certificate is valid. It is kept to the second.
+// Validity is a certificate's validity period, with a precision of one second.
 type Validity struct{ NotBefore, NotAfter time.Time }
 
-// ValidFor returns the validity from now on, or from a little before for clocks that are late.
+// ValidFor returns a validity period that starts now, backdated to allow for clock skew.
 func ValidFor(lifetime time.Duration) Validity {
 	now := time.Now()
 	return Validity{NotBefore: now.Add(-clockSkew), NotAfter: now.Add(lifetime)}
@@ -40,17 +40,17 @@ type Authority struct {
 	cluster string
 	cert    *x509.Certificate
 	key     *ecdsa.PrivateKey
-	// trusted are the certificates of this and of other authorities that the nodes are to trust, this one first.
+	// trusted lists the CA certificates that nodes should trust, starting with cert.
 	trusted   []*x509.Certificate
-	clusterID uint64 // that what it signs is for; 0: any of the name
+	clusterID uint64 // written to issued certificates; 0 matches any cluster with this name
 }
 
-// NewAuthority makes an authority for the cluster of that name, with a new key.
+// NewAuthority creates a CA with a new key for the named cluster.
 func NewAuthority(cluster string) (*Authority, error) {
 	return NewAuthorityFor(cluster, ValidFor(AuthorityLifetime))
 }
 
-// NewAuthorityFor makes an authority that is valid at those times.
+// NewAuthorityFor is like NewAuthority, with the given validity period.
 func NewAuthorityFor(cluster string, valid Validity) (*Authority, error) {
 	if cluster == "" {
 		return nil, errors.New("create authority: cluster is empty")
@@ -80,12 +80,12 @@ func NewAuthorityFor(cluster string, valid Validity) (*Authority, error) {
 // Cluster returns the name of the cluster.
 func (a *Authority) Cluster() string { return a.cluster }
 
-// Issue makes a key and a certificate for one node.
+// Issue creates a key and a certificate for one node.
 func (a *Authority) Issue(node raft.NodeID) (*Identity, error) {
 	return a.IssueFor(node, ValidFor(NodeLifetime))
 }
 
-// IssueFor makes one that is valid at those times, of which now must be one.
+// IssueFor is like Issue, with a validity period that must include the current time.
 func (a *Authority) IssueFor(node raft.NodeID, valid Validity) (*Identity, error) {
 	if node == raft.None {
 		return nil, errors.New("issue identity: node id is 0")
@@ -97,7 +97,7 @@ func (a *Authority) IssueFor(node raft.NodeID, valid Validity) (*Identity, error
 	return newIdentity(material{pair: pair, authorities: a.trusted})
 }
 
-// Sign makes a key and a certificate for anybody, whether or not nodes would accept it.
+// Sign creates a key and a certificate for any name, even one that nodes would refuse.
 func (a *Authority) Sign(name Name, valid Validity) (tls.Certificate, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
@@ -126,7 +126,7 @@ func (a *Authority) Sign(name Name, valid Validity) (tls.Certificate, error) {
 	return tls.Certificate{Certificate: [][]byte{cert.Raw}, PrivateKey: key, Leaf: cert}, nil
 }
 
-// sign makes a certificate of the template with a random serial number; a nil parent signs itself.
+// sign creates a certificate from template, with a random serial number. It is self-signed if parent is nil.
 func sign(template, parent *x509.Certificate, public *ecdsa.PublicKey, signer *ecdsa.PrivateKey,
 ) (*x509.Certificate, error) {
 	serial, err := rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), 127))

@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// unitPrefix begins the organizational unit of a certificate's subject that has the id of its cluster. Whoever does not
-// know of it reads the certificate as one without.
+// unitPrefix marks the organizational unit that holds the cluster ID in a certificate's subject. Readers that do not
+// know the prefix treat the certificate as having no cluster ID.
 const unitPrefix = "cluster-id "
 
 func units(clusterID uint64) []string {
@@ -18,22 +18,22 @@ func units(clusterID uint64) []string {
 	return []string{fmt.Sprintf("%s%016x", unitPrefix, clusterID)}
 }
 
-// clusterIDOf returns the id of the one cluster of that name that a certificate is for; 0 when it is for any.
+// clusterIDOf returns the cluster ID that cert is bound to, or 0 if it has none.
 func clusterIDOf(cert *x509.Certificate) uint64 {
 	for _, unit := range cert.Subject.OrganizationalUnit {
 		if text, ok := strings.CutPrefix(unit, unitPrefix); ok {
-			id, _ := strconv.ParseUint(text, 16, 64) // the authority wrote it
+			id, _ := strconv.ParseUint(text, 16, 64) // written by the CA
 			return id
 		}
 	}
 	return 0
 }
 
-// SetClusterID has the folder issue certificates for that one cluster of its name, from now on.
+// SetClusterID binds all certificates that f issues from now on to the cluster ID.
 func (f *Folder) SetClusterID(id uint64) { f.authority.clusterID = id }
 
-// OfCluster says which cluster the node is of, once it knows. Certificates for another one are then refused; the error
-// says that its own is. From then on, a reload also refuses a certificate for another cluster.
+// OfCluster sets the node's cluster ID once it is known. Handshakes and reloads then refuse certificates bound to
+// another ID. It returns an error if the node's own certificate is bound to another ID.
 func (id *Identity) OfCluster(clusterID uint64) error {
 	id.changing.Lock()
 	defer id.changing.Unlock()

@@ -5,38 +5,38 @@ import (
 	"fmt"
 )
 
-// ErrIdentity is matched by every *Error, with errors.Is.
+// ErrIdentity matches every *Error with errors.Is.
 var ErrIdentity = errors.New("certificate does not identify the peer")
 
-// Reason says why a certificate is refused. Each is counted for itself.
+// Reason is the reason why a certificate is refused. Each is counted separately.
 type Reason string
 
-// The reasons, in the order in which they are looked for.
+// The reasons, in the order in which they are checked.
 const (
 	// ReasonNone: there is no certificate.
 	ReasonNone Reason = "no_certificate"
-	// ReasonMalformed: the certificate does not say whose it is.
+	// ReasonMalformed: the certificate does not identify its holder.
 	ReasonMalformed Reason = "malformed"
-	// ReasonCluster: it is of another cluster.
+	// ReasonCluster: the certificate belongs to another cluster.
 	ReasonCluster Reason = "cluster"
-	// ReasonRole: it is not one of a node, or not for both ends of a connection.
+	// ReasonRole: it is not a node certificate, or does not allow both client and server authentication.
 	ReasonRole Reason = "role"
-	// ReasonExpired: it is not valid any more, or not yet.
+	// ReasonExpired: the certificate has expired or is not valid yet.
 	ReasonExpired Reason = "expired"
-	// ReasonSelfSigned: it is signed with its own key.
+	// ReasonSelfSigned: the certificate is signed with its own key.
 	ReasonSelfSigned Reason = "self_signed"
-	// ReasonAuthority: no authority that is trusted vouches for it.
+	// ReasonAuthority: the certificate is not signed by a trusted CA.
 	ReasonAuthority Reason = "authority"
-	// ReasonRevoked: it, or its authority, was revoked.
+	// ReasonRevoked: the certificate or its CA is revoked.
 	ReasonRevoked Reason = "revoked"
-	// ReasonNode: it is of another node than the one that was dialed.
+	// ReasonNode: the certificate does not belong to the node that was dialed.
 	ReasonNode Reason = "node"
 )
 
-// Error says why a certificate is refused.
+// Error reports why a certificate is refused.
 type Error struct {
 	Reason Reason
-	// Detail says what was found and what was expected.
+	// Detail describes what was found and what was expected.
 	Detail string
 }
 

@@ -21,29 +21,28 @@ import (
 const (
 	pemCertificate = "CERTIFICATE"
 	pemKey         = "PRIVATE KEY"
-	// fileBytesMax bounds each file, and authoritiesMax the certificates in a file of authorities.
+	// fileBytesMax limits the size of each file, and authoritiesMax the number of certificates in a CA file.
 	fileBytesMax   = 1 << 20
 	authoritiesMax = 16
 )
 
-// Names of what is the same for all nodes, in a folder of certificates.
+// Names of the files that all nodes share in a certificate directory.
 const (
 	AuthorityFile    = "ca.crt"
 	AuthorityKeyFile = "ca.key"
 	RevokedFile      = "revoked.txt"
 )
 
-// Files are the places of a node's identity, in PEM but for the last.
+// Files holds the paths of a node's identity files. All except Revoked are in PEM format.
 type Files struct {
-	// Authority has the certificates of the authorities that the node trusts, Certificate its own, and Key its private
-	// key (PKCS #8).
+	// Authority holds the trusted CA certificates, Certificate the node's certificate, and Key its private key (PKCS #8).
 	Authority, Certificate, Key string
-	// Revoked lists serial numbers and fingerprints of certificates that are refused, one a line. No such file: none. One
-	// that had entries may become empty, but must not vanish while the node runs.
+	// Revoked lists the serial numbers and fingerprints of revoked certificates, one per line. A missing file means an
+	// empty list. A file that had entries may be emptied, but must not be deleted while the node runs.
 	Revoked string
 }
 
-// FilesIn returns where a node's identity is in dir.
+// FilesIn returns the paths of a node's identity files in dir.
 func FilesIn(dir string, node raft.NodeID) Files {
 	return Files{
 		Authority:   filepath.Join(dir, AuthorityFile),
@@ -53,7 +52,7 @@ func FilesIn(dir string, node raft.NodeID) Files {
 	}
 }
 
-// contents are what the files hold.
+// contents holds the raw contents of the files.
 type contents struct{ authority, certificate, key, revoked []byte }
 
 func (c contents) equal(other contents) bool {
@@ -61,7 +60,6 @@ func (c contents) equal(other contents) bool {
 		bytes.Equal(c.key, other.key) && bytes.Equal(c.revoked, other.revoked)
 }
 
-// read reads all files.
 func (f Files) read() (c contents, err error) {
 	for _, file := range []struct {
 		what, name string
@@ -95,7 +93,7 @@ func readBounded(name string) ([]byte, error) {
 	return data, err
 }
 
-// parse makes something of what the files hold.
+// parse decodes the contents of the files.
 func (f Files) parse(c contents) (m material, err error) {
 	if m.authorities, err = parseCertificates(c.authority); err != nil {
 		return m, fmt.Errorf("%s: %w", f.Authority, err)
@@ -109,7 +107,7 @@ func (f Files) parse(c contents) (m material, err error) {
 	return m, nil
 }
 
-// parseCertificates reads one or several certificates in PEM.
+// parseCertificates parses one or more PEM certificates.
 func parseCertificates(text []byte) (certs []*x509.Certificate, err error) {
 	for rest := text; ; {
 		var block *pem.Block
@@ -133,8 +131,7 @@ func parseCertificates(text []byte) (certs []*x509.Certificate, err error) {
 	return certs, nil
 }
 
-// LoadFiles reads an identity once, and checks that the key fits the certificate and that an authority vouches for
-// it.
+// LoadFiles reads an identity once. It checks that the key matches the certificate and that a trusted CA signed it.
 func LoadFiles(files Files) (*Identity, error) {
 	id, _, err := load(files)
 	return id, err
@@ -156,7 +153,7 @@ func load(files Files) (*Identity, contents, error) {
 	return id, c, nil
 }
 
-// WriteFiles writes ca.crt and ca.key to dir, which it creates. It does not replace an authority that is there.
+// WriteFiles writes ca.crt and ca.key to dir, which it creates. It does not overwrite an existing CA.
 func (a *Authority) WriteFiles(dir string) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return fmt.Errorf("create certificate directory: %w", err)
@@ -174,8 +171,8 @@ func (a *Authority) WriteFiles(dir string) error {
 	return nil
 }
 
-// LoadAuthority reads what Authority.WriteFiles wrote. The authority is the one of ca.crt that ca.key is of: the first,
-// unless a rotation was cut short.
+// LoadAuthority reads the files written by Authority.WriteFiles. It uses the certificate in ca.crt that matches ca.key,
+// which is the first one unless a rotation was interrupted.
 func LoadAuthority(dir string) (*Authority, error) {
 	text, err := readBounded(filepath.Join(dir, AuthorityFile))
 	if err != nil {
@@ -207,8 +204,8 @@ func LoadAuthority(dir string) (*Authority, error) {
 	return &Authority{cluster: name.Cluster, cert: trusted[0], key: key, trusted: trusted}, nil
 }
 
-// WriteFiles writes the identity to dir, which it creates, at the places of [FilesIn]. A certificate and a key of the
-// same node are replaced; ca.crt is written when it is not there.
+// WriteFiles creates dir and writes the identity to the paths given by [FilesIn]. It replaces the node's certificate
+// and key, and writes ca.crt only if that is missing.
 func (id *Identity) WriteFiles(dir string) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return fmt.Errorf("create certificate directory: %w", err)
@@ -222,8 +219,8 @@ func (id *Identity) WriteFiles(dir string) error {
 	return writePair(files.Certificate, files.Key, now.pair)
 }
 
-// writePair replaces a certificate and its key. A node that reads them in between finds that they do not fit, keeps
-// what it has and reads them again.
+// writePair replaces a certificate and its key. A node that reloads between the two writes sees a mismatch, keeps its
+// current pair, and retries later.
 func writePair(certFile, keyFile string, pair tls.Certificate) error {
 	key, err := encodeKey(pair.PrivateKey)
 	if err != nil {
@@ -254,7 +251,7 @@ func encodeCertificates(certs ...*x509.Certificate) []byte {
 	return text
 }
 
-// writeNew writes a file that must not be there.
+// writeNew creates a file, and fails if it exists.
 func writeNew(name string, data []byte, mode os.FileMode) error {
 	file, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, mode)
 	if err != nil {
@@ -264,8 +261,7 @@ func writeNew(name string, data []byte, mode os.FileMode) error {
 	return errors.Join(err, file.Close())
 }
 
-// replace puts a new file in the place of one that may be there, at once for whoever reads it, and on disk before it
-// returns.
+// replace creates or replaces a file atomically and durably.
 func replace(name string, data []byte, mode os.FileMode) error {
 	return atomicfile.Write(name, data, atomicfile.Options{Mode: mode, Sync: atomicfile.SyncAll})
 }

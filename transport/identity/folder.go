@@ -15,23 +15,23 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// Errors of a Folder, matched with errors.Is.
+// Errors returned by a Folder. Match them with errors.Is.
 var (
-	// ErrAuthorityExists says that a folder has an authority already.
+	// ErrAuthorityExists means that the directory already holds a CA.
 	ErrAuthorityExists = errors.New("a certificate authority already exists")
-	// ErrInUse says that certificates in the folder are still of the authority that is to be dropped.
+	// ErrInUse means that the directory still holds certificates signed by the CA to be dropped.
 	ErrInUse = errors.New("certificates of the old authority are in use")
 )
 
-// Folder is a folder with an authority, its key, and the certificates that it issued: ca.crt, ca.key, node-<id>.crt,
-// node-<id>.key, client-<name>.crt, client-<name>.key, revoked.txt, issued.txt. It is where raftmark certs and local
-// clusters get their certificates from. Two processes must not change a folder at the same time.
+// Folder is a directory with a CA, its key, and the certificates that it issued: ca.crt, ca.key, node-<id>.crt,
+// node-<id>.key, client-<name>.crt, client-<name>.key, revoked.txt and issued.txt. The command raftmark certs and local
+// clusters use it. Only one process may modify the directory at a time.
 type Folder struct {
 	dir       string
 	authority *Authority
 }
 
-// CreateFolder makes an authority in dir, which is created. One that is there is not replaced: ErrAuthorityExists.
+// CreateFolder creates dir and a CA in it. It returns ErrAuthorityExists if dir already holds a CA.
 func CreateFolder(dir, cluster string, lifetime time.Duration) (*Folder, error) {
 	for _, name := range []string{AuthorityKeyFile, AuthorityFile} {
 		if _, err := os.Lstat(filepath.Join(dir, name)); err == nil {
@@ -48,8 +48,8 @@ func CreateFolder(dir, cluster string, lifetime time.Duration) (*Folder, error) 
 	return &Folder{dir: dir, authority: authority}, hideKeys(dir)
 }
 
-// hideKeys keeps keys out of git: whoever makes an authority in a checkout does not publish it with the next commit. A
-// file of the user's own stays.
+// hideKeys writes a .gitignore, so that keys created in a Git checkout are not committed by accident. An existing
+// .gitignore is kept.
 func hideKeys(dir string) error {
 	err := writeNew(filepath.Join(dir, ".gitignore"), []byte("*.key\n"), 0o644)
 	if err != nil && !errors.Is(err, fs.ErrExist) {
@@ -58,7 +58,7 @@ func hideKeys(dir string) error {
 	return nil
 }
 
-// OpenFolder opens the folder of an authority.
+// OpenFolder opens a directory that holds a CA.
 func OpenFolder(dir string) (*Folder, error) {
 	authority, err := LoadAuthority(dir)
 	if err != nil {
@@ -67,7 +67,7 @@ func OpenFolder(dir string) (*Folder, error) {
 	return &Folder{dir: dir, authority: authority}, nil
 }
 
-// OpenOrCreateFolder opens the folder of an authority of that cluster, or makes one where there is none.
+// OpenOrCreateFolder opens the cluster's CA in dir, or creates one if there is none.
 func OpenOrCreateFolder(dir, cluster string) (*Folder, error) {
 	if _, err := os.Stat(filepath.Join(dir, AuthorityKeyFile)); errors.Is(err, fs.ErrNotExist) {
 		return CreateFolder(dir, cluster, AuthorityLifetime)
@@ -82,7 +82,7 @@ func OpenOrCreateFolder(dir, cluster string) (*Folder, error) {
 // Cluster returns the name of the cluster.
 func (f *Folder) Cluster() string { return f.authority.cluster }
 
-// Issue makes a key and a certificate, in the place of those that may be there.
+// Issue creates a key and a certificate, replacing any existing ones for name.
 func (f *Folder) Issue(name Name, lifetime time.Duration) (Entry, error) {
 	if err := name.Validate(); err != nil {
 		return Entry{}, fmt.Errorf("issue certificate: %w", err)
@@ -95,7 +95,7 @@ func (f *Folder) Issue(name Name, lifetime time.Duration) (Entry, error) {
 	certFile, keyFile := f.filesOf(name)
 	authority := *f.authority
 	if old, err := tls.LoadX509KeyPair(certFile, keyFile); err == nil && authority.clusterID == 0 {
-		authority.clusterID = clusterIDOf(old.Leaf) // a renewed certificate is for whom it was
+		authority.clusterID = clusterIDOf(old.Leaf) // a renewed certificate keeps its cluster ID
 	}
 	pair, err := authority.Sign(name, valid)
 	if err != nil {
@@ -110,7 +110,7 @@ func (f *Folder) Issue(name Name, lifetime time.Duration) (Entry, error) {
 	return f.entryOf(certFile)
 }
 
-// IssueMissing issues certificates to those nodes that have none that is in order.
+// IssueMissing issues a certificate for each node that lacks one in StateOK.
 func (f *Folder) IssueMissing(ids []raft.NodeID, lifetime time.Duration) error {
 	for _, id := range ids {
 		name := PeerName(f.Cluster(), id)
@@ -137,15 +137,15 @@ func (f *Folder) filesOf(name Name) (certFile, keyFile string) {
 	return files.Certificate, files.Key
 }
 
-// Has reports whether the folder has a certificate of that name.
+// Has reports whether the directory holds a certificate for name.
 func (f *Folder) Has(name Name) bool {
 	certFile, _ := f.filesOf(name)
 	_, err := os.Stat(certFile)
 	return err == nil
 }
 
-// DropOld ends the trust in all authorities but the newest. It refuses as long as a certificate in the folder is of
-// another one: ErrInUse.
+// DropOld stops trusting all CAs except the newest. It returns ErrInUse if the directory still holds a certificate
+// signed by an older CA.
 func (f *Folder) DropOld() error {
 	entries, err := f.List()
 	if err != nil {
@@ -164,24 +164,24 @@ func (f *Folder) DropOld() error {
 	return nil
 }
 
-// State says whether a certificate is in order.
+// State is the status of a certificate.
 type State string
 
-// The states.
+// Certificate states.
 const (
 	StateOK      State = "ok"
-	StateEnds    State = "ends soon" // in the last tenth of its life
+	StateEnds    State = "ends soon" // in the last tenth of its lifetime
 	StateExpired State = "expired"
-	// StateNotYet: it is not valid yet.
+	// StateNotYet: the validity period has not started.
 	StateNotYet  State = "not valid yet"
 	StateRevoked State = "revoked"
-	// StateOldAuthority: it is of an authority that is trusted, and is not the newest.
+	// StateOldAuthority: signed by a trusted CA other than the newest.
 	StateOldAuthority State = "of an old authority"
-	// StateForeign: it is of no authority of this folder.
+	// StateForeign: not signed by any CA in this directory.
 	StateForeign State = "of another authority"
 )
 
-// Entry is one certificate in a folder.
+// Entry describes one certificate in a Folder.
 type Entry struct {
 	File                string
 	Name                Name
@@ -190,7 +190,7 @@ type Entry struct {
 	State               State
 }
 
-// List returns the certificates in the folder: the authorities, then the nodes by id, then the clients.
+// List returns the certificates in the directory: CAs first, then nodes by ID, then clients.
 func (f *Folder) List() ([]Entry, error) {
 	var entries []Entry
 	revoked, err := f.revoked()
@@ -227,7 +227,7 @@ func (f *Folder) List() ([]Entry, error) {
 	return entries, nil
 }
 
-// Revoked returns how many certificates are on the list of revoked ones.
+// Revoked returns the number of entries in the revocation list.
 func (f *Folder) Revoked() (int, error) {
 	r, err := f.revoked()
 	return len(r), err
@@ -245,7 +245,7 @@ func (f *Folder) revoked() (revocations, error) {
 	return r, nil
 }
 
-// Entry returns the certificate of that name.
+// Entry describes the certificate for name.
 func (f *Folder) Entry(name Name) (Entry, error) {
 	certFile, _ := f.filesOf(name)
 	return f.entryOf(certFile)
@@ -268,7 +268,7 @@ func (f *Folder) entryOf(file string) (Entry, error) {
 }
 
 func (f *Folder) describe(file string, cert *x509.Certificate, revoked revocations) Entry {
-	name, _ := NameOf(cert) // a stranger's has none
+	name, _ := NameOf(cert) // a foreign certificate may have no name
 	e := Entry{
 		File: file, Name: name, Serial: Serial(cert), Fingerprint: Fingerprint(cert),
 		NotBefore: cert.NotBefore, NotAfter: cert.NotAfter, State: StateOK,

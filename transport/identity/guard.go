@@ -7,29 +7,28 @@ import (
 	"time"
 )
 
-// guardInterval is how long after a certificate's end at most it is noticed when the clock was set meanwhile.
+// guardInterval is the maximum time between checks, so that an expiry is detected even after a clock change.
 const guardInterval = time.Minute
 
-// guards are the connections that are looked after.
+// guards is the set of monitored connections.
 type guards struct {
 	mu   sync.Mutex
 	live map[*guard]struct{}
 }
 
-// guard looks after one connection.
+// guard monitors one connection.
 type guard struct {
-	certs []*x509.Certificate // as the peer showed them
-	// vouched are the certificates that were vouched for it when it was connected: its authority may be no longer known
-	// when it is revoked.
+	certs []*x509.Certificate // as presented by the peer
+	// verifiedChain is the chain at connection time. It is kept because the CA may no longer be trusted when it is
+	// revoked.
 	verifiedChain []*x509.Certificate
 	end           func(error)
-	timer         *time.Timer // set and used under guards.mu
+	timer         *time.Timer // guarded by guards.mu
 }
 
-// Guard looks after a connection that was made with a configuration of this identity: end is called, once and in a
-// goroutine of its own, when the certificate of its peer has expired or was revoked. Other changes do not end it: it
-// stays when the peer's certificate was renewed, or its authority is not trusted any more. The caller calls release
-// when the connection has ended; end may be running then.
+// Guard monitors a connection that uses one of this identity's TLS configurations. It calls end once, in a new
+// goroutine, when the peer's certificate expires or is revoked. Renewing that certificate or dropping its CA does not
+// affect the connection. The caller must call release when the connection closes; end may still be running then.
 func (id *Identity) Guard(connection tls.ConnectionState, end func(err error)) (release func()) {
 	g := &guard{certs: connection.PeerCertificates, end: end}
 	if len(g.certs) > 0 {
@@ -53,7 +52,7 @@ func (id *Identity) Guard(connection tls.ConnectionState, end func(err error)) (
 	}
 }
 
-// wait is how long until the connection is looked at again.
+// wait returns the time until the next check.
 func (g *guard) wait() time.Duration {
 	if len(g.certs) == 0 {
 		return 0
@@ -61,7 +60,7 @@ func (g *guard) wait() time.Duration {
 	return min(max(time.Until(g.certs[0].NotAfter), 0)+time.Millisecond, guardInterval)
 }
 
-// due looks at one connection when its time has come.
+// due checks one connection when its timer fires, and resets the timer.
 func (s *guards) due(id *Identity, g *guard) {
 	s.look(id, g)
 	s.mu.Lock()
@@ -71,7 +70,7 @@ func (s *guards) due(id *Identity, g *guard) {
 	}
 }
 
-// look ends the connection if its peer's certificate has expired or was revoked.
+// look closes the connection if its peer's certificate has expired or was revoked.
 func (s *guards) look(id *Identity, g *guard) {
 	_, err := id.verifyPeer(g.certs)
 	if id.current.Load().anyRevoked(g.verifiedChain) {
@@ -91,7 +90,7 @@ func (s *guards) look(id *Identity, g *guard) {
 	}
 }
 
-// check looks at all connections.
+// check checks all connections.
 func (s *guards) check(id *Identity) {
 	s.mu.Lock()
 	all := make([]*guard, 0, len(s.live))
@@ -104,7 +103,7 @@ func (s *guards) check(id *Identity) {
 	}
 }
 
-// remove forgets a connection. s.mu is held.
+// remove stops monitoring a connection. s.mu must be held.
 func (s *guards) remove(g *guard) {
 	g.timer.Stop()
 	delete(s.live, g)

@@ -9,17 +9,17 @@ import (
 // directions.
 type Handshakes struct {
 	Done, Resumed uint64
-	// Latest is the version and the cipher suite of the latest one; "" before the first.
+	// Latest is the TLS version and cipher suite of the latest handshake, or empty if there was none.
 	Latest string
 }
 
-// handshakes are the live form.
+// handshakes holds the atomic counters behind Handshakes.
 type handshakes struct {
 	done, resumed atomic.Uint64
 	latest        atomic.Pointer[string]
 }
 
-// note takes a handshake whose peer was verified.
+// note counts a handshake whose peer was verified.
 func (h *handshakes) note(state tls.ConnectionState) {
 	h.done.Add(1)
 	if state.DidResume {
@@ -29,7 +29,7 @@ func (h *handshakes) note(state tls.ConnectionState) {
 	h.latest.Store(&latest)
 }
 
-// Handshakes returns what was counted since the identity was made.
+// Handshakes returns the counts since the identity was created.
 func (id *Identity) Handshakes() Handshakes {
 	h := Handshakes{Done: id.handshakeCounts.done.Load(), Resumed: id.handshakeCounts.resumed.Load()}
 	if latest := id.handshakeCounts.latest.Load(); latest != nil {

@@ -19,8 +19,8 @@ import (
 
 const resetLabel = "raftmark stateless reset 1\x00"
 
-// Identity is who a node is: its certificate and key, the authorities that it trusts, and what was revoked. One that
-// comes from files may change while it is used, see [Open]; its cluster and node never do.
+// Identity holds a node's certificate and key, its trusted CAs and its revocation list. An Identity from [Open] may be
+// reloaded while in use, but its cluster and node never change.
 type Identity struct {
 	cluster         string
 	node            raft.NodeID
@@ -28,31 +28,31 @@ type Identity struct {
 	changing        sync.Mutex // held while current or clusterID is checked and replaced
 	current         atomic.Pointer[state]
 	guards          guards
-	source          *source       // nil when it is of no files
-	handshakeCounts handshakes    // counts
+	source          *source // nil unless created by Open
+	handshakeCounts handshakes
 	clusterID       atomic.Uint64 // see OfCluster
 }
 
-// material is what an identity is made of.
+// material holds an identity's parsed key, certificates and revocation list.
 type material struct {
 	pair        tls.Certificate
 	authorities []*x509.Certificate
 	revoked     revocations
 }
 
-// state is what an identity is at one time. It is immutable, but for the sessions.
+// state is one version of an identity. It is immutable except for sessions.
 type state struct {
 	material
 	roots *x509.CertPool
-	// ticketKey encrypts the tickets that peers resume sessions with: those of another state, or process, are void.
+	// ticketKey encrypts session tickets, so tickets from another state or process are invalid.
 	ticketKey [32]byte
 
 	mu       sync.Mutex
-	sessions map[raft.NodeID]*tls.ClientSessionState // of the peers that were dialed, at most sessionsMax
+	sessions map[raft.NodeID]*tls.ClientSessionState // by dialed peer, at most sessionsMax
 }
 
-// newState checks that m is a node's: that the key fits, and that one of the authorities vouches for the certificate.
-// Startup and reload both call it, so a check on the node's own files belongs here.
+// newState checks that m holds an ECDSA key and a node certificate signed by one of its CAs. Startup and reload both
+// call it, so a check on the node's own files belongs here.
 func newState(m material) (*state, error) {
 	if len(m.authorities) == 0 {
 		return nil, errors.New("no authority is given")
@@ -74,7 +74,7 @@ func newState(m material) (*state, error) {
 	return s, s.check(name, m.pair.Leaf, nil, time.Now())
 }
 
-// name returns who the node is.
+// name returns the name in the node's certificate.
 func (s *state) name() Name {
 	name, _ := NameOf(s.pair.Leaf) // newState has checked it
 	return name
@@ -101,12 +101,12 @@ func (id *Identity) Cluster() string { return id.cluster }
 // Node returns the node that the certificate names.
 func (id *Identity) Node() raft.NodeID { return id.node }
 
-// ResetKey returns a secret derived from the key that the node had at first, for QUIC's stateless resets: a node that
-// comes back with the same key can tell its peers that it forgot their connections.
+// ResetKey returns the key for QUIC stateless resets. It derives from the private key at startup, so a node that
+// restarts with the same private key can reset its peers' stale connections.
 func (id *Identity) ResetKey() [32]byte { return id.resetKey }
 
-// Revoke refuses one more certificate, or what one more authority vouched for, from now on: by serial number or
-// fingerprint. An identity of files forgets it when it rereads them.
+// Revoke revokes a certificate by serial number or fingerprint. Revoking a CA also revokes all certificates that it
+// signed. The revocation is kept in memory only, and is lost when the files are reloaded.
 func (id *Identity) Revoke(serialOrFingerprint string) error {
 	id.changing.Lock()
 	defer id.changing.Unlock()
@@ -118,20 +118,20 @@ func (id *Identity) Revoke(serialOrFingerprint string) error {
 		return fmt.Errorf("revoke: %w", err)
 	}
 	next, err := newState(m)
-	if err != nil && reasonOf(err) != ReasonRevoked { // it may revoke itself
+	if err != nil && reasonOf(err) != ReasonRevoked { // the node may revoke its own certificate
 		return err
 	}
 	id.setState(next)
 	return nil
 }
 
-// become makes next what the identity is, and ends the connections that it must. id.changing is held.
+// setState installs next and closes connections with revoked or expired certificates. id.changing must be held.
 func (id *Identity) setState(next *state) {
 	id.current.Store(next)
 	id.guards.check(id)
 }
 
-// verifyPeer checks all of a connection's peer and returns its node.
+// verifyPeer verifies a peer's certificates and returns its node ID.
 func (id *Identity) verifyPeer(certs []*x509.Certificate) (raft.NodeID, error) {
 	if len(certs) == 0 {
 		return raft.None, refuse(ReasonNone, "the peer presented none")
@@ -149,8 +149,8 @@ func (id *Identity) verifyPeer(certs []*x509.Certificate) (raft.NodeID, error) {
 	return name.Node, id.current.Load().check(name, certs[0], certs[1:], time.Now())
 }
 
-// check checks that leaf is a node's certificate, that an authority vouches for it, for both uses, and that none of
-// them was revoked.
+// check verifies that leaf is a node certificate, valid for client and server authentication, with a chain to a trusted
+// CA that contains no revoked certificate.
 func (s *state) check(name Name, leaf *x509.Certificate, more []*x509.Certificate, now time.Time) error {
 	if name.Role != RolePeer {
 		return refuse(ReasonRole, "%s of cluster %q, want a peer", name.label(), name.Cluster)
@@ -167,7 +167,7 @@ func (s *state) check(name Name, leaf *x509.Certificate, more []*x509.Certificat
 	return refuse(ReasonRevoked, "%s, serial %s, or its authority", name.label(), Serial(leaf))
 }
 
-// chains returns the ways from leaf to an authority that vouches for it, for both uses.
+// chains returns the chains from leaf to a trusted CA, verified for both server and client authentication.
 func (s *state) chains(leaf *x509.Certificate, more []*x509.Certificate, now time.Time,
 ) (chains [][]*x509.Certificate, err error) {
 	pool := x509.NewCertPool()

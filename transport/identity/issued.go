@@ -12,11 +12,10 @@ import (
 	"time"
 )
 
-// issuedFile lists the certificates that were issued, and the authorities that were replaced, a line each: name, serial
-// number, last day.
+// issuedFile lists the issued certificates and replaced CAs, one per line: name, serial number and expiry date.
 const issuedFile = "issued.txt"
 
-// record adds a certificate to the list of issued ones.
+// record appends a certificate to issuedFile.
 func (f *Folder) record(name Name, cert *x509.Certificate) error {
 	file, err := os.OpenFile(filepath.Join(f.dir, issuedFile), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o644)
 	if err != nil {
@@ -29,10 +28,10 @@ func (f *Folder) record(name Name, cert *x509.Certificate) error {
 	return nil
 }
 
-// issuedLine is a line of the list of issued certificates.
+// issuedLine is one line of issuedFile.
 type issuedLine struct{ name, serial, lastDay string }
 
-// issued reads the list of issued certificates; there may be none.
+// issued reads issuedFile. A missing file is an empty list.
 func (f *Folder) issued() (lines []issuedLine, err error) {
 	text, err := os.ReadFile(filepath.Join(f.dir, issuedFile))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -46,7 +45,7 @@ func (f *Folder) issued() (lines []issuedLine, err error) {
 	return lines, nil
 }
 
-// Knows reports whether the folder has a certificate of that name, or had one: its file may be gone.
+// Knows reports whether a certificate for name exists or was ever issued, even if its file was deleted.
 func (f *Folder) Knows(name Name) (bool, error) {
 	if f.Has(name) {
 		return true, nil
@@ -55,8 +54,8 @@ func (f *Folder) Knows(name Name) (bool, error) {
 	return slices.ContainsFunc(lines, func(l issuedLine) bool { return l.name == name.String() }), err
 }
 
-// KnowsSerial reports whether a certificate with that serial number was issued here, or is, or was, an authority's.
-// What is no serial number is an error.
+// KnowsSerial reports whether serial belongs to a certificate issued here, or to a current or former CA. It returns an
+// error if serial is malformed.
 func (f *Folder) KnowsSerial(serial string) (bool, error) {
 	serial, err := parseSerial(serial)
 	if err != nil {
@@ -69,9 +68,9 @@ func (f *Folder) KnowsSerial(serial string) (bool, error) {
 	return slices.ContainsFunc(lines, func(l issuedLine) bool { return l.serial == serial }), err
 }
 
-// RevokeHolder revokes all certificates of that name that were issued here and have not ended, and returns their serial
-// numbers: connections may have been made with any of them. Those that are revoked already are not among them. The
-// list of issued ones is enough when the certificate's file is gone or damaged.
+// RevokeHolder revokes all unexpired certificates issued here for name, because open connections may use any of them.
+// It returns the newly revoked serial numbers. If the certificate's file is missing or corrupt, it relies on the list
+// of issued certificates.
 func (f *Folder) RevokeHolder(name Name) (serials []string, err error) {
 	lines, err := f.issued()
 	if err != nil {
@@ -107,8 +106,8 @@ func (f *Folder) RevokeHolder(name Name) (serials []string, err error) {
 	return serials, nil
 }
 
-// Revoke puts a serial number or a fingerprint on the list of revoked certificates, with a comment of one line. Whether
-// there is such a certificate is not asked; see [Folder.KnowsSerial].
+// Revoke adds a serial number or fingerprint to the revocation list, with a one-line comment. It does not check that
+// the certificate exists; see [Folder.KnowsSerial].
 func (f *Folder) Revoke(serialOrFingerprint, comment string) error {
 	name := filepath.Join(f.dir, RevokedFile)
 	text, err := readBounded(name)

@@ -14,26 +14,26 @@ import (
 
 const uriScheme = "raftmark"
 
-// Role is what the holder of a certificate may be.
+// Role is the role of a certificate's holder.
 type Role string
 
 // The roles.
 const (
-	// RolePeer is a node of the cluster: it may connect to the other nodes, and be connected to.
+	// RolePeer is a cluster node. It may dial other nodes and accept their connections.
 	RolePeer Role = "peer"
-	// RoleClient is somebody who uses the cluster. The nodes' peer ports refuse it.
+	// RoleClient is a client of the cluster. Peer ports refuse it.
 	RoleClient Role = "client"
-	// RoleAuthority vouches for the others.
+	// RoleAuthority is the CA, which signs the other certificates.
 	RoleAuthority Role = "authority"
 )
 
-// Name is who a certificate speaks for: the only URI of its subject alternative names.
+// Name identifies a certificate's holder. It is encoded as the only URI among the subject alternative names.
 type Name struct {
 	Cluster string
 	Role    Role
-	// Node is the node's id; of RolePeer only.
+	// Node is the node ID. It is set only for RolePeer.
 	Node raft.NodeID
-	// Client is the client's name: 1 to 64 letters, digits, '-', '_' and '.'; of RoleClient only.
+	// Client is the client name: 1 to 64 letters, digits, '-', '_' and '.'. It is set only for RoleClient.
 	Client string
 }
 
@@ -64,7 +64,7 @@ func (n Name) uri() *url.URL {
 	return &url.URL{Scheme: uriScheme, Host: n.Cluster, Path: path}
 }
 
-// Validate returns an error unless n can be the name of a node or a client.
+// Validate returns an error unless n is a valid node or client name.
 func (n Name) Validate() error {
 	switch {
 	case n.Cluster == "":
@@ -79,7 +79,7 @@ func (n Name) Validate() error {
 	return nil
 }
 
-// label is how people call it.
+// label returns a human-readable form of the name.
 func (n Name) label() string {
 	switch n.Role {
 	case RolePeer:
@@ -91,8 +91,7 @@ func (n Name) label() string {
 	}
 }
 
-// NameOf returns who a certificate speaks for. Nothing is checked but that there is one URI, written as [Name.String]
-// writes it.
+// NameOf returns the name in cert. It checks only that there is exactly one URI, in the format of [Name.String].
 func NameOf(cert *x509.Certificate) (Name, error) {
 	if len(cert.URIs) != 1 {
 		return Name{}, refuse(ReasonMalformed, "%d URIs, want 1", len(cert.URIs))

@@ -10,26 +10,25 @@ import (
 	"strings"
 )
 
-// RevokedMax bounds the entries of a list of revoked certificates: those that have expired need not be on it.
+// RevokedMax is the maximum number of entries in a revocation list. Expired certificates need not be listed.
 const RevokedMax = 4096
 
 const fingerprintPrefix = "sha256:"
 
-// revocations are the certificates that are refused although they are valid: as [Serial] and [Fingerprint] say them.
+// revocations is the set of revoked certificates, keyed by [Serial] or [Fingerprint].
 type revocations map[string]bool
 
-// Serial returns the serial number of a certificate, as a list of revoked ones has it: hexadecimal.
+// Serial returns a certificate's serial number in hexadecimal, as used in revocation lists.
 func Serial(cert *x509.Certificate) string { return cert.SerialNumber.Text(16) }
 
-// Fingerprint returns the fingerprint of a certificate, as a list of revoked ones may have it: "sha256:" and the
-// hash of its DER form, hexadecimal.
+// Fingerprint returns "sha256:" and the hexadecimal hash of a certificate's DER encoding, as used in revocation lists.
 func Fingerprint(cert *x509.Certificate) string {
 	sum := sha256.Sum256(cert.Raw)
 	return fingerprintPrefix + hex.EncodeToString(sum[:])
 }
 
-// parseRevoked reads a list: a serial number or a fingerprint a line; colons, empty lines and what follows a # are
-// left out.
+// parseRevoked parses a revocation list with one serial number or fingerprint per line. It ignores colons, empty lines
+// and # comments.
 func parseRevoked(text []byte) (revocations, error) {
 	r := revocations{}
 	for number, line := range bytes.Split(text, []byte("\n")) {
@@ -63,7 +62,7 @@ func (r revocations) add(entry string) error {
 	return nil
 }
 
-// parseSerial returns a serial number as [Serial] writes it.
+// parseSerial normalizes a serial number to the format of [Serial].
 func parseSerial(entry string) (string, error) {
 	digits := strings.ReplaceAll(entry, ":", "")
 	serial, ok := new(big.Int).SetString(digits, 16)

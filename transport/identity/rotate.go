@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// fileChange is a file of a folder that is written or replaced, at once for whoever reads it.
+// fileChange is an atomic write of one file.
 type fileChange struct {
 	what, name string
 	data       []byte
@@ -22,8 +22,8 @@ func (c fileChange) apply() error {
 	return nil
 }
 
-// Rotate makes a new authority, which issues from now on; the old one stays trusted until DropOld. The key of the old
-// one is kept under another name. A crash at any moment leaves a folder that has one of the two and can be rotated.
+// Rotate creates a new CA that signs all later certificates. The old CA stays trusted until DropOld, and its key is
+// kept under another name. After a crash, the directory holds one of the two CAs and can be rotated again.
 func (f *Folder) Rotate(lifetime time.Duration) error {
 	next, err := NewAuthorityFor(f.Cluster(), ValidFor(lifetime))
 	if err != nil {
@@ -57,8 +57,8 @@ func (f *Folder) Rotate(lifetime time.Duration) error {
 	return nil
 }
 
-// rotation returns what is written, in this order, to make next the authority. The folder's authority is the one of
-// ca.crt that ca.key is of, and after each change there is one.
+// rotation returns the ordered writes that make next the CA. After each write, ca.crt contains a certificate that
+// matches ca.key.
 func (f *Folder) rotation(next *Authority) ([]fileChange, error) {
 	oldKey, err := encodeKey(f.authority.key)
 	if err != nil {

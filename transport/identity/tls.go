@@ -7,24 +7,24 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// sessionsMax bounds the sessions that are kept to be resumed.
+// sessionsMax limits the number of cached TLS sessions.
 const sessionsMax = 1024
 
-// TLSOptions say what a configuration is for.
+// TLSOptions holds the parameters for ServerTLS and ClientTLS.
 type TLSOptions struct {
-	// Protocol is the ALPN name of what is spoken. Required.
+	// Protocol is the ALPN protocol name. Required.
 	Protocol string
-	// Resumption lets a peer that was connected before come back with a ticket, which saves the signatures of a
-	// handshake. All of its certificate is checked again, and tickets of another process, or from before the
-	// certificates changed, are void. There is never any early data. Default: every handshake is a full one.
+	// Resumption enables session tickets, which save a returning peer the signatures of a full handshake. Its certificate
+	// is still verified. Tickets from another process, or from before the certificates changed, are invalid. Early data is
+	// never used. Default: full handshakes only.
 	Resumption bool
-	// Refused, when not nil, hears of each handshake that the accepting side refuses because of the certificate, for
-	// transports that do not learn of it otherwise. It is called concurrently and must not block.
+	// Refused, if not nil, is called when the server refuses a client's certificate. It is for transports that cannot
+	// otherwise observe this. It is called concurrently and must not block.
 	Refused func(remote net.Addr, err error)
 }
 
-// ServerTLS returns the configuration of the accepting side: it wants a certificate of any node of the cluster, and
-// leaves it to the caller to ask which one with [PeerOf].
+// ServerTLS returns the server configuration. It accepts the certificate of any node in the cluster; use [PeerOf] to
+// get the node ID.
 func (id *Identity) ServerTLS(o TLSOptions) *tls.Config {
 	config := id.serverTLS(o, nil)
 	config.GetConfigForClient = func(hello *tls.ClientHelloInfo) (*tls.Config, error) {
@@ -37,14 +37,14 @@ func (id *Identity) ServerTLS(o TLSOptions) *tls.Config {
 	return config
 }
 
-// serverTLS returns the configuration as of now, for one connection.
+// serverTLS returns the current configuration, for one connection.
 func (id *Identity) serverTLS(o TLSOptions, remote net.Addr) *tls.Config {
 	now := id.current.Load()
 	config := now.baseTLS(o)
 	if o.Resumption {
 		config.SetSessionTicketKeys([][32]byte{now.ticketKey})
 	}
-	// VerifyConnection refuses whoever shows none, so that it is counted like the others.
+	// VerifyConnection refuses a client without a certificate, so that this is counted like other refusals.
 	config.ClientAuth = tls.RequestClientCert
 	config.VerifyConnection = func(state tls.ConnectionState) error {
 		_, err := id.verifyPeer(state.PeerCertificates)
@@ -59,15 +59,15 @@ func (id *Identity) serverTLS(o TLSOptions, remote net.Addr) *tls.Config {
 	return config
 }
 
-// ClientTLS returns the configuration of the dialing side for one connection: it wants the certificate of that peer.
+// ClientTLS returns the client configuration for one connection. It accepts only the certificate of peer.
 func (id *Identity) ClientTLS(o TLSOptions, peer raft.NodeID) *tls.Config {
 	now := id.current.Load()
 	config := now.baseTLS(o)
 	if o.Resumption {
 		config.ClientSessionCache = &sessionCache{of: now, peer: peer}
 	}
-	// Names of hosts are not part of an identity, so the default check cannot be used: VerifyConnection checks the
-	// chain, the use, the cluster and the node instead, on every connection.
+	// Host names are not part of an identity, so the default verification does not apply. VerifyConnection checks the
+	// chain, key usage, cluster and node on every connection instead.
 	config.InsecureSkipVerify = true
 	config.VerifyConnection = func(state tls.ConnectionState) error {
 		node, err := id.verifyPeer(state.PeerCertificates)
@@ -88,19 +88,19 @@ func (s *state) baseTLS(o TLSOptions) *tls.Config {
 		Certificates:           []tls.Certificate{s.pair},
 		NextProtos:             []string{o.Protocol},
 		SessionTicketsDisabled: !o.Resumption,
-		// Records of full size from the start: the peer waits for whole frames anyway.
+		// Use full-size records from the start, because the peer waits for whole frames anyway.
 		DynamicRecordSizingDisabled: true,
 	}
 }
 
-// sessionCache keeps the newest session with one peer, whatever the name that it was dialed by.
+// sessionCache keeps the newest session with one peer, regardless of the address dialed.
 type sessionCache struct {
 	of   *state
 	peer raft.NodeID
 }
 
-// Get implements tls.ClientSessionCache. A ticket is used once, so that connections cannot be linked by it, and one
-// that the peer would refuse does not keep this node out.
+// Get implements tls.ClientSessionCache. Each ticket is used once, so that it cannot link connections, and a ticket
+// that the peer refuses cannot lock this node out.
 func (c *sessionCache) Get(string) (*tls.ClientSessionState, bool) {
 	c.of.mu.Lock()
 	defer c.of.mu.Unlock()
@@ -122,8 +122,8 @@ func (c *sessionCache) Put(_ string, session *tls.ClientSessionState) {
 	}
 }
 
-// PeerOf returns the node that the peer's certificate names. The connection must have been made with a
-// configuration of this package, which has checked it.
+// PeerOf returns the node ID in the peer's certificate. It does not verify the certificate, so the connection must use
+// a configuration from this package.
 func PeerOf(state tls.ConnectionState) (raft.NodeID, error) {
 	if len(state.PeerCertificates) == 0 {
 		return raft.None, refuse(ReasonNone, "the peer presented none")

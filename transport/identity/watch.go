@@ -18,17 +18,17 @@ const (
 	RereadIntervalMax = 24 * time.Hour
 )
 
-// ErrNoFiles says that an identity is of no files that could be read again.
+// ErrNoFiles means that the identity has no files to reload.
 var ErrNoFiles = errors.New("identity was not loaded from files")
 
-// Options say where an identity comes from. The zero value of a field means its default.
+// Options configure Open. A zero field means its default.
 type Options struct {
-	// Files are where it is. Required.
+	// Files holds the paths of the identity files. Required.
 	Files Files
-	// RereadInterval is how often the files are read again, 10ms to 24h. Lower, a new or a revoked certificate counts
-	// sooner, and a few small files are read more often. Default 2s.
+	// RereadInterval is the time between reloads, from 10ms to 24h. A lower value applies renewals and revocations sooner,
+	// but reads a few small files more often. Default 2s.
 	RereadInterval time.Duration
-	// Logger takes what happens to the certificates; nil discards it.
+	// Logger receives certificate events; nil discards them.
 	Logger *slog.Logger
 }
 
@@ -39,7 +39,7 @@ func (o Options) WithDefaults() Options {
 	return o
 }
 
-// Validate returns all faults of options that have their defaults.
+// Validate returns all validation errors. Call it on the result of WithDefaults.
 func (o Options) Validate() error {
 	var f valid.Faults
 	f.Check(o.Files.Authority != "", "Files.Authority is empty: want a file")
@@ -50,7 +50,7 @@ func (o Options) Validate() error {
 	return f.Err()
 }
 
-// source is where an identity comes from.
+// source reloads an identity from its files.
 type source struct {
 	options Options
 	stop    chan struct{}
@@ -60,26 +60,26 @@ type source struct {
 	rereads, failed atomic.Uint64
 
 	mu   sync.Mutex
-	used contents // that the identity is made of
+	used contents // contents behind the current state
 	pendingReload
 
-	warned time.Time // of run only
+	warned time.Time // accessed only by warn
 }
 
-// doubts are other contents than those in use.
+// pendingReload tracks file contents that differ from those in use.
 type pendingReload struct {
-	// broken could not be used, and were seen that often; broke says why, once they were judged.
+	// broken holds unusable contents, and sightings counts how often they were read. broke is the error, once reported.
 	broken    contents
 	sightings int
 	broke     error
-	// shorter are contents whose list of revoked certificates has lost entries, seen once; nil when there are none.
+	// shorter holds contents, read once so far, whose revocation list has lost entries. It is nil otherwise.
 	shorter *contents
 }
 
-// Open reads an identity from files and rereads them until Close: changed ones count from the next handshake on. What
-// cannot be used is logged and counted, and the identity stays what it was. The files are read as a whole instead of
-// watched or asked for on a signal: that works wherever the files are, is not deceived by times of modification
-// that are kept or coarse, and does not depend on anybody who knows all processes.
+// Open loads an identity from files and reloads it until Close. Changes apply from the next handshake. Unusable files
+// are logged and counted, and leave the identity unchanged. Open polls the contents instead of using file notifications
+// or signals: this works on any file system, does not rely on preserved or coarse modification times, and does not
+// require a tool that knows all processes.
 func Open(o Options) (*Identity, error) {
 	o = o.WithDefaults()
 	if err := o.Validate(); err != nil {
@@ -95,7 +95,7 @@ func Open(o Options) (*Identity, error) {
 	return id, nil
 }
 
-// Close ends the rereading and returns when it has ended. The identity can still be used.
+// Close stops reloading and waits for the goroutine to exit. The identity remains usable.
 func (id *Identity) Close() error {
 	if s := id.source; s != nil {
 		s.stopped.Do(func() { close(s.stop) })
@@ -119,8 +119,8 @@ func (s *source) run(id *Identity) {
 	}
 }
 
-// Reread reads the files now, whenever they are read by themselves. It reports whether they have changed, and returns
-// why they cannot be used, or not yet.
+// Reread reloads the files immediately. It reports whether the identity changed. The error explains why the files are
+// unusable, or not applied yet.
 func (id *Identity) Reread() (changed bool, err error) {
 	if id.source == nil {
 		return false, ErrNoFiles
@@ -128,16 +128,16 @@ func (id *Identity) Reread() (changed bool, err error) {
 	return id.source.reread(id, true)
 }
 
-// errShorter says that a list of revoked certificates has lost entries, and may be about to get them back.
+// errShorter means that the revocation list has lost entries, possibly because it is being rewritten.
 var errShorter = errors.New("the list of revoked certificates has lost entries: the change takes effect if the next " +
 	"reload confirms it")
 
-// errVanished says that a list of revoked certificates is gone, which says nothing about who may connect.
+// errVanished means that the revocation list is missing, so it is unknown which certificates are revoked.
 var errVanished = errors.New("the list of revoked certificates is missing: use an empty file if none is revoked")
 
-// reread makes the identity what the files say, if that has changed. Files that cannot be used are judged at once or
-// when they are seen for the second time: they may be about to be replaced one after the other. For the same reason a
-// list of revoked certificates that has lost entries counts only when it is seen for the second time, at once or not.
+// reread reloads the identity if the files have changed. Unless atOnce is set, unusable files are reported only on the
+// second read, because they may be partly replaced. For the same reason, a revocation list that has lost entries is
+// applied only on the second read, regardless of atOnce.
 func (s *source) reread(id *Identity, atOnce bool) (changed bool, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -154,7 +154,7 @@ func (s *source) reread(id *Identity, atOnce bool) (changed bool, err error) {
 	}
 	lost := 0
 	if err == nil {
-		was, _ := parseRevoked(s.used.revoked) // it was used
+		was, _ := parseRevoked(s.used.revoked) // parsed successfully before
 		if lost = was.lost(next.revoked); lost > 0 && (s.shorter == nil || !s.shorter.equal(c)) {
 			s.pendingReload = pendingReload{shorter: &c}
 			return false, errShorter
@@ -181,7 +181,7 @@ func (s *source) reread(id *Identity, atOnce bool) (changed bool, err error) {
 	return false, err
 }
 
-// judge counts contents that cannot be used, once each. s.mu is held.
+// reportBroken logs and counts each version of unusable contents once. s.mu must be held.
 func (s *source) reportBroken(id *Identity, c contents, err error, atOnce bool) {
 	if s.sightings == 0 || !s.broken.equal(c) {
 		s.broken, s.sightings, s.broke = c, 0, nil
@@ -194,9 +194,9 @@ func (s *source) reportBroken(id *Identity, c contents, err error, atOnce bool) 
 	s.options.Logger.Error("cannot load the new certificates; keeping the old ones", "node", uint64(id.node), "err", err)
 }
 
-// usable returns what the identity becomes with those contents, or why it cannot. It applies every check of startup,
-// with one exception: a node whose current certificate is revoked has no working one to keep, and still needs the list
-// of revoked certificates to refuse other peers. id.changing is held.
+// usable validates c and returns the resulting state. It applies all startup checks, with one exception: a node whose
+// current certificate is revoked has no working one to keep, and still needs the revocation list to refuse other peers.
+// id.changing must be held.
 func (s *source) usable(id *Identity, c contents) (*state, error) {
 	if c.revoked == nil && len(s.used.revoked) > 0 {
 		return nil, fmt.Errorf("%s: %w", s.options.Files.Revoked, errVanished)
@@ -222,10 +222,10 @@ func (s *source) usable(id *Identity, c contents) (*state, error) {
 	return next, nil
 }
 
-// warnInterval is how often it is said that a certificate ends soon.
+// warnInterval is the minimum time between expiry warnings.
 const warnInterval = 12 * time.Hour
 
-// warn says that the node's certificate ends soon: in the last tenth of its life, or that it has ended.
+// warn logs a warning if the node's certificate has expired or is in the last tenth of its lifetime.
 func (s *source) warn(id *Identity) {
 	leaf := id.current.Load().pair.Leaf
 	left := time.Until(leaf.NotAfter)
@@ -237,24 +237,24 @@ func (s *source) warn(id *Identity) {
 		"node", uint64(id.node), "not_after", leaf.NotAfter, "left", left.Round(time.Second).String())
 }
 
-// Status is what an identity is now.
+// Status describes the current state of an identity.
 type Status struct {
 	Name   string `json:"name"`
 	Serial string `json:"serial"`
-	// NotBefore and NotAfter are when the certificate is valid.
+	// NotBefore and NotAfter delimit the certificate's validity period.
 	NotBefore time.Time `json:"not_before"`
 	NotAfter  time.Time `json:"not_after"`
-	// Authorities are the fingerprints of those that are trusted, and Revoked the number of certificates that are not.
+	// Authorities lists the fingerprints of the trusted CAs. Revoked is the length of the revocation list.
 	Authorities []string `json:"authorities"`
 	Revoked     int      `json:"revoked"`
-	// Rereads counts the changes that were taken over from the files, RereadsFailed those that could not be used; Broken
-	// says why the files as they are now cannot.
+	// Rereads counts successful reloads, and RereadsFailed counts failed ones. Broken explains why the current files are
+	// unusable.
 	Rereads       uint64 `json:"rereads"`
 	RereadsFailed uint64 `json:"rereads_failed"`
 	Broken        string `json:"broken,omitempty"`
 }
 
-// Status returns what the identity is now.
+// Status returns the identity's current state.
 func (id *Identity) Status() Status {
 	now := id.current.Load()
 	s := Status{

@@ -10,23 +10,23 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// doorway bounds the accepted connections: those of one address, and those that are not greeted yet.
+// connLimiter limits inbound connections per address, and pending handshakes.
 //
-// A quarter of the greetings is kept for addresses where a peer is: one of SetPeers that is named by its IP address, or
-// one that is connected. Strangers cannot hold it, however many addresses they have.
+// A quarter of the handshake slots is reserved for IP addresses that were passed to SetPeers or have an established
+// connection. Unauthenticated peers cannot take these slots, however many addresses they use.
 type connLimiter struct {
-	// hosts are the IP addresses among those of SetPeers; replaced, never changed.
+	// hosts is the copy-on-write set of the IP addresses passed to SetPeers.
 	hosts atomic.Pointer[map[netip.Addr]bool]
 
-	mu               sync.Mutex // the last to be locked
+	mu               sync.Mutex // last in the lock order
 	handshakes, most int
 	addressCounts    map[netip.Addr]addressCounts
 }
 
-// visitors are the connections of one address. There are entries only for those that have any.
+// addressCounts counts the connections of one address. Addresses without connections have no entry.
 type addressCounts struct{ connections, handshakes int }
 
-// Visit is one accepted connection, greeted or not. Its methods are called by one goroutine at a time.
+// Visit tracks one inbound connection, before and after its handshake. It is not safe for concurrent use.
 type Visit struct {
 	limiter *connLimiter
 	address netip.Addr
@@ -34,8 +34,8 @@ type Visit struct {
 	left    bool
 }
 
-// Enter counts an accepted connection, or refuses it (RefusedCrowd, RefusedAddressCrowd). The caller calls Leave when
-// it ended.
+// Enter counts an inbound connection, or refuses it (RefusedCrowd, RefusedAddressCrowd). The caller must call Leave
+// when the connection closes.
 func (n *Node) Enter(remote net.Addr) (*Visit, error) {
 	return n.limiter.enter(addressOf(remote), &n.options)
 }
@@ -62,16 +62,16 @@ func (d *connLimiter) enter(address netip.Addr, o *transport.Options) (*Visit, e
 	return &Visit{limiter: d, address: address}, nil
 }
 
-// strangersMax is how many greetings there may be when the next is of an address where no peer is known.
+// unknownHandshakesMax returns the number of pending handshakes at which addresses without a known peer are refused.
 func unknownHandshakesMax(o *transport.Options) int { return o.GreetingsMax - o.GreetingsMax/4 }
 
-// expects reports whether a peer of SetPeers is at that address.
+// expects reports whether a configured peer has this address.
 func (d *connLimiter) expects(address netip.Addr) bool {
 	hosts := d.hosts.Load()
 	return hosts != nil && (*hosts)[address]
 }
 
-// expect replaces the addresses of SetPeers, of which only IP addresses count.
+// expect replaces the addresses of the configured peers. It ignores host names.
 func (d *connLimiter) expect(addresses map[raft.NodeID]string) {
 	hosts := make(map[netip.Addr]bool, len(addresses))
 	for _, address := range addresses {
@@ -82,7 +82,7 @@ func (d *connLimiter) expect(addresses map[raft.NodeID]string) {
 	d.hosts.Store(&hosts)
 }
 
-// Greeted says that the greeting ended well.
+// Greeted records that the handshake succeeded.
 func (v *Visit) Greeted() {
 	if v.greeted || v.left {
 		return
@@ -91,7 +91,7 @@ func (v *Visit) Greeted() {
 	v.limiter.change(v.address, 0, -1)
 }
 
-// Leave says that the connection ended.
+// Leave records that the connection closed.
 func (v *Visit) Leave() {
 	if v.left {
 		return
@@ -121,7 +121,7 @@ func (d *connLimiter) count() (handshakes, most int) {
 	return d.handshakes, d.most
 }
 
-// addressOf returns the IP address of a remote end, as it counts, or the zero value of one that has none.
+// addressOf returns the limit key for remote, or the zero value if remote has no IP address.
 func addressOf(remote net.Addr) netip.Addr {
 	switch remote := remote.(type) {
 	case *net.TCPAddr:
@@ -133,8 +133,8 @@ func addressOf(remote net.Addr) netip.Addr {
 	}
 }
 
-// shareOf returns the address that counts in the place of another: of IPv6 a network of 64 bits, which whoever has one
-// address of it has as a whole.
+// limitKey returns the address against which a connection is counted. For IPv6 that is the /64 prefix, because one host
+// typically controls all of it.
 func limitKey(address netip.Addr) netip.Addr {
 	address = address.Unmap().WithZone("")
 	if address.Is6() {

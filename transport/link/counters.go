@@ -6,7 +6,7 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// counters are the live form of transport.Metrics.
+// counters holds the atomic counters behind transport.Metrics.
 type counters struct {
 	lanes       [transport.LaneCount]laneCounters
 	connects    atomic.Uint64
@@ -19,7 +19,7 @@ type counters struct {
 	refusedBy   [transport.RefusalCount]atomic.Uint64
 }
 
-// laneCounters keep what a sender writes apart from what a receiver writes, on different cache lines.
+// laneCounters keeps send and receive counters on separate cache lines.
 type laneCounters struct {
 	messagesSent, bytesSent, framesSent atomic.Uint64
 	_                                   [40]byte
@@ -40,12 +40,12 @@ func (l *laneCounters) received(messages, bytes int) {
 	l.framesReceived.Add(1)
 }
 
-// TimesRefused returns how often peers refused this node for reason. It is one atomic load, for those who look often.
+// TimesRefused returns how often peers refused this node for reason. It costs one atomic load, so it can be polled.
 func (n *Node) TimesRefused(reason transport.Refusal) uint64 {
 	return n.counters.refusedBy[reason].Load()
 }
 
-// Metrics returns a snapshot. Its fields are not read at one instant.
+// Metrics returns the current counters. They are not read atomically as a group.
 func (n *Node) Metrics() transport.Metrics {
 	c := &n.counters
 	m := transport.Metrics{

@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/transport/wire"
 )
 
-// rivalsMax bounds the processes that are remembered of one peer.
+// duplicatesMax limits the duplicate processes recorded per peer.
 const duplicatesMax = 4
 
 // refusalHold is how long a refusal stays in effect unless it is repeated. A refused process that is alive is refused
@@ -16,9 +16,8 @@ func (n *Node) refusalHold() time.Duration {
 	return 2*refusedPause + attemptRoundTrips*n.options.RoundTripMax
 }
 
-// process is one process that calls itself a peer, as its greetings tell. A process that reconnects says the same
-// again; one that was started again has another instance, and a later incarnation unless its disk went back or was
-// copied.
+// process identifies a peer's process by its handshake. The values are stable across reconnects. A restarted process
+// has a new instance, and a higher incarnation unless its disk was rolled back or copied.
 type process struct {
 	incarnation, instance uint64
 	address               string
@@ -28,15 +27,15 @@ func processOf(h wire.Hello) process {
 	return process{incarnation: h.Incarnation, instance: h.Instance, address: h.Address}
 }
 
-// rival is a process that was refused because another one of the same incarnation was alive.
+// duplicateProcess is a process that was refused because another one with the same incarnation was running.
 type duplicateProcess struct {
 	process
 	refused time.Time
 }
 
-// checkDuplicate returns why by may not be connected, or nil: another process of the same incarnation is connected, or
-// was refused for the same reason lately. It cannot be known which of them is the node, so both are refused, until only
-// one is left to dial or a newer incarnation comes. p.mu is held.
+// checkDuplicate refuses by if another process with the same incarnation is connected, or was recently refused as a
+// duplicate. There is no way to tell which one is the real node, so both are refused until only one still dials or a
+// newer incarnation connects. p.mu must be held.
 func (p *Peer) checkDuplicate(by process) error {
 	now := time.Now()
 	var kept []duplicateProcess
@@ -72,7 +71,7 @@ func (p *Peer) checkDuplicate(by process) error {
 		p.id, by.incarnation, by.address, other.address)
 }
 
-// note remembers that a process was refused. p.mu is held.
+// note records that a process was refused. p.mu must be held.
 func (p *Peer) note(who process, now time.Time) {
 	for i := range p.duplicates {
 		if p.duplicates[i].process == who {
@@ -86,7 +85,7 @@ func (p *Peer) note(who process, now time.Time) {
 	p.duplicates = append(p.duplicates, duplicateProcess{process: who, refused: now})
 }
 
-// processes returns those that are connected, in either direction. p.mu is held.
+// processes returns the processes that are connected in either direction. p.mu must be held.
 func (p *Peer) processes() []process {
 	var all []process
 	for lane, in := range p.incoming {
@@ -100,7 +99,7 @@ func (p *Peer) processes() []process {
 	return all
 }
 
-// disconnect ends the connections from and to the incarnations that are meant. p.mu is held.
+// disconnect closes the inbound and outbound connections whose incarnation satisfies meant. p.mu must be held.
 func (p *Peer) disconnect(meant func(incarnation uint64) bool) {
 	for i, in := range p.incoming {
 		if in != nil && meant(in.incarnation) {
@@ -111,19 +110,19 @@ func (p *Peer) disconnect(meant func(incarnation uint64) bool) {
 	}
 	for _, s := range p.senders {
 		if out := s.out; out != nil && meant(out.Incarnation()) {
-			p.node.Go(func() { _ = out.Close() }) // may block a little; run notices by Done
+			p.node.Go(func() { _ = out.Close() }) // may block briefly; run observes Done
 		}
 	}
 }
 
-// foreign reports whether a process says that it is of another cluster: it is no second process of a peer, whatever its
-// id, and for Options.Admit to refuse.
+// foreign reports whether by names another cluster ID. Such a process is not a duplicate of a peer, even if it has the
+// same node ID. Options.Admit is responsible for refusing it.
 func (n *Node) foreign(by transport.Standing) bool {
 	own := n.standing().ClusterID
 	return own != 0 && by.ClusterID != 0 && own != by.ClusterID
 }
 
-// checkProcess is checkDuplicate for the node that sent h, when it is a peer already.
+// checkProcess calls checkDuplicate for the sender of h, if it is already a peer.
 func (n *Node) checkProcess(h wire.Hello) error {
 	p := n.Peer(h.From)
 	if p == nil || n.foreign(h.Standing) {
@@ -134,7 +133,7 @@ func (n *Node) checkProcess(h wire.Hello) error {
 	return p.checkDuplicate(processOf(h))
 }
 
-// answers is checkDuplicate for a peer that this node dialed, and remembers who answered.
+// answers calls checkDuplicate for a peer that this node dialed, and records the process that replied.
 func (n *Node) answers(w wire.Welcome) error {
 	p := n.Peer(w.Node)
 	if p == nil || n.foreign(w.Standing) {

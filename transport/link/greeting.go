@@ -13,7 +13,7 @@ import (
 	"github.com/raftmark/raftmark/transport/wire"
 )
 
-// Hello returns what this node says first on a connection to peer.
+// Hello returns this node's handshake for a connection to peer.
 func (n *Node) Hello(peer raft.NodeID, lane transport.Lane) wire.Hello {
 	return wire.Hello{
 		Head: wire.OwnHead(), Lane: lane, From: n.options.Self, To: peer,
@@ -30,8 +30,8 @@ func (n *Node) standing() transport.Standing {
 	return n.options.Standing()
 }
 
-// Greet introduces this node on a connection that it dialed and returns the peer's incarnation. The caller bounds the
-// time. An error that wraps *transport.RefusedError was the peer's, or this node's, decision.
+// Greet performs the handshake on an outbound connection and returns the peer's incarnation. The caller must set a
+// deadline. If either side refuses the connection, the error wraps a *transport.RefusedError.
 func (n *Node) Greet(conn io.ReadWriter, peer raft.NodeID, lane transport.Lane) (incarnation uint64, err error) {
 	hello := wire.AppendFrame(nil, wire.KindHello, n.Hello(peer, lane).Append(nil))
 	if _, err := conn.Write(hello); err != nil {
@@ -50,13 +50,13 @@ func (n *Node) Greet(conn io.ReadWriter, peer raft.NodeID, lane transport.Lane) 
 	}
 	err = n.CheckWelcome(w, peer)
 	if transport.OwnReasonOf(err) != transport.RefusedNone {
-		_ = n.WriteWelcome(conn, err) // so that the peer knows why; it may be gone
+		_ = n.WriteWelcome(conn, err) // best effort: tell the peer the reason
 	}
 	return w.Incarnation, err
 }
 
-// refusedByTLS recognizes that the peer ended the connection because of this node's certificate: the dialer's
-// handshake is over before the accepter has seen it. Other errors it returns as they are.
+// refusedByTLS converts a TLS alert into a refusal of this node's certificate. The alert arrives on a read, because the
+// client's TLS handshake completes before the server verifies the certificate. Other errors are returned unchanged.
 func (n *Node) refusedByTLS(err error, peer raft.NodeID) error {
 	var alert *net.OpError
 	if errors.As(err, &alert) && alert.Op == "remote error" {
@@ -65,8 +65,7 @@ func (n *Node) refusedByTLS(err error, peer raft.NodeID) error {
 	return err
 }
 
-// CheckWelcome returns why this node and the one that sent w do not talk to each other, or nil. Either side may have
-// refused, which is counted.
+// CheckWelcome checks a handshake reply. It counts and returns a refusal by either side.
 func (n *Node) CheckWelcome(w wire.Welcome, peer raft.NodeID) error {
 	if w.Refusal != transport.RefusedNone {
 		return n.RefusedBy(peer, w.Refusal)
@@ -76,7 +75,7 @@ func (n *Node) CheckWelcome(w wire.Welcome, peer raft.NodeID) error {
 	return err
 }
 
-// acceptWelcome returns why this node does not want to talk to the node that sent w, or nil.
+// acceptWelcome returns an error if this node refuses the sender of w.
 func (n *Node) acceptWelcome(w wire.Welcome, peer raft.NodeID) error {
 	if err := checkHead(w.Head); err != nil {
 		return err
@@ -96,7 +95,7 @@ func (n *Node) acceptWelcome(w wire.Welcome, peer raft.NodeID) error {
 	})
 }
 
-// checkHead returns why this node cannot talk to one that greets with that head, or nil.
+// checkHead returns an error if h has an incompatible protocol version or requires an unknown feature.
 func checkHead(h wire.Head) error {
 	own := wire.OwnHead()
 	if _, ok := own.Common(h); !ok {
@@ -111,7 +110,7 @@ func checkHead(h wire.Head) error {
 	return nil
 }
 
-// askAdmit asks Options.Admit.
+// askAdmit calls Options.Admit, if set, and converts its error into a refusal.
 func (n *Node) askAdmit(g transport.Greeting) error {
 	if n.options.Admit == nil {
 		return nil
@@ -123,8 +122,8 @@ func (n *Node) askAdmit(g transport.Greeting) error {
 	return transport.Refused(transport.RefusedDisk, "node %d with disk %016x: %v", g.Node, g.Disk, err)
 }
 
-// CheckHello returns why this node does not want to talk to the node that sent h, or nil. authenticated is the node
-// that the connection's certificate names, or raft.None without one.
+// CheckHello returns an error if this node refuses the sender of h. authenticated is the node ID in the connection's
+// certificate, or raft.None if there is none.
 func (n *Node) CheckHello(h wire.Hello, authenticated raft.NodeID) error {
 	if err := checkHead(h.Head); err != nil {
 		return err
@@ -169,7 +168,7 @@ func (n *Node) ReadHello(r *wire.Reader, authenticated raft.NodeID) (wire.Hello,
 	return h, n.CheckHello(h, authenticated)
 }
 
-// Welcome returns the answer to a hello: the reason of the refusal when err has one.
+// Welcome returns the handshake reply, including the refusal reason in err, if any.
 func (n *Node) Welcome(err error) wire.Welcome {
 	return wire.Welcome{
 		Head: wire.OwnHead(), Refusal: transport.OwnReasonOf(err), Node: n.options.Self,
@@ -179,7 +178,7 @@ func (n *Node) Welcome(err error) wire.Welcome {
 	}
 }
 
-// WriteWelcome writes it. The dialer does so too, when it refuses the accepter.
+// WriteWelcome writes the handshake reply. A dialer also calls it to refuse the accepting node.
 func (n *Node) WriteWelcome(w io.Writer, err error) error {
 	if _, err := w.Write(wire.AppendFrame(nil, wire.KindWelcome, n.Welcome(err).Append(nil))); err != nil {
 		return fmt.Errorf("write handshake reply: %w", err)
@@ -187,8 +186,8 @@ func (n *Node) WriteWelcome(w io.Writer, err error) error {
 	return nil
 }
 
-// Guard looks after a connection of TLS: when the certificate of its peer has expired or was revoked, that is
-// counted as a refusal, and end is called. The caller calls release when the connection has ended.
+// Guard monitors a TLS connection. When the peer's certificate expires or is revoked, it counts a refusal and calls
+// end. The caller must call release when the connection closes.
 func (n *Node) Guard(connection tls.ConnectionState, remote string, end func()) (release func()) {
 	return n.options.Identity.Guard(connection, func(err error) {
 		n.Refuse(transport.RefuseIdentity(err), remote)
@@ -196,7 +195,7 @@ func (n *Node) Guard(connection tls.ConnectionState, remote string, end func()) 
 	})
 }
 
-// refusalOf gives an error of reading frames its reason; others it returns as they are.
+// refusalOf converts a version, format or timeout error into a refusal. Other errors are returned unchanged.
 func refusalOf(err error) error {
 	switch {
 	case errors.Is(err, wire.ErrVersion):

@@ -12,15 +12,15 @@ import (
 	"github.com/raftmark/raftmark/transport/wire"
 )
 
-// members are the peers of a node, which may change while it runs.
+// members holds a node's peers, which may change at run time.
 //
-// Invariant: a peer is in the table exactly from before its senders start until it is stopped.
+// Invariant: a peer is added to the table before its senders start, and stays there until it is stopped.
 type members struct {
-	// table is replaced, never changed: Send reads it without a lock.
+	// table is copy-on-write, so that Send can read it without a lock.
 	table atomic.Pointer[map[raft.NodeID]*Peer]
 
-	mu sync.Mutex // before that of any peer
-	// addresses and removedUpTo are as SetPeers was told.
+	mu sync.Mutex // acquired before any Peer.mu
+	// addresses and removedUpTo are the arguments of the latest SetPeers.
 	addresses   map[raft.NodeID]string
 	removedUpTo raft.NodeID
 }
@@ -32,12 +32,12 @@ func (m *members) load() map[raft.NodeID]*Peer {
 	return nil
 }
 
-// Peer returns the peer of that id, learned or not, or nil.
+// Peer returns the configured or learned peer with the given ID, or nil.
 func (n *Node) Peer(id raft.NodeID) *Peer { return n.members.load()[id] }
 
-// SetPeers replaces the peers, at any time: those that are new are dialed, those that moved are dialed at their new
-// address, the others are disconnected, but for learned ones that were not removed. The nodes up to removedUpTo that
-// are not among the addresses were removed, and are refused.
+// SetPeers replaces the configured peers, and may be called at any time. New peers are dialed, and moved peers are
+// redialed. All others are disconnected, except learned peers that were not removed. IDs up to removedUpTo that are not
+// in addresses count as removed, and are refused.
 func (n *Node) SetPeers(addresses map[raft.NodeID]string, removedUpTo raft.NodeID) error {
 	options := n.options
 	options.Peers = addresses
@@ -57,7 +57,7 @@ func (n *Node) SetPeers(addresses map[raft.NodeID]string, removedUpTo raft.NodeI
 	return nil
 }
 
-// arrange makes the table what addresses and removedUpTo say. members.mu is held.
+// arrange updates the table to match addresses and removedUpTo. members.mu must be held.
 func (n *Node) arrange() {
 	m := &n.members
 	table := make(map[raft.NodeID]*Peer, len(m.addresses))
@@ -89,7 +89,7 @@ func (n *Node) arrange() {
 	}
 }
 
-// checkMember returns why the node that sent h is no peer and would not be learned, or nil.
+// checkMember returns an error if the sender of h is not a peer and cannot be learned.
 func (n *Node) checkMember(h wire.Hello) error {
 	n.members.mu.Lock()
 	defer n.members.mu.Unlock()
@@ -97,7 +97,7 @@ func (n *Node) checkMember(h wire.Hello) error {
 	return err
 }
 
-// CheckStale returns why Admit would refuse the incarnation of h, or nil.
+// CheckStale returns an error if Admit would refuse the incarnation of h as stale.
 func (n *Node) CheckStale(h wire.Hello) error {
 	p := n.Peer(h.From)
 	if p == nil {
@@ -108,8 +108,8 @@ func (n *Node) CheckStale(h wire.Hello) error {
 	return p.checkStale(h.Incarnation)
 }
 
-// peerOf returns the peer that sent h. When it is none and may be learned, both peers are nil, or the second is the one
-// that must be forgotten for it. members.mu is held.
+// peerOf returns the peer that sent h. If the sender is not a peer but can be learned, p is nil, and instead is the
+// learned peer to evict for it, if any. members.mu must be held.
 func (n *Node) peerOf(h wire.Hello) (p, instead *Peer, err error) {
 	if p := n.Peer(h.From); p != nil {
 		return p, nil, nil
@@ -147,8 +147,8 @@ func (n *Node) peerOf(h wire.Hello) (p, instead *Peer, err error) {
 	}
 }
 
-// Admit registers an accepted connection from the node that sent h, which close ends. The node becomes a learned peer
-// when it is none yet. The caller checked h before, and calls leave once when the connection ended.
+// Admit registers an inbound connection from the sender of h, which becomes a learned peer if it is unknown. close must
+// close the connection. The caller must have checked h, and must call leave once when the connection closes.
 func (n *Node) Admit(h wire.Hello, close func()) (p *Peer, leave func(), err error) {
 	n.members.mu.Lock()
 	defer n.members.mu.Unlock()
@@ -166,7 +166,7 @@ func (n *Node) Admit(h wire.Hello, close func()) (p *Peer, leave func(), err err
 	return p, leave, err
 }
 
-// learn makes a peer of the node that sent h. members.mu is held.
+// learn adds the sender of h as a learned peer. members.mu must be held.
 func (n *Node) learn(h wire.Hello) *Peer {
 	p := newPeer(n, h.From, h.Address)
 	p.learned.Store(true)
@@ -178,7 +178,7 @@ func (n *Node) learn(h wire.Hello) *Peer {
 	return p
 }
 
-// drop takes a learned peer from the table and stops it. members.mu is held.
+// drop removes a learned peer from the table and stops it. members.mu must be held.
 func (n *Node) drop(p *Peer) {
 	table := maps.Clone(n.members.load())
 	delete(table, p.id)
@@ -187,7 +187,7 @@ func (n *Node) drop(p *Peer) {
 	n.options.Logger.Info("peer forgotten", "node", n.options.Self, "peer", p.id)
 }
 
-// forget drops a learned peer that has had no connection for long enough.
+// forget drops a learned peer that has had no connection for LearnedIdleTimeout.
 func (n *Node) forget(p *Peer) {
 	n.members.mu.Lock()
 	defer n.members.mu.Unlock()
@@ -199,7 +199,7 @@ func (n *Node) forget(p *Peer) {
 	}
 }
 
-// Connections returns the peers whose control lane is connected from the peer, and to the peer, in any order.
+// Connections returns the peers with an inbound and with an outbound control lane connection, in no particular order.
 func (n *Node) Connections() (from, to []raft.NodeID) {
 	for id, p := range n.members.load() {
 		p.mu.Lock()

@@ -15,27 +15,26 @@ import (
 	"github.com/raftmark/raftmark/transport/wire"
 )
 
-// Dial makes one attempt to connect the lane to the peer, greeting included, within the bounds of ctx and of
-// Options.DialTimeout and Options.HandshakeTimeout.
+// Dial makes one attempt to connect a lane to peer, including the handshake. It must honor ctx, Options.DialTimeout and
+// Options.HandshakeTimeout.
 type Dial func(ctx context.Context, peer *Peer, lane transport.Lane) (Outgoing, error)
 
-// Outgoing is one lane's connection to a peer, greeted. Write is called by one goroutine; the others by any.
+// Outgoing is an established outbound connection for one lane. Only one goroutine calls Write; any may call the rest.
 type Outgoing interface {
-	// Write sends the messages, at least one, in order and returns the bytes of the frame. After an error the
-	// connection is closed.
+	// Write sends one or more messages in order and returns the frame size. The connection is closed after an error.
 	Write(messages []raft.Message) (bytes int, err error)
 	// Done is closed when the connection broke or was closed.
 	Done() <-chan struct{}
-	// Incarnation returns the peer's.
+	// Incarnation returns the peer's incarnation.
 	Incarnation() uint64
-	// Close ends the connection, a Write under way included. It does not block for long and may be called twice.
+	// Close closes the connection and interrupts a pending Write. It blocks only briefly, and is idempotent.
 	Close() error
 }
 
-// Prober is an Outgoing that must be written to, at least twice in Options.DeadPeerTimeout, for its peer to know that
+// Prober is an Outgoing that must be written to at least twice per Options.DeadPeerTimeout, so that the peer knows that
 // this node is alive.
 type Prober interface {
-	// Probe writes something that is no message. It is called by the goroutine that calls Write.
+	// Probe writes a keep-alive. It is called by the goroutine that calls Write.
 	Probe() error
 }
 
@@ -57,10 +56,10 @@ type Node struct {
 	members members
 	limiter connLimiter
 
-	mu     sync.Mutex // of Go and closed; the last to be locked
+	mu     sync.Mutex // guards Go and closed; last in the lock order
 	closed bool
 
-	// instance is a random number of this process's transport.
+	// instance is a random number that identifies this process's transport.
 	instance uint64
 
 	counters     counters
@@ -68,12 +67,12 @@ type Node struct {
 	refusedByLog [transport.RefusalCount]logTimes
 	duplicateLog logTimes
 
-	// doubt is when anybody refused this node for its disk, or the state of that, last.
+	// lastRejected is the last time that any node refused this node's disk ID or incarnation.
 	lastRejected atomic.Pointer[time.Time]
 }
 
-// NewNode checks the options and returns a node that dials with dial. reach says why the transport would not connect
-// to an address that a learned peer advertises, or nil.
+// NewNode validates the options and returns a node that connects with dial. reach returns an error if the transport
+// cannot dial the address that a learned peer advertises.
 func NewNode(options transport.Options, dial Dial, reach func(address string) error) (*Node, error) {
 	options = options.WithDefaults()
 	if options.Incarnation == 0 {
@@ -90,7 +89,7 @@ func NewNode(options transport.Options, dial Dial, reach func(address string) er
 	return n, nil
 }
 
-// Listens says, before Start, at which address the node listens: what it advertises unless the options say otherwise.
+// Listens sets the listen address, which is the default for Options.Advertise. Call it before Start.
 func (n *Node) Listens(address string) {
 	if n.options.Advertise == "" {
 		n.options.Advertise = address
@@ -106,10 +105,10 @@ func (n *Node) Options() transport.Options {
 	return options
 }
 
-// Context ends when the node is shut down.
+// Context returns a context that is canceled at shutdown.
 func (n *Node) Context() context.Context { return n.ctx }
 
-// Start makes the peers and begins to dial them.
+// Start creates the peers and starts dialing them.
 func (n *Node) Start(deliver func(raft.Message), hint func(id raft.NodeID, up bool)) error {
 	n.members.mu.Lock()
 	defer n.members.mu.Unlock()
@@ -127,7 +126,7 @@ func (n *Node) Start(deliver func(raft.Message), hint func(id raft.NodeID, up bo
 	return nil
 }
 
-// Go runs f in a goroutine that Wait waits for; false says that the node is shut down and f will not run.
+// Go runs f in a goroutine that Wait waits for. After shutdown, it returns false without running f.
 func (n *Node) Go(f func()) bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -160,7 +159,7 @@ func (n *Node) Send(m raft.Message) bool {
 	return true
 }
 
-// dropWhenGone is why messages are dropped whose peer is gone: the node was shut down, or the peer removed.
+// dropWhenGone returns the drop reason for a stopped peer: the node was shut down, or the peer was removed.
 func (n *Node) dropWhenGone() transport.Drop {
 	if n.ctx.Err() != nil {
 		return transport.DropClosed
@@ -174,7 +173,7 @@ func (n *Node) Dropped(reason transport.Drop, messages int) bool {
 	return false
 }
 
-// Shutdown ends everything without waiting for it; true says that this call was the first.
+// Shutdown stops the node without waiting for its goroutines. It reports whether this was the first call.
 func (n *Node) Shutdown() bool {
 	n.mu.Lock()
 	first := !n.closed
@@ -192,10 +191,10 @@ func (n *Node) Shutdown() bool {
 	return true
 }
 
-// Wait returns when every goroutine of the node has ended.
+// Wait blocks until all goroutines of the node have exited.
 func (n *Node) Wait() { n.work.Wait() }
 
-// Refuse counts err under its reason, if this node has one, and logs it once a while. A peer's silence is counted, too.
+// Refuse counts err if it is a refusal by this node, and logs it with a rate limit. It also counts ErrSilent.
 func (n *Node) Refuse(err error, remote string) {
 	if errors.Is(err, ErrSilent) {
 		n.counters.deadPeers.Add(1)
@@ -210,13 +209,13 @@ func (n *Node) Refuse(err error, remote string) {
 	}
 }
 
-// RefusedBy counts that a peer refused this node, logs it once a while, and returns it as an error.
+// RefusedBy counts a peer's refusal of this node, logs it with a rate limit, and returns it as an error.
 func (n *Node) RefusedBy(peer raft.NodeID, reason transport.Refusal) error {
 	err := fmt.Errorf("peer %d: %w", peer, &transport.RefusedError{Reason: reason, Detail: reason.Advice(), ByPeer: true})
 	if reason >= transport.RefusalCount {
-		reason = transport.RefusedNone // of a later version
+		reason = transport.RefusedNone // a reason from a newer version
 	}
-	n.rejected(peer, reason) // before it can be seen in the counts
+	n.rejected(peer, reason) // before the counter makes it visible
 	n.counters.refusedBy[reason].Add(1)
 	if n.refusedByLog[reason].due() {
 		n.options.Logger.Warn("connection refused by peer", "node", n.options.Self, "err", err)
@@ -224,24 +223,24 @@ func (n *Node) RefusedBy(peer raft.NodeID, reason transport.Refusal) error {
 	return err
 }
 
-// refusalLogInterval is how often refusals of one reason are logged.
+// refusalLogInterval is the minimum time between log lines for one refusal reason.
 const refusalLogInterval = 5 * time.Second
 
-// logTimes is when something was logged last, wall clock, in nanoseconds.
+// logTimes rate-limits a log line. It holds the Unix time of the last one, in nanoseconds.
 type logTimes struct{ last atomic.Int64 }
 
-// due reports whether it is time to log again, and if so takes that time.
+// due reports whether it is time to log again, and if so records the current time.
 func (l *logTimes) due() bool {
 	now, last := time.Now().UnixNano(), l.last.Load()
 	return (last == 0 || now-last > int64(refusalLogInterval)) && l.last.CompareAndSwap(last, now)
 }
 
-// backoff is the pause between attempts to dial.
+// backoff computes the exponential backoff between dial attempts.
 type backoff struct {
 	least, most, next time.Duration
 }
 
-// pause returns the next pause, within a fifth of its nominal length so that nodes do not dial in step.
+// pause returns the next delay, reduced by up to 20% of jitter so that nodes do not dial in lockstep.
 func (b *backoff) pause() time.Duration {
 	nominal := max(b.next, b.least)
 	b.next = min(2*nominal, b.most)

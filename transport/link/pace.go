@@ -11,56 +11,56 @@ import (
 	"github.com/raftmark/raftmark/transport/wire"
 )
 
-// ErrSilent says that nothing was heard on a connection for Options.DeadPeerTimeout.
+// ErrSilent means that nothing was received on a connection for Options.DeadPeerTimeout.
 var ErrSilent = errors.New("nothing received within the dead peer timeout")
 
 // frameGrace is the minimum time that a frame may take in addition to what Options.BodyRateMin allows for its length.
 // On a slow path the grace period is two round trips, the time to detect and repair the loss of its last packet.
 const frameGrace = 2 * time.Second
 
-// graceRead is what the last read of a frame is given to find what came while this node was stopped.
+// graceRead is the timeout of a final read, which picks up data that arrived while this process was paused.
 const graceRead = 2 * time.Millisecond
 
-// answersPerTimeout bounds the answers in Options.DeadPeerTimeout: twice the probes, each of which must be answered
-// even when it is early.
+// answersPerTimeout limits the keep-alive replies per Options.DeadPeerTimeout. It is twice the number of probes, so
+// that an early probe is also answered.
 const answersPerTimeout = 2 * probesPerTimeout
 
-// deadliner is a source whose reads can be given up.
+// deadliner is a reader that supports deadlines.
 type deadliner interface {
 	io.Reader
 	SetReadDeadline(t time.Time) error
 }
 
-// pacedSource reads for a [wire.Reader] and ends the reading of a frame that is slower than Options.BodyRateMin. It
-// answers a peer that is heard with keep-alive frames, where the source is also a way back.
+// pacedSource is the source of a [wire.Reader]. It fails a read if a frame arrives more slowly than
+// Options.BodyRateMin. If the source is writable, it also answers received data with keep-alive frames.
 //
-// The deadline is moved only when it is too late for the frame that has begun: on a busy connection once per grace
-// period. One that fires too early is checked and moved.
+// The deadline is updated only if it is too late for the current frame, which on a busy connection happens once per
+// grace period. A deadline that fires too early is extended.
 type pacedSource struct {
 	src    deadliner
 	reader *wire.Reader
-	rate   int // bytes a second
+	rate   int // bytes per second
 	grace  time.Duration
 
 	armed  time.Time // the deadline of src, or zero
-	begun  time.Time // when the first bytes of the frame under way were read
-	last   time.Time // begun, of the frame that was given graceRead
-	after  int       // bytes of unfinished frames after the last read
-	lastly time.Time // of that read
+	begun  time.Time // time of the current frame's first read
+	last   time.Time // begun of the last frame that got graceRead
+	after  int       // bytes buffered after the last read
+	lastly time.Time // time of the last read
 
-	// back is where to answer, or nil; every is the least time between answers.
+	// back receives keep-alive replies, and may be nil. every is the minimum time between replies.
 	back     answerer
 	every    time.Duration
 	answered time.Time
 }
 
-// answerer is a source that is also a way back.
+// answerer is the write side of a bidirectional source.
 type answerer interface {
 	io.Writer
 	SetWriteDeadline(t time.Time) error
 }
 
-// pace has r read no slower than the options say from now on, and answer. A source without deadlines is left as it is.
+// pace makes r enforce Options.BodyRateMin and send keep-alive replies. It ignores a source without deadlines.
 func pace(r *wire.Reader, o *transport.Options) {
 	src, ok := r.Source().(deadliner)
 	if !ok {
@@ -69,13 +69,13 @@ func pace(r *wire.Reader, o *transport.Options) {
 	s := &pacedSource{
 		src: src, reader: r, rate: o.BodyRateMin, every: o.DeadPeerTimeout / answersPerTimeout,
 		grace:  max(frameGrace, 2*o.RoundTripMax),
-		lastly: time.Now(), after: r.Buffered(), // the begin of a frame may have come with the hello
+		lastly: time.Now(), after: r.Buffered(), // the start of a frame may have arrived with the handshake
 	}
 	s.back, _ = r.Source().(answerer)
 	r.SetSource(s)
 }
 
-// Read implements io.Reader for the reader.
+// Read implements io.Reader.
 func (s *pacedSource) Read(p []byte) (int, error) {
 	for {
 		if err := s.arm(); err != nil {
@@ -94,14 +94,14 @@ func (s *pacedSource) Read(p []byte) (int, error) {
 	}
 }
 
-// arm moves the deadline to when the next bytes of an unfinished frame must be there, unless it is before that.
+// arm sets the deadline for the next bytes of a partial frame, unless an earlier deadline is set.
 func (s *pacedSource) arm() error {
 	pending := s.reader.Buffered()
 	if pending == 0 {
 		s.begun = time.Time{}
 		return nil
 	}
-	if pending != s.after || s.begun.IsZero() { // what was unfinished has been consumed, but for the begin of another
+	if pending != s.after || s.begun.IsZero() { // the previous frame was consumed, and a new one has started
 		s.begun = s.lastly
 	}
 	if want := s.deadline(pending); s.armed.IsZero() || s.armed.After(want) && !s.last.Equal(s.begun) {
@@ -110,17 +110,17 @@ func (s *pacedSource) arm() error {
 	return nil
 }
 
-// deadline is until when more than pending bytes of the frame must have come.
+// deadline returns the time by which more than pending bytes of the frame must have arrived.
 func (s *pacedSource) deadline(pending int) time.Time {
 	return s.begun.Add(s.grace + perSecond(pending, s.rate))
 }
 
-// perSecond is how long so many bytes take at a rate.
+// perSecond returns the time needed to transfer bytes at rate bytes per second.
 func perSecond(bytes, rate int) time.Duration {
 	return time.Duration(float64(bytes) / float64(rate) * float64(time.Second))
 }
 
-// expired is called when the deadline fired: it was that of an earlier frame, or the peer is too slow.
+// expired handles a deadline that fired: either it belonged to an earlier frame, or the peer is too slow.
 func (s *pacedSource) expired(now time.Time) error {
 	pending := s.reader.Buffered()
 	if pending == 0 {
@@ -130,11 +130,11 @@ func (s *pacedSource) expired(now time.Time) error {
 	if now.Before(want) {
 		return s.set(want)
 	}
-	if late := now.Sub(s.armed); late > frameGrace/4 { // this node was stopped, not the peer slow
+	if late := now.Sub(s.armed); late > frameGrace/4 { // this process was paused; the peer is not at fault
 		s.begun = s.begun.Add(late + frameGrace/4)
 		return s.set(s.deadline(pending))
 	}
-	if !s.last.Equal(s.begun) { // once a frame, so that nobody lives on it
+	if !s.last.Equal(s.begun) { // once per frame, so that a slow peer cannot exploit it
 		s.last = s.begun
 		return s.set(now.Add(graceRead))
 	}
@@ -150,7 +150,7 @@ func (s *pacedSource) set(deadline time.Time) error {
 	return nil
 }
 
-// heard notes that so many bytes came, and answers once a while.
+// heard records received bytes and sends a rate-limited keep-alive reply.
 func (s *pacedSource) heard(bytes int) error {
 	s.lastly, s.after = time.Now(), s.reader.Buffered()+bytes
 	if s.back == nil || s.lastly.Sub(s.answered) < s.every {

@@ -11,29 +11,29 @@ import (
 	"github.com/raftmark/raftmark/transport/wire"
 )
 
-// Peer is another node, as one node sees it.
+// Peer holds this node's state for one remote node.
 type Peer struct {
 	node *Node
 	id   raft.NodeID
-	// ctx ends when the node is shut down, or the peer is none any more.
+	// ctx is canceled when the node shuts down or the peer is removed.
 	ctx     context.Context
 	cancel  context.CancelFunc
 	senders [transport.LaneCount]*sender
-	// learned says that the peer is not among those of SetPeers. Written under mu.
+	// learned is set if the peer was not configured with SetPeers. It is written under mu.
 	learned atomic.Bool
 
-	// mu orders what happens to the peer's connections, and the hints about them.
+	// mu serializes changes to the peer's connections, and the hints about them.
 	mu       sync.Mutex
 	address  string
 	incoming [transport.LaneCount]*incoming
-	// answered is the process that was reached last, and rivals are those that are refused as duplicates.
+	// answered is the process that answered the last dial. duplicates lists the processes refused as duplicates.
 	answered   process
 	duplicates []duplicateProcess
-	// doubted is when the peer last refused this node for its disk, or the state of that, and trusts whether it has
-	// accepted it since; see Doubters.
+	// rejected is the last time that the peer refused this node's disk ID or incarnation. acceptsUs is set if it has
+	// accepted this node since; see Doubters.
 	rejected  time.Time
 	acceptsUs bool
-	// Of a learned peer without connections: since when, and what will forget it.
+	// For a learned peer without connections: when it became idle, and the timer that removes it.
 	idleSince time.Time
 	forget    *time.Timer
 }
@@ -42,7 +42,7 @@ type Peer struct {
 type incoming struct {
 	process
 	close func()
-	// greeting is what the peer said, until it is known to talk to this node; see Agreed.
+	// greeting holds the peer's handshake until the peer has accepted this node; see Agreed.
 	greeting *transport.Greeting
 	since    time.Time
 }
@@ -66,7 +66,7 @@ func (p *Peer) run() {
 // ID returns the peer's id.
 func (p *Peer) ID() raft.NodeID { return p.id }
 
-// Context ends when the node is shut down, or the peer is none any more.
+// Context returns a context that is canceled when the node shuts down or the peer is removed.
 func (p *Peer) Context() context.Context { return p.ctx }
 
 // Address returns the peer's address.
@@ -76,7 +76,7 @@ func (p *Peer) Address() string {
 	return p.address
 }
 
-// moveTo says where the peer is now, and has it dialed there when it was elsewhere. p.mu is held.
+// moveTo sets the peer's address and redials if it changed. p.mu must be held.
 func (p *Peer) moveTo(address string) {
 	if p.address == address {
 		return
@@ -87,20 +87,20 @@ func (p *Peer) moveTo(address string) {
 	}
 }
 
-// configure makes the peer one of SetPeers, at that address.
+// configure marks the peer as configured and sets its address.
 func (p *Peer) configure(address string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.learned.Swap(false) {
 		p.cancelForget()
 		for _, s := range p.senders {
-			s.kick(0) // it is dialed from now on without being asked to
+			s.kick(0) // configured peers are dialed even without messages
 		}
 	}
 	p.moveTo(address)
 }
 
-// checkStale returns why a connection of that incarnation would not be admitted, or nil. p.mu is held.
+// checkStale returns an error if a newer incarnation is connected. p.mu must be held.
 func (p *Peer) checkStale(incarnation uint64) error {
 	for _, other := range p.incoming {
 		if other != nil && other.incarnation > incarnation {
@@ -111,8 +111,8 @@ func (p *Peer) checkStale(incarnation uint64) error {
 	return nil
 }
 
-// admit registers an accepted connection, which close ends, of the process that sent h, and applies the rules of
-// admission.
+// admit applies the admission rules and registers an inbound connection from the sender of h. close must close the
+// connection.
 func (p *Peer) admit(h wire.Hello, close func()) (leave func(), err error) {
 	lane, incarnation := h.Lane, h.Incarnation
 	self := &incoming{process: processOf(h), close: close, since: time.Now(), greeting: &transport.Greeting{
@@ -127,10 +127,10 @@ func (p *Peer) admit(h wire.Hello, close func()) (leave func(), err error) {
 	if err := p.checkDuplicate(self.process); err != nil {
 		return nil, err
 	}
-	if p.answered.incarnation == incarnation { // of another process, it is gone
+	if p.answered.incarnation == incarnation { // any other process with this incarnation has exited
 		p.answered = self.process
 	}
-	returned := true // nobody was connected from this incarnation: the peer is back
+	returned := true // this is the incarnation's first connection, so the peer is back
 	for i, other := range p.incoming {
 		returned = returned && (other == nil || other.incarnation < incarnation)
 		if other != nil && (i == int(lane) || other.incarnation < incarnation) {
@@ -162,7 +162,7 @@ func (p *Peer) leave(lane transport.Lane, self *incoming) {
 	}
 }
 
-// stop ends all that the peer has. Nothing is hinted about it afterwards.
+// stop closes the peer's connections and queues. No hints about it are delivered afterwards.
 func (p *Peer) stop() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -185,11 +185,11 @@ func (p *Peer) stop() {
 	p.cancel()
 }
 
-// changed says that a connection was made (up) or broke. It tells the caller of Start, unless the node is being shut
-// down: what it does to itself says nothing about the peer. p.mu is held.
+// changed reports an established (up) or broken connection to the hint callback. It sends no hint during shutdown,
+// because a local close says nothing about the peer. p.mu must be held.
 //
-// The end of a connection is counted here, when it is the peer's no more, and not when the goroutine that reads from it
-// has ended: one that was replaced while the nodes found each other would pass for one that broke later.
+// A disconnect is counted here, when the connection is unregistered, and not when its reader exits. Otherwise, a
+// connection that was replaced at startup would look like a later failure.
 func (p *Peer) changed(up bool) {
 	if !up {
 		p.node.counters.disconnects.Add(1)
@@ -219,7 +219,7 @@ func (p *Peer) connected() bool {
 	return false
 }
 
-// stayOnMind keeps the peer from being forgotten. p.mu is held.
+// cancelForget stops the idle timer of a learned peer. p.mu must be held.
 func (p *Peer) cancelForget() {
 	if p.forget != nil {
 		p.forget.Stop()
@@ -228,15 +228,15 @@ func (p *Peer) cancelForget() {
 	p.idleSince = time.Time{}
 }
 
-// idle returns since when a learned peer has no connection, or false.
+// idle returns the time at which a learned peer lost its last connection, or false if it is not idle.
 func (p *Peer) idle() (since time.Time, ok bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.idleSince, !p.idleSince.IsZero()
 }
 
-// Reconnect ends all connections and drops what waits for them. The peers are dialed again at once, and each has to
-// accept this node anew.
+// Reconnect closes all connections and drops the queued messages. Peers are redialed immediately, and each must accept
+// this node again.
 func (n *Node) Reconnect() {
 	for _, p := range n.members.load() {
 		n.Dropped(transport.DropDisconnected, p.reconnect())

@@ -8,12 +8,11 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// Queue holds the messages for one peer and lane: many put, one takes. The taker swaps two slices, so that a put costs
-// a lock and a copy, whatever the load. Messages count against the caps until they are released, not only until they
-// are taken.
+// Queue is a multi-producer, single-consumer message queue for one peer and lane. The consumer swaps two slices, so Put
+// costs one lock and one copy at any load. Messages count against the limits until Release, not only until Take.
 type Queue struct {
 	messagesMax, bytesMax int
-	// wake has one slot: full when there may be something to take.
+	// wake has capacity 1, and is signaled when messages may be available.
 	wake chan struct{}
 
 	mu       sync.Mutex
@@ -23,7 +22,7 @@ type Queue struct {
 	closed   bool
 }
 
-// Batch is a run of messages and what each counts against the cap in bytes.
+// Batch holds messages and the size that each counts against the byte limit.
 type Batch struct {
 	Messages []raft.Message
 	Sizes    []int
@@ -35,12 +34,12 @@ func (b *Batch) reset() {
 	b.Messages, b.Sizes = b.Messages[:0], b.Sizes[:0]
 }
 
-// NewQueue returns an empty queue with these caps.
+// NewQueue returns an empty queue with the given limits.
 func NewQueue(messagesMax, bytesMax int) *Queue {
 	return &Queue{messagesMax: messagesMax, bytesMax: bytesMax, wake: make(chan struct{}, 1)}
 }
 
-// Put appends m, which counts size bytes. When ok is false it was not, for the reason given.
+// Put appends m, which counts as size bytes. If it drops m, it returns the reason and false.
 func (q *Queue) Put(m *raft.Message, size int) (reason transport.Drop, ok bool) {
 	q.mu.Lock()
 	if q.closed {
@@ -66,10 +65,10 @@ func (q *Queue) Put(m *raft.Message, size int) (reason transport.Drop, ok bool) 
 	return 0, true
 }
 
-// Wake is ready when there may be something to take.
+// Wake returns a channel that is signaled when messages may be available.
 func (q *Queue) Wake() <-chan struct{} { return q.wake }
 
-// Take returns all that waits, and takes spare, whose arrays it will use.
+// Take returns all queued messages. The queue takes ownership of spare and reuses its arrays.
 func (q *Queue) Take(spare Batch) Batch {
 	spare.reset()
 	q.mu.Lock()
@@ -79,7 +78,7 @@ func (q *Queue) Take(spare Batch) Batch {
 	return taken
 }
 
-// Release says that taken messages of so many bytes are written or dropped.
+// Release frees the capacity of taken messages after they were written or dropped.
 func (q *Queue) Release(messages, bytes int) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -89,7 +88,7 @@ func (q *Queue) Release(messages, bytes int) {
 	invariant.Check(q.bytes >= 0, "released more bytes than were taken")
 }
 
-// Drop drops all that waits and returns how many messages that were.
+// Drop discards all queued messages and returns their number.
 func (q *Queue) Drop() int {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -109,7 +108,7 @@ func (q *Queue) Close() {
 	q.closed = true
 }
 
-// Held returns what counts against the caps.
+// Held returns the messages and bytes that count against the limits.
 func (q *Queue) Held() (messages, bytes int) {
 	q.mu.Lock()
 	defer q.mu.Unlock()

@@ -11,8 +11,8 @@ import (
 
 var errReplaced = errors.New("connection replaced by a newer one")
 
-// Receive delivers what the peer sends on one lane until the connection ends or the peer breaks the rules, which it
-// returns as an error that has a reason.
+// Receive delivers the peer's messages on one lane until the connection closes. A protocol violation is returned as a
+// refusal.
 func (p *Peer) Receive(lane transport.Lane, r *wire.Reader) error {
 	r.SetPayloadBytesMax(p.node.options.FrameBytesMax - wire.HeaderBytes)
 	pace(r, &p.node.options)
@@ -50,9 +50,9 @@ func (p *Peer) Receive(lane transport.Lane, r *wire.Reader) error {
 	}
 }
 
-// Agreed says that the peer, which dialed this node, has read its welcome and talks to it. Now Options.Admit may
-// remember the peer: a node of another cluster greets, too, but only to refuse, and must not be taken for the one that
-// has its id here. It comes before the first message is delivered.
+// Agreed records that the dialing peer has read the handshake reply and accepted this node. Only now may Options.Admit
+// record the peer: a node from another cluster also sends a handshake before it refuses, and must not be mistaken for
+// the member with the same ID. Call it before delivering the first message.
 func (p *Peer) Agreed(lane transport.Lane) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -65,7 +65,7 @@ func (p *Peer) Agreed(lane transport.Lane) error {
 		return nil
 	}
 	p.mu.Unlock()
-	err := p.node.askAdmit(*greeting) // it may take a while
+	err := p.node.askAdmit(*greeting) // may block
 	p.mu.Lock()
 	if err == nil {
 		in.greeting = nil
@@ -74,7 +74,7 @@ func (p *Peer) Agreed(lane transport.Lane) error {
 	return err
 }
 
-// farewell reads why the peer, which dialed, refuses this node.
+// readRefusal decodes and returns the dialer's refusal of this node.
 func (p *Peer) readRefusal(payload []byte) error {
 	w, err := wire.DecodeWelcome(payload)
 	if err != nil {
@@ -86,7 +86,7 @@ func (p *Peer) readRefusal(payload []byte) error {
 	return p.node.RefusedBy(p.id, w.Refusal)
 }
 
-// receiveFrame delivers the messages of one frame; aliased says that one of them refers to payload.
+// receiveFrame delivers the messages of one frame. aliased reports whether any of them refers to payload.
 func (p *Peer) receiveFrame(payload []byte) (count int, aliased bool, err error) {
 	if len(payload) == 0 {
 		return 0, false, transport.Refused(transport.RefusedMalformed, "frame without a message")
@@ -106,7 +106,7 @@ func (p *Peer) receiveFrame(payload []byte) (count int, aliased bool, err error)
 	return count, aliased, nil
 }
 
-// Deliver hands on one message that came from the peer, unless it says otherwise.
+// Deliver delivers one message from the peer, unless its From or To does not match the connection.
 func (p *Peer) Deliver(m raft.Message) error {
 	if m.From != p.id || m.To != p.node.options.Self {
 		return transport.Refused(transport.RefusedFrom, "%v from %d to %d on a connection from %d to %d",
@@ -116,7 +116,7 @@ func (p *Peer) Deliver(m raft.Message) error {
 	return nil
 }
 
-// Received counts a frame that was delivered message by message.
+// Received counts a frame whose messages were passed to Deliver directly.
 func (p *Peer) Received(lane transport.Lane, messages, bytes int) {
 	p.node.counters.lanes[lane].received(messages, bytes)
 }

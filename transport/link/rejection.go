@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// doubted notes that a peer refused this node.
+// rejected records a peer's refusal of this node, if the reason is its disk ID or incarnation.
 func (n *Node) rejected(by raft.NodeID, reason transport.Refusal) {
 	if reason != transport.RefusedDisk && reason != transport.RefusedLife {
 		return
@@ -22,13 +22,13 @@ func (n *Node) rejected(by raft.NodeID, reason transport.Refusal) {
 	}
 }
 
-// trust notes that the peer has accepted this node, on a connection whose greeting began at that time. p.mu is held.
+// noteAccepted records that the peer accepted this node in a handshake that started at greeted. p.mu must be held.
 func (p *Peer) noteAccepted(greeted time.Time) {
 	p.acceptsUs = p.acceptsUs || greeted.After(p.rejected)
 }
 
-// Doubters returns the peers of SetPeers that have not accepted this node since they last refused it for its disk, or
-// the state of that, and since Reconnect; and raft.None when anybody has refused it so within some seconds.
+// Doubters returns the configured peers that have not accepted this node since Reconnect, or since they last refused
+// its disk ID or incarnation. It includes raft.None if there was such a refusal in the last few seconds.
 func (n *Node) Doubters() []raft.NodeID {
 	var rejecting []raft.NodeID
 	if last := n.lastRejected.Load(); last != nil && time.Since(*last) < n.refusalHold() {

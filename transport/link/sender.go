@@ -14,27 +14,27 @@ type sender struct {
 	peer  *Peer
 	lane  transport.Lane
 	queue *Queue
-	// kicked has one slot: full when the next attempt should not wait.
+	// kicked has capacity 1, and is signaled to skip the backoff before the next attempt.
 	kicked chan struct{}
 
-	// Under peer.mu.
+	// Guarded by peer.mu.
 	out     Outgoing
-	abandon context.CancelFunc // of the attempt under way
-	begun   time.Time          // that attempt
-	took    time.Duration      // the last attempt that succeeded; 0 if there was none, or kick has set a deadline since
+	abandon context.CancelFunc // cancels the attempt in progress
+	begun   time.Time          // start of that attempt
+	took    time.Duration      // duration of the last successful attempt; 0 if none, or if kick has used it
 }
 
 const (
-	// steadyAfter is how long a connection lasts before its loss is answered by dialing at once.
+	// steadyAfter is the minimum age at which a broken connection is redialed without backoff.
 	steadyAfter = 200 * time.Millisecond
-	// refusedPause is the least pause after a refusal that will hardly be taken back.
+	// refusedPause is the minimum backoff after a refusal that is unlikely to change.
 	refusedPause = time.Second
 	// attemptRoundTrips is the maximum number of round trips in an attempt without loss: TCP, TLS and the node handshake
 	// take one each, and so do a QUIC Retry, the QUIC handshake and the node handshake.
 	attemptRoundTrips = 3
-	// attemptGraceMin is the minimum time that kick leaves an attempt. After a second the kernel repeats a lost SYN.
+	// attemptGraceMin is the minimum time that kick allows an attempt. The kernel retransmits a lost SYN after 1s.
 	attemptGraceMin = 900 * time.Millisecond
-	// probesPerTimeout is how often in Options.DeadPeerTimeout a quiet connection is probed.
+	// probesPerTimeout is the number of probes on an idle connection per Options.DeadPeerTimeout.
 	probesPerTimeout = 4
 )
 
@@ -47,7 +47,7 @@ func newSender(p *Peer, lane transport.Lane) *sender {
 	}
 }
 
-// run dials, writes, and dials again until the peer is gone.
+// run dials, writes and redials until the peer is stopped.
 func (s *sender) run() {
 	n, ctx := s.peer.node, s.peer.ctx
 	defer func() { n.Dropped(n.dropWhenGone(), s.queue.Drop()) }()
@@ -68,18 +68,18 @@ func (s *sender) run() {
 		s.disconnected(out, err)
 		if time.Since(connected) > steadyAfter {
 			pause.reset()
-		} else if !s.rest(&pause, err) { // a peer that accepts and hangs up is not dialed in a tight loop
+		} else if !s.rest(&pause, err) { // avoid a tight loop if the peer accepts and then closes
 			return
 		}
 	}
 }
 
-// awaitUse waits for the first message of a lane, or to a learned peer; the others are connected from the start.
+// awaitUse waits for a message on the snapshot lane or to a learned peer. Other lanes connect immediately.
 func (s *sender) awaitUse() bool {
 	for (s.lane == transport.LaneSnapshot || s.peer.learned.Load()) && s.queue.empty() {
 		select {
 		case <-s.queue.Wake():
-		case <-s.kicked: // it may be no learned peer any more
+		case <-s.kicked: // the peer may have become a configured one
 		case <-s.peer.ctx.Done():
 			return false
 		}
@@ -87,7 +87,7 @@ func (s *sender) awaitUse() bool {
 	return true
 }
 
-// connect makes one attempt.
+// connect makes one connection attempt.
 func (s *sender) connect() (Outgoing, error) {
 	n, p := s.peer.node, s.peer
 	ctx, cancel := context.WithTimeout(p.ctx, n.options.DialTimeout+n.options.HandshakeTimeout)
@@ -110,7 +110,7 @@ func (s *sender) connect() (Outgoing, error) {
 		s.out, s.took = out, time.Since(s.begun)
 		p.noteAccepted(s.begun)
 		select {
-		case <-s.kicked: // it was about this attempt
+		case <-s.kicked: // this attempt has satisfied the kick
 		default:
 		}
 		n.counters.connects.Add(1)
@@ -124,7 +124,7 @@ func (s *sender) connect() (Outgoing, error) {
 	return nil, err
 }
 
-// failed accounts for an attempt that failed, and drops what waited for it.
+// failed counts a failed attempt and drops the queued messages.
 func (s *sender) failed(err error) {
 	n := s.peer.node
 	n.counters.dialsFailed.Add(1)
@@ -133,8 +133,8 @@ func (s *sender) failed(err error) {
 		"err", err)
 }
 
-// rest pauses before the next attempt, unless the peer was heard of meanwhile; err is why the last one failed. False
-// says that the peer is gone.
+// rest backs off before the next attempt, unless the sender is kicked. err is the last attempt's error. It returns
+// false if the peer was stopped.
 func (s *sender) rest(pause *backoff, err error) bool {
 	length := pause.pause()
 	switch transport.ReasonOf(err) {
@@ -154,29 +154,29 @@ func (s *sender) rest(pause *backoff, err error) bool {
 	return true
 }
 
-// kick says that the peer is alive with this incarnation. peer.mu is held.
+// kick tells the sender that the peer is alive with this incarnation. peer.mu must be held.
 //
 // An attempt that may still succeed continues. Two nodes that start together dial each other, and the peer may have
-// admitted this attempt already. Cancelling it would close that connection, and the next attempt would make the peer
-// cancel its own, without end.
+// admitted this attempt already. Canceling it would close that connection, and the next attempt would make the peer
+// cancel its own, indefinitely.
 func (s *sender) kick(incarnation uint64) {
 	if s.out != nil && s.out.Incarnation() >= incarnation {
 		return
 	}
 	grace := attemptRoundTrips * s.peer.node.options.RoundTripMax
-	if s.took > 0 { // on a path that is known to be fast, an attempt that takes much longer hangs
+	if s.took > 0 { // on a path known to be fast, a much slower attempt is stuck
 		grace = min(grace, max(attemptGraceMin, 2*s.took))
 	}
 	s.took = 0 // the path may have become slower: shorten only one attempt
 	if left := grace - time.Since(s.begun); s.out == nil && s.abandon != nil && left > 0 {
 		s.hurry()
-		time.AfterFunc(left, s.abandon) // which does nothing when that attempt is over
+		time.AfterFunc(left, s.abandon) // no effect if the attempt has finished
 		return
 	}
 	s.again()
 }
 
-// hurry has the next attempt made without a pause.
+// hurry skips the backoff before the next attempt.
 func (s *sender) hurry() {
 	select {
 	case s.kicked <- struct{}{}:
@@ -184,19 +184,19 @@ func (s *sender) hurry() {
 	}
 }
 
-// again ends the connection, or the attempt, that there is, and has the next one made without a pause. peer.mu is held.
+// again closes the current connection or cancels the current attempt, and redials immediately. peer.mu must be held.
 func (s *sender) again() {
 	s.hurry()
 	if s.out != nil {
 		out := s.out
-		s.peer.node.Go(func() { _ = out.Close() }) // may block a little; run notices by Done
+		s.peer.node.Go(func() { _ = out.Close() }) // may block briefly; run observes Done
 	}
 	if s.abandon != nil {
 		s.abandon()
 	}
 }
 
-// pump writes what is queued until the connection breaks, and probes one that is quiet.
+// pump writes queued messages until the connection breaks, and probes it while it is idle.
 func (s *sender) pump(out Outgoing) error {
 	n := s.peer.node
 	lane := &n.counters.lanes[s.lane]
@@ -220,7 +220,7 @@ func (s *sender) pump(out Outgoing) error {
 						return err
 					}
 				}
-				wrote = !wrote // a probe is written, too: the next one is due after two ticks
+				wrote = !wrote // a probe counts as a write, so the next one is due in two ticks
 			case <-out.Done():
 				return nil
 			case <-s.peer.ctx.Done():
@@ -243,7 +243,7 @@ func (s *sender) pump(out Outgoing) error {
 	}
 }
 
-// cut returns the end of the messages from begin that make the next frame, and what they count.
+// cut selects the messages from begin for the next frame, and returns their end index and total size.
 func (s *sender) cut(batch Batch, begin int) (end, bytes int) {
 	o := &s.peer.node.options
 	end, bytes = begin+1, batch.Sizes[begin]
@@ -254,7 +254,7 @@ func (s *sender) cut(batch Batch, begin int) (end, bytes int) {
 	return end, bytes
 }
 
-// abort drops what was taken and not written: how much of it arrived is unknown.
+// abort drops the rest of a batch after a write error. Some of these messages may have arrived.
 func (s *sender) abort(batch Batch, begin int) {
 	bytes := 0
 	for _, size := range batch.Sizes[begin:] {

@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/transport/link"
 )
 
-// Network connects transports of one process. Any number of clusters may share it, one at a time per node id.
+// Network connects transports within one process. Clusters may share it, but running nodes must have distinct IDs.
 type Network struct {
 	mu    sync.RWMutex
 	nodes map[raft.NodeID]*Transport
@@ -18,12 +18,12 @@ type Network struct {
 
 type direction struct{ from, to raft.NodeID }
 
-// NewNetwork returns a network without nodes, whose links are up.
+// NewNetwork returns an empty network with all links up.
 func NewNetwork() *Network {
 	return &Network{nodes: map[raft.NodeID]*Transport{}, cut: map[direction]bool{}}
 }
 
-// SetLink cuts or mends the link in one direction. What is sent over a link that is cut vanishes, and is counted.
+// SetLink cuts or restores one direction of a link. Messages on a cut link are dropped and counted.
 func (n *Network) SetLink(from, to raft.NodeID, up bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -46,7 +46,7 @@ func (n *Network) find(id raft.NodeID) *Transport {
 	return n.nodes[id]
 }
 
-// Transport returns a new node's transport. It can be reached once it is started and until it is closed.
+// Transport returns the transport for a new node. It is reachable between Start and Close.
 func (n *Network) Transport(options transport.Options) (*Transport, error) {
 	t := &Transport{network: n}
 	node, err := link.NewNode(options, t.dial, named)
@@ -58,7 +58,7 @@ func (n *Network) Transport(options transport.Options) (*Transport, error) {
 	return t, nil
 }
 
-// named says that an address is none here.
+// named returns an error if address is empty.
 func named(address string) error {
 	if address == "" {
 		return fmt.Errorf("%w: no name", transport.ErrUnreachable)
@@ -76,12 +76,12 @@ type Transport struct {
 // Addr returns a name for the node.
 func (t *Transport) Addr() string { return fmt.Sprintf("mem:%d", t.self) }
 
-// SetPeers replaces Options.Peers, at any time; see the obligations in the comment of package transport.
+// SetPeers replaces Options.Peers at any time. See the caller requirements in package transport.
 func (t *Transport) SetPeers(peers map[raft.NodeID]string, removedUpTo raft.NodeID) error {
 	return t.node.SetPeers(peers, removedUpTo)
 }
 
-// Start begins to accept, to connect and to deliver; see the driver's port. It fails when a node of that id is started.
+// Start implements replica.Transport. It fails if a node with the same ID is running.
 func (t *Transport) Start(deliver func(raft.Message), peer func(id raft.NodeID, up bool)) error {
 	t.network.mu.Lock()
 	defer t.network.mu.Unlock()
@@ -95,23 +95,23 @@ func (t *Transport) Start(deliver func(raft.Message), peer func(id raft.NodeID, 
 	return nil
 }
 
-// Send queues m for m.To and returns at once; false says that it was dropped.
+// Send queues m for m.To without blocking. It returns false if m was dropped.
 func (t *Transport) Send(m raft.Message) bool { return t.node.Send(m) }
 
 // TimesRefused returns how often peers refused this node for reason.
 func (t *Transport) TimesRefused(reason transport.Refusal) uint64 { return t.node.TimesRefused(reason) }
 
-// Doubters returns the peers that have not accepted this node since they last refused it for its disk, or the state of
-// that, and since Reconnect; and raft.None when anybody has refused it so within some seconds.
+// Doubters returns the peers that have not accepted this node since Reconnect, or since they last refused its disk ID
+// or incarnation. It includes raft.None if there was such a refusal in the last few seconds.
 func (t *Transport) Doubters() []raft.NodeID { return t.node.Doubters() }
 
-// Reconnect ends all connections and drops what waits for them. Each peer has to accept this node anew.
+// Reconnect closes all connections and drops the queued messages. Each peer must accept this node again.
 func (t *Transport) Reconnect() { t.node.Reconnect() }
 
-// Metrics returns what was counted since New. Bytes are upper bounds of what frames would take.
+// Metrics returns the transport's counters. Byte counts are upper bounds on the encoded frame sizes.
 func (t *Transport) Metrics() transport.Metrics { return t.node.Metrics() }
 
-// Close stops everything, drops what is queued, and returns when no delivery is under way or will come.
+// Close stops the transport, drops the queued messages, and waits for deliveries in progress.
 func (t *Transport) Close() error {
 	t.network.mu.Lock()
 	if t.network.nodes[t.self] == t {

@@ -15,10 +15,10 @@ import (
 
 var errUnreachable = errors.New("no such node, or the link is cut")
 
-// pipe is one lane's connection, seen from both ends. It holds one batch beyond the queue of its sender.
+// pipe is both ends of one lane's connection. It holds one batch in addition to the sender's queue.
 type pipe struct {
 	from, to    *Transport
-	incarnation uint64 // of the accepter
+	incarnation uint64 // the accepting node's incarnation
 	batches     chan []raft.Message
 
 	once sync.Once
@@ -68,7 +68,7 @@ func (t *Transport) dial(_ context.Context, peer *link.Peer, lane transport.Lane
 	return p, nil
 }
 
-// receive delivers on the accepter's side.
+// receive delivers batches on the accepting node.
 func (p *pipe) receive(peer *link.Peer, lane transport.Lane, leave func()) {
 	defer leave()
 	defer p.hangUp()
@@ -97,7 +97,7 @@ func (p *pipe) Write(messages []raft.Message) (int, error) {
 		return bytes, nil
 	}
 	select {
-	case p.batches <- slices.Clone(messages): // the sender uses its array again
+	case p.batches <- slices.Clone(messages): // the sender reuses its slice
 		return bytes, nil
 	case <-p.done:
 		return 0, fmt.Errorf("write to node %d: %w", p.to.self, raft.ErrClosed)

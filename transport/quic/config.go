@@ -13,18 +13,18 @@ import (
 // protocol is the ALPN name.
 const protocol = "raftmark/1"
 
-// streamsMax bounds the streams that a peer opens on one connection: a lane each, but several for appends.
+// streamsMax limits the streams that a peer opens per connection: one per lane, or several for the append lane.
 const streamsMax = transport.LaneCount - 1 + transport.AppendStreamsMax
 
-// streamWindowFirst is what a peer may send on a stream before anything was read, in bytes; the window grows from there
-// to Options.ReceiveWindowBytes while the reader is fast.
+// streamWindowFirst is a stream's initial flow control window, in bytes. It grows to Options.ReceiveWindowBytes if the
+// reader keeps up.
 const streamWindowFirst = 1 << 20
 
-// quietBufferWarning is the variable by which quic-go is told not to write to the standard logger: what the system
-// grants is in [Status], and logged by New.
+// quietBufferWarning is the environment variable that suppresses quic-go's buffer size warning. New logs its own
+// warning, and [Status] reports the granted sizes.
 const quietBufferWarning = "QUIC_GO_DISABLE_RECEIVE_BUFFER_WARNING"
 
-// checkOptions returns what QUIC cannot do.
+// checkOptions rejects options that QUIC does not support.
 func checkOptions(o transport.Options) error {
 	var f valid.Faults
 	f.Check(o.Identity != nil, "Identity = nil: %w: QUIC is always encrypted", transport.ErrIdentityRequired)
@@ -33,19 +33,19 @@ func checkOptions(o transport.Options) error {
 	return f.Err()
 }
 
-// Congestion is the congestion control of quic-go, which has no option for another.
+// Congestion is quic-go's congestion control algorithm, which is not configurable.
 const Congestion = "NewReno"
 
-// Status is what a transport works with, for those who compare.
+// Status reports a transport's effective settings, for use in comparisons.
 type Status struct {
 	Socket SocketStatus
-	// Congestion is the congestion control.
+	// Congestion is the congestion control algorithm.
 	Congestion string
-	// StreamWindowBytes and ConnectionWindowBytes are the most that a peer may send beyond what was read.
+	// StreamWindowBytes and ConnectionWindowBytes are the maximum flow control windows.
 	StreamWindowBytes, ConnectionWindowBytes int
 }
 
-// Status asks the system, and returns what was configured.
+// Status returns the effective socket and QUIC settings.
 func (t *Transport) Status() (Status, error) {
 	socket, err := t.socket.status()
 	config := t.config()
@@ -56,11 +56,11 @@ func (t *Transport) Status() (Status, error) {
 	}, err
 }
 
-// config is that of both directions.
+// config returns the QUIC configuration for both dialing and listening.
 //
-// A silent connection is ended by watch, and a quiet one kept alive by Probe; quic-go's own timers stand behind them.
+// watch closes silent connections and Probe keeps idle ones alive; quic-go's own timers are only a fallback.
 //
-// The connection's windows have room for all streams at once: one lane that is not read never takes another's place.
+// The connection window covers all stream windows, so that a stalled lane cannot block the others.
 func (t *Transport) config() *quicgo.Config {
 	window := uint64(t.options.ReceiveWindowBytes)
 	first := min(streamWindowFirst, window)
@@ -81,7 +81,7 @@ func (t *Transport) config() *quicgo.Config {
 	}
 }
 
-// clientTLS and serverTLS say what the identity is used for; who comes back resumes the session.
+// clientTLS and serverTLS return the TLS options. Both enable session resumption.
 func (t *Transport) clientTLS() identity.TLSOptions {
 	return identity.TLSOptions{Protocol: protocol, Resumption: true}
 }
@@ -90,7 +90,7 @@ func (t *Transport) serverTLS() identity.TLSOptions {
 	return identity.TLSOptions{Protocol: protocol, Resumption: true, Refused: t.refusedHandshake}
 }
 
-// warnOfBuffers logs when the system grants less than was asked for.
+// warnOfBuffers logs a warning if the kernel granted smaller buffers than requested.
 func (t *Transport) warnOfBuffers() {
 	status, err := t.socket.status()
 	if err != nil {
@@ -104,9 +104,9 @@ func (t *Transport) warnOfBuffers() {
 	}
 }
 
-// quietLogger has quic-go leave the standard logger alone, unless the user has decided.
+// quietLogger suppresses quic-go's buffer size warning, unless the user has set the variable.
 func quietLogger() {
 	if _, ok := os.LookupEnv(quietBufferWarning); !ok {
-		_ = os.Setenv(quietBufferWarning, "true") // fails for names that are none
+		_ = os.Setenv(quietBufferWarning, "true") // fails only for an invalid name
 	}
 }

@@ -12,12 +12,12 @@ import (
 	"github.com/raftmark/raftmark/transport/wire"
 )
 
-// heartbeat reports whether a message may travel as a datagram: it says nothing that the next one does not.
+// heartbeat reports whether m may be sent as a datagram. That is safe if the next such message supersedes it.
 func heartbeat(m *raft.Message) bool {
 	return m.Kind == raft.MsgHeartbeat || m.Kind == raft.MsgHeartbeatReply
 }
 
-// onlyHeartbeats reports whether all messages may travel as a datagram.
+// onlyHeartbeats reports whether all messages may be sent as a datagram.
 func onlyHeartbeats(messages []raft.Message) bool {
 	for i := range messages {
 		if !heartbeat(&messages[i]) {
@@ -27,7 +27,7 @@ func onlyHeartbeats(messages []raft.Message) bool {
 	return true
 }
 
-// sendDatagram sends a frame as a datagram; false says that it is too large for one, or that the peer takes none.
+// sendDatagram sends frame as a datagram. It returns false if frame is too large or the peer lacks datagram support.
 func (o *outgoing) sendDatagram(frame []byte) (sent bool, err error) {
 	if !o.conn.ConnectionState().SupportsDatagrams.Remote {
 		return false, nil
@@ -40,7 +40,7 @@ func (o *outgoing) sendDatagram(frame []byte) (sent bool, err error) {
 	return err == nil, err
 }
 
-// datagrams reads the frames of a connection's datagrams one after the other: each holds whole ones.
+// datagrams presents a connection's datagrams as a byte stream. Each datagram holds whole frames.
 type datagrams struct {
 	ctx  context.Context
 	conn *quicgo.Conn
@@ -61,7 +61,7 @@ func (d *datagrams) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-// receiveDatagrams delivers the heartbeats that come as datagrams. Whatever ends it ends the connection.
+// receiveDatagrams delivers heartbeats that arrive as datagrams. Any error closes the connection.
 func (t *Transport) receiveDatagrams(c *connection, peer *link.Peer) {
 	source := &datagrams{ctx: t.node.Context(), conn: c.Conn}
 	err := peer.Receive(transport.LaneControl, wire.NewReader(source, wire.HelloBytesMax))

@@ -12,24 +12,24 @@ import (
 )
 
 const (
-	// unprovenMax is how many handshakes may be under way with addresses that may be forged: beyond, who dials has to
-	// show first that packets reach it (Retry), which costs it a round trip and this node no memory. Forged addresses
-	// can hold no more places at the door than that.
+	// unvalidatedMax limits the pending handshakes from unvalidated addresses, and thus the slots that spoofed addresses
+	// can occupy. Beyond it, a dialer must first answer a Retry, which costs it a round trip and costs this node no
+	// memory.
 	unvalidatedMax = 12
-	// unprovenPerSecond and unprovenBurst bound how fast such handshakes begin.
+	// unvalidatedPerSecond and unvalidatedBurst rate-limit new handshakes from unvalidated addresses.
 	unvalidatedPerSecond, unvalidatedBurst = 64, 32
 )
 
-// gauge says when to ask for the proof of an address.
+// retryLimiter is a token bucket that decides when to require address validation.
 type retryLimiter struct {
 	mu          sync.Mutex
 	tokens      float64
 	at          time.Time
-	unvalidated int // handshakes under way
+	unvalidated int // pending handshakes
 	retries     uint64
 }
 
-// doubtful reports whether the next handshake must prove its address.
+// needsRetry reports whether the next handshake must validate its address.
 func (g *retryLimiter) needsRetry(now time.Time) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -53,23 +53,23 @@ func (g *retryLimiter) change(unvalidated int) {
 	g.unvalidated += unvalidated
 }
 
-// Retries returns how many handshakes were asked for the proof of their address.
+// Retries returns the number of handshakes that required address validation.
 func (t *Transport) Retries() uint64 {
 	t.retryLimiter.mu.Lock()
 	defer t.retryLimiter.mu.Unlock()
 	return t.retryLimiter.retries
 }
 
-// verifySource is asked by quic-go about each Initial packet without a token.
+// verifySource is called by quic-go for each Initial packet without a token.
 func (t *Transport) verifySource(net.Addr) bool { return t.retryLimiter.needsRetry(time.Now()) }
 
-// guest is a connection's place at the door, from its first packet to its end.
+// connSlot counts a connection against the limits, from its first packet until it closes.
 type connSlot struct {
 	retryLimiter *retryLimiter
 
 	mu          sync.Mutex
 	visit       *link.Visit
-	unvalidated bool // and not greeted
+	unvalidated bool // the address is not validated, and the handshake is pending
 }
 
 func (g *connSlot) greeted() {
@@ -86,7 +86,7 @@ func (g *connSlot) leave() {
 	g.validated()
 }
 
-// proven says that the address is not in doubt any more. g.mu is held.
+// validated stops counting the connection as unvalidated. g.mu must be held.
 func (g *connSlot) validated() {
 	if g.unvalidated {
 		g.unvalidated = false
@@ -96,7 +96,7 @@ func (g *connSlot) validated() {
 
 type connSlotKey struct{}
 
-// enter is asked by quic-go about each new connection, before anything is kept for it: ctx ends when it does.
+// enter is called by quic-go before it allocates state for a new connection. ctx is done when the connection closes.
 func (t *Transport) enter(ctx context.Context, info *quicgo.ClientInfo) (context.Context, error) {
 	visit, err := t.node.Enter(info.RemoteAddr)
 	if err != nil {
@@ -111,7 +111,7 @@ func (t *Transport) enter(ctx context.Context, info *quicgo.ClientInfo) (context
 	return context.WithValue(ctx, connSlotKey{}, g), nil
 }
 
-// guestOf returns the guest of a connection that was accepted.
+// connSlotOf returns the slot of an inbound connection.
 func connSlotOf(conn *quicgo.Conn) *connSlot {
 	g, _ := conn.Context().Value(connSlotKey{}).(*connSlot)
 	return g

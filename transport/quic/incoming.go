@@ -16,7 +16,7 @@ import (
 	"github.com/raftmark/raftmark/transport/wire"
 )
 
-// accept takes connections until the listener is closed.
+// accept accepts connections until the listener is closed.
 func (t *Transport) accept() {
 	for {
 		conn, err := t.listener.Accept(t.node.Context())
@@ -29,7 +29,7 @@ func (t *Transport) accept() {
 	}
 }
 
-// serve greets an accepted connection and takes its lanes' streams until it ends.
+// serve performs the handshake on an inbound connection, and then accepts its streams until it closes.
 func (t *Transport) serve(conn *quicgo.Conn) {
 	stop := context.AfterFunc(t.node.Context(), func() { _ = conn.CloseWithError(codeClosed, "") })
 	defer stop()
@@ -37,7 +37,7 @@ func (t *Transport) serve(conn *quicgo.Conn) {
 	hello, err := t.welcome(conn)
 	if err != nil {
 		t.node.Refuse(err, remote)
-		return // the peer hangs up when it has read why, or the connection idles out
+		return // the peer closes after reading the reason, or the connection times out
 	}
 	if g := connSlotOf(conn); g != nil {
 		g.greeted()
@@ -45,7 +45,7 @@ func (t *Transport) serve(conn *quicgo.Conn) {
 	t.read(accepted(conn, hello))
 }
 
-// read takes the streams of the peer's lanes until the connection ends, whoever dialed it.
+// read accepts the peer's lane streams until the connection closes. It serves both inbound and outbound connections.
 func (t *Transport) read(c *connection) {
 	stop := context.AfterFunc(t.node.Context(), func() { _ = c.CloseWithError(codeClosed, "") })
 	defer stop()
@@ -64,7 +64,7 @@ func (t *Transport) read(c *connection) {
 	}
 }
 
-// welcome reads who is there and answers. It returns an error after a refusal, with a reason.
+// welcome reads the peer's handshake and replies. It returns a refusal as an error.
 func (t *Transport) welcome(conn *quicgo.Conn) (hello wire.Hello, err error) {
 	ctx, cancel := context.WithTimeout(t.node.Context(), t.options.HandshakeTimeout)
 	defer cancel()
@@ -107,15 +107,15 @@ func (t *Transport) welcome(conn *quicgo.Conn) (hello wire.Hello, err error) {
 	return hello, err
 }
 
-// accepted returns a connection whose hello was read.
+// accepted wraps an inbound connection whose handshake was read.
 func accepted(conn *quicgo.Conn, hello wire.Hello) *connection {
 	return &connection{Conn: conn, peer: hello.From, incarnation: hello.Incarnation, address: hello.Address}
 }
 
-// decide says what this node, whose id is the smaller one, makes of a connection that the peer dialed.
+// decide determines whether to use an inbound connection. It is called on the node with the lower ID.
 func (t *Transport) decide(c *connection) verdict { return t.session(c.peer).offer(c, t.usable(c)) }
 
-// hangUpLater gives the peer time to read why it is refused.
+// hangUpLater closes conn after giving the peer time to read the refusal.
 func (t *Transport) hangUpLater(conn *quicgo.Conn) {
 	t.node.Go(func() {
 		timer := time.NewTimer(t.options.HandshakeTimeout)
@@ -129,7 +129,7 @@ func (t *Transport) hangUpLater(conn *quicgo.Conn) {
 	})
 }
 
-// receive greets one lane's stream and delivers what comes. Whatever ends it ends the connection.
+// receive reads the handshake on one lane's stream and delivers its messages. Any error closes the connection.
 func (t *Transport) receive(c *connection, stream *quicgo.ReceiveStream) {
 	err := t.receiveLane(c, stream)
 	_ = c.CloseWithError(codeBroken, "")
@@ -149,7 +149,7 @@ func (t *Transport) receiveLane(c *connection, stream *quicgo.ReceiveStream) err
 		return transport.Refused(transport.RefusedMalformed, "incarnation %d on a stream, %d on its connection",
 			hello.Incarnation, c.incarnation)
 	}
-	if !c.dialed { // it was accepted, and the peer has decided to use it
+	if !c.dialed { // the dialer has chosen to use this connection
 		t.session(c.peer).confirm(c, t.usable(c))
 	}
 	peer, leave, err := t.admit(c, hello)
@@ -184,21 +184,20 @@ func (t *Transport) admit(c *connection, hello wire.Hello) (*link.Peer, func(), 
 	return peer, leave, nil
 }
 
-// guard ends a connection when its peer's certificate has expired or was revoked.
+// guard closes a connection when its peer's certificate expires or is revoked.
 func (t *Transport) guard(conn *quicgo.Conn) (release func()) {
 	return t.node.Guard(conn.ConnectionState().TLS, conn.RemoteAddr().String(), func() {
 		_ = conn.CloseWithError(codeBroken, "certificate")
 	})
 }
 
-// refusedHandshake counts a handshake that this node refused because of the certificate: such a connection is never
-// accepted.
+// refusedHandshake counts a refused client certificate. Accept never returns such a connection.
 func (t *Transport) refusedHandshake(remote net.Addr, err error) {
 	t.node.Refuse(transport.RefuseIdentity(err), fmt.Sprint(remote))
 }
 
-// refusedByTLS recognizes that the peer refused this node's certificate, before or after this node's end of the
-// handshake was over. Other errors it returns as they are.
+// refusedByTLS converts a remote TLS error, during or after this node's handshake, into a refusal of this node's
+// certificate. Other errors are returned unchanged.
 func (t *Transport) refusedByTLS(err error, peer raft.NodeID) error {
 	var failed *quicgo.TransportError
 	if errors.As(err, &failed) && failed.Remote && failed.ErrorCode.IsCryptoError() {
@@ -207,7 +206,7 @@ func (t *Transport) refusedByTLS(err error, peer raft.NodeID) error {
 	return err
 }
 
-// refusalOf gives an error of the handshake its reason: what TLS said is about the identity.
+// refusalOf converts a local TLS error into an identity refusal.
 func refusalOf(err error) error {
 	if refused := transport.RefuseIdentity(err); refused != nil {
 		return refused

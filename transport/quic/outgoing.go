@@ -14,16 +14,16 @@ import (
 	"github.com/raftmark/raftmark/transport/wire"
 )
 
-// sharedBytesMin is the length from which a span is written for itself: QUIC copies small writes anyway.
+// sharedBytesMin is the minimum size at which a span gets its own write. QUIC copies small writes anyway.
 const sharedBytesMin = 16 << 10
 
-// urgency of the lanes' streams: smaller goes first.
+// urgency is the stream priority of each lane. Lower values are sent first.
 var urgency = [transport.LaneCount]int8{
 	transport.LaneControl: 0, transport.LaneAppend: 3, transport.LaneSnapshot: 6,
 }
 
-// outgoing is one lane on a connection, as a link.Outgoing: a stream, or several for appends. Whatever breaks it breaks
-// the connection.
+// outgoing implements link.Outgoing with one stream, or several for the append lane. Any error on it closes the
+// connection.
 type outgoing struct {
 	conn        *quicgo.Conn
 	streams     []*quicgo.SendStream
@@ -31,12 +31,12 @@ type outgoing struct {
 	incarnation uint64
 	timeout     time.Duration
 	rate        int
-	datagrams   bool // heartbeats travel as such
-	probes      bool // it is the lane that probes the connection
+	datagrams   bool // send heartbeats as datagrams
+	probes      bool // this lane probes the connection
 	encoder     wire.Encoder
 }
 
-// dial implements link.Dial: the lane's stream is added to the connection that there is.
+// dial implements link.Dial. It opens the lane's streams on the peer's shared connection.
 func (t *Transport) dial(ctx context.Context, peer *link.Peer, lane transport.Lane) (link.Outgoing, error) {
 	c, err := t.connection(ctx, peer)
 	if err != nil {
@@ -62,7 +62,7 @@ func (t *Transport) dial(ctx context.Context, peer *link.Peer, lane transport.La
 	return o, nil
 }
 
-// connect makes the connection and introduces this node.
+// connect dials the peer and performs the handshake.
 func (t *Transport) connect(ctx context.Context, to *link.Peer) (*connection, error) {
 	peer, address := to.ID(), to.Address()
 	udp, err := net.ResolveUDPAddr("udp", address)
@@ -104,8 +104,8 @@ func (t *Transport) greet(ctx context.Context, conn *quicgo.Conn, peer raft.Node
 	return t.node.Greet(stream, peer, transport.LaneControl)
 }
 
-// open adds the lane's stream to the connection. It does not wait, so that a dial that is given up does not cost the
-// other lanes their connection.
+// open opens a stream for the lane. It does not wait, so that a canceled dial does not close the connection that the
+// other lanes share.
 func (o *outgoing) open(hello wire.Hello) error {
 	stream, err := o.conn.OpenUniStream()
 	if err != nil {

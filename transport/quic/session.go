@@ -16,41 +16,40 @@ import (
 
 // Both waits are for a packet that the peer sends within one round trip; see [connection.plusRoundTrips].
 const (
-	// youngFor is how long a connection is not replaced by another one of the same life of the peer: dials that cross
-	// each other are over by then.
+	// youngFor is how long a new connection cannot be replaced by another from the same incarnation. Simultaneous dials
+	// are resolved within this time.
 	youngFor = 250 * time.Millisecond
-	// crossingWait is how long a dialer that was told of a crossing waits for the other connection.
+	// crossingWait is how long the loser of a simultaneous dial waits for the winning connection.
 	crossingWait = 100 * time.Millisecond
 )
 
-// session is what this node has with one peer: the connection that it writes on, whoever dialed it.
+// session tracks the connection on which this node writes to one peer. Either node may have dialed it.
 //
-// Both nodes write on the same connection, so that acknowledgements travel with the answers. When their dials cross,
-// the one with the smaller id decides; when they differ for a while, each writes on its own: all greeted connections
-// are read.
+// Both nodes write on the same connection, so that ACKs are piggybacked on replies. If they dial simultaneously, the
+// lower ID decides. While they disagree, each writes on its own connection, and all established connections are read.
 type session struct {
-	// turn has one slot: who holds it may dial.
+	// turn is a semaphore that permits one dial at a time.
 	turn chan struct{}
 
 	mu      sync.Mutex
-	current *connection // nil when there never was one; may have ended
+	current *connection // nil before the first connection; may be closed
 	changed chan struct{}
-	attempt context.CancelFunc // gives up the dial under way
+	attempt context.CancelFunc // cancels the dial in progress
 }
 
-// connection is a greeted connection.
+// connection is a connection that has completed the handshake.
 type connection struct {
 	*quicgo.Conn
 	peer        raft.NodeID
 	incarnation uint64
-	address     string    // that was dialed, or that the dialer says is its own
-	since       time.Time // it is the session's
+	address     string    // the dialed address, or the one that the dialer advertises
+	since       time.Time // when the session adopted it
 	dialed      bool
 
 	mu    sync.Mutex
-	lanes [transport.LaneCount]*link.Peer // whose streams are read
+	lanes [transport.LaneCount]*link.Peer // set for each admitted lane
 
-	// ready says that both have agreed to talk. Under the session's mu.
+	// ready is set once both nodes have accepted each other. Guarded by session.mu.
 	ready bool
 }
 
@@ -73,7 +72,7 @@ func (t *Transport) session(peer raft.NodeID) *session {
 	return s
 }
 
-// forget drops the sessions of nodes that are no peers and have no connection.
+// forget drops the sessions of disconnected nodes that are no longer peers.
 func (t *Transport) forget() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -90,19 +89,19 @@ func (s *session) connected() bool {
 	return s.current.live()
 }
 
-// verdict is what a node makes of a connection that may become its session's.
+// verdict is the result of offering a connection to a session.
 type verdict int
 
 const (
-	// adopted: it writes on it from now on.
+	// adopted: the node writes on this connection from now on.
 	adopted verdict = iota
-	// alone: it only reads from it.
+	// alone: the node only reads from this connection.
 	alone
-	// crossed: there is another one, just made, that both use.
+	// crossed: both nodes use another connection that was just established.
 	crossed
 )
 
-// offer decides about a connection. usable says that the peer is where this node would dial it.
+// offer decides whether to adopt c. usable is true if the peer is at the address that this node would dial.
 func (s *session) offer(c *connection, usable bool) verdict {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -133,13 +132,13 @@ func (s *session) adopt(c *connection) {
 	}
 }
 
-// tell wakes who waits for a change. s.mu is held.
+// notify wakes all waiters. s.mu must be held.
 func (s *session) notify() {
 	close(s.changed)
 	s.changed = make(chan struct{})
 }
 
-// confirm says that the dialer of a connection has opened a lane on it: it agrees with what was said in the greeting.
+// confirm records that the dialer has opened a lane on c, and thus accepted the handshake reply.
 func (s *session) confirm(c *connection, usable bool) {
 	_ = s.offer(c, usable)
 	s.mu.Lock()
@@ -150,7 +149,7 @@ func (s *session) confirm(c *connection, usable bool) {
 	}
 }
 
-// await returns the connection to write on to the peer at address, if it is there or about to be.
+// await returns the connection to the peer at address, waiting briefly for its confirmation. Otherwise it returns nil.
 func (s *session) await(ctx context.Context, address string) *connection {
 	var timeout <-chan time.Time
 	for {
@@ -181,18 +180,18 @@ func (s *session) await(ctx context.Context, address string) *connection {
 	}
 }
 
-// usable reports whether a peer that is connected is where this node would dial it.
+// usable reports whether c's peer is at the address that this node would dial.
 func (t *Transport) usable(c *connection) bool {
 	p := t.node.Peer(c.peer)
-	return p == nil || c.at(p.Address()) // who is not known yet becomes a learned peer, at the address that it says
+	return p == nil || c.at(p.Address()) // an unknown node is learned with its advertised address
 }
 
-// at reports whether the peer's end is at that address: both ends dial from the socket that they listen on.
+// at reports whether the peer is at address. Nodes dial from their listening socket, so RemoteAddr is comparable.
 func (c *connection) at(address string) bool {
 	return c.address == address || c.RemoteAddr().String() == address
 }
 
-// connection returns the connection to the peer, made now if there is none.
+// connection returns the connection to the peer, dialing it if necessary.
 func (t *Transport) connection(ctx context.Context, peer *link.Peer) (*connection, error) {
 	s := t.session(peer.ID())
 	select {
@@ -237,12 +236,12 @@ func (t *Transport) connection(ctx context.Context, peer *link.Peer) (*connectio
 		}
 	}
 	if c := s.await(ctx, peer.Address()); c != nil {
-		return c, nil // the peer's dial came first
+		return c, nil // the peer's dial won
 	}
 	return nil, err
 }
 
-// take makes a connection that this node dialed its session's and reads from it.
+// take offers an outbound connection to the session and starts reading from it.
 func (t *Transport) take(s *session, c *connection) error {
 	c.dialed, c.ready = true, true
 	if s.offer(c, true) != adopted {

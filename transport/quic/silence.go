@@ -9,11 +9,11 @@ import (
 	"github.com/raftmark/raftmark/transport/wire"
 )
 
-// watch ends a connection that was not heard of for three quarters of Options.DeadPeerTimeout to all of it, as the
-// looks fall, and returns how to stop that.
+// watch closes c after 75 to 100% of Options.DeadPeerTimeout without a packet, depending on when the checks run. It
+// returns a function that stops watching.
 //
-// Note: quic-go's own idle timeout is at least three probe timeouts, each of which grows with the round trip and its
-// variance: a busy machine makes it a multiple of an election timeout. So do its keep-alives.
+// quic-go's own idle timeout and keep-alives are too slow. The timeout is at least three probe timeouts, which grow
+// with the round-trip time and its variance, so on a busy host it can span several election timeouts.
 func (t *Transport) watch(c *connection) (stop func()) {
 	packets := func() uint64 { return c.ConnectionStats().PacketsReceived }
 	return silence.Watch(t.options.DeadPeerTimeout, t.options.RoundTripMax, silence.Looks-1, packets, func() {
@@ -22,8 +22,8 @@ func (t *Transport) watch(c *connection) (stop func()) {
 	})
 }
 
-// Probe implements link.Prober: the control lane says something that is no message, and the peer acknowledges it. The
-// other lanes are on the same connection.
+// Probe implements link.Prober. Only the control lane sends a keep-alive, which the peer acknowledges. The other lanes
+// share its connection.
 func (o *outgoing) Probe() error {
 	if !o.probes {
 		return nil

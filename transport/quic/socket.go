@@ -16,30 +16,30 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// BufferBytesWanted is what is asked of the system for each of the socket's buffers, the same as quic-go asks: less,
-// and a burst of a few milliseconds is lost.
+// BufferBytesWanted is the requested size of each socket buffer, the same as in quic-go. A smaller buffer drops packets
+// in a burst of a few milliseconds.
 const BufferBytesWanted = 7 << 20
 
-// Gate is what link faults do to the datagrams of this node.
+// Gate injects link faults into this node's datagrams.
 type Gate interface {
-	// Active reports whether any datagram may be touched now.
+	// Active reports whether any fault is active.
 	Active() bool
-	// Datagram is asked about each datagram to or from a peer while Active: it is held for so long, and lost when
-	// pass is false. The peer is raft.None when it is not known who is at the address. It is called concurrently.
+	// Datagram is called concurrently for each datagram while Active is true. The datagram is dropped if pass is false,
+	// and otherwise delayed by hold. peer is raft.None if the address is unknown.
 	Datagram(peer raft.NodeID, outgoing bool, size int) (hold time.Duration, pass bool)
 }
 
-// socket is the UDP socket of a transport. It is what quic-go makes the most of: it implements
-// quicgo.OOBCapablePacketConn and ReadBatch, so that segmentation offload, ECN and reads of several datagrams stay.
+// socket is a transport's UDP socket. It implements quicgo.OOBCapablePacketConn and ReadBatch, so that quic-go can use
+// segmentation offload, ECN and batched reads.
 //
-// Note: quic-go must never see an error that is temporary, nor an empty batch: it would read again what was there
-// before. The deadline that it sets to end the reading is the exception.
+// ReadBatch must never return a temporary error or an empty batch, because quic-go would then process the previous
+// contents again. The exception is the deadline that quic-go sets to stop reading.
 type socket struct {
 	*net.UDPConn
 	inbox inbox
-	joins bool // datagrams that arrive together
+	joins bool // receive offload (GRO) is enabled
 	gate  Gate // nil without link faults
-	late  late // what the gate holds
+	late  late // datagrams delayed by the gate
 
 	sends, sendSegments, sendBytes atomic.Uint64
 	_                              [40]byte // senders and the reader write to different cache lines
@@ -48,11 +48,11 @@ type socket struct {
 	_                              [40]byte
 
 	mu       sync.Mutex
-	owners   map[netip.AddrPort]raft.NodeID // who is at an address, as far as known
-	deadline time.Time                      // of reading, as quic-go set it
+	owners   map[netip.AddrPort]raft.NodeID // known peers by address
+	deadline time.Time                      // read deadline set by quic-go
 }
 
-// ownersMax bounds the addresses that are remembered.
+// ownersMax limits the size of socket.owners.
 const ownersMax = 4 * transport.PeersMax
 
 // listen binds a socket and makes its buffers as large as the system allows.
@@ -72,10 +72,9 @@ func listen(address string) (*socket, error) {
 	return s, nil
 }
 
-// prepare has the system join datagrams of one sender that arrive together, and exceed its bound on buffers, where it
-// can and may.
+// prepare enables receive offload (GRO) and enlarges the buffers, beyond the kernel's limit if permitted.
 func (s *socket) prepare() {
-	_ = s.SetReadBuffer(BufferBytesWanted) // what was granted is asked for afterwards
+	_ = s.SetReadBuffer(BufferBytesWanted) // status reports the granted size
 	_ = s.SetWriteBuffer(BufferBytesWanted)
 	raw, err := s.SyscallConn()
 	if err != nil {
@@ -87,7 +86,7 @@ func (s *socket) prepare() {
 	})
 }
 
-// owned remembers who is at an address.
+// owned records which peer has the address.
 func (s *socket) owned(at net.Addr, peer raft.NodeID) {
 	udp, ok := at.(*net.UDPAddr)
 	if !ok {
@@ -107,10 +106,10 @@ func (s *socket) owner(at netip.AddrPort) raft.NodeID {
 	return s.owners[plain(at)]
 }
 
-// plain is the address without the IPv6 form of an IPv4 address.
+// plain converts an IPv4-mapped IPv6 address to IPv4.
 func plain(at netip.AddrPort) netip.AddrPort { return netip.AddrPortFrom(at.Addr().Unmap(), at.Port()) }
 
-// WriteMsgUDP sends one datagram, or several of equal length when oob says so.
+// WriteMsgUDP sends one datagram, or several if oob specifies a segment size (GSO).
 func (s *socket) WriteMsgUDP(b, oob []byte, to *net.UDPAddr) (n, oobn int, err error) {
 	size := segmentSize(oob)
 	if s.gate != nil && s.gate.Active() {
@@ -130,7 +129,7 @@ func (s *socket) write(b, oob []byte, size int, to *net.UDPAddr) (n, oobn int, e
 	return s.UDPConn.WriteMsgUDP(b, oob, to)
 }
 
-// ReadBatch reads at least one datagram: what the system has joined, with one call.
+// ReadBatch reads at least one datagram. With GRO, one system call can return several.
 func (s *socket) ReadBatch(ms []ipv4.Message, _ int) (int, error) {
 	for {
 		if n := s.late.arrived(ms); n > 0 {
@@ -155,28 +154,28 @@ func (s *socket) ReadBatch(ms []ipv4.Message, _ int) (int, error) {
 	}
 }
 
-// again reports whether to read on after err: it was the deadline of wake, or an error that passes by itself.
+// again reports whether to retry a read after err, which is the case for wake's deadline and for temporary errors.
 func (s *socket) again(err error) bool {
-	if errors.Is(err, os.ErrDeadlineExceeded) { // temporary, too, but to quic-go it is the end
+	if errors.Is(err, os.ErrDeadlineExceeded) { // also temporary, but quic-go uses it to stop reading
 		return s.woken()
 	}
 	var passing interface{ Temporary() bool }
 	return errors.As(err, &passing) && passing.Temporary()
 }
 
-// inbox is what one call of the system has read: a datagram, or several of equal length, the last of which may be
-// shorter. Only the reader touches it.
+// inbox holds the result of one read: a datagram, or several of equal size except for a shorter last one. Only the
+// reader accesses it.
 type inbox struct {
 	buffer   []byte
 	oob      []byte
-	rest     []byte // of buffer: not yet handed on
+	rest     []byte // unconsumed part of buffer
 	restOOB  []byte
-	size     int // of each datagram
+	size     int // size of each datagram
 	from     *net.UDPAddr
 	fromPort netip.AddrPort
 }
 
-// inboxBytes is the most that the system joins.
+// inboxBytes is the maximum size of a GRO batch.
 const inboxBytes = 64 << 10
 
 // read fills the inbox.
@@ -186,7 +185,7 @@ func (s *socket) read() error {
 	if err != nil {
 		return err
 	}
-	if from != in.fromPort { // nearly always it is the same as before
+	if from != in.fromPort { // the sender rarely changes
 		in.from, in.fromPort = net.UDPAddrFromAddrPort(from), from
 	}
 	in.rest, in.restOOB = in.buffer[:n], in.oob[:oobn]
@@ -204,8 +203,8 @@ func (s *socket) read() error {
 	return nil
 }
 
-// split moves datagrams from the inbox and returns how many. Those that are longer than quic-go reads are cut, as the
-// system would.
+// split moves datagrams from the inbox to ms and returns their number. Like the kernel, it truncates datagrams that
+// exceed quic-go's buffers.
 func (s *socket) split(ms []ipv4.Message) int {
 	in := &s.inbox
 	n := 0
@@ -218,7 +217,7 @@ func (s *socket) split(ms []ipv4.Message) int {
 	return n
 }
 
-// SetReadDeadline is how quic-go ends the reading.
+// SetReadDeadline is called by quic-go to stop reading.
 func (s *socket) SetReadDeadline(at time.Time) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -226,14 +225,14 @@ func (s *socket) SetReadDeadline(at time.Time) error {
 	return s.UDPConn.SetReadDeadline(at)
 }
 
-// wake has the reader look at what arrived late.
+// wake interrupts the reader, so that it picks up delayed datagrams.
 func (s *socket) wake() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	_ = s.UDPConn.SetReadDeadline(time.Unix(1, 0)) // fails only when the socket is closed
 }
 
-// woken reports whether a deadline that passed was that of wake, and takes it back.
+// woken reports whether the expired deadline was set by wake, and if so clears it.
 func (s *socket) woken() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -243,13 +242,12 @@ func (s *socket) woken() bool {
 	return s.UDPConn.SetReadDeadline(time.Time{}) == nil
 }
 
-// Close closes the socket; what is held is lost.
+// Close closes the socket and discards delayed datagrams.
 func (s *socket) Close() error {
 	s.late.stop()
 	return s.UDPConn.Close()
 }
 
-// metrics returns what was counted.
 func (s *socket) metrics() transport.SocketMetrics {
 	return transport.SocketMetrics{
 		Sends: s.sends.Load(), SendSegments: s.sendSegments.Load(), SendBytes: s.sendBytes.Load(),
@@ -257,18 +255,17 @@ func (s *socket) metrics() transport.SocketMetrics {
 	}
 }
 
-// SocketStatus is what the system gives the socket.
+// SocketStatus reports the socket's effective kernel settings.
 type SocketStatus struct {
-	// ReceiveBufferBytes and SendBufferBytes are what was granted, as the system counts it: Linux doubles what is
-	// asked.
+	// ReceiveBufferBytes and SendBufferBytes are the sizes that the kernel reports. Linux doubles the requested size.
 	ReceiveBufferBytes, SendBufferBytes int
-	// WantedBytes is what was asked for each.
+	// WantedBytes is the requested size of each buffer.
 	WantedBytes int
-	// GSO says that several datagrams can be sent with one call, and GRO that they can be received so.
+	// GSO and GRO report whether segmentation offload and receive offload are available.
 	GSO, GRO bool
 }
 
-// capped names the system's setting that keeps a buffer small, or nothing.
+// capped returns the name of the sysctl that limits a buffer, or "" if both have the requested size.
 func (s SocketStatus) capped() string {
 	switch {
 	case s.ReceiveBufferBytes < bufferFactor*s.WantedBytes:
@@ -280,7 +277,7 @@ func (s SocketStatus) capped() string {
 	}
 }
 
-// status asks the system.
+// status queries the kernel for the socket's settings.
 func (s *socket) status() (SocketStatus, error) {
 	status := SocketStatus{WantedBytes: BufferBytesWanted, GRO: s.joins}
 	raw, err := s.SyscallConn()

@@ -12,13 +12,14 @@ import (
 	"github.com/raftmark/raftmark/transport/faults"
 )
 
-// Bounds of what a gate holds in one socket, both directions together; more is lost, as in a router.
+// Limits on the delayed datagrams per socket, for both directions combined. Excess datagrams are dropped, as by a
+// router.
 const (
 	lateDatagramsMax = 8192
 	lateBytesMax     = 8 << 20
 )
 
-// writeGated asks the gate about each datagram of a send.
+// writeGated passes each datagram of a send through the gate.
 func (s *socket) writeGated(b, oob []byte, size int, to *net.UDPAddr) (n, oobn int, err error) {
 	peer := s.owner(to.AddrPort())
 	if size == 0 {
@@ -26,7 +27,7 @@ func (s *socket) writeGated(b, oob []byte, size int, to *net.UDPAddr) (n, oobn i
 	}
 	plainOOB := oob
 	if len(b) > size {
-		plainOOB = nil // of one datagram; the mark for ECN is lost too
+		plainOOB = nil // send single datagrams; this also drops the ECN mark
 	}
 	for begin := 0; begin < len(b); begin += size {
 		datagram := b[begin:min(begin+size, len(b))]
@@ -44,8 +45,8 @@ func (s *socket) writeGated(b, oob []byte, size int, to *net.UDPAddr) (n, oobn i
 	return len(b), len(oob), nil
 }
 
-// filter asks the gate about each datagram that arrived, moves those that pass to the front and returns how many.
-// quic-go knows the buffers by their place, so that their content is moved and not they.
+// filter passes each received datagram through the gate, moves the remaining ones to the front, and returns their
+// number. It copies their contents, because quic-go identifies buffers by position.
 func (s *socket) filter(ms []ipv4.Message) int {
 	kept := 0
 	for i := range ms {
@@ -74,21 +75,21 @@ func fill(m *ipv4.Message, data, oob []byte, from net.Addr) {
 	m.N, m.NN, m.Addr = copy(m.Buffers[0], data), copy(m.OOB, oob), from
 }
 
-// held is a datagram that waits: to be sent to an address, or to be received from one.
+// held is a delayed datagram. It is outbound if to is set, and inbound otherwise.
 type held struct {
 	due      time.Time
 	to, from *net.UDPAddr
 	data     []byte
 }
 
-// late holds datagrams until they are due. Its goroutine runs only while there are some.
+// late is a delay queue for datagrams. Its timer runs only while the queue is not empty.
 type late struct {
 	socket *socket
 
 	mu      sync.Mutex
-	waiting []held // by due
+	waiting []held // sorted by due
 	bytes   int
-	ready   []held // to be received
+	ready   []held // inbound and due
 	timer   *time.Timer
 	stopped bool
 }
@@ -107,12 +108,12 @@ func (l *late) hold(h held) {
 	}
 }
 
-// dueBy returns how many are due at that time. l.mu is held.
+// dueBy returns the number of datagrams that are due by at. l.mu must be held.
 func (l *late) dueBy(at time.Time) int {
 	return sort.Search(len(l.waiting), func(i int) bool { return l.waiting[i].due.After(at) })
 }
 
-// schedule sets the timer to the first that is due. l.mu is held.
+// schedule sets the timer for the earliest datagram. l.mu must be held.
 func (l *late) schedule() {
 	if len(l.waiting) == 0 || l.stopped {
 		return
@@ -125,10 +126,10 @@ func (l *late) schedule() {
 	l.timer.Reset(pause)
 }
 
-// release sends what is due and hands the reader what arrived.
+// release sends the outbound datagrams that are due, and passes the inbound ones to the reader.
 func (l *late) release() {
 	l.mu.Lock()
-	if len(l.waiting) > 0 { // the timer ends early, and may be late by as much
+	if len(l.waiting) > 0 { // the timer is set early, because it may fire late
 		due := l.waiting[0].due
 		l.mu.Unlock()
 		faults.SleepUntil(due)
@@ -150,14 +151,14 @@ func (l *late) release() {
 	l.schedule()
 	l.mu.Unlock()
 	for i := range out {
-		_, _, _ = l.socket.write(out[i].data, nil, 0, out[i].to) // lost when it cannot be sent
+		_, _, _ = l.socket.write(out[i].data, nil, 0, out[i].to) // an error counts as packet loss
 	}
 	if arrived {
 		l.socket.wake()
 	}
 }
 
-// arrived fills in what was held and is due to be received.
+// arrived fills ms with the inbound datagrams that are due, and returns their number.
 func (l *late) arrived(ms []ipv4.Message) int {
 	if l.socket.gate == nil {
 		return 0

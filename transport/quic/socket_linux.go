@@ -6,20 +6,20 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Linux counts its own overhead into a buffer, and grants twice what is asked.
+// Linux doubles the requested buffer size to allow for its own overhead.
 const (
 	bufferFactor         = 2
 	receiveBufferSetting = "net.core.rmem_max"
 	sendBufferSetting    = "net.core.wmem_max"
 )
 
-// forceBuffers asks for buffers beyond the system's bound, which the superuser may have.
+// forceBuffers requests buffers beyond the kernel's limit, which requires root privileges.
 func forceBuffers(fd int) {
 	_ = unix.SetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_RCVBUFFORCE, BufferBytesWanted)
 	_ = unix.SetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_SNDBUFFORCE, BufferBytesWanted)
 }
 
-// segmentSize returns the length of the datagrams that a send is divided into, or 0 when it is one.
+// segmentSize returns the GSO segment size in oob, or 0 for a single datagram.
 func segmentSize(oob []byte) int {
 	for len(oob) > 0 {
 		header, data, rest, err := unix.ParseOneSocketControlMessage(oob)
@@ -34,7 +34,7 @@ func segmentSize(oob []byte) int {
 	return 0
 }
 
-// joinedSize returns the length of the datagrams that were joined to what was received, or 0 when it is one.
+// joinedSize returns the GRO segment size in oob, or 0 for a single datagram.
 func joinedSize(oob []byte) int {
 	for len(oob) > 0 {
 		header, data, rest, err := unix.ParseOneSocketControlMessage(oob)
@@ -49,12 +49,12 @@ func joinedSize(oob []byte) int {
 	return 0
 }
 
-// joinDatagrams asks for datagrams of equal length to be joined.
+// joinDatagrams enables UDP_GRO and reports whether it succeeded.
 func joinDatagrams(fd int) bool {
 	return unix.SetsockoptInt(fd, unix.IPPROTO_UDP, unix.UDP_GRO, 1) == nil
 }
 
-// inspect fills in what the system says of the socket.
+// inspect reads the socket's buffer sizes and GSO support into status.
 func inspect(fd int, status *SocketStatus) (err error) {
 	if status.ReceiveBufferBytes, err = unix.GetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_RCVBUF); err != nil {
 		return err

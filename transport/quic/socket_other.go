@@ -10,19 +10,17 @@ const (
 	sendBufferSetting    = "kern.ipc.maxsockbuf"
 )
 
-// forceBuffers does nothing.
 func forceBuffers(int) {}
 
-// segmentSize returns 0: every send is one datagram.
+// segmentSize returns 0, because GSO is not supported.
 func segmentSize([]byte) int { return 0 }
 
-// joinedSize returns 0: what is received is one datagram.
+// joinedSize returns 0, because GRO is not supported.
 func joinedSize([]byte) int { return 0 }
 
-// joinDatagrams returns false.
 func joinDatagrams(int) bool { return false }
 
-// inspect fills in what the system says of the socket.
+// inspect reads the socket's buffer sizes into status.
 func inspect(fd int, status *SocketStatus) (err error) {
 	if status.ReceiveBufferBytes, err = unix.GetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_RCVBUF); err != nil {
 		return err

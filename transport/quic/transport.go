@@ -14,16 +14,16 @@ import (
 	"github.com/raftmark/raftmark/transport/link"
 )
 
-// Codes that connections are closed with. The peer only counts them; they show in traces.
+// Application error codes for closing a connection. They appear in traces.
 const (
 	codeClosed  quicgo.ApplicationErrorCode = 0
 	codeRefused quicgo.ApplicationErrorCode = 1
 	codeBroken  quicgo.ApplicationErrorCode = 2
-	// codeCrossed says that there is another connection, which was made at the same time.
+	// codeCrossed means that another connection won a simultaneous dial.
 	codeCrossed quicgo.ApplicationErrorCode = 3
-	// codeSilent says that the peer was not heard of.
+	// codeSilent means that nothing was received from the peer in time.
 	codeSilent quicgo.ApplicationErrorCode = 4
-	// codeReason and above: the dialer refused the accepter, for the reason added to it.
+	// codeReason plus a transport.Refusal means that the dialer refused the accepting node.
 	codeReason quicgo.ApplicationErrorCode = 256
 )
 
@@ -36,10 +36,10 @@ func reasonOf(err error) transport.Refusal {
 	return transport.Refusal(closed.ErrorCode - codeReason)
 }
 
-// errCrossed says that the peer's dial crossed this node's, and came first.
+// errCrossed means that the peer won a simultaneous dial.
 var errCrossed = errors.New("the peer has connected at the same time")
 
-// isCrossing reports whether err is errCrossed, or the peer's way to say so.
+// isCrossing reports whether err is errCrossed, or a close with codeCrossed.
 func isCrossing(err error) bool {
 	var closed *quicgo.ApplicationError
 	return errors.Is(err, errCrossed) || errors.As(err, &closed) && closed.ErrorCode == codeCrossed
@@ -53,14 +53,14 @@ type Transport struct {
 	quic         *quicgo.Transport
 	listener     *quicgo.Listener
 	retryLimiter retryLimiter
-	// tokens are what peers gave this node to prove its address with when it comes back, and what the round trip was.
+	// tokens stores the address validation tokens from peers, with their round-trip times, for reconnects.
 	tokens quicgo.TokenStore
 
 	mu       sync.Mutex
 	sessions map[raft.NodeID]*session
 }
 
-// connectionIDBytes is the length of the ids that packets to this node carry: too long to be guessed or to collide.
+// connectionIDBytes is the length of this node's connection IDs, long enough to prevent guessing and collisions.
 const connectionIDBytes = 8
 
 // New checks the options and binds the socket; nothing is accepted before Start.
@@ -81,7 +81,7 @@ func New(options transport.Options) (*Transport, error) {
 	if err != nil {
 		return nil, fmt.Errorf("Listen = %s: %w", t.options.Listen, err)
 	}
-	if t.options.Faults != nil { // a nil pointer would be a gate
+	if t.options.Faults != nil { // avoid a non-nil interface that holds a nil pointer
 		t.socket.gate = t.options.Faults
 	}
 	t.node.Listens(t.Addr())
@@ -97,12 +97,12 @@ func New(options transport.Options) (*Transport, error) {
 // Addr returns the address that the transport listens on.
 func (t *Transport) Addr() string { return t.socket.LocalAddr().String() }
 
-// SetPeers replaces Options.Peers, at any time; see the obligations in the comment of package transport.
+// SetPeers replaces Options.Peers at any time. See the caller requirements in package transport.
 func (t *Transport) SetPeers(peers map[raft.NodeID]string, removedUpTo raft.NodeID) error {
 	return t.node.SetPeers(peers, removedUpTo)
 }
 
-// Start begins to accept, to connect and to deliver; see the driver's port.
+// Start implements replica.Transport. It starts accepting, dialing and delivering.
 func (t *Transport) Start(deliver func(raft.Message), peer func(id raft.NodeID, up bool)) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -124,23 +124,23 @@ func (t *Transport) Start(deliver func(raft.Message), peer func(id raft.NodeID, 
 	return nil
 }
 
-// Send queues m for m.To and returns at once; false says that it was dropped.
+// Send queues m for m.To without blocking. It returns false if m was dropped.
 func (t *Transport) Send(m raft.Message) bool { return t.node.Send(m) }
 
-// TimesRefused returns how often peers refused this node for reason; unlike Metrics, it asks the kernel nothing.
+// TimesRefused returns how often peers refused this node for reason. It is cheaper than Metrics.
 func (t *Transport) TimesRefused(reason transport.Refusal) uint64 { return t.node.TimesRefused(reason) }
 
-// Doubters returns the peers that have not accepted this node since they last refused it for its disk, or the state of
-// that, and since Reconnect; and raft.None when anybody has refused it so within some seconds.
+// Doubters returns the peers that have not accepted this node since Reconnect, or since they last refused its disk ID
+// or incarnation. It includes raft.None if there was such a refusal in the last few seconds.
 func (t *Transport) Doubters() []raft.NodeID { return t.node.Doubters() }
 
-// Connections returns the peers whose control lane is connected from the peer, and to the peer.
+// Connections returns the peers with an inbound and with an outbound control lane connection.
 func (t *Transport) Connections() (from, to []raft.NodeID) { return t.node.Connections() }
 
-// Reconnect ends all connections and drops what waits for them. Each peer has to accept this node anew.
+// Reconnect closes all connections and drops the queued messages. Each peer must accept this node again.
 func (t *Transport) Reconnect() { t.node.Reconnect() }
 
-// Metrics returns what was counted since New.
+// Metrics returns the counters since New.
 func (t *Transport) Metrics() transport.Metrics {
 	m := t.node.Metrics()
 	m.Socket = t.socket.metrics()
@@ -162,11 +162,10 @@ func (t *Transport) PacketsLost() (lost uint64) {
 	return lost
 }
 
-// Close stops everything, drops what is queued, and returns when no delivery is under way or will come. The peers are
-// told.
+// Close stops the transport, notifies the peers, drops the queued messages, and waits for deliveries in progress.
 func (t *Transport) Close() error {
 	first := t.node.Shutdown()
-	t.node.Wait() // every connection says farewell while there is a socket to say it on
+	t.node.Wait() // connections must send their close frames before the socket closes
 	if !first {
 		return nil
 	}
@@ -174,7 +173,7 @@ func (t *Transport) Close() error {
 	listener := t.listener
 	t.mu.Unlock()
 	if listener != nil {
-		_ = listener.Close() // says only that it was closed before
+		_ = listener.Close() // fails only if already closed
 	}
 	err := t.quic.Close()
 	if err := errors.Join(err, t.socket.Close()); err != nil {

@@ -19,10 +19,10 @@ import (
 	"github.com/raftmark/raftmark/transport/wire"
 )
 
-// acceptPause is the pause after an accept that failed, by want of file descriptors for example.
+// acceptPause is the delay after a failed accept, for example when the process is out of file descriptors.
 const acceptPause = 10 * time.Millisecond
 
-// accept takes connections until the listener is closed.
+// accept accepts connections until the listener is closed.
 func (t *Transport) accept() {
 	for {
 		conn, err := t.listener.AcceptTCP()
@@ -50,13 +50,13 @@ func (t *Transport) accept() {
 	}
 }
 
-// shed closes a connection without keeping anything of it: not even that it was.
+// shed resets a connection, so that the kernel keeps no state for it.
 func shed(conn *net.TCPConn) {
 	_ = conn.SetLinger(0)
 	_ = conn.Close()
 }
 
-// serve greets an accepted connection and receives from it until it ends.
+// serve performs the handshake on an inbound connection, and then receives from it until it closes.
 func (t *Transport) serve(accepted *net.TCPConn, visit *link.Visit) {
 	defer visit.Leave()
 	raw := t.openSocket(accepted, t.options.Faults.Accepted(accepted))
@@ -68,15 +68,15 @@ func (t *Transport) serve(accepted *net.TCPConn, visit *link.Visit) {
 	hello, reader, conn, err := t.welcome(raw)
 	if err != nil {
 		if conn != nil {
-			_ = t.node.WriteWelcome(conn, err) // the peer may be gone, or may not understand
+			_ = t.node.WriteWelcome(conn, err) // best effort: the peer may be gone or use another protocol
 		}
 		t.node.Refuse(err, remote)
 		return
 	}
 	if err := faults.Greeted(raw.Conn, hello.From, hello.Lane.String()); err != nil {
-		return // it was held up for too long
+		return // a fault rule delayed the handshake for too long
 	}
-	if raw.hungUp() { // an attempt that the peer gave up must not take the place of the one that it made instead
+	if raw.hungUp() { // an abandoned attempt must not replace the peer's newer connection
 		return
 	}
 	peer, leave, err := t.node.Admit(hello, func() { _ = raw.Close() })
@@ -98,7 +98,7 @@ func (t *Transport) serve(accepted *net.TCPConn, visit *link.Visit) {
 	t.node.Refuse(err, remote)
 }
 
-// welcome reads who is there. On an error, greeted is the connection on which the refusal can be said, or nil.
+// welcome reads the peer's handshake. On error, greeted is the connection on which to send the refusal, or nil.
 func (t *Transport) welcome(raw *socket) (
 	hello wire.Hello, reader *wire.Reader, greeted net.Conn, err error,
 ) {
@@ -123,7 +123,7 @@ func (t *Transport) welcome(raw *socket) (
 	return hello, reader, conn, err
 }
 
-// guard ends a connection of TLS when its peer's certificate has expired or was revoked.
+// guard closes a TLS connection when its peer's certificate expires or is revoked.
 func (t *Transport) guard(conn net.Conn, end func()) (release func()) {
 	secure, ok := conn.(*tls.Conn)
 	if !ok {
@@ -132,7 +132,7 @@ func (t *Transport) guard(conn net.Conn, end func()) (release func()) {
 	return t.node.Guard(secure.ConnectionState(), conn.RemoteAddr().String(), end)
 }
 
-// refusalOf gives an error of the TLS handshake its reason. That the other side is gone is none.
+// refusalOf converts a TLS handshake error into a refusal, unless the connection was closed or the dial canceled.
 func refusalOf(err error) error {
 	if refused := transport.RefuseIdentity(err); refused != nil {
 		return refused

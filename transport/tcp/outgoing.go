@@ -15,14 +15,14 @@ import (
 	"github.com/raftmark/raftmark/transport/wire"
 )
 
-// sharedBytesMinTLS is the length from which a span is written for itself over TLS, where each write makes records
-// and system calls of its own.
+// sharedBytesMinTLS is the minimum size at which a span gets its own write over TLS, where each write costs separate
+// records and system calls.
 const sharedBytesMinTLS = 16 << 10
 
-// keepAlive notices a host that vanished while nothing is written.
+// keepAlive detects a dead host while the connection is idle.
 var keepAlive = net.KeepAliveConfig{Enable: true, Idle: time.Second, Interval: time.Second, Count: 3}
 
-// outgoing is a connection that this node dialed: a link.Outgoing, and a link.Prober.
+// outgoing is an outbound connection. It implements link.Outgoing and link.Prober.
 type outgoing struct {
 	raw         *socket
 	conn        net.Conn // raw, or TLS over it
@@ -31,7 +31,7 @@ type outgoing struct {
 	rate        int
 	encoder     wire.Encoder
 	frame       net.Buffers
-	quiet       func(err error) // told why nothing more was read
+	quiet       func(err error) // called with the error that stopped watch
 
 	once sync.Once
 	done chan struct{}
@@ -46,7 +46,7 @@ func (t *Transport) dial(ctx context.Context, peer *link.Peer, lane transport.La
 	if err != nil {
 		return nil, fmt.Errorf("dial node %d: %w", peer.ID(), err)
 	}
-	// Cancelling ctx ends the greeting too.
+	// Canceling ctx also aborts the handshake.
 	stop := context.AfterFunc(ctx, func() { _ = raw.abort() })
 	incarnation, conn, err := t.greet(ctx, raw, peer.ID(), lane)
 	if !stop() && err == nil {
@@ -56,7 +56,7 @@ func (t *Transport) dial(ctx context.Context, peer *link.Peer, lane transport.La
 		if reason := transport.ReasonOf(err); reason == transport.RefusedNone || reason == transport.RefusedTimeout {
 			_ = raw.abort()
 		}
-		_ = raw.Close() // after a refusal the peer reads why
+		_ = raw.Close() // close gracefully after a refusal, so that the peer can read the reason
 		return nil, err
 	}
 	o := &outgoing{
@@ -77,7 +77,7 @@ func (t *Transport) dial(ctx context.Context, peer *link.Peer, lane transport.La
 	return o, nil
 }
 
-// connect makes the connection, through the faults of its link where there are some.
+// connect dials the peer, with fault injection if configured.
 func (t *Transport) connect(
 	ctx context.Context, dialer net.Dialer, peer *link.Peer, lane transport.Lane,
 ) (*socket, error) {
@@ -98,7 +98,7 @@ func (t *Transport) connect(
 	return t.openSocket(dialed, conn), nil
 }
 
-// greet makes TLS of the connection, if there is an identity, and introduces this node.
+// greet performs the TLS handshake, if there is an identity, and then the node handshake.
 func (t *Transport) greet(ctx context.Context, raw *socket, peer raft.NodeID, lane transport.Lane) (
 	incarnation uint64, conn net.Conn, err error,
 ) {
@@ -122,7 +122,7 @@ func (t *Transport) greet(ctx context.Context, raw *socket, peer raft.NodeID, la
 	return incarnation, conn, t.greeted(conn, raw)
 }
 
-// watch waits for the end of the connection: all that the peer sends after its welcome says that it is alive.
+// watch reads until the connection closes. After the handshake reply, the peer sends only keep-alives.
 func (o *outgoing) watch() {
 	reader := wire.NewReader(o.conn, 0)
 	for {
@@ -165,7 +165,7 @@ func (o *outgoing) Write(messages []raft.Message) (int, error) {
 	return int(n), nil
 }
 
-// writeFrame writes with one writev on TCP, and one write a slice on TLS.
+// writeFrame uses one writev on plain TCP, and one write per slice on TLS.
 func (o *outgoing) writeFrame() (int64, error) {
 	if o.conn == net.Conn(o.raw) {
 		return o.raw.writeBuffers(&o.frame)
@@ -186,7 +186,7 @@ func (o *outgoing) Close() error {
 	return err
 }
 
-// hangUp closes without TLS's farewell, which would wait for a peer that reads nothing.
+// hangUp closes conn without a TLS close_notify, which would block if the peer is not reading.
 func hangUp(conn net.Conn) error {
 	if secure, ok := conn.(*tls.Conn); ok {
 		conn = secure.NetConn()

@@ -16,7 +16,7 @@ import (
 	"github.com/raftmark/raftmark/transport/link"
 )
 
-// sockets are those of one transport, and what was counted at those that are closed.
+// sockets tracks a transport's open sockets, and the totals of its closed ones.
 type sockets struct {
 	sends, receives         atomic.Uint64
 	sendBytes, receiveBytes atomic.Uint64
@@ -26,7 +26,7 @@ type sockets struct {
 	closed segments
 }
 
-// segments is what the kernel counts of a connection.
+// segments holds the kernel's segment counters for a connection.
 type segments struct{ sent, received, again uint64 }
 
 func (s *segments) add(more segments) {
@@ -35,7 +35,7 @@ func (s *segments) add(more segments) {
 	s.again += more.again
 }
 
-// metrics asks the kernel about each open connection.
+// metrics queries the kernel for each open connection and returns the totals.
 func (s *sockets) metrics() transport.SocketMetrics {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -50,16 +50,16 @@ func (s *sockets) metrics() transport.SocketMetrics {
 	}
 }
 
-// socket is the connection below TLS, dialed or accepted, and counts what passes.
+// socket is an inbound or outbound connection below TLS. It counts its traffic.
 type socket struct {
-	net.Conn // raw, or what stands between it and this node
+	net.Conn // raw, or its fault injection wrapper
 	raw      *net.TCPConn
 	all      *sockets
 	once     sync.Once
-	heard    atomic.Uint64 // bytes
+	heard    atomic.Uint64 // bytes received
 }
 
-// openSocket makes a socket of a connection; conn is raw, or what stands before it.
+// openSocket registers a connection. conn is raw, or its fault injection wrapper.
 func (t *Transport) openSocket(raw *net.TCPConn, conn net.Conn) *socket {
 	s := &socket{Conn: conn, raw: raw, all: &t.sockets}
 	s.all.mu.Lock()
@@ -71,7 +71,7 @@ func (t *Transport) openSocket(raw *net.TCPConn, conn net.Conn) *socket {
 	return s
 }
 
-// listen ends the connection when nothing is heard for Options.DeadPeerTimeout, and returns how to stop that.
+// listen closes s after Options.DeadPeerTimeout of silence. It returns a function that stops watching.
 func (t *Transport) listen(s *socket) (stop func()) {
 	return silence.Watch(t.options.DeadPeerTimeout, t.options.RoundTripMax, silence.Looks, s.heard.Load, func() {
 		t.node.Refuse(link.ErrSilent, s.RemoteAddr().String())
@@ -79,8 +79,7 @@ func (t *Transport) listen(s *socket) (stop func()) {
 	})
 }
 
-// greeted ends the bounds of the greeting. From then on the kernel gives up on what nobody acknowledges for as long as
-// a peer may be silent.
+// greeted clears the handshake deadline and sets TCP_USER_TIMEOUT to Options.DeadPeerTimeout.
 func (t *Transport) greeted(conn net.Conn, raw *socket) error {
 	if err := setUserTimeout(raw.raw, t.options.DeadPeerTimeout); err != nil {
 		return fmt.Errorf("set TCP_USER_TIMEOUT: %w", err)
@@ -122,7 +121,7 @@ func (s *socket) Write(p []byte) (int, error) {
 	return n, err
 }
 
-// writeBuffers writes all of b, with one writev where nothing stands between.
+// writeBuffers writes all of b, with one writev unless a fault rule applies.
 func (s *socket) writeBuffers(b *net.Buffers) (int64, error) {
 	n, err := faults.WriteBuffers(s.Conn, b)
 	s.all.sends.Add(1)
@@ -130,14 +129,14 @@ func (s *socket) writeBuffers(b *net.Buffers) (int64, error) {
 	return n, err
 }
 
-// abort closes the connection of an attempt that was given up, and has the kernel forget what it has not delivered: a
-// greeting that it repeats, when the network is whole again, would take the place of the connection made since.
+// abort resets the connection of an abandoned attempt, which discards unsent data. Otherwise, a handshake retransmitted
+// after the network heals would replace the newer connection.
 func (s *socket) abort() error {
-	_ = s.raw.SetLinger(0) // fails when it is closed
+	_ = s.raw.SetLinger(0) // fails if already closed
 	return s.Close()
 }
 
-// Close implements net.Conn. What the kernel counted is kept.
+// Close implements net.Conn. It adds the kernel's counters to the totals.
 func (s *socket) Close() error {
 	s.once.Do(func() {
 		last := segmentsOf(s.raw)

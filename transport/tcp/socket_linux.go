@@ -12,13 +12,13 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Lists of what this kernel has, and of what it lets everybody choose.
+// Files that list the available congestion control algorithms, and those allowed for unprivileged users.
 const (
 	congestionAvailable = "/proc/sys/net/ipv4/tcp_available_congestion_control"
 	congestionAllowed   = "/proc/sys/net/ipv4/tcp_allowed_congestion_control"
 )
 
-// setCongestion is a Control of net.Dialer and net.ListenConfig that chooses the congestion control.
+// setCongestion returns a Control function for net.Dialer and net.ListenConfig that sets TCP_CONGESTION.
 func setCongestion(name string) func(network, address string, c syscall.RawConn) error {
 	if name == "" {
 		return nil
@@ -45,7 +45,7 @@ func setCongestion(name string) func(network, address string, c syscall.RawConn)
 	}
 }
 
-// congestionOf returns the congestion control of a socket, or "" when it is closed.
+// congestionOf returns a socket's congestion control algorithm, or "" if it is closed.
 func congestionOf(conn syscall.Conn) (name string) {
 	_ = control(conn, func(fd int) (err error) {
 		name, err = unix.GetsockoptString(fd, unix.IPPROTO_TCP, unix.TCP_CONGESTION)
@@ -54,14 +54,14 @@ func congestionOf(conn syscall.Conn) (name string) {
 	return strings.TrimRight(name, "\x00")
 }
 
-// setUserTimeout has the kernel end a connection when what was sent is not acknowledged for so long.
+// setUserTimeout makes the kernel close conn if sent data stays unacknowledged for d.
 func setUserTimeout(conn *net.TCPConn, d time.Duration) error {
 	return control(conn, func(fd int) error {
 		return unix.SetsockoptInt(fd, unix.IPPROTO_TCP, unix.TCP_USER_TIMEOUT, int(max(1, d.Milliseconds())))
 	})
 }
 
-// segmentsOf asks the kernel what it counted; nothing when the connection is closed.
+// segmentsOf returns the kernel's counters for conn, or zero if it is closed.
 func segmentsOf(conn *net.TCPConn) (s segments) {
 	_ = control(conn, func(fd int) error {
 		info, err := unix.GetsockoptTCPInfo(fd, unix.IPPROTO_TCP, unix.TCP_INFO)

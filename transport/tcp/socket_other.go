@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// setCongestion says that the choice is Linux's only.
+// setCongestion rejects any name, because selecting an algorithm is supported only on Linux.
 func setCongestion(name string) func(network, address string, c syscall.RawConn) error {
 	if name == "" {
 		return nil
@@ -20,11 +20,11 @@ func setCongestion(name string) func(network, address string, c syscall.RawConn)
 	}
 }
 
-// setUserTimeout does nothing: there is none here, and the reads that find nothing are ended in any case.
+// setUserTimeout is a no-op without TCP_USER_TIMEOUT. Silent connections are still closed by Transport.listen.
 func setUserTimeout(*net.TCPConn, time.Duration) error { return nil }
 
-// segmentsOf knows nothing here.
+// segmentsOf is not supported on this platform.
 func segmentsOf(*net.TCPConn) segments { return segments{} }
 
-// congestionOf knows nothing here.
+// congestionOf is not supported on this platform.
 func congestionOf(syscall.Conn) string { return "" }

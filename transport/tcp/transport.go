@@ -18,7 +18,7 @@ type Transport struct {
 	sockets  sockets
 }
 
-// protocol is the ALPN name of what is spoken over TLS.
+// protocol is the ALPN protocol name.
 const protocol = "raftmark/1"
 
 // New checks the options and binds the listener; nothing is accepted before Start.
@@ -69,7 +69,7 @@ func (t *Transport) bind() (*net.TCPListener, error) {
 	return l, nil
 }
 
-// checkOptions refuses options that have no meaning here, rather than to ignore them.
+// checkOptions rejects options that TCP does not support, instead of ignoring them.
 func checkOptions(o transport.Options) error {
 	var f valid.Faults
 	f.Check(o.AppendStreams == 1, "AppendStreams = %d: want 1: TCP has one connection per lane", o.AppendStreams)
@@ -83,7 +83,7 @@ func checkOptions(o transport.Options) error {
 // Addr returns the address that the transport listens on.
 func (t *Transport) Addr() string { return t.listener.Addr().String() }
 
-// SetPeers replaces Options.Peers, at any time; see the obligations in the comment of package transport.
+// SetPeers replaces Options.Peers at any time. See the caller requirements in package transport.
 func (t *Transport) SetPeers(peers map[raft.NodeID]string, removedUpTo raft.NodeID) error {
 	if err := t.checkPlaintext(peers); err != nil {
 		return err
@@ -91,7 +91,7 @@ func (t *Transport) SetPeers(peers map[raft.NodeID]string, removedUpTo raft.Node
 	return t.node.SetPeers(peers, removedUpTo)
 }
 
-// reach says why a learned peer cannot be answered at that address, or nil.
+// reach returns an error if a learned peer cannot be dialed at address.
 func (t *Transport) reach(address string) error {
 	if t.plaintextOnLoopback() {
 		if err := transport.CheckLoopback(address); err != nil {
@@ -101,7 +101,7 @@ func (t *Transport) reach(address string) error {
 	return transport.CheckReachable(address)
 }
 
-// plaintextOnLoopback reports whether only loopback addresses will do.
+// plaintextOnLoopback reports whether only loopback addresses are allowed.
 func (t *Transport) plaintextOnLoopback() bool {
 	return t.options.Identity == nil && !t.options.Insecure
 }
@@ -118,7 +118,7 @@ func (t *Transport) checkPlaintext(peers map[raft.NodeID]string) error {
 	return nil
 }
 
-// Start begins to accept, to connect and to deliver; see the driver's port.
+// Start implements replica.Transport. It starts accepting, dialing and delivering.
 func (t *Transport) Start(deliver func(raft.Message), peer func(id raft.NodeID, up bool)) error {
 	if err := t.node.Start(deliver, peer); err != nil {
 		return err
@@ -127,33 +127,33 @@ func (t *Transport) Start(deliver func(raft.Message), peer func(id raft.NodeID, 
 	return nil
 }
 
-// Send queues m for m.To and returns at once; false says that it was dropped.
+// Send queues m for m.To without blocking. It returns false if m was dropped.
 func (t *Transport) Send(m raft.Message) bool { return t.node.Send(m) }
 
-// TimesRefused returns how often peers refused this node for reason; unlike Metrics, it asks the kernel nothing.
+// TimesRefused returns how often peers refused this node for reason. Unlike Metrics, it makes no system calls.
 func (t *Transport) TimesRefused(reason transport.Refusal) uint64 { return t.node.TimesRefused(reason) }
 
-// Doubters returns the peers that have not accepted this node since they last refused it for its disk, or the state of
-// that, and since Reconnect; and raft.None when anybody has refused it so within some seconds.
+// Doubters returns the peers that have not accepted this node since Reconnect, or since they last refused its disk ID
+// or incarnation. It includes raft.None if there was such a refusal in the last few seconds.
 func (t *Transport) Doubters() []raft.NodeID { return t.node.Doubters() }
 
-// Connections returns the peers whose control lane is connected from the peer, and to the peer.
+// Connections returns the peers with an inbound and with an outbound control lane connection.
 func (t *Transport) Connections() (from, to []raft.NodeID) { return t.node.Connections() }
 
-// Reconnect ends all connections and drops what waits for them. Each peer has to accept this node anew.
+// Reconnect closes all connections and drops the queued messages. Each peer must accept this node again.
 func (t *Transport) Reconnect() { t.node.Reconnect() }
 
-// Metrics returns what was counted since New.
+// Metrics returns the counters since New.
 func (t *Transport) Metrics() transport.Metrics {
 	m := t.node.Metrics()
 	m.Socket = t.sockets.metrics()
 	return m
 }
 
-// Congestion returns the congestion control in use, or "" where the system does not tell.
+// Congestion returns the congestion control algorithm in use, or "" if the operating system does not report it.
 func (t *Transport) Congestion() string { return congestionOf(t.listener) }
 
-// Close stops everything, drops what is queued, and returns when no delivery is under way or will come.
+// Close stops the transport, drops the queued messages, and waits for deliveries in progress.
 func (t *Transport) Close() error {
 	var err error
 	if t.node.Shutdown() {

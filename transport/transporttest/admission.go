@@ -19,8 +19,7 @@ func testAdmission(e *env) {
 // unwanted is the Seq of messages that must not arrive.
 const unwanted = 999
 
-// refused waits until one of the nodes has refused the other for one of the reasons, and checks that node to
-// received nothing.
+// refused waits until either node has refused the other for one of the reasons, and checks that to received nothing.
 func (e *env) refused(from, to *node, reasons ...transport.Refusal) {
 	e.Helper()
 	e.eventually("the connection is refused", func() bool {
@@ -60,10 +59,10 @@ func testUnknownPeer(e *env) {
 	e.refused(a, b, transport.RefusedUnknownPeer)
 }
 
-// testWrongNode dials node 2 under the id 3.
+// testWrongNode dials node 2 as if it were node 3.
 func testWrongNode(e *env) {
 	options := e.options(1)
-	options.PeersOnly = true // so that it does not learn who node 2 is
+	options.PeersOnly = true // so that node 2 does not become a learned peer
 	a, b := e.open(options), e.open(e.options(2))
 	b.start(map[raft.NodeID]string{1: a.addr})
 	a.start(map[raft.NodeID]string{3: b.addr})
@@ -71,7 +70,7 @@ func testWrongNode(e *env) {
 	e.refused(a, b, transport.RefusedNode, transport.RefusedIdentity)
 }
 
-// testSelf connects two nodes that both say that they are node 1.
+// testSelf connects two nodes that both claim to be node 1.
 func testSelf(e *env) {
 	a, b := e.open(e.options(1)), e.open(e.options(1))
 	b.start(nil)
@@ -91,7 +90,7 @@ func testWrongFrom(e *env) {
 	nodes[0].sendUntilReceived(nodes[1], heartbeat(1, 2, 2))
 }
 
-// testIncarnation has three processes that call themselves node 1: the newest wins.
+// testIncarnation runs three processes as node 1. The newest incarnation wins.
 func testIncarnation(e *env) {
 	b := e.open(e.options(2))
 	at := func(incarnation uint64) *node {

@@ -9,14 +9,14 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// payload returns a span of one command of so many bytes, encoded.
+// payload returns an encoded span with one command of size bytes.
 func payload(size int) raft.Span {
 	span := raft.Span{Entries: []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: make([]byte, size)}}}
 	span.Encoded = raft.AppendEntries(nil, span.Entries)
 	return span
 }
 
-// leader returns a node whose appends another one answers; replied is called with each reply.
+// leader starts two nodes and returns the first. The second replies to each append, which calls replied.
 func (e *env) leader(replied func()) *node {
 	return e.cluster(2, func(_ *transport.Options, n *node) {
 		switch {
@@ -68,7 +68,7 @@ func Throughput(b *testing.B, construct New, config Config) {
 		credit <- struct{}{}
 		leader.Send(raft.Message{Kind: raft.MsgAppend, From: 1, To: 2, Term: 1, Span: span, Commit: 1, Seq: seq})
 	}
-	for range window { // all replies are in
+	for range window { // wait for all replies
 		credit <- struct{}{}
 	}
 	b.StopTimer()

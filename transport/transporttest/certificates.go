@@ -11,7 +11,7 @@ import (
 
 // testCertificates changes the certificates of two nodes that are connected, as an operator would.
 func testCertificates(e *env) {
-	if !e.config.Secure || e.config.ByID { // then nobody shows a certificate
+	if !e.config.Secure || e.config.ByID { // such transports exchange no certificates
 		return
 	}
 	dir := filepath.Join(e.TempDir(), "tls")
@@ -41,7 +41,7 @@ func testCertificates(e *env) {
 	a, b := open(1), open(2)
 	reread := func(err error) { e.Helper(); e.reread(err, a, b) }
 	a.start(map[raft.NodeID]string{2: b.addr})
-	b.start(nil) // so that nobody is dialed by both, and no connection given up for another
+	b.start(nil) // only one node dials, so no connection is replaced
 	a.sendUntilReceived(b, heartbeat(1, 2, 1))
 	_, downs := b.heard(1)
 
@@ -57,7 +57,7 @@ func testCertificates(e *env) {
 	reread(folder.Revoke(first, "the one that the connections were made with"))
 	e.eventually("the connections with it end", func() bool { return b.Metrics().Refusals["revoked"] > 0 })
 	b.drain()
-	a.sendUntilReceived(b, heartbeat(1, 2, 3)) // with the new one
+	a.sendUntilReceived(b, heartbeat(1, 2, 3)) // reconnects with the new certificate
 
 	reread(folder.Revoke(second, "the one in use"))
 	e.eventually("no connection is left", func() bool { return b.connected(1) == 0 && a.connected(2) == 0 })
@@ -71,7 +71,7 @@ func testCertificates(e *env) {
 	}
 }
 
-// reread has nodes look at their certificates again, after a change that err is of.
+// reread fails the test if err, the result of a certificate change, is not nil. It then reloads the nodes' files.
 func (e *env) reread(err error, nodes ...*node) {
 	e.Helper()
 	if err != nil {

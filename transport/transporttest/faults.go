@@ -18,7 +18,7 @@ func smallQueues(o *transport.Options, _ *node) {
 	o.QueueMessagesMax, o.FrameBytesMax, o.QueueBytesMax = smallQueueMessages, 256<<10, smallQueueBytes
 }
 
-// flood sends appends of 1 KiB to node 2 and fails when Send takes long.
+// flood sends 1 KiB appends to node 2, and fails the test if Send blocks.
 func (n *node) flood(messages int) (dropped int) {
 	n.env.Helper()
 	span := payload(1 << 10)
@@ -84,7 +84,7 @@ func testStalled(e *env) {
 			}
 		}
 	})
-	// The network between may hold a good deal by itself.
+	// The network can buffer a lot of data by itself.
 	const burst = 2000
 	for round := 0; nodes[0].flood(burst) < burst; round++ {
 		if round == 200 {
@@ -152,7 +152,7 @@ func testRestart(e *env) {
 		if err := old.Close(); err != nil {
 			e.Fatalf("close: %v", err)
 		}
-		// Some messages meet the dead peer.
+		// Send some messages to the dead peer.
 		for seq := range uint64(10) {
 			nodes[0].Send(heartbeat(1, 2, seq))
 		}

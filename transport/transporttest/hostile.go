@@ -21,41 +21,41 @@ import (
 	"github.com/raftmark/raftmark/transport/wire"
 )
 
-// Hostile is what a hostile program can open to a node of one transport.
+// Hostile provides the transport-specific ways in which an attacker connects to a node.
 type Hostile struct {
-	// Name is the transport's name in the table.
+	// Name is the transport's name in the results table.
 	Name string
-	// Protocol is the ALPN name that it speaks.
+	// Protocol is the transport's ALPN name.
 	Protocol string
-	// Knock opens a connection from that address and goes through TLS as config says. An error is what TLS said.
+	// Knock connects from the given address and performs the TLS handshake with config.
 	Knock func(target string, from net.IP, config *tls.Config) (Line, error)
-	// Idle opens a connection from that address and says as little on it as makes the node keep it.
+	// Idle connects from the given address and sends the minimum that makes the node keep the connection.
 	Idle func(target string, from net.IP) (io.Closer, error)
 }
 
-// Line is a hostile program's connection, for one lane.
+// Line is an attacker's connection for one lane.
 type Line interface {
-	// Greet writes bytes where a hello belongs, and returns what the node answers.
+	// Greet writes hello as the handshake and returns the node's reply.
 	Greet(hello []byte) (wire.Welcome, error)
-	// Utter writes bytes where a hello belongs, and waits for no answer.
+	// Utter writes b as part of the handshake, without waiting for a reply.
 	Utter(b []byte) error
-	// Write writes bytes where frames of the lane belong, after a greeting; none to have the lane opened.
+	// Write writes b to the lane after the handshake. An empty b only opens the lane.
 	Write(b []byte) (int, error)
-	// Closed waits until the node has ended the connection; false says that it did not in time.
+	// Closed waits until the node closes the connection. It returns false on timeout.
 	Closed(within time.Duration) bool
 	Close() error
 }
 
-// RunHostile has hostile parties attack a node that is busy with its peer, and checks that each meets its bound and
-// that the peer notices nothing. They are the rows of docs/explanation/security.md that concern a transport. By default
-// it is a sample of each; with RAFTMARK_HOSTILE=long in the environment all of it, as make test-hostile runs it. Rows
-// of the table are written to the folder RAFTMARK_HOSTILE_ROWS when that is set.
+// RunHostile attacks a node that is exchanging heartbeats with its peer. It checks that each attack stays within its
+// bound and does not affect the peer. The attacks are the transport rows of docs/explanation/security.md. By default it
+// runs a sample of each, and with RAFTMARK_HOSTILE=long (make test-hostile) it runs them in full. If
+// RAFTMARK_HOSTILE_ROWS names a directory, the rows of the results table are written there.
 func RunHostile(t *testing.T, network func() New, config Config) {
 	for _, p := range []struct {
 		name  string
 		bound string
 		run   func(*hostile) string
-		waits bool // for the victim, most of the time
+		waits bool // mostly waits for the victim, so it can run in parallel
 	}{
 		{"frame lengths", "closed, `malformed`; heap + 1 MiB at most", attackLengths, false},
 		{"frame that never ends", "closed in 3 s, `slow`; heap + 1 MiB each at most", attackEndless, false},
@@ -82,10 +82,10 @@ func RunHostile(t *testing.T, network func() New, config Config) {
 	}
 }
 
-// fileName makes a name without spaces of a party; it is immutable.
+// fileName converts an attack's name into a file name. It is immutable.
 var fileName = strings.NewReplacer(" ", "_", ",", "", "/", "_", "'", "")
 
-// WriteRow adds a row to the table of hostile peers, if it is wanted and the test has not failed.
+// WriteRow logs a row of the results table, and writes it to RAFTMARK_HOSTILE_ROWS if set and the test has not failed.
 func WriteRow(t testing.TB, party, name, bound, measured, meanwhile string) {
 	t.Helper()
 	t.Logf("%s, %s: %s; meanwhile %s", party, name, measured, meanwhile)
@@ -100,11 +100,11 @@ func WriteRow(t testing.TB, party, name, bound, measured, meanwhile string) {
 	}
 }
 
-// HostileLong reports whether hostile peers are to do all that they can, and not a sample.
+// HostileLong reports whether to run the attacks in full instead of a sample.
 func HostileLong() bool { return os.Getenv("RAFTMARK_HOSTILE") == "long" }
 
-// Patience is the DeadPeerTimeout of nodes whose connections are to hold beside a sample of a flood: a busy machine may
-// keep them silent for longer than the default, which all of it is held to.
+// Patience returns the DeadPeerTimeout for nodes under attack. Sample runs use a long one, because a busy host may
+// stall a connection for longer than the default. Full runs use the default.
 func Patience() time.Duration {
 	if HostileLong() {
 		return 0
@@ -112,7 +112,7 @@ func Patience() time.Duration {
 	return 30 * time.Second
 }
 
-// hostile is one attack on node 2 of a cluster of two that are busy with each other.
+// hostile is one attack on node 2 of a two-node cluster under load.
 type hostile struct {
 	*env
 	nodes   []*node
@@ -131,7 +131,7 @@ const (
 )
 
 func newHostile(e *env) *hostile {
-	e.inbox = 16 // nobody looks
+	e.inbox = 16 // the inbox is never read
 	h := &hostile{env: e, tools: e.config.Hostile, load: &load{}}
 	h.nodes = e.cluster(2, func(o *transport.Options, n *node) {
 		o.DeadPeerTimeout = Patience()
@@ -148,7 +148,7 @@ func newHostile(e *env) *hostile {
 	return h
 }
 
-// pick returns how much is to be done.
+// pick returns all in a full run, and sample otherwise.
 func (h *hostile) pick(sample, all int) int {
 	if HostileLong() {
 		return all
@@ -156,10 +156,10 @@ func (h *hostile) pick(sample, all int) int {
 	return sample
 }
 
-// end checks that the peers noticed nothing, and says what their heartbeats were like.
+// end checks that the attack did not affect the peers, and returns a summary of the heartbeat latency.
 func (h *hostile) end() string {
 	h.Helper()
-	h.load.calm(h.pick(20, 200)) // it still works
+	h.load.calm(h.pick(20, 200)) // heartbeats are still answered
 	before, during := h.load.stop()
 	if _, downs := h.victim.heard(peerID); downs != h.downs {
 		h.Errorf("%d connections of the peer broke", downs-h.downs)
@@ -178,7 +178,7 @@ func (h *hostile) refusals(reason transport.Refusal) uint64 {
 	return h.victim.Metrics().Refusals[reason.String()] - h.counted[reason.String()]
 }
 
-// refusedFor waits for that many refusals.
+// refusedFor waits for the given number of refusals.
 func (h *hostile) refusedFor(reason transport.Refusal, times uint64) {
 	h.Helper()
 	h.eventually(fmt.Sprintf("%d connections refused as %v", times, reason), func() bool {
@@ -186,13 +186,13 @@ func (h *hostile) refusedFor(reason transport.Refusal, times uint64) {
 	})
 }
 
-// certified returns a TLS configuration with the cluster's certificate of a node.
+// certified returns a TLS configuration with a valid certificate for the node.
 func (h *hostile) certified(id raft.NodeID) *tls.Config {
 	h.Helper()
 	return h.identity(clusterName, id).ClientTLS(identity.TLSOptions{Protocol: h.tools.Protocol}, victimID)
 }
 
-// hello returns a greeting in order.
+// hello returns a valid handshake.
 func (h *hostile) hello(from raft.NodeID, incarnation uint64) wire.Hello {
 	return wire.Hello{
 		Head: wire.OwnHead(), From: from, To: victimID, Lane: transport.LaneControl,
@@ -232,13 +232,13 @@ func (h *hostile) enter(id raft.NodeID, incarnation uint64) Line {
 	return line
 }
 
-// welcome reports whether a greeting was accepted.
+// welcome reports whether a handshake was accepted.
 func welcome(w wire.Welcome, err error) bool { return err == nil && w.Refusal == transport.RefusedNone }
 
-// loopback returns an address of this machine.
+// loopback returns the n-th loopback address.
 func loopback(n int) net.IP { return net.IPv4(127, byte(n>>16), byte(n>>8), byte(n)) }
 
-// heapNow returns the bytes in use once garbage is gone.
+// heapNow returns the heap size after a garbage collection.
 func heapNow() uint64 {
 	runtime.GC()
 	var m runtime.MemStats
@@ -246,21 +246,21 @@ func heapNow() uint64 {
 	return m.HeapAlloc
 }
 
-// heapGrowth returns what is in use more than before the attack, the hostile party's own included.
+// heapGrowth returns the heap growth since the attack started, including the attacker's own allocations.
 func (h *hostile) heapGrowth() int64 { return max(0, int64(heapNow())-int64(h.heap)) }
 
-// load is heartbeats between two nodes, each of which is answered.
+// load sends heartbeats between two nodes and measures their round-trip times.
 type load struct {
 	node *node
 	end  chan struct{}
 	work sync.WaitGroup
-	// strange counts the messages of others than the two nodes.
+	// strange counts delivered messages that are not from the two nodes.
 	strange atomic.Int64
 
 	mu       sync.Mutex
 	sent     map[uint64]time.Time
 	seq      uint64
-	before   []time.Duration // until the attack
+	before   []time.Duration // round-trip times before the attack
 	during   []time.Duration
 	attacked bool
 }
@@ -294,7 +294,7 @@ func (l *load) answered(seq uint64) {
 	}
 }
 
-// start sends one each millisecond.
+// start sends one heartbeat per millisecond.
 func (l *load) start(e *env, n *node) {
 	l.node, l.end, l.sent = n, make(chan struct{}), map[uint64]time.Time{}
 	l.seq = unwanted + 1
@@ -318,7 +318,7 @@ func (l *load) start(e *env, n *node) {
 	e.Cleanup(func() { l.stop() })
 }
 
-// calm waits for that many more answers. What comes after the first call is counted as during the attack.
+// calm waits for the given number of further replies. Replies after the first call count as during the attack.
 func (l *load) calm(answers int) {
 	l.node.env.Helper()
 	count := func() int {
@@ -333,7 +333,7 @@ func (l *load) calm(answers int) {
 	l.attacked = true
 }
 
-// stop ends the load and returns the ninety-ninth percentiles of a heartbeat and its answer.
+// stop stops the load and returns the p99 round-trip time before and during the attack.
 func (l *load) stop() (before, during time.Duration) {
 	l.mu.Lock()
 	select {

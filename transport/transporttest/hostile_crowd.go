@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// attackReplay records what a node of the cluster says to the victim, and says it again on new connections.
+// attackReplay records a legitimate node's traffic to the victim, and replays it on new connections.
 func attackReplay(h *hostile) string {
 	proxy := h.config.Proxy(h, h.victim.addr)
 	honest := h.open(h.options(3))
@@ -25,7 +25,7 @@ func attackReplay(h *hostile) string {
 		h.Fatal(err)
 	}
 	h.eventually("its connections end", func() bool { return h.victim.connected(3) <= 0 })
-	h.load.strange.Store(0) // that was in order
+	h.load.strange.Store(0) // those messages were legitimate
 	times := h.pick(1, 10)
 	connections, bytes := 0, 0
 	for range times {
@@ -47,9 +47,9 @@ func attackCrowds(h *hostile) string {
 	return crowd(h, func(i int) net.IP { return loopback(1000 + i%4000) })
 }
 
-// crowd opens connections that never greet, and meanwhile has a node of the cluster connect.
+// crowd opens connections that never send a handshake, and checks that a legitimate node can still connect.
 func crowd(h *hostile, from func(i int) net.IP) string {
-	const programs, held = 8, 512 // connections that this side keeps open
+	const programs, held = 8, 512 // held is the number of connections that the attacker keeps open
 	total := h.pick(300, 10_000)
 	honest := h.open(h.options(3))
 	h.heap = heapNow()

@@ -11,23 +11,23 @@ import (
 	"github.com/raftmark/raftmark/transport/wire"
 )
 
-// frameBytesMax is that of nodes with default options.
+// frameBytesMax is the default of Options.FrameBytesMax.
 const frameBytesMax = 16 << 20
 
-// header returns the header of a frame that claims a payload of that length.
+// header returns a frame header that claims the given payload length.
 func header(length uint32) []byte {
 	h := wire.AppendFrame(nil, wire.KindMessages, nil)
 	binary.LittleEndian.PutUint32(h[4:], length)
 	return h
 }
 
-// attackLengths claims lengths that no frame has, as a stranger and as a node that was admitted. A length has 32 bits.
+// attackLengths sends frames with invalid 32-bit lengths, both before and after admission.
 func attackLengths(h *hostile) string {
 	lengths := []uint32{0, frameBytesMax - wire.HeaderBytes + 1, 1 << 31, 1<<32 - 1}
 	for i, length := range lengths {
 		frame := header(length)
 		if length == 0 {
-			frame = wire.AppendFrame(nil, wire.KindMessages, nil) // in order but for the length
+			frame = wire.AppendFrame(nil, wire.KindMessages, nil) // valid except for the length
 		}
 		line := h.enter(attackerID, uint64(i+1))
 		if _, err := line.Write(frame); err != nil {
@@ -46,7 +46,7 @@ func attackLengths(h *hostile) string {
 	return fmt.Sprintf("%d closed, heap + %d KiB", len(lengths)+1, h.bounded(1<<20))
 }
 
-// bounded checks how much the heap has grown, and returns it in KiB.
+// bounded checks that the heap grew by at most bytes, and returns the growth in KiB.
 func (h *hostile) bounded(bytes int64) int64 {
 	h.Helper()
 	growth := h.heapGrowth()
@@ -56,9 +56,9 @@ func (h *hostile) bounded(bytes int64) int64 {
 	return growth >> 10
 }
 
-// timed waits until the connection was closed and returns after how long since begin. At most that is allowed, and ten
-// times as long to a sample, beside which the machine may be busy: no longer than Patience, so that silence alone does
-// not close in time.
+// timed waits until the connection is closed and returns the time since begin, which must not exceed most. A sample run
+// allows ten times as much, because the host may be busy. That is still no longer than Patience, so the dead peer
+// timeout alone cannot pass the test.
 func (h *hostile) timed(line Line, begin time.Time, most time.Duration) time.Duration {
 	h.Helper()
 	if !line.Closed(patience) {
@@ -74,7 +74,7 @@ func (h *hostile) timed(line Line, begin time.Time, most time.Duration) time.Dur
 	return took.Round(10 * time.Millisecond)
 }
 
-// attackEndless claims frames of the greatest length and sends 1 KiB of each.
+// attackEndless announces frames of the maximum length and sends only 1 KiB of each.
 func attackEndless(h *hostile) string {
 	lines := make([]Line, h.pick(4, 16))
 	begin := time.Now()
@@ -88,7 +88,7 @@ func attackEndless(h *hostile) string {
 	if growth > int64(len(lines))<<20 {
 		h.Errorf("%d lines hold %d bytes, at most 1 MiB each allowed", len(lines), growth)
 	}
-	// Nothing more is heard of them: they are silent before they are slow.
+	// The connections now send nothing, so the dead peer timeout can expire before the rate limit applies.
 	var last time.Duration
 	for _, line := range lines {
 		last = h.timed(line, begin, 3*time.Second)
@@ -96,7 +96,7 @@ func attackEndless(h *hostile) string {
 	return fmt.Sprintf("%d closed in %v, heap + %d KiB", len(lines), last, growth>>10)
 }
 
-// dribble writes a byte each quarter of a second until it cannot any more.
+// dribble writes one byte every 250 ms until a write fails.
 func dribble(write func([]byte) error, data []byte) {
 	for i := range data {
 		if write(data[i:i+1]) != nil {
@@ -118,7 +118,7 @@ func attackSlowGreeting(h *hostile) string {
 	return fmt.Sprintf("closed after %v", took)
 }
 
-// attackSlowFrame is slow in the header of a frame, and in the body of another.
+// attackSlowFrame sends the header of one frame slowly, and the body of another.
 func attackSlowFrame(h *hostile) string {
 	var work sync.WaitGroup
 	defer work.Wait()
@@ -141,7 +141,7 @@ func attackSlowFrame(h *hostile) string {
 	return fmt.Sprintf("%d closed in %v", len(lines), last)
 }
 
-// attackFrom sends messages of another node: in the hello, and in a message.
+// attackFrom impersonates another node, first in the handshake and then in a message.
 func attackFrom(h *hostile) string {
 	line := h.knock(attackerID)
 	if welcome(line.Greet(frameOf(h.hello(peerID, 1<<63)))) {
@@ -164,7 +164,7 @@ func attackFrom(h *hostile) string {
 	return fmt.Sprintf("%d refused, 0 delivered", times+1)
 }
 
-// attackVersion greets with versions out of the window, and with a feature that nobody knows.
+// attackVersion sends handshakes with unsupported versions, and with an unknown required feature.
 func attackVersion(h *hostile) string {
 	featured := wire.OwnHead()
 	featured.Required = 1 << 40

@@ -18,10 +18,9 @@ import (
 	"github.com/raftmark/raftmark/transport/wire"
 )
 
-// attackCertificates shows certificates that are not those of a node of the cluster, and greets with names that are not
-// the certificate's.
+// attackCertificates presents invalid certificates, and handshakes that do not match a valid certificate.
 func attackCertificates(h *hostile) string {
-	h.identity(clusterName, attackerID) // so that there is an authority
+	h.identity(clusterName, attackerID) // creates the CA
 	own := h.authorities[clusterName]
 	valid := identity.ValidFor(time.Hour)
 	past := identity.Validity{NotBefore: time.Now().Add(-2 * time.Hour), NotAfter: time.Now().Add(-time.Hour)}
@@ -60,7 +59,7 @@ func attackCertificates(h *hostile) string {
 			config.Certificates = []tls.Certificate{c.cert}
 		}
 		line, err := h.tools.Knock(h.victim.addr, loopback(1), config)
-		if err == nil { // the victim's verdict comes after this side's handshake
+		if err == nil { // the victim verifies the certificate after the client's TLS handshake completes
 			if welcome(line.Greet(frameOf(c.hello))) {
 				h.Errorf("%s: welcome", c.name)
 			}
@@ -71,7 +70,7 @@ func attackCertificates(h *hostile) string {
 	return fmt.Sprintf("%d refused", len(cases))
 }
 
-// authority returns a new authority of a cluster of that name, which the nodes do not know.
+// authority returns a new CA for the named cluster. The nodes do not trust it.
 func (h *hostile) authority(cluster string) *identity.Authority {
 	h.Helper()
 	a, err := identity.NewAuthority(cluster)
@@ -90,7 +89,7 @@ func (h *hostile) sign(by *identity.Authority, name identity.Name, valid identit
 	return cert
 }
 
-// selfSigned returns a certificate that names a node and that nobody vouches for.
+// selfSigned returns a self-signed node certificate.
 func selfSigned(h *hostile) tls.Certificate {
 	h.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
@@ -113,7 +112,7 @@ func selfSigned(h *hostile) tls.Certificate {
 	return tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key}
 }
 
-// attackTwin has several programs with the certificate of one node.
+// attackTwin connects several processes with the same node certificate.
 func attackTwin(h *hostile) string {
 	first := h.enter(attackerID, 5)
 	second := h.enter(attackerID, 6)
@@ -138,7 +137,7 @@ func attackTwin(h *hostile) string {
 	return "as bound"
 }
 
-// attackRemoved floods with greetings of a node that was removed.
+// attackRemoved floods the victim with handshakes from a removed node.
 func attackRemoved(h *hostile) string {
 	h.victim.setPeers(map[raft.NodeID]string{peerID: h.nodes[0].addr}, attackerID)
 	config, hello := h.certified(attackerID), frameOf(h.hello(attackerID, 1))
@@ -151,7 +150,7 @@ func attackRemoved(h *hostile) string {
 			for range times {
 				line, err := h.tools.Knock(h.victim.addr, loopback(1), config)
 				if err != nil {
-					continue // refused for the crowd, with the others
+					continue // refused by the connection limit
 				}
 				if welcome(line.Greet(hello)) {
 					h.Error("a removed node was welcome")

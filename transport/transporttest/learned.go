@@ -53,7 +53,7 @@ func testAnswered(e *env) {
 	}
 }
 
-// testMadePeer learns a peer and is then told of it: nothing that is connected breaks.
+// testMadePeer configures a peer that was already learned. Its connections must stay open.
 func testMadePeer(e *env) {
 	a, b := e.stranger(nil)
 	a.sendUntilReceived(b, heartbeat(1, 2, 1))
@@ -77,7 +77,7 @@ func testLearnedMost(e *env) {
 	if err := a.Close(); err != nil {
 		e.Fatal(err)
 	}
-	third.sendUntilReceived(b, heartbeat(3, 2, 2)) // who is gone makes room
+	third.sendUntilReceived(b, heartbeat(3, 2, 2)) // the disconnected peer is evicted
 	if n := b.Metrics().LearnedPeers; n != 1 {
 		e.Errorf("%d learned peers, want 1", n)
 	}
@@ -86,7 +86,7 @@ func testLearnedMost(e *env) {
 func testForgotten(e *env) {
 	a, b := e.stranger(func(o *transport.Options) { o.LearnedIdleTimeout = 20 * time.Millisecond })
 	a.sendUntilReceived(b, heartbeat(1, 2, 1))
-	time.Sleep(2 * 20 * time.Millisecond) // as long as it is connected it is not idle
+	time.Sleep(2 * 20 * time.Millisecond) // a connected peer is not idle
 	if !b.Send(heartbeat(2, 1, 1)) {
 		e.Error("a learned peer was forgotten while it was connected")
 	}
@@ -101,7 +101,7 @@ func testForgotten(e *env) {
 	}
 }
 
-// testLearnedMoved starts a learned peer anew at another address, which it tells by connecting.
+// testLearnedMoved restarts a learned peer at another address, which it advertises when it connects.
 func testLearnedMoved(e *env) {
 	a, b := e.stranger(nil)
 	a.sendUntilReceived(b, heartbeat(1, 2, 1))
@@ -124,7 +124,7 @@ func testUselessAddress(e *env) {
 	a.start(map[raft.NodeID]string{2: b.addr})
 	e.refused(a, b, transport.RefusedAddress)
 	e.refusedBy(a, transport.RefusedAddress)
-	b.setPeers(map[raft.NodeID]string{1: a.addr}, 0) // then nobody needs what it advertises
+	b.setPeers(map[raft.NodeID]string{1: a.addr}, 0) // a configured peer's advertised address is ignored
 	b.sendUntilReceived(a, heartbeat(2, 1, 1))
 	a.sendUntilReceived(b, heartbeat(1, 2, 1))
 }
@@ -140,17 +140,17 @@ func testRemovedIsNotLearned(e *env) {
 	e.refusedBy(a, transport.RefusedRemoved)
 }
 
-// refusedBy waits until the node was told why it is refused.
+// refusedBy waits until n has received a refusal for reason.
 func (e *env) refusedBy(n *node, reason transport.Refusal) {
 	e.Helper()
 	e.eventually("the refused side knows why", func() bool { return n.Metrics().RefusedBy[reason.String()] > 0 })
 }
 
-// gate is an Options.Admit that remembers.
+// gate implements Options.Admit with a fixed set of disk IDs, and counts its calls.
 type gate struct {
 	mu    sync.Mutex
 	known map[raft.NodeID]uint64
-	asked map[raft.NodeID]int // of nodes that have nothing against this one
+	asked map[raft.NodeID]int // calls without Greeting.Proposed
 }
 
 func newGate(known map[raft.NodeID]uint64) *gate {
@@ -185,7 +185,7 @@ func testDisk(e *env) {
 	})
 }
 
-// testLife sees all of a greeting at both ends, and refuses it for a reason of its own.
+// testLife checks that both ends receive the complete handshake, and that Admit can choose the refusal reason.
 func testLife(e *env) {
 	lives := map[raft.NodeID]transport.Greeting{
 		1: {Node: 1, Disk: 100, Incarnation: 11, Nonce: 12, Previous: []uint64{13, 14},
@@ -236,7 +236,7 @@ func testLife(e *env) {
 	})
 }
 
-// disks opens two nodes with the disks 100 and 200, each with a gate.
+// disks opens two nodes with disk IDs 100 and 200, and the given gates.
 func (e *env) disks(first, second *gate) (a, b *node) {
 	open := func(id raft.NodeID, g *gate) *node {
 		options := e.options(id)
@@ -273,8 +273,8 @@ func testDiskOfHello(e *env) {
 	})
 }
 
-// testDiskOfWelcome dials a node whose disk is another: it is hung up on before it is told anything. It has nothing
-// against the dialer, and does not take it for its peer: there may be another one of that id.
+// testDiskOfWelcome dials a node with an unexpected disk ID. The dialer must refuse it before sending any message. The
+// accepting node must not record the dialer as its peer, because another node may have the same ID.
 func testDiskOfWelcome(e *env) {
 	g := newGate(map[raft.NodeID]uint64{1: 100})
 	a, b := e.disks(newGate(map[raft.NodeID]uint64{2: 99}), g)

@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// each runs the cases that the transport can be put to, each with nodes of its own.
+// each runs the cases that apply to the transport, each with its own nodes.
 func (e *env) each(cases []subcase) {
 	t, ok := e.TB.(*testing.T)
 	if !ok {
@@ -47,7 +47,7 @@ func (n *node) setPeers(peers map[raft.NodeID]string, removedUpTo raft.NodeID) {
 	}
 }
 
-// connected says that as many connections with that peer are up.
+// connected returns the number of open connections with peer.
 func (n *node) connected(peer raft.NodeID) int {
 	ups, downs := n.heard(peer)
 	return ups - downs
@@ -56,7 +56,7 @@ func (n *node) connected(peer raft.NodeID) int {
 func testAdd(e *env) {
 	nodes := e.cluster(2, nil)
 	late := e.open(e.options(3))
-	late.start(nil) // it knows nobody
+	late.start(nil) // without peers
 	peers := addresses(nodes[0], nodes[1], late)
 	for _, n := range nodes {
 		n.setPeers(peers, 0)
@@ -97,7 +97,7 @@ func testRemove(e *env) {
 		return nodes[0].Metrics().Refusals["removed"] > 0 && nodes[1].Metrics().Refusals["removed"] > 0 &&
 			nodes[2].Metrics().RefusedBy["removed"] >= 2
 	})
-	nodes[0].drain() // what was under way when it was removed
+	nodes[0].drain() // discard messages that were in flight during the removal
 	if nodes[2].Send(heartbeat(3, 1, unwanted)); nodes[0].connected(3) != 0 || nodes[0].Metrics().LearnedPeers != 0 {
 		e.Error("a removed node is connected")
 	}
@@ -107,7 +107,7 @@ func testRemove(e *env) {
 	}
 }
 
-// testPutBack removes a node and takes that back, as the configuration does when it is truncated.
+// testPutBack removes a node and restores it, as happens when a configuration entry is truncated.
 func testPutBack(e *env) {
 	nodes := e.cluster(3, nil)
 	all := addresses(nodes...)
@@ -121,7 +121,7 @@ func testPutBack(e *env) {
 	nodes[1].sendUntilReceived(nodes[2], heartbeat(2, 3, 9))
 }
 
-// testMove starts node 2 anew at another address, where it cannot reach node 1 by itself.
+// testMove restarts node 2 at another address, without node 1 as a configured peer.
 func testMove(e *env) {
 	nodes := e.cluster(2, nil)
 	moved := e.open(e.options(2))
@@ -134,10 +134,10 @@ func testMove(e *env) {
 	nodes[0].sendUntilReceived(nodes[1], heartbeat(1, 2, 2))
 }
 
-// testChurn changes the peers while everybody sends, and counts the goroutines.
+// testChurn changes the peers while all nodes send, and checks for goroutine leaks.
 func testChurn(e *env) {
 	nodes := e.cluster(3, nil)
-	for _, n := range nodes { // a queue of its own is not what this is about
+	for _, n := range nodes { // discard deliveries, so that the inboxes do not fill up
 		go func() {
 			for range n.messages {
 			}
@@ -147,7 +147,7 @@ func testChurn(e *env) {
 	before := runtime.NumGoroutine()
 	stop := noise(nodes, 1, 2, 3, 9)
 	more := maps.Clone(all)
-	more[9] = "127.0.0.1:9" // nobody is there
+	more[9] = "127.0.0.1:9" // no listener
 	for round := range 30 {
 		nodes[0].setPeers(more, 0)
 		nodes[1].setPeers(all, 0)
@@ -172,8 +172,8 @@ func testChurn(e *env) {
 		nodes[2].Send(heartbeat(3, 2, 1))
 		return nodes[1].Metrics().Lanes[transport.LaneControl].MessagesReceived > sent
 	})
-	// The snapshot lanes are connected now and were not before: in each of six directions, at both ends, a
-	// connection takes at most a few goroutines.
+	// The snapshot lanes have connected since the first count. Allow a few goroutines for both ends of each of the six
+	// connections.
 	const snapshotLanes = 6 * 6
 	e.eventually("the goroutines of removed peers end", func() bool {
 		return runtime.NumGoroutine() <= before+snapshotLanes

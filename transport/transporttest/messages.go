@@ -37,7 +37,7 @@ func exampleOf(kind raft.MessageKind, from, to raft.NodeID) raft.Message {
 	return m
 }
 
-// sameMessage compares without the encoding, which a message may have or not.
+// sameMessage compares two messages, ignoring the optional Span.Encoded.
 func sameMessage(a, b raft.Message) bool {
 	a.Span.Encoded, b.Span.Encoded = nil, nil
 	return reflect.DeepEqual(a, b)
@@ -154,7 +154,7 @@ func testChunks(e *env) {
 	})
 }
 
-// patterned returns data that says where it belongs.
+// patterned returns pseudorandom data, so that misplaced bytes are detected.
 func patterned(rng *rand.Rand, size int) []byte {
 	data := make([]byte, size)
 	state := rng.Uint32()

@@ -10,27 +10,26 @@ import (
 	"time"
 )
 
-// Proxy stands between two nodes and passes on what they say, unless it is frozen: then both hear nothing, and nobody
-// tells them.
+// Proxy forwards traffic between two nodes. While frozen, it forwards nothing and keeps the connections open.
 type Proxy struct {
-	// Addr is where the one node dials to reach the other.
+	// Addr is the address to dial instead of the target's.
 	Addr string
 
-	network  string // of the dialer
+	network  string // "tcp" or "udp"
 	frozen   atomic.Bool
 	freezeMu sync.RWMutex // locked while it is frozen
 	mu       sync.Mutex
 	closed   bool
 	open     []io.Closer
 	work     sync.WaitGroup
-	// said is what each connection said to target, as it was read.
+	// said records the data that each connection sent to the target.
 	said []*record
 }
 
-// record is what was said on one connection, or from one address.
+// record holds the data sent on one connection or from one address, as one part per read.
 type record struct{ parts [][]byte }
 
-// recording begins a record.
+// recording starts a new record.
 func (p *Proxy) recording() *record {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -45,8 +44,8 @@ func (p *Proxy) add(r *record, part []byte) {
 	r.parts = append(r.parts, append([]byte(nil), part...))
 }
 
-// Replay says to target what was said before, each connection on a new one, and returns how many those were and of how
-// many bytes. It waits until target has hung up, where there is such a thing, or a while.
+// Replay resends each recorded connection to target on a new connection, and returns the number of connections and
+// bytes. It waits until target closes each TCP connection, or briefly for UDP.
 func (p *Proxy) Replay(t testing.TB, target string) (connections, bytes int) {
 	t.Helper()
 	for _, parts := range p.heard() {
@@ -59,7 +58,7 @@ func (p *Proxy) Replay(t testing.TB, target string) (connections, bytes int) {
 			n, err := conn.Write(part)
 			bytes += n
 			if err != nil {
-				break // it has hung up already
+				break // the target has closed the connection
 			}
 		}
 		_ = conn.SetReadDeadline(time.Now().Add(patience))
@@ -72,7 +71,7 @@ func (p *Proxy) Replay(t testing.TB, target string) (connections, bytes int) {
 	return connections, bytes
 }
 
-// heard returns the parts of what was said on each connection so far; last words may still be under way.
+// heard returns the data recorded so far for each connection. More may still be in flight.
 func (p *Proxy) heard() [][][]byte {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -83,7 +82,7 @@ func (p *Proxy) heard() [][][]byte {
 	return said
 }
 
-// Freeze has the proxy hold what comes (true), or go on.
+// Freeze suspends (true) or resumes (false) forwarding.
 func (p *Proxy) Freeze(on bool) {
 	switch was := p.frozen.Swap(on); {
 	case on && !was:
@@ -109,7 +108,7 @@ func newProxy(t testing.TB, network string) *Proxy {
 	return p
 }
 
-// keep has c closed at the end; false says that it has been.
+// keep registers c to be closed at cleanup. If the proxy is already closed, it closes c and returns false.
 func (p *Proxy) keep(c io.Closer) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -127,7 +126,7 @@ func (p *Proxy) wait() {
 	defer p.freezeMu.RUnlock()
 }
 
-// ProxyTCP makes a proxy of connections to target.
+// ProxyTCP starts a TCP proxy for target.
 func ProxyTCP(t testing.TB, target string) *Proxy {
 	t.Helper()
 	p := newProxy(t, "tcp")
@@ -149,7 +148,7 @@ func ProxyTCP(t testing.TB, target string) *Proxy {
 	return p
 }
 
-// join passes on both ways between a connection and a new one to target.
+// join dials target and forwards data in both directions.
 func (p *Proxy) join(from net.Conn, target string) {
 	p.wait()
 	to, err := net.Dial("tcp", target)
@@ -171,7 +170,7 @@ func (p *Proxy) pass(from, to net.Conn, heard func([]byte)) {
 	for {
 		p.wait()
 		n, err := from.Read(buffer)
-		p.wait() // what was read before the freeze is held, too
+		p.wait() // also hold data that was read just before the freeze
 		if n > 0 {
 			heard(buffer[:n])
 			if _, err := to.Write(buffer[:n]); err != nil {
@@ -186,7 +185,7 @@ func (p *Proxy) pass(from, to net.Conn, heard func([]byte)) {
 	_ = to.Close()
 }
 
-// ProxyUDP makes a proxy of datagrams to target. What comes while it is frozen is lost.
+// ProxyUDP starts a UDP proxy for target. It drops datagrams while frozen.
 func ProxyUDP(t testing.TB, target string) *Proxy {
 	t.Helper()
 	p := newProxy(t, "udp")
@@ -197,7 +196,7 @@ func ProxyUDP(t testing.TB, target string) *Proxy {
 	p.keep(front)
 	p.Addr = front.LocalAddr().String()
 	p.work.Go(func() {
-		back := map[string]*net.UDPConn{} // of each address that was heard of
+		back := map[string]*net.UDPConn{} // socket to target, by client address
 		said := map[string]*record{}
 		buffer := make([]byte, 64<<10)
 		for {
@@ -222,7 +221,7 @@ func ProxyUDP(t testing.TB, target string) *Proxy {
 	return p
 }
 
-// way makes a socket to target whose answers go to from.
+// way opens a socket to target and forwards its replies to from.
 func (p *Proxy) way(front *net.UDPConn, from *net.UDPAddr, target string) *net.UDPConn {
 	conn, err := net.Dial("udp", target)
 	if err != nil || !p.keep(conn) {
@@ -236,7 +235,7 @@ func (p *Proxy) way(front *net.UDPConn, from *net.UDPAddr, target string) *net.U
 			if p.isClosed() {
 				return
 			}
-			if err == nil && !p.frozen.Load() { // nobody may listen at target for a while
+			if err == nil && !p.frozen.Load() { // target may temporarily have no listener
 				_, _ = front.WriteToUDP(buffer[:n], from)
 			}
 		}

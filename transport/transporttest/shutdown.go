@@ -53,7 +53,7 @@ func testClose(e *env) {
 	e.eventually("all goroutines end", func() bool { return runtime.NumGoroutine() <= before })
 }
 
-// noise has the nodes send messages of all kinds to each of these until stop is called.
+// noise makes the nodes send messages of all kinds to the given IDs until stop is called.
 func noise(nodes []*node, to ...raft.NodeID) (stop func()) {
 	ctx, end := context.WithCancel(context.Background())
 	var senders sync.WaitGroup

@@ -7,8 +7,8 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// testSilence freezes what is between two nodes: nobody is told, and each notices on all of its connections. Before
-// that, nothing is said for a while, and nothing breaks.
+// testSilence checks that idle connections stay open. It then freezes the proxies between two nodes, and checks that
+// both nodes close all their connections.
 func testSilence(e *env) {
 	if e.config.Proxy == nil {
 		e.Skip("there is nothing between the nodes")
@@ -33,7 +33,7 @@ func testSilence(e *env) {
 					continue
 				}
 				all = false
-				m := exampleOf(raft.MsgSnapshot, n.id, other.id) // whose lane is connected when there is something for it
+				m := exampleOf(raft.MsgSnapshot, n.id, other.id) // the snapshot lane connects on demand
 				m.Seq = seq
 				n.Send(m)
 			}
@@ -43,7 +43,7 @@ func testSilence(e *env) {
 	connectAll(1)
 	before := nodes[0].Metrics().Disconnects + nodes[1].Metrics().Disconnects
 	quiet := time.Now()
-	late := watched(func() bool { return time.Since(quiet) >= 3*dead }) // nothing happens that could be waited for
+	late := watched(func() bool { return time.Since(quiet) >= 3*dead }) // there is no event to wait for
 	if after := nodes[0].Metrics().Disconnects + nodes[1].Metrics().Disconnects; after != before {
 		if late < dead/4 {
 			e.Errorf("%d quiet connections broke", after-before)
@@ -74,11 +74,11 @@ func testSilence(e *env) {
 	connectAll(2)
 }
 
-// looksMax is how often a transport may look whether something was heard before it gives up: each look may be late.
+// looksMax is the maximum number of liveness checks before a transport closes a connection. Each may run late.
 const looksMax = 6
 
-// watched returns when done says so, and the longest time by which the process was late meanwhile: a machine that is
-// busy with other tests can hold up the answers of a peer that is well, and the looks for one that is not.
+// watched polls done until it returns true, and returns the longest scheduling delay observed. A host busy with other
+// tests can delay both a healthy peer's replies and the detection of a dead one.
 func watched(done func() bool) (late time.Duration) {
 	const step = 10 * time.Millisecond
 	for !done() {

@@ -13,7 +13,7 @@ import (
 	"github.com/raftmark/raftmark/transport/identity"
 )
 
-// Transport is what the suite tests: the driver's port, and what a test needs to wire nodes up.
+// Transport is the interface under test: replica.Transport, and the methods that tests need to connect nodes.
 type Transport interface {
 	Start(deliver func(raft.Message), peer func(id raft.NodeID, up bool)) error
 	Send(m raft.Message) bool
@@ -23,27 +23,27 @@ type Transport interface {
 	Metrics() transport.Metrics
 }
 
-// New makes a transport of one node.
+// New creates one node's transport.
 type New func(options transport.Options) (Transport, error)
 
-// Config says what the transport is like.
+// Config describes the transport under test.
 type Config struct {
-	// Secure gives each node an identity of the cluster's authority.
+	// Secure gives each node an identity issued by the cluster's CA.
 	Secure bool
-	// ByID says that nodes are found by their id instead of an address, so that nobody can be reached under a
-	// wrong id, and no two nodes have the same.
+	// ByID means that nodes are located by ID instead of address. A node then cannot be dialed under a wrong ID, and two
+	// nodes cannot share one.
 	ByID bool
-	// Proxy puts something between the nodes that can be frozen: [ProxyTCP] or [ProxyUDP]. Nil where nothing can be.
+	// Proxy starts a freezable proxy between nodes: [ProxyTCP] or [ProxyUDP]. It is nil if the transport has none.
 	Proxy func(t testing.TB, target string) *Proxy
 	// Change, when not nil, changes the options of every node.
 	Change func(*transport.Options)
-	// Unordered says that the append lane keeps no order, because of Change.
+	// Unordered means that Change makes the append lane reorder messages.
 	Unordered bool
 	// Hostile is for [RunHostile] only.
 	Hostile *Hostile
 }
 
-// Run runs all cases. network is called once a case and returns the constructor of the nodes of one network.
+// Run runs all cases. It calls network once per case, to get the constructor for the nodes of a new network.
 func Run(t *testing.T, network func() New, config Config) {
 	for _, c := range []struct {
 		name string
@@ -59,18 +59,18 @@ func Run(t *testing.T, network func() New, config Config) {
 	}
 }
 
-// patience bounds every wait; no passing test comes near it.
+// patience is the timeout for every wait. Passing tests stay far below it.
 const patience = time.Minute
 
 const clusterName = "conformance"
 
-// env makes the nodes of one case.
+// env creates the nodes of one case.
 type env struct {
 	testing.TB
 	make   New
 	config Config
 
-	// inbox bounds the messages that wait to be received by the test, of each node.
+	// inbox is the capacity of each node's messages channel.
 	inbox int
 
 	mu          sync.Mutex
@@ -89,13 +89,13 @@ func (e *env) sub(t testing.TB) *env {
 	return &env{TB: t, make: e.make, config: e.config, inbox: e.inbox, authorities: e.authorities}
 }
 
-// node is one node of a case, and what it heard.
+// node is one node of a case, with the messages and hints that it received.
 type node struct {
 	Transport
 	env  *env
 	id   raft.NodeID
 	addr string
-	// messages takes what is delivered, unless onMessage is set before start.
+	// messages receives the delivered messages, unless onMessage is set before start.
 	messages  chan raft.Message
 	onMessage func(raft.Message)
 	log       *logged
@@ -118,7 +118,7 @@ func (e *env) options(id raft.NodeID) transport.Options {
 	return o
 }
 
-// open makes a node without starting it.
+// open creates a node without starting it.
 func (e *env) open(options transport.Options) *node {
 	e.Helper()
 	if e.config.Secure && options.Identity == nil {
@@ -138,7 +138,7 @@ func (e *env) open(options transport.Options) *node {
 	return n
 }
 
-// logged keeps what a node warned of.
+// logged captures a node's warnings.
 type logged struct {
 	mu   sync.Mutex
 	text strings.Builder
@@ -245,7 +245,7 @@ func addresses(nodes ...*node) map[raft.NodeID]string {
 	return peers
 }
 
-// eventually polls until ok holds.
+// eventually polls until ok returns true.
 func (e *env) eventually(what string, ok func() bool) {
 	e.Helper()
 	deadline := time.Now().Add(patience)
@@ -269,14 +269,14 @@ func (n *node) receive() raft.Message {
 	}
 }
 
-// drain forgets what was delivered.
+// drain discards the delivered messages.
 func (n *node) drain() {
 	for len(n.messages) > 0 {
 		n.receive()
 	}
 }
 
-// push sends, again when the queue is full.
+// push sends m, and retries while the queue is full.
 func (n *node) push(m raft.Message) {
 	n.env.Helper()
 	if n.Send(m) {
@@ -285,8 +285,8 @@ func (n *node) push(m raft.Message) {
 	n.env.eventually("the queue takes a message", func() bool { return n.Send(m) })
 }
 
-// pass sends m and returns it as it arrived at to. It is sent again only when a connection of either node was made or
-// broke meanwhile, with which it may have been lost: a loss for any other reason is a fault.
+// pass sends m and returns it as received by to. It resends m only if a connection of either node was established or
+// broken in the meantime. A loss for any other reason fails the test.
 func (n *node) pass(to *node, m raft.Message) raft.Message {
 	n.env.Helper()
 	changes := func() uint64 {
@@ -299,7 +299,7 @@ func (n *node) pass(to *node, m raft.Message) raft.Message {
 	for time.Now().Before(deadline) {
 		select {
 		case got := <-to.messages:
-			if got.Seq < m.Seq { // of an earlier call, which sent it twice
+			if got.Seq < m.Seq { // a duplicate from an earlier call
 				continue
 			}
 			return got
@@ -315,7 +315,7 @@ func (n *node) pass(to *node, m raft.Message) raft.Message {
 	return raft.Message{}
 }
 
-// insist sends m until something arrives at to, which a connection that is not made yet may need.
+// sendUntilReceived resends m until to receives a message, because the connection may not be established yet.
 func (n *node) sendUntilReceived(to *node, m raft.Message) raft.Message {
 	n.env.Helper()
 	deadline := time.Now().Add(patience)

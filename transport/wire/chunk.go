@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	// chunkOverheadBytes bounds what a chunk takes beside its configuration and its data: six varints and a byte.
+	// chunkOverheadBytes is the maximum size of a chunk without its configuration and data: six varints and a byte.
 	chunkOverheadBytes = 6*binary.MaxVarintLen64 + 1
 	// configurationOverheadBytes and memberOverheadBytes bound what raft.Configuration.AppendTo adds.
 	configurationOverheadBytes = 1 + 2*binary.MaxVarintLen64
@@ -18,12 +18,12 @@ const (
 	configurationBytesMax = configurationOverheadBytes + raft.MembersMax*(memberOverheadBytes+raft.AddressBytesMax)
 )
 
-// hasChunk reports whether messages of that kind are about a chunk.
+// hasChunk reports whether messages of this kind carry a chunk.
 func hasChunk(kind raft.MessageKind) bool {
 	return kind == raft.MsgSnapshot || kind == raft.MsgSnapshotReply
 }
 
-// chunkBound returns an upper bound of the bytes that c takes.
+// chunkBound returns an upper bound on the encoded size of c.
 func chunkBound(c *raft.Chunk) int {
 	size := chunkOverheadBytes + configurationOverheadBytes + len(c.Data)
 	for i := range c.Snapshot.Configuration.Members {
@@ -32,7 +32,7 @@ func chunkBound(c *raft.Chunk) int {
 	return size
 }
 
-// chunkData returns the data that end the encoding of m: a reply only names its chunk.
+// chunkData returns the chunk data, which ends the encoding of m. A reply carries no data.
 func chunkData(m *raft.Message) []byte {
 	if m.Kind != raft.MsgSnapshot || m.Chunk == nil {
 		return nil
@@ -61,7 +61,7 @@ func appendChunk(dst []byte, m *raft.Message) []byte {
 	return dst
 }
 
-// decodeChunk decodes the chunk of a message of that kind. Its data alias the source.
+// decodeChunk decodes the chunk of a message of the given kind. Its data aliases the source.
 func decodeChunk(u *uvarints, kind raft.MessageKind) (*raft.Chunk, error) {
 	var c raft.Chunk
 	c.Snapshot.Last = raft.EntryID{Term: raft.Term(u.next()), Index: raft.Index(u.next())}

@@ -7,20 +7,20 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// encoderKeepBytesMax is the largest own buffer that an encoder keeps between frames.
+// encoderKeepBytesMax is the maximum size of the buffer that an encoder keeps between frames.
 const encoderKeepBytesMax = 1 << 20
 
-// Encoder builds messages frames: the encoded entries of long spans and the data of long chunks are referred to,
-// everything else is copied to a buffer that is used again. The zero value is ready. Not for concurrent use.
+// Encoder builds KindMessages frames. It references the data of large spans and chunks, and copies everything else to a
+// reused buffer. The zero value is ready for Reset. It is not safe for concurrent use.
 type Encoder struct {
-	// SharedBytesMin is the length from which a span's Encoded or a chunk's data are referred to instead of copied: below
-	// it, one more slice costs the writer more than the copy. Zero means 512.
+	// SharedBytesMin is the minimum size at which Span.Encoded or Chunk.Data is referenced instead of copied. Below it, an
+	// additional slice costs the writer more than the copy. Zero means 512.
 	SharedBytesMin int
 
 	own    []byte   // header, and everything that is not shared
-	cuts   []cut    // where in own a shared slice belongs
-	frame  [][]byte // built by Frame; its array is used again
-	shared int      // bytes
+	cuts   []cut    // positions of the shared slices in own
+	frame  [][]byte // built by Frame, and reused
+	shared int      // total size of the shared slices
 }
 
 type cut struct {
@@ -30,7 +30,7 @@ type cut struct {
 
 const sharedBytesMinDefault = 512
 
-// Reset drops what was added and starts a new frame.
+// Reset discards the added messages and starts a new frame.
 func (e *Encoder) Reset() {
 	if cap(e.own) > encoderKeepBytesMax {
 		e.own = nil
@@ -73,7 +73,7 @@ func (e *Encoder) Add(m *raft.Message) {
 	}
 }
 
-// share refers to data at the present end of the frame.
+// share appends data to the frame by reference.
 func (e *Encoder) share(data []byte) {
 	e.cuts = append(e.cuts, cut{at: len(e.own), shared: data})
 	e.shared += len(data)
@@ -82,8 +82,8 @@ func (e *Encoder) share(data []byte) {
 // Bytes returns the length of the frame so far.
 func (e *Encoder) Bytes() int { return len(e.own) + e.shared }
 
-// Frame ends the frame and returns it as slices to be written one after the other. They are valid, and the array that
-// holds them may be consumed, until the next Reset.
+// Frame finishes the frame and returns it as slices to write in order. They are valid until the next Reset, and the
+// caller may consume the outer slice.
 func (e *Encoder) Frame() net.Buffers {
 	begin := 0
 	for _, c := range e.cuts {

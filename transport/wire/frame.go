@@ -15,16 +15,16 @@ const HeaderBytes = 12
 
 const (
 	magic0, magic1 = 'r', 'm'
-	checkedBytes   = 8 // of the header, under the checksum
+	checkedBytes   = 8 // header bytes covered by the checksum
 )
 
-// ErrFormat is wrapped by every error that says that the bytes are not what this package writes.
+// ErrFormat is wrapped by all errors about malformed input.
 var ErrFormat = errors.New("malformed frame")
 
-// ErrVersion says that a frame has another version. It wraps nothing: the bytes may be well-formed.
+// ErrVersion means that a frame has an unsupported version. It does not wrap ErrFormat, as the frame may be valid.
 var ErrVersion = errors.New("unsupported frame version")
 
-// Kind says what a frame carries.
+// Kind is the type of a frame.
 type Kind uint8
 
 const (
@@ -34,7 +34,7 @@ const (
 	KindWelcome Kind = 2
 	// KindMessages carries messages.
 	KindMessages Kind = 3
-	// KindKeepAlive carries nothing: its sender is alive.
+	// KindKeepAlive is an empty frame that shows that its sender is alive.
 	KindKeepAlive Kind = 4
 )
 
@@ -54,13 +54,13 @@ func (k Kind) String() string {
 	}
 }
 
-// Frame is one frame, read and checked.
+// Frame is a frame that was read and verified.
 type Frame struct {
 	Kind    Kind
 	Payload []byte
 }
 
-// castagnoli is immutable; crc32 keeps it as a singleton of its own.
+// castagnoli is immutable, and shared with package crc32.
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 // putHeader fills the header of a frame whose payload is the rest of first and the slices of more.
@@ -75,7 +75,7 @@ func putHeader(kind Kind, first []byte, payloadBytes int, more [][]byte) {
 	binary.LittleEndian.PutUint32(first[8:], sum)
 }
 
-// AppendFrame appends a frame to dst; for small payloads, others use an [Encoder].
+// AppendFrame appends a frame to dst. It copies the payload, so use an [Encoder] for large ones.
 func AppendFrame(dst []byte, kind Kind, payload []byte) []byte {
 	start := len(dst)
 	dst = append(dst, make([]byte, HeaderBytes)...)
@@ -84,17 +84,17 @@ func AppendFrame(dst []byte, kind Kind, payload []byte) []byte {
 	return dst
 }
 
-// KeepAlive returns a new frame that carries nothing.
+// KeepAlive returns a new keep-alive frame.
 func KeepAlive() []byte { return AppendFrame(nil, KindKeepAlive, nil) }
 
-// header is a frame's header, not yet trusted.
+// header is a frame header whose checksum is not verified yet.
 type header struct {
 	kind   Kind
 	length int
 	sum    uint32
 }
 
-// parseHeader checks all of a header but the checksum; src holds at least HeaderBytes.
+// parseHeader validates a header, except for its checksum. src must hold at least HeaderBytes.
 func parseHeader(src []byte, payloadBytesMax int) (header, error) {
 	if src[0] != magic0 || src[1] != magic1 {
 		return header{}, fmt.Errorf("%w: magic %#02x%02x", ErrFormat, src[0], src[1])
@@ -117,7 +117,7 @@ func parseHeader(src []byte, payloadBytesMax int) (header, error) {
 	return h, nil
 }
 
-// check compares the checksum; frame is the header and the payload.
+// check verifies the checksum of frame, which holds the header and the payload.
 func (h header) check(frame []byte) error {
 	sum := crc32.Update(0, castagnoli, frame[:checkedBytes])
 	sum = crc32.Update(sum, castagnoli, frame[HeaderBytes:])
@@ -127,14 +127,14 @@ func (h header) check(frame []byte) error {
 	return nil
 }
 
-// uvarints decodes unsigned varints one after the other and remembers whether one failed.
+// uvarints decodes a sequence of unsigned varints. A failure is sticky.
 type uvarints struct {
 	src    []byte
 	failed bool
 }
 
 func (u *uvarints) next() uint64 {
-	// Most numbers are small, and most of the time of a decoder is spent here.
+	// Fast path: most numbers are small, and decoding spends most of its time here.
 	if len(u.src) > 0 && u.src[0] < 0x80 {
 		value := uint64(u.src[0])
 		u.src = u.src[1:]
@@ -150,7 +150,7 @@ func (u *uvarints) next() uint64 {
 	return value
 }
 
-// bytes returns the next n bytes, of which there may be at most bytesMax. They alias the source.
+// bytes returns the next n bytes, and fails if n exceeds bytesMax. The result aliases the source.
 func (u *uvarints) bytes(n uint64, bytesMax int) []byte {
 	if u.failed || n > uint64(bytesMax) || n > uint64(len(u.src)) {
 		u.failed, u.src = true, nil

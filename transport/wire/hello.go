@@ -10,18 +10,18 @@ import (
 )
 
 const (
-	// ProtocolVersion is the newest version of everything inside of frames that this node speaks.
+	// ProtocolVersion is the newest supported protocol version. It covers the payloads of all frames.
 	ProtocolVersion = 6
-	// ProtocolMin is the oldest one. See the version rule in the package's comment.
+	// ProtocolMin is the oldest supported version. See Versioning in the package comment.
 	ProtocolMin = 4
-	// headProtocol is the first version whose greetings begin with a [Head].
+	// headProtocol is the first version whose handshakes start with a [Head].
 	headProtocol = 4
 )
 
-// Features are bits, each of which stands for something that a node can do beside what its version says.
+// Features is a bit set of capabilities that are independent of the protocol version.
 type Features uint64
 
-// FeaturesKnown are the features of this node: none yet.
+// FeaturesKnown is the set of supported features. None is defined yet.
 const FeaturesKnown Features = 0
 
 // HelloBytesMax bounds the payload of a hello and of a welcome.
@@ -29,19 +29,18 @@ const HelloBytesMax = raft.AddressBytesMax + 192 + 8*(transport.PreviousMax+1)
 
 const clusterBytesMax = 64
 
-// Head begins a hello and a welcome. Its layout is the same in all versions from 4 on, so that nodes that have no
-// version in common can tell each other so. Of a greeting of an earlier version only the version is known.
+// Head is the start of a [Hello] and a [Welcome]. Its layout is fixed from version 4 on, so that nodes without a common
+// version can report the mismatch. For an older handshake, only the version is decoded.
 //
 // Invariant: ProtocolMin <= Protocol.
 type Head struct {
 	// Protocol is the newest version that the sender speaks, ProtocolMin the oldest.
 	Protocol, ProtocolMin uint64
-	// Required are the features without which the sender does not talk to anybody, Optional those that it uses with
-	// whoever has them.
+	// Required holds the features that the sender requires of every peer, and Optional those that it uses if available.
 	Required, Optional Features
 }
 
-// OwnHead returns the head of what this node says.
+// OwnHead returns the head of this node's handshakes.
 func OwnHead() Head { return Head{Protocol: ProtocolVersion, ProtocolMin: ProtocolMin} }
 
 // Common returns the newest version that both speak, or false when there is none.
@@ -50,7 +49,7 @@ func (h Head) Common(other Head) (uint64, bool) {
 	return newest, newest >= max(h.ProtocolMin, other.ProtocolMin)
 }
 
-// Readable reports whether what follows the head can be understood: the sender speaks a version that this node does.
+// Readable reports whether the sender and this node share a version, so that the rest of the handshake can be decoded.
 func (h Head) Readable() bool {
 	_, ok := OwnHead().Common(h)
 	return ok
@@ -64,7 +63,7 @@ func (h Head) appendTo(dst []byte) []byte {
 	return binary.AppendUvarint(dst, uint64(h.Optional))
 }
 
-// head decodes what Head.appendTo encodes, or the version that begins an earlier greeting.
+// head decodes the output of Head.appendTo, or only the version of an older handshake.
 func (u *uvarints) head(what string) (Head, error) {
 	h := Head{Protocol: u.next()}
 	if u.failed {
@@ -82,30 +81,30 @@ func (u *uvarints) head(what string) (Head, error) {
 	return h, nil
 }
 
-// done reports whether all was decoded. A sender of a later version may have said more than this node knows of.
+// done reports whether decoding succeeded and consumed all input. A newer version may append unknown fields.
 func (u *uvarints) done(h Head) bool {
 	return !u.failed && (len(u.src) == 0 || h.Protocol > ProtocolVersion)
 }
 
-// Hello is how the dialer of a connection introduces itself.
+// Hello is the dialer's handshake.
 type Hello struct {
 	Head
 	Lane transport.Lane
-	// From is the dialer, To the node it means to reach.
+	// From is the dialer, and To is the node that it intends to reach.
 	From, To raft.NodeID
-	// Incarnation is the dialer's.
+	// Incarnation is the dialer's incarnation.
 	Incarnation uint64
-	// Instance is a random number of the dialer's process, drawn when it began to listen.
+	// Instance is a random number that identifies the dialer's process. It is chosen when the transport is created.
 	Instance uint64
-	// Disk is the dialer's disk, or 0 when it does not say.
+	// Disk is the dialer's disk ID, or 0 for none.
 	Disk uint64
-	// Nonce and Previous are the dialer's; at most transport.PreviousMax.
+	// Nonce and Previous are the dialer's current and earlier nonces. Previous has at most transport.PreviousMax.
 	Nonce    uint64
 	Previous []uint64
 	Cluster  string
-	// Address is where the dialer says that it can be reached; at most raft.AddressBytesMax bytes.
+	// Address is the dialer's advertised address, at most raft.AddressBytesMax bytes.
 	Address string
-	// Standing is the dialer's; zero before transport.StandingProtocol.
+	// Standing is the dialer's cluster information. It is zero before transport.StandingProtocol.
 	transport.Standing
 }
 
@@ -121,7 +120,7 @@ func (h Hello) Append(dst []byte) []byte {
 	return h.appendStanding(appendText(appendText(dst, h.Cluster), h.Address), h.Standing)
 }
 
-// DecodeHello decodes a payload. Of a hello that is not Readable only the head is decoded, and no error returned.
+// DecodeHello decodes a payload. If the head is not Readable, it returns only the head, without an error.
 func DecodeHello(src []byte) (Hello, error) {
 	u := uvarints{src: src}
 	head, err := u.head("hello")
@@ -142,14 +141,14 @@ func DecodeHello(src []byte) (Hello, error) {
 	return h, nil
 }
 
-// Welcome is the accepter's answer to a [Hello].
+// Welcome is the accepting node's reply to a [Hello].
 type Welcome struct {
 	Head
-	// Refusal is why the connection ends here, or transport.RefusedNone. It follows the head in all versions.
+	// Refusal is the reason for refusing the connection, or transport.RefusedNone. It follows the head in all versions.
 	Refusal transport.Refusal
-	// Node is the accepter.
+	// Node is the accepting node.
 	Node raft.NodeID
-	// The rest is the accepter's, as in a Hello.
+	// The remaining fields describe the accepting node, as in a Hello.
 	Incarnation uint64
 	Instance    uint64
 	Disk        uint64
@@ -171,8 +170,8 @@ func (w Welcome) Append(dst []byte) []byte {
 	return w.appendStanding(appendText(appendText(dst, w.Cluster), w.Address), w.Standing)
 }
 
-// DecodeWelcome decodes a payload. Of a welcome that is not Readable only the head and, from version 4 on, the refusal
-// is decoded, and no error returned.
+// DecodeWelcome decodes a payload. If the head is not Readable, it returns only the head and, from version 4 on, the
+// refusal, without an error.
 func DecodeWelcome(src []byte) (Welcome, error) {
 	u := uvarints{src: src}
 	head, err := u.head("welcome")
@@ -196,7 +195,7 @@ func DecodeWelcome(src []byte) (Welcome, error) {
 	return w, nil
 }
 
-// appendStanding appends what greetings have from transport.StandingProtocol on.
+// appendStanding appends the handshake fields that were added in transport.StandingProtocol and later.
 func (h Head) appendStanding(dst []byte, s transport.Standing) []byte {
 	if h.Protocol < transport.StandingProtocol {
 		return dst

@@ -20,12 +20,10 @@ const (
 	flagTransfer = 128
 )
 
-// MessageOverheadBytes bounds what a message takes beside its entries and its chunk: two bytes, and up to twelve
-// varints.
+// MessageOverheadBytes is the maximum size of a message without its entries and chunk: two bytes and twelve varints.
 const MessageOverheadBytes = 2 + 12*binary.MaxVarintLen64
 
-// SizeBound returns an upper bound of the bytes that m takes in a frame, which is also what it counts against
-// the caps of a queue.
+// SizeBound returns an upper bound on the encoded size of m. Queues count this size against their limits.
 func SizeBound(m *raft.Message) int {
 	size := MessageOverheadBytes
 	if m.Chunk != nil {
@@ -77,7 +75,7 @@ func appendUvarint(dst []byte, value uint64) []byte {
 	return binary.AppendUvarint(dst, value)
 }
 
-// appendBeforeEntries appends the encoding of m up to its entries, of which there are encodedBytes.
+// appendBeforeEntries appends the encoding of m up to its entries, whose size is encodedBytes.
 func appendBeforeEntries(dst []byte, m *raft.Message, flags byte, encodedBytes int) []byte {
 	dst = append(dst, byte(m.Kind), flags)
 	dst = appendUvarint(dst, uint64(m.From))
@@ -96,7 +94,7 @@ func appendBeforeEntries(dst []byte, m *raft.Message, flags byte, encodedBytes i
 	return dst
 }
 
-// appendAfterEntries appends the rest, but for the data of a chunk, which come last.
+// appendAfterEntries appends the fields after the entries, except for the chunk data, which comes last.
 func appendAfterEntries(dst []byte, m *raft.Message, flags byte) []byte {
 	if flags&flagMatch != 0 {
 		dst = appendUvarint(dst, uint64(m.Match))
@@ -118,7 +116,7 @@ func AppendMessage(dst []byte, m *raft.Message) []byte {
 	return append(appendBeforeData(dst, m, flagsOf(m)), chunkData(m)...)
 }
 
-// appendBeforeData appends the encoding of m but for the data of a chunk.
+// appendBeforeData appends the encoding of m without the chunk data.
 func appendBeforeData(dst []byte, m *raft.Message, flags byte) []byte {
 	if flags&flagSpan == 0 {
 		return appendAfterEntries(appendBeforeEntries(dst, m, flags, 0), m, flags)
@@ -135,8 +133,8 @@ func appendBeforeData(dst []byte, m *raft.Message, flags byte) []byte {
 	return appendAfterEntries(dst, m, flags)
 }
 
-// DecodeMessage decodes the first message of src into m, all of whose fields it sets, and returns what follows. What
-// [Aliases] reports refers to src; with entries, m.Span.Encoded is not nil.
+// DecodeMessage decodes the first message in src, overwrites all fields of m, and returns the remaining bytes. m may
+// refer to src; see [Aliases]. If m has entries, m.Span.Encoded is not nil.
 func DecodeMessage(src []byte, m *raft.Message) (rest []byte, err error) {
 	*m = raft.Message{}
 	if len(src) < 2 {

@@ -9,27 +9,27 @@ import (
 )
 
 const (
-	chunkBytesMin  = 4 << 10   // the first chunk: enough for a greeting and heartbeats
-	chunkBytesBusy = 64 << 10  // a busy connection's chunk grows to it, even if nothing is retained
-	chunkBytesMax  = 256 << 10 // as long as no frame is large
-	readBytesMin   = 2 << 10   // a read is not offered less room, but for the rest of a frame
+	chunkBytesMin  = 4 << 10   // initial chunk size, enough for a handshake and heartbeats
+	chunkBytesBusy = 64 << 10  // a busy connection's chunk grows to this, even if nothing is retained
+	chunkBytesMax  = 256 << 10 // maximum chunk size without large frames
+	readBytesMin   = 2 << 10   // minimum space for a read, except to complete a frame
 	claimBytesMax  = 48 << 10  // of a frame are made room for although they may never arrive
-	largeFades     = 16        // a large frame counts less with each that follows, by this part
+	largeFades     = 16        // Reader.large decays by 1/largeFades per frame
 
-	// Chunks have room for so many large frames, unless one is larger than largeBytesMax: what is left at the end of a
-	// chunk is wasted, and what that has of a frame is copied.
+	// A chunk fits framesPerChunk large frames, unless they exceed largeBytesMax. This amortizes the space wasted at the
+	// end of a chunk, and the copying of a partial frame.
 	framesPerChunk = 4
 	largeBytesMax  = 2 << 20
 )
 
-// Reader reads frames into large chunks that it carves up, so that a frame is neither allocated nor copied for itself.
-// A chunk is used again when nothing in it was retained. Not for concurrent use.
+// Reader reads into large chunks and slices frames from them, which avoids an allocation and a copy per frame. A chunk
+// is reused if no part of it was retained. It is not safe for concurrent use.
 //
-//	chunk  [ retained | frames to be parsed | room for the next read ]
-//	       0       floor      begin        end                  len(chunk)
+//	chunk  [ retained | frames to be parsed | space for the next read ]
+//	       0        floor  begin           end                   len(chunk)
 //
-// Invariant: floor <= begin <= end <= len(chunk), whenever begin < end; before a read into an empty chunk
-// begin and end go back to floor.
+// Invariant: floor <= begin <= end <= len(chunk) whenever begin < end. Before a read into an empty chunk, begin and end
+// are reset to floor.
 type Reader struct {
 	src             io.Reader
 	payloadBytesMax int
@@ -37,8 +37,8 @@ type Reader struct {
 	chunk             []byte
 	floor, begin, end int
 	nextChunkBytes    int
-	filled            bool // the last read left no room: a larger chunk saves reads
-	large             int  // bytes of the largest frame of late: the next ones are believed to be as large
+	filled            bool // the last read filled the chunk, so a larger one would save reads
+	large             int  // size of the largest recent frame, used to predict the next ones
 }
 
 // NewReader returns a reader of frames whose payload is at most payloadBytesMax.
@@ -46,17 +46,17 @@ func NewReader(src io.Reader, payloadBytesMax int) *Reader {
 	return &Reader{src: src, payloadBytesMax: payloadBytesMax, nextChunkBytes: chunkBytesMin}
 }
 
-// SetPayloadBytesMax changes the cap for the frames that follow.
+// SetPayloadBytesMax changes the payload limit for later frames.
 func (r *Reader) SetPayloadBytesMax(n int) { r.payloadBytesMax = n }
 
-// Source returns where the reader reads from.
+// Source returns the underlying reader.
 func (r *Reader) Source() io.Reader { return r.src }
 
-// SetSource has the reader go on reading from src.
+// SetSource replaces the underlying reader.
 func (r *Reader) SetSource(src io.Reader) { r.src = src }
 
-// Next returns the next frame. At the end of the source between two frames the error is io.EOF, inside of a frame
-// io.ErrUnexpectedEOF; an error of the format wraps ErrFormat or ErrVersion. No error can be recovered from.
+// Next returns the next frame. It returns io.EOF if the source ends between frames, and io.ErrUnexpectedEOF if it ends
+// within one. Format errors wrap ErrFormat or ErrVersion. All errors are fatal.
 func (r *Reader) Next() (Frame, error) {
 	if err := r.fill(HeaderBytes); err != nil {
 		return Frame{}, err
@@ -81,7 +81,7 @@ func (r *Reader) Next() (Frame, error) {
 	return Frame{Kind: h.kind, Payload: frame[HeaderBytes:]}, nil
 }
 
-// Retain says that something of the frame that Next returned last is still referred to, for as long as somebody does.
+// Retain prevents reuse of the memory of the frame that Next last returned, so that the caller can keep references.
 func (r *Reader) Retain() { r.floor = r.begin }
 
 // Buffered returns the number of bytes read from the source but not yet returned.
@@ -108,7 +108,7 @@ func (r *Reader) fill(need int) error {
 	return nil
 }
 
-// makeRoom makes sure that the chunk has room for the next read, towards need bytes from begin.
+// makeRoom ensures that the chunk has space for the next read toward need buffered bytes.
 func (r *Reader) makeRoom(need int) {
 	have := r.end - r.begin
 	if have == 0 {
@@ -120,8 +120,8 @@ func (r *Reader) makeRoom(need int) {
 	if room >= need-have && (have > 0 || room >= readBytesMin) && !busy {
 		return
 	}
-	// The length is only a claim. Beyond what frames of late have needed, first use what is there, then at most double
-	// what has arrived, and a little more.
+	// The claimed length is untrusted. Beyond the size of recent frames, first use the remaining space, and then allocate
+	// at most twice the bytes received plus claimBytesMax.
 	size := max(r.nextChunkBytes, r.large+r.large/4, min(need, 2*have+claimBytesMax))
 	if r.large <= largeBytesMax {
 		size = max(size, framesPerChunk*r.large)

@@ -12,14 +12,14 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// The kinds, by the names that log_storage has for them.
+// Log kinds, as named in the log_storage setting.
 const (
 	Pebble   = "pebble"
 	Segments = "segments"
 	Mem      = "mem" // has no files
 )
 
-// File names of a log in segments.
+// File names of a segment log.
 const (
 	SegmentEnd  = ".segment" // suffix of a segment
 	SpareEnd    = ".spare"   // suffix of a segment that compaction has emptied
@@ -56,10 +56,10 @@ func CommittedDir(dir, kind string) string {
 // IsManifestMarker reports whether name is the file without which a directory is not a Pebble store.
 func IsManifestMarker(name string) bool { return strings.HasPrefix(name, "marker.manifest.") }
 
-// Lister lists the names in a folder, as file systems do.
+// Lister lists the names in a directory.
 type Lister func(dir string) ([]string, error)
 
-// Of returns the kind of the log in the data folder dir, or "" when it has none.
+// Of returns the kind of log in the data directory dir, or "" if there is none.
 func Of(list Lister, dir string) (string, error) {
 	names, err := list(storage.LogDir(dir))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -76,7 +76,7 @@ func Of(list Lister, dir string) (string, error) {
 	return "", nil
 }
 
-// Check returns an error when the data folder has a log, and it is not of the kind.
+// Check returns an error if the data directory holds another kind of log, or an interrupted conversion.
 func Check(list Lister, dir, kind string) error {
 	for _, sign := range []string{ConvertedDir(dir), CommittedDir(dir, Pebble), CommittedDir(dir, Segments)} {
 		if _, err := list(sign); err == nil {

@@ -8,20 +8,20 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// State is what a raft log holds. Its slices are never changed in place, so that a copy of it stays.
+// State is the contents of a raft log. Its slices are never modified in place, so copies remain valid.
 type State struct {
 	HardState raft.HardState
-	Begin     raft.Snapshot // what the log begins after
+	Begin     raft.Snapshot // the snapshot that precedes the first entry
 	Entries   []raft.Entry
 }
 
-// First returns the entry that the log begins after.
+// First returns the ID of the last compacted entry.
 func (s State) First() raft.EntryID { return s.Begin.Last }
 
 // Last returns the last entry.
 func (s State) Last() raft.EntryID { return raft.Span{Prev: s.First(), Entries: s.Entries}.Last() }
 
-// Term returns the term of the entry at index, which the log has.
+// Term returns the term of the entry at index, which must be in the log.
 func (s State) Term(index raft.Index) raft.Term {
 	if index == s.First().Index {
 		return s.First().Term
@@ -29,12 +29,12 @@ func (s State) Term(index raft.Index) raft.Term {
 	return s.Entries[index-s.First().Index-1].Term
 }
 
-// String returns how a failure names the state.
+// String describes the state for failure messages.
 func (s State) String() string {
 	return fmt.Sprintf("log (%v, %v] with %+v", s.First(), s.Last(), s.HardState)
 }
 
-// Loaded returns what Load says of such a log.
+// Loaded returns the result of Load for a log in this state.
 func (s State) Loaded() raft.LogState {
 	return raft.LogState{
 		HardState: s.HardState, First: s.First(), Last: s.Last(),
@@ -42,7 +42,7 @@ func (s State) Loaded() raft.LogState {
 	}
 }
 
-// Is reports whether a log that loaded got is in state s, by what Load says.
+// Is reports whether got, a result of Load, matches s.
 func (s State) Is(got raft.LogState) bool {
 	return got.HardState == s.HardState && got.First == s.First() && got.Last == s.Last() &&
 		got.ConfigurationIndex == s.Begin.ConfigurationIndex && got.Configuration.Equal(s.Begin.Configuration)
@@ -76,12 +76,12 @@ func (s State) Compact(upto raft.Snapshot) State {
 	return s
 }
 
-// Snapshot names a snapshot that ends in the entry at index, which the log has.
+// Snapshot returns the metadata of a snapshot up to index, which must be in the log.
 func (s State) Snapshot(index raft.Index) raft.Snapshot {
 	return SnapshotOf(raft.EntryID{Term: s.Term(index), Index: index})
 }
 
-// SnapshotOf names a snapshot that ends in id; its configuration differs from that of most others.
+// SnapshotOf returns the metadata of a snapshot up to id, with a configuration derived from id.
 func SnapshotOf(id raft.EntryID) raft.Snapshot {
 	n := raft.NodeID(id.Index)
 	configuration := raft.NewConfiguration(n+1, n+3, n+raft.NodeID(id.Term)+4)
@@ -98,11 +98,11 @@ type Reader interface {
 	Read(after, upto raft.Index, bytesMax int) (raft.Span, error)
 }
 
-// Difference says how a log holds other entries than s.
+// Difference is an error that describes how a log's entries differ from the model's.
 type Difference struct{ error }
 
-// Holds returns how the entries of log differ from those of s, a [Difference], or why they cannot be read, or nil. They
-// are read in pieces of so many bytes.
+// Holds reads log in pieces of bytesMax and compares its entries with s. It returns a [Difference], a read error, or
+// nil.
 func (s State) Holds(log Reader, bytesMax int) error {
 	for at := s.First(); at.Index < s.Last().Index; {
 		span, err := log.Read(at.Index, s.Last().Index, bytesMax)
@@ -121,7 +121,7 @@ func (s State) Holds(log Reader, bytesMax int) error {
 	return nil
 }
 
-// SameEntries returns how got differs from want, or nil.
+// SameEntries returns an error if got differs from want.
 func SameEntries(got, want []raft.Entry) error {
 	if len(got) != len(want) {
 		return fmt.Errorf("%d entries, want %d", len(got), len(want))

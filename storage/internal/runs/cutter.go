@@ -8,7 +8,7 @@ import (
 // BytesMax bounds the encoding of one run, unless a single entry is larger.
 const BytesMax = 1 << 20
 
-// Run is consecutive entries that are stored together.
+// Run is a sequence of consecutive entries that are stored together.
 type Run struct {
 	Prev, Last raft.EntryID
 	// Bytes is the length of the entries' encoding.
@@ -40,13 +40,13 @@ func (r Run) AppendTo(dst []byte) []byte {
 	return dst
 }
 
-// Cutter cuts spans into runs. It keeps its memory from one call to the next.
+// Cutter splits spans into runs. It reuses its buffers between calls.
 type Cutter struct {
 	pieces []piece
 	runs   []Run
 }
 
-// Cut returns the runs of spans that follow each other, until the next call or Clear.
+// Cut splits consecutive spans into runs. The result is valid until the next Cut or Clear.
 func (c *Cutter) Cut(spans []raft.Span) []Run {
 	c.pieces = cutPieces(spans, c.pieces[:0])
 	c.runs = c.runs[:0]
@@ -71,7 +71,7 @@ func (c *Cutter) Cut(spans []raft.Span) []Run {
 	return c.runs
 }
 
-// Clear lets go of the entries.
+// Clear drops the references to the entries.
 func (c *Cutter) Clear() {
 	clear(c.pieces)
 	clear(c.runs)
@@ -80,8 +80,8 @@ func (c *Cutter) Clear() {
 // piece is a part of a span that goes into one run.
 type piece struct {
 	entries []raft.Entry
-	encoded []byte // the entries' encoding, when there is one already
-	size    int    // bytes of the encoding
+	encoded []byte // the entries' encoding, if already available
+	size    int    // encoded size in bytes
 }
 
 // cutPieces cuts the spans so that a piece exceeds BytesMax only when it is a single entry.

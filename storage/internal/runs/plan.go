@@ -7,24 +7,23 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// errPrevTerm says that a span does not continue the log that it is appended to.
+// errPrevTerm means that a span's Prev does not match the log.
 var errPrevTerm = errors.New("previous entry has another term")
 
-// errCommitted says that a snapshot contradicts an entry that is committed, which no correct cluster makes.
+// errCommitted means that a snapshot conflicts with a committed entry, which cannot happen in a correct cluster.
 var errCommitted = errors.New("snapshot conflicts with a committed entry")
 
-// Plan is what one Append does to a log, after its spans were merged: everything above Cut goes, Spans come.
+// Plan is the net effect of one Append: remove all entries above Cut, and then append Spans.
 type Plan struct {
-	// Cut is the last index of the stored log that stays. Invariant: First.Index <= Cut <= Last.Index of that log.
+	// Cut is the last stored index to keep. Invariant: First.Index <= Cut <= Last.Index of the stored log.
 	Cut raft.Index
-	// Spans follow each other without a hole, the first after Cut.
+	// Spans are contiguous, and start after Cut.
 	Spans []raft.Span
-	// Last is the log's end afterwards.
+	// Last is the log's last entry after the append.
 	Last raft.EntryID
 }
 
-// NewPlan merges spans, in order, for a log in the given state, and checks them and hs against it. The plan's spans
-// take the place of buf.
+// NewPlan merges spans in order, and validates them and hs against the log's state. Plan.Spans reuses buf.
 func NewPlan(log raft.LogState, hs *raft.HardState, spans, buf []raft.Span) (Plan, error) {
 	p := Plan{Cut: log.Last.Index, Spans: buf[:0], Last: log.Last}
 	for i, s := range spans {
@@ -55,7 +54,7 @@ func (p *Plan) add(first raft.EntryID, s raft.Span) error {
 	return nil
 }
 
-// truncate removes what is above index.
+// truncate removes the entries above index.
 func (p *Plan) truncate(index raft.Index) {
 	for len(p.Spans) > 0 {
 		tail := &p.Spans[len(p.Spans)-1]
@@ -71,7 +70,7 @@ func (p *Plan) truncate(index raft.Index) {
 	p.Cut = min(p.Cut, index)
 }
 
-// CheckCompact reports why a log in the given state, which has upto's entry or not, cannot begin after upto, or nil.
+// CheckCompact returns an error if the log cannot be compacted to upto. has is true if the log contains upto.Last.
 func CheckCompact(log raft.LogState, upto raft.Snapshot, has bool) error {
 	if err := upto.Configuration.Validate(); err != nil {
 		return fmt.Errorf("snapshot %v: %w", upto.Last, err)

@@ -8,29 +8,28 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// Reading puts together what one Read returns.
+// Reading accumulates the result of one Read.
 type Reading struct {
 	span     raft.Span
-	next     raft.Index // the entry that is wanted
+	next     raft.Index // the next index to read
 	upto     raft.Index
-	size     int // of the span, as caps count
+	size     int // size of span, as counted against bytesMax
 	bytesMax int
 }
 
-// NewReading returns the reading of (after, upto], of which at least one entry, and then as many as fit in bytesMax,
-// are wanted.
+// NewReading starts a read of (after, upto]. It collects as many entries as fit in bytesMax, but at least one.
 func NewReading(after, upto raft.Index, bytesMax int) Reading {
 	return Reading{next: after + 1, upto: upto, bytesMax: bytesMax}
 }
 
-// Next returns the index of the entry that is wanted next.
+// Next returns the next index to read.
 func (r *Reading) Next() raft.Index { return r.next }
 
-// Span returns what was read.
+// Span returns the entries collected so far.
 func (r *Reading) Span() raft.Span { return r.span }
 
-// Add takes the entries after prev, which have the next wanted one among them, and keeps a part of the slice. True says
-// that nothing more is wanted. An error says that this is another run than it should be.
+// Add collects from a run of entries after prev, and may retain part of the slice. It reports whether the read is
+// complete. It returns an error if the run does not contain Next or does not continue the previous run.
 func (r *Reading) Add(prev raft.EntryID, entries []raft.Entry) (done bool, err error) {
 	last := prev.Index + raft.Index(len(entries))
 	if r.next <= prev.Index || r.next > last {
@@ -57,7 +56,7 @@ func (r *Reading) Add(prev raft.EntryID, entries []raft.Entry) (done bool, err e
 	return n < len(entries) || r.next > r.upto, nil
 }
 
-// fit returns how many of entries fit, and counts them; the very first always does.
+// fit returns how many entries fit, and adds their size. The first entry of a read always fits.
 func (r *Reading) fit(entries []raft.Entry) int {
 	for i := range entries {
 		n := entries[i].Size()

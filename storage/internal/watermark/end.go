@@ -2,19 +2,19 @@ package watermark
 
 import "github.com/raftmark/raftmark/raft"
 
-// End is what the last batch says of the log after it. The zero End is that of a log that nothing was ever written to.
+// End describes the log after its last batch. It is zero for a log that was never written to.
 type End struct {
-	Seq   uint64       // of the batch; a later one has a higher
-	Chain Chain        // over all batches up to it
+	Seq   uint64       // the batch's sequence number, which increases
+	Chain Chain        // hash of all batches up to this one
 	Last  raft.EntryID // the log's last entry
 }
 
-// Chain is a hash over everything that was ever written to a log, in order: two logs that differed once differ from
-// then on. It covers contents by their checksums, so it finds accidents, not attacks.
+// Chain is a running hash of all writes to a log, so two logs that diverge keep different chains. It covers the
+// contents through their checksums, so it detects accidents but not attacks.
 type Chain uint64
 
-// Add returns the chain with n at its end. It is the finalizer of MurmurHash3: one to one, so that what differs before
-// differs after.
+// Add returns the chain extended by n. It uses the MurmurHash3 finalizer, a bijection, so that different chains stay
+// different.
 func (c Chain) Add(n uint64) Chain {
 	h := uint64(c) ^ n
 	h ^= h >> 33

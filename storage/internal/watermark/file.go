@@ -20,19 +20,18 @@ const (
 
 	markSlots = 3
 	markBytes = 512
-	// markStride keeps slots in blocks of their own, of the page cache and of the disk: a write of one that is cut
-	// short damages no other.
+	// markStride puts each slot in its own page and disk block, so that a torn write cannot corrupt another slot.
 	markStride = 4096
 	fileBytes  = markSlots * markStride
 
 	markCRCOffset = markBytes - 4
 )
 
-// magic returns what each slot begins with.
+// magic returns the prefix of each slot.
 func magic() string { return "raftmark" }
 
-// Mark is what one slot says: everything up to the batch Seq was durable, and then the log ended in Last, with this
-// term, vote and Recover.
+// Mark is the contents of one slot. All batches up to Seq were durable, and the log then had this last entry, term,
+// vote and Recover.
 type Mark struct {
 	End
 
@@ -46,12 +45,12 @@ func NewMark(e End, hs raft.HardState) Mark {
 	return Mark{End: e, Term: hs.Term, Vote: hs.Vote, Lost: hs.Recover}
 }
 
-// HardState returns what a wait may not end before: it is remembered even if the log loses it.
+// HardState returns the fields that must be durable in the watermark before a wait returns. They survive a log loss.
 func (m Mark) HardState() raft.HardState {
 	return raft.HardState{Term: m.Term, Vote: m.Vote, Recover: m.Lost}
 }
 
-// put writes m to dst, a slot.
+// put encodes m into the slot dst.
 func (m Mark) put(dst []byte) {
 	copy(dst, magic())
 	dst[8] = version
@@ -64,14 +63,14 @@ func (m Mark) put(dst []byte) {
 	binary.LittleEndian.PutUint32(dst[markCRCOffset:], crc32.Checksum(dst[:markCRCOffset], castagnoli))
 }
 
-// castagnoli is the table of every checksum here; it is read only.
+// castagnoli is the read-only table for all checksums.
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 func corrupt(format string, args ...any) error {
 	return fmt.Errorf(format+": %w", append(args, storage.ErrCorrupt)...)
 }
 
-// openMark checks src, a slot, and returns what it says.
+// openMark verifies and decodes the slot src.
 func openMark(src []byte) (Mark, error) {
 	got, want := binary.LittleEndian.Uint32(src[markCRCOffset:]), crc32.Checksum(src[:markCRCOffset], castagnoli)
 	if got != want {
@@ -95,17 +94,17 @@ func openMark(src []byte) (Mark, error) {
 	}, nil
 }
 
-// file is the open one.
+// file is an open watermark file.
 type file struct {
 	vfs.File
 
 	newest Mark
-	slot   int   // that newest is in
-	damage error // of other slots, nil when all are whole
+	slot   int   // the slot that holds newest
+	damage error // corruption in other slots; nil if all are intact
 }
 
-// openFile opens the file of the data folder dir. A log that was never written to, nor loaded, may have none; it
-// gets one.
+// openFile opens the watermark in the data directory dir. If the file is missing, it is created, unless the log was
+// written to or loaded before.
 func openFile(fsys vfs.FS, dir string, written bool) (file, error) {
 	path := fsys.PathJoin(dir, storage.WatermarkName)
 	_, err := fsys.Stat(path)
@@ -122,7 +121,7 @@ func openFile(fsys vfs.FS, dir string, written bool) (file, error) {
 	if err != nil {
 		return file{}, fmt.Errorf("open watermark: %w", err)
 	}
-	// What is read may be in memory only, left by a process that was killed; the slot before it is overwritten next.
+	// A killed process may have left the newest slot only in the page cache. Sync it before an older one is overwritten.
 	w, err := file{}, f.SyncData()
 	if err == nil {
 		w, err = readFile(f)
@@ -133,7 +132,7 @@ func openFile(fsys vfs.FS, dir string, written bool) (file, error) {
 	return w, nil
 }
 
-// createFile creates the file, with the zero mark in every slot, so that it is there whole or not at all.
+// createFile atomically creates the file, with the zero mark in every slot.
 func createFile(fsys vfs.FS, dir, path string) error {
 	raw := make([]byte, fileBytes)
 	for slot := range markSlots {
@@ -169,8 +168,7 @@ func syncDir(fsys vfs.FS, dir string) error {
 	return errors.Join(d.Sync(), d.Close())
 }
 
-// readFile finds the newest whole slot. That some are damaged is no error: a crash may cut the writing of one
-// short.
+// readFile finds the newest intact slot. Other slots may be corrupt, because a crash can tear a write.
 func readFile(f vfs.File) (file, error) {
 	raw := make([]byte, fileBytes)
 	n, err := f.ReadAt(raw, 0)
@@ -198,8 +196,8 @@ func readFile(f vfs.File) (file, error) {
 	return w, nil
 }
 
-// Check returns an error that wraps storage.ErrFormat when the file of the data folder dir is of a format that is not
-// known here. What is missing or damaged is left to Open, which says so.
+// Check returns an error that wraps storage.ErrFormat if the watermark in the data directory dir has an unknown format.
+// Open reports a missing or corrupt file.
 func Check(fsys vfs.FS, dir string) error {
 	path := fsys.PathJoin(dir, storage.WatermarkName)
 	f, err := fsys.Open(path)
@@ -219,7 +217,7 @@ func Check(fsys vfs.FS, dir string) error {
 	return nil
 }
 
-// Newest returns what the file of the data folder dir says, for tests of logs.
+// Newest returns the newest mark in the data directory dir. It is for tests.
 func Newest(fsys vfs.FS, dir string) (Mark, error) {
 	f, err := openFile(fsys, dir, true)
 	if err != nil {

@@ -11,22 +11,20 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// Options say whose watermark it is.
+// Options connect a watermark to its log.
 type Options struct {
-	// Log has the data folder, the class, the interval of syncs and the logger.
+	// Log provides the data directory, durability class, sync interval and logger.
 	Log storage.Options
-	// FS is a file system that stops at the first error, which is then in Failure.
+	// FS is a fail-stop file system that records its first error in Failure.
 	FS      vfs.FS
 	Failure *storage.Failure
-	// Created says that there was a whole log before: then there is a watermark, or it is lost.
+	// Created means that a complete log existed before, so a missing watermark is an error.
 	Created bool
-	// Lose writes durably to the log that its hard state is hs now, as a batch with a higher sequence number than
-	// after's, and returns the log's end.
+	// Lose durably writes hs to the log, in a batch with a higher sequence number than after, and returns the new end.
 	Lose func(hs raft.HardState, after End) (End, error)
 }
 
-// Open compares a log, as it was loaded, with what is known to have been durable, see the package comment. What was
-// loaded must be durable.
+// Open compares a loaded log with its watermark; see the package comment. The loaded state must already be durable.
 func Open(o Options, end End, hs raft.HardState) (*Watermark, error) {
 	f, err := openFile(o.FS, o.Log.Dir, end.Seq > 0 || o.Created)
 	if err != nil {
@@ -65,8 +63,8 @@ func checkHistory(now, durable Mark) error {
 		now.Seq, now.Chain, now.Last, durable.Chain, durable.Last)
 }
 
-// recordLoss makes durable in the log that it lost its end, and what it promised there: it was as m says. A crash
-// before it is done leaves the log to be found short again.
+// recordLoss durably records in the log that it lost its end, and restores the term and vote from m. After a crash
+// before that completes, the next start detects the loss again.
 func (o Options) recordLoss(short Mark, hs raft.HardState, m Mark) (Mark, error) {
 	after := afterLoss(hs, m)
 	end, err := o.Lose(after, m.End)
@@ -82,7 +80,7 @@ func (o Options) recordLoss(short Mark, hs raft.HardState, m Mark) (Mark, error)
 	return NewMark(end, after), nil
 }
 
-// afterLoss returns the hard state of a log that holds hs and was once as m says, later.
+// afterLoss merges hs, the hard state of a truncated log, with the newer mark m.
 func afterLoss(hs raft.HardState, m Mark) raft.HardState {
 	switch {
 	case m.Term > hs.Term:
@@ -96,13 +94,13 @@ func afterLoss(hs raft.HardState, m Mark) raft.HardState {
 		}
 	}
 	if hs.Recover == (raft.EntryID{}) {
-		// It ended in nothing then; what was lost after that is not known.
+		// The log was empty at the mark, and it is unknown what was lost after that.
 		hs.Recover = raft.EntryID{Term: max(1, hs.Term)}
 	}
 	return hs
 }
 
-// Forgotten says that a log, which was created, is not all there.
+// Forgotten returns the error for a log that was created but is now partly or wholly missing.
 func Forgotten(what string) error {
 	return corrupt("%s: the node has lost its record of votes; add a new node under a new id, or use raftmark restore "+
 		"if no quorum is left", what)

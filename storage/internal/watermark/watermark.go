@@ -12,41 +12,41 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// Watermark keeps in a file of its own how far the log is durable.
+// Watermark records in a separate file how far the log is durable.
 //
-//	wait of a batch ──► Note: write a slot ──► return          (waits for the sync only when the vote changed)
+//	batch's wait ──► Note: write a slot ──► return (waits for the sync only if the vote changed)
 //	                             │ wake
-//	goroutine ──► pause ──► sync ┘                             one sync in each interval, if anything was written
+//	goroutine ──► pause ──► sync ┘      one sync per interval, if anything was written
 //
-// A note writes to a slot that is neither the one synced last nor the one that is being synced, so that there is always
-// a whole slot on the disk, and no note waits for a sync.
+// Note writes to a slot that is neither the last synced one nor the one being synced. The disk therefore always holds
+// an intact slot, and a write never waits for a sync.
 type Watermark struct {
 	failure  *storage.Failure
-	interval time.Duration // 0: none
-	running  bool          // there is a goroutine, which keeps up with the log
+	interval time.Duration // 0 means no pause between syncs
+	running  bool          // the sync goroutine was started
 
 	file   vfs.File
-	wake   chan struct{} // something was written
-	urgent chan struct{} // somebody waits for the sync
+	wake   chan struct{} // a slot was written
+	urgent chan struct{} // a caller is waiting for the sync
 	stop   chan struct{}
 	done   chan struct{} // closed by the goroutine
 
-	// mu keeps the fields below. It is held over the write of a slot, never over a sync.
+	// mu guards the fields below. It is held while writing a slot, but never during a sync.
 	mu         sync.Mutex
 	progressed *sync.Cond // durable or closed changed, or a sync failed
-	noted      Mark       // the newest
-	durable    uint64     // the seq of the mark that was synced last
-	dirty      bool       // noted is not synced, and no sync of it is under way
-	closing    bool       // notes write no more
+	noted      Mark       // the newest mark
+	durable    uint64     // Seq of the last synced mark
+	dirty      bool       // noted is neither synced nor being synced
+	closing    bool       // Note no longer writes
 	closed     bool
 	synced     int // slot. Invariant: synced != writing != syncing
-	syncing    int // slot, or synced when no sync is under way
+	syncing    int // slot; equals synced if no sync is in progress
 	writing    int // slot
 	slot       [markBytes]byte
 }
 
-// newWatermark takes over f; what it says is durable as soon as the caller has called set once. The goroutine begins
-// with start.
+// newWatermark takes ownership of f. Its contents are durable after the first call of set. Call start to run the sync
+// goroutine.
 func newWatermark(f file, interval time.Duration, failure *storage.Failure) *Watermark {
 	if interval == storage.WatermarkSyncAlways {
 		interval = 0
@@ -61,7 +61,7 @@ func newWatermark(f file, interval time.Duration, failure *storage.Failure) *Wat
 	return w
 }
 
-// set makes m what the file says, durably, before start or after the goroutine has ended.
+// set writes and syncs m. The sync goroutine must not be running.
 func (w *Watermark) set(m Mark) error {
 	w.mu.Lock()
 	err := w.write(m)
@@ -77,15 +77,15 @@ func (w *Watermark) start() {
 	go w.run()
 }
 
-// Note says that m is durable in the log. With urgent it returns when the watermark says so, durably. A nil watermark
-// is not kept, and with storage.SyncNone only Close says something.
+// Note records that m is durable in the log. If urgent is set, it waits until the watermark is durable too. It does
+// nothing on a nil Watermark, or with storage.SyncNone.
 func (w *Watermark) Note(m Mark, urgent bool) error {
 	if w == nil || !w.running {
 		return nil
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	// A compaction's wait may come in before that of an earlier append; and what comes after Close is in its mark.
+	// A compaction's wait may finish before that of an earlier append. Notes during Close are covered by its mark.
 	if m.Seq > w.noted.Seq && !w.closing {
 		wasDirty := w.dirty
 		if err := w.write(m); err != nil {
@@ -108,14 +108,14 @@ func (w *Watermark) Note(m Mark, urgent bool) error {
 	return nil
 }
 
-// Durable returns up to which batch the file is synced.
+// Durable returns the sequence number of the last synced mark.
 func (w *Watermark) Durable() uint64 {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.durable
 }
 
-// signal fills c, which has room for one.
+// signal sends on c, which has capacity 1, without blocking.
 func signal(c chan<- struct{}) {
 	select {
 	case c <- struct{}{}:
@@ -123,7 +123,7 @@ func signal(c chan<- struct{}) {
 	}
 }
 
-// write writes m to a slot that nothing depends on. It needs mu.
+// write writes m to the free slot. mu must be held.
 func (w *Watermark) write(m Mark) error {
 	m.put(w.slot[:])
 	_, err := w.file.WriteAt(w.slot[:], int64(w.writing)*markStride)
@@ -134,7 +134,7 @@ func (w *Watermark) write(m Mark) error {
 	return w.failure.Get()
 }
 
-// run syncs what was noted, until stop.
+// run syncs new marks until stop is closed.
 func (w *Watermark) run() {
 	defer close(w.done)
 	last := time.Time{}
@@ -152,7 +152,7 @@ func (w *Watermark) run() {
 	}
 }
 
-// pause waits for d, or until a sync is urgent; false says to stop.
+// pause waits for d, or until a sync is urgent. It returns false if the goroutine must stop.
 func (w *Watermark) pause(d time.Duration) bool {
 	if d <= 0 {
 		return true
@@ -168,7 +168,7 @@ func (w *Watermark) pause(d time.Duration) bool {
 	return true
 }
 
-// sync makes durable what is noted.
+// sync makes the newest mark durable.
 func (w *Watermark) sync() error {
 	w.mu.Lock()
 	if !w.dirty {
@@ -177,12 +177,12 @@ func (w *Watermark) sync() error {
 	}
 	w.dirty = false
 	select {
-	case <-w.urgent: // whoever it was wants what is noted
+	case <-w.urgent: // this sync satisfies the pending request
 	default:
 	}
 	seq := w.noted.Seq
 	w.syncing = w.writing
-	w.writing = markSlots - w.synced - w.syncing // the third one
+	w.writing = markSlots - w.synced - w.syncing // the remaining slot
 	w.mu.Unlock()
 
 	err := w.file.SyncData()
@@ -200,7 +200,7 @@ func (w *Watermark) sync() error {
 	return nil
 }
 
-// Close ends the goroutine, if there is one. With last, the file says so in the end, durably.
+// Close stops the sync goroutine, if any. If last is not nil, Close makes it durable.
 func (w *Watermark) Close(last *Mark) error {
 	w.mu.Lock()
 	w.closing = true

@@ -5,15 +5,15 @@ import (
 	"time"
 )
 
-// Looks is how often in a dead peer timeout it is looked whether a connection was heard of, and a quiet one is probed.
+// Looks is the number of liveness checks, and of probes on an idle connection, per dead peer timeout.
 const Looks = 4
 
-// Watch looks Looks times in timeout how much was heard on a connection, and calls end, in a goroutine of its own, when
-// that many of these parts of it have passed without more. Time in which this process did not run counts for nothing:
-// what came meanwhile waits to be read. The caller calls stop when the connection has ended.
+// Watch polls the counter heard Looks times per timeout. If it is unchanged for parts intervals, Watch calls end in a
+// new goroutine. A pause of this process does not count as silence, because data may be waiting to be read. The caller
+// must call stop when the connection closes.
 //
-// A new connection is silent until the first probe has been answered, so end is not called before that can have
-// happened on a path whose round-trip time is roundTrip.
+// A new connection is silent until its first probe is answered, so end is not called before that reply can have arrived
+// on a path whose round-trip time is roundTrip.
 func Watch(timeout, roundTrip time.Duration, parts int, heard func() uint64, end func()) (stop func()) {
 	w := &watcher{every: timeout / Looks, parts: parts, heard: heard, end: end, looked: time.Now()}
 	w.last, w.earliest = w.looked, w.looked.Add(roundTrip+2*w.every)
@@ -34,8 +34,8 @@ type watcher struct {
 	mu      sync.Mutex
 	timer   *time.Timer
 	stopped bool
-	known   uint64    // what was heard when it was looked last
-	last    time.Time // when that was more than before
+	known   uint64    // value of heard at the last check
+	last    time.Time // time at which known last changed
 	looked  time.Time
 }
 
