@@ -23,10 +23,10 @@ type cache struct {
 	segments
 	seed  maphash.Seed
 	slots slots // linear probing; the length is a power of two
-	shift uint  // from a hash to its first slot
+	shift uint  // maps a hash to its first slot
 	keys  int
 
-	limit        int // of size; evict enforces it
+	limit        int // maximum of size; evict enforces it
 	segmentBytes int
 	allocated    int
 	spare        []byte // an evicted segment, for reuse
@@ -80,7 +80,7 @@ type segments struct {
 type segment struct {
 	memory []byte
 	used   int
-	epoch  epoch // the latest of its records
+	epoch  epoch // latest epoch of its records
 }
 
 func (s *segments) position(at location) int {
@@ -212,8 +212,8 @@ func (c *cache) dirtyRecordsAging() bool {
 // mark returns the argument for a later call of fill.
 func (c *cache) mark() uint64 { return c.first + uint64(max(0, len(c.list)-1)) }
 
-// fill stores what Pebble returned for a key that was missing at mark. It does nothing if the key may have been written
-// since, or if there is no room without a flush.
+// fill stores the value that Pebble returned for a key that was missing at mark. It does nothing if the key may have
+// been written since, or if making space would need a flush.
 func (c *cache) fill(ch *change, mark uint64) {
 	if !c.evict() || c.first > mark { // a later write would be in a segment from mark on
 		return

@@ -12,4 +12,4 @@ func allocate(size int) []byte {
 	return memory
 }
 
-func free(memory []byte) { _ = unix.Munmap(memory) } // it refuses memory of the Go heap
+func free(memory []byte) { _ = unix.Munmap(memory) } // Munmap rejects Go heap memory

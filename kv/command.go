@@ -70,13 +70,13 @@ type Command struct {
 	Op    Op
 	Flags Flags
 	Key   []byte
-	Value []byte   // of Set, and the new one of CAS
-	Old   []byte   // of CAS
-	Keys  [][]byte // of Del, Exists, MGet
+	Value []byte   // for Set, and the new value for CAS
+	Old   []byte   // for CAS
+	Keys  [][]byte // for Del, Exists and MGet
 }
 
-// framingBytes is what is around the keys and values of a command of one key, in nearly all cases: the header and three
-// lengths. An encoder makes room for all at once, so that a command that is begun with nil is one allocation.
+// framingBytes covers the header and three lengths of a single-key command in nearly all cases. Encoders reserve it up
+// front, so that appending a command to nil takes one allocation.
 const framingBytes = 3 + 3*4
 
 func appendHeader(dst []byte, op Op) []byte { return append(dst, commandVersion, byte(op)) }
@@ -93,8 +93,8 @@ func appendKeys(dst []byte, op Op, keys [][]byte) []byte {
 	return dst
 }
 
-// The encoders append a command to dst and return the extended slice. They check nothing: what is too large
-// has an Error reply when it is applied.
+// The encoders append a command to dst and return the extended slice. They validate nothing: an oversized command gets
+// an Error reply when it is applied.
 
 // AppendGet appends a command that returns the value of key.
 func AppendGet(dst, key []byte) []byte { return appendBytes(appendHeader(dst, OpGet), key) }
@@ -203,7 +203,7 @@ func (c *Command) decodeSession(src []byte) error {
 	return err
 }
 
-// decodeBody decodes a command of no session after its header.
+// decodeBody decodes the body of a non-session command.
 func (c *Command) decodeBody(op Op, src []byte) error {
 	*c = Command{Op: op, Keys: c.Keys[:0]}
 	d := decoder{rest: src}

@@ -9,44 +9,44 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// state is the map that commands read and change. An error of it means that the machine is broken.
+// state is the map that commands read and modify. Any error means that the state machine is broken.
 type state interface {
 	// get returns the value of key, valid until the next call.
 	get(key []byte) (value []byte, found bool, err error)
 	set(key, value []byte) error
 	del(key []byte) error
-	// setRecord and delRecord change the records of the session table, which are not keys of clients.
+	// setRecord and delRecord modify the records of the session table, which are separate from client keys.
 	setRecord(key, value []byte) error
 	delRecord(key []byte) error
 }
 
-// executor turns entries into changes of a state and replies. Its buffers are reused.
+// executor applies entries to a state and builds the replies. It reuses its buffers.
 type executor struct {
 	state    state
 	sessions *sessionTable
 	command  Command
-	// replies takes the replies of one span. Its contents are given away, so it is made anew for each.
+	// replies holds the replies of one span. Callers keep them, so each span gets a new buffer.
 	replies []byte
-	// repliesBytes is how long the replies of the last span were, a guess for the next.
+	// repliesBytes is the size of the last span's replies, as a size hint for the next.
 	repliesBytes int
-	// shared holds the large replies to Gets since the last command that may have changed something.
+	// shared holds the large Get replies since the last write command.
 	shared map[string][]byte
-	// silent says that nobody waits for the replies.
+	// silent is set if no client waits for the replies.
 	silent bool
 	limit  replyLimit
 }
 
-// checkResults asserts that there is room for one result an entry, or for none.
+// checkResults asserts that results is nil or has one element per entry.
 func checkResults(span raft.Span, results [][]byte) {
 	invariant.Check(results == nil || len(results) == len(span.Entries),
 		"%d results for %d entries", len(results), len(span.Entries))
 }
 
-// replyBytesGuess is room for the reply of a command that reads nothing.
+// replyBytesGuess is the expected size of a reply that contains no value.
 const replyBytesGuess = 4
 
-// run executes the entries of span in order; results[i] takes the reply to entry i. Without results there
-// are no replies.
+// run executes the entries of span in order, and stores the reply to entry i in results[i]. If results is nil, it
+// builds no replies.
 func (x *executor) run(span raft.Span, results [][]byte) error {
 	if results == nil {
 		return x.runSilently(span)
@@ -71,7 +71,7 @@ func (x *executor) run(span raft.Span, results [][]byte) error {
 		total += len(reply)
 		results[i] = x.share(reply)
 		if len(x.replies) > repliesChunkBytes {
-			// Growing further would copy what is already given away.
+			// Growing the buffer further would copy replies that were already returned.
 			x.replies = make([]byte, 0, repliesChunkBytes)
 		}
 	}
@@ -80,8 +80,8 @@ func (x *executor) run(span raft.Span, results [][]byte) error {
 	return nil
 }
 
-// share returns the reply to the command executed last: an earlier one when it is the same large value read
-// again, so that many small Gets of it do not become as many copies.
+// share returns the reply to the last command. Repeated Gets of the same large value share one reply, to avoid a copy
+// per Get.
 func (x *executor) share(reply []byte) []byte {
 	switch x.command.Op {
 	case OpGet:
@@ -91,7 +91,7 @@ func (x *executor) share(reply []byte) []byte {
 		clear(x.shared)
 		return reply
 	}
-	if len(reply) == 0 { // lookup found it
+	if len(reply) == 0 { // executeCommand found a shared reply
 		return x.shared[string(x.command.Key)]
 	}
 	if len(reply) > sharedBytesMin {
@@ -103,13 +103,13 @@ func (x *executor) share(reply []byte) []byte {
 	return reply
 }
 
-// sharedBytesMin is the reply above which keeping it to share costs less than another copy.
+// sharedBytesMin is the reply size above which sharing costs less than copying.
 const sharedBytesMin = 4 << 10
 
 const repliesChunkBytes = 64 << 10
 
-// runSilently executes the entries of span when nobody waits for a reply. What only reads has no effect and
-// is left out; the others' replies are small and written over.
+// runSilently executes the entries of span if no client waits for a reply. It skips read-only commands. The other
+// replies are small and go to a scratch buffer.
 func (x *executor) runSilently(span raft.Span) error {
 	x.silent = true
 	defer func() { x.silent, x.replies = false, nil }()
@@ -126,7 +126,7 @@ func (x *executor) runSilently(span raft.Span) error {
 	return nil
 }
 
-// silentReplyBytes is room for the reply of any command that reads no value, errors included.
+// silentReplyBytes is enough for any reply that contains no value, including errors.
 const silentReplyBytes = 256
 
 // execute executes the command of the entry at index and appends its reply.
@@ -143,7 +143,7 @@ func (x *executor) execute(index raft.Index, data []byte) error {
 		if readOnly(c.Op) {
 			return nil
 		}
-		c.Flags &^= FlagGet // it decides about the reply only
+		c.Flags &^= FlagGet // the flag affects only the reply
 	}
 	if c.Op == OpOpenSession {
 		x.replies = appendInt(x.replies, int64(index))
@@ -152,12 +152,12 @@ func (x *executor) execute(index raft.Index, data []byte) error {
 	return x.executeCommand(c)
 }
 
-// executeCommand executes a command of no session.
+// executeCommand executes a command without session handling.
 func (x *executor) executeCommand(c *Command) error {
 	switch c.Op {
 	case OpGet:
 		if len(x.shared) > 0 && x.shared[string(c.Key)] != nil {
-			return nil // share knows it
+			return nil // share returns the earlier reply
 		}
 		return x.lookup(c.Key)
 	case OpSet:
@@ -213,7 +213,7 @@ func (x *executor) set(c *Command) error {
 	return x.state.set(c.Key, c.Value)
 }
 
-// count counts the keys that are there, and removes them for Del.
+// count counts the keys that exist. For Del, it also deletes them.
 func (x *executor) count(c *Command) error {
 	n := int64(0)
 	for _, key := range c.Keys {
@@ -243,7 +243,7 @@ func (x *executor) incr(key []byte) error {
 	n := int64(0)
 	if found {
 		n, err = strconv.ParseInt(string(value), 10, 64)
-		// One form a number: "+1" and "01" are no numbers, as in Redis.
+		// Accept only the canonical form, as Redis does: "+1" and "01" are not valid numbers.
 		if err != nil || strconv.FormatInt(n, 10) != string(value) {
 			x.replies = appendError(x.replies, "ERR value is not an integer or out of range")
 			return nil

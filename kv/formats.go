@@ -15,8 +15,8 @@ import (
 )
 
 const (
-	// versionName is the file that has the version of the records in a machine's folder. Version 1 has none, so that
-	// programs from before there were versions read it. Who raises recordsVersion writes it before the first record.
+	// versionName is the file in the state machine's directory that holds the record format version. Version 1 has no such
+	// file, for compatibility with older releases. A later version must write the file before its first record.
 	versionName    = "VERSION"
 	recordsVersion = 1
 	versionPrefix  = "raftmark-machine "

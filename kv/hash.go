@@ -16,7 +16,7 @@ type Hash [sha256.Size]byte
 // String returns the hash in hexadecimal.
 func (h Hash) String() string { return hex.EncodeToString(h[:]) }
 
-// hash returns the hash of what dump yields.
+// hash returns the hash of the records that dump yields.
 func hash(dump func(yield func(key, value []byte) error) (raft.Index, error)) (raft.Index, Hash, error) {
 	sum, length := sha256.New(), make([]byte, 0, 2*binary.MaxVarintLen64)
 	index, err := dump(func(key, value []byte) error {
@@ -34,7 +34,7 @@ func hash(dump func(yield func(key, value []byte) error) (raft.Index, error)) (r
 	return index, h, nil
 }
 
-// dataOnly passes on the keys of clients among records.
+// dataOnly wraps yield so that it sees only client keys.
 func dataOnly(yield func(key, value []byte) error) func(key, value []byte) error {
 	return func(key, value []byte) error {
 		if key[0] != prefixData {

@@ -6,18 +6,18 @@ import (
 	"slices"
 )
 
-// layered is a map of which a view can be taken at once: the base is then only read, and changes go to a
-// layer above it until the last view is released. Values are never written to.
+// layered is a map with cheap views. While a view is open, the base map is read-only and changes go to an overlay.
+// Values are immutable.
 type layered struct {
 	base map[string][]byte
 	over map[string]write
-	// views counts those of base. Invariant: changes go to over while views > 0.
+	// views counts the open views of base. Invariant: changes go to over while views > 0.
 	views int
-	// era counts the bases.
+	// era is incremented each time base is replaced by a copy.
 	era int
 }
 
-// write is the last thing done to a key: its new value, or its removal.
+// write is the latest change to a key: a new value or a deletion.
 type write struct {
 	value   []byte
 	removed bool
@@ -57,8 +57,8 @@ func (l *layered) del(key []byte) {
 	delete(l.base, string(key))
 }
 
-// freeze takes a view. It costs nothing, except while changes since an earlier view are not settled: then
-// it settles them, or copies the map when that view is still held.
+// freeze takes a view. It is free if the overlay is empty. Otherwise it merges the overlay, after copying the base if
+// an earlier view is still open.
 func (l *layered) freeze() (base map[string][]byte, era int) {
 	switch {
 	case l.views == 0:
@@ -74,15 +74,15 @@ func (l *layered) freeze() (base map[string][]byte, era int) {
 	return l.base, l.era
 }
 
-// release gives back a view that freeze took in era.
+// release releases a view that freeze took in era.
 func (l *layered) release(era int) {
 	if era == l.era {
 		l.views--
 	}
 }
 
-// settle moves up to n changes to the base, unless it has views, and returns whether there are more to
-// move. Their order does not matter.
+// settle merges up to n changes from the overlay into the base, in any order, and reports whether more remain. It does
+// nothing while views are open.
 func (l *layered) settle(n int) (more bool) {
 	if l.views > 0 {
 		return false
@@ -102,7 +102,7 @@ func (l *layered) settle(n int) (more bool) {
 	return false
 }
 
-// sorted calls yield for each key of base, in order, after prefix. Neither key nor value must be kept.
+// sorted calls yield for each key of base in order, with prefix prepended. yield must not retain key or value.
 func sorted(base map[string][]byte, prefix []byte, yield func(key, value []byte) error) error {
 	key := bytes.Clone(prefix)
 	for _, k := range slices.Sorted(maps.Keys(base)) {
@@ -114,7 +114,7 @@ func sorted(base map[string][]byte, prefix []byte, yield func(key, value []byte)
 	return nil
 }
 
-// all returns the map with all changes, for reading until the next change.
+// all returns the base merged with the overlay. The result is read-only, and valid until the next change.
 func (l *layered) all() map[string][]byte {
 	if len(l.over) == 0 {
 		return l.base

@@ -1,11 +1,11 @@
 package kv
 
-// Records are what a machine's state is made of, in the order of their keys, on Pebble and in streams:
+// A state consists of these records in key order, both on Pebble and in streams:
 //
-//	00                                applied index (8 B, little-endian); on Pebble only
-//	01 | client's key                 value
-//	02 | session (8 B)                index of its last entry, acknowledged below (uvarints)
-//	03 | session (8 B) | seq (8 B)    reply; empty: it was too large to keep
+//	00                              applied index (8 B, little-endian); on Pebble only
+//	01 | client's key               value
+//	02 | session (8 B)              index of its last entry, ack (uvarints)
+//	03 | session (8 B) | seq (8 B)  reply; empty if it was too large to keep
 //
 // Numbers in keys are big-endian.
 const (

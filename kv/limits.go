@@ -24,12 +24,12 @@ const (
 	SessionReplyBytesMax = 64 << 10
 	SessionsBytesMax     = 64 << 20
 
-	// commandOverheadBytes is what a command takes beside one key and one value, at most.
+	// commandOverheadBytes is the maximum size of a command in addition to one key and one value.
 	commandOverheadBytes = 64
 )
 
-// A stream's record can hold any reply that is kept.
+// Compile-time check that a stream record can hold any reply that a session keeps.
 const _ = uint(ValueBytesMax - SessionReplyBytesMax)
 
-// A Bulk reply of the largest value fits.
+// Compile-time check that a Bulk reply can hold the largest value.
 const _ = uint(ReplyBytesMax - ValueBytesMax - 16)

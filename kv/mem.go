@@ -15,7 +15,7 @@ type Mem struct {
 	state   *memState
 }
 
-// memState is the state in memory: the data of clients, and the records of the sessions under their keys.
+// memState is the in-memory state: client data and session records.
 type memState struct{ data, records *layered }
 
 func newMemState() *memState { return &memState{data: newLayered(), records: newLayered()} }
@@ -32,7 +32,7 @@ func (s *memState) set(key, value []byte) error {
 	return nil
 }
 
-// owned copies a value: it is a part of an entry, which would stay in memory as long as its smallest value.
+// owned copies a value, which would otherwise keep its whole entry in memory.
 func owned(value []byte) []byte { return append([]byte{}, value...) }
 
 // del implements state.
@@ -41,7 +41,7 @@ func (s *memState) del(key []byte) error {
 	return nil
 }
 
-// setRecord implements state. It keeps value.
+// setRecord implements state. It retains value.
 func (s *memState) setRecord(key, value []byte) error {
 	s.records.set(key, value)
 	return nil
@@ -75,7 +75,7 @@ func OpenMem(o MemOptions) (*Mem, error) {
 	return m, nil
 }
 
-// load makes the state that r streams the machine's own.
+// load replaces the state with the stream in r.
 func (m *Mem) load(r io.Reader) (raft.Index, error) {
 	s, sessions, index, err := readMemState(r)
 	if err == nil {

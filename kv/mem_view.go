@@ -6,15 +6,15 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// memView is a view of a machine in memory.
+// memView is a view of a [Mem].
 type memView struct {
 	machine             *Mem
 	state               *memState
 	index               raft.Index
-	data, records       map[string][]byte // not written to while the view is open
+	data, records       map[string][]byte // immutable while the view is open
 	dataEra, recordsEra int
 
-	mu      sync.Mutex // one call at a time
+	mu      sync.Mutex // serializes calls
 	closed  bool
 	written int
 }
@@ -22,7 +22,7 @@ type memView struct {
 // Index implements raft.View.
 func (v *memView) Index() raft.Index { return v.index }
 
-// Persist implements raft.View. Without a folder there is nothing to persist to.
+// Persist implements raft.View. Without a directory it writes nothing.
 func (v *memView) Persist() error {
 	if err := v.machine.log.wait(v.index); err != nil || v.machine.file == nil {
 		return err
@@ -40,7 +40,7 @@ func (v *memView) Persist() error {
 	})
 }
 
-// Written implements raft.View: it is the whole state.
+// Written implements raft.View. It returns the size of the whole state.
 func (v *memView) Written() int {
 	v.mu.Lock()
 	defer v.mu.Unlock()
@@ -79,7 +79,7 @@ func streamMaps(index raft.Index, data, records map[string][]byte, write func([]
 	return w.finish()
 }
 
-// settleEntries is how many changes are brought in while Apply waits.
+// settleEntries is how many changes are merged per lock acquisition, during which Apply waits.
 const settleEntries = 1024
 
 // Close implements raft.View.

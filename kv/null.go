@@ -34,7 +34,7 @@ func OpenNull(o MemOptions) (*Null, error) {
 	return m, nil
 }
 
-// readNullState reads the state of any machine, of which only the index matters.
+// readNullState reads the stream of any kind of state machine, and returns only its index.
 func readNullState(r io.Reader) (raft.Index, error) {
 	index, _, err := readStream(r, func([]byte, []byte) error { return nil })
 	if errors.Is(err, errNullState) {
@@ -78,7 +78,7 @@ func (m *Null) Snapshot() (raft.View, error) {
 	return nullView{machine: m, index: index}, nil
 }
 
-// nullView is a view of a Null: its index.
+// nullView is a view of a [Null], which consists of only the index.
 type nullView struct {
 	machine *Null
 	index   raft.Index
@@ -87,7 +87,7 @@ type nullView struct {
 // Index implements raft.View.
 func (v nullView) Index() raft.Index { return v.index }
 
-// Persist implements raft.View. Without a folder there is nothing to persist to.
+// Persist implements raft.View. Without a directory it writes nothing.
 func (v nullView) Persist() error {
 	if err := v.machine.log.wait(v.index); err != nil || v.machine.file == nil {
 		return err
@@ -95,10 +95,10 @@ func (v nullView) Persist() error {
 	return v.machine.file.Save(v.index, v.Stream)
 }
 
-// Written implements raft.View: the file is an index.
+// Written implements raft.View. It returns 0, because the file holds only an index.
 func (v nullView) Written() int { return 0 }
 
-// Stream implements raft.View: a state without records, marked so that a machine with keys refuses it.
+// Stream implements raft.View. It writes an empty state, marked so that the other state machines reject it.
 func (v nullView) Stream(write func([]byte) error) error {
 	return newStreamWriter(v.index, write).end([]byte(nullCount))
 }

@@ -97,7 +97,7 @@ func (o MemOptions) Validate() error {
 	return nil
 }
 
-// open validates o, which has its defaults, and makes the folder.
+// open validates o and creates the directory. Call WithDefaults first.
 func (o MemOptions) open() error {
 	if err := o.Validate(); err != nil {
 		return err
@@ -105,7 +105,7 @@ func (o MemOptions) open() error {
 	return logpebble.MakeDir(o.FS, o.Dir)
 }
 
-// openState opens the file of what was persisted, and gives its stream to load.
+// openState opens the state file and passes its stream to load.
 func (o MemOptions) openState(load func(io.Reader) (raft.Index, error)) (*statefile.File, error) {
 	return statefile.Open(o.FS, o.Dir, func(r io.Reader) (raft.Index, error) {
 		index, err := load(r)

@@ -28,8 +28,8 @@ type Pebble struct {
 	procs     *procs.Limiter
 	log       logGate
 
-	// mu is held for reading by callers that use the engine or the cache, so that Close and the moment of Restore wait.
-	// Flushes do not take it: both wait for the last flush instead.
+	// mu is held for reading while the engine or the cache is in use, so that Close and the final step of Restore wait.
+	// Flushes do not take it: Close and Restore wait for the last flush instead.
 	mu      sync.RWMutex
 	db      *pebble.DB
 	options *pebble.Options
@@ -42,18 +42,18 @@ type Pebble struct {
 	execute    executor
 	state      pebbleState
 	applied    raft.Index
-	flushBytes int      // of dirty records that start a flush
-	flushes    []*flush // that have not succeeded yet, oldest first
+	flushBytes int      // dirty bytes that trigger a flush
+	flushes    []*flush // running or failed flushes, oldest first
 	lastFlush  *flush
 
 	panicked   atomic.Bool
 	reported   atomic.Bool   // a call has returned the failure
 	flushed    atomic.Int64  // bytes of the tables that were written since the last Persist
 	flushCount atomic.Uint64 // since OpenPebble
-	compacted  chan error    // capacity 1: how a compaction has ended
+	compacted  chan error    // capacity 1: the result of a compaction
 
 	viewsMu sync.Mutex
-	views   []*pebbleView // the open ones
+	views   []*pebbleView // open views
 }
 
 // OpenPebble opens or creates the state machine in o.Dir.
@@ -131,7 +131,7 @@ func (m *Pebble) load(db *pebble.DB) (err error) {
 	return err
 }
 
-// scan calls yield for every record from the prefix on, in order. Neither key nor value must be kept.
+// scan calls yield for every record from the given prefix on, in order. yield must not retain key or value.
 func scan(r pebble.Reader, from byte, yield func(key, value []byte) error) (err error) {
 	iter, err := r.NewIter(&pebble.IterOptions{LowerBound: []byte{from}, UpperBound: []byte{prefixEnd}})
 	if err != nil {
@@ -154,7 +154,7 @@ func scanIter(iter *pebble.Iterator, yield func(key, value []byte) error) error 
 	return iter.Error()
 }
 
-// Limits of the engine beside those of Options.
+// Engine limits that are not configurable.
 const (
 	// cacheFlushes is the size of the write-back cache, in units of Options.MemTableBytes.
 	cacheFlushes   = 4
@@ -227,7 +227,7 @@ func (m *Pebble) Applied() (raft.Index, error) {
 	return m.applied, nil
 }
 
-// enter takes mu for reading, unless the engine must not be called.
+// enter read-locks mu, or returns an error if the state machine has failed or is closed.
 func (m *Pebble) enter() error {
 	m.mu.RLock()
 	err := m.report()
@@ -240,7 +240,7 @@ func (m *Pebble) enter() error {
 	return err
 }
 
-// guard runs a call of the engine. What was written by it is written when the error is nil.
+// guard runs an engine call, and turns a panic into a sticky failure. If it returns nil, the call's writes succeeded.
 func (m *Pebble) guard(call func() error) error {
 	err, panicked := m.failure.Guard(call)
 	if panicked {
@@ -259,7 +259,7 @@ func (m *Pebble) report() error {
 	return err
 }
 
-// engine is guard for a call that has no errors but the engine's: one is sticky, of a read, too.
+// engine is like guard, for a call that can only return engine errors. Any error is sticky, even from a read.
 func (m *Pebble) engine(call func() error) error {
 	if err := m.guard(call); err != nil {
 		return m.failure.Set(err)
@@ -315,7 +315,7 @@ func (m *Pebble) Close() error {
 		v.ending.Store(true)
 	}
 	for _, v := range views {
-		_ = v.Close() // its own user may have been first
+		_ = v.Close() // its user may have closed it already
 	}
 	_ = last.wait() // a disk error is in m.failure; if the log never got this far, its entries are applied again
 	m.state.cache.close()
@@ -324,7 +324,7 @@ func (m *Pebble) Close() error {
 	}
 	err, _ := m.failure.Guard(m.db.Close)
 	if err == nil && !m.reported.Load() {
-		err = m.failure.Get() // of a background job, or of the flush: the engine does not return it
+		err = m.failure.Get() // from a background job or the flush, which the engine does not report
 	}
 	if err != nil {
 		return fmt.Errorf("close state machine: %w", err)

@@ -26,7 +26,7 @@ type flush struct {
 
 	// Guarded by Pebble.cacheMu.
 	deleted uint64        // see pebbleState.deleted
-	views   []*pebbleView // of index; they get their snapshots when the engine has that state
+	views   []*pebbleView // views of index; they get their snapshots once the flush completes
 }
 
 func (f *flush) wait() error {
@@ -34,7 +34,7 @@ func (f *flush) wait() error {
 	return f.err
 }
 
-// doneFlush stands for the state that the engine already has.
+// doneFlush returns a completed flush for the state that the engine already has.
 func doneFlush(index raft.Index) *flush {
 	f := &flush{index: index, done: make(chan struct{})}
 	close(f.done)
@@ -100,7 +100,7 @@ func (m *Pebble) write(index raft.Index, records *frozen) error {
 	return nil
 }
 
-// background is engine for work that no caller may be waiting for, so its failure does not count as reported.
+// background is like engine, for work that may have no waiting caller. Its failure does not count as reported.
 func (m *Pebble) background(call func() error) error {
 	if err := m.failure.Get(); err != nil {
 		return err

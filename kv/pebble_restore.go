@@ -15,12 +15,11 @@ import (
 )
 
 const (
-	// tablesName is the folder, in the machine's, of the tables that Restore builds. What is in it counts
-	// for nothing.
+	// tablesName is the subdirectory in which Restore builds tables. Its contents are temporary.
 	tablesName = "restore"
-	// tableBytesMax is how large a table grows, about.
+	// tableBytesMax is the approximate maximum size of a table.
 	tableBytesMax = 32 << 20
-	// tableLevel is where the engine puts tables when nothing else is left: its last level.
+	// tableLevel is the engine's last level, where tables are ingested if nothing overlaps them.
 	tableLevel = 6
 )
 
@@ -87,9 +86,9 @@ func (m *Pebble) build(dir string, index raft.Index, r io.Reader) ([]string, err
 	return b.tables, err
 }
 
-// take makes the state in tables the machine's.
+// take replaces the state with the given tables.
 func (m *Pebble) take(tables []string) error {
-	// Open views get their snapshots, and no flush of the old state can follow the new one.
+	// Flush first, so that open views get their snapshots and no flush of the old state follows the new one.
 	if err := m.flush(); err != nil {
 		return err
 	}
@@ -120,10 +119,10 @@ func (m *Pebble) take(tables []string) error {
 
 func (m *Pebble) tablesDir() string { return m.options.FS.PathJoin(m.dir, tablesName) }
 
-// removeTables removes what Restore built.
+// removeTables removes the tables that Restore built.
 func (m *Pebble) removeTables() error { return removeAll(m.options.FS, m.tablesDir()) }
 
-// removeFlushed removes what an interrupted flush built.
+// removeFlushed removes the tables of an interrupted flush.
 func (m *Pebble) removeFlushed() error {
 	return removeAll(m.options.FS, m.options.FS.PathJoin(m.dir, flushName))
 }

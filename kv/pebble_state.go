@@ -11,7 +11,7 @@ import (
 // pebbleState is the state that commands see: the cache, and below it the engine. Its user holds Pebble.cacheMu.
 type pebbleState struct {
 	cache  *cache
-	engine engineReader // without a database, get only notes that it was needed
+	engine engineReader // if its db is nil, get only sets missed
 	missed bool
 	// lastValueBytes is the size of the value that get returned last. A key is read before it is deleted.
 	lastValueBytes int
@@ -61,7 +61,7 @@ func (s *pebbleState) delRecord(key []byte) error {
 // engineReader reads clients' keys from the engine.
 type engineReader struct {
 	db   *pebble.DB
-	held io.Closer // the engine's hold on the value returned last
+	held io.Closer // releases the last value returned
 	key  []byte    // buffer
 }
 

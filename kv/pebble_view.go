@@ -12,19 +12,19 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// pebbleView is a view of a machine on Pebble: a snapshot of the engine, taken when the cache is flushed up to the
-// view's index. An open snapshot costs the disk space of what was overwritten since. An open iterator also keeps whole
-// tables, so there is none before Stream.
+// pebbleView is a view of a [Pebble]: an engine snapshot, taken once the cache is flushed up to the view's index. An
+// open snapshot retains overwritten values on disk. An open iterator also retains whole tables, so none is opened
+// before Stream.
 type pebbleView struct {
 	machine *Pebble
 	flush   *flush
-	ending  atomic.Bool // the machine closes
+	ending  atomic.Bool // the state machine is closing
 
-	mu      sync.Mutex // one call at a time
+	mu      sync.Mutex // serializes calls
 	closed  bool
 	written int
 
-	// engineMu is held to make and to close what follows; it is taken after the machine's mu.
+	// engineMu guards creating and closing the fields below. It is taken after the state machine's mu.
 	engineMu sync.Mutex
 	released bool
 	snapshot *pebble.Snapshot // nil before the flush has succeeded, and when closed
@@ -71,7 +71,7 @@ func (v *pebbleView) attach() {
 // Index implements raft.View.
 func (v *pebbleView) Index() raft.Index { return v.flush.index }
 
-// Persist implements raft.View: it waits for the view's flush. Apply goes on meanwhile.
+// Persist implements raft.View. It waits for the view's flush, without blocking Apply.
 func (v *pebbleView) Persist() error {
 	v.mu.Lock()
 	defer v.mu.Unlock()
@@ -87,7 +87,7 @@ func (v *pebbleView) Persist() error {
 	return nil
 }
 
-// Written implements raft.View: it is what was written to tables, but not what merging them costs.
+// Written implements raft.View. It counts the bytes flushed to tables, but not compactions.
 func (v *pebbleView) Written() int {
 	v.mu.Lock()
 	defer v.mu.Unlock()
@@ -138,7 +138,7 @@ func (v *pebbleView) streamBatch(yield func(key, value []byte) error, from []byt
 	if err != nil {
 		return nil, err
 	}
-	var stopped error // by the reader of the stream
+	var stopped error // error that stops the stream
 	err = m.engine(func() (err error) {
 		if !pinned {
 			defer func() { err = errors.Join(err, iter.Close()) }()

@@ -12,7 +12,7 @@ func ReadOnly(command []byte) bool {
 	return err == nil && readOnly(op)
 }
 
-// read executes a command that only reads and returns its reply; what else there is has an Error reply.
+// read executes a read-only command and returns its reply. Any other command gets an Error reply.
 func read(st state, command []byte) ([]byte, error) {
 	reply, _, err := readWithin(st, command, 0)
 	return reply, err

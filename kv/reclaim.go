@@ -22,7 +22,7 @@ func FreesSpace(command []byte) bool {
 	return err == nil && (op == OpDel || op == OpOpenSession)
 }
 
-// inner returns the command in a session's command, or nothing of use when that is malformed.
+// inner returns the command that a session command wraps. The result is meaningless if data is malformed.
 func inner(data []byte) []byte {
 	d := decoder{rest: data[2:]}
 	for range 3 {

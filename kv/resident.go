@@ -10,14 +10,14 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// resident is what machines that live in memory have in common.
+// resident is the common part of the in-memory state machines.
 type resident struct {
-	// mu is held for reading by reads.
+	// mu is read-locked by reads.
 	mu      sync.RWMutex
 	applied raft.Index
 	closed  bool
 
-	file *statefile.File // nil without a folder
+	file *statefile.File // nil without a directory
 	log  logGate
 }
 
@@ -38,10 +38,10 @@ func (m *resident) Applied() (raft.Index, error) {
 	return m.applied, m.usable()
 }
 
-// Failure returns what keeps the first error of writing the machine's state, or nil without a folder.
+// Failure returns the record of the first error in persisting the state, or nil if there is no directory.
 func (m *resident) Failure() *storage.Failure { return m.file.Failure() }
 
-// advance notes that span is applied. The lock is held.
+// advance records that span is applied. The caller holds the lock.
 func (m *resident) advance(span raft.Span) error {
 	if err := m.usable(); err != nil {
 		return err
@@ -51,7 +51,7 @@ func (m *resident) advance(span raft.Span) error {
 	return nil
 }
 
-// keep makes another state durable in the folder, if there is one.
+// keep durably replaces the state file, if there is one.
 func (m *resident) keep(index raft.Index, stream func(write func([]byte) error) error) error {
 	if _, err := m.Applied(); err != nil || m.file == nil {
 		return err

@@ -26,15 +26,14 @@ const (
 	SessionReplyLost = "SESSIONREPLYLOST"
 )
 
-// session is what the machine knows of a client (thesis §6.3). All of it is in records too, see the package
-// comment.
+// session is the state machine's state for one client (thesis §6.3). It is also stored as records: see layout.go.
 type session struct {
 	id     uint64 // the index of the entry that opened it
 	active uint64 // the index of its last entry
 	ack    uint64 // Invariant: ack <= seq of each reply.
-	// replies are the kept ones, by seq. Invariant: len(replies) <= SessionRepliesMax.
+	// replies holds the kept replies, sorted by seq. Invariant: len(replies) <= SessionRepliesMax.
 	replies []sessionReply
-	bytes   int // of the replies
+	bytes   int // total size of the replies
 	place   *list.Element
 }
 
@@ -47,8 +46,8 @@ type sessionReply struct {
 // sessionTable holds the sessions.
 type sessionTable struct {
 	byID  map[uint64]*session
-	order *list.List // of *session, the least recently active first
-	bytes int        // of the replies of all
+	order *list.List // *session values, least recently used first
+	bytes int        // total size of all sessions' replies
 }
 
 func newSessionTable() *sessionTable {
@@ -67,7 +66,7 @@ func (s *session) record() []byte {
 	return binary.AppendUvarint(binary.AppendUvarint(nil, s.active), s.ack)
 }
 
-// open opens the session id and ends the least recently active one when there are too many.
+// open opens the session id. At SessionsMax, it first evicts the least recently used session.
 func (t *sessionTable) open(id uint64, st state) error {
 	if len(t.byID) >= SessionsMax {
 		if err := t.end(t.order.Front().Value.(*session), st); err != nil {
@@ -79,7 +78,7 @@ func (t *sessionTable) open(id uint64, st state) error {
 	return st.setRecord(sessionKey(id), s.record())
 }
 
-// add adds s as the one that was active last.
+// add adds s as the most recently used session.
 func (t *sessionTable) add(s *session) {
 	t.byID[s.id], s.place = s, t.order.PushBack(s)
 }
@@ -106,7 +105,7 @@ func (t *sessionTable) forget(s *session, n int, st state) error {
 	return nil
 }
 
-// touch notes that the entry at index is of s, and acknowledges ack.
+// touch records that s was used by the entry at index, and drops its replies below ack.
 func (t *sessionTable) touch(s *session, index raft.Index, ack uint64, st state) error {
 	s.active, s.ack = uint64(index), max(s.ack, ack)
 	t.order.MoveToBack(s.place)
@@ -117,12 +116,12 @@ func (t *sessionTable) touch(s *session, index raft.Index, ack uint64, st state)
 	return st.setRecord(sessionKey(s.id), s.record())
 }
 
-// find returns where the reply to seq is among the kept ones, or would be.
+// find returns the position of the reply to seq, or where it would be inserted.
 func (s *session) find(seq uint64) (at int, found bool) {
 	return slices.BinarySearchFunc(s.replies, seq, func(r sessionReply, seq uint64) int { return cmp.Compare(r.seq, seq) })
 }
 
-// keep keeps a copy of reply as the reply to seq, or only that there was one when it is too large.
+// keep stores a copy of the reply to seq. If the reply is too large, it records only that the command was executed.
 func (t *sessionTable) keep(s *session, seq uint64, reply []byte, st state) error {
 	r := sessionReply{seq: seq, reply: slices.Clone(reply)}
 	if s.bytes+len(reply) > SessionReplyBytesMax || t.bytes+len(reply) > SessionsBytesMax {
@@ -132,7 +131,7 @@ func (t *sessionTable) keep(s *session, seq uint64, reply []byte, st state) erro
 	return st.setRecord(replyKey(s.id, seq), r.reply)
 }
 
-// insert adds r, whose seq has no reply, to those of s.
+// insert adds r to the replies of s, which must not have one for r.seq.
 func (t *sessionTable) insert(s *session, r sessionReply) {
 	at, _ := s.find(r.seq)
 	s.replies = slices.Insert(s.replies, at, r)
@@ -140,9 +139,9 @@ func (t *sessionTable) insert(s *session, r sessionReply) {
 	t.bytes += len(r.reply)
 }
 
-// executeInSession executes c, the command of a session, unless it has been, and appends the one reply to it.
+// executeInSession executes the session command c at most once, and appends its reply.
 func (x *executor) executeInSession(index raft.Index, c *Command) error {
-	// Until it is, the command is none, of whose reply [executor.share] knows nothing.
+	// Mask the operation until it is executed, so that [executor.share] does not treat another reply as a Get's.
 	op := c.Op
 	c.Op = OpSession
 	t := x.sessions
@@ -166,7 +165,7 @@ func (x *executor) executeInSession(index raft.Index, c *Command) error {
 		x.replies = append(x.replies, s.replies[at].reply...)
 		return nil
 	case readOnly(op):
-		// Executing it again is harmless, and its reply may be large: nothing is kept.
+		// Keep no reply: it may be large, and repeating a read is harmless.
 		if x.silent {
 			return nil
 		}
@@ -184,15 +183,15 @@ func (x *executor) executeInSession(index raft.Index, c *Command) error {
 	return t.keep(s, c.Seq, x.replies[from:], x.state)
 }
 
-// refuse replies with an Error of which nothing is read but the first word.
+// refuse appends an Error reply. Clients interpret only its first word.
 func (x *executor) refuse(word, text string) { x.replies = appendError(x.replies, word+" "+text) }
 
-// sessionLoader makes a table from its records, which come in the order of their keys.
+// sessionLoader builds a session table from records in key order.
 type sessionLoader struct {
 	table *sessionTable
-	// sessions are in the order of their ids.
+	// sessions is sorted by ID.
 	sessions []*session
-	index    raft.Index // the one applied last
+	index    raft.Index // last applied index
 }
 
 func corruptRecord(key []byte, what string) error {
@@ -203,7 +202,7 @@ func newSessionLoader(index raft.Index) *sessionLoader {
 	return &sessionLoader{table: newSessionTable(), index: index}
 }
 
-// add takes a record. It keeps neither key nor value.
+// add adds a record. It retains neither key nor value.
 func (l *sessionLoader) add(key, value []byte) error {
 	switch {
 	case key[0] == prefixSession && len(key) == 1+8:

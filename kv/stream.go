@@ -12,11 +12,11 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// A stream is a whole state; the package comment says its form.
+// A stream encodes a whole state. The package comment describes its format.
 const (
 	streamMagic   = "raftmark"
 	streamVersion = 1
-	// streamPieceBytes is how much is gathered before it is written, at least.
+	// streamPieceBytes is the minimum amount that is buffered before a write.
 	streamPieceBytes = 64 << 10
 	// nullCount is the record count in the state of a Null: zero, in two bytes. No other machine writes a count that way,
 	// and the null machines of earlier releases still read it.
@@ -45,7 +45,7 @@ func newStreamWriter(index raft.Index, write func([]byte) error) *streamWriter {
 	return w
 }
 
-// record adds a record; they come in the order of their keys.
+// record adds a record. Records must be added in key order.
 func (w *streamWriter) record(key, value []byte) error {
 	w.buf = appendBytes(appendBytes(w.buf, key), value)
 	w.count++
@@ -62,7 +62,7 @@ func (w *streamWriter) flush() error {
 	return err
 }
 
-// finish writes the end.
+// finish writes the trailer.
 func (w *streamWriter) finish() error { return w.end(binary.AppendUvarint(nil, w.count)) }
 
 func (w *streamWriter) end(count []byte) error {
@@ -75,17 +75,17 @@ func (w *streamWriter) end(count []byte) error {
 // streamReader decodes a state.
 type streamReader struct {
 	r     *bufio.Reader
-	frame []byte // what was read since sum was brought up to date
+	frame []byte // bytes read but not yet added to sum
 	sum   uint32
 	count uint64
-	last  []byte // key
-	// sessions takes the records of sessions.
+	last  []byte // previous key
+	// sessions collects the session records.
 	sessions *sessionLoader
 }
 
-// readStream gives the records of the state that r streams to take, in order, key and value valid during
-// the call only, and returns its index and its sessions. Unless the error is nil, what take was given is no
-// state. The error of take is returned as it is. With errNullState the index is valid.
+// readStream passes each record in r to take, in order, and returns the state's index and sessions. key and value are
+// valid only during the call. After an error, the caller must discard the records. An error from take is returned
+// unchanged. With errNullState, the index is valid.
 func readStream(r io.Reader, take func(key, value []byte) error) (raft.Index, *sessionTable, error) {
 	s := &streamReader{r: bufio.NewReaderSize(r, streamPieceBytes)}
 	index, err := s.header()
@@ -116,7 +116,7 @@ func malformed(format string, args ...any) error {
 	return fmt.Errorf("%w: "+format, append([]any{ErrStream}, args...)...)
 }
 
-// cut is err of a read, where the end of the stream is a fault of it.
+// cut converts a read error. An unexpected EOF means that the stream is malformed.
 func cut(err error) error {
 	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
 		return malformed("cut short")
@@ -124,7 +124,7 @@ func cut(err error) error {
 	return fmt.Errorf("read state stream: %w", err)
 }
 
-// bytes reads n bytes, valid until the next call of settle. Memory is taken as they arrive: n is only a claim.
+// bytes reads n bytes, which are valid until the next settle. It allocates as the data arrives, because n is untrusted.
 func (s *streamReader) bytes(n int) ([]byte, error) {
 	from := len(s.frame)
 	for left := n; left > 0; {
@@ -138,7 +138,7 @@ func (s *streamReader) bytes(n int) ([]byte, error) {
 	return s.frame[from:], nil
 }
 
-// settle adds what was read to the checksum, and forgets it.
+// settle adds the bytes read to the checksum, and resets the buffer.
 func (s *streamReader) settle() {
 	s.sum = crc32.Update(s.sum, castagnoli, s.frame)
 	s.frame = s.frame[:0]
@@ -179,7 +179,7 @@ func (s *streamReader) header() (raft.Index, error) {
 	return raft.Index(binary.LittleEndian.Uint64(b[1:])), nil
 }
 
-// next reads one record, or the mark that there are no more.
+// next reads one record, or the end marker.
 func (s *streamReader) next(take func(key, value []byte) error) (more bool, err error) {
 	n, err := s.uvarint("key bytes", 1+KeyBytesMax)
 	if err != nil || n == 0 {
@@ -207,7 +207,7 @@ func (s *streamReader) next(take func(key, value []byte) error) (more bool, err 
 	return true, nil
 }
 
-// check refuses a record that no state has.
+// check rejects a record that is out of order or invalid.
 func (s *streamReader) check(key, value []byte) error {
 	if s.count > 0 && bytes.Compare(key, s.last) <= 0 {
 		return malformed("key %.40x after %.40x", key, s.last)
@@ -223,7 +223,7 @@ func (s *streamReader) check(key, value []byte) error {
 	return nil
 }
 
-// end reads what comes after the last record.
+// end reads and verifies the trailer.
 func (s *streamReader) end() error {
 	count, err := s.uvarint("records", 1<<63)
 	if err != nil {

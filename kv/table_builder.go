@@ -28,11 +28,11 @@ type tableBuilder struct {
 	fs       vfs.FS
 	dir      string
 	options  sstable.WriterOptions
-	bytesMax uint64 // of one table, about
+	bytesMax uint64 // approximate maximum size of one table
 
 	tables []string
-	bytes  int             // of all tables
-	writer *sstable.Writer // of the last table, nil when it is complete
+	bytes  int             // total size of all tables
+	writer *sstable.Writer // writer of the last table; nil once it is complete
 	added  uint64          // bytes of keys and values in the last table
 }
 
@@ -41,7 +41,7 @@ func (m *Pebble) newTableBuilder(dir string, level int, bytesMax uint64) *tableB
 	return &tableBuilder{fs: m.options.FS, dir: dir, options: options, bytesMax: bytesMax}
 }
 
-// build writes the applied index, and the state that r streams after it.
+// build writes the applied index, followed by the state in r.
 func (b *tableBuilder) build(index raft.Index, r io.Reader) (raft.Index, error) {
 	if err := b.begin(index); err != nil {
 		return 0, errors.Join(err, b.finish())

@@ -8,7 +8,7 @@ func (m *Pebble) Tables() (work storage.TableWork) {
 		return work
 	}
 	defer m.mu.RUnlock()
-	_ = m.engine(func() error { // which keeps its error
+	_ = m.engine(func() error { // the error is sticky
 		work = storage.TableWork{Flushes: m.flushCount.Load(), Merges: uint64(m.db.Metrics().Compact.Count)}
 		return nil
 	})

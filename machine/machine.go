@@ -122,7 +122,7 @@ func (m *Machine) Snapshot() (raft.View, error) {
 	return &view{machine: m, index: m.applied, saved: saved}, nil
 }
 
-// save returns the state as it is now: what Save returned may be the state itself, which later commands change.
+// save returns a copy of the serialized state, because Save may return memory that later commands modify.
 func (m *Machine) save() ([]byte, error) {
 	saved, err := m.state.Save()
 	if err != nil {
@@ -165,7 +165,7 @@ func (m *Machine) Close() error {
 	return err
 }
 
-// view is a state as it was saved.
+// view is a serialized state.
 type view struct {
 	machine *Machine
 	index   raft.Index
@@ -199,7 +199,7 @@ const (
 
 func castagnoli() *crc32.Table { return crc32.MakeTable(crc32.Castagnoli) }
 
-// file gives the contents of the file to write.
+// file passes the contents of the state file to write.
 func (v *view) file(write func([]byte) error) error {
 	header := binary.LittleEndian.AppendUint64(append([]byte(magic), version), uint64(v.index))
 	sum := crc32.Update(crc32.Checksum(header, castagnoli()), castagnoli(), v.saved)
@@ -211,7 +211,7 @@ func (v *view) file(write func([]byte) error) error {
 	return nil
 }
 
-// load reads them.
+// load verifies a state file and loads its state.
 func (m *Machine) load(r io.Reader) (raft.Index, error) {
 	text, err := io.ReadAll(r)
 	if err != nil {

@@ -14,8 +14,8 @@ func (c *Core) SnapshotOf(id EntryID) (Snapshot, bool) {
 	return Snapshot{Last: id, Configuration: at.Configuration, ConfigurationIndex: at.Index}, true
 }
 
-// heldEntriesMax bounds the entries that a leader does not compact for the sake of a follower that is being
-// sent a snapshot: one that takes it too slowly needs another one.
+// heldEntriesMax limits the entries that a leader keeps uncompacted for a follower that is receiving a snapshot. A
+// follower that falls further behind needs another snapshot.
 const heldEntriesMax = 1 << 20
 
 // Compact discards the log up to an entry (§7) that the state machine must hold durably, and returns the snapshot

@@ -99,7 +99,7 @@ type Config struct {
 	Seed uint64
 }
 
-// The defaults of the caps of what is not committed.
+// Default limits on uncommitted entries.
 const (
 	uncommittedEntriesDefault = 1 << 16
 	uncommittedBytesDefault   = 16 << 20
@@ -196,9 +196,8 @@ type Boot struct {
 	Applied Index
 }
 
-// term returns the term to begin in, and the vote in it. A snapshot may have been stored before the term
-// that it came in: this server was in that term, and has not voted in it, which would have been stored
-// first.
+// term returns the initial term and vote. A snapshot may have been stored before the term in which it arrived. This
+// server was then in that term but has not voted in it, because a vote would have been stored first.
 func (b Boot) term() (Term, NodeID) {
 	if hs := b.Log.HardState; hs.Term >= b.Log.First.Term {
 		return hs.Term, hs.Vote

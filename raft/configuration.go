@@ -52,7 +52,7 @@ type ConfigurationAt struct {
 	Configuration Configuration
 }
 
-// counts reports whether the member's vote counts anywhere.
+// counts reports whether the member is a voter in C_old or in C_new.
 func (m *Member) counts() bool { return m.Voter || m.Outgoing }
 
 // NewConfiguration returns a configuration of the given voters, without addresses. Their order does not matter.
@@ -64,7 +64,7 @@ func NewConfiguration(voters ...NodeID) Configuration {
 	return c.sorted()
 }
 
-// sorted returns c with its members in order and LastID at least the greatest of their IDs.
+// sorted returns c with its members sorted by ID, and LastID raised to at least the highest ID.
 func (c Configuration) sorted() Configuration {
 	slices.SortFunc(c.Members, func(a, b Member) int { return cmp.Compare(a.ID, b.ID) })
 	if n := len(c.Members); n > 0 {

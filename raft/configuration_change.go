@@ -85,7 +85,7 @@ func (c Configuration) With(changes []Change) (Configuration, error) {
 	return next, nil
 }
 
-// apply makes one change to c, which is a changed copy of old.
+// apply applies one change to c, which is a working copy of old.
 func (c *Configuration) apply(old Configuration, change Change) error {
 	if change.Kind == NameCluster {
 		if old.ClusterID != 0 || change.ClusterID == 0 || change.ID != None {
@@ -127,7 +127,7 @@ func (c *Configuration) apply(old Configuration, change Change) error {
 	return nil
 }
 
-// votersChanged counts the servers that vote in one of the two and not in the other.
+// votersChanged counts the servers that are voters in exactly one of c and next.
 func (c Configuration) votersChanged(next Configuration) int {
 	changed := 0
 	for _, pair := range [2][2]Configuration{{c, next}, {next, c}} {

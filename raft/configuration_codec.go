@@ -6,13 +6,13 @@ import (
 	"fmt"
 )
 
-// The one encoding of a configuration, as the data of an EntryConfig, in snapshots and on disk:
+// Configurations have the same encoding in EntryConfig entries, in snapshots and on disk:
 //
 //	| version 1 B | cluster ID 8 B | last ID uv | count uv | members |
 //	member: | ID uv | flags 1 B | priority 1 B | length uv | address |
 //
-// where uv is an unsigned varint and the flags are 1 voter, 2 outgoing, 4 learner. Version 1 has no cluster ID, and is
-// what a configuration without one is written in: servers that read nothing else take part until the cluster has one.
+// uv is an unsigned varint, and the flags are 1 voter, 2 outgoing, 4 learner. A configuration without a cluster ID is
+// written in version 1, which lacks that field, so older servers can participate until the cluster has an ID.
 const (
 	configurationVersion  = 2
 	configurationVersion1 = 1

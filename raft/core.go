@@ -30,7 +30,7 @@ type Core struct {
 	cfg Config
 	rng *rand.Rand
 
-	// Persistent state (Figure 2). The log is tail and what storage holds below it, down to first.
+	// Persistent state (Figure 2). The log consists of the stored entries after first, followed by tail.
 	currentTerm Term
 	votedFor    NodeID
 	tail        tail
@@ -40,29 +40,29 @@ type Core struct {
 	commitIndex Index
 	ownCommit   Index // the last index that this server committed as leader, with Config.ApplyUnsynced
 	lastApplied Index
-	applying    Index // handed over to be applied
-	applyBytes  int   // of the entries in (lastApplied, applying], as far as they were in memory
+	applying    Index // last index passed to the driver to apply
+	applyBytes  int   // size of the in-memory entries in (lastApplied, applying]
 	applySizes  []applySize
 
 	role   Role
 	leader NodeID
 
-	// configurations are the one as of first, and those of the entries above it; the last one counts (§6).
+	// configurations holds the configuration as of first, then those in later entries. The last is in effect (§6).
 	configurations []ConfigurationAt
-	peers          []peer // all members of it, by ID
+	peers          []peer // all members of the configuration in effect, sorted by ID
 
-	// termStart is the index of the no-op of this leader's term.
+	// termStart is the index of this leader's no-op entry.
 	termStart Index
-	// verified is how far this follower's log is known to equal that of the leader of the current term.
+	// verified is the last index at which this follower's log is known to match the current leader's.
 	verified Index
 
 	ticks            uint64
-	clock            int64 // nanoseconds, as last told
+	clock            int64 // nanoseconds, from the last SetClock
 	electionElapsed  int
 	electionTimeout  int
 	heartbeatElapsed int
-	patience         int    // election timeouts that this server let pass for those of higher priority
-	quietUntil       uint64 // ticks: it may have promised a lease before it was started again
+	patience         int    // election timeouts skipped in favor of higher-priority servers
+	quietUntil       uint64 // tick until which votes are denied: a lease may predate the restart
 
 	disconnect disconnect
 	silences   silences
@@ -72,44 +72,44 @@ type Core struct {
 	transfer transfer
 	reads    reads
 	incoming incoming
-	storing  uint64 // bytes of chunks handed over to be stored, of this snapshot and of those given up
+	storing  uint64 // chunk bytes waiting to be stored, including those of abandoned snapshots
 	recovery recovery
-	attempts uint64 // to take a snapshot, so far
+	attempts uint64 // number of attempts to receive a snapshot
 
-	uncommittedBytes int // of the entries above commitIndex
+	uncommittedBytes int // size of the entries above commitIndex
 
-	deep deepChecks // with the tag invariants
+	deep deepChecks // used with the build tag invariants
 
 	disk   disk
 	outbox outbox
 	debts  debts
 
-	dropped uint64 // messages that no correct server sends
+	dropped uint64 // invalid messages dropped
 	seq     uint64
 }
 
-// peer is one member, this server or another, as this server sees it.
+// peer is this server's view of one member, which may be itself.
 type peer struct {
 	Member
 	vote     vote
 	progress progress.Progress
 	stream   stream
-	matchSeq uint64 // the last message sent before Match rose last
-	// forgottenSeq is the last message sent before it said that it recovers; 0: never in this term.
+	matchSeq uint64 // Seq of the last message sent before Match last increased
+	// forgottenSeq is the Seq of the last message sent before the peer's MsgRecover, or 0 if none came in this term.
 	forgottenSeq uint64
-	ackedSeq     uint64 // the last message of this term that it answered
-	heardAt      uint64 // ticks + 1, when progress was last told of an answer to a heartbeat
-	lost         bool   // it does not have what it acknowledged: its disk was replaced
+	ackedSeq     uint64 // highest Seq that the peer has answered in this term
+	heardAt      uint64 // ticks + 1 when a heartbeat reply was last reported to progress
+	lost         bool   // the peer lost acknowledged entries: its disk was replaced
 	debts        peerDebts
 }
 
-// peerDebts counts what was asked for on behalf of a follower and is not paid, in whichever term.
+// peerDebts counts the outstanding fetches and chunk reads for a follower, across terms.
 type peerDebts struct {
 	fetches, chunks int
 }
 
-// peerDebtsMax bounds each of peerDebts. One is the rule; more are under way when what is asked for was overtaken by an
-// answer of the follower.
+// peerDebtsMax limits each count in peerDebts. Normally at most one request is outstanding. There are more if a reply
+// from the follower makes a request obsolete before it completes.
 const peerDebtsMax = 4
 
 type vote uint8
@@ -241,7 +241,7 @@ func (c *Core) appendAsLeader(entries []Entry) {
 	c.appendToLog(Span{Prev: c.tail.last(), Entries: entries})
 }
 
-// appendToLog adds a span to the end of the log and owes it to the disk.
+// appendToLog appends a span to the log and queues it for the next write.
 func (c *Core) appendToLog(s Span) {
 	bytes := entriesSize(s.Entries)
 	c.tail.append(s)
@@ -265,7 +265,7 @@ func (c *Core) peer(id NodeID) *peer {
 	return nil
 }
 
-// setCommit moves the commit index forward.
+// setCommit advances the commit index.
 func (c *Core) setCommit(index Index) {
 	invariant.Check2(index > c.commitIndex, "commit index from %d to %d", c.commitIndex, index)
 	invariant.Check2(index <= c.lastIndex(), "commit index %d beyond the log's end %d", index, c.lastIndex())
@@ -283,7 +283,7 @@ func (c *Core) TermAt(index Index) (Term, bool) {
 	return c.tail.term(index), true
 }
 
-// forget drops from memory what is committed, durable, and above the caps.
+// forget evicts committed, durable entries from memory while the tail exceeds its limits.
 func (c *Core) forget() {
 	c.tail.forget(min(c.commitIndex, c.disk.durable), c.cfg.TailEntriesMax, c.cfg.TailBytesMax,
 		int(c.lastIndex()-c.commitIndex), c.uncommittedBytes)

@@ -1,28 +1,27 @@
 package raft
 
-// disconnect is a broken connection to the leader that this server takes for the end of it
+// disconnect tracks a broken connection to the leader, which this server treats as a hint that the leader has failed
 // ([Config.DisconnectHints]).
 //
-// The connections of a process that dies end at once, an election timeout before anybody would miss its heartbeats.
-// That is no proof: connections break for other reasons. So nothing follows from it but a pre-vote (thesis §9.6),
-// which others grant only if they have lost the leader too, by a hint of their own or by their timeouts; whoever
-// still hears it refuses, as ever. Without a majority that lost the leader no term changes.
+// The connections of a crashed process close at once, a full election timeout before its heartbeats would be missed.
+// But connections also break for other reasons, so the hint only triggers a pre-vote (thesis §9.6). Other servers grant
+// it only if they have lost the leader too, through their own hint or timeout. The term therefore changes only if a
+// majority has lost the leader.
 //
-// Followers are told nearly at the same moment, and would split the votes. So one that asks already grants a pre-vote
-// to whoever is before it (the log farther, then the higher priority, then the higher ID), and gives way; to the
-// others it refuses, and asks them again, if they refused before: now it knows that the leader is lost to them too.
+// Followers get the hint at almost the same time and would split the vote. A follower with a hint therefore yields and
+// grants a pre-vote to any server that ranks higher (by log, then priority, then ID). It rejects lower-ranked servers,
+// and asks them again if they rejected it earlier, because it now knows that they have lost the leader too.
 type disconnect struct {
-	ticks int  // for so many it goes on asking: others may hear of it a little later
-	wait  int  // of these, before it asks (again)
-	term  Term // in which it counts
+	ticks int  // remaining ticks of retries: others may get the hint slightly later
+	wait  int  // ticks until the next pre-vote
+	term  Term // term in which the hint is valid
 }
 
 const (
-	// disconnectHeartbeats is for how many times the time between two heartbeats a hint counts. A leader that lives is
-	// heard in that time; and one that was not heard for as long before is lost already, or hangs, and the timeouts
-	// decide.
+	// disconnectHeartbeats is how long a hint is valid, in heartbeat intervals. A live leader is heard within that time.
+	// If the leader was already silent for that long, it is lost or hung, and the normal timeouts apply.
 	disconnectHeartbeats = 2
-	// giveWayTicks is how long a server that gave way waits for whom it gave way to.
+	// giveWayTicks is how long a server waits after it yields to a higher-ranked one.
 	giveWayTicks = 2
 )
 
@@ -37,22 +36,22 @@ func (c *Core) Disconnected(id NodeID) {
 	c.check()
 }
 
-// loseLeader has this server take its leader for lost, and ask for pre-votes for so many ticks.
+// loseLeader treats the leader as failed, and requests pre-votes for the given number of ticks.
 func (c *Core) loseLeader(lasts int) {
-	c.enter(Follower, None) // the election timer goes on
+	c.enter(Follower, None) // the election timer keeps running
 	c.disconnect = disconnect{ticks: lasts, wait: c.higherPriorities(), term: c.currentTerm}
 	if c.disconnect.wait == 0 {
 		c.askForPreVotes()
 	}
 }
 
-// disconnected reports whether this server knows by a broken connection that it has no leader.
+// disconnected reports whether this server has no leader because of a hint that is still valid.
 func (c *Core) disconnected() bool {
 	return c.disconnect.ticks > 0 && c.disconnect.term == c.currentTerm && c.leader == None &&
 		(c.role == Follower || c.role == PreCandidate)
 }
 
-// tickDisconnected asks again, as long as the hint counts.
+// tickDisconnected retries the pre-vote while the hint is valid.
 func (c *Core) tickDisconnected() {
 	if !c.disconnected() {
 		return
@@ -66,8 +65,8 @@ func (c *Core) tickDisconnected() {
 	}
 }
 
-// preVoteRace settles who of two servers that both lost the leader goes first, when one asks the other: true says that
-// this one refuses.
+// preVoteRace breaks the tie if this server and the sender of a pre-vote have both lost the leader. It reports whether
+// to reject the pre-vote.
 func (c *Core) preVoteRace(m Message) bool {
 	if !c.disconnected() || !c.electable() {
 		return false
@@ -86,7 +85,7 @@ func (c *Core) preVoteRace(m Message) bool {
 	return true
 }
 
-// goesBefore reports whether this server stands before the sender of m, whose log is at least as up-to-date.
+// goesBefore reports whether this server ranks above the sender of m, whose log is at least as up-to-date.
 func (c *Core) goesBefore(m Message) bool {
 	own, other := c.peer(c.cfg.ID), c.peer(m.From)
 	switch {

@@ -5,26 +5,26 @@ import "github.com/raftmark/raftmark/internal/invariant"
 // WriteID numbers the writes that a core requests, starting at 1.
 type WriteID uint64
 
-// disk is what the core knows of its own stable storage: what it asked to be written, and what is durable.
+// disk is the core's view of its stable storage: which writes it has requested, and which are durable.
 type disk struct {
-	durable Index // entries up to here are durable, and are still in the log
-	term    Term  // durable
+	durable Index // last durable entry that is still in the log
+	term    Term  // last durable term
 
-	hardState HardState // as last handed over; Commit does not count
-	unwritten []Span    // entries not yet handed over
-	pending   []write   // handed over and not yet durable, oldest first
+	hardState HardState // as last passed to the driver; Commit is ignored
+	unwritten []Span    // entries not yet passed to the driver
+	pending   []write   // passed to the driver and not yet durable, oldest first
 	lastWrite WriteID
-	restore   *Snapshot // to be put in the place of the log
-	bytes     int       // of entries that are unwritten or pending
-	sends     int       // messages that wait for what is pending
+	restore   *Snapshot // snapshot that is to replace the log
+	bytes     int       // size of the unwritten and pending entries
+	sends     int       // messages that wait for pending writes
 }
 
 type write struct {
 	id    WriteID
 	term  Term
-	upto  Index // the entries of the log that are durable once this write is; lowered by truncation
+	upto  Index // last index that this write makes durable; lowered by truncation
 	bytes int
-	sends int // messages that wait for it
+	sends int // messages that wait for this write
 }
 
 func newDisk(durable Index, hs HardState) disk {
@@ -36,7 +36,7 @@ func (d *disk) append(s Span, bytes int) {
 	d.bytes += bytes
 }
 
-// replaced takes note that a snapshot, which is stored durably, takes the place of the whole log.
+// replaced records that a durably stored snapshot replaces the whole log.
 func (d *disk) replaced(s Snapshot) {
 	for i := range d.pending {
 		d.pending[i].upto = 0
@@ -47,7 +47,7 @@ func (d *disk) replaced(s Snapshot) {
 	d.restore = &s
 }
 
-// truncated takes note that the log now ends at index: what was durable above is no longer in it.
+// truncated records that the log now ends at index, so durable entries above it no longer count.
 func (d *disk) truncated(index Index) {
 	d.durable = min(d.durable, index)
 	for i := range d.pending {
@@ -66,13 +66,13 @@ func (d *disk) truncated(index Index) {
 	}
 }
 
-// owes reports whether something must be handed over.
+// owes reports whether a write must be passed to the driver.
 func (d *disk) owes(hs HardState) bool {
 	hs.Commit = d.hardState.Commit
 	return len(d.unwritten) > 0 || d.restore != nil || d.hardState != hs
 }
 
-// handOver moves what is owed to spans, as one write that ends at last, and returns its number.
+// handOver appends the unwritten entries to spans as one write that ends at last, and returns the write's ID.
 func (d *disk) handOver(spans []Span, last Index) ([]Span, WriteID) {
 	spans = append(spans, d.unwritten...)
 	clear(d.unwritten)
@@ -87,7 +87,7 @@ func (d *disk) handOver(spans []Span, last Index) ([]Span, WriteID) {
 	return spans, d.lastWrite
 }
 
-// await takes note that n messages wait for all that is pending.
+// await records that n messages wait for all pending writes.
 func (d *disk) await(n int) {
 	if len(d.pending) > 0 {
 		d.pending[len(d.pending)-1].sends += n
@@ -95,7 +95,7 @@ func (d *disk) await(n int) {
 	}
 }
 
-// synced takes the completion of all writes up to id.
+// synced records the completion of all writes up to id.
 func (d *disk) synced(id WriteID) {
 	invariant.Check2(id <= d.lastWrite, "write %d completed, the last one asked for is %d", id, d.lastWrite)
 	n := 0
@@ -109,7 +109,7 @@ func (d *disk) synced(id WriteID) {
 	d.pending = d.pending[:copy(d.pending, d.pending[n:])]
 }
 
-// idle reports whether all that was handed over is durable.
+// idle reports whether all requested writes are durable.
 func (d *disk) idle() bool { return len(d.pending) == 0 }
 
 // Synced reports to the core that all writes up to id are durable.
@@ -120,7 +120,7 @@ func (c *Core) Synced(id WriteID) {
 	case c.role == Leader:
 		c.maybeCommit()
 	case c.role == Candidate && c.ownVoteDurable():
-		c.resetElectionTimer() // the requests leave only now
+		c.resetElectionTimer() // the vote requests are sent only now
 		c.countVote(c.cfg.ID, voteGranted)
 	}
 	c.forget()

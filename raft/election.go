@@ -7,12 +7,12 @@ import (
 	"github.com/raftmark/raftmark/raft/quorum"
 )
 
-// becomeFollower follows leader, or nobody yet, in term. The vote is kept within a term: a server that steps down
-// must not vote again (§5.2).
+// becomeFollower makes this server a follower of leader, which may be None, in term. The vote is kept within a term: a
+// server that steps down must not vote again (§5.2).
 //
-// The election timer begins anew for a leader, and after having been one. Otherwise it goes on: only hearing the
-// leader and granting a vote put off an election (Figure 2). If a newer term did, or a lost vote, one candidate that
-// cannot win would hold up the others, and those that split a vote would all begin anew at the same instant.
+// The election timer is reset only if there is a leader or this server was the leader: only hearing from the leader and
+// granting a vote postpone an election (Figure 2). If a newer term or a lost vote reset it too, a candidate that cannot
+// win would delay the others, and servers that split a vote would all restart their timers at the same instant.
 func (c *Core) becomeFollower(term Term, leader NodeID) {
 	invariant.Check2(term >= c.currentTerm, "term from %d back to %d", c.currentTerm, term)
 	if term > c.currentTerm {
@@ -25,7 +25,7 @@ func (c *Core) becomeFollower(term Term, leader NodeID) {
 	}
 }
 
-// enter changes the role, or whom it follows. What was under way as the old one ends.
+// enter changes the role or the leader, and aborts the operations in progress.
 func (c *Core) enter(role Role, leader NodeID) {
 	c.role, c.leader = role, leader
 	c.verified, c.lag = 0, lag{}
@@ -41,8 +41,8 @@ func (c *Core) resetElectionTimer() {
 	c.electionTimeout = c.cfg.ElectionTicksMin + c.rng.IntN(spread+1)
 }
 
-// followLeader takes contact from the leader of the current term (§5.2): a candidate gives up, and every
-// election timer starts anew, whatever the message says.
+// followLeader handles any message from the leader of the current term (§5.2): a candidate steps down, and the election
+// timer is reset.
 func (c *Core) followLeader(m Message) {
 	invariant.Check2(c.role != Leader, "leader of term %d follows %d", c.currentTerm, m.From)
 	if c.role != Follower || c.leader != m.From {
@@ -56,9 +56,9 @@ func (c *Core) followLeader(m Message) {
 	c.patience = 0
 }
 
-// hearsLeader reports whether this server has heard from a leader within the minimum election timeout, or is
-// one itself: then it helps nobody to an election (thesis §4.2.3). With leases a server that has just started may
-// have heard one before (thesis §6.4.1).
+// hearsLeader reports whether this server is the leader or has heard from one within the minimum election timeout. If
+// so, it denies votes (thesis §4.2.3). With leases, a server that has just started may have heard from a leader before
+// the restart (thesis §6.4.1).
 func (c *Core) hearsLeader() bool {
 	if c.ticks < c.quietUntil {
 		return true
@@ -66,8 +66,7 @@ func (c *Core) hearsLeader() bool {
 	return !c.cfg.NoCheckQuorum && c.leader != None && c.electionElapsed < c.cfg.ElectionTicksMin
 }
 
-// electionTimedOut is called when no leader was heard for the election timeout, and at every tick from then on until
-// something comes of it.
+// electionTimedOut is called when the election timeout expires, and on every later tick until the timer is reset.
 func (c *Core) electionTimedOut() {
 	switch {
 	case !c.electable():
@@ -76,17 +75,17 @@ func (c *Core) electionTimedOut() {
 			c.resetElectionTimer()
 		}
 	case c.role == Candidate && !c.ownVoteDurable():
-		// The disk is slower than the timeout. Another term would not make it faster.
+		// The disk is slower than the timeout. Starting another term would not help.
 	case c.patience < c.higherPriorities():
 		c.patience++
-		c.becomeFollower(c.currentTerm, None) // the leader is lost, whoever stands
+		c.becomeFollower(c.currentTerm, None) // forget the leader, even without campaigning
 		c.resetElectionTimer()
 	default:
 		c.campaign()
 	}
 }
 
-// higherPriorities counts the priorities above this server's among the voters.
+// higherPriorities counts the distinct voter priorities above this server's.
 func (c *Core) higherPriorities() int {
 	self := c.peer(c.cfg.ID)
 	if self == nil {
@@ -103,7 +102,7 @@ func (c *Core) higherPriorities() int {
 	return n
 }
 
-// campaign is what the election timeout leads to: first ask (pre-vote), then stand.
+// campaign starts an election, preceded by a pre-vote if that is enabled.
 func (c *Core) campaign() {
 	if c.cfg.NoPreVote {
 		c.becomeCandidate(false)
@@ -117,7 +116,7 @@ func (c *Core) becomePreCandidate() {
 	c.askForPreVotes()
 }
 
-// askForPreVotes asks all voters for whom they would vote (thesis §9.6).
+// askForPreVotes sends a pre-vote request to all voters (thesis §9.6).
 func (c *Core) askForPreVotes() {
 	if !c.electable() {
 		return
@@ -125,16 +124,16 @@ func (c *Core) askForPreVotes() {
 	c.enter(PreCandidate, None)
 	c.resetVotes()
 	c.requestVotes(Message{Kind: MsgPreVote, Term: c.currentTerm + 1, Last: c.tail.last()}, c.send)
-	c.countVote(c.cfg.ID, voteGranted) // promises nothing, so no disk is waited for
+	c.countVote(c.cfg.ID, voteGranted) // a pre-vote is not binding, so it need not be durable
 }
 
-// becomeCandidate starts an election: increment the term, vote for oneself, reset the timer, send
-// RequestVote to all others (Figure 2).
+// becomeCandidate starts an election: increment the term, vote for self, reset the timer, and send RequestVote to all
+// other servers (Figure 2).
 //
-// Differs from §5.2: the requests leave, and the own vote counts, only when term, vote and log are durable.
-// Otherwise a candidate that crashes could forget that it stood, and collect the votes with a shorter log.
+// Unlike in §5.2, the requests are sent and the server's own vote counts only once term, vote and log are durable.
+// Otherwise a candidate that crashes could forget its campaign, and collect the votes with a shorter log.
 //
-// With transfer the leader itself wants the election (thesis §3.10).
+// If transfer is set, the leader requested the election (thesis §3.10).
 func (c *Core) becomeCandidate(transfer bool) {
 	c.currentTerm++
 	c.votedFor = c.cfg.ID
@@ -154,7 +153,7 @@ func (c *Core) requestVotes(m Message, send func(NodeID, Message)) {
 	}
 }
 
-// ownVoteDurable reports whether term and vote of this candidate, and the log that it stands with, are durable.
+// ownVoteDurable reports whether this candidate's term, vote and log are durable.
 func (c *Core) ownVoteDurable() bool {
 	return c.disk.idle() && !c.disk.owes(c.hardState())
 }
@@ -173,8 +172,8 @@ func (c *Core) handlePreVote(m Message) {
 	c.reply(m, Message{Kind: MsgPreVoteReply, Term: m.Term})
 }
 
-// handleVote is RequestVote's receiver (Figure 2): one vote a term, first come first served, and only for a
-// log that is at least as up-to-date as this one (§5.4.1). A server that recovers gives none.
+// handleVote implements the RequestVote receiver (Figure 2): one vote per term, first come first served, and only for a
+// log that is at least as up-to-date as this one (§5.4.1). A recovering server does not vote.
 func (c *Core) handleVote(m Message) {
 	free := !c.recovering() && (c.votedFor == m.From || (c.votedFor == None && c.leader == None))
 	if !free || !m.Last.UpToDate(c.tail.last()) {
@@ -235,9 +234,8 @@ func (c *Core) countVote(from NodeID, v vote) {
 	}
 }
 
-// becomeLeader begins a term of leadership: nextIndex just after the own log, matchIndex zero (Figure 2),
-// and a no-op, since entries of older terms are committed only together with one of the own term (§5.4.2,
-// §8).
+// becomeLeader sets each nextIndex to just after the log and each matchIndex to zero (Figure 2). It appends a no-op,
+// because entries of older terms can be committed only together with an entry of the current term (§5.4.2, §8).
 func (c *Core) becomeLeader() {
 	invariant.Check2(c.role == Candidate && c.votedFor == c.cfg.ID, "%v with vote %d won", c.role, c.votedFor)
 	c.enter(Leader, c.cfg.ID)
@@ -252,8 +250,8 @@ func (c *Core) becomeLeader() {
 	c.sendHeartbeats()
 }
 
-// heardQuorum reports whether a quorum, this leader included, was heard from since the last call (thesis §6.2). A
-// snapshot for a server that was not heard is given up.
+// heardQuorum reports whether a quorum, including this leader, was active since the last call (thesis §6.2). It aborts
+// snapshot transfers to inactive servers.
 func (c *Core) heardQuorum() bool {
 	for i := range c.peers {
 		p := &c.peers[i]

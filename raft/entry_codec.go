@@ -7,8 +7,8 @@ import (
 	"math/bits"
 )
 
-// The one encoding of entries, used by the wire and by the log alike, so that a batch is encoded once and then
-// shared. Entries follow each other without padding:
+// Entries have the same encoding on the wire and in the log, so a batch is encoded once and then shared.
+// Entries follow each other without padding:
 //
 //	+------+---------------+----------------+----------+
 //	| kind | term (uvarint)| len (uvarint)  | data ... |
@@ -21,7 +21,7 @@ var ErrEntryEncoding = errors.New("malformed entry encoding")
 // EntryDataBytesMax is the maximum size of one entry's data. It is below the wire format's frame limit.
 const EntryDataBytesMax = 8 << 20
 
-// entryEncodedBytesMin is the least that one encoded entry takes; it bounds allocation while decoding.
+// entryEncodedBytesMin is the minimum size of an encoded entry. It bounds allocation while decoding.
 const entryEncodedBytesMin = 3
 
 // AppendEntries appends the encoding of entries to dst and returns the extended slice.

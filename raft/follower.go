@@ -6,12 +6,11 @@ import (
 	"github.com/raftmark/raftmark/internal/invariant"
 )
 
-// handleAppend is AppendEntries' receiver (Figure 2, §5.3).
+// handleAppend implements the AppendEntries receiver (Figure 2, §5.3).
 func (c *Core) handleAppend(m Message) {
 	c.lag.announced(m.Commit)
 	prev := m.Span.Prev
-	// What is committed here is in every leader's log (Leader Completeness, §5.4.3): it agrees, without
-	// looking.
+	// Committed entries are in every leader's log (Leader Completeness, §5.4.3), so they need no consistency check.
 	if prev.Index >= c.commitIndex && (prev.Index > c.lastIndex() || c.tail.term(prev.Index) != prev.Term) {
 		c.reply(m, Message{
 			Kind: MsgAppendReply, Reject: true, Match: prev.Index, Last: c.conflictHint(prev), Seq: m.Seq,
@@ -23,14 +22,14 @@ func (c *Core) handleAppend(m Message) {
 	if commit := min(m.Commit, verified); commit > c.commitIndex {
 		c.setCommit(commit)
 	}
-	// The reply waits for the disk, so that all of verified is durable when it leaves.
+	// The reply waits for the disk, so all entries up to verified are durable when it is sent.
 	c.reply(m, Message{Kind: MsgAppendReply, Match: verified, Seq: m.Seq})
 }
 
-// storeEntries appends what the log does not have yet, after removing what conflicts: "if an existing entry
-// conflicts with a new one (same index but different terms), delete the existing entry and all that follow
-// it" (Figure 2). A log that merely is longer is left alone. It returns the index up to which the log is now
-// known to equal the leader's. The leader has committed what is at or below commit.
+// storeEntries removes conflicting entries and appends the new ones: "if an existing entry conflicts with a new one
+// (same index but different terms), delete the existing entry and all that follow it" (Figure 2). A log that is merely
+// longer is not truncated. It returns the index up to which the log is now known to match the leader's. commit is the
+// leader's commit index.
 func (c *Core) storeEntries(s Span, commit Index) Index {
 	if s.LastIndex() <= c.commitIndex {
 		return c.commitIndex
@@ -46,7 +45,7 @@ func (c *Core) storeEntries(s Span, commit Index) Index {
 		}
 		if c.tail.term(index) != s.Entries[known].Term {
 			c.truncate(index - 1)
-			least = 1 // in the place of what was removed, so that the disk hears of it
+			least = 1 // append at least one entry, so that the truncation reaches the disk
 			break
 		}
 		known++
@@ -58,12 +57,14 @@ func (c *Core) storeEntries(s Span, commit Index) Index {
 	return s.LastIndex()
 }
 
-// fitting cuts a span to what the cap of the uncommitted log leaves room for, but not below least entries;
-// what is cut will be sent again. The cap refuses only commands of the current term: a leader that took over
-// a log filled to the cap commits it with the no-op of its own term (§5.4.2), and would wait for ever if
-// nobody took that. What is older was kept to the cap by its own leader. Nor does it refuse what the leader has
-// committed, which is committed here as soon as it is stored. For all of these holds a limit far above the cap, so that
-// a leader that lies cannot fill this server's memory.
+// fitting shortens a span to fit the limits on uncommitted entries, but keeps at least least entries. The leader
+// resends the rest. The limits apply only to uncommitted commands of the current term. The other entries are exempt:
+//
+//   - A leader that inherits a full log needs its no-op to commit it (§5.4.2), and would otherwise wait forever.
+//   - Entries of older terms were already limited by their own leader.
+//   - Entries that the leader has committed are committed here as soon as they are stored.
+//
+// A much higher hard limit applies to all entries, so that a faulty leader cannot exhaust this server's memory.
 func (c *Core) fitting(s Span, least int, commit Index) Span {
 	entries, bytes := int(s.Prev.Index-c.commitIndex), c.uncommittedBytes
 	if commit > s.Prev.Index {
@@ -90,10 +91,10 @@ func (c *Core) fitting(s Span, least int, commit Index) Span {
 	return s
 }
 
-// uncommittedLimits bound what this server holds in memory of entries that are not committed, and of those that its
-// disk does not have yet: several caps, as earlier leaders may have had greater ones, the no-ops of terms in which
-// nothing was committed, and an entry that is larger than the cap. A cap below the default counts as the default: with
-// less room than leaders before had, the log would never be committed, and the cluster stand still.
+// uncommittedLimits returns the hard limits on uncommitted entries, and on entries that are not yet durable. They are a
+// multiple of the configured limits, because earlier leaders may have had higher ones. They also allow for no-ops of
+// terms that committed nothing, and for one oversized entry. A limit below the default counts as the default: with less
+// capacity than earlier leaders had, the log could never be committed and the cluster would stall.
 func (c *Core) uncommittedLimits() (entries, bytes int) {
 	const caps, noops = 4, 256
 	limit := func(most, more int) int { return min(most, (math.MaxInt-more)/caps)*caps + more }
@@ -111,8 +112,8 @@ func (c *Core) truncate(index Index) {
 	c.truncateConfigurations(index)
 }
 
-// conflictHint returns the highest entry of this log that may agree with a leader whose entry prev does not:
-// not above prev, and not of a later term.
+// conflictHint returns the last entry of this log that may match the leader's after prev was rejected. Neither its
+// index nor its term exceeds prev's.
 func (c *Core) conflictHint(prev EntryID) EntryID {
 	index := min(prev.Index, c.lastIndex())
 	for index > c.commitIndex && c.tail.term(index) > prev.Term {
@@ -121,9 +122,9 @@ func (c *Core) conflictHint(prev EntryID) EntryID {
 	return c.tail.id(index)
 }
 
-// handleHeartbeat takes the leader's commit index, which never exceeds what this server acknowledged. The
-// reply promises only that this server is alive and hears its leader, so it waits for no disk; but with leases for the
-// term to be durable: a server that is started again must know that it may have promised one (thesis §6.4.1).
+// handleHeartbeat adopts the leader's commit index, which never exceeds what this server acknowledged. The reply only
+// confirms that this server is alive and hears its leader, so it does not wait for the disk. With leases it waits until
+// the term is durable: after a restart, the server must know that it may have granted a lease (thesis §6.4.1).
 func (c *Core) handleHeartbeat(m Message) {
 	if commit := min(m.Commit, c.lastIndex()); commit > c.commitIndex {
 		c.setCommit(commit)

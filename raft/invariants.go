@@ -4,7 +4,7 @@ import (
 	"github.com/raftmark/raftmark/internal/invariant"
 )
 
-// check asserts what must hold of a core between any two calls. It costs a few comparisons.
+// check asserts the invariants that hold between any two calls. It costs a few comparisons.
 func (c *Core) check() {
 	last := c.lastIndex()
 	invariant.Check2(c.lastApplied <= c.applying, "applied %d, handed over to be applied %d", c.lastApplied, c.applying)
@@ -18,17 +18,17 @@ func (c *Core) check() {
 	}
 }
 
-// deepEntries is how many entries of the tail the deep check may read a call, on average: a tail of up to so many is
-// read at each call.
+// deepEntries is the average number of tail entries that the deep check may read per call. A tail of up to this length
+// is checked on every call.
 const deepEntries = 256
 
-// deepChecks spaces the deep checks of a long tail: read at each call it would take most of what the core does for a
-// few proposals, and a server with the checks would be slow for as long as its tail is long.
+// deepChecks rate-limits the deep checks of a long tail. Checking it on every call would dominate the cost of small
+// batches, and slow the server down for as long as the tail is long.
 type deepChecks struct {
-	skipped int // calls since the last
+	skipped int // calls since the last deep check
 }
 
-// due reports whether a tail of so many entries is read at this call.
+// due reports whether a tail of the given length is to be checked in this call.
 func (d *deepChecks) due(entries int) bool {
 	if d.skipped++; d.skipped*deepEntries < entries {
 		return false
@@ -37,7 +37,7 @@ func (d *deepChecks) due(entries int) bool {
 	return true
 }
 
-// checkDeeply recomputes what the core only keeps up to date.
+// checkDeeply recomputes the values that the core maintains incrementally.
 func (c *Core) checkDeeply() {
 	bytes := c.tail.size(c.tail.prev.Index, c.lastIndex())
 	invariant.Check2(c.tail.bytes == bytes, "tail of %d bytes, counted %d", bytes, c.tail.bytes)

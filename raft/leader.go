@@ -5,8 +5,7 @@ import (
 	"github.com/raftmark/raftmark/raft/progress"
 )
 
-// replicate queues what each follower may be sent now (§5.3): in the pipeline as many messages as its
-// window takes.
+// replicate queues as many messages for each follower as its window allows (§5.3).
 func (c *Core) replicate() {
 	for i := range c.peers {
 		p := &c.peers[i]
@@ -24,13 +23,13 @@ func (c *Core) replicate() {
 	}
 }
 
-// wantsEntries reports whether a follower is owed an AppendEntries. A probe is owed even without entries:
-// it finds out whether the logs agree.
+// wantsEntries reports whether an AppendEntries should be sent to a follower. A probe is sent even without entries, to
+// find out whether the logs match.
 func (c *Core) wantsEntries(p *progress.Progress) bool {
 	return p.CanSend() && (Index(p.Next) <= c.lastIndex() || p.State == progress.Probe)
 }
 
-// sendEntries sends the next entries to a follower, or has them fetched. It reports whether more may be sent.
+// sendEntries sends the next entries to a follower, or requests them from storage. It reports whether more may be sent.
 func (c *Core) sendEntries(p *peer) bool {
 	after := Index(p.progress.Next) - 1
 	if !c.tail.holds(after) && after < c.first.Index {
@@ -43,7 +42,7 @@ func (c *Core) sendEntries(p *peer) bool {
 	}
 	if !c.tail.holds(after) {
 		if p.debts.fetches >= peerDebtsMax {
-			return false // it is asked for when one was paid, at the next answer
+			return false // retried at the next reply after a fetch completes
 		}
 		p.debts.fetches++
 		p.progress.Fetching = true
@@ -58,12 +57,12 @@ func (c *Core) sendEntries(p *peer) bool {
 	return p.progress.State == progress.Replicate
 }
 
-// ask sends an AppendEntries without entries, after those in flight: its refusal says that they were lost.
+// ask sends an empty AppendEntries after those in flight. A rejection shows that they were lost.
 func (c *Core) ask(p *peer) {
 	if prev := Index(p.progress.Next) - 1; c.tail.holds(prev) {
 		c.sendAppend(p, Span{Prev: c.tail.id(prev)}, 0)
 	} else {
-		p.progress.FallBack() // to what must be fetched first
+		p.progress.FallBack() // the entries must be fetched first
 	}
 }
 
@@ -94,8 +93,8 @@ func (c *Core) Fetched(f Fetch, span Span, err error) {
 	c.check()
 }
 
-// sendHeartbeats says "I lead" to everybody (§5.2), in a round that reads may wait for. The commit index
-// never goes beyond what the follower is known to have: it might otherwise commit what it does not share.
+// sendHeartbeats starts a heartbeat round (§5.2), which reads may wait for. The commit index sent never exceeds the
+// follower's match index, because the follower could otherwise commit entries that differ from the leader's.
 func (c *Core) sendHeartbeats() {
 	c.seq++
 	c.joinRound(c.seq)
@@ -107,11 +106,11 @@ func (c *Core) sendHeartbeats() {
 		commit := min(c.commitIndex, Index(p.progress.Match))
 		c.send(p.ID, Message{Kind: MsgHeartbeat, Commit: commit, Match: max(c.commitIndex, c.termStart), Seq: c.seq})
 	}
-	c.confirmReads() // a leader without others is its own majority
+	c.confirmReads() // a sole voter is its own majority
 }
 
-// heard takes any answer of a follower in this term: it was alive, and followed this leader, after it got
-// the message that m answers.
+// heard records any reply from a follower in this term. The reply proves that the follower still accepted this leader
+// when it received the request.
 func (c *Core) heard(p *peer, m Message) {
 	p.progress.Active = true
 	if m.Seq > p.ackedSeq && m.Seq <= c.seq {
@@ -120,7 +119,7 @@ func (c *Core) heard(p *peer, m Message) {
 	}
 }
 
-// handleAppendReply takes a follower's acknowledgement or refusal (§5.3).
+// handleAppendReply handles a follower's acknowledgement or rejection (§5.3).
 func (c *Core) handleAppendReply(m Message) {
 	if c.role != Leader {
 		return
@@ -131,9 +130,9 @@ func (c *Core) handleAppendReply(m Message) {
 	case p.forgotten(m):
 	case !m.Reject:
 		c.accepted(p, m.Match)
-	case m.Seq == 0: // says only which term the follower is in
+	case m.Seq == 0: // only reports the follower's term
 	case m.Seq > p.matchSeq && uint64(m.Last.Index) < p.progress.Match:
-		// It refuses what was sent after it had acknowledged more: it is not who it was.
+		// The follower's log is shorter than it had already acknowledged, so it has lost data.
 		p.lost = true
 		p.progress.FallBack()
 	default:
@@ -141,15 +140,15 @@ func (c *Core) handleAppendReply(m Message) {
 	}
 }
 
-// accepted takes word that a follower's log equals this one up to match, durably.
+// accepted records that a follower's log durably matches this one up to match.
 func (c *Core) accepted(p *peer, match Index) {
 	if match > c.lastIndex() {
-		c.dropped++ // nobody can have stored what was never sent
+		c.dropped++ // a follower cannot have stored entries that were never sent
 		return
 	}
 	rose := p.progress.Accepted(uint64(match))
 	if p.streams() && Index(p.progress.Match) >= c.first.Index {
-		p.progress.FallBack() // the log reaches again
+		p.progress.FallBack() // the log suffices again
 	}
 	if !rose {
 		return
@@ -162,7 +161,7 @@ func (c *Core) accepted(p *peer, match Index) {
 	c.advanceTransfer()
 }
 
-// fastest returns how far the follower that is ahead of all matches.
+// fastest returns the highest match index among the followers.
 func (c *Core) fastest() uint64 {
 	fastest := uint64(0)
 	for i := range c.peers {
@@ -171,8 +170,8 @@ func (c *Core) fastest() uint64 {
 	return fastest
 }
 
-// agreementHint returns the highest index where the logs may still agree, given the follower's hint: an
-// entry of the leader's whose term is not above the hint's. It skips whole terms at a time (end of §5.3).
+// agreementHint returns the highest index at which the logs may still match: the leader's last entry whose index and
+// term do not exceed those of the follower's hint. It skips whole terms at a time (end of §5.3).
 func (c *Core) agreementHint(hint EntryID) Index {
 	index := min(hint.Index, c.lastIndex())
 	for index > c.tail.prev.Index && c.tail.term(index) > hint.Term {
@@ -188,7 +187,7 @@ func (c *Core) handleHeartbeatReply(m Message) {
 	p := c.peer(m.From)
 	c.heard(p, m)
 	if p.heardAt != 0 && c.ticks+1-p.heardAt < uint64(c.cfg.HeartbeatTicks) {
-		return // reads send more heartbeats; what was lost is asked for at the pace of the clock
+		return // reads cause extra heartbeats; probe for lost messages only once per heartbeat interval
 	}
 	p.heardAt = c.ticks + 1
 	p.progress.Heard()
@@ -197,9 +196,9 @@ func (c *Core) handleHeartbeatReply(m Message) {
 	}
 }
 
-// maybeCommit advances the commit index to the highest entry of the current term that is durable on a
-// quorum. Entries of older terms are committed with it, never by counting (§5.4.2, Figure 8). The leader
-// counts itself only as far as its own disk got, and is not needed in the majority (thesis §10.2.1).
+// maybeCommit advances the commit index to the highest entry of the current term that is durable on a quorum. Entries
+// of older terms are committed with it, never by counting replicas (§5.4.2, Figure 8). The leader counts only its
+// durable entries, and need not be part of the majority (thesis §10.2.1).
 func (c *Core) maybeCommit() {
 	index := Index(c.reached((*Core).durableAt))
 	if index <= c.commitIndex || index < c.termStart {
@@ -217,7 +216,7 @@ func (c *Core) maybeCommit() {
 	c.advanceTransfer()
 }
 
-// durableAt returns how much of this leader's log is durable at a member.
+// durableAt returns the last index of this leader's log that is durable on a member.
 func (c *Core) durableAt(p *peer) uint64 {
 	switch {
 	case p.ID == c.cfg.ID:

@@ -39,7 +39,7 @@ func (c *Core) ChangeConfig(changes []Change) error {
 	return nil
 }
 
-// vetChange refuses what would stop the cluster from committing.
+// vetChange rejects a change that would stop the cluster from committing.
 func (c *Core) vetChange(changes []Change, next Configuration) error {
 	for _, change := range changes {
 		if change.Kind != Promote {
@@ -73,10 +73,10 @@ func (c *Core) vetChange(changes []Change, next Configuration) error {
 	return nil
 }
 
-// hears reports whether this leader heard a member lately, or is it.
+// hears reports whether a member is this leader or was recently active.
 func (c *Core) hears(p *peer) bool { return p.ID == c.cfg.ID || p.progress.RecentlyActive() }
 
-// bootConfigurations sets the configurations that the log knows.
+// bootConfigurations loads the configurations from the stored log.
 func (c *Core) bootConfigurations(boot Boot) {
 	base := ConfigurationAt{Index: boot.Log.ConfigurationIndex, Configuration: boot.Log.Configuration}
 	if base.Configuration.IsZero() {
@@ -88,15 +88,15 @@ func (c *Core) bootConfigurations(boot Boot) {
 
 func (c *Core) configurationAt() *ConfigurationAt { return &c.configurations[len(c.configurations)-1] }
 
-// configuration is the one that counts: the latest in the log, committed or not (§6).
+// configuration returns the configuration in effect: the latest in the log, committed or not (§6).
 func (c *Core) configuration() Configuration { return c.configurationAt().Configuration }
 
-// committedConfiguration is the latest one that is known to be committed.
+// committedConfiguration returns the latest configuration that is known to be committed.
 func (c *Core) committedConfiguration() Configuration {
 	return c.configurations[c.configurationUpto(c.commitIndex)].Configuration
 }
 
-// configurationUpto returns the place of the latest configuration that the log has up to index.
+// configurationUpto returns the position in c.configurations of the latest configuration at or before index.
 func (c *Core) configurationUpto(index Index) int {
 	i := len(c.configurations) - 1
 	for i > 0 && c.configurations[i].Index > index {
@@ -105,15 +105,15 @@ func (c *Core) configurationUpto(index Index) int {
 	return i
 }
 
-// appendConfiguration takes a configuration that was appended to the log.
+// appendConfiguration adopts a configuration that was appended to the log.
 func (c *Core) appendConfiguration(index Index, data []byte) {
 	configuration, err := DecodeConfiguration(data)
-	invariant.Check2(err == nil, "entry %d: %v", index, err) // vetSpan has looked
+	invariant.Check2(err == nil, "entry %d: %v", index, err) // vetSpan has validated it
 	c.configurations = append(c.configurations, ConfigurationAt{Index: index, Configuration: configuration})
 	c.adoptConfiguration()
 }
 
-// truncateConfigurations rolls back to what the log up to index says.
+// truncateConfigurations reverts to the latest configuration at or before index.
 func (c *Core) truncateConfigurations(index Index) {
 	if n := c.configurationUpto(index) + 1; n < len(c.configurations) {
 		c.configurations = slices.Delete(c.configurations, n, len(c.configurations))
@@ -121,7 +121,7 @@ func (c *Core) truncateConfigurations(index Index) {
 	}
 }
 
-// adoptConfiguration makes peers of the members, and keeps what is known of those that stay.
+// adoptConfiguration rebuilds the peers from the members, and keeps the state of existing peers.
 func (c *Core) adoptConfiguration() {
 	members := c.configuration().Members
 	peers := make([]peer, 0, len(members))
@@ -132,13 +132,13 @@ func (c *Core) adoptConfiguration() {
 			continue
 		}
 		p := peer{Member: m, progress: c.newProgress()}
-		p.progress.Active = c.role == Leader && m.counts() // as good as any voter's, until the next check
+		p.progress.Active = c.role == Leader && m.counts() // assumed active until the next quorum check
 		peers = append(peers, p)
 	}
 	c.peers = peers
 }
 
-// newProgress is what a leader knows of a server at the begin of its term, or when it is added.
+// newProgress returns a follower's initial progress, for a new term or a new member.
 func (c *Core) newProgress() progress.Progress {
 	p := progress.New(uint64(c.lastIndex()), c.cfg.InflightMessagesMax, c.cfg.InflightBytesMax)
 	if c.cfg.AdaptiveWindow {
@@ -147,18 +147,18 @@ func (c *Core) newProgress() progress.Progress {
 	return p
 }
 
-// promotable reports whether leadership may be handed to this server, or stay with it: its vote counts somewhere.
+// promotable reports whether this server is a voter, and may therefore receive or keep leadership.
 func (c *Core) promotable() bool { return c.configuration().IsVoter(c.cfg.ID) }
 
-// electable reports whether this server may stand for election: its vote counts, or does until a change is committed
-// that only it may be able to commit (thesis §4.2.2). Where it does not count, it does not count for itself either; nor
-// after a start, while it gives nobody its vote.
+// electable reports whether this server may campaign. It must be a voter, or have been one before an uncommitted change
+// that only it may be able to commit (thesis §4.2.2). In that case its own vote does not count. It also may not
+// campaign while it abstains, recovers, or denies votes after a start.
 func (c *Core) electable() bool {
 	return !c.abstains && !c.recovering() && c.ticks >= c.quietUntil && (c.promotable() ||
 		c.configurationAt().Index > c.commitIndex && c.committedConfiguration().IsVoter(c.cfg.ID))
 }
 
-// tally counts votes in the configuration: by the majority of it, or by both majorities of a joint one (§6).
+// tally counts votes. Winning takes a majority, or both majorities of a joint configuration (§6).
 func (c *Core) tally(granted, rejected func(*peer) bool) quorum.Result {
 	count := func(counts func(*peer) bool) quorum.Result {
 		yes, no, voters := 0, 0, 0
@@ -196,8 +196,8 @@ func (c *Core) reached(position func(*Core, *peer) uint64) uint64 {
 	return quorum.JointCommitted(quorum.Committed(old), quorum.Committed(next))
 }
 
-// followChange does what a committed configuration asks of its leader: leave a joint one (§6), and go when it is not
-// in the final one (thesis §4.2.2).
+// followChange acts on a committed configuration. The leader moves from a joint configuration to C_new (§6), and steps
+// down if it is not a voter in C_new (thesis §4.2.2).
 func (c *Core) followChange() {
 	now := c.configurationAt()
 	if now.Index > c.commitIndex || !c.TermCommitted() {
@@ -214,7 +214,7 @@ func (c *Core) followChange() {
 	}
 }
 
-// retired reports whether the committed configuration says that this server's vote does not count.
+// retired reports whether this server is no longer a voter in the committed, final configuration.
 func (c *Core) retired() bool {
 	return c.configurationAt().Index <= c.commitIndex && !c.configuration().Joint() && !c.promotable()
 }

@@ -5,36 +5,36 @@ import (
 	"slices"
 )
 
-// roundsMax bounds the rounds of heartbeats that are under way for reads; more reads wait for the next one.
+// roundsMax limits the heartbeat rounds in flight for reads. Further reads wait for the next round.
 const roundsMax = 4
 
-// reads are the linearizable reads under way (§8, thesis §6.4). At a leader each waits for a round of heartbeats that
-// began after it: when a majority has answered, this server led at that time, and its commit index of then is high
-// enough. A round is named by the Seq of its heartbeats, which never comes again in the term, so that no late answer
-// confirms a later read. At a follower each waits for the leader's answer to a message with a number of its own.
+// reads tracks the linearizable reads in progress (§8, thesis §6.4). On a leader, each read waits for a heartbeat round
+// that started after it. Replies from a majority prove that this server was the leader then, so its commit index at
+// that time is a safe read index. A round is identified by its Seq, which is unique within the term, so a late reply
+// cannot confirm a later read. On a follower, each read has its own request ID and waits for the leader's reply.
 type reads struct {
-	queued    []read // waiting for a round to begin, or for the no-op of the term
-	waiting   []read // for their round, oldest first
+	queued    []read // waiting for a round to start, or for the term's no-op to commit
+	waiting   []read // waiting for their round to complete, oldest first
 	rounds    []round
-	forwarded []read // to the leader, oldest first
-	next      uint64 // number of the last one forwarded
-	lease     int64  // the clock at the begin of the latest round that a majority answered; valid in the leader's term
+	forwarded []read // sent to the leader, oldest first
+	next      uint64 // ID of the last forwarded request
+	lease     int64  // start time of the latest round that a majority acknowledged in this term
 	leased    bool
-	// distrusted says that a voter has not promised to keep still for as long as a lease lasts; see TrustLeases.
+	// distrusted is set if some voter has not promised to deny votes for the length of a lease; see TrustLeases.
 	distrusted bool
 }
 
-// read is one read, of this server or of a follower.
+// read is a local read or a follower's read.
 type read struct {
-	token uint64 // of the caller; or
-	from  NodeID // the follower that asks, with
-	seq   uint64 // its number; of a forwarded one: ours
-	round uint64 // the Seq of the round that it waits for
+	token uint64 // the caller's token, for a local read
+	from  NodeID // the requesting follower, or None
+	seq   uint64 // the follower's request ID, or ours if forwarded
+	round uint64 // Seq of the round that it waits for
 	index Index
 	since uint64 // ticks
 }
 
-// round is a round of heartbeats under way.
+// round is a heartbeat round in flight.
 type round struct {
 	seq   uint64
 	clock int64
@@ -66,8 +66,8 @@ func (c *Core) ReadIndex(token uint64) {
 	}
 }
 
-// holdsLease reports whether no other server can lead now: a majority has promised, later than LeaseNanos ago, to deny
-// votes for longer than that. It counts from the sending of what they answered, and ends with the first TimeoutNow.
+// holdsLease reports whether no other server can be the leader now: less than LeaseNanos ago, a majority promised to
+// deny votes for longer than that. The lease starts when the round was sent, and ends with the first TimeoutNow.
 func (c *Core) holdsLease() bool {
 	return c.cfg.LeaseNanos > 0 && !c.reads.distrusted && c.reads.leased && c.TermCommitted() && !c.transfer.everSent &&
 		c.clock-c.reads.lease < c.cfg.LeaseNanos
@@ -82,8 +82,8 @@ func (c *Core) TrustLeases(trusted bool) {
 	}
 }
 
-// beginReads begins a round of heartbeats for the reads that wait for one. Before an entry of the own term is
-// committed the commit index may be behind what others have answered (§8).
+// beginReads starts a heartbeat round for the queued reads. It waits until an entry of the current term is committed,
+// because until then the commit index may be lower than an earlier leader's (§8).
 func (c *Core) beginReads() {
 	if len(c.reads.queued) == 0 || !c.TermCommitted() || c.readRounds() >= roundsMax {
 		return
@@ -102,7 +102,7 @@ func (c *Core) readRounds() int {
 	return n
 }
 
-// joinRound lets the queued reads wait for the round that begins now.
+// joinRound assigns the queued reads to the round that starts now.
 func (c *Core) joinRound(seq uint64) {
 	rs := &c.reads
 	if c.TermCommitted() {
@@ -112,13 +112,13 @@ func (c *Core) joinRound(seq uint64) {
 		rs.waiting = append(rs.waiting, rs.queued...)
 		rs.queued = emptied(rs.queued)
 	}
-	if len(rs.rounds) == 2*roundsMax { // the oldest stay: they are answered first, however long that takes
+	if len(rs.rounds) == 2*roundsMax { // keep the oldest: they are acknowledged first, however long that takes
 		rs.rounds = rs.rounds[:2*roundsMax-1]
 	}
 	rs.rounds = append(rs.rounds, round{seq: seq, clock: c.clock})
 }
 
-// confirmReads answers the reads whose round a majority has answered.
+// confirmReads completes the reads whose round a majority has acknowledged.
 func (c *Core) confirmReads() {
 	rs := &c.reads
 	if len(rs.rounds)+len(rs.waiting) == 0 {
@@ -139,7 +139,7 @@ func (c *Core) confirmReads() {
 	rs.waiting = slices.Delete(rs.waiting, 0, n)
 }
 
-// answeredBy returns the last round that a member has answered. One whose disk was replaced forgot its promises.
+// answeredBy returns the last round that a member acknowledged. A member whose disk was replaced does not count.
 func (c *Core) answeredBy(p *peer) uint64 {
 	switch {
 	case p.ID == c.cfg.ID:
@@ -151,7 +151,7 @@ func (c *Core) answeredBy(p *peer) uint64 {
 	}
 }
 
-// answerRead gives a read of this server its answer, or sends it to the follower that asked.
+// answerRead completes a local read, or replies to the follower that requested it.
 func (c *Core) answerRead(r read, err error) {
 	if r.from == None {
 		c.debts.reads = append(c.debts.reads, Read{Token: r.token, Index: r.index, Err: err})
@@ -160,7 +160,7 @@ func (c *Core) answerRead(r read, err error) {
 	c.send(r.from, Message{Kind: MsgReadIndexReply, Commit: r.index, Seq: r.seq, Reject: err != nil})
 }
 
-// handleReadIndex takes a follower's read.
+// handleReadIndex handles a follower's read request.
 func (c *Core) handleReadIndex(m Message) {
 	r := read{from: m.From, seq: m.Seq, since: c.ticks}
 	switch {
@@ -176,8 +176,8 @@ func (c *Core) handleReadIndex(m Message) {
 	}
 }
 
-// handleReadIndexReply takes the leader's answer, and the commit index that comes with it, as far as this log is known
-// to equal the leader's.
+// handleReadIndexReply handles the leader's reply. It also advances the commit index to the read index, as far as this
+// log is known to match the leader's.
 func (c *Core) handleReadIndexReply(m Message) {
 	if c.recovery.seq != 0 && m.Seq == c.recovery.seq && c.leader == m.From {
 		c.recoverUpto(m)
@@ -200,8 +200,7 @@ func (c *Core) handleReadIndexReply(m Message) {
 	}
 }
 
-// expireReads fails the forwarded reads that were not answered in time: the question or the answer was lost. Whoever
-// asks again asks with a new number.
+// expireReads fails forwarded reads that timed out because the request or the reply was lost. A retry uses a new ID.
 func (c *Core) expireReads() {
 	rs := &c.reads
 	n := 0
@@ -212,7 +211,7 @@ func (c *Core) expireReads() {
 	rs.forwarded = slices.Delete(rs.forwarded, 0, n)
 }
 
-// failReads fails all reads: this server leads no longer, or follows somebody else.
+// failReads fails all reads after a change of role or leader.
 func (c *Core) failReads() {
 	rs := &c.reads
 	err := fmt.Errorf("read: %w any more", ErrNotLeader)

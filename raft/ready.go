@@ -74,7 +74,7 @@ type StoreChunk struct {
 	Chunk Chunk
 	Seq   uint64
 
-	attempt uint64 // to take the snapshot, which this belongs to
+	attempt uint64 // the attempt to receive the snapshot that this chunk belongs to
 }
 
 // Read is a result of [Core.ReadIndex]. If Err is nil, a read is linearizable once the state machine has applied Index
@@ -91,7 +91,7 @@ type outbox struct {
 	afterSync []Message
 }
 
-// debts are the other things owed at the next Ready.
+// debts holds the other pending work for the next Ready.
 type debts struct {
 	fetch       []Fetch
 	readChunks  []ReadChunk
@@ -140,8 +140,8 @@ func (c *Core) hardState() HardState {
 	return HardState{Term: c.currentTerm, Vote: c.votedFor, Commit: c.commitIndex, Recover: c.recovery.lost}
 }
 
-// handOverWrite puts the write that is owed into r. The commit index rides along: it is never ahead of the
-// entries that are durable with it, and alone it is not worth a write.
+// handOverWrite adds the pending write to r. The commit index is piggybacked: it never exceeds the entries that become
+// durable with it, and does not justify a write of its own.
 func (c *Core) handOverWrite(r *Ready) {
 	r.hardState = c.hardState()
 	r.HardState = &r.hardState
@@ -155,15 +155,15 @@ func (c *Core) handOverWrite(r *Ready) {
 // it applies. A follower's disk may still hold entries that were replaced, so a follower waits.
 func (c *Core) applicable() Index { return max(min(c.commitIndex, c.disk.durable), c.ownCommit) }
 
-// handOverApply appends what may be applied, within the limit of what is under way.
+// handOverApply appends the ranges that are ready to apply, up to Config.ApplyBytesMax in flight.
 func (c *Core) handOverApply(apply []Apply) []Apply {
 	upto := c.applicable()
 	if c.incoming.ready {
-		return apply // the snapshot has it
+		return apply // the snapshot covers these entries
 	}
 	for c.applying < upto && c.applyBytes < c.cfg.ApplyBytesMax {
 		a := Apply{Span: Span{Prev: EntryID{Index: c.applying}}, Upto: min(upto, c.tail.prev.Index)}
-		bytes := c.cfg.ApplyBytesMax // of unknown size: alone
+		bytes := c.cfg.ApplyBytesMax // the size is unknown, so use the whole budget
 		if c.tail.holds(c.applying) {
 			a.Span, bytes = c.tail.span(c.applying, upto, c.cfg.TailEntriesMax, c.cfg.ApplyBytesMax-c.applyBytes)
 			a.Upto = a.Span.LastIndex()
@@ -206,7 +206,7 @@ func (r *Ready) reset() {
 	r.Write = 0
 }
 
-// emptied returns s without elements and without references to what they held.
+// emptied returns s with length zero and its elements cleared.
 func emptied[T any](s []T) []T {
 	clear(s)
 	return s[:0]

@@ -1,26 +1,25 @@
 package raft
 
-// recovery is what a server does whose disk lost the end of its log ([HardState.Recover]). It may have acknowledged
-// entries that it does not hold any more, so that its log says nothing about what is committed: it grants no vote and
-// does not stand for election. All else goes on as ever. It asks a leader, which first forgets what this server has
-// acknowledged and then answers as for a read (thesis §6.4): what was committed with an acknowledgement of this server
-// is at or below the index of the answer, and what is above will be committed only after this server acknowledged it
-// again. Once its log reaches the index, durably, it is as good as any.
+// recovery is the state of a server that lost the end of its log ([HardState.Recover]). It may have acknowledged
+// entries that it no longer has, so it neither votes nor campaigns. It otherwise operates normally. It sends MsgRecover
+// to the leader, which discards this server's acknowledgements and then replies as for a read (thesis §6.4). Every
+// entry committed with the help of a discarded acknowledgement is at or below the returned index, and later entries
+// need a new acknowledgement. Recovery is complete once the log is durable up to that index.
 //
-// The paper knows no such server: it crashes for ever. The rule is the recovery of Viewstamped Replication (Liskov and
-// Cowling, "Viewstamped Replication Revisited", §4.3), with the part of the log kept that is there; what replaces its
-// quorum of answers is the leader's round of heartbeats, and what replaces its nonce is the number of the question.
+// The paper treats such a server as permanently failed. This protocol follows the recovery of Viewstamped Replication
+// (Liskov and Cowling, "Viewstamped Replication Revisited", §4.3), but keeps the surviving part of the log. The
+// leader's heartbeat round replaces the quorum of replies, and the request ID replaces the nonce.
 type recovery struct {
-	lost  EntryID // the log once ended in it; zero: nothing to recover
-	upto  Index   // to be reached; 0 as long as no leader has said
-	seq   uint64  // of the question under way; 0: none
+	lost  EntryID // last entry before the loss; zero if not recovering
+	upto  Index   // index to reach; 0 until a leader has replied
+	seq   uint64  // ID of the request in flight, or 0
 	since uint64  // ticks
 }
 
-// recovering reports whether this server's word about its log is not to be trusted.
+// recovering reports whether this server's log may lack acknowledged entries.
 func (c *Core) recovering() bool { return c.recovery.lost != EntryID{} }
 
-// askToRecover asks the leader how far the log must reach, and again when no answer came in time.
+// askToRecover asks the leader which index the log must reach, and retries after a timeout.
 func (c *Core) askToRecover() {
 	r := &c.recovery
 	if !c.recovering() || r.upto != 0 || c.leader == None {
@@ -34,8 +33,8 @@ func (c *Core) askToRecover() {
 	c.send(c.leader, Message{Kind: MsgRecover, Seq: r.seq})
 }
 
-// handleRecover is the leader's part: it forgets how far the server's log matches, does not heed answers to what was
-// sent before, and takes the question for a read.
+// handleRecover handles MsgRecover on the leader. It resets the sender's progress, ignores its replies to earlier
+// messages, and treats the request as a read.
 func (c *Core) handleRecover(m Message) {
 	if c.role == Leader {
 		p := c.peer(m.From)
@@ -47,19 +46,19 @@ func (c *Core) handleRecover(m Message) {
 	c.handleReadIndex(m)
 }
 
-// forgotten reports whether m answers what was sent before the follower said that it recovers: what it promised then,
-// it may have lost.
+// forgotten reports whether m replies to a message sent before the follower's MsgRecover. The follower may have lost
+// the entries that such a reply acknowledges.
 func (p *peer) forgotten(m Message) bool { return p.forgottenSeq != 0 && m.Seq <= p.forgottenSeq }
 
-// recoverUpto takes the answer of the leader.
+// recoverUpto handles the leader's reply to MsgRecover.
 func (c *Core) recoverUpto(m Message) {
-	if !m.Reject { // else it is asked again in time
+	if !m.Reject { // a rejected request is retried after a timeout
 		c.recovery.upto = m.Commit
 		c.maybeRecovered()
 	}
 }
 
-// maybeRecovered ends the recovery when the log holds, durably, all that was committed when the leader answered.
+// maybeRecovered ends the recovery once all entries that were committed when the leader replied are durable locally.
 func (c *Core) maybeRecovered() {
 	r := &c.recovery
 	if r.upto != 0 && min(c.commitIndex, c.disk.durable) >= r.upto {

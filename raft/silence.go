@@ -1,29 +1,28 @@
 package raft
 
-// silences are what a server observed of its leaders' pauses between two messages. With [Config.AdaptiveTimeout] it
-// takes a leader for lost that is silent for much longer than leaders have been.
+// silences tracks the gaps between messages from the leader. With [Config.AdaptiveTimeout], a follower suspects a
+// leader that is silent for much longer than any recent gap.
 //
-// A silence is no proof, and others may see less of it. So, as for a broken connection, nothing follows but a pre-vote
-// (see disconnect), which is granted only by those to whom the leader is lost as well, each by its own observation. A
-// leader that only paused answers it, late: from then on its pause counts among those that leaders survive.
+// Silence does not prove a failure, and other servers may observe less of it. As for a broken connection, it therefore
+// only triggers a pre-vote (see disconnect), which others grant only if they suspect the leader too. A leader that was
+// merely paused replies late, and its pause is then added to the history.
 //
-// Of many pauses drawn from whatever distribution, the next one is the longest with a probability of one in their
-// number. So who remembers the longest pause of a day is surprised about once a day, however bad its days are, and less
-// often when it waits for twice as long.
+// For any distribution, the next of n pauses is the longest with probability 1/n. A server that remembers the longest
+// pause of a day thus has about one false alarm per day, and fewer if it waits twice as long.
 type silences struct {
-	longest [2]int // ticks: in the present window of time, and before
-	window  int    // ticks, its length
-	left    int    // of it; time without a leader does not count
-	suspect NodeID // was taken for lost, and has not been heard since
-	heard   uint64 // ticks, when it was heard last
+	longest [2]int // longest silence in ticks: in the current window, and before it
+	window  int    // window length in ticks
+	left    int    // ticks left in the window; time without a leader does not count
+	suspect NodeID // suspected leader that has not been heard from since
+	heard   uint64 // tick at which the suspect was last heard
 }
 
 const (
-	// silenceFactor is how much longer than the longest silence a leader is waited for, and silenceHeartbeats for how many
-	// times the time between two heartbeats at least: one that is lost on its way makes no election.
+	// silenceFactor is the timeout as a multiple of the longest silence. silenceHeartbeats is the minimum timeout in
+	// heartbeat intervals, so that one lost heartbeat causes no election.
 	silenceFactor, silenceHeartbeats = 2, 4
-	// silenceWindowMin and silenceWindowMax are the lengths of the first window and of the last ones, in heartbeats; each
-	// is four times as long as the one before, so that a bad start is forgotten soon. With 10 ms they are 10 s and a day.
+	// silenceWindowMin and silenceWindowMax are the initial and maximum window lengths in heartbeats: 10 s and one day at
+	// 10 ms. Each window is four times as long as the previous one, so that a noisy start is soon forgotten.
 	silenceWindowMin, silenceWindowMax = 1 << 10, 1 << 23
 )
 
@@ -32,22 +31,23 @@ func newSilences(cfg *Config) silences {
 	return silences{window: window, left: window}
 }
 
-// add takes a silence that the leader survived. One that outlasts every election timeout was no pause, but an outage.
+// add records a silence that the leader survived. A silence beyond the maximum election timeout is ignored as an
+// outage.
 func (s *silences) add(ticks int, cfg *Config) {
 	if ticks >= cfg.ElectionTicksMax {
 		return
 	}
 	s.longest[0] = max(s.longest[0], ticks)
 	if s.left -= ticks; s.left <= 0 {
-		s.longest = [2]int{0, max(s.longest[0], s.longest[1]*3/4)} // what does not come again is forgotten little by little
+		s.longest = [2]int{0, max(s.longest[0], s.longest[1]*3/4)} // old maxima decay gradually
 		s.window = min(4*s.window, silenceWindowMax*cfg.HeartbeatTicks)
 		s.left = s.window
 	}
 }
 
-// most returns after how many ticks of silence a leader is taken for lost. From the minimum election timeout on that is
-// left to the timeouts, which are random: leaders that pause for so long are lost too often already. So it is in the
-// first window, in which nothing is known.
+// most returns the ticks of silence after which the leader is suspected. From the minimum election timeout on, the
+// randomized timeouts apply instead, because such pauses already cause too many elections. They also apply during the
+// first window, which has no history.
 func (s *silences) most(cfg *Config) int {
 	if s.window == silenceWindowMin*cfg.HeartbeatTicks {
 		return cfg.ElectionTicksMin
@@ -55,7 +55,7 @@ func (s *silences) most(cfg *Config) int {
 	return max(silenceFactor*max(s.longest[0], s.longest[1]), silenceHeartbeats*cfg.HeartbeatTicks)
 }
 
-// tickSilence gives the leader up when it is silent for too long.
+// tickSilence suspects the leader if it has been silent for too long.
 func (c *Core) tickSilence() {
 	if !c.cfg.AdaptiveTimeout || c.role != Follower || c.leader == None {
 		return
@@ -68,7 +68,7 @@ func (c *Core) tickSilence() {
 	}
 }
 
-// acquit takes a sign of life from a leader that was taken for lost.
+// acquit clears the suspicion if id is the suspected leader, and records its silence.
 func (c *Core) acquit(id NodeID) {
 	if s := &c.silences; id == s.suspect && id != None {
 		s.add(int(c.ticks-s.heard), &c.cfg)

@@ -2,23 +2,23 @@ package raft
 
 import "github.com/raftmark/raftmark/internal/invariant"
 
-// incoming is a snapshot on its way here (§7, Figure 13).
+// incoming is a snapshot that is being received (§7, Figure 13).
 type incoming struct {
 	of       Snapshot
-	from     NodeID // the leader that sends it,
-	term     Term   // and its term
-	attempt  uint64 // to take it
-	accepted uint64 // bytes handed over to be stored
-	stored   uint64 // of these; never more
-	ready    bool   // all of it is stored durably; it is installed when what was handed over is applied
+	from     NodeID // the sending leader
+	term     Term   // the sender's term
+	attempt  uint64 // identifies this attempt to receive it
+	accepted uint64 // bytes passed to the driver to store
+	stored   uint64 // bytes stored; at most accepted
+	ready    bool   // fully stored and durable; installed once pending applies complete
 }
 
-// continues reports whether a chunk belongs to the snapshot under way.
+// continues reports whether a chunk belongs to the snapshot in progress.
 func (in *incoming) continues(m Message) bool {
 	return in.of.Last == m.Chunk.Snapshot.Last && in.from == m.From && in.term == m.Term
 }
 
-// handleSnapshot is InstallSnapshot's receiver (Figure 13).
+// handleSnapshot implements the InstallSnapshot receiver (Figure 13).
 func (c *Core) handleSnapshot(m Message) {
 	chunk := m.Chunk
 	last := chunk.Snapshot.Last
@@ -28,7 +28,7 @@ func (c *Core) handleSnapshot(m Message) {
 	}
 	in := &c.incoming
 	if in.ready || c.lastApplied < c.first.Index {
-		return // another one is being installed, which must not be overwritten meanwhile; the leader will ask
+		return // do not overwrite the snapshot that is being installed; the leader will retry
 	}
 	if !in.continues(m) {
 		if chunk.Offset != 0 {
@@ -47,15 +47,15 @@ func (c *Core) handleSnapshot(m Message) {
 		c.storing += storeSize(chunk)
 		c.debts.storeChunks = append(c.debts.storeChunks,
 			StoreChunk{From: m.From, Term: m.Term, Chunk: *chunk, Seq: m.Seq, attempt: in.attempt})
-	default: // again, or without data: what is stored is the answer
+	default: // duplicate or empty chunk: report the bytes stored
 		c.replySnapshot(m.From, last, m.Seq, Chunk{Offset: in.stored}, false)
 	}
 }
 
-// storeSize is what a chunk counts while it waits to be stored: its bytes, but not nothing.
+// storeSize returns the size charged for a chunk that waits to be stored: its length, but at least 1.
 func storeSize(chunk *Chunk) uint64 { return uint64(max(1, len(chunk.Data))) }
 
-// has reports whether this server has everything up to a committed entry, and then knows that it is committed.
+// has reports whether this server has all entries up to the committed entry id. If so, it commits them.
 func (c *Core) has(id EntryID) bool {
 	if id.Index <= c.commitIndex {
 		return true
@@ -67,7 +67,7 @@ func (c *Core) has(id EntryID) bool {
 	return true
 }
 
-// replySnapshot answers a chunk, when all that it promises is durable.
+// replySnapshot replies to a chunk once all pending writes are durable.
 func (c *Core) replySnapshot(to NodeID, last EntryID, seq uint64, chunk Chunk, reject bool) {
 	chunk.Snapshot.Last = last
 	answer := Message{Kind: MsgSnapshotReply, Chunk: &chunk, Seq: seq, Reject: reject}
@@ -107,8 +107,8 @@ func (c *Core) answerStored(s StoreChunk, chunk Chunk, reject bool) {
 	}
 }
 
-// installWhenIdle puts a snapshot that is stored durably in the place of state machine and log, as soon as the state
-// machine is done with what it was given (Figure 13, steps 6 to 8).
+// installWhenIdle replaces the state machine and the log with a durably stored snapshot, once all pending applies have
+// completed (Figure 13, steps 6 to 8).
 func (c *Core) installWhenIdle() {
 	if !c.incoming.ready || c.lastApplied < c.applying {
 		return
@@ -118,7 +118,7 @@ func (c *Core) installWhenIdle() {
 	switch {
 	case c.has(in.of.Last):
 	case c.role == Leader:
-		// No leader lacks what is committed (Leader Completeness, §5.4.3): the snapshot was a lie, or a vote.
+		// A leader has all committed entries (Leader Completeness, §5.4.3), so the snapshot or a vote was invalid.
 		c.dropped++
 		return
 	default:
@@ -127,7 +127,7 @@ func (c *Core) installWhenIdle() {
 	c.answerStored(StoreChunk{From: in.from, Term: in.term, Chunk: Chunk{Snapshot: in.of}}, Chunk{Done: true}, false)
 }
 
-// restore discards the whole log (Figure 13, step 7): what it holds above the commit index is not what the leader has,
+// restore discards the whole log (Figure 13, step 7), which either conflicts with the leader's above the commit index
 // or ends before the snapshot.
 func (c *Core) restore(s Snapshot) {
 	invariant.Check2(c.role != Leader, "leader of term %d restores a snapshot up to %d", c.currentTerm, s.Last.Index)

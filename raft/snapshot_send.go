@@ -2,31 +2,30 @@ package raft
 
 import "github.com/raftmark/raftmark/raft/progress"
 
-// stream is a snapshot on its way to a follower that fell behind the log (§7, Figure 13): chunks in order,
-// as many under way as SnapshotInflightBytes allows, sent again from where the follower says that one is
-// missing.
+// stream is a snapshot transfer to a follower that needs compacted entries (§7, Figure 13). Chunks are sent in order,
+// with up to SnapshotInflightBytes in flight, and resent from the offset at which the follower reports a gap.
 type stream struct {
 	of       EntryID // the snapshot; zero until the first chunk was read
 	sent     uint64  // bytes
 	stored   uint64  // bytes that the follower has stored
-	seq      uint64  // of the first chunk after it went back last
+	seq      uint64  // Seq at the start or the last rewind
 	reading  bool    // a chunk is being read
 	ended    bool    // the last chunk was sent
-	back     uint64  // where it went back to last, when nothing was stored since
+	back     uint64  // offset of the last rewind; valid while wentBack, which is until more is stored
 	wentBack bool
-	failures int    // in a row: a chunk could not be read, or not be stored
-	pause    int    // heartbeats to be answered before it goes on, after a failure
-	heardAt  uint64 // stored, at the last sign of life
+	failures int    // consecutive failures to read or store a chunk
+	pause    int    // heartbeat replies to wait for after a failure
+	heardAt  uint64 // value of stored at the last heartbeat reply
 	hasHeard bool
 }
 
-// beginSnapshot begins to send a follower a snapshot.
+// beginSnapshot starts a snapshot transfer to a follower.
 func (c *Core) beginSnapshot(p *peer) {
 	p.progress.BecomeSnapshot()
 	p.stream = stream{seq: c.seq, failures: p.stream.failures, pause: p.stream.pause}
 }
 
-// sendSnapshot asks for the next chunk for a follower, when there is room for one.
+// sendSnapshot requests the next chunk for a follower if its window has space.
 func (c *Core) sendSnapshot(p *peer) {
 	s := &p.stream
 	if s.reading || s.ended || s.pause > 0 || s.sent-s.stored >= uint64(c.cfg.SnapshotInflightBytes) {
@@ -79,8 +78,8 @@ func (c *Core) sendChunk(p *peer, chunk Chunk) {
 // streams reports whether a snapshot is being sent to the member.
 func (p *peer) streams() bool { return p.progress.State == progress.Snapshot }
 
-// askSnapshot finds out whether chunks were lost, when nothing was stored between two signs of life: a
-// chunk without data is refused by a follower that lacks one before it.
+// askSnapshot probes for lost chunks if nothing was stored between two heartbeat replies. It sends an empty chunk,
+// which the follower rejects if an earlier chunk is missing.
 func (c *Core) askSnapshot(p *peer) {
 	s := &p.stream
 	if s.pause > 0 {
@@ -91,7 +90,7 @@ func (c *Core) askSnapshot(p *peer) {
 	s.heardAt, s.hasHeard = s.stored, true
 	if stuck && s.of != (EntryID{}) && (s.sent > s.stored || s.ended) {
 		snapshot, ok := c.SnapshotOf(s.of)
-		if !ok { // the log begins later by now
+		if !ok { // the log has been compacted past the snapshot
 			p.progress.FallBack()
 			return
 		}
@@ -99,7 +98,7 @@ func (c *Core) askSnapshot(p *peer) {
 	}
 }
 
-// handleSnapshotReply takes what a follower says of the chunks that it was sent.
+// handleSnapshotReply handles a follower's reply to a chunk.
 func (c *Core) handleSnapshotReply(m Message) {
 	if c.role != Leader {
 		return
@@ -110,7 +109,7 @@ func (c *Core) handleSnapshotReply(m Message) {
 	case p.forgotten(m):
 	case m.Chunk.Done:
 		c.accepted(p, m.Match)
-		if p.streams() { // the log begins later by now: it needs another one
+		if p.streams() { // the log has been compacted further, so the follower needs another snapshot
 			p.progress.FallBack()
 		}
 	case !p.streams() || m.Chunk.Snapshot.Last != p.stream.of:
@@ -121,33 +120,33 @@ func (c *Core) handleSnapshotReply(m Message) {
 	}
 }
 
-// goBack sends again from the byte that the follower wants. Refusals of what was sent before that are not
-// heeded, nor of what was never sent: seq is the last message that was.
+// goBack rewinds to the offset that the follower requests. It ignores rejections of messages that were sent before the
+// last rewind, or never sent: seq is the Seq of the last message sent.
 func (s *stream) goBack(m Message, seq uint64) {
 	if m.Seq <= s.seq || m.Seq > seq {
 		return
 	}
 	s.seq = seq
-	s.sent = m.Chunk.Offset // of it all is on its way to the follower's disk, not all stored
+	s.sent = m.Chunk.Offset // the follower has accepted these bytes, but may not have stored them all
 	s.stored = min(s.stored, s.sent)
-	if s.wentBack && s.back == s.sent { // again: more than a lost chunk
+	if s.wentBack && s.back == s.sent { // same offset again: not just a lost chunk
 		s.fail()
 	}
 	s.back, s.wentBack = s.sent, true
 	s.reading, s.ended = false, false
 }
 
-// pauseMax bounds the pause after failures, in heartbeats.
+// pauseMax is the maximum backoff after failures, in heartbeats.
 const pauseMax = 64
 
-// fail begins a pause, twice as long as the one before.
+// fail starts a backoff that is twice as long as the previous one.
 func (s *stream) fail() {
 	s.failures++
 	s.pause = min(1<<min(s.failures-1, 16), pauseMax)
 }
 
-// take records that the follower has stored so much. It may be more than was sent, when it kept what an earlier
-// attempt brought.
+// take records how many bytes the follower has stored. That may be more than was sent, if the follower kept the data of
+// an earlier attempt.
 func (s *stream) take(stored uint64) {
 	if stored > s.stored {
 		s.stored, s.wentBack, s.failures = stored, false, 0

@@ -12,9 +12,9 @@ func (c *Core) Step(m Message) error {
 	c.acquit(m.From)
 	if c.diskIsFull() && c.needsDisk(m) {
 		if m.Term > c.currentTerm && leads(m) {
-			c.StepDown() // somebody else leads: to know that much, nothing has to be written
+			c.StepDown() // there is another leader; stepping down needs no write
 		}
-		return nil // lost, as any message may be
+		return nil // dropped, which the protocol tolerates
 	}
 	switch {
 	case m.Term > c.currentTerm:
@@ -32,7 +32,7 @@ func (c *Core) Step(m Message) error {
 	return nil
 }
 
-// vet drops what is malformed or not from a member.
+// vet rejects messages that are malformed or not from a member.
 func (c *Core) vet(m Message) error {
 	switch {
 	case m.To != c.cfg.ID:
@@ -55,9 +55,9 @@ func (c *Core) vet(m Message) error {
 	}
 }
 
-// vetSender drops messages from servers that cannot have a part. Requests are taken from servers that this one has not
-// heard of: its configuration may be older than theirs (thesis §4.1), and it may be needed. A server that is known to
-// have been removed is never heard again, except as the leader that tells of its own removal (thesis §4.2.3).
+// vetSender rejects messages from servers that cannot be members. It accepts requests from unknown servers, because
+// this server's configuration may be older than theirs (thesis §4.1) and they may need it. A server known to be removed
+// is ignored, unless it is the leader that replicates its own removal (thesis §4.2.3).
 func (c *Core) vetSender(m Message) error {
 	known := c.peer(m.From) != nil
 	leads := m.From == c.leader && m.Term == c.currentTerm
@@ -73,7 +73,7 @@ func (c *Core) vetSender(m Message) error {
 	return nil
 }
 
-// vetLeader drops messages of leaders that contradict what this server knows.
+// vetLeader rejects messages from a leader that contradict this server's state.
 func (c *Core) vetLeader(m Message) error {
 	if m.Term == c.currentTerm && (c.role == Leader || (c.leader != None && c.leader != m.From)) {
 		return fmt.Errorf("%v from %d in term %d, whose leader is %d", m.Kind, m.From, m.Term, c.leader)
@@ -106,15 +106,14 @@ func vetChunk(m Message) error {
 	return s.Configuration.Validate()
 }
 
-// termMax bounds the terms that are believed, far above any that elections lead to, so that counting on from it
-// never begins again at zero.
+// termMax is the highest term accepted. It is far above any real term, and low enough that increments cannot overflow.
 const termMax Term = 1 << 62
 
-// indexMax bounds the indexes that are believed, for the same reason.
+// indexMax is the highest index accepted, for the same reason.
 const indexMax Index = 1 << 62
 
-// vetSpan checks that the terms of a span never fall and never exceed the sender's (Log Matching, §5.3), and
-// that a leader agrees about what is committed here (Leader Completeness, §5.4.3), as far as it can be seen.
+// vetSpan checks that the terms in a span never decrease or exceed the sender's (Log Matching, §5.3). Where possible,
+// it also checks that the span matches the committed entries (Leader Completeness, §5.4.3).
 func (c *Core) vetSpan(m Message) error {
 	if m.Span.Prev.Index > indexMax {
 		return fmt.Errorf("%v after %v; want an index up to %d", m.Kind, m.Span.Prev, indexMax)
@@ -146,26 +145,24 @@ func (c *Core) vetSpan(m Message) error {
 	return nil
 }
 
-// meetNewerTerm applies "if RPC request or response contains term T > currentTerm: set currentTerm = T,
-// convert to follower" (Figure 2), with the exceptions of pre-vote and of the leader's lease. It reports
-// whether m is to be processed further.
+// meetNewerTerm applies "if RPC request or response contains term T > currentTerm: set currentTerm = T, convert to
+// follower" (Figure 2), with exceptions for pre-vote and leader stickiness. It reports whether to process m further.
 //
-// A server that hears a leader takes a newer term from no server that it does not know: a member that was added lately,
-// and leads or stands already, will be known soon, or the leader will be heard no more. Anybody else would disturb
-// (thesis §4.2.3).
+// A server that hears a leader ignores newer terms from unknown servers, which could disrupt the cluster (thesis
+// §4.2.3). If the sender is a newly added member, this server will soon either learn of it or stop hearing the leader.
 func (c *Core) meetNewerTerm(m Message) bool {
 	if m.Kind != MsgPreVote && c.hearsLeader() && c.peer(m.From) == nil {
 		return false
 	}
 	switch m.Kind {
 	case MsgPreVote:
-		return true // nobody's term changes
+		return true // a pre-vote changes no term
 	case MsgPreVoteReply:
 		if m.Reject {
 			c.adoptTerm(m.Term)
 			return false
 		}
-		return true // granted: the term is the one that was asked for
+		return true // granted: the reply carries the requested term
 	case MsgVote:
 		if c.hearsLeader() && !m.Transfer {
 			// thesis §4.2.3: a server that hears a leader neither votes nor moves to the new term.
@@ -176,22 +173,21 @@ func (c *Core) meetNewerTerm(m Message) bool {
 		c.becomeFollower(m.Term, m.From)
 	default:
 		c.adoptTerm(m.Term)
-		return false // a reply to what was never asked in that term, or a request that this server cannot meet
+		return false // a reply to no request of that term, or a request that this server cannot serve
 	}
 	return true
 }
 
-// adoptTerm moves to a newer term that a message without a claim in it names. A follower that hears a leader stays:
-// it has promised to (thesis §4.2.3), waits for no reply, and whoever leads the newer term will say so.
+// adoptTerm moves to a newer term seen in a message that claims no leadership. A follower that hears a leader keeps its
+// term: it has promised to (thesis §4.2.3), it expects no reply, and a leader of the newer term will announce itself.
 func (c *Core) adoptTerm(term Term) {
 	if c.role != Follower || !c.hearsLeader() {
 		c.becomeFollower(term, None)
 	}
 }
 
-// answerOlderTerm replies to a request of an older term with the current one, so that its sender steps down
-// or gives up (Figure 2). It also frees a server that is stuck in a newer term: the leader of the older one
-// hears of it.
+// answerOlderTerm replies with the current term to a request from an older one, so that the sender steps down (Figure
+// 2). This also frees a server that is stuck in a newer term, because the leader of the older term learns of it.
 func (c *Core) answerOlderTerm(m Message) {
 	switch m.Kind {
 	case MsgPreVote:
@@ -199,20 +195,20 @@ func (c *Core) answerOlderTerm(m Message) {
 	case MsgVote:
 		c.reply(m, Message{Kind: MsgVoteReply, Reject: true})
 	case MsgAppend, MsgHeartbeat, MsgSnapshot:
-		// Without Seq: the number is of another term's message, and this term's leader counts its own.
+		// Omit Seq: it belongs to another term, and this term's leader has its own sequence.
 		c.reply(m, Message{Kind: MsgAppendReply, Reject: true})
-	default: // what needs no answer
+	default: // needs no reply
 	}
 }
 
-// diskIsFull reports whether so much waits for the own disk that nothing may be added: a disk that hangs must not hold
-// on to what others send for as long as it does.
+// diskIsFull reports whether too many writes or messages are waiting for the disk to accept more. Without this limit,
+// incoming messages would accumulate for as long as a disk stall lasts.
 func (c *Core) diskIsFull() bool {
 	most := max(c.cfg.UncommittedEntriesMax, diskWaitingMin)
 	return len(c.disk.pending) >= most || c.disk.sends >= most
 }
 
-// leads reports whether m is of a leader, or of whom a leader gives way to.
+// leads reports whether m comes from a leader or from the target of a leadership transfer.
 func leads(m Message) bool {
 	switch m.Kind {
 	case MsgAppend, MsgHeartbeat, MsgSnapshot:
@@ -224,7 +220,7 @@ func leads(m Message) bool {
 	}
 }
 
-// diskWaitingMin is how many writes, and messages that wait for them, may always be under way.
+// diskWaitingMin is the number of pending writes, and of messages that wait for them, that is always allowed.
 const diskWaitingMin = 256
 
 // needsDisk reports whether a message may lead to a write, or to a message that waits for one.
@@ -274,11 +270,11 @@ func (c *Core) dispatch(m Message) {
 		c.handleReadIndexReply(m)
 	case MsgRecover:
 		c.handleRecover(m)
-	default: // vet dropped what this server does not know
+	default: // vet has rejected unknown kinds
 	}
 }
 
-// reply queues an answer to m, to be sent when all that the core decided so far is durable.
+// reply queues a reply to m, to be sent once all state changes so far are durable.
 func (c *Core) reply(m, answer Message) {
 	answer.From, answer.To = c.cfg.ID, m.From
 	if answer.Term == 0 {
@@ -287,7 +283,7 @@ func (c *Core) reply(m, answer Message) {
 	c.outbox.afterSync = append(c.outbox.afterSync, answer)
 }
 
-// send queues a message that makes no promise about this server's disk.
+// send queues a message that does not wait for the disk.
 func (c *Core) send(to NodeID, m Message) {
 	m.From, m.To = c.cfg.ID, to
 	if m.Term == 0 {

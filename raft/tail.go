@@ -6,26 +6,26 @@ import (
 	"github.com/raftmark/raftmark/internal/invariant"
 )
 
-// tail is the recent end of the log, in memory: the entries after prev. All uncommitted entries are in it.
-// Slices of it are handed out, so an entry is never overwritten in place, nor moved: it is let go with its chunk.
+// tail is the in-memory end of the log: the entries after prev, including all uncommitted ones. Callers get slices of
+// it, so an entry is never overwritten or moved in place. It is freed with its chunk.
 //
-// Invariant: each chunk begins where the one before it ends, and none is empty.
+// Invariant: chunks are contiguous and not empty.
 type tail struct {
 	prev   EntryID
 	chunks []chunk
 	length int // entries
-	bytes  int // of them, by Entry.Size
+	bytes  int // total Entry.Size
 }
 
-// chunk is a part of the tail in an array of its own. What was forgotten of it stays in memory until all of it is. (L7)
+// chunk is a part of the tail with its own array. Evicted entries stay in memory until the whole chunk is evicted.
 type chunk struct {
-	prev    Index // of the entry before the first
+	prev    Index // index before the first entry
 	entries []Entry
-	bytes   int // of all entries that ever were in the array, by Entry.Size
+	bytes   int // total Entry.Size of the array, including evicted entries
 }
 
-// A chunk takes no more entries when it has as many, or as many bytes; what is appended at once is in one chunk
-// whatever its size, so that it is also sent at once. Arrays begin small, for a log of few or large entries.
+// A chunk is full at chunkEntriesMax entries or chunkBytesMax bytes. One append always goes into one chunk, whatever
+// its size, so that it is also sent at once. Arrays start small, to suit logs with few or large entries.
 const (
 	chunkEntriesMin = 16
 	chunkEntriesMax = 1024
@@ -41,16 +41,16 @@ func (t *tail) last() EntryID { return t.id(t.lastIndex()) }
 // holds reports whether the term of the entry at index is known.
 func (t *tail) holds(index Index) bool { return index >= t.prev.Index && index <= t.lastIndex() }
 
-// chunkOf returns the number of the chunk that has the entry at index, which must be one of the tail's.
+// chunkOf returns the position of the chunk that contains index, which must be in the tail.
 func (t *tail) chunkOf(index Index) int {
 	if last := len(t.chunks) - 1; index > t.chunks[last].prev {
-		return last // nearly always
+		return last // common case
 	}
 	n, _ := slices.BinarySearchFunc(t.chunks, index, func(c chunk, index Index) int { return int(c.last() - index) })
 	return n
 }
 
-// term returns the term of the entry at index. It needs holds(index).
+// term returns the term of the entry at index. It requires holds(index).
 func (t *tail) term(index Index) Term {
 	invariant.Check3(t.holds(index), "term of %d outside of (%v, %d]", index, t.prev, t.lastIndex())
 	if index == t.prev.Index {
@@ -62,7 +62,8 @@ func (t *tail) term(index Index) Term {
 
 func (t *tail) id(index Index) EntryID { return EntryID{Term: t.term(index), Index: index} }
 
-// after returns the entries after index that are in one chunk: none only at the end of the tail. It needs holds(index).
+// after returns the entries after index, up to the end of their chunk. The result is empty only at the end of the tail.
+// It requires holds(index).
 func (t *tail) after(index Index) []Entry {
 	if index == t.lastIndex() {
 		return nil
@@ -71,8 +72,8 @@ func (t *tail) after(index Index) []Entry {
 	return c.entries[index-c.prev:]
 }
 
-// span returns the entries (after, upto], cut to entriesMax, to bytesMax and to a chunk, but never to nothing. It needs
-// holds of both.
+// span returns the entries (after, upto], limited to entriesMax, bytesMax and one chunk, but at least one entry if
+// there is any. It requires holds(after) and holds(upto).
 func (t *tail) span(after, upto Index, entriesMax, bytesMax int) (s Span, bytes int) {
 	entries := t.after(after)
 	to := min(len(entries), int(upto-after), entriesMax)
@@ -88,8 +89,8 @@ func (t *tail) span(after, upto Index, entriesMax, bytesMax int) (s Span, bytes 
 	return Span{Prev: t.id(after), Entries: entries[:end:end]}, bytes
 }
 
-// message is span for an AppendEntries, which is not cut to a chunk: for a follower that is behind, and for one that
-// may be sent one message at a time, each message counts.
+// message is like span, but may cross chunks. Full messages matter for a follower that lags or is limited to one
+// message at a time.
 func (t *tail) message(after, upto Index, entriesMax, bytesMax int) (s Span, bytes int) {
 	s, bytes = t.span(after, upto, entriesMax, bytesMax)
 	for s.LastIndex() < upto && len(s.Entries) < entriesMax {
@@ -97,14 +98,14 @@ func (t *tail) message(after, upto Index, entriesMax, bytesMax int) (s Span, byt
 		if bytes+size > bytesMax {
 			break
 		}
-		s.Entries = append(s.Entries, more.Entries...) // in an array of its own: a span has no room behind it
+		s.Entries = append(s.Entries, more.Entries...) // copies, because a span has no spare capacity
 		bytes += size
 	}
 	s.Entries = slices.Clip(s.Entries)
 	return s, bytes
 }
 
-// size returns the bytes of the entries (after, upto]. It needs holds of both.
+// size returns the size of the entries (after, upto]. It requires holds(after) and holds(upto).
 func (t *tail) size(after, upto Index) int {
 	size := 0
 	for after < upto {
@@ -130,7 +131,7 @@ func (t *tail) append(s Span) {
 	t.bytes += size
 }
 
-// room returns the last chunk, a new one if the one there is has no room for so many entries of so many bytes.
+// room returns the last chunk, after adding a new one if the given entries and bytes do not fit.
 func (t *tail) room(entries, size int) *chunk {
 	capacity := chunkEntriesMin
 	if n := len(t.chunks); n > 0 {
@@ -145,7 +146,7 @@ func (t *tail) room(entries, size int) *chunk {
 	return &t.chunks[len(t.chunks)-1]
 }
 
-// truncate drops the entries above index. What was handed out stays as it was: the rest of its chunk moves.
+// truncate drops the entries above index. It copies the rest of the chunk, so that returned slices stay valid.
 func (t *tail) truncate(index Index) {
 	t.bytes -= t.size(index, t.lastIndex())
 	for len(t.chunks) > 0 && t.chunks[len(t.chunks)-1].last() > index {
@@ -161,8 +162,8 @@ func (t *tail) truncate(index Index) {
 	t.length = int(index - t.prev.Index)
 }
 
-// forget drops entries from the front, up to index, until the rest is within the limits, to which the last
-// keptEntries entries of keptBytes bytes do not count.
+// forget evicts entries from the front, at most up to index, until the rest is within the limits. The last keptEntries
+// entries and their keptBytes bytes do not count toward the limits.
 func (t *tail) forget(index Index, entriesMax, bytesMax, keptEntries, keptBytes int) {
 	for t.prev.Index < index && (t.length-keptEntries > entriesMax || t.bytes-keptBytes > bytesMax) {
 		c := &t.chunks[0]

@@ -2,12 +2,12 @@ package raft
 
 import "fmt"
 
-// transfer is a leadership transfer under way (thesis §3.10).
+// transfer is a leadership transfer in progress (thesis §3.10).
 type transfer struct {
 	to       NodeID // None: no transfer
-	ticks    int    // left, before it is given up
-	sent     bool   // TimeoutNow
-	everSent bool   // in this term: then no lease is to be trusted any more
+	ticks    int    // ticks left until it is aborted
+	sent     bool   // TimeoutNow was sent
+	everSent bool   // TimeoutNow was sent in this term, so leases are no longer safe
 }
 
 func (t *transfer) active() bool { return t.to != None }
@@ -52,8 +52,8 @@ func (c *Core) vetTransfer(to NodeID) error {
 	return nil
 }
 
-// bestSuccessor returns the voter that is best prepared: of those whose log is close to the end the one
-// with the highest priority, and of these, or when there is none, the one whose log matches farthest.
+// bestSuccessor returns the best transfer target. It prefers voters that are nearly caught up, and among those the
+// highest priority. The highest match index breaks ties.
 func (c *Core) bestSuccessor() NodeID {
 	var best *peer
 	for i := range c.peers {
@@ -110,7 +110,7 @@ func (c *Core) advanceTransfer() {
 	}
 }
 
-// tickTransfer gives a transfer up that took too long, and goes on leading.
+// tickTransfer aborts a transfer that has timed out.
 func (c *Core) tickTransfer() {
 	t := &c.transfer
 	if !t.active() {
@@ -127,7 +127,7 @@ func (c *Core) tickTransfer() {
 	}
 }
 
-// leave hands over and steps down: the committed configuration is without this leader (thesis §4.2.2).
+// leave transfers leadership and steps down, because the committed configuration excludes this leader (thesis §4.2.2).
 func (c *Core) leave() {
 	to := c.bestSuccessor()
 	if to == None {
@@ -137,7 +137,7 @@ func (c *Core) leave() {
 	c.beginTransfer(to)
 }
 
-// handleTimeoutNow campaigns at once, without asking first: the leader itself wants it (thesis §3.10).
+// handleTimeoutNow campaigns at once, without a pre-vote, because the leader requested it (thesis §3.10).
 func (c *Core) handleTimeoutNow(m Message) {
 	if c.role == Follower && c.leader == m.From && c.promotable() && !c.recovering() {
 		c.becomeCandidate(true)

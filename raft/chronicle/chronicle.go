@@ -7,49 +7,49 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// Caps of a Record.
+// Size limits of a Record.
 const (
 	MessagesMax = 1 << 20
 	StepsMax    = 1 << 20
 )
 
-// Fate is what became of a message.
+// Fate is the delivery status of a message.
 type Fate uint8
 
-// The fates. A message that is under way at the end stays so.
+// The fates. A message that is still in flight when the run ends remains UnderWay.
 const (
 	UnderWay Fate = iota
 	Received
 	Lost
 )
 
-// Message is one message on its way from one server to another.
+// Message is one message from one server to another.
 type Message struct {
 	From, To raft.NodeID
 	Kind     raft.MessageKind
 	Term     raft.Term
-	Entries  int  // that it carries
-	Reject   bool // a reply that says no
-	Copy     bool // the network made it of another one
+	Entries  int  // number of entries carried
+	Reject   bool // a negative reply
+	Copy     bool // a duplicate made by the network
 	Sent     time.Duration
-	Ended    time.Duration // received or lost
+	Ended    time.Duration // when it was received or lost
 	Fate     Fate
 }
 
-// StepKind says what a Step is.
+// StepKind is the type of a Step.
 type StepKind uint8
 
 // The kinds of steps.
 const (
-	StepRole   StepKind = iota // the server is Role in Term
-	StepCommit                 // it knows everything up to Index as committed
-	StepDown                   // it is gone
-	StepUp                     // it started from its disk, as Role in Term
-	StepAnswer                 // a client was answered: Text is ok or failed, or unknown when it gave up
-	StepNote                   // anything else, in words; of nobody when Node is raft.None
+	StepRole   StepKind = iota // the server took Role in Term
+	StepCommit                 // its commit index advanced to Index
+	StepDown                   // it stopped
+	StepUp                     // it restarted as Role in Term
+	StepAnswer                 // a client request ended: Text is ok, failed, or unknown if the client gave up
+	StepNote                   // free text; Node is raft.None if it concerns no particular server
 )
 
-// Step is something that happened at one server, or beside them.
+// Step is an event on one server, or outside the servers.
 type Step struct {
 	At    time.Duration
 	Kind  StepKind
@@ -60,7 +60,7 @@ type Step struct {
 	Text  string
 }
 
-// Row names a step of a script. A command is what the script says, anything else what came of it.
+// Row labels one step of a script: either a command or one of its effects.
 type Row struct {
 	At      time.Duration
 	Text    string
@@ -76,24 +76,24 @@ type Log struct {
 	Commit   raft.Index
 }
 
-// Record is what a Recorder has kept.
+// Record is the data that a Recorder has collected.
 type Record struct {
 	Messages []Message
 	Steps    []Step
 	Rows     []Row
 	Logs     []Log // only scripts record them
-	Left     int   // messages, steps and logs beyond the caps
+	Left     int   // messages, steps and logs dropped at the limits
 	End      time.Duration
 }
 
-// Recorder keeps a Record. Its zero value is ready; it is not safe for concurrent use.
+// Recorder collects a Record. Its zero value is ready to use. It is not safe for concurrent use.
 type Recorder struct {
 	record Record
 	now    time.Duration
 	latest map[raft.NodeID]int // the position of each server's last state in record.Logs
 }
 
-// Record returns what was kept.
+// Record returns the data collected so far.
 func (r *Recorder) Record() Record {
 	if r == nil {
 		return Record{}
@@ -102,7 +102,7 @@ func (r *Recorder) Record() Record {
 	return r.record
 }
 
-// At tells the time; an earlier one than before is ignored.
+// At sets the current time. It ignores a time in the past.
 func (r *Recorder) At(now time.Duration) {
 	if r != nil {
 		r.now = max(r.now, now)
@@ -117,7 +117,7 @@ func (r *Recorder) Row(text string, command bool) {
 	}
 }
 
-// Send keeps a message that leaves, and returns its name for Receive, Lose and Copy.
+// Send records an outgoing message, and returns its ID for Receive, Lose and Copy.
 func (r *Recorder) Send(m *raft.Message) int {
 	if r == nil {
 		return 0
@@ -126,7 +126,7 @@ func (r *Recorder) Send(m *raft.Message) int {
 		Reject: m.Reject})
 }
 
-// Copy keeps a copy that the network makes of a message, as one that leaves now.
+// Copy records a duplicate of a message, sent now, and returns its ID.
 func (r *Recorder) Copy(id int) int {
 	if r == nil || id == 0 {
 		return 0
@@ -146,10 +146,10 @@ func (r *Recorder) add(m Message) int {
 	return len(r.record.Messages)
 }
 
-// Receive says that a message arrived.
+// Receive records that a message arrived.
 func (r *Recorder) Receive(id int) { r.end(id, Received) }
 
-// Lose says that a message will not arrive.
+// Lose records that a message was lost.
 func (r *Recorder) Lose(id int) { r.end(id, Lost) }
 
 func (r *Recorder) end(id int, fate Fate) {
@@ -160,12 +160,12 @@ func (r *Recorder) end(id int, fate Fate) {
 	m.Ended, m.Fate = r.now, fate
 }
 
-// Role says what a server is from now on.
+// Role records a server's new role and term.
 func (r *Recorder) Role(id raft.NodeID, role raft.Role, term raft.Term) {
 	r.step(Step{Kind: StepRole, Node: id, Role: role, Term: term})
 }
 
-// Commit says how far a server knows the log as committed.
+// Commit records a server's commit index.
 func (r *Recorder) Commit(id raft.NodeID, upto raft.Index) {
 	r.step(Step{Kind: StepCommit, Node: id, Index: upto})
 }
@@ -196,18 +196,18 @@ func (r *Recorder) Log(id raft.NodeID, first raft.Index, entries []raft.Entry, c
 	}
 }
 
-// Down says that a server is gone.
+// Down records that a server stopped.
 func (r *Recorder) Down(id raft.NodeID) { r.step(Step{Kind: StepDown, Node: id}) }
 
-// Up says that a server has started.
+// Up records that a server started.
 func (r *Recorder) Up(id raft.NodeID, role raft.Role, term raft.Term) {
 	r.step(Step{Kind: StepUp, Node: id, Role: role, Term: term})
 }
 
-// Answer says what a client was told.
+// Answer records the outcome of a client request.
 func (r *Recorder) Answer(outcome string) { r.step(Step{Kind: StepAnswer, Text: outcome}) }
 
-// Note says anything else.
+// Note records free text.
 func (r *Recorder) Note(id raft.NodeID, text string) {
 	r.step(Step{Kind: StepNote, Node: id, Text: text})
 }

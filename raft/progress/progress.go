@@ -15,7 +15,7 @@ const (
 // String returns the state's name.
 func (s State) String() string { return [...]string{"probe", "replicate", "snapshot"}[s] }
 
-// Progress is one follower as its leader sees it. The zero value is not useful; see [New].
+// Progress is the leader's view of one follower. Create it with [New].
 type Progress struct {
 	// Match is matchIndex: the highest entry known to be durable on the follower and equal to ours.
 	Match uint64
@@ -24,26 +24,25 @@ type Progress struct {
 	State State
 	// Window holds the messages in flight in Replicate.
 	Window Window
-	// Probing says that a message is in flight in Probe.
+	// Probing is set while a message is in flight in Probe.
 	Probing bool
-	// Fetching says that the entries from Next on are being read from storage for the follower.
+	// Fetching is set while the entries from Next on are being read from storage.
 	Fetching bool
-	// Ask says that a message without entries is owed, to find out whether those in flight were lost.
+	// Ask is set if an empty message should be sent, to find out whether those in flight were lost.
 	Ask bool
-	// Active says that the follower was heard from since the last check of the quorum (thesis §6.2), and WasActive
-	// that it had been before that.
+	// Active is set if the follower was heard from since the last quorum check (thesis §6.2). WasActive is its value at
+	// that check.
 	Active, WasActive bool
 
-	askedAtMatch uint64 // Match when Ask was considered last
+	askedAtMatch uint64 // Match at the last call of Heard
 }
 
-// New returns the progress of a follower at the start of a term: nothing known, next to be sent is the
-// entry after last.
+// New returns a follower's progress at the start of a term: Match is zero, and Next is last+1.
 func New(last uint64, messagesMax, bytesMax int) Progress {
 	return Progress{Next: last + 1, State: Probe, Window: NewWindow(messagesMax, bytesMax)}
 }
 
-// Sent records a message with entries up to last, bytes large, or one without entries when last < Next.
+// Sent records a message of the given size with entries up to last. If last < Next, the message is empty.
 func (p *Progress) Sent(last uint64, bytes int) {
 	switch p.State {
 	case Probe:
@@ -71,8 +70,8 @@ func (p *Progress) CanSend() bool {
 	}
 }
 
-// Accepted takes an acknowledgement up to match and reports whether Match rose. A stale one changes nothing
-// but the window.
+// Accepted handles an acknowledgement up to match and reports whether Match increased. A stale one affects only the
+// window.
 func (p *Progress) Accepted(match uint64) bool {
 	rose := match > p.Match
 	if rose {
@@ -84,16 +83,15 @@ func (p *Progress) Accepted(match uint64) bool {
 	}
 	p.Next = max(p.Next, p.Match+1)
 	if p.Next != next {
-		p.Fetching = false // what is being read is no longer what comes next
+		p.Fetching = false // the fetch in progress is obsolete
 	}
 	p.Window.FreeUpto(p.Match)
 	p.check()
 	return rose
 }
 
-// Rejected takes the refusal of a message whose previous entry was at rejected, with a hint of where the
-// logs may agree, and reports whether it was news: a stale refusal, of a message sent before what is known
-// now, changes nothing.
+// Rejected handles the rejection of a message whose previous index was rejected. hint is where the logs may match. It
+// reports false, and changes nothing, if the rejection is stale.
 func (p *Progress) Rejected(rejected, hint uint64) bool {
 	switch p.State {
 	case Replicate:
@@ -113,10 +111,9 @@ func (p *Progress) Rejected(rejected, hint uint64) bool {
 	return true
 }
 
-// Heard takes any sign of life that is not an acknowledgement, such as the reply to a heartbeat. When nothing was
-// acknowledged since the last sign although messages are in flight, the follower is asked with a message without
-// entries, so that a probe, or a window whose messages were all lost, cannot wedge. Its answer waits for the same disk
-// as theirs: a follower that is only slow is not sent entries twice.
+// Heard handles a reply that is not an acknowledgement, such as a heartbeat reply. If messages are in flight but none
+// was acknowledged since the last call, it sets Ask, so that a lost probe or a lost window cannot stall replication.
+// The reply to the empty message waits for the same disk as the others, so a slow follower is not sent entries twice.
 func (p *Progress) Heard() {
 	p.Active = true
 	stuck := p.Match == p.askedAtMatch
@@ -136,19 +133,18 @@ func (p *Progress) CheckActive() bool {
 	return p.WasActive
 }
 
-// RecentlyActive reports whether the follower was heard from lately.
+// RecentlyActive reports whether the follower was heard from in the current or the previous quorum check interval.
 func (p *Progress) RecentlyActive() bool { return p.Active || p.WasActive }
 
-// BecomeSnapshot says that the follower needs entries that are no longer in the log: it gets none until it has a
-// snapshot.
+// BecomeSnapshot records that the follower needs compacted entries. It is sent no entries until it has a snapshot.
 func (p *Progress) BecomeSnapshot() {
 	p.becomeProbe(p.Match + 1)
 	p.State = Snapshot
 	p.check()
 }
 
-// Adapt widens or narrows an adaptive window after an acknowledgement: a follower that lags the fastest one, which has
-// reached fastest, is allowed more in flight; one that keeps pace is led towards larger batches.
+// Adapt resizes an adaptive window after an acknowledgement. fastest is the highest match index of any follower. The
+// window grows if this follower lags behind that, and otherwise shrinks to produce larger batches.
 func (p *Progress) Adapt(fastest uint64) {
 	if p.Match < fastest {
 		p.Window.Widen()
@@ -157,8 +153,8 @@ func (p *Progress) Adapt(fastest uint64) {
 	}
 }
 
-// FallBack forgets what is in flight and begins again after Match. A probe looks for a match, and is repeated where it
-// was: the start of the log would be the worst guess.
+// FallBack discards the messages in flight and restarts after Match. In Probe it repeats the probe at the same index,
+// because the start of the log would be the worst guess.
 func (p *Progress) FallBack() {
 	next := p.Match + 1
 	if p.State == Probe {

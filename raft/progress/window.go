@@ -2,15 +2,15 @@ package progress
 
 import "github.com/raftmark/raftmark/internal/invariant"
 
-// Window bounds the messages in flight to one follower, in messages and in bytes. One message always fits,
-// however large. The zero value has no room; see [NewWindow].
+// Window limits the messages in flight to one follower, by count and by bytes. One message always fits, however large.
+// Create it with [NewWindow].
 type Window struct {
 	messagesMax int
-	limit       int // of messages now: messagesMax, or adaptive between floor and it
+	limit       int // current message limit: messagesMax, or between floor and messagesMax if adaptive
 	floor       int
 	bytesMax    int
 	bytes       int
-	ring        []flight // capacity messagesMax, grown by need
+	ring        []flight // grows on demand up to messagesMax
 	start, n    int
 }
 
@@ -26,10 +26,10 @@ func NewWindow(messagesMax, bytesMax int) Window {
 	return Window{messagesMax: messagesMax, limit: messagesMax, floor: messagesMax, bytesMax: bytesMax}
 }
 
-// adaptiveFloor is the least that an adaptive window narrows to, in messages.
+// adaptiveFloor is the minimum limit of an adaptive window, in messages.
 const adaptiveFloor = 4
 
-// MakeAdaptive lets the limit of messages move between a floor and the maximum, by Widen and Narrow.
+// MakeAdaptive lets Widen and Narrow vary the message limit between adaptiveFloor and the maximum.
 func (w *Window) MakeAdaptive() {
 	w.floor = min(adaptiveFloor, w.messagesMax)
 	w.limit = w.floor
@@ -38,7 +38,7 @@ func (w *Window) MakeAdaptive() {
 // Widen doubles the limit of an adaptive window.
 func (w *Window) Widen() { w.limit += min(w.limit, w.messagesMax-w.limit) }
 
-// Narrow takes the limit of an adaptive window down to its floor.
+// Narrow resets the limit of an adaptive window to its minimum.
 func (w *Window) Narrow() { w.limit = w.floor }
 
 func (w *Window) shrink() { w.limit = max(w.limit-1, w.floor) }

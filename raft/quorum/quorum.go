@@ -8,8 +8,8 @@ import (
 // Size returns how many of n voters are a majority.
 func Size(n int) int { return n/2 + 1 }
 
-// Committed returns the largest position that a majority of the voters has reached; positions holds one
-// value a voter and is reordered. Without voters it returns the largest uint64.
+// Committed returns the highest position that a majority of the voters has reached. It reorders positions, which has
+// one value per voter. Without voters it returns math.MaxUint64.
 func Committed(positions []uint64) uint64 {
 	if len(positions) == 0 {
 		return math.MaxUint64
@@ -21,7 +21,7 @@ func Committed(positions []uint64) uint64 {
 // Result is the state of a vote.
 type Result uint8
 
-// The results: a vote is Pending while the voters who did not answer can still decide it.
+// The results. A vote is Pending while the outstanding replies can still decide it.
 const (
 	Pending Result = iota
 	Won
@@ -31,8 +31,8 @@ const (
 // String returns the result's name.
 func (r Result) String() string { return [...]string{"pending", "won", "lost"}[r] }
 
-// Tally returns the state of a vote among voters, of whom granted said yes and rejected no.
-// It needs granted+rejected <= voters.
+// Tally returns the state of a vote, given the number of grants, rejections and voters. It requires granted+rejected <=
+// voters.
 func Tally(granted, rejected, voters int) Result {
 	switch need := Size(voters); {
 	case voters == 0 || granted >= need:
@@ -44,8 +44,7 @@ func Tally(granted, rejected, voters int) Result {
 	}
 }
 
-// Joint combines the votes of the two halves of a joint configuration: won when both are, lost as soon as
-// one is.
+// Joint combines the results of the two halves of a joint configuration: Won if both are won, Lost if either is lost.
 func Joint(old, next Result) Result {
 	switch {
 	case old == Lost || next == Lost:

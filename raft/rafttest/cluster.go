@@ -12,32 +12,32 @@ import (
 	"github.com/raftmark/raftmark/raft/chronicle"
 )
 
-// nodesMax bounds the nodes of a cluster, those that join it included.
+// nodesMax is the maximum number of nodes, including joining ones.
 const nodesMax = 9
 
-// Options say how a cluster begins.
+// Options configure a new cluster.
 type Options struct {
-	// Nodes is the number of servers that the cluster begins with, all voters, named 1 to Nodes. Default 3.
+	// Nodes is the number of initial voters, with IDs 1 to Nodes. Default 3.
 	Nodes int
-	// Joining is the number of servers beside them, with the names that follow, which know nothing of the cluster and
-	// wait to be added. Default 0.
+	// Joining is the number of additional servers, with the following IDs, that have no configuration and wait to be
+	// added. Default 0.
 	Joining int
-	// Config is the configuration of all; ID, Voters and Incarnation are set for each. By default elections time out
-	// after 10 to 20 ticks, and heartbeats are 3 ticks apart.
+	// Config applies to all nodes, except for ID, Voters and Incarnation. By default, the election timeout is 10 to 20
+	// ticks and the heartbeat interval is 3 ticks.
 	Config raft.Config
-	// Disks are what servers have on disk at the start; those that are not named have nothing.
+	// Disks holds the initial disk contents. Other servers start with empty disks.
 	Disks map[raft.NodeID]Disk
-	// Trace, when not nil, is called with each thing that happens, as one line of text.
+	// Trace, if not nil, is called with one line of text per event.
 	Trace func(line string)
-	// Chronicle, when not nil, keeps who was what when and which message arrived when, for a diagram.
+	// Chronicle, if not nil, records role changes and messages for a diagram.
 	Chronicle *chronicle.Recorder
 }
 
 // Disk is what a server has on disk at the start of a test.
 type Disk struct {
 	HardState raft.HardState
-	// Terms are those of the entries from index 1 on. All entries are commands with their index as data, but for
-	// those that Configurations names.
+	// Terms holds the term of each entry, from index 1. Entries that are not in Configurations are commands with their
+	// index as data.
 	Terms          []raft.Term
 	Configurations map[raft.Index]raft.Configuration
 }
@@ -61,7 +61,7 @@ func (o Options) WithDefaults() Options {
 	return o
 }
 
-// Validate returns all faults of options whose defaults are set.
+// Validate returns all validation errors. Call it on the result of WithDefaults.
 func (o Options) Validate() error {
 	var f valid.Faults
 	all := o.Nodes + o.Joining
@@ -73,17 +73,16 @@ func (o Options) Validate() error {
 	return f.Err()
 }
 
-// Checker watches a cluster for breaches of what must always hold.
+// Checker checks a cluster for invariant violations.
 type Checker = simworld.Checker
 
-// Cluster is a number of nodes, the network between them and the checker that watches. It is not safe for
-// concurrent use.
+// Cluster is a set of nodes, their network and a checker. It is not safe for concurrent use.
 type Cluster struct {
 	world     *simworld.World
 	nodes     []*Node
 	net       network
 	events    *chronicle.Recorder
-	tokens    uint64 // of the last read
+	tokens    uint64 // token of the last read
 	safeReads int
 }
 
@@ -114,7 +113,7 @@ func New(o Options) (*Cluster, error) {
 	return c, nil
 }
 
-// Err returns the first breach of what must always hold.
+// Err returns the first invariant violation.
 func (c *Cluster) Err() error {
 	if v := c.world.Check.Violation; v != nil {
 		return v
@@ -122,10 +121,10 @@ func (c *Cluster) Err() error {
 	return nil
 }
 
-// Node returns a node by its name.
+// Node returns the node with the given ID.
 func (c *Cluster) Node(id raft.NodeID) *Node { return c.nodes[id-1] }
 
-// Nodes returns all nodes, by name.
+// Nodes returns all nodes, sorted by ID.
 func (c *Cluster) Nodes() []*Node { return c.nodes }
 
 // Leader returns the leader of the newest term, or nil.
@@ -136,10 +135,10 @@ func (c *Cluster) Leader() *Node {
 	return nil
 }
 
-// Committed returns how far the cluster has committed, as far as any node ever knew.
+// Committed returns the highest commit index that any node has reached.
 func (c *Cluster) Committed() raft.Index { return c.world.Check.Committed() }
 
-// Configuration returns the latest configuration that is committed, as far as any node ever knew.
+// Configuration returns the latest configuration that any node has committed.
 func (c *Cluster) Configuration() raft.Configuration {
 	return c.world.Check.Configuration().Configuration
 }

@@ -8,8 +8,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// describeNode writes a node's state and log in one line. The log is the terms of its entries, with a c at
-// configurations, after the entry that it begins after, in brackets, when something was compacted.
+// describeNode formats a node's state and log as one line. The log is shown as the terms of its entries, with "c"
+// marking configurations. The last compacted entry, if any, comes first, in brackets.
 func describeNode(n *Node) string {
 	var b strings.Builder
 	disk, log := &n.server.Disk, &n.server.Log
@@ -54,7 +54,7 @@ func describeNode(n *Node) string {
 	return b.String()
 }
 
-// describePeers writes what a leader knows of its followers.
+// describePeers formats a leader's progress for each follower.
 func describePeers(n *Node) []string {
 	if !n.Up() || n.Core().Role() != raft.Leader {
 		return nil

@@ -5,7 +5,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// Tick advances a node's time by one tick. A node that is down has no time.
+// Tick advances a node's time by one tick, unless the node is down.
 func (c *Cluster) Tick(id raft.NodeID) {
 	if n := c.Node(id); n.Up() {
 		n.Core().Tick()
@@ -29,8 +29,8 @@ func (c *Cluster) Timeout(id raft.NodeID) {
 	}
 }
 
-// Persist makes the oldest count writes of a node durable and sends what waited for them. The core hears of
-// it at the next Report.
+// Persist makes a node's oldest count writes durable and sends the messages that waited for them. The core learns of it
+// at the next Report.
 func (c *Cluster) Persist(id raft.NodeID, count int) {
 	n := c.Node(id)
 	for range min(count, n.Writes()) {
@@ -50,13 +50,13 @@ func (c *Cluster) Report(id raft.NodeID) {
 	}
 }
 
-// Sync is Persist of all writes, and Report.
+// Sync persists all of a node's writes and reports them.
 func (c *Cluster) Sync(id raft.NodeID) {
 	c.Persist(id, c.Node(id).Writes())
 	c.Report(id)
 }
 
-// Apply pays a node's oldest debt of entries to apply.
+// Apply processes a node's oldest pending apply.
 func (c *Cluster) Apply(id raft.NodeID) {
 	n := c.Node(id)
 	if n.Applies() == 0 {
@@ -71,7 +71,7 @@ func (c *Cluster) Apply(id raft.NodeID) {
 	c.after(n)
 }
 
-// Fetch pays a node's oldest debt of entries for a follower, with err when it is not nil.
+// Fetch completes a node's oldest pending fetch, or fails it if err is not nil.
 func (c *Cluster) Fetch(id raft.NodeID, err error) {
 	n := c.Node(id)
 	if len(n.fetches) == 0 {
@@ -80,7 +80,7 @@ func (c *Cluster) Fetch(id raft.NodeID, err error) {
 	f := simworld.Pop(&n.fetches)
 	var span raft.Span
 	if err == nil {
-		// A compaction may have overtaken the debt.
+		// The entries may have been compacted since the request.
 		log := &n.server.Disk.Log
 		if span, err = log.Read(f.After, f.Upto, f.BytesMax); err != nil && f.After >= log.First.Index {
 			c.world.Check.Breach(simworld.RuleCore, "node %d: %v", id, err)
@@ -95,7 +95,7 @@ func (c *Cluster) Fetch(id raft.NodeID, err error) {
 	c.after(n)
 }
 
-// Hold puts off a node's Ready, as a driver does that takes several messages at once, until Release.
+// Hold defers a node's Ready until Release, like a driver that batches messages.
 func (c *Cluster) Hold(id raft.NodeID) { c.Node(id).held = c.Node(id).Up() }
 
 // Release ends Hold.
@@ -106,9 +106,8 @@ func (c *Cluster) Release(id raft.NodeID) {
 	n.server.Merged = false
 }
 
-// Crash stops a node. Of its writes the oldest kept become durable, without what waited for them being sent;
-// the others are lost. Its state machine comes back with applied, or less when that is less, but never with less than
-// it had made durable.
+// Crash stops a node. Its oldest kept writes become durable, but the messages that waited for them are not sent. Later
+// writes are lost. The state machine reverts to at most applied, but never below its durable index.
 func (c *Cluster) Crash(id raft.NodeID, kept int, applied raft.Index) {
 	n := c.Node(id)
 	if !n.Up() {
@@ -116,12 +115,12 @@ func (c *Cluster) Crash(id raft.NodeID, kept int, applied raft.Index) {
 	}
 	s := &n.server
 	applied = min(applied, s.Applied, s.Disk.Log.LastIndex())
-	s.Durable = c.world.Check.SumsAt(max(s.Durable.Index, applied)) // it was on a disk
+	s.Durable = c.world.Check.SumsAt(max(s.Durable.Index, applied)) // this state reached the disk
 	c.world.Crash(s, kept)
 	n.fetches, n.reading, n.storing, n.discard, n.held = nil, nil, nil, nil, false
 }
 
-// Restart starts a node that is down from its disk, after what a crash left unfinished of an install was finished.
+// Restart starts a stopped node from its disk, after completing any interrupted snapshot installation.
 func (c *Cluster) Restart(id raft.NodeID) {
 	n := c.Node(id)
 	if n.Up() {
@@ -136,8 +135,8 @@ func (c *Cluster) Restart(id raft.NodeID) {
 	c.after(n)
 }
 
-// Wipe takes the disk of a node that is down away. It may come back with its name, as it should not: what it promised
-// before is void, and the checker no longer holds it to that.
+// Wipe erases the disk of a stopped node. The node may then restart with its old ID, which Raft forbids, and the
+// checker disregards its earlier promises.
 func (c *Cluster) Wipe(id raft.NodeID) {
 	n := c.Node(id)
 	if n.Up() {
@@ -149,8 +148,8 @@ func (c *Cluster) Wipe(id raft.NodeID) {
 	c.tracef("%d  loses its disk", id)
 }
 
-// Lose cuts the log on the disk of a node that is down to an index, which the node knows when it starts again: see
-// raft.HardState.Recover. The state machine must not hold more.
+// Lose truncates the stored log of a stopped node to upto. The node detects the loss at restart: see
+// raft.HardState.Recover. The state machine must not be ahead of upto.
 func (c *Cluster) Lose(id raft.NodeID, upto raft.Index) {
 	n := c.Node(id)
 	log := &n.server.Disk.Log

@@ -8,17 +8,17 @@ import (
 	"github.com/raftmark/raftmark/raft/chronicle"
 )
 
-// packetsMax bounds the messages under way; beyond it the oldest is lost.
+// packetsMax limits the messages in flight. Beyond it, the oldest is dropped.
 const packetsMax = 1 << 12
 
-// packet is a message under way.
+// packet is a message in flight.
 type packet struct {
 	message raft.Message
-	sum     uint64 // of what it shares, when it was sent
-	id      int    // in the chronicle
+	sum     uint64 // checksum of the shared data at send time
+	id      int    // ID in the chronicle
 }
 
-// network holds the messages under way, oldest first, and the links that are cut.
+// network holds the messages in flight, oldest first, and the links that are cut.
 type network struct {
 	packets []packet
 	cut     map[link]bool
@@ -46,23 +46,23 @@ func (n *network) take(i int) packet {
 	return p
 }
 
-// Packets returns how many messages are under way.
+// Packets returns the number of messages in flight.
 func (c *Cluster) Packets() int { return len(c.net.packets) }
 
-// Packet returns the i-th message under way; 0 is the oldest.
+// Packet returns the i-th message in flight; 0 is the oldest.
 func (c *Cluster) Packet(i int) raft.Message { return c.net.packets[i].message }
 
-// Deliver gives the i-th message under way to its receiver. A receiver that is down loses it.
+// Deliver delivers the i-th message in flight. The message is lost if its receiver is down.
 func (c *Cluster) Deliver(i int) { c.receive(c.net.take(i)) }
 
-// Duplicate gives a copy of the i-th message under way to its receiver; it stays under way.
+// Duplicate delivers a copy of the i-th message in flight. The original stays in flight.
 func (c *Cluster) Duplicate(i int) {
 	p := c.net.packets[i]
 	p.id = c.events.Copy(p.id)
 	c.receive(p)
 }
 
-// Drop loses the i-th message under way.
+// Drop drops the i-th message in flight.
 func (c *Cluster) Drop(i int) {
 	p := c.net.take(i)
 	c.events.Row(fmt.Sprintf("%d → %d  %s lost", p.message.From, p.message.To, simworld.Describe(&p.message)), false)
@@ -70,7 +70,7 @@ func (c *Cluster) Drop(i int) {
 	c.tracef("%d → %d  %s lost", p.message.From, p.message.To, simworld.Describe(&p.message))
 }
 
-// Cut loses from now on what from sends to to, and what is already under way between them.
+// Cut drops all messages on one direction of a link, including those in flight.
 func (c *Cluster) Cut(from, to raft.NodeID) {
 	c.net.cut[link{from, to}] = true
 	kept := c.net.packets[:0]
@@ -84,10 +84,10 @@ func (c *Cluster) Cut(from, to raft.NodeID) {
 	c.net.packets = kept
 }
 
-// Heal joins a link that was cut.
+// Heal restores a link that was cut.
 func (c *Cluster) Heal(from, to raft.NodeID) { delete(c.net.cut, link{from, to}) }
 
-// HealAll joins all links.
+// HealAll restores all links.
 func (c *Cluster) HealAll() { clear(c.net.cut) }
 
 func (c *Cluster) receive(p packet) {

@@ -7,23 +7,23 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// Node is one server, and what it owes that nobody has paid yet.
+// Node is one server and its pending work.
 type Node struct {
 	server    simworld.Node
-	cfg       raft.Config // of the next start
+	cfg       raft.Config // used at the next start
 	starts    uint64
-	campaigns int // requests for votes and pre-votes that it sent
+	campaigns int // vote and pre-vote requests sent
 
 	persisted raft.WriteID
 	reported  raft.WriteID
 	fetches   []raft.Fetch
 	reading   []raft.ReadChunk
 	storing   []raft.StoreChunk
-	discard   *simworld.Received // to be discarded: it is installed
+	discard   *simworld.Received // installed snapshot to discard
 	held      bool
 }
 
-// newNode adds a node that is down, with what the options say on its disk.
+// newNode adds a stopped node with the disk contents given in o.
 func (c *Cluster) newNode(id raft.NodeID, o Options, voters []raft.NodeID) error {
 	cfg := o.Config
 	cfg.ID = id
@@ -47,7 +47,7 @@ func (c *Cluster) newNode(id raft.NodeID, o Options, voters []raft.NodeID) error
 	return nil
 }
 
-// ID returns the node's name.
+// ID returns the node's ID.
 func (n *Node) ID() raft.NodeID { return n.server.ID }
 
 // Up reports whether the node runs.
@@ -56,13 +56,13 @@ func (n *Node) Up() bool { return n.server.Up() }
 // Core returns the node's core, nil while it is down.
 func (n *Node) Core() *raft.Core { return n.server.Core }
 
-// Writes returns how many writes were handed over and are not durable.
+// Writes returns the number of pending writes.
 func (n *Node) Writes() int { return len(n.server.Disk.Writes) }
 
 // Unreported reports whether a write is durable and the core does not know it yet.
 func (n *Node) Unreported() bool { return n.Up() && n.persisted > n.reported }
 
-// Applies returns how many debts of entries to apply can be paid now.
+// Applies returns the number of pending applies that can be processed now.
 func (n *Node) Applies() int {
 	jobs, count := n.server.Jobs, 0
 	for count < len(jobs) && jobs[count].Restore == nil {
@@ -71,15 +71,15 @@ func (n *Node) Applies() int {
 	return count
 }
 
-// Fetches, ChunksToRead and ChunksToStore return how many of these debts are unpaid.
+// Fetches, ChunksToRead and ChunksToStore return the number of pending requests of each kind.
 func (n *Node) Fetches() int       { return len(n.fetches) }
 func (n *Node) ChunksToRead() int  { return len(n.reading) }
 func (n *Node) ChunksToStore() int { return len(n.storing) }
 
-// Installs reports whether the next step of an install can be done.
+// Installs reports whether the next step of a snapshot installation can run.
 func (n *Node) Installs() bool { return n.discard != nil || n.server.CanRestore() }
 
-// Held reports whether Ready is put off.
+// Held reports whether Ready is deferred.
 func (n *Node) Held() bool { return n.held }
 
 // Applied returns the last index that the state machine holds.
@@ -91,10 +91,10 @@ func (n *Node) Durable() raft.EntryID { return n.server.Disk.Log.Last() }
 // HardState returns the durable hard state.
 func (n *Node) HardState() raft.HardState { return n.server.Disk.Hard }
 
-// First returns the entry that the log begins after.
+// First returns the last compacted entry.
 func (n *Node) First() raft.EntryID { return n.server.Log.First }
 
-// Entries returns the log after First that the node has handed over, durable or not. It must not be written to.
+// Entries returns the entries after First that the core has asked to store, durable or not. Do not modify them.
 func (n *Node) Entries() []raft.Entry { return n.server.Log.Entries }
 
 // start boots a node from its disk.

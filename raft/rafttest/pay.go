@@ -5,10 +5,10 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// settleRoundsMax is more rounds than any exchange of messages that ends by itself takes.
+// settleRoundsMax exceeds the number of rounds in any message exchange that terminates.
 const settleRoundsMax = 10_000
 
-// after takes what a core owes after a call, and has the checker look at it.
+// after collects a core's pending work after a call, and runs the checker.
 func (c *Cluster) after(n *Node) {
 	if !n.Up() || n.held {
 		return
@@ -37,7 +37,7 @@ func (c *Cluster) recordLog(n *Node) {
 	}
 }
 
-// take books the debts of one Ready. Those that a driver may pay later wait until a test does.
+// take processes one Ready. Work that a driver may defer is queued until the test requests it.
 func (c *Cluster) take(n *Node) {
 	s := &n.server
 	r := &s.Ready
@@ -48,7 +48,7 @@ func (c *Cluster) take(n *Node) {
 	c.takeReads(s, r.Reads)
 }
 
-// send takes a message that leaves a node.
+// send queues an outgoing message.
 func (c *Cluster) send(from *simworld.Node, m *raft.Message) {
 	if m.Kind == raft.MsgPreVote || m.Kind == raft.MsgVote {
 		c.Node(from.ID).campaigns++
@@ -90,7 +90,7 @@ func (c *Cluster) settleOnce() bool {
 	return busy
 }
 
-// settleNode pays the debts of a node that are neither messages nor writes.
+// settleNode processes a node's pending work other than messages and writes.
 func (c *Cluster) settleNode(n *Node) (busy bool) {
 	for _, debt := range []struct {
 		owed func() bool

@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// Propose gives commands to a node and returns how many it took.
+// Propose proposes commands on a node and returns how many it accepted.
 func (c *Cluster) Propose(id raft.NodeID, commands ...string) int {
 	n := c.Node(id)
 	if !n.Up() {
@@ -40,7 +40,7 @@ func (c *Cluster) Change(id raft.NodeID, changes ...raft.Change) error {
 	return err
 }
 
-// Transfer asks a node to hand leadership to another one; None is the one that is best prepared.
+// Transfer asks a node to transfer leadership. If to is None, the node picks the target.
 func (c *Cluster) Transfer(id, to raft.NodeID) error {
 	n := c.Node(id)
 	if !n.Up() {
@@ -56,7 +56,7 @@ func (c *Cluster) Transfer(id, to raft.NodeID) error {
 	return err
 }
 
-// Read asks a node for an index to read at, and returns the token that the answer will name.
+// Read requests a read index from a node, and returns the token of the request.
 func (c *Cluster) Read(id raft.NodeID) uint64 {
 	n := c.Node(id)
 	if !n.Up() {
@@ -73,14 +73,14 @@ func (c *Cluster) Read(id raft.NodeID) uint64 {
 // SafeReads returns how many reads were answered with an index.
 func (c *Cluster) SafeReads() int { return c.safeReads }
 
-// SetClock tells a node's core the time.
+// SetClock sets a node's clock.
 func (c *Cluster) SetClock(id raft.NodeID, nanos int64) {
 	if n := c.Node(id); n.Up() {
 		n.Core().SetClock(nanos)
 	}
 }
 
-// StepDown has a leader step down, as a driver does whose disk hangs.
+// StepDown makes a leader step down, as a driver does on a disk stall.
 func (c *Cluster) StepDown(id raft.NodeID) {
 	if n := c.Node(id); n.Up() {
 		n.Core().StepDown()
@@ -97,7 +97,7 @@ func (c *Cluster) Disconnected(id, from raft.NodeID) {
 	}
 }
 
-// takeReads takes the answers of a Ready.
+// takeReads checks and traces the read results of a Ready.
 func (c *Cluster) takeReads(s *simworld.Node, reads []raft.Read) {
 	for _, r := range reads {
 		c.world.Check.Answered(s, &r)

@@ -14,47 +14,46 @@ import (
 // Script runs a cluster from text. A file is a list of directives:
 //
 //	cluster [nodes=3] [joining=0] [LIMIT=n ...]
-//	                       begin; input lines say what is on disk: "1: term=4 vote=2 commit=1 log=1,1c(1 2 +3),4"
-//	do [quiet]             do what the input lines say, and print what happens
-//	status                 print all nodes, and what a leader knows of its followers
-//	packets                print what is under way
-//	check-invariants       print the first breach of what must always hold
+//	                       start; input lines give disk contents: "1: term=4 vote=2 commit=1 log=1,1c(1 2 +3),4"
+//	do [quiet]             run the commands in the input, and print the trace
+//	status                 print all nodes, and the leader's progress for each follower
+//	packets                print the messages in flight
+//	check-invariants       print the first invariant violation
 //
-// and these are the lines of do, where N is a node, or "all":
+// The commands of do follow, where N is a node ID or "all":
 //
-//	timeout N              let N's election timeout pass
-//	tick N [count]         let time pass
-//	clock N nanos          tell N what its clock shows
+//	timeout N              expire N's election timeout
+//	tick N [count]         advance N's time by count ticks
+//	clock N nanos          set N's clock
 //	propose N WORD ...     propose commands
 //	change N CHANGE ...    change the configuration: add=4 promote=4 demote=2 remove=2 priority=2:5
-//	transfer N [M]         hand leadership over, to M
-//	read N                 ask for an index to read at
-//	step-down N            have a leader step down
-//	disconnected N M       tell a node that its connections to another broke
-//	deliver [FILTER]       deliver what is under way now, oldest first
-//	duplicate [FILTER]     deliver copies of it
-//	drop [FILTER]          lose it
-//	sync N [count]         make the oldest writes durable, or all
-//	crash N [count]        stop N; of its writes the oldest count become durable, or none
+//	transfer N [M]         transfer leadership, optionally to M
+//	read N                 request a read index
+//	step-down N            make a leader step down
+//	disconnected N M       tell N that its connections to M broke
+//	deliver [FILTER]       deliver the messages in flight, oldest first
+//	duplicate [FILTER]     deliver copies of them
+//	drop [FILTER]          drop them
+//	sync N [count]         make the oldest count writes durable (default all)
+//	crash N [count]        stop N; its oldest count writes become durable (default none)
 //	restart N              start N from its disk
-//	wipe N                 empty the disk of N, which is down
-//	lose N index           cut the log on the disk of N, which is down, to an index; N will know
+//	wipe N                 erase the disk of N, which must be down
+//	lose N index           truncate the stored log of N, which must be down; N detects the loss
 //	cut A>B | cut N        cut one direction of a link, or all links of N
-//	heal [A>B | N]         join a link, all links of N, or all
-//	hold N, release N      put off N's Ready
-//	fetch N [error]        read the entries that N wants from its disk, or fail to
-//	compact N [index]      forget N's log up to an index, or up to what is applied
-//	chunk N [error]        read the part of a snapshot that N wants to send, or fail to
-//	store N [error]        store the parts of a snapshot that N got, or fail to
-//	install N [1]          restore N's state machine, and discard the snapshot; or only the first of these
-//	settle                 deliver, sync and pay all other debts until nothing is left to do
-//	pass count             let time pass for all, so many ticks, and settle after each
+//	heal [A>B | N]         restore a link, all links of N, or all links
+//	hold N, release N      defer or resume N's Ready
+//	fetch N [error]        complete or fail N's oldest fetch
+//	compact N [index]      compact N's log up to index (default the applied index)
+//	chunk N [error]        complete or fail N's oldest snapshot chunk read
+//	store N [error]        complete or fail N's pending snapshot chunk stores
+//	install N [1]          restore N's state machine and discard the snapshot; with 1, run only one step
+//	settle                 deliver, sync and process all other pending work until none is left
+//	pass count             tick all nodes count times, and settle after each tick
 //
 // A FILTER is any of A>B, A>, >B, the kind of a message, and "oldest" or "newest" for one message only.
-// Committed entries are applied at once. What a status line says of a log is explained at describeNode.
+// Committed entries are applied at once. See describeNode for the log format in status lines.
 type Script struct {
-	// Chronicle, when not nil, keeps what happens, for a diagram: a row for each line of do, and for each message that
-	// arrives.
+	// Chronicle, if not nil, records the run for a diagram, with one row per line of do and per delivered message.
 	Chronicle *chronicle.Recorder
 
 	cluster *Cluster
@@ -172,8 +171,7 @@ func (s *Script) nodeCommand(command string, args []string) error {
 	return nil
 }
 
-// packets calls do for the packets that are under way now and match the filter; do removes its packet, or
-// keeps it.
+// packets calls do for each packet in flight that matches the filter. Unless keeps is set, do removes its packet.
 func (s *Script) packets(args []string, do func(int), keeps bool) error {
 	f, err := newFilter(args)
 	if err != nil {

@@ -68,7 +68,7 @@ func (d *Disk) parseLog(value string) error {
 	return nil
 }
 
-// parseConfiguration reads what [raft.Configuration.String] writes, with > for the arrow: "1 2 +4" or "1 2 3 > 1 4 5".
+// parseConfiguration parses the format of [raft.Configuration.String], with > as the arrow: "1 2 +4", "1 2 3 > 1 4 5".
 func parseConfiguration(text string) (raft.Configuration, error) {
 	var c raft.Configuration
 	old, next, joint := strings.Cut(text, ">")
@@ -104,7 +104,7 @@ func parseConfiguration(text string) (raft.Configuration, error) {
 	return c, c.Validate()
 }
 
-// splitOutside cuts text at a separator where that is not in parentheses, and drops what is empty.
+// splitOutside splits text at each separator outside parentheses, and drops empty fields.
 func splitOutside(text string, separator rune) []string {
 	depth := 0
 	return strings.FieldsFunc(text, func(r rune) bool {

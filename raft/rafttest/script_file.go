@@ -8,8 +8,8 @@ import (
 	"strings"
 )
 
-// RunScript runs a whole file of raft/testdata: directives with their input, a line of four dashes, and what was once
-// printed, which is not looked at. It returns the first breach of what must always hold.
+// RunScript runs a file in the format of raft/testdata: each directive has its input, a line of four dashes, and the
+// expected output, which is ignored. It returns the first invariant violation.
 func RunScript(s *Script, r io.Reader) error {
 	lines := bufio.NewScanner(r)
 	var directive, input []string

@@ -51,7 +51,7 @@ func (s *Script) onNode(id raft.NodeID, command string, args []string) error {
 	return nil
 }
 
-// askNode runs a command that asks a node for something, or pays a debt that can fail.
+// askNode runs a command that sends a request to a node, or that completes pending work and can fail.
 func (s *Script) askNode(id raft.NodeID, command string, args []string) error {
 	c, n := s.cluster, s.cluster.Node(id)
 	switch command {
@@ -60,11 +60,11 @@ func (s *Script) askNode(id raft.NodeID, command string, args []string) error {
 	case "change":
 		changes, err := parseChanges(args)
 		if err == nil {
-			_ = c.Change(id, changes...) // the refusal is in the trace
+			_ = c.Change(id, changes...) // the error is in the trace
 		}
 		return err
 	case "transfer":
-		_ = c.Transfer(id, raft.NodeID(count(args, 0))) // so is this one
+		_ = c.Transfer(id, raft.NodeID(count(args, 0))) // the error is in the trace
 	case "read":
 		c.Read(id)
 	case "clock":
@@ -87,7 +87,7 @@ func (s *Script) askNode(id raft.NodeID, command string, args []string) error {
 	return nil
 }
 
-// count returns the number that the arguments begin with, or another one.
+// count returns the first argument if it is a number, or else otherwise.
 func count(args []string, otherwise int) int {
 	if len(args) > 0 {
 		if n, err := strconv.Atoi(args[0]); err == nil {
@@ -106,8 +106,7 @@ func failure(args []string) error {
 	return nil
 }
 
-// set changes a setting of a node for its next start: an option of the cluster, or voters=2,3, whom it is told that the
-// cluster began with.
+// set changes a node's setting for its next start: a cluster option, or its initial voters, as in voters=2,3.
 func (n *Node) set(arg string) error {
 	key, value, _ := strings.Cut(arg, "=")
 	if key != "voters" {

@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// begin starts a cluster, as the directive "cluster" says.
+// begin runs the "cluster" directive.
 func (s *Script) begin(args []string, input string) error {
 	o := Options{
 		Disks:     map[raft.NodeID]Disk{},
@@ -73,7 +73,7 @@ func setOption(o *Options, key, value string) error {
 	return nil
 }
 
-// filter chooses among the packets under way.
+// filter selects packets in flight.
 type filter struct {
 	from, to       raft.NodeID
 	kind           string
@@ -120,7 +120,7 @@ func (f filter) matches(m raft.Message) bool {
 		(f.kind == "" || f.kind == m.Kind.String())
 }
 
-// parseNode reads a node's name; nothing is None.
+// parseNode parses a node ID. The empty string is None.
 func parseNode(word string) (raft.NodeID, error) {
 	if word == "" {
 		return raft.None, nil
@@ -129,7 +129,7 @@ func parseNode(word string) (raft.NodeID, error) {
 	return raft.NodeID(n), err
 }
 
-// links calls do for the links that the arguments name: A>B, or N for all of N's.
+// links calls do for each link in the arguments: A>B, or N for all links of N.
 func (s *Script) links(args []string, do func(from, to raft.NodeID)) error {
 	if len(args) != 1 {
 		return fmt.Errorf("want one A>B or N, got %q", args)

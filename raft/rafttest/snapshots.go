@@ -5,8 +5,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// ReadChunk pays a node's oldest debt of a part of a snapshot, with err when it is not nil. The snapshot is made when
-// the first part is asked for and the one made before does not reach far enough.
+// ReadChunk completes a node's oldest pending chunk read, or fails it if err is not nil. A request for the first chunk
+// creates a new snapshot if the previous one is too old.
 func (c *Cluster) ReadChunk(id raft.NodeID, err error) {
 	n := c.Node(id)
 	if len(n.reading) == 0 {
@@ -16,7 +16,7 @@ func (c *Cluster) ReadChunk(id raft.NodeID, err error) {
 	c.after(n)
 }
 
-// StoreChunk pays a node's oldest debt of storing a part of a snapshot, with err when it is not nil.
+// StoreChunk completes a node's oldest pending chunk store, or fails it if err is not nil.
 func (c *Cluster) StoreChunk(id raft.NodeID, err error) {
 	n := c.Node(id)
 	if len(n.storing) == 0 {
@@ -27,8 +27,8 @@ func (c *Cluster) StoreChunk(id raft.NodeID, err error) {
 	c.after(n)
 }
 
-// Install does the next step of an install, once the log begins anew: the state machine is restored from the received
-// snapshot, and then that is discarded.
+// Install runs the next step of a snapshot installation after the log was reset: it first restores the state machine,
+// and then discards the received snapshot.
 func (c *Cluster) Install(id raft.NodeID) {
 	n := c.Node(id)
 	switch {
@@ -46,7 +46,7 @@ func (c *Cluster) Install(id raft.NodeID) {
 	}
 }
 
-// discardUnwanted has a received snapshot discarded that the core has no use for, because its log got there first.
+// discardUnwanted marks a received snapshot for removal if the commit index has already passed it.
 func (n *Node) discardUnwanted() {
 	jobs, got := n.server.Jobs, n.server.Store.Received
 	installing := len(jobs) > 0 && jobs[0].Restore != nil
@@ -55,8 +55,8 @@ func (n *Node) discardUnwanted() {
 	}
 }
 
-// Compact makes a node forget its log up to an index, after its state machine was made durable; 0 is all that is
-// applied. It returns whether there was anything to forget.
+// Compact persists a node's state machine and compacts its log up to index, or up to the applied index if index is 0.
+// It reports whether anything was compacted.
 func (c *Cluster) Compact(id raft.NodeID, index raft.Index) bool {
 	n := c.Node(id)
 	s := &n.server

@@ -9,34 +9,34 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// applyTask is what the machine is to do next, one of these.
+// applyTask is one task for the applier. Exactly one group of fields is set.
 type applyTask struct {
-	// A range to apply, and who waits for entries in it, in the order of their indexes.
+	// A range to apply, and the proposals that wait for its entries, in index order.
 	apply   raft.Apply
 	waiting []*Proposal
-	// Reads, to be served when readIndex has been applied.
+	// Reads to serve once readIndex is applied.
 	reads     []*Read
 	readIndex raft.Index
-	// A view to be taken.
+	// A request for a view.
 	view viewFunc
-	// A snapshot to be restored.
+	// A snapshot to restore.
 	install *install
 }
 
-// viewFunc takes a view of the machine, and the last entry in it; or an error. It is called exactly once, and must not
-// block.
+// viewFunc receives a view of the state machine and the last entry in it, or an error. It is called exactly once, and
+// must not block.
 type viewFunc func(view raft.View, last raft.EntryID, err error)
 
 // readBytesMax bounds one read of the log for applying or for a slow follower.
 const readBytesMax = 1 << 20
 
-// applier is the one goroutine that touches the machine.
+// applier is the only goroutine that calls the state machine.
 type applier struct {
 	*Replica
 	applied raft.EntryID
 	pace    compactionPace
-	reads   []applyTask // that wait for their index
-	results [][]byte    // to be used again
+	reads   []applyTask // waiting for their read index
+	results [][]byte    // reused buffer
 }
 
 // run applies committed entries in batches and completes their proposals in one pass each.
@@ -87,14 +87,14 @@ func (a *applier) view() (raft.View, error) {
 	return a.machine.Snapshot()
 }
 
-// handOverApply gives the applier a task. When the replica was stopped in the middle of this turn, the task ends here.
+// handOverApply queues a task for the applier. If the replica is stopping, it fails the task.
 func (r *Replica) handOverApply(t applyTask) {
 	if !r.applies.put(t) {
 		r.completeAll([]applyTask{t}, ErrUnknown)
 	}
 }
 
-// completeAll ends the proposals of tasks with err, and what waits beside them.
+// completeAll fails the proposals of tasks with err, and their reads and view requests with raft.ErrClosed.
 func (r *Replica) completeAll(tasks []applyTask, err error) {
 	for i := range tasks {
 		t := &tasks[i]
@@ -109,7 +109,7 @@ func (r *Replica) completeAll(tasks []applyTask, err error) {
 	}
 }
 
-// apply applies one range, reading what is no longer in memory.
+// apply applies one range, and reads entries that are no longer in memory from the log.
 func (a *applier) apply(t *applyTask) error {
 	span := t.apply.Span
 	for {
@@ -120,7 +120,7 @@ func (a *applier) apply(t *applyTask) error {
 			}
 			invariant.Check1(len(span.Entries) > 0, "nothing read after %v", span.Prev)
 		}
-		var wanted [][]byte // nil when nobody waits here, as on a follower: no replies are built
+		var wanted [][]byte // nil if no proposal waits, as on a follower: no replies are built
 		if len(t.waiting) > 0 {
 			a.results = append(a.results[:0], make([][]byte, len(span.Entries))...)
 			wanted = a.results
@@ -165,7 +165,7 @@ func (a *applier) answer(waiting []*Proposal, span raft.Span) []*Proposal {
 		invariant.Check2(span.Entries[i].Term == p.ID.Term, "proposal %v waits for an entry of term %d",
 			p.ID, span.Entries[i].Term)
 		p.Result = a.results[i]
-		id := p.ID // p is the caller's again when it is complete
+		id := p.ID // the caller owns p again after complete
 		p.complete(nil)
 		if a.tracer.samples(id.Index) {
 			a.tracer.answered(id, a.clock())

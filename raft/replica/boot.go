@@ -6,15 +6,15 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// booted is what a start finds.
+// booted is the state recovered at startup.
 type booted struct {
 	core    *raft.Core
-	applied raft.EntryID // by the machine
-	since   logSize      // of the log up to there
-	size    logMeter     // of all of it
+	applied raft.EntryID // last entry applied to the state machine
+	since   logSize      // size of the log up to applied
+	size    logMeter     // size of the whole log
 }
 
-// boot reads what is durable and makes a core of it, after it has finished what a crash left unfinished.
+// boot completes any interrupted snapshot installation, and creates a core from the durable state.
 func (r *Replica) boot(cfg raft.Config) (booted, error) {
 	state, err := r.log.Load()
 	if err != nil {
@@ -64,16 +64,16 @@ func (r *Replica) boot(cfg raft.Config) (booted, error) {
 	return booted{core: core, applied: s.appliedID, since: s.since, size: s.size}, err
 }
 
-// scan reads a log once, for all that a core is to know of it.
+// scan reads the log in one pass and collects the core's boot state.
 type scan struct {
 	state   raft.LogState
-	from    raft.Index // where the tail begins
+	from    raft.Index // the tail starts after this index
 	applied raft.Index
 
 	tail           raft.Span // (from, state.Last]
 	configurations []raft.ConfigurationAt
 	appliedID      raft.EntryID
-	since          logSize // of (state.First, applied]
+	since          logSize // size of (state.First, applied]
 	size           logMeter
 }
 

@@ -20,7 +20,7 @@ type catchUp struct {
 	term     raft.Term
 	needs    raft.Index // the follower needs the entries after this one
 	sending  bool       // the snapshot goroutine holds a view or a file for the follower
-	estimate uint64     // of the snapshot's size
+	estimate uint64     // estimated size of the snapshot
 	heardAt  time.Duration
 }
 
@@ -62,7 +62,7 @@ func (l *loop) tickCatchUps() {
 	if len(l.catchUps) == 0 {
 		return
 	}
-	peers := l.core.Status().Peers // none unless this server leads
+	peers := l.core.Status().Peers // empty unless this server is the leader
 	maps.DeleteFunc(l.catchUps, func(id raft.NodeID, c *catchUp) bool {
 		over, installed := true, false
 		for i := range peers {

@@ -10,34 +10,34 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// compaction is one compaction of the log (§7) on its way, at most one at a time:
+// compaction is a log compaction (§7) in progress. Only one runs at a time, in these steps:
 //
-//	applier     takes a view of the machine
-//	compactor   makes the view's state durable in the machine
-//	loop        says how far the log may go, and forgets it
+//	applier     takes a view of the state machine
+//	compactor   persists the view
+//	loop        chooses the compaction index and compacts the core's log
 //	writer      compacts the stored log
 type compaction struct {
 	view      raft.View
-	state     raft.EntryID // that the machine durably holds
-	keep      raft.Index   // entries below it that stay
+	state     raft.EntryID // last entry in the persisted state
+	keep      raft.Index   // number of entries to keep before state
 	keepBytes int          // bounds the size of those entries; 0 for no bound
-	covers    int          // bytes of log since the last one
-	waits     waits        // for which followers
-	spare     raft.Index   // of waitsForSome
-	force     bool         // for the room: it is not held up for a follower that is being sent a snapshot
-	upto      raft.EntryID // that the log will begin after
-	termKnown bool         // of upto
+	covers    int          // log bytes since the last compaction
+	waits     waits        // which followers to keep entries for
+	spare     raft.Index   // minimum match index for waitsForSome
+	force     bool         // to free space: do not wait for followers that are receiving a snapshot
+	upto      raft.EntryID // the log will start after this entry
+	termKnown bool         // upto.Term is set
 	snapshot  raft.Snapshot
-	done      chan error // capacity 1; nil when nobody waits
+	done      chan error // capacity 1; nil if no caller waits
 }
 
-// waits says for which followers the entries stay that they lack.
+// waits selects the lagging followers for which a compaction keeps entries.
 type waits int
 
 const (
 	waitsForNobody waits = iota
-	waitsForSome         // who have at least spare
-	waitsForAll          // whom the log still reaches, or who are being sent a snapshot
+	waitsForSome         // followers that have reached spare
+	waitsForAll          // followers that can still catch up from the log, or are receiving a snapshot
 )
 
 // Compact compacts the log now, like an automatic compaction but without waiting for followers. It returns when the
@@ -71,7 +71,7 @@ func (r *Replica) compactNow(ctx context.Context, c *compaction) error {
 	}
 }
 
-// compactWhenDue begins a compaction when the log has grown enough, unless one is under way.
+// compactWhenDue starts a compaction if the log has grown enough and none is in progress.
 func (a *applier) compactWhenDue() {
 	period := a.trigger.period(a.cheapToCompact.Load())
 	if !a.trigger.due(&a.pace, period) {
@@ -102,7 +102,7 @@ func (r *Replica) handOverCompaction(c *compaction) {
 	}
 }
 
-// runCompactor does what takes long: it makes the machine durable, and looks up terms in the stored log.
+// runCompactor runs the slow steps: it persists the state machine, and looks up terms in the stored log.
 func (r *Replica) runCompactor() {
 	for todo := range r.compactions.batches() {
 		for _, c := range todo {
@@ -139,16 +139,16 @@ func (r *Replica) prepare(c *compaction) error {
 	return nil
 }
 
-// compact lets the core forget what the machine durably holds, but for what followers may still want.
+// compact discards the persisted entries from the core's log, except those that followers may still need.
 func (l *loop) compact(c *compaction) {
 	if !c.termKnown {
 		c.upto.Index = l.compactTo(c)
 		if c.upto.Index <= l.core.FirstIndex() {
-			l.endCompaction(c, nil) // it begins there already
+			l.endCompaction(c, nil) // already compacted
 			return
 		}
 		if c.upto.Term, c.termKnown = l.core.TermAt(c.upto.Index); !c.termKnown {
-			l.handOverCompaction(c) // it is not in memory
+			l.handOverCompaction(c) // the term is not in memory
 			return
 		}
 	}
@@ -168,7 +168,7 @@ func (l *loop) compact(c *compaction) {
 	}
 }
 
-// compactTo returns the index that the log may begin after.
+// compactTo returns the index up to which the log may be compacted.
 func (l *loop) compactTo(c *compaction) raft.Index {
 	index := c.state.Index - min(c.keep, c.state.Index)
 	if c.keepBytes > 0 {
@@ -186,7 +186,7 @@ func (l *loop) compactTo(c *compaction) raft.Index {
 			return min(index, least)
 		}
 		has, margin := p.Match, raft.Index(0)
-		if has == 0 { // It did not answer in this term. If it led before, it has about what there was when the term began.
+		if has == 0 { // No reply in this term. If it was the leader, its log ends near the start of this term.
 			has, margin = p.Next-1, c.keep
 		}
 		if has >= least {
@@ -196,14 +196,14 @@ func (l *loop) compactTo(c *compaction) raft.Index {
 	return index
 }
 
-// compacted ends a compaction that happened.
+// compacted completes a successful compaction.
 func (r *Replica) compacted(c *compaction) {
 	r.meter.compactions.Add(1)
 	r.endCompaction(c, nil)
 }
 
-// endCompaction makes room for the next one. An error stops nothing: the log is compacted later, and if the machine is
-// broken, it says so when it applies.
+// endCompaction allows the next compaction to start. An error is not fatal: the log is compacted later, and a broken
+// state machine fails in Apply.
 func (r *Replica) endCompaction(c *compaction, err error) {
 	if err != nil {
 		r.meter.compactionsFailed.Add(1)
@@ -215,7 +215,7 @@ func (r *Replica) endCompaction(c *compaction, err error) {
 	<-r.compacting
 }
 
-// abandon ends a compaction of a replica that stops.
+// abandon cancels a compaction because the replica is stopping.
 func (c *compaction) abandon() {
 	if c.view != nil {
 		_ = c.view.Close() // nothing was written

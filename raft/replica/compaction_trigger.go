@@ -5,20 +5,20 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// compactionTrigger says when the log is compacted by itself: after so much of it as the options say, or after an
-// eighth of that while it costs the machine little. What is compacted that early is still in the memory of the stored
-// log, and is never written to a table (thesis §5.1.2 weighs the same two costs).
+// compactionTrigger schedules automatic compactions: at the configured thresholds, or at an eighth of them while
+// persisting the state machine is cheap. Entries compacted that early are still in the stored log's memory, and are
+// never written to a table (thesis §5.1.2 weighs the same two costs).
 type compactionTrigger struct {
 	off       bool
 	max       logSize
 	keep      int
-	remaining float64 // part of a first period that this server waits for, see [stagger.Share]
+	remaining float64 // fraction of the first period that this server waits; see [stagger.Share]
 }
 
 const (
-	// shortPeriods are in a whole one.
+	// shortPeriods is the number of short periods in a full one.
 	shortPeriods = 8
-	// machineShare of the log that was compacted is the most that the machine may write for it, if that is to be little.
+	// Persisting counts as cheap if it writes at most 1/machineShare of the compacted log's size.
 	machineShare = 4
 )
 
@@ -39,8 +39,8 @@ func (t *compactionTrigger) period(cheap bool) logSize {
 	return t.max
 }
 
-// due reports whether enough was applied since the last compaction. The first one of each kind of period comes after
-// another part of it on each server: else all of them would compact at the same moment, for ever.
+// due reports whether enough was applied since the last compaction. After the period changes, each server waits a
+// different fraction of it. Otherwise all servers would always compact at the same time.
 func (t *compactionTrigger) due(p *compactionPace, period logSize) bool {
 	if period != p.period {
 		period = period.times(t.remaining)
@@ -48,8 +48,8 @@ func (t *compactionTrigger) due(p *compactionPace, period logSize) bool {
 	return !t.off && p.since.reaches(period)
 }
 
-// kept returns how many entries stay in a log whose last part has such a size: Options.SnapshotKeepEntries, but no more
-// than make half of its bytes.
+// kept returns how many entries to keep, given the size of the last period's entries: Options.SnapshotKeepEntries, but
+// at most half of the period's bytes.
 func (t *compactionTrigger) kept(last logSize) raft.Index {
 	if t.off || last.entries == 0 {
 		return raft.Index(t.keep)
@@ -58,7 +58,7 @@ func (t *compactionTrigger) kept(last logSize) raft.Index {
 	return raft.Index(min(t.keep, min(last.bytes, t.max.bytes)/2/mean))
 }
 
-// begin begins a compaction at the end of period, when index was applied.
+// begin starts a compaction at the end of period. index is the applied index.
 func (t *compactionTrigger) begin(p *compactionPace, index raft.Index, period logSize) *compaction {
 	c := &compaction{keep: t.kept(p.since), covers: p.since.bytes, waits: waitsForAll}
 	p.sinceWhole.add(p.since.entries, p.since.bytes)
@@ -70,12 +70,12 @@ func (t *compactionTrigger) begin(p *compactionPace, index raft.Index, period lo
 	return c
 }
 
-// compactionPace is how far the applier is on its way from one compaction to the next.
+// compactionPace tracks the applier's progress toward the next compaction.
 type compactionPace struct {
-	since  logSize // applied since the last one began
-	period logSize // at the end of which it began; zero when there was none
+	since  logSize // applied since the last compaction started
+	period logSize // the period that triggered it, or zero
 
-	// A whole period is also how often followers may be given up that are behind, however often the log is compacted.
-	sinceWhole logSize    // applied from then to the last compaction
-	wholeAt    raft.Index // applied then
+	// Lagging followers are given up on only once per full period, however often the log is compacted.
+	sinceWhole logSize    // applied between wholeAt and the last compaction
+	wholeAt    raft.Index // applied index at the end of the last full period
 }

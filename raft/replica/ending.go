@@ -26,16 +26,16 @@ func (r *Replica) Halt() error {
 	return r.err
 }
 
-// fail stops the replica because a port failed (fail-stop): it neither retries nor answers any more.
+// fail stops the replica after a port failure (fail-stop). The replica neither retries nor replies afterwards.
 func (r *Replica) fail(err error) {
 	r.failed.Do(func() {
 		r.cause.Store(&err)
-		r.logger.Warn("replica stopping after an error", "err", err) // whoever owns it ends, and says so
+		r.logger.Warn("replica stopping after an error", "err", err) // the owner reports the error and exits
 		r.stopped.Do(func() { close(r.stop) })
 	})
 }
 
-// stopping reports whether the replica ends.
+// stopping reports whether the replica is stopping.
 func (r *Replica) stopping() bool {
 	select {
 	case <-r.stop:
@@ -45,7 +45,7 @@ func (r *Replica) stopping() bool {
 	}
 }
 
-// awaitEnd closes everything once the loop has ended.
+// awaitEnd waits for the stop signal, then stops all goroutines and closes the ports.
 func (r *Replica) awaitEnd() {
 	<-r.stop
 	r.inbox.close()
@@ -54,7 +54,7 @@ func (r *Replica) awaitEnd() {
 	r.fetches.close()
 	r.snapshotTasks.close()
 	compactions := r.compactions.close()
-	r.completeAll(r.applies.close(), ErrUnknown) // others wait for some of these
+	r.completeAll(r.applies.close(), ErrUnknown) // other goroutines wait for some of these tasks
 	r.running.Wait()
 	for _, c := range compactions {
 		c.abandon()
@@ -65,7 +65,7 @@ func (r *Replica) awaitEnd() {
 	close(r.done)
 }
 
-// refuseLeftovers completes what the loop never saw.
+// refuseLeftovers fails the requests that are still in the inbox.
 func (r *Replica) refuseLeftovers() {
 	var w work
 	r.inbox.take(&w)

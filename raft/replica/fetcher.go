@@ -4,15 +4,15 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// fetched is a Fetch paid.
+// fetched is the result of a Fetch.
 type fetched struct {
 	fetch raft.Fetch
 	span  raft.Span
 	err   error
 }
 
-// runFetcher reads what slow followers lack from the log, beside the loop. At most one fetch a follower is
-// under way.
+// runFetcher reads entries for slow followers from the log, concurrently with the loop. At most one fetch per follower
+// is in progress.
 func (r *Replica) runFetcher() {
 	for fetches := range r.fetches.batches() {
 		for _, f := range fetches {

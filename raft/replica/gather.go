@@ -7,30 +7,30 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// gathering says when a leader lets those who can run go first. A proposer that wakes the loop is often the first of
-// many that were answered together, and the scheduler runs what was woken last: the loop would take one proposal a
-// turn. A yield is short when the others are proposers. When they compute, the loop stands behind their time slices:
-// hence it yields before requests only, and after a long yield not for a while.
+// gathering decides when a leader's loop yields to other goroutines, to form larger batches. The proposer that wakes
+// the loop is often the first of many that completed together, and the scheduler runs the most recently woken goroutine
+// next, so the loop would take one proposal per iteration. A yield is short if the other goroutines are proposers, but
+// lasts whole time slices if they are CPU-bound. The loop therefore yields only if requests are queued, and backs off
+// after a long yield.
 type gathering struct {
 	yield       func() // nil: runtime.Gosched
 	pausedUntil time.Duration
-	pause       time.Duration // after the next long yield; 0 is gatherPauseMin
+	pause       time.Duration // backoff after the next long yield; 0 means gatherPauseMin
 }
 
 const (
-	// gatherLong is a yield for which others computed: it is under half of the runtime's time slice of 10 ms, and
-	// far more than a thousand proposers take.
+	// gatherLong is the duration above which a yield is attributed to CPU-bound goroutines. It is under half of the
+	// runtime's 10 ms time slice, and far more than a thousand proposers take.
 	gatherLong = 4 * time.Millisecond
-	// The pause doubles with each long yield and shrinks by one part in gatherDecay with each other one: rare long
-	// yields (the machine was busy elsewhere) cost little of what yields are for, and when more than about one in
-	// gatherDecay is long there will soon be next to none.
+	// The backoff doubles after each long yield and shrinks by 1/gatherDecay after each short one. Rare long yields, as on
+	// a briefly busy host, cost little. If more than about one in gatherDecay is long, yielding almost stops.
 	gatherPauseMin = 100 * time.Millisecond
 	gatherPauseMax = 5 * time.Second
 	gatherDecay    = 16
 )
 
-// gather lets other goroutines run before the loop takes what waits, if that includes requests to a leader.
-// A tick does not wait for it, unless it comes during it.
+// gather yields before the loop drains the inbox, if this server is the leader and requests are queued. It delays only
+// ticks that fire during the yield.
 func (l *loop) gather() {
 	if l.core.Role() != raft.Leader || !l.inbox.hasRequests() {
 		return
@@ -47,7 +47,7 @@ func (l *loop) gather() {
 	l.gathering.took(began, l.clock())
 }
 
-// took notes how long a yield was.
+// took records the duration of a yield.
 func (g *gathering) took(began, ended time.Duration) {
 	g.pause = max(g.pause, gatherPauseMin)
 	if ended-began <= gatherLong {

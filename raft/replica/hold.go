@@ -2,9 +2,9 @@ package replica
 
 import "time"
 
-// hold makes batches larger under load, where CPU time is scarcer than round trips: new requests wait for the round
-// that is under way, like small segments in Nagle's algorithm. It needs no timer, because the end of the round, the
-// next request and the next tick each wake the loop. See Options.HoldMax.
+// hold makes batches larger under load, where CPU time is scarcer than round trips: new requests wait for the round in
+// flight, like small segments in Nagle's algorithm. It needs no timer, because the end of the round, the next request
+// and the next tick each wake the loop. See Options.HoldMax.
 type hold struct {
 	max time.Duration // 0: never hold
 
@@ -12,10 +12,10 @@ type hold struct {
 	timing bool
 	end    uint64
 	began  time.Duration
-	took   time.Duration // the last one
+	took   time.Duration // duration of the last timed round
 }
 
-// holdRequestsMin is how many requests must be under way before others wait. With fewer, a batch would gain little.
+// holdRequestsMin is how many requests must be in flight before others wait. With fewer, a batch would gain little.
 const holdRequestsMin = 16
 
 // begin notes that the round that ends with the given number has begun.

@@ -7,8 +7,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// inbox is where everybody leaves what the loop is to do. Producers append under a lock and wake the loop;
-// the loop takes all of it at once, so that what arrives while it works is one batch.
+// inbox queues work for the loop. Producers append under a lock and wake the loop. The loop drains the whole inbox at
+// once, so everything that arrives while it is busy forms one batch.
 type inbox struct {
 	entriesMax, bytesMax int
 	wake                 chan struct{} // capacity 1
@@ -18,7 +18,7 @@ type inbox struct {
 	todo          work
 	proposalBytes int
 	messageBytes  int
-	dropped       uint64 // messages refused at the cap
+	dropped       uint64 // messages dropped at the limit
 }
 
 // work is one batch.
@@ -34,9 +34,9 @@ type work struct {
 	installed    []raft.EntryID
 	compactions  []*compaction
 	peers        []peerHint
-	disk         *Disk              // when told
-	commands     []func(*loop)      // before the next Ready
-	inspect      []func(*raft.Core) // after it
+	disk         *Disk              // set by SetDisk
+	commands     []func(*loop)      // run before the next Ready
+	inspect      []func(*raft.Core) // run after the next Ready
 }
 
 type peerHint struct {
@@ -64,14 +64,14 @@ func (in *inbox) hasRequests() bool {
 	return len(in.todo.proposals)+len(in.todo.reads) > 0
 }
 
-// close refuses everything from now on.
+// close makes the inbox reject all further work.
 func (in *inbox) close() {
 	in.mu.Lock()
 	in.closed = true
 	in.mu.Unlock()
 }
 
-// propose takes as many of the proposals as there is room for. The error is of the others.
+// propose queues as many proposals as fit. The error applies to the rest.
 func (in *inbox) propose(batch []*Proposal) (taken int, err error) {
 	in.mu.Lock()
 	if in.closed {
@@ -93,7 +93,7 @@ func (in *inbox) propose(batch []*Proposal) (taken int, err error) {
 	return taken, err
 }
 
-// read takes a read, whose number is bounded already, and reports whether the loop will see it.
+// read queues a read and reports whether the inbox is still open. The caller limits the number of reads.
 func (in *inbox) read(q *Read) bool {
 	in.mu.Lock()
 	if in.closed {
@@ -106,7 +106,7 @@ func (in *inbox) read(q *Read) bool {
 	return true
 }
 
-// deliver takes a message from the transport and records its arrival, before it waits for the loop.
+// deliver records the arrival time of a message from the transport, and queues it for the loop.
 func (r *Replica) deliver(m raft.Message) {
 	traced, journaled := r.tracer.bound > 0, r.journal.Active()
 	switch {
@@ -144,8 +144,8 @@ func (in *inbox) deliver(m raft.Message) {
 	in.ring()
 }
 
-// post adds what is bounded by its nature: completions of what the loop itself asked for, hints,
-// inspections. It reports whether the loop will see it.
+// post queues work that needs no limit here: completions of the loop's own requests, hints and inspections. It reports
+// whether the inbox is still open.
 func (in *inbox) post(add func(*work)) bool {
 	in.mu.Lock()
 	if in.closed {
@@ -171,7 +171,7 @@ func (in *inbox) droppedMessages() uint64 {
 	return in.dropped
 }
 
-// reset empties the batch and lets go of what it held.
+// reset empties the batch and releases its references.
 func (w *work) reset() {
 	*w = work{
 		proposals: emptied(w.proposals), reads: emptied(w.reads), messages: emptied(w.messages),

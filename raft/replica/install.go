@@ -10,12 +10,12 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// install is a received snapshot on its way into the place of log and machine. It was stored durably, and is discarded
-// when the rest is done: what a crash interrupts is done again at the next start (see boot.go).
+// install is a received snapshot that is replacing the log and the state machine. It is already durable and is
+// discarded last, so the next start can redo an interrupted installation (see install_redo.go). The steps are:
 //
-//	writer      the log begins anew after it
-//	applier     the machine is restored from it
-//	snapshots'  it is discarded
+//	writer               resets the log to start after the snapshot
+//	applier              restores the state machine from it
+//	snapshot goroutine   discards it
 type install struct {
 	snapshot raft.Snapshot
 	logged   chan struct{} // closed by the writer
@@ -29,8 +29,7 @@ func (l *loop) chunkStored(done *chunkStored) {
 	l.core.ChunkStored(done.store, done.err)
 }
 
-// handOverInstall begins to install the snapshot that the Ready at hand restores. It comes before what else is handed
-// over.
+// handOverInstall starts to install the snapshot in the current Ready, if any. It must precede the Ready's other work.
 func (l *loop) handOverInstall() *install {
 	if l.ready.Restore == nil {
 		return nil
@@ -38,13 +37,13 @@ func (l *loop) handOverInstall() *install {
 	in := &install{snapshot: *l.ready.Restore, logged: make(chan struct{})}
 	l.received = raft.EntryID{}
 	l.size.truncate(0)
-	refuse(l.pending, ErrUnknown) // their entries are gone, here
+	refuse(l.pending, ErrUnknown) // their entries are gone from this log
 	l.pending, l.pendingBytes = emptied(l.pending), 0
 	l.handOverApply(applyTask{install: in})
 	return in
 }
 
-// discardUnwanted drops a received snapshot that the core has no use for, because its log got there first.
+// discardUnwanted discards a received snapshot if the commit index has already passed it.
 func (l *loop) discardUnwanted() {
 	if l.received != (raft.EntryID{}) && l.received.Index <= l.core.CommitIndex() {
 		l.snapshotTasks.put(snapshotTask{discard: l.received})
@@ -52,7 +51,7 @@ func (l *loop) discardUnwanted() {
 	}
 }
 
-// install restores the machine, when the log is ready for it.
+// install restores the state machine once the log has been reset.
 func (a *applier) install(in *install) error {
 	select {
 	case <-in.logged:
@@ -92,7 +91,7 @@ func (a *applier) restore(last raft.EntryID) error {
 	return cmp.Or(err, state.Close())
 }
 
-// stoppable is a reader that ends with an error when the replica stops.
+// stoppable is a reader that fails when the replica stops.
 type stoppable struct {
 	io.Reader
 	stopping func() bool

@@ -7,8 +7,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// redoInstall does again what is left to do of an install: a received snapshot was to take the place of the log and of
-// the state, and was discarded when both had happened. It returns what they hold then.
+// redoInstall completes an interrupted snapshot installation: it resets the log, restores the state machine and
+// discards the snapshot. It returns the resulting log state and applied index.
 func (r *Replica) redoInstall(state raft.LogState, applied raft.Index) (raft.LogState, raft.Index, error) {
 	if ok, err := r.vetReceived(state.First.Index); err != nil || !ok {
 		return state, applied, err
@@ -34,8 +34,8 @@ func (r *Replica) redoInstall(state raft.LogState, applied raft.Index) (raft.Log
 	return state, applied, err
 }
 
-// vetReceived reports whether there is a received snapshot to install. As long as it did not take the place of the log,
-// which begins after first, one that cannot be read to its end is discarded: the log does without.
+// vetReceived reports whether there is a received snapshot to install. It discards an unreadable snapshot that has not
+// yet replaced the log, which starts after first, because the log is then sufficient.
 func (r *Replica) vetReceived(first raft.Index) (bool, error) {
 	received, stream, ok, err := r.snapshots.port.Received()
 	if err != nil || !ok {

@@ -17,7 +17,7 @@ type ChainSum [sha256.Size]byte
 // String returns the sum in hexadecimal.
 func (s ChainSum) String() string { return hex.EncodeToString(s[:]) }
 
-// add returns the sum with one entry more.
+// add returns the chain extended by one entry.
 func (s ChainSum) add(index raft.Index, e *raft.Entry) (next ChainSum) {
 	sum := sha256.New()
 	sum.Write(s[:])

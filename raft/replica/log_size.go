@@ -2,13 +2,12 @@ package replica
 
 import "github.com/raftmark/raftmark/raft"
 
-// logMeter knows how many bytes the log has, by Entry.Size, and roughly which part of it has how many: it remembers
-// runs of entries, and takes those of one run to be of one size. The runs are as few as sizeRunsMax, however long the
-// log is.
+// logMeter tracks the size of the log by Entry.Size, and the approximate size of any range. It stores at most
+// sizeRunsMax runs of entries, and assumes that the entries within a run have equal size.
 type logMeter struct {
 	bytes int
-	runs  []sizeRun // without gaps, ascending
-	least int       // bytes of a run that is complete
+	runs  []sizeRun // contiguous, ascending
+	least int       // minimum size of a complete run
 }
 
 // sizeRun is the size of the entries in (after, upto].
@@ -22,7 +21,7 @@ const (
 	sizeRunLeast = 64 << 10
 )
 
-// append adds the entries in (after, upto], in the place of what was above after.
+// append adds the entries in (after, upto], replacing any entries above after.
 func (m *logMeter) append(after, upto raft.Index, bytes int) {
 	m.truncate(after)
 	m.bytes += bytes
@@ -37,7 +36,7 @@ func (m *logMeter) append(after, upto raft.Index, bytes int) {
 	m.runs = append(m.runs, sizeRun{after: after, upto: upto, bytes: bytes})
 }
 
-// halve makes one run of each two.
+// halve merges adjacent pairs of runs.
 func (m *logMeter) halve() {
 	kept := m.runs[:0]
 	for i := 0; i+1 < len(m.runs); i += 2 {
@@ -49,7 +48,7 @@ func (m *logMeter) halve() {
 	m.least = 2 * max(m.least, sizeRunLeast)
 }
 
-// truncate forgets what is above index.
+// truncate removes the entries above index.
 func (m *logMeter) truncate(index raft.Index) {
 	for n := len(m.runs); n > 0 && m.runs[n-1].upto > index; n = len(m.runs) {
 		last := &m.runs[n-1]
@@ -64,7 +63,7 @@ func (m *logMeter) truncate(index raft.Index) {
 	}
 }
 
-// compact forgets what is at index and below.
+// compact removes the entries up to index.
 func (m *logMeter) compact(index raft.Index) {
 	gone := 0
 	for gone < len(m.runs) && m.runs[gone].upto <= index {
@@ -88,7 +87,7 @@ func (m *logMeter) bytesAfter(index raft.Index) (bytes int) {
 	return bytes
 }
 
-// suffixOf returns an index after which the log has at most so many bytes.
+// suffixOf returns an index such that the entries after it take at most the given bytes.
 func (m *logMeter) suffixOf(bytes int) raft.Index {
 	for i := len(m.runs) - 1; i >= 0; i-- {
 		if bytes -= m.runs[i].bytes; bytes < 0 {
@@ -98,7 +97,7 @@ func (m *logMeter) suffixOf(bytes int) raft.Index {
 	return 0
 }
 
-// bytesUpto returns the share of the run's bytes that the entries up to index have.
+// bytesUpto estimates the size of the run's entries up to index.
 func (r *sizeRun) bytesUpto(index raft.Index) int {
 	return int(float64(r.bytes) * float64(index-r.after) / float64(r.upto-r.after))
 }
@@ -108,12 +107,12 @@ type logSize struct{ entries, bytes int }
 
 func (s *logSize) add(entries, bytes int) { s.entries, s.bytes = s.entries+entries, s.bytes+bytes }
 
-// reaches reports whether s is as much as limit in either way.
+// reaches reports whether s has reached limit in entries or in bytes.
 func (s logSize) reaches(limit logSize) bool {
 	return s.entries >= limit.entries || s.bytes >= limit.bytes
 }
 
-// times returns a part of s.
+// times returns s scaled by part.
 func (s logSize) times(part float64) logSize {
 	return logSize{entries: int(part * float64(s.entries)), bytes: int(part * float64(s.bytes))}
 }

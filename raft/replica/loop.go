@@ -7,38 +7,38 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// loop is the one goroutine that touches the core.
+// loop is the only goroutine that calls the core.
 type loop struct {
 	*Replica
 	core *raft.Core
 
 	work    work
 	ready   raft.Ready
-	backlog []*Proposal // taken from the inbox, not yet by the core
-	pending []*Proposal // in the log, by index, and not yet with the applier
+	backlog []*Proposal // taken from the inbox, not yet accepted by the core
+	pending []*Proposal // in the log but not yet passed to the applier, in index order
 
 	backlogBytes, pendingBytes int // by Proposal.size
-	limited                    int // of the backlog, which a limit kept out of the last batch
+	limited                    int // backlog proposals that a limit kept out of the last batch
 
-	connections map[raft.NodeID]int // of each peer, as the transport hinted
+	connections map[raft.NodeID]int // open connections per peer, from transport hints
 
-	turned     time.Duration // when this turn began
-	tracedUpto raft.Index    // the commit index that the tracer and the journal know
+	turned     time.Duration // start of the current iteration
+	tracedUpto raft.Index    // last commit index passed to the tracer and the journal
 
-	appliedIndex raft.Index // by the machine, as far as the loop heard
+	appliedIndex raft.Index // as last reported by the applier
 	asked        []readBatch
-	waiting      []*Read // for a place among those asked
-	unanswered   []*Read // asked in vain, to be asked again at the next tick
+	waiting      []*Read // waiting for a slot in asked
+	unanswered   []*Read // rejected or timed out; retried at the next tick
 	lastToken    uint64
 
-	electionMin  time.Duration // the least election timeout
+	electionMin  time.Duration // minimum election timeout
 	standBackFor time.Duration
 
 	changes     []*changeWait
 	transfers   []*transferWait
-	successorBy time.Duration // until then proposals wait for the one that leadership was given to
+	successorBy time.Duration // deadline until which proposals wait for the transfer target to win
 
-	received raft.EntryID // stored completely, and the core has not said what becomes of it
+	received raft.EntryID // fully stored snapshot that is neither installed nor discarded yet
 
 	announced announced
 	reviewAt  time.Duration
@@ -61,7 +61,7 @@ func (l *loop) run(tick time.Duration) {
 		ticked := false
 		select {
 		case <-l.inbox.wake:
-			select { // both may have come, and a tick does not wait for proposers
+			select { // if a tick is also due, do not delay it by yielding
 			case <-ticker.C:
 				ticked = true
 			default:
@@ -74,14 +74,14 @@ func (l *loop) run(tick time.Duration) {
 			return
 		}
 		l.inbox.take(&l.work)
-		l.turned = l.clock() // after the reads were taken: they were invoked before this moment
+		l.turned = l.clock() // after draining the inbox, so that all reads were invoked before this time
 		l.core.SetClock(int64(l.turned))
 		l.turn(ticked)
 	}
 }
 
-// turn gives the core all that waits, messages first: after a pause the leader's heartbeats count before
-// the clock does.
+// turn runs one iteration of the loop. Messages come before the tick, so that after a pause the leader's queued
+// heartbeats reset the election timer first.
 func (l *loop) turn(ticked bool) {
 	l.watchRoom()
 	for i := range l.work.messages {
@@ -112,7 +112,7 @@ func (l *loop) turn(ticked bool) {
 	}
 }
 
-// takeCompletions tells the core what was paid of its debts.
+// takeCompletions reports completed work to the core.
 func (l *loop) takeCompletions() {
 	w := &l.work
 	if w.synced != 0 {
@@ -139,7 +139,7 @@ func (l *loop) takeCompletions() {
 	}
 }
 
-// pay pays one Ready: what may leave at once leaves first, in parallel with the own disk write.
+// pay processes one Ready. It sends SendNow first, so that replication runs in parallel with the local write.
 func (l *loop) pay() {
 	l.encode()
 	l.tracedPay()
@@ -158,10 +158,10 @@ func (l *loop) pay() {
 	for _, answer := range l.ready.Reads {
 		l.takeRead(answer)
 	}
-	l.ask() // for those that waited for a place
+	l.ask() // for reads that were waiting for a slot
 }
 
-// encode encodes each span once, for the log and for all messages that carry just it.
+// encode encodes each span once, for the log and for all messages that carry exactly that span.
 func (l *loop) encode() {
 	for i := range l.ready.Append {
 		s := &l.ready.Append[i]
@@ -234,7 +234,8 @@ func (l *loop) step(m raft.Message) {
 	}
 }
 
-// tick advances the core's time, unless the own disk has stalled: see [stall]; or it lets others lead: see [space].
+// tick advances the core's time, unless the disk is stalled (see [stall]) or out of space and this server is letting
+// others campaign (see [space]).
 func (l *loop) tick() {
 	stalled := l.stallMax != DiskStallIgnored && l.stall.tick(l)
 	if !stalled && !l.standsBack() {
@@ -245,7 +246,7 @@ func (l *loop) tick() {
 	l.tickReceiver()
 }
 
-// end completes what will not be decided here any more.
+// end fails all outstanding requests when the loop exits.
 func (l *loop) end() {
 	refuse(l.pending, ErrUnknown)
 	refuse(l.backlog, raft.ErrClosed)

@@ -11,8 +11,8 @@ import (
 
 // changeWait is a caller of ChangeConfig that waits for the outcome.
 type changeWait struct {
-	entry     raft.EntryID // that brought the configuration
-	joint     bool         // another one follows it
+	entry     raft.EntryID // the configuration entry
+	joint     bool         // the final configuration has yet to follow
 	committed bool
 	done      chan error // capacity 1
 }
@@ -32,10 +32,10 @@ func (r *Replica) ChangeConfig(ctx context.Context, changes []raft.Change) error
 	return r.await(ctx, w.done)
 }
 
-// errStopped is the error of a call that may or may not have had its effect before the end.
+// errStopped is the error for a call whose outcome is unknown because the replica stopped.
 func errStopped() error { return fmt.Errorf("%w: %w", ErrUnknown, raft.ErrClosed) }
 
-// await waits for an outcome that the loop gives.
+// await waits for an outcome from the loop.
 func (r *Replica) await(ctx context.Context, done <-chan error) error {
 	select {
 	case err := <-done:
@@ -62,7 +62,7 @@ func (l *loop) changeConfig(changes []raft.Change, w *changeWait) error {
 	return nil
 }
 
-// refusal names the leader, where the core says that this server is not it.
+// refusal converts raft.ErrNotLeader to an ErrNotLeader that names the current leader.
 func (l *loop) refusal(err error) error {
 	if errors.Is(err, raft.ErrNotLeader) {
 		return ErrNotLeader{Leader: l.core.Leader()}
@@ -70,7 +70,7 @@ func (l *loop) refusal(err error) error {
 	return err
 }
 
-// settle tells those who wait for a change or a transfer what became of it.
+// settle notifies the callers whose membership change or leadership transfer is decided.
 func (l *loop) settle() {
 	if len(l.changes)+len(l.transfers) == 0 {
 		return
@@ -97,8 +97,8 @@ func (l *loop) settle() {
 	})
 }
 
-// outcomeOfChange reports whether a change is decided, and how. A change in a log that was truncated is not: another
-// server may still hold it and bring it back (Figure 8).
+// outcomeOfChange reports whether a change is decided, and its outcome. Truncation does not decide it: another server
+// may still have the entry and restore it (Figure 8).
 func (l *loop) outcomeOfChange(w *changeWait) (err error, settled bool) {
 	if l.core.CommitIndex() < w.entry.Index {
 		return nil, false

@@ -13,7 +13,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// meter counts what the goroutines of a replica do.
+// meter holds a replica's counters and histograms.
 type meter struct {
 	proposals       atomic.Uint64
 	proposalsBusy   atomic.Uint64
@@ -155,7 +155,7 @@ func (r *Replica) Metrics() Metrics {
 	return m
 }
 
-// rest sets what is about anything but the log's way.
+// rest copies the counters for reads, compactions, snapshots, transfers and membership changes.
 func (m *meter) rest(to *Metrics) {
 	to.Reads, to.ReadsFailed = m.reads.Load(), m.readsFailed.Load()
 	to.ReadsBusy, to.ReadBatches = m.readsBusy.Load(), m.readBatches.Load()
@@ -189,6 +189,6 @@ func (m Metrics) String() string {
 		m.SnapshotsCreated, m.SnapshotsSent, m.SnapshotsReceived, m.SnapshotsInstalled, m.SnapshotsAborted)
 	fmt.Fprintf(w, "snapshot bytes sent\t%d\treceived\t%d\n", m.SnapshotBytesSent, m.SnapshotBytesReceived)
 	fmt.Fprintf(w, "transfers\t%d\tfailed\t%d\tconfig changes\t%d\n", m.Transfers, m.TransfersFailed, m.ConfigChanges)
-	_ = w.Flush() // a strings.Builder takes everything
+	_ = w.Flush() // a strings.Builder never fails
 	return b.String()
 }

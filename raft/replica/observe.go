@@ -2,7 +2,7 @@ package replica
 
 import "github.com/raftmark/raftmark/raft"
 
-// seen is what the observer was told last of this server's role.
+// seen is the role state last reported to the observer.
 type seen struct {
 	role          raft.Role
 	term          raft.Term
@@ -10,7 +10,7 @@ type seen struct {
 	termCommitted bool
 }
 
-// members is the configuration that the observer was told last.
+// members is the configuration last reported to the observer.
 type members struct {
 	configuration raft.Configuration
 	index         raft.Index
@@ -48,8 +48,8 @@ func (l *loop) reportRole(now seen) {
 	}
 }
 
-// observePeers reports connections that were made or broke, and tells the core of a peer whose last one broke: a lane
-// that breaks alone, by its own time limit, says nothing of the others.
+// observePeers reports connection events, and tells the core when the last connection to a peer breaks. A single lane
+// can time out while the others are healthy.
 func (l *loop) observePeers() {
 	for _, p := range l.work.peers {
 		kind := EventPeerDown
@@ -67,12 +67,12 @@ func (l *loop) observePeers() {
 	}
 }
 
-// observeConfiguration reports the configuration that counts, whenever that is another one, and at the start.
+// observeConfiguration reports the configuration in effect, at startup and whenever it changes.
 func (l *loop) observeConfiguration() {
 	configuration, index := l.core.Configuration()
 	if index == l.members.index && len(configuration.Members) == len(l.members.configuration.Members) &&
 		(len(configuration.Members) == 0 || &configuration.Members[0] == &l.members.configuration.Members[0]) {
-		return // the very same: a configuration that exists is never written to
+		return // same backing array, and configurations are immutable
 	}
 	if index == l.members.index && configuration.Equal(l.members.configuration) {
 		l.members.configuration = configuration
@@ -82,7 +82,7 @@ func (l *loop) observeConfiguration() {
 	l.report(Event{Kind: EventConfig, Term: l.core.Term(), Configuration: configuration, ConfigurationIndex: index})
 }
 
-// noteChunkSent counts a part of a snapshot that leaves, and reports the last one.
+// noteChunkSent counts an outgoing snapshot chunk, and reports an event for the last one.
 func (l *loop) noteChunkSent(m *raft.Message) {
 	l.meter.snapshotBytesSent.Add(uint64(len(m.Chunk.Data)))
 	if m.Chunk.Done {

@@ -54,9 +54,9 @@ type Options struct {
 	// At the limit, proposals fail with ErrBusy and messages are dropped. The same limits apply to proposals that wait to
 	// enter the log, and to those in the log that wait for the applier. Defaults 65536 and 64 MiB.
 	QueueEntriesMax, QueueBytesMax int
-	// HoldMax, if positive, makes new proposals and reads wait for the round that is under way, so that batches are
-	// larger. It applies only while at least 16 are under way and a round takes less than HoldMax. It raises throughput
-	// if CPU time is scarce, and otherwise adds up to one round of latency. Default 0: requests never wait for a batch.
+	// HoldMax, if positive, makes new proposals and reads wait for the round in flight, so that batches are larger. It
+	// applies only while at least 16 are in flight and a round takes less than HoldMax. It raises throughput if CPU time
+	// is scarce, and otherwise adds up to one round of latency. Default 0: requests never wait for a batch.
 	HoldMax time.Duration
 	// SnapshotLogBytes (by Entry.Size) and SnapshotLogEntries set how much is applied between log compactions (§7). The
 	// thresholds drop to an eighth while persisting the state machine writes at most a quarter as much. Defaults 64 MiB

@@ -25,7 +25,7 @@ type Proposal struct {
 	// ID identifies the command's log entry. It is zero if the command was never appended.
 	ID raft.EntryID
 
-	proposed time.Duration // when, by the replica's clock
+	proposed time.Duration // time of Propose, on the replica's clock
 }
 
 // Propose submits p. It may call p.Done before it returns.
@@ -78,12 +78,12 @@ func (r *Replica) ProposeWait(ctx context.Context, data []byte) ([]byte, error) 
 		r.waiters.Put(w)
 		return result, err
 	case <-ctx.Done():
-		return nil, fmt.Errorf("%w: %w", ErrUnknown, ctx.Err()) // the replica still owns the proposal: w is left to it
+		return nil, fmt.Errorf("%w: %w", ErrUnknown, ctx.Err()) // the replica still owns the proposal, so w is not reused
 	}
 }
 
-// waiter is a proposal of [Replica.ProposeWait], which is used again. It goes back to the pool only when its Done was
-// received: from then on the replica does not touch it. Who stops waiting before that leaves it to the replica.
+// waiter is a reusable proposal for [Replica.ProposeWait]. It returns to the pool only after Done was called, when the
+// replica no longer uses it. A caller that stops waiting earlier abandons it.
 type waiter struct {
 	proposal Proposal
 	done     chan struct{} // capacity 1
@@ -95,11 +95,11 @@ func newWaiter() *waiter {
 	return w
 }
 
-// propose gives the core what it has room for.
+// propose passes as many proposals to the core as fit.
 func (l *loop) propose() {
 	l.backlog = append(l.backlog, l.work.proposals...)
 	l.backlogBytes += sizeOf(l.work.proposals)
-	handsOver := l.handsOver() // it notes since when, also while there is nothing to propose
+	handsOver := l.handsOver() // updates successorBy, so call it even with an empty backlog
 	l.proposalHold.reach(uint64(l.core.CommitIndex()), l.turned)
 	if len(l.backlog) == 0 {
 		return
@@ -149,8 +149,8 @@ func (l *loop) refuseBacklog(err error) {
 	l.backlog, l.backlogBytes, l.limited = emptied(l.backlog), 0, 0
 }
 
-// room returns how many of the backlog the core is offered: pending holds a queue's length. The core's cap does
-// not see to that: it is on what is not committed, and the followers commit without this node's disk and machine.
+// room returns how many backlog proposals to offer the core, so that pending stays within the queue limits. The core
+// only limits uncommitted entries, and followers can commit them without this node's disk and state machine.
 func (l *loop) room() int {
 	n, bytes := 0, l.pendingBytes
 	for n < len(l.backlog) && len(l.pending)+n < l.inbox.entriesMax && bytes < l.inbox.bytesMax {
@@ -160,7 +160,7 @@ func (l *loop) room() int {
 	return n
 }
 
-// refuseOverflow keeps the backlog, which the inbox no longer counts, within one more queue's length.
+// refuseOverflow applies the queue limits to the backlog, which the inbox no longer counts.
 func (l *loop) refuseOverflow() {
 	keep := len(l.backlog)
 	for keep > l.inbox.entriesMax || keep > 1 && l.backlogBytes > l.inbox.bytesMax {
@@ -193,8 +193,8 @@ func (l *loop) takePending(index raft.Index) []*Proposal {
 	return taken
 }
 
-// forgetTruncated ends the proposals whose entries a newer leader replaced in this log. Their outcome is
-// unknown: another server may still hold such an entry and bring it back (Figure 8).
+// forgetTruncated fails the proposals whose entries a newer leader overwrote. Their outcome is unknown: another server
+// may still have such an entry and restore it (Figure 8).
 func (l *loop) forgetTruncated() {
 	if len(l.ready.Append) == 0 {
 		return
@@ -209,8 +209,7 @@ func (l *loop) forgetTruncated() {
 	}
 }
 
-// forgetRemoved ends the proposals of a leader that was removed and could not see them committed: nobody will tell it
-// what becomes of them.
+// forgetRemoved fails the uncommitted proposals of a removed leader, which will never learn their outcome.
 func (l *loop) forgetRemoved() {
 	if len(l.pending) == 0 || l.core.Role() == raft.Leader || l.members.index > l.core.CommitIndex() {
 		return
@@ -223,7 +222,7 @@ func (l *loop) forgetRemoved() {
 	}
 }
 
-// giveUpLast ends the last of the pending proposals, whose outcome is unknown.
+// giveUpLast fails the last pending proposal with ErrUnknown.
 func (l *loop) giveUpLast() {
 	p := l.pending[len(l.pending)-1]
 	l.pendingBytes -= p.size()
@@ -232,7 +231,7 @@ func (l *loop) giveUpLast() {
 	p.complete(ErrUnknown)
 }
 
-// appends reports whether the Ready at hand appends the entry id.
+// appends reports whether the current Ready appends the entry id.
 func (l *loop) appends(id raft.EntryID) bool {
 	for i := range l.ready.Append {
 		s := &l.ready.Append[i]
@@ -243,13 +242,13 @@ func (l *loop) appends(id raft.EntryID) bool {
 	return false
 }
 
-// complete ends the proposal, which is the caller's again.
+// complete calls Done, which returns ownership of the proposal to the caller.
 func (p *Proposal) complete(err error) {
 	p.Err = err
 	p.Done(p)
 }
 
-// size is what the proposal counts against every cap in bytes.
+// size returns the proposal's size for all byte limits.
 func (p *Proposal) size() int { return len(p.Data) + raft.EntryOverheadBytes }
 
 func sizeOf(proposals []*Proposal) int {

@@ -5,8 +5,8 @@ import (
 	"sync"
 )
 
-// queue hands batches from one goroutine to another: the producer never waits, the consumer takes all that
-// there is. What it may hold is bounded by its producer.
+// queue passes batches between goroutines. The producer never blocks, and the consumer takes all items at once. The
+// producer must bound the queue's length.
 type queue[T any] struct {
 	mu     sync.Mutex
 	more   sync.Cond
@@ -20,7 +20,7 @@ func newQueue[T any]() *queue[T] {
 	return q
 }
 
-// put adds an item and reports whether the consumer will be offered it: after close it is dropped.
+// put adds an item. After close, it drops the item and returns false.
 func (q *queue[T]) put(item T) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -32,7 +32,7 @@ func (q *queue[T]) put(item T) bool {
 	return true
 }
 
-// take waits for items and swaps them for the empty slice spare; false says that the queue is closed.
+// take waits for items and swaps them with the buffer spare. It returns false if the queue is closed.
 func (q *queue[T]) take(spare []T) ([]T, bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -48,7 +48,7 @@ func (q *queue[T]) take(spare []T) ([]T, bool) {
 	return items, true
 }
 
-// batches yields all that waits, as soon as something does, until the queue is closed.
+// batches yields all queued items whenever there are any, until the queue is closed.
 func (q *queue[T]) batches() iter.Seq[[]T] {
 	return func(yield func([]T) bool) {
 		items, ok := q.take(nil)
@@ -68,7 +68,7 @@ func (q *queue[T]) first() (item T, ok bool) {
 	return q.items[0], true
 }
 
-// close ends the consumer and returns what it will not see.
+// close stops the consumer and returns the unconsumed items.
 func (q *queue[T]) close() []T {
 	q.mu.Lock()
 	q.closed = true

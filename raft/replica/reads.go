@@ -25,14 +25,14 @@ type Read struct {
 	begun time.Duration // by the replica's clock
 }
 
-// readBatch are reads that one token of the core speaks for.
+// readBatch is a group of reads that share one ReadIndex token.
 type readBatch struct {
 	token uint64
 	asked time.Duration
 	reads []*Read
 }
 
-// askedMax bounds the batches that wait for their index; what comes while there are so many joins the next one.
+// askedMax limits the batches that wait for a read index. At the limit, new reads join the next batch.
 const askedMax = 64
 
 // Read requests a read index, and may call q.Done before it returns. It works on any server: a follower asks the
@@ -87,7 +87,7 @@ func (r *Replica) failRead(q *Read, err error) {
 	q.Done(q)
 }
 
-// read gives the core one token for all reads that wait.
+// read requests one read index for all waiting reads.
 func (l *loop) read(ticked bool) {
 	l.waiting = append(l.waiting, l.work.reads...)
 	if ticked {
@@ -115,8 +115,7 @@ func (l *loop) ask() {
 	l.core.ReadIndex(l.lastToken)
 }
 
-// retryReads asks again, with another token, for those that were refused, or not answered for long; and gives up those
-// that have waited for too long.
+// retryReads retries rejected and timed-out requests with a new token, and fails reads that exceed the read timeout.
 func (l *loop) retryReads() {
 	if len(l.asked)+len(l.waiting)+len(l.unanswered) == 0 {
 		return
@@ -146,13 +145,12 @@ func (l *loop) unconfirmed() error {
 	return fmt.Errorf("%w: no leader known", ErrUnconfirmed)
 }
 
-// takeRead takes the answer to a token. Reads wait on for the machine where the machine is, with the applier, unless it
-// is known to be there already.
+// takeRead handles the result for a token. If the read index is not applied yet, it passes the reads to the applier.
 func (l *loop) takeRead(answer raft.Read) {
 	l.readHold.reach(answer.Token, l.turned)
 	i := slices.IndexFunc(l.asked, func(b readBatch) bool { return b.token == answer.Token })
 	if i < 0 {
-		return // it was asked again since
+		return // already retried with another token
 	}
 	reads := l.asked[i].reads
 	l.asked = slices.Delete(l.asked, i, i+1)
@@ -163,7 +161,7 @@ func (l *loop) takeRead(answer raft.Read) {
 		l.serveReads(reads, answer.Index)
 	default:
 		reads = slices.DeleteFunc(reads, func(q *Read) bool {
-			served := q.ConfirmOnly // it is the caller's again after Done
+			served := q.ConfirmOnly // the caller owns q again after Done
 			if served {
 				l.serveReads([]*Read{q}, answer.Index)
 			}
@@ -181,7 +179,7 @@ func (l *loop) endReads() {
 	l.failReads(l.unanswered, raft.ErrClosed)
 }
 
-// await keeps reads until the machine has applied their index.
+// await holds reads until the state machine has applied their index.
 func (a *applier) await(t *applyTask) {
 	if t.readIndex <= a.applied.Index {
 		a.serveReads(t.reads, t.readIndex)

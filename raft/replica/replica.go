@@ -31,7 +31,7 @@ type Replica struct {
 	compactions   *queue[*compaction]
 	snapshotTasks *queue[snapshotTask]
 
-	waiters sync.Pool // of *waiter, none of them with a proposal under way
+	waiters sync.Pool // idle *waiter values
 
 	procs      *procs.Limiter
 	slowDisk   procs.Blocking // belongs to the writer
@@ -39,36 +39,36 @@ type Replica struct {
 	tracer     tracer
 	journal    journal
 	started    time.Time
-	writeBegan atomic.Int64 // when the write under way was handed over, nanoseconds since started; 0 when none is
-	applyBegan atomic.Int64 // of the call of the machine under way, as writeBegan
+	writeBegan atomic.Int64 // when the write in progress was queued, in ns since started; 0 if none
+	applyBegan atomic.Int64 // likewise for the state machine call in progress
 	stallMax   time.Duration
 	diskAge    func() time.Duration // Options.OldestDiskOperation
 	stalled    atomic.Bool          // as of the last tick
 
 	logBytesMax int
 	logBytes    atomic.Int64
-	noRoom      atomic.Pointer[error] // why no commands are taken; nil when there is room
+	noRoom      atomic.Pointer[error] // why commands are rejected; nil if there is space
 
 	freesSpace   func(command []byte) bool
 	measureSpare func() uint64
 	shortage     atomic.Pointer[shortage] // nil unless the last snapshot was refused for lack of space
 	needsReview  atomic.Bool              // see snapshotReceiver.review
 
-	compacting     chan struct{} // capacity 1: holds a token while a compaction is under way
+	compacting     chan struct{} // capacity 1: holds a token while a compaction is in progress
 	trigger        compactionTrigger
-	cheapToCompact atomic.Bool // the machine wrote little for the last compaction
+	cheapToCompact atomic.Bool // the last compaction wrote little state machine data
 	readsWaiting   atomic.Int64
 	readsMax       int64
 	readTimeout    time.Duration
 
-	stop    chan struct{} // closed to end the loop
-	done    chan struct{} // closed when everything has ended
+	stop    chan struct{} // closed to stop the loop
+	done    chan struct{} // closed when shutdown is complete
 	running sync.WaitGroup
 	failed  sync.Once
 	stopped sync.Once
 	err     error // why it stopped; read after done
 	cause   atomic.Pointer[error]
-	last    raft.Status // the final one; read after done
+	last    raft.Status // final status; read after done
 }
 
 // Start recovers a replica from its log, state machine and snapshots, and runs it until Stop is called or a port fails.
@@ -113,7 +113,7 @@ func Start(o Options) (*Replica, error) {
 	return r, nil
 }
 
-// incarnation returns the number of this start, for options that have none: as the log counts them, or by the clock.
+// incarnation returns the default Core.Incarnation: the log's start count if it has one, and otherwise the clock.
 func incarnation(log Log) uint64 {
 	if l, ok := log.(interface{ Incarnation() uint64 }); ok && l.Incarnation() != 0 {
 		return l.Incarnation()
@@ -156,8 +156,8 @@ func (r *Replica) Status() raft.Status {
 	return r.last
 }
 
-// command has the loop do something before its next Ready. With an error the replica stops, and it was not done
-// (raft.ErrClosed), or nobody knows (ErrUnknown). The callers wait, so that they bound what is under way.
+// command runs do on the loop before the next Ready. An error means that the replica is stopping, and that do either
+// did not run (raft.ErrClosed) or may have run (ErrUnknown). Callers block, which bounds the queued commands.
 func (r *Replica) command(do func(*loop)) error {
 	done := make(chan struct{})
 	if !r.inbox.post(func(w *work) {
@@ -192,8 +192,8 @@ func (r *Replica) peerHint(id raft.NodeID, up bool) {
 	})
 }
 
-// peerHintsMax bounds the hints that wait; more of them within one turn of the loop say nothing new.
+// peerHintsMax limits the queued hints. More of them in one loop iteration add no information.
 const peerHintsMax = 256
 
-// clock is the monotonic time that the core is told: nanoseconds since the start.
+// clock returns the monotonic time since the replica started, which is also the core's clock.
 func (r *Replica) clock() time.Duration { return time.Since(r.started) }

@@ -14,7 +14,7 @@ const (
 	// shortageRetry is the minimum time after which a follower that refused a snapshot lets the leader offer another
 	// one, although no space was freed: the state may have shrunk.
 	shortageRetry = 30 * time.Second
-	// shortageRetryFactor makes that time longer after a long transfer: so many times the transfer's duration.
+	// shortageRetryFactor extends that time to this multiple of the failed transfer's duration.
 	shortageRetryFactor = 10
 	// reviewEvery is how often a follower checks these timeouts, and whether space was freed.
 	reviewEvery = time.Second

@@ -16,7 +16,7 @@ type snapshotSender struct {
 
 	// sources has an element for each follower that is being sent a snapshot: its stream, or nil for the created file.
 	sources   map[raft.NodeID]*snapshotStream
-	fileBytes uint64 // of the state in the created file
+	fileBytes uint64 // size of the state in the created file
 }
 
 func newSnapshotSender(r *Replica, o Options) *snapshotSender {
@@ -133,17 +133,17 @@ func (s *snapshotSender) closeStream(follower raft.NodeID) {
 // errNoSpaceAtFollower fails the reads of chunks for a follower that would refuse them.
 var errNoSpaceAtFollower = errors.New("the follower has no disk space")
 
-// errNotWanted says that a snapshot is not wanted any more: this server does not lead, or stops.
+// errNotWanted means that a snapshot is no longer needed, because this server lost leadership or is stopping.
 var errNotWanted = fmt.Errorf("snapshot is no longer needed: %w", raft.ErrNotLeader)
 
-// stillWanted reports whether this server leads the term that a chunk was wanted in: creating a snapshot is much work.
+// stillWanted reports whether this server still leads the term of the request. Creating a snapshot is expensive.
 func (r *Replica) stillWanted(want *raft.ReadChunk) bool {
 	leads := false
 	err := r.command(func(l *loop) { leads = l.core.Role() == raft.Leader && l.core.Term() == want.Term })
 	return err == nil && leads
 }
 
-// viewForSnapshot takes a view of the machine, and the name that a snapshot of it has.
+// viewForSnapshot returns a view of the state machine and its snapshot metadata.
 func (r *Replica) viewForSnapshot() (raft.View, raft.Snapshot, error) {
 	type taken struct {
 		view raft.View
@@ -154,7 +154,7 @@ func (r *Replica) viewForSnapshot() (raft.View, raft.Snapshot, error) {
 	r.handOverApply(applyTask{view: func(view raft.View, last raft.EntryID, err error) {
 		answer <- taken{view, last, err}
 	}})
-	t := <-answer // the applier answers, or whoever ends it
+	t := <-answer // the applier or the shutdown path always replies
 	if t.err != nil {
 		return nil, raft.Snapshot{}, fmt.Errorf("view the state machine: %w", t.err)
 	}

@@ -9,30 +9,30 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// snapshotFiles guards the port: the snapshots' goroutine and, to open what was received, the applier use it.
+// snapshotFiles guards the Snapshots port, which the snapshot goroutine shares with the applier.
 type snapshotFiles struct {
 	mu     sync.Mutex
 	port   Snapshots
-	stores atomic.Int32 // chunks that wait to be stored; they go before the creating of a snapshot
+	stores atomic.Int32 // chunks waiting to be stored; they take priority over creating a snapshot
 }
 
-// snapshotTask is what the snapshots' goroutine is to do next, one of these. The core's window bounds the chunks.
+// snapshotTask is one task for the snapshot goroutine. The core's window bounds the number of chunk tasks.
 type snapshotTask struct {
 	read    *raft.ReadChunk
 	release raft.NodeID // the follower needs no more chunks
 	store   *raft.StoreChunk
 	review  bool
-	discard raft.EntryID // the received snapshot, when it is still this one
+	discard raft.EntryID // discard the received snapshot if it is still this one
 
 	estimate uint64     // with store: the size of the snapshot; 0 if unknown
 	commit   raft.Index // with store and review
 }
 
-// chunkRead and chunkStored are debts paid.
+// chunkRead and chunkStored are the results of a ReadChunk and a StoreChunk.
 type chunkRead struct {
 	want     raft.ReadChunk
 	chunk    raft.Chunk
-	estimate uint64 // of the size of the snapshot
+	estimate uint64 // estimated size of the snapshot
 	err      error
 }
 
@@ -41,7 +41,7 @@ type chunkStored struct {
 	err   error
 }
 
-// handOverChunks hands over what the Ready at hand wants of snapshots.
+// handOverChunks queues the chunk reads and stores of the current Ready.
 func (l *loop) handOverChunks() {
 	for _, want := range l.ready.ReadChunks {
 		l.requestChunk(want)
@@ -98,7 +98,7 @@ func (r *Replica) doSnapshot(t *snapshotTask, sender *snapshotSender, receiver *
 	}
 }
 
-// discard removes the received snapshot, unless a newer one has taken its place.
+// discard removes the received snapshot, unless a newer one has replaced it.
 func (r *Replica) discard(id raft.EntryID) error {
 	r.snapshots.mu.Lock()
 	defer r.snapshots.mu.Unlock()

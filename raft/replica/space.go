@@ -17,45 +17,44 @@ type Disk struct {
 	FreeBytes, ReserveBytes uint64
 }
 
-// space is what a server does about a disk that is nearly full, or a log that has outgrown its budget. It takes no
-// more commands: proposals are refused before anything is appended, entries and snapshots of a leader are dropped, as a
-// transport may, and its answers to heartbeats say so (raft.Message.Reject, which the core does not look at). Votes,
-// heartbeats and reads go on, and what frees room: the log is compacted without regard to followers. A leader gives
-// leadership to a server that has room, if with that the cluster goes on; and one that has room itself refuses
-// proposals as long as too few others have.
+// space handles a nearly full disk or a log that exceeds its budget. The server then accepts no commands. It rejects
+// proposals before appending them, drops a leader's entries and snapshots as a lossy transport would, and sets Reject
+// in its heartbeat replies, which the core ignores. Votes, heartbeats and reads continue, and the log is compacted
+// regardless of followers. A full leader transfers leadership if the cluster can continue without it. A leader that has
+// space rejects proposals while too few followers have any.
 type space struct {
 	disk Disk
-	over bool  // the log, its budget; until it is well below
-	own  error // why this server has no room, or nil
+	over bool  // the log exceeded its budget and is not yet well below it
+	own  error // why this server is out of space, or nil
 
-	// Of a leader.
-	refusal error // why it refuses proposals, or nil
+	// Leader state.
+	refusal error // why proposals are rejected, or nil
 	term    raft.Term
-	full    map[raft.NodeID]bool // the members that answered a heartbeat of term, and whether they have no room
+	full    map[raft.NodeID]bool // per member that answered a heartbeat in term: whether it is out of space
 	deletes map[raft.NodeID]bool // whether they accept commands that free space
 
-	refused     raft.Term     // of the leader whose entries were not taken last
-	lastRoom    bool          // as hasLastRoom said last
-	deleteRoom  bool          // as hasSpaceForDeletes said last
-	grace       int           // bytes of commands that are taken yet, see takesMessage
-	compactAt   time.Duration // when the log may be compacted for the room, again, if that did nothing
-	compactFrom raft.Index    // where it began at the last attempt
-	handOverAt  time.Duration // when leadership may be handed over for want of room
-	handsOver   bool          // it was, and that is not decided
-	standsBack  time.Duration // until when others are let go first in elections
+	refused     raft.Term     // term of the last leader whose entries were dropped
+	lastRoom    bool          // last result of hasLastRoom
+	deleteRoom  bool          // last result of hasSpaceForDeletes
+	grace       int           // command bytes that are still accepted; see takesMessage
+	compactAt   time.Duration // earliest retry of a compaction that freed nothing
+	compactFrom raft.Index    // first index at the last attempt
+	handOverAt  time.Duration // earliest leadership transfer for lack of space
+	handsOver   bool          // such a transfer is in progress
+	standsBack  time.Duration // do not campaign before this time
 }
 
 const (
-	// handOverForRoomEvery keeps servers without room from passing leadership around.
+	// handOverForRoomEvery rate-limits transfers, so that full servers do not keep passing leadership around.
 	handOverForRoomEvery = 30 * time.Second
-	// handOverForBudgetAfter is how long the log must have been above its budget before that is a reason to hand
-	// over: a compaction that is under way may end it.
+	// handOverForBudgetAfter is how long the log must exceed its budget before leadership is transferred. A compaction in
+	// progress may still resolve it.
 	handOverForBudgetAfter = 2 * time.Second
-	// compactForRoomEvery is the time between two compactions for the room, of which the first did nothing.
+	// compactForRoomEvery is the retry interval after a compaction that freed nothing.
 	compactForRoomEvery = time.Second
-	// gracePart is which part of the reserve, or of the budget, is for what was on its way when the room ended.
+	// 1/gracePart of the reserve, or of the budget, is for commands that were in flight when space ran out.
 	gracePart = 8
-	// keepForRoomBytes bounds what stays then for followers that are a little behind.
+	// keepForRoomBytes limits the entries that such a compaction keeps for slightly lagging followers.
 	keepForRoomBytes = 16 << 20
 )
 
@@ -78,7 +77,7 @@ func (r *Replica) Room() error {
 	return nil
 }
 
-// watchRoom notices how the room changed, once a turn before messages are taken.
+// watchRoom updates the space state once per loop iteration, before messages are processed.
 func (l *loop) watchRoom() {
 	s := &l.space
 	if told := l.work.disk; told != nil {
@@ -94,7 +93,7 @@ func (l *loop) watchRoom() {
 	s.over = over
 	last, deletes := l.hasLastRoom(), l.hasSpaceForDeletes(deletesReservePart)
 	if last != s.lastRoom || deletes != s.deleteRoom {
-		s.lastRoom, s.deleteRoom, s.refused = last, deletes, 0 // let the leader ask
+		s.lastRoom, s.deleteRoom, s.refused = last, deletes, 0 // accept the leader's probes again
 	}
 	switch {
 	case s.disk.Low:
@@ -126,7 +125,7 @@ func (l *loop) reportRoom(has bool) {
 	if !s.disk.Low {
 		s.grace = l.logBytesMax / gracePart
 	}
-	clear(s.full) // the disk may be the same one: only answers from now on count
+	clear(s.full) // followers may share this disk, so only new replies count
 	if !s.disk.Low {
 		s.handOverAt = max(s.handOverAt, l.clock()+handOverForBudgetAfter)
 	}
@@ -134,16 +133,14 @@ func (l *loop) reportRoom(has bool) {
 	l.report(Event{Kind: EventDiskFull, Term: l.core.Term()})
 }
 
-// takesMessage reports whether m may go to the core. Without room no commands are taken, but for three kinds, the last
-// two of them as long as the last part of the room is not touched:
+// takesMessage reports whether m may be passed to the core. A server that is out of space drops entries, with three
+// exceptions. The last two apply only while hasLastRoom is true:
 //
-//   - entries that are none (the no-op of a new term, a change of the members) are small, and may be what the cluster
-//     waits for;
-//   - commands of older terms: a new leader commits them with its no-op (§5.4.2), and their own leader kept them to its
-//     cap on what is not committed;
-//   - so many bytes that were on their way when the room ended: their callers would not hear what became of them.
+//   - Non-command entries (no-ops and membership changes) are small, and the cluster may be waiting for them.
+//   - Commands of older terms are committed with a new leader's no-op (§5.4.2), and their leader limited their size.
+//   - Up to space.grace bytes that were in flight when space ran out, or their callers would not learn the outcome.
 //
-// When entries were dropped, so is the question whether they arrived: its answer would have them sent again.
+// After dropping entries, it also drops the leader's probes, because a reply would make the leader resend the entries.
 func (l *loop) takesMessage(m *raft.Message) bool {
 	s := &l.space
 	if s.own == nil || m.Term < l.core.Term() {
@@ -170,8 +167,8 @@ func (l *loop) takesMessage(m *raft.Message) bool {
 	return takes
 }
 
-// commandBytes returns the bytes of the commands of its sender's term that m brings, or of any when the last part of
-// the room is touched, and whether there are some. Commands that free space do not count.
+// commandBytes returns the size of the commands in m that belong to the sender's term, or to any term if lastRoom is
+// false, and whether there are any. Commands that free space do not count.
 func (l *loop) commandBytes(m *raft.Message) (bytes int, some bool) {
 	for i := range m.Span.Entries {
 		e := &m.Span.Entries[i]
@@ -182,7 +179,7 @@ func (l *loop) commandBytes(m *raft.Message) (bytes int, some bool) {
 	return bytes, some
 }
 
-// hasLastRoom reports whether the half of the reserve, and a quarter above the budget, are left.
+// hasLastRoom reports whether half of the reserve is free and the log is less than a quarter above its budget.
 func (l *loop) hasLastRoom() bool {
 	d := &l.space.disk
 	return (!d.Low || d.FreeBytes >= d.ReserveBytes/2) && !l.farOverBudget()
@@ -193,7 +190,7 @@ func (l *loop) farOverBudget() bool {
 	return l.logBytesMax != LogBytesUnbounded && l.size.bytes >= l.logBytesMax/4*5
 }
 
-// noteRoomOf remembers what an answer to a heartbeat says of its sender's room.
+// noteRoomOf records the space status in a follower's heartbeat reply.
 func (l *loop) noteRoomOf(m *raft.Message) {
 	s := &l.space
 	if m.Kind != raft.MsgHeartbeatReply || l.core.Role() != raft.Leader || m.Term != l.core.Term() {
@@ -213,7 +210,7 @@ func (s *space) lacksSpace(follower raft.NodeID, term raft.Term) bool {
 	return s.term == term && s.full[follower]
 }
 
-// sayRoom makes an answer to a heartbeat say that this server has no room (Reject), and whether it still accepts
+// sayRoom marks a heartbeat reply with whether this server is out of space (Reject), and whether it still accepts
 // commands that free space (Transfer, which earlier versions neither set nor read there).
 func (l *loop) sayRoom(m *raft.Message) {
 	if m.Kind == raft.MsgHeartbeatReply {
@@ -222,7 +219,7 @@ func (l *loop) sayRoom(m *raft.Message) {
 	}
 }
 
-// tickRoom does what is to be done about too little room.
+// tickRoom compacts the log, transfers leadership or rejects proposals if space is low.
 func (l *loop) tickRoom() {
 	s := &l.space
 	if s.own != nil || l.overSoon() {
@@ -240,12 +237,12 @@ func (l *loop) tickRoom() {
 	s.refusal = l.noRoomAtQuorum()
 }
 
-// overSoon reports whether the log is at three quarters of its budget: from there on compactions wait for nobody.
+// overSoon reports whether the log exceeds three quarters of its budget. Compactions then ignore followers.
 func (l *loop) overSoon() bool {
 	return l.logBytesMax != LogBytesUnbounded && l.size.bytes > l.logBytesMax/4*3
 }
 
-// compactForRoom compacts the log without regard to followers, unless that is under way or would do nothing.
+// compactForRoom compacts the log regardless of followers, unless a compaction is in progress or would free nothing.
 func (l *loop) compactForRoom() {
 	s := &l.space
 	keep := l.keptForRoom()
@@ -265,8 +262,8 @@ func (l *loop) compactForRoom() {
 	}})
 }
 
-// keptForRoom returns how many entries stay in a log that is compacted for the room: half of the budget as long as
-// there is room, which spares followers that are a little behind a snapshot, and little when there is none.
+// keptForRoom returns how many entries compactForRoom keeps. While there is space, it keeps up to half of the budget,
+// so that slightly lagging followers need no snapshot. Otherwise it keeps only a few.
 func (l *loop) keptForRoom() raft.Index {
 	bytes := keepForRoomBytes
 	switch {
@@ -279,8 +276,8 @@ func (l *loop) keptForRoom() raft.Index {
 	return raft.Index(min(l.trigger.keep, bytes/max(1, l.size.bytes/entries)))
 }
 
-// yield hands leadership to a server with room, if with that a majority can go on. If that fails, somebody else may
-// win an election.
+// yield transfers leadership to a server with space, if a majority has space. If the transfer fails, this server steps
+// down so that another can win an election.
 func (l *loop) yield() {
 	s := &l.space
 	if s.handsOver {
@@ -306,14 +303,12 @@ func (l *loop) yield() {
 	s.handsOver = true
 }
 
-// standsBack reports whether this server does not stand for election for the moment: it gave leadership up because
-// others have room.
+// standsBack reports whether this server refrains from campaigning because it gave up leadership for lack of space.
 func (l *loop) standsBack() bool {
 	return l.space.own != nil && l.core.Leader() == raft.None && l.clock() < l.space.standsBack
 }
 
-// successorWithRoom returns the voter with room whose log matches farthest, or None when those with room are no
-// majority.
+// successorWithRoom returns the voter with space that has the highest match index, or None if no majority has space.
 func (l *loop) successorWithRoom() raft.NodeID {
 	status := l.core.Status()
 	known := l.knownRoom(&status)
@@ -334,7 +329,7 @@ func (l *loop) successorWithRoom() raft.NodeID {
 	return best.ID
 }
 
-// knownRoom returns the servers that were heard from lately and said that they have room.
+// knownRoom returns the recently active servers that reported having space.
 func (l *loop) knownRoom(status *raft.Status) map[raft.NodeID]bool {
 	known := map[raft.NodeID]bool{}
 	if l.space.term != status.Term {
@@ -347,8 +342,7 @@ func (l *loop) knownRoom(status *raft.Status) map[raft.NodeID]bool {
 	return known
 }
 
-// noRoomAtQuorum returns why proposals are refused by a leader that has room: others have none, and without them there
-// is no majority. What it appended could not be committed.
+// noRoomAtQuorum returns an error if so many followers are out of space that new entries could not be committed.
 func (l *loop) noRoomAtQuorum() error {
 	s := &l.space
 	if s.term != l.core.Term() {
@@ -373,7 +367,7 @@ func (l *loop) noRoomAtQuorum() error {
 	return fmt.Errorf("%w: nodes %v are out of space, and there is no quorum without them", ErrDiskFull, full)
 }
 
-// majority reports whether those that can are a majority of the configuration, and of both halves of a joint one (§6).
+// majority reports whether can is true for a majority of the voters, or for both majorities if c is joint (§6).
 func majority(c raft.Configuration, can func(raft.NodeID) bool) bool {
 	count := func(votes func(*raft.Member) bool) quorum.Result {
 		yes, voters := 0, 0

@@ -8,10 +8,10 @@ import (
 )
 
 const (
-	// deletesReservePart is the part of the reserve that must be free for a server to accept commands that free space.
+	// A server accepts commands that free space while 1/deletesReservePart of the reserve is free.
 	deletesReservePart = 8
-	// deletesInFlightPart is the smaller part down to which a follower still takes them: the leader may have appended
-	// one before it learned that the follower accepts no more.
+	// A follower still stores them while 1/deletesInFlightPart is free: the leader may have appended one before it learned
+	// that the follower accepts no more.
 	deletesInFlightPart = 12
 )
 

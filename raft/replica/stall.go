@@ -22,7 +22,7 @@ func (s *stall) tick(l *loop) bool {
 		if err := l.transfer(raft.None); err != nil {
 			l.logger.Debug("disk stalled, and leadership transfer failed", "err", err)
 		}
-		s.handsOver = true // if it is not, the next lines notice
+		s.handsOver = true // corrected below if the transfer did not start
 	}
 	if !stalled {
 		return false

@@ -49,9 +49,8 @@ type TracePeer struct {
 	Inflight int
 }
 
-// traceHash decides whether the entry at index is sampled: it is when the hash is below a bound that says one in how
-// many. It depends on nothing else, so that all servers sample the same entries without a word. It is not the index's
-// remainder, with which batches of a constant size would fall in step.
+// traceHash hashes an index for sampling: an entry is sampled if its hash is below traceBound. All servers thus sample
+// the same entries without coordination. A plain modulus would alias with batches of constant size.
 func traceHash(index raft.Index) uint64 {
 	x := uint64(index) // splitmix64
 	x = (x ^ x>>30) * 0xbf58476d1ce4e5b9
@@ -59,7 +58,7 @@ func traceHash(index raft.Index) uint64 {
 	return x ^ x>>31
 }
 
-// traceBound is the bound that samples one in so many; 0, for which nothing is, unless that is positive.
+// traceBound returns the hash bound that samples one in oneIn entries, or 0 (none) if oneIn is not positive.
 func traceBound(oneIn int) uint64 {
 	if oneIn < 1 {
 		return 0

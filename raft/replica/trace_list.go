@@ -2,7 +2,7 @@ package replica
 
 import "github.com/raftmark/raftmark/raft"
 
-// traceListChunk is how many records are read under one hold of the lock, which the loop and the transport want, too.
+// traceListChunk is how many records are read per lock acquisition. The loop and the transport share that lock.
 const traceListChunk = 128
 
 // count returns how many traces are kept.
@@ -12,7 +12,7 @@ func (t *tracer) count() int {
 	return int(t.head - t.oldest)
 }
 
-// list returns the traces, oldest first, and the index after which they are all that there are.
+// list returns the traces, oldest first, and the index after which they are complete.
 func (t *tracer) list() (list []Trace, after raft.Index) {
 	at, done := uint64(0), false
 	for !done {
@@ -21,8 +21,8 @@ func (t *tracer) list() (list []Trace, after raft.Index) {
 	return list, after
 }
 
-// more adds a few traces from a place on, and returns the next one, and whether there is none. When the ring has
-// overtaken the reader the list begins anew; when the end of it was replaced meanwhile, that end is dropped.
+// more appends up to traceListChunk traces from position at, and returns the next position and whether it is the end.
+// If the ring has overtaken the reader, the list restarts. Traces that were replaced meanwhile are dropped.
 func (t *tracer) more(list []Trace, after raft.Index, at uint64) (_ []Trace, _ raft.Index, next uint64, done bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -41,7 +41,7 @@ func (t *tracer) more(list []Trace, after raft.Index, at uint64) (_ []Trace, _ r
 	return list, after, at, at == t.head
 }
 
-// trace returns the record as the caller's own.
+// trace returns a copy of the record that the caller owns.
 func (r *traceRecord) trace() Trace {
 	return Trace{
 		ID: r.id, Proposed: r.proposed, Batched: r.batched, Appended: r.appended, Answered: r.answered,

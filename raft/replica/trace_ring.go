@@ -7,17 +7,16 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// tracePeersMax bounds the peers that one trace tells of, and traceInflightMax the messages that are counted as in
-// flight to one of them.
+// tracePeersMax limits the peers in one trace, and traceInflightMax the messages counted as in flight to each.
 const (
 	tracePeersMax    = 8
 	traceInflightMax = 256
 )
 
-// traceRecord is a Trace without pointers: a ring of them is one object for the collector.
+// traceRecord is a Trace without pointers, so the garbage collector need not scan the ring.
 type traceRecord struct {
 	id                                    raft.EntryID
-	leader                                raft.Term // of the newest leader that this server had it from, or was
+	leader                                raft.Term // term of the newest leader that sent or appended the entry
 	proposed, batched, appended, answered time.Duration
 	received                              time.Duration
 	writing, durable, committed, applied  time.Duration
@@ -25,7 +24,7 @@ type traceRecord struct {
 	peer                                  [tracePeersMax]TracePeer
 }
 
-// traceStep is a step that entries take in the order of their indexes, each of them once.
+// traceStep is a stage that entries pass once each, in index order.
 type traceStep int
 
 const (
@@ -36,36 +35,36 @@ const (
 	traceSteps
 )
 
-// tracer follows sampled entries. Several goroutines note steps, each for all entries up to an index: what a step has
-// come to is a cursor into a ring of records, which are in the order of their indexes.
+// tracer follows sampled entries in a ring of records sorted by index. Several goroutines record stages, each for all
+// entries up to an index, and each stage has a cursor into the ring.
 //
-// Only commands have records, so that the rings of all servers have the same entries. Records are begun where entries
-// arrive, before the core has decided about them. What a newer leader replaced is dropped when its own entry arrives,
-// or at the latest when that goes into the log.
+// Only commands have records, so that all servers trace the same entries. A record is created when its entry arrives,
+// before the core has accepted it. If a newer leader replaces the entry, the record is dropped when the replacement
+// arrives, or at the latest when it is appended.
 //
-// Invariant: indexes rise strictly along the ring, and no cursor is above head. The zero tracer is off.
+// Invariant: indexes strictly increase along the ring, and no cursor is above head. The zero tracer is disabled.
 type tracer struct {
 	oneIn int
 	bound uint64 // see traceHash; 0 for off
 	max   uint64
 
 	mu     sync.Mutex
-	ring   []traceRecord // made with the first
-	head   uint64        // records ever begun, but for those dropped: the next goes to ring[head%max]
-	oldest uint64        // the first that is kept
-	after  raft.Index    // of the last that was overwritten: all sampled entries after it that came here are kept
+	ring   []traceRecord // allocated with the first record
+	head   uint64        // records created, minus those cut; the next goes to ring[head%max]
+	oldest uint64        // position of the oldest record
+	after  raft.Index    // index of the last overwritten record; the ring is complete after it
 	steps  [traceSteps]uint64
-	// Of the leader of term, which this server is or was: its followers, and where its records begin.
+	// State of the last term that this server led: its followers, and the position of its first record.
 	term  raft.Term
 	peers []tracePeerState
 	first uint64
 }
 
-// tracePeerState is what a leader's tracer knows of one follower in its term.
+// tracePeerState is a leader's tracing state for one follower in the current term.
 type tracePeerState struct {
 	id          raft.NodeID
 	sent, acked uint64 // cursors
-	// inflight are the last indexes of the messages that were sent and not acknowledged, from first on.
+	// inflight is a ring with the last index of each unacknowledged message, in [first, next).
 	inflight    [traceInflightMax]raft.Index
 	first, next uint64
 }
@@ -89,24 +88,24 @@ func (t *tracer) samplesAny(s *raft.Span) bool {
 	return false
 }
 
-// begin returns a new record for id, which the leader of a term sent, or appends; nil when there is one, or when it is
-// older than what there is. The lock is held.
+// begin returns a new record for an entry from the leader of the given term. It returns nil if the record exists or the
+// entry is stale. The caller holds the lock.
 func (t *tracer) begin(id raft.EntryID, leader raft.Term) *traceRecord {
 	if t.ring == nil {
 		t.ring = make([]traceRecord, t.max)
 	}
 	if t.head > t.oldest {
 		if last := &t.ring[(t.head-1)%t.max]; last.leader > leader {
-			return nil // a message of an old leader that was on its way
+			return nil // a delayed message from an old leader
 		}
 		at := t.above(id.Index - 1)
 		switch known := &t.ring[at%t.max]; {
-		case at == t.head: // the next one
+		case at == t.head: // a new last record
 		case known.id == id:
 			known.leader = leader
 			return nil
 		case known.id.Index > id.Index && known.id.Term >= id.Term:
-			return nil // it came before its record could be kept, or was a follower's when this server was elected
+			return nil // already evicted, or received as a follower before this server was elected
 		default:
 			t.cut(at)
 		}
@@ -124,8 +123,8 @@ func (t *tracer) begin(id raft.EntryID, leader raft.Term) *traceRecord {
 	return r
 }
 
-// above returns the place of the first record of an entry after index, or head. It goes back from the end, where the
-// entries are that are on their way. The lock is held.
+// above returns the position of the first record after index, or head. It searches backward from the end, where the
+// entries in flight are. The caller holds the lock.
 func (t *tracer) above(index raft.Index) uint64 {
 	at := t.head
 	for at > t.oldest && t.ring[(at-1)%t.max].id.Index > index {
@@ -134,7 +133,7 @@ func (t *tracer) above(index raft.Index) uint64 {
 	return at
 }
 
-// cut drops the records from a place on. What steps had come to was of them: it is undone. The lock is held.
+// cut drops the records from position at on, and rewinds the cursors. The caller holds the lock.
 func (t *tracer) cut(at uint64) {
 	t.head = at
 	for i := range t.steps {
@@ -146,8 +145,8 @@ func (t *tracer) cut(at uint64) {
 	}
 }
 
-// stored drops what is not in the log any more, now that spans were appended to it in a term: records of entries after
-// the first of them that are not in the log, and not of a later leader. The lock is held.
+// stored drops the records of entries that were replaced when spans were appended in term. It keeps records from the
+// leader of that term or a later one. The caller holds the lock.
 func (t *tracer) stored(spans []raft.Span, term raft.Term) {
 	least := leastIndex(spans)
 	stale := t.head
@@ -165,7 +164,7 @@ func (t *tracer) stored(spans []raft.Span, term raft.Term) {
 	}
 }
 
-// leastIndex returns the index after which spans begin that are appended one after the other.
+// leastIndex returns the minimum Prev.Index of spans.
 func leastIndex(spans []raft.Span) raft.Index {
 	least := spans[0].Prev.Index
 	for i := range spans {
@@ -174,8 +173,7 @@ func leastIndex(spans []raft.Span) raft.Index {
 	return least
 }
 
-// endsWith reports whether a log to which spans were appended, each in the place of what was after its Prev, has the
-// entry id from one of them.
+// endsWith reports whether id is in one of the spans and not replaced by a later span.
 func endsWith(spans []raft.Span, id raft.EntryID) bool {
 	for i := len(spans) - 1; i >= 0; i-- {
 		if s := &spans[i]; id.Index > s.Prev.Index {
@@ -185,13 +183,13 @@ func endsWith(spans []raft.Span, id raft.EntryID) bool {
 	return false
 }
 
-// has reports whether the span, which has an entry at the index, has id there.
+// has reports whether the span contains id. The span must cover id.Index.
 func has(s *raft.Span, id raft.EntryID) bool {
 	return s.Entries[id.Index-s.Prev.Index-1].Term == id.Term
 }
 
-// pass moves a cursor on by one and returns the record that it passed; nil when it has passed all up to index. The lock
-// is held.
+// pass advances a cursor by one record and returns that record, or nil if there is none up to upto. The caller holds
+// the lock.
 func (t *tracer) pass(cursor *uint64, upto raft.Index) *traceRecord {
 	*cursor = max(*cursor, t.oldest)
 	if *cursor == t.head {
@@ -205,15 +203,15 @@ func (t *tracer) pass(cursor *uint64, upto raft.Index) *traceRecord {
 	return r
 }
 
-// lead makes the tracer one of a leader of term. The lock is held.
+// lead resets the leader state if term is new. The caller holds the lock.
 func (t *tracer) lead(term raft.Term) {
 	if t.term != term {
 		t.term, t.peers, t.first = term, t.peers[:0], t.head
 	}
 }
 
-// peerState returns what is known of a follower, from now on when nothing is; nil when there are too many. The lock is
-// held.
+// peerState returns a follower's state, and creates it if needed. It returns nil if there are too many followers. The
+// caller holds the lock.
 func (t *tracer) peerState(id raft.NodeID) *tracePeerState {
 	for i := range t.peers {
 		if t.peers[i].id == id {
@@ -227,7 +225,7 @@ func (t *tracer) peerState(id raft.NodeID) *tracePeerState {
 	return &t.peers[len(t.peers)-1]
 }
 
-// of returns the record's part about a follower; nil when there is none, and with add not even room for one.
+// of returns the record's part for a follower, or nil. With add, it creates the part if there is space.
 func (r *traceRecord) of(id raft.NodeID, add bool) *TracePeer {
 	for i := range r.peer[:r.peers] {
 		if r.peer[i].ID == id {

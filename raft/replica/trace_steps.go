@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// tracedBatch notes the proposals that the core took in this turn of the loop.
+// tracedBatch records the proposals that the core accepted in this loop iteration.
 func (l *loop) tracedBatch(taken []*Proposal) {
 	t := &l.tracer
 	if t.bound == 0 {
@@ -26,7 +26,7 @@ func (l *loop) tracedBatch(taken []*Proposal) {
 	}
 }
 
-// tracedPay notes what the Ready at hand has the log take, and followers be sent.
+// tracedPay records the entries that the current Ready appends and sends.
 func (l *loop) tracedPay() {
 	t := &l.tracer
 	if t.bound == 0 {
@@ -40,7 +40,7 @@ func (l *loop) tracedPay() {
 	if l.core.Role() != raft.Leader {
 		return
 	}
-	var now time.Duration // 0: nothing to note yet
+	var now time.Duration // 0 until there is something to record
 	for i := range l.ready.Append {
 		if s := &l.ready.Append[i]; len(s.Entries) > 0 {
 			now = l.tracedAt(now)
@@ -58,8 +58,8 @@ func (l *loop) tracedPay() {
 	}
 }
 
-// appended notes what a leader appends. The entries that it has from before its election are another one's. The lock is
-// held.
+// appended records the entries that a leader appends, and skips those from before its election. The caller holds the
+// lock.
 func (t *tracer) appended(s *raft.Span, now time.Duration) {
 	for r := t.pass(&t.steps[traceAppended], s.LastIndex()); r != nil; r = t.pass(&t.steps[traceAppended], s.LastIndex()) {
 		if r.id.Index > s.Prev.Index && has(s, r.id) {
@@ -68,7 +68,7 @@ func (t *tracer) appended(s *raft.Span, now time.Duration) {
 	}
 }
 
-// tracedAt locks the tracer and reads the clock, if now says that this was not done yet.
+// tracedAt locks the tracer and reads the clock if now is 0, which means that this has not happened yet.
 func (l *loop) tracedAt(now time.Duration) time.Duration {
 	if now == 0 {
 		l.tracer.mu.Lock()
@@ -77,7 +77,7 @@ func (l *loop) tracedAt(now time.Duration) time.Duration {
 	return now
 }
 
-// sent notes a message with entries. The lock is held.
+// sent records a message with entries. The caller holds the lock.
 func (t *tracer) sent(m *raft.Message, now time.Duration) {
 	t.lead(m.Term)
 	p := t.peerState(m.To)
@@ -90,7 +90,7 @@ func (t *tracer) sent(m *raft.Message, now time.Duration) {
 	}
 	for r := t.pass(&p.sent, m.Span.LastIndex()); r != nil; r = t.pass(&p.sent, m.Span.LastIndex()) {
 		if r.id.Term != m.Term || r.id.Index <= m.Span.Prev.Index {
-			continue // it went before, or in a snapshot
+			continue // sent earlier, or in a snapshot
 		}
 		if to := r.of(m.To, true); to != nil {
 			to.Sent, to.Inflight = now, int(p.next-p.first)
@@ -98,7 +98,7 @@ func (t *tracer) sent(m *raft.Message, now time.Duration) {
 	}
 }
 
-// received notes commands that the leader of a term sent.
+// received records commands from the leader of the given term.
 func (t *tracer) received(s *raft.Span, leader raft.Term, now time.Duration) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -111,7 +111,7 @@ func (t *tracer) received(s *raft.Span, leader raft.Term, now time.Duration) {
 	}
 }
 
-// acked notes that a follower's log equals this leader's up to an entry.
+// acked records a follower's acknowledgement.
 func (t *tracer) acked(m *raft.Message, now time.Duration) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -132,8 +132,8 @@ func (t *tracer) acked(m *raft.Message, now time.Duration) {
 	}
 }
 
-// wrote notes a write of the log, of spans that were appended one after the other. While it lasted, entries of a newer
-// leader may have arrived in the place of those that it has: theirs is another write.
+// wrote records a log write. Entries from a newer leader may have replaced its entries meanwhile; those belong to a
+// later write.
 func (t *tracer) wrote(spans []raft.Span, began, durable time.Duration) {
 	if t.bound == 0 || len(spans) == 0 {
 		return
@@ -150,7 +150,7 @@ func (t *tracer) wrote(spans []raft.Span, began, durable time.Duration) {
 	for i := range spans {
 		s := &spans[i]
 		if s.Prev.Index < end {
-			at = first // in the place of others
+			at = first // this span replaces earlier entries
 		}
 		end = s.LastIndex()
 		for ; at < t.head && t.ring[at%t.max].id.Index <= end; at++ {
@@ -161,7 +161,7 @@ func (t *tracer) wrote(spans []raft.Span, began, durable time.Duration) {
 	}
 }
 
-// tracedCommit notes how far the core knows that the log is committed.
+// tracedCommit records the core's commit index.
 func (l *loop) tracedCommit() {
 	index := l.core.CommitIndex()
 	if index <= l.tracedUpto || l.tracer.bound == 0 && !l.journal.Active() {
@@ -177,8 +177,8 @@ func (l *loop) tracedCommit() {
 	}
 }
 
-// committed notes how far the log is committed; termAt says what is in it, as far as it is known. A record of another
-// entry was begun by a message that the core refused.
+// committed records the commit index. termAt returns the term of a log entry, if known. A record with a different term
+// comes from a message that the core rejected.
 func (t *tracer) committed(index raft.Index, termAt func(raft.Index) (raft.Term, bool), now time.Duration) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -189,7 +189,7 @@ func (t *tracer) committed(index raft.Index, termAt func(raft.Index) (raft.Term,
 	}
 }
 
-// applied notes what the machine has applied.
+// applied records the entries that the state machine has applied.
 func (t *tracer) applied(s *raft.Span, now time.Duration) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -200,7 +200,7 @@ func (t *tracer) applied(s *raft.Span, now time.Duration) {
 	}
 }
 
-// answered notes that the Done of a sampled proposal has returned.
+// answered records that Done has returned for a sampled proposal.
 func (t *tracer) answered(id raft.EntryID, now time.Duration) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

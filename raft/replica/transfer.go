@@ -11,8 +11,8 @@ import (
 
 // transferWait is a caller of Transfer that waits for the outcome.
 type transferWait struct {
-	to   raft.NodeID // None for anybody
-	term raft.Term   // of the leader that hands over
+	to   raft.NodeID // None for any voter
+	term raft.Term   // term in which the transfer started
 	done chan error  // capacity 1
 }
 
@@ -61,7 +61,7 @@ func (l *loop) handOver(w *transferWait) {
 	l.transfers = append(l.transfers, w)
 }
 
-// alone reports whether nobody else has a vote.
+// alone reports whether there is no other voter.
 func (l *loop) alone() bool {
 	configuration, _ := l.core.Configuration()
 	return !slices.ContainsFunc(configuration.Members, func(m raft.Member) bool {
@@ -69,7 +69,7 @@ func (l *loop) alone() bool {
 	})
 }
 
-// transfer begins to hand leadership over.
+// transfer starts a leadership transfer.
 func (l *loop) transfer(to raft.NodeID) error {
 	if err := l.core.Transfer(to); err != nil {
 		return l.refusal(err)
@@ -78,9 +78,9 @@ func (l *loop) transfer(to raft.NodeID) error {
 	return nil
 }
 
-// handsOver reports whether leadership is on its way to another server. A leader takes no proposals meanwhile (thesis
-// §3.10); they wait, for an election timeout after it stepped down at most, so that they are proposed here after all
-// when nobody took over, and refused with the name of the one who did otherwise: its callers need not search.
+// handsOver reports whether a leadership transfer is in progress. The leader accepts no proposals meanwhile (thesis
+// §3.10). They wait, for at most one election timeout after it steps down. If the transfer fails, they are proposed
+// here after all. Otherwise they are rejected with the new leader's ID, so that callers need not search for it.
 func (l *loop) handsOver() bool {
 	if l.core.TransferTo() != raft.None {
 		l.successorBy = l.turned + l.electionMin
@@ -90,7 +90,7 @@ func (l *loop) handsOver() bool {
 		return false
 	}
 	configuration, _ := l.core.Configuration()
-	_, member := configuration.Member(l.id) // one that was removed will not hear who leads
+	_, member := configuration.Member(l.id) // a removed server will not learn who the leader is
 	return member
 }
 

@@ -22,7 +22,7 @@ func (r *Replica) WithView(ctx context.Context, use func(context.Context, raft.V
 	answer := make(chan taken, 1)
 	r.handOverApply(applyTask{view: func(view raft.View, last raft.EntryID, err error) {
 		if err == nil {
-			r.running.Add(1) // only the applier passes a view, and it is still counted itself
+			r.running.Add(1) // safe: only the applier passes a view, and it is still counted in running
 		}
 		answer <- taken{view, last, err}
 	}})

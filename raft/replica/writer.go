@@ -12,7 +12,7 @@ import (
 
 // writeTask is the part of a Ready that concerns the disk.
 type writeTask struct {
-	handed    time.Duration // when, by the replica's clock
+	handed    time.Duration // when it was queued, on the replica's clock
 	install   *install      // before the write
 	hardState *raft.HardState
 	spans     []raft.Span
@@ -22,9 +22,8 @@ type writeTask struct {
 	compact   *compaction // at any time after the write
 }
 
-// runWriter makes writes durable. All that waited during one sync goes into the next: group commit at the
-// leader, and at a follower one sync for many messages, without added delay. Then the messages that waited
-// for it leave.
+// runWriter makes writes durable, and then sends the messages that waited for them. All writes queued during one sync
+// share the next one, without added delay: group commit on the leader, and one sync for many messages on a follower.
 func (r *Replica) runWriter() {
 	defer r.slowDisk.Took(0)
 	var merged writeTask
@@ -44,8 +43,8 @@ func (r *Replica) runWriter() {
 	}
 }
 
-// mergeable returns how many of the tasks, which are at least one, may become one write: an install comes before what
-// was asked for after it, and after what was asked for before it.
+// mergeable returns how many leading tasks, at least one, can be merged into one write. An installation starts a new
+// write, so that it stays ordered after earlier tasks and before later ones.
 func mergeable(tasks []writeTask) int {
 	for i := 1; i < len(tasks); i++ {
 		if tasks[i].install != nil {
@@ -86,7 +85,7 @@ func (r *Replica) write(t *writeTask) error {
 	return nil
 }
 
-// append appends and waits until that is durable.
+// append writes t to the log and waits until it is durable.
 func (r *Replica) append(t *writeTask) error {
 	begin := time.Now()
 	r.noteWrite(t.handed)
@@ -110,7 +109,7 @@ func (r *Replica) append(t *writeTask) error {
 	return nil
 }
 
-// compactLog drops what is in the log up to a snapshot: to the disk, a write like any other.
+// compactLog compacts the stored log up to a snapshot. Stall detection treats it as a write.
 func (r *Replica) compactLog(upto raft.Snapshot) error {
 	r.noteWrite(r.clock())
 	defer r.writeBegan.Store(0)
@@ -120,8 +119,8 @@ func (r *Replica) compactLog(upto raft.Snapshot) error {
 
 func (r *Replica) noteWrite(handed time.Duration) { r.writeBegan.Store(max(1, int64(handed))) }
 
-// oldestWriteAge returns how long ago the oldest write was handed over that is not durable yet; 0 when there is none.
-// The one under way may be a younger one: a compaction of the log comes between writes.
+// oldestWriteAge returns how long ago the oldest pending write was queued, or 0 if there is none. The write in progress
+// may be younger than a queued one, because compactions run between writes.
 func (r *Replica) oldestWriteAge() time.Duration {
 	age := r.since(&r.writeBegan)
 	if waiting, some := r.writes.first(); some {
@@ -130,10 +129,10 @@ func (r *Replica) oldestWriteAge() time.Duration {
 	return age
 }
 
-// applyAge returns how long ago the call of the machine that is under way began; 0 when none is.
+// applyAge returns the duration of the state machine call in progress, or 0 if there is none.
 func (r *Replica) applyAge() time.Duration { return r.since(&r.applyBegan) }
 
-// since returns how long ago something began, or 0.
+// since returns the time elapsed since began, or 0 if began is not set.
 func (r *Replica) since(began *atomic.Int64) time.Duration {
 	if at := began.Load(); at != 0 {
 		return r.clock() - time.Duration(at)
@@ -141,7 +140,7 @@ func (r *Replica) since(began *atomic.Int64) time.Duration {
 	return 0
 }
 
-// merge makes one write of many, in their order. Only the first may have an install.
+// merge combines tasks into one write, in order. Only the first may have an install.
 func (t *writeTask) merge(tasks []writeTask) {
 	clear(t.spans)
 	clear(t.sends)
@@ -158,7 +157,7 @@ func (t *writeTask) merge(tasks []writeTask) {
 			t.write = task.write
 		}
 		if task.compact != nil {
-			t.compact = task.compact // there is one at a time
+			t.compact = task.compact // only one runs at a time
 		}
 		t.spans = append(t.spans, task.spans...)
 		t.sends = append(t.sends, task.sends...)

@@ -12,17 +12,17 @@ import (
 	"github.com/raftmark/raftmark/internal/valid"
 )
 
-// CampaignOptions say how many runs to make.
+// CampaignOptions configure a batch of runs.
 type CampaignOptions struct {
-	// From is the seed of the first run; the others follow it. Default 1.
+	// From is the seed of the first run. Later runs use consecutive seeds. Default 1.
 	From uint64
-	// Seeds is how many runs to make. More: rarer schedules are met. Default 100.
+	// Seeds is the number of runs. More runs reach rarer schedules. Default 100.
 	Seeds int
-	// Parallel is how many run at a time, each on one goroutine. Default one a processor.
+	// Parallel is the number of concurrent runs, each on one goroutine. Default GOMAXPROCS.
 	Parallel int
-	// Run is what all runs have in common; its Seed, Trace and Chronicle are not looked at.
+	// Run holds the options common to all runs. Its Seed, Trace and Chronicle are ignored.
 	Run Options
-	// Progress is called after each run, one call at a time, with what was counted so far. Default nil.
+	// Progress is called after each run, never concurrently, with the coverage so far. Default nil.
 	Progress func(done int, sum *Coverage)
 }
 
@@ -42,7 +42,7 @@ func (o CampaignOptions) WithDefaults() CampaignOptions {
 	return o
 }
 
-// Validate returns all faults of o, which has its defaults, or nil.
+// Validate returns all validation errors of o, or nil. Call WithDefaults first.
 func (o CampaignOptions) Validate() error {
 	f := valid.Faults{o.Run.Validate()}
 	f.Check(o.Seeds >= 1 && o.Seeds <= seedsMax, "sim.Seeds: %d, need 1 to %d", o.Seeds, seedsMax)
@@ -50,18 +50,18 @@ func (o CampaignOptions) Validate() error {
 	return f.Err()
 }
 
-// Summary is what came of many runs.
+// Summary is the result of a campaign.
 type Summary struct {
 	Coverage Coverage
-	Failures []Result // runs with a violation, in the order of their seeds
+	Failures []Result // runs with a violation, sorted by seed
 	Took     time.Duration
 }
 
-// failuresMax is how many runs with a violation a campaign waits for before it ends early.
+// failuresMax is the number of failed runs after which a campaign stops early.
 const failuresMax = 3
 
-// Campaign makes many runs, each by itself, some at a time. It ends early when the context does, with its error, or
-// when enough runs have failed.
+// Campaign executes many independent runs in parallel. It stops early after failuresMax failures, or with the context's
+// error if ctx is done.
 func Campaign(ctx context.Context, o CampaignOptions, now func() time.Time) (Summary, error) {
 	o = o.WithDefaults()
 	if err := o.Validate(); err != nil {
@@ -82,7 +82,7 @@ func Campaign(ctx context.Context, o CampaignOptions, now func() time.Time) (Sum
 	return c.sum, c.err
 }
 
-// campaign is what the workers share.
+// campaign is the state shared by the workers.
 type campaign struct {
 	options CampaignOptions
 

@@ -6,38 +6,38 @@ import (
 	"strings"
 )
 
-// Class is a set of kinds of trouble, and of things that a cluster may do beside serving commands. A run draws which of
-// them it has; [Options.Without] takes some away again, so that a failure can be shrunk to those that it needs.
+// Class is a set of fault classes and optional cluster activities. Each run draws a random subset. [Options.Without]
+// removes classes, so that a failure can be shrunk to those that it needs.
 type Class uint32
 
 // The classes.
 const (
-	Loss       Class = 1 << iota // messages get lost; in connection mode they are late instead
+	Loss       Class = 1 << iota // messages are lost; in connection mode they are delayed instead
 	Duplicate                    // messages arrive twice
-	Replay                       // old messages arrive again, also at later lives of a server
+	Replay                       // old messages arrive again, even after the receiver restarts
 	Tail                         // some messages take fifty times as long
-	Reset                        // connections break with everything in them
+	Reset                        // connections break and lose the messages in flight
 	Clog                         // a link delivers nothing for a while, then everything
-	Cut                          // links lose all in one direction
-	Partition                    // the network falls into parts: halves, a bridge, a ring, a chain, a lonely leader
-	Flap                         // links go down and up by the tenth of a second
-	Crash                        // servers crash and start again
-	CrashAll                     // all servers crash at one instant
-	Torn                         // crashes tear the write that was under way
-	Stall                        // disks hang for up to five seconds
-	DiskError                    // a sync fails, and what it should have made durable is gone
-	Wipe                         // a disk is lost for ever; its server is replaced by a new one
-	Freeze                       // servers stand still for up to a minute
-	Drift                        // clocks run at half to twice the speed
+	Cut                          // links drop all messages in one direction
+	Partition                    // the network splits: halves, a bridge, a ring, a chain or an isolated leader
+	Flap                         // links repeatedly go down and up
+	Crash                        // servers crash and restart
+	CrashAll                     // all servers crash at the same instant
+	Torn                         // crashes tear the write in progress
+	Stall                        // disks stall for up to five seconds
+	DiskError                    // an fsync fails and may lose its writes
+	Wipe                         // a disk is lost permanently, and its server is replaced
+	Freeze                       // servers are paused for up to a minute
+	Drift                        // clocks run at half to twice the normal speed
 	Members                      // servers are added, promoted, demoted, removed
-	Transfer                     // leadership is handed over
-	Compaction                   // logs are compacted, and followers behind them get snapshots
+	Transfer                     // leadership is transferred
+	Compaction                   // logs are compacted, and lagging followers get snapshots
 	Lease                        // reads are served by lease
-	Damage                       // a disk loses the end of its log, which is noticed at the next start
-	Hint                         // servers hear of connections that break, also of some that do not
-	Settings                     // servers start again with other settings than before, also with wrong ones
-	Name                         // a leader gives the cluster its id
-	Silence                      // servers take leaders for lost that are silent for longer than leaders were
+	Damage                       // a disk loses the end of its log, which is detected at the next start
+	Hint                         // servers get disconnect hints, including false ones
+	Settings                     // servers restart with different, sometimes wrong, settings
+	Name                         // a leader assigns the cluster ID
+	Silence                      // servers use the adaptive election timeout
 )
 
 // classesAll has every class.
@@ -65,7 +65,7 @@ func (c Class) List() []Class {
 	return list
 }
 
-// String returns the names, with commas between.
+// String returns the comma-separated names.
 func (c Class) String() string {
 	var names []string
 	for _, one := range c.List() {
@@ -74,7 +74,7 @@ func (c Class) String() string {
 	return strings.Join(names, ",")
 }
 
-// ParseClasses reads what String writes.
+// ParseClasses parses the format of [Class.String].
 func ParseClasses(text string) (Class, error) {
 	var c Class
 	for name := range strings.SplitSeq(text, ",") {

@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// opKind is what an operation does.
+// opKind is the type of an operation.
 type opKind uint8
 
 const (
@@ -20,10 +20,10 @@ const (
 	opSet
 	opCAS
 	opIncr
-	opOpen // a session; of no key
+	opOpen // opens a session; has no key
 )
 
-// readVia is how an operation that only reads finds its value.
+// readVia is the path that a read takes.
 type readVia uint8
 
 const (
@@ -32,16 +32,16 @@ const (
 	viaFollower
 )
 
-// outcome is what a client knows of its operation at the end.
+// outcome is the final result of an operation, as the client sees it.
 type outcome uint8
 
 const (
 	unknown outcome = iota // it may take effect at any time, or never
 	ok
-	failed // it has no effect, for ever
+	failed // it definitely has no effect
 )
 
-// missing is the value of a key that is not there.
+// missing is the value of a key that does not exist.
 const missing = -1
 
 // op is one operation of a client on one key.
@@ -51,59 +51,59 @@ type op struct {
 	kind   opKind
 	via    readVia
 	key    int
-	value  int64 // that it writes; unique
-	old    int64 // that CAS wants to find
+	value  int64 // value to write; unique
+	old    int64 // value that CAS expects
 	call   time.Duration
-	back   time.Duration // when its answer was there
+	back   time.Duration // when it returned
 	result outcome
 	got    int64 // value read, new count, or whether CAS wrote
 
-	session, seq uint64 // 0: of no session
+	session, seq uint64 // 0 without a session
 
 	attempt int
-	open    int // attempts that may have been executed, or still may be
+	open    int // attempts that may have been executed, or may still be
 	done    bool
 }
 
 func (o *op) writes() bool { return o.kind != opGet }
 
-// proposal is an operation that a server put into its log.
+// proposal is an operation that a server appended to its log.
 type proposal struct {
 	op      *op
 	attempt int
 	term    raft.Term
 }
 
-// answer is what a server says to a client.
+// answer is a server's reply to a client.
 type answer struct {
 	ok       bool
-	definite bool // not ok, and this attempt has no effect, for ever
+	definite bool // this attempt definitely has no effect
 	result   []byte
 	leader   raft.NodeID
 }
 
-// clients are all clients: operations come at random times, whether earlier ones were answered or not.
+// clients is the state of all clients. They are open-loop: operations arrive at random times, regardless of replies.
 type clients struct {
 	rng      *rand.Rand
 	ops      []*op
-	hints    []raft.NodeID // whom each client takes for the leader
+	hints    []raft.NodeID // each client's guess of the leader
 	sessions []session
 	values   int64
-	latest   []int64 // of each key, the value written last, as a guess for CAS
-	busy     []int   // of each key, the operations that are not done
-	open     int     // of all keys
+	latest   []int64 // per key: the last value written, as a guess for CAS
+	busy     []int   // per key: outstanding operations
+	open     int     // outstanding operations in total
 	ended    bool
 }
 
-// session is what a client knows of its session (thesis §6.3).
+// session is a client's session state (thesis §6.3).
 type session struct {
 	id      uint64 // 0: none yet
 	opening bool
 	seq     uint64
-	open    []uint64 // the numbers of operations that are not done, in order
+	open    []uint64 // sequence numbers of outstanding operations, ascending
 }
 
-// acknowledged returns the number below which the client has all answers.
+// acknowledged returns the sequence number below which the client has all replies.
 func (s *session) acknowledged() uint64 {
 	if len(s.open) > 0 {
 		return s.open[0]
@@ -112,13 +112,12 @@ func (s *session) acknowledged() uint64 {
 }
 
 const (
-	attemptTimeout = time.Second // then a client asks elsewhere, or gives up; each time it waits twice as long
+	attemptTimeout = time.Second // then the client tries another server or gives up; doubles per attempt
 	backoff        = 30 * time.Millisecond
-	patience       = 2 * time.Second // for an operation that certainly had no effect yet
-	// sessionWindow bounds the operations from the first one without an answer on, whose replies are kept.
+	patience       = 2 * time.Second // how long to retry an operation that definitely had no effect
+	// sessionWindow limits the operations from the oldest outstanding one on, because the session keeps their replies.
 	sessionWindow = kv.SessionRepliesMax - 1
-	// busyMax bounds the operations on one key at a time: deciding whether they are linearizable takes exponential
-	// time in it.
+	// busyMax limits the concurrent operations per key. The linearizability check is exponential in that number.
 	busyMax = 4
 )
 
@@ -133,7 +132,7 @@ func newClients(p *plan, seed uint64) clients {
 	return c
 }
 
-// isCounter says which keys are counted; the others are registers.
+// isCounter reports whether a key is a counter. The other keys are registers.
 func isCounter(key int) bool { return key%6 == 0 }
 
 // nextArrival schedules the next operation.
@@ -191,12 +190,13 @@ func (w *world) newOp() {
 	w.ask(o)
 }
 
-// joinSession makes an operation one of its client's session; if there is none, one is opened, for later ones.
+// joinSession adds an operation to its client's session and reports whether it could. If there is no session yet, it
+// opens one for later operations.
 func (w *world) joinSession(o *op) bool {
 	c := &w.clients
 	s := &c.sessions[o.client]
 	if s.id != 0 && s.seq+1-s.acknowledged() >= sessionWindow {
-		return false // an answer is missing that all later ones are kept for
+		return false // the session window is full
 	}
 	if s.id != 0 {
 		s.seq++
@@ -229,14 +229,13 @@ func (w *world) ask(o *op) {
 	w.after(attemptTimeout<<min(attempt-1, 3), func() { w.timeout(o, attempt) })
 }
 
-// toServer lets something happen at a server after the way of a request; a server that stands still does it when it
-// goes on.
+// toServer runs do on a server after a network delay. A paused server runs it when it resumes.
 func (w *world) toServer(n *node, do func()) {
 	delay := 50*time.Microsecond + expDuration(w.clients.rng, 100*time.Microsecond)
 	w.queue.Push(max(w.now+delay, n.frozen), event{kind: eventDo, node: n, do: do})
 }
 
-// serve is a server's part of an attempt.
+// serve handles one attempt on a server.
 func (w *world) serve(n *node, o *op, attempt int) {
 	switch {
 	case !n.Up():
@@ -292,7 +291,7 @@ func (o *op) appendCommand(dst []byte) []byte {
 	}
 }
 
-// decode returns what a reply of the state machine says to the operation.
+// decode returns the operation's result from a state machine reply.
 func (o *op) decode(result []byte) (int64, bool) {
 	r, err := kv.DecodeReply(result)
 	if err != nil {
@@ -313,8 +312,7 @@ func (o *op) decode(result []byte) (int64, bool) {
 	}
 }
 
-// sessionFull reports whether a reply says that the session has too many replies that nobody acknowledged, and that
-// nothing was executed.
+// sessionFull reports whether a command was rejected because its session has too many unacknowledged replies.
 func sessionFull(reply []byte) bool {
 	if len(reply) == 0 || kv.ReplyKind(reply[0]) != kv.ReplyError {
 		return false
@@ -328,7 +326,7 @@ func (w *world) reply(n *node, o *op, attempt int, a answer) {
 	w.after(50*time.Microsecond+expDuration(w.clients.rng, 100*time.Microsecond), func() { w.answered(n, o, attempt, a) })
 }
 
-// answered is the client's part when an answer is there.
+// answered handles a reply on the client.
 func (w *world) answered(n *node, o *op, attempt int, a answer) {
 	if a.ok && o.seq != 0 && sessionFull(a.result) {
 		a = answer{definite: true, leader: n.ID}
@@ -361,7 +359,7 @@ func (w *world) answered(n *node, o *op, attempt int, a answer) {
 	w.again(o)
 }
 
-// again lets a client try once more, if it makes sense.
+// again retries an operation if that is safe and useful, and otherwise finishes it.
 func (w *world) again(o *op) {
 	switch {
 	case o.open > 0 && !o.repeatable():
@@ -378,7 +376,7 @@ func (w *world) again(o *op) {
 	}
 }
 
-// timeout is a client that has waited long enough for one attempt.
+// timeout handles the timeout of one attempt.
 func (w *world) timeout(o *op, attempt int) {
 	if o.done || o.attempt != attempt {
 		return
@@ -388,7 +386,7 @@ func (w *world) timeout(o *op, attempt int) {
 	w.again(o)
 }
 
-// finish ends an operation.
+// finish records the outcome of an operation.
 func (w *world) finish(o *op, result outcome) {
 	o.done, o.result, o.back = true, result, w.now
 	w.clients.open--
@@ -412,5 +410,5 @@ func (w *world) finish(o *op, result outcome) {
 	}
 }
 
-// repeatable reports whether another attempt does no harm although an earlier one may have been executed.
+// repeatable reports whether a retry is safe even if an earlier attempt was executed.
 func (o *op) repeatable() bool { return !o.writes() || o.seq != 0 || o.kind == opOpen }

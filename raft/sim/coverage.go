@@ -6,16 +6,16 @@ import (
 	"time"
 )
 
-// Coverage counts what runs have exercised: a run that never met its own trouble proves nothing.
+// Coverage counts the events that runs have exercised. A run in which no fault occurred proves nothing.
 type Coverage struct {
 	Seeds     uint64
 	Simulated time.Duration
-	Classes   map[Class]uint64 // how many runs had them; looked up only
+	Classes   map[Class]uint64 // runs per class; never iterated
 
 	Events, Ticks, Checks                         uint64
 	Messages, Dropped, Duplicates, Replays        uint64
 	Resets, Clogs, Cuts, Partitions, Flaps        uint64
-	Refused                                       uint64 // messages, by a core
+	Refused                                       uint64 // messages rejected by a core
 	Operations, Shed, Proposals, Repeated         uint64
 	Outcomes                                      [3]uint64 // unknown, ok, failed
 	Sessions, Committed, Applied                  uint64
@@ -24,7 +24,7 @@ type Coverage struct {
 	ReadsLease, ReadsRefused                      uint64
 	Elections, Transfers, TransfersDone           uint64
 	ChangesSimple, ChangesJoint, ChangesRefused   uint64
-	Servers                                       uint64 // that were added
+	Servers                                       uint64 // servers added
 	Starts, Crashes, CrashesAll, CrashPoints      uint64
 	Syncs, LostWrites, TornWrites                 uint64
 	Stalls, DiskErrors, Wipes, Freezes, Drifts    uint64
@@ -32,8 +32,8 @@ type Coverage struct {
 	Hints, HintsFollowed, Silences                uint64
 	Fetches, Persists, Compactions, SnapshotsMade uint64
 	SnapshotsInstalled, ChunksRead, ChunksStored  uint64
-	InstallsFinished                              uint64 // at a start, after a crash
-	WrongStarts, OlderStarts                      uint64 // with a wrong membership; of an older version
+	InstallsFinished                              uint64 // completed at startup after a crash
+	WrongStarts, OlderStarts                      uint64 // starts with a wrong membership; starts as an older version
 	LeasesCompared, Named                         uint64
 }
 
@@ -45,7 +45,7 @@ func (c *Coverage) init(p *plan) {
 	}
 }
 
-// counter is one line of a summary. A needed one must not be zero.
+// counter is one line of a summary. If needed is set, its value must not be zero.
 type counter struct {
 	name   string
 	value  *uint64
@@ -105,7 +105,7 @@ func (c *Coverage) Add(o *Coverage) {
 	}
 }
 
-// Missing returns the names of what was never exercised.
+// Missing returns the names of the events and classes that were never exercised.
 func (c *Coverage) Missing() []string {
 	var names []string
 	for _, x := range c.counters() {

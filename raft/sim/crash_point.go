@@ -7,21 +7,21 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// CrashMode says what a crash at a point of persistence leaves of what was being written.
+// CrashMode selects how much of the pending writes survives a crash at a persistence point.
 type CrashMode uint8
 
 // The modes.
 const (
 	CrashBefore CrashMode = iota // nothing
-	CrashTorn                    // the first half, and a torn piece
-	CrashAfter                   // all, and nobody was told
+	CrashTorn                    // the first half, and a torn write
+	CrashAfter                   // everything, but no acknowledgement is sent
 )
 
 // String returns the mode's name.
 func (m CrashMode) String() string { return [...]string{"before", "torn", "after"}[m] }
 
-// CrashPoint names one run of the systematic part: the n-th time that any server of a scripted history is about to make
-// something durable, that server or all of them crash.
+// CrashPoint identifies one run of the systematic crash test. At the N-th persistence point of a scripted history, the
+// server that reached it crashes, or all servers do.
 type CrashPoint struct {
 	N    int // from 1; 0: no crash
 	Mode CrashMode
@@ -37,13 +37,13 @@ func (p CrashPoint) String() string {
 	return fmt.Sprintf("%s %v point %d", who, p.Mode, p.N)
 }
 
-// crashPoint is the point of a run, and how many were passed.
+// crashPoint is a run's crash point and the number of persistence points passed so far.
 type crashPoint struct {
 	CrashPoint
 	passed int
 }
 
-// crashAt counts a point of persistence, and reports whether the server crashed at it.
+// crashAt counts a persistence point, and reports whether the server crashed at it.
 func (w *world) crashAt(n *node) bool {
 	c := &w.crashes
 	c.passed++
@@ -70,8 +70,8 @@ func (w *world) crashAt(n *node) bool {
 	return true
 }
 
-// scriptedPlan is the history of the systematic part: a second of 200 operations on three servers, with tiny logs, so
-// that they are compacted; one server is cut off for a while, so that it needs a snapshot.
+// scriptedPlan returns the history for the systematic crash test: 200 operations in one second on three servers. Tiny
+// logs force compactions, and one server is partitioned long enough to need a snapshot.
 func scriptedPlan(seed uint64) *plan {
 	return &plan{
 		classes: Compaction, duration: time.Second, servers: 3, tick: 10 * time.Millisecond,
@@ -85,7 +85,7 @@ func scriptedPlan(seed uint64) *plan {
 	}
 }
 
-// RunCrashPoint makes one run of the systematic part. It returns how many points of persistence the run passed.
+// RunCrashPoint executes one run of the systematic crash test. It also returns the number of persistence points passed.
 func RunCrashPoint(seed uint64, at CrashPoint, trace func(string)) (Result, int) {
 	o := Options{Seed: seed, Trace: trace}.WithDefaults()
 	w := newWorld(o, scriptedPlan(seed))

@@ -2,14 +2,14 @@ package sim
 
 import "time"
 
-// disk is what a server's disk is doing.
+// disk is the state of a server's simulated disk.
 type disk struct {
-	syncing int           // how many of the writes the sync under way covers; 0: none is
-	stalled time.Duration // syncs that begin before this time end after it
+	syncing int           // writes covered by the sync in progress; 0 if idle
+	stalled time.Duration // no sync completes before this time
 	failing bool          // the next sync fails
 }
 
-// startSync begins a sync of all that was handed over, if there is anything and none is under way.
+// startSync starts a sync of all pending writes, unless one is in progress.
 func (w *world) startSync(n *node) {
 	d := &n.disk
 	if d.syncing > 0 || len(n.Disk.Writes) == 0 {
@@ -30,7 +30,7 @@ func (w *world) startSync(n *node) {
 	w.later(n, max(took, d.stalled-w.now), event{kind: eventSynced})
 }
 
-// synced ends a sync: what it covered is durable, and what waited for that leaves.
+// synced completes a sync: its writes become durable, and the messages that waited for them are sent.
 func (w *world) synced(n *node) {
 	if n.disk.failing {
 		w.syncFailed(n)
@@ -58,11 +58,11 @@ func (w *world) synced(n *node) {
 	}
 	w.turn(n)
 	w.startSync(n)
-	w.startApply(n) // a snapshot may wait for its place in the log
+	w.startApply(n) // a restore may have been waiting for the log reset
 }
 
-// syncFailed is a sync that returns an error: the server stops at once (fail-stop), whatever a second try would say.
-// What the sync should have made durable may be there or not.
+// syncFailed handles a failed sync. The server stops at once without a retry (fail-stop), and the writes may or may not
+// be durable.
 func (w *world) syncFailed(n *node) {
 	w.cov.DiskErrors++
 	w.Tracef("%d  disk fails", n.ID)

@@ -30,7 +30,7 @@
 //
 // # Files
 //
-//	class.go plan.go         what a seed selects
+//	class.go plan.go         parameters drawn from a seed
 //	world.go                 events and virtual time
 //	run.go                   the phases of a run
 //	node.go disk.go          when a server processes its pending work

@@ -12,11 +12,11 @@ import (
 	"github.com/raftmark/raftmark/internal/node/simworld"
 )
 
-// checkHistory decides whether what the clients saw is linearizable, key by key: registers by porcupine, counters by
-// their own rule, which is exact for them and also finds what was executed twice.
+// checkHistory checks the client history for linearizability, key by key. Registers are checked with Porcupine.
+// Counters have their own exact check, which also detects duplicate execution.
 //
-// Note: package check of the bench judges histories, too. It keeps refused comparisons that only an unseen write may
-// explain, and ends at its bound of memory over those that runs with many crashes leave, as that of seed 2077.
+// The benchmark's package check also checks histories, but is not used here. It keeps failed CAS operations that only
+// an unobserved write can explain, and reaches its memory limit on runs with many crashes, such as seed 2077.
 func checkHistory(ops []*op) (simworld.Rule, error) {
 	byKey := map[int][]*op{}
 	keys := 0
@@ -38,7 +38,7 @@ func checkHistory(ops []*op) (simworld.Rule, error) {
 	return "", nil
 }
 
-// linearizeTimeout bounds the wall time for one key. What cannot be decided is a failure, not a pass.
+// linearizeTimeout limits the wall time per key. A timeout counts as a failure.
 const linearizeTimeout = 20 * time.Second
 
 // registerInput is the input of one operation on a register.
@@ -47,7 +47,7 @@ type registerInput struct {
 	value, old int64
 }
 
-// register is the model of a key that is set, compared and read.
+// register is the model of a key with get, set and CAS.
 func register(initial int64) porcupine.Model {
 	return porcupine.Model{
 		Init: func() any { return initial },
@@ -70,9 +70,9 @@ func register(initial int64) porcupine.Model {
 	}
 }
 
-// checkRegister checks the operations of one register with porcupine. Values are unique, so an unknown write ended at
-// the latest when the first operation that saw its value did; one whose value nobody saw may be left out, together
-// with the failed comparisons that might have met it.
+// checkRegister checks one register with Porcupine. Values are unique, so a write with an unknown outcome took effect
+// before the first operation that observed its value returned. If no operation observed it, it is omitted, together
+// with the failed CAS operations that it might explain.
 func checkRegister(ops []*op, timeout time.Duration) error {
 	seen := firstSeen(ops)
 	unseenFrom := time.Duration(math.MaxInt64)
@@ -103,7 +103,7 @@ func checkRegister(ops []*op, timeout time.Duration) error {
 	return linearize(all, timeout)
 }
 
-// firstSeen returns for each value when the first operation that saw it ended.
+// firstSeen returns, for each value, when the first operation that observed it returned.
 func firstSeen(ops []*op) map[int64]time.Duration {
 	seen := map[int64]time.Duration{}
 	for _, o := range ops {
@@ -119,7 +119,7 @@ func firstSeen(ops []*op) map[int64]time.Duration {
 			seen[value] = o.back
 		}
 	}
-	// A comparison whose own value was seen has seen what it compared with, no later. Values grow.
+	// If the new value of a CAS was observed, the CAS observed its old value no later. Values only increase.
 	for _, o := range slices.Backward(ops) {
 		at, was := seen[o.value]
 		if o.kind != opCAS || o.result != unknown || !was {
@@ -132,7 +132,8 @@ func firstSeen(ops []*op) map[int64]time.Duration {
 	return seen
 }
 
-// linearize gives porcupine the operations, cut where one overlaps with no other: there the value is known.
+// linearize checks the operations with Porcupine in segments. Each segment ends at an operation that overlaps no other,
+// where the value is known.
 func linearize(ops []porcupine.Operation, timeout time.Duration) error {
 	slices.SortFunc(ops, func(a, b porcupine.Operation) int {
 		return cmp.Or(cmp.Compare(a.Call, b.Call), cmp.Compare(a.Return, b.Return))
@@ -154,11 +155,11 @@ func linearize(ops []porcupine.Operation, timeout time.Duration) error {
 	return nil
 }
 
-// segmentOpsMin is how many operations are checked at once before the next cut is taken.
+// segmentOpsMin is the minimum number of operations in a segment.
 const segmentOpsMin = 32
 
-// cut returns the length of the first segment: it ends with an operation that overlaps with no other and tells the
-// value. Otherwise all of ops are one segment.
+// cut returns the length of the first segment, which ends with an operation that overlaps no other and determines the
+// value. If there is no such operation, it returns len(ops).
 func cut(ops []porcupine.Operation) int {
 	ended := int64(math.MinInt64)
 	for i := range ops {
@@ -173,8 +174,7 @@ func cut(ops []porcupine.Operation) int {
 	return len(ops)
 }
 
-// valueAfter returns what a register holds after an operation that cut has chosen, or after the last one of all,
-// when it does not matter.
+// valueAfter returns the register's value after the last operation of a segment. It is unused for the final segment.
 func valueAfter(o porcupine.Operation) int64 {
 	in, _ := o.Input.(registerInput)
 	if in.kind == opGet {
@@ -184,9 +184,9 @@ func valueAfter(o porcupine.Operation) int64 {
 	return in.value
 }
 
-// checkCounter checks a key that is only counted and read: every count was given once, and the order of the counts is
-// that of time. Counts that nobody was told are those of unknown operations: there must be one for each, and called
-// before anybody saw that count or a higher one.
+// checkCounter checks a key that is only incremented and read. Each count must be returned by at most one increment,
+// and counts must follow real-time order. Every other count needs its own increment with an unknown outcome, invoked
+// before any client observed that count or a higher one.
 func checkCounter(ops []*op) error {
 	var known, unsure []*op
 	highest := int64(0)
@@ -230,8 +230,8 @@ func checkCounter(ops []*op) error {
 	return nil
 }
 
-// latestCall returns for each count the time before which the operation that counted it must have been called: when
-// the first operation that saw this count or a higher one ended.
+// latestCall returns, for each count, the latest time at which its increment can have been invoked: when the first
+// operation that observed this count or a higher one returned.
 func latestCall(known []*op, highest int64) []time.Duration {
 	latest := make([]time.Duration, highest+2)
 	for i := range latest {
@@ -246,8 +246,8 @@ func latestCall(known []*op, highest int64) []time.Duration {
 	return latest
 }
 
-// checkCountOrder checks that an operation called after another one ended sees no lower count, and one that counts a
-// higher one.
+// checkCountOrder checks that an operation invoked after another one returned observes no lower count. An increment
+// must observe a higher count.
 func checkCountOrder(known []*op) error {
 	byBack := slices.Clone(known)
 	slices.SortFunc(byBack, func(a, b *op) int { return cmp.Compare(a.back, b.back) })

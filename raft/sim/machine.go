@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// machine is the state machine of the product, in memory.
+// machine is the real in-memory state machine.
 type machine struct{ *kv.Mem }
 
 func newMachine() simworld.Machine { return machine{kv.NewMem()} }
@@ -28,25 +28,25 @@ func (m machine) State() ([]byte, error) {
 	}), view.Close())
 }
 
-// Restore reads what State has written.
+// Restore loads a state that State returned.
 func (m machine) Restore(index raft.Index, state []byte) error {
 	return m.Mem.Restore(index, bytes.NewReader(state))
 }
 
-// Hash returns the index of the state, and a sum over it.
+// Hash returns the applied index and a hash of the state.
 func (m machine) Hash() (raft.Index, string, error) {
 	index, hash, err := m.Mem.Hash()
 	return index, string(hash[:]), err
 }
 
-// work is what a server's state machine is doing. It becomes durable lazily, and so comes back older than it was.
+// work is the activity of a server's state machine. The state is persisted lazily, so a crash reverts it.
 type work struct {
 	busy      bool
 	results   [][]byte
-	persistAt time.Duration // when it becomes durable next
+	persistAt time.Duration // time of the next persist
 }
 
-// startApply gives the machine its next job.
+// startApply starts the state machine's next job.
 func (w *world) startApply(n *node) {
 	if n.machine.busy || len(n.Jobs) == 0 || n.Jobs[0].Restore != nil && !n.CanRestore() {
 		return
@@ -59,7 +59,7 @@ func (w *world) startApply(n *node) {
 	w.later(n, took, event{kind: eventApplied})
 }
 
-// applied ends a job of the machine.
+// applied completes a job of the state machine.
 func (w *world) applied(n *node) {
 	n.machine.busy = false
 	job := simworld.Pop(&n.Jobs)
@@ -92,7 +92,7 @@ func (w *world) persistMachine(n *node) {
 	}
 }
 
-// apply gives entries to the machine, and answers who waits for them.
+// apply applies entries and replies to the clients that wait for them.
 func (w *world) apply(n *node, a raft.Apply) bool {
 	span, may := w.ToApply(&n.Node, a)
 	for may && len(span.Entries) > 0 {
@@ -131,8 +131,8 @@ func (w *world) applyPart(n *node, span raft.Span) {
 	}
 }
 
-// answer tells the clients that wait for entries what became of them. An entry of another term in the place of a
-// proposal says that the proposal is in no log that counts, for ever.
+// answer replies to the clients that wait for entries in span. If the entry at a proposal's index has a different term,
+// the proposal has definitely failed.
 func (w *world) answer(n *node, span raft.Span, results [][]byte) {
 	for i := range span.Entries {
 		index := span.Prev.Index + raft.Index(i) + 1
@@ -150,5 +150,5 @@ func (w *world) answer(n *node, span raft.Span, results [][]byte) {
 	}
 }
 
-// hashEvery is how many entries lie between the points where the states of all servers are compared.
+// hashEvery is the interval, in entries, at which the states of all servers are compared.
 const hashEvery = 512

@@ -8,13 +8,13 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// Bounds of what an operator does to a cluster.
+// Limits on the simulated operator's membership changes.
 const (
 	membersMax = 9
-	serversMax = 40 // ever
+	serversMax = 40 // over the whole run
 )
 
-// name has a leader give the cluster its id, as soon as one can, and then in vain: it has one.
+// name asks the leader to assign the cluster ID. Once the cluster has an ID, further attempts must fail.
 func (w *world) name(rng *rand.Rand) {
 	l := w.leader()
 	if l == nil || l.frozen > w.now {
@@ -22,7 +22,7 @@ func (w *world) name(rng *rand.Rand) {
 	}
 	configuration, _ := l.Core.Configuration()
 	changes := []raft.Change{{Kind: raft.NameCluster, ClusterID: 1 + rng.Uint64()>>1}}
-	if w.on(Members) && rng.IntN(2) == 0 { // at once with others
+	if w.on(Members) && rng.IntN(2) == 0 { // combined with other changes
 		changes = append(changes, w.drawExchange(rng, configuration)...)
 	}
 	if !w.sensible(configuration, changes) {
@@ -40,7 +40,7 @@ func (w *world) name(rng *rand.Rand) {
 	w.turn(l)
 }
 
-// change asks a leader for a change. It may be one that must be refused.
+// change asks the leader for a random membership change, which may be invalid.
 func (w *world) change(rng *rand.Rand) {
 	l := w.leader()
 	if l == nil || l.frozen > w.now {
@@ -76,16 +76,15 @@ func (w *world) change(rng *rand.Rand) {
 	w.turn(l)
 }
 
-// sensible reports whether the servers that still have their disks are a quorum of what a change leads to. The operator
-// knows whose disk is lost at once; a leader hears of it later, when it hears nothing. What the core must refuse anyway
-// is sensible.
+// sensible reports whether the servers with intact disks form a quorum after the change. The operator knows of a lost
+// disk at once, but the leader notices only later. Changes that the core must reject anyway count as sensible.
 func (w *world) sensible(c raft.Configuration, changes []raft.Change) bool {
 	next, err := c.With(changes)
 	lives := func(id raft.NodeID) bool { return int(id) <= len(w.nodes) && w.node(id).whole() }
 	return err != nil || simworld.HasQuorum(next, lives) && simworld.HasQuorum(next.Left(), lives)
 }
 
-// drawChange draws one change: a lost server goes first.
+// drawChange draws one change, and prefers removing a lost server.
 func (w *world) drawChange(rng *rand.Rand, c raft.Configuration) (raft.Change, bool) {
 	m := c.Members[rng.IntN(len(c.Members))]
 	for _, other := range c.Members {
@@ -97,7 +96,7 @@ func (w *world) drawChange(rng *rand.Rand, c raft.Configuration) (raft.Change, b
 	kind := pick(rng, raft.AddLearner, raft.AddLearner, raft.Promote, raft.Promote, raft.Promote, raft.Remove, raft.Demote,
 		raft.Reprioritize)
 	switch {
-	case rng.IntN(30) == 0: // nonsense
+	case rng.IntN(30) == 0: // an arbitrary, probably invalid, ID
 		return raft.Change{Kind: kind, ID: raft.NodeID(rng.IntN(len(w.nodes) + 3))}, kind != raft.AddLearner
 	case w.node(m.ID).gone:
 		return raft.Change{Kind: raft.Remove, ID: m.ID}, true
@@ -119,7 +118,7 @@ func (w *world) drawChange(rng *rand.Rand, c raft.Configuration) (raft.Change, b
 	return raft.Change{Kind: kind, ID: m.ID}, true
 }
 
-// drawExchange draws a change of several voters at once: learners come in, voters go, one stays at least.
+// drawExchange draws a change of several voters: it promotes learners and removes or demotes voters, but keeps one.
 func (w *world) drawExchange(rng *rand.Rand, c raft.Configuration) []raft.Change {
 	var changes []raft.Change
 	order := rng.Perm(len(c.Members))
@@ -139,7 +138,7 @@ func (w *world) drawExchange(rng *rand.Rand, c raft.Configuration) []raft.Change
 	return changes
 }
 
-// newcomer returns a server that is not a member yet and waits to be one.
+// newcomer returns a server that waits to be added.
 func (w *world) newcomer() *node {
 	if n := w.spare; n != nil && !n.gone {
 		return n
@@ -151,7 +150,7 @@ func (w *world) newcomer() *node {
 	return n
 }
 
-// transfer asks a leader to hand over: to somebody, to the best, or to nobody.
+// transfer asks the leader to transfer leadership to a random server or the best-prepared one, or just to step down.
 func (w *world) transfer(rng *rand.Rand) {
 	l := w.leader()
 	if l == nil || l.frozen > w.now {
@@ -178,8 +177,8 @@ func (w *world) transfer(rng *rand.Rand) {
 // membersNow returns the newest committed configuration.
 func (w *world) membersNow() raft.Configuration { return w.Check.Configuration().Configuration }
 
-// canLose reports whether the rest of the cluster keeps every committed entry and its quorum without a server: nobody
-// knows of any other configuration than the committed one, and few enough of its servers are lost.
+// canLose reports whether the cluster keeps its quorum and all committed entries without n. That requires that no
+// server has a newer configuration than the committed one, and that only a minority of the voters is lost.
 func (w *world) canLose(n *node) bool {
 	if n.gone || int(n.ID) > len(w.nodes) {
 		return false
@@ -219,14 +218,14 @@ func (w *world) canLose(n *node) bool {
 	return lost <= (voters-1)/2
 }
 
-// retire ends the servers that a committed configuration has removed: at once, later, or never. They never come back.
+// retire permanently stops the servers that a committed configuration has removed, after a random delay or never.
 func (w *world) retire(before, now raft.Configuration) {
 	for _, m := range before.Members {
 		if _, stays := now.Member(m.ID); stays {
 			continue
 		}
 		n, rng := w.node(m.ID), w.troubleRands[Members]
-		if wait := rng.IntN(3); wait > 0 { // otherwise it goes on, and may disturb
+		if wait := rng.IntN(3); wait > 0 { // otherwise it keeps running, and may be disruptive
 			w.after(time.Duration(wait)*expDuration(rng, 3*time.Second), func() {
 				w.crash(n, 0, false)
 				n.gone = true

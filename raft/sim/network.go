@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// lane separates the messages of a link as a transport does: a large one never delays a small one of another lane.
+// lane separates a link's messages as a transport does, so that a large one never delays another lane.
 type lane uint8
 
 const (
@@ -29,38 +29,38 @@ func laneOf(k raft.MessageKind) lane {
 	}
 }
 
-// packet is a message under way.
+// packet is a message in flight.
 type packet struct {
 	message raft.Message
-	sum     uint64 // when it was sent
-	from    heard  // what its sender said when it connected
+	sum     uint64 // checksum at send time
+	from    heard  // the sender's handshake
 	link    *link
-	epoch   uint32 // of the link's connection
+	epoch   uint32 // the link's epoch at send time
 	lane    lane
-	id      int  // in the chronicle
-	again   bool // it is a copy, or comes from long ago
+	id      int  // ID in the chronicle
+	again   bool // a duplicate or a replay
 }
 
 // link is one direction between two servers.
 type link struct {
-	blocked int // how many troubles block it
+	blocked int // number of faults that block it
 	clogged time.Duration
-	epoch   uint32 // counts connections: what was sent on an earlier one is lost
+	epoch   uint32 // counts connections: messages sent on an earlier one are lost
 	queued  [lanes]int
-	arrival [lanes]time.Duration // of the last message of the lane: connections keep the order
+	arrival [lanes]time.Duration // arrival time of each lane's last message, to preserve order
 }
 
-// network is all links.
+// network holds all links.
 type network struct {
 	rng      *rand.Rand
-	links    [][]*link // from, to; by server
-	recorded []packet  // old messages
+	links    [][]*link // indexed by sender and receiver
+	recorded []packet  // old messages to replay
 }
 
-// recordedMax bounds the old messages that are kept to come again.
+// recordedMax limits the messages kept for replay.
 const recordedMax = 128
 
-// grow makes links from and to one more server.
+// grow adds the links for one more server.
 func (n *network) grow() {
 	for i := range n.links {
 		n.links[i] = append(n.links[i], &link{})
@@ -74,7 +74,7 @@ func (n *network) grow() {
 
 func (n *network) link(from, to raft.NodeID) *link { return n.links[from-1][to-1] }
 
-// send gives a message of a server to the network.
+// send passes a server's message to the network.
 func (w *world) send(from *simworld.Node, m *raft.Message) {
 	n := w.node(from.ID)
 	if w.Node(m.To) == nil {
@@ -90,7 +90,7 @@ func (w *world) send(from *simworld.Node, m *raft.Message) {
 	w.record(p)
 }
 
-// transmit puts a packet on its way, or loses it.
+// transmit schedules a packet's delivery, or drops it.
 func (w *world) transmit(p *packet) {
 	plan, rng, l := &w.plan.network, w.net.rng, p.link
 	if l.blocked > 0 || l.queued[p.lane] >= plan.queueMax {
@@ -118,7 +118,7 @@ func (w *world) transmit(p *packet) {
 	w.queue.Push(at, event{kind: eventDeliver, pack: p})
 }
 
-// troubledDelay draws what the network does to a packet beyond delaying it; a negative delay loses it.
+// faultyDelay applies random faults to a packet and returns its delay. A negative delay drops the packet.
 func (w *world) troubledDelay(p *packet, delay time.Duration) time.Duration {
 	plan, rng := &w.plan.network, w.net.rng
 	if w.on(Tail) && rng.IntN(200) == 0 {
@@ -128,7 +128,7 @@ func (w *world) troubledDelay(p *packet, delay time.Duration) time.Duration {
 		if plan.datagrams {
 			return -1
 		}
-		delay += between(rng, 5*time.Millisecond, 200*time.Millisecond) // sent again by the connection
+		delay += between(rng, 5*time.Millisecond, 200*time.Millisecond) // retransmitted by the connection
 	}
 	if w.on(Duplicate) && !p.again && rng.Float64() < plan.duplicate {
 		w.cov.Duplicates++
@@ -139,7 +139,7 @@ func (w *world) troubledDelay(p *packet, delay time.Duration) time.Duration {
 	return delay
 }
 
-// record keeps some messages, to come again much later.
+// record keeps a sample of messages for later replay.
 func (w *world) record(p *packet) {
 	rng := w.net.rng
 	if !w.on(Replay) || rng.Float64() >= w.plan.network.replay {
@@ -154,7 +154,7 @@ func (w *world) record(p *packet) {
 	w.net.recorded[rng.IntN(recordedMax)] = old
 }
 
-// replay lets an old message come again, over the connection of now.
+// replay resends an old message over the current connection.
 func (w *world) replay() {
 	if len(w.net.recorded) == 0 {
 		return
@@ -165,7 +165,7 @@ func (w *world) replay() {
 	w.transmit(&p)
 }
 
-// deliver gives a message to its receiver, if both are still there.
+// deliver delivers a message, unless its connection was reset or its receiver is down.
 func (w *world) deliver(e *event) {
 	p := e.pack
 	m := &p.message
@@ -192,7 +192,7 @@ func (w *world) deliver(e *event) {
 	w.turn(n)
 }
 
-// reset breaks the connection between two servers: what is under way is lost.
+// reset breaks the connection between two servers, which loses the messages in flight.
 func (w *world) reset(a, b *node) {
 	w.cov.Resets++
 	for _, l := range []*link{w.net.link(a.ID, b.ID), w.net.link(b.ID, a.ID)} {
@@ -203,10 +203,10 @@ func (w *world) reset(a, b *node) {
 	w.disconnect(b, a)
 }
 
-// disconnectMean is how long it takes a server on average to hear that a connection broke.
+// disconnectMean is the mean time until a server notices a broken connection.
 const disconnectMean = 2 * time.Millisecond
 
-// disconnect tells a server, if it is up and hears of such things, that its connections to another one broke.
+// disconnect gives a disconnect hint to a server, if it is up and has hints enabled.
 func (w *world) disconnect(n, from *node) {
 	if n == from || !n.Up() || !n.settings.hints {
 		return
@@ -227,7 +227,7 @@ func (w *world) disconnect(n, from *node) {
 	})
 }
 
-// block loses what is sent on the links from each of one side to each of the other, for a while.
+// block drops all messages from one group of servers to another for the given duration.
 func (w *world) block(from, to []*node, lasts time.Duration) {
 	var links []*link
 	for _, a := range from {

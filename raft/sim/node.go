@@ -7,37 +7,37 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// node is one server, and when it does what it owes.
+// node is one server and the timing of its pending work.
 type node struct {
 	simworld.Node
-	life uint32 // counts starts
-	gone bool   // its disk is lost, or it was retired: it never comes back
+	life uint32 // incremented at each start and crash
+	gone bool   // wiped or retired, so it never restarts
 
-	turning bool // an event that takes what is owed is on its way
+	turning bool // an eventTurn is scheduled
 	disk    disk
 	machine work
-	store   time.Duration // when the store of snapshots has done what it was given
+	store   time.Duration // when the snapshot store finishes its queued work
 
-	pending map[raft.Index]proposal // given to the log and not yet applied; looked up only
+	pending map[raft.Index]proposal // appended and not yet applied; never iterated
 	reads   readQueue
 
-	frozen    time.Duration // it does nothing before
-	rate      float64       // of its clock
-	clockBase time.Duration // what its clock showed
-	clockAt   time.Duration // at this virtual time
+	frozen    time.Duration // paused until this time
+	rate      float64       // clock speed
+	clockBase time.Duration // clock reading at clockAt
+	clockAt   time.Duration // virtual time of the last rate change
 
-	settings  settings      // of this start
-	quiet     int           // ticks: the longest time that it may have promised to keep still for; on its disk
-	startedAt time.Duration // this start
-	heard     []heard       // of the others, by server
-	silence   int           // ticks since its leader said something
-	trusts    bool          // its lease
+	settings  settings      // for this incarnation
+	quiet     int           // persistent: the longest promise to deny votes, in ticks
+	startedAt time.Duration // start of this incarnation
+	heard     []heard       // each peer's handshake, by ID
+	silence   int           // ticks since the last message from its leader
+	trusts    bool          // whether it trusts its lease
 }
 
-// whole reports whether the server's disk has what it ever promised.
+// whole reports whether the server's disk still has everything that it acknowledged.
 func (n *node) whole() bool { return !n.gone && !n.Disk.Recovering() }
 
-// monotonic returns what the server's clock shows.
+// monotonic returns the reading of the server's clock.
 func (n *node) monotonic(now time.Duration) time.Duration {
 	return n.clockBase + time.Duration(float64(now-n.clockAt)*n.rate)
 }
@@ -48,17 +48,17 @@ func (n *node) setRate(now time.Duration, rate float64) {
 	n.rate = rate
 }
 
-// addNode makes a server that has not started, with an empty disk.
+// addNode adds a stopped server with an empty disk.
 func (w *world) addNode() *node {
 	n := &node{rate: 1}
-	n.Merged = true // a turn takes what several events have led to
+	n.Merged = true // one Ready may cover several events
 	w.Add(&n.Node, raft.Configuration{})
 	w.nodes = append(w.nodes, n)
 	w.net.grow()
 	return n
 }
 
-// bootstrapped reports whether a server is one of those that the cluster began with.
+// bootstrapped reports whether a server is an initial member.
 func (w *world) bootstrapped(n *node) bool { return int(n.ID) <= len(w.bootstrap.Members) }
 
 func (w *world) node(id raft.NodeID) *node { return w.nodes[id-1] }
@@ -87,8 +87,8 @@ func (w *world) start(n *node) {
 	w.turn(n)
 }
 
-// crash ends the server's life: the first kept writes of those under way are durable. What comes after them may be
-// there in part: a torn write, which is found and dropped as a whole.
+// crash stops a server. The first kept pending writes are durable. The next one may be torn, in which case it is
+// detected and dropped entirely.
 func (w *world) crash(n *node, kept int, torn bool) {
 	if !n.Up() {
 		return
@@ -99,10 +99,10 @@ func (w *world) crash(n *node, kept int, torn bool) {
 	}
 	w.cov.LostWrites += uint64(w.Crash(&n.Node, kept))
 	n.disk, n.machine, n.store = disk{}, work{persistAt: n.machine.persistAt}, 0
-	n.life++ // what is on its way to it is void
+	n.life++ // cancels its scheduled events
 	n.pending, n.reads = nil, readQueue{}
 	for _, other := range w.nodes {
-		w.disconnect(other, n) // the connections of a process end with it
+		w.disconnect(other, n) // a process's connections close when it exits
 	}
 }
 
@@ -110,7 +110,7 @@ func (w *world) restartLater(n *node) {
 	w.after(between(w.serverRand, time.Millisecond, 2*time.Second), func() { w.start(n) })
 }
 
-// clock tells the core the time.
+// clock sets the core's clock.
 func (w *world) clock(n *node) { n.Core.SetClock(int64(n.monotonic(w.now))) }
 
 func (w *world) tickLater(n *node) {
@@ -136,7 +136,7 @@ func (w *world) tick(n *node) {
 	w.tickLater(n)
 }
 
-// turn takes what the core owes, at once or a little later, when more has come together.
+// turn processes the core's pending work, either at once or after a short delay that lets more accumulate.
 func (w *world) turn(n *node) {
 	if !n.Up() || n.turning {
 		return
@@ -149,7 +149,7 @@ func (w *world) turn(n *node) {
 	w.later(n, expDuration(w.serverRand, w.plan.turnMean), event{kind: eventTurn})
 }
 
-// pay takes what the core owes and books it.
+// processReady processes all pending Readys and runs the checker.
 func (w *world) pay(n *node) {
 	n.turning = false
 	for n.Up() && n.Core.Ready(&n.Ready) {
@@ -160,7 +160,7 @@ func (w *world) pay(n *node) {
 	}
 }
 
-// take books the debts of one Ready, and schedules when they are paid.
+// take schedules the work of one Ready.
 func (w *world) take(n *node) {
 	r := &n.Ready
 	if r.Restore != nil {
@@ -194,7 +194,7 @@ func (w *world) fetch(n *node, f raft.Fetch) {
 	}})
 }
 
-// observe looks at a core after its debts were taken.
+// observe checks a core after its Readys were processed.
 func (w *world) observe(n *node) {
 	now, seen := n.Observed(), n.Seen
 	if now == seen {

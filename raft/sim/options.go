@@ -14,19 +14,19 @@ import (
 	"github.com/raftmark/raftmark/raft/chronicle"
 )
 
-// Options say which run to make. Everything else of it is drawn from the seed.
+// Options select a run. All other parameters are drawn from the seed.
 type Options struct {
-	// Seed is where all chance comes from. Any value; runs with the same options are the same.
+	// Seed is the source of all randomness. Any value is valid. Runs with the same options are identical.
 	Seed uint64
-	// Duration is the virtual time of the part with trouble. More: more happens in one run. Default 60 s.
+	// Duration is the virtual time of the phase with faults. Default 60 s.
 	Duration time.Duration
-	// Without takes classes away from those that the seed has drawn. Default none.
+	// Without removes classes from those drawn from the seed. Default none.
 	Without Class
-	// Only, when not 0, takes all others away. Default 0.
+	// Only, if not 0, removes all other classes. Default 0.
 	Only Class
-	// Trace takes a line for everything that happens, in order. It costs a factor of ten. Default nil.
+	// Trace receives one line per event, in order. It slows the run tenfold. Default nil.
 	Trace func(string)
-	// Chronicle, when not nil, keeps who was what when and which message arrived when, for a diagram. Default nil.
+	// Chronicle, if not nil, records role changes and messages for a diagram. Default nil.
 	Chronicle *chronicle.Recorder
 }
 
@@ -43,7 +43,7 @@ func (o Options) WithDefaults() Options {
 	return o
 }
 
-// Validate returns all faults of o, which has its defaults, or nil.
+// Validate returns all validation errors of o, or nil. Call WithDefaults first.
 func (o Options) Validate() error {
 	var f valid.Faults
 	f.Check(o.Duration >= durationMin && o.Duration <= durationMax,
@@ -81,7 +81,7 @@ func (o Options) WriteText(w io.Writer, comment string) error {
 	return err
 }
 
-// ReadOptions reads what WriteText wrote.
+// ReadOptions parses the format of [Options.WriteText].
 func ReadOptions(r io.Reader) (Options, error) {
 	var o Options
 	lines := bufio.NewScanner(r)

@@ -7,50 +7,50 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// plan is what a seed has drawn for a whole run. What is drawn for one class does not depend on whether another one is
-// on, so that taking one away changes as little as can be.
+// plan holds the parameters drawn from a seed. The values for one class do not depend on which other classes are
+// enabled, so removing a class changes the run as little as possible.
 type plan struct {
 	classes  Class
 	duration time.Duration
 
 	servers, learners int
-	core              raft.Config // of every server, but for its name
+	core              raft.Config // shared by all servers, except for the ID
 	tick              time.Duration
 
 	network networkPlan
 	disk    diskPlan
 
-	applyMean time.Duration // of one batch
-	turnMean  time.Duration // from an input to a look at what is owed; 0 is at once
+	applyMean time.Duration // per batch
+	turnMean  time.Duration // mean delay from an input to the next Ready; 0 for none
 
 	opsPerSecond  float64
-	sessions      bool // so that clients may ask again without harm
+	sessions      bool // clients use sessions, which make retries safe
 	clients, keys int
-	readsLog      int // of ten reads, how many go through the log
-	readsFollower int // of ten others, how many ask a follower
+	readsLog      int // reads out of ten that go through the log
+	readsFollower int // remaining reads out of ten that go to a follower
 
-	logEntriesMax int // the log is compacted when it has so many applied entries
+	logEntriesMax int // applied entries at which the log is compacted
 	persistMean   time.Duration
 
-	every map[Class]time.Duration // the mean time between two of a class; looked up only
+	every map[Class]time.Duration // mean interval between faults per class; never iterated
 }
 
 type networkPlan struct {
-	datagrams bool // messages overtake each other, and get lost one by one
+	datagrams bool // messages are reordered and lost individually
 	delayMin  time.Duration
-	delayMean time.Duration // beyond the minimum
+	delayMean time.Duration // added to delayMin
 	loss      float64
 	duplicate float64
 	replay    float64
-	queueMax  int // messages under way on one lane of one link
+	queueMax  int // messages in flight per lane and link
 }
 
 type diskPlan struct {
 	syncMin, syncMean time.Duration
-	slow              float64 // how many syncs take fifty times as long
+	slow              float64 // fraction of syncs that take fifty times as long
 }
 
-// purpose tells the streams of chance apart.
+// purpose identifies an independent random stream.
 type purpose uint64
 
 const (
@@ -60,7 +60,7 @@ const (
 	purposeServer
 	purposeClient
 	purposeMembers
-	purposeTrouble // one for each class: the classes are added to it
+	purposeTrouble // base value: each class is added to it
 )
 
 func newRand(seed uint64, p purpose) *rand.Rand {
@@ -74,7 +74,7 @@ func between(rng *rand.Rand, low, high time.Duration) time.Duration {
 	return low + time.Duration(rng.Int64N(int64(high-low)))
 }
 
-// expDuration draws with a mean, at most twenty times it.
+// expDuration draws from an exponential distribution, capped at twenty times the mean.
 func expDuration(rng *rand.Rand, mean time.Duration) time.Duration {
 	return time.Duration(min(rng.ExpFloat64(), 20) * float64(mean))
 }
@@ -95,7 +95,7 @@ func drawPlan(o Options) *plan {
 		p.core.NoCheckQuorum = false
 		p.core.LeaseNanos = int64(leaseOf(p.core.ElectionTicksMin, p.tick))
 	}
-	if p.classes.has(Settings) || p.classes.has(Silence) { // heartbeats that the shortest timeout bears
+	if p.classes.has(Settings) || p.classes.has(Silence) { // frequent enough for the shortest timeout
 		p.core.HeartbeatTicks = max(1, p.core.ElectionTicksMin/12)
 	}
 	p.network = networkPlan{
@@ -129,7 +129,7 @@ func drawPlan(o Options) *plan {
 	return p
 }
 
-// drawClasses draws which classes a run has: rarely none or all.
+// drawClasses draws a run's classes. It rarely returns none or all.
 func drawClasses(rng *rand.Rand) Class {
 	all, some := rng.IntN(20), Class(rng.Uint64())&classesAll
 	more := Class(rng.Uint64()) & classesAll
@@ -145,7 +145,7 @@ func drawClasses(rng *rand.Rand) Class {
 	}
 }
 
-// drawConfig draws limits that are often as small as they can be, and the optional parts of the protocol.
+// drawConfig draws the optional protocol features, and limits that are often at their minimum.
 func drawConfig(rng *rand.Rand, seed uint64) raft.Config {
 	small := rng.IntN(3) == 0
 	limit := func(values ...int) int {

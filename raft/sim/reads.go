@@ -5,10 +5,10 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// readQueue is the reads beside the log that a server has under way.
+// readQueue holds a server's reads in progress that bypass the log.
 type readQueue struct {
-	asked   map[uint64]asked // of the core, by token; looked up only
-	waiting []waitingRead    // for the state machine
+	asked   map[uint64]asked // waiting for a read index, by token; never iterated
+	waiting []waitingRead    // waiting for the state machine
 }
 
 type asked struct {
@@ -21,7 +21,7 @@ type waitingRead struct {
 	index raft.Index
 }
 
-// serveRead asks the core for an index to read at.
+// serveRead requests a read index from the core.
 func (w *world) serveRead(n *node, o *op, attempt int) {
 	token := uint64(o.id)<<16 | uint64(attempt&0xffff)
 	n.reads.asked[token] = asked{o, attempt}
@@ -39,7 +39,7 @@ func (w *world) serveRead(n *node, o *op, attempt int) {
 	w.turn(n)
 }
 
-// takeReads takes what became of reads.
+// takeReads handles the read results of a Ready.
 func (w *world) takeReads(n *node, r *raft.Ready) {
 	for _, read := range r.Reads {
 		w.Check.Answered(&n.Node, &read)
@@ -58,7 +58,7 @@ func (w *world) takeReads(n *node, r *raft.Ready) {
 	w.read(n)
 }
 
-// read serves the reads that the state machine has got far enough for.
+// read serves the reads whose index has been applied.
 func (w *world) read(n *node) {
 	kept := n.reads.waiting[:0]
 	for _, r := range n.reads.waiting {

@@ -11,17 +11,17 @@ import (
 // Violation is a broken invariant.
 type Violation = simworld.Violation
 
-// Result is what came of one run.
+// Result is the result of one run.
 type Result struct {
 	Options   Options
-	Hash      uint64     // of everything that happened, in order
-	Violation *Violation // nil: none
+	Hash      uint64     // hash of all events, in order
+	Violation *Violation // nil if the run passed
 	Coverage  Coverage
 	// Tail is the end of the trace of a run with a violation.
 	Tail []string
 }
 
-// Run makes one run. The same options give the same result, but for options that are not valid.
+// Run executes one run. The same options give the same result. It returns an error only if they are invalid.
 func Run(o Options) (Result, error) {
 	o = o.WithDefaults()
 	if err := o.Validate(); err != nil {
@@ -37,7 +37,7 @@ func (w *world) result(o Options) Result {
 	return Result{Options: o, Hash: w.hash, Violation: w.Check.Violation, Coverage: w.cov}
 }
 
-// runPhases runs the trouble, then what must be possible after it, then the checks of the whole.
+// runPhases runs the fault phase, the recovery phase and the final checks.
 func (w *world) runPhases() {
 	for _, n := range w.nodes {
 		w.start(n)
@@ -54,7 +54,7 @@ func (w *world) runPhases() {
 	}
 }
 
-// heal ends all trouble.
+// heal ends all faults.
 func (w *world) heal() {
 	w.Tracef("all faults end")
 	w.Events.Note(raft.None, "all faults end")
@@ -71,7 +71,7 @@ func (w *world) heal() {
 	}
 }
 
-// electionTimeout is the longest one.
+// electionTimeout returns the maximum election timeout of any server.
 func (w *world) electionTimeout() time.Duration {
 	ticks := w.config.ElectionTicksMax
 	for _, n := range w.nodes {
@@ -80,7 +80,7 @@ func (w *world) electionTimeout() time.Duration {
 	return time.Duration(ticks) * w.plan.tick * w.patience()
 }
 
-// patience is how many election timeouts count as one: a server of low priority lets some pass.
+// priorityLevels returns the number of distinct priorities. A server skips one election timeout per higher priority.
 func (w *world) patience() time.Duration {
 	used := [256]bool{}
 	count := time.Duration(0)
@@ -93,8 +93,8 @@ func (w *world) patience() time.Duration {
 	return max(1, count)
 }
 
-// recovers demands progress within the bounds of I19: a leader that has committed in its term within 10 election
-// timeouts, an answer to all that is asked within 20.
+// recovers checks the liveness bounds of I19: a leader must commit in its term within 10 election timeouts, and all
+// clients must get a reply within 20.
 func (w *world) recovers() bool {
 	timeout := w.electionTimeout()
 	if !w.await("a leader that has committed in its term", 10*timeout+w.backlog(), func() bool {
@@ -110,7 +110,7 @@ func (w *world) recovers() bool {
 	})
 }
 
-// backlog is a generous bound for what a server that is far behind needs to catch up, one message at a time.
+// backlog returns a generous bound on the time that the slowest server needs to catch up, one message at a time.
 func (w *world) backlog() time.Duration {
 	least, most := w.Check.Committed(), w.Check.Committed()
 	for _, n := range w.nodes {
@@ -122,7 +122,7 @@ func (w *world) backlog() time.Duration {
 	return time.Duration(most-least) * 4 * (w.plan.disk.syncMin + w.plan.applyMean + 4*time.Millisecond)
 }
 
-// await lets time pass until something is so; if it takes longer than at most, that is a violation.
+// await advances time until done returns true. It reports a violation if that takes longer than atMost.
 func (w *world) await(what string, atMost time.Duration, done func() bool) bool {
 	end := w.now + atMost
 	for w.Check.Violation == nil {
@@ -138,7 +138,7 @@ func (w *world) await(what string, atMost time.Duration, done func() bool) bool 
 	return false
 }
 
-// settle demands that all members become equal, and checks what the clients saw.
+// settle waits for all members to converge, and checks the client history.
 func (w *world) settle() {
 	if !w.await("agreement of all members", 20*w.electionTimeout()+w.backlog(), w.converged) {
 		return
@@ -161,7 +161,7 @@ func (w *world) settle() {
 	}
 }
 
-// isMember reports whether a server is one of the latest committed configuration, and can be up.
+// isMember reports whether a server is in the latest committed configuration and is not permanently gone.
 func (w *world) isMember(n *node) bool {
 	if n.gone {
 		return false

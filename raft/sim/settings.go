@@ -8,33 +8,32 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// settings are what an operator starts a server with, which may be something else at each start and at each server.
-// Whatever they are, what its disk remembers decides who votes.
+// settings are a server's startup settings, which may differ between servers and between starts. The stored
+// configuration always overrides them in deciding which servers vote.
 type settings struct {
 	bootstrap    raft.Configuration
 	electionMin  int           // ticks
 	electionMax  int           // ticks
-	lease, bears time.Duration // that it trusts as a leader, and that it keeps still for; 0: none
-	hints        bool          // it asks for an election when its connections to the leader break
-	silence      bool          // and when the leader is silent for longer than leaders were
-	older        bool          // the program is of a version that does not remember whom the cluster began with
+	lease, bears time.Duration // its lease as a leader, and the longest lease it honors; 0: none
+	hints        bool          // enables disconnect hints
+	silence      bool          // enables the adaptive timeout
+	older        bool          // runs an older version that does not store the initial configuration
 }
 
-// heard is what a server knows of another one since they greeted, see package server: census.
+// peerInfo is the content of a peer's handshake, as in the settings check of package server.
 type heard struct {
-	life  uint32 // of the other one; 0: they have not
+	life  uint32 // the peer's; 0 before the first handshake
 	bears time.Duration
 }
 
-// leaseOf returns the longest lease that a server bears which keeps still for so many ticks: such a time may begin just
-// before a tick, and its clock be as much too fast as the leader's too slow.
+// leaseOf returns the longest lease that is safe if a server denies votes for electionMin ticks. That interval may
+// start just before a tick, and the server's clock may run fast while the leader's runs slow.
 func leaseOf(electionMin int, tick time.Duration) time.Duration {
 	least := float64(electionMin-1) * float64(tick)
 	return time.Duration(0.98 * least * (1 - driftMax) / (1 + driftMax))
 }
 
-// drawSettings draws what a server is started with. Its first start, and that of a version which remembers the first
-// membership, are with the right one.
+// drawSettings draws a server's startup settings. The initial configuration is correct until the server has stored it.
 func (w *world) drawSettings(n *node) settings {
 	s := settings{electionMin: w.config.ElectionTicksMin, electionMax: w.config.ElectionTicksMax}
 	s.lease = time.Duration(w.config.LeaseNanos)
@@ -57,7 +56,7 @@ func (w *world) drawOthers(n *node, s *settings) {
 	rng := w.troubleRands[Settings]
 	s.electionMin = pick(rng, s.electionMin, s.electionMin, 5, 2*s.electionMin)
 	s.electionMax = s.electionMin + rng.IntN(s.electionMin) + s.electionMin/2
-	if w.config.NoPreVote { // then the quickest server, if nobody can vote for it, keeps all others from leading
+	if w.config.NoPreVote { // otherwise an unelectable server with the shortest timeout could block all elections
 		s.electionMin, s.electionMax = w.config.ElectionTicksMin, w.config.ElectionTicksMax
 	}
 	if s.lease > 0 {
@@ -65,7 +64,7 @@ func (w *world) drawOthers(n *node, s *settings) {
 	}
 	remembers := !n.Disk.State().Changes(raft.Snapshot{Configuration: w.bootstrap})
 	switch {
-	case !w.bootstrapped(n): // its folder says that it waited to be added: no membership is taken from the settings
+	case !w.bootstrapped(n): // its data directory marks it as joining, so the settings supply no membership
 	case !remembers:
 		if s.older = (n.life == 1 || n.settings.older) && rng.IntN(3) == 0; s.older {
 			w.cov.OlderStarts++
@@ -78,8 +77,7 @@ func (w *world) drawOthers(n *node, s *settings) {
 	}
 }
 
-// wrongBootstrap draws whom a server is told that the cluster began with: nobody, itself, some and some others, or the
-// truth.
+// wrongBootstrap draws an initial configuration for a server: empty, only itself, random servers, or the correct one.
 func (w *world) wrongBootstrap(n *node) raft.Configuration {
 	rng := w.troubleRands[Settings]
 	switch rng.IntN(4) {
@@ -100,8 +98,8 @@ func (w *world) wrongBootstrap(n *node) raft.Configuration {
 	}
 }
 
-// configure returns what the core of a server is started with, and makes durable what it has to remember from now on:
-// as package replica does with the membership, and package server with the longest promise to keep still.
+// configure returns a server's core configuration. It also persists the initial membership, as package replica does,
+// and the longest promise to deny votes, as package server does.
 func (w *world) configure(n *node) raft.Config {
 	n.settings = w.drawSettings(n)
 	s := &n.settings
@@ -116,12 +114,12 @@ func (w *world) configure(n *node) raft.Config {
 	cfg.ElectionTicksMin, cfg.ElectionTicksMax = s.electionMin, s.electionMax
 	cfg.LeaseNanos, cfg.QuietTicks = int64(s.lease), n.quiet
 	cfg.DisconnectHints, cfg.AdaptiveTimeout = s.hints, s.silence
-	cfg.ApplyUnsynced = (cfg.Seed+uint64(n.ID)+uint64(n.life))%4 != 0 // as with a state machine that allows it, or not
+	cfg.ApplyUnsynced = (cfg.Seed+uint64(n.ID)+uint64(n.life))%4 != 0 // not every state machine supports it
 	n.heard, n.trusts, n.startedAt = nil, true, w.now
 	return cfg
 }
 
-// restartSome starts servers again: one, or all others behind the back of a leader that may still have its lease.
+// restartSome restarts one server, or isolates the leader and restarts all others while its lease may still be valid.
 func (w *world) restartSome(rng *rand.Rand) {
 	servers := []*node{w.anyNode(rng)}
 	if l := w.leader(); l != nil && rng.IntN(2) == 0 {
@@ -134,7 +132,7 @@ func (w *world) restartSome(rng *rand.Rand) {
 	}
 }
 
-// settleQuiet forgets a longer promise of an earlier start when it is over.
+// settleQuiet drops an earlier incarnation's longer promise to deny votes once it has expired.
 func (w *world) settleQuiet(n *node) {
 	own := 0
 	if n.settings.lease > 0 {
@@ -145,7 +143,7 @@ func (w *world) settleQuiet(n *node) {
 	}
 }
 
-// greet takes what the sender of a message said when they connected: before the first message of a life.
+// handshake records the sender's settings before the first message of each of its incarnations.
 func (w *world) greet(n *node, p *packet) {
 	from := int(p.message.From)
 	for len(n.heard) < from {
@@ -157,7 +155,7 @@ func (w *world) greet(n *node, p *packet) {
 	}
 }
 
-// compareLeases tells the core whether everybody bears its lease, but for those that are known to have been removed.
+// compareLeases tells the core whether all peers honor its lease. It ignores peers that are known to be removed.
 func (w *world) compareLeases(n *node) {
 	if n.settings.lease == 0 {
 		return

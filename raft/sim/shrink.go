@@ -5,9 +5,8 @@ import (
 	"time"
 )
 
-// Shrink makes a failing run smaller as long as it still fails: without one class of trouble after the other, then for
-// half the time, again and again. It returns the smallest with its violation and the end of its trace, and how many
-// runs that took.
+// Shrink minimizes a failing run by removing fault classes one at a time and repeatedly halving the duration. It
+// returns the smallest failing run, with its violation and the end of its trace, and the number of runs executed.
 func Shrink(ctx context.Context, failing Result) (Result, int, error) {
 	best, runs := failing, 0
 	best.Options.Trace, best.Options.Chronicle = nil, nil
@@ -62,7 +61,7 @@ func shrinkTime(best *Result, try func(Options) (bool, error)) error {
 // classesOf returns the classes that a run has.
 func classesOf(o Options) Class { return drawPlan(o).classes }
 
-// Traced makes a run again and returns the end of its trace.
+// Traced repeats a run and returns the end of its trace.
 func Traced(o Options) ([]string, error) {
 	var t tail
 	o.Trace = t.add

@@ -6,14 +6,13 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// atStore lets the store of snapshots do something after all that it was given before.
+// atStore schedules do on the snapshot store, after all its queued work.
 func (w *world) atStore(n *node, do func()) {
 	n.store = max(n.store, w.now) + 50*time.Microsecond + expDuration(w.diskRand, 500*time.Microsecond)
 	w.later(n, n.store-w.now, event{kind: eventDo, do: do})
 }
 
-// storeChunk pays a debt. Between the moment that a whole snapshot is durable and the one when the core hears of it
-// there may be a crash.
+// storeChunk stores a chunk. The server may crash after the snapshot is durable but before the core learns of it.
 func (w *world) storeChunk(n *node, c raft.StoreChunk) {
 	err := w.StoreChunk(&n.Node, &c.Chunk, nil)
 	if err == nil && w.on(DiskError) && w.diskRand.IntN(50) == 0 {
@@ -30,7 +29,7 @@ func (w *world) storeChunk(n *node, c raft.StoreChunk) {
 	}})
 }
 
-// readChunk pays a debt, after making a snapshot when there is none that will do, or now and then.
+// readChunk reads a chunk. It first creates a snapshot if there is no suitable one, and occasionally even if there is.
 func (w *world) readChunk(n *node, c raft.ReadChunk) {
 	anew := (c.Of == raft.EntryID{}) && n.Store.Serves(&c) && w.diskRand.IntN(4) == 0
 	if w.ReadChunk(&n.Node, c, anew, nil) {
@@ -40,7 +39,7 @@ func (w *world) readChunk(n *node, c raft.ReadChunk) {
 	w.turn(n)
 }
 
-// restore pays a Restore, once the log has begun anew.
+// restore restores the state machine after the log was reset.
 func (w *world) restore(n *node, s *raft.Snapshot) {
 	received := w.Restore(&n.Node, s)
 	if received == nil || w.crashAt(n) {
@@ -53,7 +52,7 @@ func (w *world) restore(n *node, s *raft.Snapshot) {
 	})
 }
 
-// compact forgets the log that the durable state of the machine has, when there is enough of it.
+// compact persists the state machine and compacts the log once enough entries are applied.
 func (w *world) compact(n *node) {
 	if !w.plan.classes.has(Compaction) || int(n.Applied-n.Log.First.Index) < w.plan.logEntriesMax {
 		return

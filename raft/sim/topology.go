@@ -36,7 +36,7 @@ func (w *world) partition(rng *rand.Rand) {
 		w.blockBoth(left, right, lasts)
 	case 1: // two parts and a bridge between them
 		w.blockBoth(left, right[1:], lasts)
-	case 2, 3: // a ring, or a chain: everybody hears the neighbours only
+	case 2, 3: // a ring or a chain: each server reaches only its neighbors
 		for i, a := range shuffled {
 			for k := i + 2; k < len(shuffled); k++ {
 				if ring := shape == 2 && i == 0 && k == len(shuffled)-1; !ring {
@@ -44,16 +44,16 @@ func (w *world) partition(rng *rand.Rand) {
 				}
 			}
 		}
-	default: // a lonely leader
+	default: // one isolated server, often the leader
 		w.blockBoth([]*node{w.victim(rng)}, w.nodes, lasts)
 	}
 	w.Tracef("network partitioned for %v", lasts)
 	w.Events.Note(0, "network partitioned")
 }
 
-// overtake lets the others elect another leader behind the back of this one: the answers to its last heartbeats are
-// late, and then nothing goes from it or to it for a while. It finds out when it checks its quorum, but until then
-// clients ask it, and late answers come: a read that any of them confirms is stale.
+// overtake lets the other servers elect a new leader without this one noticing. It delays the replies to the leader's
+// last heartbeats, and then isolates the leader. Until its next quorum check, the old leader still receives client
+// requests and the delayed replies. Any read that those replies confirm is stale.
 func (w *world) overtake(rng *rand.Rand, l *node) {
 	timeout := time.Duration(w.config.ElectionTicksMin) * w.plan.tick
 	round := time.Duration(w.config.HeartbeatTicks+1) * w.plan.tick
@@ -76,7 +76,7 @@ func (w *world) blockBoth(a, b []*node, lasts time.Duration) {
 	w.block(b, a, lasts)
 }
 
-// flap takes a link down and up, down and up.
+// flap repeatedly takes a link down and up.
 func (w *world) flap(rng *rand.Rand) {
 	w.cov.Flaps++
 	a, b := []*node{w.victim(rng)}, []*node{w.anyNode(rng)}

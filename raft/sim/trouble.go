@@ -7,8 +7,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// trouble is what a class does each time that it strikes; what an operator does to the members is one, too. Classes
-// that are not here work elsewhere, all the time: loss, duplicates, late messages, torn writes.
+// fault is the action of a class that fires at random times, including operator actions. The other classes apply
+// continuously elsewhere: loss, duplication, delays and torn writes.
 type trouble struct {
 	class Class
 	do    func(*world, *rand.Rand)
@@ -42,7 +42,7 @@ func troubles() []trouble {
 	}
 }
 
-// startTroubles schedules each class of the plan, at random times for as long as the trouble lasts.
+// startFaults schedules each class of the plan at random times until the fault phase ends.
 func (w *world) startTroubles() {
 	for _, t := range troubles() {
 		if w.plan.classes&t.class != 0 {
@@ -62,7 +62,7 @@ func (w *world) nextTrouble(t trouble) {
 	})
 }
 
-// lasts draws how long a trouble lasts, at most until all trouble ends.
+// lasts draws the duration of a fault, capped at the end of the fault phase.
 func (w *world) lasts(rng *rand.Rand, low, high time.Duration) time.Duration {
 	d := between(rng, low, high)
 	if rng.IntN(10) > 0 {
@@ -115,7 +115,7 @@ func (w *world) stall(rng *rand.Rand) {
 	n.disk.stalled = w.now + w.lasts(rng, 10*time.Millisecond, 5*time.Second)
 }
 
-// freeze stops a server, as SIGSTOP or the pause of a virtual machine does. Its clock goes on.
+// freeze pauses a server, like SIGSTOP or a VM pause. Its clock keeps running.
 func (w *world) freeze(rng *rand.Rand) {
 	w.cov.Freezes++
 	n := w.victim(rng)
@@ -130,7 +130,7 @@ func (w *world) drift(rng *rand.Rand) {
 	n.setRate(w.now, w.drawRate(rng))
 }
 
-// drawRate draws the speed of a clock. Leases trust clocks to some degree.
+// drawRate draws a clock speed. With leases, the drift stays within driftMax.
 func (w *world) drawRate(rng *rand.Rand) float64 {
 	if w.plan.core.LeaseNanos > 0 {
 		return 1 - driftMax + 2*driftMax*rng.Float64()
@@ -138,7 +138,7 @@ func (w *world) drawRate(rng *rand.Rand) float64 {
 	return pick(rng, 0.5, 1, 2, 0.5+1.5*rng.Float64())
 }
 
-// driftMax is how much slower or faster than time a clock may be that leases trust.
+// driftMax is the maximum relative clock drift that leases tolerate.
 const driftMax = 0.1
 
 func (w *world) clog(rng *rand.Rand) {
@@ -151,7 +151,7 @@ func (w *world) clog(rng *rand.Rand) {
 	}
 }
 
-// wipe loses a disk for ever. It happens only where the rest still has a quorum of every committed entry.
+// wipe destroys a disk permanently, but only if the other servers keep a quorum for every committed entry.
 func (w *world) wipe(rng *rand.Rand) {
 	n := w.anyNode(rng)
 	if !w.canLose(n) {
@@ -163,9 +163,8 @@ func (w *world) wipe(rng *rand.Rand) {
 	n.gone, n.Disk.Lost = true, true
 }
 
-// damage crashes a server and takes the end of its log away, but nothing that its state machine holds: with a log that
-// does not reach its state a server does not start. Term and vote are kept twice, and stay. It happens only where the
-// rest still has a quorum.
+// damage crashes a server and truncates its log, but only if the other servers keep a quorum. It never truncates below
+// the applied index, or the server could not start. Term and vote survive, because they are stored twice.
 func (w *world) damage(rng *rand.Rand) {
 	n := w.victim(rng)
 	if !n.Up() || !w.canLose(n) {
@@ -174,7 +173,7 @@ func (w *world) damage(rng *rand.Rand) {
 	w.crashNow(n, rng)
 	least, last := max(n.Disk.Log.First.Index, n.Applied), n.Disk.Log.Last()
 	if n.Store.Received != nil {
-		return // it takes the place of the log
+		return // the snapshot will replace the log
 	}
 	if least >= last.Index {
 		return

@@ -11,57 +11,57 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// errInjected is what a read of a log returns that was made to fail.
+// errInjected is the error of an injected disk failure.
 var errInjected = errors.New("injected read error")
 
-// world is one run: everything that is simulated, and the time.
+// world is the state of one run, including virtual time.
 type world struct {
 	*simworld.World
 	plan   *plan
-	config raft.Config // of the cores, with its defaults, for the caps
+	config raft.Config // the cores' configuration, with defaults
 
 	now   time.Duration
 	queue simworld.Queue[event]
-	hash  uint64 // of everything that happened
+	hash  uint64 // hash of all events
 	cov   Coverage
 
-	bootstrap raft.Configuration // at the begin
+	bootstrap raft.Configuration // initial configuration
 	nodes     []*node
 	net       network
 	clients   clients
-	spare     *node // a server that is to be added
+	spare     *node // a server that waits to be added
 
 	serverRand, diskRand *rand.Rand
-	troubleRands         map[Class]*rand.Rand // looked up only
+	troubleRands         map[Class]*rand.Rand // never iterated
 
-	command []byte // a buffer
+	command []byte // reused buffer
 
 	healed  bool
 	crashes crashPoint
 }
 
-// eventKind says what an event is about.
+// eventKind is the type of an event.
 type eventKind uint8
 
 const (
 	eventTick    eventKind = iota // a server's clock ticks
 	eventDeliver                  // a message arrives
-	eventSynced                   // a disk has done what it was doing
-	eventApplied                  // a state machine has done what it was doing
-	eventTurn                     // a server looks at what its core owes
-	eventDo                       // anything rare
+	eventSynced                   // a sync completes
+	eventApplied                  // a state machine job completes
+	eventTurn                     // a server processes its core's Readys
+	eventDo                       // runs event.do, for rare events
 )
 
-// event is something that will happen. Events of a server are void when its life ended before.
+// event is a scheduled event. A server's events are canceled when it crashes.
 type event struct {
 	kind eventKind
-	life uint32 // of the server; 0 is any
-	node *node  // nil: not of a server
+	life uint32 // the server's; 0 matches any
+	node *node  // nil for a global event
 	pack *packet
 	do   func()
 }
 
-// newWorld makes the cluster of a plan, with nothing started.
+// newWorld creates the cluster of a plan, with all servers stopped.
 func newWorld(o Options, p *plan) *world {
 	w := &world{
 		plan: p, config: p.core.WithDefaults(),
@@ -90,21 +90,21 @@ func newWorld(o Options, p *plan) *world {
 	return w
 }
 
-// on reports whether a class of trouble may happen now.
+// on reports whether a fault class is currently active.
 func (w *world) on(c Class) bool { return w.plan.classes&c != 0 && !w.healed }
 
-// after lets something happen that is nobody's.
+// after schedules a global event.
 func (w *world) after(d time.Duration, do func()) {
 	w.queue.Push(w.now+d, event{kind: eventDo, do: do})
 }
 
-// later lets something happen to a server, if it still lives then.
+// later schedules an event for a server's current incarnation.
 func (w *world) later(n *node, d time.Duration, e event) {
 	e.node, e.life = n, n.life
 	w.queue.Push(w.now+d, e)
 }
 
-// runUntil lets happen what happens up to a time, or until the first violation.
+// runUntil processes events until the given time or the first violation.
 func (w *world) runUntil(end time.Duration) {
 	for w.Check.Violation == nil {
 		if next, some := w.queue.Next(); !some || next > end {
@@ -151,7 +151,7 @@ func (w *world) happen(e *event) {
 	}
 }
 
-// guarded runs f and takes a panic of the core, whose invariants end in one, for a violation.
+// guarded runs f and reports a panic, such as a failed assertion in the core, as a violation.
 func (w *world) guarded(f func()) {
 	defer func() {
 		if p := recover(); p != nil {
@@ -161,7 +161,7 @@ func (w *world) guarded(f func()) {
 	f()
 }
 
-// configured takes a configuration that has just been committed.
+// configured handles a newly committed configuration.
 func (w *world) configured(before, now raft.ConfigurationAt) {
 	w.Tracef("committed is the configuration %v at %d", now.Configuration, now.Index)
 	switch {

@@ -19,11 +19,11 @@ const (
 	lockName = "LOCK"
 	// LostFound is in the root of a file system. It belongs neither to a source nor to a target.
 	LostFound = "lost+found"
-	// depthMax ends a loop of symbolic links.
+	// depthMax stops symbolic link loops.
 	depthMax = 32
 )
 
-// ErrRunning says that a data directory is in use.
+// ErrRunning means that a data directory is in use.
 var ErrRunning = errors.New("its node is running")
 
 // CopyStopped copies the data directory of a stopped node to the new directory to. It opens the source read-only, and
@@ -91,7 +91,7 @@ func copyFile(from, to string) error {
 	return errors.Join(err, out.Close())
 }
 
-// NoteMissing returns a function that removes dir and its parents, as far as they are missing now and empty then.
+// NoteMissing records which of dir and its parents do not exist. The returned function removes them if they are empty.
 func NoteMissing(dir string) (remove func()) {
 	var missing []string
 	for dir = filepath.Clean(dir); dir != filepath.Dir(dir); dir = filepath.Dir(dir) {

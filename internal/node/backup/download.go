@@ -27,7 +27,7 @@ const (
 	heldBackBytes   = 1 << 20
 )
 
-// ErrUnreachable says that no admin port could be reached.
+// ErrUnreachable means that no admin port could be reached.
 var ErrUnreachable = errors.New("no node answers")
 
 // Download takes a backup from a running cluster.
@@ -145,7 +145,7 @@ func refusal(response *http.Response) error {
 		return errors.New("this port does not serve backups: upgrade the node, or stop it and restore from its data " +
 			"directory")
 	}
-	text, _ := io.ReadAll(io.LimitReader(response.Body, refusalBytesMax)) // the status is reason enough
+	text, _ := io.ReadAll(io.LimitReader(response.Body, refusalBytesMax)) // on a read error, the status is enough
 	var said struct {
 		Err string `json:"error"`
 	}

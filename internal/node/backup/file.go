@@ -19,7 +19,7 @@ import (
 const (
 	magic   = "rmbackup"
 	version = 1
-	// frameBytes is the size of the frames that are written, and frameBytesMax that of the largest that is read.
+	// frameBytes is the size of written frames, and frameBytesMax the maximum that a Reader accepts.
 	frameBytes    = 256 << 10
 	frameBytesMax = 1 << 20
 	// positionMax bounds a header's index and term, so that a restored log cannot overflow them.
@@ -188,7 +188,7 @@ func (r *Reader) frame() ([]byte, error) {
 	return rest[:length], nil
 }
 
-// take reads n bytes. With an error it returns those that it got.
+// take reads n bytes. On error, it returns the bytes read so far.
 func (r *Reader) take(n int) ([]byte, error) {
 	r.buf = slices.Grow(r.buf[:0], n)[:n]
 	got, err := io.ReadFull(r.in, r.buf)

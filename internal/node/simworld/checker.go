@@ -9,7 +9,7 @@ import (
 // Rule names an invariant: its number and, where the paper has one, its name (Figure 3).
 type Rule string
 
-// The invariants. Each is checked where it can be broken, so that an event costs no more than what it changes.
+// The invariants. Each is checked only where it can break, so the cost of an event is proportional to its changes.
 const (
 	RuleElectionSafety     Rule = "I1 Election Safety"
 	RuleAppendOnly         Rule = "I2 Leader Append-Only"
@@ -35,7 +35,7 @@ const (
 	RuleClusterID          Rule = "I22 a cluster keeps its id"
 )
 
-// What a run ends with beside the invariants.
+// Other reasons for a run to fail.
 const (
 	RuleCore       Rule = "the core's contract"
 	RuleDriver     Rule = "the driver's contract"
@@ -53,31 +53,31 @@ type Violation struct {
 // Error implements error.
 func (v *Violation) Error() string { return v.Rule + ": " + v.What }
 
-// Checker watches all servers. Its memory outlives them.
+// Checker checks the invariants across all servers. Its state survives their crashes.
 type Checker struct {
-	// Violation is the first one; nil: none.
+	// Violation is the first violation, or nil.
 	Violation *Violation
-	// Off lets the checker say nothing, to show that something else notices.
+	// Off disables the checker, to show that another check detects a bug.
 	Off bool
-	// EarlyVotes says that requests for votes leave before the candidate's own vote is durable, on purpose: promises are
-	// not looked at.
+	// EarlyVotes disables RulePromises, for schedules that deliberately send vote requests before the candidate's own vote
+	// is durable.
 	EarlyVotes bool
-	// Checked is how often anything was looked at.
+	// Checked counts the checks performed.
 	Checked uint64
-	// Configured, when not nil, takes each configuration that is committed, and the one before.
+	// Configured, if not nil, is called with each newly committed configuration and its predecessor.
 	Configured func(before, now raft.ConfigurationAt)
 
 	w         *World
 	leaders   map[raft.Term]raft.NodeID
-	sums      map[raft.EntryID]uint64 // of every log that holds the entry
+	sums      map[raft.EntryID]uint64 // prefix hash of every log that contains the entry
 	committed []commitment
 	votes     map[ballot]raft.NodeID
 	states    map[raft.Index]string // hashes of the state machine
-	// configurations are the committed ones, in order; the first is the one that the cluster began with.
+	// configurations holds the committed configurations in order, starting with the initial one.
 	configurations []raft.ConfigurationAt
 }
 
-// Observed is what the checker last saw of a core.
+// Observed is the part of a core's state that the checker tracks.
 type Observed struct {
 	Role   raft.Role
 	Term   raft.Term
@@ -92,7 +92,7 @@ func newChecker(w *World, bootstrap raft.Configuration) Checker {
 	}
 }
 
-// Breach keeps the first broken invariant.
+// Breach records a violation, unless there already is one.
 func (k *Checker) Breach(r Rule, format string, args ...any) {
 	if k.Violation == nil {
 		k.Violation = &Violation{Rule: string(r), What: fmt.Sprintf(format, args...)}
@@ -100,7 +100,7 @@ func (k *Checker) Breach(r Rule, format string, args ...any) {
 	}
 }
 
-// breach is Breach of what the checker itself looks at.
+// breach is like Breach, but does nothing if the checker is off.
 func (k *Checker) breach(r Rule, format string, args ...any) {
 	if !k.Off {
 		k.Breach(r, format, args...)
@@ -113,12 +113,12 @@ func (k *Checker) looks() {
 	}
 }
 
-// Observed returns what is to be seen of a core that is up.
+// Observed returns the current state of a running core.
 func (n *Node) Observed() Observed {
 	return Observed{Role: n.Core.Role(), Term: n.Core.Term(), Commit: n.Core.CommitIndex(), Last: n.Core.LastIndex()}
 }
 
-// Observe looks at a core whose debts were taken.
+// Observe checks a core after its Readys were processed.
 func (k *Checker) Observe(n *Node) {
 	k.looks()
 	now, seen := n.Observed(), &n.Seen

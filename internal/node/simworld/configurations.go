@@ -6,13 +6,13 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// Configuration returns the latest one that is committed, as far as any server ever knew.
+// Configuration returns the latest configuration that any server has committed.
 func (k *Checker) Configuration() raft.ConfigurationAt {
 	return k.configurations[len(k.configurations)-1]
 }
 
-// configures takes a configuration that came into a server's log. A leader adds one only after an entry of its own term
-// was committed, and the one before; and their quorums must intersect (§6, thesis §4.1).
+// configures checks a newly appended configuration. A leader may append one only after it has committed an entry of its
+// term and the previous configuration. The quorums of the two must intersect (§6, thesis §4.1).
 func (k *Checker) configures(n *Node, index raft.Index) {
 	term, commit := n.Core.Term(), n.Core.CommitIndex()
 	if !n.Leads() || n.Log.ID(index).Term != term {
@@ -39,8 +39,8 @@ func (k *Checker) configures(n *Node, index raft.Index) {
 	}
 }
 
-// adjacent reports whether every quorum of one intersects every quorum of the other, by their form: simple ones differ
-// in one voter; a joint one has the voters of the simple one before it, and of the one after it, as a half.
+// adjacent reports whether all quorums of a and b intersect, judging by their structure. Two simple configurations may
+// differ in one voter. One half of a joint configuration must equal the voters of the adjacent simple one.
 func adjacent(a, b raft.Configuration) bool {
 	outgoing := func(m *raft.Member) bool { return m.Outgoing }
 	voter := func(m *raft.Member) bool { return m.Voter }
@@ -56,7 +56,7 @@ func adjacent(a, b raft.Configuration) bool {
 	}
 }
 
-// IDs returns the names of the members that are something, in order.
+// IDs returns the IDs of the members that satisfy is, in order.
 func IDs(c raft.Configuration, is func(*raft.Member) bool) []raft.NodeID {
 	var ids []raft.NodeID
 	for i := range c.Members {
@@ -67,7 +67,7 @@ func IDs(c raft.Configuration, is func(*raft.Member) bool) []raft.NodeID {
 	return ids
 }
 
-// difference counts what is in one of two lists only.
+// difference returns the size of the symmetric difference of a and b.
 func difference(a, b []raft.NodeID) int {
 	both := 0
 	for _, id := range a {
@@ -78,7 +78,7 @@ func difference(a, b []raft.NodeID) int {
 	return len(a) + len(b) - 2*both
 }
 
-// starts takes a server that has just started: who votes is what its log says, whatever the settings do.
+// starts checks that a newly started server takes its voters from its log, regardless of its settings.
 func (k *Checker) starts(n *Node) {
 	k.looks()
 	first, began := n.Log.Configurations[0], k.configurations[0].Configuration
@@ -89,7 +89,7 @@ func (k *Checker) starts(n *Node) {
 	k.uses(n)
 }
 
-// uses checks that the latest configuration of a server's log is the one that it uses (§6).
+// uses checks that a server uses the latest configuration in its log (§6).
 func (k *Checker) uses(n *Node) {
 	want := n.Log.Configuration()
 	if got, index := n.Core.Configuration(); index != want.Index || !got.Equal(want.Configuration) {
@@ -98,7 +98,7 @@ func (k *Checker) uses(n *Node) {
 	}
 }
 
-// configured takes a configuration that has just been committed: an id of the cluster is given once.
+// configured records a newly committed configuration, and checks that the cluster ID never changes once set.
 func (k *Checker) configured(at raft.ConfigurationAt) {
 	before := k.Configuration()
 	if old := before.Configuration.ClusterID; old != 0 && at.Configuration.ClusterID != old {
@@ -110,7 +110,7 @@ func (k *Checker) configured(at raft.ConfigurationAt) {
 	}
 }
 
-// committedSum returns the sum of the committed log up to the end of a snapshot: what it stands for is committed.
+// committedSum checks that a snapshot's last entry is committed, and returns the log's prefix hash up to it.
 func (k *Checker) committedSum(n *Node, last raft.EntryID) (uint64, bool) {
 	if last.Index == 0 || last.Index > k.Committed() || k.committed[last.Index-1].entry != last.Term {
 		k.breach(RuleStateMachineSafety, "server %d has a snapshot of %v, which is not committed", n.ID, last)
@@ -119,8 +119,8 @@ func (k *Checker) committedSum(n *Node, last raft.EntryID) (uint64, bool) {
 	return k.sumAt(last.Index), true
 }
 
-// named checks the name of a snapshot, and returns the sum of the log that it stands for: its entry is committed, and
-// its configuration the one as of it.
+// named checks a snapshot's metadata: its last entry must be committed, and its configuration must be the one as of
+// that entry. It returns the prefix hash of the log that the snapshot covers.
 func (k *Checker) named(n *Node, s raft.Snapshot) uint64 {
 	sum, known := k.committedSum(n, s.Last)
 	want := asOf(k.configurations, s.Last.Index)
@@ -131,8 +131,8 @@ func (k *Checker) named(n *Node, s raft.Snapshot) uint64 {
 	return sum
 }
 
-// installs takes a snapshot that is to take the place of a server's log, and returns the sum of the log that it stands
-// for. It must bring what the server does not have, and may remove nothing that agrees with it (Figure 13).
+// installs checks a snapshot that is about to replace a server's log, and returns its prefix hash. The snapshot must
+// contain entries that the server lacks, and must not replace a log that matches it (Figure 13).
 func (k *Checker) installs(n *Node, s raft.Snapshot) uint64 {
 	sum := k.named(n, s)
 	if s.Last.Index <= n.Seen.Commit {
@@ -147,7 +147,7 @@ func (k *Checker) installs(n *Node, s raft.Snapshot) uint64 {
 	return sum
 }
 
-// compacts takes the end of what a server forgets of its log: its state machine has it for ever.
+// compacts checks that a server compacts only entries that its state machine holds durably.
 func (k *Checker) compacts(n *Node, s raft.Snapshot) {
 	k.named(n, s)
 	if s.Last.Index > n.Durable.Index || !n.Log.holds(s.Last) {

@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// Describe writes a message without its addresses.
+// Describe formats a message, without its sender and receiver.
 func Describe(m *raft.Message) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%v term %d", m.Kind, m.Term)
@@ -38,15 +38,15 @@ func Describe(m *raft.Message) string {
 	case raft.MsgReadIndexReply:
 		fmt.Fprintf(&b, ", question %s: %s", describeQuestion(m.Seq),
 			map[bool]string{true: "no", false: fmt.Sprint("at ", m.Commit)}[m.Reject])
-	default: // its kind says it all
+	default: // no further fields
 	}
 	return b.String()
 }
 
-// describeQuestion writes the number of a forwarded read: the start of its server, and the number since then.
+// describeQuestion formats the ID of a forwarded read as incarnation.counter.
 func describeQuestion(seq uint64) string { return fmt.Sprintf("%d.%d", seq>>32, seq&(1<<32-1)) }
 
-// describeChunk writes which part of which snapshot a chunk is.
+// describeChunk formats a chunk's snapshot and byte range.
 func describeChunk(c *raft.Chunk) string {
 	end := c.Offset + uint64(len(c.Data))
 	switch {
@@ -70,7 +70,7 @@ func describeStored(m *raft.Message) string {
 	}
 }
 
-// DescribeEntries writes the entries of a span: their EntryIDs, and their data where it is a short word.
+// DescribeEntries formats the entries of a span as their EntryIDs, with their data if it is short.
 func DescribeEntries(s raft.Span) string {
 	if len(s.Entries) == 0 {
 		return "nothing"
@@ -99,7 +99,7 @@ func describeConfigEntry(e raft.Entry) string {
 	return " config " + DescribeConfiguration(c)
 }
 
-// DescribeConfiguration writes a configuration, with the cluster's id when it has one.
+// DescribeConfiguration formats a configuration, with the cluster ID if it has one.
 func DescribeConfiguration(c raft.Configuration) string {
 	if c.ClusterID == 0 {
 		return c.String()
@@ -107,7 +107,7 @@ func DescribeConfiguration(c raft.Configuration) string {
 	return fmt.Sprintf("%v of cluster %d", c, c.ClusterID)
 }
 
-// nameOf writes which snapshot is meant.
+// nameOf describes the snapshot that ends at id.
 func nameOf(id raft.EntryID) string {
 	if id == (raft.EntryID{}) {
 		return "a snapshot"
@@ -115,7 +115,7 @@ func nameOf(id raft.EntryID) string {
 	return "the snapshot of " + id.String()
 }
 
-// describeWrite writes what becomes durable.
+// describeWrite formats the contents of a write.
 func describeWrite(w *Write) string {
 	if w.Begin != nil {
 		return fmt.Sprintf("the log begins after %v", w.Begin.Last)

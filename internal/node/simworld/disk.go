@@ -7,14 +7,14 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// Disk is a server's log on stable storage: what is durable, and the writes that were handed over and are not. It is
-// the model of a write-ahead log: writes become durable in order, each whole or not at all.
+// Disk is a server's stable storage: the durable state and the pending writes. It models a write-ahead log, in which
+// writes become durable atomically and in order.
 type Disk struct {
 	Hard   raft.HardState
 	Log    Log
 	Writes []Write
-	Lost   bool  // everything that was promised, once: the server came back with an empty disk, or never does
-	had    []Log // as the log was before each loss of its end that the server still recovers from
+	Lost   bool  // the disk was wiped: the server restarted empty, or never restarts
+	had    []Log // the log before each loss that the server is still recovering from
 }
 
 // Write is one batch and the messages that wait for it.
@@ -22,10 +22,10 @@ type Write struct {
 	ID    raft.WriteID // 0: the core does not wait for it
 	Hard  *raft.HardState
 	Spans []raft.Span
-	end   raft.Index // of the log once it is written
-	sum   uint64     // of the log up to end, when it was handed over
+	end   raft.Index // last index after this write
+	sum   uint64     // prefix hash up to end, at the time of the request
 	sends []raft.Message
-	// Begin, when not nil, is a snapshot or compaction that the log begins anew after: a step of its own.
+	// Begin, if not nil, makes this a separate write that restarts the log after a snapshot or compaction.
 	Begin *raft.Snapshot
 }
 
@@ -62,8 +62,8 @@ func (d *Disk) store(w *Write) error {
 	return d.setHard(*w.Hard)
 }
 
-// setHard stores a hard state: terms never fall, a vote is never changed within a term, and the commit index is
-// never ahead of the log beside it.
+// setHard stores a hard state. It checks that the term and commit index never decrease, that a vote never changes
+// within a term, and that the commit index is within the log.
 func (d *Disk) setHard(next raft.HardState) error {
 	switch {
 	case next.Term < d.Hard.Term:
@@ -82,7 +82,8 @@ func (d *Disk) setHard(next raft.HardState) error {
 	return nil
 }
 
-// LoseEnd cuts the log to an index that it reaches. The server knows when it starts again: see raft.HardState.Recover.
+// LoseEnd truncates the log to upto, which must be in it. The server detects the loss at restart: see
+// raft.HardState.Recover.
 func (d *Disk) LoseEnd(upto raft.Index) {
 	last := d.Log.Last()
 	d.had = append(d.had, d.Log.clone())
@@ -96,8 +97,8 @@ func (d *Disk) LoseEnd(upto raft.Index) {
 // Recovering reports whether the log has lost its end and the server has not caught up since.
 func (d *Disk) Recovering() bool { return d.Hard.Recover != raft.EntryID{} }
 
-// hasOrHad reports whether the log up to an index is durable here, or was, before its end was lost: the leader may have
-// heard of it, and counts it until it hears of the loss. The server grants no vote meanwhile.
+// hasOrHad reports whether the log up to index is durable, or was before its end was lost. The leader may count such
+// entries until it learns of the loss, because the server does not vote meanwhile.
 func (d *Disk) hasOrHad(index raft.Index, sum uint64) bool {
 	if d.Log.has(index, sum) {
 		return true
@@ -105,7 +106,7 @@ func (d *Disk) hasOrHad(index raft.Index, sum uint64) bool {
 	return slices.ContainsFunc(d.had, func(l Log) bool { return l.has(index, sum) })
 }
 
-// State returns what the disk says of the log.
+// State returns the stored log state.
 func (d *Disk) State() raft.LogState {
 	base := &d.Log.Configurations[0]
 	return raft.LogState{
@@ -114,7 +115,7 @@ func (d *Disk) State() raft.LogState {
 	}
 }
 
-// boot returns what a core that starts from this disk must know.
+// boot returns the boot state for a core that starts from this disk.
 func (d *Disk) boot(applied raft.Index) raft.Boot {
 	return raft.Boot{
 		Log:            d.State(),

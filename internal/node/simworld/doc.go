@@ -2,13 +2,13 @@
 // replica does, disks that lose unsynced writes in a crash, and a checker for the invariants I1 to I14, I17, I18 and
 // I20 to I22 of docs/explanation/testing.md.
 //
-//	 schedule: by hand (rafttest), at random (sim), as a study wants it (bench/election)
+//	 schedule: by hand (rafttest), at random (sim), per experiment (bench/election)
 //	    │ Start Crash          │ Take             │ Persist          │ ToApply Restore Compact
 //	    ▼                      ▼                  ▼                  ▼
 //	┌────────┐  Ready   ┌─────────────┐ Writes ┌──────┐  Jobs  ┌─────────┐
-//	│  Core  │─────────►│ Log: what it│───────►│ Disk │───────►│ Machine │◄──► Store of snapshots
-//	└────────┘          │ handed over │        └──┬───┘        └─────────┘
-//	    ▲               └──────┬──────┘           │ what waited for it
+//	│  Core  │─────────►│ Log: entries│───────►│ Disk │───────►│ Machine │◄──► Store of snapshots
+//	└────────┘          │ to persist  │        └──┬───┘        └─────────┘
+//	    ▲               └──────┬──────┘           │ messages that waited
 //	    │                      └────────► Send ◄──┘
 //	    └───────── the schedule's network ───┘            every step ──► Checker
 //

@@ -2,16 +2,16 @@ package simworld
 
 import "github.com/raftmark/raftmark/raft"
 
-// The ledger is what is known of all logs together: which entry stands where, and what of it is committed.
+// The ledger is the global view of all logs: the entry at each position, and the committed prefix.
 
-// commitment is a committed entry: the sum of the log up to it, and the term in which it was first committed.
+// commitment is a committed entry and the prefix hash of the log up to it.
 type commitment struct {
 	sum   uint64
-	term  raft.Term // when it was committed
-	entry raft.Term // its own
+	term  raft.Term // term in which it was first committed
+	entry raft.Term // the entry's own term
 }
 
-// Given takes what a server has on its disk before anything happened, for what did: its vote, entries, commitments.
+// Given records a server's initial disk contents as history: its vote, entries and commit index.
 func (k *Checker) Given(n *Node) {
 	hard, log := &n.Disk.Hard, &n.Disk.Log
 	if hard.Vote != raft.None {
@@ -23,10 +23,10 @@ func (k *Checker) Given(n *Node) {
 	k.commit(log, hard.Commit, hard.Term)
 }
 
-// Committed returns how far the cluster has committed, as far as any server ever knew.
+// Committed returns the highest commit index that any server has reached.
 func (k *Checker) Committed() raft.Index { return raft.Index(len(k.committed)) }
 
-// sumAt returns the sum of the committed log up to an index, or 0 where nothing is committed.
+// sumAt returns the prefix hash of the committed log up to index, or 0 if index is not committed.
 func (k *Checker) sumAt(index raft.Index) uint64 {
 	if index == 0 || index > k.Committed() {
 		return 0
@@ -34,7 +34,7 @@ func (k *Checker) sumAt(index raft.Index) uint64 {
 	return k.committed[index-1].sum
 }
 
-// appends takes what a core adds to its log.
+// appends checks and records the entries that a core appends.
 func (k *Checker) appends(n *Node, spans []raft.Span) {
 	for _, s := range spans {
 		if n.Leads() && s.Prev.Index != n.Log.LastIndex() {
@@ -58,7 +58,7 @@ func (k *Checker) appends(n *Node, spans []raft.Span) {
 	}
 }
 
-// holds takes an entry of a server's log: logs that hold the same EntryID are equal up to it.
+// holds checks Log Matching for one entry: logs that contain the same EntryID are identical up to it.
 func (k *Checker) holds(n *Node, log *Log, index raft.Index) {
 	id := log.ID(index)
 	sum, _ := log.sum(index)
@@ -69,7 +69,7 @@ func (k *Checker) holds(n *Node, log *Log, index raft.Index) {
 	}
 }
 
-// elected takes a new leader.
+// elected checks Election Safety and Leader Completeness for a new leader.
 func (k *Checker) elected(n *Node, term raft.Term) {
 	if other, was := k.leaders[term]; was && other != n.ID {
 		k.breach(RuleElectionSafety, "term %d has the leaders %d and %d", term, other, n.ID)
@@ -89,8 +89,8 @@ func (k *Checker) elected(n *Node, term raft.Term) {
 	}
 }
 
-// mayLead reports whether a server has a vote in its latest configuration, or in one before that may still count
-// because that one is not committed (thesis §4.2.2).
+// mayLead reports whether a server is a voter in its latest configuration, or in an earlier one whose successor is not
+// committed (thesis §4.2.2).
 func (k *Checker) mayLead(n *Node) bool {
 	list := n.Log.Configurations
 	for i := len(list) - 1; i >= 0; i-- {
@@ -104,8 +104,8 @@ func (k *Checker) mayLead(n *Node) bool {
 	return false
 }
 
-// commits takes a server's new commit index: what is committed never changes, and is durable on a quorum from the
-// instant when the first server says so.
+// commits checks a server's new commit index. Committed entries must never change, and must be durable on a quorum when
+// the first server commits them.
 func (k *Checker) commits(n *Node, now Observed) {
 	sum, reaches := n.Log.sum(now.Commit)
 	if !reaches {
@@ -131,7 +131,7 @@ func (k *Checker) commits(n *Node, now Observed) {
 	k.commit(&n.Log, now.Commit, now.Term)
 }
 
-// commit takes note that a log is committed up to an index.
+// commit records that a log is committed up to upto.
 func (k *Checker) commit(log *Log, upto raft.Index, term raft.Term) {
 	for index := k.Committed() + 1; index <= upto; index++ {
 		sum, _ := log.sum(index)
@@ -142,8 +142,8 @@ func (k *Checker) commit(log *Log, upto raft.Index, term raft.Term) {
 	}
 }
 
-// quorumHolds checks that an entry which is committed now is durable on a quorum of the configuration in force: the one
-// that the log had before the call that committed it. After several calls it may be a later one.
+// quorumHolds checks that a newly committed entry is durable on a quorum of the configuration that was in effect before
+// the call that committed it. If several calls were merged, a later configuration is also accepted.
 func (k *Checker) quorumHolds(n *Node, id raft.EntryID, sum uint64) {
 	holds := func(member raft.NodeID) bool {
 		other := k.w.Node(member)
@@ -159,7 +159,7 @@ func (k *Checker) quorumHolds(n *Node, id raft.EntryID, sum uint64) {
 		n.ID, id, before.Configuration)
 }
 
-// laterLeadersHold checks that an entry which is committed now is in the log of every leader of a later term.
+// laterLeadersHold checks that a newly committed entry is in the log of every leader of a later term.
 func (k *Checker) laterLeadersHold(id raft.EntryID, sum uint64, term raft.Term) {
 	for _, other := range k.w.Nodes {
 		if other.Leads() && other.Seen.Role == raft.Leader && other.Core.Term() > term && !other.Log.has(id.Index, sum) {
@@ -169,8 +169,8 @@ func (k *Checker) laterLeadersHold(id raft.EntryID, sum uint64, term raft.Term) 
 	}
 }
 
-// HasQuorum reports whether a majority of the voters has a property, and when the configuration is joint, also one of
-// the outgoing voters (§6). It is written apart from package quorum, which it checks.
+// HasQuorum reports whether has is true for a majority of the voters and, if c is joint, for a majority of the outgoing
+// voters (§6). It is independent of package quorum, which it checks.
 func HasQuorum(c raft.Configuration, has func(raft.NodeID) bool) bool {
 	var voters, yes, outgoing, old int
 	for i := range c.Members {
@@ -191,7 +191,7 @@ func HasQuorum(c raft.Configuration, has func(raft.NodeID) bool) bool {
 	return 2*yes > voters && (outgoing == 0 || 2*old > outgoing)
 }
 
-// persisted takes a write that became durable.
+// persisted checks a disk after a write became durable.
 func (k *Checker) persisted(n *Node) {
 	k.looks()
 	if n.Disk.Hard.Commit > n.Disk.Log.LastIndex() {
@@ -200,7 +200,7 @@ func (k *Checker) persisted(n *Node) {
 	}
 }
 
-// applies takes what a state machine is given, and reports whether it may be applied.
+// applies checks the entries passed to a state machine, and reports whether they may be applied.
 func (k *Checker) applies(n *Node, span raft.Span, upto raft.Index) bool {
 	if span.Prev.Index != n.Applied || span.LastIndex() != upto {
 		k.breach(RuleSameState, "server %d applied up to %d and is given (%d, %d] up to %d",
@@ -228,7 +228,7 @@ func (k *Checker) applies(n *Node, span raft.Span, upto raft.Index) bool {
 	return true
 }
 
-// SameState compares the state of a server's machine with those of others that applied as much.
+// SameState compares a server's state with that of other servers at the same applied index.
 func (k *Checker) SameState(n *Node) {
 	index, state, err := n.Machine.Hash()
 	if err != nil || index != n.Applied {
@@ -241,7 +241,7 @@ func (k *Checker) SameState(n *Node) {
 	k.states[n.Applied] = state
 }
 
-// Acknowledges takes an answer to a client: its entry is committed.
+// Acknowledges checks that an entry acknowledged to a client is committed.
 func (k *Checker) Acknowledges(n *Node, index raft.Index) {
 	if index > k.Committed() || !n.Log.has(index, k.sumAt(index)) {
 		k.breach(RuleAcknowledged, "server %d acknowledges %d, which is not committed", n.ID, index)

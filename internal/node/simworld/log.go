@@ -7,27 +7,27 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// Log is a log whose every position has a sum over all entries up to it: two logs with the same sum at an index are
-// equal up to there, also where they are compacted.
+// Log is a log with a prefix hash (sum) at every index. Two logs with the same hash at an index are identical up to it,
+// including their compacted entries.
 type Log struct {
 	First    raft.EntryID // the log begins after it
 	firstSum uint64
 	Entries  []raft.Entry
 	sums     []uint64
-	// Configurations are the one as of First, and those of the entries after it, in order. The last one counts (§6).
+	// Configurations holds the configuration as of First, then those in later entries. The last is in effect (§6).
 	Configurations []raft.ConfigurationAt
 }
 
-// LastIndex returns where the log ends.
+// LastIndex returns the index of the last entry, or of First.
 func (l *Log) LastIndex() raft.Index { return l.First.Index + raft.Index(len(l.Entries)) }
 
-// Last returns the last entry's name, or First.
+// Last returns the ID of the last entry, or First.
 func (l *Log) Last() raft.EntryID { return l.ID(l.LastIndex()) }
 
 // Reaches reports whether index is in [First, Last].
 func (l *Log) Reaches(index raft.Index) bool { return index >= l.First.Index && index <= l.LastIndex() }
 
-// ID returns the name of the entry at an index that the log reaches.
+// ID returns the ID of the entry at index. It requires Reaches(index).
 func (l *Log) ID(index raft.Index) raft.EntryID {
 	if index == l.First.Index {
 		return l.First
@@ -37,10 +37,10 @@ func (l *Log) ID(index raft.Index) raft.EntryID {
 
 func (l *Log) entry(index raft.Index) *raft.Entry { return &l.Entries[index-l.First.Index-1] }
 
-// holds reports whether the log has this entry, or begins after it.
+// holds reports whether id is in the log or equals First.
 func (l *Log) holds(id raft.EntryID) bool { return l.Reaches(id.Index) && l.ID(id.Index) == id }
 
-// sum returns the sum up to index, and whether the log reaches it.
+// sum returns the prefix hash up to index, and whether the log reaches index.
 func (l *Log) sum(index raft.Index) (uint64, bool) {
 	switch {
 	case !l.Reaches(index):
@@ -52,13 +52,13 @@ func (l *Log) sum(index raft.Index) (uint64, bool) {
 	}
 }
 
-// has reports whether a log that begins with what is committed is, up to an index, the one with this sum.
+// has reports whether the log's prefix hash at index is sum. Compacted entries are committed, so they always match.
 func (l *Log) has(index raft.Index, sum uint64) bool {
 	own, reaches := l.sum(index)
 	return index < l.First.Index || reaches && own == sum
 }
 
-// Store writes a span, after removing what is above its beginning.
+// Store appends a span, after removing the entries above its Prev.
 func (l *Log) Store(s raft.Span) error {
 	if len(s.Entries) == 0 {
 		return nil
@@ -84,7 +84,7 @@ func (l *Log) Store(s raft.Span) error {
 	return nil
 }
 
-// Truncate removes what is above an index that the log reaches.
+// Truncate removes the entries above index. It requires Reaches(index).
 func (l *Log) Truncate(index raft.Index) {
 	n := index - l.First.Index
 	l.Entries, l.sums = l.Entries[:n], l.sums[:n]
@@ -93,8 +93,8 @@ func (l *Log) Truncate(index raft.Index) {
 	}
 }
 
-// begin makes the log begin after a snapshot, which stands for a log with this sum. When the log holds that entry, the
-// ones after it stay; otherwise the snapshot takes the place of all.
+// begin makes the log start after a snapshot with the given prefix hash. If the log contains the snapshot's last entry,
+// later entries stay. Otherwise the snapshot replaces the whole log.
 func (l *Log) begin(s raft.Snapshot, sum uint64) {
 	as := raft.ConfigurationAt{Index: s.ConfigurationIndex, Configuration: s.Configuration}
 	switch has, there := l.sum(s.Last.Index); {
@@ -112,15 +112,15 @@ func (l *Log) begin(s raft.Snapshot, sum uint64) {
 	}
 }
 
-// Configuration returns the latest one, which is in force (§6).
+// Configuration returns the latest configuration, which is the one in effect (§6).
 func (l *Log) Configuration() raft.ConfigurationAt { return l.Configurations[len(l.Configurations)-1] }
 
-// ConfigurationAt returns the one in force at an index of the log.
+// ConfigurationAt returns the configuration in effect at index.
 func (l *Log) ConfigurationAt(index raft.Index) raft.ConfigurationAt {
 	return asOf(l.Configurations, index)
 }
 
-// asOf returns the last of some configurations, in order, that is not above an index, or the first one.
+// asOf returns the last configuration in a sorted list that is at or before index, or else the first.
 func asOf(list []raft.ConfigurationAt, index raft.Index) raft.ConfigurationAt {
 	i := len(list) - 1
 	for i > 0 && list[i].Index > index {
@@ -138,7 +138,7 @@ func (l *Log) Span(after, upto raft.Index) raft.Span {
 	return s
 }
 
-// Read returns the entries (after, upto], but at least one and not many more bytes than bytesMax.
+// Read returns entries from (after, upto]: at least one, and as many as fit in bytesMax.
 func (l *Log) Read(after, upto raft.Index, bytesMax int) (raft.Span, error) {
 	switch {
 	case after < l.First.Index:
@@ -168,7 +168,7 @@ func (l *Log) clone() Log {
 	return c
 }
 
-// sumEntry continues a sum with an entry.
+// sumEntry extends a hash with an entry.
 func sumEntry(sum uint64, e *raft.Entry) uint64 {
 	sum = Mix(sum, uint64(e.Term)<<8|uint64(e.Kind))
 	data := e.Data
@@ -183,7 +183,7 @@ func sumEntry(sum uint64, e *raft.Entry) uint64 {
 	return Mix(sum, rest)
 }
 
-// Mix stirs a value into a sum (the finalizer of MurmurHash3 over both).
+// Mix mixes a value into a hash, using the MurmurHash3 finalizer.
 func Mix(sum, value uint64) uint64 {
 	sum ^= value * 0x9e3779b97f4a7c15
 	sum ^= sum >> 33
@@ -192,10 +192,10 @@ func Mix(sum, value uint64) uint64 {
 	return sum*0xc4ceb9fe1a85ec53 + 0x2545f4914f6cdd1d
 }
 
-// sumBytes returns a sum over some bytes.
+// sumBytes returns a hash of b.
 func sumBytes(b []byte) uint64 { return sumEntry(uint64(len(b)), &raft.Entry{Data: b}) }
 
-// SumMessage returns a sum over what a message shares with others, to notice when it changes.
+// SumMessage returns a hash of a message's shared data, to detect modification in flight.
 func SumMessage(m *raft.Message) uint64 {
 	sum := Mix(uint64(m.Span.Prev.Term), uint64(m.Span.Prev.Index))
 	for i := range m.Span.Entries {

@@ -7,31 +7,31 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// Machine is a state machine, in memory.
+// Machine is an in-memory state machine.
 type Machine interface {
-	// Apply applies entries in order. It puts their replies into results, when there is room for them.
+	// Apply applies entries in order, and stores their replies in results unless that is nil.
 	Apply(span raft.Span, results [][]byte) error
-	// State returns all that the machine holds.
+	// State returns the serialized state.
 	State() ([]byte, error)
-	// Restore makes a state as of an index the machine's.
+	// Restore replaces the state with one as of index.
 	Restore(index raft.Index, state []byte) error
-	// Hash returns the index that the state is of, and a sum over it, equal where states are.
+	// Hash returns the applied index and a hash of the state.
 	Hash() (raft.Index, string, error)
 }
 
-// State is what a machine holds that applied everything up to Index. At 0 it is empty.
+// State is a serialized state as of Index. It is empty if Index is 0.
 type State struct {
 	Index raft.Index
 	Bytes []byte
 }
 
-// sums is the smallest machine: a sum over all that it was given, in order, which is that of the log up to there.
+// sums is a minimal state machine. Its state is the prefix hash of the applied log.
 type sums struct {
 	applied raft.Index
 	sum     uint64
 }
 
-// NewSums returns a machine that holds a sum over all that it was given, so that two that differ are told apart.
+// NewSums returns a state machine that only hashes the applied entries, which is enough to detect divergence.
 func NewSums() Machine { return &sums{} }
 
 func (s *sums) Apply(span raft.Span, _ [][]byte) error {
@@ -59,7 +59,7 @@ func (s *sums) Hash() (raft.Index, string, error) {
 	return s.applied, string(state), err
 }
 
-// SumsAt returns the state of a machine of [NewSums] that applied what is committed up to an index.
+// SumsAt returns the state of a [NewSums] state machine that has applied the committed log up to index.
 func (k *Checker) SumsAt(index raft.Index) State {
 	state, _ := (&sums{applied: index, sum: k.sumAt(index)}).State() // cannot fail
 	return State{Index: index, Bytes: state}

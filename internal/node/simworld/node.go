@@ -2,42 +2,42 @@ package simworld
 
 import "github.com/raftmark/raftmark/raft"
 
-// Node is one server: its core while it is up, and what outlives a crash.
+// Node is one server: its core while it is up, and the state that survives a crash.
 type Node struct {
 	ID     raft.NodeID
 	Core   *raft.Core  // nil while down
-	Config raft.Config // of the core, with its defaults
+	Config raft.Config // the core's configuration, with defaults
 
 	Disk    Disk
-	Log     Log // what the core handed over, durable or not
+	Log     Log // everything that the core has asked to store, durable or not
 	Machine Machine
-	Applied raft.Index // by the machine
-	Durable State      // of the machine: what a crash leaves
+	Applied raft.Index // last index applied to Machine
+	Durable State      // the state of Machine that survives a crash
 	Store   Store
 
-	Ready raft.Ready // the last one
-	Jobs  []Job      // of the machine, in order
-	// Merged says that the core may have been called several times before the Ready at hand.
+	Ready raft.Ready // the latest Ready
+	Jobs  []Job      // pending state machine jobs, in order
+	// Merged is set if the current Ready may cover several calls of the core.
 	Merged bool
 
 	Seen     Observed
 	preVotes preVotes
-	reads    map[uint64]raft.Index // asked for, by token: what was committed then
+	reads    map[uint64]raft.Index // the global commit index when each pending read was requested, by token
 }
 
-// Job is something for the state machine to do.
+// Job is a task for the state machine.
 type Job struct {
 	Apply   raft.Apply
-	Restore *raft.Snapshot // instead
+	Restore *raft.Snapshot // if not nil, replaces Apply
 }
 
 // Up reports whether the server runs.
 func (n *Node) Up() bool { return n.Core != nil }
 
-// Leads reports whether the server takes itself for the leader.
+// Leads reports whether the server believes that it is the leader.
 func (n *Node) Leads() bool { return n.Core != nil && n.Core.Role() == raft.Leader }
 
-// Start boots a server's core from its disk, after what a crash left undone of an install was done.
+// Start boots a server's core from its disk, after completing any interrupted snapshot installation.
 func (w *World) Start(n *Node, cfg raft.Config) error {
 	w.finishInstall(n)
 	core, err := raft.New(cfg, n.Disk.boot(n.Applied))
@@ -57,8 +57,8 @@ func (w *World) Start(n *Node, cfg raft.Config) error {
 	return nil
 }
 
-// Crash ends a server's life: the first kept writes of those under way are durable, without what waited for them being
-// sent. It returns how many are lost.
+// Crash stops a server and returns the number of lost writes. The first kept pending writes become durable, but the
+// messages that waited for them are not sent.
 func (w *World) Crash(n *Node, kept int) int {
 	for range min(kept, len(n.Disk.Writes)) {
 		if _, ok := w.persist(n); !ok {
@@ -78,8 +78,8 @@ func (w *World) Crash(n *Node, kept int) int {
 	return lost
 }
 
-// Take books the debts of n.Ready that have an order: the new beginning of the log, entries, messages, writes, and what
-// the machine has to do. The schedule pays the others, which may take their time.
+// Take processes the ordered parts of n.Ready: the log reset, entries, messages, writes and state machine jobs. The
+// schedule processes the other parts, at any later time.
 func (w *World) Take(n *Node) {
 	r := &n.Ready
 	if w.Trace != nil {
@@ -119,8 +119,8 @@ func (w *World) send(n *Node, m *raft.Message) {
 	w.Send(n, m)
 }
 
-// Receive gives a server, which is up, a message that had this sum when it was sent. It reports whether the core took
-// it: a correct one refuses only what comes from a server that it does not count among the members.
+// Receive delivers a message to a running server. sum is the message's hash at send time. It reports whether the core
+// accepted the message. A correct core rejects only messages from servers outside its configuration.
 func (w *World) Receive(n *Node, m *raft.Message, sum uint64) bool {
 	if w.Trace != nil {
 		w.Tracef("%d → %d  %s", m.From, m.To, Describe(m))
@@ -141,7 +141,7 @@ func (w *World) Receive(n *Node, m *raft.Message, sum uint64) bool {
 	return false
 }
 
-// Persist makes a server's oldest write durable and sends what waited for it. The core is yet to hear of it.
+// Persist makes a server's oldest write durable and sends the messages that waited for it. It does not notify the core.
 func (w *World) Persist(n *Node) (Write, bool) {
 	x, ok := w.persist(n)
 	if w.Trace != nil {
@@ -165,15 +165,15 @@ func (w *World) persist(n *Node) (Write, bool) {
 	return x, true
 }
 
-// Pop takes the oldest debt off a list that has one.
+// Pop removes and returns the first element of a non-empty list.
 func Pop[T any](debts *[]T) T {
 	oldest := (*debts)[0]
 	*debts = (*debts)[:copy(*debts, (*debts)[1:])]
 	return oldest
 }
 
-// ToApply returns the entries of a debt, read from the disk where they are no longer in memory, and whether the machine
-// may apply them.
+// ToApply returns the entries of a, and whether the state machine may apply them. It reads from the disk those that are
+// no longer in memory.
 func (w *World) ToApply(n *Node, a raft.Apply) (raft.Span, bool) {
 	span := a.Span
 	if span.LastIndex() < a.Upto {
@@ -187,7 +187,7 @@ func (w *World) ToApply(n *Node, a raft.Apply) (raft.Span, bool) {
 	return span, w.Check.applies(n, span, a.Upto)
 }
 
-// Apply gives entries to the machine, which puts its replies into results, when there is room for them.
+// Apply applies entries to the state machine, and stores their replies in results unless that is nil.
 func (w *World) Apply(n *Node, span raft.Span, results [][]byte) bool {
 	if err := n.Machine.Apply(span, results); err != nil {
 		w.Check.Breach(RuleMachine, "server %d: %v", n.ID, err)

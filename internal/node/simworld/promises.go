@@ -7,12 +7,12 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// preVotes are the pre-votes that a server was given in its present attempt (thesis §9.6).
+// preVotes holds the pre-votes granted to a server in its current attempt (thesis §9.6).
 type preVotes struct {
 	term raft.Term
 	from []raft.NodeID
-	won  map[raft.Term]bool // the terms that a quorum wanted; looked up only
-	told raft.Term          // the last term in which its leader wanted it to stand (thesis §3.10)
+	won  map[raft.Term]bool // terms for which a quorum granted a pre-vote; never iterated
+	told raft.Term          // last term in which it received TimeoutNow (thesis §3.10)
 }
 
 type ballot struct {
@@ -20,8 +20,8 @@ type ballot struct {
 	term  raft.Term
 }
 
-// Sends takes a message that leaves a server: what it promises must be durable there (Figure 2: "Updated on stable
-// storage before responding to RPCs").
+// Sends checks that the state that an outgoing message promises is durable (Figure 2: "Updated on stable storage before
+// responding to RPCs").
 func (k *Checker) Sends(n *Node, m *raft.Message) {
 	k.looks()
 	hard := &n.Disk.Hard
@@ -29,7 +29,7 @@ func (k *Checker) Sends(n *Node, m *raft.Message) {
 	case raft.MsgVote:
 		k.votesFor(n, m.Term, n.ID)
 		k.stands(n, m)
-		// More may be durable: the candidate met the term's leader before its own write was done.
+		// More may be durable, if the candidate heard from the term's leader before its own write completed.
 		if hard.Term == m.Term && !n.Disk.Log.Last().UpToDate(m.Last) {
 			k.promises("candidate %d campaigns with a log up to %v, but only %v is durable", n.ID, m.Last, n.Disk.Log.Last())
 		}
@@ -38,7 +38,7 @@ func (k *Checker) Sends(n *Node, m *raft.Message) {
 			k.votesFor(n, m.Term, m.To)
 		}
 	case raft.MsgAppendReply:
-		// In a newer term the follower may have removed it since, and need not have it.
+		// In a newer term, the follower may since have truncated these entries.
 		if !m.Reject && (hard.Term < m.Term || (hard.Term == m.Term && n.Disk.Log.LastIndex() < m.Match)) {
 			k.promises("server %d acknowledges up to %d in term %d; durable are %v and term %d",
 				n.ID, m.Match, m.Term, n.Disk.Log.Last(), hard.Term)
@@ -56,14 +56,14 @@ func (k *Checker) Sends(n *Node, m *raft.Message) {
 	}
 }
 
-// promises is a breach of what a message says of the disk.
+// promises reports a violation of RulePromises, unless EarlyVotes is set.
 func (k *Checker) promises(format string, args ...any) {
 	if !k.EarlyVotes {
 		k.breach(RulePromises, format, args...)
 	}
 }
 
-// votesFor takes a vote that leaves a server: one a term, for ever, and durable.
+// votesFor checks that an outgoing vote is durable, and is the server's only vote in that term.
 func (k *Checker) votesFor(n *Node, term raft.Term, candidate raft.NodeID) {
 	key := ballot{n.ID, term}
 	if other, was := k.votes[key]; was && other != candidate {
@@ -77,7 +77,7 @@ func (k *Checker) votesFor(n *Node, term raft.Term, candidate raft.NodeID) {
 	}
 }
 
-// voted returns whom a server voted for in a term, as far as that has left it or is on its disk.
+// voted returns a server's vote in a term, if it was sent or is on its disk.
 func (k *Checker) voted(id raft.NodeID, term raft.Term) raft.NodeID {
 	if n := k.w.Node(id); n != nil && n.Disk.Hard.Term == term && n.Disk.Hard.Vote != raft.None {
 		return n.Disk.Hard.Vote
@@ -85,12 +85,12 @@ func (k *Checker) voted(id raft.NodeID, term raft.Term) raft.NodeID {
 	return k.votes[ballot{id, term}]
 }
 
-// Forget releases a server that lost its disk from its votes: it may come back with its name, as it should not.
+// Forget discards the votes of a wiped server, so that a test can restart it with its old ID, which Raft forbids.
 func (k *Checker) Forget(n *Node) {
 	maps.DeleteFunc(k.votes, func(b ballot, _ raft.NodeID) bool { return b.voter == n.ID })
 }
 
-// receives takes a message on its way into a core, to know of the pre-votes it was given.
+// receives records the pre-vote grants and TimeoutNow messages that a core receives.
 func (k *Checker) receives(n *Node, m *raft.Message) {
 	v := &n.preVotes
 	switch m.Kind {
@@ -115,12 +115,12 @@ func (k *Checker) receives(n *Node, m *raft.Message) {
 	}
 }
 
-// WantedByLeader reports whether the leader before wanted a server to stand for its term.
+// WantedByLeader reports whether the server's current term was started by a leadership transfer to it.
 func (n *Node) WantedByLeader() bool {
 	return n.preVotes.told != 0 && n.preVotes.told+1 == n.Core.Term()
 }
 
-// stands takes a candidate: a quorum must have wanted the new term, or its leader.
+// campaigns checks that a candidate won a pre-vote for the new term, or was told to campaign by the leader.
 func (k *Checker) stands(n *Node, m *raft.Message) {
 	if n.Config.NoPreVote || m.Transfer {
 		return
@@ -134,7 +134,7 @@ func (k *Checker) stands(n *Node, m *raft.Message) {
 	}
 }
 
-// appendSent checks that an AppendEntries holds the sender's log and keeps to the caps.
+// appendSent checks that an AppendEntries matches the sender's log and respects the size limits.
 func (k *Checker) appendSent(n *Node, m *raft.Message) {
 	size, cfg := 0, &n.Config
 	for i := range m.Span.Entries {
@@ -145,15 +145,15 @@ func (k *Checker) appendSent(n *Node, m *raft.Message) {
 			n.ID, count, size, cfg.MessageEntriesMax, cfg.MessageBytesMax)
 	}
 	if !n.Leads() || n.Core.Term() != m.Term {
-		return // it was the leader when it made the message
+		return // it has lost leadership since it created the message
 	}
 	if m.Span.Prev.Index >= n.Log.First.Index && (!n.Log.holds(m.Span.Prev) || !n.Log.holds(m.Span.Last())) {
 		k.breach(RuleLogMatching, "leader %d sends %s, its log is (%v, %v]", n.ID, Describe(m), n.Log.First, n.Log.Last())
 	}
 }
 
-// Followers compares what a leader believes of the others with their disks. A server that is durably in a newer term
-// may have removed what it once acknowledged.
+// Followers checks a leader's replication progress against its followers' disks. It skips followers that are durably in
+// a newer term, which may have truncated acknowledged entries.
 func (k *Checker) Followers(n *Node) {
 	if n.Seen.Role != raft.Leader || n.Seen.Term != n.Core.Term() {
 		return
@@ -190,25 +190,25 @@ func (k *Checker) Followers(n *Node) {
 	}
 }
 
-// Bounded checks the caps of a core's memory.
+// Bounded checks the limits on a core's memory.
 func (k *Checker) Bounded(n *Node) {
 	most := n.Config.TailEntriesMax + n.Config.UncommittedEntriesMax
-	// What is committed and not durable here stays, and a new leader's no-op always fits.
-	// A snapshot that the core has just restored is durable, in the store.
+	// Committed entries stay in memory until they are durable locally, and a new leader's no-op always fits. A snapshot
+	// that the core has just restored is already durable in the store.
 	durable := max(n.Disk.Log.LastIndex(), n.Core.FirstIndex())
 	if held := int(n.Core.LastIndex()) - int(min(n.Core.CommitIndex(), durable)); held > most+slackEntries {
 		k.breach(RuleBounded, "server %d has %d entries above %d, at most %d", n.ID, held, n.Core.CommitIndex(), most)
 	}
 }
 
-// slackEntries is what may be above the caps: entries of older terms, which their own leaders kept to the cap, and
-// no-ops.
+// slackEntries is the allowance above the limits for no-ops and for entries of older terms, which their own leaders
+// limited.
 const slackEntries = 1 << 12
 
-// Asked takes a read on its way into a core.
+// Asked records a read request, before it is passed to the core.
 func (k *Checker) Asked(n *Node, token uint64) { n.reads[token] = k.Committed() }
 
-// Answered takes the answer to a read: once, and no earlier than what was committed when it was asked for (§8).
+// Answered checks that a read is answered only once, with an index that covers all commits before the request (§8).
 func (k *Checker) Answered(n *Node, r *raft.Read) {
 	floor, asked := n.reads[r.Token]
 	delete(n.reads, r.Token)

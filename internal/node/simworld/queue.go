@@ -2,7 +2,7 @@ package simworld
 
 import "time"
 
-// Queue is all that will happen, by virtual time: a heap with four children a node.
+// Queue is a priority queue of events by virtual time, implemented as a 4-ary heap.
 type Queue[T any] struct {
 	events []event[T]
 	seq    uint64
@@ -10,13 +10,13 @@ type Queue[T any] struct {
 
 type event[T any] struct {
 	at   time.Duration
-	seq  uint64 // among events of the same instant: the order in which they were made
+	seq  uint64 // breaks ties in insertion order
 	what T
 }
 
 func (e *event[T]) before(o *event[T]) bool { return e.at < o.at || (e.at == o.at && e.seq < o.seq) }
 
-// Push lets something happen at a time.
+// Push schedules an event.
 func (q *Queue[T]) Push(at time.Duration, what T) {
 	q.seq++
 	e := event[T]{at, q.seq, what}
@@ -33,7 +33,7 @@ func (q *Queue[T]) Push(at time.Duration, what T) {
 	q.events[i] = e
 }
 
-// Next returns when the next thing happens, and whether there is one.
+// Next returns the time of the next event, and whether there is one.
 func (q *Queue[T]) Next() (time.Duration, bool) {
 	if len(q.events) == 0 {
 		return 0, false
@@ -41,7 +41,7 @@ func (q *Queue[T]) Next() (time.Duration, bool) {
 	return q.events[0].at, true
 }
 
-// Pop removes what happens next. It needs a queue that is not empty.
+// Pop removes and returns the next event. The queue must not be empty.
 func (q *Queue[T]) Pop() (time.Duration, T) {
 	top := q.events[0]
 	n := len(q.events) - 1

@@ -7,12 +7,12 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// Store keeps a server's snapshots: the one that it made, which a crash loses, and the one that a leader sends, which
-// survives when it is complete.
+// Store holds a server's snapshots: one created locally, which a crash loses, and one received from a leader, which
+// survives a crash once it is complete.
 type Store struct {
 	Made      raft.Snapshot
-	madeBytes []byte // nil: none
-	incoming  []byte // a half one; a crash loses it
+	madeBytes []byte // nil if there is none
+	incoming  []byte // partly received; lost in a crash
 	Received  *Received
 }
 
@@ -24,7 +24,7 @@ type Received struct {
 
 func (s *Store) crash() { *s = Store{Received: s.Received} }
 
-// add stores a chunk. With the last one the whole is checked and becomes durable.
+// add stores a chunk. After the last chunk, it verifies the snapshot and makes it durable.
 func (s *Store) add(c *raft.Chunk) error {
 	if c.Offset == 0 {
 		s.incoming = []byte{}
@@ -46,7 +46,7 @@ func (s *Store) add(c *raft.Chunk) error {
 	return nil
 }
 
-// Fail is a disk that does not keep a chunk which was stored.
+// Fail simulates a disk error that loses a chunk that was just stored, and with it the snapshot.
 func (s *Store) Fail(c *raft.Chunk) {
 	s.incoming = nil
 	if c.Done {
@@ -54,12 +54,12 @@ func (s *Store) Fail(c *raft.Chunk) {
 	}
 }
 
-// Serves reports whether the snapshot that was made is one that a chunk is asked of.
+// Serves reports whether the locally created snapshot can serve a chunk request.
 func (s *Store) Serves(c *raft.ReadChunk) bool {
 	return s.madeBytes != nil && (c.Of == s.Made.Last || c.Of == raft.EntryID{} && s.Made.Last.Index >= c.NotBelow)
 }
 
-// chunk returns a part of the snapshot that was made.
+// chunk returns a chunk of the locally created snapshot.
 func (s *Store) chunk(c *raft.ReadChunk) (raft.Chunk, error) {
 	if !s.Serves(c) || c.Offset > uint64(len(s.madeBytes)) {
 		return raft.Chunk{}, fmt.Errorf("snapshot of %v from %d: %w", c.Of, c.Offset, raft.ErrOutOfRange)
@@ -70,8 +70,8 @@ func (s *Store) chunk(c *raft.ReadChunk) (raft.Chunk, error) {
 	}, nil
 }
 
-// ReadChunk pays a debt of a part of a snapshot, with err when it is not nil. A snapshot is made when none will do for
-// the first part, or when it is to be anew. It returns whether one was.
+// ReadChunk completes a chunk read, or fails it if err is not nil. For the first chunk, it creates a snapshot if there
+// is no suitable one or anew is set. It reports whether it created one.
 func (w *World) ReadChunk(n *Node, c raft.ReadChunk, anew bool, err error) (made bool) {
 	var chunk raft.Chunk
 	if err == nil {
@@ -87,10 +87,10 @@ func (w *World) ReadChunk(n *Node, c raft.ReadChunk, anew bool, err error) (made
 	return made
 }
 
-// StoreChunk stores a part of a snapshot, or fails to with err when it is not nil. The core is yet to hear of it.
+// StoreChunk stores a chunk, or fails if err is not nil. It does not notify the core.
 func (w *World) StoreChunk(n *Node, c *raft.Chunk, err error) error {
 	if err == nil {
-		err = n.Store.add(c) // one that does not follow was given up before this one was asked for
+		err = n.Store.add(c) // an out-of-order chunk belongs to an abandoned transfer
 	}
 	if err != nil {
 		w.Tracef("%d  cannot store %s: %v", n.ID, describeChunk(c), err)
@@ -100,10 +100,10 @@ func (w *World) StoreChunk(n *Node, c *raft.Chunk, err error) error {
 	return err
 }
 
-// makeSnapshot makes a snapshot of the state machine as it is, with a sum at its end, and reports whether it could.
+// makeSnapshot creates a snapshot of the current state with a trailing checksum, and reports whether it succeeded.
 func (w *World) makeSnapshot(n *Node) bool {
 	if !n.Log.Reaches(n.Applied) {
-		return false // one is being installed
+		return false // a snapshot is being installed
 	}
 	s, can := n.Core.SnapshotOf(n.Log.ID(n.Applied))
 	if !can {
@@ -125,8 +125,8 @@ func (w *World) stateOf(n *Node) []byte {
 	return state
 }
 
-// MakeDurable lets no crash take the machine's state below what it is now, unless the log on the disk is still behind
-// that state. It reports whether the durable state has changed.
+// MakeDurable persists the state machine, unless the durable log is still behind it. It reports whether the durable
+// state has changed.
 func (w *World) MakeDurable(n *Node) bool {
 	if n.Durable.Index == n.Applied || n.Applied > n.Disk.Log.LastIndex() {
 		return false
@@ -135,7 +135,7 @@ func (w *World) MakeDurable(n *Node) bool {
 	return true
 }
 
-// beginAnew lets a received snapshot take the place of a server's log, and then of its machine's state.
+// beginInstall replaces a server's log with a received snapshot, and queues the restore of its state machine.
 func (w *World) beginAnew(n *Node, s raft.Snapshot) {
 	sum := w.Check.installs(n, s)
 	n.Log.begin(s, sum)
@@ -143,13 +143,12 @@ func (w *World) beginAnew(n *Node, s raft.Snapshot) {
 	n.Jobs = append(n.Jobs, Job{Restore: &s})
 }
 
-// CanRestore reports whether the machine's next job is to restore a snapshot, after which the log on the disk has begun
-// anew.
+// CanRestore reports whether the state machine's next job is a restore whose log reset is already durable.
 func (n *Node) CanRestore() bool {
 	return len(n.Jobs) > 0 && n.Jobs[0].Restore != nil && n.Disk.Log.First.Index >= n.Jobs[0].Restore.Last.Index
 }
 
-// Restore makes the received snapshot the machine's state, durably. It is yet to be discarded.
+// Restore durably restores the state machine from the received snapshot. It does not discard the snapshot.
 func (w *World) Restore(n *Node, s *raft.Snapshot) *Received {
 	got := n.Store.Received
 	if got == nil || got.Name.Last != s.Last {
@@ -161,7 +160,7 @@ func (w *World) Restore(n *Node, s *raft.Snapshot) *Received {
 	return got
 }
 
-// load makes a state the machine's, durably.
+// load durably replaces the state machine's state.
 func (w *World) load(n *Node, s State) {
 	if err := n.Machine.Restore(s.Index, s.Bytes); err != nil {
 		w.Check.Breach(RuleMachine, "server %d: restore: %v", n.ID, err)
@@ -171,7 +170,7 @@ func (w *World) load(n *Node, s State) {
 	w.Check.SameState(n)
 }
 
-// finishInstall does at a start what a crash has interrupted: a received snapshot is either not there or installed.
+// finishInstall completes an interrupted snapshot installation at startup, which makes installation atomic.
 func (w *World) finishInstall(n *Node) {
 	got := n.Store.Received
 	if got == nil {
@@ -190,8 +189,8 @@ func (w *World) finishInstall(n *Node) {
 	n.Store.Received = nil
 }
 
-// Compact has a server forget its log up to an index, which its machine has made durable. It reports whether
-// there was anything to forget.
+// Compact compacts a server's log up to an index that its state machine holds durably. It reports whether anything was
+// compacted.
 func (w *World) Compact(n *Node, upto raft.Index) bool {
 	s, can := n.Core.Compact(n.Log.ID(upto))
 	if !can {

@@ -7,42 +7,41 @@ import (
 	"github.com/raftmark/raftmark/raft/chronicle"
 )
 
-// World is the servers of a cluster, and the checker that watches them. When something happens is the business of a
-// schedule, which calls it.
+// World holds the servers of a cluster and their checker. The calling schedule decides when events happen.
 type World struct {
-	Nodes []*Node // by name, from 1 on
+	Nodes []*Node // sorted by ID, starting at 1
 	Check Checker
 	// NewMachine returns an empty state machine.
 	NewMachine func() Machine
-	// Send puts a message on its way. What it promises has been checked.
+	// Send passes a message to the network, after the checker has seen it.
 	Send func(*Node, *raft.Message)
-	// Trace takes what happens, one line each. Nil: nobody looks.
+	// Trace, if not nil, receives one line per event.
 	Trace func(string)
-	// Events, when not nil, keeps it for a diagram.
+	// Events, if not nil, records events for a diagram.
 	Events *chronicle.Recorder
 }
 
-// New returns a world without servers, for a cluster that begins with these members.
+// New returns a world without servers, for a cluster with the given initial configuration.
 func New(bootstrap raft.Configuration, machine func() Machine, send func(*Node, *raft.Message)) *World {
 	w := &World{NewMachine: machine, Send: send}
 	w.Check = newChecker(w, bootstrap)
 	return w
 }
 
-// Add takes a server that has not started, with an empty disk. Its name follows that of the one before.
+// Add adds a stopped server with an empty disk, and assigns it the next ID.
 func (w *World) Add(n *Node, base raft.Configuration) {
 	n.ID = raft.NodeID(len(w.Nodes) + 1)
 	w.Nodes = append(w.Nodes, n)
 	w.Format(n, base)
 }
 
-// Format empties a server's disk, but for whom the cluster began with.
+// Format erases a server's disk, and stores base as its initial configuration.
 func (w *World) Format(n *Node, base raft.Configuration) {
 	n.Disk = Disk{Log: Log{Configurations: []raft.ConfigurationAt{{Configuration: base}}}}
 	n.Machine, n.Applied, n.Durable, n.Store = w.NewMachine(), 0, State{}, Store{}
 }
 
-// Node returns a server by its name, or nil.
+// Node returns the server with the given ID, or nil.
 func (w *World) Node(id raft.NodeID) *Node {
 	if id == raft.None || int(id) > len(w.Nodes) {
 		return nil
@@ -61,14 +60,14 @@ func (w *World) Leader() *Node {
 	return leader
 }
 
-// Tracef traces what happens, when anybody looks.
+// Tracef writes a line to the trace, if tracing is enabled.
 func (w *World) Tracef(format string, args ...any) {
 	if w.Trace != nil {
 		w.Trace(fmt.Sprintf(format, args...))
 	}
 }
 
-// TraceChange traces what is new of a core's role, term and commit index.
+// TraceChange traces changes to a core's role, term and commit index.
 func (w *World) TraceChange(n *Node) {
 	now := n.Observed()
 	if now.Role != n.Seen.Role || now.Term != n.Seen.Term {
@@ -81,7 +80,7 @@ func (w *World) TraceChange(n *Node) {
 	}
 }
 
-// traceDebts traces what a Ready owes, in the order in which a driver sees it.
+// traceReady traces the work in a Ready, in the order in which a driver sees it.
 func (w *World) traceDebts(n *Node) {
 	r := &n.Ready
 	if r.Restore != nil {

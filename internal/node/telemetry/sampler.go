@@ -9,8 +9,8 @@ import (
 const (
 	// sampleEvery is the resolution of pauses and of the garbage collector's counter, which need no system call.
 	sampleEvery = 25 * time.Millisecond
-	// The other counters are read once in so many samples. They take a system call per thread or socket, which is most
-	// of the cost of recording, and the kernel counts those of the host in ticks of 10 ms.
+	// The other counters are read at these multiples of sampleEvery. They take a system call per thread or socket, which
+	// is most of the cost of recording, and the kernel updates the host's counters only every 10 ms.
 	threadsEvery, socketsEvery, hostEvery = 2, 4, 8
 	// pauseMin is how overdue a sample must be to count as a pause of the process.
 	pauseMin = 10 * time.Millisecond

@@ -8,10 +8,10 @@ import (
 	"strings"
 )
 
-// Class says what a mutant breaks.
+// Class is the kind of property that a mutant breaks.
 type Class uint8
 
-// The classes. A safety mutant must be killed by the simulator, or by a script where it says so.
+// The classes. A safety mutant must be killed by the simulator, or by a script if it is marked as scripted.
 const (
 	Safety Class = iota
 	Liveness
@@ -25,22 +25,22 @@ func (c Class) String() string { return [...]string{"safety", "liveness", "check
 type Mutant struct {
 	Name  string // such as "M06"
 	Class Class
-	Rule  string // what is broken, in a few words
+	Rule  string // short description of the broken rule
 	Edits []Edit
-	// Scripted says that the simulator need not find it: scripts and tests must.
+	// Scripted is set if scripts and tests must kill the mutant, and the simulator need not.
 	Scripted bool
-	// Tests are the packages whose tests must find it, in the place of the simulator and the tests of the core, and
-	// flags of go test, such as which tests.
+	// Tests lists the packages whose tests must kill the mutant, instead of the simulator and the core's tests. It may
+	// also contain flags for go test.
 	Tests []string
 }
 
-// Edit replaces one place in a file.
+// Edit replaces one occurrence of a text in a file.
 type Edit struct {
-	File     string // from the project's root, with slashes
+	File     string // slash-separated, relative to the project root
 	Old, New string
 }
 
-// Apply returns the changed files of m, by path from root. It is an error when a place is not found, or not unique.
+// Apply returns the mutated files, keyed by their path relative to root. It fails if a text is missing or not unique.
 func (m Mutant) Apply(root string) (map[string]string, error) {
 	changed := map[string]string{}
 	for _, e := range m.Edits {
@@ -66,7 +66,7 @@ var source string
 // All returns all mutants, in the order of mutants.txt.
 func All() ([]Mutant, error) { return parse(source) }
 
-// parse reads the form that the head of mutants.txt describes.
+// parse parses the format described at the top of mutants.txt.
 func parse(text string) ([]Mutant, error) {
 	var p parser
 	number := 0

@@ -47,7 +47,7 @@ func (p *parser) line(line string) error {
 	return nil
 }
 
-// mutant reads "NAME CLASS [scripted] [FOLDER ... FLAG ...]".
+// mutant parses "NAME CLASS [scripted] [DIR ... FLAG ...]".
 func (p *parser) mutant(words []string) error {
 	if len(words) < 2 {
 		return errors.New("want a name and a class")
