@@ -36,7 +36,7 @@
 //	node.go disk.go          when a server processes its pending work
 //	snapshots.go machine.go  the same for snapshots and the real, lazily persisted state machine
 //	network.go topology.go   links, lanes, connections and datagrams; partition shapes
-//	trouble.go members.go    faults; membership changes
+//	fault.go members.go      faults; membership changes
 //	settings.go              correct and incorrect startup settings
 //	client.go reads.go       open-loop clients with sessions; ReadIndex and lease reads
 //	history.go               I15 and I16; I19 is in run.go, the rest in package simworld

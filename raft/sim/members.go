@@ -224,7 +224,7 @@ func (w *world) retire(before, now raft.Configuration) {
 		if _, stays := now.Member(m.ID); stays {
 			continue
 		}
-		n, rng := w.node(m.ID), w.troubleRands[Members]
+		n, rng := w.node(m.ID), w.faultRands[Members]
 		if wait := rng.IntN(3); wait > 0 { // otherwise it keeps running, and may be disruptive
 			w.after(time.Duration(wait)*expDuration(rng, 3*time.Second), func() {
 				w.crash(n, 0, false)

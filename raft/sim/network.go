@@ -32,8 +32,8 @@ func laneOf(k raft.MessageKind) lane {
 // packet is a message in flight.
 type packet struct {
 	message raft.Message
-	sum     uint64 // checksum at send time
-	from    heard  // the sender's handshake
+	sum     uint64   // checksum at send time
+	from    peerInfo // the sender's handshake
 	link    *link
 	epoch   uint32 // the link's epoch at send time
 	lane    lane
@@ -84,7 +84,7 @@ func (w *world) send(from *simworld.Node, m *raft.Message) {
 	w.cov.Messages++
 	l := w.net.link(m.From, m.To)
 	p := &packet{message: *m, sum: simworld.SumMessage(m), link: l, epoch: l.epoch, lane: laneOf(m.Kind)}
-	p.from = heard{life: n.life, bears: n.settings.bears}
+	p.from = peerInfo{incarnation: n.incarnation, leaseHonored: n.settings.leaseHonored}
 	p.id = w.Events.Send(m)
 	w.transmit(p)
 	w.record(p)
@@ -102,7 +102,7 @@ func (w *world) transmit(p *packet) {
 	if w.healed {
 		delay = min(delay, 2*time.Millisecond)
 	} else {
-		delay = w.troubledDelay(p, delay)
+		delay = w.faultyDelay(p, delay)
 		if delay < 0 {
 			w.cov.Dropped++
 			w.Events.Lose(p.id)
@@ -119,7 +119,7 @@ func (w *world) transmit(p *packet) {
 }
 
 // faultyDelay applies random faults to a packet and returns its delay. A negative delay drops the packet.
-func (w *world) troubledDelay(p *packet, delay time.Duration) time.Duration {
+func (w *world) faultyDelay(p *packet, delay time.Duration) time.Duration {
 	plan, rng := &w.plan.network, w.net.rng
 	if w.on(Tail) && rng.IntN(200) == 0 {
 		delay *= 50
@@ -181,7 +181,7 @@ func (w *world) deliver(e *event) {
 		return
 	}
 	w.Events.Receive(p.id)
-	w.greet(n, p)
+	w.handshake(n, p)
 	w.clock(n)
 	if !w.Receive(&n.Node, m, p.sum) {
 		w.cov.Refused++
@@ -211,9 +211,9 @@ func (w *world) disconnect(n, from *node) {
 	if n == from || !n.Up() || !n.settings.hints {
 		return
 	}
-	life := n.life
+	incarnation := n.incarnation
 	w.after(expDuration(w.serverRand, disconnectMean), func() {
-		if !n.Up() || n.life != life {
+		if !n.Up() || n.incarnation != incarnation {
 			return
 		}
 		w.Tracef("%d  is disconnected from %d", n.ID, from.ID)

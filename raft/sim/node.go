@@ -10,8 +10,8 @@ import (
 // node is one server and the timing of its pending work.
 type node struct {
 	simworld.Node
-	life uint32 // incremented at each start and crash
-	gone bool   // wiped or retired, so it never restarts
+	incarnation uint32 // incremented at each start and crash
+	gone        bool   // wiped or retired, so it never restarts
 
 	turning bool // an eventTurn is scheduled
 	disk    disk
@@ -29,7 +29,7 @@ type node struct {
 	settings  settings      // for this incarnation
 	quiet     int           // persistent: the longest promise to deny votes, in ticks
 	startedAt time.Duration // start of this incarnation
-	heard     []heard       // each peer's handshake, by ID
+	peerInfo  []peerInfo    // each peer's handshake, by ID
 	silence   int           // ticks since the last message from its leader
 	trusts    bool          // whether it trusts its lease
 }
@@ -68,7 +68,7 @@ func (w *world) start(n *node) {
 	if n.Up() || n.gone {
 		return
 	}
-	n.life++
+	n.incarnation++
 	cfg := w.configure(n)
 	if n.Store.Received != nil {
 		w.cov.InstallsFinished++
@@ -99,7 +99,7 @@ func (w *world) crash(n *node, kept int, torn bool) {
 	}
 	w.cov.LostWrites += uint64(w.Crash(&n.Node, kept))
 	n.disk, n.machine, n.store = disk{}, work{persistAt: n.machine.persistAt}, 0
-	n.life++ // cancels its scheduled events
+	n.incarnation++ // cancels its scheduled events
 	n.pending, n.reads = nil, readQueue{}
 	for _, other := range w.nodes {
 		w.disconnect(other, n) // a process's connections close when it exits
@@ -142,7 +142,7 @@ func (w *world) turn(n *node) {
 		return
 	}
 	if w.plan.turnMean == 0 {
-		w.pay(n)
+		w.processReady(n)
 		return
 	}
 	n.turning = true
@@ -150,7 +150,7 @@ func (w *world) turn(n *node) {
 }
 
 // processReady processes all pending Readys and runs the checker.
-func (w *world) pay(n *node) {
+func (w *world) processReady(n *node) {
 	n.turning = false
 	for n.Up() && n.Core.Ready(&n.Ready) {
 		w.take(n)

@@ -60,7 +60,7 @@ const (
 	purposeServer
 	purposeClient
 	purposeMembers
-	purposeTrouble // base value: each class is added to it
+	purposeFault // base value: each class is added to it
 )
 
 func newRand(seed uint64, p purpose) *rand.Rand {

@@ -43,7 +43,7 @@ func (w *world) runPhases() {
 		w.start(n)
 	}
 	w.nextArrival()
-	w.startTroubles()
+	w.startFaults()
 	w.runUntil(w.plan.duration)
 	if w.Check.Violation != nil {
 		return
@@ -77,11 +77,11 @@ func (w *world) electionTimeout() time.Duration {
 	for _, n := range w.nodes {
 		ticks = max(ticks, n.settings.electionMax, n.quiet)
 	}
-	return time.Duration(ticks) * w.plan.tick * w.patience()
+	return time.Duration(ticks) * w.plan.tick * w.priorityLevels()
 }
 
 // priorityLevels returns the number of distinct priorities. A server skips one election timeout per higher priority.
-func (w *world) patience() time.Duration {
+func (w *world) priorityLevels() time.Duration {
 	used := [256]bool{}
 	count := time.Duration(0)
 	for _, m := range w.membersNow().Members {

@@ -11,19 +11,19 @@ import (
 // settings are a server's startup settings, which may differ between servers and between starts. The stored
 // configuration always overrides them in deciding which servers vote.
 type settings struct {
-	bootstrap    raft.Configuration
-	electionMin  int           // ticks
-	electionMax  int           // ticks
-	lease, bears time.Duration // its lease as a leader, and the longest lease it honors; 0: none
-	hints        bool          // enables disconnect hints
-	silence      bool          // enables the adaptive timeout
-	older        bool          // runs an older version that does not store the initial configuration
+	bootstrap           raft.Configuration
+	electionMin         int           // ticks
+	electionMax         int           // ticks
+	lease, leaseHonored time.Duration // its lease as a leader, and the longest lease it honors; 0: none
+	hints               bool          // enables disconnect hints
+	silence             bool          // enables the adaptive timeout
+	older               bool          // runs an older version that does not store the initial configuration
 }
 
 // peerInfo is the content of a peer's handshake, as in the settings check of package server.
-type heard struct {
-	life  uint32 // the peer's; 0 before the first handshake
-	bears time.Duration
+type peerInfo struct {
+	incarnation  uint32 // the peer's; 0 before the first handshake
+	leaseHonored time.Duration
 }
 
 // leaseOf returns the longest lease that is safe if a server denies votes for electionMin ticks. That interval may
@@ -44,16 +44,16 @@ func (w *world) drawSettings(n *node) settings {
 		w.drawOthers(n, &s)
 	}
 	if s.lease > 0 {
-		s.bears = leaseOf(s.electionMin, w.plan.tick)
+		s.leaseHonored = leaseOf(s.electionMin, w.plan.tick)
 	}
 	early := s.lease == 0 && !w.config.NoPreVote && !w.config.NoCheckQuorum
 	s.hints = w.plan.classes.has(Hint) && early
-	s.silence = w.plan.classes.has(Silence) && early && w.troubleRands[Silence].IntN(8) > 0
+	s.silence = w.plan.classes.has(Silence) && early && w.faultRands[Silence].IntN(8) > 0
 	return s
 }
 
 func (w *world) drawOthers(n *node, s *settings) {
-	rng := w.troubleRands[Settings]
+	rng := w.faultRands[Settings]
 	s.electionMin = pick(rng, s.electionMin, s.electionMin, 5, 2*s.electionMin)
 	s.electionMax = s.electionMin + rng.IntN(s.electionMin) + s.electionMin/2
 	if w.config.NoPreVote { // otherwise an unelectable server with the shortest timeout could block all elections
@@ -66,7 +66,7 @@ func (w *world) drawOthers(n *node, s *settings) {
 	switch {
 	case !w.bootstrapped(n): // its data directory marks it as joining, so the settings supply no membership
 	case !remembers:
-		if s.older = (n.life == 1 || n.settings.older) && rng.IntN(3) == 0; s.older {
+		if s.older = (n.incarnation == 1 || n.settings.older) && rng.IntN(3) == 0; s.older {
 			w.cov.OlderStarts++
 		}
 	default:
@@ -79,7 +79,7 @@ func (w *world) drawOthers(n *node, s *settings) {
 
 // wrongBootstrap draws an initial configuration for a server: empty, only itself, random servers, or the correct one.
 func (w *world) wrongBootstrap(n *node) raft.Configuration {
-	rng := w.troubleRands[Settings]
+	rng := w.faultRands[Settings]
 	switch rng.IntN(4) {
 	case 0:
 		return raft.Configuration{}
@@ -110,12 +110,12 @@ func (w *world) configure(n *node) raft.Config {
 		n.quiet = max(n.quiet, s.electionMin)
 	}
 	cfg := w.plan.core
-	cfg.ID, cfg.Incarnation, cfg.Bootstrap = n.ID, uint64(n.life), s.bootstrap
+	cfg.ID, cfg.Incarnation, cfg.Bootstrap = n.ID, uint64(n.incarnation), s.bootstrap
 	cfg.ElectionTicksMin, cfg.ElectionTicksMax = s.electionMin, s.electionMax
 	cfg.LeaseNanos, cfg.QuietTicks = int64(s.lease), n.quiet
 	cfg.DisconnectHints, cfg.AdaptiveTimeout = s.hints, s.silence
-	cfg.ApplyUnsynced = (cfg.Seed+uint64(n.ID)+uint64(n.life))%4 != 0 // not every state machine supports it
-	n.heard, n.trusts, n.startedAt = nil, true, w.now
+	cfg.ApplyUnsynced = (cfg.Seed+uint64(n.ID)+uint64(n.incarnation))%4 != 0 // not every state machine supports it
+	n.peerInfo, n.trusts, n.startedAt = nil, true, w.now
 	return cfg
 }
 
@@ -144,12 +144,12 @@ func (w *world) settleQuiet(n *node) {
 }
 
 // handshake records the sender's settings before the first message of each of its incarnations.
-func (w *world) greet(n *node, p *packet) {
+func (w *world) handshake(n *node, p *packet) {
 	from := int(p.message.From)
-	for len(n.heard) < from {
-		n.heard = append(n.heard, heard{})
+	for len(n.peerInfo) < from {
+		n.peerInfo = append(n.peerInfo, peerInfo{})
 	}
-	if by := &n.heard[from-1]; p.from.life > by.life {
+	if by := &n.peerInfo[from-1]; p.from.incarnation > by.incarnation {
 		*by = p.from
 		w.compareLeases(n)
 	}
@@ -162,8 +162,8 @@ func (w *world) compareLeases(n *node) {
 	}
 	trusts := true
 	committed := n.Log.ConfigurationAt(n.Core.CommitIndex()).Configuration
-	for i, by := range n.heard {
-		if by.life > 0 && by.bears < n.settings.lease && !committed.Removed(raft.NodeID(i+1)) {
+	for i, by := range n.peerInfo {
+		if by.incarnation > 0 && by.leaseHonored < n.settings.lease && !committed.Removed(raft.NodeID(i+1)) {
 			trusts = false
 		}
 	}

@@ -32,7 +32,7 @@ type world struct {
 	spare     *node // a server that waits to be added
 
 	serverRand, diskRand *rand.Rand
-	troubleRands         map[Class]*rand.Rand // never iterated
+	faultRands           map[Class]*rand.Rand // never iterated
 
 	command []byte // reused buffer
 
@@ -54,11 +54,11 @@ const (
 
 // event is a scheduled event. A server's events are canceled when it crashes.
 type event struct {
-	kind eventKind
-	life uint32 // the server's; 0 matches any
-	node *node  // nil for a global event
-	pack *packet
-	do   func()
+	kind        eventKind
+	incarnation uint32 // the server's; 0 matches any
+	node        *node  // nil for a global event
+	pack        *packet
+	do          func()
 }
 
 // newWorld creates the cluster of a plan, with all servers stopped.
@@ -67,12 +67,12 @@ func newWorld(o Options, p *plan) *world {
 		plan: p, config: p.core.WithDefaults(),
 		net:     network{rng: newRand(o.Seed, purposeNetwork)},
 		clients: newClients(p, o.Seed), serverRand: newRand(o.Seed, purposeServer), diskRand: newRand(o.Seed, purposeDisk),
-		troubleRands: map[Class]*rand.Rand{},
+		faultRands: map[Class]*rand.Rand{},
 	}
 	for _, c := range classesAll.List() {
-		w.troubleRands[c] = newRand(o.Seed, purposeTrouble+purpose(c))
+		w.faultRands[c] = newRand(o.Seed, purposeFault+purpose(c))
 	}
-	w.troubleRands[Members] = newRand(o.Seed, purposeMembers)
+	w.faultRands[Members] = newRand(o.Seed, purposeMembers)
 	for i := range p.servers + p.learners {
 		m := raft.Member{ID: raft.NodeID(i + 1), Voter: i < p.servers, Learner: i >= p.servers}
 		w.bootstrap.Members = append(w.bootstrap.Members, m)
@@ -100,7 +100,7 @@ func (w *world) after(d time.Duration, do func()) {
 
 // later schedules an event for a server's current incarnation.
 func (w *world) later(n *node, d time.Duration, e event) {
-	e.node, e.life = n, n.life
+	e.node, e.incarnation = n, n.incarnation
 	w.queue.Push(w.now+d, e)
 }
 
@@ -124,7 +124,7 @@ func (w *world) runUntil(end time.Duration) {
 func (w *world) happen(e *event) {
 	n := e.node
 	if n != nil {
-		if e.life != 0 && e.life != n.life {
+		if e.incarnation != 0 && e.incarnation != n.incarnation {
 			return
 		}
 		if n.frozen > w.now {
@@ -145,7 +145,7 @@ func (w *world) happen(e *event) {
 	case eventApplied:
 		w.applied(n)
 	case eventTurn:
-		w.pay(n)
+		w.processReady(n)
 	case eventDo:
 		e.do()
 	}

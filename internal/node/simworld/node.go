@@ -83,10 +83,10 @@ func (w *World) Crash(n *Node, kept int) int {
 func (w *World) Take(n *Node) {
 	r := &n.Ready
 	if w.Trace != nil {
-		w.traceDebts(n)
+		w.traceReady(n)
 	}
 	if r.Restore != nil {
-		w.beginAnew(n, *r.Restore)
+		w.beginInstall(n, *r.Restore)
 	}
 	w.Check.appends(n, r.Append)
 	for i := range r.SendNow {
@@ -166,9 +166,9 @@ func (w *World) persist(n *Node) (Write, bool) {
 }
 
 // Pop removes and returns the first element of a non-empty list.
-func Pop[T any](debts *[]T) T {
-	oldest := (*debts)[0]
-	*debts = (*debts)[:copy(*debts, (*debts)[1:])]
+func Pop[T any](items *[]T) T {
+	oldest := (*items)[0]
+	*items = (*items)[:copy(*items, (*items)[1:])]
 	return oldest
 }
 

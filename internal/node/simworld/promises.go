@@ -28,7 +28,7 @@ func (k *Checker) Sends(n *Node, m *raft.Message) {
 	switch m.Kind {
 	case raft.MsgVote:
 		k.votesFor(n, m.Term, n.ID)
-		k.stands(n, m)
+		k.campaigns(n, m)
 		// More may be durable, if the candidate heard from the term's leader before its own write completed.
 		if hard.Term == m.Term && !n.Disk.Log.Last().UpToDate(m.Last) {
 			k.promises("candidate %d campaigns with a log up to %v, but only %v is durable", n.ID, m.Last, n.Disk.Log.Last())
@@ -121,7 +121,7 @@ func (n *Node) WantedByLeader() bool {
 }
 
 // campaigns checks that a candidate won a pre-vote for the new term, or was told to campaign by the leader.
-func (k *Checker) stands(n *Node, m *raft.Message) {
+func (k *Checker) campaigns(n *Node, m *raft.Message) {
 	if n.Config.NoPreVote || m.Transfer {
 		return
 	}

@@ -136,7 +136,7 @@ func (w *World) MakeDurable(n *Node) bool {
 }
 
 // beginInstall replaces a server's log with a received snapshot, and queues the restore of its state machine.
-func (w *World) beginAnew(n *Node, s raft.Snapshot) {
+func (w *World) beginInstall(n *Node, s raft.Snapshot) {
 	sum := w.Check.installs(n, s)
 	n.Log.begin(s, sum)
 	n.Disk.Writes = append(n.Disk.Writes, Write{Begin: &s, sum: sum})

@@ -81,7 +81,7 @@ func (w *World) TraceChange(n *Node) {
 }
 
 // traceReady traces the work in a Ready, in the order in which a driver sees it.
-func (w *World) traceDebts(n *Node) {
+func (w *World) traceReady(n *Node) {
 	r := &n.Ready
 	if r.Restore != nil {
 		w.Tracef("%d  installs the snapshot of %v with %v", n.ID, r.Restore.Last, r.Restore.Configuration)

@@ -9,13 +9,13 @@ import (
 
 // fault is the action of a class that fires at random times, including operator actions. The other classes apply
 // continuously elsewhere: loss, duplication, delays and torn writes.
-type trouble struct {
+type fault struct {
 	class Class
 	do    func(*world, *rand.Rand)
 }
 
-func troubles() []trouble {
-	return []trouble{
+func faults() []fault {
+	return []fault{
 		{Replay, func(w *world, rng *rand.Rand) {
 			for range 1 + rng.IntN(10) {
 				w.replay()
@@ -43,22 +43,22 @@ func troubles() []trouble {
 }
 
 // startFaults schedules each class of the plan at random times until the fault phase ends.
-func (w *world) startTroubles() {
-	for _, t := range troubles() {
+func (w *world) startFaults() {
+	for _, t := range faults() {
 		if w.plan.classes&t.class != 0 {
-			w.nextTrouble(t)
+			w.nextFault(t)
 		}
 	}
 }
 
-func (w *world) nextTrouble(t trouble) {
-	rng := w.troubleRands[t.class]
+func (w *world) nextFault(t fault) {
+	rng := w.faultRands[t.class]
 	w.after(expDuration(rng, w.plan.every[t.class]), func() {
 		if w.healed {
 			return
 		}
 		t.do(w, rng)
-		w.nextTrouble(t)
+		w.nextFault(t)
 	})
 }
 
