@@ -57,7 +57,7 @@ func (c *Core) storeEntries(s Span, commit Index) Index {
 	return s.LastIndex()
 }
 
-// fitting shortens a span to fit the limits on uncommitted entries, but keeps at least least entries. The leader
+// fitting shortens a span to fit the limits on uncommitted entries, but not below the length least. The leader
 // resends the rest. The limits apply only to uncommitted commands of the current term. The other entries are exempt:
 //
 //   - A leader that inherits a full log needs its no-op to commit it (§5.4.2), and would otherwise wait forever.
