@@ -11,8 +11,7 @@ type fetched struct {
 	err   error
 }
 
-// runFetcher reads entries for slow followers from the log, concurrently with the loop. At most one fetch per follower
-// is in progress.
+// runFetcher reads entries for slow followers from the log, concurrently with the loop.
 func (r *Replica) runFetcher() {
 	for fetches := range r.fetches.batches() {
 		for _, f := range fetches {
