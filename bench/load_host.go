@@ -17,7 +17,7 @@ import (
 	"github.com/raftmark/raftmark/internal/program"
 )
 
-// job is an experiment as it is given to the host of its clients.
+// job is an experiment as it is sent to the load host.
 type job struct {
 	Scenario      string            `json:"scenario"`
 	Hosts         []string          `json:"hosts"`
@@ -28,7 +28,7 @@ type job struct {
 	CalibrateEach time.Duration     `json:"calibrate_each"`
 }
 
-// runOnLoadHost has the host of the clients run the experiment, and brings its result home.
+// runOnLoadHost runs the experiment on the load host and downloads its result.
 func (o Options) runOnLoadHost(ctx context.Context) (outcome Outcome, err error) {
 	text, err := scenario.Marshal(o.Scenario)
 	if err != nil {
@@ -38,11 +38,11 @@ func (o Options) runOnLoadHost(ctx context.Context) (outcome Outcome, err error)
 	if err != nil {
 		return outcome, err
 	}
-	if _, err := result.Create(o.Dir); err != nil { // before hours of measuring, and not after
+	if _, err := result.Create(o.Dir); err != nil { // fail now, not after hours of measuring
 		return outcome, err
 	}
-	defer func() { _ = os.Remove(o.Dir) }() // which fails unless nothing came
-	clients, err := agent.ReachAll(ctx, where, o.way())
+	defer func() { _ = os.Remove(o.Dir) }() // succeeds only if nothing was downloaded
+	clients, err := agent.ReachAll(ctx, where, o.agentOptions())
 	if err != nil {
 		return outcome, err
 	}
@@ -52,13 +52,13 @@ func (o Options) runOnLoadHost(ctx context.Context) (outcome Outcome, err error)
 	answer, err := there.Carry(ctx, []string{program.Carried}, job{
 		Scenario: string(text), Hosts: o.Hosts, LoadHost: where[0].Name, Dir: far, Command: o.Command, Labels: o.Labels,
 		CalibrateEach: o.CalibrateEach,
-	}, o.way(), func(text json.RawMessage) {
+	}, o.agentOptions(), func(text json.RawMessage) {
 		var u Update
 		if json.Unmarshal(text, &u) == nil && o.Report != nil {
 			o.Report(u)
 		}
 	})
-	left := func(err error) error { // what was measured, and did not come home
+	left := func(err error) error { // keeps a result that was not downloaded
 		if keepErr := there.Keep(); keepErr != nil {
 			return err
 		}
@@ -87,7 +87,7 @@ func (o Options) runOnLoadHost(ctx context.Context) (outcome Outcome, err error)
 	return outcome, err
 }
 
-// carriedOutcome is what comes of a job.
+// carriedOutcome is the result of a job.
 type carriedOutcome struct {
 	Outcome Outcome `json:"outcome"`
 	Error   string  `json:"error"`

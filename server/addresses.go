@@ -27,7 +27,7 @@ import (
 // An operator may add a member with the client or admin address of a proxy. So an announcement replaces such an address
 // only if the logged one was the member's own (see replaces).
 
-// announcement is what a node has announced.
+// announcement holds the addresses that a node sent in its handshake.
 type announcement struct {
 	Peer
 	preferred bool   // even if the peer address differs from the one in use
@@ -52,10 +52,10 @@ func (a announcement) replaces(logged Peer, get func(Peer) string) bool {
 	return address == "" || !alias && a.Peer.Peer != logged.Peer && host == peerHost
 }
 
-// announcements are those of this node and its peers.
+// announcements holds the announcements of this node and its peers.
 type announcements map[raft.NodeID]announcement
 
-// of returns the announced addresses of a member that count. given holds those from this node's settings.
+// of returns the announced addresses of a member that take effect. given holds those from this node's settings.
 func (a announcements) of(id raft.NodeID, logged, given Peer) Peer {
 	said := a[id]
 	p := said.Peer
@@ -113,7 +113,7 @@ func (c *Config) peersOf(configuration raft.Configuration, announced announcemen
 }
 
 func (n *Node) peersOf(configuration raft.Configuration) map[raft.NodeID]Peer {
-	return n.config.peersOf(configuration, n.census.announced())
+	return n.config.peersOf(configuration, n.settingsCheck.announced())
 }
 
 // toDial returns the peer addresses for the transport. It leaves out those that the transport would refuse: one bad
@@ -161,7 +161,7 @@ func (c *Config) readdressings(configuration raft.Configuration, announced annou
 func (n *Node) setAddresses(c MemberChange) (raft.Change, error) {
 	m, _ := n.replica.Status().Configuration.Member(c.ID) // the replica refuses a change for an unknown node
 	logged, _ := DecodePeer(m.Address)
-	given := n.config.settingFor(c.ID, n.census.announced())
+	given := n.config.settingFor(c.ID, n.settingsCheck.announced())
 	if c.Peer.Peer != "" || c.Client == "" && c.Admin == "" {
 		return raft.Change{}, fmt.Errorf("addresses: %.200q, want client, admin or both", c.Encode())
 	}
@@ -169,7 +169,7 @@ func (n *Node) setAddresses(c MemberChange) (raft.Change, error) {
 		return raft.Change{}, fmt.Errorf("id: %d, whose addresses are set by --peer on node %d: change them there",
 			c.ID, n.config.Node)
 	}
-	n.census.forgetFormer(c.ID)
+	n.settingsCheck.forgetFormer(c.ID)
 	return raft.Change{Kind: raft.Readdress, ID: c.ID, Address: c.or(logged).Encode()}, nil
 }
 
@@ -178,7 +178,7 @@ func (n *Node) recordAddresses() {
 	if !n.leads() {
 		return
 	}
-	changes := n.config.readdressings(n.members.Load().configuration, n.census.announced())
+	changes := n.config.readdressings(n.members.Load().configuration, n.settingsCheck.announced())
 	if len(changes) == 0 {
 		return
 	}

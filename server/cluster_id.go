@@ -37,7 +37,7 @@ func (id *ClusterID) UnmarshalText(text []byte) error {
 }
 
 // ClusterID returns the cluster's ID, or zero if this node does not know it yet.
-func (n *Node) ClusterID() ClusterID { return ClusterID(n.census.now().ClusterID) }
+func (n *Node) ClusterID() ClusterID { return ClusterID(n.settingsCheck.now().ClusterID) }
 
 // followCluster keeps the data directory and the replicated configuration up to date, until the replica stops: the
 // cluster's ID, the lease promise of this node, and the addresses of the members.
@@ -68,8 +68,8 @@ func (n *Node) followCluster() {
 	}
 }
 
-// followClusterID learns the cluster's id from the committed configuration, once. A log and a folder of two clusters
-// end the node.
+// followClusterID records the cluster ID of the committed configuration, once. It returns a fatal error if the log and
+// the data directory belong to different clusters.
 func (n *Node) followClusterID(committed raft.Configuration) error {
 	id, known := committed.ClusterID, uint64(n.ClusterID())
 	switch {
@@ -91,17 +91,17 @@ func (n *Node) followClusterID(committed raft.Configuration) error {
 			return ConfigError{fmt.Errorf("tls_dir: %w", err)}
 		}
 	}
-	n.census.name(id, n.folder != nil)
+	n.settingsCheck.name(id, n.folder != nil)
 	n.config.Logger.Info("cluster ID recorded", "node", uint64(n.config.Node), "cluster_id", ClusterID(id).String())
 	return nil
 }
 
-// nameCluster gives a cluster without an id one, when this node leads it and every member can read that: at once in a
-// new cluster, and in one of an earlier version when the last of its nodes has been replaced.
+// nameCluster assigns an ID to a cluster without one, if this node is the leader and every member can decode it. That
+// happens immediately in a new cluster, and after the last node is upgraded in a cluster of an earlier version.
 func (n *Node) nameCluster(s *raft.Status) {
 	unheard := n.founds || n.config.Transport == TransportMem
 	if s.Role != raft.Leader || !s.TermCommitted || s.Configuration.ClusterID != 0 || s.Configuration.Joint() ||
-		s.ConfigurationIndex > s.CommitIndex || !n.census.readsIDs(s.Configuration.Members, unheard) {
+		s.ConfigurationIndex > s.CommitIndex || !n.settingsCheck.readsIDs(s.Configuration.Members, unheard) {
 		return
 	}
 	id := uint64(n.ClusterID())
@@ -109,7 +109,7 @@ func (n *Node) nameCluster(s *raft.Status) {
 		id = storage.NewNonce()
 	}
 	err := n.changeInBackground([]raft.Change{{Kind: raft.NameCluster, ClusterID: id}})
-	if err != nil && !errors.Is(err, raft.ErrClosed) { // whoever leads then tries again
+	if err != nil && !errors.Is(err, raft.ErrClosed) { // the next leader retries
 		n.config.Logger.Info("assigning a cluster ID failed; the leader will retry",
 			"node", uint64(n.config.Node), "err", err)
 	}

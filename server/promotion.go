@@ -19,7 +19,7 @@ import (
 // Every member has a bit.
 const _ = uint(64 - raft.MembersMax)
 
-// reach is one report.
+// reach is a learner's connectivity report.
 type reach struct {
 	configuration raft.Index
 	members       uint64
@@ -99,7 +99,7 @@ func (n *Node) checkPromotions(changes []raft.Change) error {
 		return nil //nolint:nilerr // the core refuses the change, with a better reason
 	}
 	for _, c := range changes {
-		if c.Kind != raft.Promote || n.census.protocolOf(c.ID) < transport.AnnouncingProtocol {
+		if c.Kind != raft.Promote || n.settingsCheck.protocolOf(c.ID) < transport.AnnouncingProtocol {
 			continue
 		}
 		report := n.reach.last(c.ID)

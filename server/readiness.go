@@ -12,9 +12,9 @@ import (
 )
 
 const (
-	// readyApplyLagMax is how many committed entries a ready leader may have yet to apply.
+	// readyApplyLagMax is the maximum number of committed but unapplied entries on a ready leader.
 	readyApplyLagMax = 1000
-	// readyLagMin is how far in time a ready follower may be behind its leader, or four heartbeats if that is longer.
+	// readyLagMin is how long a ready follower may lag behind its leader. The limit is at least four heartbeats.
 	readyLagMin = time.Second
 )
 
@@ -34,8 +34,8 @@ func (n *Node) notReady(s *raft.Status, status *Status, now time.Time) string {
 	switch stall := n.diskStall(); {
 	case status.Removed:
 		return transport.RefusedRemoved.Advice()
-	case n.muzzle.silent():
-		_, advice := n.muzzle.reason(s.LastIndex)
+	case n.quarantine.silent():
+		_, advice := n.quarantine.reason(s.LastIndex)
 		return "quarantined: " + advice + n.awaited()
 	case stall != "":
 		return stall

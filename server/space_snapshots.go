@@ -18,14 +18,14 @@ func (n *Node) configureSpace(o *replica.Options) {
 		o.EncodeSnapshot = folder.Encode
 	}
 	// A snapshot leaves as much free as a node needs to accept commands again.
-	o.SpareDiskBytes = func() uint64 { return n.room.freeAbove(n.room.reserve + n.room.reserve/roomAgain) }
+	o.SpareDiskBytes = func() uint64 { return n.room.freeAbove(n.room.reserve + n.room.reserve/resumeReserves) }
 	if n.config.OpenMachine == nil {
 		o.FreesSpace = kv.FreesSpace
 	}
 }
 
 // freeAbove measures how many bytes are free in addition to keep. If the measurement fails, there is no limit.
-func (r *diskRoom) freeAbove(keep int64) uint64 {
+func (r *diskSpace) freeAbove(keep int64) uint64 {
 	space, err := r.measure(r.dir)
 	if err != nil {
 		return math.MaxUint64
@@ -41,7 +41,7 @@ func stagerOf(m machine) snapshot.Stager {
 
 // admitAfterCleanup checks the free space at startup. A node that has run before needs less than a new one, and
 // removes the temporary files of its last run first.
-func (r *diskRoom) admitAfterCleanup(c Config) error {
+func (r *diskSpace) admitAfterCleanup(c Config) error {
 	refusal := r.admit(startReserves)
 	if refusal == nil {
 		return nil
@@ -49,7 +49,7 @@ func (r *diskRoom) admitAfterCleanup(c Config) error {
 	if _, err := os.Stat(storage.SnapshotDir(c.DataDir)); err != nil {
 		return refusal // no node has run in this directory
 	}
-	// The claim provides the lock and the format checks. The error ends it before it writes.
+	// Claiming the directory takes the lock and checks the formats. Returning done aborts the claim before it writes.
 	done := errors.New("cleaned up")
 	_, err := storage.NewClaimAfter(storage.Options{Dir: c.DataDir, Cluster: c.Cluster, Node: c.Node}, func() error {
 		if err := new(parts).checkFormats(c.DataDir); err != nil {

@@ -9,19 +9,19 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// replaced are [machines] that can be deleted, and of which there is another one soon, with the same disk: pods.
-type replaced interface {
+// replaceable is implemented by [machines] that are pods: a deleted pod is soon replaced by one with the same disk.
+type replaceable interface {
 	machines
-	// Delete returns when nothing runs there any more: when it was ordered, and when that was so, on internal/clock.
+	// Delete waits until the pod's processes have exited. It returns the request and exit times, on internal/clock.
 	Delete(ctx context.Context, id raft.NodeID) (commanded, gone time.Duration, err error)
-	// Return returns when there is another one.
+	// Return waits for the replacement pod.
 	Return(ctx context.Context, id raft.NodeID) error
 }
 
 // DeleteMachine deletes the pod of a running node, and waits for its processes to exit. It returns the same instants as
 // Kill. Restart waits for the replacement pod.
 func (n *Node) DeleteMachine(ctx context.Context) (commanded, effective time.Duration, err error) {
-	m, ok := n.cluster.options.Network.(replaced)
+	m, ok := n.cluster.options.Network.(replaceable)
 	if !ok {
 		return 0, 0, errors.New("only pods can be deleted")
 	}
@@ -29,9 +29,9 @@ func (n *Node) DeleteMachine(ctx context.Context) (commanded, effective time.Dur
 	if !p.running() {
 		return 0, 0, fmt.Errorf("delete the pod of node %d: the node is not running", n.id)
 	}
-	p.ordered.Store(true)
+	p.exitRequested.Store(true)
 	if commanded, effective, err = m.Delete(ctx, n.id); err != nil {
-		p.ordered.Store(false)
+		p.exitRequested.Store(false)
 		return 0, 0, err
 	}
 	<-p.Done()
@@ -41,7 +41,7 @@ func (n *Node) DeleteMachine(ctx context.Context) (commanded, effective time.Dur
 	return commanded, effective, nil
 }
 
-// awaitMachine returns when the node has a machine. What it recorded on the last one is on the clock of that.
+// awaitMachine waits for the replacement of a deleted pod, and converts the old pod's events with that pod's clock.
 func (n *Node) awaitMachine(ctx context.Context) error {
 	n.mu.Lock()
 	away := n.away
@@ -49,7 +49,7 @@ func (n *Node) awaitMachine(ctx context.Context) error {
 	if !away {
 		return nil
 	}
-	m := n.cluster.options.Network.(replaced) // which deleted it
+	m := n.cluster.options.Network.(replaceable) // DeleteMachine checked the type
 	clock := m.Clock(n.id)
 	if err := m.Return(ctx, n.id); err != nil {
 		return err

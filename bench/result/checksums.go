@@ -27,8 +27,8 @@ func writeChecksums(w io.Writer, sums map[string]string) error {
 	return nil
 }
 
-// sumFolder writes the checksums of all files in dir.
-func sumFolder(dir string) error {
+// writeDirChecksums writes the checksums of all files in dir.
+func writeDirChecksums(dir string) error {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		return err

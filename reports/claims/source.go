@@ -14,31 +14,31 @@ import (
 	"github.com/raftmark/raftmark/reports/site"
 )
 
-// unsound marks, behind its path, a source that is known not to hold.
-const unsound = "(invalid)"
+// invalidMarker follows the path of a source that is known to be invalid.
+const invalidMarker = "(invalid)"
 
-// source is what a name stands for.
+// source is a named result, CSV file, or part of one.
 type source struct {
-	dir   string // as it was written
+	dir   string // the path as written
 	root  any
-	steps []step // of the part that is meant
-	fault error  // why its figures may not be quoted
+	steps []step // path from root to the selected part
+	fault error  // set if the result is invalid and must not be quoted
 }
 
-// library opens results once, however many files quote them.
-type library struct {
+// sourceCache opens each result and template file once, however many files quote it.
+type sourceCache struct {
 	opened map[string]*opened
 	read   map[string]*templates
 }
 
-// opened is a result, or a CSV file, or why there is none.
+// opened is a loaded result or CSV file, or the error from loading it.
 type opened struct {
-	root any
-	void string // why the result does not hold; "" when it does
-	err  error
+	root       any
+	whyInvalid string // empty if the result is valid
+	err        error
 }
 
-func (l *library) open(path string) *opened {
+func (l *sourceCache) open(path string) *opened {
 	if o, ok := l.opened[path]; ok {
 		return o
 	}
@@ -46,14 +46,14 @@ func (l *library) open(path string) *opened {
 	if strings.HasSuffix(path, ".csv") {
 		o.root, o.err = readRows(path)
 	} else {
-		o.root, o.void, o.err = openResult(path)
+		o.root, o.whyInvalid, o.err = openResult(path)
 	}
 	l.opened[path] = o
 	return o
 }
 
 // resolve returns the sources of a file by their names. Paths are relative to base.
-func (l *library) resolve(base string, definitions []definition) (map[string]*source, error) {
+func (l *sourceCache) resolve(base string, definitions []definition) (map[string]*source, error) {
 	sources := map[string]*source{}
 	for _, d := range definitions {
 		if _, ok := sources[d.name]; ok {
@@ -68,7 +68,7 @@ func (l *library) resolve(base string, definitions []definition) (map[string]*so
 	return sources, nil
 }
 
-func (l *library) source(base string, d definition, known map[string]*source) (*source, error) {
+func (l *sourceCache) source(base string, d definition, known map[string]*source) (*source, error) {
 	if n := strings.IndexAny(d.from, ".["); n > 0 && known[d.from[:n]] != nil {
 		steps, err := parsePath(d.from)
 		if err != nil {
@@ -79,7 +79,7 @@ func (l *library) source(base string, d definition, known map[string]*source) (*
 		_, err = walk(part.root, part.steps)
 		return &part, err
 	}
-	path, flagged := strings.CutSuffix(d.from, unsound)
+	path, flagged := strings.CutSuffix(d.from, invalidMarker)
 	path = strings.TrimSpace(path)
 	o := l.open(filepath.Join(base, filepath.FromSlash(path)))
 	if o.err != nil {
@@ -87,16 +87,16 @@ func (l *library) source(base string, d definition, known map[string]*source) (*
 	}
 	s := &source{dir: path, root: o.root}
 	switch {
-	case o.void != "" && !flagged:
-		s.fault = fmt.Errorf("%s %s; to quote it regardless, add %s after the path", path, o.void, unsound)
-	case o.void == "" && flagged:
-		return nil, fmt.Errorf("%s is valid, but marked %s", path, unsound)
+	case o.whyInvalid != "" && !flagged:
+		s.fault = fmt.Errorf("%s %s; to quote it regardless, add %s after the path", path, o.whyInvalid, invalidMarker)
+	case o.whyInvalid == "" && flagged:
+		return nil, fmt.Errorf("%s is valid, but marked %s", path, invalidMarker)
 	}
 	return s, nil
 }
 
 // openResult checks a result and returns its tree.
-func openResult(dir string) (root any, void string, err error) {
+func openResult(dir string) (root any, whyInvalid string, err error) {
 	r, err := result.Open(dir)
 	if err != nil {
 		return nil, "", err
@@ -129,10 +129,11 @@ func openResult(dir string) (root any, void string, err error) {
 	} {
 		tree[field] = lazy(func() (any, error) { return readRows(filepath.Join(dir, name)) })
 	}
-	return tree, voidOf(r), nil
+	return tree, invalidReason(r), nil
 }
 
-// correct puts the sums of the arms as they were read, whose medians may be better than those in the file.
+// correct replaces the arms' summaries in tree with those of r, whose medians may be more accurate than the stored
+// ones.
 func correct(tree map[string]any, r *result.Result) error {
 	arms, _ := tree["arms"].([]any)
 	for i, arm := range arms {
@@ -156,8 +157,8 @@ func correct(tree map[string]any, r *result.Result) error {
 	return nil
 }
 
-// voidOf says why a result does not hold, "" when it does.
-func voidOf(r *result.Result) string {
+// invalidReason returns why a result is invalid, or "" if it is valid.
+func invalidReason(r *result.Result) string {
 	if r.Summary.Verdict != result.VerdictOK {
 		return "is " + string(r.Summary.Verdict)
 	}
@@ -218,10 +219,10 @@ func readRows(path string) (any, error) {
 	return rows, nil
 }
 
-// sections are the parts of a published report: facts, and those with a heading of the second level by their titles.
+// sections maps the second-level headings of a published report to their text. The key "facts" holds the header.
 type sections map[string]string
 
-// readSections reads the report of a result of a site, whose checksums vouch for it.
+// readSections reads the report of a published result, after verifying it against the site's checksums.
 func readSections(dir string) (any, error) {
 	path := filepath.Join(dir, result.ReportDir, "report.md")
 	data, err := os.ReadFile(path)
@@ -243,7 +244,7 @@ func readSections(dir string) (any, error) {
 	return all, nil
 }
 
-// section returns the text of a section. One that leads to files beside the report cannot be quoted elsewhere.
+// section returns the text of a section. It rejects a section with links, which would break on another page.
 func (s sections) section(title string) (any, error) {
 	text, ok := s[title]
 	if !ok {

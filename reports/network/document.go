@@ -14,7 +14,7 @@ import (
 // Title returns the finding in one sentence, or the stamp.
 func (s *Study) Title() string { return cmp.Or(s.Stamp, s.compare(quicStack, s.payload).title()) }
 
-// details gives the conditions of the title, the ratios of the networks that differ, and what was left out.
+// details describes the conditions behind the title, the significant ratios, and the excluded networks.
 func (s *Study) details() string {
 	f := s.compare(quicStack, s.payload)
 	text := fmt.Sprintf("The reference is %s, and writes have %s. The 95%% confidence intervals are corrected for %s.",
@@ -43,7 +43,7 @@ func (s *Study) details() string {
 
 // runsMin returns the minimum number of runs of the reference in a network of the map.
 func (s *Study) runsMin() (n int) {
-	for _, c := range s.held() {
+	for _, c := range s.validCells() {
 		if st := c.stack(s.plainTCP()); st != nil && (n == 0 || len(st.SteadyRuns) < n) {
 			n = max(1, len(st.SteadyRuns))
 		}

@@ -13,21 +13,21 @@ import (
 	"github.com/raftmark/raftmark/reports/plot"
 )
 
-// writer collects a page.
+// writer accumulates the markup of a page.
 type writer struct {
 	strings.Builder
-	level int // of the heading that the next section has
+	level int // heading level of the next section
 	// vectorsOnly is set if the charts have no PNG files.
 	vectorsOnly bool
-	void        bool           // the result is stamped, so charts show no findings
-	tables      map[string]int // how many tables had this caption
+	stamped     bool           // if set, charts show no findings
+	tables      map[string]int // number of tables so far, by caption
 }
 
 func (w *writer) printf(format string, args ...any) { fmt.Fprintf(w, format, args...) }
 
-// HTML writes the page.
+// HTML renders the document as a self-contained HTML page.
 func HTML(d Document) string {
-	w := &writer{level: 2, vectorsOnly: d.VectorsOnly, void: d.Stamp != "", tables: map[string]int{}}
+	w := &writer{level: 2, vectorsOnly: d.VectorsOnly, stamped: d.Stamp != "", tables: map[string]int{}}
 	light, dark, figures := plot.StyleSheet()
 	w.printf("<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n")
 	w.printf("<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n")
@@ -44,7 +44,7 @@ func HTML(d Document) string {
 	if len(d.First) == 0 && !experiment {
 		w.verdict(d)
 	}
-	if !w.void {
+	if !w.stamped {
 		w.numbers(d.Numbers)
 	}
 	w.trust(d)
@@ -66,7 +66,7 @@ func HTML(d Document) string {
 	return w.String()
 }
 
-// titleOf returns the finding, or the stamp that voids it.
+// titleOf returns the stamp if there is one, and otherwise the title.
 func titleOf(d Document) string { return cmp.Or(d.Stamp, d.Title) }
 
 func (w *writer) header(d Document) {
@@ -77,7 +77,7 @@ func (w *writer) header(d Document) {
 	if d.Kicker != "" {
 		w.printf("<p class=\"kicker\">%s</p>\n", inline(d.Kicker))
 	}
-	if w.void {
+	if w.stamped {
 		w.printf("<h1 class=\"bad\">%s</h1>\n</header>\n", inline(d.Stamp))
 		return
 	}
@@ -129,7 +129,7 @@ func (w *writer) trust(d Document) {
 	}
 	w.printf("<p class=\"trust\">")
 	switch {
-	case w.void:
+	case w.stamped:
 		w.printf("<b class=\"bad\">%s</b>", inline(d.Stamp))
 	case d.Overloaded:
 		w.printf("<b class=\"warn\">OVERLOADED</b>: the measurement itself is valid")
@@ -314,7 +314,7 @@ func (d Details) html(w *writer) {
 
 // titleOf returns a chart's finding, or its plain title if the result is stamped.
 func (w *writer) titleOf(f Figure) string {
-	if w.void {
+	if w.stamped {
 		return f.Title
 	}
 	return cmp.Or(f.Finding, f.Title)
@@ -349,13 +349,13 @@ func class(name string) string {
 	return " class=\"" + html.EscapeString(name) + "\""
 }
 
-// beforeUnit finds the space that would leave a number at the end of a line and its unit on the next.
+// beforeUnit matches the space between a number and its unit, where a line must not break.
 var beforeUnit = regexp.MustCompile(`(\d) (µs|ms\b|s\b|%|B\b|KiB\b|ops/s\b|CPUs\b)`)
 
-// inline escapes text and turns what is between backquotes into code.
+// inline escapes text and renders spans in backquotes as code.
 func inline(text string) string {
 	parts := strings.Split(text, "`")
-	if len(parts)%2 == 0 { // an odd backquote is a character
+	if len(parts)%2 == 0 { // unbalanced backquotes are literal
 		return html.EscapeString(show.Words(text))
 	}
 	var b strings.Builder
@@ -372,7 +372,7 @@ func inline(text string) string {
 	return b.String()
 }
 
-// styleSheet is put into each page; the marks /*light*/, /*dark*/ and /*figures*/ in it are replaced by the charts'
+// styleSheet is embedded in each page. The placeholders /*light*/, /*dark*/ and /*figures*/ are replaced by the charts'
 // styles.
 //
 //go:embed style.css

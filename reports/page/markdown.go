@@ -11,12 +11,12 @@ import (
 
 // Markdown writes the document as Markdown.
 func Markdown(d Document) string {
-	w := &writer{level: 2, vectorsOnly: d.VectorsOnly, void: d.Stamp != ""}
+	w := &writer{level: 2, vectorsOnly: d.VectorsOnly, stamped: d.Stamp != ""}
 	w.printf("# %s\n\n", plain(titleOf(d)))
 	if d.Index != "" {
 		w.printf("[← All results](%s)\n\n", markdown.Target(d.Index+"/README.md"))
 	}
-	if lead := cmp.Or(d.Lead, d.Question); lead != "" && !w.void {
+	if lead := cmp.Or(d.Lead, d.Question); lead != "" && !w.stamped {
 		w.printf("%s\n\n", plain(lead))
 	}
 	var facts []string
@@ -51,7 +51,7 @@ func Markdown(d Document) string {
 		}
 		w.printf("\n")
 	}
-	if len(d.Numbers) > 0 && !w.void {
+	if len(d.Numbers) > 0 && !w.stamped {
 		for _, n := range d.Numbers {
 			w.printf("- %s: %s\n", plain(n.Name), emphasized(n.Value))
 		}
@@ -147,7 +147,7 @@ func (d Details) markdown(w *writer) {
 
 func (f Figure) markdown(w *writer) {
 	alt := strings.NewReplacer("[", "(", "]", ")").Replace(f.Alt)
-	if f.Finding != "" && !w.void {
+	if f.Finding != "" && !w.stamped {
 		w.printf("**%s**\n\n", plain(f.Finding))
 	}
 	w.printf("![%s](figures/%s.svg)\n\n*%s*\n\n", plain(strings.TrimSpace(alt)), f.Name, plain(f.Caption))
@@ -161,13 +161,13 @@ func (f Figure) markdown(w *writer) {
 	w.printf("Files: [PNG](figures/%[1]s.png), [data](figures/%[1]s.csv)\n\n", f.Name)
 }
 
-// plain escapes what Markdown would take for markup, outside of code.
+// plain escapes Markdown markup outside code spans.
 func plain(text string) string { return markdown.Text(text, show.Words) }
 
 // emphasized writes the value of a Number, in which asterisks enclose the numbers.
 func emphasized(value string) string {
 	parts := strings.Split(value, "*")
-	if len(parts)%2 == 0 { // one of them is the user's
+	if len(parts)%2 == 0 { // unbalanced asterisks are literal
 		return markdown.Cell(value)
 	}
 	for i := range parts {

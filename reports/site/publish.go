@@ -46,7 +46,7 @@ func Publish(out string, dirs []string, o Options) (*Published, error) {
 	if err != nil {
 		return nil, err
 	}
-	names, err := survey(out, dirs)
+	names, err := validateAll(out, dirs)
 	if err != nil {
 		return nil, err
 	}
@@ -93,7 +93,7 @@ func Publish(out string, dirs []string, o Options) (*Published, error) {
 	return p, writeSums(out)
 }
 
-// untraceable says why readers cannot rebuild the program that measured a result; "" if they can.
+// untraceable returns why readers cannot rebuild the program that measured a result, or "" if they can.
 func untraceable(m *result.Manifest) string {
 	switch {
 	case m.Commit == "":
@@ -105,15 +105,15 @@ func untraceable(m *result.Manifest) string {
 	return ""
 }
 
-// survey validates the site and all results before anything is written, and returns the names of the results.
-func survey(out string, dirs []string) (names []string, err error) {
+// validateAll validates the site and all results before anything is written, and returns the names of the results.
+func validateAll(out string, dirs []string) (names []string, err error) {
 	var errs []error
 	if err := checkSite(out); err != nil {
 		errs = append(errs, err)
 	}
 	seen := map[string]string{}
 	for _, dir := range dirs {
-		name, err := surveyResult(out, dir)
+		name, err := validateResult(out, dir)
 		if other, twice := seen[name]; err == nil && twice {
 			err = fmt.Errorf("has the same name as %s", other)
 		}
@@ -127,7 +127,7 @@ func survey(out string, dirs []string) (names []string, err error) {
 	return names, errors.Join(errs...)
 }
 
-func surveyResult(out, dir string) (name string, err error) {
+func validateResult(out, dir string) (name string, err error) {
 	full, err := filepath.Abs(dir)
 	if err != nil {
 		return "", err
@@ -161,8 +161,8 @@ func checkSite(out string) error {
 	return err
 }
 
-// spared reports whether a thin result omits the file: per-operation data, profiles, and exports of the summary.
-func spared(name string) bool {
+// omittedWhenThin reports whether a thin result omits the file: per-operation data, profiles and summary exports.
+func omittedWhenThin(name string) bool {
 	suffixed := strings.HasSuffix(name, result.PercentilesSuffix) || strings.HasSuffix(name, result.ProfileSuffix)
 	return suffixed || slices.Contains([]string{
 		result.OpsFile, result.IntervalsFile, result.FollowersFile, result.SummaryCSVFile, result.BenchfmtFile,
@@ -189,7 +189,7 @@ func pack(dir string, thin bool) error {
 		switch {
 		case name == result.ChecksumsFile:
 			continue
-		case thin && spared(name):
+		case thin && omittedWhenThin(name):
 			if err := os.Remove(path); err != nil {
 				return err
 			}

@@ -11,37 +11,37 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// packetBytes is what a packet of a connection carries, for counting its losses.
+// packetBytes is the assumed payload of a TCP packet, used to model packet loss.
 const packetBytes = 1448
 
-// QueueDelayMax is how much a datagram waits for a bandwidth at most; what would wait longer is lost.
+// QueueDelayMax is the maximum time that a datagram queues under a bandwidth limit. Beyond it, the datagram is dropped.
 const QueueDelayMax = 100 * time.Millisecond
 
-// burst is how much of an unused bandwidth may be made up for.
+// burst is the maximum idle time that a bandwidth limit credits to later traffic.
 const burst = 5 * time.Millisecond
 
-// lossesMax bounds how often one packet is lost in a row.
+// lossesMax limits the consecutive losses of one packet.
 const lossesMax = 6
 
-// link is one directed link of this node, and the lane where that is known.
+// link identifies one directed link of this node, and its lane if known.
 type link struct {
-	peer      raft.NodeID // raft.None is unknown
+	peer      raft.NodeID // raft.None if unknown
 	direction Direction   // Out or In
 	lane      string
 }
 
-// active is a rule in force.
+// active is an installed rule and its state.
 type active struct {
 	Rule
 	seed    uint64
-	removed chan struct{} // closed then
+	removed chan struct{} // closed when the rule is removed
 
 	hits   atomic.Int64
 	healed atomic.Bool
 
-	mu      sync.Mutex
-	chances map[link]*rand.Rand
-	free    map[link]time.Time // of links without a lane: when the bandwidth is free again
+	mu   sync.Mutex
+	rngs map[link]*rand.Rand
+	free map[link]time.Time // time at which each link is idle again; keys have no lane
 }
 
 func newActive(r Rule, seed, number uint64) *active {
@@ -50,7 +50,7 @@ func newActive(r Rule, seed, number uint64) *active {
 		a.seed = rand.NewPCG(seed, number).Uint64()
 	}
 	if r.Action != Cut {
-		a.chances, a.free = map[link]*rand.Rand{}, map[link]time.Time{}
+		a.rngs, a.free = map[link]*rand.Rand{}, map[link]time.Time{}
 	}
 	return a
 }
@@ -60,9 +60,9 @@ func (a *active) covers(at link) bool {
 		(a.Lane == "" || a.Lane == at.lane)
 }
 
-// chance returns the source of a link's chances. a.mu is held.
-func (a *active) chance(at link) *rand.Rand {
-	r := a.chances[at]
+// rng returns the link's random number generator. a.mu must be held.
+func (a *active) rng(at link) *rand.Rand {
+	r := a.rngs[at]
 	if r == nil {
 		way := uint64(1)
 		if at.direction == In {
@@ -72,7 +72,7 @@ func (a *active) chance(at link) *rand.Rand {
 			way = way<<8 ^ way>>56 ^ uint64(b)
 		}
 		r = rand.New(rand.NewPCG(a.seed, uint64(at.peer)<<3^way))
-		a.chances[at] = r
+		a.rngs[at] = r
 	}
 	return r
 }
@@ -84,32 +84,33 @@ func (a *active) delayed(at link) time.Duration {
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return time.Duration(a.Delay) + time.Duration((2*a.chance(at).Float64()-1)*float64(a.Jitter))
+	return time.Duration(a.Delay) + time.Duration((2*a.rng(at).Float64()-1)*float64(a.Jitter))
 }
 
 // lost reports whether a datagram is lost.
 func (a *active) lost(at link) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return a.chance(at).Float64() < a.Probability
+	return a.rng(at).Float64() < a.Probability
 }
 
-// lostOf draws which of the packets of n bytes are lost: some that others follow, and the last one so many times.
+// lostOf draws the packet losses for n bytes. some reports whether any packet before the last one is lost, and last is
+// the number of times that the last packet is lost.
 func (a *active) lostOf(at link, n int) (some bool, last int) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	chance := a.chance(at)
+	rng := a.rng(at)
 	if followed := (n - 1) / packetBytes; followed > 0 {
-		some = chance.Float64() < -math.Expm1(float64(followed)*math.Log1p(-a.Probability))
+		some = rng.Float64() < -math.Expm1(float64(followed)*math.Log1p(-a.Probability))
 	}
-	for last < lossesMax && chance.Float64() < a.Probability {
+	for last < lossesMax && rng.Float64() < a.Probability {
 		last++
 	}
 	return some, last
 }
 
-// queued takes n bytes of the link's bandwidth and returns when the last of them is through; when that is not by the
-// limit after now, nothing is taken.
+// queued reserves bandwidth for n bytes and returns the time at which the last one is transmitted. If that is later
+// than now+limit, it reserves nothing and returns false.
 func (a *active) queued(at link, n int, now time.Time, limit time.Duration) (through time.Time, ok bool) {
 	at.lane = ""
 	a.mu.Lock()
@@ -129,7 +130,7 @@ func (a *active) queued(at link, n int, now time.Time, limit time.Duration) (thr
 	return free, true
 }
 
-// fit reports whether a rule is for the link.
+// fit reports whether any rule matches the link.
 func (rs *rules) fit(at link) bool {
 	return slices.ContainsFunc(rs.list, func(a *active) bool { return a.covers(at) })
 }
@@ -141,19 +142,19 @@ func (rs *rules) cut(at link) bool {
 	})
 }
 
-// passage is when bytes of a connection are through their link, cuts aside.
-type passage struct {
+// delivery describes when data on a connection arrives, ignoring cuts.
+type delivery struct {
 	due time.Time
-	// lost says that the last packet is lost, and that due is when it is sent again unless something follows: then a
-	// round trip after that, unless it is lost again.
+	// lost is set if the last packet was lost; due then includes the retransmission timeout. A later packet advances due
+	// to one round trip after its own arrival, unless the retransmission is also lost (again).
 	lost, again bool
 	roundTrip   time.Duration
-	removals    uint64 // of the rules that say so
+	removals    uint64 // rules.removals when this was scheduled
 }
 
-// schedule counts n bytes of a connection that go onto the link now, and says when they are through.
-func (rs *rules) schedule(at link, n int, now time.Time) passage {
-	p := passage{due: now, removals: rs.removals}
+// schedule applies the rules to n bytes sent on a connection at now, and returns their delivery.
+func (rs *rules) schedule(at link, n int, now time.Time) delivery {
+	p := delivery{due: now, removals: rs.removals}
 	late, some := time.Duration(0), false
 	for _, a := range rs.list {
 		if !a.covers(at) {
@@ -189,8 +190,8 @@ func (rs *rules) schedule(at link, n int, now time.Time) passage {
 	return p
 }
 
-// fate counts a datagram of n bytes that goes onto the link now, and says how long it is held, or that it is lost.
-func (rs *rules) fate(at link, n int, now time.Time) (hold time.Duration, pass bool) {
+// scheduleDatagram applies the rules to a datagram of n bytes sent at now. It returns the delay, or false for a drop.
+func (rs *rules) scheduleDatagram(at link, n int, now time.Time) (hold time.Duration, pass bool) {
 	queued := time.Duration(0)
 	for _, a := range rs.list {
 		if !a.covers(at) {

@@ -19,8 +19,7 @@ func testAdmission(e *env) {
 // unwanted is the Seq of messages that must not arrive.
 const unwanted = 999
 
-// refused waits until one of the nodes has refused the other for one of the reasons, and checks that node to
-// received nothing.
+// refused waits until either node has refused the other for one of the reasons, and checks that to received nothing.
 func (e *env) refused(from, to *node, reasons ...transport.Refusal) {
 	e.Helper()
 	e.eventually("the connection is refused", func() bool {
@@ -60,10 +59,10 @@ func testUnknownPeer(e *env) {
 	e.refused(a, b, transport.RefusedUnknownPeer)
 }
 
-// testWrongNode dials node 2 under the id 3.
+// testWrongNode dials node 2 as if it were node 3.
 func testWrongNode(e *env) {
 	options := e.options(1)
-	options.PeersOnly = true // so that it does not learn who node 2 is
+	options.PeersOnly = true // so that node 2 does not become a learned peer
 	a, b := e.open(options), e.open(e.options(2))
 	b.start(map[raft.NodeID]string{1: a.addr})
 	a.start(map[raft.NodeID]string{3: b.addr})
@@ -71,7 +70,7 @@ func testWrongNode(e *env) {
 	e.refused(a, b, transport.RefusedNode, transport.RefusedIdentity)
 }
 
-// testSelf connects two nodes that both say that they are node 1.
+// testSelf connects two nodes that both claim to be node 1.
 func testSelf(e *env) {
 	a, b := e.open(e.options(1)), e.open(e.options(1))
 	b.start(nil)
@@ -88,10 +87,10 @@ func testWrongFrom(e *env) {
 	if len(nodes[1].messages) > 0 {
 		e.Errorf("delivered %+v", <-nodes[1].messages)
 	}
-	nodes[0].insist(nodes[1], heartbeat(1, 2, 2))
+	nodes[0].sendUntilReceived(nodes[1], heartbeat(1, 2, 2))
 }
 
-// testIncarnation has three processes that call themselves node 1: the newest wins.
+// testIncarnation runs three processes as node 1. The newest incarnation wins.
 func testIncarnation(e *env) {
 	b := e.open(e.options(2))
 	at := func(incarnation uint64) *node {
@@ -102,12 +101,12 @@ func testIncarnation(e *env) {
 	first, stale, newest := at(50), at(49), at(51)
 	b.start(map[raft.NodeID]string{1: first.addr})
 	first.start(map[raft.NodeID]string{2: b.addr})
-	first.insist(b, heartbeat(1, 2, 1))
+	first.sendUntilReceived(b, heartbeat(1, 2, 1))
 	b.drain()
 	stale.start(map[raft.NodeID]string{2: b.addr})
 	e.refused(stale, b, transport.RefusedStale)
 	newest.start(map[raft.NodeID]string{2: b.addr})
-	newest.insist(b, heartbeat(1, 2, 2))
+	newest.sendUntilReceived(b, heartbeat(1, 2, 2))
 	before := b.Metrics().Refusals[transport.RefusedStale.String()]
 	e.eventually("the first is refused once the newest is connected", func() bool {
 		first.Send(heartbeat(1, 2, 3))

@@ -18,21 +18,20 @@ import (
 	"github.com/raftmark/raftmark/transport/wire"
 )
 
-// attackCertificates shows certificates that are not those of a node of the cluster, and greets with names that are not
-// the certificate's.
+// attackCertificates presents invalid certificates, and handshakes that do not match a valid certificate.
 func attackCertificates(h *hostile) string {
-	h.identity(clusterName, strangerID) // so that there is an authority
+	h.identity(clusterName, attackerID) // creates the CA
 	own := h.authorities[clusterName]
 	valid := identity.ValidFor(time.Hour)
 	past := identity.Validity{NotBefore: time.Now().Add(-2 * time.Hour), NotAfter: time.Now().Add(-time.Hour)}
-	revoked := h.sign(own, identity.PeerName(clusterName, strangerID), valid)
+	revoked := h.sign(own, identity.PeerName(clusterName, attackerID), valid)
 	if err := h.victim.identity.Revoke(identity.Serial(revoked.Leaf)); err != nil {
 		h.Fatal(err)
 	}
-	elsewhere := h.hello(strangerID, 1)
+	elsewhere := h.hello(attackerID, 1)
 	elsewhere.Cluster = "elsewhere"
-	other := h.hello(strangerID+1, 1)
-	inOrder := h.hello(strangerID, 1)
+	other := h.hello(attackerID+1, 1)
+	inOrder := h.hello(attackerID, 1)
 	cases := []struct {
 		name   string
 		cert   tls.Certificate
@@ -41,16 +40,16 @@ func attackCertificates(h *hostile) string {
 	}{
 		{"none", tls.Certificate{}, inOrder, transport.RefusedNoCertificate},
 		{"self-signed", selfSigned(h), inOrder, transport.RefusedSelfSigned},
-		{"other authority", h.sign(h.authority(clusterName), identity.PeerName(clusterName, strangerID), valid),
+		{"other authority", h.sign(h.authority(clusterName), identity.PeerName(clusterName, attackerID), valid),
 			inOrder, transport.RefusedAuthority},
-		{"other cluster", h.sign(h.authority("elsewhere"), identity.PeerName("elsewhere", strangerID), valid),
+		{"other cluster", h.sign(h.authority("elsewhere"), identity.PeerName("elsewhere", attackerID), valid),
 			inOrder, transport.RefusedCluster},
 		{"client", h.sign(own, identity.ClientName(clusterName, "c"), valid), inOrder, transport.RefusedRole},
-		{"expired", h.sign(own, identity.PeerName(clusterName, strangerID), past), inOrder, transport.RefusedExpired},
+		{"expired", h.sign(own, identity.PeerName(clusterName, attackerID), past), inOrder, transport.RefusedExpired},
 		{"revoked", revoked, inOrder, transport.RefusedRevoked},
-		{"other cluster in the hello", h.sign(own, identity.PeerName(clusterName, strangerID), valid),
+		{"other cluster in the hello", h.sign(own, identity.PeerName(clusterName, attackerID), valid),
 			elsewhere, transport.RefusedCluster},
-		{"other node in the hello", h.sign(own, identity.PeerName(clusterName, strangerID), valid),
+		{"other node in the hello", h.sign(own, identity.PeerName(clusterName, attackerID), valid),
 			other, transport.RefusedIdentity},
 	}
 	for _, c := range cases {
@@ -60,7 +59,7 @@ func attackCertificates(h *hostile) string {
 			config.Certificates = []tls.Certificate{c.cert}
 		}
 		line, err := h.tools.Knock(h.victim.addr, loopback(1), config)
-		if err == nil { // the victim's verdict comes after this side's handshake
+		if err == nil { // the victim verifies the certificate after the client's TLS handshake completes
 			if welcome(line.Greet(frameOf(c.hello))) {
 				h.Errorf("%s: welcome", c.name)
 			}
@@ -71,7 +70,7 @@ func attackCertificates(h *hostile) string {
 	return fmt.Sprintf("%d refused", len(cases))
 }
 
-// authority returns a new authority of a cluster of that name, which the nodes do not know.
+// authority returns a new CA for the named cluster. The nodes do not trust it.
 func (h *hostile) authority(cluster string) *identity.Authority {
 	h.Helper()
 	a, err := identity.NewAuthority(cluster)
@@ -90,14 +89,14 @@ func (h *hostile) sign(by *identity.Authority, name identity.Name, valid identit
 	return cert
 }
 
-// selfSigned returns a certificate that names a node and that nobody vouches for.
+// selfSigned returns a self-signed node certificate.
 func selfSigned(h *hostile) tls.Certificate {
 	h.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		h.Fatal(err)
 	}
-	name, err := url.Parse(identity.PeerName(clusterName, strangerID).String())
+	name, err := url.Parse(identity.PeerName(clusterName, attackerID).String())
 	if err != nil {
 		h.Fatal(err)
 	}
@@ -113,21 +112,21 @@ func selfSigned(h *hostile) tls.Certificate {
 	return tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key}
 }
 
-// attackTwin has several programs with the certificate of one node.
+// attackTwin connects several processes with the same node certificate.
 func attackTwin(h *hostile) string {
-	first := h.enter(strangerID, 5)
-	second := h.enter(strangerID, 6)
+	first := h.enter(attackerID, 5)
+	second := h.enter(attackerID, 6)
 	if !first.Closed(patience) {
 		h.Error("the connection of an earlier start stayed")
 	}
-	stale := h.knock(strangerID)
-	if welcome(stale.Greet(frameOf(h.hello(strangerID, 5)))) {
+	stale := h.knock(attackerID)
+	if welcome(stale.Greet(frameOf(h.hello(attackerID, 5)))) {
 		h.Error("an earlier start was welcome")
 	}
 	h.refusedFor(transport.RefusedStale, 1)
-	twin := h.hello(strangerID, 6)
+	twin := h.hello(attackerID, 6)
 	twin.Instance, twin.Address = 60, "127.0.0.1:10"
-	third := h.knock(strangerID)
+	third := h.knock(attackerID)
 	if welcome(third.Greet(frameOf(twin))) {
 		h.Error("a second program of the same start was welcome")
 	}
@@ -138,10 +137,10 @@ func attackTwin(h *hostile) string {
 	return "as bound"
 }
 
-// attackRemoved floods with greetings of a node that was removed.
+// attackRemoved floods the victim with handshakes from a removed node.
 func attackRemoved(h *hostile) string {
-	h.victim.setPeers(map[raft.NodeID]string{peerID: h.nodes[0].addr}, strangerID)
-	config, hello := h.certified(strangerID), frameOf(h.hello(strangerID, 1))
+	h.victim.setPeers(map[raft.NodeID]string{peerID: h.nodes[0].addr}, attackerID)
+	config, hello := h.certified(attackerID), frameOf(h.hello(attackerID, 1))
 	const programs = 4
 	times := h.pick(5, 500)
 	begin := time.Now()
@@ -151,7 +150,7 @@ func attackRemoved(h *hostile) string {
 			for range times {
 				line, err := h.tools.Knock(h.victim.addr, loopback(1), config)
 				if err != nil {
-					continue // refused for the crowd, with the others
+					continue // refused by the connection limit
 				}
 				if welcome(line.Greet(hello)) {
 					h.Error("a removed node was welcome")

@@ -36,7 +36,7 @@ func (e *env) stranger(change func(*transport.Options)) (a, b *node) {
 
 func testAnswered(e *env) {
 	a, b := e.stranger(nil)
-	a.insist(b, heartbeat(1, 2, 1))
+	a.sendUntilReceived(b, heartbeat(1, 2, 1))
 	if b.Metrics().Connects != 0 {
 		e.Error("a learned peer was dialed although nothing was sent to it")
 	}
@@ -53,10 +53,10 @@ func testAnswered(e *env) {
 	}
 }
 
-// testMadePeer learns a peer and is then told of it: nothing that is connected breaks.
+// testMadePeer configures a peer that was already learned. Its connections must stay open.
 func testMadePeer(e *env) {
 	a, b := e.stranger(nil)
-	a.insist(b, heartbeat(1, 2, 1))
+	a.sendUntilReceived(b, heartbeat(1, 2, 1))
 	b.push(heartbeat(2, 1, 1))
 	a.receive()
 	b.setPeers(map[raft.NodeID]string{1: a.addr}, 1)
@@ -64,20 +64,20 @@ func testMadePeer(e *env) {
 		e.Errorf("%d peers and %d learned ones, want 1 and 0", m.Peers, m.LearnedPeers)
 	}
 	e.eventually("both lanes are connected without being used", func() bool { return b.Metrics().Connects >= 2 })
-	a.insist(b, heartbeat(1, 2, 2))
+	a.sendUntilReceived(b, heartbeat(1, 2, 2))
 	e.eventually("every lane in use is connected", func() bool { return b.connected(1) == 4 && a.connected(2) == 4 })
 }
 
 func testLearnedMost(e *env) {
 	a, b := e.stranger(func(o *transport.Options) { o.LearnedPeersMax = 1 })
-	a.insist(b, heartbeat(1, 2, 1))
+	a.sendUntilReceived(b, heartbeat(1, 2, 1))
 	third := e.open(e.options(3))
 	third.start(map[raft.NodeID]string{2: b.addr})
 	e.refused(third, b, transport.RefusedCrowd)
 	if err := a.Close(); err != nil {
 		e.Fatal(err)
 	}
-	third.insist(b, heartbeat(3, 2, 2)) // who is gone makes room
+	third.sendUntilReceived(b, heartbeat(3, 2, 2)) // the disconnected peer is evicted
 	if n := b.Metrics().LearnedPeers; n != 1 {
 		e.Errorf("%d learned peers, want 1", n)
 	}
@@ -85,8 +85,8 @@ func testLearnedMost(e *env) {
 
 func testForgotten(e *env) {
 	a, b := e.stranger(func(o *transport.Options) { o.LearnedIdleTimeout = 20 * time.Millisecond })
-	a.insist(b, heartbeat(1, 2, 1))
-	time.Sleep(2 * 20 * time.Millisecond) // as long as it is connected it is not idle
+	a.sendUntilReceived(b, heartbeat(1, 2, 1))
+	time.Sleep(2 * 20 * time.Millisecond) // a connected peer is not idle
 	if !b.Send(heartbeat(2, 1, 1)) {
 		e.Error("a learned peer was forgotten while it was connected")
 	}
@@ -101,10 +101,10 @@ func testForgotten(e *env) {
 	}
 }
 
-// testLearnedMoved starts a learned peer anew at another address, which it tells by connecting.
+// testLearnedMoved restarts a learned peer at another address, which it advertises when it connects.
 func testLearnedMoved(e *env) {
 	a, b := e.stranger(nil)
-	a.insist(b, heartbeat(1, 2, 1))
+	a.sendUntilReceived(b, heartbeat(1, 2, 1))
 	b.push(heartbeat(2, 1, 1))
 	a.receive()
 	if err := a.Close(); err != nil {
@@ -112,8 +112,8 @@ func testLearnedMoved(e *env) {
 	}
 	moved := e.open(e.options(1))
 	moved.start(map[raft.NodeID]string{2: b.addr})
-	moved.insist(b, heartbeat(1, 2, 2))
-	b.insist(moved, heartbeat(2, 1, 3))
+	moved.sendUntilReceived(b, heartbeat(1, 2, 2))
+	b.sendUntilReceived(moved, heartbeat(2, 1, 3))
 }
 
 func testUselessAddress(e *env) {
@@ -124,9 +124,9 @@ func testUselessAddress(e *env) {
 	a.start(map[raft.NodeID]string{2: b.addr})
 	e.refused(a, b, transport.RefusedAddress)
 	e.refusedBy(a, transport.RefusedAddress)
-	b.setPeers(map[raft.NodeID]string{1: a.addr}, 0) // then nobody needs what it advertises
-	b.insist(a, heartbeat(2, 1, 1))
-	a.insist(b, heartbeat(1, 2, 1))
+	b.setPeers(map[raft.NodeID]string{1: a.addr}, 0) // a configured peer's advertised address is ignored
+	b.sendUntilReceived(a, heartbeat(2, 1, 1))
+	a.sendUntilReceived(b, heartbeat(1, 2, 1))
 }
 
 func testRemovedIsNotLearned(e *env) {
@@ -140,17 +140,17 @@ func testRemovedIsNotLearned(e *env) {
 	e.refusedBy(a, transport.RefusedRemoved)
 }
 
-// refusedBy waits until the node was told why it is refused.
+// refusedBy waits until n has received a refusal for reason.
 func (e *env) refusedBy(n *node, reason transport.Refusal) {
 	e.Helper()
 	e.eventually("the refused side knows why", func() bool { return n.Metrics().RefusedBy[reason.String()] > 0 })
 }
 
-// gate is an Options.Admit that remembers.
+// gate implements Options.Admit with a fixed set of disk IDs, and counts its calls.
 type gate struct {
 	mu    sync.Mutex
 	known map[raft.NodeID]uint64
-	asked map[raft.NodeID]int // of nodes that have nothing against this one
+	asked map[raft.NodeID]int // calls without Greeting.Proposed
 }
 
 func newGate(known map[raft.NodeID]uint64) *gate {
@@ -185,7 +185,7 @@ func testDisk(e *env) {
 	})
 }
 
-// testLife sees all of a greeting at both ends, and refuses it for a reason of its own.
+// testLife checks that both ends receive the complete handshake, and that Admit can choose the refusal reason.
 func testLife(e *env) {
 	lives := map[raft.NodeID]transport.Greeting{
 		1: {Node: 1, Disk: 100, Incarnation: 11, Nonce: 12, Previous: []uint64{13, 14},
@@ -236,7 +236,7 @@ func testLife(e *env) {
 	})
 }
 
-// disks opens two nodes with the disks 100 and 200, each with a gate.
+// disks opens two nodes with disk IDs 100 and 200, and the given gates.
 func (e *env) disks(first, second *gate) (a, b *node) {
 	open := func(id raft.NodeID, g *gate) *node {
 		options := e.options(id)
@@ -255,8 +255,8 @@ func testDiskAdmitted(e *env) {
 	peers := addresses(a, b)
 	a.start(peers)
 	b.start(peers)
-	a.insist(b, heartbeat(1, 2, 1))
-	b.insist(a, heartbeat(2, 1, 1))
+	a.sendUntilReceived(b, heartbeat(1, 2, 1))
+	b.sendUntilReceived(a, heartbeat(2, 1, 1))
 	if g1.times(2) == 0 || g2.times(1) == 0 {
 		e.Errorf("asked %d and %d times, want both before the first message", g1.times(2), g2.times(1))
 	}
@@ -273,8 +273,8 @@ func testDiskOfHello(e *env) {
 	})
 }
 
-// testDiskOfWelcome dials a node whose disk is another: it is hung up on before it is told anything. It has nothing
-// against the dialer, and does not take it for its peer: there may be another one of that id.
+// testDiskOfWelcome dials a node with an unexpected disk ID. The dialer must refuse it before sending any message. The
+// accepting node must not record the dialer as its peer, because another node may have the same ID.
 func testDiskOfWelcome(e *env) {
 	g := newGate(map[raft.NodeID]uint64{1: 100})
 	a, b := e.disks(newGate(map[raft.NodeID]uint64{2: 99}), g)

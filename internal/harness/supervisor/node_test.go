@@ -87,7 +87,7 @@ func TestKillEndsAllThatRuns(t *testing.T) {
 	}
 }
 
-// What is left goes with the keeper, and so with the program that started it.
+// Remaining processes exit with the supervisor, and therefore with the program that started it.
 func TestCloseEndsAllThatRuns(t *testing.T) {
 	n, pids := server(t, leaves+"exec sleep 600")
 	if err := n.Close(); err != nil || lives(pids[0]) || lives(pids[1]) {
@@ -102,8 +102,8 @@ func TestServersEndIfTheAnswerCannotBeSent(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	orders := json.NewEncoder(in)
-	err = orders.Encode(order{Start: &Options{
+	requests := json.NewEncoder(in)
+	err = requests.Encode(request{Start: &Options{
 		Commands: []product.Command{{Program: "sh", Args: []string{"-c", leaves + "exec sleep 600"}}},
 		Dir:      dir, Log: filepath.Join(dir, "log"),
 	}})
@@ -111,7 +111,7 @@ func TestServersEndIfTheAnswerCannotBeSent(t *testing.T) {
 		t.Fatal(err)
 	}
 	pids := []int{pidIn(t, filepath.Join(dir, "left")), pidIn(t, filepath.Join(dir, "own"))}
-	if err := errors.Join(out.Close(), orders.Encode(order{}), in.Close()); err != nil {
+	if err := errors.Join(out.Close(), requests.Encode(request{}), in.Close()); err != nil {
 		t.Fatal(err)
 	}
 	ended := cmd.Wait()

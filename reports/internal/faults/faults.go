@@ -15,41 +15,42 @@ import (
 // Trials holds the fault trials of a result.
 type Trials struct {
 	*study.Study
-	laid     map[*study.Arm]map[string]*epoch // trials aligned at the fault, by kind
-	watching []*watched                       // trials that are drawn individually
+	aligned  map[*study.Arm]map[string]*alignedTrials // trials aligned at the fault, by kind
+	watching []*watched                               // trials that are drawn individually
 }
 
 // Of aligns the trials of each kind and chooses those to draw individually. Pass the operations to Take next.
 func Of(s *study.Study) *Trials {
-	f := layTrials(s)
-	f.watchOdd()
+	f := alignTrials(s)
+	f.watchMedianAndWorst()
 	return f
 }
 
-func layTrials(s *study.Study) *Trials {
-	f := &Trials{Study: s, laid: map[*study.Arm]map[string]*epoch{}}
+func alignTrials(s *study.Study) *Trials {
+	f := &Trials{Study: s, aligned: map[*study.Arm]map[string]*alignedTrials{}}
 	for _, a := range s.Arms {
-		f.laid[a] = map[string]*epoch{}
+		f.aligned[a] = map[string]*alignedTrials{}
 	}
 	for _, kind := range s.Kinds {
-		f.layOut(kind)
+		f.alignKind(kind)
 	}
 	return f
 }
 
-// Take takes an operation into the trials around it.
+// Take adds an operation to the trials whose windows contain it.
 func (s *Trials) Take(a *study.Arm, op *result.OpRow, response float64) {
 	for _, w := range s.watching {
 		if w.arm == a {
 			w.add(op)
 		}
 	}
-	for _, e := range s.laid[a] {
+	for _, e := range s.aligned[a] {
 		e.add(op, response)
 	}
 }
 
-// kindOf returns the traits of a kind. For an unknown kind, no text claims what it does or that a timeout bounds it.
+// kindOf returns the traits of a fault kind. For an unknown kind, the report claims neither what the fault does nor
+// that an election timeout bounds its outage.
 func kindOf(name string) faultkind.Kind {
 	k, known := faultkind.Find(name)
 	if !known {
@@ -72,7 +73,7 @@ func (s *Trials) Metrics() (keys []analysis.Key) {
 	return keys
 }
 
-// Method defines the outage and says how the faults were injected.
+// Method defines the outage and describes how the faults were injected.
 func (s *Trials) Method() []string {
 	if len(s.Kinds) == 0 {
 		return nil
@@ -91,20 +92,20 @@ func (s *Trials) Method() []string {
 	return items
 }
 
-// Section returns the details of each kind. With several kinds, their charts are folded.
+// Section returns the details of each fault kind. If there are several kinds, their charts are collapsed.
 func (s *Trials) Section() page.Section {
 	section := page.Section{ID: "failures", Title: "Failures"}
 	for _, kind := range s.Kinds {
 		details := append([]page.Block{s.cdfFigure(kind), s.phaseFigure(kind), s.scatterFigure(kind)},
 			s.spaceTimeFigures(kind)...)
-		blocks := append(frame.Tables(s.outageTable(kind), s.recoveryTable(kind), s.underTable(kind),
+		blocks := append(frame.Tables(s.outageTable(kind), s.recoveryTable(kind), s.duringTable(kind),
 			s.phaseTable(kind)), s.Overlay(kind, false))
 		if len(s.Kinds) > 1 {
 			blocks, details = blocks[:len(blocks)-1], append([]page.Block{blocks[len(blocks)-1]}, details...)
 		}
 		section.Sections = append(section.Sections, page.Section{ID: kind, Title: kind, Blocks: append(blocks,
 			page.Details{Summary: "More charts of " + kind, Figures: true, Blocks: details},
-			frame.Fold("Each trial of "+kind, frame.Tables(s.trialsTable(kind), s.underStages(kind))...),
+			frame.Fold("Each trial of "+kind, frame.Tables(s.trialsTable(kind), s.duringStages(kind))...),
 		)})
 	}
 	section.Sections = append(section.Sections, page.Section{ID: "unusual", Title: "Unusual trials", Blocks: s.odd()})

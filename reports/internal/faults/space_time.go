@@ -16,16 +16,16 @@ import (
 
 // Asked selects the trials to draw. The zero value selects the median and the worst trial of each kind.
 type Asked struct {
-	Arm   string // its name or label; "": all, with Trial the first arm that has the trial
-	Kind  string // of the fault; "": all, with Trial the first one
-	Trial int    // within the arm and kind, from 1; 0: the median and the worst
+	Arm   string // name or label; "" selects all arms or, if Trial is set, the first arm that has that trial
+	Kind  string // fault kind; "" selects all kinds or, if Trial is set, the first kind
+	Trial int    // 1-based number within the arm and kind; 0 selects the median and the worst trial
 }
 
 // Trace draws trials as space-time diagrams.
 func Trace(all *study.Study, o Asked) ([]plot.Figure, error) {
-	s := layTrials(all)
+	s := alignTrials(all)
 	if o == (Asked{}) {
-		s.watchOdd()
+		s.watchMedianAndWorst()
 	} else {
 		s.watchAsked(o)
 	}
@@ -44,10 +44,10 @@ func Trace(all *study.Study, o Asked) ([]plot.Figure, error) {
 	return figures, nil
 }
 
-// watchAsked watches one trial by its number, or the median and the worst of an arm or a kind.
+// watchAsked selects one trial by its number, or the median and the worst trial of an arm or a kind.
 func (s *Trials) watchAsked(o Asked) {
 	if o.Trial == 0 {
-		narrowed := &Trials{Study: &study.Study{Result: s.Result}, laid: s.laid}
+		narrowed := &Trials{Study: &study.Study{Result: s.Result}, aligned: s.aligned}
 		for _, a := range s.Arms {
 			if o.Arm == "" || a.Name == o.Arm || a.Label == o.Arm {
 				narrowed.Arms = append(narrowed.Arms, a)
@@ -58,7 +58,7 @@ func (s *Trials) watchAsked(o Asked) {
 				narrowed.Kinds = append(narrowed.Kinds, kind)
 			}
 		}
-		narrowed.watchOdd()
+		narrowed.watchMedianAndWorst()
 		s.watching = narrowed.watching
 		return
 	}
@@ -103,9 +103,9 @@ func (s *Trials) spaceTime(w *watched) plot.SpaceTime {
 		until = t.EndUs
 	}
 	until = min(max(until+20_000, t.InjectUs+50_000), max(t.EndUs, t.InjectUs+50_000))
-	life := newNodeLives(s.eventsOf(w.arm.Name), min(t.CommandUs, t.InjectUs)-20_000, until, t.InjectUs)
-	d.From, d.To = ms(life.from), ms(life.to)
-	d.Nodes, d.Roles, d.Marks = life.nodes, life.spans, life.marks
+	tracker := newRoleTracker(s.eventsOf(w.arm.Name), min(t.CommandUs, t.InjectUs)-20_000, until, t.InjectUs)
+	d.From, d.To = ms(tracker.from), ms(tracker.to)
+	d.Nodes, d.Roles, d.Marks = tracker.nodes, tracker.spans, tracker.marks
 	s.clientMarks(w, &d, t, ms)
 	slices.SortStableFunc(d.Marks, func(a, b plot.SpaceMark) int { return cmp.Compare(a.At, b.At) })
 	all := len(d.Marks)
@@ -127,7 +127,7 @@ func (s *Trials) spaceTime(w *watched) plot.SpaceTime {
 	return d
 }
 
-// clientMarks adds what the clients saw.
+// clientMarks adds the responses that the clients received.
 func (s *Trials) clientMarks(w *watched, d *plot.SpaceTime, t result.Trial, ms func(int64) float64) {
 	for i := range w.ops {
 		op := &w.ops[i]

@@ -13,14 +13,14 @@ import (
 // times are not.
 const partNetwork = "network"
 
-// blurred reports whether the clock offset between two hosts may exceed a one-way delay.
-func blurred(s *study.Study) bool {
+// offsetMayExceedDelay reports whether the clock offset between two hosts may exceed a one-way delay.
+func offsetMayExceedDelay(s *study.Study) bool {
 	for _, a := range s.Arms {
 		if a.StageClock == nil || len(s.Hosts.All) == 0 {
 			continue
 		}
 		for _, g := range a.StageGroups {
-			for _, p := range g.Parts { // means over all proposals, of which some had their majority without a follower
+			for _, p := range g.Parts { // the means include proposals whose quorum the leader completed
 				if way := p.Name == result.PartToFollower || p.Name == result.PartAck; way && g.ByLeader < 1 &&
 					p.MeanUs/(1-g.ByLeader) < a.StageClock.ErrorUs {
 					return true
@@ -34,17 +34,17 @@ func blurred(s *study.Study) bool {
 // partNames returns the stages that the page shows.
 func partNames(s *study.Study) []string {
 	names := result.StageParts()
-	if blurred(s) {
+	if offsetMayExceedDelay(s) {
 		names[slices.Index(names, result.PartToFollower)] = partNetwork
 		names = slices.DeleteFunc(names, func(name string) bool { return name == result.PartAck })
 	}
 	return names
 }
 
-// groupsOf returns the groups of an arm in these parts.
+// groupsOf returns the stage groups of an arm, with the stages of partNames.
 func groupsOf(s *study.Study, a *study.Arm) []result.StageGroup {
 	groups := slices.Clone(a.StageGroups)
-	if !blurred(s) {
+	if !offsetMayExceedDelay(s) {
 		return groups
 	}
 	for i := range groups {
@@ -60,7 +60,7 @@ func groupsOf(s *study.Study, a *study.Arm) []result.StageGroup {
 	return groups
 }
 
-// clockLimits says how precisely the timestamps of different nodes can be compared.
+// clockLimits describes how precisely the timestamps of different nodes can be compared.
 func clockLimits(s *study.Study) string {
 	worst, disordered, steps := 0.0, 0, 0
 	for _, a := range s.Arms {

@@ -7,18 +7,18 @@ import (
 	"gonum.org/v1/plot/vg"
 )
 
-// spot is a place on the canvas in tenths of a unit, from the upper left corner.
-type spot struct{ x, y int }
+// gridPoint is a position in tenths of a unit, measured from the upper left corner of the canvas.
+type gridPoint struct{ x, y int }
 
-func (s spot) from(t spot) spot { return spot{s.x - t.x, s.y - t.y} }
+func (s gridPoint) from(t gridPoint) gridPoint { return gridPoint{s.x - t.x, s.y - t.y} }
 
-// trace writes the data of a path. Places are rounded before their distances are taken, so that no error adds up.
+// trace writes the data of a path. It rounds positions before it takes differences, so that errors do not accumulate.
 func (v *Canvas) trace(path vg.Path) {
-	t := tracer{out: &v.out}
-	at := v.look().at
-	on := func(pt vg.Point) spot {
+	t := pathWriter{out: &v.out}
+	at := v.state().at
+	on := func(pt vg.Point) gridPoint {
 		pt = at.of(pt)
-		return spot{tenths(pt.X), tenths(v.height - pt.Y)}
+		return gridPoint{tenths(pt.X), tenths(v.height - pt.Y)}
 	}
 	for _, part := range path {
 		switch part.Type {
@@ -37,29 +37,29 @@ func (v *Canvas) trace(path vg.Path) {
 	t.flush()
 }
 
-func mapped(points []vg.Point, on func(vg.Point) spot) []spot {
-	spots := make([]spot, 0, len(points)+1)
+func mapped(points []vg.Point, on func(vg.Point) gridPoint) []gridPoint {
+	spots := make([]gridPoint, 0, len(points)+1)
 	for _, pt := range points {
 		spots = append(spots, on(pt))
 	}
 	return spots
 }
 
-// tracer writes commands relative to where the last one ended. The last line waits until it is known whether the next
-// one goes on in its direction.
-type tracer struct {
+// pathWriter writes relative path commands. It buffers the last line segment, so that it can merge consecutive
+// horizontal or vertical segments.
+type pathWriter struct {
 	out      *strings.Builder
 	began    bool
-	start    spot // of the part of the path that Close closes
-	at       spot // where the next command begins
-	wait     spot // the line that waits, from at
-	command  byte // the last one: it need not be repeated
-	fraction bool // the last number had a point, so that another one can follow it at once
+	start    gridPoint // start of the current subpath
+	at       gridPoint // start of the next command
+	wait     gridPoint // the buffered segment, relative to at
+	command  byte      // the last command, whose letter need not be repeated
+	fraction bool      // the last number had a decimal point, so ".5" may follow without a separator
 }
 
-func (t *tracer) move(to spot) {
+func (t *pathWriter) move(to gridPoint) {
 	t.flush()
-	if !t.began { // nothing is before the first one of an element, or it is of another path
+	if !t.began { // absolute, because any earlier position in the element belongs to another path
 		t.write('M', to.x, to.y)
 	} else {
 		t.write('m', to.x-t.at.x, to.y-t.at.y)
@@ -68,20 +68,20 @@ func (t *tracer) move(to spot) {
 	t.command = 'm'
 }
 
-func (t *tracer) line(to spot) {
-	step := to.from(spot{t.at.x + t.wait.x, t.at.y + t.wait.y})
+func (t *pathWriter) line(to gridPoint) {
+	step := to.from(gridPoint{t.at.x + t.wait.x, t.at.y + t.wait.y})
 	flat := t.wait.y == 0 && step.y == 0 && t.wait.x*step.x >= 0
 	upright := t.wait.x == 0 && step.x == 0 && t.wait.y*step.y >= 0
-	if t.wait != (spot{}) && !flat && !upright {
+	if t.wait != (gridPoint{}) && !flat && !upright {
 		t.flush()
 	}
 	t.wait = to.from(t.at)
 }
 
-func (t *tracer) flush() {
+func (t *pathWriter) flush() {
 	step := t.wait
 	switch {
-	case step == spot{}:
+	case step == gridPoint{}:
 		return
 	case step.y == 0:
 		t.write('h', step.x)
@@ -90,10 +90,10 @@ func (t *tracer) flush() {
 	default:
 		t.write('l', step.x, step.y)
 	}
-	t.at, t.wait = spot{t.at.x + step.x, t.at.y + step.y}, spot{}
+	t.at, t.wait = gridPoint{t.at.x + step.x, t.at.y + step.y}, gridPoint{}
 }
 
-func (t *tracer) curve(points []spot) {
+func (t *pathWriter) curve(points []gridPoint) {
 	t.flush()
 	var numbers []int
 	for _, p := range points {
@@ -103,9 +103,9 @@ func (t *tracer) curve(points []spot) {
 	t.at = points[len(points)-1]
 }
 
-// arc writes a full circle as two halves: one arc cannot end where it began.
-func (t *tracer) arc(part vg.PathComp, on func(vg.Point) spot, scale float64) {
-	around := func(angle float64) spot {
+// arc writes an arc. It splits a large one in two, because an SVG arc cannot end at its start point.
+func (t *pathWriter) arc(part vg.PathComp, on func(vg.Point) gridPoint, scale float64) {
+	around := func(angle float64) gridPoint {
 		sin, cos := math.Sincos(angle)
 		return on(vg.Point{X: part.Pos.X + part.Radius*vg.Length(cos), Y: part.Pos.Y + part.Radius*vg.Length(sin)})
 	}
@@ -115,7 +115,7 @@ func (t *tracer) arc(part vg.PathComp, on func(vg.Point) spot, scale float64) {
 	if math.Abs(part.Angle) > math.Pi {
 		pieces = 2
 	}
-	sweep := 0 // the canvas counts downwards
+	sweep := 0 // SVG's y axis points down
 	if part.Angle < 0 {
 		sweep = 1
 	}
@@ -127,17 +127,17 @@ func (t *tracer) arc(part vg.PathComp, on func(vg.Point) spot, scale float64) {
 	}
 }
 
-func (t *tracer) close() {
+func (t *pathWriter) close() {
 	if t.start.from(t.at) == t.wait {
-		t.wait = spot{} // closing draws this line
+		t.wait = gridPoint{} // the close command draws this segment
 	}
 	t.flush()
 	t.out.WriteByte('z')
 	t.at, t.command = t.start, 'z'
 }
 
-// write writes a command and its numbers, in tenths, with no more between them than is needed.
-func (t *tracer) write(command byte, numbers ...int) {
+// write writes a command and its arguments, given in tenths, with as few separators as possible.
+func (t *pathWriter) write(command byte, numbers ...int) {
 	repeated := command == t.command && command != 'm' && command != 'M'
 	if !repeated {
 		t.out.WriteByte(command)

@@ -11,10 +11,10 @@ import (
 	"github.com/raftmark/raftmark/reports/plot"
 )
 
-// figureName is that of the files of the figure.
+// figureName is the base name of the chart's files.
 const figureName = "waits"
 
-// figure is all trials.
+// figure returns the chart of all trials.
 func (l *League) figure(name string) plot.Figure {
 	servers := l.servers()
 	o := plot.ServerOptions{
@@ -39,7 +39,7 @@ func (l *League) figure(name string) plot.Figure {
 		}
 		for _, r := range l.under(kind) {
 			row := plot.ServerRow{
-				Server: slices.Index(servers, r.Server), Ms: r.sample(), Endless: len(r.Endless), Lost: r.Lost, Void: !r.holds(),
+				Server: slices.Index(servers, r.Server), Ms: r.sample(), Endless: len(r.Endless), Lost: r.Lost, Void: !r.valid(),
 				Settings: slices.Index(series, r.settings()),
 			}
 			p.Rows = append(p.Rows, row)
@@ -59,7 +59,7 @@ func (l *League) otherTimeouts() (text string) {
 	return text
 }
 
-// document is the page.
+// document builds the page.
 func (l *League) document() page.Document {
 	d := page.Document{
 		Title:  l.Finding(),
@@ -121,8 +121,8 @@ func (l *League) sections() []page.Section {
 	if void := l.void(); len(void) > 0 {
 		sections = append(sections, list("void", "Invalid rows", void))
 	}
-	if odd := l.odd(); len(odd) > 0 {
-		sections = append(sections, list("odd", "Validity warnings", odd))
+	if warnings := l.warnings(); len(warnings) > 0 {
+		sections = append(sections, list("odd", "Validity warnings", warnings))
 	}
 	method := []string{
 		"All nodes and the client are processes on one host. The node counts are the league's choice, and not always what " +
@@ -158,7 +158,7 @@ func (l *League) nodeCounts() string {
 	for _, name := range l.servers() {
 		if p := l.of(name); p.Nodes > 0 {
 			if name == "patroni" && l.method() == 1 {
-				p.Nodes-- // etcd had no node of its own
+				p.Nodes-- // method 1 had no separate etcd node
 			}
 			counts = append(counts, fmt.Sprintf("%s %d", p.Title, p.Nodes))
 		}

@@ -11,13 +11,13 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// firstFile is what the first of [exec.Cmd.ExtraFiles] is in the child.
+// firstFile is the child's descriptor for the first of [exec.Cmd.ExtraFiles].
 const firstFile = 3
 
-// Main is the wire's process: it carries packets and obeys the commands in stdin, until stdin ends.
+// Main runs the wire process. It relays packets and executes the commands from stdin, until stdin is closed.
 func Main(stdin io.Reader, stdout io.Writer) error {
-	// What waits is bounded and used again, so there is next to no garbage, and no collector that takes time from
-	// packets. The limit is for the rest, such as reports.
+	// Packet buffers are bounded and reused, so there is almost no garbage. Disable the collector, which would delay
+	// packets. The memory limit handles the remaining garbage, such as reports.
 	debug.SetGCPercent(-1)
 	debug.SetMemoryLimit(BytesMax + 128<<20)
 	commands, answers := json.NewDecoder(stdin), json.NewEncoder(stdout)
@@ -41,7 +41,7 @@ func Main(stdin io.Reader, stdout io.Writer) error {
 	for err == nil {
 		var c command
 		if err = commands.Decode(&c); err == nil {
-			err = answers.Encode(r.obey(c))
+			err = answers.Encode(r.execute(c))
 		}
 	}
 	if errors.Is(err, io.EOF) {
@@ -59,7 +59,7 @@ func (s start) relay() (*relay, error) {
 	files := make([]int, len(s.Hosts))
 	for i := range files {
 		files[i] = firstFile + i
-		// Whoever handed the file over may have made it wait: see os.File.Fd.
+		// The parent may have put the file in blocking mode; see os.File.Fd.
 		if err := unix.SetNonblock(files[i], true); err != nil {
 			return nil, fmt.Errorf("device of host %d: %w", s.Hosts[i], err)
 		}
@@ -67,8 +67,8 @@ func (s start) relay() (*relay, error) {
 	return newRelay(s.Hosts, files, s.Plan)
 }
 
-// obey does what c says, and returns after it.
-func (r *relay) obey(c command) answer {
+// execute runs a command, and returns when it has taken effect.
+func (r *relay) execute(c command) answer {
 	err := c.validate()
 	var report *Report
 	switch {
@@ -76,7 +76,7 @@ func (r *relay) obey(c command) answer {
 	case c.Set != nil:
 		err = r.do(func() { r.change(*c.Set) })
 	case c.Cut != nil:
-		err = r.do(func() { r.sever(*c.Cut) })
+		err = r.do(func() { r.setCuts(*c.Cut) })
 	case c.Report:
 		report, err = r.report()
 	default:
@@ -88,8 +88,8 @@ func (r *relay) obey(c command) answer {
 	return answer{Report: report}
 }
 
-// report holds packets up only for as long as it takes to copy the counters. Whoever asked makes quantiles of them:
-// what is thrown away here stays in memory for long.
+// report delays packets only while it copies the counters. The parent computes the quantiles, because garbage in this
+// process stays in memory for a long time.
 func (r *relay) report() (*Report, error) {
 	all := &Report{}
 	pairs := make([]PairTraffic, len(r.directions))
@@ -98,7 +98,7 @@ func (r *relay) report() (*Report, error) {
 		for i, d := range r.directions {
 			pairs[i] = PairTraffic{Way: d.way, Traffic: d.traffic}
 		}
-		all.Strange = r.strange
+		all.Strange = r.unroutable
 		late = r.late.Export().Counts
 	})
 	if err != nil {
@@ -110,7 +110,7 @@ func (r *relay) report() (*Report, error) {
 			all.All = all.All.plus(1, p.Traffic)
 		}
 	}
-	all.Lateness.Counts = withoutEnd(late)
+	all.Lateness.Counts = trimZeros(late)
 	var use unix.Rusage
 	if err := unix.Getrusage(unix.RUSAGE_SELF, &use); err != nil {
 		return nil, fmt.Errorf("read the CPU time: %w", err)

@@ -9,13 +9,13 @@ import (
 	"github.com/raftmark/raftmark/reports/stat"
 )
 
-// The axes of the paper's two panels.
+// Axis ranges of the two panels in the paper's Figure 16.
 const (
 	randomnessLowMs, randomnessHighMs = 50, 100_000
 	scaleLowMs, scaleHighMs           = 0, 600
 )
 
-// lines are the lines of a panel; the paper's numbers are marked when marks is set.
+// lines returns the lines of a panel. If marks is set, they include the paper's numbers.
 func (e *simulated) lines(
 	group string, marks bool, label func(*result.ElectionArm) string,
 ) []plot.ElectionLine {
@@ -79,7 +79,7 @@ func (e *simulated) rulesFigure() page.Figure {
 func (e *simulated) frontierFigure() page.Figure {
 	panels := [2]plot.FrontierPanel{{Title: "all elections"}, {Title: "spurious: the leader was running"}}
 	for _, l := range e.steadyLines() {
-		all, needless := plot.FrontierLine{Label: l.label}, plot.FrontierLine{Label: l.label}
+		all, spurious := plot.FrontierLine{Label: l.label}, plot.FrontierLine{Label: l.label}
 		for _, a := range l.arms {
 			crash := e.crashOf(a)
 			outage, ok := e.value(crash, "p50")
@@ -88,9 +88,9 @@ func (e *simulated) frontierFigure() page.Figure {
 				continue
 			}
 			all.Points = append(all.Points, frontierPoint(a, outage, s.elections, s.hours))
-			needless.Points = append(needless.Points, frontierPoint(a, outage, s.needless, s.hours))
+			spurious.Points = append(spurious.Points, frontierPoint(a, outage, s.spurious, s.hours))
 		}
-		panels[0].Lines, panels[1].Lines = append(panels[0].Lines, all), append(panels[1].Lines, needless)
+		panels[0].Lines, panels[1].Lines = append(panels[0].Lines, all), append(panels[1].Lines, spurious)
 	}
 	return page.Figure{
 		Figure: plot.Frontier("frontier", "Failover time against elections without a fault", panels),
@@ -106,7 +106,7 @@ func frontierPoint(a *result.ElectionArm, outage float64, n int, hours float64) 
 	}
 }
 
-// steadyLine is the steady arms of one protocol, by timeout.
+// steadyLine holds the fault-free arms of one protocol variant, by timeout.
 type steadyLine struct {
 	label string
 	arms  []*result.ElectionArm

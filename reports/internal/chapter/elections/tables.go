@@ -90,7 +90,7 @@ func (e *simulated) beyond() table.Cell {
 	return table.Of("> " + show.Milliseconds(e.settings.TrialMaxMs))
 }
 
-// quantileCell is a quantile of an arm, or that it is beyond the end of the trials.
+// quantileCell returns the cell for a quantile, as a lower bound if it exceeds the time limit of a trial.
 func (e *simulated) quantileCell(times stat.Sample, q float64) table.Cell {
 	v, ok := times.Quantile(q)
 	switch {
@@ -132,7 +132,7 @@ func (e *simulated) linesTable(groups ...string) *table.Table {
 	return t
 }
 
-// terms is the mean of how many terms an election took, of the trials that ended with a leader.
+// terms returns the mean number of terms per election, over the trials that elected a leader.
 func (e *simulated) terms(a *result.ElectionArm) table.Cell {
 	sum, n := 0, 0
 	for _, t := range e.trials[a.Name] {
@@ -146,7 +146,7 @@ func (e *simulated) terms(a *result.ElectionArm) table.Cell {
 	return table.Of(table.Significant(float64(sum) / float64(n)))
 }
 
-// commits is the median of the time to the commit of the new leader's no-op.
+// commits returns the median time until the new leader commits its no-op.
 func (e *simulated) commits(a *result.ElectionArm) table.Cell {
 	var values []float64
 	for _, t := range e.trials[a.Name] {
@@ -159,19 +159,19 @@ func (e *simulated) commits(a *result.ElectionArm) table.Cell {
 	return e.quantileCell(stat.Sorted(values), .5)
 }
 
-// steadySums adds up the hours of an arm.
+// steadySums holds the totals over the fault-free hours of an arm.
 type steadySums struct {
-	elections, needless, stands, preVotes int
-	hours                                 float64
-	without                               float64 // seconds
+	elections, spurious, campaigns, preVotes int
+	hours                                    float64
+	without                                  float64 // seconds without a leader
 }
 
 func (e *simulated) sums(arm string) steadySums {
 	var s steadySums
 	for _, h := range e.hours[arm] {
 		s.hours += h.LengthS / 3600
-		s.elections, s.needless = s.elections+h.Elections, s.needless+h.Needless
-		s.stands, s.preVotes = s.stands+h.Stands, s.preVotes+h.PreVotes
+		s.elections, s.spurious = s.elections+h.Elections, s.spurious+h.Needless
+		s.campaigns, s.preVotes = s.campaigns+h.Stands, s.preVotes+h.PreVotes
 		s.without += float64(h.WithoutUs) / 1e6
 	}
 	return s
@@ -193,8 +193,8 @@ func (e *simulated) steadyTable() *table.Table {
 		}
 		per := func(n int) table.Cell { return table.Of(table.Significant(float64(n) / s.hours)) }
 		t.Add(table.Of(timeouts(a)), table.Of(protocolName(a)), e.valueCell(e.crashOf(a), "p50"),
-			table.Of(table.Significant(s.hours)), per(s.elections), poissonCell(s.elections, s.hours), per(s.needless),
-			poissonCell(s.needless, s.hours), per(s.stands), per(s.preVotes),
+			table.Of(table.Significant(s.hours)), per(s.elections), poissonCell(s.elections, s.hours), per(s.spurious),
+			poissonCell(s.spurious, s.hours), per(s.campaigns), per(s.preVotes),
 			table.Ofn("%s s/h", table.Significant(s.without/s.hours)))
 	}
 	return t

@@ -17,18 +17,18 @@ type spectrum struct {
 	seen map[*study.Arm]*armSpectrum
 }
 
-// armSpectrum is that of one arm.
+// armSpectrum holds the latencies of one arm.
 type armSpectrum struct {
-	calm   study.Latencies    // of operations meant to start in a steady phase
-	runs   []*study.Latencies // the same by phase: one per run
-	broken study.Latencies    // of operations in flight between a fault and the end of its trial
-	struck []study.Window
+	faultFree    study.Latencies    // operations scheduled in a steady phase
+	runs         []*study.Latencies // faultFree split by run
+	aroundFault  study.Latencies    // operations in flight between a fault and the end of its trial
+	faultWindows []study.Window
 }
 
 func newSpectrum(s *study.Study) *spectrum {
 	x := &spectrum{Study: s, seen: map[*study.Arm]*armSpectrum{}}
 	for _, a := range s.Arms {
-		x.seen[a] = &armSpectrum{struck: faults.Struck(a)}
+		x.seen[a] = &armSpectrum{faultWindows: faults.Struck(a)}
 	}
 	return x
 }
@@ -36,16 +36,16 @@ func newSpectrum(s *study.Study) *spectrum {
 func (x *spectrum) take(a *study.Arm, op *result.OpRow, response float64) {
 	of := x.seen[a]
 	if i, ok := study.Find(a.Calm, op.IntendedUs); ok {
-		of.calm.Add(op, response)
+		of.faultFree.Add(op, response)
 		of.run(i).Add(op, response)
 	}
-	_, due := study.Find(of.struck, op.IntendedUs)
-	if _, ended := study.Find(of.struck, op.DoneUs); due || ended {
-		of.broken.Add(op, response)
+	_, due := study.Find(of.faultWindows, op.IntendedUs)
+	if _, ended := study.Find(of.faultWindows, op.DoneUs); due || ended {
+		of.aroundFault.Add(op, response)
 	}
 }
 
-// run returns the operations of one steady phase, from 0.
+// run returns the latencies of the i-th steady phase, counting from 0.
 func (x *armSpectrum) run(i int) *study.Latencies {
 	for len(x.runs) <= i {
 		x.runs = append(x.runs, &study.Latencies{})
@@ -53,15 +53,15 @@ func (x *armSpectrum) run(i int) *study.Latencies {
 	return x.runs[i]
 }
 
-// panels prepares the windows for which operations were kept.
+// panels returns a panel for each window that has enough recorded operations.
 func (x *spectrum) panels() []plot.SpectrumPanel {
 	var panels []plot.SpectrumPanel
 	for _, w := range []struct {
 		label string
 		of    func(*armSpectrum) *study.Latencies
 	}{
-		{"Steady state", func(a *armSpectrum) *study.Latencies { return &a.calm }},
-		{"Around a fault", func(a *armSpectrum) *study.Latencies { return &a.broken }},
+		{"Steady state", func(a *armSpectrum) *study.Latencies { return &a.faultFree }},
+		{"Around a fault", func(a *armSpectrum) *study.Latencies { return &a.aroundFault }},
 	} {
 		panel := plot.SpectrumPanel{Label: w.label}
 		for _, a := range x.Arms {
@@ -73,7 +73,7 @@ func (x *spectrum) panels() []plot.SpectrumPanel {
 				Label: a.Label, N: l.Response.Len(), Response: study.Percentiles(&l.Response),
 				Service: study.Percentiles(&l.Service),
 			}
-			if l == &x.seen[a].calm {
+			if l == &x.seen[a].faultFree {
 				arm.Runs = runBand(x.seen[a].runs)
 			}
 			panel.Arms = append(panel.Arms, arm)
@@ -140,7 +140,7 @@ func (x *spectrum) fromIntervals() error {
 		for ns, count := range i.Histogram.ForEachBucket {
 			us := float64(ns) / 1e3
 			if i.Outcome != "ok" {
-				us = math.Inf(1) // the file records it at its deadline
+				us = math.Inf(1) // the file records a failed operation at its deadline
 			}
 			for range count {
 				of.Response.Add(us, 1)
@@ -149,9 +149,9 @@ func (x *spectrum) fromIntervals() error {
 	}
 	for a, all := range counted {
 		kept := x.seen[a]
-		kept.runs, kept.calm.Response = all.runs, stat.Weighted{}
+		kept.runs, kept.faultFree.Response = all.runs, stat.Weighted{}
 		for _, run := range all.runs {
-			kept.calm.Response.Merge(&run.Response)
+			kept.faultFree.Response.Merge(&run.Response)
 		}
 	}
 	return nil

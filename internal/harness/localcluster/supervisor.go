@@ -14,36 +14,35 @@ import (
 	"github.com/raftmark/raftmark/internal/exit"
 )
 
-// headerWithin is how long a request may take to say what it is.
+// headerWithin is the timeout for reading the headers of a request.
 const headerWithin = 2 * time.Second
 
-// keeper is the process that looks after a local cluster, as [Add] and [Remove] see it: an HTTP port on the loopback
-// network, whose address is in the state file.
-type keeper struct {
+// supervisor serves the requests of [Add] and [Remove] over HTTP on loopback. Its address is in the state file.
+type supervisor struct {
 	cluster *cluster.Cluster
 	dir     string
 
 	mu      sync.Mutex
 	state   State
 	closed  bool
-	serving sync.WaitGroup // the requests under way; Add with mu, and not when closed
+	serving sync.WaitGroup // requests in progress; call Add only with mu held and closed false
 }
 
-// Keep has other processes add and remove nodes of a cluster that this one looks after, and writes the state file. stop
-// cuts off what is under way, and waits for its end: the state file is not written after it.
+// Keep writes the state file of c, and serves other processes' requests to add and remove nodes. stop cancels the
+// requests in progress and waits for them, so the state file is not written after it returns.
 func Keep(c *cluster.Cluster, dir string, state State) (stop func(), err error) {
 	_, stop, err = keep(c, dir, state)
 	return stop, err
 }
 
-// keep is Keep, and returns who does it.
-func keep(c *cluster.Cluster, dir string, state State) (k *keeper, stop func(), err error) {
+// keep is like Keep, but also returns the supervisor.
+func keep(c *cluster.Cluster, dir string, state State) (k *supervisor, stop func(), err error) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return nil, nil, fmt.Errorf("open the supervisor's port: %w", err)
 	}
 	state.Keeper = l.Addr().String()
-	k = &keeper{cluster: c, dir: dir, state: state}
+	k = &supervisor{cluster: c, dir: dir, state: state}
 	mux := http.NewServeMux()
 	mux.HandleFunc("POST /add", k.serve(k.add))
 	mux.HandleFunc("POST /remove", k.serve(k.remove))
@@ -52,7 +51,7 @@ func keep(c *cluster.Cluster, dir string, state State) (k *keeper, stop func(), 
 		Handler: mux, ReadHeaderTimeout: headerWithin, MaxHeaderBytes: 4 << 10,
 		BaseContext: func(net.Listener) context.Context { return ctx },
 	}
-	k.serving.Go(func() { _ = s.Serve(l) }) // it ends with Close
+	k.serving.Go(func() { _ = s.Serve(l) }) // returns at Close
 	stop = func() {
 		k.close()
 		cancel()
@@ -66,14 +65,14 @@ func keep(c *cluster.Cluster, dir string, state State) (k *keeper, stop func(), 
 	return k, stop, nil
 }
 
-func (k *keeper) close() {
+func (k *supervisor) close() {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	k.closed = true
 }
 
-// begin notes a request, unless the keeper is closed.
-func (k *keeper) begin() bool {
+// begin registers a request. It returns false if the supervisor is closed.
+func (k *supervisor) begin() bool {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if !k.closed {
@@ -82,9 +81,9 @@ func (k *keeper) begin() bool {
 	return !k.closed
 }
 
-// serve answers a request with what do returns. Only what says that it is JSON is read: a page in a browser cannot send
-// that to another origin without asking.
-func (k *keeper) serve(do func(context.Context, Node) (Node, error)) http.HandlerFunc {
+// serve returns a handler that replies with the result of do. It requires the JSON content type, because a web page
+// cannot send that to another origin without a CORS preflight.
+func (k *supervisor) serve(do func(context.Context, Node) (Node, error)) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		if kind, _, err := mime.ParseMediaType(r.Header.Get("Content-Type")); err != nil || kind != "application/json" {
 			http.Error(w, "content type: want application/json", http.StatusUnsupportedMediaType)
@@ -108,11 +107,11 @@ func (k *keeper) serve(do func(context.Context, Node) (Node, error)) http.Handle
 			http.Error(w, exit.OneLine(err).Error(), http.StatusConflict)
 			return
 		}
-		_ = json.NewEncoder(w).Encode(answer) // who asked is gone
+		_ = json.NewEncoder(w).Encode(answer) // fails only if the client has disconnected
 	}
 }
 
-func (k *keeper) add(ctx context.Context, _ Node) (Node, error) {
+func (k *supervisor) add(ctx context.Context, _ Node) (Node, error) {
 	n, err := k.cluster.AddNode(ctx)
 	if err != nil {
 		return Node{}, err
@@ -120,12 +119,12 @@ func (k *keeper) add(ctx context.Context, _ Node) (Node, error) {
 	return Node{ID: n.ID(), Client: n.ClientAddr(), Admin: n.AdminAddr(), Dir: n.Dir()}, nil
 }
 
-func (k *keeper) remove(ctx context.Context, asked Node) (Node, error) {
+func (k *supervisor) remove(ctx context.Context, asked Node) (Node, error) {
 	return asked, k.cluster.RemoveNode(ctx, asked.ID)
 }
 
-// refresh writes the state file again.
-func (k *keeper) refresh() error {
+// refresh rewrites the state file.
+func (k *supervisor) refresh() error {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	k.state.Nodes = nodesOf(k.cluster)

@@ -10,38 +10,38 @@ import (
 	"time"
 )
 
-// wordEvery is how often the owner's command is asked at most: it takes time from the clients.
-const wordEvery = 200 * time.Millisecond
+// leaderOfEvery is the minimum interval between runs of the --leader-of command, which competes with the clients.
+const leaderOfEvery = 200 * time.Millisecond
 
-// word is what the owner's command said, and when.
-type word struct {
+// leaderReply is a cached result of the --leader-of command.
+type leaderReply struct {
 	leader uint64
 	err    error
 	at     time.Duration
 }
 
-// askOwner returns who leads by the owner's command; 0 is nobody.
-func (s *Servers) askOwner(ctx context.Context) (uint64, error) {
+// askLeaderOf returns the leader according to the --leader-of command, or 0 if there is none.
+func (s *Servers) askLeaderOf(ctx context.Context) (uint64, error) {
 	s.mu.Lock()
-	last := s.word
+	last := s.leaderReply
 	s.mu.Unlock()
-	if last.at != 0 && s.clock.Now()-last.at < wordEvery {
+	if last.at != 0 && s.clock.Now()-last.at < leaderOfEvery {
 		return last.leader, last.err
 	}
 	said, err := runCommand(ctx, s.redactor, s.opts.LeaderOf, nil)
-	now := word{err: err}
+	now := leaderReply{err: err}
 	if err == nil {
 		now.leader, now.err = s.opts.named(ctx, said)
 	}
 	now.at = s.clock.Now()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.word = now
+	s.leaderReply = now
 	return now.leader, now.err
 }
 
-// named returns the node that the output of the owner's command names: by an address, by a host and a port, as Redis
-// Sentinel does, or by its number.
+// named parses the output of the --leader-of command: an address, a host and a port as Redis Sentinel prints them, or a
+// node number.
 func (o Options) named(ctx context.Context, said string) (uint64, error) {
 	fields := strings.Fields(said)
 	address := said
@@ -70,7 +70,7 @@ func (o Options) named(ctx context.Context, said string) (uint64, error) {
 		o.Redactor().Command(said), strings.Join(o.Targets, ", "))
 }
 
-// resolved returns an address with each of the numbers that its host has; nothing when it has none.
+// resolved returns IP:port for each IP address of the address's host, or nil if the lookup fails.
 func resolved(ctx context.Context, address string) (all []string) {
 	host, port, err := net.SplitHostPort(address)
 	if err != nil {

@@ -13,12 +13,14 @@ import (
 	"github.com/raftmark/raftmark/storage/storagetest"
 )
 
-// Log returns raft logs as a subject; a life has so many steps. With waits an append is acknowledged when its wait
-// returns; without them only what Compact made durable is.
+// Log returns a Subject for a raft log, whose workload has the given number of steps. If waits is true, an append is
+// acknowledged when its wait returns. Otherwise only Compact acknowledges data.
 func Log(open func(fs vfs.FS) (storagetest.Log, error), steps int, waits bool) *Subject[LogState] {
 	return &Subject[LogState]{
 		Live: func(fs vfs.FS, ledger *Ledger[LogState], rng *rand.Rand) error {
-			life := &logLife{open: func() (storagetest.Log, error) { return open(fs) }, ledger: ledger, rng: rng, waits: waits}
+			life := &logWorkload{
+				open: func() (storagetest.Log, error) { return open(fs) }, ledger: ledger, rng: rng, waits: waits,
+			}
 			return life.live(steps)
 		},
 		Check: func(fs vfs.FS, possible []LogState) error { return checkLog(open, fs, possible) },
@@ -36,7 +38,7 @@ func loadLog(open func() (storagetest.Log, error), possible []LogState) (storage
 		_ = log.Close()
 		return nil, LogState{}, fmt.Errorf("load: %w", err)
 	}
-	// From the end: a step that changed nothing has the state of the one before.
+	// Search backward, because a step without effect has the same state as its predecessor.
 	for _, s := range slices.Backward(possible) {
 		if s.Is(got) {
 			if err := sameEntries(s, log); err != nil {
@@ -51,7 +53,7 @@ func loadLog(open func() (storagetest.Log, error), possible []LogState) (storage
 		got, possible[0], len(possible)-1, possible[len(possible)-1])
 }
 
-// checkLog opens a log after a crash, finds a possible state in it, and that it goes on from there.
+// checkLog opens a log after a crash, and checks that it is in a possible state and accepts appends.
 func checkLog(open func(vfs.FS) (storagetest.Log, error), fs vfs.FS, possible []LogState) error {
 	log, s, err := loadLog(func() (storagetest.Log, error) { return open(fs) }, possible)
 	if err != nil {
@@ -65,13 +67,13 @@ func checkLog(open func(vfs.FS) (storagetest.Log, error), fs vfs.FS, possible []
 	return cmp.Or(err, log.Close())
 }
 
-// MemoryLog crashes a log that is its own disk after each of so many steps of a life with chance seed. Crash returns
-// what a power loss would leave of the log.
+// MemoryLog runs the workload for seed on an in-memory log, and crashes it after each step. crash returns the log as it
+// would be after a power loss.
 func MemoryLog[L storagetest.Log](
 	sw *Sweep, seed uint64, steps int, log L, crash func(log L, percent int, seed uint64) L,
 ) error {
 	ledger := NewLedger(LogState{})
-	life := &logLife{ledger: ledger, rng: rand.New(rand.NewPCG(seed, 1)), waits: true}
+	life := &logWorkload{ledger: ledger, rng: rand.New(rand.NewPCG(seed, 1)), waits: true}
 	life.open = func() (storagetest.Log, error) {
 		log = crash(log, 100, 0)
 		return log, nil
@@ -92,27 +94,27 @@ func MemoryLog[L storagetest.Log](
 	return life.live(steps)
 }
 
-// logLife is one life of a log.
-type logLife struct {
+// logWorkload runs random operations on a log.
+type logWorkload struct {
 	open   func() (storagetest.Log, error)
 	ledger *Ledger[LogState]
 	rng    *rand.Rand
 	waits  bool
 
-	stepped func() error // called after each step, unless it is nil
+	stepped func() error // called after each step, if not nil
 
 	log     storagetest.Log
 	state   LogState
 	pending []pendingAppend
 }
 
-// pendingAppend was not waited for yet.
+// pendingAppend is an append whose wait has not been called.
 type pendingAppend struct {
 	number int
 	wait   func() error
 }
 
-func (l *logLife) live(steps int) error {
+func (l *logWorkload) live(steps int) error {
 	if err := l.start(); err != nil {
 		return err
 	}
@@ -131,7 +133,7 @@ func (l *logLife) live(steps int) error {
 	return nil
 }
 
-func (l *logLife) start() error {
+func (l *logWorkload) start() error {
 	log, state, err := loadLog(l.open, l.ledger.Possible())
 	if err != nil {
 		return err
@@ -142,7 +144,7 @@ func (l *logLife) start() error {
 }
 
 // stop waits for all appends and closes the log.
-func (l *logLife) stop() error {
+func (l *logWorkload) stop() error {
 	if err := l.settle(0); err != nil {
 		return err
 	}
@@ -151,18 +153,18 @@ func (l *logLife) stop() error {
 	return err
 }
 
-// stopped sees that a log that failed acknowledges nothing more, closes it, and returns err, why it failed.
-func (l *logLife) stopped(err error) error {
+// stopped checks that a log that failed with err acknowledges nothing more. It closes the log and returns err.
+func (l *logWorkload) stopped(err error) error {
 	if l.log == nil {
 		return err
 	}
-	defer func() { _ = l.log.Close() }() // may tell of it again
+	defer func() { _ = l.log.Close() }() // may report the failure again
 	if Violated(err) {
 		return err
 	}
 	for _, p := range l.pending {
 		if p.wait() == nil {
-			l.ledger.Done(p.number) // it may have been synced before
+			l.ledger.Done(p.number) // it may have been synced before the failure
 		}
 	}
 	for range 2 {
@@ -182,8 +184,8 @@ func (l *logLife) stopped(err error) error {
 	return err
 }
 
-// settle waits until at most so many appends are pending.
-func (l *logLife) settle(pending int) error {
+// settle waits until at most pending appends are outstanding.
+func (l *logWorkload) settle(pending int) error {
 	for len(l.pending) > pending {
 		p := l.pending[0]
 		l.pending = l.pending[1:]
@@ -197,7 +199,7 @@ func (l *logLife) settle(pending int) error {
 	return nil
 }
 
-func (l *logLife) step() error {
+func (l *logWorkload) step() error {
 	if l.rng.IntN(3) == 0 {
 		if err := l.settle(l.rng.IntN(6)); err != nil {
 			return err
@@ -221,8 +223,8 @@ func (l *logLife) step() error {
 	}
 }
 
-// append appends one or two spans, at the end or, with cut, in the place of what is not committed.
-func (l *logLife) append(cut bool) error {
+// append appends one or two spans. If cut is set, they may replace uncommitted entries.
+func (l *logWorkload) append(cut bool) error {
 	s, term := l.state, max(l.state.HardState.Term, l.state.Last().Term)
 	if cut || term == 0 {
 		term++
@@ -246,14 +248,14 @@ func (l *logLife) append(cut bool) error {
 	return l.write(hs, spans)
 }
 
-// vote appends a hard state alone.
-func (l *logLife) vote() error {
+// vote appends only a hard state.
+func (l *logWorkload) vote() error {
 	hs := l.state.HardState
 	hs.Term, hs.Vote = hs.Term+1, raft.NodeID(1+l.rng.IntN(3))
 	return l.write(&hs, nil)
 }
 
-func (l *logLife) write(hs *raft.HardState, spans []raft.Span) error {
+func (l *logWorkload) write(hs *raft.HardState, spans []raft.Span) error {
 	next := l.state.Append(hs, spans)
 	number := l.ledger.Begin(next)
 	wait, err := l.log.Append(hs, spans)
@@ -265,8 +267,8 @@ func (l *logLife) write(hs *raft.HardState, spans []raft.Span) error {
 	return nil
 }
 
-// compact compacts to an entry of the log, or takes a snapshot in the place of all of it.
-func (l *logLife) compact() error {
+// compact compacts up to an entry of the log, or replaces the whole log with a snapshot.
+func (l *logWorkload) compact() error {
 	s := l.state
 	first, last := s.First().Index, s.Last().Index
 	var upto raft.Snapshot
@@ -274,7 +276,7 @@ func (l *logLife) compact() error {
 	case n > 0 && first < last:
 		index := first + 1 + raft.Index(l.rng.IntN(int(last-first)))
 		upto = logmodel.SnapshotOf(raft.EntryID{Term: s.Term(index), Index: index})
-	case max(first, s.HardState.Commit) < last: // an entry of another term stands there
+	case max(first, s.HardState.Commit) < last: // conflict with the term of the last entry
 		upto = logmodel.SnapshotOf(raft.EntryID{Term: s.Last().Term + 1, Index: last})
 	default:
 		upto = logmodel.SnapshotOf(raft.EntryID{Term: s.Last().Term + 1, Index: last + 1 + raft.Index(l.rng.IntN(4))})
@@ -289,8 +291,8 @@ func (l *logLife) compact() error {
 	return nil
 }
 
-// again closes the log and opens it again.
-func (l *logLife) again() error {
+// again closes and reopens the log.
+func (l *logWorkload) again() error {
 	if err := l.stop(); err != nil {
 		return err
 	}

@@ -22,22 +22,22 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/product"
 )
 
-// Main is the keeper's process: it reads orders until in ends, and ends all processes of its node then.
+// Main runs the supervisor process. It serves requests until in is closed, and then kills all processes of its node.
 func Main(in io.Reader, out io.Writer) error {
-	// No signal may end the supervisor before its servers. SIGPIPE would, if the parent dies during an order. The signals
-	// are caught instead of ignored, because servers would inherit ignored ones.
+	// No signal may terminate the supervisor before its servers. SIGPIPE would, if the parent dies during a request. The
+	// signals are caught instead of ignored, because servers would inherit ignored ones.
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGPIPE)
 	if err := unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0); err != nil {
 		return fmt.Errorf("become a child subreaper: %w", err)
 	}
-	k := &keeper{ended: make(chan struct{}, 1), names: map[int]string{}}
+	k := &supervisor{ended: make(chan struct{}, 1), names: map[int]string{}}
 	children := make(chan os.Signal, 1)
 	signal.Notify(children, syscall.SIGCHLD)
 	go k.reap(children)
-	orders, answers := json.NewDecoder(in), json.NewEncoder(out)
+	requests, answers := json.NewDecoder(in), json.NewEncoder(out)
 	for {
-		var o order
-		if err := orders.Decode(&o); err != nil {
+		var o request
+		if err := requests.Decode(&o); err != nil {
 			killErr := k.kill()
 			if errors.Is(err, io.EOF) {
 				err = nil
@@ -54,17 +54,17 @@ func Main(in io.Reader, out io.Writer) error {
 	}
 }
 
-// keeper has the processes of a node. Orders come one by one.
-type keeper struct {
-	ended chan struct{} // has something when a process ended since the last look
+// supervisor owns the processes of a node. It handles one request at a time.
+type supervisor struct {
+	ended chan struct{} // signaled when a process exits
 
 	mu    sync.Mutex
-	names map[int]string // of the running commands, by pid
+	names map[int]string // names of the running commands, by PID
 	exits []string
-	pids  []int // of the commands, in the order of their start; those that ended are gone
+	pids  []int // PIDs of the running commands, in start order
 }
 
-func (k *keeper) do(o order) (a answer, err error) {
+func (k *supervisor) do(o request) (a answer, err error) {
 	switch {
 	case o.Start != nil:
 		err = k.start(*o.Start)
@@ -92,8 +92,8 @@ func (k *keeper) do(o order) (a answer, err error) {
 	return a, err
 }
 
-// reap takes what ended processes have left, also that of those that were inherited.
-func (k *keeper) reap(children <-chan os.Signal) {
+// reap waits for exited children, including orphans that the supervisor has adopted.
+func (k *supervisor) reap(children <-chan os.Signal) {
 	for range children {
 		for {
 			var status unix.WaitStatus
@@ -123,18 +123,18 @@ func ending(status unix.WaitStatus) string {
 	return fmt.Sprintf("exited with status %d", status.ExitStatus())
 }
 
-func (k *keeper) commands() []int {
+func (k *supervisor) commands() []int {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	return slices.Clone(k.pids)
 }
 
-func (k *keeper) start(o Options) error {
+func (k *supervisor) start(o Options) error {
 	log, err := os.OpenFile(o.Log, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o644)
 	if err != nil {
 		return err
 	}
-	defer func() { _ = log.Close() }() // the processes have their own
+	defer func() { _ = log.Close() }() // the children have their own copies
 	nothing, err := os.Open(os.DevNull)
 	if err != nil {
 		return err
@@ -148,7 +148,7 @@ func (k *keeper) start(o Options) error {
 	return nil
 }
 
-func (k *keeper) startOne(c product.Command, o Options, files []*os.File) error {
+func (k *supervisor) startOne(c product.Command, o Options, files []*os.File) error {
 	path, err := exec.LookPath(c.Program)
 	if err != nil {
 		return err
@@ -170,7 +170,7 @@ func (k *keeper) startOne(c product.Command, o Options, files []*os.File) error 
 		}
 		attributes.Sys.Credential = owner
 	}
-	k.mu.Lock() // before it can be reaped
+	k.mu.Lock() // record the PID before reap can process its exit
 	defer k.mu.Unlock()
 	process, err := os.StartProcess(path, append([]string{c.Program}, c.Args...), attributes)
 	if err != nil {
@@ -196,16 +196,16 @@ func credentialOf(name string) (*syscall.Credential, error) {
 	return &syscall.Credential{Uid: uint32(uid), Gid: uint32(gid)}, err
 }
 
-// Bounds of what processes take to follow a signal that they cannot refuse.
+// The timeout and polling interval for processes to react to SIGKILL or SIGSTOP.
 const (
-	followWithin = 10 * time.Second
-	lookEvery    = time.Millisecond
+	signalTimeout = 10 * time.Second
+	pollEvery     = time.Millisecond
 )
 
-// kill ends all processes. The groups of the commands come first, for they are known; the rest has to be looked for.
-func (k *keeper) kill() error {
+// kill kills all processes: first the known process groups of the commands, and then any other descendants.
+func (k *supervisor) kill() error {
 	for _, pid := range k.commands() {
-		_ = syscall.Kill(-pid, syscall.SIGKILL) // which may be gone
+		_ = syscall.Kill(-pid, syscall.SIGKILL) // the group may no longer exist
 	}
 	return until("end", func() (bool, error) {
 		left, err := descendants()
@@ -216,7 +216,7 @@ func (k *keeper) kill() error {
 	})
 }
 
-func (k *keeper) stop(within time.Duration) error {
+func (k *supervisor) stop(within time.Duration) error {
 	deadline := time.After(within)
 	pids := k.commands()
 	slices.Reverse(pids)
@@ -230,11 +230,11 @@ func (k *keeper) stop(within time.Duration) error {
 			}
 		}
 	}
-	return k.kill() // what they left behind
+	return k.kill() // kill any remaining descendants
 }
 
-// pause stops all processes, and looks again until no new one was started meanwhile.
-func (k *keeper) pause() error {
+// pause sends SIGSTOP to all processes, and repeats until any newly started ones are stopped too.
+func (k *supervisor) pause() error {
 	return until("stand still", func() (bool, error) {
 		if err := signalAll(syscall.SIGSTOP); err != nil {
 			return false, err
@@ -244,18 +244,18 @@ func (k *keeper) pause() error {
 }
 
 func until(what string, done func() (bool, error)) error {
-	for began := time.Now(); time.Since(began) < followWithin; time.Sleep(lookEvery) {
+	for began := time.Now(); time.Since(began) < signalTimeout; time.Sleep(pollEvery) {
 		if ok, err := done(); ok || err != nil {
 			return err
 		}
 	}
-	return fmt.Errorf("processes did not %s within %v", what, followWithin)
+	return fmt.Errorf("processes did not %s within %v", what, signalTimeout)
 }
 
 func signalAll(s syscall.Signal) error {
 	all, err := descendants()
 	for _, p := range all {
-		_ = syscall.Kill(p.pid, s) // which may be gone
+		_ = syscall.Kill(p.pid, s) // the process may have exited
 	}
 	return err
 }
