@@ -122,7 +122,7 @@ func (l *sourceCache) file(file string) (checked, error) {
 	var faults []error
 	at := 0
 	for _, claim := range doc.claims {
-		from := sources
+		from, err := sources, error(nil)
 		if claim.external {
 			from, err = l.external(filepath.Dir(file), &claim)
 		}
