@@ -261,7 +261,7 @@ type RaftLimits struct {
 	// AwaitLeaderSync makes a leader wait for its own fsync before it replies, even if a majority has the entry without
 	// it. A slow leader disk then delays every write. A program's own state machine always waits. Default: false.
 	AwaitLeaderSync bool `yaml:"await_leader_sync,omitempty" json:"await_leader_sync,omitempty"`
-	// HoldMax makes new requests wait for the round under way while at least 16 are in flight and a round takes less
+	// HoldMax makes new requests wait for the round in progress while at least 16 are in flight and a round takes less
 	// than this. Batches become larger, which saves CPU time and adds up to one round of latency. A negative value
 	// disables it. Default: off, or 4ms in raftmark node if the loopback peers are at least as many as the CPUs and
 	// GOMAXPROCS is not set.

@@ -87,7 +87,7 @@
 //  4. The log never starts after the state machine's durable index, except in the middle of an installation. It
 //     never ends before that index either: with Core.ApplyUnsynced, a [WriteBackMachine] waits for the log.
 //  5. Every queue is bounded: proposals, messages and a leader's writes by the queue limits, a follower's writes by the
-//     leader's window, applies by Core.ApplyBytesMax, and reads by ReadsMax. There is one fetch and one chunk read per
+//     leader's window, applies by Core.ApplyBytesMax, and reads by ReadsMax. Fetches and chunk reads are bounded per
 //     follower, SnapshotInflightBytes plus one chunk to store, one compaction, and one snapshot each created, incoming
 //     and received.
 //

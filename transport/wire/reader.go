@@ -13,7 +13,7 @@ const (
 	chunkBytesBusy = 64 << 10  // a busy connection's chunk grows to this, even if nothing is retained
 	chunkBytesMax  = 256 << 10 // maximum chunk size without large frames
 	readBytesMin   = 2 << 10   // minimum space for a read, except to complete a frame
-	claimBytesMax  = 48 << 10  // of a frame are made room for although they may never arrive
+	claimBytesMax  = 48 << 10  // maximum allocated for bytes that a header claims but that may never arrive
 	largeFades     = 16        // Reader.large decays by 1/largeFades per frame
 
 	// A chunk fits framesPerChunk large frames, unless they exceed largeBytesMax. This amortizes the space wasted at the
