@@ -39,14 +39,14 @@ type kind interface {
 
 // kindOf returns the kind of the experiment's scenario.
 func kindOf(e *experiment.Experiment, systems []core.Candidate) kind {
-	switch s := e.Scenario; {
-	case s.Exchange != nil:
+	switch scenario.KindOf(e.Scenario).Section {
+	case scenario.SectionExchange:
 		return transports.New(e)
-	case s.Closed != nil:
+	case scenario.SectionClosed:
 		return core.New(e, systems)
-	case s.Saturation != nil:
+	case scenario.SectionSaturation:
 		return saturation.New(e)
-	case s.Course != nil:
+	case scenario.SectionCourse:
 		return course.New(e)
 	default:
 		return trials.New(e)
@@ -179,7 +179,7 @@ func begin(opts Options, on *hosts.Hosts, known []result.Host) (*bench, error) {
 		Version: build.Version, Commit: build.Commit, Dirty: build.Dirty, Labels: opts.Labels,
 		Environment: machine.Environment(opts.Dir, s.Placement), Durability: map[string]result.Durability{}, Hosts: known,
 	}
-	if scenario.Processes(s) && s.Exchange == nil {
+	if scenario.NodeProcesses(s) {
 		b.manifest.Environment.TimerSlackUs = cluster.TimerSlack().Microseconds()
 	}
 	for _, arm := range arms {

@@ -125,8 +125,7 @@ func (b *bench) stopped(interrupted bool, failed error) (findings []result.Findi
 
 // disturbances returns the warnings and notes about the hosts, which report them as lines of text.
 func (b *bench) disturbances() (findings []result.Finding) {
-	lines, shared := b.changes.Warnings(), scenario.Processes(b.Scenario) && b.Hosts == nil
-	shared = shared || b.Scenario.Placement == PlacementTestbed
+	lines, shared := b.changes.Warnings(), scenario.PlacementOf(b.Scenario).Local
 	for _, h := range b.manifest.Hosts {
 		clients := b.manifest.Hosts[len(b.manifest.Hosts)-1]
 		same := h.Name == clients.Name || h.Machine != "" && h.Machine == clients.Machine

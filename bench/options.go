@@ -110,7 +110,7 @@ func (o Options) Validate() error {
 	if o.Dir == "" {
 		faults = append(faults, &scenario.FieldError{Field: "Dir", Value: `""`, Bound: "the result directory"})
 	}
-	if s := o.Scenario; o.Profile && (!scenario.Processes(s) || s.Exchange != nil || o.LoadHost != "") {
+	if o.Profile && (!scenario.NodeProcesses(o.Scenario) || o.LoadHost != "") {
 		faults = append(faults, errors.New("--pprof: needs raftmark node processes under a client load from this host"))
 	}
 	err := errors.Join(append(faults, o.validateHosts(), o.validateService(), o.Scenario.Validate(o.others()...))...)

@@ -126,14 +126,11 @@ func (s *Scenario) Set(key, text string) error {
 	if key == axisRTT {
 		key = sameKey(key)
 	}
-	if value, ok := strings.CutPrefix(key, "link."); ok && s.emulated() {
+	if value, ok := strings.CutPrefix(key, "link."); ok && PlacementOf(*s).lab {
 		s.Link.markExplicit(map[string]any{value: text})
 	}
-	if key == "payload" && s.Closed != nil {
-		s.Closed.Payload, s.Closed.Payloads = s.Load.Payload, nil
-	}
-	if key == "payload" && s.Exchange != nil {
-		s.Exchange.Sizes = []Size{s.Load.Payload}
+	if kind := KindOf(*s); key == "payload" && kind.payloadKey != "" {
+		kind.copyPayload(s)
 	}
 	return nil
 }

@@ -97,7 +97,7 @@ func controlRTT(arms []Arm) error {
 // earlier releases ran such searches with link.delay.
 func (s Scenario) checkObjective() error {
 	trip := Duration(s.profiled().majorityTrip())
-	if !s.emulated() && s.Nodes > 1 {
+	if !PlacementOf(s).lab && s.Nodes > 1 {
 		trip = 2 * s.Link.Delay
 	}
 	if s.Saturation == nil || s.Saturation.SLOP99 > trip || s.Load.ReadShare >= 0.99 { // lease reads are local

@@ -29,8 +29,7 @@ func (s Scenario) processConfig() (server.Config, error) {
 	c.Heartbeat, c.TickInterval = time.Duration(s.Heartbeat), time.Duration(s.Tick)
 	c.ElectionMin, c.ElectionMax = time.Duration(s.Election.Min), time.Duration(s.Election.Max)
 	c.DiskStallMax, c.EnableFaults = server.StallLimit(s.DiskStallMax), NeedsFaultPorts(s)
-	// Only the clients can reach a lab. On remote hosts, the client port must be open to them.
-	c.Insecure = s.Placement == PlacementNetns || s.Placement == PlacementRemote
+	c.Insecure = PlacementOf(s).exposed
 	var errs []error
 	for _, key := range slices.Sorted(maps.Keys(s.Node)) {
 		errs = append(errs, settings.Set(&c, key, s.Node[key], true))
@@ -43,7 +42,7 @@ func (s Scenario) nodeConfig() server.Config {
 	c := TransportConfig(s)
 	c.LogStorage, c.Machine, c.Sync, c.Raft = s.Log, s.Machine, storage.Sync(s.Sync), s.Raft
 	c.TraceOneIn, c.DiskFaults = s.traceOneIn(), s.diskRules()
-	if s.Placement != PlacementNetns { // in a lab, the network emulator applies the link
+	if !PlacementOf(s).lab {
 		c.LinkFaults = s.Link.rules()
 	}
 	return c
@@ -76,8 +75,7 @@ func (s Scenario) validateNode(f *fieldErrors) {
 	if len(s.Node) == 0 {
 		return
 	}
-	f.need(Processes(s) && s.Exchange == nil, "node", "set",
-		"left out unless each node runs in its own process")
+	f.need(NodeProcesses(s), "node", "set", "left out unless each node runs in its own process")
 	_, err := s.processConfig()
 	if err == nil {
 		err = ClusterOptions(s, "data", "raftmark").WithDefaults().Validate()
@@ -105,7 +103,7 @@ func NeedsFaultPorts(s Scenario) bool {
 	if s.Placement == PlacementTestbed {
 		return false
 	}
-	return !s.Link.IsZero() && s.Placement != PlacementNetns || s.SyncDelay > 0 ||
+	return !s.Link.IsZero() && !PlacementOf(s).lab || s.SyncDelay > 0 ||
 		slices.ContainsFunc(s.Faults, func(p FaultPlan) bool { return fault.Of(p.Kind).FaultPorts })
 }
 
@@ -145,7 +143,7 @@ func (s Scenario) validateSyncDelay(f *fieldErrors) {
 	f.need(d >= 0 && d <= s.Election.Min/4, "sync_delay", d, "0s to a quarter of election.min (%s)", s.Election.Min/4)
 	f.need(d == 0 || s.Log != "mem" && s.Sync != string(storage.SyncNone), "sync_delay", d,
 		"left out with log mem or sync none: the log is never fsynced")
-	f.need(d == 0 || s.System == SystemRaftmark && s.Exchange == nil, "sync_delay", d,
+	f.need(d == 0 || s.System == SystemRaftmark && KindOf(s).replicates, "sync_delay", d,
 		"left out with an exchange or a system other than raftmark: only raftmark's log can be slowed")
 	for _, plan := range s.Faults { // healing a disk fault would also remove the sync delay
 		disk := fault.Of(plan.Kind).Disk || plan.Kind == fault.Chaos // chaos includes disk faults
@@ -156,7 +154,7 @@ func (s Scenario) validateSyncDelay(f *fieldErrors) {
 // DurabilityOf returns the durability class of the scenario's acknowledged writes (rule R20).
 func DurabilityOf(s Scenario) result.Durability {
 	switch {
-	case s.Exchange != nil, Foreign(s):
+	case !KindOf(s).replicates, Foreign(s):
 		return "" // nothing is written, or the durability is unknown
 	case s.Log == server.StorageMem:
 		return result.DurabilityMem

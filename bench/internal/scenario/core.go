@@ -6,6 +6,34 @@ import (
 	"time"
 )
 
+func closedKind() Kind {
+	return Kind{
+		Section: SectionClosed, replicates: true,
+		selected: func(s Scenario) bool { return s.Closed != nil },
+		defaults: func(s *Scenario) { s.Closed = new(DefaultClosed()) },
+		validate: Scenario.validateClosed, planned: Scenario.plannedClosed, ignores: Scenario.closedIgnores,
+
+		payloadKey:   "closed.payload",
+		copyPayload:  func(s *Scenario) { s.Closed.Payload, s.Closed.Payloads = s.Load.Payload, nil },
+		noSystemFile: "it calls the Raft library in one process; use saturation",
+	}
+}
+
+func (s Scenario) closedIgnores() []effectRule {
+	return []effectRule{
+		{s.System != SystemRaftmark, "it is a setting of raftmark, and the system is " + s.System, clusterKeys + "transport"},
+		{s.System == SystemFloor, "the system is the baseline (floor), which has no elections", electionKeys},
+		{s.Open == nil && s.Stops == nil, "the scenario is a closed loop in one process",
+			"load.rate>closed.proposers load.max_inflight>closed.proposers"},
+		{true, "the scenario is a closed loop in one process, without a client port",
+			"load.rate>open.rates load.payload>closed.payload warmup>closed.warmup steady>closed.duration " +
+				"load.schedule load.steps load.ramp_to load.spacing load.keys load.key_dist load.read_share load.timeout"},
+		noLagTolerance(),
+		{true, "the scenario is a closed loop in one process, without disk faults or fault trials",
+			"trial.settle>stops.settle trial disk_stall_max"},
+	}
+}
+
 // Closed configures a closed loop: each proposer submits its next command when the previous one has been applied.
 type Closed struct {
 	Proposers []int    `yaml:"proposers"`
@@ -74,14 +102,17 @@ func SizesOf(c *Closed) []Size {
 	return sizes
 }
 
-func (s Scenario) validateClosed(f *fieldErrors) {
+// validateWithoutClosed refuses the settings that need a closed section, if there is none.
+func (s Scenario) validateWithoutClosed(f *fieldErrors) {
 	if s.Closed == nil {
 		f.need(s.Open == nil, "open", "set", "left out without a closed section")
 		f.need(s.Stops == nil, "stops", "set", "left out without a closed section")
 		f.need(s.Placement != PlacementInproc, "placement", quoted(s.Placement),
 			"%s, or the scenario must have a closed section", PlacementProcess)
-		return
 	}
+}
+
+func (s Scenario) validateClosed(f *fieldErrors) {
 	c := s.Closed
 	f.need(s.Placement == PlacementInproc, "placement", quoted(s.Placement),
 		"%s with a closed section", PlacementInproc)
@@ -125,11 +156,14 @@ func (s Scenario) validateOpen(f *fieldErrors) {
 	}
 }
 
-// inprocPlanned estimates the duration of an in-process run, excluding startup and shutdown.
-func (s Scenario) inprocPlanned() time.Duration {
+func (s Scenario) plannedClosed() time.Duration {
 	const trial = time.Second // duration of a stop, excluding its settle time
 	points := len(s.Closed.Proposers) * len(SizesOf(s.Closed))
-	total := time.Duration(points) * time.Duration(s.Closed.Warmup+s.Closed.Duration)
+	total := runOverhead
+	if s.System == SystemRaftmark {
+		total = 1500 * time.Millisecond // it starts no processes and reads nothing back
+	}
+	total += time.Duration(points) * time.Duration(s.Closed.Warmup+s.Closed.Duration)
 	if o := s.Open; o != nil {
 		total += time.Duration(len(o.Rates)) * time.Duration(o.Warmup+o.Duration)
 	}

@@ -12,6 +12,26 @@ const (
 	CourseRestart = "restart-time"
 )
 
+func courseKind() Kind {
+	return Kind{
+		Section: SectionCourse, Steady: true, replicates: true, clientPort: true,
+		selected: func(s Scenario) bool { return s.Course != nil },
+		defaults: func(s *Scenario) { s.Course = new(DefaultCourse()) },
+		validate: Scenario.validateCourse, planned: Scenario.plannedCourse, ignores: Scenario.courseIgnores,
+
+		noSystemFile: "it needs membership changes and log indexes; use the faults follower-kill and rolling-restart",
+	}
+}
+
+func (s Scenario) courseIgnores() []effectRule {
+	return []effectRule{
+		noLagTolerance(),
+		{s.Course.Kind != CourseRestart, "only the course " + CourseRestart + " repeats a restart", "course.restarts"},
+		{s.Course.Backlog.Entries == 0, "course.backlog.entries is 0",
+			"course.backlog.clients course.backlog.payload course.backlog.keys"},
+	}
+}
+
 // Course configures an operational scenario: a fixed sequence of steps. The steady phase before it is the control.
 type Course struct {
 	Kind     string   `yaml:"kind"`
@@ -58,10 +78,9 @@ const (
 const membersSteps = 5
 
 func (s Scenario) validateCourse(f *fieldErrors) {
-	if s.Course == nil {
-		return
-	}
 	c := s.Course
+	f.need(!PlacementOf(s).lab, "placement", quoted(s.Placement), "%s or %s with a course", PlacementProcess,
+		PlacementRemote)
 	f.oneOf("course.kind", c.Kind, CourseMembers, CourseSnapshot, CourseRestart)
 	f.need(c.Restarts >= 1 && c.Restarts <= restartsMax, "course.restarts", c.Restarts, "1 to %d", restartsMax)
 	f.need(s.Closed == nil, "closed", "set", "left out with a course")
@@ -88,11 +107,11 @@ func (s Scenario) validateCourse(f *fieldErrors) {
 	f.need(b.Keys >= 1 && b.Keys <= backlogKeysMax, "course.backlog.keys", b.Keys, "1 to %d", backlogKeysMax)
 }
 
-// planned estimates the duration of an operational scenario.
-func (c *Course) planned() time.Duration {
+func (s Scenario) plannedCourse() time.Duration {
 	const stepTime = time.Second
 	const perS = 10_000 // assumed write rate of the backlog
-	total := time.Duration(c.After) + time.Duration(c.Backlog.Entries)*time.Second/perS
+	c := s.Course
+	total := s.plannedTrials() + time.Duration(c.After) + time.Duration(c.Backlog.Entries)*time.Second/perS
 	switch c.Kind {
 	case CourseMembers:
 		total += membersSteps * (time.Duration(c.Pause) + stepTime)

@@ -6,7 +6,8 @@
 // The fields are documented in one place, internal/harness/scenariodoc/keys.txt, from which the doc comment of
 // bench.Scenario is generated.
 //
-// Each kind of experiment has a file with its section's type, defaults, bounds and duration estimate:
+// Each kind of experiment has a file with its [Kind]: its section's defaults, bounds, ignored keys and duration
+// estimate. Parse warns of an ignored key, and Arms refuses an ignored axis.
 //
 //	trials.go      faults, trial         fault trials
 //	course.go      course                operational scenarios
@@ -14,7 +15,6 @@
 //	core.go        closed, open, stops   in-process loops without the client port
 //	exchange.go    exchange              transports without Raft
 //
-// A new kind adds such a file, its keys in keys.txt, cases in Scenario, Clone, HasSteady, plannedRun and Validate, and
-// a row in effectRules. That table lists the keys that an experiment ignores: Parse refuses such a key, and Arms
-// refuses such an axis.
+// A new kind adds such a file, an entry in sectionKinds, a field in Scenario and Clone, its keys in keys.txt, and its
+// runner in package bench. placement.go has one row of capabilities per [Placement].
 package scenario

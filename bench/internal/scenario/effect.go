@@ -63,17 +63,20 @@ func ignoredByAll(arms []Arm) func(key string) string {
 // stored in a result lists all keys.
 func ineffectiveKeys(s Scenario, arms []Arm) map[string]string {
 	found := map[string]string{}
-	usual := Default()
-	if s.Course != nil {
-		course := DefaultCourse()
-		usual.Course = &course
+	usual, kind := Default(), KindOf(s)
+	if kind.defaults != nil {
+		kind.defaults(&usual)
 	}
 	values, defaults, ignored := s.resolved(), usual.resolved(), ignoredByAll(arms)
+	if kind.payloadKey != "" { // Set("payload") changes load.payload together with the key that takes effect
+		set := s.Clone()
+		kind.copyPayload(&set)
+		if reflect.DeepEqual(valuesOf(set)[kind.payloadKey], values[kind.payloadKey]) {
+			delete(values, "load.payload")
+		}
+	}
 	for key := range values {
-		// Set("payload") changes load.payload together with the key that takes effect.
-		mirrored := key == "load.payload" && (s.Closed != nil && s.Closed.Payload == s.Load.Payload ||
-			s.Exchange != nil && slices.Equal(s.Exchange.Sizes, []Size{s.Load.Payload}))
-		if why := ignored(key); why != "" && !mirrored && !reflect.DeepEqual(values[key], defaults[key]) {
+		if why := ignored(key); why != "" && !reflect.DeepEqual(values[key], defaults[key]) {
 			found[key] = why
 		}
 	}

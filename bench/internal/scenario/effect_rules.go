@@ -19,46 +19,34 @@ type effectRule struct {
 	keys string
 }
 
-// effectRules returns the table of keys that the runner ignores, evaluated for an arm. The first match counts. A key
-// that Validate refuses needs no row.
-func (s Scenario) effectRules() []effectRule {
-	const cluster = "log sync durability machine tracing link raft "
-	const election = "heartbeat election "
-	closed, course := s.Closed != nil, s.Course != nil
+// Groups of keys for effect rules.
+const (
+	clusterKeys  = "log sync durability machine tracing link raft "
+	electionKeys = "heartbeat election "
+)
+
+func noLagTolerance() effectRule {
+	return effectRule{true, "only a steady phase or a saturation search tolerates send lag", "load.lag_tolerance"}
+}
+
+// effectRules returns the table of keys that the runner ignores, evaluated for an arm. The rules of its kind come
+// first, and the first match counts. A key that Validate refuses needs no row.
+func (s Scenario) effectRules() (rules []effectRule) {
+	for _, kind := range s.selectedKinds() {
+		rules = append(rules, kind.ignores(s)...)
+	}
 	slowDisk := slices.ContainsFunc(s.Faults, func(p FaultPlan) bool {
 		return p.Kind == fault.LeaderDiskSlow || p.Kind == fault.Chaos
 	})
 	usual, link := Default(), "link"
-	if s.emulated() { // other placements refuse client_link
+	if PlacementOf(s).lab { // other placements refuse client_link
 		link += ">client_link"
 	}
-	return []effectRule{
-		{s.Exchange != nil, "the scenario measures transports alone, without Raft, disks or clients",
-			"load.payload>exchange.sizes load.rate>exchange.in_flight load.max_inflight>exchange.in_flight " +
-				"closed.batch>exchange.in_flight warmup>exchange.warmup steady>exchange.duration " +
-				"heartbeat>exchange.heartbeat_every " + cluster + election +
-				"nodes require_stable tick disk_stall_max disk_delay sync_delay slow_follower load trial node"},
-
-		{closed && s.System != SystemRaftmark, "it is a setting of raftmark, and the system is " + s.System,
-			cluster + "transport"},
-		{closed && s.System == SystemFloor, "the system is the baseline (floor), which has no elections", election},
-		{closed && s.Open == nil && s.Stops == nil, "the scenario is a closed loop in one process",
-			"load.rate>closed.proposers load.max_inflight>closed.proposers"},
-		{closed, "the scenario is a closed loop in one process, without a client port",
-			"load.rate>open.rates load.payload>closed.payload warmup>closed.warmup steady>closed.duration " +
-				"load.schedule load.steps load.ramp_to load.spacing load.keys load.key_dist load.read_share load.timeout"},
-		{closed || course, "only a steady phase or a saturation search tolerates send lag", "load.lag_tolerance"},
-		{closed, "the scenario is a closed loop in one process, without disk faults or fault trials",
-			"trial.settle>stops.settle trial disk_stall_max"},
-		{!closed, "only a closed loop proposes in batches, and the scenario is an open loop", "closed.batch>batching"},
-		{s.Saturation != nil, "the scenario searches for the knee, and chooses its own rates and phases",
-			"load.rate>saturation.from warmup>saturation.warmup steady>saturation.hold"},
+	return append(rules, []effectRule{
+		{s.Closed == nil, "only a closed loop proposes in batches, and the scenario is an open loop",
+			"closed.batch>batching"},
 		{s.Saturation == nil, "only a saturation search has a latency objective", "saturation"},
-		{!course, "only a scenario with a course section, such as restart-time, writes a backlog", "course"},
-		{course && s.Course.Kind != CourseRestart, "only the course " + CourseRestart + " repeats a restart",
-			"course.restarts"},
-		{course && s.Course.Backlog.Entries == 0, "course.backlog.entries is 0",
-			"course.backlog.clients course.backlog.payload course.backlog.keys"},
+		{s.Course == nil, "only a scenario with a course section, such as restart-time, writes a backlog", "course"},
 
 		{len(s.Faults) == 0 && s.Stops == nil, "the scenario has no faults",
 			"trials trial.settle>warmup trial.watch>steady trial.recovery_optional"},
@@ -89,7 +77,7 @@ func (s Scenario) effectRules() []effectRule {
 			link + " links transport congestion append_streams heartbeat_datagrams raft.message_entries_max " +
 				"raft.inflight_messages_max raft.inflight_bytes_max raft.adaptive_window raft.adaptive_timeout " +
 				"raft.disconnect_hints raft.snapshot_chunk_bytes raft.snapshot_inflight_bytes"},
-	}
+	}...)
 }
 
 // linksCoverAllPairs reports whether links sets both directions between all nodes.
@@ -113,11 +101,12 @@ const suggestion = "; did you mean "
 // function returns "" for a key that has an effect.
 func (s Scenario) ignored() func(key string) string {
 	rules := slices.DeleteFunc(s.effectRules(), func(r effectRule) bool { return !r.applies })
+	placement := PlacementOf(s)
 	return func(key string) string {
-		if s.Placement == PlacementService && key != "trials" && !within(key, serviceKeys[:]...) {
-			return "the servers are a service with its own configuration"
-		}
-		if s.Placement == PlacementTestbed && key != "trials" && !testbedKey(key) {
+		if key != "trials" && !placement.applies(key) {
+			if s.Placement == PlacementService {
+				return "the servers are a service with its own configuration"
+			}
 			return "it configures raftmark's own nodes, and the system is " + s.System
 		}
 		for _, rule := range rules {

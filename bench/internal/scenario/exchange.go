@@ -6,6 +6,27 @@ import (
 	"time"
 )
 
+func exchangeKind() Kind {
+	return Kind{
+		Section:  SectionExchange,
+		selected: func(s Scenario) bool { return s.Exchange != nil },
+		defaults: func(s *Scenario) { s.Exchange = new(DefaultExchange()) },
+		validate: Scenario.validateExchange, planned: Scenario.plannedExchange, ignores: exchangeIgnores,
+
+		payloadKey:   "exchange.sizes",
+		copyPayload:  func(s *Scenario) { s.Exchange.Sizes = []Size{s.Load.Payload} },
+		noSystemFile: "it measures raftmark's transports",
+	}
+}
+
+func exchangeIgnores(Scenario) []effectRule {
+	return []effectRule{{true, "the scenario measures transports alone, without Raft, disks or clients",
+		"load.payload>exchange.sizes load.rate>exchange.in_flight load.max_inflight>exchange.in_flight " +
+			"closed.batch>exchange.in_flight warmup>exchange.warmup steady>exchange.duration " +
+			"heartbeat>exchange.heartbeat_every " + clusterKeys + electionKeys +
+			"nodes require_stable tick disk_stall_max disk_delay sync_delay slow_follower load trial node"}}
+}
+
 // Exchange configures a transport benchmark: two processes exchange messages without Raft.
 type Exchange struct {
 	Sizes          []Size   `yaml:"sizes"`
@@ -55,9 +76,6 @@ func (x *Exchange) clone() *Exchange {
 }
 
 func (s Scenario) validateExchange(f *fieldErrors) {
-	if s.Exchange == nil {
-		return
-	}
 	x := s.Exchange
 	const at = "exchange."
 	second := Duration(time.Second)
@@ -86,8 +104,7 @@ func (s Scenario) validateExchange(f *fieldErrors) {
 	f.need(x.Connections >= 1 && x.Connections <= 1000, at+"connections", x.Connections, "1 to 1000")
 }
 
-// planned estimates how long one run of one arm takes.
-func (x *Exchange) planned() time.Duration {
+func (s Scenario) plannedExchange() time.Duration {
 	const (
 		start   = 250 * time.Millisecond // process startup and shutdown, and connection setup
 		between = 4 * time.Millisecond
@@ -95,6 +112,7 @@ func (x *Exchange) planned() time.Duration {
 		// backgrounds is the number of background loads under which heartbeats are timed.
 		backgrounds = 4
 	)
+	x := s.Exchange
 	loops := len(x.Sizes) // one stream per size
 	for _, n := range x.InFlight {
 		for _, size := range x.Sizes {

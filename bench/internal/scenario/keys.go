@@ -57,10 +57,8 @@ func (s Scenario) keysOfAxis(axis string) []string {
 		return s.keysOfAxis(sameKey(axis))
 	case axis == "slo_p99":
 		return []string{"saturation.slo_p99"}
-	case axis == "payload" && s.Closed != nil:
-		return []string{"closed.payload"}
-	case axis == "payload" && s.Exchange != nil:
-		return []string{"exchange.sizes"}
+	case axis == "payload" && KindOf(s).payloadKey != "":
+		return []string{KindOf(s).payloadKey}
 	case axis == "batch":
 		return []string{"closed.batch"}
 	case axis == "backlog_entries":

@@ -11,15 +11,6 @@ import (
 	linkfaults "github.com/raftmark/raftmark/transport/faults"
 )
 
-// PlacementNetns is the network lab: each node runs in its own network namespace, and an emulated link delays and drops
-// its packets.
-const PlacementNetns = "netns"
-
-// Processes reports whether the nodes are separate processes that the benchmark starts, on any host.
-func Processes(s Scenario) bool {
-	return s.Placement != PlacementInproc && !Foreign(s)
-}
-
 // PairLink overrides the network conditions between one node and one or all others.
 type PairLink struct {
 	From   int  `yaml:"from"`
@@ -124,7 +115,7 @@ const (
 )
 
 func (s Scenario) validateLab(f *fieldErrors) {
-	lab := s.emulated()
+	lab := PlacementOf(s).lab
 	for _, only := range []struct {
 		field string
 		set   bool
@@ -135,14 +126,9 @@ func (s Scenario) validateLab(f *fieldErrors) {
 	} {
 		f.need(lab || !only.set, only.field, "set", "left out unless placement is %s", PlacementNetns)
 	}
-	if s.Placement == PlacementRemote {
-		f.need(s.Exchange == nil, "placement", quoted(s.Placement), "%s with an exchange", PlacementProcess)
-	}
 	if !lab {
 		return
 	}
-	f.need(s.Exchange == nil && s.Course == nil, "placement", quoted(s.Placement), "%s with an exchange or a course",
-		PlacementProcess)
 	f.need(s.Election.RoundTrips >= 0 && s.Election.RoundTrips <= 1000, "election.round_trips", s.Election.RoundTrips,
 		"1 to 1000, or left out")
 	f.need(s.RetransmitMin == 0 || s.RetransmitMin >= Duration(time.Millisecond) &&
@@ -183,7 +169,7 @@ func (l Link) validateLab(f *fieldErrors, field string) {
 // configured delay is added later. It also omits packet loss, because calibration does not resend a lost message.
 func (s Scenario) calibrated() calibrate.Transport {
 	t := calibrate.Transport{Name: s.Transport, PayloadBytes: s.payload()}
-	if s.Placement != PlacementNetns {
+	if !PlacementOf(s).lab {
 		s.Link.Loss = 0
 		t.Links, t.Link = s.Link.rules(), s.Link.String()
 	}
@@ -192,7 +178,7 @@ func (s Scenario) calibrated() calibrate.Transport {
 
 // majorityTrip returns the emulated round trip from a leader to its nearest quorum, for the best-placed leader.
 func (s Scenario) majorityTrip() time.Duration {
-	if !s.emulated() || s.Nodes < 2 {
+	if !PlacementOf(s).lab || s.Nodes < 2 {
 		return 0
 	}
 	plan, nearest := LabPlan(s, 0), time.Duration(-1)

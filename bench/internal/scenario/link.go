@@ -37,7 +37,7 @@ func (l Link) IsZero() bool { return l == Link{} }
 
 func (s Scenario) validateLink(f *fieldErrors) {
 	l := s.Link
-	if s.emulated() {
+	if PlacementOf(s).lab {
 		return // see validateLab
 	}
 	// Two round trips must fit into an election timeout, or leadership is unstable.
@@ -126,7 +126,7 @@ func (s Scenario) validateTransport(f *fieldErrors) {
 	f.oneOf("transport", s.Transport, transports...)
 	overTCP := slices.Contains([]string{server.TransportTCP, server.TransportTLS}, s.Transport)
 	t := s.Tuning
-	f.need(t == Tuning{} || Processes(s), "placement", quoted(s.Placement),
+	f.need(t == Tuning{} || PlacementOf(s).processes, "placement", quoted(s.Placement),
 		"%s with congestion, append_streams or heartbeat_datagrams", PlacementProcess)
 	f.need(t.Congestion == "" || congestionName.MatchString(t.Congestion), "congestion", quoted(t.Congestion),
 		"1 to 15 of a-z, 0-9, '-' and '_'")

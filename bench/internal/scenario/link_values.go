@@ -14,7 +14,7 @@ import (
 
 // profiled returns the scenario with its link profiles applied.
 func (s Scenario) profiled() Scenario {
-	if !s.emulated() {
+	if !PlacementOf(s).lab {
 		return s
 	}
 	s = s.Clone()
@@ -90,7 +90,7 @@ func (l *Link) markExplicit(given map[string]any) {
 
 // markExplicitLinks records which link values the file explicitly sets to 0.
 func (s *Scenario) markExplicitLinks(text []byte) error {
-	if !s.emulated() {
+	if !PlacementOf(*s).lab {
 		return nil // without profiles, 0 is the same as unset
 	}
 	var given struct {

@@ -63,7 +63,7 @@ func Marshal(s Scenario) ([]byte, error) {
 		return nil, fmt.Errorf("encode scenario: %w", err)
 	}
 	if Foreign(s) {
-		return withoutNodes(text, s.Placement == PlacementTestbed)
+		return withoutNodes(text, PlacementOf(s))
 	}
 	return text, nil
 }

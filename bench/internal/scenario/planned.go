@@ -19,9 +19,6 @@ const (
 // runOverhead estimates the time that a run takes in addition to its load: startup, drain and checks.
 const runOverhead = 6 * time.Second
 
-// inprocOverhead is the same for raftmark in one process, which starts no processes and reads nothing back.
-const inprocOverhead = 1500 * time.Millisecond
-
 // Planned estimates the duration of all arms and runs, including calibration, on a host that keeps up with the load. It
 // returns 0 if the scenario is invalid. systems names the systems that the runner has in addition to its own.
 func (s Scenario) Planned(systems ...string) time.Duration {
@@ -31,7 +28,7 @@ func (s Scenario) Planned(systems ...string) time.Duration {
 	}
 	total := calibrationPlanned(arms)
 	for _, arm := range arms {
-		total += time.Duration(s.Runs) * arm.Scenario.plannedRun()
+		total += time.Duration(s.Runs) * KindOf(arm.Scenario).planned(arm.Scenario)
 	}
 	return total
 }
@@ -43,7 +40,7 @@ func TooMany(s Scenario) string {
 		return ""
 	}
 	warmup, steady := time.Duration(s.Warmup), time.Duration(s.Steady)
-	trials := s.plannedRun() - runOverhead - warmup - steady
+	trials := KindOf(s).planned(s) - runOverhead - warmup - steady
 	ops := s.Load.operations(warmup, steady) + float64(s.Load.Rate)*trials.Seconds()
 	if ops <= OperationsKeptMax {
 		return ""
@@ -66,8 +63,8 @@ func (s Scenario) payload() int {
 // hasFloor reports whether calibration can estimate the minimum commit latency. It cannot for other systems, which have
 // their own transport, for a transport benchmark, which commits nothing, or for a non-default tuning.
 func (s Scenario) hasFloor() bool {
-	return s.Exchange == nil && s.System == SystemRaftmark && s.Tuning == Tuning{} && s.Placement != PlacementRemote &&
-		!Foreign(s)
+	return KindOf(s).replicates && s.System == SystemRaftmark && s.Tuning == Tuning{} &&
+		s.Placement != PlacementRemote && !Foreign(s)
 }
 
 // Transports returns the distinct transports that calibration must measure to estimate the arms' minimum latency.
@@ -96,7 +93,7 @@ func FloorUs(s Scenario, c *result.Calibration) *float64 {
 	if !s.hasFloor() {
 		return nil
 	}
-	if s.Closed == nil { // a closed loop proposes within the leader's process
+	if KindOf(s).clientPort {
 		if c.RTTUs.P50 == nil {
 			return nil
 		}

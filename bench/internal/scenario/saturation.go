@@ -9,6 +9,20 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
+func saturationKind() Kind {
+	return Kind{
+		Section: SectionSaturation, replicates: true, clientPort: true,
+		selected: func(s Scenario) bool { return s.Saturation != nil },
+		defaults: func(s *Scenario) { s.Saturation = new(DefaultSaturation()) },
+		validate: Scenario.validateSaturation, planned: Scenario.plannedSaturation, ignores: saturationIgnores,
+	}
+}
+
+func saturationIgnores(Scenario) []effectRule {
+	return []effectRule{{true, "the scenario searches for the knee, and chooses its own rates and phases",
+		"load.rate>saturation.from warmup>saturation.warmup steady>saturation.hold"}}
+}
+
 // Saturation configures a search for the maximum rate that meets a p99 objective (rule R19), followed by latency
 // measurements at fractions of that rate. Each rate is a separate open loop with its own warm-up, on the same cluster.
 type Saturation struct {
@@ -65,12 +79,8 @@ func (o *Saturation) clone() *Saturation {
 
 func (s Scenario) validateSaturation(f *fieldErrors) {
 	o := s.Saturation
-	if o == nil {
-		return
-	}
 	const at = "saturation."
-	f.need(s.Closed == nil && s.Course == nil && s.Exchange == nil, "saturation", "set",
-		"left out with closed, course or exchange")
+	f.need(len(s.selectedKinds()) == 1, "saturation", "set", "left out with closed, course or exchange")
 	f.need(len(s.Faults) == 0, "faults", len(s.Faults), "empty with saturation")
 	f.need(s.SlowFollower == 0, "slow_follower", s.SlowFollower, "0 with saturation")
 	f.need(s.Load.Schedule == string(loadgen.SchedulePoisson) || s.Load.Schedule == string(loadgen.ScheduleConst),
@@ -119,8 +129,9 @@ func leastShare(shares []float64) float64 {
 	return slices.Min(shares)
 }
 
-// planned estimates the duration of one run, assuming that the knee is midway through the climb.
-func (o *Saturation) planned() time.Duration {
+// plannedSaturation assumes that the knee is midway through the climb.
+func (s Scenario) plannedSaturation() time.Duration {
+	o := s.Saturation
 	climb := math.Log(float64(o.To/o.From)) / math.Log(o.Growth) * 2 / 3
 	points := climb + 1.5*float64(o.Refine) + 2
 	each := time.Duration(o.Warmup+o.Hold) + SaturationPause + time.Second/2
@@ -129,7 +140,7 @@ func (o *Saturation) planned() time.Duration {
 		total += time.Duration(o.Warmup+o.ShareHold) + SaturationPause
 	}
 	if o.Confirm > 0 { // one miss, and one successful confirmation
-		return total + time.Duration(o.Confirm)*3/2
+		return runOverhead + total + time.Duration(o.Confirm)*3/2
 	}
-	return 2 * total // every key is read back
+	return runOverhead + 2*total // every key is read back
 }

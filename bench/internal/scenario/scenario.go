@@ -15,13 +15,6 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// The placements.
-const (
-	PlacementProcess = "process" // one operating system process per node
-	PlacementInproc  = "inproc"  // all nodes in this process; closed loop at the core
-	PlacementRemote  = "remote"  // one process per node, each on its own host
-)
-
 // The systems.
 const (
 	SystemRaftmark = "raftmark"
@@ -130,36 +123,6 @@ func (s Scenario) Clone() Scenario {
 	return s
 }
 
-// HasSteady reports whether the experiment has a steady phase, and applies one continuous load throughout a run.
-func HasSteady(s Scenario) bool { return s.Exchange == nil && s.Closed == nil && s.Saturation == nil }
-
-// plannedRun estimates the duration of one run of an arm.
-func (s Scenario) plannedRun() time.Duration {
-	election := time.Second // per kill: the outage and the restart
-	if s.Placement == PlacementTestbed {
-		election = 3 * time.Second // most servers ship with a timeout of a second or more
-	}
-	switch {
-	case s.Exchange != nil:
-		return s.Exchange.planned()
-	case s.Closed != nil && s.System == SystemRaftmark:
-		return inprocOverhead + s.inprocPlanned()
-	case s.Closed != nil:
-		return runOverhead + s.inprocPlanned()
-	case s.Saturation != nil:
-		return runOverhead + s.Saturation.planned()
-	}
-	one := runOverhead + time.Duration(s.Warmup+s.Steady)
-	if s.Course != nil {
-		one += s.Course.planned()
-	}
-	for _, plan := range s.Faults {
-		each := time.Duration(s.Trial.Settle+s.Trial.Watch) + election + fault.Of(plan.Kind).StepsTake(s.Nodes)
-		one += time.Duration(plan.Trials) * each
-	}
-	return one
-}
-
 // copyOf returns a pointer to a copy of *p, or nil if p is nil.
 func copyOf[T any](p *T) *T {
 	if p == nil {
@@ -224,15 +187,15 @@ var validName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$`)
 func (s Scenario) Validate(others ...string) error {
 	var f fieldErrors
 	s = s.paced()
+	processes := PlacementOf(s).processes
 	f.need(validName.MatchString(s.Name), "name", quoted(s.Name),
 		"1 to 64 letters, digits, '-', '_' or '.'")
-	f.oneOf("placement", s.Placement, PlacementProcess, PlacementInproc, PlacementNetns, PlacementRemote,
-		PlacementService, PlacementTestbed)
+	f.oneOf("placement", s.Placement, placementNames()...)
 	if s.Placement != PlacementTestbed {
 		f.oneOf("system", s.System, append([]string{SystemRaftmark, SystemFloor}, others...)...)
 		f.need(s.System == SystemRaftmark || s.Closed != nil, "system", quoted(s.System),
 			"raftmark unless the scenario has a closed section")
-	} else if s.Closed != nil || s.Exchange != nil || s.Course != nil { // their own errors would mislead
+	} else if KindOf(s).noSystemFile != "" { // the kind's own errors would mislead
 		s.validateTestbed(&f)
 		return errors.Join(f...)
 	}
@@ -242,7 +205,7 @@ func (s Scenario) Validate(others ...string) error {
 	f.oneOf("tracing", s.Tracing, TracingOn, TracingOff)
 	f.oneOf("sync", s.Sync, string(storage.SyncFsync), string(storage.SyncNone))
 	f.oneOf("machine", s.Machine, "pebble", "mem", "null")
-	f.need(!Processes(s) || s.Log != server.StorageMem || s.Machine != server.StoragePebble, "machine",
+	f.need(!processes || s.Log != server.StorageMem || s.Machine != server.StoragePebble, "machine",
 		quoted(s.Machine), "mem or null with log mem: the state machine must not outlive its log")
 	f.need(s.DiskStallMax == StallLimit(server.StallOff) || s.DiskStallMax >= StallLimit(server.DefaultTickInterval),
 		"disk_stall_max", s.DiskStallMax, "%s or more, or off", server.DefaultTickInterval)
@@ -252,7 +215,7 @@ func (s Scenario) Validate(others ...string) error {
 	f.need(s.Heartbeat < s.Election.Min, "heartbeat", s.Heartbeat, "below election.min (%s)", s.Election.Min)
 	f.need(s.Tick == 0 || s.Tick >= Duration(time.Millisecond) && s.Tick <= s.Heartbeat, "tick", s.Tick,
 		"1ms to the heartbeat (%s)", s.Heartbeat)
-	f.need(s.Tick == 0 || Processes(s), "tick", s.Tick, "left out with placement %s", s.Placement)
+	f.need(s.Tick == 0 || processes, "tick", s.Tick, "left out with placement %s", s.Placement)
 	f.need(s.Election.Max > s.Election.Min, "election.max", s.Election.Max,
 		"above election.min (%s)", s.Election.Min)
 	f.need(s.Election.Max <= Duration(time.Minute), "election.max", s.Election.Max, "1m or less")
@@ -265,12 +228,12 @@ func (s Scenario) Validate(others ...string) error {
 	s.validateSyncDelay(&f)
 	s.validateLoad(&f)
 	s.validatePhases(&f)
-	s.validateClosed(&f)
+	s.validateWithoutClosed(&f)
 	s.validateRaft(&f)
 	s.validateNode(&f)
-	s.validateCourse(&f)
-	s.validateExchange(&f)
-	s.validateSaturation(&f)
+	for _, kind := range s.selectedKinds() {
+		kind.validate(s, &f)
+	}
 	s.validateService(&f)
 	s.validateTestbed(&f)
 	return errors.Join(f...)

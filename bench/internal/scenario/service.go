@@ -9,15 +9,6 @@ import (
 	"github.com/goccy/go-yaml"
 )
 
-// PlacementService is an existing cluster that the benchmark does not start or configure.
-const PlacementService = "service"
-
-// serviceKeys are the scenario keys that concern clients and faults. All other keys configure nodes.
-var serviceKeys = [...]string{
-	"name", "description", "placement", "nodes", "load", "warmup", "steady", "faults", "trial", "runs", "seed", "axes",
-	"vars",
-}
-
 // serviceRecover is the minimum failover timeout for a service, unless a scenario written for a service sets less. By
 // default, Redis Sentinel takes 30 s to detect a failed leader.
 const serviceRecover = Duration(2 * time.Minute)
@@ -49,19 +40,12 @@ func (s Scenario) validateService(f *fieldErrors) {
 		return
 	}
 	const bound = "left out with placement " + PlacementService
-	for _, kind := range []struct {
-		field string
-		set   bool
-	}{
-		{"closed", s.Closed != nil}, {"course", s.Course != nil}, {"exchange", s.Exchange != nil},
-		{"saturation", s.Saturation != nil},
-	} {
-		f.need(!kind.set, kind.field, "set", bound+", which supports only a load and faults")
+	for _, kind := range s.selectedKinds() {
+		f.need(false, kind.Section, "set", bound+", which supports only a load and faults")
 	}
 	mine, usual := plain(s), plain(Default())
 	for _, key := range slices.Sorted(maps.Keys(mine)) {
-		own := slices.Contains([]string{"closed", "course", "exchange", "saturation"}, key) // reported above
-		f.need(own || slices.Contains(serviceKeys[:], key) || reflect.DeepEqual(mine[key], usual[key]), key, mine[key],
+		f.need(selectsKind(key) || PlacementOf(s).applies(key) || reflect.DeepEqual(mine[key], usual[key]), key, mine[key],
 			bound+": the servers have their own configuration")
 	}
 	for _, key := range slices.Sorted(maps.Keys(s.Axes)) {
@@ -79,14 +63,14 @@ func plain(s Scenario) map[string]any {
 }
 
 // withoutNodes removes the node settings from an encoded scenario, because other systems have their own configuration.
-func withoutNodes(text []byte, testbed bool) ([]byte, error) {
+func withoutNodes(text []byte, placement Placement) ([]byte, error) {
 	var all yaml.MapSlice
 	if err := yaml.UnmarshalWithOptions(text, &all, yaml.UseOrderedMap()); err != nil {
 		return nil, err
 	}
 	all = slices.DeleteFunc(all, func(item yaml.MapItem) bool {
 		key, _ := item.Key.(string)
-		return !slices.Contains(serviceKeys[:], key) && (!testbed || !testbedKey(key))
+		return !placement.applies(key)
 	})
 	return yaml.MarshalWithOptions(all, yaml.IndentSequence(true))
 }

@@ -9,22 +9,6 @@ import (
 	"github.com/raftmark/raftmark/bench/fault"
 )
 
-// PlacementTestbed is a cluster that the benchmark starts on this host from a system file, once per run.
-const PlacementTestbed = "testbed"
-
-// testbedKeys are the keys that apply to a system file, in addition to serviceKeys.
-var testbedKeys = [...]string{"system", "link", "links", "client_link", "retransmit_min", "disk_delay", "saturation"}
-
-// Foreign reports whether the nodes are not the benchmark's own, so that only the clients' view of them is known.
-func Foreign(s Scenario) bool {
-	return s.Placement == PlacementService || s.Placement == PlacementTestbed
-}
-
-// emulated reports whether the network lab applies the scenario's links.
-func (s Scenario) emulated() bool {
-	return s.Placement == PlacementNetns || s.Placement == PlacementTestbed
-}
-
 // InLab reports whether an arm of the scenario needs the network lab. If one does, all arms run in it.
 func InLab(s Scenario) bool {
 	if s.Placement != PlacementTestbed {
@@ -65,7 +49,7 @@ func OnTestbed(s Scenario, system string) (on Scenario, dropped []string) {
 func (s Scenario) ownKeys() (keys []string) {
 	mine, usual := plain(s), plain(Default())
 	for _, key := range slices.Sorted(maps.Keys(mine)) {
-		experiment := within(key, "closed", "open", "stops", "course", "exchange") // validateTestbed refuses these
+		experiment := selectsKind(key) || within(key, "open", "stops") // validateTestbed refuses these
 		if !experiment && !testbedKey(key) && !reflect.DeepEqual(mine[key], usual[key]) {
 			keys = append(keys, key)
 		}
@@ -73,9 +57,7 @@ func (s Scenario) ownKeys() (keys []string) {
 	return keys
 }
 
-func testbedKey(key string) bool {
-	return within(key, serviceKeys[:]...) || within(key, testbedKeys[:]...)
-}
+func testbedKey(key string) bool { return placementNamed(PlacementTestbed).applies(key) }
 
 // testbedAxis reports whether one of [AxisKeys] applies to a system file.
 func testbedAxis(key string) bool {
@@ -98,10 +80,9 @@ func (s Scenario) validateTestbed(f *fieldErrors) {
 	const bound = "left out with a system file"
 	f.need(validName.MatchString(s.System) && s.System != SystemFloor, "system", quoted(s.System),
 		"the name of a system file: 1 to 64 letters, digits, '-', '_' or '.', and not "+SystemFloor)
-	f.need(s.Closed == nil, "closed", "set", bound+": it calls the Raft library in one process; use saturation")
-	f.need(s.Exchange == nil, "exchange", "set", bound+": it measures raftmark's transports")
-	f.need(s.Course == nil, "course", "set",
-		bound+": it needs membership changes and log indexes; use the faults follower-kill and rolling-restart")
+	for _, kind := range s.selectedKinds() {
+		f.need(kind.noSystemFile == "", kind.Section, "set", bound+": %s", kind.noSystemFile)
+	}
 	for _, key := range s.ownKeys() {
 		f.need(false, key, "set", bound+": it configures raftmark's own nodes; use the file's vars")
 	}

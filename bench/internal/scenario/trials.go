@@ -10,6 +10,25 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
+// trialsKind is a steady phase followed by fault trials. Its keys are at the top level and other kinds share them, so
+// Default and Validate cover them.
+func trialsKind() Kind {
+	return Kind{Steady: true, replicates: true, clientPort: true, planned: Scenario.plannedTrials}
+}
+
+func (s Scenario) plannedTrials() time.Duration {
+	election := time.Second // per kill: the outage and the restart
+	if s.Placement == PlacementTestbed {
+		election = 3 * time.Second // most servers ship with a timeout of a second or more
+	}
+	total := runOverhead + time.Duration(s.Warmup+s.Steady)
+	for _, plan := range s.Faults {
+		each := time.Duration(s.Trial.Settle+s.Trial.Watch) + election + fault.Of(plan.Kind).StepsTake(s.Nodes)
+		total += time.Duration(plan.Trials) * each
+	}
+	return total
+}
+
 // FaultPlan requests trials of one fault.
 type FaultPlan struct {
 	Kind   string `yaml:"kind"`
@@ -48,7 +67,7 @@ func (s Scenario) validatePhases(f *fieldErrors) {
 			"left out with nodes %d: no majority would remain", s.Nodes)
 		f.need(!traits.Kills || s.Log != "mem", field+".kind", quoted(plan.Kind),
 			"left out with log mem: a node that loses its log and its vote cannot rejoin")
-		hosts := s.Placement == PlacementNetns || Foreign(s) // other systems report their own limitations
+		hosts := PlacementOf(s).lab || Foreign(s) // other systems report their own limitations
 		f.need(!traits.Lab || hosts, field+".kind", quoted(plan.Kind),
 			"left out unless placement is %s, where each node has its own network stack", PlacementNetns)
 		f.need(!traits.Pods || s.Placement == PlacementRemote, field+".kind", quoted(plan.Kind),

@@ -1,0 +1,64 @@
+package scenario
+
+import (
+	"slices"
+	"time"
+)
+
+// The sections of a scenario file that select a kind of experiment. Without one, the scenario runs fault trials.
+const (
+	SectionClosed     = "closed"
+	SectionCourse     = "course"
+	SectionExchange   = "exchange"
+	SectionSaturation = "saturation"
+)
+
+// Kind holds everything that this package knows about one kind of experiment.
+type Kind struct {
+	// Section is the section that selects the kind, or "" for fault trials.
+	Section string
+	// Steady is set if a run has a steady phase, and applies one continuous load throughout.
+	Steady bool
+
+	replicates bool // it runs a cluster that commits entries
+	clientPort bool // its load goes through the nodes' client port
+
+	selected func(Scenario) bool
+	defaults func(*Scenario) // sets the section to its defaults
+	validate func(Scenario, *fieldErrors)
+	planned  func(Scenario) time.Duration // estimates the duration of one run of an arm
+	ignores  func(Scenario) []effectRule  // lists the keys that have no effect in this kind
+
+	// payloadKey is the key that replaces load.payload, if any. copyPayload sets it from load.payload.
+	payloadKey  string
+	copyPayload func(*Scenario)
+	// noSystemFile is the reason why the kind cannot measure a system file, or "" if it can.
+	noSystemFile string
+}
+
+// KindOf returns the scenario's kind of experiment. The kind is derived on each call and never stored, because a
+// program may change a scenario after parsing it.
+func KindOf(s Scenario) Kind {
+	if kinds := s.selectedKinds(); len(kinds) > 0 {
+		return kinds[0]
+	}
+	return trialsKind()
+}
+
+// sectionKinds returns all kinds that have a section.
+func sectionKinds() []Kind {
+	return []Kind{closedKind(), courseKind(), exchangeKind(), saturationKind()}
+}
+
+// selectedKinds returns the kinds whose section is set. A valid scenario has at most one.
+func (s Scenario) selectedKinds() []Kind {
+	return slices.DeleteFunc(sectionKinds(), func(k Kind) bool { return !k.selected(s) })
+}
+
+// selectsKind reports whether a key is the section of a kind.
+func selectsKind(key string) bool {
+	return slices.ContainsFunc(sectionKinds(), func(k Kind) bool { return k.Section == key })
+}
+
+// HasSteady reports whether the scenario's kind has a steady phase.
+func HasSteady(s Scenario) bool { return KindOf(s).Steady }

@@ -1,0 +1,49 @@
+package scenario
+
+import (
+	"reflect"
+	"testing"
+)
+
+// A program may change a scenario after parsing it, so the kind and the placement must follow the fields.
+func TestKindAndPlacementFollowTheFields(t *testing.T) {
+	s, err := Parse("f", []byte("saturation: {}"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := KindOf(s).Section; got != SectionSaturation || !NodeProcesses(s) {
+		t.Errorf("parsed: got the kind %q, node processes %v", got, NodeProcesses(s))
+	}
+	s.Saturation, s.Closed, s.Placement = nil, new(DefaultClosed()), PlacementInproc
+	if got := KindOf(s).Section; got != SectionClosed || NodeProcesses(s) {
+		t.Errorf("changed: got the kind %q, node processes %v", got, NodeProcesses(s))
+	}
+	s.Closed, s.Placement = nil, PlacementService
+	if got := KindOf(s).Section; got != "" || !Foreign(s) {
+		t.Errorf("without a section: got the kind %q, foreign %v", got, Foreign(s))
+	}
+}
+
+func TestEveryKindIsComplete(t *testing.T) {
+	for _, kind := range sectionKinds() {
+		parsed, err := decodeScenario([]byte(kind.Section + ": {}"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		s := Default()
+		kind.defaults(&s)
+		if !reflect.DeepEqual(s, parsed) {
+			t.Errorf("%s: got the defaults %+v, want those of an empty section, %+v", kind.Section, s, parsed)
+		}
+		if got := KindOf(s).Section; got != kind.Section {
+			t.Errorf("%s: its section selects %q", kind.Section, got)
+		}
+		if kind.validate == nil || kind.planned(s) <= 0 || len(kind.ignores(s)) == 0 {
+			t.Errorf("%s lacks its validation, duration estimate or ignored keys", kind.Section)
+		}
+		_, known := valuesOf(s)[kind.payloadKey]
+		if has := kind.payloadKey != ""; known != has || (kind.copyPayload != nil) != has {
+			t.Errorf("%s: the payload key %q does not exist, or lacks copyPayload", kind.Section, kind.payloadKey)
+		}
+	}
+}

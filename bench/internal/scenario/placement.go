@@ -1,0 +1,70 @@
+package scenario
+
+import "slices"
+
+// The placements.
+const (
+	PlacementProcess = "process" // one operating system process per node
+	PlacementInproc  = "inproc"  // all nodes in this process; closed loop at the core
+	PlacementNetns   = "netns"   // the network lab: one network namespace per node, with emulated links
+	PlacementRemote  = "remote"  // one process per node, each on its own host
+	PlacementService = "service" // an existing cluster that the benchmark does not start or configure
+	PlacementTestbed = "testbed" // a cluster that the benchmark starts on this host from a system file, once per run
+)
+
+// Placement lists the capabilities of a place where nodes run.
+type Placement struct {
+	// Local is set if the nodes are processes on this host, which compete with the load generator for its CPUs.
+	Local bool
+
+	name      string
+	processes bool // the benchmark starts and configures one raftmark process per node
+	foreign   bool // the nodes are not the benchmark's own, so only the clients' view of them is known
+	lab       bool // the network lab applies the links; otherwise the nodes' fault ports do
+	exposed   bool // the nodes' plaintext ports must listen on addresses other than loopback
+
+	keys []string // the keys and sections that apply; nil for all
+}
+
+func placements() []Placement {
+	// clientKeys concern the clients and the faults. All other keys configure the nodes or their network.
+	clientKeys := []string{
+		"name", "description", "placement", "nodes", "load", "warmup", "steady", "faults", "trial", "runs", "seed", "axes",
+		"vars",
+	}
+	testbedKeys := slices.Concat(clientKeys,
+		[]string{"system", "link", "links", "client_link", "retransmit_min", "disk_delay", SectionSaturation})
+	return []Placement{
+		{name: PlacementProcess, processes: true, Local: true},
+		{name: PlacementInproc},
+		{name: PlacementNetns, processes: true, Local: true, lab: true, exposed: true}, // only the clients can reach a lab
+		{name: PlacementRemote, processes: true, exposed: true},
+		{name: PlacementService, foreign: true, keys: clientKeys},
+		{name: PlacementTestbed, foreign: true, Local: true, lab: true, keys: testbedKeys},
+	}
+}
+
+// PlacementOf returns the capabilities of the scenario's placement. Like the kind, they are derived on each call. An
+// invalid placement is treated as the default, so that Validate reports it without consequent errors.
+func PlacementOf(s Scenario) Placement { return placementNamed(s.Placement) }
+
+func placementNamed(name string) Placement {
+	all := placements()
+	return all[max(0, slices.IndexFunc(all, func(p Placement) bool { return p.name == name }))]
+}
+
+func placementNames() (names []string) {
+	for _, p := range placements() {
+		names = append(names, p.name)
+	}
+	return names
+}
+
+// applies reports whether a key of a scenario file applies to the placement.
+func (p Placement) applies(key string) bool { return p.keys == nil || within(key, p.keys...) }
+
+// Foreign reports whether the nodes are not the benchmark's own, so that only the clients' view of them is known.
+func Foreign(s Scenario) bool { return PlacementOf(s).foreign }
+
+// NodeProcesses reports whether the experiment runs a cluster of raftmark's own node processes, on any host.
+func NodeProcesses(s Scenario) bool { return PlacementOf(s).processes && KindOf(s).replicates }
