@@ -61,8 +61,18 @@ SWEPT         = $(shell grep -rl --include='*_test.go' 'func TestSweep' . | xarg
 .DEFAULT_GOAL := help
 .PHONY: help build test repeat test-storage test-hostile test-memory test-catch-up test-explain test-what-if vet vuln fmt lint cross tidy check race fuzz sim soak mutants bench bench-smoke bench-core bench-storage bench-transport bench-redis bench-generator build-peers bench-peers test-peers test-peers-quick bench-compare profile report golden cover clean
 
-help: ## list the targets
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-16s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+# make help lists these targets, and make help-all every target that has a description.
+MAIN_TARGETS := build test check race fmt sim bench bench-smoke report clean
+DESCRIBE      = awk -F ':.*\#\# ' -v only='$(1)' '/^[a-z-]+:.*\#\# / && (only == "" || index(" " only " ", " " $$1 " ")) \
+	{ printf "  make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+
+.PHONY: help-all
+help: ## list the main targets
+	@$(call DESCRIBE,$(MAIN_TARGETS))
+	@$(call DESCRIBE,help-all)
+
+help-all: ## list all targets
+	@$(call DESCRIBE,)
 
 build: ## build bin/raftmark
 	@test -x $(BIN) || echo 'The first build takes about 2 minutes.'
@@ -120,7 +130,7 @@ test-catch-up: ## measure disk and memory use while an empty follower catches up
 	RAFTMARK_CATCH_UP_MB=$(STATE_MB) RAFTMARK_MEMORY_VALUE=$(VALUE) \
 	$(GOTEST) -v -count=1 -timeout 2h -run '^TestCatchUpUnderLoad$$' ./bench/cluster
 
-test-explain: build ## test the diagnosis blindly on RUNS=100 runs with planted causes, from SEED=1 (about 12 minutes, on an idle host); writes results/explain-SEED/diagnosis.md
+test-explain: build ## run a blind test of the diagnosis on RUNS=100 runs with injected causes, from SEED=1 (about 12 minutes, on an idle host); writes results/explain-SEED/diagnosis.md
 	$(GO) build $(TRIMPATH) -o bin/blind ./internal/testkit/blind
 	@status=0; bin/blind record results/explain-$(SEED) $(BIN) $(SEED) $(RUNS) || status=$$?; \
 	bin/blind score results/explain-$(SEED) > results/explain-$(SEED)/diagnosis.md || status=$$?; \
@@ -178,40 +188,40 @@ mutants: ## run mutation tests of the Raft rules (20 minutes); select with MUTAN
 	$(GO) test -v -count=1 -tags mutants -run '^TestMutants$$' -timeout 2h ./raft/sim/mutants \
 		-mutants '$(MUTANTS)' -out $(CURDIR)/results/mutants.md
 
-bench: build ## throughput, batching, pipelining and failover on one page (about 8 minutes on 2 cores); SCENARIO=failover ARGS="-r 500/s"
+bench: build ## measure throughput, batching, pipelining and failover (about 8 minutes on 2 cores); select with SCENARIO=failover ARGS="-r 500/s"
 	$(BIN) bench $(SCENARIO) $(ARGS)
 
-bench-smoke: build ## the same at toy size, for a first look (under a minute)
+bench-smoke: build ## run a short first benchmark (under a minute)
 	@$(BIN) bench quick $(ARGS) || { code=$$?; test $$code -eq 5 || exit $$code; \
 		echo 'cluster, kills and checks worked; only the latencies are no measurement, for the reasons above'; }
 
-bench-core: build ## what the replicated log can commit, closed loop, 1 to 1024 proposers
+bench-core: build ## measure the closed-loop commit throughput of the replicated log with 1 to 1024 proposers
 	$(BIN) bench closed $(ARGS)
 
-bench-storage: ## what each tuning of the stored log brings (5 minutes, on a quiet machine); ARMS=syncs, ARMS=tried for others
+bench-storage: ## measure the effect of each Pebble tuning on the log (5 minutes, on an idle host); select others with ARMS=syncs or ARMS=tried
 	@mkdir -p results
 	$(GO) test -count=1 -timeout 10m ./storage/pebble \
 		-tunings $(CURDIR)/results/bench-storage.md -tunings-arms '$(ARMS)'
 
-bench-transport: build ## the transports alone (4 minutes, on a quiet machine); publish the result for docs/measurements/transports.md to quote it
+bench-transport: build ## measure the transports without Raft (4 minutes, on an idle host); docs/measurements/transports.md quotes the published result
 	$(BIN) bench transport -o results/$$(date -u +%Y%m%dT%H%M%SZ)-transport $(ARGS)
 
-bench-redis: build ## redis-benchmark and our generator in turns on the same cluster, closed loop (2 minutes, on a quiet machine)
+bench-redis: build ## compare redis-benchmark with the load generator in alternating closed loops on one cluster (2 minutes, on an idle host)
 	@dir=$$(mktemp -d) && trap '$(BIN) cluster down --dir "$$dir"; rm -rf "$$dir"' EXIT && \
 	$(BIN) cluster up --detach --dir "$$dir" >"$$dir/up.txt" && \
 	targets=$$($(BIN) cluster status --dir "$$dir" | awk 'NR > 1 { printf "%s%s", sep, $$(NF-2); sep = "," }') && \
 	$(GO) test ./loadgen/resp -run '^$$' -bench '^BenchmarkBesideRedisBenchmark$$' -benchtime=1x -redis-targets "$$targets"
 
 .PHONY: bench-versus-redis
-bench-versus-redis: build ## redis-benchmark against raftmark and a Redis primary with two replicas, interleaved (4 minutes, on a quiet Linux host); ALSO=path adds another build
+bench-versus-redis: build ## run redis-benchmark alternately against raftmark and a Redis primary with two replicas (4 minutes, on an idle Linux host); ALSO=path adds another build
 	$(GOTEST) -v -count=1 -tags campaign -run '^TestVersusRedis$$' -timeout 0 ./internal/harness/testbed \
 		-builds $(CURDIR)/$(BIN)$(if $(ALSO),$(comma)$(abspath $(ALSO))) $(ARGS)
 
-bench-generator: ## what the generator reaches on one core, and with its client against a server that does nothing (1 minute)
+bench-generator: ## measure the maximum rate of the load generator on one core, alone and against a no-op server (1 minute)
 	$(GO) test ./loadgen -run '^$$' -bench '^BenchmarkNullTarget$$' -benchtime=1x
 	$(GO) test ./loadgen/resp -run '^$$' -bench '^BenchmarkGenerator$$' -benchtime=1x
 
-bench-compare: ## the hot rooms at REF=main and here, ROUNDS=6 in turns, through benchstat; HOT=bench BENCH=ClosedLoop for all of it
+bench-compare: ## compare the write-path benchmarks with REF=main using benchstat, in ROUNDS=6 alternating rounds; HOT=bench BENCH=ClosedLoop measures the whole path
 	@dir=$$(mktemp -d) && trap 'git worktree remove --force "$$dir/tree"; rm -rf "$$dir"' EXIT && \
 	git worktree add --quiet --detach "$$dir/tree" '$(REF)' && mkdir -p results && \
 	for room in $(HOT); do name=$$(echo $$room | tr / -); \
@@ -229,7 +239,7 @@ test-overhead: build ## measure the cost of telemetry and of the live page with 
 	$(GOTEST) -v -count=1 -tags campaign -run '^TestOverheadOf$(OF)' -timeout 0 ./internal/commands/abcluster \
 		-raftmark $(CURDIR)/$(BIN) $(ARGS)
 
-ab-campaign: ## measure the error rates of raftmark ab with planted slowdowns (3 hours at most); ARGS="-runs 2 -record 3m"; writes results/ab-campaign
+ab-campaign: ## measure the error rates of raftmark ab with injected slowdowns (at most 3 hours); ARGS="-runs 2 -record 3m"; writes results/ab-campaign
 	$(GO) test -v -count=1 -tags campaign -run '^TestCampaign$$' -timeout 0 ./internal/commands/abcampaign \
 		-out $(CURDIR)/results/ab-campaign $(ARGS)
 
@@ -250,7 +260,7 @@ build-peers: ## build bin/raftmark-peers, which measures other Raft libraries an
 	@mkdir -p bin
 	cd bench/peers && $(GO) build -trimpath -buildvcs=$(BUILDVCS) -o ../../bin/raftmark-peers ./cmd/raftmark-peers
 
-bench-peers: build-peers ## other Raft libraries beside ours and the floor (10 minutes, on a quiet machine); ARGS="--runs 5"
+bench-peers: build-peers ## compare other Raft libraries with raftmark and the baseline (10 minutes, on an idle host); ARGS="--runs 5"
 	bin/raftmark-peers $(ARGS)
 
 test-peers: ## vet and test the bench/peers module (3 minutes)
@@ -268,7 +278,7 @@ test-peers-quick: ## run the quick tests of bench/peers, which need no installed
 check-deploy: ## validate the manifests in deploy/ against the Kubernetes API types (2 minutes the first time)
 	cd deploy/check && $(GO) vet ./... && $(GO) test -count=1 ./...
 
-report: build ## render the report of DIR again (default: the newest of SCENARIO) from its stored results
+report: build ## regenerate the report of the result in DIR (default: the newest result of SCENARIO)
 	@test -n "$(DIR)" || { echo "make report: DIR is not set and results/ has none of $(SCENARIO); run make bench" >&2; exit 2; }
 	$(BIN) report $(DIR)
 

@@ -29,7 +29,7 @@ func IsConfig(err error) bool {
 const copiedAdvice = "a copy can vote twice or lack entries, which loses acknowledged writes; " +
 	"add a node with a new ID and an empty directory (raftmark ctl members add), " +
 	"or, if the directory was moved unchanged and the " +
-	"original is never used again, start once with raftmark node --adopt-copied-folder (adopt_copied_folder: true)"
+	"original is never used again, start once with raftmark node --adopt-copied-dir (adopt_copied_folder: true)"
 
 // adviseCopied appends copiedAdvice if err is storage.ErrCopied.
 func adviseCopied(err error) error {

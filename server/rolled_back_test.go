@@ -88,7 +88,7 @@ func TestRolledBackNodeIsRefused(t *testing.T) {
 	restored := config
 	restored.ClientListener, restored.AdminListener = nil, nil
 	if _, err := Start(restored); !IsConfig(err) || !errors.Is(err, storage.ErrCopied) ||
-		!strings.Contains(err.Error(), "--adopt-copied-folder") || !strings.Contains(err.Error(), "with a new ID") {
+		!strings.Contains(err.Error(), "--adopt-copied-dir") || !strings.Contains(err.Error(), "with a new ID") {
 		t.Fatalf("start on a restored folder: %v, want ErrCopied and the ways out", err)
 	}
 	var log lockedBuffer

@@ -50,8 +50,9 @@ Give the network with --rtt, or measure it with --to. Host pauses are an assumpt
 	flags.TextVar(&f.bandwidth, "bandwidth", bench.Bandwidth(0), "link bandwidth, such as 100MB/s (default: unknown)")
 	flags.Lookup("bandwidth").DefValue = ""
 	flags.StringSliceVar(&f.to, "to", nil, "measure the round-trip time to these hosts (HOST:PORT) with TCP handshakes")
-	flags.DurationVar(&f.options.Sync, "sync", time.Millisecond, "latency of a write and its fsync on the nodes' disks")
-	flags.Float64Var(&f.options.Needless, "needless", 1, "acceptable number of spurious elections per day")
+	flags.DurationVar(&f.options.Sync, "fsync-latency", time.Millisecond,
+		"latency of a write and its fsync on the nodes' disks")
+	flags.Float64Var(&f.options.Needless, "spurious-per-day", 1, "acceptable number of spurious elections per day")
 	flags.StringVar(&f.pauses, "pauses", "quiet",
 		"host pauses: quiet, busy, or a `list` of LENGTH/INTERVAL such as 50ms/1m,200ms/1h")
 	flags.DurationVar(&f.measurePauses, "measure-pauses", 0,

@@ -1,40 +1,52 @@
 package main
 
 import (
-	"cmp"
+	"errors"
+	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 )
 
-// flagAliases maps flags that must keep their released names to clearer alternatives.
-func flagAliases() map[string]string {
-	return map[string]string{
-		"adopt-copied-folder": "adopt-copied-dir",
-		"data":                "data-dir",
-		"each":                "duration",
-		"for":                 "time-limit",
-		"machine":             "state-machine",
-		"matters":             "equivalence-margin",
-		"needless":            "spurious-per-day",
-		"out":                 "output",
-		"sync":                "fsync-latency",
+// flagAlias is an earlier spelling of a flag. It keeps working, but the help and the documentation do not use it.
+type flagAlias struct{ command, alias, shorthand, flag string }
+
+func flagAliases() []flagAlias {
+	return []flagAlias{
+		{"advise", "needless", "", "spurious-per-day"},
+		{"advise", "sync", "", "fsync-latency"},
+		{"calibrate", "each", "", "duration"},
+		{"cluster up", "machine", "", "state-machine"},
+		{"compare", "floor", "", "noise-floor"},
+		{"compare", "matters", "", "equivalence-margin"},
+		{"node", "adopt-copied-folder", "", "adopt-copied-dir"},
+		{"node", "data", "", "data-dir"},
+		{"node", "machine", "", "state-machine"},
+		{"restore", "data", "", "data-dir"},
+		{"restore", "machine", "", "state-machine"},
+		{"sim", "for", "", "time-limit"},
+		{"sim", "out", "", "output"},
+		{"trace", "out", "o", "output"}, // -o was released as the shorthand of --out
 	}
 }
 
-// addFlagAliases makes cmd and all commands below it accept the aliases of their flags, and adds them to the help.
-func addFlagAliases(cmd *cobra.Command) {
-	names := map[string]string{}
-	for name, alias := range flagAliases() {
-		if flag := cmd.Flags().Lookup(name); flag != nil && cmd.Flags().Lookup(alias) == nil {
-			flag.Usage += " (alias: --" + alias + ")"
-			names[alias] = name
-		}
-	}
-	cmd.Flags().SetNormalizeFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
-		return pflag.NormalizedName(cmp.Or(names[name], name))
-	})
-	for _, sub := range cmd.Commands() {
-		addFlagAliases(sub)
+// addFlagAliases adds each alias to its command as a hidden flag.
+func addFlagAliases(root *cobra.Command) {
+	for _, a := range flagAliases() {
+		cmd, _, _ := root.Find(strings.Fields(a.command)) // the commands exist
+		flag := *cmd.Flags().Lookup(a.flag)
+		flag.Name, flag.Shorthand, flag.Hidden = a.alias, a.shorthand, true
+		flag.Value = aliasValue{flag.Value, cmd.Flags(), a.flag}
+		cmd.Flags().AddFlag(&flag)
 	}
 }
+
+// aliasValue sets another flag through its flag set, which marks that flag as changed.
+type aliasValue struct {
+	pflag.Value
+	flags *pflag.FlagSet
+	name  string
+}
+
+// Set implements pflag.Value. It returns only the cause of an error, because the parser adds the alias and the value.
+func (v aliasValue) Set(text string) error { return errors.Unwrap(v.flags.Set(v.name, text)) }

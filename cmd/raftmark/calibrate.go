@@ -51,7 +51,7 @@ detect a disk or hypervisor that ignores flushes but is as slow as a real disk.`
 		},
 	}
 	cmd.Flags().StringVar(&dir, "dir", ".", "directory on the disk to measure")
-	cmd.Flags().DurationVar(&each, "each", time.Second, "duration of each measurement")
+	cmd.Flags().DurationVar(&each, "duration", time.Second, "duration of each measurement")
 	return cmd
 }
 

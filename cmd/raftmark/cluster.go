@@ -104,7 +104,7 @@ is refused. A saved setting is dropped if it does not apply to the new transport
 	flags.StringVar(&o.Name, "name", server.DefaultCluster, "name of the cluster")
 	flags.StringVar(&c.Transport, "transport", server.TransportTCP, transportHelp)
 	flags.StringVar(&c.LogStorage, "log-storage", server.StoragePebble, logStorageHelp)
-	flags.StringVar(&c.Machine, "machine", "", machineHelp)
+	flags.StringVar(&c.Machine, "state-machine", "", machineHelp)
 	flags.BoolVar(&detach, "detach", false, "run in the background; return when the cluster is up")
 	flags.BoolVar(&page, "live", false, "serve a page that shows the cluster under load, with controls to inject faults")
 	addTimeFlags(cmd, &c.Heartbeat, &c.ElectionMin, &c.ElectionMax)

@@ -54,9 +54,8 @@ Exit codes: 0 all limits passed, or none was given; 2 invalid arguments or resul
 	flags := cmd.Flags()
 	flags.StringVar(&f.floor, "noise-floor", "",
 		"`DIR` of a repeat of BASE (an A/A test); differences no larger than the one between the two count as noise")
-	flags.StringVar(&f.floor, "floor", "", "same as --noise-floor `DIR`")
-	flags.Var((*quantity.ShareFlag)(&f.matters), "matters",
-		"equivalence margin: the minimum difference that matters, such as 5% (default 10%)")
+	flags.Var((*quantity.ShareFlag)(&f.matters), "equivalence-margin",
+		"minimum difference that matters, such as 5% (default 10%)")
 	flags.StringArrayVar(&f.maxRegressions, "max-regression", nil,
 		"fail if NEW is worse than BASE by more than `LIMIT`, such as 10% or response.p99=10%; repeatable")
 	flags.StringArrayVar(&f.threshold, "threshold", nil,
@@ -84,7 +83,7 @@ func (f *compareFlags) run(cmd *cobra.Command, args []string) error {
 	}
 	options := versus.Options{Threshold: f.matters, Anyway: f.anyway}
 	if err := options.Validate(); err != nil {
-		return exit.Usage(fmt.Errorf("--matters: %w", err))
+		return exit.Usage(fmt.Errorf("--equivalence-margin: %w", err))
 	}
 	if f.floor != "" {
 		if options.Floor, err = result.Open(f.floor); err != nil {

@@ -78,7 +78,7 @@ func TestCtlSaysThatAPortIsNoAdminPort(t *testing.T) {
 }
 
 func TestFlagAliases(t *testing.T) {
-	for _, c := range []struct{ command, alias, flag, value string }{
+	for _, c := range []struct{ command, flag, alias, value string }{
 		{"node", "data-dir", "data", "d"}, {"node", "state-machine", "machine", "mem"},
 		{"node", "adopt-copied-dir", "adopt-copied-folder", "true"}, {"cluster up", "state-machine", "machine", "mem"},
 		{"restore", "data-dir", "data", "d"}, {"restore", "state-machine", "machine", "mem"},

@@ -35,15 +35,19 @@ type topic struct {
 }
 
 func newListCommand() *cobra.Command {
-	return &cobra.Command{
+	var all bool
+	cmd := &cobra.Command{
 		Use:   "list [TOPIC | scenarios NAME | scripts NAME]",
 		Short: "List built-in scenarios, axes, scenario keys, faults and more",
-		Long: `List the built-in scenarios, or describe one topic: scenarios, faults, networks, systems, transports,
-storages, axes, keys, scripts, or all.
+		Long: `List the main built-in scenarios, grouped by the question that they answer. --all lists every scenario.
+
+With a topic, describe it in full: scenarios, faults, networks, systems, transports, storages, axes, keys,
+scripts, or all.
 
 "list scenarios NAME" prints the YAML file of a built-in scenario, as a starting point for your own.
 "list scripts NAME" prints a built-in protocol script, which raftmark trace draws.`,
 		Example: `  raftmark list
+  raftmark list --all
   raftmark list axes
   raftmark list scenarios quick > mine.yaml`,
 		Args: wantArguments(0, 2, "raftmark list: got %d arguments, want a topic or 'scenarios NAME'"),
@@ -58,7 +62,7 @@ storages, axes, keys, scripts, or all.
 				return err
 			}
 			if len(args) == 0 {
-				return printOverview(cmd.OutOrStdout(), topics)
+				return printOverview(cmd.OutOrStdout(), topics, all)
 			}
 			if args[0] != listAll {
 				at := slices.IndexFunc(topics, func(t topic) bool { return t.name == args[0] })
@@ -69,27 +73,32 @@ storages, axes, keys, scripts, or all.
 			}
 			return printTopics(cmd.OutOrStdout(), topics)
 		},
-		ValidArgsFunction: func(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
-			topics, err := listTopics()
-			if err != nil {
-				return nil, cobra.ShellCompDirectiveError
-			}
-			var names []string
-			if len(args) == 0 {
-				names = append(names, listAll)
-				for _, t := range topics {
-					names = append(names, t.name)
-				}
-			} else if slices.Equal(args, []string{topics[0].name}) {
-				for _, row := range topics[0].rows {
-					names = append(names, row[0])
-				}
-			} else if slices.Equal(args, []string{listScripts}) {
-				names = spacetime.BuiltinNames()
-			}
-			return names, cobra.ShellCompDirectiveNoFileComp
-		},
+		ValidArgsFunction: completeList,
 	}
+	cmd.Flags().BoolVar(&all, "all", false, "list every built-in scenario, not only the main ones")
+	return cmd
+}
+
+// completeList completes a topic, or the name of a scenario or script.
+func completeList(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
+	topics, err := listTopics()
+	if err != nil {
+		return nil, cobra.ShellCompDirectiveError
+	}
+	var names []string
+	if len(args) == 0 {
+		names = append(names, listAll)
+		for _, t := range topics {
+			names = append(names, t.name)
+		}
+	} else if slices.Equal(args, []string{topics[0].name}) {
+		for _, row := range topics[0].rows {
+			names = append(names, row[0])
+		}
+	} else if slices.Equal(args, []string{listScripts}) {
+		names = spacetime.BuiltinNames()
+	}
+	return names, cobra.ShellCompDirectiveNoFileComp
 }
 
 // printScenario prints the file of a built-in scenario.
@@ -104,7 +113,7 @@ func printScenario(out io.Writer, topic, name string) error {
 		return exit.Usage(fmt.Errorf("%s has no file of its own: its parts are %s", name,
 			strings.Join(overview.Parts(), ", ")))
 	case text == nil:
-		return exit.Usage(fmt.Errorf("unknown scenario %q: 'raftmark list' shows the built-in scenarios", name))
+		return exit.Usage(fmt.Errorf("unknown scenario %q: 'raftmark list --all' shows the built-in scenarios", name))
 	}
 	_, err := out.Write(text)
 	return err
@@ -223,20 +232,55 @@ func scenarioRows() ([][]string, error) {
 // quickScenario is the scenario recommended for a first run.
 const quickScenario = "quick"
 
-// printOverview prints one line per scenario, and lists the other topics.
-func printOverview(out io.Writer, topics []topic) error {
-	var text strings.Builder
-	if err := printTopics(&text, topics[:1]); err != nil {
-		return err
+// question is a heading of raftmark list, with the main scenarios that answer it.
+type question struct {
+	text      string
+	scenarios []string
+}
+
+func questions() []question {
+	return []question{
+		{"Where do I start?", []string{quickScenario, bench.DefaultScenarioName, overview.Name}},
+		{"How fast is it?", []string{"throughput", "closed", "versus-redis"}},
+		{"What do batching, pipelining and the transport change?", []string{"batching-pipelining", "network"}},
+		{"What does a failure cost?", []string{"failover", "failures", "power-loss"}},
+		{"What does a membership change cost?", []string{"members"}},
 	}
-	for line := range strings.Lines(text.String()) {
-		if _, err := fmt.Fprintln(out, shortened(strings.TrimSuffix(line, "\n"), listWidth)); err != nil {
+}
+
+// printOverview prints the main scenarios, or all of them with one line each, and names the other topics.
+func printOverview(out io.Writer, topics []topic, all bool) error {
+	var text strings.Builder
+	if all {
+		var full strings.Builder
+		if err := printTopics(&full, topics[:1]); err != nil {
 			return err
 		}
+		for line := range strings.Lines(full.String()) {
+			fmt.Fprintln(&text, shortened(strings.TrimSuffix(line, "\n"), listWidth))
+		}
+	} else {
+		writeQuestions(&text, topics[0])
 	}
-	_, err := fmt.Fprintf(out, "\nfor details: raftmark list scenarios NAME, or raftmark list TOPIC with one of\n  %s\n",
-		topicNames(topics))
+	_, err := fmt.Fprintf(out, "%s\nfor details: raftmark list scenarios NAME, or raftmark list TOPIC with one of\n  %s\n",
+		&text, topicNames(topics))
 	return err
+}
+
+// writeQuestions writes each question with its scenarios: the name, the duration and the description's first sentence.
+func writeQuestions(text *strings.Builder, scenarios topic) {
+	fmt.Fprintln(text, scenarios.title)
+	for _, q := range questions() {
+		fmt.Fprintf(text, "\n%s\n", q.text)
+		for _, name := range q.scenarios {
+			row := scenarios.rows[slices.IndexFunc(scenarios.rows, func(row []string) bool { return row[0] == name })]
+			left := fmt.Sprintf("  %-21s%-8s", name, row[1])
+			sentence, _, _ := strings.Cut(strings.TrimSuffix(row[2], "."), ". ")
+			lines := wrapWords(sentence+".", listWidth-len(left))
+			fmt.Fprintln(text, left+strings.Join(lines, "\n"+strings.Repeat(" ", len(left))))
+		}
+	}
+	fmt.Fprintf(text, "\nfor all %d scenarios: raftmark list --all", len(scenarios.rows))
 }
 
 // shortened truncates a line to width at a word boundary, and marks the cut with an ellipsis.

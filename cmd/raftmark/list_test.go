@@ -30,10 +30,33 @@ func TestListIsAligned(t *testing.T) {
 	}
 }
 
-// Who looks for a scenario sees all of them, those to begin with first, and is told where the rest is.
+func TestListGroupsTheMainScenariosByQuestion(t *testing.T) {
+	race.SkipSequential(t)
+	text := wantRun(t, 0, "raftmark list --all", "list")
+	shown := 0
+	for _, q := range questions() {
+		_, group, _ := strings.Cut(text, "\n"+q.text)
+		group, _, _ = strings.Cut(group, "\n\n")
+		for _, name := range q.scenarios {
+			if shown++; !strings.Contains(group, "\n  "+name+"  ") {
+				t.Errorf("%s is missing under %q in\n%s", name, q.text, text)
+			}
+		}
+	}
+	if shown > 14 || strings.Contains(text, "tracing-cost") {
+		t.Errorf("want only about 12 scenarios, got\n%s", text)
+	}
+	for line := range strings.SplitSeq(text, "\n") {
+		if utf8.RuneCountInString(line) > listWidth {
+			t.Errorf("%q is wider than %d", line, listWidth)
+		}
+	}
+}
+
+// list --all shows every scenario on one line, the introductory ones first, and names the other topics.
 func TestListShowsScenariosAtAGlance(t *testing.T) {
 	race.SkipSequential(t)
-	lines := strings.Split(wantRun(t, 0, "raftmark list TOPIC", "list"), "\n")
+	lines := strings.Split(wantRun(t, 0, "raftmark list TOPIC", "list", "--all"), "\n")
 	scenarios, err := bench.Builtin()
 	if err != nil {
 		t.Fatal(err)

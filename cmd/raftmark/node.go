@@ -72,14 +72,14 @@ If the node refuses to start, look up the message in docs/reference/startup.md.`
 	flags.StringArrayVar(&f.peers, "peer", nil, "ID=PEER/CLIENT/ADMIN: addresses of a node (repeatable)")
 	flags.BoolVar(&c.Join, "join", false, "wait to be added to a running cluster; needs an ID that was never used")
 	flags.StringVar(&c.Cluster, "cluster", server.DefaultCluster, "name of the cluster")
-	flags.StringVar(&c.DataDir, "data", "", "data directory (default raftmark-data/node-ID)")
-	flags.BoolVar(&c.AdoptCopiedFolder, "adopt-copied-folder", false,
+	flags.StringVar(&c.DataDir, "data-dir", "", "data directory (default raftmark-data/node-ID)")
+	flags.BoolVar(&c.AdoptCopiedFolder, "adopt-copied-dir", false,
 		"accept a copied or moved data directory; safe only if the original is never used again")
 	flags.StringVar(&c.Transport, "transport", server.TransportTCP, transportHelp)
 	addInsecureFlag(cmd, &c.Insecure)
 	flags.StringVar(&c.TLSDir, "tls-dir", "", "certificate directory, for tls and quic (see raftmark certs)")
 	flags.StringVar(&c.LogStorage, "log-storage", server.StoragePebble, logStorageHelp)
-	flags.StringVar(&c.Machine, "machine", "", machineHelp)
+	flags.StringVar(&c.Machine, "state-machine", "", machineHelp)
 	addTimeFlags(cmd, &c.Heartbeat, &c.ElectionMin, &c.ElectionMax)
 	addStallFlag(cmd, &c.DiskStallMax)
 	addSpaceFlags(cmd, &c.DiskReserve, &c.LogBytesMax)

@@ -220,7 +220,7 @@ func refusedToStart(t *testing.T, c server.Config, found string) {
 	}
 	for _, words := range []string{
 		"data directory is a copy", found, "a copy can vote twice", "raftmark ctl members add",
-		"--adopt-copied-folder",
+		"--adopt-copied-dir",
 	} {
 		if !p.said(words) {
 			t.Errorf("want %q in\n%s", words, p.stderr.String())

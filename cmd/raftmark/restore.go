@@ -61,10 +61,10 @@ Exit codes: 0 restored; 1 the source is corrupt, in use or too new, or the resto
 	flags.StringVar(&f.node.configFile, "config", "", "YAML file with the configuration of the new node")
 	flags.Uint64Var(&f.node.node, "id", 1, "ID of the new node")
 	flags.StringArrayVar(&f.node.peers, "peer", nil, "ID=PEER/CLIENT/ADMIN: a voter of the new cluster (repeatable)")
-	flags.StringVar(&c.DataDir, "data", "", "data directory to create (default raftmark-data/node-ID)")
+	flags.StringVar(&c.DataDir, "data-dir", "", "data directory to create (default raftmark-data/node-ID)")
 	flags.StringVar(&c.Cluster, "cluster", server.DefaultCluster, "name of the new cluster")
 	flags.StringVar(&c.LogStorage, "log-storage", server.StoragePebble, "Raft log storage: pebble or segments")
-	flags.StringVar(&c.Machine, "machine", server.MachinePebble, "state machine: pebble or mem")
+	flags.StringVar(&c.Machine, "state-machine", server.MachinePebble, "state machine: pebble or mem")
 	return cmd
 }
 
@@ -74,8 +74,8 @@ func (f *restoreFlags) check(cmd *cobra.Command) error {
 		flag     string
 		excludes []string
 	}{
-		{"dir", []string{"config", "id", "peer", "data"}},
-		{"config", []string{"id", "peer", "data", "cluster", "log-storage", "machine"}},
+		{"dir", []string{"config", "id", "peer", "data-dir"}},
+		{"config", []string{"id", "peer", "data-dir", "cluster", "log-storage", "state-machine"}},
 	} {
 		for _, other := range rule.excludes {
 			if changed(rule.flag) && changed(other) {
@@ -199,7 +199,7 @@ func (f *restoreFlags) upCommand(c server.Config) string {
 	words := []string{"raftmark cluster up"}
 	for _, flag := range []struct{ name, value, preset string }{
 		{"--dir", f.dir, clusterDirDefault}, {"--name", c.Cluster, server.DefaultCluster},
-		{"--log-storage", c.LogStorage, server.StoragePebble}, {"--machine", c.Machine, server.MachinePebble},
+		{"--log-storage", c.LogStorage, server.StoragePebble}, {"--state-machine", c.Machine, server.MachinePebble},
 	} {
 		if cmp.Or(flag.value, flag.preset) != flag.preset {
 			words = append(words, flag.name, flag.value)

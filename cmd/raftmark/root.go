@@ -42,7 +42,7 @@ func newRootCommand() *cobra.Command {
 It measures its own Raft cluster or any server that speaks the Redis protocol, and checks for lost writes.`,
 		Example: `  raftmark bench quick                         run a short first benchmark
   raftmark bench quick -L transport=tcp,quic   compare two configurations
-  raftmark list                                list the built-in scenarios
+  raftmark list                                list the main scenarios
   raftmark cluster up                          start a local three-node cluster
   raftmark learn                               explore Raft in interactive lessons
   raftmark completion --help                   set up shell completion`,

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -19,14 +20,17 @@ func (f *setFlag) bind(cmd *cobra.Command) {
 }
 
 // ownFlags maps settings that need their own flag to that flag, because other settings are derived from them.
-var ownFlags = map[string]string{"node": "id", "peers": "peer", "data_dir": "data"}
+var ownFlags = map[string]string{"node": "id", "peers": "peer", "data_dir": "data-dir"}
+
+// renamedFlags maps settings to their flags, where the two names differ by more than punctuation.
+var renamedFlags = map[string]string{"machine": "state-machine", "adopt_copied_folder": "adopt-copied-dir"}
 
 // apply writes the --set values to c.
 func (f *setFlag) apply(cmd *cobra.Command, c *server.Config) error {
 	seen := map[string]bool{}
 	for _, text := range *f {
 		key, value, ok := strings.Cut(text, "=")
-		flag := strings.ReplaceAll(strings.TrimPrefix(key, "client."), "_", "-")
+		flag := cmp.Or(renamedFlags[key], strings.ReplaceAll(strings.TrimPrefix(key, "client."), "_", "-"))
 		own := ownFlags[key]
 		switch {
 		case !ok:

@@ -40,7 +40,7 @@ determines the whole run. Invariants are checked after every event. When the fau
 and the client history must be linearizable. This is randomized testing, not a proof.
 
 A failing run is shrunk for as long as it still fails. It is printed with the end of its trace and a command that
-reproduces it. --out also saves it as a regression test.
+reproduces it. --output also saves it as a regression test.
 
 Each run uses a random subset of the fault classes. The summary counts what the runs exercised. "systematic crash
 points" is always 0 here: only the Go tests use them.
@@ -48,7 +48,7 @@ points" is always 0 here: only the Go tests use them.
 Exit codes: 6 an invariant was violated; 5 no violation, but 100 or more runs left a required fault or feature
 unexercised. With fewer runs, such a gap is only reported as a note.`,
 		Example: `  raftmark sim --seeds 1000
-  raftmark sim --seeds 1000000 --for 8h --out regressions
+  raftmark sim --seeds 1000000 --time-limit 8h --output regressions
   raftmark sim --seed 42 --trace`,
 		Args: wantArguments(0, 0, "%d arguments: want none"),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -67,12 +67,13 @@ unexercised. With fewer runs, such a gap is only reported as a note.`,
 	cmd.Flags().Uint64Var(&f.seed, "seed", 0, "run only this seed")
 	cmd.Flags().Float64Var(&f.seconds, "seconds", 60, "length of each run's fault phase, in simulated seconds")
 	cmd.Flags().IntVar(&f.parallel, "parallel", 0, "number of concurrent runs (default: one per CPU)")
-	cmd.Flags().DurationVar(&f.atMost, "for", 0, "start no new run after this much real time, such as 8h (default: no "+
-		"limit)")
+	cmd.Flags().DurationVar(&f.atMost, "time-limit", 0,
+		"start no new run after this much real time, such as 8h (default: no limit)")
 	cmd.Flags().StringVar(&f.without, "without", "", "comma-separated fault classes to exclude")
 	cmd.Flags().StringVar(&f.only, "only", "", "comma-separated fault classes to allow (default: all)")
 	cmd.Flags().BoolVar(&f.trace, "trace", false, "with --seed: print every event")
-	cmd.Flags().StringVar(&f.out, "out", "", "directory in which to save a failing run's options as a regression test")
+	cmd.Flags().StringVar(&f.out, "output", "",
+		"directory in which to save a failing run's options as a regression test")
 	return cmd
 }
 
@@ -100,7 +101,7 @@ func (f *simFlags) options() (sim.Options, error) {
 		return sim.Options{}, err
 	}
 	if f.atMost < 0 {
-		return sim.Options{}, fmt.Errorf("--for = %v: want at least 0", f.atMost)
+		return sim.Options{}, fmt.Errorf("--time-limit = %v: want at least 0", f.atMost)
 	}
 	if f.seconds == 0 {
 		return sim.Options{}, errors.New("--seconds = 0: want above 0")
@@ -207,7 +208,7 @@ func simCovered(notes io.Writer, c *sim.Coverage) error {
 	}
 }
 
-// campaign executes the runs, within the time limit of --for.
+// campaign executes the runs, within --time-limit.
 func (f *simFlags) campaign(ctx context.Context, o sim.CampaignOptions, now func() time.Time) (sim.Summary, error) {
 	if f.atMost == 0 {
 		return sim.Campaign(ctx, o, now)
@@ -221,7 +222,8 @@ func (f *simFlags) campaign(ctx context.Context, o sim.CampaignOptions, now func
 	return s, err
 }
 
-// printSimFailure prints a violation and the command that reproduces it. With --out, it also writes a regression test.
+// printSimFailure prints a violation and the command that reproduces it. With --output, it also writes a regression
+// test.
 func printSimFailure(w io.Writer, f *simFlags, r sim.Result) error {
 	if len(r.Tail) > 0 {
 		if _, err := fmt.Fprintf(w, "%s\n", strings.Join(r.Tail, "\n")); err != nil {

@@ -52,7 +52,7 @@ func (c *Comparison) outcome(r *Row) string {
 	case r.Verdict != CannotResolve:
 		return c.rule(r).Describe(r.shown(), r.unit())
 	case margin < 100 && (r.Needed == 0 || r.Needed > stats.MoreRunsMax):
-		return r.inconclusive(0, fmt.Sprintf("compare --matters %.0f%%", margin))
+		return r.inconclusive(0, fmt.Sprintf("compare --equivalence-margin %.0f%%", margin))
 	}
 	return r.inconclusive(r.shown().MoreRuns, "")
 }

@@ -91,8 +91,8 @@ func (o Options) Validate() error {
 	f.Check(n.Jitter >= 0 && n.Jitter <= n.RoundTrip, "--jitter: %v, want 0s to the round trip (%v)", n.Jitter,
 		n.RoundTrip)
 	f.Check(n.Loss >= 0 && n.Loss <= LossMax, "--loss: %v, want 0 to %v (%g%%)", n.Loss, LossMax, 100*LossMax)
-	f.Check(o.Sync >= 0 && o.Sync <= time.Second, "--sync (--fsync-latency): %v, want 0s to 1s", o.Sync)
-	f.Check(o.Needless >= 0, "--needless (--spurious-per-day): %v, want 0 or more", o.Needless)
+	f.Check(o.Sync >= 0 && o.Sync <= time.Second, "--fsync-latency: %v, want 0s to 1s", o.Sync)
+	f.Check(o.Needless >= 0, "--spurious-per-day: %v, want 0 or more", o.Needless)
 	return f.Err()
 }
 

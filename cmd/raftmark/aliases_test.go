@@ -1,0 +1,58 @@
+package main
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// TestHelpAndDocsUseOneSpellingPerFlag looks for the aliases in the help of every command and in every document.
+func TestHelpAndDocsUseOneSpellingPerFlag(t *testing.T) {
+	preferred := map[string]string{}
+	for _, a := range flagAliases() {
+		preferred["--"+a.alias] = "--" + a.flag
+	}
+	flag := regexp.MustCompile(`--[a-z][a-z-]*`)
+	check := func(place, text string) {
+		for line := range strings.Lines(text) {
+			if words := strings.Fields(line); len(words) > 1 && words[0] == "$" && foreign[words[1]] {
+				continue // such as kubectl wait --for
+			}
+			for _, found := range flag.FindAllString(line, -1) {
+				if want := preferred[found]; want != "" {
+					t.Errorf("%s: write %s instead of %s in %q", place, want, found, line)
+				}
+			}
+		}
+	}
+	for _, cmd := range visibleCommands(newRootCommand()) {
+		check(cmd.CommandPath(), strings.Join([]string{cmd.Short, cmd.Long, cmd.UsageString()}, "\n"))
+	}
+	eachDocument(t, func(path, text string) {
+		if path != "CHANGELOG.md" {
+			check(path, text)
+		}
+	})
+}
+
+// An alias is subject to the same checks as its flag.
+func TestAnAliasCountsAsItsFlag(t *testing.T) {
+	const set = "--set: machine is also set by --state-machine"
+	for args, want := range map[string]string{
+		"node --machine mem --set machine=mem":                       set,
+		"node --state-machine mem --set machine=mem":                 set,
+		"node --adopt-copied-folder --set adopt_copied_folder=false": "is also set by --adopt-copied-dir",
+		"node --config node.yaml --data d":                           "--data cannot be combined with --config",
+		"restore backup --dir d --data d":                            "--data-dir cannot be combined with --dir",
+		"sim --for soon":                                             `raftmark: invalid argument "soon" for "--for" flag: time`,
+	} {
+		t.Run(args, func(t *testing.T) {
+			t.Chdir(t.TempDir())
+			wantRun(t, 2, want, strings.Fields(args)...)
+		})
+	}
+	cmd, _, err := newRootCommand().Find([]string{"trace"})
+	if err != nil || cmd.ParseFlags([]string{"-o", "d"}) != nil || cmd.Flag("output").Value.String() != "d" {
+		t.Errorf("trace -o does not set --output: %v", err)
+	}
+}
