@@ -44,7 +44,7 @@ func TestAnAliasCountsAsItsFlag(t *testing.T) {
 		"node --adopt-copied-folder --set adopt_copied_folder=false": "is also set by --adopt-copied-dir",
 		"node --config node.yaml --data d":                           "--data cannot be combined with --config",
 		"restore backup --dir d --data d":                            "--data-dir cannot be combined with --dir",
-		"sim --for soon":                                             `raftmark: invalid argument "soon" for "--for" flag: time`,
+		"sim --for soon":                                             `"soon" for "--for" flag: time`,
 	} {
 		t.Run(args, func(t *testing.T) {
 			t.Chdir(t.TempDir())

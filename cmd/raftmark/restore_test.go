@@ -67,7 +67,7 @@ func TestRestoreFromStandardInput(t *testing.T) {
 	if err := errors.Join(err, viewErr, backup.Write(file, header, view.Stream)); err != nil {
 		t.Fatal(err)
 	}
-	for flag, creates := range map[string]int{"--dry-run": 0, "--data=new": 1, "--dir=new": 1} {
+	for flag, creates := range map[string]int{"--dry-run": 0, "--data-dir=new": 1, "--dir=new": 1} {
 		restore := func(ctx context.Context, in io.Reader, says string, want int) {
 			t.Helper()
 			cmd, out := newRestoreCommand(), new(bytes.Buffer)
