@@ -11,6 +11,6 @@
 //
 // # Limits
 //
-// It contacts no API server: deploy/rollout runs against a fake kubectl. A test in cmd/raftmark checks that the flags
-// in the manifests exist.
+// It contacts no API server: deploy/rollout runs against a fake kubectl, and the chart's lookup against a fake client.
+// A test in cmd/raftmark checks that the flags in the manifests exist.
 package check

@@ -16,7 +16,9 @@ spec:
   updateStrategy: {type: RollingUpdate} # these pods have no quorum to protect
   {{- else }}
   # With Parallel, a RollingUpdate deletes a pod even if another one is down. deploy/rollout replaces pods safely.
-  updateStrategy: {type: OnDelete}
+  # The null removes the defaulted rollingUpdate of an older StatefulSet, which the API server refuses with OnDelete.
+  updateStrategy: {type: OnDelete, rollingUpdate: null}
+  {{- include "raftmark.checkUpgrade" . }}
   {{- end }}
   template:
     metadata:

@@ -1,0 +1,154 @@
+package check
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"strings"
+	"testing"
+
+	"helm.sh/helm/v4/pkg/chart/common"
+	"helm.sh/helm/v4/pkg/chart/common/util"
+	"helm.sh/helm/v4/pkg/chart/v2/loader"
+	"helm.sh/helm/v4/pkg/engine"
+	appsv1 "k8s.io/api/apps/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/strategicpatch"
+	"k8s.io/client-go/dynamic"
+	"sigs.k8s.io/kustomize/api/krusty"
+	"sigs.k8s.io/kustomize/kyaml/filesys"
+	"sigs.k8s.io/yaml"
+)
+
+// defaulted is the updateStrategy that the API server gives to the StatefulSet of chart 0.1.0, which sets none.
+const defaulted = `{"type":"RollingUpdate","rollingUpdate":{"partition":0}}`
+
+// liveSet is a fake API server that has the StatefulSet db in the namespace prod. Its zero value has none.
+type liveSet struct {
+	dynamic.NamespaceableResourceInterface
+	strategy  string
+	operation string // of Helm in managedFields: Apply is server-side, and Update is client-side
+	namespace string // of the request
+}
+
+func (s liveSet) json() []byte {
+	return fmt.Appendf(nil, `{"apiVersion":"apps/v1","kind":"StatefulSet","spec":{"updateStrategy":%s},
+		"metadata":{"managedFields":[{"manager":"helm","operation":%q},{"manager":"other","operation":"Update"}]}}`,
+		s.strategy, s.operation)
+}
+
+func (s liveSet) GetClientFor(_, _ string) (dynamic.NamespaceableResourceInterface, bool, error) {
+	return s, true, nil
+}
+
+func (s liveSet) Namespace(name string) dynamic.ResourceInterface {
+	s.namespace = name
+	return s
+}
+
+func (s liveSet) Get(
+	_ context.Context, name string, _ metav1.GetOptions, _ ...string,
+) (*unstructured.Unstructured, error) {
+	if s.strategy == "" || s.namespace != "prod" || name != "db" {
+		return nil, apierrors.NewNotFound(appsv1.Resource("statefulsets"), name)
+	}
+	object := new(unstructured.Unstructured)
+	return object, object.UnmarshalJSON(s.json())
+}
+
+// upgrade renders the StatefulSet as helm upgrade of that version does.
+func upgrade(t *testing.T, version string, live liveSet) (string, error) {
+	t.Helper()
+	chart, err := loader.Load("../helm/raftmark")
+	if err != nil {
+		t.Fatal(err)
+	}
+	capabilities := common.DefaultCapabilities.Copy()
+	capabilities.HelmVersion.Version = version
+	release := common.ReleaseOptions{Name: "db", Namespace: "prod", Revision: 2, IsUpgrade: true}
+	all, err := util.ToRenderValues(chart, nil, release, capabilities)
+	if err != nil {
+		t.Fatal(err)
+	}
+	files, err := engine.RenderWithClientProvider(chart, all, live)
+	return files["raftmark/templates/stateful_set.yaml"], err
+}
+
+// checkPatch applies a patch to the StatefulSet of chart 0.1.0. The API server refuses OnDelete with a rollingUpdate.
+func checkPatch(t *testing.T, patch []byte) {
+	t.Helper()
+	var set appsv1.StatefulSet
+	patched, err := strategicpatch.StrategicMergePatch(liveSet{strategy: defaulted}.json(), patch, set)
+	if err == nil {
+		err = json.Unmarshal(patched, &set)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := set.Spec.UpdateStrategy; got.Type != appsv1.OnDeleteStatefulSetStrategyType || got.RollingUpdate != nil {
+		t.Errorf("got %v, want OnDelete without rollingUpdate", &got)
+	}
+}
+
+// TestClientSideUpgradeRemovesRollingUpdate computes the three-way merge patch of Helm 3 and kubectl apply.
+func TestClientSideUpgradeRemovesRollingUpdate(t *testing.T) {
+	live := liveSet{strategy: defaulted, operation: "Update"}
+	chart, err := upgrade(t, "v3.19.0", live)
+	if err != nil {
+		t.Fatal(err)
+	}
+	serve, err := krusty.MakeKustomizer(krusty.MakeDefaultOptions()).Run(filesys.MakeFsOnDisk(), "../kubernetes/serve")
+	if err != nil {
+		t.Fatal(err)
+	}
+	manifests := map[string]string{"helm": chart, "kustomize": ""}
+	for _, r := range serve.Resources() {
+		if r.GetKind() == "StatefulSet" {
+			manifests["kustomize"] = r.MustYaml()
+		}
+	}
+	schema, err := strategicpatch.NewPatchMetaFromStruct(appsv1.StatefulSet{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, manifest := range manifests {
+		t.Run(name, func(t *testing.T) {
+			modified, err := yaml.YAMLToJSON([]byte(manifest))
+			if err != nil {
+				t.Fatal(err)
+			}
+			patch, err := strategicpatch.CreateThreeWayMergePatch([]byte(`{"spec":{}}`), modified, live.json(), schema, true)
+			if err != nil {
+				t.Fatal(err)
+			}
+			checkPatch(t, patch)
+		})
+	}
+}
+
+func TestServerSideUpgradeFailsWithTheCommand(t *testing.T) {
+	_, err := upgrade(t, "v4.2.0", liveSet{strategy: defaulted, operation: "Apply"})
+	_, patch, ok := strings.Cut(fmt.Sprint(err), "\n  kubectl patch statefulset db --namespace prod -p '")
+	if !ok {
+		t.Fatalf("got %v, want an error with the kubectl command", err)
+	}
+	checkPatch(t, []byte(strings.TrimSuffix(patch, "'")))
+}
+
+func TestOtherUpgradesProceed(t *testing.T) {
+	for name, c := range map[string]struct {
+		version string
+		live    liveSet
+	}{
+		"Helm 3 after Helm 4": {"v3.19.0", liveSet{strategy: defaulted, operation: "Apply"}},
+		"Helm 4 after Helm 3": {"v4.2.0", liveSet{strategy: defaulted, operation: "Update"}},
+		"already patched":     {"v4.2.0", liveSet{strategy: `{"type":"OnDelete"}`, operation: "Apply"}},
+		"no StatefulSet":      {"v4.2.0", liveSet{}},
+	} {
+		if _, err := upgrade(t, c.version, c.live); err != nil {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
