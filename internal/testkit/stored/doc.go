@@ -20,7 +20,15 @@
 //
 // In the sample of e8195fe all logs are on Pebble. In that of 5bacaed7 nodes 2 and 4 have segment logs, and the cluster
 // has an ID (CLUSTER files, configurations of version 2). 5bacaed7-own-machine is the data directory of a single node
-// with a state machine of package machine.
+// with a state machine of package machine. In the sample of ea6dfe55, the snapshot of node 4 has version 2 and refers
+// to kv/staged. That release has further samples:
+//
+//	ea6dfe55/state.backup   a backup of that cluster
+//	ea6dfe55/journal.bin    the leader's reply to GET /telemetry
+//	ea6dfe55-restored       three nodes restored from the backup; 1 and 2 accepted a write, and 3 never started
+//	ea6dfe55-results        system files, an overview with three of its parts, and a result of raftmark ab
+//
+// ea6dfe55-results/probe.json is a copy of a probe that the release published in docs/peers/league/probes.
 //
 // The archive is compressed twice, because write-ahead logs are filled in advance with zeros: 150 MB become 50 KB.
 //
@@ -29,6 +37,8 @@
 // Each release that changes a format gets one, made by its own program:
 //
 //	RAFTMARK_RECORD=/path/of/raftmark RAFTMARK_RECORD_AS=COMMIT go test -run 'TestRecord$' ./internal/testkit/stored
+//
+// TestRecordResults, with the same variables, records the results and system files.
 //
 // The program cannot run a user's state machine, so that sample is recorded in a checkout of the release:
 //

@@ -10,6 +10,7 @@ import (
 	"io"
 	"io/fs"
 	"net"
+	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -19,31 +20,84 @@ import (
 	"time"
 )
 
+// The files next to a sample's archive, and the suffixes of a release's further samples.
+const (
+	backupFile     = "state.backup"
+	journalFile    = "journal.bin"
+	restoredSuffix = "-restored"
+)
+
 // TestRecord makes a sample with another program: see the package comment.
 func TestRecord(t *testing.T) {
+	r := newRecorder(t, "")
+	r.configure()
+	want := r.live()
+	r.keep("node-3", "node-3.yaml", "faulty-4.yaml", "tls/node-3.crt", "tls/node-3.key")
+	r.confirm(want)
+	r.keepWant(want)
+	r.write(filepath.Join(r.to, "cluster.json"), r.clusterState())
+	newRecorder(t, restoredSuffix).restore(filepath.Join(r.to, backupFile), want)
+}
+
+// newRecorder returns a recorder for the sample whose name ends in suffix. It skips the test if no program is given.
+func newRecorder(t *testing.T, suffix string) *recorder {
+	t.Helper()
 	program, as := os.Getenv("RAFTMARK_RECORD"), os.Getenv("RAFTMARK_RECORD_AS")
 	if program == "" || as == "" {
 		t.Skip("RAFTMARK_RECORD and RAFTMARK_RECORD_AS are not set")
 	}
-	r := &recorder{t: t, program: program, dir: t.TempDir(), nodes: map[int]*exec.Cmd{}}
-	t.Cleanup(r.killAll)
-	r.configure()
-	want := r.live()
-	to, err := filepath.Abs(filepath.Join("testdata", as))
+	to, err := filepath.Abs(filepath.Join("testdata", as+suffix))
+	if err == nil {
+		err = os.MkdirAll(to, 0o755)
+	}
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := os.MkdirAll(to, 0o755); err != nil {
-		t.Fatal(err)
-	}
-	r.keep(filepath.Join(to, dataFile))
-	r.confirm(want)
+	r := &recorder{t: t, program: program, dir: t.TempDir(), to: to, nodes: map[int]*exec.Cmd{}}
+	t.Cleanup(r.killAll)
+	return r
+}
+
+func (r *recorder) keepWant(want Want) {
+	r.t.Helper()
 	text, err := json.MarshalIndent(want, "", "  ")
 	if err != nil {
-		t.Fatal(err)
+		r.t.Fatal(err)
 	}
-	r.write(filepath.Join(to, wantFile), string(text)+"\n")
-	r.write(filepath.Join(to, "cluster.json"), r.clusterState())
+	r.write(filepath.Join(r.to, wantFile), string(text)+"\n")
+}
+
+// keepJournal stores the telemetry journal of node 1.
+func (r *recorder) keepJournal() {
+	r.t.Helper()
+	response, err := http.Get("http://" + r.address(1, 2) + "/telemetry?after_ns=0")
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	defer func() { _ = response.Body.Close() }()
+	data, err := io.ReadAll(response.Body)
+	if err != nil || response.StatusCode != http.StatusOK {
+		r.t.Fatalf("GET /telemetry: %s, %v", response.Status, err)
+	}
+	r.write(filepath.Join(r.to, journalFile), string(data))
+}
+
+// restore records a cluster that is restored from a backup. Nodes 1 and 2 accept one write, and node 3 never starts.
+func (r *recorder) restore(backup string, want Want) {
+	r.configure()
+	for id := 1; id <= 3; id++ {
+		r.run("restore", backup, "--token", "stored", "--config", fmt.Sprintf("node-%d.yaml", id))
+	}
+	r.start(1, "node-1.yaml")
+	r.start(2, "node-2.yaml")
+	r.lead(1)
+	r.say("SET restored yes")
+	want.Keys["restored"], want.Members = "yes", []uint64{1, 2, 3}
+	want.StateHash, want.ClusterID = r.status(1).Hash, r.status(1).ClusterID
+	r.stop(2, os.Interrupt)
+	r.stop(1, os.Interrupt)
+	r.keep("node-4.yaml", "faulty-4.yaml", "tls")
+	r.keepWant(want)
 }
 
 // recorder runs nodes of a program in a folder.
@@ -51,6 +105,7 @@ type recorder struct {
 	t       *testing.T
 	program string
 	dir     string
+	to      string // the sample's directory
 	ports   [5]int // of the peers, by id; client and admin ports follow
 	nodes   map[int]*exec.Cmd
 }
@@ -89,8 +144,9 @@ func (r *recorder) configure() {
 	for id := 1; id <= 4; id++ {
 		r.write(filepath.Join(r.dir, fmt.Sprintf("node-%d.yaml", id)), r.configuration(id))
 	}
+	// The installation of a received snapshot is the first to read its staged tables.
 	faulty := r.configuration(4) +
-		"enable_faults: true\ndisk_faults:\n  - {op: create, path: kv/restore, action: error, error: EIO}\n"
+		"enable_faults: true\ndisk_faults:\n  - {op: read, path: kv/staged, action: error, error: EIO}\n"
 	r.write(filepath.Join(r.dir, "faulty-4.yaml"), faulty)
 }
 
@@ -200,6 +256,7 @@ func (r *recorder) live() (want Want) {
 		r.say("SET " + key + " " + value)
 		want.Keys[key] = value
 	}
+	r.keepJournal() // the node records only after a first request
 	for i := range 20 {
 		set(fmt.Sprintf("key-%02d", i), fmt.Sprintf("first-%d", i))
 	}
@@ -215,6 +272,7 @@ func (r *recorder) live() (want Want) {
 	delete(want.Keys, "key-03")
 	delete(want.Keys, "key-04")
 	want.Gone = []string{"key-03", "key-04"}
+	r.keepJournal()
 	r.run("ctl", "snapshot", "--admin", r.address(1, 2))
 
 	r.start(4, "node-4.yaml")
@@ -252,10 +310,11 @@ func (r *recorder) live() (want Want) {
 	return want
 }
 
-// keep writes the archive.
-func (r *recorder) keep(path string) {
+// keep removes the given parts, and writes the archive of the rest.
+func (r *recorder) keep(without ...string) {
 	r.t.Helper()
-	for _, part := range []string{"node-3", "node-3.yaml", "faulty-4.yaml", "tls/node-3.crt", "tls/node-3.key"} {
+	path := filepath.Join(r.to, dataFile)
+	for _, part := range without {
 		if err := os.RemoveAll(filepath.Join(r.dir, part)); err != nil {
 			r.t.Fatal(err)
 		}
@@ -270,7 +329,8 @@ func (r *recorder) keep(path string) {
 	r.t.Logf("%s: %d bytes", path, packed.Len())
 }
 
-// confirm starts the program again on what was kept: it is what that program can go on with.
+// confirm starts the program again on what was kept: it is what that program can go on with. It also
+// takes the backup.
 func (r *recorder) confirm(want Want) {
 	for _, id := range []int{1, 2, 4} {
 		r.start(id, fmt.Sprintf("node-%d.yaml", id))
@@ -278,6 +338,7 @@ func (r *recorder) confirm(want Want) {
 	for _, id := range []int{1, 2, 4} {
 		r.until(fmt.Sprintf("node %d has the state", id), func() bool { return r.status(id).Hash == want.StateHash })
 	}
+	r.run("ctl", "backup", filepath.Join(r.to, backupFile), "--admin", r.address(1, 2))
 	for id := range r.nodes {
 		r.stop(id, os.Interrupt)
 	}

@@ -18,10 +18,11 @@ import (
 const (
 	First  = "e8195fe"
 	Second = "5bacaed7"
+	Third  = "ea6dfe55"
 )
 
 // All returns the names of all samples, oldest first.
-func All() []string { return []string{First, Second} }
+func All() []string { return []string{First, Second, Third} }
 
 const (
 	dataFile = "data.tar.gz.gz"

@@ -1,0 +1,221 @@
+package stored
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"math"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/raftmark/raftmark/internal/analysis/diagnosis"
+	"github.com/raftmark/raftmark/internal/commands/ab"
+	"github.com/raftmark/raftmark/internal/commands/abreport"
+	probe "github.com/raftmark/raftmark/internal/commands/probe/record"
+	"github.com/raftmark/raftmark/internal/harness/systemfile"
+	"github.com/raftmark/raftmark/internal/node/telemetry"
+	"github.com/raftmark/raftmark/loadgen"
+	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/reports"
+	"github.com/raftmark/raftmark/server"
+)
+
+// The expected values in this file are those that release ea6dfe55 wrote or printed.
+
+func sampleFile(t *testing.T, sample, name string) []byte {
+	t.Helper()
+	data, err := ReadFile(sample, name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return data
+}
+
+func unpackedResults(t *testing.T) string {
+	t.Helper()
+	dir := t.TempDir()
+	if err := Unpack(Third+resultsSuffix, dir); err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
+
+func TestStoredSnapshotIsAReceipt(t *testing.T) {
+	t.Parallel()
+	dir, _ := unpacked(t, Third)
+	data, err := os.ReadFile(filepath.Join(dir, "node-4", "snapshot", "received.snap"))
+	if err != nil || !bytes.HasPrefix(data, []byte("raftsnap\x02")) {
+		t.Errorf("got %.9q, %v, want a snapshot of version 2 for TestStoredClusterOpensWhole", data, err)
+	}
+}
+
+// The release restored this cluster without an index gap, and its RESTORED files have no source_index.
+func TestStoredRestoredClusterOpensWhole(t *testing.T) {
+	t.Parallel()
+	dir, want := unpacked(t, Third+restoredSuffix)
+	node, err := server.Start(server.Config{
+		Cluster: "stored", Node: 3, DataDir: filepath.Join(dir, "node-3"), AdoptCopiedFolder: true,
+		Peers: map[raft.NodeID]server.Peer{3: {Peer: "127.0.0.1:0"}}, Machine: server.MachineMem,
+	})
+	if err == nil {
+		_ = node.Abort()
+	}
+	if !strings.Contains(fmt.Sprint(err), "was restored with machine pebble") {
+		t.Errorf("got %v, want an error that names the state machine in RESTORED", err)
+	}
+	opensWhole(t, dir, want)
+}
+
+func TestStoredBackupIsRestored(t *testing.T) {
+	t.Parallel()
+	want, err := ReadWant(Third)
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := server.Config{
+		Node: 1, DataDir: t.TempDir(), Peers: map[raft.NodeID]server.Peer{1: {Peer: "127.0.0.1:0"}},
+		ClientListener: listen(t), AdminListener: listen(t),
+	}
+	r, err := server.Restore(t.Context(), c, server.RestoreOptions{From: filepath.Join("testdata", Third, backupFile)})
+	if err != nil || r.FromCluster != "stored" || r.FromClusterID.String() != want.ClusterID || r.Last.Index != 46 {
+		t.Fatalf("got %+v, %v", r, err)
+	}
+	node := start(t, c)
+	address := leader(t, map[uint64]*server.Node{1: node})
+	if got := statusOf(node.AdminAddr()).Hash; got != want.StateHash {
+		t.Errorf("state hash %s, want %s", got, want.StateHash)
+	}
+	for key, value := range want.Keys {
+		want.Replies = append(want.Replies, Reply{"GET " + key, value})
+	}
+	for _, r := range want.Replies {
+		if got, err := converse(address, r.Command); err != nil || got != r.Reply {
+			t.Errorf("%s: got %.80q, %v, want %.80q", r.Command, got, err, r.Reply)
+		}
+	}
+}
+
+func TestStoredJournalIsDecoded(t *testing.T) {
+	t.Parallel()
+	j, err := telemetry.Decode(sampleFile(t, Third, journalFile))
+	if err != nil || j.Node != 1 || !slices.Equal(j.Voters, []uint64{1, 2, 3}) || len(j.Series) != 11 ||
+		j.Slowest != 21887398*time.Nanosecond {
+		t.Fatalf("got %+v, %v", j, err)
+	}
+	// The recorder made 26 writes, and the log then ended at index 29.
+	for _, kind := range []telemetry.Kind{telemetry.Acked, telemetry.Committed, telemetry.Wrote} {
+		i := slices.IndexFunc(j.Series, func(s telemetry.Series) bool { return s.Kind == kind })
+		if i < 0 || len(j.Series[i].Marks) != 26 {
+			t.Fatalf("no series %s with 26 marks in %+v", kind, j.Series)
+		}
+		for n, m := range j.Series[i].Marks {
+			if m.Term != 2 || m.Index != uint64(4+n) || m.At < j.From || m.Until < m.At || m.Until > j.Now {
+				t.Errorf("%s: mark %d is %+v, want term 2, index %d, within %d to %d", kind, n, m, 4+n, j.From, j.Now)
+			}
+		}
+	}
+}
+
+func TestStoredSystemFilesAreLoaded(t *testing.T) {
+	t.Parallel()
+	dir := unpackedResults(t)
+	for file, want := range map[string]string{
+		"starter":  "myserver http 1000",
+		"etcd":     "etcd http 1000",
+		"nats":     "nats process ",
+		"raftmark": "raftmark resp 150",
+		"redis":    "redis resp 30000",
+	} {
+		f, err := systemfile.Load(filepath.Join(dir, file+".yaml"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := f.Name + " " + f.Driver() + " " + f.Vars()["election_timeout"]; got != want {
+			t.Errorf("%s: name, driver and election timeout are %q, want %q", file, got, want)
+		}
+		if !f.Supports(loadgen.Set) || !f.Supports(loadgen.Get) {
+			t.Errorf("%s: cannot write and read", file)
+		}
+	}
+}
+
+func TestStoredOverviewIsRendered(t *testing.T) {
+	t.Parallel()
+	r, err := reports.RenderVectors(filepath.Join(unpackedResults(t), "overview"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	// The knee, the rate with pipelining and the outage come from one part each. The fourth part is missing.
+	for _, want := range []string{"1000 ops/s", "2360", "345 ms", "20261227T050901Z-failover-loaded"} {
+		if !strings.Contains(r.Headline, want) {
+			t.Errorf("no %q in:\n%s", want, r.Headline)
+		}
+	}
+}
+
+func TestStoredTelemetryIsRead(t *testing.T) {
+	t.Parallel()
+	dir := filepath.Join(unpackedResults(t), "overview", "20261227T050901Z-standard")
+	all, err := diagnosis.Read(filepath.Join(dir, "telemetry.json.gz"))
+	if err != nil || len(all) != 1 {
+		t.Fatalf("got %d recordings, %v", len(all), err)
+	}
+	r := all[0]
+	got := []int{r.Offered, r.Completed, r.Reads, r.Requests, len(r.Body), len(r.Slowest), len(r.Nodes), len(r.Spans)}
+	if want := []int{110, 74, 14, 96, 96, 20, 4, 207}; r.Arm != "transport=tcp" || !slices.Equal(got, want) {
+		t.Fatalf("arm %q has the counts %v, want %v", r.Arm, got, want)
+	}
+	slowest := r.Slowest[0]
+	if c := slowest.Commit; slowest.Done-slowest.Intended != 319614 || c == nil || c.Leader != 3 || c.Index != 88 ||
+		c.Write.Queued != 187309 || len(c.Paths) != 2 || c.Paths[0].Acked != 27800108954 {
+		t.Errorf("the slowest request is %+v, with the commit %+v", slowest, c)
+	}
+}
+
+func TestStoredProbeIsRead(t *testing.T) {
+	t.Parallel()
+	p, err := probe.Parse(sampleFile(t, Third+resultsSuffix, probe.File))
+	if err != nil || p.Label() != "etcd 3.7.3" || len(p.Paths) != 4 || p.LeaderDisk != probe.Yes {
+		t.Fatalf("got %+v, %v", p, err)
+	}
+	path := p.Paths[2]
+	if c := path.Counts[1]; path.Op != probe.Write || path.At != probe.Follower || c.Of != probe.RoundTrips ||
+		c.Estimate != (probe.Estimate{Value: 2.01, Low: 1.98, High: 2.02}) || len(c.RoundsUs) != 18 {
+		t.Errorf("got %+v, want a write at a follower with 2.01 round trips", path)
+	}
+	if p.Load.WritesPerFsync.Value != 8.06 || *p.PowerLoss != (probe.PowerLoss{Acknowledged: 100, Checked: 100}) {
+		t.Errorf("got the load %+v and the power loss %+v", p.Load, p.PowerLoss)
+	}
+}
+
+func TestStoredComparisonIsRead(t *testing.T) {
+	t.Parallel()
+	dir := filepath.Join(unpackedResults(t), "ab")
+	data, err := os.ReadFile(filepath.Join(dir, abreport.ReportFile))
+	if err != nil {
+		t.Fatal(err)
+	}
+	// Scripts read ab.json, so today's report must still have each of its keys.
+	var report abreport.Report
+	decoder := json.NewDecoder(bytes.NewReader(data))
+	decoder.DisallowUnknownFields()
+	if err := decoder.Decode(&report); err != nil || report.Outcome != ab.Inconclusive || len(report.Metrics) != 13 {
+		t.Fatalf("got %+v, %v", report, err)
+	}
+	blocks, err := abreport.ReadRounds(dir)
+	if err != nil || len(blocks) != 1 {
+		t.Fatalf("got %d blocks, %v", len(blocks), err)
+	}
+	rows := ab.Conclude(blocks, ab.Limits{All: 0.1}).Metrics
+	for _, want := range report.Metrics {
+		if !slices.ContainsFunc(rows, func(got ab.Row) bool {
+			return got.Name == want.Name && math.Abs(got.Base-want.Base)+math.Abs(got.New-want.New) < 1e-6
+		}) {
+			t.Errorf("rounds.json does not give %+v: %+v", want, rows)
+		}
+	}
+}

@@ -1,0 +1,74 @@
+package stored
+
+import (
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"testing"
+)
+
+const resultsSuffix = "-results"
+
+// overviewParts replace the scenarios of an overview with very short ones. Their measurements mean nothing.
+var overviewParts = map[string]string{
+	"standard": `load: {rate: 100/s, key_dist: sequential, lag_tolerance: 50ms}
+warmup: 200ms
+steady: 1s
+faults: [{kind: leader-kill, trials: 1}]
+trial: {settle: 200ms, watch: 700ms}`,
+	"throughput": `load: {lag_tolerance: 50ms}
+saturation: {slo_p99: 200ms, from: 500/s, to: 1000/s, growth: 2, warmup: 100ms, hold: 1s, shares: []}`,
+	"batching-pipelining": `placement: inproc
+closed: {proposers: [4], warmup: 50ms, duration: 100ms}
+axes: {batching: ["off", "on"], pipelining: ["off", "on"]}`,
+	"failover-loaded": `load: {rate: 100/s, lag_tolerance: 50ms}
+warmup: 200ms
+steady: 1s
+faults: [{kind: leader-kill, trials: 1}]
+trial: {settle: 200ms, watch: 700ms, recovery_optional: true}`,
+}
+
+// TestRecordResults records results and system files with another program: see the package comment.
+func TestRecordResults(t *testing.T) {
+	r := newRecorder(t, resultsSuffix)
+	// Results store their command line, so it uses only relative paths.
+	program, err := os.ReadFile(r.program)
+	if err == nil {
+		err = os.WriteFile(filepath.Join(r.dir, "raftmark"), program, 0o755)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	r.program = "./raftmark"
+	r.run("system", "init", "starter.yaml")
+	for _, name := range []string{"etcd", "nats", "raftmark", "redis"} {
+		r.run("system", "init", "--from", name, name+".yaml")
+	}
+	overview, drop := []string{"bench", "overview", "--quiet", "--output", "overview"}, []string{"raftmark"}
+	for name, text := range overviewParts {
+		overview, drop = append(overview, name+".yaml"), append(drop, name+".yaml")
+		r.write(filepath.Join(r.dir, name+".yaml"), "name: "+name+"\ntransport: tcp\nruns: 1\n"+text+"\n")
+	}
+	r.measure(overview...)
+	r.measure("ab", "--base", r.program, "--new", r.program, "--budget", "8s", "--rounds", "6", "--turn", "20ms",
+		"--clients", "4", "--cpu-profile", "0s", "--quiet", "--output", "ab")
+
+	// The sample stays small without rendered reports, histories, and the part that has the same files as standard.
+	for _, pattern := range []string{"overview/report", "overview/*/report", "overview/*/history", "overview/*-loaded"} {
+		found, _ := fs.Glob(os.DirFS(r.dir), pattern) // the pattern is valid
+		drop = append(drop, found...)
+	}
+	r.keep(drop...)
+}
+
+// measure runs a benchmark. It accepts an inconclusive or invalid result (exit codes 4 and 5), which is also stored.
+func (r *recorder) measure(args ...string) {
+	r.t.Helper()
+	cmd := exec.Command(r.program, args...)
+	cmd.Dir, cmd.Stdout, cmd.Stderr = r.dir, r.t.Output(), r.t.Output()
+	if err := cmd.Run(); err != nil && !slices.Contains([]int{4, 5}, cmd.ProcessState.ExitCode()) {
+		r.t.Fatalf("%s: %v", args[0], err)
+	}
+}
