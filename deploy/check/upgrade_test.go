@@ -119,7 +119,8 @@ func TestClientSideUpgradeRemovesRollingUpdate(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			patch, err := strategicpatch.CreateThreeWayMergePatch([]byte(`{"spec":{}}`), modified, live.json(), schema, true)
+			original := []byte(`{"spec":{}}`) // without an updateStrategy
+			patch, err := strategicpatch.CreateThreeWayMergePatch(original, modified, live.json(), schema, true)
 			if err != nil {
 				t.Fatal(err)
 			}
