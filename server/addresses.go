@@ -102,7 +102,8 @@ func (c *Config) peersOf(configuration raft.Configuration, announced announcemen
 	for i := range configuration.Members {
 		m := &configuration.Members[i]
 		logged, err := DecodePeer(m.Address)
-		p := c.Peers[m.ID].or(announced.of(m.ID, logged, c.Peers[m.ID])).or(logged)
+		given := c.settingFor(m.ID, announced)
+		p := given.or(announced.of(m.ID, logged, given)).or(logged).or(c.Peers[m.ID])
 		if err != nil && p.Peer == "" {
 			c.Logger.Warn("decoding the addresses of a member failed", "peer", uint64(m.ID), "err", err)
 		}
@@ -137,7 +138,7 @@ func (c *Config) toDial(peers map[raft.NodeID]Peer) map[raft.NodeID]string {
 // settingFor returns the addresses that this node's settings prescribe for a member. The own entry of a node that
 // joined prescribes nothing, because the operator gave its addresses to the leader.
 func (c *Config) settingFor(id raft.NodeID, announced announcements) Peer {
-	if id == c.Node && !announced[id].preferred {
+	if own, known := announced[id]; id == c.Node && known && !own.preferred {
 		return Peer{}
 	}
 	return c.Peers[id]
@@ -169,7 +170,6 @@ func (n *Node) setAddresses(c MemberChange) (raft.Change, error) {
 		return raft.Change{}, fmt.Errorf("id: %d, whose addresses are set by --peer on node %d: change them there",
 			c.ID, n.config.Node)
 	}
-	n.settingsCheck.forgetFormer(c.ID)
 	return raft.Change{Kind: raft.Readdress, ID: c.ID, Address: c.or(logged).Encode()}, nil
 }
 

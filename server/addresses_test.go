@@ -159,12 +159,13 @@ func TestAddressOfTheOperatorIsKept(t *testing.T) {
 	nodes[2], peers[2] = joinTCP(t, 2, nodes[2].config.DataDir, places[3]), Peer{Client: "127.0.0.1:1"}.or(places[3])
 	awaitAddresses(t, nodes, peers)
 
+	eventually(t, "the move is settled", func() bool { return nodes[1].settingsCheck.announced()[2].former == nil })
 	change(t, nodes, MemberChange{Op: "address", ID: 2, Peer: Peer{Client: places[2].Client}})
 	peers[2] = Peer{Client: places[2].Client}.or(places[3])
 	awaitAddresses(t, nodes, peers)
-	if got := nodes[1].peerOf(2); got != peers[2] {
-		t.Errorf("node 1 has node 2 at %v, want %v", got, peers[2])
-	}
+	eventually(t, "both nodes redirect to the new address", func() bool {
+		return nodes[1].peerOf(2) == peers[2] && nodes[2].peerOf(2) == peers[2]
+	})
 	request := MembersRequest{Changes: []MemberChange{{Op: "address", ID: 1, Peer: Peer{Client: "127.0.0.1:2"}}}}
 	if err := ask(t, nodes[1].AdminAddr(), "/members", request, &MembersAnswer{}); err == nil {
 		t.Error("an address that the leader's settings prescribe was changed")

@@ -133,7 +133,7 @@ func (n *Node) serveChange(w http.ResponseWriter, r *http.Request) {
 	changes := make([]raft.Change, len(asked.Changes))
 	for i, c := range asked.Changes {
 		var err error
-		if changes[i], err = c.change(); err == nil && changes[i].Kind == raft.Readdress && n.leads() {
+		if changes[i], err = c.change(); err == nil && changes[i].Kind == raft.Readdress {
 			changes[i], err = n.setAddresses(c)
 		}
 		if err != nil {

@@ -2,6 +2,7 @@ package server
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/transport"
@@ -152,6 +153,9 @@ func (n *Node) checkAdded(changes []MemberChange) error {
 	}
 	owners := map[string]raft.NodeID{}
 	for id, p := range n.peersOf(s.Configuration) {
+		if slices.Contains(changes, MemberChange{Op: "remove", ID: id}) {
+			continue
+		}
 		for _, a := range p.addresses() {
 			owners[*a.address] = id
 		}

@@ -53,14 +53,14 @@ func (m *quarantine) refusals() uint64 {
 		m.claims.count.Load()
 }
 
-// reason returns why the node is quarantined, and what to do. last is its last log index.
-func (m *quarantine) reason(last raft.Index) (transport.Refusal, string) {
+// reason returns why the node is quarantined, and what to do, given the number of entries that it holds.
+func (m *quarantine) reason(entries raft.Index) (transport.Refusal, string) {
 	for _, refusal := range []transport.Refusal{transport.RefusedLife, transport.RefusedDisk} {
 		if m.peers.TimesRefused(refusal) > 0 {
 			return refusal, refusal.Advice()
 		}
 	}
-	return transport.RefusedCluster, m.claims.describe(last)
+	return transport.RefusedCluster, m.claims.describe(entries)
 }
 
 func (m *quarantine) silent() bool { return m.refusals() > m.forgiven.Load() }
@@ -115,7 +115,7 @@ func (n *Node) cleared() bool {
 // enterQuarantine makes the replica abstain, forces new handshakes with all peers, and logs the reason.
 func (n *Node) enterQuarantine() {
 	_ = n.replica.Abstain(true) // it fails only if the replica has stopped
-	reason, advice := n.quarantine.reason(n.replica.Status().LastIndex)
+	reason, advice := n.quarantine.reason(n.restored.entries(n.replica.Status().LastIndex))
 	n.quarantine.peers.Reconnect()
 	n.quarantined.Store(true)
 	err := transport.Refused(reason, "%s", advice)

@@ -35,7 +35,7 @@ func (n *Node) notReady(s *raft.Status, status *Status, now time.Time) string {
 	case status.Removed:
 		return transport.RefusedRemoved.Advice()
 	case n.quarantine.silent():
-		_, advice := n.quarantine.reason(s.LastIndex)
+		_, advice := n.quarantine.reason(n.restored.entries(s.LastIndex))
 		return "quarantined: " + advice + n.awaited()
 	case stall != "":
 		return stall

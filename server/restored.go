@@ -38,6 +38,11 @@ type restoreRecord struct {
 	FromIndex raft.Index `json:"from_index"`
 }
 
+// entries returns the number of entries up to an index, without the indexes that the restore skipped.
+func (r restoreRecord) entries(last raft.Index) raft.Index {
+	return last - r.FromIndex + cmp.Or(r.SourceIndex, r.FromIndex)
+}
+
 func (r restoreRecord) write(dir string) error {
 	text, err := json.MarshalIndent(r, "", "  ")
 	if err != nil {

@@ -133,16 +133,6 @@ func (s *settingsCheck) noteAddresses(by transport.Greeting, member bool) {
 	s.setAnnouncement(by.Node, said)
 }
 
-// forgetFormer drops a member's earlier announcements, so that an operator can set one of those addresses again.
-func (s *settingsCheck) forgetFormer(id raft.NodeID) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if said, known := s.announced()[id]; known {
-		said.former = nil
-		s.setAnnouncement(id, said)
-	}
-}
-
 // switchAddress changes from a member's logged addresses to its announced ones, or back.
 func (s *settingsCheck) switchAddress(id raft.NodeID) {
 	s.mu.Lock()
@@ -240,6 +230,14 @@ func (s *settingsCheck) follow(committed raft.Configuration) {
 	}
 	kept := maps.Clone(s.announced())
 	maps.DeleteFunc(kept, func(id raft.NodeID, _ announcement) bool { return committed.Removed(id) })
+	for id, said := range kept {
+		m, _ := committed.Member(id)
+		logged, _ := DecodePeer(m.Address)
+		if said.Peer.Peer == logged.Peer && kept.of(id, logged, Peer{}).or(logged) == logged {
+			said.former = nil // the log has caught up, so an operator may set one of these addresses again
+			kept[id] = said
+		}
+	}
 	s.addresses.Store(&kept)
 	_ = s.compareLeases() // a later call retries
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/server"
@@ -215,7 +216,7 @@ func newMembersReplaceCommand(f *ctlFlags) *cobra.Command {
 		Short: "Replace voters in one atomic membership change",
 		Long: `Promote each NEW node and remove each OLD node in one joint consensus change. Each NEW must be a learner, and
 the command waits until it has caught up. With a single pair and --peer, the command adds NEW first. If NEW
-reuses an address of OLD, then OLD must be down, and is removed before NEW is added.
+reuses an address of OLD, then OLD must be down, and is removed when NEW is added.
 If the command is interrupted, run it again to resume.`,
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) < 2 || len(args)%2 != 0 {
@@ -238,11 +239,12 @@ If the command is interrupted, run it again to resume.`,
 			}
 			return f.do(cmd, func(ctx context.Context, c *control.Client) error {
 				if peer.Peer != "" {
-					add := server.MemberChange{ID: ids[1], Peer: peer}
+					add := server.MemberChange{Op: "add", ID: ids[1], Peer: peer}
 					if removed, err := vacate(ctx, c, ids[0], add); err != nil {
 						return err
 					} else if removed {
 						changes = changes[:1]
+						fmt.Fprintf(cmd.ErrOrStderr(), "node %d is no longer a member; adding node %d\n", ids[0], ids[1])
 					}
 					if err := c.AddLearner(ctx, add); err != nil {
 						return err
@@ -260,26 +262,26 @@ If the command is interrupted, run it again to resume.`,
 	return cmd
 }
 
-// vacate removes the member old if it is down and the node to add reuses one of its addresses. A member that is down
-// counts toward no quorum, so that costs no availability. It reports whether old is removed, now or by an earlier run.
+// vacate exchanges the member old for the learner add in one change, if add reuses an address of old and old is down.
+// Such a member counts toward no quorum, so its removal costs no availability. vacate reports whether old is removed,
+// now or by an earlier run.
 func vacate(ctx context.Context, c *control.Client, old raft.NodeID, add server.MemberChange) (bool, error) {
-	now, err := c.AwaitMembers(ctx)
-	if err != nil {
-		return false, err
+	for _, pause := range []time.Duration{0, time.Second} { // a new leader has not heard from all live members yet
+		_ = await.Pause(ctx, pause) // the request reports a canceled context
+		now, err := c.AwaitMembers(ctx)
+		i := slices.IndexFunc(now.Members, func(m server.Member) bool { return m.ID == old })
+		if err != nil || i < 0 {
+			return old <= now.LastID, err
+		}
+		m := now.Members[i]
+		if m.Active || !slices.ContainsFunc([]string{add.Peer.Peer, add.Client, add.Admin}, func(a string) bool {
+			return a != "" && (a == m.Peer.Peer || a == m.Client || a == m.Admin)
+		}) {
+			return false, nil
+		}
 	}
-	i := slices.IndexFunc(now.Members, func(m server.Member) bool { return m.ID == old })
-	if i < 0 {
-		return old <= now.LastID, nil
-	}
-	m, wanted := now.Members[i], []string{add.Peer.Peer, add.Client, add.Admin}
-	reuses := slices.ContainsFunc(wanted, func(a string) bool {
-		return a != "" && (a == m.Peer.Peer || a == m.Client || a == m.Admin)
-	})
-	if !reuses || m.Active || add.ID <= now.LastID { // the leader reports the error in the last two cases
-		return false, nil
-	}
-	_, err = c.Change(ctx, server.MemberChange{Op: "remove", ID: old})
-	return err == nil, err
+	_, err := c.Change(ctx, server.MemberChange{Op: "remove", ID: old}, add)
+	return true, err
 }
 
 func newMembersAddressCommand(f *ctlFlags) *cobra.Command {

@@ -147,7 +147,8 @@ func (f *nodeFlags) run(cmd *cobra.Command) error {
 	if f.verbose {
 		level = slog.LevelDebug
 	}
-	c.Logger = logqueue.Wrap(slog.New(slog.NewTextHandler(cmd.ErrOrStderr(), &slog.HandlerOptions{Level: level})))
+	direct := slog.New(slog.NewTextHandler(cmd.ErrOrStderr(), &slog.HandlerOptions{Level: level}))
+	c.Logger = logqueue.Wrap(direct)
 	c.OwnsProcess = true
 	ctx := cmd.Context()
 	if f.exitWithParent {
@@ -156,8 +157,11 @@ func (f *nodeFlags) run(cmd *cobra.Command) error {
 		go watchParent(cmd.InOrStdin(), cancel)
 	}
 	err = runNode(ctx, c)
-	if !logqueue.Flush(c.Logger) && err != nil {
-		return exit.Error{Code: exit.Of(err)} // printing the error would block too
+	if !logqueue.Flush(c.Logger) && err != nil { // the output is slow or hung: bypass the backlog, and do not block
+		last := logqueue.Wrap(direct)
+		last.Error("node is exiting", "err", err)
+		logqueue.Flush(last)
+		return exit.Error{Code: exit.Of(err)}
 	}
 	return err
 }

@@ -99,6 +99,7 @@ type queue struct {
 	mu                sync.Mutex
 	entries           []entry
 	dropped, reported uint64
+	warned            bool          // the last record was a warning, so the next one is not
 	drained           chan struct{} // closed when drain returns; nil if it is not running
 	writingSince      time.Time
 }
@@ -119,7 +120,7 @@ func (q *queue) next() (e entry, ok bool) {
 		return e, false
 	}
 	e, q.writingSince = q.entries[0], time.Now()
-	if q.reported == q.dropped {
+	if q.warned = !q.warned && q.reported != q.dropped; !q.warned {
 		q.entries = q.entries[1:]
 		return e, true
 	}

@@ -48,3 +48,20 @@ func TestBlockedOutputLosesOnlyTheOldestLines(t *testing.T) {
 		}
 	})
 }
+
+func TestOutputThatKeepsFallingBehindStillGetsLines(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		out := &blockedOutput{open: make(chan struct{})}
+		l := Wrap(slog.New(slog.NewTextHandler(out, nil)))
+		for i := range recordsMax + 40 {
+			if l.Info("event"); i >= recordsMax+20 && i%2 == 0 {
+				out.open <- struct{}{}
+			}
+			synctest.Wait()
+		}
+		if n := strings.Count(out.text.String(), "msg=event"); n < 5 {
+			t.Errorf("%d of 10 lines are not warnings, want at least 5", n)
+		}
+		close(out.open)
+	})
+}

@@ -288,8 +288,8 @@ func (c *Client) checkForeignNode(ctx context.Context, now seen, add server.Memb
 	if err != nil || foreign.Configuration == "" || foreign.ClusterID != 0 && foreign.ClusterID == now.ClusterID {
 		return nil
 	}
-	return fmt.Errorf("%w: node %d already belongs to a cluster with members %s, and its %d entries may be the "+
-		"only copy: keep its data directory, and start it with --join and a new one",
+	return fmt.Errorf("%w: node %d already belongs to a cluster with members %s, and its log up to index %d "+
+		"may be the only copy: keep its data directory, and start it with --join and a new one",
 		errOtherCluster, add.ID, foreign.Configuration, foreign.CommitIndex)
 }
 

@@ -35,7 +35,6 @@ type Download struct {
 	// Admins are the admin ports to try, in order.
 	Admins []string
 	// Timeout bounds the wait for a node that can serve the backup, and each pause in the transfer, but not its duration.
-	// Every node except the last gets an equal share of it.
 	Timeout time.Duration
 	// Progress, if not nil, is called with the number of bytes received so far.
 	Progress func(bytes int64)
@@ -97,7 +96,7 @@ func (d Download) run(ctx context.Context, rewind func(received int64) (io.Write
 	for end := time.Now().Add(d.Timeout); ; {
 		var reasons []string
 		answered, temporary := len(failed) > 0, false
-		for i, admin := range d.Admins {
+		for _, admin := range d.Admins {
 			// A paused node must leave time for the others.
 			t := newTransfer(ctx, d.Timeout/time.Duration(len(d.Admins)))
 			var response *http.Response
@@ -105,9 +104,7 @@ func (d Download) run(ctx context.Context, rewind func(received int64) (io.Write
 				response, err = t.request(client, admin)
 			}
 			if err == nil && response.StatusCode == http.StatusOK {
-				if t.out, t.progress = out, d.Progress; i == len(d.Admins)-1 {
-					t.patience = d.Timeout
-				}
+				t.patience, t.out, t.progress = d.Timeout, out, d.Progress
 				var h Header
 				if h, err = t.receive(response); err == nil || t.writeErr != nil {
 					t.cancel(nil)

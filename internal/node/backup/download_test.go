@@ -83,6 +83,7 @@ func TestFailedDownloadKeepsTheEarlierBackup(t *testing.T) {
 }
 
 func TestDownloadMovesOnFromANodeThatStalls(t *testing.T) {
+	t.Parallel()
 	file := encode(t, testHeader, pattern(3*heldBackBytes), 1000)
 	for _, sent := range []int{100, 2 * heldBackBytes} {
 		d := Download{Timeout: 2 * time.Second, Admins: []string{
