@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/kv"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
@@ -30,9 +31,11 @@ const (
 // root where the kernel allows that.
 func TestSmallDisk(t *testing.T) {
 	if dir := os.Getenv(smallDiskEnv); dir != "" {
-		if err := syscall.Mount("tmpfs", dir, "tmpfs", 0, fmt.Sprintf("size=%d", smallDiskBytes)); err != nil {
+		if err := syscall.Mount("tmpfs", dir, "tmpfs", 0, fmt.Sprintf("size=%d", smallDiskBytes)); need.Refused(err) {
 			fmt.Println("mount:", err)
 			os.Exit(cannotMount)
+		} else if err != nil {
+			t.Fatal(err)
 		}
 		t.Run("refused", func(t *testing.T) { refusedOnSmallDisk(t, filepath.Join(dir, "a")) })
 		if err := os.RemoveAll(filepath.Join(dir, "a")); err != nil {
@@ -63,7 +66,7 @@ func TestSmallDisk(t *testing.T) {
 	case err == nil:
 		t.Logf("%s", output)
 	case !errors.As(err, &exit):
-		t.Skipf("no small disk: this system allows no user name spaces: %v", err)
+		need.Granted(t, "user namespaces", err)
 	case exit.ExitCode() == cannotMount:
 		t.Skipf("no small disk: a user name space may not mount here: %s", output)
 	default:

@@ -38,7 +38,7 @@ func needMarks(t *testing.T, dir string) {
 	t.Helper()
 	if now, err := originOfName(dir, identityName); err != nil {
 		t.Fatal(err)
-	} else if now.file.inode == 0 || now.folder.inode == 0 {
+	} else if folders, files := stableInodes(now.system); !folders || !files {
 		t.Skipf("no lasting inode numbers on %s", now.system)
 	}
 }

@@ -5,22 +5,20 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
 	"golang.org/x/sys/unix"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
 // folderIn returns a folder of the test's own within another one.
 func folderIn(t *testing.T, dir string) string {
 	t.Helper()
 	folder, err := os.MkdirTemp(dir, "raftmark-calibrate-*")
-	if err != nil {
-		t.Skipf("no folder in %s: %v", dir, err)
-	}
+	need.Granted(t, "a writable "+dir, err)
 	t.Cleanup(func() {
 		if err := os.RemoveAll(folder); err != nil {
 			t.Error(err)
@@ -66,10 +64,13 @@ func TestOverlayOnTmpfsIsNoStableStorage(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	if out, err := exec.Command("unshare", "--user", "--map-root-user", "--mount", "true").CombinedOutput(); err != nil {
+		t.Skipf("the host lacks mount namespaces: %v: %s", err, out)
+	}
 	cmd := exec.Command("unshare", "--user", "--map-root-user", "--mount", "sh", "-c", script, "sh", dir, self)
 	cmd.Env = append(os.Environ(), overlayEnv+"="+filepath.Join(dir, "merged"))
 	out, err := cmd.CombinedOutput()
-	if code := cmd.ProcessState; code == nil || code.ExitCode() == 77 || strings.HasPrefix(string(out), "unshare:") {
+	if cmd.ProcessState.ExitCode() == 77 {
 		t.Skipf("no mounts here: %v: %s", err, out)
 	}
 	if err != nil {

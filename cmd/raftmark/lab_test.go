@@ -4,19 +4,15 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime"
-	"strings"
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
-// TestBenchInTheNetworkLab has a leader's machine vanish on a network with delay and loss. A system that refuses
-// namespaces skips it with its reason.
+// TestBenchInTheNetworkLab has a leader's machine vanish on a network with delay and loss.
 func TestBenchInTheNetworkLab(t *testing.T) {
-	if runtime.GOOS != "linux" {
-		t.Skip("the network lab needs Linux")
-	}
+	need.Lab(t)
 	dir := t.TempDir()
 	file, out := filepath.Join(dir, "lab.yaml"), filepath.Join(dir, "out")
 	if err := os.WriteFile(file, []byte(primeKey+`name: lab
@@ -35,9 +31,6 @@ trial: {settle: 100ms, watch: 100ms, recover: 1m}
 		t.Fatal(err)
 	}
 	said, err := exec.Command(self, "bench", file, "-o", out, "-q").CombinedOutput()
-	if strings.Contains(string(said), "create namespaces") || strings.Contains(string(said), "/dev/net/tun") {
-		t.Skipf("%s", said)
-	}
 	r, openErr := result.Open(out)
 	if openErr != nil {
 		t.Fatalf("%v\n%v\n%s", openErr, err, said)

@@ -8,47 +8,64 @@ import (
 	"github.com/raftmark/raftmark/internal/commands/probe/record"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/harness/systemfile"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
 // A busy host can only lengthen a request, so the test asserts lower bounds of the samples instead of the counts.
 func TestProbeDelaysWritesAndDetectsLoss(t *testing.T) {
 	t.Parallel()
+	noFUSE := lacksFUSE(t)
+	if noFUSE != nil {
+		need.Lab(t) // the round trips can be tested without FUSE
+	}
 	for _, durability := range []string{"hardened", "none"} {
 		t.Run(durability, func(t *testing.T) {
 			t.Parallel()
-			builtin, err := systemfile.Load("raftmark")
-			if err != nil {
-				t.Fatal(err)
-			}
-			// The leader waits for its disk, so that a delay of any disk must show.
-			text := strings.Replace(string(builtin.Text()), " node ", " node --set raft.await_leader_sync=true ", 1)
-			dir := writeFiles(t, map[string]string{"waits.yaml": text})
-			code, out, said := systemRun(t, dir, "probe", "--system", "waits.yaml", "--set", "durability="+durability,
-				"--set", "election_timeout=1500", "-d", "1ms", "-o", "out")
-			if code == exit.CannotResolve || code == exit.Invalid {
-				t.Skipf("the host lacks FUSE and namespaces, or is too busy for a stable leader: %s", said)
-			}
-			p, err := record.Open(filepath.Join(dir, "out"))
-			if code != exit.OK || err != nil {
-				t.Fatalf("got exit code %d and %v\n%s%s", code, err, out, said)
-			}
-			for _, c := range p.Write().Counts {
-				for _, round := range c.RoundsUs {
-					waits := durability == "hardened" || c.Of == record.RoundTrips
-					if waits && (round[1] < p.DelaysUs[0] || round[2] < p.DelaysUs[1]) {
-						t.Errorf("%s: got latencies of %v µs with delays of %v µs", c.Of, round[1:], p.DelaysUs)
-					}
+			for attempt := 1; attempt <= attemptsMax && !t.Failed(); attempt++ {
+				p, output := probeOnce(t, durability)
+				switch {
+				case p != nil && noFUSE != nil:
+					t.Skipf("the power loss was not tested: %v", noFUSE)
+				case p == nil || p.PowerLoss == nil || p.PowerLoss.Checked == 0:
+					t.Logf("attempt %d did not test the power loss:\n%s", attempt, output)
+				case (p.PowerLoss.Lost > 0) != (durability == "none"):
+					t.Fatalf("got %+v\n%s", p.PowerLoss, output)
+				default:
+					return
 				}
 			}
-			loss := p.PowerLoss
-			if loss == nil || loss.Checked == 0 {
-				t.Skipf("the power loss was not tested: %s", p.Notes)
-			}
-			if (loss.Lost > 0) != (durability == "none") {
-				t.Errorf("got %+v\n%s", loss, out)
-			}
+			t.Error("no attempt tested the power loss")
 		})
 	}
+}
+
+// probeOnce probes raftmark, and checks the latencies under each delay. It returns nil if the cluster was not stable.
+func probeOnce(t *testing.T, durability string) (p *record.Probe, output string) {
+	t.Helper()
+	builtin, err := systemfile.Load("raftmark")
+	if err != nil {
+		t.Fatal(err)
+	}
+	// The leader waits for its disk, so that a delay of any disk must show.
+	text := strings.Replace(string(builtin.Text()), " node ", " node --set raft.await_leader_sync=true ", 1)
+	dir := writeFiles(t, map[string]string{"waits.yaml": text})
+	code, out, said := systemRun(t, dir, "probe", "--system", "waits.yaml", "--set", "durability="+durability,
+		"--set", "election_timeout=1500", "-d", "1ms", "-o", "out")
+	if code == exit.Invalid {
+		return nil, out + said
+	}
+	if p, err = record.Open(filepath.Join(dir, "out")); code != exit.OK || err != nil {
+		t.Fatalf("got exit code %d and %v\n%s%s", code, err, out, said)
+	}
+	for _, c := range p.Write().Counts {
+		for _, round := range c.RoundsUs {
+			waits := durability == "hardened" || c.Of == record.RoundTrips
+			if waits && (round[1] < p.DelaysUs[0] || round[2] < p.DelaysUs[1]) {
+				t.Errorf("%s: got latencies of %v µs with delays of %v µs", c.Of, round[1:], p.DelaysUs)
+			}
+		}
+	}
+	return p, out + said
 }
 
 func TestProbeAndWhatIfRefuseBadInput(t *testing.T) {

@@ -135,37 +135,61 @@ func TestBenchRefusesWhatASystemFileCannotDo(t *testing.T) {
 	}
 }
 
+// attemptsMax is how often a control runs a cluster that does not become stable, before it fails. A busy host can
+// disturb one attempt, but a bug disturbs all of them.
+const attemptsMax = 3
+
+// lacksFUSE returns the reason why this host cannot mount a FUSE disk, or nil. Any other error fails the test.
+func lacksFUSE(t *testing.T) error {
+	t.Helper()
+	err := testbed.Unavailable(t.Context(), []string{fault.PowerLoss})
+	if err != nil && (!errors.Is(err, fusedisk.ErrUnavailable) || os.Getenv("RAFTMARK_REQUIRE_FUSE") != "") {
+		t.Fatal(err)
+	}
+	return err
+}
+
+// benchPowerLoss runs power-loss trials. It repeats a run that ends without a trial because the cluster does not
+// settle, unless that run is unsafe. trial.recover also bounds the start, which is slow on a busy host.
+func benchPowerLoss(t *testing.T, durability, faults string) (r *result.Result, code exit.Code, output string) {
+	t.Helper()
+	for attempt := 1; ; attempt++ {
+		dir := writeFiles(t, map[string]string{"power.yaml": shortScenario +
+			fmt.Sprintf("faults: [%s]\ntrial: {settle: 100ms, watch: 100ms, recover: 2m}\n", faults)})
+		code, out, said := systemRun(t, dir, "bench", "power.yaml", "--system", "raftmark", "--set",
+			"durability="+durability, "-o", filepath.Join(dir, "out"), "-q")
+		r, err := result.Open(filepath.Join(dir, "out"))
+		if err != nil {
+			t.Fatalf("%v\n%s%s", err, out, said)
+		}
+		unsettled := slices.ContainsFunc(r.Summary.Findings, func(f result.Finding) bool {
+			return f.Code == finding.NotSettled
+		})
+		if len(r.Trials) > 0 || !unsettled || code == exit.Unsafe || attempt == attemptsMax {
+			return r, code, out + said
+		}
+		t.Logf("attempt %d: the cluster did not settle:\n%s", attempt, out)
+	}
+}
+
 // This is the positive control of the lost-write check: without fsync, a power loss must lose acknowledged writes.
 func TestPowerLossLosesWritesOnlyWithoutFsync(t *testing.T) {
 	t.Parallel()
-	err := testbed.Unavailable(t.Context(), []string{fault.PowerLoss})
-	if errors.Is(err, fusedisk.ErrUnavailable) && os.Getenv("RAFTMARK_REQUIRE_FUSE") == "" {
+	if err := lacksFUSE(t); err != nil {
 		t.Skip(err)
-	} else if err != nil {
-		t.Fatal(err)
 	}
 	for durability, faults := range map[string]string{
 		"none": "{kind: power-loss}", "hardened": "{kind: power-loss}, {kind: leader-power-loss}",
 	} {
 		t.Run(durability, func(t *testing.T) {
 			t.Parallel()
-			dir := writeFiles(t, map[string]string{"power.yaml": shortScenario +
-				fmt.Sprintf("faults: [%s]\ntrial: {settle: 100ms, watch: 100ms, recover: 1m}\n", faults)})
-			code, out, said := systemRun(t, dir, "bench", "power.yaml", "--system", "raftmark", "--set",
-				"durability="+durability, "-o", "out", "-q")
-			r, err := result.Open(filepath.Join(dir, "out"))
-			if err != nil {
-				t.Fatalf("%v\n%s%s", err, out, said)
-			}
-			unsettled := func(f result.Finding) bool { return f.Code == finding.NotSettled }
-			if len(r.Trials) == 0 && slices.ContainsFunc(r.Summary.Findings, unsettled) {
-				t.Skipf("the host is too busy for the cluster to settle:\n%s", out)
-			}
+			r, code, output := benchPowerLoss(t, durability, faults)
 			safety, loses := r.Summary.Arms[0].Safety, durability == "none"
 			if len(r.Trials) == 0 || safety.Checkable == 0 || (safety.Lost > 0) != loses || (code == exit.Unsafe) != loses {
-				t.Errorf("got exit code %d and %+v, want lost writes: %v\n%s%s", code, safety, loses, out, said)
+				t.Errorf("got exit code %d, %d trials and %+v, want lost writes: %v\n%s", code, len(r.Trials), safety, loses,
+					output)
 			}
-			if code, out, _ := systemRun(t, dir, "check", "out"); !strings.Contains(out, "logs: not compared") ||
+			if code, out, _ := systemRun(t, filepath.Dir(r.Dir), "check", "out"); !strings.Contains(out, "logs: not compared") ||
 				strings.Contains(out, result.LogChainsFile) || (code == exit.Unsafe) != loses {
 				t.Errorf("check: got exit code %d and\n%s", code, out)
 			}

@@ -5,15 +5,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/transport"
 	"github.com/raftmark/raftmark/transport/tcp"
 )
 
 func TestCongestionControlIsTheKernelsByName(t *testing.T) {
 	names, err := os.ReadFile("/proc/sys/net/ipv4/tcp_allowed_congestion_control")
-	if err != nil {
-		t.Skip(err)
-	}
+	need.Granted(t, "a list of congestion control algorithms", err)
 	for _, name := range strings.Fields(string(names)) {
 		node := open(t, transport.Options{Self: 1, Cluster: "c", Congestion: name})
 		if got := node.Congestion(); got != name {

@@ -16,9 +16,10 @@ import (
 
 	"github.com/raftmark/raftmark/internal/harness/netlab/wire"
 	"github.com/raftmark/raftmark/internal/program"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
-// refusedEnv says why the system refuses a lab.
+// refusedEnv holds the error of Enter. It fails the tests, unless the host lacks a capability.
 const refusedEnv = "RAFTMARK_LAB_REFUSED"
 
 // TestMain runs the tests in a lab, and this binary as its wire.
@@ -42,11 +43,12 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// open opens a lab for the test, or skips it with the reason.
+// open opens a lab for the test, or skips the test if the host cannot have one.
 func open(t *testing.T, o Options) *Lab {
 	t.Helper()
+	need.Lab(t)
 	if why := os.Getenv(refusedEnv); why != "" {
-		t.Skip(why)
+		t.Fatal(why)
 	}
 	own, err := os.Executable()
 	if err != nil {
@@ -54,9 +56,6 @@ func open(t *testing.T, o Options) *Lab {
 	}
 	o.Executable = own
 	l, err := Open(o)
-	if err != nil && strings.Contains(err.Error(), "/dev/net/tun") {
-		t.Skip(err)
-	}
 	if err != nil {
 		t.Fatal(err)
 	}

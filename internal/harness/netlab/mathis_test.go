@@ -46,19 +46,7 @@ func TestTCPIsAsFastAsItsLossesLetIt(t *testing.T) {
 		defer func() { _ = conns[i].Close() }()
 	}
 	download(t, conns, time.Second) // until the windows have forgotten how they began
-	before, err := l.Wire.Report()
-	if err != nil {
-		t.Fatal(err)
-	}
-	took := download(t, conns, 3*time.Second)
-	after, err := l.Wire.Report()
-	if err != nil {
-		t.Fatal(err)
-	}
-	r := after.Sub(before)
-	if late := r.Lateness.P50; late > float64(delay.Microseconds())/10 {
-		t.Skipf("the machine is too busy for the delay of %v: half of the packets were %.0f µs late or more", delay, late)
-	}
+	r, took := punctualDownload(t, l, conns, delay/10)
 	i := slices.IndexFunc(r.Pairs, func(p wire.PairTraffic) bool { return p.From == 1 })
 	if i < 0 {
 		t.Fatalf("host 1 sent nothing: %+v", r.All)
@@ -69,6 +57,30 @@ func TestTCPIsAsFastAsItsLossesLetIt(t *testing.T) {
 	if !(math.Abs(got/want-1) <= tolerance) {
 		t.Errorf("%.0f of %.0f packets were lost: got %.0f a second and connection, want %.0f ± %.0f %%",
 			lost, lost+passed, got, want, 100*tolerance)
+	}
+}
+
+// punctualDownload returns the traffic and the duration of a download in which the median packet was at most lateMax
+// late. A busy host lengthens the round trip, so it repeats the download for up to three minutes.
+func punctualDownload(t *testing.T, l *Lab, conns []net.Conn, lateMax time.Duration) (wire.Report, time.Duration) {
+	t.Helper()
+	for end := time.Now().Add(3 * time.Minute); ; {
+		before, err := l.Wire.Report()
+		if err != nil {
+			t.Fatal(err)
+		}
+		took := download(t, conns, 3*time.Second)
+		after, err := l.Wire.Report()
+		if err != nil {
+			t.Fatal(err)
+		}
+		r := after.Sub(before)
+		if r.Lateness.P50 <= float64(lateMax.Microseconds()) {
+			return r, took
+		}
+		if t.Failed() || time.Now().After(end) {
+			t.Fatalf("the median packet was %.0f µs late in the last download, want at most %v", r.Lateness.P50, lateMax)
+		}
 	}
 }
 

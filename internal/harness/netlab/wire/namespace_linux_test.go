@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/raftmark/raftmark/internal/program"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
 // insideVariable says that this process is in namespaces of its own; refusedVariable says why it is not.
@@ -39,10 +40,11 @@ func TestMain(m *testing.M) {
 			GidMappings: []syscall.SysProcIDMap{{ContainerID: 0, HostID: os.Getgid(), Size: 1}},
 			Pdeathsig:   syscall.SIGKILL,
 		})
-		if exit := (*exec.ExitError)(nil); err != nil && !errors.As(err, &exit) { // it did not start
+		if need.Refused(err) {
 			err = again(refusedVariable, err.Error(), nil)
 		}
 		if err != nil {
+			fmt.Fprintln(os.Stderr, err)
 			os.Exit(1)
 		}
 	}
@@ -93,7 +95,7 @@ func startHosts(t testing.TB, n int) []host {
 		t.Cleanup(func() { close(h.calls); <-ended })
 		var err error
 		h.do(func() { h.Device, err = newDevice(id) })
-		if errors.Is(err, errNoDevice) {
+		if errors.Is(err, errNoDevice) && need.Refused(err) {
 			t.Skip(err)
 		}
 		if err != nil {
