@@ -13,7 +13,7 @@ import (
 func (r *Run) showLive(ctx context.Context) (stop func()) {
 	r.live = live.From(ctx)
 	if p, ok := r.Sys.(*processes); ok {
-		return r.live.Watch(p.cluster, r.Scenario.Tracing != scenario.TracingOff)
+		return r.live.Watch(p.Cluster, r.Scenario.Tracing != scenario.TracingOff)
 	}
 	r.live.ClearCluster()
 	return func() {}

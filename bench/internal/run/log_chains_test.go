@@ -21,7 +21,7 @@ import (
 func forge(t *testing.T, p *processes, node uint64, n raft.Index) raft.Index {
 	t.Helper()
 	log, err := logpebble.Open(storage.Options{
-		Dir: p.cluster.Node(raft.NodeID(node)).DataDir(), Cluster: "bench", Node: raft.NodeID(node),
+		Dir: p.Cluster.Node(raft.NodeID(node)).DataDir(), Cluster: "bench", Node: raft.NodeID(node),
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -1,8 +1,10 @@
 package run
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"path/filepath"
 	"time"
 
@@ -10,12 +12,10 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
-	"github.com/raftmark/raftmark/internal/clock"
+	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/harness/cuts"
-	"github.com/raftmark/raftmark/internal/harness/system"
+	"github.com/raftmark/raftmark/internal/harness/ownnodes"
 	"github.com/raftmark/raftmark/internal/invariant"
-	"github.com/raftmark/raftmark/loadgen"
-	"github.com/raftmark/raftmark/loadgen/resp"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
 	"github.com/raftmark/raftmark/server"
@@ -25,12 +25,10 @@ import (
 // stagesTimeout bounds the requests for stage traces.
 const stagesTimeout = 2 * time.Second
 
-// processes is a System with one operating system process per node.
+// processes is a System with one raftmark process per node. It adds the abilities that expose their internals.
 type processes struct {
-	cluster *cluster.Cluster
-	clock   clock.Clock
-	lab     *lab       // nil on loopback
-	cuts    *cuts.Cuts // nil without a lab
+	ownnodes.System
+	lab *lab // nil on loopback
 }
 
 // startProcesses starts the scenario's cluster in dir.
@@ -42,18 +40,18 @@ func startProcesses(
 ) (System, error) {
 	options := scenario.ClusterOptions(s, dir, e.Executable)
 	options.ReadyTimeout, options.Niceness = experiment.BootMax, e.Niceness
-	p := &processes{clock: e.Clock}
+	p := &processes{System: ownnodes.System{Rules: "trial"}}
 	var err error
 	if s.Placement == scenario.PlacementNetns {
 		if p.lab, err = openLab(e.Executable, s, seed); err != nil {
 			return nil, err
 		}
-		options.Network, p.cuts = p.lab, cuts.New(p.lab.Lab)
+		options.Network, p.Cuts = p.lab, cuts.New(p.lab.Lab)
 	}
 	if e.Hosts != nil {
 		options.Network = e.Hosts.Place(filepath.Base(dir))
 	}
-	if p.cluster, err = cluster.Start(ctx, options); err != nil {
+	if p.Cluster, err = cluster.Start(ctx, options); err != nil {
 		if p.lab != nil {
 			err = errors.Join(err, p.lab.Close())
 		}
@@ -62,19 +60,8 @@ func startProcesses(
 	return p, nil
 }
 
-func (p *processes) Client(clk loadgen.Clock) (system.Client, error) {
-	return resp.New(resp.Options{Addrs: p.ClientAddrs(), Clock: clk})
-}
-
-func (p *processes) Look(ctx context.Context) (seen []system.Seen) {
-	for _, s := range p.Status(ctx, false) {
-		seen = append(seen, system.Seen{Node: s.Node, Leads: s.Leads, Term: s.Term})
-	}
-	return seen
-}
-
 func (p *processes) Leader(ctx context.Context) (uint64, error) {
-	leader, err := p.cluster.Leader(ctx)
+	leader, err := p.Cluster.Leader(ctx)
 	if err != nil {
 		return 0, err
 	}
@@ -83,38 +70,17 @@ func (p *processes) Leader(ctx context.Context) (uint64, error) {
 
 // node returns the node with the given ID, which must exist.
 func (p *processes) node(id uint64) *cluster.Node {
-	node := p.cluster.Node(raft.NodeID(id))
+	node := p.Cluster.Node(raft.NodeID(id))
 	invariant.Check(node != nil, "no node %d", id)
 	return node
-}
-
-func (p *processes) Kill(_ context.Context, id uint64) (commanded, gone time.Duration, err error) {
-	return p.node(id).Kill()
-}
-
-func (p *processes) Running(id uint64) bool { return p.node(id).Running() }
-
-func (p *processes) Restart(ctx context.Context, id uint64) error {
-	if err := p.cuts.Heal(id); err != nil { // undo a host loss
-		return err
-	}
-	return p.node(id).Restart(ctx)
-}
-
-func (p *processes) ClientAddrs() []string {
-	var addrs []string
-	for _, node := range p.cluster.Nodes() {
-		addrs = append(addrs, node.ClientAddr())
-	}
-	return addrs
 }
 
 func (p *processes) Status(ctx context.Context, hash bool) []NodeStatus {
 	var answers []server.Status
 	if !hash {
-		answers = p.cluster.Statuses(ctx)
+		answers = p.Cluster.Statuses(ctx)
 	}
-	for _, node := range p.cluster.Nodes() {
+	for _, node := range p.Cluster.Nodes() {
 		if !hash || !node.Running() {
 			continue
 		}
@@ -162,7 +128,7 @@ func (p *processes) NodeStatus(ctx context.Context, id uint64) (NodeStatus, erro
 }
 
 func (p *processes) Events() ([]observe.Event, error) {
-	timed, err := p.cluster.TimedEvents()
+	timed, err := p.Cluster.TimedEvents()
 	events := make([]observe.Event, 0, len(timed))
 	for _, t := range timed {
 		r := &t.Event
@@ -176,13 +142,48 @@ func (p *processes) Events() ([]observe.Event, error) {
 	return events, err
 }
 
-func (p *processes) Failed() <-chan struct{} { return p.cluster.Failed() }
+func (p *processes) Failed() <-chan struct{} { return p.Cluster.Failed() }
 
-func (p *processes) Failure() error { return p.cluster.Err() }
+func (p *processes) Failure() error { return p.Cluster.Err() }
+
+// AwaitCaughtUp implements fault.Cluster. The target is the commit index of the first leader observed.
+func (p *processes) AwaitCaughtUp(ctx context.Context) error {
+	commit := uint64(0)
+	for {
+		statuses := p.Status(ctx, false)
+		if leader, ok := LeaderOf(statuses); ok {
+			commit = cmp.Or(commit, leader.Commit)
+			if CaughtUp(statuses, len(p.Cluster.Nodes()), commit) {
+				return nil
+			}
+		}
+		if err := await.Pause(ctx, await.Every); err != nil {
+			return fmt.Errorf("wait for all nodes to catch up: %w", err)
+		}
+	}
+}
+
+func (p *processes) AddNode(ctx context.Context) (uint64, error) {
+	node, err := p.Cluster.StartJoining(ctx)
+	if err != nil {
+		return 0, err
+	}
+	return uint64(node.ID()), nil
+}
+
+func (p *processes) Change(ctx context.Context, changes ...server.MemberChange) error {
+	for i, c := range changes {
+		if c.Op == "add" {
+			changes[i].Peer = p.node(uint64(c.ID)).Config().Peers[c.ID]
+		}
+	}
+	_, err := p.Cluster.Control().Change(ctx, changes...)
+	return err
+}
 
 // Release stops all processes and waits for them: the cluster belongs to one run.
 func (p *processes) Release() error {
-	err := p.cluster.Close()
+	err := p.System.Release()
 	if p.lab != nil {
 		err = errors.Join(err, p.lab.Close())
 	}
@@ -194,7 +195,7 @@ func (p *processes) Release() error {
 func (p *processes) Stages(ctx context.Context) observe.StageSample {
 	ctx, cancel := context.WithTimeout(ctx, stagesTimeout)
 	defer cancel()
-	leader, err := p.cluster.Leader(ctx)
+	leader, err := p.Cluster.Leader(ctx)
 	if err != nil {
 		return observe.StageSample{}
 	}
@@ -203,7 +204,7 @@ func (p *processes) Stages(ctx context.Context) observe.StageSample {
 		return observe.StageSample{}
 	}
 	var others []server.StagesAnswer
-	for _, node := range p.cluster.Nodes() {
+	for _, node := range p.Cluster.Nodes() {
 		if node.ID() == leader.ID() || !node.Running() {
 			continue
 		}

@@ -56,15 +56,6 @@ var _ interface {
 	logHasher
 	supervisor
 	Nodes
-	system.Killer
-	system.Stopper
-	system.Restarter
-	system.Pauser
-	system.Transferrer
-	system.DiskBreaker
-	system.LinkCutter
-	fault.HostLoser
-	fault.PodDeleter
 } = (*processes)(nil)
 
 // Faults returns the system as the cluster that faults act on.

@@ -54,7 +54,7 @@ func (r *Run) StartTelemetry(ctx context.Context, warmup, length time.Duration) 
 	var profiling sync.WaitGroup
 	leader := func() NodeStatus { return NodeStatus{} }
 	if p, ok := r.Sys.(*processes); ok {
-		for _, node := range p.cluster.Nodes() {
+		for _, node := range p.Cluster.Nodes() {
 			if own != nil {
 				source := collect.Admin(node.AdminClient(), node.AdminAddr())
 				source.Clock = node.Clock()

@@ -147,7 +147,7 @@ func (s Scenario) validateSyncDelay(f *fieldErrors) {
 		"left out with log mem or sync none: the log is never fsynced")
 	f.need(d == 0 || s.System == SystemRaftmark && s.Exchange == nil, "sync_delay", d,
 		"left out with an exchange or a system other than raftmark: only raftmark's log can be slowed")
-	for _, plan := range s.Faults { // healing a disk fault would also remove the sync delay
+	for _, plan := range s.Faults { // healing a disk fault briefly removes the sync delay
 		disk := fault.Of(plan.Kind).Disk || plan.Kind == fault.Chaos // chaos includes disk faults
 		f.need(d == 0 || !disk, "sync_delay", d, "left out with the fault %s", plan.Kind)
 	}

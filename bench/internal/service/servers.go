@@ -10,6 +10,7 @@ import (
 
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/clock"
+	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/harness/system"
 	"github.com/raftmark/raftmark/internal/redact"
 	"github.com/raftmark/raftmark/loadgen"
@@ -34,8 +35,7 @@ type Servers struct {
 	mu          sync.Mutex
 	ended       []bool        // killed or stopped by the benchmark, and not yet restarted
 	started     time.Duration // when the last start command returned; 0 if none ran
-	leader      uint64        // the last observed leader; 0 before the first
-	term        uint64
+	tracker     system.Tracker
 	leaderReply leaderReply // cached by askLeaderOf
 	found       []system.Found
 }
@@ -61,7 +61,10 @@ func Open(ctx context.Context, o Options) (*Servers, error) {
 }
 
 func newServers(o Options) *Servers {
-	return &Servers{opts: o, clock: clock.New(), ended: make([]bool, len(o.Targets)), redactor: o.Redactor()}
+	return &Servers{
+		opts: o, clock: clock.New(), ended: make([]bool, len(o.Targets)), redactor: o.Redactor(),
+		tracker: system.Tracker{KeepIncumbent: true},
+	}
 }
 
 func (s *Servers) open(ctx context.Context) (_ *Servers, err error) {
@@ -113,7 +116,7 @@ func (s *Servers) find(ctx context.Context) ([]system.Found, error) {
 			"Cluster is not supported); if a server has just started, wait until it has joined",
 			strings.Join(leaders, ", "))
 	}
-	leader, err := s.leads(ctx, states)
+	_, leader, err := s.observe(ctx, states)
 	if err != nil && !s.leaderUnknown() {
 		return nil, err
 	}
@@ -159,32 +162,28 @@ func (s *Servers) ask(ctx context.Context) []state {
 	return states
 }
 
-// leads returns the leader, and increments the term if it changed. If several servers claim to be the leader, such as a
-// restarted or deposed one, the last observed leader takes precedence.
-func (s *Servers) leads(ctx context.Context, states []state) (leader uint64, err error) {
+// observe returns the servers that are serving, and the leader or the reason why there is none. A server that does not
+// report its role counts as a follower. The --leader-of command overrides the roles that the servers report.
+func (s *Servers) observe(ctx context.Context, states []state) (seen []system.Seen, leader uint64, err error) {
 	if s.opts.LeaderOf != "" {
-		if leader, err = s.askLeaderOf(ctx); err != nil {
-			return 0, err
+		if leader, err = s.askLeaderOf(ctx); leader != 0 && !states[leader-1].answers {
+			err = fmt.Errorf("%s is the leader but does not respond", s.opts.label(leader))
 		}
-		if leader != 0 && !states[leader-1].answers {
-			return 0, fmt.Errorf("%s is the leader but does not respond", s.opts.label(leader))
+	}
+	roles := make([]*product.State, len(states))
+	for i, one := range states {
+		if one.answers {
+			leads := uint64(i+1) == leader || s.opts.LeaderOf == "" && one.role.Leads
+			roles[i] = &product.State{Leads: leads, Follows: one.role.Follows || !one.tells}
 		}
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for i, one := range states {
-		if node := uint64(i + 1); s.opts.LeaderOf == "" && one.role.Leads && (leader == 0 || node == s.leader) {
-			leader = node
-		}
+	seen = s.tracker.Observe(roles)
+	if leader, _ = system.LeaderOf(seen); leader == 0 && err == nil {
+		err = s.noLeaderError(states)
 	}
-	if leader == 0 {
-		return 0, s.noLeaderError(states)
-	}
-	if leader != s.leader {
-		s.leader = leader
-		s.term++
-	}
-	return leader, nil
+	return seen, leader, err
 }
 
 // noLeaderError explains why no leader is known.
@@ -198,23 +197,13 @@ func (s *Servers) noLeaderError(states []state) error {
 	return errors.New("no server reports that it is the leader")
 }
 
-// Look returns the servers that are serving. A server that does not report its role counts as a follower.
-func (s *Servers) Look(ctx context.Context) (all []system.Seen) {
-	states := s.ask(ctx)
-	leader, err := s.leads(ctx, states)
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for i, one := range states {
-		node := uint64(i + 1)
-		leads := err == nil && node == leader
-		if leads || one.answers && (one.role.Follows || !one.tells) {
-			all = append(all, system.Seen{Node: node, Leads: leads, Term: s.term})
-		}
-	}
+// Look returns the servers that are serving.
+func (s *Servers) Look(ctx context.Context) []system.Seen {
+	seen, _, _ := s.observe(ctx, s.ask(ctx))
 	if s.leaderUnknown() {
-		return s.turns.Mark(all, len(states))
+		return s.turns.Mark(seen, len(s.asked))
 	}
-	return all
+	return seen
 }
 
 // Leader returns the leader. If that is unknown, each call returns the next server.
@@ -222,17 +211,12 @@ func (s *Servers) Leader(ctx context.Context) (uint64, error) {
 	if s.leaderUnknown() {
 		return s.turns.Take(len(s.asked)), nil
 	}
-	return s.leads(ctx, s.ask(ctx))
+	_, leader, err := s.observe(ctx, s.ask(ctx))
+	return leader, err
 }
 
 // Members returns all servers.
-func (s *Servers) Members() []uint64 {
-	members := make([]uint64, len(s.asked))
-	for i := range members {
-		members[i] = uint64(i + 1)
-	}
-	return members
-}
+func (s *Servers) Members() []uint64 { return system.Numbered(len(s.asked)) }
 
 // Running reports whether a server was never killed or stopped, or has been restarted since.
 func (s *Servers) Running(node uint64) bool {

@@ -17,11 +17,8 @@ import (
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/cluster"
 	"github.com/raftmark/raftmark/internal/commands/ab"
-	"github.com/raftmark/raftmark/loadgen"
-	"github.com/raftmark/raftmark/loadgen/resp"
-	"github.com/raftmark/raftmark/server/control"
-	"github.com/raftmark/raftmark/storage/faultfs"
-	linkfaults "github.com/raftmark/raftmark/transport/faults"
+	"github.com/raftmark/raftmark/internal/harness/ownnodes"
+	"github.com/raftmark/raftmark/internal/harness/system"
 )
 
 const (
@@ -31,17 +28,14 @@ const (
 	adminTimeout = 30 * time.Second
 	// responseBytesMax limits the size of its response.
 	responseBytesMax = 64 << 20
-	// delayRule names the link rule of Delay.
-	delayRule = "ab"
 )
 
 // raftmark is a cluster of raftmark processes.
 type raftmark struct {
 	*cluster.Cluster
-	control   *control.Client
-	http      *http.Client
-	target    *resp.Target
-	diskRules []faultfs.Rule // the first one counts fsyncs
+	session
+	system *ownnodes.System
+	http   *http.Client
 }
 
 // A changed method signature must not silently drop an optional interface.
@@ -57,40 +51,22 @@ var _ interface {
 func Raftmark(s bench.Scenario, executable string) ab.Starter {
 	return func(ctx context.Context, dir string) (ab.Cluster, error) {
 		o := bench.ClusterOptions(s, dir, executable)
-		// This rule never acts, but the node counts the operations that match it: every fsync of its data files.
-		counter := faultfs.Rule{Op: faultfs.Sync, Action: faultfs.Delay, Delay: 1, After: faultfs.CountMax}
-		o.Config.EnableFaults, o.Config.DiskFaults = true, slices.Insert(o.Config.DiskFaults, 0, counter)
+		o.Config.EnableFaults, o.Config.DiskFaults = true, slices.Insert(o.Config.DiskFaults, 0, ownnodes.SyncCounter())
 		o.ReadyTimeout = readyTimeout
 		nodes, err := cluster.Start(ctx, o)
 		if err != nil {
 			return nil, err
 		}
 		c := &raftmark{
-			Cluster: nodes, control: nodes.Control(), diskRules: o.Config.DiskFaults,
+			Cluster: nodes, system: &ownnodes.System{Cluster: nodes, Rules: "ab", AllFiles: true},
 			http: &http.Client{Transport: &http.Transport{DisableCompression: true}},
 		}
-		if err := c.connect(ctx); err != nil {
+		if err := c.connect(ctx, c.system); err != nil {
 			return nil, errors.Join(err, c.Close())
 		}
 		return c, nil
 	}
 }
-
-func (c *raftmark) connect(ctx context.Context) (err error) {
-	var addrs []string
-	for _, n := range c.Nodes() {
-		addrs = append(addrs, n.ClientAddr())
-	}
-	if c.target, err = resp.New(resp.Options{Addrs: addrs, Writes: true}); err != nil {
-		return err
-	}
-	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
-	defer cancel()
-	return c.target.WaitReady(ctx)
-}
-
-// Target implements ab.Cluster.
-func (c *raftmark) Target() loadgen.Target { return c.target }
 
 // PIDs implements ab.Cluster.
 func (c *raftmark) PIDs() (pids []int) {
@@ -103,10 +79,8 @@ func (c *raftmark) PIDs() (pids []int) {
 }
 
 // Close implements ab.Cluster. It kills the nodes, because a graceful shutdown would only cost time.
-func (c *raftmark) Close() (err error) {
-	if c.target != nil {
-		err = c.target.Close()
-	}
+func (c *raftmark) Close() error {
+	err := c.disconnect()
 	c.http.CloseIdleConnections()
 	for _, n := range c.Nodes() {
 		_, _, _ = n.Kill() // fails only if the node has exited
@@ -125,13 +99,11 @@ func (c *raftmark) Counts(ctx context.Context) (map[string]float64, error) {
 		if err := addCounters(counts, text); err != nil {
 			return nil, fmt.Errorf("parse the metrics of node %d: %w", n.ID(), err)
 		}
-		faults, err := c.control.Faults(ctx, n.AdminAddr())
+		syncs, err := c.system.Syncs(ctx, uint64(n.ID()))
 		if err != nil {
 			return nil, err
 		}
-		if len(faults.Rules) > 0 {
-			counts[ab.Fsyncs] += float64(faults.Rules[0].Matched)
-		}
+		counts[ab.Fsyncs] += float64(syncs)
 	}
 	return counts, nil
 }
@@ -158,34 +130,14 @@ func addCounters(counts map[string]float64, text []byte) error {
 
 // Delay implements ab.Delayer.
 func (c *raftmark) Delay(ctx context.Context, metric string, d time.Duration) (func() error, error) {
-	if metric == ab.RoundTripsInSeries {
-		oneWay := linkfaults.Rule{
-			Name: delayRule, Direction: linkfaults.Out, Action: linkfaults.Delay, Delay: linkfaults.Duration(d / 2),
+	set := func(d time.Duration) error {
+		if metric == ab.RoundTripsInSeries {
+			return c.system.DelayLinks(ctx, d)
 		}
-		undo := func() error {
-			return c.eachAdmin(func(admin string) error { return drop(c.control.ClearLinkFaults(ctx, admin, delayRule)) })
-		}
-		return undo, c.eachAdmin(func(admin string) error { return drop(c.control.AddLinkFaults(ctx, admin, oneWay)) })
+		return system.DelayDisks(ctx, c.system, c.system.Members(), d)
 	}
-	slow := faultfs.Rule{Op: faultfs.Sync, Action: faultfs.Delay, Delay: faultfs.Duration(d)}
-	undo := func() error {
-		return c.eachAdmin(func(admin string) error { // disk rules can only be cleared all at once
-			return errors.Join(drop(c.control.ClearFaults(ctx, admin)), drop(c.control.AddFaults(ctx, admin, c.diskRules...)))
-		})
-	}
-	return undo, c.eachAdmin(func(admin string) error { return drop(c.control.AddFaults(ctx, admin, slow)) })
+	return func() error { return set(0) }, set(d)
 }
-
-func (c *raftmark) eachAdmin(do func(admin string) error) error {
-	for _, n := range c.Nodes() {
-		if err := do(n.AdminAddr()); err != nil {
-			return fmt.Errorf("change the delays of node %d: %w", n.ID(), err)
-		}
-	}
-	return nil
-}
-
-func drop[T any](_ T, err error) error { return err }
 
 // Profile implements ab.Profiler.
 func (c *raftmark) Profile(ctx context.Context, d time.Duration) ([][]byte, error) {

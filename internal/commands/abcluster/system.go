@@ -19,8 +19,8 @@ const programVar = "program"
 
 // described is a cluster defined by a system file. It has only externally observable metrics.
 type described struct {
+	session
 	servers *testbed.Cluster
-	client  system.Client
 	pids    []int
 }
 
@@ -42,7 +42,10 @@ func System(s bench.Scenario, file *systemfile.File, executable string) ab.Start
 			return nil, err
 		}
 		c := &described{servers: servers}
-		if err := c.connect(ctx); err != nil {
+		if c.pids, err = servers.PIDs(); err == nil {
+			err = c.connect(ctx, servers)
+		}
+		if err != nil {
 			return nil, errors.Join(err, c.Close())
 		}
 		return c, nil
@@ -62,21 +65,6 @@ func productOf(s bench.Scenario, file *systemfile.File, executable string) (p pr
 	return p, err
 }
 
-func (c *described) connect(ctx context.Context) (err error) {
-	if c.pids, err = c.servers.PIDs(); err != nil {
-		return err
-	}
-	if c.client, err = c.servers.Client(loadgen.NewClock()); err != nil {
-		return err
-	}
-	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
-	defer cancel()
-	return c.client.WaitReady(ctx)
-}
-
-// Target implements ab.Cluster.
-func (c *described) Target() loadgen.Target { return c.client }
-
 // PIDs implements ab.Cluster. It returns the processes that ran when the cluster was formed.
 func (c *described) PIDs() []int { return c.pids }
 
@@ -84,9 +72,29 @@ func (c *described) PIDs() []int { return c.pids }
 func (c *described) Err() error { return c.servers.Err() }
 
 // Close implements ab.Cluster.
-func (c *described) Close() (err error) {
-	if c.client != nil {
-		err = c.client.Close()
+func (c *described) Close() error { return errors.Join(c.disconnect(), c.servers.Close()) }
+
+// session is the client of either kind of cluster.
+type session struct{ client system.Client }
+
+// connect creates the client, and waits until the system serves it.
+func (c *session) connect(ctx context.Context, s system.System) error {
+	client, err := s.Client(loadgen.NewClock())
+	if err != nil {
+		return err
 	}
-	return errors.Join(err, c.servers.Close())
+	c.client = client
+	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
+	defer cancel()
+	return client.WaitReady(ctx)
+}
+
+// Target implements ab.Cluster.
+func (c *session) Target() loadgen.Target { return c.client }
+
+func (c *session) disconnect() error {
+	if c.client == nil {
+		return nil
+	}
+	return c.client.Close()
 }

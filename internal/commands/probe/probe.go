@@ -6,16 +6,15 @@ import (
 	"errors"
 	"fmt"
 	"runtime"
+	"slices"
 	"strings"
 	"time"
-
-	"golang.org/x/sync/errgroup"
 
 	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/internal/commands/probe/record"
 	"github.com/raftmark/raftmark/internal/harness/netlab"
-	"github.com/raftmark/raftmark/internal/harness/netlab/wire"
 	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/harness/system"
 	"github.com/raftmark/raftmark/internal/harness/testbed"
 	"github.com/raftmark/raftmark/loadgen"
 )
@@ -26,8 +25,6 @@ const DefaultDuration = 30 * time.Second
 const (
 	serveWithin   = time.Minute // after the start, a failed round or the power loss
 	requestWithin = 5 * time.Second
-	// linkDelay applies to every packet, including the client's.
-	linkDelay = 50 * time.Microsecond
 	// value has only characters that all drivers send unchanged.
 	value   = "0123456789abcdef0123456789abcdef"
 	readKey = "probe:read"
@@ -230,23 +227,15 @@ func (p *prober) read(ctx context.Context, node uint64, key string) (bool, error
 
 // delay applies a delay, or removes it if d is 0.
 func (p *prober) delay(ctx context.Context, what record.Delayed, d time.Duration) error {
-	if what == record.RoundTrips {
-		plan := wire.Plan{All: wire.Link{Delay: linkDelay + d/2}}
-		plan.Pairs = []wire.Pair{
-			{From: netlab.ClientHost, Link: wire.Link{Delay: linkDelay}},
-			{To: netlab.ClientHost, Link: wire.Link{Delay: linkDelay}},
-		}
-		return p.Lab().Wire.Set(plan)
+	nodes := p.Members()
+	switch what {
+	case record.RoundTrips:
+		return p.DelayLinks(ctx, d)
+	case record.LeaderFsyncs:
+		nodes = []uint64{p.leader}
+	case record.FollowerFsyncs:
+		nodes = slices.DeleteFunc(nodes, func(node uint64) bool { return node == p.leader })
+	case record.Fsyncs:
 	}
-	var disks errgroup.Group
-	for _, node := range p.Members() {
-		switch {
-		case what == record.LeaderFsyncs && node != p.leader, what == record.FollowerFsyncs && node == p.leader:
-		case d > 0:
-			disks.Go(func() error { return p.BreakDisk(ctx, node, fault.DiskFault{Delay: d}) })
-		default:
-			disks.Go(func() error { return p.HealDisk(ctx, node) })
-		}
-	}
-	return disks.Wait()
+	return system.DelayDisks(ctx, p, nodes, d)
 }

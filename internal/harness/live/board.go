@@ -24,7 +24,7 @@ type state struct {
 	Progress  *Progress         `json:"progress,omitempty"`
 	Notes     []string          `json:"notes,omitempty"`
 	Samples   []sample          `json:"samples,omitempty"`
-	Faults    []fault           `json:"faults,omitempty"`
+	Faults    []faultMark       `json:"faults,omitempty"`
 	Elections []election        `json:"elections,omitempty"`
 	Leader    *election         `json:"leader,omitempty"` // for a system without a View
 	View      *clusterview.View `json:"view,omitempty"`

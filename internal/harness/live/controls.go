@@ -8,13 +8,12 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/cluster"
+	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/internal/harness/localcluster"
+	"github.com/raftmark/raftmark/internal/harness/ownnodes"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/loadgen/resp"
 	"github.com/raftmark/raftmark/raft"
-	"github.com/raftmark/raftmark/storage"
-	"github.com/raftmark/raftmark/storage/faultfs"
-	linkfaults "github.com/raftmark/raftmark/transport/faults"
 )
 
 const (
@@ -26,8 +25,6 @@ const (
 	diskDelay = 50 * time.Millisecond
 	// faultTimeout bounds a request to one node, and changeTimeout a membership change.
 	faultTimeout, changeTimeout = 5 * time.Second, time.Minute
-	// linkRules is the name of the page's link faults, so that healing keeps the rules of others.
-	linkRules = "live"
 )
 
 // action is a request of the page.
@@ -46,6 +43,7 @@ type nodeFaults struct {
 type Controls struct {
 	board   *Board
 	cluster *cluster.Cluster
+	system  *ownnodes.System
 	dir     string
 	clock   loadgen.Clock
 	target  *resp.Target
@@ -64,8 +62,9 @@ type Controls struct {
 // Control shows the local cluster in dir on the board, and starts a load on it. The caller must Close the result.
 func Control(b *Board, c *cluster.Cluster, dir string) (*Controls, error) {
 	k := &Controls{board: b, cluster: c, dir: dir, clock: loadgen.NewClock(), faults: map[int]nodeFaults{}}
+	k.system = &ownnodes.System{Cluster: c, Rules: "live"}
 	var err error
-	if k.target, err = resp.New(resp.Options{Addrs: k.clientAddresses(), Clock: k.clock}); err != nil {
+	if k.target, err = resp.New(resp.Options{Addrs: k.system.ClientAddrs(), Clock: k.clock}); err != nil {
 		return nil, fmt.Errorf("create the client of the live page: %w", err)
 	}
 	k.stopPolling = b.pollNodes(c, k.faultsOf)
@@ -83,13 +82,6 @@ func (k *Controls) Close() error {
 	err := errors.Join(k.setRate(0), k.target.Close())
 	k.loads.Wait()
 	return err
-}
-
-func (k *Controls) clientAddresses() (addresses []string) {
-	for _, n := range k.cluster.Nodes() {
-		addresses = append(addresses, n.ClientAddr())
-	}
-	return addresses
 }
 
 // setRate replaces the load generator. The old one completes its operations in the background.
@@ -162,7 +154,7 @@ func (k *Controls) do(ctx context.Context, a action) error {
 		}
 		k.board.Fault("add a node")
 		_, err := localcluster.Add(ctx, k.dir)
-		k.target.Know(k.clientAddresses()...)
+		k.target.Know(k.system.ClientAddrs()...)
 		return err
 	case "kill", "pause", "isolate", "slow", "remove":
 		n, name, err := k.victim(ctx, a.Node)
@@ -191,7 +183,7 @@ func (k *Controls) victim(ctx context.Context, id raft.NodeID) (*cluster.Node, s
 }
 
 func (k *Controls) inject(ctx context.Context, verb string, n *cluster.Node, name string) (err error) {
-	had := k.faultsOf(n)
+	id, had := uint64(n.ID()), k.faultsOf(n)
 	switch {
 	case verb == "remove":
 		k.board.Fault("remove " + name)
@@ -200,24 +192,21 @@ func (k *Controls) inject(ctx context.Context, verb string, n *cluster.Node, nam
 		return fmt.Errorf("%s is down", name)
 	case verb == "kill":
 		k.board.Fault("kill " + name)
-		_, _, err = n.Kill()
+		_, _, err = k.system.Kill(ctx, id)
 	case had.paused:
 		return fmt.Errorf("%s is paused: heal it first", name)
 	case verb == "pause":
 		k.board.Fault("pause " + name)
-		_, _, err = n.Pause()
+		_, _, err = k.system.Pause(ctx, id)
 		k.setFaults(n, func(f *nodeFaults) { f.paused = err == nil })
 	case verb == "isolate" && !had.isolated:
 		k.board.Fault("isolate " + name)
 		k.setFaults(n, func(f *nodeFaults) { f.isolated = true }) // first, because a request that fails may have worked
-		_, err = k.cluster.Control().AddLinkFaults(ctx, n.AdminAddr(),
-			linkfaults.Rule{Name: linkRules, Direction: linkfaults.Both, Action: linkfaults.Cut})
+		err = k.system.CutLinks(ctx, id, fault.LinkCut{Send: true, Receive: true})
 	case verb == "slow" && !had.slow:
 		k.board.Fault("slow disk on " + name)
 		k.setFaults(n, func(f *nodeFaults) { f.slow = true })
-		_, err = k.cluster.Control().AddFaults(ctx, n.AdminAddr(), faultfs.Rule{
-			Op: faultfs.Sync, Path: storage.LogDir("") + "/", Action: faultfs.Delay, Delay: faultfs.Duration(diskDelay),
-		})
+		err = k.system.BreakDisk(ctx, id, fault.DiskFault{Delay: diskDelay})
 	}
 	return err
 }
@@ -226,20 +215,20 @@ func (k *Controls) inject(ctx context.Context, verb string, n *cluster.Node, nam
 func (k *Controls) heal(ctx context.Context) (all error) {
 	marked := false
 	for _, n := range k.cluster.Nodes() {
-		f := k.faultsOf(n)
+		id, f := uint64(n.ID()), k.faultsOf(n)
 		if f != (nodeFaults{}) && !marked {
 			k.board.Fault("heal")
 			marked = true
 		}
 		var err error
 		if f.paused {
-			err = n.Resume()
+			err = k.system.Resume(ctx, id)
 		}
 		if f.isolated && err == nil {
-			_, err = k.cluster.Control().ClearLinkFaults(ctx, n.AdminAddr(), linkRules)
+			err = k.system.HealLinks(ctx, id)
 		}
 		if f.slow && err == nil {
-			_, err = k.cluster.Control().ClearFaults(ctx, n.AdminAddr())
+			err = k.system.HealDisk(ctx, id)
 		}
 		if err == nil {
 			k.setFaults(n, func(f *nodeFaults) { *f = nodeFaults{} })

@@ -25,8 +25,8 @@ type sample struct {
 	P99Us   int64   `json:"p99"`
 }
 
-// fault is a fault and its outage: the longest time between two acknowledgements around it.
-type fault struct {
+// faultMark is a fault and its outage: the longest time between two acknowledgements around it.
+type faultMark struct {
 	At   float64 `json:"at"`
 	Name string  `json:"name"`
 	// From and To bound the outage. They are equal if there was no load.
@@ -45,7 +45,7 @@ type meter struct {
 	lastAck  time.Duration
 	unacked  int64
 	response *hdrhistogram.Histogram
-	faults   []fault
+	faults   []faultMark
 }
 
 func newMeter() *meter {
@@ -98,7 +98,7 @@ func (m *meter) record(op *loadgen.Op, now time.Duration) {
 }
 
 // open returns the fault whose outage is being measured, or nil.
-func (m *meter) open() *fault {
+func (m *meter) open() *faultMark {
 	if n := len(m.faults); n > 0 && m.faults[n-1].Open {
 		return &m.faults[n-1]
 	}
@@ -106,7 +106,7 @@ func (m *meter) open() *fault {
 }
 
 // extend makes an interval without acknowledgements the outage if it is the longest so far, and reports whether it is.
-func (f *fault) extend(from, to time.Duration) bool {
+func (f *faultMark) extend(from, to time.Duration) bool {
 	longest := (to - from).Seconds() > f.To-f.From
 	if longest {
 		f.From, f.To = from.Seconds(), to.Seconds()
@@ -126,7 +126,7 @@ func (m *meter) fault(name string, now time.Duration) {
 	defer m.mu.Unlock()
 	m.close(now)
 	at := now.Seconds()
-	m.faults = keep(m.faults, fault{At: at, Name: name, From: at, To: at, Open: m.running}, listMax)
+	m.faults = keep(m.faults, faultMark{At: at, Name: name, From: at, To: at, Open: m.running}, listMax)
 }
 
 func (m *meter) setRunning(running bool, now time.Duration) {
@@ -144,7 +144,7 @@ func (m *meter) loaded() bool {
 }
 
 // outages returns the faults. An outage in progress counts up to now.
-func (m *meter) outages(now time.Duration) []fault {
+func (m *meter) outages(now time.Duration) []faultMark {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	faults := slices.Clone(m.faults)

@@ -72,18 +72,7 @@ func or[T any](s System, fallback T) T {
 // derived implements the default methods.
 type derived struct{ a *adapter }
 
-func (d derived) Leader(ctx context.Context) (uint64, error) {
-	var leader Seen
-	for _, seen := range d.a.Look(ctx) {
-		if seen.Leads && seen.Term >= leader.Term {
-			leader = seen
-		}
-	}
-	if !leader.Leads {
-		return 0, errors.New("no node reports that it is the leader")
-	}
-	return leader.Node, nil
-}
+func (d derived) Leader(ctx context.Context) (uint64, error) { return LeaderOf(d.a.Look(ctx)) }
 
 func (d derived) AwaitCaughtUp(ctx context.Context) error {
 	for {
@@ -123,4 +112,23 @@ func Each(nodes []uint64, do func(node uint64) error) error {
 	}
 	all.Wait()
 	return errors.Join(errs...)
+}
+
+// DelayDisks adds d to every fsync of the nodes, or heals their disks if d is 0.
+func DelayDisks(ctx context.Context, s DiskBreaker, nodes []uint64, d time.Duration) error {
+	return Each(nodes, func(node uint64) error {
+		if d == 0 {
+			return s.HealDisk(ctx, node)
+		}
+		return s.BreakDisk(ctx, node, fault.DiskFault{Delay: d})
+	})
+}
+
+// Numbered returns the members of a cluster of n nodes whose membership never changes.
+func Numbered(n int) []uint64 {
+	members := make([]uint64, n)
+	for i := range members {
+		members[i] = uint64(i + 1)
+	}
+	return members
 }

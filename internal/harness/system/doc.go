@@ -1,5 +1,6 @@
-// Package system defines what the benchmark needs from a system under test: a small required interface, and optional
-// abilities that are found by type assertion.
+// Package system defines what bench, ab, probe and the live page need from a system under test: a small required
+// interface, and optional abilities that are found by type assertion. Package ownnodes implements them for raftmark's
+// own nodes, testbed for a system file, and bench/internal/service for running servers.
 //
 //	Service ──► Check(kind): the reason why a fault is unavailable, before the run starts
 //	        └─► Adapt ──► fault.Cluster ──► Prepare, Inject, Check, Heal
@@ -22,6 +23,8 @@
 //
 // [Adapt] derives the remaining methods of fault.Cluster from these. A system can override them by implementing Leader,
 // AwaitCaughtUp, Now, or both KillAll and RestartAll.
+//
+// If the nodes report no terms, a [Tracker] finds the leader. If they report no leader, [Turns] chooses the targets.
 //
 // Nodes are numbered from 1. Instants are readings of internal/clock. Methods must be safe for concurrent use.
 package system

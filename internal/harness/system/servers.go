@@ -8,8 +8,8 @@ import (
 	"github.com/raftmark/raftmark/bench/fault"
 )
 
-// Servers is the exported form of [Service], bench.Servers. It requires every ability as a method, so implementations
-// embed [Unable] and refuse the unsupported faults in Lacks. New code in this module implements Service instead.
+// Servers is the exported form of [Service], bench.Servers. It requires every ability as a method, so other programs
+// embed [Unable] and refuse the unsupported faults in Lacks. Systems in this module implement Service instead.
 type Servers interface {
 	fault.Cluster
 	Service

@@ -92,6 +92,11 @@ type (
 		LinkHits(ctx context.Context, node uint64) (uint64, error)
 		HealLinks(ctx context.Context, node uint64) error
 	}
+	// LinkDelayer adds a delay to every round trip between nodes, or removes it if roundTrip is 0. It does not delay
+	// clients. No fault needs it: ab and probe use it to count the round trips in series.
+	LinkDelayer interface {
+		DelayLinks(ctx context.Context, roundTrip time.Duration) error
+	}
 )
 
 // Limited is a system whose configuration rules out some faults, although it has the methods for them.

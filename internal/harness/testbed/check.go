@@ -14,6 +14,7 @@ import (
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/harness/failover"
 	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/harness/system"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -58,7 +59,7 @@ func Check(ctx context.Context, o Options, report func(Step)) (err error) {
 				return err
 			})
 		}
-		if errors.Is(s.Err, errNoLeader) {
+		if errors.Is(s.Err, system.ErrNoLeader) {
 			s.Err = k.withLeaderQuery(ctx, s.Err)
 		}
 		if s.Err != nil && k.servers != nil && !errors.As(s.Err, new(*NodeError)) && !product.IsFatal(s.Err) {
@@ -213,7 +214,7 @@ func (k *checker) leader(ctx context.Context) (string, error) {
 			}
 		}
 		if len(leaders) == 0 {
-			return errNoLeader
+			return system.ErrNoLeader
 		}
 		if len(leaders) > 1 {
 			return fmt.Errorf("%d nodes report that they are the leader %v, want 1", len(leaders), leaders)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/harness/supervisor"
+	"github.com/raftmark/raftmark/internal/harness/system"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -89,7 +90,7 @@ func TestMissingLeaderShowsTheQuery(t *testing.T) {
 	k := &checker{Cluster: &Cluster{servers: &faulty{}, nodes: []*member{
 		{at: product.Node{ID: 1}}, {at: product.Node{ID: 2}, run: new(supervisor.Node)},
 	}}}
-	e, ok := errors.AsType[*product.ExchangeError](k.withLeaderQuery(t.Context(), errNoLeader))
+	e, ok := errors.AsType[*product.ExchangeError](k.withLeaderQuery(t.Context(), system.ErrNoLeader))
 	if !ok || e.Request != "node 2: ROLE" || e.Reply != "node 2: primary" {
 		t.Errorf("got %#v", e)
 	}

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/clock"
 	"github.com/raftmark/raftmark/internal/harness/cuts"
@@ -26,9 +27,8 @@ const (
 	niceness    = 10                     // below the load generator, like raftmark's own nodes
 )
 
-// Cluster is a running cluster. It implements [system.Servers].
+// Cluster is a running cluster. It implements [system.Service].
 type Cluster struct {
-	system.Unable
 	opts    Options
 	clock   clock.Clock
 	servers product.Cluster
@@ -44,11 +44,24 @@ type Cluster struct {
 	seen  []system.Seen // result of the last query
 	asked time.Duration
 	errs  []error // of that query, by node
-	heard claims
+	heard system.Tracker
 	turns system.Turns
 }
 
-var _ system.Servers = (*Cluster)(nil)
+// A changed method signature must not silently remove an ability.
+var _ interface {
+	system.Service
+	system.Limited
+	system.Killer
+	system.Stopper
+	system.Restarter
+	system.Pauser
+	system.DiskBreaker
+	system.PowerCutter
+	system.LinkCutter
+	system.LinkDelayer
+	fault.HostLoser
+} = (*Cluster)(nil)
 
 // Found returns the servers as they were at the start.
 func (c *Cluster) Found() []system.Found { return c.found }
@@ -88,13 +101,7 @@ func (c *Cluster) Look(ctx context.Context) []system.Seen {
 		if c.errs == nil || ctx.Err() == nil { // the end of ctx says nothing about the nodes
 			c.errs = errs
 		}
-		c.asked, c.seen = c.clock.Now(), nil
-		leads := c.heard.leader(states)
-		for i, s := range states {
-			if node := uint64(i + 1); node == leads || s != nil && s.Follows && !s.Leads {
-				c.seen = append(c.seen, system.Seen{Node: node, Leads: node == leads, Term: c.heard.term})
-			}
-		}
+		c.asked, c.seen = c.clock.Now(), c.heard.Observe(states)
 	}
 	if c.opts.Product.LeaderUnknown {
 		return c.turns.Mark(c.seen, len(c.nodes))
@@ -123,19 +130,12 @@ func (c *Cluster) ask(ctx context.Context) ([]*product.State, []error) {
 	return states, errs
 }
 
-var errNoLeader = errors.New("no node reports that it is the leader")
-
 // Leader returns the leader. If the product does not identify it, each call returns the next node.
 func (c *Cluster) Leader(ctx context.Context) (uint64, error) {
 	if c.opts.Product.LeaderUnknown {
 		return c.turns.Take(len(c.nodes)), nil
 	}
-	for _, seen := range c.Look(ctx) {
-		if seen.Leads {
-			return seen.Node, nil
-		}
-	}
-	return 0, errNoLeader
+	return system.LeaderOf(c.Look(ctx))
 }
 
 // AwaitCaughtUp returns when all nodes serve.
@@ -171,8 +171,8 @@ func (c *Cluster) notServing(seen []system.Seen) error {
 			return n.failure(errors.New("it is neither the only leader nor a follower that is ready"))
 		}
 	}
-	if !slices.ContainsFunc(seen, func(s system.Seen) bool { return s.Leads }) {
-		return c.nodes[0].failure(errNoLeader)
+	if _, err := system.LeaderOf(seen); err != nil {
+		return c.nodes[0].failure(err)
 	}
 	return nil
 }

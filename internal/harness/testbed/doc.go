@@ -1,7 +1,7 @@
 // Package testbed runs the nodes of one server product on this host, injects faults and finds the leader. Package bench
 // measures the product through it.
 //
-//	product.Product ──► Start ──► a directory, ports and a supervisor per node ──► system.Servers
+//	product.Product ──► Start ──► a directory, ports and a supervisor per node ──► system.Service
 //	                                ├─ with Disks: a FUSE disk per node, which can stall, slow down or lose power
 //	                                └─ with Hosts: the node has its own host in the network lab
 //

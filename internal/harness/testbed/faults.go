@@ -8,6 +8,7 @@ import (
 	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/internal/harness/fusedisk"
 	"github.com/raftmark/raftmark/internal/harness/supervisor"
+	"github.com/raftmark/raftmark/internal/harness/system"
 )
 
 // Lacks returns the reason why a kind of fault is unavailable, or "".
@@ -24,13 +25,7 @@ func (c *Cluster) Lacks(kind string) string {
 var errNoDisks = errors.New("the nodes have no fault-injecting disks")
 
 // Members returns all nodes.
-func (c *Cluster) Members() []uint64 {
-	all := make([]uint64, len(c.nodes))
-	for i := range all {
-		all[i] = uint64(i + 1)
-	}
-	return all
-}
+func (c *Cluster) Members() []uint64 { return system.Numbered(len(c.nodes)) }
 
 // Now reads the clock on which faults are timed.
 func (c *Cluster) Now() time.Duration { return c.clock.Now() }

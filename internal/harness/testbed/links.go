@@ -62,3 +62,15 @@ func (c *Cluster) LinkHits(_ context.Context, id uint64) (uint64, error) { retur
 
 // HealLinks undoes CutLinks.
 func (c *Cluster) HealLinks(_ context.Context, id uint64) error { return c.cuts.Heal(id) }
+
+// DelayLinks implements [system.LinkDelayer]. It replaces the plan of the lab.
+func (c *Cluster) DelayLinks(_ context.Context, roundTrip time.Duration) error {
+	if c.lab == nil {
+		return errNoHosts
+	}
+	near := wire.Link{Delay: linkDelay}
+	return c.lab.Wire.Set(wire.Plan{
+		All:   wire.Link{Delay: linkDelay + roundTrip/2},
+		Pairs: []wire.Pair{{From: netlab.ClientHost, Link: near}, {To: netlab.ClientHost, Link: near}},
+	})
+}

@@ -4,16 +4,25 @@ package cluster
 
 import (
 	"context"
+	"errors"
 
 	"github.com/raftmark/raftmark/internal/harness/testbed"
 )
 
-type (
-	// Options select which servers run, and where.
-	Options = testbed.Options
-	// Cluster is a running cluster. It implements bench.Servers.
-	Cluster = testbed.Cluster
-)
+// Options select which servers run, and where.
+type Options = testbed.Options
+
+// Cluster is a running cluster. It implements bench.Servers.
+type Cluster struct{ *testbed.Cluster }
+
+// HandOver always fails, and Lacks refuses the faults that need it. bench.Servers requires the method.
+func (*Cluster) HandOver(context.Context, uint64) (uint64, error) { return 0, errors.ErrUnsupported }
 
 // Start starts the servers and waits until all are serving.
-func Start(ctx context.Context, o Options) (*Cluster, error) { return testbed.Start(ctx, o) }
+func Start(ctx context.Context, o Options) (*Cluster, error) {
+	c, err := testbed.Start(ctx, o)
+	if err != nil {
+		return nil, err
+	}
+	return &Cluster{c}, nil
+}

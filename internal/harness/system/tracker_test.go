@@ -1,4 +1,4 @@
-package testbed
+package system
 
 import (
 	"slices"
@@ -7,8 +7,8 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/product"
 )
 
-func TestWhoeverIsNewLeads(t *testing.T) {
-	var c claims
+func TestNewestClaimWins(t *testing.T) {
+	var c Tracker
 	for i, step := range []struct {
 		say          []uint64 // that they lead; all others say that they do not
 		silent       uint64
@@ -35,6 +35,24 @@ func TestWhoeverIsNewLeads(t *testing.T) {
 		}
 		if leader := c.leader(states); leader != step.leader || c.term != step.term {
 			t.Errorf("step %d: got %d in term %d, want %d in term %d", i, leader, c.term, step.leader, step.term)
+		}
+	}
+}
+
+func TestIncumbentOutranksARestartedNode(t *testing.T) {
+	leads, follows := &product.State{Leads: true}, &product.State{Follows: true}
+	c := Tracker{KeepIncumbent: true}
+	for i, step := range []struct {
+		states []*product.State
+		want   []Seen
+	}{
+		{[]*product.State{nil, leads, follows}, []Seen{{2, true, 1}, {3, false, 1}}},
+		{[]*product.State{leads, leads, leads}, []Seen{{2, true, 1}}},
+		{[]*product.State{leads, nil, {}}, []Seen{{1, true, 2}}},
+		{[]*product.State{nil, leads, nil}, []Seen{{2, true, 3}}},
+	} {
+		if got := c.Observe(step.states); !slices.Equal(got, step.want) {
+			t.Errorf("step %d: got %v, want %v", i, got, step.want)
 		}
 	}
 }
