@@ -69,7 +69,8 @@ func (w *watched) fetch() error {
 	if response.StatusCode != http.StatusOK {
 		return fmt.Errorf("fetch the state: %s", response.Status)
 	}
-	return drop(io.Copy(io.Discard, response.Body))
+	_, err = io.Copy(io.Discard, response.Body)
+	return err
 }
 
 // TestOverheadOfTheLivePage compares a cluster with the live page with two clusters without it.
