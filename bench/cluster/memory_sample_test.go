@@ -77,7 +77,7 @@ func metricsOf(n *Node) (map[string]int64, error) {
 	}
 	defer func() { _ = response.Body.Close() }()
 	values := map[string]int64{}
-	lines := bufio.NewScanner(io.LimitReader(response.Body, statusBytesMax))
+	lines := bufio.NewScanner(io.LimitReader(response.Body, 64<<20))
 	for lines.Scan() {
 		name, text, found := strings.Cut(lines.Text(), " ")
 		if value, err := strconv.ParseFloat(text, 64); found && err == nil {

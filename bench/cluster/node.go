@@ -1,24 +1,19 @@
 package cluster
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"path/filepath"
 	"sync"
 	"syscall"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/adminhttp"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/server"
 )
-
-// statusBytesMax bounds the size of a response from an admin port.
-const statusBytesMax = 64 << 20
 
 // Node is a member of the cluster, running or not. Its methods are safe for concurrent use.
 type Node struct {
@@ -210,26 +205,9 @@ func (n *Node) get(ctx context.Context, path string, into any) error {
 }
 
 // ask sends one request to the node's admin port. The request and response bodies are JSON.
-func (n *Node) ask(ctx context.Context, method, path string, body []byte, into any) error {
-	request, err := http.NewRequestWithContext(ctx, method, "http://"+n.AdminAddr()+path, bytes.NewReader(body))
-	if err != nil {
-		return err
-	}
-	request.Header.Set("Content-Type", "application/json")
-	response, err := n.cluster.http.Do(request)
-	if err != nil {
-		return fmt.Errorf("query node %d: %w", n.id, err)
-	}
-	defer func() { _ = response.Body.Close() }()
-	text, err := io.ReadAll(io.LimitReader(response.Body, statusBytesMax))
-	if err != nil {
-		return fmt.Errorf("query node %d: %w", n.id, err)
-	}
-	if response.StatusCode != http.StatusOK {
-		return fmt.Errorf("query node %d for %s: %s: %s", n.id, path, response.Status, bytes.TrimSpace(text))
-	}
-	if err := json.Unmarshal(text, into); err != nil {
-		return fmt.Errorf("decode the response of node %d: %w", n.id, err)
+func (n *Node) ask(ctx context.Context, method, path string, body, into any) error {
+	if err := adminhttp.Call(ctx, n.cluster.http, method, n.AdminAddr(), path, body, into); err != nil {
+		return fmt.Errorf("query node %d for %s: %w", n.id, path, err)
 	}
 	return nil
 }

@@ -2,7 +2,6 @@ package cluster
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -67,11 +66,7 @@ func (n *Node) signal(verb string, s syscall.Signal) error {
 // the new leader. Unlike Cluster.Transfer it does not look up the leader first, so its duration is that of the
 // transfer.
 func (n *Node) HandOver(ctx context.Context) (raft.NodeID, error) {
-	body, err := json.Marshal(server.TransferRequest{})
-	if err != nil {
-		return raft.None, err
-	}
 	var answer server.MembersAnswer
-	err = n.ask(ctx, http.MethodPost, "/transfer", body, &answer)
+	err := n.ask(ctx, http.MethodPost, "/transfer", server.TransferRequest{}, &answer)
 	return answer.Leader, err
 }

@@ -28,7 +28,6 @@ import (
 
 const (
 	askTimeout   = 2 * time.Second
-	askBytesMax  = 64 << 20
 	adminDefault = "127.0.0.1:7201"
 )
 
@@ -284,19 +283,8 @@ func askAll(ctx context.Context, addresses []string) []answer {
 func ask(ctx context.Context, address string) (status server.Status, err error) {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+address+"/status", nil)
-	if err != nil {
-		return status, err
-	}
-	response, err := adminhttp.Do(http.DefaultClient, request)
-	if err != nil {
-		return status, err
-	}
-	defer func() { _ = response.Body.Close() }()
-	if response.StatusCode != http.StatusOK {
-		return status, errors.New(response.Status)
-	}
-	return status, json.NewDecoder(io.LimitReader(response.Body, askBytesMax)).Decode(&status)
+	err = adminhttp.Call(ctx, http.DefaultClient, http.MethodGet, address, "/status", nil, &status)
+	return status, err
 }
 
 // printStatus prints a table, and returns an error that names the nodes that did not answer.

@@ -1,13 +1,11 @@
 package control
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"net/http"
 	"slices"
@@ -26,8 +24,6 @@ const (
 	lookTimeout = 2 * time.Second
 	// retryPause is the delay between attempts.
 	retryPause = 50 * time.Millisecond
-	// answerBytesMax bounds the size of a response body.
-	answerBytesMax = 1 << 20
 )
 
 // Sentinels, matched with errors.Is.
@@ -383,51 +379,21 @@ func ask[T any](ctx context.Context, c *Client, address, method, path string, bo
 	return answer, err
 }
 
-// call makes one request.
+// call makes one request. If it is not answered, its outcome is unknown, except for a GET or a refused connection.
 func (c *Client) call(ctx context.Context, address, method, path string, body, into any) error {
-	var content io.Reader
-	if body != nil {
-		text, err := json.Marshal(body)
-		if err != nil {
-			return err
-		}
-		content = bytes.NewReader(text)
+	err := adminhttp.Call(ctx, c.http, method, address, path, body, into)
+	if errors.As(err, new(adminhttp.TransportError)) && method != http.MethodGet && !errors.Is(err, syscall.ECONNREFUSED) {
+		return fmt.Errorf("%w: %w", ErrUnknown, err)
 	}
-	request, err := http.NewRequestWithContext(ctx, method, "http://"+address+path, content)
-	if err != nil {
-		return err
-	}
-	if body != nil {
-		request.Header.Set("Content-Type", "application/json")
-	}
-	response, err := adminhttp.Do(c.http, request)
-	if err != nil {
-		return lost(method, err)
-	}
-	defer func() { _ = response.Body.Close() }()
-	text, err := io.ReadAll(io.LimitReader(response.Body, answerBytesMax))
-	if err != nil {
-		return lost(method, err)
-	}
-	if response.StatusCode == http.StatusOK {
-		return json.Unmarshal(text, into)
-	}
+	var status *adminhttp.StatusError
 	var refused server.AdminError
-	if err := json.Unmarshal(text, &refused); err != nil || refused.Err == "" {
-		return fmt.Errorf("%s: %.200s", response.Status, strings.TrimSpace(string(text)))
+	if !errors.As(err, &status) || json.Unmarshal(status.Body, &refused) != nil || refused.Err == "" {
+		return err
 	}
 	if refused.Code == server.CodeUnknown {
 		return fmt.Errorf("%w: %w", ErrUnknown, refused)
 	}
 	return refused
-}
-
-// lost returns the error for an unanswered request. The outcome is unknown, except for a GET or a refused connection.
-func lost(method string, err error) error {
-	if method == http.MethodGet || errors.Is(err, syscall.ECONNREFUSED) {
-		return err
-	}
-	return fmt.Errorf("%w: %w", ErrUnknown, err)
 }
 
 func oneLine(err error) string {

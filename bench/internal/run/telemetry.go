@@ -11,6 +11,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/adminhttp"
 	"github.com/raftmark/raftmark/internal/analysis/diagnosis"
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/harness/collect"
@@ -87,7 +88,7 @@ func (r *Run) takeProfile(ctx context.Context, t *Telemetry, p *processes, id ui
 		return
 	}
 	node := p.node(id)
-	data, err := collect.Get(ctx, node.AdminClient(), node.AdminAddr(),
+	data, err := adminhttp.Get(ctx, node.AdminClient(), node.AdminAddr(),
 		fmt.Sprintf("/debug/pprof/profile?seconds=%d", length/time.Second))
 	if err != nil {
 		r.Progress.Note("warning: the CPU profile of node %d failed: %v", id, err)

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"slices"
 	"time"
@@ -16,6 +15,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/cluster"
+	"github.com/raftmark/raftmark/internal/adminhttp"
 	"github.com/raftmark/raftmark/internal/commands/ab"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/loadgen/resp"
@@ -29,8 +29,6 @@ const (
 	readyTimeout = 2 * time.Minute
 	// adminTimeout limits a request to an admin port, in addition to the duration of a profile.
 	adminTimeout = 30 * time.Second
-	// responseBytesMax limits the size of its response.
-	responseBytesMax = 64 << 20
 	// delayRule names the link rule of Delay.
 	delayRule = "ab"
 )
@@ -207,17 +205,9 @@ func (c *raftmark) Profile(ctx context.Context, d time.Duration) ([][]byte, erro
 func (c *raftmark) get(ctx context.Context, n *cluster.Node, path string, takes time.Duration) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, takes+adminTimeout)
 	defer cancel()
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+n.AdminAddr()+path, nil)
+	data, err := adminhttp.Get(ctx, c.http, n.AdminAddr(), path)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("query node %d for %s: %w", n.ID(), path, err)
 	}
-	response, err := c.http.Do(request)
-	if err != nil {
-		return nil, fmt.Errorf("query node %d: %w", n.ID(), err)
-	}
-	defer func() { _ = response.Body.Close() }()
-	if response.StatusCode != http.StatusOK {
-		return nil, fmt.Errorf("query node %d for %s: %s", n.ID(), path, response.Status)
-	}
-	return io.ReadAll(io.LimitReader(response.Body, responseBytesMax))
+	return data, nil
 }

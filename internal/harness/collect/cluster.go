@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/adminhttp"
 	"github.com/raftmark/raftmark/internal/analysis/diagnosis"
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/clock"
@@ -68,10 +69,11 @@ func Cluster(ctx context.Context, admins []string, duration time.Duration) (Seen
 			seen.Settings = diagnosis.SettingsOf(m.Config)
 		}
 		source, err := synchronized(ctx, Admin(client, m.address), clk)
+		var rejected *adminhttp.StatusError
 		switch {
 		case err == nil:
 			sources = append(sources, source)
-		case errors.Is(err, errNoRoute):
+		case errors.As(err, &rejected) && rejected.Code == http.StatusNotFound: // an earlier release
 			sampled = append(sampled, m)
 		default:
 			failures = append(failures, fmt.Errorf("read the telemetry of node %d: %w", m.Node, err))
@@ -121,7 +123,7 @@ func findMembers(
 		if known(nodes[m.address]) {
 			continue
 		}
-		data, err := Get(ctx, client, m.address, "/status")
+		data, err := adminhttp.Get(ctx, client, m.address, "/status")
 		if m.asked = clk.Now(); err == nil && (json.Unmarshal(data, &m.status) != nil || m.Node == 0) {
 			err = errors.New("the response is not the status of a raftmark node")
 		}
@@ -172,11 +174,7 @@ func synchronized(ctx context.Context, s Source, clk clock.Clock) (Source, error
 // stageSamples converts GET /stages of an earlier release to a journal.
 func stageSamples(ctx context.Context, client *http.Client, m member) (diagnosis.Journal, error) {
 	var answer server.StagesAnswer
-	data, err := Get(ctx, client, m.address, "/stages")
-	if err == nil {
-		err = json.Unmarshal(data, &answer)
-	}
-	if err != nil {
+	if err := adminhttp.Call(ctx, client, http.MethodGet, m.address, "/stages", nil, &answer); err != nil {
 		return diagnosis.Journal{}, fmt.Errorf("read the stages of node %d: %w", m.Node, err)
 	}
 	j := diagnosis.Journal{Journal: telemetry.Journal{Node: m.Node}, Offset: time.Duration(answer.StartedNs)}

@@ -2,12 +2,9 @@ package collect
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -21,13 +18,9 @@ const (
 	// fillTarget is the fraction of a node's buffers that may fill between two polls.
 	fillTarget     = 0.6
 	requestTimeout = 2 * time.Second
-	responseMax    = 64 << 20
 	// keptMax bounds a collector's memory in bytes. Above it, only the poll with the slower commit of each pair is kept.
 	keptMax = 32 << 20
 )
-
-// errNoRoute means that a node does not serve a route, because it runs an earlier release.
-var errNoRoute = errors.New("404 Not Found")
 
 // Source is one process.
 type Source struct {
@@ -40,7 +33,7 @@ type Source struct {
 // Admin returns the source of the node with an admin address.
 func Admin(client *http.Client, address string) Source {
 	return Source{Read: func(ctx context.Context, after time.Duration) ([]byte, error) {
-		return Get(ctx, client, address, fmt.Sprintf("/telemetry?after_ns=%d", after))
+		return adminhttp.Get(ctx, client, address, fmt.Sprintf("/telemetry?after_ns=%d", after))
 	}}
 }
 
@@ -50,27 +43,6 @@ func Local(r *telemetry.Recorder) Source {
 		journal := r.Journal(after)
 		return journal.Encode(), nil
 	}}
-}
-
-// Get returns the response of an admin port.
-func Get(ctx context.Context, client *http.Client, address, path string) ([]byte, error) {
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+address+path, nil)
-	if err != nil {
-		return nil, err
-	}
-	response, err := adminhttp.Do(client, request)
-	if err != nil {
-		return nil, err
-	}
-	defer func() { _ = response.Body.Close() }()
-	data, err := io.ReadAll(io.LimitReader(response.Body, responseMax))
-	switch {
-	case response.StatusCode == http.StatusNotFound:
-		return nil, errNoRoute
-	case response.StatusCode != http.StatusOK:
-		return nil, fmt.Errorf("%s: %.200q", response.Status, strings.TrimSpace(string(data)))
-	}
-	return data, err
 }
 
 // poll holds the responses to one round of requests, by source. A source that failed has nil.

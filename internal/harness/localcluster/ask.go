@@ -1,25 +1,20 @@
 package localcluster
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"strings"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/adminhttp"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/raft"
 )
 
-const (
-	// answerWithin bounds a request. It is long because a joining node may need a snapshot.
-	answerWithin   = 5 * time.Minute
-	answerBytesMax = 1 << 20
-)
+// answerWithin bounds a request. It is long because a joining node may need a snapshot.
+const answerWithin = 5 * time.Minute
 
 // Add starts a new node, and adds it to the cluster that runs in dir.
 func Add(ctx context.Context, dir string) (Node, error) { return ask(ctx, dir, "/add", Node{}) }
@@ -41,30 +36,15 @@ func ask(ctx context.Context, dir, path string, asked Node) (answer Node, err er
 	}
 	within, cancel := context.WithTimeout(ctx, answerWithin)
 	defer cancel()
-	body, err := json.Marshal(asked)
-	if err != nil {
-		return answer, err
-	}
-	request, err := http.NewRequestWithContext(within, http.MethodPost, "http://"+s.Keeper+path, bytes.NewReader(body))
-	if err != nil {
-		return answer, err
-	}
-	request.Header.Set("Content-Type", "application/json")
-	response, err := http.DefaultClient.Do(request)
-	if ctx.Err() != nil {
+	var rejected *adminhttp.StatusError
+	switch err := adminhttp.Call(within, http.DefaultClient, http.MethodPost, s.Keeper, path, asked, &answer); {
+	case err == nil:
+		return answer, nil
+	case ctx.Err() != nil:
 		return answer, exit.Error{Code: exit.Interrupted, Err: errors.New("interrupted")}
-	}
-	if err != nil {
-		return answer, fmt.Errorf("contact the supervisor (process %d): %w", s.PID, errors.Unwrap(err))
-	}
-	defer func() { _ = response.Body.Close() }()
-	text, err := io.ReadAll(io.LimitReader(response.Body, answerBytesMax))
-	switch {
-	case err != nil:
-		return answer, fmt.Errorf("read the reply of the supervisor (process %d): %w", s.PID, err)
-	case response.StatusCode != http.StatusOK:
-		return answer, errors.New(strings.TrimSpace(string(text)))
+	case errors.As(err, &rejected):
+		return answer, errors.New(strings.TrimSpace(string(rejected.Body)))
 	default:
-		return answer, json.Unmarshal(text, &answer)
+		return answer, fmt.Errorf("contact the supervisor (process %d): %w", s.PID, err)
 	}
 }

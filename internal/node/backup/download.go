@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -22,9 +21,8 @@ import (
 const ErrorTrailer = "Raftmark-Error"
 
 const (
-	retryPause      = 100 * time.Millisecond
-	refusalBytesMax = 4 << 10
-	heldBackBytes   = 1 << 20
+	retryPause    = 100 * time.Millisecond
+	heldBackBytes = 1 << 20
 )
 
 // ErrUnreachable means that no admin port could be reached.
@@ -104,7 +102,8 @@ func (d Download) run(ctx context.Context, rewind func(received int64) (io.Write
 			if err = failed[admin]; err == nil {
 				response, err = t.request(client, admin)
 			}
-			if err == nil && response.StatusCode == http.StatusOK {
+			var rejected *adminhttp.StatusError
+			if err == nil {
 				if t.out, t.progress = out, d.Progress; i == len(d.Admins)-1 {
 					t.patience = d.Timeout
 				}
@@ -119,9 +118,9 @@ func (d Download) run(ctx context.Context, rewind func(received int64) (io.Write
 					t.cancel(nil)
 					return h, t.bytes, fmt.Errorf("%s: %w; %w", admin, err, stuck)
 				}
-			} else if err == nil {
-				answered, err = true, refusal(response)
-				temporary = temporary || response.StatusCode == http.StatusServiceUnavailable
+			} else if errors.As(err, &rejected) {
+				answered, err = true, refusal(rejected)
+				temporary = temporary || rejected.Code == http.StatusServiceUnavailable
 			}
 			t.cancel(nil)
 			reasons = append(reasons, fmt.Sprintf("%s: %v", admin, err))
@@ -138,21 +137,16 @@ func (d Download) run(ctx context.Context, rewind func(received int64) (io.Write
 	}
 }
 
-// refusal returns the reason in a response that is not a backup, and closes the response.
-func refusal(response *http.Response) error {
-	defer func() { _ = response.Body.Close() }()
-	if response.StatusCode == http.StatusNotFound {
+// refusal returns the reason why a node rejected the request.
+func refusal(rejected *adminhttp.StatusError) error {
+	switch {
+	case rejected.Code == http.StatusNotFound:
 		return errors.New("this port does not serve backups: upgrade the node, or stop it and restore from its data " +
 			"directory")
+	case rejected.Reason != "":
+		return errors.New(rejected.Reason)
 	}
-	text, _ := io.ReadAll(io.LimitReader(response.Body, refusalBytesMax)) // on a read error, the status is enough
-	var said struct {
-		Err string `json:"error"`
-	}
-	if json.Unmarshal(text, &said) == nil && said.Err != "" {
-		return errors.New(said.Err)
-	}
-	return fmt.Errorf("%s: %.200q", response.Status, strings.TrimSpace(string(text)))
+	return rejected
 }
 
 // transfer is one request. It is canceled if the node sends nothing for the duration patience.
@@ -186,13 +180,8 @@ func (t *transfer) await(wait func() error) error {
 }
 
 func (t *transfer) request(client *http.Client, admin string) (response *http.Response, err error) {
-	r, err := http.NewRequestWithContext(t.ctx, http.MethodPost, "http://"+admin+"/backup", strings.NewReader("{}"))
-	if err != nil {
-		return nil, err
-	}
-	r.Header.Set("Content-Type", "application/json")
 	err = t.await(func() (err error) {
-		response, err = adminhttp.Do(client, r)
+		response, err = adminhttp.Open(t.ctx, client, http.MethodPost, admin, "/backup", struct{}{})
 		return err
 	})
 	return response, err

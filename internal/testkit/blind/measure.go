@@ -14,6 +14,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/adminhttp"
 	"github.com/raftmark/raftmark/internal/analysis/diagnosis"
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/harness/collect"
@@ -101,7 +102,7 @@ func statusOf(ctx context.Context, configFile string) (status server.Status, err
 	if err != nil {
 		return status, err
 	}
-	data, err := collect.Get(ctx, &http.Client{Timeout: time.Second}, config.AdminListen, "/status")
+	data, err := adminhttp.Get(ctx, &http.Client{Timeout: time.Second}, config.AdminListen, "/status")
 	if err != nil {
 		return status, err
 	}

@@ -1,0 +1,44 @@
+package adminhttp
+
+import (
+	"errors"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+)
+
+func TestCallClassifiesErrors(t *testing.T) {
+	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		switch r.URL.Path {
+		case "/echo":
+			_, _ = io.Copy(w, r.Body)
+		case "/rejected":
+			http.Error(w, `{"error":"not the leader"}`, http.StatusConflict)
+		case "/truncated":
+			w.Header().Set("Content-Length", "9")
+		case "/text":
+			_, _ = io.WriteString(w, "x")
+		default:
+			http.NotFound(w, r)
+		}
+	}))
+	defer node.Close()
+	for _, c := range []struct {
+		path, message     string
+		status, transport bool
+	}{
+		{path: "/echo"},
+		{path: "/rejected", message: "409 Conflict: not the leader", status: true},
+		{path: "/missing", message: `404 Not Found: "404 page not found"`, status: true},
+		{path: "/truncated", message: "unexpected EOF", transport: true},
+		{path: "/text", message: "invalid character 'x' looking for beginning of value"},
+	} {
+		got := 0
+		err := Call(t.Context(), node.Client(), http.MethodPost, node.Listener.Addr().String(), c.path, 7, &got)
+		if err == nil && (c.message != "" || got != 7) || err != nil && err.Error() != c.message ||
+			errors.As(err, new(*StatusError)) != c.status || errors.As(err, new(TransportError)) != c.transport {
+			t.Errorf("got %d and %#v, want %+v", got, err, c)
+		}
+	}
+}
