@@ -2,9 +2,9 @@ package result
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"maps"
 	"os"
@@ -137,20 +137,12 @@ func (r *Result) rewrite() error {
 			return err
 		}
 	}
-	list, err := os.ReadFile(filepath.Join(r.Dir, ChecksumsFile))
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil
-	}
-	if err != nil {
+	sums, err := readChecksums(r.Dir)
+	if sums == nil || err != nil {
 		return err
 	}
-	sums := map[string]string{}
-	for line := range strings.Lines(string(list)) {
-		sum, name, _ := strings.Cut(strings.TrimSpace(line), "  ")
-		if sums[name] = sum; w.checksums[name] != "" {
-			sums[name] = w.checksums[name]
-		}
+	for name, sum := range sums {
+		sums[name] = cmp.Or(w.checksums[name], sum)
 	}
-	_, err = writeFile(r.Dir, ChecksumsFile, func(out io.Writer) error { return writeChecksums(out, sums) })
-	return err
+	return writeChecksums(r.Dir, sums)
 }

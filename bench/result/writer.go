@@ -145,11 +145,9 @@ func (w *Writer) WriteSummary(s Summary) error {
 
 // Close writes the checksum files. The Writer must not be used afterwards.
 func (w *Writer) Close() error {
-	_, err := writeFile(w.dir, ChecksumsFile, func(out io.Writer) error { return writeChecksums(out, w.checksums) })
+	err := writeChecksums(w.dir, w.checksums)
 	if len(w.histories) > 0 {
-		_, historyErr := writeFile(filepath.Join(w.dir, HistoryDir), ChecksumsFile,
-			func(out io.Writer) error { return writeChecksums(out, w.histories) })
-		err = errors.Join(err, historyErr)
+		err = errors.Join(err, writeChecksums(filepath.Join(w.dir, HistoryDir), w.histories))
 	}
 	return err
 }

@@ -1,22 +1,18 @@
 package site
 
 import (
-	"bufio"
 	"bytes"
-	"crypto/sha256"
-	"encoding/hex"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/atomicfile"
+	"github.com/raftmark/raftmark/internal/checksum"
 )
 
 // moduleFile excludes a site from the enclosing Go module. It is not part of the site.
@@ -75,28 +71,23 @@ func Vouch(dir, path string) error {
 	if !ok {
 		return fmt.Errorf("%s is not listed in the %s of its site: publish it", path, checksumsFile)
 	}
-	got, err := sumOf(path)
+	got, err := checksum.File(path)
 	if err == nil && got != want {
 		err = fmt.Errorf("%s changed since it was published", path)
 	}
 	return err
 }
 
-func readSums(dir string) (map[string]string, error) {
-	data, err := os.ReadFile(filepath.Join(dir, checksumsFile))
-	if err != nil {
+func readSums(dir string) (checksum.List, error) {
+	listed, line, err := checksum.Read(filepath.Join(dir, checksumsFile),
+		func(name string) bool { return filepath.IsLocal(filepath.FromSlash(name)) })
+	switch {
+	case line > 0:
+		return nil, fmt.Errorf("%s line %d: %w", checksumsFile, line, err)
+	case err != nil:
 		return nil, fmt.Errorf("read site checksums: %w", err)
 	}
-	listed := map[string]string{}
-	scanner := bufio.NewScanner(bytes.NewReader(data))
-	for line := 1; scanner.Scan(); line++ {
-		sum, name, ok := strings.Cut(scanner.Text(), "  ")
-		if !ok || len(sum) != 2*sha256.Size || !filepath.IsLocal(filepath.FromSlash(name)) {
-			return nil, fmt.Errorf("%s line %d: want a SHA-256 checksum, two spaces and a relative path", checksumsFile, line)
-		}
-		listed[name] = sum
-	}
-	return listed, scanner.Err()
+	return listed, nil
 }
 
 func writeSums(dir string) error {
@@ -104,16 +95,14 @@ func writeSums(dir string) error {
 	if err != nil {
 		return err
 	}
-	var b strings.Builder
-	for _, name := range slices.Sorted(maps.Keys(all)) {
-		fmt.Fprintf(&b, "%s  %s\n", all[name], name)
-	}
-	return writeFile(filepath.Join(dir, checksumsFile), []byte(b.String()))
+	var b bytes.Buffer
+	_ = all.Write(&b) // a Buffer does not fail
+	return writeFile(filepath.Join(dir, checksumsFile), b.Bytes())
 }
 
 // sums returns the checksums of the files below dir, except SHA256SUMS itself, by slash-separated path.
-func sums(dir string) (map[string]string, error) {
-	all := map[string]string{}
+func sums(dir string) (checksum.List, error) {
+	all := checksum.List{}
 	err := filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() {
 			return err
@@ -125,23 +114,10 @@ func sums(dir string) (map[string]string, error) {
 		if !entry.Type().IsRegular() {
 			return fmt.Errorf("%s is not a regular file", path)
 		}
-		all[filepath.ToSlash(name)], err = sumOf(path)
+		all[filepath.ToSlash(name)], err = checksum.File(path)
 		return err
 	})
 	return all, err
-}
-
-func sumOf(path string) (string, error) {
-	file, err := os.Open(path)
-	if err != nil {
-		return "", err
-	}
-	defer file.Close()
-	sum := sha256.New()
-	if _, err := io.Copy(sum, file); err != nil {
-		return "", err
-	}
-	return hex.EncodeToString(sum.Sum(nil)), nil
 }
 
 // writeFile replaces a file atomically, unless it already has that content.

@@ -6,9 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -173,14 +175,9 @@ func sameFiles(dir, to string) (bool, error) {
 
 // filesOf lists the files of a result: those in its SHA256SUMS or, without one, all regular files in dir.
 func filesOf(dir string) ([]string, error) {
-	data, err := os.ReadFile(filepath.Join(dir, result.ChecksumsFile))
+	listed, err := readSums(dir)
 	if err == nil {
-		names := []string{result.ChecksumsFile}
-		for line := range strings.Lines(string(data)) {
-			_, name, _ := strings.Cut(strings.TrimSuffix(line, "\n"), "  ")
-			names = append(names, name)
-		}
-		return names, nil
+		return append([]string{checksumsFile}, slices.Sorted(maps.Keys(listed))...), nil
 	}
 	if !errors.Is(err, fs.ErrNotExist) {
 		return nil, err

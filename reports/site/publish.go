@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/checksum"
 )
 
 // Options configure Publish.
@@ -200,7 +201,7 @@ func pack(dir string, thin bool) error {
 			}
 			name, path = name+result.PackedSuffix, path+result.PackedSuffix
 		}
-		sum, err := sumOf(path)
+		sum, err := checksum.File(path)
 		if err != nil {
 			return err
 		}

@@ -1,8 +1,6 @@
 package agent
 
 import (
-	"crypto/sha256"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"io"
@@ -82,18 +80,4 @@ func (s *server) remove(call *stream, f file) error {
 		err = s.files.RemoveAll(name)
 	}
 	return call.answer(nil, err)
-}
-
-// hashOf returns the SHA-256 of a file, in hexadecimal.
-func hashOf(name string) (string, error) {
-	in, err := os.Open(name)
-	if err != nil {
-		return "", err
-	}
-	defer func() { _ = in.Close() }()
-	hash := sha256.New()
-	if _, err := io.Copy(hash, in); err != nil {
-		return "", err
-	}
-	return hex.EncodeToString(hash.Sum(nil)), nil
 }

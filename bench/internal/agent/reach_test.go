@@ -9,6 +9,8 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+
+	"github.com/raftmark/raftmark/internal/checksum"
 )
 
 // aShell stands in for ssh: it gives what would be run on the host to a shell here, after what the login shell says.
@@ -31,7 +33,7 @@ func small(t *testing.T) string {
 // A host that lacks the program is brought it once, whatever its login shell says before.
 func TestHostIsBroughtTheProgram(t *testing.T) {
 	program := small(t)
-	hash, err := hashOf(program)
+	hash, err := checksum.File(program)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/hashicorp/yamux"
 
 	"github.com/raftmark/raftmark/bench/internal/machine"
+	"github.com/raftmark/raftmark/internal/checksum"
 	"github.com/raftmark/raftmark/internal/child"
 	"github.com/raftmark/raftmark/internal/clock"
 	"github.com/raftmark/raftmark/internal/version"
@@ -198,7 +199,7 @@ func (s *server) hello() (Hello, error) {
 	if err != nil {
 		return Hello{}, err
 	}
-	hash, err := hashOf(own)
+	hash, err := checksum.File(own)
 	return Hello{
 		Protocol: protocol, Version: version.Of().String(), OS: runtime.GOOS, Arch: runtime.GOARCH, Dir: s.dir,
 		Address: address(), Program: hash,

@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/internal/shell"
+	"github.com/raftmark/raftmark/internal/checksum"
 )
 
 // build is a raftmark executable for one platform.
@@ -36,7 +37,7 @@ func (o Options) builds() ([]build, error) {
 	all = append(all, build{file: o.Program, platform: runtime.GOOS + "/" + runtime.GOARCH})
 	for i := range all {
 		var err error
-		if all[i].hash, err = hashOf(all[i].file); err != nil {
+		if all[i].hash, err = checksum.File(all[i].file); err != nil {
 			return nil, err
 		}
 	}

@@ -3,11 +3,8 @@ package abbuild
 import (
 	"cmp"
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -15,6 +12,7 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/raftmark/raftmark/internal/checksum"
 	"github.com/raftmark/raftmark/internal/child"
 )
 
@@ -88,28 +86,17 @@ func (b *Builder) Make(ctx context.Context, build *Build, log string) (err error
 		}
 		build.Path = b.built[build.Commit]
 	}
-	build.SHA256, err = checksum(build.Path)
+	build.SHA256, err = checksum.File(build.Path)
 	return err
 }
 
 // Verify returns an error if the executable has changed since [Builder.Make].
 func (b Build) Verify() error {
-	sum, err := checksum(b.Path)
+	sum, err := checksum.File(b.Path)
 	if err == nil && sum != b.SHA256 {
 		return fmt.Errorf("%s was replaced during the comparison; compare a copy of it", b.Name)
 	}
 	return err
-}
-
-func checksum(path string) (string, error) {
-	file, err := os.Open(path)
-	if err != nil {
-		return "", err
-	}
-	defer func() { _ = file.Close() }()
-	sum := sha256.New()
-	_, err = io.Copy(sum, file)
-	return hex.EncodeToString(sum.Sum(nil)), err
 }
 
 func (b *Builder) compile(ctx context.Context, commit, log string) error {

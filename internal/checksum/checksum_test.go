@@ -1,0 +1,30 @@
+package checksum
+
+import (
+	"maps"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+func TestReadReportsTheInvalidLine(t *testing.T) {
+	one, other := strings.Repeat("1", 64), strings.Repeat("2", 64)
+	want := List{"b/c d": other, "a": one}
+	var written strings.Builder
+	if err := want.Write(&written); err != nil {
+		t.Fatal(err)
+	}
+	for appended, wantLine := range map[string]int{
+		"": 0, one + "  a\r\n": 0, other + "  a\n": 3, one + " e\n": 3, "12  e\n": 3, one + "  ../e\n": 3,
+	} {
+		path := filepath.Join(t.TempDir(), "list")
+		if err := os.WriteFile(path, []byte(written.String()+appended), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		got, line, err := Read(path, filepath.IsLocal)
+		if line != wantLine || (err != nil) != (line > 0) || err == nil && !maps.Equal(got, want) {
+			t.Errorf("%q: got %v, line %d and %v, want line %d", appended, got, line, err, wantLine)
+		}
+	}
+}
