@@ -23,10 +23,8 @@ func addFaultsFlag(cmd *cobra.Command, enable *bool) {
 }
 
 func newFaultsCommand(f *ctlFlags) *cobra.Command {
-	faults := &cobra.Command{
-		Use:   "faults",
-		Short: "Inject, list and clear disk and link faults",
-		Long: `List the fault injection rules of each node in --admin, and how often each rule has fired.
+	faults := f.faultsCommand("faults", "Inject, list and clear disk and link faults", (*control.Client).Faults)
+	faults.Long = `List the fault injection rules of each node in --admin, and how often each rule has fired.
 The nodes must have been started with --enable-faults.
 
   raftmark ctl faults add --op sync --path log/ --delay 20ms --admin 127.0.0.1:7201
@@ -35,26 +33,42 @@ The nodes must have been started with --enable-faults.
   raftmark ctl faults clear
   raftmark ctl faults links add --cut
 
-Paths are relative to the data directory: log/ is the Raft log, kv/ the state machine, snapshot/ the snapshots.`,
-		Args: noArguments,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			return f.faults(cmd, (*control.Client).Faults)
-		},
-	}
-	list := &cobra.Command{
-		Use: "list", Short: "List the rules and their hit counts", Args: noArguments, RunE: faults.RunE,
-	}
-	clearing := &cobra.Command{
-		Use: "clear", Short: "Remove all disk rules and resume stalled operations", Args: noArguments,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			return f.faults(cmd, (*control.Client).ClearFaults)
-		},
-	}
-	for _, cmd := range []*cobra.Command{faults, list, clearing} {
-		f.bind(cmd, askTimeout)
-	}
-	faults.AddCommand(list, newFaultsAddCommand(f), clearing, newLinkFaultsCommand(f))
+Paths are relative to the data directory: log/ is the Raft log, kv/ the state machine, snapshot/ the snapshots.`
+	faults.AddCommand(
+		f.faultsCommand("list", "List the rules and their hit counts", (*control.Client).Faults),
+		newFaultsAddCommand(f),
+		f.faultsCommand("clear", "Remove all disk rules and resume stalled operations", (*control.Client).ClearFaults),
+		newLinkFaultsCommand(f),
+	)
 	return faults
+}
+
+// faultsRequest is a request that a node answers with its active rules.
+type faultsRequest func(c *control.Client, ctx context.Context, admin string) (server.FaultsAnswer, error)
+
+// faultsCommand returns a command that sends a request to each node and prints the resulting active rules.
+func (f *ctlFlags) faultsCommand(use, short string, ask faultsRequest) *cobra.Command {
+	cmd := &cobra.Command{Use: use, Short: short, Args: noArguments, RunE: func(cmd *cobra.Command, _ []string) error {
+		var answers []server.FaultsAnswer
+		err := f.onEach(cmd, func(ctx context.Context, c *control.Client, admin string) error {
+			answer, err := ask(c, ctx, admin)
+			if err == nil {
+				answers = append(answers, answer)
+			}
+			return err
+		})
+		if len(answers) == 0 {
+			return err
+		}
+		return cmp.Or(printFaults(cmd.OutOrStdout(), answers), err)
+	}}
+	f.bind(cmd, askTimeout)
+	return cmd
+}
+
+// ruleError rewrites the validation errors of a rule to name flags instead of fields.
+func ruleError(err error) error {
+	return fmt.Errorf("--%s", strings.ReplaceAll(err.Error(), "\n", "; --"))
 }
 
 // faultFlags are the flags of one rule.
@@ -68,19 +82,16 @@ type faultFlags struct {
 
 func newFaultsAddCommand(f *ctlFlags) *cobra.Command {
 	var r faultFlags
-	cmd := &cobra.Command{
-		Use:   "add",
-		Short: "Add a disk rule that delays, stalls or fails file operations",
-		Args:  noArguments,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			rule, err := r.parse()
-			if err != nil {
-				return exit.Usage(err)
-			}
-			return f.faults(cmd, func(c *control.Client, ctx context.Context, admin string) (server.FaultsAnswer, error) {
-				return c.AddFaults(ctx, admin, rule)
-			})
-		},
+	var rule faultfs.Rule
+	cmd := f.faultsCommand("add", "Add a disk rule that delays, stalls or fails file operations",
+		func(c *control.Client, ctx context.Context, admin string) (server.FaultsAnswer, error) {
+			return c.AddFaults(ctx, admin, rule)
+		})
+	cmd.PreRunE = func(*cobra.Command, []string) (err error) {
+		if rule, err = r.parse(); err != nil {
+			return exit.Usage(err)
+		}
+		return nil
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&r.op, "op", "", "operation to match: sync, write, read, create, remove or any (required)")
@@ -91,7 +102,6 @@ func newFaultsAddCommand(f *ctlFlags) *cobra.Command {
 	flags.BoolVar(&r.short, "short", false, "write half of the bytes, then fail with --error (default ENOSPC)")
 	flags.Int64Var(&r.rule.After, "after", 0, "skip this many matching operations first")
 	flags.Int64Var(&r.rule.Count, "count", 0, "affect only this many operations (default: all)")
-	f.bind(cmd, askTimeout)
 	return cmd
 }
 
@@ -116,27 +126,9 @@ func (r faultFlags) parse() (faultfs.Rule, error) {
 	}
 	rule.Action = chosen[0]
 	if err := rule.WithDefaults().Validate(); err != nil {
-		return rule, fmt.Errorf("--%s", strings.ReplaceAll(err.Error(), "\n", "; --"))
+		return rule, ruleError(err)
 	}
 	return rule, nil
-}
-
-// faults sends a request to each node and prints the resulting active rules.
-func (f *ctlFlags) faults(
-	cmd *cobra.Command, ask func(c *control.Client, ctx context.Context, admin string) (server.FaultsAnswer, error),
-) error {
-	var answers []server.FaultsAnswer
-	err := f.onEach(cmd, func(ctx context.Context, c *control.Client, admin string) error {
-		answer, err := ask(c, ctx, admin)
-		if err == nil {
-			answers = append(answers, answer)
-		}
-		return err
-	})
-	if len(answers) == 0 {
-		return err
-	}
-	return cmp.Or(printFaults(cmd.OutOrStdout(), answers), err)
 }
 
 // printFaults prints each node's rules, and "no faults" for a node without disk rules.

@@ -22,10 +22,8 @@ import (
 )
 
 func newLinkFaultsCommand(f *ctlFlags) *cobra.Command {
-	links := &cobra.Command{
-		Use:   "links",
-		Short: "Inject and clear faults on the links between nodes",
-		Long: `Inject and clear faults on the links between nodes. Client and admin connections are not affected.
+	links := f.faultsCommand("links", "Inject and clear faults on the links between nodes", (*control.Client).Faults)
+	links.Long = `Inject and clear faults on the links between nodes. Client and admin connections are not affected.
 
 With tcp and tls, rules apply to connections: a cut holds data back, and a lost packet delays the data behind it.
 With quic, rules apply to datagrams, which are dropped.
@@ -33,23 +31,13 @@ With quic, rules apply to datagrams, which are dropped.
   raftmark ctl faults links add --cut --admin 127.0.0.1:7201
   raftmark ctl faults links add --direction out --node 2 --delay 5ms --jitter 1ms --drop 0.01
   raftmark ctl faults links add --cut --flap 50ms-500ms --name flapping
-  raftmark ctl faults links clear --name flapping`,
-		Args: noArguments,
-		RunE: func(cmd *cobra.Command, _ []string) error { return f.faults(cmd, (*control.Client).Faults) },
-	}
+  raftmark ctl faults links clear --name flapping`
 	name := ""
-	clearing := &cobra.Command{
-		Use: "clear", Short: "Remove link rules and release the data that they hold back", Args: noArguments,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			return f.faults(cmd, func(c *control.Client, ctx context.Context, admin string) (server.FaultsAnswer, error) {
-				return c.ClearLinkFaults(ctx, admin, name)
-			})
-		},
-	}
+	clearing := f.faultsCommand("clear", "Remove link rules and release the data that they hold back",
+		func(c *control.Client, ctx context.Context, admin string) (server.FaultsAnswer, error) {
+			return c.ClearLinkFaults(ctx, admin, name)
+		})
 	clearing.Flags().StringVar(&name, "name", "", "remove only the rules with this name")
-	for _, cmd := range []*cobra.Command{links, clearing} {
-		f.bind(cmd, askTimeout)
-	}
 	links.AddCommand(newLinkFaultsAddCommand(f), clearing)
 	return links
 }
@@ -70,19 +58,16 @@ type linkFlags struct {
 
 func newLinkFaultsAddCommand(f *ctlFlags) *cobra.Command {
 	var r linkFlags
-	cmd := &cobra.Command{
-		Use:   "add",
-		Short: "Add link rules: partition, delay, packet loss or a bandwidth limit",
-		Args:  noArguments,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			rules, err := r.parse()
-			if err != nil {
-				return exit.Usage(err)
-			}
-			return f.faults(cmd, func(c *control.Client, ctx context.Context, admin string) (server.FaultsAnswer, error) {
-				return c.AddLinkFaults(ctx, admin, rules...)
-			})
-		},
+	var rules []faults.Rule
+	cmd := f.faultsCommand("add", "Add link rules: partition, delay, packet loss or a bandwidth limit",
+		func(c *control.Client, ctx context.Context, admin string) (server.FaultsAnswer, error) {
+			return c.AddLinkFaults(ctx, admin, rules...)
+		})
+	cmd.PreRunE = func(*cobra.Command, []string) (err error) {
+		if rules, err = r.parse(); err != nil {
+			return exit.Usage(err)
+		}
+		return nil
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&r.rule.Name, "name", "", "name of the rules, for clear --name")
@@ -98,7 +83,6 @@ func newLinkFaultsAddCommand(f *ctlFlags) *cobra.Command {
 		"with --drop over tcp or tls: retransmission timeout of a lost packet that no other packet follows (default 200ms)")
 	flags.StringVar(&r.bandwidth, "bandwidth", "", "bandwidth limit in bytes per second, such as 100MB/s")
 	flags.Uint64Var(&r.rule.Seed, "seed", 0, "random seed (default: chosen by the node)")
-	f.bind(cmd, askTimeout)
 	return cmd
 }
 
@@ -149,7 +133,7 @@ func (r linkFlags) validate(rules []faults.Rule) error {
 	}
 	for _, rule := range rules {
 		if err := rule.WithDefaults(level).Validate(level); err != nil {
-			return fmt.Errorf("--%s", strings.ReplaceAll(err.Error(), "\n", "; --"))
+			return ruleError(err)
 		}
 	}
 	return nil
@@ -180,10 +164,7 @@ func printLinkFaults(w io.Writer, answers []server.FaultsAnswer) error {
 				fmt.Fprintln(table, "\nNODE\tLINK RULE\tNAME\tPEER\tDIRECTION\tLANE\tACTION\tLEVEL\tHITS")
 				titled = true
 			}
-			name, peer := r.Name, "all"
-			if name == "" {
-				name = "-"
-			}
+			name, peer := cmp.Or(r.Name, "-"), "all"
 			if r.Peer != raft.None {
 				peer = fmt.Sprint(r.Peer)
 			}
