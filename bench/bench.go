@@ -96,7 +96,7 @@ func Run(ctx context.Context, opts Options) (outcome Outcome, err error) {
 	if err != nil {
 		return Outcome{}, err
 	}
-	b.hostWarnings, b.systems = found.Warnings, systems
+	b.systems = systems
 	if on == nil && servers == nil {
 		b.Host = hostwatch.Start(opts.Executable)
 		defer b.Host.Stop()
@@ -126,9 +126,8 @@ type bench struct {
 	changes  machine.Changes // change of those counters by the end
 	down     []string        // servers of the service that are unreachable at the end
 
-	calibration  result.Calibration
-	hostWarnings []string
-	systems      descriptions
+	calibration result.Calibration
+	systems     descriptions
 }
 
 // begin creates the result directory and writes the files that are known before the first run. If on is not nil, the

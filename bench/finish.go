@@ -9,6 +9,7 @@ import (
 
 	"github.com/goccy/go-yaml"
 
+	"github.com/raftmark/raftmark/bench/internal/hosts"
 	"github.com/raftmark/raftmark/bench/internal/machine"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/internal/transports"
@@ -123,23 +124,24 @@ func (b *bench) stopped(interrupted bool, failed error) (findings []result.Findi
 	return findings
 }
 
-// disturbances returns the warnings and notes about the hosts, which report them as lines of text.
+// disturbances returns the warnings and notes about the hosts.
 func (b *bench) disturbances() (findings []result.Finding) {
-	lines, shared := b.changes.Warnings(), scenario.Processes(b.Scenario) && b.Hosts == nil
+	findings = b.changes.Findings()
+	shared := scenario.Processes(b.Scenario) && b.Hosts == nil
 	shared = shared || b.Scenario.Placement == PlacementTestbed
 	for _, h := range b.manifest.Hosts {
 		clients := b.manifest.Hosts[len(b.manifest.Hosts)-1]
 		same := h.Name == clients.Name || h.Machine != "" && h.Machine == clients.Machine
-		lines, shared = append(lines, h.Notes...), shared || h.Node != 0 && same
-	}
-	for _, line := range append(lines, b.hostWarnings...) {
-		f := result.ParseFinding(line)
-		if f.Severity.Fails() { // a host's text never decides the verdict
-			f.Severity = result.SeverityWarning
+		shared = shared || h.Node != 0 && same
+		for _, line := range h.Notes { // agents send text, because they may run another version
+			f := result.ParseFinding(line)
+			if f.Severity.Fails() { // a host's text never decides the verdict
+				f.Severity = result.SeverityWarning
+			}
+			findings = append(findings, f)
 		}
-		findings = append(findings, f)
 	}
-	findings = append(findings, b.Measured.Findings()...)
+	findings = slices.Concat(findings, hosts.Aliases(b.manifest.Hosts), b.Measured.Findings())
 	if shared {
 		findings = append(findings, result.NewFinding(finding.SharedHost, 0, nil))
 	}

@@ -12,6 +12,7 @@ import (
 type busy struct {
 	lasted time.Duration
 	machine.Changes
+	notes []string // the Events, in the form in which agents of any version send them
 }
 
 // add merges b with the period that follows it, weighting the percentages by duration.
@@ -23,15 +24,14 @@ func (b busy) add(later busy) busy {
 	return busy{whole, machine.Changes{
 		StealPercent:     mean(b.StealPercent, later.StealPercent),
 		ThrottledPercent: mean(b.ThrottledPercent, later.ThrottledPercent),
-		Notes:            slices.Concat(b.Notes, later.Notes),
-	}}
+	}, slices.Concat(b.notes, later.notes)}
 }
 
 // Facts describes the host and the interference on it since the first connection. For a replacement pod, that includes
 // the time of its predecessors.
 func (c *Client) Facts() (result.Host, error) {
 	h, whole, err := c.facts()
-	h.Notes = whole.Warnings()
+	h.Notes = append(lines(whole.Findings()), whole.notes...)
 	if c.warning != "" {
 		h.Notes = append(h.Notes, c.warning)
 	}
@@ -45,8 +45,8 @@ func (c *Client) facts() (h result.Host, whole busy, err error) {
 	h.Name, h.Program = c.host.Name, c.hello.Program
 	e := &h.Environment
 	whole = c.before.add(busy{time.Since(c.reached), machine.Changes{
-		StealPercent: e.StealPercent, ThrottledPercent: e.ThrottledPercent, Notes: h.Notes,
-	}})
+		StealPercent: e.StealPercent, ThrottledPercent: e.ThrottledPercent,
+	}, h.Notes})
 	e.StealPercent, e.ThrottledPercent = whole.StealPercent, whole.ThrottledPercent
 	return h, whole, nil
 }

@@ -17,8 +17,16 @@ func (s *server) host() (result.Host, error) {
 	h := result.Host{Environment: machine.Environment(s.dir, "remote"), Network: machine.Network(address())}
 	changes := machine.Read("/").Since(s.before)
 	h.Environment.StealPercent, h.Environment.ThrottledPercent = changes.StealPercent, changes.ThrottledPercent
-	h.Notes, h.Machine = changes.Notes, machine.Identity()
+	h.Notes, h.Machine = lines(changes.Events), machine.Identity()
 	return h, nil
+}
+
+// lines converts findings to the form of [result.Host.Notes].
+func lines(findings []result.Finding) (notes []string) {
+	for _, f := range findings {
+		notes = append(notes, f.Line())
+	}
+	return notes
 }
 
 func (s *server) calibrate() (result.Calibration, error) {

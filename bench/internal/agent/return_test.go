@@ -52,7 +52,7 @@ func testReturn(t *testing.T, signal string) {
 	if err := c.Write(name, []byte("stored")); err != nil {
 		t.Fatal(err)
 	}
-	c.before = busy{1000 * time.Hour, machine.Changes{StealPercent: 40, Notes: []string{"a warning"}}}
+	c.before = busy{1000 * time.Hour, machine.Changes{StealPercent: 40}, []string{"a warning"}}
 	stone := start(t, c, beStone)
 	before := c.clock.Now()
 	commanded, ended, err := c.Delete(t.Context())

@@ -13,7 +13,9 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/internal/shell"
+	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/checksum"
+	"github.com/raftmark/raftmark/internal/finding"
 )
 
 // build is a raftmark executable for one platform.
@@ -190,9 +192,9 @@ func checkInstalled(system, theirs, ours string) error {
 func versionWarning(theirs, ours string) string {
 	switch theirs, ours = release(theirs), release(ours); {
 	case theirs != ours:
-		return fmt.Sprintf("warning: the host runs raftmark %s, not %s", theirs, ours)
+		return result.NewFinding(finding.HostVersion, 0, finding.Values{"version": theirs, "expected": ours}).Line()
 	case strings.HasPrefix(ours, "(devel)") || strings.HasSuffix(ours, "modified"):
-		return fmt.Sprintf("warning: the host runs a different build of raftmark %s, whose sources may differ", ours)
+		return result.NewFinding(finding.HostBuild, 0, finding.Values{"version": ours}).Line()
 	default:
 		return ""
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -13,6 +14,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/machine"
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/finding"
 )
 
 // checkTrips is the number of round trips to measure in each direction: enough for a median.
@@ -55,7 +57,9 @@ func (h *Hosts) Check(ctx context.Context, networks []string, clientsHere bool) 
 	if err != nil {
 		return f, err
 	}
-	f.Warnings = aliases(f.Hosts)
+	for _, alias := range Aliases(f.Hosts) {
+		f.Warnings = append(f.Warnings, alias.Line())
+	}
 	endpoints, closeAll, err := h.claimEndpoints()
 	if err != nil {
 		return f, err
@@ -161,20 +165,19 @@ func Here(name string) result.Host {
 	}
 }
 
-// aliases returns a warning for each host that runs nodes under several names.
-func aliases(all []result.Host) (warnings []string) {
+// Aliases returns a warning for each host that runs nodes under several names.
+func Aliases(all []result.Host) (warnings []result.Finding) {
 	names := map[string][]string{}
 	for _, h := range all {
-		if h.Machine != "" && !slices.Contains(names[h.Machine], h.Name) {
+		if h.Node != 0 && h.Machine != "" && !slices.Contains(names[h.Machine], h.Name) {
 			names[h.Machine] = append(names[h.Machine], h.Name)
 		}
 	}
-	for _, same := range names {
+	for _, same := range slices.SortedFunc(maps.Values(names), slices.Compare) {
 		if len(same) > 1 {
-			warnings = append(warnings, fmt.Sprintf("warning: the hosts %s are the same machine: their nodes share its kernel "+
-				"and CPUs", strings.Join(same, ", ")))
+			values := finding.Values{"hosts": strings.Join(same, ", ")}
+			warnings = append(warnings, result.NewFinding(finding.HostsAliased, 0, values))
 		}
 	}
-	slices.Sort(warnings)
 	return warnings
 }

@@ -37,30 +37,26 @@ type Changes struct {
 	// StealPercent is the share of CPU time that the hypervisor gave to other guests. ThrottledPercent is the share of
 	// cgroup periods in which the CPU quota was exhausted.
 	StealPercent, ThrottledPercent float64
-	// Notes holds the other warnings as lines of text, the form in which agents of any version send them.
-	Notes []string
+	// Events holds the warnings about swapping, thermal throttling and the memory limit.
+	Events []result.Finding
 }
 
-// Warnings returns all warnings as lines of text.
-func (c Changes) Warnings() (notes []string) {
+// Findings returns all warnings.
+func (c Changes) Findings() (findings []result.Finding) {
 	if c.StealPercent > stealWarning {
-		notes = append(notes, warning(finding.CPUSteal, finding.Values{"percent": c.StealPercent}))
+		findings = append(findings, result.NewFinding(finding.CPUSteal, 0, finding.Values{"percent": c.StealPercent}))
 	}
 	if c.ThrottledPercent > throttledMax {
-		notes = append(notes, warning(finding.CPUThrottled, finding.Values{"percent": c.ThrottledPercent}))
+		findings = append(findings, result.NewFinding(finding.CPUThrottled, 0, finding.Values{"percent": c.ThrottledPercent}))
 	}
-	return append(notes, c.Notes...)
-}
-
-func warning(code result.FindingCode, values finding.Values) string {
-	return result.NewFinding(code, 0, values).Line()
+	return append(findings, c.Events...)
 }
 
 // Since returns the changes from before to r.
 func (r Reading) Since(before Reading) Changes {
 	return Changes{
 		StealPercent: r.cpu.stealSince(before.cpu), ThrottledPercent: r.limits.throttledSince(before.limits),
-		Notes: append(r.counts.since(before.counts), r.limits.since(before.limits)...),
+		Events: append(r.counts.since(before.counts), r.limits.since(before.limits)...),
 	}
 }
 
@@ -119,14 +115,14 @@ func readCounts(root string) (c counts) {
 }
 
 // since returns a warning for each counter that has increased since before.
-func (c counts) since(before counts) (notes []string) {
+func (c counts) since(before counts) (events []result.Finding) {
 	if n := c.swapped - before.swapped; n > 0 {
-		notes = append(notes, warning(finding.Swapped, finding.Values{"pages": n}))
+		events = append(events, result.NewFinding(finding.Swapped, 0, finding.Values{"pages": n}))
 	}
 	if n := c.slowed - before.slowed; n > 0 {
-		notes = append(notes, warning(finding.ThermalThrottling, finding.Values{"times": n}))
+		events = append(events, result.NewFinding(finding.ThermalThrottling, 0, finding.Values{"times": n}))
 	}
-	return notes
+	return events
 }
 
 // ProcessCPU returns the CPU time that this process has used, or 0 if it is unavailable.
@@ -260,11 +256,12 @@ func (l Limits) throttledSince(before Limits) float64 {
 }
 
 // since returns a warning if the memory limit was reached since before.
-func (l Limits) since(before Limits) (notes []string) {
+func (l Limits) since(before Limits) (events []result.Finding) {
 	if n := l.full - before.full; n > 0 {
-		notes = append(notes, warning(finding.MemoryLimit, finding.Values{"limit_mib": l.memory >> 20, "times": n}))
+		values := finding.Values{"limit_mib": l.memory >> 20, "times": n}
+		events = append(events, result.NewFinding(finding.MemoryLimit, 0, values))
 	}
-	return notes
+	return events
 }
 
 // Exhausted returns a finding if the CPU quota throttled too much of a run's steady phase (rule R16).

@@ -1,0 +1,18 @@
+package hosts
+
+import (
+	"testing"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/finding"
+)
+
+func TestAliasesIgnoreTheLoadHost(t *testing.T) {
+	got := Aliases([]result.Host{
+		{Node: 1, Name: "a", Machine: "x"}, {Node: 2, Name: "b", Machine: "y"}, {Node: 3, Name: "c", Machine: "x"},
+		{Name: "load", Machine: "y"},
+	})
+	if len(got) != 1 || got[0].Code != finding.HostsAliased || got[0].Values["hosts"] != "a, c" {
+		t.Errorf("got %v, want one warning about a and c", got)
+	}
+}
