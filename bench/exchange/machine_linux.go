@@ -6,10 +6,9 @@ import (
 	"time"
 
 	"github.com/prometheus/procfs"
-)
 
-// tick is the unit of process CPU times (USER_HZ), which is the same on all architectures that Go supports.
-const tick = 10 * time.Millisecond
+	"github.com/raftmark/raftmark/internal/harness/hostwatch"
+)
 
 // readMachine reads the host's counters. own lists the PIDs that belong to the measurement.
 func readMachine(own ...int) counters {
@@ -18,10 +17,8 @@ func readMachine(own ...int) counters {
 	if err != nil {
 		return m
 	}
-	if stat, err := proc.Stat(); err == nil {
-		c := stat.CPUTotal
-		m.busy, m.softirq = seconds(c.User+c.Nice+c.System), seconds(c.SoftIRQ)
-		m.total = m.busy + m.softirq + seconds(c.Idle+c.Iowait+c.IRQ+c.Steal)
+	if cpu := hostwatch.ReadCPU(proc); cpu.Total > 0 {
+		m.busy, m.softirq, m.total = seconds(cpu.Busy), seconds(cpu.SoftIRQ), seconds(cpu.Total)
 	}
 	if devices, err := proc.NetDev(); err == nil {
 		if lo, ok := devices["lo"]; ok { // on loopback, received equals sent
@@ -37,16 +34,10 @@ func seconds(s float64) time.Duration { return time.Duration(s * float64(time.Se
 // timeOfOthers sums the CPU time of all processes not in own, including their reaped children. It excludes the
 // ksoftirqd threads, which handle network interrupts.
 func timeOfOthers(proc procfs.FS, own []int) (used time.Duration) {
-	processes, _ := proc.AllProcs() // empty if the system hides them
-	for _, p := range processes {
-		if slices.Contains(own, p.PID) {
-			continue
+	for _, p := range hostwatch.Processes(proc, func(pid int) bool { return slices.Contains(own, pid) }) {
+		if !strings.HasPrefix(p.Comm, "ksoftirqd/") {
+			used += p.Used()
 		}
-		stat, err := p.Stat()
-		if err != nil || strings.HasPrefix(stat.Comm, "ksoftirqd/") { // an error means that the process has exited
-			continue
-		}
-		used += time.Duration(int(stat.UTime+stat.STime)+stat.CUTime+stat.CSTime) * tick
 	}
 	return used
 }

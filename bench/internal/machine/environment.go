@@ -11,8 +11,6 @@ import (
 )
 
 // Environment describes this host. Values that the OS does not report stay empty.
-//
-// Note: this needs no library: a report uses only five short files on Linux and a few sysctls on darwin.
 func Environment(dataDir, placement string) result.Environment {
 	e := result.Environment{
 		OS: runtime.GOOS, Arch: runtime.GOARCH, CPUs: runtime.NumCPU(), GOMAXPROCS: runtime.GOMAXPROCS(0),

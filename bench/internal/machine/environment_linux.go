@@ -1,26 +1,12 @@
 package machine
 
 import (
-	"bytes"
 	"os"
-	"strconv"
+	"slices"
 	"strings"
-)
 
-// procField returns the value of the first "field: value" line of a file.
-func procField(file, field string) string {
-	text, err := os.ReadFile(file)
-	if err != nil {
-		return ""
-	}
-	for line := range bytes.Lines(text) {
-		name, value, ok := strings.Cut(string(line), ":")
-		if ok && strings.TrimSpace(name) == field {
-			return strings.TrimSpace(value)
-		}
-	}
-	return ""
-}
+	"github.com/prometheus/procfs"
+)
 
 func cpuModel() string {
 	text, _ := os.ReadFile("/proc/cpuinfo") // on error, the name is unknown
@@ -28,12 +14,12 @@ func cpuModel() string {
 }
 
 func memoryBytes() uint64 {
-	kilobytes, _, _ := strings.Cut(procField("/proc/meminfo", "MemTotal"), " ")
-	n, err := strconv.ParseUint(kilobytes, 10, 64)
-	if err != nil {
-		return 0
+	if proc, err := procfs.NewDefaultFS(); err == nil {
+		if memory, err := proc.Meminfo(); err == nil && memory.MemTotalBytes != nil {
+			return *memory.MemTotalBytes
+		}
 	}
-	return n << 10
+	return 0
 }
 
 func filesystem(dir string) string { return MountOf(dir).Kind }
@@ -44,7 +30,7 @@ func virtualization() string {
 	if text, err := os.ReadFile("/sys/class/dmi/id/sys_vendor"); err == nil {
 		found = append(found, strings.TrimSpace(string(text)))
 	}
-	if strings.Contains(" "+procField("/proc/cpuinfo", "flags")+" ", " hypervisor ") {
+	if info, _ := os.ReadFile("/proc/cpuinfo"); slices.Contains(strings.Fields(string(info)), "hypervisor") { // a CPU flag
 		found = append(found, "hypervisor")
 	}
 	for _, mark := range []struct{ file, name string }{{"/.dockerenv", "docker"}, {"/run/.containerenv", "container"}} {

@@ -3,6 +3,8 @@ package machine
 import (
 	"runtime"
 	"testing"
+
+	"github.com/raftmark/raftmark/internal/harness/hostwatch"
 )
 
 func TestEnvironmentIsFilled(t *testing.T) {
@@ -20,7 +22,7 @@ func TestStealIsAShare(t *testing.T) {
 	if got := Read("/").Since(Read("/")).StealPercent; got < 0 || got > 100 {
 		t.Errorf("got %v %%, want 0 to 100", got)
 	}
-	if got := (Reading{}).Since(Reading{cpu: cpuTimes{total: 1e18}}).StealPercent; got != 0 {
+	if got := (Reading{}).Since(Reading{cpu: hostwatch.CPUTimes{Total: 1e18}}).StealPercent; got != 0 {
 		t.Errorf("got %v for a clock that went back, want 0", got)
 	}
 }

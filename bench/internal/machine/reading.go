@@ -11,10 +11,12 @@ import (
 	"strings"
 	"time"
 
+	"github.com/prometheus/procfs"
 	"golang.org/x/sys/unix"
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/harness/hostwatch"
 )
 
 // stealWarning is the CPU steal, in percent, above which a result gets a warning.
@@ -22,14 +24,18 @@ const stealWarning = 1.0
 
 // Reading is a snapshot of the host's counters and of this process's cgroup limits.
 type Reading struct {
-	cpu    cpuTimes
+	cpu    hostwatch.CPUTimes
 	counts counts
 	limits Limits
 }
 
 // Read reads the Linux /proc and /sys files below root. On other systems, the values are zero.
 func Read(root string) Reading {
-	return Reading{cpu: readCPU(root), counts: readCounts(root), limits: ReadLimits(root)}
+	r := Reading{counts: readCounts(root), limits: ReadLimits(root)}
+	if proc, err := procfs.NewFS(filepath.Join(root, "proc")); err == nil {
+		r.cpu = hostwatch.ReadCPU(proc)
+	}
+	return r
 }
 
 // Changes describes the interference between two readings.
@@ -55,37 +61,17 @@ func (c Changes) Findings() (findings []result.Finding) {
 // Since returns the changes from before to r.
 func (r Reading) Since(before Reading) Changes {
 	return Changes{
-		StealPercent: r.cpu.stealSince(before.cpu), ThrottledPercent: r.limits.throttledSince(before.limits),
+		StealPercent: r.stealSince(before), ThrottledPercent: r.limits.throttledSince(before.limits),
 		Events: append(r.counts.since(before.counts), r.limits.since(before.limits)...),
 	}
 }
 
-// cpuTimes holds the time of all CPUs, in an arbitrary unit. It is zero if unavailable.
-type cpuTimes struct{ total, steal float64 }
-
-// readCPU reads the first line of /proc/stat: user, nice, system, idle, iowait, irq, softirq, steal.
-func readCPU(root string) (times cpuTimes) {
-	text, _ := os.ReadFile(filepath.Join(root, "proc/stat")) // exists only on Linux
-	line, _, _ := strings.Cut(string(text), "\n")
-	for i, field := range strings.Fields(line) {
-		value, err := strconv.ParseFloat(field, 64)
-		if err != nil || i > 8 { // skip the label, and the guest times, which user already includes
-			continue
-		}
-		times.total += value
-		if i == 8 {
-			times.steal = value
-		}
-	}
-	return times
-}
-
 // stealSince returns the CPU steal since before, in percent.
-func (t cpuTimes) stealSince(before cpuTimes) float64 {
-	if t.total <= before.total {
+func (r Reading) stealSince(before Reading) float64 {
+	if r.cpu.Total <= before.cpu.Total {
 		return 0
 	}
-	return 100 * (t.steal - before.steal) / (t.total - before.total)
+	return 100 * (r.cpu.Steal - before.cpu.Steal) / (r.cpu.Total - before.cpu.Total)
 }
 
 // counts are host-wide event counters since boot. They are 0 if unavailable.
@@ -155,29 +141,18 @@ type Limits struct {
 func ReadLimits(root string) (l Limits) {
 	mounts, _ := os.ReadFile(filepath.Join(root, "proc/self/mountinfo")) // exists only on Linux
 	groups, _ := os.ReadFile(filepath.Join(root, "proc/self/cgroup"))
-	for line := range strings.Lines(string(mounts)) {
-		mount, source, _ := strings.Cut(line, " - ")
-		place, kind := strings.Fields(mount), strings.Fields(source)
-		if len(place) < 5 || len(kind) < 3 {
-			continue
-		}
-		var controllers []string
-		switch kind[0] {
-		case "cgroup2":
-			controllers = []string{""}
-		case "cgroup":
-			controllers = strings.Split(kind[2], ",")
-		}
+	for _, m := range mountsIn(string(mounts)) {
+		controllers := map[string][]string{"cgroup2": {""}, "cgroup": m.Options}[m.Kind]
 		for _, controller := range controllers {
 			if controller != "" && controller != "cpu" && controller != "memory" {
 				continue
 			}
-			group, found := strings.CutPrefix(groupOf(string(groups), controller), strings.TrimSuffix(place[3], "/"))
+			group, found := strings.CutPrefix(groupOf(string(groups), controller), strings.TrimSuffix(m.root, "/"))
 			if !found { // a container sees its own group as the mount's root
 				group = "/"
 			}
 			for group = path.Clean("/" + group); ; group = path.Dir(group) {
-				l.read(filepath.Join(root, place[4], group))
+				l.read(filepath.Join(root, m.Point, group))
 				if group == "/" {
 					break
 				}

@@ -105,19 +105,16 @@ type usage struct {
 
 // sample returns the fraction of the CPUs that other processes have used since the last call, and the top user's name.
 func (u *usage) sample() (share float64, top string) {
-	const kernelThread, ticksPerS = 0x00200000, 100 // PF_KTHREAD, USER_HZ
-	processes, _ := u.proc.AllProcs()               // none, if the system hides them
-	all, before, most := map[int]procfs.ProcStat{}, *u, 0.0
+	const kernelThread = 0x00200000 // PF_KTHREAD
+	before, most := *u, 0.0
 	u.own, u.others, u.byProcess, u.kernel = 0, 0, map[int]float64{}, map[int]bool{}
-	for _, p := range processes {
-		if before.kernel[p.PID] {
-			u.kernel[p.PID] = true
-		} else if stat, err := p.Stat(); err == nil { // otherwise it has exited
-			all[p.PID], u.kernel[p.PID] = stat, stat.Flags&kernelThread != 0
-		}
-	}
+	all := Processes(u.proc, func(pid int) bool {
+		u.kernel[pid] = before.kernel[pid]
+		return u.kernel[pid]
+	})
 	for pid, stat := range all {
-		used, ancestor := stat.CPUTime()+float64(stat.CUTime+stat.CSTime)/ticksPerS, pid
+		u.kernel[pid] = stat.Flags&kernelThread != 0
+		used, ancestor := stat.Used().Seconds(), pid
 		for steps := 0; ancestor != u.root && ancestor != 0 && steps < len(all); steps++ {
 			ancestor = all[ancestor].PPID
 		}
@@ -130,10 +127,8 @@ func (u *usage) sample() (share float64, top string) {
 			}
 		}
 	}
-	host, _ := u.proc.Stat()
-	c := host.CPUTotal
-	u.busy = c.User + c.Nice + c.System
-	if u.total = u.busy + c.Idle + c.Iowait + c.IRQ + c.SoftIRQ + c.Steal; u.total <= before.total {
+	host := ReadCPU(u.proc)
+	if u.busy, u.total = host.Busy, host.Total; u.total <= before.total {
 		return 0, ""
 	}
 	// The sum over processes jumps if one is reaped during the scan, and the host's total includes the kernel's work.

@@ -18,6 +18,7 @@ import (
 type Mount struct {
 	Device, Point, Kind, Source string
 	Options                     []string // both mount and file system options
+	root                        string   // the directory of the file system that is mounted at Point
 }
 
 // Option returns the value of name=value, or "".
@@ -39,33 +40,45 @@ func MountOf(dir string) Mount {
 	if real, err := filepath.EvalSymlinks(resolved); err == nil {
 		resolved = real
 	}
-	table, _ := os.ReadFile("/proc/self/mountinfo") // may be hidden
+	table, _ := os.ReadFile("/proc/self/mountinfo") // exists only on Linux, and may be hidden
 	return mountIn(string(table), resolved)
 }
 
 // mountIn returns the deepest mount that contains dir. Among equally deep mounts, the last one shadows the others.
-func mountIn(table, dir string) Mount {
-	var found Mount
+func mountIn(table, dir string) (found Mount) {
+	for _, m := range mountsIn(table) {
+		inside := m.Point == "/" || dir == m.Point || strings.HasPrefix(dir, m.Point+"/")
+		if inside && len(m.Point) >= len(found.Point) {
+			found = m
+		}
+	}
+	return found
+}
+
+// mountsIn parses a mount table. Unlike procfs, it skips a malformed line instead of failing, and decodes escapes.
+func mountsIn(table string) (mounts []Mount) {
 	for line := range strings.Lines(table) {
 		fields := strings.Fields(line)
 		hyphen := slices.Index(fields, "-")
 		if hyphen < 6 || len(fields) < hyphen+4 {
 			continue
 		}
-		point := unescape(fields[4])
-		inside := point == "/" || dir == point || strings.HasPrefix(dir, point+"/")
-		if !inside || len(point) < len(found.Point) {
-			continue
+		m := Mount{
+			Device: fields[2], root: unescape(fields[3]), Point: unescape(fields[4]),
+			Kind: fields[hyphen+1], Source: unescape(fields[hyphen+2]),
 		}
-		found = Mount{Device: fields[2], Point: point, Kind: fields[hyphen+1], Source: unescape(fields[hyphen+2])}
-		for _, option := range strings.Split(fields[5]+","+fields[hyphen+3], ",") {
-			found.Options = append(found.Options, unescape(option))
+		for option := range strings.SplitSeq(fields[5]+","+fields[hyphen+3], ",") {
+			m.Options = append(m.Options, unescape(option))
 		}
+		mounts = append(mounts, m)
 	}
-	return found
+	return mounts
 }
 
 // unescape decodes the kernel's octal escapes in mountinfo fields.
 func unescape(name string) string {
+	if !strings.Contains(name, `\`) {
+		return name
+	}
 	return strings.NewReplacer(`\040`, " ", `\011`, "\t", `\012`, "\n", `\054`, ",", `\134`, `\`).Replace(name)
 }
