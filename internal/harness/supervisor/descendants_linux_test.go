@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/prometheus/procfs"
+
 	"github.com/raftmark/raftmark/internal/await"
 )
 
@@ -30,14 +32,21 @@ func TestProcessLivesUntilItsLastThreadExits(t *testing.T) {
 	}
 	t.Cleanup(func() { _ = cmd.Wait() })
 	pid := cmd.Process.Pid
-	exited, err := await.Until(t.Context(), time.Minute, func() bool {
-		p, _ := readProcess(pid)
-		return p.state == 'Z'
-	})
+	exited, err := await.Until(t.Context(), time.Minute, func() bool { return stateOf(pid) == "Z" })
 	if !exited {
 		t.Fatalf("the main thread did not exit: %v", err)
 	}
-	if all, err := descendants(); !slices.ContainsFunc(all, func(p process) bool { return p.pid == pid }) {
+	if all, err := descendants(); !slices.ContainsFunc(all, func(p procfs.ProcStat) bool { return p.PID == pid }) {
 		t.Errorf("got %v and %v, want process %d", all, err, pid)
 	}
+}
+
+// stateOf returns the state of a process's main thread, or "" if the process does not exist.
+func stateOf(pid int) string {
+	p, err := procfs.NewProc(pid)
+	if err != nil {
+		return ""
+	}
+	stat, _ := p.Stat()
+	return stat.State
 }

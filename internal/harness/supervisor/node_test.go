@@ -131,8 +131,8 @@ func TestPause(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, pid := range pids {
-		if p, ok := readProcess(pid); !ok || p.state != 'T' {
-			t.Errorf("process %d is %+v, want it to stand still", pid, p)
+		if state := stateOf(pid); state != "T" {
+			t.Errorf("process %d has state %q, want it stopped", pid, state)
 		}
 	}
 	if err := n.Resume(); err != nil {

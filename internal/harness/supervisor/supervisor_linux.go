@@ -16,6 +16,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/prometheus/procfs"
 	"golang.org/x/sys/unix"
 
 	"github.com/raftmark/raftmark/internal/child"
@@ -77,10 +78,10 @@ func (k *supervisor) do(o request) (a answer, err error) {
 	case o.Resume:
 		err = signalAll(syscall.SIGCONT)
 	case o.List:
-		var all []process
+		var all []procfs.ProcStat
 		all, err = descendants()
 		for _, p := range all {
-			a.PIDs = append(a.PIDs, p.pid)
+			a.PIDs = append(a.PIDs, p.PID)
 		}
 	}
 	k.mu.Lock()
@@ -210,7 +211,7 @@ func (k *supervisor) kill() error {
 	return until("end", func() (bool, error) {
 		left, err := descendants()
 		for _, p := range left {
-			_ = syscall.Kill(p.pid, syscall.SIGKILL)
+			_ = syscall.Kill(p.PID, syscall.SIGKILL)
 		}
 		return len(left) == 0, err
 	})
@@ -255,13 +256,13 @@ func until(what string, done func() (bool, error)) error {
 func signalAll(s syscall.Signal) error {
 	all, err := descendants()
 	for _, p := range all {
-		_ = syscall.Kill(p.pid, s) // the process may have exited
+		_ = syscall.Kill(p.PID, s) // the process may have exited
 	}
 	return err
 }
 
 func allStopped() (bool, error) {
 	all, err := descendants()
-	runs := func(p process) bool { return p.state != 'T' && p.state != 'Z' }
+	runs := func(p procfs.ProcStat) bool { return p.State != "T" && p.State != "Z" }
 	return len(all) > 0 && !slices.ContainsFunc(all, runs), err
 }
