@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/internal/textfile"
 )
 
-// configFileVersion is the newest supported version of the configuration file; see package fileversion.
+// configFileVersion is the newest supported version of the configuration file; see package textfile.
 const configFileVersion = 1
 
 // configFile is the schema of a configuration file.

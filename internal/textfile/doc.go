@@ -8,8 +8,14 @@
 // Typical use:
 //
 //	raw, err := textfile.Read(name)
-//	text, err := textfile.Document(raw, 1) // accepts versions up to 1, see package fileversion
+//	text, err := textfile.Document(raw, 1) // accepts versions up to 1
 //	err = textfile.Unmarshal(text, &into)
+//
+// # Versions
+//
+// A file without the top-level key "version" is version 1. raftmark omits the key while the version is 1, so that older
+// programs can read its files. A new key needs no new version, because unknown keys are refused by name. Changing the
+// meaning of a key does.
 //
 // # Invariants
 //

@@ -12,8 +12,6 @@ import (
 	"github.com/goccy/go-yaml/lexer"
 	"github.com/goccy/go-yaml/parser"
 	"github.com/goccy/go-yaml/token"
-
-	"github.com/raftmark/raftmark/internal/fileversion"
 )
 
 // The limits of a file. The largest file that ships with raftmark has 4 KiB, 5 levels and 200 values.
@@ -68,10 +66,7 @@ func Document(raw []byte, known int) ([]byte, error) {
 	if err := checkTree(root); err != nil {
 		return nil, err
 	}
-	var version *fileversion.Error
-	if err := fileversion.Check(text, known); errors.As(err, &version) {
-		return nil, &Error{Line: version.Line, Err: version}
-	} else if err != nil {
+	if err := checkVersion(root, known); err != nil {
 		return nil, err
 	}
 	return text, nil

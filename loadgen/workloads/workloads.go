@@ -24,7 +24,7 @@ const presetDir = "presets"
 // mixSlack is how far the sum of a mix's shares may deviate from 1.
 const mixSlack = 1e-6
 
-// fileVersion is the newest supported version of a workload file; see package fileversion.
+// fileVersion is the newest supported version of a workload file; see package textfile.
 const fileVersion = 1
 
 // document is the schema of a workload file. Pointers distinguish absent keys from zero values.

@@ -39,7 +39,7 @@ func Parse(file string, text []byte) (Scenario, error) {
 	return s, err
 }
 
-// scenarioVersion is the newest supported version of the scenario file format; see package fileversion.
+// scenarioVersion is the newest supported version of the scenario file format; see package textfile.
 const scenarioVersion = 1
 
 // scenarioFile is the top-level structure of a scenario file.

@@ -24,7 +24,7 @@ const (
 	lockFile  = "cluster.lock"
 )
 
-// stateVersion is the newest supported version of the state file; see package fileversion.
+// stateVersion is the newest supported version of the state file; see package textfile.
 const stateVersion = 1
 
 // State describes a running cluster to other processes. It is the content of StateFile.

@@ -1,8 +1,8 @@
-package fileversion
+package textfile
 
 import "testing"
 
-func TestCheck(t *testing.T) {
+func TestVersion(t *testing.T) {
 	const newer = ": upgrade raftmark to read this file"
 	for text, want := range map[string]string{
 		"":                               "",
@@ -19,7 +19,7 @@ func TestCheck(t *testing.T) {
 		"a: 1\nversion: new\n":           "version: found new, this raftmark reads versions 1 to 2",
 		"a: 1\nversion: 1.5\n":           "version: found 1.5, this raftmark reads versions 1 to 2",
 	} {
-		err := Check([]byte(text), 2)
+		_, err := Document([]byte(text), 2)
 		if err == nil {
 			if want != "" {
 				t.Errorf("%q: no error, want %q", text, want)
@@ -29,7 +29,7 @@ func TestCheck(t *testing.T) {
 		if err.Error() != want {
 			t.Errorf("%q: got %q, want %q", text, err, want)
 		}
-		if refused, ok := err.(*Error); !ok || refused.Line != 2 { //nolint:errorlint // Check wraps nothing
+		if refused, ok := err.(*Error); !ok || refused.Line != 2 { //nolint:errorlint // Document wraps nothing
 			t.Errorf("%q: got line of %#v, want 2", text, err)
 		}
 	}

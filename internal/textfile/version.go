@@ -1,0 +1,29 @@
+package textfile
+
+import (
+	"fmt"
+	"strconv"
+
+	"github.com/goccy/go-yaml"
+	"github.com/goccy/go-yaml/ast"
+)
+
+// checkVersion returns an *Error if a file has a top-level version outside the range 1 to known.
+func checkVersion(root *ast.File, known int) error {
+	node, err := (&yaml.PathBuilder{}).Root().Child("version").Build().FilterFile(root)
+	if err != nil || node == nil { // no version key
+		return nil
+	}
+	found, reads := node.GetToken(), "version 1"
+	if n, err := strconv.Atoi(found.Value); err == nil && 1 <= n && n <= known {
+		return nil
+	}
+	if known > 1 {
+		reads = fmt.Sprintf("versions 1 to %d", known)
+	}
+	if n, err := strconv.ParseUint(found.Value, 10, 64); err == nil && n > 0 {
+		reads += ": upgrade raftmark to read this file"
+	}
+	err = fmt.Errorf("version: found %.40s, this raftmark reads %s", found.Value, reads)
+	return &Error{Line: found.Position.Line, Err: err}
+}
