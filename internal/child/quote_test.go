@@ -1,4 +1,4 @@
-package shell
+package child
 
 import (
 	"os/exec"

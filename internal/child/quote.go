@@ -1,4 +1,4 @@
-package shell
+package child
 
 import (
 	"regexp"
@@ -8,7 +8,7 @@ import (
 // plain matches words that need no quoting.
 var plain = regexp.MustCompile(`^[A-Za-z0-9_.:/@%+-]+$`)
 
-// Quote joins words into a shell command line. It quotes only the words that need it, so that plain words can be
+// Quote joins words into a POSIX shell command line. It quotes only the words that need it, so that plain words can be
 // embedded in an already quoted command.
 func Quote(words ...string) string {
 	quoted := make([]string, len(words))

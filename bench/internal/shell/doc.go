@@ -1,2 +1,0 @@
-// Package shell quotes arguments for a POSIX shell.
-package shell
