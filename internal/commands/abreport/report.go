@@ -12,7 +12,6 @@ import (
 	"github.com/raftmark/raftmark/internal/atomicfile"
 	"github.com/raftmark/raftmark/internal/commands/ab"
 	"github.com/raftmark/raftmark/internal/commands/abbuild"
-	"github.com/raftmark/raftmark/internal/commands/flamegraph"
 	"github.com/raftmark/raftmark/internal/exit"
 )
 
@@ -51,9 +50,9 @@ type Report struct {
 	ab.Verdict
 	Seconds float64 `json:"seconds"`
 	// Error says why the comparison ended early. The verdict then covers the complete blocks.
-	Error     string              `json:"error,omitempty"`
-	Stages    []ab.StageChange    `json:"stages,omitempty"`
-	Functions []flamegraph.Change `json:"functions,omitempty"`
+	Error     string           `json:"error,omitempty"`
+	Stages    []ab.StageChange `json:"stages,omitempty"`
+	Functions []FunctionChange `json:"functions,omitempty"`
 	// BaseDiagnosis and NewDiagnosis describe the concurrent load.
 	BaseDiagnosis ab.Diagnosis `json:"base_diagnosis,omitzero"`
 	NewDiagnosis  ab.Diagnosis `json:"new_diagnosis,omitzero"`
@@ -82,9 +81,9 @@ func (r *Report) addProfiles(base, candidate ab.Profile) error {
 	if len(base.Nodes) == 0 || len(candidate.Nodes) == 0 {
 		return nil
 	}
-	files, sides := map[string][]byte{}, [2]flamegraph.Side{}
+	files, sides := map[string][]byte{}, [2]profileSide{}
 	for i, p := range []ab.Profile{base, candidate} {
-		merged, err := flamegraph.Merge(p.Nodes)
+		merged, err := mergeProfiles(p.Nodes)
 		if err != nil {
 			return err
 		}
@@ -93,9 +92,9 @@ func (r *Report) addProfiles(base, candidate ab.Profile) error {
 			return err
 		}
 		files[[]string{"base.pprof", "new.pprof"}[i]] = encoded.Bytes()
-		sides[i] = flamegraph.Side{Profile: merged, Operations: p.Operations}
+		sides[i] = profileSide{Profile: merged, Operations: p.Operations}
 	}
-	diff := flamegraph.Compare(sides[0], sides[1])
+	diff := compareProfiles(sides[0], sides[1])
 	page, err := diff.HTML(r.Base.Name, r.New.Name)
 	if err != nil {
 		return err

@@ -1,4 +1,4 @@
-package flamegraph
+package abreport
 
 import (
 	"bytes"
@@ -11,8 +11,8 @@ import (
 	"strings"
 )
 
-//go:embed page.html
-var pageTemplate string
+//go:embed flame_graph.html
+var flameGraphTemplate string
 
 // Dimensions, in SVG units.
 const (
@@ -36,8 +36,8 @@ type box struct {
 }
 
 // HTML returns the page. It has one graph per side, because a removed function has no width in the new profile.
-func (d *Diff) HTML(baseName, newName string) ([]byte, error) {
-	page, err := template.New("page").Parse(pageTemplate)
+func (d *profileDiff) HTML(baseName, newName string) ([]byte, error) {
+	page, err := template.New("page").Parse(flameGraphTemplate)
 	if err != nil {
 		return nil, err
 	}
@@ -50,7 +50,7 @@ func (d *Diff) HTML(baseName, newName string) ([]byte, error) {
 }
 
 // graph lays out one side. Both sides have the same scale.
-func (d *Diff) graph(title string, side int) graph {
+func (d *profileDiff) graph(title string, side int) graph {
 	g := graph{Title: title, Samples: d.root.total[side], Height: rowHeight}
 	all, _ := d.change("", d.root.total)
 	scale := graphWidth / max(all.BaseUs, all.NewUs) * d.usPerSample[side]
@@ -68,7 +68,7 @@ func (d *Diff) graph(title string, side int) graph {
 	return g
 }
 
-func (d *Diff) box(f *frame, x float64, y int, width float64) box {
+func (d *profileDiff) box(f *frame, x float64, y int, width float64) box {
 	c, beyondError := d.change(f.name, f.total)
 	b := box{
 		X: math.Round(x*10) / 10, Y: y, Width: math.Round(width*10) / 10, Fill: "#d9d9d9",

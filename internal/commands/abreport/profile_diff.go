@@ -1,4 +1,4 @@
-package flamegraph
+package abreport
 
 import (
 	"cmp"
@@ -14,8 +14,8 @@ import (
 // sigmas is the number of standard errors beyond which a change counts.
 const sigmas = 3
 
-// Merge parses CPU profiles in pprof's format and adds them up.
-func Merge(encoded [][]byte) (*profile.Profile, error) {
+// mergeProfiles parses CPU profiles in pprof's format and adds them up.
+func mergeProfiles(encoded [][]byte) (*profile.Profile, error) {
 	var all []*profile.Profile
 	for _, data := range encoded {
 		p, err := profile.ParseData(data)
@@ -30,14 +30,14 @@ func Merge(encoded [][]byte) (*profile.Profile, error) {
 	return profile.Merge(all)
 }
 
-// Side is a result of [Merge] and the work that was done during the profile.
-type Side struct {
+// profileSide is a result of [mergeProfiles] and the work that was done during the profile.
+type profileSide struct {
 	Profile    *profile.Profile
 	Operations int
 }
 
-// Diff is the union of the call trees of two profiles.
-type Diff struct {
+// profileDiff is the union of the call trees of two profiles.
+type profileDiff struct {
 	root *frame
 	self map[string]*samples // by function
 	// usPerSample converts samples to microseconds per operation, for the base and the new side.
@@ -59,10 +59,10 @@ func (f *frame) child(name string) *frame {
 	return f.children[name]
 }
 
-// Compare aligns two profiles by function name.
-func Compare(base, candidate Side) *Diff {
-	d := &Diff{root: &frame{name: "all", children: map[string]*frame{}}, self: map[string]*samples{}}
-	for side, s := range []Side{base, candidate} {
+// compareProfiles aligns two profiles by function name.
+func compareProfiles(base, candidate profileSide) *profileDiff {
+	d := &profileDiff{root: &frame{name: "all", children: map[string]*frame{}}, self: map[string]*samples{}}
+	for side, s := range []profileSide{base, candidate} {
 		d.usPerSample[side] = float64(s.Profile.Period) / 1000 / float64(max(1, s.Operations))
 		for _, sample := range s.Profile.Sample {
 			n, f := float64(sample.Value[0]), d.root
@@ -82,27 +82,29 @@ func Compare(base, candidate Side) *Diff {
 	return d
 }
 
-// Change is the CPU time of a function on both sides, in microseconds per operation.
-type Change struct {
+// FunctionChange is the CPU time of a function on both sides, in microseconds per operation.
+type FunctionChange struct {
 	Function string  `json:"function"`
 	BaseUs   float64 `json:"base_us"`
 	NewUs    float64 `json:"new_us"`
 }
 
 // change returns a function's change, and whether it exceeds the sampling error.
-func (d *Diff) change(function string, n samples) (Change, bool) {
-	c := Change{Function: function, BaseUs: n[0] * d.usPerSample[0], NewUs: n[1] * d.usPerSample[1]}
+func (d *profileDiff) change(function string, n samples) (FunctionChange, bool) {
+	c := FunctionChange{Function: function, BaseUs: n[0] * d.usPerSample[0], NewUs: n[1] * d.usPerSample[1]}
 	standardError := math.Sqrt((n[0] + n[1]) * d.usPerSample[0] * d.usPerSample[1]) // if both sides cost the same
 	return c, math.Abs(c.NewUs-c.BaseUs) > sigmas*standardError
 }
 
 // Changes returns the functions whose own time changed by more than the sampling error, largest increase first.
-func (d *Diff) Changes() (changes []Change) {
+func (d *profileDiff) Changes() (changes []FunctionChange) {
 	for _, function := range slices.Sorted(maps.Keys(d.self)) {
 		if c, beyondError := d.change(function, *d.self[function]); beyondError {
 			changes = append(changes, c)
 		}
 	}
-	slices.SortStableFunc(changes, func(a, b Change) int { return cmp.Compare(b.NewUs-b.BaseUs, a.NewUs-a.BaseUs) })
+	slices.SortStableFunc(changes, func(a, b FunctionChange) int {
+		return cmp.Compare(b.NewUs-b.BaseUs, a.NewUs-a.BaseUs)
+	})
 	return changes
 }

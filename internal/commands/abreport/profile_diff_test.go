@@ -1,4 +1,4 @@
-package flamegraph
+package abreport
 
 import (
 	"bytes"
@@ -34,16 +34,16 @@ func encode(t testing.TB, counts map[string]int64) []byte {
 
 func TestChangesArePerOperationAndBeyondSamplingError(t *testing.T) {
 	node := encode(t, map[string]int64{"same": 50, "removed": 25})
-	base, err := Merge([][]byte{node, node})
+	base, err := mergeProfiles([][]byte{node, node})
 	if err != nil {
 		t.Fatal(err)
 	}
-	candidate, err := Merge([][]byte{encode(t, map[string]int64{"same": 210, "<added>": 80})})
+	candidate, err := mergeProfiles([][]byte{encode(t, map[string]int64{"same": 210, "<added>": 80})})
 	if err != nil {
 		t.Fatal(err)
 	}
-	d := Compare(Side{base, 10_000}, Side{candidate, 20_000})
-	if got, want := d.Changes(), []Change{{"<added>", 0, 40}, {"removed", 50, 0}}; !slices.Equal(got, want) {
+	d := compareProfiles(profileSide{base, 10_000}, profileSide{candidate, 20_000})
+	if got, want := d.Changes(), []FunctionChange{{"<added>", 0, 40}, {"removed", 50, 0}}; !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 	page, err := d.HTML("<base>", "new")
@@ -62,8 +62,8 @@ func FuzzMerge(f *testing.F) {
 	f.Add(encode(f, nil))
 	f.Add([]byte("404 page not found"))
 	f.Fuzz(func(t *testing.T, data []byte) {
-		if p, err := Merge([][]byte{data}); err == nil {
-			if _, err := Compare(Side{p, 1}, Side{p, 0}).HTML("a", "b"); err != nil {
+		if p, err := mergeProfiles([][]byte{data}); err == nil {
+			if _, err := compareProfiles(profileSide{p, 1}, profileSide{p, 0}).HTML("a", "b"); err != nil {
 				t.Error(err)
 			}
 		}
