@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/commands/cells"
+	"github.com/raftmark/raftmark/internal/commands/study"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/reports"
 	"github.com/raftmark/raftmark/reports/network"
@@ -55,7 +55,7 @@ Exit codes: 0 valid, 1 the report could not be written, 2 DIR is not a result or
 // studyOf returns the directory of the study to which dir belongs, unless dir is a complete result.
 func studyOf(dir string) (whole string, ok bool) {
 	absolute, err := filepath.Abs(dir)
-	if err != nil || filepath.Base(filepath.Dir(absolute)) != cells.Dir {
+	if err != nil || filepath.Base(filepath.Dir(absolute)) != study.CellsDir {
 		return "", false
 	}
 	if _, err := os.Stat(filepath.Join(dir, result.TrialsFile)); !errors.Is(err, fs.ErrNotExist) {

@@ -9,7 +9,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench"
-	"github.com/raftmark/raftmark/internal/commands/cells"
 	"github.com/raftmark/raftmark/internal/commands/study"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/interrupt"
@@ -80,7 +79,7 @@ func (f *studyFlags) run(cmd *cobra.Command) error {
 		},
 	})
 	show.clear()
-	if errors.Is(err, cells.ErrLocked) {
+	if errors.Is(err, study.ErrLocked) {
 		return exit.Usage(err)
 	}
 	drawn := drawStudy(cmd, f.dir)

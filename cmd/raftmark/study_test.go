@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/commands/cells"
+	"github.com/raftmark/raftmark/internal/commands/study"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
@@ -47,11 +47,11 @@ func TestReportOfOneNetworkOfAStudy(t *testing.T) {
 	if err := resulttest.WriteNetworks(dir, resulttest.NetworkOptions{}); err != nil {
 		t.Fatal(err)
 	}
-	networks, err := os.ReadDir(filepath.Join(dir, cells.Dir))
+	networks, err := os.ReadDir(filepath.Join(dir, study.CellsDir))
 	if err != nil || len(networks) == 0 {
 		t.Fatalf("%d networks, %v", len(networks), err)
 	}
-	code, _, stderr := raftmarkRun(t.Context(), "report", filepath.Join(dir, cells.Dir, networks[0].Name()))
+	code, _, stderr := raftmarkRun(t.Context(), "report", filepath.Join(dir, study.CellsDir, networks[0].Name()))
 	if code != int(exit.UsageError) || !strings.HasSuffix(stderr, ": raftmark report "+dir+"\n") ||
 		strings.Count(stderr, "\n") != 1 {
 		t.Errorf("got exit code %d and %q, want %d and the study in one line", code, stderr, exit.UsageError)

@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/peers/league/cluster"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/commands/cells"
+	"github.com/raftmark/raftmark/internal/commands/study"
 )
 
 const (
@@ -35,7 +35,7 @@ type Options struct {
 }
 
 // kept returns the cell store in dir.
-func kept(dir string) cells.Folder { return cells.Folder{Path: dir, Kept: []string{result.TrialsFile}} }
+func kept(dir string) study.Folder { return study.Folder{Path: dir, Kept: []string{result.TrialsFile}} }
 
 // Left returns the cells that have no finished result in dir.
 func (p Plan) Left(dir string) (left Plan, err error) {
@@ -56,7 +56,7 @@ func (p Plan) Left(dir string) (left Plan, err error) {
 }
 
 // Run measures the unfinished cells until ctx is done. If another Run is using the directory, the error wraps
-// [cells.ErrLocked].
+// [study.ErrLocked].
 func Run(ctx context.Context, o Options) error {
 	unlock, err := kept(o.Dir).Lock()
 	if err != nil {

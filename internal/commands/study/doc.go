@@ -1,8 +1,10 @@
-// Package study measures transports over a grid of networks, one cell at a time, and resumes where it stopped.
+// Package study measures a series of scenarios, one cell at a time, and resumes after an interruption.
 //
-//	err := study.Run(ctx, study.Options{Dir: "results/network", Plan: study.Quick()})
+//	Folder ──Lock──────► one study or league at a time
+//	       ──Finished──► does the cell have a result of the same scenario that noise did not invalidate?
+//	       ──Measure───► DIR/unfinished ──bench.Run──► DIR/cells/NAME/ summary.json manifest.json scenario.yaml …
 //
-// A cell is one network: a round-trip time and a loss rate. A stack is a transport with its settings. One scenario
-// measures all stacks of a cell, interleaved, in the network lab, and stores the result in DIR/cells/NAME. Package
-// reports/network renders the cells.
+// [Run] is the network study, in which a cell is one network: a round-trip time and a loss rate. A stack is a transport
+// with its settings. One scenario measures all stacks of a cell, interleaved, in the network lab. Package
+// reports/network renders the cells. The league of bench/peers uses a [Folder] for its own cells.
 package study

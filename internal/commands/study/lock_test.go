@@ -5,8 +5,6 @@ import (
 	"errors"
 	"path/filepath"
 	"testing"
-
-	"github.com/raftmark/raftmark/internal/commands/cells"
 )
 
 func TestSecondStudyInADirectoryIsRefused(t *testing.T) {
@@ -23,8 +21,8 @@ func TestSecondStudyInADirectoryIsRefused(t *testing.T) {
 		cancel()
 	}
 	_ = Run(ctx, first) // canceled before it measures
-	if !errors.Is(second, cells.ErrLocked) {
-		t.Errorf("during the first study: got %v, want %v", second, cells.ErrLocked)
+	if !errors.Is(second, ErrLocked) {
+		t.Errorf("during the first study: got %v, want %v", second, ErrLocked)
 	}
 	if err := Run(t.Context(), empty); err != nil {
 		t.Errorf("after the first study: %v", err)

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench"
-	"github.com/raftmark/raftmark/internal/commands/cells"
 )
 
 // Options select what to measure and where to store the results.
@@ -24,12 +23,12 @@ type Options struct {
 }
 
 // Run measures the cells that are not finished, until ctx is done. A cell that a busy host invalidated is kept, and
-// measured again by the next call. If another Run is using the directory, the error wraps [cells.ErrLocked].
+// measured again by the next call. If another Run is using the directory, the error wraps [ErrLocked].
 func Run(ctx context.Context, o Options) error {
 	if err := o.Plan.possible(); err != nil {
 		return err
 	}
-	folder := cells.Folder{Path: o.Dir}
+	folder := Folder{Path: o.Dir}
 	unlock, err := folder.Lock()
 	if err != nil {
 		return err

@@ -11,7 +11,6 @@ import (
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/commands/cells"
 )
 
 func TestEachCellIsAScenarioOfItsOwn(t *testing.T) {
@@ -72,7 +71,7 @@ func keep(t *testing.T, dir string, plan Plan, c Cell, summary string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	cell := filepath.Join(dir, cells.Dir, c.Name())
+	cell := filepath.Join(dir, CellsDir, c.Name())
 	err = errors.Join(os.MkdirAll(cell, 0o755), os.WriteFile(filepath.Join(cell, result.ScenarioFile), text, 0o600),
 		os.WriteFile(filepath.Join(cell, result.SummaryFile), []byte(summary), 0o600))
 	if err != nil {

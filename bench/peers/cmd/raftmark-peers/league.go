@@ -16,7 +16,7 @@ import (
 	"github.com/raftmark/raftmark/bench/peers/league"
 	"github.com/raftmark/raftmark/bench/peers/league/page"
 	"github.com/raftmark/raftmark/bench/peers/league/product"
-	"github.com/raftmark/raftmark/internal/commands/cells"
+	"github.com/raftmark/raftmark/internal/commands/study"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/harness/netlab"
 	"github.com/raftmark/raftmark/internal/interrupt"
@@ -149,7 +149,7 @@ func (f *leagueFlags) run(cmd *cobra.Command) error {
 		here, lab = lab, nil
 	}
 	failed, err := f.measure(cmd, here)
-	if errors.Is(err, cells.ErrLocked) {
+	if errors.Is(err, study.ErrLocked) {
 		return exit.Usage(err)
 	}
 	if err == nil {

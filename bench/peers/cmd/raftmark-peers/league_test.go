@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/peers/league/page"
-	"github.com/raftmark/raftmark/internal/commands/cells"
+	"github.com/raftmark/raftmark/internal/commands/study"
 	"github.com/raftmark/raftmark/internal/exit"
 )
 
@@ -40,7 +40,7 @@ func TestSecondLeagueInADirectoryIsRefused(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Setenv("PATH", programs)
-	unlock, err := cells.Folder{Path: dir}.Lock()
+	unlock, err := study.Folder{Path: dir}.Lock()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -18,8 +18,8 @@ import (
 	"github.com/raftmark/raftmark/bench/peers/league"
 	"github.com/raftmark/raftmark/bench/peers/league/product"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/commands/cells"
 	"github.com/raftmark/raftmark/internal/commands/probe/record"
+	"github.com/raftmark/raftmark/internal/commands/study"
 	"github.com/raftmark/raftmark/internal/finding"
 )
 
@@ -56,7 +56,7 @@ type data struct {
 // cell.
 func Read(dir string, products []product.Product) (*League, error) {
 	l := &League{dir: dir, products: products}
-	entries, err := os.ReadDir(filepath.Join(dir, cells.Dir))
+	entries, err := os.ReadDir(filepath.Join(dir, study.CellsDir))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("read league: %w", err)
 	}
@@ -64,7 +64,7 @@ func Read(dir string, products []product.Product) (*League, error) {
 		if !e.IsDir() {
 			continue
 		}
-		row, err := l.readCell(filepath.Join(dir, cells.Dir, e.Name()))
+		row, err := l.readCell(filepath.Join(dir, study.CellsDir, e.Name()))
 		if err != nil {
 			return nil, fmt.Errorf("read league: %w", err)
 		}

@@ -1,4 +1,4 @@
-package cells
+package study
 
 import (
 	"bytes"
@@ -15,8 +15,8 @@ import (
 )
 
 const (
-	// Dir is the directory of the finished cells.
-	Dir = "cells"
+	// CellsDir is the directory of the finished cells.
+	CellsDir = "cells"
 	// unfinishedDir holds the cell in progress, or the last one that failed.
 	unfinishedDir = "unfinished"
 )
@@ -34,7 +34,7 @@ func (f Folder) Finished(cell string, s bench.Scenario) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	dir := filepath.Join(f.Path, Dir, cell)
+	dir := filepath.Join(f.Path, CellsDir, cell)
 	has, err := os.ReadFile(filepath.Join(dir, result.ScenarioFile))
 	if errors.Is(err, os.ErrNotExist) {
 		return false, nil
@@ -62,7 +62,7 @@ func (f Folder) Finished(cell string, s bench.Scenario) (bool, error) {
 // Measure runs a cell in a working directory, and moves it to the finished cells if it completes. The files of a failed
 // cell, including the node logs, stay until the next cell starts. Measure overrides o.Dir.
 func (f Folder) Measure(ctx context.Context, cell string, o bench.Options) error {
-	dir, home := filepath.Join(f.Path, unfinishedDir), filepath.Join(f.Path, Dir, cell)
+	dir, home := filepath.Join(f.Path, unfinishedDir), filepath.Join(f.Path, CellsDir, cell)
 	if err := errors.Join(os.RemoveAll(dir), os.MkdirAll(dir, 0o755), os.MkdirAll(filepath.Dir(home), 0o755)); err != nil {
 		return err
 	}
