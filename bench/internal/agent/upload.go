@@ -12,7 +12,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftmark/raftmark/bench/internal/shell"
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/checksum"
+	"github.com/raftmark/raftmark/internal/child"
+	"github.com/raftmark/raftmark/internal/finding"
 )
 
 // build is a raftmark executable for one platform.
@@ -36,7 +39,7 @@ func (o Options) builds() ([]build, error) {
 	all = append(all, build{file: o.Program, platform: runtime.GOOS + "/" + runtime.GOARCH})
 	for i := range all {
 		var err error
-		if all[i].hash, err = hashOf(all[i].file); err != nil {
+		if all[i].hash, err = checksum.File(all[i].file); err != nil {
 			return nil, err
 		}
 	}
@@ -140,7 +143,7 @@ func (all images) script(dir string) string {
 		choose += fmt.Sprintf(`"%s") h=%s n=%d;; `, strings.Join(systemsOf(b.platform), `"|"`), b.hash[:16], len(b.packed))
 	}
 	return "exec sh -c '" + scriptStart + scriptFunctions + scriptData + choose + "*) h=;; esac; " + scriptInstalled +
-		scriptPlace + scriptRun + "' sh " + shell.Quote(dir)
+		scriptPlace + scriptRun + "' sh " + child.Quote(dir)
 }
 
 // systemsOf returns the possible outputs of uname -sm on a platform, in lower case.
@@ -189,9 +192,9 @@ func checkInstalled(system, theirs, ours string) error {
 func versionWarning(theirs, ours string) string {
 	switch theirs, ours = release(theirs), release(ours); {
 	case theirs != ours:
-		return fmt.Sprintf("warning: the host runs raftmark %s, not %s", theirs, ours)
+		return result.NewFinding(finding.HostVersion, 0, finding.Values{"version": theirs, "expected": ours}).Line()
 	case strings.HasPrefix(ours, "(devel)") || strings.HasSuffix(ours, "modified"):
-		return fmt.Sprintf("warning: the host runs a different build of raftmark %s, whose sources may differ", ours)
+		return result.NewFinding(finding.HostBuild, 0, finding.Values{"version": ours}).Line()
 	default:
 		return ""
 	}

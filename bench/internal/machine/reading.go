@@ -11,10 +11,12 @@ import (
 	"strings"
 	"time"
 
+	"github.com/prometheus/procfs"
 	"golang.org/x/sys/unix"
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/harness/hostwatch"
 )
 
 // stealWarning is the CPU steal, in percent, above which a result gets a warning.
@@ -22,14 +24,18 @@ const stealWarning = 1.0
 
 // Reading is a snapshot of the host's counters and of this process's cgroup limits.
 type Reading struct {
-	cpu    cpuTimes
+	cpu    hostwatch.CPUTimes
 	counts counts
 	limits Limits
 }
 
 // Read reads the Linux /proc and /sys files below root. On other systems, the values are zero.
 func Read(root string) Reading {
-	return Reading{cpu: readCPU(root), counts: readCounts(root), limits: ReadLimits(root)}
+	r := Reading{counts: readCounts(root), limits: ReadLimits(root)}
+	if proc, err := procfs.NewFS(filepath.Join(root, "proc")); err == nil {
+		r.cpu = hostwatch.ReadCPU(proc)
+	}
+	return r
 }
 
 // Changes describes the interference between two readings.
@@ -37,59 +43,35 @@ type Changes struct {
 	// StealPercent is the share of CPU time that the hypervisor gave to other guests. ThrottledPercent is the share of
 	// cgroup periods in which the CPU quota was exhausted.
 	StealPercent, ThrottledPercent float64
-	// Notes holds the other warnings as lines of text, the form in which agents of any version send them.
-	Notes []string
+	// Events holds the warnings about swapping, thermal throttling and the memory limit.
+	Events []result.Finding
 }
 
-// Warnings returns all warnings as lines of text.
-func (c Changes) Warnings() (notes []string) {
+// Findings returns all warnings.
+func (c Changes) Findings() (findings []result.Finding) {
 	if c.StealPercent > stealWarning {
-		notes = append(notes, warning(finding.CPUSteal, finding.Values{"percent": c.StealPercent}))
+		findings = append(findings, result.NewFinding(finding.CPUSteal, 0, finding.Values{"percent": c.StealPercent}))
 	}
 	if c.ThrottledPercent > throttledMax {
-		notes = append(notes, warning(finding.CPUThrottled, finding.Values{"percent": c.ThrottledPercent}))
+		findings = append(findings, result.NewFinding(finding.CPUThrottled, 0, finding.Values{"percent": c.ThrottledPercent}))
 	}
-	return append(notes, c.Notes...)
-}
-
-func warning(code result.FindingCode, values finding.Values) string {
-	return result.NewFinding(code, 0, values).Line()
+	return append(findings, c.Events...)
 }
 
 // Since returns the changes from before to r.
 func (r Reading) Since(before Reading) Changes {
 	return Changes{
-		StealPercent: r.cpu.stealSince(before.cpu), ThrottledPercent: r.limits.throttledSince(before.limits),
-		Notes: append(r.counts.since(before.counts), r.limits.since(before.limits)...),
+		StealPercent: r.stealSince(before), ThrottledPercent: r.limits.throttledSince(before.limits),
+		Events: append(r.counts.since(before.counts), r.limits.since(before.limits)...),
 	}
-}
-
-// cpuTimes holds the time of all CPUs, in an arbitrary unit. It is zero if unavailable.
-type cpuTimes struct{ total, steal float64 }
-
-// readCPU reads the first line of /proc/stat: user, nice, system, idle, iowait, irq, softirq, steal.
-func readCPU(root string) (times cpuTimes) {
-	text, _ := os.ReadFile(filepath.Join(root, "proc/stat")) // exists only on Linux
-	line, _, _ := strings.Cut(string(text), "\n")
-	for i, field := range strings.Fields(line) {
-		value, err := strconv.ParseFloat(field, 64)
-		if err != nil || i > 8 { // skip the label, and the guest times, which user already includes
-			continue
-		}
-		times.total += value
-		if i == 8 {
-			times.steal = value
-		}
-	}
-	return times
 }
 
 // stealSince returns the CPU steal since before, in percent.
-func (t cpuTimes) stealSince(before cpuTimes) float64 {
-	if t.total <= before.total {
+func (r Reading) stealSince(before Reading) float64 {
+	if r.cpu.Total <= before.cpu.Total {
 		return 0
 	}
-	return 100 * (t.steal - before.steal) / (t.total - before.total)
+	return 100 * (r.cpu.Steal - before.cpu.Steal) / (r.cpu.Total - before.cpu.Total)
 }
 
 // counts are host-wide event counters since boot. They are 0 if unavailable.
@@ -119,14 +101,14 @@ func readCounts(root string) (c counts) {
 }
 
 // since returns a warning for each counter that has increased since before.
-func (c counts) since(before counts) (notes []string) {
+func (c counts) since(before counts) (events []result.Finding) {
 	if n := c.swapped - before.swapped; n > 0 {
-		notes = append(notes, warning(finding.Swapped, finding.Values{"pages": n}))
+		events = append(events, result.NewFinding(finding.Swapped, 0, finding.Values{"pages": n}))
 	}
 	if n := c.slowed - before.slowed; n > 0 {
-		notes = append(notes, warning(finding.ThermalThrottling, finding.Values{"times": n}))
+		events = append(events, result.NewFinding(finding.ThermalThrottling, 0, finding.Values{"times": n}))
 	}
-	return notes
+	return events
 }
 
 // ProcessCPU returns the CPU time that this process has used, or 0 if it is unavailable.
@@ -159,29 +141,18 @@ type Limits struct {
 func ReadLimits(root string) (l Limits) {
 	mounts, _ := os.ReadFile(filepath.Join(root, "proc/self/mountinfo")) // exists only on Linux
 	groups, _ := os.ReadFile(filepath.Join(root, "proc/self/cgroup"))
-	for line := range strings.Lines(string(mounts)) {
-		mount, source, _ := strings.Cut(line, " - ")
-		place, kind := strings.Fields(mount), strings.Fields(source)
-		if len(place) < 5 || len(kind) < 3 {
-			continue
-		}
-		var controllers []string
-		switch kind[0] {
-		case "cgroup2":
-			controllers = []string{""}
-		case "cgroup":
-			controllers = strings.Split(kind[2], ",")
-		}
+	for _, m := range mountsIn(string(mounts)) {
+		controllers := map[string][]string{"cgroup2": {""}, "cgroup": m.Options}[m.Kind]
 		for _, controller := range controllers {
 			if controller != "" && controller != "cpu" && controller != "memory" {
 				continue
 			}
-			group, found := strings.CutPrefix(groupOf(string(groups), controller), strings.TrimSuffix(place[3], "/"))
+			group, found := strings.CutPrefix(groupOf(string(groups), controller), strings.TrimSuffix(m.root, "/"))
 			if !found { // a container sees its own group as the mount's root
 				group = "/"
 			}
 			for group = path.Clean("/" + group); ; group = path.Dir(group) {
-				l.read(filepath.Join(root, place[4], group))
+				l.read(filepath.Join(root, m.Point, group))
 				if group == "/" {
 					break
 				}
@@ -260,11 +231,12 @@ func (l Limits) throttledSince(before Limits) float64 {
 }
 
 // since returns a warning if the memory limit was reached since before.
-func (l Limits) since(before Limits) (notes []string) {
+func (l Limits) since(before Limits) (events []result.Finding) {
 	if n := l.full - before.full; n > 0 {
-		notes = append(notes, warning(finding.MemoryLimit, finding.Values{"limit_mib": l.memory >> 20, "times": n}))
+		values := finding.Values{"limit_mib": l.memory >> 20, "times": n}
+		events = append(events, result.NewFinding(finding.MemoryLimit, 0, values))
 	}
-	return notes
+	return events
 }
 
 // Exhausted returns a finding if the CPU quota throttled too much of a run's steady phase (rule R16).
