@@ -1,0 +1,207 @@
+package reports_test
+
+import (
+	"crypto/sha256"
+	"encoding/csv"
+	"errors"
+	"flag"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/reports"
+	"github.com/raftmark/raftmark/reports/internal/reporttest"
+	"github.com/raftmark/raftmark/reports/network"
+	"github.com/raftmark/raftmark/reports/page"
+	"github.com/raftmark/raftmark/reports/table"
+	"github.com/raftmark/raftmark/reports/versus"
+)
+
+var update = flag.Bool("update", false, "rewrite the golden files")
+
+// outputs maps the name of an output to its data, without wording or layout.
+type outputs map[string]string
+
+// Every stored result yields the same exports, table values, chart data, effects and comparisons as when its golden
+// file was written. A golden file has one checksum per output. To see a difference, run the test with -artifacts before
+// and after the change, and compare the two directories.
+func TestStoredResultsKeepTheirData(t *testing.T) {
+	for _, pattern := range []string{
+		"../docs/results/*/summary.json", "../cmd/raftmark/testdata/result-*/summary.json",
+		"../bench/result/testdata/*/summary.json", "../docs/network/cells",
+	} {
+		found, _ := filepath.Glob(pattern) // a downloaded module has nothing below docs
+		for _, path := range found {
+			from := filepath.Dir(path)
+			t.Run(filepath.Base(from), func(t *testing.T) {
+				t.Parallel()
+				dir := reporttest.Write(t, func(dir string) error { return os.CopyFS(dir, os.DirFS(from)) })
+				got := outputs{}
+				if filepath.Base(path) == result.SummaryFile {
+					got.addResult(t, dir)
+				} else {
+					got.addNetworkStudy(t, dir)
+				}
+				got.check(t, filepath.Join("testdata", "stored", filepath.Base(from)+".golden"))
+			})
+		}
+	}
+}
+
+func (o outputs) addResult(t *testing.T, dir string) {
+	t.Helper()
+	rendered, err := reports.RenderVectors(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	o.addCharts(t, filepath.Dir(rendered.Page))
+	d := rendered.Document
+	values := tableValues(slices.Concat(d.First, d.Next), d.Sections)
+	slices.Sort(values)
+	o["table-values"] = strings.Join(slices.Compact(values), "\n") + "\n"
+
+	r, err := result.Open(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	o.addExports(t, r)
+	effects, _ := analysis.Effects(r)
+	for _, e := range effects {
+		o["effects-"+e.Metric] += fmt.Sprintf("%s %s %s %s %.6g %s %s %s\n", e.At, e.Axis, e.From, e.To, e.Ratio,
+			rounded(e.Low), rounded(e.High), e.Outcome)
+	}
+	if c, err := versus.CompareArms(r, versus.Options{}); err == nil {
+		for i := range c.Rows {
+			row := &c.Rows[i]
+			o["compare"] += fmt.Sprintf("%s %s %.6g %.6g %.6g %.6g %.6g %s\n", row.Arm, row.Metric, row.BaseValues,
+				row.NewValues, row.Ratio, row.Low, row.High, row.Verdict)
+		}
+	}
+}
+
+func (o outputs) addNetworkStudy(t *testing.T, dir string) {
+	t.Helper()
+	if _, err := network.Render(dir); err != nil {
+		t.Fatal(err)
+	}
+	o.addCharts(t, dir)
+}
+
+// addExports writes the result again, and adds the files that are derived from its summary.
+func (o outputs) addExports(t *testing.T, r *result.Result) {
+	t.Helper()
+	w, err := result.Create(t.TempDir())
+	if err == nil {
+		err = errors.Join(w.WriteManifest(r.Manifest), w.WriteTrials(r.Trials), w.WriteExchange(r.Exchange),
+			w.WriteSaturation(r.Saturation), w.WriteSummary(r.Summary))
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range []string{
+		result.SummaryCSVFile, result.BenchfmtFile, result.SmallerIsBetterFile, result.BiggerIsBetterFile,
+	} {
+		o[name] = reporttest.Read(t, w.Dir(), name)
+	}
+}
+
+// addCharts adds the numeric cells of each chart's CSV file.
+func (o outputs) addCharts(t *testing.T, dir string) {
+	t.Helper()
+	paths, _ := filepath.Glob(filepath.Join(dir, "figures", "*.csv"))
+	for _, path := range paths {
+		reader := csv.NewReader(strings.NewReader(reporttest.Read(t, path)))
+		reader.FieldsPerRecord = -1
+		rows, err := reader.ReadAll()
+		if err != nil {
+			t.Fatal(err)
+		}
+		var text strings.Builder
+		for _, row := range rows {
+			for _, cell := range row {
+				if _, err := strconv.ParseFloat(cell, 64); err == nil {
+					text.WriteString(cell)
+				}
+				text.WriteByte(',')
+			}
+			text.WriteByte('\n')
+		}
+		o["chart-"+filepath.Base(path)] = text.String()
+	}
+}
+
+// tableValues returns the numbers in the numeric columns of all tables.
+func tableValues(blocks []page.Block, sections []page.Section) (values []string) {
+	for _, s := range sections {
+		values = append(values, tableValues(s.Blocks, s.Sections)...)
+	}
+	for _, block := range blocks {
+		if details, ok := block.(page.Details); ok {
+			values = append(values, tableValues(details.Blocks, nil)...)
+		} else if t, ok := block.(page.Table); ok && t.Table != nil {
+			for _, row := range t.Rows {
+				for i, cell := range row {
+					if !t.Columns[i].Text {
+						values = append(values, cellValues(cell)...)
+					}
+				}
+			}
+		}
+	}
+	return values
+}
+
+var decimal = regexp.MustCompile(`\d+(\.\d+)?`)
+
+// cellValues returns the unrounded value of a cell or, without one, the numbers in its text.
+func cellValues(cell table.Cell) []string {
+	if exact, err := strconv.ParseFloat(cell.Exact, 64); err == nil {
+		return []string{rounded(&exact)}
+	}
+	return decimal.FindAllString(cell.Text, -1)
+}
+
+// rounded drops the digits that differ between processor architectures.
+func rounded(v *float64) string {
+	if v == nil {
+		return "-"
+	}
+	return strconv.FormatFloat(*v, 'g', 6, 64)
+}
+
+// check compares the outputs with a golden file, and names each one that differs.
+func (o outputs) check(t *testing.T, golden string) {
+	t.Helper()
+	var got []string
+	for _, name := range slices.Sorted(maps.Keys(o)) {
+		sum := sha256.Sum256([]byte(o[name]))
+		got = append(got, fmt.Sprintf("%s: %d lines, %x\n", name, strings.Count(o[name], "\n"), sum[:6]))
+		if err := os.WriteFile(filepath.Join(t.ArtifactDir(), name), []byte(o[name]), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if *update {
+		if err := os.WriteFile(golden, []byte(strings.Join(got, "")), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	want := slices.Collect(strings.Lines(reporttest.Read(t, golden)))
+	for _, line := range got {
+		if !slices.Contains(want, line) {
+			t.Errorf("got %s, which %s does not have; -update accepts it", strings.TrimSpace(line), golden)
+		}
+	}
+	for _, line := range want {
+		if !slices.Contains(got, line) {
+			t.Errorf("want %s", strings.TrimSpace(line))
+		}
+	}
+}
