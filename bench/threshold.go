@@ -1,9 +1,9 @@
 package bench
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
+	"math"
 	"regexp"
 	"slices"
 	"strconv"
@@ -15,6 +15,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/quantity"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/loadgen"
@@ -27,7 +28,7 @@ type Threshold struct {
 
 	name  analysis.Selector
 	above bool    // the value must be above the limit, and otherwise below it
-	limit float64 // milliseconds, or operations per second
+	limit float64 // in the unit of the metric
 }
 
 var thresholdForm = regexp.MustCompile(`^([^<>]+?)\s*([<>])\s*(\S+)$`)
@@ -35,8 +36,8 @@ var thresholdForm = regexp.MustCompile(`^([^<>]+?)\s*([<>])\s*(\S+)$`)
 // ErrNotMeasured is wrapped by the error for a threshold on a metric that no arm has.
 var ErrNotMeasured = errors.New("it was never measured")
 
-// ParseThreshold parses a metric name, < or >, and a duration or rate. A misspelled name is an error, because such a
-// gate could never fail.
+// ParseThreshold parses a metric name, < or >, and a duration, rate or number. A misspelled name is an error, because
+// such a gate could never fail.
 func ParseThreshold(text string) (Threshold, error) {
 	t := Threshold{Text: strings.TrimSpace(text)}
 	if err := t.parse(); err != nil {
@@ -54,28 +55,36 @@ func (t *Threshold) parse() (err error) {
 		return err
 	}
 	t.above = parts[2] == ">"
+	m := t.name.Definition()
 	switch at := t.name.At; {
 	case at == "":
 	case t.name.OfFault() && !slices.Contains(thresholdKinds(), at):
 		return fmt.Errorf("[%s] must be a kind of fault: one of %s", at, strings.Join(thresholdKinds(), ", "))
-	case t.name.Metric == "response":
-		return fmt.Errorf("response is measured in the steady phase only: remove [%s]", at)
+	case !m.In(metric.Closed, metric.Knee, metric.Fault):
+		return fmt.Errorf("%s is measured in the steady phase only: remove [%s]", t.name.Metric, at)
 	case !t.name.OfFault() && at != analysis.Knee && !strings.Contains(at, "="):
 		return fmt.Errorf("[%s] must be a load point, such as [proposers=64] or [knee]", at)
 	}
-	if t.name.Metric == analysis.Throughput {
-		var ok bool
-		if t.limit, ok = quantity.PerSecond(parts[3]); !ok || t.limit <= 0 {
-			return fmt.Errorf("%s must be a rate above 0, such as 1000/s", parts[3])
-		}
-		return nil
+	t.limit, err = parseLimit(parts[3], m.Unit)
+	return err
+}
+
+// parseLimit parses a positive value, and returns it in the given unit.
+func parseLimit(text string, unit metric.Unit) (float64, error) {
+	limit, ok := quantity.Number(text)
+	want := "a number above 0, such as 2.5"
+	if unit == metric.PerSecond {
+		limit, ok = quantity.PerSecond(text)
+		want = "a rate above 0, such as 1000/s"
+	} else if unit.IsTime() {
+		d, err := time.ParseDuration(text)
+		limit, ok = float64(d)/(float64(time.Second)/unit.InSecond()), err == nil
+		want = "a duration above 0, such as 800ms"
 	}
-	limit, err := time.ParseDuration(parts[3])
-	if err != nil || limit <= 0 {
-		return fmt.Errorf("%s must be a duration above 0, such as 800ms", parts[3])
+	if !ok || limit <= 0 {
+		return 0, fmt.Errorf("%s must be %s", text, want)
 	}
-	t.limit = float64(limit) / float64(time.Millisecond)
-	return nil
+	return limit, nil
 }
 
 // thresholdKinds are the kinds of faults that a threshold can name.
@@ -138,8 +147,10 @@ func (t Threshold) notMeasured() error {
 		what = "a fault"
 	case t.name.At != "":
 		what = t.name.Metric + " at " + t.name.At
+	case !t.name.Definition().In(metric.Steady):
+		what = "a closed loop"
 	}
-	if t.name.Metric == analysis.Leaderless {
+	if t.name.Metric == metric.Leaderless {
 		what += " for which the leaderless time is measured"
 	}
 	return fmt.Errorf("threshold %q: %w: there is no arm with %s", t.Text, ErrNotMeasured, what)
@@ -151,13 +162,13 @@ func (t Threshold) namesFault(kind string) bool {
 
 // plannedTrials returns the trials per run of each kind of fault that the threshold names.
 func (t Threshold) plannedTrials(s Scenario) map[string]int {
-	trials, outage := map[string]int{}, t.name.Metric == analysis.Outage
+	trials, always := map[string]int{}, t.name.Metric != metric.Leaderless
 	for _, p := range s.Faults {
-		if t.namesFault(p.Kind) && (outage || !result.Survived(p.Kind) && !result.Mixed(p.Kind)) {
+		if t.namesFault(p.Kind) && (always || !result.Survived(p.Kind) && !result.Mixed(p.Kind)) {
 			trials[p.Kind] += p.Trials
 		}
 	}
-	if outage && s.Stops != nil && t.namesFault(result.KindLeaderStop) {
+	if t.name.Metric == metric.Outage && s.Stops != nil && t.namesFault(result.KindLeaderStop) {
 		trials[result.KindLeaderStop] = s.Stops.Trials
 	}
 	return trials
@@ -165,11 +176,13 @@ func (t Threshold) plannedTrials(s Scenario) map[string]int {
 
 // Possible returns an error that wraps ErrNotMeasured if no arm of a scenario will have the metric.
 func (t Threshold) Possible(s Scenario) error {
-	throughput := t.name.Metric == analysis.Throughput
-	closed := throughput || t.name.Metric == "service" && (t.name.Statistic == "p50" || t.name.Statistic == "p99")
-	if len(t.plannedTrials(s)) > 0 || !t.name.OfFault() && t.name.At == "" && scenario.HasSteady(s) ||
+	m := t.name.Definition()
+	closed := slices.ContainsFunc(metric.Closed.Fields(), func(f metric.Field) bool {
+		return t.name.Matches(analysis.Key{Name: f.Name, At: t.name.At})
+	})
+	if len(t.plannedTrials(s)) > 0 || m.In(metric.Steady) && t.name.At == "" && scenario.HasSteady(s) ||
 		closed && s.Closed != nil && t.name.At != analysis.Knee ||
-		throughput && s.Saturation != nil && t.name.Includes(analysis.Knee) {
+		m.In(metric.Knee) && s.Saturation != nil && t.name.Includes(analysis.Knee) {
 		return nil
 	}
 	return fmt.Errorf("scenario %s: %w", s.Name, t.notMeasured())
@@ -216,10 +229,9 @@ func (t Threshold) Decidable(s Scenario) error {
 
 // subject is one measurement that a threshold applies to.
 type subject struct {
-	name  string
-	q     result.Quantiles
-	scale float64 // units of q per millisecond
-	part  bool    // a subset of another subject: can fail a threshold; ignored if its sample is too small
+	name string
+	q    result.Quantiles
+	part bool // a subset of another subject: can fail a threshold; ignored if its sample is too small
 
 	lag      result.Quantiles // the send lag, which may explain the statistics beyond p99
 	inflated string           // the lowest quantile that is only an upper bound
@@ -227,91 +239,120 @@ type subject struct {
 	noFailover *result.NoFailover // set if only a lower bound is known
 	trials     int
 
-	rates stats.Group // the throughput of each run
+	runs    stats.Group // the value of each run, for a metric that has no statistic
+	missing bool        // a run lacks the value
 }
 
 // subjects returns everything that the threshold names in an arm. Each run's response times are checked in addition to
 // the pooled ones, which can hide a bad run.
 func (t Threshold) subjects(arm result.Arm) (all []subject) {
-	if t.name.Metric == analysis.Throughput {
-		return slices.DeleteFunc(throughputs(arm), func(s subject) bool { return !t.name.Includes(s.name) })
+	if t.name.Definition().PerRun() {
+		return t.perRun(&arm)
 	}
 	for _, f := range arm.Faults {
-		q := f.OutageMs
-		if t.name.Metric == analysis.Leaderless {
-			q = f.LeaderlessMs
-		}
-		if t.namesFault(f.Kind) && (q.N > 0 || t.name.Metric == analysis.Outage || result.ElectionFollows(f.Kind)) {
-			all = append(all, subject{name: f.Kind, q: q, scale: 1, noFailover: f.NoFailover, trials: f.Trials})
+		q, _ := t.quantiles(metric.Fault, &f)
+		if t.namesFault(f.Kind) && (q.N > 0 || t.name.Metric == metric.Outage || result.ElectionFollows(f.Kind)) {
+			all = append(all, subject{name: f.Kind, q: q, noFailover: f.NoFailover, trials: f.Trials})
 		}
 	}
 	for _, p := range arm.Closed {
-		if at := analysis.ClosedPoint(p); t.name.Metric == "service" && t.name.Includes(at) {
-			q := result.Quantiles{N: int(p.N)}
-			if p.N > 0 {
-				q.P50, q.P99 = &p.P50Us, p.P99Us
-			}
-			all = append(all, subject{name: at, q: q, scale: 1000})
+		if at := analysis.ClosedPoint(p); t.name.Definition().In(metric.Closed) && t.name.Includes(at) {
+			all = append(all, subject{name: at, q: t.closedQuantiles(&p)})
 		}
 	}
-	if arm.Steady == nil || t.name.OfFault() || t.name.At != "" {
+	if arm.Steady == nil || t.name.At != "" {
 		return all
 	}
-	if t.name.Metric == "service" {
-		return append(all, subject{name: "steady phase", q: arm.Steady.ServiceUs, scale: 1000})
+	add := func(name string, record any, inflated string, part bool) {
+		q, ok := t.quantiles(metric.Steady, record)
+		s := subject{name: name, q: q, part: part}
+		if t.name.Metric == "response" { // no other metric includes the send lag
+			s.inflated, s.lag = inflated, arm.Steady.SendLagUs
+		}
+		if ok {
+			all = append(all, s)
+		}
 	}
-	all = append(all, subject{
-		name: "steady phase", q: arm.Steady.ResponseUs, scale: 1000, inflated: arm.Steady.Inflated, lag: arm.Steady.SendLagUs,
-	})
+	add("steady phase", arm.Steady, arm.Steady.Inflated, false)
 	for _, run := range arm.SteadyRuns {
-		all = append(all, subject{
-			name: fmt.Sprintf("run %d", run.Run), q: run.ResponseUs, scale: 1000, part: true, inflated: run.Inflated,
-			lag: arm.Steady.SendLagUs,
-		})
+		add(fmt.Sprintf("run %d", run.Run), &run, run.Inflated, true)
 	}
 	return all
 }
 
-// throughputs returns the throughput of each run at each load point. Unlike analysis.Metrics it includes zeros, and the
-// rate of an open loop that kept up.
-func throughputs(arm result.Arm) (all []subject) {
-	add := func(name string, perS float64, lowerBound bool) {
+// quantiles returns the distribution of the threshold's metric in a record, if the record has it.
+func (t Threshold) quantiles(source metric.Source, record any) (result.Quantiles, bool) {
+	for _, f := range source.Family(t.name.Metric) {
+		if q, ok := f.Pointer(record).(*result.Quantiles); ok {
+			return *q, true
+		}
+	}
+	return result.Quantiles{}, false
+}
+
+// closedQuantiles returns the sample size of a point and, if the point stores it, the threshold's statistic.
+func (t Threshold) closedQuantiles(p *result.ClosedPoint) result.Quantiles {
+	q := result.Quantiles{N: int(p.N)}
+	for _, f := range metric.Closed.Family(t.name.Metric) {
+		if v, ok := f.Value(p); ok && p.N > 0 && f.Name == t.name.Metric+"."+t.name.Statistic {
+			*t.statistic(&q) = &v
+		}
+	}
+	return q
+}
+
+// statistic returns the field of q that the threshold names.
+func (t Threshold) statistic(q *result.Quantiles) **float64 {
+	return map[string]**float64{
+		"min": &q.Min, "p50": &q.P50, "p90": &q.P90, "p95": &q.P95, "p99": &q.P99, "p999": &q.P999, "max": &q.Max,
+	}[t.name.Statistic]
+}
+
+// perRun returns the value of each run at each load point. Unlike analysis.Metrics it includes a throughput of 0, and
+// the rate of an open loop that kept up.
+func (t Threshold) perRun(arm *result.Arm) (all []subject) {
+	add := func(name string, source metric.Source, record any, lowerBound bool) {
+		fields := source.Family(t.name.Metric)
+		if len(fields) == 0 || !t.name.Includes(name) {
+			return
+		}
 		i := slices.IndexFunc(all, func(s subject) bool { return s.name == name })
 		if i < 0 {
 			i, all = len(all), append(all, subject{name: name})
 		}
-		rates := &all[i].rates
-		rates.Values, rates.LowerBound = append(rates.Values, perS), rates.LowerBound || lowerBound
+		v, _ := fields[0].Value(record)
+		s := &all[i]
+		s.runs.Values, s.runs.LowerBound = append(s.runs.Values, v), s.runs.LowerBound || lowerBound
+		s.missing = s.missing || v == 0 && !fields[0].HigherIsBetter // a cost of 0 was not measured
 	}
 	for _, run := range arm.SteadyRuns {
-		add("steady phase", run.AchievedPerS, false)
+		add("steady phase", metric.Steady, &run, false)
 	}
 	if arm.Steady != nil && len(arm.SteadyRuns) == 0 {
-		add("steady phase", arm.Steady.AchievedPerS, false)
+		add("steady phase", metric.Steady, arm.Steady, false)
 	}
-	points := slices.Concat(arm.ClosedRuns...)
-	if len(points) == 0 {
-		points = arm.Closed
-	}
-	for _, p := range points {
-		add(analysis.ClosedPoint(p), p.PerS, false)
+	for _, p := range analysis.ClosedPoints(arm) {
+		add(analysis.ClosedPoint(p), metric.Closed, &p, false)
 	}
 	if arm.Saturation != nil {
-		for _, run := range arm.Saturation.Runs {
-			knee := cmp.Or(run.KneePerS, new(float64)) // without a knee, all that is known is a bound of 0
-			add(analysis.Knee, *knee, run.Bound != result.BoundSystem || run.KneePerS == nil)
+		for _, run := range arm.Saturation.Runs { // without a knee, all that is known is a bound of 0
+			add(analysis.Knee, metric.Knee, &run, run.Bound != result.BoundSystem || run.KneePerS == nil)
 		}
 	}
 	return all
 }
 
-// judgeRates decides a throughput threshold. If the runs fall on both sides of the limit, the comparison rule decides.
-func (t Threshold) judgeRates(s subject) (Held, string) {
-	low, high := slices.Min(s.rates.Values), slices.Max(s.rates.Values)
+// judgeRuns decides a threshold by the values of the runs. If they fall on both sides of the limit, the comparison rule
+// decides.
+func (t Threshold) judgeRuns(s subject) (Held, string) {
+	if s.missing {
+		return HeldUnknown, s.name + ": inconclusive, a run has no value"
+	}
+	low, high := slices.Min(s.runs.Values), slices.Max(s.runs.Values)
 	rule := stats.Rule{HigherIsBetter: t.above}
-	c := rule.Regression(stats.Group{Values: []float64{t.limit, t.limit}}, s.rates, 0)
+	c := rule.Regression(stats.Group{Values: []float64{t.limit, t.limit}}, s.runs, 0)
 	held := map[stats.Outcome]Held{stats.Equivalent: HeldYes, stats.Worse: HeldNo}[c.Outcome]
-	if over := low > t.limit; over || !s.rates.LowerBound && (high < t.limit || low == high) {
+	if over := low > t.limit; over || !s.runs.LowerBound && (high < t.limit || low == high) {
 		if held = HeldNo; t.above && over || !t.above && high < t.limit {
 			held = HeldYes
 		}
@@ -320,24 +361,39 @@ func (t Threshold) judgeRates(s subject) (Held, string) {
 	if held == "" {
 		held, text = HeldUnknown, rule.Describe(c, "run")+","
 	}
-	if text += " with "; s.rates.LowerBound {
+	if text += " with "; s.runs.LowerBound {
 		text += "at least "
 	}
 	if low != high {
-		text += fmt.Sprintf("%.0f to ", low)
+		text += strings.TrimSuffix(t.format(low), "/s") + " to "
 	}
-	return held, fmt.Sprintf("%s: %s%.0f/s", s.name, text, high)
+	return held, s.name + ": " + text + t.format(high)
+}
+
+// format returns a value of the threshold's metric as a limit is written.
+func (t Threshold) format(v float64) string {
+	switch m := t.name.Definition(); {
+	case m.Unit == metric.PerSecond:
+		return fmt.Sprintf("%.0f/s", v)
+	case !m.Unit.IsTime():
+		return strconv.FormatFloat(math.Round(v*1e6)/1e6, 'f', -1, 64)
+	case m.PerRun():
+		return time.Duration(v * float64(time.Second) / m.Unit.InSecond()).String()
+	default:
+		return strconv.FormatFloat(v/(m.Unit.InSecond()/1e3), 'f', -1, 64) + "ms"
+	}
 }
 
 // judge applies the threshold to one subject.
 func (t Threshold) judge(s subject) (Held, string) {
-	if len(s.rates.Values) > 0 {
-		return t.judgeRates(s)
+	if len(s.runs.Values) > 0 {
+		return t.judgeRuns(s)
 	}
 	if n := s.noFailover; n != nil {
-		// The bound applies to the maximum, and to every statistic if no trial had a failover.
+		// The bound applies to the maximum, and to every statistic if no trial had a failover. It bounds no other metric.
 		held := HeldUnknown
-		decided := n.WithinMs >= t.limit && (t.name.Statistic == "max" || n.Trials == s.trials)
+		bounded := t.name.Metric == metric.Outage || t.name.Metric == metric.Leaderless
+		decided := bounded && n.WithinMs >= t.limit && (t.name.Statistic == "max" || n.Trials == s.trials)
 		if decided && t.above {
 			held = HeldYes
 		} else if decided {
@@ -345,23 +401,21 @@ func (t Threshold) judge(s subject) (Held, string) {
 		}
 		return held, fmt.Sprintf("%s: %s, %s in %d of %d trials", s.name, held.word(), n, n.Trials, s.trials)
 	}
-	value := map[string]*float64{
-		"min": s.q.Min, "p50": s.q.P50, "p90": s.q.P90, "p95": s.q.P95, "p99": s.q.P99, "p999": s.q.P999, "max": s.q.Max,
-	}[t.name.Statistic]
+	value := *t.statistic(&s.q)
 	if value == nil {
 		if s.part {
 			return HeldYes, ""
 		}
 		return HeldUnknown, fmt.Sprintf("%s: inconclusive, the sample is too small (n = %d)", s.name, s.q.N)
 	}
-	held, ms := HeldNo, *value/s.scale
+	held, v := HeldNo, *value
 	lag := map[string]*float64{"p999": s.lag.P999, "max": s.lag.Max}[t.name.Statistic]
-	explained := lag != nil && finding.Material(*lag, *value) && (*value-*lag)/s.scale < t.limit
-	if ms >= t.limit && (explained || finding.Inflates(s.inflated, t.name.Statistic)) {
-		return HeldUnknown, fmt.Sprintf("%s: inconclusive, send lag makes %gms an upper bound", s.name, ms)
+	explained := lag != nil && finding.Material(*lag, v) && v-*lag < t.limit
+	if v >= t.limit && (explained || finding.Inflates(s.inflated, t.name.Statistic)) {
+		return HeldUnknown, fmt.Sprintf("%s: inconclusive, send lag makes %s an upper bound", s.name, t.format(v))
 	}
-	if t.above && ms > t.limit || !t.above && ms < t.limit {
+	if t.above && v > t.limit || !t.above && v < t.limit {
 		held = HeldYes
 	}
-	return held, fmt.Sprintf("%s: %s with %sms", s.name, held.word(), strconv.FormatFloat(ms, 'f', -1, 64))
+	return held, fmt.Sprintf("%s: %s with %s", s.name, held.word(), t.format(v))
 }

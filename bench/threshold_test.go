@@ -44,6 +44,7 @@ func TestMisspeltThresholdIsAnError(t *testing.T) {
 		"outage.p50", "outage.p50<=1s", "outage.p50<0s",
 		"outage.p50[power-los]<1s", "outage.p50[]<1s", "response.p50[power-loss]<1s",
 		"response<1s", "throughput>1s", "throughput.p50>9/s", "throughput>0/s", "throughput[noop]>9/s",
+		"cpu<20", "cpu.p50<20us", "allocations<3ms", "allocations<0", "latency_debt[proposers=1]<1", "fsyncs<2",
 	} {
 		if _, err := ParseThreshold(text); err == nil {
 			t.Errorf("%q was accepted", text)
@@ -100,6 +101,7 @@ func TestThresholdOfWhatIsNotMeasuredIsAnError(t *testing.T) {
 		"response.p99<5ms": {true, true}, "outage.p50<1s": {false, true}, "outage.p50[power-loss]<1s": {false, false},
 		"leaderless.max[noop]<1ms": {false, true}, "outage.p50[follower-kill]<1s": {false, true},
 		"leaderless.p50[follower-kill]<1s": {false, false}, "leaderless.p50[chaos]<1s": {false, false},
+		"latency_debt<5": {false, true}, "latency_debt[follower-kill]<5": {false, true}, "cpu<20us": {false, false},
 	} {
 		threshold, err := ParseThreshold(text)
 		if err != nil {
@@ -124,7 +126,7 @@ func TestThresholdOnALowerBound(t *testing.T) {
 		want     Held
 	}{
 		{"outage.max<5s", 1, HeldNo}, {"outage.max<9s", 1, HeldUnknown}, {"outage.max>5s", 1, HeldYes},
-		{"outage.p50<5s", 1, HeldUnknown}, {"outage.p50<5s", 3, HeldNo},
+		{"outage.p50<5s", 1, HeldUnknown}, {"outage.p50<5s", 3, HeldNo}, {"latency_debt.max<5", 3, HeldUnknown},
 	} {
 		threshold, err := ParseThreshold(c.text)
 		if err != nil {
@@ -167,6 +169,7 @@ func TestThroughputThreshold(t *testing.T) {
 		{"throughput[proposers=64]>1000/s", closed, HeldYes},
 		{"service.p50[proposers=64]<1ms", closed, HeldYes},
 		{"service.p50<1ms", closed, HeldUnknown},
+		{"cpu<1s", closed, HeldUnknown},
 		{"throughput>700/s", bound, HeldYes},
 		{"throughput[knee]>1000/s", bound, HeldUnknown},
 		{"throughput<1000/s", bound, HeldUnknown},

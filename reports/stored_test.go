@@ -34,6 +34,7 @@ type outputs map[string]string
 // file was written. A golden file has one checksum per output. To see a difference, run the test with -artifacts before
 // and after the change, and compare the two directories.
 func TestStoredResultsKeepTheirData(t *testing.T) {
+	artifacts := t.ArtifactDir()
 	for _, pattern := range []string{
 		"../docs/results/*/summary.json", "../cmd/raftmark/testdata/result-*/summary.json",
 		"../bench/result/testdata/*/summary.json", "../docs/network/cells",
@@ -50,7 +51,7 @@ func TestStoredResultsKeepTheirData(t *testing.T) {
 				} else {
 					got.addNetworkStudy(t, dir)
 				}
-				got.check(t, filepath.Join("testdata", "stored", filepath.Base(from)+".golden"))
+				got.check(t, filepath.Base(from), artifacts)
 			})
 		}
 	}
@@ -177,14 +178,15 @@ func rounded(v *float64) string {
 	return strconv.FormatFloat(*v, 'g', 6, 64)
 }
 
-// check compares the outputs with a golden file, and names each one that differs.
-func (o outputs) check(t *testing.T, golden string) {
+// check compares the outputs of a result with its golden file, and names each one that differs.
+func (o outputs) check(t *testing.T, id, artifacts string) {
 	t.Helper()
+	golden := filepath.Join("testdata", "stored", id+".golden")
 	var got []string
 	for _, name := range slices.Sorted(maps.Keys(o)) {
 		sum := sha256.Sum256([]byte(o[name]))
 		got = append(got, fmt.Sprintf("%s: %d lines, %x\n", name, strings.Count(o[name], "\n"), sum[:6]))
-		if err := os.WriteFile(filepath.Join(t.ArtifactDir(), name), []byte(o[name]), 0o644); err != nil {
+		if err := os.WriteFile(filepath.Join(artifacts, id+"-"+name), []byte(o[name]), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}

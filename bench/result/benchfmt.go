@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 	"unicode"
+
+	"github.com/raftmark/raftmark/internal/metric"
 )
 
 // writeBenchfmt writes the Go benchmark format for benchstat. Each run of the steady phase or closed loop is one line,
@@ -32,9 +34,9 @@ func (w *Writer) writeBenchfmt(out io.Writer, s Summary) error {
 				return f.Kind == t.Kind && f.NoFailover != nil
 			})
 			if t.Arm == arm.Name && t.NoFailoverMs > 0 {
-				b.line(benchName(t.Kind)+subNames(t.Arm), 1, []benchValue{{t.NoFailoverMs / 1e3, "no-failover-within-sec"}})
+				b.line(benchName(t.Kind)+subNames(t.Arm), 1, benchValue(t.NoFailoverMs/1e3, "no-failover-within-sec"))
 			} else if t.Arm == arm.Name && !censored {
-				b.trial(t)
+				b.record(benchName(t.Kind)+subNames(t.Arm), 1, metric.Fault, &t)
 			}
 		}
 	}
@@ -53,23 +55,6 @@ type benchWriter struct {
 
 func newBenchWriter(w io.Writer, m Manifest) *benchWriter {
 	return &benchWriter{w: w, suffix: "-" + strconv.Itoa(max(1, m.Environment.GOMAXPROCS))}
-}
-
-// benchUnits maps each unit to its better direction: higher or lower.
-func benchUnits() map[string]string {
-	const higher, lower = "higher", "lower"
-	return map[string]string{
-		"ok/s": higher, "op/s": higher, "msg/s": higher,
-		"response-p50-sec": lower, "response-p99-sec": lower, "service-p50-sec": lower, "service-p99-sec": lower,
-		"p50-sec": lower, "p99-sec": lower, "outage-sec": lower, "leaderless-sec": lower, "latency-debt-op-sec": lower,
-		"cpu-sec/op": lower, "cpu-sec/msg": lower, "allocs/op": lower, "allocs/msg": lower, "wire-B/msg": lower,
-	}
-}
-
-// benchValue is a value and its unit.
-type benchValue struct {
-	value float64
-	unit  string
 }
 
 func (b *benchWriter) printf(format string, args ...any) {
@@ -110,27 +95,39 @@ func (m *Manifest) processors() string {
 
 // units writes the unit metadata lines.
 func (b *benchWriter) units() {
-	units := benchUnits()
-	for _, unit := range slices.Sorted(maps.Keys(units)) {
-		b.printf("Unit %s better=%s\n", unit, units[unit])
+	better := map[string]string{}
+	for source := range metric.Sources {
+		for _, f := range source.Fields() {
+			if better[f.Benchfmt] = "lower"; f.HigherIsBetter {
+				better[f.Benchfmt] = "higher"
+			}
+		}
+	}
+	for _, unit := range slices.Sorted(maps.Keys(better)) {
+		b.printf("Unit %s better=%s\n", unit, better[unit])
 	}
 	b.printf("\n")
 }
 
-func (b *benchWriter) line(name string, iterations int64, values []benchValue) {
-	b.printf("Benchmark%s%s %d", name, b.suffix, max(iterations, 1))
-	for _, v := range values {
-		b.printf(" %s %s", strconv.FormatFloat(v.value, 'g', -1, 64), v.unit)
-	}
-	b.printf("\n")
+func benchValue(v float64, unit string) string {
+	return " " + strconv.FormatFloat(v, 'g', -1, 64) + " " + unit
 }
 
-// seconds appends us, converted from microseconds to seconds, unless it is nil.
-func seconds(values []benchValue, unit string, us *float64) []benchValue {
-	if us == nil {
-		return values
+func (b *benchWriter) line(name string, iterations int64, values string) {
+	b.printf("Benchmark%s%s %d%s\n", name, b.suffix, max(iterations, 1), values)
+}
+
+// record writes a line with the metrics of a record, unless it has none.
+func (b *benchWriter) record(name string, iterations int64, source metric.Source, record any) {
+	var values strings.Builder
+	for _, f := range source.Fields() {
+		if v, ok := f.Value(record); ok {
+			values.WriteString(benchValue(v/f.Unit.InSecond(), f.Benchfmt))
+		}
 	}
-	return append(values, benchValue{value: *us / 1e6, unit: unit})
+	if values.Len() > 0 {
+		b.line(name, iterations, values.String())
+	}
 }
 
 // steady writes one line per run of the steady phase. Without per-run data, it writes the pooled values, including
@@ -138,57 +135,31 @@ func seconds(values []benchValue, unit string, us *float64) []benchValue {
 func (b *benchWriter) steady(arm Arm) {
 	name := "Steady" + subNames(arm.Name)
 	for i := range arm.SteadyRuns {
-		r := &arm.SteadyRuns[i]
-		values := seconds([]benchValue{{r.AchievedPerS, "ok/s"}}, "response-p50-sec", r.ResponseUs.P50)
-		b.line(name, int64(r.ResponseUs.N), seconds(values, "response-p99-sec", r.ResponseUs.P99))
+		b.record(name, int64(arm.SteadyRuns[i].ResponseUs.N), metric.Steady, &arm.SteadyRuns[i])
 	}
 	if s := arm.Steady; s != nil && len(arm.SteadyRuns) == 0 {
-		values := seconds([]benchValue{{s.AchievedPerS, "ok/s"}}, "response-p50-sec", s.ResponseUs.P50)
-		values = seconds(values, "response-p99-sec", s.ResponseUs.P99)
-		values = seconds(values, "service-p50-sec", s.ServiceUs.P50)
-		b.line(name, s.OK, seconds(values, "service-p99-sec", s.ServiceUs.P99))
+		b.record(name, s.OK, metric.Steady, s)
 	}
 }
 
 // closed writes one line per run and point of the closed loop. Without per-run data, it writes the medians.
 func (b *benchWriter) closed(arm Arm) {
-	runs := arm.ClosedRuns
-	if len(runs) == 0 {
-		runs = [][]ClosedPoint{arm.Closed}
+	points := slices.Concat(arm.ClosedRuns...)
+	if len(arm.ClosedRuns) == 0 {
+		points = arm.Closed
 	}
-	for _, run := range runs {
-		for _, p := range run {
-			if p.N == 0 {
-				continue // nothing was committed
-			}
-			name := "Closed" + subNames(arm.Name) +
-				"/proposers=" + strconv.Itoa(p.Proposers) + "/payload=" + strconv.Itoa(p.PayloadBytes)
-			values := seconds([]benchValue{{p.PerS, "op/s"}}, "service-p50-sec", &p.P50Us)
-			values = seconds(values, "service-p99-sec", p.P99Us)
-			b.line(name, p.N, append(values,
-				benchValue{value: p.CPUUsPerOp / 1e6, unit: "cpu-sec/op"},
-				benchValue{value: p.AllocsPerOp, unit: "allocs/op"}))
+	for _, p := range points {
+		if p.N > 0 { // otherwise nothing was committed
+			name := fmt.Sprintf("Closed%s/proposers=%d/payload=%d", subNames(arm.Name), p.Proposers, p.PayloadBytes)
+			b.record(name, p.N, metric.Closed, &p)
 		}
 	}
 }
 
 func (b *benchWriter) open(arm Arm) {
 	for _, p := range arm.Open {
-		name := "Open" + subNames(arm.Name) + "/rate=" + strconv.FormatFloat(p.OfferedPerS, 'f', 0, 64)
-		values := seconds([]benchValue{{p.AchievedPerS, "ok/s"}}, "response-p50-sec", &p.P50Us)
-		b.line(name, int64(p.N), seconds(values, "response-p99-sec", &p.P99Us))
+		b.record(fmt.Sprintf("Open%s/rate=%.0f", subNames(arm.Name), p.OfferedPerS), int64(p.N), metric.Open, &p)
 	}
-}
-
-func (b *benchWriter) trial(t Trial) {
-	values := []benchValue{
-		{value: t.OutageMs / 1e3, unit: "outage-sec"},
-		{value: t.LatencyDebtOpS, unit: "latency-debt-op-sec"},
-	}
-	if t.LeaderlessMs >= 0 { // negative if not observed
-		values = append(values, benchValue{value: t.LeaderlessMs / 1e3, unit: "leaderless-sec"})
-	}
-	b.line(benchName(t.Kind)+subNames(t.Arm), 1, values)
 }
 
 // benchName turns "leader-kill" into "LeaderKill": a benchmark's name begins with an upper-case letter.

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+
+	"github.com/raftmark/raftmark/internal/metric"
 )
 
 // The files for CI actions that track benchmarks over commits. github-action-benchmark reads them as
@@ -24,43 +26,53 @@ type ciEntry struct {
 // ciEntries are the entries of both files.
 type ciEntries struct{ smaller, bigger []ciEntry }
 
-func (c *ciEntries) less(name, unit string, value *float64, n int64) {
-	if value != nil {
-		c.smaller = append(c.smaller, ciEntry{Name: name, Unit: unit, Value: *value, Extra: fmt.Sprintf("n=%d", n)})
+// add adds an entry to the file for the metric's direction. Consumers compare by ratio, so a secondary metric is
+// omitted if it is 0.
+func (c *ciEntries) add(name string, m metric.Metric, value *float64, n int64) {
+	if value == nil || m.Secondary && *value == 0 {
+		return
+	}
+	entry := ciEntry{Name: name, Unit: string(m.Unit), Value: *value}
+	if m.Unit == metric.PerSecond {
+		entry.Unit = "op/s"
+	}
+	if m.HigherIsBetter {
+		c.bigger = append(c.bigger, entry)
+	} else {
+		entry.Extra = fmt.Sprintf("n=%d", n)
+		c.smaller = append(c.smaller, entry)
 	}
 }
 
-func (c *ciEntries) more(name, unit string, value float64) {
-	c.bigger = append(c.bigger, ciEntry{Name: name, Unit: unit, Value: value})
+// record adds the tracked metrics of a record whose sample has size n.
+func (c *ciEntries) record(at string, fields []metric.Field, record any, n int64) {
+	for _, f := range fields {
+		if v, ok := f.Value(record); ok && f.CI != "" {
+			c.add(at+" / "+f.CI, f.Metric, &v, n)
+		}
+	}
 }
 
-// ciEntriesOf lists the metrics to track. It includes rates only for closed loops and searches, because the rate of an
-// open loop is an input.
+// ciEntriesOf lists the metrics to track.
 func ciEntriesOf(s Summary) ciEntries {
 	var c ciEntries
 	for i := range s.Arms {
 		arm := &s.Arms[i]
 		if steady := arm.Steady; steady != nil {
-			c.less(arm.Name+" / response p50", "us", steady.ResponseUs.P50, int64(steady.ResponseUs.N))
-			c.less(arm.Name+" / response p99", "us", steady.ResponseUs.P99, int64(steady.ResponseUs.N))
+			c.record(arm.Name, metric.Steady.Fields(), steady, int64(steady.ResponseUs.N))
 		}
 		for _, p := range arm.Closed {
-			at := fmt.Sprintf("%s / %d proposers, %d B", arm.Name, p.Proposers, p.PayloadBytes)
-			c.more(at+" / rate", "op/s", p.PerS)
-			if p.N == 0 {
-				continue // nothing was committed
-			}
-			c.less(at+" / service p50", "us", &p.P50Us, p.N)
-			c.less(at+" / service p99", "us", p.P99Us, p.N)
+			c.record(fmt.Sprintf("%s / %d proposers, %d B", arm.Name, p.Proposers, p.PayloadBytes), p.measured(), &p, p.N)
 		}
 		if arm.Saturation != nil {
-			c.more(arm.Name+" / highest rate", "op/s", arm.Saturation.MaxPerS)
+			c.add(arm.Name+" / highest rate", metric.Named(metric.Throughput), &arm.Saturation.MaxPerS, 0)
 		}
-		for _, f := range arm.Faults {
-			at := arm.Name + " / " + f.Kind
-			c.less(at+" / outage p50", "ms", f.OutageMs.P50, int64(f.OutageMs.N))
-			c.less(at+" / outage p95", "ms", f.OutageMs.P95, int64(f.OutageMs.N))
-			c.less(at+" / leaderless p50", "ms", f.LeaderlessMs.P50, int64(f.LeaderlessMs.N))
+		for _, fault := range arm.Faults {
+			for _, f := range metric.Fault.Fields() {
+				name, q := arm.Name+" / "+fault.Kind+" / "+f.CI, fault.quantiles(f)
+				c.add(name+" p50", f.Metric, q.P50, int64(q.N))
+				c.add(name+" p95", f.Metric, q.P95, int64(q.N))
+			}
 		}
 	}
 	return c

@@ -1,6 +1,6 @@
 package result
 
-// Estimate is a ratio with its 95% confidence interval, corrected for all comparisons of the result.
+// Estimate is a ratio with its 95% confidence interval, corrected for multiple comparisons.
 type Estimate struct {
 	Ratio float64  `json:"ratio"`
 	Low   *float64 `json:"low"` // null if the data do not bound the ratio, as with one run per arm

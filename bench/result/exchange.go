@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+
+	"github.com/raftmark/raftmark/internal/metric"
 )
 
 // ExchangeFile has the rows of a measurement of transports without Raft. Other results do not have it.
@@ -302,17 +304,6 @@ func (b *benchWriter) exchange(rows []ExchangeRow) {
 		default:
 			name += "/beside=" + r.Beside
 		}
-		var values []benchValue
-		for _, v := range []benchValue{
-			{r.P50Us / 1e6, "p50-sec"}, {r.P99Us / 1e6, "p99-sec"}, {r.PerS, "msg/s"}, {r.CPUUs / 1e6, "cpu-sec/msg"},
-			{r.Allocs, "allocs/msg"}, {r.SocketBytes, "wire-B/msg"},
-		} {
-			if v.value >= 0 {
-				values = append(values, v)
-			}
-		}
-		if len(values) > 0 {
-			b.line(name, r.N, values)
-		}
+		b.record(name, r.N, metric.Exchange, r)
 	}
 }

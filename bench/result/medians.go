@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
@@ -29,24 +30,26 @@ func (r *Result) correctMedians() {
 }
 
 func (r *Result) correctFault(arm string, f *FaultSummary) {
-	var outages, leaderless, debts []float64
-	phases := map[string][]float64{}
+	fields := metric.Fault.Fields()
+	values, phases := map[string][]float64{}, map[string][]float64{}
 	for i := range r.Trials {
 		t := &r.Trials[i]
 		if t.Arm != arm || t.Kind != f.Kind {
 			continue
 		}
-		outages, debts = append(outages, t.OutageMs), append(debts, t.LatencyDebtOpS)
-		if t.LeaderlessMs >= 0 {
-			leaderless = append(leaderless, t.LeaderlessMs)
+		for _, field := range fields {
+			if v, ok := field.Value(t); ok {
+				values[field.Name] = append(values[field.Name], v)
+			}
 		}
 		for name, ms := range t.PhasesMs() {
 			phases[name] = append(phases[name], ms)
 		}
 	}
-	correctMedian(f.OutageMs.N, &f.OutageMs.P50, outages)
-	correctMedian(f.LeaderlessMs.N, &f.LeaderlessMs.P50, leaderless)
-	correctMedian(f.LatencyDebtOpS.N, &f.LatencyDebtOpS.P50, debts)
+	for _, field := range fields {
+		q := f.quantiles(field)
+		correctMedian(q.N, &q.P50, values[field.Name])
+	}
 	for name, q := range f.PhasesMs {
 		correctMedian(q.N, &q.P50, phases[name])
 		f.PhasesMs[name] = q
@@ -154,11 +157,18 @@ func ClosedMedians(runs [][]ClosedPoint) []ClosedPoint {
 		if a.PerS == 0 {
 			return a // half of the runs committed nothing, so there are no latencies to interpolate
 		}
-		a.PerS, a.N = stats.Between(a.PerS, b.PerS), (a.N+b.N)/2
-		a.P50Us, a.P99Us = stats.Between(a.P50Us, b.P50Us), stats.BetweenBoth(a.P99Us, b.P99Us)
-		a.CPUUsPerOp = stats.Between(a.CPUUsPerOp, b.CPUUsPerOp)
-		a.AllocsPerOp = stats.Between(a.AllocsPerOp, b.AllocsPerOp)
-		a.Failed, a.Failure = max(a.Failed, b.Failed), cmp.Or(a.Failure, b.Failure)
+		for _, f := range metric.Closed.Fields() {
+			other, ok := f.Value(&b)
+			switch v := f.Pointer(&a).(type) {
+			case *float64:
+				*v = stats.Between(*v, other)
+			case **float64:
+				if *v = stats.BetweenBoth(*v, &other); !ok {
+					*v = nil
+				}
+			}
+		}
+		a.N, a.Failed, a.Failure = (a.N+b.N)/2, max(a.Failed, b.Failed), cmp.Or(a.Failure, b.Failure)
 		return a
 	})
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/metric"
 )
 
 // NoFailover describes the trials of one kind in which no server took over before the benchmark gave up and undid the
@@ -30,7 +31,9 @@ func (s *FaultSummary) Censor(t Trial) {
 	}
 	s.NoFailover.Trials++
 	s.NoFailover.WithinMs = min(s.NoFailover.WithinMs, t.NoFailoverMs)
-	s.OutageMs, s.LeaderlessMs, s.LatencyDebtOpS = Quantiles{}, Quantiles{}, Quantiles{}
+	for _, f := range metric.Fault.Fields() {
+		*s.quantiles(f) = Quantiles{}
+	}
 	for name := range s.PhasesMs {
 		s.PhasesMs[name] = Quantiles{}
 	}

@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/valid"
 )
 
@@ -215,28 +216,15 @@ func (b *benchWriter) saturation(arm Arm) {
 		return
 	}
 	for _, run := range arm.Saturation.Runs {
-		if run.KneePerS != nil {
-			b.line("Knee"+subNames(arm.Name), 1, []benchValue{{value: *run.KneePerS, unit: "op/s"}})
-		}
+		b.record("Knee"+subNames(arm.Name), 1, metric.Knee, &run)
 	}
 }
 
 // shares writes one line per run and fraction of the knee, unless the generator was late.
 func (b *benchWriter) shares(rows []SaturationRow) {
 	for i := range rows {
-		r := &rows[i]
-		if r.Phase != SaturationShare || r.Outcome == OutcomeInvalid {
-			continue
+		if r := &rows[i]; r.Phase == SaturationShare && r.Outcome != OutcomeInvalid {
+			b.record("Share"+subNames(r.Arm)+"/share="+formatFloat(r.Share), r.N, metric.Share, r)
 		}
-		values := []benchValue{{r.AchievedPerS, "ok/s"}}
-		for _, v := range []benchValue{
-			{r.P50Us, "response-p50-sec"}, {r.P99Us, "response-p99-sec"},
-			{r.ServiceP50Us, "service-p50-sec"}, {r.ServiceP99Us, "service-p99-sec"},
-		} {
-			if v.value >= 0 {
-				values = seconds(values, v.unit, &v.value)
-			}
-		}
-		b.line("Share"+subNames(r.Arm)+"/share="+formatFloat(r.Share), r.N, values)
 	}
 }

@@ -1,6 +1,10 @@
 package result
 
-import "time"
+import (
+	"time"
+
+	"github.com/raftmark/raftmark/internal/metric"
+)
 
 // SummarySchema and ManifestSchema version the two JSON files. A reader refuses a major version that it does not know.
 const (
@@ -197,6 +201,14 @@ type ClosedPoint struct {
 	Why string `json:"why,omitempty"`
 }
 
+// measured returns the metrics that the point has: only the throughput if nothing was committed.
+func (p *ClosedPoint) measured() []metric.Field {
+	if p.N == 0 {
+		return metric.Closed.Family(metric.Throughput)
+	}
+	return metric.Closed.Fields()
+}
+
 // FaultSummary summarizes the trials of one fault kind.
 type FaultSummary struct {
 	Kind   string `json:"kind"` // for example, leader-kill
@@ -217,6 +229,12 @@ type FaultSummary struct {
 	UnderStagesUs map[string]Quantiles `json:"under_stages_us,omitempty"`
 	// NoFailover is set if a trial had no failover. The quantiles above, except those of Under, are empty then.
 	NoFailover *NoFailover `json:"no_failover,omitempty"`
+}
+
+// quantiles returns the distribution of a metric over the trials.
+func (s *FaultSummary) quantiles(f metric.Field) *Quantiles {
+	q, _ := f.Pointer(s).(*Quantiles)
+	return q
 }
 
 // Safety holds the results of the checks after each run.

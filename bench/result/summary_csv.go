@@ -6,6 +6,8 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+
+	"github.com/raftmark/raftmark/internal/metric"
 )
 
 // summaryRow is a row of summary.csv: one number of the summary, in long form, for spreadsheets and data frames.
@@ -23,13 +25,13 @@ type summaryRow struct {
 // summaryTable collects rows.
 type summaryTable struct{ rows []summaryRow }
 
-func (t *summaryTable) number(arm, section, subject, metric, unit string, value float64) {
+func (t *summaryTable) number(arm, section, subject, name, unit string, value float64) {
 	t.rows = append(t.rows, summaryRow{
-		Arm: arm, Section: section, Subject: subject, Metric: metric, Unit: unit, Value: formatFloat(value),
+		Arm: arm, Section: section, Subject: subject, Metric: name, Unit: unit, Value: formatFloat(value),
 	})
 }
 
-func (t *summaryTable) quantiles(arm, section, subject, metric, unit string, q Quantiles) {
+func (t *summaryTable) quantiles(arm, section, subject, name, unit string, q Quantiles) {
 	for _, p := range []struct {
 		name   string
 		value  *float64
@@ -42,7 +44,7 @@ func (t *summaryTable) quantiles(arm, section, subject, metric, unit string, q Q
 			continue
 		}
 		row := summaryRow{
-			Arm: arm, Section: section, Subject: subject, Metric: metric, Quantile: p.name, Unit: unit, N: strconv.Itoa(q.N),
+			Arm: arm, Section: section, Subject: subject, Metric: name, Quantile: p.name, Unit: unit, N: strconv.Itoa(q.N),
 		}
 		if p.value != nil {
 			row.Value = formatFloat(*p.value)
@@ -52,12 +54,23 @@ func (t *summaryTable) quantiles(arm, section, subject, metric, unit string, q Q
 }
 
 // median adds a median over runs, unless it has no values.
-func (t *summaryTable) median(arm, section, subject, metric, unit string, m Median) {
+func (t *summaryTable) median(arm, section, subject, name, unit string, m Median) {
 	if m.Median != nil {
 		t.rows = append(t.rows, summaryRow{
-			Arm: arm, Section: section, Subject: subject, Metric: metric, Unit: unit, N: strconv.Itoa(m.N),
+			Arm: arm, Section: section, Subject: subject, Metric: name, Unit: unit, N: strconv.Itoa(m.N),
 			Quantile: "median of runs", Value: formatFloat(*m.Median),
 		})
+	}
+}
+
+// record adds the metrics of a record.
+func (t *summaryTable) record(arm, section, subject string, fields []metric.Field, record any) {
+	for _, f := range slices.CompactFunc(fields, func(a, b metric.Field) bool { return a.CSV == b.CSV }) {
+		if q, ok := f.Pointer(record).(*Quantiles); ok {
+			t.quantiles(arm, section, subject, f.CSV, string(f.Unit), *q)
+		} else if v, ok := f.Value(record); ok {
+			t.number(arm, section, subject, f.CSV, string(f.Unit), v)
+		}
 	}
 }
 
@@ -104,9 +117,7 @@ func (t *summaryTable) steady(arm Arm) {
 	}
 	t.number(arm.Name, "steady", "", "duration", "s", s.DurationS)
 	t.number(arm.Name, "steady", "", "offered", "1/s", s.OfferedPerS)
-	t.number(arm.Name, "steady", "", "achieved", "1/s", s.AchievedPerS)
-	t.quantiles(arm.Name, "steady", "", "response", "us", s.ResponseUs)
-	t.quantiles(arm.Name, "steady", "", "service", "us", s.ServiceUs)
+	t.record(arm.Name, "steady", "", metric.Steady.Fields(), s)
 	t.quantiles(arm.Name, "steady", "", "send_lag", "us", s.SendLagUs)
 	t.number(arm.Name, "steady", "", "ok", "1", float64(s.OK))
 	t.number(arm.Name, "steady", "", "failed", "1", float64(s.Failed))
@@ -117,31 +128,23 @@ func (t *summaryTable) steady(arm Arm) {
 func (t *summaryTable) closed(arm Arm) {
 	for _, p := range arm.Closed {
 		subject := fmt.Sprintf("proposers=%d/payload=%dB", p.Proposers, p.PayloadBytes)
-		t.number(arm.Name, "closed", subject, "rate", "1/s", p.PerS)
-		if p.N == 0 {
-			continue // nothing was committed
-		}
-		t.number(arm.Name, "closed", subject, "service_p50", "us", p.P50Us)
-		if p.P99Us != nil {
-			t.number(arm.Name, "closed", subject, "service_p99", "us", *p.P99Us)
-		}
-		t.number(arm.Name, "closed", subject, "cpu_per_op", "us", p.CPUUsPerOp)
-		t.number(arm.Name, "closed", subject, "allocs_per_op", "1", p.AllocsPerOp)
+		t.record(arm.Name, "closed", subject, p.measured(), &p)
 	}
 }
 
 func (t *summaryTable) faults(arm Arm) {
+	primary := slices.DeleteFunc(metric.Fault.Fields(), func(f metric.Field) bool { return f.Secondary })
+	secondary := slices.DeleteFunc(metric.Fault.Fields(), func(f metric.Field) bool { return !f.Secondary })
 	for _, f := range arm.Faults {
 		t.number(arm.Name, "fault", f.Kind, "trials", "1", float64(f.Trials))
 		if n := f.NoFailover; n != nil {
 			t.number(arm.Name, "fault", f.Kind, "no_failover_trials", "1", float64(n.Trials))
 			t.number(arm.Name, "fault", f.Kind, "no_failover_within", "ms", n.WithinMs)
 		}
-		t.quantiles(arm.Name, "fault", f.Kind, "outage", "ms", f.OutageMs)
-		t.quantiles(arm.Name, "fault", f.Kind, "leaderless", "ms", f.LeaderlessMs)
+		t.record(arm.Name, "fault", f.Kind, primary, &f)
 		for _, phase := range slices.Sorted(maps.Keys(f.PhasesMs)) {
 			t.quantiles(arm.Name, "fault", f.Kind, "phase_"+phase, "ms", f.PhasesMs[phase])
 		}
-		t.quantiles(arm.Name, "fault", f.Kind, "latency_debt", "op*s", f.LatencyDebtOpS)
+		t.record(arm.Name, "fault", f.Kind, secondary, &f)
 	}
 }

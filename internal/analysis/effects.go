@@ -30,8 +30,13 @@ type series struct {
 	cells []stats.Cell
 }
 
-// Effects returns the effect of every axis on every metric, largest first, and the best arms. All intervals form one
-// family. Invalid and unsafe arms are left out, and so are metrics that an arm lacks in some runs.
+// secondary reports whether the series only explains others. That includes the leaderless time, which is a part of the
+// outage.
+func (s *series) secondary() bool { return s.Definition().Secondary || s.Name == Leaderless }
+
+// Effects returns the effect of every axis on every metric, largest first, and the best arms. The intervals of the
+// primary metrics are corrected for the comparisons of those metrics, and the others for all comparisons. Invalid and
+// unsafe arms are left out, and so are metrics that an arm lacks in some runs.
 func Effects(r *result.Result) ([]result.Effect, []result.Best) {
 	return EffectsAmong(r, func(string) bool { return true })
 }
@@ -39,9 +44,12 @@ func Effects(r *result.Result) ([]result.Effect, []result.Best) {
 // EffectsAmong is [Effects] for the arms that keep accepts. The intervals remain corrected for the whole result.
 func EffectsAmong(r *result.Result, keep func(arm string) bool) ([]result.Effect, []result.Best) {
 	axes, all := seriesOf(r)
-	comparisons := 0
+	primary, total := 0, 0
 	for _, s := range all {
-		comparisons += stats.NewMatrix(s.cells).Comparisons()
+		n := stats.NewMatrix(s.cells).Comparisons()
+		if total += n; !s.secondary() {
+			primary += n
+		}
 	}
 	var (
 		effects []result.Effect
@@ -49,7 +57,10 @@ func EffectsAmong(r *result.Result, keep func(arm string) bool) ([]result.Effect
 	)
 	for _, s := range all {
 		s = s.among(keep)
-		matrix, rule := stats.NewMatrix(s.cells), stats.Rule{Comparisons: comparisons, HigherIsBetter: s.HigherIsBetter()}
+		matrix, rule := stats.NewMatrix(s.cells), stats.Rule{Comparisons: primary, HigherIsBetter: s.HigherIsBetter()}
+		if s.secondary() {
+			rule.Comparisons = total
+		}
 		detected := false
 		for _, e := range matrix.Effects(rule) {
 			effect := result.Effect{
@@ -95,7 +106,7 @@ func seriesOf(r *result.Result) (axes []string, all []*series) {
 			continue
 		}
 		for _, m := range Metrics(r, arm) {
-			if m.Name == Leaderless || m.Missing > 0 { // leaderless time is a part of the outage
+			if m.Missing > 0 {
 				continue
 			}
 			key := withoutAxes(m.Key, axes)

@@ -2,21 +2,23 @@ package analysis
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
-// Names of metrics.
+// The names of the metrics that reports feature.
 const (
-	Throughput  = "throughput"
-	ResponseP50 = "response.p50"
-	ResponseP99 = "response.p99"
-	ServiceP50  = "service.p50"
-	ServiceP99  = "service.p99"
-	Outage      = "outage"
-	Leaderless  = "leaderless"
+	Throughput  = metric.Throughput
+	ResponseP50 = metric.ResponseP50
+	ResponseP99 = metric.ResponseP99
+	ServiceP50  = metric.ServiceP50
+	ServiceP99  = metric.ServiceP99
+	Outage      = metric.Outage
+	Leaderless  = metric.Leaderless
 )
 
 // Key identifies a metric within an arm.
@@ -25,10 +27,13 @@ type Key struct {
 	At   string // the fault kind or load point, if the metric has one
 }
 
-// HigherIsBetter reports the direction of the metric.
-func (k Key) HigherIsBetter() bool { return k.Name == Throughput }
+// Definition returns the metric's row in the table of metrics.
+func (k Key) Definition() metric.Metric { return metric.Named(k.Name) }
 
-// Metric holds the values of one metric of one arm: operations per second for throughput, otherwise microseconds.
+// HigherIsBetter reports the direction of the metric.
+func (k Key) HigherIsBetter() bool { return k.Definition().HigherIsBetter }
+
+// Metric holds the values of one metric of one arm: times in microseconds, and anything else in its stored unit.
 type Metric struct {
 	Key
 	stats.Group
@@ -56,6 +61,17 @@ func (ms *metrics) add(name, at string, value float64) *Metric {
 	}
 	return m
 }
+
+// addField adds the value of a field of a record.
+func (ms *metrics) addField(f metric.Field, at string, record any) *Metric {
+	v, _ := f.Value(record)
+	if f.Unit == metric.Millis {
+		v *= usPerMs
+	}
+	return ms.add(f.Name, at, v)
+}
+
+const usPerMs = 1000
 
 func orZero(v *float64) float64 {
 	if v == nil {
@@ -125,21 +141,33 @@ func (ms *metrics) addSteady(r *result.Result, arm *result.Arm) {
 		ms.add(ResponseP50, "", known(run.ResponseUs.P50, finding.WaitedP50)).LowerBound = overloaded
 		ms.add(ResponseP99, "", known(run.ResponseUs.P99, finding.WaitedP99)).LowerBound = overloaded
 	}
+	for _, f := range metric.Steady.Fields() {
+		if !f.Secondary {
+			continue // the primary metrics need the corrections above
+		}
+		for i := range arm.SteadyRuns {
+			ms.addField(f, "", &arm.SteadyRuns[i])
+		}
+		if len(arm.SteadyRuns) == 0 {
+			ms.addField(f, "", arm.Steady)
+		}
+	}
 }
 
 func (ms *metrics) addClosed(arm *result.Arm) {
-	runs := arm.ClosedRuns
-	if len(runs) == 0 && len(arm.Closed) > 0 {
-		runs = [][]result.ClosedPoint{arm.Closed}
-	}
-	for _, run := range runs {
-		for _, p := range run {
-			at := ClosedPoint(p)
-			ms.add(Throughput, at, p.PerS)
-			ms.add(ServiceP50, at, p.P50Us)
-			ms.add(ServiceP99, at, orZero(p.P99Us))
+	for _, p := range ClosedPoints(arm) {
+		for _, f := range metric.Closed.Fields() {
+			ms.addField(f, ClosedPoint(p), &p)
 		}
 	}
+}
+
+// ClosedPoints returns the points of all runs of a closed loop or, without per-run data, their medians.
+func ClosedPoints(arm *result.Arm) []result.ClosedPoint {
+	if points := slices.Concat(arm.ClosedRuns...); len(points) > 0 {
+		return points
+	}
+	return arm.Closed
 }
 
 // ClosedPoint returns [Key.At] for a point of a closed loop.
@@ -166,21 +194,24 @@ func (ms *metrics) addKnee(arm *result.Arm) {
 }
 
 func (ms *metrics) addFaults(r *result.Result, arm *result.Arm) {
-	const usPerMs = 1000
 	for _, f := range arm.Faults {
 		if f.Kind == result.KindNoOp {
 			continue
 		}
 		for i := range r.Trials {
 			t := &r.Trials[i]
-			switch {
-			case t.Arm != arm.Name || t.Kind != f.Kind:
-			case t.NoFailoverMs > 0:
-				ms.add(Outage, f.Kind, usPerMs*t.NoFailoverMs).LowerBound = true
-				ms.add(Leaderless, f.Kind, 0)
-			default:
-				ms.add(Outage, f.Kind, usPerMs*t.OutageMs)
-				ms.add(Leaderless, f.Kind, usPerMs*t.LeaderlessMs)
+			if t.Arm != arm.Name || t.Kind != f.Kind {
+				continue
+			}
+			for _, field := range metric.Fault.Fields() {
+				switch {
+				case t.NoFailoverMs <= 0:
+					ms.addField(field, f.Kind, t)
+				case field.Name == Outage:
+					ms.add(Outage, f.Kind, usPerMs*t.NoFailoverMs).LowerBound = true
+				default: // the stored value includes the benchmark's own wait
+					ms.add(field.Name, f.Kind, 0)
+				}
 			}
 		}
 	}

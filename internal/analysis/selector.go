@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/raftmark/raftmark/internal/metric"
 )
 
 // String returns the name by which users select the metric, such as outage[leader-kill].
@@ -16,12 +18,12 @@ func (k Key) String() string {
 }
 
 // OfFault reports whether the metric has a value per trial of a fault, and not per run.
-func (k Key) OfFault() bool { return k.Name == Outage || k.Name == Leaderless }
+func (k Key) OfFault() bool { return k.Definition().In(metric.Fault) }
 
 // Selector is a metric name as --threshold and --max-regression take it: METRIC[.STATISTIC][[FAULT or LOAD POINT]].
 type Selector struct {
 	Metric    string
-	Statistic string // "" for throughput; p50 by default for outage and leaderless
+	Statistic string // "" for a metric with one value per run; p50 by default for a metric of faults
 	At        string // "" selects all fault kinds or load points
 }
 
@@ -37,19 +39,30 @@ func ParseSelector(text string) (Selector, error) {
 	if s.Statistic == "" && s.OfFault() {
 		s.Statistic = "p50"
 	}
-	metrics := []string{Outage, Leaderless, "response", "service", Throughput}
+	var families []string
+	for _, m := range metric.All() {
+		if m.Gated() && !slices.Contains(families, m.Family()) {
+			families = append(families, m.Family())
+		}
+	}
 	statistics := []string{"min", "p50", "p90", "p95", "p99", "p999", "max"}
-	switch {
-	case !slices.Contains(metrics, s.Metric):
-		return Selector{}, fmt.Errorf("metric %q must be one of %s", s.Metric, strings.Join(metrics, ", "))
-	case s.Metric == Throughput && s.Statistic != "":
-		return Selector{}, fmt.Errorf("throughput takes no statistic: remove .%s", parts[2])
-	case s.Metric != Throughput && !slices.Contains(statistics, s.Statistic):
+	switch m := s.Definition(); {
+	case !m.Gated() && m.AB != nil:
+		return Selector{}, fmt.Errorf("only raftmark ab measures %s; a stored result has %s", s.Metric,
+			strings.Join(families, ", "))
+	case !m.Gated():
+		return Selector{}, fmt.Errorf("metric %q must be one of %s", s.Metric, strings.Join(families, ", "))
+	case m.PerRun() && s.Statistic != "":
+		return Selector{}, fmt.Errorf("%s takes no statistic: remove .%s", s.Metric, parts[2])
+	case !m.PerRun() && !slices.Contains(statistics, s.Statistic):
 		return Selector{}, fmt.Errorf("statistic %q must be one of %s, as in %s.p99", parts[2],
 			strings.Join(statistics, ", "), s.Metric)
 	}
 	return s, nil
 }
+
+// Definition returns the first row of the selector's family in the table of metrics.
+func (s Selector) Definition() metric.Metric { return metric.Named(s.Metric) }
 
 // OfFault reports whether the selector names a metric of faults.
 func (s Selector) OfFault() bool { return Key{Name: s.Metric}.OfFault() }

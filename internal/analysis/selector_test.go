@@ -22,12 +22,12 @@ func TestSelectorMatches(t *testing.T) {
 }
 
 func FuzzParseSelector(f *testing.F) {
-	for _, text := range []string{"outage", "response.p99.9", "throughput[knee]", "outage.p50[]", "response"} {
+	for _, text := range []string{"outage", "response.p99.9", "throughput[knee]", "outage.p50[]", "response", "cpu"} {
 		f.Add(text)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
 		s, err := ParseSelector(text)
-		if err == nil && ((s.Statistic == "") != (s.Metric == Throughput) || !(Selector{}).Includes(s.At)) {
+		if err == nil && ((s.Statistic == "") != s.Definition().PerRun() || !(Selector{}).Includes(s.At)) {
 			t.Errorf("%q: got %+v", text, s)
 		}
 	})

@@ -47,6 +47,13 @@ type Comparison struct {
 	interleaved bool     // the sides are arms of one result
 	changes     []string // the differences in settings and versions, a line per result
 	invalid     []string // the warnings about validity
+	unmatched   []unmatchedMetric
+}
+
+// unmatchedMetric is a secondary metric that only one side has. It affects only the limits that name it.
+type unmatchedMetric struct {
+	key  analysis.Key
+	note string
 }
 
 // Compare compares each of news with base, arm by arm. It returns a *ConditionsError if the conditions differ, and an
@@ -157,7 +164,12 @@ func (c *Comparison) finish() (*Comparison, error) {
 
 // rule returns the comparison rule for a row, with the noise floor if it was measured.
 func (c *Comparison) rule(r *Row) stats.Rule {
-	rule := stats.Rule{Comparisons: len(c.Rows), Margin: c.options.Threshold}
+	rule := stats.Rule{Margin: c.options.Threshold}
+	for i := range c.Rows {
+		if r.secondary() || !c.Rows[i].secondary() {
+			rule.Comparisons++
+		}
+	}
 	if r.Floor > 0 {
 		rule.Noise = r.Floor
 	}
@@ -222,7 +234,12 @@ func (c *Comparison) addRows(base, fresh *result.Result, p pair) {
 		return slices.IndexFunc(all, func(other analysis.Metric) bool { return other.Key == m.Key })
 	}
 	unmatched := func(m analysis.Metric, r *result.Result, arm *result.Arm) {
-		c.Notes = append(c.Notes, fmt.Sprintf("only %s, %s has the metric %s", filepath.Base(r.Dir), arm.Name, m.Key))
+		note := fmt.Sprintf("only %s, %s has the metric %s", filepath.Base(r.Dir), arm.Name, m.Key)
+		if m.Definition().Secondary {
+			c.unmatched = append(c.unmatched, unmatchedMetric{m.Key, note})
+		} else {
+			c.Notes = append(c.Notes, note)
+		}
 	}
 	for _, b := range now {
 		if index(was, b) < 0 {

@@ -5,6 +5,8 @@
 //
 // Each run, or each trial of a fault, contributes one value. A [Row] has the ratio of the geometric means and its 95%
 // confidence interval: Welch's t interval on the logarithms, with Bonferroni's correction for the number of rows.
+// The secondary metrics (cpu, allocations and latency_debt) do not count in the correction of the other rows, and a
+// [Limit] covers them only by name.
 //
 //   - [Same]: the interval lies within the equivalence margin, 10% by default.
 //   - [Better], [Worse]: the interval excludes 1, and the uncorrected interval lies beyond the noise floor and

@@ -13,7 +13,7 @@ import (
 
 // Limit is the maximum allowed regression.
 type Limit struct {
-	Metric string  // a name such as response.p99 or outage[leader-kill], or a Row.Metric; "" means all metrics
+	Metric string  // a name such as response.p99 or outage[leader-kill], or a Row.Metric; "" means all primary ones
 	Most   float64 // 0.1 allows a metric to be worse by a factor of 1.1
 }
 
@@ -49,10 +49,19 @@ func (c *Comparison) Check(limits []Limit) (gate Gate, lines []string, err error
 	}
 	for _, l := range limits {
 		selector, err := analysis.ParseSelector(l.Metric)
+		covers := func(k analysis.Key) bool {
+			return l.Metric == "" && !k.Definition().Secondary || err == nil && selector.Matches(k)
+		}
+		oneSided := false
+		for _, u := range c.unmatched {
+			if covers(u.key) {
+				gate, lines, oneSided = max(gate, GateUnknown), append(lines, u.note), true
+			}
+		}
 		var others []string
 		for i := range c.Rows {
 			r := &c.Rows[i]
-			if l.Metric != "" && l.Metric != r.Metric && (err != nil || !selector.Matches(r.base.Key)) {
+			if !covers(r.base.Key) && l.Metric != r.Metric {
 				others = append(others, r.name())
 				continue
 			}
@@ -60,7 +69,7 @@ func (c *Comparison) Check(limits []Limit) (gate Gate, lines []string, err error
 				gate, lines = max(gate, outcome), append(lines, line)
 			}
 		}
-		if len(others) == len(c.Rows) {
+		if len(others) == len(c.Rows) && !oneSided {
 			slices.Sort(others)
 			return gate, nil, fmt.Errorf("maximum regression of %q: %w; choose from %s", l.Metric, ErrNoSuchMetric,
 				strings.Join(slices.Compact(others), " "))

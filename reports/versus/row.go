@@ -9,6 +9,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/reports/stat"
 )
@@ -24,8 +25,8 @@ const (
 	CannotResolve Verdict = "cannot resolve"
 )
 
-// Row compares one metric of one arm. Its values are times, so lower is always better: milliseconds for faults, and
-// otherwise microseconds. Throughput is held as the time per operation; reports print it in operations per second.
+// Row compares one metric of one arm. Lower values are always better. Times are in milliseconds for faults, and
+// otherwise in microseconds. Throughput is held as the time per operation; reports print it in operations per second.
 type Row struct {
 	New, Arm, Metric      string
 	BaseValues, NewValues stat.Sample
@@ -54,8 +55,7 @@ const grossFactor = 10
 // gross returns Worse or Better if every value of one side is more than grossFactor times the allowed difference away
 // from every value of the other side, and otherwise CannotResolve.
 func (r *Row) gross(allowed float64) Verdict {
-	robust := []string{analysis.Throughput, analysis.ResponseP50, analysis.ServiceP50}
-	if !slices.Contains(robust, r.base.Name) || r.size() == 0 || r.BaseMissing != r.NewMissing {
+	if !r.base.Definition().Robust || r.size() == 0 || r.BaseMissing != r.NewMissing {
 		return CannotResolve
 	}
 	switch a, b := r.groups(); {
@@ -104,7 +104,7 @@ func times(m analysis.Metric) stat.Sample {
 		switch values[i] = v; {
 		case m.HigherIsBetter():
 			values[i] = 1e6 / v
-		case m.OfFault():
+		case m.Definition().Unit == metric.Millis:
 			values[i] = v / 1e3
 		}
 	}
@@ -154,6 +154,8 @@ func (r *Row) shown() stats.Comparison {
 }
 
 func (r *Row) name() string { return cmp.Or(r.base.Key.String(), r.Metric) }
+
+func (r *Row) secondary() bool { return r.base.Definition().Secondary }
 
 func (r *Row) size() int { return min(len(r.BaseValues), len(r.NewValues)) }
 

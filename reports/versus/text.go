@@ -6,9 +6,11 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/reports/internal/show"
 	"github.com/raftmark/raftmark/reports/label"
@@ -22,7 +24,7 @@ func (c *Comparison) Table() *table.Table {
 	t := &table.Table{
 		Columns: table.Columns("arm", "metric", "n", "base", "new", "new / base", "95% CI", "noise", "outcome"),
 		Caption: "Geometric means of runs or trials, and their ratio. The confidence intervals (CI) are corrected for " +
-			"the number of rows.",
+			"multiple comparisons.",
 	}
 	t.Columns[1].Text, t.Columns[8].Text = true, true
 	armLabel := c.armLabels()
@@ -46,9 +48,15 @@ func mean(m analysis.Metric) table.Cell {
 	if len(m.Values) == 0 {
 		return show.Missing()
 	}
-	cell := table.Time(m.Mean())
-	if m.HigherIsBetter() {
+	cell := table.Cell{Text: table.Significant(m.Mean()), Exact: strconv.FormatFloat(m.Mean(), 'f', -1, 64)}
+	switch unit := m.Definition().Unit; {
+	case unit.IsTime():
+		cell = table.Time(m.Mean())
+	case unit == metric.PerSecond:
 		cell = table.PerSecond(m.Mean())
+	case unit != metric.Count:
+		cell.Unit = strings.ReplaceAll(string(unit), "*", "·")
+		cell.Text += " " + cell.Unit
 	}
 	if m.LowerBound {
 		cell.Text = "≥ " + cell.Text

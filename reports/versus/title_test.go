@@ -15,7 +15,7 @@ func TestFirstScreen(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	const want = "QUIC compared with TCP: worse in 2 and inconclusive in 2 of 4 metrics"
+	const want = "QUIC compared with TCP: worse in 2 and inconclusive in 3 of 5 metrics"
 	if d, _ := c.Document(); d.Title != want {
 		t.Errorf("got %q, want %q", d.Title, want)
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/run"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -333,24 +334,27 @@ func (k *Kind) faults(a *experiment.Arm) []result.FaultSummary {
 		if slices.ContainsFunc(summaries, func(f result.FaultSummary) bool { return f.Kind == plan.Kind }) {
 			continue
 		}
-		var outage, leaderless, debt []float64
-		byPhase := map[string][]float64{}
+		byMetric, byPhase := map[string][]float64{}, map[string][]float64{}
 		for _, t := range a.Trials {
 			if t.Kind != plan.Kind {
 				continue
 			}
-			outage, debt = append(outage, t.OutageMs), append(debt, t.LatencyDebtOpS)
-			if t.LeaderlessMs >= 0 {
-				leaderless = append(leaderless, t.LeaderlessMs)
+			for _, field := range metric.Fault.Fields() {
+				if v, ok := field.Value(&t); ok {
+					byMetric[field.Name] = append(byMetric[field.Name], v)
+				}
 			}
 			for name, ms := range t.PhasesMs() {
 				byPhase[name] = append(byPhase[name], ms)
 			}
 		}
 		f := result.FaultSummary{
-			Kind: plan.Kind, Trials: len(outage), OutageMs: observe.QuantilesOf(outage),
-			LeaderlessMs: observe.QuantilesOf(leaderless),
-			PhasesMs:     map[string]result.Quantiles{}, LatencyDebtOpS: observe.QuantilesOf(debt),
+			Kind: plan.Kind, Trials: len(byMetric[metric.Outage]), PhasesMs: map[string]result.Quantiles{},
+		}
+		for _, field := range metric.Fault.Fields() {
+			if q, ok := field.Pointer(&f).(*result.Quantiles); ok {
+				*q = observe.QuantilesOf(byMetric[field.Name])
+			}
 		}
 		for _, name := range result.PhaseNames() {
 			f.PhasesMs[name] = observe.QuantilesOf(byPhase[name])

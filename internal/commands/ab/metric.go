@@ -3,68 +3,58 @@ package ab
 import (
 	"math"
 
+	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
 // The names of the metrics.
 const (
-	Throughput         = "throughput"
-	ServiceP50         = "service.p50"
-	ServiceP99         = "service.p99"
-	CPU                = "cpu"
-	Allocations        = "allocations"
-	AllocatedBytes     = "allocated_bytes"
-	Fsyncs             = "fsyncs"
-	Messages           = "messages"
-	NetworkBytes       = "network_bytes"
-	WrittenBytes       = "written_bytes"
-	Syscalls           = "syscalls"
-	FsyncsInSeries     = "fsyncs_in_series"
-	RoundTripsInSeries = "round_trips_in_series"
+	Throughput         = metric.Throughput
+	ServiceP50         = metric.ServiceP50
+	ServiceP99         = metric.ServiceP99
+	CPU                = metric.CPU
+	Allocations        = metric.Allocations
+	AllocatedBytes     = metric.AllocatedBytes
+	Fsyncs             = metric.Fsyncs
+	Messages           = metric.Messages
+	NetworkBytes       = metric.NetworkBytes
+	WrittenBytes       = metric.WrittenBytes
+	Syscalls           = metric.Syscalls
+	FsyncsInSeries     = metric.FsyncsInSeries
+	RoundTripsInSeries = metric.RoundTripsInSeries
 )
 
-// metric defines a gated quantity.
-type metric struct {
-	name, unit     string
-	concurrent     bool // belongs to the concurrent phase
-	higherIsBetter bool
+// gated is a metric that ab measures.
+type gated struct {
+	metric.Metric
 	// ofTurn is set for the two primary metrics, which are paired by round. The others come from Totals.
 	ofTurn func(Turn) float64
-	// floor replaces smaller values, so that a count near 0 cannot change by a huge ratio.
-	floor float64
 }
 
-// metrics returns all metrics in report order. Counts that batching would change come from the serial phase. Counts
-// that the cost of reading the counters would distort at a low rate come from the concurrent phase.
-func metrics() []metric {
-	return []metric{
-		{name: Throughput, unit: "ops/s", concurrent: true, higherIsBetter: true, ofTurn: Turn.throughput},
-		{name: ServiceP50, unit: "µs", ofTurn: func(t Turn) float64 { return t.P50Us }, floor: 1},
-		{name: ServiceP99, unit: "µs", concurrent: true, floor: 1},
-		{name: CPU, unit: "µs/op", concurrent: true, floor: 0.1},
-		{name: Allocations, unit: "/op", concurrent: true, floor: 1},
-		{name: AllocatedBytes, unit: "B/op", concurrent: true, floor: 64},
-		{name: Fsyncs, unit: "/commit", floor: 0.1},
-		{name: Messages, unit: "/commit", floor: 0.1},
-		{name: NetworkBytes, unit: "B/commit", floor: 16},
-		{name: WrittenBytes, unit: "B/commit", floor: 16},
-		{name: Syscalls, unit: "/commit", floor: 1},
-		{name: FsyncsInSeries, floor: 0.5},
-		{name: RoundTripsInSeries, floor: 0.5},
+// metrics returns the metrics that ab measures, in report order.
+func metrics() (all []gated) {
+	ofTurn := map[string]func(Turn) float64{
+		Throughput: Turn.throughput, ServiceP50: func(t Turn) float64 { return t.P50Us },
 	}
+	for _, m := range metric.All() {
+		if m.AB != nil {
+			all = append(all, gated{m, ofTurn[m.Name]})
+		}
+	}
+	return all
 }
 
 // MetricNames returns the names of all metrics.
 func MetricNames() (names []string) {
 	for _, m := range metrics() {
-		names = append(names, m.name)
+		names = append(names, m.Name)
 	}
 	return names
 }
 
 // sign turns a logarithmic ratio of new to base into one that is positive if new is worse, and back.
-func (m metric) sign() float64 {
-	if m.higherIsBetter {
+func (m gated) sign() float64 {
+	if m.HigherIsBetter {
 		return -1
 	}
 	return 1
@@ -77,9 +67,9 @@ type sample struct {
 }
 
 // sample returns false if an arm lacks the metric.
-func (m metric) sample(b *Block) (sample, bool) {
+func (m gated) sample(b *Block) (sample, bool) {
 	phase := &b.Serial
-	if m.concurrent {
+	if m.AB.Concurrent {
 		phase = &b.Concurrent
 	}
 	var values, logs [arms][]float64
@@ -88,14 +78,14 @@ func (m metric) sample(b *Block) (sample, bool) {
 			for _, r := range phase.Rounds {
 				values[arm] = append(values[arm], m.ofTurn(r.Turns[arm]))
 			}
-		} else if v, ok := phase.Totals[arm].Values[m.name]; ok {
+		} else if v, ok := phase.Totals[arm].Values[m.Name]; ok {
 			values[arm] = []float64{v}
 		}
 		if len(values[arm]) == 0 {
 			return sample{}, false
 		}
 		for _, v := range values[arm] {
-			logs[arm] = append(logs[arm], m.sign()*math.Log(max(v, m.floor)))
+			logs[arm] = append(logs[arm], m.sign()*math.Log(max(v, m.AB.Minimum)))
 		}
 	}
 	return sample{

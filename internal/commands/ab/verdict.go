@@ -41,9 +41,9 @@ func (l Limits) Validate() error {
 }
 
 // requires reports whether a comparison passes only if m does.
-func (l Limits) requires(m metric) bool {
-	_, named := l.Named[m.name]
-	return (named || m.ofTurn != nil) && !slices.Contains(l.Ignored, m.name)
+func (l Limits) requires(m gated) bool {
+	_, named := l.Named[m.Name]
+	return (named || m.ofTurn != nil) && !slices.Contains(l.Ignored, m.Name)
 }
 
 // Outcome is the result of a comparison or of one metric.
@@ -125,7 +125,7 @@ func decide(blocks []Block, limits Limits, last bool) Verdict {
 				samples[i] = append(samples[i], s)
 			}
 		}
-		if len(samples[i]) > 0 && !slices.Contains(limits.Ignored, m.name) {
+		if len(samples[i]) > 0 && !slices.Contains(limits.Ignored, m.Name) {
 			comparisons++
 		}
 	}
@@ -150,12 +150,12 @@ func decide(blocks []Block, limits Limits, last bool) Verdict {
 // Final reports whether a comparison stops at this verdict.
 func (v Verdict) Final() bool { return v.final }
 
-func newRow(m metric, samples []sample, limits Limits, comparisons int, last bool) Row {
+func newRow(m gated, samples []sample, limits Limits, comparisons int, last bool) Row {
 	row := Row{
-		Name: m.name, Unit: m.unit, Concurrent: m.concurrent, HigherIsBetter: m.higherIsBetter,
+		Name: m.Name, Unit: m.AB.Unit, Concurrent: m.AB.Concurrent, HigherIsBetter: m.HigherIsBetter,
 		Required: limits.requires(m), Limit: limits.All, Outcome: NotAvailable,
 	}
-	if limit, ok := limits.Named[m.name]; ok {
+	if limit, ok := limits.Named[m.Name]; ok {
 		row.Limit = limit
 	}
 	if len(samples) == 0 {
@@ -168,7 +168,7 @@ func newRow(m metric, samples []sample, limits Limits, comparisons int, last boo
 	}
 	outcome, detectable := sequence.Gate(math.Log1p(row.Limit), comparisons)
 	row.Outcome, row.Ratio, row.Noise = Outcome(outcome), math.Exp(m.sign()*sequence.Mean), math.Expm1(sequence.Noise)
-	if slices.Contains(limits.Ignored, m.name) {
+	if slices.Contains(limits.Ignored, m.Name) {
 		row.Outcome = Ignored
 	}
 	if d := math.Expm1(detectable); !math.IsInf(d, 0) {

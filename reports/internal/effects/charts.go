@@ -110,7 +110,7 @@ func (e *Effects) Plot() page.Block {
 		Figure: plot.Ratios("effects", "Effect of each axis, with 95% confidence intervals (log scale)", panels, 1),
 		Caption: "A dot is the ratio of the metric after a change to the metric before it, averaged over the other axes. " +
 			"A row that starts with … is the same change at one value of an axis that it interacts with. The intervals are " +
-			"corrected for all comparisons of this result. A grey dot has an interval that includes 1, or no interval.",
+			"corrected for multiple comparisons. A grey dot has an interval that includes 1, or no interval.",
 	}
 }
 
@@ -156,7 +156,7 @@ func (e *Effects) ByLoad(groups ...[]analysis.Key) page.Block {
 	return page.Figure{
 		Figure: plot.Ratios("ratio-by-load", show.Titled(main.label())+": ratio at each load (log scale)", panels, 1),
 		Caption: "A dot is the ratio of the second value to the first, with its 95% confidence interval. The intervals " +
-			"are corrected for all comparisons of this result. A grey dot has an interval that includes 1, or no interval.",
+			"are corrected for multiple comparisons. A grey dot has an interval that includes 1, or no interval.",
 	}
 }
 

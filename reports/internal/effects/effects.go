@@ -124,7 +124,7 @@ func (e *Effects) change(effect result.Effect) change {
 	levels := e.levels(effect.Axis)
 	c := change{Effect: effect, key: analysis.Key{Name: effect.Metric, At: effect.At}, levels: len(levels)}
 	c.single = slices.ContainsFunc(e.single, func(key analysis.Key) bool { return includes(key, c.key) })
-	c.hinted = c.Axis == "system" && c.Metric == analysis.Outage && slices.ContainsFunc(e.arms, func(a *study.Arm) bool {
+	c.hinted = c.Axis == "system" && c.key.OfFault() && slices.ContainsFunc(e.arms, func(a *study.Arm) bool {
 		return study.Hints(a) && (a.System() == c.From || a.System() == c.To)
 	})
 	return e.qualify(c.orient(levels))

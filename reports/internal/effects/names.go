@@ -19,14 +19,12 @@ func metricName(key analysis.Key) string {
 	switch {
 	case key.At == analysis.AllPoints:
 		return metricName(analysis.Key{Name: key.Name}) + " across all loads"
-	case key.Name == analysis.Outage:
-		return "the " + key.At + " outage"
+	case key.OfFault():
+		return "the " + key.At + " " + key.Definition().Label
 	case key.At == analysis.Knee:
 		return "maximum throughput"
-	case key.Name == analysis.Throughput:
-		return "throughput"
 	default:
-		return key.Name[strings.LastIndex(key.Name, ".")+1:] + " latency"
+		return key.Definition().Label
 	}
 }
 
@@ -132,7 +130,7 @@ func (c change) label() string {
 }
 
 func (c change) unit() string {
-	if c.Metric == analysis.Outage {
+	if c.key.OfFault() {
 		return "trial"
 	}
 	return "run"

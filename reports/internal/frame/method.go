@@ -22,7 +22,7 @@ func methodSection(s *study.Study, c Chapter) page.Section {
 	items := slices.Clone(c.Method)
 	if c.Conditions == nil {
 		items = append(items, "Comparisons use one value per run, or per trial of a fault. The ratio of the geometric "+
-			"means has a Welch t interval with Bonferroni's correction over all comparisons of the result. Inconclusive does "+
+			"means has a Welch t interval with Bonferroni's correction for multiple comparisons. Inconclusive does "+
 			"not mean that there is no difference. An effect across all loads uses the geometric mean of each run's load "+
 			"points.", clockMethod(s))
 	}

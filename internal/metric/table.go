@@ -1,0 +1,101 @@
+package metric
+
+// The names of the metrics that other packages refer to.
+const (
+	Throughput         = "throughput"
+	ResponseP50        = "response.p50"
+	ResponseP99        = "response.p99"
+	ServiceP50         = "service.p50"
+	ServiceP99         = "service.p99"
+	CPU                = "cpu"
+	Allocations        = "allocations"
+	AllocatedBytes     = "allocated_bytes"
+	Fsyncs             = "fsyncs"
+	Messages           = "messages"
+	NetworkBytes       = "network_bytes"
+	WrittenBytes       = "written_bytes"
+	Syscalls           = "syscalls"
+	FsyncsInSeries     = "fsyncs_in_series"
+	RoundTripsInSeries = "round_trips_in_series"
+	Outage             = "outage"
+	Leaderless         = "leaderless"
+	LatencyDebt        = "latency_debt"
+)
+
+// The units.
+const (
+	PerSecond Unit = "1/s"
+	Micros    Unit = "us"
+	Millis    Unit = "ms"
+	Count     Unit = "1"
+	OpSeconds Unit = "op*s"
+)
+
+// metrics lists all metrics, in the order of the report of ab.
+var metrics = []Metric{
+	{Name: Throughput, Label: "throughput", Unit: PerSecond, HigherIsBetter: true, Robust: true, AB: loaded("ops/s", 0)},
+	{Name: ResponseP50, Label: "p50 latency", Unit: Micros, Robust: true},
+	{Name: ResponseP99, Label: "p99 latency", Unit: Micros},
+	{Name: ServiceP50, Label: "p50 latency", Unit: Micros, Robust: true, AB: serial("µs", 1)},
+	{Name: ServiceP99, Label: "p99 latency", Unit: Micros, AB: loaded("µs", 1)},
+	{Name: CPU, Label: "CPU time per operation", Unit: Micros, Secondary: true, AB: loaded("µs/op", 0.1)},
+	{Name: Allocations, Label: "allocations per operation", Unit: Count, Secondary: true, AB: loaded("/op", 1)},
+	{Name: AllocatedBytes, AB: loaded("B/op", 64)},
+	{Name: Fsyncs, AB: serial("/commit", 0.1)},
+	{Name: Messages, AB: serial("/commit", 0.1)},
+	{Name: NetworkBytes, AB: serial("B/commit", 16)},
+	{Name: WrittenBytes, AB: serial("B/commit", 16)},
+	{Name: Syscalls, AB: serial("/commit", 1)},
+	{Name: FsyncsInSeries, AB: serial("", 0.5)},
+	{Name: RoundTripsInSeries, AB: serial("", 0.5)},
+	{Name: Outage, Label: "outage", Unit: Millis},
+	{Name: Leaderless, Label: "leaderless time", Unit: Millis},
+	{Name: LatencyDebt, Label: "latency debt", Unit: OpSeconds, Secondary: true},
+}
+
+// fields lists the stored metrics of each source, in the order of the exports. The arguments of field are the metric,
+// the struct field, and the spellings in benchfmt.txt, summary.csv and the CI files.
+var fields = map[Source][]Field{
+	Steady: {
+		field(Throughput, "AchievedPerS", "ok/s", "achieved", ""), // not tracked in CI: the rate is an input
+		field(ResponseP50, "ResponseUs.P50", "response-p50-sec", "response", "response p50"),
+		field(ResponseP99, "ResponseUs.P99", "response-p99-sec", "response", "response p99"),
+		field(ServiceP50, "ServiceUs.P50", "service-p50-sec", "service", ""),
+		field(ServiceP99, "ServiceUs.P99", "service-p99-sec", "service", ""),
+	},
+	Closed: {
+		field(Throughput, "PerS", "op/s", "rate", "rate"),
+		field(ServiceP50, "P50Us", "service-p50-sec", "service_p50", "service p50"),
+		field(ServiceP99, "P99Us", "service-p99-sec", "service_p99", "service p99"),
+		field(CPU, "CPUUsPerOp", "cpu-sec/op", "cpu_per_op", "cpu"),
+		field(Allocations, "AllocsPerOp", "allocs/op", "allocs_per_op", "allocations"),
+	},
+	Knee: {
+		field(Throughput, "KneePerS", "op/s", "", ""), // the other exports have the median over the runs
+	},
+	Fault: {
+		field(Outage, "OutageMs", "outage-sec", "outage", "outage"),
+		field(LatencyDebt, "LatencyDebtOpS", "latency-debt-op-sec", "latency_debt", "latency debt"),
+		field(Leaderless, "LeaderlessMs", "leaderless-sec", "leaderless", "leaderless"),
+	},
+	Open: {
+		field(Throughput, "AchievedPerS", "ok/s", "", ""),
+		field(ResponseP50, "P50Us", "response-p50-sec", "", ""),
+		field(ResponseP99, "P99Us", "response-p99-sec", "", ""),
+	},
+	Share: {
+		field(Throughput, "AchievedPerS", "ok/s", "", ""),
+		field(ResponseP50, "P50Us", "response-p50-sec", "", ""),
+		field(ResponseP99, "P99Us", "response-p99-sec", "", ""),
+		field(ServiceP50, "ServiceP50Us", "service-p50-sec", "", ""),
+		field(ServiceP99, "ServiceP99Us", "service-p99-sec", "", ""),
+	},
+	Exchange: {
+		field(ServiceP50, "P50Us", "p50-sec", "", ""),
+		field(ServiceP99, "P99Us", "p99-sec", "", ""),
+		field(Throughput, "PerS", "msg/s", "", ""),
+		field(CPU, "CPUUs", "cpu-sec/msg", "", ""),
+		field(Allocations, "Allocs", "allocs/msg", "", ""),
+		field(NetworkBytes, "SocketBytes", "wire-B/msg", "", ""),
+	},
+}

@@ -1,0 +1,248 @@
+package metric_test
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/commands/ab"
+	"github.com/raftmark/raftmark/internal/metric"
+	"github.com/raftmark/raftmark/reports/versus"
+)
+
+// set stores v in a field of a record. In a distribution it sets every statistic.
+func set(f metric.Field, record any, v float64) {
+	switch p := f.Pointer(record).(type) {
+	case *float64:
+		*p = v
+	case **float64:
+		*p = &v
+	case *result.Quantiles:
+		*p = result.Quantiles{N: 1000, Min: &v, P50: &v, P90: &v, P95: &v, P99: &v, P999: &v, Max: &v}
+	}
+}
+
+func TestEveryFieldExists(t *testing.T) {
+	records := map[metric.Source]any{
+		metric.Steady: &result.Steady{}, metric.Closed: &result.ClosedPoint{}, metric.Knee: &result.SaturationRun{},
+		metric.Fault: &result.Trial{}, metric.Open: &result.OpenPoint{}, metric.Share: &result.SaturationRow{},
+		metric.Exchange: &result.ExchangeRow{},
+	}
+	for source := range metric.Sources {
+		for _, f := range source.Fields() {
+			set(f, records[source], 7)
+			if v, ok := f.Value(records[source]); !ok || v != 7 || f.Name == "" || f.Benchfmt == "" {
+				t.Errorf("%T: got %v, %v for %+v", records[source], v, ok, f)
+			}
+			if _, ok := f.Pointer(&result.FaultSummary{}).(*result.Quantiles); source == metric.Fault && !ok {
+				t.Errorf("FaultSummary has no Quantiles %s", f.Path)
+			}
+		}
+	}
+}
+
+// The values of a synthetic result, in the unit of each metric.
+const typical, low, high = 400.0, 100.0, 1600.0
+
+// synthetic returns a result with all gated sources. One family is twice as bad in the second arm as in the first.
+func synthetic(worse string) *result.Result {
+	r := &result.Result{Summary: result.Summary{Verdict: result.VerdictOK}}
+	for _, name := range []string{"x=base", "x=new"} {
+		fill := func(source metric.Source, record any, run int) {
+			for _, f := range source.Fields() {
+				v := typical + float64(run)
+				if name == "x=new" && f.Family() == worse {
+					v *= map[bool]float64{false: 2, true: 0.5}[f.HigherIsBetter]
+				}
+				set(f, record, v)
+			}
+		}
+		arm := result.Arm{
+			Name: name, Steady: &result.Steady{}, Saturation: &result.Saturation{},
+			Faults: []result.FaultSummary{{Kind: result.KindLeaderKill, Trials: 6}},
+		}
+		fill(metric.Steady, arm.Steady, 0)
+		fill(metric.Fault, &arm.Faults[0], 0)
+		for run := range 6 {
+			steady, point := result.SteadyRun{Run: run + 1}, result.ClosedPoint{Proposers: 8, N: 1000}
+			knee, trial := result.SaturationRun{Bound: result.BoundSystem}, result.Trial{Arm: name, Kind: result.KindLeaderKill}
+			for source, record := range map[metric.Source]any{
+				metric.Steady: &steady, metric.Closed: &point, metric.Knee: &knee, metric.Fault: &trial,
+			} {
+				fill(source, record, run)
+			}
+			arm.SteadyRuns, arm.Saturation.Runs = append(arm.SteadyRuns, steady), append(arm.Saturation.Runs, knee)
+			arm.ClosedRuns, r.Trials = append(arm.ClosedRuns, []result.ClosedPoint{point}), append(r.Trials, trial)
+		}
+		arm.Closed = result.ClosedMedians(arm.ClosedRuns)
+		r.Summary.Arms = append(r.Summary.Arms, arm)
+	}
+	return r
+}
+
+func read(t *testing.T, path ...string) string {
+	t.Helper()
+	data, err := os.ReadFile(filepath.Join(path...))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(data)
+}
+
+func TestEveryMetricWorksEverywhere(t *testing.T) {
+	storedDocs, abDocs := "", read(t, "..", "..", "docs", "how-to", "gate-ci.md")
+	abDocs, storedDocs, _ = strings.Cut(abDocs, "### Metric names")
+	for _, m := range metric.All() {
+		t.Run(m.Name, func(t *testing.T) {
+			if m.AB != nil {
+				checkAB(t, m)
+			}
+			quoted := "`" + m.Name + "`"
+			if m.AB != nil && !strings.Contains(abDocs, quoted) || m.Gated() && !strings.Contains(storedDocs, quoted) {
+				t.Error("gate-ci.md does not list it")
+			}
+			if !m.Gated() {
+				if _, err := bench.ParseThreshold(m.Name + "<1"); err == nil || !strings.Contains(err.Error(), "raftmark ab") {
+					t.Errorf("threshold: got %v, want an error that refers to ab", err)
+				}
+				return
+			}
+			checkThreshold(t, m)
+			checkCompare(t, m)
+			checkEffects(t, m)
+			checkExports(t, m)
+		})
+	}
+}
+
+func checkAB(t *testing.T, m metric.Metric) {
+	t.Helper()
+	blocks := make([]ab.Block, 30)
+	for i := range blocks {
+		phase := ab.Phase{Rounds: make([]ab.Round, 1)}
+		for arm := range phase.Totals {
+			v := typical + float64((i+arm)%3)
+			if ab.Arm(arm) == ab.New {
+				v *= 2
+			}
+			phase.Totals[arm].Values = map[string]float64{m.Name: v}
+			phase.Rounds[0].Turns[arm] = ab.Turn{OK: 1000, Seconds: v, P50Us: v}
+		}
+		blocks[i] = ab.Block{Serial: phase, Concurrent: phase}
+	}
+	limits := ab.Limits{All: 9, Named: map[string]float64{m.Name: 0.1}}
+	if got := ab.Conclude(blocks, limits).Outcome; got != ab.Regression || limits.Validate() != nil {
+		t.Errorf("ab: got %s and %v, want a regression", got, limits.Validate())
+	}
+}
+
+func checkThreshold(t *testing.T, m metric.Metric) {
+	t.Helper()
+	unit := map[metric.Unit]string{metric.PerSecond: "/s", metric.Micros: "us", metric.Millis: "ms"}[m.Unit]
+	for text, want := range map[string]bench.Held{
+		fmt.Sprint(m.Name, "<", high, unit): bench.HeldYes, fmt.Sprint(m.Name, "<", low, unit): bench.HeldNo,
+		fmt.Sprint(m.Name, ">", high, unit): bench.HeldNo, fmt.Sprint(m.Name, ">", low, unit): bench.HeldYes,
+	} {
+		threshold, err := bench.ParseThreshold(text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got, line := threshold.Check(synthetic("").Summary.Arms[0]); got != want {
+			t.Errorf("got %s, want %s", line, want)
+		}
+		if _, _, err := threshold.CheckAll([]result.Arm{{}}); !errors.Is(err, bench.ErrNotMeasured) {
+			t.Errorf("%s on an empty arm: got %v", text, err)
+		}
+	}
+}
+
+func gate(t *testing.T, r *result.Result, name string) versus.Gate {
+	t.Helper()
+	c, err := versus.CompareArms(r, versus.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	got, _, err := c.Check([]versus.Limit{{Metric: name, Most: 0.1}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return got
+}
+
+func checkCompare(t *testing.T, m metric.Metric) {
+	t.Helper()
+	same, worse := synthetic(""), synthetic(m.Family())
+	if gate(t, same, m.Name) != versus.GateHeld || gate(t, worse, m.Name) != versus.GateFailed {
+		t.Error("compare: a limit on the metric does not tell a regression from none")
+	}
+	if got := gate(t, worse, ""); (got == versus.GateHeld) != m.Secondary {
+		t.Errorf("compare: got gate %d for a limit without a name, which covers only primary metrics", got)
+	}
+}
+
+func checkEffects(t *testing.T, m metric.Metric) {
+	t.Helper()
+	_, best := analysis.Effects(synthetic(m.Family()))
+	if !slices.ContainsFunc(best, func(b result.Best) bool { return b.Metric == m.Name && b.Arm == "x=base" }) ||
+		m.Label == "" {
+		t.Errorf("effects: got the label %q and the best arms %+v", m.Label, best)
+	}
+}
+
+// checkExports checks that a change of the metric changes every export.
+func checkExports(t *testing.T, m metric.Metric) {
+	t.Helper()
+	ci := map[bool]string{false: result.SmallerIsBetterFile, true: result.BiggerIsBetterFile}[m.HigherIsBetter]
+	var dirs []string
+	for _, r := range []*result.Result{synthetic(""), synthetic(m.Family())} {
+		w, err := result.Create(t.TempDir())
+		if err == nil {
+			err = errors.Join(w.WriteTrials(r.Trials), w.WriteSummary(r.Summary))
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		dirs = append(dirs, w.Dir())
+	}
+	for _, name := range []string{result.SummaryCSVFile, result.BenchfmtFile, ci} {
+		if read(t, dirs[0], name) == read(t, dirs[1], name) {
+			t.Errorf("%s lacks the metric", name)
+		}
+	}
+}
+
+// A secondary metric leaves the intervals of the others unchanged. If one side lacks it, only its own limit is
+// inconclusive.
+func TestSecondaryMetricsDoNotAffectPrimaryOnes(t *testing.T) {
+	without := func(arms int) *result.Result {
+		r := synthetic(metric.Outage)
+		for i := range r.Trials[:6*arms] {
+			r.Trials[i].LatencyDebtOpS = 0
+		}
+		return r
+	}
+	var rows, effects []any
+	for _, r := range []*result.Result{without(0), without(2)} {
+		c, err := versus.CompareArms(r, versus.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		all, _ := analysis.Effects(r)
+		rows, effects = append(rows, c.Rows[0].High), append(effects, all[0])
+	}
+	if rows[0] != rows[1] || !reflect.DeepEqual(effects[0], effects[1]) {
+		t.Errorf("got the bounds %v and the effects %+v, want them equal", rows, effects)
+	}
+	if gate(t, without(1), metric.Throughput) != versus.GateHeld ||
+		gate(t, without(1), metric.LatencyDebt) != versus.GateUnknown {
+		t.Error("a one-sided metric must make its own limit inconclusive, and no other")
+	}
+}
