@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/view/show"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
-	"github.com/raftmark/raftmark/reports/internal/show"
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
 

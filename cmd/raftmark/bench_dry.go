@@ -12,6 +12,7 @@ import (
 	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/harness/netlab"
+	"github.com/raftmark/raftmark/internal/view/show"
 )
 
 // dry prints the arms and the expected duration of each scenario, and checks its hosts or targets.
@@ -21,8 +22,8 @@ func (f *benchFlags) dry(cmd *cobra.Command, scenarios []bench.Scenario) error {
 		if err != nil {
 			return exit.Usage(err)
 		}
-		cmd.Printf("%s: %s of %s, expected duration %s, results in %s\n", s.Name, counted(s.Runs, "run"),
-			counted(len(arms), "arm"), s.Planned().Round(time.Second), outputDir(f.out, s.Name))
+		cmd.Printf("%s: %s of %s, expected duration %s, results in %s\n", s.Name, show.Plural(s.Runs, "run"),
+			show.Plural(len(arms), "arm"), s.Planned().Round(time.Second), outputDir(f.out, s.Name))
 		for _, arm := range arms {
 			cmd.Printf("  %s\n", arm.Name)
 		}
@@ -55,14 +56,6 @@ func (f *benchFlags) dry(cmd *cobra.Command, scenarios []bench.Scenario) error {
 		}
 	}
 	return nil
-}
-
-// counted returns a count with its noun, such as "1 run" or "2 runs".
-func counted(n int, noun string) string {
-	if n != 1 {
-		noun += "s"
-	}
-	return fmt.Sprintf("%d %s", n, noun)
 }
 
 // notBegun returns the command's error for a benchmark that could not start.

@@ -18,6 +18,7 @@ import (
 	"github.com/raftmark/raftmark/internal/analysis/overview"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/interrupt"
+	"github.com/raftmark/raftmark/internal/view/show"
 	"github.com/raftmark/raftmark/reports"
 )
 
@@ -148,10 +149,10 @@ func (o *overviewCommand) runParts(cmd *cobra.Command, parts []bench.Options) (e
 	for i, part := range parts {
 		if cmd.Context().Err() != nil {
 			return append(errs, exit.Error{Code: exit.Interrupted, Err: fmt.Errorf("interrupted: %s did not run",
-				counted(len(parts)-i, "part"))})
+				show.Plural(len(parts)-i, "part"))})
 		}
-		name, show := part.Scenario.Name, newProgressView(cmd.ErrOrStderr(), o.progress, o.quiet)
-		part.Report, part.Again = show.update, repeats(part.Scenario)+1
+		name, progress := part.Scenario.Name, newProgressView(cmd.ErrOrStderr(), o.progress, o.quiet)
+		part.Report, part.Again = progress.update, repeats(part.Scenario)+1
 		if name != overview.Standard {
 			part.CalibrateEach = shortCalibration
 		}
@@ -160,10 +161,10 @@ func (o *overviewCommand) runParts(cmd *cobra.Command, parts []bench.Options) (e
 			err = setLoadedRate(&part.Scenario, search)
 		}
 		if err == nil {
-			show.note(fmt.Sprintf("part %d of %d: %s, about %s", i+1, len(parts), name, about(part.Scenario.Planned())))
+			progress.note(fmt.Sprintf("part %d of %d: %s, about %s", i+1, len(parts), name, about(part.Scenario.Planned())))
 			var outcome bench.Outcome
 			outcome, err = o.measure(cmd.Context(), part)
-			show.clear()
+			progress.clear()
 			if err = printPart(cmd, outcome, err); name == overview.Throughput {
 				search = outcome.Summary
 			}

@@ -10,6 +10,7 @@ import (
 	"github.com/raftmark/raftmark/bench/calibrate"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/view/show"
 	"github.com/raftmark/raftmark/reports/table"
 	"github.com/raftmark/raftmark/server"
 )
@@ -73,18 +74,11 @@ func calibrationTable(c result.Calibration) *table.Table {
 			row{t.Name + ": round trip of a heartbeat", t.HeartbeatRTTUs})
 	}
 	for _, row := range append(rows, row{"timer delay after a 1 ms sleep", c.TimerLateUs}) {
-		t.Add(table.Of(row.name), table.Of(table.Count(int64(row.q.N))),
-			durationCell(row.q.P50), durationCell(row.q.P99), durationCell(row.q.P999), durationCell(row.q.Max))
+		q := row.q
+		t.Add(table.Of(row.name), show.Count(q.N), show.Maybe(q.P50, table.Duration), show.Maybe(q.P99, table.Duration),
+			show.Maybe(q.P999, table.Duration), show.Maybe(q.Max, table.Duration))
 	}
 	return t
 }
 
 func orUnknown(text string) string { return cmp.Or(text, "unknown") }
-
-// durationCell formats a duration in microseconds, or "n/a" if the sample was too small.
-func durationCell(us *float64) table.Cell {
-	if us == nil {
-		return table.Cell{Text: "n/a", Tone: table.Missing}
-	}
-	return table.Of(table.Duration(*us))
-}

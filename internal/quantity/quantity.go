@@ -35,6 +35,17 @@ func Bytes(text string) (n int64, ok bool) {
 	return whole(number, unit)
 }
 
+// FormatBytes formats a number of bytes in the largest unit that divides it: "4 KiB", "1500 B".
+func FormatBytes(n int) string {
+	switch {
+	case n >= 1<<20 && n%(1<<20) == 0:
+		return strconv.Itoa(n>>20) + " MiB"
+	case n >= 1<<10 && n%(1<<10) == 0:
+		return strconv.Itoa(n>>10) + " KiB"
+	}
+	return strconv.Itoa(n) + " B"
+}
+
 // BytesPerSecond parses a bandwidth, which is a number of bytes with or without /s.
 func BytesPerSecond(text string) (perS float64, ok bool) {
 	number, unit := cutUnit(strings.TrimSuffix(strings.TrimSpace(text), "/s"))

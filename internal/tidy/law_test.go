@@ -35,6 +35,7 @@ var (
 	}
 	instrument = []string{
 		"./loadgen/...", "./bench/...", "./reports/...", "./internal/harness/...", "./internal/commands/...",
+		"./internal/view/...",
 	}
 	transports = []string{"transport/..."}
 	storages   = []string{"storage/..."}
@@ -174,7 +175,7 @@ var laws = []law{
 		Name: "helpers", In: []string{"internal/..."},
 		NotIn: []string{
 			"internal/node/...", "internal/analysis/...", "internal/harness/...", "internal/commands/...",
-			"internal/testkit/...",
+			"internal/view/...", "internal/testkit/...",
 		},
 		Deny: append([]string{"./internal/node/...", "./internal/analysis/...", "./server/..."}, instrument...),
 		Why:  "packages directly below internal are general helpers and tables, which every layer may import",
@@ -188,6 +189,12 @@ var laws = []law{
 		Name: "layers", In: []string{"internal/analysis/..."},
 		Deny: append([]string{"os/exec", "./server/..."}, instrument...), Except: []string{"./bench/result/..."},
 		Why: "analysis reads stored results; it neither measures nor renders",
+	},
+	{
+		Name: "layers", In: []string{"internal/view/..."},
+		Deny:   append([]string{"./internal/node/...", "./server/..."}, instrument...),
+		Except: []string{"./bench/result", "./reports/stat", "./reports/table"},
+		Why:    "internal/view formats values and tables; it knows no page, chart or command",
 	},
 	{
 		Name: "layers", In: []string{"internal/harness/..."}, Deny: []string{"./bench", "./reports/..."}, Reach: true,

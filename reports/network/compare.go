@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/raftmark/raftmark/internal/stats"
-	"github.com/raftmark/raftmark/reports/internal/show"
+	"github.com/raftmark/raftmark/internal/view/show"
 )
 
 // quicStack is QUIC with its defaults. Its variants appear only in the tables.
@@ -61,7 +61,7 @@ func (f family) title() string {
 		}
 	}
 	return fmt.Sprintf("QUIC's %s latency compared with TCP's: %s of %s", f.quantile, show.Listed(parts),
-		plural(len(f.in), "network"))
+		show.Plural(len(f.in), "network"))
 }
 
 // plainTCP returns the reference: the TCP stack that most networks have.

@@ -3,12 +3,10 @@ package network
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 
-	"github.com/raftmark/raftmark/reports/internal/show"
+	"github.com/raftmark/raftmark/internal/view/show"
 	"github.com/raftmark/raftmark/reports/page"
-	"github.com/raftmark/raftmark/reports/plot"
 )
 
 // Title returns the finding in one sentence, or the stamp.
@@ -18,7 +16,7 @@ func (s *Study) Title() string { return cmp.Or(s.Stamp, s.compare(quicStack, s.p
 func (s *Study) details() string {
 	f := s.compare(quicStack, s.payload)
 	text := fmt.Sprintf("The reference is %s, and writes have %s. The 95%% confidence intervals are corrected for %s.",
-		words(s.plainTCP()), show.Size(int(s.payload)), plural(len(f.in), "comparison"))
+		words(s.plainTCP()), show.Size(int(s.payload)), show.Plural(len(f.in), "comparison"))
 	text += " Inconclusive does not mean equal."
 	var invalid []string
 	for _, c := range s.cells {
@@ -36,7 +34,7 @@ func (s *Study) details() string {
 	}
 	if len(invalid) > 0 {
 		text += fmt.Sprintf(" Invalid, and left out of all comparisons: %d of the %s measured (%s).", len(invalid),
-			plural(len(s.cells), "network"), strings.Join(invalid, "; "))
+			show.Plural(len(s.cells), "network"), strings.Join(invalid, "; "))
 	}
 	return text
 }
@@ -57,7 +55,9 @@ func (s *Study) document() page.Document {
 		Title: s.Title(), Kicker: "raftmark · TCP compared with QUIC between the nodes of a Raft cluster · " + measured,
 		Lead: s.details(), Stamp: s.Stamp, Reasons: s.Reasons, VectorsOnly: true,
 	}
-	extent := []string{plural(len(s.cells), "network"), plural(s.runsMin(), "run") + " of each stack, interleaved"}
+	extent := []string{
+		show.Plural(len(s.cells), "network"), show.Plural(s.runsMin(), "run") + " of each stack, interleaved",
+	}
 	a := axesOf(s.of(s.payload))
 	if missing := len(a.rtts)*len(a.losses) - len(s.of(s.payload)); missing > 0 {
 		extent = append(extent, fmt.Sprintf("%d not measured yet", missing))
@@ -84,19 +84,4 @@ func (s *Study) document() page.Document {
 	}
 	d.First, d.Sections = append(d.First, s.mapFigure(mapName, s.payload)), append(d.Sections, s.method())
 	return d
-}
-
-// figures returns the charts of a page.
-func figures(d page.Document) []plot.Figure {
-	blocks := slices.Clone(d.First)
-	for _, section := range d.Sections {
-		blocks = append(blocks, section.Blocks...)
-	}
-	var all []plot.Figure
-	for _, b := range blocks {
-		if f, ok := b.(page.Figure); ok {
-			all = append(all, f.Figure)
-		}
-	}
-	return all
 }

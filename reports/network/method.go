@@ -2,16 +2,16 @@ package network
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
 	codes "github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/stats"
+	"github.com/raftmark/raftmark/internal/view/show"
 	"github.com/raftmark/raftmark/reports/internal/frame"
-	"github.com/raftmark/raftmark/reports/internal/show"
 	"github.com/raftmark/raftmark/reports/internal/study"
 	"github.com/raftmark/raftmark/reports/page"
-	"github.com/raftmark/raftmark/reports/stat"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
@@ -72,7 +72,7 @@ func (s *Study) again() (all []string) {
 			}
 		}
 	}
-	for _, name := range sortedKeys(counts) {
+	for _, name := range slices.Sorted(maps.Keys(counts)) {
 		all = append(all, fmt.Sprintf("%d with %s", counts[name], words(name)))
 	}
 	return all
@@ -95,10 +95,9 @@ func (s *Study) builds() []string {
 
 // wires returns the table of the network emulator's measurements.
 func (s *Study) wires() *table.Table {
-	t := &table.Table{
-		Caption: "The network emulator: idle round-trip time, packets dropped at random, and the p99 of its delivery lag.",
-		Columns: table.Columns("network", "round trip", "packets", "lost", "lag"),
-	}
+	t := show.Table(
+		"The network emulator: idle round-trip time, packets dropped at random, and the p99 of its delivery lag.",
+		1, "network", "round trip", "packets", "lost", "lag")
 	for _, c := range s.cells {
 		var trips, late []float64
 		var packets, lost int64
@@ -114,17 +113,12 @@ func (s *Study) wires() *table.Table {
 		if packets == 0 {
 			continue
 		}
-		t.Add(table.Of(s.called(c)), timeOf(trips), show.Count(packets),
-			table.Ofn("%.2f%%", 100*float64(lost)/float64(packets)),
-			show.Over(late, table.Duration))
+		roundTrip := show.Missing()
+		if us := study.Median(trips); us != nil {
+			roundTrip = table.Time(*us)
+		}
+		t.Add(table.Of(s.called(c)), roundTrip, show.Count(packets),
+			table.Ofn("%.2f%%", 100*float64(lost)/float64(packets)), show.Over(late, table.Duration))
 	}
 	return t
-}
-
-// timeOf returns a table cell with the median.
-func timeOf(us []float64) table.Cell {
-	if len(us) == 0 {
-		return show.Missing()
-	}
-	return table.Time(stat.Sorted(us).OrderStatistic(.5))
 }

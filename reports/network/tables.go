@@ -1,12 +1,13 @@
 package network
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/reports/internal/show"
+	"github.com/raftmark/raftmark/internal/view/show"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
@@ -45,7 +46,7 @@ func (s *Study) Ratios() *table.Table {
 
 // byStack returns a table with a row per network and a column per stack, except one.
 func (s *Study) byStack(except string, text func(*cell, *stack) string) *table.Table {
-	t, names := &table.Table{Columns: table.Columns("network")}, []string{}
+	t, names := show.Table("", 1, "network"), []string{}
 	for _, c := range s.cells {
 		for _, st := range c.stacks {
 			if st.name != except && !slices.Contains(names, st.name) {
@@ -68,13 +69,12 @@ func (s *Study) byStack(except string, text func(*cell, *stack) string) *table.T
 
 // table lists all networks and stacks.
 func (s *Study) table() *table.Table {
-	t := &table.Table{
-		Caption: "Response times of writes; the p99 is the median of the runs. Outages are medians, or the range of fewer " +
+	t := show.Table(
+		"Response times of writes; the p99 is the median of the runs. Outages are medians, or the range of fewer "+
 			"than six trials. Spurious elections happened without a fault.",
-		Columns: table.Columns("network", "stack", "p50", "p99", "p99 by run", "throughput", "outage, leader killed",
-			"outage, host lost", "spurious elections", "valid"),
-	}
-	t.Columns[1].Text, t.Columns[9].Text = true, true
+		2, "network", "stack", "p50", "p99", "p99 by run", "throughput", "outage, leader killed",
+		"outage, host lost", "spurious elections", "valid")
+	t.Columns[9].Text = true
 	for _, c := range s.cells {
 		for _, st := range c.stacks {
 			row := []table.Cell{
@@ -82,11 +82,7 @@ func (s *Study) table() *table.Table {
 			}
 			row = append(row, st.steadyCells()...)
 			row = append(row, st.outageCell(result.KindLeaderKill), st.outageCell(result.KindHostLoss), st.spuriousCell())
-			holds := table.Of("yes")
-			if c.stamp != "" {
-				holds = table.Cell{Text: strings.ToLower(c.stamp), Tone: table.Bad}
-			}
-			t.Add(append(row, holds)...)
+			t.Add(append(row, show.BadIf(c.stamp != "", cmp.Or(strings.ToLower(c.stamp), "yes")))...)
 		}
 	}
 	return t

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/raftmark/raftmark/reports/internal/frame"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
 )
@@ -33,7 +34,7 @@ func (s *Study) Write() (path string, err error) {
 		return "", fmt.Errorf("write page: %w", err)
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(fresh)) }()
-	if err := plot.WriteVectors(filepath.Join(fresh, figuresDir), figures(d)); err != nil {
+	if err := plot.WriteVectors(filepath.Join(fresh, figuresDir), frame.Figures(d)); err != nil {
 		return "", fmt.Errorf("write page: %w", err)
 	}
 	if err := os.WriteFile(filepath.Join(fresh, pageFile), []byte(page.HTML(d)), 0o644); err != nil {

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftmark/raftmark/reports/internal/markdown"
-	"github.com/raftmark/raftmark/reports/internal/show"
+	"github.com/raftmark/raftmark/internal/view/markdown"
+	"github.com/raftmark/raftmark/internal/view/show"
 )
 
 // Answer is a question with the findings of other pages that answer it.

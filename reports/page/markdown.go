@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"strings"
 
-	"github.com/raftmark/raftmark/reports/internal/markdown"
-	"github.com/raftmark/raftmark/reports/internal/show"
+	"github.com/raftmark/raftmark/internal/view/markdown"
+	"github.com/raftmark/raftmark/internal/view/show"
 	"github.com/raftmark/raftmark/reports/table"
 )
 

@@ -10,9 +10,9 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/view/show"
 	"github.com/raftmark/raftmark/reports/internal/frame"
 	"github.com/raftmark/raftmark/reports/internal/hosts"
-	"github.com/raftmark/raftmark/reports/internal/show"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
 	"github.com/raftmark/raftmark/reports/table"
@@ -28,10 +28,8 @@ func (s *pages) index(overviews page.Links, comparisons []page.Block, trends int
 		Lead: "Benchmark results, newest first. Each headline links to its report. Numbers from different hosts, " +
 			"scenarios or durability classes are not comparable.",
 	}
-	t := &table.Table{Caption: "Validity and origin of each result."}
-	for _, name := range []string{"result", "started (UTC)", "validity", "safety", "durability", "host", "commit"} {
-		t.Columns = append(t.Columns, table.Column{Name: name, Text: true})
-	}
+	t := show.Table("Validity and origin of each result.", 7,
+		"result", "started (UTC)", "validity", "safety", "durability", "host", "commit")
 	var cards page.Cards
 	for _, e := range s.entries {
 		t.Add(e.row(s.entries)...)
@@ -129,12 +127,11 @@ func (e *entry) scenario() string {
 // page returns the path of the report, relative to the index.
 func (e *entry) page() string { return e.name + "/" + result.ReportDir + "/" + pageFile }
 
-func absent(text string) table.Cell { return table.Cell{Text: text, Tone: table.Missing} }
-
 // row returns the entry's row in the index. It shows the directory's name if several results share the scenario.
 func (e *entry) row(all []*entry) []table.Cell {
 	if e.err != nil {
-		return []table.Cell{table.Of(e.name), absent("–"), e.validity(), absent("–"), absent("–"), absent("–"), absent("–")}
+		none := show.Absent("–")
+		return []table.Cell{table.Of(e.name), none, e.validity(), none, none, none, none}
 	}
 	name := e.scenario()
 	if slices.ContainsFunc(all, func(o *entry) bool { return o != e && o.err == nil && o.scenario() == name }) {
@@ -160,7 +157,7 @@ func (e *entry) validity() table.Cell {
 func (e *entry) commit() table.Cell {
 	m := e.result.Manifest
 	if m.Commit == "" {
-		return absent("not recorded")
+		return show.Absent("not recorded")
 	}
 	cell := table.Of(m.Commit[:min(12, len(m.Commit))])
 	if m.Dirty {
@@ -192,13 +189,11 @@ func safetyCell(r *result.Result) table.Cell {
 	case lost > 0:
 		return table.Cell{Text: table.Count(lost) + " LOST", Tone: table.Bad}
 	case acked == 0 && len(r.Exchange) > 0:
-		return absent("no writes")
+		return show.Absent("no writes")
 	case acked == 0:
-		return absent("not checked" + found)
-	case found != "":
-		return table.Cell{Text: "0 of " + table.Count(checkable) + " lost" + found, Tone: table.Bad}
+		return show.Absent("not checked" + found)
 	default:
-		return table.Of("0 of " + table.Count(checkable) + " lost")
+		return show.BadIf(found != "", "0 of "+table.Count(checkable)+" lost"+found)
 	}
 }
 
@@ -211,20 +206,17 @@ func durabilityCell(r *result.Result) table.Cell {
 		}
 	}
 	if len(classes) == 0 && len(r.Exchange) > 0 {
-		return absent("no writes")
+		return show.Absent("no writes")
 	}
 	if len(classes) == 0 {
-		return absent("unknown")
+		return show.Absent("unknown")
 	}
 	slices.Sort(classes)
-	cell := table.Of(strings.Join(classes, ", "))
+	text := strings.Join(classes, ", ")
 	if !r.Summary.Calibration.Storage.Stable() {
-		cell.Text += ", " + r.Summary.Calibration.Storage.Verdict
+		text += ", " + r.Summary.Calibration.Storage.Verdict
 	}
-	if cell.Text != string(result.DurabilityFsync) {
-		cell.Tone = table.Bad
-	}
-	return cell
+	return show.BadIf(text != string(result.DurabilityFsync), text)
 }
 
 // hostOf describes the host of a result. Results are comparable only if it is the same.

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/view/show"
 	"github.com/raftmark/raftmark/reports/internal/hosts"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
@@ -181,9 +182,7 @@ func (c *line) count() int {
 
 // table lists the result behind each point.
 func (f *family) table() *table.Table {
-	t := &table.Table{Caption: "The results, oldest first. Only valid results are plotted.", Columns: []table.Column{
-		{Name: "commit", Text: true}, {Name: "result", Text: true}, {Name: "validity", Text: true},
-	}}
+	t := show.Table("The results, oldest first. Only valid results are plotted.", 3, "commit", "result", "validity")
 	for _, e := range f.entries {
 		t.Add(e.commit(), table.Cell{Text: e.name, Href: "../" + e.page()}, e.validity())
 	}

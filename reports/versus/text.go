@@ -10,7 +10,7 @@ import (
 
 	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/stats"
-	"github.com/raftmark/raftmark/reports/internal/show"
+	"github.com/raftmark/raftmark/internal/view/show"
 	"github.com/raftmark/raftmark/reports/label"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
@@ -98,10 +98,7 @@ func (c *Comparison) title() string {
 			parts = append(parts, fmt.Sprintf("%s in %d", outcome, counts[outcome]))
 		}
 	}
-	total := fmt.Sprintf("%d metrics", len(c.Rows))
-	if len(c.Rows) == 1 {
-		total = "1 metric"
-	}
+	total := show.Plural(len(c.Rows), "metric")
 	return fmt.Sprintf("%s compared with %s: %s of %s", show.Listed(sides[1:]), sides[0], show.Listed(parts), total)
 }
 

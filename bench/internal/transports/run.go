@@ -14,6 +14,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/quantity"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -140,24 +141,13 @@ func (x *record) measure(ctx context.Context, pair *exchange.Pair, run int, p po
 func (p point) String() string {
 	switch {
 	case p.loop != nil:
-		return fmt.Sprintf("%s %s x %d", p.loop.Mode, shortBytes(p.loop.SizeBytes), p.loop.InFlight)
+		return fmt.Sprintf("%s %s x %d", p.loop.Mode, quantity.FormatBytes(p.loop.SizeBytes), p.loop.InFlight)
 	case p.beat != nil:
 		return fmt.Sprintf("heartbeats, %s", p.beat.Background)
 	case p.connect.Again:
 		return "connect again"
 	default:
 		return "connect"
-	}
-}
-
-func shortBytes(n int) string {
-	switch {
-	case n >= 1<<20 && n%(1<<20) == 0:
-		return fmt.Sprintf("%d MiB", n>>20)
-	case n >= 1<<10 && n%(1<<10) == 0:
-		return fmt.Sprintf("%d KiB", n>>10)
-	default:
-		return fmt.Sprintf("%d B", n)
 	}
 }
 

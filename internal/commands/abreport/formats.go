@@ -5,9 +5,10 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"text/tabwriter"
 
 	"github.com/raftmark/raftmark/internal/commands/ab"
+	"github.com/raftmark/raftmark/internal/view/markdown"
+	"github.com/raftmark/raftmark/internal/view/show"
 )
 
 // Text returns the report for a terminal. The outcome comes last, where the reader of a log looks first.
@@ -15,12 +16,7 @@ func (r *Report) Text() string {
 	var text strings.Builder
 	text.WriteString(strings.Join(r.conditions(), "\n") + "\n\n")
 	if r.Blocks > 0 {
-		table := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
-		for _, row := range r.table() {
-			fmt.Fprintln(table, strings.Join(row, "\t"))
-		}
-		_ = table.Flush() // a strings.Builder does not fail
-		text.WriteString(strings.Replace(legend, ". ", ".\n", 1) + "\n\n")
+		text.WriteString(r.table().Text() + strings.Replace(legend, ". ", ".\n", 1) + "\n\n")
 	}
 	outcome, sentence := r.headline()
 	for _, line := range slices.Concat([]string{outcome + ": " + sentence}, r.caveats(), r.movements()) {
@@ -30,36 +26,13 @@ func (r *Report) Text() string {
 }
 
 func (r *Report) markdown() string {
-	var text strings.Builder
 	outcome, sentence := r.headline()
-	fmt.Fprintf(&text, "### raftmark ab: %s\n\n%s\n\n", outcome, escape(strings.ToUpper(sentence[:1])+sentence[1:]))
-	for _, line := range slices.Concat(r.caveats(), r.movements(), r.conditions()) {
-		text.WriteString("- " + escape(line) + "\n")
-	}
+	text := fmt.Sprintf("### raftmark ab: %s\n\n%s\n\n%s", outcome, markdown.Literal(show.Titled(sentence)),
+		markdown.List(slices.Concat(r.caveats(), r.movements(), r.conditions()), markdown.Literal))
 	if r.Blocks == 0 {
-		return text.String()
+		return text
 	}
-	for i, row := range r.table() {
-		for j := range row {
-			if row[j] = escape(row[j]); row[j] == string(ab.Regression) {
-				row[j] = "**" + row[j] + "**"
-			}
-		}
-		text.WriteString("\n| " + strings.Join(row, " | ") + " |")
-		if i == 0 {
-			text.WriteString("\n| --- | ---: | ---: | ---: | --- | ---: | --- | ---: | ---: | --- |")
-		}
-	}
-	return text.String() + "\n\n" + escape(legend) + "\n"
-}
-
-// escape keeps branch names and error messages from becoming markup, links or mentions.
-func escape(text string) string {
-	return strings.NewReplacer(
-		`\`, `\\`, "*", `\*`, "_", `\_`, "`", "\\`", "[", `\[`, "]", `\]`, "|", `\|`, "~", `\~`, "#", `\#`, "$", `\$`,
-		"<", "&lt;", ">", "&gt;", "&", "&amp;", "@", "@&#8203;", "\n", " ", "\r", " ",
-		"://", `\://`, "www.", `www\.`,
-	).Replace(text)
+	return text + "\n" + r.table().Markdown() + "\n" + markdown.Literal(legend) + "\n"
 }
 
 type junitSuite struct {
@@ -94,7 +67,8 @@ func (r *Report) junit() ([]byte, error) {
 	for _, m := range r.Metrics {
 		c, message := junitCase{Name: m.Name, Class: class}, &junitMessage{string(m.Outcome)}
 		if m.Outcome != ab.NotAvailable {
-			message.Message += fmt.Sprintf(": %s (95%% interval %s), limit %s", change(m.Ratio), interval(m), percent(m.Limit))
+			message.Message += fmt.Sprintf(": %s (95%% interval %s), limit %s", change(m.Ratio), interval(m),
+				show.Percent(m.Limit))
 		}
 		if m.Outcome == ab.Regression {
 			c.Failure, suite.Failures = message, suite.Failures+1

@@ -10,6 +10,8 @@ import (
 	"github.com/raftmark/raftmark/internal/commands/ab"
 	"github.com/raftmark/raftmark/internal/commands/abbuild"
 	"github.com/raftmark/raftmark/internal/stats"
+	"github.com/raftmark/raftmark/internal/view/show"
+	"github.com/raftmark/raftmark/reports/table"
 )
 
 // functionsMax limits the functions that a summary names.
@@ -67,7 +69,7 @@ func (r *Report) caveats() (sentences []string) {
 	open := func(m ab.Row) bool { return (m.Outcome == ab.Inconclusive || m.Outcome == ab.Suspected) && m.Low > 0 }
 	if r.Outcome != ab.Regression {
 		add("Not ruled out: ", open, func(m ab.Row) string {
-			return fmt.Sprintf("%s worse by up to %s", m.Name, percent(m.Worst()))
+			return fmt.Sprintf("%s worse by up to %s", m.Name, show.Percent(m.Worst()))
 		})
 	}
 	add("Far beyond the limit in every block, but by amounts that vary, so that the interval is wide: ",
@@ -77,7 +79,7 @@ func (r *Report) caveats() (sentences []string) {
 	if r.Outcome == ab.Inconclusive {
 		add("Smallest regression that this run could have reported: ",
 			func(m ab.Row) bool { return m.Blocking() && m.Detectable > 0 },
-			func(m ab.Row) string { return m.Name + " " + percent(m.Detectable) })
+			func(m ab.Row) string { return m.Name + " " + show.Percent(m.Detectable) })
 	}
 	if r.Blocks > 0 {
 		add("Not available for these builds on this host: ",
@@ -102,7 +104,7 @@ func (r *Report) movements() (sentences []string) {
 				doubt = " The change is not significant."
 			}
 			sentences = append(sentences, fmt.Sprintf("Stage: %s grew most, from %s to %s µs per commit with 1 client.%s",
-				s.Name, number(s.BaseUs), number(s.NewUs), doubt))
+				s.Name, show.Number(s.BaseUs), show.Number(s.NewUs), doubt))
 		} else {
 			sentences = append(sentences, "Stage: none grew with 1 client.")
 		}
@@ -117,7 +119,7 @@ func (r *Report) movements() (sentences []string) {
 	for _, f := range r.Functions {
 		if f.NewUs > f.BaseUs && len(grown) < functionsMax {
 			grown = append(grown, fmt.Sprintf("%s from %s to %s µs/op",
-				f.Function[strings.LastIndex(f.Function, "/")+1:], number(f.BaseUs), number(f.NewUs)))
+				f.Function[strings.LastIndex(f.Function, "/")+1:], show.Number(f.BaseUs), show.Number(f.NewUs)))
 		}
 	}
 	if len(grown) == 0 {
@@ -132,7 +134,7 @@ func (r *Report) diagnosis() string {
 	if r.BaseDiagnosis.Coarse != r.NewDiagnosis.Coarse {
 		base := r.BaseDiagnosis.Causes[0]
 		return start + fmt.Sprintf("the largest part of a median commit is %s (%s µs) in base, and %s (%s µs) in new.",
-			base.Code, number(base.Us), causes[0].Code, number(causes[0].Us))
+			base.Code, show.Number(base.Us), causes[0].Code, show.Number(causes[0].Us))
 	}
 	before := map[string]float64{}
 	for _, c := range r.BaseDiagnosis.Causes {
@@ -143,7 +145,7 @@ func (r *Report) diagnosis() string {
 		return start + "no cause grew."
 	}
 	return start + fmt.Sprintf("%s grew most, from %s to %s µs of a median commit.",
-		c.Code, number(before[c.Code]), number(c.Us))
+		c.Code, show.Number(before[c.Code]), show.Number(c.Us))
 }
 
 // conditions returns the lines that identify the builds and the experiment.
@@ -172,9 +174,10 @@ func identify(b abbuild.Build) string {
 const legend = "A pass needs the metrics marked *, and no other that is suspected. " +
 	"A/A is the typical difference between two clusters of the base in one block."
 
-// table returns a header and one row per measured metric.
-func (r *Report) table() [][]string {
-	rows := [][]string{{"metric", "clients", "base", "new", "unit", "change", "95% interval", "A/A", "limit", "outcome"}}
+// table returns one row per measured metric.
+func (r *Report) table() *table.Table {
+	t := show.Table("", 1, "metric", "clients", "base", "new", "unit", "change", "95% interval", "A/A", "limit", "outcome")
+	t.Columns[4].Text, t.Columns[6].Text, t.Columns[9].Text = true, true, true
 	for _, m := range r.Metrics {
 		if m.Outcome == ab.NotAvailable {
 			continue
@@ -186,12 +189,11 @@ func (r *Report) table() [][]string {
 		if m.Concurrent {
 			clients = r.Clients
 		}
-		rows = append(rows, []string{
-			label, fmt.Sprint(clients), number(m.Base), number(m.New), m.Unit, change(m.Ratio), interval(m),
-			fmt.Sprintf("%.1f%%", 100*m.Noise), percent(m.Limit), string(m.Outcome),
-		})
+		t.Add(table.Of(label), table.Ofn("%d", clients), table.Of(show.Number(m.Base)), table.Of(show.Number(m.New)),
+			table.Of(m.Unit), table.Of(change(m.Ratio)), table.Of(interval(m)), table.Ofn("%.1f%%", 100*m.Noise),
+			table.Of(show.Percent(m.Limit)), show.BadIf(m.Outcome == ab.Regression, string(m.Outcome)))
 	}
-	return rows
+	return t
 }
 
 func interval(m ab.Row) string {
@@ -204,22 +206,9 @@ func interval(m ab.Row) string {
 // change formats a ratio as a percentage, or as a factor if it is large.
 func change(ratio float64) string {
 	if ratio >= 3 {
-		return "×" + number(ratio)
+		return "×" + show.Number(ratio)
 	}
 	return strings.Replace(fmt.Sprintf("%+.1f%%", 100*(ratio-1)), "-0.0", "+0.0", 1)
-}
-
-func percent(share float64) string { return number(100*share) + "%" }
-
-// number formats v with three significant digits and no exponent.
-func number(v float64) string {
-	if v >= 99.5 {
-		return fmt.Sprintf("%.0f", v)
-	}
-	if v < 0.001 {
-		return "0"
-	}
-	return fmt.Sprintf("%.3g", v)
 }
 
 // Progress returns the status line after a block.

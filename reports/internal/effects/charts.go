@@ -8,7 +8,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
-	"github.com/raftmark/raftmark/reports/internal/show"
+	"github.com/raftmark/raftmark/internal/view/show"
 	"github.com/raftmark/raftmark/reports/internal/study"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
@@ -43,7 +43,7 @@ func (c change) addTo(t *table.Table, rows []row) {
 		switch {
 		case !differs(r.Estimate) && (r.High != nil && *r.High > wideFactor*r.Ratio ||
 			r.Low != nil && *r.Low < r.Ratio/wideFactor):
-			interval = table.Cell{Text: "very wide", Tone: table.Missing}
+			interval = show.Absent("very wide")
 		case r.Low != nil && r.High != nil:
 			interval = table.Of(table.Significant(*r.Low) + " – " + table.Significant(*r.High))
 		case r.Low != nil:

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/view/show"
 	"github.com/raftmark/raftmark/reports/internal/frame"
-	"github.com/raftmark/raftmark/reports/internal/show"
 	"github.com/raftmark/raftmark/reports/internal/study"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
@@ -52,7 +52,7 @@ func (s *Trials) outagesFigure(kind string) page.Block {
 	return page.Figure{
 		Figure: plot.WaitDots("waits-"+show.Slug(kind), "Outage of each trial of "+kind, band, rows), Caption: caption,
 		Finding: fmt.Sprintf("Outages in %s: %s", show.Plural(len(all), "trial"),
-			show.Span(headlineMs(slices.Min(all)), " to ", headlineMs(slices.Max(all)))),
+			show.Span(show.TimeMs(slices.Min(all)), " to ", show.TimeMs(slices.Max(all)))),
 	}
 }
 

@@ -7,18 +7,16 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/view/show"
 	"github.com/raftmark/raftmark/reports/internal/frame"
-	"github.com/raftmark/raftmark/reports/internal/show"
 	"github.com/raftmark/raftmark/reports/internal/study"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/stat"
 )
 
-func headlineMs(ms float64) string { return show.Time(1e3 * ms) }
-
 // medians returns each arm's median outage after a kind of fault.
 func (s *Trials) medians(kind string) study.Values {
-	return s.Values(func(a *study.Arm) *float64 { return study.Median(a.Outages(kind)) }, headlineMs)
+	return s.Values(func(a *study.Arm) *float64 { return study.Median(a.Outages(kind)) }, show.TimeMs)
 }
 
 // Opening returns the first screen of an experiment with faults. Its title is empty if there are no trials.
@@ -78,7 +76,7 @@ func (s *Trials) numbers(kinds []string) []page.Number {
 	for _, kind := range kinds {
 		for _, a := range s.Arms {
 			if ms, ok := a.Outages(kind).Max(); ok && (longest == nil || ms > longest[0].X) {
-				longest = study.Values{{Label: show.Arm(a.Label), X: ms, Text: headlineMs(ms)}}
+				longest = study.Values{{Label: show.Arm(a.Label), X: ms, Text: show.TimeMs(ms)}}
 			}
 			trials += len(a.Trials[kind])
 		}

@@ -3,9 +3,10 @@ package frame
 import (
 	"bytes"
 
-	"github.com/raftmark/raftmark/reports/internal/show"
+	"github.com/raftmark/raftmark/internal/view/show"
 	"github.com/raftmark/raftmark/reports/internal/study"
 	"github.com/raftmark/raftmark/reports/page"
+	"github.com/raftmark/raftmark/reports/plot"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
@@ -90,6 +91,12 @@ func Figure(d page.Document, name string) (found page.Figure, ok bool) {
 		}
 	})
 	return found, ok
+}
+
+// Figures returns all charts of a page.
+func Figures(d page.Document) (all []plot.Figure) {
+	eachFigure(&d, func(f *page.Figure) { all = append(all, f.Figure) })
+	return all
 }
 
 // eachFigure calls change on every chart of a page, including those in collapsed blocks.

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/reports/internal/show"
+	"github.com/raftmark/raftmark/internal/view/show"
 	"github.com/raftmark/raftmark/reports/internal/study"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/table"
@@ -104,10 +104,10 @@ func EnvironmentSection(s *study.Study) page.Section {
 			e.CPUQuota, e.ThrottledPercent)))
 	}
 	if e.MemoryLimitBytes > 0 {
-		t.Add(table.Of("memory limit"), table.Of(fmt.Sprintf("%.1f GiB", float64(e.MemoryLimitBytes)/(1<<30))))
+		t.Add(table.Of("memory limit"), table.Ofn("%.1f GiB", float64(e.MemoryLimitBytes)/(1<<30)))
 	}
 	if e.TimerSlackUs > 0 {
-		t.Add(table.Of("timer slack of the nodes"), table.Of(fmt.Sprintf("%d µs", e.TimerSlackUs)))
+		t.Add(table.Of("timer slack of the nodes"), table.Ofn("%d µs", e.TimerSlackUs))
 	}
 	servers := show.Table("The servers of the service.", 3, "node", "address", "program")
 	for _, server := range s.Manifest.Service {

@@ -33,13 +33,11 @@ func Write(out string, d page.Document) error {
 }
 
 func writeFiles(fresh string, d page.Document) error {
-	var figures []plot.Figure
-	eachFigure(&d, func(f *page.Figure) { figures = append(figures, f.Figure) })
 	writeFigures := plot.Write
 	if d.VectorsOnly {
 		writeFigures = plot.WriteVectors
 	}
-	if err := writeFigures(filepath.Join(fresh, figuresDir), figures); err != nil {
+	if err := writeFigures(filepath.Join(fresh, figuresDir), Figures(d)); err != nil {
 		return err
 	}
 	for name, text := range map[string]string{PageFile: page.HTML(d), MarkdownFile: page.Markdown(d)} {

@@ -4,14 +4,13 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/raftmark/raftmark/reports/internal/show"
+	"github.com/raftmark/raftmark/internal/view/show"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
 // Table returns a row per node with its host's calibration and differing traits. The caption lists the shared traits.
 func (h *Hosts) Table() *table.Table {
-	t := &table.Table{Columns: table.Columns("node", "host")}
-	t.Columns[1].Text = true
+	t := show.Table("", 2, "node", "host")
 	if len(h.All) == 0 {
 		return t
 	}

@@ -1,2 +1,2 @@
-// Package show formats numbers and names for table cells and sentences.
+// Package show forwards to internal/view/show, for package plot.
 package show

@@ -7,6 +7,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/peers/league"
 	"github.com/raftmark/raftmark/internal/stats"
+	"github.com/raftmark/raftmark/internal/view/show"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
 )
@@ -29,7 +30,7 @@ func (l *League) figure(name string) plot.Figure {
 		}
 	}
 	for _, server := range servers {
-		o.Servers, o.Versions = append(o.Servers, l.of(server).Title), append(o.Versions, listed(l.versions(server)))
+		o.Servers, o.Versions = append(o.Servers, l.of(server).Title), append(o.Versions, show.Listed(l.versions(server)))
 	}
 	var panels []plot.ServerPanel
 	for _, kind := range l.faults() {
@@ -53,7 +54,7 @@ func (l *League) figure(name string) plot.Figure {
 func (l *League) otherTimeouts() (text string) {
 	for _, name := range l.servers() {
 		if timeout := l.timeout(name); timeout != league.Election {
-			text += fmt.Sprintf(" (%s: %s)", l.of(name).Title, seconds(timeout))
+			text += fmt.Sprintf(" (%s: %s)", l.of(name).Title, show.Timeout(timeout))
 		}
 	}
 	return text
@@ -77,11 +78,11 @@ func (l *League) document() page.Document {
 	}
 	if void > 0 {
 		d.First = append(d.First, page.Paragraph(fmt.Sprintf("%d of %s are invalid. They are hollow in the chart, and "+
-			"left out of all comparisons.", void, plural(len(l.rows), "row"))))
+			"left out of all comparisons.", void, show.Plural(len(l.rows), "row"))))
 	} else {
 		d.Trust = []string{
-			plural(len(l.servers()), "server"), plural(len(l.rows), "row"), "one client",
-			plural(l.machineKinds(), "kind") + " of host",
+			show.Plural(len(l.servers()), "server"), show.Plural(len(l.rows), "row"), "one client",
+			show.Plural(l.machineKinds(), "kind") + " of host",
 		}
 	}
 	if power := l.powerTable(); power != nil {
@@ -163,5 +164,5 @@ func (l *League) nodeCounts() string {
 			counts = append(counts, fmt.Sprintf("%s %d", p.Title, p.Nodes))
 		}
 	}
-	return listed(counts)
+	return show.Listed(counts)
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/peers/league"
 	"github.com/raftmark/raftmark/internal/stats"
+	"github.com/raftmark/raftmark/internal/view/show"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
@@ -19,24 +20,15 @@ func (l *League) under(kind string) []*Row {
 }
 
 // faults returns the measured fault kinds, starting with the leader kill.
-func (l *League) faults() (kinds []string) {
-	for _, r := range l.rows {
-		if !slices.Contains(kinds, r.Fault) {
-			kinds = append(kinds, r.Fault)
-		}
-	}
-	return kinds
+func (l *League) faults() []string {
+	return show.DistinctOf(l.rows, func(r *Row) string { return r.Fault })
 }
 
 // servers returns the measured servers: first those in the headline, sorted by median outage, then the others.
-func (l *League) servers() (names []string) {
+func (l *League) servers() []string {
 	first := l.rows[0].Fault
-	for _, r := range slices.Concat(l.equalRows(first), l.ranked(first, byDefault.has), l.rows) {
-		if !slices.Contains(names, r.Server) {
-			names = append(names, r.Server)
-		}
-	}
-	return names
+	rows := slices.Concat(l.equalRows(first), l.ranked(first, byDefault.has), l.rows)
+	return show.DistinctOf(rows, func(r *Row) string { return r.Server })
 }
 
 // equalTimeout reports whether the server of a row ran with the league's common failure-detection timeout.
@@ -70,13 +62,13 @@ func (l *League) equalRows(kind string) (ranked []*Row) {
 // headlineRows returns the ranked rows that the headline compares, and their condition.
 func (l *League) headlineRows() (ranked []*Row, condition string) {
 	if ranked = l.equalRows(l.rows[0].Fault); len(ranked) > 0 {
-		return ranked, "With failure detection set to " + seconds(league.Election)
+		return ranked, "With failure detection set to " + show.Timeout(league.Election)
 	}
 	for _, c := range []struct {
 		wanted    func(*Row) bool
 		condition string
 	}{
-		{short.has, "With failure detection set to " + seconds(league.ShortElection)},
+		{short.has, "With failure detection set to " + show.Timeout(league.ShortElection)},
 		{byDefault.has, "With default timeouts, which differ by server"},
 		{shipped.has, "With shipped settings, which differ by server"},
 	} {
@@ -122,10 +114,10 @@ func (l *League) level(ranked []*Row, expected stats.Outcome) string {
 	}
 	name := l.of(ranked[0].Server).Title
 	if len(equivalent) > 0 {
-		name += "; equivalent within 10% to " + listed(equivalent)
+		name += "; equivalent within 10% to " + show.Listed(equivalent)
 	}
 	if len(inconclusive) > 0 {
-		name += "; inconclusive against " + listed(inconclusive)
+		name += "; inconclusive against " + show.Listed(inconclusive)
 	}
 	return name
 }
@@ -139,9 +131,9 @@ func compareRows(ranked []*Row, a, b *Row) stats.Comparison {
 
 func (r *Row) spoken() string {
 	if strings.HasPrefix(r.wait(), ">") {
-		return "more than " + spoken(r.median())
+		return "more than " + show.Outage(r.median())
 	}
-	return spoken(r.median())
+	return show.Outage(r.median())
 }
 
 // spread returns the range of the medians of ranked rows.
@@ -168,13 +160,13 @@ func (l *League) lead() string {
 		if p := l.of(name); p.Tuned == "" {
 			unequal = append(unequal, p.Title+" (timeout not configurable)")
 		} else if l.timeout(name) != league.Election {
-			unequal = append(unequal, p.Title+" (minimum "+seconds(p.TimeoutMin)+")")
+			unequal = append(unequal, p.Title+" (minimum "+show.Timeout(p.TimeoutMin)+")")
 		} else if !slices.ContainsFunc(compared, func(r *Row) bool { return r.Server == name }) {
 			unequal = append(unequal, p.Title+" (no valid row)")
 		}
 	}
 	if len(unequal) > 0 {
-		parts = append(parts, "Left out of this comparison: "+listed(unequal)+".")
+		parts = append(parts, "Left out of this comparison: "+show.Listed(unequal)+".")
 	}
 	return strings.Join(parts, " ")
 }
@@ -195,7 +187,7 @@ func (l *League) durability() string {
 		return text
 	}
 	text = fmt.Sprintf("%d of %s ran with stricter durability settings than they ship with: %s. %s", len(hardened),
-		plural(len(l.servers()), "server"), listed(hardened), text)
+		show.Plural(len(l.servers()), "server"), show.Listed(hardened), text)
 	switch stock := l.shippedText(); {
 	case stock == "":
 		return text + " The rows of those servers say nothing about their shipped settings, with which they can lose " +
@@ -223,13 +215,13 @@ func (l *League) losses() string {
 	}
 	text := "In these trials no acknowledged write was lost"
 	if len(lost) > 0 {
-		text = "Of the writes that they had acknowledged, " + listed(lost)
+		text = "Of the writes that they had acknowledged, " + show.Listed(lost)
 		if len(lost) < len(l.servers()) {
 			text += "; the others lost none"
 		}
 	}
 	if len(unsure) > 0 {
-		text += ", as far as it could be checked with " + listed(unsure)
+		text += ", as far as it could be checked with " + show.Listed(unsure)
 	}
 	return text + "."
 }
@@ -262,7 +254,7 @@ func (l *League) kept(server string) (k kept) {
 func (k kept) String() string {
 	switch {
 	case k.lost > 0:
-		under := listed(k.under)
+		under := show.Listed(k.under)
 		if len(k.under) > 2 {
 			under = fmt.Sprintf("under %d of %d faults", len(k.under), k.faults)
 		}

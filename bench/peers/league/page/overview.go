@@ -11,6 +11,7 @@ import (
 	"github.com/raftmark/raftmark/bench/peers/league/client"
 	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/stats"
+	"github.com/raftmark/raftmark/internal/view/show"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
@@ -38,12 +39,11 @@ func (l *League) overview(link func(server string) string) *table.Table {
 	if c := (column{faultkind.LeaderPowerLoss, byDefault}); first != c.kind && measured(c) {
 		columns = append(columns, c)
 	}
-	t := &table.Table{
-		Caption: "Median outage, with its 95% confidence interval in brackets, or the range of fewer than six trials in " +
-			"parentheses. The ratio compares the geometric means of the rows in the headline, corrected for all pairs. The " +
+	t := show.Table(
+		"Median outage, with its 95% confidence interval in brackets, or the range of fewer than six trials in "+
+			"parentheses. The ratio compares the geometric means of the rows in the headline, corrected for all pairs. The "+
 			"trials of a row share one cluster, so intervals omit the variation between runs.",
-		Columns: []table.Column{{Name: "server", Text: true}},
-	}
+		1, "server")
 	wrap := len(columns) > unwrappedMax
 	for _, c := range columns {
 		t.Columns = append(t.Columns, table.Column{Name: wordsOf(c.kind).head + ", " + c.text(league.Election), Text: wrap})
@@ -110,7 +110,7 @@ func (l *League) outage(server string, s settings, kind string) string {
 		text = r.wait() + " [" + interval + "]"
 	}
 	if s == tuned && !l.equalTimeout(r) {
-		text = "at " + seconds(l.timeout(server)) + ": " + text
+		text = "at " + show.Timeout(l.timeout(server)) + ": " + text
 	}
 	return text + mark
 }
@@ -120,7 +120,7 @@ const clientBoundMax = 1.2
 
 // caveats returns the notes needed to interpret the overview and the chart.
 func (l *League) caveats() []string {
-	timeout := spoken(float64(client.SuspectAfter.Milliseconds()))
+	timeout := show.Outage(float64(client.SuspectAfter.Milliseconds()))
 	clientText := "The league's client tries other nodes after " + timeout + " without a reply, so it cannot observe a " +
 		"shorter outage if the leader is frozen, loses power or vanishes."
 	var bound []string

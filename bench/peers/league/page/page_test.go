@@ -228,3 +228,15 @@ func TestFoldersWithoutALeague(t *testing.T) {
 		t.Errorf("got %v, want an error of the cell", err)
 	}
 }
+
+func TestReadmeEscapesTheTextOfRows(t *testing.T) {
+	t.Parallel()
+	dir, _ := made(t, whole()...)
+	data := strings.ReplaceAll(read(t, dir, page.DataFile), `"planned"`, `"conditions":"<img src=x> [a](b)","planned"`)
+	dir = t.TempDir()
+	write(t, data, dir, page.DataFile)
+	got := string(drawn(t, dir).Fill([]byte("<!-- finding -->\n<!-- /finding -->\n<!-- rows -->\n<!-- /rows -->\n")))
+	if strings.Contains(got, "<img") || !strings.Contains(got, `&lt;img src=x> \[a\](b)`) {
+		t.Errorf("the conditions are not escaped:\n%s", got)
+	}
+}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/internal/faultkind"
+	"github.com/raftmark/raftmark/internal/view/show"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
@@ -18,13 +19,12 @@ func (l *League) powerTable() *table.Table {
 	if !slices.ContainsFunc(l.rows, shipped.has) {
 		return nil
 	}
-	t := &table.Table{
-		Caption: "Acknowledged writes lost in power losses, with default timeouts. A count is the sum over a row's trials, " +
-			"which follow each other within seconds, so it is not a loss rate. Shipped settings trade durability for speed " +
-			"or availability, and the links lead to each project's explanation. The league does not measure that gain. " +
+	t := show.Table(
+		"Acknowledged writes lost in power losses, with default timeouts. A count is the sum over a row's trials, "+
+			"which follow each other within seconds, so it is not a loss rate. Shipped settings trade durability for speed "+
+			"or availability, and the links lead to each project's explanation. The league does not measure that gain. "+
 			"Replication alone can survive the leader's power loss, so that column does not test fsync.",
-		Columns: []table.Column{{Name: "server", Text: true}, {Name: "durability settings", Text: true}},
-	}
+		2, "server", "durability settings")
 	for _, kind := range powerFaults() {
 		t.Columns = append(t.Columns, table.Column{Name: "lost " + wordsOf(kind).when})
 	}
@@ -60,15 +60,11 @@ func (l *League) lost(server string, s settings, kind string) table.Cell {
 	if r == nil {
 		return table.Of("not measured")
 	}
-	text := fmt.Sprintf("%s of %s in %s", table.Count(r.Lost), table.Count(r.Acked), plural(len(r.WaitsMs), "trial"))
+	text := fmt.Sprintf("%s of %s in %s", table.Count(r.Lost), table.Count(r.Acked), show.Plural(len(r.WaitsMs), "trial"))
 	if r.Unsure {
 		text += ", not all checked"
 	}
-	cell := table.Of(text + mark)
-	if r.Lost > 0 {
-		cell.Tone = table.Bad
-	}
-	return cell
+	return show.BadIf(r.Lost > 0, text+mark)
 }
 
 // shippedText says which servers lost writes with their shipped settings, per fault. It is "" without such rows.
@@ -85,10 +81,10 @@ func (l *League) shippedText() string {
 		}
 		var clauses []string
 		if len(lost) > 0 {
-			clauses = append(clauses, listed(lost)+" lost acknowledged writes")
+			clauses = append(clauses, show.Listed(lost)+" lost acknowledged writes")
 		}
 		if len(kept) > 0 {
-			clauses = append(clauses, "no loss was observed with "+listed(kept))
+			clauses = append(clauses, "no loss was observed with "+show.Listed(kept))
 		}
 		if len(clauses) > 0 {
 			parts = append(parts, "As shipped, "+wordsOf(kind).when+", "+strings.Join(clauses, "; ")+".")

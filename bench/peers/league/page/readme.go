@@ -3,6 +3,9 @@ package page
 import (
 	"fmt"
 	"strings"
+
+	"github.com/raftmark/raftmark/internal/view/markdown"
+	"github.com/raftmark/raftmark/internal/view/show"
 )
 
 // Fill returns a Markdown page with its marked parts regenerated:
@@ -10,8 +13,8 @@ import (
 //	<!-- finding --> the headline, the overview and the chart <!-- /finding -->
 //	<!-- probes --> the critical paths <!-- /probes -->
 //	<!-- rows --> the tables <!-- /rows -->
-func (l *League) Fill(markdown []byte) []byte {
-	text := string(markdown)
+func (l *League) Fill(readme []byte) []byte {
+	text := string(readme)
 	for mark, part := range map[string]string{
 		"finding": l.markdownFinding(), "probes": l.markdownProbes(), "rows": l.markdownRows(),
 	} {
@@ -29,16 +32,16 @@ func (l *League) markdownFinding() string {
 	title := l.Finding()
 	if title == "" {
 		fmt.Fprintf(&b, "**INVALID: no valid row has the outage %s.** The first reason: %s.\n",
-			wordsOf(l.rows[0].Fault).when, l.rows[0].Void)
+			wordsOf(l.rows[0].Fault).when, markdown.Prose(l.rows[0].Void))
 	} else {
-		fmt.Fprintln(&b, strings.TrimSpace("**"+title+".** "+l.lead()))
+		fmt.Fprintln(&b, strings.TrimSpace("**"+markdown.Prose(title)+".** "+markdown.Prose(l.lead())))
 	}
-	fmt.Fprintf(&b, "\n%s\n", l.durability())
+	fmt.Fprintf(&b, "\n%s\n", markdown.Prose(l.durability()))
 	if power := l.powerTable(); power != nil {
 		fmt.Fprintf(&b, "\n%s", power.Markdown())
 	}
 	if title != "" {
-		fmt.Fprintf(&b, "\n%s\n- %s\n", l.overview(markdownPage).Markdown(), strings.Join(l.caveats(), "\n- "))
+		fmt.Fprintf(&b, "\n%s\n%s", l.overview(markdownPage).Markdown(), markdown.List(l.caveats(), markdown.Prose))
 	}
 	fmt.Fprintf(&b, "\n![%s](%s/%s.svg)\n", l.figure(figureName).Title, figuresDir, figureName)
 	return b.String()
@@ -59,18 +62,18 @@ func (l *League) markdownRows() string {
 		items []string
 	}{{"Invalid rows", l.void()}, {"Not measured", l.absent()}, {"Measured on", l.machines()}} {
 		if len(part.items) > 0 {
-			fmt.Fprintf(&b, "\n%s:\n\n- %s\n", part.head, strings.Join(part.items, "\n- "))
+			fmt.Fprintf(&b, "\n%s:\n\n%s", part.head, markdown.List(part.items, markdown.Prose))
 		}
 	}
 	if warned := len(l.warnings()); warned > 0 {
 		fmt.Fprintf(&b, "\nThe benchmark's own validity checks, which are stricter than the league's, flagged %d of %s: "+
-			"[index.html](index.html#odd) lists them.\n", warned, plural(len(l.rows), "row"))
+			"[index.html](index.html#odd) lists them.\n", warned, show.Plural(len(l.rows), "row"))
 	}
 	for e := l.earlier; e != nil; e = e.earlier {
 		chart := e.earlierFigure()
 		fmt.Fprintf(&b, "\n### %s\n\n%s\n\n<details>\n<summary>Chart and %s</summary>\n\n![%s](%s/%s.svg)\n\n%s\n</details>\n",
-			e.earlierTitle(), e.earlierText(), plural(len(e.rows), "row"), chart.Title, figuresDir, chart.Name,
-			e.rowsTable(e.rows).Markdown())
+			e.earlierTitle(), markdown.Prose(e.earlierText()), show.Plural(len(e.rows), "row"), chart.Title, figuresDir,
+			chart.Name, e.rowsTable(e.rows).Markdown())
 	}
 	return b.String()
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/peers/league"
 	"github.com/raftmark/raftmark/bench/peers/league/product"
+	"github.com/raftmark/raftmark/internal/view/show"
 	"github.com/raftmark/raftmark/reports/stat"
 	"github.com/raftmark/raftmark/reports/table"
 )
@@ -93,8 +94,8 @@ func (s settings) has(r *Row) bool { return r.settings() == s }
 // text names the settings, given the server's timeout in the tuned rows.
 func (s settings) text(timeout time.Duration) string {
 	return [...]string{
-		byDefault: "default timeout", tuned: seconds(timeout) + " timeout",
-		short: seconds(league.ShortElection) + " timeout", shipped: "as shipped",
+		byDefault: "default timeout", tuned: show.Timeout(timeout) + " timeout",
+		short: show.Timeout(league.ShortElection) + " timeout", shipped: "as shipped",
 	}[s]
 }
 

@@ -1,6 +1,7 @@
 package page
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -9,15 +10,14 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/peers/league"
+	"github.com/raftmark/raftmark/internal/view/show"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
 // rowsTable returns the table of the given rows.
 func (l *League) rowsTable(rows []*Row) *table.Table {
-	t := &table.Table{Columns: []table.Column{
-		{Name: "server", Text: true}, {Name: "settings", Text: true}, {Name: "fault", Text: true}, {Name: "trials"},
-		{Name: "median outage"}, {Name: "95% CI"}, {Name: "range"}, {Name: "acknowledged"}, {Name: "lost"},
-	}}
+	t := show.Table("", 3, "server", "settings", "fault", "trials", "median outage", "95% CI", "range", "acknowledged",
+		"lost")
 	for _, r := range rows {
 		trials := fmt.Sprint(len(r.WaitsMs))
 		if len(r.WaitsMs) != r.Planned {
@@ -30,15 +30,12 @@ func (l *League) rowsTable(rows []*Row) *table.Table {
 		if len(r.WaitsMs) > 0 {
 			span = r.span()
 		}
-		lost := table.Of(table.Count(r.Lost))
-		switch {
-		case r.Lost > 0:
-			lost.Tone = table.Bad
-		case r.Unsure:
+		lost := show.Bad(r.Lost)
+		if r.Lost == 0 && r.Unsure {
 			lost.Text = "unknown"
 		}
 		t.Add(table.Of(l.of(r.Server).Title+" "+r.Version), table.Of(l.settings(r)), table.Of(wordsOf(r.Fault).head),
-			table.Of(trials), median, table.Of(interval), table.Of(span), table.Of(table.Count(r.Acked)), lost)
+			table.Of(trials), median, table.Of(interval), table.Of(span), show.Count(r.Acked), lost)
 	}
 	const intervals = 5 // the CI column, which is empty for small samples
 	if !slices.ContainsFunc(t.Rows, func(row []table.Cell) bool { return row[intervals].Text != "" }) {
@@ -52,26 +49,17 @@ func (l *League) rowsTable(rows []*Row) *table.Table {
 
 // promises returns the table of each server's documented and observed durability, with the command to reproduce it.
 func (l *League) promises(link func(server string) string) *table.Table {
-	t := &table.Table{Columns: []table.Column{
-		{Name: "server", Text: true}, {Name: "as configured here, an acknowledged write is", Text: true}, {Name: "writes kept", Text: true},
-		{Name: "timeout set by", Text: true}, {Name: "command", Text: true},
-	}}
+	t := show.Table("", 5, "server", "as configured here, an acknowledged write is", "writes kept", "timeout set by",
+		"command")
 	for _, name := range l.servers() {
 		p := l.of(name)
 		k := l.kept(name)
 		if k.faults == 0 { // only rows of earlier methods or with shipped settings
 			continue
 		}
-		cell := table.Of(k.String())
-		if k.lost > 0 {
-			cell.Tone = table.Bad
-		}
-		tuned := p.Tuned
-		if tuned == "" {
-			tuned = "not configurable"
-		}
-		t.Add(table.Cell{Text: p.Title + " " + listed(l.versions(name)), Href: link(name)}, table.Of(p.Promise), cell,
-			table.Of(tuned), table.Of("`"+l.command(name)+"`"))
+		t.Add(table.Cell{Text: p.Title + " " + show.Listed(l.versions(name)), Href: link(name)}, table.Of(p.Promise),
+			show.BadIf(k.lost > 0, k.String()), table.Of(cmp.Or(p.Tuned, "not configurable")),
+			table.Of("`"+l.command(name)+"`"))
 	}
 	return t
 }
@@ -139,7 +127,7 @@ func (l *League) absent() (items []string) {
 	}
 	first, others := wordsOf(l.rows[0].Fault).when, len(l.faults())-1
 	for _, g := range gaps {
-		when := listed(under[g])
+		when := show.Listed(under[g])
 		if others > 1 && len(under[g]) == others && under[g][0] != first {
 			when = "under all other faults"
 		}
@@ -210,7 +198,7 @@ func (l *League) machines() (items []string) {
 		}
 	}
 	for i, machine := range items {
-		items[i] = strings.Join(append([]string{machine + ", by raftmark " + listed(builds[machine]) + "."},
+		items[i] = strings.Join(append([]string{machine + ", by raftmark " + show.Listed(builds[machine]) + "."},
 			conditions[machine]...), " ")
 	}
 	return items

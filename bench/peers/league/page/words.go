@@ -3,9 +3,7 @@ package page
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"strings"
-	"time"
 
 	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/peers/league"
@@ -70,43 +68,4 @@ func shortHead(kind string) string {
 		fault.LeaderDiskStall: "Disk hangs", fault.LeaderDiskSlow: "Slow disk", fault.HostLoss: "Host lost",
 		fault.LeaderIsolate: "Cut off", faultkind.LeaderPowerLoss: "Leader power",
 	}[kind], wordsOf(kind).head)
-}
-
-func seconds(d time.Duration) string {
-	if d < time.Second {
-		return fmt.Sprintf("%d ms", d.Milliseconds())
-	}
-	return fmt.Sprintf("%g s", d.Seconds())
-}
-
-// spoken formats milliseconds with two significant digits, in seconds from 0.1 s upward.
-func spoken(ms float64) string {
-	if ms < 99.5 {
-		return twoDigits(ms) + " ms"
-	}
-	return twoDigits(ms/1000) + " s"
-}
-
-func twoDigits(x float64) string {
-	if x <= 0 {
-		return "0"
-	}
-	decimals := max(0, 1-int(math.Floor(math.Log10(x*1.005))))
-	return fmt.Sprintf("%.*f", decimals, x)
-}
-
-// listed joins words as "a, b and c".
-func listed(words []string) string {
-	last := len(words) - 1
-	if last < 1 {
-		return strings.Join(words, "")
-	}
-	return strings.Join(words[:last], ", ") + " and " + words[last]
-}
-
-func plural(n int, one string) string {
-	if n == 1 {
-		return "1 " + one
-	}
-	return fmt.Sprintf("%d %ss", n, one)
 }

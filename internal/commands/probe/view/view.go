@@ -7,6 +7,7 @@ import (
 
 	"github.com/raftmark/raftmark/internal/atomicfile"
 	"github.com/raftmark/raftmark/internal/commands/probe/record"
+	"github.com/raftmark/raftmark/internal/view/show"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
 	"github.com/raftmark/raftmark/reports/table"
@@ -29,10 +30,8 @@ func Headline(p *record.Probe) string {
 			waits = append(waits, fmt.Sprintf("a number of %ss that depends on the delay", noun))
 		case !ok:
 			waits = append(waits, fmt.Sprintf("%.1f to %.1f %ss", max(0, c.Low), max(0, c.High), noun))
-		case n == 1:
-			waits = append(waits, "1 "+noun)
 		default:
-			waits = append(waits, fmt.Sprintf("%d %ss", n, noun))
+			waits = append(waits, show.Plural(n, noun))
 		}
 	}
 	add(p.Write().Count(record.Fsyncs), "fsync")
@@ -42,10 +41,7 @@ func Headline(p *record.Probe) string {
 
 // Paths returns the counts of each operation.
 func Paths(p *record.Probe) *table.Table {
-	t := &table.Table{
-		Caption: "Waits in series, with 95% confidence intervals",
-		Columns: table.Columns("operation", "fsyncs", "round trips"),
-	}
+	t := show.Table("Waits in series, with 95% confidence intervals", 1, "operation", "fsyncs", "round trips")
 	for _, path := range p.Paths {
 		t.Add(table.Of(path.Name()), cell(&path, record.Fsyncs), cell(&path, record.RoundTrips))
 	}
@@ -54,20 +50,17 @@ func Paths(p *record.Probe) *table.Table {
 
 // Summary returns one row for each probe, with the counts of a write at the leader.
 func Summary(probes ...*record.Probe) *table.Table {
-	t := &table.Table{
-		Caption: "A write at the leader; one row per run, with 95% confidence intervals",
-		Columns: table.Columns("system", "fsyncs", "round trips", "waits for the leader's disk", "writes per fsync",
-			"lost on power loss", "run time"),
-	}
+	t := show.Table(
+		"A write at the leader; one row per run, with 95% confidence intervals",
+		1, "system", "fsyncs", "round trips", "waits for the leader's disk", "writes per fsync",
+		"lost on power loss", "run time")
 	for _, p := range probes {
 		own, batch, lost := table.Of(string(p.LeaderDisk)), table.Of(""), table.Of("")
 		if p.Load != nil {
 			batch = table.Of(writesPerFsync(p.Load))
 		}
 		if loss := p.PowerLoss; loss != nil && loss.Checked > 0 {
-			if lost = table.Ofn("%d of %d", loss.Lost, loss.Checked); loss.Lost > 0 {
-				lost.Tone = table.Bad
-			}
+			lost = show.BadIf(loss.Lost > 0, fmt.Sprintf("%d of %d", loss.Lost, loss.Checked))
 		}
 		t.Add(table.Of(p.Label()), cell(p.Write(), record.Fsyncs), cell(p.Write(), record.RoundTrips), own, batch, lost,
 			table.Ofn("%.0f s", p.TookS))
@@ -78,9 +71,9 @@ func Summary(probes ...*record.Probe) *table.Table {
 func cell(path *record.Path, of record.Delayed) table.Cell {
 	switch c := path.Count(of); {
 	case path.Status != record.Served:
-		return table.Cell{Text: string(path.Status), Tone: table.Missing}
+		return show.Absent(string(path.Status))
 	case c == nil:
-		return table.Cell{Text: "not measured", Tone: table.Missing}
+		return show.Absent("not measured")
 	default:
 		return table.Of(interval(c.Estimate))
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/view/show"
 	"github.com/raftmark/raftmark/reports/internal/study"
 	"github.com/raftmark/raftmark/reports/plot"
 	"github.com/raftmark/raftmark/reports/stat"
@@ -286,21 +287,12 @@ func (c *courseRun) cut() *plot.NamedSpan {
 			return nil
 		}
 		return &plot.NamedSpan{
-			Name: fmt.Sprintf("%s entries in %s", countShort(c.CatchUp.Behind), shortSeconds(c.CatchUp.BacklogS)),
+			Name: fmt.Sprintf("%s entries in %.0f s", show.Millions(c.CatchUp.Behind), c.CatchUp.BacklogS),
 			Span: plot.Span{FromS: c.since(c.Steps[i].FromUs), ToS: c.since(down.FromUs)},
 		}
 	}
 	return nil
 }
-
-func countShort(n int64) string {
-	if n >= 1_000_000 {
-		return fmt.Sprintf("%.1f million", float64(n)/1e6)
-	}
-	return fmt.Sprint(n)
-}
-
-func shortSeconds(s float64) string { return fmt.Sprintf("%.0f s", s) }
 
 func (c *courseRun) memberSpans() []plot.NamedSpan {
 	var spans []plot.NamedSpan

@@ -2,7 +2,7 @@ package course
 
 import (
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/reports/internal/show"
+	"github.com/raftmark/raftmark/internal/view/show"
 	"github.com/raftmark/raftmark/reports/internal/study"
 	"github.com/raftmark/raftmark/reports/table"
 )

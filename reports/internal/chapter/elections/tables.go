@@ -1,13 +1,12 @@
 package elections
 
 import (
-	"fmt"
 	"math"
 	"slices"
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/reports/internal/show"
+	"github.com/raftmark/raftmark/internal/view/show"
 	"github.com/raftmark/raftmark/reports/stat"
 	"github.com/raftmark/raftmark/reports/table"
 )
@@ -24,12 +23,10 @@ func (e *simulated) find(group string, low, high float64) *result.ElectionArm {
 
 // paperTable compares the simulation with the paper's numbers.
 func (e *simulated) paperTable() *table.Table {
-	t := &table.Table{
-		Caption: "Time without a leader, compared with the numbers in §9.3 of the Raft paper.",
-		Columns: table.Columns("election timeout", "statistic", "paper", "simulated", "ratio",
-			"with pre-vote and check-quorum"),
-	}
-	t.Columns[1].Text = true
+	t := show.Table(
+		"Time without a leader, compared with the numbers in §9.3 of the Raft paper.",
+		2, "election timeout", "statistic", "paper", "simulated", "ratio",
+		"with pre-vote and check-quorum")
 	for _, p := range e.settings.Points {
 		a := e.find(p.Group, p.MinMs, p.MaxMs)
 		product := result.ElectionProductRandomness
@@ -105,13 +102,11 @@ func (e *simulated) quantileCell(times stat.Sample, q float64) table.Cell {
 
 // linesTable shows the distributions of the arms of some groups.
 func (e *simulated) linesTable(groups ...string) *table.Table {
-	t := &table.Table{
-		Caption: "Time from the crash to the next leader (" + strings.Join(groups, ", ") + "). Terms is the mean number " +
+	t := show.Table(
+		"Time from the crash to the next leader ("+strings.Join(groups, ", ")+"). Terms is the mean number "+
 			"of terms per election; commit is that of the new leader's no-op.",
-		Columns: table.Columns("election timeout", "rules", "situation", "trials", "min", "p50 [95% CI]", "p95",
-			"p99", "max", "mean", "terms", "commit p50"),
-	}
-	t.Columns[1].Text, t.Columns[2].Text = true, true
+		3, "election timeout", "rules", "situation", "trials", "min", "p50 [95% CI]", "p95",
+		"p99", "max", "mean", "terms", "commit p50")
 	seen := map[string]bool{}
 	for _, g := range groups {
 		for _, a := range e.group(g) {
@@ -179,12 +174,10 @@ func (e *simulated) sums(arm string) steadySums {
 
 // steadyTable shows the fault-free hours.
 func (e *simulated) steadyTable() *table.Table {
-	t := &table.Table{
-		Caption: "Elections per hour without a fault. An election is spurious if it started while the leader was running.",
-		Columns: table.Columns("election timeout", "rules", "outage p50", "hours", "elections", "95% CI", "spurious",
-			"95% CI", "candidacies", "pre-vote rounds", "without a leader"),
-	}
-	t.Columns[1].Text = true
+	t := show.Table(
+		"Elections per hour without a fault. An election is spurious if it started while the leader was running.",
+		2, "election timeout", "rules", "outage p50", "hours", "elections", "95% CI", "spurious",
+		"95% CI", "candidacies", "pre-vote rounds", "without a leader")
 	for i := range e.settings.Steady {
 		a := &e.settings.Steady[i]
 		s := e.sums(a.Name)
@@ -208,11 +201,9 @@ func poissonCell(n int, hours float64) table.Cell {
 
 // sensitivityTable shows how the result depends on the model of the broadcast time.
 func (e *simulated) sensitivityTable() *table.Table {
-	t := &table.Table{
-		Caption: "Time without a leader, rules as in the paper, by delay model.",
-		Columns: table.Columns("model", "one way", "sync", "election timeout", "n", "p50", "mean", "max", "terms"),
-	}
-	t.Columns[1].Text, t.Columns[2].Text, t.Columns[3].Text = true, true, true
+	t := show.Table(
+		"Time without a leader, rules as in the paper, by delay model.",
+		4, "model", "one way", "sync", "election timeout", "n", "p50", "mean", "max", "terms")
 	for _, a := range e.group(result.ElectionSensitivity) {
 		times := e.times[a.Name]
 		t.Add(table.Of(a.Model), table.Of(spanMs(a.OneWayMinMs, a.OneWayMaxMs)), table.Of(spanMs(a.SyncMinMs, a.SyncMaxMs)),
@@ -226,10 +217,7 @@ func spanMs(low, high float64) string {
 	if high < .01 {
 		return "none"
 	}
-	if low == high {
-		return show.Milliseconds(low)
-	}
-	return fmt.Sprintf("%s – %s", show.Milliseconds(low), show.Milliseconds(high))
+	return show.Over([]float64{low, high}, show.Milliseconds).Text
 }
 
 // crashOf returns the arm that measures crashes with the settings of a fault-free arm, or nil.

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/view/show"
 	"github.com/raftmark/raftmark/reports/internal/frame"
-	"github.com/raftmark/raftmark/reports/internal/show"
 	"github.com/raftmark/raftmark/reports/internal/study"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/table"
@@ -54,7 +54,7 @@ func heartbeatTable(s *study.Study) *table.Table {
 			}
 			q := h.RoundTripUs
 			a.Row(t, table.Of(background[1]), show.Count(q.N), show.P50(q), show.P99(q), show.Maybe(q.Max, table.Duration),
-				show.Maybe(h.FromDueUs.Max, table.Duration), limit, show.Maybe(h.BesideBytesPerS.Median, throughput),
+				show.Maybe(h.FromDueUs.Max, table.Duration), limit, show.Maybe(h.BesideBytesPerS.Median, show.Bandwidth),
 				show.Maybe(h.SnapshotUs.Median, table.Duration), show.Count(h.Disturbed))
 		}
 	}

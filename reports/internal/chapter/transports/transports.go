@@ -8,9 +8,9 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/view/show"
 	"github.com/raftmark/raftmark/reports/internal/effects"
 	"github.com/raftmark/raftmark/reports/internal/frame"
-	"github.com/raftmark/raftmark/reports/internal/show"
 	"github.com/raftmark/raftmark/reports/internal/study"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/table"
@@ -66,8 +66,8 @@ func Chapter(s *study.Study) (frame.Chapter, error) {
 	if sizes := sizesOf(s, result.ModeStream); len(sizes) > 0 {
 		size := nearest(sizes, 128<<10)
 		c.Numbers = append(c.Numbers, s.Number("One-way throughput, "+show.Size(size)+" messages",
-			medians(result.ModeStream, size, anyWindow, bandwidth, throughput)))
-		c.Tables = append(c.Tables, bySize(s, "One-way throughput", result.ModeStream, anyWindow, bandwidth, throughput))
+			medians(result.ModeStream, size, anyWindow, bandwidth, show.Bandwidth)))
+		c.Tables = append(c.Tables, bySize(s, "One-way throughput", result.ModeStream, anyWindow, bandwidth, show.Bandwidth))
 	}
 	addHeartbeats(s, &c)
 	c.Charts = append(c.Charts, effects.Of(s, c.Metrics).ByLoad(trips, rates), heartbeatFigure(s), throughputFigure(s))
@@ -214,15 +214,4 @@ func delayOf(a *study.Arm, beside string) *result.LaneDelay {
 		}
 	}
 	return nil
-}
-
-func throughput(bytesPerS float64) string {
-	switch {
-	case bytesPerS >= 1e9:
-		return table.Significant(bytesPerS/1e9) + " GB/s"
-	case bytesPerS >= 1e6:
-		return table.Significant(bytesPerS/1e6) + " MB/s"
-	default:
-		return table.Significant(bytesPerS/1e3) + " kB/s"
-	}
 }

@@ -90,6 +90,15 @@ func Distinct(texts ...string) (kept []string) {
 	return kept
 }
 
+// DistinctOf is Distinct for the texts of items.
+func DistinctOf[T any](items []T, text func(T) string) []string {
+	var texts []string
+	for _, item := range items {
+		texts = append(texts, text(item))
+	}
+	return Distinct(texts...)
+}
+
 // Slug converts a name to a string that is safe in a file name.
 func Slug(name string) string {
 	return strings.Map(func(r rune) rune {

@@ -2,6 +2,14 @@ package markdown
 
 import "testing"
 
+func TestLiteralHasNoMarkupLinkOrMention(t *testing.T) {
+	got := List([]string{"`a` #1 <b>|@all\r\n[x](a://b) www.c &amp;"}, Literal)
+	want := "- \\`a\\` " + `\#1 &lt;b&gt;\|@&#8203;all  \[x\](a\://b) www\.c &amp;amp;` + "\n"
+	if got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestTextStaysText(t *testing.T) {
 	for _, c := range []struct{ text, want, cell string }{
 		{"<img src=x>", "&lt;img src=x>", "&lt;img src=x>"},

@@ -17,6 +17,8 @@ var (
 	inlineInCell = regexp.MustCompile("[*\\\\`~$]|&#?\\w+;|<[A-Za-z/!?]|<[^ <>*\\\\`~$&\\]]*@|\\][(\\[]|\\b_+|_+\\b")
 	escaped      = strings.NewReplacer("<", "&lt;", "&", "&amp;", "*", `\*`, "_", `\_`, "[", `\[`, "]", `\]`, `\`, `\\`,
 		"`", "\\`", "~", `\~`, "$", `\$`)
+	// unlinked escapes the remaining markup, and the text that GitHub links or treats as a mention.
+	unlinked = strings.NewReplacer("|", `\|`, "#", `\#`, ">", "&gt;", "@", "@&#8203;", "://", `\://`, "www.", `www\.`)
 )
 
 // Text escapes text that may start a line. words rewrites the parts outside code spans first.
@@ -28,9 +30,22 @@ func Text(text string, words func(string) string) string {
 	return text
 }
 
+// Prose is Text without a rewrite.
+func Prose(text string) string { return Text(text, unchanged) }
+
+func unchanged(text string) string { return text }
+
+// List returns a bulleted list of the escaped items.
+func List(items []string, escape func(string) string) (list string) {
+	for _, item := range items {
+		list += "- " + escape(item) + "\n"
+	}
+	return list
+}
+
 // Cell escapes the text of a table cell.
 func Cell(text string) string {
-	return strings.ReplaceAll(escape(text, inlineInCell, func(s string) string { return s }), "|", `\|`)
+	return strings.ReplaceAll(escape(text, inlineInCell, unchanged), "|", `\|`)
 }
 
 // Target escapes the destination of a link.
@@ -38,13 +53,20 @@ func Target(href string) string {
 	return strings.NewReplacer(" ", "%20", "(", "%28", ")", "%29", "<", "%3C", "\n", "%0A", "|", "%7C").Replace(href)
 }
 
-func escape(text string, markup *regexp.Regexp, words func(string) string) string {
-	text = strings.Map(func(r rune) rune {
+// Literal escapes text for a pull-request comment, where it must not become a code span, a link or a mention either.
+func Literal(text string) string { return unlinked.Replace(escaped.Replace(oneLine(text))) }
+
+func oneLine(text string) string {
+	return strings.Map(func(r rune) rune {
 		if unicode.IsControl(r) {
 			return ' '
 		}
 		return r
 	}, text)
+}
+
+func escape(text string, markup *regexp.Regexp, words func(string) string) string {
+	text = oneLine(text)
 	prose := func(part string) string {
 		return markup.ReplaceAllStringFunc(words(part), func(found string) string {
 			if (found == "~" || found == "$") && strings.Count(text, found) == 1 { // markup needs a pair

@@ -10,6 +10,9 @@ func TestFormats(t *testing.T) {
 		{Arm("tcp, disconnect hints false"), "TCP, disconnect hints false"},
 		{Time(9.96), "10 µs"}, {Time(999.6), "1.0 ms"}, {Time(206_400), "206 ms"}, {Time(999_700), "1.0 s"},
 		{AtLeast(5e6), "≥ 5 s"}, {AtLeast(5.09e6), "≥ 5 s"}, {AtLeast(1_299_000), "≥ 1.2 s"}, {AtLeast(999_900), "≥ 990 ms"},
+		{Outage(0), "0 ms"}, {Outage(9.97), "10 ms"}, {Outage(99.6), "0.10 s"}, {Outage(12_400), "12 s"},
+		{Number(50), "50"}, {Number(12_345), "12345"}, {Percent(.125), "12.5%"},
+		{Size(4096), "4 KiB"}, {Size(1500), "1500 B"},
 		{Span("146 ms", " to ", "534 ms"), "146 to 534 ms"}, {Span("900 ms", " to ", "1.2 s"), "900 ms to 1.2 s"},
 		{Observed([]float64{180, 200}).Text, "190 ms (n = 2)"}, {Titled(""), ""}, {Titled("état"), "État"},
 	} {

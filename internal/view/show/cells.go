@@ -1,0 +1,113 @@
+package show
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/reports/stat"
+	"github.com/raftmark/raftmark/reports/table"
+)
+
+// Table returns an empty table. texts is the number of leading text columns; the other columns are numeric.
+func Table(caption string, texts int, columns ...string) *table.Table {
+	t := &table.Table{Caption: caption}
+	for i, name := range columns {
+		t.Columns = append(t.Columns, table.Column{Name: name, Text: i < texts})
+	}
+	return t
+}
+
+// Missing returns the cell for a value that was not observed.
+func Missing() table.Cell { return table.Cell{Text: "n/a", Tone: table.Missing, Blank: true} }
+
+// Absent returns the cell that says why a value is missing. Unlike Missing, it keeps its column on the page.
+func Absent(why string) table.Cell { return table.Cell{Text: why, Tone: table.Missing} }
+
+// TooFew returns the placeholder cell for quantile q if a sample of n values lacks it.
+func TooFew(n int, q float64) table.Cell {
+	if least := stat.MinSample(q); n < least {
+		return table.Cell{Text: fmt.Sprintf("too few (%d of %d)", n, least), Tone: table.Missing, Blank: true}
+	}
+	return Missing()
+}
+
+// Us returns the cell for quantile q of n values, in microseconds.
+func Us(v *float64, n int, q float64) table.Cell {
+	if v == nil {
+		return TooFew(n, q)
+	}
+	return table.Time(*v)
+}
+
+// P50 returns the cell for the median.
+func P50(q result.Quantiles) table.Cell { return Us(q.P50, q.N, .5) }
+
+// P99 returns the cell for p99.
+func P99(q result.Quantiles) table.Cell { return Us(q.P99, q.N, .99) }
+
+// Quantiles returns the cells for n, p50, p90, p99, p99.9 and the maximum.
+func Quantiles(q result.Quantiles) []table.Cell {
+	return []table.Cell{
+		Count(q.N), P50(q), Us(q.P90, q.N, .9), P99(q), Us(q.P999, q.N, .999), Maybe(q.Max, table.Duration),
+	}
+}
+
+// Maybe returns the cell for a value that may be missing.
+func Maybe(v *float64, format func(float64) string) table.Cell {
+	if v == nil {
+		return Missing()
+	}
+	return table.Of(format(*v))
+}
+
+// Median returns the cell for a median over runs, with its confidence interval if it has one.
+func Median(m result.Median, format func(float64) string) table.Cell {
+	cell := Maybe(m.Median, format)
+	if m.Median != nil && m.Low != nil && m.High != nil {
+		cell.Text += fmt.Sprintf(" [%s, %s]", format(*m.Low), format(*m.High))
+	}
+	return cell
+}
+
+// Observed returns the cell for the median of a sample in milliseconds: with its confidence interval, or with its n if
+// the sample is too small for one.
+func Observed(s stat.Sample) table.Cell {
+	if len(s) == 0 {
+		return Missing()
+	}
+	cell := Ms(s.OrderStatistic(.5))
+	if low, high, ok := s.Interval(.5); ok {
+		cell.Text += fmt.Sprintf(" [%s, %s]", Milliseconds(low), Milliseconds(high))
+	} else {
+		cell.Text += fmt.Sprintf(" (n = %d)", len(s))
+	}
+	return cell
+}
+
+// Over returns the cell for the range of values.
+func Over(values []float64, format func(float64) string) table.Cell {
+	if len(values) == 0 {
+		return Missing()
+	}
+	low, high := format(slices.Min(values)), format(slices.Max(values))
+	return table.Of(strings.Join(Distinct(low, high), " – "))
+}
+
+// Count returns the cell for a count.
+func Count[N int | int64](n N) table.Cell { return table.Of(table.Count(int64(n))) }
+
+// Bad returns the cell for a count that should be 0.
+func Bad(n int64) table.Cell { return BadIf(n != 0, table.Count(n)) }
+
+// BadIf returns a cell that is marked as bad if the condition is true.
+func BadIf(bad bool, text string) table.Cell {
+	if bad {
+		return table.Cell{Text: text, Tone: table.Bad}
+	}
+	return table.Of(text)
+}
+
+// Ms returns the cell for a duration in milliseconds.
+func Ms(ms float64) table.Cell { return table.Time(ms * 1e3) }
