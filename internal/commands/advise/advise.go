@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/election"
+	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/internal/valid"
 )
 
@@ -48,10 +49,10 @@ type Options struct {
 
 // Transport is the network lab's measurement of one transport.
 type Transport struct {
-	Name          string  // as in scenario files
-	P99           float64 // commit latency, in milliseconds
-	Low99, High99 float64 // minimum and maximum p99 over the runs
-	Invalid       bool    // the measurement failed its validity checks
+	Name    string    // as in scenario files
+	P99     float64   // commit latency, in milliseconds
+	Runs    []float64 // the p99 of each run
+	Invalid bool      // the measurement failed its validity checks
 }
 
 // Price is the cost of one timeout setting.
@@ -160,7 +161,7 @@ const (
 // lossDelay returns the additional delay of a heartbeat that was lost once.
 func (a Answer) lossDelay() time.Duration {
 	probe := tcpProbe
-	if best, clear := a.transport(); clear && best.Name == "quic" {
+	if best, outcome := a.transport(); outcome == stats.Better && best.Name == "quic" {
 		probe = quicProbe
 	}
 	return probe + 2*a.Options.Network.RoundTrip

@@ -125,23 +125,36 @@ func FuzzParsePauses(f *testing.F) {
 	})
 }
 
-func TestATransportIsAdvisedWhenEveryRunSaysSo(t *testing.T) {
-	tls := Transport{Name: "tls", P99: 200, Low99: 150, High99: 250}
+func TestATransportIsAdvisedIfItIsSignificantlyBetter(t *testing.T) {
+	tls := Transport{Name: "tls", P99: 200, Runs: []float64{150, 200, 200, 250}}
 	for _, c := range []struct {
 		quic Transport
 		want string
 	}{
 		{
-			Transport{Name: "quic", P99: 40, Low99: 30, High99: 50},
+			Transport{Name: "quic", P99: 40, Runs: []float64{30, 40, 40, 50}},
 			"Transport: quic; the p99 commit latency was 200 ms over tls, 40 ms over quic.",
 		},
-		{Transport{Name: "quic", P99: 160, Low99: 100, High99: 180}, "Transport: no significant difference;"},
-		{Transport{Name: "quic", P99: 400, Low99: 300, High99: 500}, "Transport: tls;"},
+		{Transport{Name: "quic", P99: 160, Runs: []float64{100, 160, 160, 180}}, "Transport: no significant difference;"},
+		{Transport{Name: "quic", P99: 400, Runs: []float64{300, 400, 400, 500}}, "Transport: tls;"},
+		// The ranges do not overlap, but the confidence interval includes 1.
+		{Transport{Name: "quic", P99: 140, Runs: []float64{20, 140, 140, 149}}, "Transport: no significant difference;"},
+		{Transport{Name: "quic", P99: 40, Runs: []float64{40}}, "Transport: no significant difference;"},
 	} {
 		a := Answer{Transports: []Transport{tls, c.quic}}
 		if got := a.transports(); !strings.HasPrefix(got, c.want) {
 			t.Errorf("got %q, want %q", got, c.want)
 		}
+	}
+}
+
+func TestASmallDifferenceSelectsNoTransport(t *testing.T) {
+	a := Answer{Transports: []Transport{
+		{Name: "tls", P99: 103, Runs: []float64{102, 103, 103, 104}},
+		{Name: "quic", P99: 100, Runs: []float64{99, 100, 100, 101}},
+	}}
+	if got, want := a.transports(), "Transport: equivalent within 10%;"; !strings.HasPrefix(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 

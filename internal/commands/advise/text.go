@@ -1,10 +1,15 @@
 package advise
 
 import (
+	"cmp"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
-	"text/tabwriter"
+
+	"github.com/raftmark/raftmark/internal/stats"
+	"github.com/raftmark/raftmark/internal/view/show"
+	"github.com/raftmark/raftmark/reports/table"
 )
 
 // windowBytes is the default of inflight_bytes_max.
@@ -25,24 +30,23 @@ func (a Answer) String() string {
 		b.WriteString("Add this to the configuration of each node:\n\n")
 		fmt.Fprintf(&b, "  heartbeat: %v\n  election_min: %v\n  election_max: %v\n",
 			best.Heartbeat(), best.Min, best.Max)
-		if t, clear := a.transport(); clear {
+		if t, outcome := a.transport(); outcome == stats.Better {
 			fmt.Fprintf(&b, "  transport: %s\n", t.Name)
 		}
 		b.WriteString("\n")
 	}
-	table := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
-	fmt.Fprintf(table, "election timeout\tmedian outage, s\tp95 outage, s\tspurious elections per day\n")
+	t := show.Table("", 4, "election timeout", "median outage, s", "p95 outage, s", "spurious elections per day")
 	events := 0
 	for i, p := range a.Prices {
 		mark := ""
 		if i == a.Best {
 			mark = "  ←"
 		}
-		fmt.Fprintf(table, "%s\t%s\t%s\t%s%s\n", p.Timeouts, p.OutageP50.format(seconds), p.OutageP95.format(seconds),
-			p.perDay(), mark)
+		t.Add(table.Of(p.Timeouts.String()), table.Of(p.OutageP50.format(seconds)), table.Of(p.OutageP95.format(seconds)),
+			table.Of(p.perDay()+mark))
 		events += p.Events
 	}
-	_ = table.Flush() // a strings.Builder does not fail
+	b.WriteString(t.Text())
 	fmt.Fprintf(&b, "\nSimulated: %d crashes per row, and %d pauses and losses in total.\n"+
 		"The brackets are 95%% confidence intervals. They do not cover errors in these assumptions:\n\n%s",
 		a.Options.Trials, events, a.assumptions())
@@ -113,19 +117,23 @@ func (a Answer) elections() string {
 		p.Heartbeat(), a.Options.Needless, p.OutageP50.Value, p.OutageP95.Value)
 }
 
-// transport returns the transport with the lowest p99, and whether all its runs beat all runs of the others.
-func (a Answer) transport() (best Transport, clear bool) {
-	for i, t := range a.Transports {
-		if i == 0 || t.P99 < best.P99 {
-			best = t
-		}
+// transport returns the transport with the lowest p99, and its outcome by [stats.Rule] if that is the same against all
+// others. The rule is corrected for all pairs, because the data select the best.
+func (a Answer) transport() (best Transport, outcome stats.Outcome) {
+	n := len(a.Transports)
+	if n < 2 || slices.ContainsFunc(a.Transports, func(t Transport) bool { return t.Invalid }) {
+		return Transport{}, stats.Inconclusive
 	}
-	for _, t := range a.Transports {
-		if t.Invalid || t.Name != best.Name && t.Low99 <= best.High99 {
-			return best, false
+	ranked := slices.SortedFunc(slices.Values(a.Transports), func(a, b Transport) int { return cmp.Compare(a.P99, b.P99) })
+	best = ranked[0]
+	for i, t := range ranked[1:] {
+		c := stats.Rule{Comparisons: n * (n - 1) / 2}.Compare(stats.Group{Values: t.Runs}, stats.Group{Values: best.Runs})
+		if i > 0 && c.Outcome != outcome {
+			return best, stats.Inconclusive
 		}
+		outcome = c.Outcome
 	}
-	return best, len(a.Transports) > 1
+	return best, outcome
 }
 
 func (a Answer) transports() string {
@@ -137,10 +145,12 @@ func (a Answer) transports() string {
 		parts = append(parts, fmt.Sprintf("%.0f ms over %s", t.P99, t.Name))
 	}
 	measured := "the p99 commit latency was " + strings.Join(parts, ", ")
-	if best, clear := a.transport(); clear {
+	switch best, outcome := a.transport(); {
+	case outcome == stats.Better:
 		return fmt.Sprintf("Transport: %s; %s.", best.Name, measured)
-	}
-	if a.Transports[0].Invalid {
+	case outcome == stats.Equivalent:
+		return fmt.Sprintf("Transport: equivalent within %s; %s.", show.Percent(stats.DefaultMargin), measured)
+	case a.Transports[0].Invalid:
 		return fmt.Sprintf("Transport: the measurement is invalid, so repeat it on an idle host; %s.", measured)
 	}
 	return fmt.Sprintf("Transport: no significant difference; %s.", measured)

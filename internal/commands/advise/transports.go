@@ -15,8 +15,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// transportsScenario measures commit latency over each transport in interleaved runs. With four runs each, two equal
-// transports separate completely by chance in 2 of 70 cases.
+// transportsScenario measures commit latency over each transport in interleaved runs.
 const transportsScenario = `name: advise
 placement: netns
 link: {delay: %s, jitter: %s, loss: %g, bandwidth: %s}
@@ -72,10 +71,9 @@ func transportOf(arm *result.Arm) (Transport, error) {
 		return Transport{}, errors.New("too few commits")
 	}
 	t := Transport{Name: strings.TrimPrefix(arm.Name, "transport="), P99: *arm.Steady.ResponseUs.P99 / 1000}
-	t.Low99, t.High99 = t.P99, t.P99
 	for _, run := range arm.SteadyRuns {
 		if run.ResponseUs.P99 != nil {
-			t.Low99, t.High99 = min(t.Low99, *run.ResponseUs.P99/1000), max(t.High99, *run.ResponseUs.P99/1000)
+			t.Runs = append(t.Runs, *run.ResponseUs.P99/1000)
 		}
 	}
 	return t, nil
