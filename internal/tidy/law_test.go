@@ -166,9 +166,9 @@ var laws = []law{
 		Why: "the Redis client library is a second opinion for tests, and not a part of the product",
 	},
 	{
-		Name: "L4", In: []string{"..."}, NotIn: []string{"reports/...", "internal/stats"},
+		Name: "L4", In: []string{"..."}, NotIn: []string{"reports/...", "internal/chart/...", "internal/stats"},
 		Deny: []string{"gonum.org/v1/plot/...", "gonum.org/v1/gonum/..."}, Tests: true,
-		Why: "only reports draw, and statistics belong in internal/stats",
+		Why: "only reports and internal/chart draw, and statistics belong in internal/stats",
 	},
 	{
 		Name: "helpers", In: []string{"internal/..."},

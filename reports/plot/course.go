@@ -8,6 +8,8 @@ import (
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
+
+	"github.com/raftmark/raftmark/internal/chart"
 )
 
 // CourseRun is one run of an operational scenario. Times are seconds since the start of the first control segment.
@@ -55,46 +57,28 @@ type CourseMark struct {
 
 // Course plots response times during an operational scenario, and marks its steps.
 func Course(name, title string, r CourseRun) Figure {
-	f := Figure{
-		Name: name, Title: title, Alt: describeCourse(r),
-		rows: [][]string{{"what", "start_s", "width_s", "us", "text"}},
+	d := chart.NewData("Response time over time, with marks: ", "what", "start_s", "width_s", "us", "text")
+	columns := func(what string, values []float64, width, origin float64) {
+		for i, us := range values {
+			d.Row(what, float64(i)*width-origin, width, us, "")
+		}
 	}
-	for i, us := range r.P50Us {
-		f.rows = append(f.rows, []string{"p50", number(float64(i) * r.MidWidthS), number(r.MidWidthS), number(us), ""})
-	}
-	for i, us := range r.P99Us {
-		f.rows = append(f.rows, []string{"p99", number(float64(i) * r.TailWidthS), number(r.TailWidthS), number(us), ""})
-	}
+	columns("p50", r.P50Us, r.MidWidthS, 0)
+	columns("p99", r.P99Us, r.TailWidthS, 0)
 	for _, slow := range r.Slowest {
-		text := ""
-		if slow.NotOK {
-			text = "not ok"
-		}
-		f.rows = append(f.rows, []string{"slowest", number(slow.AtS), number(r.SlowWidthS), number(slow.Us), text})
+		d.Row("slowest", slow.AtS, r.SlowWidthS, slow.Us, map[bool]string{true: "not ok"}[slow.NotOK])
 	}
-	if r.Zoom != nil {
-		for i, us := range r.Zoom.P50Us {
-			at := float64(i)*r.Zoom.MidWidthS - r.Zoom.OriginS
-			f.rows = append(f.rows, []string{"zoom p50", number(at), number(r.Zoom.MidWidthS), number(us), ""})
-		}
-		for _, slow := range r.Zoom.Slowest {
-			f.rows = append(f.rows, []string{"zoom slowest", number(slow.AtS - r.Zoom.OriginS), number(r.Zoom.SlowWidthS),
-				number(slow.Us), ""})
+	if z := r.Zoom; z != nil {
+		columns("zoom p50", z.P50Us, z.MidWidthS, z.OriginS)
+		for _, slow := range z.Slowest {
+			d.Row("zoom slowest", slow.AtS-z.OriginS, z.SlowWidthS, slow.Us, "")
 		}
 	}
 	for _, m := range r.Marks {
-		f.rows = append(f.rows, []string{"mark", number(m.AtS), "0", "", m.Text})
+		d.Row("mark", m.AtS, 0, "", m.Text)
+		d.Sayf("%s at %.1f s; ", m.Text, m.AtS)
 	}
-	f.compose = func(s *sheet) { composeCourse(s, r) }
-	return f
-}
-
-func describeCourse(r CourseRun) string {
-	text := "Response time over time, with marks: "
-	for _, m := range r.Marks {
-		text += fmt.Sprintf("%s at %.1f s; ", m.Text, m.AtS)
-	}
-	return text
+	return d.Figure(name, title, r.draw)
 }
 
 // cutWidth is the share of the chart's width that an omitted period takes.
@@ -135,7 +119,7 @@ func (a axis) inCut(t float64) bool { return a.cut != nil && t > a.cut.FromS && 
 
 // ticks returns about count ticks, labelled with the uncompressed time.
 func (a axis) ticks(count int) plot.Ticker {
-	step := niceStep(a.length / float64(count))
+	step := chart.NiceStep(a.length / float64(count))
 	end := a.length
 	if a.cut != nil {
 		end += a.cut.ToS - a.cut.FromS - a.shrunk
@@ -146,114 +130,85 @@ func (a axis) ticks(count int) plot.Ticker {
 		if a.inCut(t) {
 			continue
 		}
-		ticks = append(ticks, plot.Tick{Value: a.at(t), Label: plain(i*step+0, step)})
+		ticks = append(ticks, plot.Tick{Value: a.at(t), Label: chart.Decimal(i*step+0, step)})
 	}
 	return ticks
 }
 
 func (a axis) span(s Span) Span { return Span{FromS: a.at(s.FromS), ToS: a.at(s.ToS)} }
 
-func composeCourse(s *sheet, r CourseRun) {
-	a := newAxis(r)
-	key := []keyEntry{
-		{label: fmt.Sprintf("p50 per %.1f s", r.MidWidthS), tint: ink},
-		{label: fmt.Sprintf("p99 per %.1f s", r.TailWidthS), tint: purple},
-		{
-			label: fmt.Sprintf("maximum per %.0f ms", r.SlowWidthS*1000), tint: muted,
-			glyph: draw.CircleGlyph{},
-		},
+func (r CourseRun) draw(s *chart.Sheet) {
+	key := []chart.Style{
+		{Label: fmt.Sprintf("p50 per %.1f s", r.MidWidthS), Tint: chart.Ink},
+		{Label: fmt.Sprintf("p99 per %.1f s", r.TailWidthS), Tint: chart.Purple},
+		dot(chart.Muted, 0, 1).With(fmt.Sprintf("maximum per %.0f ms", r.SlowWidthS*1000)),
 	}
 	if r.BaseP99Us > 0 {
-		key = append(key, keyEntry{label: "p99 before the first step", tint: purple, dash: []vg.Length{2, 3}})
+		key = append(key, chart.Dashed(0, chart.Purple, "").With("p99 before the first step"))
 	}
-	key = append(key, keyEntry{label: "control period", tint: shade, box: true})
+	key = append(key, chart.Style{Label: "control period", Tint: chart.Shade, Box: true})
 	if slices.ContainsFunc(r.Slowest, func(o SlowOperation) bool { return o.NotOK }) {
-		key = append(key, keyEntry{label: "no response (time of giving up)", tint: danger, glyph: draw.CrossGlyph{}})
+		key = append(key, cross("no response (time of giving up)"))
 	}
-	s.key(key...)
-	s.gap(4)
-	groups := groupMarks(s, a, r.Marks)
-	s.panel(markStrip(s, a, groups), markStripHeight(s, groups))
-	s.panel(coursePanel(a, r, groups), 250)
-	if len(r.Leaders) > 0 {
-		s.label("leader (node)")
-		s.panel(courseStrip(a, leaderSpans(r.Leaders)), 20)
+	s.Key(key...)
+	s.Gap(4)
+	var leaders []NamedSpan
+	for _, l := range r.Leaders {
+		leaders = append(leaders, NamedSpan{Span: l.Span, Name: fmt.Sprint(l.Node), Plain: true})
 	}
+	a, note := newAxis(r), "seconds since the start of the first control period"
+	strips := []chart.Strip{a.strip("leader (node)", leaders)}
 	if len(r.Members) > 1 {
-		s.label("members (+ learner, → joint)")
-		s.panel(courseStrip(a, r.Members), 20)
+		strips = append(strips, a.strip("members (+ learner, → joint)", r.Members))
 	}
-	s.text("unit", "seconds since the start of the first control period"+cutNote(r), textStyle(muted, textSize,
-		false), 2)
-	if r.Zoom != nil {
-		composeZoom(s, *r.Zoom)
+	if r.drawPanel(s, 250, strips); r.Cut != nil {
+		note += "; hatched: " + r.Cut.Name + " and the pause after it, omitted"
+	}
+	s.Label(note)
+	if z := r.Zoom; z != nil {
+		s.Gap(10)
+		s.Heading(z.Label, chart.Ink)
+		s.Label(fmt.Sprintf("p50 per %.0f ms, maximum per %.0f ms", z.MidWidthS*1000, z.SlowWidthS*1000))
+		z.drawPanel(s, 210, nil)
 	}
 }
 
-// composeZoom adds a panel that magnifies a part of the run.
-func composeZoom(s *sheet, r CourseRun) {
+// drawPanel adds the labels of the marks, and the response times below them.
+func (r CourseRun) drawPanel(s *chart.Sheet, height vg.Length, strips []chart.Strip) {
 	a := newAxis(r)
-	s.gap(10)
-	s.heading(r.Label, ink)
-	s.label(fmt.Sprintf("p50 per %.0f ms, maximum per %.0f ms", r.MidWidthS*1000, r.SlowWidthS*1000))
 	groups := groupMarks(s, a, r.Marks)
-	s.panel(markStrip(s, a, groups), markStripHeight(s, groups))
-	s.panel(coursePanel(a, r, groups), 210)
-}
-
-func cutNote(r CourseRun) string {
-	if r.Cut == nil {
-		return ""
-	}
-	return fmt.Sprintf("; hatched: %s and the pause after it, omitted", r.Cut.Name)
-}
-
-// coursePanel draws the response times.
-func coursePanel(a axis, r CourseRun, groups []*markGroup) *plot.Plot {
-	p := newPlot()
-	p.X.Min, p.X.Max = 0, a.length
-	p.X.Tick.Marker = a.ticks(12)
-	low, high := courseBounds(r)
-	logTime(&p.Y, low, high)
+	s.Panel(markStrip(a, groups), markStripHeight(groups))
+	p := chart.Panel{Marks: []chart.Mark{a.hatchCut, markLines(groups)}, Strips: strips}
 	for _, g := range r.Segments {
-		if span := a.span(g.Span); g.Plain {
-			p.Add(rectangle(span.FromS, span.ToS, math.Inf(-1), math.Inf(1), shade.light))
+		if span := a.span(g.Span); g.Plain { // elsewhere, the lines of the marks would cross the name
+			p.Refs, p.Marks = append(p.Refs, chart.Band(span.FromS, span.ToS, "")), append(p.Marks, segmentName(span, g.Name))
 		}
 	}
-	addGrid(p, true, false)
-	addCut(p, a)
 	if r.BaseP99Us > 0 {
-		p.Add(line([]point{{0, r.BaseP99Us}, {a.length, r.BaseP99Us}}, purple.line(1, 2, 3)))
+		p.Refs = append(p.Refs, chart.Ref{Style: chart.Dashed(0, chart.Purple, "").Style, At: r.BaseP99Us, Level: true})
 	}
-	p.Add(markLines(groups))
-	for _, g := range r.Segments {
-		if !g.Plain {
-			continue // the lines of the marks would cross the name
-		}
-		p.Add(segmentName(a.span(g.Span), g.Name))
-	}
-	var dots, crosses []point
+	dots, crosses := chart.Series{Style: dot(chart.Muted, 1.4, .45)}, chart.Series{Style: cross("")}
 	for _, slow := range r.Slowest {
-		pt := point{a.at(slow.AtS), max(low, slow.Us)}
-		if a.inCut(slow.AtS) {
-			continue
-		}
-		if slow.NotOK {
-			crosses = append(crosses, pt)
-		} else {
-			dots = append(dots, pt)
+		switch {
+		case a.inCut(slow.AtS):
+		case slow.NotOK:
+			crosses.Add(a.at(slow.AtS), slow.Us)
+		default:
+			dots.Add(a.at(slow.AtS), slow.Us)
 		}
 	}
-	p.Add(glyphs(dots, draw.GlyphStyle{Color: muted.alpha(.45), Radius: 1.4, Shape: draw.CircleGlyph{}}))
-	p.Add(line(a.columns(r.P99Us, r.TailWidthS), purple.line(1.75)),
-		line(a.columns(r.P50Us, r.MidWidthS), ink.line(1.75)))
-	p.Add(glyphs(crosses, draw.GlyphStyle{Color: danger.light, Radius: 3, Shape: draw.CrossGlyph{}}))
-	return p
+	p.Series = []chart.Series{
+		dots, a.columns(r.P99Us, r.TailWidthS, chart.Purple), a.columns(r.P50Us, r.MidWidthS, chart.Ink), crosses,
+	}
+	chart.Lines{
+		X: chart.Axis{Max: a.length, Ticks: a.ticks(12), NoGrid: true}, Y: logTime(""), Panels: []chart.Panel{p},
+		Height: height,
+	}.Draw(s)
 }
 
 // segmentName writes the name of a segment in its upper left corner, if it fits.
-func segmentName(span Span, name string) mark {
-	text := textStyle(muted, textSize-1, false)
+func segmentName(span Span, name string) chart.Mark {
+	text := chart.Text(chart.Muted, chart.TextSize-1, false)
 	return func(c *draw.Canvas, x, _ func(float64) vg.Length) {
 		left, right := x(span.FromS), x(span.ToS)
 		if right-left > text.Width(name)+6 {
@@ -262,70 +217,40 @@ func segmentName(span Span, name string) mark {
 	}
 }
 
-func courseBounds(r CourseRun) (low, high float64) {
-	low = math.Inf(1)
-	for _, us := range r.P50Us {
-		if us > 0 {
-			low, high = min(low, us), max(high, us)
-		}
-	}
-	a := newAxis(r)
-	for _, slow := range r.Slowest {
-		if !a.inCut(slow.AtS) {
-			high = max(high, slow.Us)
-		}
-	}
-	return logBounds(low, high)
-}
-
-// columns returns a point at the centre of each column. Columns without a value or inside the cut become gaps.
-func (a axis) columns(us []float64, width float64) []point {
-	var points []point
+// columns returns a line through the centre of each column. Columns without a value or inside the cut become gaps.
+func (a axis) columns(us []float64, width float64, tint chart.Tint) chart.Series {
+	s := chart.Series{Style: chart.Style{Tint: tint}}
 	for i, v := range us {
 		t := (float64(i) + .5) * width
 		if a.inCut(t) {
 			v = math.NaN()
 		}
-		points = append(points, point{a.at(t), v})
+		s.Add(a.at(t), v)
 	}
-	return points
+	return s
 }
 
-// addCut hatches the band of a cut.
-func addCut(p *plot.Plot, a axis) {
+// hatchCut hatches the band of a cut. It has the signature of a mark.
+func (a axis) hatchCut(c *draw.Canvas, x, _ func(float64) vg.Length) {
 	if a.cut == nil {
 		return
 	}
-	span := a.span(a.cut.Span)
-	p.Add(mark(func(c *draw.Canvas, x, _ func(float64) vg.Length) {
-		left, right := x(span.FromS), x(span.ToS)
-		style := rule.line(.75)
-		for y := c.Min.Y - (right - left); y < c.Max.Y; y += 7 {
-			from, to := vg.Point{X: left, Y: y}, vg.Point{X: right, Y: y + (right - left)}
-			c.StrokeLines(style, c.ClipLinesXY([]vg.Point{from, to})...)
-		}
-	}))
-}
-
-func leaderSpans(lanes []Lane) []NamedSpan {
-	var spans []NamedSpan
-	for _, l := range lanes {
-		spans = append(spans, NamedSpan{Span: l.Span, Name: fmt.Sprintf("%d", l.Node), Plain: true})
+	left, right := x(a.at(a.cut.FromS)), x(a.at(a.cut.ToS))
+	for y := c.Min.Y - (right - left); y < c.Max.Y; y += 7 {
+		c.StrokeLines(chart.Rule.Line(.75), c.ClipLinesXY([]vg.Point{{X: left, Y: y}, {X: right, Y: y + right - left}})...)
 	}
-	return spans
 }
 
-// courseStrip alternates two colours. Spans that are not plain are dark.
-func courseStrip(a axis, spans []NamedSpan) *plot.Plot {
-	var all []stretch
-	plains := 0
+// strip alternates two colours. Spans that are not plain are dark.
+func (a axis) strip(label string, spans []NamedSpan) chart.Strip {
+	strip, plains := chart.Strip{Label: label}, 0
 	for _, named := range spans {
-		look := ink.alpha(.7)
+		fill := chart.Ink.Alpha(.7)
 		if named.Plain {
-			look = []tint{sky, green}[plains%2].alpha(.4)
+			fill = []chart.Tint{chart.Sky, chart.Green}[plains%2].Alpha(.4)
 			plains++
 		}
-		all = append(all, stretch{a.span(named.Span), named.Name, look})
+		strip.Segments = append(strip.Segments, a.span(named.Span).segment(named.Name, fill))
 	}
-	return strip(0, a.length, all)
+	return strip
 }

@@ -6,6 +6,8 @@ import (
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
+
+	"github.com/raftmark/raftmark/internal/chart"
 )
 
 // markGroup holds marks that are too close for separate labels.
@@ -33,14 +35,14 @@ const (
 
 func (g *markGroup) style() draw.LineStyle {
 	if g.order {
-		return muted.line(1)
+		return chart.Muted.Line(1)
 	}
-	return rule.line(.75, 3, 2)
+	return chart.Rule.Line(.75, 3, 2)
 }
 
 // groupMarks merges close marks and assigns lanes to the labels, so that no label covers the line of a later mark.
-func groupMarks(s *sheet, a axis, marks []CourseMark) []*markGroup {
-	unit := float64(s.width-2*margin-markLeft) / a.length // approximate sheet units per second
+func groupMarks(s *chart.Sheet, a axis, marks []CourseMark) []*markGroup {
+	unit := float64(s.Width-2*chart.Margin-markLeft) / a.length // approximate sheet units per second
 	var groups []*markGroup
 	first := 0.0
 	for _, m := range marks {
@@ -60,9 +62,9 @@ func groupMarks(s *sheet, a axis, marks []CourseMark) []*markGroup {
 	}
 	for i := len(groups) - 1; i >= 0; i-- {
 		g := groups[i]
-		data := s.width - 2*margin - markLeft
+		data := s.Width - 2*chart.Margin - markLeft
 		at := vg.Length(g.at * unit)
-		s.breakLabel(g, data-at-markPad)
+		breakLabel(g, data-at-markPad)
 		g.left = min(at, data-g.width) // near the right edge, the label shifts left over its line
 		for _, later := range groups[i+1:] {
 			if later.left < g.left+g.width+markPad {
@@ -80,24 +82,24 @@ func distance(seconds float64) string {
 	return fmt.Sprintf("%.1f s", seconds)
 }
 
-func (s *sheet) markStyles() (text, after draw.TextStyle) {
-	text, after = textStyle(ink, textSize-1, true), textStyle(muted, textSize-1, false)
+func markStyles() (text, after draw.TextStyle) {
+	text, after = chart.Text(chart.Ink, chart.TextSize-1, true), chart.Text(chart.Muted, chart.TextSize-1, false)
 	text.YAlign, after.YAlign = draw.YCenter, draw.YCenter
 	return text, after
 }
 
 // breakLabel breaks a label into lines that fit.
-func (s *sheet) breakLabel(g *markGroup, room vg.Length) {
+func breakLabel(g *markGroup, room vg.Length) {
 	const least = vg.Length(70)
-	text, after := s.markStyles()
+	text, after := markStyles()
 	room = max(room, least)
-	g.lines = wrap(g.text, text, room)
+	g.lines = chart.Wrap(g.text, text, room)
 	g.inline = len(g.lines) == 1 && text.Width(g.text)+markPad/2+after.Width(g.after) <= room
 	if g.after != "" && !g.inline {
-		g.lines = append(g.lines, wrap(g.after, after, room)...)
+		g.lines = append(g.lines, chart.Wrap(g.after, after, room)...)
 	}
 	for i, line := range g.lines {
-		g.width = max(g.width, s.lineStyle(i).Width(line))
+		g.width = max(g.width, lineStyle(i).Width(line))
 	}
 	if g.inline {
 		g.width += markPad/2 + after.Width(g.after)
@@ -105,38 +107,38 @@ func (s *sheet) breakLabel(g *markGroup, room vg.Length) {
 }
 
 // lineStyle returns the style of a label's line.
-func (s *sheet) lineStyle(i int) draw.TextStyle {
-	text, after := s.markStyles()
+func lineStyle(i int) draw.TextStyle {
+	text, after := markStyles()
 	if i == 0 {
 		return text
 	}
 	return after
 }
 
-func (s *sheet) laneHeight() vg.Length { return textSize * 1.35 }
+const laneHeight = chart.TextSize * 1.35
 
-func markStripHeight(s *sheet, groups []*markGroup) vg.Length {
+func markStripHeight(groups []*markGroup) vg.Length {
 	lanes := 0
 	for _, g := range groups {
 		lanes = max(lanes, g.lane+len(g.lines))
 	}
-	return s.laneHeight()*vg.Length(lanes) + 4
+	return laneHeight*vg.Length(lanes) + 4
 }
 
 // markStrip writes each label at the upper end of its mark's line.
-func markStrip(s *sheet, a axis, groups []*markGroup) *plot.Plot {
-	p := bare(0, a.length)
+func markStrip(a axis, groups []*markGroup) *plot.Plot {
+	p := chart.Bare(0, a.length)
 	for _, g := range groups {
-		p.Add(mark(func(c *draw.Canvas, x, _ func(float64) vg.Length) {
+		p.Add(chart.Mark(func(c *draw.Canvas, x, _ func(float64) vg.Length) {
 			at := x(g.at)
-			top := c.Min.Y + s.laneHeight()*vg.Length(g.lane+len(g.lines))
+			top := c.Min.Y + laneHeight*vg.Length(g.lane+len(g.lines))
 			c.StrokeLine2(g.style(), at, c.Min.Y-markReach, at, top-2)
 			left := min(at+4, c.Max.X-g.width)
 			for i, line := range g.lines {
-				c.FillText(s.lineStyle(i), vg.Point{X: left, Y: top - s.laneHeight()*(vg.Length(i)+.5)}, line)
+				c.FillText(lineStyle(i), vg.Point{X: left, Y: top - laneHeight*(vg.Length(i)+.5)}, line)
 			}
-			if text, after := s.markStyles(); g.inline {
-				c.FillText(after, vg.Point{X: left + text.Width(g.text) + markPad/2, Y: top - s.laneHeight()*.5}, g.after)
+			if text, after := markStyles(); g.inline {
+				c.FillText(after, vg.Point{X: left + text.Width(g.text) + markPad/2, Y: top - laneHeight*.5}, g.after)
 			}
 		}))
 	}
@@ -144,7 +146,7 @@ func markStrip(s *sheet, a axis, groups []*markGroup) *plot.Plot {
 }
 
 // markLines draws the lines of the marks through a panel below the strip.
-func markLines(groups []*markGroup) mark {
+func markLines(groups []*markGroup) chart.Mark {
 	return func(c *draw.Canvas, x, _ func(float64) vg.Length) {
 		for _, g := range groups {
 			c.StrokeLine2(g.style(), x(g.at), c.Min.Y, x(g.at), c.Max.Y)

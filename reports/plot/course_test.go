@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"testing"
+
+	"github.com/raftmark/raftmark/internal/chart"
 )
 
 // Whatever the marks, no label lies on another one, nor on the line of a later mark.
@@ -20,15 +22,15 @@ func TestLabelsOfMarksDoNotOverlap(t *testing.T) {
 			text := fmt.Sprintf("step %d of some length", i)
 			marks = append(marks, CourseMark{AtS: at, Text: text, Order: random.IntN(2) == 0})
 		}
-		s := newSheet()
+		s := chart.NewSheet()
 		checkLabels(t, s, groupMarks(s, a, marks))
 	}
 }
 
-func checkLabels(t *testing.T, s *sheet, groups []*markGroup) {
+func checkLabels(t *testing.T, s *chart.Sheet, groups []*markGroup) {
 	t.Helper()
 	for i, g := range groups {
-		if right := g.left + g.width; right > s.width-2*margin-markLeft+1 {
+		if right := g.left + g.width; right > s.Width-2*chart.Margin-markLeft+1 {
 			t.Errorf("%q reaches out of the picture: %v", g.text, right)
 		}
 		for _, later := range groups[i+1:] {

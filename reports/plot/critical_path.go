@@ -6,6 +6,8 @@ import (
 
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
+
+	"github.com/raftmark/raftmark/internal/chart"
 )
 
 // PathGroup holds the critical paths of one system.
@@ -43,33 +45,27 @@ const (
 
 // CriticalPaths draws each operation as a line from its request to its reply, with a box for each wait.
 func CriticalPaths(groups []PathGroup) Figure {
-	f := Figure{
-		Name:  "critical-path",
-		Title: "Critical path: fsyncs and round trips between nodes that a request waits for (order not measured)",
-		Alt:   "One line per operation, with a box for each wait in series.",
-		rows:  [][]string{{"system", "operation", "wait", "count", "low", "high"}},
-	}
+	d := chart.NewData("One line per operation, with a box for each wait in series.",
+		"system", "operation", "wait", "count", "low", "high")
 	for _, g := range groups {
 		for _, r := range g.Rows {
-			f.Alt += fmt.Sprintf(" %s, %s: %s%s.", g.Label, r.Label, r.Instead, r.numbers())
+			d.Sayf(" %s, %s: %s%s.", g.Label, r.Label, r.Instead, r.numbers())
 			for _, w := range r.Waits {
-				f.rows = append(f.rows, []string{g.Label, r.Label, w.noun(), number(w.Count), number(w.Low), number(w.High)})
+				d.Row(g.Label, r.Label, w.noun(), w.Count, w.Low, w.High)
 			}
 		}
 	}
-	f.compose = func(s *sheet) {
+	const title = "Critical path: fsyncs and round trips between nodes that a request waits for (order not measured)"
+	return d.Figure("critical-path", title, func(s *chart.Sheet) {
 		for _, g := range groups {
-			s.gap(8)
-			s.text("series", g.Label, textStyle(ink, textSize, true), 0)
-			if g.Warning != "" {
-				s.text("unit", g.Warning, textStyle(danger, textSize, false), 0)
-			}
+			s.Gap(8)
+			s.Text("series", g.Label, chart.Text(chart.Ink, chart.TextSize, true), 0)
+			s.Text("unit", g.Warning, chart.Text(chart.Danger, chart.TextSize, false), 0)
 			for _, r := range g.Rows {
-				s.add(row{height: pathHeight, draw: r.draw})
+				s.Custom(pathHeight, r.draw)
 			}
 		}
-	}
-	return f
+	})
 }
 
 func (w PathWait) noun() string {
@@ -103,28 +99,28 @@ func (w PathWait) boxes() (texts []string) {
 
 func (r PathRow) draw(c draw.Canvas) {
 	y := c.Min.Y + pathHeight/2
-	write := func(x vg.Length, t tint, align draw.XAlignment, words string) vg.Length {
-		style := textStyle(t, textSize-1, false)
+	write := func(x vg.Length, t chart.Tint, align draw.XAlignment, words string) vg.Length {
+		style := chart.Text(t, chart.TextSize-1, false)
 		style.XAlign, style.YAlign = align, draw.YCenter
 		c.FillText(style, vg.Point{X: x, Y: y}, words)
 		return style.Width(words)
 	}
-	write(c.Min.X, ink, draw.XLeft, r.Label)
+	write(c.Min.X, chart.Ink, draw.XLeft, r.Label)
 	x := c.Min.X + pathLeft
 	if r.Instead != "" {
-		write(x, muted, draw.XLeft, r.Instead)
+		write(x, chart.Muted, draw.XLeft, r.Instead)
 		return
 	}
 	arrow := func() {
-		c.StrokeLine2(rule.line(1), x, y, x+pathGap, y)
+		c.StrokeLine2(chart.Rule.Line(1), x, y, x+pathGap, y)
 		x += pathGap + 5
-		c.FillPolygon(rule.light, []vg.Point{{X: x - 5, Y: y - 3}, {X: x, Y: y}, {X: x - 5, Y: y + 3}})
+		c.FillPolygon(chart.Rule.Light, []vg.Point{{X: x - 5, Y: y - 3}, {X: x, Y: y}, {X: x - 5, Y: y + 3}})
 	}
-	x += write(x, muted, draw.XLeft, "request") + 4
+	x += write(x, chart.Muted, draw.XLeft, "request") + 4
 	for _, w := range r.Waits {
-		t, fill, width := sky, 0.45, pathBoxWidth
+		t, fill, width := chart.Sky, 0.45, pathBoxWidth
 		if w.Disk {
-			t = orange
+			t = chart.Orange
 		}
 		if !w.Whole {
 			fill = 0.12
@@ -135,13 +131,13 @@ func (r PathRow) draw(c draw.Canvas) {
 		for _, text := range w.boxes() {
 			arrow()
 			low, high := y-pathHeight/2+3, y+pathHeight/2-3
-			c.FillPolygon(t.alpha(fill),
+			c.FillPolygon(t.Alpha(fill),
 				[]vg.Point{{X: x, Y: low}, {X: x + width, Y: low}, {X: x + width, Y: high}, {X: x, Y: high}})
-			write(x+width/2, ink, draw.XCenter, text)
+			write(x+width/2, chart.Ink, draw.XCenter, text)
 			x += width
 		}
 	}
 	arrow()
-	write(x+4, muted, draw.XLeft, "reply")
-	write(c.Max.X-pathNumbers, muted, draw.XLeft, r.numbers())
+	write(x+4, chart.Muted, draw.XLeft, "reply")
+	write(c.Max.X-pathNumbers, chart.Muted, draw.XLeft, r.numbers())
 }

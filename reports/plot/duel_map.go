@@ -3,12 +3,9 @@ package plot
 import (
 	"fmt"
 	"math"
-	"slices"
-	"strconv"
 	"strings"
 
-	"gonum.org/v1/plot"
-	"gonum.org/v1/plot/vg"
+	"github.com/raftmark/raftmark/internal/chart"
 )
 
 // DuelOptions names the two systems and the axes of a [DuelMap].
@@ -74,97 +71,58 @@ type Border struct{ Across0, Up0, Across1, Up1 float64 }
 // duelSpan is the ratio at which the colour is strongest.
 const duelSpan = 5
 
+// The opacities that keep text readable in both themes.
+const duelPalest, duelDarkest = .16, .6
+
 // DuelMap shows which of two systems is faster in each cell of a grid. A cell has the colour of the faster system, and
 // is darker for a larger ratio. An inconclusive cell has no colour, and an invalid one is hatched. even is the
 // break-even line.
 func DuelMap(o DuelOptions, cells []DuelCell, even []Border) Figure {
-	f := Figure{
-		Name: o.Name, Title: o.Title,
-		Alt: fmt.Sprintf("Heat map with %s as columns and %s as rows, showing the latency ratio of %s to %s. ",
-			o.Across.Words, o.Up.Words, o.First, o.Second),
-		rows: [][]string{{
-			o.Across.Key, o.Up.Key, strings.ToLower(o.First) + "_us", strings.ToLower(o.Second) + "_us", "ratio", "faster",
-			"valid", "ratio_low", "ratio_high",
-		}},
-	}
+	d := chart.NewData(fmt.Sprintf("Heat map with %s as columns and %s as rows, showing the latency ratio of %s to %s. ",
+		o.Across.Words, o.Up.Words, o.First, o.Second), o.Across.Key, o.Up.Key, strings.ToLower(o.First)+"_us",
+		strings.ToLower(o.Second)+"_us", "ratio", "faster", "valid", "ratio_low", "ratio_high")
 	names := map[Ahead]string{FirstAhead: o.First, SecondAhead: o.Second}
+	styles := map[Ahead]chart.Style{
+		FirstAhead:  {Label: o.First + " faster", Tint: chart.ArmTint(0, o.First), Box: true, Alpha: duelDarkest},
+		SecondAhead: {Label: o.Second + " faster", Tint: chart.ArmTint(1, o.Second), Box: true, Alpha: duelDarkest},
+		NobodyAhead: {Label: "equivalent or inconclusive", Tint: chart.Shade, Box: true},
+	}
+	panel, used := chart.GridPanel{Title: o.Up.Words}, map[Ahead]chart.Style{}
 	for _, c := range cells {
 		var low, high string
 		if c.Estimate.Low > 0 {
-			low, high = number(c.Estimate.Low), number(c.Estimate.High)
+			low, high = chart.Number(c.Estimate.Low), chart.Number(c.Estimate.High)
 		}
-		f.rows = append(f.rows, []string{
-			amount(o.Across, c.Across), amount(o.Up, c.Up), numberOrNone(c.FirstUs), numberOrNone(c.SecondUs),
-			numberOrNone(c.ratio()), names[c.Ahead], strconv.FormatBool(!c.Void), low, high,
-		})
-		f.Alt += fmt.Sprintf("%s and %s: %s", o.Across.Values[c.Across], o.Up.Values[c.Up], c.text())
+		d.Row(amount(o.Across, c.Across), amount(o.Up, c.Up), chart.NumberOrNone(c.FirstUs),
+			chart.NumberOrNone(c.SecondUs), chart.NumberOrNone(c.ratio()), names[c.Ahead], !c.Void, low, high)
+		d.Sayf("%s and %s: %s", o.Across.Values[c.Across], o.Up.Values[c.Up], c.text())
+		cell := chart.Cell{Across: c.Across, Up: c.Up, Fill: chart.Shade.Light, Text: c.text(), Notes: c.Notes, Void: c.Void}
 		switch {
 		case c.Void:
-			f.Alt += ", not valid"
+			d.Alt += ", not valid"
 		case c.Ahead == NobodyAhead:
-			f.Alt += ", equivalent or inconclusive"
+			d.Alt += ", equivalent or inconclusive"
+		default:
+			strength := 1.0
+			if r := c.ratio(); !math.IsNaN(r) {
+				strength = min(1, math.Abs(math.Log(r))/math.Log(duelSpan))
+			}
+			cell.Fill, cell.Bold = styles[c.Ahead].Tint.Alpha(duelPalest+(duelDarkest-duelPalest)*strength), true
 		}
-		f.Alt += ". "
-	}
-	f.compose = func(s *sheet) { o.compose(s, cells, even) }
-	return f
-}
-
-func (o DuelOptions) tint(a Ahead) tint {
-	if a == FirstAhead {
-		return armTint(0, o.First)
-	}
-	return armTint(1, o.Second)
-}
-
-func (o DuelOptions) compose(s *sheet, cells []DuelCell, even []Border) {
-	some := func(is func(DuelCell) bool) bool { return slices.ContainsFunc(cells, is) }
-	var key []keyEntry
-	for _, side := range []struct {
-		ahead Ahead
-		name  string
-	}{{FirstAhead, o.First}, {SecondAhead, o.Second}} {
-		if some(func(c DuelCell) bool { return c.Ahead == side.ahead && !c.Void }) {
-			key = append(key, keyEntry{label: side.name + " faster", tint: o.tint(side.ahead), box: true, alpha: duelDarkest})
+		d.Alt += ". "
+		if panel.Cells = append(panel.Cells, cell); !c.Void {
+			used[c.Ahead] = styles[c.Ahead]
 		}
 	}
-	if some(func(c DuelCell) bool { return c.Ahead == NobodyAhead && !c.Void }) {
-		key = append(key, keyEntry{label: "equivalent or inconclusive", tint: shade, box: true})
-	}
-	if some(func(c DuelCell) bool { return c.Void }) {
-		key = append(key, keyEntry{label: "not valid", tint: rule, glyph: hatchGlyph{}})
-	}
-	if len(even) > 0 {
-		key = append(key, keyEntry{label: "break-even", tint: ink, width: evenWidth})
-	}
-	s.key(key...)
-	s.label(o.Up.Words)
-	p := gridPlot(o.ConfigOptions)
-	p.X.Label.Text = o.Across.Words
-	for _, c := range cells {
-		o.draw(p, c)
+	g := chart.Grid{
+		Across: o.Across.Values, Up: o.Up.Values, Label: o.Across.Words, Panels: []chart.GridPanel{panel},
+		Key: []chart.Style{used[FirstAhead], used[SecondAhead], used[NobodyAhead]}, Row: 62, TextSize: chart.TextSize + 4,
 	}
 	for _, b := range even {
-		p.Add(line([]point{{b.Across0, b.Up0}, {b.Across1, b.Up1}}, ink.line(evenWidth)))
+		g.Borders.Style = chart.Style{Label: "break-even", Tint: chart.Ink, Width: 3.5}
+		g.Borders.Add(b.Across0, b.Up0)
+		g.Borders.Add(b.Across1, b.Up1)
+		g.Borders.Add(0, math.NaN())
 	}
-	s.panel(p, duelRow*vg.Length(len(o.Up.Values))+40)
-}
-
-const (
-	duelRow                 = vg.Length(62)
-	duelPalest, duelDarkest = .16, .6 // opacities that keep text readable in both themes
-	evenWidth               = vg.Length(3.5)
-)
-
-func (o DuelOptions) draw(p *plot.Plot, c DuelCell) {
-	fill := shade.light
-	if c.Ahead != NobodyAhead && !c.Void {
-		strength := 1.0
-		if r := c.ratio(); !math.IsNaN(r) {
-			strength = min(1, math.Abs(math.Log(r))/math.Log(duelSpan))
-		}
-		fill = o.tint(c.Ahead).alpha(duelPalest + (duelDarkest-duelPalest)*strength)
-	}
-	fillCell(p, c.Across, c.Up, fill, c.Void)
-	p.Add(cellText(c.Across, c.Up, c.text(), c.Notes, textSize+4, c.Ahead != NobodyAhead && !c.Void))
+	return d.Figure(o.Name, o.Title, g.Draw)
 }

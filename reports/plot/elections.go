@@ -3,12 +3,11 @@ package plot
 import (
 	"fmt"
 	"math"
-	"strconv"
 
-	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
+	"github.com/raftmark/raftmark/internal/chart"
 	"github.com/raftmark/raftmark/reports/stat"
 )
 
@@ -40,21 +39,49 @@ type ElectionPanel struct {
 
 // Elections draws distributions of the time without a leader in two panels, which are stacked on a narrow screen.
 func Elections(name, title string, panels [2]ElectionPanel) Figure {
-	f := Figure{
-		Name: name, Title: title, Alt: "Cumulative distributions of the time without a leader. " + describeElections(panels),
-		rows: [][]string{{"panel", "line", "time_ms", "share_of_trials"}},
-	}
-	for _, p := range panels {
-		for _, l := range p.Lines {
-			for _, step := range l.Times.ECDF() {
+	d := chart.NewData("Cumulative distributions of the time without a leader. "+describeElections(panels),
+		"panel", "line", "time_ms", "share_of_trials")
+	l := chart.Lines{Y: shareAxis(""), Columns: 2, Height: 285}
+	var keys [2][]chart.Style
+	var paper []chart.Style
+	for at, p := range panels {
+		panel := chart.Panel{Title: p.Title, X: &chart.Axis{
+			Label: p.TimesLabel, Unit: chart.Plain, Log: p.Log, Min: p.LowMs, Max: p.HighMs, Count: 6,
+		}}
+		var marks []chart.Series // above all lines
+		for i, line := range p.Lines {
+			for _, step := range line.Times.ECDF() {
 				if !math.IsInf(step.X, 0) {
-					f.rows = append(f.rows, []string{p.Title, l.Label, number(step.X), number(step.P)})
+					d.Row(p.Title, line.Label, step.X, step.P)
 				}
 			}
+			s := chart.Series{Style: chart.Style{Tint: chart.SeriesTint(i), Dash: chart.SeriesDash(i)}}
+			panel.Series = append(panel.Series, staircase(s, line.Times, p.LowMs, min(p.HighMs, p.EndMs), math.NaN()))
+			label := fmt.Sprintf("%s (%d trials)", line.Label, len(line.Times))
+			if low, ok := line.Times.Min(); ok && math.IsInf(low, 0) {
+				label = fmt.Sprintf("%s (%d trials, all > %g s)", line.Label, len(line.Times), p.EndMs/1000)
+			}
+			keys[at] = append(keys[at], s.With(label))
+			for _, m := range line.Marks {
+				what, height, glyph := m.look()
+				mark := chart.Series{Style: chart.Style{Tint: s.Tint, Radius: 5.5, Glyph: glyph}}
+				mark.Add(m.ValueMs, height)
+				marks, paper = append(marks, mark), append(paper, chart.Style{Label: what, Tint: chart.Muted, Glyph: glyph})
+			}
 		}
+		panel.Series = append(panel.Series, marks...)
+		l.Panels = append(l.Panels, panel)
 	}
-	f.compose = func(s *sheet) { composeElections(s, panels) }
-	return f
+	return d.Figure(name, title, func(s *chart.Sheet) {
+		s.Label("cumulative share of trials")
+		for i, key := range keys {
+			s.Heading(panels[i].Title, chart.Ink)
+			s.Key(key...)
+		}
+		s.Gap(4)
+		l.Draw(s)
+		s.Key(paper...)
+	})
 }
 
 func describeElections(panels [2]ElectionPanel) string {
@@ -78,157 +105,32 @@ func describeElections(panels [2]ElectionPanel) string {
 	return text
 }
 
-func composeElections(s *sheet, panels [2]ElectionPanel) {
-	s.label("cumulative share of trials")
-	for i := range panels {
-		s.heading(panels[i].Title, ink)
-		s.key(electionKey(&panels[i])...)
-	}
-	s.gap(4)
-	s.columns([]string{panels[0].Title, panels[1].Title},
-		[]*plot.Plot{electionPlot(&panels[0]), electionPlot(&panels[1])}, 2, 300)
-	if marks := paperKey(panels); len(marks) > 0 {
-		s.gap(6)
-		s.key(marks...)
-	}
-}
-
-func electionKey(p *ElectionPanel) []keyEntry {
-	var key []keyEntry
-	for i := range p.Lines {
-		l := &p.Lines[i]
-		label := fmt.Sprintf("%s (%d trials)", l.Label, len(l.Times))
-		if low, ok := l.Times.Min(); ok && math.IsInf(low, 0) {
-			label = fmt.Sprintf("%s (%d trials, all > %g s)", l.Label, len(l.Times), p.EndMs/1000)
-		}
-		key = append(key, keyEntry{label: label, tint: seriesTint(i), dash: seriesDash(i)})
-	}
-	return key
-}
-
-func electionPlot(e *ElectionPanel) *plot.Plot {
-	p := newPlot()
-	addGrid(p, true, true)
-	p.X.Min, p.X.Max = e.LowMs, e.HighMs
-	p.Y.Min, p.Y.Max = 0, 1
-	p.Y.Tick.Marker = linear(5, percent)
-	p.X.Label.Text = e.TimesLabel
-	if e.Log {
-		p.X.Scale = plot.LogScale{}
-		p.X.Tick.Marker = plot.TickerFunc(logMilliseconds)
-	} else {
-		p.X.Tick.Marker = linear(6, plain)
-	}
-	for i := range e.Lines {
-		p.Add(line(staircase(e.Lines[i].Times, e.LowMs, min(e.HighMs, e.EndMs)), seriesTint(i).line(2.25, seriesDash(i)...)))
-	}
-	for i := range e.Lines {
-		for _, m := range e.Lines[i].Marks {
-			at := point{m.ValueMs, paperHeight(m)}
-			style := draw.GlyphStyle{Color: seriesTint(i).light, Radius: 5.5, Shape: paperGlyph(m)}
-			p.Add(glyphs([]point{at}, style))
-		}
-	}
-	return p
-}
-
-// staircase returns the empirical CDF as a step line from low to high.
-func staircase(times stat.Sample, low, high float64) []point {
-	points := []point{{low, 0}}
-	before := 0.0
-	for _, step := range times.ECDF() {
-		if math.IsInf(step.X, 0) || step.X > high {
-			break
-		}
-		at := max(step.X, low)
-		points = append(points, point{at, before}, point{at, step.P})
-		before = step.P
-	}
-	return append(points, point{high, before})
-}
-
-// paperHeight returns the vertical position of a number from the paper.
-func paperHeight(m PaperMark) float64 {
+// look returns the legend entry, the vertical position and the glyph of a number from the paper.
+func (m PaperMark) look() (label string, height float64, glyph outline) {
+	const onAxis = .03
 	switch m.What {
-	case "p50":
-		return .5
-	case "max":
-		return 1
-	default:
-		return .03
+	case "p50": // a diamond
+		return "paper: median", .5, outline{{{X: -1.2}, {Y: 1.2}, {X: 1.2}, {Y: -1.2}, {X: -1.2}, {Y: .2}}}
+	case "max": // a square
+		return "paper: maximum", 1, outline{{{X: -1, Y: -1}, {X: -1, Y: 1}, {X: 1, Y: 1}, {X: 1, Y: -1}, {X: -1.2, Y: -1}}}
+	case "mean": // a triangle
+		return "paper: mean (on the axis)", onAxis, outline{{{X: -1, Y: -.9}, {Y: 1}, {X: 1, Y: -.9}, {X: -1.2, Y: -.9}}}
+	default: // an arrow to the right
+		return "paper: lower bound", onAxis,
+			outline{{{Y: -1}, {Y: 1}}, {{}, {X: 3}}, {{X: 2, Y: .8}, {X: 3}, {X: 2, Y: -.8}}}
 	}
 }
 
-// outline is a stroked glyph with about the line width of the chart.
-type outline struct {
-	corners []vg.Point // in units of the radius; a NaN starts a new stroke
-}
+// outline is a glyph of strokes with about the line width of the chart. Its points are in units of the radius.
+type outline [][]vg.Point
 
 // DrawGlyph implements draw.GlyphDrawer.
 func (o outline) DrawGlyph(c *draw.Canvas, style draw.GlyphStyle, at vg.Point) {
-	look := draw.LineStyle{Color: style.Color, Width: 2}
-	var path []vg.Point
-	for _, p := range append(o.corners, vg.Point{X: vg.Length(math.NaN())}) {
-		if math.IsNaN(float64(p.X)) {
-			c.StrokeLines(look, path)
-			path = nil
-			continue
+	for _, stroke := range o {
+		var path []vg.Point
+		for _, p := range stroke {
+			path = append(path, at.Add(p.Scale(style.Radius)))
 		}
-		path = append(path, vg.Point{X: at.X + p.X*style.Radius, Y: at.Y + p.Y*style.Radius})
+		c.StrokeLines(draw.LineStyle{Color: style.Color, Width: 2}, path)
 	}
-}
-
-func paperGlyph(m PaperMark) draw.GlyphDrawer {
-	lift := vg.Point{X: vg.Length(math.NaN())}
-	switch m.What {
-	case "p50": // a diamond
-		return outline{[]vg.Point{{X: -1.2}, {Y: 1.2}, {X: 1.2}, {Y: -1.2}, {X: -1.2}, {Y: .2}}}
-	case "max": // a square
-		return outline{[]vg.Point{{X: -1, Y: -1}, {X: -1, Y: 1}, {X: 1, Y: 1}, {X: 1, Y: -1}, {X: -1.2, Y: -1}}}
-	case "mean": // a triangle
-		return outline{[]vg.Point{{X: -1, Y: -.9}, {Y: 1}, {X: 1, Y: -.9}, {X: -1.2, Y: -.9}}}
-	default: // an arrow to the right
-		return outline{[]vg.Point{{Y: -1}, {Y: 1}, lift, {}, {X: 3}, lift, {X: 2, Y: .8}, {X: 3}, {X: 2, Y: -.8}}}
-	}
-}
-
-// paperKey returns the legend entries for the paper's marks.
-func paperKey(panels [2]ElectionPanel) []keyEntry {
-	var key []keyEntry
-	for _, kind := range []struct {
-		what, label string
-	}{
-		{"p50", "paper: median"}, {"mean", "paper: mean (on the axis)"}, {"max", "paper: maximum"},
-		{"min", "paper: lower bound"},
-	} {
-		for _, p := range panels {
-			for _, l := range p.Lines {
-				for _, m := range l.Marks {
-					if m.What == kind.what && (len(key) == 0 || key[len(key)-1].label != kind.label) {
-						key = append(key, keyEntry{label: kind.label, tint: muted, glyph: paperGlyph(m)})
-					}
-				}
-			}
-		}
-	}
-	return key
-}
-
-// logMilliseconds returns log-scale ticks, with labels only at powers of ten.
-func logMilliseconds(low, high float64) []plot.Tick {
-	var ticks []plot.Tick
-	for decade := math.Pow(10, math.Floor(math.Log10(low))); decade <= high*1.001; decade *= 10 {
-		for factor := 1.0; factor < 10; factor++ {
-			x := factor * decade
-			if x < low*.999 || x > high*1.001 {
-				continue
-			}
-			tick := plot.Tick{Value: x}
-			if factor == 1 {
-				tick.Label = strconv.FormatFloat(math.Round(x), 'f', -1, 64)
-			}
-			ticks = append(ticks, tick)
-		}
-	}
-	return ticks
 }

@@ -3,15 +3,10 @@ package plot
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
-	"strconv"
 	"strings"
 
-	"gonum.org/v1/plot"
-	"gonum.org/v1/plot/vg"
-	"gonum.org/v1/plot/vg/draw"
-
+	"github.com/raftmark/raftmark/internal/chart"
 	"github.com/raftmark/raftmark/reports/stat"
 )
 
@@ -41,93 +36,36 @@ func FaultDots(name string, arms []string, rows []FaultRow, least float64) Figur
 	slices.SortStableFunc(rows, func(a, b FaultRow) int {
 		return cmp.Compare(a.all().OrderStatistic(.5), b.all().OrderStatistic(.5))
 	})
-	f := Figure{
-		Name:  name,
-		Title: "Outage by fault type (dot: trial; tick: median; log scale)",
-		Alt:   "One row of dots per fault type, shortest outage first. ",
-		rows:  [][]string{{"fault", "arm", "outage_ms"}},
-	}
-	low, high := math.Inf(1), least
-	if least > 0 {
-		low = least
-	}
-	for _, r := range rows {
-		for i, outages := range r.Outages {
-			for _, ms := range outages {
-				f.rows = append(f.rows, []string{r.Kind, arms[i], number(ms)})
-				if ms > 0 { // a log axis cannot show zero
-					low, high = min(low, ms), max(high, ms)
-				}
-			}
-		}
-		all := r.all()
-		f.Alt += fmt.Sprintf("%s: median %s. ", r.Kind, microseconds(roundTo3(1e3*all.OrderStatistic(.5))))
-	}
-	low, high = logBounds(1e3*low, 1e3*high)
-	f.compose = func(s *sheet) { composeFaultDots(s, arms, rows, [2]float64{low, high}, 1e3*least) }
-	return f
-}
-
-func composeFaultDots(s *sheet, arms []string, rows []FaultRow, bounds [2]float64, least float64) {
-	var key []keyEntry
+	d := chart.NewData("One row of dots per fault type, shortest outage first. ", "fault", "arm", "outage_ms")
+	dots := chart.Rows{X: chart.Axis{Unit: chart.Milliseconds, Log: true}, Striped: true, Lane: 10, Gap: 10}
 	for i, arm := range arms {
-		key = append(key, keyEntry{label: arm, tint: armTint(i, arm), glyph: seriesGlyph(i)})
+		dots.Key = append(dots.Key,
+			chart.Style{Label: arm, Tint: chart.ArmTint(i, arm), Glyph: chart.SeriesGlyph(i), Radius: 2.8, Alpha: .8})
 	}
-	s.key(append(key, keyEntry{label: "median", tint: ink, glyph: upright{}})...)
-	p := newPlot()
-	logTime(&p.X, bounds[0], bounds[1])
-	p.Y.Min, p.Y.Max = -.5, float64(len(rows))-.5
-	const lane = vg.Length(10)
-	height := lane * vg.Length(len(arms)+1)
-	names := plot.ConstantTicks{}
-	for i, r := range rows {
-		at := float64(len(rows) - 1 - i)
-		label := r.words() + " (" + strconv.Itoa(len(r.all())) + ")"
-		names = append(names, plot.Tick{Value: at, Label: label})
-		if i%2 == 1 {
-			p.Add(rectangle(bounds[0], bounds[1], at-.5, at+.5, shade.light))
-		}
-	}
-	p.Y.Tick.Marker = names
-	addGrid(p, false, true)
-	if least > 0 {
-		p.Add(vertical(least, muted.line(1, 3, 3), "", textStyle(muted, textSize-1, false)))
-	}
-	for i, r := range rows {
-		p.Add(faultRow(arms, r, float64(len(rows)-1-i), bounds[0], lane))
-	}
-	if least > 0 {
-		s.label("dashed: minimum election timeout, " + microseconds(least))
-	}
-	s.panel(p, height*vg.Length(len(rows))+24)
-}
-
-// faultRow draws the trials of a fault type, one lane per arm. An outage of zero is drawn at first, the left edge.
-func faultRow(arms []string, r FaultRow, at, first float64, lane vg.Length) mark {
-	return func(c *draw.Canvas, x, y func(float64) vg.Length) {
-		top := y(at) + lane*vg.Length(len(r.Outages))/2
+	var panel chart.RowPanel
+	for _, r := range rows {
+		d.Sayf("%s: median %s. ", r.Kind, duration(1e3*r.all().OrderStatistic(.5)))
+		row := chart.Row{Label: fmt.Sprintf("%s (%d)", r.words(), len(r.all())), Lanes: make([]chart.Lane, len(r.Outages))}
 		for i, outages := range r.Outages {
-			middle := top - lane*(vg.Length(i)+.5)
-			tint := armTint(i, arms[i])
-			if r.Control {
-				tint = rule
-			}
 			for _, ms := range outages {
-				c.DrawGlyphNoClip(draw.GlyphStyle{Color: tint.alpha(.8), Radius: 2.8, Shape: seriesGlyph(i)},
-					vg.Point{X: x(max(first, 1e3*ms)), Y: middle})
+				d.Row(r.Kind, arms[i], ms)
 			}
+			style := dots.Key[i].With("")
+			if r.Control {
+				style.Tint = chart.Rule
+			}
+			row.Lanes[i].Add(style, outages...)
 			if p50, ok := outages.Quantile(.5); ok { // rule R9
-				pos := x(max(first, 1e3*p50))
-				c.StrokeLine2(ink.line(2), pos, middle-lane/2, pos, middle+lane/2)
+				row.Lanes[i].Add(chart.Median(""), p50)
 			}
 		}
+		panel.Rows = append(panel.Rows, row)
 	}
-}
-
-// upright is a glyph: a short vertical line.
-type upright struct{}
-
-// DrawGlyph implements draw.GlyphDrawer.
-func (upright) DrawGlyph(c *draw.Canvas, style draw.GlyphStyle, pt vg.Point) {
-	c.StrokeLine2(draw.LineStyle{Color: style.Color, Width: 2}, pt.X, pt.Y-style.Radius, pt.X, pt.Y+style.Radius)
+	dots.Panels, dots.Key = []chart.RowPanel{panel}, append(dots.Key, chart.Median("median"))
+	if least > 0 {
+		timeout := chart.Dashed(least, chart.Muted, "")
+		timeout.Label = "minimum election timeout, " + chart.Duration(1e3*least)
+		dots.Refs = []chart.Ref{timeout}
+	}
+	return d.Figure(name, "Outage by fault type (dot: trial; tick: median; log scale)", dots.Draw)
 }

@@ -39,8 +39,8 @@ func TestKindsOfOneMedianKeepTheirOrder(t *testing.T) {
 		rows = append(rows, FaultRow{Kind: kind, Outages: []stat.Sample{{5}}})
 	}
 	kinds := ""
-	for _, row := range FaultDots("dots", []string{"arm"}, rows, 0).rows[1:] {
-		kinds += row[0]
+	for _, row := range strings.Fields(string(FaultDots("dots", []string{"arm"}, rows, 0).CSV()))[1:] {
+		kinds += strings.Split(row, ",")[0]
 	}
 	if kinds != "abcdefghijklmnop" {
 		t.Errorf("got %s", kinds)

@@ -3,12 +3,10 @@ package plot
 import (
 	"fmt"
 	"math"
-	"slices"
 
-	"gonum.org/v1/plot"
-	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
+	"github.com/raftmark/raftmark/internal/chart"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
@@ -43,216 +41,109 @@ type OverlayOptions struct {
 
 // FaultOverlay draws goodput and response time around the fault.
 func FaultOverlay(o OverlayOptions, arms []OverlayArm) Figure {
+	d := chart.NewData(o.Alt+" ", "arm", "start_ms", "width_ms", "goodput_low", "goodput_median", "goodput_high",
+		"response_low_us", "response_median_us", "response_high_us")
 	n := 0
 	for _, arm := range arms {
-		n = max(n, arm.N)
-	}
-	f := Figure{
-		Name: o.Name,
-		Title: fmt.Sprintf("Throughput and response time around %s, trials aligned at the fault (%.0f ms bins; up "+
-			"to %d trials per arm)",
-			o.Kind, o.BinMs, n),
-		Alt: describeOverlay(o, arms),
-		rows: [][]string{{"arm", "start_ms", "width_ms", "goodput_low", "goodput_median", "goodput_high",
-			"response_low_us", "response_median_us", "response_high_us"}},
-	}
-	for _, arm := range arms {
+		if n = max(n, arm.N); !math.IsNaN(arm.FirstAck) {
+			d.Sayf("%s: median first acknowledgement %.0f ms after the fault. ", arm.Label, arm.FirstAck)
+		}
 		for _, b := range arm.Bins {
-			f.rows = append(f.rows, []string{arm.Label, number(b.StartMs), number(o.BinMs), number(b.GoodputLow),
-				number(b.GoodputMid), number(b.GoodputHigh), number(b.ResponseLowUs), number(b.ResponseMidUs),
-				number(b.ResponseHiUs)})
+			d.Row(arm.Label, b.StartMs, o.BinMs, b.GoodputLow, b.GoodputMid, b.GoodputHigh, b.ResponseLowUs,
+				b.ResponseMidUs, b.ResponseHiUs)
 		}
 	}
-	f.compose = func(s *sheet) { composeOverlay(s, o, arms) }
-	return f
-}
-
-func describeOverlay(o OverlayOptions, arms []OverlayArm) string {
-	text := o.Alt + " "
-	for _, arm := range arms {
-		if !math.IsNaN(arm.FirstAck) {
-			text += fmt.Sprintf("%s: median first acknowledgement %.0f ms after the fault. ", arm.Label, arm.FirstAck)
+	title := fmt.Sprintf("Throughput and response time around %s, trials aligned at the fault (%.0f ms bins; up to %d "+
+		"trials per arm)", o.Kind, o.BinMs, n)
+	rate, response := o.lines(arms)
+	phases := overlayPhases(rate.X, arms)
+	return d.Figure(o.Name, title, func(s *chart.Sheet) {
+		if rate.Draw(s); !o.Compact && len(phases.Key) > 0 {
+			s.Gap(6)
+			phases.Draw(s)
 		}
-	}
-	return text
-}
-
-func composeCompactOverlay(s *sheet, o OverlayOptions, arms []OverlayArm) {
-	var key []keyEntry
-	for i, arm := range arms {
-		key = append(key, keyEntry{label: arm.Label, tint: armTint(i, arm.Label), dash: seriesDash(i)})
-	}
-	s.key(key...)
-	s.label("throughput, ops/s (clipped at the top)")
-	s.panel(overlayGoodput(o, arms), 140)
-	s.label("median response time (log)")
-	s.panel(overlayResponse(o, arms), 160)
-}
-
-func composeOverlay(s *sheet, o OverlayOptions, arms []OverlayArm) {
-	if o.Compact {
-		composeCompactOverlay(s, o, arms)
-		return
-	}
-	var key []keyEntry
-	for i, arm := range arms {
-		key = append(key, keyEntry{label: fmt.Sprintf("%s, median (n = "+
-			"%d)", arm.Label, arm.N), tint: armTint(i, arm.Label), dash: seriesDash(i)})
-	}
-	s.key(append(key, keyEntry{label: "band: " + o.RateBand + " of trials", tint: muted, box: true, alpha: .2})...)
-	s.gap(2)
-	label := fmt.Sprintf("throughput, ops/s (offered: %s)", table.Significant(o.OfferedPS))
-	peak := 0.0
-	for _, arm := range arms {
-		for _, b := range arm.Bins {
-			peak = max(peak, b.GoodputHigh)
-		}
-	}
-	s.label(label + cutOff(peak, o.OfferedPS))
-	s.panel(overlayGoodput(o, arms), 210)
-	lanes, shown := overlayLanes(o, arms)
-	if shown {
-		s.gap(6)
-		s.key(overlayKey(arms)...)
-		s.panel(lanes, vg.Length(16*len(arms)+8))
-	}
-	s.gap(6)
-	s.label("response time by intended start: median, and band " + o.ResponseBand + " of operations (log)")
-	s.panel(overlayResponse(o, arms), 230)
-}
-
-// overlayKey returns the legend for the lanes. It lists the failover phases only if there was a failover.
-func overlayKey(arms []OverlayArm) []keyEntry {
-	some := func(of func(OverlayArm) float64) bool {
-		return slices.ContainsFunc(arms, func(a OverlayArm) bool { return !math.IsNaN(of(a)) })
-	}
-	var key []keyEntry
-	if some(func(a OverlayArm) float64 { return a.Commit }) {
-		key = append(key, keyEntry{label: "detected", tint: ink, glyph: draw.RingGlyph{}},
-			keyEntry{label: "elected", tint: ink, glyph: draw.PyramidGlyph{}},
-			keyEntry{label: "first commit", tint: ink, glyph: draw.BoxGlyph{}})
-	}
-	if some(func(a OverlayArm) float64 { return a.FirstAck }) {
-		key = append(key, keyEntry{label: "first ack (medians)", tint: ink, glyph: draw.CircleGlyph{}})
-	}
-	if some(func(a OverlayArm) float64 { return a.Heal }) {
-		key = append(key, keyEntry{label: "healed or restarted", tint: ink, glyph: draw.CrossGlyph{}})
-	}
-	return key
-}
-
-func overlayX(p *plot.Plot, o OverlayOptions, arms []OverlayArm) {
-	p.X.Min, p.X.Max = 0, 1
-	for i, arm := range arms {
-		if len(arm.Bins) == 0 {
-			continue
-		}
-		last := arm.Bins[len(arm.Bins)-1].StartMs + o.BinMs
-		if i == 0 {
-			p.X.Min, p.X.Max = arm.Bins[0].StartMs, last
-		}
-		p.X.Min, p.X.Max = min(p.X.Min, arm.Bins[0].StartMs), max(p.X.Max, last)
-	}
-	p.X.Tick.Marker = linear(10, plain)
-	if o.Compact {
-		p.X.Min, p.X.Max = max(p.X.Min, -200), .8*p.X.Max
-		p.X.Tick.Marker = linear(5, plain)
-	}
-}
-
-func overlayGoodput(o OverlayOptions, arms []OverlayArm) *plot.Plot {
-	p := newPlot()
-	addGrid(p, true, true)
-	overlayX(p, o, arms)
-	high := o.OfferedPS
-	var lines []plot.Plotter
-	for i, arm := range arms {
-		var starts, low, mid, top []float64
-		for _, b := range arm.Bins {
-			starts, low = append(starts, b.StartMs), append(low, b.GoodputLow)
-			mid, top = append(mid, b.GoodputMid), append(top, b.GoodputHigh)
-			high = max(high, b.GoodputHigh)
-		}
-		p.Add(area(stepped(starts, low, o.BinMs), stepped(starts, top, o.BinMs), armTint(i, arm.Label).alpha(.16)))
-		lines = append(lines, line(stepped(starts, mid, o.BinMs), armTint(i, arm.Label).line(1.75, seriesDash(i)...)))
-	}
-	p.Add(lines...)
-	p.Add(vertical(0, ink.line(1.25), "fault", textStyle(ink, textSize-1, false)))
-	p.Y.Min, p.Y.Max = 0, rateTop(high, o.OfferedPS)
-	p.Y.Tick.Marker = linear(4, grouped)
-	return p
-}
-
-// overlayLanes draws the median phases, one lane per arm. shown is false if none was observed.
-func overlayLanes(o OverlayOptions, arms []OverlayArm) (p *plot.Plot, shown bool) {
-	p = newPlot()
-	addGrid(p, false, true)
-	overlayX(p, o, arms)
-	p.X.Tick.Label.Font.Size = .1
-	ticks := p.X.Tick.Marker
-	p.X.Tick.Marker = plot.TickerFunc(func(low, high float64) []plot.Tick {
-		unlabelled := ticks.Ticks(low, high)
-		for i := range unlabelled {
-			unlabelled[i].Label = " "
-		}
-		return unlabelled
+		s.Gap(6)
+		response.Draw(s)
 	})
-	p.X.Tick.Length, p.X.LineStyle.Width, p.X.Tick.LineStyle.Width = 0, 0, 0
-	p.Y.Min, p.Y.Max = -.5, float64(len(arms))-.5
-	p.Y.Tick.Marker = plot.ConstantTicks{}
-	for i, arm := range arms {
-		at := float64(len(arms) - 1 - i)
-		for _, m := range []struct {
-			ms    float64
-			shape draw.GlyphDrawer
-		}{
-			{arm.Detect, draw.RingGlyph{}}, {arm.Elect, draw.PyramidGlyph{}}, {arm.Commit, draw.BoxGlyph{}},
-			{arm.FirstAck, draw.CircleGlyph{}}, {arm.Heal, draw.CrossGlyph{}},
-		} {
-			if math.IsNaN(m.ms) {
-				continue
-			}
-			shown = true
-			p.Add(glyphs([]point{{m.ms, at}}, draw.GlyphStyle{Color: armTint(i, arm.Label).light, Radius: 4.5, Shape: m.shape}))
-		}
-	}
-	p.Add(vertical(0, ink.line(1.25), "", draw.TextStyle{}))
-	return p, shown
 }
 
-func overlayResponse(o OverlayOptions, arms []OverlayArm) *plot.Plot {
-	p := newPlot()
-	addGrid(p, true, true)
-	overlayX(p, o, arms)
-	p.X.Label.Text = "time after the fault, ms"
-	low, high := math.Inf(1), 0.0
-	for _, arm := range arms {
-		for _, b := range arm.Bins {
-			for _, us := range []float64{b.ResponseLowUs, b.ResponseMidUs, b.ResponseHiUs} {
-				if us > 0 && !math.IsInf(us, 1) {
-					low, high = min(low, us), max(high, us)
-				}
-			}
-		}
-	}
-	p.Y.Min, p.Y.Max = logBounds(low, high)
-	var lines []plot.Plotter
+// faultLine marks time 0.
+func faultLine(text string) []chart.Ref {
+	return []chart.Ref{{Style: chart.Style{Tint: chart.Ink, Width: 1.25}, Text: text}}
+}
+
+// lines returns the charts of goodput and of response time, which have the same x axis.
+func (o OverlayOptions) lines(arms []OverlayArm) (rate, response chart.Lines) {
+	rates, times := chart.Panel{Refs: faultLine("fault")}, chart.Panel{Refs: faultLine("")}
+	var edges []float64
+	peak := 0.0
 	for i, arm := range arms {
-		var down, mid, up []point
+		r := chart.Series{Style: chart.ArmStyle(i, arm.Label), Band: .16}
+		t := chart.Series{Style: r.With(""), Band: .16}
 		for _, b := range arm.Bins {
-			x := b.StartMs + o.BinMs/2
-			down, up = append(down, point{x, min(b.ResponseLowUs, p.Y.Max)}), append(up, point{x, min(b.ResponseHiUs, p.Y.Max)})
-			if math.IsInf(b.ResponseMidUs, 1) {
-				b.ResponseMidUs = math.NaN() // leave a gap if most operations got no reply
-			}
-			mid = append(mid, point{x, b.ResponseMidUs})
+			r.AddInterval(b.StartMs, b.GoodputMid, b.GoodputLow, b.GoodputHigh)
+			r.AddInterval(b.StartMs+o.BinMs, b.GoodputMid, b.GoodputLow, b.GoodputHigh)
+			t.AddInterval(b.StartMs+o.BinMs/2, b.ResponseMidUs, b.ResponseLowUs, b.ResponseHiUs)
+			edges, peak = append(edges, b.StartMs, b.StartMs+o.BinMs), max(peak, b.GoodputHigh)
 		}
-		p.Add(area(down, up, armTint(i, arm.Label).alpha(.16)))
-		lines = append(lines, line(mid, armTint(i, arm.Label).line(1.75, seriesDash(i)...)))
+		if !o.Compact {
+			r.Label += fmt.Sprintf(", median (n = %d)", arm.N)
+		}
+		rates.Series, times.Series = append(rates.Series, r), append(times.Series, t)
 	}
-	p.Add(lines...)
-	p.Y.Scale = plot.LogScale{}
-	p.Y.Tick.Marker = plot.TickerFunc(logDuration)
-	p.Add(vertical(0, ink.line(1.25), "", draw.TextStyle{}))
-	return p
+	x := chart.Axis{Unit: chart.Plain, Ends: chart.Tight, Count: 10}.Fit(edges...)
+	rate = chart.Lines{
+		Y:      rateAxis(fmt.Sprintf("throughput, ops/s (offered: %s)", table.Significant(o.OfferedPS)), peak, o.OfferedPS),
+		Key:    []chart.Style{{Label: "band: " + o.RateBand + " of trials", Tint: chart.Muted, Box: true, Alpha: .2}},
+		Panels: []chart.Panel{rates}, Height: 210,
+	}
+	response = chart.Lines{
+		Y:      logTime("response time by intended start: median, and band " + o.ResponseBand + " of operations (log)"),
+		Panels: []chart.Panel{times}, Height: 215,
+	}
+	if o.Compact {
+		x.Min, x.Max, x.Count = max(x.Min, -200), .8*x.Max, 5
+		rate.Y.Label, rate.Key, rate.Height = "throughput, ops/s (clipped at the top)", nil, 140
+		response.Y.Label, response.Height = "median response time (log)", 145
+	}
+	rate.X, response.X = x, x
+	response.X.Label = "time after the fault, ms"
+	return rate, response
+}
+
+// rateMax is the multiple of the offered rate at which a panel is clipped. A draining backlog would flatten the rest.
+const rateMax = 2.5
+
+// rateAxis returns the y axis of a panel of rates. Its label says if the peak is clipped.
+func rateAxis(label string, peak, offered float64) chart.Axis {
+	a := chart.Axis{Label: label, Unit: chart.Count, Count: 4, Limit: rateMax * offered}.Fit(peak, offered)
+	if peak > a.Max {
+		a.Label += "; clipped, the peak is " + chart.Grouped(math.Round(peak), 100)
+	}
+	return a
+}
+
+// overlayPhases returns the median phases, one lane per arm. Its legend lists the phases that were observed.
+func overlayPhases(x chart.Axis, arms []OverlayArm) chart.Rows {
+	x.Hidden = true
+	rows := chart.Rows{X: x, Refs: faultLine(""), Lane: 16}
+	lanes := make([]chart.Lane, len(arms))
+	for k, phase := range []chart.Style{
+		{Label: "detected", Glyph: draw.RingGlyph{}}, {Label: "elected", Glyph: draw.PyramidGlyph{}},
+		{Label: "first commit", Glyph: draw.BoxGlyph{}}, {Label: "first ack (medians)", Glyph: draw.CircleGlyph{}},
+		{Label: "healed or restarted", Glyph: draw.CrossGlyph{}},
+	} {
+		phase.Tint = chart.Ink
+		for i, arm := range arms {
+			ms := [...]float64{arm.Detect, arm.Elect, arm.Commit, arm.FirstAck, arm.Heal}[k]
+			if !math.IsNaN(ms) {
+				rows.Key = append(rows.Key, phase)
+			}
+			if ms >= x.Min && ms <= x.Max {
+				lanes[i].Add(chart.Style{Tint: chart.ArmTint(i, arm.Label), Radius: 4.5, Glyph: phase.Glyph}, ms)
+			}
+		}
+	}
+	rows.Panels = []chart.RowPanel{{Rows: []chart.Row{{Lanes: lanes}}}}
+	return rows
 }

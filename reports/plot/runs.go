@@ -5,12 +5,9 @@ import (
 	"math"
 	"slices"
 
-	"gonum.org/v1/plot"
-	"gonum.org/v1/plot/vg"
-	"gonum.org/v1/plot/vg/draw"
-
+	"github.com/raftmark/raftmark/internal/chart"
+	"github.com/raftmark/raftmark/internal/readable"
 	"github.com/raftmark/raftmark/internal/stats"
-	"github.com/raftmark/raftmark/reports/internal/show"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
@@ -28,84 +25,36 @@ type RunPanel struct {
 
 // RunDots draws each run as a dot, and the median of each arm.
 func RunDots(name string, panels []RunPanel) Figure {
-	f := Figure{
-		Name:  name,
-		Title: "Response time of each run (the axes do not start at zero)",
-		Alt:   "One dot per run, one row per arm. ",
-		rows:  [][]string{{"metric", "arm", "run", "response_us"}},
+	d := chart.NewData("One dot per run, one row per arm. ", "metric", "arm", "run", "response_us")
+	rows := chart.Rows{
+		X: chart.Axis{Unit: chart.Microseconds, Ends: chart.Tight, Pad: .08}, OwnX: true, Above: true, Lane: 22, Gap: 5,
+		Key: []chart.Style{dot(chart.Muted, 0, 1).With("run"), chart.Median("median of the runs")},
 	}
 	for _, p := range panels {
-		for _, r := range p.Rows {
-			for i, v := range r.Values {
+		panel := chart.RowPanel{Title: p.Metric + " response time"}
+		for i, r := range p.Rows {
+			var lane chart.Lane
+			values := slices.Sorted(slices.Values(slices.DeleteFunc(slices.Clone(r.Values), math.IsNaN)))
+			if len(values) > 0 {
+				lane.Add(chart.Median(""), stats.Median(values))
+				d.Sayf("%s, %s: %d runs from %s to %s, median %s. ", p.Metric, r.Label, len(values),
+					chart.Duration(values[0]), chart.Duration(values[len(values)-1]), chart.Duration(stats.Median(values)))
+			}
+			for k, v := range r.Values {
 				if !math.IsNaN(v) {
-					f.rows = append(f.rows, []string{p.Metric, r.Label, fmt.Sprint(i + 1), number(v)})
+					d.Row(p.Metric, r.Label, k+1, v)
+					lane.Items = append(lane.Items, chart.Item{
+						Style: dot(chart.ArmTint(i, r.Label), 3, .8), From: v, To: v,
+						Shift: .36 - .72*(float64(k)+.5)/float64(len(r.Values)), // later runs are lower
+					})
 				}
 			}
-			if values := r.sorted(); len(values) > 0 {
-				f.Alt += fmt.Sprintf("%s, %s: %d runs from %s to %s, median %s. ", p.Metric, r.Label, len(values),
-					microseconds(values[0]), microseconds(values[len(values)-1]), microseconds(stats.Median(values)))
-			}
+			label := fmt.Sprintf("%s (%d runs)", readable.Arm(r.Label), len(values))
+			panel.Rows = append(panel.Rows, chart.Row{Label: label, Lanes: []chart.Lane{lane}})
 		}
+		rows.Panels = append(rows.Panels, panel)
 	}
-	f.compose = func(s *sheet) { composeRunDots(s, panels) }
-	return f
-}
-
-// sorted returns the values of the runs that have one.
-func (r RunRow) sorted() []float64 {
-	values := slices.DeleteFunc(slices.Clone(r.Values), math.IsNaN)
-	slices.Sort(values)
-	return values
-}
-
-func composeRunDots(s *sheet, panels []RunPanel) {
-	s.key(keyEntry{label: "run", tint: muted, glyph: draw.CircleGlyph{}},
-		keyEntry{label: "median of the runs", tint: ink})
-	for _, panel := range panels {
-		s.gap(4)
-		s.label(panel.Metric + " response time")
-		s.panel(runPlot(s, panel), vg.Length(44*len(panel.Rows)+26))
-	}
-}
-
-func runPlot(s *sheet, panel RunPanel) *plot.Plot {
-	p := newPlot()
-	low, high := math.Inf(1), math.Inf(-1)
-	for _, r := range panel.Rows {
-		if values := r.sorted(); len(values) > 0 {
-			low, high = min(low, values[0]), max(high, values[len(values)-1])
-		}
-	}
-	room := max(.08*(high-low), .02*high)
-	p.X.Min, p.X.Max = max(0, low-room), high+room
-	p.X.Tick.Marker = linear(8, func(x, _ float64) string { return microseconds(x) })
-	p.Y.Min, p.Y.Max = -.6, float64(len(panel.Rows))-.4
-	p.Y.Tick.Marker = plot.ConstantTicks{{Label: "     "}} // leaves space for the left half of the first x label
-	addGrid(p, false, true)
-	style := textStyle(ink, textSize, false)
-	for i, r := range panel.Rows {
-		at := float64(len(panel.Rows) - 1 - i)
-		values := r.sorted()
-		label := fmt.Sprintf("%s (%d runs)", show.Arm(r.Label), len(values))
-		p.Add(mark(func(c *draw.Canvas, _, y func(float64) vg.Length) {
-			c.FillText(style, vg.Point{X: c.Min.X + 4, Y: y(at + .42)}, label)
-		}))
-		if len(values) == 0 {
-			continue
-		}
-		m := stats.Median(values)
-		p.Add(mark(func(c *draw.Canvas, x, y func(float64) vg.Length) {
-			c.StrokeLine2(ink.line(1.75), x(m), y(at-.48), x(m), y(at))
-		}))
-		var points []point
-		for k, v := range r.Values {
-			if !math.IsNaN(v) {
-				points = append(points, point{v, at - .02 - .36*(float64(k)+.5)/float64(len(r.Values))})
-			}
-		}
-		p.Add(glyphs(points, draw.GlyphStyle{Color: armTint(i, r.Label).alpha(.8), Radius: 3, Shape: draw.CircleGlyph{}}))
-	}
-	return p
+	return d.Figure(name, "Response time of each run (the axes do not start at zero)", rows.Draw)
 }
 
 // Bar is one arm's metric: the median, which is the length of the bar, and the value of each run.
@@ -124,97 +73,36 @@ type BarPanel struct {
 
 // Bars draws labelled bars with a dot per run.
 func Bars(name, title, unit string, panels []BarPanel) Figure {
-	f := Figure{
-		Name: name, Title: title, Alt: "One bar per arm. ", rows: [][]string{{"panel", "arm", "run", "value"}},
-	}
+	d := chart.NewData("One bar per arm. ", "panel", "arm", "run", "value")
+	// The padding leaves space for the values.
+	rows := chart.Rows{X: chart.Axis{Label: unit, Unit: chart.Count, Pad: .25}, OwnX: true, Lane: 18, Gap: 10}
 	for _, p := range panels {
+		var panel chart.RowPanel
+		series := 0
 		for _, b := range p.Bars {
-			f.Alt += fmt.Sprintf("%s: %s. ", b.Label, countShort(roundTo3(b.Value)))
-			f.rows = append(f.rows, []string{p.Title, b.Label, "median", number(b.Value)})
+			d.Sayf("%s: %s. ", b.Label, chart.Format(chart.Count, b.Value))
+			d.Row(p.Title, b.Label, "median", b.Value)
 			for i, value := range b.Runs {
-				f.rows = append(f.rows, []string{p.Title, b.Label, fmt.Sprint(i + 1), number(value)})
+				d.Row(p.Title, b.Label, i+1, value)
+			}
+			t := chart.Muted
+			if !b.Bound {
+				t = chart.ArmTint(series, b.Label)
+				series++
+			}
+			var lane chart.Lane
+			lane.AddRange(chart.Style{Tint: t, Box: true, Alpha: .4}, 0, b.Value)
+			lane.Add(dot(t, 2.5, 1), b.Runs...)
+			value := table.Count(int64(math.Round(chart.Round3(b.Value))))
+			panel.Rows = append(panel.Rows, chart.Row{Label: b.Label, Value: value, Lanes: []chart.Lane{lane}})
+			if len(b.Label) > 20 { // too long to fit left of the bars on a phone
+				rows.Above, rows.Lane, rows.Gap = true, 12, 4
 			}
 		}
-	}
-	f.compose = func(s *sheet) {
-		for i, panel := range panels {
-			if len(panels) > 1 {
-				s.heading(panel.Title, ink)
-			}
-			lane := barLane
-			if panel.stacked() {
-				lane += 6
-			}
-			s.panel(ratePlot(panel, unit, i == len(panels)-1), lane*vg.Length(len(panel.Bars))+40)
+		if len(panels) > 1 {
+			panel.Title = p.Title
 		}
+		rows.Panels = append(rows.Panels, panel)
 	}
-	return f
-}
-
-// barLane is the height of a bar with the space around it.
-const barLane = vg.Length(26)
-
-// stacked reports whether the labels are too long to fit left of the bars on a phone, and go above them.
-func (p BarPanel) stacked() bool {
-	return slices.ContainsFunc(p.Bars, func(b Bar) bool { return len(b.Label) > 20 })
-}
-
-// rowLabel writes a label above the row at a position, with a value at the right end of the same line.
-func rowLabel(label, value string, at float64, look tint) mark {
-	return func(c *draw.Canvas, _, y func(float64) vg.Length) {
-		left, right := textStyle(look, textSize, false), textStyle(look, textSize-1, true)
-		left.YAlign, right.YAlign, right.XAlign = draw.YCenter, draw.YCenter, draw.XRight
-		if label != "" {
-			c.FillText(left, vg.Point{X: c.Min.X + 2, Y: y(at)}, label)
-		}
-		c.FillText(right, vg.Point{X: c.Max.X, Y: y(at)}, value)
-	}
-}
-
-func ratePlot(panel BarPanel, unit string, last bool) *plot.Plot {
-	p := newPlot()
-	high := 0.0
-	for _, b := range panel.Bars {
-		high = max(high, b.Value)
-		for _, value := range b.Runs {
-			high = max(high, value)
-		}
-	}
-	p.X.Min, p.X.Max = 0, niceCeil(high*1.25, 10) // leave space for the value labels
-	p.X.Tick.Marker = linear(6, grouped)
-	p.Y.Min, p.Y.Max = -.5, float64(len(panel.Bars))-.5
-	if last {
-		p.X.Label.Text = unit
-	}
-	addGrid(p, false, true)
-	var names plot.ConstantTicks
-	series := 0
-	for i, b := range panel.Bars {
-		at := float64(len(panel.Bars) - 1 - i)
-		look := muted
-		if !b.Bound {
-			look = armTint(series, b.Label)
-			series++
-		}
-		half, value := .3, table.Count(int64(math.Round(roundTo3(b.Value))))
-		if panel.stacked() {
-			p.Add(rowLabel(show.Arm(b.Label), value, at+.25, ink))
-			half, at = .16, at-.2
-		} else {
-			p.Add(rowLabel("", value, at, ink))
-			names = append(names, plot.Tick{Value: at, Label: show.Arm(b.Label)})
-		}
-		p.Add(rectangle(0, b.Value, at-half, at+half, look.alpha(.4)))
-		var runs []point
-		for _, value := range b.Runs {
-			runs = append(runs, point{value, at})
-		}
-		p.Add(glyphs(runs, draw.GlyphStyle{Color: look.light, Radius: 2.5, Shape: draw.CircleGlyph{}}))
-	}
-	if panel.stacked() {
-		names = plot.ConstantTicks{{Label: " "}}
-	}
-	p.Y.Tick.Marker = names
-	p.Y.Tick.Label.Color = ink.light
-	return p
+	return d.Figure(name, title, rows.Draw)
 }

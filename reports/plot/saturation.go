@@ -2,14 +2,13 @@ package plot
 
 import (
 	"cmp"
-	"fmt"
 	"math"
 	"slices"
 	"strings"
 
-	"gonum.org/v1/plot"
-	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
+
+	"github.com/raftmark/raftmark/internal/chart"
 )
 
 // SaturationPoint is one attempt at an offered rate, with its latency in microseconds. P99 is NaN if the sample was too
@@ -41,160 +40,109 @@ type SaturationOptions struct {
 	Compact         bool   // draw only p99
 }
 
-// Saturation draws latency against offered load, p99 above p50, on one scale, with each arm's knee.
-func Saturation(o SaturationOptions, arms []SaturationArm) Figure {
-	f := Figure{
-		Name: o.Name, Title: o.Title,
-		Alt:  "Response time against offered load, p99 above and p50 below. ",
-		rows: [][]string{{"arm", "kind", "offered_per_s", "p50_us", "p99_us", "held"}},
-	}
-	low, high, most := math.Inf(1), 1.5*o.SLOUs, 0.0 // leave space above the limit
-	for _, a := range arms {
-		for _, p := range a.Points {
-			kind := map[bool]string{false: "attempt", true: "confirmation"}[p.Long]
-			f.rows = append(f.rows, []string{a.Label, kind, number(p.OfferedPS), number(p.P50), numberOrNone(p.P99),
-				fmt.Sprint(p.Held)})
-			low, high, most = min(low, p.P50), max(high, finite(p.P50)), max(most, p.OfferedPS)
-			if !math.IsNaN(p.P99) {
-				high = max(high, finite(p.P99))
-			}
-		}
-		for _, p := range a.Medians {
-			f.rows = append(f.rows, []string{a.Label, "median", number(p.OfferedPS), number(p.P50), numberOrNone(p.P99), ""})
-		}
-		if !math.IsNaN(a.Knee) {
-			f.rows = append(f.rows, []string{a.Label, "knee", number(a.Knee), "", "", ""})
-			f.Alt += fmt.Sprintf("%s: the knee is at %s ops/s. ", a.Label, countShort(roundTo3(a.Knee)))
-		}
-	}
-	if o.Compact {
-		o.FloorUs, low, f.Alt = 0, max(low, min(1200, o.SLOUs/10)), strings.Replace(f.Alt, "above and p50 below", "only", 1)
-	}
-	if o.FloorUs > 0 {
-		low = min(low, o.FloorUs)
-	}
-	if o.SLOUs > 0 {
-		high = min(high, saturationTop*o.SLOUs)
-	}
-	low, high = logBounds(low/1.15, high)
-	f.compose = func(s *sheet) { composeSaturation(s, o, arms, low, high, most) }
-	return f
-}
-
-// finite returns x, or 0 if it is infinite.
-func finite(x float64) float64 {
-	if math.IsInf(x, 0) {
-		return 0
-	}
-	return x
-}
-
 // saturationTop is the multiple of the limit at which the chart is clipped. Latency under overload grows without bound.
 const saturationTop = 100
-
-func composeSaturation(s *sheet, o SaturationOptions, arms []SaturationArm, low, high, most float64) {
-	var key []keyEntry
-	for i, a := range arms {
-		key = append(key, keyEntry{label: a.Label, tint: armTint(i, a.Label), dash: seriesDash(i)})
-	}
-	key = append(key, keyEntry{label: "sustained", tint: muted, glyph: draw.CircleGlyph{}},
-		keyEntry{label: "missed", tint: muted, glyph: draw.RingGlyph{}})
-	if o.Long != "" {
-		key[len(key)-2].label = "held " + o.Short
-		key = append(key, keyEntry{label: "sustained " + o.Long, tint: muted, glyph: draw.PyramidGlyph{}},
-			keyEntry{label: "missed within " + o.Long, tint: muted, glyph: draw.CrossGlyph{}})
-	}
-	if o.IntervalOfKnees != "" {
-		key = append(key, keyEntry{label: "knee: " + o.IntervalOfKnees, tint: muted, box: true, alpha: kneeBand})
-	}
-	s.key(key...)
-	for _, panel := range []struct {
-		label  string
-		of     func(SaturationPoint) float64
-		median func(SaturationMedian) float64
-		slo    bool
-	}{
-		{"p99 response time (log)", func(p SaturationPoint) float64 { return p.P99 },
-			func(p SaturationMedian) float64 { return p.P99 }, true},
-		{"p50 response time (same scale)", func(p SaturationPoint) float64 { return p.P50 },
-			func(p SaturationMedian) float64 { return p.P50 }, false},
-	} {
-		p := newPlot()
-		addGrid(p, true, true)
-		logTime(&p.Y, low, high)
-		p.X.Min, p.X.Max = 0, niceCeil(most*1.02, 8)
-		p.X.Tick.Marker = linear(8, grouped)
-		for i, a := range arms {
-			addKnee(p, i, a)
-		}
-		addLevel(p, o.FloorUs, "estimated minimum", muted, p.X.Max)
-		if panel.slo {
-			addLevel(p, o.SLOUs, "limit", danger, p.X.Max)
-		}
-		if !panel.slo || o.Compact {
-			p.X.Label.Text = "offered load, ops/s"
-		}
-		for i, a := range arms {
-			addCurve(p, i, a, func(pt SaturationPoint) float64 { return min(panel.of(pt), high) },
-				func(m SaturationMedian) float64 { return min(cmp.Or(finite(panel.median(m)), math.NaN()), high) })
-		}
-		s.gap(3)
-		s.label(panel.label)
-		if o.Compact {
-			s.panel(p, 280)
-			return
-		}
-		s.panel(p, 190)
-	}
-}
 
 // kneeBand is the opacity of the range of a knee over runs.
 const kneeBand = .16
 
-func addKnee(p *plot.Plot, i int, a SaturationArm) {
-	if math.IsNaN(a.Knee) {
-		return
+// Saturation draws latency against offered load, p99 above p50, on one scale, with each arm's knee.
+func Saturation(o SaturationOptions, arms []SaturationArm) Figure {
+	d := chart.NewData("Response time against offered load, p99 above and p50 below. ",
+		"arm", "kind", "offered_per_s", "p50_us", "p99_us", "held")
+	p99, p50 := chart.Panel{Label: "p99 response time (log)"}, chart.Panel{Label: "p50 response time (same scale)"}
+	for i, a := range arms {
+		for _, p := range a.Points {
+			kind := map[bool]string{false: "attempt", true: "confirmation"}[p.Long]
+			d.Row(a.Label, kind, p.OfferedPS, p.P50, chart.NumberOrNone(p.P99), p.Held)
+		}
+		for _, p := range a.Medians {
+			d.Row(a.Label, "median", p.OfferedPS, p.P50, chart.NumberOrNone(p.P99), "")
+		}
+		if !math.IsNaN(a.Knee) {
+			d.Row(a.Label, "knee", a.Knee, "", "", "")
+			d.Sayf("%s: the knee is at %s ops/s. ", a.Label, chart.Format(chart.Count, a.Knee))
+		}
+		a.addTo(&p99, i, func(_, p99 float64) float64 { return p99 })
+		a.addTo(&p50, i, func(p50, _ float64) float64 { return p50 })
 	}
-	look := armTint(i, a.Label)
-	if a.Top > a.KneeLow {
-		p.Add(rectangle(a.KneeLow, a.Top, math.Inf(-1), math.Inf(1), look.alpha(kneeBand)))
+	l := loadLines(o.SLOUs)
+	l.Key, l.Height = o.key(), 185
+	p99.Refs = append(p99.Refs, level(o.SLOUs, "limit", chart.Danger, false)...)
+	if o.Compact {
+		d.Alt = strings.Replace(d.Alt, "above and p50 below", "only", 1)
+		l.Panels, l.Height = []chart.Panel{p99}, 265
+	} else {
+		floor := level(o.FloorUs, "estimated minimum", chart.Muted, false)
+		p99.Refs, p50.Refs = append(p99.Refs, floor...), append(p50.Refs, floor...)
+		l.Panels = []chart.Panel{p99, p50}
 	}
-	p.Add(vertical(a.Knee, look.line(1.5, seriesDash(i)...), "", draw.TextStyle{}))
+	return d.Figure(o.Name, o.Title, l.Draw)
 }
 
-// addLevel draws a horizontal reference line, labelled at its left end.
-func addLevel(p *plot.Plot, us float64, name string, look tint, right float64) {
+// loadLines returns the axes for latency against offered load.
+func loadLines(limitUs float64) chart.Lines {
+	return chart.Lines{
+		X: chart.Axis{Label: "offered load, ops/s", Unit: chart.Count, Pad: .02},
+		Y: chart.Axis{Unit: chart.Microseconds, Log: true, Pad: .15, Limit: saturationTop * limitUs},
+	}
+}
+
+// level returns a labelled horizontal line, or none if us is unknown.
+func level(us float64, name string, t chart.Tint, right bool) []chart.Ref {
 	if us <= 0 {
-		return
+		return nil
 	}
-	p.Add(line([]point{{0, us}, {right, us}}, look.line(1, 4, 3)))
-	style := textStyle(look, textSize-1, false)
-	text := name + " " + microseconds(roundTo3(us))
-	p.Add(mark(func(c *draw.Canvas, x, y func(float64) vg.Length) {
-		style.YAlign = draw.YBottom
-		c.FillText(style, vg.Point{X: c.Min.X + 3, Y: y(us) + 2}, text)
-	}))
+	r := chart.Dashed(us, t, name+" "+duration(us))
+	r.Level, r.Right = true, right
+	return []chart.Ref{r}
 }
 
-func addCurve(
-	p *plot.Plot, i int, a SaturationArm, of func(SaturationPoint) float64, median func(SaturationMedian) float64,
-) {
-	look := armTint(i, a.Label)
-	var joined []point
+// attemptStyle returns the glyph of an attempt.
+func attemptStyle(t chart.Tint, long, held bool) chart.Style {
+	return map[[2]bool]chart.Style{
+		{false, true}:  dot(t, 2.6, 1),
+		{false, false}: {Tint: t, Radius: 3.2, Glyph: draw.RingGlyph{}},
+		{true, true}:   {Tint: t, Radius: 6, Glyph: draw.PyramidGlyph{}},
+		{true, false}:  {Tint: t, Radius: 4.5, Glyph: draw.CrossGlyph{}},
+	}[[2]bool{long, held}]
+}
+
+func (o SaturationOptions) key() []chart.Style {
+	key := []chart.Style{
+		attemptStyle(chart.Muted, false, true).With("sustained"), attemptStyle(chart.Muted, false, false).With("missed"),
+	}
+	if o.Long != "" {
+		key[0].Label = "held " + o.Short
+		key = append(key, attemptStyle(chart.Muted, true, true).With("sustained "+o.Long),
+			attemptStyle(chart.Muted, true, false).With("missed within "+o.Long))
+	}
+	if o.IntervalOfKnees != "" {
+		key = append(key, chart.Style{Label: "knee: " + o.IntervalOfKnees, Tint: chart.Muted, Box: true, Alpha: kneeBand})
+	}
+	return key
+}
+
+// addTo adds the curve and the knee of arm i to a panel, for the percentile that of selects.
+func (a SaturationArm) addTo(p *chart.Panel, i int, of func(p50, p99 float64) float64) {
+	curve := chart.Series{Style: chart.ArmStyle(i, a.Label)}
 	for _, m := range a.Medians {
-		if v := median(m); !math.IsNaN(v) {
-			joined = append(joined, point{m.OfferedPS, v})
+		if us := of(m.P50, m.P99); us > 0 && !math.IsInf(us, 0) {
+			curve.Add(m.OfferedPS, us)
 		}
 	}
-	slices.SortFunc(joined, func(a, b point) int { return int(math.Copysign(1, a.X-b.X)) })
-	p.Add(line(joined, look.line(1.75, seriesDash(i)...)))
+	slices.SortStableFunc(curve.Points, func(a, b chart.Point) int { return cmp.Compare(a.X, b.X) })
+	p.Series = append(p.Series, curve)
 	for _, pt := range a.Points {
-		style := map[[2]bool]draw.GlyphStyle{
-			{false, true}: {Radius: 2.6, Shape: draw.CircleGlyph{}}, {false, false}: {Radius: 3.2, Shape: draw.RingGlyph{}},
-			{true, true}: {Radius: 6, Shape: draw.PyramidGlyph{}}, {true, false}: {Radius: 4.5, Shape: draw.CrossGlyph{}},
-		}[[2]bool{pt.Long, pt.Held}]
-		if style.Color = look.light; !math.IsNaN(of(pt)) {
-			p.Add(glyphs([]point{{pt.OfferedPS, of(pt)}}, style))
+		attempt := chart.Series{Style: attemptStyle(curve.Tint, pt.Long, pt.Held)}
+		attempt.Add(pt.OfferedPS, of(pt.P50, pt.P99))
+		p.Series = append(p.Series, attempt)
+	}
+	if !math.IsNaN(a.Knee) {
+		p.Refs = append(p.Refs, chart.Ref{Style: chart.Style{Tint: curve.Tint, Width: 1.5, Dash: curve.Dash}, At: a.Knee})
+		if a.Top > a.KneeLow {
+			band := chart.Style{Tint: curve.Tint, Box: true, Alpha: kneeBand}
+			p.Refs = append(p.Refs, chart.Ref{Style: band, At: a.KneeLow, To: a.Top})
 		}
 	}
 }
@@ -215,40 +163,33 @@ type LoadPanel struct {
 
 // LoadDots plots response time against load, with the latency limit and one panel per arm.
 func LoadDots(name, title string, limitUs float64, panels []LoadPanel) Figure {
-	f := Figure{
-		Name: name, Title: title, Alt: fmt.Sprintf("Response time against offered load, with a limit of %s. ",
-			microseconds(roundTo3(limitUs))),
-		rows: [][]string{{"arm", "offered_per_s", "response_us", "held"}},
-	}
-	low, high, most := limitUs, limitUs, 0.0
-	for _, panel := range panels {
-		missed := 0
-		for _, d := range panel.Dots {
-			f.rows = append(f.rows, []string{panel.Label, number(d.PerS), number(d.Us), fmt.Sprint(d.Held)})
-			low, high, most = min(low, d.Us), max(high, d.Us), max(most, d.PerS)
-			if !d.Held {
-				missed++
+	d := chart.NewData("Response time against offered load, with a limit of "+duration(limitUs)+". ",
+		"arm", "offered_per_s", "response_us", "held")
+	l := loadLines(limitUs)
+	l.X.NoGrid, l.Y.Label, l.Y.Pad, l.Height = true, "p99 response time", 0, 145
+	for i, p := range panels {
+		panel := chart.Panel{Tint: chart.ArmTint(i, p.Label), Refs: level(limitUs, "limit", chart.Danger, true)}
+		held := chart.Series{Style: dot(panel.Tint, 3.5, .75)}
+		missed := chart.Series{Style: chart.Style{Tint: chart.Danger, Radius: 4, Glyph: draw.RingGlyph{}}}
+		for _, pt := range p.Dots {
+			if d.Row(p.Label, pt.PerS, pt.Us, pt.Held); pt.Held {
+				held.Add(pt.PerS, pt.Us)
+			} else {
+				missed.Add(pt.PerS, pt.Us)
 			}
 		}
-		f.Alt += fmt.Sprintf("%s: %d of %d attempts missed; sustained up to %s ops/s. ", panel.Label, missed,
-			len(panel.Dots), countShort(roundTo3(panel.HeldPS)))
-	}
-	low, high = logBounds(low, min(high, saturationTop*limitUs))
-	f.compose = func(s *sheet) {
-		s.label("p99 response time")
-		for i, panel := range panels {
-			if len(panels) > 1 {
-				s.heading(panel.Label, armTint(i, panel.Label))
-			}
-			p := loadPlot(i, panel, limitUs, high)
-			p.Y.Min, p.Y.Max, p.X.Max = low, high, niceCeil(most*1.02, 8)
-			if i == len(panels)-1 {
-				p.X.Label.Text = "offered load, ops/s"
-			}
-			s.panel(p, 150)
+		d.Sayf("%s: %d of %d attempts missed; sustained up to %s ops/s. ", p.Label, len(missed.Points), len(p.Dots),
+			chart.Format(chart.Count, p.HeldPS))
+		if p.HeldPS > 0 {
+			panel.Refs = append(panel.Refs, chart.Band(0, p.HeldPS, heldWords(p)))
 		}
+		if len(panels) > 1 {
+			panel.Title = p.Label
+		}
+		panel.Series = []chart.Series{held, missed}
+		l.Panels = append(l.Panels, panel)
 	}
-	return f
+	return d.Figure(name, title, l.Draw)
 }
 
 // heldWords labels the shaded range, and explains a missed attempt within it.
@@ -257,32 +198,4 @@ func heldWords(panel LoadPanel) string {
 		return "sustained in every run (best of 3 attempts)"
 	}
 	return "sustained in every run"
-}
-
-func loadPlot(i int, panel LoadPanel, limitUs, high float64) *plot.Plot {
-	p := newPlot()
-	p.Y.Scale, p.Y.Tick.Marker = plot.LogScale{}, plot.TickerFunc(logDuration)
-	p.X.Tick.Marker = linear(8, grouped)
-	if panel.HeldPS > 0 {
-		p.Add(rectangle(0, panel.HeldPS, math.Inf(-1), math.Inf(1), shade.light))
-	}
-	addGrid(p, true, false)
-	var held, missed []point
-	for _, d := range panel.Dots {
-		if at := (point{d.PerS, min(d.Us, high)}); d.Held {
-			held = append(held, at)
-		} else {
-			missed = append(missed, at)
-		}
-	}
-	p.Add(mark(func(c *draw.Canvas, x, y func(float64) vg.Length) {
-		c.StrokeLine2(danger.line(1, 4, 3), c.Min.X, y(limitUs), c.Max.X, y(limitUs))
-		small := textStyle(muted, textSize-1, false)
-		c.FillText(small, vg.Point{X: c.Min.X + 5, Y: c.Max.Y - 3}, heldWords(panel))
-		small.Color, small.XAlign, small.YAlign = danger.light, draw.XRight, draw.YTop
-		c.FillText(small, vg.Point{X: c.Max.X - 3, Y: y(limitUs) - 3}, "limit "+microseconds(roundTo3(limitUs)))
-	}))
-	p.Add(glyphs(held, draw.GlyphStyle{Color: armTint(i, panel.Label).alpha(.75), Radius: 3.5, Shape: draw.CircleGlyph{}}))
-	p.Add(glyphs(missed, draw.GlyphStyle{Color: danger.light, Radius: 4, Shape: draw.RingGlyph{}}))
-	return p
 }

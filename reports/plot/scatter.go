@@ -3,11 +3,10 @@ package plot
 import (
 	"fmt"
 	"math"
-	"slices"
 
-	"gonum.org/v1/plot"
-	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
+
+	"github.com/raftmark/raftmark/internal/chart"
 )
 
 // ScatterPanel holds the operations around one fault. Times are milliseconds after the fault.
@@ -27,154 +26,66 @@ type ScatterPoint struct {
 	Outcome string  // ok, failed, unknown, shed
 }
 
-// outcomeLook returns the colour of an outcome. The colours also differ in brightness.
-func outcomeLook(outcome string) tint {
-	switch outcome {
-	case "ok":
-		return muted
-	case "failed":
-		return orange
-	default:
-		return danger
-	}
-}
-
 // ResponseScatter plots the response time of each operation against its intended start.
 func ResponseScatter(name, kind string, panels []ScatterPanel) Figure {
-	f := Figure{
-		Name:  name,
-		Title: "Around " + kind + ", one trial per arm: response time of each operation by intended start (log)",
-		Alt:   "One dot per operation. During an outage the dots form a falling line: earlier operations waited longer. ",
-		rows:  [][]string{{"panel", "due_ms", "response_us", "no_answer_after_us", "outcome"}},
-	}
-	low, high := math.Inf(1), 0.0
+	d := chart.NewData("One dot per operation. During an outage the dots form a falling line: earlier operations waited "+
+		"longer. ", "panel", "due_ms", "response_us", "no_answer_after_us", "outcome")
+	l := chart.Lines{X: chart.Axis{Label: "intended start, ms after the fault took effect", Unit: chart.Plain, Count: 10}}
+	var all, edges []float64
 	for _, p := range panels {
 		worst, without := 0.0, 0
 		for _, pt := range p.Points {
-			response, none := number(pt.TookUs), ""
-			if pt.Outcome == "ok" {
+			if all = append(all, pt.TookUs); pt.Outcome == "ok" {
+				d.Row(p.Label, pt.DueMs, pt.TookUs, "", pt.Outcome)
 				worst = max(worst, pt.TookUs)
 			} else {
-				response, none = none, response
+				d.Row(p.Label, pt.DueMs, "", pt.TookUs, pt.Outcome)
 				without++
 			}
-			f.rows = append(f.rows, []string{p.Label, number(pt.DueMs), response, none, pt.Outcome})
-			if pt.TookUs > 0 {
-				low, high = min(low, pt.TookUs), max(high, pt.TookUs)
-			}
 		}
-		f.Alt += fmt.Sprintf("%s: %d operations, maximum %s, %d without a response. ", p.Label, len(p.Points),
-			microseconds(math.Round(worst)), without)
+		d.Sayf("%s: %d operations, maximum %s, %d without a response. ", p.Label, len(p.Points),
+			chart.Duration(math.Round(worst)), without)
+		edges, l.Panels = append(edges, p.FromMs, p.ToMs), append(l.Panels, p.panel())
 	}
-	low, high = logBounds(low, high)
-	high *= 1.12 // keep the slowest dot inside the plot if its latency falls on the axis maximum
-	f.compose = func(s *sheet) { composeScatter(s, panels, low, high) }
-	return f
+	l.X.Ends = chart.Tight
+	l.X, l.Y = l.X.Fit(edges...), logTime("response time (log)").Fit(all...)
+	l.Y.Max *= 1.12 // keep the slowest dot inside the plot if its latency falls on the axis maximum
+	return d.Figure(name,
+		"Around "+kind+", one trial per arm: response time of each operation by intended start (log)", l.Draw)
 }
 
-func composeScatter(s *sheet, panels []ScatterPanel, low, high float64) {
-	var key []keyEntry
+func (p ScatterPanel) panel() chart.Panel {
+	panel := chart.Panel{
+		Title: fmt.Sprintf("%s (%d operations)", p.Label, len(p.Points)), Refs: faultLine("fault takes effect"),
+	}
+	if p.BrokenMs > 0 {
+		broken := chart.Style{Tint: chart.Danger, Alpha: .08, Box: true}
+		panel.Refs = append(panel.Refs, chart.Ref{Style: broken, To: p.BrokenMs})
+	}
 	for _, outcome := range []string{"ok", "failed", "unknown", "shed"} {
-		if slices.ContainsFunc(panels, func(p ScatterPanel) bool {
-			return slices.ContainsFunc(p.Points, func(pt ScatterPoint) bool { return pt.Outcome == outcome })
-		}) {
-			entry := keyEntry{label: outcome, tint: outcomeLook(outcome), glyph: draw.BoxGlyph{}}
-			switch outcome {
-			case "ok":
-			case "shed":
-				entry.label, entry.glyph = "shed: never sent", draw.CrossGlyph{}
-			default:
-				entry.label, entry.glyph = outcome+": no response (time of giving up)", draw.CrossGlyph{}
-			}
-			key = append(key, entry)
+		s := chart.Series{Style: cross(outcome + ": no response (time of giving up)")}
+		switch outcome { // the colours also differ in brightness
+		case "ok":
+			s.Style, s.Dense = chart.Style{Label: outcome, Tint: chart.Muted, Alpha: .75, Glyph: draw.BoxGlyph{}}, true
+		case "failed":
+			s.Tint = chart.Orange
+		case "shed":
+			s.Label = "shed: never sent"
 		}
-	}
-	s.key(key...)
-	from, to := math.Inf(1), 0.0
-	for _, p := range panels {
-		from, to = min(from, p.FromMs), max(to, p.ToMs)
-	}
-	for i, panel := range panels {
-		s.gap(4)
-		s.heading(fmt.Sprintf("%s (%d operations)", panel.Label, len(panel.Points)), ink)
-		s.label("response time (log)")
-		p := scatterPlot(panel, from, to, low, high)
-		if i == len(panels)-1 && len(panel.Lanes) == 0 {
-			p.X.Label.Text = "intended start, ms after the fault took effect"
-		}
-		s.panel(p, 220)
-		if len(panel.Lanes) > 0 {
-			s.label("leader, and its term (intended starts in ms after the fault took effect)")
-			s.panel(termStrip(panel, from, to), 22)
-		}
-	}
-}
-
-// Resolution of the grid that merges nearby dots, and the size of a dot.
-const (
-	scatterColumns = 280
-	scatterRows    = 70
-	dotSize        = vg.Length(2.2)
-)
-
-func scatterPlot(panel ScatterPanel, from, to, low, high float64) *plot.Plot {
-	p := newPlot()
-	p.X.Min, p.X.Max, p.Y.Min, p.Y.Max = from, to, low, high
-	p.X.Tick.Marker = linear(10, plain)
-	p.Y.Scale = plot.LogScale{}
-	p.Y.Tick.Marker = plot.TickerFunc(logDuration)
-	if panel.BrokenMs > 0 {
-		p.Add(rectangle(0, panel.BrokenMs, math.Inf(-1), math.Inf(1), danger.alpha(.08)))
-	}
-	addGrid(p, true, true)
-	p.Add(vertical(0, ink.line(1.25), "fault takes effect", textStyle(ink, textSize-1, false)))
-	p.Add(dots(panel.Points, [4]float64{from, to, math.Log(low), math.Log(high)}))
-	for _, outcome := range []string{"failed", "unknown", "shed"} {
-		var without []point
-		for _, pt := range panel.Points {
-			if pt.Outcome == outcome && pt.DueMs >= from && pt.DueMs <= to {
-				without = append(without, point{pt.DueMs, max(low, pt.TookUs)})
+		for _, pt := range p.Points {
+			if pt.Outcome == outcome {
+				s.Add(pt.DueMs, pt.TookUs)
 			}
 		}
-		p.Add(glyphs(without, draw.GlyphStyle{Color: outcomeLook(outcome).light, Radius: 3, Shape: draw.CrossGlyph{}}))
-	}
-	return p
-}
-
-// dots draws one square per occupied grid cell. It uses a short, thick line, which needs half the SVG of a rectangle.
-func dots(points []ScatterPoint, bounds [4]float64) mark {
-	return func(c *draw.Canvas, x, y func(float64) vg.Length) {
-		seen := map[[2]int]bool{}
-		var path vg.Path
-		for _, pt := range points {
-			if pt.Outcome != "ok" || pt.DueMs < bounds[0] || pt.DueMs > bounds[1] {
-				continue
-			}
-			step := [2]int{
-				int(scatterColumns * (pt.DueMs - bounds[0]) / (bounds[1] - bounds[0])),
-				int(scatterRows * (math.Log(max(1, pt.TookUs)) - bounds[2]) / (bounds[3] - bounds[2])),
-			}
-			if seen[step] {
-				continue
-			}
-			seen[step] = true
-			at := vg.Point{X: x(pt.DueMs), Y: y(max(1, pt.TookUs))}
-			path.Move(vg.Point{X: at.X - dotSize/2, Y: at.Y})
-			path.Line(vg.Point{X: at.X + dotSize/2, Y: at.Y})
-		}
-		if len(path) > 0 {
-			c.SetLineStyle(draw.LineStyle{Color: outcomeLook("ok").alpha(.75), Width: dotSize})
-			c.Stroke(path)
+		if len(s.Points) > 0 {
+			panel.Series = append(panel.Series, s)
 		}
 	}
-}
-
-// termStrip draws the leaders.
-func termStrip(panel ScatterPanel, from, to float64) *plot.Plot {
-	var all []stretch
-	for _, lane := range panel.Lanes {
+	leaders := chart.Strip{Label: "leader, and its term"}
+	for _, lane := range p.Lanes {
 		name := fmt.Sprintf("n%d, term %d", lane.Node, lane.Term)
-		all = append(all, stretch{lane.Span, name, termTint(lane.Term).alpha(.45)})
+		leaders.Segments = append(leaders.Segments, lane.segment(name, termTint(lane.Term).Alpha(.45)))
 	}
-	return strip(from, to, all)
+	panel.Strips = []chart.Strip{leaders}
+	return panel
 }

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/raftmark/raftmark/internal/chart"
 )
 
 // TimeScale selects how a space-time diagram maps time to height.
@@ -116,10 +118,7 @@ type SpaceRow struct {
 
 // SpaceTimeDiagram draws one vertical line per server, with time running downward.
 func SpaceTimeDiagram(d SpaceTime) Figure {
-	return Figure{
-		Name: d.Name, Title: d.Title, Alt: d.describe(), rows: d.table(),
-		compose: func(s *sheet) { composeSpaceTime(s, &d) },
-	}
+	return d.data().Figure(d.Name, d.Title, func(s *chart.Sheet) { composeSpaceTime(s, &d) })
 }
 
 func (d *SpaceTime) describe() string {
@@ -161,41 +160,6 @@ func milliseconds(ms float64) string {
 	return strings.TrimSuffix(strconv.FormatFloat(ms, 'f', digits, 64), ".0") + " ms"
 }
 
-func (d *SpaceTime) table() [][]string {
-	rows := [][]string{{"what", "node", "peer", "from", "to", "kind", "term", "text"}}
-	id := func(n uint64) string { return strconv.FormatUint(n, 10) }
-	for _, r := range d.Roles {
-		rows = append(rows, []string{"role", id(r.Node), "", number(r.From), number(r.To), r.Role, id(r.Term), ""})
-	}
-	for _, m := range d.Messages {
-		var notes []string
-		for _, n := range []struct {
-			is   bool
-			name string
-		}{{m.Reject, "rejected"}, {m.Copy, "a copy"}, {m.Lost, "lost"}} {
-			if n.is {
-				notes = append(notes, n.name)
-			}
-		}
-		rows = append(rows, []string{"message", id(m.From), id(m.To), number(m.Sent), numberOrNone(m.Ended), m.Kind,
-			id(m.Term), strings.Join(notes, ", ")})
-	}
-	for _, m := range d.Marks {
-		rows = append(rows, []string{"mark", id(m.Node), "", number(m.At), "", "", "", m.Text})
-	}
-	for _, r := range d.Rows {
-		rows = append(rows, []string{"row", "", "", number(r.At), "", "", "", r.Text})
-	}
-	for _, l := range d.Logs {
-		rows = append(rows, []string{"log", id(l.Node), "", number(l.At), "", "", "", l.text()})
-	}
-	for _, a := range d.Answers {
-		rows = append(rows, []string{"answer", "", "", number(a.At), "", map[bool]string{true: "ok", false: "not ok"}[a.OK],
-			"", ""})
-	}
-	return rows
-}
-
 // terms lists the terms of bars and messages, in order. Log entries have their own labels.
 func (d *SpaceTime) terms() []uint64 {
 	var all []uint64
@@ -211,11 +175,11 @@ func (d *SpaceTime) terms() []uint64 {
 }
 
 // termTint returns the colour of a term. Consecutive terms have different colours.
-func termTint(term uint64) tint {
+func termTint(term uint64) chart.Tint {
 	if term == 0 {
-		return rule
+		return chart.Rule
 	}
-	return seriesTint(int(term - 1))
+	return chart.SeriesTint(int(term - 1))
 }
 
 // Heights in a diagram, in sheet units.
@@ -280,4 +244,37 @@ func (d *SpaceTime) eventPlaces() *places {
 		p.times, p.units = append(p.times, d.From+1), append(p.units, linearMin)
 	}
 	return p
+}
+
+// data returns the CSV rows and the alternative text.
+func (d *SpaceTime) data() *chart.Data {
+	data := chart.NewData(d.describe(), "what", "node", "peer", "from", "to", "kind", "term", "text")
+	for _, r := range d.Roles {
+		data.Row("role", r.Node, "", r.From, r.To, r.Role, r.Term, "")
+	}
+	for _, m := range d.Messages {
+		var notes []string
+		for _, n := range []struct {
+			is   bool
+			name string
+		}{{m.Reject, "rejected"}, {m.Copy, "a copy"}, {m.Lost, "lost"}} {
+			if n.is {
+				notes = append(notes, n.name)
+			}
+		}
+		data.Row("message", m.From, m.To, m.Sent, chart.NumberOrNone(m.Ended), m.Kind, m.Term, strings.Join(notes, ", "))
+	}
+	for _, m := range d.Marks {
+		data.Row("mark", m.Node, "", m.At, "", "", "", m.Text)
+	}
+	for _, r := range d.Rows {
+		data.Row("row", "", "", r.At, "", "", "", r.Text)
+	}
+	for _, l := range d.Logs {
+		data.Row("log", l.Node, "", l.At, "", "", "", l.text())
+	}
+	for _, a := range d.Answers {
+		data.Row("answer", "", "", a.At, "", map[bool]string{true: "ok", false: "not ok"}[a.OK], "", "")
+	}
+	return data
 }

@@ -7,12 +7,14 @@ import (
 
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
+
+	"github.com/raftmark/raftmark/internal/chart"
 )
 
 // spaceTime holds the layout of a diagram while it is drawn.
 type spaceTime struct {
 	*SpaceTime
-	s      *sheet
+	s      *chart.Sheet
 	places *places
 	left   vg.Length // left edge of the first lane
 	lane   vg.Length // width of a lane
@@ -22,8 +24,8 @@ type spaceTime struct {
 
 const lanesTop = vg.Length(22)
 
-func composeSpaceTime(s *sheet, d *SpaceTime) {
-	g := &spaceTime{SpaceTime: d, s: s, places: d.places(), small: textStyle(ink, textSize-2, false)}
+func composeSpaceTime(s *chart.Sheet, d *SpaceTime) {
+	g := &spaceTime{SpaceTime: d, s: s, places: d.places(), small: chart.Text(chart.Ink, chart.TextSize-2, false)}
 	g.small.YAlign = draw.YCenter
 	lanes := len(d.Nodes)
 	if d.HasClients {
@@ -33,45 +35,45 @@ func composeSpaceTime(s *sheet, d *SpaceTime) {
 	if d.Scale == TimeByRow {
 		g.left = 330
 	}
-	g.lane = (s.width - 2*margin - g.left) / vg.Length(max(1, lanes))
+	g.lane = (s.Width - 2*chart.Margin - g.left) / vg.Length(max(1, lanes))
 	for _, m := range d.Marks {
 		if m.Node != 0 || m.Clients {
 			g.listed = g.listed || g.small.Width(m.Text)+24 > g.lane
 		}
 	}
 	logs := newLogColumn(d.Logs)
-	s.width += logs.width() // to the right of the lanes
-	s.key(g.roleKey()...)
+	s.Width += logs.width() // to the right of the lanes
+	s.Key(g.roleKey()...)
 	if key := g.messageKey(); len(key) > 0 {
-		s.key(key...)
+		s.Key(key...)
 	}
 	if d.Scale == TimeByEvent {
-		s.label("milliseconds after the fault took effect, downward; gaps between events are compressed")
+		s.Label("milliseconds after the fault took effect, downward; gaps between events are compressed")
 	} else if d.Scale == TimeLinear {
-		s.label("simulated milliseconds, downward")
+		s.Label("simulated milliseconds, downward")
 	}
 	logs.key(s)
 	logs.panel(s, "Logs at the start", d.From)
-	s.gap(4)
-	s.add(row{height: lanesTop + vg.Length(g.places.height()) + 10, draw: func(c draw.Canvas) {
+	s.Gap(4)
+	s.Custom(lanesTop+vg.Length(g.places.height())+10, func(c draw.Canvas) {
 		g.draw(c)
 		logs.drawChanges(&c, g)
-	}})
+	})
 	logs.panel(s, "Logs at the end", d.To)
 	if g.listed {
 		g.list()
 	}
 }
 
-func (g *spaceTime) roleKey() []keyEntry {
-	var key []keyEntry
+func (g *spaceTime) roleKey() []chart.Style {
+	var key []chart.Style
 	terms := g.terms()
 	for i, t := range terms {
 		if i == 6 {
-			key = append(key, keyEntry{label: "later terms reuse the colours", tint: muted, box: true, alpha: .3})
+			key = append(key, chart.Style{Label: "later terms reuse the colours", Tint: chart.Muted, Box: true, Alpha: .3})
 			break
 		}
-		key = append(key, keyEntry{label: "term " + strconv.FormatUint(t, 10), tint: termTint(t), box: true})
+		key = append(key, chart.Style{Label: "term " + strconv.FormatUint(t, 10), Tint: termTint(t), Box: true})
 	}
 	has := map[string]bool{}
 	for _, r := range g.Roles {
@@ -82,14 +84,14 @@ func (g *spaceTime) roleKey() []keyEntry {
 		{RoleFollower, "follower"}, {RoleDown, "down"},
 	} {
 		if has[r.role] {
-			key = append(key, keyEntry{label: r.label, tint: ink, glyph: roleGlyph(r.role)})
+			key = append(key, chart.Style{Label: r.label, Tint: chart.Ink, Glyph: roleGlyph(r.role)})
 		}
 	}
 	return key
 }
 
-func (g *spaceTime) messageKey() []keyEntry {
-	var key []keyEntry
+func (g *spaceTime) messageKey() []chart.Style {
+	var key []chart.Style
 	has := map[MessageFamily]bool{}
 	reply, reject, lost := false, false, false
 	for _, m := range g.Messages {
@@ -105,17 +107,17 @@ func (g *spaceTime) messageKey() []keyEntry {
 	} {
 		if has[f.family] {
 			width, dash := familyLook(f.family)
-			key = append(key, keyEntry{label: f.label, tint: ink, dash: dash, width: width})
+			key = append(key, chart.Style{Label: f.label, Tint: chart.Ink, Dash: dash, Width: width})
 		}
 	}
 	if reply {
-		key = append(key, keyEntry{label: "reply (paler)", tint: ink, alpha: .5})
+		key = append(key, chart.Style{Label: "reply (paler)", Tint: chart.Ink, Alpha: .5})
 	}
 	if reject {
-		key = append(key, keyEntry{label: "rejection", tint: danger, glyph: draw.RingGlyph{}})
+		key = append(key, chart.Style{Label: "rejection", Tint: chart.Danger, Glyph: draw.RingGlyph{}})
 	}
 	if lost {
-		key = append(key, keyEntry{label: "lost", tint: danger, glyph: draw.CrossGlyph{}})
+		key = append(key, chart.Style{Label: "lost", Tint: chart.Danger, Glyph: draw.CrossGlyph{}})
 	}
 	return key
 }
@@ -155,20 +157,16 @@ type roleGlyph string
 // DrawGlyph implements draw.GlyphDrawer.
 func (r roleGlyph) DrawGlyph(c *draw.Canvas, style draw.GlyphStyle, at vg.Point) {
 	if string(r) == RoleDown {
-		c.StrokeLine2(rule.line(1, 2, 3), at.X-10, at.Y, at.X+10, at.Y)
+		c.StrokeLine2(chart.Rule.Line(1, 2, 3), at.X-10, at.Y, at.X+10, at.Y)
 		return
 	}
 	width, alpha, outlined := roleBar(string(r))
-	box := around(at.X, at.Y, 10, width/2)
+	box := chart.Around(at.X, at.Y, 10, width/2)
 	if outlined {
-		c.StrokeLines(muted.line(1.25), corners(box))
+		c.StrokeLines(chart.Muted.Line(1.25), chart.Corners(box))
 		return
 	}
-	c.FillPolygon(muted.alpha(alpha), corners(box))
-}
-
-func corners(r vg.Rectangle) []vg.Point {
-	return []vg.Point{r.Min, {X: r.Max.X, Y: r.Min.Y}, r.Max, {X: r.Min.X, Y: r.Max.Y}, r.Min}
+	c.FillPolygon(chart.Muted.Alpha(alpha), chart.Corners(box))
 }
 
 // x returns the horizontal position of a node's bar, or false if the node has no lane.
@@ -191,7 +189,7 @@ func (g *spaceTime) y(c *draw.Canvas, t float64) vg.Length {
 
 func (g *spaceTime) draw(c draw.Canvas) {
 	g.drawTimes(&c)
-	head := textStyle(ink, textSize, true)
+	head := chart.Text(chart.Ink, chart.TextSize, true)
 	head.XAlign = draw.XCenter
 	if g.lane > 60 {
 		head.XAlign = draw.XLeft
@@ -216,7 +214,7 @@ func (g *spaceTime) draw(c draw.Canvas) {
 
 // drawTimes draws the timestamps, or the rows of a script, in the left margin, each with a grid line.
 func (g *spaceTime) drawTimes(c *draw.Canvas) {
-	style := textStyle(muted, textSize-2, false)
+	style := chart.Text(chart.Muted, chart.TextSize-2, false)
 	style.YAlign = draw.YCenter
 	across := func(t float64, style draw.LineStyle) {
 		c.StrokeLine2(style, c.Min.X+g.left-6, g.y(c, t), c.Max.X, g.y(c, t))
@@ -227,25 +225,25 @@ func (g *spaceTime) drawTimes(c *draw.Canvas) {
 			look, at := style, vg.Point{X: c.Min.X, Y: g.y(c, r.At)}
 			indent := vg.Length(14)
 			if r.Command {
-				look = textStyle(ink, textSize-2, true)
+				look = chart.Text(chart.Ink, chart.TextSize-2, true)
 				look.YAlign, indent = draw.YCenter, 0
 			}
-			across(r.At, grid.line(.5))
+			across(r.At, chart.Faint.Line(.5))
 			at.X += indent
 			c.FillText(look, at, shorten(r.Text, look, g.left-14-indent))
 		}
 	case TimeByEvent:
 		for _, t := range g.places.times {
-			across(t, grid.line(.5))
+			across(t, chart.Faint.Line(.5))
 			style.XAlign = draw.XRight
 			c.FillText(style, vg.Point{X: c.Min.X + g.left - 12, Y: g.y(c, t)}, milliseconds(t))
 		}
 	default:
-		for _, tick := range linear(max(4, int(g.places.height()/70)), plain)(g.From, g.To) {
+		for _, tick := range chart.LinearTicks(max(4, int(g.places.height()/70)), chart.Decimal)(g.From, g.To) {
 			if tick.Label == "" || tick.Value < g.From || tick.Value > g.To {
 				continue
 			}
-			across(tick.Value, grid.line(.75))
+			across(tick.Value, chart.Faint.Line(.75))
 			style.XAlign = draw.XRight
 			c.FillText(style, vg.Point{X: c.Min.X + g.left - 12, Y: g.y(c, tick.Value)}, tick.Label)
 		}
@@ -272,28 +270,28 @@ func (g *spaceTime) drawRole(c *draw.Canvas, r RoleSpan) {
 	}
 	top, bottom := g.y(c, from), g.y(c, to)
 	if r.Role == RoleDown {
-		c.StrokeLine2(rule.line(1, 2, 3), x, bottom, x, top)
+		c.StrokeLine2(chart.Rule.Line(1, 2, 3), x, bottom, x, top)
 		return
 	}
 	width, alpha, outlined := roleBar(r.Role)
 	box := vg.Rectangle{Min: vg.Point{X: x - width/2, Y: bottom}, Max: vg.Point{X: x + width/2, Y: top}}
 	if outlined {
-		style := termTint(r.Term).line(1.25)
-		c.StrokeLines(style, corners(box))
+		style := termTint(r.Term).Line(1.25)
+		c.StrokeLines(style, chart.Corners(box))
 		return
 	}
-	c.FillPolygon(termTint(r.Term).alpha(alpha), corners(box))
+	c.FillPolygon(termTint(r.Term).Alpha(alpha), chart.Corners(box))
 }
 
 // drawAnswers draws the responses to clients as ticks one unit high, so that an outage appears as a gap.
 func (g *spaceTime) drawAnswers(c *draw.Canvas) {
 	x := g.clientsX(c)
-	c.StrokeLine2(grid.line(1), x, g.y(c, g.To), x, g.y(c, g.From))
+	c.StrokeLine2(chart.Faint.Line(1), x, g.y(c, g.To), x, g.y(c, g.From))
 	for _, ok := range []bool{true, false} {
 		seen := map[int]bool{}
-		look, at := green, x
+		look, at := chart.Green, x
 		if !ok {
-			look, at = danger, x+5
+			look, at = chart.Danger, x+5
 		}
 		for _, a := range g.Answers {
 			unit := int(math.Round(g.places.of(a.At)))
@@ -302,7 +300,7 @@ func (g *spaceTime) drawAnswers(c *draw.Canvas) {
 			}
 			seen[unit] = true
 			y := c.Max.Y - lanesTop - vg.Length(unit)
-			c.StrokeLine2(look.line(1), at-4, y, at+4, y)
+			c.StrokeLine2(look.Line(1), at-4, y, at+4, y)
 		}
 	}
 }
@@ -318,9 +316,9 @@ func (g *spaceTime) drawMessage(c *draw.Canvas, m SpaceMessage) {
 		end = g.To
 	}
 	width, dash := familyLook(m.Family)
-	style := termTint(m.Term).line(width, dash...)
+	style := termTint(m.Term).Line(width, dash...)
 	if m.Reply {
-		style.Color = termTint(m.Term).alpha(.6)
+		style.Color = termTint(m.Term).Alpha(.6)
 	}
 	side := vg.Length(7)
 	if x1 < x0 {
@@ -338,12 +336,12 @@ func (g *spaceTime) drawMessage(c *draw.Canvas, m SpaceMessage) {
 	c.StrokeLine2(style, a.X, a.Y, b.X, b.Y)
 	switch {
 	case m.Lost:
-		c.DrawGlyphNoClip(draw.GlyphStyle{Color: danger.light, Radius: 3.5, Shape: draw.CrossGlyph{}}, b)
+		c.DrawGlyphNoClip(draw.GlyphStyle{Color: chart.Danger.Light, Radius: 3.5, Shape: draw.CrossGlyph{}}, b)
 	case !math.IsNaN(m.Ended):
 		g.arrow(c, a, b, style)
 		if m.Reject {
 			at := vg.Point{X: b.X - side*1.4, Y: b.Y + (a.Y-b.Y)*side*1.4/(b.X-a.X)}
-			c.DrawGlyphNoClip(draw.GlyphStyle{Color: danger.light, Radius: 3, Shape: draw.RingGlyph{}}, at)
+			c.DrawGlyphNoClip(draw.GlyphStyle{Color: chart.Danger.Light, Radius: 3, Shape: draw.RingGlyph{}}, at)
 		}
 	}
 }
@@ -372,16 +370,16 @@ func (g *spaceTime) drawMarks(c *draw.Canvas) {
 			x = g.clientsX(c)
 		case !ok: // not specific to a node: draw a line across all lanes
 			x = c.Min.X + g.left
-			c.StrokeLine2(danger.line(1, 5, 3), x-6, y, c.Max.X, y)
+			c.StrokeLine2(chart.Danger.Line(1, 5, 3), x-6, y, c.Max.X, y)
 		}
 		look, shape := markLook(m.Kind)
 		if ok || m.Clients {
-			c.DrawGlyphNoClip(draw.GlyphStyle{Color: look.light, Radius: 4.5, Shape: shape}, vg.Point{X: x, Y: y})
+			c.DrawGlyphNoClip(draw.GlyphStyle{Color: look.Light, Radius: 4.5, Shape: shape}, vg.Point{X: x, Y: y})
 		}
 		style, words := g.small, m.Text
-		style.Color = look.light
+		style.Color = look.Light
 		if m.Kind == MarkEvent {
-			style.Color = ink.light
+			style.Color = chart.Ink.Light
 		}
 		if g.listed {
 			words = strconv.Itoa(i + 1)
@@ -392,11 +390,11 @@ func (g *spaceTime) drawMarks(c *draw.Canvas) {
 		}
 		if low, is := taken[x]; is && at.Y > low-step {
 			at.Y = low - step
-			c.StrokeLine2(rule.line(.5), x+5, y, at.X-1, at.Y)
+			c.StrokeLine2(chart.Rule.Line(.5), x+5, y, at.X-1, at.Y)
 		}
 		taken[x] = at.Y
 		if len(g.Messages) > 0 {
-			c.FillPolygon(ground.alpha(.8), corners(vg.Rectangle{
+			c.FillPolygon(chart.Ground.Alpha(.8), chart.Corners(vg.Rectangle{
 				Min: vg.Point{X: at.X - 1, Y: at.Y - step/2}, Max: vg.Point{X: at.X + style.Width(words) + 1, Y: at.Y + step/2},
 			}))
 		}
@@ -404,31 +402,31 @@ func (g *spaceTime) drawMarks(c *draw.Canvas) {
 	}
 }
 
-func markLook(k MarkKind) (tint, draw.GlyphDrawer) {
+func markLook(k MarkKind) (chart.Tint, draw.GlyphDrawer) {
 	switch k {
 	case MarkFault:
-		return danger, draw.CrossGlyph{}
+		return chart.Danger, draw.CrossGlyph{}
 	case MarkHeal:
-		return green, draw.PlusGlyph{}
+		return chart.Green, draw.PlusGlyph{}
 	case MarkElected:
-		return ink, draw.PyramidGlyph{}
+		return chart.Ink, draw.PyramidGlyph{}
 	case MarkCommit:
-		return ink, draw.BoxGlyph{}
+		return chart.Ink, draw.BoxGlyph{}
 	case MarkAnswer:
-		return green, draw.CircleGlyph{}
+		return chart.Green, draw.CircleGlyph{}
 	default:
-		return muted, draw.RingGlyph{}
+		return chart.Muted, draw.RingGlyph{}
 	}
 }
 
 // list writes the labels that do not fit into the lanes.
 func (g *spaceTime) list() {
-	style := textStyle(ink, textSize-1, false)
+	style := chart.Text(chart.Ink, chart.TextSize-1, false)
 	for i, m := range g.Marks {
 		who := "n" + strconv.FormatUint(m.Node, 10) + ": "
 		if m.Node == 0 {
 			who = ""
 		}
-		g.s.text("unit", fmt.Sprintf("%d  %s  %s%s", i+1, g.instant(m.At), who, m.Text), style, 0)
+		g.s.Text("unit", fmt.Sprintf("%d  %s  %s%s", i+1, g.instant(m.At), who, m.Text), style, 0)
 	}
 }

@@ -8,6 +8,8 @@ import (
 
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
+
+	"github.com/raftmark/raftmark/internal/chart"
 )
 
 // SpaceLog is the state of a server's log from At on. It is compacted up to the index First. The entries after that
@@ -91,22 +93,22 @@ func (col *logColumn) width() vg.Length {
 	return logLabelWidth + col.cell*vg.Length(max(col.last, 3)) + 4
 }
 
-func (col *logColumn) key(s *sheet) {
+func (col *logColumn) key(s *chart.Sheet) {
 	if col.last == 0 {
 		return
 	}
-	key := []keyEntry{
-		{label: "log entry, labelled with its term", tint: muted, box: true, alpha: uncommittedAlpha},
-		{label: "known to be committed, up to the black bar", tint: muted, box: true, alpha: committedAlpha},
+	key := []chart.Style{
+		{Label: "log entry, labelled with its term", Tint: chart.Muted, Box: true, Alpha: uncommittedAlpha},
+		{Label: "known to be committed, up to the black bar", Tint: chart.Muted, Box: true, Alpha: committedAlpha},
 	}
 	if slices.ContainsFunc(col.logs, func(l SpaceLog) bool { return l.First > 0 }) {
-		key = append(key, keyEntry{label: "compacted", tint: muted, width: 3})
+		key = append(key, chart.Style{Label: "compacted", Tint: chart.Muted, Width: 3})
 	}
-	s.key(key...)
+	s.Key(key...)
 }
 
 // panel adds every server's log as of a time, unless they are all empty.
-func (col *logColumn) panel(s *sheet, title string, at float64) {
+func (col *logColumn) panel(s *chart.Sheet, title string, at float64) {
 	latest := map[uint64]*SpaceLog{}
 	for i := range col.logs {
 		if l := &col.logs[i]; l.At <= at {
@@ -116,16 +118,16 @@ func (col *logColumn) panel(s *sheet, title string, at float64) {
 	if !slices.ContainsFunc(slices.Collect(maps.Values(latest)), func(l *SpaceLog) bool { return l.last() > 0 }) {
 		return
 	}
-	s.gap(6)
-	s.text("series", title, textStyle(ink, textSize, true), 2)
-	s.add(row{height: rowHeight*vg.Length(len(latest)+1) + 10, draw: func(c draw.Canvas) {
+	s.Gap(6)
+	s.Text("series", title, chart.Text(chart.Ink, chart.TextSize, true), 2)
+	s.Custom(rowHeight*vg.Length(len(latest)+1)+10, func(c draw.Canvas) {
 		at := vg.Point{X: c.Min.X, Y: c.Max.Y - rowHeight/2.0}
 		col.drawIndexes(&c, at)
 		for _, node := range slices.Sorted(maps.Keys(latest)) {
 			at.Y -= rowHeight
 			col.drawLog(&c, latest[node], at)
 		}
-	}})
+	})
 }
 
 // drawChanges draws each log at the step that changed it.
@@ -146,14 +148,14 @@ func (col *logColumn) drawChanges(c *draw.Canvas, g *spaceTime) {
 	}
 }
 
-func centred(t tint, size vg.Length) draw.TextStyle {
-	style := textStyle(t, size, false)
+func centred(t chart.Tint, size vg.Length) draw.TextStyle {
+	style := chart.Text(t, size, false)
 	style.XAlign, style.YAlign = draw.XCenter, draw.YCenter
 	return style
 }
 
 func (col *logColumn) drawIndexes(c *draw.Canvas, at vg.Point) {
-	style, step := centred(muted, textSize-3), uint64(1)
+	style, step := centred(chart.Muted, chart.TextSize-3), uint64(1)
 	c.FillText(style, vg.Point{X: at.X + logLabelWidth/2 - 1, Y: at.Y}, "index")
 	for col.cell*vg.Length(step) < style.Width(strconv.FormatUint(col.last, 10))+3 {
 		step *= 10
@@ -167,10 +169,10 @@ func (col *logColumn) drawIndexes(c *draw.Canvas, at vg.Point) {
 // drawLog draws one log. at is the middle of its left edge.
 func (col *logColumn) drawLog(c *draw.Canvas, l *SpaceLog, at vg.Point) {
 	after := func(index uint64) vg.Length { return at.X + logLabelWidth + col.cell*vg.Length(index) }
-	style, top, bottom := centred(ink, textSize-2), at.Y+logCellHeight/2, at.Y-logCellHeight/2
+	style, top, bottom := centred(chart.Ink, chart.TextSize-2), at.Y+logCellHeight/2, at.Y-logCellHeight/2
 	c.FillText(style, vg.Point{X: at.X + logLabelWidth/2, Y: at.Y}, "n"+strconv.FormatUint(l.Node, 10))
 	if l.First > 0 {
-		c.StrokeLine2(muted.line(3), after(0), at.Y, after(l.First), at.Y)
+		c.StrokeLine2(chart.Muted.Line(3), after(0), at.Y, after(l.First), at.Y)
 	}
 	from := l.First
 	for i, term := range l.Terms {
@@ -182,9 +184,9 @@ func (col *logColumn) drawLog(c *draw.Canvas, l *SpaceLog, at vg.Point) {
 			if col.cell >= logCellLabelled {
 				to = from + 1
 			}
-			box := corners(vg.Rectangle{Min: vg.Point{X: after(from), Y: bottom}, Max: vg.Point{X: after(to), Y: top}})
-			c.FillPolygon(termTint(term).alpha(alpha), box)
-			c.StrokeLines(termTint(term).line(.75), box)
+			box := chart.Corners(vg.Rectangle{Min: vg.Point{X: after(from), Y: bottom}, Max: vg.Point{X: after(to), Y: top}})
+			c.FillPolygon(termTint(term).Alpha(alpha), box)
+			c.StrokeLines(termTint(term).Line(.75), box)
 			if label := strconv.FormatUint(term, 10); style.Width(label) <= after(to)-after(from) {
 				c.FillText(style, vg.Point{X: (after(from) + after(to)) / 2, Y: at.Y}, label)
 			}
@@ -192,6 +194,6 @@ func (col *logColumn) drawLog(c *draw.Canvas, l *SpaceLog, at vg.Point) {
 		}
 	}
 	if commit := min(l.Commit, l.last()); commit > 0 {
-		c.StrokeLine2(ink.line(2.5), after(commit), bottom-1, after(commit), top+1)
+		c.StrokeLine2(chart.Ink.Line(2.5), after(commit), bottom-1, after(commit), top+1)
 	}
 }

@@ -1,12 +1,12 @@
 package plot
 
 import (
-	"fmt"
 	"math"
 	"strconv"
 
 	"gonum.org/v1/plot"
 
+	"github.com/raftmark/raftmark/internal/chart"
 	"github.com/raftmark/raftmark/reports/stat"
 )
 
@@ -43,131 +43,43 @@ func SpectrumQuantiles(n int) []float64 {
 	}
 }
 
-// paleLine is the opacity of a secondary line.
-const paleLine = .4
-
 // Spectrum draws response time against percentile, each panel on its own scale. The CSV also has the service times.
 func Spectrum(name string, panels []SpectrumPanel) Figure {
-	f := Figure{
-		Name:  name,
-		Title: "Response time by percentile",
-		Alt:   "Response time against percentile, one line per arm. ",
-		rows:  [][]string{{"window", "arm", "latency", "quantile", "us"}},
-	}
-	farthest := 10.0
-	for _, panel := range panels {
-		for _, arm := range panel.Arms {
-			for _, kind := range []struct {
-				name string
-				line []Percentile
-			}{{"response", arm.Response}, {"service", arm.Service}} {
-				for _, pt := range kind.line {
-					f.rows = append(f.rows, []string{panel.Label, arm.Label, kind.name,
-						strconv.FormatFloat(pt.Q, 'f', 6, 64), number(pt.Us)})
-					farthest = max(farthest, 1/(1-pt.Q))
-				}
+	d := chart.NewData("Response time against percentile, one line per arm. ",
+		"window", "arm", "latency", "quantile", "us")
+	// A common scale would flatten the steady state.
+	l, farthest := chart.Lines{Y: logTime(""), OwnY: true, Height: 165}, 10.0
+	for _, p := range panels {
+		panel := chart.Panel{Title: p.Label}
+		for _, arm := range p.Arms {
+			row := func(latency string, q, us float64) (x float64) {
+				d.Row(p.Label, arm.Label, latency, strconv.FormatFloat(q, 'f', 6, 64), us)
+				farthest = max(farthest, 1/(1-q))
+				return 1 / (1 - q)
+			}
+			line := chart.Series{Style: chart.Style{Label: arm.Label}}
+			runs := chart.Series{Style: line.Style, Band: .13}
+			for _, pt := range arm.Response {
+				line.Add(row("response", pt.Q, pt.Us), max(pt.Us, 1))
+			}
+			for _, pt := range arm.Service {
+				row("service", pt.Q, pt.Us)
 			}
 			for _, r := range arm.Runs {
-				for _, end := range []struct {
-					name string
-					us   float64
-				}{{"response, lowest run", r.LowUs}, {"response, highest run", r.HighUs}} {
-					f.rows = append(f.rows, []string{panel.Label, arm.Label, end.name,
-						strconv.FormatFloat(r.Q, 'f', 6, 64), number(end.us)})
-				}
+				row("response, lowest run", r.Q, r.LowUs)
+				runs.AddInterval(row("response, highest run", r.Q, r.HighUs), math.NaN(), r.LowUs, r.HighUs)
 			}
 			if last := len(arm.Response) - 1; last >= 0 {
-				f.Alt += fmt.Sprintf("%s, %s: response reaches %s at percentile %.5g. ", panel.Label, arm.Label,
-					microseconds(math.Round(arm.Response[last].Us)), 100*arm.Response[last].Q)
+				d.Sayf("%s, %s: response reaches %s at percentile %.5g. ", p.Label, arm.Label,
+					chart.Duration(math.Round(arm.Response[last].Us)), 100*arm.Response[last].Q)
 			}
+			panel.Series = append(panel.Series, line, runs)
 		}
+		l.Panels = append(l.Panels, panel)
 	}
-	f.compose = func(s *sheet) { composeSpectrum(s, panels, farthest) }
-	return f
-}
-
-func composeSpectrum(s *sheet, panels []SpectrumPanel, farthest float64) {
-	var key []keyEntry
-	looks, used := map[string]keyEntry{}, map[tint]int{} // arms that share a colour get different dashes
-	for _, panel := range panels {
-		for _, arm := range panel.Arms {
-			if _, known := looks[arm.Label]; !known {
-				look := armTint(len(key), arm.Label)
-				looks[arm.Label] = keyEntry{label: arm.Label, tint: look, dash: seriesDash(used[look])}
-				key = append(key, looks[arm.Label])
-				used[look]++
-			}
-		}
-	}
-	s.key(key...)
-	for i, panel := range panels {
-		p := newPlot()
-		addGrid(p, true, true)
-		p.X.Scale, p.Y.Scale = plot.LogScale{}, plot.LogScale{}
-		p.X.Min, p.X.Max = 1, farthest*1.1
-		p.Y.Min, p.Y.Max = panel.bounds()
-		p.X.Tick.Marker = plot.TickerFunc(rarityTicks)
-		p.Y.Tick.Marker = plot.TickerFunc(logDuration)
-		if i == len(panels)-1 {
-			p.X.Label.Text = "percentile"
-		}
-		for _, arm := range panel.Arms {
-			p.Add(runArea(arm.Runs, looks[arm.Label].tint))
-		}
-		for _, arm := range panel.Arms {
-			look := looks[arm.Label]
-			p.Add(line(spectrumLine(arm.Response), look.tint.line(1.75, look.dash...)))
-		}
-		s.gap(4)
-		s.heading(panel.Label, ink)
-		s.panel(p, 170)
-	}
-}
-
-// bounds returns the panel's own scale. A common scale would flatten the steady state.
-func (p SpectrumPanel) bounds() (low, high float64) {
-	low = math.Inf(1)
-	for _, arm := range p.Arms {
-		for _, pt := range arm.Response {
-			low, high = min(low, max(pt.Us, 1)), max(high, pt.Us)
-		}
-		for _, r := range arm.Runs {
-			low, high = min(low, max(r.LowUs, 1)), max(high, r.HighUs)
-		}
-	}
-	return logBounds(low, high)
-}
-
-// runArea draws the band between the lowest and the highest run.
-func runArea(runs []PercentileRange, t tint) mark {
-	var low, high []point
-	for _, r := range runs {
-		x := 1 / (1 - r.Q)
-		low, high = append(low, point{x, max(r.LowUs, 1)}), append(high, point{x, max(r.HighUs, 1)})
-	}
-	return area(low, high, t.alpha(.13))
-}
-
-func spectrumLine(percentiles []Percentile) []point {
-	var points []point
-	for _, pt := range percentiles {
-		points = append(points, point{1 / (1 - pt.Q), max(pt.Us, 1)})
-	}
-	return points
-}
-
-// rarityTicks labels the percentile axis.
-func rarityTicks(low, high float64) []plot.Tick {
-	var ticks []plot.Tick
-	for _, t := range []struct {
-		x     float64
-		label string
-	}{
-		{2, "p50"}, {10, "p90"}, {100, "p99"}, {1000, "p99.9"}, {10_000, "p99.99"}, {100_000, "p99.999"},
-	} {
-		if t.x >= low*.999 && t.x <= high*1.001 {
-			ticks = append(ticks, plot.Tick{Value: t.x, Label: t.label})
-		}
-	}
-	return ticks
+	l.X = chart.Axis{Label: "percentile", Log: true, Min: 1, Max: farthest * 1.1, Ticks: plot.ConstantTicks{
+		{Value: 2, Label: "p50"}, {Value: 10, Label: "p90"}, {Value: 100, Label: "p99"}, {Value: 1e3, Label: "p99.9"},
+		{Value: 1e4, Label: "p99.99"}, {Value: 1e5, Label: "p99.999"},
+	}}
+	return d.Figure(name, "Response time by percentile", l.Draw)
 }

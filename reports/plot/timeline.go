@@ -3,14 +3,15 @@ package plot
 import (
 	"fmt"
 	"html"
+	"image/color"
 	"math"
 	"strconv"
 	"strings"
 
-	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
+	"github.com/raftmark/raftmark/internal/chart"
 	"github.com/raftmark/raftmark/reports/stat"
 )
 
@@ -50,186 +51,51 @@ type Lane struct {
 
 // LatencyTimeline plots each arm's response time over time, and marks the faults and leaders.
 func LatencyTimeline(name string, arms []TimelineArm) Figure {
-	f := Figure{
-		Name:  name,
-		Title: "Response time over time: p50 and maximum (log), with faults and leaders",
-		Alt:   "Response time over time. " + describeTimeline(arms),
-		rows:  timelineRows(arms),
+	l := timeline(arms, logTime("response time by completion (log)"), 165,
+		chart.Style{Label: "p50", Tint: chart.Ink}, chart.Style{Label: "slowest", Tint: chart.Ink, Alpha: .4})
+	for i, arm := range arms {
+		p := &l.Panels[i]
+		top := chart.Series{Style: chart.Style{Tint: p.Tint, Width: 1, Alpha: .55}}
+		mid := chart.Series{Style: chart.Style{Tint: p.Tint}}
+		for _, pt := range arm.Points {
+			top.Add(pt.StartS+pt.WidthS/2, pt.HighUs)
+			mid.Add(pt.StartS+pt.WidthS/2, pt.MidUs)
+		}
+		leaders := chart.Strip{Label: "leader (node; each change is a new term)"}
+		for _, lane := range arm.Lanes {
+			leaders.Segments = append(leaders.Segments,
+				lane.segment(fmt.Sprintf("n%d", lane.Node), chart.SeriesTint(int(lane.Node)+1).Alpha(.45)))
+		}
+		p.Series, p.Strips = []chart.Series{top, mid}, []chart.Strip{leaders}
 	}
-	f.compose = func(s *sheet) { composeLatency(s, arms) }
-	return f
+	return timelineData("Response time over time. ", arms).Figure(name,
+		"Response time over time: p50 and maximum (log), with faults and leaders", l.Draw)
+}
+
+func (s Span) segment(name string, fill color.Color) chart.Segment {
+	return chart.Segment{From: s.FromS, To: s.ToS, Name: name, Fill: fill}
 }
 
 // ThroughputTimeline plots the offered and acknowledged rates over time.
 func ThroughputTimeline(name string, arms []TimelineArm) Figure {
-	f := Figure{
-		Name:  name,
-		Title: "Offered and achieved throughput over time",
-		Alt:   "Offered and acknowledged rates over time. " + describeTimeline(arms),
-		rows:  timelineRows(arms),
-	}
-	f.compose = func(s *sheet) { composeThroughput(s, arms) }
-	return f
-}
-
-func timelineRows(arms []TimelineArm) [][]string {
-	rows := [][]string{{"arm", "start_s", "width_s", "p50_median_us", "max_us", "offered_per_s", "ok_per_s",
-		"not_ok_per_s"}}
-	for _, arm := range arms {
-		for _, pt := range arm.Points {
-			rows = append(rows, []string{arm.Label, number(pt.StartS), number(pt.WidthS), number(pt.MidUs), number(pt.HighUs),
-				number(pt.OfferedPS), number(pt.OKPS), number(pt.NotOKPS)})
-		}
-	}
-	return rows
-}
-
-func describeTimeline(arms []TimelineArm) string {
-	text := ""
-	for _, arm := range arms {
-		faults := 0
-		for _, f := range arm.Faults {
-			if !f.Control {
-				faults++
-			}
-		}
-		text += fmt.Sprintf("%s: %d faults. ", arm.Label, faults)
-	}
-	return text
-}
-
-// timelineX configures an x axis that covers all arms.
-func timelineX(p *plot.Plot, arms []TimelineArm) {
-	p.X.Min, p.X.Max = 0, 1
-	for _, arm := range arms {
-		for _, pt := range arm.Points {
-			p.X.Max = max(p.X.Max, pt.StartS+pt.WidthS)
-		}
-	}
-	p.X.Tick.Marker = linear(12, plain)
-}
-
-// timelineGround shades the steady phases and marks the faults.
-func timelineGround(p *plot.Plot, arm TimelineArm) {
-	for _, span := range arm.Steady {
-		p.Add(rectangle(span.FromS, span.ToS, math.Inf(-1), math.Inf(1), shade.light))
-	}
-	addGrid(p, true, false)
-	for _, fault := range arm.Faults {
-		style := danger.line(1)
-		style.Color = danger.alpha(.45)
-		if fault.Control {
-			style = rule.line(.75, 2, 2)
-		}
-		if len(arm.Faults) <= faultLinesMax {
-			p.Add(vertical(fault.AtS, style, "", draw.TextStyle{}))
-		}
-	}
-	p.Add(faultHeads(arm.Faults))
-}
-
-// faultLinesMax is the maximum number of faults that get full-height lines. More lines would hide the data.
-const faultLinesMax = 40
-
-// faultHeads marks faults at the top edge of a panel with arrowheads, or with ticks if there are too many.
-func faultHeads(faults []TimelineFault) mark {
-	return func(c *draw.Canvas, x, _ func(float64) vg.Length) {
-		for _, fault := range faults {
-			at := x(fault.AtS)
-			switch {
-			case fault.Control:
-			case len(faults) <= faultLinesMax:
-				arrowHead(c, at)
-			case c.ContainsX(at):
-				c.StrokeLine2(danger.line(1), at, c.Max.Y+1, at, c.Max.Y-5)
-			}
-		}
-	}
-}
-
-// arrowHead draws a downward arrowhead at the top edge of a panel.
-func arrowHead(c *draw.Canvas, at vg.Length) {
-	if c.ContainsX(at) {
-		c.FillPolygon(danger.light, []vg.Point{
-			{X: at - 4, Y: c.Max.Y + 1}, {X: at + 4, Y: c.Max.Y + 1}, {X: at, Y: c.Max.Y - 6},
-		})
-	}
-}
-
-// arrowDown is the legend glyph for arrowHead.
-type arrowDown struct{}
-
-// DrawGlyph implements draw.GlyphDrawer.
-func (arrowDown) DrawGlyph(c *draw.Canvas, style draw.GlyphStyle, at vg.Point) {
-	c.FillPolygon(style.Color, []vg.Point{
-		{X: at.X - 4, Y: at.Y + 4}, {X: at.X + 4, Y: at.Y + 4}, {X: at.X, Y: at.Y - 4},
-	})
-}
-
-func timelineKey(arms []TimelineArm, lines ...keyEntry) []keyEntry {
-	key := append(lines, keyEntry{label: "steady phase", tint: shade, box: true})
-	broken, control := false, false
-	for _, arm := range arms {
-		for _, fault := range arm.Faults {
-			broken, control = broken || !fault.Control, control || fault.Control
-		}
-	}
-	if broken {
-		key = append(key, keyEntry{label: "fault", tint: danger, glyph: arrowDown{}})
-	}
-	if control {
-		key = append(key, keyEntry{label: "no fault", tint: rule, dash: []vg.Length{2, 2}})
-	}
-	return key
-}
-
-func composeLatency(s *sheet, arms []TimelineArm) {
-	s.key(timelineKey(arms, keyEntry{label: "p50", tint: ink}, keyEntry{label: "slowest", tint: ink, alpha: paleLine})...)
-	low, high := math.Inf(1), 0.0
-	for _, arm := range arms {
-		for _, pt := range arm.Points {
-			if pt.MidUs > 0 {
-				low, high = min(low, pt.MidUs), max(high, pt.HighUs)
-			}
-		}
-	}
-	low, high = logBounds(low, high)
+	high, offered := ratePeaks(arms)
+	l := timeline(arms, rateAxis("ops/s", high, offered), 155,
+		chart.Style{Label: "acknowledged (coloured)", Tint: chart.Ink})
 	for i, arm := range arms {
-		p := newPlot()
-		timelineX(p, arms)
-		logTime(&p.Y, low, high)
-		timelineGround(p, arm)
-		var mid, top []point
+		notOK := chart.Series{Style: chart.Style{Label: "failed, unknown or shed", Tint: chart.Danger, Box: true}}
+		due := chart.Series{Style: chart.Style{Label: "offered", Tint: chart.Rule, Width: 1.25}}
+		ok := chart.Series{Style: chart.Style{Tint: l.Panels[i].Tint, Width: 1.5}}
 		for _, pt := range arm.Points {
-			x := pt.StartS + pt.WidthS/2
-			mid, top = append(mid, point{x, pt.MidUs}), append(top, point{x, pt.HighUs})
+			for _, x := range []float64{pt.StartS, pt.StartS + pt.WidthS} {
+				due.Add(x, pt.OfferedPS)
+				ok.Add(x, pt.OKPS)
+			}
+			notOK.Boxes = append(notOK.Boxes, chart.Box{Left: pt.StartS, Right: pt.StartS + pt.WidthS, Top: pt.NotOKPS})
 		}
-		look := armTint(i, arm.Label)
-		faint := look.line(1)
-		faint.Color = look.alpha(.55)
-		p.Add(line(top, faint), line(mid, look.line(1.75)))
-		s.gap(4)
-		s.heading(arm.Label, armTint(i, arm.Label))
-		s.label("response time by completion (log)")
-		if i == len(arms)-1 {
-			p.X.Label.Text = "seconds since the start"
-		}
-		s.panel(p, 170)
-		if len(arm.Lanes) > 0 {
-			s.label("leader (node; each change is a new term)")
-			s.panel(laneStrip(p.X.Max, arm.Lanes), 20)
-		}
+		l.Panels[i].Series = []chart.Series{notOK, due, ok}
 	}
-}
-
-// laneStrip draws the leaders in a strip as wide as the panel above.
-func laneStrip(end float64, lanes []Lane) *plot.Plot {
-	var all []stretch
-	for _, lane := range lanes {
-		name := "n" + strconv.FormatUint(lane.Node, 10)
-		all = append(all, stretch{lane.Span, name, seriesTint(int(lane.Node) + 1).alpha(.45)})
-	}
-	return strip(0, end, all)
+	return timelineData("Offered and acknowledged rates over time. ", arms).Figure(name,
+		"Offered and achieved throughput over time", l.Draw)
 }
 
 // ratePeaks returns the highest rate and the median offered rate.
@@ -248,85 +114,113 @@ func ratePeaks(arms []TimelineArm) (high, offered float64) {
 	return high, offered
 }
 
-func composeThroughput(s *sheet, arms []TimelineArm) {
-	s.key(timelineKey(arms, keyEntry{label: "acknowledged (coloured)", tint: ink},
-		keyEntry{label: "offered", tint: rule},
-		keyEntry{label: "failed, unknown or shed", tint: danger, box: true})...)
-	high, offered := ratePeaks(arms)
-	for i, arm := range arms {
-		p := newPlot()
-		timelineX(p, arms)
-		p.Y.Min, p.Y.Max = 0, rateTop(high, offered)
-		p.Y.Tick.Marker = linear(4, grouped)
-		timelineGround(p, arm)
-		var starts, due, ok []float64
-		width := 0.0
+func timelineData(alt string, arms []TimelineArm) *chart.Data {
+	d := chart.NewData(alt+describeTimeline(arms),
+		"arm", "start_s", "width_s", "p50_median_us", "max_us", "offered_per_s", "ok_per_s", "not_ok_per_s")
+	for _, arm := range arms {
 		for _, pt := range arm.Points {
-			starts, width = append(starts, pt.StartS), pt.WidthS
-			due, ok = append(due, pt.OfferedPS), append(ok, pt.OKPS)
-			if pt.NotOKPS > 0 {
-				p.Add(rectangle(pt.StartS, pt.StartS+pt.WidthS, 0, pt.NotOKPS, danger.light))
+			d.Row(arm.Label, pt.StartS, pt.WidthS, pt.MidUs, pt.HighUs, pt.OfferedPS, pt.OKPS, pt.NotOKPS)
+		}
+	}
+	return d
+}
+
+func describeTimeline(arms []TimelineArm) string {
+	text := ""
+	for _, arm := range arms {
+		faults := 0
+		for _, f := range arm.Faults {
+			if !f.Control {
+				faults++
 			}
 		}
-		p.Add(line(stepped(starts, due, width), rule.line(1.25)), line(stepped(starts, ok, width),
-			armTint(i, arm.Label).line(1.5)))
-		s.gap(4)
-		s.heading(arm.Label, armTint(i, arm.Label))
-		s.label("ops/s" + cutOff(high, offered))
-		if i == len(arms)-1 {
-			p.X.Label.Text = "seconds since the start"
+		text += fmt.Sprintf("%s: %d faults. ", arm.Label, faults)
+	}
+	return text
+}
+
+// secondsAxis returns the time axis of a run that ends at end.
+func secondsAxis(end float64) chart.Axis {
+	return chart.Axis{Label: "seconds since the start", Unit: chart.Plain, Max: max(end, 1), Count: 12, NoGrid: true}
+}
+
+// timelineEnd returns the end of the longest arm.
+func timelineEnd(arms []TimelineArm) (end float64) {
+	for _, arm := range arms {
+		for _, pt := range arm.Points {
+			end = max(end, pt.StartS+pt.WidthS)
 		}
-		s.panel(p, 160)
+	}
+	return end
+}
+
+// timeline returns a panel per arm, with its steady phases and its faults, but without series.
+func timeline(arms []TimelineArm, y chart.Axis, height vg.Length, key ...chart.Style) chart.Lines {
+	l := chart.Lines{X: secondsAxis(timelineEnd(arms)), Y: y, Height: height}
+	l.Key = append(key, chart.Style{Label: "steady phase", Tint: chart.Shade, Box: true})
+	for i, arm := range arms {
+		p := chart.Panel{Title: arm.Label, Tint: chart.ArmTint(i, arm.Label), Marks: []chart.Mark{faultHeads(arm.Faults)}}
+		for _, span := range arm.Steady {
+			p.Refs = append(p.Refs, chart.Band(span.FromS, span.ToS, ""))
+		}
+		for _, fault := range arm.Faults {
+			line := chart.Style{Label: "no fault", Tint: chart.Rule, Width: .75, Dash: []vg.Length{2, 2}}
+			if !fault.Control {
+				line, l.Key = chart.Style{Tint: chart.Danger, Width: 1, Alpha: .45}, append(l.Key, faultStyle())
+			}
+			if len(arm.Faults) <= faultLinesMax {
+				p.Refs = append(p.Refs, chart.Ref{Style: line, At: fault.AtS})
+			}
+		}
+		l.Panels = append(l.Panels, p)
+	}
+	return l
+}
+
+// faultLinesMax is the maximum number of faults that get full-height lines. More lines would hide the data.
+const faultLinesMax = 40
+
+// faultStyle returns the legend entry for faultHeads.
+func faultStyle() chart.Style {
+	return chart.Style{Label: "fault", Tint: chart.Danger, Glyph: chart.ArrowDown{}}
+}
+
+// faultHeads marks faults at the top edge of a panel with arrowheads, or with ticks if there are too many.
+func faultHeads(faults []TimelineFault) chart.Mark {
+	return func(c *draw.Canvas, x, _ func(float64) vg.Length) {
+		for _, fault := range faults {
+			switch at := x(fault.AtS); {
+			case fault.Control || !c.ContainsX(at):
+			case len(faults) <= faultLinesMax:
+				chart.ArrowDown{}.DrawGlyph(c, draw.GlyphStyle{Color: chart.Danger.Light}, vg.Point{X: at, Y: c.Max.Y - 3})
+			default:
+				c.StrokeLine2(chart.Danger.Line(1), at, c.Max.Y+1, at, c.Max.Y-5)
+			}
+		}
 	}
 }
 
 // Slowest plots the maximum response time over the whole run, with a mark at each fault. It can be zoomed in a page.
 func Slowest(name, title string, arms []TimelineArm) Figure {
-	f := Figure{
-		Name: name, Title: title,
-		Alt:  "Maximum response time over time, one panel per arm. " + describeTimeline(arms),
-		rows: [][]string{{"arm", "start_s", "width_s", "slowest_us"}},
-	}
-	for _, arm := range arms {
-		for _, pt := range arm.Points {
-			f.rows = append(f.rows, []string{arm.Label, number(pt.StartS), number(pt.WidthS), numberOrNone(pt.HighUs)})
-		}
-	}
-	f.compose = func(s *sheet) { composeSlowest(s, arms) }
-	return f
-}
-
-func composeSlowest(s *sheet, arms []TimelineArm) {
-	low, high := math.Inf(1), 0.0
-	for _, arm := range arms {
-		for _, pt := range arm.Points {
-			if pt.HighUs > 0 {
-				low, high = min(low, pt.HighUs), max(high, pt.HighUs)
-			}
-		}
-	}
-	low, high = logBounds(low, high)
+	d := chart.NewData("Maximum response time over time, one panel per arm. "+describeTimeline(arms),
+		"arm", "start_s", "width_s", "slowest_us")
+	l := chart.Lines{X: secondsAxis(timelineEnd(arms)), Y: logTime(""), Height: 118}
+	l.X.Label, l.X.Count, l.X.Suffix = "", 10, " s"
 	for i, arm := range arms {
-		p := newPlot()
-		timelineX(p, arms)
-		p.X.Tick.Marker = plot.TickerFunc(func(low, high float64) []plot.Tick {
-			ticks := linear(10, plain)(low, high)
-			ticks[len(ticks)-1].Label += " s"
-			return ticks
-		})
-		logTime(&p.Y, low, high)
-		addGrid(p, true, false)
-		p.Add(faultHeads(arm.Faults))
-		var points []point
+		s := chart.Series{Style: chart.Style{Tint: chart.ArmTint(i, arm.Label), Width: 1.25}}
 		for _, pt := range arm.Points {
-			points = append(points, point{pt.StartS + pt.WidthS/2, pt.HighUs})
+			d.Row(arm.Label, pt.StartS, pt.WidthS, chart.NumberOrNone(pt.HighUs))
+			s.Add(pt.StartS+pt.WidthS/2, pt.HighUs)
 		}
-		p.Add(line(points, armTint(i, arm.Label).line(1.25)))
+		p := chart.Panel{
+			Series: []chart.Series{s}, Marks: []chart.Mark{faultHeads(arm.Faults)}, Attributes: slowestData(arm, l.X.Max),
+		}
 		if len(arms) > 1 {
-			s.heading(arm.Label, armTint(i, arm.Label))
+			p.Title, p.Tint = arm.Label, s.Tint
 		}
-		s.add(row{height: 118, panels: []*plot.Plot{p}, data: slowestData(arm, p.X.Max)})
+		l.Panels = append(l.Panels, p)
 	}
+	return d.Figure(name, title, l.Draw)
 }
 
 // slowestData returns the attributes for the page's script: the length in seconds, and each column's maximum in
@@ -344,5 +238,5 @@ func slowestData(arm TimelineArm, length float64) string {
 	}
 	return fmt.Sprintf(" data-arm=\"%s\" data-length=\"%s\" data-width=\"%s\" data-us=\"%s\"", html.EscapeString(
 		arm.Label),
-		number(length), number(width), strings.Join(values, ","))
+		chart.Number(length), chart.Number(width), strings.Join(values, ","))
 }

@@ -1,11 +1,12 @@
 package plot
 
 import (
-	"fmt"
 	"math"
 
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg/draw"
+
+	"github.com/raftmark/raftmark/internal/chart"
 )
 
 // TrendSeries holds comparable values in the order of the results. A missing value is NaN.
@@ -17,67 +18,31 @@ type TrendSeries struct {
 // Trend plots a metric over results in chronological order, at equal spacing. It connects consecutive results that both
 // have a value. The vertical axis begins at zero.
 func Trend(name, title, yLabel string, results []string, series []TrendSeries) Figure {
-	f := Figure{
-		Name: name, Title: title, Alt: title + ". ",
-		rows: [][]string{{"result", "series", "value"}},
-	}
-	for _, entry := range series {
-		for i, value := range entry.Values {
-			if !math.IsNaN(value) {
-				f.rows = append(f.rows, []string{results[i], entry.Label, number(value)})
-				f.Alt += fmt.Sprintf("%s, %s: %.3g. ", entry.Label, results[i], value)
-			}
-		}
-	}
-	f.compose = func(s *sheet) { composeTrend(s, yLabel, results, series) }
-	return f
-}
-
-func composeTrend(s *sheet, yLabel string, results []string, series []TrendSeries) {
-	var entries []keyEntry
-	top := 0.0
+	d := chart.NewData(title+". ", "result", "series", "value")
+	filled := [...]draw.GlyphDrawer{draw.CircleGlyph{}, draw.BoxGlyph{}, draw.PyramidGlyph{}} // show an isolated point
+	var panel chart.Panel
 	for i, one := range series {
-		entries = append(entries, keyEntry{label: one.Label, tint: armTint(i, one.Label), dash: seriesDash(i)})
-		for _, value := range one.Values {
-			if !math.IsNaN(value) {
-				top = max(top, value)
-			}
-		}
-	}
-	s.key(entries...)
-	s.gap(2)
-	s.label(yLabel)
-	p := newPlot()
-	p.X.Min, p.X.Max = -.5, float64(len(results))-.5
-	p.Y.Min, p.Y.Max = 0, niceCeil(top*1.05, 5)
-	p.X.Tick.Marker = plot.TickerFunc(func(float64, float64) []plot.Tick { return trendTicks(results) })
-	p.Y.Tick.Marker = linear(5, plain)
-	p.X.Label.Text = "commit, in the order of the measurements"
-	addGrid(p, true, false)
-	for i, one := range series {
-		points := make([]point, len(one.Values))
+		s := chart.Series{Style: chart.ArmStyle(i, one.Label)}
+		s.Width, s.Glyph = 1.75, filled[i%len(filled)]
 		for at, value := range one.Values {
-			points[at] = point{float64(at), value}
-		}
-		look := armTint(i, one.Label)
-		for _, segment := range segments(points) {
-			if len(segment) > 1 {
-				p.Add(line(segment, look.line(1.75, seriesDash(i)...)))
+			if s.Add(float64(at), value); !math.IsNaN(value) {
+				d.Row(results[at], one.Label, value)
+				d.Sayf("%s, %s: %.3g. ", one.Label, results[at], value)
 			}
-			p.Add(glyphs(segment, draw.GlyphStyle{Color: look.light, Radius: 3.5, Shape: trendGlyph(i)}))
 		}
+		panel.Series = append(panel.Series, s)
 	}
-	s.panel(p, 230)
-}
-
-// trendGlyph returns a filled shape, so that an isolated point is visible.
-func trendGlyph(i int) draw.GlyphDrawer {
-	glyphs := [...]draw.GlyphDrawer{draw.CircleGlyph{}, draw.BoxGlyph{}, draw.PyramidGlyph{}}
-	return glyphs[i%len(glyphs)]
+	return d.Figure(name, title, chart.Lines{
+		X: chart.Axis{
+			Label: "commit, in the order of the measurements", Min: -.5, Max: float64(len(results)) - .5,
+			Ticks: trendTicks(results), NoGrid: true,
+		},
+		Y: chart.Axis{Label: yLabel, Unit: chart.Plain, Pad: .05, Count: 5}, Panels: []chart.Panel{panel},
+	}.Draw)
 }
 
 // trendTicks labels as many results as fit.
-func trendTicks(results []string) []plot.Tick {
+func trendTicks(results []string) plot.ConstantTicks {
 	every := max(1, int(math.Ceil(float64(len(results))/float64(12))))
 	var ticks []plot.Tick
 	for i, label := range results {

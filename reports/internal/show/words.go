@@ -2,36 +2,19 @@ package show
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"github.com/raftmark/raftmark/internal/readable"
 )
 
-// word matches a word. A file name, a path, or a key with its value is one word.
-var word = regexp.MustCompile(`[\pL\d][\pL\d_./=-]*`)
-
 // Words capitalizes the names of transports in a text.
-func Words(text string) string {
-	return word.ReplaceAllStringFunc(text, func(found string) string {
-		if name := strings.TrimRight(found, "./-"); name == "tcp" || name == "tls" || name == "quic" {
-			return strings.ToUpper(found)
-		}
-		return found
-	})
-}
+func Words(text string) string { return readable.Words(text) }
 
 // Arm returns an arm's label as a page shows it: "TCP", "disconnect hints" or "no disconnect hints".
-func Arm(label string) string {
-	if name, ok := strings.CutSuffix(label, " false"); ok && !strings.Contains(name, ",") {
-		return "no " + name
-	}
-	if !strings.Contains(label, ",") {
-		label = strings.TrimSuffix(label, " true")
-	}
-	return Words(label)
-}
+func Arm(label string) string { return readable.Arm(label) }
 
 // Titled capitalizes the first letter.
 func Titled(text string) string {

@@ -1,0 +1,246 @@
+package chart
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"gonum.org/v1/plot"
+)
+
+// Axis describes a scale. Unless Max is greater than Min, its range follows from the data and the reference lines.
+type Axis struct {
+	Label    string
+	Unit     Unit
+	Log      bool
+	Min, Max float64
+	Ends     Ends
+	Pad      float64     // space beyond the data, as a fraction: of the value on a log axis, otherwise of the range
+	Limit    float64     // if positive, larger values do not extend the axis
+	Count    int         // approximate number of ticks on a linear axis; 0 means the default
+	Ticks    plot.Ticker // replaces the ticks of the unit
+	Suffix   string      // appended to the last tick label
+	NoGrid   bool
+	Hidden   bool // draw only the grid lines
+}
+
+// Ends selects how the range of an axis is rounded.
+type Ends int
+
+// Values of Ends.
+const (
+	// Rounded starts a linear axis at zero, and ends it at a tick. A log axis ends at labelled ticks.
+	Rounded Ends = iota
+	// Steps ends a log axis at 1, 2 or 5 times a power of ten, even if the tick there has no label.
+	Steps
+	// Tight does not round.
+	Tight
+)
+
+// Fit returns the axis with a range that covers the values. It ignores values that the axis cannot show.
+func (a Axis) Fit(values ...float64) Axis {
+	if a.Max > a.Min {
+		return a
+	}
+	low, high := math.Inf(1), math.Inf(-1)
+	for _, v := range values {
+		if !math.IsNaN(v) && !math.IsInf(v, 0) && (v > 0 || !a.Log) {
+			low, high = min(low, v), max(high, v)
+		}
+	}
+	switch {
+	case low > high && a.Log:
+		low, high = 100, 10_000
+	case low > high:
+		low, high = 0, 1
+	case a.Log:
+		low, high = low/(1+a.Pad), high*(1+a.Pad)
+	case a.Ends == Tight:
+		room := a.Pad * max(high-low, high/4)
+		low, high = max(low-room, min(low, 0)), high+room
+	default:
+		high *= 1 + a.Pad
+	}
+	if a.Limit > 0 {
+		low, high = min(low, a.Limit), min(high, a.Limit)
+	}
+	switch {
+	case a.Ends == Tight && high > low:
+		a.Min, a.Max = low, high
+	case !a.Log:
+		a.Min, a.Max = 0, NiceCeil(high, a.count())
+	case a.Ends == Steps:
+		a.Min, a.Max = stepBounds(low, high)
+	default:
+		a.Min, a.Max = logBounds(low, high)
+	}
+	return a
+}
+
+func (a Axis) count() int { return cmp.Or(a.Count, 8) }
+
+// clamp moves a value that is outside the range to the nearer end. NaN stays NaN.
+func (a Axis) clamp(v float64) float64 { return min(max(v, a.Min), a.Max) }
+
+// mappable replaces a value that a log scale cannot map by the start of the axis.
+func (a Axis) mappable(v float64) float64 {
+	if a.Log && v <= 0 {
+		return a.Min
+	}
+	return v
+}
+
+func (a Axis) ticks(low, high float64) (ticks []plot.Tick) {
+	format := func(x, _ float64) string { return Format(a.Unit, x) }
+	switch {
+	case a.Ticks != nil:
+		ticks = slices.DeleteFunc(slices.Clone(a.Ticks.Ticks(low, high)), func(t plot.Tick) bool {
+			return t.Value < low || t.Value > high+1e-9
+		})
+	case a.Log && a.Unit == Bytes:
+		ticks = powersOfTwo(low, high)
+	case a.Log:
+		ticks = logTicks(low, high, a.Unit)
+	case a.Unit == Count:
+		ticks = LinearTicks(a.count(), Grouped)(low, high)
+	case a.Unit == Milliseconds || a.Unit == Plain:
+		ticks = LinearTicks(a.count(), Decimal)(low, high)
+	case a.Unit == Microseconds: // three digits may not distinguish the ticks of a narrow range
+		ticks = LinearTicks(a.count(), func(x, _ float64) string { return Duration(x) })(low, high)
+	default:
+		ticks = LinearTicks(a.count(), format)(low, high)
+	}
+	for i := range ticks {
+		if a.Hidden {
+			ticks[i].Label = " " // a tick without a label has no grid line
+		} else if i == len(ticks)-1 && !a.Log {
+			ticks[i].Label += a.Suffix
+		}
+	}
+	return ticks
+}
+
+// newFrame returns an empty plot with two fitted axes.
+func newFrame(x, y Axis) *plot.Plot {
+	p := newPlot()
+	for on, a := range map[*plot.Axis]Axis{&p.X: x, &p.Y: y} {
+		on.Min, on.Max, on.Tick.Marker = a.Min, a.Max, plot.TickerFunc(a.ticks)
+		if a.Log {
+			on.Scale = plot.LogScale{}
+		}
+		if a.Hidden {
+			on.Tick.Label.Font.Size, on.Tick.Length, on.LineStyle.Width, on.Tick.LineStyle.Width, on.Padding = .1, 0, 0, 0, 0
+		}
+	}
+	p.X.Label.Text = x.Label
+	return p
+}
+
+// Bare returns a plot with invisible axes, the given x range, and a y range of 0 to 1.
+func Bare(from, to float64) *plot.Plot {
+	return newFrame(Axis{Min: from, Max: to, Hidden: true, Ticks: plot.ConstantTicks{{Value: to}}},
+		Axis{Max: 1, Hidden: true, Ticks: plot.ConstantTicks{}})
+}
+
+// LinearTicks returns about count ticks at multiples of 1, 2 or 5 times a power of ten.
+func LinearTicks(count int, label func(x, step float64) string) plot.TickerFunc {
+	return func(low, high float64) []plot.Tick {
+		step := NiceStep((high - low) / float64(count))
+		var ticks []plot.Tick
+		for i := math.Ceil(low/step - 1e-9); i*step <= high+step*1e-9; i++ {
+			x := i*step + 0 // adding 0 avoids negative zero
+			ticks = append(ticks, plot.Tick{Value: x, Label: label(x, step)})
+		}
+		return ticks
+	}
+}
+
+// NiceStep rounds a step up to 1, 2 or 5 times a power of ten.
+func NiceStep(raw float64) float64 {
+	if raw <= 0 || math.IsNaN(raw) || math.IsInf(raw, 0) {
+		return 1
+	}
+	power := math.Pow(10, math.Floor(math.Log10(raw)))
+	for _, factor := range []float64{1, 2, 5} {
+		if raw <= factor*power*1.0001 {
+			return factor * power
+		}
+	}
+	return 10 * power
+}
+
+// NiceCeil rounds x up to a multiple of the tick step for an axis with about count ticks.
+func NiceCeil(x float64, count int) float64 {
+	if x <= 0 {
+		return 1
+	}
+	step := NiceStep(x / float64(count))
+	return math.Ceil(x/step-1e-9) * step
+}
+
+// fewDecades is the range, in decades, below which a log axis also labels the multiples 2 and 5.
+const fewDecades = 2.3
+
+// logTicks labels powers of ten and, below fewDecades, also their multiples 2 and 5.
+func logTicks(low, high float64, u Unit) (ticks []plot.Tick) {
+	few := math.Log10(high/low) < fewDecades
+	for exponent := math.Floor(math.Log10(low)); exponent <= math.Ceil(math.Log10(high)); exponent++ {
+		for factor := 1.0; factor < 10; factor++ {
+			tick := plot.Tick{Value: factor * math.Pow(10, exponent)}
+			if factor == 1 || few && (factor == 2 || factor == 5) {
+				tick.Label = Format(u, tick.Value)
+			}
+			if tick.Value >= low*.999 && tick.Value <= high*1.001 {
+				ticks = append(ticks, tick)
+			}
+		}
+	}
+	return ticks
+}
+
+// powersOfTwo puts a tick at each power of two, and labels common message sizes.
+func powersOfTwo(low, high float64) (ticks []plot.Tick) {
+	for x := 1.0; x <= high; x *= 2 {
+		tick := plot.Tick{Value: x}
+		if slices.Contains([]float64{1 << 6, 1 << 10, 1 << 14, 1 << 20, 1 << 24}, x) {
+			tick.Label = Format(Bytes, x)
+		}
+		if x >= low {
+			ticks = append(ticks, tick)
+		}
+	}
+	return ticks
+}
+
+// logBounds is like stepBounds, but widens a range of at least fewDecades to powers of ten, so that both ends have
+// labels.
+func logBounds(low, high float64) (float64, float64) {
+	low, high = stepBounds(low, high)
+	if math.Log10(high/low) >= fewDecades {
+		low = math.Pow(10, math.Floor(math.Log10(low)+1e-9))
+		high = math.Pow(10, math.Ceil(math.Log10(high)-1e-9))
+	}
+	return low, high
+}
+
+// stepBounds rounds a range of positive values outwards to 1, 2 or 5 times a power of ten.
+func stepBounds(low, high float64) (float64, float64) {
+	down := math.Pow(10, math.Floor(math.Log10(low)))
+	for _, factor := range []float64{5, 2, 1} {
+		if factor*down <= low {
+			low = factor * down
+			break
+		}
+	}
+	up := math.Pow(10, math.Floor(math.Log10(high)))
+	for _, factor := range []float64{1, 2, 5, 10} {
+		if factor*up >= high {
+			high = factor * up
+			break
+		}
+	}
+	if high <= low {
+		high = 10 * low
+	}
+	return low, high
+}

@@ -1,0 +1,98 @@
+package chart
+
+import (
+	"fmt"
+	"html"
+	"strings"
+
+	"gonum.org/v1/plot"
+	"gonum.org/v1/plot/vg"
+	"gonum.org/v1/plot/vg/draw"
+)
+
+// inColumns adds plots in rows with the given number of columns. Such rows scroll on a narrow page.
+func (s *Sheet) inColumns(titles []string, plots []*plot.Plot, columns int, height vg.Length) {
+	for from := 0; from < len(plots); from += columns {
+		to := min(from+columns, len(plots))
+		s.columns(titles[from:to], plots[from:to], columns, height)
+		s.Gap(4)
+	}
+}
+
+// columns adds a row of equally sized plots with titles. The row is divided into count columns.
+func (s *Sheet) columns(titles []string, plots []*plot.Plot, count int, height vg.Length) {
+	style := Text(Ink, TextSize, true)
+	lineHeight := style.Font.Size * 1.35
+	const between = vg.Length(10)
+	labels, below := make([]string, len(plots)), vg.Length(0)
+	for i, p := range plots {
+		if labels[i] = axisLabelOf(p); labels[i] != "" {
+			below = axisLine
+		}
+	}
+	s.add(row{height: height + below + lineHeight, draw: func(c draw.Canvas) {
+		foot := c.Min.Y + below
+		c.Min.Y = foot
+		width := (c.Max.X - c.Min.X - between*vg.Length(count-1)) / vg.Length(count)
+		left, right, bottom := vg.Length(0), vg.Length(0), vg.Length(0) // the largest margins around the data areas
+		for _, p := range plots {
+			box := draw.Canvas{Canvas: c.Canvas, Rectangle: vg.Rectangle{Max: vg.Point{X: width, Y: height}}}
+			data := p.DataCanvas(box)
+			left, right, bottom = max(left, data.Min.X), max(right, width-data.Max.X), max(bottom, data.Min.Y)
+		}
+		for i, p := range plots {
+			at := c.Min.X + vg.Length(i)*(width+between)
+			box := draw.Canvas{Canvas: c.Canvas, Rectangle: vg.Rectangle{
+				Min: vg.Point{X: at, Y: c.Min.Y}, Max: vg.Point{X: at + width, Y: c.Min.Y + height},
+			}}
+			data := p.DataCanvas(box)
+			box.Min.X += at + left - data.Min.X
+			box.Max.X -= right - (at + width - data.Max.X)
+			box.Min.Y += c.Min.Y + bottom - data.Min.Y
+			p.Draw(box)
+			c.FillText(style, vg.Point{X: at + left, Y: c.Max.Y}, titles[i])
+			axisLabel(&c, labels[i], at+left, at+width-right, foot)
+		}
+	}})
+}
+
+// beside returns the plots as HTML elements side by side. They are stacked on a narrow page.
+func (s *Sheet) beside(titles []string, plots []*plot.Plot, height vg.Length) string {
+	var b strings.Builder
+	b.WriteString("<div class=\"side\">\n")
+	for i, p := range plots {
+		own := func(c draw.Canvas) (left, right vg.Length) {
+			data := p.DataCanvas(c)
+			return data.Min.X, data.Max.X
+		}
+		fmt.Fprintf(&b, "<div>\n<p class=\"unit\">%s</p>\n%s</div>\n", html.EscapeString(titles[i]),
+			elementOf(p, s.Width/2, height, "", own))
+	}
+	b.WriteString("</div>\n")
+	return b.String()
+}
+
+// sharedNames adds a row of small plots whose data areas together span that of the full-width panels. An image shows
+// the plots of unnamed, of which only the first names its rows. A page may stack the plots, and so shows named.
+func (s *Sheet) sharedNames(titles []string, unnamed, named []*plot.Plot, height vg.Length) {
+	style := Text(Ink, TextSize-1, false)
+	s.add(row{height: height + style.Font.Size*1.35, draw: func(c draw.Canvas) {
+		const between = vg.Length(14)
+		left, right := s.dataEnds(draw.Crop(c, -Margin, Margin, 0, 0))
+		width := (right - left - between*vg.Length(len(unnamed)-1)) / vg.Length(len(unnamed))
+		for i, p := range unnamed {
+			from := left + vg.Length(i)*(width+between)
+			box := draw.Canvas{Canvas: c.Canvas, Rectangle: vg.Rectangle{
+				Min: vg.Point{X: from, Y: c.Min.Y}, Max: vg.Point{X: from + width, Y: c.Min.Y + height},
+			}}
+			if i == 0 { // include the names
+				box.Min.X = c.Min.X
+			}
+			data := p.DataCanvas(box)
+			box.Min.X -= data.Min.X - from
+			box.Max.X += from + width - data.Max.X
+			p.Draw(box)
+			c.FillText(style, vg.Point{X: from, Y: c.Max.Y}, titles[i])
+		}
+	}, html: func() string { return s.beside(titles, named, height) }})
+}

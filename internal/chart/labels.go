@@ -1,0 +1,152 @@
+package chart
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"gonum.org/v1/plot/vg"
+	"gonum.org/v1/plot/vg/draw"
+)
+
+// endForLabels returns the end of a padded log axis that leaves space for the names of the series after the last point.
+func endForLabels(x Axis, p Panel, width vg.Length) float64 {
+	style, widest := Text(Ink, TextSize-1, false), vg.Length(0)
+	for _, s := range p.Series {
+		widest = max(widest, style.Width(s.Label))
+	}
+	const axis = vg.Length(52) // approximate width of the y axis labels
+	share := min(.6, float64((widest+namesGap+4)/(width-axis)))
+	return x.Min * math.Pow(x.Max/(1+x.Pad)*1.06/x.Min, 1/(1-share))
+}
+
+// namesGap is the distance between the last points and their labels.
+const namesGap = vg.Length(16)
+
+// endName is the label at the end of a line.
+type endName struct {
+	Style
+	x, wanted, y vg.Length
+}
+
+// endNames labels the last point of each series, without overlaps.
+func endNames(series []Series) Mark {
+	return func(c *draw.Canvas, x, y func(float64) vg.Length) {
+		var names []endName
+		right := vg.Length(0)
+		for _, s := range series {
+			if points := s.measured(); len(points) > 0 {
+				end := points[len(points)-1]
+				names, right = append(names, endName{s.Style, x(end.X), y(end.Y), y(end.Y)}), max(right, x(end.X))
+			}
+		}
+		const size = TextSize - 1
+		spread(names, size*1.15, c.Min.Y+size/2, c.Max.Y-size/2)
+		for _, n := range names {
+			c.StrokeLine2(n.Tint.Line(.75), n.x+4, n.wanted, right+namesGap-2, n.y)
+			c.FillText(centred(n.Tint, size, false, draw.XLeft), vg.Point{X: right + namesGap, Y: n.y}, n.Label)
+		}
+	}
+}
+
+// spread moves overlapping labels apart, within low and high.
+func spread(names []endName, height, low, high vg.Length) {
+	slices.SortStableFunc(names, func(a, b endName) int { return cmp.Compare(a.wanted, b.wanted) })
+	for range 100 { // each iteration halves the remaining overlap
+		moved := false
+		for i := range names {
+			names[i].y = min(max(names[i].y, low+height*vg.Length(i)), high-height*vg.Length(len(names)-1-i))
+			if i > 0 && names[i].y-names[i-1].y < height-.01 {
+				middle := (names[i].y + names[i-1].y) / 2
+				names[i-1].y, names[i].y = middle-height/2, middle+height/2
+				moved = true
+			}
+		}
+		if !moved {
+			return
+		}
+	}
+}
+
+// labelFar is the penalty, in covered area, for each step down the list of positions.
+const labelFar = 8
+
+// pointLabels places the names of points so that they cover as little as possible.
+func pointLabels(series []Series) Mark {
+	series = slices.DeleteFunc(slices.Clone(series), func(s Series) bool { return s.Names == nil })
+	return func(c *draw.Canvas, x, y func(float64) vg.Length) {
+		var taken []vg.Rectangle
+		for _, s := range series {
+			for i, pt := range s.Points {
+				at, before := vg.Point{X: x(pt.X), Y: y(pt.Y)}, s.Points[max(0, i-1)]
+				taken = append(taken, Around(at.X, at.Y, 6, 6))
+				taken = append(taken, alongLine(vg.Point{X: x(before.X), Y: y(before.Y)}, at)...)
+				if pt.High > pt.Low {
+					taken = append(taken, Around(at.X, (y(pt.Low)+y(pt.High))/2, 2, (y(pt.High)-y(pt.Low))/2))
+				}
+			}
+		}
+		for _, s := range series {
+			style := Text(s.Tint, TextSize-1, false)
+			for i, name := range s.Names {
+				places := labelPlaces(x(s.Points[i].X), y(s.Points[i].Y), style.Width(name), style.Font.Size+1)
+				best := leastCovering(places, taken, c.Rectangle)
+				taken = append(taken, best)
+				c.FillText(style, vg.Point{X: best.Min.X, Y: best.Max.Y}, name)
+			}
+		}
+	}
+}
+
+// leastCovering returns the place that best avoids the taken areas and stays within the panel.
+func leastCovering(places, taken []vg.Rectangle, panel vg.Rectangle) (best vg.Rectangle) {
+	least := vg.Length(math.Inf(1))
+	for i, place := range places {
+		outside := place.Size().X*place.Size().Y - overlap(place, panel)
+		covered := outside*4 + vg.Length(i)*labelFar
+		for _, r := range taken {
+			covered += overlap(place, r)
+		}
+		if covered < least {
+			best, least = place, covered
+		}
+	}
+	return best
+}
+
+// alongLine covers a straight line with small boxes.
+func alongLine(a, b vg.Point) []vg.Rectangle {
+	const step, half = 4, 2.5
+	count := int(math.Hypot(float64(b.X-a.X), float64(b.Y-a.Y))/step) + 1
+	var boxes []vg.Rectangle
+	for i := range count {
+		part := vg.Length(i) / vg.Length(count)
+		boxes = append(boxes, Around(a.X+(b.X-a.X)*part, a.Y+(b.Y-a.Y)*part, half, half))
+	}
+	return boxes
+}
+
+// labelPlaces returns the positions for a point's label in order of preference.
+func labelPlaces(x, y, width, height vg.Length) []vg.Rectangle {
+	var places []vg.Rectangle
+	for _, far := range []vg.Length{0, 12, 24} {
+		for _, dy := range []vg.Length{-height / 2, far, -height - far} {
+			for _, left := range []vg.Length{x + 8, x - 8 - width} {
+				places = append(places, vg.Rectangle{
+					Min: vg.Point{X: left, Y: y + dy}, Max: vg.Point{X: left + width, Y: y + dy + height},
+				})
+			}
+		}
+	}
+	return places
+}
+
+// overlap returns the area of the intersection of two rectangles.
+func overlap(a, b vg.Rectangle) vg.Length {
+	width := min(a.Max.X, b.Max.X) - max(a.Min.X, b.Min.X)
+	height := min(a.Max.Y, b.Max.Y) - max(a.Min.Y, b.Min.Y)
+	if width <= 0 || height <= 0 {
+		return 0
+	}
+	return width * height
+}

@@ -1,0 +1,323 @@
+package chart
+
+import (
+	"cmp"
+	"image/color"
+	"math"
+	"slices"
+	"strings"
+
+	"gonum.org/v1/plot"
+	"gonum.org/v1/plot/vg"
+	"gonum.org/v1/plot/vg/draw"
+)
+
+// Lines draws series against two numeric axes, in panels that share both scales. The legend lists the labelled series
+// and reference lines.
+type Lines struct {
+	X, Y      Axis // the label of X is below the last panel, and that of Y above the first
+	Panels    []Panel
+	Key       []Style   // further legend entries
+	Height    vg.Length // of a panel
+	Columns   int       // panels per row; only a single column adapts to the width of the page
+	OwnY      bool      // each panel has its own vertical range
+	Markers   bool      // series without a colour also get a glyph
+	EndLabels bool      // name each series at its right end instead of in the legend; requires a log x axis
+}
+
+// Panel is one plot of [Lines].
+type Panel struct {
+	Title      string
+	Tint       Tint   // of the title
+	Label      string // of this panel's y axis
+	X          *Axis  // replaces the shared axis, and is always labelled
+	Series     []Series
+	Refs       []Ref
+	Marks      []Mark  // drawn below the series
+	Strips     []Strip // below the panel; only in a single column
+	Attributes string  // extra HTML attributes of the panel's element
+}
+
+// Series is a line, a set of dots, a set of boxes, or a combination. Without a Tint, it gets the colour and dashes of
+// its label. A dot or an interval beyond the y axis is drawn at its end, and a line is clipped.
+type Series struct {
+	Style
+	Points []Point
+	Boxes  []Box
+	Names  []string // a label for each point, or nil
+	Band   float64  // if positive, the intervals are drawn as a band of this opacity instead of as error bars
+	Dense  bool     // the points are many small squares, and close ones are merged
+}
+
+// Add appends a point without an interval.
+func (s *Series) Add(x, y float64) { s.Points = append(s.Points, Point{x, y, math.NaN(), math.NaN()}) }
+
+// AddInterval appends a point with an interval.
+func (s *Series) AddInterval(x, y, low, high float64) {
+	s.Points = append(s.Points, Point{x, y, low, high})
+}
+
+// Strip is a labelled bar of segments, on the x axis of the panel above it.
+type Strip struct {
+	Label    string
+	Segments []Segment
+}
+
+// Segment is a part of a strip. Its name is shown if it fits.
+type Segment struct {
+	From, To float64
+	Name     string
+	Fill     color.Color
+}
+
+// Figure returns the chart with all its points as data, and with the first and last value of each series appended to
+// alt. The CSV file has columns for the panel, the series, x, y, low and high; series and x name two of them.
+func (l Lines) Figure(name, title, alt, series, x string) Figure {
+	d := NewData(alt, "panel", series, x, "y", "low", "high")
+	for _, p := range l.Panels {
+		d.Alt += strings.TrimSuffix(" "+p.Title+":", " :")
+		for _, s := range p.Series {
+			seen := s.measured()
+			for _, pt := range seen {
+				d.Row(p.Title, s.Label, pt.X, pt.Y, NumberOrNone(pt.Low), NumberOrNone(pt.High))
+			}
+			if n := len(seen); n > 0 {
+				d.Sayf(" %s from %s to %s.", s.Label, Format(l.Y.Unit, seen[0].Y), Format(l.Y.Unit, seen[n-1].Y))
+			}
+		}
+	}
+	return d.Figure(name, title, l.Draw)
+}
+
+// measured returns the points that have a value.
+func (s Series) measured() []Point {
+	return slices.DeleteFunc(slices.Clone(s.Points), func(pt Point) bool { return math.IsNaN(pt.Y) })
+}
+
+// Draw adds the legend and the panels to a sheet.
+func (l Lines) Draw(s *Sheet) {
+	l.Panels = l.styled()
+	s.Key(l.key()...)
+	s.Label(l.Y.Label)
+	l.Y.Count = cmp.Or(l.Y.Count, 4)
+	xs, ys := extent(l.Panels...)
+	sharedX, sharedY := l.X.Fit(xs...), l.Y.Fit(ys...)
+	columns := min(len(l.Panels), max(1, l.Columns))
+	var titles []string
+	var plots []*plot.Plot
+	for i, panel := range l.Panels {
+		x, y := sharedX, sharedY
+		if i+columns < len(l.Panels) { // not the bottom panel of its column
+			x.Label = ""
+		}
+		xs, ys := extent(panel)
+		if panel.X != nil {
+			x = panel.X.Fit(xs...)
+		}
+		if l.OwnY {
+			y = l.Y.Fit(ys...)
+		}
+		if l.EndLabels {
+			x.Max = endForLabels(x, panel, (s.Width-2*Margin)/vg.Length(columns))
+		}
+		p := panel.plot(x, y, l.EndLabels)
+		if columns > 1 {
+			titles, plots = append(titles, panel.Title), append(plots, p)
+			continue
+		}
+		if panel.Title != "" || panel.Label != "" {
+			s.Gap(4)
+		}
+		s.Heading(panel.Title, cmp.Or(panel.Tint, Ink))
+		s.Label(panel.Label)
+		s.panel(p, cmp.Or(l.Height, 220), panel.Attributes)
+		for _, strip := range panel.Strips {
+			strip.draw(s, x)
+		}
+	}
+	s.inColumns(titles, plots, columns, cmp.Or(l.Height, 220))
+}
+
+// styled returns the panels with a style for each series that has no colour.
+func (l Lines) styled() []Panel {
+	var labels []string
+	panels := slices.Clone(l.Panels)
+	for i := range panels {
+		panels[i].Series = slices.Clone(panels[i].Series)
+		for _, s := range panels[i].Series {
+			if s.Tint == (Tint{}) && !slices.Contains(labels, s.Label) {
+				labels = append(labels, s.Label)
+			}
+		}
+	}
+	for _, p := range panels {
+		for i := range p.Series {
+			if s := &p.Series[i]; s.Tint == (Tint{}) {
+				at := slices.Index(labels, s.Label)
+				pattern := patternOf(labels, at)
+				s.Tint, s.Dash = ArmTint(at, s.Label), SeriesDash(pattern)
+				if l.Markers {
+					s.Glyph, s.Width = SeriesGlyph(pattern), 1.75
+				}
+			}
+		}
+	}
+	return panels
+}
+
+// patternOf returns the index of the dashes and the glyph of label i. Labels that share a colour get different ones.
+func patternOf(labels []string, i int) int {
+	var same []int
+	for j, label := range labels {
+		if ArmTint(j, label) == ArmTint(i, labels[i]) {
+			same = append(same, j)
+		}
+	}
+	if len(same) > 1 {
+		return slices.Index(same, i)
+	}
+	return i
+}
+
+func (l Lines) key() (key []Style) {
+	for _, p := range l.Panels {
+		for _, s := range p.Series {
+			if len(s.Points) == 1 && s.Glyph != nil { // there is no line
+				s.Width = 0
+			}
+			if !l.EndLabels {
+				key = append(key, s.Style)
+			}
+		}
+	}
+	key = append(key, l.Key...)
+	for _, p := range l.Panels {
+		for _, r := range p.Refs {
+			key = append(key, r.Style)
+		}
+	}
+	return key
+}
+
+// extent returns the values that the axes of the panels must cover.
+func extent(panels ...Panel) (xs, ys []float64) {
+	for _, p := range panels {
+		for _, s := range p.Series {
+			for _, pt := range s.Points {
+				xs, ys = append(xs, pt.X), append(ys, pt.Y, pt.Low, pt.High)
+			}
+			for _, b := range s.Boxes {
+				xs, ys = append(xs, b.Left, b.Right), append(ys, b.Bottom, b.Top)
+			}
+		}
+		for _, r := range p.Refs {
+			if r.Level {
+				ys = append(ys, r.values()...)
+			} else {
+				xs = append(xs, r.values()...)
+			}
+		}
+	}
+	return xs, ys
+}
+
+func (panel Panel) plot(x, y Axis, endLabels bool) *plot.Plot {
+	p := newFrame(x, y)
+	addBackground(p, x, y, panel.Refs)
+	for _, m := range panel.Marks {
+		p.Add(m)
+	}
+	var series []Series
+	for _, s := range panel.Series {
+		s = s.within(x, y)
+		series = append(series, s)
+		if s.Band > 0 { // below all lines
+			p.Add(area(s.Points, s.Tint.Alpha(s.Band)))
+		}
+	}
+	for _, s := range series {
+		p.Add(boxes(s.Boxes, s.color()))
+		if s.Dense {
+			p.Add(Mark(s.drawDense))
+			continue
+		}
+		if s.hasLine() {
+			p.Add(line(s.Points, s.line()))
+		}
+		p.Add(s.dots(y))
+	}
+	p.Add(pointLabels(series))
+	if endLabels {
+		p.Add(endNames(series))
+	}
+	return p
+}
+
+// within returns the series with values that the axes can map, and with intervals that end within the y axis.
+func (s Series) within(x, y Axis) Series {
+	s.Points, s.Boxes = slices.Clone(s.Points), slices.Clone(s.Boxes)
+	for i, pt := range s.Points {
+		s.Points[i] = Point{x.mappable(pt.X), y.mappable(pt.Y), y.clamp(pt.Low), y.clamp(pt.High)}
+	}
+	for i, b := range s.Boxes {
+		s.Boxes[i] = Box{x.clamp(b.Left), x.clamp(b.Right), y.clamp(b.Bottom), y.clamp(b.Top)}
+	}
+	return s
+}
+
+// dots draws the error bars, and the glyphs above them.
+func (s Series) dots(yAxis Axis) Mark {
+	return func(c *draw.Canvas, x, y func(float64) vg.Length) {
+		points := slices.DeleteFunc(s.measured(), func(pt Point) bool { return x(pt.X) < c.Min.X-1 || x(pt.X) > c.Max.X+1 })
+		for _, pt := range points {
+			if s.Band == 0 && pt.High > pt.Low {
+				const half = vg.Length(2.5)
+				pos, down, up, style := x(pt.X), y(pt.Low), y(pt.High), s.Tint.Line(1.25)
+				c.StrokeLine2(style, pos, down, pos, up)
+				c.StrokeLine2(style, pos-half, down, pos+half, down)
+				c.StrokeLine2(style, pos-half, up, pos+half, up)
+			}
+		}
+		for _, pt := range points {
+			c.DrawGlyphNoClip(s.glyph(), vg.Point{X: x(pt.X), Y: y(yAxis.clamp(pt.Y))})
+		}
+	}
+}
+
+// drawDense draws one square per occupied cell of a grid. It uses a short, thick line, which needs half the SVG of a
+// rectangle.
+func (s Series) drawDense(c *draw.Canvas, x, y func(float64) vg.Length) {
+	const size, cell = 2.2, 2.8
+	seen := map[[2]int]bool{}
+	var path vg.Path
+	for _, pt := range s.Points {
+		at := vg.Point{X: x(pt.X), Y: y(pt.Y)}
+		if in := [2]int{int(at.X / cell), int(at.Y / cell)}; c.ContainsX(at.X) && !seen[in] {
+			seen[in] = true
+			path.Move(vg.Point{X: at.X - size/2, Y: at.Y})
+			path.Line(vg.Point{X: at.X + size/2, Y: at.Y})
+		}
+	}
+	if len(path) > 0 {
+		c.SetLineStyle(draw.LineStyle{Color: s.color(), Width: size})
+		c.Stroke(path)
+	}
+}
+
+// draw adds the strip, unless it has no segments.
+func (strip Strip) draw(s *Sheet, axis Axis) {
+	if len(strip.Segments) == 0 {
+		return
+	}
+	p, text := Bare(axis.Min, axis.Max), centred(Ink, TextSize-2, false, draw.XCenter)
+	for _, one := range strip.Segments {
+		p.Add(boxes([]Box{{one.From, one.To, 0, 1}}, one.Fill), Mark(func(c *draw.Canvas, x, y func(float64) vg.Length) {
+			left, right := x(axis.clamp(one.From)), x(axis.clamp(one.To))
+			if right-left > text.Width(one.Name)+4 {
+				c.FillText(text, vg.Point{X: (left + right) / 2, Y: y(.5)}, one.Name)
+			}
+		}))
+	}
+	s.Label(strip.Label)
+	s.Panel(p, 20)
+}
