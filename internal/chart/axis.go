@@ -91,7 +91,6 @@ func (a Axis) mappable(v float64) float64 {
 }
 
 func (a Axis) ticks(low, high float64) (ticks []plot.Tick) {
-	format := func(x, _ float64) string { return Format(a.Unit, x) }
 	switch {
 	case a.Ticks != nil:
 		ticks = slices.DeleteFunc(slices.Clone(a.Ticks.Ticks(low, high)), func(t plot.Tick) bool {
@@ -108,7 +107,7 @@ func (a Axis) ticks(low, high float64) (ticks []plot.Tick) {
 	case a.Unit == Microseconds: // three digits may not distinguish the ticks of a narrow range
 		ticks = LinearTicks(a.count(), func(x, _ float64) string { return Duration(x) })(low, high)
 	default:
-		ticks = LinearTicks(a.count(), format)(low, high)
+		ticks = LinearTicks(a.count(), func(x, _ float64) string { return Format(a.Unit, x) })(low, high)
 	}
 	for i := range ticks {
 		if a.Hidden {
@@ -200,13 +199,10 @@ func logTicks(low, high float64, u Unit) (ticks []plot.Tick) {
 
 // powersOfTwo puts a tick at each power of two, and labels common message sizes.
 func powersOfTwo(low, high float64) (ticks []plot.Tick) {
+	labels := map[float64]string{64: "64 B", 1 << 10: "1 KiB", 16 << 10: "16 KiB", 1 << 20: "1 MiB", 16 << 20: "16 MiB"}
 	for x := 1.0; x <= high; x *= 2 {
-		tick := plot.Tick{Value: x}
-		if slices.Contains([]float64{1 << 6, 1 << 10, 1 << 14, 1 << 20, 1 << 24}, x) {
-			tick.Label = Format(Bytes, x)
-		}
 		if x >= low {
-			ticks = append(ticks, tick)
+			ticks = append(ticks, plot.Tick{Value: x, Label: labels[x]})
 		}
 	}
 	return ticks

@@ -278,12 +278,15 @@ func (item Item) draw(c *draw.Canvas, from, to, y, lane vg.Length) {
 // near the ends, which would collide with the next panel.
 func sparse(a Axis) plot.ConstantTicks {
 	ticks := a.ticks(a.Min, a.Max)
-	decades := math.Log10(a.Max / a.Min)
+	decades, skip := math.Log10(a.Max/a.Min), false
 	for i := range ticks {
 		share := math.Log10(ticks[i].Value/a.Min) / decades
-		exponent := int(math.Round(math.Log10(ticks[i].Value)))
-		if decades > 2 && (share < .1 || share > .9 || decades > 3 && exponent%2 == 0) {
-			ticks[i].Label = ""
+		switch {
+		case ticks[i].Label == "" || decades <= 2:
+		case share < .1 || share > .9 || skip:
+			ticks[i].Label, skip = "", false
+		default:
+			skip = decades > 3
 		}
 	}
 	return ticks

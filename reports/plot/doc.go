@@ -1,4 +1,5 @@
-// Package plot draws the charts of a report from plain data. It does not read result directories.
+// Package plot draws the charts of a report from plain data. It does not read result directories. Most
+// constructors are adapters for the primitives of internal/chart, which a new chart uses directly.
 //
 //	WaitDots, Slowest, OutageCDF, FaultDots, FaultOverlay, PhaseStack, Spectrum, LatencyTimeline, ThroughputTimeline,
 //	Calibration, Course, Elections, Frontier, Restarts, Panels, Concurrency, Ratios, LaneDelays, Saturation,

@@ -16,7 +16,7 @@ import (
 // interval, and Y is NaN if nothing was measured.
 type PanelPoint = chart.Point
 
-// PanelSeries is a line of a panel. Its position among the series determines its colour and dash pattern.
+// PanelSeries is a line of a panel. The order in which the labels first appear determines their colours and dashes.
 type PanelSeries struct {
 	Label  string
 	Points []PanelPoint

@@ -158,6 +158,6 @@ func Calibration(name string, rows []CalibrationRow) Figure {
 	}
 	return d.Figure(name, "Host calibration and measured response time (p50 to p99, log scale)", chart.Rows{
 		X: logTime(""), Panels: []chart.RowPanel{panel}, Key: []chart.Style{dot(chart.Ink, 0, 1).With("p50")},
-		Above: true, Lane: 11, Gap: 9,
+		Above: true, Striped: true, Lane: 11, Gap: 9,
 	}.Draw)
 }

@@ -30,7 +30,7 @@ type ScatterPoint struct {
 func ResponseScatter(name, kind string, panels []ScatterPanel) Figure {
 	d := chart.NewData("One dot per operation. During an outage the dots form a falling line: earlier operations waited "+
 		"longer. ", "panel", "due_ms", "response_us", "no_answer_after_us", "outcome")
-	l := chart.Lines{X: chart.Axis{Label: "intended start, ms after the fault took effect", Unit: chart.Plain, Count: 10}}
+	var l chart.Lines
 	var all, edges []float64
 	for _, p := range panels {
 		worst, without := 0.0, 0
@@ -47,8 +47,10 @@ func ResponseScatter(name, kind string, panels []ScatterPanel) Figure {
 			chart.Duration(math.Round(worst)), without)
 		edges, l.Panels = append(edges, p.FromMs, p.ToMs), append(l.Panels, p.panel())
 	}
-	l.X.Ends = chart.Tight
-	l.X, l.Y = l.X.Fit(edges...), logTime("response time (log)").Fit(all...)
+	l.X = chart.Axis{
+		Label: "intended start, ms after the fault took effect", Unit: chart.Plain, Ends: chart.Tight, Count: 10,
+	}.Fit(edges...)
+	l.Y = logTime("response time (log)").Fit(all...)
 	l.Y.Max *= 1.12 // keep the slowest dot inside the plot if its latency falls on the axis maximum
 	return d.Figure(name,
 		"Around "+kind+", one trial per arm: response time of each operation by intended start (log)", l.Draw)
