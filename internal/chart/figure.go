@@ -176,9 +176,9 @@ func StyleSheet() (light, dark, rules string) {
 	var l, d, r strings.Builder
 	fmt.Fprintf(&r, "figure svg{fill:none;font:%gpx %s}\n", TextSize.Points(), svgFont)
 	for _, t := range tints() {
-		fmt.Fprintf(&l, "--fig-%s:#%02X%02X%02X;", t.Name, t.Light.R, t.Light.G, t.Light.B)
-		fmt.Fprintf(&d, "--fig-%s:#%02X%02X%02X;", t.Name, t.dark.R, t.dark.G, t.dark.B)
-		fmt.Fprintf(&r, ".f-%[1]s{fill:var(--fig-%[1]s)}.s-%[1]s{stroke:var(--fig-%[1]s)}\n", t.Name)
+		fmt.Fprintf(&l, "--fig-%s:#%06X;", t.Name(), palette[t].light)
+		fmt.Fprintf(&d, "--fig-%s:#%06X;", t.Name(), palette[t].dark)
+		fmt.Fprintf(&r, ".f-%[1]s{fill:var(--fig-%[1]s)}.s-%[1]s{stroke:var(--fig-%[1]s)}\n", t.Name())
 	}
 	return l.String(), d.String(), r.String()
 }

@@ -104,7 +104,7 @@ func (cell Cell) mark(size vg.Length) Mark {
 		at := vg.Point{X: x(float64(cell.Across) + .5), Y: y(float64(cell.Up) + .5)}
 		box := Around(at.X, at.Y, (x(1)-x(0))/2-seam, (y(1)-y(0))/2-seam)
 		if cell.Void {
-			c.FillPolygon(Shade.Light, Corners(box)[:4])
+			c.FillPolygon(Shade.Light(), Corners(box)[:4])
 			c.SetLineStyle(draw.LineStyle{Color: Rule.Alpha(.5), Width: 1})
 			c.Stroke(slants(box, 10))
 		} else {

@@ -128,7 +128,7 @@ func (l Lines) Draw(s *Sheet) {
 		if panel.Title != "" || panel.Label != "" {
 			s.Gap(4)
 		}
-		s.Heading(panel.Title, cmp.Or(panel.Tint, Ink))
+		s.Heading(panel.Title, panel.Tint)
 		s.Label(panel.Label)
 		s.panel(p, cmp.Or(l.Height, 220), panel.Attributes)
 		for _, strip := range panel.Strips {
@@ -145,14 +145,14 @@ func (l Lines) styled() []Panel {
 	for i := range panels {
 		panels[i].Series = slices.Clone(panels[i].Series)
 		for _, s := range panels[i].Series {
-			if s.Tint == (Tint{}) && !slices.Contains(labels, s.Label) {
+			if s.Tint == 0 && !slices.Contains(labels, s.Label) {
 				labels = append(labels, s.Label)
 			}
 		}
 	}
 	for _, p := range panels {
 		for i := range p.Series {
-			if s := &p.Series[i]; s.Tint == (Tint{}) {
+			if s := &p.Series[i]; s.Tint == 0 {
 				at := slices.Index(labels, s.Label)
 				pattern := patternOf(labels, at)
 				s.Tint, s.Dash = ArmTint(at, s.Label), SeriesDash(pattern)

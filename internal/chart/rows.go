@@ -1,7 +1,6 @@
 package chart
 
 import (
-	"cmp"
 	"math"
 	"slices"
 
@@ -180,7 +179,7 @@ func (r Rows) plot(panel RowPanel, x Axis, count int) (*plot.Plot, vg.Length) {
 	p := newFrame(x, y)
 	for i := 1; r.Striped && i < len(panel.Rows); i += 2 {
 		top := height - each*vg.Length(i)
-		p.Add(boxes([]Box{{x.Min, x.Max, float64(top - each), float64(top)}}, Shade.Light))
+		p.Add(boxes([]Box{{x.Min, x.Max, float64(top - each), float64(top)}}, Shade.Light()))
 	}
 	addBackground(p, x, y, r.Refs)
 	names := plot.ConstantTicks{{Label: "     "}} // leaves space for the left half of the first x label
@@ -196,7 +195,7 @@ func (r Rows) plot(panel RowPanel, x Axis, count int) (*plot.Plot, vg.Length) {
 		p.Add(r.texts(row, float64(middle)))
 		names = append(names, r.names(row, float64(middle))...)
 	}
-	p.Y.Tick.Marker, p.Y.Tick.Label.Color = names, Ink.Light
+	p.Y.Tick.Marker, p.Y.Tick.Label.Color = names, Ink.Light()
 	if r.Small {
 		p.X.Tick.Label.Font.Size = TextSize - 2
 	}
@@ -246,7 +245,7 @@ func (r Rows) lane(lane Lane, axis Axis, at, pitch float64) Mark {
 		}
 		// Text shrinks with its lane. One text per lane is the most that fits on a narrow page.
 		size, space := min(max(r.Lane-3, TextSize-3), TextSize-1), r.Lane/2+1
-		style := centred(cmp.Or(lane.Tint, Ink), size, lane.Tint != Muted, draw.XLeft)
+		style := centred(lane.Tint, size, lane.Tint != Muted, draw.XLeft)
 		place := right + space
 		if free := c.Max.X - place; len(lane.Items) > 0 && free < left-space-c.Min.X && free < 110 {
 			style.XAlign, place = draw.XRight, left-space

@@ -16,36 +16,50 @@ import (
 	"github.com/raftmark/raftmark/internal/chart/svg"
 )
 
-// Tint is a colour with its name in the style sheet and its variant for dark pages.
-type Tint struct {
-	Name        string
-	Light, dark color.NRGBA
+// Tint is a colour of the theme. The zero value stands for no choice, and looks like Ink.
+type Tint uint8
+
+// The colours of text and lines, and then the Okabe–Ito palette in the order in which series use it.
+const (
+	Ink Tint = iota + 1
+	Muted
+	Rule
+	Faint // grid lines
+	Shade
+	Danger
+	Ground // page background
+	Blue
+	Vermilion
+	Green
+	Purple
+	Orange
+	Sky
+)
+
+// palette has the name of each colour in the style sheet, and its values for light and dark pages. The dark variants of
+// the series' colours are lighter shades of the same hues.
+var palette = [...]struct {
+	name        string
+	light, dark uint32
+}{
+	Ink: {"ink", 0x1F2328, 0xE6EDF3}, Muted: {"muted", 0x59636E, 0xA4AEBA}, Rule: {"rule", 0x8C959F, 0x6E7681},
+	Faint: {"grid", 0xE3E7EB, 0x2B323A}, Shade: {"shade", 0xF0F3F6, 0x1C232B}, Danger: {"danger", 0xB42318, 0xFF7B72},
+	Ground: {"ground", 0xFFFFFF, 0x0D1117}, Blue: {"blue", 0x0072B2, 0x58A6E8},
+	Vermilion: {"vermilion", 0xD55E00, 0xF0803C}, Green: {"green", 0x009E73, 0x2BC495},
+	Purple: {"purple", 0xCC79A7, 0xDE9CC0}, Orange: {"orange", 0xE69F00, 0xE6A93A}, Sky: {"sky", 0x56B4E9, 0x8AD0F5},
 }
 
 func rgb(hex uint32) color.NRGBA {
 	return color.NRGBA{R: uint8(hex >> 16), G: uint8(hex >> 8), B: uint8(hex), A: 0xFF}
 }
 
-// Colours of text and lines.
-var (
-	Ink    = Tint{"ink", rgb(0x1F2328), rgb(0xE6EDF3)}
-	Muted  = Tint{"muted", rgb(0x59636E), rgb(0xA4AEBA)}
-	Rule   = Tint{"rule", rgb(0x8C959F), rgb(0x6E7681)}
-	Faint  = Tint{"grid", rgb(0xE3E7EB), rgb(0x2B323A)}
-	Shade  = Tint{"shade", rgb(0xF0F3F6), rgb(0x1C232B)}
-	Danger = Tint{"danger", rgb(0xB42318), rgb(0xFF7B72)}
-	Ground = Tint{"ground", rgb(0xFFFFFF), rgb(0x0D1117)} // page background
-)
+// Name returns the name of the colour in the style sheet.
+func (t Tint) Name() string { return palette[max(t, Ink)].name }
 
-// The Okabe–Ito palette, in the order in which series use it. The dark variants are lighter shades of the same hues.
-var (
-	Blue      = Tint{"blue", rgb(0x0072B2), rgb(0x58A6E8)}
-	Vermilion = Tint{"vermilion", rgb(0xD55E00), rgb(0xF0803C)}
-	Green     = Tint{"green", rgb(0x009E73), rgb(0x2BC495)}
-	Purple    = Tint{"purple", rgb(0xCC79A7), rgb(0xDE9CC0)}
-	Orange    = Tint{"orange", rgb(0xE69F00), rgb(0xE6A93A)}
-	Sky       = Tint{"sky", rgb(0x56B4E9), rgb(0x8AD0F5)}
-)
+// Light returns the colour to draw with. A dark page replaces it through the style sheet.
+func (t Tint) Light() color.NRGBA { return rgb(palette[max(t, Ink)].light) }
+
+func (t Tint) dark() color.NRGBA { return rgb(palette[max(t, Ink)].dark) }
 
 func tints() []Tint {
 	return []Tint{Ink, Muted, Rule, Faint, Shade, Danger, Ground, Blue, Vermilion, Green, Purple, Orange, Sky}
@@ -54,8 +68,8 @@ func tints() []Tint {
 // classOf returns the class of a colour in StyleSheet.
 func classOf(c color.NRGBA) string {
 	for _, t := range tints() {
-		if t.Light.R == c.R && t.Light.G == c.G && t.Light.B == c.B {
-			return t.Name
+		if t.Light() == (color.NRGBA{R: c.R, G: c.G, B: c.B, A: 0xFF}) {
+			return t.Name()
 		}
 	}
 	return ""
@@ -90,14 +104,14 @@ func SeriesDash(i int) []vg.Length {
 
 // Alpha returns the colour with an opacity.
 func (t Tint) Alpha(a float64) color.NRGBA {
-	c := t.Light
+	c := t.Light()
 	c.A = uint8(a * 0xFF)
 	return c
 }
 
 // Line returns the style of a line in this colour.
 func (t Tint) Line(width vg.Length, dashes ...vg.Length) draw.LineStyle {
-	return draw.LineStyle{Color: t.Light, Width: width, Dashes: dashes}
+	return draw.LineStyle{Color: t.Light(), Width: width, Dashes: dashes}
 }
 
 // contrastMin is the minimum contrast of text (WCAG 2.1, 1.4.3).
@@ -105,7 +119,7 @@ const contrastMin = 4.5
 
 // legible returns t if text in that colour has enough contrast, and otherwise the colour of normal text.
 func legible(t Tint) Tint {
-	if contrast(t.Light, Ground.Light) < contrastMin || contrast(t.dark, Ground.dark) < contrastMin {
+	if contrast(t.Light(), Ground.Light()) < contrastMin || contrast(t.dark(), Ground.dark()) < contrastMin {
 		return Ink
 	}
 	return t
@@ -134,7 +148,7 @@ func Text(t Tint, size vg.Length, bold bool) draw.TextStyle {
 		f.Weight = xfont.WeightBold
 	}
 	return draw.TextStyle{
-		Color: legible(t).Light, Font: f, XAlign: draw.XLeft, YAlign: draw.YTop,
+		Color: legible(t).Light(), Font: f, XAlign: draw.XLeft, YAlign: draw.YTop,
 		Handler: svg.Words{Handler: plot.DefaultTextHandler},
 	}
 }

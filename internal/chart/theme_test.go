@@ -6,15 +6,16 @@ import "testing"
 func TestWordsHaveContrast(t *testing.T) {
 	for _, look := range tints() {
 		style := Text(look, TextSize, false)
-		if style.Color == Ground.Light {
-			t.Errorf("%s: words have the colour of the page", look.Name)
+		if style.Color == Ground.Light() {
+			t.Errorf("%s: words have the colour of the page", look.Name())
 		}
 		for _, words := range tints() {
-			if words.Light != style.Color {
+			if words.Light() != style.Color {
 				continue
 			}
-			if light, dark := contrast(words.Light, Ground.Light), contrast(words.dark, Ground.dark); min(light, dark) < 4.5 {
-				t.Errorf("%s: words are %s, with a contrast of %.1f and %.1f", look.Name, words.Name, light, dark)
+			light, dark := contrast(words.Light(), Ground.Light()), contrast(words.dark(), Ground.dark())
+			if min(light, dark) < 4.5 {
+				t.Errorf("%s: words are %s, with a contrast of %.1f and %.1f", look.Name(), words.Name(), light, dark)
 			}
 		}
 	}

@@ -114,7 +114,7 @@ func (r PathRow) draw(c draw.Canvas) {
 	arrow := func() {
 		c.StrokeLine2(chart.Rule.Line(1), x, y, x+pathGap, y)
 		x += pathGap + 5
-		c.FillPolygon(chart.Rule.Light, []vg.Point{{X: x - 5, Y: y - 3}, {X: x, Y: y}, {X: x - 5, Y: y + 3}})
+		c.FillPolygon(chart.Rule.Light(), []vg.Point{{X: x - 5, Y: y - 3}, {X: x, Y: y}, {X: x - 5, Y: y + 3}})
 	}
 	x += write(x, chart.Muted, draw.XLeft, "request") + 4
 	for _, w := range r.Waits {

@@ -96,7 +96,9 @@ func DuelMap(o DuelOptions, cells []DuelCell, even []Border) Figure {
 		d.Row(amount(o.Across, c.Across), amount(o.Up, c.Up), chart.NumberOrNone(c.FirstUs),
 			chart.NumberOrNone(c.SecondUs), chart.NumberOrNone(c.ratio()), names[c.Ahead], !c.Void, low, high)
 		d.Sayf("%s and %s: %s", o.Across.Values[c.Across], o.Up.Values[c.Up], c.text())
-		cell := chart.Cell{Across: c.Across, Up: c.Up, Fill: chart.Shade.Light, Text: c.text(), Notes: c.Notes, Void: c.Void}
+		cell := chart.Cell{
+			Across: c.Across, Up: c.Up, Fill: chart.Shade.Light(), Text: c.text(), Notes: c.Notes, Void: c.Void,
+		}
 		switch {
 		case c.Void:
 			d.Alt += ", not valid"

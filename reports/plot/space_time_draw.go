@@ -336,12 +336,12 @@ func (g *spaceTime) drawMessage(c *draw.Canvas, m SpaceMessage) {
 	c.StrokeLine2(style, a.X, a.Y, b.X, b.Y)
 	switch {
 	case m.Lost:
-		c.DrawGlyphNoClip(draw.GlyphStyle{Color: chart.Danger.Light, Radius: 3.5, Shape: draw.CrossGlyph{}}, b)
+		c.DrawGlyphNoClip(draw.GlyphStyle{Color: chart.Danger.Light(), Radius: 3.5, Shape: draw.CrossGlyph{}}, b)
 	case !math.IsNaN(m.Ended):
 		g.arrow(c, a, b, style)
 		if m.Reject {
 			at := vg.Point{X: b.X - side*1.4, Y: b.Y + (a.Y-b.Y)*side*1.4/(b.X-a.X)}
-			c.DrawGlyphNoClip(draw.GlyphStyle{Color: chart.Danger.Light, Radius: 3, Shape: draw.RingGlyph{}}, at)
+			c.DrawGlyphNoClip(draw.GlyphStyle{Color: chart.Danger.Light(), Radius: 3, Shape: draw.RingGlyph{}}, at)
 		}
 	}
 }
@@ -374,12 +374,12 @@ func (g *spaceTime) drawMarks(c *draw.Canvas) {
 		}
 		look, shape := markLook(m.Kind)
 		if ok || m.Clients {
-			c.DrawGlyphNoClip(draw.GlyphStyle{Color: look.Light, Radius: 4.5, Shape: shape}, vg.Point{X: x, Y: y})
+			c.DrawGlyphNoClip(draw.GlyphStyle{Color: look.Light(), Radius: 4.5, Shape: shape}, vg.Point{X: x, Y: y})
 		}
 		style, words := g.small, m.Text
-		style.Color = look.Light
+		style.Color = look.Light()
 		if m.Kind == MarkEvent {
-			style.Color = chart.Ink.Light
+			style.Color = chart.Ink.Light()
 		}
 		if g.listed {
 			words = strconv.Itoa(i + 1)

@@ -23,8 +23,8 @@ func TestATransportKeepsItsColour(t *testing.T) {
 	for _, labels := range [][]string{{"tcp", "quic"}, {"tcp", "tls", "quic"}, {"TLS", "QUIC"}, {"quic"}} {
 		for i, label := range labels {
 			want := map[string]string{"tcp": "blue", "quic": "vermilion", "tls": "green"}[strings.ToLower(label)]
-			if got := chart.ArmTint(i, label); got.Name != want {
-				t.Errorf("%v: %s is %s, want %s", labels, label, got.Name, want)
+			if got := chart.ArmTint(i, label); got.Name() != want {
+				t.Errorf("%v: %s is %s, want %s", labels, label, got.Name(), want)
 			}
 			panels := []SpectrumPanel{{Label: "a"}}
 			for _, label := range labels {

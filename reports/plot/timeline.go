@@ -192,7 +192,7 @@ func faultHeads(faults []TimelineFault) chart.Mark {
 			switch at := x(fault.AtS); {
 			case fault.Control || !c.ContainsX(at):
 			case len(faults) <= faultLinesMax:
-				chart.ArrowDown{}.DrawGlyph(c, draw.GlyphStyle{Color: chart.Danger.Light}, vg.Point{X: at, Y: c.Max.Y - 3})
+				chart.ArrowDown{}.DrawGlyph(c, draw.GlyphStyle{Color: chart.Danger.Light()}, vg.Point{X: at, Y: c.Max.Y - 3})
 			default:
 				c.StrokeLine2(chart.Danger.Line(1), at, c.Max.Y+1, at, c.Max.Y-5)
 			}
