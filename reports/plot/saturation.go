@@ -167,11 +167,13 @@ func LoadDots(name, title string, limitUs float64, panels []LoadPanel) Figure {
 		"arm", "offered_per_s", "response_us", "held")
 	l := loadLines(limitUs)
 	l.X.NoGrid, l.Y.Label, l.Y.Pad, l.Height = true, "p99 response time", 0, 145
+	reach := []float64{limitUs}
 	for i, p := range panels {
 		panel := chart.Panel{Tint: chart.ArmTint(i, p.Label), Refs: level(limitUs, "limit", chart.Danger, true)}
 		held := chart.Series{Style: dot(panel.Tint, 3.5, .75)}
 		missed := chart.Series{Style: chart.Style{Tint: chart.Danger, Radius: 4, Glyph: draw.RingGlyph{}}}
 		for _, pt := range p.Dots {
+			reach = append(reach, min(pt.Us, l.Y.Limit)) // an attempt without a reply extends the axis to its limit
 			if d.Row(p.Label, pt.PerS, pt.Us, pt.Held); pt.Held {
 				held.Add(pt.PerS, pt.Us)
 			} else {
@@ -189,6 +191,7 @@ func LoadDots(name, title string, limitUs float64, panels []LoadPanel) Figure {
 		panel.Series = []chart.Series{held, missed}
 		l.Panels = append(l.Panels, panel)
 	}
+	l.Y = l.Y.Fit(reach...)
 	return d.Figure(name, title, l.Draw)
 }
 
