@@ -1,2 +1,0 @@
-// Package show forwards to internal/view/show, for package plot.
-package show
