@@ -195,7 +195,8 @@ func (o outputs) check(t *testing.T, id, artifacts string) {
 			t.Fatal(err)
 		}
 	}
-	want := slices.Collect(strings.Lines(reporttest.Read(t, golden)))
+	stored, _ := os.ReadFile(golden) // a new result has no golden file, and fails below
+	want := slices.Collect(strings.Lines(string(stored)))
 	for _, line := range got {
 		if !slices.Contains(want, line) {
 			t.Errorf("got %s, which %s does not have; -update accepts it", strings.TrimSpace(line), golden)

@@ -5,5 +5,6 @@
 // Field names its struct field instead of reading it with a function. The tests check every name.
 //
 // To add a metric, add a Metric and its Fields to table.go, and its name to docs/how-to/gate-ci.md. Mark it Secondary,
-// so that existing gates and stored results keep their outcomes.
+// so that existing gates and stored results keep their outcomes. The primary metrics that compare uses are named in
+// package analysis, because they need corrections for overload.
 package metric

@@ -110,7 +110,8 @@ func (s Source) Family(family string) (found []Field) {
 	return found
 }
 
-// Field is a metric in the records of one source. An export omits a field whose spelling is empty.
+// Field is a metric in the records of one source. The CI files omit a steady-state or closed-loop field
+// whose CI spelling is empty. All other spellings are required.
 type Field struct {
 	Metric
 	Path     string // the name of the struct field, and for a quantile a dot and the name of its field

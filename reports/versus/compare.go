@@ -44,6 +44,7 @@ type Comparison struct {
 	Unsafe, Doubtful []string
 
 	options     Options
+	primaryRows int
 	interleaved bool     // the sides are arms of one result
 	changes     []string // the differences in settings and versions, a line per result
 	invalid     []string // the warnings about validity
@@ -152,6 +153,11 @@ func (c *Comparison) finish() (*Comparison, error) {
 	}
 	c.Doubtful = append(c.Doubtful, c.Notes...)
 	for i := range c.Rows {
+		if !c.Rows[i].secondary() {
+			c.primaryRows++
+		}
+	}
+	for i := range c.Rows {
 		rule := c.rule(&c.Rows[i])
 		if math.IsNaN(c.Rows[i].Floor) && !c.interleaved {
 			rule.Noise = assumedNoise
@@ -164,11 +170,9 @@ func (c *Comparison) finish() (*Comparison, error) {
 
 // rule returns the comparison rule for a row, with the noise floor if it was measured.
 func (c *Comparison) rule(r *Row) stats.Rule {
-	rule := stats.Rule{Margin: c.options.Threshold}
-	for i := range c.Rows {
-		if r.secondary() || !c.Rows[i].secondary() {
-			rule.Comparisons++
-		}
+	rule := stats.Rule{Margin: c.options.Threshold, Comparisons: c.primaryRows}
+	if r.secondary() {
+		rule.Comparisons = len(c.Rows)
 	}
 	if r.Floor > 0 {
 		rule.Noise = r.Floor

@@ -56,7 +56,7 @@ func Raftmark(s bench.Scenario, executable string) ab.Starter {
 			return nil, err
 		}
 		c := &raftmark{
-			Cluster: nodes, system: &ownnodes.System{Cluster: nodes, Rules: "ab", AllFiles: true},
+			Cluster: nodes, system: &ownnodes.System{Cluster: nodes, Rules: "ab", AllFiles: true, Writes: true},
 			http: &http.Client{Transport: &http.Transport{DisableCompression: true}},
 		}
 		if err := c.connect(ctx, c.system); err != nil {

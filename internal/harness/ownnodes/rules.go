@@ -51,8 +51,8 @@ func (s *System) BreakDisk(ctx context.Context, id uint64, f fault.DiskFault) er
 func (s *System) DiskHits(ctx context.Context, id uint64) (hits uint64, err error) {
 	err = s.on(id, func(n *cluster.Node) error {
 		now, err := s.Cluster.Control().Faults(ctx, n.AdminAddr())
-		for _, rule := range now.Rules[min(len(n.Config().DiskFaults), len(now.Rules)):] { // configured rules come first
-			hits += uint64(rule.Hits)
+		if len(now.Rules) > 0 { // configured rules precede that of BreakDisk
+			hits = uint64(now.Rules[len(now.Rules)-1].Hits)
 		}
 		return err
 	})
@@ -60,10 +60,13 @@ func (s *System) DiskHits(ctx context.Context, id uint64) (hits uint64, err erro
 }
 
 // HealDisk implements [system.DiskBreaker]. A node can only clear all of its disk rules at once, so HealDisk adds the
-// configured rules again.
+// configured, permanent delays again.
 func (s *System) HealDisk(ctx context.Context, id uint64) error {
 	return s.on(id, func(n *cluster.Node) error {
-		control, configured := s.Cluster.Control(), n.Config().DiskFaults
+		control := s.Cluster.Control()
+		configured := slices.DeleteFunc(slices.Clone(n.Config().DiskFaults), func(r faultfs.Rule) bool {
+			return r.Action != faultfs.Delay || r.Count > 0
+		})
 		_, err := control.ClearFaults(ctx, n.AdminAddr())
 		if err == nil && len(configured) > 0 {
 			_, err = control.AddFaults(ctx, n.AdminAddr(), configured...)

@@ -24,6 +24,8 @@ type System struct {
 	Cuts *cuts.Cuts
 	// AllFiles makes BreakDisk affect the fsyncs of all data files. Default: only those of the log.
 	AllFiles bool
+	// Writes makes a client wait for a successful write before it is ready. Default: for a read.
+	Writes bool
 }
 
 // A changed method signature must not silently remove an ability.
@@ -67,7 +69,7 @@ func (s *System) ClientAddrs() (addrs []string) {
 
 // Client implements [system.System].
 func (s *System) Client(clk loadgen.Clock) (system.Client, error) {
-	return resp.New(resp.Options{Addrs: s.ClientAddrs(), Clock: clk})
+	return resp.New(resp.Options{Addrs: s.ClientAddrs(), Clock: clk, Writes: s.Writes})
 }
 
 // Release stops all nodes and waits for them.
