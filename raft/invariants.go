@@ -39,20 +39,24 @@ func (d *deepChecks) due(entries int) bool {
 
 // checkDeeply recomputes the values that the core maintains incrementally.
 func (c *Core) checkDeeply() {
-	bytes := c.tail.size(c.tail.prev.Index, c.lastIndex())
+	bytes, uncommitted, term := 0, 0, c.tail.prev.Term
+	for index := c.tail.prev.Index; index < c.lastIndex(); { // one pass, because it runs after every call
+		entries := c.tail.after(index)
+		for i := range entries {
+			size := len(entries[i].Data) + EntryOverheadBytes
+			bytes += size
+			if index++; index > c.commitIndex {
+				uncommitted += size
+			}
+			if entries[i].Term != term {
+				invariant.Check2(entries[i].Term > term, "term %d after %d", entries[i].Term, term)
+				term = entries[i].Term
+			}
+		}
+	}
 	invariant.Check2(c.tail.bytes == bytes, "tail of %d bytes, counted %d", bytes, c.tail.bytes)
-	uncommitted := c.tail.size(c.commitIndex, c.lastIndex())
 	invariant.Check2(c.uncommittedBytes == uncommitted, "%d bytes uncommitted, counted %d",
 		uncommitted, c.uncommittedBytes)
-	term := c.tail.prev.Term
-	for after := c.tail.prev.Index; after < c.lastIndex(); {
-		entries := c.tail.after(after)
-		for i := range entries {
-			invariant.Check2(entries[i].Term >= term, "term %d after %d", entries[i].Term, term)
-			term = entries[i].Term
-		}
-		after += Index(len(entries))
-	}
 	invariant.Check2(term <= c.currentTerm, "entry of term %d in term %d", term, c.currentTerm)
 	if c.role == Leader {
 		c.checkProgress()
