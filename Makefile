@@ -43,13 +43,19 @@ GOLANGCI     := $(GO) run github.com/golangci/golangci-lint/v2/cmd/golangci-lint
 
 # Tests run in a random order, with the expensive invariants. The timeout is for one package. make vet is for vet.
 TESTFLAGS    := -vet=off -shuffle=on -tags invariants -timeout 25m
+# Many tests wait for processes and timers, so two more packages run than there are cores. The compiler and the linker
+# have a low priority: they use the idle time, and on a saturated host further packages start later.
+JOBS         ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 2)))
+SCHEDULING    = -p $(JOBS) -toolexec nice
+# .ci/run sets this to a wrapper of go test that also lists the skipped tests.
+TESTER       ?= $(GO) test
 
 # The commit is stamped into the program wherever git can say it, whatever GOFLAGS says.
 BUILDVCS     := $(shell git rev-parse HEAD >/dev/null 2>&1 && echo true || echo false)
 # In an unpacked module, only the directory name has the version.
 TRIMPATH     := $(if $(findstring /raftmark@v,$(CURDIR)),,-trimpath)
 # With the same flags in the environment, tests and the programs that they build share the build cache with make build.
-GOTEST        = GOFLAGS='$(strip $(shell $(GO) env GOFLAGS) $(TRIMPATH))' $(GO) test
+GOTEST        = GOFLAGS='$(strip $(shell $(GO) env GOFLAGS) $(TRIMPATH))' $(TESTER)
 
 # All fuzz targets as FILE:NAME, whatever build tags their files have, in order.
 TARGETS       = grep -rH --include='*_test.go' '^func Fuzz' . | sed -n 's/^\(.*\):func \(Fuzz[A-Za-z0-9]*\).*/\1:\2/p' | \
@@ -71,10 +77,10 @@ build: ## build bin/raftmark
 
 test: ## run all tests, including 50 simulated minutes (6 to 11 minutes on 2 cores)
 	@echo 'Results appear in package order, so there is no output until the first package has finished.'
-	$(GOTEST) $(TESTFLAGS) $(PKG)
+	$(GOTEST) $(TESTFLAGS) $(SCHEDULING) $(PKG)
 
-# One goroutine draws reports and reads the tree's laws: there the race detector finds nothing.
-RACED         = $(if $(filter ./...,$(PKG)),$(shell $(GO) list ./... | grep -vE '/(reports|internal/tidy)'),$(PKG))
+# By default, only packages with concurrency run under the race detector. Packages named in PKG always do.
+RACED         = $(if $(filter ./...,$(PKG)),$$(GO='$(GO)' .ci/concurrent),$(PKG))
 
 race: ## run the tests with the race detector, and 500 simulated minutes; select with PKG=./transport/... RACEFLAGS=-count=3
 	@$(MAKE) --no-print-directory --keep-going -j 2 race-tests race-sim
@@ -86,9 +92,8 @@ race-tests:
 	GORACE="atexit_sleep_ms=50 $$GORACE" $(GOTEST) -race $(TESTFLAGS) $(RACEFLAGS) $(RACED)
 
 # A simulation has one goroutine and no real timers. At the lowest priority, it runs while the other tests wait.
-race-sim: GO := nice -n 19 $(GO)
 race-sim:
-	$(GOTEST) -run '^(TestSeeds|TestCrashAtEveryPoint)$$' -timeout 1h ./raft/sim -long
+	nice -n 19 env $(GOTEST) -run '^(TestSeeds|TestCrashAtEveryPoint)$$' -timeout 1h ./raft/sim -long
 
 repeat: ## find flaky tests: run PKG=./... TIMES=20 times under CPU load (hours); logs go to results/repeat
 	GOFLAGS='$(strip $(shell $(GO) env GOFLAGS) $(TRIMPATH))' .ci/repeat $(TIMES) $(PKG)
@@ -262,6 +267,7 @@ PEERS_QUICK   = $$($(GO) list ./... | grep -vE '/bench/peers(/disk)?$$')
 PEERS_TIMED   = ^(TestLeaderKilledUnderLoad|TestLoadOfAllKindsVerifies|TestDeadlines)$$
 
 test-peers-quick: ## run the quick tests of bench/peers, which need no installed server
+	@echo 'Skipped, because a busy host misses their deadlines (make test-peers runs them): $(PEERS_TIMED)'
 	cd bench/peers && $(GO) mod tidy -diff && $(GOTEST) $(TESTFLAGS) -skip '$(PEERS_TIMED)' $(PEERS_QUICK)
 
 .PHONY: check-deploy
