@@ -16,6 +16,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/testkit/race"
 )
 
 const ms = time.Millisecond
@@ -68,6 +69,11 @@ func executable(t *testing.T) string {
 // toyElection has who leads go on to lead beside other experiments, and other tests.
 var toyElection = scenario.Election{Min: scenario.Duration(400 * ms), Max: scenario.Duration(800 * ms)}
 
+// smallPrefill returns the node settings of a toy scenario, which shorten the start of each node.
+func smallPrefill() map[string]string {
+	return map[string]string{"wal_prime_bytes": fmt.Sprint(race.WALPrimeBytesSmall)}
+}
+
 // toy is the standard scenario at the size of a test: low rate, one trial of each fault, one run.
 func toy(t *testing.T) scenario.Scenario {
 	t.Helper()
@@ -76,7 +82,7 @@ func toy(t *testing.T) scenario.Scenario {
 		t.Fatal(err)
 	}
 	const second = scenario.Duration(time.Second)
-	s.Name, s.Runs, s.Axes = "toy", 1, nil
+	s.Name, s.Runs, s.Axes, s.Node = "toy", 1, nil, smallPrefill()
 	s.Load.Rate, s.Election = 200, toyElection
 	s.Warmup, s.Steady = second/2, second
 	s.Trial = scenario.TrialLimits{Settle: second / 10, Watch: second / 5, Recover: 60 * second}
@@ -106,8 +112,10 @@ func processesIn(t *testing.T, dir string) []string {
 func TestToyExperiment(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "result")
+	s := toy(t)
+	s.Node = nil // the default prefill
 	outcome, err := Run(t.Context(), Options{
-		Scenario: toy(t), Dir: dir, Executable: executable(t), evenly: true, CalibrateEach: 200 * ms,
+		Scenario: s, Dir: dir, Executable: executable(t), evenly: true, CalibrateEach: 200 * ms,
 		Report: func(u Update) { t.Log(u) },
 	})
 	if err != nil {

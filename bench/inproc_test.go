@@ -88,6 +88,7 @@ func TestAnOpenLoopThatDoesNotKeepUpIsInvalid(t *testing.T) {
 
 // How long it takes is known also when the scenario names a system that only this runner has.
 func TestTheTimeLeftIsKnownOfAnotherSystem(t *testing.T) {
+	t.Parallel()
 	s := inprocScenario("slow")
 	s.Closed.Duration = scenario.Duration(1100 * ms) // there is an update a second
 	left := 0.0

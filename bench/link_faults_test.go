@@ -13,6 +13,7 @@ import (
 // TestToyLinkFaults cuts the leader's links in real processes, to all and to one follower as connections, and one way
 // as datagrams, on links with a round trip of 2 ms.
 func TestToyLinkFaults(t *testing.T) {
+	t.Parallel()
 	for transport, kinds := range map[string][]string{
 		"tcp":  {fault.LeaderIsolate, fault.PartialPartition},
 		"quic": {fault.LeaderIsolateRecv},

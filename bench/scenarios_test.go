@@ -62,6 +62,7 @@ func TestFailuresWithoutAProfileAreQuick(t *testing.T) {
 // TestToyScenarios runs one arm of each scenario without faults at toy size: the one furthest from the default. And
 // steps, which have figures of their own.
 func TestToyScenarios(t *testing.T) {
+	t.Parallel()
 	program := executable(t)
 	for name, axes := range map[string][]string{
 		"storage":       {"log=segments"},
@@ -76,7 +77,7 @@ func TestToyScenarios(t *testing.T) {
 				t.Fatal(err)
 			}
 			const second = scenario.Duration(time.Second)
-			s.Runs, s.Load.Rate, s.Warmup, s.Steady = 1, 100, second/5, second
+			s.Runs, s.Load.Rate, s.Warmup, s.Steady, s.Node = 1, 100, second/5, second, smallPrefill()
 			for _, axis := range axes {
 				if err := s.Axis(axis); err != nil {
 					t.Fatal(err)

@@ -19,7 +19,7 @@ func toyCourse(t *testing.T, name string) scenario.Scenario {
 		t.Fatal(err)
 	}
 	const second = scenario.Duration(time.Second)
-	s.Name, s.Runs = "toy", 1
+	s.Name, s.Runs, s.Node = "toy", 1, smallPrefill()
 	s.Load.Rate, s.Election = 200, toyElection
 	s.Warmup, s.Steady = second/4, second
 	s.Course.Pause, s.Course.After, s.Course.StepMax = second/4, second, 60*second

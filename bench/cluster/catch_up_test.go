@@ -52,6 +52,7 @@ func TestCatchUpUnderLoad(t *testing.T) {
 		// Measuring the sustainable rate saturates the host, and elections are not under test.
 		Heartbeat: 250 * time.Millisecond, ElectionMin: 2500 * time.Millisecond, ElectionMax: 4 * time.Second,
 		DiskStallMax: server.StallLimit(20 * time.Second),
+		Config:       server.Config{WALPrimeBytes: storage.WALPrimeBytesDefault},
 	})
 	leader := leaderWithin(t, c)
 	load := &catchUpLoad{

@@ -32,7 +32,7 @@ func startCluster(t *testing.T, o Options) *Cluster {
 		o.Dir = t.TempDir()
 	}
 	o.StopGrace = 2 * time.Second
-	o.Config.WALPrimeBytes = cmp.Or(o.Config.WALPrimeBytes, race.WALPrimeBytes())
+	o.Config.WALPrimeBytes = cmp.Or(o.Config.WALPrimeBytes, race.WALPrimeBytesSmall)
 	o.ElectionMin = cmp.Or(o.ElectionMin, 600*time.Millisecond) // who leads goes on to lead on a busy machine
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()

@@ -75,6 +75,7 @@ func TestMemoryOfALeaderWithAStoppedFollower(t *testing.T) {
 		// waited for.
 		Heartbeat: 250 * time.Millisecond, ElectionMin: 2500 * time.Millisecond, ElectionMax: 4 * time.Second,
 		DiskStallMax: server.StallLimit(20 * time.Second),
+		Config:       server.Config{WALPrimeBytes: storage.WALPrimeBytesDefault},
 	})
 	leader := leaderWithin(t, c)
 	var follower *Node

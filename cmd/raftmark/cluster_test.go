@@ -27,13 +27,14 @@ import (
 // test binary has locked, see endWith.
 const programEnv = "RAFTMARK_TEST_PROGRAM"
 
-// primeFlag and primeKey set [race.WALPrimeBytes] on a command line and in a scenario file.
+// primeFlag sets [race.WALPrimeBytes] on a command line. primeKey sets [race.WALPrimeBytesSmall] in a scenario file.
 var (
 	primeFlag = race.Pick("", fmt.Sprintf(" --set wal_prime_bytes=%d", race.WALPrimeBytes()))
-	primeKey  = race.Pick("", fmt.Sprintf("node: {wal_prime_bytes: %d}\n", race.WALPrimeBytes()))
+	primeKey  = fmt.Sprintf("node: {wal_prime_bytes: %d}\n", race.WALPrimeBytesSmall)
 )
 
 func TestMain(m *testing.M) {
+	calibrateEach = 40 * time.Millisecond
 	if locked := os.Getenv(programEnv); locked != "" {
 		go endWith(locked)
 		if os.Getenv(lieEnv) != "" {

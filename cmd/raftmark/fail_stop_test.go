@@ -30,7 +30,7 @@ type brokenNode struct {
 func newBrokenNode(t *testing.T) *brokenNode {
 	t.Helper()
 	b := &brokenNode{t: t, config: server.Config{
-		Node: 1, DataDir: filepath.Join(t.TempDir(), "data"), EnableFaults: true, WALPrimeBytes: race.WALPrimeBytes(),
+		Node: 1, DataDir: filepath.Join(t.TempDir(), "data"), EnableFaults: true, WALPrimeBytes: race.WALPrimeBytesSmall,
 	}}
 	b.move()
 	return b

@@ -5,6 +5,7 @@ import (
 	"flag"
 	"os"
 	"path/filepath"
+	"runtime/debug"
 	"strings"
 	"sync"
 	"testing"
@@ -19,6 +20,12 @@ var (
 	fromFlag    = flag.Uint64("from", 1, "seed of the first one")
 	secondsFlag = flag.Float64("seconds", 60, "virtual seconds of each")
 )
+
+// A simulation allocates quickly but keeps little, so fewer collections save a sixth of its CPU time.
+func TestMain(m *testing.M) {
+	debug.SetGCPercent(800)
+	m.Run()
+}
 
 // TestSeeds is the gate: no violation in many runs, which must have exercised every class of trouble when they are as
 // many as those of make race.

@@ -20,7 +20,7 @@ func TestSyncDelayDelaysCommits(t *testing.T) {
 	}
 	nodes, err := cluster.StartInproc(t.Context(), cluster.InprocOptions{
 		Dir: t.TempDir(), Transport: "tcp", LogStorage: "pebble", Machine: "mem", DiskFaults: s.diskRules(),
-		Config: server.Config{WALPrimeBytes: race.WALPrimeBytes()},
+		Config: server.Config{WALPrimeBytes: race.WALPrimeBytesSmall},
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -20,6 +20,10 @@ func SkipSequential(tb testing.TB) {
 	}
 }
 
-// WALPrimeBytes returns wal_prime_bytes for a test's nodes: the default, or 1 MiB under the race detector, where the
-// default costs about 4 s of CPU time per start.
-func WALPrimeBytes() int { return Pick(0, 1<<20) }
+// WALPrimeBytesSmall is wal_prime_bytes for nodes whose test does not depend on the default. The default costs about
+// 1 s of CPU time per start with the expensive invariants, and 4 s under the race detector.
+const WALPrimeBytesSmall = 1 << 20
+
+// WALPrimeBytes returns wal_prime_bytes for tests that cover the default: zero, or [WALPrimeBytesSmall] under the race
+// detector.
+func WALPrimeBytes() int { return Pick(0, WALPrimeBytesSmall) }
