@@ -45,7 +45,7 @@ GOLANGCI     := $(GO) run github.com/golangci/golangci-lint/v2/cmd/golangci-lint
 TESTFLAGS    := -vet=off -shuffle=on -tags invariants -timeout 25m
 # Many tests wait for processes and timers, so two more packages run than there are cores. The compiler and the linker
 # have a low priority: they use the idle time, and on a saturated host further packages start later.
-JOBS         ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 2)))
+JOBS          = $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 2)))
 SCHEDULING    = -p $(JOBS) -toolexec nice
 # .ci/run sets this to a wrapper of go test that also lists the skipped tests.
 TESTER       ?= $(GO) test

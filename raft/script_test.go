@@ -15,7 +15,7 @@ import (
 func TestScripts(t *testing.T) {
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
 		if !strings.HasSuffix(path, ".txt") {
-			t.Skip("no script")
+			return // fuzz inputs and Go code
 		}
 		last := ""
 		var script rafttest.Script
