@@ -138,9 +138,6 @@ func severity(code exit.Code) int {
 	return len(order)
 }
 
-// calibrateEach is the duration of each calibration step. Only tests change it from zero, which selects the default.
-var calibrateEach time.Duration
-
 // one runs a scenario, renders its report and prints the outcome.
 func (f *benchFlags) one(
 	cmd *cobra.Command, s bench.Scenario, labels map[string]string, thresholds []bench.Threshold,
@@ -151,7 +148,7 @@ func (f *benchFlags) one(
 	outcome, err := bench.Run(cmd.Context(), bench.Options{
 		Scenario: s, Dir: dir, Labels: labels, Report: alsoLive(cmd, show.update), Hosts: f.hosts, Profile: f.pprof,
 		LoadHost: f.loadHost, SSH: f.ssh, Kubectl: f.kubectl, Service: f.measured, HostPrograms: f.hostPrograms,
-		SystemFiles: f.system.names, Again: repeats(s), CalibrateEach: calibrateEach,
+		SystemFiles: f.system.names, Again: repeats(s),
 	})
 	show.clear()
 	if outcome.Dir == "" {

@@ -34,7 +34,6 @@ var (
 )
 
 func TestMain(m *testing.M) {
-	calibrateEach = 40 * time.Millisecond
 	if locked := os.Getenv(programEnv); locked != "" {
 		go endWith(locked)
 		if os.Getenv(lieEnv) != "" {
