@@ -15,7 +15,7 @@ import (
 func TestScripts(t *testing.T) {
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
 		if !strings.HasSuffix(path, ".txt") {
-			return // fuzz inputs and Go code
+			t.Skip("no script")
 		}
 		last := ""
 		var script rafttest.Script
