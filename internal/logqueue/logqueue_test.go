@@ -31,7 +31,7 @@ func TestBlockedOutputLosesOnlyTheOldestLines(t *testing.T) {
 			l.Info("line", "i", i)
 		}
 		began := time.Now()
-		if Flush(l) || Flush(l) || time.Since(began) != flushMax || Dropped(l) != 10 {
+		if first := Flush(l); first || Flush(l) || time.Since(began) != flushMax || Dropped(l) != 10 {
 			t.Errorf("two flushes took %v, with %d lines dropped", time.Since(began), Dropped(l))
 		}
 		close(out.open)
