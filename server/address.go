@@ -58,8 +58,8 @@ func (p *Peer) addresses() [3]addressOf {
 	return [3]addressOf{{"peer", &p.Peer}, {"client", &p.Client}, {"admin", &p.Admin}}
 }
 
-// initialMembers returns the members that this node starts with: those in its data directory, or else those in the
-// settings.
+// initialMembers returns the members that this node starts with: those stored in its data directory or, if there are
+// none, those in the settings.
 func (c Config) initialMembers() raft.Configuration {
 	if c.known != nil {
 		return *c.known

@@ -12,33 +12,33 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// A member's addresses have three sources. For each of the three addresses, the first source that has it wins:
+// A member has a peer, a client and an admin address. Each is taken from the first of these sources that provides it:
 //
 //  1. Config.Peers of this node, which may route a connection through a proxy;
-//  2. the member's latest handshake, which carries its own entry of its Config.Peers;
-//  3. the replicated configuration.
+//  2. the addresses that the member announced in its latest handshake, from its own Config.Peers;
+//  3. the replicated configuration in the log (the "logged" addresses).
 //
-// The leader copies the second into the third, so a node that joins later finds every member without any setting. The
-// handshakes cover the time until then: while there is no leader, and while a new node replays old configurations.
+// The leader writes announced addresses to the log, so a node that joins later finds every member without any setting.
+// Announcements apply directly while there is no leader, and while a new node replays old configurations.
 //
-// A member behind NAT announces addresses that no peer can use. So an announcement counts only if its peer address is
-// the one in use already, or the one in use has stopped working (see watchLinks).
+// A member behind NAT announces addresses that no peer can use. An announcement therefore applies only if its peer
+// address is already in use, or if the address in use has stopped working (see watchLinks).
 //
-// An operator may add a member with the client or admin address of a proxy. So an announcement replaces such an address
-// only if the logged one was the member's own (see replaces).
+// An operator may add a member with the client or admin address of a proxy. An announcement therefore replaces a logged
+// client or admin address only if that address was the member's own (see replaces).
 
 // announcement holds the addresses that a node sent in its handshake.
 type announcement struct {
 	Peer
-	preferred bool   // even if the peer address differs from the one in use
-	former    []Peer // its earlier announcements, at most formerMax
+	preferred bool   // apply it even if its peer address differs from the one in use
+	former    []Peer // the node's earlier announcements, at most formerMax
 }
 
 const formerMax = 4
 
-// replaces reports whether the announcement overrides one of the logged addresses, which get selects. It does if the
-// member announced that address earlier. Without earlier announcements, it does if the member has moved and the address
-// was on the same host as its peer address.
+// replaces reports whether the announcement overrides the logged address that get selects. That is the case if the
+// member announced the logged address earlier. It is also the case if the member has moved, never announced its logged
+// peer address, and both logged addresses are on the same host.
 func (a announcement) replaces(logged Peer, get func(Peer) string) bool {
 	address, alias := get(logged), false
 	for _, p := range a.former {
@@ -55,7 +55,8 @@ func (a announcement) replaces(logged Peer, get func(Peer) string) bool {
 // announcements holds the announcements of this node and its peers.
 type announcements map[raft.NodeID]announcement
 
-// of returns the announced addresses of a member that take effect. given holds those from this node's settings.
+// of returns those announced addresses of a member that override the logged ones. given holds the member's addresses
+// from this node's settings.
 func (a announcements) of(id raft.NodeID, logged, given Peer) Peer {
 	said := a[id]
 	p := said.Peer
@@ -71,7 +72,7 @@ func (a announcements) of(id raft.NodeID, logged, given Peer) Peer {
 	return p
 }
 
-// or returns p with the addresses that it lacks taken from fallback.
+// or returns p with its empty addresses filled in from fallback.
 func (p Peer) or(fallback Peer) Peer {
 	p.Peer, p.Client = cmp.Or(p.Peer, fallback.Peer), cmp.Or(p.Client, fallback.Client)
 	p.Admin = cmp.Or(p.Admin, fallback.Admin)
@@ -135,8 +136,8 @@ func (c *Config) toDial(peers map[raft.NodeID]Peer) map[raft.NodeID]string {
 	return addresses
 }
 
-// settingFor returns the addresses that this node's settings prescribe for a member. The own entry of a node that
-// joined prescribes nothing, because the operator gave its addresses to the leader.
+// settingFor returns a member's addresses from this node's settings. If this node joined a running cluster, its entry
+// for itself is ignored, because the operator gave its addresses to the leader.
 func (c *Config) settingFor(id raft.NodeID, announced announcements) Peer {
 	if own, known := announced[id]; id == c.Node && known && !own.preferred {
 		return Peer{}
@@ -158,7 +159,8 @@ func (c *Config) readdressings(configuration raft.Configuration, announced annou
 	return changes
 }
 
-// setAddresses returns the change that gives a member the client and admin addresses of c, where c has them.
+// setAddresses returns the change that sets a member's client and admin addresses. An address that is empty in c stays
+// unchanged.
 func (n *Node) setAddresses(c MemberChange) (raft.Change, error) {
 	m, _ := n.replica.Status().Configuration.Member(c.ID) // the replica refuses a change for an unknown node
 	logged, _ := DecodePeer(m.Address)
@@ -182,7 +184,7 @@ func (n *Node) recordAddresses() {
 	if len(changes) == 0 {
 		return
 	}
-	connected, _ := n.connectedPeers() // any other member may have moved again since its last handshake here
+	connected, _ := n.connectedPeers() // a disconnected member may have moved again since its last handshake
 	changes = slices.DeleteFunc(changes, func(c raft.Change) bool {
 		return c.ID != n.config.Node && !slices.Contains(connected, c.ID)
 	})
@@ -199,8 +201,9 @@ func (n *Node) recordAddresses() {
 	}
 }
 
-// changeInBackground makes a configuration change that no operator asked for. Operators' changes go first, and wait
-// for this one instead of failing with raft.ErrChangePending. The caller tries again after an error.
+// changeInBackground makes a configuration change that the node itself initiates. It fails if an operator's change is
+// in progress, and the caller retries later. An operator's change that arrives during the call waits instead of failing
+// with raft.ErrChangePending.
 func (n *Node) changeInBackground(changes []raft.Change) error {
 	if !n.changing.TryLock() {
 		return errors.New("a membership change is in progress")

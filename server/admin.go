@@ -14,7 +14,7 @@ import (
 	"github.com/raftmark/raftmark/raft/replica"
 )
 
-// Bounds of the admin port.
+// Limits of the admin HTTP server.
 const (
 	adminHeaderBytesMax = 16 << 10
 	adminHeaderTimeout  = 5 * time.Second
@@ -78,8 +78,8 @@ func (n *Node) serveStatus(w http.ResponseWriter, r *http.Request) {
 // StagesAnswer is the response to GET /stages: this node's traces of sampled entries, oldest first.
 type StagesAnswer struct {
 	Node raft.NodeID `json:"node"`
-	// StartedNs is the origin of the traces' times on the host's monotonic clock, which all its processes share.
-	// ClockErrorNs bounds its error.
+	// StartedNs is the time to which trace timestamps are relative, on the host's monotonic clock. All processes of a host
+	// share that clock. ClockErrorNs is the maximum error of StartedNs.
 	StartedNs    int64 `json:"started_ns"`
 	ClockErrorNs int64 `json:"clock_error_ns"`
 	// TraceOneIn is the sampling interval in entries; -1 if sampling is off.
@@ -118,5 +118,5 @@ func writeJSON(w http.ResponseWriter, v any) {
 	w.Header().Set("Content-Type", "application/json")
 	e := json.NewEncoder(w)
 	e.SetIndent("", "  ")
-	_ = e.Encode(v) // the client is gone
+	_ = e.Encode(v) // fails only if the client has disconnected
 }

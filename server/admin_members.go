@@ -16,7 +16,7 @@ import (
 const (
 	// adminBodyBytesMax bounds the body of an admin request.
 	adminBodyBytesMax = 64 << 10
-	// adminRequestTimeout bounds the duration of an admin request. After it, the outcome is unknown.
+	// adminRequestTimeout bounds the duration of an admin request. The outcome of a request that times out is unknown.
 	adminRequestTimeout = time.Minute
 )
 
@@ -41,11 +41,11 @@ type MembersRequest struct {
 	ClusterID ClusterID `json:"cluster_id,omitzero"`
 }
 
-// TransferRequest is the body of POST /transfer. To 0 selects the caught-up voter with the highest priority.
+// TransferRequest is the body of POST /transfer. If To is 0, the caught-up voter with the highest priority is chosen.
 // The response is a [MembersAnswer].
 type TransferRequest struct {
 	To raft.NodeID `json:"to"`
-	// ClusterID is as in MembersRequest.
+	// ClusterID, if not zero, makes a node of another cluster reject the request.
 	ClusterID ClusterID `json:"cluster_id,omitzero"`
 }
 
@@ -88,7 +88,7 @@ func codeOf(err error) (string, int) {
 		code   string
 		status int
 	}{
-		{replica.ErrUnknown, CodeUnknown, http.StatusGatewayTimeout}, // first, because it may wrap the others
+		{replica.ErrUnknown, CodeUnknown, http.StatusGatewayTimeout}, // must be first: it may wrap the others
 		{raft.ErrNotLeader, CodeNotLeader, http.StatusMisdirectedRequest},
 		{raft.ErrTermNotCommitted, CodeTermNotCommitted, http.StatusServiceUnavailable},
 		{raft.ErrTransferring, CodeTransferring, http.StatusServiceUnavailable},
@@ -222,5 +222,5 @@ func (n *Node) refuse(w http.ResponseWriter, code string, status int, err error)
 	e := AdminError{Code: code, Err: err.Error(), Leader: leader, LeaderAdmin: n.peerOf(leader).Admin}
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(status)
-	_ = json.NewEncoder(w).Encode(e) // the client is gone
+	_ = json.NewEncoder(w).Encode(e) // fails only if the client has disconnected
 }

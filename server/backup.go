@@ -15,21 +15,23 @@ import (
 const (
 	// backupsMax bounds the backups that the admin port serves at once; further requests get status 503.
 	backupsMax = 2
-	// backupStallMax is how long a client may read nothing. An open view keeps overwritten data on the disk.
+	// backupStallMax is the write timeout of a backup stream. It is needed because the backup's open view of the state
+	// machine prevents overwritten data from being deleted.
 	backupStallMax = time.Minute
 )
 
 var errNullBackup = errors.New("the state machine is null, and has no state to back up")
 
 // Backup writes a backup of the state machine to w, and returns the index of the last entry in it. The backup contains
-// every command that any node acknowledged before the call. It needs a quorum, but not leadership. The node goes on
-// serving. It flushes its state machine first, but writes no copy to its own disk. Stopping the node aborts the backup,
-// but waits for a Write in progress. See [Restore].
+// every command that any node acknowledged before the call. The node needs a quorum, but need not be the leader. It
+// keeps serving during the backup. It flushes its state machine first, but writes no copy to its own disk. Stopping the
+// node aborts the backup after the current call of w.Write returns. See [Restore].
 func (n *Node) Backup(ctx context.Context, w io.Writer) (raft.Index, error) {
 	return n.backUp(ctx, func(context.Context) io.Writer { return w })
 }
 
-// backUp calls begin once only the transfer itself can still fail, with a context that is canceled when the node stops.
+// backUp implements Backup. After all preconditions are checked, it calls begin to get the destination. The context
+// passed to begin is canceled when the node stops.
 func (n *Node) backUp(ctx context.Context, begin func(context.Context) io.Writer) (index raft.Index, err error) {
 	if n.config.Machine == MachineNull {
 		return 0, errNullBackup
@@ -89,7 +91,7 @@ func (n *Node) backupHandler() http.HandlerFunc {
 				begun = true
 				w.Header().Set("Content-Type", "application/octet-stream")
 				w.Header().Set("Trailer", backup.ErrorTrailer)
-				w.Header().Set("Connection", "close") // the write deadline must not reach another request
+				w.Header().Set("Connection", "close") // no later request may inherit the write deadline
 			}
 			return writeWithin(w, p)
 		}), stream)

@@ -8,8 +8,8 @@ import (
 	"github.com/raftmark/raftmark/storage/snapshot"
 )
 
-// checkState refuses a Pebble state machine that lacks compacted entries, before opening it deletes any table. A
-// received snapshot supplies those entries.
+// checkState returns an error if a Pebble state machine has not applied entries that the log has already compacted,
+// unless a received snapshot covers them. It runs before the state machine is opened, which may delete SSTables.
 func (p *parts) checkState(c Config) error {
 	if c.Machine != MachinePebble || c.OpenMachine != nil {
 		return nil

@@ -39,8 +39,8 @@ func (id *ClusterID) UnmarshalText(text []byte) error {
 // ClusterID returns the cluster's ID, or zero if this node does not know it yet.
 func (n *Node) ClusterID() ClusterID { return ClusterID(n.settingsCheck.now().ClusterID) }
 
-// followCluster keeps the data directory and the replicated configuration up to date, until the replica stops: the
-// cluster's ID, the lease promise of this node, and the addresses of the members.
+// followCluster runs until the replica stops. It keeps the cluster ID, this node's lease promise (see quiet.go) and the
+// members' addresses up to date in the data directory and the replicated configuration.
 func (n *Node) followCluster() {
 	look := time.NewTicker(n.config.Heartbeat)
 	defer look.Stop()
@@ -96,8 +96,9 @@ func (n *Node) followClusterID(committed raft.Configuration) error {
 	return nil
 }
 
-// nameCluster assigns an ID to a cluster without one, if this node is the leader and every member can decode it. That
-// happens immediately in a new cluster, and after the last node is upgraded in a cluster of an earlier version.
+// nameCluster assigns an ID to a cluster that has none, if this node is the leader and every member supports cluster
+// IDs. A new cluster gets its ID immediately. A cluster from an earlier release gets it after the last node is
+// upgraded.
 func (n *Node) nameCluster(s *raft.Status) {
 	unheard := n.founds || n.config.Transport == TransportMem
 	if s.Role != raft.Leader || !s.TermCommitted || s.Configuration.ClusterID != 0 || s.Configuration.Joint() ||

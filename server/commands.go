@@ -14,7 +14,7 @@ type commands struct {
 	node  *Node
 	rows  []command
 	table map[string]*command // indexes rows by name
-	// limited is the state machine, or nil if all of its replies are small.
+	// limited is the state machine if it supports reply size limits. It is nil if all replies are small.
 	limited limitedMachine
 
 	served    atomic.Uint64
@@ -22,7 +22,7 @@ type commands struct {
 	unknown   atomic.Uint64
 }
 
-// commandNameMax bounds the names that are looked up.
+// commandNameMax is the maximum length of a command name.
 const commandNameMax = 32
 
 func newCommands(n *Node) *commands {

@@ -31,7 +31,7 @@ type member struct {
 	id   raft.NodeID
 	host string
 	port int
-	gone bool // all connections to it have broken
+	gone bool // all connections to the node are broken
 }
 
 // members returns the voters and learners that have a client port, with the leader first.
@@ -57,7 +57,8 @@ func (s *commands) members(leader raft.NodeID) []member {
 	return list
 }
 
-// leadership returns the replica's status. A removed node knows no leader, so it reports another member as the leader.
+// leadership returns the replica's status. A removed node does not know the leader, so it reports another member as the
+// leader, to which clients are then redirected.
 func (s *commands) leadership() raft.Status {
 	status := s.node.replica.Status()
 	if status.Leader == raft.None {
@@ -74,8 +75,9 @@ func (s *commands) clusterMyID(c *resp.Conn, _ [][]byte) {
 	replyValue(c, redisID(s.node.config.Node))
 }
 
-// topology is a pending topology query. It waits until a leader is confirmed after the query arrived. The client has
-// often just lost its connection to a leader that the followers still follow, and would otherwise be sent back to it.
+// topology is a pending CLUSTER SLOTS, SHARDS or NODES query. The reply waits until a quorum has confirmed the leader.
+// Clients often send these queries right after the leader crashed. The followers have not noticed the crash yet, and
+// would otherwise direct the client back to the dead leader.
 type topology struct {
 	call     resp.Call
 	read     replica.Read
@@ -88,11 +90,11 @@ type topologyForm func(members []member, s raft.Status) any
 
 func (s *commands) serveTopology(c *resp.Conn, form topologyForm) {
 	if status := s.leadership(); !memberOf(&status) && status.Leader != raft.None {
-		replyValue(c, form(s.members(status.Leader), status)) // the leader ignores a removed node
+		replyValue(c, form(s.members(status.Leader), status)) // a removed node cannot confirm the leader
 		return
 	}
 	o := &topology{commands: s, form: form}
-	o.read.ConfirmOnly = true // a lagging follower can still name the leader
+	o.read.ConfirmOnly = true // do not wait for this node to apply the log
 	o.read.Done = func(*replica.Read) { o.call.Complete(0) }
 	if c.Begin(&o.call, o, 0) {
 		s.node.replica.Read(&o.read)

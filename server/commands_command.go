@@ -28,7 +28,7 @@ func (s *commands) commandInfo(c *resp.Conn, args [][]byte) {
 	replyValueWithin(c, describedBytesMax*len(args[2:]), func() any { return s.infoOf(args[2:]) })
 }
 
-// describedBytesMax bounds the reply of COMMAND INFO and COMMAND DOCS, per name.
+// describedBytesMax is the maximum size of one command's description in COMMAND INFO and COMMAND DOCS.
 const describedBytesMax = 2 << 10
 
 func (s *commands) infoOf(names [][]byte) array {

@@ -19,10 +19,11 @@ type request struct {
 	data    []byte
 	refusal string
 	values  bool // the reply contains values, so it can be much larger than the request
-	// oldValue is set if the reply is the value that the command replaces. reserved is that value's current size.
+	// oldValue is set if the reply contains the key's previous value (SET ... GET). reserved is the number of bytes to
+	// reserve for that reply, based on the key's current value.
 	oldValue bool
 	reserved int
-	read     readCommand // the command without its session, if it only reads
+	read     readCommand // a read-only command, without its session header
 	session  bool
 }
 
@@ -53,7 +54,7 @@ type op struct {
 	call     resp.Call
 	proposal replica.Proposal
 	commands *commands
-	read     readCommand // this field and the next two are as in request
+	read     readCommand // read, reserved and session are copied from the request
 	reserved int
 	session  bool
 }
@@ -98,11 +99,11 @@ func (o *op) AppendReplyWithin(dst []byte, p resp.Protocol, limit int) (out []by
 	case o.proposal.Err != nil:
 		return resp.AppendError(dst, o.commands.refusal(o.proposal.Err, o.proposal.Data)), 0
 	case o.omitted() || o.stale():
-		o.proposal.Result = omittedResult // frees a stale result
+		o.proposal.Result = omittedResult // release a stale result's memory
 		return o.appendOmitted(dst, p, limit)
 	}
 	result := o.proposal.Result
-	o.proposal.Result = nil // the connection keeps o while it waits for a slow reader
+	o.proposal.Result = nil // release the result: o stays referenced until the reply is written
 	return appendResult(slices.Grow(dst, len(result)+framingBytes*(o.read.keys+1)), result, p), 0
 }
 

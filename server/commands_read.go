@@ -7,8 +7,8 @@ import (
 )
 
 // lateRead is a read that the local state machine serves without a log entry. It executes after the replica has
-// confirmed the read and the connection's earlier replies are built, so it sees the connection's earlier writes.
-// AwaitLate keeps it from seeing later writes to the same key.
+// confirmed the read and the connection's earlier replies are built, so it sees the connection's earlier writes. Later
+// writes to the same key wait for the read in resp.Conn.AwaitLate.
 type lateRead struct {
 	call     resp.Call
 	read     replica.Read

@@ -8,12 +8,13 @@ import (
 	"github.com/raftmark/raftmark/server/resp"
 )
 
-// A reply counts against the client limits before it is built:
+// Each reply is charged to the client memory limits before it is built:
 //
-//   - A read outside the log is measured, and built once the connection has reserved its size (appendRead).
-//   - A reply from the log is built by Apply, which cannot wait. Apply omits it if memory is short (op.appendOmitted).
-//   - The old value of SET ... GET cannot be omitted. Its size is reserved before the proposal (valueBytes).
-//   - ECHO and other immediate replies reserve an upper bound (replyWithin).
+//   - For a read that bypasses the log, the connection computes and reserves the reply's size first (appendRead).
+//   - For a logged command, Apply builds the reply. Apply cannot block, so it omits the reply if memory is low
+//     (op.appendOmitted).
+//   - The reply to SET ... GET cannot be omitted, so its size is reserved before the command is proposed (valueBytes).
+//   - ECHO and other immediate replies reserve an upper bound on their size (replyWithin).
 
 // limitedMachine is a state machine whose replies can be large.
 type limitedMachine interface {
@@ -28,7 +29,7 @@ func (s *commands) limitReplies(clients *resp.Server) {
 	}
 }
 
-// framingBytes bounds what RESP adds to a value, and to an array.
+// framingBytes is the maximum RESP encoding overhead of one value or array header.
 const framingBytes = 16
 
 // readCommand is an encoded command that only reads.
@@ -37,7 +38,8 @@ type readCommand struct {
 	keys int
 }
 
-// appendRead executes a read on the local state machine, as resp.BoundedReplier describes.
+// appendRead executes a read on the local state machine and appends the reply. If the reply would exceed limit, it
+// returns the required size instead; see resp.BoundedReplier.
 func (s *commands) appendRead(dst []byte, r readCommand, p resp.Protocol, limit int) (out []byte, need int) {
 	var result []byte
 	var err error
@@ -69,7 +71,7 @@ func (s *commands) valueBytes(key []byte) int {
 	if s.limited == nil {
 		return 0
 	}
-	_, size, _ := s.limited.ReadWithin(kv.AppendGet(room(key), key), 0) // a broken machine fails the proposal, too
+	_, size, _ := s.limited.ReadWithin(kv.AppendGet(room(key), key), 0) // the proposal reports any error
 	return size
 }
 
@@ -78,8 +80,9 @@ var omittedResult = kv.AppendReply(nil, kv.Reply{Kind: kv.ReplyError, Text: kv.R
 
 func (o *op) omitted() bool { return bytes.Equal(o.proposal.Result, omittedResult) }
 
-// stale reports whether o is a read that must be repeated because an earlier read of its pipeline was. Its result could
-// otherwise be older than that read's. An error, such as an expired session, contains no value and is kept.
+// stale reports whether o is a read that must be re-executed because an earlier read in its pipeline was re-executed.
+// Otherwise o could return an older value than the earlier read. An error result, such as an expired session, contains
+// no value and is never stale.
 func (o *op) stale() bool {
 	if !o.call.ReadOnly || !o.call.Stale() {
 		return false
@@ -88,8 +91,9 @@ func (o *op) stale() bool {
 	return err == nil && reply.Kind != kv.ReplyError
 }
 
-// appendOmitted answers a command whose reply is omitted or stale. A read is repeated on the local state machine, which
-// is linearizable because the read's entry is applied. It must not see later writes of its pipeline.
+// appendOmitted answers a command whose reply is omitted or stale. A read is re-executed on the local state machine.
+// That is linearizable because the read's log entry has been applied. The read is rejected instead if it could see a
+// later write from its pipeline.
 func (o *op) appendOmitted(dst []byte, p resp.Protocol, limit int) (out []byte, need int) {
 	if o.read.data == nil && o.session { // the session has recorded the command
 		o.commands.unknown.Add(1)
@@ -103,8 +107,8 @@ func (o *op) appendOmitted(dst []byte, p resp.Protocol, limit int) (out []byte, 
 	return resp.AppendError(dst, kv.ReplyOmitted+notExecuted), 0
 }
 
-// smallReplyBytes is the largest immediate reply that does not count against the limit of all connections. Such a reply
-// is never refused, so commands that change the connection's state must stay below it.
+// smallReplyBytes is the maximum size of an immediate reply that is exempt from the shared memory limit. Such a reply
+// is never rejected, so a command that changes the connection's state must not have a larger one.
 const smallReplyBytes = 1 << 10
 
 // immediate is a reply that needs no work by the replica.
@@ -116,7 +120,7 @@ type immediate struct {
 // AppendReply implements resp.Replier.
 func (r *immediate) AppendReply(dst []byte, _ resp.Protocol) []byte { return append(dst, r.reply...) }
 
-// replyWithin answers the current request with the reply of build, which takes at most bound bytes.
+// replyWithin answers the current request with the reply that build returns. bound is the maximum size of that reply.
 func replyWithin(c *resp.Conn, bound int, build func() []byte) {
 	if bound <= smallReplyBytes {
 		c.Reply(build())

@@ -24,7 +24,7 @@ type command struct {
 	// carried is the position of a nested command in the arguments. The keys are those of the nested command.
 	carried int
 
-	// Key-value commands, which can run in a session, have encode. Other commands have serve or parts.
+	// encode is set for key-value commands, which can run in a session. Other commands set serve or parts.
 	encode func(args [][]byte) request
 	reads  bool // read-only, so it needs no log entry
 	serve  func(s *commands, c *resp.Conn, args [][]byte)

@@ -40,7 +40,8 @@ const (
 	ReadsIndex = "index"
 	// ReadsLog sends reads through the log, like writes.
 	ReadsLog = "log"
-	// ReadsLease skips the heartbeat round for [Config.Lease] after the last one. It relies on bounded clock drift.
+	// ReadsLease skips the heartbeat round if a quorum confirmed the leader within [Config.Lease]. It relies on bounded
+	// clock drift.
 	ReadsLease = "lease"
 )
 
@@ -170,8 +171,9 @@ type Config struct {
 	// followers then need a snapshot. Above it, the node rejects writes. Default: 1GiB, and at least four times
 	// [RaftLimits.SnapshotLogBytes] and [RaftLimits.UncommittedBytesMax].
 	LogBytesMax ByteLimit `yaml:"log_bytes_max,omitempty" json:"log_bytes_max"`
-	// WALPrimeBytes is how much the Raft log preallocates by writing, so that fsync is fast. The first start waits for
-	// it, and later ones do it in the background. -1 disables it. Default: 64MiB, or none on a nearly full disk.
+	// WALPrimeBytes is how much file space the Raft log fills in advance, so that fsync is fast. The first start waits for
+	// this preallocation, and later starts do it in the background. -1 disables it. Default: 64MiB, or none on a nearly
+	// full disk.
 	WALPrimeBytes int `yaml:"wal_prime_bytes,omitempty" json:"wal_prime_bytes,omitempty"`
 	// TraceOneIn is the sampling interval of the stage traces in /stages: one entry in this many, or none with -1. All
 	// nodes need the same value. -1 also disables /telemetry, which raftmark explain reads. Default: 16.
@@ -205,16 +207,16 @@ type Config struct {
 	PeerListener   net.Listener `yaml:"-" json:"-"`
 	ClientListener net.Listener `yaml:"-" json:"-"`
 	AdminListener  net.Listener `yaml:"-" json:"-"`
-	// OwnsProcess is set if the process runs nothing but this node, as in raftmark node. If the peers on loopback are at
-	// least as many as the CPUs, the node then sets GOMAXPROCS to 1, except during background work.
+	// OwnsProcess is set if the process runs only this node, as in raftmark node. If the host has no more CPUs than there
+	// are nodes on loopback addresses, the node then sets GOMAXPROCS to 1, except during background work.
 	OwnsProcess bool `yaml:"-" json:"-"`
-	// Logger receives lifecycle events through a bounded queue, so it may block; nil discards them.
+	// Logger receives lifecycle events; nil discards them. A bounded queue keeps a slow Logger from blocking the node.
 	Logger *slog.Logger `yaml:"-" json:"-"`
 
-	// known is the membership stored in the data directory, as of the start of the log. It is empty on a node that waits
-	// to be added. It is nil if the directory is new, in which case the settings decide.
+	// known is the membership that the data directory stores for the start of the log. It is empty on a node that is
+	// waiting to be added. It is nil if the directory is new, in which case the membership comes from the settings.
 	known        *raft.Configuration
-	telemetry    *telemetry.Recorder                     // set while the parts are opened; nil if tracing is off
+	telemetry    *telemetry.Recorder                     // set only while the components are opened; nil if tracing is off
 	procs        *procs.Limiter                          // nil unless the node shares CPUs
 	measureSpace func(dir string) (storage.Space, error) // replaces storage.MeasureSpace in tests
 }
@@ -261,10 +263,10 @@ type RaftLimits struct {
 	// AwaitLeaderSync makes a leader wait for its own fsync before it replies, even if a majority has the entry without
 	// it. A slow leader disk then delays every write. A program's own state machine always waits. Default: false.
 	AwaitLeaderSync bool `yaml:"await_leader_sync,omitempty" json:"await_leader_sync,omitempty"`
-	// HoldMax makes new requests wait for the round in progress while at least 16 are in flight and a round takes less
-	// than this. Batches become larger, which saves CPU time and adds up to one round of latency. A negative value
-	// disables it. Default: off, or 4ms in raftmark node if the loopback peers are at least as many as the CPUs and
-	// GOMAXPROCS is not set.
+	// HoldMax delays new requests until the current replication round completes, if at least 16 requests are in flight and
+	// a round takes less than this duration. Batches become larger, which saves CPU time and adds up to one round of
+	// latency. A negative value disables it. Default: off, or 4ms in raftmark node if the host has no more CPUs than there
+	// are nodes on loopback addresses and GOMAXPROCS is not set.
 	HoldMax time.Duration `yaml:"hold_max,omitempty" json:"hold_max,omitempty"`
 	// PromoteLagMax is how many entries a learner may lag behind when it is promoted. Default: 4096.
 	PromoteLagMax int `yaml:"promote_lag_max,omitempty" json:"promote_lag_max"`
@@ -273,8 +275,8 @@ type RaftLimits struct {
 	// SnapshotInflightBytes is the maximum size of the unacknowledged chunks of a snapshot transfer. Default: 2MiB.
 	SnapshotInflightBytes int `yaml:"snapshot_inflight_bytes,omitempty" json:"snapshot_inflight_bytes"`
 	// SnapshotLogBytes is the size of the applied entries that triggers a log compaction; -1 disables this trigger and
-	// [RaftLimits.SnapshotLogEntries]. An eighth of it is enough while the state is cheap to persist. A lower value
-	// shortens restarts, but more followers need a snapshot. Default: 64MiB.
+	// [RaftLimits.SnapshotLogEntries]. While the state is cheap to persist, compaction starts at an eighth of this size. A
+	// lower value shortens restarts, but more followers need a snapshot. Default: 64MiB.
 	SnapshotLogBytes int `yaml:"snapshot_log_bytes,omitempty" json:"snapshot_log_bytes"`
 	// SnapshotLogEntries is the number of applied entries that triggers a log compaction. Default: 1048576.
 	SnapshotLogEntries int `yaml:"snapshot_log_entries,omitempty" json:"snapshot_log_entries"`

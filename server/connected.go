@@ -10,7 +10,7 @@ import (
 // connected counts the connections to each peer, so that clients are not redirected to an unreachable node.
 type connected struct {
 	mu          sync.Mutex
-	connections map[raft.NodeID]int // only peers that have ever connected
+	connections map[raft.NodeID]int // has an entry for each peer that has ever connected
 }
 
 func (r *connected) observe(e replica.Event) {
@@ -29,7 +29,8 @@ func (r *connected) observe(e replica.Event) {
 	}
 }
 
-// gone reports whether the last connection to a peer has broken. A peer that never connected may still be starting.
+// gone reports whether all connections to a peer have broken. It returns false for a peer that has never connected,
+// because that peer may still be starting.
 func (r *connected) gone(id raft.NodeID) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()

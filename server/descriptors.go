@@ -15,14 +15,15 @@ type DescriptorStatus struct {
 	// Limit is the process's limit (ulimit -n).
 	Limit int `json:"limit"`
 	InUse int `json:"in_use"`
-	// Kept is the number reserved for the node's files, peer connections and admin port.
+	// Kept is the number of descriptors reserved for the node's files, peer connections and admin port.
 	Kept int `json:"kept"`
 	// Refused counts the client and admin connections that were rejected to protect that reserve.
 	Refused uint64 `json:"refused"`
 }
 
 const (
-	// refusalWait is the write timeout for a rejected connection. Its send buffer has space for the error.
+	// refusalWait is the timeout for writing the error to a rejected connection. It can be short, because the error fits
+	// in the socket's send buffer.
 	refusalWait = time.Millisecond
 	// refusalLogPause is the minimum interval between log lines about rejected connections.
 	refusalLogPause = time.Minute
@@ -56,7 +57,8 @@ func (g *descriptorGuard) clients(l net.Listener) net.Listener {
 	return g.bound(l, g.budget.Clients, line)
 }
 
-// admin wraps the admin listener likewise. Its budget is larger, so it works after clients have exhausted theirs.
+// admin wraps the admin listener so that it rejects connections beyond the admin budget. That budget is larger than the
+// clients' budget, so the admin port stays reachable when clients are rejected.
 func (g *descriptorGuard) admin(l net.Listener) net.Listener {
 	const text = "too few file descriptors are left\n"
 	return g.bound(l, g.budget.Admin, fmt.Sprintf("HTTP/1.1 503 Service Unavailable\r\nConnection: close\r\n"+
@@ -72,7 +74,7 @@ func (g *descriptorGuard) bound(l net.Listener, below int, answer string) net.Li
 				"limit", g.budget.Limit, "kept", g.kept(), "refused", g.refused.Load())
 		}
 		_ = c.SetWriteDeadline(time.Now().Add(refusalWait))
-		_, _ = c.Write([]byte(answer)) // best effort; otherwise the client sees only the close
+		_, _ = c.Write([]byte(answer)) // best effort: the connection is closed either way
 	})
 }
 

@@ -17,8 +17,8 @@ func (n *Node) diskStall() string {
 		n.config.DiskStallMax)
 }
 
-// releaseClients expires the requests that are blocked on a hung disk, until the replica stops. If another node is the
-// leader, clients can switch to it without waiting for the request timeout.
+// releaseClients runs until the replica stops, and times out the requests that are blocked on a hung disk. If another
+// node has become the leader, it times them out early, so that clients can switch to the new leader.
 func (n *Node) releaseClients() {
 	look := time.NewTicker(n.config.Heartbeat)
 	defer look.Stop()
@@ -40,7 +40,8 @@ func (n *Node) replacedDuringStall() bool {
 	return n.leader.Load() != 0 && !n.leads() && n.replica.Stalled()
 }
 
-// expiredAfter returns how long an expired request has waited, and why, for its reply.
+// expiredAfter formats the timeout for the error reply to an expired request. It names a hung disk if that shortened
+// the timeout.
 func (n *Node) expiredAfter() string {
 	timeout := n.config.Client.RequestTimeout
 	if n.replacedDuringStall() {

@@ -61,7 +61,7 @@ type recorder struct {
 	file   *os.File
 	watch  *hookfs.Watch
 	logger *slog.Logger
-	// failure holds the file's first error. It stops the node, because the disk is then not reliable for other data.
+	// failure records the first I/O error on the file. That error stops the node, because the same disk holds its data.
 	failure *storage.Failure
 
 	mu      sync.Mutex // prevents a send on the closed queue
@@ -113,10 +113,10 @@ func (r *recorder) record(e EventRecord) {
 	}
 }
 
-// Failure returns the holder of the file's first error.
+// Failure returns the storage.Failure that records the first I/O error on the event file.
 func (r *recorder) Failure() *storage.Failure { return r.failure }
 
-// run writes each event unbuffered: events are rare, and written ones survive a kill of the process. After a write
+// run writes each event without buffering, because events are rare and should survive a process crash. After a write
 // error, events are dropped and counted.
 func (r *recorder) run() {
 	defer close(r.done)
@@ -141,7 +141,7 @@ func (r *recorder) run() {
 	}
 }
 
-// close writes what is queued and closes the file. Calls after the first do nothing.
+// close writes the queued events and closes the file. It is idempotent.
 func (r *recorder) close() {
 	r.mu.Lock()
 	if !r.closed {

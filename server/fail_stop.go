@@ -19,7 +19,7 @@ const (
 	PartMachine   = "machine"
 	PartSnapshots = "snapshots"
 	PartEvents    = "events"
-	PartPeers     = "peers" // the record of the peers' incarnations
+	PartPeers     = "peers" // the file that records the peers' incarnations
 	// PartData is the data directory as a whole, if the component is not known.
 	PartData = "data"
 )
@@ -63,7 +63,7 @@ func failing(part string, err error) error {
 	return err
 }
 
-// diskPart is a component that uses the disk, with the holder of its first error.
+// diskPart is a component that uses the disk. failure records its first I/O error.
 type diskPart struct {
 	part    string
 	failure *storage.Failure
@@ -81,7 +81,7 @@ func (n *Node) diskParts() []diskPart {
 	} {
 		reporter, ok := c.of.(interface{ Failure() *storage.Failure })
 		if !ok {
-			continue // in memory
+			continue // an in-memory component
 		}
 		if f := reporter.Failure(); f != nil {
 			all = append(all, diskPart{c.part, f})
@@ -114,8 +114,8 @@ func (n *Node) watchDisk() {
 	}
 }
 
-// fail stops the node after a fatal error. Nothing is retried, and acknowledged writes are durable. Only the first
-// error is kept.
+// fail stops the node after a fatal error. The failed operation is not retried. Acknowledged writes are already
+// durable. Only the first error is recorded.
 func (n *Node) fail(err error) {
 	err = n.causeOf(err)
 	if !n.failed.CompareAndSwap(nil, &err) {
@@ -133,8 +133,8 @@ func (n *Node) fail(err error) {
 	go n.giveUp()
 }
 
-// giveUp lets Wait return after failGrace, even if a disk operation is hung. The abandoned goroutines acknowledge
-// nothing more, and exit with the process.
+// giveUp unblocks Wait after failGrace, even if a disk operation is hung. The abandoned goroutines acknowledge no
+// further writes, and exit with the process.
 func (n *Node) giveUp() {
 	timer := time.NewTimer(failGrace)
 	defer timer.Stop()
@@ -156,7 +156,7 @@ func (n *Node) setCause(err error) {
 	}
 }
 
-// finish lets Wait return.
+// finish flushes the logger and unblocks Wait.
 func (n *Node) finish() {
 	logqueue.Flush(n.config.Logger)
 	n.finished.Do(func() { close(n.ended) })

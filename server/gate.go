@@ -13,18 +13,18 @@ import (
 )
 
 const (
-	// refusedMax bounds the refused nodes that a gate tracks.
+	// refusedMax is the maximum number of refused nodes that a gate tracks.
 	refusedMax = 64
-	// nonMembersMax bounds the non-members whose incarnation a gate tracks.
+	// nonMembersMax is the maximum number of non-members whose incarnation a gate tracks.
 	nonMembersMax = 2 * raft.MembersMax
 )
 
-// A claim's previous incarnations must fit in a handshake.
+// Compile-time check that all previous incarnations stored in a data directory fit in a handshake.
 const _ = uint(transport.PreviousMax - storage.PreviousMax)
 
-// gate admits a peer only with the disk ID that it first presented, and with the newest known incarnation or a later
-// one. This rejects a node whose data directory was wiped, rolled back or copied. Only members are recorded durably,
-// because any process can attempt a handshake.
+// gate checks the identity of connecting peers. A peer must present the same disk ID as in its first handshake, and its
+// newest known incarnation or a later one. This rejects a node whose data directory was wiped, rolled back or copied.
+// The gate persists the identities of members only, because any process can attempt a handshake.
 type gate struct {
 	incarnations record // nil if the log is in memory
 	node         raft.NodeID
@@ -40,7 +40,7 @@ type gate struct {
 	nonMembers map[raft.NodeID]storage.Life
 }
 
-// record is implemented by *storage.PeerLives.
+// record stores the peers' disk IDs and incarnations. *storage.PeerLives implements it.
 type record interface {
 	Admit(node raft.NodeID, life storage.Life, member bool) error
 	Failure() *storage.Failure
@@ -71,7 +71,7 @@ func openGate(c Config) (*gate, error) {
 	return g, nil
 }
 
-// Failure returns the holder of the gate's first write error, or nil if the gate persists nothing.
+// Failure returns the storage.Failure that records the gate's first write error, or nil if the gate persists nothing.
 func (g *gate) Failure() *storage.Failure {
 	if g == nil || g.incarnations == nil {
 		return nil
@@ -114,7 +114,7 @@ func (g *gate) admit(node raft.NodeID, life storage.Life) error {
 	member := g.members[node]
 	err := g.ask(node, life, member)
 	if err == nil && !member {
-		if g.members[node] { // it became a member while mu was released
+		if g.members[node] { // the node became a member while mu was released
 			err = g.ask(node, life, true)
 		} else {
 			g.remember(node, life)
@@ -147,7 +147,7 @@ func (g *gate) note(node raft.NodeID, life storage.Life, err error) {
 	before, known := g.refused[node]
 	switch {
 	case err == nil && known:
-		delete(g.refused, node) // it has returned with its original disk
+		delete(g.refused, node) // the peer is back with its original data directory
 		g.logger.Info("peer admitted again", "node", uint64(g.node), "peer", uint64(node), "incarnation", life.Incarnation)
 	case err != nil && (known || len(g.refused) < refusedMax):
 		now := RefusedPeer{
@@ -171,8 +171,8 @@ func (g *gate) remember(node raft.NodeID, life storage.Life) {
 	g.nonMembers[node] = life
 }
 
-// follow sets the members to the union of the configurations. If it returns nil, the incarnations of former non-members
-// are durable.
+// follow sets the members to the union of the configurations. If it returns nil, the incarnations of the nodes that
+// have just become members are durable.
 func (g *gate) follow(configurations ...raft.Configuration) error {
 	if g.incarnations == nil {
 		return nil
@@ -182,14 +182,14 @@ func (g *gate) follow(configurations ...raft.Configuration) error {
 	members := membersOf(configurations...)
 	g.members = members
 	var errs []error
-	// A node that is missing from this copy is persisted by admit instead.
+	// If a node connects after the map is cloned, admit persists its incarnation.
 	for node, life := range maps.Clone(g.nonMembers) {
 		if !members[node] {
 			continue
 		}
 		err := g.ask(node, life, true)
 		if err == nil || errors.Is(err, storage.ErrOtherDisk) || errors.Is(err, storage.ErrRolledBack) {
-			// In the last two cases, its next handshake is refused.
+			// After ErrOtherDisk or ErrRolledBack, the node's next handshake is refused.
 			delete(g.nonMembers, node)
 			continue
 		}

@@ -7,8 +7,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// connections returns the peers that have dialed this node and those that it has dialed. known is false if the
-// transport does not report them.
+// connections returns the peers with an incoming connection (from) and with an outgoing connection (to). known is false
+// if the transport does not report connections.
 func (n *Node) connections() (from, to []raft.NodeID, known bool) {
 	t, known := n.transport.(interface {
 		Connections() (from, to []raft.NodeID)
@@ -25,18 +25,19 @@ func (n *Node) connectedPeers() (both []raft.NodeID, known bool) {
 	return slices.DeleteFunc(from, func(id raft.NodeID) bool { return !slices.Contains(to, id) }), known
 }
 
-// oneWayLinks tracks the members that are connected in one direction only. Such a member is running, so if that lasts,
-// one of the two nodes has a wrong address of the other, or a firewall is in the way. One goroutine uses it.
+// oneWayLinks tracks the members that are connected in one direction only. Such a member is running, so a persistent
+// one-way link indicates a wrong address or a firewall. It is not safe for concurrent use.
 type oneWayLinks map[raft.NodeID]oneWayLink
 
 type oneWayLink struct {
-	since, switched time.Time // switched is when this node last tried another address of the member
+	since, switched time.Time // switched is when this node last switched to another address of the member
 }
 
-// watchLinks updates the links, and tries the other address of each member that dials this node but cannot be dialed.
+// watchLinks updates links. If a member can dial this node but cannot be dialed, watchLinks alternates between the
+// member's logged and announced addresses.
 func (n *Node) watchLinks(links oneWayLinks, now time.Time) {
 	from, to, _ := n.connections()
-	patience := max(time.Second, 2*n.config.ElectionMax) // several round trips
+	patience := max(time.Second, 2*n.config.ElectionMax) // allows for several round trips
 	members := n.members.Load().configuration
 	var lasting []raft.NodeID
 	for i := range members.Members {

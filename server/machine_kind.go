@@ -11,8 +11,8 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// kindOf returns what peers compare in the handshake: the kind of state machine and the version of its commands. The
-// pebble and mem machines are one kind, since they execute the same commands and exchange snapshots.
+// kindOf returns the state machine kind, which peers compare in the handshake. It identifies the command set and its
+// version. The pebble and mem state machines have the same kind, because their commands and snapshots are compatible.
 func (c Config) kindOf(m machine) (string, error) {
 	own, isOwn := m.(ownMachine)
 	switch {
@@ -31,20 +31,21 @@ func (c Config) kindOf(m machine) (string, error) {
 	return machineOwn + "/" + named.Kind(), nil
 }
 
-// compatibleMachines reports whether nodes with these kinds can be members of one cluster. Earlier versions announce
-// no kind, and a program's own state machine without a Kind method cannot be told from any other.
+// compatibleMachines reports whether nodes with the state machine kinds a and b can belong to one cluster. An empty
+// kind, which earlier releases send, matches any kind. A custom state machine without a Kind method matches any custom
+// one.
 func compatibleMachines(a, b string) bool {
 	a, b = min(a, b), max(a, b)
 	return a == b || a == "" || a == machineOwn && strings.HasPrefix(b, machineOwn+"/")
 }
 
-// checkMachineFolder refuses the data directory of a node that has another kind of state machine.
+// checkMachineDir returns an error if the data directory was written by another kind of state machine.
 func (c Config) checkMachineDir() error {
 	other, what := storage.OwnMachineDir(c.DataDir), "a program's own state machine: start it with that program"
 	if c.OpenMachine != nil {
 		other, what = storage.MachineDir(c.DataDir), "the state machine of package kv, not that of OpenMachine"
 	}
-	if _, err := os.Stat(other); err == nil { // opening the directory reports any other problem with it
+	if _, err := os.Stat(other); err == nil { // other errors are reported when the directory is opened
 		return ConfigError{fmt.Errorf("data_dir: %s belongs to a node with %s", c.DataDir, what)}
 	}
 	if c.Machine == MachineNull && c.LogStorage != StorageMem && holdsKeys(storage.MachineDir(c.DataDir)) {
@@ -54,17 +55,17 @@ func (c Config) checkMachineDir() error {
 	return nil
 }
 
-// holdsKeys reports whether dir holds more than a null machine writes.
+// holdsKeys reports whether dir contains the data of a state machine other than null.
 func holdsKeys(dir string) bool {
-	files, _ := os.ReadDir(dir) // opening the directory reports the error
+	files, _ := os.ReadDir(dir) // an error is reported when the directory is opened
 	for _, file := range files {
 		info, err := file.Info()
 		if file.Name() == "LOCK" || file.Name() == statefile.Name && err == nil && info.Size() > nullStateBytes {
-			return true // Pebble's lock file, or the state of a mem machine
+			return true // Pebble's lock file, or the state file of the mem state machine
 		}
 	}
 	return false
 }
 
-// nullStateBytes is the size of a null machine's state. A state with one key is longer.
+// nullStateBytes is the size of the null state machine's state file. A state file with any key is larger.
 const nullStateBytes = 24

@@ -33,8 +33,9 @@ func (n *Node) refreshAddresses() {
 	n.members.Store(&now)
 }
 
-// warnIfMembersDiffer logs a warning if the settings name other members than the data directory, which takes
-// precedence. Nodes are often restarted with the cluster's initial members, so that list causes no warning.
+// warnIfMembersDiffer logs a warning if the members in the settings differ from those in the data directory, which take
+// precedence. It does not warn if the settings list the cluster's initial members, because nodes are often restarted
+// with their original settings.
 func (n *Node) warnIfMembersDiffer() {
 	if n.known == nil {
 		return
@@ -80,9 +81,9 @@ func (n *Node) observe(e replica.Event) {
 // peerOf returns the addresses of a member, or the zero Peer.
 func (n *Node) peerOf(id raft.NodeID) Peer { return n.members.Load().peers[id] }
 
-// redirectTarget returns the member to which a removed node redirects clients, so that clients without another address
-// find the cluster. It returns the target of its leadership transfer once, and then the voters round-robin. It returns
-// raft.None if this node is not known to be removed.
+// redirectTarget returns the member to which a removed node redirects clients, so that clients that know only this node
+// can find the cluster. The first call returns the target of this node's last leadership transfer. Later calls return
+// the voters round-robin. The result is raft.None unless this node knows that it was removed.
 func (n *Node) redirectTarget(turn uint64) raft.NodeID {
 	now := n.members.Load()
 	c := &now.configuration
@@ -95,7 +96,7 @@ func (n *Node) redirectTarget(turn uint64) raft.NodeID {
 		if !m.Voter || m.ID == n.config.Node || now.peers[m.ID].Client == "" {
 			continue
 		}
-		if n.handedTo.CompareAndSwap(uint64(m.ID), uint64(raft.None)) { // only once: it may be down by the next call
+		if n.handedTo.CompareAndSwap(uint64(m.ID), uint64(raft.None)) { // only once: the target may fail later
 			return m.ID
 		}
 		voters = append(voters, m.ID)
@@ -174,8 +175,8 @@ func (n *Node) followMembers() {
 	}
 }
 
-// transportPeers returns the arguments for SetPeers. An uncommitted configuration may be rolled back. Until it commits,
-// the members of the committed one remain peers, and its removals do not take effect.
+// transportPeers returns the arguments for SetPeers. An uncommitted configuration may be rolled back, so the members
+// that it removes remain peers until it is committed.
 func (n *Node) transportPeers(s *raft.Status) (peers map[raft.NodeID]string, removedUpTo raft.NodeID) {
 	all := n.peersOf(s.Committed)
 	maps.Copy(all, n.peersOf(s.Configuration))

@@ -24,13 +24,13 @@ type Membership struct {
 type Member struct {
 	ID   raft.NodeID `json:"id"`
 	Role MemberRole  `json:"role"`
-	Peer             // its addresses and its priority
+	Peer             // the member's addresses and priority
 	// Only the leader sets the remaining fields. Match is the member's match index, Lag the number of entries that it
 	// lacks, and SnapshotBytes the progress of a snapshot transfer to it.
 	Match         raft.Index `json:"match,omitempty"`
 	Lag           raft.Index `json:"lag,omitempty"`
-	Active        bool       `json:"active,omitempty"` // responded recently
-	Lost          bool       `json:"lost,omitempty"`   // has lost entries that it acknowledged
+	Active        bool       `json:"active,omitempty"` // the member responded recently
+	Lost          bool       `json:"lost,omitempty"`   // the member lost acknowledged entries
 	SnapshotBytes uint64     `json:"snapshot_bytes,omitempty"`
 }
 
@@ -41,9 +41,9 @@ type MemberRole string
 const (
 	RoleVoter   MemberRole = "voter"
 	RoleLearner MemberRole = "learner"
-	// RoleJoining is a voter only in the new half of a joint configuration.
+	// RoleJoining is a member that votes only in the new configuration during joint consensus.
 	RoleJoining MemberRole = "joining"
-	// RoleLeaving is a voter only in the old half. It will be removed or become a learner.
+	// RoleLeaving is a member that votes only in the old configuration. It will be removed or become a learner.
 	RoleLeaving MemberRole = "leaving"
 )
 
@@ -60,7 +60,7 @@ func memberRole(m *raft.Member, joint bool) MemberRole {
 	}
 }
 
-// membership describes the configuration of a status.
+// membership converts the configuration and replication progress in s to a Membership.
 func (n *Node) membership(s *raft.Status) Membership {
 	c := s.Configuration
 	m := Membership{

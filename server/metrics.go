@@ -140,8 +140,8 @@ func collectFields(out chan<- prometheus.Metric, prefix string, v any, labels ..
 	}
 }
 
-// isUnsuffixedCounter reports whether a signed field is a counter whose name, which dashboards depend on, lacks the
-// _total suffix. Terms and log indexes are not counters: a conflicting log is truncated.
+// isUnsuffixedCounter reports whether a signed field is a counter without the _total suffix. These names are kept
+// because dashboards depend on them. Terms and log indexes are gauges, because a conflicting log can be truncated.
 func isUnsuffixedCounter(name string) bool {
 	switch name {
 	case "raftmark_clients_accepted", "raftmark_clients_refused":

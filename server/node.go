@@ -37,19 +37,19 @@ type Node struct {
 	admin    *http.Server // nil without an admin port
 	adminNet net.Listener
 
-	changing         sync.RWMutex // see changeInBackground
+	changing         sync.RWMutex // orders membership changes; see changeInBackground
 	membersMu        sync.Mutex   // serializes writes to members
 	members          atomic.Pointer[members]
 	membersChanged   chan struct{} // capacity 1
-	leader           atomic.Uint64 // as last reported by the replica's loop
+	leader           atomic.Uint64 // the leader's ID, as last reported by the replica's loop
 	connected        connected
 	handedTo         atomic.Uint64                     // target of this node's last leadership transfer
-	refusedAsRemoved atomic.Bool                       // it has no leader, and peers refuse it as removed
+	refusedAsRemoved atomic.Bool                       // no leader is known, and peers refuse this node as removed
 	quarantined      atomic.Bool                       // see quarantine
 	quarantine       *quarantine                       // wraps the transport
 	reach            *reachReports                     // wraps quarantine; used by the replica
 	oneWayVoters     atomic.Pointer[[]raft.NodeID]     // see watchLinks
-	atLeaderLoss     atomic.Pointer[transport.Metrics] // see trackLeaderLoss
+	atLeaderLoss     atomic.Pointer[transport.Metrics] // transport counters when the leader was lost
 
 	serving sync.WaitGroup // the accept loops and background goroutines
 	ending  atomic.Bool
@@ -120,7 +120,7 @@ func (n *Node) closeListeners() error { return n.config.closeListeners() }
 func (c Config) closeListeners() error {
 	for _, l := range []net.Listener{c.PeerListener, c.ClientListener, c.AdminListener} {
 		if l != nil {
-			_ = l.Close() // nothing was served on it
+			_ = l.Close() // no connection was accepted yet
 		}
 	}
 	return nil
@@ -163,7 +163,7 @@ func (n *Node) open() (err error) {
 		n.recorder.close()
 		return errors.Join(ConfigError{err}, p.close())
 	}
-	if n.replica, err = replica.Start(o); err != nil { // Start has closed the parts
+	if n.replica, err = replica.Start(o); err != nil { // on error, Start has closed the components
 		n.recorder.close()
 		return n.causeOf(errors.Join(err, p.release()))
 	}
@@ -172,8 +172,9 @@ func (n *Node) open() (err error) {
 	return nil
 }
 
-// serve starts the ports and the background goroutines. A port that fails immediately triggers a shutdown, which closes
-// both servers and waits for n.serving. So serve creates both before it starts either, and holds n.serving throughout.
+// serve starts the client and admin servers and the background goroutines. A server that fails immediately triggers a
+// shutdown, which closes both servers and waits for n.serving. To avoid a race with that shutdown, serve creates both
+// servers before it starts either, and counts itself in n.serving until it returns.
 func (n *Node) serve() error {
 	n.serving.Add(1)
 	defer n.serving.Done()
@@ -219,9 +220,9 @@ func (n *Node) watchReplica() {
 	}
 }
 
-// Stop shuts the node down gracefully. Until ctx is done, it transfers leadership and completes the commands in flight.
-// It returns after all resources are released, with the error that stopped the node earlier or that occurred while
-// closing.
+// Stop shuts the node down gracefully: it transfers leadership and completes the commands in flight, unless ctx is done
+// first. It returns after all resources are released. The result is the error that had already stopped the node, or an
+// error from closing its components.
 func (n *Node) Stop(ctx context.Context) error {
 	n.recorder.record(EventRecord{Kind: EventStop})
 	n.endFaults()
@@ -253,7 +254,7 @@ func (n *Node) dismissClients(ctx context.Context) {
 	}
 	if !n.leads() {
 		n.sendClientsOn(ctx)
-		if n.leads() { // another stopping node has transferred leadership here
+		if n.leads() { // another stopping node has transferred leadership to this node
 			n.handOver(ctx)
 			n.sendClientsOn(ctx)
 		}
@@ -283,7 +284,7 @@ func (n *Node) closeClients() {
 	}
 }
 
-// shutDown stops all components, once. Later callers wait for the first.
+// shutDown stops all components. Only the first call does the work, and later calls wait for it.
 func (n *Node) shutDown(ctx context.Context, endClients func()) {
 	if n.ending.CompareAndSwap(false, true) {
 		endClients()

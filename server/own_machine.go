@@ -11,10 +11,10 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// machineOwn is the name of a program's own state machine, which Config.OpenMachine opens.
+// machineOwn is the value of Config.Machine for a custom state machine, which Config.OpenMachine opens.
 const machineOwn = "own"
 
-// ownMachine is a program's own state machine. The node does not know what its commands mean.
+// ownMachine wraps a custom state machine. Its commands are opaque to the node.
 type ownMachine struct{ replica.Machine }
 
 var errOwnMachine = errors.New("not supported with a program's own state machine")
@@ -25,7 +25,8 @@ func (ownMachine) Read([]byte) ([]byte, error) { return nil, errOwnMachine }
 // Hash implements machine.
 func (ownMachine) Hash() (raft.Index, kv.Hash, error) { return 0, kv.Hash{}, errOwnMachine }
 
-// Failure returns the holder of the state machine's first disk error, or nil if it has none.
+// Failure returns the storage.Failure that records the state machine's first disk error, or nil if the state machine
+// does not report failures.
 func (m ownMachine) Failure() *storage.Failure {
 	if reporter, ok := m.Machine.(interface{ Failure() *storage.Failure }); ok {
 		return reporter.Failure()

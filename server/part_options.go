@@ -18,8 +18,8 @@ func (c Config) leaseMax() time.Duration {
 	return time.Duration(c.ticks(c.ElectionMin)-2) * c.TickInterval
 }
 
-// settings.Pass copies the settings that a component's options have under the same name. The functions below set only
-// the options whose names differ.
+// settings.Pass copies each setting to the option field of the same name. The functions below explicitly set only the
+// options whose names differ.
 
 // core returns the configuration of the Raft core.
 func (c Config) core() raft.Config {
@@ -48,8 +48,8 @@ func (c Config) replicaOptions() replica.Options {
 func (c Config) transportOptions() transport.Options {
 	o := transport.Options{Self: c.Node, Listen: c.PeerListen, Listener: c.PeerListener, Advertise: c.advertise()}
 	settings.Pass(&o, c)
-	// An election needs a round trip within the election timeout, so that timeout says how slow the network may be. The
-	// upper bound limits how long an unauthenticated peer can hold a connection.
+	// An election needs a round trip within the election timeout, so that timeout bounds the expected round-trip time. The
+	// cap limits how long an unauthenticated peer can keep a connection open.
 	o.RoundTripMax = min(max(c.ElectionMin, time.Second), 3*time.Second)
 	return o
 }

@@ -45,13 +45,13 @@ func OpenTransport(c Config) (PeerTransport, error) {
 	return aloneTransport{opened, &p}, nil
 }
 
-// aloneTransport is a transport without a node. It owns the parts that were opened for it.
+// aloneTransport is a transport without a node. It owns the components that were opened for it, such as certificates.
 type aloneTransport struct {
 	PeerTransport
 	parts *parts
 }
 
-// Close closes the transport, then releases the parts.
+// Close closes the transport, then releases those components.
 func (t aloneTransport) Close() error { return errors.Join(t.PeerTransport.Close(), t.parts.release()) }
 
 // transportNotBetweenProcesses is the error for an in-process transport, which OpenTransport cannot open.

@@ -11,12 +11,12 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// The core promotes only a learner that has caught up with the leader. That says nothing about its connections to the
-// other voters, which the cluster needs as soon as that leader fails. So a learner reports in its heartbeat replies
-// which members it is connected to, in two fields that the core does not use there: Commit is the index of its
-// configuration, and bit i of Match stands for member i of that configuration.
+// The Raft core promotes a learner only after it has caught up with the leader. The learner must also be connected to
+// the other voters, because the cluster needs those connections as soon as the leader fails. A learner therefore
+// reports its connections in two otherwise unused fields of its heartbeat replies. Commit holds the log index of its
+// configuration. Bit i of Match is set if the learner is connected to member i of that configuration.
 
-// Every member has a bit.
+// Compile-time check that the bitmap has a bit for every member.
 const _ = uint(64 - raft.MembersMax)
 
 // reach is a learner's connectivity report.
@@ -25,7 +25,8 @@ type reach struct {
 	members       uint64
 }
 
-// reachReports wraps the transport. It adds this node's report to heartbeat replies, and collects those of learners.
+// reachReports wraps the transport. It adds this node's connectivity report to outgoing heartbeat replies, and collects
+// the learners' reports from incoming ones.
 type reachReports struct {
 	replica.Transport
 	own atomic.Pointer[reach] // nil unless this node is a learner
@@ -71,7 +72,7 @@ func (r *reachReports) last(from raft.NodeID) reach {
 	return r.of[from]
 }
 
-// updateReach renews this node's report.
+// updateReach recomputes this node's connectivity report.
 func (n *Node) updateReach() {
 	now := n.members.Load()
 	if self, _ := now.configuration.Member(n.config.Node); !self.Learner {
@@ -88,9 +89,9 @@ func (n *Node) updateReach() {
 	n.reach.own.Store(&report)
 }
 
-// checkPromotions returns an error that wraps raft.ErrNotCaughtUp if a learner that is to be promoted is not connected
-// to a voter of the resulting configuration. Voters that the leader cannot reach either do not count, so that a failed
-// node can be replaced. Learners of earlier versions send no report and are not checked.
+// checkPromotions returns an error that wraps raft.ErrNotCaughtUp unless each learner to be promoted is connected to
+// all voters of the resulting configuration. Voters that the leader cannot reach are ignored, so that a failed node can
+// be replaced. Learners that run an earlier release send no report and are not checked.
 func (n *Node) checkPromotions(changes []raft.Change) error {
 	now := n.members.Load()
 	next, invalid := now.configuration.With(changes)

@@ -16,14 +16,15 @@ const EventSilenced replica.EventKind = "silenced"
 
 // quarantine wraps the replica's transport. It drops all messages in both directions once a peer refuses this node's
 // disk ID or incarnation. The node may have lost votes or entries that it acknowledged to that peer. Other peers that
-// do not know this would count its votes, and could overwrite entries committed with its help.
+// are unaware of the loss would count the node's votes, and could overwrite committed entries.
 //
 // Handshakes continue. The quarantine ends when all members have accepted this node again and no peer has refused it
-// for a few seconds. This covers a refusal from, say, a leftover process of another cluster on one of this cluster's
-// ports. It is safe because a member persists a node's incarnation before it counts that node's vote or
-// acknowledgement. A member that counted a lost one therefore refuses the node for as long as its own disk is intact,
-// and an unreachable member does not count as accepting. Two quarantined members cannot release each other: one accepts
-// the other only if it has no record of it, and all other members must accept too.
+// for a few seconds. The node thus recovers from a spurious refusal, for example by a leftover process of another
+// cluster. Ending the quarantine is safe, because a member persists a node's incarnation before it counts that node's
+// vote or acknowledgement. A member that counted a lost vote or acknowledgement therefore refuses the node for as long
+// as the member's disk is intact. An unreachable member does not count as accepting. Two quarantined members cannot end
+// each other's quarantine: each accepts the other only if it has no record of that node, and all other members must
+// also accept.
 type quarantine struct {
 	replica.Transport
 	peers  refusalSource
@@ -53,7 +54,8 @@ func (m *quarantine) refusals() uint64 {
 		m.claims.count.Load()
 }
 
-// reason returns why the node is quarantined, and what to do, given the number of entries that it holds.
+// reason returns the reason for the quarantine and advice for the operator. entries is the number of entries that this
+// node stores, which the advice may quote.
 func (m *quarantine) reason(entries raft.Index) (transport.Refusal, string) {
 	for _, refusal := range []transport.Refusal{transport.RefusedLife, transport.RefusedDisk} {
 		if m.peers.TimesRefused(refusal) > 0 {
@@ -97,15 +99,16 @@ func (n *Node) watchRefusals() {
 		} else if n.cleared() {
 			n.quarantine.forgiven.Store(refusals)
 			n.quarantined.Store(false)
-			_ = n.replica.Abstain(false) // it fails only if the replica has stopped
+			_ = n.replica.Abstain(false) // fails only if the replica has stopped
 			n.config.Logger.Info("quarantine ended: node takes part again, because all peers accept it",
 				"node", uint64(n.config.Node))
 		}
 	}
 }
 
-// cleared reports whether the quarantine can end. A joining node does not know its peers. A sole member has no peer
-// that could accept it: it resumes only if its data directory had a cluster ID before this start.
+// cleared reports whether the quarantine can end. It is false on a joining node, which does not know its peers yet. The
+// only member of a cluster has no peer that could accept it, so it resumes only if its data directory had a cluster ID
+// before this start.
 func (n *Node) cleared() bool {
 	members := len(n.members.Load().configuration.Members)
 	return (members > 1 || members == 1 && n.cluster.ID != 0) && len(n.quarantine.peers.Doubters()) == 0 &&
@@ -114,7 +117,7 @@ func (n *Node) cleared() bool {
 
 // enterQuarantine makes the replica abstain, forces new handshakes with all peers, and logs the reason.
 func (n *Node) enterQuarantine() {
-	_ = n.replica.Abstain(true) // it fails only if the replica has stopped
+	_ = n.replica.Abstain(true) // fails only if the replica has stopped
 	reason, advice := n.quarantine.reason(n.restored.entries(n.replica.Status().LastIndex))
 	n.quarantine.peers.Reconnect()
 	n.quarantined.Store(true)
@@ -124,7 +127,7 @@ func (n *Node) enterQuarantine() {
 	n.recorder.record(EventRecord{Kind: EventSilenced, Err: err.Error()})
 }
 
-// awaited describes the peers that have yet to accept this quarantined node.
+// awaited describes the peers that have not yet accepted this quarantined node.
 func (n *Node) awaited() string {
 	rejecting := slices.DeleteFunc(n.quarantine.peers.Doubters(), func(id raft.NodeID) bool { return id == raft.None })
 	if len(rejecting) == 0 {
@@ -133,18 +136,21 @@ func (n *Node) awaited() string {
 	return fmt.Sprintf("; the quarantine ends when all peers accept it; waiting for %v", rejecting)
 }
 
-// claimHold is how long a claim counts. A peer that is still running repeats it at least once per second.
+// claimHold is how long a claim (see claims) keeps the node quarantined. A running peer repeats its handshake at least
+// once per second.
 const claimHold = 5 * time.Second
 
-// claims counts the handshakes in which another cluster addresses this node as its member, while this node is the sole
-// member of a cluster that it founded. That is what the founder of a cluster that has grown sees after it lost its data
-// directory and was started with its usual flags. A claim quarantines the node like a refusal for its disk. Peers
-// cannot send that refusal once the node has drawn a new cluster ID, because the handshake fails on the ID first.
+// claims counts claims. A claim is a handshake in which another cluster addresses this node as a member, although this
+// node bootstrapped a single-node cluster and is still its only member. This happens if the first node of a cluster
+// that has since grown loses its data directory and is restarted with its original flags. A claim quarantines the node,
+// as a refusal of its disk ID does. Peers cannot send that refusal after the node has generated a new cluster ID,
+// because the handshake checks the cluster ID first.
 //
-// A single node sees the same if an operator tries to grow its cluster by listing it in the peers of new nodes, which
-// then found an empty cluster. The node cannot tell the two apart, and in both, two clusters would accept writes.
+// Claims also occur if an operator tries to grow a single-node cluster by listing its node in the peers of new nodes,
+// which then bootstrap an empty cluster. The node cannot distinguish the two cases. In both, two clusters would accept
+// writes.
 type claims struct {
-	alone   atomic.Bool // the node is the sole member of a cluster that it founded
+	alone   atomic.Bool // this node bootstrapped a single-node cluster and is still its only member
 	count   atomic.Uint64
 	last    atomic.Pointer[claim]
 	arrived chan struct{} // capacity 1

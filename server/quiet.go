@@ -4,8 +4,8 @@ import (
 	"time"
 )
 
-// A node that honors leases promises the leader not to vote for some time. The promise must survive a restart, even
-// with different settings, so the data directory stores the longest one (storage.Cluster.Quiet).
+// With lease reads, a follower promises the leader not to vote for a certain time. That promise must survive a restart,
+// even with different settings, so the data directory stores the longest promised duration (storage.Cluster.Quiet).
 
 // quiet returns how long this node withholds its vote under its current settings.
 func (c Config) quiet() time.Duration {
@@ -26,7 +26,7 @@ func (n *Node) promised() time.Duration {
 // quietTicks returns the number of ticks after startup during which the node grants no vote.
 func (n *Node) quietTicks() int {
 	if promised := n.promised(); promised > 0 {
-		return n.config.ticks(promised + n.config.TickInterval/2) // never rounded down
+		return n.config.ticks(promised + n.config.TickInterval/2) // round up
 	}
 	return 0
 }
@@ -35,7 +35,8 @@ func (n *Node) quietSettled() bool {
 	return n.folder == nil || n.folder.Cluster().Quiet == n.config.quiet()
 }
 
-// settleQuiet replaces the stored promise of an earlier start with the current one, once it has expired.
+// settleQuiet stores the duration that the current settings promise, once the promise from before the restart has
+// expired.
 func (n *Node) settleQuiet() error {
 	if n.quietSettled() || time.Since(n.started) <= 2*n.promised() {
 		return nil

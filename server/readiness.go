@@ -14,20 +14,20 @@ import (
 const (
 	// readyApplyLagMax is the maximum number of committed but unapplied entries on a ready leader.
 	readyApplyLagMax = 1000
-	// readyLagMin is how long a ready follower may lag behind its leader. The limit is at least four heartbeats.
+	// readyLagMin is how long a ready follower may lag behind its leader, unless four heartbeat intervals are longer.
 	readyLagMin = time.Second
 )
 
-// removed reports whether the node was removed: by a configuration in its own log or, since the leader stops talking
-// to a removed node, by the refusals of its peers.
+// removed reports whether the node was removed from the cluster. The leader stops replicating to a removed node, so the
+// node's own log may not show the removal. In that case the peers' connection refusals show it.
 func removed(s *raft.Status, refusedBy map[string]uint64) bool {
 	_, member := s.Configuration.Member(s.ID)
 	known := s.ConfigurationIndex <= s.CommitIndex && !s.Configuration.IsZero() && s.ID <= s.Configuration.LastID
 	return !member && known || s.Leader == raft.None && refusedBy[transport.RefusedRemoved.String()] > 0
 }
 
-// notReady returns why the node could not replace the next node that stops, or "" if it could. It names the cause
-// before the effect: a node with an expired certificate has no leader, too.
+// notReady returns why the node is not ready, or "" if it is ready. Root causes take precedence: for example, an
+// expired certificate is reported instead of the resulting loss of the leader.
 func (n *Node) notReady(s *raft.Status, status *Status, now time.Time) string {
 	oneWay := n.oneWayVoters.Load()
 	certificate, hasPeers := status.Identity, len(s.Configuration.Members) != 1
@@ -83,8 +83,9 @@ func (c Config) followerNotReady(s *raft.Status) string {
 		s.LastApplied, s.LeaderCommit)
 }
 
-// trackLeaderLoss keeps the transport's counters as of the loss of the leader, so that refusals can leave out what
-// happened before. It is called with every heartbeat interval, and reads the counters once per loss.
+// trackLeaderLoss saves the transport's counters when the node loses its leader, so that readiness messages count only
+// later connection refusals. It is called once per heartbeat interval, but reads the counters only when the leader is
+// lost.
 func (n *Node) trackLeaderLoss(hadLeader bool) (hasLeader bool) {
 	hasLeader = n.leader.Load() != uint64(raft.None)
 	if hadLeader && !hasLeader {

@@ -9,8 +9,8 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// remember determines the membership: from the data directory if possible, otherwise from the settings.
-// docs/reference/startup.md has the table. It writes nothing.
+// remember determines the membership: from the data directory if possible, otherwise from the settings. It writes
+// nothing to disk. docs/reference/startup.md lists all cases.
 func (p *parts) remember(c *Config) error {
 	state, err := p.log.Load()
 	if err != nil {
@@ -23,7 +23,7 @@ func (p *parts) remember(c *Config) error {
 		of = p.folder.Cluster()
 		switch {
 		case !state.Configuration.IsZero():
-		case !begun: // new, or left by a start that failed
+		case !begun: // the log is new, or an earlier start failed before using it
 			of.Joined, of.Founders = of.Joined || c.Join, 0
 		case !of.Joined && (c.Join || len(c.Peers) == 1):
 			if forgetful, err = p.checkForgetful(c, state); err != nil {
@@ -39,14 +39,14 @@ func (p *parts) remember(c *Config) error {
 		of.Founders = founding(c.initialMembers())
 	}
 	p.foundedAlone = of.Founders == founding(raft.NewConfiguration(c.Node))
-	of.Quiet = max(of.Quiet, c.quiet()) // must be durable before the node promises it
+	of.Quiet = max(of.Quiet, c.quiet()) // must be durable before the node honors a lease
 	p.cluster, p.settingsCheck, p.claims = of, newSettingsCheck(*c, of), newClaims()
 	return nil
 }
 
-// checkForgetful reports whether a node whose log does not begin with a configuration has connected to other members.
-// If so, it is not a single-node cluster. If no later entry names the members either, the start fails, because only
-// Config.Peers can supply them.
+// checkForgetful handles a log that does not begin with a configuration. It reports whether the node has ever connected
+// to other members, and so is not a single-node cluster. It returns an error if such a node's log contains no
+// configuration entry either, because only Config.Peers can then supply the members.
 func (p *parts) checkForgetful(c *Config, state raft.LogState) (bool, error) {
 	met, err := storage.HasMetPeers(c.DataDir)
 	if err != nil || !met {

@@ -22,7 +22,8 @@ func replyValue(c *resp.Conn, v any) {
 	replyWithin(c, len(reply), func() []byte { return reply })
 }
 
-// replyValueWithin is replyValue for a value that grows with the request, and whose encoding takes at most bound bytes.
+// replyValueWithin is like replyValue, for a value whose size depends on the request. bound is the maximum size of the
+// encoded value.
 func replyValueWithin(c *resp.Conn, bound int, value func() any) {
 	replyWithin(c, bound, func() []byte { return appendValue(nil, value(), c.Protocol()) })
 }

@@ -44,11 +44,11 @@ type RestoreOptions struct {
 type Restored struct {
 	// ClusterID is the ID of the new cluster; 0 after a dry run.
 	ClusterID ClusterID
-	// Last is the last entry of the old cluster that the state contains. Bytes is the size of the state's stream.
+	// Last is the last entry of the old cluster that the state contains. Bytes is the size of the serialized state.
 	Last  raft.EntryID
 	Bytes int64
-	// Committed is the highest index that the source knew to be committed, and LogEnd the last index that it had. They
-	// differ for a data directory only.
+	// Committed is the highest index that the source knew to be committed, and LogEnd is the source's last log index. They
+	// can differ only if the source is a data directory.
 	Committed, LogEnd raft.Index
 	// LogTruncated reports that the source is a data directory that had lost the end of its log, or the WATERMARK file
 	// that would reveal such a loss.
@@ -62,15 +62,17 @@ type Restored struct {
 }
 
 // Restore creates c.DataDir, which must be missing or empty, as node c.Node of a new cluster. The voters are c.Peers,
-// and the state is that of o.From. Call it once per node with the same source, token and node IDs, then [Start] each
-// node with its c. It uses Cluster, Node, DataDir, Peers, LogStorage, Machine, OpenMachine and Logger. c.DataDir may
-// contain an empty log directory, such as a mount point or a symbolic link to another disk.
+// and the state is read from o.From. Call Restore once per node with the same source, token and node IDs, then [Start]
+// each node with the same Config. Restore uses the fields Cluster, Node, DataDir, Peers, LogStorage, Machine,
+// OpenMachine and Logger. c.DataDir may contain an empty log directory, such as a mount point or a symbolic link to
+// another disk.
 //
-// The new cluster's ID is a hash of the token, the state and the node IDs. So nodes form a cluster only if all three
-// are equal, and nodes of the old cluster cannot join it. After an error the data directory is as it was before.
+// The new cluster's ID is a hash of the token, the state and the node IDs. Nodes therefore form a cluster only if all
+// three are equal, and nodes of the old cluster cannot join it. After an error, the data directory is unchanged.
 //
-// With a state machine of package kv or machine, the new log starts far above the source's last index, so that session
-// IDs and other identifiers derived from an index do not repeat. Any other state machine continues at that index.
+// With a state machine from package kv or machine, the new log starts far above the source's last index, so that
+// session IDs and other identifiers derived from an index do not repeat. With any other state machine, the log
+// continues from the source's last index.
 func Restore(ctx context.Context, c Config, o RestoreOptions) (r Restored, err error) {
 	defer func() {
 		if err != nil {
@@ -82,7 +84,7 @@ func Restore(ctx context.Context, c Config, o RestoreOptions) (r Restored, err e
 		OpenMachine: c.OpenMachine, Logger: c.Logger, WALPrimeBytes: storage.WALPrimeOff,
 		Insecure: true, // no port is opened, so any address is valid
 	}
-	if c.Transport == TransportMem { // its peers need no addresses
+	if c.Transport == TransportMem { // in-process peers need no addresses
 		target.Transport, target.PeerTransport = TransportMem, noTransport{}
 	}
 	target = target.WithDefaults()
@@ -104,7 +106,7 @@ func Restore(ctx context.Context, c Config, o RestoreOptions) (r Restored, err e
 		r = s.result
 		return nil
 	})
-	if err == nil { // the directory is complete when scratch is gone
+	if err == nil { // removing scratch marks the restore as complete
 		err = cmp.Or(os.RemoveAll(scratch), storage.SyncDir(target.DataDir))
 	}
 	if err != nil {
@@ -154,7 +156,7 @@ func beginRestore(dir string) (undo func(cause error) error, err error) {
 	}
 	marker, log := filepath.Join(dir, restoringName), storage.LogDir(dir)
 	inLog, err := entriesOf(log)
-	keepLog := err == nil && len(inLog) == 0 // it may be on a disk of its own
+	keepLog := err == nil && len(inLog) == 0 // the log directory may be a mount point
 	isKeptLog := func(name string) bool { return keepLog && name == filepath.Base(log) }
 	if found = slices.DeleteFunc(found, isKeptLog); len(found) > 0 {
 		return nil, ConfigError{fmt.Errorf("data directory %s is not empty (it has %q): restore into a new or empty one",
@@ -220,7 +222,7 @@ func (c Config) restore(s *source, token string) (err error) {
 		return err
 	}
 	last, founders := s.result.Last, c.founders()
-	if canSkipIndexes(p.machine) { // the hash omits the state, which has not been read yet
+	if canSkipIndexes(p.machine) { // the state is not read yet, so this hash does not include it
 		last.Index += indexGapMin + raft.Index(s.identity(token, c.Cluster, last.Index, founders)%indexGapSpread)
 	}
 	if err := p.machine.Restore(last.Index, s); err != nil {
@@ -253,12 +255,14 @@ func (c Config) restore(s *source, token string) (err error) {
 	}.write(c.DataDir)
 }
 
-// A restore skips indexGapMin indexes, for the entries that the source wrote after the backup, and up to indexGapSpread
-// more, to separate restores from each other. Indexes stay exact in a float64 for 500 successive restores.
+// A restore skips at least indexGapMin log indexes, to stay above the entries that the source wrote after the backup.
+// It skips up to indexGapSpread more, so that different restores use different indexes. Indexes remain exactly
+// representable in a float64 for 500 successive restores.
 const indexGapMin, indexGapSpread = 1 << 36, 1 << 44
 
-// canSkipIndexes reports whether m restores a state at a higher index than the state had. replica.Machine does not
-// promise that: a stream may contain its index. So this tests for types, not for a method that a wrapper would inherit.
+// canSkipIndexes reports whether m can restore a state at a higher index than the state was saved at. replica.Machine
+// does not guarantee this, because a serialized state may contain its index. The check uses concrete types, because a
+// wrapper could inherit a marker method by embedding.
 func canSkipIndexes(m any) bool {
 	switch m := m.(type) {
 	case ownMachine:
@@ -276,7 +280,7 @@ func adviseKind(kind string) string {
 	return ": call server.Restore in the program that has this state machine"
 }
 
-// source is the state to restore. It is an io.Reader of the state's stream.
+// source is an io.Reader of the serialized state to restore.
 type source struct {
 	result Restored
 	kind   string
@@ -285,7 +289,7 @@ type source struct {
 	state    io.Reader
 	digest   hash.Hash
 	progress func(int64)
-	err      error // the first error other than io.EOF; a state machine may report it as a malformed stream
+	err      error // the first read error other than io.EOF, which a state machine may misreport
 }
 
 // Read implements io.Reader.
@@ -304,11 +308,12 @@ func (s *source) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// RestoredFromIndex tells the state machines of package kv which index the stream has.
+// RestoredFromIndex returns the index at which the state was saved. The state machines of package kv call it.
 func (s *source) RestoredFromIndex() raft.Index { return s.result.Last.Index }
 
-// identity hashes the restore and the state read so far. With the whole state and the index after which the new log
-// starts, it is the cluster ID. So nodes that different versions restored form a cluster only if their logs agree.
+// identity hashes the restore parameters and the state read so far. Once the whole state is read, and index is the
+// index after which the new log starts, the hash is the cluster ID. Nodes restored by different releases therefore form
+// a cluster only if their logs start at the same index.
 func (s *source) identity(token, name string, index raft.Index, founders raft.Configuration) uint64 {
 	r := &s.result
 	text := fmt.Appendf(nil, "%q %q %d %d %d %x", token, name, uint64(r.FromClusterID), uint64(r.Last.Term),
@@ -325,7 +330,7 @@ func readSource(ctx context.Context, c Config, o RestoreOptions, scratch string,
 	s := &source{ctx: ctx, digest: sha256.New(), progress: o.Progress}
 	file, err := os.Open(o.From)
 	if err != nil {
-		return ConfigError{errors.Unwrap(err)} // without the path, which the caller names
+		return ConfigError{errors.Unwrap(err)} // the caller adds the path
 	}
 	defer func() { _ = file.Close() }()
 	info, err := file.Stat()

@@ -17,11 +17,11 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// replayBytes is how much of a log is applied at once.
+// replayBytes is the maximum size of the entries that replay applies in one batch.
 const replayBytes = 1 << 20
 
-// readDirectory calls use with the state of the stopped node in o.From. Opening a log or a state machine writes to it,
-// so it works on a copy in the new directory scratch.
+// readDirectory calls use with the state of the stopped node in o.From. Opening a log or a state machine modifies its
+// files, so readDirectory works on a copy in the new directory scratch.
 func (s *source) readDirectory(target Config, o RestoreOptions, scratch string, use func(*source) error) (err error) {
 	c, err := target.describeStopped(o.From)
 	if err != nil {
@@ -36,7 +36,7 @@ func (s *source) readDirectory(target Config, o RestoreOptions, scratch string, 
 		return err
 	}
 	p, err := s.replay(c, o.CommittedOnly, noWatermark)
-	defer func() { err = cmp.Or(err, p.close()) }() // a log that failed repeats its error
+	defer func() { err = cmp.Or(err, p.close()) }() // closing a failed log returns the same error again
 	if errors.Is(err, kv.ErrStream) && c.hasNullState() {
 		return errors.New("its state machine is null, and has no state to restore")
 	} else if err != nil {
@@ -53,19 +53,19 @@ func (s *source) readDirectory(target Config, o RestoreOptions, scratch string, 
 	streamed := make(chan struct{})
 	go func() {
 		defer close(streamed)
-		_ = w.CloseWithError(view.Stream(func(piece []byte) error { // always nil
+		_ = w.CloseWithError(view.Stream(func(piece []byte) error { // CloseWithError never fails
 			_, err := w.Write(piece)
 			return err
 		}))
 	}()
 	s.state = r
 	err = use(s)
-	_ = r.Close() // always nil
+	_ = r.Close() // never fails
 	<-streamed
 	return cmp.Or(err, view.Close())
 }
 
-// describeStopped returns the settings that open a copy of the data directory dir.
+// describeStopped returns the settings with which to open a copy of the data directory dir.
 func (c Config) describeStopped(dir string) (Config, error) {
 	name, node, err := storage.Owner(dir)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -74,7 +74,7 @@ func (c Config) describeStopped(dir string) (Config, error) {
 	} else if err != nil {
 		return c, err
 	}
-	if _, err := readRestored(dir); IsConfig(err) { // its advice is for a target
+	if _, err := readRestored(dir); IsConfig(err) { // that error's advice applies to a target, not a source
 		return c, ConfigError{errors.New("it is the target of a restore that is in progress or was interrupted")}
 	} else if err != nil {
 		return c, err
@@ -101,8 +101,8 @@ func (c Config) describeStopped(dir string) (Config, error) {
 	return stopped.WithDefaults(), nil
 }
 
-// prepareCopy removes the obstacles that protect a voter, but do not matter for reading the state in the copy
-// c.DataDir. It drops RESTORED, and replaces a missing PEERS or WATERMARK file with that of a new node.
+// prepareCopy makes the copy in c.DataDir pass the startup checks, which protect a voter but do not matter for reading
+// its state. It deletes RESTORED, and replaces a missing PEERS or WATERMARK file with that of a new node.
 func (c Config) prepareCopy() error {
 	dir := c.DataDir
 	if err := os.RemoveAll(filepath.Join(dir, restoredName)); err != nil {
@@ -144,11 +144,11 @@ func hasFile(dir, pattern string) bool {
 	return len(found) > 0
 }
 
-// replay brings the state machine in c.DataDir up to the end of its log, or to the commit index, and fills s.result.
-// The caller closes the parts, even after an error.
+// replay applies the log in c.DataDir to the state machine, up to the last entry or the commit index, and fills
+// s.result. The caller closes the returned components, even after an error.
 //
-// A node learns that an entry is committed later than the client does, and stores that later still. So the entries
-// after its commit index usually include acknowledged writes, and by default all of them are applied.
+// A node's stored commit index lags behind the acknowledgements that clients have received. The entries after that
+// index therefore usually include acknowledged writes, and by default all of them are applied.
 func (s *source) replay(c Config, committedOnly, noWatermark bool) (p parts, err error) {
 	bootErr := c.bootOnce()
 	if p, err = c.openStorage(); err != nil {
@@ -168,7 +168,7 @@ func (s *source) replay(c Config, committedOnly, noWatermark bool) (p parts, err
 		LogTruncated: noWatermark || state.HardState.Recover != raft.EntryID{},
 		FromCluster:  c.Cluster, FromClusterID: ClusterID(p.folder.Cluster().ID), FromNode: c.Node,
 	}
-	if r.LogTruncated && applied > state.Last.Index { // such a node cannot boot, but its state is intact
+	if r.LogTruncated && applied > state.Last.Index { // the node cannot start, but its state is intact
 		r.Last = raft.EntryID{Term: state.HardState.Term, Index: applied}
 		return p, nil
 	}
@@ -202,7 +202,7 @@ func (s *source) replay(c Config, committedOnly, noWatermark bool) (p parts, err
 	return p, nil
 }
 
-// openStorage opens the log and the state machine. The caller closes the parts, even after an error.
+// openStorage opens the log and the state machine. The caller closes them, even after an error.
 func (c Config) openStorage() (p parts, err error) {
 	if err := p.openLog(c); err != nil {
 		return p, err
@@ -243,7 +243,7 @@ func (noTransport) Send(raft.Message) bool { return false }
 // Close implements replica.Transport.
 func (noTransport) Close() error { return nil }
 
-// renamedError names the user's directory in an error that was found in its temporary copy.
+// renamedError replaces the path of the temporary copy with that of the user's directory in an error message.
 type renamedError struct {
 	err            error
 	copy, original string
@@ -251,9 +251,9 @@ type renamedError struct {
 
 // Error implements error.
 func (e renamedError) Error() string {
-	cause, _, _ := strings.Cut(e.err.Error(), "\n") // closing the copy repeats the error
+	cause, _, _ := strings.Cut(e.err.Error(), "\n") // drop the duplicate error from closing the copy
 	return strings.ReplaceAll(cause, e.copy, e.original)
 }
 
-// Unwrap returns the error as it was found.
+// Unwrap returns the original error.
 func (e renamedError) Unwrap() error { return e.err }

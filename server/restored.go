@@ -16,12 +16,12 @@ import (
 const (
 	// restoringName is a directory that exists in a data directory until its restore is complete. It holds scratch files.
 	restoringName = "restoring"
-	// restoredName is the file of a restoreRecord.
+	// restoredName is the file that stores the restoreRecord.
 	restoredName    = "RESTORED"
 	restoredVersion = 1
 )
 
-// restoreRecord is what Restore leaves in a data directory. The zero value stands for a node that was not restored.
+// restoreRecord is the metadata that Restore writes to a data directory. It is zero if the node was not restored.
 type restoreRecord struct {
 	Version int `json:"version"`
 	// Machine is the Config.Machine that the state was restored into, and Kind that state machine's kind.
@@ -30,15 +30,15 @@ type restoreRecord struct {
 	// Founders are the node IDs that the new cluster began with, in ascending order. LastFounder is the highest.
 	Founders    []raft.NodeID `json:"founders"`
 	LastFounder raft.NodeID   `json:"last_founder"`
-	// The source, for the operator.
+	// These fields identify the source of the restore, for the operator.
 	FromCluster   string     `json:"from_cluster"`
 	FromClusterID ClusterID  `json:"from_cluster_id,omitzero"`
-	SourceIndex   raft.Index `json:"source_index"` // absent if the restore is older than the index gap
+	SourceIndex   raft.Index `json:"source_index"` // absent in releases that skipped no indexes
 	// FromIndex is the index after which the new log starts.
 	FromIndex raft.Index `json:"from_index"`
 }
 
-// entries returns the number of entries up to an index, without the indexes that the restore skipped.
+// entries returns the number of entries up to index last, not counting the indexes that the restore skipped.
 func (r restoreRecord) entries(last raft.Index) raft.Index {
 	return last - r.FromIndex + cmp.Or(r.SourceIndex, r.FromIndex)
 }
@@ -64,7 +64,7 @@ func readRestored(dir string) (r restoreRecord, err error) {
 	}
 	path := filepath.Join(dir, restoredName)
 	if _, err := os.Lstat(path); err != nil {
-		return r, nil // opening the log reports any other problem with dir
+		return r, nil // other errors are reported when the log is opened
 	}
 	text, err := os.ReadFile(path)
 	if err != nil {
@@ -80,7 +80,8 @@ func readRestored(dir string) (r restoreRecord, err error) {
 	return r, nil
 }
 
-// checkRestored refuses, before anything is written, settings with which a node would ignore or misread restored data.
+// checkRestored returns an error if the settings would make the node ignore or misread restored data. It runs before
+// anything is written.
 func (c Config) checkRestored() (restoreRecord, error) {
 	r, err := readRestored(c.DataDir)
 	switch {
@@ -94,8 +95,8 @@ func (c Config) checkRestored() (restoreRecord, error) {
 	return r, nil
 }
 
-// checkRestoredPeers refuses a first start with other peers than the restore had. The log's configuration overrides the
-// settings, so nodes that were restored without their peers would each lead a cluster of their own.
+// checkRestoredPeers returns an error if the peers at the first start differ from those passed to Restore. The log's
+// configuration overrides the settings, so nodes restored without their peers would each form a single-node cluster.
 func (p *parts) checkRestoredPeers(c Config) error {
 	peers := sortedIDs(c.Peers)
 	if len(p.restored.Founders) == 0 || slices.Equal(peers, p.restored.Founders) {
@@ -109,8 +110,9 @@ func (p *parts) checkRestoredPeers(c Config) error {
 		"the restore and to the first start", peers, c.DataDir, p.restored.Founders)}
 }
 
-// checkRestoredKind rejects a custom state machine of another kind than the restored one. The kind is known only once
-// it is open. The check stops applying after the new cluster's first entry, so that the program can change its kind.
+// checkRestoredKind returns an error if a custom state machine's kind differs from the restored kind. The kind is known
+// only after the state machine is opened. The check applies only until the new cluster writes its first entry, so that
+// a program can change the kind later.
 func (p *parts) checkRestoredKind(c Config) error {
 	kind := p.settingsCheck.now().Machine
 	if compatibleMachines(kind, p.restored.Kind) {
@@ -124,10 +126,10 @@ func (p *parts) checkRestoredKind(c Config) error {
 		kind, c.DataDir, p.restored.Kind)}
 }
 
-// admitAcrossRestore keeps a restored cluster apart from nodes without a cluster ID; the handshake's other checks
-// refuse a different ID. A node without one may be a survivor of a cluster that never had an ID, and could win an
-// election with its longer log. All founders of a restored cluster have its ID from the start, so only a node that
-// joins may lack it.
+// admitAcrossRestore prevents connections between a restored cluster and nodes without a cluster ID. (Other handshake
+// checks refuse a different ID.) A node without an ID may be left over from a cluster that never had one, and could win
+// an election with its longer log. All initial members of a restored cluster know its ID from the start, so only a
+// joining node may lack it.
 func (p *parts) admitAcrossRestore(by transport.Greeting) error {
 	if p.restored.Version == 0 {
 		// Refuse here, before the gate mistakes the restored node for a wiped member, which would quarantine it.
@@ -145,7 +147,7 @@ func (p *parts) admitAcrossRestore(by transport.Greeting) error {
 	case by.Node <= p.restored.LastFounder:
 		return transport.Refused(transport.RefusedCluster,
 			"node %d has no cluster ID, but this cluster was restored: restore that node from the same source", by.Node)
-	case !p.gate.member(by.Node): // it may be about to be added
+	case !p.gate.member(by.Node): // the node may be added soon
 		return transport.Refused(transport.RefusedUndecided,
 			"node %d has no cluster ID, and has not been added to this restored cluster", by.Node)
 	}

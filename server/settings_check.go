@@ -27,8 +27,8 @@ type settingsCheck struct {
 
 	mu   sync.Mutex
 	own  transport.Standing
-	said map[raft.NodeID]said // bounded by nonMembersMax in addition to the members
-	// trust tells the replica whether all peers honor its lease. It is nil until the replica runs.
+	said map[raft.NodeID]said // at most nonMembersMax entries in addition to the members
+	// trust tells the replica whether all peers honor this node's lease. It is nil until the replica has started.
 	trust   func(bool) error
 	trusted bool // the last value passed to trust
 }
@@ -57,8 +57,9 @@ func newSettingsCheck(c Config, of storage.Cluster) *settingsCheck {
 		node: c.Node, lease: c.Lease, logger: c.Logger, own: own, said: map[raft.NodeID]said{}, trusted: true,
 		moved: make(chan struct{}, 1),
 	}
-	// A founder's own entry is the address that the others use. A node that joined was given one by the operator, which
-	// may differ: only another leader can find out that it has moved.
+	// For an initial member, the other nodes use the addresses in its own settings. For a node that joined, they use the
+	// addresses that the operator gave, which may differ. Only another node, as leader, can detect that such a node has
+	// moved.
 	s.addresses.Store(&announcements{c.Node: {Peer: c.Peers[c.Node].dialable(), preferred: !of.Joined}})
 	return s
 }
@@ -80,18 +81,20 @@ func (s *settingsCheck) now() transport.Standing {
 	return s.own
 }
 
-// name sets the cluster ID in this node's handshakes. A node with durable storage (keeps) still sends its founders
-// digest, because the founders of another cluster with overlapping nodes may not know their own cluster ID yet.
+// name sets the cluster ID in this node's handshakes. If the node has durable storage (keeps), it continues to send the
+// digest of its initial members. That digest identifies another cluster with overlapping nodes, whose members may not
+// know their own cluster ID yet.
 func (s *settingsCheck) name(id uint64, keeps bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.own.ClusterID = id
-	if !keeps { // its peers bootstrap from their current settings at each start
+	if !keeps { // without a durable log, peers bootstrap from their current settings at each start
 		s.own.Founders = 0
 	}
 }
 
-// compare returns an error if the peer belongs to another cluster. A value that either side does not know yet matches.
+// compare returns an error if the peer belongs to another cluster. A value is not compared if either side does not know
+// it yet.
 func (s *settingsCheck) compare(by transport.Greeting) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -133,7 +136,7 @@ func (s *settingsCheck) noteAddresses(by transport.Greeting, member bool) {
 	s.setAnnouncement(by.Node, said)
 }
 
-// switchAddress changes from a member's logged addresses to its announced ones, or back.
+// switchAddress toggles between a member's addresses from the log and those from its handshake.
 func (s *settingsCheck) switchAddress(id raft.NodeID) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -143,7 +146,7 @@ func (s *settingsCheck) switchAddress(id raft.NodeID) {
 	}
 }
 
-// setAnnouncement requires mu to be held.
+// setAnnouncement stores a node's announced addresses and signals moved. The caller holds mu.
 func (s *settingsCheck) setAnnouncement(id raft.NodeID, said announcement) {
 	next := maps.Clone(s.announced())
 	next[id] = said
@@ -234,7 +237,7 @@ func (s *settingsCheck) follow(committed raft.Configuration) {
 		m, _ := committed.Member(id)
 		logged, _ := DecodePeer(m.Address)
 		if said.Peer.Peer == logged.Peer && kept.of(id, logged, Peer{}).or(logged) == logged {
-			said.former = nil // the log has caught up, so an operator may set one of these addresses again
+			said.former = nil // the log is up to date, so an operator may now reassign a former address
 			kept[id] = said
 		}
 	}
@@ -242,8 +245,8 @@ func (s *settingsCheck) follow(committed raft.Configuration) {
 	_ = s.compareLeases() // a later call retries
 }
 
-// readsIDs reports whether every member can decode a configuration with a cluster ID. unheard is the answer to assume
-// for members that have not connected since this node started.
+// readsIDs reports whether every member can decode a configuration with a cluster ID. For a member that has not
+// connected since this node started, it assumes the value of unheard.
 func (s *settingsCheck) readsIDs(members []raft.Member, unheard bool) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -34,12 +34,12 @@ const (
 	spacePoll     = time.Second
 	spacePollNear = 100 * time.Millisecond
 	nearReserves  = 4
-	// startReserves and resumeReserves divide the reserve. They give the free space that a first start needs, and the free
-	// space above the reserve at which writes resume.
+	// A new node needs 1/startReserves of the reserve to be free. After the disk was low, writes resume when the reserve
+	// plus 1/resumeReserves of it is free.
 	startReserves  = 2
 	resumeReserves = 4
-	// restartReserves is the part of the reserve that a node needs to start again. It is less than what the node's own
-	// work leaves free: a quarter after compactions, whose partial output survives a crash, and a twelfth after deletes.
+	// An existing node needs 1/restartReserves of the reserve to restart. This is less than the node itself leaves free:
+	// compactions, whose partial output survives a crash, leave a quarter of the reserve, and deletes leave a twelfth.
 	restartReserves = 16
 	// The log is preallocated only if primeFactor times the preallocated size is also free, because other nodes may share
 	// the disk.
@@ -54,7 +54,7 @@ type diskSpace struct {
 	reserve int64                               // 0 if disabled
 	measure func(string) (storage.Space, error) // blocks if the disk hangs
 
-	reclaiming chan struct{} // capacity 1: holds a token while the state machine is compacted
+	reclaiming chan struct{} // semaphore of size 1, held during a state machine compaction
 
 	mu    sync.Mutex
 	space storage.Space

@@ -13,7 +13,7 @@ import (
 // ReclaimAnswer is the response to POST /reclaim.
 type ReclaimAnswer struct {
 	Node raft.NodeID `json:"node"`
-	// FreeBytesBefore and FreeBytes are the free space of the data directory's file system, before and after.
+	// FreeBytesBefore and FreeBytes are the free space on the data directory's file system before and after compaction.
 	FreeBytesBefore int64 `json:"free_bytes_before"`
 	FreeBytes       int64 `json:"free_bytes"`
 }
@@ -25,15 +25,15 @@ type reclaimer interface {
 }
 
 const (
-	// A node compacts its state machine if deleted data takes at least reclaimBytesMin and 1/reclaimPart of its tables.
-	// If the disk is low, any amount is enough.
+	// A node compacts its state machine if deleted data occupies at least reclaimBytesMin and 1/reclaimPart of its
+	// SSTables. If disk space is low, any deleted data triggers a compaction.
 	reclaimBytesMin = 16 << 20
 	reclaimPart     = 4
-	// reclaimPoll is how often that is checked. If a compaction leaves deleted data and nothing more is deleted, the
-	// next one waits twice as long each time, up to reclaimRetryMax.
+	// reclaimPoll is the interval between checks for deleted data. If a compaction leaves deleted data behind and no more
+	// is deleted, retries back off exponentially, up to reclaimRetryMax.
 	reclaimPoll     = time.Second
 	reclaimRetryMax = time.Minute
-	// reclaimKeepsPart is the part of the reserve that every compaction of the state machine leaves free.
+	// A compaction of the state machine leaves at least 1/reclaimKeepsPart of the reserve free.
 	reclaimKeepsPart = 4
 )
 
@@ -51,7 +51,7 @@ func (n *Node) watchDeletes() {
 	}
 	tick := time.NewTicker(reclaimPoll)
 	defer tick.Stop()
-	var left uint64 // deleted data after the last compaction
+	var left uint64 // bytes of deleted data left by the last compaction
 	var retryAt time.Time
 	pause := reclaimPoll
 	for {
@@ -77,7 +77,7 @@ func (n *Node) watchDeletes() {
 	}
 }
 
-// reclaimMachine compacts the state machine. Compactions run one at a time, because each counts on the free space.
+// reclaimMachine compacts the state machine. Compactions run one at a time, because each may use all available space.
 func (n *Node) reclaimMachine(ctx context.Context, m reclaimer) error {
 	select {
 	case n.room.reclaiming <- struct{}{}:

@@ -17,14 +17,14 @@ func (n *Node) configureSpace(o *replica.Options) {
 	if folder, ok := n.snapshots.(*snapshot.Folder); ok {
 		o.EncodeSnapshot = folder.Encode
 	}
-	// A snapshot leaves as much free as a node needs to accept commands again.
+	// A snapshot must leave enough free space for the node to accept writes.
 	o.SpareDiskBytes = func() uint64 { return n.room.freeAbove(n.room.reserve + n.room.reserve/resumeReserves) }
 	if n.config.OpenMachine == nil {
 		o.FreesSpace = kv.FreesSpace
 	}
 }
 
-// freeAbove measures how many bytes are free in addition to keep. If the measurement fails, there is no limit.
+// freeAbove returns the free disk space minus keep, in bytes. It returns math.MaxUint64 if the measurement fails.
 func (r *diskSpace) freeAbove(keep int64) uint64 {
 	space, err := r.measure(r.dir)
 	if err != nil {
@@ -33,14 +33,14 @@ func (r *diskSpace) freeAbove(keep int64) uint64 {
 	return uint64(max(0, clampBytes(space.FreeBytes)-keep))
 }
 
-// stagerOf returns m if it can build a received state without a snapshot file, and otherwise nil.
+// stagerOf returns m if m can ingest a received snapshot directly, without a snapshot file. Otherwise it returns nil.
 func stagerOf(m machine) snapshot.Stager {
 	stager, _ := m.(snapshot.Stager)
 	return stager
 }
 
-// admitAfterCleanup checks the free space at startup. A node that has run before needs less than a new one, and
-// removes the temporary files of its last run first.
+// admitAfterCleanup checks the free space at startup. If space is low and the node has run before, it removes the
+// temporary files of the last run, and checks again with a lower threshold.
 func (r *diskSpace) admitAfterCleanup(c Config) error {
 	refusal := r.admit(startReserves)
 	if refusal == nil {
@@ -49,7 +49,8 @@ func (r *diskSpace) admitAfterCleanup(c Config) error {
 	if _, err := os.Stat(storage.SnapshotDir(c.DataDir)); err != nil {
 		return refusal // no node has run in this directory
 	}
-	// Claiming the directory takes the lock and checks the formats. Returning done aborts the claim before it writes.
+	// NewClaimAfter locks the directory and checks the file formats. The callback returns the sentinel error done, so that
+	// NewClaimAfter stops before it writes anything.
 	done := errors.New("cleaned up")
 	_, err := storage.NewClaimAfter(storage.Options{Dir: c.DataDir, Cluster: c.Cluster, Node: c.Node}, func() error {
 		if err := new(parts).checkFormats(c.DataDir); err != nil {

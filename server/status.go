@@ -38,7 +38,7 @@ type Status struct {
 	LeaseDisputes []LeaseDispute `json:"lease_disputes,omitempty"`
 	Listen        Peer           `json:"listen"` // the actual listen addresses
 	Raft          Raft           `json:"raft"`
-	// StateHash is the hash of the state machine at StateIndex; only with ?hash=1.
+	// StateHash is the hash of the state machine at StateIndex. It is set only if the request has ?hash=1.
 	StateHash  string     `json:"state_hash,omitempty"`
 	StateIndex raft.Index `json:"state_index,omitempty"`
 
@@ -75,7 +75,8 @@ type Raft struct {
 	FirstIndex    raft.Index  `json:"first_index"` // the log is compacted up to this index
 	LastIndex     raft.Index  `json:"last_index"`
 	DurableIndex  raft.Index  `json:"durable_index"`
-	// Recover is the former last entry of a log whose end was lost. The node does not vote until it has caught up.
+	// Recover is set if the end of the log was lost, and identifies the log's last entry before the loss. The node does
+	// not vote until it has caught up.
 	Recover    *raft.EntryID     `json:"recover,omitempty"`
 	TransferTo raft.NodeID       `json:"transfer_to,omitempty"`
 	Members    Membership        `json:"members"`

@@ -20,8 +20,8 @@ func (n *Node) newTelemetry() *telemetry.Recorder {
 	return telemetry.NewRecorder(uint64(n.config.Node), clock.New().Now(), n.retransmits)
 }
 
-// retransmits counts the packets that the transport had to send again. On an emulated lossy TCP link the emulation
-// does that instead of the kernel, so its count is included.
+// retransmits returns the number of packets that the transport retransmitted. It includes the packets dropped by link
+// fault injection on TCP, whose retransmission is emulated and so is not counted by the kernel.
 func (n *Node) retransmits() (count uint64) {
 	if quic, ok := n.transport.(interface{ PacketsLost() uint64 }); ok {
 		return quic.PacketsLost()
@@ -39,7 +39,7 @@ func (n *Node) retransmits() (count uint64) {
 	return count
 }
 
-// The bounds of GET /telemetry. Each request holds a copy of the journal until the client has read it.
+// Limits of GET /telemetry. Each request holds a copy of the telemetry journal until the client has read it.
 const (
 	telemetryReadersMax   = 8
 	telemetryWriteTimeout = 30 * time.Second
@@ -82,5 +82,5 @@ func (n *Node) serveTelemetry(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Content-Length", strconv.Itoa(len(data)))
 	// The server clears the deadline after the response.
 	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(telemetryWriteTimeout))
-	_, _ = w.Write(data) // the client is gone
+	_, _ = w.Write(data) // fails only if the client has disconnected
 }

@@ -33,8 +33,8 @@ const (
 	unreadBytesMin      = ByteLimit(64 << 10)
 	unreadBytesLimit    = ByteLimit(1 << 30)
 	unreadBytesAllLimit = ByteLimit(1 << 34)
-	// deadPeerDefaultMin is the minimum default of dead_peer_timeout. The kernel retransmits a TCP segment after 200 ms at
-	// the earliest, so with a timeout below twice that, one lost packet looks like a dead peer.
+	// deadPeerDefaultMin is the lower bound on the default dead_peer_timeout. The kernel retransmits a TCP segment after
+	// 200 ms at the earliest, so with a timeout below 400 ms, one lost packet looks like a dead peer.
 	deadPeerDefaultMin = 500 * time.Millisecond
 	// A message of this size, or with a single entry of maximum size, fits in the transport's default frame. A larger one
 	// would be dropped on every attempt.
@@ -194,7 +194,7 @@ func (c Config) checkTimes(f *valid.Faults) {
 	f.Check(c.ElectionMax >= c.ElectionMin && c.ElectionMax <= electionLimit,
 		"election_max: %v, want election_min %v to %v", c.ElectionMax, c.ElectionMin, electionLimit)
 	f.Check(c.Lease == 0 || c.Reads == ReadsLease, "lease: %v, want none unless reads is lease", c.Lease)
-	if c.Reads == ReadsLease && c.TickInterval > 0 { // followers use the rounded timeout
+	if c.Reads == ReadsLease && c.TickInterval > 0 { // followers round the election timeout to ticks
 		most := c.leaseMax()
 		f.Check(c.Lease > 0 && c.Lease <= most,
 			"lease: %v, want more than 0 and at most %v (election_min, rounded to ticks, minus two ticks)", c.Lease, most)

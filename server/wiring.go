@@ -32,8 +32,8 @@ type parts struct {
 	transport     replica.Transport
 	identity      *identity.Identity // nil unless the transport encrypts
 	snapshots     replica.Snapshots
-	claim         *storage.Claim      // set only if the log does not own the claim
-	folder        *storage.Claim      // the log's claim on the data directory; nil if the log is in memory
+	claim         *storage.Claim      // the directory lock; set only if the log does not own it
+	folder        *storage.Claim      // the log's lock on the data directory; nil if the log is in memory
 	known         *raft.Configuration // see Config.known
 	founds        bool                // the log is empty, and this node is an initial member
 	foundedAlone  bool                // this node was the only initial member of its cluster
@@ -113,7 +113,7 @@ func openParts(c Config) (p parts, err error) {
 	if p.transport, err = p.newTransport(c); err != nil || p.folder == nil {
 		return p, err
 	}
-	return p, failing(PartLog, p.folder.SetCluster(p.cluster)) // last, so that a failed start persists no decision
+	return p, failing(PartLog, p.folder.SetCluster(p.cluster)) // last, so a failed start stores nothing
 }
 
 // fs returns the file system of the log, the state machine and the snapshots.
@@ -177,8 +177,8 @@ func (p *parts) checkFormats(dir string) error {
 	return snapshot.CheckFormats(snapshots, kv.CheckStreamFormat)
 }
 
-// openMachine opens the state machine. If the log is durable, the state machine must persist its state, because the log
-// is compacted up to that state. With an in-memory log, both start empty.
+// openMachine opens the state machine. If the log is durable, the state machine must be durable too, because compaction
+// discards applied entries. With an in-memory log, both start empty.
 func (p *parts) openMachine(c Config) (machine, error) {
 	if c.OpenMachine != nil {
 		return c.openOwnMachine()
@@ -247,7 +247,7 @@ func (p *parts) admit(by transport.Greeting) error {
 	if err := p.gate.admitHandshake(by); err != nil {
 		return err
 	}
-	if !by.Proposed || own != 0 && own == by.ClusterID { // a learner that has moved dials, but sends no message
+	if !by.Proposed || own != 0 && own == by.ClusterID { // a relocated learner dials without sending messages
 		p.settingsCheck.noteAddresses(by, p.gate.member(by.Node))
 	}
 	if by.Proposed { // the peer may still refuse this node

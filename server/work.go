@@ -5,8 +5,8 @@ import "github.com/raftmark/raftmark/storage"
 // Work counts a node's background work since it started.
 type Work struct {
 	Log, Machine   storage.TableWork // flushes and compactions, if the engine is Pebble
-	LogCompactions uint64            // each after the state machine was made durable
-	SnapshotsSent  uint64            // to followers that needed compacted entries
+	LogCompactions uint64            // each one also persisted the state machine
+	SnapshotsSent  uint64            // snapshots sent to followers that needed compacted entries
 }
 
 // Add returns the sum of w and other.

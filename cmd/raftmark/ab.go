@@ -112,7 +112,7 @@ func (f *abFlags) run(cmd *cobra.Command, args []string) (err error) {
 	return cmp.Or(err, abOutcomeError(result.Verdict.Outcome))
 }
 
-// resolve checks both arguments before anything is built.
+// resolve validates --base and --new before anything is built.
 func (f *abFlags) resolve(ctx context.Context, builder *abbuild.Builder, setup *abreport.Setup) (err error) {
 	if setup.Base, err = builder.Resolve(ctx, f.base); err != nil {
 		return fmt.Errorf("--base: %w", err)

@@ -46,7 +46,7 @@ stops the nodes, removes their data and exits.`,
 	return cmd
 }
 
-// newCarriedCommand returns the internal command that a benchmark runs on the load host.
+// newCarriedCommand returns the internal command that runs a benchmark on the host given by --load-host.
 func newCarriedCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:    "carried",

@@ -26,14 +26,14 @@ func flagAliases() []flagAlias {
 		{"restore", "machine", "", "state-machine"},
 		{"sim", "for", "", "time-limit"},
 		{"sim", "out", "", "output"},
-		{"trace", "out", "o", "output"}, // -o was released as the shorthand of --out
+		{"trace", "out", "o", "output"}, // earlier releases had -o as the shorthand of --out
 	}
 }
 
 // addFlagAliases adds each alias to its command as a hidden flag.
 func addFlagAliases(root *cobra.Command) {
 	for _, a := range flagAliases() {
-		cmd, _, _ := root.Find(strings.Fields(a.command)) // the commands exist
+		cmd, _, _ := root.Find(strings.Fields(a.command)) // cannot fail: all listed commands exist
 		flag := *cmd.Flags().Lookup(a.flag)
 		flag.Name, flag.Shorthand, flag.Hidden = a.alias, a.shorthand, true
 		flag.Value = aliasValue{flag.Value, cmd.Flags(), a.flag}

@@ -38,7 +38,7 @@ type benchFlags struct {
 	service                                            serviceFlags
 	system                                             systemFlags
 	measured                                           *bench.Service // nil if the benchmark starts its own nodes
-	notes                                              []string       // about keys that the flags made ineffective
+	notes                                              []string       // notes about settings that have no effect
 }
 
 func newBenchCommand() *cobra.Command {
@@ -105,7 +105,7 @@ func (f *benchFlags) run(cmd *cobra.Command, args []string) error {
 	if here, err := enterLab(scenarios); !here {
 		return err
 	}
-	for _, note := range f.notes { // after inLab, which runs the command again
+	for _, note := range f.notes { // printed once, after enterLab has re-executed the command
 		fmt.Fprintf(cmd.OutOrStdout(), "note: %s\n", note)
 	}
 	if f.dryRun {
@@ -170,7 +170,7 @@ func (f *benchFlags) one(
 	return verdict(cmd, outcome, thresholds, errors.Join(err, renderErr))
 }
 
-// repeats returns how many disturbed runs of a scenario may be replaced: about one in three.
+// repeats returns how many runs of a scenario may be repeated after interference from other processes: about a third.
 func repeats(s bench.Scenario) int {
 	runs := s.Runs
 	for _, values := range s.Axes {
@@ -191,7 +191,8 @@ func printLocations(cmd *cobra.Command, outcome bench.Outcome) {
 	}
 }
 
-// printFindings prints the verdict, the findings, the bounds of each overloaded arm, and each piece of advice once.
+// printFindings prints the verdict, the findings, and the throughput and latency bounds of each overloaded arm. It
+// prints each piece of advice only once.
 func printFindings(out io.Writer, summary result.Summary) {
 	fmt.Fprintf(out, "verdict: %s\n", summary.Verdict)
 	var advice []string
@@ -219,7 +220,7 @@ func printFindings(out io.Writer, summary result.Summary) {
 	}
 }
 
-// shared reports whether there are several arms, and all have the finding.
+// shared reports whether the result has several arms and all of them have the finding f.
 func shared(s result.Summary, f result.Finding) bool {
 	return len(s.Arms) > 1 && !slices.ContainsFunc(s.Arms, func(a result.Arm) bool {
 		return !slices.Contains(a.Validity, f.Line())
@@ -232,7 +233,7 @@ func overloadBounds(s *result.Steady) string {
 		return ""
 	}
 	text := fmt.Sprintf(": completed %.0f of %.0f ops/s", s.AchievedPerS, s.OfferedPerS)
-	// A quantile among the unacknowledged operations is the client's timeout, not a measured time.
+	// Omit a quantile that falls on unacknowledged operations: it would show the client's timeout, not a measurement.
 	lost := s.Failed + s.Unknown + s.Shed
 	if p50 := s.ResponseUs.P50; p50 != nil && lost < s.OK {
 		text += ", response time p50 ≥ " + table.Duration(*p50)
@@ -246,7 +247,8 @@ func overloadBounds(s *result.Steady) string {
 	return text
 }
 
-// invalidError explains exit code 5. It names the arms unless all are affected.
+// invalidError returns the error for exit code 5 (invalid or overloaded). It lists the affected arms, unless all arms
+// are affected.
 func invalidError(s result.Summary) error {
 	var texts []string
 	for _, c := range []struct {
@@ -258,7 +260,7 @@ func invalidError(s result.Summary) error {
 	} {
 		var arms []string
 		for _, arm := range s.Arms {
-			// The numbers of an invalid arm are not a result, even if it was also overloaded.
+			// An arm that is both invalid and overloaded is reported only as invalid.
 			invalid := s.Has(arm.Name, result.SeverityInvalid)
 			if s.Has(arm.Name, c.severity) && invalid == (c.severity == result.SeverityInvalid) {
 				arms = append(arms, arm.Name)

@@ -73,7 +73,7 @@ func notBegun(cmd *cobra.Command, err error) error {
 	return err
 }
 
-// printHosts prints the properties of the nodes' hosts and the round trips between them.
+// printHosts prints the properties of the nodes' hosts and the round-trip times between them.
 func printHosts(cmd *cobra.Command, found *bench.HostsFound) {
 	nodes := found.Hosts[:len(found.Trips)] // the load generator's host comes last
 	table := tabwriter.NewWriter(cmd.OutOrStdout(), 0, 0, 2, ' ', 0)

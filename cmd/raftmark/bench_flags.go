@@ -157,7 +157,7 @@ func removeFaults(s *bench.Scenario) error {
 	usual := bench.DefaultScenario()
 	s.Faults, s.Stops, s.DiskDelay = nil, nil, usual.DiskDelay
 	s.Trial.Settle, s.Trial.Watch = usual.Trial.Settle, usual.Trial.Watch
-	s.Description = "" // it would announce the faults in the report
+	s.Description = "" // the description mentions the faults, and would appear in the report
 	return nil
 }
 
@@ -175,10 +175,11 @@ func (f *benchFlags) conflictingAxes() error {
 	return nil
 }
 
-// overrideAxes applies the -L flags. One flag can remove an axis, as stack removes transport, which gives a note.
+// overrideAxes applies the -L flags. If a flag removes another axis (for example, -L stack removes the transport axis),
+// overrideAxes adds a note for the user.
 func (f *benchFlags) overrideAxes(s *bench.Scenario) (faults []error) {
-	varied, removedBy := map[string]string{}, map[string]string{} // flags, by the key of the axis
-	for _, profile := range []bool{true, false} {                 // a profile replaces the link that others change
+	varied, removedBy := map[string]string{}, map[string]string{} // axis key to flag text
+	for _, profile := range []bool{true, false} {                 // link.profile first: it resets the other link settings
 		for _, axis := range f.axes {
 			key, values, _ := strings.Cut(axis, "=")
 			if (key == "link.profile") != profile {
@@ -198,15 +199,16 @@ func (f *benchFlags) overrideAxes(s *bench.Scenario) (faults []error) {
 		}
 	}
 	for _, key := range slices.Sorted(maps.Keys(removedBy)) {
-		if s.Axes[key] == nil { // unless a later flag restored it
+		if s.Axes[key] == nil { // skip an axis that a later flag restored
 			f.notes = append(f.notes, fmt.Sprintf("%s: -L %s replaces the axis %s", s.Name, removedBy[key], key))
 		}
 	}
 	return faults
 }
 
-// unused checks for flags that have no effect. It runs after all overrides, because one flag can enable another. It
-// rejects a comparison of identical arms, and the flags that no release accepted. Other such flags produce a note.
+// unused checks for flags that have no effect. It runs after all overrides, because one flag can enable another. Such a
+// flag is an error if it would compare identical arms, or if earlier releases also rejected it. Otherwise it only
+// produces a note.
 func (f *benchFlags) unused(cmd *cobra.Command, s *bench.Scenario, own map[string][]string) (faults []error) {
 	strict := []string{"rate", "schedule", "timeout", "max_inflight", "trials"}
 	check := func(flag, key string) {

@@ -23,13 +23,13 @@ import (
 
 const (
 	overviewDescription = "Throughput, batching and pipelining, and failover, from four scenarios on one page."
-	// loadedShare is the fraction of the sustained rate at which the last part kills leaders.
+	// loadedShare is the load during the failover-loaded scenario, as a fraction of the maximum sustained rate.
 	loadedShare = 0.7
-	// shortCalibration is the duration of each calibration step in the parts after the first.
+	// shortCalibration is the duration of each calibration step in all scenarios except standard.
 	shortCalibration = 300 * time.Millisecond
 )
 
-// overviewCommand is raftmark bench overview.
+// overviewCommand implements raftmark bench overview, which runs four scenarios, called its parts.
 type overviewCommand struct {
 	benchFlags
 	measure    func(context.Context, bench.Options) (bench.Outcome, error)
@@ -168,7 +168,7 @@ func (o *overviewCommand) runParts(cmd *cobra.Command, parts []bench.Options) (e
 				search = outcome.Summary
 			}
 			if name == overview.Loaded && exit.Of(err) == exit.Invalid && onlyOverloaded(outcome.Summary) {
-				err = nil // the overview chose the rate, and the page reports the overload
+				err = nil // not a user error: the overview chose the rate, and its page reports the overload
 			}
 		}
 		if err != nil {
@@ -186,7 +186,8 @@ func onlyOverloaded(s result.Summary) bool {
 	return has(result.SeverityOverload) && !has(result.SeverityInvalid)
 }
 
-// printPart prints where a part's result is and, if it is not valid, why. It returns the part's error.
+// printPart prints the location of a part's result, and its findings if the result is not valid. It returns the part's
+// error.
 func printPart(cmd *cobra.Command, outcome bench.Outcome, err error) error {
 	if outcome.Dir == "" {
 		return notBegun(cmd, err)
@@ -198,7 +199,8 @@ func printPart(cmd *cobra.Command, outcome bench.Outcome, err error) error {
 	return verdict(cmd, outcome, nil, err)
 }
 
-// setLoadedRate sets the rate from the maximum that the search found for the scenario's transports.
+// setLoadedRate sets the scenario's rate to loadedShare of the maximum rate that the saturation search found for the
+// scenario's transports.
 func setLoadedRate(s *bench.Scenario, search result.Summary) error {
 	transports := s.Axes["transport"]
 	if len(transports) == 0 {
@@ -209,7 +211,7 @@ func setLoadedRate(s *bench.Scenario, search result.Summary) error {
 		return exit.Error{Code: exit.Invalid, Err: fmt.Errorf("skipped, because %s found no maximum rate for %s",
 			overview.Throughput, strings.Join(transports, " and "))}
 	}
-	unit := math.Pow(10, max(0, math.Floor(math.Log10(loadedShare*perS))-2)) // three digits
+	unit := math.Pow(10, max(0, math.Floor(math.Log10(loadedShare*perS))-2)) // round to three significant digits
 	s.Load.Rate = bench.Rate(math.Round(loadedShare*perS/unit) * unit)
 	return nil
 }

@@ -27,7 +27,7 @@ func (f *systemFlags) bind(cmd *cobra.Command) {
 	cmd.Flags().StringArrayVar(&f.set, "set", nil, "with --system: NAME=VALUE sets a variable of the file (repeatable)")
 }
 
-// systemAsScenario returns an error if the name of a scenario is that of a valid system file.
+// systemAsScenario returns an error if name, which was given as a scenario, is a valid system file.
 func systemAsScenario(name string) error {
 	if info, err := os.Stat(name); err == nil && info.Mode().IsRegular() { // a pipe cannot be read again
 		if _, err := systemfile.Load(name); err == nil {
@@ -38,7 +38,8 @@ func systemAsScenario(name string) error {
 	return nil
 }
 
-// systemAxis turns -L system=A,B into --system A,B. A closed loop keeps the axis, which selects its libraries.
+// systemAxis turns -L system=A,B into --system A,B. A closed-loop scenario keeps the axis, because there it selects the
+// Raft libraries to compare.
 func (f *benchFlags) systemAxis(s *bench.Scenario) error {
 	for i, axis := range f.axes {
 		list, ok := strings.CutPrefix(axis, "system=")
@@ -60,7 +61,7 @@ func (f *benchFlags) onSystems(cmd *cobra.Command, name string, s *bench.Scenari
 		return err
 	}
 	if len(f.system.names) == 0 && s.Placement == bench.PlacementTestbed && bench.BuiltinYAML(name) != nil {
-		f.system.names = s.Axes["system"] // embedded files; a user's scenario never makes raftmark run a file
+		f.system.names = s.Axes["system"] // built-in scenarios only: a system file runs commands
 	}
 	if len(f.system.names) == 0 {
 		if len(f.system.set) > 0 {
@@ -102,8 +103,8 @@ func (f *benchFlags) onSystems(cmd *cobra.Command, name string, s *bench.Scenari
 	return nil
 }
 
-// onTestbed makes the scenario start the systems. Settings that do not apply to them are dropped from a built-in
-// scenario, with a note. In a user's scenario, they are an error.
+// onTestbed changes the scenario to run on the systems that files describe. Settings that do not apply to those systems
+// are dropped from a built-in scenario, with a note. In a user's scenario, they are an error.
 func (f *benchFlags) onTestbed(s *bench.Scenario, files []*systemfile.File, builtin bool) error {
 	on, dropped := bench.OnTestbed(*s, files[0].Name)
 	if len(dropped) > 0 && !builtin {
@@ -115,7 +116,7 @@ func (f *benchFlags) onTestbed(s *bench.Scenario, files []*systemfile.File, buil
 			strings.Join(dropped, ", ")))
 	}
 	var names []string
-	nodes := 0 // all systems get the size of the largest
+	nodes := 0 // all systems use the largest cluster size among them
 	for _, file := range files {
 		names = append(names, file.Name)
 		p, err := file.Product(nil)
@@ -141,7 +142,8 @@ func (f *benchFlags) onTestbed(s *bench.Scenario, files []*systemfile.File, buil
 	return s.Axis("system=" + strings.Join(names, ","))
 }
 
-// enterLab runs the command again in the network lab if a scenario needs it. It reports whether this process continues.
+// enterLab re-executes the command in the network lab if a scenario needs it. here is true if this process should run
+// the benchmark itself.
 func enterLab(scenarios []bench.Scenario) (here bool, err error) {
 	i := slices.IndexFunc(scenarios, bench.NeedsLab)
 	if i < 0 {

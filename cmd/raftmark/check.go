@@ -144,7 +144,7 @@ func (r checkReport) print(w io.Writer) error {
 	return err
 }
 
-// exitOf returns the exit code of a verdict.
+// exitOf returns an error with the exit code for a verdict, or nil if the verdict is ok.
 func exitOf(v check.Verdict) error {
 	switch v {
 	case check.VerdictViolation:

@@ -21,7 +21,7 @@ type dirReport struct {
 	Logs      check.LogsReport `json:"logs"`
 	Missing   []string         `json:"missing"` // missing data that makes the verdict unknown
 
-	foreign bool // the result belongs to another system, so it has no logs
+	foreign bool // the result measures a third-party system, so it has no Raft logs
 }
 
 // runDir checks all histories in dir, which is a result directory or its history subdirectory.
@@ -84,7 +84,7 @@ func (r *dirReport) miss(format string, args ...any) {
 	r.Verdict = check.Worse(r.Verdict, check.VerdictUnknown)
 }
 
-// ofForeignSystem reports whether a directory of histories belongs to the result of a service or a system file.
+// ofForeignSystem reports whether the histories in a directory come from a benchmark with --targets or --system.
 func ofForeignSystem(folder string) bool {
 	var m result.Manifest
 	text, err := os.ReadFile(filepath.Join(folder, "..", result.ManifestFile))

@@ -28,7 +28,7 @@ const (
 	clusterOutput = "cluster.log"
 	// clusterPoll is the interval at which the nodes are polled.
 	clusterPoll = 200 * time.Millisecond
-	// clusterRestartDelay is how long an exited node stays down: long enough to watch the others continue without it.
+	// clusterRestartDelay is the delay before an exited node is restarted. It gives the user time to observe the failover.
 	clusterRestartDelay = 3 * time.Second
 	// clusterDownTimeout is how long cluster down waits.
 	clusterDownTimeout = 30 * time.Second
@@ -82,7 +82,7 @@ is refused. A saved setting is dropped if it does not apply to the new transport
 			if page && detach {
 				return exit.Usage(errors.New("--live: cannot be used with --detach"))
 			}
-			o.EnableFaults = page // unlike --enable-faults, this is not saved
+			o.EnableFaults = page // unlike --enable-faults, this is not saved for later starts
 			saved, err := resolveSettings(cmd, set, &o)
 			if err != nil {
 				return exit.Usage(err)
@@ -186,7 +186,7 @@ func superviseNodes(ctx context.Context, w io.Writer, c *cluster.Cluster) {
 		for _, n := range c.Nodes() {
 			at, waits := due[n]
 			switch {
-			case n.Running() || n.Failure() == nil: // a stopped node without a failure has yet to start
+			case n.Running() || n.Failure() == nil: // running, or not started yet
 			case !waits:
 				fmt.Fprintf(w, "raftmark: node %d exited: %v; restarting it in %v\n", n.ID(), n.Failure(), clusterRestartDelay)
 				due[n] = time.Now().Add(clusterRestartDelay)

@@ -40,8 +40,8 @@ func resolveSettings(cmd *cobra.Command, set setFlag, o *cluster.Options) (saved
 	return saved, localcluster.CheckLogStorage(o.Dir, saved.config.LogStorage, o.Config.LogStorage)
 }
 
-// dropInapplicable removes the saved settings that do not apply to the transport and modes of c. Those that the command
-// line has given stay, so that validation refuses them.
+// dropInapplicable removes the saved settings that do not apply to the transport, read mode or fault injection setting
+// of c. Settings given on the command line are kept, so that validation rejects them.
 func dropInapplicable(c *server.Config, given server.Config) {
 	if c.Reads != server.ReadsLease {
 		c.Lease = given.Lease
@@ -62,8 +62,8 @@ func dropInapplicable(c *server.Config, given server.Config) {
 	}
 }
 
-// loadSettings puts the saved settings into o, to which the flags of cmd are bound. A saved setting replaces a flag's
-// default, but not a flag that was given.
+// loadSettings copies the saved settings into o, to which the flags of cmd are bound. Saved settings override flag
+// defaults, and explicit flags override saved settings.
 func loadSettings(cmd *cobra.Command, o *cluster.Options) (savedSettings, error) {
 	config, file, err := localcluster.ReadSettings(o.Dir)
 	if err != nil || file == "" {
@@ -76,7 +76,7 @@ func loadSettings(cmd *cobra.Command, o *cluster.Options) (savedSettings, error)
 		}
 	})
 	settings.Pass(&o.Config, config)
-	o.Name, o.Config.Cluster = cmp.Or(config.Cluster, o.Name), "" // the nodes get it from o.Name
+	o.Name, o.Config.Cluster = cmp.Or(config.Cluster, o.Name), "" // the nodes take the cluster name from o.Name
 	saved := savedSettings{settingsOf(*o), file}
 	for f, value := range given {
 		err = errors.Join(err, f.Value.Set(value))
@@ -91,8 +91,8 @@ func settingsOf(o cluster.Options) server.Config {
 	return c
 }
 
-// beforeStart writes the settings that remain if the start fails. The nodes' configuration files cannot hold them,
-// because even a failed start overwrites those files.
+// beforeStart saves the settings to use next time if this start fails. The nodes' configuration files cannot serve that
+// purpose, because even a failed start overwrites them.
 func (s savedSettings) beforeStart(o cluster.Options) error {
 	if s.file == "" {
 		return localcluster.WriteSettings(o.Dir, settingsOf(o))

@@ -14,7 +14,7 @@ import (
 // choice matches a list of values, such as "tcp, tls or quic", at the start of a flag's help or after a colon.
 var choice = regexp.MustCompile(`^(?:[^:]*: )?([\w-]+(?:, [\w-]+)*),? or ([\w-]+)(?:$|[:;,])`)
 
-// remark matches a remark in parentheses, which may follow any value of such a list.
+// remark matches a parenthesized remark, which may follow any value in a list that choice matches.
 var remark = regexp.MustCompile(` \([^)]*\)`)
 
 // addCompletions derives shell completions from the help texts of cmd and all its subcommands.

@@ -108,7 +108,7 @@ func (f *ctlFlags) addresses(cmd *cobra.Command) ([]string, error) {
 	return f.admins, nil
 }
 
-// do runs one request with a client, and reports a timeout or an interrupt as such.
+// do runs request with a new client. If the request times out or is interrupted, the error says so.
 func (f *ctlFlags) do(cmd *cobra.Command, request func(context.Context, *control.Client) error) error {
 	c, ctx, cancel, err := f.client(cmd)
 	if err != nil {
@@ -155,8 +155,9 @@ func suggestAdmin(cmd *cobra.Command, err error) error {
 	return fmt.Errorf("%w; start a cluster with raftmark cluster up, or name an admin port with --admin", err)
 }
 
-// prepareCtl runs before every ctl command. The commands share their flag variables, which hold the default that was
-// bound last, so it restores this command's default. It also validates addresses before any node is contacted.
+// prepareCtl runs before every ctl command. All ctl commands bind --timeout to one variable, which holds the default of
+// the last command registered. prepareCtl therefore resets it to this command's default. It also validates addresses
+// before any node is contacted.
 func prepareCtl(cmd *cobra.Command) error {
 	flags := cmd.Flags()
 	if timeout := flags.Lookup("timeout"); timeout != nil && !timeout.Changed {

@@ -77,7 +77,7 @@ func isTerminal(stream any) bool {
 	return ok && term.IsTerminal(int(file.Fd()))
 }
 
-// failedTransfer gives the error of a backup or a restore its exit code, and puts it on one line.
+// failedTransfer converts the error of a backup or a restore to a one-line error with the appropriate exit code.
 func failedTransfer(cmd *cobra.Command, err error) error {
 	switch {
 	case cmd.Context().Err() != nil:
@@ -88,8 +88,8 @@ func failedTransfer(cmd *cobra.Command, err error) error {
 	return exit.OneLine(err)
 }
 
-// showBytes returns a function that shows the progress of a transfer once per second, and one that ends the display. A
-// count that decreases starts another transfer.
+// showBytes returns two functions: show displays the progress of a transfer at most once per second, and end clears the
+// display. If the byte count decreases, show assumes that a new transfer has started.
 func showBytes(w io.Writer, verb string) (show func(int64), end func()) {
 	line, began, shown, before := statusline.New(w, false), time.Now(), time.Now(), int64(0)
 	return func(bytes int64) {

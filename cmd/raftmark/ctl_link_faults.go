@@ -125,7 +125,7 @@ func (r linkFlags) parse() ([]faults.Rule, error) {
 	return rules, errors.Join(errs...)
 }
 
-// validate returns the errors that apply to every transport. The node validates the rules for its own transport.
+// validate performs the checks that do not depend on the transport. The node checks the rules again for its transport.
 func (r linkFlags) validate(rules []faults.Rule) error {
 	level := faults.ConnectionLevel
 	if r.drop == 1 && r.retransmit == 0 {

@@ -69,7 +69,8 @@ func printMembers(w io.Writer, now *server.MembersAnswer, err error, asJSON bool
 	}
 }
 
-// printChanged prints the members after a change. It waits for a leader, because the change may have deposed one.
+// printChanged prints the members after a change. It waits for a leader, because the change may have removed the
+// previous leader.
 func printChanged(ctx context.Context, w io.Writer, c *control.Client) error {
 	now, err := c.AwaitMembers(ctx)
 	return printMembers(w, &now, err, false)
@@ -262,12 +263,12 @@ If the command is interrupted, run it again to resume.`,
 	return cmd
 }
 
-// vacate exchanges the member old for the learner add in one change, if add reuses an address of old and old is down.
-// Such a member counts toward no quorum, so its removal costs no availability. vacate reports whether old is removed,
-// now or by an earlier run.
+// vacate removes the member old and adds the learner add in one change, if old is down and add reuses one of its
+// addresses. A member that is down contributes to no quorum, so removing it does not reduce availability. vacate
+// reports whether old has been removed, by this call or by an earlier run of the command.
 func vacate(ctx context.Context, c *control.Client, old raft.NodeID, add server.MemberChange) (bool, error) {
-	for _, pause := range []time.Duration{0, time.Second} { // a new leader has not heard from all live members yet
-		_ = await.Pause(ctx, pause) // the request reports a canceled context
+	for _, pause := range []time.Duration{0, time.Second} { // check twice: a new leader may see live members as down
+		_ = await.Pause(ctx, pause) // AwaitMembers reports a canceled context
 		now, err := c.AwaitMembers(ctx)
 		i := slices.IndexFunc(now.Members, func(m server.Member) bool { return m.ID == old })
 		if err != nil || i < 0 {

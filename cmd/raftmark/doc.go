@@ -6,6 +6,9 @@
 //
 // docs/reference/commands.md lists all commands, flags and exit codes.
 //
-// This package only parses flags, calls the other packages, and turns their errors into exit codes. Each command is in
-// the file with its name.
+// This package only parses flags, calls the other packages, and turns their errors into exit codes. Each command is
+// implemented in the file of the same name.
+//
+// An arm is one configuration that a benchmark measures. A system file describes how to run a third-party system. The
+// network lab is a set of Linux network namespaces connected by emulated links.
 package main

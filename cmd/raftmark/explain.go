@@ -134,7 +134,7 @@ func (f *explainFlags) cluster(cmd *cobra.Command) ([]explained, error) {
 	return []explained{{seen.Name, d, []diagnosis.Recording{seen.Recording}}}, nil
 }
 
-// explainOverview explains the parts of an overview that have network clients.
+// explainOverview diagnoses those scenarios of a bench overview result that have network clients.
 func explainOverview(dir string) (all []explained, err error) {
 	index, err := overview.Read(dir)
 	if err != nil {
@@ -194,7 +194,7 @@ func writeSlowest(path string, all []explained) error {
 	return atomicfile.Write(path, trace.Bytes(), atomicfile.Options{})
 }
 
-// printCauses prints the JSON. The notes go to standard error.
+// printCauses prints the causes as JSON, and the notes to standard error.
 func printCauses(cmd *cobra.Command, all []explained) error {
 	type arm struct {
 		Arm    string            `json:"arm"`
@@ -213,7 +213,8 @@ func printCauses(cmd *cobra.Command, all []explained) error {
 	return encoder.Encode(arms)
 }
 
-// print writes each metric's causes. Advice is shown for a cause with a large share, and only once.
+// print writes the causes for each metric. It shows advice only for causes with a large share of the time, and does not
+// repeat advice.
 func (e *explained) print(out io.Writer) {
 	const adviceMin = 0.25
 	wrapLine(out, "", e.arm+": "+e.Headline())

@@ -23,7 +23,7 @@ import (
 
 type whatIfFlags struct{ change, probe string }
 
-// predicted is the answer for one arm. It has either a prediction or the reason for a refusal.
+// predicted is the --what-if output for one arm: either a prediction or the reason why none can be made.
 type predicted struct {
 	Arm        string             `json:"arm"`
 	Measured   *whatif.Baseline   `json:"measured,omitempty"`
@@ -70,7 +70,7 @@ func (f *whatIfFlags) run(cmd *cobra.Command, dir string) error {
 			return exit.Usage(fmt.Errorf("--probe: %w", err))
 		}
 	}
-	if index, err := overview.Read(dir); err == nil && overview.Is(dir) { // the model needs a light load
+	if index, err := overview.Read(dir); err == nil && overview.Is(dir) { // use the lightly loaded scenario
 		dir = filepath.Join(dir, index.Find(dir, overview.Standard))
 	}
 	r, err := result.Open(dir)
@@ -141,7 +141,8 @@ func (p *predicted) predict(
 	return nil
 }
 
-// writePath returns the critical path of a write, from the probe unless the nodes are raftmark's own.
+// writePath returns the critical path of a write. The path is built in for raftmark's own nodes, and comes from the
+// probe result for other systems.
 func writePath(r *result.Result, system result.System, probed *record.Probe) (whatif.Path, error) {
 	if system.File == "" && probed != nil {
 		return whatif.Path{}, errors.New("--probe must be left out: the path of raftmark's own nodes is built in")
@@ -152,7 +153,7 @@ func writePath(r *result.Result, system result.System, probed *record.Probe) (wh
 	if probed == nil || probed.System != system.Name {
 		return whatif.Path{}, fmt.Errorf("--probe must name a result of raftmark probe for the system %s", system.Name)
 	}
-	vars := maps.Clone(system.Vars) // a file that cannot be read leaves only the probe's own variables to compare
+	vars := maps.Clone(system.Vars) // if the system file is unreadable, compare only the probe's variables
 	if text, err := result.ReadFile(filepath.Join(r.Dir, filepath.Base(system.File))); err == nil {
 		if file, err := systemfile.Parse(system.File, text); err == nil {
 			vars = file.Vars()

@@ -32,7 +32,7 @@ replication, failures, safety and membership changes. They run raftmark's Raft c
 			defer server.Close()
 			server.Public("GET /answer", func(w http.ResponseWriter, r *http.Request) {
 				w.Header().Set("Content-Type", "application/json")
-				_, _ = w.Write(learn.Answer(r.URL.RawQuery)) // fails only if the browser is gone
+				_, _ = w.Write(learn.Answer(r.URL.RawQuery)) // fails only if the browser has disconnected
 			})
 			fmt.Fprintf(cmd.OutOrStdout(), "lessons: %s\nCtrl-C stops the server.\n", server.URL())
 			<-cmd.Context().Done()

@@ -24,7 +24,7 @@ import (
 const (
 	listAll     = "all"
 	listScripts = "scripts"
-	// listWidth is the maximum line width of the overview.
+	// listWidth is the maximum line width of the output of raftmark list.
 	listWidth = 100
 )
 
@@ -207,7 +207,7 @@ func wrapWords(text string, width int) (lines []string) {
 	return lines
 }
 
-// scenarioRows returns the scenarios sorted by name, except that quick, the default and the overview come first.
+// scenarioRows returns the scenarios sorted by name, except that quick, the default scenario and overview come first.
 func scenarioRows() ([][]string, error) {
 	scenarios, err := bench.Builtin()
 	if err != nil {

@@ -17,7 +17,8 @@ import (
 	"github.com/raftmark/raftmark/reports/page"
 )
 
-// startBenchPage serves the live page of a benchmark if --live is set, and puts its board into the command's context.
+// startBenchPage serves the live page of a benchmark if --live is set. It stores the page's state, a live.Board, in the
+// command's context.
 func startBenchPage(cmd *cobra.Command, wanted bool, scenarios []bench.Scenario) (stop func(), err error) {
 	if !wanted {
 		return func() {}, nil
@@ -48,11 +49,11 @@ func alsoLive(cmd *cobra.Command, show func(bench.Update)) func(bench.Update) {
 	if board == nil {
 		return show
 	}
-	board.ClearCluster() // left over from the previous scenario
+	board.ClearCluster() // remove the previous scenario's cluster
 	return func(u bench.Update) {
 		show(u)
 		if u.Note != "" {
-			board.Note(strings.TrimSpace(u.String())) // as in the terminal: the note alone does not name its fault
+			board.Note(strings.TrimSpace(u.String())) // unlike u.Note, u.String names the fault
 			return
 		}
 		if u.Phase == faultkind.NoOp {
@@ -71,7 +72,7 @@ func alsoLive(cmd *cobra.Command, show func(bench.Update)) func(bench.Update) {
 	}
 }
 
-// startClusterPage serves the live page of a local cluster, with its controls and its load.
+// startClusterPage serves the live page of a local cluster, and starts its fault controls and background load.
 func startClusterPage(w io.Writer, c *cluster.Cluster, dir string) (stop func() error, err error) {
 	board := live.NewBoard("Local cluster")
 	controls, err := live.Control(board, c, dir)

@@ -79,7 +79,8 @@ type systemTarget struct {
 	settings systemSettings
 }
 
-// WaitReady adds the variables to its error, because their defaults may not suit servers that already run.
+// WaitReady implements loadcommand.Target. Its error lists the system file's variables, because their defaults may not
+// match servers that are already running.
 func (t systemTarget) WaitReady(ctx context.Context) error {
 	err := t.Target.WaitReady(ctx)
 	if err == nil || t.Err() != nil || len(t.settings.Vars) == 0 {

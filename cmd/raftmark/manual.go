@@ -65,7 +65,7 @@ func manual(root *cobra.Command) string {
 	return b.String()
 }
 
-// writeCommands writes a section for each subcommand of above, recursively.
+// writeCommands recursively writes a section for each subcommand of the given command.
 func writeCommands(b *strings.Builder, above *cobra.Command) {
 	for _, cmd := range above.Commands() {
 		if !cmd.IsAvailableCommand() {

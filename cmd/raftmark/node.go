@@ -24,7 +24,8 @@ import (
 // nodeStopGrace is how long a stopping node may take to answer the requests in flight.
 const nodeStopGrace = 3 * time.Second
 
-// nodeLastGrace is the hard limit on a shutdown, even if the disk hangs. No parent may be left to kill the node.
+// nodeLastGrace is the hard time limit of a shutdown, even if the disk hangs. It is needed because the parent process,
+// which would otherwise kill the node, may have exited.
 const nodeLastGrace = 3 * nodeStopGrace
 
 // errParentGone is the reason why a node with --exit-with-parent stops.
@@ -157,7 +158,7 @@ func (f *nodeFlags) run(cmd *cobra.Command) error {
 		go watchParent(cmd.InOrStdin(), cancel)
 	}
 	err = runNode(ctx, c)
-	if !logqueue.Flush(c.Logger) && err != nil { // the output is slow or hung: bypass the backlog, and do not block
+	if !logqueue.Flush(c.Logger) && err != nil { // log output is blocked: report the error ahead of the queue
 		last := logqueue.Wrap(direct)
 		last.Error("node is exiting", "err", err)
 		logqueue.Flush(last)
@@ -166,7 +167,7 @@ func (f *nodeFlags) run(cmd *cobra.Command) error {
 	return err
 }
 
-// watchParent calls cancel when the pipe from the parent closes, which happens however the parent exits.
+// watchParent calls cancel when the pipe from the parent closes. The pipe closes even if the parent is killed.
 func watchParent(pipe io.Reader, cancel context.CancelCauseFunc) {
 	_, _ = io.Copy(io.Discard, pipe)
 	cancel(errParentGone)

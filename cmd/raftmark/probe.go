@@ -75,7 +75,7 @@ func (f *probeFlags) run(cmd *cobra.Command) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return exit.Usage(fmt.Errorf("--output: %w", err))
 	}
-	defer func() { _ = os.Remove(dir) }() // only if it is still empty
+	defer func() { _ = os.Remove(dir) }() // removes dir only if it is still empty
 	if o.Dir, err = os.MkdirTemp("", "raftmark-probe-"); err == nil {
 		err = os.Chmod(o.Dir, 0o755) // a server may run as another user
 	}
@@ -87,7 +87,7 @@ func (f *probeFlags) run(cmd *cobra.Command) error {
 	if cmd.Context().Err() != nil {
 		return exit.Error{Code: exit.Interrupted, Err: errors.Join(errors.New("interrupted"), os.RemoveAll(o.Dir))}
 	}
-	if printEvidence(cmd.ErrOrStderr(), err) { // it names a log, which must stay
+	if printEvidence(cmd.ErrOrStderr(), err) { // the output refers to a log file, so keep o.Dir
 		return probeError(err)
 	}
 	if err == nil {

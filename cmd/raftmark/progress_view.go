@@ -12,7 +12,7 @@ import (
 
 // The values of --progress.
 const (
-	progressAuto  = "auto" // a status line that is rewritten on a terminal; elsewhere, one per minute of silence
+	progressAuto  = "auto" // a status line on a terminal; otherwise a line after each minute without output
 	progressPlain = "plain"
 	progressJSON  = "json"
 )
@@ -31,7 +31,8 @@ type progressView struct {
 	out  io.Writer
 	json bool
 	line *statusline.Line
-	// sparse omits the status line while notes show progress. noted is the elapsed time of the last line.
+	// If sparse is set, a status line is printed only after a minute without other output. noted is the time of the last
+	// output, in seconds since the start.
 	sparse bool
 	noted  float64
 }

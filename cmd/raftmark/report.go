@@ -17,8 +17,8 @@ import (
 	"github.com/raftmark/raftmark/reports/network"
 )
 
-// newReportCommand returns raftmark report. As with bench, the exit code reflects the measurement: an invalid or unsafe
-// result gets a stamped page, but a script that would use its numbers must stop (L9).
+// newReportCommand returns raftmark report. As with bench, the exit code reflects the measurement. An invalid or unsafe
+// result is still rendered, with a warning stamp, but the nonzero exit code keeps scripts from using its numbers.
 func newReportCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "report DIR",
@@ -66,7 +66,7 @@ func studyOf(dir string) (whole string, ok bool) {
 	return whole, err == nil
 }
 
-// renderedText returns a report's stamp, its headline and the path of its page.
+// renderedText returns a report's warning stamp, if any, its headline and the path of its page.
 func renderedText(r reports.Rendered) string {
 	var b strings.Builder
 	if r.Stamp != "" {
@@ -81,7 +81,8 @@ func renderedText(r reports.Rendered) string {
 	return b.String()
 }
 
-// renderedExit returns the exit code for a stamp. The error has no message, because the reasons are already printed.
+// renderedExit returns an error with the exit code for a report's warning stamp, or nil if the result is valid. The
+// error has no message, because the reasons are already printed.
 func renderedExit(r reports.Rendered) error {
 	switch r.Stamp {
 	case reports.StampUnsafe:

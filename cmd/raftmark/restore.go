@@ -153,9 +153,10 @@ func (f *restoreFlags) restore(cmd *cobra.Command, c server.Config) (r server.Re
 	}, o)
 }
 
-// inputAsFile returns a path from which in can be read: once, or with reread repeatedly, from a temporary copy. It uses
-// a pipe of its own, because a read of /dev/stdin does not end with ctx, and a socket cannot be opened by that name.
-// release removes the path, and replaces it with "standard input" in the error of the restore.
+// inputAsFile returns a path from which the contents of in can be read. If reread is set, the path is a temporary copy
+// that can be read repeatedly. Otherwise it is a pipe. /dev/stdin is not used, because ctx cannot cancel a read from
+// it, and it cannot be opened if standard input is a socket. release frees the pipe or copy, and replaces its path with
+// "standard input" in the given error.
 func inputAsFile(ctx context.Context, in io.Reader, reread bool) (path string, release func(error) error, err error) {
 	file, w, err := os.Pipe()
 	if err != nil {
@@ -208,7 +209,7 @@ func (f *restoreFlags) upCommand(c server.Config) string {
 	return strings.Join(words, " ")
 }
 
-// printSource describes the source, and says what happened to the end of its log.
+// printSource describes the source, and says whether the entries after its commit index were restored.
 func printSource(w io.Writer, r server.Restored) {
 	kind := "data directory"
 	if !r.Taken.IsZero() {

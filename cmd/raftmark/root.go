@@ -114,7 +114,7 @@ func noArguments(cmd *cobra.Command, args []string) error {
 	return nil
 }
 
-// wantArguments requires low to high arguments. text is the usage error, in which %d is the actual number.
+// wantArguments requires between low and high arguments. text is the usage error, with %d for the actual number.
 func wantArguments(low, high int, text string) cobra.PositionalArgs {
 	return func(_ *cobra.Command, args []string) error {
 		if len(args) < low || len(args) > high {

@@ -19,7 +19,7 @@ func (f *setFlag) bind(cmd *cobra.Command) {
 		"KEY=VALUE: any node setting, such as client.keys_max=100 (repeatable; see docs/reference/node-settings.md)")
 }
 
-// ownFlags maps settings that need their own flag to that flag, because other settings are derived from them.
+// ownFlags maps the settings that --set rejects to their dedicated flags. Other settings are derived from these.
 var ownFlags = map[string]string{"node": "id", "peers": "peer", "data_dir": "data-dir"}
 
 // renamedFlags maps settings to their flags, where the two names differ by more than punctuation.

@@ -16,7 +16,7 @@ import (
 	"github.com/raftmark/raftmark/raft/sim"
 )
 
-// simSeedsFull is the number of default-length runs from which incomplete coverage is an error.
+// simSeedsFull is the minimum number of default-length runs for which incomplete coverage is an error.
 const simSeedsFull = 100
 
 // simFlags are the flags of raftmark sim.
@@ -192,8 +192,8 @@ func runSimSeeds(ctx context.Context, w, progress io.Writer, f *simFlags, o sim.
 	return nil
 }
 
-// simCovered reports what the runs never exercised. That is a note for few runs, which may miss something by chance,
-// and an error from simSeedsFull runs.
+// simCovered reports the faults and features that no run exercised. With fewer than simSeedsFull runs, a gap may be due
+// to chance and is only a note. Otherwise it is an error.
 func simCovered(notes io.Writer, c *sim.Coverage) error {
 	missing := strings.Join(c.Missing(), ", ")
 	switch {

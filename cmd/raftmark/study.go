@@ -93,8 +93,8 @@ func (f *studyFlags) run(cmd *cobra.Command) error {
 	}
 }
 
-// drawStudy renders the page for the finished networks, and prints the finding and the page's path. As with bench, the
-// exit code reflects the measurements.
+// drawStudy renders the study's page for the network conditions measured so far, and prints its headline and path. As
+// with bench, the exit code reflects the measurements.
 func drawStudy(cmd *cobra.Command, dir string) error {
 	s, err := network.Read(dir)
 	if err != nil {

@@ -127,8 +127,8 @@ func shellArgument(text string) string {
 // secrets returns a redactor for the secrets in the environment.
 func secrets() redact.Redactor { return redact.New().WithEnvironment(os.Environ()) }
 
-// printEvidence prints the request, the reply and the server's log that belong to an error of a system file. It
-// reports whether it named a log file.
+// printEvidence prints the request, the reply and the server log excerpt that are attached to err, if any. It reports
+// whether the output refers to a log file.
 func printEvidence(out io.Writer, err error) bool {
 	redactor := secrets()
 	section := func(title string, lines []string) {
@@ -157,7 +157,7 @@ func printEvidence(out io.Writer, err error) bool {
 	return ok
 }
 
-// printable replaces the characters with which a server's output could control the terminal.
+// printable replaces control characters, so that a server's output cannot send escape sequences to the terminal.
 func printable(c rune) rune {
 	if unicode.IsControl(c) && c != '\t' {
 		return unicode.ReplacementChar

@@ -15,7 +15,7 @@ func newDiskCommand() *cobra.Command {
 	return newWorkerCommand(own.Disk, "Serve a node's disk (internal)", fusedisk.Main)
 }
 
-// newSupervisorCommand returns the command that owns the processes of a node.
+// newSupervisorCommand returns the command that supervises the processes of a node.
 func newSupervisorCommand() *cobra.Command {
 	return newWorkerCommand(own.Keep, "Supervise a node's processes (internal)", supervisor.Main)
 }

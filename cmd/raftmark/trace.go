@@ -77,7 +77,7 @@ Exit codes: 0 written; 1 a file could not be written; 2 usage error, no such tri
 	cmd.Flags().StringVar(&f.without, "without", "", "with --seed: comma-separated fault classes to exclude")
 	cmd.Flags().StringVar(&f.only, "only", "", "with --seed: comma-separated fault classes to allow")
 	cmd.Flags().StringVar(&f.script, "script", "", "draw this script: a file, or the name of a built-in script")
-	_ = cmd.RegisterFlagCompletionFunc("script", scriptNames) // the flag exists
+	_ = cmd.RegisterFlagCompletionFunc("script", scriptNames) // cannot fail: the flag is defined above
 	cmd.Flags().DurationVar(&f.from, "from", 0,
 		"with --seed: start of the time range (default: the longest failover below 600 ms)")
 	cmd.Flags().DurationVar(&f.to, "to", 0, "with --seed: end of the time range")
@@ -88,7 +88,7 @@ Exit codes: 0 written; 1 a file could not be written; 2 usage error, no such tri
 	return cmd
 }
 
-// isScript reports whether an argument is a script file or a built-in name. A directory is always a result.
+// isScript reports whether an argument names a script file or a built-in script. A directory is treated as a result.
 func isScript(name string) bool {
 	if info, err := os.Stat(name); err == nil {
 		return !info.IsDir() && (filepath.Ext(name) == ".txt" || spacetime.Builtin(name) != nil)
@@ -96,7 +96,7 @@ func isScript(name string) bool {
 	return spacetime.Builtin(name) != nil
 }
 
-// scriptNames offers the built-in scripts, and paths if no name matches.
+// scriptNames completes the names of built-in scripts, and falls back to file paths if no name matches.
 func scriptNames(_ *cobra.Command, _ []string, prefix string) (names []string, _ cobra.ShellCompDirective) {
 	for _, name := range spacetime.BuiltinNames() {
 		if strings.HasPrefix(name, prefix) {

@@ -20,13 +20,13 @@ import (
 )
 
 const (
-	// lookTimeout bounds one search for the leader, because a node may be paused.
+	// lookTimeout bounds one attempt to find the leader, because a paused node never responds.
 	lookTimeout = 2 * time.Second
 	// retryPause is the delay between attempts.
 	retryPause = 50 * time.Millisecond
 )
 
-// Sentinels, matched with errors.Is.
+// Sentinel errors, for use with errors.Is.
 var (
 	// ErrUnknown means that a request was sent but not answered. It may have taken effect, or may do so later.
 	ErrUnknown = errors.New("outcome unknown")
@@ -48,7 +48,7 @@ type Client struct {
 
 	mu     sync.Mutex
 	admins []string // the given addresses, plus those learned from responses
-	// meant identifies the target cluster, which is that of the given addresses, as far as their nodes have reported it.
+	// meant identifies the target cluster, as reported by the nodes at the given addresses. A field is zero until known.
 	meant struct {
 		name string
 		id   server.ClusterID
@@ -136,8 +136,8 @@ func (c *Client) look(ctx context.Context) (seen, error) {
 	return best, fmt.Errorf("%w: reported by node %d in term %d", ErrNoLeader, best.Node, best.Term)
 }
 
-// belongs returns an error that wraps errOtherCluster if a response is not from the target cluster. The first given
-// node that reports a cluster determines the target.
+// belongs returns an error that wraps errOtherCluster if a response is not from the target cluster. The target is the
+// first cluster that a node at one of the initial addresses reports.
 func (c *Client) belongs(a *seen) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -152,8 +152,8 @@ func (c *Client) belongs(a *seen) error {
 	return nil
 }
 
-// best returns the leader's response or, without a leader, the one with the highest term. If there is no cluster ID to
-// compare, a node counts as the leader only if one of the given nodes follows it.
+// best returns the leader's response or, if there is no leader, the response with the highest term. If there is no
+// cluster ID to compare, a node counts as the leader only if a node at one of the initial addresses follows it.
 func (c *Client) best(all []seen) seen {
 	c.mu.Lock()
 	told := c.meant.id != 0
@@ -185,14 +185,14 @@ func better(a, than *server.MembersAnswer) bool {
 	return than.Node == raft.None || a.Term > than.Term
 }
 
-// notIn returns the admin ports that are not in asked.
+// notIn returns the known admin addresses that are not in asked.
 func (c *Client) notIn(asked map[string]bool) []string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return slices.DeleteFunc(slices.Clone(c.admins), func(a string) bool { return asked[a] })
 }
 
-// learn notes the admin ports of the members.
+// learn records the members' admin addresses.
 func (c *Client) learn(m server.Membership) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -231,7 +231,7 @@ func transferTo(to raft.NodeID) func(server.ClusterID) any {
 	return func(id server.ClusterID) any { return server.TransferRequest{To: to, ClusterID: id} }
 }
 
-// Compact compacts the log of the node with that admin port.
+// Compact compacts the log of the node at the given admin address.
 func (c *Client) Compact(ctx context.Context, admin string) (server.SnapshotAnswer, error) {
 	return ask[server.SnapshotAnswer](ctx, c, admin, http.MethodPost, "/snapshot", struct{}{})
 }
@@ -253,7 +253,7 @@ func (c *Client) AddLearner(ctx context.Context, add server.MemberChange) error 
 	}
 	m, isMember := member(now.Membership, add.ID)
 	if isMember && m.Role == server.RoleLearner {
-		wanted := add.Peer // the node may have announced addresses that the caller leaves out
+		wanted := add.Peer // the node may have announced addresses that the caller omits
 		wanted.Client, wanted.Admin = cmp.Or(add.Client, m.Client), cmp.Or(add.Admin, m.Admin)
 		if has, want := m.Encode(), wanted.Encode(); has != want {
 			return fmt.Errorf("%w: node %d was added with %s, not %s; remove it, and add it under an ID that was never used",
@@ -261,7 +261,7 @@ func (c *Client) AddLearner(ctx context.Context, add server.MemberChange) error 
 		}
 		return nil
 	}
-	if !isMember { // the error's advice does not apply to a member
+	if !isMember { // checkForeignNode's advice does not apply to a member
 		if err := c.checkForeignNode(ctx, now, add); err != nil {
 			return err
 		}
@@ -272,8 +272,8 @@ func (c *Client) AddLearner(ctx context.Context, add server.MemberChange) error 
 }
 
 // checkForeignNode returns an error that wraps errOtherCluster if the node to be added belongs to another cluster, for
-// example because it once ran standalone. A joining node has no members. An unreachable node passes, because the
-// members would refuse its handshake anyway.
+// example because it once ran standalone. A node that is waiting to join passes, because its configuration is empty. An
+// unreachable node also passes: if it belongs to another cluster, the members refuse its handshake.
 func (c *Client) checkForeignNode(ctx context.Context, now seen, add server.MemberChange) error {
 	if add.Admin == "" {
 		return nil
@@ -379,7 +379,8 @@ func ask[T any](ctx context.Context, c *Client, address, method, path string, bo
 	return answer, err
 }
 
-// call makes one request. If it is not answered, its outcome is unknown, except for a GET or a refused connection.
+// call makes one request. If there is no response, the error wraps ErrUnknown, unless the request is a GET or the
+// connection was refused.
 func (c *Client) call(ctx context.Context, address, method, path string, body, into any) error {
 	err := adminhttp.Call(ctx, c.http, method, address, path, body, into)
 	if errors.As(err, new(adminhttp.TransportError)) && method != http.MethodGet && !errors.Is(err, syscall.ECONNREFUSED) {

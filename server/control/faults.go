@@ -33,8 +33,8 @@ func (c *Client) AddLinkFaults(
 	return ask[server.FaultsAnswer](ctx, c, admin, http.MethodPost, "/faults/links", asked)
 }
 
-// ClearLinkFaults removes the link rules with that name, or all if name is empty, and releases the data that they hold
-// back.
+// ClearLinkFaults removes the link rules with the given name, or all if name is empty. Data that the rules were
+// blocking is delivered.
 func (c *Client) ClearLinkFaults(ctx context.Context, admin, name string) (server.FaultsAnswer, error) {
 	path := "/faults/links"
 	if name != "" {

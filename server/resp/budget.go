@@ -34,7 +34,8 @@ func (s *shortage) end() {
 // now reports whether a caller is waiting.
 func (s *shortage) now() bool { return s.waiting.Load() > 0 }
 
-// within reports whether a caller has waited during the last d. Callers give up, so they may be gone by now.
+// within reports whether a caller is waiting, or has waited during the last d. The latter includes callers that timed
+// out.
 func (s *shortage) within(d time.Duration) bool {
 	if s.now() {
 		return true

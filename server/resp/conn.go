@@ -12,21 +12,21 @@ import (
 
 // Call is a request whose reply is pending. A zero Call can be passed to [Conn.Begin] once.
 type Call struct {
-	// ReadOnly marks a request that cannot change what another request reads; see [Call.Latest]. Set it before Begin.
+	// ReadOnly marks a request that does not modify state; see [Call.Latest]. Set it before Begin.
 	ReadOnly bool
 
 	conn     *Conn
 	replier  Replier
 	protocol Protocol
-	started  time.Time // when its connection admitted it
-	bytes    int       // guarded by conn.mu, as are reserved, taken and state
+	started  time.Time // when the connection admitted the call
+	bytes    int       // memory charged to the call; conn.mu guards bytes, reserved, taken and state
 	reserved int       // the part of bytes reserved for a read's reply
 	taken    int       // bytes acquired from the shared budget
 	built    int       // bytes counted in builtReplies
-	number   uint64    // Conn.begun after it began
+	number   uint64    // the value of Conn.begun after the call began
 	read     bool
 	late     bool
-	reads    Footprint // set for a late call
+	reads    Footprint // the keys that a BeginLate call reads
 	state    callState
 }
 
@@ -35,11 +35,11 @@ type callState uint8
 const (
 	callPending callState = iota
 	callComplete
-	callExpired // answered with the timeout reply, or its connection is gone
+	callExpired // the call timed out, or its connection is closed
 )
 
-// Complete signals that the call's Replier is ready, and that the reply occupies replyBytes until it is sent. It never
-// blocks, and may be called from any goroutine.
+// Complete signals that the call's Replier is ready. replyBytes is the memory that the reply occupies until it is sent.
+// Complete never blocks, and may be called from any goroutine.
 func (call *Call) Complete(replyBytes int) {
 	c := call.conn
 	c.mu.Lock()
@@ -71,7 +71,7 @@ type Conn struct {
 	net     net.Conn
 	o       Options
 	handler Handler
-	all     *budget // shared by all connections
+	all     *budget // in-flight memory budget, shared by all connections
 	unread  *unread
 
 	// ClientName is set by CLIENT SETNAME, and ReadOnly by READONLY and READWRITE. InTransaction is true between MULTI and
@@ -82,21 +82,21 @@ type Conn struct {
 	protocol      Protocol // owned by the reader goroutine; each call takes a copy
 
 	// These fields are owned by the writer goroutine.
-	lateGuess  int       // expected size of a late reply that cannot be measured
-	refusedAt  time.Time // when a read last gave up waiting for memory
-	repeatedAt uint64    // value of begun when a read was last repeated
+	lateGuess  int       // estimated size of a BeginLate reply from a plain Replier
+	refusedAt  time.Time // when a read last timed out waiting for memory
+	repeatedAt uint64    // value of begun when a read was last re-executed
 
 	mu        sync.Mutex
-	room      sync.Cond // the queue became shorter, or the connection is closing
-	queue     []*Call   // unanswered, oldest first
+	room      sync.Cond // signaled when the queue shrinks or the connection closes
+	queue     []*Call   // unanswered calls, oldest first
 	inflight  int       // bytes of the calls that are queued or being written
 	taken     int       // bytes that these calls acquired from the shared budget
 	readGuess int       // estimated size of a read's reply
 	readSeen  bool      // readGuess is based on an actual reply
-	late      lateCalls // not rendered yet
+	late      lateCalls // BeginLate calls whose replies are not built yet
 	built     builtReplies
-	begun     uint64    // calls of Begin and BeginRead that returned true
-	lastWrite uint64    // number of the last of these that is not ReadOnly
+	begun     uint64    // number of Begin and BeginRead calls that returned true
+	lastWrite uint64    // Call.number of the latest call that is not ReadOnly
 	served    time.Time // when the last call began, or was answered
 	draining  bool      // no more calls will begin; the writer exits after the last
 	broken    bool      // the socket is closed; no more replies are sent
@@ -107,9 +107,9 @@ type Conn struct {
 	end context.CancelFunc
 
 	rendering     atomic.Pointer[Call] // the read whose Replier the writer is calling
-	seenRendering atomic.Pointer[Call] // rendering at the last call of expire
+	seenRendering atomic.Pointer[Call] // the value of rendering when expire last ran
 
-	wake      chan struct{} // capacity 1: the head may be complete, or draining or broken changed
+	wake      chan struct{} // capacity 1; wakes the writer when a call completes or the state changes
 	waited    atomic.Bool   // a call used part of its timeout waiting for the shared budget
 	readEnded chan struct{} // closed when the reader goroutine exits
 }
@@ -198,7 +198,7 @@ func (c *Conn) begin(call *Call, r Replier, bytes int) bool {
 	return begun
 }
 
-// refuse answers a call that has not begun with an error.
+// refuse rejects a call that was not admitted, with text as its error reply.
 func (call *Call) refuse(text string) {
 	reply := AppendError(nil, text)
 	call.state, call.late, call.replier, call.bytes = callComplete, false, encoded(reply), len(reply)
@@ -215,13 +215,13 @@ func (c *Conn) takeRoom(call *Call, bytes int) bool {
 	if c.broken || c.draining {
 		return false
 	}
-	call.started = time.Now() // waiting for its own slow client does not count
+	call.started = time.Now() // time spent waiting for a slow client does not count toward the timeout
 	if call.state == callComplete || len(c.queue) == 0 && call.bytes <= freeBytes {
 		return true
 	}
 	taken, ok := c.all.tryTake(call.bytes)
-	// A replier that bounds its reply does not depend on the guess, so slow readers need not keep it waiting. While they
-	// hold the budget, the connection's small requests are served one at a time.
+	// A BoundedReplier reserves memory for its reply later, so the call need not wait for the estimated size. While slow
+	// readers exhaust the shared budget, this connection's small requests are served one at a time.
 	if _, bounded := call.replier.(BoundedReplier); bounded && bytes <= freeBytes {
 		for !ok && len(c.queue) > 0 && !c.draining {
 			c.room.Wait()
@@ -285,7 +285,7 @@ func (c *Conn) reserve(call *Call) int {
 // learn updates the estimated size of read replies, which is a slowly decaying maximum.
 func (c *Conn) learn(call *Call, replyBytes int) {
 	switch {
-	case !call.read || replyBytes == 0: // 0 means rejected
+	case !call.read || replyBytes == 0: // a size of 0 means that the read was rejected
 	case !c.readSeen:
 		c.readGuess, c.readSeen = replyBytes, true
 	default:
@@ -328,7 +328,8 @@ func (c *Conn) shutDown() {
 	c.drain()
 }
 
-// lastServed returns when the client was last waiting for a reply. Its next request is likely to follow soon after.
+// lastServed returns the last time at which the client had a request in flight. A client that was served recently is
+// likely to send another request.
 func (c *Conn) lastServed() time.Time {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -28,11 +28,11 @@ func protocolErrorf(format string, args ...any) error {
 	return protocolError{text: fmt.Sprintf(format, args...)}
 }
 
-// noRoom rejects a request that timed out waiting for the shared budget. The timeout is appended to it.
+// noRoom is the error for a request that timed out waiting for the shared budget. The timeout is appended to it.
 const noRoom = "TRYAGAIN too many requests in flight: this one was not admitted within "
 
 // notExecuted is the suffix of an error that rejects one request. It does not cover later requests of a pipeline.
 const notExecuted = "; this attempt was not executed"
 
-// noReplyMemory refuses a read whose reply was not built.
+// noReplyMemory is the error for a read whose reply could not be built for lack of memory.
 const noReplyMemory = "TRYAGAIN no memory for the reply: too many replies are unread" + notExecuted

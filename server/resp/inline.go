@@ -17,7 +17,7 @@ const (
 // inline splits an inline command, which may be blank, by the rules of Redis. A line that looks like HTTP closes the
 // connection, so that a web page cannot send commands.
 func (r *reader) inline(line []byte) ([][]byte, error) {
-	r.buf = slices.Grow(r.buf, len(line)) // unquoting never adds bytes, so the arguments do not move
+	r.buf = slices.Grow(r.buf, len(line)) // unquoting never adds bytes, so buf is not reallocated
 	count := 0
 	for {
 		if line = bytes.TrimLeft(line, whitespace); len(line) == 0 {
@@ -63,7 +63,7 @@ func appendArgument(dst, line []byte) (out, rest []byte, ok bool) {
 	return dst, rest[1:], true
 }
 
-// unescape returns the first byte of quoted text and the length of its spelling.
+// unescape decodes the first character or escape sequence of quoted text. n is the number of input bytes consumed.
 func unescape(text []byte, quote byte) (b byte, n int) {
 	if text[0] != '\\' || len(text) == 1 || quote == '\'' && text[1] != '\'' {
 		return text[0], 1

@@ -5,17 +5,18 @@ import (
 	"time"
 )
 
-// BoundedReplier is a Replier that builds its reply only when asked, and can measure it first. The connection then
-// counts a large reply against UnreadBytesMax and UnreadBytesAllMax before the reply exists. If there is no memory
-// within RequestTimeout, the client gets TRYAGAIN, so building the reply must have no side effect.
+// BoundedReplier is a Replier that builds its reply on demand, and can compute the reply's size first. The connection
+// charges a large reply to UnreadBytesMax and UnreadBytesAllMax before it is built. If the memory is not available
+// within RequestTimeout, the client gets TRYAGAIN, so building the reply must have no side effects.
 type BoundedReplier interface {
 	Replier
-	// AppendReplyWithin is AppendReply, and need is 0, if the reply exists already or takes at most limit bytes.
-	// Otherwise it returns dst unchanged, and need is the limit with which to ask again.
+	// AppendReplyWithin appends the reply and returns need = 0 if the reply is already built or fits in limit bytes.
+	// Otherwise it returns dst unchanged, and need is the limit to pass in the next attempt.
 	AppendReplyWithin(dst []byte, p Protocol, limit int) (out []byte, need int)
 }
 
-// Latest reports whether no later request of the connection that can write has begun with Begin or BeginRead.
+// Latest reports whether no write has begun on the connection since this call. A write is a call of Begin or BeginRead
+// without ReadOnly.
 func (call *Call) Latest() bool {
 	c := call.conn
 	c.mu.Lock()
@@ -23,9 +24,10 @@ func (call *Call) Latest() bool {
 	return call.number >= c.lastWrite
 }
 
-// Repeated records that the call's Replier has just read the current state, instead of the state at the call's turn.
-// The later calls that have begun become [Call.Stale]. Repeated returns false, and records nothing, if the call is no
-// longer [Call.Latest]: the Replier may have seen a later write, and must discard what it read.
+// Repeated records that the call's Replier has re-executed its read on the current state, which may be newer than the
+// state at the call's position in the pipeline. Later calls that have already begun become [Call.Stale]. If the call is
+// no longer [Call.Latest], Repeated records nothing and returns false. The Replier may then have seen a later write,
+// and must discard its result.
 func (call *Call) Repeated() bool {
 	c := call.conn
 	c.mu.Lock()
@@ -37,14 +39,15 @@ func (call *Call) Repeated() bool {
 	return true
 }
 
-// Stale reports whether an earlier reply may show a newer state than the call has read. Only its Replier calls Stale.
+// Stale reports whether an earlier reply may show a newer state than this call has read. Only the call's Replier may
+// call Stale.
 func (call *Call) Stale() bool { return call.number <= call.conn.repeatedAt }
 
 // countedReplyBytes is the size above which a reply counts in [Server.ReplyBytesAvailable].
 const countedReplyBytes = 4 << 10
 
-// builtReplies counts the large replies of completed BeginRead calls that are not written yet. The guess of BeginRead
-// may have been too low for them.
+// builtReplies counts the bytes of large replies to BeginRead calls that are complete but not yet written. These
+// replies may exceed the estimate that BeginRead reserved.
 type builtReplies struct {
 	all  *atomic.Int64 // total of all connections
 	held int           // guarded by the connection's mutex
@@ -57,19 +60,20 @@ func (b *builtReplies) add(n int) {
 	}
 }
 
-// ReplyBytesAvailable returns how many more bytes the handler may spend on large replies to [Conn.BeginRead] calls
-// before it completes them. The total is twice InflightBytesAllMax, which leaves a margin for low guesses.
+// ReplyBytesAvailable returns how many more bytes the handler may allocate for large replies to [Conn.BeginRead] calls
+// before it completes them. The total is twice InflightBytesAllMax, which leaves a margin for underestimated replies.
 func (s *Server) ReplyBytesAvailable() int {
 	return max(0, 2*s.o.InflightBytesAllMax-int(s.built.Load()))
 }
 
-// render appends the reply to a call. If the reply is large and does not exist yet, render returns the bytes it needs.
+// render appends a call's reply to buf. If the reply is large and not built yet, render returns its size in need
+// instead.
 func (c *Conn) render(buf []byte, call *Call) (out []byte, need int) {
 	if !call.late && !call.read {
 		return call.replier.AppendReply(buf, call.protocol), 0
 	}
 	limit := writeBatchBytes
-	if c.unread.over.Load() != nil { // replies on a connection that was cut are outside all budgets
+	if c.unread.over.Load() != nil { // an evicted connection cannot reserve memory for replies
 		limit = 0
 	}
 	return c.renderWithin(buf, call, limit)
@@ -87,7 +91,7 @@ func (c *Conn) renderWithin(buf []byte, call *Call, limit int) (out []byte, need
 	if !call.late {
 		return call.replier.AppendReply(buf, call.protocol), 0
 	}
-	// A plain Replier cannot measure its reply: assume the size of recent ones.
+	// A plain Replier cannot report its reply's size in advance, so estimate it from recent replies.
 	if need = max(c.lateGuess, 1); need > limit {
 		return buf, need
 	}
@@ -101,7 +105,7 @@ func (c *Conn) renderWithin(buf []byte, call *Call, limit int) (out []byte, need
 func (c *Conn) sendLarge(one []*Call, need int) error {
 	u, timeout := c.unread, c.o.RequestTimeout
 	hasWaited := one[0].started.Before(c.refusedAt)
-	if hasWaited { // behind a refused read; a timeout per read would delay the rest of the pipeline without bound
+	if hasWaited { // queued behind a read that timed out: fail fast, so that timeouts do not add up
 		timeout = time.Nanosecond
 	}
 	for u.over.Load() == nil {
@@ -113,7 +117,7 @@ func (c *Conn) sendLarge(one []*Call, need int) error {
 			break
 		}
 		reply, more := c.renderWithin(nil, one[0], need)
-		if more > 0 { // the reply has grown; doubling bounds the attempts
+		if more > 0 { // the reply has grown; doubling need limits the number of retries
 			u.give(held)
 			need = max(more, 2*need)
 			continue

@@ -6,8 +6,8 @@ import (
 	"github.com/raftmark/raftmark/internal/invariant"
 )
 
-// Footprint identifies the part of the state that a late call reads, and so the writes that must wait for it. The zero
-// Footprint covers the whole state.
+// Footprint identifies the keys that a late call (see [Conn.BeginLate]) reads. Later writes to those keys must wait for
+// the call. The zero Footprint covers all keys.
 type Footprint struct {
 	one    bool
 	bucket uint8
@@ -22,7 +22,7 @@ func FootprintOf(key []byte) Footprint {
 	return Footprint{one: true, bucket: uint8(h ^ h>>8 ^ h>>16 ^ h>>24)}
 }
 
-// lateCalls counts the late calls that are not rendered yet, by footprint. It is guarded by the connection's mutex.
+// lateCalls counts the late calls whose replies are not built yet, by footprint. The connection's mutex guards it.
 type lateCalls struct {
 	rendered sync.Cond // signaled when a count drops or the connection breaks
 	all      int
@@ -62,17 +62,18 @@ func (l *lateCalls) overlaps(f Footprint) bool {
 	return l.whole > 0 || l.buckets[f.bucket] > 0
 }
 
-// BeginLate is Begin for a request whose reply is built late: after Complete, and after all earlier replies are
-// rendered. It therefore sees the effects of earlier requests. [Conn.AwaitLate] keeps it from seeing later ones. No
-// memory is reserved for the reply in advance.
+// BeginLate is like Begin, for a request whose reply is built late: after Complete, and after all earlier replies are
+// built. The request therefore sees the effects of earlier requests. Later writes must call [Conn.AwaitLate], so that
+// it does not see theirs. No memory is reserved for the reply in advance.
 func (c *Conn) BeginLate(call *Call, r Replier, bytes int, reads Footprint) bool {
 	invariant.Check(call.conn == nil, "a call was begun twice")
 	call.late, call.reads = true, reads
 	return c.begin(call, r, bytes)
 }
 
-// AwaitLate blocks until all late calls that overlap with changes are rendered, so that they cannot see a write that
-// begins afterwards. It returns immediately if there are none, or if the connection is broken.
+// AwaitLate blocks until the replies to all late calls that overlap with changes are built, so that those calls cannot
+// see a write that begins afterwards. It returns immediately if there are no such calls, or if the connection is
+// broken.
 func (c *Conn) AwaitLate(changes Footprint) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

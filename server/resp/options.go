@@ -30,13 +30,13 @@ const (
 	// RequestBytesSkipMax is the largest oversized request that is discarded without closing the connection. Redis has the
 	// same limit.
 	RequestBytesSkipMax = 512 << 20
-	// argsSkipMax bounds the arguments of such a request.
+	// argsSkipMax is the maximum number of arguments of a request that is discarded without closing the connection.
 	argsSkipMax = 1 << 20
 	// writeNowMax is how long a direct socket write may block before the rest is buffered as unread.
 	writeNowMax = 100 * time.Millisecond
 	// lingerMax is how long the server waits for the client to close after its own half-close.
 	lingerMax = 10 * time.Second
-	// writeBatchBytes is how much is rendered before it is handed to the socket.
+	// writeBatchBytes is how many reply bytes are batched into one socket write.
 	writeBatchBytes = 64 << 10
 	// bufferKeepBytes is the largest buffer that a connection keeps between requests.
 	bufferKeepBytes = 64 << 10

@@ -17,7 +17,7 @@ type reader struct {
 	bytesMax int
 
 	buf  []byte   // the concatenated arguments of the last request
-	ends []int    // where each ends in buf
+	ends []int    // the end offset of each argument in buf
 	args [][]byte // slices of buf
 }
 

@@ -130,8 +130,8 @@ func (s *Server) isClosed() bool {
 	return s.closed
 }
 
-// Lull blocks until the server has been idle for d, or ctx is done. By then, redirected clients have left. Closing
-// earlier would leave a client that has just sent a request unsure of its outcome.
+// Lull blocks until the server has been idle for d, or ctx is done. Call it before Shutdown, to give redirected clients
+// time to disconnect. Otherwise a client that has just sent a request would not learn its outcome.
 func (s *Server) Lull(ctx context.Context, d time.Duration) {
 	timer := time.NewTimer(d)
 	defer timer.Stop()
@@ -161,8 +161,8 @@ func (s *Server) lastServed() time.Time {
 	return last
 }
 
-// Expire answers the pending calls that are older than age as if they had timed out. If the reply to such a read is
-// blocked in its Replier, Expire closes the connection instead. Call it periodically while Repliers may block.
+// Expire answers the pending calls that are older than age as if they had timed out. If the Replier of such a call is
+// blocked, Expire closes the connection instead. Call it periodically while Repliers may block.
 func (s *Server) Expire(age time.Duration) {
 	s.mu.Lock()
 	conns := slices.Collect(maps.Keys(s.conns))

@@ -11,22 +11,22 @@ import (
 	"time"
 )
 
-// errUnread closes a connection whose client still does not read its replies after it was cut.
+// errUnread is the reason for closing an evicted connection whose client still does not read its replies.
 var errUnread = errors.New("replies stay unread")
 
 // unread buffers the replies that a client has not read yet. A separate goroutine writes them, so that a client may
-// write a long pipeline before it reads the first reply. At the limits, the server stops serving the connection. A
-// client that stays at a limit is cut (see judge): it gets the replies to the calls that have begun, then an error that
-// names the limit.
+// write a long pipeline before it reads the first reply. At the unread limits, the server stops serving the connection.
+// A client that stays at a limit is evicted (see judge and cut): it gets the replies to the calls that have begun,
+// followed by an error that names the limit.
 type unread struct {
 	conn    *Conn
 	own     *budget // this connection's budget
 	all     *unreadBudget
-	account account         // this connection's share of all
-	ctx     context.Context // canceled when the connection is cut or broken
+	account account         // this connection's share of the shared budget
+	ctx     context.Context // canceled when the connection is evicted or broken
 	end     context.CancelFunc
-	over    atomic.Pointer[string] // the error that names the limit, once the connection is cut
-	cutAt   time.Time              // owned by the writing goroutine
+	over    atomic.Pointer[string] // the final error reply; nil until the connection is evicted
+	cutAt   time.Time              // time of the eviction; owned by the writing goroutine
 
 	mu      sync.Mutex
 	chunks  []chunk
@@ -58,7 +58,7 @@ func (u *unread) pending() bool {
 	return u.writing != nil
 }
 
-// add buffers a copy of b until the client has read it. It blocks at the limits, unless the connection is cut.
+// add buffers a copy of b until the client has read it. It blocks at the limits, unless the connection is evicted.
 func (u *unread) add(b []byte) error {
 	for piece := range slices.Chunk(b, writeBatchBytes) {
 		held, _ := u.reserve(len(piece), 0)
@@ -69,8 +69,9 @@ func (u *unread) add(b []byte) error {
 	return nil
 }
 
-// reserve takes n bytes from both budgets, or nothing if the connection is cut or gone. A timeout other than 0 bounds
-// the wait for other connections; the wait for the connection's own client is not bounded.
+// reserve acquires n bytes from both budgets. It acquires nothing if the connection is evicted or closed. A nonzero
+// timeout bounds the wait for memory that other connections hold. The wait for this connection's client to read is not
+// bounded.
 func (u *unread) reserve(n int, timeout time.Duration) (held reservation, ok bool) {
 	own, ok := u.own.take(u.ctx, n)
 	if !ok {
@@ -169,9 +170,10 @@ func (u *unread) writeChunk(c chunk) error {
 	return nil
 }
 
-// judge handles a client whose oldest reply has been unread for WriteTimeout. stalled means that it has read less than
-// 64 KiB in that time. While connections wait only for their own clients, the client only has to make progress. If
-// other connections wait for the memory that it holds, it is cut, and has one more WriteTimeout to read the rest.
+// judge decides whether to evict a client whose oldest reply has been unread for WriteTimeout. stalled means that the
+// client has read less than 64 KiB in that time. A client is evicted if it is stalled at a limit, or if other
+// connections are waiting for the memory that it holds. It then has one more WriteTimeout to read its remaining
+// replies.
 func (u *unread) judge(stalled bool) error {
 	c, o := u.conn, &u.conn.o
 	c.mu.Lock()
@@ -192,8 +194,8 @@ func (u *unread) judge(stalled bool) error {
 	return nil
 }
 
-// cut stops accepting requests on the connection. Replies to calls that have begun are buffered beyond the limits, and
-// those calls keep their in-flight reservation until the connection closes.
+// cut evicts the client: the connection accepts no more requests. Replies to calls that have begun are buffered
+// regardless of the limits, and those calls keep their in-flight reservation until the connection closes.
 func (u *unread) cut(reason string) {
 	reason += "; this command and all later ones were not executed"
 	u.cutAt = time.Now()

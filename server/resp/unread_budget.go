@@ -7,17 +7,18 @@ import (
 	"time"
 )
 
-// headroomDivisor sets the part of an unreadBudget that its heaviest users cannot take.
+// The heaviest users of an unreadBudget must leave 1/headroomDivisor of it free.
 const headroomDivisor = 8
 
-// unreadBudget is the memory for the unread replies of all connections. Slow readers hold it for long, so a FIFO queue
-// would make every client wait behind them. Instead, a connection gets memory only if it leaves as much free as it then
-// holds, up to an eighth of the budget (dynamic thresholds, as in the shared buffer of a switch). Connections that hold
-// little are therefore served while larger requests wait.
+// unreadBudget is the memory for the unread replies of all connections. Slow readers hold memory for a long time, so a
+// FIFO queue would block every client behind them. Instead, the budget uses dynamic thresholds, like the shared buffer
+// of a network switch. A request is granted only if the memory left free is at least the connection's new total, or an
+// eighth of the budget if that is less. Connections that hold little memory are therefore served while larger requests
+// wait.
 type unreadBudget struct {
 	max          int
-	shortage     shortage // waits of connections that hold nothing, and so depend on other clients
-	backpressure shortage // waits of connections whose own clients have replies to read
+	shortage     shortage // waits by connections that hold no memory, caused by other clients
+	backpressure shortage // waits by connections whose own clients have unread replies
 
 	mu      sync.Mutex
 	used    int
@@ -35,8 +36,9 @@ type unreadWaiter struct {
 	done    chan struct{} // closed when the bytes are granted, or the backlog has drained
 }
 
-// take waits until a may have n more bytes and takes them. It returns false if ctx ends first. While a holds bytes, the
-// wait is backpressure on its own client. A timeout other than 0 bounds only the wait after that.
+// take acquires n more bytes for the account, waiting if necessary. It returns false if ctx is done or the wait times
+// out. While the account still holds bytes, the wait is backpressure on its own client and has no timeout. A nonzero
+// timeout applies once the account is empty.
 func (b *unreadBudget) take(ctx context.Context, a *account, n int, timeout time.Duration) bool {
 	for {
 		b.mu.Lock()
@@ -53,7 +55,7 @@ func (b *unreadBudget) take(ctx context.Context, a *account, n int, timeout time
 	}
 }
 
-// wait blocks until w is done or gives up, and reports whether its bytes were granted.
+// wait blocks until w is signaled, the timeout expires or ctx is done. It reports whether the bytes were granted.
 func (b *unreadBudget) wait(ctx context.Context, w *unreadWaiter, timeout time.Duration) bool {
 	waits := &b.shortage
 	var expired <-chan time.Time
@@ -77,10 +79,11 @@ func (b *unreadBudget) wait(ctx context.Context, w *unreadWaiter, timeout time.D
 	return w.granted
 }
 
-// grant takes n bytes if a may have them. A reply larger than the budget is granted when the budget is empty.
+// grant acquires n bytes for the account if enough headroom remains. A reply larger than the whole budget is granted
+// when the budget is unused.
 func (b *unreadBudget) grant(a *account, n int) bool {
 	headroom := min(a.held+n, b.max/headroomDivisor)
-	if a.held == b.used { // the only user
+	if a.held == b.used { // no other connection holds memory
 		headroom = 0
 	}
 	if b.used > 0 && b.used+n+headroom > b.max {

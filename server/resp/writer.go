@@ -51,8 +51,8 @@ func (c *Conn) answer() error {
 	}
 }
 
-// nameLimit sends the reason why the connection was cut, if it was. It follows the replies to all calls that have
-// begun, so only this error can state that no later request was executed.
+// nameLimit sends the final error to an evicted client, which names the exceeded limit. The error follows the replies
+// to all calls that have begun, so it is the only reply that can state that no later request was executed.
 func (c *Conn) nameLimit() error {
 	if reason := c.unread.over.Load(); reason != nil {
 		return c.put(AppendError(nil, *reason))
@@ -69,7 +69,7 @@ func (c *Conn) put(b []byte) error {
 	return c.unread.add(rest)
 }
 
-// writeNow offers b to the socket, unless earlier replies are waiting, and returns what the socket did not take.
+// writeNow writes b to the socket, unless earlier replies are still buffered. It returns the unwritten part of b.
 func (c *Conn) writeNow(b []byte) (rest []byte, err error) {
 	if len(b) == 0 || c.unread.pending() {
 		return b, nil
@@ -143,7 +143,7 @@ func (c *Conn) expireHead(timeout time.Duration) time.Duration {
 	return timeout
 }
 
-// expire implements [Server.Expire]. A reply that was being rendered at the previous call too counts as blocked.
+// expire implements [Server.Expire]. A Replier counts as blocked if it was already running at the previous call.
 func (c *Conn) expire(age time.Duration) {
 	call := c.rendering.Load()
 	if c.seenRendering.Swap(call) == call && call != nil && time.Since(call.started) >= age {
@@ -154,7 +154,7 @@ func (c *Conn) expire(age time.Duration) {
 	c.wakeWriter()
 }
 
-// send renders the replies and writes them, whenever a batch is full and at the end. It returns the buffer for reuse.
+// send encodes the replies and writes them in batches. It returns the buffer for reuse.
 func (c *Conn) send(buf []byte, ready []*Call) ([]byte, error) {
 	buf = buf[:0]
 	begin := 0
@@ -165,7 +165,7 @@ func (c *Conn) send(buf []byte, ready []*Call) ([]byte, error) {
 			continue
 		}
 		end := i + 1
-		if need > 0 { // the replies before it do not wait for its memory
+		if need > 0 { // send the earlier replies before waiting for memory for this one
 			end = i
 		}
 		c.rendered(ready[begin:end])
