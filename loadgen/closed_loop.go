@@ -8,7 +8,7 @@ import (
 
 // runClosed keeps Options.Clients operations in flight until the measured phase ends.
 func (g *Generator) runClosed(ctx context.Context, from time.Duration) {
-	g.watch.begin() // includes the warm-up, which runs straight into the measured phase
+	g.watch.begin() // a closed loop has no pause after the warm-up, so monitoring covers the warm-up too
 	to := g.end(from)
 	abandon := make(chan struct{}) // closed when clients must stop waiting for replies
 	var clients sync.WaitGroup
@@ -45,8 +45,8 @@ func (g *Generator) awaitClients(ctx context.Context, to time.Duration, ended <-
 	}
 }
 
-// client runs operations sequentially. An operation's intended start is when the client becomes free. There is no
-// schedule, so queueing delay is not visible.
+// client runs one closed-loop client, which executes operations sequentially. Each operation's intended start is the
+// time at which the client became free. There is no schedule, so queueing delay is not measured.
 func (g *Generator) client(to time.Duration, abandon <-chan struct{}) {
 	source := g.source.clone()
 	free := make(chan struct{}, 1)

@@ -20,18 +20,19 @@
 //
 //  1. Call Run once. It returns when every operation has completed, or with [ErrStuck].
 //  2. Keep the Target open until Run returns, and then close it.
-//  3. In Record, copy anything you keep. The generator reuses the Op and its buffers.
+//  3. A Recorder must copy any data that it retains. The generator reuses the Op and its buffers.
 //
 // # Invariants
 //
-//  1. Every scheduled operation completes exactly once, as ok, failed, unknown or shed. None is skipped.
-//  2. Intended depends only on the schedule. A late operation is sent immediately, and the delay counts as response
-//     time.
+//  1. Every scheduled operation completes exactly once, as ok, failed, unknown or shed. Only warm-up operations that
+//     are still overdue when the warm-up ends are skipped.
+//  2. The intended start (Op.Intended) depends only on the schedule. A late operation is sent immediately, and the
+//     delay counts as response time.
 //  3. The content and the due time of operation n depend only on the seed and n. The exception is CAS: it expects the
 //     value that the generator last saw for the key, and becomes a SET if there is none.
 //  4. The measured phase starts a new schedule, so no backlog carries over from the warm-up. The warm-up runs at the
 //     schedule's initial rate.
-//  5. Counters and values use separate keys. Every value other than a counter starts with a unique ID.
+//  5. INCR counters use separate keys. Every other value starts with a unique ID.
 //
 // # Latency
 //
@@ -40,12 +41,12 @@
 //   - Send lag is Dispatched - Intended: the generator's own delay.
 //
 // Between Dispatched and Sent, an operation waits in the client for a leader or a free connection. An unsuccessful
-// operation enters the response histogram as a censored sample, at its last known age or its deadline, whichever is
-// later. Errors, timeouts and shed operations can therefore only raise a percentile. Stats.Capped counts the samples
-// beyond the histogram's range.
+// operation enters the response histogram as a censored sample, measured up to its completion or its deadline,
+// whichever is later. Errors, timeouts and shed operations can therefore only raise a percentile. Stats.Capped counts
+// the samples beyond the histogram's range.
 //
 // # Non-goals
 //
-// The package opens no sockets, writes no files and draws no charts. [Stats.Invalid] checks the measurement, not the
-// correctness of the cluster: unserved operations, send lag, GC pauses and clock steps (see [Self]).
+// The package opens no sockets, writes no files and draws no charts. [Stats.Invalid] checks the measurement for
+// unserved operations, send lag and clock steps (see [Self]). It does not check the correctness of the cluster.
 package loadgen

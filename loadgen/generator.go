@@ -12,34 +12,34 @@ import (
 	"github.com/raftmark/raftmark/internal/sleep"
 )
 
-// stuckAfter is how long a closed target may take to complete its operations.
+// stuckAfter is how long the generator waits for in-flight operations after closing the target.
 const stuckAfter = time.Second
 
 // interruptedDrain bounds Options.Drain after an interruption, because the user is waiting for the run to stop.
 const interruptedDrain = time.Second
 
-// Generator drives a Target with the load of its Options. Create it with [New].
+// Generator sends the load described by its Options to a Target. Create it with [New].
 type Generator struct {
 	opts     Options
 	clock    clock.Clock
 	target   Target
 	recorder Recorder
 	live     *live
-	source   *source   // used by the open loop
-	ops      sync.Pool // *Op
-	done     func(*Op) // finish, bound once
+	source   *source   // generates the operations of the open loop
+	ops      sync.Pool // pool of *Op
+	done     func(*Op) // g.finish, stored to avoid an allocation per operation
 	sleeper  func(clock.Clock) (sleepUntil func(time.Duration), release func())
 	watch    *selfWatch
 	self     atomic.Pointer[Self]
 	seq      atomic.Uint64
 	ran      atomic.Bool
 
-	start   atomic.Int64  // clock reading; 0 before Run
-	stopped atomic.Bool   // no more operations are started
-	idle    chan struct{} // signalled when stopped and nothing is in flight
+	start   atomic.Int64  // start time of the run; 0 before Run
+	stopped atomic.Bool   // if set, no more operations are started
+	idle    chan struct{} // signaled when the last operation completes after stopped is set
 
 	mu        sync.Mutex
-	from, to  time.Duration // the planned measured phase
+	from, to  time.Duration // planned start and end of the measured phase
 	stoppedAt time.Duration // when the context was canceled, or Forever
 }
 
@@ -156,7 +156,7 @@ func (g *Generator) tellWindow() {
 	}
 }
 
-// stopAt returns when the context was canceled. Operations that were due earlier are still started.
+// stopAt returns the time at which the context was canceled. Operations that were due before then are still started.
 func (g *Generator) stopAt() time.Duration {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -170,7 +170,7 @@ func (g *Generator) cut() bool {
 	return g.stoppedAt < g.to
 }
 
-// newOp returns operation seq with the given intended start.
+// newOp builds the operation with sequence number seq and the given intended start.
 func (g *Generator) newOp(source *source, seq uint64, intended time.Duration) *Op {
 	op, ok := g.ops.Get().(*Op)
 	invariant.Check(ok, "the pool holds operations")
@@ -183,7 +183,7 @@ func (g *Generator) newOp(source *source, seq uint64, intended time.Duration) *O
 	return op
 }
 
-// submit passes op to the target. It reads the clock after op is built, so that time counts as send lag.
+// submit passes op to the target. Dispatched is set after op is built, so the time to build it counts as send lag.
 func (g *Generator) submit(op *Op, done func(*Op)) {
 	op.Dispatched = g.clock.Now()
 	g.target.Submit(op, done)
@@ -206,7 +206,8 @@ func (g *Generator) finish(op *Op) {
 	}
 }
 
-// drain waits until no operation is in flight. After limit, it closes the target, which must complete them.
+// drain waits until no operation is in flight. If that takes longer than limit, drain closes the target, which must
+// then complete the remaining operations.
 func (g *Generator) drain(limit time.Duration) error {
 	if g.waitIdle(limit) {
 		return nil

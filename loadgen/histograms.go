@@ -23,16 +23,16 @@ type Histograms struct {
 	mu       sync.Mutex
 	from, to time.Duration
 
-	response  *hdrhistogram.Histogram // ok, and all others as censored samples
-	service   *hdrhistogram.Histogram // ok operations
+	response  *hdrhistogram.Histogram // all operations; unsuccessful ones are censored samples
+	service   *hdrhistogram.Histogram // successful operations only
 	lag       *hdrhistogram.Histogram // all dispatched operations
 	byOutcome [Shed + 1]*hdrhistogram.Histogram
 
 	last  time.Duration // the latest timestamp seen
-	acked int64         // ok operations that completed within the window, whenever they were due
-	trend trend         // response time trend of ok operations
+	acked int64         // successful operations that completed in the window, regardless of intended start
+	trend trend         // response time trend of successful operations
 	why   *reasons      // errors of unsuccessful operations
-	stats Stats         // counters only
+	stats Stats         // only the counter fields are kept up to date
 }
 
 // NewHistograms returns empty histograms with an unbounded window.
@@ -94,8 +94,8 @@ func (h *Histograms) Record(op *Op) {
 	h.record(h.byOutcome[op.Outcome], op.Done-op.Intended)
 }
 
-// waited returns the response time of op. An unsuccessful operation counts at least until its deadline, so that errors
-// never improve a percentile.
+// waited returns the response time of op. An unsuccessful operation is treated as lasting at least until its deadline,
+// so that errors never improve a percentile.
 func (h *Histograms) waited(op *Op) time.Duration {
 	if op.Outcome == OK {
 		return op.Done - op.Intended
@@ -114,8 +114,8 @@ func (h *Histograms) recordLag(lag time.Duration) {
 	h.record(h.lag, lag)
 }
 
-// record rounds d up to at least one microsecond, so that a latency is never understated. A negative duration should
-// not occur; it is counted and treated as zero.
+// record adds d to the histogram, rounded up to whole microseconds and to at least 1, so that a latency is never
+// understated. A negative duration should not occur; it is counted and treated as zero.
 func (h *Histograms) record(into *hdrhistogram.Histogram, d time.Duration) {
 	if d < 0 {
 		h.stats.Negative++
@@ -134,7 +134,7 @@ func (h *Histograms) record(into *hdrhistogram.Histogram, d time.Duration) {
 // Response returns a copy of the response time histogram of all outcomes, in microseconds.
 func (h *Histograms) Response() *hdrhistogram.Histogram { return h.clone(h.response) }
 
-// Service returns a copy of the service time histogram of ok operations, in microseconds.
+// Service returns a copy of the service time histogram of successful operations, in microseconds.
 func (h *Histograms) Service() *hdrhistogram.Histogram { return h.clone(h.service) }
 
 // SendLag returns a copy of the send lag histogram of all dispatched operations, in microseconds.
@@ -152,7 +152,7 @@ func (h *Histograms) clone(of *hdrhistogram.Histogram) *hdrhistogram.Histogram {
 	return of.Clone()
 }
 
-// Stats summarizes the recorded operations. An open window ends at the latest timestamp seen.
+// Stats summarizes the recorded operations. If the window has no end, the latest recorded timestamp is used as its end.
 func (h *Histograms) Stats() Stats {
 	h.mu.Lock()
 	defer h.mu.Unlock()

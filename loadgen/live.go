@@ -10,7 +10,7 @@ import (
 
 // Counters is a snapshot of a run's progress. It includes the warm-up.
 type Counters struct {
-	At       time.Duration `json:"at_ns"` // since Run began
+	At       time.Duration `json:"at_ns"` // time since the run started
 	Warmup   bool          `json:"warmup"`
 	Offered  int64         `json:"offered"`
 	OK       int64         `json:"ok"`
@@ -18,7 +18,7 @@ type Counters struct {
 	Unknown  int64         `json:"unknown"`
 	Shed     int64         `json:"shed"`
 	InFlight int64         `json:"in_flight"`
-	// Throughput and response times in the last full second; 0 if no operation was acknowledged in it.
+	// Throughput and response times in the last full second. They are 0 if no operation was acknowledged in that second.
 	LastPerS int64         `json:"last_per_s"`
 	LastP50  time.Duration `json:"last_p50_ns"`
 	LastP99  time.Duration `json:"last_p99_ns"`
@@ -31,7 +31,7 @@ type live struct {
 	inflight  atomic.Int64
 
 	mu       sync.Mutex
-	second   int64 // the second of the run that current covers
+	second   int64 // index of the one-second interval that the current histogram covers
 	current  *hdrhistogram.Histogram
 	previous *hdrhistogram.Histogram
 }
@@ -43,7 +43,7 @@ func newLive() *live {
 	return &live{current: two(), previous: two()}
 }
 
-// ended counts an operation that completed sinceStart after the run began.
+// ended counts a completed operation. sinceStart is its completion time relative to the start of the run.
 func (l *live) ended(op *Op, sinceStart time.Duration) {
 	l.byOutcome[op.Outcome].Add(1)
 	if op.Outcome != OK {

@@ -5,7 +5,7 @@ import "time"
 // OpKind is the type of an operation.
 type OpKind uint8
 
-// The kinds.
+// Operation kinds.
 const (
 	Get  OpKind = iota
 	Set         // set the key to Value
@@ -13,7 +13,7 @@ const (
 	CAS         // set the key to Value if it currently holds Old
 )
 
-// String returns the kind's name in the record files.
+// String returns the kind's name as it appears in result files.
 func (k OpKind) String() string {
 	return [...]string{Get: "get", Set: "set", Incr: "incr", CAS: "cas"}[k]
 }
@@ -24,46 +24,47 @@ func (k OpKind) Writes() bool { return k != Get }
 // Outcome is the result of an operation.
 type Outcome uint8
 
-// The outcomes. A timeout is Unknown, and so is a connection that broke while a reply was pending.
+// Operation outcomes. The outcome is Unknown after a timeout, or if the connection broke while a reply was pending.
 const (
 	OK      Outcome = iota // acknowledged
 	Failed                 // definitely not applied
-	Unknown                // may have been applied, or may be later
-	Shed                   // never sent: the in-flight cap was reached
+	Unknown                // may have been applied, or may still be applied later
+	Shed                   // never sent, for example because the in-flight limit was reached
 )
 
-// String returns the outcome's name in the record files.
+// String returns the outcome's name as it appears in result files.
 func (o Outcome) String() string {
 	return [...]string{OK: "ok", Failed: "failed", Unknown: "unknown", Shed: "shed"}[o]
 }
 
-// Op is one logical operation and its result. Timestamps are nanoseconds on the run's clock, and -1 means never. The
-// generator owns an Op until Submit, the target until it calls done, and the recorder after that.
+// Op is one logical operation and its result. Timestamps are nanoseconds on the run's clock; -1 means that the event
+// did not occur. The generator owns an Op until Submit, the target owns it until it calls done, and the recorder owns
+// it after that.
 type Op struct {
 	Seq   uint64 // the operation's number in the run, from 0
 	Kind  OpKind
 	Key   []byte
-	Value []byte // written (Set, CAS), or read (Get; nil when the key does not exist)
-	Old   []byte // expected (CAS)
+	Value []byte // value to write (Set, CAS), or value read (Get; nil if the key does not exist)
+	Old   []byte // value that a CAS expects
 
-	Number  int64 // what Incr returned
+	Number  int64 // result of an Incr
 	Swapped bool  // whether CAS found Old, and wrote Value
 
 	Intended   time.Duration // scheduled start
-	Dispatched time.Duration // handed to the target; -1 when it was shed
-	Sent       time.Duration // first attempt passed to a socket; -1 if there was none
-	Done       time.Duration // outcome known
-	Deadline   time.Duration // when the target gives up: Unknown if it may have been applied, otherwise Failed
+	Dispatched time.Duration // time of the Submit call; -1 if the operation was shed
+	Sent       time.Duration // time of the first socket write; -1 if it was never sent
+	Done       time.Duration // time at which the outcome became known
+	Deadline   time.Duration // on expiry, the outcome is Unknown if it may have been applied, else Failed
 
-	Closed    bool // belongs to a closed loop, so it was due when its client became free
+	Closed    bool // whether the operation belongs to a closed loop
 	Outcome   Outcome
-	Attempts  int // attempts that were sent
-	Redirects int // attempts answered with MOVED
+	Attempts  int // number of attempts sent
+	Redirects int // number of attempts answered with MOVED
 	Err       error
 }
 
-// settle fills in the timestamps that the target left unset. Done defaults to now. Sent defaults to Dispatched, if the
-// operation may have been applied.
+// settle fills in the timestamps that the target left unset. Done defaults to the current time. Sent defaults to
+// Dispatched if the operation may have been applied.
 func (o *Op) settle(clk Clock) {
 	if o.Done < 0 {
 		o.Done = clk.Now()
@@ -76,9 +77,9 @@ func (o *Op) settle(clk Clock) {
 // Target executes operations. [TargetFunc] adapts a function.
 type Target interface {
 	// Submit starts op and returns immediately. The target calls done exactly once, from any goroutine, after setting
-	// Outcome, Attempts and Redirects. It may set Sent and Done from a [Clock]; otherwise they are the times of Submit
-	// and done. It retries attempts that were definitely not applied until op.Deadline. An attempt that may have been
-	// applied is never retried, and its outcome is Unknown.
+	// Outcome, Attempts and Redirects. It may set Sent and Done from a [Clock]; otherwise they default to the times of the
+	// Submit and done calls. Until op.Deadline, the target retries attempts that were definitely not applied. An attempt
+	// that may have been applied is never retried, and its outcome is Unknown.
 	Submit(op *Op, done func(*Op))
 	// Close completes all operations in flight as Failed or Unknown, and releases all resources.
 	Close() error

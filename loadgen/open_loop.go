@@ -5,14 +5,16 @@ import (
 	"time"
 )
 
-// sleepMax bounds one sleep so that a stop is noticed.
+// sleepMax limits each sleep, so that the pacer notices promptly when the generator is stopped.
 const sleepMax = 20 * time.Millisecond
 
-// sleepMin is the minimum sleep. Above 20,000 operations per second, each wake-up sends several operations, up to
-// sleepMin late. A wake-up per operation would take too much CPU from the cluster. The delay appears as send lag.
+// sleepMin is the minimum sleep duration. Above 20,000 operations per second, each wake-up sends several operations, up
+// to sleepMin late. Waking up for every operation would take too much CPU from the cluster. The delay is measured as
+// send lag.
 const sleepMin = 50 * time.Microsecond
 
-// overrun is how long after the measured phase the open loop still sends overdue operations. The rest are shed.
+// overrun is how long the open loop keeps sending overdue operations after the measured phase ends. Any that remain
+// after that are shed.
 const overrun = time.Second
 
 // runOpen paces the warm-up and the measured phase on a dedicated OS thread.
@@ -52,12 +54,12 @@ type pacer struct {
 	g          *Generator
 	schedule   *Schedule
 	sleepUntil func(time.Duration)
-	now        time.Duration // the last reading of the clock
+	now        time.Duration // most recent clock reading
 }
 
-// run starts every operation that is due before end, and overdue ones immediately. It returns when all have started or
-// the generator is stopped. In the warm-up (giveUp == end), it also returns at end. In the measured phase, it sheds the
-// operations that are still overdue at giveUp.
+// run starts each operation that is scheduled before end, at its due time or immediately if it is overdue. It returns
+// when all have started or the generator is stopped. Operations that are still overdue at giveUp are skipped in the
+// warm-up (giveUp == end), and shed in the measured phase.
 func (p *pacer) run(end, giveUp time.Duration) {
 	for {
 		due := p.schedule.Next()
@@ -79,10 +81,10 @@ func (p *pacer) run(end, giveUp time.Duration) {
 	}
 }
 
-// waitUntil sleeps until due. It returns false if the generator was stopped before due.
+// waitUntil sleeps until the time due. It returns false if the generator was stopped before that time.
 //
-// It does not spin for the last microseconds, because that would take a core from the cluster. The resulting delay is
-// measured as send lag, and is part of the response time.
+// It does not busy-wait for the last microseconds, because that would take a core from the cluster. The resulting delay
+// is measured as send lag, and is part of the response time.
 func (p *pacer) waitUntil(due time.Duration) bool {
 	for {
 		if p.g.stopped.Load() && due >= p.g.stopAt() {
@@ -99,7 +101,7 @@ func (p *pacer) waitUntil(due time.Duration) bool {
 	}
 }
 
-// begin hands one operation to the target, or sheds it when too many are in flight.
+// begin submits one operation to the target, or sheds it if too many are in flight.
 func (g *Generator) begin(due, now time.Duration) {
 	if g.live.inflight.Load() >= int64(g.opts.InflightMax) {
 		g.shed(due, now)

@@ -7,12 +7,12 @@ import (
 	"github.com/raftmark/raftmark/internal/valid"
 )
 
-// Bounds of the options.
+// Upper limits for Options.
 const (
 	RateMax        = 10_000_000
 	ClientsMax     = 1 << 16
 	InflightMax    = 1 << 20
-	InflightBytes  = 2 << 30 // in-flight operations times payload
+	InflightBytes  = 2 << 30 // limit on the total payload of in-flight operations
 	TimeoutMax     = 10 * time.Minute
 	PayloadMax     = 64 << 20
 	KeysMax        = 1_000_000_000
@@ -33,19 +33,20 @@ type Options struct {
 	RampTo float64 `json:",omitempty"`
 	// Spacing is the arrival process within steps and ramps: ScheduleConst or SchedulePoisson. Default ScheduleConst.
 	Spacing ScheduleKind `json:",omitempty"`
-	// Closed selects a closed loop, in which each of Clients workers waits for one operation before it starts the next.
-	// It measures service time and hides queueing delay (rule R1).
+	// Closed selects a closed loop, in which each of Clients workers waits for one operation to complete before it starts
+	// the next. A closed loop measures service time and hides queueing delay (methodology rule R1).
 	Closed bool
-	// Clients is the number of workers in a closed loop. More workers raise throughput until the target saturates, and
-	// then only latency. Default 64.
+	// Clients is the number of workers in a closed loop. More workers raise throughput until the target saturates; beyond
+	// that, they only increase latency. Default 64.
 	Clients int
-	// Duration is the length of the measured phase. 0 runs until the context is done. It is the sum of the steps with
-	// ScheduleStep, and is required with ScheduleRamp.
+	// Duration is the length of the measured phase. If it is 0, the run continues until the context is done. With
+	// ScheduleStep it equals the total duration of the steps, and with ScheduleRamp it is required.
 	Duration time.Duration
-	// Warmup precedes the measured phase. Its operations are recorded, but fall outside the window. Default 0.
+	// Warmup is the length of the warm-up before the measured phase. Warm-up operations are recorded, but fall outside the
+	// measurement window. Default 0.
 	Warmup time.Duration
-	// InflightMax limits the operations in flight in the open loop. An operation that is due at the limit is shed and
-	// counted. Each one costs its payload and about 200 B of memory. Default 65536, or fewer if their payloads could
+	// InflightMax limits the operations in flight in the open loop. At the limit, new operations are shed and counted.
+	// Each in-flight operation uses about 200 B of memory plus its payload. Default 65536, or fewer if the payloads could
 	// exceed InflightBytes.
 	InflightMax int
 	// Timeout limits each operation, measured from its intended start. Default 10 s.

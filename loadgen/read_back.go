@@ -10,10 +10,10 @@ import (
 // readBackInflight is the number of reads that ReadBack keeps in flight.
 const readBackInflight = 128
 
-// ReadBack reads every key once after the load and records each read, so that lost writes can be detected. Seq starts
-// at firstSeq. A failed read is recorded with its outcome, and its key counts as unread. If ctx is done, ReadBack waits
-// up to one second for reads in flight and returns the context's error. The recorder may still be called until the
-// target is closed.
+// ReadBack reads every key once after the load and records each read, so that lost writes can be detected. Sequence
+// numbers start at firstSeq. A failed read is recorded with its outcome, and its key counts as unread. If ctx is done,
+// ReadBack waits up to one second for reads in flight and returns the context's error. The recorder may still be called
+// until the target is closed.
 func ReadBack(
 	ctx context.Context, target Target, keys []string, firstSeq uint64, timeout time.Duration, clk Clock,
 	recorder Recorder,

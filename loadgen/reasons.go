@@ -17,14 +17,15 @@ const (
 // Reason counts the unsuccessful operations that had the same error message.
 type Reason struct {
 	Outcome string `json:"outcome"`
-	Text    string `json:"text"` // the first message; the others may differ in their numbers
+	Text    string `json:"text"` // first message seen; later ones may differ in their digits
 	N       int64  `json:"n"`
 }
 
 // String formats the reason for reports.
 func (r Reason) String() string { return fmt.Sprintf("%d %s: %s", r.N, r.Outcome, r.Text) }
 
-// reasons counts errors by message. It ignores digits, so that slots and ports do not create separate reasons.
+// reasons counts errors by message. It ignores digits, so that messages that differ only in a slot or port number are
+// counted together.
 type reasons struct {
 	index map[string]int
 	all   []Reason

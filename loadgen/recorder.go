@@ -9,13 +9,13 @@ type Recorder interface {
 	Record(op *Op)
 }
 
-// Windowed is a Recorder that needs to know the measurement window. The generator calls SetWindow when it plans the
-// window and whenever the window changes. to is Forever while the end is unknown.
+// Windowed is a Recorder that needs to know the measurement window. The generator calls SetWindow at the start of the
+// run and whenever the window changes. While the end is unknown, the argument to is Forever.
 type Windowed interface {
 	SetWindow(from, to time.Duration)
 }
 
-// Forever is the end of a window whose end is not yet known.
+// Forever is the maximum duration. It marks a window whose end is not yet known.
 const Forever = time.Duration(1<<63 - 1)
 
 // Tee returns a Recorder that passes each operation to all recorders, in order.

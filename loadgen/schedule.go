@@ -9,7 +9,7 @@ import (
 // ScheduleKind names an arrival process.
 type ScheduleKind string
 
-// The schedules.
+// Schedule kinds.
 const (
 	ScheduleConst   ScheduleKind = "const"   // equal intervals
 	SchedulePoisson ScheduleKind = "poisson" // exponential intervals, as from many independent users
@@ -20,14 +20,15 @@ const (
 // Step is one rate of a ScheduleStep.
 type Step struct {
 	Rate float64       // operations per second
-	For  time.Duration // how long
+	For  time.Duration // duration of the step
 }
 
-// Schedule yields the times at which operations are due. It is deterministic: the same options, seed and anchor give
-// the same times.
+// Schedule yields the times at which operations are due. It is deterministic: the same options, seed and anchor (start
+// time) give the same times.
 //
-// The rate is a piecewise linear function of time. Operation n is due when the integral of the rate reaches n or, with
-// Poisson spacing, the sum of n exponential draws. The latter is a non-homogeneous Poisson process.
+// The rate is a piecewise linear function of time. Operation n is due when the integral of the rate reaches n. With
+// Poisson spacing, it is due when the integral reaches the sum of n exponential random variables, which gives a
+// non-homogeneous Poisson process.
 //
 // Invariant: the times never decrease.
 type Schedule struct {
@@ -36,16 +37,16 @@ type Schedule struct {
 	random  *rand.Rand
 
 	anchor time.Duration
-	warm   bool    // hold the initial rate indefinitely
-	at     int     // index of the line that contains the last due time
-	area   float64 // operations since the anchor
-	first  bool    // the next operation is the first one
+	warm   bool    // if set, the initial rate is held indefinitely
+	at     int     // index of the segment that contains the last due time
+	area   float64 // integral of the rate up to the last due time
+	first  bool    // whether the next operation is the first one
 }
 
 // line is a segment of a schedule with a constant or linearly changing rate. Times are in nanoseconds since the anchor,
 // and rates in operations per nanosecond.
 type line struct {
-	from, area float64 // start time, and number of operations before it
+	from, area float64 // start time, and number of operations in earlier segments
 	rate       float64 // initial rate
 	slope      float64 // change of the rate per nanosecond
 	operations float64 // number of operations due in this segment
@@ -93,7 +94,7 @@ func linesOf(o Options) []line {
 	return lines
 }
 
-// Next returns when the next operation is due, on the anchor's clock.
+// Next returns the time at which the next operation is due, on the same clock as the anchor.
 func (s *Schedule) Next() time.Duration {
 	switch {
 	case s.poisson:
@@ -112,8 +113,8 @@ func (s *Schedule) Next() time.Duration {
 	return s.anchor + time.Duration(math.Round(s.lines[s.at].due(s.area)))
 }
 
-// due returns when the integral of the rate reaches area. It uses a closed form from the start of the line, so rounding
-// errors do not accumulate.
+// due returns the time at which the integral of the rate reaches area. It uses a closed-form solution relative to the
+// start of the segment, so rounding errors do not accumulate.
 func (l line) due(area float64) float64 {
 	left := area - l.area
 	if l.slope == 0 {

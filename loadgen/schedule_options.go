@@ -46,7 +46,7 @@ func (o Options) Operations() float64 {
 func (o Options) validateSchedule() error {
 	var faults valid.Faults
 	rate := func(field string, r float64) {
-		faults.Check(r > 0 && r <= RateMax, // false for NaN
+		faults.Check(r > 0 && r <= RateMax, // also rejects NaN
 			"%s = %v/s: want above 0 and at most %d", field, r, RateMax)
 	}
 	kinds := []ScheduleKind{ScheduleConst, SchedulePoisson, ScheduleStep, ScheduleRamp}
@@ -84,7 +84,7 @@ func (o Options) validateSchedule() error {
 	return faults.Err()
 }
 
-// ParseSteps reads steps such as 1000/s:10s,2000/s:10s.
+// ParseSteps parses a list of steps, such as 1000/s:10s,2000/s:10s.
 func ParseSteps(text string) ([]Step, error) {
 	var steps []Step
 	for part := range strings.SplitSeq(text, ",") {
@@ -104,7 +104,7 @@ func ParseSteps(text string) ([]Step, error) {
 	return steps, nil
 }
 
-// ParseRamp reads a ramp such as 100/s..5000/s.
+// ParseRamp parses a ramp, such as 100/s..5000/s.
 func ParseRamp(text string) (from, to float64, err error) {
 	low, high, found := strings.Cut(text, "..")
 	if !found {

@@ -9,12 +9,12 @@ import (
 	"github.com/raftmark/raftmark/internal/clock"
 )
 
-// Self records disturbances of the generator's own process during the measured phase (rule R16).
+// Self records GC pauses and clock steps in the generator's process during the measured phase (methodology rule R16).
 type Self struct {
 	// The number and length of stop-the-world GC pauses. Lengths are the lower bounds of the runtime's histogram
 	// buckets, which are about 25% wide.
 	GCPauses     int64   `json:"gc_pauses"`
-	GCPauseP99Us float64 `json:"gc_pause_p99_us"` // 0 with fewer than gcPausesMin pauses
+	GCPauseP99Us float64 `json:"gc_pause_p99_us"` // 0 if there were fewer than gcPausesMin pauses
 	GCPauseMaxUs float64 `json:"gc_pause_max_us"`
 	// ClockStepUs is the change of the wall clock relative to the monotonic clock. Both are slewed alike, so a
 	// difference means that the clock was stepped or the host was suspended.
@@ -22,7 +22,7 @@ type Self struct {
 }
 
 const (
-	gcPausesMin    = 100 // with fewer, p99 would be the maximum, which few operations experience
+	gcPausesMin    = 100 // with fewer pauses, the p99 equals the maximum, which affects few operations
 	clockStepMaxUs = 10_000
 	gcPauseMetric  = "/sched/pauses/total/gc:seconds"
 )
@@ -57,7 +57,8 @@ func (w *selfWatch) end() Self {
 	return self
 }
 
-// pauses summarizes a histogram that has counts[i] pauses of at least edges[i] seconds.
+// pauses sets the GC pause statistics from a histogram whose bucket i holds counts[i] pauses and has a lower bound of
+// edges[i] seconds.
 func (s *Self) pauses(counts []uint64, edges []float64) {
 	for _, n := range counts {
 		s.GCPauses += int64(n)
@@ -91,8 +92,8 @@ func gcPauses() (counts []uint64, edges []float64) {
 	return slices.Clone(h.Counts), slices.Clone(h.Buckets)
 }
 
-// wallAhead returns the wall clock minus the monotonic clock. It uses the tightest of several bracketed readings, so
-// that preemption between two reads does not look like a clock step.
+// wallAhead returns the offset of the wall clock from the monotonic clock. It reads the wall clock between two
+// monotonic readings several times, and uses the fastest attempt, so that preemption is not mistaken for a clock step.
 func (w *selfWatch) wallAhead() time.Duration {
 	const attempts = 8
 	width, ahead := Forever, time.Duration(0)

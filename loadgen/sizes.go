@@ -17,15 +17,15 @@ type SizeDist string
 
 // The size distributions. The empty SizeDist means the fixed size Workload.PayloadBytes.
 const (
-	SizesUniform   SizeDist = "uniform"   // every length from Min to Max
-	SizesLognormal SizeDist = "lognormal" // many small, few large: the logarithm is normal
-	SizesList      SizeDist = "list"      // a few lengths, each with its weight
+	SizesUniform   SizeDist = "uniform"   // uniform from Min to Max
+	SizesLognormal SizeDist = "lognormal" // log-normal: mostly small values, with a long tail
+	SizesList      SizeDist = "list"      // weighted choice from List
 )
 
 // SizesListMax bounds Sizes.List.
 const SizesListMax = 64
 
-// Sizes describes the sizes of written values, including the ID.
+// Sizes describes the size distribution of written values. Sizes include the ID at the start of each value.
 type Sizes struct {
 	Dist SizeDist `json:",omitempty"`
 	// Min and Max bound SizesUniform and SizesLognormal. Lognormal draws are clamped to them.
@@ -195,7 +195,7 @@ func (w Workload) validateSizes() error {
 	return faults.Err()
 }
 
-// size draws a value size. A fixed size consumes no random numbers.
+// size returns a random value size. For a fixed size, it does not advance the random number generator.
 func (w Workload) size(random *rand.Rand) int {
 	s := &w.Sizes
 	switch s.Dist {

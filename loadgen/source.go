@@ -6,18 +6,18 @@ import (
 	"sync/atomic"
 )
 
-// fillerBytes is the range of offsets in the shared block from which each value's filler is copied.
+// fillerBytes is the number of possible start offsets in the shared filler block, from which values are padded.
 const fillerBytes = 1 << 16
 
-// preloadSeq is the sequence number of the first preload write. It fits in the 40 bits of a value's ID. The load itself
-// counts from 0 and never reaches it.
+// preloadSeq is the sequence number of the first preload write. It fits in the 40 bits of a value's ID. Regular
+// operations are numbered from 0 and never reach it.
 const preloadSeq = 1 << 39
 
-// lookBackMax bounds the backward search for a write.
+// lookBackMax is the maximum number of earlier operations that writeBefore searches for a SET.
 const lookBackMax = 2000
 
-// source generates operations. Operation seq depends only on the seed and seq, except for the value that a CAS expects.
-// It is not safe for concurrent use.
+// source generates operations. Each operation depends only on the seed and its sequence number, except for the value
+// that a CAS expects. A source is not safe for concurrent use.
 type source struct {
 	workload Workload
 	run      uint64
@@ -26,9 +26,9 @@ type source struct {
 	random   *rand.Rand
 	zipf     *rand.Zipf
 	filler   []byte
-	inserts  uint64 // key number of operation 0, if every write uses a new key
+	inserts  uint64 // first new key number, for distributions in which every write uses a new key
 	lookBack int
-	seen     *seen // nil without CAS; shared by clones
+	seen     *seen // nil if the workload has no CAS; shared by clones
 }
 
 func newSource(workload Workload, seed uint64) *source {
@@ -36,7 +36,7 @@ func newSource(workload Workload, seed uint64) *source {
 	if workload.Preload {
 		s.inserts = uint64(workload.Keys)
 	}
-	s.lookBack = lookBackMax // below this cap, a search finds no write with probability e^-20
+	s.lookBack = lookBackMax // unless capped, the search is long enough to fail with probability e^-20
 	if share := workload.SetShare(); share > 0 {
 		s.lookBack = int(min(lookBackMax, math.Ceil(20/share)))
 	}
@@ -46,7 +46,7 @@ func newSource(workload Workload, seed uint64) *source {
 	return s.clone()
 }
 
-// clone returns a source of the same operations, for another goroutine.
+// clone returns a source that generates the same operations, for use by another goroutine.
 func (s *source) clone() *source {
 	other := *s
 	other.pcg = rand.NewPCG(0, 0)
@@ -91,7 +91,8 @@ func (s *source) fill(op *Op) {
 	}
 }
 
-// kind reseeds the generator for operation seq and draws its kind. It must be the first draw.
+// kind reseeds the random number generator for operation seq and chooses the operation's kind. It must be called before
+// any other random choice for that operation.
 func (s *source) kind(seq uint64) OpKind {
 	s.pcg.Seed(s.seed, scramble(seq))
 	if seq >= preloadSeq {
@@ -109,7 +110,7 @@ func (s *source) kind(seq uint64) OpKind {
 	return Set
 }
 
-// key draws the key number. It must follow kind.
+// key chooses the operation's key number. It must be called right after kind.
 func (s *source) key(kind OpKind, seq uint64) uint64 {
 	if seq >= preloadSeq {
 		return seq - preloadSeq
@@ -133,7 +134,7 @@ func (s *source) key(kind OpKind, seq uint64) uint64 {
 	}
 }
 
-// chosen draws one of Workload.Keys.
+// chosen returns a random key number below Workload.Keys, according to the key distribution.
 func (s *source) chosen() uint64 {
 	w := &s.workload
 	if w.HotShare > 0 && s.random.Float64() < w.HotShare {
@@ -145,8 +146,8 @@ func (s *source) chosen() uint64 {
 	return s.random.Uint64N(uint64(w.Keys))
 }
 
-// writeBefore returns the last SET at or before operation n, searching at most lookBack operations. It reseeds the
-// generator, so it must be the operation's last draw.
+// writeBefore returns the sequence number of the last SET at or before operation n, searching at most lookBack
+// operations. It reseeds the random number generator, so it must be the operation's last random choice.
 func (s *source) writeBefore(n uint64) uint64 {
 	for tries := 0; tries < s.lookBack && n > 0 && s.kind(n) != Set; tries++ {
 		n--
@@ -154,7 +155,7 @@ func (s *source) writeBefore(n uint64) uint64 {
 	return n
 }
 
-// recent draws a key by its age, measured in writes.
+// recent chooses a key with a bias toward recent writes. A key's age is the number of writes since it was written.
 func (s *source) recent(seq uint64) uint64 {
 	age := s.zipf.Uint64()
 	back := age
@@ -164,13 +165,13 @@ func (s *source) recent(seq uint64) uint64 {
 	if back < seq {
 		return s.inserts + s.writeBefore(seq-1-back)
 	}
-	if s.inserts == 0 { // no key is that old
+	if s.inserts == 0 { // the chosen age exceeds that of all keys, and none were preloaded
 		return s.writeBefore(seq - 1)
 	}
 	return s.inserts - 1 - age%s.inserts
 }
 
-// appendValue appends the value that operation seq writes, after its kind and key were drawn.
+// appendValue appends the value that operation seq writes. It must be called after kind and key.
 func (s *source) appendValue(b []byte, seq uint64) []byte {
 	length := s.workload.size(s.random)
 	b = appendValueID(b, s.run, seq)
@@ -178,7 +179,7 @@ func (s *source) appendValue(b []byte, seq uint64) []byte {
 	return append(b, s.filler[at:at+length-IDBytes]...)
 }
 
-// appendValueOf appends the value that another operation wrote.
+// appendValueOf regenerates and appends the value that the earlier operation seq wrote.
 func (s *source) appendValueOf(b []byte, seq uint64) []byte {
 	s.key(s.kind(seq), seq)
 	return s.appendValue(b, seq)

@@ -10,7 +10,7 @@ import (
 )
 
 // Quantiles are order statistics of one sample. A quantile is nil if the sample is too small for a two-sided 95%
-// confidence interval (rule R9).
+// confidence interval (methodology rule R9).
 type Quantiles struct {
 	N    int      `json:"n"`
 	Min  *float64 `json:"min,omitempty"`
@@ -22,13 +22,13 @@ type Quantiles struct {
 	Max  *float64 `json:"max,omitempty"`
 }
 
-// At returns the quantile 0 (the minimum), 0.5, 0.9, 0.95, 0.99, 0.999 or 1. ok is false for any other quantile, and if
-// the sample is too small.
+// At returns the value at the given quantile, which must be 0 (the minimum), 0.5, 0.9, 0.95, 0.99, 0.999 or 1. ok is
+// false for any other quantile, or if the sample is too small.
 func (q Quantiles) At(quantile float64) (value float64, ok bool) {
 	return readable.At(quantile, q.Min, q.P50, q.P90, q.P95, q.P99, q.P999, q.Max)
 }
 
-// String returns the quantiles as they are stored, in JSON.
+// String returns the quantiles as JSON.
 func (q Quantiles) String() string { return readable.Text(q) }
 
 // Stats summarizes the operations in a window.
@@ -36,14 +36,14 @@ type Stats struct {
 	From         time.Duration `json:"from_ns"`
 	To           time.Duration `json:"to_ns"`
 	DurationS    float64       `json:"duration_s"`
-	Closed       bool          `json:"closed"`         // closed loop: response is service time
-	OfferedPerS  float64       `json:"offered_per_s"`  // intended within the window
-	AchievedPerS float64       `json:"achieved_per_s"` // acknowledged; see setWindow
-	ResponseUs   Quantiles     `json:"response_us"`    // all outcomes; if not ok, at least until the deadline
-	ServiceUs    Quantiles     `json:"service_us"`     // ok only
+	Closed       bool          `json:"closed"`         // if set, response time equals service time
+	OfferedPerS  float64       `json:"offered_per_s"`  // rate of operations scheduled in the window
+	AchievedPerS float64       `json:"achieved_per_s"` // rate of acknowledged operations; see setWindow
+	ResponseUs   Quantiles     `json:"response_us"`    // all operations; unsuccessful ones are censored
+	ServiceUs    Quantiles     `json:"service_us"`     // successful operations only
 	SendLagUs    Quantiles     `json:"send_lag_us"`    // all dispatched operations
 	FailedUs     Quantiles     `json:"failed_us"`      // response time of failed operations, uncensored
-	UnknownUs    Quantiles     `json:"unknown_us"`     // response time of unknown operations, uncensored
+	UnknownUs    Quantiles     `json:"unknown_us"`     // uncensored response time of operations with an unknown outcome
 	Offered      int64         `json:"offered"`
 	OK           int64         `json:"ok"`
 	Failed       int64         `json:"failed"`
@@ -51,25 +51,26 @@ type Stats struct {
 	Shed         int64         `json:"shed"`
 	Attempts     int64         `json:"attempts"`
 	Redirects    int64         `json:"redirects"`
-	Late         int64         `json:"late"`     // dispatched more than 1 ms after the intended start
-	Early        int64         `json:"early"`    // dispatched before the intended start: a pacing error
-	Negative     int64         `json:"negative"` // latencies below zero, recorded as zero
-	Capped       int64         `json:"capped"`   // latencies beyond the histogram's range: quantiles are lower bounds
-	Censored     int64         `json:"censored"` // response samples that are lower bounds
+	Late         int64         `json:"late"`     // operations dispatched more than 1 ms after their intended start
+	Early        int64         `json:"early"`    // operations dispatched too early, which is a pacing error
+	Negative     int64         `json:"negative"` // negative latencies, which were recorded as zero
+	Capped       int64         `json:"capped"`   // latencies clamped to HistogramMax
+	Censored     int64         `json:"censored"` // response time samples that are only lower bounds
 	// Reasons lists the errors of failed and unknown operations, most frequent first, or is nil. It is a pointer so
 	// that Stats stays comparable.
 	Reasons *[]Reason `json:"reasons,omitempty"`
-	// Self describes disturbances of the generator's process. It is nil if they were not observed, as for a stored
-	// trace.
+	// Self describes GC pauses and clock steps in the generator's process. It is nil if they were not monitored, for
+	// example in statistics computed from a stored trace.
 	Self *Self `json:"self,omitempty"`
 }
 
 // String returns the statistics as JSON.
 func (s Stats) String() string { return readable.Text(s) }
 
-// setWindow derives the rates. The achieved rate is the larger of two: acknowledgements within the window per second
-// and, in an open loop, the rate at which the operations due in it were answered. The latter counts replies that arrive
-// after the window, but is discounted by growth, the slope of the response time; see trend.
+// setWindow sets the window and computes the offered and achieved rates. The achieved rate is the rate of
+// acknowledgements received in the window. An open loop uses a second estimate if that is higher: the rate of
+// successful operations scheduled in the window. This estimate includes replies that arrive after the window, so it is
+// discounted by growth, the slope of the response time (see trend).
 func (s *Stats) setWindow(from, to time.Duration, acked int64, growth float64) {
 	s.From, s.To = from, to
 	if length := to - from; length > 0 {

@@ -2,7 +2,7 @@ package loadgen
 
 import "sync"
 
-// Bounds of a Stream, in chunks of traceChunk operations.
+// Buffer limits of a Stream, in chunks of traceChunk operations.
 const (
 	streamChunksMax  = traceEntriesMax / traceChunk // maximum backlog, 320 MiB
 	streamChunksIdle = streamChunksMax / 2          // backlog above which writing starts
@@ -17,7 +17,7 @@ type Stream struct {
 	done chan struct{}
 
 	mu      sync.Mutex
-	changed sync.Cond // signals a change of full or closing
+	changed sync.Cond // signaled when the fields full or closing change
 	chunk   []Entry
 	full    [][]Entry
 	closing bool
@@ -25,8 +25,8 @@ type Stream struct {
 	err     error
 }
 
-// NewStream returns a stream for the run with the given seed. keep is called from one goroutine. After its first error,
-// all further operations count as dropped.
+// NewStream returns a stream for the run with the given seed. The stream calls keep from a single goroutine to write
+// each chunk. After keep returns an error, all further operations count as dropped.
 func NewStream(seed uint64, keep func([]Entry) error) *Stream {
 	return newStream(seed, keep, streamChunksIdle)
 }
@@ -57,7 +57,7 @@ func (s *Stream) Record(op *Op) {
 	}
 }
 
-// writeLoop passes chunks to keep while the backlog exceeds idle, and passes all of them on Close.
+// writeLoop writes chunks while more than s.idle are buffered, and writes all remaining chunks on Close.
 func (s *Stream) writeLoop() {
 	defer close(s.done)
 	s.mu.Lock()

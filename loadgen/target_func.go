@@ -5,11 +5,12 @@ import (
 	"sync"
 )
 
-// TargetFunc returns a [Target] that calls f for each operation in a new goroutine. The operation lasts as long as f
-// does. f may execute op or any other work to be measured.
+// TargetFunc returns a [Target] that calls f for each operation in a new goroutine. The operation completes when f
+// returns. f may execute op or any other work to be measured.
 //
-// If f returns nil, the outcome is OK. An error makes it Unknown, unless f has set op.Outcome to Failed to indicate
-// that nothing was applied. ctx is cancelled at the operation's deadline and by Close, which waits for f to return.
+// If f returns nil, the outcome is OK. If it returns an error, the outcome is Unknown, unless f has set op.Outcome to
+// Failed to indicate that nothing was applied. ctx is canceled at the operation's deadline and by Close, which waits
+// for f to return.
 func TargetFunc(f func(ctx context.Context, op *Op) error) Target {
 	ctx, cancel := context.WithCancel(context.Background())
 	return &targetFunc{call: f, open: ctx, cancel: cancel}

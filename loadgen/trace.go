@@ -24,16 +24,16 @@ type Entry struct {
 	Done       time.Duration
 	Deadline   time.Duration
 	Key        uint64 // key number (see KeyNumber), or KeyForeign
-	Value      int64  // Seq of the value's writer, a counter's value, ValueNone or ValueForeign
+	Value      int64  // Seq of the operation that wrote the value, a counter value, ValueNone or ValueForeign
 	Old        int64  // Seq of the operation that wrote the value that CAS expected
 	Attempts   uint16
 	Redirects  uint16
 	Kind       OpKind
 	Outcome    Outcome
-	Swapped    bool // CAS only
+	Swapped    bool // whether a CAS succeeded
 }
 
-// KeyForeign is the number of a key that Workload.Key did not generate.
+// KeyForeign is the key number recorded for a key that Workload.Key did not generate.
 const KeyForeign = math.MaxUint64
 
 const (
@@ -41,19 +41,19 @@ const (
 	traceEntriesMax = 1 << 22
 )
 
-// Trace is a Recorder that keeps every operation in memory, up to a limit. Each takes 80 B, without its payload.
+// Trace is a Recorder that keeps every operation in memory, up to a limit. An entry takes 80 B and omits the payload.
 type Trace struct {
 	run uint64
 	max int
 
 	mu      sync.Mutex
-	chunks  [][]Entry // only the last may be partly filled
+	chunks  [][]Entry // all chunks except the last are full
 	n       int
 	dropped int64
 }
 
 // NewTrace returns an empty trace for the run with the given seed. It keeps at most entriesMax operations and counts
-// the rest. 0 selects 4 Mi operations (320 MiB).
+// the rest as dropped. If entriesMax is 0, the limit is 2^22 operations (320 MiB).
 func NewTrace(seed uint64, entriesMax int) *Trace {
 	return &Trace{run: RunID(seed), max: cmp.Or(entriesMax, traceEntriesMax)}
 }
@@ -126,14 +126,15 @@ func writerOf(value []byte, run uint64) int64 {
 	return int64(seq)
 }
 
-// Len returns how many operations are kept.
+// Len returns the number of stored operations.
 func (t *Trace) Len() int {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.n
 }
 
-// Dropped returns the number of operations beyond the limit. If it is not 0, checking the trace is inconclusive.
+// Dropped returns the number of operations that exceeded the limit and were not stored. If it is not 0, any correctness
+// check of the trace is inconclusive.
 func (t *Trace) Dropped() int64 {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -8,7 +8,7 @@ import (
 // trend is an online least-squares regression of response time on intended start. The slope is positive if the server
 // is overloaded, because its backlog grows.
 type trend struct {
-	n, at, took                float64 // count, and the means of both variables in seconds
+	n, at, took                float64 // sample count, mean intended start and mean response time (seconds)
 	atSquares, both, tookAbout float64 // sums of squares and cross products of the deviations
 }
 

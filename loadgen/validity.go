@@ -8,19 +8,19 @@ import (
 	"github.com/raftmark/raftmark/internal/finding"
 )
 
-// Bounds of a valid measurement (rule R16).
+// Thresholds for a valid measurement (methodology rule R16).
 const (
 	achievedShareMin = 0.99
-	immediateMaxUs   = 1e6 // a server's own timeout may be much shorter than the client's
+	immediateMaxUs   = 1e6 // errors that take longer may be server-side timeouts; see Stats.refused
 )
 
-// Violation is a condition of a valid measurement that was not met. docs/reference/findings.md lists the codes.
+// Violation is a validity condition that a measurement failed. docs/reference/findings.md lists the codes.
 type Violation struct {
 	Code   string
 	Values map[string]any
 }
 
-// String returns the message. Its wording may change; the code does not.
+// String returns a human-readable message. Its wording may change, whereas Code is stable.
 func (v Violation) String() string { return finding.Message(v.Code, v.Values) }
 
 func messages(violations []Violation) (texts []string) {
@@ -30,22 +30,22 @@ func messages(violations []Violation) (texts []string) {
 	return texts
 }
 
-// NotOK returns the number of operations that failed, ended unknown or were shed.
+// NotOK returns the number of operations that failed, had an unknown outcome or were shed.
 func (s Stats) NotOK() int64 { return s.Failed + s.Unknown + s.Shed }
 
-// Violations returns the conditions that the measurement did not meet: the system must serve the offered load, and the
-// generator must not distort the result. Open and closed loops share this rule.
+// Violations returns the validity conditions that the measurement failed: the system must serve the offered load, and
+// the generator must not distort the result. It applies to both open and closed loops.
 func (s Stats) Violations() []Violation { return append(s.unserved(), s.disturbed()...) }
 
 // Invalid returns the messages of [Stats.Violations].
 func (s Stats) Invalid() []string { return messages(s.Violations()) }
 
-// Unserved returns the messages about the system: every operation must succeed, and replies must keep up with the
-// schedule. An operation that succeeds after a retry has waited, not failed. No error rate is tolerated, because the
-// operations that fail tend to be the slowest.
+// Unserved returns the violation messages that concern the system under test: every operation must succeed, and replies
+// must keep up with the schedule. An operation that succeeds after a retry counts as successful. No errors are
+// tolerated, because the operations that fail tend to be the slowest.
 func (s Stats) Unserved() []string { return messages(s.unserved()) }
 
-// Disturbed returns the messages about the generator: send lag and clock errors.
+// Disturbed returns the violation messages that concern the generator: send lag and clock errors.
 func (s Stats) Disturbed() []string { return messages(s.disturbed()) }
 
 func (s Stats) unserved() (found []Violation) {
@@ -74,10 +74,10 @@ func (s Stats) unserved() (found []Violation) {
 	return found
 }
 
-// cause returns the name of the value that explains the missing throughput, or "" if the evidence is not clear.
+// cause returns the likely cause of a throughput shortfall, as a key for Violation.Values, or "" if it is unclear.
 //
-// A stall of the generator delays or sheds at most the operations that were due during it, which is its send lag.
-// Repeated stalls can shed more, but each leaves only a burst that is served in less time than the stall took.
+// A generator stall delays or sheds only the operations that were due during it, and its length appears as send lag.
+// Repeated stalls can shed more operations, but the burst after each stall is served in less time than the stall took.
 func (s Stats) cause() string {
 	if s.refused() {
 		return finding.Refused
@@ -96,8 +96,9 @@ func (s Stats) cause() string {
 	return ""
 }
 
-// refused reports whether immediate errors account for all missing throughput. An error is immediate, as opposed to a
-// timeout, if it came within a second and within half the longest response time, which is at least the timeout.
+// refused reports whether immediate errors explain the entire throughput shortfall. An error is considered immediate,
+// rather than a timeout, if it arrived within one second and within half the maximum response time. That maximum is at
+// least the client's timeout, because unsuccessful operations are censored at their deadline.
 func (s Stats) refused() bool {
 	immediate := 0
 	for _, q := range []Quantiles{s.FailedUs, s.UnknownUs} {
@@ -110,16 +111,16 @@ func (s Stats) refused() bool {
 		s.AchievedPerS >= achievedShareMin*s.OfferedPerS*(1-float64(immediate)/float64(s.Offered))
 }
 
-// late returns the violation for the lowest quantile of the response time that send lag has changed materially. Lag has
-// added at most its own p99, and at most the difference between response time and service time. The generator's garbage
-// collection needs no rule of its own, because its pauses are send lag.
+// late returns a violation for the lowest response time quantile that send lag inflated significantly, if any. The
+// inflation is bounded by the p99 send lag, and by the difference between response time and service time. GC pauses in
+// the generator need no separate check, because they appear as send lag.
 func (s Stats) late() []Violation {
 	lag := cmp.Or(s.SendLagUs.P99, s.SendLagUs.Max, new(float64))
 	for _, q := range []float64{.5, .9, .95, .99} {
 		response, ok := s.ResponseUs.At(q)
 		service, _ := s.ServiceUs.At(q)
 		added := min(*lag, response-service)
-		if s.Shed > 0 { // the burst after a stall can shed operations, whose response time is only their timeout
+		if s.Shed > 0 { // operations shed after a stall are recorded at their timeout, which hides the lag
 			added = *lag
 		}
 		if ok && finding.Material(added, response) {

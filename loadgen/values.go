@@ -13,7 +13,7 @@ const counterKeys = 900_000_000_000
 // IsCounter reports whether key number n is a counter, which only INCR writes.
 func IsCounter(n uint64) bool { return n >= counterKeys && n < counterKeys+KeysMax }
 
-// Key returns key number n.
+// Key returns the key with number n.
 func (w Workload) Key(n uint64) string { return string(appendKey(nil, w.KeyPrefix, n)) }
 
 func appendKey(b []byte, prefix string, n uint64) []byte {
@@ -52,7 +52,7 @@ func KeyNumber(key []byte) (n uint64, ok bool) {
 	return parseDigits(key[len(key)-keyDigits:], 10)
 }
 
-// RunID returns the 24 bits of a seed that begin every value of a run.
+// RunID derives the 24-bit run ID from a seed. Every value written in the run starts with this ID.
 func RunID(seed uint64) uint64 { return scramble(seed) >> 40 }
 
 // ValueID parses the ID at the start of a value: the run and the operation that wrote it.

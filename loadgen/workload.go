@@ -17,23 +17,23 @@ const (
 	KeysUniform    KeyDist = "uniform"
 	KeysZipfian    KeyDist = "zipfian"    // key 0 is the hottest
 	KeysSequential KeyDist = "sequential" // every write uses a new key; reads choose among the written keys
-	KeysLatest     KeyDist = "latest"     // like sequential, but reads prefer recent keys: zipfian by age
+	KeysLatest     KeyDist = "latest"     // like sequential, but reads follow a zipfian distribution by key age
 )
 
 // Filler names the content that follows the ID in a value.
 type Filler string
 
-// The fillers, by entropy.
+// Fillers, in order of decreasing entropy.
 const (
-	FillerRandom   Filler = "random"   // 8 bits per byte: incompressible
-	FillerText     Filler = "text"     // 4 bits per byte
+	FillerRandom   Filler = "random"   // 8 bits of entropy per byte: incompressible
+	FillerText     Filler = "text"     // 4 bits of entropy per byte
 	FillerConstant Filler = "constant" // no entropy: fully compressible
 )
 
 // Workload describes the operations.
 type Workload struct {
-	// Keys is the size of the key space. Fewer keys mean more contention. KeysSequential ignores it, and for KeysLatest
-	// it limits how far back reads go. Default 10000.
+	// Keys is the size of the key space. Fewer keys mean more contention. KeysSequential ignores it, and for KeysLatest it
+	// limits the age of the keys that are read. Default 10000.
 	Keys int
 	// KeyDist is the key distribution. Default KeysUniform.
 	KeyDist KeyDist
@@ -57,7 +57,7 @@ type Workload struct {
 	PayloadBytes int
 	// Sizes is a distribution of value sizes, as an alternative to PayloadBytes.
 	Sizes Sizes `json:",omitzero"`
-	// Filler is the rest of the value. Default FillerRandom.
+	// Filler selects the content that follows the ID in each value. Default FillerRandom.
 	Filler Filler
 	// KeyPrefix prefixes every key. Default: the run ID and a colon, so that runs with different seeds share no keys.
 	KeyPrefix string
@@ -91,9 +91,9 @@ func (w Workload) validate() error {
 
 // Limits of workloads that keep state per key.
 const (
-	casKeysMax     = 1 << 22 // 8 B each
+	casKeysMax     = 1 << 22 // each key takes 8 B of memory
 	preloadKeysMax = 1 << 20
-	latestSetShare = 0.01 // with fewer SETs, the search for recent writes is too long
+	latestSetShare = 0.01 // minimum SET share for KeysLatest; below it, finding a recent write is too slow
 	shareSlack     = 1e-9 // rounding tolerance for sums of shares
 )
 

@@ -22,7 +22,8 @@ func CheckLoopback(address string) error {
 	return fmt.Errorf("%w: %q without an identity", ErrPlaintext, address)
 }
 
-// CheckReachable returns an error unless address is a "host:port" that can be dialed: no wildcard, and not port 0.
+// CheckReachable returns an error unless address is a "host:port" that can be dialed, which excludes wildcard hosts and
+// port 0.
 func CheckReachable(address string) error {
 	host, port, err := net.SplitHostPort(address)
 	if err != nil {

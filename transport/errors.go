@@ -23,7 +23,7 @@ type Refusal uint8
 const (
 	// RefusedNone means that the connection was not refused.
 	RefusedNone Refusal = 0
-	// RefusedVersion: the peer speaks another version of the protocol.
+	// RefusedVersion: the two nodes have no protocol version in common.
 	RefusedVersion Refusal = 1
 	// RefusedCluster: the peer belongs to another cluster.
 	RefusedCluster Refusal = 2
@@ -43,7 +43,7 @@ const (
 	RefusedFrom Refusal = 9
 	// RefusedTimeout: the handshake exceeded Options.HandshakeTimeout.
 	RefusedTimeout Refusal = 10
-	// RefusedCrowd: the limit on pending handshakes, or Options.LearnedPeersMax, was reached.
+	// RefusedCrowd: the limit on pending handshakes or on learned peers (Options.LearnedPeersMax) was reached.
 	RefusedCrowd Refusal = 11
 	// RefusedRemoved: the peer was removed from the cluster; see SetPeers.
 	RefusedRemoved Refusal = 12
@@ -52,10 +52,10 @@ const (
 	RefusedDisk Refusal = 13
 	// RefusedAddress: the peer is not in Options.Peers, and its advertised address cannot be dialed.
 	RefusedAddress Refusal = 14
-	// RefusedLife: Options.Admit knows a later or diverged incarnation of the node, so its data directory was rolled back
-	// or copied.
+	// RefusedLife: Options.Admit has recorded a later or diverged incarnation of the node, which means that the node's
+	// data directory was rolled back or copied.
 	RefusedLife Refusal = 15
-	// RefusedUndecided: Options.Admit failed with an error of its own.
+	// RefusedUndecided: Options.Admit could not decide because of an internal error.
 	RefusedUndecided Refusal = 16
 	// RefusedAddressCrowd: the peer's IP address reached Options.ConnectionsPerAddressMax or
 	// Options.GreetingsPerAddressMax.
@@ -155,7 +155,7 @@ func (e *RefusedError) Error() string {
 	return text + ": " + e.Detail
 }
 
-// ReasonOf returns the refusal by either side that err wraps, or RefusedNone.
+// ReasonOf returns the reason of the RefusedError in err's chain, whichever node refused, or RefusedNone.
 func ReasonOf(err error) Refusal {
 	var refused *RefusedError
 	if errors.As(err, &refused) {
@@ -164,7 +164,7 @@ func ReasonOf(err error) Refusal {
 	return RefusedNone
 }
 
-// OwnReasonOf returns the refusal by this node that err wraps, or RefusedNone.
+// OwnReasonOf is like ReasonOf, but returns RefusedNone if it was the peer that refused.
 func OwnReasonOf(err error) Refusal {
 	var refused *RefusedError
 	if errors.As(err, &refused) && !refused.ByPeer {
@@ -177,8 +177,8 @@ func OwnReasonOf(err error) Refusal {
 type Drop uint8
 
 const (
-	// DropUnknownPeer: Message.To is neither in Options.Peers nor a learned peer, or was removed while the message
-	// waited.
+	// DropUnknownPeer: Message.To is neither in Options.Peers nor a learned peer, or was removed while the message was
+	// queued.
 	DropUnknownPeer Drop = 0
 	// DropQueueFull: the queue of the peer and lane held QueueMessagesMax messages or QueueBytesMax bytes.
 	DropQueueFull Drop = 1

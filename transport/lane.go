@@ -15,7 +15,7 @@ const (
 	LaneControl Lane = 0
 	// LaneAppend carries entries and the replies to them.
 	LaneAppend Lane = 1
-	// LaneSnapshot carries snapshots. It is connected when the first one is sent.
+	// LaneSnapshot carries snapshots. It connects on demand, when the first snapshot is sent.
 	LaneSnapshot Lane = 2
 )
 

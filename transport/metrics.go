@@ -10,15 +10,15 @@ import (
 	"github.com/raftmark/raftmark/transport/identity"
 )
 
-// Metrics holds a transport's counters since New.
+// Metrics holds a transport's counters, accumulated since it was created.
 type Metrics struct {
 	// Lanes holds the counters of each lane, summed over all peers.
 	Lanes [LaneCount]LaneMetrics
 	// Connects counts outgoing connections (QUIC: streams) that completed the handshake.
 	Connects uint64
-	// Accepts counts incoming ones.
+	// Accepts counts incoming connections that completed the handshake.
 	Accepts uint64
-	// Disconnects counts the connections in Connects and Accepts that were closed or replaced.
+	// Disconnects counts established connections, in either direction, that were closed or replaced.
 	Disconnects uint64
 	// DialsFailed counts attempts to connect that failed.
 	DialsFailed uint64
@@ -30,13 +30,13 @@ type Metrics struct {
 	RefusedBy map[string]uint64
 	// DeadPeers counts inbound and outbound connections that were closed after Options.DeadPeerTimeout of silence.
 	DeadPeers uint64
-	// Greetings is the number of pending inbound handshakes, and GreetingsMost its peak.
+	// Greetings is the current number of pending inbound handshakes, and GreetingsMost is the peak number.
 	Greetings, GreetingsMost int
 	// Socket holds socket-level counters, which include the overhead of TLS, QUIC and probes.
 	Socket SocketMetrics
 	// Handshakes counts TLS handshakes in both directions, and how many resumed a session. It is nil without an identity.
 	Handshakes *identity.Handshakes `json:",omitempty"`
-	// Peers is the current number of configured peers, and LearnedPeers that of learned peers.
+	// Peers and LearnedPeers are the current numbers of configured and learned peers.
 	Peers, LearnedPeers int
 }
 
@@ -44,7 +44,7 @@ type Metrics struct {
 type LaneMetrics struct {
 	MessagesSent, BytesSent, FramesSent             uint64
 	MessagesReceived, BytesReceived, FramesReceived uint64
-	// MessagesQueued and BytesQueued measure what is currently queued or being written.
+	// MessagesQueued and BytesQueued count the messages and bytes that are currently queued or being written.
 	MessagesQueued, BytesQueued uint64
 }
 

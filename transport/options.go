@@ -15,12 +15,12 @@ import (
 	"github.com/raftmark/raftmark/transport/identity"
 )
 
-// Options configure a node's transport, of any kind. A zero field means its default.
+// Options configure a node's transport. All transport types share them. A zero field selects its default.
 type Options struct {
 	// Self is this node. Required.
 	Self raft.NodeID
-	// Cluster is the name of the cluster: 1 to 64 letters, digits, '-', '_' and single '.' inside. Nodes of other
-	// clusters are refused. Required.
+	// Cluster is the name of the cluster: 1 to 64 letters, digits, '-', '_' and '.'. A dot cannot be first, last or next
+	// to another dot. Nodes of other clusters are refused. Required.
 	Cluster string
 	// Incarnation must increase with each start of the node, so that peers can identify the newer of two processes with
 	// the same ID. Default: the wall clock at New, in nanoseconds.
@@ -44,8 +44,8 @@ type Options struct {
 	// PeersOnly refuses every node that is not in Peers. By default, such a node becomes a learned peer if it belongs to
 	// the same cluster; see the package comment.
 	PeersOnly bool
-	// LearnedPeersMax limits the learned peers, and thus the resources that unconfigured nodes can hold. Keep it above the
-	// number of members, because a joining node learns all of them at once. Default raft.MembersMax.
+	// LearnedPeersMax limits the number of learned peers, and thus the resources that unconfigured nodes can use. Keep it
+	// above the cluster size, because for a joining node every member is a learned peer. Default raft.MembersMax.
 	LearnedPeersMax int
 	// LearnedIdleTimeout is how long a learned peer without any connection is remembered. Default 30s.
 	LearnedIdleTimeout time.Duration
@@ -57,7 +57,7 @@ type Options struct {
 	// is called concurrently and may block briefly. It must not call the transport.
 	Admit func(Greeting) error `json:"-"`
 	// Standing, if not nil, returns this node's cluster information for each handshake. It is called concurrently and must
-	// not call the transport. Use Admit to check the peer's.
+	// not call the transport. Use Admit to check the peer's cluster information.
 	Standing func() Standing `json:"-"`
 
 	// QueueMessagesMax limits the queued messages per peer and lane. A higher value drops fewer messages in a stall and
@@ -72,9 +72,9 @@ type Options struct {
 	// fewer writes under load, but delays a frame's first message. Default 128 KiB.
 	BatchBytesMax int
 
-	// RoundTripMax is the longest round-trip time to a peer that the transport allows for. Every wait for a peer that
-	// has no option of its own is a multiple of it. If raised, slower paths work, and an unauthenticated or stalled
-	// peer holds a connection for longer. At most 10s. Default 1s.
+	// RoundTripMax is the maximum supported round-trip time to a peer. Timeouts that have no option of their own are
+	// multiples of it. A higher value supports slower networks, but lets an unauthenticated or stalled peer hold a
+	// connection for longer. At most 10s. Default 1s.
 	RoundTripMax time.Duration
 	// DialTimeout limits one connection attempt. Default RoundTripMax.
 	DialTimeout time.Duration
@@ -82,24 +82,24 @@ type Options struct {
 	HandshakeTimeout time.Duration
 	// WriteTimeout limits one write: a peer that reads nothing for this long is disconnected. Default 5s.
 	WriteTimeout time.Duration
-	// BackoffMin is the pause after the first failed attempt; it doubles up to BackoffMax. Default 10ms.
+	// BackoffMin is the pause after the first failed dial. The pause doubles up to BackoffMax. Default 10ms.
 	BackoffMin time.Duration
 	// BackoffMax is the longest pause between attempts. Keep it below the election timeout, so that a restarted node hears
 	// from the leader before it campaigns. Default 100ms.
 	BackoffMax time.Duration
 
-	// DeadPeerTimeout is how long any connection may be silent before it is closed. Idle lanes are probed four times per
-	// timeout, and QUIC may close after three quarters of it. Keep it at several times TCP's minimum retransmission
-	// timeout of 200ms. With a lower value, a pause or a lost packet causes unnecessary reconnects. With a higher one,
-	// messages are sent to a dead peer for longer. Default 1s.
+	// DeadPeerTimeout is how long a connection may receive nothing before it is closed. Idle lanes are probed four times
+	// per timeout, and QUIC may close a connection after 75% of the timeout. Keep it at several times TCP's minimum
+	// retransmission timeout of 200ms. With a lower value, a pause or a lost packet causes unnecessary reconnects. With a
+	// higher one, messages are sent to a dead peer for longer. Default 1s.
 	DeadPeerTimeout time.Duration
-	// BodyRateMin is the minimum rate, in bytes per second, at which a started frame must arrive, after a grace period of
-	// twice RoundTripMax and at least 2s. A slower connection is closed (RefusedSlow), so that a peer cannot hold memory
-	// with a few bytes. A write gets time for its size at this rate in addition to WriteTimeout. Lower it for slow links.
-	// Default 16 KiB/s.
+	// BodyRateMin is the minimum rate, in bytes per second, at which a partially received frame must arrive. It applies
+	// after a grace period of twice RoundTripMax and at least 2s. A slower connection is closed (RefusedSlow), so that a
+	// peer cannot tie up memory by trickling data. The timeout of a write is WriteTimeout plus its transfer time at this
+	// rate. Lower it for slow links. Default 16 KiB/s.
 	BodyRateMin int
-	// GreetingsMax limits the pending inbound handshakes; further connections are refused (RefusedCrowd). Each can hold up
-	// to 64 KiB for HandshakeTimeout before it is authenticated. Default 64.
+	// GreetingsMax limits the pending inbound handshakes; further connections are refused (RefusedCrowd). Before
+	// authentication, each handshake can hold up to 64 KiB of memory for up to HandshakeTimeout. Default 64.
 	GreetingsMax int
 	// GreetingsPerAddressMax limits the pending handshakes per IP address, so that one host cannot occupy all of them
 	// (RefusedAddressCrowd). Default half of GreetingsMax.
@@ -108,14 +108,15 @@ type Options struct {
 	// so keep it above three times the number of nodes that share an address. Default 256.
 	ConnectionsPerAddressMax int
 
-	// Congestion names the kernel's TCP congestion control algorithm, such as cubic or bbr. Linux only; QUIC refuses it.
-	// Default: the kernel's default.
+	// Congestion names the kernel's TCP congestion control algorithm, such as cubic or bbr. Linux only; the QUIC transport
+	// rejects this option. Default: the kernel's default.
 	Congestion string `json:",omitempty"`
 	// AppendStreams is the number of QUIC streams for the append lane. More streams reduce head-of-line blocking after
 	// packet loss, but reorder more appends, which the leader must then resend. TCP allows only 1. Default 1.
 	AppendStreams int
 	// HeartbeatDatagrams makes QUIC send heartbeats and their replies as unreliable datagrams, which are neither
-	// retransmitted nor blocked by earlier losses. TCP refuses it. Default: they use the control lane's stream.
+	// retransmitted nor blocked by earlier losses. The TCP transport rejects this option. By default, heartbeats use the
+	// control lane's stream.
 	HeartbeatDatagrams bool
 	// ReceiveWindowBytes is the flow control window of a QUIC stream. It must cover the bandwidth-delay product. A lower
 	// value holds less memory for a slow reader. TCP uses the kernel's window. Default 8 MiB.
@@ -151,7 +152,8 @@ const (
 	StandingProtocol = 5
 	// AnnouncingProtocol is the first version whose handshake has Standing.Machine and Standing.Addresses.
 	AnnouncingProtocol = 6
-	// MachineBytesMax and AddressesBytesMax limit those fields, so that older versions accept the handshake's length.
+	// MachineBytesMax and AddressesBytesMax limit Standing.Machine and Standing.Addresses, so that the handshake stays
+	// within the length that older versions accept.
 	MachineBytesMax   = 64
 	AddressesBytesMax = 704
 	// LeaseLimit is the maximum of Standing.LeaseMax. A longer announced value is clamped to it.
@@ -162,7 +164,7 @@ const (
 	ReceiveWindowBytesMin   = 64 << 10
 	ReceiveWindowBytesLimit = 256 << 20
 
-	connectionsLimit = 1 << 16 // maximum of the connection limits
+	connectionsLimit = 1 << 16 // upper bound for the connection and handshake limits
 	bodyRateLimit    = 1 << 30
 	roundTripLimit   = 10 * time.Second
 )

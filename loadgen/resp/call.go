@@ -8,15 +8,16 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// call is an operation in progress, or a probe. It has one owner at a time: the waiting list or a connection.
+// call is an operation in progress, or a probe request for leader discovery. It has one owner at a time: the target's
+// waiting list or a connection.
 type call struct {
 	op   *loadgen.Op // nil for a probe
 	done func(*loadgen.Op)
 
-	writes  bool          // the probe is a write
-	to      *node         // target of a redirect; nil for the leader
+	writes  bool          // whether the probe is a write
+	to      *node         // node named by a redirect; nil means the current leader
 	queued  time.Duration // when the current attempt was queued on a connection
-	retryAt time.Duration // after a TRYAGAIN or a redirect
+	retryAt time.Duration // earliest retry time after a TRYAGAIN or a redirect
 	backoff time.Duration
 }
 
@@ -55,7 +56,7 @@ func (c *call) keep(reply redcon.RESP) {
 	switch c.op.Kind {
 	case loadgen.Set:
 	case loadgen.Incr:
-		c.op.Number = -1 // invalid, unless the reply is an integer as RESP requires
+		c.op.Number = -1 // remains -1 (invalid) if the reply is not an integer
 		if reply.Type == redcon.Integer {
 			c.op.Number = reply.Int()
 		}

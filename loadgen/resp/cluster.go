@@ -27,7 +27,7 @@ type Cluster struct {
 	mu     sync.Mutex // guards the fields below until WaitReady has returned
 	closed bool
 	shards []*Target
-	of     *[slot.Count]*Target // nil: one server holds all keys
+	of     *[slot.Count]*Target // target for each slot; nil if the keys are not sharded
 }
 
 // NewCluster starts connecting to the nodes and returns at once; WaitReady waits for all masters.
@@ -59,7 +59,8 @@ func (c *Cluster) Leader() string {
 	return strings.Join(leaders, ",")
 }
 
-// WaitReady blocks until every shard has a leader, and fails as Target.WaitReady does. Call it before Submit.
+// WaitReady blocks until every shard has a leader. It returns the same errors as Target.WaitReady. Call it before
+// Submit.
 func (c *Cluster) WaitReady(ctx context.Context) error {
 	if c.of != nil {
 		return nil
@@ -82,7 +83,7 @@ func (c *Cluster) WaitReady(ctx context.Context) error {
 			return err
 		}
 	}
-	return c.seed.Close() // it would search for a single leader if a master failed
+	return c.seed.Close() // if left open, the seed target would search for a leader after a master fails
 }
 
 // split creates a Target for each master.
@@ -135,7 +136,7 @@ func (c *Cluster) Close() error {
 	c.mu.Unlock()
 	var closing sync.WaitGroup
 	for _, target := range append([]*Target{c.seed}, shards...) {
-		closing.Go(func() { _ = target.Close() }) // never fails
+		closing.Go(func() { _ = target.Close() }) // Target.Close never fails
 	}
 	closing.Wait()
 	return nil
@@ -175,7 +176,8 @@ func (t *Target) slots(addr string) ([]slotRange, error) {
 	return parseSlots(reply, addr)
 }
 
-// parseSlots parses [[from, to, [host, port, ...], ...], ...], the reply of the node at the address asked.
+// parseSlots parses a CLUSTER SLOTS reply: [[from, to, [host, port, ...], ...], ...]. asked is the address of the node
+// that sent the reply.
 func parseSlots(reply redcon.RESP, asked string) (ranges []slotRange, err error) {
 	reply.ForEach(func(row redcon.RESP) bool {
 		r, fields := slotRange{from: -1, to: -1}, 0
@@ -202,7 +204,7 @@ func parseSlots(reply redcon.RESP, asked string) (ranges []slotRange, err error)
 	return ranges, err
 }
 
-// nodeAddress parses [host, port, ...]. An unknown host defaults to that of asked.
+// nodeAddress parses [host, port, ...]. If the host is unknown, it uses the host of the queried node's address, asked.
 func nodeAddress(node redcon.RESP, asked string) string {
 	var fields []string
 	node.ForEach(func(field redcon.RESP) bool {

@@ -10,7 +10,8 @@ import (
 	"github.com/raftmark/raftmark/internal/invariant"
 )
 
-// Bounds of one encoded batch. A batch is encoded under the lock that Submit needs, and written outside it.
+// Size limits of one batch of requests. A batch is encoded under conn.mu, which blocks Submit, and is written after the
+// lock is released.
 const (
 	batchCallsMax  = 128
 	batchBytesFull = 32 << 10
@@ -29,11 +30,11 @@ type conn struct {
 
 	mu       sync.Mutex
 	sock     net.Conn // nil if not connected
-	queue    []*call  // to be written
-	await    []*call  // ring buffer of written calls; nil marks an abandoned one
+	queue    []*call  // calls that are not written yet
+	await    []*call  // ring buffer of calls awaiting a reply; nil marks an abandoned call
 	head, n  int
-	live     int           // non-nil entries among the n in await
-	earliest time.Duration // lower bound on the expiry of all calls in queue and await
+	live     int           // number of calls in await that are not abandoned
+	earliest time.Duration // lower bound on the deadlines of all calls in queue and await
 }
 
 func newConn(t *Target, n *node) *conn {
@@ -129,7 +130,7 @@ func (c *conn) write(sock net.Conn, dead <-chan struct{}) {
 	}
 }
 
-// take encodes the next batch. Its calls now count as written, and first attempts get their Sent time.
+// take encodes the next batch of queued calls and moves them to c.await. It sets Op.Sent on a call's first attempt.
 func (c *conn) take(batch []byte) []byte {
 	c.mu.Lock()
 	defer c.mu.Unlock()

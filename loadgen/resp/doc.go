@@ -11,13 +11,13 @@
 // # Leader discovery
 //
 // The leader is the node that answers a GET. While no leader is known, the target probes all connected nodes in
-// parallel, each one Options.ProbeInterval after its last reply. It also probes the other nodes if a reply from the
-// leader is pending for longer than Options.SuspectAfter. Only a leader that can commit answers a linearizable GET, so
-// an outage is measured to within one probe interval and one round trip. After a MOVED reply, the target stops using
-// the sender and immediately probes the node that the reply names.
+// parallel, at intervals of Options.ProbeInterval. It also probes the other nodes if a reply from the leader is pending
+// for longer than Options.SuspectAfter. Only a leader that can commit answers a linearizable GET, so an outage is
+// measured to within one probe interval and one round trip. After a MOVED reply, the target stops using the sender and
+// immediately probes the node that the reply names.
 //
 // A Redis replica also answers GET. With Options.Writes, the first leader must therefore accept a write (a DEL of the
-// probe key), and so must a node that has answered READONLY before it is used again.
+// probe key), and a node that has answered READONLY must accept one before it is used again.
 //
 // # Sharding
 //
@@ -28,14 +28,14 @@
 //
 //   - After MOVED, READONLY, CLUSTERDOWN, LOADING or MASTERDOWN, or a connection error before the request was written,
 //     the operation was definitely not applied. It waits for a leader, and is Failed at its deadline.
-//   - After TRYAGAIN, ASK or a second redirect, the same applies after a backoff.
+//   - After TRYAGAIN, ASK or a second redirect, the operation was not applied either, and is retried after a backoff.
 //   - After an UNKNOWN reply, a timeout, or a connection error once any part of the request was written, a write is
 //     Unknown and is never resent. A read is retried, and is Failed at its deadline.
 //   - After any other error reply, the operation is Failed without a retry.
 //
 // # Invariants
 //
-//  1. done is called exactly once per operation, and never after Close has returned.
+//  1. The done callback is called exactly once per operation, and never after Close has returned.
 //  2. A write is resent only if every earlier attempt was definitely not applied.
 //  3. Sent is the time at which the first attempt was passed to a socket, before any of it can reach a server. Retries
 //     do not change it.

@@ -20,7 +20,8 @@ func (c *call) expires() time.Duration {
 }
 
 // expire abandons the calls whose deadline has passed. An unwritten call was definitely not applied. A written call
-// keeps its slot, so that later replies still match. A connection with only abandoned calls is closed.
+// keeps its position in c.await, so that later replies are matched to the right calls. If only abandoned calls remain,
+// the connection is closed.
 func (c *conn) expire(now time.Duration) {
 	c.mu.Lock()
 	if c.live == 0 && len(c.queue) == 0 || now < c.earliest {
@@ -69,8 +70,8 @@ func (c *conn) expire(now time.Duration) {
 	}
 }
 
-// reclaimReads retries the unanswered reads and the unwritten calls elsewhere. Reads have no side effects, so another
-// node can answer them.
+// reclaimReads removes the unanswered reads and the unwritten calls from the connection, and retries them on another
+// node. This is safe because reads have no side effects.
 func (c *conn) reclaimReads(now time.Duration) {
 	c.mu.Lock()
 	var reads []*call
@@ -102,7 +103,7 @@ func (c *conn) silentFor(now time.Duration) time.Duration {
 		return 0
 	case c.n == 0:
 		return now - c.queue[0].queued
-	case c.await[c.head] == nil: // already abandoned
+	case c.await[c.head] == nil: // the oldest call was already abandoned
 		return loadgen.Forever
 	}
 	return now - c.await[c.head].queued

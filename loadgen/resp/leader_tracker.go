@@ -9,10 +9,11 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// trackInterval is the tracker's polling interval while a leader is serving. It is the resolution of deadlines.
+// trackInterval is the leader tracker's polling interval while a leader is known. It determines how precisely deadlines
+// are enforced.
 const trackInterval = 10 * time.Millisecond
 
-// track runs the leader tracker. It expires overdue calls, releases calls after their backoff, and finds the leader.
+// track runs the leader tracker. It expires overdue calls, requeues calls after their backoff, and finds the leader.
 func (t *Target) track() {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
@@ -101,7 +102,7 @@ func (t *Target) releaseDelayed(now time.Duration) bool {
 	return left
 }
 
-// search probes the nodes if the leader is unknown or unresponsive, and reports whether that is the case.
+// search probes the nodes if the leader is unknown or unresponsive. It returns false if no search is needed.
 func (t *Target) search(nodes []*node, now time.Duration) bool {
 	leader := t.leader.Load()
 	if leader != nil {
@@ -122,8 +123,8 @@ func (t *Target) search(nodes []*node, now time.Duration) bool {
 	return true
 }
 
-// probe sends n a read, or a write if a read cannot identify the leader. It does nothing if a probe is in flight, or
-// was sent within the probe interval.
+// probe tests whether n is the leader. It sends a read, or a write if n could be a read-only replica. It does nothing
+// if a probe is in flight, or was sent within the probe interval.
 func (t *Target) probe(n *node, now time.Duration) {
 	if now-time.Duration(n.probedAt.Load()) < t.opts.ProbeInterval || !n.probing.CompareAndSwap(false, true) {
 		return
@@ -135,11 +136,11 @@ func (t *Target) probe(n *node, now time.Duration) {
 	}
 }
 
-// probed handles the reply of n to the probe c.
+// probed handles the reply from node n to probe c.
 func (t *Target) probed(n *node, c *call, reply redcon.RESP, now time.Duration) {
 	n.probing.Store(false)
 	switch classify(reply) {
-	case served, refused: // after a refusal, the operations will report the error
+	case served, refused: // if the node rejects requests, the operations themselves will report the error
 		if c.writes {
 			t.written.Store(true)
 			n.readOnly.Store(false)
@@ -184,8 +185,8 @@ func (t *Target) dropLeader(n *node) {
 	}
 }
 
-// requireWriteProbe makes a former leader accept a write before it is used again. It may return as a replica, which
-// serves stale reads.
+// requireWriteProbe marks a former leader so that it must accept a write probe before it is used again. The node may
+// have become a replica, which would serve stale reads.
 func (t *Target) requireWriteProbe(n *node) {
 	if t.opts.Writes {
 		n.readOnly.Store(true)

@@ -85,7 +85,7 @@ func notProtocol(b []byte) error {
 	return fmt.Errorf("%w: %.40q; another port?", ErrProtocol, b)
 }
 
-// unasked returns the error for an unsolicited reply, with which a server usually rejects the connection.
+// unasked returns the error for an unsolicited reply. Servers usually send such a reply to reject a connection.
 func unasked(reply redcon.RESP) error {
 	if reply.Type == redcon.Error {
 		return ReplyError(reply.Data)

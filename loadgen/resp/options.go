@@ -12,8 +12,8 @@ import (
 // NodesMax bounds the known nodes, including those learned from MOVED replies.
 const NodesMax = 64
 
-// redirectBackoffMax bounds the backoff between redirects. Servers that redirect to each other then get a few requests
-// per operation instead of thousands.
+// redirectBackoffMax is the maximum backoff between redirects. It ensures that servers in a redirect loop receive a few
+// requests per operation instead of thousands.
 const redirectBackoffMax = 500 * time.Millisecond
 
 // Options configures a Target. Only Addrs has no default.
@@ -35,12 +35,12 @@ type Options struct {
 	InflightPerConnMax int
 	// WaitingMax caps the operations that wait for a leader or a free connection. Default 262144.
 	WaitingMax int
-	// WaitingBytesMax limits the total size of their keys and values. Default 256 MiB.
+	// WaitingBytesMax limits the total size of the keys and values of waiting operations. Default 256 MiB.
 	WaitingBytesMax int64
 	// DialTimeout bounds one attempt to connect. Default 1 s.
 	DialTimeout time.Duration
-	// ProbeInterval is the pause between probes of a node while no leader is known. It is the resolution of a measured
-	// outage, and costs one request per node and interval. Default 2 ms.
+	// ProbeInterval is the pause between probes of a node while no leader is known. It determines the resolution of outage
+	// measurements. Each node receives one request per interval. Default 2 ms.
 	ProbeInterval time.Duration
 	// SuspectAfter is how long a reply from the leader may be pending before the other nodes are probed. Default 100
 	// ms.
@@ -51,7 +51,7 @@ type Options struct {
 	BackoffMax time.Duration
 	// ReplyBytesMax caps the buffer for one reply. Default 64 MiB.
 	ReplyBytesMax int
-	// ProbeKey is read to find the leader. Default "raftmark:probe".
+	// ProbeKey is the key that probes use to find the leader. Default "raftmark:probe".
 	ProbeKey string
 	// Clock must be the generator's clock. Default: a new clock.
 	Clock loadgen.Clock `json:"-"`

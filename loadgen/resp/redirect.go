@@ -2,11 +2,12 @@ package resp
 
 import "time"
 
-// redirect handles a call that n did not apply because another node is the leader. addr is that node's address, or "".
+// redirect handles a call that node n rejected because another node is the leader. addr is the leader's address, or ""
+// if it is unknown.
 //
-// An operation's first redirect means that the leader changed, so it waits for the new leader like all others. A
-// further redirect means that the servers shard the keys or disagree about the leader. The operation then follows the
-// address on its own, with exponential backoff.
+// An operation's first redirect means that the leader changed, so the operation waits for leader discovery. A further
+// redirect means that the servers shard the keys or disagree about the leader. The operation is then sent directly to
+// addr, with exponential backoff.
 func (t *Target) redirect(n *node, c *call, addr string, now time.Duration) {
 	c.op.Redirects++
 	var to *node

@@ -16,10 +16,10 @@ const (
 	moved                     // not applied: another node is the leader
 	leaderless                // not applied: there is no leader, or this node is not ready
 	tryAgain                  // not applied: temporarily unavailable
-	readOnly                  // not applied: this node is a replica, and names no master
+	readOnly                  // not applied: the node is a replica, and the reply has no master address
 	denied                    // not applied: authentication is missing or failed
 	unknown                   // may have been applied
-	refused                   // not applied, and never will be
+	refused                   // not applied: permanent error, which is not retried
 )
 
 // classify returns the verdict for a reply, based on its error code.
@@ -46,8 +46,8 @@ func classify(reply redcon.RESP) verdict {
 	}
 }
 
-// movedTo returns the address in a "MOVED slot host:port" reply from the node at from, or "" if there is none. Redis
-// writes IPv6 addresses without brackets. An empty host or "?" means the host of from.
+// movedTo returns the address in a "MOVED slot host:port" reply, or "" if there is none. from is the address of the
+// replying node, whose host is used if the reply's host is empty or "?". Redis writes IPv6 addresses without brackets.
 func movedTo(reply []byte, from string) string {
 	fields := strings.Fields(string(reply))
 	if len(fields) != 3 {
@@ -70,8 +70,8 @@ const lengthDigitsMax = 10
 // nextReply parses the first reply in b. n is its length, or 0 if it is incomplete. ok is false if b cannot be the
 // start of a reply to SET, GET, INCR or CAS.
 //
-// The header is checked first, because redcon.ReadNextRESP returns 0 in both cases, and panics on a bulk length near
-// 2^63.
+// The header is checked first, because redcon.ReadNextRESP returns 0 for both incomplete and malformed input, and
+// panics on a bulk length near 2^63.
 func nextReply(b []byte) (n int, reply redcon.RESP, ok bool) {
 	if len(b) == 0 {
 		return 0, reply, true

@@ -29,8 +29,8 @@ type Server struct {
 	sock net.Conn // nil if not connected
 }
 
-// NewServer returns the server at addr without connecting. It uses the credentials from opts, and DialTimeout, which
-// also limits each reply.
+// NewServer returns a Server for addr without connecting. It uses the credentials from opts, and opts.DialTimeout as
+// the timeout for both connecting and each reply.
 func NewServer(addr string, opts Options) *Server {
 	return &Server{addr: addr, opts: opts.WithDefaults()}
 }
@@ -66,8 +66,8 @@ func (s *Server) Role(ctx context.Context) (Role, error) {
 	}
 }
 
-// Alive reports whether the process that last answered still does. It does not reconnect, so it returns false after a
-// restart.
+// Alive reports whether the server still responds on the existing connection. It does not reconnect, so it returns
+// false after a server restart.
 func (s *Server) Alive(ctx context.Context) bool {
 	_, err := s.ask(ctx, false, appendCommand(nil, "PING", 0))
 	var said ReplyError
@@ -85,7 +85,7 @@ func (s *Server) Program(ctx context.Context) string {
 		key, value, _ := strings.Cut(strings.TrimSpace(line), ":")
 		facts[key] = value
 	}
-	name := cmp.Or(facts["server_name"], "redis") // other servers also report a compatible redis_version
+	name := cmp.Or(facts["server_name"], "redis") // Redis-compatible servers report redis_version too
 	return strings.TrimSpace(name + " " + facts[name+"_version"])
 }
 

@@ -21,36 +21,37 @@ type Target struct {
 	clock  clock.Clock
 	ctx    context.Context // canceled by Close
 	cancel context.CancelFunc
-	work   sync.WaitGroup // connections and the leader tracker
+	work   sync.WaitGroup // tracks the connection and leader tracker goroutines
 	calls  sync.Pool
 	kick   chan struct{} // capacity 1: wakes the leader tracker
 
 	leader  atomic.Pointer[node]
-	suspect atomic.Bool // a reply from the leader is overdue
-	written atomic.Bool // a server has accepted a write; see Options.Writes
+	suspect atomic.Bool // set if a reply from the leader is overdue
+	written atomic.Bool // set once a server has accepted a write; see Options.Writes
 
 	waitingN atomic.Int64 // len(waiting), readable without mu
 
 	mu           sync.Mutex // acquired before conn.mu
 	closed       bool
 	nodes        []*node
-	waiting      []*call // waiting for a leader or a free connection, oldest first
+	waiting      []*call // calls waiting for a leader or a free connection, oldest first
 	waitingBytes int64
-	delayed      []*call // in backoff after TRYAGAIN or a redirect
+	delayed      []*call // calls backing off after TRYAGAIN or a redirect
 }
 
-// stickyCalls is the number of consecutive calls that use the same connection, so that a burst needs only one write.
+// stickyCalls is the number of consecutive calls that use the same connection, so that a burst of calls needs only one
+// socket write.
 const stickyCalls = 16
 
-// node is one server.
+// node holds the connections and probe state for one server.
 type node struct {
 	addr     string
 	conns    []*conn
 	next     atomic.Uint32 // counts calls, to select a connection
 	probing  atomic.Bool
 	probedAt atomic.Int64
-	lastErr  atomic.Pointer[error] // why its last attempt failed
-	readOnly atomic.Bool           // a replica or a former leader: it must accept a write before it is used
+	lastErr  atomic.Pointer[error] // error of the last failed connection attempt or probe
+	readOnly atomic.Bool           // set for a replica or former leader, which must first accept a write probe
 }
 
 // New starts connecting to the nodes and returns at once; WaitReady waits for a leader.
@@ -104,7 +105,7 @@ func (t *Target) WaitReady(ctx context.Context) error {
 func (t *Target) known() []*node {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.nodes // append-only
+	return t.nodes // safe to share, because the slice is append-only
 }
 
 // Know adds node addresses to the target, for example after a membership change.
@@ -114,7 +115,8 @@ func (t *Target) Know(addrs ...string) {
 	}
 }
 
-// nodeAt returns the node at addr, and adds it if it is new. It returns nil at NodesMax or after Close.
+// nodeAt returns the node at addr, and adds it if it is new. It returns nil for a new address if NodesMax nodes are
+// already known or the target is closed.
 func (t *Target) nodeAt(addr string) *node {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -245,12 +247,12 @@ func (t *Target) answered(n *node, c *call, reply redcon.RESP, now time.Duration
 		t.delay(c, t.opts.BackoffMax, now)
 	case unknown:
 		t.unanswered(n, c, c.op.Err, now)
-	default: // refused, denied
+	default: // the verdict is refused or denied
 		t.end(c, loadgen.Failed, c.op.Err, now)
 	}
 }
 
-// again requeues a call that was definitely not applied, or fails it after its deadline.
+// again requeues a call that was definitely not applied, or fails the call if its deadline has passed.
 func (t *Target) again(c *call, now time.Duration) {
 	if now >= c.op.Deadline {
 		t.end(c, loadgen.Failed, late(c.op), now)

@@ -10,14 +10,14 @@ import (
 
 // Rate is a number of operations per second, or unlimited if Max is set.
 type Rate struct {
-	PerSecond float64 // 0 when Max
+	PerSecond float64 // 0 if Max is set
 	Max       bool
 }
 
 // RateMax is the maximum rate that ParseRate accepts.
 const RateMax = 1e7
 
-// ParseRate reads 5000, 5_000/s, 5k/s, 1M/s, 300/m or max.
+// ParseRate parses a rate such as 5000, 5_000/s, 5k/s, 1M/s, 300/m or max.
 func ParseRate(s string) (Rate, error) {
 	text := strings.TrimSpace(s)
 	if text == "max" {
@@ -31,7 +31,7 @@ func ParseRate(s string) (Rate, error) {
 	return Rate{PerSecond: value}, nil
 }
 
-// String formats the rate for ParseRate.
+// String returns the rate in the format that ParseRate accepts.
 func (r Rate) String() string {
 	if r.Max {
 		return "max"
@@ -54,7 +54,7 @@ type Size int64
 // SizeMax is the maximum size that ParseSize accepts: 1 TiB.
 const SizeMax Size = 1 << 40
 
-// ParseSize reads 128, 128B, 4KiB, 4kB, 1MiB, 1MB, 1GiB or 1GB; KiB is 1024, kB is 1000.
+// ParseSize parses a size such as 128, 128B, 4KiB, 4kB, 1MiB, 1MB, 1GiB or 1GB. A KiB is 1024 bytes, and a kB is 1000.
 func ParseSize(s string) (Size, error) {
 	value, ok := quantity.Bytes(s)
 	if !ok || value < 0 || value > int64(SizeMax) {
@@ -63,7 +63,7 @@ func ParseSize(s string) (Size, error) {
 	return Size(value), nil
 }
 
-// String formats the size for ParseSize, in the largest unit that divides it.
+// String returns the size in the format that ParseSize accepts, using the largest unit that divides it evenly.
 func (s Size) String() string {
 	for _, u := range []struct {
 		name  string

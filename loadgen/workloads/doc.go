@@ -2,8 +2,8 @@
 //
 //	w, err := workloads.Load("ycsb-a") // or a file; returns a loadgen.Workload
 //
-// A file needs only the keys that differ from loadgen's defaults. Unknown keys are errors, and so is a zero that would
-// silently select a default.
+// A file needs only the keys that differ from loadgen's defaults. Unknown keys are errors, and so is an explicit zero
+// that would otherwise select a default.
 //
 //	description: a session store
 //	mix: {get: 0.5, set: 0.3, incr: 0.1, cas: 0.1}   # shares that add up to 1
@@ -21,8 +21,8 @@
 // workloads A, B, C, D and F. They differ as follows:
 //
 //   - A record is a single value without fields, and an update rewrites all of it.
-//   - The zipfian exponent is 1.01 instead of 0.99, because the generator requires more than 1. Key 0 is the hottest.
-//     YCSB scatters hot keys with a hash, which matters only if key order does.
+//   - The zipfian exponent is 1.01 instead of 0.99, because the generator requires an exponent above 1. Key 0 is the
+//     hottest. YCSB scatters hot keys with a hash, which matters only for systems that are sensitive to key order.
 //   - 100,000 records are preloaded instead of 1,000.
 //   - D: an insert is a SET of a new key. A read may request a key whose insert is still in flight and find nothing,
 //     whereas YCSB waits for the insert.

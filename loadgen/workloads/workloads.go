@@ -21,7 +21,7 @@ var presetFiles embed.FS
 
 const presetDir = "presets"
 
-// mixSlack is how far the sum of a mix's shares may deviate from 1.
+// mixSlack is the tolerance for the check that the shares of an operation mix add up to 1.
 const mixSlack = 1e-6
 
 // fileVersion is the newest supported version of a workload file; see package textfile.
@@ -101,8 +101,8 @@ func Load(name string) (loadgen.Workload, error) {
 		name, strings.Join(names, ", "))
 }
 
-// Parse parses a workload file; file is its name in errors. Omitted keys stay zero, which selects loadgen's defaults.
-// loadgen validates the values.
+// Parse parses the text of a workload file. The file name is used only in error messages. Omitted keys stay zero, which
+// selects loadgen's defaults. The values are validated by package loadgen.
 func Parse(file string, text []byte) (loadgen.Workload, error) {
 	w, _, err := parse(file, text)
 	return w, err

@@ -17,7 +17,7 @@ const packetBytes = 1448
 // QueueDelayMax is the maximum time that a datagram queues under a bandwidth limit. Beyond it, the datagram is dropped.
 const QueueDelayMax = 100 * time.Millisecond
 
-// burst is the maximum idle time that a bandwidth limit credits to later traffic.
+// burst is the maximum idle time for which a bandwidth-limited link accumulates credit, as in a token bucket.
 const burst = 5 * time.Millisecond
 
 // lossesMax limits the consecutive losses of one packet.
@@ -41,7 +41,7 @@ type active struct {
 
 	mu   sync.Mutex
 	rngs map[link]*rand.Rand
-	free map[link]time.Time // time at which each link is idle again; keys have no lane
+	free map[link]time.Time // time at which each link finishes transmitting; shared by all lanes
 }
 
 func newActive(r Rule, seed, number uint64) *active {
@@ -94,8 +94,8 @@ func (a *active) lost(at link) bool {
 	return a.rng(at).Float64() < a.Probability
 }
 
-// lostOf draws the packet losses for n bytes. some reports whether any packet before the last one is lost, and last is
-// the number of times that the last packet is lost.
+// lostOf simulates packet loss for a write of n bytes. The result some is true if any packet before the last one is
+// lost. The result last is the number of times that the last packet is lost.
 func (a *active) lostOf(at link, n int) (some bool, last int) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -109,7 +109,7 @@ func (a *active) lostOf(at link, n int) (some bool, last int) {
 	return some, last
 }
 
-// queued reserves bandwidth for n bytes and returns the time at which the last one is transmitted. If that is later
+// queued reserves bandwidth for n bytes and returns the time at which the last byte is transmitted. If that is later
 // than now+limit, it reserves nothing and returns false.
 func (a *active) queued(at link, n int, now time.Time, limit time.Duration) (through time.Time, ok bool) {
 	at.lane = ""
@@ -145,14 +145,15 @@ func (rs *rules) cut(at link) bool {
 // delivery describes when data on a connection arrives, ignoring cuts.
 type delivery struct {
 	due time.Time
-	// lost is set if the last packet was lost; due then includes the retransmission timeout. A later packet advances due
-	// to one round trip after its own arrival, unless the retransmission is also lost (again).
+	// lost is set if the last packet was lost, in which case due includes the retransmission timeout. again is set if the
+	// retransmission was lost too. Unless again is set, a later packet triggers a fast retransmit, which moves due to one
+	// round trip after that packet's arrival.
 	lost, again bool
 	roundTrip   time.Duration
-	removals    uint64 // rules.removals when this was scheduled
+	removals    uint64 // value of rules.removals when the delivery was scheduled
 }
 
-// schedule applies the rules to n bytes sent on a connection at now, and returns their delivery.
+// schedule applies the rules to n bytes sent on a connection at time now, and returns when they will be delivered.
 func (rs *rules) schedule(at link, n int, now time.Time) delivery {
 	p := delivery{due: now, removals: rs.removals}
 	late, some := time.Duration(0), false

@@ -66,8 +66,8 @@ func (l *Links) Accepted(conn net.Conn) net.Conn {
 	return l.wrap(conn, link{})
 }
 
-// Greeted sets the peer and lane of a connection from Accepted. It blocks until that link's rules would have delivered
-// the handshake, and fails if the read deadline expires or the connection is closed first.
+// Greeted sets the peer and lane of a connection returned by Accepted. It then blocks for as long as that link's rules
+// would have delayed the handshake. It fails if the read deadline expires or the connection is closed first.
 func Greeted(conn net.Conn, peer raft.NodeID, lane string) error {
 	if c, ok := conn.(*Conn); ok {
 		return c.greeted(peer, lane)

@@ -21,7 +21,7 @@ const lingerMax = time.Second
 type Conn struct {
 	net.Conn
 	links *Links
-	who   atomic.Pointer[link] // direction is unset
+	who   atomic.Pointer[link] // peer and lane of the connection; the direction field is unused
 
 	once   sync.Once
 	closed chan struct{} // closed by Close
@@ -29,13 +29,13 @@ type Conn struct {
 	hang   sync.Once
 
 	out             half
-	draining        bool // guarded by out.mu: the drain goroutine is running
-	closeAfterDrain bool // guarded by out.mu: drain closes the connection when done
-	stale           bool // guarded by out.mu: the underlying write deadline differs from out.deadline
+	draining        bool // set while the drain goroutine runs; guarded by out.mu
+	closeAfterDrain bool // if set, drain closes the connection when done; guarded by out.mu
+	stale           bool // set if the underlying write deadline differs from out.deadline; guarded by out.mu
 	broken          error
 
 	in      half
-	pumping bool // guarded by in.mu: the pump goroutine does all further reads
+	pumping bool // set once the pump goroutine has taken over reading; guarded by in.mu
 }
 
 func (l *Links) wrap(conn net.Conn, who link) *Conn {
@@ -61,8 +61,8 @@ func (c *Conn) touched(d Direction) *rules {
 	return nil
 }
 
-// hold returns what delayed data must wait for: a time, a rule change, or whichever comes first. Both results are zero
-// if the data can be delivered.
+// hold reports whether buffered data must still be delayed. If so, the caller waits until the returned time (if not
+// zero) or until changed is closed by a rule change. Both results are zero if the data can be delivered now.
 func (c *Conn) hold(d Direction, held delivery) (until time.Time, changed <-chan struct{}) {
 	rs := c.touched(d)
 	if rs == nil {
@@ -128,7 +128,7 @@ func (c *Conn) passes() bool {
 	}
 	if c.stale {
 		c.stale = false
-		_ = c.Conn.SetWriteDeadline(c.out.deadline) // the write reports any error
+		_ = c.Conn.SetWriteDeadline(c.out.deadline) // if this fails, the following write fails too
 	}
 	return true
 }
@@ -153,11 +153,11 @@ func (c *Conn) writeBuffers(b *net.Buffers) (int64, error) {
 	if c.passes() {
 		return b.WriteTo(c.Conn)
 	}
-	n, err := c.Write(bytes.Join(*b, nil)) // loss is modeled per packet, not per slice
+	n, err := c.Write(bytes.Join(*b, nil)) // join the slices, because loss is modeled per packet
 	return int64(n), err
 }
 
-// give buffers part until it is due. It blocks while the buffer is full.
+// give adds part to the outbound buffer, where it stays until its delivery time. It blocks while the buffer is full.
 func (c *Conn) give(part []byte) error {
 	c.out.mu.Lock()
 	defer c.out.mu.Unlock()
@@ -178,7 +178,7 @@ func (c *Conn) give(part []byte) error {
 	c.out.push(chunk{delivery: c.onto(Out, len(part)), data: bytes.Clone(part)})
 	if !c.draining {
 		c.draining, c.stale = true, true
-		_ = c.Conn.SetWriteDeadline(time.Time{}) // like a kernel, apply no deadline to accepted data
+		_ = c.Conn.SetWriteDeadline(time.Time{}) // as in the kernel, the deadline does not apply to buffered data
 		go c.drain()
 	}
 	return nil
@@ -250,14 +250,14 @@ func (c *Conn) startPump(read []byte, err error) {
 	if c.isClosed() {
 		return
 	}
-	_ = c.Conn.SetReadDeadline(time.Time{}) // receive now enforces the deadline
+	_ = c.Conn.SetReadDeadline(time.Time{}) // from now on, Conn.receive enforces the deadline
 	c.arrived(read, err)
 	if err == nil {
 		go c.pump()
 	}
 }
 
-// arrived buffers the result of a read until it is due. c.in.mu must be held.
+// arrived buffers the result of a read until its delivery time. c.in.mu must be held.
 func (c *Conn) arrived(read []byte, err error) {
 	if len(read) > 0 {
 		c.in.push(chunk{delivery: c.onto(In, len(read)), data: bytes.Clone(read)})

@@ -22,10 +22,11 @@
 //	drop       each packet is lost with Probability
 //	bandwidth  traffic is limited to Bandwidth bytes per second, per peer and direction
 //
-// A cut can flap: it starts active, and alternates in periods drawn between FlapMin and FlapMax. Each rule, peer,
-// direction and lane has its own seeded random stream, so the n-th packet on a link always gets the same treatment.
+// A cut can flap: the link starts cut, and alternates between healed and cut after random periods between FlapMin and
+// FlapMax. Each rule, peer, direction and lane has its own seeded random stream, so the n-th packet on a link always
+// gets the same treatment.
 //
-// Each rule counts its hits. Clear takes effect at once, and releases held data.
+// Each rule counts how often it was applied. Clear takes effect immediately, and releases delayed data.
 //
 // # Datagram and connection level
 //
@@ -35,11 +36,11 @@
 // On a connection (TCP, TLS), only the byte stream is visible, and the kernel has already acknowledged it. Faults are
 // therefore modeled:
 //
-//   - A cut holds data in both buffers, and delivers it when the cut heals. Real retransmissions can come later, by up
-//     to twice the length of the cut.
-//   - A write counts as the packets that it would fill. A lost packet blocks its lane until one round trip after a
-//     later packet arrives (as with RACK), or else for Retransmit, which doubles on each further loss. A round trip is
-//     twice the rules' delay. This does not measure TCP's real loss recovery.
+//   - During a cut, data is buffered in both directions. It is delivered as soon as the cut heals, whereas real
+//     retransmissions can come later, by up to twice the duration of the cut.
+//   - A write is modeled as a sequence of packets. A lost packet blocks its lane until one round trip after a later
+//     packet arrives (as with RACK), or, if no packet follows, for Rule.Retransmit. That timeout doubles on each
+//     further loss. A round trip is twice the rules' delay. This does not measure TCP's real loss recovery.
 //   - Order is preserved, so jitter also delays later data. A writer blocks when HeldBytesMax bytes are held.
 //   - Dials are delayed by this node's rules, and hang during a cut. Rules for one peer apply to an inbound connection
 //     after the handshake; rules for all peers apply from the first byte.
@@ -49,18 +50,18 @@
 //
 // # Requirements for the caller
 //
-//  1. Call Close at shutdown, before waiting for anything that may be held.
+//  1. Call Close at shutdown, before waiting for any I/O that a rule may be blocking.
 //  2. Call Greeted on a Conn as soon as its peer is known.
-//  3. Hold the datagrams that Datagram says to hold, in a bounded queue.
+//  3. Delay each datagram by the duration that [Links.Datagram] returns, using a bounded queue.
 //
 // # Invariants
 //
 //  1. A nil *Links injects nothing and costs one comparison. Without rules, a write costs one atomic load.
 //  2. A connection delivers a prefix of its bytes, once and in order.
-//  3. Conn.Close does not block, and nothing is held after Links.Close.
+//  3. Conn.Close does not block, and no data is delayed after Links.Close.
 //  4. At most HeldBytesMax bytes are held per direction of a connection.
 //
 // # Limitations
 //
-// It does not corrupt data or affect client and admin connections. transport/mem implements its own cuts.
+// The package does not corrupt data or affect client and admin connections. transport/mem implements its own cuts.
 package faults

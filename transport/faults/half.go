@@ -34,7 +34,7 @@ type half struct {
 	updated chan struct{}
 }
 
-// push appends a chunk. Its arrival triggers fast retransmission of the lost chunks before it. h.mu must be held.
+// push appends a chunk. The new chunk triggers fast retransmission of any lost chunks before it. h.mu must be held.
 func (h *half) push(c chunk) {
 	for i := len(h.chunks) - 1; i >= 0 && !c.lost && h.chunks[i].lost; i-- {
 		before := &h.chunks[i]
@@ -76,7 +76,7 @@ func (h *half) notify() {
 	}
 }
 
-// overdue returns os.ErrDeadlineExceeded when the deadline has passed. h.mu is held.
+// overdue returns os.ErrDeadlineExceeded if the deadline has passed. h.mu must be held.
 func (h *half) overdue() error {
 	if !h.deadline.IsZero() && !time.Now().Before(h.deadline) {
 		return os.ErrDeadlineExceeded
@@ -92,8 +92,8 @@ func (h *half) orDeadline(until time.Time) time.Time {
 	return until
 }
 
-// wait blocks until h is updated, changed or ended is closed, or a non-zero until is reached. h.mu must be held, and is
-// released while waiting.
+// wait blocks until h is updated, one of the two channels is closed, or the time until (if not zero) is reached. h.mu
+// must be held, and is released while waiting.
 func (h *half) wait(until time.Time, changed, ended <-chan struct{}) {
 	if h.updated == nil {
 		h.updated = make(chan struct{})
@@ -107,15 +107,16 @@ func (h *half) wait(until time.Time, changed, ended <-chan struct{}) {
 // SleepMax is the maximum duration of an uninterruptible sleep.
 const SleepMax = sleep.Margin
 
-// SleepUntil sleeps until at if that is at most SleepMax away. Otherwise it returns, and the caller must use a timer.
+// SleepUntil sleeps until the given time if it is at most SleepMax away. Otherwise it returns immediately, and the
+// caller must use a timer.
 func SleepUntil(at time.Time) {
 	if left := time.Until(at); left <= SleepMax {
 		sleep.For(left)
 	}
 }
 
-// waitFor waits for one of the channels, or for until if it is not zero. It sleeps through the last SleepMax, because
-// runtime timers can fire a millisecond late.
+// waitFor blocks until one of the channels is closed or the time until (if not zero) is near. If at most SleepMax
+// remains, it uses a precise sleep instead of a timer, because runtime timers can fire a millisecond late.
 func waitFor(until time.Time, updated, changed, ended <-chan struct{}) {
 	var expired <-chan time.Time
 	if !until.IsZero() {

@@ -17,7 +17,7 @@ type Links struct {
 	level Level
 	seed  uint64
 
-	// inForce is nil without rules.
+	// inForce holds the active rules. It is nil if there are none.
 	inForce atomic.Pointer[rules]
 
 	mu       sync.Mutex
@@ -31,7 +31,7 @@ type Links struct {
 // rules is an immutable, ordered set of active rules.
 type rules struct {
 	list []*active
-	// changed is closed when this set is replaced, or one of its cuts flaps.
+	// changed is closed when this set is replaced, or when a flapping cut in it changes state.
 	changed chan struct{}
 	// removals counts rule removals. Data that was buffered before the latest removal is no longer delayed.
 	removals uint64
@@ -89,8 +89,8 @@ func (l *Links) Add(added ...Rule) error {
 	return nil
 }
 
-// Clear removes the rules with the given name, or all rules if name is empty, and returns their number. Delayed data is
-// released unless another rule cuts its link.
+// Clear removes the rules with the given name, or all rules if name is empty, and returns the number removed. Delayed
+// data is released unless another rule cuts its link.
 func (l *Links) Clear(name string) int {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -83,7 +83,7 @@ type Rule struct {
 	Peer raft.NodeID `json:"peer,omitempty" yaml:"peer,omitempty"`
 	// Direction is out, in or both. Required.
 	Direction Direction `json:"direction" yaml:"direction"`
-	// Lane is control, append or snapshot; at connection level only. Empty: all lanes.
+	// Lane is control, append or snapshot. It is valid only at connection level. Default: all lanes.
 	Lane string `json:"lane,omitempty" yaml:"lane,omitempty"`
 	// Action is the fault to inject. Required.
 	Action Action `json:"action" yaml:"action"`
@@ -99,14 +99,15 @@ type Rule struct {
 	Retransmit Duration `json:"retransmit,omitzero" yaml:"retransmit,omitempty"`
 	// Bandwidth is in bytes per second, from BandwidthMin to BandwidthMax. Required for action Bandwidth only.
 	Bandwidth int64 `json:"bandwidth,omitempty" yaml:"bandwidth,omitempty"`
-	// FlapMin and FlapMax bound the periods of a flapping Cut. Set both or neither. Default: the cut does not flap.
+	// FlapMin and FlapMax bound how long a flapping Cut stays cut or healed. Set both or neither. Default: no flapping.
 	FlapMin Duration `json:"flap_min,omitzero" yaml:"flap_min,omitempty"`
 	FlapMax Duration `json:"flap_max,omitzero" yaml:"flap_max,omitempty"`
-	// Seed seeds the rule's randomness. Default 0: derived from the seed passed to New and the rule's number.
+	// Seed seeds the rule's random choices. If it is 0, a seed is derived from the seed passed to New and the order in
+	// which the rule was added.
 	Seed uint64 `json:"seed,omitempty" yaml:"seed,omitempty"`
 }
 
-// WithDefaults returns a copy with every zero field set to its default at the level.
+// WithDefaults returns a copy with every zero field set to its default for the given level.
 func (r Rule) WithDefaults(level Level) Rule {
 	if r.Action == Drop && level == ConnectionLevel && r.Retransmit == 0 {
 		r.Retransmit = Duration(RetransmitDefault)

@@ -20,7 +20,7 @@ const (
 	// AuthorityLifetime and NodeLifetime are the default lifetimes of CA and node certificates.
 	AuthorityLifetime = 10 * 365 * 24 * time.Hour
 	NodeLifetime      = 2 * 365 * 24 * time.Hour
-	// LifetimeMax is the maximum of both lifetimes.
+	// LifetimeMax is the maximum lifetime of any certificate.
 	LifetimeMax = 100 * 365 * 24 * time.Hour
 	// clockSkew is how far a peer's clock may lag behind the issuer's.
 	clockSkew = time.Hour
@@ -42,7 +42,7 @@ type Authority struct {
 	key     *ecdsa.PrivateKey
 	// trusted lists the CA certificates that nodes should trust, starting with cert.
 	trusted   []*x509.Certificate
-	clusterID uint64 // written to issued certificates; 0 matches any cluster with this name
+	clusterID uint64 // cluster ID in issued certificates; 0 matches any cluster with this name
 }
 
 // NewAuthority creates a CA with a new key for the named cluster.

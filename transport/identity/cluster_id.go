@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// unitPrefix marks the organizational unit that holds the cluster ID in a certificate's subject. Readers that do not
-// know the prefix treat the certificate as having no cluster ID.
+// unitPrefix marks the organizational unit that holds the cluster ID in a certificate's subject. Software that does not
+// recognize the prefix treats the certificate as having no cluster ID.
 const unitPrefix = "cluster-id "
 
 func units(clusterID uint64) []string {
@@ -22,7 +22,7 @@ func units(clusterID uint64) []string {
 func clusterIDOf(cert *x509.Certificate) uint64 {
 	for _, unit := range cert.Subject.OrganizationalUnit {
 		if text, ok := strings.CutPrefix(unit, unitPrefix); ok {
-			id, _ := strconv.ParseUint(text, 16, 64) // written by the CA
+			id, _ := strconv.ParseUint(text, 16, 64) // the CA wrote this field, so it is well-formed
 			return id
 		}
 	}

@@ -28,8 +28,8 @@
 //  1. Connections use TLS 1.3. Both sides present a node certificate of the same cluster that allows client and server
 //     authentication, is signed by a CA in ca.crt, is currently valid and is not revoked. System CAs are ignored.
 //  2. The dialer accepts only the node that it dialed. The accepting side gets the node ID from [PeerOf].
-//  3. A resumed session's certificate is checked like a new one. Tickets are invalid after a restart or a change to the
-//     files. There is no early data (0-RTT).
+//  3. A resumed session's certificate is checked like a new one. Session tickets are invalid after a restart or a
+//     change to the files. There is no early data (0-RTT).
 //  4. An Identity's cluster and node never change.
 //
 // # Requirements for the caller

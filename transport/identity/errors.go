@@ -8,7 +8,7 @@ import (
 // ErrIdentity matches every *Error with errors.Is.
 var ErrIdentity = errors.New("certificate does not identify the peer")
 
-// Reason is the reason why a certificate is refused. Each is counted separately.
+// Reason is the reason why a certificate is refused. Refusals are counted by reason.
 type Reason string
 
 // The reasons, in the order in which they are checked.
@@ -19,7 +19,7 @@ const (
 	ReasonMalformed Reason = "malformed"
 	// ReasonCluster: the certificate belongs to another cluster.
 	ReasonCluster Reason = "cluster"
-	// ReasonRole: it is not a node certificate, or does not allow both client and server authentication.
+	// ReasonRole: the certificate is not a node certificate, or does not allow both client and server authentication.
 	ReasonRole Reason = "role"
 	// ReasonExpired: the certificate has expired or is not valid yet.
 	ReasonExpired Reason = "expired"
@@ -50,7 +50,7 @@ func refuse(reason Reason, format string, args ...any) error {
 	return &Error{Reason: reason, Detail: fmt.Sprintf(format, args...)}
 }
 
-// reasonOf returns the reason that err wraps, or "".
+// reasonOf returns the Reason of the *Error in err's chain, or "" if there is none.
 func reasonOf(err error) Reason {
 	var refused *Error
 	if errors.As(err, &refused) {

@@ -21,7 +21,7 @@ import (
 const (
 	pemCertificate = "CERTIFICATE"
 	pemKey         = "PRIVATE KEY"
-	// fileBytesMax limits the size of each file, and authoritiesMax the number of certificates in a CA file.
+	// fileBytesMax limits the size of each file, and authoritiesMax limits the number of certificates in a CA file.
 	fileBytesMax   = 1 << 20
 	authoritiesMax = 16
 )
@@ -171,8 +171,8 @@ func (a *Authority) WriteFiles(dir string) error {
 	return nil
 }
 
-// LoadAuthority reads the files written by Authority.WriteFiles. It uses the certificate in ca.crt that matches ca.key,
-// which is the first one unless a rotation was interrupted.
+// LoadAuthority reads the files written by Authority.WriteFiles. It uses the certificate in ca.crt that matches ca.key.
+// This is the first certificate in the file, unless a CA rotation was interrupted.
 func LoadAuthority(dir string) (*Authority, error) {
 	text, err := readBounded(filepath.Join(dir, AuthorityFile))
 	if err != nil {

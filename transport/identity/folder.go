@@ -110,7 +110,7 @@ func (f *Folder) Issue(name Name, lifetime time.Duration) (Entry, error) {
 	return f.entryOf(certFile)
 }
 
-// IssueMissing issues a certificate for each node that lacks one in StateOK.
+// IssueMissing issues a certificate for each node that does not already have a certificate in StateOK.
 func (f *Folder) IssueMissing(ids []raft.NodeID, lifetime time.Duration) error {
 	for _, id := range ids {
 		name := PeerName(f.Cluster(), id)
@@ -222,7 +222,7 @@ func (f *Folder) List() ([]Entry, error) {
 		if a.Name.Role == b.Name.Role {
 			return int(min(max(int64(a.Name.Node)-int64(b.Name.Node), -1), 1))
 		}
-		return -strings.Compare(string(a.Name.Role), string(b.Name.Role)) // peers before clients
+		return -strings.Compare(string(a.Name.Role), string(b.Name.Role)) // sort node certificates before client certificates
 	})
 	return entries, nil
 }

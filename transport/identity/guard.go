@@ -18,17 +18,18 @@ type guards struct {
 
 // guard monitors one connection.
 type guard struct {
-	certs []*x509.Certificate // as presented by the peer
-	// verifiedChain is the chain at connection time. It is kept because the CA may no longer be trusted when it is
-	// revoked.
+	certs []*x509.Certificate // certificates presented by the peer
+	// verifiedChain is the certificate chain that was verified when the connection was established. It is kept so that
+	// revoking the CA closes the connection even if that CA has since been removed from the trusted set.
 	verifiedChain []*x509.Certificate
 	end           func(error)
 	timer         *time.Timer // guarded by guards.mu
 }
 
-// Guard monitors a connection that uses one of this identity's TLS configurations. It calls end once, in a new
-// goroutine, when the peer's certificate expires or is revoked. Renewing that certificate or dropping its CA does not
-// affect the connection. The caller must call release when the connection closes; end may still be running then.
+// Guard monitors a connection that uses one of this identity's TLS configurations. When the peer's certificate expires
+// or is revoked, Guard calls the end callback once, in a new goroutine. Renewing that certificate or removing its CA
+// does not affect the connection. The caller must call release when the connection closes; the callback may still be
+// running at that point.
 func (id *Identity) Guard(connection tls.ConnectionState, end func(err error)) (release func()) {
 	g := &guard{certs: connection.PeerCertificates, end: end}
 	if len(g.certs) > 0 {
@@ -44,7 +45,7 @@ func (id *Identity) Guard(connection tls.ConnectionState, end func(err error)) (
 	all.live[g] = struct{}{}
 	g.timer = time.AfterFunc(g.wait(), func() { id.guards.due(id, g) })
 	all.mu.Unlock()
-	all.look(id, g) // it may have been revoked since the handshake
+	all.look(id, g) // the certificate may have been revoked since the handshake
 	return func() {
 		all.mu.Lock()
 		defer all.mu.Unlock()
@@ -90,7 +91,7 @@ func (s *guards) look(id *Identity, g *guard) {
 	}
 }
 
-// check checks all connections.
+// check closes all connections whose peer certificate has expired or was revoked.
 func (s *guards) check(id *Identity) {
 	s.mu.Lock()
 	all := make([]*guard, 0, len(s.live))

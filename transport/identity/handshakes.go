@@ -5,8 +5,8 @@ import (
 	"sync/atomic"
 )
 
-// Handshakes counts the TLS handshakes in which this node and a peer accepted each other's certificates, in both
-// directions.
+// Handshakes counts the inbound and outbound TLS handshakes in which this node and a peer accepted each other's
+// certificates.
 type Handshakes struct {
 	Done, Resumed uint64
 	// Latest is the TLS version and cipher suite of the latest handshake, or empty if there was none.

@@ -40,7 +40,7 @@ type material struct {
 	revoked     revocations
 }
 
-// state is one version of an identity. It is immutable except for sessions.
+// state is one version of an identity, replaced on each reload. It is immutable except for the session cache.
 type state struct {
 	material
 	roots *x509.CertPool
@@ -48,11 +48,11 @@ type state struct {
 	ticketKey [32]byte
 
 	mu       sync.Mutex
-	sessions map[raft.NodeID]*tls.ClientSessionState // by dialed peer, at most sessionsMax
+	sessions map[raft.NodeID]*tls.ClientSessionState // TLS session cache by peer, limited to sessionsMax
 }
 
-// newState checks that m holds an ECDSA key and a node certificate signed by one of its CAs. Startup and reload both
-// call it, so a check on the node's own files belongs here.
+// newState checks that m holds an ECDSA key and a node certificate signed by one of m's CAs. It runs both at startup
+// and on reload, so all validation of the node's own files belongs here.
 func newState(m material) (*state, error) {
 	if len(m.authorities) == 0 {
 		return nil, errors.New("no authority is given")
@@ -76,7 +76,7 @@ func newState(m material) (*state, error) {
 
 // name returns the name in the node's certificate.
 func (s *state) name() Name {
-	name, _ := NameOf(s.pair.Leaf) // newState has checked it
+	name, _ := NameOf(s.pair.Leaf) // newState has validated the name
 	return name
 }
 
@@ -101,7 +101,7 @@ func (id *Identity) Cluster() string { return id.cluster }
 // Node returns the node that the certificate names.
 func (id *Identity) Node() raft.NodeID { return id.node }
 
-// ResetKey returns the key for QUIC stateless resets. It derives from the private key at startup, so a node that
+// ResetKey returns the key for QUIC stateless resets. It is derived from the private key at startup, so a node that
 // restarts with the same private key can reset its peers' stale connections.
 func (id *Identity) ResetKey() [32]byte { return id.resetKey }
 
@@ -184,9 +184,9 @@ func (s *state) chains(leaf *x509.Certificate, more []*x509.Certificate, now tim
 	return chains, nil
 }
 
-// worksWith reports whether the certificate of s is valid now, given the revocation list of next.
+// worksWith reports whether the certificate in s is currently valid and is not revoked by the revocation list in next.
 func (s *state) worksWith(next *state) bool {
-	chains, _ := s.chains(s.pair.Leaf, nil, time.Now()) // none if the certificate has expired
+	chains, _ := s.chains(s.pair.Leaf, nil, time.Now()) // there are no chains if the certificate has expired
 	return slices.ContainsFunc(chains, func(chain []*x509.Certificate) bool { return !next.anyRevoked(chain) })
 }
 
@@ -194,7 +194,7 @@ func (s *state) anyRevoked(certs []*x509.Certificate) bool {
 	return slices.ContainsFunc(certs, s.revoked.has)
 }
 
-// reasonOfChain returns why there is no chain from leaf to an authority.
+// reasonOfChain maps a chain verification error for leaf to a Reason.
 func reasonOfChain(leaf *x509.Certificate, err error) Reason {
 	var invalid x509.CertificateInvalidError
 	switch {

@@ -54,8 +54,8 @@ func (f *Folder) Knows(name Name) (bool, error) {
 	return slices.ContainsFunc(lines, func(l issuedLine) bool { return l.name == name.String() }), err
 }
 
-// KnowsSerial reports whether serial belongs to a certificate issued here, or to a current or former CA. It returns an
-// error if serial is malformed.
+// KnowsSerial reports whether serial belongs to a certificate issued from this directory, or to a current or former CA.
+// It returns an error if serial is malformed.
 func (f *Folder) KnowsSerial(serial string) (bool, error) {
 	serial, err := parseSerial(serial)
 	if err != nil {
@@ -68,9 +68,9 @@ func (f *Folder) KnowsSerial(serial string) (bool, error) {
 	return slices.ContainsFunc(lines, func(l issuedLine) bool { return l.serial == serial }), err
 }
 
-// RevokeHolder revokes all unexpired certificates issued here for name, because open connections may use any of them.
-// It returns the newly revoked serial numbers. If the certificate's file is missing or corrupt, it relies on the list
-// of issued certificates.
+// RevokeHolder revokes all unexpired certificates issued for name from this directory, because open connections may use
+// any of them. It returns the newly revoked serial numbers. If the certificate's file is missing or corrupt, it relies
+// on the list of issued certificates.
 func (f *Folder) RevokeHolder(name Name) (serials []string, err error) {
 	lines, err := f.issued()
 	if err != nil {

@@ -23,7 +23,8 @@ func (c fileChange) apply() error {
 }
 
 // Rotate creates a new CA that signs all later certificates. The old CA stays trusted until DropOld, and its key is
-// kept under another name. After a crash, the directory holds one of the two CAs and can be rotated again.
+// kept under another file name. If the process crashes during Rotate, either the old or the new CA is in effect, and
+// Rotate can be run again.
 func (f *Folder) Rotate(lifetime time.Duration) error {
 	next, err := NewAuthorityFor(f.Cluster(), ValidFor(lifetime))
 	if err != nil {

@@ -14,12 +14,12 @@ const sessionsMax = 1024
 type TLSOptions struct {
 	// Protocol is the ALPN protocol name. Required.
 	Protocol string
-	// Resumption enables session tickets, which save a returning peer the signatures of a full handshake. Its certificate
-	// is still verified. Tickets from another process, or from before the certificates changed, are invalid. Early data is
-	// never used. Default: full handshakes only.
+	// Resumption enables session tickets, so that a reconnecting peer can skip the signatures of a full handshake. The
+	// peer's certificate is still verified. Tickets issued by another process, or before the certificates changed, are
+	// invalid. Early data (0-RTT) is never used. Default: full handshakes only.
 	Resumption bool
-	// Refused, if not nil, is called when the server refuses a client's certificate. It is for transports that cannot
-	// otherwise observe this. It is called concurrently and must not block.
+	// Refused, if not nil, is called when the server refuses a client's certificate. It is for transports that do not see
+	// server-side handshake errors. It is called concurrently and must not block.
 	Refused func(remote net.Addr, err error)
 }
 
@@ -44,7 +44,8 @@ func (id *Identity) serverTLS(o TLSOptions, remote net.Addr) *tls.Config {
 	if o.Resumption {
 		config.SetSessionTicketKeys([][32]byte{now.ticketKey})
 	}
-	// VerifyConnection refuses a client without a certificate, so that this is counted like other refusals.
+	// Request the certificate without requiring it. VerifyConnection then rejects a missing certificate, so that this
+	// failure is counted like other refusals.
 	config.ClientAuth = tls.RequestClientCert
 	config.VerifyConnection = func(state tls.ConnectionState) error {
 		_, err := id.verifyPeer(state.PeerCertificates)
@@ -99,8 +100,8 @@ type sessionCache struct {
 	peer raft.NodeID
 }
 
-// Get implements tls.ClientSessionCache. Each ticket is used once, so that it cannot link connections, and a ticket
-// that the peer refuses cannot lock this node out.
+// Get implements tls.ClientSessionCache. Each ticket is used only once, so that observers cannot correlate connections,
+// and a rejected ticket cannot make every later handshake fail.
 func (c *sessionCache) Get(string) (*tls.ClientSessionState, bool) {
 	c.of.mu.Lock()
 	defer c.of.mu.Unlock()

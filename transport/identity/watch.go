@@ -60,26 +60,29 @@ type source struct {
 	rereads, failed atomic.Uint64
 
 	mu   sync.Mutex
-	used contents // contents behind the current state
+	used contents // file contents from which the current state was built
 	pendingReload
 
-	warned time.Time // accessed only by warn
+	warned time.Time // time of the last expiry warning; accessed only by source.warn
 }
 
 // pendingReload tracks file contents that differ from those in use.
 type pendingReload struct {
-	// broken holds unusable contents, and sightings counts how often they were read. broke is the error, once reported.
+	// broken holds the invalid file contents that were last read, and sightings counts how often they were read. broke is
+	// the resulting error, which is set once it has been logged.
 	broken    contents
 	sightings int
 	broke     error
-	// shorter holds contents, read once so far, whose revocation list has lost entries. It is nil otherwise.
+	// shorter holds file contents that remove entries from the revocation list and await confirmation by a second read. It
+	// is nil if there are none.
 	shorter *contents
 }
 
-// Open loads an identity from files and reloads it until Close. Changes apply from the next handshake. Unusable files
-// are logged and counted, and leave the identity unchanged. Open polls the contents instead of using file notifications
-// or signals: this works on any file system, does not rely on preserved or coarse modification times, and does not
-// require a tool that knows all processes.
+// Open loads an identity from files and reloads it periodically until Close. Changes apply from the next handshake.
+// Invalid files are logged and counted, and leave the identity unchanged.
+//
+// Open polls the file contents instead of using file notifications or signals. Polling works on any file system, does
+// not depend on modification times, and does not require the renewal tool to know which processes to signal.
 func Open(o Options) (*Identity, error) {
 	o = o.WithDefaults()
 	if err := o.Validate(); err != nil {
@@ -119,8 +122,8 @@ func (s *source) run(id *Identity) {
 	}
 }
 
-// Reread reloads the files immediately. It reports whether the identity changed. The error explains why the files are
-// unusable, or not applied yet.
+// Reread reloads the files immediately, and reports whether the identity changed. It returns an error if the files are
+// invalid, or if the change must be confirmed by another read.
 func (id *Identity) Reread() (changed bool, err error) {
 	if id.source == nil {
 		return false, ErrNoFiles
@@ -135,9 +138,9 @@ var errShorter = errors.New("the list of revoked certificates has lost entries: 
 // errVanished means that the revocation list is missing, so it is unknown which certificates are revoked.
 var errVanished = errors.New("the list of revoked certificates is missing: use an empty file if none is revoked")
 
-// reread reloads the identity if the files have changed. Unless atOnce is set, unusable files are reported only on the
-// second read, because they may be partly replaced. For the same reason, a revocation list that has lost entries is
-// applied only on the second read, regardless of atOnce.
+// reread reloads the identity if the files have changed. Unless atOnce is set, invalid files are reported only on the
+// second read, because an update may still be in progress. For the same reason, a revocation list that has lost entries
+// is applied only on the second read, regardless of atOnce.
 func (s *source) reread(id *Identity, atOnce bool) (changed bool, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -154,7 +157,7 @@ func (s *source) reread(id *Identity, atOnce bool) (changed bool, err error) {
 	}
 	lost := 0
 	if err == nil {
-		was, _ := parseRevoked(s.used.revoked) // parsed successfully before
+		was, _ := parseRevoked(s.used.revoked) // cannot fail: these contents were parsed before
 		if lost = was.lost(next.revoked); lost > 0 && (s.shorter == nil || !s.shorter.equal(c)) {
 			s.pendingReload = pendingReload{shorter: &c}
 			return false, errShorter
@@ -181,7 +184,7 @@ func (s *source) reread(id *Identity, atOnce bool) (changed bool, err error) {
 	return false, err
 }
 
-// reportBroken logs and counts each version of unusable contents once. s.mu must be held.
+// reportBroken logs and counts invalid file contents, once for each distinct version. s.mu must be held.
 func (s *source) reportBroken(id *Identity, c contents, err error, atOnce bool) {
 	if s.sightings == 0 || !s.broken.equal(c) {
 		s.broken, s.sightings, s.broke = c, 0, nil
@@ -194,9 +197,9 @@ func (s *source) reportBroken(id *Identity, c contents, err error, atOnce bool) 
 	s.options.Logger.Error("cannot load the new certificates; keeping the old ones", "node", uint64(id.node), "err", err)
 }
 
-// usable validates c and returns the resulting state. It applies all startup checks, with one exception: a node whose
-// current certificate is revoked has no working one to keep, and still needs the revocation list to refuse other peers.
-// id.changing must be held.
+// usable validates c and returns the resulting state. It applies the same checks as at startup, with one exception: it
+// accepts a revoked node certificate if the current one is no longer valid either. The node then has no working
+// certificate to keep, and still needs the new revocation list to refuse other peers. id.changing must be held.
 func (s *source) usable(id *Identity, c contents) (*state, error) {
 	if c.revoked == nil && len(s.used.revoked) > 0 {
 		return nil, fmt.Errorf("%s: %w", s.options.Files.Revoked, errVanished)

@@ -18,7 +18,7 @@ type connLimiter struct {
 	// hosts is the copy-on-write set of the IP addresses passed to SetPeers.
 	hosts atomic.Pointer[map[netip.Addr]bool]
 
-	mu               sync.Mutex // last in the lock order
+	mu               sync.Mutex // no other lock is acquired while mu is held
 	handshakes, most int
 	addressCounts    map[netip.Addr]addressCounts
 }
@@ -62,7 +62,7 @@ func (d *connLimiter) enter(address netip.Addr, o *transport.Options) (*Visit, e
 	return &Visit{limiter: d, address: address}, nil
 }
 
-// unknownHandshakesMax returns the number of pending handshakes at which addresses without a known peer are refused.
+// unknownHandshakesMax returns the limit on pending handshakes that applies to addresses without a known peer.
 func unknownHandshakesMax(o *transport.Options) int { return o.GreetingsMax - o.GreetingsMax/4 }
 
 // expects reports whether a configured peer has this address.
@@ -121,7 +121,7 @@ func (d *connLimiter) count() (handshakes, most int) {
 	return d.handshakes, d.most
 }
 
-// addressOf returns the limit key for remote, or the zero value if remote has no IP address.
+// addressOf returns the limitKey of remote, or the zero value if remote has no IP address.
 func addressOf(remote net.Addr) netip.Addr {
 	switch remote := remote.(type) {
 	case *net.TCPAddr:
@@ -133,8 +133,8 @@ func addressOf(remote net.Addr) netip.Addr {
 	}
 }
 
-// limitKey returns the address against which a connection is counted. For IPv6 that is the /64 prefix, because one host
-// typically controls all of it.
+// limitKey returns the key under which connections from address are counted. For IPv6 it is the /64 prefix, because one
+// host typically controls a whole /64.
 func limitKey(address netip.Addr) netip.Addr {
 	address = address.Unmap().WithZone("")
 	if address.Is6() {

@@ -10,14 +10,14 @@ import (
 // duplicatesMax limits the duplicate processes recorded per peer.
 const duplicatesMax = 4
 
-// refusalHold is how long a refusal stays in effect unless it is repeated. A refused process that is alive is refused
-// again within this time: it pauses for refusedPause and then makes another attempt. The result is 5s by default.
+// refusalHold returns how long a refusal is remembered, 5s by default. This is long enough for a refused process that
+// is still running to back off for refusedPause, redial and be refused again.
 func (n *Node) refusalHold() time.Duration {
 	return 2*refusedPause + attemptRoundTrips*n.options.RoundTripMax
 }
 
-// process identifies a peer's process by its handshake. The values are stable across reconnects. A restarted process
-// has a new instance, and a higher incarnation unless its disk was rolled back or copied.
+// process identifies a peer's process by fields of its handshake, which are stable across reconnects. A restarted
+// process has a new instance number. It also has a higher incarnation, unless its disk was rolled back or copied.
 type process struct {
 	incarnation, instance uint64
 	address               string
@@ -33,9 +33,9 @@ type duplicateProcess struct {
 	refused time.Time
 }
 
-// checkDuplicate refuses by if another process with the same incarnation is connected, or was recently refused as a
-// duplicate. There is no way to tell which one is the real node, so both are refused until only one still dials or a
-// newer incarnation connects. p.mu must be held.
+// checkDuplicate refuses the given process if another one with the same incarnation is connected, or was recently
+// refused as a duplicate. There is no way to tell which one is the real node, so both are refused until one of them
+// stops dialing or a newer incarnation connects. p.mu must be held.
 func (p *Peer) checkDuplicate(by process) error {
 	now := time.Now()
 	var kept []duplicateProcess
@@ -99,7 +99,7 @@ func (p *Peer) processes() []process {
 	return all
 }
 
-// disconnect closes the inbound and outbound connections whose incarnation satisfies meant. p.mu must be held.
+// disconnect closes the inbound and outbound connections whose incarnation matches the predicate. p.mu must be held.
 func (p *Peer) disconnect(meant func(incarnation uint64) bool) {
 	for i, in := range p.incoming {
 		if in != nil && meant(in.incarnation) {
@@ -110,13 +110,13 @@ func (p *Peer) disconnect(meant func(incarnation uint64) bool) {
 	}
 	for _, s := range p.senders {
 		if out := s.out; out != nil && meant(out.Incarnation()) {
-			p.node.Go(func() { _ = out.Close() }) // may block briefly; run observes Done
+			p.node.Go(func() { _ = out.Close() }) // Close may block briefly; sender.run sees the close through Done
 		}
 	}
 }
 
-// foreign reports whether by names another cluster ID. Such a process is not a duplicate of a peer, even if it has the
-// same node ID. Options.Admit is responsible for refusing it.
+// foreign reports whether a handshake carries a different cluster ID than this node's. Its sender is then not a
+// duplicate of a peer, even if it has the same node ID. Options.Admit is responsible for refusing it.
 func (n *Node) foreign(by transport.Standing) bool {
 	own := n.standing().ClusterID
 	return own != 0 && by.ClusterID != 0 && own != by.ClusterID

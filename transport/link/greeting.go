@@ -168,7 +168,7 @@ func (n *Node) ReadHello(r *wire.Reader, authenticated raft.NodeID) (wire.Hello,
 	return h, n.CheckHello(h, authenticated)
 }
 
-// Welcome returns the handshake reply, including the refusal reason in err, if any.
+// Welcome returns this node's handshake reply. If err is a refusal by this node, the reply carries its reason.
 func (n *Node) Welcome(err error) wire.Welcome {
 	return wire.Welcome{
 		Head: wire.OwnHead(), Refusal: transport.OwnReasonOf(err), Node: n.options.Self,
@@ -186,8 +186,8 @@ func (n *Node) WriteWelcome(w io.Writer, err error) error {
 	return nil
 }
 
-// Guard monitors a TLS connection. When the peer's certificate expires or is revoked, it counts a refusal and calls
-// end. The caller must call release when the connection closes.
+// Guard monitors a TLS connection. When the peer's certificate expires or is revoked, Guard counts a refusal and calls
+// the end callback. The caller must call release when the connection closes.
 func (n *Node) Guard(connection tls.ConnectionState, remote string, end func()) (release func()) {
 	return n.options.Identity.Guard(connection, func(err error) {
 		n.Refuse(transport.RefuseIdentity(err), remote)

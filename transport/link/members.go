@@ -35,9 +35,9 @@ func (m *members) load() map[raft.NodeID]*Peer {
 // Peer returns the configured or learned peer with the given ID, or nil.
 func (n *Node) Peer(id raft.NodeID) *Peer { return n.members.load()[id] }
 
-// SetPeers replaces the configured peers, and may be called at any time. New peers are dialed, and moved peers are
-// redialed. All others are disconnected, except learned peers that were not removed. IDs up to removedUpTo that are not
-// in addresses count as removed, and are refused.
+// SetPeers replaces the configured peers, and may be called at any time. New peers are dialed, and peers with a new
+// address are redialed. Peers that are not in addresses are disconnected, except learned peers with an ID above
+// removedUpTo. IDs up to removedUpTo that are not in addresses count as removed, and are refused.
 func (n *Node) SetPeers(addresses map[raft.NodeID]string, removedUpTo raft.NodeID) error {
 	options := n.options
 	options.Peers = addresses
@@ -57,7 +57,7 @@ func (n *Node) SetPeers(addresses map[raft.NodeID]string, removedUpTo raft.NodeI
 	return nil
 }
 
-// arrange updates the table to match addresses and removedUpTo. members.mu must be held.
+// arrange updates the peer table to match the latest SetPeers call. members.mu must be held.
 func (n *Node) arrange() {
 	m := &n.members
 	table := make(map[raft.NodeID]*Peer, len(m.addresses))
@@ -89,7 +89,7 @@ func (n *Node) arrange() {
 	}
 }
 
-// checkMember returns an error if the sender of h is not a peer and cannot be learned.
+// checkMember returns an error if the sender of h is not a peer and cannot be added as a learned peer.
 func (n *Node) checkMember(h wire.Hello) error {
 	n.members.mu.Lock()
 	defer n.members.mu.Unlock()
@@ -108,8 +108,8 @@ func (n *Node) CheckStale(h wire.Hello) error {
 	return p.checkStale(h.Incarnation)
 }
 
-// peerOf returns the peer that sent h. If the sender is not a peer but can be learned, p is nil, and instead is the
-// learned peer to evict for it, if any. members.mu must be held.
+// peerOf returns the peer that sent h. If the sender is unknown but may be added as a learned peer, p is nil. The
+// second result is then the idle learned peer that must be evicted to make room, if any. members.mu must be held.
 func (n *Node) peerOf(h wire.Hello) (p, instead *Peer, err error) {
 	if p := n.Peer(h.From); p != nil {
 		return p, nil, nil
@@ -199,7 +199,7 @@ func (n *Node) forget(p *Peer) {
 	}
 }
 
-// Connections returns the peers with an inbound and with an outbound control lane connection, in no particular order.
+// Connections returns the peers that have an inbound (from) or outbound (to) control lane connection, unsorted.
 func (n *Node) Connections() (from, to []raft.NodeID) {
 	for id, p := range n.members.load() {
 		p.mu.Lock()

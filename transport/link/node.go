@@ -19,7 +19,8 @@ import (
 // Options.HandshakeTimeout.
 type Dial func(ctx context.Context, peer *Peer, lane transport.Lane) (Outgoing, error)
 
-// Outgoing is an established outbound connection for one lane. Only one goroutine calls Write; any may call the rest.
+// Outgoing is an established outbound connection for one lane. Write is called from a single goroutine; the other
+// methods are safe for concurrent use.
 type Outgoing interface {
 	// Write sends one or more messages in order and returns the frame size. The connection is closed after an error.
 	Write(messages []raft.Message) (bytes int, err error)
@@ -31,16 +32,16 @@ type Outgoing interface {
 	Close() error
 }
 
-// Prober is an Outgoing that must be written to at least twice per Options.DeadPeerTimeout, so that the peer knows that
-// this node is alive.
+// Prober is an Outgoing that needs keep-alives. It must be written to at least twice per Options.DeadPeerTimeout, so
+// that the peer knows that this node is alive.
 type Prober interface {
 	// Probe writes a keep-alive. It is called by the goroutine that calls Write.
 	Probe() error
 }
 
-// Node is one node's end of a transport.
+// Node holds the transport-independent state of the local node.
 type Node struct {
-	options transport.Options // immutable once started; the peers are in members
+	options transport.Options // immutable after Start; the current peers are in the members field
 	dial    Dial
 	reach   func(address string) error
 
@@ -56,7 +57,7 @@ type Node struct {
 	members members
 	limiter connLimiter
 
-	mu     sync.Mutex // guards Go and closed; last in the lock order
+	mu     sync.Mutex // guards closed and calls to work.Go; last in the lock order
 	closed bool
 
 	// instance is a random number that identifies this process's transport.
@@ -67,12 +68,12 @@ type Node struct {
 	refusedByLog [transport.RefusalCount]logTimes
 	duplicateLog logTimes
 
-	// lastRejected is the last time that any node refused this node's disk ID or incarnation.
+	// lastRejected is the last time that any peer refused this node because of its disk ID or incarnation.
 	lastRejected atomic.Pointer[time.Time]
 }
 
-// NewNode validates the options and returns a node that connects with dial. reach returns an error if the transport
-// cannot dial the address that a learned peer advertises.
+// NewNode validates the options and returns a node that connects with dial. The reach callback must return an error if
+// the transport cannot dial the address that a learned peer advertises.
 func NewNode(options transport.Options, dial Dial, reach func(address string) error) (*Node, error) {
 	options = options.WithDefaults()
 	if options.Incarnation == 0 {
@@ -194,7 +195,7 @@ func (n *Node) Shutdown() bool {
 // Wait blocks until all goroutines of the node have exited.
 func (n *Node) Wait() { n.work.Wait() }
 
-// Refuse counts err if it is a refusal by this node, and logs it with a rate limit. It also counts ErrSilent.
+// Refuse counts err if it is a refusal by this node, and logs it with a rate limit. It counts ErrSilent as a dead peer.
 func (n *Node) Refuse(err error, remote string) {
 	if errors.Is(err, ErrSilent) {
 		n.counters.deadPeers.Add(1)
@@ -213,9 +214,9 @@ func (n *Node) Refuse(err error, remote string) {
 func (n *Node) RefusedBy(peer raft.NodeID, reason transport.Refusal) error {
 	err := fmt.Errorf("peer %d: %w", peer, &transport.RefusedError{Reason: reason, Detail: reason.Advice(), ByPeer: true})
 	if reason >= transport.RefusalCount {
-		reason = transport.RefusedNone // a reason from a newer version
+		reason = transport.RefusedNone // unknown reason, sent by a newer version
 	}
-	n.rejected(peer, reason) // before the counter makes it visible
+	n.rejected(peer, reason) // record the refusal before the counter exposes it
 	n.counters.refusedBy[reason].Add(1)
 	if n.refusedByLog[reason].due() {
 		n.options.Logger.Warn("connection refused by peer", "node", n.options.Self, "err", err)
@@ -226,7 +227,7 @@ func (n *Node) RefusedBy(peer raft.NodeID, reason transport.Refusal) error {
 // refusalLogInterval is the minimum time between log lines for one refusal reason.
 const refusalLogInterval = 5 * time.Second
 
-// logTimes rate-limits a log line. It holds the Unix time of the last one, in nanoseconds.
+// logTimes rate-limits a log message. It holds the Unix time in nanoseconds at which the message was last logged.
 type logTimes struct{ last atomic.Int64 }
 
 // due reports whether it is time to log again, and if so records the current time.
@@ -240,7 +241,7 @@ type backoff struct {
 	least, most, next time.Duration
 }
 
-// pause returns the next delay, reduced by up to 20% of jitter so that nodes do not dial in lockstep.
+// pause returns the next delay, randomly reduced by up to 20% so that nodes do not dial in lockstep.
 func (b *backoff) pause() time.Duration {
 	nominal := max(b.next, b.least)
 	b.next = min(2*nominal, b.most)

@@ -14,15 +14,16 @@ import (
 // ErrSilent means that nothing was received on a connection for Options.DeadPeerTimeout.
 var ErrSilent = errors.New("nothing received within the dead peer timeout")
 
-// frameGrace is the minimum time that a frame may take in addition to what Options.BodyRateMin allows for its length.
-// On a slow path the grace period is two round trips, the time to detect and repair the loss of its last packet.
+// frameGrace is the minimum grace period for receiving a frame, in addition to its transfer time at
+// Options.BodyRateMin. On a slow network the grace period is two round trips, which is enough to detect the loss of the
+// frame's last packet and retransmit it.
 const frameGrace = 2 * time.Second
 
 // graceRead is the timeout of a final read, which picks up data that arrived while this process was paused.
 const graceRead = 2 * time.Millisecond
 
 // answersPerTimeout limits the keep-alive replies per Options.DeadPeerTimeout. It is twice the number of probes, so
-// that an early probe is also answered.
+// that a probe that arrives slightly early still gets a reply.
 const answersPerTimeout = 2 * probesPerTimeout
 
 // deadliner is a reader that supports deadlines.
@@ -31,24 +32,24 @@ type deadliner interface {
 	SetReadDeadline(t time.Time) error
 }
 
-// pacedSource is the source of a [wire.Reader]. It fails a read if a frame arrives more slowly than
-// Options.BodyRateMin. If the source is writable, it also answers received data with keep-alive frames.
+// pacedSource wraps the connection that a [wire.Reader] reads from. It fails a read if a frame arrives more slowly than
+// Options.BodyRateMin. If the connection is writable, it also answers received data with keep-alive frames.
 //
-// The deadline is updated only if it is too late for the current frame, which on a busy connection happens once per
-// grace period. A deadline that fires too early is extended.
+// The read deadline is moved earlier only if it is later than the current frame allows. On a busy connection, this
+// happens once per grace period. A deadline that expires too early is extended.
 type pacedSource struct {
 	src    deadliner
 	reader *wire.Reader
-	rate   int // bytes per second
+	rate   int // minimum rate in bytes per second
 	grace  time.Duration
 
-	armed  time.Time // the deadline of src, or zero
+	armed  time.Time // current read deadline of src, or zero
 	begun  time.Time // time of the current frame's first read
-	last   time.Time // begun of the last frame that got graceRead
-	after  int       // bytes buffered after the last read
+	last   time.Time // start time of the last frame that was granted a graceRead
+	after  int       // number of bytes buffered after the last read
 	lastly time.Time // time of the last read
 
-	// back receives keep-alive replies, and may be nil. every is the minimum time between replies.
+	// back is the writer for keep-alive replies, and may be nil. The field every is the minimum time between replies.
 	back     answerer
 	every    time.Duration
 	answered time.Time
@@ -110,7 +111,7 @@ func (s *pacedSource) arm() error {
 	return nil
 }
 
-// deadline returns the time by which more than pending bytes of the frame must have arrived.
+// deadline returns the time by which more data must arrive, given that pending bytes of the frame were received.
 func (s *pacedSource) deadline(pending int) time.Time {
 	return s.begun.Add(s.grace + perSecond(pending, s.rate))
 }
@@ -120,7 +121,7 @@ func perSecond(bytes, rate int) time.Duration {
 	return time.Duration(float64(bytes) / float64(rate) * float64(time.Second))
 }
 
-// expired handles a deadline that fired: either it belonged to an earlier frame, or the peer is too slow.
+// expired handles an expired read deadline. Either the deadline was set for an earlier frame, or the peer is too slow.
 func (s *pacedSource) expired(now time.Time) error {
 	pending := s.reader.Buffered()
 	if pending == 0 {
@@ -134,7 +135,7 @@ func (s *pacedSource) expired(now time.Time) error {
 		s.begun = s.begun.Add(late + frameGrace/4)
 		return s.set(s.deadline(pending))
 	}
-	if !s.last.Equal(s.begun) { // once per frame, so that a slow peer cannot exploit it
+	if !s.last.Equal(s.begun) { // allow only one graceRead per frame, so that a slow peer cannot exploit it
 		s.last = s.begun
 		return s.set(now.Add(graceRead))
 	}

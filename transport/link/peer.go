@@ -22,18 +22,19 @@ type Peer struct {
 	// learned is set if the peer was not configured with SetPeers. It is written under mu.
 	learned atomic.Bool
 
-	// mu serializes changes to the peer's connections, and the hints about them.
+	// mu serializes changes to the peer's connections and the calls of the hint callback that report them.
 	mu       sync.Mutex
 	address  string
 	incoming [transport.LaneCount]*incoming
-	// answered is the process that answered the last dial. duplicates lists the processes refused as duplicates.
+	// answered is the remote process that accepted the last dial. duplicates lists the processes refused as duplicates.
 	answered   process
 	duplicates []duplicateProcess
-	// rejected is the last time that the peer refused this node's disk ID or incarnation. acceptsUs is set if it has
-	// accepted this node since; see Doubters.
+	// rejected is the last time that the peer refused this node because of its disk ID or incarnation. acceptsUs is set if
+	// the peer has accepted this node since then; see Doubters.
 	rejected  time.Time
 	acceptsUs bool
-	// For a learned peer without connections: when it became idle, and the timer that removes it.
+	// idleSince is the time at which a learned peer lost its last connection. The forget timer removes the peer after
+	// LearnedIdleTimeout.
 	idleSince time.Time
 	forget    *time.Timer
 }
@@ -127,10 +128,10 @@ func (p *Peer) admit(h wire.Hello, close func()) (leave func(), err error) {
 	if err := p.checkDuplicate(self.process); err != nil {
 		return nil, err
 	}
-	if p.answered.incarnation == incarnation { // any other process with this incarnation has exited
+	if p.answered.incarnation == incarnation { // the duplicate check passed, so no other process has this incarnation
 		p.answered = self.process
 	}
-	returned := true // this is the incarnation's first connection, so the peer is back
+	returned := true // whether this is the incarnation's first inbound connection
 	for i, other := range p.incoming {
 		returned = returned && (other == nil || other.incarnation < incarnation)
 		if other != nil && (i == int(lane) || other.incarnation < incarnation) {
@@ -162,7 +163,7 @@ func (p *Peer) leave(lane transport.Lane, self *incoming) {
 	}
 }
 
-// stop closes the peer's connections and queues. No hints about it are delivered afterwards.
+// stop closes the peer's connections and queues. The hint callback is not called for this peer afterwards.
 func (p *Peer) stop() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -185,8 +186,8 @@ func (p *Peer) stop() {
 	p.cancel()
 }
 
-// changed reports an established (up) or broken connection to the hint callback. It sends no hint during shutdown,
-// because a local close says nothing about the peer. p.mu must be held.
+// changed reports an established (up) or broken connection to the hint callback. It skips the callback during shutdown,
+// because a local close does not mean that the peer failed. p.mu must be held.
 //
 // A disconnect is counted here, when the connection is unregistered, and not when its reader exits. Otherwise, a
 // connection that was replaced at startup would look like a later failure.
@@ -209,7 +210,7 @@ func (p *Peer) changed(up bool) {
 	}
 }
 
-// connected reports whether there is any connection. p.mu is held.
+// connected reports whether the peer has any open connection. p.mu must be held.
 func (p *Peer) connected() bool {
 	for lane, s := range p.senders {
 		if s.out != nil || p.incoming[lane] != nil {

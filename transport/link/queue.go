@@ -8,8 +8,8 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// Queue is a multi-producer, single-consumer message queue for one peer and lane. The consumer swaps two slices, so Put
-// costs one lock and one copy at any load. Messages count against the limits until Release, not only until Take.
+// Queue is a multi-producer, single-consumer message queue for one peer and lane. It is double-buffered, so Put costs
+// one lock and one copy at any load. Messages returned by Take still count against the limits until Release is called.
 type Queue struct {
 	messagesMax, bytesMax int
 	// wake has capacity 1, and is signaled when messages may be available.
@@ -17,12 +17,12 @@ type Queue struct {
 
 	mu       sync.Mutex
 	waiting  Batch
-	messages int // waiting and taken
+	messages int // queued messages, plus those taken but not yet released
 	bytes    int
 	closed   bool
 }
 
-// Batch holds messages and the size that each counts against the byte limit.
+// Batch holds messages and their sizes, as counted against the queue's byte limit.
 type Batch struct {
 	Messages []raft.Message
 	Sizes    []int
@@ -39,7 +39,7 @@ func NewQueue(messagesMax, bytesMax int) *Queue {
 	return &Queue{messagesMax: messagesMax, bytesMax: bytesMax, wake: make(chan struct{}, 1)}
 }
 
-// Put appends m, which counts as size bytes. If it drops m, it returns the reason and false.
+// Put appends m, which counts as size bytes. If the queue is full or closed, Put returns the drop reason and false.
 func (q *Queue) Put(m *raft.Message, size int) (reason transport.Drop, ok bool) {
 	q.mu.Lock()
 	if q.closed {
@@ -88,7 +88,7 @@ func (q *Queue) Release(messages, bytes int) {
 	invariant.Check(q.bytes >= 0, "released more bytes than were taken")
 }
 
-// Drop discards all queued messages and returns their number.
+// Drop discards all queued messages and returns how many it discarded.
 func (q *Queue) Drop() int {
 	q.mu.Lock()
 	defer q.mu.Unlock()

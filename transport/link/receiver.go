@@ -50,9 +50,11 @@ func (p *Peer) Receive(lane transport.Lane, r *wire.Reader) error {
 	}
 }
 
-// Agreed records that the dialing peer has read the handshake reply and accepted this node. Only now may Options.Admit
-// record the peer: a node from another cluster also sends a handshake before it refuses, and must not be mistaken for
-// the member with the same ID. Call it before delivering the first message.
+// Agreed records that the dialing peer has read the handshake reply and accepted this node. Call it before delivering
+// the first message.
+//
+// Options.Admit must not record the peer any earlier. A node from another cluster also sends a handshake before it
+// refuses this node, and must not be mistaken for the member with the same ID.
 func (p *Peer) Agreed(lane transport.Lane) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -65,7 +67,7 @@ func (p *Peer) Agreed(lane transport.Lane) error {
 		return nil
 	}
 	p.mu.Unlock()
-	err := p.node.askAdmit(*greeting) // may block
+	err := p.node.askAdmit(*greeting) // may block, so it runs without p.mu
 	p.mu.Lock()
 	if err == nil {
 		in.greeting = nil

@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// rejected records a peer's refusal of this node, if the reason is its disk ID or incarnation.
+// rejected records that a peer refused this node. It ignores reasons other than the disk ID and the incarnation.
 func (n *Node) rejected(by raft.NodeID, reason transport.Refusal) {
 	if reason != transport.RefusedDisk && reason != transport.RefusedLife {
 		return
@@ -22,13 +22,14 @@ func (n *Node) rejected(by raft.NodeID, reason transport.Refusal) {
 	}
 }
 
-// noteAccepted records that the peer accepted this node in a handshake that started at greeted. p.mu must be held.
+// noteAccepted records that the peer accepted this node in a handshake that began at the given time. p.mu must be held.
 func (p *Peer) noteAccepted(greeted time.Time) {
 	p.acceptsUs = p.acceptsUs || greeted.After(p.rejected)
 }
 
-// Doubters returns the configured peers that have not accepted this node since Reconnect, or since they last refused
-// its disk ID or incarnation. It includes raft.None if there was such a refusal in the last few seconds.
+// Doubters returns the configured peers that have not accepted this node since the last Reconnect, or since they last
+// refused it because of its disk ID or incarnation. The result includes raft.None if any peer refused this node for one
+// of these reasons in the last few seconds.
 func (n *Node) Doubters() []raft.NodeID {
 	var rejecting []raft.NodeID
 	if last := n.lastRejected.Load(); last != nil && time.Since(*last) < n.refusalHold() {

@@ -20,19 +20,21 @@ type sender struct {
 	// Guarded by peer.mu.
 	out     Outgoing
 	abandon context.CancelFunc // cancels the attempt in progress
-	begun   time.Time          // start of that attempt
-	took    time.Duration      // duration of the last successful attempt; 0 if none, or if kick has used it
+	begun   time.Time          // start time of the current attempt
+	took    time.Duration      // duration of the last successful attempt, or 0; reset by kick
 }
 
 const (
-	// steadyAfter is the minimum age at which a broken connection is redialed without backoff.
+	// steadyAfter is how long a connection must have lasted to be redialed without backoff when it breaks.
 	steadyAfter = 200 * time.Millisecond
-	// refusedPause is the minimum backoff after a refusal that is unlikely to change.
+	// refusedPause is the minimum backoff after a refusal that is likely to be permanent.
 	refusedPause = time.Second
-	// attemptRoundTrips is the maximum number of round trips in an attempt without loss: TCP, TLS and the node handshake
-	// take one each, and so do a QUIC Retry, the QUIC handshake and the node handshake.
+	// attemptRoundTrips is the maximum number of round trips that a connection attempt needs without packet loss. TCP
+	// needs one each for the TCP, TLS and node handshakes. QUIC needs one each for a Retry, the QUIC handshake and the
+	// node handshake.
 	attemptRoundTrips = 3
-	// attemptGraceMin is the minimum time that kick allows an attempt. The kernel retransmits a lost SYN after 1s.
+	// attemptGraceMin is the minimum time that a connection attempt may run before kick cancels it. It is just below 1s,
+	// after which the kernel retransmits a lost SYN.
 	attemptGraceMin = 900 * time.Millisecond
 	// probesPerTimeout is the number of probes on an idle connection per Options.DeadPeerTimeout.
 	probesPerTimeout = 4
@@ -74,12 +76,13 @@ func (s *sender) run() {
 	}
 }
 
-// awaitUse waits for a message on the snapshot lane or to a learned peer. Other lanes connect immediately.
+// awaitUse blocks until a message is queued if the sender connects on demand, which is the case for the snapshot lane
+// and for learned peers. It returns false if the peer was stopped.
 func (s *sender) awaitUse() bool {
 	for (s.lane == transport.LaneSnapshot || s.peer.learned.Load()) && s.queue.empty() {
 		select {
 		case <-s.queue.Wake():
-		case <-s.kicked: // the peer may have become a configured one
+		case <-s.kicked: // the learned peer may have become a configured peer
 		case <-s.peer.ctx.Done():
 			return false
 		}
@@ -110,7 +113,7 @@ func (s *sender) connect() (Outgoing, error) {
 		s.out, s.took = out, time.Since(s.begun)
 		p.noteAccepted(s.begun)
 		select {
-		case <-s.kicked: // this attempt has satisfied the kick
+		case <-s.kicked: // discard a pending redial signal, since the sender is now connected
 		default:
 		}
 		n.counters.connects.Add(1)
@@ -133,8 +136,8 @@ func (s *sender) failed(err error) {
 		"err", err)
 }
 
-// rest backs off before the next attempt, unless the sender is kicked. err is the last attempt's error. It returns
-// false if the peer was stopped.
+// rest waits for the backoff before the next attempt, or until s.kicked is signaled. err is the last attempt's error.
+// It returns false if the peer was stopped.
 func (s *sender) rest(pause *backoff, err error) bool {
 	length := pause.pause()
 	switch transport.ReasonOf(err) {
@@ -154,20 +157,20 @@ func (s *sender) rest(pause *backoff, err error) bool {
 	return true
 }
 
-// kick tells the sender that the peer is alive with this incarnation. peer.mu must be held.
+// kick makes the sender redial because the peer is known to be alive with the given incarnation. peer.mu must be held.
 //
-// An attempt that may still succeed continues. Two nodes that start together dial each other, and the peer may have
-// admitted this attempt already. Canceling it would close that connection, and the next attempt would make the peer
-// cancel its own, indefinitely.
+// A recent connection attempt is allowed to finish. Two nodes that start together dial each other, and the peer may
+// already have admitted this attempt. Canceling it would close that connection, and the nodes could keep canceling each
+// other's attempts indefinitely.
 func (s *sender) kick(incarnation uint64) {
 	if s.out != nil && s.out.Incarnation() >= incarnation {
 		return
 	}
 	grace := attemptRoundTrips * s.peer.node.options.RoundTripMax
-	if s.took > 0 { // on a path known to be fast, a much slower attempt is stuck
+	if s.took > 0 { // an attempt that takes much longer than the last successful one is probably stuck
 		grace = min(grace, max(attemptGraceMin, 2*s.took))
 	}
-	s.took = 0 // the path may have become slower: shorten only one attempt
+	s.took = 0 // use the shorter grace period only once, because the network may have become slower
 	if left := grace - time.Since(s.begun); s.out == nil && s.abandon != nil && left > 0 {
 		s.hurry()
 		time.AfterFunc(left, s.abandon) // no effect if the attempt has finished
@@ -207,7 +210,7 @@ func (s *sender) pump(out Outgoing) error {
 		defer ticker.Stop()
 		tick = ticker.C
 	}
-	wrote := false // since the last tick
+	wrote := false // whether anything was written since the last tick
 	var batch Batch
 	for {
 		batch = s.queue.Take(batch)
@@ -243,7 +246,7 @@ func (s *sender) pump(out Outgoing) error {
 	}
 }
 
-// cut selects the messages from begin for the next frame, and returns their end index and total size.
+// cut selects the messages for the next frame, starting at index begin. It returns their end index and total size.
 func (s *sender) cut(batch Batch, begin int) (end, bytes int) {
 	o := &s.peer.node.options
 	end, bytes = begin+1, batch.Sizes[begin]

@@ -15,7 +15,8 @@ import (
 
 var errUnreachable = errors.New("no such node, or the link is cut")
 
-// pipe is both ends of one lane's connection. It holds one batch in addition to the sender's queue.
+// pipe is an in-process connection for one lane, shared by the sending and the receiving node. It holds at most one
+// batch in addition to the sender's queue.
 type pipe struct {
 	from, to    *Transport
 	incarnation uint64 // the accepting node's incarnation
@@ -97,7 +98,7 @@ func (p *pipe) Write(messages []raft.Message) (int, error) {
 		return bytes, nil
 	}
 	select {
-	case p.batches <- slices.Clone(messages): // the sender reuses its slice
+	case p.batches <- slices.Clone(messages): // copy the slice, because the sender reuses it
 		return bytes, nil
 	case <-p.done:
 		return 0, fmt.Errorf("write to node %d: %w", p.to.self, raft.ErrClosed)

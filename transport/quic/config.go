@@ -58,9 +58,10 @@ func (t *Transport) Status() (Status, error) {
 
 // config returns the QUIC configuration for both dialing and listening.
 //
-// watch closes silent connections and Probe keeps idle ones alive; quic-go's own timers are only a fallback.
+// Transport.watch closes dead connections, and outgoing.Probe keeps idle ones alive. The idle timeout and keep-alives
+// of quic-go are only a fallback.
 //
-// The connection window covers all stream windows, so that a stalled lane cannot block the others.
+// The connection window is at least the sum of all stream windows, so that a stalled lane cannot block the others.
 func (t *Transport) config() *quicgo.Config {
 	window := uint64(t.options.ReceiveWindowBytes)
 	first := min(streamWindowFirst, window)
@@ -104,7 +105,7 @@ func (t *Transport) warnOfBuffers() {
 	}
 }
 
-// quietLogger suppresses quic-go's buffer size warning, unless the user has set the variable.
+// quietLogger suppresses quic-go's buffer size warning, unless the user has already set its environment variable.
 func quietLogger() {
 	if _, ok := os.LookupEnv(quietBufferWarning); !ok {
 		_ = os.Setenv(quietBufferWarning, "true") // fails only for an invalid name

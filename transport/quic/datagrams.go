@@ -12,7 +12,8 @@ import (
 	"github.com/raftmark/raftmark/transport/wire"
 )
 
-// heartbeat reports whether m may be sent as a datagram. That is safe if the next such message supersedes it.
+// heartbeat reports whether m is a heartbeat or a heartbeat reply. These may be sent as unreliable datagrams, because
+// the next one supersedes a lost one.
 func heartbeat(m *raft.Message) bool {
 	return m.Kind == raft.MsgHeartbeat || m.Kind == raft.MsgHeartbeatReply
 }

@@ -15,21 +15,24 @@
 //
 // # One connection per peer
 //
-// If two dials cross, the node with the lower ID decides: it either answers the other's handshake, or closes that
-// connection and keeps its own. The accepting node writes only after the dialer has opened a lane, which confirms the
-// handshake. A node writes to one connection, but reads from all admitted ones. If two nodes briefly disagree, or one
-// is not at its dialed address, they use two connections with one writer each, and lose nothing.
+// If two nodes dial each other simultaneously, the node with the lower ID decides: it either answers the peer's
+// handshake, or closes that connection and keeps its own. The accepting node writes only after the dialer has opened a
+// lane, which confirms the handshake. A node writes to one connection, but reads from all admitted ones. If two nodes
+// briefly disagree about the connection, or one is not at the address that the other dials, they use two connections
+// with one writer each. No messages are lost in that case.
 //
-// A lane that breaks, is replaced or is stopped closes the connection, and thus all lanes in both directions.
+// If one lane breaks, is replaced or is stopped, the whole connection is closed, with all lanes in both directions.
 //
 // # Dead peers
 //
 // UDP does not report that a peer's process has exited. The old connection closes in one of three ways:
 //
 //  1. The restarted peer connects with a newer incarnation.
-//  2. The restarted peer answers with a stateless reset. Its key derives from the identity, so it survives restarts.
+//  2. The restarted peer answers with a stateless reset. The reset key is derived from the node's private key, so it
+//     survives restarts.
 //  3. Nothing is received for 75 to 100% of Options.DeadPeerTimeout, during which an idle connection is probed four
-//     times. quic-go's own idle timeout is at least three probe timeouts, which grow on a busy host.
+//     times. quic-go's own idle timeout is not sufficient: it is at least three times the probe timeout (PTO), which
+//     grows on a busy host.
 //
 // A pending dial restarts when the peer connects, because its first packets may have been lost and would be
 // retransmitted only after a delay.
@@ -46,5 +49,5 @@
 // # Heartbeats as datagrams
 //
 // With Options.HeartbeatDatagrams, heartbeats and their replies that fit in a packet are not retransmitted, and bypass
-// a blocked control lane. Every node accepts them.
+// a blocked control lane. A node accepts such datagrams even if it does not set the option.
 package quic

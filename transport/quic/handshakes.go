@@ -13,8 +13,8 @@ import (
 
 const (
 	// unvalidatedMax limits the pending handshakes from unvalidated addresses, and thus the slots that spoofed addresses
-	// can occupy. Beyond it, a dialer must first answer a Retry, which costs it a round trip and costs this node no
-	// memory.
+	// can occupy. Above the limit, a dialer must first answer a QUIC Retry. This adds a round trip for the dialer, but
+	// needs no memory on this node.
 	unvalidatedMax = 12
 	// unvalidatedPerSecond and unvalidatedBurst rate-limit new handshakes from unvalidated addresses.
 	unvalidatedPerSecond, unvalidatedBurst = 64, 32
@@ -25,7 +25,7 @@ type retryLimiter struct {
 	mu          sync.Mutex
 	tokens      float64
 	at          time.Time
-	unvalidated int // pending handshakes
+	unvalidated int // pending handshakes from unvalidated addresses
 	retries     uint64
 }
 
@@ -69,7 +69,7 @@ type connSlot struct {
 
 	mu          sync.Mutex
 	visit       *link.Visit
-	unvalidated bool // the address is not validated, and the handshake is pending
+	unvalidated bool // set while a handshake from an unvalidated address is pending
 }
 
 func (g *connSlot) greeted() {

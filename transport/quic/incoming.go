@@ -37,7 +37,7 @@ func (t *Transport) serve(conn *quicgo.Conn) {
 	hello, err := t.welcome(conn)
 	if err != nil {
 		t.node.Refuse(err, remote)
-		return // the peer closes after reading the reason, or the connection times out
+		return // the peer closes the connection after reading the refusal, or it times out
 	}
 	if g := connSlotOf(conn); g != nil {
 		g.greeted()
@@ -112,7 +112,7 @@ func accepted(conn *quicgo.Conn, hello wire.Hello) *connection {
 	return &connection{Conn: conn, peer: hello.From, incarnation: hello.Incarnation, address: hello.Address}
 }
 
-// decide determines whether to use an inbound connection. It is called on the node with the lower ID.
+// decide determines whether this node will write on an inbound connection. Only the node with the lower ID calls it.
 func (t *Transport) decide(c *connection) verdict { return t.session(c.peer).offer(c, t.usable(c)) }
 
 // hangUpLater closes conn after giving the peer time to read the refusal.
@@ -149,7 +149,7 @@ func (t *Transport) receiveLane(c *connection, stream *quicgo.ReceiveStream) err
 		return transport.Refused(transport.RefusedMalformed, "incarnation %d on a stream, %d on its connection",
 			hello.Incarnation, c.incarnation)
 	}
-	if !c.dialed { // the dialer has chosen to use this connection
+	if !c.dialed { // opening a lane confirms that the dialer uses this connection
 		t.session(c.peer).confirm(c, t.usable(c))
 	}
 	peer, leave, err := t.admit(c, hello)
@@ -163,7 +163,7 @@ func (t *Transport) receiveLane(c *connection, stream *quicgo.ReceiveStream) err
 	return peer.Receive(hello.Lane, reader)
 }
 
-// admit registers a lane. Further streams of the append lane belong to the first.
+// admit registers the inbound stream of a lane. Additional append streams share the registration of the first one.
 func (t *Transport) admit(c *connection, hello wire.Hello) (*link.Peer, func(), error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

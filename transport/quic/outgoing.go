@@ -14,7 +14,8 @@ import (
 	"github.com/raftmark/raftmark/transport/wire"
 )
 
-// sharedBytesMin is the minimum size at which a span gets its own write. QUIC copies small writes anyway.
+// sharedBytesMin is the minimum size at which entry data is written separately instead of being copied into the frame
+// buffer. quic-go copies small writes anyway.
 const sharedBytesMin = 16 << 10
 
 // urgency is the stream priority of each lane. Lower values are sent first.
@@ -27,12 +28,12 @@ var urgency = [transport.LaneCount]int8{
 type outgoing struct {
 	conn        *quicgo.Conn
 	streams     []*quicgo.SendStream
-	next        int // the stream of the next frame
+	next        int // index of the stream for the next frame
 	incarnation uint64
 	timeout     time.Duration
 	rate        int
-	datagrams   bool // send heartbeats as datagrams
-	probes      bool // this lane probes the connection
+	datagrams   bool // whether to send heartbeats as datagrams
+	probes      bool // whether this lane sends the connection's keep-alives
 	encoder     wire.Encoder
 }
 
@@ -104,8 +105,8 @@ func (t *Transport) greet(ctx context.Context, conn *quicgo.Conn, peer raft.Node
 	return t.node.Greet(stream, peer, transport.LaneControl)
 }
 
-// open opens a stream for the lane. It does not wait, so that a canceled dial does not close the connection that the
-// other lanes share.
+// open opens a stream for the lane. It fails instead of waiting if the peer's stream limit is reached, so that a
+// canceled dial does not close the connection that the other lanes share.
 func (o *outgoing) open(hello wire.Hello) error {
 	stream, err := o.conn.OpenUniStream()
 	if err != nil {

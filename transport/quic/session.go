@@ -14,19 +14,21 @@ import (
 	"github.com/raftmark/raftmark/transport/link"
 )
 
-// Both waits are for a packet that the peer sends within one round trip; see [connection.plusRoundTrips].
+// Timeouts for resolving simultaneous dials. Each waits for a packet that the peer sends within one round trip, and is
+// extended by [connection.plusRoundTrips].
 const (
-	// youngFor is how long a new connection cannot be replaced by another from the same incarnation. Simultaneous dials
-	// are resolved within this time.
+	// youngFor is the minimum age of a connection before another one from the same incarnation may replace it.
+	// Simultaneous dials are resolved within this time.
 	youngFor = 250 * time.Millisecond
-	// crossingWait is how long the loser of a simultaneous dial waits for the winning connection.
+	// crossingWait is how long a node whose dial lost to the peer's simultaneous dial waits for the peer's connection.
 	crossingWait = 100 * time.Millisecond
 )
 
 // session tracks the connection on which this node writes to one peer. Either node may have dialed it.
 //
 // Both nodes write on the same connection, so that ACKs are piggybacked on replies. If they dial simultaneously, the
-// lower ID decides. While they disagree, each writes on its own connection, and all established connections are read.
+// node with the lower ID chooses the connection. Until they agree, each writes on its own connection, and both read
+// from all established connections.
 type session struct {
 	// turn is a semaphore that permits one dial at a time.
 	turn chan struct{}
@@ -42,8 +44,8 @@ type connection struct {
 	*quicgo.Conn
 	peer        raft.NodeID
 	incarnation uint64
-	address     string    // the dialed address, or the one that the dialer advertises
-	since       time.Time // when the session adopted it
+	address     string    // the peer's address: the dialed one if outbound, the advertised one if inbound
+	since       time.Time // time at which it became the session's current connection
 	dialed      bool
 
 	mu    sync.Mutex
@@ -55,7 +57,7 @@ type connection struct {
 
 func (c *connection) live() bool { return c != nil && c.Context().Err() == nil }
 
-// plusRoundTrips adds twice the measured round-trip time of the connection to a wait for its peer.
+// plusRoundTrips returns wait plus twice the connection's smoothed round-trip time.
 func (c *connection) plusRoundTrips(wait time.Duration) time.Duration {
 	return wait + 2*c.ConnectionStats().SmoothedRTT
 }
@@ -89,7 +91,7 @@ func (s *session) connected() bool {
 	return s.current.live()
 }
 
-// verdict is the result of offering a connection to a session.
+// verdict is a session's decision about a new connection; see session.offer.
 type verdict int
 
 const (
@@ -97,11 +99,12 @@ const (
 	adopted verdict = iota
 	// alone: the node only reads from this connection.
 	alone
-	// crossed: both nodes use another connection that was just established.
+	// crossed: the connection is redundant, because a simultaneous dial has just established another one.
 	crossed
 )
 
-// offer decides whether to adopt c. usable is true if the peer is at the address that this node would dial.
+// offer decides whether c becomes the connection to write on. usable is true if the peer is at the address that this
+// node would dial.
 func (s *session) offer(c *connection, usable bool) verdict {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -118,7 +121,7 @@ func (s *session) offer(c *connection, usable bool) verdict {
 	return adopted
 }
 
-// adopt makes c the connection to write on. s.mu is held.
+// adopt makes c the connection to write on. s.mu must be held.
 func (s *session) adopt(c *connection) {
 	if s.current.live() {
 		old := s.current
@@ -149,7 +152,8 @@ func (s *session) confirm(c *connection, usable bool) {
 	}
 }
 
-// await returns the connection to the peer at address, waiting briefly for its confirmation. Otherwise it returns nil.
+// await returns the current connection to the peer at address. If the dialer has not confirmed the connection yet,
+// await waits briefly. It returns nil if there is no confirmed connection.
 func (s *session) await(ctx context.Context, address string) *connection {
 	var timeout <-chan time.Time
 	for {
@@ -183,10 +187,11 @@ func (s *session) await(ctx context.Context, address string) *connection {
 // usable reports whether c's peer is at the address that this node would dial.
 func (t *Transport) usable(c *connection) bool {
 	p := t.node.Peer(c.peer)
-	return p == nil || c.at(p.Address()) // an unknown node is learned with its advertised address
+	return p == nil || c.at(p.Address()) // an unknown node becomes a learned peer at its advertised address
 }
 
-// at reports whether the peer is at address. Nodes dial from their listening socket, so RemoteAddr is comparable.
+// at reports whether the peer is at address. Nodes dial from their listening socket, so the remote address of an
+// inbound connection is also the peer's listen address.
 func (c *connection) at(address string) bool {
 	return c.address == address || c.RemoteAddr().String() == address
 }
@@ -203,8 +208,8 @@ func (t *Transport) connection(ctx context.Context, peer *link.Peer) (*connectio
 	if c := s.await(ctx, peer.Address()); c != nil {
 		return c, nil
 	}
-	// The wait for the turn does not count against the dial. Otherwise, lanes that take turns at dialing an unreachable
-	// peer each have only part of the time, which on a slow path is never enough once the peer is back.
+	// The dial timeout starts only after the semaphore is acquired. Otherwise, lanes that queue to dial an unreachable
+	// peer would each get only part of the timeout. On a slow network, no dial would then succeed after the peer recovers.
 	attempt, cancel := context.WithTimeout(peer.Context(), t.options.DialTimeout+t.options.HandshakeTimeout)
 	defer cancel()
 	defer context.AfterFunc(ctx, func() {
@@ -226,7 +231,7 @@ func (t *Transport) connection(ctx context.Context, peer *link.Peer) (*connectio
 	if err == nil {
 		return c, nil
 	}
-	if isCrossing(err) { // the peer opened its lanes before it refused this dial: no round trip is left to wait for
+	if isCrossing(err) { // the peer opened its lanes before it refused this dial, so no extra round trip is needed
 		timer := time.NewTimer(crossingWait)
 		defer timer.Stop()
 		select {
@@ -236,7 +241,7 @@ func (t *Transport) connection(ctx context.Context, peer *link.Peer) (*connectio
 		}
 	}
 	if c := s.await(ctx, peer.Address()); c != nil {
-		return c, nil // the peer's dial won
+		return c, nil // use the connection that the peer dialed
 	}
 	return nil, err
 }

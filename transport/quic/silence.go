@@ -9,11 +9,12 @@ import (
 	"github.com/raftmark/raftmark/transport/wire"
 )
 
-// watch closes c after 75 to 100% of Options.DeadPeerTimeout without a packet, depending on when the checks run. It
+// watch closes c if no packet arrives for 75 to 100% of Options.DeadPeerTimeout, depending on when the checks run. It
 // returns a function that stops watching.
 //
-// quic-go's own idle timeout and keep-alives are too slow. The timeout is at least three probe timeouts, which grow
-// with the round-trip time and its variance, so on a busy host it can span several election timeouts.
+// quic-go's own idle timeout and keep-alives are too slow. Its idle timeout is at least three times the probe timeout
+// (PTO), which grows with the round-trip time and its variance. On a busy host, that can span several election
+// timeouts.
 func (t *Transport) watch(c *connection) (stop func()) {
 	packets := func() uint64 { return c.ConnectionStats().PacketsReceived }
 	return silence.Watch(t.options.DeadPeerTimeout, t.options.RoundTripMax, silence.Looks-1, packets, func() {

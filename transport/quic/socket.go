@@ -16,8 +16,8 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// BufferBytesWanted is the requested size of each socket buffer, the same as in quic-go. A smaller buffer drops packets
-// in a burst of a few milliseconds.
+// BufferBytesWanted is the requested size of each socket buffer, the same as in quic-go. A smaller buffer overflows
+// during bursts that last only a few milliseconds.
 const BufferBytesWanted = 7 << 20
 
 // Gate injects link faults into this node's datagrams.
@@ -33,16 +33,16 @@ type Gate interface {
 // segmentation offload, ECN and batched reads.
 //
 // ReadBatch must never return a temporary error or an empty batch, because quic-go would then process the previous
-// contents again. The exception is the deadline that quic-go sets to stop reading.
+// batch again. The exception is the timeout error from the deadline that quic-go sets to stop reading.
 type socket struct {
 	*net.UDPConn
 	inbox inbox
-	joins bool // receive offload (GRO) is enabled
-	gate  Gate // nil without link faults
-	late  late // datagrams delayed by the gate
+	joins bool // whether receive offload (GRO) is enabled
+	gate  Gate // nil if fault injection is disabled
+	late  late // datagrams delayed by fault injection
 
 	sends, sendSegments, sendBytes atomic.Uint64
-	_                              [40]byte // senders and the reader write to different cache lines
+	_                              [40]byte // padding to keep the send and receive counters on separate cache lines
 	receives, receiveSegments      atomic.Uint64
 	receiveBytes                   atomic.Uint64
 	_                              [40]byte
@@ -74,7 +74,7 @@ func listen(address string) (*socket, error) {
 
 // prepare enables receive offload (GRO) and enlarges the buffers, beyond the kernel's limit if permitted.
 func (s *socket) prepare() {
-	_ = s.SetReadBuffer(BufferBytesWanted) // status reports the granted size
+	_ = s.SetReadBuffer(BufferBytesWanted) // socket.status reports the size that the kernel granted
 	_ = s.SetWriteBuffer(BufferBytesWanted)
 	raw, err := s.SyscallConn()
 	if err != nil {
@@ -86,7 +86,7 @@ func (s *socket) prepare() {
 	})
 }
 
-// owned records which peer has the address.
+// owned records that the address belongs to peer.
 func (s *socket) owned(at net.Addr, peer raft.NodeID) {
 	udp, ok := at.(*net.UDPAddr)
 	if !ok {
@@ -154,17 +154,18 @@ func (s *socket) ReadBatch(ms []ipv4.Message, _ int) (int, error) {
 	}
 }
 
-// again reports whether to retry a read after err, which is the case for wake's deadline and for temporary errors.
+// again reports whether to retry a read after err. It is true for temporary errors and for interruptions by
+// socket.wake.
 func (s *socket) again(err error) bool {
-	if errors.Is(err, os.ErrDeadlineExceeded) { // also temporary, but quic-go uses it to stop reading
+	if errors.Is(err, os.ErrDeadlineExceeded) { // a timeout is a temporary error, but quic-go uses it to stop reading
 		return s.woken()
 	}
 	var passing interface{ Temporary() bool }
 	return errors.As(err, &passing) && passing.Temporary()
 }
 
-// inbox holds the result of one read: a datagram, or several of equal size except for a shorter last one. Only the
-// reader accesses it.
+// inbox holds the result of one read. With GRO, this can be several datagrams of equal size, of which the last may be
+// shorter. Only the reading goroutine accesses it.
 type inbox struct {
 	buffer   []byte
 	oob      []byte
@@ -185,7 +186,7 @@ func (s *socket) read() error {
 	if err != nil {
 		return err
 	}
-	if from != in.fromPort { // the sender rarely changes
+	if from != in.fromPort { // avoid an allocation if the sender is unchanged
 		in.from, in.fromPort = net.UDPAddrFromAddrPort(from), from
 	}
 	in.rest, in.restOOB = in.buffer[:n], in.oob[:oobn]
@@ -203,8 +204,8 @@ func (s *socket) read() error {
 	return nil
 }
 
-// split moves datagrams from the inbox to ms and returns their number. Like the kernel, it truncates datagrams that
-// exceed quic-go's buffers.
+// split moves datagrams from the inbox to ms and returns how many it moved. Like the kernel, it truncates datagrams
+// that exceed quic-go's buffers.
 func (s *socket) split(ms []ipv4.Message) int {
 	in := &s.inbox
 	n := 0
@@ -232,7 +233,7 @@ func (s *socket) wake() {
 	_ = s.UDPConn.SetReadDeadline(time.Unix(1, 0)) // fails only when the socket is closed
 }
 
-// woken reports whether the expired deadline was set by wake, and if so clears it.
+// woken reports whether the expired read deadline was set by socket.wake, and if so clears it.
 func (s *socket) woken() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -12,14 +12,14 @@ import (
 	"github.com/raftmark/raftmark/transport/faults"
 )
 
-// Limits on the delayed datagrams per socket, for both directions combined. Excess datagrams are dropped, as by a
-// router.
+// Limits on the delayed datagrams per socket, for both directions combined. Excess datagrams are dropped, as in a
+// router with a full queue.
 const (
 	lateDatagramsMax = 8192
 	lateBytesMax     = 8 << 20
 )
 
-// writeGated passes each datagram of a send through the gate.
+// writeGated splits a GSO batch into datagrams, applies fault injection to each, and sends or delays it.
 func (s *socket) writeGated(b, oob []byte, size int, to *net.UDPAddr) (n, oobn int, err error) {
 	peer := s.owner(to.AddrPort())
 	if size == 0 {
@@ -27,7 +27,7 @@ func (s *socket) writeGated(b, oob []byte, size int, to *net.UDPAddr) (n, oobn i
 	}
 	plainOOB := oob
 	if len(b) > size {
-		plainOOB = nil // send single datagrams; this also drops the ECN mark
+		plainOOB = nil // disable GSO; this also drops the ECN mark
 	}
 	for begin := 0; begin < len(b); begin += size {
 		datagram := b[begin:min(begin+size, len(b))]
@@ -45,8 +45,8 @@ func (s *socket) writeGated(b, oob []byte, size int, to *net.UDPAddr) (n, oobn i
 	return len(b), len(oob), nil
 }
 
-// filter passes each received datagram through the gate, moves the remaining ones to the front, and returns their
-// number. It copies their contents, because quic-go identifies buffers by position.
+// filter applies fault injection to the received datagrams in ms. It moves those that are neither dropped nor delayed
+// to the front, and returns their count. It copies their contents, because quic-go identifies buffers by position.
 func (s *socket) filter(ms []ipv4.Message) int {
 	kept := 0
 	for i := range ms {
@@ -75,7 +75,7 @@ func fill(m *ipv4.Message, data, oob []byte, from net.Addr) {
 	m.N, m.NN, m.Addr = copy(m.Buffers[0], data), copy(m.OOB, oob), from
 }
 
-// held is a delayed datagram. It is outbound if to is set, and inbound otherwise.
+// held is a delayed datagram. It is outbound if the field to is set, and inbound otherwise.
 type held struct {
 	due      time.Time
 	to, from *net.UDPAddr
@@ -87,9 +87,9 @@ type late struct {
 	socket *socket
 
 	mu      sync.Mutex
-	waiting []held // sorted by due
+	waiting []held // delayed datagrams, sorted by due time
 	bytes   int
-	ready   []held // inbound and due
+	ready   []held // inbound datagrams whose delay has expired
 	timer   *time.Timer
 	stopped bool
 }
@@ -108,7 +108,7 @@ func (l *late) hold(h held) {
 	}
 }
 
-// dueBy returns the number of datagrams that are due by at. l.mu must be held.
+// dueBy returns the number of datagrams that are due by the given time. l.mu must be held.
 func (l *late) dueBy(at time.Time) int {
 	return sort.Search(len(l.waiting), func(i int) bool { return l.waiting[i].due.After(at) })
 }
@@ -129,7 +129,7 @@ func (l *late) schedule() {
 // release sends the outbound datagrams that are due, and passes the inbound ones to the reader.
 func (l *late) release() {
 	l.mu.Lock()
-	if len(l.waiting) > 0 { // the timer is set early, because it may fire late
+	if len(l.waiting) > 0 { // timers can fire late, so the timer is set early and a precise sleep covers the rest
 		due := l.waiting[0].due
 		l.mu.Unlock()
 		faults.SleepUntil(due)
@@ -158,7 +158,7 @@ func (l *late) release() {
 	}
 }
 
-// arrived fills ms with the inbound datagrams that are due, and returns their number.
+// arrived fills ms with the inbound datagrams that are due, and returns their count.
 func (l *late) arrived(ms []ipv4.Message) int {
 	if l.socket.gate == nil {
 		return 0

@@ -19,11 +19,12 @@ const (
 	codeClosed  quicgo.ApplicationErrorCode = 0
 	codeRefused quicgo.ApplicationErrorCode = 1
 	codeBroken  quicgo.ApplicationErrorCode = 2
-	// codeCrossed means that another connection won a simultaneous dial.
+	// codeCrossed means that both nodes dialed simultaneously, and the other connection was chosen.
 	codeCrossed quicgo.ApplicationErrorCode = 3
 	// codeSilent means that nothing was received from the peer in time.
 	codeSilent quicgo.ApplicationErrorCode = 4
-	// codeReason plus a transport.Refusal means that the dialer refused the accepting node.
+	// codeReason is the base code for refusals: a dialer that refuses the accepting node closes the connection with
+	// codeReason plus the transport.Refusal.
 	codeReason quicgo.ApplicationErrorCode = 256
 )
 
@@ -36,7 +37,7 @@ func reasonOf(err error) transport.Refusal {
 	return transport.Refusal(closed.ErrorCode - codeReason)
 }
 
-// errCrossed means that the peer won a simultaneous dial.
+// errCrossed means that both nodes dialed simultaneously, and the other connection was chosen.
 var errCrossed = errors.New("the peer has connected at the same time")
 
 // isCrossing reports whether err is errCrossed, or a close with codeCrossed.
@@ -130,24 +131,24 @@ func (t *Transport) Send(m raft.Message) bool { return t.node.Send(m) }
 // TimesRefused returns how often peers refused this node for reason. It is cheaper than Metrics.
 func (t *Transport) TimesRefused(reason transport.Refusal) uint64 { return t.node.TimesRefused(reason) }
 
-// Doubters returns the peers that have not accepted this node since Reconnect, or since they last refused its disk ID
-// or incarnation. It includes raft.None if there was such a refusal in the last few seconds.
+// Doubters returns the peers that have not accepted this node since the last Reconnect, or since they last refused it
+// because of its disk ID or incarnation. See [link.Node.Doubters].
 func (t *Transport) Doubters() []raft.NodeID { return t.node.Doubters() }
 
-// Connections returns the peers with an inbound and with an outbound control lane connection.
+// Connections returns the peers that have an inbound (from) or outbound (to) control lane connection.
 func (t *Transport) Connections() (from, to []raft.NodeID) { return t.node.Connections() }
 
 // Reconnect closes all connections and drops the queued messages. Each peer must accept this node again.
 func (t *Transport) Reconnect() { t.node.Reconnect() }
 
-// Metrics returns the counters since New.
+// Metrics returns the counters accumulated since the transport was created.
 func (t *Transport) Metrics() transport.Metrics {
 	m := t.node.Metrics()
 	m.Socket = t.socket.metrics()
 	return m
 }
 
-// PacketsLost returns how many packets the current connections have declared lost. It can decrease.
+// PacketsLost returns how many packets the current connections have declared lost. The count is not monotonic.
 func (t *Transport) PacketsLost() (lost uint64) {
 	t.mu.Lock()
 	sessions := slices.Collect(maps.Values(t.sessions))

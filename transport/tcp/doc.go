@@ -12,23 +12,24 @@
 //	messages ────────────────────────────────►  deliver
 //	messages ────────────────────────────────►  deliver
 //
-// A frame is written with one writev, or over TLS with one write per large span and per run of smaller data. Messages
-// that queue up meanwhile form the next frame.
+// A frame is written with one writev, or over TLS with one write per large batch of entries and one for the data in
+// between. Messages that queue up meanwhile form the next frame.
 //
 // # Read buffers
 //
-// Read buffers are not pooled. A delivered span aliases its buffer for as long as the log's tail refers to it, and
-// references are not counted. wire.Reader never reuses a retained part of a buffer, but reuses a buffer from which
-// nothing was retained. Reading heartbeats, votes and replies therefore allocates nothing, and entry data is allocated
-// once (see BenchmarkThroughput).
+// Read buffers are not pooled. Delivered entries alias the read buffer for as long as the in-memory log refers to them,
+// and there is no reference counting. wire.Reader never reuses a retained part of a buffer, but reuses a buffer from
+// which nothing was retained. Reading heartbeats, votes and replies therefore allocates nothing, and entry data is
+// allocated once (see BenchmarkThroughput).
 //
 // # Dead peers
 //
 //  1. If a process exits, its kernel closes the connections at once.
-//  2. A failed host, a cut link or a paused process causes only silence. An idle lane is probed with an empty frame at
-//     least twice per Options.DeadPeerTimeout, and the accepting node replies at most eight times per timeout. Either
-//     end closes a connection that is silent for DeadPeerTimeout, not counting time in which it was itself paused.
-//  3. On Linux, data that stays unacknowledged for as long also closes the connection (TCP_USER_TIMEOUT).
+//  2. A failed host, a cut link or a paused process does not close the connection, so a timeout is needed. An idle lane
+//     is probed with an empty frame at least twice per Options.DeadPeerTimeout, and the accepting node replies at most
+//     eight times per timeout. Either end closes a connection that is silent for DeadPeerTimeout, not counting time in
+//     which it was itself paused.
+//  3. On Linux, data that stays unacknowledged for DeadPeerTimeout also closes the connection (TCP_USER_TIMEOUT).
 //
 // Both ends detect a one-way failure, because TCP needs both directions.
 //

@@ -76,7 +76,7 @@ func (t *Transport) serve(accepted *net.TCPConn, visit *link.Visit) {
 	if err := faults.Greeted(raw.Conn, hello.From, hello.Lane.String()); err != nil {
 		return // a fault rule delayed the handshake for too long
 	}
-	if raw.hungUp() { // an abandoned attempt must not replace the peer's newer connection
+	if raw.hungUp() { // the peer gave up on this connection, so it must not replace a newer one
 		return
 	}
 	peer, leave, err := t.node.Admit(hello, func() { _ = raw.Close() })
@@ -98,7 +98,8 @@ func (t *Transport) serve(accepted *net.TCPConn, visit *link.Visit) {
 	t.node.Refuse(err, remote)
 }
 
-// welcome reads the peer's handshake. On error, greeted is the connection on which to send the refusal, or nil.
+// welcome reads the peer's handshake. On error, the returned connection is the one on which to send the refusal, or nil
+// if no refusal can be sent.
 func (t *Transport) welcome(raw *socket) (
 	hello wire.Hello, reader *wire.Reader, greeted net.Conn, err error,
 ) {

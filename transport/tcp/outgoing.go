@@ -15,8 +15,8 @@ import (
 	"github.com/raftmark/raftmark/transport/wire"
 )
 
-// sharedBytesMinTLS is the minimum size at which a span gets its own write over TLS, where each write costs separate
-// records and system calls.
+// sharedBytesMinTLS is the minimum size at which entry data is written separately instead of being copied into the
+// frame buffer. It applies to TLS, where each write adds TLS records and system calls.
 const sharedBytesMinTLS = 16 << 10
 
 // keepAlive detects a dead host while the connection is idle.
@@ -25,13 +25,13 @@ var keepAlive = net.KeepAliveConfig{Enable: true, Idle: time.Second, Interval: t
 // outgoing is an outbound connection. It implements link.Outgoing and link.Prober.
 type outgoing struct {
 	raw         *socket
-	conn        net.Conn // raw, or TLS over it
+	conn        net.Conn // the raw socket, or a TLS connection on top of it
 	incarnation uint64
 	timeout     time.Duration
 	rate        int
 	encoder     wire.Encoder
 	frame       net.Buffers
-	quiet       func(err error) // called with the error that stopped watch
+	quiet       func(err error) // called with the error that ended the read loop in outgoing.watch
 
 	once sync.Once
 	done chan struct{}

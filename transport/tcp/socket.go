@@ -16,7 +16,7 @@ import (
 	"github.com/raftmark/raftmark/transport/link"
 )
 
-// sockets tracks a transport's open sockets, and the totals of its closed ones.
+// sockets tracks a transport's open sockets, and the accumulated counters of closed sockets.
 type sockets struct {
 	sends, receives         atomic.Uint64
 	sendBytes, receiveBytes atomic.Uint64
@@ -50,16 +50,16 @@ func (s *sockets) metrics() transport.SocketMetrics {
 	}
 }
 
-// socket is an inbound or outbound connection below TLS. It counts its traffic.
+// socket is an inbound or outbound TCP connection, below the TLS layer. It counts its traffic.
 type socket struct {
-	net.Conn // raw, or its fault injection wrapper
+	net.Conn // the raw connection, or a fault injection wrapper around it
 	raw      *net.TCPConn
 	all      *sockets
 	once     sync.Once
 	heard    atomic.Uint64 // bytes received
 }
 
-// openSocket registers a connection. conn is raw, or its fault injection wrapper.
+// openSocket registers a connection. conn is either the raw connection or a fault injection wrapper around it.
 func (t *Transport) openSocket(raw *net.TCPConn, conn net.Conn) *socket {
 	s := &socket{Conn: conn, raw: raw, all: &t.sockets}
 	s.all.mu.Lock()
@@ -71,7 +71,7 @@ func (t *Transport) openSocket(raw *net.TCPConn, conn net.Conn) *socket {
 	return s
 }
 
-// listen closes s after Options.DeadPeerTimeout of silence. It returns a function that stops watching.
+// listen closes s if it receives nothing for Options.DeadPeerTimeout. It returns a function that stops the monitoring.
 func (t *Transport) listen(s *socket) (stop func()) {
 	return silence.Watch(t.options.DeadPeerTimeout, t.options.RoundTripMax, silence.Looks, s.heard.Load, func() {
 		t.node.Refuse(link.ErrSilent, s.RemoteAddr().String())
@@ -95,7 +95,7 @@ func (s *socket) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// hungUp reports whether the peer has closed the connection, and nothing that it sent is left to be read.
+// hungUp reports whether the peer has closed the connection and no unread data remains.
 func (s *socket) hungUp() bool {
 	raw, err := s.raw.SyscallConn()
 	if err != nil {
@@ -129,8 +129,8 @@ func (s *socket) writeBuffers(b *net.Buffers) (int64, error) {
 	return n, err
 }
 
-// abort resets the connection of an abandoned attempt, which discards unsent data. Otherwise, a handshake retransmitted
-// after the network heals would replace the newer connection.
+// abort resets the connection after a canceled dial, which discards unsent data. Otherwise, the kernel could retransmit
+// the old handshake after the network heals, and the peer would replace the newer connection with this one.
 func (s *socket) abort() error {
 	_ = s.raw.SetLinger(0) // fails if already closed
 	return s.Close()

@@ -101,7 +101,7 @@ func (t *Transport) reach(address string) error {
 	return transport.CheckReachable(address)
 }
 
-// plaintextOnLoopback reports whether only loopback addresses are allowed.
+// plaintextOnLoopback reports whether the transport is restricted to loopback addresses because it does not use TLS.
 func (t *Transport) plaintextOnLoopback() bool {
 	return t.options.Identity == nil && !t.options.Insecure
 }
@@ -133,17 +133,17 @@ func (t *Transport) Send(m raft.Message) bool { return t.node.Send(m) }
 // TimesRefused returns how often peers refused this node for reason. Unlike Metrics, it makes no system calls.
 func (t *Transport) TimesRefused(reason transport.Refusal) uint64 { return t.node.TimesRefused(reason) }
 
-// Doubters returns the peers that have not accepted this node since Reconnect, or since they last refused its disk ID
-// or incarnation. It includes raft.None if there was such a refusal in the last few seconds.
+// Doubters returns the peers that have not accepted this node since the last Reconnect, or since they last refused it
+// because of its disk ID or incarnation. See [link.Node.Doubters].
 func (t *Transport) Doubters() []raft.NodeID { return t.node.Doubters() }
 
-// Connections returns the peers with an inbound and with an outbound control lane connection.
+// Connections returns the peers that have an inbound (from) or outbound (to) control lane connection.
 func (t *Transport) Connections() (from, to []raft.NodeID) { return t.node.Connections() }
 
 // Reconnect closes all connections and drops the queued messages. Each peer must accept this node again.
 func (t *Transport) Reconnect() { t.node.Reconnect() }
 
-// Metrics returns the counters since New.
+// Metrics returns the counters accumulated since the transport was created.
 func (t *Transport) Metrics() transport.Metrics {
 	m := t.node.Metrics()
 	m.Socket = t.sockets.metrics()

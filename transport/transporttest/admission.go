@@ -19,7 +19,8 @@ func testAdmission(e *env) {
 // unwanted is the Seq of messages that must not arrive.
 const unwanted = 999
 
-// refused waits until either node has refused the other for one of the reasons, and checks that to received nothing.
+// refused waits until either node has refused the other for one of the reasons, and checks that no message was
+// delivered.
 func (e *env) refused(from, to *node, reasons ...transport.Refusal) {
 	e.Helper()
 	e.eventually("the connection is refused", func() bool {
@@ -90,7 +91,7 @@ func testWrongFrom(e *env) {
 	nodes[0].sendUntilReceived(nodes[1], heartbeat(1, 2, 2))
 }
 
-// testIncarnation runs three processes as node 1. The newest incarnation wins.
+// testIncarnation starts three incarnations of node 1, and checks that the older ones are refused.
 func testIncarnation(e *env) {
 	b := e.open(e.options(2))
 	at := func(incarnation uint64) *node {

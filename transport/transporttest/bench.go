@@ -16,7 +16,8 @@ func payload(size int) raft.Span {
 	return span
 }
 
-// leader starts two nodes and returns the first. The second replies to each append, which calls replied.
+// leader starts two nodes and returns the first. The second node answers each append, and replied is called when the
+// first node receives the answer.
 func (e *env) leader(replied func()) *node {
 	return e.cluster(2, func(_ *transport.Options, n *node) {
 		switch {
@@ -31,7 +32,7 @@ func (e *env) leader(replied func()) *node {
 	})[0]
 }
 
-// RoundTrip measures an append of 128 bytes and its reply, one at a time.
+// RoundTrip measures the round-trip time of a 128-byte append and its reply, with one append in flight.
 func RoundTrip(b *testing.B, construct New, config Config) {
 	e := newEnv(b, construct, config)
 	replies := make(chan struct{}, 1)
@@ -53,8 +54,8 @@ func RoundTrip(b *testing.B, construct New, config Config) {
 	b.ReportMetric(float64(took[len(took)/2]), "p50-ns")
 }
 
-// Throughput measures a stream of appends of 128 bytes, at most window of them in flight, as a leader sends them;
-// the follower answers every message.
+// Throughput measures a pipelined stream of 128-byte appends, with at most 1024 in flight. The follower answers every
+// message.
 func Throughput(b *testing.B, construct New, config Config) {
 	const window = 1024
 	e := newEnv(b, construct, config)

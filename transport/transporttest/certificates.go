@@ -11,7 +11,7 @@ import (
 
 // testCertificates changes the certificates of two nodes that are connected, as an operator would.
 func testCertificates(e *env) {
-	if !e.config.Secure || e.config.ByID { // such transports exchange no certificates
+	if !e.config.Secure || e.config.ByID { // these transports do not exchange certificates
 		return
 	}
 	dir := filepath.Join(e.TempDir(), "tls")
@@ -71,7 +71,7 @@ func testCertificates(e *env) {
 	}
 }
 
-// reread fails the test if err, the result of a certificate change, is not nil. It then reloads the nodes' files.
+// reread fails the test if a certificate change returned err. Otherwise it makes the nodes reload their certificates.
 func (e *env) reread(err error, nodes ...*node) {
 	e.Helper()
 	if err != nil {

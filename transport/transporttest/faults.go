@@ -84,7 +84,7 @@ func testStalled(e *env) {
 			}
 		}
 	})
-	// The network can buffer a lot of data by itself.
+	// Socket buffers absorb a lot of data, so it can take many bursts to fill the queue.
 	const burst = 2000
 	for round := 0; nodes[0].flood(burst) < burst; round++ {
 		if round == 200 {

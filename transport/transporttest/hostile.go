@@ -29,7 +29,7 @@ type Hostile struct {
 	Protocol string
 	// Knock connects from the given address and performs the TLS handshake with config.
 	Knock func(target string, from net.IP, config *tls.Config) (Line, error)
-	// Idle connects from the given address and sends the minimum that makes the node keep the connection.
+	// Idle connects from the given address and sends just enough data for the node to keep the connection open.
 	Idle func(target string, from net.IP) (io.Closer, error)
 }
 
@@ -47,15 +47,15 @@ type Line interface {
 }
 
 // RunHostile attacks a node that is exchanging heartbeats with its peer. It checks that each attack stays within its
-// bound and does not affect the peer. The attacks are the transport rows of docs/explanation/security.md. By default it
-// runs a sample of each, and with RAFTMARK_HOSTILE=long (make test-hostile) it runs them in full. If
-// RAFTMARK_HOSTILE_ROWS names a directory, the rows of the results table are written there.
+// time and memory limits and does not affect the peer. The attacks are those that docs/explanation/security.md lists
+// for the transport. By default it runs a short version of each, and with RAFTMARK_HOSTILE=long (make test-hostile) it
+// runs them in full. If RAFTMARK_HOSTILE_ROWS names a directory, the rows of the results table are written there.
 func RunHostile(t *testing.T, network func() New, config Config) {
 	for _, p := range []struct {
 		name  string
 		bound string
 		run   func(*hostile) string
-		waits bool // mostly waits for the victim, so it can run in parallel
+		waits bool // the attack mostly waits for timeouts, so it can run in parallel
 	}{
 		{"frame lengths", "closed, `malformed`; heap + 1 MiB at most", attackLengths, false},
 		{"frame that never ends", "closed in 3 s, `slow`; heap + 1 MiB each at most", attackEndless, false},
@@ -100,10 +100,10 @@ func WriteRow(t testing.TB, party, name, bound, measured, meanwhile string) {
 	}
 }
 
-// HostileLong reports whether to run the attacks in full instead of a sample.
+// HostileLong reports whether to run the full versions of the attacks instead of the short ones.
 func HostileLong() bool { return os.Getenv("RAFTMARK_HOSTILE") == "long" }
 
-// Patience returns the DeadPeerTimeout for nodes under attack. Sample runs use a long one, because a busy host may
+// Patience returns the DeadPeerTimeout for nodes under attack. Short runs use a long timeout, because a busy host may
 // stall a connection for longer than the default. Full runs use the default.
 func Patience() time.Duration {
 	if HostileLong() {
@@ -112,7 +112,7 @@ func Patience() time.Duration {
 	return 30 * time.Second
 }
 
-// hostile is one attack on node 2 of a two-node cluster under load.
+// hostile holds the state of one attack on node 2 (the victim) of a two-node cluster under load.
 type hostile struct {
 	*env
 	nodes   []*node
@@ -148,7 +148,7 @@ func newHostile(e *env) *hostile {
 	return h
 }
 
-// pick returns all in a full run, and sample otherwise.
+// pick returns its first argument in a short run, and its second in a full run.
 func (h *hostile) pick(sample, all int) int {
 	if HostileLong() {
 		return all
@@ -159,7 +159,7 @@ func (h *hostile) pick(sample, all int) int {
 // end checks that the attack did not affect the peers, and returns a summary of the heartbeat latency.
 func (h *hostile) end() string {
 	h.Helper()
-	h.load.calm(h.pick(20, 200)) // heartbeats are still answered
+	h.load.calm(h.pick(20, 200)) // check that heartbeats are still answered
 	before, during := h.load.stop()
 	if _, downs := h.victim.heard(peerID); downs != h.downs {
 		h.Errorf("%d connections of the peer broke", downs-h.downs)
@@ -254,7 +254,7 @@ type load struct {
 	node *node
 	end  chan struct{}
 	work sync.WaitGroup
-	// strange counts delivered messages that are not from the two nodes.
+	// strange counts delivered messages that came from an attacker.
 	strange atomic.Int64
 
 	mu       sync.Mutex
@@ -318,7 +318,8 @@ func (l *load) start(e *env, n *node) {
 	e.Cleanup(func() { l.stop() })
 }
 
-// calm waits for the given number of further replies. Replies after the first call count as during the attack.
+// calm waits for the given number of additional heartbeat replies. The first call ends the baseline phase: later
+// replies are recorded in l.during.
 func (l *load) calm(answers int) {
 	l.node.env.Helper()
 	count := func() int {

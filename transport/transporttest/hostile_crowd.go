@@ -25,7 +25,7 @@ func attackReplay(h *hostile) string {
 		h.Fatal(err)
 	}
 	h.eventually("its connections end", func() bool { return h.victim.connected(3) <= 0 })
-	h.load.strange.Store(0) // those messages were legitimate
+	h.load.strange.Store(0) // reset the count, because the messages so far were legitimate
 	times := h.pick(1, 10)
 	connections, bytes := 0, 0
 	for range times {

@@ -56,9 +56,9 @@ func (h *hostile) bounded(bytes int64) int64 {
 	return growth >> 10
 }
 
-// timed waits until the connection is closed and returns the time since begin, which must not exceed most. A sample run
-// allows ten times as much, because the host may be busy. That is still no longer than Patience, so the dead peer
-// timeout alone cannot pass the test.
+// timed waits until the connection is closed and returns the time since begin. It fails the test if that time exceeds
+// the limit. A short run allows ten times the limit, because the host may be busy. This is still no longer than
+// Patience, so a connection that is closed only by the dead peer timeout fails the test.
 func (h *hostile) timed(line Line, begin time.Time, most time.Duration) time.Duration {
 	h.Helper()
 	if !line.Closed(patience) {
@@ -88,7 +88,7 @@ func attackEndless(h *hostile) string {
 	if growth > int64(len(lines))<<20 {
 		h.Errorf("%d lines hold %d bytes, at most 1 MiB each allowed", len(lines), growth)
 	}
-	// The connections now send nothing, so the dead peer timeout can expire before the rate limit applies.
+	// The connections are now silent, so the dead peer timeout may close them before the minimum rate check does.
 	var last time.Duration
 	for _, line := range lines {
 		last = h.timed(line, begin, 3*time.Second)
@@ -118,7 +118,7 @@ func attackSlowGreeting(h *hostile) string {
 	return fmt.Sprintf("closed after %v", took)
 }
 
-// attackSlowFrame sends the header of one frame slowly, and the body of another.
+// attackSlowFrame trickles a frame header on one connection, and a frame body on another.
 func attackSlowFrame(h *hostile) string {
 	var work sync.WaitGroup
 	defer work.Wait()

@@ -22,7 +22,7 @@ func testLearned(e *env) {
 	})
 }
 
-// stranger opens two nodes of which only the first knows the other.
+// stranger starts two nodes. Node a has b as a configured peer, but b has no configured peers.
 func (e *env) stranger(change func(*transport.Options)) (a, b *node) {
 	options := e.options(2)
 	if change != nil {
@@ -150,7 +150,7 @@ func (e *env) refusedBy(n *node, reason transport.Refusal) {
 type gate struct {
 	mu    sync.Mutex
 	known map[raft.NodeID]uint64
-	asked map[raft.NodeID]int // calls without Greeting.Proposed
+	asked map[raft.NodeID]int // number of calls per node in which Greeting.Proposed was false
 }
 
 func newGate(known map[raft.NodeID]uint64) *gate {
@@ -236,7 +236,7 @@ func testLife(e *env) {
 	})
 }
 
-// disks opens two nodes with disk IDs 100 and 200, and the given gates.
+// disks creates two nodes with disk IDs 100 and 200, which use the given gates as Options.Admit.
 func (e *env) disks(first, second *gate) (a, b *node) {
 	open := func(id raft.NodeID, g *gate) *node {
 		options := e.options(id)
@@ -274,7 +274,7 @@ func testDiskOfHello(e *env) {
 }
 
 // testDiskOfWelcome dials a node with an unexpected disk ID. The dialer must refuse it before sending any message. The
-// accepting node must not record the dialer as its peer, because another node may have the same ID.
+// accepting node must not record the dialer as its peer, because the dialer could be a different node with the same ID.
 func testDiskOfWelcome(e *env) {
 	g := newGate(map[raft.NodeID]uint64{1: 100})
 	a, b := e.disks(newGate(map[raft.NodeID]uint64{2: 99}), g)

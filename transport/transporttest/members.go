@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// each runs the cases that apply to the transport, each with its own nodes.
+// each runs the subtests that apply to the transport. Every subtest gets its own nodes.
 func (e *env) each(cases []subcase) {
 	t, ok := e.TB.(*testing.T)
 	if !ok {
@@ -56,7 +56,7 @@ func (n *node) connected(peer raft.NodeID) int {
 func testAdd(e *env) {
 	nodes := e.cluster(2, nil)
 	late := e.open(e.options(3))
-	late.start(nil) // without peers
+	late.start(nil) // the new node has no configured peers
 	peers := addresses(nodes[0], nodes[1], late)
 	for _, n := range nodes {
 		n.setPeers(peers, 0)
@@ -121,7 +121,8 @@ func testPutBack(e *env) {
 	nodes[1].sendUntilReceived(nodes[2], heartbeat(2, 3, 9))
 }
 
-// testMove restarts node 2 at another address, without node 1 as a configured peer.
+// testMove starts a second node 2 at another address, and checks that node 1 follows the address change. The second
+// node has no configured peers.
 func testMove(e *env) {
 	nodes := e.cluster(2, nil)
 	moved := e.open(e.options(2))
@@ -147,7 +148,7 @@ func testChurn(e *env) {
 	before := runtime.NumGoroutine()
 	stop := noise(nodes, 1, 2, 3, 9)
 	more := maps.Clone(all)
-	more[9] = "127.0.0.1:9" // no listener
+	more[9] = "127.0.0.1:9" // nothing listens on this port
 	for round := range 30 {
 		nodes[0].setPeers(more, 0)
 		nodes[1].setPeers(all, 0)
@@ -172,8 +173,8 @@ func testChurn(e *env) {
 		nodes[2].Send(heartbeat(3, 2, 1))
 		return nodes[1].Metrics().Lanes[transport.LaneControl].MessagesReceived > sent
 	})
-	// The snapshot lanes have connected since the first count. Allow a few goroutines for both ends of each of the six
-	// connections.
+	// The snapshot lanes connected after the goroutines were first counted. Allow a few more goroutines for each of these
+	// six connections.
 	const snapshotLanes = 6 * 6
 	e.eventually("the goroutines of removed peers end", func() bool {
 		return runtime.NumGoroutine() <= before+snapshotLanes

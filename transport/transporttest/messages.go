@@ -104,14 +104,14 @@ func testOrder(e *env) {
 			}
 		}
 	}
-	e.eventually("every message is counted as sent and as received", func() bool { // a frame is counted after its write
+	e.eventually("every message is counted as sent and as received", func() bool { // counters lag behind delivery
 		sent, received := nodes[0].Metrics().Lanes[1], nodes[1].Metrics().Lanes[1]
 		return sent.MessagesSent == total && sent.FramesSent <= total &&
 			received.MessagesReceived == total && received.FramesReceived == sent.FramesSent
 	})
 }
 
-// testChunks sends a snapshot of 8 MiB as a leader does, and keeps every chunk until the end.
+// testChunks sends an 8 MiB snapshot in chunks, and checks that later chunks do not overwrite earlier ones.
 func testChunks(e *env) {
 	const chunks, size = 32, 256 << 10
 	nodes := e.cluster(2, nil)

@@ -17,7 +17,7 @@ type Proxy struct {
 
 	network  string // "tcp" or "udp"
 	frozen   atomic.Bool
-	freezeMu sync.RWMutex // locked while it is frozen
+	freezeMu sync.RWMutex // write-locked while the proxy is frozen
 	mu       sync.Mutex
 	closed   bool
 	open     []io.Closer
@@ -26,7 +26,7 @@ type Proxy struct {
 	said []*record
 }
 
-// record holds the data sent on one connection or from one address, as one part per read.
+// record holds the data sent on one TCP connection or from one UDP address. Each part is the result of one read.
 type record struct{ parts [][]byte }
 
 // recording starts a new record.
@@ -120,7 +120,7 @@ func (p *Proxy) keep(c io.Closer) bool {
 	return true
 }
 
-// wait returns when the proxy is not frozen.
+// wait blocks while the proxy is frozen.
 func (p *Proxy) wait() {
 	p.freezeMu.RLock()
 	defer p.freezeMu.RUnlock()
@@ -196,7 +196,7 @@ func ProxyUDP(t testing.TB, target string) *Proxy {
 	p.keep(front)
 	p.Addr = front.LocalAddr().String()
 	p.work.Go(func() {
-		back := map[string]*net.UDPConn{} // socket to target, by client address
+		back := map[string]*net.UDPConn{} // sockets connected to the target, keyed by client address
 		said := map[string]*record{}
 		buffer := make([]byte, 64<<10)
 		for {
@@ -221,7 +221,7 @@ func ProxyUDP(t testing.TB, target string) *Proxy {
 	return p
 }
 
-// way opens a socket to target and forwards its replies to from.
+// way opens a socket to target and forwards the target's replies to the client address.
 func (p *Proxy) way(front *net.UDPConn, from *net.UDPAddr, target string) *net.UDPConn {
 	conn, err := net.Dial("udp", target)
 	if err != nil || !p.keep(conn) {
@@ -235,7 +235,7 @@ func (p *Proxy) way(front *net.UDPConn, from *net.UDPAddr, target string) *net.U
 			if p.isClosed() {
 				return
 			}
-			if err == nil && !p.frozen.Load() { // target may temporarily have no listener
+			if err == nil && !p.frozen.Load() { // ignore read errors, because the target may be temporarily down
 				_, _ = front.WriteToUDP(buffer[:n], from)
 			}
 		}

@@ -43,7 +43,7 @@ func testSilence(e *env) {
 	connectAll(1)
 	before := nodes[0].Metrics().Disconnects + nodes[1].Metrics().Disconnects
 	quiet := time.Now()
-	late := watched(func() bool { return time.Since(quiet) >= 3*dead }) // there is no event to wait for
+	late := watched(func() bool { return time.Since(quiet) >= 3*dead }) // stay idle for three timeouts
 	if after := nodes[0].Metrics().Disconnects + nodes[1].Metrics().Disconnects; after != before {
 		if late < dead/4 {
 			e.Errorf("%d quiet connections broke", after-before)
@@ -74,7 +74,8 @@ func testSilence(e *env) {
 	connectAll(2)
 }
 
-// looksMax is the maximum number of liveness checks before a transport closes a connection. Each may run late.
+// looksMax is the maximum number of liveness checks before a transport closes a silent connection. Scheduling delays
+// can postpone each check.
 const looksMax = 6
 
 // watched polls done until it returns true, and returns the longest scheduling delay observed. A host busy with other

@@ -31,15 +31,16 @@ type Config struct {
 	// Secure gives each node an identity issued by the cluster's CA.
 	Secure bool
 	// ByID means that nodes are located by ID instead of address. A node then cannot be dialed under a wrong ID, and two
-	// nodes cannot share one.
+	// nodes cannot have the same ID.
 	ByID bool
-	// Proxy starts a freezable proxy between nodes: [ProxyTCP] or [ProxyUDP]. It is nil if the transport has none.
+	// Proxy starts a proxy that can suspend the traffic between nodes: [ProxyTCP] or [ProxyUDP]. It is nil if the
+	// transport cannot be proxied.
 	Proxy func(t testing.TB, target string) *Proxy
 	// Change, when not nil, changes the options of every node.
 	Change func(*transport.Options)
-	// Unordered means that Change makes the append lane reorder messages.
+	// Unordered indicates that the options set by Change allow the append lane to reorder messages.
 	Unordered bool
-	// Hostile is for [RunHostile] only.
+	// Hostile provides the attacker's connection functions. Only [RunHostile] uses it.
 	Hostile *Hostile
 }
 
@@ -64,7 +65,7 @@ const patience = time.Minute
 
 const clusterName = "conformance"
 
-// env creates the nodes of one case.
+// env creates the nodes of one test case.
 type env struct {
 	testing.TB
 	make   New
@@ -78,7 +79,8 @@ type env struct {
 	started     uint64
 }
 
-// inboxDefault is enough for every case that does not receive while it sends.
+// inboxDefault is the default capacity of a node's messages channel. It is large enough for tests that send all their
+// messages before receiving any.
 const inboxDefault = 1 << 17
 
 func newEnv(t testing.TB, make New, config Config) *env {
@@ -89,7 +91,7 @@ func (e *env) sub(t testing.TB) *env {
 	return &env{TB: t, make: e.make, config: e.config, inbox: e.inbox, authorities: e.authorities}
 }
 
-// node is one node of a case, with the messages and hints that it received.
+// node is a transport under test, with the messages and connection events that it received.
 type node struct {
 	Transport
 	env  *env
@@ -285,8 +287,8 @@ func (n *node) push(m raft.Message) {
 	n.env.eventually("the queue takes a message", func() bool { return n.Send(m) })
 }
 
-// pass sends m and returns it as received by to. It resends m only if a connection of either node was established or
-// broken in the meantime. A loss for any other reason fails the test.
+// pass sends m and returns the message that the destination node receives. It resends m only if a connection of either
+// node was established or broken in the meantime. A loss for any other reason fails the test.
 func (n *node) pass(to *node, m raft.Message) raft.Message {
 	n.env.Helper()
 	changes := func() uint64 {
@@ -315,7 +317,7 @@ func (n *node) pass(to *node, m raft.Message) raft.Message {
 	return raft.Message{}
 }
 
-// sendUntilReceived resends m until to receives a message, because the connection may not be established yet.
+// sendUntilReceived resends m until the destination receives a message, because the nodes may not be connected yet.
 func (n *node) sendUntilReceived(to *node, m raft.Message) raft.Message {
 	n.env.Helper()
 	deadline := time.Now().Add(patience)

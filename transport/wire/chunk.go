@@ -11,7 +11,8 @@ import (
 const (
 	// chunkOverheadBytes is the maximum size of a chunk without its configuration and data: six varints and a byte.
 	chunkOverheadBytes = 6*binary.MaxVarintLen64 + 1
-	// configurationOverheadBytes and memberOverheadBytes bound what raft.Configuration.AppendTo adds.
+	// configurationOverheadBytes and memberOverheadBytes are upper bounds on the encoding overhead of
+	// raft.Configuration.AppendTo, per configuration and per member.
 	configurationOverheadBytes = 1 + 2*binary.MaxVarintLen64
 	memberOverheadBytes        = 2 + 2*binary.MaxVarintLen64
 	// configurationBytesMax bounds the encoding of any valid configuration.
@@ -32,7 +33,7 @@ func chunkBound(c *raft.Chunk) int {
 	return size
 }
 
-// chunkData returns the chunk data, which ends the encoding of m. A reply carries no data.
+// chunkData returns the snapshot data of m, which is the last part of its encoding. A reply carries no data.
 func chunkData(m *raft.Message) []byte {
 	if m.Kind != raft.MsgSnapshot || m.Chunk == nil {
 		return nil
@@ -40,7 +41,7 @@ func chunkData(m *raft.Message) []byte {
 	return m.Chunk.Data
 }
 
-// appendChunk appends the encoding of m's chunk up to its data.
+// appendChunk appends the encoding of m's snapshot chunk, without the chunk data.
 func appendChunk(dst []byte, m *raft.Message) []byte {
 	s := &m.Chunk.Snapshot
 	dst = appendUvarint(dst, uint64(s.Last.Term))
@@ -61,7 +62,7 @@ func appendChunk(dst []byte, m *raft.Message) []byte {
 	return dst
 }
 
-// decodeChunk decodes the chunk of a message of the given kind. Its data aliases the source.
+// decodeChunk decodes the snapshot chunk of a message of the given kind. The chunk data aliases the input buffer.
 func decodeChunk(u *uvarints, kind raft.MessageKind) (*raft.Chunk, error) {
 	var c raft.Chunk
 	c.Snapshot.Last = raft.EntryID{Term: raft.Term(u.next()), Index: raft.Index(u.next())}

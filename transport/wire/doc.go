@@ -20,7 +20,7 @@
 //	hello    | head | lane 1 B | from uv | to uv | process | nonces | cluster | address | standing |
 //	welcome  | head | refusal 1 B | node uv | process | nonces | cluster | address | standing |
 //
-// Each string is prefixed with its length as uv. The cluster has at most 64 bytes, and the address at most
+// Each string is prefixed with its length as uv. The cluster name has at most 64 bytes, and the address at most
 // raft.AddressBytesMax. The compound fields are:
 //
 //	head     | newest protocol uv | oldest protocol uv | required features uv | optional features uv |
@@ -42,7 +42,7 @@
 //	flag  16  seq       uv
 //	flag  32  reject    nothing
 //	flag  64  chunk     last term uv, last index uv, configuration index uv, length uv, configuration,
-//	                    offset uv, done 1 B; of InstallSnapshot then: length uv, data
+//	                    offset uv, done 1 B; then, in InstallSnapshot only: length uv, data
 //	flag 128  transfer  nothing
 //
 // A flag is set if its field is not zero. Entries use the encoding of raft.AppendEntries, so a leader encodes a batch
@@ -54,15 +54,15 @@
 // # Versioning
 //
 // A change to the frame header increments FrameVersion, and any other change increments ProtocolVersion. Golden files
-// in testdata guard both. The head, and the position of a welcome's refusal after it, never change. Nodes use the
-// newest version that both support, and refuse each other if there is none. A compatible version only appends to the
-// handshake, and older versions ignore the addition. An optional feature is used if both nodes have it; a node that
-// lacks a required feature is refused. Versions up to 3 had no head.
+// in testdata detect changes to either format. The layout of the head field, and the position of the refusal byte in a
+// handshake reply, never change. Nodes use the newest version that both support, and refuse each other if there is
+// none. A compatible version only appends to the handshake, and older versions ignore the addition. An optional feature
+// is used if both nodes have it; a node that lacks a required feature is refused. Versions up to 3 had no head field.
 //
 // # Ownership
 //
 //  1. [Encoder.Frame] refers to the spans' Encoded bytes, the chunks' data and the encoder's buffer. It is valid until
-//     the next Reset, and these must not change until it is written.
+//     the next Reset, and the referenced data must not change until the frame is written.
 //  2. A payload from [Reader.Next] is valid until the next call. After [Reader.Retain], it stays valid and immutable.
 //  3. [DecodeMessage] aliases its input in the entries' data, Span.Encoded and Chunk.Data.
 //

@@ -10,21 +10,21 @@ import (
 // encoderKeepBytesMax is the maximum size of the buffer that an encoder keeps between frames.
 const encoderKeepBytesMax = 1 << 20
 
-// Encoder builds KindMessages frames. It references the data of large spans and chunks, and copies everything else to a
-// reused buffer. The zero value is ready for Reset. It is not safe for concurrent use.
+// Encoder builds KindMessages frames. It references large entry and snapshot data without copying, and copies
+// everything else to a reused buffer. Call Reset before the first use. An Encoder is not safe for concurrent use.
 type Encoder struct {
-	// SharedBytesMin is the minimum size at which Span.Encoded or Chunk.Data is referenced instead of copied. Below it, an
-	// additional slice costs the writer more than the copy. Zero means 512.
+	// SharedBytesMin is the minimum size at which Span.Encoded or Chunk.Data is referenced instead of copied. For smaller
+	// data, copying is cheaper than writing an additional slice. Zero means 512.
 	SharedBytesMin int
 
-	own    []byte   // header, and everything that is not shared
-	cuts   []cut    // positions of the shared slices in own
-	frame  [][]byte // built by Frame, and reused
-	shared int      // total size of the shared slices
+	own    []byte   // frame header and all copied data
+	cuts   []cut    // referenced slices and their insertion points
+	frame  [][]byte // result of Frame, reused between frames
+	shared int      // total size of the referenced slices
 }
 
 type cut struct {
-	at     int // offset in own
+	at     int // offset in Encoder.own at which to insert the slice
 	shared []byte
 }
 
@@ -82,8 +82,8 @@ func (e *Encoder) share(data []byte) {
 // Bytes returns the length of the frame so far.
 func (e *Encoder) Bytes() int { return len(e.own) + e.shared }
 
-// Frame finishes the frame and returns it as slices to write in order. They are valid until the next Reset, and the
-// caller may consume the outer slice.
+// Frame finishes the frame and returns it as slices to write in order. They are valid until the next Reset. The caller
+// may modify the outer slice, as net.Buffers.WriteTo does.
 func (e *Encoder) Frame() net.Buffers {
 	begin := 0
 	for _, c := range e.cuts {

@@ -60,10 +60,11 @@ type Frame struct {
 	Payload []byte
 }
 
-// castagnoli is immutable, and shared with package crc32.
+// castagnoli is the CRC32C table. It is shared with package crc32 and must not be modified.
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// putHeader fills the header of a frame whose payload is the rest of first and the slices of more.
+// putHeader writes the frame header to the start of the slice first. The payload is the remainder of that slice,
+// followed by the additional slices.
 func putHeader(kind Kind, first []byte, payloadBytes int, more [][]byte) {
 	first[0], first[1], first[2], first[3] = magic0, magic1, FrameVersion, byte(kind)
 	binary.LittleEndian.PutUint32(first[4:], uint32(payloadBytes))
@@ -75,7 +76,7 @@ func putHeader(kind Kind, first []byte, payloadBytes int, more [][]byte) {
 	binary.LittleEndian.PutUint32(first[8:], sum)
 }
 
-// AppendFrame appends a frame to dst. It copies the payload, so use an [Encoder] for large ones.
+// AppendFrame appends a frame to dst. It copies the payload, so use an [Encoder] for large payloads.
 func AppendFrame(dst []byte, kind Kind, payload []byte) []byte {
 	start := len(dst)
 	dst = append(dst, make([]byte, HeaderBytes)...)
@@ -127,7 +128,7 @@ func (h header) check(frame []byte) error {
 	return nil
 }
 
-// uvarints decodes a sequence of unsigned varints. A failure is sticky.
+// uvarints decodes a sequence of unsigned varints. After a decoding error, the failed field stays set.
 type uvarints struct {
 	src    []byte
 	failed bool

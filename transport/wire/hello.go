@@ -24,26 +24,27 @@ type Features uint64
 // FeaturesKnown is the set of supported features. None is defined yet.
 const FeaturesKnown Features = 0
 
-// HelloBytesMax bounds the payload of a hello and of a welcome.
+// HelloBytesMax is the maximum payload size of a handshake or handshake reply.
 const HelloBytesMax = raft.AddressBytesMax + 192 + 8*(transport.PreviousMax+1)
 
 const clusterBytesMax = 64
 
-// Head is the start of a [Hello] and a [Welcome]. Its layout is fixed from version 4 on, so that nodes without a common
-// version can report the mismatch. For an older handshake, only the version is decoded.
+// Head holds the version and feature fields at the start of a [Hello] or [Welcome]. Its layout is fixed from version 4
+// on, so that nodes without a common version can report the mismatch. For an older handshake, only the version is
+// decoded.
 //
 // Invariant: ProtocolMin <= Protocol.
 type Head struct {
-	// Protocol is the newest version that the sender speaks, ProtocolMin the oldest.
+	// Protocol and ProtocolMin are the newest and the oldest version that the sender supports.
 	Protocol, ProtocolMin uint64
-	// Required holds the features that the sender requires of every peer, and Optional those that it uses if available.
+	// Required holds the features that the sender requires of every peer. Optional holds those that it uses if available.
 	Required, Optional Features
 }
 
-// OwnHead returns the head of this node's handshakes.
+// OwnHead returns the Head that this node sends in its handshakes.
 func OwnHead() Head { return Head{Protocol: ProtocolVersion, ProtocolMin: ProtocolMin} }
 
-// Common returns the newest version that both speak, or false when there is none.
+// Common returns the newest version that both h and other support, or false if there is none.
 func (h Head) Common(other Head) (uint64, bool) {
 	newest := min(h.Protocol, other.Protocol)
 	return newest, newest >= max(h.ProtocolMin, other.ProtocolMin)
@@ -81,7 +82,8 @@ func (u *uvarints) head(what string) (Head, error) {
 	return h, nil
 }
 
-// done reports whether decoding succeeded and consumed all input. A newer version may append unknown fields.
+// done reports whether decoding succeeded and consumed all input. Trailing bytes are allowed if the sender has a newer
+// version, which may append unknown fields.
 func (u *uvarints) done(h Head) bool {
 	return !u.failed && (len(u.src) == 0 || h.Protocol > ProtocolVersion)
 }
@@ -98,7 +100,7 @@ type Hello struct {
 	Instance uint64
 	// Disk is the dialer's disk ID, or 0 for none.
 	Disk uint64
-	// Nonce and Previous are the dialer's current and earlier nonces. Previous has at most transport.PreviousMax.
+	// Nonce and Previous are the dialer's current and earlier nonces. Previous has at most transport.PreviousMax elements.
 	Nonce    uint64
 	Previous []uint64
 	Cluster  string
@@ -120,7 +122,8 @@ func (h Hello) Append(dst []byte) []byte {
 	return h.appendStanding(appendText(appendText(dst, h.Cluster), h.Address), h.Standing)
 }
 
-// DecodeHello decodes a payload. If the head is not Readable, it returns only the head, without an error.
+// DecodeHello decodes a handshake. If there is no common version (see [Head.Readable]), it returns a Hello with only
+// the Head set, and no error.
 func DecodeHello(src []byte) (Hello, error) {
 	u := uvarints{src: src}
 	head, err := u.head("hello")
@@ -144,7 +147,8 @@ func DecodeHello(src []byte) (Hello, error) {
 // Welcome is the accepting node's reply to a [Hello].
 type Welcome struct {
 	Head
-	// Refusal is the reason for refusing the connection, or transport.RefusedNone. It follows the head in all versions.
+	// Refusal is the reason for refusing the connection, or transport.RefusedNone. In all versions, it is encoded directly
+	// after the Head.
 	Refusal transport.Refusal
 	// Node is the accepting node.
 	Node raft.NodeID
@@ -170,8 +174,8 @@ func (w Welcome) Append(dst []byte) []byte {
 	return w.appendStanding(appendText(appendText(dst, w.Cluster), w.Address), w.Standing)
 }
 
-// DecodeWelcome decodes a payload. If the head is not Readable, it returns only the head and, from version 4 on, the
-// refusal, without an error.
+// DecodeWelcome decodes a handshake reply. If there is no common version (see [Head.Readable]), it returns a Welcome
+// with only the Head and, from version 4 on, the Refusal set, and no error.
 func DecodeWelcome(src []byte) (Welcome, error) {
 	u := uvarints{src: src}
 	head, err := u.head("welcome")
@@ -209,7 +213,7 @@ func (h Head) appendStanding(dst []byte, s transport.Standing) []byte {
 	return appendText(appendText(dst, s.Machine), s.Addresses)
 }
 
-// standing decodes what Head.appendStanding encodes.
+// standing decodes the output of Head.appendStanding.
 func (u *uvarints) standing(h Head) transport.Standing {
 	if h.Protocol < transport.StandingProtocol {
 		return transport.Standing{}
@@ -236,7 +240,7 @@ func appendNonces(dst []byte, nonce uint64, previous []uint64) []byte {
 	return dst
 }
 
-// nonces decodes what appendNonces encodes.
+// nonces decodes the output of appendNonces.
 func (u *uvarints) nonces() (nonce uint64, previous []uint64) {
 	nonce = u.uint64()
 	count, ok := u.byte()

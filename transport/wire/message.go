@@ -75,7 +75,7 @@ func appendUvarint(dst []byte, value uint64) []byte {
 	return binary.AppendUvarint(dst, value)
 }
 
-// appendBeforeEntries appends the encoding of m up to its entries, whose size is encodedBytes.
+// appendBeforeEntries appends the fields of m that precede its entries. encodedBytes is the size of the entries.
 func appendBeforeEntries(dst []byte, m *raft.Message, flags byte, encodedBytes int) []byte {
 	dst = append(dst, byte(m.Kind), flags)
 	dst = appendUvarint(dst, uint64(m.From))

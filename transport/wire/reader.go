@@ -10,20 +10,21 @@ import (
 
 const (
 	chunkBytesMin  = 4 << 10   // initial chunk size, enough for a handshake and heartbeats
-	chunkBytesBusy = 64 << 10  // a busy connection's chunk grows to this, even if nothing is retained
-	chunkBytesMax  = 256 << 10 // maximum chunk size without large frames
-	readBytesMin   = 2 << 10   // minimum space for a read, except to complete a frame
+	chunkBytesBusy = 64 << 10  // minimum chunk size once reads start filling the chunk
+	chunkBytesMax  = 256 << 10 // maximum chunk size, unless large frames need more
+	readBytesMin   = 2 << 10   // minimum free space for a read, unless less completes the frame
 	claimBytesMax  = 48 << 10  // maximum allocated for bytes that a header claims but that may never arrive
 	largeFades     = 16        // Reader.large decays by 1/largeFades per frame
 
-	// A chunk fits framesPerChunk large frames, unless they exceed largeBytesMax. This amortizes the space wasted at the
-	// end of a chunk, and the copying of a partial frame.
+	// A new chunk is sized to hold framesPerChunk large frames, unless they exceed largeBytesMax. This amortizes the space
+	// wasted at the end of a chunk, and the copying of a partial frame.
 	framesPerChunk = 4
 	largeBytesMax  = 2 << 20
 )
 
-// Reader reads into large chunks and slices frames from them, which avoids an allocation and a copy per frame. A chunk
-// is reused if no part of it was retained. It is not safe for concurrent use.
+// Reader reads frames from a byte stream. It reads into large buffers (chunks) and returns frames as slices of them,
+// which avoids an allocation and a copy per frame. A chunk is reused if no part of it was retained. A Reader is not
+// safe for concurrent use.
 //
 //	chunk  [ retained | frames to be parsed | space for the next read ]
 //	       0        floor  begin           end                   len(chunk)
@@ -37,8 +38,8 @@ type Reader struct {
 	chunk             []byte
 	floor, begin, end int
 	nextChunkBytes    int
-	filled            bool // the last read filled the chunk, so a larger one would save reads
-	large             int  // size of the largest recent frame, used to predict the next ones
+	filled            bool // whether the last read filled the chunk
+	large             int  // decaying maximum of recent frame sizes, used to size the next chunk
 }
 
 // NewReader returns a reader of frames whose payload is at most payloadBytesMax.
@@ -87,7 +88,7 @@ func (r *Reader) Retain() { r.floor = r.begin }
 // Buffered returns the number of bytes read from the source but not yet returned.
 func (r *Reader) Buffered() int { return r.end - r.begin }
 
-// fill reads until need bytes are buffered.
+// fill reads until at least the given number of bytes is buffered.
 func (r *Reader) fill(need int) error {
 	for r.end-r.begin < need {
 		r.makeRoom(need)
@@ -108,7 +109,7 @@ func (r *Reader) fill(need int) error {
 	return nil
 }
 
-// makeRoom ensures that the chunk has space for the next read toward need buffered bytes.
+// makeRoom ensures that the chunk has free space for the next read. need is the total number of bytes to be buffered.
 func (r *Reader) makeRoom(need int) {
 	have := r.end - r.begin
 	if have == 0 {
@@ -120,8 +121,8 @@ func (r *Reader) makeRoom(need int) {
 	if room >= need-have && (have > 0 || room >= readBytesMin) && !busy {
 		return
 	}
-	// The claimed length is untrusted. Beyond the size of recent frames, first use the remaining space, and then allocate
-	// at most twice the bytes received plus claimBytesMax.
+	// The length in the frame header is untrusted. For a frame larger than recent ones, use up the remaining space first,
+	// and then allocate at most twice the bytes received plus claimBytesMax.
 	size := max(r.nextChunkBytes, r.large+r.large/4, min(need, 2*have+claimBytesMax))
 	if r.large <= largeBytesMax {
 		size = max(size, framesPerChunk*r.large)

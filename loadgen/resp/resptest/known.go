@@ -36,15 +36,16 @@ func Exponential(seed uint64, mean time.Duration) Delay {
 
 func drawOf(seed uint64, n int) *rand.Rand { return rand.New(rand.NewPCG(seed, uint64(n))) }
 
-// Gap is a period in which a Known server sends no replies. Replies that fall due in it are sent at its end.
+// Gap is a period in which a Known server sends no replies. Replies that become due during the gap are sent when it
+// ends.
 type Gap struct{ From, To time.Duration }
 
 // Exchange records how a Known server handled one SET. Timestamps are on the server's clock.
 type Exchange struct {
-	Value    string        // the first 16 bytes, which identify the request
-	Delay    time.Duration // the drawn service time
-	Arrived  time.Duration // read from the socket
-	Answered time.Duration // just before the reply was written to the socket
+	Value    string        // first 16 bytes of the value, which identify the request
+	Delay    time.Duration // service time chosen by the Delay function
+	Arrived  time.Duration // time at which the request was read from the socket
+	Answered time.Duration // time just before the reply was written to the socket
 }
 
 // exchangesMax bounds the recorded exchanges. pendingMax bounds the pending requests per connection; at the limit, the
@@ -72,7 +73,7 @@ type Known struct {
 type pending struct {
 	exchange Exchange
 	reply    string
-	due      time.Duration // ignoring any gap
+	due      time.Duration // time at which to reply, unless a Gap delays it
 }
 
 // StartKnown listens on a free port of 127.0.0.1.
@@ -110,7 +111,7 @@ func (k *Known) serve(sock net.Conn) {
 	})
 	k.answer(sock, waiting)
 	_ = sock.Close()
-	for range waiting { // unblock the reader, which may be sending one more
+	for range waiting { // drain the channel to unblock the reader goroutine
 	}
 }
 

@@ -11,7 +11,7 @@ import (
 	"github.com/tidwall/redcon"
 )
 
-// Limits of the server. A larger request closes the connection, and further keys are rejected.
+// Server limits. A request above requestBytesMax closes the connection, and new keys beyond keysMax are rejected.
 const (
 	requestBytesMax = 64 << 20
 	keysMax         = 1 << 20
@@ -19,11 +19,12 @@ const (
 
 // Request is a received command. Its bytes are valid until the Answer function returns.
 type Request struct {
-	Name []byte // SET, GET, ...
+	Name []byte // command name, such as SET or GET
 	Args [][]byte
 }
 
-// Answer returns the encoded reply. An empty slice sends no reply, and nil selects the default reply.
+// Answer is a request handler that returns the encoded reply. If it returns an empty slice, the server sends no reply.
+// If it returns nil, the server sends the default reply.
 type Answer func(Request) []byte
 
 // Server is a running server. Its methods may be called from any goroutine.
@@ -32,7 +33,7 @@ type Server struct {
 	answer atomic.Pointer[Answer]
 	served atomic.Int64
 
-	stall sync.RWMutex // held for writing while stalled
+	stall sync.RWMutex // write-locked during a stall
 
 	data  sync.Mutex
 	store map[string][]byte
@@ -69,7 +70,7 @@ func (s *Server) StallFor(d time.Duration) {
 // Served returns how many requests were answered.
 func (s *Server) Served() int64 { return s.served.Load() }
 
-// Value returns what is stored under key.
+// Value returns the value stored under key.
 func (s *Server) Value(key string) (value []byte, ok bool) {
 	s.data.Lock()
 	defer s.data.Unlock()
@@ -88,7 +89,7 @@ func (s *Server) Put(key string, value []byte) {
 	s.store[key] = value
 }
 
-// serve answers all requests from one read with a single write.
+// serve handles one connection. It answers all requests received in one read with a single write.
 func (s *Server) serve(sock net.Conn) {
 	buf := make([]byte, 64<<10)
 	var out []byte

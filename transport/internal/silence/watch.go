@@ -5,15 +5,16 @@ import (
 	"time"
 )
 
-// Looks is the number of liveness checks, and of probes on an idle connection, per dead peer timeout.
+// Looks is the number of liveness checks per dead peer timeout. An idle connection is probed equally often.
 const Looks = 4
 
-// Watch polls the counter heard Looks times per timeout. If it is unchanged for parts intervals, Watch calls end in a
-// new goroutine. A pause of this process does not count as silence, because data may be waiting to be read. The caller
-// must call stop when the connection closes.
+// Watch detects a dead connection. It polls heard, a counter of received data, at intervals of timeout/Looks. If the
+// counter is unchanged for the number of intervals given by parts, Watch calls the end callback in a new goroutine.
+// Time during which this process was paused does not count as silence, because data may be waiting to be read. The
+// caller must call stop when the connection closes.
 //
-// A new connection is silent until its first probe is answered, so end is not called before that reply can have arrived
-// on a path whose round-trip time is roundTrip.
+// A new connection receives nothing until its first probe is answered. Watch therefore initially allows enough time for
+// that reply, assuming a round-trip time of roundTrip.
 func Watch(timeout, roundTrip time.Duration, parts int, heard func() uint64, end func()) (stop func()) {
 	w := &watcher{every: timeout / Looks, parts: parts, heard: heard, end: end, looked: time.Now()}
 	w.last, w.earliest = w.looked, w.looked.Add(roundTrip+2*w.every)
@@ -28,14 +29,14 @@ type watcher struct {
 	parts int
 	heard func() uint64
 	end   func()
-	// earliest is the time before which end is not called.
+	// earliest is the earliest time at which the end callback may be called.
 	earliest time.Time
 
 	mu      sync.Mutex
 	timer   *time.Timer
 	stopped bool
-	known   uint64    // value of heard at the last check
-	last    time.Time // time at which known last changed
+	known   uint64    // counter value at the last check
+	last    time.Time // time at which the counter last changed
 	looked  time.Time
 }
 
