@@ -26,7 +26,7 @@ type cache struct {
 	shift uint  // maps a hash to its first slot
 	keys  int
 
-	limit        int // maximum of size; evict enforces it
+	limit        int // upper bound on size(), enforced by evict
 	segmentBytes int
 	allocated    int
 	spare        []byte // an evicted segment, for reuse
@@ -35,11 +35,12 @@ type cache struct {
 	dirty            []location
 	dirtyBytes       int
 
-	// complete says that Pebble has no key that the index lacks, so a miss needs no lookup.
+	// complete is true if every key in Pebble is also in the index, so a cache miss needs no Pebble lookup.
 	complete bool
 }
 
-// epoch numbers the flushes. Epoch 0 marks records that need no flush: copies from Pebble, and replaced ones.
+// epoch identifies the period between two flushes. Epoch 0 marks records that need no flush: values that were read from
+// Pebble, and superseded records.
 type epoch uint32
 
 // slot is a key's 32-bit hash, which is never 0, and the location of its record. An empty slot is 0.
@@ -48,7 +49,7 @@ type slot uint64
 func (s slot) hash() uint32       { return uint32(s >> 32) }
 func (s slot) location() location { return location(s) }
 
-// slots is an array of slots in memory from allocate.
+// slots is an array of slot values, backed by memory that allocate returned.
 type slots []byte
 
 const slotBytes = 8
@@ -58,7 +59,7 @@ func (s slots) get(i int) slot     { return slot(binary.LittleEndian.Uint64(s[i*
 func (s slots) set(i int, to slot) { binary.LittleEndian.PutUint64(s[i*slotBytes:], uint64(to)) }
 func (s slots) next(i int) int     { return (i + 1) & (s.len() - 1) }
 
-// location is the low bits of a segment's number, and an offset in units of recordAlign.
+// location addresses a record. It packs the low bits of the segment number and the offset, in units of recordAlign.
 type location uint32
 
 const (
@@ -67,14 +68,14 @@ const (
 	offsetBits      = 18
 	segmentsMax     = 1 << (32 - offsetBits)
 	slotBitsMin     = 10
-	// dirtyOverheadBytes is what a flush needs to list and sort one record.
+	// dirtyOverheadBytes is the memory that a flush needs to list and sort one record.
 	dirtyOverheadBytes = 36
 )
 
 // segments are the segments that have not been evicted, oldest first.
 type segments struct {
 	list  []*segment
-	first uint64 // the number of list[0]
+	first uint64 // segment number of list[0]
 }
 
 type segment struct {
@@ -91,7 +92,8 @@ func (s *segments) record(at location) cacheRecord {
 	return s.list[s.position(at)].memory[at%(1<<offsetBits)*recordAlign:]
 }
 
-// cacheRecord starts with: key length and tombstone bit, value length, epoch (4 B each) | key, with its prefix | value.
+// cacheRecord is an encoded record. Its header has three 4-byte fields: key length with the tombstone bit, value
+// length, and epoch. The prefixed key and the value follow.
 type cacheRecord []byte
 
 const (
@@ -112,7 +114,8 @@ func recordSize(keyBytes, valueBytes int) int {
 	return (recordHeaderBytes + keyBytes + valueBytes + recordAlign - 1) &^ (recordAlign - 1)
 }
 
-// change is a new value for a key, or a tombstone. A tombstone's value is empty, or the size of what it deletes.
+// change is a new value for a key, or a tombstone. A tombstone's value is empty or encodes the size of the deleted key
+// and value.
 type change struct {
 	prefix     byte
 	key, value []byte
@@ -141,12 +144,13 @@ func newCache(limit int, complete bool) *cache {
 	}
 }
 
-// size returns the memory of the segments and the index. The index never shrinks, so it cannot claim the whole limit.
+// size returns the memory used by the segments and the index. The index never shrinks, so it is counted as at most half
+// of the limit.
 func (c *cache) size() int { return c.allocated + min(len(c.slots), c.limit/2) }
 
 func (c *cache) hash(key []byte) uint32 { return uint32(maphash.Bytes(c.seed, key)) | 1 }
 
-// find returns the slot of a key and its record, or the empty slot for it and nil.
+// find returns the slot and the record of a key. If the key is absent, it returns the insertion slot and nil.
 func (c *cache) find(hash uint32, prefix byte, key []byte) (int, cacheRecord) {
 	for i := int(hash >> c.shift); ; i = c.slots.next(i) {
 		switch s := c.slots.get(i); {
@@ -160,7 +164,8 @@ func (c *cache) find(hash uint32, prefix byte, key []byte) (int, cacheRecord) {
 	}
 }
 
-// get looks up a client's key. If known is false, only Pebble has the answer. The value is valid until the next change.
+// get looks up a client key. If known is false, the caller must look the key up in Pebble. The value is valid until the
+// cache is next modified.
 func (c *cache) get(key []byte) (value []byte, found, known bool) {
 	switch _, r := c.find(c.hash(key), prefixData, key); {
 	case r == nil:
@@ -177,7 +182,8 @@ func (c *cache) put(ch *change) {
 	hash := c.hash(ch.key)
 	i, old := c.find(hash, ch.prefix, ch.key)
 	at, listed := c.slots.get(i).location(), old != nil && old.epoch() == c.current
-	// A record in the older half moves to the end, or it would soon start a flush of its own: see dirtyRecordsAging.
+	// Do not overwrite a clean record in the older half of the cache. It would be dirty and close to eviction, which
+	// forces an early flush (see dirtyRecordsAging).
 	writable := listed || old != nil && old.epoch() <= c.flushed && c.position(at) >= c.oldest(2)
 	if writable && old.size() == ch.size() {
 		ch.writeTo(old, c.current)
@@ -196,7 +202,7 @@ func (c *cache) put(ch *change) {
 	c.dirtyBytes += ch.size() + dirtyOverheadBytes
 }
 
-// oldest returns how many segments make up the oldest 1/parts of a cache that is about to evict, and otherwise 0.
+// oldest returns the number of segments in the oldest 1/parts of the cache, or 0 if the cache is not nearly full.
 func (c *cache) oldest(parts int) int {
 	if c.size() <= c.limit/8*7 {
 		return 0
@@ -204,16 +210,16 @@ func (c *cache) oldest(parts int) int {
 	return (len(c.list) + parts - 1) / parts
 }
 
-// dirtyRecordsAging reports whether dirty records are close to their eviction, so that a flush should start.
+// dirtyRecordsAging reports whether any dirty record is close to eviction, in which case a flush should start.
 func (c *cache) dirtyRecordsAging() bool {
 	return slices.ContainsFunc(c.list[:c.oldest(4)], func(s *segment) bool { return s.epoch == c.current })
 }
 
-// mark returns the argument for a later call of fill.
+// mark returns the number of the newest segment. fill uses it to detect writes made after a cache miss.
 func (c *cache) mark() uint64 { return c.first + uint64(max(0, len(c.list)-1)) }
 
-// fill stores the value that Pebble returned for a key that was missing at mark. It does nothing if the key may have
-// been written since, or if making space would need a flush.
+// fill caches a value that was read from Pebble after a cache miss. mark is the result of c.mark at the time of the
+// miss. fill does nothing if the key may have been written since, or if eviction would require a flush.
 func (c *cache) fill(ch *change, mark uint64) {
 	if !c.evict() || c.first > mark { // a later write would be in a segment from mark on
 		return
@@ -306,11 +312,11 @@ func (c *cache) evict() bool {
 	return true
 }
 
-// frozen is the records of one epoch. They do not change until the cache is told that the epoch is flushed.
+// frozen holds the records of a finished epoch. They are immutable until the epoch is marked as flushed.
 type frozen struct {
 	segments
 	epoch   epoch
-	records []location // including those that were replaced within the epoch
+	records []location // includes records that were superseded within the epoch
 }
 
 // freeze ends the current epoch.

@@ -7,14 +7,16 @@ import (
 	"slices"
 )
 
-// sortItem is a record, and eight bytes of its key. Sorting by those avoids a CPU cache miss per comparison.
+// sortItem holds a record's location and eight bytes of its key. Sorting by these inline bytes avoids a CPU cache miss
+// per comparison.
 type sortItem struct {
 	digits uint64
 	at     location
 }
 
 const (
-	// Below sortItemsMin records, or beyond sortDepthMax equal bytes, whole keys are compared.
+	// The radix sort falls back to comparing whole keys for fewer than sortItemsMin records, or if the keys share a prefix
+	// of sortDepthMax bytes.
 	sortItemsMin = 64
 	sortDepthMax = 256
 	// prefetchRecords is how many records are loaded together, so that their CPU cache misses overlap.
@@ -46,7 +48,8 @@ func (f *frozen) sorted() iter.Seq[cacheRecord] {
 	}
 }
 
-// sort orders items whose keys, padded with zeros, are equal in their first depth bytes. spare is as long as items.
+// sort orders items by key. The first depth bytes of all keys, padded with zeros, must be equal. spare is scratch space
+// of the same length as items.
 func (f *frozen) sort(items, spare []sortItem, depth int) {
 	if len(items) < sortItemsMin || depth >= sortDepthMax {
 		slices.SortFunc(items, func(a, b sortItem) int { return bytes.Compare(f.record(a.at).key(), f.record(b.at).key()) })

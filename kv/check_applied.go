@@ -14,11 +14,11 @@ import (
 	logpebble "github.com/raftmark/raftmark/storage/pebble"
 )
 
-// CheckApplied returns an error that wraps storage.ErrCorrupt if the Pebble state machine in o.Dir has tables, but has
-// not applied the entries up to compacted, which the raft log no longer holds. It modifies no file.
+// CheckApplied returns an error that wraps storage.ErrCorrupt if the Pebble state machine in o.Dir has tables, but its
+// applied index is below compacted, the last index removed from the raft log. It modifies no file.
 //
-// Call it before [OpenPebble]. A manifest that is cut at a record boundary looks valid, and opening it for writing
-// deletes the tables that it no longer lists.
+// Call it before [OpenPebble]. A manifest that is truncated at a record boundary looks valid, and opening the store for
+// writing deletes the tables that the manifest no longer lists.
 func CheckApplied(o Options, compacted raft.Index) error {
 	o = o.WithDefaults()
 	if err := o.Validate(); err != nil {
@@ -33,7 +33,7 @@ func CheckApplied(o Options, compacted raft.Index) error {
 	}
 	applied, listed, err := peekApplied(o)
 	switch {
-	case errors.Is(err, pebble.ErrDBDoesNotExist): // OpenPebble saves the tables
+	case errors.Is(err, pebble.ErrDBDoesNotExist): // OpenPebble moves the tables to the salvage directory
 		return nil
 	case pebble.IsCorruptionError(err):
 		return fmt.Errorf("read the state machine: %w: %w", storage.ErrCorrupt, err)
@@ -43,7 +43,8 @@ func CheckApplied(o Options, compacted raft.Index) error {
 		return fmt.Errorf("%w: the state machine in %s applied up to %d, but the log is compacted up to %d: its manifest "+
 			"may be truncated; its files are unchanged", storage.ErrCorrupt, o.Dir, applied, compacted)
 	case applied == 0 && listed > 0:
-		// The first record of a manifest has no sequence number. The hidden keys would reappear during the replay.
+		// The manifest may be truncated after its first record, which has no sequence number. All keys are then invisible,
+		// but would reappear during log replay.
 		return fmt.Errorf("%w: the manifest in %s lists %d tables, but their keys are not visible: it may be truncated; "+
 			"the files are unchanged", storage.ErrCorrupt, o.Dir, listed)
 	}
@@ -67,7 +68,7 @@ func peekApplied(o Options) (raft.Index, int, error) {
 		}
 		return errors.Join(err, db.Close())
 	})
-	if err != nil { // the goroutine of Open may still run
+	if err != nil { // the goroutine started by failure.Open may still be writing applied and levels
 		return 0, 0, err
 	}
 	return applied, len(slices.Concat(levels...)), nil

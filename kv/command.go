@@ -19,7 +19,8 @@ const (
 	OpIncr   Op = 5
 	OpMGet   Op = 6
 	OpCAS    Op = 7
-	// OpOpenSession opens a session. OpSession appears only in encodings, where it wraps a command of a session.
+	// OpOpenSession opens a session. OpSession appears only in encoded commands, where it wraps a command that belongs to
+	// a session.
 	OpOpenSession Op = 8
 	OpSession     Op = 9
 )
@@ -53,7 +54,7 @@ const (
 // commandVersion is the first byte of every command.
 const commandVersion = 1
 
-// Kind names these state machines and the version of their commands. Nodes compare it in their handshake.
+// Kind identifies this package's state machines and their command version. Nodes compare it during the handshake.
 const Kind = "kv/" + string(rune('0'+commandVersion))
 
 // ErrCommand is wrapped by every error of Command.Decode.
@@ -126,10 +127,10 @@ func AppendCAS(dst, key, old, value []byte) []byte {
 // AppendOpenSession appends a command that opens a session and returns its ID.
 func AppendOpenSession(dst []byte) []byte { return appendHeader(dst, OpOpenSession) }
 
-// AppendSession appends a command that executes the encoded command inner at most once per seq of session id. A retry
-// gets the same reply. ack declares that the client has received all replies below it and will not retry those
-// commands. inner must not be a session command. Appending inner to AppendSession(dst, id, seq, ack, nil) gives the
-// same bytes.
+// AppendSession appends a command that executes the encoded command inner at most once for sequence number seq of
+// session id. A retry gets the same reply. ack declares that the client has received the replies to all lower sequence
+// numbers and will not retry those commands. inner must not be a session command. Appending inner to AppendSession(dst,
+// id, seq, ack, nil) gives the same bytes.
 func AppendSession(dst []byte, id, seq, ack uint64, inner []byte) []byte {
 	dst = binary.AppendUvarint(appendHeader(dst, OpSession), id)
 	dst = binary.AppendUvarint(binary.AppendUvarint(dst, seq), ack)
@@ -155,8 +156,7 @@ func AppendCommand(dst []byte, c Command) []byte {
 	return appendHeader(dst, c.Op)
 }
 
-// Decode decodes src, which must be one command and nothing more, into c. Keys is reused; the rest of c is
-// overwritten.
+// Decode decodes src, which must contain exactly one command, into c. It reuses c.Keys and overwrites the other fields.
 func (c *Command) Decode(src []byte) error {
 	op, err := decodeHeader(src)
 	if err != nil {
@@ -178,7 +178,7 @@ func decodeHeader(src []byte) (Op, error) {
 	return Op(src[1]), nil
 }
 
-// decodeSession decodes a session's command after its header.
+// decodeSession decodes the body of a session command.
 func (c *Command) decodeSession(src []byte) error {
 	d := decoder{rest: src}
 	id, seq, ack := d.uvarint("session"), d.uvarint("sequence"), d.uvarint("acknowledgement")

@@ -8,25 +8,26 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// errCompactionSpace aborts a compaction. Unlike an error of the disk, it does not stop the state machine.
+// errCompactionSpace aborts a compaction. Unlike a disk error, it does not stop the state machine.
 var errCompactionSpace = errors.New("compaction aborted: too little free disk space")
 
 const (
-	// compactionCategory is the category with which Pebble creates the output of a compaction, but not of a flush.
+	// compactionCategory is the write category that Pebble uses for compaction output. Flushes use a different one.
 	compactionCategory vfs.DiskWriteCategory = "pebble-compaction"
-	// spaceCheckBytes is how much is written to a table between two measurements. A smaller table is always written,
-	// so that tombstones can move down to the values that they delete.
+	// spaceCheckBytes is the number of bytes written to a table between checks of the free disk space. Smaller tables are
+	// never checked, so that tombstones can still be compacted down to the values that they delete.
 	spaceCheckBytes = 256 << 10
-	// spaceWait is how long a compaction waits for the input of the previous one to be removed. It also paces retries.
+	// spaceWait is how long a compaction that lacks space waits for the previous compaction's input files to be deleted.
+	// It also limits the retry rate.
 	spaceWait = 200 * time.Millisecond
 )
 
 // compactionSpaceFS aborts a compaction, automatic or manual, whose output would leave less than keep bytes free. The
-// size of the output is not known in advance: it depends on tombstones and on open views. Pebble removes the partial
-// output, and leaves the input out of automatic compactions for 30 s, unless it is in level 0.
+// size of the output is not known in advance: it depends on tombstones and on open views. Pebble then removes the
+// partial output, and excludes the input tables from automatic compactions for 30 s, unless they are in level 0.
 type compactionSpaceFS struct {
 	vfs.FS
-	disk    vfs.FS // for measurements, whose errors must not stop the state machine
+	disk    vfs.FS // used to query free space; its errors must not stop the state machine
 	dir     string
 	keep    uint64
 	aborted atomic.Pointer[func()] // called for each aborted compaction, if set
@@ -44,7 +45,7 @@ func (fs *compactionSpaceFS) Create(name string, category vfs.DiskWriteCategory)
 	return &compactionOutput{File: file, fs: fs, allowed: spaceCheckBytes}, nil
 }
 
-// fits reports whether size more bytes may be written. If the measurement fails, there is no limit.
+// fits reports whether size more bytes may be written. It returns true if the free space cannot be determined.
 func (fs *compactionSpaceFS) fits(size int) bool {
 	usage, err := fs.disk.GetDiskUsage(fs.dir)
 	return err != nil || usage.AvailBytes >= fs.keep+uint64(size)
@@ -54,7 +55,7 @@ func (fs *compactionSpaceFS) fits(size int) bool {
 type compactionOutput struct {
 	vfs.File
 	fs      *compactionSpaceFS
-	allowed int // bytes until the next measurement
+	allowed int // bytes that may be written before the next free space check
 }
 
 // Write implements vfs.File.

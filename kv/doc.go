@@ -32,8 +32,8 @@
 // A command that is malformed, exceeds a limit or does not fit the stored value gets an Error reply and changes
 // nothing. Replies depend only on the log, so they are the same on every node.
 //
-// Gets of the same large value in one span share one result. If no client waits, as on a follower, pass nil results:
-// Apply then builds no replies and skips read-only commands.
+// Gets of the same large value in one span (the batch of entries passed to Apply) share one result. If no client waits,
+// as on a follower, pass nil results: Apply then builds no replies and skips read-only commands.
 //
 // # Sessions
 //
@@ -62,16 +62,18 @@
 // # Durability
 //
 // The Raft log is the redo log. [Pebble] applies commands to a bounded write-back cache, and each flush of that cache
-// includes the applied index. After a crash, the state reflects a prefix of the log, [Pebble.Applied] returns its end,
-// and the replica replays the rest. After [Pebble.AwaitLog], that prefix is never longer than the durable log.
+// includes the applied index. After a crash, the state reflects a prefix of the log, [Pebble.Applied] returns the last
+// index of that prefix, and the replica replays the rest. After [Pebble.AwaitLog], that prefix is never longer than the
+// durable log.
 //
-// A view's Persist extends that prefix. Pebble flushes concurrently with Apply, for every view, Dump and Hash. Mem and
-// Null write their file. Without a directory they persist nothing, so they need a log that is also in memory.
+// A view is a point-in-time snapshot of the state, and its Persist method makes that state durable. Pebble starts a
+// flush, which runs concurrently with Apply, for every view and every call of Dump or Hash. Mem and Null write the
+// STATE file. Without a directory they persist nothing, so they need a log that is also in memory.
 //
 // Restore builds the new state separately and switches to it atomically, by one edit of Pebble's manifest or by a
 // rename. [Pebble.Stage] builds it in advance, while a snapshot arrives.
 //
-// The first disk error is sticky, including one in a read or in Pebble's background work. Failure reports it
+// The first disk error is sticky, including one in a read or in Pebble's background work. The Failure method reports it
 // immediately, every later call returns it, and nothing more is written.
 //
 // # Caller requirements

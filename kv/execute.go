@@ -29,7 +29,7 @@ type executor struct {
 	replies []byte
 	// repliesBytes is the size of the last span's replies, as a size hint for the next.
 	repliesBytes int
-	// shared holds the large Get replies since the last write command.
+	// shared caches the large Get replies by key. It is cleared by each write command.
 	shared map[string][]byte
 	// silent is set if no client waits for the replies.
 	silent bool
@@ -80,8 +80,8 @@ func (x *executor) run(span raft.Span, results [][]byte) error {
 	return nil
 }
 
-// share returns the reply to the last command. Repeated Gets of the same large value share one reply, to avoid a copy
-// per Get.
+// share returns the result for the command that was just executed. Repeated Gets of the same large value share one
+// reply, to avoid a copy per Get.
 func (x *executor) share(reply []byte) []byte {
 	switch x.command.Op {
 	case OpGet:
@@ -108,8 +108,8 @@ const sharedBytesMin = 4 << 10
 
 const repliesChunkBytes = 64 << 10
 
-// runSilently executes the entries of span if no client waits for a reply. It skips read-only commands. The other
-// replies are small and go to a scratch buffer.
+// runSilently executes the entries of span when no client is waiting for a reply. It skips read-only commands. The
+// replies to other commands are small and are written to a scratch buffer.
 func (x *executor) runSilently(span raft.Span) error {
 	x.silent = true
 	defer func() { x.silent, x.replies = false, nil }()
@@ -157,7 +157,7 @@ func (x *executor) executeCommand(c *Command) error {
 	switch c.Op {
 	case OpGet:
 		if len(x.shared) > 0 && x.shared[string(c.Key)] != nil {
-			return nil // share returns the earlier reply
+			return nil // executor.share will reuse the earlier reply
 		}
 		return x.lookup(c.Key)
 	case OpSet:

@@ -60,7 +60,8 @@ func checkStateFile(fsys vfs.FS, path string) error {
 	return CheckStreamFormat(path, file)
 }
 
-// CheckStreamFormat is [CheckFormats] for the first bytes of a state stream. what names the stream in the error.
+// CheckStreamFormat is like [CheckFormats], but checks the header of a state stream. The argument what names the stream
+// in the error message.
 func CheckStreamFormat(what string, stream io.Reader) error {
 	head := make([]byte, len(streamMagic)+1)
 	if _, err := io.ReadFull(stream, head); err != nil || string(head[:len(streamMagic)]) != streamMagic {

@@ -10,7 +10,7 @@ import (
 )
 
 // Hash is the SHA-256 of all records, including sessions, in key order and with length prefixes. It excludes the
-// applied index, so entries that change nothing keep the hash.
+// applied index, so entries that do not modify the state leave the hash unchanged.
 type Hash [sha256.Size]byte
 
 // String returns the hash in hexadecimal.

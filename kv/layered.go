@@ -6,12 +6,12 @@ import (
 	"slices"
 )
 
-// layered is a map with cheap views. While a view is open, the base map is read-only and changes go to an overlay.
-// Values are immutable.
+// layered is a map with cheap point-in-time views. While a view is open, the base map is read-only and changes go to an
+// overlay. Values are immutable.
 type layered struct {
 	base map[string][]byte
 	over map[string]write
-	// views counts the open views of base. Invariant: changes go to over while views > 0.
+	// views counts the open views of base. Invariant: while views > 0, changes are written to the overlay.
 	views int
 	// era is incremented each time base is replaced by a copy.
 	era int
@@ -57,8 +57,8 @@ func (l *layered) del(key []byte) {
 	delete(l.base, string(key))
 }
 
-// freeze takes a view. It is free if the overlay is empty. Otherwise it merges the overlay, after copying the base if
-// an earlier view is still open.
+// freeze opens a view. If the overlay is empty, nothing is copied. Otherwise freeze merges the overlay into the base,
+// and copies the base first if an earlier view is still open.
 func (l *layered) freeze() (base map[string][]byte, era int) {
 	switch {
 	case l.views == 0:
@@ -74,7 +74,7 @@ func (l *layered) freeze() (base map[string][]byte, era int) {
 	return l.base, l.era
 }
 
-// release releases a view that freeze took in era.
+// release closes a view. era is the value that freeze returned for that view.
 func (l *layered) release(era int) {
 	if era == l.era {
 		l.views--

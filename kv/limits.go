@@ -16,15 +16,15 @@ const (
 
 	// SessionsMax bounds the number of sessions. Opening another one evicts the least recently used, in log order.
 	SessionsMax = 4096
-	// SessionRepliesMax bounds the replies that one session keeps, and so a client's commands in flight. A further
-	// command gets an Error reply and is not executed.
+	// SessionRepliesMax bounds the number of replies that one session keeps, and therefore the number of commands that a
+	// client can have in flight. A further command gets an Error reply and is not executed.
 	SessionRepliesMax = 128
-	// SessionReplyBytesMax and SessionsBytesMax bound the size of the kept replies, per session and in total. Beyond
-	// them, the session records only that the command was executed.
+	// SessionReplyBytesMax and SessionsBytesMax bound the size of the stored replies, per session and in total. If a reply
+	// would exceed either limit, the session records only that the command was executed.
 	SessionReplyBytesMax = 64 << 10
 	SessionsBytesMax     = 64 << 20
 
-	// commandOverheadBytes is the maximum size of a command in addition to one key and one value.
+	// commandOverheadBytes is the maximum size of a command, excluding one key and one value.
 	commandOverheadBytes = 64
 )
 

@@ -32,7 +32,7 @@ func (s *memState) set(key, value []byte) error {
 	return nil
 }
 
-// owned copies a value, which would otherwise keep its whole entry in memory.
+// owned copies a value. Without the copy, the value would keep its whole log entry in memory.
 func owned(value []byte) []byte { return append([]byte{}, value...) }
 
 // del implements state.
@@ -102,7 +102,7 @@ func (m *Mem) replace(s *memState, sessions *sessionTable, index raft.Index) {
 	m.execute.state, m.execute.sessions = s, sessions
 }
 
-// Apply implements replica.Machine. If results is nil, it builds no replies and skips the reads that they need.
+// Apply implements replica.Machine. If results is nil, it builds no replies and skips reads that only affect replies.
 func (m *Mem) Apply(span raft.Span, results [][]byte) error {
 	checkResults(span, results)
 	m.mu.Lock()

@@ -79,7 +79,7 @@ func streamMaps(index raft.Index, data, records map[string][]byte, write func([]
 	return w.finish()
 }
 
-// settleEntries is how many changes are merged per lock acquisition, during which Apply waits.
+// settleEntries is the number of overlay changes that are merged per lock acquisition. It bounds how long Apply blocks.
 const settleEntries = 1024
 
 // Close implements raft.View.

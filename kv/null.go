@@ -8,8 +8,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// Null is a state machine that discards every command and replies OK. It is the control for measuring the cost of
-// applying. Its only state is the applied index, which it persists if it has a directory.
+// Null is a state machine that discards every command and replies OK. Benchmarks compare against it to measure the cost
+// of applying commands. Its only state is the applied index, which it persists if it has a directory.
 type Null struct{ resident }
 
 // NewNull returns a null state machine that persists nothing.
@@ -43,7 +43,7 @@ func readNullState(r io.Reader) (raft.Index, error) {
 	return index, err
 }
 
-// Apply implements replica.Machine. If results is nil, it builds no replies and skips the reads that they need.
+// Apply implements replica.Machine. If results is nil, it builds no replies.
 func (m *Null) Apply(span raft.Span, results [][]byte) error {
 	checkResults(span, results)
 	m.mu.Lock()
@@ -78,7 +78,7 @@ func (m *Null) Snapshot() (raft.View, error) {
 	return nullView{machine: m, index: index}, nil
 }
 
-// nullView is a view of a [Null], which consists of only the index.
+// nullView is a view of a [Null]. It holds only the applied index.
 type nullView struct {
 	machine *Null
 	index   raft.Index

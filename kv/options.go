@@ -28,11 +28,11 @@ const (
 
 // Options configure a [Pebble] state machine.
 type Options struct {
-	// Dir is the directory of the state machine, which must be its only user. It is created if missing. Required.
+	// Dir is the state machine's directory, which must not be shared. It is created if missing. Required.
 	Dir string `json:"dir"`
-	// MemTableBytes is how much the write-back cache collects before it flushes. The whole cache takes up to four times
-	// this size. A higher value serves more reads from memory and reduces disk writes, but replays more commands after a
-	// crash. Default: 32 MiB.
+	// MemTableBytes is the amount of dirty data that triggers a flush of the write-back cache. The whole cache uses up to
+	// four times this size. A higher value serves more reads from memory and reduces disk writes, but more commands must
+	// be replayed after a crash. Default: 32 MiB.
 	MemTableBytes int `json:"mem_table_bytes"`
 	// CacheBytes is the size of the block cache, for keys that are not in the write-back cache. Default: 32 MiB.
 	CacheBytes int `json:"cache_bytes"`
@@ -43,7 +43,7 @@ type Options struct {
 	FS vfs.FS `json:"-"`
 	// Logger receives lifecycle events. Default: none.
 	Logger *slog.Logger `json:"-"`
-	// Telemetry is set by package server, for raftmark explain. Other callers leave it zero.
+	// Telemetry is set by package server to collect data for "raftmark explain". Other callers leave it zero.
 	Telemetry storage.Telemetry `json:"-"`
 	// Procs is set by package server, for a node that shares CPUs. Other callers leave it zero.
 	Procs storage.Procs `json:"-"`
@@ -75,7 +75,7 @@ func (o Options) Validate() error {
 
 // MemOptions configure where a [Mem] or [Null] state machine persists its state.
 type MemOptions struct {
-	// Dir is the directory of the state machine, which must be its only user. It is created if missing. Required.
+	// Dir is the state machine's directory, which must not be shared. It is created if missing. Required.
 	Dir string `json:"dir"`
 	// FS is the file system that Dir is on. Default: the operating system's.
 	FS vfs.FS `json:"-"`

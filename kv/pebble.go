@@ -28,8 +28,8 @@ type Pebble struct {
 	procs     *procs.Limiter
 	log       logGate
 
-	// mu is held for reading while the engine or the cache is in use, so that Close and the final step of Restore wait.
-	// Flushes do not take it: Close and Restore wait for the last flush instead.
+	// mu is read-locked while the engine or the cache is in use. Close and the final step of Restore write-lock it.
+	// Flushes do not take mu: Close and Restore wait for the last flush instead.
 	mu      sync.RWMutex
 	db      *pebble.DB
 	options *pebble.Options
@@ -37,7 +37,7 @@ type Pebble struct {
 	dir     string
 	closed  bool
 
-	// cacheMu is taken after mu. Apply holds it for a whole span, so reads see whole spans.
+	// cacheMu is acquired after mu. Apply holds it for a whole span, so reads never see a partly applied span.
 	cacheMu    sync.RWMutex
 	execute    executor
 	state      pebbleState
@@ -47,10 +47,10 @@ type Pebble struct {
 	lastFlush  *flush
 
 	panicked   atomic.Bool
-	reported   atomic.Bool   // a call has returned the failure
+	reported   atomic.Bool   // whether the sticky error was returned to a caller
 	flushed    atomic.Int64  // bytes of the tables that were written since the last Persist
-	flushCount atomic.Uint64 // since OpenPebble
-	compacted  chan error    // capacity 1: the result of a compaction
+	flushCount atomic.Uint64 // number of flushes since OpenPebble
+	compacted  chan error    // receives the result of a compaction; capacity 1
 
 	viewsMu sync.Mutex
 	views   []*pebbleView // open views
@@ -160,8 +160,8 @@ const (
 	cacheFlushes   = 4
 	openFilesMax   = 512
 	compactionsMax = 2
-	// The engine compacts level 0 at half of sublevelsToCompact. A deeper level 0 lowers write amplification, but its
-	// compaction must fit in a node's disk reserve.
+	// The engine compacts level 0 when it has sublevelsToCompact/2 sublevels. More sublevels lower write amplification,
+	// but the compaction's output must fit in the node's reserved disk space.
 	sublevelsToCompact = 8
 	sublevelsToStop    = 64
 	filterBitsPerKey   = 10
@@ -250,7 +250,7 @@ func (m *Pebble) guard(call func() error) error {
 	return errors.Join(err, m.report())
 }
 
-// report returns the sticky failure, if any, for the caller to pass on.
+// report returns the sticky error, if any, and records that it was returned to a caller.
 func (m *Pebble) report() error {
 	err := m.failure.Get()
 	if err != nil {
@@ -259,7 +259,7 @@ func (m *Pebble) report() error {
 	return err
 }
 
-// engine is like guard, for a call that can only return engine errors. Any error is sticky, even from a read.
+// engine is like guard, but makes every error sticky, even from a read. call must return only engine errors.
 func (m *Pebble) engine(call func() error) error {
 	if err := m.guard(call); err != nil {
 		return m.failure.Set(err)
@@ -267,10 +267,10 @@ func (m *Pebble) engine(call func() error) error {
 	return nil
 }
 
-// Failure returns the record of the first disk error in a write, a read or Pebble's background work.
+// Failure returns the storage.Failure that records the first disk error in a write, a read or Pebble's background work.
 func (m *Pebble) Failure() *storage.Failure { return m.failure }
 
-// Apply implements replica.Machine. If results is nil, it builds no replies and skips the reads that they need.
+// Apply implements replica.Machine. If results is nil, it builds no replies and skips reads that only affect replies.
 func (m *Pebble) Apply(span raft.Span, results [][]byte) error {
 	checkResults(span, results)
 	if err := m.enter(); err != nil {
@@ -315,16 +315,16 @@ func (m *Pebble) Close() error {
 		v.ending.Store(true)
 	}
 	for _, v := range views {
-		_ = v.Close() // its user may have closed it already
+		_ = v.Close() // the view's owner may have closed it already
 	}
-	_ = last.wait() // a disk error is in m.failure; if the log never got this far, its entries are applied again
+	_ = last.wait() // m.failure records disk errors; unflushed entries are applied again after a restart
 	m.state.cache.close()
 	if m.panicked.Load() {
 		return nil
 	}
 	err, _ := m.failure.Guard(m.db.Close)
 	if err == nil && !m.reported.Load() {
-		err = m.failure.Get() // from a background job or the flush, which the engine does not report
+		err = m.failure.Get() // db.Close does not report errors from background jobs or the last flush
 	}
 	if err != nil {
 		return fmt.Errorf("close state machine: %w", err)

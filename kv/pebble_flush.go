@@ -12,7 +12,7 @@ import (
 const (
 	// flushName is the subdirectory in which a flush builds its tables.
 	flushName = "flush"
-	// flushTableBytes is the size of those tables. A compaction can take small tables a few at a time.
+	// flushTableBytes is the target size of flushed tables. Small tables let a compaction process a few at a time.
 	flushTableBytes = 8 << 20
 	compactionPoll  = 100 * time.Millisecond
 )
@@ -26,7 +26,7 @@ type flush struct {
 
 	// Guarded by Pebble.cacheMu.
 	deleted uint64        // see pebbleState.deleted
-	views   []*pebbleView // views of index; they get their snapshots once the flush completes
+	views   []*pebbleView // views at this index; each gets its engine snapshot when the flush completes
 }
 
 func (f *flush) wait() error {
@@ -44,14 +44,15 @@ func doneFlush(index raft.Index) *flush {
 // AwaitLog implements replica.WriteBackMachine.
 func (m *Pebble) AwaitLog(await func(raft.Index) error) { m.log.await.Store(&await) }
 
-// flushIfDue starts a flush if enough has changed, or before an eviction would have to wait for one. It needs cacheMu.
+// flushIfDue starts a flush if there is enough dirty data, or if dirty records are close to eviction. cacheMu must be
+// held.
 func (m *Pebble) flushIfDue() {
 	if c := m.state.cache; c.dirtyBytes >= m.flushBytes || c.dirtyRecordsAging() {
 		m.startFlush()
 	}
 }
 
-// startFlush returns the flush that covers everything applied, and starts it if there is none. It needs cacheMu.
+// startFlush returns the flush that covers all applied entries, and starts one if needed. cacheMu must be held.
 func (m *Pebble) startFlush() *flush {
 	previous := m.lastFlush
 	if previous.index == m.applied {
@@ -64,7 +65,7 @@ func (m *Pebble) startFlush() *flush {
 		if f.err = previous.wait(); f.err == nil {
 			f.err = m.write(f.index, &records)
 		}
-		if f.err != nil { // it stays first in flushes, and its records stay in the cache
+		if f.err != nil { // a failed flush stays first in m.flushes, and its records stay in the cache
 			return
 		}
 		m.cacheMu.Lock()
@@ -78,7 +79,7 @@ func (m *Pebble) startFlush() *flush {
 	return f
 }
 
-// write makes the state at index durable, once the log is.
+// write waits until the log is durable up to index, and then makes the state at index durable.
 func (m *Pebble) write(index raft.Index, records *frozen) error {
 	if err := m.log.wait(index); err != nil {
 		return err
@@ -100,7 +101,7 @@ func (m *Pebble) write(index raft.Index, records *frozen) error {
 	return nil
 }
 
-// background is like engine, for work that may have no waiting caller. Its failure does not count as reported.
+// background is like Pebble.engine, for work that may have no waiting caller. It does not mark an error as reported.
 func (m *Pebble) background(call func() error) error {
 	if err := m.failure.Get(); err != nil {
 		return err
@@ -112,8 +113,9 @@ func (m *Pebble) background(call func() error) error {
 	return m.failure.Set(err)
 }
 
-// awaitCompactions waits while level 0 is too deep and compactions make progress. The engine stalls writes at that
-// depth, but not ingestions. On a full disk compactions are aborted, and the flush may be what frees space.
+// awaitCompactions waits while level 0 has too many sublevels and compactions are making progress. The engine stalls
+// ordinary writes in that case, but not ingestions. The wait stops if a compaction fails: on a full disk, compactions
+// are aborted, and the flush may be needed to free space.
 func (m *Pebble) awaitCompactions() {
 	for m.failure.Get() == nil {
 		if now := m.db.Metrics(); now.Levels[0].Sublevels < sublevelsToStop || now.Compact.NumInProgress == 0 {
@@ -124,14 +126,14 @@ func (m *Pebble) awaitCompactions() {
 			if err != nil {
 				return
 			}
-		case <-time.After(compactionPoll): // the engine counts a compaction for a moment after it has reported its end
+		case <-time.After(compactionPoll): // NumInProgress is decremented shortly after the CompactionEnd event
 		case <-m.failure.Failed():
 		}
 	}
 }
 
-// makeRoom evicts until the cache is within its limit, and waits for the flushes that this needs. It needs cacheMu,
-// which it releases while it waits.
+// makeRoom evicts segments until the cache is within its limit, waiting for flushes if necessary. cacheMu must be held,
+// and is released while waiting.
 func (m *Pebble) makeRoom() error {
 	for !m.state.cache.evict() {
 		if len(m.flushes) == 0 {
@@ -149,7 +151,7 @@ func (m *Pebble) makeRoom() error {
 	return nil
 }
 
-// flush makes everything that is applied durable.
+// flush makes all applied entries durable.
 func (m *Pebble) flush() error {
 	if err := m.enter(); err != nil {
 		return err
@@ -161,7 +163,7 @@ func (m *Pebble) flush() error {
 	return m.await(f)
 }
 
-// await waits for a flush on behalf of a caller.
+// await waits for f, and marks any sticky error as reported.
 func (m *Pebble) await(f *flush) error {
 	err := f.wait()
 	if failure := m.report(); err == nil {

@@ -50,7 +50,7 @@ func (m *Pebble) Restore(index raft.Index, r io.Reader) error {
 // tablesOf returns the tables that hold the state in r, which is a stream or a receipt.
 func (m *Pebble) tablesOf(index raft.Index, state io.Reader) ([]string, error) {
 	r := bufio.NewReaderSize(state, streamPieceBytes)
-	if head, _ := r.Peek(len(receiptMagic)); string(head) != receiptMagic { // build reports a read error
+	if head, _ := r.Peek(len(receiptMagic)); string(head) != receiptMagic { // ignore the Peek error; build will report it
 		return m.build(m.tablesDir(), index, streamIndex(index, state), r)
 	}
 	receipt, err := io.ReadAll(io.LimitReader(r, int64(receiptBytes)+1))
@@ -64,8 +64,8 @@ func (m *Pebble) tablesOf(index raft.Index, state io.Reader) ([]string, error) {
 	return tables, err
 }
 
-// build replaces the contents of dir by tables that hold the state in r. It holds no lock while it reads, because r may
-// wait for the network.
+// build replaces the contents of dir with tables that hold the state in r. It holds no lock while it reads, because r
+// may block on the network.
 func (m *Pebble) build(dir string, index, want raft.Index, r io.Reader) ([]string, error) {
 	if err := m.enter(); err != nil {
 		return nil, err
@@ -89,7 +89,7 @@ func (m *Pebble) build(dir string, index, want raft.Index, r io.Reader) ([]strin
 
 // take replaces the state with the given tables.
 func (m *Pebble) take(tables []string) error {
-	// Flush first, so that open views get their snapshots and no flush of the old state follows the new one.
+	// Flush first, so that open views get their engine snapshots and no old data is flushed on top of the new state.
 	if err := m.flush(); err != nil {
 		return err
 	}

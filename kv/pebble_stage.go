@@ -15,11 +15,12 @@ import (
 	logpebble "github.com/raftmark/raftmark/storage/pebble"
 )
 
-// A receipt describes a staged state: magic (8 B), index (8 B), number of tables (4 B), little-endian.
+// A receipt is a small record that identifies a staged state, which is a received snapshot already converted to tables.
+// Its layout is: magic (8 B), index (8 B), number of tables (4 B), little-endian.
 const (
 	receiptMagic = "rmstaged"
 	receiptBytes = len(receiptMagic) + 8 + 4
-	// stagedName is the subdirectory of the staged tables. Unlike tablesName, it survives a restart.
+	// stagedName is the subdirectory of the staged tables. Unlike the tablesName directory, it survives a restart.
 	stagedName = "staged"
 )
 
@@ -48,7 +49,7 @@ func (m *Pebble) stagedTables(receipt []byte) (index raft.Index, tables []string
 	}
 	numbers := receipt[len(receiptMagic):]
 	count := int(binary.LittleEndian.Uint32(numbers[8:]))
-	for number := 1; number <= max(1, count); number++ { // every state has a table, for its applied index
+	for number := 1; number <= max(1, count); number++ { // even an empty state has one table, for the applied index
 		path := tablePath(m.options.FS, m.stagedDir(), number)
 		if _, err := m.options.FS.Stat(path); err != nil {
 			return 0, nil, fmt.Errorf("staged state is incomplete: %w: %w", err, storage.ErrCorrupt)

@@ -8,12 +8,13 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 )
 
-// pebbleState is the state that commands see: the cache, and below it the engine. Its user holds Pebble.cacheMu.
+// pebbleState implements state on the cache, and falls back to the engine on a miss. Callers must hold Pebble.cacheMu.
 type pebbleState struct {
 	cache  *cache
-	engine engineReader // if its db is nil, get only sets missed
+	engine engineReader // if engine.db is nil, a cache miss only sets missed
 	missed bool
-	// lastValueBytes is the size of the value that get returned last. A key is read before it is deleted.
+	// lastValueBytes is the size of the value that get last returned. del relies on it, because a key is always read
+	// before it is deleted.
 	lastValueBytes int
 	// deleted counts the bytes of the keys and values that were deleted in the current epoch.
 	deleted uint64
@@ -37,7 +38,8 @@ func (s *pebbleState) set(key, value []byte) error {
 	return nil
 }
 
-// del implements state. The size lets the engine estimate how much space a compaction of the tombstone frees.
+// del implements state. The tombstone carries the size of the deleted data, so that the engine can estimate how much
+// space a compaction would free.
 func (s *pebbleState) del(key []byte) error {
 	s.deleted += uint64(len(key) + s.lastValueBytes)
 	var buf [binary.MaxVarintLen64]byte
@@ -62,7 +64,7 @@ func (s *pebbleState) delRecord(key []byte) error {
 type engineReader struct {
 	db   *pebble.DB
 	held io.Closer // releases the last value returned
-	key  []byte    // buffer
+	key  []byte    // reusable buffer for the prefixed key
 }
 
 // get returns a value that is valid until the next get or release.

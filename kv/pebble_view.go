@@ -13,8 +13,8 @@ import (
 )
 
 // pebbleView is a view of a [Pebble]: an engine snapshot, taken once the cache is flushed up to the view's index. An
-// open snapshot retains overwritten values on disk. An open iterator also retains whole tables, so none is opened
-// before Stream.
+// open snapshot retains overwritten values on disk. An open iterator also retains whole tables, so the view opens no
+// iterator until it needs one.
 type pebbleView struct {
 	machine *Pebble
 	flush   *flush
@@ -24,11 +24,11 @@ type pebbleView struct {
 	closed  bool
 	written int
 
-	// engineMu guards creating and closing the fields below. It is taken after the state machine's mu.
+	// engineMu guards creating and closing the fields below. It is acquired after Pebble.mu.
 	engineMu sync.Mutex
 	released bool
-	snapshot *pebble.Snapshot // nil before the flush has succeeded, and when closed
-	pinned   *pebble.Iterator // nil until a Restore; set while the machine's mu is held for writing
+	snapshot *pebble.Snapshot // nil until the flush has succeeded, and after Close
+	pinned   *pebble.Iterator // set by Restore, with Pebble.mu write-locked; otherwise nil
 }
 
 // Snapshot implements replica.Machine. It copies nothing, and starts a flush.
@@ -59,7 +59,7 @@ func (m *Pebble) view() (*pebbleView, error) {
 	return v, nil
 }
 
-// attach takes the snapshot. The engine must have the state of the view's index.
+// attach takes the engine snapshot. The engine's state must be at the view's index.
 func (v *pebbleView) attach() {
 	v.engineMu.Lock()
 	defer v.engineMu.Unlock()
@@ -119,8 +119,8 @@ func (v *pebbleView) records(yield func(key, value []byte) error) error {
 	return err
 }
 
-// streamBatchBytes is how much Stream reads from one iterator. An iterator keeps every table that existed when it was
-// opened on the disk, and a stream lasts as long as a follower takes to receive it.
+// streamBatchBytes is how much Stream reads before it opens a new iterator. An iterator prevents the deletion of all
+// tables that existed when it was opened, and sending a stream to a follower can take a long time.
 const streamBatchBytes = 16 << 20
 
 // streamBatch writes about streamBatchBytes of records, starting at the key from. It returns the next key, or nil at
@@ -170,8 +170,8 @@ func (v *pebbleView) newIter() (iter *pebble.Iterator, err error) {
 	return iter, err
 }
 
-// pin opens an iterator that outlasts a Restore, which the engine's snapshot does not. The caller holds the machine's
-// mu for writing.
+// pin opens an iterator to preserve the view across a Restore, which an engine snapshot does not survive. Pebble.mu
+// must be write-locked.
 func (v *pebbleView) pin() (err error) {
 	v.engineMu.Lock()
 	defer v.engineMu.Unlock()
@@ -181,8 +181,8 @@ func (v *pebbleView) pin() (err error) {
 	return err
 }
 
-// EstimateStreamBytes implements replica.StreamableView. It adds up the tables that have no table below them, so it
-// counts no key twice and tends to be too low.
+// EstimateStreamBytes implements replica.StreamableView. It sums the sizes of tables that do not overlap each other,
+// starting at the bottom level. No key is counted twice, so the estimate tends to be low.
 func (v *pebbleView) EstimateStreamBytes() uint64 {
 	_ = v.flush.wait() // Stream reports the error
 	levels, err := v.machine.levels()

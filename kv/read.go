@@ -18,7 +18,8 @@ func read(st state, command []byte) ([]byte, error) {
 	return reply, err
 }
 
-// readWithin is read, but only measures a reply whose values do not fit in limit bytes. A limit of 0 is no limit.
+// readWithin is like read, but if the reply's values exceed limit bytes, it returns only the reply's size. A limit of 0
+// means unlimited.
 func readWithin(st state, command []byte, limit int) (reply []byte, size int, err error) {
 	x := executor{state: st}
 	x.limit.end, x.limit.growEnd = limit, limit
@@ -28,7 +29,7 @@ func readWithin(st state, command []byte, limit int) (reply []byte, size int, er
 	case x.command.Session != 0 || !readOnly(x.command.Op):
 		x.replies = appendError(nil, "ERR the command does more than read")
 	default:
-		if limit > repliesChunkBytes { // the caller has measured the reply; growing would allocate a multiple of it
+		if limit > repliesChunkBytes { // a large limit is the known reply size; preallocate to avoid repeated growth
 			x.replies = make([]byte, 0, min(limit, ReplyBytesMax))
 		}
 		if err := x.executeCommand(&x.command); err != nil {
@@ -48,14 +49,15 @@ func (m *Pebble) Read(command []byte) (reply []byte, err error) {
 	return reply, err
 }
 
-// ReadWithin is Read, and also returns the size of the reply. If the values do not fit in limit bytes, it only measures
-// the reply and returns nil. It allocates a limit above 64 KiB at once, so such a limit should be a measured size.
+// ReadWithin is like Read, but also returns the size of the reply. If the values exceed limit bytes, it returns the
+// size and a nil reply. A limit above 64 KiB is allocated up front, so it should be a size that an earlier call
+// returned.
 func (m *Pebble) ReadWithin(command []byte, limit int) (reply []byte, size int, err error) {
 	return m.read(command, max(limit, 1))
 }
 
-// read answers from the cache if it can. Otherwise it first loads the missing keys, so that Apply does not wait for the
-// disk behind cacheMu.
+// read serves the command from the cache if possible. Otherwise it first loads the missing keys without holding
+// cacheMu, so that disk reads do not block Apply.
 func (m *Pebble) read(command []byte, limit int) (reply []byte, size int, err error) {
 	if err := m.enter(); err != nil {
 		return nil, 0, err
@@ -82,7 +84,7 @@ func (m *Pebble) read(command []byte, limit int) (reply []byte, size int, err er
 	return reply, size, err
 }
 
-// loadKeys copies the keys that a command reads from the engine to the cache, or notes that they do not exist.
+// loadKeys copies the keys that a command reads from the engine to the cache. It caches absent keys as tombstones.
 func (m *Pebble) loadKeys(engine *engineReader, command []byte) error {
 	var c Command
 	if err := c.Decode(command); err != nil {

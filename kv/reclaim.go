@@ -31,7 +31,7 @@ func inner(data []byte) []byte {
 	return d.rest
 }
 
-// DiskUsage returns the size of the tables, and an estimate of the part of it that deleted keys occupy.
+// DiskUsage returns the total size of the tables, and an estimate of the space that deleted keys occupy in them.
 func (m *Pebble) DiskUsage() (total, deleted uint64) {
 	if m.enter() != nil {
 		return 0, 0
@@ -58,9 +58,10 @@ const reclaimStepBytes = 128 << 20
 // Reclaim compacts the tables, which frees the space of deleted and overwritten values that no open view needs. It may
 // be called concurrently with Apply.
 //
-// A compaction writes its output before it deletes its input, so Reclaim works through the keys in steps. Before each
-// step, available says how many bytes it may write. Reclaim skips a step that needs more, and returns the largest such
-// need as lacking. That check is an estimate, which ignores open views. Options.KeepFreeBytes is the hard limit.
+// A compaction writes its output before it deletes its input, so Reclaim compacts one key range at a time. Before each
+// step, it calls available to learn how many bytes it may write, and skips the step if that is not enough. lacking is
+// the largest space requirement of any skipped step. Requirements are estimates that ignore open views;
+// Options.KeepFreeBytes is the hard limit.
 func (m *Pebble) Reclaim(ctx context.Context, available func() uint64) (lacking uint64, err error) {
 	m.procs.Borrow()
 	defer m.procs.Return()
@@ -76,7 +77,7 @@ func (m *Pebble) Reclaim(ctx context.Context, available func() uint64) (lacking 
 	return lacking, nil
 }
 
-// reclaimStep compacts a range of keys that starts at from. It returns where the next one starts, or nil at the end.
+// reclaimStep compacts one key range, starting at the key from. next is the start of the next range, or nil at the end.
 func (m *Pebble) reclaimStep(
 	ctx context.Context, from []byte, available uint64,
 ) (next []byte, lacking uint64, _ error) {
@@ -113,7 +114,7 @@ func (m *Pebble) reclaimStep(
 			if err != nil {
 				return err
 			}
-			if live += live / 8; live > available { // an eighth for indexes and filters
+			if live += live / 8; live > available { // add 12.5% for indexes and filters
 				lacking = min(live, input.bytes)
 				return nil
 			}
@@ -127,8 +128,8 @@ func (m *Pebble) reclaimStep(
 	return next, lacking, err
 }
 
-// stepAbortsMax is how many compactions may be aborted while a step waits. Pebble runs automatic compactions first, and
-// may retry one of level 0 without end.
+// stepAbortsMax is the number of aborted compactions after which Reclaim gives up on a step. Pebble runs automatic
+// compactions before manual ones, and may retry a level 0 compaction indefinitely.
 const stepAbortsMax = 4
 
 // compact compacts the keys of step, and reports false if that failed for lack of space.
@@ -154,7 +155,7 @@ func (m *Pebble) compact(ctx context.Context, step tableSpan) (fits bool, _ erro
 	}
 }
 
-// tableSpan is the key range, with both ends included, and the size of one or more tables.
+// tableSpan holds the inclusive key range and the total size of one or more tables.
 type tableSpan struct {
 	first, last []byte
 	bytes       uint64
@@ -205,9 +206,10 @@ func compactionInputs(levels [][]tableSpan, step tableSpan) (inputs []tableSpan)
 	return inputs
 }
 
-// splitOverlapBytes bounds how much of level a table overlaps after it has passed through the empty level above. Pebble
-// splits it there at an overlap of ten target table sizes. The target is 4 MiB for a level of up to 64 MiB, and doubles
-// with each tenfold. The bound allows for twice that overlap.
+// splitOverlapBytes returns an upper bound on the bytes in level that a table overlaps after it was compacted into the
+// empty level above. Pebble splits such a table when its overlap reaches ten times the target table size. The target
+// size is 4 MiB for a level of up to 64 MiB, and doubles each time the level size grows tenfold. The bound includes a
+// safety factor of two.
 func splitOverlapBytes(level []tableSpan) uint64 {
 	target := uint64(4 << 20)
 	for above := (tableSpan{last: []byte{prefixEnd}}).expand(level).bytes / 10; above > 64<<20; above /= 10 {

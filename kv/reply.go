@@ -36,7 +36,7 @@ var ErrReply = errors.New("malformed reply")
 // Reply is the result of a command.
 type Reply struct {
 	Kind ReplyKind
-	// Int is the number of ReplyInt.
+	// Int is the value of a ReplyInt.
 	Int int64
 	// Bulk is the value of ReplyBulk. It aliases the decoded buffer.
 	Bulk []byte
@@ -86,7 +86,7 @@ func appendError(dst []byte, text string) []byte {
 	return append(dst, text...)
 }
 
-// DecodeReply decodes src, which must be one reply and nothing more.
+// DecodeReply decodes src, which must contain exactly one reply.
 func DecodeReply(src []byte) (Reply, error) {
 	r, rest, err := decodeReply(src, true)
 	if err != nil {

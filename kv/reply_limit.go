@@ -5,26 +5,27 @@ import (
 	"sync/atomic"
 )
 
-// ReplyOmitted is the text of the Error reply that replaces a reply for which there is no memory; see
+// ReplyOmitted is the text of the Error reply that is returned if the real reply would exceed the memory limit; see
 // [Pebble.LimitReplies]. The command has not changed any key.
 const ReplyOmitted = "TRYAGAIN no memory for the reply"
 
-// unlimitedReplyBytes is the largest reply that Apply builds without asking for memory.
+// unlimitedReplyBytes is the size up to which replies are exempt from the memory limit.
 const unlimitedReplyBytes = 4 << 10
 
-// replyLimit keeps an executor from copying values into a reply that would exceed a limit. Such a reply is only
-// measured. The limit affects neither the state nor the replies that sessions keep, so it may differ between nodes.
+// replyLimit stops an executor from copying values into a reply that would exceed a memory limit. The executor then
+// only computes the reply's size. The limit affects neither the state nor the replies that sessions keep, so it may
+// differ between nodes.
 type replyLimit struct {
-	end     int // maximum length of the executor's replies; 0 is no limit
-	growEnd int // length above which a reply is measured first, because growing it would allocate a multiple of its size
+	end     int // maximum length of executor.replies; 0 means unlimited
+	growEnd int // above this length, compute the reply's size first, to avoid growing the buffer repeatedly
 	omitted int // bytes that were left out of the current reply
 
 	available atomic.Pointer[func() int] // set by LimitReplies
-	left      int                        // bytes that the large replies of the current span may still take
-	active    bool                       // left applies
+	left      int                        // remaining memory budget for large replies in the current span
+	active    bool                       // whether the budget is enforced
 }
 
-// omits reports whether value must be left out of replies, and counts it if so.
+// omits reports whether value must be left out of the reply. If so, it adds the value's size to l.omitted.
 func (l *replyLimit) omits(replies, value []byte) bool {
 	if l.end == 0 {
 		return false
@@ -38,7 +39,7 @@ func (l *replyLimit) omits(replies, value []byte) bool {
 	return true
 }
 
-// beginSpan asks how much memory the replies of the next span may take.
+// beginSpan obtains the memory budget for the replies of the next span.
 func (l *replyLimit) beginSpan() {
 	available := l.available.Load()
 	if l.active = available != nil; l.active {
@@ -61,7 +62,7 @@ func (x *executor) endReply(from int) ([]byte, error) {
 	if !l.active || size <= unlimitedReplyBytes {
 		return reply, nil
 	}
-	// The reply to SET ... GET is the only copy of the old value, unless NX kept that value in place.
+	// Never omit the reply to SET ... GET: it holds the only copy of the old value, unless NX prevented the overwrite.
 	if replaced := x.command.Op == OpSet && x.command.Flags&FlagNX == 0; size > l.left && !replaced {
 		if x.replies = x.replies[:from]; cap(x.replies) > repliesChunkBytes {
 			x.replies = nil // later replies would keep the large buffer alive
@@ -72,20 +73,20 @@ func (x *executor) endReply(from int) ([]byte, error) {
 	if len(reply) == size {
 		return reply, nil
 	}
-	x.replies = make([]byte, 0, size) // only reads omit values, and reads can be repeated
+	x.replies = make([]byte, 0, size) // execute again with an exact buffer; this is safe because only reads omit values
 	err := x.executeCommand(&x.command)
 	return x.replies, err
 }
 
-// LimitReplies bounds the memory of the replies that one Apply builds. Apply calls available once. A reply above 4 KiB
-// that does not fit in the bytes that remain becomes [ReplyOmitted], unless it holds a value that its command replaced.
-// LimitReplies may be called concurrently with Apply.
+// LimitReplies bounds the memory that one Apply call uses for replies. Each Apply calls available once to get its
+// budget in bytes. A reply above 4 KiB that exceeds the remaining budget becomes [ReplyOmitted], unless it holds a
+// value that its command overwrote. LimitReplies may be called concurrently with Apply.
 func (m *Pebble) LimitReplies(available func() int) { m.execute.limit.available.Store(&available) }
 
-// LimitReplies is [Pebble.LimitReplies].
+// LimitReplies behaves like [Pebble.LimitReplies].
 func (m *Mem) LimitReplies(available func() int) { m.execute.limit.available.Store(&available) }
 
-// ReadWithin is [Pebble.ReadWithin].
+// ReadWithin behaves like [Pebble.ReadWithin].
 func (m *Mem) ReadWithin(command []byte, limit int) (reply []byte, size int, err error) {
 	m.mu.RLock()
 	defer m.mu.RUnlock()

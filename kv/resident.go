@@ -10,9 +10,9 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// resident is the common part of the in-memory state machines.
+// resident holds the fields and methods that the in-memory state machines, Mem and Null, share.
 type resident struct {
-	// mu is read-locked by reads.
+	// mu guards the state. Reads take the read lock.
 	mu      sync.RWMutex
 	applied raft.Index
 	closed  bool
@@ -38,7 +38,7 @@ func (m *resident) Applied() (raft.Index, error) {
 	return m.applied, m.usable()
 }
 
-// Failure returns the record of the first error in persisting the state, or nil if there is no directory.
+// Failure returns the storage.Failure that records the first persistence error, or nil if there is no directory.
 func (m *resident) Failure() *storage.Failure { return m.file.Failure() }
 
 // advance records that span is applied. The caller holds the lock.

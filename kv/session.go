@@ -29,15 +29,15 @@ const (
 // session is the state machine's state for one client (thesis §6.3). It is also stored as records: see layout.go.
 type session struct {
 	id     uint64 // the index of the entry that opened it
-	active uint64 // the index of its last entry
-	ack    uint64 // Invariant: ack <= seq of each reply.
+	active uint64 // index of the last entry that used the session
+	ack    uint64 // lowest unacknowledged sequence number; no stored reply has a lower one
 	// replies holds the kept replies, sorted by seq. Invariant: len(replies) <= SessionRepliesMax.
 	replies []sessionReply
 	bytes   int // total size of the replies
 	place   *list.Element
 }
 
-// sessionReply is the reply to the command seq, or nil when it was too large to keep.
+// sessionReply is the stored reply for sequence number seq. reply is nil if it was too large to keep.
 type sessionReply struct {
 	seq   uint64
 	reply []byte
@@ -141,7 +141,8 @@ func (t *sessionTable) insert(s *session, r sessionReply) {
 
 // executeInSession executes the session command c at most once, and appends its reply.
 func (x *executor) executeInSession(index raft.Index, c *Command) error {
-	// Mask the operation until it is executed, so that [executor.share] does not treat another reply as a Get's.
+	// Hide the operation unless it is actually executed. Otherwise [executor.share] could cache an error or a stored reply
+	// as the result of a Get.
 	op := c.Op
 	c.Op = OpSession
 	t := x.sessions
@@ -251,7 +252,7 @@ func (l *sessionLoader) addReply(key, value []byte) error {
 	return nil
 }
 
-// finish returns the table.
+// finish orders the sessions by last use and returns the session table.
 func (l *sessionLoader) finish() (*sessionTable, error) {
 	slices.SortFunc(l.sessions, func(a, b *session) int { return cmp.Compare(a.active, b.active) })
 	for i, s := range l.sessions {

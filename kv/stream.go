@@ -18,8 +18,8 @@ const (
 	streamVersion = 1
 	// streamPieceBytes is the minimum amount that is buffered before a write.
 	streamPieceBytes = 64 << 10
-	// nullCount is the record count in the state of a Null: zero, in two bytes. No other machine writes a count that way,
-	// and the null machines of earlier releases still read it.
+	// nullCount is the record count that Null writes: a non-canonical, two-byte encoding of zero. No other state machine
+	// writes it, so it identifies a Null stream, and Null state machines of earlier releases can still read it.
 	nullCount = "\x80\x00"
 )
 
@@ -83,9 +83,9 @@ type streamReader struct {
 	sessions *sessionLoader
 }
 
-// readStream passes each record in r to take, in order, and returns the state's index and sessions. key and value are
+// readStream calls take for each record in r, in order, and returns the state's index and sessions. key and value are
 // valid only during the call. After an error, the caller must discard the records. An error from take is returned
-// unchanged. With errNullState, the index is valid.
+// unchanged. If the error is errNullState, the returned index is still valid.
 func readStream(r io.Reader, take func(key, value []byte) error) (raft.Index, *sessionTable, error) {
 	s := &streamReader{r: bufio.NewReaderSize(r, streamPieceBytes)}
 	index, err := s.header()
@@ -112,8 +112,8 @@ func readStream(r io.Reader, take func(key, value []byte) error) (raft.Index, *s
 	return index, sessions, nil
 }
 
-// streamIndex returns the index that the stream in r must have to be restored at index. The two differ only for the
-// reader of server.Restore, which starts a new cluster at a higher index than its source had.
+// streamIndex returns the index that the stream header in r must contain for a restore at index. That is index itself,
+// unless r comes from server.Restore, which starts the new cluster at a higher index than the source cluster had.
 func streamIndex(index raft.Index, r io.Reader) raft.Index {
 	if source, ok := r.(interface{ RestoredFromIndex() raft.Index }); ok {
 		return min(index, source.RestoredFromIndex())
@@ -133,7 +133,8 @@ func cut(err error) error {
 	return fmt.Errorf("read state stream: %w", err)
 }
 
-// bytes reads n bytes, which are valid until the next settle. It allocates as the data arrives, because n is untrusted.
+// bytes reads n bytes, which are valid until the next call of settle. It grows the buffer as the data arrives, because
+// n is untrusted.
 func (s *streamReader) bytes(n int) ([]byte, error) {
 	from := len(s.frame)
 	for left := n; left > 0; {

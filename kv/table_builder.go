@@ -14,8 +14,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// tableWriteBytes is how much of a table is written at once and then passed to the disk. Left to the final fsync, a
-// whole table would delay the fsyncs of the log.
+// tableWriteBytes is the size of each table write, after which writeback is started. Writing back a whole table in the
+// final fsync would delay the raft log's fsyncs.
 const tableWriteBytes = 256 << 10
 
 // tablePath returns the path of the table with the given number, counted from 1.
@@ -58,7 +58,7 @@ func (b *tableBuilder) buildFrom(index raft.Index, records *frozen) error {
 	for r := range records.sorted() {
 		kind := pebble.InternalKeyKindSet
 		if r.tombstone() {
-			kind = pebble.InternalKeyKindDeleteSized // an empty size is valid
+			kind = pebble.InternalKeyKindDeleteSized // the size in the tombstone's value may be empty
 		}
 		if err := b.add(kind, r.key(), r.value()); err != nil {
 			return errors.Join(err, b.finish())

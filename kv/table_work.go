@@ -2,7 +2,7 @@ package kv
 
 import "github.com/raftmark/raftmark/storage"
 
-// Tables returns the flushes and compactions since OpenPebble. After Close, it returns zero.
+// Tables returns the flush and compaction counts since OpenPebble, or zero after Close.
 func (m *Pebble) Tables() (work storage.TableWork) {
 	if m.enter() != nil {
 		return work

@@ -1,7 +1,7 @@
 // Package machine turns a small application state into a replicated state machine. It keeps the state in memory and
 // persists it as one file.
 //
-//	replica ──Apply, Snapshot, Restore──► Machine ──command──► State, which is yours
+//	replica ──Apply, Snapshot, Restore──► Machine ──command──► the application's State
 //	                                         └── Save, Load ──► DIR/STATE
 //
 // Use it in a node of package server, which has a complete example:
@@ -29,5 +29,6 @@
 //
 // # Limits
 //
-// It does not deduplicate retried commands. To do that, number the commands and keep the numbers in the state.
+// Machine does not deduplicate retried commands. To deduplicate them, number the commands and keep the numbers in the
+// state.
 package machine

@@ -38,7 +38,7 @@ type Machine struct {
 }
 
 // Open returns a state machine that persists s in dir, and loads any state that is already there. It creates dir if
-// needed, and must be its only user.
+// needed. The directory must not be shared.
 func Open(dir string, s State) (*Machine, error) {
 	if dir == "" || s == nil {
 		return nil, fmt.Errorf("open state machine: dir = %q, state = %v: want both", dir, s)
@@ -54,11 +54,11 @@ func Open(dir string, s State) (*Machine, error) {
 	return m, nil
 }
 
-// Failure returns the record of the first error in persisting the state.
+// Failure returns the storage.Failure that records the first persistence error.
 func (m *Machine) Failure() *storage.Failure { return m.file.Failure() }
 
-// Kind returns what the State's optional method Kind() string returns, or "". Nodes of package server refuse peers of
-// another kind. Name the program and the version of its commands, as in "counter/1".
+// Kind returns the result of the State's optional Kind() string method, or "" if it has none. Nodes of package server
+// reject peers of a different kind. The kind should name the program and its command version, as in "counter/1".
 func (m *Machine) Kind() string {
 	if named, ok := m.state.(interface{ Kind() string }); ok {
 		return named.Kind()

@@ -37,7 +37,7 @@ type Claim struct {
 func NewClaim(o Options) (*Claim, error) { return NewClaimAfter(o, nil) }
 
 // NewClaimAfter is like NewClaim, but calls check, if not nil, after locking the directory and before writing to it. If
-// check fails, the directory is refused unchanged.
+// check fails, NewClaimAfter returns the error and leaves the data unchanged.
 func NewClaimAfter(o Options, check func() error) (*Claim, error) {
 	o = o.WithDefaults()
 	if err := o.Validate(); err != nil {
@@ -68,14 +68,14 @@ func (c *Claim) Incarnation() uint64 { return c.life.Incarnation }
 // directory.
 func (c *Claim) Disk() uint64 { return c.life.Disk }
 
-// Life returns the incarnation that this claim announces to peers.
+// Life returns the incarnation that the node announces to its peers.
 func (c *Claim) Life() Life {
 	l := c.life
 	l.Previous = slices.Clone(l.Previous)
 	return l
 }
 
-// Adoptions returns how often the directory was adopted with Options.AdoptCopied.
+// Adoptions returns how often the directory was accepted as a copy with Options.AdoptCopied.
 func (c *Claim) Adoptions() uint64 { return c.adoptions }
 
 // LogCreated reports whether NoteLog was ever called for this directory. If so, a missing log means that the node has
@@ -86,8 +86,8 @@ func (c *Claim) LogCreated() bool {
 	return c.logCreated
 }
 
-// NoteLog records that the directory has a log with a durable watermark. It writes this once, to INCARNATION, because
-// every claim requires that file.
+// NoteLog records that the directory has a log with a durable watermark. The flag is written once. It is stored in
+// INCARNATION, because a directory without that file cannot be claimed.
 func (c *Claim) NoteLog() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -143,7 +143,7 @@ func identify(o Options) (*Claim, error) {
 	if err := needPeers(o.Dir, last.old); err != nil {
 		return nil, err
 	}
-	rewrite := found.written.system == "" // the directory predates disk IDs or origins
+	rewrite := found.written.system == "" // IDENTITY has an old format, without a disk ID or inode numbers
 	if copied != "" {
 		found.adoptions++
 		rewrite = true
@@ -177,8 +177,9 @@ func warnUndetectableCopies(o Options) {
 	}
 }
 
-// createIdentity initializes a directory that has no identity. It fails if the directory has data, because the identity
-// was then lost. An empty log directory is not data: it may be a mount point or a symbolic link to another disk.
+// createIdentity initializes a directory that has no IDENTITY file. It fails if the directory has data, because that
+// means the file was lost. An empty log directory is allowed: it may be a mount point or a symbolic link to another
+// disk.
 func createIdentity(o Options) (*Claim, error) {
 	watermark := filepath.Join(o.Dir, WatermarkName)
 	for _, part := range []string{

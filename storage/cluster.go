@@ -15,8 +15,8 @@ const (
 	noWord  = "no"
 )
 
-// Cluster is the cluster information that a data directory stores outside the log. It is zero if the directory predates
-// this record or has lost it; most of it is then recovered from the log.
+// Cluster is the cluster information that a data directory stores outside the log, in the CLUSTER file. It is zero if
+// that file is lost or was never written by an older release; most fields are then recovered from the log.
 type Cluster struct {
 	// ID distinguishes the cluster from others with the same name. It is 0 until the node has learned it.
 	ID uint64
@@ -24,7 +24,7 @@ type Cluster struct {
 	Joined bool
 	// Founders is a digest of the initial members. Only those members store it; 0 means unknown.
 	Founders uint64
-	// Quiet is the longest time for which the node has promised a leader to deny votes.
+	// Quiet is the longest period for which the node has promised to reject vote requests, to protect a leader's lease.
 	Quiet time.Duration
 }
 

@@ -1,5 +1,6 @@
-// Package storage provides what all of a node's stores share: options, errors, and the exclusive claim on the data
-// directory.
+// Package storage provides what all of a node's stores share: options, errors, and the claim on the data directory. A
+// claim is an exclusive lock combined with an identity check. Each successful claim starts a new incarnation of the
+// node.
 //
 //	DIR/                 Options.Dir: one node of one cluster, one process at a time
 //	├── IDENTITY         cluster, node, disk ID and inode numbers
@@ -43,7 +44,7 @@
 //
 // # Detecting wiped, copied and rolled-back directories
 //
-// Such a directory has lost votes and acknowledgements, or shares them with another node.
+// A node with such a directory has lost votes and acknowledged entries, or shares them with another node.
 //
 //	event                                   detected by       evidence
 //	used by another process                 the claim         LOCK
@@ -61,14 +62,14 @@
 //	rolled back by a file system, volume    every peer that   the incarnation is lower than the newest
 //	or VM snapshot; or a stale copy that    saw a later       one seen, or has a different nonce for
 //	was adopted                             incarnation       that number
-//	the same, then restarted more than      the same peers    "forked" is set, so the node must name the
+//	the same, then restarted more than      the same peers    "forked" is set, so the node must list the
 //	PreviousMax times while refused                           newest incarnation seen
 //	restarts that no peer saw               (allowed)         the newest one seen is listed as previous, or
 //	                                                          the number is higher and the gap too long
 //
 // These cases are not detected:
 //
-//   - A rollback within the newest incarnation that a peer has seen, by that peer.
+//   - A rollback to a point within the newest incarnation that the peer has seen.
 //   - A rollback whose only witnesses are unreachable, never met the node, or were rolled back with it. Restoring a
 //     whole cluster from one instant relies on this.
 //   - More than PreviousMax restarts after a rollback, while no peer is reachable.
@@ -82,7 +83,7 @@
 //
 //  1. Claim the directory, or open the log, before touching anything else in it.
 //  2. Send the Life in each handshake, and refuse peers that PeerLives does not admit. They must rejoin under a new ID.
-//  3. If any peer refuses this node for that reason, disconnect from all peers: the others may not have noticed.
+//  3. If any peer refuses this node for that reason, disconnect from all peers: the others may not have detected it.
 //  4. Close the claim last.
 //
 // # Invariants

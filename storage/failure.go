@@ -55,7 +55,7 @@ func (f *Failure) Failed() <-chan struct{} { return f.failed }
 func (f *Failure) Background(err error) {
 	_ = f.Set(fmt.Errorf("%s: %w", f.name, err))
 	if f.opening.Load() {
-		// See Open: the engine will never be used, and its retries would spin forever.
+		// The engine is still opening and will never be used (see Open). Exit the goroutine, or it would retry forever.
 		runtime.Goexit()
 	}
 }
@@ -64,12 +64,13 @@ func (f *Failure) Background(err error) {
 // its buffers. The engine then reports the same error to its caller or to Background.
 func (f *Failure) Found(damage error) { _ = f.Set(fmt.Errorf("%s: %w", f.name, damage)) }
 
-// openGrace is how long Open waits for open to return after a failure.
+// openGrace is how long Open waits for its callback to return after a failure.
 const openGrace = 200 * time.Millisecond
 
-// Open calls open, which opens the engine, and returns its error or the sticky error. Pebble flushes recovered data
-// while it opens and retries forever if that fails. So open runs on its own goroutine, which is abandoned if it does
-// not return after a failure. Anything that it has opened must then not be used.
+// Open runs the callback open, which opens the engine, and returns its error or the sticky error. Pebble flushes
+// recovered data while it opens, and retries forever if the flush fails. The callback therefore runs on its own
+// goroutine, which is abandoned if it does not return after a failure. In that case, the caller must not use anything
+// that the callback opened.
 func (f *Failure) Open(open func() error) error {
 	f.opening.Store(true)
 	defer f.opening.Store(false)

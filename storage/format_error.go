@@ -29,7 +29,8 @@ func (e *FormatError) Error() string {
 // Unwrap returns ErrFormat.
 func (e *FormatError) Unwrap() error { return ErrFormat }
 
-// checkFormats checks the format of PEERS, which is otherwise read only after the claim has written, and calls check.
+// checkFormats validates the format of PEERS and then calls check. PEERS would otherwise be read only after the claim
+// has modified the directory.
 func checkFormats(dir string, check func() error) error {
 	if _, err := readPeers(dir); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("read peer incarnations: %w", err)

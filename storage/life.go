@@ -11,14 +11,15 @@ const (
 	incarnationName    = "INCARNATION"
 	incarnationHeader  = "raftmark-incarnation 3"
 	incarnationHeader2 = "raftmark-incarnation 2" // no disk ID or log flag; still readable
-	incarnationHeader1 = "raftmark-incarnation 1" // also no nonces or origin; still readable
+	incarnationHeader1 = "raftmark-incarnation 1" // like version 2, but without nonces or inode; still readable
 
 	// PreviousMax is the number of earlier incarnations that a Life lists. A peer can detect a rollback across this many
 	// missed restarts. Each adds 8 bytes to the handshake.
 	PreviousMax = 16
 )
 
-// Life identifies one incarnation of a data directory. Peers store it to check that the next one descends from it.
+// Life identifies one incarnation of a data directory. Peers store it to check that the node's next incarnation
+// descends from it.
 type Life struct {
 	// Disk is the directory's random ID. It is 0 for a node without persistent storage.
 	Disk uint64

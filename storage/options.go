@@ -13,7 +13,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// Sync is a durability class: the guarantee that a log gives when a wait returns.
+// Sync is a durability class: the guarantee that holds when the wait function of an append returns.
 type Sync string
 
 const (
@@ -37,7 +37,7 @@ const (
 	WALPrimeOff = -1
 	// WALPrimeBytesMax is the maximum of Options.WALPrimeBytes.
 	WALPrimeBytesMax = 1 << 30
-	// WALPrimeBytesDefault is four write-ahead logs of the default memtable.
+	// WALPrimeBytesDefault is the size of four write-ahead logs at the default memtable size.
 	WALPrimeBytesDefault = 4 * MemTableBytesDefault
 	// WatermarkSyncAlways syncs the watermark as often as the disk allows.
 	WatermarkSyncAlways          = -1
@@ -64,11 +64,12 @@ type Options struct {
 	// CacheBytes is the size of the block cache for entries read from Pebble's tables. It shrinks while more than one
 	// memtable is in use. A higher value helps when several followers catch up at once. Default: 8 MiB.
 	CacheBytes int `json:"cache_bytes"`
-	// WALPrimeBytes is how much is written to prefill write-ahead logs and memtables for reuse: before Open returns for a
-	// new log, and otherwise in the background. An fsync is faster when it overwrites a file than when it extends one, and
-	// touched memory causes no page faults. A higher value bridges the time until Pebble recycles its own files.
-	// WALPrimeOff disables it. Default: 64 MiB with SyncFsync. From four times MemTableBytes on, memtables start at full
-	// size. The segment log instead prefills one segment at a time, and keeps up to this many bytes of spare segments.
+	// WALPrimeBytes is the amount of filler written to prefill write-ahead logs and memtables for reuse. A new log is
+	// prefilled before Open returns, and an existing one in the background. An fsync is faster when it overwrites a file
+	// than when it extends one, and touched memory causes no page faults. A higher value covers more of the time until
+	// Pebble recycles its own files. At four times MemTableBytes or more, memtables start at full size. The segment log
+	// instead prefills one segment at a time, and keeps up to this many bytes of spare segments. WALPrimeOff disables
+	// prefilling. Default: 64 MiB with SyncFsync.
 	WALPrimeBytes int `json:"wal_prime_bytes"`
 	// Joins means that a node with a new directory waits to be added to a running cluster. See Cluster.Joined.
 	Joins bool `json:"joins,omitempty"`
@@ -83,7 +84,7 @@ type Options struct {
 	WatermarkSyncInterval time.Duration `json:"watermark_sync_interval"`
 	// Logger receives lifecycle events. Default: none.
 	Logger *slog.Logger `json:"-"`
-	// Telemetry is set by package server, for raftmark explain. Other callers leave it zero.
+	// Telemetry is set by package server to collect data for "raftmark explain". Other callers leave it zero.
 	Telemetry Telemetry `json:"-"`
 	// Procs is set by package server, for a node that shares CPUs. Other callers leave it zero.
 	Procs Procs `json:"-"`
@@ -139,14 +140,14 @@ const WatermarkName = "WATERMARK"
 // MachineDir returns the key-value state machine's directory in the data directory dir.
 func MachineDir(dir string) string { return filepath.Join(dir, "kv") }
 
-// OwnMachineDir returns the directory of a custom state machine. It differs from MachineDir, so that neither kind
-// mistakes the other's data for an empty state and replays the other's commands.
+// OwnMachineDir returns the directory of a custom state machine. It differs from MachineDir, so that the built-in and
+// custom state machines never mistake each other's data for an empty state and replay each other's commands.
 func OwnMachineDir(dir string) string { return filepath.Join(dir, "machine") }
 
 // SnapshotDir returns the snapshot directory in the data directory dir.
 func SnapshotDir(dir string) string { return filepath.Join(dir, "snapshot") }
 
-// Telemetry is an opaque handle to the recorder of a node.
+// Telemetry is an opaque handle to a node's telemetry recorder.
 type Telemetry = telemetry.Handle
 
 // Procs is an opaque handle with which background work raises GOMAXPROCS.

@@ -22,7 +22,7 @@ type mark struct {
 //
 // It omits the device number, which depends on the order of device discovery and can change on reboot.
 type origin struct {
-	system       string // file system type; empty in records that predate origins
+	system       string // file system type; empty in older record formats
 	folder, file mark
 }
 
@@ -75,8 +75,8 @@ func originOfName(dir, name string) (origin, error) {
 // detectsCopies reports whether a copy on the same file system would have a different origin.
 func (o origin) detectsCopies() bool { return o.folder != mark{} || o.file != mark{} }
 
-// checkOrigins describes how the current origins of the directory and its records differ from the recorded ones, or
-// returns "". It compares only attributes that are known on both sides.
+// checkOrigins compares the current inodes and birth times of the directory and its record files with the stored ones.
+// It returns a description of the differences, or "" if there are none. Unknown attributes are not compared.
 func checkOrigins(dir string, identity origin, incarnation mark) (string, error) {
 	now, err := originOfName(dir, identityName)
 	if err != nil {
@@ -141,7 +141,7 @@ func parseMark(text string) (m mark, err error) {
 	return m, nil
 }
 
-// originFields returns the names of the fields from origin.fields.
+// originFields returns the names of the record fields that store an origin.
 func originFields() []string { return []string{"file system", "folder", "file"} }
 
 func (o origin) fields() []field {
@@ -149,7 +149,7 @@ func (o origin) fields() []field {
 	return []field{{names[0], o.system}, {names[1], o.folder.String()}, {names[2], o.file.String()}}
 }
 
-// origin is the inverse of fields.
+// origin parses the fields that origin.fields wrote.
 func (r *record) origin() origin {
 	names := originFields()
 	return origin{

@@ -21,10 +21,10 @@ const (
 	peersName    = "PEERS"
 	peersHeader  = "raftmark-peers 2"
 	peersHeader1 = "raftmark-peers 1" // disk IDs only; still readable
-	// PeersMax is the maximum number of recorded peers. IDs are never reused, so it also limits how many servers a server
-	// can ever meet.
+	// PeersMax is the maximum number of recorded peers. Node IDs are never reused, so it limits the total number of peers
+	// over a node's lifetime.
 	PeersMax = 4096
-	// peersBytesMax fits PeersMax lines, each with four 20-digit numbers and forkedWord.
+	// peersBytesMax is large enough for PeersMax lines, each with four 20-digit numbers and forkedWord.
 	peersBytesMax = PeersMax*(4*21+len(forkedWord)+2) + 256
 )
 
@@ -47,7 +47,8 @@ type peerRecord struct {
 	forked bool
 }
 
-// OpenPeerLives reads the record in the data directory dir. The caller must have claimed dir, which creates the record.
+// OpenPeerLives reads the PEERS file in the data directory dir. The caller must have claimed dir, which creates the
+// file.
 func OpenPeerLives(dir string, logger *slog.Logger) (*PeerLives, error) {
 	seen, err := readPeers(dir)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -59,7 +60,7 @@ func OpenPeerLives(dir string, logger *slog.Logger) (*PeerLives, error) {
 	return &PeerLives{dir: dir, failure: NewFailure("peer incarnations", logger), seen: seen}, nil
 }
 
-// HasMetPeers reports whether the record in the data directory dir lists any member.
+// HasMetPeers reports whether the PEERS file in the data directory dir lists any member.
 func HasMetPeers(dir string) (bool, error) {
 	seen, err := readPeers(dir)
 	if err != nil {
@@ -68,7 +69,8 @@ func HasMetPeers(dir string) (bool, error) {
 	return len(seen) > 0, nil
 }
 
-// Failure holds the first write error. After one, no peer is admitted, because the stored record is unknown.
+// Failure holds the first write error. After such an error, no peer is admitted, because the file's contents are
+// unknown.
 func (p *PeerLives) Failure() *Failure { return p.failure }
 
 // createPeers writes an empty PEERS file. It fails if the file lists peers, because the directory is then not new.
@@ -82,10 +84,11 @@ func createPeers(dir string) error {
 	case len(seen) > 0:
 		return fmt.Errorf("data directory %s has peers in %s but no %s: %w", dir, peersName, identityName, ErrCorrupt)
 	}
-	return nil // left by a crash during initialization
+	return nil // an empty file was left by a crash during initialization
 }
 
-// needPeers returns an error if PEERS is missing. If the directory predates that file (old), it creates one instead.
+// needPeers returns an error if PEERS is missing. If old is set, the directory predates that file, and needPeers
+// creates it instead.
 func needPeers(dir string, old bool) error {
 	_, err := os.Stat(filepath.Join(dir, peersName))
 	switch {

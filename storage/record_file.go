@@ -121,7 +121,7 @@ func (r *record) number(name string, base int) uint64 {
 	return parsed(r, name, func(text string) (uint64, error) { return strconv.ParseUint(text, base, 64) })
 }
 
-// either reports whether the field equals yes. Any value other than yes or no is an error.
+// either parses a boolean field whose two valid values are the arguments yes and no.
 func (r *record) either(name, yes, no string) bool {
 	return parsed(r, name, func(text string) (bool, error) {
 		if text != yes && text != no {

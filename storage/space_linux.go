@@ -2,9 +2,9 @@ package storage
 
 import "golang.org/x/sys/unix"
 
-// blockBytes returns the unit of the block counts, f_frsize. f_bsize is the optimal I/O size, and can differ: a
-// directory that a VM shares with its host reports 1 MiB, with 4 KiB blocks. It is used only if f_frsize is not
-// reported.
+// blockBytes returns the unit of the block counts, which is f_frsize. It falls back to f_bsize only if f_frsize is not
+// reported. f_bsize is the optimal I/O size and can differ: a directory that a VM shares with its host reports 1 MiB,
+// although its blocks are 4 KiB.
 func blockBytes(s *unix.Statfs_t) uint64 {
 	if s.Frsize > 0 {
 		return uint64(s.Frsize) // the field's type depends on the architecture

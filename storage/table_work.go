@@ -7,7 +7,7 @@ type TableWork struct {
 	Merges  uint64 // table compactions, including moves
 }
 
-// Add returns the sum.
+// Add returns the field-wise sum of w and other.
 func (w TableWork) Add(other TableWork) TableWork {
 	return TableWork{Flushes: w.Flushes + other.Flushes, Merges: w.Merges + other.Merges}
 }

@@ -61,7 +61,8 @@ func (a *active) hold(d time.Duration) {
 // rules is the ordered list of active rules.
 type rules []*active
 
-// before applies the rules to an operation and returns the verdict. Rules match on seen, and errors report name.
+// before applies the rules to an operation and returns the verdict. seen is the path that rules are matched against,
+// and name is the path reported in errors.
 func (rs rules) before(op Op, seen, name string) hookfs.Verdict {
 	for _, a := range rs {
 		if !a.takes(op, seen) {

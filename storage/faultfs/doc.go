@@ -23,15 +23,15 @@
 //
 // A rule matches operations of one kind whose path contains a string. Paths are relative to the directory given to
 // NewIn and use slashes. A directory's path ends in a slash, so "log/" matches that directory and all its files. An
-// operation with two names matches on the new one, and an open file keeps the name with which it was opened.
+// operation with two names is matched by its new name, and an open file keeps the name with which it was opened.
 //
 // A rule skips the first After matches, and then applies to the next Count matches, or to all. Rules are evaluated in
-// the order in which they were added, and each counts the match. After a delay or a stall, the operation continues. An
-// error ends it with a *fs.PathError and a real errno. A short write writes half its bytes first.
+// the order in which they were added, and each rule counts its own matches. After a delay or a stall, the operation
+// continues. An error rule fails it with a *fs.PathError and a real errno. A short write writes half its bytes first.
 //
 // # Requirements for the caller
 //
-//  1. Treat a blocked or failed sync as not done.
+//  1. Treat a blocked or failed sync as not durable.
 //  2. Call Clear or Close before waiting for a goroutine that may be stalled.
 //
 // # Invariants
@@ -42,6 +42,6 @@
 //
 // # Limitations
 //
-// It does not corrupt or lose data; use vfs.NewCrashableMem for crashes. It does not fail Close, directory listings or
+// FS does not corrupt or lose data; use vfs.NewCrashableMem for crashes. It does not fail Close, directory listings or
 // opening a file for reading.
 package faultfs

@@ -18,7 +18,7 @@ type FS struct {
 	hooked
 	dir string // base for relative paths, with a trailing slash; may be empty
 
-	// inForce is nil without rules.
+	// inForce holds the active rules, or nil if there are none.
 	inForce atomic.Pointer[rules]
 
 	mu      sync.Mutex

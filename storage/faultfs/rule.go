@@ -142,7 +142,7 @@ func (r Rule) Validate() error {
 // RuleState is a rule and its counters.
 type RuleState struct {
 	Rule
-	// Matched counts the matching operations, including those outside After and Count.
+	// Matched counts the matching operations, including those that were unaffected because of After or Count.
 	Matched int64 `json:"matched"`
 	// Hits counts the operations that the rule affected.
 	Hits int64 `json:"hits"`

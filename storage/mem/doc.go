@@ -1,14 +1,16 @@
 // Package mem is an in-memory replica.Log that can simulate crashes.
 //
-//	Append ──► now: what reads see          ──► Crash: durable, and a prefix of
-//	       └─► pending batches ── sync ──► durable     the pending batches
+//	Append ──► current state, visible to reads
+//	       └─► pending batches ── sync ──► durable state
+//
+// [Log.Crash] keeps the durable state and a prefix of the pending batches.
 //
 // Example:
 //
 //	log, err := mem.New(mem.Options{})
 //
-// With Options.ManualSync, waits block until [Log.Sync], so a test controls what a crash loses. [Log.Fail] injects a
-// disk error.
+// With Options.ManualSync, the wait function that Append returns blocks until [Log.Sync] is called, so a test controls
+// what a crash loses. [Log.Fail] injects a disk error.
 //
 // # Requirements for the caller
 //
@@ -18,7 +20,7 @@
 // # Invariants
 //
 //  1. Batches become durable in append order. The durable state is the current state without the pending batches.
-//  2. A wait returns nil only after its batch is durable.
+//  2. A wait function returns nil only after its batch is durable.
 //  3. A compaction is a separate batch. When Compact returns, it and all earlier appends are durable, even with
 //     ManualSync.
 //

@@ -15,10 +15,10 @@ import (
 
 // Options configure how the log simulates syncs.
 type Options struct {
-	// SyncDelay is the minimum time from an Append until its wait returns, at most SyncDelayMax. It cannot be combined
-	// with ManualSync. Default: 0, so appends are durable immediately.
+	// SyncDelay is the minimum time from an Append until its wait function returns, at most SyncDelayMax. It cannot be
+	// combined with ManualSync. Default: 0, so appends are durable immediately.
 	SyncDelay time.Duration `json:"sync_delay"`
-	// ManualSync makes waits block until Log.Sync is called. Default: false.
+	// ManualSync makes the wait functions of appends block until Log.Sync is called. Default: false.
 	ManualSync bool `json:"manual_sync"`
 }
 
@@ -44,7 +44,7 @@ type Log struct {
 	now     contents // the state that reads see
 	durable contents // the state that survives a crash
 	pending []*batch // appended and not durable, in order
-	err     error    // sticky
+	err     error    // sticky error, set by Fail
 	loaded  bool
 	closed  bool
 }
@@ -145,7 +145,7 @@ func (l *Log) sync(n int) {
 	l.pending = slices.Delete(l.pending, 0, n)
 }
 
-// Sync immediately makes all appends durable and releases their waits. It returns the sticky error.
+// Sync immediately makes all appends durable and unblocks their wait functions. It returns the sticky error.
 func (l *Log) Sync() error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -171,7 +171,8 @@ func (l *Log) Fail(err error) {
 }
 
 // Crash returns the log as it would be after a power loss now: the durable state and a prefix of the pending batches.
-// Each batch survives with a probability of percent, drawn from seed, until the first is lost. l is not modified.
+// Each pending batch survives with the given probability in percent, until the first one is lost. seed seeds the random
+// choices. l is not modified.
 func (l *Log) Crash(percent int, seed uint64) *Log {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -243,7 +244,7 @@ func (l *Log) compact(upto raft.Snapshot) (*batch, error) {
 	return b, nil
 }
 
-// Close implements replica.Log. It makes all appends durable and releases their waits.
+// Close implements replica.Log. It makes all appends durable and unblocks their wait functions.
 func (l *Log) Close() error {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -13,7 +13,7 @@ import (
 // batchSlackBytes is the space reserved in a batch for its header, the hard state and the end record.
 const batchSlackBytes = 256
 
-// build writes hs and the plan into a new batch, and returns the log's end after it.
+// build writes hs and the planned changes into a new batch. It also returns the log's end after that batch.
 func (l *Log) build(hs *raft.HardState, p runs.Plan) (*pebble.Batch, watermark.End, error) {
 	come := l.cutter.Cut(p.Spans)
 	defer l.cutter.Clear()

@@ -119,7 +119,7 @@ func (l *Log) drop() error {
 // would have to flush them first. mu must be held.
 func (l *Log) droppable() (end raft.Index, err error) {
 	if l.db.Metrics().MemTable.Count >= memTablesMax {
-		return 0, nil // Pebble might wait for a flush; leave it to the next call
+		return 0, nil // Excise might block on a flush; defer the work to the next call
 	}
 	keep := l.state.First.Index + 1
 	if l.state.First != l.state.Last {

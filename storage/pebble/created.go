@@ -12,8 +12,8 @@ import (
 	"github.com/raftmark/raftmark/storage/internal/watermark"
 )
 
-// needCreated refuses a directory whose log has disappeared. With a new log, the node could vote twice in a term under
-// the same disk ID.
+// needCreated returns an error if the directory had a log that is now missing. With a new, empty log, the node could
+// vote twice in a term under the same disk ID.
 func needCreated(o storage.Options, fsys vfs.FS, claim *storage.Claim) error {
 	if !claim.LogCreated() {
 		return nil

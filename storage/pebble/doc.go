@@ -10,7 +10,8 @@
 //
 // # Layout
 //
-// The keys, in order. Integers are big-endian in keys, so that they sort, and little-endian in values:
+// The keys are listed below in sort order. Integers are big-endian in keys, so that they sort, and little-endian in
+// values:
 //
 //	01 01               start of the log, see below
 //	01 02               hard state   version 1 B | term | vote | commit | recover term, index: 8 B each | crc32c 4 B
@@ -19,7 +20,7 @@
 //	02 | first index    run of entries:
 //
 //	+---------+-----------+-----------+----------+----------+---------------------------+
-//	| version | prev term | last term |  count   |  crc32c  | entries, in raft's one    |
+//	| version | prev term | last term |  count   |  crc32c  | entries, in the standard  |
 //	| 1 B     | 8 B       | 8 B       |  4 B     |  4 B     | encoding (AppendEntries)  |
 //	+---------+-----------+-----------+----------+----------+---------------------------+
 //
@@ -41,32 +42,33 @@
 //	| 1 B     | 8 B  | 8 B   | 8 B                 | (AppendTo)    | 4 B    |
 //	+---------+------+-------+---------------------+---------------+--------+
 //
-// A compaction writes and syncs this record, in every durability class. Runs below it are unreachable from then on.
-// Those still in the memtable are deleted in the same batch. The others are dropped later, a whole table at a time,
-// with Excise, which rewrites nothing but delays appends by one manifest sync. The run that contains the log's start
-// stays whole. At most about one table and one memtable of compacted runs remain.
+// A compaction writes and syncs this record, in every durability class. Runs below the compacted index are unreachable
+// from then on. Those still in the memtable are deleted in the same batch. The others are dropped later, a whole table
+// at a time, with Excise, which rewrites nothing but delays appends by one manifest sync. The run that contains the
+// log's start stays whole. At most about one table and one memtable of compacted runs remain.
 //
 // If the log does not contain the snapshot's last entry, one atomic batch writes the new record and deletes all runs.
 //
 // # Durability
 //
 // An Append is one atomic Pebble batch. One write-ahead log (WAL) holds the batches in order, so a crash leaves a
-// prefix of them. A wait returns after the WAL's fsync, and appends made during an fsync share the next one. With
-// storage.SyncNone, waits return at once.
+// prefix of them. Append returns a wait function, which returns after the WAL's fsync, and appends made during an fsync
+// share the next one. With storage.SyncNone, the wait function returns immediately.
 //
 // Pebble writes a new store's first WAL in its oldest format, in which corruption looks like the end of the file. A new
 // store is therefore closed and reopened before use. A few WALs are also prefilled (Options.WALPrimeBytes), because
 // overwriting a file syncs faster than extending it, and Pebble recycles only WALs that it created since it opened.
-// Open does that for a new store. After a restart it runs in the background, from the first appended entry on.
+// Open prefills a new store. After a restart, prefilling runs in the background and starts with the first appended
+// entry.
 //
 // # Watermark
 //
-// Pebble treats corruption as a torn write, and silently drops the rest of the WAL, if it is in the last 32 KiB block,
-// or anywhere if batches exceed a block. Load therefore compares the end record with a separate watermark: see
-// storage/internal/watermark.
+// Pebble treats corruption in the last 32 KiB block of a WAL as a torn write, and silently drops the rest of the WAL.
+// If batches are larger than a block, this can happen anywhere in the WAL. Load therefore compares the end record with
+// a separate watermark: see storage/internal/watermark.
 //
 // Opening Pebble for writing deletes the WALs that it replayed and the tables that its manifest does not list. So Open
-// first reads the whole log read-only. A corrupt log stays unmodified, and the files of a log that lost its end are
+// first reads the whole log read-only. A corrupt log stays unmodified, and the files of a log that lost its tail are
 // saved before recovery.
 //
 // # Disk errors
@@ -77,14 +79,14 @@
 // # Requirements for the caller
 //
 //  1. Call Load before the first Append, and stop if it fails.
-//  2. Call Append from one goroutine at a time, and each wait once, in order. Append blocks beyond 511 outstanding
-//     waits.
+//  2. Call Append from one goroutine at a time, and call each returned wait function once, in order. Append blocks
+//     if more than 511 are outstanding.
 //  3. Stop at the first error. The state on disk is unknown until the log is reopened.
 //
 // # Invariants
 //
 //  1. first.Index <= last.Index, and each index in (first.Index, last.Index] is in exactly one run. Some compacted runs
-//     may remain; the last of them contains first.
+//     may remain; the last of them contains first.Index.
 //  2. HardState is never newer than the entries, because both are in one batch.
 //  3. Corruption and gaps cause storage.ErrCorrupt or, at the end of the log, HardState.Recover. They are never
 //     skipped.

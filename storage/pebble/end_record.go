@@ -41,7 +41,7 @@ func (b *builder) setHardState(hs raft.HardState) error {
 
 func (b *builder) setFirst(first raft.Snapshot) error {
 	value := sealFirst(first)
-	// Use the stored checksum. The CRC of a value that ends in its own CRC is a constant.
+	// Hash the stored checksum, not the value: the CRC of data that ends in its own CRC is always the same.
 	b.end.Chain = b.end.Chain.Add(uint64(binary.LittleEndian.Uint32(value[len(value)-4:])))
 	return b.batch.Set(firstKey(), value, nil)
 }
@@ -52,7 +52,7 @@ func (b *builder) removeRuns(from, to raft.Index) error {
 	return b.batch.DeleteRange(runKey(from), runKey(to), nil)
 }
 
-// setRun writes the run h. put must append the size bytes of its encoded entries.
+// setRun writes a run with header h. The callback put must append the encoded entries, which are size bytes long.
 func (b *builder) setRun(h runHeader, size int, put func([]byte) []byte) error {
 	op := b.batch.SetDeferred(runKeyBytes, runHeaderBytes+size)
 	putRunKey(op.Key, h.first)

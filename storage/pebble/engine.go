@@ -11,17 +11,17 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// EngineFormat is the Pebble format of both the log and the state machine. It is pinned to that of the first release,
-// because a store cannot be downgraded and older programs refuse a newer format. TestEngineFormatIsPinned explains how
-// to raise it.
+// EngineFormat is the Pebble format of both the log and the state machine. It is pinned to the format of the first
+// release, because a store cannot be downgraded and older programs refuse a newer format. TestEngineFormatIsPinned
+// explains how to raise it.
 const EngineFormat = pebble.FormatValueSeparation
 
 // OpenEngine opens Pebble and enables compactions only afterwards. By default, Pebble starts compacting while it opens.
-// If the open then fails, it frees its caches under the running compaction, which panics on a goroutine that cannot be
-// guarded. A disk error at that moment would crash the process without reporting the cause.
+// If opening then fails, Pebble frees caches that the compaction still uses, and the compaction panics on a goroutine
+// where the panic cannot be recovered. A disk error at that moment would crash the process without reporting the cause.
 //
 // If the manifest is missing or corrupt, the tables that Pebble would delete are moved to DIR/salvage first. Each call
-// that opens the store for writing warns about existing salvage sets.
+// that opens the store for writing logs a warning if such saved tables exist.
 func OpenEngine(dir string, opts *pebble.Options) (*pebble.DB, error) {
 	if !opts.ReadOnly {
 		complete := opts.Clone()
@@ -36,10 +36,10 @@ func OpenEngine(dir string, opts *pebble.Options) (*pebble.DB, error) {
 	return openPebble(dir, opts)
 }
 
-// openPebble is OpenEngine without saving tables. The raft log has a stronger check, see Log.verify.
+// openPebble is like OpenEngine, but does not save unlisted tables. The raft log has a stronger check; see Log.verify.
 func openPebble(dir string, opts *pebble.Options) (*pebble.DB, error) {
-	// This scheduler is marked for tests because it does not poll for a raised concurrency limit. It still checks whenever
-	// a compaction is requested or finishes, which is enough for limits that rarely change.
+	// Pebble labels this scheduler as test-only because it does not poll for a raised concurrency limit. It still checks
+	// the limit whenever a compaction is requested or finishes, which is enough for limits that rarely change.
 	s := &lateScheduler{ConcurrencyLimitScheduler: pebble.NewConcurrencyLimitSchedulerWithNoPeriodicGrantingForTest()}
 	opts.Experimental.CompactionScheduler = s
 	limit, err := descriptors.Limit()
@@ -60,7 +60,7 @@ func openPebble(dir string, opts *pebble.Options) (*pebble.DB, error) {
 	return db, nil
 }
 
-// lateScheduler wraps Pebble's scheduler, and grants no compactions before begin.
+// lateScheduler wraps Pebble's scheduler, and allows no compactions until its begin method is called.
 type lateScheduler struct {
 	*pebble.ConcurrencyLimitScheduler
 	db    pebble.DBForCompaction

@@ -38,7 +38,7 @@ func (f *FailStopFS) Unwrap() vfs.FS { return f.FS }
 
 func (f *FailStopFS) frozen() bool { return f.failure.Get() != nil }
 
-// write runs op, unless the file system is frozen, and freezes it when op fails.
+// write runs op unless an earlier operation failed. If op fails, write records the error, which disables all writes.
 func (f *FailStopFS) write(op func() error) {
 	if f.frozen() {
 		return
@@ -48,8 +48,8 @@ func (f *FailStopFS) write(op func() error) {
 	}
 }
 
-// name is like write, for operations on file names. It returns ErrNotExist and ErrExist to the caller, because they are
-// not disk failures.
+// name is like write, but for operations on directory entries. It returns ErrNotExist and ErrExist to the caller,
+// because they are not disk failures.
 func (f *FailStopFS) name(op func() error) (answer error) {
 	f.write(func() error {
 		err := op()
@@ -62,7 +62,7 @@ func (f *FailStopFS) name(op func() error) (answer error) {
 	return answer
 }
 
-// file is like name, for an operation that opens path for writing.
+// file is like FailStopFS.name, but for an operation that opens path for writing.
 func (f *FailStopFS) file(path string, open func() (vfs.File, error)) (vfs.File, error) {
 	opened := &failStopFile{fs: f, File: placeholderFile(), path: path}
 	err := f.name(func() error {
@@ -189,7 +189,8 @@ func (f *failStopFile) Preallocate(offset, length int64) (answer error) {
 	return answer
 }
 
-// Stat handles errors like a write. Pebble calls it on a recycled WAL during rotation, where it must not see errors.
+// Stat records and hides errors as Write does. Pebble calls Stat on a recycled WAL during rotation, and cannot handle
+// an error there.
 func (f *failStopFile) Stat() (vfs.FileInfo, error) {
 	info, _ := placeholderFile().Stat() // never fails
 	f.fs.write(func() error {

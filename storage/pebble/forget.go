@@ -5,12 +5,13 @@ import (
 	"github.com/raftmark/raftmark/storage/internal/runs"
 )
 
-// forget adds to the compaction's batch a deletion of the compacted runs that are only in the memtable. A flush omits
-// keys that the same memtable deletes, so entries that are compacted before the flush are written only once, to the
-// WAL.
+// forget adds a range deletion to a log compaction's batch. It covers the compacted runs that exist only in the
+// memtable. A flush omits keys that the same memtable deletes, so entries that are compacted before the flush are
+// written only once, to the WAL.
 //
-// Runs that are already in tables are left to drop, because deleting them here would make tables overlap and trigger
-// Pebble compactions. The run that contains upto is kept, so that Load can find the start of the log. mu must be held.
+// Runs that are already in tables are removed later by Log.drop. Deleting them here would make tables overlap and
+// trigger Pebble compactions. The run that contains upto is kept, so that Load can find the start of the log. mu must
+// be held.
 func (l *Log) forget(b *builder, upto raft.Index) error {
 	if l.tuning.forgetOff {
 		return nil
@@ -29,8 +30,8 @@ func (l *Log) forget(b *builder, upto raft.Index) error {
 	return b.removeRuns(from, end)
 }
 
-// noteMemtable records the first index of a new memtable. Call it after committing p and before updating l.state. It
-// affects only write volume, because the runs that forget deletes are compacted anyway. mu must be held.
+// noteMemtable records the first log index in a new memtable. Call it after committing p and before updating l.state.
+// An inexact index affects only write volume, because Log.forget deletes only compacted runs. mu must be held.
 func (l *Log) noteMemtable(p runs.Plan) {
 	wals := l.wals.Load()
 	if wals == l.walsSeen {

@@ -32,7 +32,7 @@ func firstKey() []byte     { return []byte{prefixMeta, 0x01} }
 func hardStateKey() []byte { return []byte{prefixMeta, 0x02} }
 func endKey() []byte       { return []byte{prefixMeta, 0x03} }
 func guardKey() []byte     { return []byte{prefixMeta, 0xff} }
-func fillerKey() []byte    { return []byte{prefixMeta, 0xff, 0xff} } // never in a table, see Prime
+func fillerKey() []byte    { return []byte{prefixMeta, 0xff, 0xff} } // key of the filler that Prime writes
 func runsEnd() []byte      { return []byte{prefixEnd} }
 
 // runKey returns the key of the run whose first entry has the given index.
@@ -92,7 +92,7 @@ func wrongVersion(what string, version byte) error {
 	return &storage.FormatError{What: what, Found: int(version), Known: layoutVersion}
 }
 
-// sealRun fills in the header of value, whose entries are in place, and returns its checksum.
+// sealRun fills in the header of value, which already contains the encoded entries, and returns its checksum.
 func sealRun(h runHeader, value []byte) uint32 {
 	value[0] = layoutVersion
 	binary.LittleEndian.PutUint64(value[1:], uint64(h.prevTerm))
@@ -130,7 +130,7 @@ func openRun(key, value []byte) (runHeader, []byte, error) {
 	return h, value[runHeaderBytes:], nil
 }
 
-// recordBytes returns the size of a record with the given count of numbers.
+// recordBytes returns the size of a record with the given number of 64-bit fields.
 func recordBytes(numbers int) int { return 1 + 8*numbers + 4 }
 
 // putRecord fills value with the version, the numbers and a checksum that also covers key. It returns the checksum.

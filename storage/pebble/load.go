@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/storage/internal/watermark"
 )
 
-// Load implements replica.Log. It returns the error, if any, that the verification in Open found.
+// Load implements replica.Log. If Open found the log to be invalid, Load returns that error.
 func (l *Log) Load() (raft.LogState, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -78,8 +78,8 @@ func (l *Log) load() (state raft.LogState, err error) {
 	return state, nil
 }
 
-// seekRun positions iter at the run that holds the entry after first. Compacted runs that are not yet dropped may
-// precede it, and the last of them must end at first.
+// seekRun positions iter at the run that holds the first entry of the log. The argument first is the last compacted
+// entry. Compacted runs that are not yet dropped may precede that run, and the last of them must end at first.
 func seekRun(iter *pebble.Iterator, first raft.EntryID) (valid bool, err error) {
 	if !iter.SeekLT(runKey(first.Index + 1)) {
 		return iter.First(), iter.Error()
@@ -119,7 +119,7 @@ func (l *Log) get(key []byte, open func(value []byte) error) error {
 	return errors.Join(open(value), closer.Close())
 }
 
-// checkRun verifies the run at iter, and that it continues state.
+// checkRun verifies the run at iter, and checks that it directly follows state.Last.
 func checkRun(iter *pebble.Iterator, state raft.LogState) (runHeader, error) {
 	value, err := iter.ValueAndErr()
 	if err != nil {
@@ -135,7 +135,7 @@ func checkRun(iter *pebble.Iterator, state raft.LogState) (runHeader, error) {
 	if h.prev() == state.Last {
 		return h, nil
 	}
-	// Only the first run may start earlier, if the compacted prefix ends inside it.
+	// Only the first run may start before state.Last, and only if the compacted prefix ends inside that run.
 	if state.Last != state.First || h.first > state.First.Index || h.last() <= state.First.Index {
 		return runHeader{}, corrupt("run after %v follows entry %v", h.prev(), state.Last)
 	}
@@ -161,7 +161,7 @@ func (l *Log) loadWatermark() (err error) {
 	return err
 }
 
-// lose durably writes hs after the log lost its end. The sequence numbers of the lost batches are not reused.
+// lose durably writes hs after the log has lost its tail. The sequence numbers of the lost batches are not reused.
 func (l *Log) lose(hs raft.HardState, after watermark.End) (watermark.End, error) {
 	l.state.HardState = hs
 	b := builder{batch: l.db.NewBatch(), end: after}

@@ -22,24 +22,24 @@ type Log struct {
 	tuning  tuning
 	claim   *storage.Claim // nil if opened with OpenFS
 	failure *storage.Failure
-	fs      vfs.FS // FailStopFS
+	fs      vfs.FS // a FailStopFS, which reports write errors only to failure
 	readers sync.WaitGroup
 
 	closing       chan struct{}
 	priming       sync.WaitGroup
-	primePanicked bool // read after priming.Wait
+	primePanicked bool // valid only after priming.Wait returns
 
 	// mu serializes writes and guards the fields below.
 	mu        sync.RWMutex
 	db        *pebble.DB
 	closed    bool
-	panicked  bool // Pebble may hold its locks forever; do not call it
+	panicked  bool // Pebble panicked and may still hold its locks, so it must not be called again
 	loaded    bool
-	unprimed  bool // the first appended entry starts the WAL prefill
+	unprimed  bool // the WAL prefill is pending, and starts with the first appended entry
 	state     raft.LogState
 	end       watermark.End // end of the last batch
-	lowest    raft.Index    // no run has a lower first index. Invariant: lowest <= state.First.Index+1
-	forgotten raft.Index    // forget has deleted the memtable-only runs below this; 0 if none since Open
+	lowest    raft.Index    // lower bound on the first index of any run. Invariant: lowest <= state.First.Index+1
+	forgotten raft.Index    // Log.forget has deleted the memtable-only runs below this index; initially 0
 	inMemory  raft.Index    // runs from this index on are only in the active memtable
 
 	wals     *atomic.Uint64 // number of WALs created, each with its own memtable
@@ -47,12 +47,12 @@ type Log struct {
 
 	watermark *watermark.Watermark // set by Load
 
-	// Buffers of Append, reused.
+	// Buffers that Append reuses.
 	spans  []raft.Span
 	cutter runs.Cutter
 }
 
-// Failure returns the holder of the log's first error, from a write, a read or Pebble's background work.
+// Failure returns the storage.Failure that records the first error in a write, a read or Pebble's background work.
 func (l *Log) Failure() *storage.Failure { return l.failure }
 
 // Incarnation returns how often the data directory has been opened, including this time. It is 0 with OpenFS.
@@ -143,11 +143,12 @@ func (l *Log) Append(hs *raft.HardState, spans []raft.Span) (wait func() error, 
 	return wait, nil
 }
 
-// commit applies batch, and m describes the log after it. If synced is set, wait blocks until the WAL is synced, and
-// also the watermark if the vote changed. mu must be held.
+// commit applies batch. m describes the log after the batch. If synced is set, wait blocks until the WAL is synced, and
+// until the watermark is synced if the vote changed. mu must be held.
 //
-// ApplyNoSyncWait is marked experimental. The alternative, calling Apply with Sync inside wait, costs one sync per
-// batch: nothing is ordered or visible before the wait, and a second batch cannot enter the WAL while the first syncs.
+// Pebble marks ApplyNoSyncWait as experimental. The alternative is to call Apply with Sync inside wait, which costs one
+// sync per batch: a batch would be neither ordered nor visible until wait is called, and a second batch could not enter
+// the WAL while the first syncs.
 func (l *Log) commit(batch *pebble.Batch, synced bool, m watermark.Mark) (wait func() error, err error) {
 	var otherWait func() error
 	err = l.guard(func() (err error) {

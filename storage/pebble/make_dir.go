@@ -8,7 +8,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// MakeDir durably creates dir and any missing parents. It is storage.MakeDir for a vfs.FS.
+// MakeDir durably creates dir and any missing parents. It is like storage.MakeDir, but uses a vfs.FS.
 func MakeDir(fsys vfs.FS, dir string) error {
 	parent := fsys.PathDir(dir)
 	if parent == dir {

@@ -90,7 +90,7 @@ func open(o storage.Options, base vfs.FS, t tuning, claim *storage.Claim) (*Log,
 	return l, nil
 }
 
-// startEngine sets l.db to the result of open, which may be nil. See storage.Failure.Open.
+// startEngine runs the callback open through storage.Failure.Open, and stores the database, which may be nil, in l.db.
 func (l *Log) startEngine(open func() (*pebble.DB, error)) error {
 	opened := make(chan *pebble.DB, 1)
 	err := l.failure.Open(func() error {
@@ -108,8 +108,8 @@ func (l *Log) startEngine(open func() (*pebble.DB, error)) error {
 	return err
 }
 
-// openEngine opens Pebble so that all WALs in use have the newest format and sync quickly. It prefills only a new
-// store. After a restart clients are waiting, so primeLater does that in the background.
+// openEngine opens Pebble so that all WALs in use have the newest format and sync quickly. It prefills the WALs only
+// for a new store. After a restart, clients are waiting, so primeLater prefills them in the background.
 func (l *Log) openEngine() (*pebble.DB, error) {
 	o, fs, f, t, wals := l.options, l.fs, l.failure, l.tuning, l.wals
 	dir := storage.LogDir(o.Dir)
@@ -149,9 +149,10 @@ func (l *Log) openEngine() (*pebble.DB, error) {
 	return db, nil
 }
 
-// placeGuard writes a record between the hard state and the runs, once, to its own table in the bottom level. Pebble
-// often compacts the hard state's tables, and includes adjacent tables up to the next one in the bottom level. Log
-// compaction removes runs from that level, so without the guard Pebble would rewrite the runs repeatedly.
+// placeGuard writes the guard record if it is missing. Its key sorts between the hard state and the runs, and it gets
+// its own table in the bottom level. Pebble often compacts the hard state's tables, and extends each compaction to
+// adjacent tables up to the next table in the bottom level. Log compaction removes runs from that level, so without the
+// guard Pebble would rewrite the runs repeatedly.
 func placeGuard(db *pebble.DB) error {
 	value, closer, err := db.Get(guardKey())
 	if err == nil {
@@ -180,16 +181,16 @@ const (
 	tableBytesPerSync = 1 << 20
 	walBytesPerSync   = 512 << 10
 	// tablesRemovedPerSecond paces file deletion, in bytes per second. Discarding many blocks at once delays all fsyncs on
-	// a disk, on some by 10 ms each after 64 MiB.
+	// the disk. On some disks, deleting 64 MiB adds 10 ms to each fsync.
 	tablesRemovedPerSecond = 64 << 20
-	// tablesRemovedWithin is the time in which Pebble catches up if more than a fifth of its files are obsolete.
+	// tablesRemovedWithin is the time within which Pebble deletes obsolete files if they exceed a fifth of its files.
 	tablesRemovedWithin = 10 * time.Second
 	compactionsMax      = 1
 	sublevelsToCompact  = 8
 	sublevelsToStop     = 1 << 10
 	filesToCompact      = 1 << 12
-	// baseBytesMax exceeds any log's size, so that the guard's level is the only one below L0. With another level in
-	// between, the guard would separate nothing, and runs would be compacted downward.
+	// baseBytesMax exceeds the size of any log, so that the bottom level, which holds the guard, is the only level below
+	// L0. With another level in between, the guard would have no effect, and runs would be compacted downward.
 	baseBytesMax = 1 << 40
 )
 

@@ -18,10 +18,10 @@ const (
 
 // Prime writes about size bytes of filler to a newly opened database and rotates its WALs and memtables, so that later
 // writes reuse files and memory. An fsync that overwrites a file writes no metadata, and touched memory causes no page
-// faults. On a VM whose host has not mapped the page yet, a fault costs more than the rest of the append. The store
-// keeps none of the filler, but key must be otherwise unused.
+// faults. On a VM whose host has not mapped the page yet, a page fault costs more than the rest of the append. The
+// filler is written under key, which must be otherwise unused, and is not retained.
 //
-// The active memtable is left partly full, to a level that depends on node, so that nodes do not all flush at once.
+// The active memtable is left partly full. The amount depends on the node ID, so that nodes do not all flush at once.
 func Prime(db *pebble.DB, key []byte, node uint64, memTableBytes, size int) error {
 	full := min(size/primedWALsMin, memTableBytes)
 	piece := make([]byte, max(1, full/primePieces))
@@ -76,8 +76,8 @@ func primeMemTable(db *pebble.DB, key, piece []byte) error {
 // throttlePauseMax limits the pause in throttled, so that a disk stall is not doubled.
 const throttlePauseMax = 10 * time.Millisecond
 
-// throttled runs work and then pauses for as long as it took. A starting node has no clients yet, but other nodes on
-// the same disk or CPUs do, and must not be starved.
+// throttled runs work and then sleeps for as long as work took. This keeps a starting node from starving other nodes
+// that share its disk or CPUs and are already serving clients.
 func throttled(work func() error) error {
 	began := time.Now()
 	err := work()

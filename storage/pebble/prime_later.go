@@ -10,11 +10,13 @@ import (
 )
 
 const (
-	// laterWALs is how many WALs the engine needs to always have one to recycle.
+	// laterWALs is the number of WALs to prefill, so that the engine always has one to recycle.
 	laterWALs = 2
-	// laterPieceBytes bounds the filler that an append's fsync may have to wait for.
+	// laterPieceBytes is the size of each prefill write. It bounds the extra data that an append's fsync may have to
+	// flush.
 	laterPieceBytes = 256 << 10
-	// laterPause is the pause after a piece, as a multiple of its duration: prefilling takes a tenth of the disk's time.
+	// laterPause is the pause after each prefill write, as a multiple of the write's duration. It limits prefilling to 10%
+	// of the disk's time.
 	laterPause = 9
 )
 
@@ -36,7 +38,7 @@ func (l *Log) primeLater() {
 	})
 }
 
-// fillWALs returns nil as soon as the log closes or fails.
+// fillWALs prefills laterWALs WALs. It returns nil early if the log closes or fails.
 func (l *Log) fillWALs() error {
 	full := min(l.options.WALPrimeBytes/primedWALsMin, l.options.MemTableBytes)
 	piece := make([]byte, min(full, laterPieceBytes))

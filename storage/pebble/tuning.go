@@ -15,9 +15,9 @@ type tuning struct {
 	failStopOff bool
 	// watermarkOff disables the watermark.
 	watermarkOff bool
-	// forgetOff leaves compacted runs in the memtables, see forget.
+	// forgetOff leaves compacted runs in the memtables; see Log.forget.
 	forgetOff bool
-	// submit replaces ApplyNoSyncWait. The wait that it returns must release the batch.
+	// submit replaces ApplyNoSyncWait. The wait function that it returns must release the batch.
 	submit func(*pebble.DB, *pebble.Batch) (wait func() error, err error)
 }
 

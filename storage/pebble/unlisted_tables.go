@@ -58,7 +58,7 @@ func saveUnlistedTables(dir string, opts *pebble.Options) error {
 	return errors.Join(SyncDir(fsys, set), SyncDir(fsys, dir))
 }
 
-// warnOfSalvage logs each saved set.
+// warnOfSalvage logs a warning for each directory of saved tables.
 func warnOfSalvage(dir string, opts *pebble.Options) error {
 	root := opts.FS.PathJoin(dir, watermark.SalvageName)
 	names, err := opts.FS.List(root)

@@ -15,9 +15,9 @@ import (
 	"github.com/raftmark/raftmark/storage/internal/watermark"
 )
 
-// verify loads the log from a read-only engine and compares it with the watermark. Base is the file system under l.fs.
-// If the engine opens but its contents are rejected, refused is true: the error is then sticky, and l.db stays open
-// read-only until Close.
+// verify loads the log from a read-only engine and compares it with the watermark. base is the file system that l.fs
+// wraps. If the engine opens but its contents are invalid, refused is true: the error is then sticky, and l.db stays
+// open read-only until Close.
 func (l *Log) verify(base vfs.FS) (refused bool, err error) {
 	if err := l.startEngine(l.openReadOnly); err != nil {
 		return false, err
@@ -43,7 +43,7 @@ func (l *Log) verify(base vfs.FS) (refused bool, err error) {
 	return false, err
 }
 
-// openReadOnly returns nil if there is no store yet.
+// openReadOnly opens Pebble read-only. It returns a nil database if there is no store yet.
 func (l *Log) openReadOnly() (*pebble.DB, error) {
 	dir := storage.LogDir(l.options.Dir)
 	if err := MakeDir(l.fs, dir); err != nil {
@@ -71,9 +71,9 @@ func (l *Log) checkEmpty(dir string) error {
 	return err
 }
 
-// checkGuard refuses a store that has tables but does not show the guard, which is its first key. A manifest that is
-// cut after its first record lists the tables without the last sequence number. Their keys are then invisible, and
-// would reappear when new writes reuse their sequence numbers.
+// checkGuard returns an error if the store has tables, but the guard record, the first key ever written, is not
+// visible. A manifest that is truncated after its first record lists the tables but lacks the last sequence number.
+// Their keys are then invisible, and would reappear when new writes reuse their sequence numbers.
 func (l *Log) checkGuard() error {
 	found := l.tuning.guardOff
 	if err := l.get(guardKey(), func([]byte) error { found = true; return nil }); err != nil || found {
@@ -86,8 +86,8 @@ func (l *Log) checkGuard() error {
 	return err
 }
 
-// verifyWatermark saves all files of the engine if the log lost its end. The engine never writes to a file that it
-// found when it opened, so the saved files stay a complete store.
+// verifyWatermark compares the log with its watermark, and saves all engine files if the log has lost its tail. The
+// engine never writes to a file that existed when it was opened, so the saved files remain a complete store.
 func (l *Log) verifyWatermark(base vfs.FS) error {
 	if l.tuning.watermarkOff {
 		return nil

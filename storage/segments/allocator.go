@@ -24,7 +24,7 @@ const (
 
 // allocator prepares the next segment, and recycles or deletes compacted ones.
 //
-//	compaction ──► NUMBER.spare ──► wiped, with the next number ──► next ──► Append
+//	compaction ──► NUMBER.spare ──► header zeroed, renumbered ────► next ──► Append
 //	                     └────► removed, if there are too many        ▲
 //	                            new, filled with zeros ───────────────┘
 type allocator struct {
@@ -35,7 +35,7 @@ type allocator struct {
 	bytes   int64         // prefill size of a new segment
 	large   int64         // segments larger than this are not recycled
 	spares  int           // maximum number of spare files
-	reading *sync.RWMutex // see Log
+	reading *sync.RWMutex // points to Log.reading
 
 	wake chan struct{}
 	stop chan struct{}
@@ -45,7 +45,7 @@ type allocator struct {
 	next   writing
 	ready  bool
 	given  []*segment // segments to retire, in ascending order to avoid gaps
-	spare  []string   // paths
+	spare  []string   // paths of the spare files
 	number uint64     // number of the next segment to prepare
 }
 
@@ -93,7 +93,7 @@ func (s *allocator) end() {
 	close(s.stop)
 	<-s.done
 	if s.ready {
-		_ = s.next.file.Close() // it is empty
+		_ = s.next.file.Close() // the segment is empty, so an error loses no data
 	}
 }
 
@@ -198,7 +198,7 @@ func (s *allocator) prepare(number uint64, spare []string) error {
 	}
 	if err = errors.Join(err, s.failure.Get()); err != nil {
 		if next.file != nil {
-			_ = next.file.Close() // report the first error
+			_ = next.file.Close() // keep the earlier error
 		}
 		return err
 	}
@@ -225,8 +225,8 @@ func reuse(fs vfs.FS, from, path string) (vfs.File, error) {
 	return file, errors.Join(err, file.SyncData())
 }
 
-// create durably creates a segment prefilled with bytes zeros. If pause is not nil, it is called between writes, and
-// aborts the prefill by returning false.
+// create durably creates a segment and prefills it with the given number of zero bytes. If pause is not nil, it is
+// called between writes, and aborts the prefill by returning false.
 func create(fs vfs.FS, path string, bytes int64, pause func(time.Duration) bool) (vfs.File, error) {
 	file, err := fs.Create(path, vfs.WriteCategoryUnspecified)
 	if err != nil {

@@ -32,7 +32,7 @@ func (l *Log) startCompact(upto raft.Snapshot) (wait func() error, err error) {
 	if !log.Changes(upto) {
 		return nil, nil
 	}
-	has := upto.Last == raft.EntryID{} // the cluster's initial configuration
+	has := upto.Last == raft.EntryID{} // a zero ID stores the cluster's initial configuration
 	if !has {
 		if has, err = l.has(upto.Last); err != nil {
 			return nil, l.failure.Set(fmt.Errorf("compact log: %w", err))

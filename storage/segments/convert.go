@@ -30,12 +30,13 @@ type raftLog interface {
 // errDone aborts a claim before it writes to the data directory.
 var errDone = errors.New("done")
 
-// Convert rewrites the raft log of a stopped node as segments, or for Pebble: to is a value of log_storage. Changed is
-// false if the log was of that kind already.
+// Convert rewrites the raft log of a stopped node in another format. The argument to is "segments" or "pebble", as in
+// the log_storage setting. changed is false if the log already had that format.
 //
 // The new log is written inside DIR/log, so that directory may be a symbolic link or a mount point. New files get the
 // owner and mode of the old ones; if that is not permitted, Convert fails before it modifies the log. After a crash,
-// either the old log is still in use, or both kinds refuse the directory until a second call completes the conversion.
+// either the old log is still in use, or both log implementations refuse the directory until a second call completes
+// the conversion.
 func Convert(o storage.Options, to string) (changed bool, err error) {
 	if to != logkind.Pebble && to != logkind.Segments {
 		return false, fmt.Errorf("kind of log: %q, want %s or %s", to, logkind.Pebble, logkind.Segments)
@@ -55,7 +56,8 @@ func Convert(o storage.Options, to string) (changed bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	// A conversion needs the lock but is not an incarnation of the node, so it runs as the check of a claim.
+	// A conversion needs the directory lock but must not start a new incarnation. It therefore runs in the check callback
+	// of NewClaimAfter, and then aborts the claim.
 	_, err = storage.NewClaimAfter(o, func() (err error) {
 		if err := cmp.Or(pebble.CheckFormats(disk, o.Dir), checkFormats(disk, storage.LogDir(o.Dir))); err != nil {
 			return err
@@ -76,7 +78,7 @@ func RemoveLeftovers(o storage.Options) {
 	logkind.RemoveStaging(fsys.List, fsys.RemoveAll, o.WithDefaults())
 }
 
-// checkNode returns an error if the data directory belongs to another node than o names.
+// checkNode returns an error if the data directory does not belong to o.Cluster and o.Node.
 func checkNode(o storage.Options) error {
 	cluster, node, err := storage.Owner(o.Dir)
 	switch {
@@ -124,7 +126,7 @@ func (c conversion) stage(from, to string) (err error) {
 	if _, err := c.fs.Stat(watermark); errors.Is(err, fs.ErrNotExist) {
 		return corrupt("%s is missing: it records how far the log was durable", watermark)
 	}
-	// This fails if the files cannot get their owner, before the old log is opened.
+	// Create a directory and a probe file first, so that a failure to set their owner occurs before the old log is opened.
 	if err := pebble.MakeDir(c.fs, c.staging()); err != nil {
 		return err
 	}
@@ -155,7 +157,7 @@ func openKind(o storage.Options, fsys vfs.FS, kind string) (raftLog, error) {
 	return l, err
 }
 
-// copyLog copies old to a new log, and reopens that to verify its state.
+// copyLog copies old to a new log, and reopens the new log to verify its state.
 func copyLog(old raftLog, open func() (raftLog, error)) error {
 	want, err := old.Load()
 	if err != nil {

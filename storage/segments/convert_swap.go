@@ -66,7 +66,8 @@ func (c conversion) resume() (completed bool, err error) {
 		if err != nil {
 			return false, err
 		}
-		// If the old Pebble store is still complete, an older program may have written to it since.
+		// Do not complete a conversion while the old Pebble store is intact: an older program may have written to that store
+		// in the meantime.
 		if committed && (to == logkind.Pebble || current != logkind.Pebble) {
 			if err := c.swap(to); err != nil {
 				return false, err
@@ -78,7 +79,7 @@ func (c conversion) resume() (completed bool, err error) {
 		return false, err
 	}
 	if current, err = logkind.Of(c.fs.List, c.options.Dir); err != nil || current == "" {
-		return false, err // the disk of the log may not be mounted: keep the node from starting
+		return false, err // the log's disk may be unmounted; keep DIR/converted so that the node cannot start
 	}
 	return completed, c.cleanUp()
 }
@@ -109,7 +110,7 @@ func (c conversion) swap(to string) error {
 	if to == logkind.Pebble {
 		from = logkind.Segments
 	}
-	// The commit, or a part of this step, may be in the page cache only.
+	// After a process crash, the rename of step 3 or parts of step 4 may not be durable yet.
 	if err := pebble.SyncDir(c.fs, c.log()); err != nil {
 		return err
 	}
@@ -132,7 +133,7 @@ func (c conversion) swap(to string) error {
 	}, others, markers)
 }
 
-// files returns the files of a log in dir, with Pebble's manifest markers apart.
+// files returns the names of a log's files in dir, split into Pebble's manifest markers and all other files.
 func (c conversion) files(dir, kind string) (markers, others []string, err error) {
 	names, err := logkind.Files(c.fs.List, dir, kind)
 	for _, name := range names {

@@ -2,7 +2,7 @@
 //
 //	Append ──► runs.Plan ──► records ──► one write to the last segment ──► return
 //	                                                │
-//	wait   ◄── one fdatasync for all appends before ┘        segment full ──► the next one, which is ready
+//	wait   ◄── one fdatasync for all prior appends ─┘        segment full ──► next, preallocated segment
 //
 // Example:
 //
@@ -35,11 +35,11 @@
 // HardState.Recover. Corruption in an earlier segment causes storage.ErrCorrupt.
 //
 // Load compares chain and sequence number before it interprets any other field. The salt of a segment's first record is
-// random, and enters the chain through the checksum. It is drawn after the old contents of a recycled file were
-// written, so a client cannot store a value that continues the chain later. Readers ignore the salt.
+// random, and enters the chain through the checksum. The salt is chosen after the old contents of a recycled file were
+// written, so a client cannot craft a value that would later be mistaken for the next record. Readers ignore the salt.
 //
-// Load modifies nothing until the log has passed all checks. If the log lost its end, Load first saves the segments
-// from the corrupt one on, see watermark.Verify.
+// Load modifies nothing until the log has passed all checks. If the log has lost its tail, Load first saves the corrupt
+// segment and all later ones; see watermark.Verify.
 //
 // Load replaces the last segment with a copy. After a failed fsync, the page cache may still show data that never
 // reached the disk and that the kernel will not write again.
@@ -54,12 +54,12 @@
 // An fsync is faster when it overwrites a file than when it extends one, so a goroutine prepares the next segment in
 // advance. It recycles a compacted file or, unless Options.WALPrimeBytes is storage.WALPrimeOff, fills a new one with
 // zeros. If the next segment is not ready, the current one grows. Spare files are kept up to WALPrimeBytes; the others
-// are deleted at four per second.
+// are deleted at a rate of four files per second.
 //
 // # Requirements for the caller
 //
 //  1. Call Load before the first Append, and stop if it fails.
-//  2. Call Append from one goroutine at a time, and each wait once, in order.
+//  2. Call Append from one goroutine at a time, and call each returned wait function once, in order.
 //  3. Stop at the first error. It is sticky, and nothing reaches the disk after it.
 //
 // # Invariants

@@ -10,8 +10,8 @@ import (
 // extentBytes is the distance between indexed offsets within a segment.
 const extentBytes = 64 << 10
 
-// extent locates the entries from first up to the next extent's first. They are stored in consecutive runs, possibly
-// with other records in between.
+// extent locates the entries from index first up to the start of the next extent. They are stored in consecutive runs,
+// possibly with other records in between.
 type extent struct {
 	first   raft.Index
 	segment *segment
@@ -21,8 +21,8 @@ type extent struct {
 // index maps entries to file offsets. Readers retain subslices of extents, so elements are never modified.
 type index struct{ extents []extent }
 
-// add records that the run starting at index first is at offset in s, replacing any entries from first on. continues
-// means that the run directly follows the last entry.
+// add records that the run starting at index first is stored at offset in s. The run replaces any entries at or above
+// that index. continues is true if the run directly follows the log's last entry.
 func (x *index) add(first raft.Index, continues bool, s *segment, offset int64) {
 	if !continues {
 		x.cut(first)
@@ -37,7 +37,7 @@ func (x *index) add(first raft.Index, continues bool, s *segment, offset int64) 
 // cut removes the extents that start at or above first.
 func (x *index) cut(first raft.Index) {
 	keep := sort.Search(len(x.extents), func(i int) bool { return x.extents[i].first >= first })
-	x.extents = slices.Clip(x.extents[:keep]) // makes the next append copy the slice
+	x.extents = slices.Clip(x.extents[:keep]) // forces the next append to copy, because readers may share the array
 }
 
 // compact removes the extents that have no entries above first.

@@ -21,7 +21,7 @@ type Log struct {
 	claim   *storage.Claim // nil if opened with OpenFS
 	failure *storage.Failure
 	fs      vfs.FS // a pebble.FailStopFS, which reports write errors only to failure
-	base    vfs.FS // the file system under fs
+	base    vfs.FS // the file system that fs wraps
 
 	// reading is read-locked by each read. Taking the write lock waits until reads have released their files.
 	reading sync.RWMutex
@@ -34,18 +34,18 @@ type Log struct {
 	segments  []*segment // in ascending order; the last is active
 	writes    []writing  // files that may have unsynced records; the last is active
 	allocator allocator
-	batch     batch // reused
+	batch     batch // reused between appends
 	spans     []raft.Span
 	cutter    runs.Cutter
 
 	watermark *watermark.Watermark // set by Load
 
-	// syncing is held while files are synced for waits.
+	// syncing serializes the fsyncs that the wait functions of appends perform.
 	syncing sync.Mutex
 	durable atomic.Uint64 // the sequence number up to which everything is synced
 }
 
-// Failure returns the holder of the log's first error.
+// Failure returns the storage.Failure that records the log's first error.
 func (l *Log) Failure() *storage.Failure { return l.failure }
 
 // Claim returns the claim on the data directory, which Close releases. It is nil with OpenFS.

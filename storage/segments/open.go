@@ -74,7 +74,7 @@ func OpenFS(o storage.Options, fsys vfs.FS) (*Log, error) {
 	return l, nil
 }
 
-// open finds the segments, or creates the first.
+// open lists the existing segments, or creates the first segment if there are none.
 func (l *Log) open() (err error) {
 	dir := storage.LogDir(l.options.Dir)
 	if err := pebble.MakeDir(l.fs, dir); err != nil {
@@ -91,7 +91,8 @@ func (l *Log) open() (err error) {
 	if l.segments, l.allocator.spare, err = list(l.fs, dir); err != nil {
 		return err
 	}
-	// A crash while retiring a segment can leave it under both names. Writing to the spare would then corrupt it.
+	// A crash while a segment is renamed to a spare file can leave both names linked to the same file. Writing to the
+	// spare would then corrupt the segment.
 	for _, s := range l.segments {
 		if i := slices.Index(l.allocator.spare, s.sparePath()); i >= 0 {
 			if err := removed(l.fs, s.sparePath()); err != nil {
@@ -113,8 +114,8 @@ func (l *Log) open() (err error) {
 	return file.Close()
 }
 
-// checkFormats checks the version of each segment's first record, because a program starts segments with its newest
-// version. Load reports missing or corrupt files.
+// checkFormats checks the format version of each segment's first record. That is sufficient, because a program always
+// starts a segment with its newest version. Load reports missing or corrupt files.
 func checkFormats(fsys vfs.FS, dir string) error {
 	log, _, err := list(fsys, dir)
 	if err != nil {

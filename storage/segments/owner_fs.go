@@ -15,17 +15,18 @@ import (
 	"github.com/raftmark/raftmark/storage/internal/logkind"
 )
 
-// ownerFS is the operating system's file system, except that each new file or directory gets the owner and mode of
-// an existing one as soon as it is created. A node can then use what root wrote, even after a crash.
+// ownerFS wraps the operating system's file system. As soon as it creates a file or directory, it copies the owner and
+// mode from an existing one. A node can then use the files of a conversion that ran as root, even after a crash.
 //
-// Directories get the owner of the model file: the log directory may be a group-writable volume that belongs to root.
+// New directories get their owner from the template file, not the template directory, because the log directory may be
+// a group-writable volume that belongs to root.
 type ownerFS struct {
 	vfs.FS
-	file, dir fs.FileInfo // the models for the owner and mode
+	file, dir fs.FileInfo // templates for the owner and mode
 }
 
-// newOwnerFS takes the models from the data directory dir: its log directory, and a file of the log. During a
-// conversion these may be missing; the data directory and the watermark are used then.
+// newOwnerFS uses the log directory in the data directory dir, and one of the log's files, as templates. If they are
+// missing, as can happen during a conversion, it uses the data directory and the watermark file.
 func newOwnerFS(base vfs.FS, dir string) (*ownerFS, error) {
 	log := storage.LogDir(dir)
 	var files []string
@@ -51,7 +52,7 @@ func newOwnerFS(base vfs.FS, dir string) (*ownerFS, error) {
 // lockName is the name of the lock file, in a data directory and in a Pebble store.
 const lockName = "LOCK"
 
-// statFirst describes the first of the paths that exists.
+// statFirst returns the FileInfo of the first path that exists.
 func statFirst(paths ...string) (info fs.FileInfo, err error) {
 	for _, path := range paths {
 		if info, err = os.Stat(path); !errors.Is(err, fs.ErrNotExist) {
@@ -61,7 +62,8 @@ func statFirst(paths ...string) (info fs.FileInfo, err error) {
 	return info, err
 }
 
-// createLock creates the lock file of the data directory if it is missing. A claim would create it for the caller.
+// createLock creates the lock file of the data directory if it is missing. Otherwise the claim would create it with the
+// current user as its owner.
 func (f *ownerFS) createLock(dir string) error {
 	file, err := f.OpenReadWrite(filepath.Join(dir, lockName), vfs.WriteCategoryUnspecified)
 	if err != nil {
@@ -117,7 +119,7 @@ func adopted(file vfs.File, err error, name string, model fs.FileInfo) (vfs.File
 	return file, nil
 }
 
-// adopt gives a new file or directory the owner of model, and the mode. If that fails, adopt removes it.
+// adopt sets the owner of a new file or directory to that of model, and sets its mode. On failure, it removes the file.
 func adopt(name string, model fs.FileInfo, mode fs.FileMode) error {
 	file, err := os.OpenFile(name, os.O_RDONLY|syscall.O_NOFOLLOW, 0)
 	if err != nil {

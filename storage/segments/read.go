@@ -79,7 +79,7 @@ func (l *Log) collectFrom(extents []extent, last raft.Index, reading *runs.Readi
 	if err != nil {
 		return false, err
 	}
-	defer func() { _ = file.Close() }() // nothing was written
+	defer func() { _ = file.Close() }() // the file is read-only, so the error is irrelevant
 	records := scanner{file: file, chunk: readBytes}
 	for i, e := range extents {
 		records.offset = e.offset
@@ -110,7 +110,7 @@ func (l *Log) collectFrom(extents []extent, last raft.Index, reading *runs.Readi
 	return done, nil
 }
 
-// decode returns a record's entries up to last. Any entries above last were truncated later.
+// decode returns a record's entries up to index last. Entries above that index were truncated by a later append.
 func decode(h header, record []byte, last raft.Index) ([]raft.Entry, error) {
 	if last <= h.prev.Index {
 		return nil, corrupt("found entries after %v, want entry %d", h.prev, last)

@@ -58,7 +58,7 @@ func checksum(record []byte) uint32 {
 	return crc32.Update(crc32.Checksum(record[:crcOffset], castagnoli), castagnoli, record[headerBytes:])
 }
 
-// seal fills in the header of record, whose payload is in place, and returns the chain after it.
+// seal fills in the header of record, which already contains the payload. It returns the chain hash after the record.
 func (h header) seal(record []byte) watermark.Chain {
 	clear(record[:headerBytes])
 	record[0], record[1] = formatVersion, byte(h.kind)
@@ -90,7 +90,7 @@ func openHeader(record []byte) (h header, ok bool) {
 	return h, h.seq > 0 && h.bytes <= payloadBytesMax
 }
 
-// next returns the chain after a verified record.
+// next returns the chain hash after a verified record.
 func (h header) next(record []byte) watermark.Chain {
 	return h.chain.Add(uint64(binary.LittleEndian.Uint32(record[crcOffset:])))
 }

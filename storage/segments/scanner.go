@@ -15,13 +15,13 @@ type scanner struct {
 	offset int64 // offset of the next record
 	chunk  int   // minimum read size
 
-	buffer []byte // file contents, starting at offset at
+	buffer []byte // cached file contents, starting at file offset s.at
 	at     int64
 }
 
-// continues reports whether the bytes at offset carry the chain of end and a higher sequence number. Past the end of
-// the log, a recycled segment holds old payloads, which clients chose. No other field may be interpreted before this
-// check has passed.
+// continues reports whether the header at s.offset has the chain hash end.Chain and a sequence number above end.Seq.
+// Past the end of the log, a recycled segment holds stale, client-controlled payloads. No other field may be
+// interpreted before this check has passed.
 func (s *scanner) continues(end watermark.End) (bool, error) {
 	head, err := s.peek(headerBytes)
 	if err != nil || len(head) < headerBytes {
@@ -48,7 +48,7 @@ func (s *scanner) next() (h header, record []byte, ok bool, err error) {
 	if checksum(record) != binary.LittleEndian.Uint32(record[crcOffset:]) {
 		return header{}, nil, false, nil
 	}
-	if record[0] != formatVersion { // later versions keep the offsets of version, length, sequence, chain and checksum
+	if record[0] != formatVersion { // all versions must keep version, length, sequence, chain and checksum in place
 		return header{}, nil, false, &storage.FormatError{What: "raft log", Found: int(record[0]), Known: formatVersion}
 	}
 	s.offset += int64(length)

@@ -88,9 +88,9 @@ func removed(fsys vfs.FS, path string) error {
 	return pebble.SyncDir(fsys, fsys.PathDir(path))
 }
 
-// renew replaces the segment with a durable copy of at least bytes bytes, and returns it open. After a failed fsync in
-// an earlier process, the page cache may hold data that is marked clean but never reached the disk. An empty segment
-// needs no copy, unless its file was saved for salvage and so must not be overwritten.
+// renew replaces the segment with a durable copy, padded to at least the given size, and returns the open copy. After a
+// failed fsync in an earlier process, the page cache may hold data that is marked clean but never reached the disk. An
+// empty segment needs no copy, unless its file is hard-linked in the salvage directory and so must not be overwritten.
 func (s *segment) renew(fsys vfs.FS, bytes int64, saved bool) (vfs.File, error) {
 	if s.used == 0 && !saved {
 		return fsys.OpenReadWrite(s.path, vfs.WriteCategoryUnspecified)

@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/storage/internal/watermark"
 )
 
-// batchBytesKept bounds the memory that a log keeps between appends.
+// batchBytesKept is the maximum size of the batch buffer that is retained between appends.
 const batchBytesKept = 4 << 20
 
 // batch holds the records of one append, which are written together.
@@ -21,17 +21,17 @@ type batch struct {
 type record struct {
 	header
 	at      int64           // offset in batch.bytes or in the segment
-	next    watermark.Chain // the chain after this record
+	next    watermark.Chain // chain hash after this record
 	payload []byte
 }
 
-// add adds a record whose body is appended by payload.
+// add adds a record. The callback payload appends the record's body.
 func (b *batch) add(h header, payload func(dst []byte) []byte) {
 	b.records = append(b.records, record{header: h, at: int64(len(b.bytes))})
 	b.bytes = payload(append(b.bytes, make([]byte, headerBytes)...))
 }
 
-// seal fills in the headers, continuing from end.
+// seal fills in the record headers. Sequence numbers and the hash chain continue from end.
 func (b *batch) seal(end watermark.End) {
 	for i := range b.records {
 		r, upto := &b.records[i], int64(len(b.bytes))
@@ -68,12 +68,12 @@ func (l *Log) begin(size int) {
 
 func (l *Log) segmentBytes() int64 { return int64(l.options.MemTableBytes) }
 
-// write writes the batch. If synced is set, wait blocks until the batch is durable, and also the watermark if the vote
-// changed. mu must be held.
+// write writes the batch. If synced is set, wait blocks until the batch is durable, and until the watermark is durable
+// if the vote changed. mu must be held.
 func (l *Log) write(synced bool) (wait func() error, err error) {
 	to := l.writes[len(l.writes)-1]
 	if to.used == 0 {
-		// A record in a segment must imply that all earlier segments are durable.
+		// All earlier segments must be durable before the first record is written to a new segment.
 		if err := l.syncFull(); err != nil {
 			return nil, err
 		}
@@ -106,7 +106,7 @@ func (l *Log) write(synced bool) (wait func() error, err error) {
 	}, nil
 }
 
-// syncFull syncs the segments before the active one, unless a wait already did. mu must be held.
+// syncFull syncs the segments before the active one, unless they are already durable. mu must be held.
 func (l *Log) syncFull() error {
 	if l.durable.Load() >= l.contents.end.Seq {
 		return nil
@@ -118,7 +118,7 @@ func (l *Log) syncFull() error {
 		}
 	}
 	if l.options.Sync == storage.SyncFsync {
-		return nil // a wait closes them
+		return nil // Log.sync closes the full segments later
 	}
 	for _, w := range full {
 		if err := w.file.Close(); err != nil {
@@ -164,7 +164,7 @@ func (l *Log) sync(seq uint64) error {
 	return nil
 }
 
-// lose durably writes hs after the log lost its end. The sequence numbers of the lost records are not reused.
+// lose durably writes hs after the log has lost its tail. The sequence numbers of the lost records are not reused.
 func (l *Log) lose(hs raft.HardState, after watermark.End) (watermark.End, error) {
 	l.begin(0)
 	l.contents.end.Seq = after.Seq

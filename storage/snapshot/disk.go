@@ -11,8 +11,8 @@ import (
 	"github.com/raftmark/raftmark/storage/pebble"
 )
 
-// disk is a fail-stop file system. Its first error is sticky in failure, and all later operations except Close fail. A
-// retry could report success even though earlier data was lost.
+// disk is a fail-stop file system. It records its first error in failure, and all later operations except Close fail.
+// Retrying would be unsafe: a retry could report success even though earlier data was lost.
 type disk struct {
 	fs      vfs.FS
 	failure *storage.Failure

@@ -10,7 +10,8 @@
 //
 // # File format
 //
-// Chunks on the wire carry the bytes of the file. Integers are little-endian, and uv is an unsigned varint:
+// Chunks on the wire carry the bytes of the file. The name field holds the snapshot metadata. Integers are
+// little-endian, and uv is an unsigned varint:
 //
 //	header   magic 8 B | version 1 B | name length 4 B | name | crc32c 4 B of the above
 //	block    length 4 B | crc32c 4 B | data              repeated; only the last may be short
@@ -32,8 +33,8 @@
 //
 // [Folder.Encode] produces the same bytes as a stream, so a leader needs no file. With Options.Stager, Store verifies
 // each block and passes its data to the state machine, which builds the new state next to its current one. When that
-// state is durable, received.snap is written with version 2: its data is the state machine's receipt for the staged
-// state. The staged state is removed only after received.snap was durably removed.
+// state is durable, received.snap is written with version 2: its data is a receipt, a small record with which the state
+// machine identifies the staged state. The staged state is removed only after received.snap was durably removed.
 //
 // # Requirements for the caller
 //
@@ -43,7 +44,7 @@
 //
 // # Invariants
 //
-//  1. received.snap was fully verified and synced before it got its name.
+//  1. received.snap was fully verified and synced before it was renamed into place.
 //  2. A failed Create keeps the previous created snapshot. A failed Store keeps the previous received one, or either
 //     complete one if the directory sync failed. With a Stager, a failed Store may leave none.
 //  3. No file exceeds Options.BytesMax. There are at most two complete and two temporary files.

@@ -32,10 +32,10 @@ type Folder struct {
 
 // incoming is a snapshot that is being received.
 type incoming struct {
-	name []byte // encoded
+	name []byte // encoded snapshot metadata
 	file *file
 	size uint64
-	// staging is nil without a Stager. With one, file gets only the receipt.
+	// staging is nil without a Stager. With a Stager, only the receipt is written to the file.
 	staging *staging
 }
 
@@ -64,7 +64,7 @@ func (f *Folder) usable() error {
 	return f.disk.failure.Get()
 }
 
-// Failure returns the holder of the first disk error.
+// Failure returns the storage.Failure that records the first disk error.
 func (f *Folder) Failure() *storage.Failure { return f.disk.failure }
 
 // Create implements replica.Snapshots.
@@ -217,12 +217,12 @@ func (f *Folder) store(c raft.Chunk, name []byte) error {
 	return nil
 }
 
-// begin starts to receive the snapshot with the given encoded name.
+// begin starts receiving a snapshot. name is its encoded metadata.
 func (f *Folder) begin(name []byte) error {
 	if err := f.DropIncoming(); err != nil {
 		return err
 	}
-	if f.Staging() { // the Stager holds one state
+	if f.Staging() { // the Stager can hold only one staged state
 		if err := f.Discard(); err != nil {
 			return err
 		}
@@ -291,7 +291,7 @@ func (f *Folder) Discard() error {
 	if err := errors.Join(f.removeIfThere(receivedName), f.disk.syncDir(f.options.Dir)); err != nil {
 		return fmt.Errorf("discard received snapshot: %w", err)
 	}
-	if f.incoming != nil { // the staged state belongs to it
+	if f.incoming != nil { // the staged state belongs to the incoming snapshot, so keep it
 		return nil
 	}
 	if err := f.unstage(); err != nil {

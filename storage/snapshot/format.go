@@ -37,7 +37,7 @@ func corrupt(format string, args ...any) error {
 	return fmt.Errorf(format+": %w", append(args, storage.ErrCorrupt)...)
 }
 
-// appendName appends the encoding of s.
+// appendName appends the encoding of the snapshot metadata s, which the file format calls the name.
 func appendName(dst []byte, s raft.Snapshot) []byte {
 	dst = binary.AppendUvarint(dst, uint64(s.Last.Term))
 	dst = binary.AppendUvarint(dst, uint64(s.Last.Index))
@@ -47,7 +47,7 @@ func appendName(dst []byte, s raft.Snapshot) []byte {
 	return append(dst, configuration...)
 }
 
-// decodeName decodes a name that fills src exactly.
+// decodeName decodes snapshot metadata. src must have no trailing bytes.
 func decodeName(src []byte) (raft.Snapshot, error) {
 	var numbers [4]uint64
 	rest := src
@@ -76,7 +76,7 @@ func decodeName(src []byte) (raft.Snapshot, error) {
 	return s, nil
 }
 
-// encodeHeader returns the header of a snapshot with an encoded name.
+// encodeHeader returns the file header for a snapshot. name is its encoded metadata.
 func encodeHeader(version byte, name []byte) []byte {
 	header := append(make([]byte, 0, headerFixedBytes+len(name)+checksumBytes), magic...)
 	header = append(header, version)

@@ -25,8 +25,9 @@ type Options struct {
 	// BytesMax is the maximum size of a created or received snapshot file. A higher value lets a larger state be sent to
 	// followers, but up to four times this may be on disk. Default: 16 GiB.
 	BytesMax int64 `json:"bytes_max"`
-	// Stager, if not nil, receives incoming snapshots in place of a file. It must be the replica's state machine. The
-	// first chunk of a snapshot then discards the snapshot that was received before. Default: none.
+	// Stager, if not nil, receives incoming snapshots directly, so that they are not written to a file. It must be the
+	// replica's state machine. With a Stager, the first chunk of a snapshot discards the previously received snapshot.
+	// Default: none.
 	Stager Stager `json:"-"`
 	// FS is the file system that Dir is on. Default: the operating system's.
 	FS vfs.FS `json:"-"`

@@ -58,7 +58,8 @@ func newReader(in io.Reader) (*reader, raft.Snapshot, error) {
 	return r, s, err
 }
 
-// newIncomingReader is newReader for a snapshot that a leader sent under the given encoded name.
+// newIncomingReader is like newReader, for a snapshot sent by a leader. The header must match name, the encoded
+// metadata that the leader announced.
 func newIncomingReader(in io.Reader, name []byte) (*reader, raft.Snapshot, error) {
 	r, s, err := newReader(in)
 	switch {
@@ -134,7 +135,7 @@ func checkBlock(block []byte, number uint64) error {
 	return nil
 }
 
-// end verifies the trailer, whose block header was already read, and that nothing follows it.
+// end verifies the trailer, whose block header was already read, and checks that nothing follows it.
 func (r *reader) end() error {
 	trailer := r.block[:trailerBytes]
 	if err := r.fill(trailer[blockHeaderBytes:]); err != nil {

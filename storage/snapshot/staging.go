@@ -12,8 +12,9 @@ import (
 // Stager is a state machine that converts a snapshot to its own storage format while the snapshot arrives. The disk
 // then holds the new state once, instead of once as a snapshot file and once in the state machine.
 type Stager interface {
-	// Stage reads state to its end and stores it durably, without changing the current state. It replaces any state
-	// that was staged before. The state machine's Restore accepts the returned receipt in place of the state.
+	// Stage reads state to its end and stores it durably, without changing the current state. It replaces any state that
+	// was staged before. It returns a receipt, a small record that identifies the staged state. The state machine's
+	// Restore accepts the receipt in place of the state.
 	Stage(index raft.Index, state io.Reader) (receipt []byte, err error)
 	// CheckStaged returns an error if the staged state that receipt describes is incomplete or corrupt.
 	CheckStaged(receipt []byte) error
@@ -21,8 +22,8 @@ type Stager interface {
 	Unstage() error
 }
 
-// Staging reports whether the Folder passes incoming snapshots to a Stager. If so, installing a snapshot needs no disk
-// space beyond what receiving it took.
+// Staging reports whether the Folder passes incoming snapshots to a Stager. If so, installing a received snapshot needs
+// no additional disk space.
 func (f *Folder) Staging() bool { return f.options.Stager != nil }
 
 // staging runs Stager.Stage as a coroutine, and feeds it one chunk at a time.
@@ -32,7 +33,7 @@ type staging struct {
 	wait   func(struct{}) bool // suspends the coroutine until the next chunk
 
 	data []byte // the unread part of the current chunk
-	last bool   // no chunk follows
+	last bool   // whether the current chunk is the last one
 
 	receipt []byte
 	err     error
@@ -76,7 +77,7 @@ func (s *staging) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-// feed returns when the coroutine has consumed c, or has failed.
+// feed passes c to the coroutine, and returns when the coroutine has consumed it or has failed.
 func (s *staging) feed(c raft.Chunk) error {
 	s.data, s.last = c.Data, c.Done
 	s.resume()
@@ -106,14 +107,15 @@ func (f *Folder) unstage() error {
 	if received, err := f.disk.exists(f.path(receivedName)); err != nil || received {
 		return err
 	}
-	// The removal of the receipt must be durable first, and an earlier process may have crashed before its fsync.
+	// The receipt's removal must be durable before the staged state is removed. An earlier process may have crashed before
+	// syncing the directory.
 	if err := f.disk.syncDir(f.options.Dir); err != nil {
 		return err
 	}
 	return f.options.Stager.Unstage()
 }
 
-// checkedReceipt reads a receipt from an earlier process. The first Read verifies the staged state.
+// checkedReceipt reads a receipt that an earlier process wrote. The first Read verifies the staged state.
 type checkedReceipt struct {
 	file    io.Reader
 	stager  Stager

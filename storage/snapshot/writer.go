@@ -11,8 +11,8 @@ type writer struct {
 	out      io.Writer
 	bytesMax int64
 	written  int64
-	whole    uint32 // checksum of what was written
-	block    []byte // header and data so far
+	whole    uint32 // checksum of all bytes written so far
+	block    []byte // the current block: its header, followed by the buffered data
 	blocks   uint64
 	data     uint64
 }

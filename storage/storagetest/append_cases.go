@@ -73,7 +73,7 @@ func testTruncateConflict(s *subject) {
 
 func testTruncateWithinAppend(s *subject) {
 	s.grow(1, 4, 10)
-	a := spanOf(s.model, 4, 2, 6, 10) // 5..10
+	a := spanOf(s.model, 4, 2, 6, 10) // entries 5 to 10
 	b := spanOf(s.model.Append(nil, []raft.Span{a}), 7, 3, 2, 10)
 	c := spanOf(s.model.Append(nil, []raft.Span{a, b}), 2, 4, 3, 10)
 	d := spanOf(s.model.Append(nil, []raft.Span{a, b, c}), 4, 5, 3, 10)

@@ -96,7 +96,7 @@ func testCompactThenTruncate(s *subject) {
 		s.Errorf("Append below the compacted prefix = %v, want ErrCompacted", err)
 	}
 	s.reopen()
-	// A run that is compacted at the front and truncated at the back.
+	// Compact the front of a run and truncate its tail.
 	s.grow(3, 12, 10)
 	s.compact(s.model.Snapshot(9))
 	s.mustAppend(nil, spanOf(s.model, 14, 4, 2, 10))
@@ -117,11 +117,11 @@ func testCompactDropsBeyond(s *subject) {
 	s.loadAgain()
 	s.mustAppend(&raft.HardState{Term: 4, Vote: 2, Commit: 11}, spanOf(s.model, 10, 4, 5, 30))
 	s.reopen()
-	s.compact(logmodel.SnapshotOf(raft.EntryID{Term: 4, Index: 16})) // one entry beyond
+	s.compact(logmodel.SnapshotOf(raft.EntryID{Term: 4, Index: 16})) // one entry beyond the end of the log
 	s.wantReadError(15, 16, raft.ErrCompacted)
 	s.reopen()
 	s.grow(5, 3, 30)
-	s.compact(logmodel.SnapshotOf(raft.EntryID{Term: 7, Index: 1 << 40})) // far beyond
+	s.compact(logmodel.SnapshotOf(raft.EntryID{Term: 7, Index: 1 << 40})) // far beyond the end of the log
 	wait := s.append(nil, spanOf(s.model, 1<<40, 7, 3, 30))
 	s.check()
 	if err := wait(); err != nil {

@@ -65,7 +65,7 @@ func testCrashKeepsPrefix(s *subject) {
 	}
 }
 
-// recover opens the log and returns which of the snapshots it holds.
+// recover opens the log, and returns the index of the model state in snapshots that the log matches.
 func (s *subject) recover(snapshots []logmodel.State) (int, error) {
 	log, err := s.disk.Open()
 	if err != nil {
@@ -86,7 +86,7 @@ func (s *subject) recover(snapshots []logmodel.State) (int, error) {
 	return 0, fmt.Errorf("log holds %+v after a crash, which no append made", state)
 }
 
-// testCrashAgain crashes during recovery too.
+// testCrashAgain crashes a second time, during recovery.
 func testCrashAgain(s *subject) {
 	s.needsCrash()
 	s.mustAppend(&raft.HardState{Term: 1, Commit: 3}, spanOf(s.model, 0, 1, 5, 100))

@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/storage/internal/logmodel"
 )
 
-// testCrashKeepsCompaction crashes after each kind of compaction. It and all earlier appends must survive.
+// testCrashKeepsCompaction crashes after each kind of compaction. The compaction and all earlier appends must survive.
 func testCrashKeepsCompaction(s *subject) {
 	s.needsCrash()
 	for i := range 16 {

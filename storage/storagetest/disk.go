@@ -15,9 +15,9 @@ type Log interface {
 type Disk struct {
 	// Open opens the log from the disk's current contents. At most one log is open at a time. Required.
 	Open func() (Log, error)
-	// Crash returns the disk as it would be after a power loss now. It keeps all durable data, and each
-	// implementation-defined unit of other data with a probability of percent, drawn from seed. The original disk is not
-	// used afterwards, except to close its log. Crash is nil if the disk cannot crash.
+	// Crash returns the disk as it would be after a power loss now. All durable data survives. Each implementation-defined
+	// unit of unsynced data survives with the given probability in percent, and seed seeds the random choices. The
+	// original disk is not used afterwards, except to close its log. Crash is nil if the disk cannot crash.
 	Crash func(percent int, seed uint64) Disk
 	// Fail makes every later write and sync fail with an error that wraps err. Nil when the disk cannot fail.
 	Fail func(err error)

@@ -13,7 +13,7 @@
 //
 // # What the suite checks
 //
-//  1. An append whose wait has returned survives a crash. The surviving appends are complete and form a prefix.
+//  1. An acknowledged append survives a crash. The surviving appends are complete and form a prefix.
 //  2. Truncation removes exactly the entries above the span's Prev.Index, atomically with their replacement.
 //  3. Read returns the appended entries, at least one and within the size limit, or ErrCompacted or ErrOutOfRange.
 //  4. A compaction moves the first entry and its configuration together, and keeps later entries. A snapshot that is
@@ -22,7 +22,7 @@
 //     configuration is rejected.
 //  5. Load returns the same state after reopening.
 //  6. A failed write or sync is sticky.
-//  7. Calls after Close return ErrClosed, and outstanding waits return.
+//  7. Calls after Close return ErrClosed, and outstanding wait functions return.
 //
 // The suite does not corrupt stored bytes. That depends on the layout, so each log tests it separately.
 package storagetest

@@ -11,7 +11,8 @@ import (
 // readBytesMax is the read size used to compare a log with the model.
 const readBytesMax = 1 << 20
 
-// spanOf returns count entries of term that follow index after, which must be in m. Their data encodes term and index.
+// spanOf returns a span of count entries in the given term. They follow the entry at index after, which must be in m.
+// Each entry's data encodes its term and index.
 func spanOf(m logmodel.State, after raft.Index, term raft.Term, count, dataBytes int) raft.Span {
 	s := raft.Span{Prev: raft.EntryID{Term: m.Term(after), Index: after}}
 	for i := range count {

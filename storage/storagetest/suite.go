@@ -145,7 +145,7 @@ func (s *subject) compact(upto raft.Snapshot) {
 	s.model = s.model.Compact(upto)
 }
 
-// grow appends count entries of term at the end.
+// grow appends count entries in the given term to the end of the log.
 func (s *subject) grow(term raft.Term, count, dataBytes int) {
 	s.Helper()
 	s.mustAppend(nil, spanOf(s.model, s.model.Last().Index, term, count, dataBytes))

@@ -15,7 +15,7 @@ import (
 	"github.com/raftmark/raftmark/storage/storagetest"
 )
 
-// Alarm checks that a log's watermark raises no false alarms.
+// Alarm checks that a log's watermark never reports data loss when none occurred.
 type Alarm struct {
 	// Open opens the log on fs.
 	Open func(o storage.Options, fs vfs.FS) (storagetest.Log, error)
@@ -25,8 +25,9 @@ type Alarm struct {
 	Disturb func(storagetest.Log) error
 }
 
-// Run runs random history i over several incarnations, in both durability classes. Crashes occur at any time and keep
-// any part of the unsynced data, but corrupt nothing. The watermark must never report a loss.
+// Run runs a random history of operations, seeded by i, across several restarts and in both durability classes. Crashes
+// occur at any time and keep any part of the unsynced data, but corrupt nothing. The watermark must never report a
+// loss.
 func (a Alarm) Run(s *Sweep, i int) error {
 	h := history{
 		Alarm: a, sweep: s, rng: rand.New(rand.NewPCG(uint64(i), 0)), chance: rand.New(rand.NewPCG(uint64(i), 1)),
@@ -43,13 +44,13 @@ type history struct {
 	fs    *vfs.MemFS
 	log   storagetest.Log
 	state raft.LogState
-	waits []func() error // outstanding
-	acked raft.HardState // the newest that survives with SyncFsync
+	waits []func() error // wait functions of the appends in flight
+	acked raft.HardState // newest hard state that was acknowledged with SyncFsync
 	class storage.Sync
 
 	mu     sync.Mutex
-	chance *rand.Rand   // decides on crashes during operations
-	clones []*vfs.MemFS // the disks that those crashes left
+	chance *rand.Rand   // decides whether to simulate a crash during an operation
+	clones []*vfs.MemFS // disk states after those simulated crashes
 }
 
 // watch takes a crash clone before randomly chosen disk operations, including background ones.
@@ -223,7 +224,7 @@ func (h *history) appendEntries() error {
 	state := &h.state
 	prev, term := state.Last, max(state.Last.Term, state.HardState.Term, 1)
 	floor := max(state.First.Index, state.HardState.Commit)
-	if h.rng.IntN(4) == 0 && prev.Index > floor { // a conflict
+	if h.rng.IntN(4) == 0 && prev.Index > floor { // overwrite a conflicting suffix
 		index := floor + raft.Index(h.rng.Int64N(int64(prev.Index-floor)))
 		prev = state.First
 		if index > prev.Index {
@@ -249,7 +250,7 @@ func (h *history) appendEntries() error {
 	return h.append(hs, s)
 }
 
-// append appends, and randomly waits now or later.
+// append appends to the log, and randomly either waits for durability or leaves the append in flight.
 func (h *history) append(hs *raft.HardState, spans ...raft.Span) error {
 	wait, err := h.log.Append(hs, spans)
 	if err != nil {

@@ -1,10 +1,11 @@
-// Package sweep injects a crash or an I/O error at every point of a workload. It supports the TestSweep* tests, and
-// only tests import it.
+// Package sweep injects a crash or an I/O error at every point of a workload. One such test is called a sweep. A crash
+// clone is a copy of the disk as it would be after a power loss. Only the TestSweep* tests and other test code import
+// this package.
 //
 //	Start ──► Each(cases) ──► a history of operations on an FS ──► at operation k: crash clone, or a fault
 //	                                   │                                             │
-//	                               Ledger: what may be there now                 open again: is it?
-//	Start's end ──► one row of the table: cases, clones, faults, outcomes, seconds
+//	                               Ledger: states possible now                   reopen and compare
+//	end of the test ──► summary row: cases, clones, faults, outcomes, seconds
 //
 // Example:
 //
@@ -37,5 +38,5 @@
 // # Requirements for the caller
 //
 //  1. Call Ledger.Begin before an operation can take effect, and Ledger.Done only after it is acknowledged.
-//  2. Count cases and outcomes. A sweep without any fails.
+//  2. Count cases and outcomes. A sweep that counts none fails.
 package sweep

@@ -18,8 +18,8 @@ type FaultPoint struct {
 	Stays bool
 }
 
-// FaultPoints runs the workload for seed, and returns a point for every step-th operation of each kind with every
-// fault, both transient and permanent.
+// FaultPoints runs the workload for seed without faults. It samples every step-th operation of each kind, and returns a
+// FaultPoint for each applicable fault at that operation, in transient and permanent variants.
 func (s *Subject[S]) FaultPoints(seed uint64, step int) ([]FaultPoint, error) {
 	var seen []Kind
 	fs := NewFS(vfs.NewCrashableMem(), func(op Op) *Fault { seen = append(seen, op.Kind); return nil })
@@ -101,7 +101,8 @@ type faulty interface {
 	Fails(sw *Sweep, seed uint64, point FaultPoint) error
 }
 
-// EachFault runs lives workloads of subject, and injects every fault at every step-th operation of each kind.
+// EachFault runs the subject's workload with as many seeds as lives specifies. In each workload, it injects every fault
+// at every step-th operation of each kind.
 func (s *Sweep) EachFault(lives, step int, subject faulty) {
 	s.t.Helper()
 	type lifePoint struct {

@@ -14,7 +14,7 @@ import (
 // Kind is a kind of operation on a file system.
 type Kind = hookfs.Kind
 
-// Operation kinds. Those from Create on modify stored data or make it durable.
+// Operation kinds. Create and the kinds listed after it modify stored data or make it durable.
 const (
 	Open     = hookfs.Open
 	List     = hookfs.List
@@ -45,7 +45,7 @@ func (o Op) String() string { return fmt.Sprintf("operation %d, %v %s", o.Number
 type Fault struct {
 	Name  string // such as "EIO"
 	Err   error
-	Short bool // a write writes half of its bytes before it fails
+	Short bool // if set, a write stores half of its bytes before it fails
 }
 
 // faults returns the faults that a sweep injects.
@@ -86,7 +86,8 @@ func (f *FS) Resyncs() (n int) {
 	return n
 }
 
-// Quiet calls look while no operation is in progress, so that it can safely read what watch writes.
+// Quiet calls look while no operation is in progress, so that look can safely read variables that the watch callback
+// writes.
 func (f *FS) Quiet(look func()) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

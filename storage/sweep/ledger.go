@@ -9,10 +9,10 @@ import (
 // the results of the operations in flight.
 type Ledger[S any] struct {
 	mu     sync.Mutex
-	states []S // Invariant: not empty; the first is acknowledged.
-	gone   int // number of states before states[0]
-	failed int // number of the first state begun after the disk failed; 0 if it has not failed
-	late   int // how many such states were acknowledged
+	states []S // Invariant: not empty, and states[0] is acknowledged.
+	gone   int // number of older states that were dropped from the slice
+	failed int // ID of the first state passed to Begin after the disk failed; 0 if it has not failed
+	late   int // number of acknowledged states that began after the disk failed
 }
 
 // NewLedger returns a ledger for a component in state s.

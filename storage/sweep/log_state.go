@@ -23,7 +23,8 @@ func sameEntries(s LogState, log storagetest.Log) error {
 	return err
 }
 
-// drawSpan returns 1 to 4 random entries of term that follow index after. Large entries fill the memtable.
+// drawSpan returns 1 to 4 random entries in the given term, following the entry at index after. If large is set, the
+// entries are big enough to fill the memtable quickly.
 func drawSpan(rng *rand.Rand, s LogState, after raft.Index, term raft.Term, large bool) raft.Span {
 	span := raft.Span{Prev: raft.EntryID{Term: s.Term(after), Index: after}}
 	for i := range 1 + rng.IntN(4) {

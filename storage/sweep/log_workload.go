@@ -14,7 +14,7 @@ import (
 )
 
 // Log returns a Subject for a raft log, whose workload has the given number of steps. If waits is true, an append is
-// acknowledged when its wait returns. Otherwise only Compact acknowledges data.
+// acknowledged when its wait function returns. Otherwise only Compact acknowledges data.
 func Log(open func(fs vfs.FS) (storagetest.Log, error), steps int, waits bool) *Subject[LogState] {
 	return &Subject[LogState]{
 		Live: func(fs vfs.FS, ledger *Ledger[LogState], rng *rand.Rand) error {
@@ -108,7 +108,7 @@ type logWorkload struct {
 	pending []pendingAppend
 }
 
-// pendingAppend is an append whose wait has not been called.
+// pendingAppend is an append whose wait function has not been called yet.
 type pendingAppend struct {
 	number int
 	wait   func() error
@@ -153,7 +153,7 @@ func (l *logWorkload) stop() error {
 	return err
 }
 
-// stopped checks that a log that failed with err acknowledges nothing more. It closes the log and returns err.
+// stopped checks that the log acknowledges no further writes after failing with err. It closes the log and returns err.
 func (l *logWorkload) stopped(err error) error {
 	if l.log == nil {
 		return err
@@ -164,7 +164,7 @@ func (l *logWorkload) stopped(err error) error {
 	}
 	for _, p := range l.pending {
 		if p.wait() == nil {
-			l.ledger.Done(p.number) // it may have been synced before the failure
+			l.ledger.Done(p.number) // the append may have been synced before the failure
 		}
 	}
 	for range 2 {

@@ -11,7 +11,7 @@ import (
 
 // Subject is a component that stores a state of type S on a disk.
 type Subject[S any] struct {
-	// Live opens the component on fs, checks that it is in one of the ledger's possible states, and settles the ledger. It
+	// Live opens the component on fs, checks that it is in one of the possible states, and calls Ledger.Settle. It
 	// then runs operations chosen by rng, records them in the ledger, and closes the component. It returns a violation, or
 	// the component's first error after checking that nothing more is acknowledged.
 	Live func(fs vfs.FS, ledger *Ledger[S], rng *rand.Rand) error
@@ -37,7 +37,7 @@ func Violated(err error) bool {
 	return errors.As(err, &v)
 }
 
-// cut selects the unsynced data that survives a crash.
+// cut describes a power cut: it selects the unsynced data that survives the crash.
 type cut struct {
 	percent int
 	seed    uint64
@@ -59,7 +59,7 @@ func cuts(seeds int) []cut {
 	return all
 }
 
-// check crashes disk with each of the cuts, and checks the result.
+// check simulates a crash of disk for each variant in ways, and checks the recovered state.
 func (s *Subject[S]) check(sw *Sweep, disk *vfs.MemFS, possible []S, ways []cut) error {
 	for _, way := range ways {
 		sw.Clone()
@@ -97,8 +97,8 @@ func (s *Subject[S]) EveryPoint(sw *Sweep, seed uint64, seeds int) error {
 	return s.check(sw, disk, ledger.Possible(), cuts(seeds))
 }
 
-// powerOff fails all modifications if off is set. Reads still succeed, because their results are ignored and the
-// component then stops sooner.
+// powerOff fails all modifications if off is set. Reads still succeed: their results are ignored, and letting them
+// succeed makes the component stop sooner.
 func powerOff(off bool, op Op) *Fault {
 	if !off || !op.Kind.Changes() {
 		return nil

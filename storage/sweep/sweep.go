@@ -41,8 +41,8 @@ type Sweep struct {
 	failures int
 }
 
-// Start starts a sweep for t, with the short description what. When t finishes, the summary row is written, and t fails
-// if nothing was exercised.
+// Start starts a sweep for t. The argument what is a short description for the summary row. When t finishes, the row is
+// written, and t fails if no case ran or no outcome was counted.
 func Start(t *testing.T, what string) *Sweep {
 	t.Helper()
 	s := &Sweep{t: t, what: what, began: time.Now(), faults: map[string]int{}, outcomes: map[string]int{}}
@@ -60,7 +60,7 @@ func Start(t *testing.T, what string) *Sweep {
 // Long reports whether to run all cases instead of a sample.
 func (s *Sweep) Long() bool { return os.Getenv(lengthVariable) == "long" }
 
-// Pick returns long in a full run, and sample otherwise.
+// Pick returns the argument long if the sweep runs all cases, and the argument sample otherwise.
 func (s *Sweep) Pick(sample, long int) int {
 	if s.Long() {
 		return long
@@ -68,7 +68,7 @@ func (s *Sweep) Pick(sample, long int) int {
 	return sample
 }
 
-// Clone counts a crash clone.
+// Clone counts one crash clone, which is a copy of the disk as it would be after a crash.
 func (s *Sweep) Clone() { s.CloneN(1) }
 
 // CloneN counts n crash clones.

@@ -29,8 +29,8 @@ const (
 // pebbleFile matches the names of Pebble's files.
 var pebbleFile = regexp.MustCompile(`^(\d+\.(log|sst|blob)|(MANIFEST|OPTIONS)-\d+|marker\..+|.+\.dbtmp|LOCK)$`)
 
-// Files returns the sorted names in the directory dir that belong to a log of the kind. The directory may hold other
-// files, such as lost+found.
+// Files returns the sorted names of the files in dir that belong to a log of the given kind. The directory may hold
+// other files, such as lost+found.
 func Files(list Lister, dir, kind string) ([]string, error) {
 	names, err := list(dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -45,15 +45,16 @@ func Files(list Lister, dir, kind string) ([]string, error) {
 	}), nil
 }
 
-// ConvertedDir returns the directory that exists while a conversion replaces the log of the data directory dir.
+// ConvertedDir returns the marker directory that exists while a conversion replaces the log in the data directory dir.
 func ConvertedDir(dir string) string { return filepath.Join(dir, "converted") }
 
-// CommittedDir returns the directory that holds a complete new log of the kind until its files are in place.
+// CommittedDir returns the directory that holds a fully converted log of the given kind until its files are moved into
+// place.
 func CommittedDir(dir, kind string) string {
 	return filepath.Join(storage.LogDir(dir), "converted-to-"+kind)
 }
 
-// IsManifestMarker reports whether name is the file without which a directory is not a Pebble store.
+// IsManifestMarker reports whether name is Pebble's manifest marker, the file that makes a directory a Pebble store.
 func IsManifestMarker(name string) bool { return strings.HasPrefix(name, "marker.manifest.") }
 
 // Lister lists the names in a directory.

@@ -10,8 +10,8 @@ import (
 // StagingDir returns the directory in which a conversion writes the new log of the data directory dir.
 func StagingDir(dir string) string { return filepath.Join(storage.LogDir(dir), "converting") }
 
-// RemoveStaging removes the copy of the log that an interrupted conversion left. The caller holds the lock on the data
-// directory. The node can run with the copy in place, so a failure is only logged.
+// RemoveStaging removes the copy of the log that an interrupted conversion left. The caller must hold the lock on the
+// data directory. A leftover copy does not prevent the node from running, so a failure is only logged.
 func RemoveStaging(list Lister, removeAll func(dir string) error, o storage.Options) {
 	dir := StagingDir(o.Dir)
 	if _, err := list(dir); err != nil {

@@ -15,7 +15,7 @@ var errCommitted = errors.New("snapshot conflicts with a committed entry")
 
 // Plan is the net effect of one Append: remove all entries above Cut, and then append Spans.
 type Plan struct {
-	// Cut is the last stored index to keep. Invariant: First.Index <= Cut <= Last.Index of the stored log.
+	// Cut is the last stored index to keep. Invariant: it lies between the log's First.Index and Last.Index, inclusive.
 	Cut raft.Index
 	// Spans are contiguous, and start after Cut.
 	Spans []raft.Span

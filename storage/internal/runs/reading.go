@@ -28,8 +28,8 @@ func (r *Reading) Next() raft.Index { return r.next }
 // Span returns the entries collected so far.
 func (r *Reading) Span() raft.Span { return r.span }
 
-// Add collects from a run of entries after prev, and may retain part of the slice. It reports whether the read is
-// complete. It returns an error if the run does not contain Next or does not continue the previous run.
+// Add adds a run of entries, which follow prev, to the result. It may retain part of the slice. It reports whether the
+// read is complete. It returns an error if the run does not contain index Next or does not continue the previous run.
 func (r *Reading) Add(prev raft.EntryID, entries []raft.Entry) (done bool, err error) {
 	last := prev.Index + raft.Index(len(entries))
 	if r.next <= prev.Index || r.next > last {

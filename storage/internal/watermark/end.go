@@ -4,13 +4,13 @@ import "github.com/raftmark/raftmark/raft"
 
 // End describes the log after its last batch. It is zero for a log that was never written to.
 type End struct {
-	Seq   uint64       // the batch's sequence number, which increases
+	Seq   uint64       // sequence number of the last batch; strictly increasing
 	Chain Chain        // hash of all batches up to this one
 	Last  raft.EntryID // the log's last entry
 }
 
-// Chain is a running hash of all writes to a log, so two logs that diverge keep different chains. It covers the
-// contents through their checksums, so it detects accidents but not attacks.
+// Chain is a running hash of all writes to a log, so two logs that have diverged have different chains. It is computed
+// from the checksums of the writes, so it detects accidental differences but not tampering.
 type Chain uint64
 
 // Add returns the chain extended by n. It uses the MurmurHash3 finalizer, a bijection, so that different chains stay

@@ -30,8 +30,8 @@ const (
 // magic returns the prefix of each slot.
 func magic() string { return "raftmark" }
 
-// Mark is the contents of one slot. All batches up to Seq were durable, and the log then had this last entry, term,
-// vote and Recover.
+// Mark is the contents of one slot. It states that all batches up to Seq were durable, and records the log's last
+// entry, term, vote and HardState.Recover at that point.
 type Mark struct {
 	End
 
@@ -45,7 +45,8 @@ func NewMark(e End, hs raft.HardState) Mark {
 	return Mark{End: e, Term: hs.Term, Vote: hs.Vote, Lost: hs.Recover}
 }
 
-// HardState returns the fields that must be durable in the watermark before a wait returns. They survive a log loss.
+// HardState returns the fields that must be durable in the watermark before an append is acknowledged. They survive the
+// loss of the log's tail.
 func (m Mark) HardState() raft.HardState {
 	return raft.HardState{Term: m.Term, Vote: m.Vote, Recover: m.Lost}
 }
@@ -103,8 +104,8 @@ type file struct {
 	damage error // corruption in other slots; nil if all are intact
 }
 
-// openFile opens the watermark in the data directory dir. If the file is missing, it is created, unless the log was
-// written to or loaded before.
+// openFile opens the watermark in the data directory dir. A missing file is created, unless written is set, which means
+// that the log was written to or loaded before.
 func openFile(fsys vfs.FS, dir string, written bool) (file, error) {
 	path := fsys.PathJoin(dir, storage.WatermarkName)
 	_, err := fsys.Stat(path)

@@ -20,7 +20,8 @@ type Options struct {
 	Failure *storage.Failure
 	// Created means that a complete log existed before, so a missing watermark is an error.
 	Created bool
-	// Lose durably writes hs to the log, in a batch with a higher sequence number than after, and returns the new end.
+	// Lose is called if the log has lost its tail. It durably writes hs to the log, in a batch whose sequence number
+	// exceeds after.Seq, and returns the log's new end.
 	Lose func(hs raft.HardState, after End) (End, error)
 }
 
@@ -63,8 +64,8 @@ func checkHistory(now, durable Mark) error {
 		now.Seq, now.Chain, now.Last, durable.Chain, durable.Last)
 }
 
-// recordLoss durably records in the log that it lost its end, and restores the term and vote from m. After a crash
-// before that completes, the next start detects the loss again.
+// recordLoss durably records in the log that its tail was lost, and restores the term and vote from m. If the process
+// crashes before this completes, the next start detects the loss again.
 func (o Options) recordLoss(short Mark, hs raft.HardState, m Mark) (Mark, error) {
 	after := afterLoss(hs, m)
 	end, err := o.Lose(after, m.End)
@@ -94,7 +95,7 @@ func afterLoss(hs raft.HardState, m Mark) raft.HardState {
 		}
 	}
 	if hs.Recover == (raft.EntryID{}) {
-		// The log was empty at the mark, and it is unknown what was lost after that.
+		// The log was empty when the mark was written, and it is unknown which later entries were lost.
 		hs.Recover = raft.EntryID{Term: max(1, hs.Term)}
 	}
 	return hs

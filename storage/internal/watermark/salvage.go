@@ -19,20 +19,21 @@ import (
 const (
 	// SalvageName is the subdirectory of the log directory that holds the files saved by Verify.
 	SalvageName = "salvage"
-	// SalvagesMax is the maximum number of saved sets. There is more than one only if the log loses its end again before
-	// the node has recovered.
+	// SalvagesMax is the maximum number of salvage sets. A set holds the files that were saved after one loss of the log's
+	// tail. There are several only if the log loses its tail again before the node has recovered.
 	SalvagesMax = 4
 
-	// incompleteName is the name of a set until it is durable.
+	// incompleteName is the temporary directory name of a salvage set that is not durable yet.
 	incompleteName = "incomplete"
 )
 
-// Verify makes the comparison of [Open] and modifies neither the log nor the watermark. A log calls it before it
-// modifies any file. If the log is shorter than its watermark, lost is true, and Verify has saved the named files of
-// the log directory and a copy of the watermark in a new set under SalvageName. The saved files are hard links where
-// possible, so the caller may remove or replace them but must not write to them in place.
+// Verify compares the log with its watermark as [Open] does, but modifies neither. A log calls Verify before it
+// modifies any file. If the log is shorter than its watermark, lost is true, and Verify has saved the named log files
+// and a copy of the watermark in a new subdirectory of SalvageName. The saved files are hard links where possible, so
+// the caller may remove or replace the originals but must not write to them in place.
 //
-// Verify uses neither o.Failure nor o.Lose. o.FS must return its errors: a link that is not supported is not a failure.
+// Verify uses neither o.Failure nor o.Lose. o.FS must return errors instead of making them sticky, because Verify
+// tolerates a file system without hard links.
 func Verify(o Options, end End, hs raft.HardState, names []string) (lost bool, err error) {
 	durable, err := o.read(end.Seq > 0 || o.Created)
 	if err != nil {
@@ -76,7 +77,8 @@ func (o Options) read(written bool) (Mark, error) {
 	return found.newest, nil
 }
 
-// salvage is the directory of saved sets. The name of a set is NUMBER-batch-FOUND-of-DURABLE.
+// salvage is the directory of salvage sets. Each set is named NUMBER-batch-FOUND-of-DURABLE, where FOUND and DURABLE
+// are the last sequence numbers in the log and in the watermark.
 type salvage struct {
 	fs   vfs.FS
 	log  string
@@ -106,7 +108,8 @@ func (s *salvage) list() error {
 	return nil
 }
 
-// save adds a set atomically, unless an earlier start saved the same loss and stopped before it recorded the loss.
+// save atomically adds a salvage set. It adds none if an earlier process saved the files for the same loss, but stopped
+// before it recorded the loss in the log.
 func (s *salvage) save(found End, durable Mark, names []string, watermark string) error {
 	loss, number := fmt.Sprintf("-batch-%d-of-%d", found.Seq, durable.Seq), 1
 	if len(s.sets) > 0 {
@@ -130,10 +133,10 @@ func (s *salvage) save(found End, durable Mark, names []string, watermark string
 	return syncDir(s.fs, s.path())
 }
 
-// prune removes the earlier sets if the node has recovered from a leader since: they then hold no committed entry that
-// the cluster lacks. It removes no other set.
+// prune removes the earlier sets if the node has since caught up with a leader, because they then hold no committed
+// entry that the cluster lacks. Otherwise it removes nothing.
 func (s *salvage) prune(durable Mark) error {
-	// The watermark may not have moved since the last loss: a crash can precede its update.
+	// After a crash, the watermark may not have been updated since the last loss.
 	unmoved := len(s.sets) > 0 && strings.HasSuffix(s.sets[len(s.sets)-1], fmt.Sprintf("-of-%d", durable.Seq))
 	if unmoved || durable.Lost != (raft.EntryID{}) {
 		if len(s.sets) >= SalvagesMax {
@@ -151,7 +154,7 @@ func (s *salvage) prune(durable Mark) error {
 	return nil
 }
 
-// fill creates the incomplete set and makes it durable.
+// fill saves the files in the directory incompleteName and makes them durable.
 func (s *salvage) fill(names []string, watermark string) error {
 	dir := s.path(incompleteName)
 	if err := s.fs.RemoveAll(dir); err != nil {
@@ -171,7 +174,7 @@ func (s *salvage) fill(names []string, watermark string) error {
 	return errors.Join(syncDir(s.fs, dir), syncDir(s.fs, s.log))
 }
 
-// linkOrCopy copies the file if the file system does not support hard links.
+// linkOrCopy creates a hard link, or copies the file if the file system does not support hard links.
 func linkOrCopy(fsys vfs.FS, from, to string) error {
 	err := fsys.Link(from, to)
 	if errors.Is(err, errors.ErrUnsupported) || errors.Is(err, syscall.EPERM) || errors.Is(err, syscall.EXDEV) {

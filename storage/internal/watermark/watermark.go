@@ -26,27 +26,27 @@ type Watermark struct {
 	running  bool          // the sync goroutine was started
 
 	file   vfs.File
-	wake   chan struct{} // a slot was written
-	urgent chan struct{} // a caller is waiting for the sync
+	wake   chan struct{} // signaled when a slot was written
+	urgent chan struct{} // signaled when a caller is waiting for the sync
 	stop   chan struct{}
 	done   chan struct{} // closed by the goroutine
 
 	// mu guards the fields below. It is held while writing a slot, but never during a sync.
 	mu         sync.Mutex
-	progressed *sync.Cond // durable or closed changed, or a sync failed
+	progressed *sync.Cond // broadcast when durable or closed changes, or a sync fails
 	noted      Mark       // the newest mark
 	durable    uint64     // Seq of the last synced mark
-	dirty      bool       // noted is neither synced nor being synced
-	closing    bool       // Note no longer writes
+	dirty      bool       // true if the newest mark is neither synced nor being synced
+	closing    bool       // if set, Note no longer writes
 	closed     bool
-	synced     int // slot. Invariant: synced != writing != syncing
-	syncing    int // slot; equals synced if no sync is in progress
-	writing    int // slot
+	synced     int // last synced slot. Invariant: synced != writing != syncing
+	syncing    int // slot being synced; equals synced if no sync is in progress
+	writing    int // slot that receives new marks
 	slot       [markBytes]byte
 }
 
-// newWatermark takes ownership of f. Its contents are durable after the first call of set. Call start to run the sync
-// goroutine.
+// newWatermark takes ownership of f. The file's contents are durable only after the first call of Watermark.set. Call
+// Watermark.start to run the sync goroutine.
 func newWatermark(f file, interval time.Duration, failure *storage.Failure) *Watermark {
 	if interval == storage.WatermarkSyncAlways {
 		interval = 0
@@ -85,7 +85,8 @@ func (w *Watermark) Note(m Mark, urgent bool) error {
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	// A compaction's wait may finish before that of an earlier append. Notes during Close are covered by its mark.
+	// Ignore an older mark: a compaction's wait may finish before the wait of an earlier append. Also ignore marks during
+	// Close, which writes the final mark itself.
 	if m.Seq > w.noted.Seq && !w.closing {
 		wasDirty := w.dirty
 		if err := w.write(m); err != nil {
