@@ -18,9 +18,9 @@ func (c *Core) SnapshotOf(id EntryID) (Snapshot, bool) {
 // follower that falls further behind needs another snapshot.
 const heldEntriesMax = 1 << 20
 
-// Compact discards the log up to an entry (§7) that the state machine must hold durably, and returns the snapshot
-// metadata to store in its place. A leader keeps up to 2^20 entries for a follower that is receiving a snapshot. It
-// reports false if there is nothing to compact.
+// Compact discards the log up to the entry upto (§7), which must be durable in the state machine. It returns the
+// snapshot metadata to store in place of the discarded entries, or false if there is nothing to compact. A leader
+// retains up to 2^20 entries for a follower that is receiving a snapshot.
 func (c *Core) Compact(upto EntryID) (Snapshot, bool) {
 	newest := upto.Index
 	for i := range c.peers {

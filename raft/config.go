@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/internal/valid"
 )
 
-// Config configures one server's core. A zero field means its default.
+// Config configures one server's core. A field left at zero takes its default value.
 type Config struct {
 	// ID identifies this server.
 	ID NodeID
@@ -18,8 +18,8 @@ type Config struct {
 	// configuration from the leader. Voters is a shorthand for a Bootstrap without addresses, in any order.
 	Bootstrap Configuration
 	Voters    []NodeID
-	// Incarnation counts this server's starts, so that random timeouts and read request IDs differ between them. It must
-	// increase with each start if followers call ReadIndex; package replica ensures that. Default 0.
+	// Incarnation counts this server's starts, so that each start uses different random timeouts and read request IDs. It
+	// must increase with each start if followers call ReadIndex; package replica ensures that. Default 0.
 	Incarnation uint64
 	// ElectionTicksMin and ElectionTicksMax bound the randomized election timeout, which is drawn uniformly from [min,
 	// max] at each change of role or term (§5.2, §9.3). The minimum is also the check-quorum interval, and how long a
@@ -29,23 +29,23 @@ type Config struct {
 	// HeartbeatTicks is the heartbeat interval, which must be below ElectionTicksMin. Default a third of ElectionTicksMin.
 	// A lower value detects lost messages sooner and sends more messages.
 	HeartbeatTicks int
-	// NoPreVote disables pre-vote (thesis §9.6), so a partitioned server disrupts the cluster when it reconnects. It may
-	// do so indefinitely if it was demoted to a learner meanwhile and its election timeout is much shorter than the
-	// others'.
+	// NoPreVote disables pre-vote (thesis §9.6), so a partitioned server disrupts the cluster when it reconnects. The
+	// disruption may last indefinitely if that server was demoted to a learner during the partition and its election
+	// timeout is much shorter than that of the other servers.
 	NoPreVote bool
 	// NoCheckQuorum disables check-quorum (thesis §6.2) and leader stickiness: the followers' refusal to vote while they
 	// hear from a leader (thesis §4.2.3).
 	NoCheckQuorum bool
 	// DisconnectHints makes a follower start a pre-vote as soon as its connections to the leader break (see
-	// [Core.Disconnected]). Other servers grant it only if they have lost the leader too. Failover after a process crash
-	// then takes milliseconds, and any other broken connection costs one round of messages. It requires pre-vote and
-	// check-quorum. No server may use leases, because an early vote would violate them.
+	// [Core.Disconnected]). Other servers grant the pre-vote only if they have lost the leader too. Failover after a
+	// process crash then takes milliseconds, and any other broken connection costs one round of messages. This option
+	// requires pre-vote and check-quorum. No server may use leases, because an early vote would violate them.
 	DisconnectHints bool
-	// AdaptiveTimeout makes a follower start a pre-vote once the leader has been silent for twice the longest recent
-	// silence, and for at least four heartbeats. Other servers grant it only if they observe the same. The normal timeouts
-	// apply from ElectionTicksMin on, so HeartbeatTicks must be below a quarter of that and equal on all servers. It
-	// detects a failed host sooner, but a pause longer than any in the last day may cause an election. It has the same
-	// requirements as DisconnectHints.
+	// AdaptiveTimeout makes a follower start a pre-vote once the leader has been silent for twice the longest recent gap
+	// between its messages, and for at least four heartbeat intervals. Other servers grant the pre-vote only if they
+	// suspect the leader too. The normal election timeout applies from ElectionTicksMin on, so HeartbeatTicks must be
+	// below a quarter of ElectionTicksMin and equal on all servers. This option detects a failed host sooner, but a pause
+	// longer than any in the last day may cause an election. It has the same requirements as DisconnectHints.
 	AdaptiveTimeout bool
 
 	// MessageEntriesMax and MessageBytesMax limit one AppendEntries message, which may always carry one entry of any size.
@@ -71,10 +71,10 @@ type Config struct {
 	// ApplyBytesMax limits the entries passed to the state machine and not yet applied. Default 4 MiB. A higher value
 	// allows larger batches and uses more memory.
 	ApplyBytesMax int
-	// ApplyUnsynced lets a leader apply the entries that it has committed before its own disk has them (thesis §10.2.1),
-	// so a slow or stalled disk does not delay its replies. The driver must then keep the state machine from making an
-	// entry durable before the log has: after a crash, the state machine must not be ahead of the log. Default: only
-	// locally durable entries are applied.
+	// ApplyUnsynced lets a leader apply committed entries before they are durable on its own disk (thesis §10.2.1), so a
+	// slow or stalled disk does not delay its replies. The driver must then ensure that an entry becomes durable in the
+	// log before it does in the state machine: after a crash, the state machine must not be ahead of the log. Default:
+	// only locally durable entries are applied.
 	ApplyUnsynced bool
 
 	// SnapshotChunkBytes is the size of a snapshot chunk. SnapshotInflightBytes limits the chunks that a follower has not
@@ -87,10 +87,11 @@ type Config struct {
 	// ReadsMax limits the local and follower reads that wait for a read index. Further reads fail with ErrBusy. Default
 	// 4096.
 	ReadsMax int
-	// LeaseNanos, if not 0, enables lease reads (thesis §6.4.1). The leader serves reads without a heartbeat round for
-	// this long after it sent a round that a majority acknowledged, measured on its monotonic clock. The lease plus the
-	// maximum clock drift must be less than the minimum election timeout minus two ticks. All voters must deny votes for
-	// longer than the lease: see [Core.TrustLeases] and QuietTicks. Default 0: reads never depend on a clock.
+	// LeaseNanos, if not 0, enables lease reads (thesis §6.4.1) and sets the lease duration. A lease starts, on the
+	// leader's monotonic clock, when the leader sends a heartbeat round that a majority then acknowledges. Reads under the
+	// lease need no further round. The lease plus the maximum clock drift must be less than the minimum election timeout
+	// minus two ticks. All voters must deny votes for longer than the lease: see [Core.TrustLeases] and QuietTicks.
+	// Default 0: reads never depend on a clock.
 	LeaseNanos int64
 	// QuietTicks is how long this server denies votes after it starts, because a lease from before the restart may still
 	// be valid. Default ElectionTicksMin if LeaseNanos is set, otherwise 0.
@@ -196,8 +197,8 @@ type Boot struct {
 	Applied Index
 }
 
-// term returns the initial term and vote. A snapshot may have been stored before the term in which it arrived. This
-// server was then in that term but has not voted in it, because a vote would have been stored first.
+// term returns the term and vote to start with. A crash may leave a stored snapshot whose term is newer than the stored
+// term. The server then starts in the snapshot's term without a vote: any vote in that term would already be durable.
 func (b Boot) term() (Term, NodeID) {
 	if hs := b.Log.HardState; hs.Term >= b.Log.First.Term {
 		return hs.Term, hs.Vote

@@ -15,14 +15,14 @@ const MembersMax = 64
 // AddressBytesMax is the maximum length of [Member.Address].
 const AddressBytesMax = 1 << 10
 
-// Configuration is the cluster membership (§6). While more than one voter changes, it is the joint configuration
+// Configuration is the cluster membership (§6). During a change of more than one voter, it is the joint configuration
 // C_old,new, in which every decision needs a majority of both the old and the new voters. Treat it as immutable: do not
 // modify Members.
 type Configuration struct {
 	// Members lists the servers in ascending order of ID.
 	Members []Member
-	// LastID is the highest ID ever assigned. An ID up to LastID that belongs to no member counts as removed. It is never
-	// reused, so a server with an empty disk cannot be mistaken for a former member.
+	// LastID is the highest ID ever assigned. An ID up to LastID that belongs to no member counts as removed. IDs are
+	// never reused, so a server with an empty disk cannot be mistaken for a former member.
 	LastID NodeID
 	// ClusterID distinguishes this cluster from others with the same name. A leader assigns it once ([NameCluster]), and
 	// it never changes. It is 0 until then.
@@ -36,11 +36,11 @@ type Member struct {
 	Voter bool
 	// Outgoing is set if the member votes in C_old of a joint configuration.
 	Outgoing bool
-	// Learner is set if the member receives the log but counts toward no quorum (thesis §4.2.1). With Outgoing, it becomes
-	// a learner when the joint configuration ends. Learner and Voter are mutually exclusive.
+	// Learner is set if the member receives the log but counts toward no quorum (thesis §4.2.1). If Outgoing is also set,
+	// the member becomes a learner when the joint configuration ends. Learner and Voter are mutually exclusive.
 	Learner bool
-	// Priority orders candidates. A server waits one additional election timeout for each higher priority in use before it
-	// campaigns.
+	// Priority is the member's election priority. Before campaigning, a server waits one additional election timeout for
+	// each higher priority level among the voters.
 	Priority uint8
 	// Address is the server's address, which is opaque to this package. At most AddressBytesMax bytes.
 	Address string

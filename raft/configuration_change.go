@@ -43,18 +43,18 @@ type Change struct {
 	ID   NodeID
 	// Address is the member's address, for AddLearner and Readdress.
 	Address string
-	// Priority is for AddLearner and Reprioritize.
+	// Priority is the member's election priority, for AddLearner and Reprioritize.
 	Priority uint8
-	// ClusterID is for NameCluster, which takes no ID. It must not be 0.
+	// ClusterID is the non-zero cluster ID to assign, for NameCluster. The ID field must then be None.
 	ClusterID uint64
 }
 
 // String returns the form "promote 4".
 func (c Change) String() string { return fmt.Sprintf("%v %d", c.Kind, c.ID) }
 
-// With returns the configuration that results from applying all changes at once. The result is joint if more than one
-// voter is added or removed (§6), and final otherwise (thesis §4.1). The receiver must not be joint. Errors wrap
-// [ErrNotMember], [ErrMember], [ErrIDUsed] or [ErrBadChange].
+// With returns the configuration that results from applying all changes at once. The result is a joint configuration if
+// more than one voter is added or removed (§6), and a simple one otherwise (thesis §4.1). The receiver must not be
+// joint. Errors wrap [ErrNotMember], [ErrMember], [ErrIDUsed] or [ErrBadChange].
 func (c Configuration) With(changes []Change) (Configuration, error) {
 	if c.Joint() {
 		return Configuration{}, fmt.Errorf("%w: %v is joint", ErrChangePending, c)
@@ -141,7 +141,7 @@ func (c Configuration) votersChanged(next Configuration) int {
 	return changed
 }
 
-// joined returns C_old,new of c and next (§6).
+// joined returns the joint configuration C_old,new for the change from c to next (§6).
 func (c Configuration) joined(next Configuration) Configuration {
 	joint := next
 	joint.Members = slices.Clone(next.Members)
@@ -160,7 +160,7 @@ func (c Configuration) joined(next Configuration) Configuration {
 	return joint.sorted()
 }
 
-// Left returns C_new, which follows a joint configuration once that is committed (§6).
+// Left returns C_new, the configuration that replaces the joint configuration c once c is committed (§6).
 func (c Configuration) Left() Configuration {
 	next := c
 	next.Members = nil

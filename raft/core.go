@@ -34,7 +34,7 @@ type Core struct {
 	currentTerm Term
 	votedFor    NodeID
 	tail        tail
-	first       EntryID // the log begins after it: zero, or the last compacted entry (§7)
+	first       EntryID // last compacted entry (§7), or zero; the log starts after it
 
 	// Volatile state (Figure 2). Invariant: applied <= applying <= applicable() <= commitIndex <= tail.last().
 	commitIndex Index
@@ -47,7 +47,8 @@ type Core struct {
 	role   Role
 	leader NodeID
 
-	// configurations holds the configuration as of first, then those in later entries. The last is in effect (§6).
+	// configurations holds the configuration as of the entry c.first, followed by those in later entries. The last element
+	// is the configuration in effect (§6).
 	configurations []ConfigurationAt
 	peers          []peer // all members of the configuration in effect, sorted by ID
 
@@ -62,7 +63,7 @@ type Core struct {
 	electionTimeout  int
 	heartbeatElapsed int
 	patience         int    // election timeouts skipped in favor of higher-priority servers
-	quietUntil       uint64 // tick until which votes are denied: a lease may predate the restart
+	quietUntil       uint64 // votes are denied until this tick, to honor a lease from before the restart
 
 	disconnect disconnect
 	silences   silences
@@ -95,10 +96,11 @@ type peer struct {
 	progress progress.Progress
 	stream   stream
 	matchSeq uint64 // Seq of the last message sent before Match last increased
-	// forgottenSeq is the Seq of the last message sent before the peer's MsgRecover, or 0 if none came in this term.
+	// forgottenSeq is the Seq of the last message sent before the peer's MsgRecover arrived, or 0 if the peer has sent no
+	// MsgRecover in this term.
 	forgottenSeq uint64
 	ackedSeq     uint64 // highest Seq that the peer has answered in this term
-	heardAt      uint64 // ticks + 1 when a heartbeat reply was last reported to progress
+	heardAt      uint64 // tick of the last call to progress.Heard, plus 1; 0 if never
 	lost         bool   // the peer lost acknowledged entries: its disk was replaced
 	debts        peerDebts
 }
@@ -173,8 +175,8 @@ func (c *Core) Tick() {
 	c.check()
 }
 
-// SetClock sets the current time of a monotonic clock, in nanoseconds from any origin. Only leases use it. Read the
-// clock after the client requests have arrived and before calling ReadIndex for them.
+// SetClock sets the current time of a monotonic clock, in nanoseconds from any origin. Only leases use this clock. The
+// driver must read the clock after the client requests have arrived and before calling ReadIndex for them.
 func (c *Core) SetClock(nanos int64) { c.clock = max(c.clock, nanos) }
 
 func (c *Core) tickLeader() {
@@ -205,8 +207,8 @@ func (c *Core) StepDown() {
 	}
 }
 
-// Abstain makes this server step down and stop campaigning until it is called with false. A driver calls it when it
-// suspects this server's disk, because a sole voter would otherwise keep committing.
+// Abstain(true) makes this server step down and stop campaigning until Abstain(false) is called. A driver uses it when
+// this server's disk may be faulty, because a sole voter would otherwise keep committing.
 func (c *Core) Abstain(abstains bool) {
 	if c.abstains = abstains; abstains && c.role != Follower {
 		c.becomeFollower(c.currentTerm, None)
@@ -215,9 +217,8 @@ func (c *Core) Abstain(abstains bool) {
 }
 
 // Propose appends commands to the leader's log (§5.3) and returns the number n that it accepted. The first n commands
-// become the entries after the previous last index. It accepts none if this server is not the leader or is transferring
-// leadership, and fewer than all at the limit on uncommitted entries. It reads only the Data field, and takes ownership
-// of the entries and their data.
+// are appended in order. Propose accepts none if this server is not the leader or is transferring leadership, and stops
+// at the limit on uncommitted entries. It reads only the Data field, and takes ownership of the entries and their data.
 func (c *Core) Propose(entries []Entry) (n int) {
 	if c.role != Leader || c.transfer.active() {
 		return 0

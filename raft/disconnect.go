@@ -3,30 +3,32 @@ package raft
 // disconnect tracks a broken connection to the leader, which this server treats as a hint that the leader has failed
 // ([Config.DisconnectHints]).
 //
-// The connections of a crashed process close at once, a full election timeout before its heartbeats would be missed.
-// But connections also break for other reasons, so the hint only triggers a pre-vote (thesis §9.6). Other servers grant
-// it only if they have lost the leader too, through their own hint or timeout. The term therefore changes only if a
-// majority has lost the leader.
+// The connections of a crashed process close immediately, a full election timeout before the followers would notice the
+// missing heartbeats. But connections also break for other reasons, so the hint only triggers a pre-vote (thesis §9.6).
+// Other servers grant the pre-vote only if they have lost the leader too, through their own hint or timeout. The term
+// therefore changes only if a majority has lost the leader.
 //
-// Followers get the hint at almost the same time and would split the vote. A follower with a hint therefore yields and
-// grants a pre-vote to any server that ranks higher (by log, then priority, then ID). It rejects lower-ranked servers,
-// and asks them again if they rejected it earlier, because it now knows that they have lost the leader too.
+// Followers get the hint at almost the same time and would split the vote. A follower with a hint therefore grants a
+// pre-vote to any server that ranks higher (by log, then priority, then ID), and rejects lower-ranked servers. If such
+// a server rejected this follower earlier, the follower retries its own pre-vote, because the request shows that the
+// sender has now lost the leader too.
 type disconnect struct {
-	ticks int  // remaining ticks of retries: others may get the hint slightly later
+	ticks int  // ticks until the hint expires; other servers may get theirs slightly later
 	wait  int  // ticks until the next pre-vote
 	term  Term // term in which the hint is valid
 }
 
 const (
-	// disconnectHeartbeats is how long a hint is valid, in heartbeat intervals. A live leader is heard within that time.
-	// If the leader was already silent for that long, it is lost or hung, and the normal timeouts apply.
+	// disconnectHeartbeats is how long a hint is valid, in heartbeat intervals. A live leader sends a heartbeat within
+	// that time. If the leader was already silent for that long, the hint is ignored and the normal election timeout
+	// applies.
 	disconnectHeartbeats = 2
-	// giveWayTicks is how long a server waits after it yields to a higher-ranked one.
+	// giveWayTicks is how long a server delays its own pre-vote after granting one to a higher-ranked server.
 	giveWayTicks = 2
 )
 
-// Disconnected tells a follower that its connections to a server broke, as they do when a process exits. It has no
-// effect unless [Config.DisconnectHints] is set and that server is the leader.
+// Disconnected tells a follower that its connections to the server id broke, as happens when a process exits. It has no
+// effect unless [Config.DisconnectHints] is set and id is the leader.
 func (c *Core) Disconnected(id NodeID) {
 	lasts := min(disconnectHeartbeats*c.cfg.HeartbeatTicks, c.cfg.ElectionTicksMin)
 	if !c.cfg.DisconnectHints || c.role != Follower || id == None || c.leader != id || c.electionElapsed >= lasts {
@@ -85,7 +87,8 @@ func (c *Core) preVoteRace(m Message) bool {
 	return true
 }
 
-// goesBefore reports whether this server ranks above the sender of m, whose log is at least as up-to-date.
+// goesBefore reports whether this server ranks above the sender of m. The sender's log must be at least as up-to-date
+// as this server's.
 func (c *Core) goesBefore(m Message) bool {
 	own, other := c.peer(c.cfg.ID), c.peer(m.From)
 	switch {

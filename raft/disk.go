@@ -7,16 +7,16 @@ type WriteID uint64
 
 // disk is the core's view of its stable storage: which writes it has requested, and which are durable.
 type disk struct {
-	durable Index // last durable entry that is still in the log
+	durable Index // last durable index that has not been truncated since
 	term    Term  // last durable term
 
-	hardState HardState // as last passed to the driver; Commit is ignored
+	hardState HardState // last hard state passed to the driver; Commit is ignored
 	unwritten []Span    // entries not yet passed to the driver
 	pending   []write   // passed to the driver and not yet durable, oldest first
 	lastWrite WriteID
-	restore   *Snapshot // snapshot that is to replace the log
+	restore   *Snapshot // snapshot that will replace the log
 	bytes     int       // size of the unwritten and pending entries
-	sends     int       // messages that wait for pending writes
+	sends     int       // number of messages waiting for pending writes
 }
 
 type write struct {
@@ -24,7 +24,7 @@ type write struct {
 	term  Term
 	upto  Index // last index that this write makes durable; lowered by truncation
 	bytes int
-	sends int // messages that wait for this write
+	sends int // number of messages waiting for this write
 }
 
 func newDisk(durable Index, hs HardState) disk {
@@ -120,7 +120,7 @@ func (c *Core) Synced(id WriteID) {
 	case c.role == Leader:
 		c.maybeCommit()
 	case c.role == Candidate && c.ownVoteDurable():
-		c.resetElectionTimer() // the vote requests are sent only now
+		c.resetElectionTimer() // the vote requests were waiting for this write
 		c.countVote(c.cfg.ID, voteGranted)
 	}
 	c.forget()

@@ -49,7 +49,7 @@
 //	RequestVote            Last, Transfer
 //	RequestVoteReply       Reject
 //	AppendEntries          Span, Commit, Seq
-//	AppendEntriesReply     Match, Reject, Last, Seq    if rejected, Match is the rejected index and Last the hint
+//	AppendEntriesReply     Match, Reject, Last, Seq    if rejected, Match is the rejected index, Last the conflict hint
 //	Heartbeat              Commit, Match, Seq
 //	HeartbeatReply         Seq
 //	InstallSnapshot        Chunk, Seq
@@ -68,8 +68,8 @@
 //  4. Send SendAfterSync only after this Ready's write, if any, and all earlier writes are durable.
 //  5. Apply and restore in order, then call Applied. Answer Fetch, ReadChunks and StoreChunks, in order, with Fetched,
 //     ChunkRead and ChunkStored, passing any error. A completely stored snapshot must survive a crash, and be installed
-//     first at the next start. With Config.ApplyUnsynced, make no state durable before the log is durable up to there.
-//  6. Call Compact only for entries that the state machine holds durably, and discard no more than it returns.
+//     before the next New. With Config.ApplyUnsynced, persist no state that is ahead of the durable log.
+//  6. Call Compact only for entries that the state machine holds durably, and truncate only up to its result.
 //  7. After a restart, call New with exactly the durable state and a higher Incarnation. If once-durable entries are
 //     missing, set HardState.Recover. Term and vote must never be lost.
 //
@@ -90,6 +90,6 @@
 //  8. first <= lastApplied, except while a snapshot is being restored.
 //  9. A server that lost acknowledged entries neither votes nor campaigns until its durable log reaches an index that a
 //     leader confirmed after learning of the loss.
-//  10. Memory and pending work are bounded, whatever members send and however long the disk stalls. At a bound, a
-//     message is dropped or shortened.
+//  10. Memory and pending work are bounded, whatever members send and however long the disk stalls. At a limit,
+//     messages are dropped or shortened.
 package raft

@@ -7,12 +7,13 @@ import (
 	"github.com/raftmark/raftmark/raft/quorum"
 )
 
-// becomeFollower makes this server a follower of leader, which may be None, in term. The vote is kept within a term: a
+// becomeFollower makes this server a follower in the given term. leader may be None. The vote is kept within a term: a
 // server that steps down must not vote again (§5.2).
 //
 // The election timer is reset only if there is a leader or this server was the leader: only hearing from the leader and
-// granting a vote postpone an election (Figure 2). If a newer term or a lost vote reset it too, a candidate that cannot
-// win would delay the others, and servers that split a vote would all restart their timers at the same instant.
+// granting a vote postpone an election (Figure 2). If a newer term or a lost election also reset the timer, a candidate
+// that cannot win would delay the others, and servers that split a vote would all restart their timers at the same
+// instant.
 func (c *Core) becomeFollower(term Term, leader NodeID) {
 	invariant.Check2(term >= c.currentTerm, "term from %d back to %d", c.currentTerm, term)
 	if term > c.currentTerm {
@@ -57,8 +58,8 @@ func (c *Core) followLeader(m Message) {
 }
 
 // hearsLeader reports whether this server is the leader or has heard from one within the minimum election timeout. If
-// so, it denies votes (thesis §4.2.3). With leases, a server that has just started may have heard from a leader before
-// the restart (thesis §6.4.1).
+// so, the server denies votes (thesis §4.2.3). With leases, it also reports true just after startup, because the server
+// may have heard from a leader before the restart (thesis §6.4.1).
 func (c *Core) hearsLeader() bool {
 	if c.ticks < c.quietUntil {
 		return true
@@ -75,10 +76,10 @@ func (c *Core) electionTimedOut() {
 			c.resetElectionTimer()
 		}
 	case c.role == Candidate && !c.ownVoteDurable():
-		// The disk is slower than the timeout. Starting another term would not help.
+		// The vote is not durable yet, although the timeout has expired. Starting another term would not help.
 	case c.patience < c.higherPriorities():
 		c.patience++
-		c.becomeFollower(c.currentTerm, None) // forget the leader, even without campaigning
+		c.becomeFollower(c.currentTerm, None) // forget the leader, but do not campaign yet
 		c.resetElectionTimer()
 	default:
 		c.campaign()
@@ -130,8 +131,9 @@ func (c *Core) askForPreVotes() {
 // becomeCandidate starts an election: increment the term, vote for self, reset the timer, and send RequestVote to all
 // other servers (Figure 2).
 //
-// Unlike in §5.2, the requests are sent and the server's own vote counts only once term, vote and log are durable.
-// Otherwise a candidate that crashes could forget its campaign, and collect the votes with a shorter log.
+// Unlike in §5.2, the candidate waits until its term, vote and log are durable before it sends the requests and counts
+// its own vote. Otherwise it could crash, restart with a shorter log, and count votes that were granted for the longer
+// one.
 //
 // If transfer is set, the leader requested the election (thesis §3.10).
 func (c *Core) becomeCandidate(transfer bool) {
@@ -158,8 +160,8 @@ func (c *Core) ownVoteDurable() bool {
 	return c.disk.idle() && !c.disk.owes(c.hardState())
 }
 
-// handlePreVote answers whether this server would vote for the sender (thesis §9.6). Its term and vote do
-// not change.
+// handlePreVote replies whether this server would vote for the sender (thesis §9.6). It changes neither the term nor
+// the vote.
 func (c *Core) handlePreVote(m Message) {
 	if c.recovering() || c.hearsLeader() || m.Term <= c.currentTerm || !m.Last.UpToDate(c.tail.last()) {
 		c.reply(m, Message{Kind: MsgPreVoteReply, Reject: true})

@@ -57,10 +57,10 @@ func (c *Core) storeEntries(s Span, commit Index) Index {
 	return s.LastIndex()
 }
 
-// fitting shortens a span to fit the limits on uncommitted entries, but not below the length least. The leader
+// fitting shortens a span to fit the limits on uncommitted entries, but keeps the first least entries. The leader
 // resends the rest. The limits apply only to uncommitted commands of the current term. The other entries are exempt:
 //
-//   - A leader that inherits a full log needs its no-op to commit it (§5.4.2), and would otherwise wait forever.
+//   - A leader that inherits a full log must replicate its no-op to commit that log (§5.4.2).
 //   - Entries of older terms were already limited by their own leader.
 //   - Entries that the leader has committed are committed here as soon as they are stored.
 //
@@ -91,10 +91,10 @@ func (c *Core) fitting(s Span, least int, commit Index) Span {
 	return s
 }
 
-// uncommittedLimits returns the hard limits on uncommitted entries, and on entries that are not yet durable. They are a
-// multiple of the configured limits, because earlier leaders may have had higher ones. They also allow for no-ops of
-// terms that committed nothing, and for one oversized entry. A limit below the default counts as the default: with less
-// capacity than earlier leaders had, the log could never be committed and the cluster would stall.
+// uncommittedLimits returns the hard limits on uncommitted entries, and on entries that are not yet durable. The hard
+// limits are a multiple of the configured limits, because earlier leaders may have had higher ones. They also allow for
+// no-ops of terms that committed nothing, and for one oversized entry. A configured limit below the default is raised
+// to the default here: if followers could not store a backlog left by earlier leaders, it could never be committed.
 func (c *Core) uncommittedLimits() (entries, bytes int) {
 	const caps, noops = 4, 256
 	limit := func(most, more int) int { return min(most, (math.MaxInt-more)/caps)*caps + more }
@@ -112,8 +112,8 @@ func (c *Core) truncate(index Index) {
 	c.truncateConfigurations(index)
 }
 
-// conflictHint returns the last entry of this log that may match the leader's after prev was rejected. Neither its
-// index nor its term exceeds prev's.
+// conflictHint returns the last local entry that may match the leader's log, after the consistency check failed at
+// prev. Neither the index nor the term of the result exceeds that of prev.
 func (c *Core) conflictHint(prev EntryID) EntryID {
 	index := min(prev.Index, c.lastIndex())
 	for index > c.commitIndex && c.tail.term(index) > prev.Term {
@@ -122,9 +122,10 @@ func (c *Core) conflictHint(prev EntryID) EntryID {
 	return c.tail.id(index)
 }
 
-// handleHeartbeat adopts the leader's commit index, which never exceeds what this server acknowledged. The reply only
-// confirms that this server is alive and hears its leader, so it does not wait for the disk. With leases it waits until
-// the term is durable: after a restart, the server must know that it may have granted a lease (thesis §6.4.1).
+// handleHeartbeat adopts the leader's commit index, which never exceeds the index that this server acknowledged. The
+// reply only confirms that this server is alive and follows the leader, so it does not wait for the disk. With leases,
+// the reply waits until the term is durable: after a restart, the server must know that it may have granted a lease
+// (thesis §6.4.1).
 func (c *Core) handleHeartbeat(m Message) {
 	if commit := min(m.Commit, c.lastIndex()); commit > c.commitIndex {
 		c.setCommit(commit)

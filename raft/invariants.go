@@ -4,7 +4,7 @@ import (
 	"github.com/raftmark/raftmark/internal/invariant"
 )
 
-// check asserts the invariants that hold between any two calls. It costs a few comparisons.
+// check asserts the invariants that hold between calls to the core. It costs a few comparisons.
 func (c *Core) check() {
 	last := c.lastIndex()
 	invariant.Check2(c.lastApplied <= c.applying, "applied %d, handed over to be applied %d", c.lastApplied, c.applying)
@@ -28,7 +28,7 @@ type deepChecks struct {
 	skipped int // calls since the last deep check
 }
 
-// due reports whether a tail of the given length is to be checked in this call.
+// due reports whether this call should run the deep check on a tail of the given length.
 func (d *deepChecks) due(entries int) bool {
 	if d.skipped++; d.skipped*deepEntries < entries {
 		return false

@@ -2,19 +2,19 @@ package raft
 
 import "math"
 
-// LagUnknown is [Status.LagTicks] of a server that has not caught up with its current leader yet.
+// LagUnknown is the value of [Status.LagTicks] on a server that has not caught up with its current leader yet.
 const LagUnknown = math.MaxUint64
 
-// lag measures how far a follower is behind its leader, in time. A number of entries would mean something different at
-// every write rate and entry size. The paper has no such measure, and no decision of the core depends on it.
+// lag measures how far a follower is behind its leader. It uses time rather than entries, so that the value is
+// comparable across write rates and entry sizes. The lag is only reported; the protocol does not depend on it.
 //
-// The follower takes the leader's commit index from a heartbeat as its target. Once it has applied the target, it holds
-// everything that was committed when that heartbeat arrived, and the next heartbeat sets a new target.
+// The follower takes the leader's commit index from a heartbeat as its target. Once it has applied the target, its
+// state includes everything that was committed when that heartbeat arrived, and the next heartbeat sets a new target.
 type lag struct {
-	leaderCommit Index // the highest one that the current leader has announced
+	leaderCommit Index // highest commit index that the current leader has announced
 	target       Index
-	targetAt     uint64 // ticks + 1 when the target was set; 0: no heartbeat has arrived
-	reachedAt    uint64 // targetAt of the last target that was reached; 0: none was
+	targetAt     uint64 // tick at which target was set, plus 1; 0 before the first heartbeat
+	reachedAt    uint64 // targetAt of the last applied target, or 0
 }
 
 // announced records a commit index of the current leader.
@@ -27,7 +27,7 @@ func (l *lag) sample(applied Index, now uint64) {
 	}
 }
 
-// ticks returns the age of the latest target that has been applied, or 0 if the follower has applied all it knows of.
+// ticks returns the age of the latest applied target, or 0 if the follower has applied all announced commits.
 func (l lag) ticks(applied Index, now uint64) uint64 {
 	if applied >= l.target {
 		l.reachedAt = l.targetAt

@@ -42,7 +42,7 @@ func (c *Core) sendEntries(p *peer) bool {
 	}
 	if !c.tail.holds(after) {
 		if p.debts.fetches >= peerDebtsMax {
-			return false // retried at the next reply after a fetch completes
+			return false // retried after a fetch completes and the follower replies
 		}
 		p.debts.fetches++
 		p.progress.Fetching = true
@@ -57,7 +57,7 @@ func (c *Core) sendEntries(p *peer) bool {
 	return p.progress.State == progress.Replicate
 }
 
-// ask sends an empty AppendEntries after those in flight. A rejection shows that they were lost.
+// ask sends an empty AppendEntries behind the messages in flight. A rejection shows that those messages were lost.
 func (c *Core) ask(p *peer) {
 	if prev := Index(p.progress.Next) - 1; c.tail.holds(prev) {
 		c.sendAppend(p, Span{Prev: c.tail.id(prev)}, 0)
@@ -109,7 +109,7 @@ func (c *Core) sendHeartbeats() {
 	c.confirmReads() // a sole voter is its own majority
 }
 
-// heard records any reply from a follower in this term. The reply proves that the follower still accepted this leader
+// heard records any reply from a follower in this term. The reply proves that the follower still recognized this leader
 // when it received the request.
 func (c *Core) heard(p *peer, m Message) {
 	p.progress.Active = true
@@ -130,9 +130,9 @@ func (c *Core) handleAppendReply(m Message) {
 	case p.forgotten(m):
 	case !m.Reject:
 		c.accepted(p, m.Match)
-	case m.Seq == 0: // only reports the follower's term
+	case m.Seq == 0: // the reply only reports the follower's term
 	case m.Seq > p.matchSeq && uint64(m.Last.Index) < p.progress.Match:
-		// The follower's log is shorter than it had already acknowledged, so it has lost data.
+		// The follower's log ends below an index that it had already acknowledged, so the follower has lost data.
 		p.lost = true
 		p.progress.FallBack()
 	default:
@@ -140,7 +140,7 @@ func (c *Core) handleAppendReply(m Message) {
 	}
 }
 
-// accepted records that a follower's log durably matches this one up to match.
+// accepted records that a follower's durable log matches the leader's up to match.
 func (c *Core) accepted(p *peer, match Index) {
 	if match > c.lastIndex() {
 		c.dropped++ // a follower cannot have stored entries that were never sent
@@ -148,7 +148,7 @@ func (c *Core) accepted(p *peer, match Index) {
 	}
 	rose := p.progress.Accepted(uint64(match))
 	if p.streams() && Index(p.progress.Match) >= c.first.Index {
-		p.progress.FallBack() // the log suffices again
+		p.progress.FallBack() // the follower can catch up from the log again
 	}
 	if !rose {
 		return
@@ -197,8 +197,8 @@ func (c *Core) handleHeartbeatReply(m Message) {
 }
 
 // maybeCommit advances the commit index to the highest entry of the current term that is durable on a quorum. Entries
-// of older terms are committed with it, never by counting replicas (§5.4.2, Figure 8). The leader counts only its
-// durable entries, and need not be part of the majority (thesis §10.2.1).
+// of older terms are committed indirectly, never by counting replicas (§5.4.2, Figure 8). The leader counts toward the
+// quorum only for entries on its own disk, and a quorum of followers is enough (thesis §10.2.1).
 func (c *Core) maybeCommit() {
 	index := Index(c.reached((*Core).durableAt))
 	if index <= c.commitIndex || index < c.termStart {

@@ -10,12 +10,12 @@ import (
 )
 
 // ChangeConfig applies changes to the current configuration and appends the result to the log (§6, thesis §4). Each
-// server uses a configuration as soon as it is in its log, and reverts if it is truncated. A change of several voters
-// produces a joint configuration. Once that is committed, the leader or its successor appends the final one.
+// server uses a configuration as soon as the entry is in its log, and reverts if the entry is truncated. A change of
+// several voters produces a joint configuration. Once that is committed, the leader or its successor appends C_new.
 //
 // ChangeConfig has no effect if it returns an error: [ErrNotLeader], [ErrTransferring], [ErrChangePending],
-// [ErrNotCaughtUp], [ErrNoQuorum], an error of [Configuration.With], or [ErrTermNotCommitted], which prevents two
-// leaders from committing changes with disjoint quorums.
+// [ErrNotCaughtUp], [ErrNoQuorum], an error of [Configuration.With], or [ErrTermNotCommitted]. The last check prevents
+// two leaders from committing changes with disjoint quorums.
 func (c *Core) ChangeConfig(changes []Change) error {
 	switch now := c.configurationAt(); {
 	case c.role != Leader:
@@ -150,9 +150,9 @@ func (c *Core) newProgress() progress.Progress {
 // promotable reports whether this server is a voter, and may therefore receive or keep leadership.
 func (c *Core) promotable() bool { return c.configuration().IsVoter(c.cfg.ID) }
 
-// electable reports whether this server may campaign. It must be a voter, or have been one before an uncommitted change
-// that only it may be able to commit (thesis §4.2.2). In that case its own vote does not count. It also may not
-// campaign while it abstains, recovers, or denies votes after a start.
+// electable reports whether this server may campaign. The server must be a voter, or have lost that role in a change
+// that is still uncommitted: it may be the only server that can commit the change (thesis §4.2.2), although its own
+// vote does not count. A server may not campaign while it abstains, recovers its log, or denies votes after startup.
 func (c *Core) electable() bool {
 	return !c.abstains && !c.recovering() && c.ticks >= c.quietUntil && (c.promotable() ||
 		c.configurationAt().Index > c.commitIndex && c.committedConfiguration().IsVoter(c.cfg.ID))
@@ -180,7 +180,7 @@ func (c *Core) tally(granted, rejected func(*peer) bool) quorum.Result {
 	return quorum.Joint(count(func(p *peer) bool { return p.Outgoing }), count(func(p *peer) bool { return p.Voter }))
 }
 
-// reached returns the largest position that a quorum has reached, or both quorums of a joint configuration.
+// reached returns the highest value of position that a quorum has reached. A joint configuration needs both quorums.
 func (c *Core) reached(position func(*Core, *peer) uint64) uint64 {
 	var newBuf, oldBuf [16]uint64
 	next, old := newBuf[:0], oldBuf[:0]

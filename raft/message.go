@@ -21,13 +21,13 @@ const (
 	// the request's Span.Prev.Index, and Last is the conflict hint: where the logs may agree. Uses Seq, which is 0 in a
 	// reply to a leader of an older term.
 	MsgAppendReply MessageKind = 6
-	// MsgHeartbeat is the paper's empty AppendEntries (§5.2). It is a separate kind so that it can use the control lane.
-	// Commit is min(leader's commit index, follower's matchIndex). Match is the leader's commit index, or the index of its
-	// no-op until that is committed; earlier versions send 0. Uses Seq.
+	// MsgHeartbeat is the paper's empty AppendEntries (§5.2). It is a separate kind so that the transport can send it on
+	// the control lane, apart from entries. Commit is min(leader's commit index, follower's matchIndex). Match is the
+	// leader's commit index, or the index of its no-op while that is uncommitted; older versions send 0. Uses Seq.
 	MsgHeartbeat MessageKind = 7
-	// MsgHeartbeatReply answers MsgHeartbeat with the same Seq. The core ignores Match, Commit, Reject and Transfer, which
-	// are left to drivers: Reject means that the sender has no space for more entries, and Transfer that it still accepts
-	// commands that free space.
+	// MsgHeartbeatReply answers MsgHeartbeat with the same Seq. The core ignores Match, Commit, Reject and Transfer, so
+	// drivers may use them. Reject means that the sender has no space for more entries. Transfer means that the sender
+	// still accepts commands that free space.
 	MsgHeartbeatReply MessageKind = 8
 	// MsgSnapshot is InstallSnapshot (Figure 13): a chunk of a snapshot for a follower that fell behind the
 	// log. Uses Chunk, Seq. The core ignores Match, in which a driver may announce the size of the snapshot.
@@ -47,7 +47,7 @@ const (
 	MsgRecover MessageKind = 14
 )
 
-// String returns the kind's name as the paper or this package calls it.
+// String returns the kind's name, using the paper's name if there is one.
 func (k MessageKind) String() string {
 	names := [...]string{
 		MsgPreVote: "PreVote", MsgPreVoteReply: "PreVoteReply", MsgVote: "RequestVote", MsgVoteReply: "RequestVoteReply",
@@ -67,7 +67,7 @@ func (k MessageKind) String() string {
 type Message struct {
 	Kind     MessageKind
 	From, To NodeID
-	Term     Term    // the sender's current term, but see MsgPreVote
+	Term     Term    // the sender's current term, except in pre-votes
 	Last     EntryID // the candidate's last entry, or a follower's conflict hint
 	Span     Span    // entries to append, after Span.Prev
 	Match    Index

@@ -9,9 +9,10 @@ import (
 const roundsMax = 4
 
 // reads tracks the linearizable reads in progress (§8, thesis §6.4). On a leader, each read waits for a heartbeat round
-// that started after it. Replies from a majority prove that this server was the leader then, so its commit index at
-// that time is a safe read index. A round is identified by its Seq, which is unique within the term, so a late reply
-// cannot confirm a later read. On a follower, each read has its own request ID and waits for the leader's reply.
+// that started after the read arrived. Replies from a majority prove that this server was the leader when the round
+// started, so its commit index at that time is a safe read index. A round is identified by its Seq, which is unique
+// within the term, so a late reply cannot confirm a later read. On a follower, each read has its own request ID and
+// waits for the leader's reply.
 type reads struct {
 	queued    []read // waiting for a round to start, or for the term's no-op to commit
 	waiting   []read // waiting for their round to complete, oldest first
@@ -28,10 +29,10 @@ type reads struct {
 type read struct {
 	token uint64 // the caller's token, for a local read
 	from  NodeID // the requesting follower, or None
-	seq   uint64 // the follower's request ID, or ours if forwarded
-	round uint64 // Seq of the round that it waits for
+	seq   uint64 // request ID, chosen by the server that forwards the read
+	round uint64 // Seq of the heartbeat round that confirms the read
 	index Index
-	since uint64 // ticks
+	since uint64 // tick at which the read arrived
 }
 
 // round is a heartbeat round in flight.
@@ -66,16 +67,17 @@ func (c *Core) ReadIndex(token uint64) {
 	}
 }
 
-// holdsLease reports whether no other server can be the leader now: less than LeaseNanos ago, a majority promised to
-// deny votes for longer than that. The lease starts when the round was sent, and ends with the first TimeoutNow.
+// holdsLease reports whether this leader has a valid lease, so that no other server can be the leader now. A lease
+// starts when the leader sends a heartbeat round that a majority then acknowledges; those voters deny votes for longer
+// than LeaseNanos. Sending TimeoutNow invalidates leases for the rest of the term.
 func (c *Core) holdsLease() bool {
 	return c.cfg.LeaseNanos > 0 && !c.reads.distrusted && c.reads.leased && c.TermCommitted() && !c.transfer.everSent &&
 		c.clock-c.reads.lease < c.cfg.LeaseNanos
 }
 
-// TrustLeases sets whether leases are safe, which is the initial assumption. They are safe if every voter denies votes
-// for two ticks longer than LeaseNanos, both after hearing from a leader and after a restart. While they are not, reads
-// use a heartbeat round (thesis §6.4). A new lease starts with the first round after they are trusted again.
+// TrustLeases tells the core whether leases are safe; initially they are assumed to be. Leases are safe if every voter
+// denies votes for two ticks longer than LeaseNanos, both after hearing from a leader and after a restart. While leases
+// are untrusted, reads use a heartbeat round (thesis §6.4). After TrustLeases(true), the next round starts a new lease.
 func (c *Core) TrustLeases(trusted bool) {
 	if rs := &c.reads; rs.distrusted == trusted {
 		rs.distrusted, rs.leased, rs.rounds = !trusted, false, rs.rounds[:0]
@@ -112,7 +114,7 @@ func (c *Core) joinRound(seq uint64) {
 		rs.waiting = append(rs.waiting, rs.queued...)
 		rs.queued = emptied(rs.queued)
 	}
-	if len(rs.rounds) == 2*roundsMax { // keep the oldest: they are acknowledged first, however long that takes
+	if len(rs.rounds) == 2*roundsMax { // keep the oldest rounds, which are acknowledged first
 		rs.rounds = rs.rounds[:2*roundsMax-1]
 	}
 	rs.rounds = append(rs.rounds, round{seq: seq, clock: c.clock})

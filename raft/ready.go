@@ -18,9 +18,9 @@ type Ready struct {
 	SendAfterSync []Message
 
 	// Restore, if not nil, is a completely stored snapshot ([Core.ChunkStored] with Done) that replaces the whole log and
-	// the state machine. Reset the log after all earlier writes and before this Ready's Append; Write covers the reset.
-	// Restore the state machine after all earlier applies and before this Ready's Apply. Then call [Core.Applied] with the
-	// snapshot's index.
+	// the state machine. Reset the log after all earlier writes and before this Ready's Append; the reset is part of
+	// Write. Restore the state machine after all earlier applies and before this Ready's Apply. Then call [Core.Applied]
+	// with the snapshot's index.
 	Restore *Snapshot
 
 	// Apply lists ranges to apply in order. Then call [Core.Applied].
@@ -34,7 +34,7 @@ type Ready struct {
 	// StoreChunks lists snapshot chunks from the leader, to store in order. Then call [Core.ChunkStored].
 	StoreChunks []StoreChunk
 
-	// Reads lists the results of [Core.ReadIndex]. The core expects no call in return.
+	// Reads lists the results of [Core.ReadIndex]. They need no acknowledgement from the driver.
 	Reads []Read
 
 	hardState HardState
@@ -55,8 +55,9 @@ type Fetch struct {
 	BytesMax    int
 }
 
-// ReadChunk requests at most BytesMax bytes of the snapshot Of, starting at Offset, for a follower. A zero Of, which
-// requires Offset 0, selects the newest snapshot, which must reach NotBelow.
+// ReadChunk requests at most BytesMax bytes of a snapshot, starting at Offset, for a follower. Of identifies the
+// snapshot by its last entry. If Of is zero, Offset is 0 and the driver uses its newest snapshot, whose last index must
+// be at least NotBelow.
 type ReadChunk struct {
 	To       NodeID
 	Term     Term
@@ -74,7 +75,7 @@ type StoreChunk struct {
 	Chunk Chunk
 	Seq   uint64
 
-	attempt uint64 // the attempt to receive the snapshot that this chunk belongs to
+	attempt uint64 // the snapshot transfer attempt that this chunk belongs to
 }
 
 // Read is a result of [Core.ReadIndex]. If Err is nil, a read is linearizable once the state machine has applied Index
@@ -140,8 +141,8 @@ func (c *Core) hardState() HardState {
 	return HardState{Term: c.currentTerm, Vote: c.votedFor, Commit: c.commitIndex, Recover: c.recovery.lost}
 }
 
-// handOverWrite adds the pending write to r. The commit index is piggybacked: it never exceeds the entries that become
-// durable with it, and does not justify a write of its own.
+// handOverWrite adds the pending write to r. The commit index is only piggybacked on other writes, and never exceeds
+// the last index that is durable after the write.
 func (c *Core) handOverWrite(r *Ready) {
 	r.hardState = c.hardState()
 	r.HardState = &r.hardState
@@ -150,9 +151,10 @@ func (c *Core) handOverWrite(r *Ready) {
 	r.Append, r.Write = c.disk.handOver(r.Append, c.lastIndex())
 }
 
-// applicable returns how far the log may be applied: what is committed and durable here, or committed by this server as
-// leader. A leader's log was durable when it was elected and has only grown since, so its disk holds a prefix of what
-// it applies. A follower's disk may still hold entries that were replaced, so a follower waits.
+// applicable returns the highest index that may be applied. An entry qualifies if it is committed and locally durable
+// or, with Config.ApplyUnsynced, if this server committed it as leader. A leader's log was durable at its election and
+// has only grown since, so the log on its disk is a prefix of the log in memory. A follower must wait for its disk,
+// which may still hold entries that have since been overwritten.
 func (c *Core) applicable() Index { return max(min(c.commitIndex, c.disk.durable), c.ownCommit) }
 
 // handOverApply appends the ranges that are ready to apply, up to Config.ApplyBytesMax in flight.

@@ -1,19 +1,19 @@
 package raft
 
-// recovery is the state of a server that lost the end of its log ([HardState.Recover]). It may have acknowledged
-// entries that it no longer has, so it neither votes nor campaigns. It otherwise operates normally. It sends MsgRecover
-// to the leader, which discards this server's acknowledgements and then replies as for a read (thesis §6.4). Every
-// entry committed with the help of a discarded acknowledgement is at or below the returned index, and later entries
-// need a new acknowledgement. Recovery is complete once the log is durable up to that index.
+// recovery is the state of a server that lost the end of its log ([HardState.Recover]). The server may have
+// acknowledged entries that it no longer has, so it neither votes nor campaigns, but otherwise operates normally. It
+// sends MsgRecover to the leader, which discards this server's acknowledgements and then replies with a read index
+// (thesis §6.4). Every entry committed with the help of a discarded acknowledgement is at or below that index, and
+// later entries need a new acknowledgement. Recovery is complete once the log is durable up to that index.
 //
 // The paper treats such a server as permanently failed. This protocol follows the recovery of Viewstamped Replication
 // (Liskov and Cowling, "Viewstamped Replication Revisited", §4.3), but keeps the surviving part of the log. The
 // leader's heartbeat round replaces the quorum of replies, and the request ID replaces the nonce.
 type recovery struct {
 	lost  EntryID // last entry before the loss; zero if not recovering
-	upto  Index   // index to reach; 0 until a leader has replied
+	upto  Index   // index that the log must reach; 0 until a leader has replied
 	seq   uint64  // ID of the request in flight, or 0
-	since uint64  // ticks
+	since uint64  // tick at which the request was sent
 }
 
 // recovering reports whether this server's log may lack acknowledged entries.

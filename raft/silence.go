@@ -3,26 +3,27 @@ package raft
 // silences tracks the gaps between messages from the leader. With [Config.AdaptiveTimeout], a follower suspects a
 // leader that is silent for much longer than any recent gap.
 //
-// Silence does not prove a failure, and other servers may observe less of it. As for a broken connection, it therefore
-// only triggers a pre-vote (see disconnect), which others grant only if they suspect the leader too. A leader that was
-// merely paused replies late, and its pause is then added to the history.
+// Silence does not prove a failure, and other servers may see shorter gaps. Like a broken connection (see disconnect),
+// it therefore only triggers a pre-vote, which other servers grant only if they suspect the leader too. If the leader
+// was merely paused, its next message adds the gap to the history.
 //
-// For any distribution, the next of n pauses is the longest with probability 1/n. A server that remembers the longest
-// pause of a day thus has about one false alarm per day, and fewer if it waits twice as long.
+// For any distribution, the newest of n gaps is the longest with probability 1/n. A timeout equal to the longest gap of
+// the past day thus causes about one false alarm per day, and twice that timeout causes fewer.
 type silences struct {
-	longest [2]int // longest silence in ticks: in the current window, and before it
+	longest [2]int // longest gap in ticks: [0] in the current window, [1] in earlier ones
 	window  int    // window length in ticks
 	left    int    // ticks left in the window; time without a leader does not count
 	suspect NodeID // suspected leader that has not been heard from since
-	heard   uint64 // tick at which the suspect was last heard
+	heard   uint64 // tick of the last message from suspect
 }
 
 const (
-	// silenceFactor is the timeout as a multiple of the longest silence. silenceHeartbeats is the minimum timeout in
-	// heartbeat intervals, so that one lost heartbeat causes no election.
+	// silenceFactor is the timeout as a multiple of the longest gap. silenceHeartbeats is the minimum timeout in heartbeat
+	// intervals, so that one lost heartbeat causes no election.
 	silenceFactor, silenceHeartbeats = 2, 4
-	// silenceWindowMin and silenceWindowMax are the initial and maximum window lengths in heartbeats: 10 s and one day at
-	// 10 ms. Each window is four times as long as the previous one, so that a noisy start is soon forgotten.
+	// silenceWindowMin and silenceWindowMax are the initial and maximum window lengths in heartbeat intervals: 10 s and
+	// one day with 10 ms heartbeats. Each window is four times as long as the previous one, so long gaps during startup
+	// age out quickly.
 	silenceWindowMin, silenceWindowMax = 1 << 10, 1 << 23
 )
 
@@ -31,8 +32,8 @@ func newSilences(cfg *Config) silences {
 	return silences{window: window, left: window}
 }
 
-// add records a silence that the leader survived. A silence beyond the maximum election timeout is ignored as an
-// outage.
+// add records a gap between two messages from the leader. A gap of at least the maximum election timeout counts as an
+// outage and is ignored.
 func (s *silences) add(ticks int, cfg *Config) {
 	if ticks >= cfg.ElectionTicksMax {
 		return
@@ -45,9 +46,9 @@ func (s *silences) add(ticks int, cfg *Config) {
 	}
 }
 
-// most returns the ticks of silence after which the leader is suspected. From the minimum election timeout on, the
-// randomized timeouts apply instead, because such pauses already cause too many elections. They also apply during the
-// first window, which has no history.
+// most returns the adaptive timeout: the ticks of silence after which the leader is suspected. If the result is at
+// least the minimum election timeout, the randomized election timeout applies instead, because pauses that long already
+// cause too many elections. The randomized timeout also applies during the first window, when there is no history yet.
 func (s *silences) most(cfg *Config) int {
 	if s.window == silenceWindowMin*cfg.HeartbeatTicks {
 		return cfg.ElectionTicksMin
@@ -68,7 +69,7 @@ func (c *Core) tickSilence() {
 	}
 }
 
-// acquit clears the suspicion if id is the suspected leader, and records its silence.
+// acquit clears the suspicion if id is the suspected leader, and records the gap since its previous message.
 func (c *Core) acquit(id NodeID) {
 	if s := &c.silences; id == s.suspect && id != None {
 		s.add(int(c.ticks-s.heard), &c.cfg)

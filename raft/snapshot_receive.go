@@ -7,7 +7,7 @@ type incoming struct {
 	of       Snapshot
 	from     NodeID // the sending leader
 	term     Term   // the sender's term
-	attempt  uint64 // identifies this attempt to receive it
+	attempt  uint64 // identifies this transfer attempt
 	accepted uint64 // bytes passed to the driver to store
 	stored   uint64 // bytes stored; at most accepted
 	ready    bool   // fully stored and durable; installed once pending applies complete
@@ -55,7 +55,7 @@ func (c *Core) handleSnapshot(m Message) {
 // storeSize returns the size charged for a chunk that waits to be stored: its length, but at least 1.
 func storeSize(chunk *Chunk) uint64 { return uint64(max(1, len(chunk.Data))) }
 
-// has reports whether this server has all entries up to the committed entry id. If so, it commits them.
+// has reports whether the local log already covers the committed entry id. If so, it advances the commit index to id.
 func (c *Core) has(id EntryID) bool {
 	if id.Index <= c.commitIndex {
 		return true

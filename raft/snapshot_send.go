@@ -5,13 +5,13 @@ import "github.com/raftmark/raftmark/raft/progress"
 // stream is a snapshot transfer to a follower that needs compacted entries (§7, Figure 13). Chunks are sent in order,
 // with up to SnapshotInflightBytes in flight, and resent from the offset at which the follower reports a gap.
 type stream struct {
-	of       EntryID // the snapshot; zero until the first chunk was read
-	sent     uint64  // bytes
+	of       EntryID // last entry of the snapshot; zero until the first chunk is read
+	sent     uint64  // bytes sent
 	stored   uint64  // bytes that the follower has stored
 	seq      uint64  // Seq at the start or the last rewind
 	reading  bool    // a chunk is being read
 	ended    bool    // the last chunk was sent
-	back     uint64  // offset of the last rewind; valid while wentBack, which is until more is stored
+	back     uint64  // offset of the last rewind; valid if wentBack, which is cleared on progress
 	wentBack bool
 	failures int    // consecutive failures to read or store a chunk
 	pause    int    // heartbeat replies to wait for after a failure
@@ -120,8 +120,8 @@ func (c *Core) handleSnapshotReply(m Message) {
 	}
 }
 
-// goBack rewinds to the offset that the follower requests. It ignores rejections of messages that were sent before the
-// last rewind, or never sent: seq is the Seq of the last message sent.
+// goBack rewinds the stream to the offset that the follower requests. It ignores rejections of messages that were sent
+// before the last rewind, or that were never sent. seq is the Seq of the last message sent.
 func (s *stream) goBack(m Message, seq uint64) {
 	if m.Seq <= s.seq || m.Seq > seq {
 		return
@@ -129,7 +129,7 @@ func (s *stream) goBack(m Message, seq uint64) {
 	s.seq = seq
 	s.sent = m.Chunk.Offset // the follower has accepted these bytes, but may not have stored them all
 	s.stored = min(s.stored, s.sent)
-	if s.wentBack && s.back == s.sent { // same offset again: not just a lost chunk
+	if s.wentBack && s.back == s.sent { // a second rewind to the same offset counts as a failure
 		s.fail()
 	}
 	s.back, s.wentBack = s.sent, true

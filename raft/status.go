@@ -17,11 +17,12 @@ type Status struct {
 	Recover       EntryID // see HardState.Recover
 	CommitIndex   Index
 	LastApplied   Index
-	// LeaderCommit is the commit index that the current leader has announced to this follower. LagTicks is how long ago
-	// the leader announced the last one that this follower has applied: 0 if it is up to date, or [LagUnknown].
+	// LeaderCommit is the commit index that the current leader has announced to this follower. LagTicks is the time since
+	// the leader announced the latest commit index that this follower has applied. It is 0 if the follower is up to date,
+	// and may be [LagUnknown].
 	LeaderCommit Index
 	LagTicks     uint64
-	TailEntries  int // in memory
+	TailEntries  int // entries held in memory
 	TailBytes    int
 	Dropped      uint64 // invalid messages dropped
 	// Configuration is the configuration in effect, from the entry at ConfigurationIndex. It may be uncommitted.
@@ -43,7 +44,7 @@ type PeerStatus struct {
 	Active           bool
 	Learner          bool
 	Lost             bool   // the server lost acknowledged entries, as after a disk replacement
-	SnapshotBytes    uint64 // bytes stored of the snapshot in transfer
+	SnapshotBytes    uint64 // bytes of the current snapshot that the follower has stored
 }
 
 // Streams reports whether the follower is being sent a snapshot.
@@ -67,7 +68,7 @@ func (c *Core) Configuration() (Configuration, Index) {
 // TransferTo returns the target of the leadership transfer in progress, or None.
 func (c *Core) TransferTo() NodeID { return c.transfer.to }
 
-// TermCommitted reports whether this server leads and has committed an entry of its term.
+// TermCommitted reports whether this server is the leader and has committed an entry of its term.
 func (c *Core) TermCommitted() bool { return c.role == Leader && c.commitIndex >= c.termStart }
 
 // Status returns the core's current state.

@@ -14,7 +14,7 @@ func (c *Core) Step(m Message) error {
 		if m.Term > c.currentTerm && leads(m) {
 			c.StepDown() // there is another leader; stepping down needs no write
 		}
-		return nil // dropped, which the protocol tolerates
+		return nil // drop the message; Raft tolerates message loss
 	}
 	switch {
 	case m.Term > c.currentTerm:
@@ -56,15 +56,15 @@ func (c *Core) vet(m Message) error {
 }
 
 // vetSender rejects messages from servers that cannot be members. It accepts requests from unknown servers, because
-// this server's configuration may be older than theirs (thesis §4.1) and they may need it. A server known to be removed
-// is ignored, unless it is the leader that replicates its own removal (thesis §4.2.3).
+// this server's configuration may be out of date and the sender may need its reply (thesis §4.1). A server known to be
+// removed is ignored, unless it is a leader that is replicating its own removal (thesis §4.2.3).
 func (c *Core) vetSender(m Message) error {
 	known := c.peer(m.From) != nil
 	leads := m.From == c.leader && m.Term == c.currentTerm
 	switch m.Kind {
 	case MsgPreVote, MsgVote, MsgAppend, MsgHeartbeat, MsgSnapshot, MsgTimeoutNow:
 		known = known || leads || !c.committedConfiguration().Removed(m.From)
-	default: // replies, and reads
+	default: // replies and read requests
 		known = known || (leads && m.Kind == MsgReadIndexReply)
 	}
 	if !known || m.From == c.cfg.ID || m.From == None {
@@ -109,7 +109,7 @@ func vetChunk(m Message) error {
 // termMax is the highest term accepted. It is far above any real term, and low enough that increments cannot overflow.
 const termMax Term = 1 << 62
 
-// indexMax is the highest index accepted, for the same reason.
+// indexMax is the highest index accepted. Like termMax, it prevents overflow.
 const indexMax Index = 1 << 62
 
 // vetSpan checks that the terms in a span never decrease or exceed the sender's (Log Matching, §5.3). Where possible,
@@ -148,8 +148,9 @@ func (c *Core) vetSpan(m Message) error {
 // meetNewerTerm applies "if RPC request or response contains term T > currentTerm: set currentTerm = T, convert to
 // follower" (Figure 2), with exceptions for pre-vote and leader stickiness. It reports whether to process m further.
 //
-// A server that hears a leader ignores newer terms from unknown servers, which could disrupt the cluster (thesis
-// §4.2.3). If the sender is a newly added member, this server will soon either learn of it or stop hearing the leader.
+// A server with a live leader ignores newer terms from unknown servers, which could disrupt the cluster (thesis
+// §4.2.3). If the sender is a newly added member, this server will soon either receive the new configuration or time
+// out on its leader.
 func (c *Core) meetNewerTerm(m Message) bool {
 	if m.Kind != MsgPreVote && c.hearsLeader() && c.peer(m.From) == nil {
 		return false
@@ -165,7 +166,7 @@ func (c *Core) meetNewerTerm(m Message) bool {
 		return true // granted: the reply carries the requested term
 	case MsgVote:
 		if c.hearsLeader() && !m.Transfer {
-			// thesis §4.2.3: a server that hears a leader neither votes nor moves to the new term.
+			// Leader stickiness (thesis §4.2.3): a server with a live leader neither votes nor adopts the new term.
 			return false
 		}
 		c.becomeFollower(m.Term, None)
@@ -173,21 +174,23 @@ func (c *Core) meetNewerTerm(m Message) bool {
 		c.becomeFollower(m.Term, m.From)
 	default:
 		c.adoptTerm(m.Term)
-		return false // a reply to no request of that term, or a request that this server cannot serve
+		return false // an unsolicited reply, or a request that this server cannot serve
 	}
 	return true
 }
 
-// adoptTerm moves to a newer term seen in a message that claims no leadership. A follower that hears a leader keeps its
-// term: it has promised to (thesis §4.2.3), it expects no reply, and a leader of the newer term will announce itself.
+// adoptTerm moves to a newer term seen in a message from a non-leader. A follower with a live leader keeps its term, as
+// leader stickiness requires (thesis §4.2.3). That is harmless: a follower expects no reply, and a leader of the newer
+// term will contact it.
 func (c *Core) adoptTerm(term Term) {
 	if c.role != Follower || !c.hearsLeader() {
 		c.becomeFollower(term, None)
 	}
 }
 
-// answerOlderTerm replies with the current term to a request from an older one, so that the sender steps down (Figure
-// 2). This also frees a server that is stuck in a newer term, because the leader of the older term learns of it.
+// answerOlderTerm rejects a request from an older term. The reply carries the current term, so that the sender steps
+// down (Figure 2). This also lets a server whose term is ahead of the leader's rejoin the cluster, by forcing an
+// election.
 func (c *Core) answerOlderTerm(m Message) {
 	switch m.Kind {
 	case MsgPreVote:
@@ -201,8 +204,8 @@ func (c *Core) answerOlderTerm(m Message) {
 	}
 }
 
-// diskIsFull reports whether too many writes or messages are waiting for the disk to accept more. Without this limit,
-// incoming messages would accumulate for as long as a disk stall lasts.
+// diskIsFull reports whether the backlog of writes, or of messages waiting for them, has reached its limit. Without
+// this limit, the backlog would grow for as long as a disk stall lasts.
 func (c *Core) diskIsFull() bool {
 	most := max(c.cfg.UncommittedEntriesMax, diskWaitingMin)
 	return len(c.disk.pending) >= most || c.disk.sends >= most
@@ -220,7 +223,7 @@ func leads(m Message) bool {
 	}
 }
 
-// diskWaitingMin is the number of pending writes, and of messages that wait for them, that is always allowed.
+// diskWaitingMin is the minimum backlog limit in diskIsFull.
 const diskWaitingMin = 256
 
 // needsDisk reports whether a message may lead to a write, or to a message that waits for one.

@@ -6,14 +6,14 @@ import (
 	"github.com/raftmark/raftmark/internal/invariant"
 )
 
-// tail is the in-memory end of the log: the entries after prev, including all uncommitted ones. Callers get slices of
-// it, so an entry is never overwritten or moved in place. It is freed with its chunk.
+// tail is the in-memory end of the log: the entries after prev, including all uncommitted ones. Callers hold slices of
+// the tail, so entries are never overwritten or moved. Memory is freed one chunk at a time.
 //
 // Invariant: chunks are contiguous and not empty.
 type tail struct {
 	prev   EntryID
 	chunks []chunk
-	length int // entries
+	length int // number of entries
 	bytes  int // total Entry.Size
 }
 
@@ -24,8 +24,8 @@ type chunk struct {
 	bytes   int // total Entry.Size of the array, including evicted entries
 }
 
-// A chunk is full at chunkEntriesMax entries or chunkBytesMax bytes. One append always goes into one chunk, whatever
-// its size, so that it is also sent at once. Arrays start small, to suit logs with few or large entries.
+// A chunk is full at chunkEntriesMax entries or chunkBytesMax bytes. An appended batch of any size goes into a single
+// chunk, so that it can be sent as one slice. Arrays start small, to suit logs with few or large entries.
 const (
 	chunkEntriesMin = 16
 	chunkEntriesMax = 1024
@@ -89,8 +89,8 @@ func (t *tail) span(after, upto Index, entriesMax, bytesMax int) (s Span, bytes 
 	return Span{Prev: t.id(after), Entries: entries[:end:end]}, bytes
 }
 
-// message is like span, but may cross chunks. Full messages matter for a follower that lags or is limited to one
-// message at a time.
+// message is like span, but may cross chunk boundaries to fill a message. Full messages matter for a follower that lags
+// or is limited to one message in flight.
 func (t *tail) message(after, upto Index, entriesMax, bytesMax int) (s Span, bytes int) {
 	s, bytes = t.span(after, upto, entriesMax, bytesMax)
 	for s.LastIndex() < upto && len(s.Entries) < entriesMax {
@@ -98,7 +98,7 @@ func (t *tail) message(after, upto Index, entriesMax, bytesMax int) (s Span, byt
 		if bytes+size > bytesMax {
 			break
 		}
-		s.Entries = append(s.Entries, more.Entries...) // copies, because a span has no spare capacity
+		s.Entries = append(s.Entries, more.Entries...) // allocates, because span returns no spare capacity
 		bytes += size
 	}
 	s.Entries = slices.Clip(s.Entries)
@@ -146,7 +146,8 @@ func (t *tail) room(entries, size int) *chunk {
 	return &t.chunks[len(t.chunks)-1]
 }
 
-// truncate drops the entries above index. It copies the rest of the chunk, so that returned slices stay valid.
+// truncate drops the entries above index. It copies the remainder of a partly truncated chunk, so that slices returned
+// earlier stay valid.
 func (t *tail) truncate(index Index) {
 	t.bytes -= t.size(index, t.lastIndex())
 	for len(t.chunks) > 0 && t.chunks[len(t.chunks)-1].last() > index {

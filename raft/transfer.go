@@ -4,17 +4,17 @@ import "fmt"
 
 // transfer is a leadership transfer in progress (thesis §3.10).
 type transfer struct {
-	to       NodeID // None: no transfer
-	ticks    int    // ticks left until it is aborted
+	to       NodeID // target, or None if no transfer is in progress
+	ticks    int    // ticks until the transfer is aborted
 	sent     bool   // TimeoutNow was sent
 	everSent bool   // TimeoutNow was sent in this term, so leases are no longer safe
 }
 
 func (t *transfer) active() bool { return t.to != None }
 
-// Transfer transfers leadership to a voter (thesis §3.10), or to the best-prepared one if to is None. The leader stops
-// accepting proposals, brings the target's log up to date and sends it TimeoutNow. If there is no new leader after the
-// minimum election timeout, it resumes.
+// Transfer transfers leadership to the voter to (thesis §3.10). If to is None, it picks a target by replication
+// progress and priority. The leader stops accepting proposals, brings the target's log up to date and sends it
+// TimeoutNow. If there is no new leader after the minimum election timeout, the leader aborts the transfer.
 //
 // Transfer has no effect if it returns an error: [ErrNotLeader], [ErrTransferring], [ErrNotMember], [ErrNotVoter] if
 // the target is a learner or the leader itself, or [ErrNoQuorum] if no target is reachable.
@@ -88,9 +88,9 @@ func (c *Core) beginTransfer(to NodeID) {
 	c.advanceTransfer()
 }
 
-// advanceTransfer tells the successor to campaign as soon as its log is complete. Two kinds of leader first commit all
-// of their log, because they could not answer for the rest afterwards: one that was removed hears nothing more, and
-// one that applies unsynced entries would have to wait for its disk as a follower.
+// advanceTransfer sends TimeoutNow as soon as the target's log is up to date. In two cases the leader first commits its
+// whole log, so that it can still answer its pending proposals: a removed leader receives no messages after stepping
+// down, and a leader with Config.ApplyUnsynced would have to wait for its own disk as a follower.
 func (c *Core) advanceTransfer() {
 	t := &c.transfer
 	if !t.active() || t.sent {

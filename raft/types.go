@@ -67,7 +67,7 @@ type Entry struct {
 	Data []byte
 }
 
-// Span is a run of consecutive entries and the identity of the entry before the first: it covers the range
+// Span is a run of consecutive entries, together with the ID of the entry that precedes them. It covers the range
 // (Prev.Index, Last().Index]. The slice is immutable and may be shared.
 type Span struct {
 	Prev    EntryID
@@ -88,8 +88,8 @@ func (s Span) Last() EntryID {
 	return EntryID{Term: s.Entries[len(s.Entries)-1].Term, Index: s.LastIndex()}
 }
 
-// After returns the part of the span in (index, LastIndex()]. It needs Prev.Index <= index <= LastIndex().
-// The result shares the receiver's entries; Encoded survives only when nothing was cut.
+// After returns the part of the span in (index, LastIndex()]. It requires Prev.Index <= index <= LastIndex(). The
+// result shares the receiver's entries, and keeps Encoded only if no entry was removed.
 func (s Span) After(index Index) Span {
 	n := int(index - s.Prev.Index)
 	if n == 0 {
@@ -99,7 +99,7 @@ func (s Span) After(index Index) Span {
 }
 
 // HardState is the state that a server must persist before it responds to RPCs (Figure 2, "persistent state"). It also
-// holds the commit index, which only saves work after a restart and never exceeds the entries stored with it.
+// holds the commit index, as an optimization for restarts. The stored commit index never exceeds the last stored entry.
 type HardState struct {
 	Term   Term
 	Vote   NodeID

@@ -6,7 +6,7 @@ type View interface {
 	// Index returns the index of the last entry in the view.
 	Index() Index
 	// Persist makes the state up to Index durable in the state machine. After it returns nil, no crash reverts the state
-	// machine below Index, so the log up to there may be compacted.
+	// machine below Index, so the log may be compacted up to Index.
 	Persist() error
 	// Written returns the bytes that the state machine wrote to disk for this view's last Persist, including background
 	// writes since the previous Persist. The driver uses it as the cost of a compaction.

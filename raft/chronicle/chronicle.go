@@ -16,7 +16,7 @@ const (
 // Fate is the delivery status of a message.
 type Fate uint8
 
-// The fates. A message that is still in flight when the run ends remains UnderWay.
+// The delivery statuses. A message that is still in flight when the run ends remains UnderWay.
 const (
 	UnderWay Fate = iota
 	Received
@@ -29,7 +29,7 @@ type Message struct {
 	Kind     raft.MessageKind
 	Term     raft.Term
 	Entries  int  // number of entries carried
-	Reject   bool // a negative reply
+	Reject   bool // the message is a rejection
 	Copy     bool // a duplicate made by the network
 	Sent     time.Duration
 	Ended    time.Duration // when it was received or lost
@@ -41,10 +41,10 @@ type StepKind uint8
 
 // The kinds of steps.
 const (
-	StepRole   StepKind = iota // the server took Role in Term
-	StepCommit                 // its commit index advanced to Index
-	StepDown                   // it stopped
-	StepUp                     // it restarted as Role in Term
+	StepRole   StepKind = iota // the server changed to Role in Term
+	StepCommit                 // the server's commit index advanced to Index
+	StepDown                   // the server stopped
+	StepUp                     // the server restarted as Role in Term
 	StepAnswer                 // a client request ended: Text is ok, failed, or unknown if the client gave up
 	StepNote                   // free text; Node is raft.None if it concerns no particular server
 )
@@ -81,8 +81,8 @@ type Record struct {
 	Messages []Message
 	Steps    []Step
 	Rows     []Row
-	Logs     []Log // only scripts record them
-	Left     int   // messages, steps and logs dropped at the limits
+	Logs     []Log // recorded only for scripts
+	Left     int   // number of messages, steps and logs dropped at the limits
 	End      time.Duration
 }
 

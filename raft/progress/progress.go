@@ -2,10 +2,10 @@ package progress
 
 import "github.com/raftmark/raftmark/internal/invariant"
 
-// State is how the leader sends to the follower.
+// State is the mode in which the leader replicates to a follower.
 type State uint8
 
-// The states.
+// The replication modes; see the package comment.
 const (
 	Probe State = iota
 	Replicate
@@ -17,18 +17,18 @@ func (s State) String() string { return [...]string{"probe", "replicate", "snaps
 
 // Progress is the leader's view of one follower. Create it with [New].
 type Progress struct {
-	// Match is matchIndex: the highest entry known to be durable on the follower and equal to ours.
+	// Match is matchIndex: the highest index up to which the follower's durable log is known to match the leader's.
 	Match uint64
 	// Next is nextIndex: the next entry to send.
 	Next  uint64
 	State State
-	// Window holds the messages in flight in Replicate.
+	// Window holds the messages in flight in the Replicate state.
 	Window Window
-	// Probing is set while a message is in flight in Probe.
+	// Probing is set while a message is in flight in the Probe state.
 	Probing bool
 	// Fetching is set while the entries from Next on are being read from storage.
 	Fetching bool
-	// Ask is set if an empty message should be sent, to find out whether those in flight were lost.
+	// Ask is set if the leader should send an empty message, to detect whether the messages in flight were lost.
 	Ask bool
 	// Active is set if the follower was heard from since the last quorum check (thesis §6.2). WasActive is its value at
 	// that check.
@@ -70,8 +70,8 @@ func (p *Progress) CanSend() bool {
 	}
 }
 
-// Accepted handles an acknowledgement up to match and reports whether Match increased. A stale one affects only the
-// window.
+// Accepted handles an acknowledgement up to match and reports whether Match increased. A stale acknowledgement affects
+// only the window.
 func (p *Progress) Accepted(match uint64) bool {
 	rose := match > p.Match
 	if rose {
@@ -90,8 +90,8 @@ func (p *Progress) Accepted(match uint64) bool {
 	return rose
 }
 
-// Rejected handles the rejection of a message whose previous index was rejected. hint is where the logs may match. It
-// reports false, and changes nothing, if the rejection is stale.
+// Rejected handles a failed AppendEntries consistency check at the index rejected. hint is the highest index at which
+// the logs may match. Rejected reports false, and changes nothing, if the rejection is stale.
 func (p *Progress) Rejected(rejected, hint uint64) bool {
 	switch p.State {
 	case Replicate:
@@ -112,8 +112,9 @@ func (p *Progress) Rejected(rejected, hint uint64) bool {
 }
 
 // Heard handles a reply that is not an acknowledgement, such as a heartbeat reply. If messages are in flight but none
-// was acknowledged since the last call, it sets Ask, so that a lost probe or a lost window cannot stall replication.
-// The reply to the empty message waits for the same disk as the others, so a slow follower is not sent entries twice.
+// was acknowledged since the last call, Heard sets Ask, so that lost messages cannot stall replication. The follower
+// answers the resulting empty message only after its earlier writes are durable, so a slow disk causes no
+// retransmission.
 func (p *Progress) Heard() {
 	p.Active = true
 	stuck := p.Match == p.askedAtMatch
@@ -153,8 +154,8 @@ func (p *Progress) Adapt(fastest uint64) {
 	}
 }
 
-// FallBack discards the messages in flight and restarts after Match. In Probe it repeats the probe at the same index,
-// because the start of the log would be the worst guess.
+// FallBack discards the messages in flight and probes again from Match+1. In the Probe state it keeps Next instead,
+// because Match may still be 0 and the start of the log would be the worst guess.
 func (p *Progress) FallBack() {
 	next := p.Match + 1
 	if p.State == Probe {

@@ -46,17 +46,17 @@ func (w *Window) shrink() { w.limit = max(w.limit-1, w.floor) }
 // Limit returns how many messages may be in flight now.
 func (w *Window) Limit() int { return w.limit }
 
-// Full reports whether nothing may be added.
+// Full reports whether the window has reached its message or byte limit.
 func (w *Window) Full() bool { return w.n >= w.limit || (w.n > 0 && w.bytes >= w.bytesMax) }
 
 // Empty reports whether nothing is in flight.
 func (w *Window) Empty() bool { return w.n == 0 }
 
-// Len and Bytes return how much is in flight.
+// Len and Bytes return the number and total size of the messages in flight.
 func (w *Window) Len() int   { return w.n }
 func (w *Window) Bytes() int { return w.bytes }
 
-// Last returns the last entry in flight, or 0 when nothing is.
+// Last returns the index of the last entry in flight, or 0 if the window is empty.
 func (w *Window) Last() uint64 {
 	if w.n == 0 {
 		return 0
@@ -64,7 +64,7 @@ func (w *Window) Last() uint64 {
 	return w.ring[(w.start+w.n-1)%len(w.ring)].last
 }
 
-// Add records a message whose last entry is last. It needs !Full() and last > Last().
+// Add records a message that ends at the index last. It requires !Full() and last > Last().
 func (w *Window) Add(last uint64, bytes int) {
 	invariant.Check2(!w.Full(), "window of %d messages and %d bytes is full", w.messagesMax, w.bytesMax)
 	invariant.Check2(last > w.Last(), "entry %d sent after %d", last, w.Last())

@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// Size returns how many of n voters are a majority.
+// Size returns the size of a majority of n voters.
 func Size(n int) int { return n/2 + 1 }
 
 // Committed returns the highest position that a majority of the voters has reached. It reorders positions, which has

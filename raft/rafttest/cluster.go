@@ -19,8 +19,8 @@ const nodesMax = 9
 type Options struct {
 	// Nodes is the number of initial voters, with IDs 1 to Nodes. Default 3.
 	Nodes int
-	// Joining is the number of additional servers, with the following IDs, that have no configuration and wait to be
-	// added. Default 0.
+	// Joining is the number of additional servers that have no configuration and wait to be added. Their IDs start at
+	// Nodes+1. Default 0.
 	Joining int
 	// Config applies to all nodes, except for ID, Voters and Incarnation. By default, the election timeout is 10 to 20
 	// ticks and the heartbeat interval is 3 ticks.
@@ -36,8 +36,8 @@ type Options struct {
 // Disk is what a server has on disk at the start of a test.
 type Disk struct {
 	HardState raft.HardState
-	// Terms holds the term of each entry, from index 1. Entries that are not in Configurations are commands with their
-	// index as data.
+	// Terms holds the term of each entry, starting at index 1. An entry that is not listed in Configurations is a command
+	// whose data is its index.
 	Terms          []raft.Term
 	Configurations map[raft.Index]raft.Configuration
 }
@@ -54,7 +54,7 @@ func (d Disk) span() raft.Span {
 	return s
 }
 
-// WithDefaults returns a copy with the zero fields set.
+// WithDefaults returns a copy in which zero fields have their defaults.
 func (o Options) WithDefaults() Options {
 	o.Nodes = cmp.Or(o.Nodes, 3)
 	o.Config.ElectionTicksMin = cmp.Or(o.Config.ElectionTicksMin, 10)

@@ -29,8 +29,8 @@ func (c *Cluster) Timeout(id raft.NodeID) {
 	}
 }
 
-// Persist makes a node's oldest count writes durable and sends the messages that waited for them. The core learns of it
-// at the next Report.
+// Persist makes up to count pending writes of a node durable, oldest first, and sends the messages that waited for
+// them. The core is not notified until the next Report.
 func (c *Cluster) Persist(id raft.NodeID, count int) {
 	n := c.Node(id)
 	for range min(count, n.Writes()) {
@@ -106,8 +106,9 @@ func (c *Cluster) Release(id raft.NodeID) {
 	n.server.Merged = false
 }
 
-// Crash stops a node. Its oldest kept writes become durable, but the messages that waited for them are not sent. Later
-// writes are lost. The state machine reverts to at most applied, but never below its durable index.
+// Crash stops a node. The argument kept is the number of pending writes, oldest first, that become durable; the
+// messages that waited for them are not sent. Later writes are lost. The state machine reverts to at most the index
+// applied, but never below its durable index.
 func (c *Cluster) Crash(id raft.NodeID, kept int, applied raft.Index) {
 	n := c.Node(id)
 	if !n.Up() {
@@ -115,7 +116,7 @@ func (c *Cluster) Crash(id raft.NodeID, kept int, applied raft.Index) {
 	}
 	s := &n.server
 	applied = min(applied, s.Applied, s.Disk.Log.LastIndex())
-	s.Durable = c.world.Check.SumsAt(max(s.Durable.Index, applied)) // this state reached the disk
+	s.Durable = c.world.Check.SumsAt(max(s.Durable.Index, applied)) // the state that survives the crash
 	c.world.Crash(s, kept)
 	n.fetches, n.reading, n.storing, n.discard, n.held = nil, nil, nil, nil, false
 }
@@ -135,8 +136,8 @@ func (c *Cluster) Restart(id raft.NodeID) {
 	c.after(n)
 }
 
-// Wipe erases the disk of a stopped node. The node may then restart with its old ID, which Raft forbids, and the
-// checker disregards its earlier promises.
+// Wipe erases the disk of a stopped node. The node may then restart with its old ID, which Raft forbids, so the checker
+// disregards its earlier votes and acknowledgements.
 func (c *Cluster) Wipe(id raft.NodeID) {
 	n := c.Node(id)
 	if n.Up() {

@@ -15,7 +15,7 @@ const packetsMax = 1 << 12
 type packet struct {
 	message raft.Message
 	sum     uint64 // checksum of the shared data at send time
-	id      int    // ID in the chronicle
+	id      int    // message ID in the chronicle.Recorder
 }
 
 // network holds the messages in flight, oldest first, and the links that are cut.

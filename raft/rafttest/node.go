@@ -50,7 +50,7 @@ func (c *Cluster) newNode(id raft.NodeID, o Options, voters []raft.NodeID) error
 // ID returns the node's ID.
 func (n *Node) ID() raft.NodeID { return n.server.ID }
 
-// Up reports whether the node runs.
+// Up reports whether the node is running.
 func (n *Node) Up() bool { return n.server.Up() }
 
 // Core returns the node's core, nil while it is down.
@@ -59,7 +59,7 @@ func (n *Node) Core() *raft.Core { return n.server.Core }
 // Writes returns the number of pending writes.
 func (n *Node) Writes() int { return len(n.server.Disk.Writes) }
 
-// Unreported reports whether a write is durable and the core does not know it yet.
+// Unreported reports whether a durable write has not been reported to the core yet.
 func (n *Node) Unreported() bool { return n.Up() && n.persisted > n.reported }
 
 // Applies returns the number of pending applies that can be processed now.
@@ -79,10 +79,10 @@ func (n *Node) ChunksToStore() int { return len(n.storing) }
 // Installs reports whether the next step of a snapshot installation can run.
 func (n *Node) Installs() bool { return n.discard != nil || n.server.CanRestore() }
 
-// Held reports whether Ready is deferred.
+// Held reports whether the node's Ready is deferred by [Cluster.Hold].
 func (n *Node) Held() bool { return n.held }
 
-// Applied returns the last index that the state machine holds.
+// Applied returns the index of the last entry applied to the state machine.
 func (n *Node) Applied() raft.Index { return n.server.Applied }
 
 // Durable returns the last durable entry.

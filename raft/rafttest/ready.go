@@ -5,7 +5,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// settleRoundsMax exceeds the number of rounds in any message exchange that terminates.
+// settleRoundsMax is the number of rounds after which Settle reports a livelock.
 const settleRoundsMax = 10_000
 
 // after collects a core's pending work after a call, and runs the checker.
@@ -26,8 +26,8 @@ func (c *Cluster) after(n *Node) {
 	c.recordLog(n)
 }
 
-// recordLog passes a node's log to the chronicle. A node that is down has only its disk. A held node's commit index
-// may refer to entries that it has not handed over yet.
+// recordLog records a node's log for the diagram. For a stopped node it records the log on disk. It skips a node whose
+// Ready is deferred, because its commit index may refer to entries that are not in the simulated log yet.
 func (c *Cluster) recordLog(n *Node) {
 	switch disk := &n.server.Disk; {
 	case !n.Up():

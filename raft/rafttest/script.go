@@ -102,7 +102,7 @@ func (s *Script) Run(directive string, args []string, input string) (string, err
 	return strings.Join(s.trace, "\n") + "\n", nil
 }
 
-// apply applies all committed entries, and records the logs at the end of a line.
+// apply runs after each script line. It applies all committed entries and records the logs.
 func (s *Script) apply() {
 	for _, n := range s.cluster.nodes {
 		for n.Applies() > 0 {
@@ -171,7 +171,8 @@ func (s *Script) nodeCommand(command string, args []string) error {
 	return nil
 }
 
-// packets calls do for each packet in flight that matches the filter. Unless keeps is set, do removes its packet.
+// packets calls the function do for each packet in flight that matches the filter. keeps is set if the function leaves
+// its packet in flight.
 func (s *Script) packets(args []string, do func(int), keeps bool) error {
 	f, err := newFilter(args)
 	if err != nil {

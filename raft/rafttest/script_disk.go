@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// parseDisk reads "1: term=4 vote=2 commit=1 log=1,1c(1 2 +3),4".
+// parseDisk parses a node's disk contents, such as "1: term=4 vote=2 commit=1 log=1,1c(1 2 +3),4".
 func parseDisk(line string) (raft.NodeID, Disk, error) {
 	name, rest, _ := strings.Cut(line, ":")
 	id, err := parseNode(strings.TrimSpace(name))
@@ -43,7 +43,7 @@ func parseDisk(line string) (raft.NodeID, Disk, error) {
 	return id, d, nil
 }
 
-// parseLog reads the terms of entries, and configurations: "1,1c(1 2 +3),4".
+// parseLog parses a list of entry terms with optional configurations, such as "1,1c(1 2 +3),4".
 func (d *Disk) parseLog(value string) error {
 	d.Configurations = map[raft.Index]raft.Configuration{}
 	var last raft.NodeID

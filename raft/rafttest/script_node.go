@@ -87,7 +87,7 @@ func (s *Script) askNode(id raft.NodeID, command string, args []string) error {
 	return nil
 }
 
-// count returns the first argument if it is a number, or else otherwise.
+// count parses the first argument as a number. It returns the given default if the argument is missing or invalid.
 func count(args []string, otherwise int) int {
 	if len(args) > 0 {
 		if n, err := strconv.Atoi(args[0]); err == nil {

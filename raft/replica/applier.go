@@ -81,7 +81,7 @@ func (a *applier) do(t *applyTask) error {
 	return nil
 }
 
-// view takes a view of the state machine. Nothing is applied meanwhile.
+// view takes a view of the state machine. No entries are applied during the call.
 func (a *applier) view() (raft.View, error) {
 	defer a.journal.Finished(telemetry.View, time.Now())
 	return a.machine.Snapshot()
@@ -120,7 +120,7 @@ func (a *applier) apply(t *applyTask) error {
 			}
 			invariant.Check1(len(span.Entries) > 0, "nothing read after %v", span.Prev)
 		}
-		var wanted [][]byte // nil if no proposal waits, as on a follower: no replies are built
+		var wanted [][]byte // nil if no proposal is waiting, so that the state machine builds no replies
 		if len(t.waiting) > 0 {
 			a.results = append(a.results[:0], make([][]byte, len(span.Entries))...)
 			wanted = a.results

@@ -21,8 +21,8 @@ func (r *Replica) boot(cfg raft.Config) (booted, error) {
 		return booted{}, fmt.Errorf("load the log: %w", err)
 	}
 	if begins := (raft.Snapshot{Configuration: cfg.Bootstrap}); state.Changes(begins) {
-		// A log that stores the initial configuration makes the Bootstrap of later starts irrelevant. A log may also
-		// ignore this call: its owner then passes the same Bootstrap at every start.
+		// Once the log stores the initial configuration, later starts ignore Bootstrap. A Log implementation may ignore this
+		// call; the caller must then pass the same Bootstrap at every start.
 		if err = r.log.Compact(begins); err == nil {
 			state, err = r.log.Load()
 		}

@@ -10,15 +10,15 @@ import (
 // catchUpSilence is how long a leader keeps the snapshot and the log for a follower that does not answer.
 const catchUpSilence = 10 * time.Second
 
-// catchUpEntriesMax bounds the applied entries that a log without a budget keeps for a catch-up.
+// catchUpEntriesMax limits the applied entries retained for a catch-up if Options.LogBytesMax is unbounded.
 const catchUpEntriesMax = 1 << 20
 
-// catchUp is a leader's record of a follower that catches up by snapshot. It lasts from the request for the first chunk
-// until the follower has also received the entries that were appended meanwhile. Until then compactions keep those
-// entries. Only the log's budget (or catchUpEntriesMax, without one) and the disk's reserve take precedence.
+// catchUp is a leader's record of a follower that catches up by snapshot. The catch-up lasts from the request for the
+// first chunk until the follower has also received the entries appended during the transfer. Compactions retain those
+// entries, unless the log would exceed its budget (or catchUpEntriesMax, if it has none) or disk space runs low.
 type catchUp struct {
 	term     raft.Term
-	needs    raft.Index // the follower needs the entries after this one
+	needs    raft.Index // the follower needs the entries after this index
 	sending  bool       // the snapshot goroutine holds a view or a file for the follower
 	estimate uint64     // estimated size of the snapshot
 	heardAt  time.Duration
@@ -49,15 +49,15 @@ func (l *loop) chunkRead(done *chunkRead) {
 	l.core.ChunkRead(done.want, done.chunk, done.err)
 }
 
-// announceSize puts the estimated size of the snapshot into the Match field of a chunk's message, which the core does
-// not read. Followers of earlier versions ignore it, and leaders of earlier versions send zero.
+// announceSize stores the estimated snapshot size in the Match field of an InstallSnapshot message, which the core does
+// not read. Older versions ignore the field as followers, and send zero as leaders.
 func (l *loop) announceSize(m *raft.Message) {
 	if c := l.catchUps[m.To]; c != nil {
 		m.Match = raft.Index(c.estimate)
 	}
 }
 
-// tickCatchUps follows the progress of each catch-up, and releases what is no longer needed.
+// tickCatchUps updates each catch-up, and releases the snapshots that are no longer needed.
 func (l *loop) tickCatchUps() {
 	if len(l.catchUps) == 0 {
 		return
@@ -78,8 +78,8 @@ func (l *loop) tickCatchUps() {
 	})
 }
 
-// installed reports whether the follower has the snapshot. The core also stops sending to a follower that is silent for
-// an election timeout, but that transfer may resume.
+// installed reports whether the follower has installed the snapshot. Streams alone is not enough: the core also stops
+// streaming to a follower that is silent for an election timeout, and that transfer may resume.
 func (c *catchUp) installed(p *raft.PeerStatus) bool { return !p.Streams() && p.Match >= c.needs }
 
 // advanceCatchUp updates c from the follower's progress, and reports whether the catch-up has ended or failed.
@@ -88,16 +88,16 @@ func (l *loop) advanceCatchUp(c *catchUp, p *raft.PeerStatus) (over bool) {
 		c.heardAt = l.turned
 	}
 	c.needs = max(c.needs, p.Match)
-	// Ordinary compactions keep the entries of a follower that is less than one period behind.
+	// Regular compactions already retain the entries for a follower that is less than one compaction period behind.
 	caughtUp := c.installed(p) && l.size.bytesAfter(p.Match) <= l.trigger.max.bytes/shortPeriods &&
 		int(l.core.LastIndex()-p.Match) <= l.trigger.max.entries/shortPeriods
 	return caughtUp || c.needs < l.core.FirstIndex() || p.Lost || l.turned-c.heardAt >= catchUpSilence ||
 		l.space.lacksSpace(p.ID, c.term)
 }
 
-// keptForCatchUps lowers index, up to which the log is to be compacted, to what every catch-up still needs. It does not
-// if less than twice the reserve is free: a growing log would soon make the leader refuse writes. A catch-up
-// ends when the log is compacted past what it needs.
+// keptForCatchUps lowers the compaction index so that the log retains the entries that catch-ups still need. It returns
+// index unchanged if less than twice the disk reserve is free, because a growing log would soon make the leader reject
+// writes. A catch-up ends if entries that it needs are compacted.
 func (l *loop) keptForCatchUps(index raft.Index) raft.Index {
 	if d := &l.space.disk; d.FreeBytes/2 < d.ReserveBytes {
 		return index

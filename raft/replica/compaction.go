@@ -19,12 +19,12 @@ import (
 type compaction struct {
 	view      raft.View
 	state     raft.EntryID // last entry in the persisted state
-	keep      raft.Index   // number of entries to keep before state
-	keepBytes int          // bounds the size of those entries; 0 for no bound
-	covers    int          // log bytes since the last compaction
+	keep      raft.Index   // number of applied entries to retain
+	keepBytes int          // size limit of the retained entries; 0 for no limit
+	covers    int          // log bytes applied since the last compaction
 	waits     waits        // which followers to keep entries for
 	spare     raft.Index   // minimum match index for waitsForSome
-	force     bool         // to free space: do not wait for followers that are receiving a snapshot
+	force     bool         // also discard entries needed by followers that are receiving a snapshot
 	upto      raft.EntryID // the log will start after this entry
 	termKnown bool         // upto.Term is set
 	snapshot  raft.Snapshot
@@ -36,7 +36,7 @@ type waits int
 
 const (
 	waitsForNobody waits = iota
-	waitsForSome         // followers that have reached spare
+	waitsForSome         // followers whose match index is at least compaction.spare
 	waitsForAll          // followers that can still catch up from the log, or are receiving a snapshot
 )
 
@@ -153,7 +153,7 @@ func (l *loop) compact(c *compaction) {
 		}
 	}
 	var some bool
-	// compactTo has spared the followers that catch up, unless one began while the compactor read the term.
+	// compactTo accounted for the catch-ups, but a new one may have started while the compactor read the term.
 	if c.force || l.keptForCatchUps(c.upto.Index) == c.upto.Index {
 		c.snapshot, some = l.core.ForceCompact(c.upto)
 	}
@@ -186,7 +186,7 @@ func (l *loop) compactTo(c *compaction) raft.Index {
 			return min(index, least)
 		}
 		has, margin := p.Match, raft.Index(0)
-		if has == 0 { // No reply in this term. If it was the leader, its log ends near the start of this term.
+		if has == 0 { // No reply in this term. A former leader's log ends near the start of this term.
 			has, margin = p.Next-1, c.keep
 		}
 		if has >= least {
@@ -218,7 +218,7 @@ func (r *Replica) endCompaction(c *compaction, err error) {
 // abandon cancels a compaction because the replica is stopping.
 func (c *compaction) abandon() {
 	if c.view != nil {
-		_ = c.view.Close() // nothing was written
+		_ = c.view.Close() // the view has written nothing, so the error is irrelevant
 		c.view = nil
 	}
 	if c.done != nil {

@@ -5,9 +5,10 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// compactionTrigger schedules automatic compactions: at the configured thresholds, or at an eighth of them while
-// persisting the state machine is cheap. Entries compacted that early are still in the stored log's memory, and are
-// never written to a table (thesis §5.1.2 weighs the same two costs).
+// compactionTrigger schedules automatic compactions. The period between them is the configured threshold (a full
+// period), or an eighth of it (a short period) while persisting the state machine is cheap. With short periods, the log
+// store discards entries while they are still in its memtable, so it never flushes them to a table. Thesis §5.1.2
+// discusses the same trade-off.
 type compactionTrigger struct {
 	off       bool
 	max       logSize
@@ -31,7 +32,7 @@ func newCompactionTrigger(o Options) compactionTrigger {
 	}
 }
 
-// period returns how much is applied between two compactions.
+// period returns the amount of log to apply between two compactions.
 func (t *compactionTrigger) period(cheap bool) logSize {
 	if cheap {
 		return t.max.times(1. / shortPeriods)
@@ -39,8 +40,8 @@ func (t *compactionTrigger) period(cheap bool) logSize {
 	return t.max
 }
 
-// due reports whether enough was applied since the last compaction. After the period changes, each server waits a
-// different fraction of it. Otherwise all servers would always compact at the same time.
+// due reports whether enough entries were applied since the last compaction. After the period changes, each server
+// waits for a different fraction of the new period, so that the servers do not all compact at the same time.
 func (t *compactionTrigger) due(p *compactionPace, period logSize) bool {
 	if period != p.period {
 		period = period.times(t.remaining)
@@ -48,8 +49,8 @@ func (t *compactionTrigger) due(p *compactionPace, period logSize) bool {
 	return !t.off && p.since.reaches(period)
 }
 
-// kept returns how many entries to keep, given the size of the last period's entries: Options.SnapshotKeepEntries, but
-// at most half of the period's bytes.
+// kept returns how many applied entries a compaction retains: Options.SnapshotKeepEntries, limited to half of the bytes
+// of the last period. last is the amount of log applied in that period.
 func (t *compactionTrigger) kept(last logSize) raft.Index {
 	if t.off || last.entries == 0 {
 		return raft.Index(t.keep)
@@ -58,7 +59,7 @@ func (t *compactionTrigger) kept(last logSize) raft.Index {
 	return raft.Index(min(t.keep, min(last.bytes, t.max.bytes)/2/mean))
 }
 
-// begin starts a compaction at the end of period. index is the applied index.
+// begin returns the compaction that ends the given period. index is the applied index.
 func (t *compactionTrigger) begin(p *compactionPace, index raft.Index, period logSize) *compaction {
 	c := &compaction{keep: t.kept(p.since), covers: p.since.bytes, waits: waitsForAll}
 	p.sinceWhole.add(p.since.entries, p.since.bytes)
@@ -72,10 +73,10 @@ func (t *compactionTrigger) begin(p *compactionPace, index raft.Index, period lo
 
 // compactionPace tracks the applier's progress toward the next compaction.
 type compactionPace struct {
-	since  logSize // applied since the last compaction started
-	period logSize // the period that triggered it, or zero
+	since  logSize // log applied since the last compaction started
+	period logSize // period of the last compaction, or zero
 
-	// Lagging followers are given up on only once per full period, however often the log is compacted.
-	sinceWhole logSize    // applied between wholeAt and the last compaction
+	// Entries that lagging followers need are discarded only once per full period, even with short periods.
+	sinceWhole logSize    // log applied between wholeAt and the last compaction
 	wholeAt    raft.Index // applied index at the end of the last full period
 }

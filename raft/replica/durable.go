@@ -6,8 +6,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// durableLog tells a [WriteBackMachine] how far the stored log is durable. Comparing indexes is enough, because the
-// core applies nothing that differs from the entries on the disk.
+// durableLog tells a [WriteBackMachine] the last durable index of the log. The index alone is enough, because the core
+// never applies an entry that conflicts with the log on disk.
 type durableLog struct {
 	mu      sync.Mutex
 	changed sync.Cond

@@ -18,19 +18,20 @@ func (r *Replica) Stop(ctx context.Context) error {
 	return r.Halt()
 }
 
-// Halt stops the replica immediately and closes its ports. Proposals in flight fail with ErrUnknown. It returns the
-// error that had already stopped the replica, or the error from closing.
+// Halt stops the replica immediately and closes its log, transport, state machine and snapshot store. Proposals in
+// flight fail with ErrUnknown. Halt returns any error that had already stopped the replica, and any error from closing.
 func (r *Replica) Halt() error {
 	r.stopped.Do(func() { close(r.stop) })
 	<-r.done
 	return r.err
 }
 
-// fail stops the replica after a port failure (fail-stop). The replica neither retries nor replies afterwards.
+// fail stops the replica after a fatal error, such as a failed write (fail-stop). The replica neither retries nor
+// replies afterwards.
 func (r *Replica) fail(err error) {
 	r.failed.Do(func() {
 		r.cause.Store(&err)
-		r.logger.Warn("replica stopping after an error", "err", err) // the owner reports the error and exits
+		r.logger.Warn("replica stopping after an error", "err", err) // the caller of Start handles the error
 		r.stopped.Do(func() { close(r.stop) })
 	})
 }
@@ -45,7 +46,7 @@ func (r *Replica) stopping() bool {
 	}
 }
 
-// awaitEnd waits for the stop signal, then stops all goroutines and closes the ports.
+// awaitEnd waits for the stop signal, then stops all goroutines and releases the replica's resources.
 func (r *Replica) awaitEnd() {
 	<-r.stop
 	r.inbox.close()

@@ -11,14 +11,15 @@ import (
 var (
 	// ErrBusy means that a proposal was rejected because a queue is full. It was definitely not applied.
 	ErrBusy = errors.New("proposal queue full")
-	// ErrDiskFull means that a proposal was rejected for lack of space: on this server's disk, in its log budget, or on so
-	// many other servers that no quorum remains. It was definitely not applied.
+	// ErrDiskFull means that a proposal was rejected because this server's disk is full, its log has reached
+	// Options.LogBytesMax, or too few servers have space to form a quorum. The proposal was definitely not applied.
 	ErrDiskFull = errors.New("disk full")
 	// ErrUnknown means that the outcome of a proposal or membership change is unknown: it may or may not take effect.
 	ErrUnknown = errors.New("proposal outcome unknown")
 	// ErrTooLarge means that a proposal exceeds the maximum entry size. It was definitely not applied.
 	ErrTooLarge = errors.New("proposal too large")
-	// ErrUnconfirmed means that no leader confirmed a read in time. It is definite, because a read has no effect.
+	// ErrUnconfirmed means that no leader confirmed a read in time. [Definite] is true for it, because a read has no
+	// effect.
 	ErrUnconfirmed = errors.New("read not confirmed in time")
 	// ErrRolledBack means that another leader overwrote a membership change. It definitely did not take effect.
 	ErrRolledBack = errors.New("membership change was rolled back")

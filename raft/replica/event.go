@@ -17,14 +17,15 @@ const (
 	EventTermCommitted EventKind = "term_committed"
 	// EventFollower: this node became a follower in Term, or learned of its Leader.
 	EventFollower EventKind = "follower"
-	// EventDiskStall: a disk operation exceeded Options.DiskStallMax. The node does not lead until it completes.
+	// EventDiskStall: a disk operation exceeded Options.DiskStallMax. The node cannot be the leader until the operation
+	// completes.
 	EventDiskStall EventKind = "disk_stall"
 	// EventDiskFull: the node is out of disk space or log budget and rejects commands.
 	EventDiskFull EventKind = "disk_full"
 	// EventDiskRoom: space is available again.
 	EventDiskRoom EventKind = "disk_room"
-	// EventConfig: Configuration, from the entry at ConfigurationIndex, took effect through an append, a truncation, a
-	// snapshot or startup.
+	// EventConfig: a new Configuration took effect, after an append, a truncation, a snapshot or startup.
+	// ConfigurationIndex is the index of its entry.
 	EventConfig EventKind = "config"
 	// EventTransfer: this leader told Peer to campaign at once.
 	EventTransfer EventKind = "transfer"

@@ -7,23 +7,24 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// gathering decides when a leader's loop yields to other goroutines, to form larger batches. The proposer that wakes
-// the loop is often the first of many that completed together, and the scheduler runs the most recently woken goroutine
-// next, so the loop would take one proposal per iteration. A yield is short if the other goroutines are proposers, but
-// lasts whole time slices if they are CPU-bound. The loop therefore yields only if requests are queued, and backs off
-// after a long yield.
+// gathering decides when a leader's loop yields to other goroutines, to form larger batches. Many proposers often
+// become runnable together. The first one wakes the loop, and the Go scheduler runs the most recently woken goroutine
+// next, so without a yield the loop would take one proposal per iteration. A yield is short if the other goroutines are
+// proposers, but lasts whole time slices if they are CPU-bound. The loop therefore yields only if requests are queued,
+// and backs off after a long yield.
 type gathering struct {
-	yield       func() // nil: runtime.Gosched
+	yield       func() // defaults to runtime.Gosched
 	pausedUntil time.Duration
 	pause       time.Duration // backoff after the next long yield; 0 means gatherPauseMin
 }
 
 const (
 	// gatherLong is the duration above which a yield is attributed to CPU-bound goroutines. It is under half of the
-	// runtime's 10 ms time slice, and far more than a thousand proposers take.
+	// runtime's 10 ms time slice, and much longer than it takes to run a thousand proposers.
 	gatherLong = 4 * time.Millisecond
 	// The backoff doubles after each long yield and shrinks by 1/gatherDecay after each short one. Rare long yields, as on
-	// a briefly busy host, cost little. If more than about one in gatherDecay is long, yielding almost stops.
+	// a briefly busy host, cost little. If more than about one in gatherDecay yields is long, the loop almost stops
+	// yielding.
 	gatherPauseMin = 100 * time.Millisecond
 	gatherPauseMax = 5 * time.Second
 	gatherDecay    = 16

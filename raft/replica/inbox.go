@@ -21,7 +21,7 @@ type inbox struct {
 	dropped       uint64 // messages dropped at the limit
 }
 
-// work is one batch.
+// work is the input to one iteration of the loop.
 type work struct {
 	proposals    []*Proposal
 	reads        []*Read
@@ -48,7 +48,7 @@ func newInbox(entriesMax, bytesMax int) *inbox {
 	return &inbox{entriesMax: entriesMax, bytesMax: bytesMax, wake: make(chan struct{}, 1)}
 }
 
-// take swaps the waiting batch for the empty one in w.
+// take moves all queued work into w, and reuses the old buffers of w for the inbox.
 func (in *inbox) take(w *work) {
 	w.reset()
 	in.mu.Lock()
@@ -57,7 +57,7 @@ func (in *inbox) take(w *work) {
 	in.mu.Unlock()
 }
 
-// hasRequests reports whether proposals or reads wait.
+// hasRequests reports whether any proposals or reads are queued.
 func (in *inbox) hasRequests() bool {
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -71,7 +71,7 @@ func (in *inbox) close() {
 	in.mu.Unlock()
 }
 
-// propose queues as many proposals as fit. The error applies to the rest.
+// propose queues as many proposals as fit. The error explains why the remaining ones were rejected.
 func (in *inbox) propose(batch []*Proposal) (taken int, err error) {
 	in.mu.Lock()
 	if in.closed {
@@ -144,8 +144,8 @@ func (in *inbox) deliver(m raft.Message) {
 	in.ring()
 }
 
-// post queues work that needs no limit here: completions of the loop's own requests, hints and inspections. It reports
-// whether the inbox is still open.
+// post queues work that is bounded elsewhere: completions of the loop's own requests, connection events and status
+// queries. It reports whether the inbox is still open.
 func (in *inbox) post(add func(*work)) bool {
 	in.mu.Lock()
 	if in.closed {

@@ -29,7 +29,8 @@ func (l *loop) chunkStored(done *chunkStored) {
 	l.core.ChunkStored(done.store, done.err)
 }
 
-// handOverInstall starts to install the snapshot in the current Ready, if any. It must precede the Ready's other work.
+// handOverInstall starts to install the snapshot in the current Ready, if any. Call it before queuing the Ready's other
+// work.
 func (l *loop) handOverInstall() *install {
 	if l.ready.Restore == nil {
 		return nil
@@ -37,7 +38,7 @@ func (l *loop) handOverInstall() *install {
 	in := &install{snapshot: *l.ready.Restore, logged: make(chan struct{})}
 	l.received = raft.EntryID{}
 	l.size.truncate(0)
-	refuse(l.pending, ErrUnknown) // their entries are gone from this log
+	refuse(l.pending, ErrUnknown) // the snapshot replaces their entries
 	l.pending, l.pendingBytes = emptied(l.pending), 0
 	l.handOverApply(applyTask{install: in})
 	return in
@@ -83,7 +84,7 @@ func (a *applier) restore(last raft.EntryID) error {
 	}
 	if !ok || received.Last != last {
 		if ok {
-			_ = state.Close() // nothing was read
+			_ = state.Close() // the stream was not read, so the error is irrelevant
 		}
 		return fmt.Errorf("the received snapshot ends at %v: %w", received.Last, raft.ErrOutOfRange)
 	}

@@ -34,8 +34,9 @@ func (r *Replica) redoInstall(state raft.LogState, applied raft.Index) (raft.Log
 	return state, applied, err
 }
 
-// vetReceived reports whether there is a received snapshot to install. It discards an unreadable snapshot that has not
-// yet replaced the log, which starts after first, because the log is then sufficient.
+// vetReceived reports whether there is a received snapshot to install. first is the log's last compacted index. If the
+// snapshot is unreadable and has not replaced the log yet, it is discarded, because the server can still start from the
+// log.
 func (r *Replica) vetReceived(first raft.Index) (bool, error) {
 	received, stream, ok, err := r.snapshots.port.Received()
 	if err != nil || !ok {

@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// proposedResolution is how close the proposals of one batch must be to share a mark.
+// proposedResolution is the maximum time between proposals of one batch that share a telemetry mark.
 const proposedResolution = 100 * time.Microsecond
 
 // journal records the commit stages of every batch for Options.Telemetry. The tracer, in contrast, follows a fixed
@@ -24,7 +24,8 @@ func (j journal) mark(kind telemetry.Kind, peer raft.NodeID, last raft.EntryID, 
 	})
 }
 
-// journalBatch records the proposals that the core has just taken. The first held of them were held back earlier.
+// journalBatch records the proposals that the core has just accepted. held is the number of leading proposals that a
+// limit excluded from an earlier batch.
 func (l *loop) journalBatch(taken []*Proposal, held int) {
 	if !l.journal.Active() || len(taken) == 0 {
 		return
@@ -44,7 +45,7 @@ func (l *loop) journalBatch(taken []*Proposal, held int) {
 	}
 }
 
-// journalSend records a message with entries that the leader passes to its transport.
+// journalSend records that the leader passed a non-empty AppendEntries to its transport.
 func (l *loop) journalSend(m *raft.Message) {
 	if l.journal.Active() && m.Kind == raft.MsgAppend && len(m.Span.Entries) > 0 {
 		l.journal.mark(telemetry.Sent, m.To, raft.EntryID{Term: m.Term, Index: m.Span.LastIndex()}, l.turned, l.clock())

@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// The upper bounds of the buckets double from bucketMin to 16.384 s. One of them is 1 ms.
+// The upper bounds of the buckets double from bucketMin to 16.384 s. bucketMin is chosen so that one bound is 1 ms.
 const (
 	bucketMin   = time.Millisecond / 32
 	bucketCount = 20
@@ -17,7 +17,7 @@ const (
 // Histogram counts durations since the replica started, in the form that Prometheus uses.
 type Histogram struct {
 	Count   uint64
-	Seconds float64 // the sum
+	Seconds float64 // sum of all durations
 	// Buckets maps an upper bound in seconds to the number of durations that are at most that long.
 	Buckets map[float64]uint64
 }
@@ -38,14 +38,15 @@ func (r *Replica) Latencies() Latencies {
 
 type latencyMeter struct{ proposal, read, sync, apply histogram }
 
-// histogram is locked once per batch, so an operation costs neither a clock read nor an atomic instruction.
+// histogram accumulates durations. Callers lock it and read the clock once per batch, so recording a single operation
+// needs no clock read or atomic instruction.
 type histogram struct {
 	mu      sync.Mutex
-	counts  [bucketCount + 1]uint64 // the last one has no upper bound
-	seconds float64                 // a sum of nanoseconds could overflow
+	counts  [bucketCount + 1]uint64 // the last bucket has no upper bound
+	seconds float64                 // sum of all durations; integer nanoseconds could overflow
 }
 
-// add requires the lock.
+// add records one duration. The caller holds the lock.
 func (h *histogram) add(d time.Duration) {
 	h.counts[min(bits.Len64(uint64(max(d-1, 0)/bucketMin)), bucketCount)]++
 	h.seconds += float64(d) * 1e-9
@@ -70,7 +71,7 @@ func (h *histogram) get() Histogram {
 	return out
 }
 
-// applied counts a call of Machine.Apply, and the waiting proposals that it completed.
+// applied records the duration of a Machine.Apply call, and the latencies of the proposals that it completed.
 func (m *latencyMeter) applied(began, now time.Duration, waiting []*Proposal, upto raft.Index) {
 	m.apply.observe(now - began)
 	m.proposal.mu.Lock()
@@ -83,7 +84,7 @@ func (m *latencyMeter) applied(began, now time.Duration, waiting []*Proposal, up
 	}
 }
 
-// served counts reads that can be served now.
+// served records the latencies of reads that are ready to be served.
 func (m *latencyMeter) served(now time.Duration, reads []*Read) {
 	m.read.mu.Lock()
 	defer m.read.mu.Unlock()

@@ -7,7 +7,7 @@ import "github.com/raftmark/raftmark/raft"
 type logMeter struct {
 	bytes int
 	runs  []sizeRun // contiguous, ascending
-	least int       // minimum size of a complete run
+	least int       // size at which a run is closed and the next one starts
 }
 
 // sizeRun is the size of the entries in (after, upto].
@@ -87,7 +87,7 @@ func (m *logMeter) bytesAfter(index raft.Index) (bytes int) {
 	return bytes
 }
 
-// suffixOf returns an index such that the entries after it take at most the given bytes.
+// suffixOf returns an index such that the total size of the entries after it is at most bytes.
 func (m *logMeter) suffixOf(bytes int) raft.Index {
 	for i := len(m.runs) - 1; i >= 0; i-- {
 		if bytes -= m.runs[i].bytes; bytes < 0 {
@@ -112,7 +112,7 @@ func (s logSize) reaches(limit logSize) bool {
 	return s.entries >= limit.entries || s.bytes >= limit.bytes
 }
 
-// times returns s scaled by part.
+// times returns s multiplied by the factor part.
 func (s logSize) times(part float64) logSize {
 	return logSize{entries: int(part * float64(s.entries)), bytes: int(part * float64(s.bytes))}
 }

@@ -17,18 +17,18 @@ type loop struct {
 	backlog []*Proposal // taken from the inbox, not yet accepted by the core
 	pending []*Proposal // in the log but not yet passed to the applier, in index order
 
-	backlogBytes, pendingBytes int // by Proposal.size
-	limited                    int // backlog proposals that a limit kept out of the last batch
+	backlogBytes, pendingBytes int // sums of Proposal.size
+	limited                    int // number of backlog proposals that did not fit into the last batch
 
 	connections map[raft.NodeID]int // open connections per peer, from transport hints
 
 	turned     time.Duration // start of the current iteration
 	tracedUpto raft.Index    // last commit index passed to the tracer and the journal
 
-	appliedIndex raft.Index // as last reported by the applier
+	appliedIndex raft.Index // last index that the applier reported as applied
 	asked        []readBatch
-	waiting      []*Read // waiting for a slot in asked
-	unanswered   []*Read // rejected or timed out; retried at the next tick
+	waiting      []*Read // reads waiting for a slot in asked
+	unanswered   []*Read // reads that were rejected or timed out; retried at the next tick
 	lastToken    uint64
 
 	electionMin  time.Duration // minimum election timeout
@@ -74,14 +74,14 @@ func (l *loop) run(tick time.Duration) {
 			return
 		}
 		l.inbox.take(&l.work)
-		l.turned = l.clock() // after draining the inbox, so that all reads were invoked before this time
+		l.turned = l.clock() // read after draining the inbox, so that it is later than every dequeued read
 		l.core.SetClock(int64(l.turned))
 		l.turn(ticked)
 	}
 }
 
-// turn runs one iteration of the loop. Messages come before the tick, so that after a pause the leader's queued
-// heartbeats reset the election timer first.
+// turn runs one iteration of the loop. Messages are processed before the tick, so that after a process pause the queued
+// heartbeats reset the election timer before it can expire.
 func (l *loop) turn(ticked bool) {
 	l.watchRoom()
 	for i := range l.work.messages {
@@ -158,7 +158,7 @@ func (l *loop) pay() {
 	for _, answer := range l.ready.Reads {
 		l.takeRead(answer)
 	}
-	l.ask() // for reads that were waiting for a slot
+	l.ask() // submit the reads that were waiting for a slot
 }
 
 // encode encodes each span once, for the log and for all messages that carry exactly that span.
@@ -234,8 +234,8 @@ func (l *loop) step(m raft.Message) {
 	}
 }
 
-// tick advances the core's time, unless the disk is stalled (see [stall]) or out of space and this server is letting
-// others campaign (see [space]).
+// tick advances the core's time. The core's timers are suspended during a disk stall (see [stall]), and while a server
+// that is out of space waits for another one to be elected (see [space]).
 func (l *loop) tick() {
 	stalled := l.stallMax != DiskStallIgnored && l.stall.tick(l)
 	if !stalled && !l.standsBack() {

@@ -9,17 +9,17 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// changeWait is a caller of ChangeConfig that waits for the outcome.
+// changeWait is a pending ChangeConfig call.
 type changeWait struct {
 	entry     raft.EntryID // the configuration entry
-	joint     bool         // the final configuration has yet to follow
+	joint     bool         // entry is a joint configuration, so the call also waits for C_new
 	committed bool
 	done      chan error // capacity 1
 }
 
 // ChangeConfig applies the membership changes atomically and waits until the final configuration is committed. A change
-// of several voters passes through a joint configuration (§6). If Definite(err), nothing changed. After any other error
-// the outcome is unknown.
+// of several voters passes through a joint configuration (§6). If [Definite] is true for the error, nothing changed.
+// After any other error the outcome is unknown.
 func (r *Replica) ChangeConfig(ctx context.Context, changes []raft.Change) error {
 	w := &changeWait{done: make(chan error, 1)}
 	var err error
@@ -35,7 +35,7 @@ func (r *Replica) ChangeConfig(ctx context.Context, changes []raft.Change) error
 // errStopped is the error for a call whose outcome is unknown because the replica stopped.
 func errStopped() error { return fmt.Errorf("%w: %w", ErrUnknown, raft.ErrClosed) }
 
-// await waits for an outcome from the loop.
+// await waits for the loop to send a result on done.
 func (r *Replica) await(ctx context.Context, done <-chan error) error {
 	select {
 	case err := <-done:
@@ -70,7 +70,7 @@ func (l *loop) refusal(err error) error {
 	return err
 }
 
-// settle notifies the callers whose membership change or leadership transfer is decided.
+// settle completes the ChangeConfig and Transfer calls whose outcome is now known.
 func (l *loop) settle() {
 	if len(l.changes)+len(l.transfers) == 0 {
 		return
@@ -97,8 +97,8 @@ func (l *loop) settle() {
 	})
 }
 
-// outcomeOfChange reports whether a change is decided, and its outcome. Truncation does not decide it: another server
-// may still have the entry and restore it (Figure 8).
+// outcomeOfChange returns the outcome of a membership change, and whether it is known yet. A truncated entry may still
+// commit, because another server may have it and become the leader (Figure 8).
 func (l *loop) outcomeOfChange(w *changeWait) (err error, settled bool) {
 	if l.core.CommitIndex() < w.entry.Index {
 		return nil, false
@@ -122,7 +122,7 @@ func (l *loop) outcomeOfChange(w *changeWait) (err error, settled bool) {
 	return nil, index > w.entry.Index && index <= l.core.CommitIndex() && !configuration.Joint()
 }
 
-// Abstain calls [raft.Core.Abstain]. After it returns nil for true, this server commits no new proposal.
+// Abstain calls [raft.Core.Abstain]. After Abstain(true) returns nil, this server commits no new proposal.
 func (r *Replica) Abstain(abstains bool) error {
 	return r.command(func(l *loop) { l.core.Abstain(abstains) })
 }

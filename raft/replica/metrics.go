@@ -71,7 +71,7 @@ func (m *meter) synced(d time.Duration, spans []raft.Span) {
 	}
 }
 
-// record clamps v to what the histogram can hold.
+// record adds v to h, clamped to the histogram's range.
 func record(h *hdrhistogram.Histogram, v int64) {
 	_ = h.RecordValue(min(max(v, h.LowestTrackableValue()), h.HighestTrackableValue()))
 }
@@ -93,11 +93,11 @@ type Metrics struct {
 	ReadsFailed     uint64 // not confirmed in time, or the replica stopped
 	ReadsBusy       uint64 // rejected at ReadsMax
 	ReadBatches     uint64 // ReadIndex requests to the core
-	Writes          uint64 // synced
+	Writes          uint64 // synced log writes
 	WrittenEntries  uint64
 	WrittenBytes    uint64
 
-	Compactions           uint64 // of the log
+	Compactions           uint64 // completed log compactions
 	CompactionsFailed     uint64
 	SnapshotsCreated      uint64
 	SnapshotsSent         uint64 // sent completely
@@ -115,7 +115,7 @@ type Metrics struct {
 	EntriesAWriteP99            int64
 	OldestWriteAge              time.Duration // age of the oldest write that is not durable; 0 if none
 	ApplyAge                    time.Duration // duration of the running state machine call; 0 if none
-	DiskStalls                  uint64        // longer than Options.DiskStallMax
+	DiskStalls                  uint64        // disk operations that exceeded Options.DiskStallMax
 	LogBytes, LogBytesMax       int64         // log size by Entry.Size, and its budget (-1 if unlimited)
 	TracedProposals, TraceOneIn int
 }

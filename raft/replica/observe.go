@@ -48,8 +48,8 @@ func (l *loop) reportRole(now seen) {
 	}
 }
 
-// observePeers reports connection events, and tells the core when the last connection to a peer breaks. A single lane
-// can time out while the others are healthy.
+// observePeers reports connection events, and tells the core when the last connection to a peer breaks. Losing one of
+// several connections is not reported to the core, because one lane can time out while the others are healthy.
 func (l *loop) observePeers() {
 	for _, p := range l.work.peers {
 		kind := EventPeerDown
@@ -72,7 +72,7 @@ func (l *loop) observeConfiguration() {
 	configuration, index := l.core.Configuration()
 	if index == l.members.index && len(configuration.Members) == len(l.members.configuration.Members) &&
 		(len(configuration.Members) == 0 || &configuration.Members[0] == &l.members.configuration.Members[0]) {
-		return // same backing array, and configurations are immutable
+		return // unchanged: the configurations share an immutable backing array
 	}
 	if index == l.members.index && configuration.Equal(l.members.configuration) {
 		l.members.configuration = configuration

@@ -16,14 +16,15 @@ import (
 type Options struct {
 	// Core configures the protocol, with times in ticks. A lease must be two ticks shorter than the minimum election
 	// timeout, because the timeout may start up to one tick late and its last tick may already be buffered.
-	// Core.Incarnation defaults to the Log's Incarnation() uint64 method if it has one, and otherwise to the clock.
+	// Core.Incarnation defaults to the result of the Log's optional Incarnation() uint64 method, or else to the current
+	// time.
 	Core raft.Config
 	// TickInterval is the length of a tick. Default 5 ms. A lower value gives finer election timeouts and wakes an idle
 	// node more often.
 	TickInterval time.Duration
 
-	// Log, Transport, Machine and Snapshots are the replica's ports. All are required. Start takes ownership of them, and
-	// the replica closes them.
+	// Log, Transport, Machine and Snapshots are the replica's pluggable components. All are required. Start takes
+	// ownership of them, and the replica closes them.
 	Log       Log
 	Transport Transport
 	Machine   Machine
@@ -36,15 +37,15 @@ type Options struct {
 	// ([Replica.SetDisk]). It is called for each chunk. A follower rejects a snapshot that does not fit, and
 	// [Replica.Room] reports that. Default: no limit.
 	SpareDiskBytes func() uint64
-	// FreesSpace, if not nil, reports whether a command is accepted on a full disk because it deletes data. Such
-	// commands are accepted while an eighth of the reserve is free. Default: no command is.
+	// FreesSpace, if not nil, reports whether a command deletes data. Such commands are accepted on a full disk, as long
+	// as an eighth of the disk reserve is free. Default: a full disk rejects all commands.
 	FreesSpace func(command []byte) bool
 
-	// DiskStallMax is the longest that a log write (from queued to durable) or an Apply call may take. Beyond it, the
-	// server gives up leadership and does not campaign until the operation completes. Otherwise a leader with a stalled
-	// disk would keep its followers but serve no client: at once, or with Core.ApplyUnsynced when the unsynced entries
-	// reach Core.UncommittedEntriesMax or Core.UncommittedBytesMax. Default 1 s; DiskStallIgnored for no limit. A lower
-	// value shortens the outage, but brief stalls cause more leader changes.
+	// DiskStallMax is the time limit for a log write (from queued to durable) or an Apply call. If an operation exceeds
+	// it, the server gives up leadership and does not campaign until the operation completes. Without this limit, a leader
+	// with a stalled disk would remain the leader but serve no client. With Core.ApplyUnsynced, service would stop only
+	// when the unsynced entries reach Core.UncommittedEntriesMax or Core.UncommittedBytesMax. Default 1 s;
+	// DiskStallIgnored for no limit. A lower value shortens the outage, but brief stalls cause more leader changes.
 	DiskStallMax time.Duration
 	// OldestDiskOperation, if not nil, returns the age of the oldest file operation in progress, such as a read of the
 	// state machine. DiskStallMax applies to it too. It is called on every tick, and must not block.
@@ -54,26 +55,28 @@ type Options struct {
 	// At the limit, proposals fail with ErrBusy and messages are dropped. The same limits apply to proposals that wait to
 	// enter the log, and to those in the log that wait for the applier. Defaults 65536 and 64 MiB.
 	QueueEntriesMax, QueueBytesMax int
-	// HoldMax, if positive, makes new proposals and reads wait for the round in flight, so that batches are larger. It
-	// applies only while at least 16 are in flight and a round takes less than HoldMax. It raises throughput if CPU time
-	// is scarce, and otherwise adds up to one round of latency. Default 0: requests never wait for a batch.
+	// HoldMax, if positive, delays new proposals and reads until the replication or heartbeat round in flight completes,
+	// so that batches are larger. It applies only while at least 16 requests are in flight and a round takes less than
+	// HoldMax. It raises throughput if CPU time is scarce, and otherwise adds up to one round of latency. Default 0:
+	// requests are never delayed.
 	HoldMax time.Duration
-	// SnapshotLogBytes (by Entry.Size) and SnapshotLogEntries set how much is applied between log compactions (§7). The
-	// thresholds drop to an eighth while persisting the state machine writes at most a quarter as much. Defaults 64 MiB
-	// and 1048576; set SnapshotLogBytes to SnapshotOff to disable both. Lower values shrink the log and speed up startup,
-	// but persist the state machine more often and make more followers need a snapshot. The log can double while a
-	// follower lags. It grows up to LogBytesMax while a follower catches up by snapshot, or while the state machine cannot
-	// persist.
+	// SnapshotLogBytes (by Entry.Size) and SnapshotLogEntries set how much log is applied between compactions (§7). The
+	// thresholds drop to an eighth while persisting the state machine writes at most a quarter of the compacted log's
+	// size. Defaults 64 MiB and 1048576; set SnapshotLogBytes to SnapshotOff to disable both. Lower values shrink the log
+	// and speed up startup, but persist the state machine more often and make more followers need a snapshot. The log can
+	// double while a follower lags. It grows up to LogBytesMax while a follower catches up by snapshot, or while the state
+	// machine cannot persist.
 	SnapshotLogBytes, SnapshotLogEntries int
-	// LogBytesMax is the log budget, by Entry.Size. Above three quarters of it, the log is compacted regardless of
-	// followers, even with SnapshotOff. Above the budget, proposals fail with ErrDiskFull and the leader's commands are
-	// not accepted. The log's files also include preallocated space. It must be at least twice SnapshotLogBytes and twice
-	// Core.UncommittedBytesMax. Default 1 GiB, or four times the larger of these if that is more; LogBytesUnbounded for no
-	// limit. A lower value uses less disk, and more lagging followers need a snapshot.
+	// LogBytesMax is the log budget: the maximum log size, by Entry.Size, excluding preallocated file space. Above three
+	// quarters of the budget, the log is compacted regardless of followers, even with SnapshotOff. Above the budget,
+	// proposals fail with ErrDiskFull and a follower accepts no commands. The budget must be at least twice
+	// SnapshotLogBytes and twice Core.UncommittedBytesMax. Default 1 GiB, or four times the larger of those two settings
+	// if that is more; LogBytesUnbounded for no limit. A lower value uses less disk, and more lagging followers need a
+	// snapshot.
 	LogBytesMax int
-	// SnapshotKeepEntries is the number of applied entries that a compaction keeps for slightly lagging followers, up to
-	// half of what it compacts. Default 4096; SnapshotKeepNone for none. A higher value means fewer snapshot transfers and
-	// a longer log.
+	// SnapshotKeepEntries is the number of applied entries that a compaction retains for slightly lagging followers,
+	// limited to half of the log applied since the previous compaction. Default 4096; SnapshotKeepNone for none. A higher
+	// value means fewer snapshot transfers and a longer log.
 	SnapshotKeepEntries int
 	// ReadsMax limits the reads that wait for a read index or for the state machine. Further reads fail with raft.ErrBusy.
 	// Default 65536.
@@ -81,9 +84,9 @@ type Options struct {
 	// ReadTimeout is how long a read is retried while no leader confirms it. Default 1 s. With a lower value, clients
 	// learn sooner that there is no leader, and more reads fail during an election.
 	ReadTimeout time.Duration
-	// TraceOneIn samples one in this many entries for the stage trace. Servers with the same value sample the same
-	// entries. Default 16; TraceOff disables tracing. A lower value resolves tail latency in shorter runs, but the kept
-	// traces cover less time. Each sample takes a lock that the loop, transport, writer and applier share (see
+	// TraceOneIn is the sampling interval of the stage trace ([Trace]), in entries. Servers with the same value sample the
+	// same entries. Default 16; TraceOff disables tracing. A lower value captures tail latency in shorter runs, but the
+	// retained traces cover less time. Each sample takes a lock that the loop, transport, writer and applier share (see
 	// BenchmarkTrace).
 	TraceOneIn int
 	// TraceKeptMax limits the number of traces kept; the oldest are dropped. Each takes about 370 bytes, all allocated
@@ -95,7 +98,7 @@ type Options struct {
 	// Procs is set by package server, for a node that shares CPUs. Other callers leave it zero.
 	Procs Procs
 
-	// Logger receives lifecycle events through a bounded queue, so it may block; nil discards them.
+	// Logger receives lifecycle events; nil discards them. It is called through a bounded queue, so its handler may block.
 	Logger *slog.Logger
 	// Observe, if not nil, is called from the loop with each event. It must not block.
 	Observe func(Event)

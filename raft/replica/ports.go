@@ -27,14 +27,14 @@ type Log interface {
 	// Compact makes the log start after upto.Last and stores upto's configuration. It is called by the goroutine that
 	// calls Append, and takes effect after all earlier Appends.
 	//
-	// If the log contains upto.Last (same index and term), later entries stay. Earlier ones may be deleted later, but
-	// First and Configuration, as Load reports them, change atomically and durably. Otherwise the snapshot replaces the
-	// whole log: all entries are dropped, the log starts and ends at upto.Last, and the hard state stays. This is durable
-	// when Compact returns.
+	// If the log contains upto.Last (same index and term), the entries after it are kept. The compacted entries may be
+	// deleted lazily, but First and Configuration, as Load reports them, change atomically and durably. Otherwise the
+	// snapshot replaces the whole log: all entries are dropped, the log starts and ends at upto.Last, and the hard state
+	// is kept. The replacement is durable when Compact returns.
 	//
-	// Compacting to First or below changes nothing, with one optional exception: a log without a configuration may store
-	// the initial one, which a call with a zero Last passes before the first Append. If a log ignores that call, every
-	// start needs the same Options.Core.Bootstrap.
+	// Compacting to First or below changes nothing, with one optional exception. Before the first Append, the replica may
+	// pass the initial configuration with a zero Last, and a log without a configuration may store it. If a log ignores
+	// that call, every start needs the same Options.Core.Bootstrap.
 	Compact(upto raft.Snapshot) error
 	// Close waits for writes in flight and releases all resources. Later calls return an error that wraps raft.ErrClosed.
 	Close() error
@@ -75,13 +75,13 @@ type Machine interface {
 	Close() error
 }
 
-// WriteBackMachine is a Machine that can keep applied entries in memory until the log has them. Core.ApplyUnsynced
-// requires one.
+// WriteBackMachine is a Machine that can keep applied state in memory until the entries are durable in the log.
+// Core.ApplyUnsynced requires one.
 type WriteBackMachine interface {
 	Machine
-	// AwaitLog is called once, before the first Apply. From then on, the state machine calls await before it makes the
-	// state of an index durable, except in Restore. await blocks until the log is durable up to that index. It fails if
-	// the replica stops first, and the state must then not be written.
+	// AwaitLog is called once, before the first Apply. From then on, the state machine must call await(i) before it makes
+	// the state as of index i durable, except in Restore. await blocks until the log is durable up to i. It fails if the
+	// replica stops first, and the state must then not be written.
 	AwaitLog(await func(raft.Index) error)
 }
 
@@ -101,7 +101,7 @@ type Snapshots interface {
 	// Created returns the metadata of the created snapshot, or false if there is none.
 	Created() (raft.Snapshot, bool)
 	// Read returns at most bytesMax bytes of the created snapshot, starting at offset. The error wraps raft.ErrOutOfRange
-	// if that snapshot's last entry differs from of, or if it ends before offset.
+	// if the argument of is not the snapshot's last entry, or if offset is beyond the snapshot's end.
 	Read(of raft.EntryID, offset uint64, bytesMax int) (raft.Chunk, error)
 
 	// Store appends a chunk to the incoming snapshot; Offset 0 restarts it. With Done, it verifies the length and checksum

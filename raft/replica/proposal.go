@@ -16,8 +16,8 @@ type Proposal struct {
 	// Data is the command, at most raft.EntryDataBytesMax bytes. It becomes part of the log and must not be modified.
 	Data []byte
 	// Done is called with the outcome on one of the replica's goroutines, and must not block. If Err is nil, the command
-	// is committed, durable on a majority and applied locally with Result. If Definite(Err), it was not and will not be
-	// applied. After any other error the outcome is unknown.
+	// is committed, durable on a majority and applied locally, and Result holds its result. If [Definite] is true for Err,
+	// the command was not and will not be applied. After any other error the outcome is unknown.
 	Done func(*Proposal)
 
 	Result []byte
@@ -34,9 +34,9 @@ func (r *Replica) Propose(p *Proposal) {
 	r.ProposeBatch(one[:])
 }
 
-// ProposeBatch submits several proposals with one wake-up of the replica. They enter the log in order, and each has its
-// own outcome. If one does not fit in the queue, it and all later ones fail with ErrBusy. The caller may reuse the
-// slice after the call.
+// ProposeBatch submits several proposals and wakes the replica only once. They enter the log in order, and each has its
+// own outcome. If a proposal does not fit in the queue, it and all later ones fail with ErrBusy. The caller may reuse
+// the slice after the call.
 func (r *Replica) ProposeBatch(batch []*Proposal) {
 	proposed := r.clock()
 	for _, p := range batch {
@@ -149,8 +149,9 @@ func (l *loop) refuseBacklog(err error) {
 	l.backlog, l.backlogBytes, l.limited = emptied(l.backlog), 0, 0
 }
 
-// room returns how many backlog proposals to offer the core, so that pending stays within the queue limits. The core
-// only limits uncommitted entries, and followers can commit them without this node's disk and state machine.
+// room returns how many backlog proposals to offer the core, so that l.pending stays within the queue limits. The
+// core's limit on uncommitted entries is not enough: followers can commit entries while this node's disk or state
+// machine is stalled.
 func (l *loop) room() int {
 	n, bytes := 0, l.pendingBytes
 	for n < len(l.backlog) && len(l.pending)+n < l.inbox.entriesMax && bytes < l.inbox.bytesMax {
@@ -160,7 +161,8 @@ func (l *loop) room() int {
 	return n
 }
 
-// refuseOverflow applies the queue limits to the backlog, which the inbox no longer counts.
+// refuseOverflow rejects the backlog proposals that exceed the queue limits. The inbox cannot enforce the limits for
+// proposals that the loop has already dequeued.
 func (l *loop) refuseOverflow() {
 	keep := len(l.backlog)
 	for keep > l.inbox.entriesMax || keep > 1 && l.backlogBytes > l.inbox.bytesMax {

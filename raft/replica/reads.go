@@ -13,16 +13,17 @@ import (
 // sets Done and passes it to [Replica.Read]. The replica owns it until it calls Done, exactly once.
 type Read struct {
 	// Done is called with the outcome on one of the replica's goroutines, and must not block. If Err is nil, the state
-	// machine has applied Index and reflects every write that completed before the request. All errors are definite,
-	// because a read has no effect.
+	// machine has applied Index and reflects every write that completed before the request. A failed read has no effect,
+	// so [Definite] is true for every error.
 	Done func(*Read)
-	// ConfirmOnly only confirms that there is a leader, without waiting for the state machine to apply Index.
+	// ConfirmOnly completes the read as soon as a leader confirms it, without waiting for the state machine to apply
+	// Index.
 	ConfirmOnly bool
 
 	Index raft.Index
 	Err   error
 
-	begun time.Duration // by the replica's clock
+	begun time.Duration // start time, on the replica's clock
 }
 
 // readBatch is a group of reads that share one ReadIndex token.
@@ -145,7 +146,8 @@ func (l *loop) unconfirmed() error {
 	return fmt.Errorf("%w: no leader known", ErrUnconfirmed)
 }
 
-// takeRead handles the result for a token. If the read index is not applied yet, it passes the reads to the applier.
+// takeRead handles the result of a ReadIndex request. If the read index is not applied yet, it passes the reads to the
+// applier.
 func (l *loop) takeRead(answer raft.Read) {
 	l.readHold.reach(answer.Token, l.turned)
 	i := slices.IndexFunc(l.asked, func(b readBatch) bool { return b.token == answer.Token })

@@ -34,16 +34,16 @@ type Replica struct {
 	waiters sync.Pool // idle *waiter values
 
 	procs      *procs.Limiter
-	slowDisk   procs.Blocking // belongs to the writer
+	slowDisk   procs.Blocking // used only by the writer
 	meter      *meter
 	tracer     tracer
 	journal    journal
 	started    time.Time
 	writeBegan atomic.Int64 // when the write in progress was queued, in ns since started; 0 if none
-	applyBegan atomic.Int64 // likewise for the state machine call in progress
+	applyBegan atomic.Int64 // when the Apply call in progress began, in ns since started; 0 if none
 	stallMax   time.Duration
 	diskAge    func() time.Duration // Options.OldestDiskOperation
-	stalled    atomic.Bool          // as of the last tick
+	stalled    atomic.Bool          // whether the disk was stalled at the last tick
 
 	logBytesMax int
 	logBytes    atomic.Int64
@@ -66,13 +66,13 @@ type Replica struct {
 	running sync.WaitGroup
 	failed  sync.Once
 	stopped sync.Once
-	err     error // why it stopped; read after done
+	err     error // why the replica stopped; valid once done is closed
 	cause   atomic.Pointer[error]
-	last    raft.Status // final status; read after done
+	last    raft.Status // final status; valid once done is closed
 }
 
-// Start recovers a replica from its log, state machine and snapshots, and runs it until Stop is called or a port fails.
-// If the options are valid but startup fails, it closes the ports.
+// Start recovers a replica from its log, state machine and snapshots, and runs it until Stop is called or a fatal error
+// occurs. If the options are valid but startup fails, Start closes the Log, Transport, Machine and Snapshots.
 func Start(o Options) (*Replica, error) {
 	o = o.WithDefaults()
 	if err := o.Validate(); err != nil {
@@ -113,7 +113,8 @@ func Start(o Options) (*Replica, error) {
 	return r, nil
 }
 
-// incarnation returns the default Core.Incarnation: the log's start count if it has one, and otherwise the clock.
+// incarnation returns the default Core.Incarnation: the log's start count if it has one, and otherwise the current
+// time.
 func incarnation(log Log) uint64 {
 	if l, ok := log.(interface{ Incarnation() uint64 }); ok && l.Incarnation() != 0 {
 		return l.Incarnation()
@@ -156,8 +157,9 @@ func (r *Replica) Status() raft.Status {
 	return r.last
 }
 
-// command runs do on the loop before the next Ready. An error means that the replica is stopping, and that do either
-// did not run (raft.ErrClosed) or may have run (ErrUnknown). Callers block, which bounds the queued commands.
+// command runs the function do on the loop before the next Ready. An error means that the replica is stopping: the
+// function either did not run (raft.ErrClosed) or may have run (ErrUnknown). Callers block, which bounds the queued
+// commands.
 func (r *Replica) command(do func(*loop)) error {
 	done := make(chan struct{})
 	if !r.inbox.post(func(w *work) {
@@ -192,7 +194,7 @@ func (r *Replica) peerHint(id raft.NodeID, up bool) {
 	})
 }
 
-// peerHintsMax limits the queued hints. More of them in one loop iteration add no information.
+// peerHintsMax limits the connection events queued for one loop iteration. Further events are dropped.
 const peerHintsMax = 256
 
 // clock returns the monotonic time since the replica started, which is also the core's clock.

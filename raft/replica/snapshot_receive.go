@@ -11,10 +11,10 @@ import (
 const (
 	// incomingTimeout is how long a follower keeps a partly received snapshot without getting another chunk.
 	incomingTimeout = time.Minute
-	// shortageRetry is the minimum time after which a follower that refused a snapshot lets the leader offer another
-	// one, although no space was freed: the state may have shrunk.
+	// shortageRetry is the minimum time before a follower that rejected a snapshot for lack of space accepts another
+	// attempt. The retry is useful even if no space was freed, because the leader's state may have shrunk.
 	shortageRetry = 30 * time.Second
-	// shortageRetryFactor extends that time to this multiple of the failed transfer's duration.
+	// shortageRetryFactor makes the retry delay at least this multiple of the failed transfer's duration.
 	shortageRetryFactor = 10
 	// reviewEvery is how often a follower checks these timeouts, and whether space was freed.
 	reviewEvery = time.Second
@@ -23,17 +23,17 @@ const (
 // shortage records that a follower refused a snapshot for lack of disk space. It is immutable.
 type shortage struct {
 	err     error
-	need    uint64        // bytes
-	commit  raft.Index    // the follower's commit index at the time
-	retryAt time.Duration // by the replica's clock
+	need    uint64        // disk space required, in bytes
+	commit  raft.Index    // the follower's commit index when it rejected the snapshot
+	retryAt time.Duration // earliest retry, on the replica's clock
 }
 
 // snapshotReceiver stores the chunks that a follower receives. It belongs to the snapshot goroutine.
 type snapshotReceiver struct {
 	*Replica
-	staging bool // the port builds the new state directly, so an install needs no second copy
+	staging bool // the store builds the new state directly, so installing needs no second copy
 
-	partial          bool // the port holds a partly received snapshot
+	partial          bool // the store holds a partly received snapshot
 	began, lastChunk time.Duration
 }
 
@@ -42,7 +42,7 @@ func newSnapshotReceiver(r *Replica) *snapshotReceiver {
 	return &snapshotReceiver{Replica: r, staging: ok && port.Staging()}
 }
 
-// spareBytes returns how much a snapshot may still write to the disk.
+// spareBytes returns how many bytes a snapshot may still write to the disk.
 func (r *Replica) spareBytes() uint64 {
 	if r.measureSpare == nil {
 		return math.MaxUint64
@@ -84,14 +84,14 @@ func (s *snapshotReceiver) store(t *snapshotTask) error {
 func (s *snapshotReceiver) checkSpace(t *snapshotTask) error {
 	chunk := &t.store.Chunk
 	if known := s.shortage.Load(); known != nil && (chunk.Offset > 0 || s.clock() < known.retryAt) {
-		return known.err // the chunk was in flight, or the leader ignores what heartbeat replies say
+		return known.err // the chunk was already in flight, or the leader ignores the disk-full flag
 	}
 	need := chunk.Offset + uint64(len(chunk.Data))
 	if !chunk.Done {
 		need = max(need, min(t.estimate, math.MaxInt64/2))
 	}
 	if !s.staging {
-		need *= 2 // the file, and the state that is restored from it
+		need *= 2 // space for both the file and the state restored from it
 	}
 	spare := s.spareBytes()
 	if need-chunk.Offset <= spare {
@@ -101,7 +101,7 @@ func (s *snapshotReceiver) checkSpace(t *snapshotTask) error {
 	err := fmt.Errorf("%w: the leader's snapshot needs at least %d bytes of disk space, and %d are available above the "+
 		"reserve; free space or enlarge the disk", ErrDiskFull, need, spare+chunk.Offset)
 	if chunk.Offset > 0 {
-		need += need / 4 // the size is unknown: the space that dropping the received part frees is not enough
+		need += need / 4 // the true size is unknown; deleting the partial file must not end the shortage
 	}
 	s.shortage.Store(&shortage{
 		err: err, need: need, commit: t.commit,
@@ -113,7 +113,7 @@ func (s *snapshotReceiver) checkSpace(t *snapshotTask) error {
 	return err
 }
 
-// dropPartial removes a partly received snapshot, if the port can do that.
+// dropPartial removes a partly received snapshot, if the snapshot store supports that.
 func (s *snapshotReceiver) dropPartial() {
 	port, ok := s.snapshots.port.(interface{ DropIncoming() error })
 	if ok && s.partial {
@@ -126,7 +126,8 @@ func (s *snapshotReceiver) dropPartial() {
 	s.partial = false
 }
 
-// review drops a transfer that cannot continue, and ends a shortage if space was freed or the log has caught up.
+// review drops a transfer that cannot continue. It also clears the shortage if space was freed or the follower's commit
+// index has advanced.
 func (s *snapshotReceiver) review(commit raft.Index) {
 	if s.noRoom.Load() != nil || s.clock()-s.lastChunk >= incomingTimeout {
 		s.dropPartial()
@@ -138,7 +139,7 @@ func (s *snapshotReceiver) review(commit raft.Index) {
 	s.needsReview.Store(s.partial || s.shortage.Load() != nil)
 }
 
-// tickReceiver schedules a review. At most one waits in the queue.
+// tickReceiver periodically queues a call of snapshotReceiver.review. At most one call is queued at a time.
 func (l *loop) tickReceiver() {
 	if l.turned >= l.reviewAt && l.needsReview.CompareAndSwap(true, false) {
 		l.reviewAt = l.turned + reviewEvery

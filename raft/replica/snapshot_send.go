@@ -11,12 +11,13 @@ import (
 // snapshotSender reads the chunks that a leader sends. It belongs to the snapshot goroutine.
 type snapshotSender struct {
 	*Replica
-	encode encodeFunc // nil: every snapshot goes through a file
-	window int        // bytes that a follower may ask for again
+	encode encodeFunc // if nil, every snapshot is written to a file first
+	window int        // bytes retained for retransmission
 
-	// sources has an element for each follower that is being sent a snapshot: its stream, or nil for the created file.
+	// sources maps each follower that is receiving a snapshot to its stream, or to nil if it is served from the snapshot
+	// file.
 	sources   map[raft.NodeID]*snapshotStream
-	fileBytes uint64 // size of the state in the created file
+	fileBytes uint64 // size of the state in the snapshot file
 }
 
 func newSnapshotSender(r *Replica, o Options) *snapshotSender {
@@ -46,8 +47,8 @@ func (s *snapshotSender) read(want *raft.ReadChunk) (chunk raft.Chunk, estimate 
 	return chunk, s.fileBytes, err
 }
 
-// begin starts a snapshot for a follower: its interrupted stream or the created file, if the log still continues
-// from there, and otherwise a new view.
+// begin selects the snapshot to send to a follower. It reuses the follower's interrupted stream or the existing
+// snapshot file, if the log still has the entries that follow it. Otherwise it takes a new view.
 func (s *snapshotSender) begin(want *raft.ReadChunk) (raft.Snapshot, error) {
 	if stream := s.sources[want.To]; stream != nil && stream.err == nil && stream.name.Last.Index >= want.NotBelow {
 		return stream.name, nil
@@ -79,10 +80,10 @@ func (s *snapshotSender) begin(want *raft.ReadChunk) (raft.Snapshot, error) {
 	return name, nil
 }
 
-// createFile writes view to the created file. It gives up before the file reaches the disk's reserve.
+// createFile writes view to the snapshot file. It fails if the file would use the disk's reserved space.
 func (s *snapshotSender) createFile(view raft.View, name raft.Snapshot) error {
 	const measureEvery = 256 << 10
-	var written, measured uint64 // the disk had space for the bytes up to measured
+	var written, measured uint64 // free space has been checked for the first measured bytes
 	s.snapshots.mu.Lock()
 	defer s.snapshots.mu.Unlock()
 	err := s.snapshots.port.Create(name, func(write func([]byte) error) error {
@@ -109,7 +110,7 @@ func (s *snapshotSender) createFile(view raft.View, name raft.Snapshot) error {
 	return err
 }
 
-// release frees what was kept for a follower, and removes the created file after the last one.
+// release frees the snapshot resources of a follower, and removes the snapshot file once no follower needs it.
 func (s *snapshotSender) release(follower raft.NodeID) {
 	s.closeStream(follower)
 	delete(s.sources, follower)
@@ -130,13 +131,14 @@ func (s *snapshotSender) closeStream(follower raft.NodeID) {
 	}
 }
 
-// errNoSpaceAtFollower fails the reads of chunks for a follower that would refuse them.
+// errNoSpaceAtFollower is the result of a chunk read for a follower that has no space to store the chunk.
 var errNoSpaceAtFollower = errors.New("the follower has no disk space")
 
 // errNotWanted means that a snapshot is no longer needed, because this server lost leadership or is stopping.
 var errNotWanted = fmt.Errorf("snapshot is no longer needed: %w", raft.ErrNotLeader)
 
-// stillWanted reports whether this server still leads the term of the request. Creating a snapshot is expensive.
+// stillWanted reports whether this server is still the leader in the request's term. The check avoids creating an
+// expensive snapshot needlessly.
 func (r *Replica) stillWanted(want *raft.ReadChunk) bool {
 	leads := false
 	err := r.command(func(l *loop) { leads = l.core.Role() == raft.Leader && l.core.Term() == want.Term })
@@ -163,6 +165,6 @@ func (r *Replica) viewForSnapshot() (raft.View, raft.Snapshot, error) {
 	if r.command(func(l *loop) { name, known = l.core.SnapshotOf(t.last) }) == nil && known {
 		return t.view, name, nil
 	}
-	_ = t.view.Close() // nothing was written
+	_ = t.view.Close() // the view has written nothing, so the error is irrelevant
 	return nil, raft.Snapshot{}, errNotWanted
 }

@@ -12,8 +12,8 @@ import (
 )
 
 // StreamableView is a view that a leader may send to a follower directly, without a file (Options.EncodeSnapshot). The
-// view then stays open, and the write function of its Stream blocks, for as long as the follower takes. The state
-// machine must keep applying entries and creating other views meanwhile.
+// view then stays open for the whole transfer, and the write function passed to Stream blocks while the follower is
+// slow. The state machine must keep applying entries and creating other views during that time.
 type StreamableView interface {
 	raft.View
 	// EstimateStreamBytes returns the approximate size of the stream. A follower with less disk space refuses the
@@ -21,21 +21,21 @@ type StreamableView interface {
 	EstimateStreamBytes() uint64
 }
 
-// snapshotStream encodes a view for one follower, as a coroutine that advances when the core asks for a chunk. It keeps
-// the most recent bytes, from which lost chunks are sent again. It also keeps the first bytes: after an interruption
-// the core sends those until the follower says how much it already has.
+// snapshotStream encodes a view for one follower, as a coroutine that advances when the core asks for a chunk. It
+// retains the most recent bytes, to retransmit lost chunks. It also retains the first bytes, because the core restarts
+// an interrupted transfer at offset 0 until the follower reports how much it has stored.
 type snapshotStream struct {
 	name     raft.Snapshot
 	estimate uint64
-	view     raft.View // nil once it is closed
+	view     raft.View // nil once closed
 	next     func() ([]byte, bool)
 	stop     func()
-	err      error // the stream cannot continue
+	err      error // set if the stream cannot continue
 
-	head   []byte // the first keep bytes
-	window []byte // append-only, because chunks refer to it
+	head   []byte // the first s.keep bytes of the stream
+	window []byte // the most recent bytes; append-only, because chunks alias it
 	start  uint64 // offset of window[0]
-	keep   uint64 // bytes that the window keeps before the last offset read
+	keep   uint64 // bytes that window retains before the last offset read
 }
 
 // yieldWriter passes each write to the consumer of a coroutine.
@@ -65,7 +65,7 @@ func (s *snapshotStream) end() uint64 { return s.start + uint64(len(s.window)) }
 // read returns the chunk at offset. The error wraps raft.ErrOutOfRange if the bytes are no longer kept.
 func (s *snapshotStream) read(offset uint64, bytesMax int) (raft.Chunk, error) {
 	upto := offset + uint64(max(1, bytesMax))
-	for s.view != nil && s.end() <= upto { // one byte more shows that this chunk is not the last
+	for s.view != nil && s.end() <= upto { // read past the chunk to learn whether it is the last one
 		piece, more := s.next()
 		if !more {
 			s.err = cmp.Or(s.err, s.close())

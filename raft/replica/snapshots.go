@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// snapshotFiles guards the Snapshots port, which the snapshot goroutine shares with the applier.
+// snapshotFiles guards the snapshot store, which the snapshot goroutine shares with the applier.
 type snapshotFiles struct {
 	mu     sync.Mutex
 	port   Snapshots
@@ -19,13 +19,13 @@ type snapshotFiles struct {
 // snapshotTask is one task for the snapshot goroutine. The core's window bounds the number of chunk tasks.
 type snapshotTask struct {
 	read    *raft.ReadChunk
-	release raft.NodeID // the follower needs no more chunks
+	release raft.NodeID // a follower that needs no more chunks
 	store   *raft.StoreChunk
 	review  bool
-	discard raft.EntryID // discard the received snapshot if it is still this one
+	discard raft.EntryID // discard the received snapshot if it ends at this entry
 
-	estimate uint64     // with store: the size of the snapshot; 0 if unknown
-	commit   raft.Index // with store and review
+	estimate uint64     // for store: estimated snapshot size; 0 if unknown
+	commit   raft.Index // for store and review: the current commit index
 }
 
 // chunkRead and chunkStored are the results of a ReadChunk and a StoreChunk.
@@ -69,7 +69,7 @@ func (r *Replica) runSnapshots(sender *snapshotSender, receiver *snapshotReceive
 			r.doSnapshot(&tasks[i], sender, receiver)
 		}
 	}
-	for follower := range sender.sources { // the state machine waits for its views when it is closed
+	for follower := range sender.sources { // Machine.Close blocks until all views are closed
 		sender.closeStream(follower)
 	}
 }

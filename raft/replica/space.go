@@ -17,11 +17,12 @@ type Disk struct {
 	FreeBytes, ReserveBytes uint64
 }
 
-// space handles a nearly full disk or a log that exceeds its budget. The server then accepts no commands. It rejects
-// proposals before appending them, drops a leader's entries and snapshots as a lossy transport would, and sets Reject
-// in its heartbeat replies, which the core ignores. Votes, heartbeats and reads continue, and the log is compacted
-// regardless of followers. A full leader transfers leadership if the cluster can continue without it. A leader that has
-// space rejects proposals while too few followers have any.
+// space is the state for handling a nearly full disk or a log that exceeds its budget. A server in either condition
+// accepts no commands. It rejects proposals before appending them, drops the leader's entries and snapshots as a lossy
+// transport would, and sets Reject in its heartbeat replies, which the core ignores. Votes, heartbeats and reads
+// continue, and the log is compacted regardless of followers. A leader that is out of space transfers leadership if the
+// cluster can continue without it. A leader that has space rejects proposals while too few followers have space to form
+// a quorum.
 type space struct {
 	disk Disk
 	over bool  // the log exceeded its budget and is not yet well below it
@@ -30,31 +31,33 @@ type space struct {
 	// Leader state.
 	refusal error // why proposals are rejected, or nil
 	term    raft.Term
-	full    map[raft.NodeID]bool // per member that answered a heartbeat in term: whether it is out of space
-	deletes map[raft.NodeID]bool // whether they accept commands that free space
+	full    map[raft.NodeID]bool // whether each member is out of space, from its last reply in term
+	deletes map[raft.NodeID]bool // whether each member accepts commands that free space
 
 	refused     raft.Term     // term of the last leader whose entries were dropped
 	lastRoom    bool          // last result of hasLastRoom
 	deleteRoom  bool          // last result of hasSpaceForDeletes
 	grace       int           // command bytes that are still accepted; see takesMessage
 	compactAt   time.Duration // earliest retry of a compaction that freed nothing
-	compactFrom raft.Index    // first index at the last attempt
+	compactFrom raft.Index    // the log's first index at the last compaction attempt
 	handOverAt  time.Duration // earliest leadership transfer for lack of space
-	handsOver   bool          // such a transfer is in progress
+	handsOver   bool          // a transfer for lack of space is in progress
 	standsBack  time.Duration // do not campaign before this time
 }
 
 const (
-	// handOverForRoomEvery rate-limits transfers, so that full servers do not keep passing leadership around.
+	// handOverForRoomEvery is the minimum interval between leadership transfers for lack of space, so that servers with
+	// full disks do not keep passing leadership around.
 	handOverForRoomEvery = 30 * time.Second
-	// handOverForBudgetAfter is how long the log must exceed its budget before leadership is transferred. A compaction in
-	// progress may still resolve it.
+	// handOverForBudgetAfter is how long the log must exceed its budget before leadership is transferred. The delay gives
+	// a compaction in progress time to shrink the log.
 	handOverForBudgetAfter = 2 * time.Second
 	// compactForRoomEvery is the retry interval after a compaction that freed nothing.
 	compactForRoomEvery = time.Second
-	// 1/gracePart of the reserve, or of the budget, is for commands that were in flight when space ran out.
+	// 1/gracePart of the disk reserve, or of the log budget, is set aside for commands that were in flight when space ran
+	// out.
 	gracePart = 8
-	// keepForRoomBytes limits the entries that such a compaction keeps for slightly lagging followers.
+	// keepForRoomBytes limits the entries that a compaction to free space retains for slightly lagging followers.
 	keepForRoomBytes = 16 << 20
 )
 
@@ -125,7 +128,7 @@ func (l *loop) reportRoom(has bool) {
 	if !s.disk.Low {
 		s.grace = l.logBytesMax / gracePart
 	}
-	clear(s.full) // followers may share this disk, so only new replies count
+	clear(s.full) // followers may share this disk, so wait for fresh replies
 	if !s.disk.Low {
 		s.handOverAt = max(s.handOverAt, l.clock()+handOverForBudgetAfter)
 	}
@@ -136,11 +139,12 @@ func (l *loop) reportRoom(has bool) {
 // takesMessage reports whether m may be passed to the core. A server that is out of space drops entries, with three
 // exceptions. The last two apply only while hasLastRoom is true:
 //
-//   - Non-command entries (no-ops and membership changes) are small, and the cluster may be waiting for them.
-//   - Commands of older terms are committed with a new leader's no-op (§5.4.2), and their leader limited their size.
-//   - Up to space.grace bytes that were in flight when space ran out, or their callers would not learn the outcome.
+//   - Non-command entries (no-ops and membership changes), which are small and may block the cluster.
+//   - Commands of older terms, which precede a new leader's no-op (§5.4.2) and were limited by their own leader.
+//   - Up to space.grace bytes of commands already in flight, so that their callers learn the outcome.
 //
-// After dropping entries, it also drops the leader's probes, because a reply would make the leader resend the entries.
+// After dropping entries, the server also drops the leader's probes, because a reply would make the leader resend the
+// entries.
 func (l *loop) takesMessage(m *raft.Message) bool {
 	s := &l.space
 	if s.own == nil || m.Term < l.core.Term() {
@@ -167,8 +171,8 @@ func (l *loop) takesMessage(m *raft.Message) bool {
 	return takes
 }
 
-// commandBytes returns the size of the commands in m that belong to the sender's term, or to any term if lastRoom is
-// false, and whether there are any. Commands that free space do not count.
+// commandBytes returns the size of the commands in m that count against space.grace, and whether there are any.
+// Commands that free space are exempt, and so are commands of older terms while space.lastRoom is true.
 func (l *loop) commandBytes(m *raft.Message) (bytes int, some bool) {
 	for i := range m.Span.Entries {
 		e := &m.Span.Entries[i]
@@ -179,13 +183,14 @@ func (l *loop) commandBytes(m *raft.Message) (bytes int, some bool) {
 	return bytes, some
 }
 
-// hasLastRoom reports whether half of the reserve is free and the log is less than a quarter above its budget.
+// hasLastRoom reports whether at least half of the disk reserve is free and the log exceeds its budget by less than
+// 25%.
 func (l *loop) hasLastRoom() bool {
 	d := &l.space.disk
 	return (!d.Low || d.FreeBytes >= d.ReserveBytes/2) && !l.farOverBudget()
 }
 
-// farOverBudget reports whether the log is a quarter above its budget.
+// farOverBudget reports whether the log exceeds its budget by at least 25%.
 func (l *loop) farOverBudget() bool {
 	return l.logBytesMax != LogBytesUnbounded && l.size.bytes >= l.logBytesMax/4*5
 }
@@ -205,13 +210,13 @@ func (l *loop) noteRoomOf(m *raft.Message) {
 	}
 }
 
-// lacksSpace reports whether a follower's last heartbeat reply in term said that it has no space.
+// lacksSpace reports whether a follower reported being out of space in its last heartbeat reply of the given term.
 func (s *space) lacksSpace(follower raft.NodeID, term raft.Term) bool {
 	return s.term == term && s.full[follower]
 }
 
-// sayRoom marks a heartbeat reply with whether this server is out of space (Reject), and whether it still accepts
-// commands that free space (Transfer, which earlier versions neither set nor read there).
+// sayRoom adds this server's space status to a heartbeat reply. Reject means that the server is out of space. Transfer
+// means that it still accepts commands that free space; older versions do not use Transfer in heartbeat replies.
 func (l *loop) sayRoom(m *raft.Message) {
 	if m.Kind == raft.MsgHeartbeatReply {
 		m.Reject = l.space.own != nil || l.refusesSnapshots()
@@ -262,8 +267,8 @@ func (l *loop) compactForRoom() {
 	}})
 }
 
-// keptForRoom returns how many entries compactForRoom keeps. While there is space, it keeps up to half of the budget,
-// so that slightly lagging followers need no snapshot. Otherwise it keeps only a few.
+// keptForRoom returns how many entries compactForRoom retains. While the server has space, they may take up to half of
+// the log budget, so that slightly lagging followers need no snapshot. Otherwise they take at most keepForRoomBytes.
 func (l *loop) keptForRoom() raft.Index {
 	bytes := keepForRoomBytes
 	switch {
@@ -367,7 +372,8 @@ func (l *loop) noRoomAtQuorum() error {
 	return fmt.Errorf("%w: nodes %v are out of space, and there is no quorum without them", ErrDiskFull, full)
 }
 
-// majority reports whether can is true for a majority of the voters, or for both majorities if c is joint (§6).
+// majority reports whether the predicate can is true for a majority of the voters, or for both majorities if c is joint
+// (§6).
 func majority(c raft.Configuration, can func(raft.NodeID) bool) bool {
 	count := func(votes func(*raft.Member) bool) quorum.Result {
 		yes, voters := 0, 0

@@ -8,10 +8,10 @@ import (
 )
 
 const (
-	// A server accepts commands that free space while 1/deletesReservePart of the reserve is free.
+	// A server accepts commands that free space while 1/deletesReservePart of the disk reserve is free.
 	deletesReservePart = 8
-	// A follower still stores them while 1/deletesInFlightPart is free: the leader may have appended one before it learned
-	// that the follower accepts no more.
+	// A follower keeps storing such commands while 1/deletesInFlightPart of the reserve is free, because the leader may
+	// have appended some before it learned that the follower stopped accepting them.
 	deletesInFlightPart = 12
 )
 
@@ -21,13 +21,14 @@ func (l *loop) hasSpaceForDeletes(part uint64) bool {
 	return l.freesSpace != nil && (!d.Low || d.FreeBytes >= d.ReserveBytes/part) && !l.farOverBudget()
 }
 
-// takesOnFullDisk reports whether command frees space (Options.FreesSpace), and whether a follower can still take it.
+// takesOnFullDisk reports whether command frees space (Options.FreesSpace) and this follower can still store it.
 func (l *loop) takesOnFullDisk(command []byte) bool {
 	return l.hasSpaceForDeletes(deletesInFlightPart) && l.freesSpace(command)
 }
 
-// offersDeletes reports whether a full follower tells its leader that it accepts commands that free space. It does not
-// if it has dropped entries or a snapshot, which would have to come first.
+// offersDeletes reports whether a follower that is out of space advertises that it accepts commands that free space. It
+// reports false if the follower has dropped entries or a snapshot, because those must be stored before any later
+// command.
 func (l *loop) offersDeletes() bool {
 	return l.hasSpaceForDeletes(deletesReservePart) && l.space.refused != l.core.Term() && !l.refusesSnapshots()
 }
@@ -41,7 +42,7 @@ func (l *loop) canCommitDeletes() bool {
 	s, status := &l.space, l.core.Status()
 	accepts := map[raft.NodeID]bool{l.id: true}
 	for _, p := range status.Peers {
-		// A full follower that is behind may lack writes, which it does not take.
+		// A follower that is out of space and lagging may be missing ordinary writes, which it would reject.
 		accepts[p.ID] = s.term == status.Term && s.deletes[p.ID] && p.Active && !p.Lost &&
 			(!s.full[p.ID] || p.Match >= status.CommitIndex)
 	}
@@ -62,8 +63,8 @@ func (l *loop) refuseForSpace(why error) {
 	})
 }
 
-// Shrink is [Replica.Compact] for a caller that wants disk space back: the log keeps at most 16 MiB of applied entries,
-// in addition to the entries that a follower needs after the snapshot that it is receiving.
+// Shrink is like [Replica.Compact], but frees more disk space. The log retains at most 16 MiB of applied entries, plus
+// the entries that follow any snapshot being sent to a follower.
 func (r *Replica) Shrink(ctx context.Context) error {
 	return r.compactNow(ctx, &compaction{keep: raft.Index(r.trigger.keep), keepBytes: keepForRoomBytes})
 }

@@ -7,13 +7,13 @@ import (
 // Stalled reports whether a disk operation or Machine.Apply currently exceeds Options.DiskStallMax.
 func (r *Replica) Stalled() bool { return r.stalled.Load() }
 
-// stall handles a stall of the server's own disk. A leader transfers its leadership if a follower can take it, and
+// stall handles a stall of the server's own disk. A leader transfers leadership if a follower is available, and
 // otherwise steps down. The server does not campaign until the stall ends.
 type stall struct {
-	handsOver bool // the transfer is in progress
+	handsOver bool // a leadership transfer is in progress
 }
 
-// tick reports whether the core's timers are suspended.
+// tick checks for a disk stall, and reports whether the core's timers must be suspended.
 func (s *stall) tick(l *loop) bool {
 	stalled := max(l.oldestWriteAge(), l.applyAge()) > l.stallMax || l.diskAge != nil && l.diskAge() > l.stallMax
 	if before := l.stalled.Swap(stalled); stalled && !before {

@@ -20,32 +20,32 @@ const NotSeen time.Duration = -1
 type Trace struct {
 	ID raft.EntryID
 
-	// On the server that received the proposal.
+	// Stages on the server that received the proposal.
 	Proposed time.Duration // Propose was called
-	Batched  time.Duration // the loop passed it to the core
-	Appended time.Duration // appended and encoded, before the writer and the transport get it
-	Answered time.Duration // its Done returned
-	Peers    []TracePeer   // the followers that it was sent to
+	Batched  time.Duration // the loop passed the proposal to the core
+	Appended time.Duration // the entry was appended and encoded, but not yet written or sent
+	Answered time.Duration // the proposal's Done callback returned
+	Peers    []TracePeer   // the followers that the entry was sent to
 
-	// On a follower.
-	Received time.Duration // the transport delivered the first message that contains it
+	// Stages on a follower.
+	Received time.Duration // the transport delivered the first message with the entry
 
-	// On every server.
-	Writing   time.Duration // the log write that contains it started
+	// Stages on every server.
+	Writing   time.Duration // the log write with the entry started
 	Durable   time.Duration // that write became durable
-	Committed time.Duration // the loop learned that it is committed
-	Applied   time.Duration // the state machine applied its batch
+	Committed time.Duration // the loop learned that the entry is committed
+	Applied   time.Duration // the state machine applied the entry's batch
 
-	// Batch is the number of proposals in its batch, and Written the number of entries in its log write.
+	// Batch is the number of proposals in the entry's batch. Written is the number of entries in its log write.
 	Batch, Written int
 }
 
 // TracePeer is the part of a [Trace] that concerns one follower.
 type TracePeer struct {
 	ID    raft.NodeID
-	Sent  time.Duration // the first message that contains it was passed to the transport
-	Acked time.Duration // its acknowledgement was delivered
-	// Inflight is the number of unacknowledged messages with entries when it was sent, including its own.
+	Sent  time.Duration // the first message with the entry was passed to the transport
+	Acked time.Duration // the follower's acknowledgement was delivered
+	// Inflight is the number of unacknowledged, non-empty AppendEntries messages at the time Sent, including this one.
 	Inflight int
 }
 
@@ -78,6 +78,6 @@ func (r *Replica) Traces() []Trace {
 	return list
 }
 
-// TracesAfter returns Traces and the index after which they are complete. Traces up to that index were evicted; it is 0
-// if none were.
+// TracesAfter is like Traces, but also returns the index of the last evicted trace, or 0 if no trace was evicted. The
+// list is complete after that index.
 func (r *Replica) TracesAfter() ([]Trace, raft.Index) { return r.tracer.list() }

@@ -12,7 +12,7 @@ func (t *tracer) count() int {
 	return int(t.head - t.oldest)
 }
 
-// list returns the traces, oldest first, and the index after which they are complete.
+// list returns the traces, oldest first, and the index of the last evicted trace.
 func (t *tracer) list() (list []Trace, after raft.Index) {
 	at, done := uint64(0), false
 	for !done {
@@ -21,8 +21,9 @@ func (t *tracer) list() (list []Trace, after raft.Index) {
 	return list, after
 }
 
-// more appends up to traceListChunk traces from position at, and returns the next position and whether it is the end.
-// If the ring has overtaken the reader, the list restarts. Traces that were replaced meanwhile are dropped.
+// more appends up to traceListChunk traces to list, starting at the ring position at. It returns the next position and
+// whether the list is complete. If that position has been overwritten, the list restarts from the oldest record. Traces
+// whose entries were replaced since the previous call are dropped.
 func (t *tracer) more(list []Trace, after raft.Index, at uint64) (_ []Trace, _ raft.Index, next uint64, done bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -41,7 +42,7 @@ func (t *tracer) more(list []Trace, after raft.Index, at uint64) (_ []Trace, _ r
 	return list, after, at, at == t.head
 }
 
-// trace returns a copy of the record that the caller owns.
+// trace converts the record to a Trace that shares no memory with it.
 func (r *traceRecord) trace() Trace {
 	return Trace{
 		ID: r.id, Proposed: r.proposed, Batched: r.batched, Appended: r.appended, Answered: r.answered,

@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// tracePeersMax limits the peers in one trace, and traceInflightMax the messages counted as in flight to each.
+// tracePeersMax limits the followers in one trace. traceInflightMax limits the in-flight messages tracked per follower.
 const (
 	tracePeersMax    = 8
 	traceInflightMax = 256
@@ -45,14 +45,14 @@ const (
 // Invariant: indexes strictly increase along the ring, and no cursor is above head. The zero tracer is disabled.
 type tracer struct {
 	oneIn int
-	bound uint64 // see traceHash; 0 for off
+	bound uint64 // sampling threshold for traceHash; 0 disables tracing
 	max   uint64
 
 	mu     sync.Mutex
 	ring   []traceRecord // allocated with the first record
-	head   uint64        // records created, minus those cut; the next goes to ring[head%max]
+	head   uint64        // position of the next record, which is stored in ring[head%max]
 	oldest uint64        // position of the oldest record
-	after  raft.Index    // index of the last overwritten record; the ring is complete after it
+	after  raft.Index    // log index of the last evicted record
 	steps  [traceSteps]uint64
 	// State of the last term that this server led: its followers, and the position of its first record.
 	term  raft.Term
@@ -63,7 +63,7 @@ type tracer struct {
 // tracePeerState is a leader's tracing state for one follower in the current term.
 type tracePeerState struct {
 	id          raft.NodeID
-	sent, acked uint64 // cursors
+	sent, acked uint64 // cursors of the Sent and Acked stages
 	// inflight is a ring with the last index of each unacknowledged message, in [first, next).
 	inflight    [traceInflightMax]raft.Index
 	first, next uint64
@@ -100,7 +100,7 @@ func (t *tracer) begin(id raft.EntryID, leader raft.Term) *traceRecord {
 		}
 		at := t.above(id.Index - 1)
 		switch known := &t.ring[at%t.max]; {
-		case at == t.head: // a new last record
+		case at == t.head: // the entry is newer than all records
 		case known.id == id:
 			known.leader = leader
 			return nil
@@ -145,8 +145,8 @@ func (t *tracer) cut(at uint64) {
 	}
 }
 
-// stored drops the records of entries that were replaced when spans were appended in term. It keeps records from the
-// leader of that term or a later one. The caller holds the lock.
+// stored drops the records of entries that spans overwrite. term is the current term; records from the leader of that
+// term or a later one are kept. The caller holds the lock.
 func (t *tracer) stored(spans []raft.Span, term raft.Term) {
 	least := leastIndex(spans)
 	stale := t.head
@@ -188,8 +188,8 @@ func has(s *raft.Span, id raft.EntryID) bool {
 	return s.Entries[id.Index-s.Prev.Index-1].Term == id.Term
 }
 
-// pass advances a cursor by one record and returns that record, or nil if there is none up to upto. The caller holds
-// the lock.
+// pass advances a cursor by one record and returns that record. It returns nil if the next record is missing or has an
+// index above upto. The caller holds the lock.
 func (t *tracer) pass(cursor *uint64, upto raft.Index) *traceRecord {
 	*cursor = max(*cursor, t.oldest)
 	if *cursor == t.head {
@@ -225,7 +225,7 @@ func (t *tracer) peerState(id raft.NodeID) *tracePeerState {
 	return &t.peers[len(t.peers)-1]
 }
 
-// of returns the record's part for a follower, or nil. With add, it creates the part if there is space.
+// of returns the record's TracePeer for a follower, or nil. If add is set, it creates a missing one if there is space.
 func (r *traceRecord) of(id raft.NodeID, add bool) *TracePeer {
 	for i := range r.peer[:r.peers] {
 		if r.peer[i].ID == id {

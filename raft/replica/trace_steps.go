@@ -68,7 +68,8 @@ func (t *tracer) appended(s *raft.Span, now time.Duration) {
 	}
 }
 
-// tracedAt locks the tracer and reads the clock if now is 0, which means that this has not happened yet.
+// tracedAt lazily locks the tracer and reads the clock. Pass 0 on the first call, and the previous result on later
+// calls.
 func (l *loop) tracedAt(now time.Duration) time.Duration {
 	if now == 0 {
 		l.tracer.mu.Lock()
@@ -77,7 +78,7 @@ func (l *loop) tracedAt(now time.Duration) time.Duration {
 	return now
 }
 
-// sent records a message with entries. The caller holds the lock.
+// sent records that a non-empty AppendEntries was sent. The caller holds the lock.
 func (t *tracer) sent(m *raft.Message, now time.Duration) {
 	t.lead(m.Term)
 	p := t.peerState(m.To)
@@ -90,7 +91,7 @@ func (t *tracer) sent(m *raft.Message, now time.Duration) {
 	}
 	for r := t.pass(&p.sent, m.Span.LastIndex()); r != nil; r = t.pass(&p.sent, m.Span.LastIndex()) {
 		if r.id.Term != m.Term || r.id.Index <= m.Span.Prev.Index {
-			continue // sent earlier, or in a snapshot
+			continue // the entry was sent earlier, or in a snapshot
 		}
 		if to := r.of(m.To, true); to != nil {
 			to.Sent, to.Inflight = now, int(p.next-p.first)
@@ -132,8 +133,8 @@ func (t *tracer) acked(m *raft.Message, now time.Duration) {
 	}
 }
 
-// wrote records a log write. Entries from a newer leader may have replaced its entries meanwhile; those belong to a
-// later write.
+// wrote records a log write. It skips records whose entries a newer leader has replaced during the write, because the
+// replacements belong to a later write.
 func (t *tracer) wrote(spans []raft.Span, began, durable time.Duration) {
 	if t.bound == 0 || len(spans) == 0 {
 		return

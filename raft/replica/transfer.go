@@ -9,16 +9,16 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// transferWait is a caller of Transfer that waits for the outcome.
+// transferWait is a pending Transfer or HandOver call.
 type transferWait struct {
-	to   raft.NodeID // None for any voter
+	to   raft.NodeID // target, or None for any voter
 	term raft.Term   // term in which the transfer started
 	done chan error  // capacity 1
 }
 
-// Transfer transfers leadership to a voter, or to the best-prepared one if to is raft.None, and waits until that voter
-// is the leader. Proposals wait meanwhile. ErrNotTransferred means that this node or a third one is the leader. If the
-// error wraps ErrUnknown, the outcome is not known yet.
+// Transfer transfers leadership to the voter to, and waits until that voter is the leader. If to is raft.None, the core
+// picks the target. Proposals are queued during the transfer. ErrNotTransferred means that a node other than the target
+// is the leader. If the error wraps ErrUnknown, the outcome is not known yet.
 func (r *Replica) Transfer(ctx context.Context, to raft.NodeID) error {
 	w := &transferWait{to: to, done: make(chan error, 1)}
 	var err error
@@ -36,10 +36,10 @@ func (r *Replica) Transfer(ctx context.Context, to raft.NodeID) error {
 	return r.await(ctx, w.done)
 }
 
-// HandOver transfers leadership to the best-prepared voter and waits until that voter is the leader, so that this node
-// can stop without an election timeout. It returns nil immediately if this node is not the leader or is the only voter.
-// If a transfer is in progress, it waits for that one. It returns the same errors as Transfer. Give ctx a deadline,
-// because a partitioned leader may wait indefinitely.
+// HandOver transfers leadership to a voter that the core picks, and waits until that voter is the leader. This node can
+// then stop without the cluster waiting for an election timeout. HandOver returns nil immediately if this node is not
+// the leader or is the only voter. If a transfer is already in progress, HandOver waits for it. The errors are those of
+// Transfer. Give ctx a deadline, because a partitioned leader may wait indefinitely.
 func (r *Replica) HandOver(ctx context.Context) error {
 	w := &transferWait{to: raft.None, done: make(chan error, 1)}
 	if stopped := r.command(func(l *loop) { l.handOver(w) }); stopped != nil {
@@ -78,9 +78,9 @@ func (l *loop) transfer(to raft.NodeID) error {
 	return nil
 }
 
-// handsOver reports whether a leadership transfer is in progress. The leader accepts no proposals meanwhile (thesis
-// §3.10). They wait, for at most one election timeout after it steps down. If the transfer fails, they are proposed
-// here after all. Otherwise they are rejected with the new leader's ID, so that callers need not search for it.
+// handsOver reports whether a leadership transfer is in progress. Proposals are queued during the transfer (thesis
+// §3.10), and for at most one election timeout after this server steps down. If the transfer fails, this server
+// proposes them. Otherwise it rejects them with the new leader's ID, so that callers need not search for the leader.
 func (l *loop) handsOver() bool {
 	if l.core.TransferTo() != raft.None {
 		l.successorBy = l.turned + l.electionMin
@@ -94,7 +94,7 @@ func (l *loop) handsOver() bool {
 	return member
 }
 
-// outcomeOfTransfer reports whether a transfer is decided, and how.
+// outcomeOfTransfer returns the outcome of a leadership transfer, and whether it is known yet.
 func (l *loop) outcomeOfTransfer(w *transferWait) (err error, settled bool) {
 	leader, term := l.core.Leader(), l.core.Term()
 	switch {

@@ -8,11 +8,12 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// WithView calls use with a view of the state machine and the last entry in it, and closes the view afterwards.
-// Commands are applied concurrently. Call [Replica.ReadIndex] first if the view must contain all acknowledged commands.
+// WithView calls the function use with a view of the state machine and the view's last entry, and closes the view
+// afterwards. Commands continue to be applied during the call. Call [Replica.ReadIndex] first if the view must contain
+// all acknowledged commands.
 //
-// The context of use is canceled when ctx is, or when the replica stops. The replica does not close the state machine
-// before use has returned.
+// The context passed to the function is canceled when ctx is canceled or the replica stops. The replica does not close
+// the state machine before the function has returned.
 func (r *Replica) WithView(ctx context.Context, use func(context.Context, raft.View, raft.EntryID) error) error {
 	type taken struct {
 		view raft.View
@@ -22,7 +23,7 @@ func (r *Replica) WithView(ctx context.Context, use func(context.Context, raft.V
 	answer := make(chan taken, 1)
 	r.handOverApply(applyTask{view: func(view raft.View, last raft.EntryID, err error) {
 		if err == nil {
-			r.running.Add(1) // safe: only the applier passes a view, and it is still counted in running
+			r.running.Add(1) // safe: this runs on the applier, which keeps the counter above zero
 		}
 		answer <- taken{view, last, err}
 	}})
@@ -33,7 +34,7 @@ func (r *Replica) WithView(ctx context.Context, use func(context.Context, raft.V
 		go func() {
 			if t := <-answer; t.err == nil {
 				defer r.running.Done()
-				_ = t.view.Close() // it was not used
+				_ = t.view.Close() // the view was never used, so the error is irrelevant
 			}
 		}()
 		t.err = context.Cause(ctx)

@@ -12,14 +12,14 @@ import (
 
 // writeTask is the part of a Ready that concerns the disk.
 type writeTask struct {
-	handed    time.Duration // when it was queued, on the replica's clock
-	install   *install      // before the write
+	handed    time.Duration // when the task was queued, on the replica's clock
+	install   *install      // snapshot that resets the log before the write
 	hardState *raft.HardState
 	spans     []raft.Span
-	write     raft.WriteID // 0 when nothing is to be written
+	write     raft.WriteID // 0 if there is nothing to write
 	sends     []raft.Message
-	leads     bool        // this server was the leader
-	compact   *compaction // at any time after the write
+	leads     bool        // this server was the leader when the task was queued
+	compact   *compaction // compaction to run after the write
 }
 
 // runWriter makes writes durable, and then sends the messages that waited for them. All writes queued during one sync
@@ -29,7 +29,7 @@ func (r *Replica) runWriter() {
 	var merged writeTask
 	for tasks := range r.writes.batches() {
 		if tasks[0].leads {
-			procs.YieldIfSingle() // the transport sends first, so that the followers write in parallel
+			procs.YieldIfSingle() // let the transport send first, so that followers write in parallel
 		}
 		for rest := tasks; len(rest) > 0; {
 			n := mergeable(rest)
@@ -73,7 +73,7 @@ func (r *Replica) write(t *writeTask) error {
 	if t.write != 0 {
 		r.inbox.post(func(w *work) { w.synced = t.write })
 	}
-	if n := len(t.spans); n > 0 { // after the post, so the core hears of the write before any compaction that it allows
+	if n := len(t.spans); n > 0 { // after the post: the core must see the write before a compaction that needs it
 		r.durable.set(t.spans[n-1].LastIndex())
 	}
 	if t.compact != nil {
@@ -157,7 +157,7 @@ func (t *writeTask) merge(tasks []writeTask) {
 			t.write = task.write
 		}
 		if task.compact != nil {
-			t.compact = task.compact // only one runs at a time
+			t.compact = task.compact // at most one compaction is in progress
 		}
 		t.spans = append(t.spans, task.spans...)
 		t.sends = append(t.sends, task.sends...)

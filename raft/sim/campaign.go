@@ -12,11 +12,11 @@ import (
 	"github.com/raftmark/raftmark/internal/valid"
 )
 
-// CampaignOptions configure a batch of runs.
+// CampaignOptions configure a campaign: a batch of simulation runs with different seeds.
 type CampaignOptions struct {
 	// From is the seed of the first run. Later runs use consecutive seeds. Default 1.
 	From uint64
-	// Seeds is the number of runs. More runs reach rarer schedules. Default 100.
+	// Seeds is the number of runs. More runs cover rarer event orderings. Default 100.
 	Seeds int
 	// Parallel is the number of concurrent runs, each on one goroutine. Default GOMAXPROCS.
 	Parallel int

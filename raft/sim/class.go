@@ -7,7 +7,7 @@ import (
 )
 
 // Class is a set of fault classes and optional cluster activities. Each run draws a random subset. [Options.Without]
-// removes classes, so that a failure can be shrunk to those that it needs.
+// removes classes, so that a failing run can be reduced to the classes that trigger the failure.
 type Class uint32
 
 // The classes.
@@ -17,7 +17,7 @@ const (
 	Replay                       // old messages arrive again, even after the receiver restarts
 	Tail                         // some messages take fifty times as long
 	Reset                        // connections break and lose the messages in flight
-	Clog                         // a link delivers nothing for a while, then everything
+	Clog                         // a link buffers messages for a while, then delivers them all
 	Cut                          // links drop all messages in one direction
 	Partition                    // the network splits: halves, a bridge, a ring, a chain or an isolated leader
 	Flap                         // links repeatedly go down and up
@@ -40,7 +40,7 @@ const (
 	Silence                      // servers use the adaptive election timeout
 )
 
-// classesAll has every class.
+// classesAll is the set of all classes.
 const classesAll = Silence<<1 - 1
 
 func className(c Class) string {
@@ -54,7 +54,7 @@ func className(c Class) string {
 
 func (c Class) has(one Class) bool { return c&one != 0 }
 
-// List returns the single classes of c, in order.
+// List returns the individual classes in c, in order.
 func (c Class) List() []Class {
 	var list []Class
 	for one := Class(1); one <= classesAll; one <<= 1 {

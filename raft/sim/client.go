@@ -36,9 +36,9 @@ const (
 type outcome uint8
 
 const (
-	unknown outcome = iota // it may take effect at any time, or never
+	unknown outcome = iota // the operation may take effect at any time, or never
 	ok
-	failed // it definitely has no effect
+	failed // the operation definitely has no effect
 )
 
 // missing is the value of a key that does not exist.
@@ -54,14 +54,14 @@ type op struct {
 	value  int64 // value to write; unique
 	old    int64 // value that CAS expects
 	call   time.Duration
-	back   time.Duration // when it returned
+	back   time.Duration // when the operation returned
 	result outcome
 	got    int64 // value read, new count, or whether CAS wrote
 
 	session, seq uint64 // 0 without a session
 
 	attempt int
-	open    int // attempts that may have been executed, or may still be
+	open    int // number of attempts that may have been executed, or may still be
 	done    bool
 }
 
@@ -97,7 +97,7 @@ type clients struct {
 
 // session is a client's session state (thesis §6.3).
 type session struct {
-	id      uint64 // 0: none yet
+	id      uint64 // 0 until the session is open
 	opening bool
 	seq     uint64
 	open    []uint64 // sequence numbers of outstanding operations, ascending
@@ -112,10 +112,10 @@ func (s *session) acknowledged() uint64 {
 }
 
 const (
-	attemptTimeout = time.Second // then the client tries another server or gives up; doubles per attempt
+	attemptTimeout = time.Second // timeout of the first attempt; doubles with each retry
 	backoff        = 30 * time.Millisecond
 	patience       = 2 * time.Second // how long to retry an operation that definitely had no effect
-	// sessionWindow limits the operations from the oldest outstanding one on, because the session keeps their replies.
+	// sessionWindow limits the range of outstanding sequence numbers, because the session must store their replies.
 	sessionWindow = kv.SessionRepliesMax - 1
 	// busyMax limits the concurrent operations per key. The linearizability check is exponential in that number.
 	busyMax = 4
@@ -190,8 +190,8 @@ func (w *world) newOp() {
 	w.ask(o)
 }
 
-// joinSession adds an operation to its client's session and reports whether it could. If there is no session yet, it
-// opens one for later operations.
+// joinSession adds an operation to its client's session and reports whether it succeeded. If there is no session yet,
+// it opens one for later operations.
 func (w *world) joinSession(o *op) bool {
 	c := &w.clients
 	s := &c.sessions[o.client]
@@ -229,7 +229,7 @@ func (w *world) ask(o *op) {
 	w.after(attemptTimeout<<min(attempt-1, 3), func() { w.timeout(o, attempt) })
 }
 
-// toServer runs do on a server after a network delay. A paused server runs it when it resumes.
+// toServer runs the function do on a server after a network delay. A paused server runs it after resuming.
 func (w *world) toServer(n *node, do func()) {
 	delay := 50*time.Microsecond + expDuration(w.clients.rng, 100*time.Microsecond)
 	w.queue.Push(max(w.now+delay, n.frozen), event{kind: eventDo, node: n, do: do})

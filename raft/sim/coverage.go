@@ -10,7 +10,7 @@ import (
 type Coverage struct {
 	Seeds     uint64
 	Simulated time.Duration
-	Classes   map[Class]uint64 // runs per class; never iterated
+	Classes   map[Class]uint64 // number of runs per class; never iterated, for determinism
 
 	Events, Ticks, Checks                         uint64
 	Messages, Dropped, Duplicates, Replays        uint64
@@ -19,7 +19,7 @@ type Coverage struct {
 	Operations, Shed, Proposals, Repeated         uint64
 	Outcomes                                      [3]uint64 // unknown, ok, failed
 	Sessions, Committed, Applied                  uint64
-	AppliedUnsynced                               uint64 // batches that a leader applied before its own disk had them
+	AppliedUnsynced                               uint64 // batches that a leader applied before they were locally durable
 	ReadsLog, ReadsLeader, ReadsFollower          uint64
 	ReadsLease, ReadsRefused                      uint64
 	Elections, Transfers, TransfersDone           uint64
@@ -32,7 +32,7 @@ type Coverage struct {
 	Hints, HintsFollowed, Silences                uint64
 	Fetches, Persists, Compactions, SnapshotsMade uint64
 	SnapshotsInstalled, ChunksRead, ChunksStored  uint64
-	InstallsFinished                              uint64 // completed at startup after a crash
+	InstallsFinished                              uint64 // snapshot installations completed at startup after a crash
 	WrongStarts, OlderStarts                      uint64 // starts with a wrong membership; starts as an older version
 	LeasesCompared, Named                         uint64
 }
@@ -45,7 +45,7 @@ func (c *Coverage) init(p *plan) {
 	}
 }
 
-// counter is one line of a summary. If needed is set, its value must not be zero.
+// counter is one line of the coverage table. If needed is set, Missing reports a zero value.
 type counter struct {
 	name   string
 	value  *uint64

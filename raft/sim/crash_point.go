@@ -7,23 +7,23 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// CrashMode selects how much of the pending writes survives a crash at a persistence point.
+// CrashMode selects which pending writes survive a crash.
 type CrashMode uint8
 
 // The modes.
 const (
-	CrashBefore CrashMode = iota // nothing
-	CrashTorn                    // the first half, and a torn write
-	CrashAfter                   // everything, but no acknowledgement is sent
+	CrashBefore CrashMode = iota // no write survives
+	CrashTorn                    // the first half survives, and the next write is torn
+	CrashAfter                   // all writes survive, but no acknowledgement is sent
 )
 
 // String returns the mode's name.
 func (m CrashMode) String() string { return [...]string{"before", "torn", "after"}[m] }
 
-// CrashPoint identifies one run of the systematic crash test. At the N-th persistence point of a scripted history, the
-// server that reached it crashes, or all servers do.
+// CrashPoint identifies one run of the systematic crash test. The test runs a fixed workload and crashes one or all
+// servers at the N-th persistence point, which is a moment just before or after a server makes data durable.
 type CrashPoint struct {
-	N    int // from 1; 0: no crash
+	N    int // counted from 1; 0 means no crash
 	Mode CrashMode
 	All  bool
 }
@@ -70,8 +70,8 @@ func (w *world) crashAt(n *node) bool {
 	return true
 }
 
-// scriptedPlan returns the history for the systematic crash test: 200 operations in one second on three servers. Tiny
-// logs force compactions, and one server is partitioned long enough to need a snapshot.
+// scriptedPlan returns the workload of the systematic crash test: 200 operations in one second on three servers. A
+// small log limit forces compactions, and one server is partitioned long enough to need a snapshot.
 func scriptedPlan(seed uint64) *plan {
 	return &plan{
 		classes: Compaction, duration: time.Second, servers: 3, tick: 10 * time.Millisecond,

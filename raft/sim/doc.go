@@ -1,6 +1,6 @@
 // Package sim tests the Raft core by deterministic simulation. It runs real cores and state machines on a faulty
 // simulated network, disks and clocks, in virtual time, on one goroutine, from one seed. It can find bugs, but it is
-// not a proof.
+// not a proof. The invariants I1 to I22 are listed in docs/explanation/testing.md.
 //
 //	            seed ──► plan: size, limits, fault classes
 //	                       │
@@ -33,8 +33,8 @@
 //	class.go plan.go         parameters drawn from a seed
 //	world.go                 events and virtual time
 //	run.go                   the phases of a run
-//	node.go disk.go          when a server processes its pending work
-//	snapshots.go machine.go  the same for snapshots and the real, lazily persisted state machine
+//	node.go disk.go          scheduling of a server's Readys and disk writes
+//	snapshots.go machine.go  scheduling of snapshots and of the lazily persisted state machine
 //	network.go topology.go   links, lanes, connections and datagrams; partition shapes
 //	fault.go members.go      faults; membership changes
 //	settings.go              correct and incorrect startup settings
@@ -46,16 +46,16 @@
 //
 // # Rules for changing the simulator
 //
-//  1. Use one random stream per purpose, and no real clock, goroutine or map order. The same options must give the same
-//     hash.
+//  1. Use one random stream per purpose, and no real clock, goroutine or map iteration order. The same options must
+//     give the same hash.
 //  2. Keep faults within Raft's fault model: a lost disk never returns, the remaining disks keep a quorum for all data,
 //     and clock drift stays within the lease bound if leases are on.
 //  3. Check only what an event changed. Run expensive checks on a tick or at the end.
-//  4. Count every fault class. [Coverage.Missing] lists those that never occurred, which fails a large campaign.
+//  4. Count every fault class. [Coverage.Missing] lists those that never occurred; a large campaign then fails.
 //
 // # Limitations
 //
-// The simulator imitates package replica but does not run it, nor sockets or Pebble. It does not corrupt stored bytes,
-// and servers are not Byzantine. A run's hash depends on the CPU architecture, because times are drawn in floating
-// point.
+// The simulator imitates package replica but does not run it, and uses neither sockets nor Pebble. It does not corrupt
+// stored bytes, and servers are not Byzantine. A run's hash depends on the CPU architecture, because times are drawn in
+// floating point.
 package sim

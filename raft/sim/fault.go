@@ -7,8 +7,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// fault is the action of a class that fires at random times, including operator actions. The other classes apply
-// continuously elsewhere: loss, duplication, delays and torn writes.
+// fault is the action of a class that fires at random times, including operator actions. Loss, duplication, delays and
+// torn writes have no such action: they are drawn per message or per crash.
 type fault struct {
 	class Class
 	do    func(*world, *rand.Rand)
@@ -81,7 +81,7 @@ func (w *world) leader() *node {
 	return nil
 }
 
-// victim draws a server, often the leader.
+// victim picks a random server, biased toward the leader.
 func (w *world) victim(rng *rand.Rand) *node {
 	n := w.anyNode(rng)
 	if l := w.leader(); l != nil && rng.IntN(2) == 0 {

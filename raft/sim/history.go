@@ -15,8 +15,8 @@ import (
 // checkHistory checks the client history for linearizability, key by key. Registers are checked with Porcupine.
 // Counters have their own exact check, which also detects duplicate execution.
 //
-// The benchmark's package check also checks histories, but is not used here. It keeps failed CAS operations that only
-// an unobserved write can explain, and reaches its memory limit on runs with many crashes, such as seed 2077.
+// The benchmark's history checker (package check) is not used here. It retains failed CAS operations that only an
+// unobserved write can explain, and therefore reaches its memory limit on runs with many crashes, such as seed 2077.
 func checkHistory(ops []*op) (simworld.Rule, error) {
 	byKey := map[int][]*op{}
 	keys := 0
@@ -70,9 +70,9 @@ func register(initial int64) porcupine.Model {
 	}
 }
 
-// checkRegister checks one register with Porcupine. Values are unique, so a write with an unknown outcome took effect
-// before the first operation that observed its value returned. If no operation observed it, it is omitted, together
-// with the failed CAS operations that it might explain.
+// checkRegister checks one register with Porcupine. Values are unique, so a write with an unknown outcome must have
+// taken effect by the time its value was first observed. If no operation observed the value, the write is omitted,
+// together with the failed CAS operations that it might have caused.
 func checkRegister(ops []*op, timeout time.Duration) error {
 	seen := firstSeen(ops)
 	unseenFrom := time.Duration(math.MaxInt64)
@@ -103,7 +103,7 @@ func checkRegister(ops []*op, timeout time.Duration) error {
 	return linearize(all, timeout)
 }
 
-// firstSeen returns, for each value, when the first operation that observed it returned.
+// firstSeen returns, for each value, the earliest return time of an operation that observed it.
 func firstSeen(ops []*op) map[int64]time.Duration {
 	seen := map[int64]time.Duration{}
 	for _, o := range ops {
@@ -119,7 +119,8 @@ func firstSeen(ops []*op) map[int64]time.Duration {
 			seen[value] = o.back
 		}
 	}
-	// If the new value of a CAS was observed, the CAS observed its old value no later. Values only increase.
+	// If the new value of a CAS was observed, the CAS had observed its old value by then. Values only increase, so one
+	// backward pass is enough.
 	for _, o := range slices.Backward(ops) {
 		at, was := seen[o.value]
 		if o.kind != opCAS || o.result != unknown || !was {
@@ -193,7 +194,7 @@ func checkCounter(ops []*op) error {
 	for _, o := range ops {
 		switch {
 		case o.result == ok:
-			o.got = max(o.got, 0) // missing is 0
+			o.got = max(o.got, 0) // a missing key counts as 0
 			known = append(known, o)
 			highest = max(highest, o.got)
 		case o.result == unknown && o.kind == opIncr:
@@ -230,8 +231,8 @@ func checkCounter(ops []*op) error {
 	return nil
 }
 
-// latestCall returns, for each count, the latest time at which its increment can have been invoked: when the first
-// operation that observed this count or a higher one returned.
+// latestCall returns, for each count, an upper bound on the invocation time of the increment that produced it. The
+// bound is the earliest return time of an operation that observed this count or a higher one.
 func latestCall(known []*op, highest int64) []time.Duration {
 	latest := make([]time.Duration, highest+2)
 	for i := range latest {

@@ -10,12 +10,12 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// machine is the real in-memory state machine.
+// machine adapts the production in-memory state machine to simworld.Machine.
 type machine struct{ *kv.Mem }
 
 func newMachine() simworld.Machine { return machine{kv.NewMem()} }
 
-// State returns a stream of the whole state.
+// State returns the serialized state.
 func (m machine) State() ([]byte, error) {
 	view, err := m.Snapshot()
 	if err != nil {
@@ -39,7 +39,8 @@ func (m machine) Hash() (raft.Index, string, error) {
 	return index, string(hash[:]), err
 }
 
-// work is the activity of a server's state machine. The state is persisted lazily, so a crash reverts it.
+// work is the scheduling state of a server's state machine. The state machine persists lazily, so a crash rolls it
+// back.
 type work struct {
 	busy      bool
 	results   [][]byte

@@ -11,7 +11,7 @@ import (
 // Limits on the simulated operator's membership changes.
 const (
 	membersMax = 9
-	serversMax = 40 // over the whole run
+	serversMax = 40 // total servers created in one run
 )
 
 // name asks the leader to assign the cluster ID. Once the cluster has an ID, further attempts must fail.
@@ -22,7 +22,7 @@ func (w *world) name(rng *rand.Rand) {
 	}
 	configuration, _ := l.Core.Configuration()
 	changes := []raft.Change{{Kind: raft.NameCluster, ClusterID: 1 + rng.Uint64()>>1}}
-	if w.on(Members) && rng.IntN(2) == 0 { // combined with other changes
+	if w.on(Members) && rng.IntN(2) == 0 { // combine the assignment with other changes
 		changes = append(changes, w.drawExchange(rng, configuration)...)
 	}
 	if !w.sensible(configuration, changes) {
@@ -76,8 +76,9 @@ func (w *world) change(rng *rand.Rand) {
 	w.turn(l)
 }
 
-// sensible reports whether the servers with intact disks form a quorum after the change. The operator knows of a lost
-// disk at once, but the leader notices only later. Changes that the core must reject anyway count as sensible.
+// sensible reports whether the servers with intact disks form a quorum after the change. The simulated operator makes
+// this check because the leader does not notice a lost disk immediately. It reports true for changes that the core must
+// reject anyway.
 func (w *world) sensible(c raft.Configuration, changes []raft.Change) bool {
 	next, err := c.With(changes)
 	lives := func(id raft.NodeID) bool { return int(id) <= len(w.nodes) && w.node(id).whole() }
@@ -118,7 +119,8 @@ func (w *world) drawChange(rng *rand.Rand, c raft.Configuration) (raft.Change, b
 	return raft.Change{Kind: kind, ID: m.ID}, true
 }
 
-// drawExchange draws a change of several voters: it promotes learners and removes or demotes voters, but keeps one.
+// drawExchange draws a change of several voters. It promotes learners and removes or demotes voters, but keeps at least
+// one existing voter.
 func (w *world) drawExchange(rng *rand.Rand, c raft.Configuration) []raft.Change {
 	var changes []raft.Change
 	order := rng.Perm(len(c.Members))
@@ -150,7 +152,7 @@ func (w *world) newcomer() *node {
 	return n
 }
 
-// transfer asks the leader to transfer leadership to a random server or the best-prepared one, or just to step down.
+// transfer asks the leader to step down, or to transfer leadership to a random server or one of its own choice.
 func (w *world) transfer(rng *rand.Rand) {
 	l := w.leader()
 	if l == nil || l.frozen > w.now {
@@ -225,7 +227,7 @@ func (w *world) retire(before, now raft.Configuration) {
 			continue
 		}
 		n, rng := w.node(m.ID), w.faultRands[Members]
-		if wait := rng.IntN(3); wait > 0 { // otherwise it keeps running, and may be disruptive
+		if wait := rng.IntN(3); wait > 0 { // otherwise the removed server keeps running, and may disrupt
 			w.after(time.Duration(wait)*expDuration(rng, 3*time.Second), func() {
 				w.crash(n, 0, false)
 				n.gone = true

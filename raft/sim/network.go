@@ -8,7 +8,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// lane separates a link's messages as a transport does, so that a large one never delays another lane.
+// lane is an independent message queue within a link, as in the real transport. A large message never delays another
+// lane.
 type lane uint8
 
 const (
@@ -37,15 +38,15 @@ type packet struct {
 	link    *link
 	epoch   uint32 // the link's epoch at send time
 	lane    lane
-	id      int  // ID in the chronicle
+	id      int  // message ID in the chronicle.Recorder
 	again   bool // a duplicate or a replay
 }
 
 // link is one direction between two servers.
 type link struct {
-	blocked int // number of faults that block it
+	blocked int // number of active faults that block the link
 	clogged time.Duration
-	epoch   uint32 // counts connections: messages sent on an earlier one are lost
+	epoch   uint32 // connection number; messages from an earlier connection are lost
 	queued  [lanes]int
 	arrival [lanes]time.Duration // arrival time of each lane's last message, to preserve order
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// node is one server and the timing of its pending work.
+// node is one simulated server and the scheduling state of its pending work.
 type node struct {
 	simworld.Node
 	incarnation uint32 // incremented at each start and crash
@@ -18,7 +18,7 @@ type node struct {
 	machine work
 	store   time.Duration // when the snapshot store finishes its queued work
 
-	pending map[raft.Index]proposal // appended and not yet applied; never iterated
+	pending map[raft.Index]proposal // proposals not yet applied; never iterated, for determinism
 	reads   readQueue
 
 	frozen    time.Duration // paused until this time
@@ -26,15 +26,15 @@ type node struct {
 	clockBase time.Duration // clock reading at clockAt
 	clockAt   time.Duration // virtual time of the last rate change
 
-	settings  settings      // for this incarnation
-	quiet     int           // persistent: the longest promise to deny votes, in ticks
+	settings  settings      // startup settings of this incarnation
+	quiet     int           // ticks for which to deny votes after a start; survives crashes
 	startedAt time.Duration // start of this incarnation
 	peerInfo  []peerInfo    // each peer's handshake, by ID
 	silence   int           // ticks since the last message from its leader
-	trusts    bool          // whether it trusts its lease
+	trusts    bool          // last value passed to Core.TrustLeases
 }
 
-// whole reports whether the server's disk still has everything that it acknowledged.
+// whole reports whether the server's disk still has all entries that the server acknowledged.
 func (n *node) whole() bool { return !n.gone && !n.Disk.Recovering() }
 
 // monotonic returns the reading of the server's clock.
@@ -87,8 +87,8 @@ func (w *world) start(n *node) {
 	w.turn(n)
 }
 
-// crash stops a server. The first kept pending writes are durable. The next one may be torn, in which case it is
-// detected and dropped entirely.
+// crash stops a server. kept is the number of pending writes, oldest first, that become durable. The next write may be
+// torn, in which case it is detected and dropped entirely.
 func (w *world) crash(n *node, kept int, torn bool) {
 	if !n.Up() {
 		return

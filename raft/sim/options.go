@@ -64,7 +64,7 @@ func (o Options) Command() string {
 	return s + " --trace"
 }
 
-// WriteText writes the options as the text of a regression file, after a comment.
+// WriteText writes the options as a regression file, with comment as its header.
 func (o Options) WriteText(w io.Writer, comment string) error {
 	var b strings.Builder
 	for line := range strings.SplitSeq(strings.TrimSpace(comment), "\n") {

@@ -20,19 +20,19 @@ type plan struct {
 	network networkPlan
 	disk    diskPlan
 
-	applyMean time.Duration // per batch
+	applyMean time.Duration // mean time to apply a batch
 	turnMean  time.Duration // mean delay from an input to the next Ready; 0 for none
 
 	opsPerSecond  float64
 	sessions      bool // clients use sessions, which make retries safe
 	clients, keys int
-	readsLog      int // reads out of ten that go through the log
-	readsFollower int // remaining reads out of ten that go to a follower
+	readsLog      int // share of reads that go through the log, in tenths
+	readsFollower int // share of the other reads that go to a follower, in tenths
 
 	logEntriesMax int // applied entries at which the log is compacted
 	persistMean   time.Duration
 
-	every map[Class]time.Duration // mean interval between faults per class; never iterated
+	every map[Class]time.Duration // mean interval between faults; never iterated, for determinism
 }
 
 type networkPlan struct {
@@ -95,7 +95,7 @@ func drawPlan(o Options) *plan {
 		p.core.NoCheckQuorum = false
 		p.core.LeaseNanos = int64(leaseOf(p.core.ElectionTicksMin, p.tick))
 	}
-	if p.classes.has(Settings) || p.classes.has(Silence) { // frequent enough for the shortest timeout
+	if p.classes.has(Settings) || p.classes.has(Silence) { // heartbeats must suit the shortest timeout
 		p.core.HeartbeatTicks = max(1, p.core.ElectionTicksMin/12)
 	}
 	p.network = networkPlan{
@@ -145,7 +145,7 @@ func drawClasses(rng *rand.Rand) Class {
 	}
 }
 
-// drawConfig draws the optional protocol features, and limits that are often at their minimum.
+// drawConfig draws the optional protocol features and the limits. The limits are often set to their minimum.
 func drawConfig(rng *rand.Rand, seed uint64) raft.Config {
 	small := rng.IntN(3) == 0
 	limit := func(values ...int) int {

@@ -5,9 +5,9 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// readQueue holds a server's reads in progress that bypass the log.
+// readQueue holds a server's pending ReadIndex and lease reads.
 type readQueue struct {
-	asked   map[uint64]asked // waiting for a read index, by token; never iterated
+	asked   map[uint64]asked // waiting for a read index, by token; never iterated, for determinism
 	waiting []waitingRead    // waiting for the state machine
 }
 

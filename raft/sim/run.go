@@ -17,7 +17,7 @@ type Result struct {
 	Hash      uint64     // hash of all events, in order
 	Violation *Violation // nil if the run passed
 	Coverage  Coverage
-	// Tail is the end of the trace of a run with a violation.
+	// Tail holds the last trace lines of a failed run.
 	Tail []string
 }
 
@@ -93,8 +93,8 @@ func (w *world) priorityLevels() time.Duration {
 	return max(1, count)
 }
 
-// recovers checks the liveness bounds of I19: a leader must commit in its term within 10 election timeouts, and all
-// clients must get a reply within 20.
+// recovers checks the liveness bounds of invariant I19: a leader must commit an entry of its term within 10 election
+// timeouts, and all clients must get a reply within 20 election timeouts.
 func (w *world) recovers() bool {
 	timeout := w.electionTimeout()
 	if !w.await("a leader that has committed in its term", 10*timeout+w.backlog(), func() bool {

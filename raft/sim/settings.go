@@ -8,13 +8,13 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// settings are a server's startup settings, which may differ between servers and between starts. The stored
-// configuration always overrides them in deciding which servers vote.
+// settings are a server's startup settings, which may differ between servers and between starts. The set of voters
+// always comes from the stored configuration, if there is one.
 type settings struct {
 	bootstrap           raft.Configuration
-	electionMin         int           // ticks
-	electionMax         int           // ticks
-	lease, leaseHonored time.Duration // its lease as a leader, and the longest lease it honors; 0: none
+	electionMin         int           // minimum election timeout in ticks
+	electionMax         int           // maximum election timeout in ticks
+	lease, leaseHonored time.Duration // the server's lease as leader, and the longest lease it honors; 0 if none
 	hints               bool          // enables disconnect hints
 	silence             bool          // enables the adaptive timeout
 	older               bool          // runs an older version that does not store the initial configuration
@@ -22,7 +22,7 @@ type settings struct {
 
 // peerInfo is the content of a peer's handshake, as in the settings check of package server.
 type peerInfo struct {
-	incarnation  uint32 // the peer's; 0 before the first handshake
+	incarnation  uint32 // the peer's incarnation; 0 before the first handshake
 	leaseHonored time.Duration
 }
 
@@ -33,7 +33,8 @@ func leaseOf(electionMin int, tick time.Duration) time.Duration {
 	return time.Duration(0.98 * least * (1 - driftMax) / (1 + driftMax))
 }
 
-// drawSettings draws a server's startup settings. The initial configuration is correct until the server has stored it.
+// drawSettings draws a server's startup settings. It draws a wrong initial configuration only for a server that has
+// already stored the correct one.
 func (w *world) drawSettings(n *node) settings {
 	s := settings{electionMin: w.config.ElectionTicksMin, electionMax: w.config.ElectionTicksMax}
 	s.lease = time.Duration(w.config.LeaseNanos)
@@ -64,7 +65,7 @@ func (w *world) drawOthers(n *node, s *settings) {
 	}
 	remembers := !n.Disk.State().Changes(raft.Snapshot{Configuration: w.bootstrap})
 	switch {
-	case !w.bootstrapped(n): // its data directory marks it as joining, so the settings supply no membership
+	case !w.bootstrapped(n): // a joining server takes no membership from its settings
 	case !remembers:
 		if s.older = (n.incarnation == 1 || n.settings.older) && rng.IntN(3) == 0; s.older {
 			w.cov.OlderStarts++
@@ -99,7 +100,7 @@ func (w *world) wrongBootstrap(n *node) raft.Configuration {
 }
 
 // configure returns a server's core configuration. It also persists the initial membership, as package replica does,
-// and the longest promise to deny votes, as package server does.
+// and the period for which to deny votes after a restart, as package server does.
 func (w *world) configure(n *node) raft.Config {
 	n.settings = w.drawSettings(n)
 	s := &n.settings
@@ -132,7 +133,8 @@ func (w *world) restartSome(rng *rand.Rand) {
 	}
 }
 
-// settleQuiet drops an earlier incarnation's longer promise to deny votes once it has expired.
+// settleQuiet shortens the persisted vote denial period to that of the current settings, once the longer period from an
+// earlier incarnation has expired.
 func (w *world) settleQuiet(n *node) {
 	own := 0
 	if n.settings.lease > 0 {
@@ -155,7 +157,8 @@ func (w *world) handshake(n *node, p *packet) {
 	}
 }
 
-// compareLeases tells the core whether all peers honor its lease. It ignores peers that are known to be removed.
+// compareLeases tells the core whether all peers honor this server's lease. It ignores peers that are known to be
+// removed.
 func (w *world) compareLeases(n *node) {
 	if n.settings.lease == 0 {
 		return

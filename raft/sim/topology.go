@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// cutSome cuts links in one direction: one, all to a server, or all from it.
+// cutSome cuts links in one direction: a single link, all links to a server, or all links from a server.
 func (w *world) cutSome(rng *rand.Rand) {
 	w.cov.Cuts++
 	a, lasts := w.victim(rng), w.lasts(rng, 50*time.Millisecond, 10*time.Second)
@@ -51,9 +51,9 @@ func (w *world) partition(rng *rand.Rand) {
 	w.Events.Note(0, "network partitioned")
 }
 
-// overtake lets the other servers elect a new leader without this one noticing. It delays the replies to the leader's
-// last heartbeats, and then isolates the leader. Until its next quorum check, the old leader still receives client
-// requests and the delayed replies. Any read that those replies confirm is stale.
+// overtake lets the other servers elect a new leader without the leader l noticing. It delays the replies to the last
+// heartbeats of l, and then isolates l. Until its next quorum check, the old leader still receives client requests and
+// the delayed replies. Any read that those replies confirm is stale.
 func (w *world) overtake(rng *rand.Rand, l *node) {
 	timeout := time.Duration(w.config.ElectionTicksMin) * w.plan.tick
 	round := time.Duration(w.config.HeartbeatTicks+1) * w.plan.tick

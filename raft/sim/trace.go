@@ -6,7 +6,7 @@ type tail struct {
 	next  int
 }
 
-// tailLines is how many lines a failure shows.
+// tailLines is the number of trace lines shown for a failed run.
 const tailLines = 60
 
 func (t *tail) add(line string) {

@@ -32,7 +32,7 @@ type world struct {
 	spare     *node // a server that waits to be added
 
 	serverRand, diskRand *rand.Rand
-	faultRands           map[Class]*rand.Rand // never iterated
+	faultRands           map[Class]*rand.Rand // never iterated, for determinism
 
 	command []byte // reused buffer
 
@@ -55,7 +55,7 @@ const (
 // event is a scheduled event. A server's events are canceled when it crashes.
 type event struct {
 	kind        eventKind
-	incarnation uint32 // the server's; 0 matches any
+	incarnation uint32 // incarnation of node that the event belongs to; 0 matches any
 	node        *node  // nil for a global event
 	pack        *packet
 	do          func()

@@ -1,5 +1,6 @@
-// Package testdata embeds the protocol test scripts for raftmark trace. It is not a supported API. It is here because
-// go:embed cannot reach a parent directory, and package raft must stay pure.
+// Package testdata embeds the protocol test scripts for the raftmark trace command. It is not a supported API. The
+// package lives in this directory because go:embed cannot reach a parent directory, and package raft must not depend on
+// I/O.
 package testdata
 
 import "embed"

@@ -17,7 +17,8 @@ import (
 const (
 	// lockName is the file that a running node holds an exclusive flock on: see storage.Claim.
 	lockName = "LOCK"
-	// LostFound is in the root of a file system. It belongs neither to a source nor to a target.
+	// LostFound is the directory that fsck keeps in the root of a file system. It is ignored in both the source and the
+	// target directory.
 	LostFound = "lost+found"
 	// depthMax stops symbolic link loops.
 	depthMax = 32
@@ -26,9 +27,9 @@ const (
 // ErrRunning means that a data directory is in use.
 var ErrRunning = errors.New("its node is running")
 
-// CopyStopped copies the data directory of a stopped node to the new directory to. It opens the source read-only, and
-// keeps its node from starting during the copy. It follows symbolic links, so that the copy shares no file with the
-// source: a log may be on a disk of its own.
+// CopyStopped copies the data directory of a stopped node to a new directory. It opens the source read-only, and
+// prevents the node from starting during the copy. It follows symbolic links, such as one to a log on a separate disk,
+// so that the copy shares no file with the source.
 func CopyStopped(ctx context.Context, from, to string) error {
 	lock, err := os.Open(filepath.Join(from, lockName))
 	if err == nil {
@@ -102,7 +103,7 @@ func NoteMissing(dir string) (remove func()) {
 	}
 	return func() {
 		for _, dir := range missing {
-			_ = unix.Rmdir(dir) // it may not have been created, or another restore may be using it
+			_ = unix.Rmdir(dir) // the directory may not exist, or another restore may be using it
 		}
 	}
 }

@@ -14,11 +14,11 @@
 //
 //	frame:  | length, 4 B, at most 1 MiB | data | CRC32C, 4 B |
 //
-// Each checksum covers the whole file up to it, except for earlier checksums. So a missing, repeated or reordered frame
-// is detected, and a Reader returns no byte that it has not verified. The state is the stream of a raft.View, and is
-// opaque here.
+// Each checksum covers all preceding bytes except the earlier checksums, so a missing, repeated or reordered frame is
+// detected. A Reader returns only verified bytes. The state is the output of raft.View.Stream, and is opaque to this
+// package.
 //
-// # What it does not do
+// # Limitations
 //
-// It does not compress, encrypt or authenticate.
+// Backups are not compressed, encrypted or authenticated.
 package backup

@@ -17,7 +17,7 @@ import (
 	"github.com/raftmark/raftmark/internal/atomicfile"
 )
 
-// ErrorTrailer is the HTTP trailer in which a node says why it could not finish a backup.
+// ErrorTrailer is the HTTP trailer in which a node reports why it could not finish a backup.
 const ErrorTrailer = "Raftmark-Error"
 
 const (
@@ -32,7 +32,8 @@ var ErrUnreachable = errors.New("no node answers")
 type Download struct {
 	// Admins are the admin ports to try, in order.
 	Admins []string
-	// Timeout bounds the wait for a node that can serve the backup, and each pause in the transfer, but not its duration.
+	// Timeout limits the wait for a node that can serve the backup, and each idle period during the transfer. It does not
+	// limit the total transfer time.
 	Timeout time.Duration
 	// Progress, if not nil, is called with the number of bytes received so far.
 	Progress func(bytes int64)
@@ -65,8 +66,8 @@ func (d Download) ToFile(ctx context.Context, path string) (h Header, size int64
 	return h, size, file.Commit()
 }
 
-// To writes the backup to out and verifies it on the way. It can change to another node only within the first
-// heldBackBytes, which it buffers.
+// To writes the backup to out and verifies it while streaming. It buffers the first heldBackBytes, and can fail over to
+// another node only until that buffer is flushed.
 func (d Download) To(ctx context.Context, out io.Writer) (Header, int64, error) {
 	buffer := bufio.NewWriterSize(out, heldBackBytes)
 	h, size, err := d.run(ctx, func(received int64) (io.Writer, error) {
@@ -82,8 +83,8 @@ func (d Download) To(ctx context.Context, out io.Writer) (Header, int64, error) 
 	return h, size, buffer.Flush()
 }
 
-// run tries the nodes in turn until one sends a whole backup. A node whose transfer failed is not asked again. rewind
-// returns an empty output, given the bytes that the previous one received.
+// run tries the nodes in turn until one sends a complete backup. A node whose transfer failed is not retried. rewind
+// returns a fresh output for each attempt; its argument is the number of bytes that the previous attempt received.
 func (d Download) run(ctx context.Context, rewind func(received int64) (io.Writer, error)) (Header, int64, error) {
 	client := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
 	out, err := rewind(0)
@@ -95,7 +96,7 @@ func (d Download) run(ctx context.Context, rewind func(received int64) (io.Write
 		var reasons []string
 		answered, temporary := len(failed) > 0, false
 		for _, admin := range d.Admins {
-			// A paused node must leave time for the others.
+			// Split the timeout, so that an unresponsive node leaves time to try the others.
 			t := newTransfer(ctx, d.Timeout/time.Duration(len(d.Admins)))
 			var response *http.Response
 			if err = failed[admin]; err == nil {
@@ -146,7 +147,7 @@ func refusal(rejected *adminhttp.StatusError) error {
 	return rejected
 }
 
-// transfer is one request. It is canceled if the node sends nothing for the duration patience.
+// transfer is one backup request. It is canceled if the node sends nothing within the idle timeout, t.patience.
 type transfer struct {
 	ctx      context.Context
 	cancel   context.CancelCauseFunc
@@ -165,7 +166,7 @@ func newTransfer(ctx context.Context, patience time.Duration) *transfer {
 	return t
 }
 
-// await bounds one wait for the node. Time spent writing to a slow disk or pipe does not count.
+// await runs one network operation under the idle timeout. Time spent writing to a slow disk or pipe does not count.
 func (t *transfer) await(wait func() error) error {
 	patience := t.patience
 	timer := time.AfterFunc(patience, func() { t.cancel(fmt.Errorf("the node sent nothing for %v", patience)) })

@@ -26,7 +26,7 @@ const (
 	positionMax = math.MaxInt64
 )
 
-// Errors of a Reader, matched with errors.Is. A later version is a *storage.FormatError.
+// Errors of a Reader; match them with errors.Is. A backup in a newer format causes a *storage.FormatError instead.
 var (
 	ErrNotBackup = errors.New("not a raftmark backup")
 	ErrTruncated = errors.New("backup is truncated")
@@ -83,8 +83,8 @@ const lengthBytes, sumBytes = 4, 4
 type writer struct {
 	out   io.Writer
 	sum   uint32
-	frame []byte // space for the length, and the data so far
-	err   error  // sticky, in case a user's view ignores it
+	frame []byte // the length prefix, followed by the buffered data
+	err   error  // sticky, in case a custom View.Stream ignores write errors
 }
 
 func (w *writer) write(p []byte) error {

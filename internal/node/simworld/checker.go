@@ -9,7 +9,8 @@ import (
 // Rule names an invariant: its number and, where the paper has one, its name (Figure 3).
 type Rule string
 
-// The invariants. Each is checked only where it can break, so the cost of an event is proportional to its changes.
+// The invariants. Each is checked only at events that can violate it, so the cost of checking an event is proportional
+// to the state that the event changes.
 const (
 	RuleElectionSafety     Rule = "I1 Election Safety"
 	RuleAppendOnly         Rule = "I2 Leader Append-Only"
@@ -59,8 +60,8 @@ type Checker struct {
 	Violation *Violation
 	// Off disables the checker, to show that another check detects a bug.
 	Off bool
-	// EarlyVotes disables RulePromises, for schedules that deliberately send vote requests before the candidate's own vote
-	// is durable.
+	// EarlyVotes disables RulePromises, for experiments that deliberately send vote requests before the candidate's own
+	// vote is durable.
 	EarlyVotes bool
 	// Checked counts the checks performed.
 	Checked uint64
@@ -69,10 +70,10 @@ type Checker struct {
 
 	w         *World
 	leaders   map[raft.Term]raft.NodeID
-	sums      map[raft.EntryID]uint64 // prefix hash of every log that contains the entry
+	sums      map[raft.EntryID]uint64 // log prefix hash at each known entry
 	committed []commitment
 	votes     map[ballot]raft.NodeID
-	states    map[raft.Index]string // hashes of the state machine
+	states    map[raft.Index]string // state machine hash at each compared index
 	// configurations holds the committed configurations in order, starting with the initial one.
 	configurations []raft.ConfigurationAt
 }
@@ -92,7 +93,7 @@ func newChecker(w *World, bootstrap raft.Configuration) Checker {
 	}
 }
 
-// Breach records a violation, unless there already is one.
+// Breach records a violation. Only the first violation is kept.
 func (k *Checker) Breach(r Rule, format string, args ...any) {
 	if k.Violation == nil {
 		k.Violation = &Violation{Rule: string(r), What: fmt.Sprintf(format, args...)}

@@ -11,8 +11,9 @@ func (k *Checker) Configuration() raft.ConfigurationAt {
 	return k.configurations[len(k.configurations)-1]
 }
 
-// configures checks a newly appended configuration. A leader may append one only after it has committed an entry of its
-// term and the previous configuration. The quorums of the two must intersect (§6, thesis §4.1).
+// configures checks a newly appended configuration. A leader may append a configuration only after it has committed
+// both an entry of its term and the previous configuration. The quorums of the two configurations must intersect (§6,
+// thesis §4.1).
 func (k *Checker) configures(n *Node, index raft.Index) {
 	term, commit := n.Core.Term(), n.Core.CommitIndex()
 	if !n.Leads() || n.Log.ID(index).Term != term {
@@ -56,7 +57,7 @@ func adjacent(a, b raft.Configuration) bool {
 	}
 }
 
-// IDs returns the IDs of the members that satisfy is, in order.
+// IDs returns the IDs of the members that match the predicate, in order.
 func IDs(c raft.Configuration, is func(*raft.Member) bool) []raft.NodeID {
 	var ids []raft.NodeID
 	for i := range c.Members {
@@ -119,8 +120,8 @@ func (k *Checker) committedSum(n *Node, last raft.EntryID) (uint64, bool) {
 	return k.sumAt(last.Index), true
 }
 
-// named checks a snapshot's metadata: its last entry must be committed, and its configuration must be the one as of
-// that entry. It returns the prefix hash of the log that the snapshot covers.
+// named checks a snapshot's metadata: its last entry must be committed, and its configuration must be the one in effect
+// at that entry. It returns the prefix hash of the log that the snapshot covers.
 func (k *Checker) named(n *Node, s raft.Snapshot) uint64 {
 	sum, known := k.committedSum(n, s.Last)
 	want := asOf(k.configurations, s.Last.Index)

@@ -14,18 +14,18 @@ type Disk struct {
 	Log    Log
 	Writes []Write
 	Lost   bool  // the disk was wiped: the server restarted empty, or never restarts
-	had    []Log // the log before each loss that the server is still recovering from
+	had    []Log // the log before each loss of entries; cleared when recovery completes
 }
 
 // Write is one batch and the messages that wait for it.
 type Write struct {
-	ID    raft.WriteID // 0: the core does not wait for it
+	ID    raft.WriteID // 0 if the core does not wait for this write
 	Hard  *raft.HardState
 	Spans []raft.Span
 	end   raft.Index // last index after this write
-	sum   uint64     // prefix hash up to end, at the time of the request
+	sum   uint64     // prefix hash up to end, when the write was requested
 	sends []raft.Message
-	// Begin, if not nil, makes this a separate write that restarts the log after a snapshot or compaction.
+	// Begin, if not nil, makes the log start after this snapshot. Such a write contains nothing else.
 	Begin *raft.Snapshot
 }
 
@@ -97,8 +97,8 @@ func (d *Disk) LoseEnd(upto raft.Index) {
 // Recovering reports whether the log has lost its end and the server has not caught up since.
 func (d *Disk) Recovering() bool { return d.Hard.Recover != raft.EntryID{} }
 
-// hasOrHad reports whether the log up to index is durable, or was before its end was lost. The leader may count such
-// entries until it learns of the loss, because the server does not vote meanwhile.
+// hasOrHad reports whether the log up to index is durable, or was durable before the disk lost it. The leader may count
+// lost entries toward a quorum until it learns of the loss, because the server does not vote while it recovers.
 func (d *Disk) hasOrHad(index raft.Index, sum uint64) bool {
 	if d.Log.has(index, sum) {
 		return true

@@ -2,7 +2,7 @@
 // replica does, disks that lose unsynced writes in a crash, and a checker for the invariants I1 to I14, I17, I18 and
 // I20 to I22 of docs/explanation/testing.md.
 //
-//	 schedule: by hand (rafttest), at random (sim), per experiment (bench/election)
+//	 schedule: scripted (rafttest), random (sim), per experiment (bench/election)
 //	    │ Start Crash          │ Take             │ Persist          │ ToApply Restore Compact
 //	    ▼                      ▼                  ▼                  ▼
 //	┌────────┐  Ready   ┌─────────────┐ Writes ┌──────┐  Jobs  ┌─────────┐
@@ -16,8 +16,8 @@
 //
 // # The schedule
 //
-// The caller, or schedule, decides when each event happens. This package has no clock and no randomness, so the same
-// calls give the same run. A schedule must:
+// The calling code, referred to as the schedule, decides when each event happens. This package has no clock and no
+// randomness, so the same calls give the same run. A schedule must:
 //
 //  1. Take each Ready after calling a core ([World.Take]), and then run the checker ([Checker.Observe]).
 //  2. Make writes durable one at a time ([World.Persist]), and report that to the core at any later time.
@@ -36,7 +36,7 @@
 //
 // # Files
 //
-//	world.go node.go         servers, and the work that must be done in order
+//	world.go node.go         servers, and the ordered processing of a Ready
 //	log.go disk.go           the log with prefix hashes, and its durable part
 //	snapshots.go machine.go  snapshots and compaction; a minimal state machine
 //	checker.go               invariant names; observing a core

@@ -2,16 +2,16 @@ package simworld
 
 import "github.com/raftmark/raftmark/raft"
 
-// The ledger is the global view of all logs: the entry at each position, and the committed prefix.
+// This file holds the checker's global view of all logs: the entry at each position, and the committed prefix.
 
 // commitment is a committed entry and the prefix hash of the log up to it.
 type commitment struct {
 	sum   uint64
-	term  raft.Term // term in which it was first committed
+	term  raft.Term // term in which the entry was first committed
 	entry raft.Term // the entry's own term
 }
 
-// Given records a server's initial disk contents as history: its vote, entries and commit index.
+// Given adds a server's initial disk contents (its vote, entries and commit index) to the checker's history.
 func (k *Checker) Given(n *Node) {
 	hard, log := &n.Disk.Hard, &n.Disk.Log
 	if hard.Vote != raft.None {
@@ -143,7 +143,7 @@ func (k *Checker) commit(log *Log, upto raft.Index, term raft.Term) {
 }
 
 // quorumHolds checks that a newly committed entry is durable on a quorum of the configuration that was in effect before
-// the call that committed it. If several calls were merged, a later configuration is also accepted.
+// the commit. If the Ready covers several calls to the core (Node.Merged), a later configuration is also accepted.
 func (k *Checker) quorumHolds(n *Node, id raft.EntryID, sum uint64) {
 	holds := func(member raft.NodeID) bool {
 		other := k.w.Node(member)
@@ -169,8 +169,8 @@ func (k *Checker) laterLeadersHold(id raft.EntryID, sum uint64, term raft.Term) 
 	}
 }
 
-// HasQuorum reports whether has is true for a majority of the voters and, if c is joint, for a majority of the outgoing
-// voters (§6). It is independent of package quorum, which it checks.
+// HasQuorum reports whether the predicate has is true for a majority of the voters and, if c is joint, for a majority
+// of the outgoing voters (§6). It does not use package quorum, so that it can detect bugs there.
 func HasQuorum(c raft.Configuration, has func(raft.NodeID) bool) bool {
 	var voters, yes, outgoing, old int
 	for i := range c.Members {
@@ -207,7 +207,8 @@ func (k *Checker) applies(n *Node, span raft.Span, upto raft.Index) bool {
 			n.ID, n.Applied, span.Prev.Index, span.LastIndex(), upto)
 		return false
 	}
-	// The disk may lag, but must not differ: the driver compares only indexes before it makes the state durable.
+	// The log on disk may lag behind the applied entries, but must not conflict with them: the driver compares only
+	// indexes before it makes the state durable.
 	durable := min(upto, n.Disk.Log.LastIndex())
 	if upto > n.Core.CommitIndex() || durable < upto && !n.Config.ApplyUnsynced {
 		k.breach(RuleOrder, "server %d applies up to %d, committed is %d, durable is %d",

@@ -10,11 +10,12 @@ import (
 // Log is a log with a prefix hash (sum) at every index. Two logs with the same hash at an index are identical up to it,
 // including their compacted entries.
 type Log struct {
-	First    raft.EntryID // the log begins after it
+	First    raft.EntryID // last compacted entry; the log starts after it
 	firstSum uint64
 	Entries  []raft.Entry
 	sums     []uint64
-	// Configurations holds the configuration as of First, then those in later entries. The last is in effect (§6).
+	// Configurations holds the configuration as of First, followed by those in later entries. The last element is the
+	// configuration in effect (§6).
 	Configurations []raft.ConfigurationAt
 }
 
@@ -129,7 +130,7 @@ func asOf(list []raft.ConfigurationAt, index raft.Index) raft.ConfigurationAt {
 	return list[i]
 }
 
-// Span returns a copy of the entries (after, upto], which the log must reach.
+// Span returns a copy of the entries (after, upto]. It requires Reaches(after) and Reaches(upto).
 func (l *Log) Span(after, upto raft.Index) raft.Span {
 	s := raft.Span{Prev: l.ID(after)}
 	if upto > after {

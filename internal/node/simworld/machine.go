@@ -13,7 +13,7 @@ type Machine interface {
 	Apply(span raft.Span, results [][]byte) error
 	// State returns the serialized state.
 	State() ([]byte, error)
-	// Restore replaces the state with one as of index.
+	// Restore replaces the current state with a serialized state as of index.
 	Restore(index raft.Index, state []byte) error
 	// Hash returns the applied index and a hash of the state.
 	Hash() (raft.Index, string, error)

@@ -28,10 +28,10 @@ type Node struct {
 // Job is a task for the state machine.
 type Job struct {
 	Apply   raft.Apply
-	Restore *raft.Snapshot // if not nil, replaces Apply
+	Restore *raft.Snapshot // if not nil, the job restores this snapshot instead
 }
 
-// Up reports whether the server runs.
+// Up reports whether the server is running.
 func (n *Node) Up() bool { return n.Core != nil }
 
 // Leads reports whether the server believes that it is the leader.
@@ -57,8 +57,8 @@ func (w *World) Start(n *Node, cfg raft.Config) error {
 	return nil
 }
 
-// Crash stops a server and returns the number of lost writes. The first kept pending writes become durable, but the
-// messages that waited for them are not sent.
+// Crash stops a server and returns the number of lost writes. kept is the number of pending writes, oldest first, that
+// become durable. The messages that waited for those writes are not sent.
 func (w *World) Crash(n *Node, kept int) int {
 	for range min(kept, len(n.Disk.Writes)) {
 		if _, ok := w.persist(n); !ok {
@@ -79,7 +79,7 @@ func (w *World) Crash(n *Node, kept int) int {
 }
 
 // Take processes the ordered parts of n.Ready: the log reset, entries, messages, writes and state machine jobs. The
-// schedule processes the other parts, at any later time.
+// caller processes the other parts, at any later time.
 func (w *World) Take(n *Node) {
 	r := &n.Ready
 	if w.Trace != nil {
@@ -172,8 +172,8 @@ func Pop[T any](items *[]T) T {
 	return oldest
 }
 
-// ToApply returns the entries of a, and whether the state machine may apply them. It reads from the disk those that are
-// no longer in memory.
+// ToApply returns the entries in the range a, and whether the state machine may apply them. Entries that are no longer
+// in memory are read from the disk.
 func (w *World) ToApply(n *Node, a raft.Apply) (raft.Span, bool) {
 	span := a.Span
 	if span.LastIndex() < a.Upto {

@@ -11,8 +11,8 @@ import (
 type preVotes struct {
 	term raft.Term
 	from []raft.NodeID
-	won  map[raft.Term]bool // terms for which a quorum granted a pre-vote; never iterated
-	told raft.Term          // last term in which it received TimeoutNow (thesis §3.10)
+	won  map[raft.Term]bool // terms with a pre-vote quorum; never iterated, for determinism
+	told raft.Term          // last term in which the server received TimeoutNow (thesis §3.10)
 }
 
 type ballot struct {
@@ -20,8 +20,8 @@ type ballot struct {
 	term  raft.Term
 }
 
-// Sends checks that the state that an outgoing message promises is durable (Figure 2: "Updated on stable storage before
-// responding to RPCs").
+// Sends checks that the term, vote or entries that an outgoing message reports are already durable (Figure 2: "Updated
+// on stable storage before responding to RPCs").
 func (k *Checker) Sends(n *Node, m *raft.Message) {
 	k.looks()
 	hard := &n.Disk.Hard
@@ -29,7 +29,8 @@ func (k *Checker) Sends(n *Node, m *raft.Message) {
 	case raft.MsgVote:
 		k.votesFor(n, m.Term, n.ID)
 		k.campaigns(n, m)
-		// More may be durable, if the candidate heard from the term's leader before its own write completed.
+		// The durable log may be ahead of m.Last, if the candidate received entries from the term's leader before its own
+		// write completed.
 		if hard.Term == m.Term && !n.Disk.Log.Last().UpToDate(m.Last) {
 			k.promises("candidate %d campaigns with a log up to %v, but only %v is durable", n.ID, m.Last, n.Disk.Log.Last())
 		}
@@ -49,7 +50,7 @@ func (k *Checker) Sends(n *Node, m *raft.Message) {
 		}
 	case raft.MsgAppend:
 		k.appendSent(n, m)
-	default: // promises nothing
+	default: // other messages do not depend on durable state
 	}
 	if (m.Kind == raft.MsgAppend || m.Kind == raft.MsgHeartbeat || m.Kind == raft.MsgSnapshot) && hard.Term < m.Term {
 		k.promises("server %d leads term %d; durable is term %d", n.ID, m.Term, hard.Term)
@@ -145,15 +146,15 @@ func (k *Checker) appendSent(n *Node, m *raft.Message) {
 			n.ID, count, size, cfg.MessageEntriesMax, cfg.MessageBytesMax)
 	}
 	if !n.Leads() || n.Core.Term() != m.Term {
-		return // it has lost leadership since it created the message
+		return // the sender lost leadership after creating the message
 	}
 	if m.Span.Prev.Index >= n.Log.First.Index && (!n.Log.holds(m.Span.Prev) || !n.Log.holds(m.Span.Last())) {
 		k.breach(RuleLogMatching, "leader %d sends %s, its log is (%v, %v]", n.ID, Describe(m), n.Log.First, n.Log.Last())
 	}
 }
 
-// Followers checks a leader's replication progress against its followers' disks. It skips followers that are durably in
-// a newer term, which may have truncated acknowledged entries.
+// Followers checks a leader's replication progress against its followers' disks. It skips followers that have stored a
+// newer term, because they may have truncated acknowledged entries.
 func (k *Checker) Followers(n *Node) {
 	if n.Seen.Role != raft.Leader || n.Seen.Term != n.Core.Term() {
 		return

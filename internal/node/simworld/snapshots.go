@@ -46,7 +46,7 @@ func (s *Store) add(c *raft.Chunk) error {
 	return nil
 }
 
-// Fail simulates a disk error that loses a chunk that was just stored, and with it the snapshot.
+// Fail simulates a disk error that loses the chunk just stored, and therefore the whole incoming snapshot.
 func (s *Store) Fail(c *raft.Chunk) {
 	s.incoming = nil
 	if c.Done {

@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/raft/chronicle"
 )
 
-// World holds the servers of a cluster and their checker. The calling schedule decides when events happen.
+// World holds the servers of a cluster and their checker. The caller decides when events happen.
 type World struct {
 	Nodes []*Node // sorted by ID, starting at 1
 	Check Checker

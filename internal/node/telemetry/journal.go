@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// Schema versions the encoding of a [Journal].
+// Schema identifies the encoding version of a [Journal].
 const Schema = "raftmark.journal/1"
 
 // Kind names a series of marks.
@@ -17,39 +17,39 @@ type Kind string
 
 // The stages of a commit. A mark covers the entries after the previous mark, up to Index.
 const (
-	Proposed  Kind = "proposed"  // from the proposal until the leader's loop took it
-	Held      Kind = "held"      // as Proposed, for proposals that the loop had to hold back at least once
+	Proposed  Kind = "proposed"  // from the proposal until the leader's loop dequeued it
+	Held      Kind = "held"      // like Proposed, for proposals that a limit delayed at least once
 	Sent      Kind = "sent"      // per follower: from the start of the loop's iteration until the send
 	Received  Kind = "received"  // the follower's transport delivered the entries
 	Wrote     Kind = "wrote"     // the log write, including its fsync
 	Acked     Kind = "acked"     // per follower: the leader's transport delivered the acknowledgement
-	Committed Kind = "committed" // the leader's loop saw the majority
-	Applied   Kind = "applied"   // the call of the leader's state machine
+	Committed Kind = "committed" // the leader's loop saw the quorum's acknowledgements
+	Applied   Kind = "applied"   // the Apply call on the leader's state machine
 )
 
-// Activities. A mark has only a start and an end.
+// Activities. Their marks use only At and Until.
 const (
-	Compaction Kind = "compaction"  // a flush or compaction of a storage engine, in the background
+	Compaction Kind = "compaction"  // a background flush or compaction in a storage engine
 	WriteStall Kind = "write-stall" // a storage engine blocked writes until a flush or compaction had finished
-	Snapshot   Kind = "snapshot"    // the state machine was persisted, or a snapshot was read or stored, in the background
+	Snapshot   Kind = "snapshot"    // background work: persisting the state machine, or reading or storing a snapshot
 	Truncation Kind = "truncation"  // the log writer removed the entries that a snapshot covers
 	View       Kind = "view"        // the applier took a view of the state machine for a snapshot, or restored one
-	Pause      Kind = "pause"       // the sampler was overdue, so the process did not run
+	Pause      Kind = "pause"       // the process was paused, as shown by an overdue sample
 )
 
 // Counters. Index is the increase between At and Until, in nanoseconds unless noted.
 const (
-	RunQueue    Kind = "run-queue"   // the process's threads waited for a CPU, summed over the threads
-	CPUTime     Kind = "cpu-time"    // the process's threads ran
+	RunQueue    Kind = "run-queue"   // time waiting for a CPU, summed over the process's threads
+	CPUTime     Kind = "cpu-time"    // time on a CPU, summed over the process's threads
 	GC          Kind = "gc"          // GC pauses, assists and dedicated workers, divided by GOMAXPROCS
-	Throttled   Kind = "throttled"   // the cgroup had exhausted its CPU quota
-	Steal       Kind = "steal"       // the hypervisor withheld the CPUs, averaged over the CPUs
-	HostBusy    Kind = "host-busy"   // the host's CPUs were not idle, averaged over the CPUs
-	IOPressure  Kind = "io-pressure" // some task of the host waited for I/O
-	Retransmits Kind = "retransmits" // a count: TCP segments retransmitted and QUIC packets lost, to all peers
+	Throttled   Kind = "throttled"   // time throttled by the cgroup's CPU quota
+	Steal       Kind = "steal"       // CPU time stolen by the hypervisor, averaged over the CPUs
+	HostBusy    Kind = "host-busy"   // non-idle time of the host, averaged over the CPUs
+	IOPressure  Kind = "io-pressure" // time in which at least one task on the host waited for I/O
+	Retransmits Kind = "retransmits" // number of TCP segments retransmitted and QUIC packets lost, to all peers
 )
 
-// Mark is one record. Its times are on the host's monotonic clock.
+// Mark records one commit stage, activity or counter sample. Its times are on the host's monotonic clock.
 type Mark struct {
 	Term, Index uint64
 	At, Until   time.Duration
@@ -66,11 +66,12 @@ type Series struct {
 // Journal holds what one process recorded in an interval.
 type Journal struct {
 	Schema string `json:"schema"`
-	Node   uint64 `json:"node"` // 0 is the load generator
-	// The commit stages are complete from From to Now.
+	Node   uint64 `json:"node"` // node ID, or 0 for the load generator
+	// The journal has all commit stage marks between From and Now.
 	From time.Duration `json:"from_ns"`
 	Now  time.Duration `json:"now_ns"`
-	// Fill is the fraction of the fullest ring that this journal takes. A reader derives its polling interval from it.
+	// Fill is the largest fraction of any ring buffer that this journal's marks occupy. A reader derives its polling
+	// interval from Fill.
 	Fill float64 `json:"fill"`
 	// Slowest is the longest time from a proposal until it was applied.
 	Slowest  time.Duration `json:"slowest_ns"`
@@ -79,8 +80,8 @@ type Journal struct {
 	Series   []Series      `json:"series"`
 }
 
-// Encode returns one line of JSON, followed by the marks of each series as four varints each: the differences of Term,
-// Index and At from the previous mark, and Until - At. It is binary because it is produced during measurements.
+// Encode returns one line of JSON, followed by the marks of each series. A mark is four varints: the deltas of Term,
+// Index and At from the previous mark, and Until - At. The marks are binary to keep encoding cheap during a benchmark.
 func (j *Journal) Encode() []byte {
 	header, marks := *j, 0
 	header.Schema, header.Series = Schema, make([]Series, len(j.Series))
@@ -88,7 +89,7 @@ func (j *Journal) Encode() []byte {
 		s.Count = len(s.Marks)
 		header.Series[i], marks = s, marks+s.Count
 	}
-	line, _ := json.Marshal(header) // it has only finite numbers and strings
+	line, _ := json.Marshal(header) // cannot fail: the header has only finite numbers and strings
 	out := append(append(make([]byte, 0, len(line)+1+10*marks), line...), '\n')
 	for _, s := range j.Series {
 		var last Mark
@@ -148,7 +149,8 @@ func Decode(data []byte) (Journal, error) {
 	return j, nil
 }
 
-// slowest returns the longest time from a mark of proposed to the mark of applied that covers it.
+// slowest returns the longest time from the start of a Proposed mark to the end of the Applied mark that covers its
+// entries.
 func slowest(proposed, applied []Mark) (longest time.Duration) {
 	for _, p := range proposed {
 		for len(applied) > 0 && applied[0].Index < p.Index {

@@ -10,8 +10,8 @@ import (
 // threadsMax bounds the threads whose files are kept open. Further threads are not measured.
 const threadsMax = 64
 
-// proc reads the counters of Linux. It keeps their files open, because opening one costs more than reading it. On
-// other systems the files do not exist, and each counter reports that it is not available.
+// proc reads Linux counters from /proc and the cgroup file system. It keeps the files open, because opening one costs
+// more than reading it. On other systems the files do not exist, and each counter reports that it is not available.
 type proc struct {
 	root                   string
 	threads                map[string]*thread
@@ -36,7 +36,7 @@ func openProc(root string) *proc {
 		if len(fields) < 3 || fields[1] != "" && !strings.Contains(","+fields[1]+",", ",cpu,") {
 			continue
 		}
-		for _, group := range []string{fields[2], "/"} { // a container sees its own group as the root
+		for _, group := range []string{fields[2], "/"} { // a container sees its own cgroup as the root
 			if p.cgroup == nil {
 				p.cgroup, _ = os.Open(filepath.Join(root, "sys/fs/cgroup", fields[1], group, "cpu.stat"))
 			}
@@ -47,7 +47,7 @@ func openProc(root string) *proc {
 
 func (p *proc) close() {
 	for _, t := range p.threads {
-		_ = t.file.Close() // it was only read
+		_ = t.file.Close() // the file is read-only
 	}
 	for _, f := range []*os.File{p.stat, p.pressure, p.cgroup} {
 		if f != nil {
@@ -94,7 +94,7 @@ func (p *proc) runQueue() (uint64, bool) {
 	return p.waited, len(p.threads) > 0
 }
 
-// cpuTime returns what the last call of runQueue read.
+// cpuTime returns the total CPU time as of the last call to runQueue.
 func (p *proc) cpuTime() (uint64, bool) { return p.ran, len(p.threads) > 0 }
 
 // hostBusy reads the first line of /proc/stat: user, nice, system, idle, iowait, irq, softirq and steal.
@@ -114,7 +114,7 @@ func (p *proc) hostBusy() (uint64, bool) {
 	return busy * tick / cpus, true
 }
 
-// steal returns what the last call of hostBusy read.
+// steal returns the steal time as of the last call to hostBusy.
 func (p *proc) steal() (uint64, bool) { return p.stolen, p.stat != nil }
 
 func (p *proc) ioPressure() (uint64, bool) {

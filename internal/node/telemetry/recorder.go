@@ -9,13 +9,13 @@ import (
 )
 
 const (
-	stageMarksMax = 1 << 15 // per stage and follower: 1 MiB
-	otherMarksMax = 1 << 12 // 100 s of samples
+	stageMarksMax = 1 << 15 // ring size per stage and follower (1 MiB)
+	otherMarksMax = 1 << 12 // ring size of the other series (100 s of samples)
 	seriesMax     = 48      // enough for 15 nodes; the marks of further series are dropped
 	// idleAfter is how long a recorder stays active after its journal was read.
 	idleAfter = time.Minute
-	// overlap is how far a journal reaches back before the requested time, because a mark is added shortly after its
-	// timestamp is taken. The reader drops the duplicates.
+	// overlap is how long before the requested time a journal starts. It is needed because a mark is added shortly after
+	// its timestamp is taken. The reader drops the duplicates.
 	overlap = 100 * time.Millisecond
 )
 
@@ -29,7 +29,7 @@ type Recorder struct {
 	active atomic.Bool
 	mu     sync.Mutex // guards the rings and since
 	rings  []*ring
-	since  time.Duration // when it became active
+	since  time.Duration // when the recorder became active
 
 	control  sync.Mutex // guards the fields below
 	lastRead time.Duration
@@ -45,7 +45,7 @@ type Handle struct{ recorder *Recorder }
 // Handle returns the handle of r.
 func (r *Recorder) Handle() Handle { return Handle{r} }
 
-// Of returns the recorder of a handle, which is nil for the zero handle.
+// Of returns the recorder of a handle, or nil for the zero handle.
 func Of(h Handle) *Recorder { return h.recorder }
 
 type ring struct {
@@ -56,12 +56,12 @@ type ring struct {
 }
 
 // NewRecorder returns an idle recorder. now is the current time on the host's monotonic clock. retransmits, if not nil,
-// returns the counter [Retransmits].
+// returns the cumulative value of the [Retransmits] counter.
 func NewRecorder(node uint64, now time.Duration, retransmits func() uint64) *Recorder {
 	return &Recorder{node: node, origin: time.Now(), base: now, retransmits: retransmits, stop: make(chan struct{})}
 }
 
-// Active reports whether marks are being kept.
+// Active reports whether the recorder is recording marks.
 func (r *Recorder) Active() bool { return r != nil && r.active.Load() }
 
 // At converts t to the host's clock.

@@ -7,10 +7,11 @@ import (
 )
 
 const (
-	// sampleEvery is the resolution of pauses and of the garbage collector's counter, which need no system call.
+	// sampleEvery is the sampling interval for process pauses and the GC counter, which need no system call.
 	sampleEvery = 25 * time.Millisecond
-	// The other counters are read at these multiples of sampleEvery. They take a system call per thread or socket, which
-	// is most of the cost of recording, and the kernel updates the host's counters only every 10 ms.
+	// The other counters are read at these multiples of sampleEvery. Reading them takes a system call per thread or
+	// socket, which is most of the cost of recording. In addition, the kernel updates the host's counters only every 10
+	// ms.
 	threadsEvery, socketsEvery, hostEvery = 2, 4, 8
 	// pauseMin is how overdue a sample must be to count as a pause of the process.
 	pauseMin = 10 * time.Millisecond
@@ -105,7 +106,8 @@ func (s *sampler) sample(n int, now time.Duration) {
 	}
 }
 
-// newGCReader returns the reader of the counter [GC]. The runtime updates it at the end of each cycle.
+// newGCReader returns a function that reads the [GC] counter. The runtime updates the underlying metrics at the end of
+// each GC cycle.
 func newGCReader() func() (uint64, bool) {
 	samples := []metrics.Sample{
 		{Name: "/cpu/classes/gc/pause:cpu-seconds"}, {Name: "/cpu/classes/gc/mark/assist:cpu-seconds"},

@@ -21,7 +21,7 @@ const (
 // String returns the class's name.
 func (c Class) String() string { return [...]string{"safety", "liveness", "checker"}[c] }
 
-// Mutant is one broken rule.
+// Mutant is a source change that deliberately breaks one rule.
 type Mutant struct {
 	Name  string // such as "M06"
 	Class Class

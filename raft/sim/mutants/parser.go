@@ -9,7 +9,7 @@ import (
 type parser struct {
 	mutants []Mutant
 	file    string
-	fresh   bool // the next - or + begins an edit
+	fresh   bool // the next line with - or + starts a new edit
 }
 
 func (p *parser) line(line string) error {
