@@ -37,7 +37,7 @@ type (
 	FieldError    = scenario.FieldError
 )
 
-// Types with which a program adds another system to measure; see Options.Systems.
+// Types that a program uses to add its own system under test; see Options.Systems.
 type (
 	System        = core.System
 	SystemOptions = core.SystemOptions
@@ -64,8 +64,8 @@ const (
 	CourseRestart    = scenario.CourseRestart
 )
 
-// ParseScenario parses a scenario; file is its name in errors. Unknown keys are errors. All invalid values are reported
-// together, each with its line.
+// ParseScenario parses a scenario. file is the file name used in error messages. Unknown keys are errors. All invalid
+// values are reported together, each with its line number.
 func ParseScenario(file string, text []byte) (Scenario, error) { return scenario.Parse(file, text) }
 
 // MarshalScenario encodes s as YAML that [ParseScenario] accepts.
@@ -96,6 +96,6 @@ func LinkProfiles() []LinkProfile { return scenario.LinkProfiles() }
 // AxisKeys returns the names of all axes, sorted. Any other node setting is the axis "node.KEY".
 func AxisKeys() []string { return scenario.AxisKeys() }
 
-// Arms returns all combinations of axis values, validated and in a fixed order. others names the systems in
-// Options.Systems.
+// Arms returns all combinations of axis values, validated and in a fixed order. others lists the names of the systems
+// in Options.Systems.
 func Arms(s Scenario, others ...string) ([]Arm, error) { return scenario.Arms(s, others...) }

@@ -27,11 +27,11 @@ import (
 	"github.com/raftmark/raftmark/internal/version"
 )
 
-// kind is one kind of experiment on the arms of a scenario.
+// kind implements one kind of experiment, such as fault trials or a saturation search.
 type kind interface {
 	// Measure executes all runs of all arms. It keeps partial results if it fails.
 	Measure(ctx context.Context) error
-	// Summarise adds an arm's measurements to its summary, and the resulting findings to the arm.
+	// Summarise adds an arm's measurements to sum, and appends any resulting findings to arm.
 	Summarise(arm *experiment.Arm, sum *result.Arm)
 	// Write writes the files specific to this kind.
 	Write(out *result.Writer) error
@@ -123,15 +123,15 @@ type bench struct {
 	opts     Options
 	manifest result.Manifest
 	before   machine.Reading // host counters at the start
-	changes  machine.Changes // change of those counters by the end
-	down     []string        // servers of the service that are unreachable at the end
+	changes  machine.Changes // counter deltas over the experiment
+	down     []string        // external servers that were unreachable at the end
 
 	calibration result.Calibration
 	systems     descriptions
 }
 
-// begin creates the result directory and writes the files that are known before the first run. If on is not nil, the
-// nodes run on those hosts.
+// begin creates the result directory and writes the scenario and the initial manifest. on holds the remote hosts that
+// run the nodes, or is nil for local nodes.
 func begin(opts Options, on *hosts.Hosts, known []result.Host) (*bench, error) {
 	s := opts.Scenario
 	arms, err := scenario.Arms(s, opts.others()...)

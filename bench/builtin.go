@@ -41,7 +41,7 @@ func Builtin() ([]Scenario, error) {
 
 // BuiltinYAML returns the file of a built-in scenario, including its comments, or nil if the name is unknown.
 func BuiltinYAML(name string) []byte {
-	text, _ := scenarioFiles.ReadFile(scenarioDir + "/" + name + ".yaml") // an embedded file can only be missing
+	text, _ := scenarioFiles.ReadFile(scenarioDir + "/" + name + ".yaml") // the only possible error is an unknown name
 	return text
 }
 
@@ -55,9 +55,9 @@ func LoadScenario(name string) (Scenario, error) {
 	return s, err
 }
 
-// LoadScenarioWith is LoadScenario for a caller that changes the scenario, as the flags of a command do. Instead of
-// logging, it returns a note about each key and axis that has no effect after override. An axis that loses its effect
-// through override is reduced to its first value. [Arms] validates the changes that override made.
+// LoadScenarioWith is like LoadScenario, but calls override to modify the scenario, for example to apply command-line
+// flags. Instead of logging warnings, it returns a note for each key and axis that has no effect afterwards. If
+// override makes an axis ineffective, only its first value is kept. Call [Arms] to validate the modified scenario.
 func LoadScenarioWith(name string, override func(*Scenario) error) (s Scenario, notes []string, err error) {
 	src := scenario.Source{Name: name}
 	if strings.Contains(name, "/") || strings.HasSuffix(name, ".yaml") || strings.HasSuffix(name, ".yml") {
@@ -75,7 +75,7 @@ func LoadScenarioWith(name string, override func(*Scenario) error) (s Scenario, 
 	return src.Load(override)
 }
 
-// inResult reports whether a file is the scenario of a result directory.
+// inResult reports whether name is the scenario file stored in a result directory.
 func inResult(name string) bool {
 	_, err := os.Stat(filepath.Join(filepath.Dir(name), result.ManifestFile))
 	return err == nil && filepath.Base(name) == result.ScenarioFile

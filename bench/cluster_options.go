@@ -5,8 +5,8 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 )
 
-// ClusterOptions returns the options with which [cluster.Start] starts the nodes of a valid scenario as local
-// processes of executable, with their files in dir.
+// ClusterOptions returns the [cluster.Start] options for a valid scenario. Each node runs executable as a local process
+// and stores its files under dir.
 func ClusterOptions(s Scenario, dir, executable string) cluster.Options {
 	return scenario.ClusterOptions(s, dir, executable)
 }

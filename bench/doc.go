@@ -14,12 +14,14 @@
 //	s, err := bench.LoadScenario("standard")
 //	outcome, err := bench.Run(ctx, bench.Options{Scenario: s, Dir: "results/today", Executable: "raftmark"})
 //
-// [Scenario] lists every setting of an experiment.
+// [Scenario] lists every setting of an experiment. An axis is a setting that the experiment varies, and an arm is one
+// combination of axis values. A course is an operational scenario, such as a membership change under load. The lab is
+// an emulated network of Linux namespaces. A system file describes how to start and access another system under test.
 //
 // # Goals
 //
 //   - Measure throughput, latency and outages as clients see them, with enough trials to estimate a distribution, and
-//     show where the time went.
+//     break the latency down into stages.
 //   - Record every reason to doubt a measurement in the result, and mark an invalid result as such.
 //
 // # Non-goals
@@ -29,13 +31,13 @@
 //
 // # Adding a kind of experiment
 //
-// Add a package below internal that plans, runs, records and summarizes it, a case in kindOf, and a section in package
-// scenario, whose comment lists the remaining steps.
+// Add a package under internal that runs and summarizes the experiment, a case in kindOf, and a section in package
+// scenario. The documentation of package scenario lists the remaining steps.
 //
 // # The election study
 //
 // [RunElections] simulates Figure 16 of the Raft paper in virtual time and starts no processes. The scenario
-// elections-real measures the same with real processes.
+// elections-real repeats that measurement with real processes.
 //
 // # Invariants
 //

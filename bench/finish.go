@@ -18,7 +18,7 @@ import (
 	"github.com/raftmark/raftmark/internal/finding"
 )
 
-// finish writes the result, complete or not. failed is the error that stopped the experiment, if any.
+// finish writes the result, which may be partial. failed is the error that stopped the experiment, if any.
 func (b *bench) finish(interrupted bool, failed error) (Outcome, error) {
 	outcome := Outcome{Dir: b.opts.Dir, Interrupted: interrupted, Down: b.down}
 	b.manifest.Finished = time.Now().UTC()
@@ -27,7 +27,7 @@ func (b *bench) finish(interrupted bool, failed error) (Outcome, error) {
 	b.manifest.Environment.StealPercent = b.changes.StealPercent
 	b.manifest.Environment.ThrottledPercent = b.changes.ThrottledPercent
 	if b.Hosts != nil {
-		_ = b.Hosts.Busy(b.manifest.Hosts) // a lost host reports nothing, and has already failed the run
+		_ = b.Hosts.Busy(b.manifest.Hosts) // a disconnected host has already failed the run
 		outcome.HostData = b.Hosts.Kept()
 	}
 	outcome.Summary = b.summary(interrupted, failed)
@@ -92,13 +92,13 @@ func rank(f result.Finding) int {
 	}, f.Severity)
 }
 
-// noisy reports whether noise is the only reason for the verdict invalid.
+// noisy reports whether the result is invalid only because of measurement noise.
 func noisy(s result.Summary) bool {
 	return s.Verdict == result.VerdictInvalid &&
 		!slices.ContainsFunc(s.Findings, func(f result.Finding) bool { return f.Severity.Fails() && !f.Noise() })
 }
 
-// effects analyzes the axes of the experiment.
+// effects computes the effect of each axis on the metrics, and the best arms.
 func (b *bench) effects(s result.Summary) ([]result.Effect, []result.Best) {
 	r := &result.Result{Summary: s}
 	for _, arm := range b.Arms {
@@ -110,7 +110,7 @@ func (b *bench) effects(s result.Summary) ([]result.Effect, []result.Best) {
 	return analysis.Effects(r)
 }
 
-// stopped returns the findings about how the experiment ended.
+// stopped returns the findings for an interruption, an early failure, and servers that were left down.
 func (b *bench) stopped(interrupted bool, failed error) (findings []result.Finding) {
 	if interrupted {
 		findings = append(findings, result.NewFinding(finding.Interrupted, 0, nil))
@@ -132,9 +132,9 @@ func (b *bench) disturbances() (findings []result.Finding) {
 		clients := b.manifest.Hosts[len(b.manifest.Hosts)-1]
 		same := h.Name == clients.Name || h.Machine != "" && h.Machine == clients.Machine
 		shared = shared || h.Node != 0 && same
-		for _, line := range h.Notes { // agents send text, because they may run another version
+		for _, line := range h.Notes { // notes are text, because an agent may run a different version
 			f := result.ParseFinding(line)
-			if f.Severity.Fails() { // a host's text never decides the verdict
+			if f.Severity.Fails() { // a remote host's note must not invalidate the result
 				f.Severity = result.SeverityWarning
 			}
 			findings = append(findings, f)

@@ -17,8 +17,8 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// ServeAgent executes a remote benchmark's requests from standard input and output, until they are closed or ctx is
-// done. It keeps data in a new directory within dir, and removes that directory on exit.
+// ServeAgent serves the requests of a remote benchmark over standard input and output, until the connection closes or
+// ctx is done. It stores data in a new directory within dir, and removes that directory on exit.
 func ServeAgent(ctx context.Context, dir string) error {
 	conn, err := agent.Standard()
 	if err != nil {
@@ -51,7 +51,7 @@ func (o Options) validateHosts() error {
 	return nil
 }
 
-// deletes returns the scenario's fault kind that deletes pods, or "".
+// deletes returns the kind of the scenario's first fault that deletes pods, or "" if there is none.
 func (o Options) deletes() string {
 	for _, plan := range o.Scenario.Faults {
 		if fault.Of(plan.Kind).Pods {
@@ -136,8 +136,8 @@ func networks(s Scenario) (all []string) {
 	return all
 }
 
-// hostsCalibrated replaces the node-related values of the calibration with the worst ones among the hosts: the slowest
-// disk and the longest round trip.
+// hostsCalibrated replaces the local disk and network calibration with the worst values among the nodes' hosts: the
+// slowest disk and the longest round trip.
 func hostsCalibrated(c *result.Calibration, all []result.Host) {
 	for i, h := range all {
 		if h.Node == 0 {

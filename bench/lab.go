@@ -4,9 +4,9 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/netlab"
 )
 
-// EnterLab re-executes this program, with the same arguments and standard streams, in namespaces where [Run] can create
-// the networks of [PlacementNetns]. It returns the child's exit code. In the child, entered is false, and err reports
-// any missing prerequisite:
+// EnterLab re-executes this program in the network lab: Linux namespaces in which [Run] can create the emulated
+// networks of [PlacementNetns]. The child gets the same arguments and standard streams. In the parent, EnterLab returns
+// the child's exit code. In the child, entered is false, and err reports any missing prerequisite:
 //
 //	if entered, code, err := bench.EnterLab(); entered || err != nil {
 //		...

@@ -17,7 +17,7 @@ import (
 	"github.com/raftmark/raftmark/internal/program"
 )
 
-// job is an experiment as it is sent to the load host.
+// job is the serialized experiment that is sent to the load host, which runs the load generator.
 type job struct {
 	Scenario      string            `json:"scenario"`
 	Hosts         []string          `json:"hosts"`
@@ -58,7 +58,7 @@ func (o Options) runOnLoadHost(ctx context.Context) (outcome Outcome, err error)
 			o.Report(u)
 		}
 	})
-	left := func(err error) error { // keeps a result that was not downloaded
+	left := func(err error) error { // keeps the result on the load host, and adds its location to err
 		if keepErr := there.Keep(); keepErr != nil {
 			return err
 		}
@@ -93,8 +93,8 @@ type carriedOutcome struct {
 	Error   string  `json:"error"`
 }
 
-// ServeCarried runs an experiment on the load host. It receives the experiment from the benchmark at the other end of
-// standard input and output.
+// ServeCarried runs an experiment on the load host. It communicates with the initiating benchmark process over standard
+// input and output.
 func ServeCarried() error {
 	conn, err := agent.Standard()
 	if err != nil {

@@ -23,29 +23,30 @@ type Options struct {
 	Scenario Scenario
 	// Dir is the result directory, which must be new or empty. Required.
 	Dir string
-	// Executable is the program that runs a node when its first argument is "node", as raftmark does. Default: this
+	// Executable is the program that runs a node when called with the argument "node", as raftmark does. Default: this
 	// program, which must then support that argument.
 	Executable string
-	// Command is recorded in the manifest as the way to repeat the experiment. Default: this process's command line.
+	// Command is the command line that reproduces the experiment, for the manifest. Default: this process's command line.
 	Command []string
 	// Labels are recorded in the manifest.
 	Labels map[string]string
-	// Report, if not nil, receives an update once per second and for each note. Calls are never concurrent.
+	// Report, if not nil, receives a progress update once per second and for each message. Calls are never concurrent.
 	Report func(Update)
 	// Systems are additional systems to measure with [PlacementInproc].
 	Systems []Candidate
-	// SystemFiles are the paths of system files, or the names of built-in ones. With [PlacementTestbed], each arm starts
-	// the one whose name is its Scenario.System. With Service, a single file describes the running servers. This
-	// program must have raftmark's hidden commands keep, disk and wire.
+	// SystemFiles are the paths of system files, or the names of built-in ones. With [PlacementTestbed], each arm uses the
+	// file whose name matches its Scenario.System. With Service, a single file describes the running servers. This program
+	// must implement raftmark's hidden subcommands "keep", "disk" and "wire".
 	SystemFiles []string
-	// Hosts run the nodes with [PlacementRemote]. Each is an SSH destination, ssh://USER@HOST:PORT, pod/NAME or
-	// "local". An optional =ADDRESS gives the address at which other hosts reach it, and an optional :/DIR or :~/DIR
-	// its data directory.
+	// Hosts run the nodes with [PlacementRemote]. Each is an SSH destination, ssh://USER@HOST:PORT, pod/NAME or "local".
+	// The optional suffix =ADDRESS sets the address at which other hosts reach the host. The optional suffix :/DIR or
+	// :~/DIR sets its data directory.
 	Hosts []string
-	// HostPrograms are builds of Executable for hosts of another OS or architecture, one per platform. Default: such a
-	// host runs its own raftmark, which must have the same version.
+	// HostPrograms are builds of Executable for hosts with a different OS or architecture, one per platform. By default,
+	// such a host runs its installed raftmark, which must have the same version.
 	HostPrograms []string
-	// LoadHost runs the load generator and the rest of the experiment. It has the format of Hosts. Default: this host.
+	// LoadHost is the host that runs the load generator and coordinates the experiment, in the same format as Hosts.
+	// Default: this host.
 	LoadHost string
 	// Service is the cluster to measure with [PlacementService].
 	Service *Service
@@ -55,18 +56,19 @@ type Options struct {
 	SSH, Kubectl string
 	// CalibrateEach is the duration of each calibration step. Default 800 ms.
 	CalibrateEach time.Duration
-	// Again is the maximum number of runs to discard and repeat because the host disturbed them: other processes
-	// were busy, the host paused, the clock was stepped, or the network lab fell behind. The summary lists each one with
-	// its measurements. Default 0.
+	// Again is the maximum number of runs to discard and repeat because of host interference: other busy processes, a host
+	// pause, a clock step, or a lagging network emulator. The summary lists each discarded run with its measurements.
+	// Default 0.
 	Again int
 	// Profile stores a CPU profile of each node process for each steady phase, as cpu-*.pprof in the result.
 	Profile bool
 
-	// evenly runs the nodes at this process's priority. It is for tests, which check the nodes' behavior concurrently with
-	// other tests and can tolerate send lag.
+	// evenly runs the nodes at the same scheduling priority as this process. Tests set it, because they run concurrently
+	// with other tests and can tolerate send lag.
 	evenly bool
 
-	// reach and clientsOn are set on a load host: its options for connecting to the hosts, and its name.
+	// reach and clientsOn are set only on a load host. reach holds the options for connecting to the nodes' hosts, and
+	// clientsOn is the name of the load host.
 	reach     *agent.Options
 	clientsOn string
 }
@@ -95,7 +97,7 @@ func (o Options) redactor() redact.Redactor {
 	return cmp.Or(o.Service, &Service{}).Redactor().WithCommands(o.Command...).WithCommands(o.SSH, o.Kubectl)
 }
 
-// redacted returns a copy without secrets in the text that is only recorded.
+// redacted returns a copy of o with secrets removed from the command line, the description and the labels.
 func (o Options) redacted(r redact.Redactor) Options {
 	o.Command, o.Scenario.Description, o.Labels = r.Args(o.Command), r.Text(o.Scenario.Description), maps.Clone(o.Labels)
 	for key, value := range o.Labels {
@@ -138,8 +140,8 @@ type Outcome struct {
 	DataDir string
 	// HostData lists the data directories kept on remote hosts, each as HOST:DIR.
 	HostData []string
-	// Down names the servers of a Service that did not answer at the end, as in "node 2 (10.0.0.2:6379)".
+	// Down lists the servers of a Service that were unreachable at the end, as in "node 2 (10.0.0.2:6379)".
 	Down []string
-	// Noisy reports that the result is invalid only because of noise, such as a load generator that was late.
+	// Noisy is true if the result is invalid only because of noise, such as send lag in the load generator.
 	Noisy bool
 }

@@ -16,11 +16,11 @@ import (
 // Service names the servers of a running Redis-protocol cluster, and the commands that control them.
 type Service = service.Options
 
-// ServerFound is a server as it was at the start of the benchmark.
+// ServerFound describes a server's state at the start of the benchmark.
 type ServerFound = system.Found
 
-// Servers is a cluster of any system that the caller has started. An implementation embeds UnableServers in place of
-// the methods that it does not support, and refuses the faults that need them in Lacks.
+// Servers is the interface to a cluster that the caller has started. An implementation can embed UnableServers to get
+// stubs for unsupported methods. Its Lacks method must then reject the faults that need those methods.
 type (
 	Servers       = system.Servers
 	UnableServers = system.Unable
@@ -98,8 +98,8 @@ func (o Options) openService(ctx context.Context, systems descriptions) (system.
 	return servers, servers.Close, nil
 }
 
-// controlled returns the service with each target as host:port, which is what its commands need. The targets of a
-// system file may also have a scheme and further ports.
+// controlled returns the service with each target reduced to host:port, as the control commands require. With a system
+// file, a target may also include a URL scheme and additional ports.
 func (o Options) controlled() Service {
 	s := *o.Service
 	s.Targets = slices.Clone(s.Targets)
@@ -115,7 +115,7 @@ func (o Options) controlled() Service {
 	return s
 }
 
-// connect opens the service, through its system file if it has one.
+// connect connects to the service, using its system file if there is one.
 func (o Options) connect(ctx context.Context, systems descriptions) (*service.Servers, error) {
 	if len(systems) == 0 {
 		return service.Open(ctx, *o.Service)
@@ -129,7 +129,7 @@ func (o Options) connect(ctx context.Context, systems descriptions) (*service.Se
 	return service.OpenDescribed(ctx, o.controlled(), running)
 }
 
-// serversOf converts the servers of a service for the manifest.
+// serversOf converts server descriptions to their manifest form.
 func serversOf(found []system.Found) (all []result.Server) {
 	for _, f := range found {
 		all = append(all, result.Server{Node: f.Node, Address: f.Address, Program: f.Program})
@@ -137,8 +137,8 @@ func serversOf(found []system.Found) (all []result.Server) {
 	return all
 }
 
-// keepClientCalibration clears the disk and network values of a calibration. They describe the client host, and a
-// service has its own disks and network.
+// keepClientCalibration clears the disk and network values of a calibration. They were measured on the client host, so
+// they do not apply to an external service.
 func keepClientCalibration(c *result.Calibration) {
 	c.FsyncUs, c.RTTUs, c.Storage, c.DurabilityClass = result.Quantiles{}, result.Quantiles{}, result.Storage{}, ""
 }

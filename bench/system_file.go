@@ -19,9 +19,9 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/testbed"
 )
 
-// OnTestbed adapts a scenario to the system file with the given name; see Options.SystemFiles. It keeps the load, the
-// network and the faults. It drops the settings and axes of raftmark's own nodes, and returns the keys of those that
-// were not at their default.
+// OnTestbed adapts a scenario to the named system file; see Options.SystemFiles. It keeps the load, the network and the
+// faults, and removes the settings and axes that apply only to raftmark nodes. dropped lists the removed keys that had
+// non-default values.
 func OnTestbed(s Scenario, system string) (on Scenario, dropped []string) {
 	return scenario.OnTestbed(s, system)
 }
@@ -29,9 +29,9 @@ func OnTestbed(s Scenario, system string) (on Scenario, dropped []string) {
 // NeedsLab reports whether a program must call [EnterLab] before it runs the scenario.
 func NeedsLab(s Scenario) bool { return scenario.InLab(s) }
 
-// CheckSystems makes the checks with which [Run] begins, without starting or changing a node. For Options.Service, it
-// returns the servers. For Options.SystemFiles, it verifies that this host has their programs and can inject the
-// faults.
+// CheckSystems performs the preflight checks of [Run], without starting or changing a node. With Options.Service, it
+// returns the servers that it found. With Options.SystemFiles, it verifies that the required programs are installed and
+// that this host can inject the faults.
 func CheckSystems(ctx context.Context, o Options) ([]ServerFound, error) {
 	all, err := o.describe()
 	if err != nil {
@@ -48,14 +48,14 @@ func CheckSystems(ctx context.Context, o Options) ([]ServerFound, error) {
 	return servers.Found(), nil
 }
 
-// described is the system of one arm.
+// described holds an arm and the system under test that its system file defines.
 type described struct {
 	arm     Arm
 	file    *systemfile.File
 	product product.Product
 }
 
-// descriptions has one entry per arm, or none without system files.
+// descriptions has one entry per arm. It is empty if the experiment uses no system files.
 type descriptions []described
 
 // describe loads the system files, and validates them against each arm.
@@ -109,7 +109,7 @@ func loadSystemFiles(names []string) (files []*systemfile.File, err error) {
 	return files, nil
 }
 
-// resolve sets the product, with the arm's variables and size.
+// resolve sets d.product from the system file, using the arm's variables and cluster size.
 func (d *described) resolve(service *Service) (err error) {
 	s, declared := d.arm.Scenario, d.file.Vars()
 	for _, name := range slices.Sorted(maps.Keys(s.Vars)) {
@@ -129,7 +129,7 @@ func (d *described) resolve(service *Service) (err error) {
 		return err
 	}
 	d.product.Nodes = s.Nodes
-	if service != nil { // running servers have their own configuration, which the file does not know
+	if service != nil { // the system file does not describe the configuration of external servers
 		d.product.Promise, d.product.Renewal = "", max(d.product.Renewal, scenario.FaultWithin(s))
 		d.product.LeaderUnknown = d.product.LeaderUnknown && service.LeaderOf == ""
 	}
@@ -154,8 +154,8 @@ func (all descriptions) available(ctx context.Context, s Scenario) error {
 	return testbed.Unavailable(ctx, faultKinds(s))
 }
 
-// planned returns the time that the systems add to [Scenario.Planned]: the wait for the instant of each fault, and a
-// failover that takes at least one renewal period.
+// planned returns the time to add to [Scenario.Planned] for these systems. Each trial adds the random delay before its
+// fault, and a failover that takes at least one leadership renewal period.
 func (all descriptions) planned() (more time.Duration) {
 	for _, d := range all {
 		for _, plan := range d.arm.Scenario.Faults {
@@ -165,7 +165,8 @@ func (all descriptions) planned() (more time.Duration) {
 	return more
 }
 
-// describeSystems stores the system files, calibrates their drivers, and adds each arm's system to the manifest.
+// describeSystems copies the system files into the result, calibrates their client drivers, and adds each arm's system
+// to the manifest.
 func (b *bench) describeSystems(ctx context.Context) error {
 	drivers := map[string]systemfile.Calibration{}
 	for i, d := range b.systems {
@@ -204,7 +205,7 @@ func (b *bench) describeSystems(ctx context.Context) error {
 
 func microseconds(d time.Duration) float64 { return float64(d.Nanoseconds()) / 1000 }
 
-// driverShareMax is the share of a driver's calibrated rate above which the driver may affect the result.
+// driverShareMax is the fraction of a client driver's maximum rate above which the driver may be the bottleneck.
 const driverShareMax = 0.5
 
 // systemFindings returns the warnings about the system file of an arm.

@@ -22,22 +22,23 @@ import (
 )
 
 // Threshold is a condition that every arm of a result must meet. "outage.p95<800ms" applies to every kind of fault
-// except the control, and "outage.p95[power-loss]<3s" to one. "throughput>1000/s" applies to every load point.
+// except control trials, and "outage.p95[power-loss]<3s" only to the named fault. "throughput>1000/s" applies to every
+// load point.
 type Threshold struct {
 	Text string
 
 	name  analysis.Selector
-	above bool    // the value must be above the limit, and otherwise below it
+	above bool    // true for ">", false for "<"
 	limit float64 // in the unit of the metric
 }
 
 var thresholdForm = regexp.MustCompile(`^([^<>]+?)\s*([<>])\s*(\S+)$`)
 
-// ErrNotMeasured is wrapped by the error for a threshold on a metric that no arm has.
+// ErrNotMeasured indicates that no arm measured the metric of a threshold.
 var ErrNotMeasured = errors.New("it was never measured")
 
-// ParseThreshold parses a metric name, < or >, and a duration, rate or number. A misspelled name is an error, because
-// such a gate could never fail.
+// ParseThreshold parses a metric name, < or >, and a duration, rate or number. An unknown metric name is an error,
+// because such a threshold could never fail.
 func ParseThreshold(text string) (Threshold, error) {
 	t := Threshold{Text: strings.TrimSpace(text)}
 	if err := t.parse(); err != nil {
@@ -93,7 +94,7 @@ func thresholdKinds() []string { return append(fault.Kinds(), result.KindLeaderS
 // Held is the outcome of a threshold for an arm.
 type Held string
 
-// The outcomes. HeldUnknown means that the sample cannot decide the threshold, or that the metric was not measured.
+// The outcomes of a threshold. HeldUnknown means that the sample is inconclusive, or that the metric was not measured.
 const (
 	HeldYes     Held = "held"
 	HeldNo      Held = "failed"
@@ -104,7 +105,7 @@ func (h Held) word() string {
 	return map[Held]string{HeldYes: "passed", HeldNo: "failed", HeldUnknown: "inconclusive"}[h]
 }
 
-// Check applies the threshold to everything that it names in an arm. It returns the worst outcome, and a line that
+// Check applies the threshold to all matching measurements of an arm. It returns the worst outcome, and a message that
 // lists the values with that outcome.
 func (t Threshold) Check(arm result.Arm) (Held, string) {
 	subjects := t.subjects(arm)
@@ -124,7 +125,7 @@ func (t Threshold) Check(arm result.Arm) (Held, string) {
 	return worst, fmt.Sprintf("%s: %s: %s", arm.Name, t.Text, strings.Join(sentences, "; "))
 }
 
-// CheckAll returns the outcome and line of Check for each arm. The error wraps ErrNotMeasured if no arm has the metric.
+// CheckAll calls Check for each arm. The error wraps ErrNotMeasured if no arm measured the metric.
 func (t Threshold) CheckAll(arms []result.Arm) (answers []Held, sentences []string, err error) {
 	measured := false
 	for _, arm := range arms {
@@ -174,7 +175,7 @@ func (t Threshold) plannedTrials(s Scenario) map[string]int {
 	return trials
 }
 
-// Possible returns an error that wraps ErrNotMeasured if no arm of a scenario will have the metric.
+// Possible returns an error that wraps ErrNotMeasured if no arm of the scenario will measure the metric.
 func (t Threshold) Possible(s Scenario) error {
 	m := t.name.Definition()
 	closed := slices.ContainsFunc(metric.Closed.Fields(), func(f metric.Field) bool {
@@ -188,15 +189,15 @@ func (t Threshold) Possible(s Scenario) error {
 	return fmt.Errorf("scenario %s: %w", s.Name, t.notMeasured())
 }
 
-// Decidable returns an error if an arm of a scenario will have too few trials or operations for the threshold's
-// quantile, so that the threshold can never pass. The error names the sample that is needed.
+// Decidable returns an error if an arm of the scenario will have too few trials or operations to estimate the
+// threshold's quantile, so that the threshold can never pass. The error states the required sample size.
 func (t Threshold) Decidable(s Scenario) error {
 	q, ok := map[string]float64{"p50": .5, "p90": .9, "p95": .95, "p99": .99, "p999": .999}[t.name.Statistic]
 	if !ok {
 		return nil
 	}
 	arms, err := scenario.Arms(s)
-	if err != nil { // the run reports it
+	if err != nil { // Run reports this error
 		arms = []scenario.Arm{{Scenario: s}}
 	}
 	needed, runs := stats.MinSample(q), max(1, s.Runs)
@@ -231,20 +232,20 @@ func (t Threshold) Decidable(s Scenario) error {
 type subject struct {
 	name string
 	q    result.Quantiles
-	part bool // a subset of another subject: can fail a threshold; ignored if its sample is too small
+	part bool // a subset of another subject; ignored if its sample is too small
 
-	lag      result.Quantiles // the send lag, which may explain the statistics beyond p99
-	inflated string           // the lowest quantile that is only an upper bound
+	lag      result.Quantiles // send lag, which may inflate p99.9 and the maximum
+	inflated string           // the lowest quantile that send lag inflated
 
-	noFailover *result.NoFailover // set if only a lower bound is known
+	noFailover *result.NoFailover // set if a trial had no failover, so the outage is a lower bound
 	trials     int
 
-	runs    stats.Group // the value of each run, for a metric that has no statistic
-	missing bool        // a run lacks the value
+	runs    stats.Group // per-run values, for a scalar metric such as throughput
+	missing bool        // at least one run did not measure the metric
 }
 
-// subjects returns everything that the threshold names in an arm. Each run's response times are checked in addition to
-// the pooled ones, which can hide a bad run.
+// subjects returns the measurements of an arm that match the threshold. It includes each run's response times in
+// addition to the pooled distribution, because pooling can hide a bad run.
 func (t Threshold) subjects(arm result.Arm) (all []subject) {
 	if t.name.Definition().PerRun() {
 		return t.perRun(&arm)
@@ -290,7 +291,7 @@ func (t Threshold) quantiles(source metric.Source, record any) (result.Quantiles
 	return result.Quantiles{}, false
 }
 
-// closedQuantiles returns the sample size of a point and, if the point stores it, the threshold's statistic.
+// closedQuantiles returns the sample size of a closed-loop point and, if it was recorded, the threshold's statistic.
 func (t Threshold) closedQuantiles(p *result.ClosedPoint) result.Quantiles {
 	q := result.Quantiles{N: int(p.N)}
 	for _, f := range metric.Closed.Family(t.name.Metric) {
@@ -308,8 +309,8 @@ func (t Threshold) statistic(q *result.Quantiles) **float64 {
 	}[t.name.Statistic]
 }
 
-// perRun returns the value of each run at each load point. Unlike analysis.Metrics it includes a throughput of 0, and
-// the rate of an open loop that kept up.
+// perRun returns the per-run values at each load point. Unlike analysis.Metrics, it includes a throughput of 0, and the
+// throughput of an open loop that sustained its offered rate.
 func (t Threshold) perRun(arm *result.Arm) (all []subject) {
 	add := func(name string, source metric.Source, record any, lowerBound bool) {
 		fields := source.Family(t.name.Metric)
@@ -323,7 +324,7 @@ func (t Threshold) perRun(arm *result.Arm) (all []subject) {
 		v, _ := fields[0].Value(record)
 		s := &all[i]
 		s.runs.Values, s.runs.LowerBound = append(s.runs.Values, v), s.runs.LowerBound || lowerBound
-		s.missing = s.missing || v == 0 && !fields[0].HigherIsBetter // a cost of 0 was not measured
+		s.missing = s.missing || v == 0 && !fields[0].HigherIsBetter // a cost of 0 means "not measured"
 	}
 	for _, run := range arm.SteadyRuns {
 		add("steady phase", metric.Steady, &run, false)
@@ -335,15 +336,15 @@ func (t Threshold) perRun(arm *result.Arm) (all []subject) {
 		add(analysis.ClosedPoint(p), metric.Closed, &p, false)
 	}
 	if arm.Saturation != nil {
-		for _, run := range arm.Saturation.Runs { // without a knee, all that is known is a bound of 0
+		for _, run := range arm.Saturation.Runs { // a run that found no knee has a lower bound of 0
 			add(analysis.Knee, metric.Knee, &run, run.Bound != result.BoundSystem || run.KneePerS == nil)
 		}
 	}
 	return all
 }
 
-// judgeRuns decides a threshold by the values of the runs. If they fall on both sides of the limit, the comparison rule
-// decides.
+// judgeRuns applies the threshold to per-run values. If they fall on both sides of the limit, it uses the statistical
+// test of [stats.Rule].
 func (t Threshold) judgeRuns(s subject) (Held, string) {
 	if s.missing {
 		return HeldUnknown, s.name + ": inconclusive, a run has no value"
@@ -370,7 +371,7 @@ func (t Threshold) judgeRuns(s subject) (Held, string) {
 	return held, s.name + ": " + text + t.format(high)
 }
 
-// format returns a value of the threshold's metric as a limit is written.
+// format formats a value of the threshold's metric in the syntax of a limit.
 func (t Threshold) format(v float64) string {
 	switch m := t.name.Definition(); {
 	case m.Unit == metric.PerSecond:
@@ -390,7 +391,8 @@ func (t Threshold) judge(s subject) (Held, string) {
 		return t.judgeRuns(s)
 	}
 	if n := s.noFailover; n != nil {
-		// The bound applies to the maximum, and to every statistic if no trial had a failover. It bounds no other metric.
+		// Trials without a failover give a lower bound for the outage and the leaderless time only. That bound applies to the
+		// maximum, or to every statistic if no trial had a failover.
 		held := HeldUnknown
 		bounded := t.name.Metric == metric.Outage || t.name.Metric == metric.Leaderless
 		decided := bounded && n.WithinMs >= t.limit && (t.name.Statistic == "max" || n.Trials == s.trials)

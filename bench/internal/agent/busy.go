@@ -8,11 +8,11 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// busy is the interference on a host over a period.
+// busy records the interference on a host, such as CPU steal and throttling, during a period.
 type busy struct {
 	lasted time.Duration
 	machine.Changes
-	notes []string // the Events, in the form in which agents of any version send them
+	notes []string // Changes.Events as text, which all agent versions can send
 }
 
 // add merges b with the period that follows it, weighting the percentages by duration.
@@ -27,8 +27,8 @@ func (b busy) add(later busy) busy {
 	}, slices.Concat(b.notes, later.notes)}
 }
 
-// Facts describes the host and the interference on it since the first connection. For a replacement pod, that includes
-// the time of its predecessors.
+// Facts describes the host and the interference on it since the first connection. If the host is a replacement pod, the
+// interference on the deleted pods is included.
 func (c *Client) Facts() (result.Host, error) {
 	h, whole, err := c.facts()
 	h.Notes = append(lines(whole.Findings()), whole.notes...)

@@ -46,7 +46,7 @@ func (s *server) attach(call *stream, spec child.Spec) error {
 	if err != nil {
 		return call.answer(nil, err)
 	}
-	cmd.Cancel, cmd.WaitDelay = in.Close, endWithin // close stdin, and kill it after the delay
+	cmd.Cancel, cmd.WaitDelay = in.Close, endWithin // close stdin, and kill the process after the delay
 	if err := cmd.Start(); err != nil {
 		return call.answer(nil, err)
 	}
@@ -61,12 +61,12 @@ func (s *server) attach(call *stream, spec child.Spec) error {
 	return cmd.Wait()
 }
 
-// attachedLog is the file in the session directory that receives the stderr of an attached process.
+// attachedLog is the file in the session directory that receives the stderr of a process started by attach.
 const attachedLog = "attached.log"
 
-// Carry starts a process on the host that calls [Carried], sends it a job, and proxies its connections to other hosts
-// until it returns an outcome. seen receives its progress reports. If ctx is canceled, the process is asked to stop and
-// still returns an outcome.
+// Carry runs a job on the host. It starts a process that calls [Carried], sends it the job, and proxies its connections
+// to other hosts until it returns an outcome. seen receives the progress reports. If ctx is canceled, Carry asks the
+// process to stop and still waits for the outcome.
 func (c *Client) Carry(
 	ctx context.Context, args []string, job any, o Options, seen func(json.RawMessage),
 ) (outcome json.RawMessage, err error) {
@@ -84,7 +84,7 @@ func (c *Client) Carry(
 	if err := say(session, job); err != nil {
 		return nil, c.wrapError("send the job", err)
 	}
-	stop := context.AfterFunc(ctx, func() { _ = say(session, "stop") }) // the loop below detects a lost process
+	stop := context.AfterFunc(ctx, func() { _ = say(session, "stop") }) // the loop below detects a disconnect
 	defer stop()
 	b := &bridge{program: packed(o), options: o, seen: seen}
 	for {

@@ -42,9 +42,9 @@ type Client struct {
 	session *yamux.Session
 	hello   Hello
 	program string // path of the executable on the host
-	warning string // about that executable's version
+	warning string // set if the executable's version may differ from ours
 	reached time.Time
-	before  busy // interference on the pods that this one replaced
+	before  busy // interference on the deleted predecessors of this pod
 	clock   clock.Clock
 	// clockError is the error bound of the agent's own clock readings.
 	clockError time.Duration
@@ -77,7 +77,7 @@ func connect(h Host, conn io.ReadWriteCloser) (*Client, error) {
 // Name returns the name of the host.
 func (c *Client) Name() string { return c.host.Name }
 
-// Hello returns the agent's description of itself. Its Program is the hash of the executable that nodes run.
+// Hello returns the agent's description of itself. Its Program field is the hash of the executable that the nodes run.
 func (c *Client) Hello() Hello { return c.hello }
 
 // Address returns the address at which other hosts reach this one.
@@ -118,7 +118,7 @@ func (c *Client) open(do string, in, out any) (*stream, error) {
 	return call, conn.SetDeadline(time.Time{})
 }
 
-// call is like open, for a request that has only a reply.
+// call is like open, for a request whose reply is not followed by further data.
 func (c *Client) call(do string, in, out any) error {
 	call, err := c.open(do, in, out)
 	if err != nil {
@@ -225,8 +225,8 @@ func (c *claim) Close() error {
 	return errors.Join(err, readErr)
 }
 
-// Claim reserves the wanted ports, or the next free ones, at an address of the host. They run an echo server until held
-// is closed.
+// Claim reserves the wanted ports, or the next free ones, at an address of the host. The agent runs an echo server on
+// each port until held is closed.
 func (c *Client) Claim(address string, wanted ...int) (ports []int, held io.Closer, err error) {
 	got := claimed{Address: address, Ports: wanted}
 	call, err := c.open("claim", got, &got)
@@ -240,7 +240,8 @@ func (c *Client) Claim(address string, wanted ...int) (ports []int, held io.Clos
 	return nil, nil, err
 }
 
-// upload sends the host the build for its platform, unless it has it. Without such a build, the host uses its own.
+// upload sends the executable for the host's platform, unless the host already has it. If there is no build for that
+// platform, the host uses its installed raftmark.
 func (c *Client) upload(o Options) error {
 	builds, err := o.builds()
 	if err != nil {
@@ -287,7 +288,7 @@ type process struct {
 	end    child.End // valid once done is closed
 }
 
-// await waits for the second reply, which reports the exit.
+// await waits for the second reply to the start request, which reports that the process has exited.
 func (p *process) await(call *stream) {
 	defer func() { _ = call.Close() }()
 	var e ended

@@ -37,7 +37,7 @@ func (s *server) serveClock(call *stream) error {
 	}
 }
 
-// reading is a clock sample: the local clock showed here ± bound when the remote clock showed there.
+// reading is a clock sample. It pairs a remote time (there) with the local time (here), which is accurate to ± bound.
 type reading struct{ there, here, bound time.Duration }
 
 // readClock reads the remote clock several times, and keeps the reading with the shortest round trip.
@@ -80,7 +80,7 @@ func (c *Client) followClock(call *stream) {
 	}
 }
 
-// Here converts an instant from the host's clock to the local clock, and returns the error bound.
+// Here converts a timestamp from the remote host's clock to the local clock, and returns the error bound.
 func (c *Client) Here(at time.Duration) (here, bound time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -18,5 +18,5 @@
 //
 //  1. When its input closes, an agent terminates its processes and removes its files, unless told to keep them.
 //  2. Files are written, read and removed only in the session's directory.
-//  3. A [Client] converts instants to this process's clock, and gives a bound for the error.
+//  3. A [Client] converts remote timestamps to this process's clock, and gives a bound for the error.
 package agent

@@ -21,7 +21,7 @@ func (s *server) host() (result.Host, error) {
 	return h, nil
 }
 
-// lines converts findings to the form of [result.Host.Notes].
+// lines formats findings as text for [result.Host.Notes].
 func lines(findings []result.Finding) (notes []string) {
 	for _, f := range findings {
 		notes = append(notes, f.Line())

@@ -13,7 +13,7 @@ import (
 type file struct {
 	Name string `json:"name"`
 	Size int64  `json:"size,omitempty"` // length of the data that follows
-	Run  bool   `json:"run,omitempty"`  // executable by its owner
+	Run  bool   `json:"run,omitempty"`  // make the file executable by its owner
 }
 
 // within returns name relative to the session directory, or an error if it is outside.
@@ -66,7 +66,7 @@ func (s *server) read(call *stream, f file) error {
 	if err != nil {
 		return call.answer(nil, err)
 	}
-	f.Size = info.Size() // a log may grow during the copy
+	f.Size = info.Size() // send only this many bytes, because a log may grow during the copy
 	if err := call.answer(f, nil); err != nil {
 		return err
 	}

@@ -23,10 +23,10 @@ func (s *server) folder(call *stream, f file) error {
 	if err == nil {
 		err = out.AddFS(root)
 	}
-	return call.answer(nil, errors.Join(err, out.Close())) // this reply distinguishes completion from a disconnect
+	return call.answer(nil, errors.Join(err, out.Close())) // lets the client tell completion from a disconnect
 }
 
-// ReadFolder copies a directory within the session directory to the local directory into.
+// ReadFolder downloads a subdirectory of the session directory. into is the local destination directory.
 func (c *Client) ReadFolder(name, into string) (err error) {
 	call, err := c.open("folder", file{Name: name}, nil)
 	if err != nil {

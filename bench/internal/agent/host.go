@@ -10,16 +10,16 @@ import (
 	"strings"
 )
 
-// Local names this host, reached without ssh. It allows testing a remote setup locally.
+// Local is the name of the local host, which is used without ssh. It allows testing a remote setup locally.
 const Local = "local"
 
 // Host specifies how to connect to a host.
 type Host struct {
 	// Name is an ssh destination, an ssh:// URL, a kubectl resource such as pod/NAME or pod/NAMESPACE/NAME, or Local.
 	Name string
-	// Address is the address at which other hosts reach it. Default: the address that its agent reports.
+	// Address is the address at which other hosts reach this host. Default: the address that its agent reports.
 	Address string
-	// Dir is its data directory; ~ is the remote home directory. Default: the remote user's cache directory.
+	// Dir is the host's data directory; ~ is the remote home directory. Default: the remote user's cache directory.
 	Dir string
 }
 
@@ -73,11 +73,11 @@ func parseHost(text string) (h Host, err error) {
 
 var (
 	dirStart = regexp.MustCompile(`:[/~]`)
-	// authority captures the user with its at sign, a host name or an IPv6 address, and the port.
+	// authority matches [USER@]HOST[:PORT]. Its groups are "USER@", a host name, an IPv6 address, and the port.
 	authority = regexp.MustCompile(`^([^:/]+@)?(?:([^-:/@\[][^:/@]*)|\[([0-9A-Fa-f:][^\]/]*)\])(?::([1-9]\d*))?$`)
 )
 
-// destination returns the arguments that name the host to ssh.
+// destination returns the ssh arguments that select the host and its port.
 func (h Host) destination() ([]string, error) {
 	name, isURL := strings.CutPrefix(h.Name, sshScheme)
 	if !isURL {

@@ -23,9 +23,10 @@ const (
 	tripsMax = 1000
 )
 
-// address returns the server address of the ssh connection, or else this host's first global unicast address.
+// address returns this host's IP address: the server address of the ssh connection, or else the first global unicast
+// address.
 func address() string {
-	if fields := strings.Fields(os.Getenv("SSH_CONNECTION")); len(fields) == 4 { // client, server, each with a port
+	if fields := strings.Fields(os.Getenv("SSH_CONNECTION")); len(fields) == 4 { // client IP and port, server IP and port
 		return fields[2]
 	}
 	addresses, _ := net.InterfaceAddrs() // on error, fall back to loopback
@@ -41,7 +42,7 @@ func address() string {
 type endpoint struct {
 	Network string `json:"network"`
 	Address string `json:"address"`
-	Count   int    `json:"count,omitempty"` // round trips
+	Count   int    `json:"count,omitempty"` // number of round trips to measure
 }
 
 // dial connects to an endpoint, and proxies data in both directions until one side closes.

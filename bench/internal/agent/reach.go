@@ -16,8 +16,8 @@ import (
 )
 
 const (
-	// handshakeTimeout bounds the wait for an agent's handshake. handshakeLinesMax bounds the output before it, such as
-	// that of a login shell.
+	// handshakeTimeout bounds the wait for an agent's handshake. handshakeLinesMax bounds the lines of output that may
+	// precede the handshake, such as a login banner.
 	handshakeTimeout  = 30 * time.Second
 	handshakeLinesMax = 100
 	// uploadTimeout replaces handshakeTimeout if the executable must be uploaded first.
@@ -28,8 +28,8 @@ const (
 type Options struct {
 	// Program is the path of this executable, which is uploaded to the hosts. Required.
 	Program string
-	// HostPrograms are builds of this program for hosts, one per platform. They take precedence over Program. A host of
-	// a platform without a build runs its own raftmark, which must have the same version.
+	// HostPrograms are builds of this program for other hosts, one per platform. They take precedence over Program. If no
+	// build matches a host's platform, the host runs its installed raftmark, which must have the same version.
 	HostPrograms []string
 	// SSH replaces the ssh command, as in "ssh -F config". Default: ssh.
 	SSH string

@@ -17,13 +17,13 @@ const (
 	goneWithin = time.Minute
 	// backWithin bounds the wait for the replacement pod, whose volume may have to move to another host.
 	backWithin = 5 * time.Minute
-	// backEvery is the polling interval for the replacement pod, and probeEvery that for the deleted pod.
+	// backEvery is the polling interval for the replacement pod. probeEvery is the polling interval for the deleted pod.
 	backEvery  = 200 * time.Millisecond
 	probeEvery = time.Millisecond
 )
 
-// ExpectReturn verifies that the host is a pod that is recreated with its data after a deletion. From then on, other
-// hosts reach it by its DNS name, because its IP address will change.
+// ExpectReturn verifies that the host is a pod that Kubernetes recreates with its data after a deletion. Afterwards,
+// other hosts use the pod's DNS name, because its IP address will change.
 func (c *Client) ExpectReturn(ctx context.Context) error {
 	now, err := c.options.askPod(ctx, podLook, c.host)
 	switch {
@@ -98,7 +98,7 @@ func (c *Client) Delete(ctx context.Context) (commanded, gone time.Duration, err
 		<-ordered
 	}
 	if ctx.Err() != nil {
-		_ = c.call("keep", c.kept.Load(), nil) // fails if the pod was deleted after all
+		_ = c.call("keep", c.kept.Load(), nil) // fails if the deletion did take effect
 		return 0, 0, c.wrapError(podDelete, context.Cause(ctx))
 	}
 	<-c.Lost()

@@ -69,9 +69,9 @@ func sessionDir(dir string) (folder string, goesOn bool, err error) {
 	return folder, false, err
 }
 
-// Serve handles requests on conn until it closes or ctx is done. It stores files in a new session directory within dir.
-// If dir is the directory of an interrupted session, Serve resumes there and keeps it unless told otherwise. Closing
-// conn must unblock a pending Read.
+// Serve handles requests on conn until conn closes or ctx is done. It stores files in a new session directory within
+// dir. If dir is the directory of an interrupted session, Serve reuses it, and by default does not remove it on exit.
+// Closing conn must unblock a pending Read.
 func Serve(ctx context.Context, conn io.ReadWriteCloser, dir string) (err error) {
 	s := &server{clock: clock.New(), processes: map[int]*child.Process{}, before: machine.Read("/")}
 	if s.dir, s.keep, err = sessionDir(dir); err != nil {
@@ -100,13 +100,13 @@ func Serve(ctx context.Context, conn io.ReadWriteCloser, dir string) (err error)
 	}
 }
 
-// end stops all processes. It closes their stdin, which makes them exit, and kills any that outlast endWithin.
+// end stops all processes. It closes their stdin, which makes them exit, and kills any that still run after endWithin.
 func (s *server) end() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.ending = true
 	for _, p := range s.processes {
-		_ = p.Abandon() // it may have exited
+		_ = p.Abandon() // the process may have exited
 	}
 	grace, cancel := context.WithTimeout(context.Background(), endWithin)
 	defer cancel()
@@ -114,7 +114,7 @@ func (s *server) end() {
 		select {
 		case <-p.Done():
 		case <-grace.Done():
-			_ = p.Signal(syscall.SIGKILL) // it may have exited
+			_ = p.Signal(syscall.SIGKILL) // the process may have exited
 			<-p.Done()
 		}
 	}

@@ -16,7 +16,7 @@ type standard struct{ in, out *os.File }
 // Note: [os.Stdin] is unsuitable. If a host loses its network, sshd keeps the pipes open for hours. Closing os.Stdin
 // would not unblock a pending Read, so the nodes would keep running.
 func Standard() (io.ReadWriteCloser, error) {
-	for fd := range 2 { // set both before NewFile: they may be the same socket
+	for fd := range 2 { // set both before calling NewFile, because they may share a socket
 		if err := syscall.SetNonblock(fd, true); err != nil {
 			return nil, fmt.Errorf("prepare standard input and output: %w", err)
 		}

@@ -21,7 +21,7 @@ const protocol = 1
 const handshakeLine = "raftmark agent"
 
 const (
-	// lineMax bounds the JSON at the beginning of a stream.
+	// lineMax is the maximum length of a JSON message, in bytes.
 	lineMax = 1 << 20
 	// aliveEvery is the keepalive interval of both ends, and aliveWithin is the keepalive timeout.
 	aliveEvery  = 2 * time.Second
@@ -39,7 +39,7 @@ func multiplex(conn io.ReadWriteCloser, client bool) (*yamux.Session, error) {
 	return yamux.Server(conn, config)
 }
 
-// stream carries one call.
+// stream is the yamux stream of one remote call.
 type stream struct {
 	net.Conn
 	in *bufio.Reader
@@ -94,7 +94,7 @@ type reply struct {
 	Error  string          `json:"error,omitempty"`
 	// Missing marks the error as fs.ErrNotExist.
 	Missing bool `json:"missing,omitempty"`
-	// NoAddress marks the error as EADDRNOTAVAIL, whose number and text depend on the OS. Earlier agents omit it.
+	// NoAddress marks the error as EADDRNOTAVAIL, whose number and text depend on the OS. Older agents omit this field.
 	NoAddress bool `json:"no_address,omitempty"`
 }
 
@@ -112,7 +112,7 @@ func (s *stream) answer(v any, err error) error {
 	return s.send(reply{Answer: text})
 }
 
-// replied reads a reply.
+// replied reads a reply, and decodes its value or returns its error.
 func (s *stream) replied(into any) error {
 	var r reply
 	if err := s.receive(&r); err != nil {
@@ -131,7 +131,7 @@ func (s *stream) replied(into any) error {
 	return json.Unmarshal(r.Answer, into)
 }
 
-// remoteError is the agent's message, with the local error that it corresponds to.
+// remoteError is an error message from the agent. It wraps the equivalent local error.
 type remoteError struct {
 	text  string
 	cause error

@@ -33,7 +33,7 @@ type tunnel struct {
 	once   sync.Once
 }
 
-// startTunnel starts the process. It is shut down gracefully, even after an interrupt from the terminal.
+// startTunnel starts a tunnel process. A terminal interrupt does not reach it, so it can be shut down gracefully.
 func startTunnel(command []string) (*tunnel, error) {
 	w := &tunnel{cmd: exec.Command(command[0], command[1:]...), done: make(chan struct{})}
 	w.cmd.Stderr = &w.stderr
@@ -68,7 +68,7 @@ func (w *tunnel) Close() error {
 			select {
 			case <-w.done:
 			case <-time.After(leaveWithin):
-				_ = syscall.Kill(-w.cmd.Process.Pid, syscall.SIGKILL) // the whole group, including a shell's children
+				_ = syscall.Kill(-w.cmd.Process.Pid, syscall.SIGKILL) // kill the process group, including children
 			}
 		}()
 	})
@@ -79,7 +79,7 @@ func (w *tunnel) Close() error {
 func (w *tunnel) end() {
 	_ = w.Close() // never fails
 	<-w.done
-	_ = w.stdout.file.Close() // a process that ssh left behind may hold the other end
+	_ = w.stdout.file.Close() // a background ssh process may still hold the write end
 }
 
 // end closes a connection. If it is a tunnel, end also waits for its process to exit.
@@ -104,7 +104,7 @@ func (w *tunnel) why() error {
 type output struct {
 	file  *os.File
 	mu    sync.Mutex // held during Read
-	ended bool       // Read returns io.EOF
+	ended bool       // if set, Read returns io.EOF
 }
 
 // Read implements [io.Reader].

@@ -26,7 +26,7 @@ type build struct {
 	packed   []byte // compressed, for hosts that are reached over ssh
 }
 
-// builds returns the executables that can be uploaded to hosts. The first one for a platform takes precedence.
+// builds returns the executables that can be uploaded to hosts. If several match a platform, the first is used.
 func (o Options) builds() ([]build, error) {
 	var all []build
 	for _, file := range o.HostPrograms {
@@ -104,25 +104,26 @@ func compress(file string) ([]byte, error) {
 	return out.Bytes(), err
 }
 
-// Status lines that the script prints, each followed by the output of uname -sm.
+// Status lines that the bootstrap script prints, each followed by the output of uname -sm.
 const (
-	wanted    = "raftmark wanted"    // the host lacks the build for its platform, and reads it from stdin
-	installed = "raftmark installed" // there is no such build; ": " and the version of the host's own raftmark follow
+	wanted    = "raftmark wanted"    // the host needs the build for its platform, and reads it from stdin
+	installed = "raftmark installed" // no build matches; followed by ": " and the installed version
 )
 
-// The parts of the script. They contain no single quote and no newline, so any login shell passes them to sh.
+// The parts of the bootstrap script. They contain no single quotes or newlines, so any login shell can pass them to sh.
 const (
-	// The echo ends an unfinished line of the login scripts. $w is the data directory, if one was given.
+	// The echo terminates any partial line that the login scripts printed. $w is the data directory, if one was given.
 	scriptStart = `echo; s=$(uname -sm); u=raftmark-$(id -u); c=${XDG_CACHE_HOME:-$HOME/.cache}/raftmark; ` +
 		`w=$1; case $w in "~"|"~/"*) w=$HOME${w#"~"};; esac; `
-	// writable creates a directory and tests it. In a shared directory, another user may have created it first.
+	// writable creates a directory and checks that it is writable. Under a shared parent such as /tmp, it also checks the
+	// owner, because another user may have created the directory first.
 	scriptFunctions = `writable() { [ -n "$1" ] && mkdir -p -m 700 "$1" && ` +
 		`case $1 in */"$u") [ -O "$1" ] && [ ! -L "$1" ];; esac && t=$(mktemp "$1/part-XXXXXX") && rm -f "$t"; } ` +
 		`2>/dev/null; executable() { t=$(mktemp "$1/part-XXXXXX") && echo exit >"$t" && chmod 700 "$t" && "$t"; r=$?; ` +
 		`rm -f "$t"; return $r; } 2>/dev/null; `
 	scriptData = `w=${w:-$RAFTMARK_AGENT_DIR}; if [ -z "$w" ]; then ` +
 		`for d in "$c" "${TMPDIR:-/var/tmp}/$u" "/tmp/$u"; do writable "$d" && w=$d && break; done; fi; `
-	// An ssh command does not get the PATH of a login.
+	// A non-interactive ssh command lacks the login shell's PATH, so also search the usual install directories.
 	scriptInstalled = `if [ -z "$h" ]; then p=$(PATH=$PATH:/usr/local/bin:$HOME/.local/bin:$HOME/go/bin; ` +
 		`command -v raftmark); echo "` + installed + ` $s: $([ -z "$p" ] || "$p" version </dev/null)"; ` +
 		`[ -n "$p" ] || exit 1; exec "$p" agent --dir "$w"; fi; `
@@ -130,13 +131,13 @@ const (
 		`writable "$d" && executable "$d" && p=$d/raftmark-$h && break; done; [ -n "$p" ] || { ` +
 		`echo "cannot store the program: $c and /tmp are read-only or noexec; name a directory with HOST:/DIR" >&2; ` +
 		`exit 1; }; `
-	// Builds that were not started for a week are removed.
+	// Cached executables that have not been used for a week are removed.
 	scriptRun = `if [ ! -x "$p" ]; then t=$(mktemp "$d/part-XXXXXX") && echo "` + wanted + ` $s" || exit 1; ` +
 		`head -c $n | gzip -dc >"$t" && chmod 700 "$t" && mv "$t" "$p" || { rm -f "$t"; exit 1; }; fi; ` +
 		`touch "$p"; find "$d"/raftmark-* -type f -mtime +7 -exec rm -f {} +; exec "$p" agent --dir "$w"`
 )
 
-// script returns the command that starts an agent on a host, with its data in dir if that is not empty.
+// script returns the shell command that starts an agent on a host. dir is the data directory, or "" for the default.
 func (all images) script(dir string) string {
 	choose := `case $(echo "$s" | tr A-Z a-z) in `
 	for _, b := range all {
@@ -169,14 +170,14 @@ func (all images) runningOn(system string) (build, bool) {
 	return build{}, false
 }
 
-// release is the line of raftmark version without the program's name and the Go version.
+// release extracts the release from the output of "raftmark version", without the program name and the Go version.
 func release(line string) string {
 	line, _, _ = strings.Cut(strings.TrimPrefix(strings.TrimSpace(line), "raftmark "), ", go")
 	return line
 }
 
-// checkInstalled decides whether a host's own raftmark may be used. Both versions are lines of raftmark version; theirs
-// is empty if the host has none.
+// checkInstalled returns an error unless the host's installed raftmark matches this release. theirs and ours are
+// outputs of "raftmark version". theirs is empty if raftmark is not installed on the host.
 func checkInstalled(system, theirs, ours string) error {
 	has := "no raftmark"
 	if theirs = release(theirs); theirs == release(ours) {
@@ -188,7 +189,7 @@ func checkInstalled(system, theirs, ours string) error {
 		"for it with --host-program FILE", system, runtime.GOOS, runtime.GOARCH, has, release(ours))
 }
 
-// versionWarning returns a warning if a host's build may have different sources than this program, or else "".
+// versionWarning returns a warning if the host's executable may be built from different source code, or else "".
 func versionWarning(theirs, ours string) string {
 	switch theirs, ours = release(theirs), release(ours); {
 	case theirs != ours:

@@ -29,7 +29,8 @@ func (f Files) Root(t *testing.T) string {
 	return root
 }
 
-// Documented checks that a violated condition produced exactly one message, and that page has a table row for it.
+// Documented checks that a violated validity condition produced exactly one message, and that the documentation file
+// page lists that message in a table row.
 func Documented(t *testing.T, page, name, broken string, verdict any, said []string) {
 	t.Helper()
 	if len(said) != 1 {
@@ -57,7 +58,7 @@ func Lines(findings []result.Finding) (lines []string) {
 // Text returns the findings, one per line.
 func Text(findings []result.Finding) string { return strings.Join(Lines(findings), "\n") }
 
-// Count returns the number of findings with a severity.
+// Count returns the number of findings with the given severity.
 func Count(findings []result.Finding, severity result.Severity) (n int) {
 	for _, f := range findings {
 		if f.Severity == severity {

@@ -6,7 +6,8 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// Ops returns one write per millisecond in [from, to), each with a latency of 0.5 ms. end may modify each entry.
+// Ops returns one write per millisecond in [from, to), each with a latency of 0.5 ms. The callback end may modify each
+// entry.
 func Ops(from, to time.Duration, end func(e *loadgen.Entry)) []loadgen.Entry {
 	var entries []loadgen.Entry
 	for at := from; at < to; at += time.Millisecond {
@@ -20,7 +21,7 @@ func Ops(from, to time.Duration, end func(e *loadgen.Entry)) []loadgen.Entry {
 	return entries
 }
 
-// End sets the outcome of an operation if when is true.
+// End sets the outcome of e if the condition is true.
 func End(e *loadgen.Entry, when bool, outcome loadgen.Outcome) {
 	if when {
 		e.Outcome = outcome

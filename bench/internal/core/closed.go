@@ -32,8 +32,8 @@ type batcher interface {
 	ProposeBatch(ctx context.Context, commands [][]byte) error
 }
 
-// closedDrainMax bounds the wait for in-flight commands at the end of a point. It is also the histogram's maximum. A
-// command that is still in flight then is recorded with its latency so far.
+// closedDrainMax bounds the wait for in-flight commands after the measurement window. It is also the histogram's
+// maximum. A command that is still in flight after this timeout is recorded with its elapsed time.
 const closedDrainMax = time.Minute
 
 // closedRetry is a proposer's backoff after a failure, which gives the system time to elect a leader.
@@ -42,13 +42,14 @@ const closedRetry = 10 * time.Millisecond
 // errNotAnswered cancels the commands that are still in flight after closedDrainMax.
 var errNotAnswered = fmt.Errorf("commands were not answered within %v", closedDrainMax)
 
-// closedPoint runs n proposers, each with one command in flight, for duration after the warm-up. Throughput counts the
-// commands applied in that window. Latency covers all commands proposed in it, so that the slowest are included. Failed
-// commands are counted and retried. If nothing is committed or commands time out, Why gives the reason; only ctx causes
-// an error. CPU time and allocations cover the whole process: all nodes and the loop itself.
+// closedPoint measures one concurrency level: n proposers, each with one command in flight. The measurement window
+// starts after the warm-up and lasts for duration. Throughput counts the commands applied in the window. Latency covers
+// all commands proposed in the window, so that the slowest are included. Failed commands are counted and retried. If
+// nothing is committed or commands time out, the point's Why field gives the reason. An error is returned only if ctx
+// is done. CPU time and allocations cover the whole process: all nodes and the loop itself.
 //
-// With saturate, n is a maximum; see closedLoop.queued. The second result is the median service time as a multiple of
-// the minimum, which includes the warm-up.
+// If saturate is set, n is the maximum number of proposers; see closedLoop.queued. The second result is the ratio of
+// the median service time to the minimum service time. The minimum includes the warm-up.
 func closedPoint(
 	ctx context.Context, p proposer, n, batch, payload int, warmup, duration time.Duration, saturate bool,
 ) (result.ClosedPoint, float64, error) {
@@ -97,12 +98,12 @@ type closedLoop struct {
 
 	proposers int
 	workers   sync.WaitGroup
-	started   atomic.Int64 // calls of start
+	started   atomic.Int64 // number of calls to start
 	fastest   atomic.Int64 // the minimum service time, in nanoseconds
 
 	mu        sync.Mutex
 	responses *hdrhistogram.Histogram // latency of commands proposed in the window, in nanoseconds
-	completed int64                   // commands completed in the window, whenever proposed
+	completed int64                   // commands completed in the window, even if proposed earlier
 	failed    int64
 	failure   error // the first failure
 }
@@ -116,8 +117,9 @@ func (l *closedLoop) start(ctx context.Context) bool {
 	return worker <= l.proposers
 }
 
-// queued reports whether a command's service time shows a queue. Until one does, each command of the warm-up starts
-// another proposer, as in TCP slow start. A slow arm thus gets a short queue, and a fast one enough proposers.
+// queued reports whether a command's service time indicates queueing. During the warm-up, each command that did not
+// queue starts another proposer, as in TCP slow start. This keeps the queue of a slow system short, and gives a fast
+// system enough proposers.
 func (l *closedLoop) queued(took time.Duration) bool {
 	const queueMin = 60 * time.Millisecond
 	fastest := l.fastest.Load()
@@ -145,7 +147,7 @@ func (l *closedLoop) work(ctx context.Context, worker int) {
 			l.start(ctx)
 		}
 		if !start.Before(l.from) {
-			own = append(own, end.Sub(start)) // even if it completes late or never: those are the slowest
+			own = append(own, end.Sub(start)) // include late and unfinished commands, which are the slowest
 		}
 		if err == nil && !end.Before(l.from) && end.Before(l.to) {
 			completed += int64(l.batch)
@@ -159,7 +161,7 @@ func (l *closedLoop) work(ctx context.Context, worker int) {
 	}
 }
 
-// commit retries a command until it is committed. As for a real client, the latency counts from the first attempt.
+// commit retries a command until it is committed. Latency is measured from the first attempt, as a client would see it.
 func (l *closedLoop) commit(ctx context.Context, key, value []byte) error {
 	for {
 		err := l.propose(ctx, key, value)

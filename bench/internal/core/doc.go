@@ -5,5 +5,6 @@
 //	       ──► open loop: commands at a constant rate ──► response time
 //	       ──► stops: the leader is killed under an open loop ──► outage
 //
-// If one system cannot sustain a rate, only its point is marked. If no system can, the verdict is invalid.
+// A point is the measurement at one concurrency level or rate. If one system cannot sustain a rate, only its point gets
+// a warning. If no system can sustain that rate, the result is invalid.
 package core

@@ -18,7 +18,7 @@ import (
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
-// Kind is the kind of experiment that measures systems whose nodes are all in this process.
+// Kind implements the in-process experiment, in which all nodes run in this process.
 type Kind struct {
 	*experiment.Experiment
 	systems []Candidate
@@ -29,8 +29,8 @@ type Kind struct {
 type armRuns struct {
 	closed   [][]result.ClosedPoint
 	open     [][]result.OpenPoint
-	missed   map[scenario.Rate][]result.Finding // the violations at each rate of the open loop
-	queueing []float64                          // per run: the median service time over the minimum
+	missed   map[scenario.Rate][]result.Finding // violated validity conditions, by open-loop rate
+	queueing []float64                          // per run: ratio of median to minimum service time
 	settings map[string]string                  // Candidate.Settings
 }
 
@@ -71,7 +71,8 @@ func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) {
 	}
 }
 
-// notSustained returns the finding for a rate that no arm sustained. It is an overload unless a run failed otherwise.
+// notSustained returns the finding for a rate that no arm sustained. Its severity is overload, or invalid if a run was
+// invalid for another reason.
 func notSustained(rate scenario.Rate, why string, missed []result.Finding) result.Finding {
 	f := result.NewFinding(finding.RateNotSustained, 0, finding.Values{finding.At: openLoopAt(rate), finding.Detail: why})
 	for _, m := range missed {
@@ -179,7 +180,7 @@ func (k *Kind) runClosed(ctx context.Context, arm *experiment.Arm, number int, s
 	return nil
 }
 
-// closedNote is the progress line of a point.
+// closedNote formats a closed-loop point for the progress output.
 func closedNote(p result.ClosedPoint) string {
 	if p.Why != "" {
 		return p.Why
@@ -191,14 +192,14 @@ func closedNote(p result.ClosedPoint) string {
 	return fmt.Sprintf("%.0f/s  p50 %.0fµs  p99 %s", p.PerS, p.P50Us, p99)
 }
 
-// openPoints returns, for each rate, the run with the median p99. Invalid runs rank as slowest, because their latency
-// is queueing delay. Omitting them would reward a system for its failures.
+// openPoints returns, for each rate, the run with the median p99. Invalid runs rank as slowest, because queueing delay
+// dominates their latency. Omitting them would reward a system for its failures.
 func openPoints(runs [][]result.OpenPoint) []result.OpenPoint {
 	points := stats.MedianOfRuns(runs, func(a, b result.OpenPoint) int {
 		return cmp.Or(cmp.Compare(b.Held, a.Held), cmp.Compare(a.P99Us, b.P99Us))
 	}, func(a, b result.OpenPoint) result.OpenPoint {
 		if a.Held != b.Held {
-			return a // half of the runs are valid; b's latency is queueing delay
+			return a // only a is valid; b's latency mostly measures queueing
 		}
 		a.AchievedPerS, a.P50Us = stats.Between(a.AchievedPerS, b.AchievedPerS), stats.Between(a.P50Us, b.P50Us)
 		a.P99Us, a.P999Us = stats.Between(a.P99Us, b.P99Us), stats.BetweenBoth(a.P999Us, b.P999Us)

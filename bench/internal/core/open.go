@@ -89,8 +89,8 @@ func (k *Kind) runOpen(ctx context.Context, arm *experiment.Arm, number int, sys
 		}
 		stats := histograms.Stats()
 		stats.Self = generator.Self()
-		// A system that cannot keep up, or that starves the generator, does not affect the other arms: its point gets
-		// warnings. The result fails only if no arm sustains the rate; see unsustainedRates.
+		// If a system cannot keep up, or starves the generator, only its own point gets warnings. The whole result fails only
+		// if no arm sustains the rate; see unsustainedRates.
 		reasons := k.Host.Check(stats)
 		result.AttributeOverload(reasons)
 		sums.missed[rate] = append(sums.missed[rate], reasons...)
@@ -135,7 +135,7 @@ func tailText(p result.OpenPoint) string {
 
 // worker is a System that reports the background work of its nodes.
 type worker interface {
-	// Work returns the sum over all running nodes.
+	// Work returns the background work counters, summed over all running nodes.
 	Work() server.Work
 }
 

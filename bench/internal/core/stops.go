@@ -14,10 +14,10 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// stopAnswerMax bounds the failover of a trial, and separately the catch-up of the restarted node.
+// stopAnswerMax is the timeout for a trial's failover, and also for the catch-up of the restarted node.
 const stopAnswerMax = time.Minute
 
-// stopTrial records one leader stop.
+// stopTrial records one trial in which the leader is killed and restarted.
 type stopTrial struct {
 	node                       uint64
 	command, effect, heal, end time.Duration // on the experiment's clock
@@ -118,7 +118,7 @@ func (k *Kind) stopLeader(
 	return t, nil
 }
 
-// awaitServed waits until a command is acknowledged after since.
+// awaitServed waits for a command to be acknowledged at or after the given time.
 func awaitServed(ctx context.Context, recent *observe.Recent, since time.Duration, when string) error {
 	served, err := await.Until(ctx, stopAnswerMax, func() bool { return recent.WroteSince(since) })
 	if err != nil || !served {

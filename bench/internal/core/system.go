@@ -14,13 +14,13 @@ import (
 // System is a replicated log whose nodes all run in this process, for placement inproc. Nodes are numbered from 1. All
 // methods must be safe for concurrent use.
 type System interface {
-	// Propose finds the leader, and returns nil once data is committed and applied there. The system owns data
-	// afterwards. After an error, the outcome is unknown.
+	// Propose submits data to the leader, and returns nil once the leader has committed and applied it. The system takes
+	// ownership of data. After an error, the outcome is unknown.
 	Propose(ctx context.Context, data []byte) error
 	// Leader waits for a leader that serves requests.
 	Leader(ctx context.Context) (node uint64, err error)
-	// Kill stops a node as abruptly as possible: without a leadership transfer, and breaking its connections. A system
-	// that cannot lose a node returns [errors.ErrUnsupported].
+	// Kill stops a node as abruptly as possible: it breaks the node's connections and does not transfer leadership. A
+	// system without failover returns [errors.ErrUnsupported].
 	Kill(node uint64) error
 	// Restart starts a killed node from its durable state. It does not wait for the node to catch up.
 	Restart(ctx context.Context, node uint64) error
@@ -39,17 +39,17 @@ type SystemOptions struct {
 	// Heartbeat is the heartbeat interval. ElectionMin and ElectionMax bound the election timeout. A system uses the
 	// nearest values that it supports, and records them in Candidate.Settings. Required.
 	Heartbeat, ElectionMin, ElectionMax time.Duration
-	// Keep makes each node remember the commands that it applied, for tests. It costs memory and time. Default false.
+	// Keep makes each node record its applied commands, for tests. It costs memory and time. Default false.
 	Keep bool
 }
 
 // Candidate is a system that can be measured.
 type Candidate struct {
-	// Name is its value on the axis "system".
+	// Name identifies the system on the axis "system".
 	Name string
-	// Settings lists the options that affect its performance. They are recorded in the result.
+	// Settings lists the options that affect the system's performance. They are recorded in the result.
 	Settings map[string]string
-	// Start returns once the cluster has a leader that serves requests.
+	// Start starts a cluster, and returns once it has a leader that serves requests.
 	Start func(context.Context, SystemOptions) (System, error)
 }
 

@@ -18,12 +18,12 @@ import (
 	"github.com/raftmark/raftmark/raft/replica"
 )
 
-// covers reports whether t falls within the operational scenario. A nil record covers nothing.
+// covers reports whether t falls within the operational scenario, excluding backlog steps. It is false if c is nil.
 func (c *record) covers(t time.Duration) bool {
 	if c == nil || len(c.segments) == 0 || t < c.segments[0].from || t >= c.end {
 		return false
 	}
-	// The backlog step only prepares data, so the load's operations during it are sampled.
+	// A backlog step only prepares data, so only a sample of the client operations during it is stored.
 	return !slices.ContainsFunc(c.steps, func(s stepRecord) bool {
 		return s.kind == stepBacklog && t >= s.from && t < s.end
 	})
@@ -66,8 +66,8 @@ func (r *courseRun) Record(a *experiment.Arm) {
 	r.kind.courses[a] = append(r.kind.courses[a], course)
 }
 
-// segmentOf summarizes a segment. Control segments must meet the conditions of a steady phase. The others may miss the
-// rate, but the generator must not be the cause of their latency.
+// segmentOf summarizes a segment. A control segment must meet the validity conditions of a steady phase. Other segments
+// may fall short of the offered rate, but the load generator must not be the cause of their latency.
 func segmentOf(
 	o observe.Observations, s segmentRecord, arm observe.Clock, host *hostwatch.Meter,
 ) (result.Segment, []result.Finding) {
@@ -109,9 +109,9 @@ func stepOf(o observe.Observations, s stepRecord, gaps []observe.Gap, arm observ
 	return step
 }
 
-// leaderless returns the intervals of [from, to] in which no leader could commit. A leadership ends when the leader
-// steps down or starts a transfer, or when the benchmark stops its process. There is no interval if a new leader
-// commits in a later term before that.
+// leaderless returns the intervals of [from, to] in which no leader could commit. Such an interval starts when the
+// leader steps down, starts a leadership transfer, or is stopped by the benchmark. No interval starts if a new leader
+// has already committed in a later term.
 func leaderless(o observe.Observations, actions []run.Action, from, to time.Duration) []observe.Gap {
 	type change struct {
 		at     time.Duration

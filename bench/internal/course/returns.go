@@ -20,13 +20,13 @@ import (
 // restartRecord is one restart of a follower. Instants are on the host's clock.
 type restartRecord struct {
 	node     uint64
-	entries  uint64        // length of its log at the kill
+	entries  uint64        // log length when the follower was killed
 	start    time.Duration // when the restart was requested
 	answers  time.Duration // when its ports responded
-	caughtUp time.Duration // when it reached the commit index of the start
+	caughtUp time.Duration // when it had applied the entries committed before the restart
 }
 
-// runRestart repeatedly kills and immediately restarts one follower, to measure the startup time for this log length.
+// runRestart repeatedly kills and immediately restarts one follower, to measure the startup time at a given log length.
 func (r *courseRun) runRestart(ctx context.Context) error {
 	node, err := r.Follower(ctx)
 	if err != nil {
@@ -106,7 +106,7 @@ func (r *courseRun) awaitApplied(ctx context.Context, node, commit uint64) (run.
 	}
 }
 
-// restartResults converts the restarts for the result.
+// restartResults converts the restart records to result rows.
 func (c *record) restartResults(arm observe.Clock) []result.Restart {
 	var all []result.Restart
 	for _, x := range c.restarts {

@@ -22,7 +22,7 @@ import (
 const (
 	segmentBefore = "before" // the steady phase
 	segmentDuring = "during" // members, restart-time: from the first step to the last
-	segmentDown   = "down"   // snapshot-catch-up: one node stopped, the backlog committed
+	segmentDown   = "down"   // snapshot-catch-up: after the backlog, while the follower is down
 	segmentReturn = "return" // snapshot-catch-up: from the follower's start until it has caught up
 	segmentAfter  = "after"
 )
@@ -61,7 +61,7 @@ type stepRecord struct {
 type segmentRecord struct {
 	name     string
 	from, to time.Duration
-	control  bool // no step ran during it
+	control  bool // a control segment, in which no step ran
 }
 
 // catchUpRecord describes the restart and catch-up of a follower.
@@ -72,12 +72,12 @@ type catchUpRecord struct {
 	start          time.Duration // when the restart was requested
 	answers        time.Duration // when its ports responded
 	caughtUp       time.Duration // when it had applied commitAtReturn
-	snapshotBytes  uint64        // received by the follower
+	snapshotBytes  uint64        // snapshot bytes that the follower received
 	backlog        backlogRecord
 	logFirst       uint64 // at the restart, the leader's log began after this index
 }
 
-// backlogRecord describes a bulk of writes that were committed at maximum speed.
+// backlogRecord describes the bulk writes that were committed at maximum speed.
 type backlogRecord struct {
 	from, to time.Duration
 	acked    int
@@ -168,9 +168,8 @@ func (r *courseRun) coursePause(ctx context.Context) error {
 	return await.Pause(ctx, time.Duration(r.Scenario.Course.Pause))
 }
 
-// runMembers adds two learners and promotes them in one joint consensus change. It then adds a third learner, and in a
-// second joint change promotes it and removes all original nodes. The leader is one of those, so it transfers
-// leadership.
+// runMembers adds two learners and promotes them in one joint consensus change. It then adds a third learner. A second
+// joint change promotes that learner and removes all original nodes, which forces the leader to transfer leadership.
 func (r *courseRun) runMembers(ctx context.Context) error {
 	var original []uint64
 	for _, s := range r.Look(ctx) {
@@ -276,10 +275,10 @@ func memberChanges(op string, nodes []uint64) []server.MemberChange {
 	return changes
 }
 
-// Kind is the kind of experiment that runs a fixed sequence of steps on a cluster under load.
+// Kind implements the experiment that runs a fixed sequence of steps on a cluster under load.
 type Kind struct {
 	*run.Clusters
-	courses map[*experiment.Arm][]result.Course // by run
+	courses map[*experiment.Arm][]result.Course // one per run
 }
 
 // New returns the Kind for an experiment.

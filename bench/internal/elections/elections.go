@@ -63,7 +63,7 @@ func Run(ctx context.Context, opts Options) (*result.Summary, error) {
 	return &summary, err
 }
 
-// summaryOf lists the arms. Their measurements are in separate files.
+// summaryOf returns a summary that lists only the arms. Their measurements are written to separate files.
 func summaryOf(s *electionsim.Study) result.Summary {
 	summary := result.Summary{Schema: result.SummarySchema, Verdict: result.VerdictOK}
 	for i := range s.Arms {

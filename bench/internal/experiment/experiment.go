@@ -32,7 +32,7 @@ const BootMax = 3 * time.Minute
 // starved generator would send late and measure its own delay.
 const NodeNiceness = 10
 
-// Experiment is the state of a running scenario that its kind uses.
+// Experiment holds the state of a running scenario that all kinds of experiment share.
 type Experiment struct {
 	Scenario   scenario.Scenario // including its axes
 	Arms       []*Arm
@@ -50,21 +50,21 @@ type Experiment struct {
 	Ops       *result.OpsWriter
 	Intervals *result.IntervalsWriter
 
-	// Runs is the total for progress reports: the runs of all arms, unless the kind runs its arms together.
+	// Runs is the total number of runs, for progress reports. It sums over all arms, unless each run covers every arm.
 	Runs int
-	// Again is how many more runs may be replaced because the host disturbed them.
+	// Again is the number of runs that may still be repeated because of host interference.
 	Again int
 	// Host monitors the host. It is nil unless the nodes are descendants of this process.
 	Host *hostwatch.Meter
-	// Measured holds the host's samples for the measurements that were kept.
+	// Measured holds the host monitor's samples for the measurements that were not discarded.
 	Measured hostwatch.Window
 }
 
 // ErrAgain is returned by a run that recorded nothing and must be repeated.
 var ErrAgain = errors.New("the run will be repeated")
 
-// Replace reports whether to repeat a run because of the disturbances in why, which must concern the host. If so, it
-// decrements Again and adds a note to the arm with summary, a description of the run's measurements.
+// Replace reports whether a run should be repeated because of the host interference listed in why. If so, it decrements
+// Again and adds a note to the arm. summary describes the measurements of the discarded run, for that note.
 func (e *Experiment) Replace(arm *Arm, run int, why []result.Finding, summary string, values finding.Values) bool {
 	if e.Again == 0 || len(why) == 0 {
 		return false
@@ -81,7 +81,7 @@ func (e *Experiment) Replace(arm *Arm, run int, why []result.Finding, summary st
 func (e *Experiment) DataDir() string { return filepath.Join(e.Dir, dataDir) }
 
 // EachRun executes the runs of all arms, interleaved, each with an empty data directory. It stops at the first error
-// other than [ErrAgain]. The directory is removed unless the run fails, is unsafe, or sets [Arm.KeepData].
+// other than [ErrAgain]. The directory is removed unless the run fails, violates safety, or sets [Arm.KeepData].
 func (e *Experiment) EachRun(
 	ctx context.Context, run func(ctx context.Context, arm *Arm, number int, dir string) error,
 ) error {
@@ -143,12 +143,12 @@ func (e *Experiment) InDir(name string, do func(dir string) (well bool, err erro
 
 // slot is one run of one arm.
 type slot struct {
-	run int // from 1
+	run int // 1-based
 	arm int
 }
 
-// order interleaves the runs so that a drift of the host affects all arms equally (rule R18). Each round runs every arm
-// once. Every second round is reversed (ABBA), and each pair of rounds starts one arm later.
+// order interleaves the runs so that drift in host performance affects all arms equally (rule R18). Each round runs
+// every arm once. Every second round is reversed (ABBA), and the order rotates by one arm after each pair of rounds.
 func order(arms, runs int) []slot {
 	slots := make([]slot, 0, arms*runs)
 	for run := range runs {
@@ -164,11 +164,11 @@ func order(arms, runs int) []slot {
 	return slots
 }
 
-// Arm accumulates the records of one arm's runs, for the files that several kinds of experiment share. Instants are on
-// the arm's clock.
+// Arm accumulates the records of one arm's runs, for the result files that several kinds of experiment share.
+// Timestamps use the arm's clock; see [observe.Clock].
 type Arm struct {
 	scenario.Arm
-	// Product is the system of the arm's system file; nil without one.
+	// Product is the system under test that the arm's system file defines, or nil if there is no system file.
 	Product *product.Product
 
 	Clock observe.Clock // for the current run
@@ -181,13 +181,13 @@ type Arm struct {
 	Followers []result.FollowerStageRow
 	Chains    []result.LogChain
 
-	Findings []result.Finding // without the name of the arm
+	Findings []result.Finding // their Arm field is not set yet
 
-	// KeepData is set by a run whose nodes' logs and data must stay with the result.
+	// KeepData is set by a run to keep the nodes' logs and data in the result directory.
 	KeepData bool
 }
 
-// Report adds a finding with the usual severity of its code.
+// Report adds a finding with the default severity for its code.
 func (a *Arm) Report(code result.FindingCode, run int, values finding.Values) {
 	a.Findings = append(a.Findings, result.NewFinding(code, run, values))
 }
@@ -198,7 +198,7 @@ func Unsafe(f result.Finding) bool { return f.Severity == result.SeverityUnsafe 
 // NewArm returns an arm without runs.
 func NewArm(a scenario.Arm) *Arm { return &Arm{Arm: a, Clock: observe.Clock{Name: a.Name}} }
 
-// Each maps every arm to the state that of creates for it.
+// Each returns a map from each arm to of(arm).
 func Each[T any](e *Experiment, of func(*Arm) T) map[*Arm]T {
 	all := map[*Arm]T{}
 	for _, arm := range e.Arms {
@@ -207,13 +207,13 @@ func Each[T any](e *Experiment, of func(*Arm) T) map[*Arm]T {
 	return all
 }
 
-// Follow appends a run to the arm's timeline. from is its start on the host's clock.
+// Follow appends a run to the arm's timeline. from is the start of the run on the host's clock.
 func (a *Arm) Follow(from, length time.Duration) {
 	a.Clock = a.Clock.Next(from, a.end)
 	a.end += length
 }
 
-// FileName returns the arm's name as part of a file name.
+// FileName returns the arm's name, sanitized for use in a file name.
 func (a *Arm) FileName() string {
 	return strings.Map(func(c rune) rune {
 		switch {
@@ -227,7 +227,7 @@ func (a *Arm) FileName() string {
 	}, a.Name)
 }
 
-// WriteArms writes the files that several kinds have in common.
+// WriteArms writes the result files that several kinds of experiment share.
 func (e *Experiment) WriteArms() error {
 	var trials []result.Trial
 	var bins []result.TimelineBin

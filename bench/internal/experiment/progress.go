@@ -15,12 +15,12 @@ import (
 // Update is a progress report. An experiment sends one per second.
 type Update struct {
 	ElapsedS float64 `json:"elapsed_s"`
-	LeftS    float64 `json:"left_s"` // estimated; 0 if unknown
+	LeftS    float64 `json:"left_s"` // estimated time remaining; 0 if unknown
 	Arm      string  `json:"arm"`
-	Run      int     `json:"run"` // of Runs, over all arms
+	Run      int     `json:"run"` // current run, counted over all arms
 	Runs     int     `json:"runs"`
 	Phase    string  `json:"phase"`
-	Trial    int     `json:"trial,omitempty"` // of Trials in this run
+	Trial    int     `json:"trial,omitempty"` // current trial within this run
 	Trials   int     `json:"trials,omitempty"`
 	Offered  float64 `json:"offered_per_s"`
 	Achieved int64   `json:"achieved_per_s"`
@@ -29,12 +29,12 @@ type Update struct {
 	InFlight int64   `json:"in_flight"`
 	Leader   uint64  `json:"leader"`
 	Term     uint64  `json:"term"`
-	// Note is a message for a line of its own. The other fields then only give its context.
+	// Note is a message to print on its own line. If it is set, the other fields only provide context.
 	Note string `json:"note,omitempty"`
 }
 
-// String returns the update as one line. Two spaces separate its fields. The most important ones come first, because a
-// narrow terminal drops the last ones.
+// String formats the update as one line, with two spaces between fields. The most important fields come first, because
+// a narrow terminal truncates the line.
 func (u Update) String() string {
 	line := fmt.Sprintf("%4.0fs  run %d/%d", u.ElapsedS, u.Run, u.Runs)
 	field := func(known bool, format string, args ...any) {
@@ -78,7 +78,7 @@ func ShortUs(us int64) string {
 	}
 }
 
-// Summary describes the operations of a window in a few words.
+// Summary formats the throughput, p50 and p99 of s.
 func Summary(s loadgen.Stats) string {
 	us := func(q *float64) string { return ShortUs(int64(*cmp.Or(q, new(float64)))) }
 	return fmt.Sprintf("%.0f/s, p50 %s, p99 %s", s.AchievedPerS, us(s.ResponseUs.P50), us(s.ResponseUs.P99))
@@ -99,12 +99,12 @@ type Progress struct {
 	runsTook time.Duration
 	runBegan time.Duration // start of the current run, relative to started
 	counters func() loadgen.Counters
-	offered  int64 // at the last update
+	offered  int64 // operations offered as of the last update
 	at       time.Duration
 }
 
-// StartProgress calls report, which may be nil, once per second until Stop. planned and runs are the experiment's
-// totals.
+// StartProgress calls report, which may be nil, once per second until Stop is called. planned is the estimated duration
+// of the experiment, and runs is its total number of runs.
 func StartProgress(report func(Update), planned time.Duration, runs int) *Progress {
 	if report == nil {
 		report = func(Update) {}
@@ -132,8 +132,8 @@ func (p *Progress) tick() {
 	}
 }
 
-// Stop sends the last update. It has no measurements and no time left, because it stays on the screen while the result
-// is written.
+// Stop sends the final update. That update omits measurements and the remaining time, because it stays on the screen
+// while the result is written.
 func (p *Progress) Stop() {
 	close(p.stopped)
 	p.done.Wait()
@@ -161,8 +161,8 @@ func (p *Progress) current() Update {
 	return u
 }
 
-// left estimates the remaining time from the plan until a run has ended, and then from the mean of the finished runs.
-// It returns 0 if the time is unknown, as it is once the last run has exceeded its estimate.
+// left estimates the remaining time. It uses the planned duration until the first run has finished, and then the mean
+// duration of the finished runs. It returns 0 if the time is unknown, such as when the last run exceeds its estimate.
 func (p *Progress) left(elapsed time.Duration) time.Duration {
 	if p.runsDone == 0 {
 		return max(p.planned-elapsed, 0)
@@ -211,7 +211,7 @@ func (p *Progress) Phase(name string, trial, trials int) {
 	p.update.Phase, p.update.Trial, p.update.Trials = name, trial, trials
 }
 
-// Leader sets the leader and its term. Node 0 means that there is no leader, and keeps the last term.
+// Leader sets the leader and its term. A node of 0 means that there is no leader. A term of 0 keeps the previous term.
 func (p *Progress) Leader(node, term uint64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -17,7 +17,7 @@ import (
 	"github.com/raftmark/raftmark/internal/finding"
 )
 
-// checkTrips is the number of round trips to measure in each direction: enough for a median.
+// checkTrips is the number of round trips to measure in each direction. It is enough to estimate a median.
 const checkTrips = 16
 
 // Found is the result of [Hosts.Check].
@@ -40,8 +40,8 @@ func (f *Found) Slowest() (slowest time.Duration) {
 }
 
 // Check verifies that nodes can run on the hosts. It measures their disks, their clocks and the round trips between
-// them, and also from this host if clientsHere is set. networks lists the nodes' protocols: tcp, udp or both. If ctx is
-// canceled during the check, the hosts are closed.
+// them. If clientsHere is set, it also measures the round trips from this host. networks lists the nodes' protocols:
+// tcp, udp or both. If ctx is canceled during the check, the connections to the hosts are closed.
 func (h *Hosts) Check(ctx context.Context, networks []string, clientsHere bool) (Found, error) {
 	defer context.AfterFunc(ctx, h.Close)() // aborts all calls
 	f := Found{Hosts: make([]result.Host, len(h.agents)), Trips: make([][]time.Duration, len(h.agents))}
@@ -80,7 +80,7 @@ func (h *Hosts) claimEndpoints() (endpoints []endpoint, closeAll func(), err err
 	var claims []io.Closer
 	closeAll = func() {
 		for _, c := range claims {
-			_ = c.Close() // if the host is lost, the next call reports it
+			_ = c.Close() // the next call reports a disconnected host
 		}
 	}
 	for _, c := range h.agents { // sequentially, because several names may refer to one host
@@ -98,7 +98,7 @@ func (h *Hosts) claimEndpoints() (endpoints []endpoint, closeAll func(), err err
 		}
 		claims = append(claims, claim)
 		d := endpoint{peers: at(c.Address(), ports[0]), clients: at(c.Address(), ports[1])}
-		if slices.Contains(endpoints, d) { // two hosts with the same address, each behind its own router
+		if slices.Contains(endpoints, d) { // two hosts on separate private networks have the same address
 			closeAll()
 			return nil, nil, fmt.Errorf("host %s: another host also has the address %s; give a unique address, "+
 				"as in %s=10.0.0.5", c.Name(), c.Address(), c.Name())
@@ -157,7 +157,7 @@ func microseconds(all []time.Duration) []float64 {
 	return us
 }
 
-// Here describes this host in its role as the load host.
+// Here describes the local host, which runs the load generator.
 func Here(name string) result.Host {
 	return result.Host{
 		Name: name, Machine: machine.Identity(), Environment: machine.Environment(".", "remote"),

@@ -17,7 +17,7 @@ import (
 type Hosts struct {
 	mu     sync.Mutex
 	agents []*agent.Client // copy-on-write
-	kept   map[string]bool // the set that Kept returns
+	kept   map[string]bool // directories to keep, as HOST:DIR
 }
 
 // Open starts an agent on each of the named hosts: see [agent.ParseHost].
@@ -82,7 +82,7 @@ func (h *Hosts) Remove(run string) error {
 	return h.each(func(_ int, c *agent.Client) error { return c.Remove(path.Join(c.Hello().Dir, run)) })
 }
 
-// Keep tells the hosts to keep the data of the runs that were not removed. It skips lost hosts.
+// Keep tells the hosts to keep the remaining run directories on exit. It skips disconnected hosts.
 func (h *Hosts) Keep() error {
 	return h.each(func(_ int, c *agent.Client) error {
 		err := c.Keep()
@@ -108,7 +108,7 @@ func (h *Hosts) Kept() []string {
 	return slices.Sorted(maps.Keys(h.kept))
 }
 
-// Busy updates known with the interference that each host has seen.
+// Busy updates the host descriptions in known with the interference that each host has observed.
 func (h *Hosts) Busy(known []result.Host) error {
 	return h.each(func(i int, c *agent.Client) error {
 		now, err := c.Facts()
@@ -117,7 +117,7 @@ func (h *Hosts) Busy(known []result.Host) error {
 		}
 		known[i].Environment.StealPercent = now.Environment.StealPercent
 		known[i].Environment.ThrottledPercent = now.Environment.ThrottledPercent
-		known[i].Notes = nil // these covered only the time until Check
+		known[i].Notes = nil // the old notes covered only the time until Check
 		for _, note := range now.Notes {
 			known[i].Notes = append(known[i].Notes, fmt.Sprintf("%s (host %s)", note, c.Name()))
 		}

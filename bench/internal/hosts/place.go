@@ -28,13 +28,13 @@ const (
 	adminPort  = 7200
 )
 
-// Place locates the nodes of one run on remote hosts, on behalf of package cluster.
+// Place runs the nodes of one run on remote hosts. Package cluster uses it to start and reach them.
 type Place struct {
 	hosts *Hosts
 	run   string
 
 	mu     sync.Mutex
-	claims []io.Closer // ports of nodes that have not started
+	claims []io.Closer // port reservations for nodes that have not started yet
 }
 
 // Place returns the Place for a run. run is used as a directory name.
@@ -45,8 +45,8 @@ func (p *Place) Folder(id raft.NodeID) string {
 	return path.Join(p.hosts.of(uint64(id)).Hello().Dir, p.run, fmt.Sprintf("node-%d", id))
 }
 
-// Addresses reserves ports on a node's host until a node starts. The admin port is on a loopback address whose last
-// byte is the node's ID.
+// Addresses reserves ports on a node's host and returns their addresses. The ports are released when any node starts.
+// The admin port is on a loopback address whose last byte is the node's ID.
 func (p *Place) Addresses(id raft.NodeID) (server.Peer, error) {
 	c := p.hosts.of(uint64(id))
 	ports, claim, err := c.Claim(c.Address(), peerPort, clientPort)
@@ -106,7 +106,8 @@ func (p *Place) Write(id raft.NodeID, name string, data []byte) error {
 	return p.hosts.of(uint64(id)).Write(name, data)
 }
 
-// Read reads a file on a node's host. For a lost host it returns fs.ErrNotExist, because the agent removes its files.
+// Read reads a file on a node's host. If the host is disconnected, it returns fs.ErrNotExist, because the agent then
+// removes its files.
 func (p *Place) Read(id raft.NodeID, name string) ([]byte, error) {
 	data, err := p.hosts.of(uint64(id)).Read(name)
 	if errors.Is(err, agent.ErrLost) {
@@ -115,8 +116,8 @@ func (p *Place) Read(id raft.NodeID, name string) ([]byte, error) {
 	return data, err
 }
 
-// Clock returns a function that converts an instant from the clock of a node's current host to the local clock, with an
-// error bound.
+// Clock returns a function that converts a timestamp from the clock of a node's current host to the local clock, with
+// an error bound.
 func (p *Place) Clock(id raft.NodeID) func(at time.Duration) (here, bound time.Duration) {
 	return p.hosts.of(uint64(id)).Here
 }

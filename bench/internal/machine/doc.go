@@ -4,6 +4,6 @@
 //	... the experiment ...
 //	changes := machine.Read("/").Since(before)
 //
-// CPU steal, swapping, thermal throttling and cgroup limits worsen a result without showing their cause in it, so this
+// CPU steal, swapping, thermal throttling and cgroup limits degrade performance without any visible cause, so this
 // package reads the kernel's counters. A value that the system does not report is zero or empty.
 package machine

@@ -55,7 +55,7 @@ func mountIn(table, dir string) (found Mount) {
 	return found
 }
 
-// mountsIn parses a mount table. Unlike procfs, it skips a malformed line instead of failing, and decodes escapes.
+// mountsIn parses a mount table. Unlike package procfs, it skips malformed lines and decodes escape sequences.
 func mountsIn(table string) (mounts []Mount) {
 	for line := range strings.Lines(table) {
 		fields := strings.Fields(line)

@@ -76,7 +76,7 @@ func (r Reading) stealSince(before Reading) float64 {
 
 // counts are host-wide event counters since boot. They are 0 if unavailable.
 type counts struct {
-	swapped int64 // pages, in and out
+	swapped int64 // pages swapped in or out
 	slowed  int64 // thermal throttling events
 }
 
@@ -120,11 +120,11 @@ func ProcessCPU() time.Duration {
 	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
 }
 
-// throttledMax is the acceptable share of throttled cgroup periods, in percent. Throttling pauses all processes for the
-// rest of the period, up to 100 ms, so a higher share would determine the p99.
+// throttledMax is the maximum acceptable percentage of throttled cgroup periods. Throttling pauses all processes for
+// the rest of the period, up to 100 ms, so more frequent throttling would dominate the p99.
 const throttledMax = 1.0
 
-// memoryUnlimited is the value from which a cgroup v1 memory limit means "unlimited".
+// A cgroup v1 memory limit of memoryUnlimited or more means "unlimited".
 const memoryUnlimited = 1 << 60
 
 // Limits holds the cgroup limits of this process, including those of ancestor groups, and how often they were hit.
@@ -173,10 +173,10 @@ func groupOf(groups, controller string) string {
 	return "/"
 }
 
-// read merges in the limits of the group whose files are in dir.
+// read merges the limits and counters of the cgroup directory dir into l.
 func (l *Limits) read(dir string) {
 	words := func(file string) []string {
-		text, _ := os.ReadFile(filepath.Join(dir, file)) // missing in the other cgroup version, or without a limit
+		text, _ := os.ReadFile(filepath.Join(dir, file)) // a missing file means no limit
 		return append(strings.Fields(string(text)), "", "")
 	}
 	number := func(word string) float64 {

@@ -1,5 +1,5 @@
 // Package observe computes the results of a run from its records: client operations, and the events and traces of the
-// nodes. It is pure: the same records give the same numbers.
+// nodes. It is deterministic: the same records give the same numbers.
 //
 //	[]loadgen.Entry ──┬──► Observations: outage, election, latency debt, recovery
 //	[]Event ──────────┘

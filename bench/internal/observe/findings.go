@@ -12,8 +12,8 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// Tolerate turns the finding about a late generator into a warning if the p99 send lag is within the tolerance.
-// Response times count from the intended start, so they include that delay.
+// Tolerate downgrades a send lag finding to a warning if the p99 send lag is within tolerance. Response times are
+// measured from the intended start, so they include the lag.
 func Tolerate(findings []result.Finding, tolerance time.Duration) []result.Finding {
 	for i, f := range findings {
 		lag, _ := f.Values["lag_us"].(float64)
@@ -24,7 +24,7 @@ func Tolerate(findings []result.Finding, tolerance time.Duration) []result.Findi
 	return findings
 }
 
-// Inflated returns the lowest quantile that send lag inflated according to the findings, or "".
+// Inflated returns the lowest latency quantile that the findings report as inflated by send lag, or "".
 func Inflated(findings []result.Finding) (lowest string) {
 	for _, f := range findings {
 		if q, _ := f.Values["quantile"].(string); q != "" && !finding.Inflates(lowest, q) {
@@ -34,7 +34,7 @@ func Inflated(findings []result.Finding) (lowest string) {
 	return lowest
 }
 
-// In returns copies of the findings with a run and additional values, such as the trial.
+// In returns copies of the findings, tagged with the run number and the values in scope, such as the trial number.
 func In(run int, scope finding.Values, findings ...result.Finding) (located []result.Finding) {
 	for _, f := range findings {
 		values := maps.Clone(f.Values)
@@ -46,7 +46,7 @@ func In(run int, scope finding.Values, findings ...result.Finding) (located []re
 	return located
 }
 
-// As returns copies of the findings with another severity.
+// As returns copies of the findings with the given severity.
 func As(severity result.Severity, findings ...result.Finding) []result.Finding {
 	findings = slices.Clone(findings)
 	for i := range findings {
@@ -64,9 +64,10 @@ func Messages(findings []result.Finding) string {
 	return strings.Join(texts, "; ")
 }
 
-// During checks a period with a fault or a step. Operations may fail there, but not all of them.
+// During checks the validity of a period in which a fault or an operational step was active. Operations may fail during
+// such a period, but at least one must succeed.
 func During(stats loadgen.Stats, host *hostwatch.Meter) []result.Finding {
-	if stats.OK > 0 { // leaves only the conditions for the generator
+	if stats.OK > 0 { // ignore failures, so that only the load generator is checked
 		stats.Failed, stats.Unknown, stats.Shed, stats.AchievedPerS = 0, 0, 0, stats.OfferedPerS
 	}
 	return host.Check(stats)

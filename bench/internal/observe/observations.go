@@ -16,7 +16,7 @@ import (
 type Observations struct {
 	Entries  []loadgen.Entry // sorted by Intended
 	acks     []time.Duration // sorted completion times of the successful entries
-	Writes   []time.Duration // the subset of acks that belongs to writes
+	Writes   []time.Duration // sorted completion times of the successful writes
 	Events   []Event         // sorted by time
 	baseline Baseline
 }
@@ -40,10 +40,11 @@ func New(entries []loadgen.Entry, events []Event, baseline Baseline) Observation
 // Gap is a period without acknowledgements.
 type Gap struct {
 	From, To time.Duration
-	Open     bool // no acknowledgement ended it, so To is a lower bound
+	Open     bool // no acknowledgement ended the gap, so To is a lower bound
 }
 
-// Closed extends an open gap to the next acknowledgement, if any. The load continues after a trial, so one may follow.
+// Closed extends an open gap to the next acknowledgement, if there is one. The load continues after a trial, so an
+// acknowledgement may arrive later.
 func (o Observations) Closed(g Gap) Gap {
 	if ack := o.FirstAck(g.To, loadgen.Forever); ack != Never {
 		return Gap{From: g.From, To: ack}
@@ -51,8 +52,9 @@ func (o Observations) Closed(g Gap) Gap {
 	return g
 }
 
-// Election scans the events in [from, to] up to the first commit in a term above term. Detect is the first election
-// timeout, disk stall or leadership transfer. Elect is the win of the leader that committed. Rounds counts campaigns.
+// Election scans the events in [from, to] until the first commit in a term greater than term. In the result, Detect is
+// the time of the first election timeout, disk stall or leadership transfer. Elect is the time at which the committing
+// leader won its election. Rounds is the number of campaigns.
 func (o Observations) Election(term uint64, from, to time.Duration) Election {
 	e := Election{Detect: Never, Elect: Never, Commit: Never}
 	victories := map[uint64]time.Duration{}
@@ -131,8 +133,8 @@ func (o Observations) Outage(from, to time.Duration) Gap {
 	return longest
 }
 
-// Recovery returns the first instant at or after from at which service is back to the steady state, or Never. At that
-// instant, the p99 of the operations due in the next RecoveryWindow is within [Baseline.Limit], and no pending
+// Recovery returns the earliest time, not before from, at which service is back to the steady state, or Never. At that
+// time, the p99 of the operations scheduled in the next RecoveryWindow is within [Baseline.Limit], and no pending
 // operation has waited longer than that limit. The result depends only on the recorded operations in [since, to], not
 // on when the benchmark polled.
 //
@@ -164,10 +166,12 @@ func (o Observations) Recovery(since, from, to time.Duration) time.Duration {
 	return Never
 }
 
-// Tally counts by outcome the operations that a trial affected: those intended in [from, to), and those intended in
-// [since, from) that were still in flight at from. After a kill, most of the latter are unknown. Their latency debt, in
-// operation-seconds, is the sum of max(0, response - baseline). An unsuccessful operation is charged until a retry
-// could have succeeded, which is the first acknowledgement after it ended. Fast errors thus never reduce the debt (rule
+// Tally counts the operations that a trial affected, by outcome, and computes their latency debt. It includes the
+// operations scheduled in [from, to), and those scheduled in [since, from) that were still in flight at from. After a
+// kill, most of the in-flight operations have an unknown outcome.
+//
+// The latency debt, in operation-seconds, is the sum of max(0, response - baseline). An unsuccessful operation accrues
+// debt until the next acknowledgement, when a retry could have succeeded. Fast errors thus never reduce the debt (rule
 // R5).
 //
 // Note: from is when the fault was requested, not when it took effect. A dying process closes its connections before it
@@ -191,8 +195,8 @@ func (o Observations) Tally(since, from, to time.Duration) (byOutcome [loadgen.S
 	return byOutcome, debt
 }
 
-// Turmoil summarizes several elections in [from, to]. It returns the number of campaigns, and the increase from term to
-// the highest term with a commit.
+// Turmoil summarizes a period [from, to] that may contain several elections. rounds is the number of campaigns. terms
+// is the difference between the highest term with a commit and the initial term.
 func (o Observations) Turmoil(term uint64, from, to time.Duration) (rounds, terms int) {
 	for _, event := range o.Events {
 		switch {
@@ -206,7 +210,7 @@ func (o Observations) Turmoil(term uint64, from, to time.Duration) (rounds, term
 	return rounds, terms
 }
 
-// FirstOf returns the first of the sorted instants in [t, to], or Never.
+// FirstOf returns the first of the sorted timestamps that lies in [t, to], or Never.
 func FirstOf(instants []time.Duration, t, to time.Duration) time.Duration {
 	if i, _ := slices.BinarySearch(instants, t); i < len(instants) && instants[i] <= to {
 		return instants[i]
@@ -214,7 +218,7 @@ func FirstOf(instants []time.Duration, t, to time.Duration) time.Duration {
 	return Never
 }
 
-// Never is an instant that was not observed.
+// Never is the timestamp of an event that was not observed.
 const Never = time.Duration(-1)
 
 // Event is an event that a node recorded, on the host's clock.
@@ -225,7 +229,7 @@ type Event struct {
 	Node       uint64
 	Event      replica.Event
 
-	// Members is the configuration of a replica.EventConfig. Snapshot is the last index of a snapshot event.
+	// Members is the configuration in a replica.EventConfig. Snapshot is the last included index in a snapshot event.
 	Members  string
 	Snapshot uint64
 }
@@ -266,7 +270,7 @@ const recentMax = 1 << 18
 type Recent struct {
 	mu   sync.Mutex
 	ring [recentMax]acknowledgement
-	n    int // recorded so far
+	n    int // total acknowledgements recorded
 }
 
 // Record implements loadgen.Recorder.

@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
-// QuantilesOf returns the order statistics that the sample is large enough for (rule R9).
+// QuantilesOf returns the quantiles of values. It omits those for which the sample is too small (rule R9).
 func QuantilesOf(values []float64) result.Quantiles {
 	sorted := slices.Sorted(slices.Values(values))
 	n := len(sorted)
@@ -29,7 +29,8 @@ func QuantilesOf(values []float64) result.Quantiles {
 	return q
 }
 
-// HistogramQuantiles converts a nanosecond histogram to the microsecond quantiles that its sample supports (rule R9).
+// HistogramQuantiles returns the quantiles of a nanosecond histogram in microseconds. It omits those for which the
+// sample is too small (rule R9).
 func HistogramQuantiles(h *hdrhistogram.Histogram) result.Quantiles {
 	if h == nil || h.TotalCount() == 0 {
 		return result.Quantiles{}
@@ -66,7 +67,7 @@ func MedianOf(values []float64) result.Median {
 	return m
 }
 
-// OrZero returns the median, or 0 without one.
+// OrZero returns the median, or 0 if there is none.
 func OrZero(m result.Median) float64 {
 	if m.Median == nil {
 		return 0
@@ -74,7 +75,7 @@ func OrZero(m result.Median) float64 {
 	return *m.Median
 }
 
-// OrAbsent returns *v, or -1, which marks an unknown value in a row.
+// OrAbsent returns *v, or -1 if v is nil. Result rows use -1 for unknown values.
 func OrAbsent(v *float64) float64 {
 	if v == nil {
 		return -1

@@ -5,7 +5,8 @@ import (
 	"time"
 )
 
-// Outage is [Observations.Outage] during a run. ok is false if the acknowledgements before from are no longer kept.
+// Outage is like [Observations.Outage], but can be called while the run is in progress. ok is false if the ring buffer
+// has already overwritten the acknowledgements that precede the range.
 func (r *Recent) Outage(from, to time.Duration) (gap Gap, ok bool) {
 	var o Observations
 	r.mu.Lock()

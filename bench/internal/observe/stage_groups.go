@@ -79,8 +79,8 @@ type stageSums struct {
 
 func newStageSums() *stageSums { return &stageSums{parts: map[string]int64{}} }
 
-// add splits the latency of one proposal into contiguous parts, which sum to it exactly. f is the follower that
-// completed the quorum, or nil if that was the leader or is unknown.
+// add splits the latency of one proposal into contiguous stages that sum to the total. f is the follower that completed
+// the quorum. It is nil if the leader completed the quorum, or if the node is unknown.
 func (s *stageSums) add(r *result.StageRow, f *result.FollowerStageRow) {
 	s.n++
 	s.total += r.AnsweredUs
@@ -94,7 +94,7 @@ func (s *stageSums) add(r *result.StageRow, f *result.FollowerStageRow) {
 	s.parts[result.PartAppend] += r.AppendedUs - r.BatchedUs
 	quorum := r.QuorumUs
 	switch {
-	case quorum < 0 || quorum > r.CommitUs: // other voters decided, during a membership change
+	case quorum < 0 || quorum > r.CommitUs: // a different quorum committed it during a membership change
 		quorum = r.CommitUs
 		s.parts[result.PartNotDivided] += quorum - r.AppendedUs
 	case r.QuorumBy == r.Node && r.WritingUs >= 0:

@@ -20,12 +20,12 @@ type StageSample struct {
 	followers []followerSample
 	// clockErrorUs bounds the difference between two nodes' clocks.
 	clockErrorUs float64
-	// keptAfter is the index after which all responding nodes still had their traces. Earlier proposals are omitted.
+	// keptAfter is the index after which all responding nodes still retained their traces. Earlier proposals are omitted.
 	keptAfter uint64
 }
 
-// followerSample is a follower's row. compared counts its pairs of consecutive steps, and disordered counts those that
-// are out of order by more than the clock error.
+// followerSample holds a follower's stage timestamps for one proposal. compared counts the pairs of consecutive
+// timestamps, and disordered counts the pairs that are out of order by more than the clock error.
 type followerSample struct {
 	result.FollowerStageRow
 	compared, disordered int
@@ -36,13 +36,13 @@ type StageRecord struct {
 	Rows         []result.StageRow
 	Followers    []result.FollowerStageRow
 	ClockErrorUs float64
-	// Steps counts the compared steps, and Disordered those that were out of order.
+	// Steps counts the compared pairs of consecutive timestamps, and Disordered counts the pairs that were out of order.
 	Steps, Disordered int
 	Findings          []result.Finding
 }
 
-// Take adds the sample of one phase of a run. If any step of a follower is out of order, its clock exceeds its error
-// bound, so all of its own timestamps are dropped. The leader's timestamps for that follower are kept.
+// Take adds the sample of one phase of a run. If any timestamps of a follower are out of order, its clock error exceeds
+// the bound, so all timestamps taken on that follower are dropped. The leader's timestamps for that follower are kept.
 func (s *StageRecord) Take(sample StageSample, run int, phase string) {
 	for _, row := range sample.rows {
 		row.Run, row.Phase = run, phase
@@ -72,8 +72,8 @@ func (s *StageRecord) Take(sample StageSample, run int, phase string) {
 	s.ClockErrorUs = max(s.ClockErrorUs, sample.clockErrorUs)
 }
 
-// TakeSteady adds the sample of the steady phase, which committed the indexes (from, upto] if those are known. It adds
-// a finding if the nodes no longer have the traces for that whole range.
+// TakeSteady adds the sample of the steady phase. (from, upto] is the range of log indexes committed in that phase, if
+// known. It adds a finding if the nodes no longer have the traces for the whole range.
 func (s *StageRecord) TakeSteady(sample StageSample, run int, from, upto uint64) {
 	s.Take(sample.Between(from, upto), run, PhaseSteady)
 	if from < sample.keptAfter && from < upto {
@@ -97,7 +97,7 @@ func (s StageSample) Between(from, upto uint64) StageSample {
 	return s
 }
 
-// Of returns the sample if node was its leader, and otherwise an empty one.
+// Of returns s if the given node was the leader of the sampled proposals, and otherwise an empty sample.
 func (s StageSample) Of(node uint64) StageSample {
 	if len(s.rows) > 0 && s.rows[0].Node != node { // a sample has only one leader
 		return StageSample{}
@@ -105,8 +105,8 @@ func (s StageSample) Of(node uint64) StageSample {
 	return s
 }
 
-// JoinStages joins the leader's trace of each proposal with the followers' traces, by term and index. All instants are
-// on the host's clock, within each node's clock error.
+// JoinStages joins the leader's trace of each proposal with the followers' traces, by term and index. All timestamps
+// use the host's clock, and are accurate to within each node's clock error.
 func JoinStages(leader server.StagesAnswer, followers []server.StagesAnswer) StageSample {
 	sample := StageSample{keptAfter: uint64(leader.KeptAfter)}
 	seen := map[raft.NodeID]followerTraces{}
@@ -143,12 +143,12 @@ func JoinStages(leader server.StagesAnswer, followers []server.StagesAnswer) Sta
 	return sample
 }
 
-// followerTraces holds a follower's traces. Adding shift converts its instants to the leader's clock. The zero value
-// has no traces.
+// followerTraces holds a follower's traces. Adding shift converts their timestamps to the leader's clock. The zero
+// value has no traces.
 type followerTraces struct {
 	byEntry    map[raft.EntryID]*replica.Trace
 	shift      time.Duration
-	clockError time.Duration // sum of both nodes' errors
+	clockError time.Duration // sum of the leader's and the follower's clock errors
 }
 
 func newFollowerTraces(leader, follower *server.StagesAnswer) followerTraces {
@@ -165,7 +165,7 @@ func newFollowerTraces(leader, follower *server.StagesAnswer) followerTraces {
 
 // sample joins the leader's trace of this follower with the follower's own trace.
 func (f followerTraces) sample(t *replica.Trace, p *replica.TracePeer) followerSample {
-	// Clock error can put an instant before the proposal, so a flag marks a missing step, not a negative value.
+	// Clock error can make a valid offset negative, so a separate flag marks missing steps.
 	type step struct {
 		at   time.Duration // since the proposal
 		seen bool
@@ -202,8 +202,8 @@ func (f followerTraces) sample(t *replica.Trace, p *replica.TracePeer) followerS
 // notObservedUs marks a step that no node observed.
 const notObservedUs = -1
 
-// stageUs converts a time since the proposal to microseconds. It clamps a negative time to 0. Take drops a follower
-// whose times are off by more than the clock error.
+// stageUs converts an offset from the proposal time to microseconds, clamping negative offsets to 0. Offsets that are
+// wrong by more than the clock error are dropped in Take.
 func stageUs(at time.Duration, seen bool) int64 {
 	if !seen {
 		return notObservedUs

@@ -11,8 +11,8 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// steadyDrift and steadyDriftMin bound the drift of a steady phase. The medians of its two halves, each taken over
-// per-second medians, must differ by less than this factor or by less than this duration.
+// steadyDrift and steadyDriftMin bound the latency drift of a steady phase. Each half of the phase is summarized by the
+// median of its per-second medians. The two halves must differ by less than this factor or by less than this duration.
 const (
 	steadyDrift    = 2.0
 	steadyDriftMin = 2 * time.Millisecond
@@ -33,9 +33,9 @@ type Steady struct {
 // NewSteady returns an empty Steady.
 func NewSteady() *Steady { return &Steady{Histograms: loadgen.NewHistograms()} }
 
-// Add records the steady phase of one run, [from, to), and checks its conditions (rule R16). Each run is checked by
-// itself, because pooling would hide a bad one. self describes the generator's process; it is nil if the run did not
-// finish.
+// Add records the steady phase of one run, [from, to), and checks its validity conditions (rule R16). Each run is
+// checked separately, because pooling would hide a bad run. self describes the load generator's process; it is nil if
+// the run did not finish.
 func (s *Steady) Add(run int, entries []loadgen.Entry, from, to time.Duration, self *loadgen.Self) {
 	one := s.Window(entries, from, to)
 	one.Self = self
@@ -53,7 +53,8 @@ func (s *Steady) Add(run int, entries []loadgen.Entry, from, to time.Duration, s
 	s.findings = append(s.findings, In(run, nil, findings...)...)
 }
 
-// censoring returns the values that qualify the throughput and latency of a phase with unacknowledged operations.
+// censoring returns finding values for a phase with unacknowledged operations: whether any were abandoned, and the p50
+// and p99 of the time that clients waited.
 func censoring(entries []loadgen.Entry, from, to time.Duration) finding.Values {
 	values, waited := finding.Values{}, []int64{}
 	for i := range entries {
@@ -81,7 +82,7 @@ func (s *Steady) AddDuring(entries []loadgen.Entry, from, to time.Duration) []re
 	return findings
 }
 
-// Window adds the operations due in [from, to), and returns the statistics of that window alone.
+// Window adds the operations scheduled in [from, to), and returns the statistics of that window alone.
 func (s *Steady) Window(entries []loadgen.Entry, from, to time.Duration) loadgen.Stats {
 	one := loadgen.StatsOf(entries, from, to)
 	s.acked += one.AchievedPerS * one.DurationS
@@ -154,7 +155,8 @@ func DriftOf(entries []loadgen.Entry, from, to time.Duration) []result.Finding {
 	}
 }
 
-// responseOf returns an operation's response time. An unsuccessful one counts at least until its deadline.
+// responseOf returns an operation's response time. A failed operation is treated as lasting at least until its
+// deadline.
 func responseOf(e *loadgen.Entry) time.Duration {
 	if e.Outcome == loadgen.OK {
 		return e.Done - e.Intended
@@ -177,7 +179,7 @@ type Baseline struct {
 // Limit returns the maximum p99 response time that counts as recovered.
 func (b Baseline) Limit() time.Duration { return max(recoveredFactor*b.P99, b.P99+recoveredMargin) }
 
-// BaselineOf computes the baseline from the operations due in [from, to).
+// BaselineOf computes the baseline from the operations scheduled in [from, to).
 func BaselineOf(entries []loadgen.Entry, from, to time.Duration) Baseline {
 	var responses []time.Duration
 	for i := range entries {

@@ -15,7 +15,7 @@ import (
 // BinWidth is the resolution of the timeline.
 const BinWidth = 10 * time.Millisecond
 
-// Names of the phases other than faults.
+// Names of the fault-free phases. A fault phase is named after its fault.
 const (
 	PhaseStart  = "start"
 	PhaseWarmup = "warmup"
@@ -59,7 +59,7 @@ func (p *PhaseLog) at(t time.Duration) string {
 }
 
 // Timeline returns all bins of a run, including empty ones (trap T10). Offered and Shed are binned by intended start,
-// and the other outcomes by completion. InFlight is the count at the end of the bin.
+// and the other outcomes by completion time. InFlight is the count at the end of the bin.
 func Timeline(entries []loadgen.Entry, phases *PhaseLog, arm Clock, from, to time.Duration) []result.TimelineBin {
 	n := int((to - from + BinWidth - 1) / BinWidth)
 	bins := make([]result.TimelineBin, n)
@@ -125,13 +125,14 @@ type Clock struct {
 	offset time.Duration // arm = host - offset
 }
 
-// Next returns the clock of a run that starts at from on the host's clock and at armFrom on the arm's clock.
+// Next returns the clock for a new run. The run's start time is from on the host's clock and armFrom on the arm's
+// clock.
 func (c Clock) Next(from, armFrom time.Duration) Clock {
 	c.offset = from - armFrom
 	return c
 }
 
-// Us converts an instant to microseconds on the arm's clock. Never becomes -1.
+// Us converts a host timestamp to microseconds on the arm's clock. It returns -1 for [Never].
 func (c Clock) Us(at time.Duration) int64 {
 	if at == Never {
 		return -1
@@ -139,8 +140,8 @@ func (c Clock) Us(at time.Duration) int64 {
 	return (at - c.offset).Microseconds()
 }
 
-// intervalWidth is the period of one line of intervals.hlog (rule R7). It is long enough for a distribution at a few
-// hundred operations per second, and short enough to isolate an outage. The timeline has 10 ms bins.
+// intervalWidth is the time covered by one line of intervals.hlog (rule R7). It is long enough to yield a latency
+// distribution at a few hundred operations per second, and short enough to isolate an outage.
 const intervalWidth = 250 * time.Millisecond
 
 // class is the key of a histogram.
@@ -152,14 +153,15 @@ type class struct {
 // intervals aggregates operations by class and by the interval of their intended start.
 type intervals struct {
 	arm  string
-	at   func(time.Duration) time.Duration // converts an instant to the arm's clock
+	at   func(time.Duration) time.Duration // converts a host timestamp to the arm's clock
 	out  *result.IntervalsWriter
 	from time.Duration // start of the current interval
 	seen []class       // classes seen in this run; each gets a line even in an empty interval
 	sums map[class]*hdrhistogram.PackedHistogram
 }
 
-// WriteIntervals writes the response times of a run that started at from. entries must be sorted by intended start.
+// WriteIntervals writes a run's response time histograms, one set per interval. from is the start of the run. entries
+// must be sorted by intended start.
 func WriteIntervals(out *result.IntervalsWriter, arm Clock, entries []loadgen.Entry, from time.Duration) error {
 	i := intervals{
 		arm: arm.Name, out: out, from: from, sums: map[class]*hdrhistogram.PackedHistogram{},
@@ -189,7 +191,7 @@ func (i *intervals) add(e *loadgen.Entry) {
 		})
 	}
 	response := min(max(responseOf(e), loadgen.HistogramMin), loadgen.HistogramMax)
-	_ = h.RecordValue(int64(response)) // clamped to the range above
+	_ = h.RecordValue(int64(response)) // cannot fail, because response is clamped
 }
 
 // flush writes the current interval and starts the next one.

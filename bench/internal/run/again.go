@@ -9,7 +9,8 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// again reports whether a run is replaced because the host disturbed it. An unsafe run is never replaced.
+// again reports whether a run must be repeated because of host interference. A run with a safety violation is never
+// repeated.
 func (c *Clusters) again(arm *experiment.Arm, r *Run) bool {
 	why := r.abandoned
 	if len(why) == 0 {
@@ -28,8 +29,8 @@ func (c *Clusters) again(arm *experiment.Arm, r *Run) bool {
 	return c.Replace(arm, r.Number, why, experiment.Summary(s), values)
 }
 
-// disturbances returns the evidence that the host disturbed the steady phase or the network lab. It ignores the
-// operations, because selecting runs by their latency would bias the result in the system's favor.
+// disturbances returns the evidence of host interference with the steady phase or the network emulator. It ignores
+// operation latencies, because selecting runs by latency would bias the result in the system's favor.
 func (r *Run) disturbances() []result.Finding {
 	why := slices.DeleteFunc(slices.Clone(r.Findings), func(f result.Finding) bool { return !f.Noise() })
 	for _, f := range r.Host.Check(loadgen.Stats{Self: r.self()}) {

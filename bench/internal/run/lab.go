@@ -20,11 +20,11 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// lab is the emulated network of placement netns.
+// lab is the network lab of placement netns: one network namespace per node, connected by a network emulator.
 type lab struct {
 	*netlab.Lab
-	configured time.Duration   // round trip of the slowest link
-	measured   []time.Duration // samples of that round trip, taken without load
+	configured time.Duration   // configured round-trip time of the slowest link
+	measured   []time.Duration // measured round-trip times of that link, without load
 }
 
 const (
@@ -32,7 +32,7 @@ const (
 	labPeerPort   = 7100
 	labClientPort = 7000
 	labAdminPort  = 7200
-	// labProbes is the number of round trips to measure: enough for a median.
+	// labProbes is the number of round trips to measure. It is enough to estimate a median.
 	labProbes = 8
 )
 
@@ -64,11 +64,11 @@ func (l *lab) Addresses(id raft.NodeID) (server.Peer, error) {
 	data := netlab.Addr(int(id))
 	return server.Peer{
 		Peer: fmt.Sprintf("%v:%d", data, labPeerPort), Client: fmt.Sprintf("%v:%d", data, labClientPort),
-		Admin: fmt.Sprintf("127.0.0.%d:%d", id, labAdminPort), // on the host's own loopback
+		Admin: fmt.Sprintf("127.0.0.%d:%d", id, labAdminPort), // loopback in the node's namespace
 	}, nil
 }
 
-// DialAdmin implements cluster.Network: it connects on the node's host.
+// DialAdmin implements cluster.Network. It connects from inside the node's network namespace.
 func (l *lab) DialAdmin(ctx context.Context, network, address string) (net.Conn, error) {
 	at, err := netip.ParseAddrPort(address)
 	if err != nil {
@@ -96,7 +96,8 @@ func (l *lab) record(number int, r, steady wire.Report) result.Network {
 	}
 }
 
-// labLateMin is the minimum tolerance for the emulator's lateness. On slow links it is a tenth of the round trip.
+// labLateMin is the minimum tolerance for extra delay added by the emulator. On slow links, the tolerance is a tenth of
+// the round-trip time.
 const labLateMin = time.Millisecond
 
 // judgeNetwork checks that the lab emulated the configured network, without extra delay or loss.
@@ -160,7 +161,7 @@ func (r *Run) noteNetwork() error {
 	}
 	report = report.Sub(r.earlierWire)
 	n := l.record(r.Number, report, r.steadyWire)
-	if !scenario.Foreign(r.Scenario) { // other systems record no elections
+	if !scenario.Foreign(r.Scenario) { // other systems do not report election events
 		calm, elections := r.steadyElections()
 		n.CalmS, n.CalmElections = calm.Seconds(), elections
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/live"
 )
 
-// showLive shows the cluster on the live page, if there is one, until stop is called.
+// showLive shows the cluster on the live dashboard, if one is enabled, until stop is called.
 func (r *Run) showLive(ctx context.Context) (stop func()) {
 	r.live = live.From(ctx)
 	if p, ok := r.Sys.(*processes); ok {
@@ -19,8 +19,8 @@ func (r *Run) showLive(ctx context.Context) (stop func()) {
 	return func() {}
 }
 
-// markLive puts the start of a fault or of an operational step on the live page's timeline. A control trial injects
-// nothing, so it has no outage to show.
+// markLive marks the start of a fault or an operational step on the live dashboard's timeline. Control trials are not
+// marked, because they inject no fault.
 func (r *Run) markLive(kind, note string) {
 	_, fault := faultkind.Find(note)
 	if kind == result.EventStep || kind == result.EventPhase && fault && note != faultkind.NoOp {

@@ -10,10 +10,10 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// lossesNamed is the maximum number of lost writes to list for another system. Some lose many by design.
+// lossesNamed is the maximum number of lost writes to list for an external system. Some systems lose many by design.
 const lossesNamed = 3
 
-// injected returns the fault injections in chronological order, each with its phase as the note.
+// injected returns the fault injections in chronological order. Each Note is set to the name of the fault's phase.
 func injected(actions []Action) (faults []Action) {
 	phase := ""
 	for _, a := range actions {
@@ -28,8 +28,9 @@ func injected(actions []Action) (faults []Action) {
 	return faults
 }
 
-// lossesText groups the lost writes by the next fault, and reports how long before it they were sent. Unreplicated
-// writes are lost just before a fault, and unsynced ones go back further. It returns "" if there were no faults.
+// lossesText groups the lost writes by the fault that followed them, and reports how long before that fault they were
+// sent. Writes lost for lack of replication closely precede the fault, while writes lost for lack of fsync can be much
+// older. It returns "" if there were no faults.
 func lossesText(sent []time.Duration, actions []Action) string {
 	type loss struct {
 		next    string

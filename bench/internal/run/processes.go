@@ -25,10 +25,10 @@ import (
 // stagesTimeout bounds the requests for stage traces.
 const stagesTimeout = 2 * time.Second
 
-// processes is a System with one raftmark process per node. It adds the abilities that expose their internals.
+// processes is a System with one raftmark process per node. It implements the optional introspection interfaces.
 type processes struct {
 	ownnodes.System
-	lab *lab // nil on loopback
+	lab *lab // nil if the nodes use loopback
 }
 
 // startProcesses starts the scenario's cluster in dir.
@@ -146,7 +146,8 @@ func (p *processes) Failed() <-chan struct{} { return p.Cluster.Failed() }
 
 func (p *processes) Failure() error { return p.Cluster.Err() }
 
-// AwaitCaughtUp implements fault.Cluster. The target is the commit index of the first leader observed.
+// AwaitCaughtUp implements fault.Cluster. It waits until all nodes have applied the commit index of the first leader
+// that it observes.
 func (p *processes) AwaitCaughtUp(ctx context.Context) error {
 	commit := uint64(0)
 	for {
@@ -181,7 +182,7 @@ func (p *processes) Change(ctx context.Context, changes ...server.MemberChange) 
 	return err
 }
 
-// Release stops all processes and waits for them: the cluster belongs to one run.
+// Release stops all processes and waits for them to exit, because a cluster is used for only one run.
 func (p *processes) Release() error {
 	err := p.System.Release()
 	if p.lab != nil {
@@ -218,14 +219,14 @@ func (p *processes) Stages(ctx context.Context) observe.StageSample {
 // NodeStatus is the status that a node reports.
 type NodeStatus struct {
 	Node    uint64
-	Leads   bool // it is the leader, and has committed in its term
+	Leads   bool // the node is the leader and has committed in its term
 	Term    uint64
 	Commit  uint64
 	Applied uint64
 	hash    string // hash of the state at Applied; "" if not reported
 	dropped uint64 // events dropped since the process started
 
-	First, Last   uint64 // its log holds (First, Last]
+	First, Last   uint64 // the log holds the indexes (First, Last]
 	SnapshotBytes uint64 // received since the process started
 
 	writes       uint64                  // synced log writes since the process started

@@ -17,7 +17,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// sampledOneIn is the sampling ratio for operations outside faults and steps.
+// sampledOneIn is the sampling ratio for storing operations when no fault or operational step is active.
 const sampledOneIn = 20
 
 // record accumulates the measurements of an arm's runs.
@@ -26,8 +26,8 @@ type record struct {
 	steady     *observe.Steady
 	steps      []result.SteadyStep
 	wire       wireCost           // transport cost of the steady phases
-	network    []result.Network   // by run
-	stageClock *result.StageClock // nil without stages
+	network    []result.Network   // one per run
+	stageClock *result.StageClock // nil if no stages were traced
 	recorded   []Recorded
 	safety     result.Safety
 	runs       int // number of recorded runs

@@ -33,7 +33,7 @@ type Procedure interface {
 	Do(ctx context.Context) error
 	// Record adds the results to the arm, whose clock is already set for this run.
 	Record(arm *experiment.Arm)
-	// Whole reports whether all operations due at the given time are stored, rather than a sample.
+	// Whole reports whether all operations scheduled at the given time are stored, rather than a sample.
 	Whole(at time.Duration) bool
 }
 
@@ -45,12 +45,12 @@ type Run struct {
 	Clock    clock.Clock
 	Progress *experiment.Progress
 	Random   *rand.Rand
-	live     *live.Board // nil without a live page
+	live     *live.Board // nil if the live dashboard is disabled
 
 	Sys       System
 	service   system.Service   // external cluster; nil if the benchmark starts the nodes
 	product   *product.Product // from the system file, or nil
-	keys      string           // key prefix; if empty, it derives from the seed
+	keys      string           // key prefix; derived from the seed if empty
 	Target    system.Client
 	generator *loadgen.Generator
 	trace     *loadgen.Trace
@@ -61,8 +61,8 @@ type Run struct {
 	SteadyFrom, SteadyTo time.Duration
 	wire                 wireCost // transport cost of the steady phase
 	network              *result.Network
-	steadyWire           wire.Report // the lab's counters for the steady phase
-	earlierWire          wire.Report // counters of a lab that predates the run
+	steadyWire           wire.Report // network emulator counters for the steady phase
+	earlierWire          wire.Report // emulator counters at the start, if the emulator predates the run
 	Phases               observe.PhaseLog
 	Baseline             observe.Baseline
 	Actions              []Action
@@ -70,8 +70,8 @@ type Run struct {
 	Findings             []result.Finding
 
 	Host       *hostwatch.Meter
-	Repeatable bool             // a disturbed measurement may be replaced
-	abandoned  []result.Finding // the disturbances for which the run ended after its steady phase
+	Repeatable bool             // the run may be repeated after host interference
+	abandoned  []result.Finding // interference that aborted the run after its steady phase
 
 	Entries []loadgen.Entry
 	Events  []observe.Event
@@ -80,18 +80,18 @@ type Run struct {
 
 	profile   bool       // take CPU profiles of the nodes
 	telemetry *Telemetry // covers the steady phase
-	Recorded  []Recorded // additional recordings for the diagnosis
+	Recorded  []Recorded // additional telemetry for the diagnosis
 
 	// renew starts a new cluster. It is nil unless the nodes are local processes.
 	renew   func(context.Context) (System, error)
-	unwatch func() // see cancelOnNodeExit
+	unwatch func() // stops the watcher started by cancelOnNodeExit
 	cancel  context.CancelCauseFunc
 
 	loads     []*load
-	chainRows []result.LogChain // Arm is empty
+	chainRows []result.LogChain // their Arm field is not set yet
 }
 
-// Action is something that the benchmark did to the cluster.
+// Action records an operation that the benchmark performed on the cluster, such as killing a node.
 type Action struct {
 	At   time.Duration
 	Node uint64
@@ -109,7 +109,7 @@ func New(s scenario.Scenario, number int, clk clock.Clock, p *experiment.Progres
 	}
 }
 
-// Report adds a finding about this run, with the usual severity of its code.
+// Report adds a finding about this run, with the default severity for its code.
 func (r *Run) Report(code result.FindingCode, values finding.Values) {
 	r.Findings = append(r.Findings, result.NewFinding(code, r.Number, values))
 }
@@ -170,8 +170,8 @@ func (r *Run) conclude(ctx context.Context, err error) error {
 	return r.checkSafety(ctx)
 }
 
-// Renew checks the cluster and replaces it with an empty one, if the nodes are local processes. It keeps a cluster
-// that failed a safety check.
+// Renew runs the safety checks and replaces the cluster with an empty one, if the nodes are local processes. It keeps a
+// cluster that failed a safety check.
 func (r *Run) Renew(ctx context.Context) error {
 	if r.renew == nil || r.live != nil {
 		return nil
@@ -194,7 +194,8 @@ func (r *Run) Renew(ctx context.Context) error {
 	return r.connect(ctx)
 }
 
-// cancelOnNodeExit cancels the run if a node exits unexpectedly, because the rest would measure a different cluster.
+// cancelOnNodeExit cancels the run if a node exits unexpectedly, because the rest of the run would measure a degraded
+// cluster.
 func (r *Run) cancelOnNodeExit(cancel context.CancelCauseFunc) (stop func()) {
 	s, ok := r.Sys.(supervisor)
 	if !ok {
@@ -289,8 +290,8 @@ func (r *Run) LoadOptions() loadgen.Options {
 	return o
 }
 
-// UnderLoad applies one continuous load through the warm-up, the steady phase and the call of then. It returns when all
-// operations have completed.
+// UnderLoad applies one continuous load during the warm-up, the steady phase and the subsequent callback. It returns
+// when all operations have completed.
 func (r *Run) UnderLoad(ctx context.Context, then func(context.Context) error) (err error) {
 	r.trace = loadgen.NewTrace(r.Seed, scenario.OperationsKeptMax)
 	r.generator, err = loadgen.New(r.LoadOptions(), r.Target, loadgen.Tee(r.trace, r.Recent, &r.window, r.live))
@@ -346,7 +347,7 @@ func (r *Run) measure(ctx context.Context, then func(context.Context) error) (er
 	if err := await.Pause(ctx, time.Duration(r.Scenario.Warmup)); err != nil {
 		return err
 	}
-	// The generator re-anchors its schedule after the warm-up. Wait until it has.
+	// The generator restarts its schedule after the warm-up. Wait for that restart.
 	anchored, err := await.Until(ctx, time.Second, func() bool { return !r.generator.Counters().Warmup })
 	if err != nil || !anchored {
 		return errors.Join(err, errors.New("the generator did not finish its warm-up"))
@@ -372,19 +373,19 @@ func (r *Run) measure(ctx context.Context, then func(context.Context) error) (er
 	after := r.readWire(ctx)
 	r.noteWire(before, after)
 	r.Begin(observe.PhaseSettle)
-	// Operations still in flight were intended in the steady phase, so their latency counts.
+	// Operations still in flight were scheduled in the steady phase, so their latency counts.
 	if err := await.Pause(ctx, settleMin); err != nil {
 		return err
 	}
 	// Sample the steady-state leader now, before a fault replaces it.
 	r.Stages.TakeSteady(r.SampleStages(ctx), r.Number, before.commit, after.commit)
-	if len(r.Scenario.Faults) > 0 || r.Scenario.Course != nil { // otherwise it continues while a backlog drains
+	if len(r.Scenario.Faults) > 0 || r.Scenario.Course != nil { // otherwise, keep collecting while the load drains
 		r.telemetry.Stop()
 	}
 	r.Baseline = observe.BaselineOf(r.trace.Entries(), r.SteadyFrom, r.SteadyTo)
 	if why := r.disturbances(); r.Repeatable && len(why) > 0 {
 		r.abandoned = why
-		return nil // the run will be replaced, so its trials would only take time
+		return nil // skip the trials, because the run will be repeated
 	}
 	return then(ctx)
 }
@@ -394,14 +395,14 @@ func (r *Run) judgeLimits(before, after machine.Limits) {
 	r.Findings = append(r.Findings, after.Exhausted(before, r.Number)...)
 }
 
-// settleMin lets the last operations of the steady phase complete before the baseline is computed.
+// settleMin is the wait for the steady phase's last operations to complete, before the baseline is computed.
 const settleMin = 200 * time.Millisecond
 
 // slowPeriod is the length of one pause-and-resume cycle of a slow follower.
 const slowPeriod = 100 * time.Millisecond
 
-// slowFollower pauses one follower for the configured share of each slowPeriod. The returned function resumes it and
-// reports any error. slowFollower does nothing if that share is 0.
+// slowFollower pauses one follower for the configured fraction of each slowPeriod. The returned function resumes the
+// follower and reports any error. slowFollower does nothing if the fraction is 0.
 func (r *Run) slowFollower(ctx context.Context) (end func() error, err error) {
 	share := r.Scenario.SlowFollower
 	if share == 0 {

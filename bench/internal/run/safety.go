@@ -36,7 +36,7 @@ func (r *Run) checkSafety(ctx context.Context) error {
 	var faults []error
 	for _, l := range r.loads {
 		if l.history != nil {
-			continue // it ran on an earlier cluster
+			continue // already checked on an earlier cluster
 		}
 		if err := r.checkLoad(ctx, l); err != nil {
 			faults = append(faults, err) // the remaining reads would fail too
@@ -47,9 +47,9 @@ func (r *Run) checkSafety(ctx context.Context) error {
 	return errors.Join(append(faults, r.checkLogs(ctx))...)
 }
 
-// load is a client workload with its own keys: the run's main load, or an additional or replacement one.
+// load is a client workload with its own keys, such as the run's main load or a backlog.
 type load struct {
-	part, name string // for its history file and for findings; "" for the main load
+	part, name string // labels for the history file and for findings; "" for the main load
 	trace      *loadgen.Trace
 	options    loadgen.Options
 	history    *check.History // set once its keys are read back
@@ -60,7 +60,7 @@ func (r *Run) AddLoad(part, name string, trace *loadgen.Trace, o loadgen.Options
 	r.loads = append(r.loads, &load{part: part, name: name, trace: trace, options: o})
 }
 
-// Unchecked counts acknowledged writes that are not part of any load's history.
+// Unchecked adds to the total of acknowledged writes, for writes that are not in any checked history.
 func (r *Run) Unchecked(writes int64) { r.safety.Acked += writes }
 
 // checkLoad reads back the keys of one load and checks its history.
@@ -75,8 +75,8 @@ func (r *Run) checkLoad(ctx context.Context, l *load) error {
 	return nil
 }
 
-// writeHistories writes the client histories of a run, for raftmark check. If the main load's keys were not read back,
-// its history is written without the final reads.
+// writeHistories writes the client histories of a run, for "raftmark check". If the main load's keys were not read
+// back, its history is written without the final reads.
 func (r *Run) writeHistories(arm *experiment.Arm, out *result.Writer) error {
 	var errs []error
 	for _, l := range r.loads {
@@ -157,12 +157,13 @@ func worseOf(a, b string) string {
 	return ""
 }
 
-// chainTries is the number of attempts to hash a common log range. An attempt fails if a node compacts it meanwhile.
+// chainTries is the number of attempts to hash a common log range. An attempt fails if a node compacts that range
+// concurrently.
 const chainTries = 3
 
-// checkLogs compares the states of all nodes once they have applied the same index, and the entries that all still
-// have. A lagging or unresponsive node leaves the verdict undecided. The available data is still compared, because a
-// diverged log may be the reason why a node is stuck.
+// checkLogs waits until all nodes have applied the same index, and then compares their states and the log entries that
+// they all retain. A lagging or unresponsive node leaves the verdict undecided. The available data is still compared,
+// because a diverged log may be the reason why a node is stuck.
 func (r *Run) checkLogs(ctx context.Context) error {
 	if scenario.Foreign(r.Scenario) {
 		return nil // other systems do not expose their logs
@@ -234,8 +235,8 @@ func (r *Run) compareChains(ctx context.Context, statuses []NodeStatus) error {
 	return nil
 }
 
-// judgeChains derives a verdict from the chain hashes. It is undecided if a node has no row, or if the nodes have
-// neither entries nor a state to compare.
+// judgeChains derives a verdict from the chain hashes. The verdict is undecided if a node did not report a hash, or if
+// the nodes have neither entries nor a state to compare.
 func (r *Run) judgeChains(ctx context.Context, rows []result.LogChain) {
 	first := rows[0]
 	for _, row := range rows[1:] {
@@ -290,9 +291,10 @@ func (r *Run) chains(ctx context.Context, statuses []NodeStatus) ([]result.LogCh
 	return rows, nil
 }
 
-// firstDifference bisects the range in which the logs of two nodes diverge, as long as both answer.
+// firstDifference bisects to find the first index at which the logs of two nodes differ. It stops early if either node
+// fails to respond.
 func (r *Run) firstDifference(ctx context.Context, a, b *result.LogChain) finding.Values {
-	same, other := a.After, a.Upto // the logs match up to same, and differ at other
+	same, other := a.After, a.Upto // invariant: the logs match through index same, but not through index other
 	for other-same > 1 {
 		middle := same + (other-same)/2
 		x, errX := r.logChain(ctx, a.Node, a.After, middle)

@@ -5,7 +5,8 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// serve makes the run measure a service. It uses a fresh key prefix, because the keys of earlier runs remain there.
+// serve configures the run to measure an external service. It picks a fresh key prefix, because the service still holds
+// the keys of earlier runs.
 func (r *Run) serve(s system.Service) {
 	r.service, r.keys = s, serviceKeys+loadgen.FreshKeyPrefix()
 }

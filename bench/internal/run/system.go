@@ -14,7 +14,8 @@ import (
 // System is the cluster of a run.
 type System = system.System
 
-// Optional abilities that expose a system's internals. Without them, a run records only what clients and Look see.
+// Optional interfaces that expose a system's internals. Without them, a run records only client operations and the
+// polled node roles.
 type (
 	reporter interface {
 		// Status returns the status of each node that responds, with the hash of its state if hash is set.
@@ -23,7 +24,7 @@ type (
 	tracer interface {
 		// Events returns the events that the nodes have recorded so far, sorted by time.
 		Events() ([]observe.Event, error)
-		// Stages returns the timings of the leader's sampled proposals; Arm, Run and Phase are empty.
+		// Stages returns the timings of the leader's sampled proposals. The rows' Arm, Run and Phase fields are not set.
 		Stages(ctx context.Context) observe.StageSample
 	}
 	logHasher interface {
@@ -37,7 +38,7 @@ type (
 	}
 )
 
-// Nodes is the ability to address and reconfigure individual raftmark nodes.
+// Nodes is the interface for querying and reconfiguring individual raftmark nodes.
 type Nodes interface {
 	// ClientAddrs returns the client address of each node.
 	ClientAddrs() []string
@@ -45,11 +46,11 @@ type Nodes interface {
 	NodeStatus(ctx context.Context, node uint64) (NodeStatus, error)
 	// AddNode starts a node that waits to be added to the cluster, and returns when its ports accept connections.
 	AddNode(ctx context.Context) (uint64, error)
-	// Change applies the membership changes at once, and returns when the final configuration is committed.
+	// Change applies the membership changes atomically, and returns when the final configuration is committed.
 	Change(ctx context.Context, changes ...server.MemberChange) error
 }
 
-// A changed method signature must not silently remove an ability.
+// Assert at compile time that processes implements all optional interfaces.
 var _ interface {
 	reporter
 	tracer
@@ -58,10 +59,10 @@ var _ interface {
 	Nodes
 } = (*processes)(nil)
 
-// Faults returns the system as the cluster that faults act on.
+// Faults adapts the system to the interface that fault injection uses.
 func (r *Run) Faults() fault.Cluster { return system.Adapt(r.Sys, r.Clock) }
 
-// Nodes returns the system's nodes. Validation rejects scenarios that need them on other systems.
+// Nodes returns the system's Nodes interface. Validation rejects scenarios that need it on a system that lacks it.
 func (r *Run) Nodes() Nodes {
 	nodes, ok := r.Sys.(Nodes)
 	invariant.Check(ok, "%T has no raftmark nodes", r.Sys)

@@ -20,13 +20,14 @@ import (
 )
 
 const (
-	// recordingsMax bounds the recordings of an arm. The last slot holds the slowest of the remaining ones.
+	// recordingsMax bounds the telemetry recordings per arm. Once the limit is reached, the recordings compete for the
+	// last slot, and the one with the slowest operation is kept.
 	recordingsMax = 10
-	// profileMax bounds the length of a CPU profile, and profileGrace how much longer its request may take.
+	// profileMax bounds the length of a CPU profile. profileGrace is the extra time allowed for the profile request.
 	profileMax, profileGrace = 30 * time.Second, 10 * time.Second
 )
 
-// Telemetry collects the measurements for the diagnosis of one interval under load.
+// Telemetry collects diagnostic measurements during one interval under load.
 type Telemetry struct {
 	collector *collect.Collector
 	// Stop ends the collection. It may be called more than once.
@@ -37,13 +38,13 @@ type Telemetry struct {
 	profiles map[uint64][]byte // by node
 }
 
-// Recorded is the outcome of a Telemetry.
+// Recorded holds the data and CPU profiles that a Telemetry collected.
 type Recorded struct {
 	diagnosis.Recording
 	profiles map[uint64][]byte
 }
 
-// StartTelemetry starts to collect for an interval of the given length that begins after the warm-up.
+// StartTelemetry starts collecting telemetry for an interval of the given length that begins after the warm-up.
 func (r *Run) StartTelemetry(ctx context.Context, warmup, length time.Duration) *Telemetry {
 	t := &Telemetry{profiles: map[uint64][]byte{}}
 	var sources []collect.Source
@@ -99,7 +100,7 @@ func (r *Run) takeProfile(ctx context.Context, t *Telemetry, p *processes, id ui
 	t.profiles[id] = data
 }
 
-// Digest stops the collection, and reduces it to the operations that were due in [from, to).
+// Digest stops the collection, and summarizes the telemetry for the operations scheduled in [from, to).
 func (t *Telemetry) Digest(entries []loadgen.Entry, from, to time.Duration) Recorded {
 	t.Stop()
 	o := diagnosis.Observation{
@@ -108,7 +109,7 @@ func (t *Telemetry) Digest(entries []loadgen.Entry, from, to time.Duration) Reco
 	}
 	for i := range entries {
 		e := &entries[i]
-		if e.Intended >= to || max(e.Intended, e.Done) < from { // the fault trials can have far more operations
+		if e.Intended >= to || max(e.Intended, e.Done) < from { // skip the many operations of the fault trials
 			continue
 		}
 		op := diagnosis.Operation{

@@ -15,10 +15,10 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// productNodes is a cluster of a system file, which belongs to one run.
+// productNodes is a cluster that is started from a system file for a single run.
 type productNodes struct {
 	*testbed.Cluster
-	network *lab // nil on loopback
+	network *lab // nil if the nodes use loopback
 
 	stop    context.CancelFunc
 	watched chan struct{}
@@ -26,7 +26,7 @@ type productNodes struct {
 	failure error
 }
 
-// startTestbed starts a fresh cluster of the product in dir. The nodes get FUSE disks only if a fault needs them.
+// startTestbed starts a fresh cluster of system p in dir. The nodes get FUSE disks only if a fault needs them.
 func startTestbed(
 	ctx context.Context, e *experiment.Experiment, dir string, p product.Product, s scenario.Scenario, seed uint64,
 ) (_ System, err error) {
@@ -71,10 +71,10 @@ func (n *productNodes) Release() error {
 	return n.Close()
 }
 
-// LeaderUnknown reports whether faults target the nodes in turn, because the system does not identify its leader.
+// LeaderUnknown reports whether the system cannot identify its leader. Faults then target the nodes round-robin.
 func (r *Run) LeaderUnknown() bool { return r.product != nil && r.product.LeaderUnknown }
 
-// FaultWithin returns the period over which the instant of a fault is drawn.
+// FaultWithin returns the upper bound of the random delay before a fault.
 func (r *Run) FaultWithin() time.Duration {
 	if r.product != nil && r.product.Renewal > 0 {
 		return r.product.Renewal
@@ -99,7 +99,7 @@ func (r *Run) needsLogs(findings []result.Finding) bool {
 const clientEvery = 100 * time.Millisecond
 
 // cancelOnClientFailure cancels the run if its client fails permanently, for example if a client process prints
-// garbage. The rest of the run would count that as an outage of the system.
+// malformed output. Otherwise the failure would be measured as an outage of the system.
 func (r *Run) cancelOnClientFailure(ctx context.Context, cancel context.CancelCauseFunc) (stop func() error) {
 	client, ok := r.Target.(interface{ Err() error })
 	if !ok {
@@ -118,7 +118,7 @@ func (r *Run) cancelOnClientFailure(ctx context.Context, cancel context.CancelCa
 	return func() error { end(); <-done; return client.Err() }
 }
 
-// including returns err, joined with cause unless it wraps it already.
+// including joins cause and err, unless err already wraps cause.
 func including(err, cause error) error {
 	if cause == nil || errors.Is(err, cause) {
 		return err

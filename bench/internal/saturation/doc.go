@@ -2,9 +2,12 @@
 //
 //	rate ──► warm-up │ measure ──► drain ──► next rate ──► ... ──► confirmation ──► fractions of the knee
 //
-// Each rate is a separate open loop with its own keys, on the run's cluster. An attempt is held, missed by the system,
-// or invalid because the generator was late. If the first attempt is not held, the best of three decides. The search
-// climbs and then bisects, on a grid of rates that all runs and arms share. Each run has one knee, and the confidence
-// interval is computed over runs. With saturation.confirm, the knee is then lowered until it lasts for that long. The
-// writes are read back after the last point: all of them, or with a confirmation one key in 16.
+// Each rate is measured in a separate open loop with its own keys, on the run's cluster. An attempt has one of three
+// outcomes: held (the rate was sustained), missed, or invalid because of send lag or host interference. If the first
+// attempt at a rate fails, the majority of three attempts decides. The search increases the rate and then bisects, on a
+// grid of rates that all runs and arms share. Each run yields one knee, and the confidence interval is computed over
+// runs.
+//
+// If saturation.confirm is set, the knee is then adjusted until the cluster sustains it for that duration. Finally, the
+// written keys are read back: all of them, or one in 16 if saturation.confirm is set.
 package saturation

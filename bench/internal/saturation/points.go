@@ -21,15 +21,15 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// shareAttemptsMax is the maximum number of attempts at a fraction of the knee, if the generator is late.
+// shareAttemptsMax is the maximum number of attempts at each fraction of the knee. Only invalid attempts are repeated.
 const shareAttemptsMax = 2
 
-// heldPoint is one attempt at one rate, with its own open loop.
+// heldPoint is one attempt to sustain one rate, with its own open loop.
 type heldPoint struct {
 	phase    string  // result.SaturationSearch or SaturationShare
 	share    float64 // fraction of the knee; -1 in the search
 	rate     float64
-	number   int // index of the rate in the grid; -1 for a fraction
+	number   int // index of the rate in the grid; -1 for a fraction of the knee
 	attempt  int
 	from, to time.Duration
 
@@ -37,13 +37,13 @@ type heldPoint struct {
 	telemetry *run.Telemetry // nil unless it may be needed for the diagnosis
 	stats     loadgen.Stats
 	outcome   string
-	why       []result.Finding // the reasons for an outcome other than held
-	inflated  []result.Finding // the warnings about send lag at a rate that was held
-	confirm   bool             // the attempt confirms the knee
-	disturbed []result.Finding // the evidence that the host disturbed the measured time
+	why       []result.Finding // why the rate was missed or the attempt was invalid
+	inflated  []result.Finding // send lag warnings, if the rate was sustained
+	confirm   bool             // this is a long confirmation attempt
+	disturbed []result.Finding // evidence of host interference during the measurement
 }
 
-// saturate searches for the knee, and then measures the fractions of it in a seeded random order.
+// saturate searches for the knee, and then measures latency at fractions of the knee in a seeded random order.
 func (r *search) saturate(ctx context.Context) error {
 	o := r.Scenario.Saturation
 	r.rates = newRateSearch(o)
@@ -59,7 +59,7 @@ func (r *search) saturate(ctx context.Context) error {
 		r.rates.learn(p.outcome)
 		if overloaded := p.stats.AchievedPerS < 0.9*p.stats.OfferedPerS; o.Confirm > 0 && attempt == 1 && overloaded &&
 			p.outcome == result.OutcomeMissed {
-			r.rates.learn(p.outcome) // count it twice: this is not noise, and the confirmation follows
+			r.rates.learn(p.outcome) // a clear overload is not noise, so count it twice and skip the retry
 		}
 		r.keepTelemetry(p)
 	}
@@ -88,7 +88,8 @@ func (r *search) saturate(ctx context.Context) error {
 	return nil
 }
 
-// confirm moves the knee to the highest rate that lasts for saturation.confirm. An invalid attempt is repeated once.
+// confirm moves the knee to the highest rate that the cluster sustains for the duration saturation.confirm. An invalid
+// attempt is repeated once.
 func (r *search) confirm(ctx context.Context) (settled bool, err error) {
 	o := r.Scenario.Saturation
 	if o.Confirm == 0 || r.rates.low < 0 {
@@ -102,7 +103,7 @@ func (r *search) confirm(ctx context.Context) (settled bool, err error) {
 			phase: result.SaturationSearch, share: -1, rate: rateOf(o, r.rates.low), number: r.rates.low, attempt: attempt,
 			confirm: true,
 		}
-		if err := r.Renew(ctx); err != nil { // the state that earlier attempts wrote must not decide this one
+		if err := r.Renew(ctx); err != nil { // data written by earlier attempts must not affect this one
 			return false, err
 		}
 		if settled, err := r.attempt(ctx, p, o.Confirm); err != nil || !settled {
@@ -116,7 +117,8 @@ func (r *search) confirm(ctx context.Context) (settled bool, err error) {
 	return true, nil
 }
 
-// rest waits until the nodes have finished the flushes and compactions of a miss, which would fail the next attempt.
+// rest waits until the nodes have finished the flushes and compactions left over from an overloaded attempt. That
+// background work would make the next attempt fail.
 func (r *search) rest(ctx context.Context) error {
 	const restMax, idleMax = 2 * time.Second, 0.2
 	from := r.Clock.Now() - scenario.SaturationPause
@@ -135,7 +137,7 @@ func (r *search) attempt(ctx context.Context, p *heldPoint, length scenario.Dura
 	p.judge(time.Duration(r.Scenario.Saturation.SLOP99), time.Duration(r.Scenario.Load.LagTolerance), r.Host)
 	short := p.stats.DurationS < 0.9*time.Duration(length).Seconds()
 	if short && p.confirm && p.outcome == result.OutcomeHeld {
-		// The attempt ended early as a miss, but the host's latest samples then showed a disturbance.
+		// The attempt was stopped early as a miss, but later host samples revealed interference.
 		p.outcome, p.why = result.OutcomeInvalid, r.Host.Between(p.from, p.to).Disturbances()
 	}
 	line := fmt.Sprintf("%s %s over %.0fs: %s", scenario.Rate(p.rate), p.outcome, p.stats.DurationS,
@@ -152,18 +154,18 @@ func (r *search) attempt(ctx context.Context, p *heldPoint, length scenario.Dura
 	return settled, err
 }
 
-// hold offers the point's rate, after a separate warm-up, and waits until all operations have completed.
+// hold runs an open loop at the point's rate, with its own warm-up, and waits until all operations have completed.
 func (r *search) hold(ctx context.Context, p *heldPoint, length time.Duration) error {
 	o := r.LoadOptions()
 	number := uint64(len(r.points) + 1)
 	o.Rate, o.Warmup = p.rate, time.Duration(r.Scenario.Saturation.Warmup)
 	o.Seed = rand.New(rand.NewPCG(r.Seed, number)).Uint64()
-	o.Workload.KeyPrefix = fmt.Sprintf("%06x.%d:", loadgen.RunID(r.Seed), number) // no point shares a key with another
+	o.Workload.KeyPrefix = fmt.Sprintf("%06x.%d:", loadgen.RunID(r.Seed), number) // each point has its own keys
 	w := &window{length: length, slo: time.Duration(r.Scenario.Saturation.SLOP99), slowMax: math.MaxInt}
 	if r.kind.Again > 0 {
 		w.host = r.Host
 	}
-	trace := loadgen.NewTrace(o.Seed, math.MaxInt) // the window bounds it
+	trace := loadgen.NewTrace(o.Seed, math.MaxInt) // the measurement window bounds the trace size
 	checked, recorder := trace, loadgen.Tee(trace, w)
 	if p.confirm {
 		w.slowMax = int(p.rate * length.Seconds() / 100)
@@ -203,10 +205,11 @@ func (r *search) hold(ctx context.Context, p *heldPoint, length time.Duration) e
 	return cmp.Or(context.Cause(ctx), err)
 }
 
-// measured summarizes a point. With replace, it leaves out the time in which the host was disturbed, and notes that.
+// measured computes the statistics of a point. If replace is set, it excludes the periods of host interference and adds
+// a note about them.
 func (r *search) measured(p *heldPoint, w *window, replace bool) {
 	if p.from, p.to = w.Window(); w.slowEnd {
-		p.from = max(p.from, p.to-w.length/2) // the period that missed the objective
+		p.from = max(p.from, p.to-w.length/2) // the period in which the SLO was missed
 	}
 	host, spans := r.Host.Between(p.from, p.to), w.excluded(p.from, p.to)
 	if !replace || hostwatch.Total(spans) >= p.to-p.from {
@@ -232,9 +235,9 @@ func (r *search) measured(p *heldPoint, w *window, replace bool) {
 	}
 }
 
-// judge sets the outcome. Send lag only adds to the response time, so it cannot change the outcome held. A miss is
-// invalid if the generator or the host may have caused it. A fraction of the knee is measured for its latency, so there
-// the lag must not change the median.
+// judge sets the outcome of the attempt. Send lag only increases response times, so an attempt that met the SLO still
+// counts as sustained. A missed SLO makes the attempt invalid if the load generator or the host may have caused it. At
+// a fraction of the knee, the latency itself is the result, so send lag must not change the median.
 func (p *heldPoint) judge(slo, lagTolerance time.Duration, host *hostwatch.Meter) {
 	missed, own := p.over(slo), slices.DeleteFunc(host.Check(p.stats), ofSystem)
 	lowest, service, lag := observe.Inflated(own), p.stats.ServiceUs.P99, p.stats.SendLagUs.P99
@@ -263,7 +266,7 @@ func (p *heldPoint) judge(slo, lagTolerance time.Duration, host *hostwatch.Meter
 // ofSystem reports whether a violation concerns the system, not the generator.
 func ofSystem(f result.Finding) bool { return finding.Of(string(f.Code)).Symptom }
 
-// over returns the limits that the system exceeded: the SLO, or conditions of a steady phase.
+// over returns a finding for each limit that the system violated: the SLO, or a validity condition of a steady phase.
 func (p *heldPoint) over(slo time.Duration) (over []result.Finding) {
 	if q, limit := p.stats.ResponseUs, float64(slo.Microseconds()); q.P99 == nil {
 		over = append(over, result.NewFinding(finding.TooFewOperations, 0, finding.Values{"operations": q.N}))
@@ -272,7 +275,7 @@ func (p *heldPoint) over(slo time.Duration) (over []result.Finding) {
 	}
 	unserved := slices.DeleteFunc(new(hostwatch.Meter).Check(p.stats), func(f result.Finding) bool { return !ofSystem(f) })
 	if over = append(over, unserved...); p.confirm || p.stats.DurationS < (p.to-p.from).Seconds() {
-		return over // a growing queue would have exceeded the objective by now, and replaced time is not drift
+		return over // skip the drift check: a growing queue fails a confirmation anyway, and excluded periods skew it
 	}
 	return append(over, observe.DriftOf(p.entries, p.from, p.to)...)
 }
@@ -315,7 +318,7 @@ func (r *search) saturationEntries() []loadgen.Entry {
 	return all
 }
 
-// Kind is the kind of experiment that searches for the highest rate that a cluster sustains.
+// Kind implements the experiment that searches for the highest rate that a cluster sustains.
 type Kind struct {
 	*run.Clusters
 	sums map[*experiment.Arm]*armSums
@@ -334,9 +337,9 @@ type search struct {
 	kind      *Kind
 	rates     *rateSearch // nil before the first rate
 	points    []*heldPoint
-	burst     *float64 // the knee before its confirmation; nil without one
+	burst     *float64 // the knee before confirmation; nil if there is no confirmation
 	confirmed bool
-	// The highest rate that was sustained, the lowest that was not, and the next one above that; see keepTelemetry.
+	// knee is the highest sustained rate, and limit and above are the two lowest missed rates; see keepTelemetry.
 	knee, limit, above *heldPoint
 }
 

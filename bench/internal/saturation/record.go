@@ -25,7 +25,7 @@ type armSums struct {
 // Record adds the search of a run to the arm.
 func (r *search) Record(a *experiment.Arm) {
 	if r.rates == nil {
-		return // nothing was offered
+		return // the search never started
 	}
 	o, sums := r.Scenario.Saturation, r.kind.sums[a]
 	for _, p := range r.points {
@@ -61,7 +61,7 @@ func (r *search) Record(a *experiment.Arm) {
 	}
 }
 
-// inflation returns the warnings about the attempts whose latency a report quotes.
+// inflation returns the send lag warnings for the attempts whose latency appears in reports.
 func inflation(run int, points []*heldPoint) (warnings []result.Finding) {
 	for i, p := range points {
 		if i == 0 || p.confirm || p.phase == result.SaturationShare {
@@ -72,7 +72,8 @@ func inflation(run int, points []*heldPoint) (warnings []result.Finding) {
 	return warnings
 }
 
-// noKnee returns the finding for a run that sustained no rate. It is an overload unless why has another cause.
+// noKnee returns the finding for a run that sustained no rate. Its severity is overload, unless the search failed for
+// another reason.
 func noKnee(run result.SaturationRun, why []result.Finding) result.Finding {
 	if run.NextPerS == nil {
 		return result.NewFinding(finding.SearchStopped, run.Run, nil)
@@ -90,7 +91,8 @@ func noKnee(run result.SaturationRun, why []result.Finding) result.Finding {
 	return f
 }
 
-// whyNotHeld returns the reasons of the last attempt at a rate whose outcome bounded the search.
+// whyNotHeld returns the reasons why the rate at grid index number was not sustained. It uses the last attempt whose
+// outcome matches bound.
 func whyNotHeld(points []*heldPoint, number int, bound string) (why []result.Finding) {
 	outcome := result.OutcomeMissed
 	if bound == result.BoundGenerator {
@@ -104,8 +106,8 @@ func whyNotHeld(points []*heldPoint, number int, bound string) (why []result.Fin
 	return why
 }
 
-// shareFaults checks the last attempt at each fraction of the knee against the conditions of a steady phase. A p99
-// above the SLO is a valid result there.
+// shareFaults checks the last attempt at each fraction of the knee against the validity conditions of a steady phase.
+// At these rates, a p99 above the SLO does not invalidate the result.
 func shareFaults(run int, points []*heldPoint) (faults []result.Finding) {
 	last := lastAttempts(points)
 	for _, share := range slices.Sorted(maps.Keys(last)) {
@@ -120,7 +122,7 @@ func shareFaults(run int, points []*heldPoint) (faults []result.Finding) {
 	return faults
 }
 
-// lastAttempts returns the last finished attempt at each share of the knee.
+// lastAttempts returns the last finished attempt at each fraction of the knee.
 func lastAttempts(points []*heldPoint) map[float64]*heldPoint {
 	last := map[float64]*heldPoint{}
 	for _, p := range points {
@@ -146,7 +148,7 @@ func rowOf(a *experiment.Arm, run int, p *heldPoint) result.SaturationRow {
 	}
 }
 
-// backlogAt counts the operations that were due before t and ended at t or later.
+// backlogAt counts the operations that were scheduled before t and completed at t or later.
 func backlogAt(entries []loadgen.Entry, t time.Duration) (n int64) {
 	for i := range entries {
 		if e := &entries[i]; e.Intended < t && e.Done >= t {

@@ -7,12 +7,12 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// rateSearch finds the highest sustained rate on a grid. It climbs in strides until a rate is missed, and then bisects
-// between the highest sustained and the lowest missed rate. It is deterministic: the same outcomes yield the same
-// rates.
+// rateSearch finds the highest sustained rate on a grid. It increases the rate in strides until a rate is missed, and
+// then bisects between the highest sustained and the lowest missed rate. It is deterministic: the same outcomes yield
+// the same rates.
 //
-// Noise on a shared host must neither end the climb nor raise the knee. If the first attempt at a rate fails, the best
-// of three therefore decides.
+// Noise on a shared host must neither stop the search early nor raise the knee. Therefore, if the first attempt at a
+// rate fails, the majority of three attempts decides.
 //
 // Invariant: low < high. If the outcomes are monotonic in the rate, every sustained rate has an index of at most low.
 type rateSearch struct {
@@ -20,9 +20,10 @@ type rateSearch struct {
 	low, high   int // highest sustained and lowest missed index; initially -1 and top+1
 	at          int // index of the current rate
 	attempts    []string
-	lowered     int // confirmations that failed
-	lasts       int // the highest confirmed rate, or -1
-	// bound is the reason why rate high was not sustained: BoundSystem or BoundGenerator. It is BoundRange until a miss.
+	lowered     int // number of failed confirmations
+	lasts       int // index of the highest confirmed rate, or -1
+	// bound is the reason why the rate at index high was not sustained: BoundSystem or BoundGenerator. It is BoundRange
+	// until a rate is missed.
 	bound string
 }
 
@@ -33,7 +34,7 @@ func newRateSearch(o *scenario.Saturation) *rateSearch {
 	}
 }
 
-// next returns the index of the next rate and its attempt number, from 1. more is false when the search is over.
+// next returns the index of the next rate and its 1-based attempt number. more is false when the search is over.
 func (s *rateSearch) next() (rate, attempt int, more bool) {
 	if len(s.attempts) > 0 {
 		return s.at, len(s.attempts) + 1, true
@@ -73,19 +74,21 @@ func (s *rateSearch) learn(outcome string) {
 			s.bound = result.BoundSystem
 		}
 	default:
-		return // not decided
+		return // another attempt is needed
 	}
 	s.attempts = nil
 }
 
-// beginConfirmation lowers the knee to the first rate to confirm. A burst rarely lasts, and a late miss costs as much
-// time as a confirmation.
+// beginConfirmation lowers the knee by half a stride before it is confirmed. The rate found with short attempts is
+// rarely sustainable, and a confirmation that fails late takes as long as one that succeeds.
 func (s *rateSearch) beginConfirmation() { s.low = max(0, s.low-s.stride/2) }
 
-// confirm records the outcome of a long attempt at the knee, and reports whether the knee is now confirmed. Until the
-// first miss, the knee rises by one step, or by two if the latency had headroom (roomy). Headroom also overrules a miss
-// of the short search, which one stall can cause. A miss lowers the knee: by one step at first, and later by twice as
-// many each time, which bounds the number of attempts. The skipped steps are then bisected.
+// confirm records the outcome of a long attempt at the knee, and reports whether the knee is now confirmed.
+//
+// Until a confirmation fails, each success raises the knee by one grid step, or by two if the latency had headroom
+// (roomy). With headroom, the knee may also rise past a rate that a short attempt missed, because a single stall can
+// cause such a miss. Each failure lowers the knee: by one step at first, and then by exponentially more steps, which
+// bounds the number of attempts. The skipped range is then bisected.
 func (s *rateSearch) confirm(outcome string, roomy bool) bool {
 	const singleSteps = 3
 	if outcome == result.OutcomeHeld {
@@ -123,7 +126,7 @@ func (s *rateSearch) knee() (rate int, ok bool) { return s.low, s.low >= 0 }
 func rateOf(o *scenario.Saturation, i int) float64 {
 	rate := float64(o.From) * math.Pow(o.Growth, float64(i)/float64(strideOf(o)))
 	if step := math.Pow(o.Growth, 1/float64(strideOf(o))); i > 0 && rate >= 1000 && step > 1.02 {
-		unit := math.Pow(10, math.Floor(math.Log10(rate))-2) // three digits, which a report can quote exactly
+		unit := math.Pow(10, math.Floor(math.Log10(rate))-2) // round to three significant digits for reports
 		return math.Round(rate/unit) * unit
 	}
 	if rate < 100 {
@@ -132,7 +135,7 @@ func rateOf(o *scenario.Saturation, i int) float64 {
 	return math.Round(rate)
 }
 
-// strideOf returns the number of grid steps per stride of the climb.
+// strideOf returns the number of grid steps by which the rate increases until the first miss.
 func strideOf(o *scenario.Saturation) int { return 1 << o.Refine }
 
 // topOf returns the index of the highest rate of the grid.

@@ -5,8 +5,8 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// keepTelemetry keeps the telemetry of the two points of the search that enclose the knee: the highest rate that was
-// sustained, and the lowest that was not.
+// keepTelemetry keeps the telemetry of the two points that bracket the knee: the highest sustained rate and the lowest
+// missed rate.
 func (r *search) keepTelemetry(p *heldPoint) {
 	if p.outcome == result.OutcomeHeld {
 		if r.knee == nil || p.rate >= r.knee.rate {
@@ -28,7 +28,7 @@ func (r *search) keepTelemetry(p *heldPoint) {
 	}
 }
 
-// recordings digests the telemetry that was kept.
+// recordings summarizes the telemetry that keepTelemetry retained.
 func (r *search) recordings() (all []run.Recorded) {
 	for _, p := range []*heldPoint{r.knee, r.limit} {
 		if p != nil && p.telemetry != nil && (p == r.knee || r.knee == nil || p.rate > r.knee.rate) {

@@ -11,24 +11,24 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// window decides when an attempt has been measured for long enough. Time in which the host was disturbed does not
-// count, and is replaced at the end. It is a loadgen.Recorder.
+// window decides when an attempt has been measured for long enough. Periods of host interference are excluded, and the
+// attempt is extended by the same amount of time. It implements loadgen.Recorder.
 type window struct {
 	observe.WindowNote
-	host   *hostwatch.Meter // nil if no time may be replaced
+	host   *hostwatch.Meter // nil if no periods may be excluded
 	length time.Duration
 	slo    time.Duration
-	// slowMax is 1% of the planned operations. With more slow ones, the attempt is a miss.
+	// slowMax is 1% of the planned operations. The attempt fails if more operations than this exceed the SLO.
 	slowMax int
-	// slowEnd is set if the last half of the length exceeded its share of slowMax even without its worst stall. That is a
-	// miss too: the fast start of an empty cluster must not offset what follows.
+	// slowEnd is set if the most recent length/2 had more than slowMax/2 slow operations, not counting its worst stall.
+	// The attempt then fails, because the fast start of an empty cluster must not compensate for a later slowdown.
 	slowEnd bool
 
 	mu   sync.Mutex
-	slow []time.Duration // the intended starts of the operations that exceeded the objective
+	slow []time.Duration // intended start times of the operations that failed or exceeded the SLO
 }
 
-// sampleDelay is the time until the host's samples describe an instant.
+// sampleDelay is the delay after which the host monitor's samples cover a given time.
 const sampleDelay = 500 * time.Millisecond
 
 // Record implements loadgen.Recorder.
@@ -40,8 +40,8 @@ func (w *window) Record(op *loadgen.Op) {
 	}
 }
 
-// excluded returns the disjoint parts of [from, to) that the host disturbed. Each stall is followed by as much time
-// again, in which its backlog drains.
+// excluded returns the disjoint parts of [from, to) that host interference affected. Each stall is extended by its own
+// length, to let the resulting backlog drain.
 func (w *window) excluded(from, to time.Duration) (spans []hostwatch.Span) {
 	stalls := w.host.Between(from-sampleDelay, to).Stalls()
 	slices.SortFunc(stalls, func(a, b hostwatch.Span) int { return cmp.Compare(a.From, b.From) })
@@ -60,8 +60,8 @@ func within(spans []hostwatch.Span, t time.Duration) bool {
 	return slices.ContainsFunc(spans, func(s hostwatch.Span) bool { return s.From <= t && t < s.To })
 }
 
-// over reports whether the attempt can end now. replace is false if the host was disturbed for too long, so that the
-// whole window must count.
+// over reports whether the attempt can end now. replace is false if the interference lasted too long to be excluded, in
+// which case the whole window counts.
 func (w *window) over(now time.Duration) (over, replace bool) {
 	from, to := w.Window()
 	if to == 0 || now < from {
@@ -85,13 +85,13 @@ func (w *window) over(now time.Duration) (over, replace bool) {
 		}
 	}
 	for second, n := range perSecond {
-		worst = max(worst, n+perSecond[second+1]) // a stall can span two seconds
+		worst = max(worst, n+perSecond[second+1]) // a stall can straddle two one-second buckets
 	}
 	w.slowEnd = recent-worst > w.slowMax/2
 	return now-from-replaced >= w.length || slow > w.slowMax || w.slowEnd, true
 }
 
-// statsWithout summarizes the operations that were due in [from, to) but not in the spans.
+// statsWithout summarizes the operations that were scheduled in [from, to) but not in any of the spans.
 func statsWithout(entries []loadgen.Entry, from, to time.Duration, spans []hostwatch.Span) loadgen.Stats {
 	if len(spans) == 0 {
 		return loadgen.StatsOf(entries, from, to)
@@ -103,10 +103,11 @@ func statsWithout(entries []loadgen.Entry, from, to time.Duration, spans []hostw
 	return s
 }
 
-// checkedOneIn is the sampling of keys whose history is checked in a search with a confirmation, which writes millions.
+// checkedOneIn is the sampling ratio for the keys whose history is checked. It applies to searches with a confirmation,
+// which perform millions of writes.
 const checkedOneIn = 16
 
-// keySample passes the operations of one key in checkedOneIn to a trace.
+// keySample is a Recorder that traces only the operations on sampled keys.
 type keySample struct{ trace *loadgen.Trace }
 
 func sampled(key uint64) bool { return key%checkedOneIn == 0 }

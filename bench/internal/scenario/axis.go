@@ -18,13 +18,13 @@ import (
 
 // Arm is one combination of axis values.
 type Arm struct {
-	Name     string // "transport=tcp", axes in alphabetical order
+	Name     string // such as "transport=tcp", with the axes in alphabetical order
 	Scenario Scenario
 }
 
-// setters maps each axis key to the target into which setText decodes its value.
+// setters maps each axis key to the destination that setText decodes the axis value into.
 func setters(s *Scenario) map[string]any {
-	// An axis of an absent section sets a dummy, and is later refused as having no effect.
+	// If a section is absent, its axes write to a dummy value. Such an axis is later rejected because it has no effect.
 	course, closed := cmp.Or(s.Course, &Course{}), cmp.Or(s.Closed, &Closed{})
 	search := cmp.Or(s.Saturation, &Saturation{})
 	return map[string]any{
@@ -94,8 +94,8 @@ func setters(s *Scenario) map[string]any {
 // AxisKeys returns the names of all axes, sorted. Any other node setting is the axis "node.KEY".
 func AxisKeys() []string { return slices.Sorted(maps.Keys(setters(&Scenario{}))) }
 
-// Set parses text and sets the field of the axis key. Set("payload", "256B") also sets the payload of a closed loop, or
-// the only size of a transport benchmark.
+// Set parses text and assigns it to the field that the axis key controls. Set("payload", "256B") also sets the payload
+// of a closed loop, or the message size of a transport benchmark.
 func (s *Scenario) Set(key, text string) error {
 	if name, ok := s.variable(key); ok {
 		if s.Vars = maps.Clone(s.Vars); s.Vars == nil {
@@ -135,7 +135,7 @@ func (s *Scenario) Set(key, text string) error {
 	return nil
 }
 
-// share is a field that also accepts a percentage.
+// share is a fraction that can also be written as a percentage.
 type share float64
 
 func setText(target any, text string) error {
@@ -242,8 +242,8 @@ func expand(s Scenario) ([]Arm, error) {
 	return arms, nil
 }
 
-// Arms returns all combinations of axis values, validated and in a fixed order. Identical arms are an error.
-// For others, see [Scenario.Validate].
+// Arms returns all combinations of axis values, validated and in a fixed order. Identical arms are an error. The
+// parameter others is described at [Scenario.Validate].
 func Arms(s Scenario, others ...string) ([]Arm, error) {
 	arms, err := validArms(s, others...)
 	if err != nil {

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// The shorthand axes give the usual comparisons the names that users know. Each one sets a single key.
+// The shorthand axes are familiar names for common comparisons. Each one sets a single key.
 const (
 	axisBatching   = "batching"   // raft.message_entries_max
 	axisPipelining = "pipelining" // raft.inflight_messages_max
@@ -50,7 +50,7 @@ func (a switchAxis) UnmarshalText(text []byte) error {
 	case !on:
 		*a.limit = 1
 	case *a.limit == 1:
-		*a.limit = 0 // the default
+		*a.limit = 0 // 0 selects the default limit
 	}
 	return nil
 }
@@ -68,8 +68,9 @@ func (a rttAxis) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// controlRTT makes valid arms of the rtt axis differ in nothing but the delay. Without it, the arm rtt=0 would bypass
-// the layer that injects the delay, and the network lab would scale the election timeouts of each arm separately.
+// controlRTT ensures that the arms of the rtt axis, which must be valid, differ only in their delay. Otherwise the arm
+// rtt=0 would bypass the delay injection layer, and placement netns would scale each arm's election timeouts
+// separately.
 func controlRTT(arms []Arm) error {
 	var slowest time.Duration
 	for i := range arms {
@@ -93,8 +94,8 @@ func controlRTT(arms []Arm) error {
 	return nil
 }
 
-// checkObjective refuses a saturation search whose p99 objective no write can meet. It is not part of Validate, because
-// earlier releases ran such searches with link.delay.
+// checkObjective rejects a saturation search whose p99 objective does not exceed the round-trip time. It is not part of
+// Validate, because earlier releases accepted such searches with link.delay.
 func (s Scenario) checkObjective() error {
 	trip := Duration(s.profiled().majorityTrip())
 	if !PlacementOf(s).lab && s.Nodes > 1 {

@@ -155,7 +155,7 @@ func (s Scenario) validateSyncDelay(f *fieldErrors) {
 func DurabilityOf(s Scenario) result.Durability {
 	switch {
 	case !KindOf(s).replicates, Foreign(s):
-		return "" // nothing is written, or the durability is unknown
+		return "" // no log is written, or the durability is unknown
 	case s.Log == server.StorageMem:
 		return result.DurabilityMem
 	case s.Sync == string(storage.SyncNone):

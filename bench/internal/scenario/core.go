@@ -68,7 +68,7 @@ func DefaultClosed() Closed {
 	}
 }
 
-// UnmarshalYAML decodes over the defaults, so absent keys keep their default and explicit zeros stay zero.
+// UnmarshalYAML starts from the defaults, so absent keys keep their default and explicit zeros stay zero.
 func (c *Closed) UnmarshalYAML(unmarshal func(any) error) error {
 	type plain Closed
 	*c = DefaultClosed()
@@ -102,7 +102,7 @@ func SizesOf(c *Closed) []Size {
 	return sizes
 }
 
-// validateWithoutClosed refuses the settings that need a closed section, if there is none.
+// validateWithoutClosed rejects settings that require the "closed" section if that section is absent.
 func (s Scenario) validateWithoutClosed(f *fieldErrors) {
 	if s.Closed == nil {
 		f.need(s.Open == nil, "open", "set", "left out without a closed section")
@@ -134,7 +134,7 @@ func (s Scenario) validateClosed(f *fieldErrors) {
 	s.validateOpen(f)
 }
 
-// validateOpen validates the open and stops sections.
+// validateOpen validates the "open" and "stops" sections.
 func (s Scenario) validateOpen(f *fieldErrors) {
 	if o := s.Open; o != nil {
 		f.need(len(o.Rates) > 0, "open.rates", o.Rates, "at least one rate")
@@ -157,11 +157,11 @@ func (s Scenario) validateOpen(f *fieldErrors) {
 }
 
 func (s Scenario) plannedClosed() time.Duration {
-	const trial = time.Second // duration of a stop, excluding its settle time
+	const trial = time.Second // estimated duration of a failover trial, excluding its settle time
 	points := len(s.Closed.Proposers) * len(SizesOf(s.Closed))
 	total := runOverhead
 	if s.System == SystemRaftmark {
-		total = 1500 * time.Millisecond // it starts no processes and reads nothing back
+		total = 1500 * time.Millisecond // no process startup or read-back is needed
 	}
 	total += time.Duration(points) * time.Duration(s.Closed.Warmup+s.Closed.Duration)
 	if o := s.Open; o != nil {

@@ -32,7 +32,8 @@ func (s Scenario) courseIgnores() []effectRule {
 	}
 }
 
-// Course configures an operational scenario: a fixed sequence of steps. The steady phase before it is the control.
+// Course configures an operational scenario: a fixed sequence of steps. The preceding steady phase serves as the
+// control.
 type Course struct {
 	Kind     string   `yaml:"kind"`
 	Pause    Duration `yaml:"pause"`
@@ -59,7 +60,7 @@ func DefaultCourse() Course {
 	}
 }
 
-// UnmarshalYAML decodes over the defaults.
+// UnmarshalYAML decodes the section. Absent keys keep their defaults.
 func (c *Course) UnmarshalYAML(unmarshal func(any) error) error {
 	type plain Course
 	*c = DefaultCourse()

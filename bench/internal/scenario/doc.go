@@ -7,7 +7,7 @@
 // bench.Scenario is generated.
 //
 // Each kind of experiment has a file with its [Kind]: its section's defaults, bounds, ignored keys and duration
-// estimate. Parse warns of an ignored key, and Arms refuses an ignored axis.
+// estimate. Parse warns about an ignored key, and Arms rejects an ignored axis.
 //
 //	trials.go      faults, trial         fault trials
 //	course.go      course                operational scenarios
@@ -15,6 +15,9 @@
 //	core.go        closed, open, stops   in-process loops without the client port
 //	exchange.go    exchange              transports without Raft
 //
-// A new kind adds such a file, an entry in sectionKinds, a field in Scenario and Clone, its keys in keys.txt, and its
-// runner in package bench. placement.go has one row of capabilities per [Placement].
+// To add a kind, add such a file, an entry in sectionKinds, a field in Scenario and Clone, its keys in keys.txt, and
+// its runner in package bench.
+//
+// A [Placement] determines where the nodes run. The network lab runs each node in its own network namespace, with
+// emulated links. A testbed is a local cluster that is started from a system file, which describes another system.
 package scenario

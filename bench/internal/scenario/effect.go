@@ -11,14 +11,14 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// Unused explains why a value from a command line or an axis has no effect in any arm of the scenario, and suggests the
-// intended key. The key is "trials", or one of [AxisKeys]. Unused returns "" if the value has an effect.
+// Unused explains why setting key, with a flag or an axis, has no effect in any arm of the scenario, and suggests the
+// key that was probably meant. key is "trials" or one of [AxisKeys]. Unused returns "" if the key has an effect.
 func (s Scenario) Unused(key string) string {
 	if s.Placement == PlacementService && key == "nodes" {
 		return "the servers are a service, whose size is the number of targets"
 	}
 	arms, err := expand(s)
-	if err != nil { // Arms reports it
+	if err != nil { // Arms reports this error
 		arms = []Arm{{Scenario: s}}
 	}
 	own := s.keysOfAxis(key)
@@ -26,7 +26,7 @@ func (s Scenario) Unused(key string) string {
 		return why
 	}
 	_, varied := s.Axes[key]
-	// The axis transport overwrites a stack, unless the stack also tunes the transport.
+	// The "transport" axis fully overrides the "stack" axis, unless a stack also sets tuning options.
 	whole := len(own) == 1 || key == "stack" && !slices.ContainsFunc(arms, func(arm Arm) bool {
 		return arm.Scenario.Tuning != Tuning{} || arm.Scenario.RetransmitMin != 0
 	})
@@ -42,8 +42,8 @@ func (s Scenario) Unused(key string) string {
 	return ""
 }
 
-// ignoredByAll is [Scenario.ignored] for all arms. A key that only some arms ignore is valid: the baseline ignores
-// log, and a comparison with raftmark may still vary it.
+// ignoredByAll is like [Scenario.ignored], but reports only keys that every arm ignores. For example, the baseline
+// system ignores "log", but a comparison with raftmark may still vary that key.
 func ignoredByAll(arms []Arm) func(key string) string {
 	each := make([]func(string) string, len(arms))
 	for i, arm := range arms {
@@ -86,9 +86,9 @@ func ineffectiveKeys(s Scenario, arms []Arm) map[string]string {
 	return found
 }
 
-// checkAxis returns an error if two values of an axis run the same experiment in all combinations with the other axes.
-// The difference between such arms would be noise. It also returns the values without these repetitions. The arms are
-// in the order of expand.
+// checkAxis returns an error if two values of an axis yield the same experiment in all combinations with the other
+// axes. Any difference between such arms would be noise. It also returns the axis values with these duplicates removed.
+// arms must be in the order that expand returns.
 func checkAxis(s Scenario, arms []Arm, key string) (distinct []string, err error) {
 	values := s.Axes[key]
 	if why := s.Unused(key); why != "" && len(values) > 1 {
@@ -118,10 +118,10 @@ func checkAxis(s Scenario, arms []Arm, key string) (distinct []string, err error
 	return distinct, err
 }
 
-// effective returns the values of an arm that have an effect, with one spelling for each default.
+// effective returns the values that affect an arm, with defaults normalized so that equivalent arms compare equal.
 func (s Scenario) effective() map[string]any {
 	s = s.paced().Clone()
-	s.Link.Profile = "" // paced has filled in its values
+	s.Link.Profile = "" // paced has already applied the profile
 	s.AppendStreams, s.Link.Burst = max(s.AppendStreams, 1), max(s.Link.Burst, 1)
 	if s.Tick == Duration(server.DefaultTickInterval) {
 		s.Tick = 0
@@ -134,8 +134,8 @@ func (s Scenario) effective() map[string]any {
 	return values
 }
 
-// resolved is valuesOf with the settings of a node as the node reads them: a Raft limit of 0 becomes its default, and
-// a key of the section node is left out if it has its default.
+// resolved is like valuesOf, but resolves node settings as a node would. A Raft limit of 0 becomes its default, and
+// keys in the "node" section are omitted if they have their default value.
 func (s Scenario) resolved() map[string]any {
 	plain := s
 	plain.Raft, plain.Node = withRaftDefaults(s.Raft), nil
@@ -145,7 +145,7 @@ func (s Scenario) resolved() map[string]any {
 	}
 	given, usual := s.nodeValues(), plain.nodeValues()
 	for key, text := range s.Node {
-		if value, ok := given[key]; !ok { // a whole section
+		if value, ok := given[key]; !ok { // the key names a whole section
 			values["node."+key] = text
 		} else if !reflect.DeepEqual(value, usual[key]) {
 			values["node."+key] = value
@@ -154,7 +154,7 @@ func (s Scenario) resolved() map[string]any {
 	return values
 }
 
-// nodeValues returns the configuration of a node with all defaults, by the keys of its file.
+// nodeValues returns a node's configuration with defaults applied, keyed as in a configuration file.
 func (s Scenario) nodeValues() map[string]any {
 	c, _ := s.processConfig() // Validate reports the error
 	c.Raft = withRaftDefaults(c.Raft)
@@ -173,8 +173,8 @@ func withRaftDefaults(limits server.RaftLimits) server.RaftLimits {
 	return limits
 }
 
-// IgnoresLink reports whether an arm has link settings that its system cannot apply. Such an arm is valid next to an
-// arm of raftmark, as in earlier releases, but the two are not comparable.
+// IgnoresLink reports whether an arm has link settings that its system cannot apply. For compatibility with earlier
+// releases, such an arm may run alongside a raftmark arm, but their results are not comparable.
 func IgnoresLink(s Scenario) bool {
 	return s.Closed != nil && s.System != SystemRaftmark && !s.Link.IsZero()
 }

@@ -14,8 +14,7 @@ import (
 type effectRule struct {
 	applies bool
 	why     string
-	// keys are keys or sections of a file, separated by spaces. A key that has a counterpart in this experiment is
-	// followed by '>' and the counterpart.
+	// keys is a space-separated list of scenario keys or sections. An item "a>b" suggests using key b instead of key a.
 	keys string
 }
 
@@ -29,8 +28,8 @@ func noLagTolerance() effectRule {
 	return effectRule{true, "only a steady phase or a saturation search tolerates send lag", "load.lag_tolerance"}
 }
 
-// effectRules returns the table of keys that the runner ignores, evaluated for an arm. The rules of its kind come
-// first, and the first match counts. A key that Validate refuses needs no row.
+// effectRules returns the rules that determine which keys an arm ignores. The rules for the arm's kind of experiment
+// come first, and the first match wins. Keys that Validate rejects need no rule.
 func (s Scenario) effectRules() (rules []effectRule) {
 	for _, kind := range s.selectedKinds() {
 		rules = append(rules, kind.ignores(s)...)
@@ -39,7 +38,7 @@ func (s Scenario) effectRules() (rules []effectRule) {
 		return p.Kind == fault.LeaderDiskSlow || p.Kind == fault.Chaos
 	})
 	usual, link := Default(), "link"
-	if PlacementOf(s).lab { // other placements refuse client_link
+	if PlacementOf(s).lab { // other placements reject client_link
 		link += ">client_link"
 	}
 	return append(rules, []effectRule{
@@ -50,9 +49,9 @@ func (s Scenario) effectRules() (rules []effectRule) {
 
 		{len(s.Faults) == 0 && s.Stops == nil, "the scenario has no faults",
 			"trials trial.settle>warmup trial.watch>steady trial.recovery_optional"},
-		// A saturation search waits this long for the cluster to drain, and Validate requires election.max or more.
+		// trial.recover also bounds the drain in a saturation search, and Validate requires it to be at least election.max.
 		{len(s.Faults) == 0 && s.Saturation == nil && s.Election.Max <= usual.Trial.Recover &&
-			s.Placement != PlacementTestbed, "the scenario has no faults", "trial.recover"}, // it limits a testbed's start
+			s.Placement != PlacementTestbed, "the scenario has no faults", "trial.recover"}, // also a testbed's start timeout
 		{!slowDisk, "the scenario lacks the fault " + fault.LeaderDiskSlow, "disk_delay>sync_delay"},
 
 		{s.Load.Schedule == string(loadgen.ScheduleStep), fmt.Sprintf("the rates are in load.steps (%s)", s.Load.Steps),
@@ -60,14 +59,14 @@ func (s Scenario) effectRules() (rules []effectRule) {
 		{s.Load.KeyDist == string(loadgen.KeysSequential),
 			"load.key_dist is sequential, which gives each write a new key, unlike uniform and zipfian", "load.keys>key_dist"},
 		{s.Load.ReadShare == 1, "load.read_share is 1, so the clients write nothing", "load.payload"},
-		// A lease also changes elections, so it has an effect without reads.
+		// Lease reads also change election behavior, so that setting has an effect even if the load has no reads.
 		{s.Load.ReadShare == 0 && s.Node["reads"] != server.ReadsLease, "load.read_share is 0, so the load has no reads",
 			"node.reads"},
 
 		{s.Log == server.StorageMem, "log mem has no disk", "sync>durability disk_stall_max"},
 		{s.Raft.SnapshotLogBytes == -1, "raft.snapshot_log_bytes is -1, which turns snapshots off",
 			"raft.snapshot_log_entries>snapshot_log_bytes"},
-		// A node still compacts a log that nears log_bytes_max. A scenario that relies on this sets that limit.
+		// Even with snapshots off, a node compacts a log that nears log_bytes_max, so these keys matter if that limit is set.
 		{s.Raft.SnapshotLogBytes == -1 && s.Node["log_bytes_max"] == "",
 			"raft.snapshot_log_bytes is -1, which turns snapshots off unless node.log_bytes_max forces one",
 			"raft.snapshot_keep_entries raft.snapshot_chunk_bytes raft.snapshot_inflight_bytes"},
@@ -80,7 +79,7 @@ func (s Scenario) effectRules() (rules []effectRule) {
 	}...)
 }
 
-// linksCoverAllPairs reports whether links sets both directions between all nodes.
+// linksCoverAllPairs reports whether s.Links overrides both directions between all pairs of nodes.
 func (s Scenario) linksCoverAllPairs() bool {
 	for from := 1; from <= s.Nodes; from++ {
 		for to := 1; to <= s.Nodes; to++ {
@@ -97,7 +96,7 @@ func (s Scenario) linksCoverAllPairs() bool {
 // suggestion separates the reason why a key is ignored from the key that was probably meant.
 const suggestion = "; did you mean "
 
-// ignored returns a function that says why an arm ignores a key of a file, and which key was probably meant. The
+// ignored returns a function that explains why the arm ignores a scenario key, and which key was probably meant. The
 // function returns "" for a key that has an effect.
 func (s Scenario) ignored() func(key string) string {
 	rules := slices.DeleteFunc(s.effectRules(), func(r effectRule) bool { return !r.applies })

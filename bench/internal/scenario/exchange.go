@@ -50,14 +50,14 @@ func DefaultExchange() Exchange {
 	}
 }
 
-// UnmarshalYAML decodes over the defaults.
+// UnmarshalYAML decodes the section. Absent keys keep their defaults.
 func (x *Exchange) UnmarshalYAML(unmarshal func(any) error) error {
 	type plain Exchange
 	*x = DefaultExchange()
 	return unmarshal((*plain)(x))
 }
 
-// The bounds of an exchange.
+// Limits of a transport benchmark.
 const (
 	exchangeSizeMax   = 4 << 20
 	exchangeFlightMax = 4096
@@ -108,12 +108,12 @@ func (s Scenario) plannedExchange() time.Duration {
 	const (
 		start   = 250 * time.Millisecond // process startup and shutdown, and connection setup
 		between = 4 * time.Millisecond
-		beside  = 60 * time.Millisecond // before and after heartbeats
+		beside  = 60 * time.Millisecond // overhead of each heartbeat measurement
 		// backgrounds is the number of background loads under which heartbeats are timed.
 		backgrounds = 4
 	)
 	x := s.Exchange
-	loops := len(x.Sizes) // one stream per size
+	loops := len(x.Sizes) // one streaming measurement per size
 	for _, n := range x.InFlight {
 		for _, size := range x.Sizes {
 			if n*int(size) <= ExchangeWindowMax {

@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// valuesOf returns the values of a scenario by their keys in a file, such as "load.rate". The keys come from the type.
-// A list is one value, and an absent section has none.
+// valuesOf flattens a scenario into a map whose keys are YAML paths, such as "load.rate", derived from the struct tags.
+// A list is a single value, and an absent section has no entries.
 func valuesOf(s Scenario) map[string]any {
 	values := map[string]any{}
 	addValues(values, "", reflect.ValueOf(s))
@@ -40,14 +40,15 @@ func addValues(values map[string]any, key string, v reflect.Value) {
 	}
 }
 
-// within reports whether key is one of sections, or a key in one of them.
+// within reports whether key equals one of the sections or is nested in one.
 func within(key string, sections ...string) bool {
 	return slices.ContainsFunc(sections, func(section string) bool {
 		return key == section || strings.HasPrefix(key, section+".")
 	})
 }
 
-// keysOfAxis returns the keys of a file that an axis overwrites. The first one decides whether the axis has an effect.
+// keysOfAxis returns the scenario keys that an axis overwrites. The first key determines whether the axis has an
+// effect.
 func (s Scenario) keysOfAxis(axis string) []string {
 	if name, ok := s.variable(axis); ok {
 		return []string{"vars." + name}
@@ -64,7 +65,7 @@ func (s Scenario) keysOfAxis(axis string) []string {
 	case axis == "backlog_entries":
 		return []string{"course.backlog.entries"}
 	case axis == "durability":
-		return []string{"durability", "sync"} // it changes log only to or from mem
+		return []string{"durability", "sync"} // log changes only when switching to or from mem
 	case axis == "stack":
 		return []string{"transport", "congestion", "append_streams", "heartbeat_datagrams", "retransmit_min"}
 	case axis == "election":

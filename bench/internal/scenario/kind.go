@@ -13,15 +13,15 @@ const (
 	SectionSaturation = "saturation"
 )
 
-// Kind holds everything that this package knows about one kind of experiment.
+// Kind describes one kind of experiment: its defaults, validation rules and estimated duration.
 type Kind struct {
 	// Section is the section that selects the kind, or "" for fault trials.
 	Section string
 	// Steady is set if a run has a steady phase, and applies one continuous load throughout.
 	Steady bool
 
-	replicates bool // it runs a cluster that commits entries
-	clientPort bool // its load goes through the nodes' client port
+	replicates bool // the experiment runs a cluster that commits entries
+	clientPort bool // the load goes through the nodes' client port
 
 	selected func(Scenario) bool
 	defaults func(*Scenario) // sets the section to its defaults
@@ -32,7 +32,7 @@ type Kind struct {
 	// payloadKey is the key that replaces load.payload, if any. copyPayload sets it from load.payload.
 	payloadKey  string
 	copyPayload func(*Scenario)
-	// noSystemFile is the reason why the kind cannot measure a system file, or "" if it can.
+	// noSystemFile explains why this kind of experiment does not support system files. It is "" if they are supported.
 	noSystemFile string
 }
 
@@ -55,7 +55,7 @@ func (s Scenario) selectedKinds() []Kind {
 	return slices.DeleteFunc(sectionKinds(), func(k Kind) bool { return !k.selected(s) })
 }
 
-// selectsKind reports whether a key is the section of a kind.
+// selectsKind reports whether key is a section that selects a kind of experiment.
 func selectsKind(key string) bool {
 	return slices.ContainsFunc(sectionKinds(), func(k Kind) bool { return k.Section == key })
 }

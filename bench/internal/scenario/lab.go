@@ -11,7 +11,7 @@ import (
 	linkfaults "github.com/raftmark/raftmark/transport/faults"
 )
 
-// PairLink overrides the network conditions between one node and one or all others.
+// PairLink overrides the network conditions between two nodes, or between one node and all others.
 type PairLink struct {
 	From   int  `yaml:"from"`
 	To     int  `yaml:"to,omitempty"`
@@ -39,8 +39,8 @@ func (s Scenario) paced() Scenario {
 	return Paced(s, slowest)
 }
 
-// Paced returns the scenario with election timings scaled to the slowest round trip between its nodes, unless it sets
-// its own timings.
+// Paced returns the scenario with its election timings scaled to the slowest round trip between its nodes. A scenario
+// with non-default timings is returned unchanged.
 func Paced(s Scenario, slowest time.Duration) Scenario {
 	own := Default()
 	if s.hasOwnTimeouts() || Foreign(s) {
@@ -108,7 +108,7 @@ func (l Link) wire() wire.Link {
 	}
 }
 
-// Bounds of links in a lab.
+// Limits of emulated links in the network lab.
 const (
 	labBandwidthMin = 10_000
 	labReorderMax   = 0.5
@@ -165,8 +165,9 @@ func (l Link) validateLab(f *fieldErrors, field string) {
 	f.need(l.Burst == 0 || l.Loss > 0, field+".burst", l.Burst, "left out unless a loss is set")
 }
 
-// calibrated returns the scenario's transport as calibration measures it, on loopback. It omits a lab's links, whose
-// configured delay is added later. It also omits packet loss, because calibration does not resend a lost message.
+// calibrated returns the transport configuration that calibration measures on loopback. It omits the links of the
+// network lab, whose configured delay is added later. It also omits packet loss, because calibration does not resend
+// lost messages.
 func (s Scenario) calibrated() calibrate.Transport {
 	t := calibrate.Transport{Name: s.Transport, PayloadBytes: s.payload()}
 	if !PlacementOf(s).lab {

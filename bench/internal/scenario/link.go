@@ -108,8 +108,8 @@ func (l Link) String() string {
 	return text
 }
 
-// Tuning holds settings that only some transports support, under their names in server.Config. They are refused with
-// other transports.
+// Tuning holds settings that only some transports support. The field names match those of server.Config. Validation
+// rejects a setting that the selected transport does not support.
 type Tuning struct {
 	Congestion         string `yaml:"congestion,omitempty"`
 	AppendStreams      int    `yaml:"append_streams,omitempty"`

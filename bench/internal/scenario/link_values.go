@@ -25,8 +25,8 @@ func (s Scenario) profiled() Scenario {
 	return s
 }
 
-// profiled fills the link's unset values from its profile. Explicit values win in a conflict: the profile's jitter is
-// capped at the delay, and its burst is dropped if there is no loss.
+// profiled fills the link's unset values from its profile. Explicit values take precedence: the profile's jitter is
+// capped at the delay, and its loss burst length is dropped if there is no loss.
 func (l Link) profiled() Link {
 	all := LinkProfiles()
 	i := slices.IndexFunc(all, func(p LinkProfile) bool { return p.Name == l.Profile })
@@ -117,7 +117,7 @@ func marshalLinks(e *yaml.Encoder) error {
 	)
 }
 
-// marshal encodes whole, which is l or embeds it, and appends l's explicit zeros.
+// marshal encodes the value whole and appends the explicit zeros of l. That value is l or a struct that embeds l.
 func (l Link) marshal(whole any) ([]byte, error) {
 	text, err := yaml.MarshalWithOptions(whole, yaml.CustomMarshaler(decimal))
 	if err != nil || l.zeros == 0 {
@@ -132,8 +132,8 @@ func (l Link) marshal(whole any) ([]byte, error) {
 	return text, nil
 }
 
-// decimal formats a number without an exponent. The decoder reads 3e-05 as a string if the target is untyped, as is an
-// arm's configuration in a result.
+// decimal formats a number without an exponent. The YAML decoder reads 3e-05 as a string if the target is untyped,
+// which is the case for the arm configuration stored in a result.
 func decimal(number float64) ([]byte, error) {
 	text := strconv.FormatFloat(number, 'f', -1, 64)
 	if !strings.Contains(text, ".") {

@@ -26,7 +26,7 @@ type Load struct {
 	LagTolerance Duration `yaml:"lag_tolerance,omitempty"`
 }
 
-// Steps are the rates of schedule step, which scenarios write as text: "1000/s:10s,2000/s:10s".
+// Steps lists the rates and durations of the "step" schedule, written as in "1000/s:10s,2000/s:10s".
 type Steps []loadgen.Step
 
 // MarshalText implements encoding.TextMarshaler.

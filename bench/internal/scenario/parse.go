@@ -16,8 +16,8 @@ import (
 
 // Error is an error in a scenario file, with its location.
 type Error struct {
-	File string // as the caller named it
-	Line int    // from 1; 0 if the error has no specific line
+	File string // the file name that the caller passed
+	Line int    // 1-based; 0 if the error has no specific line
 	Err  error
 }
 
@@ -32,8 +32,8 @@ func (e *Error) Error() string {
 // Unwrap returns the underlying error.
 func (e *Error) Unwrap() error { return e.Err }
 
-// Parse parses a scenario; file is its name in errors. Unknown keys are errors. All invalid values are reported
-// together, each with its line.
+// Parse parses a scenario. file is the file name used in error messages. Unknown keys are errors. All invalid values
+// are reported together, each with its line number.
 func Parse(file string, text []byte) (Scenario, error) {
 	s, _, err := Source{Name: file, Text: text}.Load(nil)
 	return s, err
@@ -121,7 +121,7 @@ func firstLine(message string) string {
 	return line
 }
 
-// locate adds to each joined validation error the line of its field.
+// locate annotates each of the joined validation errors with the line number of its field.
 func locate(file string, text []byte, err error) error {
 	root, parseErr := parser.ParseBytes(text, 0)
 	if parseErr != nil {

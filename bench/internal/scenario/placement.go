@@ -2,25 +2,25 @@ package scenario
 
 import "slices"
 
-// The placements.
+// The placements, which determine where the nodes run.
 const (
 	PlacementProcess = "process" // one operating system process per node
-	PlacementInproc  = "inproc"  // all nodes in this process; closed loop at the core
+	PlacementInproc  = "inproc"  // all nodes in this process, with commands proposed directly to Raft
 	PlacementNetns   = "netns"   // the network lab: one network namespace per node, with emulated links
 	PlacementRemote  = "remote"  // one process per node, each on its own host
 	PlacementService = "service" // an existing cluster that the benchmark does not start or configure
 	PlacementTestbed = "testbed" // a cluster that the benchmark starts on this host from a system file, once per run
 )
 
-// Placement lists the capabilities of a place where nodes run.
+// Placement describes the capabilities of a placement.
 type Placement struct {
 	// Local is set if the nodes are processes on this host, which compete with the load generator for its CPUs.
 	Local bool
 
 	name      string
 	processes bool // the benchmark starts and configures one raftmark process per node
-	foreign   bool // the nodes are not the benchmark's own, so only the clients' view of them is known
-	lab       bool // the network lab applies the links; otherwise the nodes' fault ports do
+	foreign   bool // an external system, which can be observed only through its clients
+	lab       bool // the network lab emulates the links, instead of the nodes' fault injection
 	exposed   bool // the nodes' plaintext ports must listen on addresses other than loopback
 
 	keys []string // the keys and sections that apply; nil for all
@@ -37,15 +37,15 @@ func placements() []Placement {
 	return []Placement{
 		{name: PlacementProcess, processes: true, Local: true},
 		{name: PlacementInproc},
-		{name: PlacementNetns, processes: true, Local: true, lab: true, exposed: true}, // only the clients can reach a lab
+		{name: PlacementNetns, processes: true, Local: true, lab: true, exposed: true}, // the lab is isolated
 		{name: PlacementRemote, processes: true, exposed: true},
 		{name: PlacementService, foreign: true, keys: clientKeys},
 		{name: PlacementTestbed, foreign: true, Local: true, lab: true, keys: testbedKeys},
 	}
 }
 
-// PlacementOf returns the capabilities of the scenario's placement. Like the kind, they are derived on each call. An
-// invalid placement is treated as the default, so that Validate reports it without consequent errors.
+// PlacementOf returns the capabilities of the scenario's placement. They are derived on each call and never stored. An
+// invalid placement is treated as the default, so that Validate reports it without cascading errors.
 func PlacementOf(s Scenario) Placement { return placementNamed(s.Placement) }
 
 func placementNamed(name string) Placement {
@@ -63,7 +63,7 @@ func placementNames() (names []string) {
 // applies reports whether a key of a scenario file applies to the placement.
 func (p Placement) applies(key string) bool { return p.keys == nil || within(key, p.keys...) }
 
-// Foreign reports whether the nodes are not the benchmark's own, so that only the clients' view of them is known.
+// Foreign reports whether the scenario measures an external system, which can be observed only through its clients.
 func Foreign(s Scenario) bool { return PlacementOf(s).foreign }
 
 // NodeProcesses reports whether the experiment runs a cluster of raftmark's own node processes, on any host.

@@ -20,7 +20,7 @@ const (
 const runOverhead = 6 * time.Second
 
 // Planned estimates the duration of all arms and runs, including calibration, on a host that keeps up with the load. It
-// returns 0 if the scenario is invalid. systems names the systems that the runner has in addition to its own.
+// returns 0 if the scenario is invalid. systems lists the additional systems that the caller provides.
 func (s Scenario) Planned(systems ...string) time.Duration {
 	arms, err := Arms(s, systems...)
 	if err != nil {
@@ -33,8 +33,8 @@ func (s Scenario) Planned(systems ...string) time.Duration {
 	return total
 }
 
-// TooMany returns a warning if a run is expected to exceed OperationsKeptMax, or else "". Validate bounds only the
-// operations before the trials.
+// TooMany returns a warning if a run is expected to exceed OperationsKeptMax, or else "". Validate limits only the
+// operations of the warm-up and the steady phase, not those of the trials.
 func TooMany(s Scenario) string {
 	if !HasSteady(s) {
 		return ""
@@ -52,7 +52,7 @@ func TooMany(s Scenario) string {
 // loadKeys are the axes that configure the client load.
 var loadKeys = [...]string{"rate", "schedule", "timeout", "keys", "key_dist", "read_share", "max_inflight"}
 
-// payload returns the length of the commands whose commits are timed.
+// payload returns the payload size of the measured commands, in bytes.
 func (s Scenario) payload() int {
 	if s.Closed != nil {
 		return int(s.Closed.Payload)
@@ -60,8 +60,9 @@ func (s Scenario) payload() int {
 	return int(s.Load.Payload)
 }
 
-// hasFloor reports whether calibration can estimate the minimum commit latency. It cannot for other systems, which have
-// their own transport, for a transport benchmark, which commits nothing, or for a non-default tuning.
+// hasFloor reports whether calibration can estimate the minimum commit latency. There is no estimate for other systems,
+// which have their own transport, for a transport benchmark, which commits nothing, or for non-default transport
+// tuning.
 func (s Scenario) hasFloor() bool {
 	return KindOf(s).replicates && s.System == SystemRaftmark && s.Tuning == Tuning{} &&
 		s.Placement != PlacementRemote && !Foreign(s)

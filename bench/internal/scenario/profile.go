@@ -12,7 +12,7 @@ type LinkProfile struct {
 
 // LinkSource gives the origin of a profile's values.
 type LinkSource struct {
-	Values string // their keys, as in "delay, jitter"
+	Values string // the keys of the values, as in "delay, jitter"
 	Says   string // the measurement and its reference in Markdown, or "assumed"
 }
 

@@ -47,18 +47,18 @@ func DefaultSaturation() Saturation {
 	}
 }
 
-// UnmarshalYAML decodes over the defaults.
+// UnmarshalYAML decodes the section. Absent keys keep their defaults.
 func (o *Saturation) UnmarshalYAML(unmarshal func(any) error) error {
 	type plain Saturation
 	*o = DefaultSaturation()
 	return unmarshal((*plain)(o))
 }
 
-// The bounds of a search.
+// Limits of a saturation search.
 const (
 	saturationGrowthMax = 10
 	saturationRefineMax = 6
-	saturationClimbMax  = 40 // rates of the climb
+	saturationClimbMax  = 40 // rate increases before the bisection
 	saturationSharesMax = 10
 	// confirmOperationsMax bounds the memory of an attempt, which keeps all its operations.
 	confirmOperationsMax = 30_000_000
@@ -129,7 +129,8 @@ func leastShare(shares []float64) float64 {
 	return slices.Min(shares)
 }
 
-// plannedSaturation assumes that the knee is midway through the climb.
+// plannedSaturation estimates the duration of one search. It assumes that the knee is reached after two thirds of the
+// rate increases.
 func (s Scenario) plannedSaturation() time.Duration {
 	o := s.Saturation
 	climb := math.Log(float64(o.To/o.From)) / math.Log(o.Growth) * 2 / 3
@@ -139,8 +140,8 @@ func (s Scenario) plannedSaturation() time.Duration {
 	for range o.Shares {
 		total += time.Duration(o.Warmup+o.ShareHold) + SaturationPause
 	}
-	if o.Confirm > 0 { // one miss, and one successful confirmation
+	if o.Confirm > 0 { // assume one failed and one successful confirmation
 		return runOverhead + total + time.Duration(o.Confirm)*3/2
 	}
-	return runOverhead + 2*total // every key is read back
+	return runOverhead + 2*total // doubled because every key is read back
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// The systems.
+// The built-in systems under test. SystemFloor is the baseline: a replicated log without Raft.
 const (
 	SystemRaftmark = "raftmark"
 	SystemFloor    = "floor"
@@ -146,7 +146,8 @@ const (
 	armsMax         = 64
 	// operationsPerRunMax bounds the memory of a run, which keeps all its operations until the final checks.
 	operationsPerRunMax = 4_000_000
-	// OperationsKeptMax is the hard limit on kept operations. It includes the trials, whose length is unpredictable.
+	// OperationsKeptMax is the hard limit on the operations that a run keeps in memory. It also covers the trials, whose
+	// length is unpredictable.
 	OperationsKeptMax = 1 << 22
 	// openCommandsMax bounds the commands of one in-process open-loop point, which keeps only histograms.
 	openCommandsMax = 50_000_000
@@ -155,7 +156,7 @@ const (
 
 // FieldError reports an invalid value in a scenario.
 type FieldError struct {
-	Field string // as in the file: load.rate
+	Field string // the key in the scenario file, such as load.rate
 	Value any
 	Bound string // the requirement that the value violates
 }
@@ -183,7 +184,7 @@ func quoted(value string) string { return fmt.Sprintf("%q", value) }
 var validName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$`)
 
 // Validate returns all validation errors of s as joined [FieldError] values, or nil. It does not check the combinations
-// of the axes; [Arms] does. others names the systems that the runner has in addition to its own.
+// of the axes; [Arms] does. The parameter others lists the additional systems that the caller provides.
 func (s Scenario) Validate(others ...string) error {
 	var f fieldErrors
 	s = s.paced()
@@ -195,7 +196,7 @@ func (s Scenario) Validate(others ...string) error {
 		f.oneOf("system", s.System, append([]string{SystemRaftmark, SystemFloor}, others...)...)
 		f.need(s.System == SystemRaftmark || s.Closed != nil, "system", quoted(s.System),
 			"raftmark unless the scenario has a closed section")
-	} else if KindOf(s).noSystemFile != "" { // the kind's own errors would mislead
+	} else if KindOf(s).noSystemFile != "" { // further errors would be misleading
 		s.validateTestbed(&f)
 		return errors.Join(f...)
 	}

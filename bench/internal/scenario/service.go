@@ -9,8 +9,8 @@ import (
 	"github.com/goccy/go-yaml"
 )
 
-// serviceRecover is the minimum failover timeout for a service, unless a scenario written for a service sets less. By
-// default, Redis Sentinel takes 30 s to detect a failed leader.
+// serviceRecover is the minimum failover timeout for a scenario that OnService adapts. It is long because, by default,
+// Redis Sentinel takes 30 s to detect a failed leader.
 const serviceRecover = Duration(2 * time.Minute)
 
 // OnService adapts a scenario to a service with the given number of servers. It keeps the load and the faults, and

@@ -14,15 +14,16 @@ import (
 
 // Source is a scenario file.
 type Source struct {
-	Name string // for errors
+	Name string // file name for error messages
 	Text []byte
-	// Stored is set if the file belongs to a result. An earlier release may have run it with identical arms.
+	// Stored is set if the file is part of a result directory. Such a file may have identical arms, which earlier releases
+	// allowed.
 	Stored bool
 }
 
-// Load parses the file and applies override, which may be nil. It returns a note about each key and axis of the file
-// that has no effect. An axis with identical arms is an error, unless the file is stored or the override caused it: the
-// axis is then reduced to the values that differ. [Arms] validates the changes that override made.
+// Load parses the file and applies override, which may be nil. It returns a note for each key and axis of the file that
+// has no effect. An axis that yields identical arms is an error, unless src.Stored is set or override caused the
+// duplicates. In those cases the duplicate values are removed. Call [Arms] to validate the modified scenario.
 func (src Source) Load(override func(*Scenario) error) (s Scenario, notes []string, err error) {
 	text, err := textfile.Document(src.Text, scenarioVersion)
 	if err != nil {
@@ -51,11 +52,12 @@ func (src Source) Load(override func(*Scenario) error) (s Scenario, notes []stri
 	return s, notes, nil
 }
 
-// reconcile checks the axes and the keys that s inherited from a file.
+// reconcile checks that the axes and keys that s inherited from a file still have an effect. It returns a note for each
+// one that does not, and removes duplicate axis values.
 func (s *Scenario) reconcile(file Scenario, fileArms []Arm, stored bool) (notes []string, err error) {
 	arms, invalid := validArms(*s)
 	if invalid != nil {
-		return nil, nil // Arms reports it
+		return nil, nil // Arms reports this error
 	}
 	if i := slices.IndexFunc(arms, func(a Arm) bool { return IgnoresLink(a.Scenario) }); i >= 0 {
 		notes = append(notes, finding.Message(finding.LinkIgnored, finding.Values{"system": arms[i].Scenario.System}))

@@ -6,9 +6,9 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// stackAxis sets a transport together with the settings that matter on a bad link. "tls/cubic/rto=10ms" is TLS over
-// kernel TCP with that congestion control and minimum retransmission timeout. "quic/datagrams" is QUIC with heartbeats
-// as datagrams.
+// stackAxis sets a transport together with the settings that matter on a lossy link. "tls/cubic/rto=10ms" selects TLS
+// over kernel TCP, with CUBIC congestion control and a minimum retransmission timeout of 10 ms. "quic/datagrams"
+// selects QUIC with heartbeats sent as datagrams.
 type stackAxis struct{ scenario *Scenario }
 
 // UnmarshalText sets the transport and replaces its tuning.

@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/bench/fault"
 )
 
-// InLab reports whether an arm of the scenario needs the network lab. If one does, all arms run in it.
+// InLab reports whether any arm of the scenario needs the network lab. If so, all arms run in the lab.
 func InLab(s Scenario) bool {
 	if s.Placement != PlacementTestbed {
 		return s.Placement == PlacementNetns
@@ -23,8 +23,8 @@ func InLab(s Scenario) bool {
 		slices.ContainsFunc(s.Faults, func(p FaultPlan) bool { return fault.Of(p.Kind).Links || fault.Of(p.Kind).Lab })
 }
 
-// OnTestbed adapts a scenario to the system of a system file. It keeps the load, the network and the faults. It drops
-// the settings and axes of raftmark's own nodes, and returns the keys of those that were not at their default.
+// OnTestbed adapts a scenario to the named system file. It keeps the load, the network and the faults, and removes the
+// settings and axes that apply only to raftmark nodes. dropped lists the removed keys that had non-default values.
 func OnTestbed(s Scenario, system string) (on Scenario, dropped []string) {
 	if s.Placement == PlacementTestbed {
 		s.System = system
@@ -49,7 +49,7 @@ func OnTestbed(s Scenario, system string) (on Scenario, dropped []string) {
 func (s Scenario) ownKeys() (keys []string) {
 	mine, usual := plain(s), plain(Default())
 	for _, key := range slices.Sorted(maps.Keys(mine)) {
-		experiment := selectsKind(key) || within(key, "open", "stops") // validateTestbed refuses these
+		experiment := selectsKind(key) || within(key, "open", "stops") // validateTestbed checks these sections
 		if !experiment && !testbedKey(key) && !reflect.DeepEqual(mine[key], usual[key]) {
 			keys = append(keys, key)
 		}
@@ -65,8 +65,8 @@ func testbedAxis(key string) bool {
 	return known && (ofClients(key) || key == axisRTT || key == "slo_p99" || testbedKey(key))
 }
 
-// variable returns the name of the system file's variable that an axis sets. With placement testbed, that is every
-// axis without another meaning. The prefix "vars." selects a variable in any case.
+// variable returns the name of the system file variable that an axis sets. An axis with the prefix "vars." always sets
+// a variable. With placement testbed, so does every axis that is not a built-in testbed axis.
 func (s Scenario) variable(axis string) (name string, ok bool) {
 	name, ok = strings.CutPrefix(axis, "vars.")
 	return name, ok || s.Placement == PlacementTestbed && !testbedAxis(axis)

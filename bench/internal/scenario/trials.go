@@ -10,16 +10,16 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// trialsKind is a steady phase followed by fault trials. Its keys are at the top level and other kinds share them, so
-// Default and Validate cover them.
+// trialsKind returns the default kind of experiment: a steady phase followed by fault trials. Its keys are at the top
+// level and shared with other kinds, so Default and Validate handle them.
 func trialsKind() Kind {
 	return Kind{Steady: true, replicates: true, clientPort: true, planned: Scenario.plannedTrials}
 }
 
 func (s Scenario) plannedTrials() time.Duration {
-	election := time.Second // per kill: the outage and the restart
+	election := time.Second // estimated outage and restart time per kill
 	if s.Placement == PlacementTestbed {
-		election = 3 * time.Second // most servers ship with a timeout of a second or more
+		election = 3 * time.Second // most servers default to an election timeout of at least 1 s
 	}
 	total := runOverhead + time.Duration(s.Warmup+s.Steady)
 	for _, plan := range s.Faults {
@@ -44,7 +44,7 @@ type TrialLimits struct {
 	RecoveryOptional bool `yaml:"recovery_optional,omitempty"`
 }
 
-// UnmarshalYAML decodes over the defaults.
+// UnmarshalYAML decodes the plan. Absent keys keep their defaults.
 func (p *FaultPlan) UnmarshalYAML(unmarshal func(any) error) error {
 	type plain FaultPlan
 	*p = FaultPlan{Trials: 1}
@@ -83,13 +83,13 @@ func (s Scenario) validatePhases(f *fieldErrors) {
 // Profile is a sample size: the number of trials per fault and arm, and the runs over which they are spread.
 type Profile struct {
 	Name string
-	// Trials is the number of trials per fault and arm, over all runs. The control gets a tenth as many.
+	// Trials is the number of trials per fault and arm, over all runs. There are a tenth as many control trials.
 	Trials int
 	// Runs is the number of fresh clusters.
 	Runs int
 }
 
-// Profiles returns the presets: 10 trials for a median, 100 for a p95, and 1000 for a p99, as in Figure 16 of the
+// Profiles returns the presets: 10 trials for a median, 100 for a p95, and 1000 for a p99, as in Figure 16 of the Raft
 // paper.
 func Profiles() []Profile {
 	return []Profile{{"quick", 10, 2}, {"standard", 100, 5}, {"paper", 1000, 20}}

@@ -50,7 +50,7 @@ func decodeUnit(into encoding.TextUnmarshaler, node ast.Node) error {
 	return nil
 }
 
-// scalar returns the text of a node, unwrapping anchors, tags and block literals.
+// scalar returns the text of a YAML node, unwrapping anchors, tags and block literals.
 func scalar(node ast.Node) string {
 	switch node := node.(type) {
 	case *ast.AnchorNode:

@@ -17,7 +17,7 @@ import (
 	"github.com/raftmark/raftmark/internal/redact"
 )
 
-// Bounds of a command.
+// Limits on a command's run time and captured output.
 const (
 	commandMax     = time.Minute
 	outputBytesMax = 4 << 10
@@ -68,7 +68,7 @@ func runCommand(ctx context.Context, r redact.Redactor, command string, env []st
 	if ctx.Err() != nil {
 		return "", fmt.Errorf("%s: %w", r.Command(command), context.Cause(ctx))
 	}
-	stderr, _ := io.ReadAll(io.NewSectionReader(outputs[1], 0, outputBytesMax)) // the command's failure matters more
+	stderr, _ := io.ReadAll(io.NewSectionReader(outputs[1], 0, outputBytesMax)) // report the command's error instead
 	if said := strings.Fields(r.Command(string(stdout)) + " " + r.Command(string(stderr))); len(said) > 0 {
 		err = fmt.Errorf("%w: %s", err, strings.Join(said, " "))
 	}

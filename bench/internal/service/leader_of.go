@@ -10,7 +10,8 @@ import (
 	"time"
 )
 
-// leaderOfEvery is the minimum interval between runs of the --leader-of command, which competes with the clients.
+// leaderOfEvery is the minimum interval between runs of the --leader-of command, which competes with the clients for
+// resources.
 const leaderOfEvery = 200 * time.Millisecond
 
 // leaderReply is a cached result of the --leader-of command.
@@ -40,8 +41,8 @@ func (s *Servers) askLeaderOf(ctx context.Context) (uint64, error) {
 	return now.leader, now.err
 }
 
-// named parses the output of the --leader-of command: an address, a host and a port as Redis Sentinel prints them, or a
-// node number.
+// named returns the node that the output of the --leader-of command identifies. The output is host:port, "host port" as
+// Redis Sentinel prints it, or a node number.
 func (o Options) named(ctx context.Context, said string) (uint64, error) {
 	fields := strings.Fields(said)
 	address := said

@@ -16,7 +16,7 @@ import (
 type Options struct {
 	// Targets are the client addresses, as host:port. The first is node 1. Required.
 	Targets []string
-	// Kill terminates a server abruptly, like SIGKILL. Required for faults that kill.
+	// Kill terminates a server abruptly, like SIGKILL. Required for faults that kill a server.
 	Kill string
 	// Stop shuts down a server gracefully, like SIGTERM. Required for leader-shutdown.
 	Stop string
@@ -48,7 +48,7 @@ func (o Options) Validate() error {
 // Lacks returns the reason why a kind of fault is unavailable with these options, or "" if it is available.
 func (o Options) Lacks(kind string) string { return system.Lacks(&Servers{opts: o}, kind) }
 
-// LacksFor returns one line for each kind of fault that is unavailable with these options.
+// LacksFor returns an error with one line for each kind of fault that is unavailable with these options.
 func (o Options) LacksFor(kinds []string) error { return system.Check(&Servers{opts: o}, kinds...) }
 
 // Lacks implements [system.Limited].

@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen/resp"
 )
 
-// server asks one server for its state. [resp.Server] documents the methods.
+// server queries the state of one server. [resp.Server] documents the methods.
 type server interface {
 	Role(ctx context.Context) (resp.Role, error)
 	Alive(ctx context.Context) bool
@@ -27,7 +27,7 @@ type Described struct {
 	Nodes   []product.Node // in the order of the targets
 }
 
-// OpenDescribed is [Open] for servers of any protocol. The returned Servers own d.Cluster.
+// OpenDescribed is like [Open], for servers of any protocol. The returned Servers takes ownership of d.Cluster.
 func OpenDescribed(ctx context.Context, o Options, d Described) (*Servers, error) {
 	if err := o.Validate(); err != nil {
 		return nil, errors.Join(err, d.Cluster.Close())
@@ -44,12 +44,12 @@ func (d *Described) client(clk loadgen.Clock) system.Client {
 	return failover.New(d.Nodes, d.Cluster.Dial, clk)
 }
 
-// leaderUnknown reports whether faults target the servers in turn.
+// leaderUnknown reports whether the leader cannot be identified. Faults then target the servers round-robin.
 func (s *Servers) leaderUnknown() bool {
 	return s.described != nil && s.described.Product.LeaderUnknown && s.opts.LeaderOf == ""
 }
 
-// stateWithin is how long a described server may take to report its state.
+// stateWithin is the timeout for querying the state of a server through its system file.
 const stateWithin = time.Second
 
 type describedServer struct {
@@ -69,7 +69,8 @@ func (d describedServer) Alive(ctx context.Context) bool {
 	return err == nil
 }
 
-// Program has no version, because the local program may differ from the server's.
+// Program returns the system's name without a version, because the locally installed version may differ from the
+// server's.
 func (d describedServer) Program(context.Context) string { return d.Product.Title }
 
 func (describedServer) Close() {}

@@ -48,7 +48,7 @@ var _ interface {
 	system.Limited
 } = (*Servers)(nil)
 
-// Open connects to the servers. All must be reachable and have one leader.
+// Open connects to the servers. All servers must be reachable, and exactly one must be the leader.
 func Open(ctx context.Context, o Options) (*Servers, error) {
 	if err := o.Validate(); err != nil {
 		return nil, err
@@ -75,7 +75,7 @@ func (s *Servers) open(ctx context.Context) (_ *Servers, err error) {
 	return s, nil
 }
 
-// Found returns the servers as they were at the start.
+// Found describes the state of the servers when they were opened.
 func (s *Servers) Found() []system.Found { return s.found }
 
 // suspectAfter is how long clients wait for the leader's reply before they try other servers. A restarted server may
@@ -141,7 +141,7 @@ func wantsPassword(err error) bool {
 // state is a server's response to ROLE.
 type state struct {
 	answers bool
-	tells   bool // it reported its role
+	tells   bool // the server reported its role
 	role    resp.Role
 	err     error
 }
@@ -206,7 +206,7 @@ func (s *Servers) Look(ctx context.Context) []system.Seen {
 	return seen
 }
 
-// Leader returns the leader. If that is unknown, each call returns the next server.
+// Leader returns the leader. If the system cannot identify its leader, successive calls return the servers round-robin.
 func (s *Servers) Leader(ctx context.Context) (uint64, error) {
 	if s.leaderUnknown() {
 		return s.turns.Take(len(s.asked)), nil
@@ -249,7 +249,7 @@ func (s *Servers) end(ctx context.Context, command string, node uint64) (command
 		return 0, 0, fmt.Errorf("%s was already unreachable before the fault: %w", s.opts.label(node), err)
 	}
 	s.setEnded(node, true)
-	ctx = context.WithoutCancel(ctx) // always finish: Restart would skip a server that is about to exit
+	ctx = context.WithoutCancel(ctx) // never cancel, or Restart could skip a server that is about to exit
 	commanded = s.clock.Now()
 	watching, stop := context.WithCancel(ctx)
 	defer stop()
@@ -257,7 +257,7 @@ func (s *Servers) end(ctx context.Context, command string, node uint64) (command
 	go func() {
 		defer close(ended)
 		for await.Pause(watching, time.Millisecond) == nil {
-			// Use the time of the request, because a lost host is detected only at the timeout.
+			// Record when the probe was sent, because an unreachable host is detected only after a timeout.
 			if asked := s.clock.Now(); !server.Alive(ctx) {
 				ended <- asked
 				return
@@ -304,11 +304,11 @@ func (s *Servers) Release() error {
 	})
 }
 
-// upWithin is how long after its start command a server may take to answer before it is reported as down.
+// upWithin is the time that a server has to respond after its start command, before it is reported as down.
 const upWithin = 10 * time.Second
 
-// Down names the servers that do not answer, whatever the cause: a start command may have had no effect, and a kill
-// command may have hit another server too. It waits for a server that has just been started.
+// Down lists the servers that do not respond, whatever the cause: a start command may have had no effect, or a kill
+// command may have affected another server too. It waits for a server that has just been started.
 func (s *Servers) Down(ctx context.Context) (down []string) {
 	s.mu.Lock()
 	started := s.started

@@ -19,7 +19,7 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// rowKey identifies a point across runs.
+// rowKey identifies a measurement point across runs.
 type rowKey struct {
 	mode, beside   string
 	size, inFlight int
@@ -38,7 +38,7 @@ type record struct {
 	dues   map[rowKey]*hdrhistogram.Histogram
 	took   map[rowKey][]float64 // connection setup times, in microseconds
 	ledger *result.TransportLedger
-	// handshakes and resumed count the TLS handshakes of reconnections, and the resumed ones among them.
+	// handshakes counts the TLS handshakes of reconnections, and resumed counts those that resumed a session.
 	handshakes, resumed uint64
 }
 
@@ -245,7 +245,8 @@ func (x *record) summary() (*result.Exchange, []result.Finding) {
 	return s, append(faults, x.disturbed(out)...)
 }
 
-// modeScale excludes a stream's window from the sort order, because it derives from the message size.
+// modeScale returns 0 for streaming mode and 1 otherwise, so that sorting ignores the in-flight window of a stream.
+// That window is derived from the message size.
 func modeScale(mode string) int {
 	if mode == result.ModeStream {
 		return 0
@@ -287,7 +288,7 @@ func (x *record) delay(o *exchange.Beat, by map[rowKey][]*result.ExchangeRow) re
 	for median, of := range d.OverRuns() {
 		*median = overRuns(rows, of)
 	}
-	for i := range x.rows { // include disturbed rows: a busy host does not excuse a lost message
+	for i := range x.rows { // count lost messages even in rows with host interference
 		if keyOf(&x.rows[i]) == key {
 			d.Lost += x.rows[i].Lost
 		}

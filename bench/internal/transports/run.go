@@ -18,8 +18,8 @@ import (
 )
 
 // Measure executes all runs. A run starts the endpoints of all arms, and measures each point on one arm after another,
-// so that a drift of the host affects all arms equally (rule R18). The first arm changes with each point and each run.
-// Idle arms send only a few keepalives per second.
+// so that drift in host performance affects all arms equally (rule R18). The order of the arms rotates with each point
+// and each run. Idle arms send only a few keepalives per second.
 func (k *Kind) Measure(ctx context.Context) error {
 	for number := 1; number <= k.Scenario.Runs; number++ {
 		if err := ctx.Err(); err != nil {
@@ -39,7 +39,7 @@ func (k *Kind) Measure(ctx context.Context) error {
 	return nil
 }
 
-// turn returns the index of the arm that is measured at the given position, out of n, for a point.
+// turn returns the index of the arm to measure at position place, for the given run and point. n is the number of arms.
 func turn(place, n, run, point int) int {
 	if (run+point/n)%2 == 1 { // reverse every second rotation
 		place = n - 1 - place
@@ -169,7 +169,7 @@ func newRow(arm string, run int) *result.ExchangeRow {
 	}
 }
 
-// Kind is the kind of experiment that measures transports without Raft.
+// Kind implements the experiment that measures transports without Raft.
 type Kind struct {
 	*experiment.Experiment
 	arms map[*experiment.Arm]*record
@@ -236,9 +236,9 @@ func loopOf(x *scenario.Exchange, mode exchange.Mode, size, inFlight int) *excha
 	}
 }
 
-// An exchange uses closed loops, which slow down silently under interference. A row is excluded if other processes used
-// more than result.ExchangeForeignMax. The exchange is invalid if more than these shares of all rows, or of one point's
-// runs, are excluded.
+// The transport benchmark uses closed loops, which slow down silently under interference. A row is excluded if other
+// processes used more CPU time than result.ExchangeForeignMax allows. The result is invalid if the excluded fraction
+// exceeds disturbedMax of all rows, or disturbedPointMax of one point's runs.
 const (
 	disturbedMax      = 0.10
 	disturbedPointMax = 1.0 / 3
@@ -259,7 +259,7 @@ func (p point) key() rowKey {
 }
 
 // disturbed reports the rows that were excluded because of interference, and returns findings if there are too many.
-// out counts them by point. It also reports if there are too few runs for a confidence interval.
+// out holds the number of excluded rows per point. It also reports if there are too few runs for a confidence interval.
 func (x *record) disturbed(out map[rowKey]int) (faults []result.Finding) {
 	all, known := 0, false
 	for i := range x.rows {

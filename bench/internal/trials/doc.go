@@ -7,6 +7,7 @@
 // the last 400 ms resemble those of the steady phase. If it does not settle, the remaining trials of the run are
 // skipped. This check only paces the trials: the reported recovery time is computed from the recorded operations.
 //
-// The delay is seeded and uniform within the heartbeat interval (rule R10). A fault's timestamp is the time at which it
-// took effect (rule R11). trial.recover bounds each wait; exceeding it is a finding.
+// The delay before a fault is seeded and uniformly distributed over one heartbeat interval (rule R10). A fault's
+// timestamp is the time at which it took effect (rule R11). The setting trial.recover is the timeout for each wait, and
+// exceeding it is reported as a finding.
 package trials

@@ -18,12 +18,12 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// trialRecord is the raw record of a trial. Instants are on the host's clock.
+// trialRecord is the raw record of a trial. Timestamps use the host's clock.
 type trialRecord struct {
 	kind     string
-	number   int    // from 1, within the arm and kind
-	node     uint64 // the target; the leader if all nodes are hit; 0 for none
-	term     uint64 // before the fault
+	number   int    // 1-based, per arm and fault kind
+	node     uint64 // the target node; the leader if the fault affects all nodes; 0 for none
+	term     uint64 // the term before the fault
 	wait     time.Duration
 	from     time.Duration // start of the settle phase
 	command  time.Duration
@@ -33,16 +33,16 @@ type trialRecord struct {
 	recover  time.Duration // when polling showed that clients were served again
 	end      time.Duration
 	injected bool
-	note     string // the fault's random choices
+	note     string // describes the fault's random choices
 	silent   bool   // the nodes report no events
-	inTurn   bool   // the leader is unknown, so the target may be a follower
-	seen     int    // leader changes observed by polling, if silent
+	inTurn   bool   // targets are chosen round-robin because the leader is unknown
+	seen     int    // leader changes observed by polling; set only if silent is true
 	gaveUp   bool   // no new leader answered within trial.recover
 }
 
 func (t *trialRecord) traits() fault.Traits { return fault.Of(t.kind) }
 
-// anomalies are the findings about one trial, without its kind and number.
+// anomalies are the findings about one trial, before they are tagged with its fault kind and number.
 type anomalies []result.Finding
 
 func anomaly(code result.FindingCode, values finding.Values) anomalies {
@@ -51,15 +51,15 @@ func anomaly(code result.FindingCode, values finding.Values) anomalies {
 
 // assess computes a trial's row and its anomalies.
 func assess(o observe.Observations, t trialRecord, arm observe.Clock) (row result.Trial, odd anomalies) {
-	// Start at the request, not at the effect: clients lose their leader when the signal arrives, milliseconds before the
-	// process exits.
+	// Measure from when the fault was requested, not from when it took effect. Clients lose their leader when the signal
+	// arrives, milliseconds before the process exits.
 	out := o.Outage(t.command, t.end)
 	if out.Open && t.recover != observe.Never {
-		out = o.Closed(out) // the trial had recovered, and merely ended between two acknowledgements
+		out = o.Closed(out) // the cluster had recovered; the trial just ended between two acknowledgements
 	}
 	end := max(t.end, out.To)
-	// With several hosts, the timestamps of the fault and of node events each have an error of up to bound. Those of
-	// acknowledgements are exact.
+	// With several hosts, the timestamps of the fault and of node events each have a clock error of up to bound.
+	// Acknowledgement timestamps are exact.
 	bound := o.ClockBound(t.from, t.end)
 	e := o.Election(t.term, t.inject-2*bound, t.end)
 	if t.traits().Mixed {
@@ -129,9 +129,9 @@ func (t *trialRecord) onset(o observe.Observations) time.Duration {
 	return min(t.inject, max(t.command, out.From))
 }
 
-// noFailoverMs returns how long the trial waited in vain for a failover, or 0. Clients decide: if their writes were
-// acknowledged in the second half of the wait, the service was available, whichever server it named as its leader.
-// Reads do not count, since replicas may serve them, unless the load has no writes.
+// noFailoverMs returns how long the trial waited for a failover that never happened, or 0. Availability is judged from
+// the client's view: if a write was acknowledged in the second half of the wait, the service was available, regardless
+// of the reported leader. Reads count only if the load has no writes, because replicas may serve them.
 func (t *trialRecord) noFailoverMs(o observe.Observations) float64 {
 	if !t.gaveUp || t.heal == observe.Never {
 		return 0
@@ -196,13 +196,13 @@ func whySpurious(t trialRecord) string {
 	}
 }
 
-// aroundFault is the time before a fault from which all operations are stored.
+// aroundFault is how long before a fault the result starts to store all operations instead of a sample.
 const aroundFault = time.Second
 
-// Kind is the kind of experiment that injects faults repeatedly and measures their effect on clients.
+// Kind implements the experiment that injects faults repeatedly and measures their effect on clients.
 type Kind struct {
 	*run.Clusters
-	under map[*experiment.Arm]map[string]*observe.Steady // the operations during each kind of lasting fault
+	under map[*experiment.Arm]map[string]*observe.Steady // statistics while a fault is active, by fault kind
 }
 
 // New returns the Kind for an experiment.
@@ -224,7 +224,8 @@ type trials struct {
 // Do runs the trials after the steady phase, under the same load.
 func (r *trials) Do(ctx context.Context) error { return r.UnderLoad(ctx, r.runTrials) }
 
-// Whole reports whether at is near a fault, where all operations are stored.
+// Whole reports whether the given time lies between just before a fault and the end of its trial, when all
+// operations are stored.
 func (r *trials) Whole(at time.Duration) bool {
 	i := sort.Search(len(r.records), func(i int) bool { return r.records[i].end >= at })
 	return i < len(r.records) && at >= r.records[i].inject-aroundFault
@@ -260,8 +261,8 @@ func (r *trials) Record(a *experiment.Arm) {
 	}
 }
 
-// tolerate applies trial.recovery_optional: it turns the findings about a missed recovery into warnings. A run without
-// any trial stays invalid.
+// tolerate implements trial.recovery_optional: it downgrades findings about a missed recovery to warnings. A run
+// without any trial stays invalid.
 func (r *trials) tolerate(findings ...result.Finding) []result.Finding {
 	for i, f := range findings {
 		missed := f.Code == finding.NotRecovered || f.Code == finding.NotSettled
@@ -272,12 +273,12 @@ func (r *trials) tolerate(findings ...result.Finding) []result.Finding {
 	return findings
 }
 
-// locate adds the run and the trial to findings.
+// locate tags the findings with the run, the fault kind and the trial number.
 func (t *trialRecord) locate(run int, findings []result.Finding) []result.Finding {
 	return observe.In(run, finding.Values{finding.Fault: t.kind, finding.Trial: t.number}, findings...)
 }
 
-// recordUnder records the operations that were due during a lasting fault.
+// recordUnder records the operations that were scheduled while a fault was active. It ignores instantaneous faults.
 func (r *trials) recordUnder(a *experiment.Arm, t *trialRecord) {
 	if !t.traits().Lasts() || t.heal == observe.Never {
 		return
@@ -294,7 +295,7 @@ func (r *trials) recordUnder(a *experiment.Arm, t *trialRecord) {
 func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) {
 	k.Clusters.Summarise(arm, sum)
 	sum.Faults = k.faults(arm)
-	for i, f := range arm.Findings { // under heavy load, a flush or a compaction is enough for a drift
+	for i, f := range arm.Findings { // under heavy load, a single flush or compaction can cause drift
 		if f.Code == finding.LatencyDrift && arm.Scenario.Trial.RecoveryOptional && len(arm.Trials) > 0 {
 			arm.Findings[i].Severity = result.SeverityWarning
 		}
@@ -303,9 +304,9 @@ func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) {
 	observe.Tolerate(arm.Findings, time.Duration(arm.Scenario.Load.LagTolerance))
 }
 
-// weighLag decides what send lag means for an experiment that measures outages. It invalidates the result if it can
-// change a median outage materially. Otherwise it only makes some latencies upper bounds, provided that it has not
-// caused another failure in its run.
+// weighLag sets the severity of send lag findings in an experiment that measures outages. Send lag invalidates the
+// result if it is significant relative to a median outage. Otherwise it is only a warning that some latencies are upper
+// bounds, unless the same run has another failure, which the lag may have caused.
 func weighLag(findings []result.Finding, faults []result.FaultSummary) {
 	outageUs := math.Inf(1)
 	for _, f := range faults {

@@ -16,8 +16,8 @@ import (
 	"github.com/raftmark/raftmark/internal/finding"
 )
 
-// A trial has recovered once the last recoveredWindow has at least recoveredShare of the expected acknowledgements, and
-// their p99 response time is close to that of the steady phase.
+// The cluster has recovered once the last recoveredWindow has at least recoveredShare of the expected acknowledgements,
+// and their p99 response time is close to that of the steady phase.
 const (
 	recoveredWindow = 400 * time.Millisecond
 	recoveredShare  = 0.8
@@ -26,13 +26,13 @@ const (
 // pausedTimeout bounds a status poll while a node is paused.
 const pausedTimeout = 250 * time.Millisecond
 
-// releaseLimit bounds the healing of an aborted trial.
+// releaseLimit is the timeout for healing the fault of an aborted trial.
 const releaseLimit = 2 * time.Second
 
-// errNotSettled ends the trials of a run, because a fault in an unhealthy cluster would measure something else.
+// errNotSettled skips the remaining trials of a run, because trials on an unhealthy cluster would not be comparable.
 var errNotSettled = errors.New("the cluster did not settle within trial.recover")
 
-// runTrials runs the trials of all kinds in an order shuffled from the seed.
+// runTrials runs the trials of all fault kinds in a seeded random order.
 func (r *trials) runTrials(ctx context.Context) error {
 	var kinds []string
 	for _, plan := range r.Scenario.Faults {
@@ -70,7 +70,7 @@ func (r *trials) runTrials(ctx context.Context) error {
 	return nil
 }
 
-// trial runs one trial, the n-th of total.
+// trial runs trial number n out of total.
 func (r *trials) trial(ctx context.Context, t *trialRecord, n, total int) error {
 	o := fault.Options{Delay: time.Duration(r.Scenario.DiskDelay)}
 	if t.traits().Seeded {
@@ -115,7 +115,7 @@ func (r *trials) note(steps []fault.Step) {
 	}
 }
 
-// release heals a fault that its trial left active. A node with a stalled disk could not exit.
+// release heals a fault that its trial left active. Otherwise a node with a stalled disk would be unable to exit.
 func (r *trials) release(f fault.Fault, t *trialRecord) {
 	if t.heal != observe.Never {
 		return
@@ -162,8 +162,8 @@ func (r *trials) afterFault(ctx context.Context, f fault.Fault, t *trialRecord) 
 	return nil
 }
 
-// settle waits for a quiet and healthy cluster, and then for delay. It returns the term after that delay, during which
-// the leader can change.
+// settle waits until the cluster is healthy, and then for the given delay. It returns the term after the delay, because
+// the leader can change in the meantime.
 func (r *trials) settle(ctx context.Context, delay time.Duration) (term uint64, err error) {
 	if err := await.Pause(ctx, time.Duration(r.Scenario.Trial.Settle)); err != nil {
 		return 0, err
@@ -190,15 +190,15 @@ func (r *trials) settle(ctx context.Context, delay time.Duration) (term uint64, 
 	return term, err
 }
 
-// stagesUnder records the sampled proposals of the node with the disk fault, if it is still the leader. It keeps only
-// those after committed, the commit index at the time when the fault took effect.
+// stagesUnder records the stage traces of the node with the disk fault, if that node is still the leader. It keeps only
+// proposals after index committed, which was the commit index when the fault took effect.
 func (r *trials) stagesUnder(ctx context.Context, t *trialRecord, committed uint64) {
 	r.Stages.Take(r.SampleStages(ctx).Of(t.node).Between(committed, 0), r.Number, t.kind)
 }
 
-// watch keeps the fault active for the observation window. If the fault calls for a new leader, the window starts once
-// a leader of a later term has acknowledged a write. If none does within trial.recover, the trial proceeds to healing,
-// and the assessment reports it.
+// watch keeps the fault active for the observation window. If the fault forces an election, the window starts once a
+// leader of a later term has acknowledged a write. If that does not happen within trial.recover, the trial proceeds to
+// healing, and assess reports the missing failover.
 func (r *trials) watch(ctx context.Context, t *trialRecord) error {
 	if !t.traits().WatchLeader {
 		return await.Pause(ctx, time.Duration(r.Scenario.Trial.Watch)-(r.Clock.Now()-t.inject))
@@ -210,10 +210,10 @@ func (r *trials) watch(ctx context.Context, t *trialRecord) error {
 			switch {
 			case !ok, t.silent && t.traits().Links && leader.Node == t.node: // a partitioned leader may still claim to lead
 				return false
-			case leader.Term <= t.term && !t.silent: // another system may restart its old leader by itself
+			case leader.Term <= t.term && !t.silent: // only external systems may recover with the old leader
 				return false
 			}
-			// Any write since asked was acknowledged by the new leader: the old one was down or partitioned by then.
+			// The old leader is already down or partitioned, so any write acknowledged from now on went through the new leader.
 			answered, _ := await.Until(ctx, await.Every, func() bool { return r.Recent.WroteSince(asked) })
 			return answered
 		})
@@ -225,7 +225,8 @@ func (r *trials) watch(ctx context.Context, t *trialRecord) error {
 	return await.Pause(ctx, time.Duration(r.Scenario.Trial.Watch))
 }
 
-// lookBriefly is Look with a short timeout if the fault pauses a node, which would otherwise delay every poll.
+// lookBriefly is like Look, but uses a short timeout if the fault pauses a node, which would otherwise delay every
+// poll.
 func (r *trials) lookBriefly(ctx context.Context, t *trialRecord) []run.NodeStatus {
 	if t.traits().Pauses {
 		within, cancel := context.WithTimeout(ctx, pausedTimeout)
@@ -235,9 +236,9 @@ func (r *trials) lookBriefly(ctx context.Context, t *trialRecord) []run.NodeStat
 	return r.Look(ctx)
 }
 
-// recovered waits until all nodes have applied the entries that were committed at the time of the call, and service
-// matches the steady phase. Acknowledgements before since do not count. It returns false after trial.recover. It stores
-// in at the time when the nodes caught up.
+// recovered waits until all nodes have applied the entries that were committed at the time of the call, and throughput
+// and latency match the steady phase. It ignores acknowledgements that are older than since. It returns false if
+// trial.recover expires. It sets *at to the time when the nodes caught up.
 func (r *trials) recovered(ctx context.Context, since time.Duration, at *time.Duration) (bool, error) {
 	*at = observe.Never
 	commit := uint64(0)

@@ -7,7 +7,8 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/observe"
 )
 
-// faultLine describes a finished trial for the terminal. The result's numbers come from the full trace, after the run.
+// faultLine formats a finished trial for the progress output. Its outage is preliminary: the published value is
+// computed from the full trace after the run.
 func faultLine(t *trialRecord, recent *observe.Recent) string {
 	line := "injected"
 	if t.node != 0 {
