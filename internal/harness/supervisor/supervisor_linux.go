@@ -236,7 +236,7 @@ func (k *supervisor) stop(within time.Duration) error {
 
 // pause sends SIGSTOP to all processes, and repeats until any newly started ones are stopped too.
 func (k *supervisor) pause() error {
-	return until("stand still", func() (bool, error) {
+	return until("stop", func() (bool, error) {
 		if err := signalAll(syscall.SIGSTOP); err != nil {
 			return false, err
 		}

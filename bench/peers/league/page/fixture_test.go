@@ -149,8 +149,8 @@ func read(t *testing.T, path ...string) string {
 	return strings.ReplaceAll(string(text), "\u00a0", " ")
 }
 
-// holds looks for texts in the page and in the README.
-func valid(t *testing.T, dir string, all ...string) {
+// wantTexts looks for texts in the page and in the README.
+func wantTexts(t *testing.T, dir string, all ...string) {
 	t.Helper()
 	markup, markdown := html.UnescapeString(read(t, dir, "index.html")), read(t, dir, "README.md")
 	for _, want := range all {

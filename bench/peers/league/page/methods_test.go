@@ -31,7 +31,7 @@ func TestDataOfVersion1OpensWhole(t *testing.T) {
 				t.Errorf("%s: the data lack %s", schema, line)
 			}
 		}
-		valid(t, dir, "1.46 s", "32.4 s", "Method 1 drew")
+		wantTexts(t, dir, "1.46 s", "32.4 s", "Method 1 drew")
 	}
 	redraw("raftmark.league/1")
 	if err := (cell{server: "etcd", settings: "tuned", waits: around(1200, 20), suffix: "-m2"}).write(dir); err != nil {
@@ -50,7 +50,7 @@ func TestMethodsAreNotMixed(t *testing.T) {
 	if got, want := l.Finding(), earlier+"1.1 s (Raft) to 2.0 s (Slow Copy)"; got != want {
 		t.Errorf("got the finding %q, want %q", got, want)
 	}
-	valid(t, dir, "Leader killed, 150 ms timeout", "200 ms [", "s] †", "Earlier rows (method 1)")
+	wantTexts(t, dir, "Leader killed, 150 ms timeout", "200 ms [", "s] †", "Earlier rows (method 1)")
 	want := []string{"Slow Copy, 1 s timeout, when the leader is killed: lost 3 of 5000 acknowledged writes †"}
 	if got := l.Losses(); !slices.Equal(got, want) {
 		t.Errorf("got the losses %q, want %q", got, want)
@@ -73,7 +73,7 @@ func TestLossesAsShipped(t *testing.T) {
 	if len(l.Losses()) != 0 || len(l.ShippedLosses()) != 1 || !strings.HasSuffix(l.Finding(), "3.0 s (Slow Copy)") {
 		t.Errorf("got %q, the losses %q, and as shipped %q", l.Finding(), l.Losses(), l.ShippedLosses())
 	}
-	valid(t, dir, "As shipped, when all nodes lose power, Slow Copy lost acknowledged writes.", "41 of 5000 in 6 trials",
+	wantTexts(t, dir, "As shipped, when all nodes lose power, Slow Copy lost acknowledged writes.", "41 of 5000 in 6 trials",
 		"0 of 5000 in 6 trials", "as shipped: in a cache", "https://example.com/sync", "hardened: sync always")
 	if _, l = made(t, stock); !strings.HasPrefix(l.Finding(), "With shipped settings") {
 		t.Errorf("got the finding %q for a league of one row as shipped", l.Finding())

@@ -37,7 +37,7 @@ func TestWhoWaitsAndWhatWasLost(t *testing.T) {
 	if got := l.Finding(); got != title {
 		t.Errorf("got the finding %q, want %q", got, title)
 	}
-	valid(t, dir, title, "1 of 2 servers ran with stricter durability settings than they ship with: Slow Copy.",
+	wantTexts(t, dir, title, "1 of 2 servers ran with stricter durability settings than they ship with: Slow Copy.",
 		"sync always",
 		"Slow Copy 3.2.1 (copy 4)",
 		"Of the writes that they had acknowledged, Slow Copy lost 15 of 10 000; the others lost none.",
@@ -65,7 +65,7 @@ func TestHeadlineComparesEqualTimeouts(t *testing.T) {
 	if got, want := l.Finding(), equal+"1.1 s (Raft) to 2.0 s (Slow Copy)"; got != want {
 		t.Errorf("got the finding %q, want %q", got, want)
 	}
-	valid(t, dir, "only a timeout can detect the failure, it is 1.7 s to 4.0 s.", "Old (timeout not configurable)",
+	wantTexts(t, dir, "only a timeout can detect the failure, it is 1.7 s to 4.0 s.", "Old (timeout not configurable)",
 		"Lease (minimum 20 s)", "at 20 s: 23.0 s", "limited by that timeout: Raft, default timeout, when the leader is frozen.")
 }
 
@@ -124,7 +124,7 @@ func TestMeasuredElsewhere(t *testing.T) {
 	if got := drawn(t, dir).Finding(); got != want {
 		t.Errorf("got the finding %q, want %q", got, want)
 	}
-	valid(t, dir, "700 ms", "31.0 s", "Raft lost 7 of", // which no earlier row makes undone
+	wantTexts(t, dir, "700 ms", "31.0 s", "Raft lost 7 of", // which no earlier row makes undone
 		"May 2026, by raftmark v1.2.4 and v1.2.3")
 	if rows := strings.Count(read(t, dir, page.DataFile), `{"server":`); rows != len(whole())+1 {
 		t.Errorf("%d rows, want those that were published and a new one", rows)
@@ -139,7 +139,7 @@ func TestRowsOfABusyMachineSayNothing(t *testing.T) {
 	if got, want := l.Finding(), equal+"1.1 s (Raft)"; got != want {
 		t.Errorf("got the finding %q, want %q", got, want)
 	}
-	valid(t, dir, "the host was too busy: the load generator was 45 ms late", "invalid")
+	wantTexts(t, dir, "the host was too busy: the load generator was 45 ms late", "invalid")
 	for i := range cells {
 		cells[i].lateMs = 45
 	}
@@ -147,7 +147,7 @@ func TestRowsOfABusyMachineSayNothing(t *testing.T) {
 	if got := l.Finding(); got != "" {
 		t.Errorf("got the finding %q of rows that do not hold", got)
 	}
-	valid(t, dir, "INVALID")
+	wantTexts(t, dir, "INVALID")
 }
 
 func TestMissingRowsAreNamed(t *testing.T) {
@@ -159,7 +159,7 @@ func TestMissingRowsAreNamed(t *testing.T) {
 		t.Fatal(err)
 	}
 	drawn(t, dir)
-	valid(t, dir, "Old: no old here; apt install old.", "Raft, 1 s timeout, when all nodes lose power.",
+	wantTexts(t, dir, "Old: no old here; apt install old.", "Raft, 1 s timeout, when all nodes lose power.",
 		"Slow Copy, default timeout, when all nodes lose power: its nodes did not serve.")
 }
 
@@ -173,7 +173,7 @@ func TestTrialsThatDidNotEnd(t *testing.T) {
 	if got, want := l.Finding(), defaults+"more than 170 s (Raft)"; got != want {
 		t.Errorf("got the finding %q, want %q", got, want)
 	}
-	valid(t, dir, "3 of 20", "> 170 s", "1.00 s to > 180 s")
+	wantTexts(t, dir, "3 of 20", "> 170 s", "1.00 s to > 180 s")
 }
 
 // A disk that goes on ends a wait, too: what the server would have taken is not known then.
@@ -186,7 +186,7 @@ func TestWaitsThatLastAsLongAsTheFault(t *testing.T) {
 	if got, want := l.Finding(), "when all nodes lose power is 10 s (Old)"; !strings.HasSuffix(got, want) {
 		t.Errorf("got the finding %q, want %q", got, want)
 	}
-	valid(t, dir, "> 10.0 s", "2.00 s to > 10.0 s", "2.00 s to 10.1 s")
+	wantTexts(t, dir, "> 10.0 s", "2.00 s to > 10.0 s", "2.00 s to 10.1 s")
 }
 
 // Who is ahead by chance is not called the fastest.

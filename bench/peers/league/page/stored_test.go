@@ -38,5 +38,5 @@ func TestDataOfVersion2OpensWhole(t *testing.T) {
 		}
 	}
 	// RabbitMQ's median outage after a leader kill, with the tuned timeout and method 2.
-	holds(t, dir, "308 ms", "Earlier rows (method 1)")
+	wantTexts(t, dir, "308 ms", "Earlier rows (method 1)")
 }
