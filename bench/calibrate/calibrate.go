@@ -14,21 +14,21 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// Durability classes of a measurement on disk, provided that the nodes sync.
+// Durability classes of the measured disk. They assume that the nodes call fsync.
 const (
 	DurabilityFsync    = "fsync"
 	DurabilityVolatile = "volatile"
 )
 
-// Options says where and how long to measure.
+// Options configure the calibration.
 type Options struct {
 	// Dir is a directory on the disk to measure; it must exist. Default: the current directory.
 	Dir string
 	// Each is the duration of each measurement, including the durability probe. Default 1 s. A longer duration gives
 	// better tail estimates.
 	Each time.Duration
-	// Transports lists the peer transports whose round trips are measured, each for the shorter of Each and
-	// [TransportEachMax]. Default none.
+	// Transports lists the peer transports whose round-trip times are measured. Each measurement lasts min(Each,
+	// [TransportEachMax]). Default none.
 	Transports []Transport
 }
 

@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen/resp"
 )
 
-// ceilingClients is enough to keep the connections busy without building up a queue.
+// ceilingClients is the number of closed-loop clients. It keeps the connections busy without building up a queue.
 const ceilingClients = 256
 
 // measureGenerator returns the maximum throughput of the generator and its client against a no-op server.

@@ -1,5 +1,5 @@
-// Package calibrate measures the basic costs of a host before a benchmark. Reports relate their measurements to these
-// costs.
+// Package calibrate measures the basic costs of a host before a benchmark. Reports use these costs as a reference for
+// the benchmark's results.
 //
 //	Run(ctx, Options) ──► storage ──► fsync ──► round trips ──► timer ──► generator ──► result.Calibration
 //
@@ -25,11 +25,11 @@
 //	                            call fdatasync is below 20 µs
 //	honest                      the probe found no problem
 //
-// The 20 µs limit lies between memory and the fastest disk for which we found published numbers. An Optane P4800X with
-// ext4 takes 50 µs per sync, or 47 µs with O_DIRECT (percona.com, "Update on fsync Performance", 2019). A write that
-// stays in memory takes a few microseconds at most; the probe measures that too, as the overwrite without a sync.
-// Persistent memory can be both faster than the limit and durable. The verdict is then wrong, so the report also shows
-// the measured times.
+// The 20 µs limit lies between the latency of memory and that of the fastest disk with published numbers. An Optane
+// P4800X with ext4 takes 50 µs per sync, or 47 µs with O_DIRECT (percona.com, "Update on fsync Performance", 2019). A
+// write that stays in memory takes a few microseconds at most; the probe measures this too, by overwriting without a
+// sync. Persistent memory can be both faster than the limit and durable. The verdict is then wrong, so the report also
+// shows the measured times.
 //
 // The probe records the device's write cache mode from queue/write_cache in sysfs. With "write back", each sync flushes
 // the cache. With "write through", the kernel sends no flush and relies on the device. The mode does not affect the

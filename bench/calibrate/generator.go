@@ -8,10 +8,12 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// timerRate is one operation per millisecond, so that most waits sleep, as in a run at a moderate rate.
+// timerRate is one operation per millisecond. The generator then sleeps before most operations, as it does in a
+// benchmark at a moderate rate.
 const timerRate = 1000
 
-// measureTimer runs the generator with no-op operations, so that their send lag equals the timer's lateness.
+// measureTimer measures the timer's wake-up delay. It runs the generator with no-op operations, so that their send lag
+// equals that delay.
 func measureTimer(ctx context.Context, each time.Duration, into *result.Calibration) error {
 	options := loadgen.Options{Rate: timerRate, Duration: each, Warmup: each / 10}.WithDefaults()
 	histograms := loadgen.NewHistograms()

@@ -21,7 +21,7 @@ const honestSyncMin = 20 * time.Microsecond
 
 // place describes the storage under a directory, as reported by the operating system.
 type place struct {
-	filesystem string // "ext4"; "overlay on tmpfs"
+	filesystem string // such as "ext4" or "overlay on tmpfs"
 	device     string // block device, such as "nvme0n1p1"; "" if none or unknown
 	writeCache string // the device's mode: "write back", "write through", or "" if unknown
 	unstable   string // why data does not survive a power loss; "" if no reason is known
@@ -62,7 +62,7 @@ func (p place) judge(synced []time.Duration) string {
 	return result.StorageHonest
 }
 
-// on combines p with the storage layer below it.
+// on returns the description of p stacked on the storage layer below.
 func (p place) on(below place) place {
 	p.filesystem = strings.TrimSuffix(p.filesystem+" on "+below.filesystem, " on ")
 	if p.unstable == "" {

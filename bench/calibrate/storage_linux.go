@@ -62,7 +62,7 @@ func memoryOf(p place, dir string) place {
 // onDevice inspects the block device under a file system.
 func onDevice(p place, m machine.Mount, layers int) place {
 	number := m.Device
-	if major, _, _ := strings.Cut(number, ":"); major == "0" { // anonymous device, as with Btrfs, which can span several
+	if major, _, _ := strings.Cut(number, ":"); major == "0" { // anonymous device, as used by Btrfs
 		number = numberOf(m.Source)
 	}
 	if number == "" {
@@ -74,7 +74,7 @@ func onDevice(p place, m machine.Mount, layers int) place {
 	}
 	p.device = filepath.Base(link)
 	for _, queue := range []string{filepath.Join(link, "queue"), filepath.Join(filepath.Dir(link), "queue")} {
-		if mode, err := os.ReadFile(filepath.Join(queue, "write_cache")); err == nil { // a partition uses its disk's
+		if mode, err := os.ReadFile(filepath.Join(queue, "write_cache")); err == nil { // partitions use the parent's queue
 			p.writeCache = strings.TrimSpace(string(mode))
 			break
 		}

@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// number parses a counter's value. A missing key counts as 0. ok is false if the value is not a valid count.
+// number parses a counter's value. A missing key counts as 0. ok is false unless the value is a non-negative integer.
 func (op *Op) number() (n int64, ok bool) {
 	if op.Value == "" {
 		return 0, true
@@ -68,8 +68,8 @@ type increments struct {
 	ops     int64
 }
 
-// gather indexes ops. It returns false if two INCRs returned the same value or an operation returned an invalid one,
-// which no correct counter does.
+// gather indexes ops. It returns false if two INCRs returned the same value or an operation returned an invalid value.
+// Both are impossible for a correct counter.
 func gather(ops []*Op) (in increments, ok bool) {
 	in = increments{took: map[int64]*Op{}, reads: map[int64][]*Op{}}
 	ok = true
@@ -102,13 +102,14 @@ func gather(ops []*Op) (in increments, ok bool) {
 	return in, ok
 }
 
-// checkCounterOrder checks a counter for linearizability and returns the number of constraining operations. It visits
-// the values in increasing order. An acknowledged INCR produced the value that it returned. An unanswered INCR may
-// produce one missing value at any time after it was sent. Each value and each read is assigned its earliest possible
+// checkCounterOrder checks a counter for linearizability and returns the number of operations checked. It visits the
+// values in increasing order. An acknowledged INCR produced the value that it returned. An unanswered INCR may produce
+// one missing value at any time after it was sent. Each value and each read is assigned its earliest possible
 // linearization point. If that point is after the reply, no valid order exists.
 //
 // Porcupine could also decide this, but every unanswered INCR makes its search branch at each step. The greedy
-// assignment is exact: missing values increase with time, so the unanswered INCR sent first takes the lowest one.
+// assignment is exact: the counter only increases, so the earliest unanswered INCR can always be assigned the lowest
+// missing value.
 func checkCounterOrder(ops []*Op) (Verdict, int64) {
 	in, ok := gather(ops)
 	if !ok {

@@ -15,7 +15,7 @@
 //
 //   - ok: the operation took effect at one instant between Sent and Done.
 //   - unknown: the write took effect at one instant after Sent, possibly long after Done, or never. The result of such
-//     an INCR is not known, and such a CAS may also have found an unexpected value.
+//     an INCR is not known, and the comparison of such a CAS may have failed.
 //   - failed, shed: the operation never takes effect. A read that returns its value is a violation.
 //
 // # Obligations of the caller
@@ -32,6 +32,7 @@
 //     returns "unknown", not "ok".
 //  2. The verdict does not depend on the order of the operations in the history.
 //
-// LostWrites cannot detect a write that was lost and then overwritten; only a read in between can reveal that.
-// LostReport.Checkable counts the writes whose loss it would detect, which is all of them if each key is written once.
+// LostWrites cannot detect a write that was lost and then overwritten; only a read before the overwrite can reveal
+// that. LostReport.Checkable counts the writes whose loss it would detect. If each key is written once, all writes are
+// checkable.
 package check

@@ -19,16 +19,17 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// The history file is CSV, compressed with gzip, or with brotli once published. A comment line with the schema version
-// and the dropped count is followed by one row per operation. Times are microseconds on the run's clock, and -1 means
-// never. They are rounded outward (sent down, done up), so that rounding adds no ordering. Values are IDs.
+// The history file is CSV, compressed with gzip, or with Brotli once published. A comment line with the schema version
+// and the number of dropped operations is followed by one row per operation. Times are microseconds on the run's clock,
+// and -1 means never. Send times are rounded down and completion times up, so that rounding adds no ordering
+// constraints. Values are stored as IDs.
 //
 //	# raftmark.history/1 dropped=0
 //	seq,kind,key,value,sent_us,done_us,outcome
 //	17,set,a1b2c3:000000000004,a1b2c30000000011,1030211,1031877,ok
 //
-// The value of an incr, and of a counter's final read, is the count. The value of a cas is "old>new". A cas that
-// completed without finding the old value has the kind cas-refused.
+// The value of an incr, and of a counter's final read, is the count. The value of a cas is "old>new". A cas whose
+// comparison failed has the kind cas-refused.
 const (
 	fileSchema  = "raftmark.history/1"
 	kindFinal   = "final"
@@ -137,8 +138,8 @@ func microseconds(at, roundUp time.Duration) string {
 // ReadLimits bounds the memory used to read a history. Each operation takes about 300 B, and a small compressed file
 // can contain many operations.
 type ReadLimits struct {
-	// OpsMax is the maximum number of operations to read. Further ones count as dropped, so no check returns ok. Default 8
-	// Mi (about 2.5 GB), twice the number that one benchmark run keeps.
+	// OpsMax is the maximum number of operations to read. Further operations count as dropped, so no check returns ok.
+	// Default 8<<20 (about 2.5 GB), twice the number that one benchmark run records.
 	OpsMax int
 }
 
@@ -198,8 +199,8 @@ func Read(r io.Reader, limits ReadLimits) (*History, error) {
 	return h, err
 }
 
-// read reads the operations of part p and returns their number. If count is set, the number includes operations beyond
-// the limit.
+// read reads the operations in partition p and returns their number. If count is set, that number includes operations
+// beyond limits.OpsMax.
 func read(r io.Reader, limits ReadLimits, p part, count bool) (h *History, ops int64, err error) {
 	unpacked, err := unpack(r)
 	if err != nil {
@@ -225,7 +226,7 @@ func read(r io.Reader, limits ReadLimits, p part, count bool) (h *History, ops i
 		case errors.Is(err, io.EOF):
 			return h, ops, nil
 		case err != nil && lines.cut:
-			h.Dropped++ // a lower bound
+			h.Dropped++ // at least one operation is missing
 			return h, ops, nil
 		case err != nil:
 			return nil, 0, err
@@ -239,7 +240,7 @@ func read(r io.Reader, limits ReadLimits, p part, count bool) (h *History, ops i
 		}
 		ops++
 		if len(h.Ops) == limits.OpsMax {
-			h.Dropped++ // a lower bound
+			h.Dropped++ // at least one operation is missing
 			if !count {
 				return h, ops, nil
 			}

@@ -13,7 +13,7 @@ import (
 type Op struct {
 	Seq     uint64
 	Kind    loadgen.OpKind
-	Final   bool // a final read, for LostWrites
+	Final   bool // set for a read after the run, which LostWrites checks
 	Key     string
 	Value   string // ID of the value written or read, or a counter's value; "" if nothing was read
 	Old     string // ID of the value that a CAS expected

@@ -16,7 +16,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// segmentOpsMin is the minimum number of operations in a segment before a key's history is cut.
+// segmentOpsMin is the minimum number of operations per segment when a key's history is split into segments.
 const segmentOpsMin = 64
 
 // searchBytesMax bounds the memory of one search. At each forward step Porcupine caches one bit per operation of the
@@ -26,7 +26,7 @@ const searchBytesMax = 256 << 20
 // Result is the result of Linearizable.
 type Result struct {
 	Verdict Verdict `json:"verdict"`
-	Ops     int64   `json:"ops"`     // constraining operations: ok reads, and ok or observed writes
+	Ops     int64   `json:"ops"`     // successful reads, and successful or observed writes
 	Checked int64   `json:"checked"` // the subset of Ops whose keys were checked completely
 	Keys    int     `json:"keys"`
 	// Violation describes the first key, in sorted order, that is not linearizable.
@@ -34,14 +34,15 @@ type Result struct {
 }
 
 // Linearizable checks every key, including its final read, as a register that is initially missing. INCR treats a
-// missing key as 0. Failed writes never take effect; unknown ones may do so at any time after they were sent. If the
-// timeout expires or a key needs too much memory, the verdict is unknown, unless a violation was found.
+// missing key as 0. Failed writes never take effect. Writes with an unknown outcome may take effect at any time after
+// they were sent. If the timeout expires or a key needs too much memory, the verdict is unknown, unless a violation was
+// found.
 //
-// A register with unique values and no CAS is checked directly; Porcupine searches all others. Three reductions keep
-// the search small without changing the verdict. First, an unknown write of a unique value took effect before the first
-// read of that value returned (one of a repeated value stays pending forever). Second, an unknown write that no
-// operation observed is omitted, unless it is needed to explain a refused CAS. Third, the history is cut after an
-// operation that overlaps no other on its key and leaves a known value.
+// A register with unique values and no CAS is checked directly, and all others with Porcupine. Three reductions keep
+// the search small without changing the verdict. First, an unknown write of a unique value must have taken effect
+// before the first read of that value returned; an unknown write of a repeated value stays pending forever. Second, an
+// unknown write that no operation observed is omitted, unless it is needed to explain a failed CAS comparison. Third,
+// the history is split after any operation that overlaps no other on its key and determines the register's value.
 func Linearizable(h *History, timeout time.Duration) Result {
 	result := Result{Verdict: VerdictOK}
 	deadline := time.Now().Add(timeout)
@@ -73,12 +74,12 @@ func Linearizable(h *History, timeout time.Duration) Result {
 		}
 	}
 	if h.Dropped > 0 {
-		result.Verdict = VerdictUnknown // overrides a violation too: a dropped write may explain it
+		result.Verdict = VerdictUnknown // even after a violation, which a dropped write may explain
 	}
 	return result
 }
 
-// checkOrder checks the operations of one key and returns the number of constraining operations.
+// checkOrder checks one key for linearizability and returns the number of operations checked.
 func checkOrder(ops []*Op, deadline time.Time) (Verdict, int64) {
 	if isCounter(ops) {
 		return checkCounterOrder(ops)
@@ -153,7 +154,8 @@ func (a access) known() (value string, ok bool) {
 	return a.value, a.kind == loadgen.Set || a.answered && (a.kind != loadgen.CAS || a.swapped)
 }
 
-// repeatedValues returns the values that have more than one possible source. The missing key is the source of "".
+// repeatedValues returns the values that more than one write may have produced. The initial state counts as a write of
+// "".
 func repeatedValues(ops []*Op) map[string]bool {
 	written, repeated := map[string]bool{"": true}, map[string]bool{}
 	for _, op := range ops {
@@ -167,10 +169,10 @@ func repeatedValues(ops []*Op) map[string]bool {
 	return repeated
 }
 
-// observed returns, for each observed value, the time by which it must have been written. That is the earliest
-// completion of a read of it, of a CAS that found it, or of an observation of what an unanswered CAS replaced it with.
-// A repeated value gets Forever, because an observation does not identify the write. refused reports whether any CAS
-// found an unexpected value.
+// observed returns, for each observed value, the time by which it must have been written. A value is observed by a read
+// that returned it, or by a successful CAS that replaced it. An unanswered CAS also observes its old value if its new
+// value was observed. A repeated value maps to Forever, because an observation does not identify the write. refused
+// reports whether any CAS comparison failed.
 func observed(ops []*Op) (seen map[string]time.Duration, refused bool) {
 	seen = map[string]time.Duration{}
 	repeated := repeatedValues(ops)
@@ -260,7 +262,7 @@ func checkRegister(ops []porcupine.Operation, deadline time.Time) Verdict {
 		case porcupine.Ok:
 		}
 		last, _ := ops[n-1].Input.(access)
-		initial, _ = last.known() // always known, except after the last segment
+		initial, _ = last.known() // cut guarantees a known value, except for the last segment
 		ops = ops[n:]
 	}
 	return VerdictOK
@@ -295,8 +297,9 @@ func search(ops []porcupine.Operation, initial string, limit time.Duration, byte
 	return found
 }
 
-// cut returns the length of the first segment. A segment ends with an operation that overlaps no other and leaves a
-// known value, which is the initial value of the next segment. Without such an operation, ops is one segment.
+// cut returns the length of the first segment. A segment ends with an operation that overlaps no other and determines
+// the register's value, which becomes the initial value of the next segment. If there is no such operation, ops is one
+// segment.
 func cut(ops []porcupine.Operation) int {
 	var ended int64 = -1 << 62 // latest return among the operations before i
 	for i, op := range ops {

@@ -27,7 +27,7 @@ type LostReport struct {
 	Acked     int64    `json:"acked"`     // acknowledged writes
 	Checkable int64    `json:"checkable"` // acknowledged writes whose individual loss the final read would show
 	Lost      int64    `json:"lost"`      // acknowledged writes that are missing and were not overwritten
-	Phantom   int64    `json:"phantom"`   // final values that were never written, or only by a failed write
+	Phantom   int64    `json:"phantom"`   // final values that no successful or unknown write produced
 	Keys      int      `json:"keys"`      // keys with an acknowledged or unknown write
 	Unread    int      `json:"unread"`    // the subset of Keys without a successful final read
 	Dropped   int64    `json:"dropped"`   // operations missing from the history
@@ -53,15 +53,17 @@ func (r *LostReport) example(format string, args ...any) {
 	}
 }
 
-// LostWrites compares the final read of every key with the writes in the history. The final value must come from an
-// acknowledged or unknown write w. Any acknowledged write that began after w completed should have overwritten w, and
-// counts as lost. An unknown write never completes. If the key is missing, all its acknowledged writes are lost.
+// LostWrites compares the final read of every key with the writes in the history. The final value must come from a
+// write w that was acknowledged or has an unknown outcome. Any acknowledged write that began after w completed should
+// have overwritten w, and counts as lost. A write with an unknown outcome is treated as never completing. If the key is
+// missing, all its acknowledged writes are lost.
 //
 // A counter's final value must be at least the number of acknowledged INCRs, and at most the number of INCRs that may
 // have taken effect.
 //
-// A key's final read can reveal the individual loss of only one write: an acknowledged write that began after all
-// others completed. Such writes count as checkable. If every key is written once, all acknowledged writes are.
+// For each key, the final read can detect the loss of only one write on its own: an acknowledged write that began after
+// all others completed. Such writes count as checkable. If every key is written once, all acknowledged writes are
+// checkable.
 func LostWrites(h *History) LostReport {
 	report := LostReport{Dropped: h.Dropped}
 	for _, ops := range h.byKey() {
@@ -131,8 +133,8 @@ func (w writer) wrote(value string) bool {
 	return w.value == value
 }
 
-// lastIsAlone reports whether the write that began last was acknowledged, began after all others had ended, and is the
-// only source of its value. Only then does the final read show its loss. The writes are sorted by their start.
+// lastIsAlone reports whether the last write was acknowledged, began after all others had completed, and has a unique
+// value. Only then can the final read detect its loss. writes must be sorted by send time.
 func lastIsAlone(writes []writer) bool {
 	if len(writes) == 0 {
 		return false
@@ -144,7 +146,7 @@ func lastIsAlone(writes []writer) bool {
 }
 
 func (r *LostReport) checkFinal(final *Op, writes []writer, ackedSent []time.Duration) {
-	// If several writes may have written the value, the one that completed last leaves the fewest writes unexplained.
+	// If several writes could have produced the value, choose the last to complete, which minimizes the lost count.
 	var w writer
 	written := false
 	for _, candidate := range writes {
@@ -157,7 +159,7 @@ func (r *LostReport) checkFinal(final *Op, writes []writer, ackedSent []time.Dur
 		r.example("key %s: the final value %s comes from no write that could have taken effect", final.Key, final.Value)
 		return
 	}
-	// Acknowledged writes that began after w had ended.
+	// Find the acknowledged writes that began after w completed.
 	first, _ := slices.BinarySearchFunc(ackedSent, w.ended, func(sent, ended time.Duration) int {
 		if sent > ended {
 			return 1

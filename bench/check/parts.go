@@ -9,7 +9,7 @@ import (
 	"slices"
 )
 
-// part selects the keys for which hash % of == number. If of is 0 or 1, it selects all keys.
+// part is a hash partition of the keys: those with hash(key) % p.of == p.number. If p.of is 0 or 1, it has all keys.
 type part struct {
 	number, of uint64
 	seed       maphash.Seed

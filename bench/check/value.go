@@ -15,21 +15,21 @@ import (
 // effect with no other write in between.
 type value struct {
 	written int64 // call time of the write
-	ended   int64 // earliest return of these operations; the value was written by then
-	called  int64 // latest call of these operations; the value was still present then
+	ended   int64 // earliest return time of the write and its reads
+	called  int64 // latest call time of the write and its reads
 }
 
-// spans reports whether the register must hold the value from ended to called. Otherwise all its operations can take
-// effect at one instant between called and ended.
+// spans reports whether the register must hold the value throughout the interval [v.ended, v.called]. Otherwise the
+// write and its reads can all take effect at one instant in [v.called, v.ended].
 func (v value) spans() bool { return v.ended < v.called }
 
 // checkValues checks a register that has only reads and writes of unique values. ok is false for any other history.
 //
 // Two values conflict if each has an operation that returned before an operation of the other was called. The history
-// is linearizable if no two values conflict and no value was read before it was written. Pairs suffice: in any longer
-// cycle, the value that ended first conflicts with its predecessor (Gibbons and Korach, Testing Shared Memories, 1997).
-// The cost therefore depends on the number of operations, not on their overlap. On a slow host all operations overlap,
-// and a search over their orders would not finish.
+// is linearizable if no two values conflict and no value was read before it was written. Checking pairs is sufficient:
+// in any longer cycle, the value with the earliest return conflicts with its predecessor (Gibbons and Korach, Testing
+// Shared Memories, 1997). The cost therefore depends on the number of operations, not on their overlap. On a slow host
+// all operations overlap, and a search over their possible orders would not finish.
 func checkValues(ops []porcupine.Operation, initial string) (found porcupine.CheckResult, ok bool) {
 	values := map[string]value{initial: {written: math.MinInt64, ended: math.MinInt64, called: math.MinInt64}}
 	for _, op := range ops {

@@ -31,7 +31,7 @@ type Writer struct {
 
 	buffered *bufio.Writer
 	zipped   *gzip.Writer
-	table    *csv.Writer // nil between members
+	table    *csv.Writer // nil between gzip members
 }
 
 // Create opens path for the history of the run with the given seed. w is the workload, with defaults applied. An
@@ -124,7 +124,7 @@ func (w *Writer) Flush() error {
 		return nil
 	}
 	w.table.Flush()
-	err := cmp.Or(w.table.Error(), w.zipped.Close(), w.buffered.Flush()) // the first error causes the others
+	err := cmp.Or(w.table.Error(), w.zipped.Close(), w.buffered.Flush()) // later errors follow from the first
 	w.table = nil
 	if err != nil {
 		w.broken = true
@@ -137,7 +137,7 @@ func (w *Writer) Flush() error {
 func (w *Writer) Close(dropped int64) error {
 	err := w.Flush()
 	if w.broken {
-		dropped = max(1, dropped) // a lower bound
+		dropped = max(1, dropped) // at least one operation is missing
 	}
 	switch {
 	case err != nil: // the header still states that operations are missing

@@ -5,8 +5,8 @@ import (
 	"github.com/raftmark/raftmark/transport/identity"
 )
 
-// WriteCertificates ensures that dir has certificates for nodes 1 to n, creating a certificate authority if there is
-// none. They are meant for one host: the authority's key is stored with them.
+// WriteCertificates ensures that dir has certificates for nodes 1 to n, creating a certificate authority if necessary.
+// They are intended for single-host clusters, because the authority's private key is stored in the same directory.
 func WriteCertificates(dir, name string, n int) error {
 	return writeCertificates(dir, name, firstIDs(n))
 }

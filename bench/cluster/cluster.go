@@ -20,13 +20,13 @@ import (
 const (
 	// pollInterval is the interval between status queries while waiting for a condition.
 	pollInterval = 20 * time.Millisecond
-	// statusTimeout bounds one query to a node, which may be paused.
+	// statusTimeout bounds one status query, because a paused node never responds.
 	statusTimeout = time.Second
-	// startTriesMax bounds the start attempts when another program has taken a port.
+	// startTriesMax is the maximum number of start attempts. Start retries if a port is already in use.
 	startTriesMax = 3
 )
 
-// Sentinels, matched with errors.Is.
+// Sentinel errors, for use with errors.Is.
 var (
 	// ErrNoLeader means that no responding node is the leader.
 	ErrNoLeader = errors.New("no leader")
@@ -109,8 +109,8 @@ func prepare(o Options, configs []server.Config) error {
 	return nil
 }
 
-// start starts all nodes and waits until they are ready. If samePorts is set, existing nodes reuse their ports. Added
-// nodes always do, because their peers know them only by those addresses.
+// start starts all nodes and waits until they are ready. If samePorts is set, the initial nodes reuse their ports.
+// Nodes added later always reuse their ports, because their peers know no other addresses for them.
 func (c *Cluster) start(ctx context.Context, earlier folder, samePorts bool) error {
 	configs, err := earlier.configs(c.options, samePorts)
 	if err != nil {
@@ -175,7 +175,7 @@ func (c *Cluster) Node(id raft.NodeID) *Node {
 	return nil
 }
 
-// Now reads the clock that the cluster's instants and events use.
+// Now returns the current time on the clock used for the cluster's timestamps and events.
 func (c *Cluster) Now() time.Duration { return c.clock.Now() }
 
 // AwaitReady waits until all nodes are ready and one is the leader, or returns the reason why they are not. It stops
@@ -237,8 +237,8 @@ func (c *Cluster) Statuses(ctx context.Context) []server.Status {
 	return statuses
 }
 
-// Leader returns the node with the highest term among those that are the leader and can serve clients. If there is
-// none, the error wraps ErrNoLeader.
+// Leader returns the leader that can serve clients, choosing the highest term if several nodes claim leadership. If
+// there is no such leader, the error wraps ErrNoLeader.
 func (c *Cluster) Leader(ctx context.Context) (*Node, error) {
 	var leader *Node
 	var term raft.Term
@@ -271,7 +271,7 @@ func (c *Cluster) Err() error {
 	return c.failed
 }
 
-// Failed is closed when a node exits unexpectedly. Err then returns the cause.
+// Failed returns a channel that is closed when a node exits unexpectedly. Err then returns the cause.
 func (c *Cluster) Failed() <-chan struct{} { return c.fault }
 
 func (c *Cluster) usable() error {
@@ -283,7 +283,7 @@ func (c *Cluster) usable() error {
 	return nil
 }
 
-// Close stops all nodes, kills those that take longer than StopGrace, and waits for them. It may be called again.
+// Close stops all nodes, kills those that take longer than StopGrace, and waits for them to exit. It is idempotent.
 func (c *Cluster) Close() error {
 	c.mu.Lock()
 	c.closed = true

@@ -22,12 +22,12 @@
 // keeps its ports. Each node has its own process group, so Ctrl-C reaches only this process, which shuts the nodes down
 // gracefully. A node also exits when its standard input closes, so it does not outlive this process.
 //
-// The caller must Close the cluster. All instants are on the host's monotonic clock, which [Cluster.Now] reads.
+// The caller must Close the cluster. All timestamps come from the host's monotonic clock, which [Cluster.Now] reads.
 //
 // # Invariants
 //
 //  1. After Start fails or Close returns, no node is running.
-//  2. Data is never deleted. A reused directory restarts its initial and added nodes. The directory of a removed node
-//     contains the file REMOVED and is not used again.
+//  2. Data is never deleted. Starting a cluster in an existing directory restarts its initial and added nodes. The
+//     directory of a removed node contains the file REMOVED and is not used again.
 //  3. A node that exits unexpectedly causes an error that includes the last lines of its log.
 package cluster

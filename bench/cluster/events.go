@@ -19,7 +19,7 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// eventLineBytesMax bounds one line of an event file.
+// eventLineBytesMax is the maximum line length in an event file.
 const eventLineBytesMax = 64 << 10
 
 // TimedEvent is an event whose time is converted to this host's clock.
@@ -39,8 +39,8 @@ func (c *Cluster) Events() ([]server.EventRecord, error) {
 	return all, err
 }
 
-// TimedEvents returns the events that the nodes have recorded so far, sorted by time. It skips a line that a kill
-// truncated.
+// TimedEvents returns the events that the nodes have recorded so far, sorted by time. It skips lines that were
+// truncated because a node was killed.
 func (c *Cluster) TimedEvents() ([]TimedEvent, error) {
 	var all []TimedEvent
 	c.mu.Lock()
@@ -75,8 +75,8 @@ func (n *Node) events() ([]TimedEvent, error) {
 	return events, err
 }
 
-// eventsBy returns the events of a remote node and the size of its event file. clock converts the times of the node's
-// most recent host.
+// eventsBy returns the events of a remote node and the size of its event file. clock converts timestamps from the host
+// on which the node last ran.
 func (n *Node) eventsBy(clock func(at time.Duration) (here, bound time.Duration)) ([]TimedEvent, int, error) {
 	text, err := n.cluster.options.machines().Read(n.id, path.Join(n.DataDir(), server.EventsFile))
 	n.mu.Lock()
@@ -93,9 +93,9 @@ func (n *Node) eventsBy(clock func(at time.Duration) (here, bound time.Duration)
 	return slices.Concat(earlier, events), len(text), err
 }
 
-// exactIntervalMax is the maximum interval between two events of a node that conversion preserves exactly. The interval
-// is exact on the node's clock, but converting each time separately adds independent errors, so a leader could appear
-// to commit before its election. For longer intervals the error is relatively small.
+// exactIntervalMax is the longest interval between two events of a node that clock conversion preserves exactly.
+// Converting each timestamp separately adds independent errors, so a leader could appear to commit before its election.
+// For longer intervals, that error is relatively small.
 const exactIntervalMax = 100 * time.Millisecond
 
 // convert translates a node's events to this host's clock. here converts a single time.
@@ -152,7 +152,7 @@ func readEvents(file io.Reader) ([]TimedEvent, error) {
 			return nil, err
 		}
 		var e TimedEvent
-		if json.Unmarshal(line, &e.Event) == nil { // skip a line that a kill truncated and a restart continued
+		if json.Unmarshal(line, &e.Event) == nil { // skip a partial line left by a killed process
 			events = append(events, e)
 		}
 	}

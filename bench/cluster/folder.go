@@ -32,7 +32,7 @@ type folder struct {
 	began map[raft.NodeID]server.Peer
 }
 
-// readClusterDir reads a cluster directory. It fails if nodes is neither 0 nor the cluster's initial size.
+// readClusterDir reads a cluster directory. It fails if the nodes argument is neither 0 nor the cluster's initial size.
 func readClusterDir(dir string, nodes int) (folder, error) {
 	f := folder{
 		found: map[raft.NodeID]server.Config{}, removed: map[raft.NodeID]bool{}, began: map[raft.NodeID]server.Peer{},

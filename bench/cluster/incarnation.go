@@ -46,15 +46,15 @@ func (c *Cluster) run(n *Node) (child.Running, error) {
 	return child.Start(spec, c.options.starter(n.id))
 }
 
-// addressInUse reports whether a node exited because another program has one of its ports. It has to match the errno's
-// text: a node reports only an exit code, which all run errors share, and its log. The node may be an earlier release,
-// and the text is the same on Linux and macOS.
+// addressInUse reports whether a node exited because one of its ports was in use. It searches the node's log for the
+// text of EADDRINUSE, because all runtime errors share one exit code. The text is the same on Linux and macOS, and in
+// nodes from earlier releases.
 func addressInUse(err error) bool {
 	var end child.End
 	return errors.As(err, &end) && strings.Contains(end.Tail, syscall.EADDRINUSE.Error())
 }
 
-// refused reports whether err is the exit of a node that rejected its configuration or data directory.
+// refused reports whether err means that a node exited because it rejected its configuration or data directory.
 func refused(err error) bool {
 	var end child.End
 	return errors.As(err, &end) && end.Code == usageExitCode

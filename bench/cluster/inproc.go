@@ -35,7 +35,7 @@ type InprocOptions struct {
 	// Transport is tcp, tls, quic (over loopback sockets) or mem; LogStorage is pebble or mem; Machine is
 	// pebble, mem or null.
 	Transport, LogStorage, Machine string
-	// Sync is the durability class of LogStorage pebble.
+	// Sync is the durability class of the log if LogStorage is pebble.
 	Sync storage.Sync
 	// Heartbeat, ElectionMin and ElectionMax are the Raft timeouts.
 	Heartbeat, ElectionMin, ElectionMax time.Duration
@@ -54,14 +54,14 @@ type InprocOptions struct {
 // Inproc is a cluster whose nodes all run in this process, with real transport and storage but no client ports. It
 // measures commit latency without the client protocol.
 type Inproc struct {
-	configs []server.Config // by node
+	configs []server.Config // indexed by node ID - 1
 	ports   *loopback.Ports
 	leader  atomic.Pointer[server.Node]
 
-	searching chan struct{} // capacity 1: full while a proposal polls for the leader
+	searching chan struct{} // semaphore held by the proposal that polls for the leader
 	found     atomic.Uint64 // number of successful leader searches
 
-	batches sync.Pool // idle *proposals
+	batches sync.Pool // pool of *proposals
 
 	starting sync.Mutex // serializes Restart, which must not hold mu while a node opens its log
 
@@ -141,7 +141,7 @@ func memTransport(
 	return network.Transport(transport.Options{Self: id, Cluster: server.DefaultCluster, Peers: addresses})
 }
 
-// leaderPoll is the interval at which Leader polls the nodes. bench/peers uses the same for other libraries.
+// leaderPoll is the interval at which Leader polls the nodes. bench/peers uses the same interval for other libraries.
 const leaderPoll = time.Millisecond
 
 // Leader waits for a leader that has committed an entry in its term.
@@ -171,8 +171,9 @@ func stopped(node *server.Node) bool {
 	}
 }
 
-// awaitLeader is Leader for a rejected proposal. Only one proposal polls, and the others use its result: an open loop
-// adds thousands during an outage, and each poll takes a turn of every node's Raft loop.
+// awaitLeader waits for a leader after a proposal was rejected. Only one caller polls, and the others share its result.
+// An open loop accumulates thousands of proposals during an outage, and each poll costs one iteration of every node's
+// Raft loop.
 func (c *Inproc) awaitLeader(ctx context.Context) error {
 	before := c.found.Load()
 	select {
@@ -216,7 +217,7 @@ func (c *Inproc) ProposeBatch(ctx context.Context, commands [][]byte) error {
 	select {
 	case <-b.done:
 	case <-ctx.Done():
-		return ctx.Err() // the replica still owns them
+		return ctx.Err() // do not reuse b: the replica still owns the proposals
 	}
 	defer c.batches.Put(b)
 	for i := range b.all {
@@ -272,8 +273,8 @@ func (c *Inproc) Work() (all server.Work) {
 	return all
 }
 
-// Kill aborts a node, numbered from 1, and its peers see their connections close. [Node.Kill] is the more realistic
-// crash.
+// Kill aborts the node with the given ID, which closes its peer connections. [Node.Kill] simulates a crash more
+// realistically.
 func (c *Inproc) Kill(node uint64) error {
 	c.mu.Lock()
 	if node < 1 || node > uint64(len(c.nodes)) || c.nodes[node-1] == nil {

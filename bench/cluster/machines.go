@@ -40,7 +40,7 @@ func (o Options) machines() machines {
 	return m
 }
 
-// place uploads a remote node's configuration and certificate. The certificate authority's key is not uploaded.
+// place uploads a remote node's configuration and certificate. The certificate authority's private key is not uploaded.
 func (o Options) place(id raft.NodeID, config []byte) error {
 	m := o.machines()
 	if m == nil {

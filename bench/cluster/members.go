@@ -27,7 +27,7 @@ func (c *Cluster) Control() *control.Client {
 	return client
 }
 
-// Members returns the membership as the leader knows it.
+// Members returns the leader's view of the membership.
 func (c *Cluster) Members(ctx context.Context) (server.MembersAnswer, error) {
 	return c.Control().Members(ctx)
 }
@@ -44,7 +44,8 @@ func (c *Cluster) Missing(ctx context.Context) (ids []raft.NodeID, err error) {
 	return ids, err
 }
 
-// Transfer transfers leadership to a node, or to the leader's choice for raft.None. It returns the new leader.
+// Transfer transfers leadership to the given node and returns the new leader. If to is raft.None, the current leader
+// chooses the target.
 func (c *Cluster) Transfer(ctx context.Context, to raft.NodeID) (raft.NodeID, error) {
 	return c.Control().Transfer(ctx, to)
 }
@@ -128,7 +129,8 @@ func (c *Cluster) startJoining(ctx context.Context) (*Node, error) {
 	return n, nil
 }
 
-// RemoveNode permanently removes a member, then retires its node unless it is one of Missing. Its data is kept.
+// RemoveNode permanently removes a member and then retires its node, unless [Cluster.Missing] lists it. The node's data
+// is kept.
 func (c *Cluster) RemoveNode(ctx context.Context, id raft.NodeID) error {
 	c.changing.Lock()
 	defer c.changing.Unlock()

@@ -11,9 +11,10 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// Network places the nodes somewhere other than this host's loopback interface.
+// Network runs the nodes outside this host's loopback interface, for example in network namespaces or on remote hosts.
 type Network interface {
-	// Addresses returns a node's addresses. Its peers and this process can reach them directly, except the admin port.
+	// Addresses returns a node's addresses. The peer and client ports are directly reachable from its peers and this
+	// process; the admin port requires DialAdmin.
 	Addresses(id raft.NodeID) (server.Peer, error)
 	// Start starts a node's process in the node's network, on the calling thread.
 	Start(id raft.NodeID, cmd *exec.Cmd) error

@@ -49,7 +49,7 @@ func (n *Node) DataDir() string { return n.config.DataDir }
 // LogFile returns the file with the node's output. For a remote node, the file is fetched when the cluster is closed.
 func (n *Node) LogFile() string { return n.logFile }
 
-// Config returns the node's configuration, as it was written.
+// Config returns the configuration that was written to the node's configuration file.
 func (n *Node) Config() server.Config { return n.config }
 
 // Pid returns the node's process ID, or 0 if it is not running.
@@ -72,7 +72,7 @@ func (n *Node) current() *incarnation {
 func (n *Node) start() error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if err := n.cluster.usable(); err != nil { // if Close comes later, it sees the process started below
+	if err := n.cluster.usable(); err != nil { // a later Close will stop the process started below
 		return err
 	}
 	if n.last.running() {
@@ -107,7 +107,7 @@ func (n *Node) Failure() error {
 	return nil
 }
 
-// Kill sends SIGKILL and waits for the process to exit. It returns the instants of the request and the exit.
+// Kill sends SIGKILL and waits for the process to exit. It returns the times of the signal and of the exit.
 func (n *Node) Kill() (commanded, effective time.Duration, err error) {
 	p := n.current()
 	if !p.running() {
@@ -125,7 +125,7 @@ func (n *Node) Kill() (commanded, effective time.Duration, err error) {
 }
 
 // Stop sends SIGTERM. The node transfers leadership, finishes the requests in flight and exits. If ctx is done first,
-// Stop kills it. It returns the same instants as Kill.
+// Stop kills the node. It returns the times of the signal and of the exit.
 func (n *Node) Stop(ctx context.Context) (commanded, effective time.Duration, err error) {
 	p := n.current()
 	if !p.running() {

@@ -42,8 +42,8 @@ type Options struct {
 	// Default: the running executable.
 	Binary string
 
-	// Config holds the settings that all nodes share. It must not set IDs, directories or addresses. The older fields
-	// below override those of the same name in Config; Raft and Client do so field by field.
+	// Config holds the settings that all nodes share. It must not set IDs, directories or addresses. The legacy fields
+	// below override the Config fields of the same name. Raft and Client are merged field by field.
 	Config server.Config
 
 	// Transport, LogStorage, Machine and Sync are passed to server.Config.
@@ -75,15 +75,15 @@ type Options struct {
 	Client server.ClientLimits
 	// Seed seeds the election timeouts, differently for each node; 0 chooses a random seed.
 	Seed uint64
-	// Niceness is added to this process's nice value for the nodes, 0 to 19. Default 0. A higher value makes a load
-	// generator on the same cores more punctual, at the nodes' expense.
+	// Niceness is the nodes' nice value relative to this process, 0 to 19. Default 0. A higher value reduces the send lag
+	// of a load generator on the same cores, but gives the nodes less CPU time.
 	Niceness int
 	// Extra holds additional flags for each node.
 	Extra []string
 	// Env holds additional environment variables, such as GOMEMLIMIT=256MiB. They override the inherited ones.
 	Env []string
 
-	// Network places the nodes. Default: this host's loopback interface, on automatically chosen ports.
+	// Network determines where the nodes run. Default: this host's loopback interface, on automatically chosen ports.
 	Network Network
 	ports   *loopback.Ports // the automatically chosen ports
 

@@ -15,11 +15,12 @@ import (
 const (
 	// stoppedWithin bounds the time from SIGSTOP until all threads of a process have stopped.
 	stoppedWithin = 5 * time.Second
-	// stoppedPoll is the polling interval during that wait.
+	// stoppedPoll is the interval at which Pause checks whether the process has stopped.
 	stoppedPoll = 500 * time.Microsecond
 )
 
-// Pause sends SIGSTOP and waits until all threads have stopped. It returns the instants of the request and the stop.
+// Pause sends SIGSTOP and waits until all threads have stopped. It returns the times at which the signal was sent and
+// the process stopped.
 func (n *Node) Pause() (commanded, effective time.Duration, err error) {
 	commanded = n.cluster.clock.Now()
 	if err := n.signal("pause", syscall.SIGSTOP); err != nil {
@@ -62,8 +63,8 @@ func (n *Node) signal(verb string, s syscall.Signal) error {
 	return nil
 }
 
-// HandOver asks this node, which must be the leader, to transfer leadership to a follower of its choice. It returns
-// the new leader. Unlike Cluster.Transfer it does not look up the leader first, so its duration is that of the
+// HandOver asks this node, which must be the leader, to transfer leadership to a follower of its choice. It returns the
+// new leader. Unlike Cluster.Transfer, it does not look up the leader first, so timing the call measures only the
 // transfer.
 func (n *Node) HandOver(ctx context.Context) (raft.NodeID, error) {
 	var answer server.MembersAnswer

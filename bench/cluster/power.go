@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// KillAll sends SIGKILL to all nodes, which must be running, and waits for them. It returns the instants of the first
-// request and the last exit. Unlike in a real power loss, unsynced data in the page cache survives.
+// KillAll sends SIGKILL to all nodes, which must be running, and waits for them to exit. It returns the times of the
+// first signal and of the last exit. Unlike in a real power loss, unsynced data in the page cache survives.
 func (c *Cluster) KillAll() (commanded, effective time.Duration, err error) {
 	nodes := c.Nodes()
 	running := make([]*incarnation, len(nodes))
@@ -32,7 +32,7 @@ func (c *Cluster) KillAll() (commanded, effective time.Duration, err error) {
 	if err := errors.Join(errs...); err != nil {
 		return 0, 0, fmt.Errorf("kill all nodes: %w", err)
 	}
-	effective = commanded // lower bound, because remote clocks are approximate
+	effective = commanded // clamp, because remote clocks are approximate
 	for _, p := range running {
 		<-p.Done()
 		effective = max(effective, c.clock.At(p.End().At))

@@ -9,17 +9,19 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// replaceable is implemented by [machines] that are pods: a deleted pod is soon replaced by one with the same disk.
+// replaceable is implemented by [machines] whose hosts are Kubernetes pods. A deleted pod is replaced by a new pod with
+// the same disk.
 type replaceable interface {
 	machines
-	// Delete waits until the pod's processes have exited. It returns the request and exit times, on internal/clock.
+	// Delete deletes the pod and waits for its processes to exit. It returns the times of the request and of the exit, as
+	// read from internal/clock.
 	Delete(ctx context.Context, id raft.NodeID) (commanded, gone time.Duration, err error)
 	// Return waits for the replacement pod.
 	Return(ctx context.Context, id raft.NodeID) error
 }
 
-// DeleteMachine deletes the pod of a running node, and waits for its processes to exit. It returns the same instants as
-// Kill. Restart waits for the replacement pod.
+// DeleteMachine deletes the pod of a running node, and waits for its processes to exit. It returns the times of the
+// request and of the exit. A later Restart waits for the replacement pod.
 func (n *Node) DeleteMachine(ctx context.Context) (commanded, effective time.Duration, err error) {
 	m, ok := n.cluster.options.Network.(replaceable)
 	if !ok {

@@ -78,7 +78,7 @@ func restoreNodes(
 			return first, fmt.Errorf("%s changed while it was being restored", from.From)
 		}
 	}
-	// Start refuses data without a configuration, so it never starts an interrupted restore with nodes missing.
+	// Write the configurations last. Start rejects data without a configuration, so it cannot start a partial restore.
 	for _, c := range configs {
 		text, err := c.Encode()
 		if err == nil {

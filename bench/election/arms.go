@@ -8,24 +8,24 @@ import (
 // Timeouts are the bounds of an election timeout.
 type Timeouts struct{ Min, Max time.Duration }
 
-// String formats the range as the paper does.
+// String formats the range in the style of the Raft paper, such as "150–300 ms".
 func (t Timeouts) String() string {
 	return fmt.Sprintf("%d–%d ms", t.Min.Milliseconds(), t.Max.Milliseconds())
 }
 
-// Heartbeat returns the heartbeat interval, which is half of the minimum timeout, as in the paper.
+// Heartbeat returns the heartbeat interval, which is half of the minimum timeout, as in the Raft paper.
 func (t Timeouts) Heartbeat() time.Duration { return t.Min / 2 }
 
 func ms(low, high int) Timeouts {
 	return Timeouts{Min: time.Duration(low) * time.Millisecond, Max: time.Duration(high) * time.Millisecond}
 }
 
-// Randomness returns the timeouts of the first panel of the paper's Figure 16.
+// Randomness returns the timeouts of the first panel of Figure 16 in the Raft paper.
 func Randomness() []Timeouts {
 	return []Timeouts{ms(150, 150), ms(150, 151), ms(150, 155), ms(150, 175), ms(150, 200), ms(150, 300)}
 }
 
-// Scale returns the timeouts of the second panel of the paper's Figure 16.
+// Scale returns the timeouts of the second panel of Figure 16 in the Raft paper.
 func Scale() []Timeouts {
 	return []Timeouts{ms(12, 24), ms(25, 50), ms(50, 100), ms(100, 200), ms(150, 300)}
 }
@@ -57,7 +57,7 @@ func (p Protocol) String() string {
 // Ending is how the leader stops.
 type Ending string
 
-// The endings.
+// The ways in which the leader can stop.
 const (
 	Crash    Ending = "crash"
 	Shutdown Ending = "shutdown" // the leader transfers leadership first (thesis §3.10)
@@ -69,8 +69,8 @@ type Priorities string
 // The priorities.
 const (
 	Equal         Priorities = "equal"
-	LeaderFirst   Priorities = "leader first"   // the leader that stops is preferred
-	FollowerFirst Priorities = "follower first" // one of the followers is preferred
+	LeaderFirst   Priorities = "leader first"   // the leader that stops has the highest priority
+	FollowerFirst Priorities = "follower first" // one follower has the highest priority
 )
 
 // Group is a set of arms that are compared with each other.
@@ -78,12 +78,12 @@ type Group string
 
 // The groups.
 const (
-	GroupRandomness  Group = "randomness"  // the paper's first panel
-	GroupScale       Group = "scale"       // the paper's second panel
-	GroupProtocol    Group = "protocol"    // extensions on and off, in the paper's setup
+	GroupRandomness  Group = "randomness"  // first panel of Figure 16
+	GroupScale       Group = "scale"       // second panel of Figure 16
+	GroupProtocol    Group = "protocol"    // pre-vote and check-quorum on and off
 	GroupOperations  Group = "operations"  // load, priorities and graceful shutdown
-	GroupSensitivity Group = "sensitivity" // other breakdowns of the broadcast time
-	// GroupProductRandomness and GroupProductScale are the two panels with pre-vote and check-quorum.
+	GroupSensitivity Group = "sensitivity" // other splits of the broadcast time between network and disk
+	// GroupProductRandomness and GroupProductScale repeat the two panels with pre-vote and check-quorum enabled.
 	GroupProductRandomness Group = "product randomness"
 	GroupProductScale      Group = "product scale"
 )
@@ -96,13 +96,13 @@ type Arm struct {
 	Protocol   Protocol
 	Ending     Ending
 	Priorities Priorities
-	Load       bool  // logs differ by the entries in flight, not by Raft's worst case
+	Load       bool  // run under load instead of with worst-case logs
 	Model      Model // network and disk latencies
 
-	servers   int           // 0: five
-	heartbeat time.Duration // 0: half of the minimum timeout
+	servers   int           // cluster size; 0 means five
+	heartbeat time.Duration // 0 means half of the minimum timeout
 	adaptive  bool
-	// afterCrash, if not nil, delays messages once the leader is gone.
+	// afterCrash, if not nil, delays messages after the leader has stopped.
 	afterCrash *Disturbance
 }
 

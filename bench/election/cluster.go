@@ -13,10 +13,10 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// servers is the size of the paper's cluster.
+// servers is the cluster size used in the Raft paper.
 const servers = 5
 
-// lanes is the number of ordered channels between two servers. With two, a large append never delays a vote.
+// lanes is the number of ordered channels between two servers. Appends have their own, so they never delay a vote.
 const lanes = 2
 
 type eventKind uint8
@@ -57,7 +57,7 @@ type cluster struct {
 	world *simworld.World
 	model Model
 	tick  time.Duration
-	rng   *rand.Rand // for messages, disks and load
+	rng   *rand.Rand // random source for messages, disks and load
 	now   time.Duration
 	queue simworld.Queue[event]
 	size  int // number of servers
@@ -68,7 +68,7 @@ type cluster struct {
 	round    time.Duration // when the round began
 	// arrival is the arrival time of the last message on each lane between two servers.
 	arrival [servers][servers][lanes]time.Duration
-	// logMax, if not 0, caps a server's log. Appends beyond it are dropped.
+	// logMax, if not 0, limits the length of a server's log. Appends beyond the limit are dropped.
 	logMax [servers]raft.Index
 	// followersFrom is the time at which the initial followers start ticking.
 	followersFrom time.Duration
@@ -77,21 +77,21 @@ type cluster struct {
 	pauses      []Quantile // if not empty, the distribution of pause lengths
 	ratePerS    float64    // proposals per second; 0: no load
 
-	// delay, if not nil, returns how much later a message arrives.
+	// delay, if not nil, returns an additional delay for a message.
 	delay func(*raft.Message) time.Duration
 
-	gone int // the server whose host has disappeared; -1: none
+	gone int // index of the server whose host is down, or -1
 	sent int // number of messages sent
 
 	watch func(n int) // called when a server's state changes
 
-	heartbeats int // broadcasts by server 0 so far
+	heartbeats int // number of heartbeat rounds sent by server 0
 	beatAt     time.Duration
 	err        error
 }
 
 var (
-	// ErrUnsafe is returned by a study in which the core violated a safety invariant.
+	// ErrUnsafe is returned if the Raft core violated a safety invariant during a study.
 	ErrUnsafe = errors.New("Raft invariant violated")
 	errModel  = errors.New("the simulation does not model this case")
 )
@@ -128,8 +128,8 @@ func newCluster(a Arm, tick time.Duration, seed uint64) (*cluster, error) {
 	return c, nil
 }
 
-// start starts the clocks, each with a random phase. Earlier messages were delivered instantly, so the followers'
-// clocks start one message delay later to compensate.
+// start starts each server's ticks at a random phase. Messages during setup were delivered instantly, so the followers
+// start ticking one message delay later to compensate.
 func (c *cluster) start() {
 	ticks := c.ticks[:c.size]
 	for i := range ticks {
@@ -163,7 +163,7 @@ func (c *cluster) advance() {
 		c.nextTick, c.round = 0, c.round+c.tick
 	}
 	n := &c.nodes[i]
-	if !n.Up() || n.paused || i > 0 && at < c.followersFrom { // no tick
+	if !n.Up() || n.paused || i > 0 && at < c.followersFrom { // skip this tick
 		return
 	}
 	c.now = at

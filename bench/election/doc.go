@@ -23,28 +23,30 @@
 //
 // # The model
 //
-//   - The core is raftmark's own, ticked every Options.Tick. The driver is that of package simworld, which sends votes
-//     and acknowledgements after their sync. Messages are processed before ticks, and each sync covers all pending
-//     writes.
+//   - Each server runs raftmark's Raft core, ticked every Options.Tick. Package simworld drives the core, and sends
+//     votes and acknowledgements only after the state they depend on is synced. Messages are processed before ticks,
+//     and each sync covers all pending writes.
 //   - Message delays and sync times are uniformly distributed, and each lane preserves order. The broadcast time is one
-//     round trip plus two syncs. The paper gives it as "roughly 15 ms" without a breakdown, so Options.Models has
-//     several.
+//     round trip plus two syncs. The paper gives it as "roughly 15 ms" without a breakdown, so [Models] provides
+//     several alternatives.
 //   - A paused server does nothing and receives no ticks, as with the real driver.
 //
 // # Other simulations
 //
-// [Vanish] runs three-node clusters for a virtual day, in which the leader's host disappears every ten minutes. It
-// counts outages, spurious elections and messages, for fixed timeouts and for raft.Config.AdaptiveTimeout.
+// [Vanish] runs three-node clusters for a simulated day, in which the leader's host fails every ten minutes. It counts
+// outages, spurious elections and messages, for fixed timeouts and for raft.Config.AdaptiveTimeout.
 //
-// [Incident] simulates one pause or one pair of lost heartbeats, and [Failover] one crash, from the caller's seed.
+// [Incident] simulates one pause or one pair of lost heartbeats, and [Failover] simulates one crash. Both use a seed
+// from the caller.
 //
 // # Invariants
 //
 //  1. On one processor architecture, the same options give bit-identical results with any number of workers. The seed
-//     of each trial and hour is derived from Options.Seed, the arm's name and its number.
+//     of each trial or simulated hour is derived from its number, the arm's name and Options.Seed.
 //  2. The checker of package simworld verifies Election Safety (§5.2), Leader Completeness (§5.4) and its other
 //     invariants. A violation stops the study with an error.
 //  3. A trial without a leader after Options.TrialMax is kept as a censored value.
 //
-// The package uses no processes, sockets or disks; the scenario elections-real does. It does not measure throughput.
+// The package uses no real processes, sockets or disks, and does not measure throughput. The scenario elections-real
+// measures elections on real nodes.
 package election

@@ -8,16 +8,17 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// Incident is one disturbance of a three-node cluster with pre-vote and check-quorum. Simulating only the time around
-// an incident makes rare ones cheap to count. Equal seeds give equal phases and equal quantiles of the randomized
-// timeouts for all Timeouts (common random numbers).
+// Incident is one disturbance of a three-node cluster with pre-vote and check-quorum. Only the time around the incident
+// is simulated, so rare incidents are cheap to study. For a given seed, all Timeouts use the same tick phases and the
+// same quantiles of the randomized timeouts (common random numbers).
 type Incident struct {
 	Model    Model
 	Timeouts Timeouts
 	// Pause is how long the leader's process is paused.
 	Pause time.Duration
-	// Stalls, if Pause is 0, delay one heartbeat or one reply between the leader and each follower, and all messages
-	// behind it, as a retransmission does. Pre-vote and check-quorum make a stall of only one follower harmless.
+	// Stalls holds one delay per follower, and applies only if Pause is 0. Each delays one heartbeat or heartbeat reply
+	// and all messages queued behind it, like a retransmission. With pre-vote and check-quorum, a stall that affects only
+	// one follower is harmless.
 	Stalls [2]time.Duration
 }
 
@@ -32,17 +33,17 @@ func (i Incident) arm() Arm {
 // tick returns a real node's tick interval, or 1% of the minimum timeout if that is longer, to bound the cost.
 func (i Incident) tick() time.Duration { return max(vanishTick, i.Timeouts.Min/100) }
 
-// Harmless reports whether the silence that the incident causes is too short for any election.
+// Harmless reports whether the incident interrupts heartbeats too briefly to cause an election.
 func (i Incident) Harmless() bool {
 	jitter := 2 * (i.Model.OneWayMax - i.Model.OneWayMin)
 	return max(i.Pause, min(i.Stalls[0], i.Stalls[1]))+i.Timeouts.Heartbeat()+jitter+2*i.tick() < i.Timeouts.Min
 }
 
-// Offsets returns the number of offsets, in heartbeat intervals, at which the two stalls can overlap. Deposes draws one
-// of them uniformly.
+// Offsets returns the number of relative offsets, in heartbeat intervals, at which the two stalls can overlap.
+// [Incident.Deposes] picks one of them uniformly at random.
 func (i Incident) Offsets() int { return i.rounds(0) + i.rounds(1) + 1 }
 
-// rounds returns an upper bound of the heartbeat intervals that a stall silences.
+// rounds returns an upper bound on the number of heartbeat intervals that a follower's stall covers.
 func (i Incident) rounds(follower int) int { return int(i.Stalls[follower]/i.Timeouts.Heartbeat()) + 2 }
 
 // Deposes simulates the incident once, and reports whether the leader loses its leadership.
@@ -77,7 +78,7 @@ func (i Incident) Deposes(seed uint64) (bool, error) {
 	return deposed, c.err
 }
 
-// stall schedules the two stalls, and returns when the first of them ends.
+// stall schedules the two stalls, and returns the time at which the earlier one ends.
 func (i Incident) stall(c *cluster, chance *rand.Rand) time.Duration {
 	offset := int(chance.Float64()*float64(i.Offsets())) - i.rounds(1)
 	first := 3 + chance.IntN(2) // a quorum check spans two heartbeat intervals
@@ -98,9 +99,9 @@ func (i Incident) stall(c *cluster, chance *rand.Rand) time.Duration {
 	return min(end(0), end(1)) + 2*i.Model.OneWayMax
 }
 
-// Failover crashes the leader of the cluster of an [Incident], under a load of 10 proposals per minimum timeout.
-// From the crash on, messages are lost as loss says; its pauses are ignored. The trial ends after 30 s plus 20 maximum
-// timeouts.
+// Failover simulates a leader crash in a three-node cluster with pre-vote and check-quorum. The load is 10 proposals
+// per minimum election timeout. After the crash, the message loss settings of loss apply; its pause settings are
+// ignored. The trial times out after 30 s plus 20 times the maximum election timeout.
 func Failover(m Model, t Timeouts, loss Disturbance, seed uint64) (Trial, error) {
 	i := Incident{Model: m, Timeouts: t}
 	a := i.arm()

@@ -12,8 +12,8 @@ import (
 type Options struct {
 	// Seed is the source of all randomness. Default 1.
 	Seed uint64
-	// Trials is the number of crashes per arm. Default 1000, as in the paper; a p99 needs 368. More trials give narrower
-	// confidence intervals and take longer.
+	// Trials is the number of crashes per arm. Default 1000, as in the Raft paper. Estimating a p99 needs at least 368.
+	// More trials give narrower confidence intervals and take longer.
 	Trials int
 	// TrialsWithoutRandomness replaces Trials for arms with a fixed election timeout, whose trials are long. Default a
 	// tenth of Trials, as in the paper.
@@ -21,16 +21,17 @@ type Options struct {
 	// Hours is the number of virtual steady-state hours per arm in which spurious elections are counted. Default 4. More
 	// hours give a narrower confidence interval and take longer.
 	Hours int
-	// HourLength is the length of each of those hours. Default 1 h. Use a shorter one for quick experiments.
+	// HourLength is the simulated duration of each steady-state hour. Default 1 h. Reduce it for quick experiments.
 	HourLength time.Duration
-	// Tick is the core's tick interval in a trial, and so the resolution of election timeouts. Default 100 µs. A shorter
-	// tick is closer to the paper's continuous timeouts, and proportionally slower.
+	// Tick is the Raft tick interval in a trial, which is also the resolution of election timeouts. Default 100 µs. A
+	// shorter tick is closer to the paper's continuous timeouts, but makes the simulation proportionally slower.
 	Tick time.Duration
 	// SteadyTick is the tick interval in the steady-state hours. Default 1 ms.
 	SteadyTick time.Duration
-	// TrialMax is the maximum wait for a new leader. Default 30 s, three times what the paper considers too long.
+	// TrialMax is the maximum wait for a new leader. Default 30 s, three times the 10 s that the paper reports for
+	// elections without randomness.
 	TrialMax time.Duration
-	// RatePerS is the load in arms with load, in proposals per second (Poisson). Default 1000.
+	// RatePerS is the Poisson arrival rate of proposals in the arms with load, per second. Default 1000.
 	RatePerS float64
 	// Model sets the network and disk latencies. Default [PaperModel].
 	Model Model
@@ -64,7 +65,8 @@ func PaperModel() Model {
 	}
 }
 
-// Models returns other breakdowns of the same 15 ms, which the paper does not specify, for a sensitivity analysis.
+// Models returns other ways to split the 15 ms broadcast time between network and disk, for a sensitivity analysis. The
+// paper does not specify the split.
 func Models() []Model {
 	return []Model{
 		{
@@ -126,11 +128,11 @@ func (o Options) WithDefaults() Options {
 	return o
 }
 
-// Limits.
+// Upper limits of the options.
 const (
 	trialsMax = 1_000_000
 	hoursMax  = 10_000
-	// tickMax keeps the shortest arm's heartbeat interval, 6 ms, a whole number of ticks.
+	// tickMax ensures that the shortest heartbeat interval of any arm, 6 ms, is a whole number of ticks.
 	tickMax = time.Millisecond
 )
 

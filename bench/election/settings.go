@@ -5,8 +5,9 @@ import (
 	"fmt"
 )
 
-// Of runs a study of the given timeouts with pre-vote and check-quorum. Each setting gets o.Trials crashes under load,
-// and o.Hours without crashes or load. The study's Arms and Steady are in the order of settings.
+// Of runs a study of the given timeouts with pre-vote and check-quorum. For each setting, it simulates o.Trials leader
+// crashes under load, and o.Hours hours without crashes or load. Study.Arms and Study.Steady follow the order of
+// settings.
 func Of(ctx context.Context, o Options, settings ...Timeouts) (*Study, error) {
 	o = o.WithDefaults()
 	if err := o.Validate(); err != nil {

@@ -7,11 +7,11 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// Hour is the result of one fault-free virtual hour, or of a shorter Options.HourLength.
+// Hour is the result of one fault-free simulation period of Options.HourLength, by default one hour.
 type Hour struct {
 	Elections int // elections that produced a leader
-	// Needless counts the spurious elections, which began while the leader was running. The others replaced a leader that
-	// was paused or had stepped down.
+	// Needless counts the spurious elections, which began while the leader was running. All other elections replaced a
+	// leader that was paused or had stepped down.
 	Needless int
 	Stands   int           // campaigns
 	PreVotes int           // pre-vote rounds
@@ -26,11 +26,11 @@ type watcher struct {
 	open     bool
 	needless bool
 	top      raft.Term
-	since    time.Duration // start of the current leaderless period, or never
+	since    time.Duration // start of the current leaderless period, or the constant never
 	roles    [servers]raft.Role
 }
 
-// runHour simulates a cluster for one hour with no faults other than its disturbance.
+// runHour simulates a cluster for one hour with pauses and message loss, but no crashes.
 func runHour(a Arm, o Options, seed uint64) (Hour, error) {
 	c, err := newCluster(a, o.SteadyTick, seed)
 	if err != nil {
@@ -76,7 +76,7 @@ func (w *watcher) onChange(i int) {
 	w.available()
 }
 
-// onCampaign records a campaign. The first one after a victory starts a new election.
+// onCampaign records a campaign. The first campaign after a leader was elected starts a new election.
 func (w *watcher) onCampaign(term raft.Term) {
 	w.out.Stands++
 	if term <= w.top {

@@ -13,21 +13,21 @@ import (
 type Study struct {
 	Options Options // with defaults applied
 	Arms    []Arm
-	Trials  [][]Trial // by arm
+	Trials  [][]Trial // indexed like Arms
 	Steady  []Arm     // fault-free arms
 	Hours   [][]Hour  // indexed like Steady
 }
 
-// job is a trial or an hour.
+// job simulates one trial or one steady-state hour.
 type job struct {
 	run  func() error
 	cost int // weight in progress reports
 }
 
-// hourCost is the approximate running time of an hour, relative to a trial.
+// hourCost is the approximate cost of simulating one steady-state hour, relative to one trial.
 const hourCost = 200
 
-// equalTimeoutsCost is the running time of a trial without randomness, relative to other trials.
+// equalTimeoutsCost is the cost of a trial with a fixed election timeout, relative to other trials.
 const equalTimeoutsCost = 20
 
 // Run runs the study. It returns an error if ctx is done or a safety invariant is violated.

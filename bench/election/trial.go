@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// never marks an instant that was not reached.
+// never is the timestamp of an event that did not occur.
 const never = time.Duration(-1)
 
 // Trial is the result of one leader failure. Times are relative to the crash or the start of the leadership transfer.
@@ -18,13 +18,13 @@ type Trial struct {
 	Elect  time.Duration // election of the new leader
 	Commit time.Duration // commit of the new leader's no-op
 	Stands int           // campaigns until a leader was elected
-	Terms  int           // increase of the term
+	Terms  int           // how much the term increased
 }
 
 // Elected reports whether there was a new leader within Options.TrialMax.
 func (t *Trial) Elected() bool { return t.Elect != never }
 
-// beatsBefore is the number of heartbeat rounds that precede the leader's last one.
+// beatsBefore is the number of heartbeat rounds before the leader's final round.
 const beatsBefore = 1
 
 // prologueTicksMax bounds the ticks needed to elect the initial leader.
@@ -87,7 +87,8 @@ func (c *cluster) drain() {
 }
 
 // unequalLogs gives the servers logs of different lengths, the worst case that Raft allows. The leader has an entry
-// that no follower has. Two followers have all committed entries and two do not, as selected by order.
+// that no follower has. Two followers have all committed entries and two do not. order lists the followers from the
+// shortest log to the longest.
 func (c *cluster) unequalLogs(order []int) {
 	model := c.model
 	c.model = Model{}
@@ -105,7 +106,7 @@ func (c *cluster) unequalLogs(order []int) {
 	c.model = model
 }
 
-// run lets the leader send heartbeats, stops it at the chosen phase, and waits for the next leader.
+// run lets the leader send heartbeats, stops it Phase after its last heartbeat round, and waits for a new leader.
 func (t *trial) run(most time.Duration) error {
 	first := t.heartbeats
 	t.watch = t.onChange

@@ -38,8 +38,8 @@ func Detections() []Detection {
 type Place struct {
 	Name  string
 	Model Model
-	// One in LossOneIn messages is lost; 0 means no loss. The message and those behind it are retransmitted once the reply
-	// to the next heartbeat reveals the loss.
+	// One in LossOneIn messages is lost; 0 means no loss. A lost message and those queued behind it are retransmitted when
+	// the reply to the next heartbeat reveals the loss.
 	LossOneIn int
 	// PauseEvery is the mean time between pauses of a server (exponential); 0 means no pauses. Pauses is the distribution
 	// of their lengths.
@@ -47,7 +47,8 @@ type Place struct {
 	Pauses     []Quantile
 }
 
-// Quantile states that the fraction Share of pauses is shorter than Below. Quantiles are interpolated linearly.
+// Quantile is a point on the distribution of pause lengths: the fraction Share of all pauses is shorter than the
+// duration Below. Values between points are interpolated linearly.
 type Quantile struct {
 	Share float64
 	Below time.Duration
@@ -75,9 +76,9 @@ func Places() []Place {
 	}
 }
 
-// busyEvery and busyPauses describe measured wake-ups from 1 ms sleeps that were at least 10 ms late. There were 843 in
-// 53 minutes on a 2-core VM, where other processes (compilers, tests, databases) kept 26 threads runnable on average.
-// The maximum was 232 ms.
+// busyEvery and busyPauses model scheduling delays measured on a busy 2-core VM, where other processes (compilers,
+// tests, databases) kept 26 threads runnable on average. In 53 minutes, 843 sleeps of 1 ms woke up at least 10 ms late.
+// The maximum delay was 232 ms.
 const busyEvery = 3770 * time.Millisecond
 
 func busyPauses() []Quantile {
@@ -89,12 +90,12 @@ func busyPauses() []Quantile {
 	}
 }
 
-// Watch is the result of one observation window, in which the leader's host repeatedly disappeared and returned.
+// Watch is the result of one observation window, in which the leader's host repeatedly failed and recovered.
 type Watch struct {
 	Place     Place
 	Detection Detection
 	Length    time.Duration
-	// Outages holds the sorted times from each host loss, under load, to the next leader's first commit.
+	// Outages holds the time from each host loss to the new leader's first commit, measured under load and sorted.
 	Outages  []time.Duration
 	Needless int // elections while all hosts were up
 	Asked    int // pre-vote rounds while all hosts were up
@@ -113,8 +114,8 @@ type VanishOptions struct {
 	Workers int
 }
 
-// Vanish simulates a cluster for each combination of place and detection, and returns the results in that order. It
-// returns an error if ctx is done or a safety invariant is violated.
+// Vanish simulates a cluster for each combination of Place and Detection. The results are ordered by place, then by
+// detection. It returns an error if ctx is done or a safety invariant is violated.
 func Vanish(ctx context.Context, o VanishOptions, places []Place, detections []Detection) ([]Watch, error) {
 	o.Seed, o.Workers = cmp.Or(o.Seed, 1), cmp.Or(o.Workers, runtime.GOMAXPROCS(0))
 	o.Length, o.Every = cmp.Or(o.Length, 24*time.Hour), cmp.Or(o.Every, 10*time.Minute)
@@ -141,16 +142,17 @@ func Vanish(ctx context.Context, o VanishOptions, places []Place, detections []D
 const (
 	vanishServers = 3
 	vanishTick    = 5 * time.Millisecond // a real node's tick interval
-	// vanishGone is how long a host is down. Clients write from vanishLoad before the loss until the host returns.
+	// vanishGone is how long a host stays down. The load starts vanishLoad before the host fails, and stops when the host
+	// recovers.
 	vanishGone = 2 * time.Second
 	vanishLoad = 500 * time.Millisecond
 )
 
-// vanishing is a Watch in progress.
+// vanishing is the simulation state of one observation window.
 type vanishing struct {
 	*cluster
 	out    Watch
-	since  time.Duration // start of the current outage, or never
+	since  time.Duration // start of the current outage, or the constant never
 	asking [servers]bool
 	top    raft.Term
 }
@@ -198,7 +200,7 @@ func (v *vanishing) until(at time.Duration) {
 	v.now = at
 }
 
-// vanish runs the cluster through one loss and return of the leader's host.
+// vanish simulates one failure and recovery of the leader's host.
 func (v *vanishing) vanish(at time.Duration) {
 	before := v.sent
 	v.until(at - vanishLoad)

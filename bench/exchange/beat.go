@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// Sizes used to saturate a lane. They match a leader's defaults.
+// Message and window sizes used to saturate a lane. They match the defaults of a Raft leader.
 const (
 	fullMessageBytes      = 1 << 20
 	fullMessages          = windowBytes / fullMessageBytes
@@ -18,7 +18,7 @@ const (
 	snapshotInflightBytes = 2 << 20
 )
 
-// beats tracks the heartbeats of one command.
+// beats tracks the heartbeats of one measurement.
 type beats struct {
 	end    *end
 	kind   raft.MessageKind
@@ -159,7 +159,7 @@ func (e *end) newBackground(o Beat) background {
 	switch o.Background {
 	case Append, OneLane:
 		l := e.newLoop(raft.Message{Kind: raft.MsgAppend, Span: spanOf(fullMessageBytes)}, fullMessages)
-		l.to = 24 * time.Hour // until it is stopped
+		l.to = 24 * time.Hour // run until stop is called
 		return fullLane{l}
 	case Snapshot:
 		e.loads++

@@ -18,7 +18,7 @@ const (
 // clusterName is the cluster name that the endpoints use.
 const clusterName = "exchange"
 
-// command is a request to an endpoint, encoded as one line of JSON. One field is set.
+// command is a request to an endpoint, encoded as one line of JSON. Exactly one field is set.
 type command struct {
 	Open    *openCommand `json:"open,omitempty"`
 	Peer    *peerCommand `json:"peer,omitempty"`
@@ -73,8 +73,8 @@ type Loop struct {
 	Duration time.Duration `json:"duration_ns"`
 }
 
-// The window of a stream. The byte limit is a leader's default. The message limit is higher than a leader's, because a
-// leader batches small entries into one message.
+// Limits on the data that a stream keeps in flight. The byte limit is a Raft leader's default. The message limit is
+// higher than a leader's, because a leader batches small entries into one message.
 const (
 	windowBytes    = 8 << 20
 	windowMessages = 1024
@@ -88,12 +88,12 @@ func StreamWindow(sizeBytes int) int {
 // Background selects the traffic on the other lanes while heartbeats are timed.
 type Background string
 
-// The backgrounds.
+// The kinds of background traffic.
 const (
 	Idle     Background = "idle"
 	Append   Background = "append"   // 1 MiB messages saturate the append lane
 	Snapshot Background = "snapshot" // snapshots are sent back to back on the snapshot lane
-	// OneLane is the control: the heartbeats share the saturated append lane.
+	// OneLane is the control case: the heartbeats share the saturated append lane.
 	OneLane Background = "one-lane"
 )
 
@@ -114,18 +114,18 @@ type Connect struct {
 	Again bool `json:"again,omitempty"`
 }
 
-// loopResult is the driver's measurement of a loop. Histogram is encoded, with times in nanoseconds.
+// loopResult is the driver's measurement of a closed loop. Histogram is an encoded HdrHistogram, in nanoseconds.
 type loopResult struct {
 	Messages  int64  `json:"messages"`  // answered messages, including the warm-up
 	Completed int64  `json:"completed"` // messages answered in the timed window
-	Histogram []byte `json:"histogram"` // round trips of messages sent in that window
+	Histogram []byte `json:"histogram"` // round-trip times of messages sent in the timed window
 }
 
 // beatResult is the driver's measurement of heartbeats.
 type beatResult struct {
 	Sent      int    `json:"sent"`
 	Lost      int    `json:"lost"`
-	Histogram []byte `json:"histogram"` // from Send to the reply, nanoseconds
+	Histogram []byte `json:"histogram"` // time from Send to the reply, in nanoseconds
 	Lag       []byte `json:"lag"`       // from the scheduled time to Send
 	FromDue   []byte `json:"from_due"`  // from the scheduled time to the reply
 	// LastedNs is the length of the sending period. BackgroundBytes counts the bytes acknowledged on the other lane in
@@ -141,6 +141,6 @@ type connectDone struct {
 	// Handshakes counts the handshakes of the connecting transports, and Resumed those that resumed a session.
 	Handshakes uint64 `json:"handshakes"`
 	Resumed    uint64 `json:"resumed"`
-	// Socket holds their socket counters for both directions; nil if the transport has none.
+	// Socket holds the socket counters of the connecting transports, or nil if the transport has no counters.
 	Socket *transport.SocketMetrics `json:"socket,omitempty"`
 }

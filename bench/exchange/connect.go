@@ -13,7 +13,8 @@ import (
 // firstLanes is the number of lanes that connect before any snapshot is sent: control and append.
 const firstLanes = 2
 
-// runConnect times connections to the other endpoint, which learns of the node from its handshake and sends it nothing.
+// runConnect measures the time to connect to the other endpoint. That endpoint learns about the connecting node from
+// the handshake, and sends it no messages.
 func (e *end) runConnect(ctx context.Context, o Connect) (*connectDone, error) {
 	var done connectDone
 	if o.Again {
@@ -56,7 +57,7 @@ func (e *end) connectAgain(ctx context.Context, o Connect, done *connectDone) (e
 	return err
 }
 
-// count adds a transport's counters, minus before if it is not nil.
+// count adds the counters in now to d. If before is not nil, it adds only the increase since before.
 func (d *connectDone) count(now transport.Metrics, before *transport.Metrics) {
 	s := now.Socket
 	if h := now.Handshakes; h != nil {
@@ -85,7 +86,7 @@ type connecting struct {
 
 func (e *end) openConnecting() (*connecting, error) {
 	c := configOf(&openCommand{Node: freshNode, Config: e.config})
-	c.Logger = nil // it would log several lines per connection
+	c.Logger = nil // avoid several log lines per connection
 	t, err := server.OpenTransport(c)
 	if err != nil {
 		return nil, err
@@ -95,7 +96,7 @@ func (e *end) openConnecting() (*connecting, error) {
 		if up {
 			select {
 			case made.up <- struct{}{}:
-			default: // more than connect waits for
+			default: // connect does not need further signals
 			}
 		}
 	})
@@ -105,7 +106,7 @@ func (e *end) openConnecting() (*connecting, error) {
 	return made, nil
 }
 
-// connect records the time until the handshakes of the first lanes complete.
+// connect records the time until the control and append lanes complete their handshakes.
 func (c *connecting) connect(ctx context.Context, address string, done *connectDone) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, connectMax, errors.New("no connection"))
 	defer cancel()

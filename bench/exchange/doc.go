@@ -1,5 +1,6 @@
 // Package exchange measures a transport without Raft. Two processes exchange messages on loopback, each with the
-// transport that a node of the same configuration would use.
+// transport that a node of the same configuration would use. The driver endpoint sends requests and times them, and the
+// echo endpoint replies. A lane is an independent, ordered channel of the transport.
 //
 //	bench ──commands──► driver (node 1) ═══ lanes of the transport ═══ echo (node 2)
 //	      ◄─replies────                                                  │
@@ -8,8 +9,8 @@
 // Each endpoint is this program, started with a hidden command. It is controlled over standard input and output, so
 // that the network carries only measured traffic. It exits when its input closes.
 //
-// [MeasureLocal] is the short form for calibration. It runs both endpoints in the calling process with one message in
-// flight, and measures only time.
+// [MeasureLocal] is a shorter measurement for calibration. It runs both endpoints in the calling process with one
+// message in flight, and measures only latency.
 //
 // Example:
 //
@@ -31,8 +32,8 @@
 // # Costs
 //
 // CPU time, heap allocations and socket counters of both endpoints are read before and after each command. The
-// differences are divided by all messages in between, including the warm-up. An echo counts as one message. CPU time
-// covers the two processes; softirq time is reported separately.
+// differences are divided by the number of messages sent during the command, including the warm-up. An echo counts as
+// one message. CPU time covers the two processes; softirq time is reported separately.
 //
 // # Invariants
 //

@@ -17,8 +17,8 @@ import (
 )
 
 const (
-	// connectMax bounds the wait for a connection, and answerMax the wait for messages in flight at the end of a loop.
-	// Both exceed the delays on a busy host.
+	// connectMax bounds the wait for a connection. answerMax bounds the wait for messages in flight at the end of a loop.
+	// Both allow for scheduling delays on a busy host.
 	connectMax = 10 * time.Second
 	answerMax  = 20 * time.Second
 )
@@ -50,7 +50,7 @@ func Serve(ctx context.Context, in io.Reader, out io.Writer) (err error) {
 	return ctx.Err()
 }
 
-// end is one endpoint of an exchange.
+// end is one endpoint of a transport measurement.
 type end struct {
 	self, peer raft.NodeID
 	config     server.Config
@@ -59,7 +59,7 @@ type end struct {
 	dropped atomic.Int64
 	// received handles incoming replies while a command is waiting for them.
 	received atomic.Pointer[func(m *raft.Message)]
-	loads    uint64 // number of loads started; the high 32 bits of their messages' Seq
+	loads    uint64 // number of message sequences started; stored in the high 32 bits of Seq
 }
 
 func (e *end) do(ctx context.Context, c *command) (a answer, err error) {
@@ -93,7 +93,7 @@ func configOf(o *openCommand) server.Config {
 	c := o.Config
 	c.Cluster, c.Node, c.PeerListen = clusterName, o.Node, anyPort
 	c.Peers = map[raft.NodeID]server.Peer{o.Node: {Peer: anyPort}}
-	c.Logger = slog.New(slog.NewTextHandler(os.Stderr, nil)) // lifecycle events, which are rare in a healthy exchange
+	c.Logger = slog.New(slog.NewTextHandler(os.Stderr, nil)) // logs lifecycle events, which are normally rare
 	return c
 }
 
@@ -149,7 +149,7 @@ func (e *end) awaitAnswer(ctx context.Context, kind raft.MessageKind) error {
 	ticker := time.NewTicker(5 * time.Millisecond)
 	defer ticker.Stop()
 	for {
-		e.transport.Send(raft.Message{Kind: kind, From: e.self, To: e.peer, Term: 1}) // dropped until the lane is connected
+		e.transport.Send(raft.Message{Kind: kind, From: e.self, To: e.peer, Term: 1}) // dropped until connected
 		select {
 		case <-answered:
 			return nil
@@ -179,8 +179,8 @@ func (e *end) send(m raft.Message) bool {
 // An append with echoCommit as its commit index is echoed unchanged.
 const echoCommit = raft.Index(1)
 
-// deliver replies to requests as a node would, but immediately, because there is no Raft. It passes replies to
-// received.
+// deliver replies to requests as a Raft node would, but immediately. It passes incoming replies to the e.received
+// callback.
 func (e *end) deliver(m raft.Message) {
 	reply := raft.Message{From: e.self, To: m.From, Term: 1, Seq: m.Seq}
 	switch {

@@ -6,7 +6,7 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// Facts are the properties needed to compare transports. Unknown values are empty or 0.
+// Facts describes the socket and kernel settings that matter when comparing transports. Unknown values are empty or 0.
 type Facts struct {
 	Sockets []Socket `json:"sockets"`
 	// TLS is the version and cipher suite of the latest handshake, or "" for plaintext.
@@ -34,7 +34,8 @@ type Socket struct {
 	PathMTU      int `json:"path_mtu,omitempty"`
 }
 
-// quicCongestion is what quic-go v0.65 always uses (ackhandler.NewSentPacketHandler); it has no option for another.
+// quicCongestion is the congestion controller of quic-go v0.65 (see ackhandler.NewSentPacketHandler). It is not
+// configurable.
 const quicCongestion = "NewReno (quic-go)"
 
 func (e *end) facts() *Facts {

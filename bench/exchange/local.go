@@ -67,7 +67,7 @@ func MeasureLocal(ctx context.Context, o LocalOptions) (trips RoundTrips, err er
 			return trips, err
 		}
 	}
-	for _, id := range []raft.NodeID{echoNode, driverNode} { // the driver goes last, because it waits for a reply
+	for _, id := range []raft.NodeID{echoNode, driverNode} { // the driver connects last: it waits for a reply
 		peer := driverNode + echoNode - id
 		if err := ends[id].connectTo(ctx, &peerCommand{Node: peer, Address: addresses[peer]}); err != nil {
 			return trips, err
@@ -76,7 +76,8 @@ func MeasureLocal(ctx context.Context, o LocalOptions) (trips RoundTrips, err er
 	return ends[driverNode].roundTrips(ctx, o)
 }
 
-// windowsMax bounds the attempts to time a lane. On a busy host, a whole window may pass without a round trip.
+// windowsMax is the maximum number of attempts to measure a lane. On a busy host, a measurement window may end before
+// any round trip completes.
 const windowsMax = 5
 
 func (e *end) roundTrips(ctx context.Context, o LocalOptions) (trips RoundTrips, err error) {

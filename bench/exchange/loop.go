@@ -41,7 +41,7 @@ type loop struct {
 
 	mu          sync.Mutex
 	start       time.Time
-	sent        []time.Duration // by slot
+	sent        []time.Duration // send time of the message in each window slot
 	outstanding int             // messages in flight
 	stopped     bool
 	messages    int64
@@ -49,7 +49,7 @@ type loop struct {
 	histogram   *hdrhistogram.Histogram
 }
 
-// newLoop creates a loop with the next load number.
+// newLoop creates a loop with a new ID for the high 32 bits of Seq.
 func (e *end) newLoop(message raft.Message, inFlight int) *loop {
 	e.loads++
 	return &loop{
@@ -88,7 +88,7 @@ func (e *end) complete(ctx context.Context, l *loop) error {
 	return nil
 }
 
-// begin fills the window.
+// begin sends the initial messages, one per window slot.
 func (l *loop) begin() {
 	l.mu.Lock()
 	l.start = time.Now()
@@ -114,13 +114,13 @@ func (l *loop) send(slot int) {
 func (l *loop) take(m *raft.Message) {
 	slot := int(m.Seq & 0xFFFF_FFFF)
 	if m.Seq>>32 != l.number || slot >= len(l.sent) {
-		return // belongs to an earlier load, or not to a loop
+		return // the reply does not belong to this loop
 	}
 	l.mu.Lock()
 	now := time.Since(l.start)
 	l.messages++
 	if sent := l.sent[slot]; sent >= l.from && sent < l.to {
-		record(l.histogram, now-sent) // include replies after the window, which are the slowest
+		record(l.histogram, now-sent) // includes replies after the window, which are the slowest
 	}
 	if now >= l.from && now < l.to {
 		l.completed++

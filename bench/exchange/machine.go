@@ -16,8 +16,8 @@ type counters struct {
 
 // Machine describes the host's activity while a command ran.
 type Machine struct {
-	// Foreign is the fraction of CPU time used by processes other than the endpoints and this one. It is -1 if unknown, or
-	// if the interval was too short for the kernel's tick resolution.
+	// Foreign is the fraction of CPU time used by processes other than the endpoints and this process. It is -1 if
+	// unknown, or if the interval was too short for the kernel's tick resolution.
 	Foreign float64
 	// Softirq is the time spent in software interrupts, or -1 if unknown.
 	Softirq time.Duration
@@ -34,8 +34,8 @@ func (m counters) since(before counters, own time.Duration) Machine {
 	d := Machine{Foreign: -1, Softirq: -1, LoopbackBytes: -1, LoopbackPackets: -1}
 	if total := m.total - before.total; before.total >= 0 && total > 0 {
 		if total >= foreignCPUMin {
-			// Either estimate can be too low: some processes may be hidden, and if interrupt time is charged to the interrupted
-			// process, own can exceed busy.
+			// Use the larger estimate, because either can be too low. Some processes may be hidden from /proc, and own can
+			// exceed busy if the kernel charges interrupt time to the interrupted process.
 			used := max(m.others-before.others, m.busy-before.busy-own, 0)
 			d.Foreign = min(1, float64(used)/float64(total))
 		}

@@ -21,7 +21,7 @@ func readMachine(own ...int) counters {
 		m.busy, m.softirq, m.total = seconds(cpu.Busy), seconds(cpu.SoftIRQ), seconds(cpu.Total)
 	}
 	if devices, err := proc.NetDev(); err == nil {
-		if lo, ok := devices["lo"]; ok { // on loopback, received equals sent
+		if lo, ok := devices["lo"]; ok { // on loopback, the receive and send counters are equal
 			m.loBytes, m.loPackets = int64(lo.RxBytes), int64(lo.RxPackets)
 		}
 	}

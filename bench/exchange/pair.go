@@ -24,7 +24,7 @@ type Options struct {
 	Executable string
 	// Dir is the directory for the certificates and the endpoints' logs; it must exist. Required.
 	Dir string
-	// Config holds the transport settings; server.Config rejects those that the transport does not support. The older
+	// Config holds the transport settings. server.Config rejects those that the transport does not support. The legacy
 	// fields below take precedence. Default none.
 	Config *server.Config
 	// Transport is tcp, tls or quic. Required.
@@ -73,10 +73,10 @@ type Used struct {
 	Machine
 }
 
-// Cell is the result of a loop.
+// Cell is the result of a closed-loop measurement.
 type Cell struct {
-	Messages  int64 // all messages that Used covers
-	Completed int64 // within Loop.Duration
+	Messages  int64 // all messages, including the warm-up; Used covers these
+	Completed int64 // messages answered within Loop.Duration
 	Times     *hdrhistogram.Histogram
 	Used      Used
 }
@@ -97,7 +97,7 @@ type Connections struct {
 	Took []time.Duration
 	// Handshakes counts the TLS handshakes, and Resumed those that resumed a session.
 	Handshakes, Resumed uint64
-	// Socket holds the connecting node's socket counters up to its close; nil if the transport has none.
+	// Socket holds the connecting node's final socket counters, or nil if the transport has no counters.
 	Socket *transport.SocketMetrics
 	Used   Used
 }

@@ -35,10 +35,10 @@ func startProcess(executable, dir, name string) (*process, error) {
 	return p, nil
 }
 
-// call runs a command that completes immediately.
+// call sends a command that is expected to complete immediately, and returns the reply.
 func (p *process) call(ctx context.Context, c command) (answer, error) { return p.callFor(ctx, 0, c) }
 
-// callFor runs a command that is expected to take the planned time.
+// callFor sends a command that is expected to run for the planned duration, and returns the reply.
 func (p *process) callFor(ctx context.Context, planned time.Duration, c command) (a answer, err error) {
 	switch err = p.Tell(ctx, planned, &c, &a); {
 	case err != nil && ctx.Err() == nil:

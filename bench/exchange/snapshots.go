@@ -14,14 +14,14 @@ import (
 // flight.
 type snapshots struct {
 	end    *end
-	number uint64 // identifies the load in the high 32 bits of Seq
+	number uint64 // identifies this sender in the high 32 bits of Seq
 	length uint64
 	data   []byte
-	idle   chan struct{} // closed once stopped with nothing in flight
+	idle   chan struct{} // closed when sending has stopped and no chunks are in flight
 
 	mu      sync.Mutex
 	name    raft.Snapshot
-	sent    uint64 // bytes sent of the current snapshot
+	sent    uint64 // bytes of the current snapshot sent so far
 	stored  uint64
 	began   time.Time
 	took    []time.Duration
@@ -52,7 +52,7 @@ func (s *snapshots) fill() {
 		n := min(snapshotChunkBytes, s.length-s.sent)
 		chunk := &raft.Chunk{Snapshot: s.name, Offset: s.sent, Data: s.data[:n], Done: s.sent+n == s.length}
 		if !s.end.send(raft.Message{Kind: raft.MsgSnapshot, Chunk: chunk, Seq: s.number << 32}) {
-			s.stopped = true // send counted the drop
+			s.stopped = true // send has already counted the dropped message
 			break
 		}
 		s.sent += n

@@ -11,7 +11,7 @@ import (
 )
 
 // sockets describes this process's TCP connections and UDP sockets. It queries the kernel rather than the transports,
-// because only the kernel knows what it granted.
+// because the effective settings can differ from the requested ones.
 func sockets() []Socket {
 	entries, err := os.ReadDir("/proc/self/fd")
 	if err != nil {
@@ -47,7 +47,7 @@ func socketAt(fd int) (s Socket, ok bool) {
 		return s, true
 	}
 	if _, err := unix.Getpeername(fd); err != nil || kind != unix.SOCK_STREAM {
-		return s, false // a listener
+		return s, false // skip listening sockets
 	}
 	s.Network = "tcp"
 	s.Congestion, _ = unix.GetsockoptString(fd, unix.IPPROTO_TCP, unix.TCP_CONGESTION)

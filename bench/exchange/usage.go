@@ -10,7 +10,7 @@ import (
 
 // usage is an endpoint's resource usage since it started.
 type usage struct {
-	CPU        time.Duration            `json:"cpu_ns"` // user and system
+	CPU        time.Duration            `json:"cpu_ns"` // user and system time
 	Allocs     uint64                   `json:"allocs"`
 	AllocBytes uint64                   `json:"alloc_bytes"`
 	Socket     *transport.SocketMetrics `json:"socket,omitempty"` // nil if the transport has no counters
@@ -28,8 +28,8 @@ func (e *end) usage() *usage {
 	return u
 }
 
-// socketOf returns the transport's socket counters, or nil if all are zero. Any exchange makes system calls, so zero
-// means that the transport does not count them.
+// socketOf returns the transport's socket counters, or nil if all are zero. Sending a message always makes system
+// calls, so zero means that the transport does not count them.
 func socketOf(m transport.Metrics) *transport.SocketMetrics {
 	if m.Socket == (transport.SocketMetrics{}) {
 		return nil

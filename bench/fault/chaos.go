@@ -18,7 +18,7 @@ const (
 	// chaosHoldMin and chaosHoldMax bound the duration of each fault.
 	chaosHoldMin = 100 * time.Millisecond
 	chaosHoldMax = faultkind.ChaosHoldMax
-	// chaosHealWithin bounds the healing of one fault, even if the trial was canceled.
+	// chaosHealWithin is the timeout for healing one fault. Healing continues even if the trial is canceled.
 	chaosHealWithin = 30 * time.Second
 	// chaosCalmWithin bounds the wait, after each fault, for a leader and for all nodes to catch up.
 	chaosCalmWithin = 60 * time.Second
@@ -42,9 +42,9 @@ type chaosStep struct {
 	seed uint64
 }
 
-// chaos injects a sequence of other faults, chosen by the seed. Each is healed and all nodes catch up before the next,
-// so that two faults never combine to lose the quorum. Inject runs the whole sequence. A fault that does not take
-// effect is an error, as it would be in its own trial.
+// chaos injects a sequence of other faults, chosen by the seed. Each fault is healed and all nodes catch up before the
+// next one starts, so that overlapping faults cannot cause a loss of quorum. Inject runs the whole sequence, and
+// returns an error if any fault does not take effect.
 type chaos struct {
 	victim
 	options Options

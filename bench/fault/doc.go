@@ -4,18 +4,19 @@
 //
 //	(random delay) ──► Prepare ──► Inject ──► Check ──► observation window ──► Heal ──► recovery
 //
-// Inject reports two instants: when the fault was requested, and when it took effect. A killed process counts as gone
-// when wait4 returns, not when the signal is sent (rule R11). A graceful shutdown or a leadership transfer takes effect
-// when it is requested, because a new leader is serving before the old process exits.
+// Inject reports two times: when the fault was requested, and when it took effect. A kill takes effect when wait4
+// returns, not when the signal is sent (methodology rule R11). A graceful shutdown or a leadership transfer takes
+// effect when it is requested, because a new leader is serving before the old process exits.
 //
 // Check verifies the effect: the process has exited or stopped, another node is the leader, or an fsync or a message
-// has been affected. [NoOp] is the control. It does nothing, and so shows what the measurement itself adds. [Of]
-// returns the traits of a kind.
+// has been affected. [NoOp] is the experimental control. It injects nothing, and so shows the overhead of the
+// measurement itself. [Of] returns the traits of a kind.
 //
 // # Obligations of the caller
 //
 //  1. Use a new Fault for each trial, and call each method at most once, in the order above.
-//  2. After injecting a lasting fault, always call Heal. Otherwise a node may be unable to shut down.
+//  2. After injecting a fault that stays active, such as a disk stall, always call Heal. Otherwise a node may be unable
+//     to shut down.
 //
 // # Limits
 //

@@ -14,10 +14,11 @@ const DelayMax = time.Minute
 
 // Options configure a fault. A kind ignores the options that do not apply to it.
 type Options struct {
-	// Delay is added to each fsync by leader-disk-slow, at most DelayMax. Default 20 ms, typical of a spinning disk.
+	// Delay is the latency that leader-disk-slow adds to each fsync, at most DelayMax. Default 20 ms, typical of a
+	// spinning disk.
 	Delay time.Duration
-	// Seed chooses the target follower, the intervals of flapping and the faults of chaos. Zero is a valid seed, except
-	// that flapping then uses the nodes' own.
+	// Seed determines the target follower, the intervals of the flapping fault and the sequence of the chaos fault. Zero
+	// is a valid seed, but makes the flapping fault use the nodes' own seeds.
 	Seed uint64
 }
 
@@ -35,16 +36,15 @@ func (o Options) Validate() error {
 	return nil
 }
 
-// Cluster is a running cluster that faults act on. All instants are on the clock that Now reads.
+// Cluster is a running cluster that faults act on. All timestamps come from the same clock as Now.
 type Cluster interface {
 	// Leader returns the current leader.
 	Leader(ctx context.Context) (uint64, error)
 	// Members returns all nodes, including those that are down.
 	Members() []uint64
-	// Kill terminates the node's process (SIGKILL) and waits for it. It returns the instants of the request and the
-	// exit.
+	// Kill sends SIGKILL to the node's process and waits for it to exit. It returns the times of the signal and the exit.
 	Kill(ctx context.Context, node uint64) (commanded, gone time.Duration, err error)
-	// KillAll kills all processes at once. It returns the instants of the request and the last exit.
+	// KillAll kills all processes at once. It returns the times of the first signal and the last exit.
 	KillAll(ctx context.Context) (commanded, gone time.Duration, err error)
 	// Running reports whether the node's process exists.
 	Running(node uint64) bool
@@ -52,10 +52,10 @@ type Cluster interface {
 	Restart(ctx context.Context, node uint64) error
 	// RestartAll restarts all nodes concurrently.
 	RestartAll(ctx context.Context) error
-	// Stop shuts the node down gracefully (SIGTERM), which transfers leadership first. It returns the instants of the
-	// request and the exit. If ctx is done first, it kills the process and returns an error.
+	// Stop shuts the node down gracefully (SIGTERM), which transfers leadership first. It returns the times of the signal
+	// and the exit. If ctx is done first, it kills the process and returns an error.
 	Stop(ctx context.Context, node uint64) (commanded, gone time.Duration, err error)
-	// Pause suspends the node's process (SIGSTOP). It returns the instants of the request and of the process stopping.
+	// Pause sends SIGSTOP to the node's process. It returns the times at which the signal was sent and took effect.
 	Pause(ctx context.Context, node uint64) (commanded, stopped time.Duration, err error)
 	// Paused reports whether the node's process is suspended.
 	Paused(node uint64) (bool, error)
@@ -63,7 +63,7 @@ type Cluster interface {
 	Resume(ctx context.Context, node uint64) error
 	// HandOver asks the node, which must be the leader, to transfer leadership. It returns the new leader.
 	HandOver(ctx context.Context, node uint64) (to uint64, err error)
-	// AwaitCaughtUp waits for a leader, then until all nodes have applied what it had committed at that point.
+	// AwaitCaughtUp waits for a leader, reads its commit index, and waits until all nodes have applied that index.
 	AwaitCaughtUp(ctx context.Context) error
 	// BreakDisk delays or blocks each fsync of the node's log, until HealDisk or until the process exits.
 	BreakDisk(ctx context.Context, node uint64, f DiskFault) error
@@ -98,12 +98,12 @@ type LinkCut struct {
 	Seed             uint64
 }
 
-// Injection records what a fault did, and when on the cluster's clock.
+// Injection records the actions of a fault and their times on the cluster's clock.
 type Injection struct {
 	Node      uint64 // the target; the leader if all nodes were affected; 0 for none
 	Commanded time.Duration
 	Effective time.Duration
-	// Steps lists the actions of a fault that has several. Note describes its random choices.
+	// Steps lists the actions of a multi-step fault. Note describes the fault's random choices.
 	Steps []Step
 	Note  string
 }

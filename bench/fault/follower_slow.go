@@ -7,12 +7,12 @@ import (
 	"time"
 )
 
-// The duty cycle of a slow follower: it is paused for slowStopped out of every slowTurn. The pause is shorter than any
-// practical election timeout, so the follower appears slow rather than failed.
+// The duty cycle of a slow follower: it is paused for the duration slowStopped in each period slowTurn. The pause is
+// shorter than any practical election timeout, so the follower appears slow rather than failed.
 const (
 	slowTurn    = 100 * time.Millisecond
 	slowStopped = 80 * time.Millisecond
-	// slowCheckTurns is the number of cycles that Check waits for, within slowCheckWithin.
+	// slowCheckTurns is the number of pauses that Check waits for, and slowCheckWithin is its timeout.
 	slowCheckTurns  = 2
 	slowCheckWithin = 10 * time.Second
 )
@@ -23,7 +23,7 @@ type followerSlow struct {
 	victim
 
 	stop  chan struct{} // closed by Heal
-	turns chan struct{} // signals each confirmed pause after the first to Check
+	turns chan struct{} // notifies Check of each pause after the first
 	ended chan error
 }
 
@@ -38,7 +38,8 @@ func (f *followerSlow) Inject(ctx context.Context, c Cluster) (Injection, error)
 	return Injection{Node: f.node, Commanded: commanded, Effective: stopped}, nil
 }
 
-// slowDown runs the cycles. The node is paused on entry and running on return.
+// slowDown alternately resumes and pauses the node until stop is closed. The node is paused on entry and running on
+// return.
 func (f *followerSlow) slowDown(ctx context.Context, c Cluster, stop <-chan struct{}) error {
 	for {
 		again := sleepUnless(stop, slowStopped)
@@ -85,7 +86,7 @@ func (f *followerSlow) Check(ctx context.Context, _ Cluster) error {
 	return nil
 }
 
-// Heal stops the cycles and returns their error, if any. It does nothing if the fault was not injected.
+// Heal stops pausing the node and returns any error from slowDown. It does nothing if the fault was not injected.
 func (f *followerSlow) Heal(ctx context.Context, _ Cluster) error {
 	if f.stop == nil {
 		return nil

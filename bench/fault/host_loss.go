@@ -9,8 +9,8 @@ import (
 
 // HostLoser is a [Cluster] that can disconnect the hosts of its nodes.
 type HostLoser interface {
-	// LoseHost disconnects the node's host and then kills its process, so that no connection is reset. It returns the
-	// instant of the request, and the instant after which no packet is delivered.
+	// LoseHost disconnects the node's host and then kills its process, so that peers see no connection reset. It returns
+	// the time of the request, and the time after which no packet is delivered.
 	LoseHost(ctx context.Context, node uint64) (commanded, gone time.Duration, err error)
 }
 

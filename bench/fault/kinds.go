@@ -51,7 +51,7 @@ type Election = faultkind.Election
 const (
 	ElectionNone     = faultkind.ElectionNone // an election is unexpected
 	ElectionPossible = faultkind.ElectionPossible
-	ElectionSure     = faultkind.ElectionSure // a trial without an election did not test a failover
+	ElectionSure     = faultkind.ElectionSure // a trial is valid only if an election occurs
 )
 
 // Traits describe a kind of fault: its target, its requirements and its expected effect.
@@ -66,8 +66,8 @@ func Of(kind string) Traits {
 	return k.Traits
 }
 
-// verbs returns the event names for what Inject and Heal do to the affected nodes. A name is "" if there is no action,
-// or if the injection lists its own steps.
+// verbs returns the event kinds that record the injection and the healing of a fault. A kind is "" if there is no such
+// action, or if the Injection lists its own steps.
 func verbs(t Traits) (hit, heal string) {
 	switch {
 	case t.Mixed:

@@ -5,9 +5,8 @@ import (
 	"fmt"
 )
 
-// leaderDisk delays or blocks the fsyncs of the leader's log.
-//
-// It takes effect when the node confirms the rule, which then applies to every later fsync.
+// leaderDisk delays or blocks the fsyncs of the leader's log. The fault takes effect when the node acknowledges the
+// fault rule, which then applies to every later fsync.
 type leaderDisk struct {
 	victim
 	fault DiskFault

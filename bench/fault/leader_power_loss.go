@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// leaderPowerLoss silences the leader and discards the data that it has not synced.
+// leaderPowerLoss simulates a power loss at the leader: the node stops responding and loses its unsynced data.
 type leaderPowerLoss struct{ kill }
 
 func (f *leaderPowerLoss) Inject(ctx context.Context, c Cluster) (Injection, error) {

@@ -8,13 +8,13 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// handOverWithin bounds a leadership transfer.
+// handOverWithin is the timeout for a leadership transfer.
 const handOverWithin = 15 * time.Second
 
 // leaderTransfer asks the leader to transfer leadership to the best candidate. No process exits.
 //
-// It takes effect at the request, because the leader then stops accepting commands. The reply arrives once another node
-// is the leader.
+// The fault takes effect when the transfer is requested, because the leader then stops accepting commands. The request
+// returns once another node is the leader.
 type leaderTransfer struct {
 	victim
 	to uint64

@@ -15,15 +15,14 @@ const (
 	flapMax = 500 * time.Millisecond
 )
 
-// links cuts links of the current leader, and possibly of other nodes. Each link is cut at only one end, which can
-// block both sending and receiving.
-//
-// It takes effect when the last node confirms its rules.
+// links is a network fault that cuts links of the current leader, and possibly of other nodes. Each cut is installed at
+// only one end of the link, where it can block both directions. The fault takes effect when the last node acknowledges
+// its rules.
 type links struct {
 	plan func(leader uint64, members []uint64) (map[uint64][]LinkCut, error)
 
 	victim
-	cuts map[uint64][]LinkCut // keyed by the node that applies them
+	cuts map[uint64][]LinkCut // keyed by the ID of the node that applies the cuts
 }
 
 // isolate cuts the leader's links to all others.

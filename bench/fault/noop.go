@@ -2,7 +2,7 @@ package fault
 
 import "context"
 
-// noOp is the control arm.
+// noOp injects no fault. It serves as the experimental control.
 type noOp struct{}
 
 func (noOp) Prepare(context.Context, Cluster) error { return nil }

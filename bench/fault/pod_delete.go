@@ -9,8 +9,8 @@ import (
 
 // PodDeleter is a [Cluster] whose nodes run in pods that are recreated after deletion.
 type PodDeleter interface {
-	// DeletePod deletes the node's pod. It returns the instants of the request and of the exit of its processes.
-	// Restart waits for the replacement pod.
+	// DeletePod deletes the node's pod. It returns the times at which the deletion was requested and the pod's processes
+	// exited. A later Restart waits for the replacement pod.
 	DeletePod(ctx context.Context, node uint64) (commanded, gone time.Duration, err error)
 }
 

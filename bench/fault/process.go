@@ -34,12 +34,12 @@ func (f *kill) Heal(ctx context.Context, c Cluster) error {
 	return nil
 }
 
-// stopWithin bounds a graceful shutdown.
+// stopWithin is the timeout for a graceful shutdown.
 const stopWithin = 15 * time.Second
 
-// shutdown shuts a node down gracefully: it transfers leadership, answers the requests in flight, and exits.
+// shutdown stops a node gracefully. The node transfers leadership, answers the requests in flight, and exits.
 //
-// It takes effect at the request, because a new leader is serving before the process exits.
+// The fault takes effect when the shutdown is requested, because a new leader is serving before the process exits.
 type shutdown struct{ kill }
 
 func (f *shutdown) Inject(ctx context.Context, c Cluster) (Injection, error) {

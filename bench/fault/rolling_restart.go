@@ -16,7 +16,7 @@ const turnWithin = 60 * time.Second
 // between. Inject runs the whole sequence.
 type rollingRestart struct {
 	victim
-	done map[uint64]bool // nodes that exited and came back
+	done map[uint64]bool // nodes that exited and restarted
 }
 
 func (f *rollingRestart) Inject(ctx context.Context, c Cluster) (Injection, error) {

@@ -9,15 +9,15 @@ import (
 	"time"
 )
 
-// victim is the node that a fault targets, or to which the trial is attributed: the leader, or a follower chosen by the
-// seed.
+// victim is the node that a fault targets: the leader, or a follower chosen by the seed. A fault that affects several
+// nodes is attributed to the leader.
 type victim struct {
 	follower bool
 	seed     uint64
 	node     uint64
 }
 
-// Prepare chooses the node, so that Inject needs no lookup.
+// Prepare chooses the node in advance, so that Inject does not have to look up the leader.
 func (v *victim) Prepare(ctx context.Context, c Cluster) error {
 	leader, err := c.Leader(ctx)
 	if err != nil {
@@ -40,8 +40,8 @@ func followersOf(leader uint64, members []uint64) []uint64 {
 	return slices.DeleteFunc(slices.Sorted(slices.Values(members)), func(n uint64) bool { return n == leader })
 }
 
-// The timeout and polling interval of awaitHit. Under load there are many fsyncs per second, and every heartbeat
-// produces messages.
+// The timeout and polling interval of awaitHit. A short timeout suffices, because a loaded node calls fsync and sends
+// heartbeats many times per second.
 const (
 	hitWithin = 3 * time.Second
 	hitPoll   = 5 * time.Millisecond

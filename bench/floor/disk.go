@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/internal/datasync"
 )
 
-// disk writes frames circularly to a prefilled file, with one sync for all pending frames.
+// disk uses a preallocated file as a ring buffer for frames. One sync covers all pending frames.
 type disk struct {
 	file  *os.File
 	size  int
@@ -25,7 +25,8 @@ type disk struct {
 	closed bool
 }
 
-// openDisk creates and prefills the file. One goroutine calls done, in order, with the last durable command.
+// openDisk creates the file and fills it with zeros. After each sync, a single goroutine calls done with the sequence
+// number of the last durable command.
 func openDisk(path string, size int, done func(uint64, error)) (*disk, error) {
 	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_TRUNC, 0o644)
 	if err != nil {

@@ -8,8 +8,8 @@ import (
 	"sync"
 )
 
-// A frame's header holds the length of its body (4 bytes) and the number of its last command (8 bytes), both
-// little-endian. The body is a sequence of length-prefixed commands. An acknowledgement is a command number.
+// A frame's header holds the length of its body (4 bytes) and the sequence number of its last command (8 bytes), both
+// little-endian. The body is a list of length-prefixed commands. An acknowledgement is a sequence number.
 const (
 	headerBytes = 4 + 8
 	ackBytes    = 8
@@ -19,7 +19,7 @@ const (
 // frame is one batch of commands, including its header. Its memory is reused.
 type frame struct {
 	bytes []byte
-	upto  uint64 // number of the last command
+	upto  uint64 // sequence number of the last command
 }
 
 // frames is a pool of reusable frames.

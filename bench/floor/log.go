@@ -57,7 +57,7 @@ type Log struct {
 	followers []*follower
 	links     []net.Conn
 	work      sync.WaitGroup
-	wake      chan struct{} // capacity 1; hands the remaining commands from a proposer to sendLoop
+	wake      chan struct{} // capacity 1; tells sendLoop to take over sending from a proposer
 
 	mu      sync.Mutex
 	sending bool
@@ -68,7 +68,7 @@ type Log struct {
 	err     error
 }
 
-// waiting is a caller that waits for the commands up to last to become durable.
+// waiting is a pending ProposeBatch call. last is the sequence number of its last command.
 type waiting struct {
 	last uint64
 	done chan error
@@ -142,7 +142,7 @@ func (l *Log) ProposeBatch(ctx context.Context, commands [][]byte) error {
 	if first {
 		runtime.Gosched() // let other runnable proposers join the batch
 		if l.sendOne() {
-			l.wake <- struct{}{} // a proposer sends at most once, or it could keep sending for others
+			l.wake <- struct{}{} // hand off, so that this proposer does not keep sending others' commands
 		}
 	}
 	select {
@@ -162,7 +162,7 @@ func (l *Log) sendLoop() {
 }
 
 // sendOne sends the pending frame to all nodes and reports whether more commands have arrived. Only one goroutine calls
-// it at a time: the proposer that set sending, or sendLoop after a handoff.
+// it at a time: the proposer that set l.sending, or sendLoop after a handoff.
 func (l *Log) sendOne() (more bool) {
 	l.mu.Lock()
 	f := l.next
@@ -212,7 +212,7 @@ func (l *Log) acknowledge(node int, upto uint64, err error) {
 	var ordered [nodesMax]uint64
 	all := ordered[:copy(ordered[:], l.durable)]
 	slices.Sort(all)
-	committed := all[(len(all)-1)/2] // a majority has at least this many
+	committed := all[(len(all)-1)/2] // this many commands are durable on a majority
 	for len(l.waiting) > 0 && l.waiting[0].last <= committed {
 		l.waiting[0].done <- nil
 		l.waiting = l.waiting[1:]

@@ -13,12 +13,12 @@ import (
 	"github.com/raftmark/raftmark/internal/metric"
 )
 
-// writeBenchfmt writes the Go benchmark format for benchstat. Each run of the steady phase or closed loop is one line,
-// so that the runs form the sample, and so is each trial. Times are in seconds. An arm's axes become sub-benchmark
-// names, so that "benchstat -col /transport" compares them.
+// writeBenchfmt writes the results in the Go benchmark format. It writes one line per run or trial, which benchstat
+// treats as one sample. Times are in seconds. An arm's axes become sub-benchmark names, so that "benchstat -col
+// /transport" compares them.
 //
-// Note: the format is simple (golang.org/design/14313-benchmark-format). It is written directly because x/perf/benchfmt
-// would pull in benchstat's statistics. The tests use that package to parse the output.
+// The format is simple (golang.org/design/14313-benchmark-format). It is written directly because x/perf/benchfmt would
+// pull in benchstat's statistics. The tests use that package to parse the output.
 func (w *Writer) writeBenchfmt(out io.Writer, s Summary) error {
 	b := newBenchWriter(out, w.manifest)
 	b.config(w.manifest, s.Verdict)
@@ -29,7 +29,7 @@ func (w *Writer) writeBenchfmt(out io.Writer, s Summary) error {
 		b.open(arm)
 		b.saturation(arm)
 		for _, t := range w.trials {
-			// A mean or median of the other trials of a kind would be too low.
+			// If any trial had no failover, omit the other trials of its kind: their mean or median would be too low.
 			censored := slices.ContainsFunc(arm.Faults, func(f FaultSummary) bool {
 				return f.Kind == t.Kind && f.NoFailover != nil
 			})
@@ -149,7 +149,7 @@ func (b *benchWriter) closed(arm Arm) {
 		points = arm.Closed
 	}
 	for _, p := range points {
-		if p.N > 0 { // otherwise nothing was committed
+		if p.N > 0 { // skip points that committed nothing
 			name := fmt.Sprintf("Closed%s/proposers=%d/payload=%d", subNames(arm.Name), p.Proposers, p.PayloadBytes)
 			b.record(name, p.N, metric.Closed, &p)
 		}
@@ -180,7 +180,8 @@ func benchName(kind string) string {
 	return b.String()
 }
 
-// subNames turns "transport=tcp,payload=256B" into "/transport=tcp/payload=256B". A slash would begin another sub-name.
+// subNames turns "transport=tcp,payload=256B" into "/transport=tcp/payload=256B". It replaces slashes in values,
+// because a slash separates sub-benchmark names.
 func subNames(arm string) string {
 	var b strings.Builder
 	for _, axis := range strings.FieldsFunc(arm, func(r rune) bool { return r == ',' || unicode.IsSpace(r) }) {

@@ -5,7 +5,8 @@ import (
 	"path/filepath"
 )
 
-// Size limits of the files that Open reads into memory. In a study of several hours, the largest are 300 KB and 8 MB.
+// Size limits for the files that Open reads into memory. In a study of several hours, the largest document is 300 KB
+// and the largest table is 8 MB.
 const (
 	documentBytesMax = 8 << 20
 	tableBytesMax    = 512 << 20

@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/internal/checksum"
 )
 
-// ChecksumsFile lists the SHA-256 of each written file, in the form of sha256sum(1).
+// ChecksumsFile lists the SHA-256 of each written file, in the format of sha256sum(1).
 const ChecksumsFile = "SHA256SUMS"
 
 func writeChecksums(dir string, sums checksum.List) error {
@@ -50,7 +50,7 @@ func writeDirChecksums(dir string) error {
 	return writeChecksums(dir, sums)
 }
 
-// verifyChecksums compares the files of dir with SHA256SUMS. Without that file there is nothing to compare.
+// verifyChecksums checks the files in dir against SHA256SUMS. It succeeds if SHA256SUMS does not exist.
 func verifyChecksums(dir string) error {
 	sums, err := readChecksums(dir)
 	if err != nil {

@@ -26,8 +26,8 @@ type ciEntry struct {
 // ciEntries are the entries of both files.
 type ciEntries struct{ smaller, bigger []ciEntry }
 
-// add adds an entry to the file for the metric's direction. Consumers compare by ratio, so a secondary metric is
-// omitted if it is 0.
+// add appends an entry to the smaller-is-better or bigger-is-better list. It omits a secondary metric whose value is 0,
+// because CI actions compare values by ratio.
 func (c *ciEntries) add(name string, m metric.Metric, value *float64, n int64) {
 	if value == nil || m.Secondary && *value == 0 {
 		return
@@ -78,16 +78,16 @@ func ciEntriesOf(s Summary) ciEntries {
 	return c
 }
 
-// Both files always have an entry about the validity of the result. Consumers treat an empty list as a broken file, and
-// missing measurements as a pass.
+// Both files always have an entry that states whether the result is valid. CI actions treat an empty list as a corrupt
+// file, and missing measurements as a pass.
 const (
 	ciFaults     = "faults of the measurement"
 	ciHolds      = "the measurement holds"
-	ciReasonsMax = 10 // reasons listed in the entry's text
+	ciReasonsMax = 10 // maximum number of reasons in the entry's text
 )
 
-// judge adds the verdict. For a consumer that compares by ratio, an invalid result is then infinitely worse than a
-// valid one.
+// judge adds the validity entries. Their values are chosen so that a comparison by ratio rates an invalid result as
+// infinitely worse than a valid one.
 func (c *ciEntries) judge(s Summary) {
 	if s.Verdict == VerdictOK {
 		c.smaller = append(c.smaller, ciEntry{Name: ciFaults, Unit: "faults"})
@@ -112,8 +112,8 @@ func (c *ciEntries) judge(s Summary) {
 	c.bigger = append(c.bigger, ciEntry{Name: ciHolds, Unit: "yes", Extra: why})
 }
 
-// writeCI writes both files. Unless the verdict is ok, they contain only the reasons, because a CI action would plot
-// any measurements.
+// writeCI writes both CI files. If the verdict is not ok, it writes only the validity entries, so that a CI action does
+// not plot invalid measurements.
 func (w *Writer) writeCI(s Summary) error {
 	var c ciEntries
 	if s.Verdict == VerdictOK {

@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// CommandWithoutOutput removes the output directory and the options for reaching hosts from a command line. They are
-// not part of the experiment, and would not work on another machine.
+// CommandWithoutOutput removes the output directory and the remote access flags (such as --ssh) from a command line.
+// They are not part of the experiment, and would not work on another host.
 func CommandWithoutOutput(command []string) []string {
 	var kept []string
 	for i := 0; i < len(command); i++ {

@@ -1,6 +1,6 @@
 package result
 
-// SteadyRun is the steady phase of one run. Runs are the unit in comparisons of arms.
+// SteadyRun summarizes the steady phase of one run. Comparisons between arms treat each run as one sample.
 type SteadyRun struct {
 	Run          int       `json:"run"`
 	OfferedPerS  float64   `json:"offered_per_s"`
@@ -14,8 +14,8 @@ type SteadyRun struct {
 type Course struct {
 	Kind     string    `json:"kind"` // members, snapshot-catch-up, restart-time
 	Run      int       `json:"run"`
-	FromUs   int64     `json:"from_us"`  // the start of the steady phase before the first step
-	ToUs     int64     `json:"to_us"`    // the end of the control segment after the last step
+	FromUs   int64     `json:"from_us"`  // start of the steady phase that precedes the steps
+	ToUs     int64     `json:"to_us"`    // end of the control segment that follows the steps
 	Segments []Segment `json:"segments"` // in chronological order
 	Steps    []Step    `json:"steps"`    // in chronological order
 	Marks    []Mark    `json:"marks"`    // in chronological order
@@ -24,12 +24,12 @@ type Course struct {
 	// Leaderless lists the intervals without a leader that could commit: from the old leader's exit or leadership
 	// transfer to the new leader's first commit.
 	Leaderless []Gap     `json:"leaderless"`
-	CatchUp    *CatchUp  `json:"catch_up,omitempty"` // with kind snapshot-catch-up
-	Restarts   []Restart `json:"restarts,omitempty"` // with kind restart-time
+	CatchUp    *CatchUp  `json:"catch_up,omitempty"` // set for kind snapshot-catch-up
+	Restarts   []Restart `json:"restarts,omitempty"` // set for kind restart-time
 }
 
-// Segment is a part of an operational scenario. Response times cover all operations scheduled in it, whatever their
-// outcome.
+// Segment is a time interval of an operational scenario. Response times cover all operations scheduled in the interval,
+// including unsuccessful ones.
 type Segment struct {
 	Name         string    `json:"name"`    // before, during, down, return, after
 	Control      bool      `json:"control"` // no step was in progress
@@ -51,9 +51,9 @@ type Step struct {
 	Kind           string    `json:"kind"` // add, catch-up, promote, replace, stop, backlog, return
 	Name           string    `json:"name"`
 	Nodes          []uint64  `json:"nodes"`
-	FromUs         int64     `json:"from_us"` // the start of the action
-	DoneUs         int64     `json:"done_us"` // its completion
-	EndUs          int64     `json:"end_us"`  // the start of the next step or segment
+	FromUs         int64     `json:"from_us"` // when the action started
+	DoneUs         int64     `json:"done_us"` // when the action completed
+	EndUs          int64     `json:"end_us"`  // when the next step or segment started
 	ResponseUs     Quantiles `json:"response_us"`
 	OutageMs       float64   `json:"outage_ms"`     // the longest time without an acknowledgement
 	LeaderlessMs   float64   `json:"leaderless_ms"` // the total time without a leader
@@ -77,26 +77,26 @@ type Gap struct {
 // CatchUp describes how a follower that was down caught up with the cluster.
 type CatchUp struct {
 	Node           uint64  `json:"node"`
-	Behind         int64   `json:"behind_entries"`   // entries committed while it was down
-	AppliedAtStop  uint64  `json:"applied_at_stop"`  // its applied index when it was killed
-	CommitAtReturn uint64  `json:"commit_at_return"` // the leader's commit index at its restart
-	LogFirst       uint64  `json:"log_first"`        // the index after which the leader's log began then
-	BacklogPerS    float64 `json:"backlog_per_s"`    // closed-loop writes per second while it was down
+	Behind         int64   `json:"behind_entries"`   // entries committed during the downtime
+	AppliedAtStop  uint64  `json:"applied_at_stop"`  // the follower's applied index when killed
+	CommitAtReturn uint64  `json:"commit_at_return"` // the leader's commit index at the restart
+	LogFirst       uint64  `json:"log_first"`        // the leader's compacted index at the restart
+	BacklogPerS    float64 `json:"backlog_per_s"`    // closed-loop writes per second during the downtime
 	BacklogS       float64 `json:"backlog_s"`
-	StartUs        int64   `json:"start_us"`     // its process was started
-	AnswersUs      int64   `json:"answers_us"`   // its ports answered
-	InstalledUs    int64   `json:"installed_us"` // it had installed the snapshot
-	CaughtUpUs     int64   `json:"caught_up_us"` // polling showed that it had applied CommitAtReturn
+	StartUs        int64   `json:"start_us"`     // when the follower's process started
+	AnswersUs      int64   `json:"answers_us"`   // when the follower first responded
+	InstalledUs    int64   `json:"installed_us"` // when the snapshot was installed
+	CaughtUpUs     int64   `json:"caught_up_us"` // when a poll showed CommitAtReturn as applied
 	SnapshotBytes  int64   `json:"snapshot_bytes"`
 	SnapshotIndex  uint64  `json:"snapshot_index"`
-	Snapshots      int     `json:"snapshots"` // the number installed
+	Snapshots      int     `json:"snapshots"` // number of snapshots installed
 }
 
 // Restart is one restart of a killed follower.
 type Restart struct {
 	Node       uint64 `json:"node"`
-	Entries    int64  `json:"log_entries"`  // the length of its log when it was killed
-	StartUs    int64  `json:"start_us"`     // its process was started
-	AnswersUs  int64  `json:"answers_us"`   // its ports answered
-	CaughtUpUs int64  `json:"caught_up_us"` // polling showed that it had caught up
+	Entries    int64  `json:"log_entries"`  // the follower's log length when killed
+	StartUs    int64  `json:"start_us"`     // when the follower's process started
+	AnswersUs  int64  `json:"answers_us"`   // when the follower first responded
+	CaughtUpUs int64  `json:"caught_up_us"` // when a poll showed that the follower had caught up
 }

@@ -18,7 +18,7 @@ type column struct {
 	name  string
 	index int
 	kind  reflect.Kind
-	// absent is the value for an older file that lacks this column. It applies only if optional is set.
+	// absent is the default value for older files that lack this column. It applies only if optional is set.
 	absent   string
 	optional bool
 }
@@ -99,7 +99,7 @@ type csvDecoder[T any] struct {
 	line     int // line of the last decoded row
 }
 
-// newCSVDecoder reads the header. file names the input in errors.
+// newCSVDecoder reads the header row. file is the name used in error messages.
 func newCSVDecoder[T any](file string, r io.Reader) (*csvDecoder[T], error) {
 	d := &csvDecoder[T]{
 		file:    file,
@@ -188,7 +188,7 @@ func (d *csvDecoder[T]) parseField(field reflect.Value, kind reflect.Kind, text 
 	return nil
 }
 
-// internMax caps the table of repeated strings; arms, kinds and outcomes are few.
+// internMax caps the number of interned strings. There are only a few distinct arms, kinds and outcomes.
 const internMax = 4096
 
 func (d *csvDecoder[T]) intern(text string) string {

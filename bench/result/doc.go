@@ -1,5 +1,6 @@
 // Package result reads and writes result directories. A result directory holds everything that a benchmark measured,
-// and is the only input of a report.
+// and is the only input of a report. An arm is one configuration under test, a run is one repetition of an arm, and a
+// trial is one injected fault.
 //
 //	bench ──► Writer ──► DIR/manifest.json  scenario.yaml  calibration.json
 //	                         trials.csv  timeline.csv  stages.csv  events.jsonl  ops.csv.gz
@@ -9,8 +10,8 @@
 //	                         history/runN-ARM.csv.gz  history/logs.csv       ──► raftmark check
 //	                         SHA256SUMS                    ──► Open ──► Result ──► reports
 //
-// An election study has elections.json, elections.csv and elections-steady.csv instead of the record files; see
-// [Result.Elections].
+// An election study has elections.json, elections.csv and elections-steady.csv instead of the per-operation and
+// per-trial files; see [Result.Elections].
 //
 // Example:
 //

@@ -2,30 +2,30 @@ package result
 
 import "strings"
 
-// Durability is a durability class: how far a write had got when it was acknowledged.
+// Durability is a durability class: where a write is stored at the time it is acknowledged.
 type Durability string
 
-// The durability classes. Older results have an empty one.
+// The durability classes. The class is empty in older results.
 const (
 	DurabilityFsync Durability = "fsync" // synced to the disks of a majority
-	DurabilityNone  Durability = "none"  // written by a majority, or about to be, without fsync
+	DurabilityNone  Durability = "none"  // written or queued for writing by a majority, without fsync
 	DurabilityMem   Durability = "mem"   // in the process memory of a majority
 )
 
-// Storage describes the disk of the data directory, as calibrated.
+// Storage holds the calibration results for the disk that contains the data directory.
 type Storage struct {
 	// Verdict is "honest" if nothing suggests that synced data could be lost. Otherwise it is "suspicious: REASON" or
 	// "no stable storage: REASON".
 	Verdict    string `json:"verdict"`
-	Filesystem string `json:"filesystem"` // the type; empty if unknown
+	Filesystem string `json:"filesystem"` // the file system type; empty if unknown
 	Device     string `json:"device"`     // the block device; empty if unknown
 	// WriteCache is the kernel's view of the device's cache: "write back" needs a flush, "write through" does not.
 	WriteCache  string    `json:"write_cache"`
-	OverwriteUs Quantiles `json:"overwrite_us"` // overwriting 4 KiB, with fdatasync
-	WriteUs     Quantiles `json:"write_us"`     // the same without fdatasync
+	OverwriteUs Quantiles `json:"overwrite_us"` // latency of a 4 KiB overwrite with fdatasync
+	WriteUs     Quantiles `json:"write_us"`     // latency of a 4 KiB overwrite without fdatasync
 }
 
-// The first words of Storage.Verdict.
+// The possible prefixes of Storage.Verdict.
 const (
 	StorageHonest     = "honest"
 	StorageSuspicious = "suspicious"

@@ -3,16 +3,16 @@ package result
 // Estimate is a ratio with its 95% confidence interval, corrected for multiple comparisons.
 type Estimate struct {
 	Ratio float64  `json:"ratio"`
-	Low   *float64 `json:"low"` // null if the data do not bound the ratio, as with one run per arm
+	Low   *float64 `json:"low"` // null if the interval is unbounded, as with one run per arm
 	High  *float64 `json:"high"`
 	// Outcome is better, worse, equivalent (within 10%) or inconclusive.
 	Outcome string `json:"outcome"`
-	// MoreRuns estimates the additional runs (trials, for an outage) per arm that would decide an inconclusive outcome.
+	// MoreRuns estimates how many more runs per arm (trials, for outages) would make the outcome conclusive.
 	MoreRuns int `json:"more_runs,omitempty"`
 }
 
-// Effect is the change of a metric when an axis goes from one value to another, averaged over the other axes. From and
-// To are the two values that differ most, ordered so that the ratio is at least 1. The outcome describes To.
+// Effect is the change in a metric between two values of an axis, averaged over the other axes. From and To are the two
+// values whose results differ most, ordered so that the ratio is at least 1. The outcome rates To relative to From.
 type Effect struct {
 	Metric string `json:"metric"`       // throughput, response.p50, response.p99, outage, ...
 	At     string `json:"at,omitempty"` // the fault kind or load point, if the metric has one
@@ -20,22 +20,22 @@ type Effect struct {
 	From   string `json:"from"`
 	To     string `json:"to"`
 	Estimate
-	// Given holds the same change at each value of the axes that it interacts with.
+	// Given breaks the effect down by the values of each axis that interacts with Axis.
 	Given []ConditionalEffect `json:"given,omitempty"`
 }
 
-// ConditionalEffect is an effect at one value of another axis.
+// ConditionalEffect is an effect measured with another axis held at one value.
 type ConditionalEffect struct {
 	Axis  string `json:"axis"`
 	Value string `json:"value"`
 	Estimate
 }
 
-// Best names the best arm for a metric on which some axis has an effect.
+// Best names the best arm for a metric that at least one axis affects.
 type Best struct {
 	Metric string `json:"metric"`
 	At     string `json:"at,omitempty"`
 	Arm    string `json:"arm"`
-	// Indistinguishable lists the arms that were not shown to be worse, best first.
+	// Indistinguishable lists the arms that are not significantly worse than Arm, best first.
 	Indistinguishable []string `json:"indistinguishable"`
 }

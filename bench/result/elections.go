@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/internal/valid"
 )
 
-// ElectionsSchema versions elections.json.
+// ElectionsSchema is the schema version of elections.json.
 const ElectionsSchema = "raftmark.elections/1"
 
 // The files of an election study: its settings, its trials and its simulated hours.
@@ -36,11 +36,11 @@ type Elections struct {
 	Schema string `json:"schema"`
 	// TickUs is the Raft tick in the trials. Election timeouts are rounded to it.
 	TickUs       float64 `json:"tick_us"`
-	SteadyTickUs float64 `json:"steady_tick_us"` // the tick in the fault-free hours
-	TrialMaxMs   float64 `json:"trial_max_ms"`   // a trial stops after this long without a leader
-	RatePerS     float64 `json:"rate_per_s"`     // in the arms with a load
-	// In the fault-free hours, each server pauses at exponential intervals with the mean PauseEveryS. The lengths
-	// follow a Pareto distribution with PauseShape, from PauseMinMs and truncated at PauseMaxMs.
+	SteadyTickUs float64 `json:"steady_tick_us"` // the Raft tick in the fault-free hours
+	TrialMaxMs   float64 `json:"trial_max_ms"`   // maximum wait for a new leader
+	RatePerS     float64 `json:"rate_per_s"`     // proposal rate in the arms with load
+	// In the fault-free hours, each server pauses at exponentially distributed intervals with mean PauseEveryS. Pause
+	// lengths follow a Pareto distribution with shape PauseShape and minimum PauseMinMs, capped at PauseMaxMs.
 	PauseEveryS float64 `json:"pause_every_s"`
 	PauseMinMs  float64 `json:"pause_min_ms"`
 	PauseMaxMs  float64 `json:"pause_max_ms"`
@@ -49,9 +49,9 @@ type Elections struct {
 	LossOneIn   int     `json:"loss_one_in"`
 	LossDelayMs float64 `json:"loss_delay_ms"`
 
-	Arms   []ElectionArm   `json:"arms"`   // with leader failures
-	Steady []ElectionArm   `json:"steady"` // without failures
-	Points []ElectionPoint `json:"points"` // from the Raft paper
+	Arms   []ElectionArm   `json:"arms"`   // arms with leader failures
+	Steady []ElectionArm   `json:"steady"` // fault-free arms
+	Points []ElectionPoint `json:"points"` // reference values from the Raft paper
 }
 
 // ElectionArm is one configuration of an election study.
@@ -71,14 +71,14 @@ type ElectionArm struct {
 	OneWayMaxMs float64  `json:"one_way_max_ms"`
 	SyncMinMs   float64  `json:"sync_min_ms"`
 	SyncMaxMs   float64  `json:"sync_max_ms"`
-	// TimeMs is the time from the crash or leadership transfer to the next leader. Trials without a leader rank as the
-	// longest, and a quantile that falls among them is null.
+	// TimeMs is the time from the crash or leadership transfer until a new leader is elected. Trials that elected no
+	// leader rank as the longest, and a quantile that falls among them is null.
 	TimeMs     Quantiles `json:"time_ms"`
 	MeanMs     *float64  `json:"mean_ms"` // null if a trial ended without a leader
 	Leaderless int       `json:"trials_without_leader"`
 }
 
-// ElectionPoint is a number from the Raft paper.
+// ElectionPoint is a reference value published in the Raft paper.
 type ElectionPoint struct {
 	Group   string  `json:"group"`
 	MinMs   float64 `json:"election_min_ms"`
@@ -92,8 +92,8 @@ type ElectionPoint struct {
 // never.
 type ElectionTrial struct {
 	Arm      string `csv:"arm"`
-	Trial    int    `csv:"trial"`    // from 1, within the arm
-	PhaseUs  int64  `csv:"phase_us"` // from the last heartbeat to the failure
+	Trial    int    `csv:"trial"`    // 1-based, per arm
+	PhaseUs  int64  `csv:"phase_us"` // time from the last heartbeat to the failure
 	DetectUs int64  `csv:"detect_us"`
 	ElectUs  int64  `csv:"elect_us"`
 	CommitUs int64  `csv:"commit_us"`
@@ -104,10 +104,10 @@ type ElectionTrial struct {
 // ElectionHour is a row of elections-steady.csv: one simulated hour without failures.
 type ElectionHour struct {
 	Arm       string  `csv:"arm"`
-	Hour      int     `csv:"hour"`      // from 1, within the arm
-	LengthS   float64 `csv:"length_s"`  // 3600, unless it was shortened
+	Hour      int     `csv:"hour"`      // 1-based, per arm
+	LengthS   float64 `csv:"length_s"`  // 3600, unless configured to be shorter
 	Elections int     `csv:"elections"` // elections that produced a leader
-	Needless  int     `csv:"needless"`  // those that started while the leader was running
+	Needless  int     `csv:"needless"`  // elections that began while the leader was running
 	Stands    int     `csv:"candidacies"`
 	PreVotes  int     `csv:"pre_vote_rounds"`
 	WithoutUs int64   `csv:"without_leader_us"` // time without a running leader

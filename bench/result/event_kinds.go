@@ -1,6 +1,6 @@
 package result
 
-// The kinds of events. The first group are state changes of a node, named as in packages replica and server.
+// The event kinds. The first group lists a node's state changes, with the names that packages replica and server use.
 const (
 	EventPreCampaign       = "pre_campaign"
 	EventCampaign          = "campaign"
@@ -23,7 +23,7 @@ const (
 	EventFail              = "fail"
 	EventStorageFailed     = "storage_failed"
 
-	// Actions of the benchmark on a node.
+	// Actions that the benchmark performs on a node.
 	EventKill          = "kill"
 	EventOrderStop     = "order-stop"
 	EventRestart       = "restart"
@@ -38,7 +38,7 @@ const (
 	EventSlow          = "slow"
 	EventEndSlow       = "end-slow"
 
-	// Progress of the benchmark. A saturation search also uses each outcome, such as OutcomeHeld, as an event kind.
+	// Benchmark progress events. A saturation search also uses each outcome, such as OutcomeHeld, as an event kind.
 	EventRun      = "run"
 	EventPhase    = "phase"
 	EventStep     = "step"

@@ -8,41 +8,41 @@ import (
 	"github.com/raftmark/raftmark/internal/metric"
 )
 
-// ExchangeFile has the rows of a measurement of transports without Raft. Other results do not have it.
+// ExchangeFile holds the rows of a transport benchmark, which runs without Raft. Other results do not have this file.
 const ExchangeFile = "exchange.csv"
 
 // The modes of a transport measurement.
 const (
 	ModeEcho      = "echo"      // each message is echoed
 	ModeStream    = "stream"    // messages flow one way, with small replies
-	ModeHeartbeat = "heartbeat" // heartbeats on the control lane, concurrently with another lane
+	ModeHeartbeat = "heartbeat" // heartbeats with background traffic on another lane
 	ModeConnect   = "connect"   // new connections
 )
 
-// The traffic that is concurrent with heartbeats, and the kinds of connection.
+// The kinds of background traffic during a heartbeat measurement, and the kinds of connection setup.
 const (
 	BesideIdle     = "idle"
 	BesideAppend   = "append"   // the append lane is saturated
 	BesideSnapshot = "snapshot" // snapshots are sent on the snapshot lane
 	BesideOneLane  = "one-lane" // the control case: heartbeats share the saturated append lane
-	ConnectFresh   = "fresh"    // from a new transport, as after a restart
-	ConnectAgain   = "again"    // from a transport that was connected before
+	ConnectFresh   = "fresh"    // a new transport connects, as after a restart
+	ConnectAgain   = "again"    // a previously connected transport reconnects
 )
 
-// ExchangeRow is a row of exchange.csv: one transport at one point in one run. Costs are per round trip or per
+// ExchangeRow is a row of exchange.csv: one measurement of one transport in one run. Costs are per round trip or per
 // connection. A value is -1 if it was not measured or its sample is too small.
 type ExchangeRow struct {
 	Arm         string  `csv:"arm"`
 	Run         int     `csv:"run"`
 	Mode        string  `csv:"mode"`
-	Beside      string  `csv:"beside"` // with modes heartbeat and connect
+	Beside      string  `csv:"beside"` // background traffic or kind of connection setup
 	SizeBytes   int     `csv:"size_bytes"`
 	InFlight    int     `csv:"in_flight"`
 	N           int64   `csv:"n"`        // timed round trips
-	Messages    int64   `csv:"messages"` // the messages that the costs are divided by
+	Messages    int64   `csv:"messages"` // divisor of the per-message costs
 	Lost        int64   `csv:"lost"`
 	PerS        float64 `csv:"per_s"`       // messages per second, one way
-	BytesPerS   float64 `csv:"bytes_per_s"` // one way; for heartbeats, of the concurrent lane
+	BytesPerS   float64 `csv:"bytes_per_s"` // one way; in heartbeat mode, the background traffic
 	P50Us       float64 `csv:"p50_us"`
 	P90Us       float64 `csv:"p90_us"`
 	P99Us       float64 `csv:"p99_us"`
@@ -51,22 +51,22 @@ type ExchangeRow struct {
 	LagP99Us    float64 `csv:"lag_p99_us"`  // the p99 send lag of heartbeats
 	SnapshotUs  float64 `csv:"snapshot_us"` // the median transfer time of a snapshot
 	CPUUs       float64 `csv:"cpu_us"`      // CPU time of both processes
-	SoftirqUs   float64 `csv:"softirq_us"`  // softirq time of the whole machine
+	SoftirqUs   float64 `csv:"softirq_us"`  // host-wide softirq time
 	Allocs      float64 `csv:"allocs"`
 	AllocBytes  float64 `csv:"alloc_bytes"`
-	SocketBytes float64 `csv:"socket_bytes"` // bytes that both ends wrote to their sockets
+	SocketBytes float64 `csv:"socket_bytes"` // socket bytes written by both endpoints
 	Segments    float64 `csv:"segments"`     // TCP segments or UDP datagrams sent
-	SendCalls   float64 `csv:"send_calls"`   // system calls of both ends
+	SendCalls   float64 `csv:"send_calls"`   // send system calls of both endpoints
 	ReadCalls   float64 `csv:"read_calls"`
 	Retransmits float64 `csv:"retransmits"`
-	// LoopbackBytes and LoopbackPackets are the interface counters of the whole machine, including headers.
+	// LoopbackBytes and LoopbackPackets are the host-wide loopback interface counters, including headers.
 	LoopbackBytes   float64 `csv:"loopback_bytes"`
 	LoopbackPackets float64 `csv:"loopback_packets"`
-	// Foreign is the fraction of the CPUs that other processes and interrupts used; see Disturbed.
+	// Foreign is the fraction of CPU time used by other processes and interrupts; see Disturbed.
 	Foreign float64 `csv:"foreign"`
 }
 
-// ExchangeForeignMax is the maximum fraction of the CPUs that other processes may use while a row is measured.
+// ExchangeForeignMax is the maximum fraction of CPU time that other processes may use while a row is measured.
 const ExchangeForeignMax = 0.20
 
 // Disturbed reports whether the row is excluded from all statistics because other processes used too much CPU time.
@@ -93,11 +93,11 @@ type ExchangeCell struct {
 	Mode      string `json:"mode"` // echo, stream
 	SizeBytes int    `json:"size_bytes"`
 	InFlight  int    `json:"in_flight"`
-	// Skipped is the reason why the cell was not measured. The other fields are empty then.
+	// Skipped is the reason why the cell was not measured. If it is set, the measurement fields are empty.
 	Skipped string `json:"skipped,omitempty"`
 	// Disturbed counts the runs that were excluded because other processes used too much CPU time.
 	Disturbed int `json:"disturbed,omitempty"`
-	// RoundTripUs pools all runs. The following fields are medians of per-run values.
+	// RoundTripUs combines the samples of all runs. The following fields are medians of per-run values.
 	RoundTripUs         Quantiles `json:"round_trip_us"`
 	P50Us               Median    `json:"p50_us"`
 	P99Us               Median    `json:"p99_us"`
@@ -112,7 +112,8 @@ type ExchangeCell struct {
 	SoftirqUsPerMessage Median    `json:"softirq_us_per_message"`
 }
 
-// OverRuns maps each median to the function that reads its value from a row. A negative value is missing.
+// OverRuns maps each Median field to a function that extracts its per-run value from a row. A negative value means that
+// the row has no measurement.
 func (c *ExchangeCell) OverRuns() map[*Median]func(*ExchangeRow) float64 {
 	return map[*Median]func(*ExchangeRow) float64{
 		&c.P50Us:              func(r *ExchangeRow) float64 { return r.P50Us },
@@ -134,7 +135,7 @@ func (c *ExchangeCell) OverRuns() map[*Median]func(*ExchangeRow) float64 {
 	}
 }
 
-// LaneDelay summarizes the heartbeat latency with concurrent traffic, over all runs.
+// LaneDelay summarizes the heartbeat latency under background traffic, over all runs.
 type LaneDelay struct {
 	Beside          string    `json:"beside"`
 	RoundTripUs     Quantiles `json:"round_trip_us"`
@@ -144,13 +145,14 @@ type LaneDelay struct {
 	P99Us           Median    `json:"p99_us"` // the median of the runs' p99
 	Lost            int64     `json:"lost"`
 	BesideBytesPerS Median    `json:"beside_bytes_per_s"`
-	SnapshotUs      Median    `json:"snapshot_us"` // per snapshot of Ledger.SnapshotBytes
-	BoundUs         float64   `json:"bound_us"`    // the limit for FromDueUs, or 0
+	SnapshotUs      Median    `json:"snapshot_us"` // transfer time of one snapshot
+	BoundUs         float64   `json:"bound_us"`    // the limit for FromDueUs; 0 for no limit
 	// Held reports whether all heartbeats met the limit and none was lost. It is null without a limit.
 	Held *bool `json:"held"`
 }
 
-// OverRuns maps each median to the function that reads its value from a row. A negative value is missing.
+// OverRuns maps each Median field to a function that extracts its per-run value from a row. A negative value means that
+// the row has no measurement.
 func (d *LaneDelay) OverRuns() map[*Median]func(*ExchangeRow) float64 {
 	return map[*Median]func(*ExchangeRow) float64{
 		&d.P99Us:           func(r *ExchangeRow) float64 { return r.P99Us },
@@ -168,10 +170,11 @@ type ConnectCost struct {
 	TookUs        Quantiles `json:"took_us"`
 	CPUUs         Median    `json:"cpu_us"`
 	SocketBytes   Median    `json:"socket_bytes"`   // sent and received by the connecting node
-	LoopbackBytes Median    `json:"loopback_bytes"` // counted at the interface
+	LoopbackBytes Median    `json:"loopback_bytes"` // counted at the loopback interface
 }
 
-// OverRuns maps each median to the function that reads its value from a row. A negative value is missing.
+// OverRuns maps each Median field to a function that extracts its per-run value from a row. A negative value means that
+// the row has no measurement.
 func (c *ConnectCost) OverRuns() map[*Median]func(*ExchangeRow) float64 {
 	return map[*Median]func(*ExchangeRow) float64{
 		&c.CPUUs:         func(r *ExchangeRow) float64 { return r.CPUUs },
@@ -195,10 +198,10 @@ type TransportLedger struct {
 	SendBufferMaxBytes    int    `json:"send_buffer_max_bytes"`
 	ReceiveBufferMaxBytes int    `json:"receive_buffer_max_bytes"`
 	SegmentBytes          int    `json:"segment_bytes"`      // the maximum TCP segment or QUIC datagram
-	InterfaceMTU          int    `json:"interface_mtu"`      // of the loopback interface
+	InterfaceMTU          int    `json:"interface_mtu"`      // MTU of the loopback interface
 	Offload               string `json:"offload"`            // the state of GSO and GRO
-	Handshakes            int64  `json:"handshakes"`         // TLS handshakes of reconnections
-	Resumed               int64  `json:"handshakes_resumed"` // those that resumed a session
+	Handshakes            int64  `json:"handshakes"`         // TLS handshakes during reconnections
+	Resumed               int64  `json:"handshakes_resumed"` // handshakes that resumed a session
 	SnapshotBytes         int    `json:"snapshot_bytes"`
 }
 
@@ -207,7 +210,7 @@ type TransportLedger struct {
 type WirePerCommit struct {
 	Commits  int64   `json:"commits"`
 	Messages float64 `json:"messages"`
-	Bytes    float64 `json:"bytes"` // without TCP, UDP and lower headers
+	Bytes    float64 `json:"bytes"` // excluding TCP, UDP and lower-layer headers
 	// Segments counts TCP segments or UDP datagrams. It is null if they are not counted.
 	Segments *float64 `json:"segments"`
 	Calls    float64  `json:"calls"` // send and receive system calls
@@ -252,7 +255,7 @@ func (x *Exchange) validate(at string) []error {
 	return faults
 }
 
-// exchange adds the rows of summary.csv.
+// exchange adds an arm's network traffic and transport measurements to summary.csv.
 func (t *summaryTable) exchange(arm Arm) {
 	if w := arm.Wire; w != nil {
 		t.number(arm.Name, "wire", "", "messages_per_commit", "1", w.Messages)
@@ -290,7 +293,8 @@ func (t *summaryTable) exchange(arm Arm) {
 	}
 }
 
-// exchange writes one line per point and run, so that the runs form benchstat's sample. It skips disturbed rows.
+// exchange writes one line per measurement and run, so that benchstat treats each run as one sample. It skips rows for
+// which Disturbed is true.
 func (b *benchWriter) exchange(rows []ExchangeRow) {
 	for i := range rows {
 		r := &rows[i]

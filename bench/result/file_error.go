@@ -6,16 +6,16 @@ import (
 	"strings"
 )
 
-// ErrSchema is wrapped by the error of a file whose schema this package does not know.
+// ErrSchema indicates that a file has an unsupported schema.
 var ErrSchema = errors.New("unknown schema")
 
-// ErrNotResult is wrapped by the error of a path that is not a result directory.
+// ErrNotResult indicates that a path is not a result directory.
 var ErrNotResult = errors.New("not a result directory")
 
-// FileError locates an error in a result directory.
+// FileError is an error at a specific file, line and field of a result directory.
 type FileError struct {
-	File  string // name within the directory
-	Line  int    // from 1; 0 for the whole file
+	File  string // file name, relative to the directory
+	Line  int    // 1-based; 0 if the error concerns the whole file
 	Field string // the column or JSON field; empty for the whole line
 	Err   error
 }

@@ -11,21 +11,21 @@ import (
 	"github.com/raftmark/raftmark/internal/finding"
 )
 
-// Severity says what a finding means for the numbers of its arm.
+// Severity states how a finding affects the validity of an arm's measurements.
 type Severity string
 
 // The severities, from most to least severe.
 const (
 	SeverityUnsafe  Severity = "unsafe"  // a safety check failed
 	SeverityInvalid Severity = "invalid" // the measurement failed, so its numbers do not describe the system
-	// SeverityOverload is a result: the system did not keep up with the offered load. The achieved throughput is valid,
-	// and latencies are lower bounds.
+	// SeverityOverload means that the system did not keep up with the offered load. The measurement itself succeeded: the
+	// achieved throughput is valid, and latencies are lower bounds.
 	SeverityOverload Severity = "overload"
 	SeverityWarning  Severity = "warning" // the numbers are valid, but may have been affected
 	SeverityNote     Severity = "note"    // information only
 )
 
-// Fails reports whether a finding of this severity rules out the verdict ok.
+// Fails reports whether a finding of this severity makes the verdict other than ok.
 func (s Severity) Fails() bool { return s != SeverityWarning && s != SeverityNote }
 
 // prefix returns the prefix of the lines of [Arm.Validity] with this severity.
@@ -45,8 +45,8 @@ type Finding struct {
 	Code     FindingCode `json:"code"`     // for example, "generator-late"
 	Severity Severity    `json:"severity"` // unsafe, invalid, overload, warning or note
 	Arm      string      `json:"arm"`      // the name of the arm
-	Run      int         `json:"run"`      // from 1; 0 if the finding concerns the whole arm
-	// Values holds the numbers (float64), strings and booleans that the message is made from.
+	Run      int         `json:"run"`      // 1-based; 0 if the finding concerns the whole arm
+	// Values holds the parameters of the message: numbers (float64), strings and booleans.
 	Values map[string]any `json:"values"`
 }
 
@@ -56,7 +56,7 @@ const (
 	findingTextMax   = 16 << 10
 )
 
-// NewFinding returns a finding with the usual severity of its code, or SeverityNote if the code is unknown.
+// NewFinding returns a finding with the default severity of its code, or SeverityNote if the code is unknown.
 func NewFinding(code FindingCode, run int, values map[string]any) Finding {
 	severity := cmp.Or(Severity(finding.Of(string(code)).Severity), SeverityNote)
 	return Finding{Code: code, Severity: severity, Run: run, Values: values}.normalized()
@@ -90,10 +90,10 @@ func (f Finding) String() string {
 	return text
 }
 
-// Line returns the finding as a line of [Arm.Validity]: the message, after "warning: " or "note: " if it is one.
+// Line formats the finding as a line of [Arm.Validity]. Warnings and notes get the prefix "warning: " or "note: ".
 func (f Finding) Line() string { return f.Severity.prefix() + f.String() }
 
-// Advice returns the fix, in full sentences. It is empty if nothing needs to be done or the code is unknown.
+// Advice returns the suggested fix, in full sentences. It is empty if no action is needed or the code is unknown.
 func (f Finding) Advice() string {
 	kind := finding.Of(string(f.Code))
 	switch {
@@ -105,7 +105,7 @@ func (f Finding) Advice() string {
 	return kind.Advice
 }
 
-// Noise reports whether the finding invalidates the measurement for a reason that a quieter machine would avoid.
+// Noise reports whether the finding invalidates the measurement because of interference on the host.
 func (f Finding) Noise() bool {
 	return f.Severity == SeverityInvalid && (finding.Of(string(f.Code)).Noise || f.Values[finding.Noisy] == true)
 }
@@ -115,7 +115,7 @@ func (s *Summary) Has(arm string, severity Severity) bool {
 	return slices.ContainsFunc(s.Findings, func(f Finding) bool { return f.Arm == arm && f.Severity == severity })
 }
 
-// FindingsOf returns the findings of an arm, in the order of its Validity.
+// FindingsOf returns the findings of an arm, in the same order as [Arm.Validity].
 func (s *Summary) FindingsOf(arm string) (findings []Finding) {
 	for _, f := range s.Findings {
 		if f.Arm == arm {
@@ -125,9 +125,9 @@ func (s *Summary) FindingsOf(arm string) (findings []Finding) {
 	return findings
 }
 
-// FillFindings makes Findings and each arm's Validity describe the same facts. Line i of Validity belongs to the arm's
-// finding i. Lines without a finding are classified, findings without a line get one, and findings without an arm are
-// dropped. [Open] and [Writer.WriteSummary] call it; a program that decodes summary.json by itself should too.
+// FillFindings makes Findings consistent with each arm's Validity, so that line i of Validity corresponds to the arm's
+// finding i. It derives missing findings from lines and missing lines from findings, and drops findings for unknown
+// arms. [Open] and [Writer.WriteSummary] call it. A program that decodes summary.json directly should also call it.
 func (s *Summary) FillFindings() {
 	byArm := map[string][]Finding{}
 	for _, f := range s.Findings {
@@ -151,7 +151,7 @@ func classify(arm *Arm, lines []string) []Finding {
 	for i, line := range lines {
 		f := ParseFinding(line)
 		if f.Code == finding.Other && f.Severity.Fails() && arm.Safety.Violated() {
-			f.Severity = SeverityUnsafe // the checkers' examples have no fixed wording
+			f.Severity = SeverityUnsafe // violation messages have no fixed wording to match
 		}
 		f.Arm = arm.Name
 		findings[i] = f
@@ -160,8 +160,8 @@ func classify(arm *Arm, lines []string) []Finding {
 	return findings
 }
 
-// ParseFinding classifies a line of [Arm.Validity] or [Host.Notes] that has no typed finding. An unknown sentence gets
-// the code "other". The prefix of the line decides whether it is a warning or a note.
+// ParseFinding converts a line of [Arm.Validity] or [Host.Notes] to a finding. An unrecognized message gets the code
+// "other". The prefix of the line determines whether the finding is a warning or a note.
 func ParseFinding(line string) Finding {
 	severity, text := cutSeverity(line)
 	code, run, values := finding.Parse(text)
@@ -169,7 +169,7 @@ func ParseFinding(line string) Finding {
 	switch {
 	case severity != SeverityInvalid:
 		f.Severity = severity
-	case !f.Severity.Fails() && code != finding.NullMachine: // earlier releases stored that note without a prefix
+	case !f.Severity.Fails() && code != finding.NullMachine: // older releases stored this note without a prefix
 		f.Severity = SeverityInvalid
 	case f.Severity == SeverityOverload:
 		reasons, _ := values[finding.Detail].(string)
@@ -182,7 +182,7 @@ func ParseFinding(line string) Finding {
 	return f
 }
 
-// cutSeverity splits a line of Validity into the severity that its prefix stands for and the message.
+// cutSeverity splits a line of Validity into the severity given by its prefix and the message.
 func cutSeverity(line string) (Severity, string) {
 	for _, severity := range []Severity{SeverityWarning, SeverityNote} {
 		if text, ok := strings.CutPrefix(line, severity.prefix()); ok {
@@ -192,14 +192,16 @@ func cutSeverity(line string) (Severity, string) {
 	return SeverityInvalid, line
 }
 
-// AttributeOverload separates overload from failed measurements in the findings of one arm, by changing severities.
+// AttributeOverload adjusts the severities of one arm's findings to distinguish overload from measurement failure.
 //
-// A phase was overloaded if operations queued up (they were shed, timed out or fell behind the schedule) and no noise
-// was significant compared with the median response time. A late generator can cause the same symptoms, but its send
-// lag then makes up the response time. Backpressure cannot cause send lag, because the generator sheds operations
-// instead of waiting. In an overloaded run, the symptoms and their consequences get SeverityOverload. Sends that missed
-// the absolute limit of 1 ms become a warning. So does any lateness of the generator that is too small to explain the
-// backlog: saturated nodes delay a generator on the same host.
+// A phase was overloaded if operations queued up (they were shed, timed out or fell behind schedule) and host
+// interference was small compared with the median response time. A lagging load generator can cause the same symptoms,
+// but then send lag dominates the response time. Backpressure cannot cause send lag, because the generator sheds
+// operations instead of waiting.
+//
+// In an overloaded run, the findings caused by queueing get SeverityOverload. Send lag above the absolute limit of 1 ms
+// is downgraded to a warning. So is generator lag that is too small to explain the backlog, because saturated nodes
+// delay a generator on the same host.
 func AttributeOverload(findings []Finding) {
 	type phase struct {
 		run int
@@ -251,7 +253,7 @@ func (f Finding) showsQueueing() bool {
 
 var findingCodeForm = regexp.MustCompile(`^[a-z0-9][a-z0-9-]{0,63}$`)
 
-// validate checks the form of a finding. It accepts unknown codes.
+// validate checks that a finding is well-formed. It accepts unknown codes.
 func (f Finding) validate(at string, arms map[string]bool) error {
 	switch {
 	case !findingCodeForm.MatchString(string(f.Code)):

@@ -13,8 +13,8 @@ import (
 	"github.com/andybalholm/brotli"
 )
 
-// The files with the evidence for the safety checks. The directory has its own checksums, so that a result stays
-// readable without it.
+// Names of the input files for the safety checks. The history directory has its own checksum file, so that a result
+// stays readable if the directory is removed.
 const (
 	HistoryDir    = "history"
 	HistorySuffix = ".csv.gz" // ".csv.br" after PackHistories
@@ -35,8 +35,8 @@ type LogChain struct {
 	State      string `csv:"state"` // the hash of the state machine at StateIndex
 }
 
-// WriteHistory writes the client history of one run to history/RUN.csv.gz. A run with several loads on distinct keys
-// has one file for each: history/RUN~PART.csv.gz.
+// WriteHistory writes the client history of one run to history/RUN.csv.gz. If a run has several workloads on disjoint
+// keys, each gets its own file: history/RUN~PART.csv.gz.
 func (w *Writer) WriteHistory(run, part string, fill func(io.Writer) error) error {
 	if part != "" {
 		run += partSeparator + part
@@ -44,7 +44,7 @@ func (w *Writer) WriteHistory(run, part string, fill func(io.Writer) error) erro
 	return w.writeHistory(run+HistorySuffix, fill)
 }
 
-// packedHistory is the suffix of a packed history. Brotli halves its size.
+// packedHistory is the suffix of a history compressed with Brotli, which is half the size of the gzip file.
 const packedHistory = ".csv.br"
 
 // Histories returns the history files in dir, the history directory.
@@ -97,7 +97,7 @@ func packHistory(from, to string) (err error) {
 	return os.Remove(from)
 }
 
-// partSeparator never occurs in the name of a run.
+// partSeparator separates the run from the part in a file name. Run names never contain it.
 const partSeparator = "~"
 
 // HistoryRun returns the name of the run that a history file belongs to.

@@ -76,7 +76,7 @@ func (i *IntervalsWriter) Close() error {
 	return i.end(nil)
 }
 
-// Parameters of the percentile files: lines per halving of the distance to 100%, and microseconds per output unit.
+// Parameters of the .hgrm files: HdrHistogram's ticks per half distance, and microseconds per output unit.
 const (
 	percentileTicks = 5
 	percentileScale = 1000.0

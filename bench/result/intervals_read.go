@@ -38,11 +38,11 @@ func (r *Result) Intervals() iter.Seq2[Interval, error] {
 	}
 }
 
-// intervalLineMax is the maximum line length: several times that of a histogram with no empty bucket.
+// intervalLineMax is the maximum line length. It is several times the encoded size of a fully populated histogram.
 const intervalLineMax = 1 << 20
 
-// Note: this avoids the library's reader. It allocates every bucket, 170 KB per interval for a few dozen used ones, and
-// it truncates floating-point timestamps, which can lose a millisecond.
+// yieldIntervals parses the log without the HdrHistogram library's reader. That reader allocates all buckets (170 KB
+// per interval) although only a few dozen are used, and it truncates timestamps by up to a millisecond.
 func (r *Result) yieldIntervals(file io.Reader, yield func(Interval, error) bool) {
 	names := map[string]string{}
 	for arm := range r.arms {

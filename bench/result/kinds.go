@@ -11,7 +11,7 @@ const (
 	KindHostLoss        = faultkind.HostLoss
 	KindPodDelete       = faultkind.PodDelete
 	KindNoOp            = faultkind.NoOp
-	// KindLeaderStop stops the leader when all nodes share one process.
+	// KindLeaderStop stops the leader of an in-process cluster.
 	KindLeaderStop = "leader-stop"
 
 	KindLeaderPause    = faultkind.LeaderPause
@@ -36,23 +36,23 @@ func kindOf(kind string) faultkind.Kind {
 	return k
 }
 
-// ElectionFollows reports whether a fault of the kind must lead to an election.
+// ElectionFollows reports whether this kind of fault must cause an election.
 func ElectionFollows(kind string) bool { return kindOf(kind).Election == faultkind.ElectionSure }
 
-// Survived reports whether the leader is expected to stay leader during a fault of the kind.
+// Survived reports whether the leader is expected to keep its leadership during this kind of fault.
 func Survived(kind string) bool {
 	return kindOf(kind).Election == faultkind.ElectionNone && kind != KindNoOp
 }
 
-// CutsLinks reports whether a fault of the kind partitions the network.
+// CutsLinks reports whether this kind of fault partitions the network.
 func CutsLinks(kind string) bool { return kindOf(kind).Links }
 
-// HitsFollower reports whether a fault of the kind affects a follower instead of the leader.
+// HitsFollower reports whether this kind of fault targets a follower instead of the leader.
 func HitsFollower(kind string) bool { return kindOf(kind).Follower }
 
-// HandsOver reports whether a fault of the kind transfers leadership, so that no failure needs to be detected.
+// HandsOver reports whether this kind of fault transfers leadership, so that no failure detection is needed.
 func HandsOver(kind string) bool { return kindOf(kind).Orderly }
 
-// Mixed reports whether a fault of the kind has several steps that may each remove the leader. Its trials have no
-// failover phases.
+// Mixed reports whether this kind of fault has several steps, each of which may change the leader. Such trials are not
+// split into failover phases.
 func Mixed(kind string) bool { return kindOf(kind).Mixed }

@@ -9,8 +9,9 @@ import (
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
-// correctMedians recomputes the medians over trials and runs. For an even count, earlier releases stored the lower of
-// the two middle values, which would disagree with a report's charts, because those are computed from the rows.
+// correctMedians recomputes the medians over trials and runs. For an even sample size, earlier releases stored the
+// lower of the two middle values. That value would disagree with the report's charts, which are computed from the raw
+// rows.
 func (r *Result) correctMedians() {
 	for i := range r.Summary.Arms {
 		arm := &r.Summary.Arms[i]
@@ -122,7 +123,7 @@ func (r *Result) correctSaturation(arm string, s *Saturation) {
 	}
 }
 
-// correctOver corrects medians over per-run rows. A negative value is missing.
+// correctOver applies correctMedian to each median, using one value per row. It skips negative (unmeasured) values.
 func correctOver[R any](rows []*R, medians map[*Median]func(*R) float64) {
 	for m, of := range medians {
 		var values []float64

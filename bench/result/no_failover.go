@@ -8,11 +8,11 @@ import (
 	"github.com/raftmark/raftmark/internal/metric"
 )
 
-// NoFailover describes the trials of one kind in which no server took over before the benchmark gave up and undid the
-// fault. Their outages are right-censored: only a lower bound is known.
+// NoFailover describes the trials of one fault kind in which no server took over before the benchmark timed out and
+// healed the fault. Their outages are right-censored: only a lower bound is known.
 type NoFailover struct {
 	Trials   int     `json:"trials"`
-	WithinMs float64 `json:"within_ms"` // the minimum of their NoFailoverMs
+	WithinMs float64 `json:"within_ms"` // the minimum Trial.NoFailoverMs
 }
 
 // String returns, for example, "no failover within 7 s". The time is rounded down, so it stays a lower bound.
@@ -20,8 +20,8 @@ func (n NoFailover) String() string {
 	return fmt.Sprintf("no failover within %g s", finding.FloorSeconds(n.WithinMs))
 }
 
-// Censor accounts for a trial of the summary's kind that had no failover, and ignores any other. It removes the
-// quantiles: with the trial they would report the benchmark's own wait, and without it they would be too low.
+// Censor records t if it has the summary's fault kind and had no failover. It then clears the quantiles: including the
+// trial would measure the benchmark's own timeout, and excluding it would bias the quantiles downward.
 func (s *FaultSummary) Censor(t Trial) {
 	if t.Kind != s.Kind || t.NoFailoverMs <= 0 {
 		return
@@ -39,12 +39,12 @@ func (s *FaultSummary) Censor(t Trial) {
 	}
 }
 
-// censoredShare is the part of the time from a fault to its healing that a gap must cover to show that there was no
-// failover. Requests that were in flight are still answered after the fault.
+// censoredShare is the fraction of a fault's duration that an outage must cover to count as a missing failover. It is
+// below 1 because requests in flight are still answered after the fault begins.
 const censoredShare = 0.9
 
-// findNoFailovers marks the trials that earlier releases stored as ordinary outages although clients got no answer
-// until the benchmark undid the fault.
+// findNoFailovers marks the trials in which clients got no reply until the benchmark healed the fault. Earlier releases
+// stored those trials as ordinary outages.
 func (r *Result) findNoFailovers() {
 	for i := range r.Trials {
 		t := &r.Trials[i]
@@ -64,7 +64,7 @@ func (r *Result) findNoFailovers() {
 			f := NewFinding(finding.NoFailover, 0, finding.Values{
 				finding.Fault: t.Kind, finding.Trial: t.Trial, "within_s": finding.FloorSeconds(t.NoFailoverMs),
 			})
-			f.Arm, f.Severity = arm.Name, SeverityNote // the stored verdict stays
+			f.Arm, f.Severity = arm.Name, SeverityNote // do not change the stored verdict
 			arm.Validity, r.Summary.Findings = append(arm.Validity, f.Line()), append(r.Summary.Findings, f)
 			for k := range arm.Faults {
 				arm.Faults[k].Censor(*t)

@@ -1,7 +1,7 @@
 package result
 
-// OpenPoint is one rate of an open loop whose generator and nodes share one process. The latencies are response times,
-// taken from the run with the median p99. Runs that did not sustain the rate rank as the slowest.
+// OpenPoint is the result of an in-process, open-loop benchmark at one rate. The latencies are response times from the
+// run with the median p99. Runs that did not sustain the rate rank as the slowest.
 type OpenPoint struct {
 	OfferedPerS  float64  `json:"offered_per_s"`
 	AchievedPerS float64  `json:"achieved_per_s"`
@@ -14,22 +14,22 @@ type OpenPoint struct {
 	Runs int `json:"runs,omitempty"`
 	// Held counts the runs in which the system kept up and the generator was on time.
 	Held int `json:"held,omitempty"`
-	// Why is a message for display about the first of the other runs.
+	// Why is a human-readable explanation for the first run that Held does not count.
 	Why string `json:"why,omitempty"`
 	// TailMax is the maximum ratio of P999Us to P99Us, or 0 for no limit.
 	TailMax float64 `json:"tail_max,omitempty"`
-	// Work is the background work during the point, including the warm-up. It is null if the system does not report it.
+	// Work is the background work during the measurement and its warm-up. It is null if the system does not report it.
 	Work *OpenWork `json:"work,omitempty"`
 }
 
 // OpenWork counts the background work of all nodes.
 type OpenWork struct {
-	LogFlushes     int64 `json:"log_flushes"`     // memtable flushes of the logs
-	LogMerges      int64 `json:"log_merges"`      // table compactions of the logs, including moves
-	StateFlushes   int64 `json:"state_flushes"`   // memtable flushes of the state machines
-	StateMerges    int64 `json:"state_merges"`    // table compactions of the state machines
+	LogFlushes     int64 `json:"log_flushes"`     // memtable flushes in log storage
+	LogMerges      int64 `json:"log_merges"`      // LSM compactions in log storage, including moves
+	StateFlushes   int64 `json:"state_flushes"`   // memtable flushes in the state machines
+	StateMerges    int64 `json:"state_merges"`    // LSM compactions in the state machines
 	LogCompactions int64 `json:"log_compactions"` // truncations of the Raft log
-	SnapshotsSent  int64 `json:"snapshots_sent"`  // to followers that needed compacted entries
+	SnapshotsSent  int64 `json:"snapshots_sent"`  // snapshots sent to lagging followers
 }
 
 // Tail returns the ratio of the p99.9 to the p99, or nil if the sample is too small.
@@ -47,5 +47,5 @@ func (p OpenPoint) Cliff() bool {
 	return p.TailMax > 0 && tail != nil && *tail > p.TailMax
 }
 
-// Valid reports whether most runs sustained the rate. If not, the latencies are those of a growing queue.
+// Valid reports whether most runs sustained the rate. If not, the latencies mainly reflect a growing queue.
 func (p OpenPoint) Valid() bool { return 2*p.Held > p.Runs || p.Runs == 0 }

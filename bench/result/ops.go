@@ -27,7 +27,7 @@ func (w *Writer) NewOpsWriter() (*OpsWriter, error) {
 		return nil, err
 	}
 	o := &OpsWriter{stream: file}
-	// Use the fastest level: the rows are written concurrently with a measurement, and are mostly digits.
+	// Use the fastest compression level: the rows are written during a measurement, and are mostly digits.
 	if o.zip, err = gzip.NewWriterLevel(file.buffered, gzip.BestSpeed); err == nil {
 		o.encoder, err = newCSVEncoder[OpRow](o.zip)
 	}

@@ -1,13 +1,13 @@
 package result
 
-// The names of the phases of a trial (rule R12).
+// The phases of a trial (methodology rule R12). Unless noted otherwise, each phase starts when the previous one ends.
 const (
 	PhaseRestart     = "restart"      // power-loss: from the restart to the first election timeout
 	PhaseDetect      = "detect"       // from the fault to an election timeout, detected stall or transfer
-	PhaseElect       = "elect"        // until the lasting leader is elected
+	PhaseElect       = "elect"        // until the trial's final leader is elected
 	PhaseFirstCommit = "first_commit" // until the new leader commits its no-op
 	PhaseClient      = "client"       // until the first acknowledgement
-	PhaseRecover     = "recover"      // until response times match the steady phase
+	PhaseRecover     = "recover"      // until response times return to the steady-state level
 	PhaseFirstWrite  = "first_write"  // power-loss: from the restart to the first acknowledged write
 	PhaseCatchUp     = "catch_up"     // from healing until all nodes have applied the committed entries
 )
@@ -42,8 +42,8 @@ func (t Trial) TooShort() (names []string) {
 	return names
 }
 
-// boundUs returns the error bound of a phase: ClockBoundUs for each end that is not on the load generator's clock, or 0
-// if both ends are on the same node's clock.
+// boundUs returns the maximum clock error of a phase's duration. Each of its two timestamps adds ClockBoundUs unless
+// the load generator recorded it. The error is 0 if one node recorded both.
 func (t Trial) boundUs(phase string) int64 {
 	switch phase {
 	case PhaseDetect, PhaseElect:
@@ -55,7 +55,7 @@ func (t Trial) boundUs(phase string) int64 {
 	}
 }
 
-// spans returns the phases in microseconds. A phase is negative if its ends were recorded out of order.
+// spans returns the phase durations in microseconds. A duration is negative if its timestamps are out of order.
 func (t Trial) spans() map[string]int64 {
 	phases := map[string]int64{}
 	span := func(name string, from, to int64) {
@@ -66,7 +66,7 @@ func (t Trial) spans() map[string]int64 {
 	switch {
 	case t.Kind == KindNoOp:
 		return phases
-	case Survived(t.Kind), Mixed(t.Kind): // recovery counts from the healing
+	case Survived(t.Kind), Mixed(t.Kind): // recovery is measured from the time the fault is healed
 		span(PhaseRecover, t.HealUs, t.RecoverUs)
 		span(PhaseCatchUp, t.HealUs, t.CaughtUpUs)
 		return phases

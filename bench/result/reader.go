@@ -13,7 +13,7 @@ import (
 	"github.com/raftmark/raftmark/internal/redact"
 )
 
-// Result is a result directory in memory, except for the operations; see [Result.Ops].
+// Result holds the contents of a result directory. Individual operations are not loaded; use [Result.Ops].
 type Result struct {
 	Dir         string
 	Manifest    Manifest
@@ -25,15 +25,15 @@ type Result struct {
 	Stages      []StageRow
 	Events      []Event
 	Exchange    []ExchangeRow   // empty unless transports were measured without Raft
-	Saturation  []SaturationRow // empty without a saturation search
+	Saturation  []SaturationRow // empty unless a saturation search was run
 	// Missing lists the optional files that do not exist.
 	Missing []string
 
 	arms map[string]bool
 }
 
-// Open reads and validates a result directory, without changing its files. It redacts secrets, and derives the findings
-// of a result that has none.
+// Open reads and validates a result directory, without changing its files. It redacts secrets, and derives findings
+// from [Arm.Validity] if none are stored.
 func Open(dir string) (*Result, error) {
 	info, err := os.Stat(dir)
 	if err != nil {
@@ -49,13 +49,13 @@ func Open(dir string) (*Result, error) {
 	return r, nil
 }
 
-// read reads the files, and corrects in memory what earlier releases stored.
+// read loads the files, and upgrades data from earlier releases in memory.
 func (r *Result) read() error {
 	if err := r.readStored(); err != nil {
 		return err
 	}
 	r.correctMedians()
-	r.redact(redact.New()) // first, because classifying a sentence may split the context of a secret
+	r.redact(redact.New()) // redact first: parsing a message may separate a secret from its context
 	r.Summary.FillFindings()
 	r.findNoFailovers()
 	return nil

@@ -17,8 +17,9 @@ import (
 	"github.com/raftmark/raftmark/internal/redact"
 )
 
-// A result contains the user's text in the command and labels of the manifest, in findings that quote an error,
-// and in the description of the scenario. The Writer redacts these, and so does Open, for results of earlier releases.
+// redacted returns a copy of the manifest without secrets. User-supplied text can also appear in findings that quote an
+// error, and in the scenario's description. The Writer redacts all of these. Open redacts them too, because earlier
+// releases did not.
 
 func (m Manifest) redacted(r redact.Redactor) Manifest {
 	m.Command, m.Labels = r.Args(m.Command), redactedPairs(m.Labels, r)
@@ -66,7 +67,7 @@ func (s Summary) redacted(r redact.Redactor) Summary {
 	return s
 }
 
-// redactedScenario redacts the description only: a short secret could match a key or a number.
+// redactedScenario redacts only the description. Elsewhere, a short secret could match a YAML key or a number.
 func redactedScenario(yaml []byte, r redact.Redactor) []byte {
 	var out []byte
 	within := false
@@ -82,16 +83,16 @@ func redactedScenario(yaml []byte, r redact.Redactor) []byte {
 	return out
 }
 
-// redact removes the secrets that r knows, and those that the result's own command reveals.
+// redact removes the secrets in known, and any secrets found in the result's own command line.
 func (r *Result) redact(known redact.Redactor) {
 	known = known.WithCommands(r.Manifest.Command...)
 	r.Manifest, r.Summary = r.Manifest.redacted(known), r.Summary.redacted(known)
 	r.Scenario = redactedScenario(r.Scenario, known)
 }
 
-// Redact removes secrets from the files of a result directory, and updates SHA256SUMS. It is for a copy that is about
-// to be published: earlier releases stored passwords that were part of a command. It also removes the values of
-// variables such as REDISCLI_AUTH. It reports whether it changed a file. The report is not rendered again.
+// Redact removes secrets from the files of a result directory, and updates SHA256SUMS. Use it before publishing a
+// result, because earlier releases stored passwords given on the command line. It also removes the values of
+// environment variables such as REDISCLI_AUTH. It reports whether any file changed. It does not regenerate the report.
 func Redact(dir string) (changed bool, err error) {
 	known := redact.New().WithEnvironment(os.Environ())
 	stored := &Result{Dir: dir, arms: map[string]bool{}}
@@ -106,7 +107,7 @@ func Redact(dir string) (changed bool, err error) {
 		reflect.DeepEqual(clean.Summary, stored.Summary) && bytes.Equal(clean.Scenario, stored.Scenario) {
 		return false, nil
 	}
-	if err = stored.readStored(); err == nil { // the other files, and the checksums
+	if err = stored.readStored(); err == nil { // load the remaining files and verify the checksums
 		stored.redact(known)
 		err = stored.rewrite()
 	}

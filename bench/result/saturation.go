@@ -8,10 +8,10 @@ import (
 	"github.com/raftmark/raftmark/internal/valid"
 )
 
-// SaturationFile has one row per attempt of a saturation search. Other results do not have it.
+// SaturationFile has one row per attempt of a saturation search. Other results do not have this file.
 const SaturationFile = "saturation.csv"
 
-// The outcomes of an attempt at a rate.
+// The outcomes of one attempt to sustain a rate.
 const (
 	OutcomeHeld    = "held"    // the rate was sustained within the SLO, and the generator was on time
 	OutcomeMissed  = "missed"  // the system exceeded the SLO or did not sustain the rate
@@ -20,29 +20,31 @@ const (
 
 // The reasons why a search stopped.
 const (
-	BoundSystem    = "system"    // the next rate was missed
+	BoundSystem    = "system"    // the system did not sustain the next rate
 	BoundGenerator = "generator" // the generator was late at the next rate, so the knee is a lower bound
 	BoundRange     = "range"     // the highest rate was sustained, so the knee is a lower bound
 )
 
-// The phases of a run with a search.
+// The phases of a run that includes a saturation search.
 const (
 	SaturationSearch = "search"
-	SaturationShare  = "share" // at a fraction of the knee
+	SaturationShare  = "share" // latency measurement at a fraction of the knee
 )
 
 // Saturation is the latency-throughput curve of an arm, with its knee: the highest offered rate that was sustained.
 type Saturation struct {
 	// MaxPerS is the median of the runs' knees, or 0 if no run has one.
 	MaxPerS float64 `json:"max_per_s"`
-	// ConfirmS is the time for which each knee was confirmed. Without it, a knee is a burst of saturation.hold.
+	// ConfirmS is the duration of the longer attempt that confirmed each knee. If it is 0, each knee was sustained only
+	// for the duration saturation.hold.
 	ConfirmS float64 `json:"confirm_s,omitempty"`
 	// SLOP99Us is the limit for the p99 response time.
 	SLOP99Us float64 `json:"slo_p99_us"`
-	// Step is the resolution of the knee: the factor between adjacent rates of the search, or a wider bracket.
+	// Step is the resolution of the knee: the ratio between adjacent rates of the search, or more if the search bracketed
+	// the knee less closely.
 	Step float64 `json:"step"`
-	Knee Median  `json:"knee_per_s"` // over the runs that have one
-	// LowerBound is set if the generator or the range of rates, not the system, stopped the search in any run.
+	Knee Median  `json:"knee_per_s"` // median over the runs that found a knee
+	// LowerBound is set if, in any run, the load generator or the range of rates limited the search, not the system.
 	LowerBound bool               `json:"knee_is_lower_bound"`
 	Runs       []SaturationRun    `json:"runs"`
 	Points     []SaturationPoint  `json:"points"`
@@ -55,13 +57,13 @@ type SaturationRun struct {
 	KneePerS *float64 `json:"knee_per_s"` // null if the first rate was not sustained
 	NextPerS *float64 `json:"next_per_s"` // the lowest rate that was not sustained, or null
 	Bound    string   `json:"bound"`      // system, generator or range
-	Why      string   `json:"why"`        // a message for display about NextPerS
-	// BurstPerS is the highest rate that was held before the confirmation, if there was one.
+	Why      string   `json:"why"`        // human-readable reason why NextPerS failed
+	// BurstPerS is the highest rate sustained in a short attempt. It is set only if the run went on to confirm the knee.
 	BurstPerS *float64 `json:"burst_per_s,omitempty"`
 }
 
-// SaturationPoint summarizes one offered rate with medians over its short attempts. Attempts with a late
-// generator are counted but excluded from the medians.
+// SaturationPoint summarizes one offered rate with medians over its short attempts. Attempts in which the load
+// generator lagged are counted, but excluded from the medians.
 type SaturationPoint struct {
 	OfferedPerS  float64 `json:"offered_per_s"`
 	AchievedPerS float64 `json:"achieved_per_s"`
@@ -70,7 +72,7 @@ type SaturationPoint struct {
 	P50OverUs    Median  `json:"p50_over_us"` // P50Us with its confidence interval
 	P99OverUs    Median  `json:"p99_over_us"`
 	Runs         int     `json:"runs"` // runs that offered the rate
-	Held         int     `json:"held"` // attempts, by outcome
+	Held         int     `json:"held"` // number of attempts with each outcome
 	Missed       int     `json:"missed"`
 	Invalid      int     `json:"invalid"`
 }
@@ -83,10 +85,11 @@ type SaturationShares struct {
 	P50Us        Median  `json:"p50_us"`
 	P99Us        Median  `json:"p99_us"`
 	P999Us       Median  `json:"p999_us"`
-	MaxUs        float64 `json:"max_us"` // over all runs
+	MaxUs        float64 `json:"max_us"` // the maximum over all runs
 }
 
-// OverRuns maps each median to the function that reads its value from a row. A negative value is missing.
+// OverRuns maps each Median field to a function that extracts its per-run value from a row. A negative value means that
+// the row has no measurement.
 func (s *SaturationShares) OverRuns() map[*Median]func(*SaturationRow) float64 {
 	return map[*Median]func(*SaturationRow) float64{
 		&s.OfferedPerS:  func(r *SaturationRow) float64 { return r.OfferedPerS },
@@ -119,16 +122,17 @@ type SaturationRow struct {
 	ServiceP50Us float64 `csv:"service_p50_us"`
 	ServiceP99Us float64 `csv:"service_p99_us"`
 	SendLagP99Us float64 `csv:"send_lag_p99_us"`
-	Late         int64   `csv:"late"` // sent more than 1 ms late
+	Late         int64   `csv:"late"` // operations sent more than 1 ms late
 	OK           int64   `csv:"ok"`
 	Failed       int64   `csv:"failed"`
 	Unknown      int64   `csv:"unknown"`
 	Shed         int64   `csv:"shed"`
-	BacklogFrom  int64   `csv:"backlog_from"` // operations outstanding at the start of the window
-	BacklogTo    int64   `csv:"backlog_to"`   // and at its end
+	BacklogFrom  int64   `csv:"backlog_from"` // outstanding operations at FromUs
+	BacklogTo    int64   `csv:"backlog_to"`   // outstanding operations at ToUs
 	Outcome      string  `csv:"outcome"`      // held, missed or invalid
-	Why          string  `csv:"why"`          // a message for display, unless the outcome is held
-	// ConfirmS is the planned duration of an attempt that confirms the knee, and otherwise 0. A miss ends early.
+	Why          string  `csv:"why"`          // human-readable reason; empty if held
+	// ConfirmS is the planned duration of an attempt that confirms the knee, and 0 for other attempts. A failing
+	// confirmation stops early.
 	ConfirmS float64 `csv:"confirm_s,absent=0"`
 }
 
@@ -188,7 +192,7 @@ func (s *Saturation) validate(at string) error {
 	return faults.Err()
 }
 
-// saturation adds the rows of summary.csv.
+// saturation adds an arm's saturation results to summary.csv.
 func (t *summaryTable) saturation(arm Arm) {
 	s := arm.Saturation
 	if s == nil {
@@ -210,7 +214,7 @@ func (t *summaryTable) saturation(arm Arm) {
 	}
 }
 
-// saturation writes one line for each run's knee, so that the runs form benchstat's sample.
+// saturation writes one line for each run's knee, so that benchstat treats each run as one sample.
 func (b *benchWriter) saturation(arm Arm) {
 	if arm.Saturation == nil {
 		return

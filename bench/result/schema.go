@@ -6,7 +6,7 @@ import (
 	"github.com/raftmark/raftmark/internal/metric"
 )
 
-// SummarySchema and ManifestSchema version the two JSON files. A reader refuses a major version that it does not know.
+// SummarySchema and ManifestSchema are the schema versions of the JSON files. Readers reject an unknown major version.
 const (
 	SummarySchema  = "raftmark.summary/1"
 	ManifestSchema = "raftmark.manifest/1"
@@ -31,18 +31,18 @@ const (
 	ReportDir       = "report"
 )
 
-// Verdict is the overall outcome of a result: the worst of its arms.
+// Verdict is the overall outcome of a result, which is the worst outcome among its arms.
 type Verdict string
 
-// The verdicts. An interrupted or overloaded result has VerdictInvalid; its findings tell the cases apart.
+// The verdicts. An interrupted or overloaded result has VerdictInvalid; its findings distinguish the two cases.
 const (
 	VerdictOK      Verdict = "ok"
 	VerdictInvalid Verdict = "invalid"
 	VerdictUnsafe  Verdict = "unsafe"
 )
 
-// Quantiles holds order statistics of one sample, in the unit that ends the field's name. A quantile is nil, and null
-// in JSON, if the sample is too small for it.
+// Quantiles holds order statistics of one sample. The suffix of the enclosing field's name gives the unit. A quantile
+// is nil (null in JSON) if the sample is too small to estimate it.
 type Quantiles struct {
 	N    int      `json:"n"` // the sample size
 	Min  *float64 `json:"min"`
@@ -62,9 +62,9 @@ type Summary struct {
 	Arms        []Arm       `json:"arms"`        // one per configuration
 	// Findings lists the facts about the validity of each arm. It is never nil in a result from Open.
 	Findings []Finding `json:"findings"`
-	// Effects ranks the axes, largest ratio first. It is empty in results of earlier releases.
+	// Effects lists the effect of each axis, largest ratio first. It is empty in results from earlier releases.
 	Effects []Effect `json:"effects"`
-	Best    []Best   `json:"best,omitempty"` // the best arm for each metric with an effect
+	Best    []Best   `json:"best,omitempty"` // the best arm for each metric in Effects
 }
 
 // Calibration holds the host's basic costs, measured before the first run. It is the content of calibration.json.
@@ -75,7 +75,7 @@ type Calibration struct {
 	RTTUs Quantiles `json:"rtt_us"`
 	// Transports has the round trip of each transport that the arms use. It is empty in older results.
 	Transports []TransportRTT `json:"transports,omitempty"`
-	// TimerLateUs is how late the load generator's timer fires.
+	// TimerLateUs is the wake-up delay of the load generator's timer.
 	TimerLateUs Quantiles `json:"timer_late_us"`
 	// GeneratorMaxPerS is the maximum rate of the load generator, in operations per second.
 	GeneratorMaxPerS float64 `json:"generator_max_per_s"`
@@ -92,7 +92,7 @@ type TransportRTT struct {
 	Link         string `json:"link,omitempty"` // the emulated link conditions, if any
 	// RTTUs is the time from sending an append to receiving its acknowledgement.
 	RTTUs Quantiles `json:"rtt_us"`
-	// HeartbeatRTTUs is the same for a heartbeat, on its own lane.
+	// HeartbeatRTTUs is the round-trip time of a heartbeat, which uses a separate lane.
 	HeartbeatRTTUs Quantiles `json:"heartbeat_rtt_us"`
 }
 
@@ -102,38 +102,38 @@ type Arm struct {
 	Name       string         `json:"name"`
 	Durability Durability     `json:"durability"` // fsync, none or mem
 	Config     map[string]any `json:"config"`     // the effective scenario
-	// FloorUs is the estimated minimum commit latency: the calibrated medians of the client's round trip, the
-	// transport's round trip and one fsync. It is a reference, not a bound, and null if a part was not calibrated.
+	// FloorUs is the estimated minimum commit latency: the sum of the calibrated medians of the client's round trip, the
+	// transport's round trip and one fsync. It is not a strict bound. It is null if a component was not calibrated.
 	FloorUs *float64 `json:"floor_us"`
 	// Steady summarizes the fault-free phases of all runs. It is null if the experiment has none.
 	Steady *Steady `json:"steady"`
-	// Closed has the points of a closed loop in one process, each from the run with the median throughput.
+	// Closed has the results of an in-process, closed-loop benchmark, each from the run with the median throughput.
 	Closed []ClosedPoint `json:"closed"`
-	// Open has the points of an open loop in one process.
+	// Open has the results of an in-process, open-loop benchmark.
 	Open       []OpenPoint     `json:"open,omitempty"`
-	ClosedRuns [][]ClosedPoint `json:"closed_runs,omitempty"` // the points of Closed, per run
+	ClosedRuns [][]ClosedPoint `json:"closed_runs,omitempty"` // the closed-loop results of each run
 	// Saturation is the result of a search for the maximum rate, or null.
 	Saturation *Saturation    `json:"saturation"`
 	Faults     []FaultSummary `json:"faults"` // one per fault kind
 	// StagesUs is the time from the proposal to each stage of a commit, in the steady phase.
 	StagesUs map[string]Quantiles `json:"stages_us"`
-	// StageGroups breaks the commit latency down into parts, for several latency percentiles.
+	// StageGroups splits the commit latency into stages, for several latency percentiles.
 	StageGroups []StageGroup `json:"stage_groups,omitempty"`
 	// StageClock is the accuracy of the stage timestamps across nodes.
 	StageClock *StageClock `json:"stage_clock,omitempty"`
 	LogWrites  *LogWrites  `json:"log_writes,omitempty"` // synced log writes per commit
 	// Courses has one entry per run of an operational scenario.
 	Courses []Course `json:"courses,omitempty"`
-	// SteadyRuns has the steady phase of each run, if there are several.
+	// SteadyRuns summarizes the steady phase of each run, if there are several runs.
 	SteadyRuns []SteadyRun `json:"steady_runs,omitempty"`
 	// SteadySteps has each step of each run, if the load schedule has steps.
 	SteadySteps []SteadyStep `json:"steady_steps,omitempty"`
-	Exchange    *Exchange    `json:"exchange,omitempty"` // a transport without Raft
+	Exchange    *Exchange    `json:"exchange,omitempty"` // transport benchmark results
 	// Wire is the network cost per commit in the steady phases.
 	Wire *WirePerCommit `json:"wire,omitempty"`
-	// Network has one entry per run with placement netns.
+	// Network has one entry per run if the placement is netns.
 	Network []Network `json:"network,omitempty"`
-	Safety  Safety    `json:"safety"` // the checks after the runs
+	Safety  Safety    `json:"safety"` // results of the safety checks
 	// Validity has one sentence for each of the arm's findings. Warnings begin with "warning: " and notes with
 	// "note: ". The wording may change, so programs should read Summary.Findings.
 	Validity []string `json:"validity"`
@@ -149,12 +149,12 @@ func (a *Arm) Reasons() (reasons []string) {
 	return reasons
 }
 
-// MeasuredAgain is the prefix of the line of Validity for a run that was discarded and repeated. Its finding has the
-// code "measured-again".
+// MeasuredAgain is the prefix of the Validity line that reports a discarded and repeated run. The matching finding has
+// the code "measured-again".
 const MeasuredAgain = "note: measured again: "
 
-// Steady summarizes an open-loop phase. Response times cover all operations: an unsuccessful one is censored at its
-// deadline or its last known age, whichever is longer. Service times cover successful operations only.
+// Steady summarizes an open-loop phase. Response times cover all operations. An unsuccessful operation is recorded with
+// its timeout or its last known age, whichever is longer. Service times cover successful operations only.
 type Steady struct {
 	DurationS    float64   `json:"duration_s"`     // the total over all runs
 	OfferedPerS  float64   `json:"offered_per_s"`  // operations scheduled per second
@@ -166,42 +166,42 @@ type Steady struct {
 	Failed       int64     `json:"failed"`         // known not to have taken effect
 	Unknown      int64     `json:"unknown"`        // may or may not have taken effect
 	Shed         int64     `json:"shed"`           // never sent, because of the in-flight limit
-	// Inflated is the lowest quantile of ResponseUs that send lag changed materially in any run, such as "p99". That
-	// quantile and the higher ones are upper bounds.
+	// Inflated names the lowest quantile of ResponseUs that send lag significantly increased in any run, such as "p99".
+	// That quantile and the higher ones are upper bounds.
 	Inflated string `json:"inflated,omitempty"`
 }
 
-// SteadyStep summarizes one step of the load schedule in one run. An operation belongs to the step of its intended
-// start.
+// SteadyStep summarizes one step of the load schedule in one run. An operation belongs to the step in which it was
+// scheduled to start.
 type SteadyStep struct {
 	Run          int       `json:"run"`
-	Step         int       `json:"step"`       // from 1
+	Step         int       `json:"step"`       // 1-based
 	RatePerS     float64   `json:"rate_per_s"` // the configured rate
 	OfferedPerS  float64   `json:"offered_per_s"`
-	AchievedPerS float64   `json:"achieved_per_s"` // acknowledged within the step
+	AchievedPerS float64   `json:"achieved_per_s"` // acknowledgements per second during the step
 	ResponseUs   Quantiles `json:"response_us"`
 	NotOK        int64     `json:"not_ok"` // failed, unknown or shed
 }
 
-// ClosedPoint is one point of a closed loop whose proposers and nodes share one process.
+// ClosedPoint is the result of an in-process, closed-loop benchmark at one concurrency and payload size.
 type ClosedPoint struct {
 	Proposers    int      `json:"proposers"`        // concurrent proposers
-	Batch        int      `json:"batch,omitempty"`  // commands per proposal; absent for one
-	Active       int      `json:"active,omitempty"` // with closed.saturate, the proposers that were started
+	Batch        int      `json:"batch,omitempty"`  // commands per proposal; omitted if 1
+	Active       int      `json:"active,omitempty"` // proposers started under closed.saturate
 	PayloadBytes int      `json:"payload_bytes"`
 	PerS         float64  `json:"per_s"`             // commands committed per second
 	N            int64    `json:"n"`                 // commands that were timed
 	P50Us        float64  `json:"p50_us"`            // the median service time
 	P99Us        *float64 `json:"p99_us"`            // null if the sample is too small
-	CPUUsPerOp   float64  `json:"cpu_us_per_op"`     // of the whole process
-	AllocsPerOp  float64  `json:"allocs_per_op"`     // of the whole process
+	CPUUsPerOp   float64  `json:"cpu_us_per_op"`     // process-wide CPU time
+	AllocsPerOp  float64  `json:"allocs_per_op"`     // process-wide heap allocations
 	Failed       int64    `json:"failed,omitempty"`  // failed proposals, including the warm-up
 	Failure      string   `json:"failure,omitempty"` // the first error
-	// Why is a message for display if the point is invalid. If N is 0, nothing was committed.
+	// Why is a human-readable reason if the measurement is invalid. If N is 0, nothing was committed.
 	Why string `json:"why,omitempty"`
 }
 
-// measured returns the metrics that the point has: only the throughput if nothing was committed.
+// measured returns the metrics available for p. If nothing was committed, only the throughput is available.
 func (p *ClosedPoint) measured() []metric.Field {
 	if p.N == 0 {
 		return metric.Closed.Family(metric.Throughput)
@@ -222,12 +222,12 @@ type FaultSummary struct {
 	PhasesMs map[string]Quantiles `json:"phases_ms"`
 	// LatencyDebtOpS is the sum of max(0, response time - steady p50) over a trial's operations, in operation-seconds.
 	LatencyDebtOpS Quantiles `json:"latency_debt_op_s"`
-	// Under summarizes the operations that were scheduled while a lasting fault was active. It is null for other
-	// faults.
+	// Under summarizes the operations scheduled while a sustained fault, such as a slow disk, was active. It is null for
+	// other faults.
 	Under *Steady `json:"under"`
-	// UnderStagesUs has the commit stages during a disk fault, at the affected node while it was the leader.
+	// UnderStagesUs has the commit stage latencies during a disk fault, measured while the affected node was the leader.
 	UnderStagesUs map[string]Quantiles `json:"under_stages_us,omitempty"`
-	// NoFailover is set if a trial had no failover. The quantiles above, except those of Under, are empty then.
+	// NoFailover is set if any trial had no failover. In that case, the quantiles above are empty, except for Under.
 	NoFailover *NoFailover `json:"no_failover,omitempty"`
 }
 
@@ -265,7 +265,7 @@ func (s Safety) Violated() bool {
 	return s.Lost > 0 || s.Linearizable == SafetyViolation || s.Logs == SafetyViolation
 }
 
-// Manifest is the content of manifest.json: the origin of a result, with enough detail to repeat it.
+// Manifest is the content of manifest.json. It records how a result was produced, in enough detail to reproduce it.
 type Manifest struct {
 	Schema string `json:"schema"` // "raftmark.manifest/1"
 	// CSV is the version of the CSV files. Older results have 0, which means 1.
@@ -276,7 +276,7 @@ type Manifest struct {
 	Interrupted bool              `json:"interrupted"`
 	Command     []string          `json:"command"` // without the output directory; secrets are redacted
 	Seed        uint64            `json:"seed"`
-	Version     string            `json:"version"` // of raftmark
+	Version     string            `json:"version"` // the raftmark version
 	Commit      string            `json:"commit"`
 	Dirty       bool              `json:"dirty"`  // the build had uncommitted changes
 	Labels      map[string]string `json:"labels"` // from --label
@@ -287,11 +287,11 @@ type Manifest struct {
 	Storage string `json:"storage"`
 	// FaultPorts is set if the nodes of any arm were started with --enable-faults.
 	FaultPorts bool `json:"fault_ports"`
-	// Hosts lists the hosts of the nodes and of the load generator, with placement remote.
+	// Hosts lists the hosts of the nodes and of the load generator, if the placement is remote.
 	Hosts []Host `json:"hosts,omitempty"`
-	// Service lists the servers, with placement service.
+	// Service lists the servers, if the placement is service.
 	Service []Server `json:"service,omitempty"`
-	// Systems has one entry per arm, if system files defined the systems.
+	// Systems has one entry per arm, if the systems under test were defined by system files.
 	Systems []System `json:"systems,omitempty"`
 }
 
@@ -306,16 +306,16 @@ type Server struct {
 // Host is one machine of a multi-host benchmark.
 type Host struct {
 	Name        string      `json:"name"` // as given to --hosts
-	Node        uint64      `json:"node"` // 0 is the load generator
+	Node        uint64      `json:"node"` // the node ID; 0 for the load generator
 	Environment Environment `json:"environment"`
 	Network     HostNetwork `json:"network"`
-	// Machine is equal for hosts that share a kernel, whatever their names. It is empty if that is not known.
+	// Machine identifies the running kernel, so hosts that share a kernel have the same value. It is empty if unknown.
 	Machine string `json:"machine,omitempty"`
 	// Program is the hash of the executable that ran on the host, in hexadecimal.
 	Program string `json:"program"`
 	// ClockBoundUs is the maximum error of the host's timestamps relative to the load generator's clock.
 	ClockBoundUs float64 `json:"clock_bound_us"`
-	// RoundTripUs is the TCP round trip of one byte from the load generator.
+	// RoundTripUs is the round-trip time of one byte over TCP between the load generator and this host.
 	RoundTripUs Quantiles `json:"round_trip_us"`
 	FsyncUs     Quantiles `json:"fsync_us"` // as in Calibration
 	Storage     Storage   `json:"storage"`  // as in Calibration
@@ -346,9 +346,9 @@ type Environment struct {
 	ThrottledPercent float64 `json:"throttled_percent"`
 	// MemoryLimitBytes is the cgroup memory limit. It is 0 if there is none, and in older results.
 	MemoryLimitBytes uint64  `json:"memory_limit_bytes"`
-	Filesystem       string  `json:"filesystem"` // of the data directory
+	Filesystem       string  `json:"filesystem"` // file system of the data directory
 	GoVersion        string  `json:"go_version"`
-	TimerSlackUs     int64   `json:"timer_slack_us"` // of the nodes; 0 is the system's default
+	TimerSlackUs     int64   `json:"timer_slack_us"` // the nodes' timer slack; 0 is the OS default
 	Virtual          string  `json:"virtualization"`
 	StealPercent     float64 `json:"steal_percent"` // CPU steal time during the benchmark
 	Placement        string  `json:"placement"`     // where the nodes ran, such as process
@@ -360,8 +360,8 @@ type Environment struct {
 type Trial struct {
 	Arm     string `csv:"arm"`
 	Kind    string `csv:"kind"`
-	Trial   int    `csv:"trial"`    // from 1, within the arm and kind
-	Node    uint64 `csv:"node"`     // the affected node, the leader if all were, or 0
+	Trial   int    `csv:"trial"`    // 1-based, per arm and kind
+	Node    uint64 `csv:"node"`     // the target node; the leader if all nodes were affected; 0 if none
 	PhaseUs int64  `csv:"phase_us"` // the random delay before the fault
 	// CommandUs is when the benchmark started to inject the fault.
 	CommandUs int64 `csv:"command_us"`
@@ -369,11 +369,12 @@ type Trial struct {
 	// graceful faults (leader-shutdown, leader-transfer, rolling-restart).
 	InjectUs  int64 `csv:"inject_us"`
 	LastAckUs int64 `csv:"last_ack_us"` // the last acknowledgement before the outage
-	// DetectUs is the first election timeout, detection of a stalled disk, or start of a leadership transfer.
+	// DetectUs is when the first election timeout fired, a disk stall was detected, or a leadership transfer started.
 	DetectUs int64 `csv:"detect_us"`
-	ElectUs  int64 `csv:"elect_us"`  // the election of the lasting leader
-	CommitUs int64 `csv:"commit_us"` // the commit of that leader's no-op entry
-	// FirstAckUs is the first acknowledgement after CommitUs or, without a new leader, the one that ended the outage.
+	ElectUs  int64 `csv:"elect_us"`  // when the trial's final leader was elected
+	CommitUs int64 `csv:"commit_us"` // when that leader committed its no-op entry
+	// FirstAckUs is the time of the first acknowledgement after CommitUs. If the leader did not change, it is the time of
+	// the acknowledgement that ended the outage.
 	FirstAckUs int64 `csv:"first_ack_us"`
 	// RecoverUs is when latency was back to normal: the backlog had drained, and the p99 of the next 100 ms was near
 	// that of the steady phase.
@@ -383,7 +384,7 @@ type Trial struct {
 	CaughtUpUs     int64   `csv:"caught_up_us"`
 	EndUs          int64   `csv:"end_us"`        // the end of the trial
 	Rounds         int     `csv:"rounds"`        // elections started
-	Terms          int     `csv:"terms"`         // the increase of the term
+	Terms          int     `csv:"terms"`         // how much the term increased
 	OutageMs       float64 `csv:"outage_ms"`     // see FaultSummary
 	LeaderlessMs   float64 `csv:"leaderless_ms"` // -1 if not observed
 	LatencyDebtOpS float64 `csv:"latency_debt_op_s"`
@@ -398,14 +399,14 @@ type Trial struct {
 	// ClockBoundUs is the maximum error of the timestamps from other hosts, relative to the load generator's clock. It
 	// is 0 on a single machine.
 	ClockBoundUs int64 `csv:"clock_bound_us,absent=0"`
-	// NoFailoverMs is how long no server took over, if the benchmark gave up waiting and undid the fault; otherwise 0.
-	// OutageMs then includes that wait and the restart, and does not measure a failover.
+	// NoFailoverMs is how long the benchmark waited for a failover before it timed out and healed the fault. It is 0 if
+	// there was no timeout. If it is set, OutageMs includes that wait and the restart, and does not measure a failover.
 	NoFailoverMs float64 `csv:"no_failover_ms,absent=0"`
 }
 
-// TimelineBin is a row of timeline.csv: one time interval of an arm. Offered counts intended starts, and the outcomes
-// count completions. Latencies are response times of the operations that succeeded in the bin, or -1 if none did. Empty
-// bins have rows too.
+// TimelineBin is a row of timeline.csv: one time interval of an arm. Offered counts the operations scheduled in the
+// bin, and the outcome columns count those that completed in it. Latencies are response times of the operations that
+// succeeded in the bin, or -1 if none did. Empty bins also have rows.
 type TimelineBin struct {
 	Arm      string `csv:"arm"`
 	StartUs  int64  `csv:"start_us"`
@@ -423,12 +424,12 @@ type TimelineBin struct {
 }
 
 // OpRow is a row of ops.csv.gz: one operation. Rows are ordered by IntendedUs. All operations from 1 s before a fault
-// to the end of its trial are kept; elsewhere one in SampledOneIn is.
+// to the end of its trial are stored. At other times, one in SampledOneIn operations is stored.
 type OpRow struct {
 	Arm          string `csv:"arm"`
 	Kind         string `csv:"kind"` // get, set
 	IntendedUs   int64  `csv:"intended_us"`
-	SentUs       int64  `csv:"sent_us"` // the first attempt; -1 if never sent
+	SentUs       int64  `csv:"sent_us"` // time of the first attempt; -1 if never sent
 	DoneUs       int64  `csv:"done_us"` // -1 if it never completed
 	Outcome      string `csv:"outcome"` // ok, failed, unknown, shed
 	Attempts     int    `csv:"attempts"`
@@ -440,7 +441,7 @@ type OpRow struct {
 type Event struct {
 	Arm    string `json:"arm"`
 	TimeUs int64  `json:"t_us"`
-	Node   uint64 `json:"node"` // 0 is the benchmark
+	Node   uint64 `json:"node"` // the node ID; 0 for the benchmark itself
 	Kind   string `json:"kind"` // EventLeader, EventKill, EventPhase, ...
 	Term   uint64 `json:"term,omitempty"`
 	Leader uint64 `json:"leader,omitempty"`

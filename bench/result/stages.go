@@ -11,7 +11,7 @@ type StageRow struct {
 	Index      uint64 `csv:"index"`
 	BatchedUs  int64  `csv:"batched_us"`
 	AppendedUs int64  `csv:"appended_us"`
-	DurableUs  int64  `csv:"durable_us"` // on the leader's own disk
+	DurableUs  int64  `csv:"durable_us"` // when the leader's own fsync completed
 	CommitUs   int64  `csv:"committed_us"`
 	AppliedUs  int64  `csv:"applied_us"`
 	AnsweredUs int64  `csv:"answered_us"`
@@ -21,10 +21,10 @@ type StageRow struct {
 	Term      uint64 `csv:"term,absent=0"`
 	WritingUs int64  `csv:"writing_us,absent=-1"` // the start of the leader's log write
 	Batch     int    `csv:"batch,absent=0"`       // proposals that were appended together
-	Written   int    `csv:"written,absent=0"`     // entries in that log write
+	Written   int    `csv:"written,absent=0"`     // entries in the leader's log write
 	// QuorumUs is when the leader knew that the entry was durable on a majority.
 	QuorumUs int64  `csv:"quorum_us,absent=-1"`
-	QuorumBy uint64 `csv:"quorum_by,absent=0"` // the node that completed the majority
+	QuorumBy uint64 `csv:"quorum_by,absent=0"` // the node whose ack completed the quorum
 }
 
 // FollowerStageRow is a row of stages_followers.csv: one sampled proposal at one follower. Times are microseconds since
@@ -35,17 +35,17 @@ type FollowerStageRow struct {
 	Term       uint64 `csv:"term"`
 	Index      uint64 `csv:"index"`
 	Node       uint64 `csv:"node"`
-	SentUs     int64  `csv:"sent_us"`     // the leader handed it to its transport
-	ReceivedUs int64  `csv:"received_us"` // the follower's transport delivered it
-	WritingUs  int64  `csv:"writing_us"`  // the follower's write began
+	SentUs     int64  `csv:"sent_us"`     // when the leader passed the entry to its transport
+	ReceivedUs int64  `csv:"received_us"` // when the follower received the entry
+	WritingUs  int64  `csv:"writing_us"`  // when the follower started its log write
 	DurableUs  int64  `csv:"durable_us"`
-	AckedUs    int64  `csv:"acked_us"`  // the leader's transport delivered the acknowledgement
-	InFlight   int    `csv:"in_flight"` // unacknowledged messages at the send, including this one
+	AckedUs    int64  `csv:"acked_us"`  // when the leader received the acknowledgement
+	InFlight   int    `csv:"in_flight"` // messages in flight at send time, including this one
 	Phase      string `csv:"phase"`
 }
 
-// The parts of a proposal's latency at the leader. The parts between append and commit refer to the node that completed
-// the majority.
+// The components of a proposal's latency at the leader. Those between append and commit are measured at the node whose
+// acknowledgement completed the quorum.
 const (
 	PartQueue        = "queue"
 	PartAppend       = "append"
@@ -71,18 +71,18 @@ func StageParts() []string {
 	}
 }
 
-// StageGroup breaks down the commit latency at the leader, for the proposals within a range of percentiles. It uses
-// means because they add up. A group with too few samples has only N.
+// StageGroup splits the commit latency at the leader into stages, for the proposals within a range of percentiles. It
+// uses means because, unlike quantiles, they are additive. If a group has too few samples, only N is set.
 type StageGroup struct {
 	Group   string      `json:"group"` // all, p49 to p51, ...
 	N       int         `json:"n"`
-	TotalUs float64     `json:"total_us"` // the mean, and the sum of Parts
+	TotalUs float64     `json:"total_us"` // the mean latency, which is the sum of Parts
 	Parts   []StagePart `json:"parts"`
-	// ByLeader is the fraction of proposals whose majority was completed by the leader's own disk.
+	// ByLeader is the fraction of proposals for which the leader's own fsync completed the quorum.
 	ByLeader float64 `json:"by_leader"`
 	Batch    float64 `json:"batch"`   // mean proposals per append
 	Written  float64 `json:"written"` // mean entries per log write of the leader
-	// InFlight is the mean number of messages in flight to the follower that completed the majority.
+	// InFlight is the mean number of messages in flight to the follower that completed the quorum.
 	InFlight float64 `json:"in_flight"`
 }
 
@@ -95,15 +95,15 @@ type StagePart struct {
 // StageClock describes how well the timestamps of different nodes agree.
 type StageClock struct {
 	ErrorUs float64 `json:"error_us"` // the maximum offset between two nodes' clocks
-	Steps   int     `json:"steps"`    // follower timestamps compared with their predecessors
-	// Disordered counts those that precede their cause by more than the clock error. That follower's timestamps are
-	// excluded for the run and phase.
+	Steps   int     `json:"steps"`    // follower timestamps checked for causal order
+	// Disordered counts the timestamps that precede their cause by more than the clock error. The affected follower's
+	// timestamps are then excluded for that run and phase.
 	Disordered int `json:"disordered"`
 }
 
 // LogWrites counts the synced log writes in the steady phases.
 type LogWrites struct {
 	Commits         int64   `json:"commits"`
-	PerCommit       float64 `json:"per_commit"`        // of all nodes
-	PerCommitLeader float64 `json:"per_commit_leader"` // of the leader
+	PerCommit       float64 `json:"per_commit"`        // writes per commit on all nodes
+	PerCommitLeader float64 `json:"per_commit_leader"` // writes per commit on the leader
 }

@@ -10,11 +10,12 @@ import (
 	"github.com/raftmark/raftmark/internal/metric"
 )
 
-// summaryRow is a row of summary.csv: one number of the summary, in long form, for spreadsheets and data frames.
+// summaryRow is a row of summary.csv. The file is in long format, with one value per row, for use in spreadsheets and
+// data frames.
 type summaryRow struct {
 	Arm      string `csv:"arm"`
 	Section  string `csv:"section"` // floor, steady, closed, saturation, fault, stage, safety, calibration, exchange, wire
-	Subject  string `csv:"subject"` // the kind of fault, the stage, the closed point
+	Subject  string `csv:"subject"` // for example, the fault kind, stage or closed-loop concurrency
 	Metric   string `csv:"metric"`
 	Quantile string `csv:"quantile"` // empty for a plain number
 	Unit     string `csv:"unit"`

@@ -2,27 +2,28 @@ package result
 
 import "io"
 
-// System describes the system of one arm, if a system file defined it.
+// System describes an arm's system under test, as defined by a system file (a YAML description of a server).
 type System struct {
 	Arm     string `json:"arm"`
 	Name    string `json:"name"`
 	Title   string `json:"title"`
-	Version string `json:"version,omitempty"` // of the program that the benchmark started
+	Version string `json:"version,omitempty"` // version of the program that the benchmark started
 	File    string `json:"file"`              // the copy of the system file in the result directory
 	// Vars has the effective value of each variable of the file.
 	Vars map[string]string `json:"vars,omitempty"`
-	// Promise is what an acknowledgement guarantees, according to the file. It is empty for running servers.
+	// Promise is the durability guarantee that the system file states for an acknowledged write. It is empty for servers
+	// that were already running.
 	Promise string `json:"promise,omitempty"`
 	// LeaderUnknown is set if faults targeted the nodes in turn instead of the leader.
 	LeaderUnknown bool `json:"leader_unknown,omitempty"`
 	FUSE          bool `json:"fuse,omitempty"` // the data directories were on FUSE disks
-	Lab           bool `json:"lab,omitempty"`  // the nodes ran in the network lab
-	// Driver names the client driver. Its latency and maximum rate were measured against an empty server.
+	Lab           bool `json:"lab,omitempty"`  // the nodes ran in the emulated network
+	// Driver names the client driver. Its latency and maximum rate were measured against a no-op server.
 	Driver        string  `json:"driver"`
 	DriverP50Us   float64 `json:"driver_p50_us"`
 	DriverP99Us   float64 `json:"driver_p99_us"`
 	DriverMaxPerS float64 `json:"driver_max_per_s"`
-	DriverCovers  string  `json:"driver_covers"` // what these numbers include
+	DriverCovers  string  `json:"driver_covers"` // what the driver measurements include
 }
 
 // SystemFile returns the name under which a result stores the system file of a system.

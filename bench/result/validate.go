@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/internal/valid"
 )
 
-// checkSchema accepts any schema with the major version of known.
+// checkSchema returns an error unless got has the same name and major version as known.
 func checkSchema(file, got, known string) error {
 	family, major, _ := strings.Cut(known, "/")
 	gotFamily, gotVersion, _ := strings.Cut(got, "/")
@@ -20,7 +20,7 @@ func checkSchema(file, got, known string) error {
 	return fileErrorf(file, 0, "schema", "%w %q: this version reads %q", ErrSchema, got, known)
 }
 
-// checkSchemaOf reads only the schema, before the rest is trusted to have the right shape.
+// checkSchemaOf decodes and checks only the schema field, because other versions may have a different structure.
 func checkSchemaOf(name string, data []byte, known string) error {
 	var head struct {
 		Schema string `json:"schema"`
@@ -64,7 +64,7 @@ func (s Summary) Validate() error {
 	for i, f := range s.Findings {
 		if err := f.validate(fmt.Sprintf("findings[%d]", i), seen); err != nil {
 			faults = append(faults, err)
-			break // there may be thousands
+			break // report only the first invalid finding; there may be thousands
 		}
 	}
 	return faults.Err()

@@ -23,7 +23,7 @@ type Writer struct {
 	exchange   []ExchangeRow
 	saturation []SaturationRow
 	checksums  map[string]string // file name to hexadecimal SHA-256
-	histories  map[string]string // the same for the files in HistoryDir
+	histories  map[string]string // like checksums, for the files in HistoryDir
 	redactor   redact.Redactor
 }
 
@@ -48,8 +48,8 @@ func Create(dir string) (*Writer, error) {
 // Dir returns the directory given to Create.
 func (w *Writer) Dir() string { return w.dir }
 
-// WriteManifest writes manifest.json. It sets CSV and an empty Schema, and removes the output directory from the
-// command. Secrets in the command are redacted, here and in all files that are written afterwards.
+// WriteManifest writes manifest.json. It sets CSV, fills in Schema if it is empty, and removes the output directory
+// from the command. Secrets in the command are redacted, here and in all files that are written afterwards.
 func (w *Writer) WriteManifest(m Manifest) error {
 	m.Schema = cmp.Or(m.Schema, ManifestSchema)
 	if err := checkSchema(ManifestFile, m.Schema, ManifestSchema); err != nil {
@@ -119,8 +119,8 @@ func (w *Writer) WriteOps(rows iter.Seq[OpRow]) error {
 	return ops.Close()
 }
 
-// WriteSummary validates s and writes summary.json, summary.csv, benchfmt.txt and the files for CI actions. It sets an
-// empty Schema and calls [Summary.FillFindings]. Call it after WriteManifest and WriteTrials.
+// WriteSummary validates s and writes summary.json, summary.csv, benchfmt.txt and the files for CI actions. It fills in
+// Schema if it is empty, and calls [Summary.FillFindings]. Call it after WriteManifest and WriteTrials.
 func (w *Writer) WriteSummary(s Summary) error {
 	s = s.redacted(w.redactor)
 	s.FillFindings()

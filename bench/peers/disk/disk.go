@@ -12,7 +12,7 @@ import (
 // ErrUnavailable reports that the host has no /dev/fuse, or that this process may not mount.
 var ErrUnavailable = fusedisk.ErrUnavailable
 
-// Defaults of Options, as in ext4 and Linux.
+// The defaults of Options, which match those of ext4 and Linux.
 const (
 	DefaultCommit    = fusedisk.DefaultCommit
 	DefaultWriteback = fusedisk.DefaultWriteback
@@ -30,5 +30,5 @@ type (
 // Start mounts a disk, and returns when servers can use it.
 func Start(ctx context.Context, o Options) (*Disk, error) { return fusedisk.Start(ctx, o) }
 
-// Main serves a disk. A program that calls Start must run it for its command "disk".
+// Main runs the FUSE server for a disk. A program that calls Start must call Main from its "disk" subcommand.
 func Main(in io.Reader, out io.Writer) error { return fusedisk.Main(in, out) }

@@ -26,7 +26,8 @@ const (
 	proposeWait = 10 * time.Second
 )
 
-// Candidates returns the systems dragonboat (log on Pebble, its default) and dragonboat-tan.
+// Candidates returns two benchmark adapters: dragonboat, with its default Pebble log, and dragonboat-tan, with the tan
+// log.
 func Candidates() []bench.Candidate {
 	return []bench.Candidate{
 		candidate("dragonboat", "its default LogDB on Pebble (v1, the commit it names), default LogDBConfig", false),
@@ -128,8 +129,8 @@ func (c cluster) open(_ context.Context, id uint64) (local.Node, error) {
 	}
 	if c.onTan {
 		hostConfig.Expert.LogDBFactory = tan.Factory
-		// The default allocates 16 buffers of KVWriteBufferSize, 2 GiB in total, which take seconds to zero when a node
-		// restarts in the same process. Buffers still grow for larger writes.
+		// The default configuration allocates 16 buffers of KVWriteBufferSize, 2 GiB in total, which take seconds to zero
+		// when a node restarts in the same process. The smaller buffers still grow on demand.
 		hostConfig.Expert.LogDB = config.GetSmallMemLogDBConfig()
 	}
 	host, err := dragonboat.NewNodeHost(hostConfig)

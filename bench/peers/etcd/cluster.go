@@ -32,7 +32,7 @@ const (
 	dialWait      = 5 * time.Second
 )
 
-// Candidate returns the system etcd.
+// Candidate returns the benchmark adapter for embedded etcd.
 func Candidate() bench.Candidate {
 	return bench.Candidate{
 		Name: "etcd",
@@ -95,7 +95,7 @@ func key(data []byte) string { return string(data[:min(keyBytes, len(data))]) }
 type Cluster struct {
 	*local.Cluster
 	options        bench.SystemOptions
-	peers, clients []string // addresses, by node
+	peers, clients []string // addresses, indexed by node ID - 1
 }
 
 func start(ctx context.Context, o bench.SystemOptions) (bench.System, error) {
@@ -122,7 +122,7 @@ func (c *Cluster) config(id uint64) *embed.Config {
 	config.ListenPeerUrls, config.AdvertisePeerUrls = at(c.peers[id-1]), at(c.peers[id-1])
 	config.ListenClientUrls, config.AdvertiseClientUrls = at(c.clients[id-1]), at(c.clients[id-1])
 	config.InitialCluster = strings.Join(cluster, ",")
-	config.TickMs = uint(min(c.options.Heartbeat, c.options.ElectionMin/5) / time.Millisecond) // etcd's maximum
+	config.TickMs = uint(min(c.options.Heartbeat, c.options.ElectionMin/5) / time.Millisecond) // etcd's limit
 	config.ElectionMs = uint(c.options.ElectionMin / time.Millisecond)
 	config.SnapshotCount = snapshotCount
 	config.QuotaBackendBytes = quotaBytes
@@ -147,8 +147,8 @@ func answerPanics(
 // Endpoints returns the client address of each node.
 func (c *Cluster) Endpoints() []string { return slices.Clone(c.clients) }
 
-// open starts a server and waits until it accepts clients, which requires publishing its addresses through the log. If
-// it became the leader before that, its clients would block, for 5 s if that proposal was lost.
+// open starts a server and waits until it accepts clients. The server must first commit its addresses to the log. If it
+// became the leader before that, its clients would block, and for 5 s if that proposal was lost.
 func (c *Cluster) open(ctx context.Context, id uint64) (local.Node, error) {
 	server, err := embed.StartEtcd(c.config(id))
 	if err != nil {
@@ -170,9 +170,10 @@ func (c *Cluster) open(ctx context.Context, id uint64) (local.Node, error) {
 	return m, nil
 }
 
-// awaitReady waits until a server accepts clients, and writes through the leader meanwhile. After restoring a snapshot
-// of more than 5000 entries, a server rejects all writes, including its own, until it applies a later entry (in v3.7.3,
-// applySnapshot does not update the applied index). An idle cluster would never produce that entry.
+// awaitReady waits until a server accepts clients. While waiting, it sends writes to the leader to work around a bug in
+// etcd v3.7.3, where applySnapshot does not update the applied index. After restoring a snapshot of more than 5000
+// entries, a server rejects all writes, including its own, until it applies a later entry. An idle cluster would never
+// produce that entry.
 func (c *Cluster) awaitReady(ctx context.Context, server *embed.Etcd) error {
 	quiet := time.NewTicker(quietMax)
 	defer quiet.Stop()

@@ -27,7 +27,7 @@ func withAttempt(ctx context.Context, a *attempt) context.Context {
 // sendTimes records when requests are sent. It implements stats.Handler.
 type sendTimes struct{ clock clock.Clock }
 
-// HandleRPC records a request's header, which reaches the transport before any payload.
+// HandleRPC records the time at which a request's header is sent, which precedes any payload.
 func (s sendTimes) HandleRPC(ctx context.Context, event stats.RPCStats) {
 	if _, is := event.(*stats.OutHeader); !is {
 		return

@@ -78,7 +78,7 @@ func (c *call) late(ctx context.Context, last error) error {
 	return fmt.Errorf("%w; last answer: %w", why, last)
 }
 
-// pause waits for the backoff or until ctx is done.
+// pause sleeps for the next backoff interval, or until ctx is done.
 func (c *call) pause(ctx context.Context) {
 	o := c.target.opts
 	c.backoff = min(max(2*c.backoff, o.BackoffMin), o.BackoffMax)
@@ -90,7 +90,7 @@ func (c *call) pause(ctx context.Context) {
 	}
 }
 
-// try makes one attempt at s.
+// try makes one attempt to execute the operation on server s.
 func (c *call) try(ctx context.Context, s *server) (verdict, error) {
 	var a attempt
 	done, err := c.ask(withAttempt(ctx, &a), s.client())

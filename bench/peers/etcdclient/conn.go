@@ -18,7 +18,7 @@ func Dial(addr string, o Options) (*Conn, error) {
 	return &Conn{s}, nil
 }
 
-// Do makes one attempt at a GET or a SET. After an error, unapplied reports that it definitely had no effect.
+// Do makes one attempt at a GET or a SET. After an error, unapplied is true if the operation definitely had no effect.
 func (c *Conn) Do(ctx context.Context, op *loadgen.Op) (unapplied bool, err error) {
 	var a attempt
 	_, err = (&call{op: op, key: string(op.Key)}).ask(withAttempt(ctx, &a), c.server.client())

@@ -15,14 +15,15 @@
 //
 // # Retries
 //
-// The client's own retries are off (MaxUnaryRetries 1, no gRPC retries, no WaitForReady). This package retries by the
-// rules that all targets share, and counts each attempt in Attempts. That includes gRPC's transparent retry of a
-// request that no server saw.
+// The client's own retries are off (MaxUnaryRetries 1, no gRPC retries, no WaitForReady). This package applies the same
+// retry rules as all other load generator targets, and counts each attempt in Attempts. That includes gRPC's
+// transparent retry of a request that no server saw.
 //
 //   - A request that reached no connection, or got "too many requests" or "no leader", was definitely not applied. It
-//     is retried at the next server after a backoff, and is Failed at the operation's deadline.
-//   - An invalid request, a permission error or "no space" is Failed.
-//   - After any other error, and at the deadline, a write is Unknown and is never resent. A read is retried.
+//     is retried at the next server after a backoff, and gets the outcome Failed at the operation's deadline.
+//   - An invalid request, a permission error or "no space" gives the outcome Failed.
+//   - After any other error, and at the deadline, a write gets the outcome Unknown and is never resent. A read is
+//     retried.
 //
 // # Timestamps
 //

@@ -2,7 +2,7 @@ package etcdclient
 
 import "errors"
 
-// Errors of operations that no server answered.
+// Errors that the client generates itself.
 var (
 	ErrClosed   = errors.New("the target was closed")
 	ErrDeadline = errors.New("deadline passed")

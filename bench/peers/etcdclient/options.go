@@ -12,10 +12,10 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// Where operations are sent.
+// The values of Options.At, which selects the server for each operation.
 const (
 	AtLeader = "leader" // to the leader, or to any server while there is none
-	AtAny    = "any"    // round robin over all servers; followers forward
+	AtAny    = "any"    // round robin over all servers; followers forward to the leader
 )
 
 // ServersMax is the maximum number of addresses.
@@ -26,7 +26,7 @@ type Options struct {
 	// Addrs are the client addresses of the servers, host:port.
 	Addrs []string
 	// Conns is the number of clients per server, each with its own connection, 1 to 256. More clients spread the load;
-	// fewer batch more requests per write. Default 4.
+	// fewer clients batch more requests into each socket write. Default 4.
 	Conns int
 	// At is AtLeader or AtAny. Default AtLeader.
 	At string
@@ -83,8 +83,8 @@ func (o Options) Validate() error {
 type Settings struct {
 	Options
 	Client          string // the library and its version
-	MaxUnaryRetries uint   // clientv3.Config.MaxUnaryRetries: 1 is one attempt
-	GRPCRetries     bool   // service config retries; transparent ones cannot be disabled
+	MaxUnaryRetries uint   // clientv3.Config.MaxUnaryRetries; 1 disables retries
+	GRPCRetries     bool   // whether gRPC's configurable retries are on; transparent retries always are
 	WaitForReady    bool   // whether a call waits for an unreachable server
 }
 

@@ -18,10 +18,10 @@ import (
 // unaryAttempts is clientv3.Config.MaxUnaryRetries: the number of attempts, the first one included.
 const unaryAttempts = 1
 
-// requestSlack is the space allowed for a request in addition to its value.
+// requestSlack is the maximum size of a request, excluding its value.
 const requestSlack = 1 << 20
 
-// server is one server and its clients.
+// server holds the clients that are connected to one etcd server.
 type server struct {
 	addr    string
 	clients []*clientv3.Client

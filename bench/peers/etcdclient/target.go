@@ -84,7 +84,7 @@ func (t *Target) WaitReady(ctx context.Context) error {
 	}
 }
 
-// pick returns the server for an operation's given attempt, counted from 0.
+// pick returns the server to use for an attempt. try is 0 for an operation's first attempt.
 func (t *Target) pick(try int) *server {
 	if leader := t.tracker.leader.Load(); leader != nil && try == 0 && t.opts.At == AtLeader {
 		return leader

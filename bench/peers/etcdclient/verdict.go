@@ -13,7 +13,7 @@ type verdict uint8
 
 const (
 	served     verdict = iota // succeeded
-	conflicted                // lost to a concurrent write; retry immediately
+	conflicted                // conflicted with a concurrent write; retry immediately
 	notApplied                // not applied; retry at another server after a backoff
 	unknown                   // may have been applied
 	refused                   // not applied; do not retry

@@ -21,7 +21,7 @@ func (c config) voters() []uint64 {
 	return voters
 }
 
-// Candidate returns the system etcd-raft.
+// Candidate returns the benchmark adapter for go.etcd.io/raft.
 func Candidate() bench.Candidate {
 	return bench.Candidate{
 		Name: "etcd-raft",

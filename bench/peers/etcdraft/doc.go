@@ -5,12 +5,13 @@
 //	                        │   └──other messages──► one sender per peer ──TCP──► its inbox                    │
 //	                        └──────────────────────────────────────────────────────────────────────────────────┘
 //
-// The library has no storage or network code. This package supplies both, so any slowness in them is not the library's.
+// The library has no storage or network code. This package supplies both, so their cost should not be attributed to the
+// library.
 //
 //  1. With AsyncStorageWrites, the leader writes to its disk while it replicates. Messages that depend on a write are
 //     delivered after it.
-//  2. One loop drives a RawNode, which avoids Node's channel operation per message. Each round steps all input that
-//     arrived during the previous one, with all proposals in one MsgProp.
+//  2. One loop drives a RawNode, which avoids Node's channel operation per message. Each iteration processes all input
+//     that arrived during the previous iteration, with all proposals in one MsgProp.
 //  3. Pending appends are written in one Pebble batch with one sync, with the same Pebble version as raftmark.
 //  4. Recent entries are served from the library's MemoryStorage, and older ones are compacted.
 //

@@ -22,8 +22,8 @@ const (
 	keyFiller    = 'z' // never stored; see engine.Prime
 )
 
-// memTable is the size of Pebble's memtable, and primed the amount of WAL written in advance. Both match raftmark's
-// log.
+// memTable is the size of Pebble's memtable, and primed is the number of WAL bytes to preallocate. Both match
+// raftmark's log storage.
 const (
 	memTable = storage.MemTableBytesDefault
 	primed   = storage.WALPrimeBytesDefault
@@ -37,7 +37,7 @@ type log struct {
 	last uint64 // index of the last entry; owned by the append goroutine
 }
 
-// InitialState implements raft.Storage: the members are fixed.
+// InitialState implements raft.Storage. The membership is static.
 func (l *log) InitialState() (*pb.HardState, *pb.ConfState, error) {
 	state, _, err := l.MemoryStorage.InitialState()
 	return state, l.conf, err

@@ -15,7 +15,7 @@ import (
 
 const (
 	queueMax    = 8192     // queued messages per peer; Raft tolerates dropping the excess
-	frameMax    = 64 << 20 // bytes
+	frameMax    = 64 << 20 // maximum frame size in bytes
 	bufferBytes = 256 << 10
 	redialEvery = 10 * time.Millisecond
 )
@@ -155,7 +155,7 @@ func (r *receiver) run() {
 		}
 		r.mu.Unlock()
 		r.work.Go(func() {
-			_ = r.serve(conn) // the peer reconnects
+			_ = r.serve(conn) // after an error, the peer reconnects
 			_ = conn.Close()
 		})
 	}

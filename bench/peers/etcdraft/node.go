@@ -45,13 +45,13 @@ type node struct {
 	applies *queue
 
 	mu        sync.Mutex
-	messages  []*pb.Message // to be stepped
+	messages  []*pb.Message // messages waiting for RawNode.Step
 	proposals []proposal
 	broken    []uint64 // peers that could not be reached
 	applied   uint64
-	leads     bool // is the leader and has committed in its term
+	leads     bool // whether the node is the leader and has committed in its term
 	err       error
-	waiting   map[uint64]chan error // by proposal number
+	waiting   map[uint64]chan error // pending proposals, by proposal number
 	next      uint64
 }
 
@@ -221,7 +221,7 @@ func (n *node) run() {
 			n.raw.ReportUnreachable(peer)
 		}
 		for _, m := range messages {
-			_ = n.raw.Step(m) // drop a rejected message, as a network might
+			_ = n.raw.Step(m) // a rejected message is treated as lost
 		}
 		n.proposeAll(proposals)
 		for n.raw.HasReady() {
@@ -297,7 +297,7 @@ func (n *node) noteRole(applied uint64) {
 	}
 }
 
-// compact removes the entries up to index that all followers have.
+// compact removes the entries up to index, but keeps any that a follower still needs.
 func (n *node) compact(index uint64) uint64 {
 	for _, p := range n.raw.Status().Progress { // empty except on the leader
 		index = min(index, p.Match)
@@ -328,7 +328,7 @@ func (n *node) runAppends() {
 	}
 }
 
-// respond delivers the responses that were waiting for m.
+// respond delivers the responses attached to the storage message m, after m has been processed.
 func (n *node) respond(m *pb.Message) {
 	var own []*pb.Message
 	for _, r := range m.GetResponses() {

@@ -20,15 +20,15 @@ import (
 )
 
 const (
-	appendEntries = 1024 // the library's maximum
+	appendEntries = 1024 // MaxAppendEntries; the highest value that the library allows
 	cacheEntries  = 8192
 	applyWait     = 10 * time.Second // timeout for enqueuing a command at the leader
-	snapshotEvery = time.Second      // randomized up to 2x; needs 8192 new entries (the default)
+	snapshotEvery = time.Second      // SnapshotInterval; randomized up to 2x, and skipped below 8192 new entries
 	snapshotsKept = 2
 	ioTimeout     = 10 * time.Second
 )
 
-// Candidate returns the system hashicorp-raft.
+// Candidate returns the benchmark adapter for hashicorp/raft.
 func Candidate() bench.Candidate {
 	return bench.Candidate{
 		Name: "hashicorp-raft",
@@ -159,7 +159,7 @@ func (c cluster) open(_ context.Context, id uint64) (n local.Node, err error) {
 		})
 	}
 	err = raft.BootstrapCluster(config, cache, log, snapshots, transport, raft.Configuration{Servers: servers})
-	if err != nil && !errors.Is(err, raft.ErrCantBootstrap) { // the node already has state
+	if err != nil && !errors.Is(err, raft.ErrCantBootstrap) { // ErrCantBootstrap: the node has existing state
 		return nil, errors.Join(err, transport.Close())
 	}
 	m := &member{log: log, transport: transport, kept: local.NewKept(c.Keep), dead: make(chan struct{})}

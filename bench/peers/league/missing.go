@@ -11,7 +11,7 @@ import (
 	"strings"
 )
 
-// missingFile records why cells or servers are missing from a league's directory.
+// missingFile records why cells or servers were not measured.
 const missingFile = "missing.json"
 
 // Missing returns the reasons why cells or whole servers could not be measured, keyed by name.
@@ -29,7 +29,7 @@ func Missing(dir string) (why map[string]string, err error) {
 	return why, nil
 }
 
-// NoteMissing stores the first line of each reason, for Missing to return.
+// NoteMissing adds the first line of each reason to missing.json, which Missing reads.
 func NoteMissing(dir string, why map[string]string) error {
 	all, err := Missing(dir)
 	if err != nil || len(why) == 0 {

@@ -12,17 +12,17 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/testbed"
 )
 
-// Election is the failure-detection timeout of the tuned rows.
+// Election is the failure-detection timeout of cells with the "tuned" settings.
 const Election = time.Second
 
-// ShortElection is the failure-detection timeout of the short rows.
+// ShortElection is the failure-detection timeout of cells with the "short" settings.
 const ShortElection = 150 * time.Millisecond
 
-// Method is the version of the measurement method. Rows of different methods are never compared.
+// Method is the version of the measurement method. Results from different methods are never compared.
 // docs/peers/league/README.md describes the methods.
 const Method = 2
 
-// The settings of cells.
+// The names of the server configurations.
 const (
 	settingsDefault = "default"
 	settingsTuned   = "tuned"
@@ -35,12 +35,12 @@ func Settings() []string {
 	return []string{settingsDefault, settingsTuned, settingsShort, settingsShipped}
 }
 
-// Cell is one server with its settings under one fault.
+// Cell is one combination of server, configuration and fault kind.
 type Cell struct {
 	Product product.Product
 	Tuned   bool // the failure-detection timeout is [Election] instead of the server's default
-	Short   bool // with Tuned: the timeout is [ShortElection]
-	Shipped bool // Product uses the server's shipped durability settings, not the league's
+	Short   bool // if Tuned is also set, the timeout is [ShortElection]
+	Shipped bool // the server uses its out-of-the-box durability settings
 	Fault   string
 	Trials  int
 }
@@ -63,7 +63,8 @@ func (c Cell) election() time.Duration {
 	return map[string]time.Duration{settingsTuned: Election, settingsShort: ShortElection}[c.Settings()]
 }
 
-// Name returns the name of the cell's directory. It ends with the method, so cells of another method are left alone.
+// Name returns the name of the cell's directory. It includes the method version, so that results from other methods are
+// not overwritten.
 func (c Cell) Name() string {
 	return fmt.Sprintf("%s-%s-%s-m%d", c.Product.Name, c.Settings(), c.Fault, Method)
 }
@@ -71,10 +72,10 @@ func (c Cell) Name() string {
 // Disks reports whether the cell needs disks with fault injection.
 func (c Cell) Disks() bool { return testbed.NeedsDisks(c.Fault) }
 
-// Hosts reports whether the cell needs hosts whose links can be cut. If so, [Run] must run in a network lab.
+// Hosts reports whether the cell injects network faults. If so, [Run] must be called inside a network lab.
 func (c Cell) Hosts() bool { return fault.Of(c.Fault).Links || fault.Of(c.Fault).Lab }
 
-// Faults returns the league's fault kinds, in row order.
+// Faults returns the league's fault kinds, in display order.
 func Faults() []string {
 	return []string{
 		fault.LeaderKill, fault.LeaderShutdown, fault.LeaderPause, fault.PowerLoss, faultkind.LeaderPowerLoss,
@@ -85,9 +86,10 @@ func Faults() []string {
 // Plan lists the cells of a league in measurement order.
 type Plan []Cell
 
-// Of returns the cells for the given servers and faults. Each server runs with its default timeouts, and with the
-// common ones that it allows. A hardened server also runs the power losses with its shipped settings. kills is the
-// number of trials for leader kills, and others for the other faults.
+// Of returns the cells for the given servers and faults. Each server runs with its default timeouts, and with each of
+// the league's common timeouts that it supports. If the league hardens a server's durability settings, the power-loss
+// faults also run with the out-of-the-box settings. kills is the number of trials for leader-kill, and others is the
+// number for each other fault.
 func Of(products []product.Product, faults []string, kills, others int) (p Plan) {
 	for _, kind := range Faults() {
 		if !slices.Contains(faults, kind) {
@@ -106,7 +108,7 @@ func Of(products []product.Product, faults []string, kills, others int) (p Plan)
 
 func cellsOf(one product.Product, kind string, trials int) Plan {
 	p := Plan{{Product: one, Fault: kind, Trials: trials}}
-	if one.Tuned != "" && kind != faultkind.LeaderPowerLoss { // detected like a pause, which has tuned rows
+	if one.Tuned != "" && kind != faultkind.LeaderPowerLoss { // leader-pause covers the same detection path
 		p = append(p, Cell{Product: one, Tuned: true, Fault: kind, Trials: trials})
 	}
 	if one.Tuned != "" && one.TimeoutMin <= ShortElection && (kind == fault.LeaderKill || kind == fault.LeaderPause) {
@@ -139,8 +141,8 @@ func (p Plan) Parted() (anywhere, lab Plan) {
 	return anywhere, lab
 }
 
-// DiskBroken is how long a disk is stalled or slow in a trial. If a server does not replace its leader, its clients
-// wait until the end of that time.
+// DiskBroken is how long a disk is stalled or slow in a trial. If a server does not replace its leader, the fault
+// affects its clients for this whole duration.
 const DiskBroken = 10 * time.Second
 
 // Scenario returns the cell's benchmark scenario.

@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	// serversDir holds the servers' directories for the cell in progress. After a failure, they remain until the next
-	// cell.
+	// serversDir holds the servers' data directories for the cell in progress. After a failure, they are kept until the
+	// next cell starts.
 	serversDir = "servers"
 	// logsDir keeps the servers' logs of each cell.
 	logsDir = "logs"
@@ -30,11 +30,11 @@ type Options struct {
 	// Failed is called for a cell that could not be measured, and the league continues. If it is nil, Run returns the
 	// error.
 	Failed func(c Cell, err error)
-	// Report is as in bench.Options.
+	// Report receives progress updates, as in bench.Options.
 	Report func(bench.Update)
 }
 
-// kept returns the cell store in dir.
+// kept returns the store of finished cells in dir.
 func kept(dir string) study.Folder { return study.Folder{Path: dir, Kept: []string{result.TrialsFile}} }
 
 // Left returns the cells that have no finished result in dir.
@@ -107,7 +107,7 @@ func (o Options) measure(ctx context.Context, c Cell) (err error) {
 	return os.RemoveAll(dir)
 }
 
-// keepLogs links the logs in one directory into another.
+// keepLogs hard-links the log files of one directory into another.
 func keepLogs(from, to string) error {
 	entries, err := os.ReadDir(from)
 	err = errors.Join(err, os.RemoveAll(to), os.MkdirAll(to, 0o755))

@@ -18,7 +18,7 @@ const leaderPoll = time.Millisecond
 // ErrDropped is returned by Node.Propose for a command that was definitely not accepted.
 var ErrDropped = errors.New("not the leader: the command was dropped")
 
-// Node is a running node of any library.
+// Node is a running node of any Raft library.
 type Node interface {
 	// Leads reports whether the node is the leader and accepts commands.
 	Leads() bool
@@ -32,7 +32,7 @@ type Node interface {
 	Kill() error
 }
 
-// Cluster is a bench.System of nodes in this process.
+// Cluster implements bench.System for nodes that run in this process.
 type Cluster struct {
 	// Ports reserves the nodes' ports until Close. It is nil if they use none.
 	Ports *loopback.Ports
@@ -52,7 +52,7 @@ type member struct {
 	id uint64
 }
 
-// NewCluster returns a cluster of n nodes with IDs from 1, which open starts. No node runs before Start.
+// NewCluster returns a cluster of nodes with IDs 1 to n. Start calls open to start each node.
 func NewCluster(n int, open func(ctx context.Context, id uint64) (Node, error)) *Cluster {
 	return &Cluster{open: open, searching: make(chan struct{}, 1), members: make([]*member, n)}
 }

@@ -41,7 +41,7 @@ func (k *Kept) Has(data []byte) bool {
 	return k.applied[string(data)]
 }
 
-// Clone returns a copy that later commands do not change.
+// Clone returns an independent copy of k.
 func (k *Kept) Clone() *Kept {
 	if k == nil {
 		return nil

@@ -36,7 +36,7 @@ type leagueFlags struct {
 	missing map[string]string // reasons why cells or servers were not measured, by name
 }
 
-// quickWithin is the measuring time of --quick. The rest of its ten minutes is for shutdown and rendering the page.
+// quickWithin is the measurement time of --quick. It leaves 30 s of the ten-minute limit for shutdown and rendering.
 const quickWithin = 9*time.Minute + 30*time.Second
 
 var errQuickOver = errors.New("reached the time limit of --quick")
@@ -157,7 +157,7 @@ func (f *leagueFlags) run(cmd *cobra.Command) error {
 	}
 	if err == nil && cmd.Context().Err() == nil && len(lab) > 0 {
 		code, why := f.enterLab()
-		if why == nil { // the lab process measured the rest and rendered the page
+		if why == nil { // the child process ran the remaining cells and rendered the page
 			return ending(code, failed, len(here))
 		}
 		if lab, err = lab.Left(f.dir); err == nil {
@@ -174,7 +174,7 @@ func (f *leagueFlags) run(cmd *cobra.Command) error {
 	switch {
 	case cmd.Context().Err() != nil:
 		return exit.Error{Code: exit.Interrupted, Err: errors.New("interrupted: run the same command to resume")}
-	case exit.Of(drawn) == exit.Unsafe: // outranks the other failures, which were printed or are in err
+	case exit.Of(drawn) == exit.Unsafe: // lost writes take precedence over other failures
 		return exit.Error{Code: exit.Unsafe, Err: err}
 	case err != nil:
 		return err
@@ -230,7 +230,7 @@ func (f *leagueFlags) leaveOut(out io.Writer, cells league.Plan, why error) int 
 	return len(cells)
 }
 
-// enterLab re-executes this program in a network lab and returns its exit code.
+// enterLab re-executes this program in a network lab (isolated network namespaces) and returns its exit code.
 func (f *leagueFlags) enterLab() (exit.Code, error) {
 	if err := league.NoteMissing(f.dir, f.missing); err != nil {
 		return 0, err
@@ -242,7 +242,8 @@ func (f *leagueFlags) enterLab() (exit.Code, error) {
 	return exit.Code(code), err
 }
 
-// ending combines an exit code, such as the lab process's, with the number of cells that failed in this process.
+// ending returns the command's final error, given an exit code and the number of cells that failed in this process. The
+// code may come from the child process in the network lab.
 func ending(code exit.Code, failed, cells int) error {
 	if failed == 0 {
 		if code == exit.OK {

@@ -39,7 +39,7 @@ Exit code 5: the measurement is invalid or the cluster was overloaded. Exit code
 		},
 		Check: func(reach loadcommand.Reach, _ loadgen.Options) error {
 			if len(reach.Addrs) == 0 {
-				return nil // reported by loadcommand
+				return nil // package loadcommand reports the missing addresses
 			}
 			return options(reach).Validate()
 		},

@@ -1,5 +1,5 @@
-// Package client is the league's client. It is the same for all servers, except for how a single request is sent.
-// Package internal/harness/failover implements it and describes its behavior.
+// Package client is the client that the league (the failover comparison) uses for all servers. Only the code that sends
+// a single request is specific to a server. Package internal/harness/failover implements and documents the client.
 package client
 
 import (
@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// SuspectAfter is how long a node may be silent before the client tries the others.
+// SuspectAfter is how long the client waits for a reply from a node before it tries other nodes.
 const SuspectAfter = failover.SuspectAfter
 
 // ErrClosed is the error of operations that were in flight when the client was closed.

@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/systemfile"
 )
 
-// Product returns NATS JetStream, as the embedded system file describes it.
+// Product returns the league's definition of NATS JetStream, based on the embedded system file.
 func Product() product.Product {
 	p := with(embedded.Hardened)
 	p.Hardened = "`sync_interval: always` (NATS 2.10 and later)"
@@ -26,8 +26,8 @@ func with(durability string) product.Product {
 	return p
 }
 
-// file returns the system file. In raftmark-peers it uses the running executable as the client process, so that
-// raftmark need not be installed.
+// file returns the system file for NATS. Within raftmark-peers, it substitutes the running executable for the client
+// process, so that raftmark need not be installed.
 func file() *systemfile.File {
 	f := embedded.File("nats")
 	own, err := os.Executable()

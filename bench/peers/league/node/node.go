@@ -18,5 +18,5 @@ type (
 // Start starts the processes of a node.
 func Start(o Options) (*Node, error) { return supervisor.Start(o) }
 
-// Main supervises a node. A program that calls Start must run it for its command "keep".
+// Main runs the supervisor of a node. A program that calls Start must call Main from its "keep" subcommand.
 func Main(in io.Reader, out io.Writer) error { return supervisor.Main(in, out) }

@@ -14,7 +14,7 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// under returns the rows of a fault kind.
+// under returns the rows for one fault kind.
 func (l *League) under(kind string) []*Row {
 	return slices.DeleteFunc(slices.Clone(l.rows), func(r *Row) bool { return r.Fault != kind })
 }
@@ -48,8 +48,8 @@ func (l *League) ranked(kind string, wanted func(*Row) bool) []*Row {
 	return rows
 }
 
-// equalRows returns the ranked rows with the common timeout, all from the method that has the most. The later method
-// wins a tie.
+// equalRows returns the rows that ran with the common timeout, sorted by median outage. It takes them from the
+// measurement method that has the most such rows, preferring the later method in a tie.
 func (l *League) equalRows(kind string) (ranked []*Row) {
 	for e := l; e != nil; e = e.earlier {
 		if rows := e.ranked(kind, l.equalTimeout); len(rows) > len(ranked) {
@@ -59,7 +59,7 @@ func (l *League) equalRows(kind string) (ranked []*Row) {
 	return ranked
 }
 
-// headlineRows returns the ranked rows that the headline compares, and their condition.
+// headlineRows returns the sorted rows that the headline compares, and a phrase that describes their settings.
 func (l *League) headlineRows() (ranked []*Row, condition string) {
 	if ranked = l.equalRows(l.rows[0].Fault); len(ranked) > 0 {
 		return ranked, "With failure detection set to " + show.Timeout(league.Election)
@@ -79,8 +79,8 @@ func (l *League) headlineRows() (ranked []*Row, condition string) {
 	return nil, ""
 }
 
-// Finding returns the headline: the outages with equal timeouts, or with default timeouts if there are no such rows. It
-// returns "" if there is no valid row.
+// Finding returns the page's headline. It compares the outages at the common timeout, or at default timeouts if no row
+// used the common one. It returns "" if there is no valid row.
 func (l *League) Finding() string {
 	kind := l.rows[0].Fault
 	ranked, condition := l.headlineRows()
@@ -102,7 +102,8 @@ func (l *League) Finding() string {
 	return text + last.spoken() + " (" + l.level(ranked, stats.Better) + ")"
 }
 
-// level names the first ranked server, and any others whose comparison with it lacks the expected outcome.
+// level returns the name of the first server in ranked, followed by the servers that are equivalent to it or whose
+// comparison with it is inconclusive.
 func (l *League) level(ranked []*Row, expected stats.Outcome) string {
 	var equivalent, inconclusive []string
 	for _, r := range ranked[1:] {
@@ -122,8 +123,8 @@ func (l *League) level(ranked []*Row, expected stats.Outcome) string {
 	return name
 }
 
-// compareRows compares the outages of b with those of a. It corrects for all pairs of ranked rows, because the first
-// and last are selected from the data.
+// compareRows compares the outages of b with those of a. It applies a multiple-comparison correction for all pairs in
+// ranked, because the best and worst rows are selected after measuring.
 func compareRows(ranked []*Row, a, b *Row) stats.Comparison {
 	group := func(r *Row) stats.Group { return stats.Group{Values: r.WaitsMs, LowerBound: len(r.Endless) > 0} }
 	return stats.Rule{Comparisons: len(ranked) * (len(ranked) - 1) / 2}.Compare(group(a), group(b))
@@ -144,7 +145,8 @@ func spread(ranked []*Row) string {
 	return ranked[0].spoken() + " to " + ranked[len(ranked)-1].spoken()
 }
 
-// lead returns the paragraph after the headline: the outages after a silent failure, and the omitted servers.
+// lead returns the paragraph below the headline. It gives the outages after a leader pause, and lists the servers that
+// the comparison omits.
 func (l *League) lead() string {
 	compared := l.equalRows(l.rows[0].Fault)
 	if len(compared) == 0 {
@@ -171,7 +173,8 @@ func (l *League) lead() string {
 	return strings.Join(parts, " ")
 }
 
-// durability says which servers lost acknowledged writes, and which did not run with the shipped durability settings.
+// durability returns a paragraph that lists the servers that lost acknowledged writes, and those that ran with hardened
+// durability settings.
 func (l *League) durability() string {
 	var hardened []string
 	for _, name := range l.servers() {
@@ -203,7 +206,7 @@ func (l *League) durability() string {
 // rows of [League.ShippedLosses].
 func (l *League) Losses() []string { return l.lossLines(func(r *Row) bool { return !r.Shipped }) }
 
-// losses describes which servers lost acknowledged writes.
+// losses returns a sentence that lists the servers that lost acknowledged writes.
 func (l *League) losses() string {
 	var lost, unsure []string
 	for _, name := range l.servers() {

@@ -9,10 +9,10 @@ import (
 	"github.com/raftmark/raftmark/reports/plot"
 )
 
-// earlierMark follows a number that an earlier method measured.
+// earlierMark is appended to a number that was measured with an earlier version of the method.
 const earlierMark = " †"
 
-// method returns the method of l.rows.
+// method returns the measurement method version of l.rows.
 func (l *League) method() int { return l.rows[0].method() }
 
 // all returns the rows of all methods, the latest first.
@@ -23,7 +23,8 @@ func (l *League) all() []*Row {
 	return slices.Concat(l.rows, l.earlier.all())
 }
 
-// find returns a row from the latest method that measured it, or nil. mark is earlierMark if that method precedes l's.
+// find returns the matching row from the latest method that has one, or nil. mark is earlierMark if the row's method is
+// older than l.method().
 func (l *League) find(server string, s settings, kind string) (row *Row, mark string) {
 	for _, r := range l.all() {
 		if r.is(server, s, kind) {
@@ -40,7 +41,7 @@ func (l *League) mark(r *Row) string {
 	return ""
 }
 
-// figures returns a chart per method, and the diagram of the probes.
+// figures returns one outage chart per method, and the critical-path diagram if there are probe results.
 func (l *League) figures() []plot.Figure {
 	all := []plot.Figure{l.figure(figureName)}
 	for e := l.earlier; e != nil; e = e.earlier {
@@ -66,7 +67,7 @@ func (l *League) methodText() string {
 		"libraries in its own process."
 }
 
-// provenance describes where and how the rows were measured, for the first screen.
+// provenance returns the notes at the top of the page that state where and how the rows were measured.
 func (l *League) provenance() (items []string) {
 	text := "Measured on " + strings.Join(l.machines(), " Also on ")
 	if l.machineKinds() > 1 {
@@ -83,7 +84,7 @@ func (l *League) provenance() (items []string) {
 
 func (l *League) earlierTitle() string { return fmt.Sprintf("Earlier rows (method %d)", l.method()) }
 
-// earlierText introduces the rows of an earlier method.
+// earlierText returns the introduction to the rows of an earlier method.
 func (l *League) earlierText() string {
 	return strings.TrimSpace("Compare these rows only with each other. They were measured on " +
 		strings.Join(l.machines(), " Also on ") + " " + l.methodText())

@@ -18,7 +18,7 @@ import (
 // unwrappedMax is the number of outage columns that fit on the page without wrapping.
 const unwrappedMax = 3
 
-// overview returns the table of the first screen: median outages and changed settings, one row per server.
+// overview returns the table at the top of the page: median outages and changed settings, one row per server.
 func (l *League) overview(link func(server string) string) *table.Table {
 	type column struct {
 		kind string
@@ -49,7 +49,7 @@ func (l *League) overview(link func(server string) string) *table.Table {
 		t.Columns = append(t.Columns, table.Column{Name: wordsOf(c.kind).head + ", " + c.text(league.Election), Text: wrap})
 	}
 	t.Columns = slices.Insert(t.Columns, 2, table.Column{Name: "ratio to the first server", Text: true})
-	withSettings := l.powerTable() == nil // otherwise the power table lists them
+	withSettings := l.powerTable() == nil // otherwise powerTable lists the settings
 	if withSettings {
 		t.Columns = append(t.Columns, table.Column{Name: "durability settings changed", Text: true})
 	}
@@ -68,7 +68,8 @@ func (l *League) overview(link func(server string) string) *table.Table {
 	return t
 }
 
-// ratio compares a server with the first one of the headline. It is "" if the headline does not include the server.
+// ratio formats the ratio of a server's outage to that of the fastest server in the headline. It returns "" for the
+// fastest server, and for servers that the headline omits.
 func (l *League) ratio(server string) string {
 	ranked, _ := l.headlineRows()
 	i := slices.IndexFunc(ranked, func(r *Row) bool { return r.Server == server })
@@ -90,7 +91,7 @@ func (l *League) outage(server string, s settings, kind string) string {
 			r, mark = before, earlierMark
 		}
 	}
-	for _, compared := range l.equalRows(kind) { // the column shows the rows that the headline compares
+	for _, compared := range l.equalRows(kind) { // prefer the row that the headline uses
 		if compared.is(server, s, kind) {
 			r, mark = compared, l.mark(compared)
 		}
@@ -115,7 +116,7 @@ func (l *League) outage(server string, s settings, kind string) string {
 	return text + mark
 }
 
-// A median outage of up to clientBoundMax times the client's timeout is attributed to that timeout.
+// A median outage of at most clientBoundMax times the client's timeout is considered limited by that timeout.
 const clientBoundMax = 1.2
 
 // caveats returns the notes needed to interpret the overview and the chart.

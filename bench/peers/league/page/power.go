@@ -13,8 +13,8 @@ import (
 
 func powerFaults() []string { return []string{fault.PowerLoss, faultkind.LeaderPowerLoss} }
 
-// powerTable returns the table of writes lost in power losses, with shipped and hardened settings. It returns nil if no
-// row has shipped settings.
+// powerTable returns the table of writes lost in power losses, with out-of-the-box and hardened settings. It returns
+// nil if no row has out-of-the-box settings.
 func (l *League) powerTable() *table.Table {
 	if !slices.ContainsFunc(l.rows, shipped.has) {
 		return nil
@@ -54,7 +54,7 @@ func (l *League) powerTable() *table.Table {
 	return t
 }
 
-// lost returns one cell of the power table.
+// lost returns one cell of the power-loss table.
 func (l *League) lost(server string, s settings, kind string) table.Cell {
 	r, mark := l.find(server, s, kind)
 	if r == nil {
@@ -67,7 +67,8 @@ func (l *League) lost(server string, s settings, kind string) table.Cell {
 	return show.BadIf(r.Lost > 0, text+mark)
 }
 
-// shippedText says which servers lost writes with their shipped settings, per fault. It is "" without such rows.
+// shippedText returns one sentence per power-loss fault, listing the servers that lost writes with their out-of-the-box
+// settings. It returns "" if no row has those settings.
 func (l *League) shippedText() string {
 	var parts []string
 	for _, kind := range powerFaults() {
@@ -97,7 +98,8 @@ func (l *League) shippedText() string {
 // promise to keep the writes, so [League.Losses] omits these rows.
 func (l *League) ShippedLosses() []string { return l.lossLines(shipped.has) }
 
-// lossLines lists the losses of the wanted rows, unless a later method replaced the row.
+// lossLines returns one line for each row that matches wanted and lost writes. It skips rows that were measured again
+// with a later method.
 func (l *League) lossLines(wanted func(*Row) bool) (lines []string) {
 	for _, r := range l.all() {
 		if latest, mark := l.find(r.Server, r.settings(), r.Fault); latest == r && r.Lost > 0 && wanted(r) {

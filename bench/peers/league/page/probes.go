@@ -13,7 +13,7 @@ import (
 	"github.com/raftmark/raftmark/reports/page"
 )
 
-// probesDir optionally holds results of raftmark probe, one JSON file per run.
+// probesDir is an optional directory with results of the command "raftmark probe", one JSON file per run.
 const probesDir = "probes"
 
 const probesTitle = "Critical paths"
@@ -36,7 +36,7 @@ func (l *League) readProbes() error {
 	return nil
 }
 
-// probesFigure draws the first run of each system.
+// probesFigure returns the critical-path diagram for the first probe run of each system.
 func (l *League) probesFigure() page.Figure {
 	return view.Figure(slices.CompactFunc(slices.Clone(l.probes), func(a, b *record.Probe) bool {
 		return a.Label() == b.Label()

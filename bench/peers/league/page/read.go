@@ -42,7 +42,7 @@ type League struct {
 	rows     []*Row            // sorted by fault, server (shortest outage first) and settings
 	missing  map[string]string // reasons why cells or servers are missing, by name
 	probes   []*record.Probe   // in the order of their file names
-	earlier  *League           // rows of earlier methods, or nil; rows has only one method
+	earlier  *League           // rows from earlier methods, or nil
 }
 
 // data is the content of league.json.
@@ -52,8 +52,8 @@ type data struct {
 	Missing map[string]string `json:"missing,omitempty"`
 }
 
-// Read reads the finished cells in dir, and adds the rows from league.json that were measured elsewhere and have no
-// cell.
+// Read reads the finished cells in dir. It adds any rows from league.json that have no cell in dir, such as rows
+// measured on another host.
 func Read(dir string, products []product.Product) (*League, error) {
 	l := &League{dir: dir, products: products}
 	entries, err := os.ReadDir(filepath.Join(dir, study.CellsDir))
@@ -97,7 +97,7 @@ func (l *League) split() {
 	l.sort(func(r *Row) int { return slices.Index(ranked, r.Server) })
 }
 
-// sort sorts the rows by fault, server position and settings.
+// sort orders the rows by fault, then by place, then by settings.
 func (l *League) sort(place func(*Row) int) {
 	faults := league.Faults()
 	slices.SortStableFunc(l.rows, func(a, b *Row) int {
@@ -106,8 +106,8 @@ func (l *League) sort(place func(*Row) int) {
 	})
 }
 
-// readData merges league.json: rows that have no valid cell, and the reasons for missing rows. Lost writes count even
-// in an invalid row.
+// readData merges in league.json. It adds the rows that have no valid cell in the directory, and the reasons for
+// missing rows. A row that lost writes is never replaced by one that lost fewer, even if it is invalid.
 func (l *League) readData() error {
 	text, err := os.ReadFile(filepath.Join(l.dir, DataFile))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -185,7 +185,7 @@ func (l *League) readCell(dir string) (*Row, error) {
 		case finding.NotSettled:
 			unsettled = true
 		case finding.GeneratorLate, finding.LateSends, finding.GeneratorPaused:
-			late = late || f.Noise() || f.Values[finding.Fault] == nil // only a warning under overload
+			late = late || f.Noise() || f.Values[finding.Fault] == nil // overload demotes these to warnings
 		}
 	}
 	if r.Void = void(r, arm, late); r.Void == "" && unsettled {
@@ -199,7 +199,7 @@ var methodSuffix = regexp.MustCompile(`-m(\d{1,4})$`)
 // identify sets the server, the settings and the method from the name of the row's cell.
 func (r *Row) identify(name string) {
 	if found := methodSuffix.FindStringSubmatch(name); found != nil {
-		r.Method, _ = strconv.Atoi(found[1]) // four digits at most
+		r.Method, _ = strconv.Atoi(found[1]) // cannot fail: at most four digits
 		name = strings.TrimSuffix(name, found[0])
 	}
 	r.Server = strings.TrimSuffix(name, "-"+r.Fault)
@@ -211,12 +211,12 @@ func (r *Row) identify(name string) {
 	}
 }
 
-// waitedShare is the fraction of a fault's duration that an outage must cover to count as lasting until the heal. It is
-// below 1 because requests in flight are still answered.
+// waitedShare is the fraction of a fault's duration that an outage must cover to count as lasting until the fault was
+// healed. It is below 1 because requests in flight are still answered after the fault begins.
 const waitedShare = .9
 
-// untilHealed reports whether the outage lasted until the benchmark undid the fault, so that there was no failover.
-// That is expected after a power loss.
+// untilHealed reports whether the outage lasted until the benchmark healed the fault, which means that there was no
+// failover. It returns false if all nodes lost power, because no failover is possible then.
 func untilHealed(t result.Trial) bool {
 	return t.Kind != fault.PowerLoss && t.HealUs >= 0 && t.FirstAckUs >= t.HealUs &&
 		float64(t.HealUs-t.LastAckUs) >= waitedShare*float64(t.HealUs-t.InjectUs)
@@ -240,8 +240,9 @@ const (
 	lateShareMax = .01
 )
 
-// void returns the reason why the outages of a row are invalid, or "". The benchmark limits send lag relative to the
-// response time. If it found the generator late, the looser limit for outages of seconds applies here.
+// void returns the reason why the outages of a row are invalid, or "". The benchmark's own send lag limit is relative
+// to the response time, which is too strict for outages that last seconds. If generatorLate is set, void therefore
+// applies the looser limits lateMaxMs and lateShareMax.
 func void(r *Row, arm *result.Arm, generatorLate bool) string {
 	if len(r.WaitsMs) == 0 {
 		return "no trial was completed"

@@ -8,11 +8,11 @@ import (
 	"github.com/raftmark/raftmark/internal/view/show"
 )
 
-// Fill returns a Markdown page with its marked parts regenerated:
+// Fill regenerates the text between these pairs of markers in a Markdown document:
 //
 //	<!-- finding --> the headline, the overview and the chart <!-- /finding -->
-//	<!-- probes --> the critical paths <!-- /probes -->
-//	<!-- rows --> the tables <!-- /rows -->
+//	<!-- probes -->  the critical paths                       <!-- /probes -->
+//	<!-- rows -->    the tables                               <!-- /rows -->
 func (l *League) Fill(readme []byte) []byte {
 	text := string(readme)
 	for mark, part := range map[string]string{

@@ -13,12 +13,12 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// Row is the published result of a cell: one server, with one set of settings, under one fault.
+// Row is the published result for one combination of server, configuration and fault kind.
 type Row struct {
 	Server  string `json:"server"`            // the product's name
 	Version string `json:"version"`           // the server's version
-	Tuned   bool   `json:"tuned,omitempty"`   // the league set its failure-detection timeout
-	Short   bool   `json:"short,omitempty"`   // with Tuned: the timeout was league.ShortElection
+	Tuned   bool   `json:"tuned,omitempty"`   // the failure-detection timeout was overridden
+	Short   bool   `json:"short,omitempty"`   // if Tuned, the timeout was league.ShortElection
 	Shipped bool   `json:"shipped,omitempty"` // the server's durability settings were not hardened
 	Fault   string `json:"fault"`
 	Planned int    `json:"planned"` // number of planned trials
@@ -30,15 +30,15 @@ type Row struct {
 	Lost    int64     `json:"lost"`  // acknowledged writes missing at the end
 	// Unsure means that not all acknowledged writes could be checked.
 	Unsure bool `json:"unsure,omitempty"`
-	// Void is the reason why the outages are invalid, or "". Notes lists the benchmark's own reasons.
+	// Void is the reason why the outages are invalid, or "". Notes lists the failed validity checks of the benchmark.
 	Void    string    `json:"void,omitempty"`
 	Notes   []string  `json:"notes,omitempty"`
 	Started time.Time `json:"started"`
 	Build   string    `json:"build"` // raftmark's version or commit
 	Machine Machine   `json:"machine"`
-	// Method is the league.Method that measured the row; 0 means 1.
+	// Method is the version of the measurement method (see league.Method); 0 means 1.
 	Method int `json:"method,omitempty"`
-	// Conditions are sentences that the publisher adds about the measurement, such as other work on the host.
+	// Conditions holds the publisher's free-form notes about the measurement, such as other load on the host.
 	Conditions string `json:"conditions,omitempty"`
 }
 
@@ -91,7 +91,7 @@ func (r *Row) settings() settings {
 // has reports whether a row has these settings.
 func (s settings) has(r *Row) bool { return r.settings() == s }
 
-// text names the settings, given the server's timeout in the tuned rows.
+// text returns the display name of the settings. timeout is the server's failure-detection timeout when tuned.
 func (s settings) text(timeout time.Duration) string {
 	return [...]string{
 		byDefault: "default timeout", tuned: show.Timeout(timeout) + " timeout",
@@ -99,7 +99,7 @@ func (s settings) text(timeout time.Duration) string {
 	}[s]
 }
 
-// settings names the settings of a row.
+// settings returns the display name of a row's settings.
 func (l *League) settings(r *Row) string { return r.settings().text(l.timeout(r.Server)) }
 
 // is reports whether the row matches the server, settings and fault kind.
@@ -109,7 +109,7 @@ func (r *Row) is(server string, s settings, kind string) bool {
 
 func (r *Row) method() int { return max(1, r.Method) }
 
-// sample returns the outages in ascending order, with the unfinished ones last.
+// sample returns the outages in ascending order, with the censored ones (see Row.Endless) last.
 func (r *Row) sample() stat.Sample {
 	order := make([]int, len(r.WaitsMs))
 	for i := range order {
@@ -138,10 +138,11 @@ func (r *Row) valid() bool { return r.Void == "" && len(r.WaitsMs) > 0 }
 // median returns the median outage of the recorded trials.
 func (r *Row) median() float64 { return r.sample().OrderStatistic(.5) }
 
-// wait formats the median, as a lower bound if at least half of the trials were unfinished.
+// wait formats the median outage. It is shown as a lower bound if at least half of the outages were censored.
 func (r *Row) wait() string { return r.bounded(len(r.WaitsMs)/2, r.median()) }
 
-// bounded formats an outage, as a lower bound if it is unfinished. place is its index in the sample, rounded up.
+// bounded formats an outage, and shows it as a lower bound if it is censored. place is its index in the sorted sample,
+// rounded up.
 func (r *Row) bounded(place int, ms float64) string {
 	text := table.Duration(1e3 * ms)
 	if place >= len(r.WaitsMs)-len(r.Endless) {
@@ -157,7 +158,8 @@ func (r *Row) span() string {
 	return r.bounded(0, waits[0]) + " to " + r.bounded(last, waits[last])
 }
 
-// interval formats the 95% confidence interval of the median, or returns "" for fewer than six trials (rule R9).
+// interval formats the 95% confidence interval of the median. It returns "" if there are fewer than six trials
+// (methodology rule R9).
 func (r *Row) interval() string {
 	waits := r.sample()
 	low, high, ok := waits.Interval(.5)
@@ -167,7 +169,7 @@ func (r *Row) interval() string {
 	return r.bounded(slices.Index(waits, low), low) + " to " + r.bounded(slices.Index(waits, high), high)
 }
 
-// of returns a server's product, or a placeholder if the league no longer has it.
+// of returns the description of a server, or a placeholder if the server was removed from the league.
 func (l *League) of(server string) product.Product {
 	for _, p := range l.products {
 		if p.Name == server {

@@ -37,7 +37,7 @@ func (l *League) rowsTable(rows []*Row) *table.Table {
 		t.Add(table.Of(l.of(r.Server).Title+" "+r.Version), table.Of(l.settings(r)), table.Of(wordsOf(r.Fault).head),
 			table.Of(trials), median, table.Of(interval), table.Of(span), show.Count(r.Acked), lost)
 	}
-	const intervals = 5 // the CI column, which is empty for small samples
+	const intervals = 5 // index of the CI column, which is dropped if empty
 	if !slices.ContainsFunc(t.Rows, func(row []table.Cell) bool { return row[intervals].Text != "" }) {
 		t.Columns = slices.Delete(t.Columns, intervals, intervals+1)
 		for i := range t.Rows {
@@ -54,7 +54,7 @@ func (l *League) promises(link func(server string) string) *table.Table {
 	for _, name := range l.servers() {
 		p := l.of(name)
 		k := l.kept(name)
-		if k.faults == 0 { // only rows of earlier methods or with shipped settings
+		if k.faults == 0 { // the server has only rows from earlier methods or with shipped settings
 			continue
 		}
 		t.Add(table.Cell{Text: p.Title + " " + show.Listed(l.versions(name)), Href: link(name)}, table.Of(p.Promise),
@@ -182,7 +182,7 @@ func (l *League) machineKinds() int {
 	return len(kinds)
 }
 
-// machines describes each host in sentences, with the builds of raftmark and the conditions of its rows.
+// machines returns a description of each host, including the raftmark builds used and any Row.Conditions.
 func (l *League) machines() (items []string) {
 	builds, conditions := map[string][]string{}, map[string][]string{}
 	for _, r := range l.rows {

@@ -14,7 +14,7 @@ import (
 type faultWords struct {
 	head string // panel title
 	when string // clause that completes "the outage ..."
-	done string // exactly what is done to the servers
+	done string // exact description of the injected fault
 }
 
 func wordsOf(kind string) faultWords {

@@ -20,8 +20,8 @@ const (
 	figuresDir = "figures"
 )
 
-// Write renders the page into the league's directory and returns its path. It also regenerates the marked parts of an
-// existing README.md. It modifies no other file that it did not create.
+// Write renders the page into the league's directory and returns its path. It also regenerates the marked sections of
+// an existing README.md. All other files that it writes are its own output.
 func (l *League) Write() (path string, err error) {
 	text, err := l.data()
 	if err == nil {
@@ -51,7 +51,7 @@ func replace(path string, text []byte) error {
 func (l *League) data() ([]byte, error) {
 	var b bytes.Buffer
 	schema, rows := schema2, l.all()
-	if l.method() == 1 { // earlier releases can still read it
+	if l.method() == 1 { // keep the old schema, so that earlier releases can read the file
 		schema = schema1
 	}
 	fmt.Fprintf(&b, "{\"schema\": %q, \"rows\": [\n", schema)

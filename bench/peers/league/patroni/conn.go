@@ -27,13 +27,13 @@ func (c *cluster) pool(n product.Node, conns int32) (*pgxpool.Pool, error) {
 		return nil, err
 	}
 	o.MaxConns = conns
-	o.ShouldPing = func(context.Context, pgxpool.ShouldPingParams) bool { return false } // saves a round trip
+	o.ShouldPing = func(context.Context, pgxpool.ShouldPingParams) bool { return false } // skip the ping round trip
 	return pgxpool.NewWithConfig(context.Background(), o)
 }
 
-// Dial waits until the node is the primary. A standby rejects writes, and each connection costs it a process.
+// Dial waits until the node is the primary. A standby rejects writes, and forks a process for each connection.
 func (c *cluster) Dial(ctx context.Context, n product.Node) (product.Conn, error) {
-	if c.isStore(n) { // like a standby that is never promoted
+	if c.isStore(n) { // treat the etcd node as a standby that is never promoted
 		<-ctx.Done()
 		return nil, context.Cause(ctx)
 	}
@@ -100,7 +100,7 @@ func classify(err error) error {
 		return product.Gone(err, false)
 	case said.SeverityUnlocalized == "ERROR": // the statement was rolled back
 		return product.Refused(err)
-	default: // the server closes the connection, possibly while a commit waits for the standby
+	default: // connection closed, possibly while a commit was waiting for the standby
 		return product.Gone(err, true)
 	}
 }

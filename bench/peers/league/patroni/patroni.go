@@ -27,7 +27,7 @@ var settings string
 // databases is the number of nodes that run PostgreSQL. One more node runs etcd, so leader faults do not affect it.
 const databases = 3
 
-// Product returns PostgreSQL under Patroni.
+// Product returns the league's definition of PostgreSQL under Patroni.
 func Product() product.Product {
 	p := with(true)
 	p.Promise = "synced to the disks of the primary and of one synchronous standby"
@@ -46,7 +46,7 @@ func with(synchronous bool) product.Product {
 		Documentation: "https://patroni.readthedocs.io/en/latest/replication_modes.html",
 		Tuned:         "ttl 20, loop_wait 1, retry_timeout 3: the lowest that Patroni's documentation allows",
 		TimeoutMin:    20 * time.Second,
-		Renewal:       10 * time.Second, // loop_wait
+		Renewal:       10 * time.Second, // Patroni's default loop_wait
 		RenewalAt:     func(time.Duration) time.Duration { return time.Second },
 		New:           func(p product.Place) (product.Cluster, error) { return newCluster(p, synchronous) },
 	}
@@ -61,7 +61,7 @@ func programs() string {
 	return slices.Max(found)
 }
 
-// version returns the versions of PostgreSQL and of Patroni, which determines the length of an outage.
+// version returns the versions of PostgreSQL and Patroni. Patroni is included because it controls the failover.
 func version(ctx context.Context) (string, error) {
 	own, err := product.VersionOf(programs()+"/postgres", "--version")(ctx)
 	if err != nil {
@@ -71,7 +71,8 @@ func version(ctx context.Context) (string, error) {
 	return fmt.Sprintf("%s (patroni %s)", own, patroni), err
 }
 
-// cluster implements product.Cluster. The ports are PostgreSQL's and Patroni's, or etcd's on the last node.
+// cluster implements product.Cluster. A database node has one port for PostgreSQL and one for Patroni. The last node
+// uses its ports for etcd.
 type cluster struct {
 	place       product.Place
 	synchronous bool
@@ -147,8 +148,8 @@ func (c *cluster) Close() error {
 	return errors.Join(c.records.Close(), c.store.Close())
 }
 
-// State reports a standby as following if it is streaming. In synchronous mode, Patroni must also have recorded a
-// synchronous standby, because it promotes no other. The etcd node counts as following while etcd is serving.
+// State reports a standby as a follower if it is streaming WAL. In synchronous mode, Patroni must also have recorded a
+// synchronous standby, because it promotes only that standby. The etcd node counts as a follower while etcd is serving.
 func (c *cluster) State(ctx context.Context, n product.Node) (s product.State, err error) {
 	if c.isStore(n) {
 		s, err = c.store.State(ctx, c.storeNode)

@@ -1,5 +1,6 @@
-// Package product defines what the league needs to know about a server: how to start its nodes, how to write and read a
-// key, and how to find the leader. Package internal/harness/product has the definitions and the obligations of a product.
+// Package product describes a server to the league (the failover comparison): how to start its nodes, how to write and
+// read a key, and how to find the leader. Package internal/harness/product defines the types and documents the
+// requirements for an implementation.
 package product
 
 import (
@@ -10,15 +11,15 @@ import (
 )
 
 type (
-	// Product is a replicated server.
+	// Product describes a replicated server, such as etcd or ZooKeeper.
 	Product = product.Product
-	// Place is where a cluster runs.
+	// Place describes the environment in which a cluster runs.
 	Place = product.Place
 	// Node holds the directory and addresses of one node.
 	Node = product.Node
 	// Cluster is the set of nodes of one server product.
 	Cluster = product.Cluster
-	// Command is a process of a node.
+	// Command describes one process of a node.
 	Command = product.Command
 	// State is the role that a node reports.
 	State = product.State
@@ -26,10 +27,10 @@ type (
 	Conn = product.Conn
 )
 
-// Refused marks the error of a request that definitely had no effect.
+// Refused wraps err to indicate that the request definitely had no effect.
 func Refused(err error) error { return product.Refused(err) }
 
-// Gone marks the error of a request whose connection closed. If sent is true, the node may have received it.
+// Gone wraps err to indicate that the connection closed. If sent is true, the node may have received the request.
 func Gone(err error, sent bool) error { return product.Gone(err, sent) }
 
 // IsRefused reports whether a request definitely had no effect.

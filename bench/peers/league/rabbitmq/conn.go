@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// closeWithin bounds closing a connection to a node that may hang.
+// closeWithin is the timeout for closing a connection, in case the node is unresponsive.
 const closeWithin = time.Second
 
 func dial(ctx context.Context, n product.Node) (*amqp.Connection, error) {
@@ -27,9 +27,9 @@ func dial(ctx context.Context, n product.Node) (*amqp.Connection, error) {
 	})
 }
 
-// Dial returns once the node has confirmed a message. In RabbitMQ 3.10, a channel that first publishes after the
-// leader's node has failed can be rejected until that node returns. A channel that has published before continues with
-// the next leader.
+// Dial connects to a node and publishes one message, waiting for its confirmation. In RabbitMQ 3.10, if a channel's
+// first publish happens after the leader's node has failed, its messages can be rejected until that node returns. A
+// channel that has already published fails over to the new leader.
 func (c *cluster) Dial(ctx context.Context, n product.Node) (product.Conn, error) {
 	connection, err := dial(ctx, n)
 	if err != nil {
@@ -71,7 +71,7 @@ func (c *conn) Do(ctx context.Context, op *loadgen.Op) (err error) {
 	return nil
 }
 
-// publish waits for the publisher confirm. If ctx is done first, the connection is reported as gone.
+// publish sends a message and waits for the publisher confirm. If ctx is done first, it returns a product.Gone error.
 func publish(ctx context.Context, channel *amqp.Channel, id string, body []byte) error {
 	confirmation, err := channel.PublishWithDeferredConfirm("", queue, false, false,
 		amqp.Publishing{DeliveryMode: amqp.Persistent, MessageId: id, Body: body})

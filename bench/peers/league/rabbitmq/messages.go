@@ -22,7 +22,7 @@ type messages struct {
 
 	mu     sync.Mutex
 	values map[string][]byte // by key
-	taken  int64             // value of acknowledged before the scan
+	taken  int64             // the acknowledged counter at the start of the scan
 }
 
 // value returns a key's value, scanning the queue if necessary. The scan ignores the caller's deadline, because other
@@ -59,7 +59,7 @@ func take(ctx context.Context, from product.Node) (map[string][]byte, error) {
 		err = publish(ctx, channel, last, nil)
 	}
 	for err == nil {
-		if channel, err = connection.Channel(); err != nil { // a channel limits its unacknowledged messages
+		if channel, err = connection.Channel(); err != nil { // prefetch is limited per channel
 			break
 		}
 		if err = channel.Qos(math.MaxUint16, 0, false); err != nil {
@@ -77,7 +77,7 @@ func take(ctx context.Context, from product.Node) (map[string][]byte, error) {
 	return nil, err
 }
 
-// collect stores one channel's deliveries in to, and reports whether it reached the marker last.
+// collect stores one channel's deliveries in the map to. It reports whether it found the marker message with ID last.
 func collect(ctx context.Context, from <-chan amqp.Delivery, last string, to map[string][]byte) (found bool, err error) {
 	for range math.MaxUint16 {
 		select {

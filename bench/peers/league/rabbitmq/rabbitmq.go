@@ -25,7 +25,7 @@ const (
 	program = "rabbitmq-server"
 	debian  = "/usr/lib/rabbitmq/bin" // Debian puts these commands only on root's PATH
 	queue   = "raftmark"
-	lagsMax = 2000 // in entries; some versions update the count only every 5 s
+	lagsMax = 2000 // maximum follower lag in entries; some versions update it only every 5 s
 	// deliveriesMax is the queue's delivery limit. Each scan requeues all messages, and by default a message is dropped
 	// after 20 requeues.
 	deliveriesMax = 1 << 30
@@ -37,7 +37,7 @@ const (
 //go:embed state.erl
 var stateProgram string
 
-// Product returns RabbitMQ.
+// Product returns the league's definition of RabbitMQ.
 func Product() product.Product {
 	return product.Product{
 		Name: "rabbitmq", Title: "RabbitMQ", Programs: []string{script()},
@@ -53,8 +53,8 @@ func Product() product.Product {
 	}
 }
 
-// script returns the path of the program. The entry on PATH may be a symlink to a wrapper in the program's directory,
-// which would run it as another user.
+// script returns the path of the rabbitmq-server script. The entry on PATH may be a symlink to a wrapper that switches
+// users, so script looks in the directory of the symlink's target.
 func script() string {
 	found, err := exec.LookPath(program)
 	if err == nil {
@@ -77,9 +77,10 @@ func version(context.Context) (string, error) {
 	return "", fmt.Errorf("no file below %s names RabbitMQ's version", root)
 }
 
-// cluster implements product.Cluster. A node's ports are: clients, state queries, epmd, the distribution port that
-// RabbitMQ checks, and the actual distribution port. All nodes use the first node's distribution port, each on its own
-// address, so no node depends on another node's epmd, which dies with that node.
+// cluster implements product.Cluster. A node has five ports: for clients, for state queries, for epmd, the distribution
+// port that RabbitMQ checks, and the distribution port that Erlang actually uses. All nodes use the same actual
+// distribution port, each on its own address. Thus no node depends on another node's epmd, which is killed with that
+// node.
 type cluster struct {
 	place    product.Place
 	cookie   string
@@ -164,7 +165,7 @@ func (c *cluster) Form(ctx context.Context) error {
 type answer struct {
 	role    string // role of the node's queue replica
 	applied int64
-	nodes   int // running cluster nodes; valid until the queue exists
+	nodes   int // number of running nodes; reported only before the queue exists
 }
 
 func ask(ctx context.Context, n product.Node) (a answer, err error) {

@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/bench/peers/league/product"
 )
 
-// Product returns raftmark, as the embedded system file describes it.
+// Product returns the league's definition of raftmark, based on the embedded system file.
 func Product() product.Product {
 	p := embedded.Product(embedded.File("raftmark"), embedded.Hardened)
 	p.Install = "make build; raftmark must be next to raftmark-peers or on PATH"
@@ -30,8 +30,8 @@ func version(ctx context.Context, binary string) (string, error) {
 	return parseVersion(string(out))
 }
 
-// parseVersion parses "raftmark v1.2.3, go1.26.8". An untagged build reports (devel) or a Go pseudo-version, from which
-// the commit is returned.
+// parseVersion extracts the version from output such as "raftmark v1.2.3, go1.26.8". An untagged build reports (devel)
+// or a Go pseudo-version. For a pseudo-version, parseVersion returns the commit hash.
 func parseVersion(text string) (string, error) {
 	words, _, _ := strings.Cut(text, ",")
 	_, version, ok := strings.Cut(words, " ")

@@ -11,14 +11,14 @@ import (
 )
 
 const (
-	shard = 3 // the first nodes form the shard that holds the load's keys
+	shard = 3 // number of nodes in the shard that holds the workload's keys
 	// tag is the hash tag that prefixes all keys and maps them to slot 3409.
 	tag = "{raftmark}"
 
 	defaultTimeout = 15 * time.Second // cluster-node-timeout
 )
 
-// Product returns Redis Cluster.
+// Product returns the league's definition of Redis Cluster.
 func Product() product.Product {
 	p := with(true)
 	p.Promise = "synced by the master and one of two replicas; before Redis 7.2 the replica has only received it"
@@ -66,7 +66,8 @@ func (c *cluster) Commands(n product.Node) ([]product.Command, error) {
 	return []product.Command{{Program: "redis-server", Args: args}}, nil
 }
 
-// Form introduces the nodes, assigns the slots to the masters, and attaches the replicas to the first master.
+// Form joins the nodes with CLUSTER MEET, assigns the slots to the masters, and attaches the replicas to the first
+// master.
 func (c *cluster) Form(ctx context.Context) error {
 	first, slots := c.place.Nodes[0], [][2]int{{0, 5460}, {5461, 10922}, {10923, 16383}}
 	for i, n := range c.place.Nodes {
@@ -127,8 +128,8 @@ func (c *cluster) info(ctx context.Context, n product.Node) (redisconn.Info, err
 	return redisconn.ParseInfo(text), err
 }
 
-// State reports a node's role in the shard that holds the keys. A master of another shard counts as following while its
-// cluster_state is ok.
+// State reports a node's role in the shard that holds the keys. A master of another shard counts as a follower while
+// its cluster_state is ok.
 func (c *cluster) State(ctx context.Context, n product.Node) (s product.State, err error) {
 	whole, err := c.info(ctx, n)
 	if err != nil || whole["cluster_state"] != "ok" {

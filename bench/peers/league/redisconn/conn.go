@@ -17,16 +17,18 @@ import (
 )
 
 const (
-	// connsMax is the maximum number of requests in flight per node. Each needs a connection, because WAIT blocks it.
+	// connsMax is the maximum number of requests in flight per node. Each request needs its own connection, because WAIT
+	// blocks the connection.
 	connsMax = 256
-	// readConfirmWithin is how long a primary may take to confirm its replicas before a read fails.
+	// readConfirmWithin is how long a read waits for the primary to confirm that its replicas are connected.
 	readConfirmWithin = 100 * time.Millisecond
 )
 
 // Options configure a connection.
 type Options struct {
-	// Replicas is the number of replicas that must confirm each write, and be connected during each read. They confirm an
-	// fsync (WAITAOF, since Redis 7.2) or only receipt (WAIT). With 0, the server's reply suffices.
+	// Replicas is the number of replicas that must confirm each write, and be connected during each read. A confirmation
+	// means that the write was synced (WAITAOF, since Redis 7.2) or only received (WAIT). If it is 0, the server's reply
+	// suffices.
 	Replicas int
 	// Prefix is prepended to each key.
 	Prefix string
@@ -55,7 +57,7 @@ func Dial(ctx context.Context, n product.Node, o Options) (product.Conn, error) 
 }
 
 func newClient(n product.Node) *redis.Client {
-	logging.Disable() // logged errors are also returned
+	logging.Disable() // the library also returns the errors that it logs
 	return redis.NewClient(&redis.Options{
 		Addr: n.Address(0), Protocol: 2, DisableIdentity: true,
 		MaxRetries: -1, DialerRetries: 1, PoolSize: connsMax, PoolTimeout: loadgen.TimeoutMax,
@@ -85,7 +87,8 @@ func (c *Conn) set(ctx context.Context, on *redis.Conn, key string, value []byte
 	return c.confirm(ctx, on, true)
 }
 
-// get reads a key and confirms the replicas, because a Redis replica or a stale primary would also answer a GET.
+// get reads a key and then checks that replicas are connected, because a replica or a stale primary would also answer a
+// GET.
 func (c *Conn) get(ctx context.Context, on *redis.Conn, key string) ([]byte, error) {
 	value, err := on.Get(ctx, key).Bytes()
 	if errors.Is(err, redis.Nil) {
@@ -97,7 +100,8 @@ func (c *Conn) get(ctx context.Context, on *redis.Conn, key string) ([]byte, err
 	return value, c.confirm(ctx, on, false)
 }
 
-// confirm waits until enough replicas have the connection's writes, or, after a read, are connected.
+// confirm waits until enough replicas have acknowledged the connection's writes. After a read, it only checks that
+// enough replicas are connected.
 func (c *Conn) confirm(ctx context.Context, on *redis.Conn, written bool) error {
 	if c.options.Replicas == 0 {
 		return nil
@@ -121,7 +125,7 @@ func (c *Conn) wait(ctx context.Context, on *redis.Conn, within time.Duration) (
 	if !c.syncs {
 		return on.Wait(ctx, c.options.Replicas, within).Result()
 	}
-	have, err := on.WaitAOF(ctx, 1, c.options.Replicas, within).Result() // local fsyncs (0 or 1), replica fsyncs
+	have, err := on.WaitAOF(ctx, 1, c.options.Replicas, within).Result() // local and replica fsync counts
 	if err == nil && len(have) == 2 && have[0] == 1 {
 		return have[1], nil
 	}
@@ -131,13 +135,13 @@ func (c *Conn) wait(ctx context.Context, on *redis.Conn, within time.Duration) (
 // Close implements [product.Conn].
 func (c *Conn) Close() error { return c.client.Close() }
 
-// failure classifies a library error. written means that the request's write has already been executed.
+// failure classifies an error from the client library. written is true if the request's SET has already been executed.
 func failure(ctx context.Context, err error, written bool) error {
 	var said redis.Error
 	var dial *net.OpError
 	switch {
 	case errors.As(err, &said):
-		// An error reply means that the command was not executed, except for raftmark's UNKNOWN.
+		// An error reply means that the command was not executed. The exception is raftmark's UNKNOWN error.
 		if code, _, _ := strings.Cut(said.Error(), " "); written || code == "UNKNOWN" {
 			return err
 		}

@@ -16,12 +16,13 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// sessionTimeout is how long a server keeps the session of a silent client.
+// sessionTimeout is how long a server keeps the session of an unresponsive client.
 const sessionTimeout = 10 * time.Second
 
 var errEnded = errors.New("the connection is closed")
 
-// client is a session with one server. It is closed with its connection, whereas the library would reconnect.
+// client is a session with one server. The session ends when its connection closes: the library's automatic
+// reconnection is disabled.
 type client struct {
 	conn  *zk.Conn
 	ended chan struct{}
@@ -39,7 +40,7 @@ type catchUp struct {
 
 func (c *cluster) Dial(ctx context.Context, n product.Node) (product.Conn, error) {
 	if _, err := c.State(ctx, n); err != nil {
-		return nil, err // the server would close the connection
+		return nil, err // a server that is not serving would close the connection
 	}
 	first, err := new(net.Dialer).DialContext(ctx, "tcp", n.Address(0))
 	if err != nil {
@@ -144,7 +145,7 @@ func (c *client) read(path string) ([]byte, error) {
 	return value, err
 }
 
-// classify marks connection errors, and whether the request may have been sent.
+// classify wraps connection errors with product.Gone, recording whether the request may have been sent.
 func classify(err error) error {
 	switch {
 	case errors.Is(err, zk.ErrNoServer): // the request was never sent

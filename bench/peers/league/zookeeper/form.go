@@ -11,14 +11,14 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// Warm-up load that makes the JVM compile the write path: writes per server, and their concurrency.
+// The warm-up load, which triggers JIT compilation of the write path: writes per server, and concurrent writers.
 const (
 	warmWrites  = 4000
 	warmWriters = 32
 )
 
-// Form brings a new ensemble to the state of a long-running one: the JVMs are warm and the initial snapshots are on
-// disk. The servers do not sync those snapshots, but cannot restart without one.
+// Form prepares a new ensemble to behave like a long-running one: it warms up the JVMs and syncs the initial snapshots
+// to disk. ZooKeeper does not sync those snapshots itself, but cannot restart without one.
 func (c *cluster) Form(ctx context.Context) error {
 	errs := make([]error, len(c.place.Nodes))
 	var all sync.WaitGroup
@@ -43,7 +43,7 @@ func (c *cluster) warm(ctx context.Context, n product.Node) error {
 			for range warmWrites / warmWriters {
 				op := &loadgen.Op{Kind: loadgen.Set, Key: []byte("raftmark:warm"), Value: make([]byte, 128)}
 				if conn.Do(ctx, op) != nil {
-					return // a cold server shows up as slow in the steady phase
+					return // not fatal: an incomplete warm-up is visible in the steady phase
 				}
 			}
 		})

@@ -18,7 +18,7 @@ const (
 	classPath = "/usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar" // slf4j logs to stderr
 )
 
-// Product returns ZooKeeper.
+// Product returns the league's definition of ZooKeeper.
 func Product() product.Product {
 	return product.Product{
 		Name: "zookeeper", Title: "ZooKeeper", Programs: []string{"java", script},
@@ -40,7 +40,7 @@ func (c *cluster) Commands(n product.Node) ([]product.Command, error) {
 	tick, initTicks := defaultTick, 5
 	if t := c.place.Election; t > 0 {
 		tick = t / syncTicks
-		initTicks = int(10 * time.Second / tick) // keep the default of 10 s
+		initTicks = int(10 * time.Second / tick) // keep initLimit at its default of 10 s
 	}
 	var text strings.Builder
 	fmt.Fprintf(&text, "tickTime=%d\ninitLimit=%d\nsyncLimit=%d\ndataDir=%s\nclientPort=%d\nclientPortAddress=%s\n"+
@@ -65,14 +65,14 @@ func (c *cluster) Commands(n product.Node) ([]product.Command, error) {
 
 const (
 	defaultTick = 2 * time.Second
-	// syncTicks is how many ticks a follower waits for a leader, and a leader for a follower.
+	// syncTicks is ZooKeeper's syncLimit: the number of ticks after which a leader or follower considers the other failed.
 	syncTicks = 2
 	// By default, a server limits session timeouts to sessionTicksMax ticks. The client requests sessionMax.
 	sessionTicksMax = 20
 	sessionMax      = 10 * time.Second
 )
 
-// State uses srvr, the only four-letter command that is enabled by default.
+// State queries the node's role with srvr, the only four-letter command that is enabled by default.
 func (*cluster) State(ctx context.Context, n product.Node) (product.State, error) {
 	answer, err := n.Ask(ctx, 0, "srvr")
 	if err != nil {

@@ -1,4 +1,4 @@
-// Package embedded turns the system files that raftmark embeds into products of the league.
+// Package embedded converts raftmark's built-in system files (YAML descriptions of servers) to product.Product values.
 package embedded
 
 import (
@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/systemfile"
 )
 
-// Values of the files' variable "durability".
+// The values of the "durability" variable in a system file.
 const (
 	Hardened = "hardened"
 	Shipped  = "shipped"
@@ -19,7 +19,7 @@ const (
 // File returns an embedded file. It panics if there is no valid file of that name.
 func File(name string) *systemfile.File { return must(systemfile.Load(name)) }
 
-// Product returns the server of an embedded file.
+// Product returns the server that f describes, with the given durability settings.
 func Product(f *systemfile.File, durability string) product.Product {
 	p := must(f.Product(map[string]string{"durability": durability}))
 	if p.Tuned == "" {
