@@ -11,7 +11,8 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/study"
 )
 
-// chapterOf returns the chapter for a result. It is the only function that lists all kinds of experiment.
+// chapterOf returns the experiment-specific report content for a result. It is the only function that lists all kinds
+// of experiment.
 func chapterOf(s *study.Study) (frame.Chapter, error) {
 	switch {
 	case elections.Is(s):

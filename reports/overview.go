@@ -11,8 +11,8 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/frame"
 )
 
-// renderOverview renders the report of each part, so that the links work, and then the overview. A part that is missing
-// or corrupt is not an error: the page says so in its place.
+// renderOverview first renders the report of each constituent result (part), so that links to them work, and then the
+// overview page. A missing or corrupt part is not an error: the page shows a notice instead.
 func renderOverview(dir string, vectorsOnly bool) (Rendered, error) {
 	x, err := index.Read(dir)
 	if err != nil {

@@ -17,12 +17,12 @@ import (
 type Rendered struct {
 	Page     string // path of the HTML page
 	Markdown string // path of the Markdown version
-	Headline string // the finding, the conditions and the main tables, as text
+	Headline string // plain-text summary: the main finding, the setup and the main tables
 	// Question is the question that the experiment answers.
 	Question string
 	// Verdict holds the findings, as sentences.
 	Verdict []string
-	// Stamp is UNSAFE, INVALID or OVERLOADED, or empty if the result's verdict is ok. Reasons explains it.
+	// Stamp is the validity label: UNSAFE, INVALID, OVERLOADED, or empty if the verdict is ok. Reasons explains the label.
 	Stamp   string
 	Reasons []string
 	// Document is the whole report. Package site builds its preview from it.
@@ -38,14 +38,14 @@ const (
 	StampOverloaded = frame.StampOverloaded
 )
 
-// ErrResult is wrapped by the error of a directory that is missing, corrupt, not a result, or has an unknown schema.
+// ErrResult is wrapped by errors for a directory that is missing, corrupt, not a result, or has an unknown schema.
 var ErrResult = errors.New("unusable result")
 
-// Render writes the report of a result to its subdirectory report. For the directory of raftmark bench overview, it
-// writes the overview and the reports of its parts.
+// Render writes the report for the result in dir to dir/report. If dir was created by "raftmark bench overview", Render
+// writes the overview page and a report for each of its results.
 func Render(dir string) (Rendered, error) { return render(dir, false) }
 
-// RenderVectors is Render without the PNG charts, which take most of a report's space.
+// RenderVectors is like [Render], but omits the PNG charts, which account for most of a report's size.
 func RenderVectors(dir string) (Rendered, error) { return render(dir, true) }
 
 func render(dir string, vectorsOnly bool) (Rendered, error) {
@@ -59,7 +59,7 @@ func render(dir string, vectorsOnly bool) (Rendered, error) {
 	return write(dir, frame.New(s, chapter), vectorsOnly)
 }
 
-// open reads a whole result and builds its chapter. Its error wraps ErrResult.
+// open reads a result and builds its report content. Errors wrap ErrResult.
 func open(dir string) (*study.Study, frame.Chapter, error) {
 	r, err := result.Open(dir)
 	if err != nil {

@@ -11,9 +11,9 @@ import (
 
 // TraceOptions selects the trials to draw. The default is the median and the worst trial of each fault kind.
 type TraceOptions struct {
-	Arm  string // name or label; default: all arms or, if Trial is set, the first arm that has that trial
-	Kind string // fault kind; default: all kinds or, if Trial is set, the first kind
-	// Trial is the 1-based trial number within the arm and kind. The default, 0, selects the median and the worst.
+	Arm  string // name or label; default: all arms, or the first arm that has the given Trial
+	Kind string // fault kind; default: all kinds, or the first kind if Trial is set
+	// Trial is the 1-based trial number within the arm and fault kind. Zero selects the median and the worst trial.
 	Trial int
 }
 

@@ -8,17 +8,17 @@ import (
 	"gonum.org/v1/plot"
 )
 
-// Axis describes a scale. Unless Max is greater than Min, its range follows from the data and the reference lines.
+// Axis describes the scale of a chart. If Max <= Min, the range is computed from the data and the reference lines.
 type Axis struct {
 	Label    string
 	Unit     Unit
 	Log      bool
 	Min, Max float64
 	Ends     Ends
-	Pad      float64     // space beyond the data, as a fraction: of the value on a log axis, otherwise of the range
-	Limit    float64     // if positive, larger values do not extend the axis
+	Pad      float64     // padding around the data, as a fraction of the value (log axis) or of the range (linear axis)
+	Limit    float64     // if positive, the maximum value that the axis extends to cover
 	Count    int         // approximate number of ticks on a linear axis; 0 means the default
-	Ticks    plot.Ticker // replaces the ticks of the unit
+	Ticks    plot.Ticker // if set, overrides the default ticks for Unit
 	Suffix   string      // appended to the last tick label
 	NoGrid   bool
 	Hidden   bool // draw only the grid lines
@@ -82,7 +82,7 @@ func (a Axis) count() int { return cmp.Or(a.Count, 8) }
 // clamp moves a value that is outside the range to the nearer end. NaN stays NaN.
 func (a Axis) clamp(v float64) float64 { return min(max(v, a.Min), a.Max) }
 
-// mappable replaces a value that a log scale cannot map by the start of the axis.
+// mappable returns v, or a.Min if the axis is logarithmic and v is not positive.
 func (a Axis) mappable(v float64) float64 {
 	if a.Log && v <= 0 {
 		return a.Min
@@ -119,7 +119,7 @@ func (a Axis) ticks(low, high float64) (ticks []plot.Tick) {
 	return ticks
 }
 
-// newFrame returns an empty plot with two fitted axes.
+// newFrame returns an empty plot with the given axes, whose ranges must already be set.
 func newFrame(x, y Axis) *plot.Plot {
 	p := newPlot()
 	for on, a := range map[*plot.Axis]Axis{&p.X: x, &p.Y: y} {
@@ -177,10 +177,11 @@ func NiceCeil(x float64, count int) float64 {
 	return math.Ceil(x/step-1e-9) * step
 }
 
-// fewDecades is the range, in decades, below which a log axis also labels the multiples 2 and 5.
+// fewDecades is the axis span, in decades, below which a log axis also labels 2 and 5 times each power of ten.
 const fewDecades = 2.3
 
-// logTicks labels powers of ten and, below fewDecades, also their multiples 2 and 5.
+// logTicks returns the ticks of a log axis. It labels the powers of ten. If the axis spans less than fewDecades, it
+// also labels 2 and 5 times each power.
 func logTicks(low, high float64, u Unit) (ticks []plot.Tick) {
 	few := math.Log10(high/low) < fewDecades
 	for exponent := math.Floor(math.Log10(low)); exponent <= math.Ceil(math.Log10(high)); exponent++ {

@@ -10,7 +10,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 )
 
-// inColumns adds plots in rows with the given number of columns. Such rows scroll on a narrow page.
+// inColumns lays out plots in a grid with the given number of columns. The grid scrolls on a narrow screen.
 func (s *Sheet) inColumns(titles []string, plots []*plot.Plot, columns int, height vg.Length) {
 	for from := 0; from < len(plots); from += columns {
 		to := min(from+columns, len(plots))
@@ -56,7 +56,7 @@ func (s *Sheet) columns(titles []string, plots []*plot.Plot, count int, height v
 	}})
 }
 
-// beside returns the plots as HTML elements side by side. They are stacked on a narrow page.
+// beside renders the plots as side-by-side HTML elements, which stack vertically on a narrow screen.
 func (s *Sheet) beside(titles []string, plots []*plot.Plot, height vg.Length) string {
 	var b strings.Builder
 	b.WriteString("<div class=\"side\">\n")
@@ -72,8 +72,9 @@ func (s *Sheet) beside(titles []string, plots []*plot.Plot, height vg.Length) st
 	return b.String()
 }
 
-// sharedNames adds a row of small plots whose data areas together span that of the full-width panels. An image shows
-// the plots of unnamed, of which only the first names its rows. A page may stack the plots, and so shows named.
+// sharedNames adds a row of small plots that together are as wide as a full-width panel. SVG and PNG output uses the
+// plots in unnamed, where only the first plot has row labels. HTML output may stack the plots vertically, so it uses
+// the plots in named, which all have row labels.
 func (s *Sheet) sharedNames(titles []string, unnamed, named []*plot.Plot, height vg.Length) {
 	style := Text(Ink, TextSize-1, false)
 	s.add(row{height: height + style.Font.Size*1.35, draw: func(c draw.Canvas) {
@@ -85,7 +86,7 @@ func (s *Sheet) sharedNames(titles []string, unnamed, named []*plot.Plot, height
 			box := draw.Canvas{Canvas: c.Canvas, Rectangle: vg.Rectangle{
 				Min: vg.Point{X: from, Y: c.Min.Y}, Max: vg.Point{X: from + width, Y: c.Min.Y + height},
 			}}
-			if i == 0 { // include the names
+			if i == 0 { // the first plot also covers the row labels
 				box.Min.X = c.Min.X
 			}
 			data := p.DataCanvas(box)

@@ -1,11 +1,11 @@
 // Package chart draws charts from three primitives, which compute the ranges, ticks, legends and layout:
 //
-//	Lines   lines, dots, bands and boxes against two numeric axes
-//	Rows    dots, intervals and bars in labelled rows, along one numeric axis
-//	Grid    shaded cells over two settings
+//	Lines  lines, dots, bands and boxes against two numeric axes
+//	Rows   dots, intervals and bars in labelled rows, along one numeric axis
+//	Grid   a heat map over two settings
 //
-// A primitive draws on a [Sheet], and a [Figure] may combine several. [Data] holds the figure's CSV rows and its
-// alternative text, which [Lines.Figure] derives from the series:
+// Each primitive draws on a [Sheet], and a [Figure] may combine several primitives. [Data] holds the figure's CSV rows
+// and its alt text. [Lines.Figure] derives both from the series:
 //
 //	s := chart.Series{Style: chart.Style{Label: "tcp"}}
 //	s.Add(1000, 420)
@@ -16,6 +16,6 @@
 //		Panels: []chart.Panel{{Series: []chart.Series{s}}},
 //	}.Figure("p99", "p99 by load", "One line per arm.", "arm", "ops_per_s")
 //
-// A new chart belongs to the package that has its data, and needs no constructor in reports/plot. That package holds
-// the released constructors, and states the invariants of all charts.
+// Define a new chart in the package that owns its data; it needs no constructor in reports/plot. Package reports/plot
+// holds the public constructors and documents the invariants of all charts.
 package chart

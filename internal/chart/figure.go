@@ -19,7 +19,7 @@ import (
 	"github.com/raftmark/raftmark/internal/chart/svg"
 )
 
-// Size is the width for which a chart was laid out. It no longer has an effect, because [Figure.HTML] fits any width.
+// Size selects a layout width. It is ignored, because [Figure.HTML] adapts to any width.
 type Size int
 
 // Values of Size.
@@ -28,14 +28,14 @@ const (
 	Narrow
 )
 
-// Figure is a chart that can be rendered in several formats. Package reports/plot exports it, with all its methods.
+// Figure is a chart that can be rendered in several formats. Package reports/plot re-exports it, including its methods.
 type Figure struct {
 	Name  string // base name of the chart's files
-	Title string // what it shows, with units and n
-	Alt   string // the alternative text
+	Title string // describes the chart, including units and sample size
+	Alt   string // alt text for screen readers
 
 	linked  bool       // the marks are hyperlinks
-	rows    [][]string // the data drawn, with a header
+	rows    [][]string // the plotted data as CSV rows, header first
 	compose func(*Sheet)
 }
 
@@ -46,7 +46,7 @@ type Data struct {
 	rows   [][]string
 }
 
-// NewData returns data with the start of the alternative text and the header of the CSV file.
+// NewData returns a Data with the given initial alt text and CSV column names.
 func NewData(alt string, columns ...string) *Data { return &Data{Alt: alt, rows: [][]string{columns}} }
 
 // Row adds a line to the CSV file. A float64 is formatted by [Number].
@@ -65,16 +65,16 @@ func (d *Data) Row(cells ...any) {
 // Sayf appends to the alternative text.
 func (d *Data) Sayf(format string, args ...any) { d.Alt += fmt.Sprintf(format, args...) }
 
-// Figure returns the figure that compose draws. compose is called once for each output format.
+// Figure returns a figure that is drawn by calling compose, once per output format.
 func (d *Data) Figure(name, title string, compose func(*Sheet)) Figure {
 	return Figure{Name: name, Title: title, Alt: d.Alt, linked: d.Linked, rows: d.rows, compose: compose}
 }
 
-// pngDPI makes a chart 1290 pixels wide.
+// pngDPI is the resolution of PNG output, which gives a width of 1290 pixels.
 const pngDPI = 108
 
-// TextSize is the default font size. svgFont lists Liberation Sans, which the layout assumes, and fonts with its
-// metrics.
+// TextSize is the default font size. svgFont lists Liberation Sans, which the layout assumes, followed by
+// metric-compatible fallback fonts.
 const (
 	TextSize = svg.TextSize
 	svgFont  = "'Liberation Sans',Arial,Helvetica,sans-serif"
@@ -96,8 +96,8 @@ func (f Figure) Inline(Size) string {
 	return s.element(f.Alt)
 }
 
-// HTML returns responsive elements for a page, without the title. Text keeps its size at any width, and colours come
-// from [StyleSheet]. A chart that cannot shrink scrolls in its own box.
+// HTML renders the chart as responsive HTML, without the title. Text keeps its size at any width, and colours come from
+// [StyleSheet]. A chart that cannot shrink is placed in a scrollable container.
 func (f Figure) HTML() string {
 	s := NewSheet()
 	f.compose(s)
@@ -138,7 +138,7 @@ func (f Figure) CSV() []byte {
 	return b.Bytes()
 }
 
-// Named returns the chart with arm names instead of display labels in its data, for programs that read the CSV.
+// Named returns a copy of the chart whose CSV data has arm names instead of display labels, for use by scripts.
 func (f Figure) Named(names map[string]string) Figure {
 	if len(f.rows) == 0 {
 		return f
@@ -164,7 +164,7 @@ func (f Figure) sheet() *Sheet {
 	return s
 }
 
-// markup returns the elements of the drawing.
+// markup returns the SVG elements of the sheet.
 func (s *Sheet) markup(classes svg.Classes) string {
 	v := svg.New(s.Width, s.height, classes)
 	s.draw(draw.New(v))
@@ -183,8 +183,8 @@ func StyleSheet() (light, dark, rules string) {
 	return l.String(), d.String(), r.String()
 }
 
-// Write creates dir, and writes each chart into it as SVG, CSV and, with pixels, PNG.
-// It uses all cores, because a PNG takes about a hundred times as long as an SVG.
+// Write creates dir and writes each chart into it as SVG and CSV, and also as PNG if pixels is true. It uses all cores,
+// because rendering a PNG takes about a hundred times as long as rendering an SVG.
 func Write(dir string, figures []Figure, pixels bool) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err

@@ -32,7 +32,7 @@ func (Lozenge) DrawGlyph(c *draw.Canvas, style draw.GlyphStyle, pt vg.Point) {
 	})
 }
 
-// Rightward is a triangle that marks a lower bound.
+// Rightward is a glyph: a right-pointing triangle that marks a lower bound.
 type Rightward struct{}
 
 // DrawGlyph implements draw.GlyphDrawer.

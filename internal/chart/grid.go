@@ -11,17 +11,17 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 )
 
-// Grid draws a cell for each pair of values of two settings. Several panels are side by side, or stacked on a narrow
-// page, and share their shades.
+// Grid is a heat map with one cell for each combination of two settings. All panels use the same colour scale. They are
+// placed side by side, or stacked on a narrow screen.
 type Grid struct {
 	Across, Up []string // the labels of the columns and the rows
-	Label      string   // of the columns
+	Label      string   // x axis label
 	Panels     []GridPanel
-	Borders    Series // lines over the cells; cell 0 extends from 0 to 1
+	Borders    Series // lines drawn over the cells; cell i spans the coordinates i to i+1
 	Key        []Style
 	Row        vg.Length // height of a row
 	TextSize   vg.Length
-	Beside     bool // even a single panel takes only half the width
+	Beside     bool // use half the width even if there is only one panel
 }
 
 // GridPanel is one plot of a [Grid].
@@ -34,10 +34,10 @@ type GridPanel struct {
 type Cell struct {
 	Across, Up int
 	Value      float64     // selects the shade: a darker cell has a larger value
-	Fill       color.Color // replaces the shade
+	Fill       color.Color // if set, overrides the shade
 	Text       string
 	Notes      []string // small lines below the text
-	Detail     string   // a further note, which is omitted if it does not fit
+	Detail     string   // an additional note, omitted if it does not fit
 	Bold       bool
 	Void       bool // the measurement is invalid, and the cell is hatched
 }
@@ -80,15 +80,15 @@ func (g Grid) Draw(s *Sheet) {
 
 // opacity returns the shade of a value, on a log scale or, if the minimum is zero, on a linear scale.
 func opacity(value, least, most float64) float64 {
-	const palest, darkest = .08, .6 // the range in which text stays readable
-	const span = 2                  // the minimum ratio that the shades span, so that small differences look small
+	const palest, darkest = .08, .6 // the opacity range in which text stays readable
+	const span = 2                  // the scale covers at least this ratio, so that small differences look small
 	if least > 0 {
 		return palest + (darkest-palest)*math.Log(value/least)/math.Log(max(most/least, span))
 	}
 	return palest + (darkest-palest)*value/max(most, 1)
 }
 
-// middles puts a label in the middle of each cell.
+// middles returns ticks that place each label at the centre of its cell.
 func middles(labels []string) plot.ConstantTicks {
 	var ticks plot.ConstantTicks
 	for i, label := range labels {
@@ -97,7 +97,7 @@ func middles(labels []string) plot.ConstantTicks {
 	return ticks
 }
 
-// mark fills the cell, and writes its text in the centre, with the notes below it.
+// mark returns a Mark that fills the cell and draws its centred text and notes.
 func (cell Cell) mark(size vg.Length) Mark {
 	return func(c *draw.Canvas, x, y func(float64) vg.Length) {
 		const seam, lineHeight = 1, (TextSize - 2) * 1.25
@@ -116,7 +116,7 @@ func (cell Cell) mark(size vg.Length) Mark {
 			notes = append(notes, cell.Detail)
 		}
 		if at.Y += lineHeight * vg.Length(len(notes)) / 2; len(notes) == 0 {
-			at.Y += value.FontExtents().Descent // align with the library's axis labels
+			at.Y += value.FontExtents().Descent // align with gonum/plot's axis labels
 		}
 		write(c, value, at, cell.Text)
 		at.Y -= size/2 + lineHeight/2 + 1

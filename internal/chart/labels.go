@@ -9,7 +9,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 )
 
-// endForLabels returns the end of a padded log axis that leaves space for the names of the series after the last point.
+// endForLabels returns a maximum for the log axis x that leaves space for the series labels after the last point.
 func endForLabels(x Axis, p Panel, width vg.Length) float64 {
 	style, widest := Text(Ink, TextSize-1, false), vg.Length(0)
 	for _, s := range p.Series {
@@ -49,7 +49,7 @@ func endNames(series []Series) Mark {
 	}
 }
 
-// spread moves overlapping labels apart, within low and high.
+// spread moves overlapping labels apart vertically, keeping them between low and high.
 func spread(names []endName, height, low, high vg.Length) {
 	slices.SortStableFunc(names, func(a, b endName) int { return cmp.Compare(a.wanted, b.wanted) })
 	for range 100 { // each iteration halves the remaining overlap
@@ -68,10 +68,10 @@ func spread(names []endName, height, low, high vg.Length) {
 	}
 }
 
-// labelFar is the penalty, in covered area, for each step down the list of positions.
+// labelFar is the penalty per rank for using a less preferred label position, in units of overlap area.
 const labelFar = 8
 
-// pointLabels places the names of points so that they cover as little as possible.
+// pointLabels draws the label of each point at the position where it overlaps other elements least.
 func pointLabels(series []Series) Mark {
 	series = slices.DeleteFunc(slices.Clone(series), func(s Series) bool { return s.Names == nil })
 	return func(c *draw.Canvas, x, y func(float64) vg.Length) {
@@ -98,7 +98,7 @@ func pointLabels(series []Series) Mark {
 	}
 }
 
-// leastCovering returns the place that best avoids the taken areas and stays within the panel.
+// leastCovering returns the candidate position that best avoids the occupied areas and stays within the panel.
 func leastCovering(places, taken []vg.Rectangle, panel vg.Rectangle) (best vg.Rectangle) {
 	least := vg.Length(math.Inf(1))
 	for i, place := range places {
@@ -114,7 +114,7 @@ func leastCovering(places, taken []vg.Rectangle, panel vg.Rectangle) (best vg.Re
 	return best
 }
 
-// alongLine covers a straight line with small boxes.
+// alongLine approximates a line segment with small boxes, for overlap detection.
 func alongLine(a, b vg.Point) []vg.Rectangle {
 	const step, half = 4, 2.5
 	count := int(math.Hypot(float64(b.X-a.X), float64(b.Y-a.Y))/step) + 1

@@ -15,38 +15,38 @@ import (
 // Lines draws series against two numeric axes, in panels that share both scales. The legend lists the labelled series
 // and reference lines.
 type Lines struct {
-	X, Y      Axis // the label of X is below the last panel, and that of Y above the first
+	X, Y      Axis // the X label appears below the last panel, the Y label above the first
 	Panels    []Panel
-	Key       []Style   // further legend entries
-	Height    vg.Length // of a panel
+	Key       []Style   // additional legend entries
+	Height    vg.Length // height of each panel
 	Columns   int       // panels per row; only a single column adapts to the width of the page
 	OwnY      bool      // each panel has its own vertical range
-	Markers   bool      // series without a colour also get a glyph
+	Markers   bool      // also assign a glyph to each series that has no explicit colour
 	EndLabels bool      // name each series at its right end instead of in the legend; requires a log x axis
 }
 
 // Panel is one plot of [Lines].
 type Panel struct {
 	Title      string
-	Tint       Tint   // of the title
-	Label      string // of this panel's y axis
-	X          *Axis  // replaces the shared axis, and is always labelled
+	Tint       Tint   // title colour
+	Label      string // y axis label of this panel
+	X          *Axis  // if set, overrides the shared x axis; always shows its label
 	Series     []Series
 	Refs       []Ref
 	Marks      []Mark  // drawn below the series
-	Strips     []Strip // below the panel; only in a single column
+	Strips     []Strip // drawn below the panel; requires a single-column layout
 	Attributes string  // extra HTML attributes of the panel's element
 }
 
-// Series is a line, a set of dots, a set of boxes, or a combination. Without a Tint, it gets the colour and dashes of
-// its label. A dot or an interval beyond the y axis is drawn at its end, and a line is clipped.
+// Series is a line, a set of dots, a set of boxes, or a combination. If Tint is zero, the colour and dash pattern are
+// derived from the label. Dots and intervals outside the y range are clamped to it, and lines are clipped.
 type Series struct {
 	Style
 	Points []Point
 	Boxes  []Box
 	Names  []string // a label for each point, or nil
 	Band   float64  // if positive, the intervals are drawn as a band of this opacity instead of as error bars
-	Dense  bool     // the points are many small squares, and close ones are merged
+	Dense  bool     // draw the points as small squares and merge nearby ones, for large data sets
 }
 
 // Add appends a point without an interval.
@@ -57,7 +57,7 @@ func (s *Series) AddInterval(x, y, low, high float64) {
 	s.Points = append(s.Points, Point{x, y, low, high})
 }
 
-// Strip is a labelled bar of segments, on the x axis of the panel above it.
+// Strip is a labelled bar of segments that shares the x axis of the panel above it.
 type Strip struct {
 	Label    string
 	Segments []Segment
@@ -70,8 +70,9 @@ type Segment struct {
 	Fill     color.Color
 }
 
-// Figure returns the chart with all its points as data, and with the first and last value of each series appended to
-// alt. The CSV file has columns for the panel, the series, x, y, low and high; series and x name two of them.
+// Figure returns the chart as a [Figure]. It appends the first and last value of each series to the alt text. The CSV
+// data has one row per point, with the columns panel, series, x, y, low and high. The arguments series and x set the
+// names of those two columns.
 func (l Lines) Figure(name, title, alt, series, x string) Figure {
 	d := NewData(alt, "panel", series, x, "y", "low", "high")
 	for _, p := range l.Panels {
@@ -138,7 +139,7 @@ func (l Lines) Draw(s *Sheet) {
 	s.inColumns(titles, plots, columns, cmp.Or(l.Height, 220))
 }
 
-// styled returns the panels with a style for each series that has no colour.
+// styled returns a copy of the panels in which every series without a colour has a default style.
 func (l Lines) styled() []Panel {
 	var labels []string
 	panels := slices.Clone(l.Panels)
@@ -165,7 +166,7 @@ func (l Lines) styled() []Panel {
 	return panels
 }
 
-// patternOf returns the index of the dashes and the glyph of label i. Labels that share a colour get different ones.
+// patternOf returns the dash and glyph index for label i. Labels that share a colour get different indexes.
 func patternOf(labels []string, i int) int {
 	var same []int
 	for j, label := range labels {
@@ -182,7 +183,7 @@ func patternOf(labels []string, i int) int {
 func (l Lines) key() (key []Style) {
 	for _, p := range l.Panels {
 		for _, s := range p.Series {
-			if len(s.Points) == 1 && s.Glyph != nil { // there is no line
+			if len(s.Points) == 1 && s.Glyph != nil { // a single point has no line
 				s.Width = 0
 			}
 			if !l.EndLabels {
@@ -231,7 +232,7 @@ func (panel Panel) plot(x, y Axis, endLabels bool) *plot.Plot {
 	for _, s := range panel.Series {
 		s = s.within(x, y)
 		series = append(series, s)
-		if s.Band > 0 { // below all lines
+		if s.Band > 0 { // add bands first, so that they are drawn below all lines
 			p.Add(area(s.Points, s.Tint.Alpha(s.Band)))
 		}
 	}
@@ -253,7 +254,7 @@ func (panel Panel) plot(x, y Axis, endLabels bool) *plot.Plot {
 	return p
 }
 
-// within returns the series with values that the axes can map, and with intervals that end within the y axis.
+// within returns a copy of the series with its values adjusted to the axes and its intervals clamped to the y range.
 func (s Series) within(x, y Axis) Series {
 	s.Points, s.Boxes = slices.Clone(s.Points), slices.Clone(s.Boxes)
 	for i, pt := range s.Points {
@@ -265,7 +266,7 @@ func (s Series) within(x, y Axis) Series {
 	return s
 }
 
-// dots draws the error bars, and the glyphs above them.
+// dots draws the error bars and then the point glyphs on top of them.
 func (s Series) dots(yAxis Axis) Mark {
 	return func(c *draw.Canvas, x, y func(float64) vg.Length) {
 		points := slices.DeleteFunc(s.measured(), func(pt Point) bool { return x(pt.X) < c.Min.X-1 || x(pt.X) > c.Max.X+1 })
@@ -284,8 +285,8 @@ func (s Series) dots(yAxis Axis) Mark {
 	}
 }
 
-// drawDense draws one square per occupied cell of a grid. It uses a short, thick line, which needs half the SVG of a
-// rectangle.
+// drawDense snaps the points to a grid and draws one square per occupied cell. Each square is a short, thick line,
+// which takes half as much SVG markup as a rectangle.
 func (s Series) drawDense(c *draw.Canvas, x, y func(float64) vg.Length) {
 	const size, cell = 2.2, 2.8
 	seen := map[[2]int]bool{}

@@ -20,21 +20,21 @@ func (m Mark) Plot(c draw.Canvas, p *plot.Plot) {
 	m(&c, x, y)
 }
 
-// Point is a position in data coordinates, with an interval of Y. A NaN in Y breaks a line. Low and High are NaN
-// without an interval.
+// Point is a position in data coordinates. A NaN in Y leaves a gap in a line. Low and High bound an interval around Y,
+// and are NaN if there is no interval.
 type Point struct{ X, Y, Low, High float64 }
 
 // Box is a rectangle in data coordinates.
 type Box struct{ Left, Right, Bottom, Top float64 }
 
-// Ref is a reference line at a value of the x axis. With Box, it is a band from At to To. Its Text is written in the
-// panel.
+// Ref is a vertical reference line at x = At. If Box is set, it is a shaded band from At to To. Text is drawn inside
+// the panel.
 type Ref struct {
 	Style
 	At, To float64
 	Text   string
-	Level  bool // a horizontal line at a value of the y axis
-	Right  bool // write the text of a level at its right end, below the line
+	Level  bool // draw a horizontal line at y = At instead
+	Right  bool // with Level, draw Text below the right end of the line
 }
 
 // Band returns a shaded range of the x axis.
@@ -55,7 +55,7 @@ func (r Ref) values() []float64 {
 	return []float64{r.At}
 }
 
-// addBackground adds the bands, the grid lines above them, and the reference lines and texts above both.
+// addBackground adds, from back to front, the bands, the grid lines, and the reference lines with their labels.
 func addBackground(p *plot.Plot, xAxis, yAxis Axis, refs []Ref) {
 	for _, r := range refs {
 		if r.Box {
@@ -83,7 +83,7 @@ func addBackground(p *plot.Plot, xAxis, yAxis Axis, refs []Ref) {
 	}
 }
 
-// drawVertical draws a full-height line with its text at the top: on its right, or on its left near the edge.
+// drawVertical draws a full-height line with its label at the top right, or at the top left if it would not fit.
 func (r Ref) drawVertical(c *draw.Canvas, x, _ func(float64) vg.Length) {
 	pos, text := x(r.At), Text(r.Tint, TextSize-1, false)
 	if !r.Box {
@@ -122,7 +122,7 @@ func centred(t Tint, size vg.Length, bold bool, align draw.XAlignment) draw.Text
 	return style
 }
 
-// segments returns the runs of points between those that are gaps.
+// segments splits points into contiguous runs, dropping the points for which gap returns true.
 func segments(points []Point, gap func(Point) bool) (all [][]Point) {
 	for len(points) > 0 {
 		end := slices.IndexFunc(points, gap)
@@ -137,7 +137,7 @@ func segments(points []Point, gap func(Point) bool) (all [][]Point) {
 	return all
 }
 
-// line joins points. A Y that is NaN or infinite leaves a gap, and a lone point between gaps is a dot.
+// line connects points with a line. A NaN or infinite Y leaves a gap, and an isolated point is drawn as a dot.
 func line(points []Point, style draw.LineStyle) Mark {
 	return func(c *draw.Canvas, x, y func(float64) vg.Length) {
 		for _, segment := range segments(points, func(pt Point) bool { return math.IsNaN(pt.Y) || math.IsInf(pt.Y, 0) }) {

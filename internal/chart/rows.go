@@ -14,17 +14,17 @@ import (
 
 // Rows draws dots, intervals and bars in labelled rows, along one numeric axis. The legend lists the labelled items.
 type Rows struct {
-	X       Axis // its label is below the last panel
+	X       Axis // the axis label appears below the last panel
 	Panels  []RowPanel
 	Refs    []Ref
-	Key     []Style   // further legend entries
+	Key     []Style   // additional legend entries
 	Lane    vg.Length // height of a lane
 	Gap     vg.Length // space between rows
 	Columns int       // panels per row; only a single column adapts to the width of the page
-	Above   bool      // write each label above its row, which leaves a phone's full width to the data
+	Above   bool      // draw each label above its row, so that the data can use the full screen width
 	OwnX    bool      // each panel has its own range
 	Striped bool      // shade every second row
-	Small   bool      // all panels are side by side, and share the labels of the first; requires a log axis
+	Small   bool      // draw all panels side by side, with row labels only on the first; requires a log axis
 }
 
 // RowPanel is one plot of [Rows].
@@ -33,30 +33,30 @@ type RowPanel struct {
 	Rows  []Row
 }
 
-// Row is a labelled group of lanes. All rows of a panel are equally high.
+// Row is a labelled group of lanes. All rows of a panel have the same height.
 type Row struct {
 	Label string
-	Note  string // a second line of a label that is left of the row
+	Note  string // second line of the label; shown only if the label is left of the row
 	Value string // written at the right edge
 	Lanes []Lane
 }
 
-// Lane is a horizontal line of items.
+// Lane is a horizontal track of items within a [Row].
 type Lane struct {
 	Items []Item
 	Text  string // written next to the items, or at the left edge if there are none
-	Tint  Tint   // of the text
+	Tint  Tint   // text colour
 }
 
-// Item is a glyph at To, or a bar or a line from From to To. A value beyond the axis is drawn at its end, and an item
-// with a NaN is omitted.
+// Item is a glyph at To, or a bar or line from From to To. Values outside the axis range are clamped to it. An item
+// with a NaN value is omitted.
 type Item struct {
 	Style
 	From, To float64
-	Shift    float64 // moves a glyph up by a fraction of the lane
+	Shift    float64 // vertical offset of a glyph, as a fraction of the lane height
 	Caption  string  // written below a glyph, in the gap between the rows
 	Link     svg.Link
-	Joined   bool // a thin line leads from the end of the bar to the next row
+	Joined   bool // draw a thin connector from the end of the bar to the next row
 }
 
 // Add appends a glyph for each value.
@@ -66,15 +66,15 @@ func (l *Lane) Add(s Style, values ...float64) {
 	}
 }
 
-// AddRange appends a bar, if the style is a box, and otherwise a line.
+// AddRange appends a bar if s.Box is set, and a line otherwise.
 func (l *Lane) AddRange(s Style, from, to float64) {
 	l.Items = append(l.Items, Item{Style: s, From: from, To: to})
 }
 
-// Median returns the style of the tick that marks a median. It is as high as its lane.
+// Median returns the style of the tick that marks a median. The tick spans the height of its lane.
 func Median(label string) Style { return Style{Label: label, Tint: Ink, Glyph: upright{}} }
 
-// Heights of a label above a row, of the text of a band, and of the tick labels.
+// Line heights of row labels, band labels and tick labels.
 const (
 	labelLine = vg.Length(17)
 	bandLine  = vg.Length(18)
@@ -158,7 +158,8 @@ func (r Rows) fit(panels ...RowPanel) Axis {
 	return r.X.Fit(values...)
 }
 
-// plot returns a panel with space for count rows, and its height. The unit of its y axis is about one point.
+// plot returns the plot of a panel with space for count rows, and its height. One y unit is about one typographic
+// point.
 func (r Rows) plot(panel RowPanel, x Axis, count int) (*plot.Plot, vg.Length) {
 	lanes, label := 1, vg.Length(0)
 	for _, row := range panel.Rows {
@@ -205,7 +206,7 @@ func (r Rows) plot(panel RowPanel, x Axis, count int) (*plot.Plot, vg.Length) {
 	return p, vg.Length(y.Max) + tickLine
 }
 
-// names returns the labels that are left of a row.
+// names returns the y axis ticks that label a row.
 func (r Rows) names(row Row, at float64) []plot.Tick {
 	const half = float64(TextSize) * .62
 	switch name := readable.Arm(row.Label); {
@@ -218,7 +219,7 @@ func (r Rows) names(row Row, at float64) []plot.Tick {
 	}
 }
 
-// texts writes the value of a row and, if it is above the row, its label.
+// texts draws the value of a row, and also its label if r.Above is set.
 func (r Rows) texts(row Row, at float64) Mark {
 	return func(c *draw.Canvas, _, y func(float64) vg.Length) {
 		if r.Above {
@@ -228,7 +229,7 @@ func (r Rows) texts(row Row, at float64) Mark {
 	}
 }
 
-// lane draws a lane at the position at. The same lane of the next row is pitch below it.
+// lane draws a lane at y = at. pitch is the vertical distance between rows.
 func (r Rows) lane(lane Lane, axis Axis, at, pitch float64) Mark {
 	return func(c *draw.Canvas, x, y func(float64) vg.Length) {
 		left, right := c.Max.X, c.Min.X
@@ -243,7 +244,7 @@ func (r Rows) lane(lane Lane, axis Axis, at, pitch float64) Mark {
 			}
 			left, right = min(left, from, to), max(right, from, to)
 		}
-		// Text shrinks with its lane. One text per lane is the most that fits on a narrow page.
+		// Scale the font with the lane height. A narrow screen has space for only one label per lane.
 		size, space := min(max(r.Lane-3, TextSize-3), TextSize-1), r.Lane/2+1
 		style := centred(lane.Tint, size, lane.Tint != Muted, draw.XLeft)
 		place := right + space

@@ -27,12 +27,12 @@ type Sheet struct {
 	rows   []row
 }
 
-// row is a strip of the sheet.
+// row is a horizontal slice of the sheet.
 type row struct {
 	height vg.Length
 	draw   func(c draw.Canvas)
 	panels []*plot.Plot
-	html   func() string // renders the row as responsive HTML; nil if it cannot
+	html   func() string // renders the row as responsive HTML; nil if unsupported
 	data   string        // extra HTML attributes of the panel's element
 }
 
@@ -44,7 +44,7 @@ func (s *Sheet) add(r row) {
 	s.height += r.height
 }
 
-// Custom adds a row that paint draws freely. A sheet with such a row scrolls on a narrow page.
+// Custom adds a row that is drawn by paint. A sheet with a custom row scrolls on a narrow screen.
 func (s *Sheet) Custom(height vg.Length, paint func(draw.Canvas)) {
 	s.add(row{height: height, draw: paint})
 }
@@ -65,7 +65,7 @@ func (s *Sheet) Heading(name string, t Tint) {
 	s.Text("series", readable.Arm(name), Text(t, TextSize, true), 2)
 }
 
-// Text adds a paragraph with a CSS class, and space after it. Empty text adds nothing.
+// Text adds a paragraph with the given CSS class, followed by vertical space. Empty text adds nothing.
 func (s *Sheet) Text(class, words string, style draw.TextStyle, after vg.Length) {
 	if words == "" {
 		return
@@ -97,7 +97,7 @@ func Wrap(words string, style draw.TextStyle, width vg.Length) []string {
 
 const keyMark = vg.Length(22)
 
-// Key adds a legend, wrapped onto several lines if needed. It lists each label once, and omits styles without one.
+// Key adds a legend, wrapped onto several lines if needed. It lists each label once and omits unlabelled styles.
 func (s *Sheet) Key(styles ...Style) {
 	entries := labelled(styles)
 	if len(entries) == 0 {
@@ -167,7 +167,7 @@ func drawKeyMark(c *draw.Canvas, e Style, left, middle vg.Length) {
 		c.StrokeLine2(e.line(), left, middle, left+keyMark, middle)
 	}
 	if e.Glyph != nil {
-		if e.Alpha = 1; e.Width == 0 { // on a line, the glyph keeps its size, so that the dashes stay visible
+		if e.Alpha = 1; e.Width == 0 { // enlarge only glyphs without a line, so that the dash pattern stays visible
 			e.Radius = 4.5
 		}
 		c.DrawGlyphNoClip(e.glyph(), vg.Point{X: left + keyMark/2, Y: middle})
@@ -192,8 +192,9 @@ func (s *Sheet) panel(p *plot.Plot, height vg.Length, attributes string) {
 // axisLine is the height of the label of an x axis.
 const axisLine = TextSize * 1.3
 
-// axisLabelOf removes and returns the x axis label, which the sheet draws itself. In a page it needs its own line, and
-// the library centres it by value, which is far to the right on a log axis.
+// axisLabelOf removes the x axis label from p and returns it, so that the sheet can draw it. HTML output needs the
+// label on its own line. In addition, gonum/plot centres it in data coordinates, which is far to the right on a log
+// axis.
 func axisLabelOf(p *plot.Plot) string {
 	label := p.X.Label.Text
 	p.X.Label.Text = ""
@@ -262,7 +263,7 @@ func (s *Sheet) elements() (parts string, ok bool) {
 	return b.String(), true
 }
 
-// elementOf returns a plot as a responsive element. ends returns the left and right edges of its data area.
+// elementOf renders a plot as a responsive SVG element. ends returns the left and right edges of the plot's data area.
 func elementOf(
 	p *plot.Plot, width, height vg.Length, attributes string, ends func(draw.Canvas) (left, right vg.Length),
 ) string {

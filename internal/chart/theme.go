@@ -16,10 +16,10 @@ import (
 	"github.com/raftmark/raftmark/internal/chart/svg"
 )
 
-// Tint is a colour of the theme. The zero value stands for no choice, and looks like Ink.
+// Tint is a theme colour. The zero value means unset and is rendered as Ink.
 type Tint uint8
 
-// The colours of text and lines, and then the Okabe–Ito palette in the order in which series use it.
+// The text and line colours, followed by the Okabe–Ito palette in the order in which series use it.
 const (
 	Ink Tint = iota + 1
 	Muted
@@ -36,8 +36,8 @@ const (
 	Sky
 )
 
-// palette has the name of each colour in the style sheet, and its values for light and dark pages. The dark variants of
-// the series' colours are lighter shades of the same hues.
+// palette holds the CSS name of each colour and its values in light and dark mode. In dark mode, the series colours are
+// lighter shades of the same hues.
 var palette = [...]struct {
 	name        string
 	light, dark uint32
@@ -56,7 +56,7 @@ func rgb(hex uint32) color.NRGBA {
 // Name returns the name of the colour in the style sheet.
 func (t Tint) Name() string { return palette[max(t, Ink)].name }
 
-// Light returns the colour to draw with. A dark page replaces it through the style sheet.
+// Light returns the light-mode colour, which all drawing uses. The style sheet overrides it in dark mode.
 func (t Tint) Light() color.NRGBA { return rgb(palette[max(t, Ink)].light) }
 
 func (t Tint) dark() color.NRGBA { return rgb(palette[max(t, Ink)].dark) }
@@ -65,7 +65,7 @@ func tints() []Tint {
 	return []Tint{Ink, Muted, Rule, Faint, Shade, Danger, Ground, Blue, Vermilion, Green, Purple, Orange, Sky}
 }
 
-// classOf returns the class of a colour in StyleSheet.
+// classOf returns the CSS class that StyleSheet defines for a colour, or "" if there is none.
 func classOf(c color.NRGBA) string {
 	for _, t := range tints() {
 		if t.Light() == (color.NRGBA{R: c.R, G: c.G, B: c.B, A: 0xFF}) {
@@ -81,7 +81,7 @@ func SeriesTint(i int) Tint {
 	return series[i%len(series)]
 }
 
-// ArmTint returns the colour of an arm. A transport has the same colour in every chart, wherever the label names it.
+// ArmTint returns the colour of arm i. If the label names a transport, it returns that transport's fixed colour.
 func ArmTint(i int, label string) Tint {
 	for word := range strings.FieldsFuncSeq(strings.ToLower(label), func(r rune) bool { return !unicode.IsLetter(r) }) {
 		switch word {
@@ -114,7 +114,7 @@ func (t Tint) Line(width vg.Length, dashes ...vg.Length) draw.LineStyle {
 	return draw.LineStyle{Color: t.Light(), Width: width, Dashes: dashes}
 }
 
-// contrastMin is the minimum contrast of text (WCAG 2.1, 1.4.3).
+// contrastMin is the minimum contrast ratio for text (WCAG 2.1, 1.4.3).
 const contrastMin = 4.5
 
 // legible returns t if text in that colour has enough contrast, and otherwise the colour of normal text.
@@ -153,7 +153,7 @@ func Text(t Tint, size vg.Length, bold bool) draw.TextStyle {
 	}
 }
 
-// newPlot returns a plot with the theme's axes and no title: the sheet writes titles.
+// newPlot returns a plot with themed axes. It has no title, because Sheet draws the titles.
 func newPlot() *plot.Plot {
 	p := plot.New()
 	p.BackgroundColor = nil
@@ -185,13 +185,13 @@ func SeriesGlyph(i int) draw.GlyphDrawer {
 
 // Style is the appearance of a series or a mark, and its entry in the legend.
 type Style struct {
-	Label  string // the legend entry; there is none if it is empty
+	Label  string // legend text; empty omits the legend entry
 	Tint   Tint
 	Alpha  float64   // 0 means opaque
 	Width  vg.Length // line width; 0 means the default, or no line if there is a Glyph
 	Dash   []vg.Length
 	Glyph  draw.GlyphDrawer
-	Radius vg.Length // of the glyph; 0 means the default
+	Radius vg.Length // glyph radius; 0 means the default
 	Box    bool      // a filled box instead of a line
 }
 
@@ -200,7 +200,7 @@ func ArmStyle(i int, label string) Style {
 	return Style{Label: label, Tint: ArmTint(i, label), Dash: SeriesDash(i)}
 }
 
-// With returns the style with a legend entry, or without one if label is empty.
+// With returns a copy of the style with the given legend label. An empty label omits the legend entry.
 func (s Style) With(label string) Style {
 	s.Label = label
 	return s

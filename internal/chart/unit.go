@@ -15,8 +15,8 @@ const (
 	Bytes
 	BytesPerSecond
 	Count
-	Milliseconds // durations on a log axis, and bare numbers on a linear one
-	Share        // 1 is 100 %
+	Milliseconds // formatted as durations on a log axis, and as plain numbers on a linear axis
+	Share        // a fraction, formatted as a percentage
 	Plain
 )
 
@@ -40,7 +40,7 @@ func Format(u Unit, x float64) string {
 	}
 }
 
-// scaled formats x in the largest of the units that it reaches. Each unit is base times the previous one.
+// scaled formats x in the largest unit that does not exceed it. Each unit is base times the previous one.
 func scaled(x, base float64, units ...string) string {
 	size := 1.0
 	for len(units) > 1 && x >= size*base {
@@ -61,7 +61,7 @@ func Duration(us float64) string {
 	}
 }
 
-// Round3 keeps three significant digits.
+// Round3 rounds x to three significant digits.
 func Round3(x float64) float64 {
 	if x <= 0 || math.IsNaN(x) {
 		return x
@@ -73,7 +73,7 @@ func Round3(x float64) float64 {
 // Number formats a value for a CSV file.
 func Number(x float64) string { return strconv.FormatFloat(x, 'g', 6, 64) }
 
-// NumberOrNone is [Number], but leaves the field empty for NaN.
+// NumberOrNone is like [Number], but returns "" for NaN.
 func NumberOrNone(x float64) string {
 	if math.IsNaN(x) {
 		return ""
@@ -81,7 +81,7 @@ func NumberOrNone(x float64) string {
 	return Number(x)
 }
 
-// Decimal formats x with as many decimals as the step needs.
+// Decimal formats x with enough decimal places to represent step.
 func Decimal(x, step float64) string {
 	decimals := 0
 	for s := step; decimals < 6 && math.Abs(s-math.Round(s)) > 1e-9; decimals++ {

@@ -19,14 +19,14 @@ const (
 	Parted              // the text does not match, or the result is invalid
 )
 
-// Finding is one value that a file quotes.
+// Finding is the outcome of checking one value that is quoted in a file.
 type Finding struct {
 	File       string
 	Line       int    // the line of the value if the claim matches, otherwise the line of its marker
-	Expression string // as written
-	Value      string // as stored, or as computed
+	Expression string // the expression as written in the file
+	Value      string // the stored or computed value, before formatting
 	Text       string // the formatted value, which the file must contain
-	Source     string // the result, as the file writes its path
+	Source     string // path of the source result, as written in the file
 	State      State
 	// Why explains a mismatch.
 	Why string
@@ -34,13 +34,14 @@ type Finding struct {
 	invalid bool // the source is an invalid result
 }
 
-// ErrQuery is wrapped by the error of a claim that cannot be evaluated.
+// ErrQuery is wrapped by errors for claims that cannot be evaluated.
 var ErrQuery = errors.New("broken claim")
 
-// ErrNoClaim is returned when no file quotes anything.
+// ErrNoClaim is returned if none of the files contains a claim.
 var ErrNoClaim = errors.New("no claim in any of the files")
 
-// Check checks all claims in the files. The error names those that cannot be evaluated; the findings cover the others.
+// Check verifies all claims in the files. The error lists the claims that cannot be evaluated, and the findings cover
+// the rest.
 func Check(files []string) ([]Finding, error) {
 	findings, _, err := check(files)
 	return findings, err
@@ -180,13 +181,13 @@ func (c *claim) check(file string, sources map[string]*source, line int) (string
 	return text, findings, nil
 }
 
-// part is an evaluated expression and the offset of its text.
+// part is an evaluated expression and its offset in the rendered text.
 type part struct {
 	evaluation
 	at int
 }
 
-// render fills the template.
+// render evaluates the expressions in the claim's template and substitutes their values.
 func (c *claim) render(sources map[string]*source) (string, []part, error) {
 	template, err := repeat(c.template)
 	if err != nil {

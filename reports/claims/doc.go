@@ -12,7 +12,7 @@
 //
 //	takes <!-- claim: tcp.steady.response_us.p99 us -->1.93 ms<!-- /claim --> at the 99th percentile
 //
-// A claim over several lines has a template, for example for a table:
+// A multi-line claim has a template, for example for a table:
 //
 //	<!-- claim:
 //	| transport | p50 | p99 |
@@ -37,21 +37,21 @@
 // That file begins with its sources, one per line, with paths relative to itself. Each template follows its name in
 // brackets, such as [outages].
 //
-// An expression is one or more values joined by + - * /, evaluated from left to right, and then a format. A value is a
-// number, or a path that begins with a source's name:
+// An expression is one or more values joined by + - * /, evaluated from left to right, followed by a format. A value is
+// a number, or a path that begins with a source's name. A path can contain:
 //
-//   - the fields of summary.json, and below manifest those of manifest.json, below elections those of elections.json;
-//   - trials, timeline, stages, exchange, election_trials, election_hours are the rows of the CSV files;
-//   - list[NAME] is the element of that name or kind; list[a=b,c>1] filters; "quotes" protect a comma;
-//   - list.count, list.sum(field), list.min(field), list.max(field), list.median(field);
-//   - list.max(a-b), and so on, of the difference between two fields;
-//   - report[TITLE] is a section of the result's published report, report[facts] the text above its sections;
-//   - dir is the result's path, as it was written.
+//   - the fields of summary.json; manifest and elections lead to the fields of manifest.json and elections.json;
+//   - trials, timeline, stages, exchange, election_trials or election_hours, which list the rows of that CSV file;
+//   - list[NAME], the element with that name or kind, or list[a=b,c>1], a filter (quote values that contain a comma);
+//   - the aggregates list.count, list.sum(field), list.min(field), list.max(field) and list.median(field);
+//   - an aggregate of the difference between two fields, such as list.max(a-b);
+//   - report[TITLE], a section of the result's published report, or report[facts], the text above its sections;
+//   - dir, the result's path as written in the file.
 //
 // A source may also be one CSV file, such as the data of a chart. Its name then refers to the list of its rows.
 //
 // Formats: us and ms (a duration, three digits), count (groups with thin spaces), comma (98,346), commit (12
-// characters), date (2006-01-02), or one verb of package fmt, such as %.1f. Text and whole numbers need none.
+// characters), date (2006-01-02), or one verb of package fmt, such as %.1f. Text and integers need no format.
 //
 // These are errors:
 //
@@ -62,5 +62,5 @@
 //  5. A comment that resembles a marker but is not a valid one. Fenced code is ignored.
 //
 // Claims about an invalid, unsafe or interrupted result are mismatches, unless "(invalid)" follows the source's path.
-// That mark on a valid result is an error.
+// Marking a valid result as "(invalid)" is an error.
 package claims

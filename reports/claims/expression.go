@@ -16,13 +16,13 @@ import (
 // evaluation is the result of evaluating an expression.
 type evaluation struct {
 	expression string
-	value      string // as stored, or as computed
-	text       string // as formatted
+	value      string // the stored or computed value, before formatting
+	text       string // the formatted value
 	source     string
 	fault      error // set if a source is invalid and must not be quoted
 }
 
-// evaluate computes an expression: operands with operators between them, then a format.
+// evaluate computes an expression, which consists of operands separated by operators, followed by an optional format.
 func evaluate(text string, sources map[string]*source) (evaluation, error) {
 	e := evaluation{expression: text}
 	words := wordsOf(text)
@@ -200,7 +200,7 @@ func formatValue(value any, format string) (string, error) {
 	}
 }
 
-// formatNone handles an expression without a format. It rejects fractions, whose rounding must be explicit.
+// formatNone handles an expression without a format. It rejects non-integers, because their rounding must be explicit.
 func formatNone(value any) (string, error) {
 	text := fmt.Sprint(value)
 	if _, isNumber := value.(json.Number); isNumber && strings.ContainsAny(text, ".eE") {

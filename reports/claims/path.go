@@ -15,7 +15,7 @@ import (
 type step struct {
 	field    string
 	selector string // the text between brackets
-	call     string // the argument of the function named by field
+	call     string // the function argument, if field is a function name
 	isCall   bool
 }
 
@@ -75,7 +75,7 @@ func closingBracket(text string) int {
 	return -1
 }
 
-// walk follows the steps from a node, which is a map, a list, a lazy or a scalar.
+// walk follows the steps from a node, which is a map, a list, a lazily loaded value or a scalar.
 func walk(node any, steps []step) (any, error) {
 	for _, s := range steps {
 		var err error
@@ -125,7 +125,7 @@ func (s step) take(node any) (any, error) {
 	return value, nil
 }
 
-// choose returns the elements of a list, or the part of a map, that the selector names.
+// choose returns the list elements or the report section that the selector matches.
 func (s step) choose(node any) (any, error) {
 	if sections, ok := node.(sections); ok {
 		return sections.section(s.selector)
@@ -162,7 +162,7 @@ func (s step) choose(node any) (any, error) {
 	return chosen, nil
 }
 
-// aggregate applies the function to the field of each element.
+// aggregate applies the step's aggregate function, such as sum or median, to a field of the list's elements.
 func (s step) aggregate(list []any) (any, error) {
 	if s.field == "count" && !s.isCall {
 		return json.Number(strconv.Itoa(len(list))), nil
@@ -208,7 +208,7 @@ func (s step) aggregate(list []any) (any, error) {
 	return json.Number(strconv.FormatFloat(x, 'g', -1, 64)), nil
 }
 
-// column returns a field of each element.
+// column returns the numeric value of a field for each element.
 func column(list []any, field string) ([]float64, error) {
 	steps, err := parsePath(field)
 	if err != nil {
@@ -232,7 +232,7 @@ func column(list []any, field string) ([]float64, error) {
 	return values, nil
 }
 
-// condition is one of the comparisons between brackets.
+// condition is one comparison in a selector, such as "c>1" in "[a=b,c>1]".
 type condition struct {
 	path     []step
 	operator string

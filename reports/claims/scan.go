@@ -22,7 +22,7 @@ type document struct {
 	claims  []claim
 }
 
-// definition is a line of a "claims:" comment.
+// definition is a "NAME = PATH" line in a "claims:" comment.
 type definition struct {
 	line       int
 	name, from string
@@ -34,7 +34,7 @@ type claim struct {
 	template string // an expression in braces, or several with text between them
 	external bool   // template is a reference to a template in another file
 	block    bool   // the markers are on their own lines
-	from, to int    // byte offsets of text in the file
+	from, to int    // byte offsets of the claim's text in the file
 	text     string
 }
 
@@ -221,7 +221,7 @@ func repeatLine(line string) ([]string, error) {
 	return all, nil
 }
 
-// heading matches the line above a template in a file of templates.
+// heading matches the "[name]" line that starts a template in a template file.
 var heading = regexp.MustCompile(`^\[([\w-]+)\]$`)
 
 // templates holds the sources and templates of a template file. Pages refer to the templates by name.

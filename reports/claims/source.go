@@ -95,7 +95,7 @@ func (l *sourceCache) source(base string, d definition, known map[string]*source
 	return s, nil
 }
 
-// openResult checks a result and returns its tree.
+// openResult validates a result and returns its data as a tree of maps and lists.
 func openResult(dir string) (root any, whyInvalid string, err error) {
 	r, err := result.Open(dir)
 	if err != nil {
@@ -132,8 +132,8 @@ func openResult(dir string) (root any, whyInvalid string, err error) {
 	return tree, invalidReason(r), nil
 }
 
-// correct replaces the arms' summaries in tree with those of r, whose medians may be more accurate than the stored
-// ones.
+// correct replaces the arm summaries in tree with those in r, whose medians may be more accurate than the stored
+// values.
 func correct(tree map[string]any, r *result.Result) error {
 	arms, _ := tree["arms"].([]any)
 	for i, arm := range arms {
@@ -234,7 +234,7 @@ func readSections(dir string) (any, error) {
 	}
 	all := sections{}
 	parts := strings.Split(string(data), "\n## ")
-	// Above the first section: the title, the question, and two lines of facts.
+	// The text above the first section consists of the title, the question and two lines of metadata.
 	above := strings.Split(strings.TrimSpace(parts[0]), "\n\n")
 	all["facts"] = strings.Join(above[max(0, len(above)-2):], "\n\n")
 	for _, part := range parts[1:] {

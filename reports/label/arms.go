@@ -7,16 +7,16 @@ import (
 
 // Arms holds the labels of the arms of one result.
 type Arms struct {
-	// Axis is the header for a column of arms: their only axis, or else "arm".
+	// Axis is the header of the table column that lists the arms. It is the name of the only varying axis, or else "arm".
 	Axis string
 
-	labels map[string]string // by name
+	labels map[string]string // keyed by arm name
 }
 
 // setting is a key=value pair in an arm's name.
 type setting struct{ key, value string }
 
-// Of labels the arms of one result by their names.
+// Of derives display labels from the arm names of one result.
 func Of(names []string) Arms {
 	named := Arms{Axis: "arm", labels: map[string]string{}}
 	all := make([][]setting, len(names))
@@ -101,7 +101,8 @@ func differing(all [][]setting) []int {
 	return places
 }
 
-// shared reports whether a value of one axis also occurs on another, and is therefore ambiguous.
+// shared reports whether a value of the axis with index at also occurs on another axis, which makes the value
+// ambiguous.
 func shared(all [][]setting, differ []int, at int) bool {
 	for _, other := range differ {
 		for _, x := range all {
@@ -121,7 +122,7 @@ func axisWords() map[string]string {
 	}
 }
 
-// counted holds the singular and plural nouns for axes that count things.
+// counted returns the singular and plural nouns for the axes whose values are counts.
 func counted() map[string][2]string {
 	return map[string][2]string{
 		"backlog_entries":       {"entry", "entries"},
@@ -140,7 +141,8 @@ func Axis(key string) string {
 	return strings.ReplaceAll(strings.ReplaceAll(key, "_", " "), ".", " ")
 }
 
-// words formats a setting: a name alone, a count with its noun, and any other or ambiguous value with its axis.
+// words formats a setting for a label: a self-explanatory value alone ("tcp"), a count with its noun ("3 nodes"), and
+// any other or ambiguous value with its axis name ("sync delay 1ms").
 func (s setting) words(ambiguous bool) string {
 	if nouns, ok := counted()[s.key]; ok {
 		if s.value == "1" {
@@ -154,7 +156,7 @@ func (s setting) words(ambiguous bool) string {
 	return s.value
 }
 
-// isName reports whether a value is clear without its axis.
+// isName reports whether a value is self-explanatory without its axis name.
 func isName(value string) bool {
 	switch value {
 	case "true", "false", "on", "off", "yes", "no", "none":

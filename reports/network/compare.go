@@ -8,20 +8,21 @@ import (
 	"github.com/raftmark/raftmark/internal/view/show"
 )
 
-// quicStack is QUIC with its defaults. Its variants appear only in the tables.
+// quicStack names QUIC with default settings. Other QUIC variants appear only in the tables.
 const quicStack = "quic"
 
-// family holds one stack's comparisons with the reference for one payload. Intervals are corrected for their number.
+// family holds the comparisons of one stack with the reference stack, for one payload size. The confidence intervals
+// are corrected for the number of comparisons.
 type family struct {
 	stats.Rule
 	quantile string // p99, or p95 if a run has too few writes for a p99
 	in       map[*cell]stats.Comparison
 }
 
-// compare compares a stack with the reference in each valid network in which both sustained the offered rate.
+// compare compares a stack with the reference stack in each valid network in which both sustained the offered rate.
 //
-// Note: the reference is fixed. The fastest TCP of each network would be selected by the same runs that test it, which
-// biases the ratio and invalidates its interval.
+// The reference is the same in all networks. Picking the fastest TCP stack per network would use the same runs for
+// selection and testing, which biases the ratio and invalidates its confidence interval.
 func (s *Study) compare(name string, payload int64) family {
 	reference := s.plainTCP()
 	cells := slices.DeleteFunc(s.of(payload), func(c *cell) bool {
@@ -45,7 +46,7 @@ func (f family) runs(st *stack) stats.Group {
 	return stats.Group{Values: st.p99s, LowerBound: st.behind > 0}
 }
 
-// title counts the networks by outcome.
+// title returns a headline that counts the networks in which QUIC is better, worse, equivalent or inconclusive.
 func (f family) title() string {
 	if len(f.in) == 0 {
 		return "No valid network has both TCP and QUIC"
@@ -64,7 +65,7 @@ func (f family) title() string {
 		show.Plural(len(f.in), "network"))
 }
 
-// plainTCP returns the reference: the TCP stack that most networks have.
+// plainTCP returns the name of the reference stack: the TCP stack that was measured in the most networks.
 func (s *Study) plainTCP() string {
 	counts, most := map[string]int{}, ""
 	for _, c := range s.of(s.payload) {

@@ -1,10 +1,13 @@
-// Package network renders a study of transports over a grid of networks: a map, by round-trip time and packet loss, of
-// the ratio of QUIC's tail latency to TCP's.
+// Package network renders a study that compares transports over a grid of emulated networks. Its main chart is a heat
+// map of QUIC's tail latency relative to TCP's, by round-trip time and packet loss.
 //
 //	page, err := network.Render("results/network") // reads cells/*/, writes index.html and figures/
 //
-// The page depends only on the finished networks. Each stack is compared with one reference, the TCP stack that most
-// networks have, by the rule that package reports/versus describes. Intervals are corrected for the number of networks.
-// An invalid network is hatched, listed with its reason, and left out of all comparisons. If no network is valid, the
-// page is stamped INVALID.
+// A network is one combination of round-trip time and packet loss. A stack is one transport configuration, such as TLS
+// over TCP with BBR.
+//
+// The page depends only on the networks whose measurement has finished. Each stack is compared with a reference, the
+// TCP stack that was measured in the most networks, using the test described in package reports/versus. Confidence
+// intervals are corrected for the number of networks. An invalid network is hatched in the chart, listed with the
+// reason, and excluded from all comparisons. If no network is valid, the page is marked INVALID.
 package network

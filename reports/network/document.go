@@ -9,10 +9,10 @@ import (
 	"github.com/raftmark/raftmark/reports/page"
 )
 
-// Title returns the finding in one sentence, or the stamp.
+// Title returns the main finding in one sentence, or Stamp if the study is invalid or unsafe.
 func (s *Study) Title() string { return cmp.Or(s.Stamp, s.compare(quicStack, s.payload).title()) }
 
-// details describes the conditions behind the title, the significant ratios, and the excluded networks.
+// details describes the setup of the main comparison, the significant ratios, and the excluded networks.
 func (s *Study) details() string {
 	f := s.compare(quicStack, s.payload)
 	text := fmt.Sprintf("The reference is %s, and writes have %s. The 95%% confidence intervals are corrected for %s.",
@@ -39,7 +39,7 @@ func (s *Study) details() string {
 	return text
 }
 
-// runsMin returns the minimum number of runs of the reference in a network of the map.
+// runsMin returns the minimum number of runs of the reference stack over all valid networks.
 func (s *Study) runsMin() (n int) {
 	for _, c := range s.validCells() {
 		if st := c.stack(s.plainTCP()); st != nil && (n == 0 || len(st.SteadyRuns) < n) {

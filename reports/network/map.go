@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/reports/plot"
 )
 
-// axes holds the map's round-trip times and loss rates, in ascending order.
+// axes holds the heat map's round-trip times and loss rates, in ascending order.
 type axes struct{ rtts, losses []float64 }
 
 func axesOf(cells []*cell) axes {
@@ -39,7 +39,7 @@ func (a axes) options(name, title string) plot.ConfigOptions {
 	return o
 }
 
-// mapName is the file name of the map.
+// mapName is the base file name of the heat map.
 const mapName = "quic-over-tcp"
 
 func (s *Study) mapFigure(name string, payload int64) page.Figure {

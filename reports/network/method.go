@@ -62,7 +62,7 @@ func (s *Study) load() string {
 	return text
 }
 
-// again lists the number of repeated runs of each stack.
+// again lists, for each stack, how many runs were discarded and repeated.
 func (s *Study) again() (all []string) {
 	counts := map[string]int{}
 	for _, c := range s.cells {
@@ -78,7 +78,7 @@ func (s *Study) again() (all []string) {
 	return all
 }
 
-// builds returns the commits or versions that measured the networks.
+// builds returns the distinct raftmark commits or versions that were used for the measurements.
 func (s *Study) builds() []string {
 	var all []string
 	for _, c := range s.cells {

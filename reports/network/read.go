@@ -18,19 +18,19 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/study"
 )
 
-// cellsDir holds a directory for each finished network.
+// cellsDir is the directory that holds one result per measured network.
 const cellsDir = "cells"
 
-// ErrNotStudy is wrapped by the error for a directory without a finished network.
+// ErrNotStudy is wrapped by the error for a directory that contains no network results.
 var ErrNotStudy = errors.New("no finished network of a study")
 
-// Study holds the finished networks of a study.
+// Study holds the results of all networks whose measurement has finished.
 type Study struct {
 	dir   string
 	cells []*cell // sorted by payload, loss and round trip
-	// payload is the payload of the main map: the one measured in the most networks.
+	// payload is the payload size of the main heat map: the size that was measured in the most networks.
 	payload int64
-	// Stamp is INVALID if no network is valid, UNSAFE if a safety check failed, and otherwise empty. Reasons say why.
+	// Stamp is UNSAFE if a safety check failed, INVALID if no network is valid, and otherwise empty. Reasons explains it.
 	Stamp   string
 	Reasons []string
 }
@@ -40,14 +40,14 @@ type cell struct {
 	*study.Study
 	name    string
 	rttUs   float64
-	loss    float64 // fraction of packets
+	loss    float64 // fraction of packets dropped
 	payload int64   // bytes
 	stamp   string  // empty if the result is valid
 	reasons []string
 	stacks  []*stack
 }
 
-// Read reads the finished networks of a study.
+// Read reads the network results of the study in dir.
 func Read(dir string) (*Study, error) {
 	entries, err := os.ReadDir(filepath.Join(dir, cellsDir))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -139,7 +139,7 @@ func readResult(dir string) (*result.Result, error) {
 	return r, err
 }
 
-// judge stamps the study if any network is unsafe, or if none is valid.
+// judge sets s.Stamp if any network is unsafe or if no network is valid.
 func (s *Study) judge() {
 	for _, c := range s.cells {
 		if c.stamp == frame.StampUnsafe {
@@ -172,12 +172,12 @@ func (s *Study) of(payload int64) []*cell {
 	return slices.DeleteFunc(slices.Clone(s.cells), func(c *cell) bool { return c.payload != payload })
 }
 
-// validCells returns the valid networks of the main map.
+// validCells returns the valid networks for the main payload size.
 func (s *Study) validCells() []*cell {
 	return slices.DeleteFunc(s.of(s.payload), func(c *cell) bool { return c.stamp != "" })
 }
 
-// others returns the payloads other than that of the main map.
+// others returns the measured payload sizes other than the main one.
 func (s *Study) others() []int64 {
 	var all []int64
 	for _, c := range s.cells {

@@ -16,7 +16,7 @@ type stack struct {
 	name string // such as tls/cubic/rto=10ms
 	// p99s and p95s have a value for each run with enough writes for that quantile, in microseconds.
 	p99s, p95s stat.Sample
-	// tail is the p99: the median of the runs, or the p99 of all writes if the runs are short or few.
+	// tail is the median p99 over runs, or the p99 of all writes pooled if the runs are too short or too few.
 	tail float64
 	// behind counts the runs that did not sustain the offered rate.
 	behind int
@@ -25,7 +25,7 @@ type stack struct {
 // stackKey is the prefix of an arm's name.
 const stackKey = "stack="
 
-// medianRunsMin is the minimum number of runs for tail to be the median over runs.
+// medianRunsMin is the minimum number of runs for which stack.tail is computed as a median over runs.
 const medianRunsMin = 4
 
 // achievedShareMin is the fraction of the offered rate that a stack must achieve.
@@ -64,7 +64,7 @@ func (s *stack) sustainsRate() bool {
 	return s.Steady != nil && s.Steady.AchievedPerS >= achievedShareMin*s.Steady.OfferedPerS
 }
 
-// comparable reports whether the stack, which may be nil, has tail latencies to compare.
+// comparable reports whether the stack sustained the offered rate and has tail latencies. s may be nil.
 func (s *stack) comparable() bool { return s != nil && s.sustainsRate() && len(s.p99s)+len(s.p95s) > 0 }
 
 // words returns the display name of a stack.
@@ -88,7 +88,7 @@ func words(name string) string {
 	return text
 }
 
-// spaced formats a duration setting for a page, such as "10 ms".
+// spaced formats a duration string for display, such as "10 ms".
 func spaced(duration string) string {
 	d, err := time.ParseDuration(duration)
 	if err != nil {

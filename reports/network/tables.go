@@ -11,8 +11,8 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// Finding returns the study's result for use on another page: the title, the details behind it, and the p99 latency of
-// each network by stack.
+// Finding summarizes the study for use on another page. It returns the title, the supporting details, and a table of
+// p99 latency by network and stack.
 func (s *Study) Finding() (title, advice string, slowest *table.Table) {
 	return s.Title(), s.details(), s.byStack("", func(c *cell, st *stack) string {
 		switch {
@@ -44,7 +44,7 @@ func (s *Study) Ratios() *table.Table {
 	return t
 }
 
-// byStack returns a table with a row per network and a column per stack, except one.
+// byStack returns a table with one row per network and one column per stack. It omits the stack named by except.
 func (s *Study) byStack(except string, text func(*cell, *stack) string) *table.Table {
 	t, names := show.Table("", 1, "network"), []string{}
 	for _, c := range s.cells {
@@ -107,7 +107,8 @@ func (s *stack) steadyCells() []table.Cell {
 	return []table.Cell{show.P50(q), show.P99(q), runs, rate}
 }
 
-// outageCell returns the median outage after a kind of fault, or the range. An overloaded stack has none.
+// outageCell returns the median outage for a fault kind, or the range if there are too few trials for a median. It
+// returns a placeholder for an overloaded stack.
 func (s *stack) outageCell(kind string) table.Cell {
 	for _, f := range s.Faults {
 		switch q := f.OutageMs; {

@@ -13,7 +13,7 @@ func milliseconds(us float64) string { return fmt.Sprintf("%.3g ms", us/1000) }
 // words returns the display name of the network, such as "10 ms, 1 % loss".
 func (c *cell) words() string { return milliseconds(c.rttUs) + ", " + percent(c.loss) + " loss" }
 
-// called names a network in a table, with its payload if that is not the payload of the map.
+// called returns the table label of a network. The label includes the payload size if that differs from the main one.
 func (s *Study) called(c *cell) string {
 	if c.payload == s.payload {
 		return c.words()

@@ -16,7 +16,7 @@ const (
 	figuresDir = "figures"
 )
 
-// Render writes the page of a study from its finished networks, and returns its path.
+// Render reads the study in dir, writes its HTML page, and returns the page's path.
 func Render(dir string) (page string, err error) {
 	s, err := Read(dir)
 	if err != nil {
@@ -25,8 +25,8 @@ func Render(dir string) (page string, err error) {
 	return s.Write()
 }
 
-// Write writes the page into the study's directory and returns its path. It replaces each file atomically, the page
-// last, and leaves the user's files untouched.
+// Write writes the page into the study's directory and returns its path. It replaces each file atomically, renames the
+// page after the charts, and leaves the user's files untouched.
 func (s *Study) Write() (path string, err error) {
 	d := s.document()
 	fresh, err := os.MkdirTemp(s.dir, ".page-*")

@@ -9,14 +9,14 @@ import (
 	"github.com/raftmark/raftmark/internal/view/show"
 )
 
-// Answer is a question with the findings of other pages that answer it.
+// Answer is a question together with the excerpts from other reports that answer it.
 type Answer struct {
 	Question string
 	Findings []Excerpt
 }
 
-// Excerpt is the first screen of another page. It shows the title, the lead, the blocks in First, the numbers, the
-// cautions and the validity of its document. If the document has a stamp, it shows only the stamp and the reasons.
+// Excerpt quotes the summary of another report: its title, lead, First blocks, numbers, cautions and validity. If the
+// report is invalid or unsafe (Stamp is set), the excerpt shows only Stamp and Reasons.
 type Excerpt struct {
 	Document
 	Link Link // link to the quoted page; omitted if Href is empty

@@ -10,21 +10,21 @@ import (
 	"github.com/raftmark/raftmark/reports/plot"
 )
 
-// Card summarizes another page. The files of its chart are in that page's figures directory.
+// Card is a preview of another page. The files of its chart are in the figures directory of that page.
 type Card struct {
 	Kicker, Title, Href string
 	Figure              *plot.Figure // optional
-	Caution             string       // qualifies the title
+	Caution             string       // a caveat shown below the title
 	Conditions          string       // the setup of the experiment
 }
 
 // Cards is a list of cards.
 type Cards []Card
 
-// zoomed matches the attributes for zooming, which only work on the chart's own page.
+// zoomed matches the data attributes that enable zooming, which works only on the chart's own page.
 var zoomed = regexp.MustCompile(` data-[a-z]+="[^"]*"`)
 
-// quoted returns a chart whose links lead to the page at href, or to this page if href is empty.
+// quoted renders a chart for embedding, with its links redirected to the page at href. An empty href keeps the links.
 func quoted(f plot.Figure, href string) string {
 	if href == "" {
 		return f.HTML()
@@ -69,14 +69,14 @@ func (c Cards) markdown(w *writer) {
 	}
 }
 
-// Heading is a second-level heading among the blocks.
+// Heading is a block that renders as a second-level heading.
 type Heading string
 
 func (h Heading) html(w *writer) { w.printf("<h2>%s</h2>\n", inline(string(h))) }
 
 func (h Heading) markdown(w *writer) { w.printf("## %s\n\n", plain(string(h))) }
 
-// Script is JavaScript for the HTML page. The content must not depend on it.
+// Script is JavaScript for the HTML page. The page's content must not depend on the script.
 type Script string
 
 func (s Script) html(w *writer) { w.printf("<script>\n%s</script>\n", string(s)) }

@@ -7,36 +7,36 @@ import (
 
 // Document is a report.
 type Document struct {
-	Title    string // the finding; a stamp replaces it
+	Title    string // the main finding; replaced by Stamp if that is set
 	Kicker   string // the line above the title: the experiment and its date
 	Lead     string // the sentences below the title
 	Numbers  []Number
 	First    []Block  // the blocks before the sections
 	Next     []Block  // further blocks after First
-	Trust    []string // the scope of the result, shown with its validity
+	Trust    []string // notes on the result's scope, shown next to its validity
 	Question string   // the experiment's question; shown if Lead is empty
-	Facts    []Fact   // such as the date and the commit
+	Facts    []Fact   // metadata, such as the date and the commit
 	Badges   []Badge
-	// Stamp is INVALID or UNSAFE, or empty for a valid result. Reasons explain it.
+	// Stamp is the validity label: INVALID, UNSAFE, or empty for a valid result. Reasons explains the label.
 	Stamp   string
 	Reasons []string
 	// Warnings say why acknowledged writes may not be durable. They precede the findings.
 	Warnings []string
 	Verdict  []string // the findings, each a short paragraph
 	Sections []Section
-	// Conditions are the setup of an experiment, shown before the first chart. A document with conditions has a table of
-	// contents and open sections, and its page omits Verdict. Any other document folds its sections.
+	// Conditions describes the setup of an experiment and is shown before the first chart. If it is set, the HTML page has
+	// a table of contents and expanded sections, and omits Verdict. Otherwise, the sections are collapsed.
 	Conditions []Fact
 	// Cautions are caveats that qualify the title. They follow the key numbers.
 	Cautions []string
-	// Diagnosis names the main cause of the latency. It follows the cautions, and links to a section "diagnosis".
+	// Diagnosis names the main cause of the latency. It follows the cautions and links to the section with ID "diagnosis".
 	Diagnosis string
 	// Overloaded is set if the measurement worked, but the system did not keep up with the load in some arm.
 	Overloaded bool
-	// Answers come first on a page that summarizes other pages.
+	// Answers holds the questions and excerpts at the top of a page that summarizes other reports.
 	Answers []Answer
 
-	// Index is the relative path of the directory whose index lists this page. If it is set, the page links back to it.
+	// Index is the relative path to the directory of the site's index page. If it is set, this page links to the index.
 	Index string
 
 	// VectorsOnly is set if the charts have no PNG files.
@@ -62,7 +62,7 @@ type Section struct {
 	Sections  []Section
 }
 
-// Block is one of the types named in the package comment.
+// Block is a unit of content, such as a paragraph, table or chart. The package comment lists all implementations.
 type Block interface {
 	html(w *writer)
 	markdown(w *writer)
@@ -86,10 +86,11 @@ type Code string
 // Links lists files next to the page.
 type Links []Link
 
-// Link is one file, relative to the page; Note follows it.
+// Link is a link to a file, relative to the page. Note is shown after the link text.
 type Link struct{ Href, Text, Note string }
 
-// Details is collapsed until the reader opens it or follows a link into it. If Figures is set, printing opens it too.
+// Details is a block that is collapsed until the reader expands it or follows a link into it. If Figures is set, it is
+// also expanded for printing.
 type Details struct {
 	Summary string
 	Figures bool
@@ -99,12 +100,12 @@ type Details struct {
 // Figure is a chart with its caption.
 type Figure struct {
 	plot.Figure
-	Finding string // replaces the title unless the result is stamped
-	Caption string // the metric, units, n and window
-	How     string // how to read it
-	Not     string // what it does not show
+	Finding string // if set, replaces the title, unless the result is invalid or unsafe
+	Caption string // describes the metric, units, sample size and time window
+	How     string // explains how to read the chart
+	Not     string // explains what the chart does not show
 	Apart   bool   // link to the file instead of embedding it, to keep the page small
-	Page    string // the page to which the chart's links lead, if the chart is quoted from another page
+	Page    string // for a chart quoted from another page, the URL of that page
 }
 
 // Table is a block that shows a table.

@@ -19,7 +19,7 @@ type writer struct {
 	level int // heading level of the next section
 	// vectorsOnly is set if the charts have no PNG files.
 	vectorsOnly bool
-	stamped     bool           // if set, charts show no findings
+	stamped     bool           // the result is invalid or unsafe, so charts omit their findings
 	tables      map[string]int // number of tables so far, by caption
 }
 
@@ -66,7 +66,7 @@ func HTML(d Document) string {
 	return w.String()
 }
 
-// titleOf returns the stamp if there is one, and otherwise the title.
+// titleOf returns the validity label of an invalid or unsafe result, and otherwise the title.
 func titleOf(d Document) string { return cmp.Or(d.Stamp, d.Title) }
 
 func (w *writer) header(d Document) {
@@ -81,7 +81,7 @@ func (w *writer) header(d Document) {
 		w.printf("<h1 class=\"bad\">%s</h1>\n</header>\n", inline(d.Stamp))
 		return
 	}
-	const longTitle = 75 // bytes; at full size, a longer title fills the screen of a phone
+	const longTitle = 75 // in bytes; longer titles get a smaller font, so that they do not fill a phone screen
 	size := ""
 	if len(d.Title) > longTitle {
 		size = "long"
@@ -181,7 +181,7 @@ func (w *writer) contents(d Document) {
 	w.printf("</nav>\n")
 }
 
-// reasons writes why the result is stamped.
+// reasons writes why the result is invalid or unsafe.
 func (w *writer) reasons(d Document) {
 	if d.Stamp != "" {
 		w.alert(d.Stamp, d.Reasons)
@@ -312,7 +312,7 @@ func (d Details) html(w *writer) {
 	w.printf("</details>\n")
 }
 
-// titleOf returns a chart's finding, or its plain title if the result is stamped.
+// titleOf returns a chart's finding, or its neutral title if the result is invalid or unsafe.
 func (w *writer) titleOf(f Figure) string {
 	if w.stamped {
 		return f.Title

@@ -62,7 +62,7 @@ func Markdown(d Document) string {
 	for _, b := range append(d.First[:len(d.First):len(d.First)], d.Next...) {
 		b.markdown(w)
 	}
-	if len(d.Verdict) > 0 { // documents quote this section, see package claims
+	if len(d.Verdict) > 0 { // the documentation quotes this section by name; see package claims
 		w.printf("## Verdict\n\n")
 	}
 	for _, line := range d.Verdict {
@@ -164,7 +164,7 @@ func (f Figure) markdown(w *writer) {
 // plain escapes Markdown markup outside code spans.
 func plain(text string) string { return markdown.Text(text, show.Words) }
 
-// emphasized writes the value of a Number, in which asterisks enclose the numbers.
+// emphasized converts the value of a Number to Markdown. Text between asterisks becomes bold.
 func emphasized(value string) string {
 	parts := strings.Split(value, "*")
 	if len(parts)%2 == 0 { // unbalanced asterisks are literal

@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// inWords returns the table as a page shows it: with transports in capitals, and without empty columns.
+// inWords returns the table prepared for display: transport names are capitalized and empty columns are removed.
 func (t Table) inWords() *table.Table {
 	shown := &table.Table{Caption: show.Words(t.Caption), IDs: t.IDs, Rows: make([][]table.Cell, len(t.Rows))}
 	for i, column := range t.Columns {
@@ -27,7 +27,8 @@ func (t Table) inWords() *table.Table {
 	return shown
 }
 
-// html numbers a repeated caption, so that users of screen readers can tell the tables apart.
+// html writes the table. It appends a number to a duplicate label, so that screen reader users can tell the tables
+// apart.
 func (t Table) html(w *writer) {
 	shown := t.inWords()
 	label := shown.Caption

@@ -20,7 +20,8 @@ type ConfigAxis struct {
 	Values []string
 }
 
-// ConfigPanel is one metric for all pairs of setting values. A pair without a cell was not measured, and stays empty.
+// ConfigPanel holds one metric for all combinations of the two settings. A combination without a cell was not measured
+// and is left blank.
 type ConfigPanel struct {
 	Title string
 	Unit  Unit
@@ -33,7 +34,7 @@ type ConfigCell struct {
 	Value, Low, High float64
 }
 
-// ConfigMap draws metrics over two settings as shaded cells that show their values.
+// ConfigMap draws a heat map of each metric over two settings, with the value printed in each cell.
 func ConfigMap(o ConfigOptions, panels []ConfigPanel) Figure {
 	d := chart.NewData(fmt.Sprintf("Heat map with %s as columns and %s as rows. ", o.Across.Words, o.Up.Words),
 		"panel", o.Across.Key, o.Up.Key, "value", "low", "high")
@@ -69,7 +70,7 @@ func (o ConfigOptions) axes() string {
 	return fmt.Sprintf("rows: %s; columns: %s", o.Up.Words, o.Across.Words)
 }
 
-// pair names the settings of a cell.
+// pair describes the two setting values of a cell.
 func (o ConfigOptions) pair(c ConfigCell) string {
 	return fmt.Sprintf("%s %s, %s %s", o.Across.Words, o.Across.Values[c.Across], o.Up.Words, o.Up.Values[c.Up])
 }

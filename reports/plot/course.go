@@ -16,25 +16,26 @@ import (
 type CourseRun struct {
 	Label   string
 	LengthS float64
-	// P50Us and P99Us cover the operations scheduled in each column; NaN if there were too few.
+	// P50Us and P99Us hold the response time quantiles of the operations scheduled in each time bin, or NaN if the bin has
+	// too few operations. MidWidthS and TailWidthS are the respective bin widths.
 	P50Us, P99Us                      []float64
 	MidWidthS, TailWidthS, SlowWidthS float64
 	// Slowest holds the slowest operation scheduled in each interval of SlowWidthS.
 	Slowest   []SlowOperation
 	BaseP99Us float64     // p99 of the first control segment; 0 if unknown
-	Segments  []NamedSpan // Plain marks a control segment
+	Segments  []NamedSpan // a span with Plain set is a control segment
 	Marks     []CourseMark
 	Leaders   []Lane
-	Members   []NamedSpan // Plain marks a non-joint configuration
+	Members   []NamedSpan // a span with Plain set is a non-joint configuration
 	// OriginS is the time that the axis labels as 0.
 	OriginS float64
-	// Zoom is an interval to enlarge in a separate panel with its Label, or nil.
+	// Zoom is an interval to magnify in a separate panel, titled with Zoom.Label. It may be nil.
 	Zoom *CourseRun
-	// Cut is an interval to collapse to a narrow band, or nil.
+	// Cut is an interval to collapse into a narrow band. It may be nil.
 	Cut *NamedSpan
 }
 
-// SlowOperation is one operation, at its intended start.
+// SlowOperation is the slowest operation in a time bin. AtS is its intended start, and Us its response time.
 type SlowOperation struct {
 	AtS, Us float64
 	NotOK   bool
@@ -47,8 +48,7 @@ type NamedSpan struct {
 	Plain bool
 }
 
-// CourseMark is a labelled instant. With Order, it is an action of the benchmark; otherwise it is an event of the
-// cluster.
+// CourseMark is a labelled point in time. It marks a benchmark command if Order is set, and a cluster event otherwise.
 type CourseMark struct {
 	AtS   float64
 	Text  string
@@ -173,14 +173,14 @@ func (r CourseRun) draw(s *chart.Sheet) {
 	}
 }
 
-// drawPanel adds the labels of the marks, and the response times below them.
+// drawPanel adds the strip of mark labels and, below it, the response time panel.
 func (r CourseRun) drawPanel(s *chart.Sheet, height vg.Length, strips []chart.Strip) {
 	a := newAxis(r)
 	groups := groupMarks(s, a, r.Marks)
 	s.Panel(markStrip(a, groups), markStripHeight(groups))
 	p := chart.Panel{Marks: []chart.Mark{a.hatchCut, markLines(groups)}, Strips: strips}
 	for _, g := range r.Segments {
-		if span := a.span(g.Span); g.Plain { // elsewhere, the lines of the marks would cross the name
+		if span := a.span(g.Span); g.Plain { // label only control segments; in the others, mark lines would cross the label
 			p.Refs, p.Marks = append(p.Refs, chart.Band(span.FromS, span.ToS, "")), append(p.Marks, segmentName(span, g.Name))
 		}
 	}
@@ -217,7 +217,7 @@ func segmentName(span Span, name string) chart.Mark {
 	}
 }
 
-// columns returns a line through the centre of each column. Columns without a value or inside the cut become gaps.
+// columns returns a line through the centre of each time bin. Bins without a value or inside the cut become gaps.
 func (a axis) columns(us []float64, width float64, tint chart.Tint) chart.Series {
 	s := chart.Series{Style: chart.Style{Tint: tint}}
 	for i, v := range us {
@@ -230,7 +230,7 @@ func (a axis) columns(us []float64, width float64, tint chart.Tint) chart.Series
 	return s
 }
 
-// hatchCut hatches the band of a cut. It has the signature of a mark.
+// hatchCut is a chart.Mark that hatches the omitted period.
 func (a axis) hatchCut(c *draw.Canvas, x, _ func(float64) vg.Length) {
 	if a.cut == nil {
 		return
@@ -241,7 +241,7 @@ func (a axis) hatchCut(c *draw.Canvas, x, _ func(float64) vg.Length) {
 	}
 }
 
-// strip alternates two colours. Spans that are not plain are dark.
+// strip returns a strip of the spans. Spans with Plain set alternate between two colours, and the others are dark.
 func (a axis) strip(label string, spans []NamedSpan) chart.Strip {
 	strip, plains := chart.Strip{Label: label}, 0
 	for _, named := range spans {

@@ -10,22 +10,22 @@ import (
 	"github.com/raftmark/raftmark/internal/chart"
 )
 
-// markGroup holds marks that are too close for separate labels.
+// markGroup holds marks that are too close together to be labelled separately.
 type markGroup struct {
 	at    float64 // position on the compressed axis
 	text  string
-	after string // the later marks, with their delay after the first
+	after string // labels of the later marks, with their delays after the first mark
 	order bool
 
 	lines  []string // lines of the label; the first is bold
-	inline bool     // after fits on the first line
+	inline bool     // whether the text in the after field fits on the first line
 	width  vg.Length
 	left   vg.Length // approximate distance from the y axis
-	lane   int       // lane of the last line, counted from the bottom
+	lane   int       // row of the label's last line, counted from the bottom
 }
 
-// Marks closer than markGroupGap are grouped. markLeft is the approximate width of the y axis. A mark's line extends
-// markReach below the label strip, to meet its line in the panel.
+// Marks that are closer together than markGroupGap are grouped. markLeft is the approximate width of the y axis. A
+// mark's line extends by markReach below the label strip, so that it connects to the line in the panel.
 const (
 	markGroupGap = vg.Length(16)
 	markLeft     = vg.Length(52)
@@ -40,7 +40,7 @@ func (g *markGroup) style() draw.LineStyle {
 	return chart.Rule.Line(.75, 3, 2)
 }
 
-// groupMarks merges close marks and assigns lanes to the labels, so that no label covers the line of a later mark.
+// groupMarks merges nearby marks and assigns rows to the labels, so that no label covers the line of a later mark.
 func groupMarks(s *chart.Sheet, a axis, marks []CourseMark) []*markGroup {
 	unit := float64(s.Width-2*chart.Margin-markLeft) / a.length // approximate sheet units per second
 	var groups []*markGroup
@@ -65,7 +65,7 @@ func groupMarks(s *chart.Sheet, a axis, marks []CourseMark) []*markGroup {
 		data := s.Width - 2*chart.Margin - markLeft
 		at := vg.Length(g.at * unit)
 		breakLabel(g, data-at-markPad)
-		g.left = min(at, data-g.width) // near the right edge, the label shifts left over its line
+		g.left = min(at, data-g.width) // shift the label left if it would overflow the right edge
 		for _, later := range groups[i+1:] {
 			if later.left < g.left+g.width+markPad {
 				g.lane = max(g.lane, later.lane+len(later.lines))
@@ -88,7 +88,7 @@ func markStyles() (text, after draw.TextStyle) {
 	return text, after
 }
 
-// breakLabel breaks a label into lines that fit.
+// breakLabel wraps a group's label to the available width.
 func breakLabel(g *markGroup, room vg.Length) {
 	const least = vg.Length(70)
 	text, after := markStyles()
@@ -106,7 +106,7 @@ func breakLabel(g *markGroup, room vg.Length) {
 	}
 }
 
-// lineStyle returns the style of a label's line.
+// lineStyle returns the text style of line i of a label.
 func lineStyle(i int) draw.TextStyle {
 	text, after := markStyles()
 	if i == 0 {
@@ -125,7 +125,7 @@ func markStripHeight(groups []*markGroup) vg.Length {
 	return laneHeight*vg.Length(lanes) + 4
 }
 
-// markStrip writes each label at the upper end of its mark's line.
+// markStrip returns a plot that shows each label at the top of its mark's vertical line.
 func markStrip(a axis, groups []*markGroup) *plot.Plot {
 	p := chart.Bare(0, a.length)
 	for _, g := range groups {
@@ -145,7 +145,7 @@ func markStrip(a axis, groups []*markGroup) *plot.Plot {
 	return p
 }
 
-// markLines draws the lines of the marks through a panel below the strip.
+// markLines draws each mark's vertical line through the panel below the label strip.
 func markLines(groups []*markGroup) chart.Mark {
 	return func(c *draw.Canvas, x, _ func(float64) vg.Length) {
 		for _, g := range groups {

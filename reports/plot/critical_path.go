@@ -20,30 +20,31 @@ type PathGroup struct {
 // PathRow is the critical path of one operation.
 type PathRow struct {
 	Label   string
-	Instead string // replaces the path if the operation is not served
+	Instead string // text shown instead of the path if the system does not serve the operation
 	Waits   []PathWait
 }
 
-// PathWait is the number of fsyncs or round trips in series, with its confidence interval.
+// PathWait is the measured number of sequential fsyncs or round trips, with its confidence interval.
 type PathWait struct {
-	Disk             bool // fsyncs; otherwise round trips
+	Disk             bool // true for fsyncs, false for round trips
 	Count, Low, High float64
-	// Boxes is the nearest whole number. Unless Whole is set, the data do not support it, and the interval is drawn.
+	// Boxes is Count rounded to an integer. Whole reports whether the data support that integer. If Whole is false, the
+	// chart shows the confidence interval instead.
 	Boxes int
 	Whole bool
 }
 
 const (
 	pathHeight   = vg.Length(27)
-	pathLeft     = vg.Length(122) // the labels' width
-	pathNumbers  = vg.Length(170) // the numbers' width
+	pathLeft     = vg.Length(122) // width of the label column
+	pathNumbers  = vg.Length(170) // width of the number column
 	pathBoxWidth = vg.Length(74)
 	pathGap      = vg.Length(10)
-	// pathBoxesMax boxes of each kind fit in a row. More are drawn as one box with their number.
+	// pathBoxesMax is the maximum number of boxes per kind of wait. A larger count is drawn as a single labelled box.
 	pathBoxesMax = 2
 )
 
-// CriticalPaths draws each operation as a line from its request to its reply, with a box for each wait.
+// CriticalPaths draws each operation as a line from request to reply, with a box for each fsync or round trip.
 func CriticalPaths(groups []PathGroup) Figure {
 	d := chart.NewData("One line per operation, with a box for each wait in series.",
 		"system", "operation", "wait", "count", "low", "high")

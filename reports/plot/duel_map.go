@@ -11,7 +11,7 @@ import (
 // DuelOptions names the two systems and the axes of a [DuelMap].
 type DuelOptions struct {
 	ConfigOptions
-	First, Second string // such as "quic" and "tcp", which keep their usual colours
+	First, Second string // system names, such as "quic" and "tcp"; transports keep their usual colours
 }
 
 // Ahead identifies which of two systems is significantly faster.
@@ -33,12 +33,12 @@ type DuelCell struct {
 	Text              string   // cell text; defaults to the ratio
 	Notes             []string // small lines below the text
 	Void              bool     // the measurement is invalid
-	// Estimate is the ratio of the first to the second with its interval, for the data file. The zero value means FirstUs
-	// / SecondUs without an interval.
+	// Estimate is the latency ratio of the first system to the second, with its confidence interval, for the CSV file. If
+	// it is zero, the ratio is FirstUs / SecondUs and has no interval.
 	Estimate RatioRow
 }
 
-// ratio returns the latency of the first side divided by that of the second.
+// ratio returns the latency of the first system divided by that of the second.
 func (c DuelCell) ratio() float64 {
 	if c.Estimate.Ratio != 0 {
 		return c.Estimate.Ratio
@@ -68,15 +68,15 @@ func times(ratio float64) string {
 // Border is a line segment in grid coordinates, in which cell 0 extends from 0 to 1.
 type Border struct{ Across0, Up0, Across1, Up1 float64 }
 
-// duelSpan is the ratio at which the colour is strongest.
+// duelSpan is the latency ratio at which a cell's colour reaches full strength.
 const duelSpan = 5
 
-// The opacities that keep text readable in both themes.
+// The range of cell opacities in which text stays readable in light and dark mode.
 const duelPalest, duelDarkest = .16, .6
 
 // DuelMap shows which of two systems is faster in each cell of a grid. A cell has the colour of the faster system, and
-// is darker for a larger ratio. An inconclusive cell has no colour, and an invalid one is hatched. even is the
-// break-even line.
+// is darker for a larger ratio. Inconclusive cells have no colour, and invalid cells are hatched. The segments in even
+// form the break-even line.
 func DuelMap(o DuelOptions, cells []DuelCell, even []Border) Figure {
 	d := chart.NewData(fmt.Sprintf("Heat map with %s as columns and %s as rows, showing the latency ratio of %s to %s. ",
 		o.Across.Words, o.Up.Words, o.First, o.Second), o.Across.Key, o.Up.Key, strings.ToLower(o.First)+"_us",

@@ -11,15 +11,16 @@ import (
 	"github.com/raftmark/raftmark/reports/stat"
 )
 
-// ElectionLine holds the times without a leader for one setting, in milliseconds. +Inf means that no leader was
-// elected.
+// ElectionLine holds the leaderless time of each trial of one configuration, in milliseconds. +Inf means that no leader
+// was elected.
 type ElectionLine struct {
 	Label string
 	Times stat.Sample
 	Marks []PaperMark
 }
 
-// PaperMark is the Raft paper's number for a line. A statistic that is not a quantile is drawn on the axis.
+// PaperMark is a value that the Raft paper reports for a configuration. A statistic that is not a quantile, such as the
+// mean, is drawn on the x axis.
 type PaperMark struct {
 	What    string // p50, mean, max, min
 	ValueMs float64
@@ -48,7 +49,7 @@ func Elections(name, title string, panels [2]ElectionPanel) Figure {
 		panel := chart.Panel{Title: p.Title, X: &chart.Axis{
 			Label: p.TimesLabel, Unit: chart.Plain, Log: p.Log, Min: p.LowMs, Max: p.HighMs, Count: 6,
 		}}
-		var marks []chart.Series // above all lines
+		var marks []chart.Series // appended last, so that they are drawn on top of the lines
 		for i, line := range p.Lines {
 			for _, step := range line.Times.ECDF() {
 				if !math.IsInf(step.X, 0) {
@@ -105,7 +106,7 @@ func describeElections(panels [2]ElectionPanel) string {
 	return text
 }
 
-// look returns the legend entry, the vertical position and the glyph of a number from the paper.
+// look returns the legend label, the vertical position and the glyph of the mark.
 func (m PaperMark) look() (label string, height float64, glyph outline) {
 	const onAxis = .03
 	switch m.What {
@@ -121,7 +122,8 @@ func (m PaperMark) look() (label string, height float64, glyph outline) {
 	}
 }
 
-// outline is a glyph of strokes with about the line width of the chart. Its points are in units of the radius.
+// outline is a glyph made of polylines, stroked about as thick as the chart's lines. Coordinates are multiples of the
+// glyph radius.
 type outline [][]vg.Point
 
 // DrawGlyph implements draw.GlyphDrawer.

@@ -10,7 +10,8 @@ import (
 	"github.com/raftmark/raftmark/reports/stat"
 )
 
-// FaultRow holds the outages of all trials of one fault kind, in milliseconds, by arm in the order of the legend.
+// FaultRow holds the outages of all trials of one fault kind, in milliseconds. Outages has one sample per arm, in
+// legend order.
 type FaultRow struct {
 	Kind    string
 	Outages []stat.Sample
@@ -29,8 +30,8 @@ func (r FaultRow) words() string {
 // all returns the outages of all arms.
 func (r FaultRow) all() stat.Sample { return stat.Sorted(slices.Concat(r.Outages...)) }
 
-// FaultDots draws one row per fault kind, mildest first, with a dot per trial and a tick at each arm's median. least is
-// the minimum election timeout in milliseconds, or 0 if it differs between arms.
+// FaultDots draws one row per fault kind, sorted by median outage, with a dot per trial and a tick at each arm's
+// median. The argument least is the minimum election timeout in milliseconds, or 0 if it differs between arms.
 func FaultDots(name string, arms []string, rows []FaultRow, least float64) Figure {
 	rows = slices.DeleteFunc(slices.Clone(rows), func(r FaultRow) bool { return len(r.all()) == 0 })
 	slices.SortStableFunc(rows, func(a, b FaultRow) int {
@@ -55,7 +56,7 @@ func FaultDots(name string, arms []string, rows []FaultRow, least float64) Figur
 				style.Tint = chart.Rule
 			}
 			row.Lanes[i].Add(style, outages...)
-			if p50, ok := outages.Quantile(.5); ok { // rule R9
+			if p50, ok := outages.Quantile(.5); ok { // omit the median of a small sample (rule R9)
 				row.Lanes[i].Add(chart.Median(""), p50)
 			}
 		}

@@ -7,12 +7,12 @@ import (
 	"github.com/raftmark/raftmark/internal/chart"
 )
 
-// Figure is a chart that can be rendered in several formats. Its fields are Name, the base name of its files, Title,
-// and Alt, the alternative text. Its methods SVG, Inline, HTML, PNG and CSV return the formats that the package comment
-// lists, and Named replaces the labels of arms in its data.
+// Figure is a chart that can be rendered in several formats. Its fields are Name (the base name of its files), Title
+// and Alt (the alt text). Its methods SVG, Inline, HTML, PNG and CSV render the formats that the package comment lists.
+// Its method Named replaces the arm labels in the CSV data with arm names.
 type Figure = chart.Figure
 
-// Size is the width for which a chart was laid out. It no longer has an effect, because HTML output fits any width.
+// Size selects a layout width. It is ignored, because HTML output adapts to any width.
 type Size = chart.Size
 
 // Values of Size.
@@ -41,7 +41,7 @@ func StyleSheet() (light, dark, rules string) { return chart.StyleSheet() }
 // Write creates dir, and writes each chart into it as SVG, PNG and CSV.
 func Write(dir string, figures []Figure) error { return chart.Write(dir, figures, true) }
 
-// WriteVectors is [Write] without the PNG files, which take most of the space.
+// WriteVectors is like [Write], but omits the PNG files, which account for most of the output size.
 func WriteVectors(dir string, figures []Figure) error { return chart.Write(dir, figures, false) }
 
 // duration formats microseconds with three significant digits.
@@ -57,7 +57,7 @@ func dot(t chart.Tint, radius vg.Length, alpha float64) chart.Style {
 	return chart.Style{Tint: t, Glyph: draw.CircleGlyph{}, Radius: radius, Alpha: alpha}
 }
 
-// cross returns the style of operations without a response.
+// cross returns the marker style for operations that got no response.
 func cross(label string) chart.Style {
 	return chart.Style{Label: label, Tint: chart.Danger, Glyph: draw.CrossGlyph{}, Radius: 3}
 }

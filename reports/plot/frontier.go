@@ -6,15 +6,15 @@ import (
 	"github.com/raftmark/raftmark/internal/chart"
 )
 
-// FrontierPoint is one setting, with its outage and its rate of spurious elections.
+// FrontierPoint holds the outage and the fault-free election rate of one election timeout setting.
 type FrontierPoint struct {
 	Label    string
-	OutageMs float64 // median
+	OutageMs float64 // median outage
 	// PerHour is the election rate. Low and High are its 95% confidence interval.
 	PerHour, Low, High float64
 }
 
-// FrontierLine joins the settings of one protocol.
+// FrontierLine connects the points of one protocol variant.
 type FrontierLine struct {
 	Label  string
 	Points []FrontierPoint
@@ -47,7 +47,7 @@ func Frontier(name, title string, panels [2]FrontierPanel) Figure {
 			t := chart.SeriesTint(i)
 			path := chart.Series{Style: chart.Style{Label: line.Label, Tint: t, Width: 1.5, Dash: chart.SeriesDash(i)}}
 			some := chart.Series{Style: dot(t, 4, 1)}
-			none := chart.Series{Style: chart.Style{Tint: t, Radius: 4, Glyph: draw.RingGlyph{}}} // drawn on the axis
+			none := chart.Series{Style: chart.Style{Tint: t, Radius: 4, Glyph: draw.RingGlyph{}}} // zero rates
 			for _, pt := range line.Points {
 				d.Row(p.Title, line.Label, pt.Label, pt.OutageMs, pt.PerHour, pt.Low, pt.High)
 				if at == 0 {

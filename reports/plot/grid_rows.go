@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/internal/chart"
 )
 
-// GridRow is one metric in adjacent heat maps that share a colour scale.
+// GridRow shows one metric as side-by-side heat maps that share a colour scale.
 type GridRow struct {
 	Key    string // name in the CSV, including the unit
 	Title  string
@@ -62,7 +62,8 @@ func GridRows(o ConfigOptions, rows []GridRow) Figure {
 	})
 }
 
-// shaded returns the value that decides the shade. A sample that is too small uses the middle of its range.
+// shaded returns the value that determines the cell's shade. If the sample was too small for a Value, it returns the
+// geometric mean of Low and High.
 func (c GridCell) shaded() float64 {
 	if math.IsNaN(c.Value) {
 		return math.Sqrt(c.Low * c.High)
@@ -70,7 +71,7 @@ func (c GridCell) shaded() float64 {
 	return c.Value
 }
 
-// amount returns an axis value without its unit, which is part of the CSV column name.
+// amount returns an axis value without its unit, because the CSV column name already includes the unit.
 func amount(a ConfigAxis, i int) string {
 	number, _, _ := strings.Cut(a.Values[i], " ")
 	return number

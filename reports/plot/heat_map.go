@@ -11,11 +11,11 @@ import (
 // HeatArm holds one arm's latencies over time. Cells lists only the non-empty cells.
 type HeatArm struct {
 	Label    string
-	N        int64 // operations
+	N        int64 // number of operations
 	Measured []Span
 	Faults   []TimelineFault
 	Cells    []HeatCell
-	// Unanswered are the columns with scheduled operations that got no reply; they have no latency range.
+	// Unanswered counts the operations that got no reply, per time interval. These cells have no latency range.
 	Unanswered []HeatCell
 }
 
@@ -68,7 +68,7 @@ func LatencyHeatMap(name string, arms []HeatArm) Figure {
 		})
 }
 
-// heat is the scale of shades that the panels share. most is the largest count.
+// heat is the colour scale that all panels share. Its field most is the maximum count in any cell.
 type heat struct{ most int64 }
 
 // level returns the zero-based shade of a count, on a log scale.
@@ -79,7 +79,7 @@ func (h heat) level(count int64) int {
 	return min(heatLevels-1, int(heatLevels*math.Log(float64(count))/math.Log(float64(h.most))))
 }
 
-// shades returns an empty series for each level, labelled with its counts if it has any.
+// shades returns an empty series for each shade, labelled with the range of counts that the shade represents.
 func (h heat) shades() []chart.Series {
 	all, from := make([]chart.Series, heatLevels), int64(1)
 	for level := range all {
@@ -95,7 +95,7 @@ func (h heat) shades() []chart.Series {
 	return all
 }
 
-// panel returns the cells of an arm. Operations without a reply are marked near highUs, the end of the axis.
+// panel returns the heat map of an arm. Operations without a reply are marked just below highUs, the axis maximum.
 func (h heat) panel(arm HeatArm, highUs float64) chart.Panel {
 	p := chart.Panel{
 		Title: fmt.Sprintf("%s (%d operations)", arm.Label, arm.N), Series: h.shades(),

@@ -32,7 +32,8 @@ type Band struct {
 	Label     string
 }
 
-// WaitDots draws one row per arm, with a dot per trial and the median. The median of a small sample is labelled with n.
+// WaitDots plots outages with one row per arm, a dot per trial and a tick at the median. The median of a small sample
+// is labelled with the sample size.
 func WaitDots(name, title string, band Band, rows []WaitRow) Figure {
 	d := chart.NewData("One dot per trial, in milliseconds. ", "arm", "wait_ms")
 	d.Linked = true
@@ -70,12 +71,12 @@ func WaitDots(name, title string, band Band, rows []WaitRow) Figure {
 	return d.Figure(name, title, dots.Draw)
 }
 
-// describeOutages returns alternative text for a sample that is not empty.
+// describeOutages returns the alt text for a non-empty sample.
 func describeOutages(label string, ms stat.Sample) string {
 	return fmt.Sprintf("%s: %d trials from %.0f to %.0f ms. ", label, len(ms), ms[0], ms[len(ms)-1])
 }
 
-// linearSpread is the maximum ratio of the longest outage to the median for a linear axis.
+// linearSpread is the maximum ratio of the longest outage to the median for which a linear axis is used.
 const linearSpread = 8
 
 // needsLog reports whether one outage is so long that a linear axis would compress all others.
@@ -93,8 +94,8 @@ type CDFArm struct {
 	Control bool
 }
 
-// OutageCDF draws the cumulative distribution of outages. least is the shortest possible outage in milliseconds, or 0
-// if it is not known.
+// OutageCDF draws the cumulative distribution of outages. The argument least is the minimum election timeout in
+// milliseconds, which is drawn as a reference line, or 0 if it is unknown.
 func OutageCDF(name, kind string, arms []CDFArm, least float64) Figure {
 	d := chart.NewData("Cumulative distribution of the outage. ", "arm", "control", "outage_ms", "share_of_trials")
 	var panel chart.Panel
@@ -138,8 +139,8 @@ func shareAxis(label string) chart.Axis {
 	return chart.Axis{Label: label, Unit: chart.Share, Max: 1, Count: 5}
 }
 
-// staircase returns s with the empirical CDF of a sample, as a step line from low to high. Its intervals extend by band
-// to each side, which is NaN if there are none.
+// staircase adds the empirical CDF of a sample to s, as a step line from x = low to x = high. band is the half-width of
+// the confidence band, or NaN for no band.
 func staircase(s chart.Series, sample stat.Sample, low, high, band float64) chart.Series {
 	s.Width = 2.25
 	s.Add(low, 0)

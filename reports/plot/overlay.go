@@ -13,15 +13,15 @@ import (
 // OverlayArm holds the trials of one arm, aligned so that each fault is at time 0.
 type OverlayArm struct {
 	Label string
-	N     int // trials
+	N     int // number of trials
 	Bins  []OverlayBin
 	// Medians over trials, in milliseconds after the fault; NaN if not observed.
 	Detect, Elect, Commit, FirstAck float64
 	Heal                            float64 // when the disk was healed or the nodes were restarted
 }
 
-// OverlayBin is one time bin. Rates are statistics over trials. Response times cover all operations scheduled in the
-// bin: they are NaN if there were none, and infinite if the operation at that quantile got no reply.
+// OverlayBin is one time bin. The rates are statistics over trials. The response times cover all operations scheduled
+// in the bin. They are NaN if the bin has no operations, and +Inf if the operation at that quantile got no reply.
 type OverlayBin struct {
 	StartMs                                    float64
 	GoodputLow, GoodputMid, GoodputHigh        float64 // acknowledgements per second
@@ -31,7 +31,7 @@ type OverlayBin struct {
 // OverlayOptions describes the data of a [FaultOverlay].
 type OverlayOptions struct {
 	Name, Kind string
-	Alt        string // the alternative text
+	Alt        string // alt text for screen readers
 	BinMs      float64
 	OfferedPS  float64
 	// RateBand and ResponseBand describe the bands, such as "minimum to maximum" or "p10 to p90".
@@ -67,7 +67,7 @@ func FaultOverlay(o OverlayOptions, arms []OverlayArm) Figure {
 	})
 }
 
-// faultLine marks time 0.
+// faultLine returns a reference line at time 0, when the fault occurs.
 func faultLine(text string) []chart.Ref {
 	return []chart.Ref{{Style: chart.Style{Tint: chart.Ink, Width: 1.25}, Text: text}}
 }
@@ -111,10 +111,11 @@ func (o OverlayOptions) lines(arms []OverlayArm) (rate, response chart.Lines) {
 	return rate, response
 }
 
-// rateMax is the multiple of the offered rate at which a panel is clipped. A draining backlog would flatten the rest.
+// rateMax is the multiple of the offered rate at which the y axis is clipped. Without clipping, the throughput spike
+// from a draining backlog would flatten the rest of the curve.
 const rateMax = 2.5
 
-// rateAxis returns the y axis of a panel of rates. Its label says if the peak is clipped.
+// rateAxis returns the y axis for a throughput panel. If the peak is clipped, the axis label states the peak.
 func rateAxis(label string, peak, offered float64) chart.Axis {
 	a := chart.Axis{Label: label, Unit: chart.Count, Count: 4, Limit: rateMax * offered}.Fit(peak, offered)
 	if peak > a.Max {
@@ -123,7 +124,8 @@ func rateAxis(label string, peak, offered float64) chart.Axis {
 	return a
 }
 
-// overlayPhases returns the median phases, one lane per arm. Its legend lists the phases that were observed.
+// overlayPhases returns a chart of the median time of each failover phase, with one lane per arm. Its legend lists only
+// the observed phases.
 func overlayPhases(x chart.Axis, arms []OverlayArm) chart.Rows {
 	x.Hidden = true
 	rows := chart.Rows{X: x, Refs: faultLine(""), Lane: 16}

@@ -12,11 +12,11 @@ import (
 	"github.com/raftmark/raftmark/internal/chart"
 )
 
-// PanelPoint is a measured point (X, Y) with the interval of Y from Low to High. Low and High are NaN without an
+// PanelPoint is a measured point (X, Y) with an interval from Low to High around Y. Low and High are NaN if there is no
 // interval, and Y is NaN if nothing was measured.
 type PanelPoint = chart.Point
 
-// PanelSeries is a line of a panel. The order in which the labels first appear determines their colours and dashes.
+// PanelSeries is one line in a panel. Colours and dash patterns are assigned in the order in which labels first appear.
 type PanelSeries struct {
 	Label  string
 	Points []PanelPoint
@@ -59,7 +59,8 @@ func Panels(o PanelOptions, panels []Panel) Figure {
 	return l.Figure(o.Name, o.Title, o.Alt, "series", "x")
 }
 
-// SystemLine is a line of [Concurrency]. With Bound, it is a reference line, drawn dashed and without a colour.
+// SystemLine is one line in a [Concurrency] chart. If Bound is set, it is a reference line, drawn dashed and
+// uncoloured.
 type SystemLine struct {
 	Label  string
 	Bound  bool
@@ -73,7 +74,7 @@ type SystemPanel struct {
 }
 
 // Concurrency plots metrics of several systems against the number of proposers, on log-log axes. Each line is labelled
-// at its right end. Its colour follows from its position among the non-reference lines of the first panel that has it.
+// at its right end. Colours are assigned to the non-reference lines in the order in which their labels first appear.
 func Concurrency(o PanelOptions, panels []SystemPanel) Figure {
 	l, styles, next := o.lines(255), map[string]chart.Style{}, 0
 	var measured plot.ConstantTicks
@@ -85,7 +86,7 @@ func Concurrency(o PanelOptions, panels []SystemPanel) Figure {
 				style = chart.Style{Tint: chart.Ink, Dash: []vg.Length{5, 4}, Glyph: draw.CrossGlyph{}}
 			} else if !known {
 				style = chart.Style{Tint: chart.ArmTint(next, line.Label), Glyph: chart.SeriesGlyph(next)}
-				if next >= 6 { // the colours repeat
+				if next >= 6 { // the six colours repeat, so vary the dash pattern
 					style.Dash = chart.SeriesDash(1 + next/6)
 				}
 				next++

@@ -35,7 +35,7 @@ type PhaseOptions struct {
 	From       string // start of the first phase, such as "the fault"
 }
 
-// PhaseStack draws a bar for each trial, up to the first acknowledgement of the new leader.
+// PhaseStack draws one stacked bar of failover phases per trial, ending at the new leader's first acknowledgement.
 func PhaseStack(o PhaseOptions, arms []PhaseArm) Figure {
 	d := chart.NewData("Stacked bars, one for each trial. ",
 		"arm", "rank", "trial", o.First+"_ms", "elect_ms", "first_commit_ms", "client_ms")

@@ -13,8 +13,8 @@ import (
 type RatioRow struct {
 	Label            string
 	Ratio, Low, High float64
-	HigherIsBetter   bool // reverses the colours
-	Neutral          bool // no hue, for pages on which hues identify transports
+	HigherIsBetter   bool // swaps the colours for improvement and regression
+	Neutral          bool // avoid red and green, for pages where colours identify transports
 }
 
 // RatioPanel is a group of ratios.
@@ -51,7 +51,7 @@ func Ratios(name, title string, panels []RatioPanel, columns int) Figure {
 	return d.Figure(name, title, rows.Draw)
 }
 
-// ratioReach is the factor around a ratio within which its interval extends the axis.
+// ratioReach limits how far a confidence interval extends the axis: by at most this factor on each side of the ratio.
 const ratioReach = 4
 
 // tint returns green for a significant improvement, vermilion for a regression, and grey otherwise.
@@ -92,7 +92,7 @@ func ratioTicks(low, high float64) []plot.Tick {
 	return ticks
 }
 
-// LaneGroup is one kind of traffic that is concurrent with heartbeats, with a row per transport.
+// LaneGroup holds the heartbeat latencies under one kind of background traffic, with one row per transport.
 type LaneGroup struct {
 	Title string
 	Rows  []LaneRow
@@ -135,10 +135,10 @@ func LaneDelays(name string, groups []LaneGroup, boundUs float64) Figure {
 type CalibrationRow struct {
 	Label    string
 	P50, P99 float64
-	Measured bool // the system under test, not the host
+	Measured bool // true for the system under test, false for a host calibration
 }
 
-// Calibration draws the host's basic costs and the cluster's latency on one scale.
+// Calibration draws the host's calibration latencies and the cluster's response time on one scale.
 func Calibration(name string, rows []CalibrationRow) Figure {
 	d := chart.NewData("Ranges from p50 to p99 on one logarithmic scale of time. ", "what", "p50_us", "p99_us", "measured")
 	host := chart.Style{Label: "idle host", Tint: chart.Rule, Box: true}

@@ -12,7 +12,8 @@ import (
 	"github.com/raftmark/raftmark/internal/chart"
 )
 
-// RestartPoint is one restart of a server: its log length, and the times since the start command in microseconds.
+// RestartPoint describes one server restart. Entries is the length of the log. AnswersUs and CaughtUs are the
+// microseconds from the start command until the server opened its ports and until it caught up.
 type RestartPoint struct {
 	Arm                 string
 	Entries             float64

@@ -17,7 +17,7 @@ type RunRow struct {
 	Values []float64
 }
 
-// RunPanel is one metric; its rows are the arms.
+// RunPanel holds the values of one metric, with one row per arm.
 type RunPanel struct {
 	Metric string
 	Rows   []RunRow
@@ -45,7 +45,7 @@ func RunDots(name string, panels []RunPanel) Figure {
 					d.Row(p.Metric, r.Label, k+1, v)
 					lane.Items = append(lane.Items, chart.Item{
 						Style: dot(chart.ArmTint(i, r.Label), 3, .8), From: v, To: v,
-						Shift: .36 - .72*(float64(k)+.5)/float64(len(r.Values)), // later runs are lower
+						Shift: .36 - .72*(float64(k)+.5)/float64(len(r.Values)), // draw later runs lower
 					})
 				}
 			}
@@ -57,15 +57,15 @@ func RunDots(name string, panels []RunPanel) Figure {
 	return d.Figure(name, "Response time of each run (the axes do not start at zero)", rows.Draw)
 }
 
-// Bar is one arm's metric: the median, which is the length of the bar, and the value of each run.
+// Bar holds one arm's metric. Value is the median and sets the length of the bar. Runs holds the value of each run.
 type Bar struct {
 	Label string
 	Value float64
 	Runs  []float64
-	Bound bool // a reference for the other bars
+	Bound bool // the bar is a reference, such as the baseline, and is drawn grey
 }
 
-// BarPanel is a group of bars on a scale of its own.
+// BarPanel is a group of bars with its own scale.
 type BarPanel struct {
 	Title string
 	Bars  []Bar
@@ -95,7 +95,7 @@ func Bars(name, title, unit string, panels []BarPanel) Figure {
 			lane.Add(dot(t, 2.5, 1), b.Runs...)
 			value := table.Count(int64(math.Round(chart.Round3(b.Value))))
 			panel.Rows = append(panel.Rows, chart.Row{Label: b.Label, Value: value, Lanes: []chart.Lane{lane}})
-			if len(b.Label) > 20 { // too long to fit left of the bars on a phone
+			if len(b.Label) > 20 { // the label would not fit next to the bar on a phone screen
 				rows.Above, rows.Lane, rows.Gap = true, 12, 4
 			}
 		}

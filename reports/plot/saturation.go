@@ -15,15 +15,15 @@ import (
 // small, and +Inf if the operation at that quantile got no reply.
 type SaturationPoint struct {
 	OfferedPS, P50, P99 float64
-	Held                bool // within the limit
-	Long                bool // the attempt confirms the knee
+	Held                bool // the rate was sustained within the latency limit
+	Long                bool // a long attempt that confirms the knee
 }
 
 // SaturationMedian holds the median latencies at one rate, over all runs that offered it.
 type SaturationMedian struct{ OfferedPS, P50, P99 float64 }
 
-// SaturationArm is the curve of an arm: every attempt, the medians over runs that the line joins, and the knee with its
-// range. Knee is NaN if none was found.
+// SaturationArm holds the latency curve of an arm. Points lists every attempt, and the line connects the Medians.
+// KneeLow and Top are the minimum and maximum knee over runs. Knee is NaN if no knee was found.
 type SaturationArm struct {
 	Label              string
 	Points             []SaturationPoint
@@ -36,17 +36,19 @@ type SaturationOptions struct {
 	Name, Title     string
 	SLOUs, FloorUs  float64
 	IntervalOfKnees string // legend text for the band around a knee; empty if there is no band
-	Short, Long     string // the durations of the two kinds of attempts, if there are long ones
+	Short, Long     string // durations of search and confirmation attempts; empty if there are no confirmations
 	Compact         bool   // draw only p99
 }
 
-// saturationTop is the multiple of the limit at which the chart is clipped. Latency under overload grows without bound.
+// saturationTop is the multiple of the latency limit at which the y axis is clipped, because latency under overload
+// grows without bound.
 const saturationTop = 100
 
-// kneeBand is the opacity of the range of a knee over runs.
+// kneeBand is the opacity of the band that shows the knee's range over runs.
 const kneeBand = .16
 
-// Saturation draws latency against offered load, p99 above p50, on one scale, with each arm's knee.
+// Saturation plots latency against offered load and marks each arm's knee. It draws a p99 panel above a p50 panel, both
+// on the same scale.
 func Saturation(o SaturationOptions, arms []SaturationArm) Figure {
 	d := chart.NewData("Response time against offered load, p99 above and p50 below. ",
 		"arm", "kind", "offered_per_s", "p50_us", "p99_us", "held")
@@ -88,7 +90,7 @@ func loadLines(limitUs float64) chart.Lines {
 	}
 }
 
-// level returns a labelled horizontal line, or none if us is unknown.
+// level returns a labelled horizontal reference line at us microseconds, or nil if us is not positive.
 func level(us float64, name string, t chart.Tint, right bool) []chart.Ref {
 	if us <= 0 {
 		return nil
@@ -123,7 +125,7 @@ func (o SaturationOptions) key() []chart.Style {
 	return key
 }
 
-// addTo adds the curve and the knee of arm i to a panel, for the percentile that of selects.
+// addTo adds the curve and the knee of arm i to a panel. The callback selects which percentile to plot.
 func (a SaturationArm) addTo(p *chart.Panel, i int, of func(p50, p99 float64) float64) {
 	curve := chart.Series{Style: chart.ArmStyle(i, a.Label)}
 	for _, m := range a.Medians {
@@ -150,7 +152,7 @@ func (a SaturationArm) addTo(p *chart.Panel, i int, of func(p50, p99 float64) fl
 // LoadDot is one attempt at a rate, with a percentile of its response times.
 type LoadDot struct {
 	PerS, Us float64
-	Held     bool // within the limit
+	Held     bool // the rate was sustained within the latency limit
 }
 
 // LoadPanel holds one arm's latency by load. HeldPS is the highest rate that every repetition sustained, or 0 if it is
@@ -195,7 +197,8 @@ func LoadDots(name, title string, limitUs float64, panels []LoadPanel) Figure {
 	return d.Figure(name, title, l.Draw)
 }
 
-// heldWords labels the shaded range, and explains a missed attempt within it.
+// heldWords returns the label for the range of sustained rates. If the range contains a missed attempt, the label
+// explains that the best of three attempts counts.
 func heldWords(panel LoadPanel) string {
 	if slices.ContainsFunc(panel.Dots, func(d LoadDot) bool { return !d.Held && d.PerS <= panel.HeldPS }) {
 		return "sustained in every run (best of 3 attempts)"

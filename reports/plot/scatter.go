@@ -16,13 +16,13 @@ type ScatterPanel struct {
 	FromMs, ToMs float64
 	// BrokenMs is the duration of the fault. It is 0 if the fault is instantaneous or is not healed within the chart.
 	BrokenMs float64
-	Lanes    []Lane // the leaders, with times in milliseconds
+	Lanes    []Lane // leadership intervals, in milliseconds instead of seconds
 }
 
 // ScatterPoint is one operation.
 type ScatterPoint struct {
 	DueMs   float64
-	TookUs  float64 // until the reply or the failure; 0 if it was never sent
+	TookUs  float64 // time until the reply or the failure; 0 if the operation was never sent
 	Outcome string  // ok, failed, unknown, shed
 }
 

@@ -13,10 +13,10 @@ import (
 	"github.com/raftmark/raftmark/reports/stat"
 )
 
-// ServerOptions names the servers and settings of [ServerWaits]. Rows refer to them by index.
+// ServerOptions names the servers and configurations in a [ServerWaits] chart. Rows refer to them by index.
 type ServerOptions struct {
 	Name, Title string
-	Servers     []string // from top to bottom
+	Servers     []string // in display order, from top to bottom
 	Versions    []string // server versions, shown only in the large panel
 	Settings    []string
 }
@@ -27,18 +27,19 @@ type ServerPanel struct {
 	Rows        []ServerRow
 }
 
-// ServerRow holds the trials of one server with one of the settings.
+// ServerRow holds the trials of one combination of server and configuration.
 type ServerRow struct {
 	Server, Settings int
 	Ms               stat.Sample
-	// Endless counts the censored outages at the end of Ms, which lasted at least as long as the fault.
+	// Endless is the number of censored outages, which lasted at least as long as the fault. They are the last values in
+	// Ms.
 	Endless int
 	Lost    int64 // lost acknowledged writes
 	Void    bool  // the measurement is invalid
 }
 
-// ServerWaits draws a dot per trial and a row per server and setting, on one time scale. The first fault kind takes the
-// full width and shows its medians. The others appear below it in small panels.
+// ServerWaits plots outages on a shared time scale, with a dot per trial and a row per server and configuration. The
+// first fault kind gets a full-width panel with labelled medians. The other kinds appear below it in small panels.
 func ServerWaits(o ServerOptions, panels []ServerPanel) Figure {
 	d := chart.NewData("Outages: one dot per trial, one row per system. ",
 		"fault", "server", "settings", "trial_by_length", "wait_ms", "ended", "valid")
@@ -86,7 +87,7 @@ func ServerWaits(o ServerOptions, panels []ServerPanel) Figure {
 	})
 }
 
-// middle formats the median, as a lower bound if at least half of the outages did not end.
+// middle formats the median outage, as a lower bound if at least half of the outages are censored.
 func (r ServerRow) middle() string {
 	text := duration(1e3 * r.Ms.OrderStatistic(.5))
 	if 2*r.Endless >= len(r.Ms) {
@@ -117,7 +118,8 @@ func countOf(panels ...ServerPanel) string {
 	}
 }
 
-// settingsStyle returns the dots of a setting. It avoids squares: a page merges them, which hides their number.
+// settingsStyle returns the marker style for configuration i. It avoids squares, because HTML output merges overlapping
+// squares, which hides how many there are.
 func settingsStyle(i int) chart.Style {
 	style := dot(chart.SeriesTint(i), 4, .75)
 	if i > 0 {
@@ -126,7 +128,7 @@ func settingsStyle(i int) chart.Style {
 	return style
 }
 
-// rows returns a row per server, with a lane for each of its settings.
+// rows returns one row per server, with one lane per configuration.
 func (o ServerOptions) rows(p ServerPanel, large bool) []chart.Row {
 	rows := make([]chart.Row, len(o.Servers))
 	bySettings := func(a, b ServerRow) int { return cmp.Compare(a.Settings, b.Settings) }
@@ -146,7 +148,8 @@ func (o ServerOptions) rows(p ServerPanel, large bool) []chart.Row {
 	return rows
 }
 
-// lane returns the trials with their median. Its text has the lost writes and, in the large panel, the median.
+// lane returns a lane with the row's trials and their median. Its label shows the number of lost writes and, in the
+// large panel, the median.
 func (r ServerRow) lane(large bool) (lane chart.Lane) {
 	ended := settingsStyle(r.Settings)
 	if !large {

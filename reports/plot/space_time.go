@@ -20,7 +20,7 @@ const (
 	// TimeByEvent gives each event its own labelled position and compresses the time between events, so that both a 5 ms
 	// election and the half second after it are visible.
 	TimeByEvent
-	// TimeByRow gives each step of a script its own row. Scripts have no timestamps.
+	// TimeByRow gives each step of a test script its own row, because scripts have no timestamps.
 	TimeByRow
 )
 
@@ -36,8 +36,8 @@ type SpaceTime struct {
 	// Answers holds the responses to clients. HasClients is set if client operations were recorded.
 	Answers    []SpaceAnswer
 	HasClients bool
-	Rows       []SpaceRow // for TimeByRow
-	Logs       []SpaceLog // for TimeByRow, in chronological order; those before From are the initial logs
+	Rows       []SpaceRow // used only with TimeByRow
+	Logs       []SpaceLog // used only with TimeByRow; in chronological order, with the initial logs before From
 }
 
 // The roles of a server.
@@ -94,7 +94,7 @@ const (
 	MarkAnswer
 )
 
-// SpaceMark is a labelled event. Node 0 is the benchmark or the clients; see Clients.
+// SpaceMark is a labelled event. If Node is 0, the event belongs to the benchmark, or to the clients if Clients is set.
 type SpaceMark struct {
 	Node    uint64
 	Clients bool // draw the mark in the clients' lane
@@ -109,7 +109,7 @@ type SpaceAnswer struct {
 	OK bool
 }
 
-// SpaceRow describes a row: a command of the script, or one of its effects.
+// SpaceRow describes one row of a TimeByRow diagram: a script command or one of its effects.
 type SpaceRow struct {
 	At      float64
 	Text    string
@@ -151,7 +151,7 @@ func (d *SpaceTime) instant(at float64) string {
 	return milliseconds(at)
 }
 
-// milliseconds formats an instant.
+// milliseconds formats a timestamp in milliseconds.
 func milliseconds(ms float64) string {
 	digits := 1
 	if math.Abs(ms) >= 10_000 {
@@ -160,7 +160,8 @@ func milliseconds(ms float64) string {
 	return strings.TrimSuffix(strconv.FormatFloat(ms, 'f', digits, 64), ".0") + " ms"
 }
 
-// terms lists the terms of bars and messages, in order. Log entries have their own labels.
+// terms returns the sorted, distinct Raft terms of the role spans and messages. It ignores log entries, which are
+// labelled with their terms directly.
 func (d *SpaceTime) terms() []uint64 {
 	var all []uint64
 	for _, r := range d.Roles {
@@ -192,7 +193,7 @@ const (
 	eventGapPerLog = 9 // added per doubling of the time between two events, starting at 1 ms
 )
 
-// places maps times to distances from the top.
+// places maps timestamps to vertical offsets from the top of the diagram.
 type places struct{ times, units []float64 }
 
 func (p *places) of(t float64) float64 {

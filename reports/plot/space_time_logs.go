@@ -12,8 +12,8 @@ import (
 	"github.com/raftmark/raftmark/internal/chart"
 )
 
-// SpaceLog is the state of a server's log from At on. It is compacted up to the index First. The entries after that
-// have the term Terms[i] up to the index Ends[i].
+// SpaceLog is the state of a server's log starting at time At. The log is compacted up to index First. The remaining
+// entries are run-length encoded: run i has term Terms[i] and ends at index Ends[i].
 type SpaceLog struct {
 	Node          uint64
 	At            float64
@@ -39,7 +39,7 @@ func (l *SpaceLog) text() (text string) {
 	return fmt.Sprintf("%scommit %d", text, l.Commit)
 }
 
-// rowPlaces gives each step one row, or one row for each log that it changes.
+// rowPlaces computes the vertical layout for TimeByRow. A step gets one row, or one row per log if it changes several.
 func (d *SpaceTime) rowPlaces() *places {
 	p, extra := &places{[]float64{d.From}, []float64{0}}, 0.0
 	reach := func(t float64) {
@@ -64,13 +64,13 @@ const (
 	logLabelWidth   = vg.Length(26)
 	logWidthMax     = vg.Length(480)
 	logCellMax      = vg.Length(18)
-	logCellLabelled = vg.Length(12) // narrower entries are merged into one box per term
+	logCellLabelled = vg.Length(12) // minimum width of an entry; below it, each term gets one box
 	logCellHeight   = vg.Length(14)
 
 	committedAlpha, uncommittedAlpha = .6, .16
 )
 
-// logColumn draws logs as rows of entries, all on one scale of indexes. It draws nothing if all logs are empty.
+// logColumn draws each log as a row of entries, aligned by log index. It draws nothing if all logs are empty.
 type logColumn struct {
 	logs []SpaceLog
 	last uint64    // the highest index
@@ -107,7 +107,7 @@ func (col *logColumn) key(s *chart.Sheet) {
 	s.Key(key...)
 }
 
-// panel adds every server's log as of a time, unless they are all empty.
+// panel adds the state of every server's log at the given time. It adds nothing if all logs are empty.
 func (col *logColumn) panel(s *chart.Sheet, title string, at float64) {
 	latest := map[uint64]*SpaceLog{}
 	for i := range col.logs {
@@ -166,7 +166,7 @@ func (col *logColumn) drawIndexes(c *draw.Canvas, at vg.Point) {
 	}
 }
 
-// drawLog draws one log. at is the middle of its left edge.
+// drawLog draws one log. The point at is the centre of the row's left edge.
 func (col *logColumn) drawLog(c *draw.Canvas, l *SpaceLog, at vg.Point) {
 	after := func(index uint64) vg.Length { return at.X + logLabelWidth + col.cell*vg.Length(index) }
 	style, top, bottom := centred(chart.Ink, chart.TextSize-2), at.Y+logCellHeight/2, at.Y-logCellHeight/2

@@ -21,7 +21,7 @@ type TimelineArm struct {
 	Points []TimelinePoint
 	Faults []TimelineFault
 	Steady []Span // the measured phases without faults
-	Lanes  []Lane // the leaders
+	Lanes  []Lane // leadership intervals
 }
 
 // TimelinePoint is a time interval of an arm, drawn as one column.
@@ -42,7 +42,7 @@ type TimelineFault struct {
 // Span is a time interval.
 type Span struct{ FromS, ToS float64 }
 
-// Lane is an interval with one leader.
+// Lane is a time interval during which one node was the leader.
 type Lane struct {
 	Span
 	Node uint64
@@ -144,7 +144,7 @@ func secondsAxis(end float64) chart.Axis {
 	return chart.Axis{Label: "seconds since the start", Unit: chart.Plain, Max: max(end, 1), Count: 12, NoGrid: true}
 }
 
-// timelineEnd returns the end of the longest arm.
+// timelineEnd returns the latest end time over all arms.
 func timelineEnd(arms []TimelineArm) (end float64) {
 	for _, arm := range arms {
 		for _, pt := range arm.Points {
@@ -154,7 +154,7 @@ func timelineEnd(arms []TimelineArm) (end float64) {
 	return end
 }
 
-// timeline returns a panel per arm, with its steady phases and its faults, but without series.
+// timeline returns a chart with one panel per arm that marks its steady phases and faults. The caller adds the series.
 func timeline(arms []TimelineArm, y chart.Axis, height vg.Length, key ...chart.Style) chart.Lines {
 	l := chart.Lines{X: secondsAxis(timelineEnd(arms)), Y: y, Height: height}
 	l.Key = append(key, chart.Style{Label: "steady phase", Tint: chart.Shade, Box: true})
@@ -200,7 +200,7 @@ func faultHeads(faults []TimelineFault) chart.Mark {
 	}
 }
 
-// Slowest plots the maximum response time over the whole run, with a mark at each fault. It can be zoomed in a page.
+// Slowest plots the maximum response time over the whole run, with a mark at each fault. The HTML version is zoomable.
 func Slowest(name, title string, arms []TimelineArm) Figure {
 	d := chart.NewData("Maximum response time over time, one panel per arm. "+describeTimeline(arms),
 		"arm", "start_s", "width_s", "slowest_us")
@@ -223,8 +223,8 @@ func Slowest(name, title string, arms []TimelineArm) Figure {
 	return d.Figure(name, title, l.Draw)
 }
 
-// slowestData returns the attributes for the page's script: the length in seconds, and each column's maximum in
-// microseconds.
+// slowestData returns the HTML data attributes that the zoom script reads: the run's length in seconds, and each
+// column's maximum response time in microseconds.
 func slowestData(arm TimelineArm, length float64) string {
 	if len(arm.Points) == 0 {
 		return ""

@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/internal/chart"
 )
 
-// TrendSeries holds comparable values in the order of the results. A missing value is NaN.
+// TrendSeries holds one value per result, in chronological order. A missing value is NaN.
 type TrendSeries struct {
 	Label  string
 	Values []float64
@@ -19,7 +19,8 @@ type TrendSeries struct {
 // have a value. The vertical axis begins at zero.
 func Trend(name, title, yLabel string, results []string, series []TrendSeries) Figure {
 	d := chart.NewData(title+". ", "result", "series", "value")
-	filled := [...]draw.GlyphDrawer{draw.CircleGlyph{}, draw.BoxGlyph{}, draw.PyramidGlyph{}} // show an isolated point
+	// Filled glyphs keep isolated points visible.
+	filled := [...]draw.GlyphDrawer{draw.CircleGlyph{}, draw.BoxGlyph{}, draw.PyramidGlyph{}}
 	var panel chart.Panel
 	for i, one := range series {
 		s := chart.Series{Style: chart.ArmStyle(i, one.Label)}
@@ -41,7 +42,7 @@ func Trend(name, title, yLabel string, results []string, series []TrendSeries) F
 	}.Draw)
 }
 
-// trendTicks labels as many results as fit.
+// trendTicks returns one tick per result, and labels at most 12 of them.
 func trendTicks(results []string) plot.ConstantTicks {
 	every := max(1, int(math.Ceil(float64(len(results))/float64(12))))
 	var ticks []plot.Tick

@@ -27,7 +27,7 @@ type WaterfallPart struct {
 	Us    float64
 }
 
-// waterfallLabelShare is the minimum length of a labelled bar, as a fraction of the axis.
+// waterfallLabelShare is the minimum length at which a bar gets a label, as a fraction of the axis.
 const waterfallLabelShare = .03
 
 // Waterfall draws the stages of an operation as steps, with a bar for each group. All panels share one scale.
@@ -59,7 +59,7 @@ func Waterfall(name string, arms []WaterfallArm) Figure {
 	return d.Figure(name, "Write latency by stage and percentile group (means, ms)", rows.Draw)
 }
 
-// panel returns a row per part, with a lane per group. highMs is the end of the axis.
+// panel returns one row per latency stage, with one lane per group. highMs is the axis maximum.
 func (a WaterfallArm) panel(highMs float64) chart.RowPanel {
 	var counts []string
 	rows := make([]chart.Row, len(a.Groups[0].Parts))

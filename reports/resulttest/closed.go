@@ -14,16 +14,16 @@ type ClosedOptions struct {
 	Runs  int // default 3
 	// Beaten makes raftmark faster than the baseline at the highest number of proposers.
 	Beaten bool
-	// Near makes raftmark reach 97% of the baseline's throughput at that load.
+	// Near makes raftmark reach 97% of the baseline's throughput at the highest number of proposers.
 	Near bool
 	// Cliff raises the open-loop p99.9 far above the p99, for all systems except the baseline.
 	Cliff bool
-	// Hints runs raftmark with disconnect_hints. Default then appends an arm without them.
+	// Hints runs raftmark with disconnect_hints. If Default is also set, a raftmark arm without hints is appended.
 	Hints, Default bool
 }
 
-// closedSystem is one system of the fixture. alone and many are its slowdown relative to the baseline with one proposer
-// and with many.
+// closedSystem describes one system in the fixture. The fields alone and many are its slowdown factors relative to the
+// baseline, with one proposer and with many proposers.
 type closedSystem struct {
 	name        string
 	alone, many float64

@@ -21,8 +21,8 @@ type CourseOptions struct {
 // courseLength is the duration of a run in microseconds, including the one-second pause between runs.
 const courseLength = 20 * second
 
-// planned is a step of the scenario. at is its start, took its duration, and stall the length of the outage that begins
-// with it.
+// planned is a step of the scenario. The field at is its start time, took is its duration, and stall is the length of
+// the outage that it causes.
 type planned struct {
 	kind, name      string
 	at, took, stall int64
@@ -181,8 +181,8 @@ func courseMembers(c *result.Course, base int64) {
 	slices.SortStableFunc(c.Marks, func(x, y result.Mark) int { return int(x.AtUs - y.AtUs) })
 }
 
-// courseOps generates the operations and delays those in a stall. The first one in the longest stall gets an unknown
-// outcome.
+// courseOps generates the operations and delays those that start during an outage. The first operation in the longest
+// outage gets an unknown outcome.
 func courseOps(o CourseOptions, steps []planned, arm string, base int64, random *rand.Rand) []result.OpRow {
 	var ops []result.OpRow
 	gap := int64(second / o.RatePS)

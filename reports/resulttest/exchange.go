@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// ExchangeOptions configures a synthetic result of transports without Raft.
+// ExchangeOptions configures a synthetic result of a transport benchmark, which runs without Raft.
 type ExchangeOptions struct {
 	Runs int // default 6
 	// Late makes the last transport's heartbeats exceed their limit while the append lane is saturated.
@@ -24,7 +24,7 @@ var (
 	exchangeFlights = []int{1, 64}
 )
 
-// WriteExchange writes a synthetic result of three transports without Raft.
+// WriteExchange writes a synthetic transport benchmark result with three transports.
 func WriteExchange(dir string, o ExchangeOptions) error {
 	if o.Runs == 0 {
 		o.Runs = 6
@@ -48,7 +48,7 @@ func WriteExchange(dir string, o ExchangeOptions) error {
 	}.write(dir)
 }
 
-// exchangeArm builds the arm of one transport. slow multiplies its durations.
+// exchangeArm builds the arm of one transport. All its durations are multiplied by the factor slow.
 type exchangeArm struct {
 	o      ExchangeOptions
 	name   string
@@ -117,7 +117,7 @@ func (a *exchangeArm) counted(v float64) result.Median {
 	return median(v)
 }
 
-// over returns the median over runs, with an interval if there are at least six.
+// over returns the median of per-run values, with a confidence interval if there are at least six runs.
 func over(values []float64) result.Median {
 	sorted := slices.Sorted(slices.Values(values))
 	m := result.Median{N: len(sorted), Median: &sorted[(len(sorted)-1)/2]}

@@ -21,14 +21,15 @@ type Options struct {
 	Noops   int      // control trials per arm; default 4
 	RatePS  int      // offered operations per second; default 200
 	SteadyS int      // length of the steady phase; default 5
-	// Durability is the class of all arms; default fsync. Storage is the storage verdict; default honest.
+	// Durability is the durability class of all arms; default fsync. Storage is the outcome of the storage calibration;
+	// default result.StorageHonest.
 	Durability result.Durability
 	Storage    string
 	// Verdict is the summary's verdict; default ok. With VerdictInvalid, the first arm reports that its load generator
 	// fell behind. With VerdictUnsafe, it reports lost writes.
 	Verdict result.Verdict
-	// Runs splits the steady phase into that many runs, whose response times the summary lists. The default, 0, is a
-	// single run without per-run data.
+	// Runs is the number of runs into which the steady phase is split. The summary lists the response times of each run.
+	// The default, 0, gives a single run without per-run data.
 	Runs int
 	// Hosts names the host of each node. By default, all nodes share one host.
 	Hosts []string
@@ -114,7 +115,7 @@ func Write(dir string, options Options) error {
 	}.write(dir)
 }
 
-// stored holds the files that every result has. more, if set, writes additional files.
+// stored holds the contents of the files that every result has. The optional callback more writes additional files.
 type stored struct {
 	manifest result.Manifest
 	scenario string
@@ -231,7 +232,7 @@ func (a *arm) kill(at int64, kind string, n int, leader, next, term uint64) {
 		a.events = append(a.events, e)
 	}
 	heal := inject + second
-	if kind == result.KindPowerLoss { // restart before the election
+	if kind == result.KindPowerLoss { // after a power loss, the nodes restart before the election
 		heal = inject + 50_000
 	}
 	a.event(heal, leader, verbs[1], "")
@@ -244,7 +245,7 @@ func (a *arm) kill(at int64, kind string, n int, leader, next, term uint64) {
 	})
 }
 
-// slow generates a one-second period in which each sync of the leader takes slowSync longer.
+// slow generates a one-second period in which each of the leader's fsyncs is delayed by slowSync.
 func (a *arm) slow(at int64, kind string, n int, leader uint64) {
 	phase := a.random.Int64N(50_000)
 	command := at + second + phase

@@ -37,12 +37,12 @@ func (o Options) place(m *result.Manifest) {
 		Network: result.HostNetwork{Congestion: "cubic", ReceiveBuffer: 212992, SendBuffer: 212992}})
 }
 
-// apart adjusts a multi-host result: it adds the clock uncertainty to its trials and stages.
+// apart adds the clock uncertainty to the trials and stages of a multi-host result.
 func (o Options) apart(s *result.Summary, trials []result.Trial) {
 	if len(o.Hosts) == 0 {
 		return
 	}
-	s.Calibration.Transports = nil // not calibrated between hosts
+	s.Calibration.Transports = nil // transports are not calibrated across hosts
 	for i := range trials {
 		trials[i].ClockBoundUs = clockBoundUs
 	}

@@ -14,14 +14,15 @@ const (
 	clientTimeout = 10 * time.Second
 )
 
-// writeIntervals writes interval histograms as the benchmark does. Unsuccessful operations count at the client timeout.
+// writeIntervals writes interval histograms in the benchmark's format. Unsuccessful operations are recorded with the
+// client timeout as their latency.
 func writeIntervals(w *result.Writer, ops []result.OpRow) error {
 	out, err := w.NewIntervalsWriter()
 	if err != nil {
 		return err
 	}
 	h := hdrhistogram.NewPacked(1000, int64(10*time.Minute), 3)
-	var now *result.OpRow // the first operation of the histogram
+	var now *result.OpRow // the first operation in the current histogram
 	at := func(op *result.OpRow) time.Duration {
 		return (time.Duration(op.IntendedUs) * time.Microsecond).Truncate(intervalWidth)
 	}

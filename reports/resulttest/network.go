@@ -94,7 +94,7 @@ func (o NetworkOptions) write(dir string, rtt, loss float64) error {
 	return err
 }
 
-// arm generates runs that differ by up to 2%, and outages that grow with the round trip.
+// arm generates an arm whose runs differ by up to 2% and whose outages grow with the round-trip time.
 func (o NetworkOptions) arm(stack string, rtt, loss, p99 float64) result.Arm {
 	const rate, runS, runN = 200, 8, 1600
 	p50 := min(1000*rtt+1500, .9*p99)

@@ -13,9 +13,9 @@ type SaturationOptions struct {
 	Runs int // default 6
 	// LateGenerator makes the last arm's load generator fall behind at the rate above the knee.
 	LateGenerator bool
-	// NoKnee makes the first rate too high for the last arm.
+	// NoKnee makes the last arm fail to sustain even the first rate.
 	NoKnee bool
-	// Unstable makes the last arm miss the latency limit below its knee, after the search.
+	// Unstable makes the last arm exceed the latency limit at a rate below its knee, after the search has finished.
 	Unstable bool
 }
 
@@ -90,7 +90,7 @@ func (a *saturationArm) make() result.Arm {
 	return arm
 }
 
-// search raises the rate until one is missed, and retries that rate once.
+// search raises the rate until it is not sustained, and retries that rate once.
 func (a *saturationArm) search(run int) result.SaturationRun {
 	r := result.SaturationRun{Run: run, Bound: result.BoundRange}
 	for rate := saturationFrom; rate < 20_000; rate *= saturationStep {

@@ -149,8 +149,8 @@ func (a *arm) summary(first bool) result.Arm {
 	return s
 }
 
-// stageGroups returns groups in which the slowest proposals wait for the leader's disk. One group is too small for
-// means.
+// stageGroups returns latency groups in which the slowest proposals wait for the leader's disk. One group has too few
+// proposals for per-stage means.
 func stageGroups() []result.StageGroup {
 	group := func(name string, n int, of map[string]float64) result.StageGroup {
 		g := result.StageGroup{Group: name, N: n, Batch: 3.5, Written: 5.25, InFlight: 1.5, ByLeader: .25}

@@ -96,7 +96,7 @@ func writeSums(dir string) error {
 		return err
 	}
 	var b bytes.Buffer
-	_ = all.Write(&b) // a Buffer does not fail
+	_ = all.Write(&b) // writes to a bytes.Buffer cannot fail
 	return writeFile(filepath.Join(dir, checksumsFile), b.Bytes())
 }
 

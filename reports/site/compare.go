@@ -17,7 +17,8 @@ import (
 // between separates the two names in the directory name of a comparison. Result names cannot contain it.
 const between = ".."
 
-// compare writes the requested comparisons, regenerates the existing ones, and returns their part of the index.
+// compare writes the requested comparison pages, regenerates the existing ones, and returns their entries for the
+// index.
 func (s *pages) compare() ([]page.Block, error) {
 	dir := filepath.Join(s.dir, compareDir)
 	pairs, err := pairsIn(dir)
@@ -72,7 +73,7 @@ func pairsIn(dir string) ([][2]string, error) {
 	return pairs, err
 }
 
-// comparePair writes or replaces the page of a pair, and returns its title.
+// comparePair writes or replaces the comparison page for two results, and returns its title.
 func (s *pages) comparePair(dir string, pair [2]string) (title string, err error) {
 	to := filepath.Join(dir, pair[0]+between+pair[1])
 	base, err := s.named(pair[0])

@@ -12,13 +12,13 @@
 //
 // Guarantees:
 //
-//  1. The same results and options produce the same bytes, regardless of their order and of the number of calls.
+//  1. The same results and options produce the same bytes, regardless of the order and number of Publish calls.
 //     Publishing again adds results and keeps the existing measurements. A different result with the same name is
 //     rejected.
 //  2. An unreadable result is rejected before anything is written. A result that becomes corrupt later is marked in the
 //     index, without numbers, and Check reports it.
 //  3. Only the files listed in a result's SHA256SUMS are copied.
-//  4. All links are relative and nothing is loaded from elsewhere, so the site works under any path and from a disk.
+//  4. All links are relative and no external resources are loaded, so the site works under any URL path and offline.
 //  5. A trend connects only results with the same scenario, host, storage, durability and configuration. An invalid
 //     result, or a value with too few samples, leaves a gap.
 //  6. Directories that are not results are left unchanged, but are covered by SHA256SUMS.

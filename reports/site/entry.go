@@ -115,7 +115,8 @@ func add(site, dir, name string, o Options) error {
 	return atomicfile.CreateDir(to, func(fresh string) error { return copyResult(dir, fresh, names, o) })
 }
 
-// copyResult copies the named files of a result to fresh, then verifies, redacts and packs the copy.
+// copyResult copies the named files of a result to the directory fresh. It then verifies, redacts and optionally
+// compresses the copy.
 func copyResult(dir, fresh string, names []string, o Options) error {
 	if err := copyFiles(dir, fresh, names); err != nil {
 		return err
@@ -138,7 +139,8 @@ func copyResult(dir, fresh string, names []string, o Options) error {
 	return nil
 }
 
-// sameFiles reports whether the directory to contains the result in dir. A different result there is an error.
+// sameFiles reports whether the destination directory (to) already holds the result in dir. It returns an error if the
+// destination holds a different result.
 func sameFiles(dir, to string) (bool, error) {
 	there, err := os.Stat(to)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -165,7 +167,7 @@ func sameFiles(dir, to string) (bool, error) {
 	if (errA == nil) != (errB == nil) {
 		return false, conflict(checksumsFile)
 	}
-	for name, sum := range theirs { // a thin copy has fewer files
+	for name, sum := range theirs { // a copy published with Options.Thin has fewer files
 		if want, ok := ours[name]; ok && want != sum {
 			return false, conflict(name)
 		}
@@ -173,7 +175,7 @@ func sameFiles(dir, to string) (bool, error) {
 	return true, nil
 }
 
-// filesOf lists the files of a result: those in its SHA256SUMS or, without one, all regular files in dir.
+// filesOf lists the files of a result according to its SHA256SUMS. If that file is missing, it lists all regular files.
 func filesOf(dir string) ([]string, error) {
 	listed, err := readSums(dir)
 	if err == nil {

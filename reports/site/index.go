@@ -63,7 +63,7 @@ func (s *pages) index(overviews page.Links, comparisons []page.Block, trends int
 	return d
 }
 
-// count returns the number of results by validity.
+// count returns a line with the number of results in each validity state.
 func (s *pages) count() string {
 	counts := map[string]int{}
 	for _, e := range s.entries {
@@ -76,8 +76,8 @@ func (s *pages) count() string {
 	return text
 }
 
-// card returns the first screen of the report in short. An invalid or unsafe result shows its reason instead of a
-// finding and a chart.
+// card returns a short preview of the report. For an invalid or unsafe result, it shows the reason instead of the
+// finding and the chart.
 func (e *entry) card() page.Card {
 	d := e.rendered.Document
 	c := page.Card{
@@ -219,7 +219,7 @@ func durabilityCell(r *result.Result) table.Cell {
 	return show.BadIf(text != string(result.DurabilityFsync), text)
 }
 
-// hostOf describes the host of a result. Results are comparable only if it is the same.
+// hostOf describes the host of a result. Two results are comparable only if their descriptions are equal.
 func hostOf(r *result.Result) string {
 	e := r.Manifest.Environment
 	on := hosts.Of(&r.Manifest)

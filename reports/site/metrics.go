@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/reports/label"
 )
 
-// metric is the subject of a trend.
+// metric is a quantity that is tracked over commits.
 type metric struct{ name, unit string }
 
 // measured is a value of a metric. It is NaN if the sample was too small.
@@ -17,7 +17,7 @@ type measured struct {
 	value float64
 }
 
-// measuredOf lists the metrics of an arm that have trends. Lower is better for all of them.
+// measuredOf returns an arm's values for all tracked metrics. Lower is better for all of them.
 func measuredOf(arm *result.Arm) []measured {
 	var all []measured
 	add := func(name, unit string, value *float64, per float64) {
@@ -48,7 +48,7 @@ func measuredOf(arm *result.Arm) []measured {
 	return all
 }
 
-// lines returns the metrics of a family, and each arm's values over its results.
+// lines returns the metrics of a family of results, and one trend line per metric, arm and configuration.
 func (f *family) lines() ([]metric, []*line) {
 	var metrics []metric
 	var all []*line
@@ -87,7 +87,8 @@ func (f *family) calls() label.Arms {
 	return label.Of(names)
 }
 
-// find returns the matching line, and adds an empty one if needed.
+// find returns the trend line for the given arm, metric and configuration class. It adds an empty line if there is
+// none.
 func find(all *[]*line, calls label.Arms, arm *result.Arm, metric, class string, results int) *line {
 	classes := 1
 	for _, c := range *all {

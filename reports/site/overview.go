@@ -11,7 +11,8 @@ import (
 	"github.com/raftmark/raftmark/reports/page"
 )
 
-// splitOverviews replaces each overview among dirs with its parts. It returns the overviews by name.
+// splitOverviews replaces each overview directory in dirs with the result directories that it refers to. It also
+// returns the overviews, keyed by name.
 func splitOverviews(out string, dirs []string) (results []string, overviews map[string]overview.Index, err error) {
 	results, overviews = slices.DeleteFunc(slices.Clone(dirs), overview.Is), map[string]overview.Index{}
 	for _, dir := range slices.DeleteFunc(slices.Clone(dirs), func(dir string) bool { return !overview.Is(dir) }) {

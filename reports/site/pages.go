@@ -25,11 +25,11 @@ const (
 type pages struct {
 	dir     string
 	options Options
-	entries []*entry // write sorts them: newest first, unreadable ones last
+	entries []*entry // sorted by the write method: newest first, unreadable results last
 }
 
 func (s *pages) write() error {
-	overviews, err := s.overviews() // first, because it rewrites the reports of the parts without their link to the index
+	overviews, err := s.overviews() // must run first: it rewrites the parts' reports without the link to the index
 	if err != nil {
 		return err
 	}

@@ -19,11 +19,11 @@ type Options struct {
 	Title string
 	// PNG also writes each chart as PNG, which about doubles the size of the site.
 	PNG bool
-	// Compare lists pairs of result names, base and then new. Each pair gets a comparison page. Existing comparison
-	// pages are regenerated without being listed.
+	// Compare lists pairs of result names, each as base and new. Each pair gets a comparison page. Existing comparison
+	// pages are regenerated even if they are not listed here.
 	Compare [][2]string
-	// Pack compresses the tables of the added results. Thin does the same, and omits per-operation data and exports.
-	// Histories includes the client histories that `raftmark check` needs.
+	// Pack compresses the CSV files of the added results. Thin implies Pack, and also omits per-operation data and
+	// exports. Histories includes the client histories that `raftmark check` needs.
 	Pack, Thin, Histories bool
 }
 
@@ -34,7 +34,7 @@ type Published struct {
 	Added   []string // names of the new results
 	// Damaged has the name and the error of each result that is no longer readable.
 	Damaged []string
-	// Warnings name the results of the site whose source code cannot be identified. They are still published.
+	// Warnings lists the results that cannot be traced to an exact source commit. They are still published.
 	Warnings []string
 }
 
@@ -144,7 +144,7 @@ func validateResult(out, dir string) (name string, err error) {
 	return name, err
 }
 
-// madeHere marks the pages that any release of raftmark wrote.
+// madeHere is the footer text that identifies pages written by any release of raftmark.
 const madeHere = "Made by <code>raftmark</code>"
 
 // checkSite refuses to overwrite a result or an index page that raftmark did not write.
@@ -162,7 +162,7 @@ func checkSite(out string) error {
 	return err
 }
 
-// omittedWhenThin reports whether a thin result omits the file: per-operation data, profiles and summary exports.
+// omittedWhenThin reports whether Options.Thin omits the file: per-operation data, profiles and summary exports.
 func omittedWhenThin(name string) bool {
 	suffixed := strings.HasSuffix(name, result.PercentilesSuffix) || strings.HasSuffix(name, result.ProfileSuffix)
 	return suffixed || slices.Contains([]string{
@@ -178,7 +178,8 @@ func packed(name string) bool {
 	}, name)
 }
 
-// pack compresses the tables of a copied result, thins it if requested, and rewrites its checksums.
+// pack compresses the CSV files of a copied result and rewrites its checksums. If thin is set, it also deletes the
+// files that Options.Thin omits.
 func pack(dir string, thin bool) error {
 	names, err := filesOf(dir)
 	if err != nil {
@@ -210,7 +211,7 @@ func pack(dir string, thin bool) error {
 	return os.WriteFile(filepath.Join(dir, result.ChecksumsFile), []byte(sums.String()), 0o644)
 }
 
-// copyHistories copies and verifies the input of the safety checks.
+// copyHistories copies and verifies the client histories, which are the input of the safety checks.
 func copyHistories(from, to string, pack bool) error {
 	from, to = filepath.Join(from, result.HistoryDir), filepath.Join(to, result.HistoryDir)
 	names, err := filesOf(from)

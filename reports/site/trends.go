@@ -24,14 +24,14 @@ type family struct {
 	entries        []*entry
 }
 
-// line is one metric of one arm, measured under the same conditions.
+// line is the trend of one metric for one arm, over results that were measured under the same conditions.
 type line struct {
-	label      string // for pages
-	name       string // for data files
+	label      string // display label
+	name       string // name in CSV files
 	arm        string
 	durability result.Durability
 	metric     string
-	class      string // conditions; see classOf
+	class      string // identifies the measurement conditions; see classOf
 	values     []float64
 }
 
@@ -68,7 +68,7 @@ func (s *pages) trends() (int, error) {
 	return count, writeDocument(dir, markdownFile, "..", d)
 }
 
-// families groups the readable results. The entries are sorted newest first.
+// families groups the readable results by scenario and host. The entries must be sorted newest first.
 func families(entries []*entry) []family {
 	var all []family
 	byKey := map[string]int{}
@@ -114,7 +114,7 @@ func classOf(arm *result.Arm) (string, error) {
 	return string(arm.Durability) + " " + string(data), err
 }
 
-// section plots the family. It returns no charts if no two results are comparable.
+// section plots the trends of the family. It returns no charts if no two results are comparable.
 func (f *family) section(number int) (page.Section, []plot.Figure, int) {
 	section := page.Section{
 		ID: fmt.Sprintf("trend-%d", number), Title: f.scenario,
@@ -158,7 +158,8 @@ func (f *family) section(number int) (page.Section, []plot.Figure, int) {
 	return section, figures, len(joined)
 }
 
-// nameOf labels a line with the arm, its durability and, if the arm has several configurations, their number.
+// nameOf returns the label of a trend line: the arm, its durability class and, from the arm's second configuration on,
+// the configuration's number.
 func nameOf(called string, arm *result.Arm, configuration int) string {
 	text := called
 	if arm.Durability != "" {
@@ -180,7 +181,7 @@ func (c *line) count() int {
 	return n
 }
 
-// table lists the result behind each point.
+// table lists the result that each point comes from.
 func (f *family) table() *table.Table {
 	t := show.Table("The results, oldest first. Only valid results are plotted.", 3, "commit", "result", "validity")
 	for _, e := range f.entries {

@@ -10,6 +10,6 @@
 //
 // # Rank tests
 //
-// [RankSum], [Shift], [Ratio], [RatioInterval], [Holm], [SampleFor] and [Disjoint] remain for programs that use them.
-// raftmark's own comparisons do not: they use one rule, which package reports/versus describes.
+// [RankSum], [Shift], [Ratio], [RatioInterval], [Holm], [SampleFor] and [Disjoint] are kept for external callers.
+// raftmark itself uses the statistical test that package reports/versus describes.
 package stat

@@ -8,11 +8,11 @@ import (
 	"gonum.org/v1/gonum/stat/distuv"
 )
 
-// tail is the probability on each side of a 95% confidence interval.
+// tail is the probability mass outside each end of a 95% confidence interval.
 const tail = .025
 
-// Ratio returns the Hodges-Lehmann estimate of the factor from a to b: the median of all pairwise ratios. The values
-// must be positive. ok is false if either sample is empty.
+// Ratio returns the Hodges-Lehmann estimate of b divided by a: the median of all pairwise ratios. The values must be
+// positive. ok is false if either sample is empty.
 func Ratio(a, b Sample) (ratio float64, ok bool) {
 	ratios := ratiosOf(a, b)
 	n := len(ratios)
@@ -116,9 +116,9 @@ func approximateRankSum(a, b Sample) float64 {
 	return min(1, 2*(1-distuv.UnitNormal.CDF(distance/deviation)))
 }
 
-// SampleFor estimates the size of each of two samples at which the rank sum test detects a factor above 1, with a power
-// of 80% at the 5% level, corrected for the number of tests. s gives the spread. ok is false if s has fewer than four
-// values.
+// SampleFor estimates the per-group sample size that the rank sum test needs to detect the given factor (above 1). It
+// assumes 80% power and a 5% significance level, corrected for the number of tests. The variance is estimated from s.
+// ok is false if s has fewer than four values.
 func SampleFor(factor float64, s Sample, tests int) (n int, ok bool) {
 	if len(s) < 4 || s[0] <= 0 {
 		return 0, false

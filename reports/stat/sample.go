@@ -42,7 +42,8 @@ func (s Sample) Quantile(q float64) (float64, bool) {
 	return s.OrderStatistic(q), true
 }
 
-// OrderStatistic is Quantile without the minimum sample size, for charts. The sample must not be empty.
+// OrderStatistic is like Quantile, but does not enforce a minimum sample size. It is intended for charts. The sample
+// must not be empty.
 func (s Sample) OrderStatistic(q float64) float64 { return stats.Quantile(s, q) }
 
 // Interval returns two values of the sample that enclose the true q-quantile with a probability of at least 95%. ok is
@@ -103,7 +104,7 @@ func (w *Weighted) Merge(other *Weighted) {
 // Len is the number of values that were added.
 func (w *Weighted) Len() int { return len(w.values) }
 
-// Quantiles returns the weighted order statistics of the ascending qs. The caller must check [MinSample].
+// Quantiles returns the weighted quantiles for qs, which must be in ascending order. The caller must check [MinSample].
 func (w *Weighted) Quantiles(qs []float64) []float64 {
 	if len(w.values) == 0 {
 		return nil

@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// Time returns the cell for a duration in microseconds. A page shows it to the nanosecond in a tooltip.
+// Time returns the cell for a duration in microseconds. In HTML output, a tooltip shows it with nanosecond precision.
 func Time(us float64) Cell { return Cell{Text: Duration(us), Exact: exact(us, 3), Unit: "µs"} }
 
 // PerSecond returns the cell for a rate.

@@ -12,24 +12,24 @@ import (
 // Tone is the emphasis of a cell.
 type Tone string
 
-// The tones. A cell's text must carry the same meaning, because colour alone is not accessible.
+// Values of Tone. A cell's text must convey the same meaning as its tone, because colour alone is not accessible.
 const (
 	Plain   Tone = ""
-	Missing Tone = "missing" // not observed, or too small a sample
+	Missing Tone = "missing" // not observed, or the sample is too small
 	Good    Tone = "good"
 	Bad     Tone = "bad"
 )
 
-// Cell is one value with its unit, as it is shown.
+// Cell is one formatted value, including its unit.
 type Cell struct {
 	Text string
 	Tone Tone
 	// Href is the link target, relative to the page. Text output omits it.
 	Href string
-	// Exact is the unrounded decimal value of Text, in the base unit Unit. A page shows both as a tooltip and sorts by
-	// Exact. They are empty if Text is exact.
+	// Exact is the unrounded decimal value of Text, and Unit is its base unit. HTML output shows both in a tooltip and
+	// sorts by Exact. Both are empty if Text is not rounded.
 	Exact, Unit string
-	// Blank marks a placeholder for a missing value. A page omits a column that has only placeholders.
+	// Blank marks a placeholder for a missing value. Reports omit a column that contains only placeholders.
 	Blank bool
 }
 
@@ -147,10 +147,11 @@ func (t *Table) Markdown() string {
 	return b.String()
 }
 
-// HTML writes the caption and the table. The table is in a focusable box that scrolls on a narrow screen.
+// HTML renders the caption and the table. The table is in a focusable container that scrolls on a narrow screen.
 func (t *Table) HTML() string { return t.HTMLCalled(t.Caption) }
 
-// HTMLCalled is [Table.HTML] with another accessible name for the box. Names must be unique within a page.
+// HTMLCalled is like [Table.HTML], but uses label as the container's accessible name. Labels must be unique within a
+// page.
 func (t *Table) HTMLCalled(label string) string {
 	var b strings.Builder
 	if label == "" {

@@ -15,15 +15,16 @@ func runsOf(arm *result.Arm) int {
 	return max(1, runs, len(arm.SteadyRuns))
 }
 
-// inconclusive describes an inconclusive row, with the flag that would decide it or the reason why none can. moreRuns
-// is the rule's estimate. wider, which may be empty, is a flag of compare that decides the row with the present data.
+// inconclusive describes an inconclusive row. It suggests a flag that would make the row conclusive, or explains why no
+// flag can. moreRuns is the estimated number of additional runs needed. wider is an optional suggestion, such as a
+// wider margin, that would be conclusive with the existing data.
 func (r *Row) inconclusive(moreRuns int, wider string) string {
 	bench, needed := "", r.size()+moreRuns
 	switch {
 	case r.BaseMissing != r.NewMissing:
 		return "inconclusive: the sides lack different numbers of values"
 	case moreRuns == 0 || needed > stats.MoreRunsMax:
-	case r.base.OfFault(): // the flag counts trials per run
+	case r.base.OfFault(): // --trials counts the trials per run
 		bench = fmt.Sprintf("bench --trials %d", (needed+r.runs-1)/r.runs)
 	default:
 		bench = fmt.Sprintf("bench --runs %d", needed)
@@ -39,10 +40,10 @@ func (r *Row) inconclusive(moreRuns int, wider string) string {
 	return "inconclusive: more runs are unlikely to decide it"
 }
 
-// percentAbove returns the smallest whole percentage that covers a factor, or NaN if the factor is NaN.
+// percentAbove converts a factor to the next higher whole percentage, such as 1.123 to 13. It returns NaN for NaN.
 func percentAbove(factor float64) float64 { return math.Floor(100*(factor-1)) + 1 }
 
-// outcome returns the last column of a row.
+// outcome returns the text of a row's outcome column.
 func (c *Comparison) outcome(r *Row) string {
 	switch margin := percentAbove(max(r.High, 1/r.Low)); {
 	case r.identical:

@@ -17,10 +17,10 @@ import (
 type Options struct {
 	// Floor is a repeat of the base (an A/A test), from which the noise floor is measured. It may be nil.
 	Floor *result.Result
-	// Threshold is the equivalence margin, such as 0.05. Better and Worse require an interval beyond it. If it is 0, the
-	// margin is 10%, and they require only an interval beyond the noise floor.
+	// Threshold is the equivalence margin, such as 0.05. Better and Worse require a confidence interval beyond the margin.
+	// If Threshold is 0, the margin is 10%, and Better and Worse require only an interval beyond the noise floor.
 	Threshold float64
-	// Anyway compares results from different conditions, with a warning.
+	// Anyway allows comparing results that were measured under different conditions, and adds a warning.
 	Anyway bool
 }
 
@@ -37,10 +37,10 @@ type Comparison struct {
 	Base     string // the name of the base result's directory, or of the first arm
 	News     []string
 	Rows     []Row
-	Warnings []string // different conditions and invalid results
+	Warnings []string // warnings about differing conditions and invalid results
 	Notes    []string // arms and metrics that only one side has
-	// Unsafe names the results that failed a safety check. Doubtful names invalid results and repeats Notes; if it is
-	// not empty, no limit passes.
+	// Unsafe lists the results that failed a safety check. Doubtful lists the invalid results, followed by Notes. If
+	// Doubtful is not empty, no [Limit] passes.
 	Unsafe, Doubtful []string
 
 	options     Options
@@ -98,8 +98,8 @@ func Compare(base *result.Result, news []*result.Result, o Options) (*Comparison
 	return c.finish()
 }
 
-// markIdentical recognizes the rows of a result that is compared with itself or a copy. The rule assumes independent
-// samples, so it would call them inconclusive.
+// markIdentical flags the rows if a result is compared with itself or with a copy. The statistical test assumes
+// independent samples, so it would report these rows as inconclusive.
 func (c *Comparison) markIdentical(name string, rows []Row) {
 	if slices.ContainsFunc(rows, func(r Row) bool { return !slices.Equal(r.BaseValues, r.NewValues) }) {
 		return
@@ -126,7 +126,7 @@ func CompareArms(r *result.Result, o Options) (*Comparison, error) {
 	return c.finish()
 }
 
-// accept refuses a result from different conditions, unless Options.Anyway is set.
+// accept returns an error if r was measured under different conditions. With Options.Anyway, it adds a warning instead.
 func (c *Comparison) accept(r *result.Result, differ []change) error {
 	if len(differ) == 0 {
 		return nil
@@ -135,13 +135,13 @@ func (c *Comparison) accept(r *result.Result, differ []change) error {
 	if !c.options.Anyway {
 		return err
 	}
-	err.Dir = filepath.Base(r.Dir) // warnings are published with the page
+	err.Dir = filepath.Base(r.Dir) // omit the local path, because warnings are published
 	c.Warnings = append(c.Warnings, err.Error())
 	return nil
 }
 
-// assumedNoise is the noise floor between separate results if it was not measured. Two consecutive results of one
-// commit have differed by a statistically significant 2.8%.
+// assumedNoise is the default noise floor between separate results, used if none was measured. For reference, two
+// consecutive results from the same commit have differed by a statistically significant 2.8%.
 const assumedNoise = 0.05
 
 func (c *Comparison) finish() (*Comparison, error) {
@@ -168,7 +168,7 @@ func (c *Comparison) finish() (*Comparison, error) {
 	return c, nil
 }
 
-// rule returns the comparison rule for a row, with the noise floor if it was measured.
+// rule returns the parameters of the statistical test for a row, including the noise floor if it was measured.
 func (c *Comparison) rule(r *Row) stats.Rule {
 	rule := stats.Rule{Margin: c.options.Threshold, Comparisons: c.primaryRows}
 	if r.secondary() {
@@ -203,7 +203,8 @@ func (c *Comparison) checkValidity(r *result.Result) {
 
 type pair struct{ base, fresh *result.Arm }
 
-// pairArms matches arms by name, or the only arms of both results. It returns a note for each arm that is left over.
+// pairArms matches arms by name. If both results have a single arm, it pairs those regardless of their names. It
+// returns a note for each unmatched arm.
 func pairArms(base, fresh *result.Result) (pairs []pair, notes []string) {
 	if len(base.Summary.Arms) == 1 && len(fresh.Summary.Arms) == 1 {
 		return []pair{{&base.Summary.Arms[0], &fresh.Summary.Arms[0]}}, nil

@@ -21,7 +21,7 @@ func (e *ConditionsError) Error() string {
 	return fmt.Sprintf("%s was measured under different conditions: %s", e.Dir, strings.Join(e.Differences, "; "))
 }
 
-// change is a difference between two results or, if arm is set, between their arms of that name.
+// change is a difference between two results. If arm is set, the difference applies only to the arm with that name.
 type change struct{ arm, what, now, was string }
 
 func (c change) String() string {
@@ -72,14 +72,14 @@ func differences(base, other *result.Result, pairs []pair) []change {
 	return append(all, armDifferences(base, other, pairs, condition)...)
 }
 
-// variables returns the differences in the configuration and in the service that leave two results comparable.
+// variables returns the differences in configuration and service that do not prevent a comparison.
 func variables(base, other *result.Result, pairs []pair) []change {
 	all := changes(armDifferences(base, other, pairs, variable))
 	all.compareService(base, other, variable)
 	return all
 }
 
-// compareHosts compares the traits of one kind between the nodes' hosts.
+// compareHosts records the differences between the hosts of two results, for host properties of the given kind.
 func (all *changes) compareHosts(base, other *result.Result, kind hosts.Kind) {
 	was, now := hosts.Of(&base.Manifest), hosts.Of(&other.Manifest)
 	for _, d := range hosts.Differences(&was, &now) {
@@ -89,7 +89,8 @@ func (all *changes) compareHosts(base, other *result.Result, kind hosts.Kind) {
 	}
 }
 
-// armDifferences compares the keys of a role, arm by arm. A difference that all arms share is listed once.
+// armDifferences compares the configuration keys that have role r, arm by arm. A difference that all arms share is
+// listed once.
 func armDifferences(base, other *result.Result, pairs []pair, r role) []change {
 	var all []change
 	count := map[change]int{}

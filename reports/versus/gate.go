@@ -13,7 +13,7 @@ import (
 
 // Limit is the maximum allowed regression.
 type Limit struct {
-	Metric string  // a name such as response.p99 or outage[leader-kill], or a Row.Metric; "" means all primary ones
+	Metric string  // such as response.p99, outage[leader-kill] or a Row.Metric; "" means all primary metrics
 	Most   float64 // 0.1 allows a metric to be worse by a factor of 1.1
 }
 
@@ -78,7 +78,7 @@ func (c *Comparison) Check(limits []Limit) (gate Gate, lines []string, err error
 	return gate, lines, nil
 }
 
-// checkRow applies a limit to one row, and describes the outcome unless the limit passed.
+// checkRow applies a limit to one row. If the row does not pass, it also returns an explanation.
 func (c *Comparison) checkRow(r *Row, limit float64) (Gate, string) {
 	a, b := r.groups()
 	found := c.rule(r).Regression(a, b, limit)

@@ -33,27 +33,28 @@ type Row struct {
 	// Ratio is the geometric mean of NewValues divided by that of BaseValues. Low and High are its confidence interval,
 	// or NaN where the data do not bound it.
 	Ratio, Low, High float64
-	P                float64 // corrected for the number of rows
+	P                float64 // p-value, corrected for the number of rows
 	Floor            float64 // the measured noise floor, such as 0.02, or NaN
 	Verdict          Verdict
 	// BaseMissing and NewMissing count the runs or trials without a value. If they differ, the row is inconclusive.
 	BaseMissing, NewMissing int
-	// Needed estimates the runs or trials per side that would decide an inconclusive row. Otherwise it is 0.
+	// Needed estimates the number of runs or trials per side that would make an inconclusive row conclusive. It is 0 for
+	// other rows.
 	Needed int
 
 	base, fresh analysis.Metric
-	runs        int  // per side; the minimum if they differ
+	runs        int  // number of runs per side; the minimum if the sides differ
 	identical   bool // both sides are the same measurement
-	byFactor    bool // grossFactor decided the row, not the interval
+	byFactor    bool // the verdict comes from grossFactor, not from the confidence interval
 }
 
-// grossFactor decides a row that has too few runs for a useful interval. It is a rule of thumb without an error rate: a
-// median or a throughput varies that much only if the host is disturbed for most of a run. It does not apply to tail
-// latencies and outages, which a single stall can multiply.
+// grossFactor is the ratio above which a row gets a verdict even if it has too few runs for a useful confidence
+// interval. It is a heuristic without an error rate: a median or a throughput varies that much only if the host is
+// disturbed for most of a run. It does not apply to tail latencies and outages, which a single stall can multiply.
 const grossFactor = 10
 
-// gross returns Worse or Better if every value of one side is more than grossFactor times the allowed difference away
-// from every value of the other side, and otherwise CannotResolve.
+// gross returns Worse or Better if all values of one side exceed all values of the other side by more than a factor of
+// grossFactor*(1+allowed). Otherwise it returns CannotResolve.
 func (r *Row) gross(allowed float64) Verdict {
 	if !r.base.Definition().Robust || r.size() == 0 || r.BaseMissing != r.NewMissing {
 		return CannotResolve
@@ -68,19 +69,20 @@ func (r *Row) gross(allowed float64) Verdict {
 	return CannotResolve
 }
 
-// metricsOf returns the metrics of an arm. The batch size is a setting of the arm, not a load point.
+// metricsOf returns the metrics of an arm. It strips the batch size from load points, because that is a setting of the
+// arm.
 func metricsOf(r *result.Result, arm *result.Arm) []analysis.Metric {
 	all := analysis.Metrics(r, arm)
 	for i := range all {
 		m := &all[i]
 		if m.At, _, _ = strings.Cut(m.At, ",batch="); strings.HasPrefix(m.At, "proposers=") {
-			m.Missing = max(m.Missing, len(arm.ClosedRuns)-len(m.Values)) // a run may have ended before this point
+			m.Missing = max(m.Missing, len(arm.ClosedRuns)-len(m.Values)) // a run may have ended before this load point
 		}
 	}
 	return all
 }
 
-// rowName returns Row.Metric, which keeps the spelling of the first release.
+// rowName returns the value for Row.Metric. For compatibility, it keeps the spelling of the first release.
 func rowName(k analysis.Key) string {
 	name := strings.NewReplacer(".", " ", analysis.Throughput, "time a command").Replace(k.Name)
 	var proposers, payload int
@@ -111,11 +113,11 @@ func times(m analysis.Metric) stat.Sample {
 	return stat.Sorted(values)
 }
 
-// groups returns the two sides for the comparison rule.
+// groups returns the base and new samples as input for the statistical test.
 func (r *Row) groups() (a, b stats.Group) {
 	a, b = r.base.Group, r.fresh.Group
 	a.Values, b.Values = r.BaseValues, r.NewValues
-	if r.base.HigherIsBetter() { // an upper bound on one side's time opens the interval like a lower bound on the other's
+	if r.base.HigherIsBetter() { // as times, an upper bound on one side acts like a lower bound on the other
 		a.LowerBound, b.LowerBound = b.LowerBound, a.LowerBound
 	}
 	return a, b
@@ -130,7 +132,7 @@ func (r *Row) decide(rule stats.Rule) {
 	switch r.Verdict = CannotResolve; {
 	case r.identical:
 		r.Verdict, r.Low, r.High = Same, 1, 1
-	case r.BaseMissing != r.NewMissing: // the remaining values may be the better ones
+	case r.BaseMissing != r.NewMissing: // missing values may bias the remaining sample
 	case c.Differs():
 		r.Verdict = Verdict(c.Outcome)
 	case c.Outcome == stats.Equivalent:
@@ -142,7 +144,7 @@ func (r *Row) decide(rule stats.Rule) {
 	}
 }
 
-// shown returns the row as reports print it, with throughput as a rate.
+// shown returns the row's comparison for display, with throughput converted back to a rate.
 func (r *Row) shown() stats.Comparison {
 	c := stats.Comparison{Ratio: r.Ratio, Low: r.Low, High: r.High, MoreRuns: max(0, r.Needed-r.size())}
 	c.Outcome = cmp.Or(map[Verdict]stats.Outcome{Same: stats.Equivalent, CannotResolve: stats.Inconclusive}[r.Verdict],

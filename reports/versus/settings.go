@@ -21,8 +21,8 @@ const (
 	bookkeeping             // the difference does not affect the measured distribution
 )
 
-// roleOf returns the role of a key of result.Arm.Config, which is the serialized scenario type. Only the exceptions
-// are listed, so a new key is a condition.
+// roleOf returns the role of a key in result.Arm.Config, which holds the serialized scenario. Keys that are not listed
+// here default to the role condition.
 func roleOf(key string) role {
 	in := func(sections string) bool {
 		return slices.ContainsFunc(strings.Fields(sections), func(section string) bool {
@@ -45,7 +45,7 @@ func roleOf(key string) role {
 	return condition
 }
 
-// compareSettings compares all keys of a role in the configurations of two arms.
+// compareSettings compares the configurations of two arms, for all keys that have role r.
 func (all *changes) compareSettings(p pair, r role) {
 	was, now := map[string]string{}, map[string]string{}
 	flatten(was, "", p.base.Config)
@@ -59,10 +59,10 @@ func (all *changes) compareSettings(p pair, r role) {
 	}
 }
 
-// unset represents a key that is absent or zero. A stored scenario omits most zeros, so the two are the same.
+// unset represents a value that is absent or zero. The two are equivalent, because a stored scenario omits most zeros.
 const unset = "(none)"
 
-// defaultOf returns the value of a key that a stored scenario omits, or "" if that value is zero.
+// defaultOf returns the default value of a key that a stored scenario omits, or "" if the default is zero.
 func defaultOf(key string) string {
 	switch key {
 	case "node.reads":
@@ -77,7 +77,7 @@ func defaultOf(key string) string {
 	return ""
 }
 
-// flatten adds the values of a configuration by their keys, joined with dots. It omits zeros and defaults.
+// flatten adds the values of a nested configuration to a map, under dotted keys. It omits zeros and defaults.
 func flatten(into map[string]string, prefix string, config map[string]any) {
 	for name, value := range config {
 		if inner, ok := value.(map[string]any); ok {
@@ -115,8 +115,8 @@ func valueText(value any) string {
 	return fmt.Sprint(value)
 }
 
-// compareService compares the servers of a service, in any order. Other hosts are a condition. Other ports on the same
-// hosts and other versions are variables.
+// compareService compares the servers of a service, ignoring their order. A difference in hosts has the role condition.
+// A difference in ports on the same hosts, or in versions, has the role variable.
 func (all *changes) compareService(base, other *result.Result, r role) {
 	compare := func(what string, of func(result.Server) string) (same bool) {
 		list := func(servers []result.Server) string {

@@ -16,8 +16,9 @@ func systemOf(r *result.Result, arm *result.Arm) result.System {
 	return result.System{}
 }
 
-// compareSystems compares the systems of two arms. FUSE disks and the network lab follow from the faults, which are a
-// variable, but they add latency to every operation, so they are conditions.
+// compareSystems compares the external systems of two arms. The configured faults determine whether FUSE disks and the
+// emulated network (the lab) are used. Different faults do not prevent a comparison, but these two do, because they add
+// latency to every operation.
 func (all *changes) compareSystems(was, now result.System, r role) {
 	text := func(what, was, now string) { all.compare(what, cmp.Or(was, unset), cmp.Or(now, unset)) }
 	if r == condition {

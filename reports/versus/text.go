@@ -110,7 +110,7 @@ func (c *Comparison) title() string {
 	return fmt.Sprintf("%s compared with %s: %s of %s", show.Listed(sides[1:]), sides[0], show.Listed(parts), total)
 }
 
-// Sentences returns a sentence for each difference, followed by the caveats.
+// Sentences returns one sentence for each significant difference, followed by the caveats.
 func (c *Comparison) Sentences() (lines []string) {
 	armLabel := c.armLabels()
 	for i := range c.Rows {

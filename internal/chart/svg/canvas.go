@@ -54,7 +54,7 @@ func (p transform) after(q transform) transform {
 	}
 }
 
-// New returns an empty canvas. For a page, classes maps colours to CSS classes. For a standalone file, pass nil.
+// New returns an empty canvas. For inline SVG, classes maps colours to CSS classes. For a standalone file, pass nil.
 func New(width, height vg.Length, classes Classes) *Canvas {
 	v := &Canvas{width: width, height: height, classes: classes, states: []state{{at: transform{a: 1, d: 1}}}}
 	vg.Initialize(v)
@@ -178,7 +178,7 @@ func (v *Canvas) end() {
 	}
 }
 
-// paint returns the attributes of a colour, and whether it is opaque.
+// paint returns the SVG attributes that set a fill or stroke colour, and whether the colour is opaque.
 func (v *Canvas) paint(what string, c color.Color) (attributes string, opaque bool) {
 	n, _ := color.NRGBAModel.Convert(c).(color.NRGBA)
 	class := ""

@@ -9,5 +9,5 @@
 //	p.Draw(draw.New(c))
 //	elements := c.Markup()
 //
-// The library's own SVG is ten times as large, and would dominate the size of a page with a hundred charts.
+// The SVG output of gonum/plot is ten times as large, and would dominate the size of a page with a hundred charts.
 package svg

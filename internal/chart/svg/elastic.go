@@ -22,19 +22,19 @@ type Elastic struct {
 	Data        string     // extra attributes of the svg element
 	aligned     *alignment // alignment of the text being drawn
 	marks       strings.Builder
-	pen         gridPoint // where the last cell ended
+	pen         gridPoint // end position of the last rectangle drawn by cell
 	words       []elasticWord
 	link        Link // applied to subsequent marks
 }
 
-// Link is the target and the tooltip of a mark on a page. An SVG file has neither.
+// Link is the hyperlink target and tooltip of a mark in HTML output. Standalone SVG files omit both.
 type Link struct {
 	Href, Text string
 	Arm        string  // the arm whose timeline shows the mark
 	AtS        float64 // the position on that timeline, in seconds
 }
 
-// elasticOf unwraps the library's nested canvases and returns the underlying Elastic, or nil.
+// elasticOf unwraps nested gonum/plot canvases and returns the underlying Elastic, or nil.
 func elasticOf(c vg.Canvas) *Elastic {
 	for {
 		switch on := c.(type) {
@@ -50,7 +50,7 @@ func elasticOf(c vg.Canvas) *Elastic {
 	}
 }
 
-// Linked calls drawn and turns the marks that it draws into links.
+// Linked calls drawn and turns every mark that it draws into a hyperlink.
 func Linked(c *draw.Canvas, to Link, drawn func()) {
 	if e := elasticOf(c); e != nil {
 		e.link = to
@@ -64,7 +64,7 @@ type alignment struct {
 	how draw.XAlignment
 }
 
-// elasticWord is a piece of text. narrow is the CSS class that hides it on a narrow page, if any.
+// elasticWord is a text element. narrow is the CSS class that hides it on a narrow screen, if any.
 type elasticWord struct {
 	font   font.Font
 	at     alignment
@@ -75,10 +75,10 @@ type elasticWord struct {
 	narrow string
 }
 
-// glyphMax is the maximum width and height of a shape that keeps its size.
+// glyphMax is the maximum width and height of a shape that is drawn at a fixed size instead of being stretched.
 const glyphMax = vg.Length(13)
 
-// NewElastic returns an empty canvas. width and height are the panel's size on a wide page.
+// NewElastic returns an empty canvas. width and height are the panel's size on a wide screen.
 func NewElastic(width, height vg.Length, classes Classes) *Elastic {
 	return &Elastic{Canvas: New(width, height, classes), Right: width}
 }
@@ -226,7 +226,8 @@ func (e *Elastic) FillString(face font.Face, pt vg.Point, words string) {
 	e.words = append(e.words, w)
 }
 
-// Words is a text handler that passes the alignment to an Elastic. A vg.Canvas receives only the start position.
+// Words is a text handler that passes the text alignment to an Elastic. It is needed because a vg.Canvas receives only
+// the start position of the text.
 type Words struct{ text.Handler }
 
 // Draw implements text.Handler.
@@ -238,10 +239,10 @@ func (w Words) Draw(c vg.Canvas, txt string, style text.Style, pt vg.Point) {
 	w.Handler.Draw(c, txt, style, pt)
 }
 
-// phone is the width of a panel, including its axes, on the narrowest page.
+// phone is the width of a panel, including its axes, on the narrowest supported screen.
 const phone = vg.Length(358)
 
-// thin marks every second centred label as hidden on narrow pages, and repeats until the rest fit on a phone.
+// thin hides every second centred label on narrow screens, and repeats until the remaining labels fit.
 func (e *Elastic) thin() {
 	lines := map[int][]int{}
 	for i, w := range e.words {

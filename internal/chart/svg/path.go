@@ -12,7 +12,7 @@ type gridPoint struct{ x, y int }
 
 func (s gridPoint) from(t gridPoint) gridPoint { return gridPoint{s.x - t.x, s.y - t.y} }
 
-// trace writes the data of a path. It rounds positions before it takes differences, so that errors do not accumulate.
+// trace writes SVG path data. It rounds positions before it computes deltas, so that rounding errors do not accumulate.
 func (v *Canvas) trace(path vg.Path) {
 	t := pathWriter{out: &v.out}
 	at := v.state().at
@@ -59,7 +59,7 @@ type pathWriter struct {
 
 func (t *pathWriter) move(to gridPoint) {
 	t.flush()
-	if !t.began { // absolute, because any earlier position in the element belongs to another path
+	if !t.began { // the first move is absolute, because the element may already contain another path
 		t.write('M', to.x, to.y)
 	} else {
 		t.write('m', to.x-t.at.x, to.y-t.at.y)
@@ -103,7 +103,7 @@ func (t *pathWriter) curve(points []gridPoint) {
 	t.at = points[len(points)-1]
 }
 
-// arc writes an arc. It splits a large one in two, because an SVG arc cannot end at its start point.
+// arc writes an arc. It splits arcs over 180° in two, because an SVG arc cannot end at its start point.
 func (t *pathWriter) arc(part vg.PathComp, on func(vg.Point) gridPoint, scale float64) {
 	around := func(angle float64) gridPoint {
 		sin, cos := math.Sincos(angle)

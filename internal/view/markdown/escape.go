@@ -7,9 +7,10 @@ import (
 )
 
 var (
-	// codeSpan needs a boundary on each side: a bare URL or another backquote next to it would change where it ends.
+	// codeSpan matches a code span with a boundary on each side. An adjacent bare URL or backquote would change where the
+	// span ends.
 	codeSpan = regexp.MustCompile("(?:^|[ (])(`[^`]+`)(?:$|[^`])")
-	// blockStart is the start of a heading, a quotation, a list item or a rule. Its last character is escaped.
+	// blockStart matches the marker of a heading, block quote, list item or rule. Text escapes its last character.
 	blockStart = regexp.MustCompile(`^(?:[#>]|[-+](?: |$)|--|\d{1,9}[.)](?: |$))`)
 	// inline matches each character of inline markup.
 	inline = regexp.MustCompile("[<*_\\[\\\\`~$]|\\]\\(|&#?\\w+;")
@@ -21,7 +22,7 @@ var (
 	unlinked = strings.NewReplacer("|", `\|`, "#", `\#`, ">", "&gt;", "@", "@&#8203;", "://", `\://`, "www.", `www\.`)
 )
 
-// Text escapes text that may start a line. words rewrites the parts outside code spans first.
+// Text escapes text that may start a line. It first applies the function words to the parts outside code spans.
 func Text(text string, words func(string) string) string {
 	text = strings.TrimLeft(escape(text, inline, words), " ")
 	if start := strings.TrimSpace(blockStart.FindString(text)); start != "" {
@@ -30,7 +31,7 @@ func Text(text string, words func(string) string) string {
 	return text
 }
 
-// Prose is Text without a rewrite.
+// Prose is like [Text], but does not transform the text before escaping it.
 func Prose(text string) string { return Text(text, unchanged) }
 
 func unchanged(text string) string { return text }
@@ -53,7 +54,7 @@ func Target(href string) string {
 	return strings.NewReplacer(" ", "%20", "(", "%28", ")", "%29", "<", "%3C", "\n", "%0A", "|", "%7C").Replace(href)
 }
 
-// Literal escapes text for a pull-request comment, where it must not become a code span, a link or a mention either.
+// Literal escapes text for a pull-request comment. It also prevents code spans, automatic links and mentions.
 func Literal(text string) string { return unlinked.Replace(escaped.Replace(oneLine(text))) }
 
 func oneLine(text string) string {
@@ -69,7 +70,7 @@ func escape(text string, markup *regexp.Regexp, words func(string) string) strin
 	text = oneLine(text)
 	prose := func(part string) string {
 		return markup.ReplaceAllStringFunc(words(part), func(found string) string {
-			if (found == "~" || found == "$") && strings.Count(text, found) == 1 { // markup needs a pair
+			if (found == "~" || found == "$") && strings.Count(text, found) == 1 { // a single ~ or $ is not markup
 				return found
 			}
 			return escaped.Replace(found)

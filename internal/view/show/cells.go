@@ -22,10 +22,11 @@ func Table(caption string, texts int, columns ...string) *table.Table {
 // Missing returns the cell for a value that was not observed.
 func Missing() table.Cell { return table.Cell{Text: "n/a", Tone: table.Missing, Blank: true} }
 
-// Absent returns the cell that says why a value is missing. Unlike Missing, it keeps its column on the page.
+// Absent returns a cell that explains why a value is missing. Unlike with [Missing], a column of such cells is not
+// hidden.
 func Absent(why string) table.Cell { return table.Cell{Text: why, Tone: table.Missing} }
 
-// TooFew returns the placeholder cell for quantile q if a sample of n values lacks it.
+// TooFew returns the placeholder cell for a quantile q that is unavailable in a sample of n values.
 func TooFew(n int, q float64) table.Cell {
 	if least := stat.MinSample(q); n < least {
 		return table.Cell{Text: fmt.Sprintf("too few (%d of %d)", n, least), Tone: table.Missing, Blank: true}
@@ -71,8 +72,8 @@ func Median(m result.Median, format func(float64) string) table.Cell {
 	return cell
 }
 
-// Observed returns the cell for the median of a sample in milliseconds: with its confidence interval, or with its n if
-// the sample is too small for one.
+// Observed returns the cell for the median of a sample in milliseconds. The cell includes the confidence interval, or
+// the sample size if the sample is too small for an interval.
 func Observed(s stat.Sample) table.Cell {
 	if len(s) == 0 {
 		return Missing()
@@ -98,10 +99,10 @@ func Over(values []float64, format func(float64) string) table.Cell {
 // Count returns the cell for a count.
 func Count[N int | int64](n N) table.Cell { return table.Of(table.Count(int64(n))) }
 
-// Bad returns the cell for a count that should be 0.
+// Bad returns the cell for a count, highlighted as an error if the count is not zero.
 func Bad(n int64) table.Cell { return BadIf(n != 0, table.Count(n)) }
 
-// BadIf returns a cell that is marked as bad if the condition is true.
+// BadIf returns a cell with the text, highlighted as an error if bad is true.
 func BadIf(bad bool, text string) table.Cell {
 	if bad {
 		return table.Cell{Text: text, Tone: table.Bad}

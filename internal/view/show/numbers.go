@@ -23,7 +23,7 @@ func Ops(perS float64) string { return About(perS, math.Round) + " ops/s" }
 // Offered formats a configured rate. It keeps all digits, so that the rate appears the same everywhere on a page.
 func Offered(perS float64) string { return table.Count(int64(math.Round(perS))) + " ops/s" }
 
-// About formats a count with two significant digits. With math.Floor it never overstates.
+// About rounds a count to two significant digits with the given function. Pass math.Floor to avoid overstating it.
 func About(x float64, round func(float64) float64) string {
 	power := math.Pow(10, max(0, math.Floor(math.Log10(max(x, 1)))-1))
 	return table.Count(int64(round(x/power+1e-9) * power))
@@ -49,7 +49,7 @@ func AtLeast(us float64) string {
 	return "≥ " + strings.Replace(Time(math.Floor(us/power+1e-9)*power), ".0 ", " ", 1)
 }
 
-// TimeMs is Time for milliseconds.
+// TimeMs is like [Time], but takes milliseconds.
 func TimeMs(ms float64) string { return Time(1e3 * ms) }
 
 // Outage formats milliseconds with two significant digits, in seconds from 0.1 s upward: "31 ms", "0.15 s".
@@ -86,7 +86,7 @@ func Bandwidth(bytesPerS float64) string {
 	}
 }
 
-// Millions formats a count, rounded from one million upward: "1.2 million".
+// Millions formats a count. Counts of one million or more are rounded, as in "1.2 million".
 func Millions(n int64) string {
 	if n >= 1_000_000 {
 		return fmt.Sprintf("%.1f million", float64(n)/1e6)

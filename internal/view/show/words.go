@@ -13,7 +13,7 @@ import (
 // Words capitalizes the names of transports in a text.
 func Words(text string) string { return readable.Words(text) }
 
-// Arm returns an arm's label as a page shows it: "TCP", "disconnect hints" or "no disconnect hints".
+// Arm formats an arm's label for display, for example "TCP", "disconnect hints" or "no disconnect hints".
 func Arm(label string) string { return readable.Arm(label) }
 
 // Titled capitalizes the first letter.
@@ -36,7 +36,7 @@ func Listed(words []string) string {
 	return strings.Join(words[:len(words)-1], ", ") + " and " + words[len(words)-1]
 }
 
-// Named lists the words. If there are more than ListMax, it returns their count with the noun instead.
+// Named joins the words like [Listed]. If there are more than ListMax, it returns a count instead, such as "5 arms".
 func Named(words []string, noun string) string {
 	if len(words) > ListMax {
 		return Plural(len(words), noun)
@@ -44,7 +44,7 @@ func Named(words []string, noun string) string {
 	return Listed(words)
 }
 
-// Plural returns "1 run" or "3 runs".
+// Plural formats a count with its noun, as in "1 run" or "3 runs".
 func Plural(n int, noun string) string {
 	if n != 1 {
 		noun += "s"
@@ -63,7 +63,7 @@ func Span(from, join, to string) string {
 	return from + join + to
 }
 
-// Distinct returns the non-empty texts without repetitions, in order.
+// Distinct returns the non-empty strings in order, with duplicates removed.
 func Distinct(texts ...string) (kept []string) {
 	for _, text := range texts {
 		if text != "" && !slices.Contains(kept, text) {
@@ -73,7 +73,7 @@ func Distinct(texts ...string) (kept []string) {
 	return kept
 }
 
-// DistinctOf is Distinct for the texts of items.
+// DistinctOf maps each item to a string and applies [Distinct].
 func DistinctOf[T any](items []T, text func(T) string) []string {
 	var texts []string
 	for _, item := range items {

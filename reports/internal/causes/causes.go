@@ -14,7 +14,7 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// armsNamedMax is the maximum number of arms that the first screen names for one cause.
+// armsNamedMax is the maximum number of arms that the report summary lists for one cause.
 const armsNamedMax = 2
 
 type diagnosed struct {
@@ -22,7 +22,7 @@ type diagnosed struct {
 	diagnosis.Diagnosis
 }
 
-// Add adds the diagnosis to a chapter, or a note that the result lacks the telemetry for one.
+// Add adds the latency diagnosis to a report. If the result lacks the required telemetry, it adds a note instead.
 func Add(s *study.Study, c *frame.Chapter) error {
 	recordings, err := diagnosis.Load(s.Result)
 	if err != nil {
@@ -43,7 +43,7 @@ func Add(s *study.Study, c *frame.Chapter) error {
 	return nil
 }
 
-// withSection adds the diagnosis to the sections. The latency breakdown, which details it, becomes a subsection.
+// withSection adds the diagnosis section. If there is a latency breakdown section, it is nested under the diagnosis.
 func withSection(sections []page.Section, own page.Section) []page.Section {
 	i := slices.IndexFunc(sections, func(s page.Section) bool { return s.ID == stages.ID })
 	if i < 0 {
@@ -54,7 +54,7 @@ func withSection(sections []page.Section, own page.Section) []page.Section {
 	return sections
 }
 
-// summary returns the diagnosis for the first screen.
+// summary returns the short diagnosis for the top of the report.
 func summary(s *study.Study, all []diagnosed) string {
 	var trials []string
 	var steady []diagnosed
@@ -77,7 +77,7 @@ func summary(s *study.Study, all []diagnosed) string {
 	}
 }
 
-// reasons names each reason once, with the arms that have it.
+// reasons lists each main cause once, with the arms that it affects.
 func reasons(s *study.Study, all []diagnosed) string {
 	var sentences []string
 	for _, code := range diagnosis.Codes() {
@@ -116,7 +116,7 @@ func reasons(s *study.Study, all []diagnosed) string {
 }
 
 func section(all []diagnosed) page.Section {
-	const adviceMin = 0.25 // a smaller share gets no advice
+	const adviceMin = 0.25 // minimum share of the latency for which advice is shown
 	blocks := []page.Block{page.Paragraph("The time of a sample of writes is divided among its causes, from " +
 		"measurements only. For the slowest 1%, the shares are of the time by which they exceed the median. " +
 		"`raftmark explain DIR` prints the same, and exports the slowest writes as a trace.")}
@@ -155,7 +155,8 @@ func section(all []diagnosed) page.Section {
 	return page.Section{ID: frame.DiagnosisID, Title: "Diagnosis", Blocks: blocks}
 }
 
-// evidence puts the node before the evidence, so that the first column stays narrow.
+// evidence returns the evidence for a cause, prefixed with the node. This keeps the node out of the narrow first
+// column.
 func evidence(c diagnosis.Cause) string {
 	if node := strings.Trim(strings.TrimPrefix(c.Subject(), string(c.Code)), " ()"); node != "" {
 		return node + ": " + c.Evidence

@@ -1,2 +1,3 @@
-// Package causes presents the diagnosis of each arm: one sentence for the first screen, and a section with the details.
+// Package causes renders the latency diagnosis of each arm: a short summary for the top of the report, and a section
+// with the details.
 package causes

@@ -33,8 +33,8 @@ func effectTable(caption string) *table.Table {
 	return t
 }
 
-// wideFactor limits the inconclusive intervals that are printed: a bound further than this factor from the ratio is
-// uninformative.
+// wideFactor is the maximum factor between an inconclusive ratio and its confidence bounds. A wider interval is
+// uninformative and is shown as "very wide".
 const wideFactor = 100
 
 func (c change) addTo(t *table.Table, rows []row) {
@@ -61,7 +61,7 @@ type row struct {
 	result.Estimate
 }
 
-// rows returns the main effect, optionally followed by the conditional ones.
+// rows returns the main effect. If conditional is set, the conditional effects follow it.
 func (c change) rows(conditional bool) []row {
 	rows := []row{{c.label(), c.Estimate}}
 	for _, g := range c.Given {
@@ -129,8 +129,8 @@ func (r row) ratio() plot.RatioRow {
 	return plot.RatioRow{Label: r.label, Ratio: r.Ratio, Low: low, High: high, Neutral: true}
 }
 
-// ByLoad draws the page's main change at several load points. Each group holds the points of one metric. It returns
-// nil if no single change represents the result.
+// ByLoad plots the report's main effect at several load points. Each group holds the load points of one metric. ByLoad
+// returns nil if no single effect is representative of the result.
 func (e *Effects) ByLoad(groups ...[]analysis.Key) page.Block {
 	if len(e.metrics) == 0 {
 		return nil
@@ -225,7 +225,7 @@ func (e *Effects) mapPanels(o plot.ConfigOptions, key analysis.Key, others []str
 	return panels
 }
 
-// LatencyThroughput draws p99 latency against throughput. points returns an arm's load points.
+// LatencyThroughput plots a latency quantile against throughput. points returns an arm's load points.
 func LatencyThroughput(s *study.Study, quantile, caption string, points func(*study.Arm) []plot.PanelPoint) page.Block {
 	var panel plot.Panel
 	for _, a := range s.Arms {
@@ -247,7 +247,7 @@ func LatencyThroughput(s *study.Study, quantile, caption string, points func(*st
 	}
 }
 
-// Point returns the median and the range of values at x. Without values, the point has no Y.
+// Point returns a chart point at x with the median and the range of values. If values is empty, Y is NaN.
 func Point(x float64, values []float64) plot.PanelPoint {
 	if len(values) == 0 {
 		return plot.PanelPoint{X: x, Y: math.NaN(), Low: math.NaN(), High: math.NaN()}

@@ -19,26 +19,26 @@ import (
 type Effects struct {
 	s       *study.Study
 	arms    []*study.Arm
-	result  *result.Result // restricted to arms
+	result  *result.Result // a copy of the result that contains only the arms above
 	metrics []analysis.Key // the page's metrics, most important first
-	changes []change       // largest first
+	changes []change       // sorted by effect size, descending
 	best    []result.Best
-	pairs   map[[3]string][]change // cache of between
-	single  []analysis.Key         // the metrics for which some arm has only one value
+	pairs   map[[3]string][]change // memoizes the between method
+	single  []analysis.Key         // metrics for which some arm has only one observation
 }
 
-// change is an effect in the direction in which a reader varies the axis: from off to on, from the smaller to the
-// larger value, or from the earlier to the later arm. Its ratio may be below 1.
+// change is an effect oriented for presentation: from off to on, from the smaller to the larger value, or from the
+// earlier to the later arm. Its ratio may be below 1.
 type change struct {
 	result.Effect
 	key    analysis.Key
 	levels int
 	single bool // some arm has only one run or trial
-	hinted bool // one side is raftmark with disconnect hints, and the other is another system
+	hinted bool // compares raftmark with disconnect hints against another system
 }
 
-// Of analyses a result. metrics lists the metrics that the page is about, most important first. The baseline without
-// Raft is a reference and not a configuration, so it is left out.
+// Of computes the effects in a result. metrics lists the report's main metrics, most important first. The baseline (the
+// log without Raft) is excluded, because it is a reference and not a configuration.
 func Of(s *study.Study, metrics []analysis.Key) *Effects {
 	return of(s, slices.DeleteFunc(slices.Clone(s.Arms), (*study.Arm).Baseline), metrics)
 }
@@ -69,7 +69,8 @@ func of(s *study.Study, arms []*study.Arm, metrics []analysis.Key) *Effects {
 	return e
 }
 
-// includes reports whether a metric of an arm belongs to a series, whose load point omits the settings that are axes.
+// includes reports whether an arm's metric belongs to a series. The names must be equal, and the series' load point
+// must be a subset of the metric's, because a series omits the settings that are axes.
 func includes(metric, series analysis.Key) bool {
 	parts := strings.Split(metric.At, ",")
 	foreign := func(part string) bool { return part != "" && !slices.Contains(parts, part) }
@@ -98,7 +99,7 @@ func (e *Effects) levels(axis string) []string {
 	return values
 }
 
-// magnitude returns the size of a value such as "64", "10ms", "1KiB" or "500/s", or NaN if the value is a name.
+// magnitude parses a value such as "64", "10ms", "1KiB" or "500/s". It returns NaN if the value is not numeric.
 func magnitude(value string) float64 {
 	if d, err := time.ParseDuration(value); err == nil {
 		return d.Seconds()
@@ -141,9 +142,9 @@ func (c change) orient(levels []string) change {
 	return c
 }
 
-// qualify adds a condition to a change that was measured at only one value of another axis. That happens if arms are
-// missing, or if a bound on open-loop throughput rests on one overloaded arm: the other arms only show the offered
-// rate.
+// qualify marks a change as conditional if it was measured at only one value of another axis. That happens if arms are
+// missing. It also happens if a bound on open-loop throughput comes from a single overloaded arm, because the
+// throughput of the other arms merely equals the offered rate.
 func (e *Effects) qualify(c change) change {
 	if len(c.Given) > 0 {
 		return c
@@ -188,10 +189,11 @@ func differs(e result.Estimate) bool {
 	return stats.Comparison{Outcome: stats.Outcome(e.Outcome)}.Differs()
 }
 
-// size returns the factor of an estimate, regardless of its direction.
+// size returns the magnitude of an effect: its ratio or the reciprocal, whichever is larger.
 func size(e result.Estimate) float64 { return max(e.Ratio, 1/e.Ratio) }
 
-// strongest returns the largest confirmed conditional effect. Without one it returns the main effect, with no axis.
+// strongest returns the largest significant conditional effect. If there is none, it returns the main effect with an
+// empty Axis.
 func (c change) strongest() result.ConditionalEffect {
 	top := result.ConditionalEffect{Estimate: c.Estimate}
 	for _, g := range c.Given {
@@ -204,7 +206,7 @@ func (c change) strongest() result.ConditionalEffect {
 
 func (c change) detected() bool { return differs(c.strongest().Estimate) }
 
-// on returns the changes of one metric: the detected ones first, each group largest first.
+// on returns the changes of one metric. Significant changes come first, and each group is sorted by descending size.
 func (e *Effects) on(key analysis.Key) []change {
 	var detected, others []change
 	for _, c := range e.changes {

@@ -13,21 +13,23 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/study"
 )
 
-// largeFactor is the minimum size for an unconfirmed effect, or one on a secondary metric, to become the title.
+// largeFactor is the minimum ratio at which an unconfirmed effect, or an effect on a secondary metric, becomes the
+// title.
 const largeFactor = 2
 
-// Headline is the finding about the axes.
+// Headline summarizes the effects of the axes for the top of a report.
 type Headline struct {
-	// Title is empty if no effect is important enough to lead the page.
+	// Title is empty if no effect is important enough to become the report title.
 	Title string
-	// Lead has at most two sentences. Without a title it has at most one, to follow the experiment's own finding.
+	// Lead holds at most two introductory sentences. If Title is empty, it holds at most one, which follows the
+	// experiment's own finding.
 	Lead []string
 	// Secondary is set if the title is not about the experiment's first metric.
 	Secondary bool
 	Metric    string // the name of the metric that the title is about
 }
 
-// Headline returns the finding about the axes.
+// Headline summarizes the most important effects.
 func (e *Effects) Headline() Headline {
 	for i, key := range e.metrics {
 		top := e.on(key)[0]
@@ -60,8 +62,8 @@ func (e *Effects) Headline() Headline {
 	return Headline{Lead: e.sentence(clauses...)}
 }
 
-// ranking reports whether the axis lists systems or more than two alternatives. The two that differ most would make a
-// misleading title.
+// ranking reports whether the axis compares systems or more than two non-numeric alternatives. For such an axis, a
+// title about the two extremes would be misleading.
 func (c change) ranking() bool { return c.Axis == "system" || c.levels > 2 && !numeric(c.From, c.To) }
 
 // singleRun reports whether the change has no interval because an arm has only one run or trial.
@@ -74,8 +76,9 @@ func (e *Effects) sentence(clauses ...string) []string {
 	return []string{e.s.Sentence(strings.Join(clauses, "; ")) + "."}
 }
 
-// headline describes one metric. An impairment such as the round trip is part of the environment, not a setting to
-// choose. If one is an axis, the title describes the other axes at its highest value, and the lead at its lowest.
+// headline summarizes the effects on one metric. An injected impairment, such as network delay, is part of the
+// environment and not a tunable setting. If an impairment is an axis, the title describes the other axes at the highest
+// impairment, and the lead describes them at the lowest.
 func (e *Effects) headline(key analysis.Key) Headline {
 	changes := e.on(key)
 	impairment := func(c change) bool { return study.Impairs(c.Axis) && numeric(c.From, c.To) }
@@ -100,7 +103,7 @@ func (e *Effects) headline(key analysis.Key) Headline {
 	}
 }
 
-// at analyses the arms that have one value of an axis.
+// at computes the effects among the arms that have the given value on an axis.
 func (e *Effects) at(axis, value string) *Effects {
 	other := func(a *study.Arm) bool { return level(a.Name, axis) != value }
 	return of(e.s, slices.DeleteFunc(slices.Clone(e.arms), other), nil)
@@ -119,13 +122,14 @@ func leading(changes []change, metric string) (first string, rest []string) {
 	return first, rest
 }
 
-// substitutes reports whether a matters most while b is not applied, and both move the metric in the same direction.
+// substitutes reports whether a has its largest effect when b is not applied, and both move the metric in the same
+// direction.
 func substitutes(a, b change) bool {
 	g := a.strongest()
 	return g.Axis == b.Axis && g.Value == b.From && (g.Ratio > 1) == (b.strongest().Ratio > 1)
 }
 
-// clause states a change in words.
+// clause describes a change as an English clause.
 func (c change) clause(metric string) string {
 	top := c.strongest()
 	switch {
@@ -142,8 +146,9 @@ func (c change) clause(metric string) string {
 	}
 }
 
-// predicate returns, for example, "raises throughput 20 to 30 times" or "lowers it by 23%". If the interval allows less
-// than half of the effect on a log scale, the estimate alone would overstate it, so the interval follows.
+// predicate returns a phrase such as "raises throughput 20 to 30 times" or "lowers it by 23%". If the lower confidence
+// bound is less than half the effect on a log scale, it appends the interval, because the point estimate alone would
+// overstate the effect.
 func predicate(metric string, estimates ...result.Estimate) string {
 	verb, bound := "raises", ""
 	if estimates[0].Ratio < 1 {
@@ -172,7 +177,7 @@ func predicate(metric string, estimates ...result.Estimate) string {
 			if estimates[0].Ratio < 1 {
 				percent /= x
 			}
-			if percent < 1 { // a bound of 0 would contradict the finding
+			if percent < 1 { // rounding to 0% would contradict a significant effect
 				return fmt.Sprintf("%.1f", percent)
 			}
 			return fmt.Sprintf("%.0f", percent)
@@ -193,7 +198,7 @@ func factor(x float64) string {
 	return show.About(x, math.Round)
 }
 
-// bestClause names the best arm. If several are indistinguishable, it says what they have in common instead.
+// bestClause names the best arm. If several arms are statistically tied, it names the settings that they share instead.
 func (e *Effects) bestClause(key analysis.Key, metric string) string {
 	i := slices.IndexFunc(e.best, func(b result.Best) bool { return b.Metric == key.Name && b.At == key.At })
 	if i < 0 || len(e.arms) <= 2 {
@@ -202,7 +207,7 @@ func (e *Effects) bestClause(key analysis.Key, metric string) string {
 	scope := ""
 	all, _ := study.Injected(e.arms)
 	if len(e.arms) < len(slices.DeleteFunc(slices.Clone(e.s.Arms), (*study.Arm).Baseline)) {
-		scope = "with " + show.Named(all, "injected impairment") + ", " // other arms may be better
+		scope = "with " + show.Named(all, "injected impairment") + ", " // arms outside this subset may be better
 	}
 	names := append([]string{e.best[i].Arm}, e.best[i].Indistinguishable...)
 	switch labels := e.labels(names); len(names) {

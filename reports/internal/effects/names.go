@@ -14,7 +14,7 @@ import (
 	"github.com/raftmark/raftmark/reports/label"
 )
 
-// metricName returns the name of a metric in a sentence.
+// metricName returns the name of a metric for use in a sentence.
 func metricName(key analysis.Key) string {
 	switch {
 	case key.At == analysis.AllPoints:
@@ -55,13 +55,14 @@ func loadLabel(key analysis.Key) string {
 	return strings.Join(parts, ", ")
 }
 
-// axisName returns the name of an axis in a sentence.
+// axisName returns the name of an axis for use in a sentence.
 func axisName(axis string) string {
 	names := map[string]string{"rtt": "round trip", "machine": "state machine", "nodes": "cluster size"}
 	return cmp.Or(names[axis], label.Axis(strings.TrimPrefix(axis, "raft.")))
 }
 
-// feature returns the feature that a value switches off, or "". A limit of 1 switches batching or pipelining off.
+// feature returns the name of the feature that an axis value disables, or "". A limit of 1 disables batching or
+// pipelining.
 func feature(axis, value string) string {
 	switch {
 	case isOff(value):
@@ -106,7 +107,7 @@ func (c change) subject() string {
 	}
 }
 
-// choice names the axis as the subject of a sentence that has no direction.
+// choice names the axis as the subject of a sentence that does not state the direction of the effect.
 func (c change) choice() string {
 	switch {
 	case c.levels == 2 && c.Axis == "transport":
@@ -136,7 +137,7 @@ func (c change) unit() string {
 	return "run"
 }
 
-// outcome returns the decision about an estimate of the change.
+// outcome describes the statistical conclusion for an estimate, such as "inconclusive".
 func (c change) outcome(e result.Estimate) string {
 	switch {
 	case differs(e):

@@ -8,10 +8,10 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/study"
 )
 
-// alternativesMax is the maximum number of alternatives that tables compare individually.
+// alternativesMax is the maximum number of axis values for which tables show pairwise comparisons.
 const alternativesMax = 8
 
-// between returns the change between two values of an axis, or nothing if they have no comparable arms.
+// between returns the change between two values of an axis. The result is empty if they have no comparable arms.
 func (e *Effects) between(key analysis.Key, axis, from, to string) []change {
 	pair := [3]string{axis, from, to}
 	if _, known := e.pairs[pair]; !known {
@@ -30,8 +30,9 @@ func (e *Effects) between(key analysis.Key, axis, from, to string) []change {
 	return slices.DeleteFunc(slices.Clone(e.pairs[pair]), func(c change) bool { return !includes(key, c.key) })
 }
 
-// expand replaces a change between the extremes of several alternatives, which would exaggerate, by the comparisons of
-// the first alternative with each other one. Three alternatives are compared in all pairs.
+// expand replaces each comparison between the extremes of several alternatives, which would exaggerate the effect, with
+// comparisons of the first alternative against each of the others. If there are exactly three alternatives, it compares
+// all pairs.
 func (e *Effects) expand(changes ...change) (all []change) {
 	for _, c := range changes {
 		if !c.ranking() || c.levels <= 2 || c.levels > alternativesMax {
@@ -55,7 +56,8 @@ func (e *Effects) expand(changes ...change) (all []change) {
 	return all
 }
 
-// featured returns the change that represents a metric. QUIC always encrypts, so it is compared with TLS if possible.
+// featured returns the change to highlight for a metric. QUIC is always encrypted, so it is compared with TLS if
+// possible.
 func (e *Effects) featured(key analysis.Key) change {
 	top := e.on(key)[0]
 	if top.Axis == "transport" && top.levels > 2 {

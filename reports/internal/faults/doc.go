@@ -1,4 +1,4 @@
-// Package faults presents fault trials: outages, failover phases and single trials.
+// Package faults renders the report content for fault trials: outages, failover phases and individual trials.
 //
 //	f := faults.Of(s)
 //	err := s.EachOp(f.Take)

@@ -19,7 +19,8 @@ type Trials struct {
 	watching []*watched                               // trials that are drawn individually
 }
 
-// Of aligns the trials of each kind and chooses those to draw individually. Pass the operations to Take next.
+// Of aligns the trials of each fault kind at the time of the fault, and selects the trials to draw individually. The
+// caller must then pass every operation to [Trials.Take].
 func Of(s *study.Study) *Trials {
 	f := alignTrials(s)
 	f.watchMedianAndWorst()
@@ -49,8 +50,8 @@ func (s *Trials) Take(a *study.Arm, op *result.OpRow, response float64) {
 	}
 }
 
-// kindOf returns the traits of a fault kind. For an unknown kind, the report claims neither what the fault does nor
-// that an election timeout bounds its outage.
+// kindOf returns the properties of a fault kind. For an unknown kind it returns neutral defaults, so that the report
+// neither describes the fault nor assumes that an election timeout bounds the outage.
 func kindOf(name string) faultkind.Kind {
 	k, known := faultkind.Find(name)
 	if !known {
@@ -59,13 +60,13 @@ func kindOf(name string) faultkind.Kind {
 	return k
 }
 
-// electionBounds reports whether an outage of the kind starts with the wait for an election timeout.
+// electionBounds reports whether the outage after this fault kind begins with waiting for an election timeout.
 func electionBounds(kind string) bool {
 	k := kindOf(kind)
 	return k.Election == faultkind.ElectionSure && !k.All && !k.Orderly
 }
 
-// Metrics lists the outage of each kind.
+// Metrics returns the key of the outage metric for each fault kind.
 func (s *Trials) Metrics() (keys []analysis.Key) {
 	for _, kind := range s.Kinds {
 		keys = append(keys, analysis.Key{Name: analysis.Outage, At: kind})
@@ -73,7 +74,7 @@ func (s *Trials) Metrics() (keys []analysis.Key) {
 	return keys
 }
 
-// Method defines the outage and describes how the faults were injected.
+// Method returns the methodology notes that define an outage and describe how the faults were injected.
 func (s *Trials) Method() []string {
 	if len(s.Kinds) == 0 {
 		return nil
@@ -112,7 +113,8 @@ func (s *Trials) Section() page.Section {
 	return section
 }
 
-// Struck returns the window of each trial, from the fault command to its end. It omits the control.
+// Struck returns the time window of each trial, from the fault command to the end of the trial. It omits control
+// trials.
 func Struck(a *study.Arm) []study.Window {
 	var windows []study.Window
 	for kind, trials := range a.AllTrials() {

@@ -14,7 +14,7 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// electionTimeout returns the bounds of the election timeout in milliseconds, or zeros if the arms differ in them.
+// electionTimeout returns the election timeout range in milliseconds, or zeros if the range differs between arms.
 func (s *Trials) electionTimeout() (low, high float64) {
 	for i, a := range s.Arms {
 		l, h := study.ElectionMin(a.Config), study.ElectionMax(a.Config)
@@ -26,7 +26,7 @@ func (s *Trials) electionTimeout() (low, high float64) {
 	return low, high
 }
 
-// outagesFigure draws every trial of a kind.
+// outagesFigure plots the outage of every trial of one fault kind.
 func (s *Trials) outagesFigure(kind string) page.Block {
 	var rows []plot.WaitRow
 	var all []float64
@@ -56,7 +56,7 @@ func (s *Trials) outagesFigure(kind string) page.Block {
 	}
 }
 
-// kindsFigure draws every trial of every kind, and the control.
+// kindsFigure plots the outage of every trial of every fault kind, including the fault-free control.
 func (s *Trials) kindsFigure() page.Block {
 	var arms []string
 	for _, a := range s.Arms {
@@ -151,7 +151,7 @@ func (s *Trials) scatterPanel(a *study.Arm, w *watched) plot.ScatterPanel {
 	return panel
 }
 
-// stepsFigure draws the median trial until its recovery.
+// stepsFigure draws a space-time diagram of the median trial, up to the recovery.
 func (s *Trials) stepsFigure(kind string) page.Block {
 	all := s.watchedOf(kind)
 	i := slices.IndexFunc(all, func(w *watched) bool { return w.rank == medianRank })
@@ -173,7 +173,8 @@ func (s *Trials) hasDiagrams(kind string) bool {
 	return len(s.Events) > 0 && !result.Survived(kind) && !s.Foreign()
 }
 
-// spaceTimeFigures draws the worst trial of a kind, and the median one unless the page starts with it.
+// spaceTimeFigures draws space-time diagrams of the worst and the median trial of a fault kind. It omits the median
+// trial if the top of the report already shows it.
 func (s *Trials) spaceTimeFigures(kind string) (blocks []page.Block) {
 	for _, w := range s.watchedOf(kind) {
 		if s.hasDiagrams(kind) && w.rank != "" && (w.rank != medianRank || len(s.Kinds) > 1) {

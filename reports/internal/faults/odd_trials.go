@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	anomaliesMax = 12 // trials that are listed individually
-	excerptMax   = 14 // events shown per trial
+	anomaliesMax = 12 // maximum number of trials that are listed individually
+	excerptMax   = 14 // maximum number of events shown per trial
 )
 
 // anomaly is an unusual trial.
@@ -25,7 +25,7 @@ type anomaly struct {
 	weight float64
 }
 
-// odd lists the unusual trials with their events. They remain in all tables and charts.
+// odd lists the unusual trials with their events. Unusual trials are not excluded from any table or chart.
 func (s *Trials) odd() []page.Block {
 	var blocks []page.Block
 	odd := s.oddTrials()
@@ -59,7 +59,7 @@ func (s *Trials) oddTrials() []anomaly {
 	return odd
 }
 
-// oddities returns the reasons why a trial is unusual for its arm and kind.
+// oddities returns the reasons why a trial is unusual for its arm and fault kind, and a weight for ranking it.
 func (s *Trials) oddities(t result.Trial, outages stat.Sample) (why []string, weight float64) {
 	add := func(w float64, format string, args ...any) {
 		why, weight = append(why, fmt.Sprintf(format, args...)), weight+w

@@ -19,7 +19,7 @@ func (s *Trials) medians(kind string) study.Values {
 	return s.Values(func(a *study.Arm) *float64 { return study.Median(a.Outages(kind)) }, show.TimeMs)
 }
 
-// Opening returns the first screen of an experiment with faults. Its title is empty if there are no trials.
+// Opening returns the report summary for an experiment with faults. Its title is empty if there are no trials.
 func (s *Trials) Opening() frame.Opening {
 	kinds := slices.DeleteFunc(slices.Clone(s.Kinds), func(kind string) bool { return len(s.medians(kind)) == 0 })
 	o := frame.Opening{Numbers: s.numbers(kinds), Cautions: append(s.caveats(), s.unrecovered()...)}
@@ -54,7 +54,7 @@ func (s *Trials) Opening() frame.Opening {
 	return o
 }
 
-// fewestTrials returns the size of the smallest sample, or math.MaxInt if there is none.
+// fewestTrials returns the minimum number of trials per arm and fault kind, or math.MaxInt if there are no trials.
 func (s *Trials) fewestTrials(kinds []string) int {
 	fewest := math.MaxInt
 	for _, kind := range kinds {
@@ -84,7 +84,7 @@ func (s *Trials) numbers(kinds []string) []page.Number {
 	return []page.Number{s.Number("Longest outage in "+show.Plural(trials, "trial"), longest)}
 }
 
-// noFailover summarizes the trials of a kind in which no server took over. It returns nil if there are none.
+// noFailover summarizes the trials of a fault kind in which no failover happened. It returns nil if there are none.
 func noFailover(a *study.Arm, kind string) *result.NoFailover {
 	sum := result.FaultSummary{Kind: kind}
 	for _, t := range a.Censored[kind] {
@@ -108,7 +108,7 @@ func (s *Trials) noFailovers() (clauses []string) {
 	return clauses
 }
 
-// caveats returns the conditions that limit a comparison of outages.
+// caveats returns cautions about settings that affect the comparability of outages.
 func (s *Trials) caveats() []string {
 	var parts []string
 	if slices.Contains(s.Kinds, result.KindLeaderStop) {
@@ -134,8 +134,8 @@ func (s *Trials) control() string {
 	return ""
 }
 
-// timeoutShare describes the share of the outages that is due to the election timeout. It covers only the kinds that
-// wait for the timeout, and omits arms with disconnect hints, which skip that wait.
+// timeoutShare describes the share of the outage time that is spent waiting for the election timeout. It covers only
+// the fault kinds that involve this wait, and omits arms with disconnect hints, which skip it.
 func (s *Trials) timeoutShare(kinds ...string) string {
 	var shares study.Values
 	var covered []string

@@ -11,7 +11,8 @@ import (
 	"github.com/raftmark/raftmark/reports/stat"
 )
 
-// Overlay draws throughput and response time around a kind of fault. It returns nil without operations.
+// Overlay plots throughput and response time around the faults of one kind. It returns nil if no operations were
+// recorded.
 func (s *Trials) Overlay(kind string, compact bool) page.Block {
 	few, offered := false, 0.0
 	var aligned []*study.Arm
@@ -49,7 +50,7 @@ func (s *Trials) Overlay(kind string, compact bool) page.Block {
 	}
 }
 
-// band returns p10 and p90 of a sample, or its range if it has few values.
+// band returns the p10 and p90 of a sample, or its minimum and maximum if few is set.
 func band(sample stat.Sample, few bool) (low, high float64) {
 	if few {
 		return sample[0], sample[len(sample)-1]

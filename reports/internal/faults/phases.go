@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// phase is a step of a trial. [result.Trial.PhasesMs] has its duration.
+// phase is a stage of a fault trial, such as detection or election. [result.Trial.PhasesMs] returns its duration.
 type phase struct{ name, title, meaning string }
 
 // stackedPhases is the number of consecutive phases from a fault to the first acknowledgement.

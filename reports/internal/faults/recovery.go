@@ -13,20 +13,21 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// Recovery describes what a kind of fault does to an arm's load, as medians over its trials.
+// Recovery describes how a fault kind affects an arm's throughput and latency. Values are medians over trials unless
+// noted otherwise.
 type Recovery struct {
 	Trials int // 0 if the arm has no such trials or no timeline
-	// Dip100ms and Dip1s are the fractions of the offered operations that were missing from the throughput in the worst
-	// window of that length.
+	// Dip100ms and Dip1s are the largest throughput shortfalls in any 100 ms and 1 s window, as fractions of the offered
+	// load.
 	Dip100ms, Dip1s float64
 	Backlog         float64 // the peak number of operations in flight
 	PeakUs          float64 // the longest response time of an acknowledged operation
-	Unknown         int64   // operations with an unknown outcome, in all trials together
+	Unknown         int64   // total number of operations with an unknown outcome
 	Shed            bool    // the in-flight limit capped the backlog in some trial
 	// Us is the time from the fault until latency was back to normal. It is +Inf unless most trials recovered.
 	Us          float64
 	Unrecovered int     // trials that ended without a recovery
-	Relapsed    int     // unrecovered trials with briefly normal latency, for example until the killed node returned
+	Relapsed    int     // unrecovered trials whose latency was briefly normal, e.g. until the killed node restarted
 	WaitedUs    float64 // the duration of the shortest unrecovered trial
 }
 
@@ -82,8 +83,8 @@ func between(bins []result.TimelineBin, from, to int64) []result.TimelineBin {
 	return bins[index(from):max(index(from), index(to))]
 }
 
-// dip returns the largest shortfall of acknowledgements in any window that ends within a trial. It is relative to the
-// operations that were due in the same window, so that random arrivals do not count as a dip.
+// dip returns the largest shortfall of acknowledgements in any window that ends within a trial. The shortfall is
+// relative to the operations scheduled in that window, so that variation in arrivals does not count as a dip.
 func dip(all []result.TimelineBin, t result.Trial, windowUs int64) (worst float64) {
 	bins := between(all, t.CommandUs-windowUs, t.EndUs)
 	var offered, ok int64
@@ -108,7 +109,7 @@ func (r Recovery) BacklogText() string {
 	return table.Count(int64(r.Backlog))
 }
 
-// Failure returns a clause about the trials that did not recover, or "" if all did.
+// Failure describes the trials that did not recover, or returns "" if all trials recovered.
 func (r Recovery) Failure() string {
 	if r.Unrecovered == 0 {
 		return ""

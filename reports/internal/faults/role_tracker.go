@@ -118,7 +118,7 @@ func (l *roleTracker) take(e *result.Event) bool {
 	return true
 }
 
-// plainEvents lists the events that only add a mark or record a process exit.
+// plainEvents lists the events that cause no role change other than a process exit, with their diagram labels.
 var plainEvents = map[string]struct {
 	mark plot.MarkKind
 	text string

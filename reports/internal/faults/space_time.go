@@ -16,8 +16,8 @@ import (
 
 // Asked selects the trials to draw. The zero value selects the median and the worst trial of each kind.
 type Asked struct {
-	Arm   string // name or label; "" selects all arms or, if Trial is set, the first arm that has that trial
-	Kind  string // fault kind; "" selects all kinds or, if Trial is set, the first kind
+	Arm   string // name or label; "" selects all arms, or the first arm that has the given Trial
+	Kind  string // fault kind; "" selects all kinds, or the first kind if Trial is set
 	Trial int    // 1-based number within the arm and kind; 0 selects the median and the worst trial
 }
 
@@ -44,7 +44,7 @@ func Trace(all *study.Study, o Asked) ([]plot.Figure, error) {
 	return figures, nil
 }
 
-// watchAsked selects one trial by its number, or the median and the worst trial of an arm or a kind.
+// watchAsked selects the trials to draw: the trial with the given number, or the median and the worst matching trial.
 func (s *Trials) watchAsked(o Asked) {
 	if o.Trial == 0 {
 		narrowed := &Trials{Study: &study.Study{Result: s.Result}, aligned: s.aligned}
@@ -84,10 +84,10 @@ func (s *Trials) trialCounts() string {
 	return cmp.Or(strings.Join(parts, "; "), "none")
 }
 
-// marksMax limits the marks of a diagram. Flapping links would make it unreadable.
+// marksMax limits the number of marks in a diagram, which flapping links would otherwise make unreadable.
 const marksMax = 60
 
-// spaceTime turns the records around a trial into a diagram.
+// spaceTime builds a space-time diagram from the events and operations around a trial.
 func (s *Trials) spaceTime(w *watched) plot.SpaceTime {
 	t := w.trial
 	d := plot.SpaceTime{

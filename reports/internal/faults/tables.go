@@ -20,7 +20,7 @@ func errorsOf(trials []result.Trial) (n int64) {
 	return n
 }
 
-// Headline returns the outage of each kind and arm, and of the control.
+// Headline returns a table of the outages by fault kind and arm, including the fault-free control.
 func (s *Trials) Headline() *table.Table {
 	t := s.Table("Outages. An outage is the longest time without an acknowledgement; noop is the control without a fault.",
 		1, "fault", "trials", "median [95% CI]", "range", "errors")
@@ -81,7 +81,7 @@ func summaryOf(a *study.Arm, kind string) result.FaultSummary {
 	return result.FaultSummary{}
 }
 
-// duringTable shows the operations that were scheduled while a fault was active.
+// duringTable shows the response times of the operations that were scheduled while a fault was active.
 func (s *Trials) duringTable(kind string) *table.Table {
 	t := s.Table("Response time while "+kind+" lasted, all trials pooled.", 0,
 		"offered", "achieved", "errors", "n", "p50", "p90", "p99", "p99.9", "max")
@@ -111,7 +111,7 @@ func outageText(t result.Trial) string {
 	return show.Milliseconds(t.OutageMs)
 }
 
-// trialText returns the outage of a trial with its phases.
+// trialText formats the outage of a trial, followed by the durations of its phases.
 func trialText(t result.Trial) string {
 	var parts []string
 	all := phasesOf(t.Kind)

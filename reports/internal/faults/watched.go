@@ -13,14 +13,14 @@ import (
 type watched struct {
 	arm   *study.Arm
 	trial result.Trial
-	// rank describes the trial among those of its kind, such as "the longest outage". It may be empty.
+	// rank says why the trial was selected, such as "the longest outage". It may be empty.
 	rank     string
-	n        int   // the number of trials that rank refers to
+	n        int   // the number of trials among which this trial was ranked
 	from, to int64 // an operation is kept if it is scheduled or completes in this range
 	ops      []result.OpRow
 }
 
-// watchedOpsMax caps the operations of one trial.
+// watchedOpsMax is the maximum number of operations that are kept per trial.
 const watchedOpsMax = 200_000
 
 // watch starts collecting the operations of a trial. It is idempotent.
@@ -45,8 +45,9 @@ func (w *watched) add(op *result.OpRow) {
 	}
 }
 
-// watchMedianAndWorst selects the trials to draw individually: for each kind, the worst trial of each arm and the
-// median trial of the arm with the longest median. The pooled median might not be typical of any arm.
+// watchMedianAndWorst selects the trials to draw individually. For each fault kind, it selects the worst trial of each
+// arm, and the median trial of the arm with the longest median outage. A median over all arms might not be typical of
+// any of them.
 func (s *Trials) watchMedianAndWorst() {
 	for _, kind := range s.Kinds {
 		var slowest *study.Arm
@@ -133,7 +134,7 @@ func (s *Trials) alignKind(kind string) {
 	}
 }
 
-// lasted returns the longest duration of a kind of fault, in milliseconds.
+// lasted returns the longest time for which a fault of this kind was active, in milliseconds.
 func (s *Trials) lasted(kind string) float64 {
 	longest := 0.0
 	for _, a := range s.Arms {
@@ -144,7 +145,8 @@ func (s *Trials) lasted(kind string) float64 {
 	return longest
 }
 
-// untilNext returns the shortest time from a fault of the kind to the next fault, rounded down to half seconds.
+// untilNext returns the shortest time from a fault of this kind to the next fault, in microseconds, rounded down to a
+// multiple of 500 ms.
 func (s *Trials) untilNext(kind string) int64 {
 	least := int64(afterFaultMax)
 	for _, a := range s.Arms {

@@ -26,7 +26,7 @@ func Fold(summary string, blocks ...page.Block) page.Block {
 // List returns a list of the distinct, non-empty items.
 func List(items ...string) page.Block { return page.List{Items: show.Distinct(items...)} }
 
-// Titled sets a finding as the title of a chart.
+// Titled sets the finding that is shown as a chart's title. It returns other blocks unchanged.
 func Titled(b page.Block, finding string) page.Block {
 	if f, ok := b.(page.Figure); ok {
 		f.Finding = finding
@@ -35,7 +35,7 @@ func Titled(b page.Block, finding string) page.Block {
 	return b
 }
 
-// Present returns the blocks that have content.
+// Present returns the non-empty blocks.
 func Present(blocks ...page.Block) (kept []page.Block) {
 	for _, block := range blocks {
 		present := block != nil
@@ -47,7 +47,7 @@ func Present(blocks ...page.Block) (kept []page.Block) {
 		case page.Code:
 			present = b != ""
 		case page.Figure:
-			present = bytes.Count(b.CSV(), []byte("\n")) > 1 // more than the header
+			present = bytes.Count(b.CSV(), []byte("\n")) > 1 // the CSV has at least one data row
 		case page.Details:
 			b.Blocks = Present(b.Blocks...)
 			block, present = b, len(b.Blocks) > 0
@@ -59,8 +59,8 @@ func Present(blocks ...page.Block) (kept []page.Block) {
 	return kept
 }
 
-// tidy drops the empty parts of a section. With a single arm, it also drops the arm's column where the next column
-// names the rows.
+// tidy removes the empty blocks and subsections of a section. If there is only one arm, it also removes the arm column
+// from tables whose second column labels the rows.
 func tidy(s *study.Study, section page.Section) page.Section {
 	section.Blocks = Present(section.Blocks...)
 	for i, b := range section.Blocks {

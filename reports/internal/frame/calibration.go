@@ -14,7 +14,8 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// calibration compares the calibration of the idle hosts with the measured response times.
+// calibration renders the calibration measurements of the idle hosts and compares them with the measured response
+// times.
 func calibration(s *study.Study) []page.Block {
 	c := s.Calibration
 	caption := "Calibration of the idle host before the run."

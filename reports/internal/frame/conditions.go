@@ -14,15 +14,16 @@ import (
 	"github.com/raftmark/raftmark/reports/page"
 )
 
-// defaults holds the scenario's defaults for the settings that a result always records. Any other setting is recorded
-// only if it was set.
+// defaults holds the default values of the settings that every result records. Other settings are recorded only if they
+// were set explicitly.
 var defaults = map[string]string{
 	"heartbeat": "50ms", "election.min": "150ms", "election.max": "300ms", "disk_stall_max": "1s", "disk_delay": "20ms",
 	"tracing": "on", "load.schedule": "poisson", "load.keys": "10000", "load.key_dist": "uniform",
 	"load.max_inflight": "8192", "load.timeout": "10s",
 }
 
-// described lists the settings, and groups of settings, that have their own condition or only schedule the experiment.
+// described lists the settings and setting groups that are never reported as non-default. They either have their own
+// entry in Conditions or only control the schedule of the experiment.
 var described = []string{
 	"name", "description", "seed", "runs", "warmup", "steady", "faults", "trial", "require_stable", "version",
 	"placement", "nodes", "transport", "log", "sync", "machine", "system", "settings", "vars",
@@ -53,7 +54,8 @@ func Conditions(s *study.Study, c Chapter) []page.Fact {
 	}, systemFacts(s)...), func(f page.Fact) bool { return f.Value == "" })
 }
 
-// Settings joins the given settings of the arms. pairs holds keys and formats; a setting that no arm has is left out.
+// Settings formats the given settings of the arms as a comma-separated list. pairs alternates between setting keys and
+// format strings. Settings that no arm has are omitted.
 func Settings(s *study.Study, pairs ...string) string {
 	var parts []string
 	for pair := range slices.Chunk(pairs, 2) {
@@ -81,7 +83,7 @@ func clusterText(s *study.Study) string {
 	}
 	if slices.ContainsFunc(s.Arms, func(a *study.Arm) bool {
 		return a.System() != "" && a.System() != "raftmark" && !a.Baseline()
-	}) { // other systems bring their own transport and log
+	}) { // other systems use their own transport and log
 		return Settings(s, "nodes", nodes, "machine", "%s state machine unless the system has its own")
 	}
 	return Settings(s, "nodes", nodes, "transport", "%s", "log", "%s log", "machine", "%s state machine")
@@ -128,7 +130,7 @@ func nonDefault(s *study.Study) string {
 		axes, _ := analysis.Axes(a.Name)
 		for key, value := range a.Settings() {
 			group, _, _ := strings.Cut(key, ".")
-			isAxis := s.Setting(key) != value && // the labels omit an axis that has only one value
+			isAxis := s.Setting(key) != value && // arm labels omit an axis that has only one value
 				slices.ContainsFunc(axes, func(axis string) bool { return strings.HasSuffix("."+key, "."+axis) })
 			if value == defaults[key] || isAxis || study.Impairs(key) || slices.Contains(described, key) ||
 				slices.Contains(described, group) {

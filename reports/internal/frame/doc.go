@@ -1,7 +1,8 @@
-// Package frame is the one layout of all experiments. A kind of experiment supplies a [Chapter].
+// Package frame implements the report layout that all experiments share. Each kind of experiment supplies its content
+// as a [Chapter]. A report contains, in order:
 //
-//	finding      title, at most two sentences, key numbers, cautions ([Open])
-//	conditions   placement, cluster, durability, load, and everything injected or not default
-//	charts       at most four
-//	sections     Headline, Effects, the chapter's own, Validity, Method, Data
+//	finding     the title, at most two sentences, key numbers and cautions (see [Open])
+//	conditions  the setup: placement, cluster, durability, load, injected impairments and non-default settings
+//	charts      at most four
+//	sections    Headline, Effects, the experiment-specific sections, Validity, Method and Data
 package frame

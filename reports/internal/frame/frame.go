@@ -16,16 +16,16 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// chartsMax is the number of charts before the table of contents.
+// chartsMax is the maximum number of charts before the table of contents.
 const chartsMax = 4
 
 // DiagnosisID identifies the section with the diagnosis.
 const DiagnosisID = "diagnosis"
 
-// Opening is the first screen of a page.
+// Opening is the summary at the top of a report.
 type Opening struct {
-	Title    string   // the finding
-	Lead     []string // sentences, most important first; the page has space for two
+	Title    string   // the main finding
+	Lead     []string // introductory sentences, most important first; at most two are shown
 	Numbers  []page.Number
 	Cautions []string     // caveats that must accompany the finding
 	Charts   []page.Block // most important first; the first one compares the arms
@@ -37,30 +37,30 @@ type Chapter struct {
 	Question string         // the experiment's question, used if its scenario has no description
 	Load     string         // description of the load, shown among the conditions
 	Metrics  []analysis.Key // the metrics by which arms are compared, most important first
-	Tables   []*table.Table // the main numbers, which the console shows too
+	Tables   []*table.Table // the main tables, which are also printed to the console
 	Sections []page.Section
-	// Brief is a small version of the main chart, for an overview.
+	// Brief is a compact version of the main chart, for the overview page.
 	Brief page.Block
-	// Diagnosis names the main cause on the first screen. The section DiagnosisID has the details.
+	// Diagnosis names the main cause of latency, for the summary. The section with ID DiagnosisID has the details.
 	Diagnosis string
 
 	Method, Limits, Anomalies []string
 	// NoCluster is set if no Raft cluster ran, so that safety and durability do not apply.
 	NoCluster bool
-	// Conditions replaces the conditions that are derived from the arms.
+	// Conditions, if set, overrides the setup description that is derived from the arms.
 	Conditions []page.Fact
 }
 
-// Report is a page and its text for the console.
+// Report is a report document and its plain-text summary for the console.
 type Report struct {
 	page.Document
 	Headline string
-	Stamp    string // see Judge; Document.Stamp is set only if the stamp invalidates the findings
+	Stamp    string // validity label from Judge; Document.Stamp is set only for INVALID and UNSAFE
 	Reasons  []string
 }
 
-// Open returns the first screen of a chapter. An important effect of an axis replaces the chapter's own finding. The
-// second result holds the charts of the effects that are not part of the first screen.
+// Open returns the summary at the top of a report. If an axis has an important effect, that effect replaces the
+// chapter's title. The second return value holds the effect charts that the summary does not include.
 func Open(s *study.Study, c Chapter, e *effects.Effects) (Opening, []page.Block) {
 	o, h := c.Opening, e.Headline()
 	o.Lead, o.Charts = show.Distinct(o.Lead...), Present(o.Charts...)
@@ -75,7 +75,7 @@ func Open(s *study.Study, c Chapter, e *effects.Effects) (Opening, []page.Block)
 		}
 		o.Title, o.Charts, later = h.Title, slices.Insert(o.Charts, at, later...), nil
 		own := o.Lead[:min(1, len(o.Lead))]
-		if h.Metric == analysis.Outage { // keep the chapter's sentence on the election timeout's share
+		if h.Metric == analysis.Outage { // keep the sentence about the election timeout's share of the outage
 			o.Lead = append(own, h.Lead[:min(1, len(h.Lead))]...)
 		} else if o.Lead = h.Lead; len(h.Lead) == 0 {
 			o.Lead = own
@@ -87,7 +87,7 @@ func Open(s *study.Study, c Chapter, e *effects.Effects) (Opening, []page.Block)
 	return o, later
 }
 
-// New lays out the report of a chapter.
+// New builds the complete report from the experiment-specific content in c.
 func New(s *study.Study, c Chapter) Report {
 	e := effects.Of(s, c.Metrics)
 	o, effectCharts := Open(s, c, e)
@@ -128,12 +128,12 @@ func New(s *study.Study, c Chapter) Report {
 	return r
 }
 
-// verdict returns the first screen as sentences, for pages that quote the result.
+// verdict returns the summary as a list of sentences, for pages that quote the result.
 func verdict(s *study.Study, c Chapter, o Opening) []string {
 	return show.Distinct(slices.Concat([]string{o.Title + "."}, o.Lead, c.Lead, o.Cautions, []string{safetyPassed(s)})...)
 }
 
-// console returns the first screen and the main tables as text. A stamped result has no finding.
+// console renders the summary and the main tables as plain text. It omits the findings of an invalid or unsafe result.
 func console(d page.Document, tables []*table.Table) string {
 	var numbers, conditions []string
 	for _, n := range d.Numbers {

@@ -57,7 +57,7 @@ func clockMethod(s *study.Study) string {
 		"of the nodes' clocks were known to within %s %s.", table.Duration(within), when)
 }
 
-// ReproduceSection describes how to repeat the experiment and how to render its page again.
+// ReproduceSection describes how to repeat the experiment and how to regenerate its report.
 func ReproduceSection(s *study.Study) page.Section {
 	m := s.Manifest
 	command := s.Hosts.Named(shellLine(m.Command))

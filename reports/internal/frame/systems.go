@@ -14,7 +14,8 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// ofSystems joins the distinct texts for a result's systems. If they differ, each is prefixed with its system's name.
+// ofSystems calls text for each system in a result and joins the distinct strings. If the strings differ between
+// systems, each is prefixed with the name of its system.
 func ofSystems(s *study.Study, text func(result.System) string) string {
 	all := s.Manifest.Systems
 	several := slices.ContainsFunc(all, func(o result.System) bool { return o.Name != all[0].Name }) &&
@@ -33,7 +34,7 @@ func ofSystems(s *study.Study, text func(result.System) string) string {
 	return strings.Join(show.Distinct(texts...), "; or ")
 }
 
-// systemFacts returns the conditions that apply only to systems started from system files.
+// systemFacts returns the setup details that apply only to external systems, which are defined by system files.
 func systemFacts(s *study.Study) []page.Fact {
 	return []page.Fact{
 		{Name: "Client", Value: ofSystems(s, func(o result.System) string {
@@ -52,7 +53,7 @@ func systemFacts(s *study.Study) []page.Fact {
 				varies := slices.ContainsFunc(s.Manifest.Systems, func(other result.System) bool {
 					return other.Name == o.Name && other.Vars[name] != o.Vars[name]
 				})
-				if !varies && o.Vars[name] != "" { // the labels of the arms show the others
+				if !varies && o.Vars[name] != "" { // variables that vary already appear in the arm labels
 					parts = append(parts, name+" "+o.Vars[name])
 				}
 			}
@@ -89,7 +90,7 @@ func systemDurability(s *study.Study) string {
 	})
 }
 
-// systemLimits lists the threats to validity of nodes that were started from system files.
+// systemLimits lists the threats to validity that apply to external systems.
 func systemLimits(s *study.Study) []string {
 	items := []string{"The benchmark sees the system only through its clients, so it cannot compare the nodes' logs. " +
 		"A node counts as caught up when the system file's leader query says that it serves.",

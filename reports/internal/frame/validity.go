@@ -14,7 +14,8 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// The stamps, most severe first. An overloaded result is a finding, so its page keeps its title and numbers.
+// Stamps are the validity labels of a report, most severe first. Overload is a legitimate outcome, so an OVERLOADED
+// report keeps its title and numbers.
 const (
 	StampUnsafe     = "UNSAFE"
 	StampInvalid    = "INVALID"
@@ -89,7 +90,7 @@ func findings(s *study.Study, severities ...result.Severity) (lines []string) {
 	return lines
 }
 
-// overloads returns a caution for each overloaded arm, or one for all if there are many.
+// overloads returns one caution per overloaded arm, or a single combined caution if there are many.
 func overloads(s *study.Study) (lines []string) {
 	for _, a := range s.Arms {
 		if a.Overloaded && a.Steady != nil && a.Steady.AchievedPerS < .99*a.Steady.OfferedPerS {
@@ -107,8 +108,8 @@ func overloads(s *study.Study) (lines []string) {
 	return lines
 }
 
-// HostCautions returns one caution for each way in which the host or the load limits what the numbers show. If several
-// results or arms have the same kind of finding, it describes the worst.
+// HostCautions returns one caution for each kind of interference from the host or the load generator. If several
+// results or arms have the same kind, the caution describes the worst case.
 func HostCautions(all ...*study.Study) (cautions []string) {
 	worst := func(code result.FindingCode, by string) (found result.Finding, value float64) {
 		for _, s := range all {
@@ -162,7 +163,7 @@ func violations(safety result.Safety) (parts []string) {
 	return parts
 }
 
-// linearizable returns the verdict of an arm's check, or "" if there was nothing to check.
+// linearizable returns the outcome of an arm's linearizability check, or "" if there was nothing to check.
 func linearizable(safety result.Safety) string {
 	if safety.Acked == 0 && safety.CheckedOps == 0 && safety.Linearizable != result.SafetyViolation {
 		return ""
@@ -227,7 +228,8 @@ func safetyPassed(s *study.Study) string {
 		"and none was lost.", table.Count(total.Checkable), table.Count(total.Acked))
 }
 
-// safetyChecks names the checks that every arm passed. It is empty if a caution reports on them.
+// safetyChecks names the safety checks that every arm passed. It returns "" if a check failed or is incomplete, because
+// safetyCautions reports that case.
 func safetyChecks(s *study.Study) string {
 	some := func(is func(result.Safety) bool) bool {
 		return slices.ContainsFunc(s.Arms, func(a *study.Arm) bool { return is(a.Safety) })
@@ -246,7 +248,8 @@ func safetyChecks(s *study.Study) string {
 	}
 }
 
-// warningCount points to the warnings, which do not invalidate a result but may have affected its numbers.
+// warningCount returns a note with the number of warnings, or "" if there are none. Warnings do not invalidate a
+// result, but may have affected its numbers.
 func warningCount(s *study.Study) string {
 	var codes []string // each code counts once, regardless of the number of arms and runs
 	for _, f := range s.Summary.Findings {
@@ -260,7 +263,7 @@ func warningCount(s *study.Study) string {
 	return ""
 }
 
-// LostWrites returns the key number for lost writes. Its value is empty if no write could be checked.
+// LostWrites returns the headline number of lost writes. Its value is empty if no write could be checked.
 func LostWrites(s *study.Study) page.Number {
 	total := writes(s)
 	if total.Checkable == 0 {
@@ -313,7 +316,7 @@ func validitySection(s *study.Study, c Chapter) page.Section {
 	}}
 }
 
-// limits lists the threats to validity that follow from the hosts.
+// limits lists the threats to validity that arise from the hosts and the placement of the nodes.
 func limits(s *study.Study) (items []string) {
 	h, e := &s.Hosts, s.Manifest.Environment
 	switch {

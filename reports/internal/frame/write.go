@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/reports/plot"
 )
 
-// The files below result.ReportDir.
+// Names of the files in result.ReportDir.
 const (
 	PageFile     = "index.html"
 	MarkdownFile = "report.md"

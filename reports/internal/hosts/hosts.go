@@ -60,7 +60,7 @@ func Of(m *result.Manifest) Hosts {
 	return h
 }
 
-// Name returns a host's name without the user.
+// Name returns a host's name without the user name and the URL scheme.
 func Name(typed string) string {
 	return strings.TrimPrefix(typed[strings.Index(typed, "@")+1:], scheme)
 }
@@ -68,7 +68,7 @@ func Name(typed string) string {
 // scheme is the prefix of a host that was given as a URL.
 const scheme = "ssh://"
 
-// identity returns a key that identifies a host: its reported identity, or else its canonical name.
+// identity returns a unique key for a host: the machine ID that it reported, or else its canonical name.
 func identity(h *result.Host) string { return cmp.Or(h.Machine, machine(h.Name)) }
 
 // machine returns the canonical name of a host. It drops the user and maps loopback names to local.

@@ -8,7 +8,8 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// Table returns a row per node with its host's calibration and differing traits. The caption lists the shared traits.
+// Table returns one row per node, with its host's calibration and the properties that differ between hosts. The caption
+// lists the properties that all hosts share.
 func (h *Hosts) Table() *table.Table {
 	t := show.Table("", 2, "node", "host")
 	if len(h.All) == 0 {
@@ -20,7 +21,7 @@ func (h *Hosts) Table() *table.Table {
 		if !h.alike(trait) {
 			own = append(own, trait)
 			t.Columns = append(t.Columns, table.Column{Name: trait.name, Text: true})
-		} else if trait.kind != Program { // the same program everywhere is the normal case
+		} else if trait.kind != Program { // identical binaries are expected, so do not list them
 			same = append(same, trait.name+" "+trait.of(&h.All[0]))
 		}
 	}

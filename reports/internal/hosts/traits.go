@@ -12,8 +12,8 @@ import (
 // Kind classifies a trait of a host.
 type Kind int
 
-// A Condition must be equal for results to be comparable. Kernel and Program are software, which is usually the subject
-// of a comparison.
+// Values of Kind. Traits of kind Condition must be equal for two results to be comparable. Kernel and Program may
+// differ, because a comparison usually tests a software change.
 const (
 	Condition Kind = iota
 	Kernel
@@ -25,8 +25,8 @@ type trait struct {
 	name string
 	of   func(*result.Host) string
 	kind Kind
-	// network is set if the trait is also compared for the load generator's host. That host's other traits are in the
-	// result's environment.
+	// network is set if the trait is also compared for the load generator's host. The other traits of that host are
+	// compared as part of the result's environment.
 	network bool
 }
 
@@ -148,7 +148,7 @@ func (t trait) differ(whose string, was, now *result.Host) []Difference {
 	return []Difference{d}
 }
 
-// Conditions returns the traits that affect measurements, for all hosts in one line. It omits software.
+// Conditions describes the traits of kind Condition for all hosts, in one line.
 func (h *Hosts) Conditions() string {
 	var parts []string
 	for _, t := range traits() {

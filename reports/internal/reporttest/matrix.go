@@ -13,15 +13,15 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// Matrix describes a synthetic experiment on transports, batching and pipelining. At a round trip of 10 ms, its
-// capacities are those of a measurement with 32 clients.
+// Matrix describes a synthetic experiment that varies the transport, batching and pipelining. Its throughput values for
+// a 10 ms round trip come from a real measurement with 32 clients.
 type Matrix struct {
-	Axes []string // "key=value,value"
+	Axes []string // each in the form "key=value,value"
 	Runs int
-	// Offered is the rate of an open loop, which overloads the arms with a lower capacity. Zero means a closed loop.
+	// Offered is the open-loop rate. Arms with a lower capacity are overloaded. Zero selects a closed loop.
 	Offered float64
-	Noise   float64 // standard deviation of the log rate; 0 means 0.01
-	Without string  // the name of an arm that is missing
+	Noise   float64 // standard deviation of the logarithm of the rate; 0 means 0.01
+	Without string  // name of an arm to omit
 }
 
 // Write writes the result to dir.

@@ -12,12 +12,12 @@ import (
 // Overview describes the parts of a synthetic overview.
 type Overview struct {
 	Search resulttest.SaturationOptions
-	// Standard is the verdict of the standard part. Loaded modifies the result of the loaded part.
+	// Standard is the verdict of the "standard" part. Loaded modifies the result of the "loaded" part.
 	Standard result.Verdict
 	Loaded   func(*result.Summary, *[]result.Trial)
 }
 
-// Write writes the overview to dir, and its parts next to it.
+// Write writes the overview to dir, and its parts to sibling directories.
 func (o Overview) Write(dir string) error {
 	index := overview.Index{Parts: map[string]string{}}
 	part := func(name string) string {

@@ -9,8 +9,8 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// partNetwork is the time to a follower and back. It needs no clock offset, so it is exact even if the one-way
-// times are not.
+// partNetwork is the stage for the round trip to a follower. It does not depend on the clock offset, so it is exact
+// even if the one-way times are not.
 const partNetwork = "network"
 
 // offsetMayExceedDelay reports whether the clock offset between two hosts may exceed a one-way delay.
@@ -20,7 +20,7 @@ func offsetMayExceedDelay(s *study.Study) bool {
 			continue
 		}
 		for _, g := range a.StageGroups {
-			for _, p := range g.Parts { // the means include proposals whose quorum the leader completed
+			for _, p := range g.Parts { // the means also cover proposals where the leader's fsync completed the quorum
 				if way := p.Name == result.PartToFollower || p.Name == result.PartAck; way && g.ByLeader < 1 &&
 					p.MeanUs/(1-g.ByLeader) < a.StageClock.ErrorUs {
 					return true
@@ -31,7 +31,8 @@ func offsetMayExceedDelay(s *study.Study) bool {
 	return false
 }
 
-// partNames returns the stages that the page shows.
+// partNames returns the names of the stages to show. It merges the one-way network stages if the clocks are too
+// imprecise.
 func partNames(s *study.Study) []string {
 	names := result.StageParts()
 	if offsetMayExceedDelay(s) {
@@ -41,7 +42,7 @@ func partNames(s *study.Study) []string {
 	return names
 }
 
-// groupsOf returns the stage groups of an arm, with the stages of partNames.
+// groupsOf returns the stage groups of an arm, with the stages merged to match partNames.
 func groupsOf(s *study.Study, a *study.Arm) []result.StageGroup {
 	groups := slices.Clone(a.StageGroups)
 	if !offsetMayExceedDelay(s) {

@@ -13,10 +13,11 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// ID identifies the section.
+// ID is the identifier of the latency breakdown section.
 const ID = "stages"
 
-// partOf returns the title and the definition of one of result.StageParts. An unknown part keeps its name.
+// partOf returns the title and the definition of a stage in result.StageParts. For an unknown stage, the title is its
+// name.
 func partOf(name string) (title, meaning string) {
 	p, ok := map[string][2]string{
 		result.PartQueue:        {"proposal queue", "until the leader's event loop takes the proposal"},
@@ -41,7 +42,7 @@ func partOf(name string) (title, meaning string) {
 	return p[0], p[1]
 }
 
-// groupAll is the group of all proposals. The other groups are ranges of percentiles.
+// groupAll names the group that contains all proposals. The other groups are latency percentile ranges.
 const groupAll = "all"
 
 // Section returns the latency breakdown.
@@ -139,7 +140,7 @@ func waterfall(s *study.Study) page.Block {
 	}
 }
 
-// Table returns the time from the proposal to each step.
+// Table returns a table of the cumulative time from the proposal to each processing step.
 func Table(s *study.Study, caption string, of func(*study.Arm) map[string]result.Quantiles) *table.Table {
 	t := s.Table(caption, 1, "step", "n", "p50", "p99")
 	for _, a := range s.Arms {

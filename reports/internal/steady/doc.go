@@ -1,2 +1,3 @@
-// Package steady presents the steady state of a cluster under an open loop: its finding, tables and charts.
+// Package steady renders the report content for the steady state of a cluster under open-loop load: the main finding,
+// tables and charts.
 package steady

@@ -17,7 +17,7 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// Method describes how an open loop is measured.
+// Method returns the methodology notes for open-loop measurements.
 func Method() []string {
 	return []string{
 		"The load is an open loop: the seed fixes the intended start of every operation. The warm-up is excluded.",
@@ -28,7 +28,7 @@ func Method() []string {
 	}
 }
 
-// Load describes an open loop for the conditions of a page. rate is its rate; "" means the configured one.
+// Load describes the open-loop load for the setup section of a report. If rate is "", it uses the configured rate.
 func Load(s *study.Study, rate string) string {
 	var reads []string
 	for _, a := range s.Arms {
@@ -59,7 +59,7 @@ func rates(s *study.Study, of func(*result.Steady) float64) study.Values {
 	}, show.Ops)
 }
 
-// offered returns the configured rates, formatted as in the conditions.
+// offered returns the offered rate of each arm, formatted as in the setup section.
 func offered(s *study.Study) study.Values {
 	return s.Values(func(a *study.Arm) *float64 {
 		if a.Steady == nil {
@@ -76,7 +76,7 @@ func Overloaded(s *study.Study) bool {
 	return slices.ContainsFunc(s.Arms, func(a *study.Arm) bool { return a.Overloaded && a.Steady != nil })
 }
 
-// Finding returns a clause about the steady state, or "" if there is none.
+// Finding summarizes the steady state in one clause. It returns "" if no steady state was measured.
 func Finding(s *study.Study) string {
 	if Overloaded(s) {
 		return "the cluster achieves " + rates(s, achieved).Range() + " of the " + offered(s).Range() + " offered"
@@ -91,7 +91,7 @@ func Finding(s *study.Study) string {
 	return "p50 latency is " + p50 + p99 + " at " + offered(s).Range()
 }
 
-// Opening returns the first screen of an experiment without faults.
+// Opening returns the report summary for an experiment without faults.
 func Opening(s *study.Study) frame.Opening {
 	o := frame.Opening{Title: Finding(s), Numbers: []page.Number{
 		s.Number("p50 latency"+OverRuns(s), s.Latencies(study.P50)),
@@ -106,7 +106,7 @@ func Opening(s *study.Study) frame.Opening {
 	return o
 }
 
-// OverRuns returns the suffix for the name of a key number that is a median over runs.
+// OverRuns returns the suffix that labels a headline number as a median over runs, or "" if there is only one run.
 func OverRuns(s *study.Study) string {
 	if slices.ContainsFunc(s.Arms, func(a *study.Arm) bool { return len(a.SteadyRuns) > 1 }) {
 		return ", median of runs"
@@ -160,7 +160,7 @@ func Headline(s *study.Study) *table.Table {
 	return t
 }
 
-// Quantiles is [show.Quantiles] for response times of an arm, which are lower bounds under overload.
+// Quantiles is like [show.Quantiles], but marks the response times as lower bounds if the arm is overloaded.
 func Quantiles(a *study.Arm, q result.Quantiles) []table.Cell {
 	if !a.Overloaded {
 		return show.Quantiles(q)
@@ -203,7 +203,7 @@ func Section(s *study.Study) (page.Section, error) {
 	)}, err
 }
 
-// latencyThroughput returns nil unless the arms differ in throughput.
+// latencyThroughput plots p99 latency against throughput. It returns nil if all arms have a similar throughput.
 func latencyThroughput(s *study.Study) page.Block {
 	all := rates(s, achieved)
 	if len(all) < 2 {

@@ -12,7 +12,8 @@ import (
 	"github.com/raftmark/raftmark/reports/stat"
 )
 
-// timelineArms merges each arm's bins into columns of equal width. most is the approximate maximum number of columns.
+// timelineArms merges each arm's timeline bins into chart columns of equal width. The argument most is the approximate
+// maximum number of columns.
 func timelineArms(s *study.Study, most float64) []plot.TimelineArm {
 	longest := int64(0)
 	for _, a := range s.Arms {
@@ -41,7 +42,8 @@ func seconds(windows []study.Window) []plot.Span {
 	return spans
 }
 
-// columns merges bins; a gap in time ends a column and is drawn as a gap.
+// columns merges up to perColumn consecutive bins into each chart column. It inserts an empty column where the timeline
+// has a gap.
 func columns(a *study.Arm, perColumn int) []plot.TimelinePoint {
 	var points []plot.TimelinePoint
 	for i := 0; i < len(a.Bins); {
@@ -106,7 +108,7 @@ const (
 	zoomColumnsMax = 800
 )
 
-// LatencyTimeline draws the response time over the whole experiment, with the leaders.
+// LatencyTimeline plots the response time over the whole experiment, and shows which node was the leader.
 func LatencyTimeline(s *study.Study) page.Block {
 	return page.Figure{
 		Figure: plot.LatencyTimeline("latency-timeline", timelineArms(s, columnsMax)),
@@ -115,7 +117,7 @@ func LatencyTimeline(s *study.Study) page.Block {
 	}
 }
 
-// MaximumTimeline draws the maximum response time over the whole experiment. The reader can zoom it.
+// MaximumTimeline plots the maximum response time over the whole experiment as a zoomable chart.
 func MaximumTimeline(s *study.Study) page.Block {
 	return page.Figure{
 		Figure: plot.Slowest("slowest", "Maximum response time over the whole experiment", timelineArms(s, zoomColumnsMax)),

@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/reports/label"
 )
 
-// Settings returns the arm's configuration as dotted keys and texts.
+// Settings returns the arm's configuration as a map from dotted keys to string values.
 func (a *Arm) Settings() map[string]string {
 	all := map[string]string{}
 	for key, value := range Flatten(a.Config) {
@@ -27,7 +27,8 @@ func (a *Arm) Settings() map[string]string {
 	return all
 }
 
-// Setting returns the distinct values of a setting over the arms, joined by "or". It is empty if no arm has it.
+// Setting returns the distinct values of a setting over all arms, joined by "or". It returns "" if no arm has the
+// setting.
 func (s *Study) Setting(key string) string {
 	var values []string
 	for _, a := range s.Arms {

@@ -1,3 +1,3 @@
-// Package study arranges a result for reports: by arm, and within an arm by fault type. It exposes the settings of each
-// arm and formats one value per arm for a sentence or a key number. It is independent of the kind of experiment.
+// Package study organizes a result for reporting: by arm, and within an arm by fault kind. It exposes the settings of
+// each arm and formats per-arm values for sentences and headline numbers. It works for every kind of experiment.
 package study

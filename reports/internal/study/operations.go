@@ -8,10 +8,10 @@ import (
 	"github.com/raftmark/raftmark/reports/stat"
 )
 
-// taker receives an operation with its arm and its response time. See Waited.
+// taker is a callback that receives an operation, its arm and its response time (see [Waited]).
 type taker func(a *Arm, op *result.OpRow, response float64)
 
-// EachOp reads the operations once and passes each to all takers.
+// EachOp reads the recorded operations in a single pass and passes each one to every callback.
 func (s *Study) EachOp(takers ...taker) error {
 	s.opsRead = true
 	byName := map[string]*Arm{}
@@ -30,7 +30,7 @@ func (s *Study) EachOp(takers ...taker) error {
 	return nil
 }
 
-// ReadRest reads the records that the page did not need, so that a corrupt result never gets a report.
+// ReadRest reads and validates the records that the report did not use, so that a corrupt result never gets a report.
 func (s *Study) ReadRest() error {
 	if !s.opsRead {
 		if err := s.EachOp(); err != nil {
@@ -56,7 +56,8 @@ func Waited(op *result.OpRow) float64 {
 	return max(0, float64(op.DoneUs-op.IntendedUs))
 }
 
-// GaveUp returns the microseconds until the client gave up, or 0 if the operation was never sent.
+// GaveUp returns the microseconds from the intended start until the operation completed or the client gave up. It
+// returns 0 if the operation was never sent.
 func GaveUp(op *result.OpRow) float64 {
 	if op.DoneUs < op.IntendedUs {
 		return 0
@@ -79,7 +80,8 @@ func (l *Latencies) Merge(other *Latencies) {
 	l.Service.Merge(&other.Service)
 }
 
-// Percentiles returns the percentiles of a sample, up to the highest one that its size supports and that is finite.
+// Percentiles returns the percentiles of a sample. It stops at the first one that is infinite or that the sample is too
+// small for.
 func Percentiles(w *stat.Weighted) []plot.Percentile {
 	qs := plot.SpectrumQuantiles(w.Len())
 	var line []plot.Percentile

@@ -9,8 +9,8 @@ import (
 // withHints is appended to the name of a system that runs with disconnect hints.
 const withHints = " with hints"
 
-// labelHints labels a system that runs with disconnect hints when it is compared with other systems. The setting is off
-// by default and dominates the outage. The arm without hints is ordered first.
+// labelHints marks the arms that use disconnect hints if the result compares several systems, because the setting is
+// off by default and dominates the outage. It also places the arm without hints before the arm with hints.
 func (s *Study) labelHints() {
 	labels, taken, some := map[string]string{}, map[string]bool{}, false
 	if !slices.ContainsFunc(s.Arms, func(a *Arm) bool { return a.System() != s.Arms[0].System() }) {
@@ -45,7 +45,7 @@ func (s *Study) labelHints() {
 	}
 }
 
-// omitSharedSystem removes the system from the labels if all arms but the baseline share it.
+// omitSharedSystem removes the system name from the labels if all arms except the baseline run the same system.
 func (s *Study) omitSharedSystem() {
 	var own []*Arm
 	for _, a := range s.Arms {
@@ -79,7 +79,7 @@ func Hints(a *Arm) bool {
 	return on && a.System() == "raftmark"
 }
 
-// Default returns the arm with the same system as hinted but without hints, or nil.
+// Default returns the arm that runs the same system as hinted but without disconnect hints, or nil.
 func (s *Study) Default(hinted *Arm) *Arm {
 	i := slices.IndexFunc(s.Arms, func(a *Arm) bool { return Hints(hinted) && !Hints(a) && a.System() == hinted.System() })
 	if i < 0 {
@@ -88,7 +88,7 @@ func (s *Study) Default(hinted *Arm) *Arm {
 	return s.Arms[i]
 }
 
-// Plain returns the label without the mention of hints.
+// Plain returns the arm's label without the " with hints" suffix.
 func (a *Arm) Plain() string { return strings.TrimSuffix(a.Label, withHints) }
 
 // Flatten converts nested options to a map with dotted, lower-case keys.
@@ -108,8 +108,8 @@ func Flatten(options map[string]any) map[string]any {
 	return flat
 }
 
-// duration returns the first of the named options that is a duration, in milliseconds, or 0. A number has the unit
-// that its name ends with, or else nanoseconds.
+// duration returns the value, in milliseconds, of the first named option that holds a duration, or 0. The unit of a
+// numeric option comes from its name's suffix (_ms or _us) and defaults to nanoseconds.
 func duration(options map[string]any, names ...string) float64 {
 	flat := Flatten(options)
 	for _, name := range names {

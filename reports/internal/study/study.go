@@ -30,8 +30,9 @@ type Arm struct {
 	Label  string // for display; data files use Name
 	Bins   []result.TimelineBin
 	Trials map[string][]result.Trial
-	// Censored has all trials of each kind in which a trial had no failover. They are not in Trials: quantiles with that
-	// trial would report the benchmark's own wait, and quantiles without it would be too low.
+	// Censored holds all trials of each fault kind for which some trial had no failover. These kinds are omitted from
+	// Trials. Quantiles that included such a trial would reflect the benchmark's timeout, and quantiles that excluded it
+	// would be too low.
 	Censored map[string][]result.Trial
 	// Overloaded is set if the arm did not keep up with the offered load. Its latencies are lower bounds.
 	Overloaded bool
@@ -45,7 +46,7 @@ type Window struct{ From, To int64 }
 // Latencies holds sampled latencies, each weighted by the number of operations that it represents.
 type Latencies struct{ Response, Service stat.Weighted }
 
-// New arranges a result. EachOp reads its operations.
+// New builds a Study from a result. It does not read the operations; use [Study.EachOp] for that.
 func New(r *result.Result) *Study {
 	s := &Study{Result: r, Hosts: hosts.Of(&r.Manifest)}
 	byName := map[string]*Arm{}
@@ -122,7 +123,7 @@ func (a *Arm) AllTrials() map[string][]result.Trial {
 	return all
 }
 
-// Sample returns a value of each trial of a kind in which it was observed.
+// Sample extracts one value from each trial of a fault kind, skipping the trials in which it was not observed.
 func (a *Arm) Sample(kind string, of func(*result.Trial) (value float64, observed bool)) stat.Sample {
 	var values []float64
 	for i := range a.Trials[kind] {
@@ -133,7 +134,7 @@ func (a *Arm) Sample(kind string, of func(*result.Trial) (value float64, observe
 	return stat.Sorted(values)
 }
 
-// Outages returns the outages of a kind in milliseconds.
+// Outages returns the outage of each trial of a fault kind, in milliseconds.
 func (a *Arm) Outages(kind string) stat.Sample {
 	return a.Sample(kind, func(t *result.Trial) (float64, bool) { return t.OutageMs, true })
 }
@@ -144,7 +145,8 @@ func Find(windows []Window, t int64) (int, bool) {
 	return i, i < len(windows) && windows[i].From <= t
 }
 
-// Lanes returns the leaders over time. A lane ends at the next election, at a kill, or with the run.
+// Lanes returns the leadership intervals of an arm. An interval ends at the next election, when the leader is killed,
+// or at the end of the run.
 func (s *Study) Lanes(a *Arm) []plot.Lane {
 	var lanes []plot.Lane
 	end := func(at int64) {
@@ -176,8 +178,9 @@ func (s *Study) Lanes(a *Arm) []plot.Lane {
 	return slices.DeleteFunc(lanes, func(l plot.Lane) bool { return l.ToS <= l.FromS })
 }
 
-// Foreign reports whether the nodes were not the benchmark's own, so that only the clients' view of them is known.
+// Foreign reports whether the result measures an external system, for which only client-side data is available.
 func (s *Study) Foreign() bool { return s.OfService() || len(s.Manifest.Systems) > 0 }
 
-// OfService reports whether the result measures existing servers, of which only the clients' view is known.
+// OfService reports whether the result measures an already running service, for which only client-side data is
+// available.
 func (s *Study) OfService() bool { return len(s.Manifest.Service) > 0 }

@@ -21,10 +21,10 @@ type Value struct {
 	Text  string
 }
 
-// Values holds the values of the arms that have one.
+// Values holds one Value per arm. Arms without a value are omitted.
 type Values []Value
 
-// Values returns each arm's value. of returns nil for an arm without one.
+// Values collects and formats a value for each arm. It skips the arms for which the callback returns nil.
 func (s *Study) Values(of func(*Arm) *float64, format func(float64) string) (all Values) {
 	for _, a := range s.Arms {
 		if x := of(a); x != nil {
@@ -57,7 +57,7 @@ func (v Values) Range() string {
 	return show.Span(least.Text, " to ", most.Text)
 }
 
-// Range is [Values.Range]. If some arms have no value, it names those that have one.
+// Range is like [Values.Range], but if some arms have no value, it also names the arms that the range covers.
 func (s *Study) Range(v Values) string {
 	if len(v) == 0 || len(v) == len(s.Arms) {
 		return v.Range()
@@ -69,9 +69,10 @@ func (s *Study) Range(v Values) string {
 	return v.Range() + " (" + show.Named(labels, "arm") + ")"
 }
 
-// Number returns a key number with each arm's value, or with the range of many. Its value is empty if v is.
+// Number returns a headline number that lists each arm's value, or only the range if there are many arms. If v is
+// empty, so is the number's Value.
 func (s *Study) Number(name string, v Values) page.Number {
-	const labelMax = 20 // a longer label would not fit on a phone
+	const labelMax = 20 // a longer label would not fit on a phone screen
 	join, labelled := " · ", len(s.Arms) > 1
 	if len(v) > show.ListMax {
 		least, most := v.Ends()
@@ -79,7 +80,7 @@ func (s *Study) Number(name string, v Values) page.Number {
 	}
 	var parts []string
 	for _, value := range v {
-		part, label := "*"+value.Text+"*", strings.ReplaceAll(value.Label, "*", "∗") // asterisks mark the number
+		part, label := "*"+value.Text+"*", strings.ReplaceAll(value.Label, "*", "∗") // "*" is reserved for emphasis
 		if labelled && (join == " to " || strings.ContainsAny(label, " 0123456789")) {
 			part += " (" + label + ")"
 		} else if labelled {
@@ -90,7 +91,8 @@ func (s *Study) Number(name string, v Values) page.Number {
 	return page.Number{Name: name, Value: strings.Join(parts, join)}
 }
 
-// Table returns an empty table whose first column is the arm, followed by texts columns of text and then numbers.
+// Table returns an empty table whose first column is the arm. Of the given columns, the first texts are text columns
+// and the rest are numeric.
 func (s *Study) Table(caption string, texts int, columns ...string) *table.Table {
 	return show.Table(caption, texts+1, append([]string{s.Calls.Axis}, columns...)...)
 }
@@ -100,7 +102,7 @@ func (a *Arm) Row(t *table.Table, cells ...table.Cell) {
 	t.Add(append([]table.Cell{table.Of(a.Label)}, cells...)...)
 }
 
-// Runs returns a response time quantile of each run's steady state. It is empty unless every run has that quantile.
+// Runs returns a steady-state response time quantile for each run. It returns nil if any run lacks that quantile.
 func (a *Arm) Runs(of func(result.Quantiles) *float64) (values []float64) {
 	runs := a.SteadyRuns
 	if len(runs) == 0 && a.Steady != nil { // a single run
@@ -116,7 +118,8 @@ func (a *Arm) Runs(of func(result.Quantiles) *float64) (values []float64) {
 	return values
 }
 
-// Latencies returns each arm's steady-state response time: the median over runs, as a lower bound under overload.
+// Latencies returns each arm's steady-state response time as the median over runs. The values of overloaded arms are
+// formatted as lower bounds.
 func (s *Study) Latencies(of func(result.Quantiles) *float64) (all Values) {
 	for _, a := range s.Arms {
 		if us := Median(a.Runs(of)); us != nil {
@@ -131,7 +134,7 @@ func (s *Study) Latencies(of func(result.Quantiles) *float64) (all Values) {
 	return all
 }
 
-// Inflated reports whether send lag makes a quantile of the arm's steady state an upper bound.
+// Inflated reports whether send lag inflated a steady-state quantile of the arm, which makes it an upper bound.
 func (a *Arm) Inflated(of func(result.Quantiles) *float64) bool {
 	if a.Steady == nil || a.Steady.Inflated == "" {
 		return false
@@ -139,8 +142,8 @@ func (a *Arm) Inflated(of func(result.Quantiles) *float64) bool {
 	return a.Steady.Inflated == "p50" || of(result.Quantiles{P50: new(float64)}) == nil
 }
 
-// Rate returns the rate of the arm's load: the configured one if it is constant, and otherwise the measured mean.
-// Random arrivals make the two differ slightly, and a page quotes only one.
+// Rate returns the arm's offered rate: the configured rate if it is constant, and otherwise the measured mean. Random
+// arrivals make the two differ slightly, and a report should quote only one of them.
 func (a *Arm) Rate() float64 {
 	text, _ := Flatten(a.Config)["load.rate"].(string)
 	perS, ok := quantity.PerSecond(text)
@@ -150,7 +153,7 @@ func (a *Arm) Rate() float64 {
 	return a.Steady.OfferedPerS
 }
 
-// Latency returns the cell for a response time of the arm, as a lower bound under overload.
+// Latency returns the table cell for a response time, formatted as a lower bound if the arm is overloaded.
 func (a *Arm) Latency(us *float64) table.Cell {
 	switch {
 	case us == nil:

@@ -19,13 +19,14 @@ func (l *loops) baselineOf(a *study.Arm) (found *study.Arm) {
 		case b.Name == strings.Replace(a.Name, "system="+a.System(), "system="+b.System(), 1):
 			return b
 		case found == nil && b.Settings()["nodes"] == a.Settings()["nodes"]:
-			found = b // the baseline has no choice of transport or log
+			found = b // the baseline has no transport or log variants, so match on cluster size
 		}
 	}
 	return found
 }
 
-// ratios divides an arm's values by the baseline's values of the same run. It is empty unless both have all runs.
+// ratios divides each run's value for an arm by the baseline's value in the same run. It returns nil if the two have
+// different numbers of runs.
 func (l *loops) ratios(a *study.Arm, at point, of quantity) (ratios []float64) {
 	if b := l.baselineOf(a); b != nil {
 		own, base := runs(a, at, of), runs(b, at, of)

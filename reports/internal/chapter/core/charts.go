@@ -10,7 +10,8 @@ import (
 	"github.com/raftmark/raftmark/reports/plot"
 )
 
-// bars compares the arms at the busiest point of each payload. Arms with different impairments have different panels.
+// bars compares the arms at the highest-throughput load point of each payload size. Arms with different injected
+// impairments get separate panels.
 func (l *loops) bars() page.Block {
 	var panels []plot.BarPanel
 	for _, points := range l.points {
@@ -58,7 +59,7 @@ func (l *loops) latencyThroughput() page.Block {
 		})
 }
 
-// byClients draws quantities against the number of clients. It returns nil if that number does not vary.
+// byClients plots metrics against the number of clients. It returns nil if the number of clients does not vary.
 func (l *loops) byClients(name, title string, unit plot.Unit, names []string, all ...quantity) page.Block {
 	if len(slices.Concat(l.points...)) == len(l.points) {
 		return nil

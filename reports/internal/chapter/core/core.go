@@ -16,7 +16,7 @@ import (
 	"github.com/raftmark/raftmark/reports/page"
 )
 
-// Is reports whether the result has closed loops.
+// Is reports whether the result contains closed-loop measurements.
 func Is(s *study.Study) bool {
 	return slices.ContainsFunc(s.Arms, func(a *study.Arm) bool { return len(a.Closed) > 0 })
 }
@@ -40,17 +40,17 @@ func (at point) key(metric string) analysis.Key {
 	return analysis.Key{Name: metric, At: analysis.ClosedPoint(p)}
 }
 
-// quantity returns a value of a point, or 0 if it is unknown.
+// quantity extracts a metric from a load point. It returns 0 if the metric is unknown.
 type quantity func(result.ClosedPoint) float64
 
 func throughput(p result.ClosedPoint) float64 { return p.PerS }
 func p50(p result.ClosedPoint) float64        { return p.P50Us }
 func p99(p result.ClosedPoint) float64        { return *cmp.Or(p.P99Us, new(0.0)) }
 
-// runs returns a quantity at a point for each run that has it.
+// runs returns the per-run values of a metric at a load point, skipping runs where it is unknown.
 func runs(a *study.Arm, at point, of quantity) (values []float64) {
 	all := a.ClosedRuns
-	if len(all) == 0 { // older results have no points by run
+	if len(all) == 0 { // older results have no per-run data
 		all = [][]result.ClosedPoint{a.Closed}
 	}
 	for _, p := range slices.Concat(all...) {
@@ -61,11 +61,11 @@ func runs(a *study.Arm, at point, of quantity) (values []float64) {
 	return values
 }
 
-// loops holds the closed loops of a result.
+// loops holds the closed-loop measurements of a result.
 type loops struct {
 	*study.Study
 	effects *effects.Effects
-	points  [][]point // by payload, then by the number of clients
+	points  [][]point // grouped by payload size, then sorted by number of clients
 }
 
 func newLoops(s *study.Study) *loops {
@@ -85,8 +85,8 @@ func newLoops(s *study.Study) *loops {
 	return l
 }
 
-// medians returns each arm's median over runs, without the baseline. Hints do not affect a closed loop, so a system
-// that was measured with and without them appears once.
+// medians returns each arm's median over runs, excluding the baseline. Disconnect hints do not affect closed-loop
+// results, so a system that was measured with and without them appears only once.
 func (l *loops) medians(at point, of quantity, format func(float64) string) (all study.Values) {
 	for _, a := range l.Arms {
 		if x := study.Median(runs(a, at, of)); x != nil && !a.Baseline() && !l.isHintedTwin(a) {
@@ -96,8 +96,8 @@ func (l *loops) medians(at point, of quantity, format func(float64) string) (all
 	return all
 }
 
-// latency returns the quantile that the first screen shows. The slowest arms may have too few operations for a p99, and
-// a range without them would mislead.
+// latency returns the quantile to show in the summary: p99, or p50 if some arm has too few operations for a p99. Such
+// arms tend to be the slowest, so omitting them would be misleading.
 func (l *loops) latency(at point) (name string, of quantity) {
 	if len(l.medians(at, p99, show.Time)) < len(l.medians(at, p50, show.Time)) {
 		return "p50", p50
@@ -107,7 +107,7 @@ func (l *loops) latency(at point) (name string, of quantity) {
 
 func (l *loops) isHintedTwin(a *study.Arm) bool { return a.Plain() != a.Label && l.Default(a) != nil }
 
-// name describes a point. With closed.saturate, its number of clients is a maximum.
+// name describes a load point. If closed.saturate is set, the number of clients is an upper limit.
 func (l *loops) name(at point) string {
 	if l.Setting("closed.saturate") == "true" {
 		return "up to " + at.String()
@@ -115,7 +115,7 @@ func (l *loops) name(at point) string {
 	return at.String()
 }
 
-// busiest returns the point at which any arm has the highest throughput.
+// busiest returns the load point with the highest throughput in any arm.
 func (l *loops) busiest(points []point) point {
 	best, highest := points[0], 0.0
 	for _, at := range points {
@@ -128,7 +128,7 @@ func (l *loops) busiest(points []point) point {
 	return best
 }
 
-// Chapter presents closed loops, open loops at the core, and leader stops.
+// Chapter builds the report content for in-process benchmarks: closed loops, open loops and leader-stop trials.
 func Chapter(s *study.Study) (frame.Chapter, error) {
 	l, f := newLoops(s), faults.Of(s)
 	if err := s.EachOp(f.Take); err != nil {
@@ -182,7 +182,8 @@ func descending(all study.Values) study.Values {
 	return slices.SortedStableFunc(slices.Values(all), func(a, b study.Value) int { return cmp.Compare(b.X, a.X) })
 }
 
-// ranking states the throughput at a point: that of the two fastest systems, or the range of the arms.
+// ranking describes the throughput at a load point. It names the two fastest systems if several are compared, and
+// otherwise gives the range over all arms.
 func (l *loops) ranking(at point) string {
 	all := descending(l.medians(at, throughput, show.Ops))
 	switch {

@@ -1,3 +1,3 @@
-// Package core is the chapter for closed loops in one process: throughput and service time by the number of clients,
-// compared with the baseline, a replicated log without Raft.
+// Package core renders the report content for in-process, closed-loop benchmarks. It shows throughput and service time
+// by number of clients, compared with the baseline, a replicated log without Raft.
 package core

@@ -14,7 +14,8 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// headline returns one table per payload. With a single number of clients, that is the full table.
+// headline returns one throughput table per payload size. If only one client count was measured, it returns the
+// detailed table instead.
 func (l *loops) headline() (tables []*table.Table) {
 	for _, points := range l.points {
 		if len(points) == 1 {
@@ -100,7 +101,7 @@ func (l *loops) openTables() (open, work *table.Table) {
 	return open, work
 }
 
-// openCells returns the cells from "sustained" to "p99.9 / p99".
+// openCells returns the cells for the columns "sustained" to "p99.9 / p99".
 func openCells(p result.OpenPoint) []table.Cell {
 	cells := slices.Repeat([]table.Cell{show.Missing()}, 5)
 	if !p.Valid() {

@@ -14,7 +14,7 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// Chapter presents an operational scenario.
+// Chapter builds the report content for an operational scenario.
 func Chapter(s *study.Study) (frame.Chapter, error) {
 	c := newCourses(s)
 	if err := s.EachOp(c.take); err != nil {
@@ -64,7 +64,7 @@ func (s *courses) p99(segment string) study.Values {
 	})
 }
 
-// catchUps returns how long each returning follower took to catch up.
+// catchUps returns how long each restarted follower took to catch up, in microseconds.
 func catchUps(c *courseRun) (us []float64) {
 	if u := c.CatchUp; u != nil && u.CaughtUpUs >= u.StartUs && u.Snapshots > 0 {
 		us = append(us, float64(u.CaughtUpUs-u.StartUs))
@@ -116,7 +116,7 @@ func (s *courses) opening() (o frame.Opening) {
 	return o
 }
 
-// figure draws one run.
+// figure returns the response time chart of one run.
 func (s *courses) figure(c *courseRun) page.Block {
 	name := c.Kind
 	if len(s.arms) > 1 {

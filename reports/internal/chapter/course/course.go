@@ -20,8 +20,8 @@ const (
 	courseRestart  = "restart-time"
 )
 
-// Widths of a chart's columns, in microseconds. The median and the maximum use the finest columns that their samples
-// allow. The p99 columns are widened until they hold enough operations (rule R9).
+// Widths of the chart's time bins, in microseconds. The median and the maximum use the narrowest bins that their
+// samples allow. The p99 bins are widened until they hold enough operations (rule R9).
 const (
 	courseSlowWidth = 50_000
 	courseMidWidth  = 200_000
@@ -87,7 +87,7 @@ type zoom struct {
 	slowest  []plot.SlowOperation
 }
 
-// Margins and column widths of a zoom, in microseconds.
+// Margins and bin widths of the magnified panel, in microseconds.
 const (
 	zoomBefore    = 1_500_000
 	zoomAfter     = 2_500_000
@@ -111,7 +111,7 @@ func (z *zoom) add(op *result.OpRow, response float64) {
 	slowest(&z.slowest[at/zoomSlowWidth], op, at)
 }
 
-// slowest keeps the slower of two operations. An operation without a response counts as slower.
+// slowest stores op in kept if op is slower. An unsuccessful operation counts as slower than any successful one.
 func slowest(kept *plot.SlowOperation, op *result.OpRow, at int64) {
 	now := plot.SlowOperation{AtS: float64(at) / 1e6, Us: study.Waited(op)}
 	if op.Outcome != "ok" {
@@ -149,7 +149,7 @@ func (z *zoom) picture(c *courseRun) *plot.CourseRun {
 	return r
 }
 
-// observed drops the columns without operations.
+// observed drops the empty time bins.
 func observed(columns []plot.SlowOperation) []plot.SlowOperation {
 	return slices.DeleteFunc(slices.Clone(columns), func(o plot.SlowOperation) bool { return o.Us <= 0 })
 }
@@ -223,7 +223,7 @@ func (c *courseRun) segment(name string) *result.Segment {
 	return nil
 }
 
-// since converts an arm timestamp to seconds since the start of the run.
+// since converts a timestamp in microseconds to seconds since the start of the run.
 func (c *courseRun) since(us int64) float64 { return float64(us-c.FromUs) / 1e6 }
 
 // picture returns the chart data of the run.
@@ -266,7 +266,7 @@ func (c *courseRun) picture(s *courses) plot.CourseRun {
 	return r
 }
 
-// isCommand reports whether a mark is a command of the benchmark.
+// isCommand reports whether a mark is a command issued by the benchmark, as opposed to a node event.
 func isCommand(kind string) bool {
 	switch kind {
 	case "joint", "left-joint", "transfer", "leader", "caught-up", "installed":
@@ -276,7 +276,7 @@ func isCommand(kind string) bool {
 	}
 }
 
-// cut returns the period that a chart omits: the backlog and the pause after it.
+// cut returns the period that the chart omits: the step that builds up the log backlog, and the pause after it.
 func (c *courseRun) cut() *plot.NamedSpan {
 	for i := range c.Steps {
 		if c.Steps[i].Kind != "backlog" {
@@ -312,7 +312,7 @@ func (c *courseRun) memberSpans() []plot.NamedSpan {
 	return spans
 }
 
-// quantileOr returns a quantile, or NaN if the sample is too small or the quantile has no response.
+// quantileOr returns a quantile, or NaN if the sample is too small or the operation at that quantile got no response.
 func quantileOr(w *stat.Weighted, q float64) float64 {
 	if w.Len() < stat.MinSample(q) {
 		return math.NaN()

@@ -1,3 +1,3 @@
-// Package course is the chapter for operational scenarios: what clients see during a membership change, a catch-up by
-// snapshot, or restarts.
+// Package course renders the report content for operational scenarios, which the code calls courses. It shows the
+// latency that clients observe during membership changes, snapshot catch-up and restarts.
 package course

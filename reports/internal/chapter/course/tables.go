@@ -17,7 +17,7 @@ func (a *courseArm) segmentNames() (names []string) {
 	return show.Distinct(names...)
 }
 
-// quantilesOver returns the range of a quantile over runs. It has no value unless every run has that quantile.
+// quantilesOver returns a cell with the range of a quantile over runs, or a placeholder if any run lacks the quantile.
 func quantilesOver(all []result.Quantiles, q float64, of func(result.Quantiles) *float64) table.Cell {
 	var values []float64
 	for _, one := range all {

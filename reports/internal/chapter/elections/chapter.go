@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// defaultMaxMs is the default maximum election timeout, which the title is about.
+// defaultMaxMs is the default maximum election timeout. The report title quotes the arm with this timeout.
 const defaultMaxMs = 300
 
 func (e *simulated) chapter() frame.Chapter {

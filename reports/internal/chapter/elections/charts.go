@@ -15,7 +15,8 @@ const (
 	scaleLowMs, scaleHighMs           = 0, 600
 )
 
-// lines returns the lines of a panel. If marks is set, they include the paper's numbers.
+// lines returns one curve per arm in a group. If marks is set, it adds markers for the values reported in the Raft
+// paper.
 func (e *simulated) lines(
 	group string, marks bool, label func(*result.ElectionArm) string,
 ) []plot.ElectionLine {
@@ -106,7 +107,7 @@ func frontierPoint(a *result.ElectionArm, outage float64, n int, hours float64) 
 	}
 }
 
-// steadyLine holds the fault-free arms of one protocol variant, by timeout.
+// steadyLine holds the fault-free arms of one protocol variant, one per election timeout.
 type steadyLine struct {
 	label string
 	arms  []*result.ElectionArm

@@ -1,3 +1,3 @@
-// Package elections is the chapter for the election study: the real core in virtual time, compared with Figure 16 of
-// the Raft paper.
+// Package elections renders the report content for the election study, which runs the Raft core in virtual time and
+// compares the results with Figure 16 of the Raft paper.
 package elections

@@ -20,7 +20,7 @@ import (
 type simulated struct {
 	*study.Study
 	settings *result.Elections
-	times    map[string]stat.Sample // by arm, in milliseconds; +Inf if the trial ended without a leader
+	times    map[string]stat.Sample // election times in ms, by arm; +Inf if no leader was elected
 	trials   map[string][]result.ElectionTrial
 	hours    map[string][]result.ElectionHour
 }
@@ -31,7 +31,7 @@ func Is(s *study.Study) bool {
 	return !errors.Is(err, fs.ErrNotExist)
 }
 
-// Chapter presents how long a simulated cluster is without a leader.
+// Chapter builds the report content for the election study: how long a simulated cluster has no leader.
 func Chapter(s *study.Study) (frame.Chapter, error) {
 	settings, trials, hours, err := s.Elections()
 	if err != nil {
@@ -95,7 +95,7 @@ func protocolName(a *result.ElectionArm) string {
 	}
 }
 
-// situation describes how the leader is lost.
+// situation describes how the leader fails or shuts down in an arm.
 func situation(a *result.ElectionArm) string {
 	switch {
 	case a.Ending == "shutdown":

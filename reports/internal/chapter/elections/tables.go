@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// find returns the arm of a group with these timeouts.
+// find returns the arm in a group that has the given election timeout range, or nil.
 func (e *simulated) find(group string, low, high float64) *result.ElectionArm {
 	for _, a := range e.group(group) {
 		if a.MinMs == low && a.MaxMs == high {
@@ -82,7 +82,7 @@ func (e *simulated) valueCell(a *result.ElectionArm, what string) table.Cell {
 	}
 }
 
-// beyond returns the cell for a time longer than a trial.
+// beyond returns the cell for a duration that exceeds the time limit of a trial.
 func (e *simulated) beyond() table.Cell {
 	return table.Of("> " + show.Milliseconds(e.settings.TrialMaxMs))
 }
@@ -100,7 +100,7 @@ func (e *simulated) quantileCell(times stat.Sample, q float64) table.Cell {
 	}
 }
 
-// linesTable shows the distributions of the arms of some groups.
+// linesTable shows the election time distribution of each arm in the given groups.
 func (e *simulated) linesTable(groups ...string) *table.Table {
 	t := show.Table(
 		"Time from the crash to the next leader ("+strings.Join(groups, ", ")+"). Terms is the mean number "+
@@ -154,7 +154,7 @@ func (e *simulated) commits(a *result.ElectionArm) table.Cell {
 	return e.quantileCell(stat.Sorted(values), .5)
 }
 
-// steadySums holds the totals over the fault-free hours of an arm.
+// steadySums holds an arm's totals over all simulated fault-free hours.
 type steadySums struct {
 	elections, spurious, campaigns, preVotes int
 	hours                                    float64
@@ -172,7 +172,7 @@ func (e *simulated) sums(arm string) steadySums {
 	return s
 }
 
-// steadyTable shows the fault-free hours.
+// steadyTable shows the election rates during fault-free operation.
 func (e *simulated) steadyTable() *table.Table {
 	t := show.Table(
 		"Elections per hour without a fault. An election is spurious if it started while the leader was running.",
@@ -199,7 +199,7 @@ func poissonCell(n int, hours float64) table.Cell {
 	return table.Ofn("[%s, %s]", table.Significant(low/hours), table.Significant(high/hours))
 }
 
-// sensitivityTable shows how the result depends on the model of the broadcast time.
+// sensitivityTable shows how election times depend on the simulated network and disk delays.
 func (e *simulated) sensitivityTable() *table.Table {
 	t := show.Table(
 		"Time without a leader, rules as in the paper, by delay model.",
@@ -228,7 +228,7 @@ func (e *simulated) crashOf(arm *result.ElectionArm) *result.ElectionArm {
 	return nil
 }
 
-// medianCell returns the median with its confidence interval, if that is finite.
+// medianCell returns the cell for the median. It includes the confidence interval if the interval is finite.
 func (e *simulated) medianCell(times stat.Sample) table.Cell {
 	if _, high, ok := times.Interval(.5); ok && !math.IsInf(high, 1) {
 		return show.Observed(times)

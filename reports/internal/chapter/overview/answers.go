@@ -21,10 +21,10 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// reasonsMax is the number of reasons that the overview quotes from an invalid part.
+// reasonsMax is the number of invalidity reasons that the overview quotes per part.
 const reasonsMax = 2
 
-// excerpt returns the part's own finding. If the part is valid, amend adapts it.
+// excerpt returns the summary of the part's report. If the part is valid, amend is called to adjust the summary.
 func (p Part) excerpt(amend func(*page.Document)) page.Excerpt {
 	e := page.Excerpt{Link: page.Link{Href: p.Href, Text: "Report of " + p.Name}}
 	if p.Study == nil {
@@ -40,7 +40,7 @@ func (p Part) excerpt(amend func(*page.Document)) page.Excerpt {
 		return e
 	}
 	e.Title = p.Sentence(study.Under(p.Arms, cmp.Or(p.Chapter.Title, "nothing was measured")))
-	shared := frame.HostCautions(p.Study) // the page states them once
+	shared := frame.HostCautions(p.Study) // the overview lists these cautions once for all parts
 	e.Cautions = slices.DeleteFunc(slices.Clone(d.Cautions), func(c string) bool { return slices.Contains(shared, c) })
 	if p.count(finding.NotSettled) > 0 {
 		e.Cautions = append(e.Cautions, "The cluster did not settle after a fault, so the remaining trials were skipped.")
@@ -50,7 +50,7 @@ func (p Part) excerpt(amend func(*page.Document)) page.Excerpt {
 	return e
 }
 
-// count returns the number of the part's findings with a code.
+// count returns the number of the part's findings that have the given code.
 func (p Part) count(code result.FindingCode) (n int) {
 	for _, f := range p.Summary.Findings {
 		if f.Code == code {
@@ -76,13 +76,14 @@ func (p Part) setup() string {
 		frame.Settings(p.Study, "runs", runs)), ", ")
 }
 
-// speed adds the chart, and the rates that enclose each arm's knee.
+// speed adds the saturation chart and the rates just below and above each arm's knee.
 func (p Part) speed(d *page.Document) {
 	d.First = p.brief()
 	d.Numbers = slices.DeleteFunc(slices.Clone(p.Chapter.Numbers), func(n page.Number) bool { return n.Value == "" })
 }
 
-// batching shows the four combinations, with a panel for each value of the other axes. The title describes the last.
+// batching charts the four on/off combinations of batching and pipelining, with one panel for each value of the other
+// axes. The title describes the last panel.
 func (p Part) batching(d *page.Document) {
 	d.Title = p.Report.Title
 	panels := p.switches()
@@ -105,7 +106,8 @@ func (p Part) batching(d *page.Document) {
 	}}
 }
 
-// switches returns the throughput of the four combinations, or nil if the user has changed the scenario.
+// switches returns the throughput for each on/off combination of batching and pipelining. It returns nil if a
+// customized scenario does not have exactly these combinations.
 func (p Part) switches() (panels []plot.BarPanel) {
 	names := []string{"neither", "pipelining", "batching", "both"}
 	for _, a := range p.Arms {
@@ -145,7 +147,7 @@ func (p Part) switches() (panels []plot.BarPanel) {
 	return panels
 }
 
-// outage states the outage under light load, and how much of it is the election timeout.
+// outage describes the outage under light load and the share of it that is due to the election timeout.
 func (p Part) outage(d *page.Document) {
 	if all := p.outages(); len(all) > 0 && p.Arms[0].Steady != nil {
 		d.Title = "At " + show.Offered(p.Arms[0].Rate()) + ", the median outage is " + p.Range(all)
@@ -160,7 +162,8 @@ func (p Part) outages() study.Values {
 		func(ms float64) string { return show.Time(1e3 * ms) })
 }
 
-// recovery describes a leader kill under load, with a column per arm. search is the part that set the rate.
+// recovery describes a leader kill under load, with one column per arm. search is the saturation search from which the
+// offered rate was derived.
 func (p Part) recovery(d *page.Document, search Part) {
 	t, slowest := show.Table("Medians over trials; unknown outcomes are totals.", 1, "after the kill"), faults.Recovery{}
 	for _, name := range []string{
@@ -191,7 +194,7 @@ func (p Part) recovery(d *page.Document, search Part) {
 			t.Rows[i] = append(t.Rows[i], table.Of(text))
 		}
 	}
-	if arm == nil { // the part's own title reports that there was no failover
+	if arm == nil { // keep the original title, which reports that no failover happened
 		return
 	}
 	rate := "At " + show.Offered(arm.Rate())

@@ -1,3 +1,3 @@
-// Package overview presents the parts of raftmark bench overview on one page: three questions, each answered with the
-// findings and charts of the parts' own reports.
+// Package overview renders the summary page of "raftmark bench overview". That command runs several experiments, called
+// parts. The page answers three questions with findings and charts from the parts' reports.
 package overview

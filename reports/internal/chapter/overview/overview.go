@@ -16,7 +16,7 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// Part is one result of an overview, with its report.
+// Part is the result and the report of one experiment in an overview.
 type Part struct {
 	*study.Study // nil if the part has no result
 	Name         string
@@ -29,7 +29,7 @@ type Part struct {
 // valid reports whether the part's numbers may be quoted. An overloaded part counts as valid.
 func (p Part) valid() bool { return p.Study != nil && p.Report.Document.Stamp == "" }
 
-// brief returns the blocks with the small chart of a part.
+// brief returns the part's compact chart, followed by the blocks in more.
 func (p Part) brief(more ...page.Block) []page.Block {
 	f, ok := p.Chapter.Brief.(page.Figure)
 	if !ok {
@@ -39,7 +39,8 @@ func (p Part) brief(more ...page.Block) []page.Block {
 	return frame.Present(append([]page.Block{f}, more...)...)
 }
 
-// New lays out the overview. Its stamp is the most severe one of its parts, and a part without a result is invalid.
+// New builds the overview report. It takes the most severe validity stamp of its parts. A part without a result counts
+// as invalid.
 func New(parts map[string]Part) frame.Report {
 	search, matrix := parts[overview.Throughput], parts[overview.Batching]
 	standard, loaded := parts[overview.Standard], parts[overview.Loaded]
@@ -65,7 +66,7 @@ func New(parts map[string]Part) frame.Report {
 	return r
 }
 
-// describe adds the validity and the conditions of all parts.
+// describe adds the combined validity and setup of all parts to r.
 func describe(r *frame.Report, parts map[string]Part) {
 	severity := []string{"", frame.StampOverloaded, frame.StampInvalid, frame.StampUnsafe}
 	var measured []Part
@@ -95,7 +96,7 @@ func describe(r *frame.Report, parts map[string]Part) {
 	if len(measured) > 0 {
 		first := measured[0]
 		r.Kicker += " · " + first.Manifest.Started.UTC().Format("2 January 2006")
-		if trust := first.Report.Trust; len(trust) > 0 { // the scope comes last, after the number of warnings
+		if trust := first.Report.Trust; len(trust) > 0 { // the last entry states how far the results generalize
 			r.Lead = show.Titled(trust[len(trust)-1]) + "."
 		}
 		for _, name := range []string{"Cluster", "Placement", "Durability"} {
@@ -147,7 +148,7 @@ func partsSection(parts map[string]Part) page.Section {
 	}}
 }
 
-// console returns the answers as text.
+// console renders the overview as plain text.
 func console(d page.Document) string {
 	var b strings.Builder
 	for _, a := range d.Answers {

@@ -72,7 +72,8 @@ func answered(r *result.SaturationRow, q, us float64) float64 {
 	return us
 }
 
-// medians returns the p50 and p99 of a point. A quantile is +Inf if any of the point's attempts did not measure it.
+// medians returns the median p50 and p99 at an offered rate. A quantile is +Inf if, in any attempt at that rate, the
+// operation at that quantile got no reply.
 func (x search) medians(s *study.Study, p result.SaturationPoint) (p50, p99 float64) {
 	p50, p99 = p.P50Us, p.P99Us
 	for i := range s.Saturation {

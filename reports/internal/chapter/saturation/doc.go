@@ -1,2 +1,3 @@
-// Package saturation is the chapter for the search for the knee: the highest rate that a cluster sustains.
+// Package saturation renders the report content for a saturation search, which finds the knee: the highest rate that a
+// cluster sustains.
 package saturation

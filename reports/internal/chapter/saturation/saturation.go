@@ -22,13 +22,13 @@ func Is(s *study.Study) bool {
 	return slices.ContainsFunc(s.Arms, func(a *study.Arm) bool { return a.Saturation != nil })
 }
 
-// search is the outcome of one arm's searches.
+// search is the outcome of one arm's saturation searches, over all runs.
 type search struct {
 	*study.Arm
 	knees []float64 // one per run that found a knee
-	// sustained is the median knee. If a lower rate failed in some run, it is the highest rate below that failure.
+	// sustained is the median knee. If some run failed at a lower rate, it is the highest rate below the failed rate.
 	sustained float64
-	failed    float64 // that lower rate, or 0
+	failed    float64 // the lowest rate below the median knee that failed, or 0
 }
 
 func searches(s *study.Study) (all []search) {
@@ -49,7 +49,7 @@ func searches(s *study.Study) (all []search) {
 			}
 			x.sustained = r.perS
 		}
-		if x.failed == 0 || x.failed >= knee || a.Saturation.ConfirmS > 0 { // a long attempt outweighs the short ones
+		if x.failed == 0 || x.failed >= knee || a.Saturation.ConfirmS > 0 { // a confirmation run takes precedence
 			x.sustained, x.failed = knee, 0
 		}
 		all = append(all, x)
@@ -57,7 +57,7 @@ func searches(s *study.Study) (all []search) {
 	return all
 }
 
-// Chapter presents the maximum throughput and the latency below it.
+// Chapter builds the report content for a saturation search: the maximum throughput and the latency at lower rates.
 func Chapter(s *study.Study) (frame.Chapter, error) {
 	all := searches(s)
 	first := all[0].Saturation
@@ -92,7 +92,7 @@ func keys(s *study.Study) string {
 	return ", " + s.Setting("load.keys") + " keys (" + s.Setting("load.key_dist") + ")"
 }
 
-// seconds returns a duration of the search as text, or "" if the result does not have it.
+// seconds formats the duration setting "saturation.<key>" in seconds. It returns "" if the setting is absent.
 func seconds(s *study.Study, key string) string {
 	d, err := time.ParseDuration(s.Setting("saturation." + key))
 	if err != nil {
@@ -101,7 +101,7 @@ func seconds(s *study.Study, key string) string {
 	return fmt.Sprintf("%g s", d.Seconds())
 }
 
-// bracket returns the key numbers that enclose the knee: the lowest rate that was missed, and the burst.
+// bracket returns two headline numbers above the knee: the lowest rate that was not sustained, and the burst rate.
 func bracket(s *study.Study) []page.Number {
 	median := func(of func(result.SaturationRun) *float64) study.Values {
 		return s.Values(func(a *study.Arm) *float64 {
@@ -114,7 +114,7 @@ func bracket(s *study.Study) []page.Number {
 			if slices.Sort(rates); len(rates) == 0 {
 				return nil
 			}
-			return &rates[len(rates)/2] // a rate that was offered, not a midpoint
+			return &rates[len(rates)/2] // pick an actual rate instead of interpolating
 		}, show.Offered)
 	}
 	return []page.Number{
@@ -133,7 +133,7 @@ func opening(s *study.Study, all []search) (o frame.Opening) {
 			bounded = append(bounded, name)
 		}
 		plain := study.Value{Label: name, X: x.sustained, Text: text + " ops/s"}
-		if x.Saturation.LowerBound && x.failed == 0 { // after a miss, the system is the limit
+		if x.Saturation.LowerBound && x.failed == 0 { // if a rate failed, the value is not a lower bound
 			atLeast, text = "at least ", "≥\u00a0"+text
 		}
 		if x.failed > 0 {
@@ -203,16 +203,16 @@ func anomalies(s *study.Study) (notes []string) {
 	return notes
 }
 
-// repeat is a rate in a run, offered once or several times.
+// repeat counts the outcomes of all attempts at one rate in one run.
 type repeat struct {
 	run    int
 	perS   float64
-	share  float64 // -1 in the search
+	share  float64 // fraction of the knee, or -1 during the search
 	held   int
 	missed int
 }
 
-// repeats returns the rates of each run of an arm in ascending order, without the invalid attempts.
+// repeats groups an arm's valid attempts by run and rate, in ascending order of rate.
 func repeats(s *study.Study, a *study.Arm) []repeat {
 	var all []repeat
 	for i := range s.Saturation {

@@ -85,7 +85,7 @@ func cpuFigure(s *study.Study) page.Block {
 		panel(s, result.ModeEcho, busyFlight(s), cpu), panel(s, result.ModeStream, anyWindow, cpu))
 }
 
-// backgrounds lists the kinds of traffic during which heartbeats were measured, with their names.
+// backgrounds lists the kinds of background traffic under which heartbeats are measured, with their display names.
 var backgrounds = [][2]string{
 	{result.BesideIdle, "idle"}, {result.BesideAppend, "saturated append lane"},
 	{result.BesideSnapshot, "snapshot transfer"},

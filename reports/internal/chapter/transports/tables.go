@@ -64,7 +64,8 @@ func heartbeatTable(s *study.Study) *table.Table {
 func duration(m result.Median) table.Cell { return show.Maybe(m.Median, table.Duration) }
 func number(m result.Median) table.Cell   { return show.Maybe(m.Median, table.Significant) }
 
-// costs returns a collapsed table for each number of messages in flight, and one for streams.
+// costs returns collapsed tables of per-message costs: one for each number of in-flight messages, and one for
+// streaming.
 func costs(s *study.Study) (blocks []page.Block) {
 	for _, n := range append(flightsOf(s, result.ModeEcho), anyWindow) {
 		mode := result.ModeEcho
@@ -105,7 +106,7 @@ func connectTable(s *study.Study) *table.Table {
 	return t
 }
 
-// settingsTable shows how the transports differ apart from their protocol.
+// settingsTable shows how the transports differ in configuration, such as encryption and buffer sizes.
 func settingsTable(s *study.Study) *table.Table {
 	t := show.Table("Differences between the transports apart from their protocol, at one end in the first run.",
 		1, "property")

@@ -16,19 +16,20 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// Is reports whether the result measures transports alone.
+// Is reports whether the result is a transport benchmark.
 func Is(s *study.Study) bool { return len(armsOf(s)) > 0 }
 
-// anyWindow selects a stream's cell, whose number of messages in flight depends on the size.
+// anyWindow matches any number of in-flight messages. Streaming needs it, because its window depends on the message
+// size.
 const anyWindow = 0
 
-// metric selects a median of a cell.
+// metric extracts one statistic from a measurement.
 type metric func(*result.ExchangeCell) result.Median
 
 func roundTrip(c *result.ExchangeCell) result.Median { return c.P50Us }
 func bandwidth(c *result.ExchangeCell) result.Median { return c.BytesPerS }
 
-// Chapter presents round trips, throughput and lane isolation.
+// Chapter builds the report content for a transport benchmark: round trips, throughput and lane isolation.
 func Chapter(s *study.Study) (frame.Chapter, error) {
 	c := frame.Chapter{
 		Question:  "What does a message between two nodes cost, and does a saturated lane delay heartbeats?",
@@ -78,7 +79,7 @@ func Chapter(s *study.Study) (frame.Chapter, error) {
 	return c, nil
 }
 
-// busyFlight returns the largest measured number of messages in flight up to 64, which represents a busy lane.
+// busyFlight returns the number of in-flight messages that represents a busy lane: the largest measured value up to 64.
 func busyFlight(s *study.Study) (busy int) {
 	for _, n := range flightsOf(s, result.ModeEcho) {
 		if n <= 64 || busy == 0 {
@@ -88,7 +89,7 @@ func busyFlight(s *study.Study) (busy int) {
 	return busy
 }
 
-// keysOf returns a metric at each message size of a mode.
+// keysOf returns the key of the named metric for each message size in a mode.
 func keysOf(s *study.Study, name, mode string, inFlight int) (keys []analysis.Key) {
 	for _, size := range sizesOf(s, mode) {
 		if c := cellOf(armsOf(s)[0], mode, size, inFlight); c != nil {
@@ -98,7 +99,7 @@ func keysOf(s *study.Study, name, mode string, inFlight int) (keys []analysis.Ke
 	return keys
 }
 
-// across returns the metric across all load points, unless there is only one.
+// across returns the key that aggregates a metric over all load points. It returns keys if there are fewer than two.
 func across(keys []analysis.Key) []analysis.Key {
 	if len(keys) < 2 {
 		return keys
@@ -106,7 +107,7 @@ func across(keys []analysis.Key) []analysis.Key {
 	return []analysis.Key{{Name: keys[0].Name, At: analysis.AllPoints}}
 }
 
-// addHeartbeats adds each arm's slowest heartbeat under a saturated lane, and whether all stayed within the limit.
+// addHeartbeats adds each arm's maximum heartbeat latency under a saturated lane, and states whether it met the limit.
 func addHeartbeats(s *study.Study, c *frame.Chapter) {
 	limit, decided, exceeded := 0.0, true, false
 	slowest := s.Values(func(a *study.Arm) (worst *float64) {
@@ -141,7 +142,7 @@ func method() []string {
 	}
 }
 
-// bias describes how the setup favours one transport.
+// bias returns cautions about aspects of the setup that favour one transport.
 func bias(s *study.Study) []string {
 	var parts []string
 	for _, a := range armsOf(s) {
@@ -156,7 +157,7 @@ func bias(s *study.Study) []string {
 	return show.Distinct(strings.Join(show.Distinct(parts...), " "))
 }
 
-// armsOf returns the arms in which a transport was measured alone.
+// armsOf returns the arms that contain transport measurements.
 func armsOf(s *study.Study) []*study.Arm {
 	var arms []*study.Arm
 	for _, a := range s.Arms {
@@ -167,7 +168,7 @@ func armsOf(s *study.Study) []*study.Arm {
 	return arms
 }
 
-// cellOf returns a cell of an arm, or nil when it was not measured.
+// cellOf returns an arm's measurement for the given mode, size and in-flight count, or nil if there is none.
 func cellOf(a *study.Arm, mode string, size, inFlight int) *result.ExchangeCell {
 	for i := 0; a.Exchange != nil && i < len(a.Exchange.Cells); i++ {
 		c := &a.Exchange.Cells[i]
@@ -178,7 +179,8 @@ func cellOf(a *study.Arm, mode string, size, inFlight int) *result.ExchangeCell 
 	return nil
 }
 
-// sizesOf and flightsOf list the points of a mode over all arms, in order.
+// sizesOf returns the message sizes that any arm measured in a mode, sorted. flightsOf does the same for in-flight
+// counts.
 func sizesOf(s *study.Study, mode string) []int {
 	return distinct(s, mode, func(c *result.ExchangeCell) int { return c.SizeBytes })
 }

@@ -1,2 +1,2 @@
-// Package trials is the chapter for a cluster under an open loop, with or without faults.
+// Package trials renders the report content for a cluster under open-loop load, with or without fault injection.
 package trials

@@ -53,7 +53,7 @@ func (x *armSpectrum) run(i int) *study.Latencies {
 	return x.runs[i]
 }
 
-// panels returns a panel for each window that has enough recorded operations.
+// panels returns one panel for the steady state and one for the faults, omitting a panel with too few operations.
 func (x *spectrum) panels() []plot.SpectrumPanel {
 	var panels []plot.SpectrumPanel
 	for _, w := range []struct {
@@ -85,7 +85,8 @@ func (x *spectrum) panels() []plot.SpectrumPanel {
 	return panels
 }
 
-// runBand returns the range of the runs at each percentile that every run has. It is nil for a single run.
+// runBand returns the minimum and maximum over runs at each percentile that all runs support. It returns nil if there
+// is only one run.
 func runBand(runs []*study.Latencies) []plot.PercentileRange {
 	if len(runs) < 2 {
 		return nil

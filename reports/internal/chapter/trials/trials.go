@@ -13,7 +13,7 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// Chapter presents the steady state and the cost of each kind of fault.
+// Chapter builds the report content for the steady state and for the impact of each fault kind.
 func Chapter(s *study.Study) (frame.Chapter, error) {
 	f, operations := faults.Of(s), newSpectrum(s)
 	if err := s.EachOp(f.Take, operations.take); err != nil {
