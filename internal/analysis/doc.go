@@ -1,6 +1,8 @@
-// Package analysis derives comparable metrics and axis effects from a result. It produces numbers, never sentences.
+// Package analysis derives comparable metrics and axis effects from a result. It only computes numbers; package reports
+// turns them into text.
 //
 //	result.Result ──► Metrics (one value per run or trial) ──► stats.Matrix ──► Effects
 //
-// The benchmark stores the effects in summary.json. Reports compute them again, so older results have them too.
+// The benchmark stores the effects in summary.json. Reports recompute them, so that they are also available for older
+// results.
 package analysis

@@ -23,25 +23,26 @@ func Axes(arm string) (axes, values []string) {
 	return axes, values
 }
 
-// series is one metric across the arms.
+// series holds the values of one metric for each arm.
 type series struct {
 	Key
 	arms  []string
 	cells []stats.Cell
 }
 
-// secondary reports whether the series only explains others. That includes the leaderless time, which is a part of the
-// outage.
+// secondary reports whether the metric is secondary, meaning that it only helps to explain other metrics. The
+// leaderless time is secondary because it is part of the outage.
 func (s *series) secondary() bool { return s.Definition().Secondary || s.Name == Leaderless }
 
-// Effects returns the effect of every axis on every metric, largest first, and the best arms. The intervals of the
-// primary metrics are corrected for the comparisons of those metrics, and the others for all comparisons. Invalid and
-// unsafe arms are left out, and so are metrics that an arm lacks in some runs.
+// Effects returns the effect of every axis on every metric, largest first, and the best arms. Confidence intervals are
+// corrected for multiple comparisons: primary metrics for the number of primary comparisons, and secondary metrics for
+// the total number. Invalid and unsafe arms are excluded, as are metrics that are missing from some runs of an arm.
 func Effects(r *result.Result) ([]result.Effect, []result.Best) {
 	return EffectsAmong(r, func(string) bool { return true })
 }
 
-// EffectsAmong is [Effects] for the arms that keep accepts. The intervals remain corrected for the whole result.
+// EffectsAmong is like [Effects], but includes only the arms for which keep returns true. The correction for multiple
+// comparisons still counts all arms.
 func EffectsAmong(r *result.Result, keep func(arm string) bool) ([]result.Effect, []result.Best) {
 	axes, all := seriesOf(r)
 	primary, total := 0, 0
@@ -84,7 +85,8 @@ func EffectsAmong(r *result.Result, keep func(arm string) bool) ([]result.Effect
 	return effects, best
 }
 
-// sizeMax bounds the arms, as a scenario does, and the axes. The time for a matrix grows with the cube of its levels.
+// sizeMax limits the number of arms, as scenarios do, and the number of axes. The time to analyze a matrix is cubic in
+// its number of levels.
 const sizeMax = 64
 
 // seriesOf groups the metrics of the valid arms. It returns nothing unless all arms have the same axes.
@@ -121,8 +123,8 @@ func seriesOf(r *result.Result) (axes []string, all []*series) {
 	return axes, append(all, acrossPoints(r, axes, all)...)
 }
 
-// withoutAxes removes from a load point the settings that are axes, so that arms with different payloads, for example,
-// are compared with each other.
+// withoutAxes removes the settings that are axes from a key's load point. This allows arms with different payload
+// sizes, for example, to be compared.
 func withoutAxes(k Key, axes []string) Key {
 	parts := slices.DeleteFunc(strings.Split(k.At, ","), func(part string) bool {
 		name, _, _ := strings.Cut(part, "=")
@@ -132,7 +134,7 @@ func withoutAxes(k Key, axes []string) Key {
 	return k
 }
 
-// Estimate returns a comparison in its stored form. The ratio must not be NaN.
+// Estimate converts a comparison to the form that results store. The ratio must not be NaN.
 func Estimate(c stats.Comparison) result.Estimate {
 	e := result.Estimate{Ratio: c.Ratio, Outcome: string(c.Outcome), MoreRuns: c.MoreRuns}
 	if c.Low > 0 {

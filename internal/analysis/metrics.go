@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
-// The names of the metrics that reports feature.
+// Names of the main metrics in reports.
 const (
 	Throughput  = metric.Throughput
 	ResponseP50 = metric.ResponseP50
@@ -30,18 +30,19 @@ type Key struct {
 // Definition returns the metric's row in the table of metrics.
 func (k Key) Definition() metric.Metric { return metric.Named(k.Name) }
 
-// HigherIsBetter reports the direction of the metric.
+// HigherIsBetter reports whether higher values of the metric are better.
 func (k Key) HigherIsBetter() bool { return k.Definition().HigherIsBetter }
 
-// Metric holds the values of one metric of one arm: times in microseconds, and anything else in its stored unit.
+// Metric holds the values of one metric for one arm. Durations are in microseconds; other values keep their stored
+// unit.
 type Metric struct {
 	Key
 	stats.Group
-	// Missing counts the runs or trials without a value. They are not small values, so the others may be biased.
+	// Missing counts the runs or trials without a value. Omitting them may bias the remaining values.
 	Missing int
 }
 
-// metrics collects values in order of first appearance.
+// metrics collects metrics in the order in which they are first added.
 type metrics struct {
 	all   []*Metric
 	byKey map[Key]*Metric
@@ -62,7 +63,7 @@ func (ms *metrics) add(name, at string, value float64) *Metric {
 	return m
 }
 
-// addField adds the value of a field of a record.
+// addField adds the value of field f in record.
 func (ms *metrics) addField(f metric.Field, at string, record any) *Metric {
 	v, _ := f.Value(record)
 	if f.Unit == metric.Millis {
@@ -80,7 +81,7 @@ func orZero(v *float64) float64 {
 	return *v
 }
 
-// Metrics returns everything that can be compared about an arm.
+// Metrics returns all comparable metrics of an arm.
 func Metrics(r *result.Result, arm *result.Arm) []Metric {
 	ms := metrics{byKey: map[Key]*Metric{}}
 	ms.addClosed(arm)
@@ -97,7 +98,7 @@ func Metrics(r *result.Result, arm *result.Arm) []Metric {
 	return all
 }
 
-// keptUpMin is the share of the offered rate that a run achieves if it keeps up.
+// keptUpMin is the minimum fraction of the offered rate that a run must achieve to count as keeping up.
 const keptUpMin = 0.99
 
 func (ms *metrics) addSteady(r *result.Result, arm *result.Arm) {
@@ -110,7 +111,7 @@ func (ms *metrics) addSteady(r *result.Result, arm *result.Arm) {
 			AchievedPerS: arm.Steady.AchievedPerS, ResponseUs: arm.Steady.ResponseUs, Inflated: arm.Steady.Inflated,
 		}}
 	}
-	// While every arm keeps up, an open loop's throughput is the offered rate and not a property of the system.
+	// Compare throughput only if some arm was overloaded. Otherwise it just equals the offered rate.
 	limited, overloaded, abandoned, byRun := false, false, false, map[int]finding.Values{}
 	for _, f := range r.Summary.Findings {
 		limited = limited || f.Severity == result.SeverityOverload
@@ -122,17 +123,17 @@ func (ms *metrics) addSteady(r *result.Result, arm *result.Arm) {
 		}
 	}
 	for _, run := range runs {
-		if limited { // the capacity may be higher if a run kept up, or if work that timed out was not counted
+		if limited { // only a lower bound if the run kept up, or if timed-out operations were not counted
 			m, keptUp := ms.add(Throughput, "", run.AchievedPerS), run.AchievedPerS >= keptUpMin*run.OfferedPerS
 			m.LowerBound = m.LowerBound || !overloaded || abandoned || keptUp && run.OfferedPerS > 0
 		}
-		known := func(response *float64, name string) float64 { // a censored response time may never have elapsed
+		known := func(response *float64, name string) float64 { // caps censored values at the time actually waited
 			if waited, ok := byRun[max(1, run.Run)][name].(float64); ok && waited > 0 {
 				return min(orZero(response), waited)
 			}
 			return orZero(response)
 		}
-		if finding.Inflates(run.Inflated, "p99") && !overloaded { // an upper bound cannot be compared
+		if finding.Inflates(run.Inflated, "p99") && !overloaded { // an inflated p99 is only an upper bound
 			run.ResponseUs.P99 = nil
 		}
 		if run.Inflated == "p50" && !overloaded {
@@ -143,7 +144,7 @@ func (ms *metrics) addSteady(r *result.Result, arm *result.Arm) {
 	}
 	for _, f := range metric.Steady.Fields() {
 		if !f.Secondary {
-			continue // the primary metrics need the corrections above
+			continue // primary metrics were added above, with corrections
 		}
 		for i := range arm.SteadyRuns {
 			ms.addField(f, "", &arm.SteadyRuns[i])
@@ -162,7 +163,7 @@ func (ms *metrics) addClosed(arm *result.Arm) {
 	}
 }
 
-// ClosedPoints returns the points of all runs of a closed loop or, without per-run data, their medians.
+// ClosedPoints returns the closed-loop load points of all runs. If per-run data is missing, it returns the medians.
 func ClosedPoints(arm *result.Arm) []result.ClosedPoint {
 	if points := slices.Concat(arm.ClosedRuns...); len(points) > 0 {
 		return points
@@ -170,7 +171,7 @@ func ClosedPoints(arm *result.Arm) []result.ClosedPoint {
 	return arm.Closed
 }
 
-// ClosedPoint returns [Key.At] for a point of a closed loop.
+// ClosedPoint returns the [Key.At] value for a closed-loop load point.
 func ClosedPoint(p result.ClosedPoint) string {
 	at := fmt.Sprintf("proposers=%d,payload=%dB", p.Proposers, p.PayloadBytes)
 	if p.Batch > 1 {
@@ -179,7 +180,7 @@ func ClosedPoint(p result.ClosedPoint) string {
 	return at
 }
 
-// Knee is [Key.At] for the result of a saturation search.
+// Knee is the [Key.At] value for the result of a saturation search.
 const Knee = "knee"
 
 func (ms *metrics) addKnee(arm *result.Arm) {
@@ -209,7 +210,7 @@ func (ms *metrics) addFaults(r *result.Result, arm *result.Arm) {
 					ms.addField(field, f.Kind, t)
 				case field.Name == Outage:
 					ms.add(Outage, f.Kind, usPerMs*t.NoFailoverMs).LowerBound = true
-				default: // the stored value includes the benchmark's own wait
+				default: // no failover: the stored value includes the time that the benchmark waited
 					ms.add(field.Name, f.Kind, 0)
 				}
 			}
@@ -232,7 +233,7 @@ func (ms *metrics) addExchange(r *result.Result, arm *result.Arm) {
 	}
 }
 
-// ExchangePoint returns [Key.At] for a point of a transport measurement.
+// ExchangePoint returns the [Key.At] value for a load point of a transport benchmark.
 func ExchangePoint(mode string, sizeBytes, inFlight int) string {
 	return fmt.Sprintf("mode=%s,payload=%dB,in_flight=%d", mode, sizeBytes, inFlight)
 }

@@ -10,11 +10,11 @@ import (
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
-// AllPoints is [Key.At] for the geometric mean of a metric across the load points that all arms measured.
+// AllPoints is the [Key.At] value for a metric's geometric mean across the load points that all arms measured.
 const AllPoints = "all"
 
-// acrossPoints returns a series for each metric that has several load points. The points of a run share its processes
-// and are not independent, so each run contributes one value.
+// acrossPoints returns a series of geometric means for each metric that has several load points. Load points in the
+// same run use the same processes and are not independent, so each run contributes one value.
 func acrossPoints(r *result.Result, axes []string, all []*series) (pooled []*series) {
 	for _, name := range []string{Throughput, ServiceP50} {
 		points := slices.DeleteFunc(slices.Clone(all), func(s *series) bool {
@@ -37,7 +37,7 @@ func acrossPoints(r *result.Result, axes []string, all []*series) (pooled []*ser
 			}
 			cell := stats.Cell{Levels: points[0].cells[i].Levels}
 			for _, run := range metricsByRun(r, arm) {
-				// Averaging deviations from each point's mean keeps a run with an excluded point comparable.
+				// Average the deviations from each load point's mean, so that a run with a missing point stays comparable.
 				sum, n := 0.0, 0.0
 				for _, m := range run {
 					if typical, ok := means[withoutAxes(m.Key, axes)]; ok {
@@ -77,7 +77,7 @@ func metricsByRun(r *result.Result, name string) (runs [][]Metric) {
 	return runs
 }
 
-// among returns the series of the arms that keep accepts.
+// among returns a copy of the series with only the arms for which keep returns true.
 func (s *series) among(keep func(arm string) bool) *series {
 	kept := &series{Key: s.Key}
 	for i, arm := range s.arms {

@@ -17,13 +17,13 @@ func (k Key) String() string {
 	return k.Name + "[" + k.At + "]"
 }
 
-// OfFault reports whether the metric has a value per trial of a fault, and not per run.
+// OfFault reports whether the metric is measured per fault trial instead of per run.
 func (k Key) OfFault() bool { return k.Definition().In(metric.Fault) }
 
-// Selector is a metric name as --threshold and --max-regression take it: METRIC[.STATISTIC][[FAULT or LOAD POINT]].
+// Selector is a parsed metric name for --threshold and --max-regression: METRIC[.STATISTIC][[FAULT or LOAD POINT]].
 type Selector struct {
 	Metric    string
-	Statistic string // "" for a metric with one value per run; p50 by default for a metric of faults
+	Statistic string // empty for per-run metrics; defaults to p50 for fault metrics
 	At        string // "" selects all fault kinds or load points
 }
 
@@ -61,19 +61,20 @@ func ParseSelector(text string) (Selector, error) {
 	return s, nil
 }
 
-// Definition returns the first row of the selector's family in the table of metrics.
+// Definition returns the definition of the first metric in the selected metric family.
 func (s Selector) Definition() metric.Metric { return metric.Named(s.Metric) }
 
-// OfFault reports whether the selector names a metric of faults.
+// OfFault reports whether the selected metric is measured per fault trial.
 func (s Selector) OfFault() bool { return Key{Name: s.Metric}.OfFault() }
 
-// Matches reports whether the selector names a metric. The p50 of a fault's metric stands for its typical trial.
+// Matches reports whether the selector selects metric k. The statistic p50 also matches the plain name of a fault
+// metric, which represents the typical trial.
 func (s Selector) Matches(k Key) bool {
 	named := k.Name == s.Metric+"."+s.Statistic || k.Name == s.Metric && (s.Statistic == "" || s.Statistic == "p50")
 	return named && s.Includes(k.At)
 }
 
-// Includes reports whether a fault kind or load point has all the parts that the selector names.
+// Includes reports whether the fault kind or load point at contains every comma-separated part of s.At.
 func (s Selector) Includes(at string) bool {
 	return s.At == "" || !slices.ContainsFunc(strings.Split(s.At, ","), func(part string) bool {
 		return !slices.Contains(strings.Split(at, ","), strings.TrimSpace(part))

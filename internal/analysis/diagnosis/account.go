@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/internal/node/telemetry"
 )
 
-// item identifies what time is attributed to: a cause, the node concerned, and how the cause took the time.
+// item is a category to which latency is attributed: a cause, the affected node, and a description of the delay.
 type item struct {
 	code Code
 	node uint64
@@ -21,19 +21,19 @@ type charge struct {
 	us float64
 }
 
-// backlogMin is the number of pending entries from which a leader has a backlog. Requests then also queue in their
-// connections, which are served in order and have limits on unanswered requests.
+// backlogMin is the minimum number of pending entries that counts as a backlog at the leader. During a backlog,
+// requests also queue in their connections, which are served in order and limit the number of outstanding requests.
 const backlogMin = 128
 
-// accountant attributes the time of a recording's requests to causes.
+// accountant attributes the latency of a recording's requests to causes.
 type accountant struct {
 	*Recording
-	spans  map[spanKey][]Span // by start
-	reach  map[spanKey]Micros // the longest time from the start of a span to the end of its reach
+	spans  map[spanKey][]Span // sorted by start time
+	reach  map[spanKey]Micros // maximum time from a span's start to Span.reach
 	floors map[floorKey]Micros
 	// roundTrip is the median time from sending entries to their acknowledgement.
 	roundTrip Micros
-	// suspects are the background activities that overlap the slow requests clearly more than the ordinary ones.
+	// suspects are the background activities that overlap slow requests much more than median requests.
 	suspects []telemetry.Kind
 	// scarce is set if the CPUs were contended throughout the interval.
 	scarce bool
@@ -49,7 +49,7 @@ type floorKey struct {
 	node, peer uint64
 }
 
-// anyNode stands for all nodes in a key.
+// anyNode is a wildcard that matches all nodes in a spanKey or floorKey.
 const anyNode = ^uint64(0)
 
 func newAccountant(r *Recording) *accountant {
@@ -74,7 +74,7 @@ func middle(body []Request) []Request {
 	return body[len(body)*2/5 : (len(body)*3+4)/5]
 }
 
-// findFloors estimates how long each stage takes if nothing disturbs it: the 10th percentile, per node or link.
+// findFloors estimates the minimum duration of each stage, per node or link, as its 10th percentile.
 func (a *accountant) findFloors() {
 	const samplesMin = 5
 	lengths := map[floorKey][]Micros{}
@@ -84,7 +84,7 @@ func (a *accountant) findFloors() {
 		if m := a.Body[i].Commit; m != nil && m.quorumPath() != nil {
 			p := m.quorumPath()
 			roundTrips = append(roundTrips, p.Acked-p.Sent)
-			if p.Acked <= m.Write.To && m.syncedFirst() { // not critical, but a sample
+			if p.Acked <= m.Write.To && m.syncedFirst() { // off the critical path, but still a valid sample
 				c := cursor{at: p.Sent, end: p.Acked}
 				c.roundTrip(m.Leader, p)
 				segments = append(segments, c.segments...)
@@ -122,8 +122,8 @@ func (a *accountant) floor(s segment) Micros {
 	return min(floor, s.length())
 }
 
-// covered returns the fraction of an interval that spans of a kind cover, and the node of the largest part. A counter
-// covers its span in proportion to its amount.
+// covered returns the fraction of an interval that is covered by spans of the given kind, and the node with the largest
+// contribution. A counter's span is weighted by the counter's increase.
 func (a *accountant) covered(kind telemetry.Kind, node uint64, from, to Micros) (fraction float64, by uint64) {
 	key := spanKey{kind, node}
 	spans := a.spans[key]
@@ -133,7 +133,7 @@ func (a *accountant) covered(kind telemetry.Kind, node uint64, from, to Micros) 
 		s := &spans[i]
 		part := float64(max(0, min(to, s.reach())-max(from, s.From))) / float64(max(1, to-from))
 		switch rate := float64(s.Amount) / float64(max(1, s.To-s.From)); {
-		case kind == telemetry.RunQueue: // rate threads wait on average; this is the chance that at least one does
+		case kind == telemetry.RunQueue: // probability that at least one thread waits, given a mean of rate threads
 			part *= 1 - math.Exp(-rate)
 		case s.Amount > 0 && kind != telemetry.Retransmits:
 			part *= min(1, rate)
@@ -145,8 +145,8 @@ func (a *accountant) covered(kind telemetry.Kind, node uint64, from, to Micros) 
 	return min(1, fraction), by
 }
 
-// enriched reports whether a disturbance covers at least a quarter of the slow requests' time, and twice as much as of
-// the ordinary ones.
+// enriched reports whether spans of the given kind cover at least 25% of the slow requests' latency, and at least twice
+// the fraction that they cover for median requests.
 func (a *accountant) enriched(kind telemetry.Kind, node uint64) bool {
 	covers := func(requests []Request) (mean float64) {
 		for i := range requests {
@@ -177,7 +177,8 @@ func (a *accountant) account(r *Request) (charges []charge) {
 		case s.stage == held:
 			b.chargeQueue(a.chargeAll(segments[i+1:]), item{Window, s.node, s.stage.String()})
 		case (s.stage == toLeader || s.stage == toClient) && m.Pending >= backlogMin:
-			// The request waited in its connection, behind a backlog that drains at the pace of the commits.
+			// The request queued in its connection. The backlog drains at the commit rate, so attribute the wait to the same
+			// causes as the commit latency.
 			rest := *r
 			rest.Intended, rest.Sent, rest.Done = m.Proposed, m.Proposed, m.Apply.To
 			commit := *m
@@ -192,8 +193,8 @@ func (a *accountant) account(r *Request) (charges []charge) {
 	return charges
 }
 
-// blocker returns the account of the round trip for which a commit's entry waited. If that was not traced, the entry's
-// own round trip stands in for it.
+// blocker returns the latency breakdown of the in-flight round trip that blocked a commit's entry. If that round trip
+// was not traced, it uses the entry's own round trip instead.
 func (a *accountant) blocker(m *Commit) []charge {
 	p := m.quorumPath()
 	if p.Blocker != nil {
@@ -215,7 +216,7 @@ func (a *accountant) chargeAll(segments []segment) (charges []charge) {
 	return charges
 }
 
-// bill divides the time of one segment.
+// bill splits the duration of one segment among causes.
 type bill struct {
 	*accountant
 	segment
@@ -229,13 +230,14 @@ func (b *bill) charge(to item, us float64) {
 	}
 }
 
-// chargeBlocked charges the time during which an activity blocked the stage.
+// chargeBlocked attributes to code the time during which an activity of the given kind blocked the stage.
 func (b *bill) chargeBlocked(kind telemetry.Kind, node uint64, code Code, how string) {
 	fraction, by := b.covered(kind, node, b.from, b.to)
 	b.charge(item{code, by, how}, fraction*float64(b.length()))
 }
 
-// chargeShare charges the share of the remaining time for which a counter rose at either end of the segment.
+// chargeShare attributes a fraction of the remaining time to code. The fraction is the part of the segment that spans
+// of the given kind cover, on whichever of its two nodes has more.
 func (b *bill) chargeShare(kind telemetry.Kind, code Code, how string) {
 	fraction, by := b.covered(kind, b.node, b.from, b.to)
 	if other, peer := b.covered(kind, b.peer, b.from, b.to); other > fraction {
@@ -247,8 +249,8 @@ func (b *bill) chargeShare(kind telemetry.Kind, code Code, how string) {
 	b.charge(item{code, by, how}, fraction*b.left)
 }
 
-// chargeClientPause charges the time for which the load generator was paused, unless it was waiting for a CPU or the
-// nodes were paused too.
+// chargeClientPause attributes pauses of the load generator to the client. It excludes time in which the load generator
+// waited for a CPU or the nodes were also paused.
 func (b *bill) chargeClientPause() {
 	paused, _ := b.covered(telemetry.Pause, 0, b.from, b.to)
 	explained := b.runQueueShare(0)
@@ -278,10 +280,10 @@ func (b *bill) chargeElection(r *Request) {
 	b.chargeBlocked(Leaderless, anyNode, Election, "without a leader")
 }
 
-// chargeQueue charges a wait for a limit. The usual duration of the work ahead is charged to the limit. The rest is
-// charged to the causes that delayed that work.
+// chargeQueue attributes the time spent waiting on a flow-control limit. The part that corresponds to a normal round
+// trip goes to the limit itself. The rest goes to the causes that delayed the requests ahead in the queue.
 func (b *bill) chargeQueue(ahead []charge, limit item) {
-	usual := func(c charge) bool { return c.code != LinkLoss } // even if most round trips lose a packet
+	usual := func(c charge) bool { return c.code != LinkLoss } // packet loss never counts as normal
 	total := 0.0
 	for _, c := range ahead {
 		if usual(c) {
@@ -297,7 +299,7 @@ func (b *bill) chargeQueue(ahead []charge, limit item) {
 	b.chargeLike(append(ahead, charge{limit, moved}))
 }
 
-// chargeLike divides the remaining time in the proportions of other charges.
+// chargeLike splits the remaining time among the items of others, in the same proportions.
 func (b *bill) chargeLike(others []charge) {
 	total, left := 0.0, b.left
 	for _, c := range others {
@@ -312,8 +314,8 @@ func (b *bill) chargeLike(others []charge) {
 	}
 }
 
-// chargeStage charges the minimum time of a stage to the resource that the stage uses. It charges the excess to the
-// disturbances measured at that time, the more specific ones first, and any remainder to the resource.
+// chargeStage attributes a stage's minimum duration to the resource that the stage uses. It attributes the excess to
+// concurrent disturbances, the most specific first, and any remainder to the resource again.
 func (b *bill) chargeStage() {
 	own := b.resource()
 	b.charge(own, float64(b.floor(b.segment)))
@@ -352,7 +354,7 @@ func (b *bill) chargeStage() {
 	b.charge(own, b.left)
 }
 
-// resource returns the cause of a stage's time in the absence of disturbances.
+// resource returns the item to which a stage's duration is attributed if there are no disturbances.
 func (b *bill) resource() item {
 	it := item{Unknown, 0, b.stage.String()}
 	switch b.stage {
@@ -371,7 +373,7 @@ func (b *bill) resource() item {
 	return it
 }
 
-// follower returns the end of a transit that is not the leader.
+// follower returns the ID of the follower in a transit segment.
 func (s segment) follower() uint64 {
 	if s.reply {
 		return s.node

@@ -7,11 +7,11 @@ import (
 
 // Change is a new value for a node setting.
 type Change struct {
-	Key      string // as in a scenario or a node's configuration file
+	Key      string // the setting's key in a scenario or node configuration file
 	From, To int64
 }
 
-// Settings holds the numeric Raft settings by key, such as raft.inflight_messages_max. A missing one has its default.
+// Settings holds the numeric Raft settings by key, such as raft.inflight_messages_max. Missing keys use their defaults.
 type Settings map[string]int64
 
 // SettingsOf returns the settings in a decoded scenario or node configuration.
@@ -26,7 +26,7 @@ func SettingsOf(config map[string]any) Settings {
 	return s
 }
 
-// Defaults returns the defaults of the settings that advice can name.
+// Defaults returns the default values of the settings that [Diagnosis.Advise] can recommend changing.
 func Defaults() Settings {
 	return Settings{
 		"raft.inflight_messages_max": 64, "raft.inflight_bytes_max": 8 << 20,
@@ -36,7 +36,8 @@ func Defaults() Settings {
 	}
 }
 
-// raise proposes higher values for a pair of limits: the default for those below it, or else four times the value.
+// raise proposes higher values for related limits. If any limit is below its default, it proposes restoring that
+// default. Otherwise it proposes four times the current values.
 func (s Settings) raise(keys ...string) []Change {
 	var lowered, others []Change
 	for _, key := range keys {
@@ -70,7 +71,7 @@ func (d *Diagnosis) Advise(s Settings) {
 func (c *Cause) advise(s Settings) {
 	switch {
 	case c.Code == Election && c.Metric == Outage:
-		// This holds for any system, whatever it calls the setting.
+		// This advice applies to any system, so it names no specific setting.
 		c.Advice = "A shorter failure-detection timeout replaces a failed leader sooner, but also one that is only slow."
 		return
 	case c.Code == Window && c.how == held.String():

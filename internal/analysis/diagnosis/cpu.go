@@ -7,13 +7,13 @@ import (
 	"github.com/raftmark/raftmark/internal/node/telemetry"
 )
 
-// The evidence that CPUs are contended, as fractions of an interval. Threads wait for a CPU now and then on any host,
-// in particular on one that runs several nodes and the load generator.
+// Thresholds for detecting CPU contention, as fractions of an interval. Occasional run-queue waits are normal,
+// especially on a host that runs several nodes and the load generator.
 const (
-	busyMin     = 0.85 // the host's CPUs were busy, or one process used this much of a CPU
-	withheldMin = 0.1  // steal, throttling or pauses kept a node from running
-	// waitRatioMin is how many times longer than they ran a process's threads waited. This also finds contention for
-	// the few CPUs to which the process is confined.
+	busyMin     = 0.85 // CPU utilization of the host, or of one process relative to a single CPU
+	withheldMin = 0.1  // time that a node lost to CPU steal, throttling or pauses
+	// waitRatioMin is the threshold for the ratio of a process's run-queue wait to its CPU time. It detects contention
+	// when the process is restricted to a few CPUs.
 	waitRatioMin = 5
 )
 
@@ -31,7 +31,7 @@ func (r *Recording) shortOfCPU() bool {
 	})
 }
 
-// rate returns a node's total, divided by the length of the interval.
+// rate returns a node's total for the given kind, divided by the length of the interval.
 func (r *Recording) rate(n Node, kind telemetry.Kind) float64 {
 	return float64(n.Totals[kind]) / float64(max(1, r.To-r.From))
 }
@@ -44,9 +44,9 @@ func (a *accountant) shortOfCPUInTail() bool {
 	})
 }
 
-// runQueueShare returns the share of the remaining time that a node's run-queue wait explains. Unless the CPUs were
-// contended, the node's usual wait explains at most a time slice, and only the wait above that level explains more.
-// Otherwise a stalled fsync would count as a wait for a CPU, because other threads keep waiting as they always do.
+// runQueueShare returns the fraction of the remaining time that is attributable to a node's run-queue wait. Without CPU
+// contention, the node's average wait accounts for at most one time slice, and only above-average wait accounts for
+// more. Otherwise the normal waits of other threads would make a stalled fsync look like CPU contention.
 func (b *bill) runQueueShare(node uint64) float64 {
 	fraction, _ := b.covered(telemetry.RunQueue, node, b.from, b.to)
 	i := slices.IndexFunc(b.Nodes, func(n Node) bool { return n.ID == node })
@@ -58,8 +58,8 @@ func (b *bill) runQueueShare(node uint64) float64 {
 	return first*fraction + (1-first)*min(fraction, max(0, fraction-usual)/(1-usual))
 }
 
-// chargeRunQueue charges the wait for a CPU at either end of the segment. On a shared host, it charges garbage
-// collection for the fraction of the time in which the collectors of any node occupied the CPUs.
+// chargeRunQueue attributes the run-queue wait on either node of the segment to CPU contention. If the nodes share a
+// host, the part that overlaps any node's garbage collection is attributed to GC instead.
 func (b *bill) chargeRunQueue() {
 	share, by := b.runQueueShare(b.node), b.node
 	if other := b.runQueueShare(b.peer); other > share {

@@ -33,39 +33,39 @@ func Codes() []Code {
 		Unknown}
 }
 
-// Metric is what a cause explains.
+// Metric identifies the measurement that is being diagnosed.
 type Metric string
 
 // The metrics.
 const (
 	Median     Metric = "p50"        // the latency of the requests from the 40th to the 60th percentile
-	Tail       Metric = "p99"        // how much longer than these the slowest 1% took
-	Throughput Metric = "throughput" // the time that requests waited while the load was not sustained
-	Outage     Metric = "outage"     // the longest time without an acknowledgement in fault trials with a leader change
+	Tail       Metric = "p99"        // the extra latency of the slowest 1%, compared with Median
+	Throughput Metric = "throughput" // the time that requests waited under overload
+	Outage     Metric = "outage"     // the longest time without an acknowledgement during a failover
 )
 
 const (
-	// enrichment is the minimum of a cause's time in slow requests, divided by that in ordinary ones.
+	// enrichment is the minimum ratio of a cause's time in slow requests to its time in median requests.
 	enrichment = 1.25
-	// sustained is the fraction of the offered operations that a system completes if it keeps up.
+	// sustained is the minimum fraction of the offered operations that a system must complete to count as keeping up.
 	sustained = 0.95
 	// shareMin is the share below which a cause is counted as unknown.
 	shareMin = 0.01
 )
 
-// Cause is one cause's part of one metric.
+// Cause describes how much one cause contributes to one metric.
 type Cause struct {
 	Code     Code    `json:"code"`
 	Metric   Metric  `json:"metric"`
 	Share    float64 `json:"share"`
 	Evidence string  `json:"evidence"`
 	Advice   string  `json:"advice"`
-	// Node is the node concerned; for a link, its follower. It is 0 if the cause concerns several nodes or none.
+	// Node is the affected node, or the follower of the affected link. It is 0 unless a single node is responsible.
 	Node uint64 `json:"node"`
 
-	Time    Micros   `json:"-"` // per request
+	Time    Micros   `json:"-"` // mean time per request
 	Changes []Change `json:"-"` // the settings that Advice proposes
-	how     string   // the largest item
+	how     string   // description of the largest contribution
 }
 
 // Finding is the diagnosis of one metric.
@@ -73,25 +73,25 @@ type Finding struct {
 	Metric Metric
 	Time   Micros  // the total that is divided among the causes
 	Causes []Cause // largest first; the shares add up to 1
-	// Named is set if the first cause stands out. Otherwise the shares are only a breakdown.
+	// Named is set if the first cause is dominant enough to be reported as the main cause.
 	Named   bool
-	Summary string // what was measured
+	Summary string // a description of the measurement
 	cost    float64
 }
 
 // Diagnosis is the diagnosis of one arm or cluster.
 type Diagnosis struct {
 	Findings []Finding // empty if there were no requests
-	Notes    []string  // what was not measured
+	Notes    []string  // descriptions of missing measurements
 	// Trials is a sentence about the fault trials. It is empty if there were none.
 	Trials string
 
-	request string // what a request is called
-	blind   string // why most of the time cannot be attributed, if that is known
+	request string // the word for a request in messages: commit, write or read
+	blind   string // why most of the latency cannot be attributed; empty if unknown
 }
 
-// Reason returns the named cause that cost the requests the most time, or false if nothing stands out. If the load was
-// not sustained, the cause of the throughput limit takes precedence. The cause of outages in fault trials comes last.
+// Reason returns the dominant cause that added the most latency, or false if no cause is dominant. Under overload, the
+// cause of the throughput limit takes precedence. The cause of outages in fault trials has the lowest precedence.
 func (d *Diagnosis) Reason() (Cause, bool) {
 	var best *Finding
 	for i := range d.Findings {
@@ -105,7 +105,8 @@ func (d *Diagnosis) Reason() (Cause, bool) {
 	return best.Causes[0], true
 }
 
-// Causes returns the causes of all metrics, each metric's largest first. The metric of the reason comes first.
+// Causes returns the causes of all metrics, grouped by metric and sorted by descending share. The metric of
+// [Diagnosis.Reason] comes first.
 func (d *Diagnosis) Causes() []Cause {
 	causes := []Cause{}
 	reason, _ := d.Reason()
@@ -122,7 +123,7 @@ func (d *Diagnosis) Causes() []Cause {
 	return causes
 }
 
-// ledger holds the mean time per request of each item.
+// ledger maps each item to its mean time per request.
 type ledger map[item]float64
 
 // ledgers holds one ledger per group of requests.
@@ -131,7 +132,7 @@ type ledgers struct {
 	accountants         []*accountant
 }
 
-// ledgersOf pools recordings, each with the same weight.
+// ledgersOf combines recordings into ledgers, weighting the recordings equally.
 func ledgersOf(recordings []*Recording) ledgers {
 	l := ledgers{ordinary: ledger{}, slow: ledger{}, all: ledger{}}
 	tails := 0
@@ -164,7 +165,7 @@ func (l ledger) items() []item {
 	})
 }
 
-// of returns the time of a cause, or of all causes if code is empty.
+// of returns the total time attributed to a cause, or to all causes if code is empty.
 func (l ledger) of(code Code) (us float64) {
 	for _, it := range l.items() {
 		if code == "" || it.code == code {
@@ -174,9 +175,9 @@ func (l ledger) of(code Code) (us float64) {
 	return us
 }
 
-// Diagnose explains the recordings of one arm.
+// Diagnose attributes the latency in one arm's recordings to causes.
 func Diagnose(recordings []Recording) Diagnosis {
-	var below, beyond []*Recording // the throughput limit
+	var below, beyond []*Recording // recordings below and beyond the throughput limit
 	for i := range recordings {
 		if r := &recordings[i]; len(r.Body) > 0 {
 			if !r.Limit {
@@ -207,11 +208,11 @@ func Diagnose(recordings []Recording) Diagnosis {
 	return d
 }
 
-// overloaded reports whether the backlog grew throughout the interval. A stall from which the system recovers also
-// leaves operations incomplete, but does not raise the median.
+// overloaded reports whether the backlog grew throughout the interval. It also checks the latency of the faster
+// requests, because a temporary stall leaves operations incomplete too, but does not raise the median.
 func (r *Recording) overloaded() bool {
 	missing := float64(r.Offered-r.Completed) / float64(max(1, r.Offered))
-	if !r.Clients { // the commits that were in flight when the observation began are not counted
+	if !r.Clients { // allow for commits in flight at the start, which Completed omits
 		missing -= float64(r.Body[0].latency()) / float64(max(1, r.To-r.From))
 	}
 	return missing > 1-sustained && r.Body[len(r.Body)/4].latency() > (r.To-r.From)/100
@@ -224,7 +225,8 @@ func median(l ledgers, facts facts) Finding {
 	return f
 }
 
-// tail divides the time by which the slowest 1% exceed the median. A cause must be clearly enriched in them.
+// tail attributes the extra latency of the slowest 1% to causes. A cause counts only if it takes significantly more
+// time in those requests than in median requests.
 func tail(l ledgers, facts facts) Finding {
 	added := map[Code]float64{}
 	for _, code := range Codes() {
@@ -243,7 +245,7 @@ func tail(l ledgers, facts facts) Finding {
 	return f
 }
 
-// throughput finds the bottleneck as the place where requests wait while the load is not sustained.
+// throughput identifies the bottleneck by finding where requests wait under overload.
 func throughput(beyond []*Recording, below facts) Finding {
 	if len(beyond) == 0 {
 		return Finding{Metric: Throughput, Summary: below.headroom(), Causes: []Cause{{
@@ -253,7 +255,7 @@ func throughput(beyond []*Recording, below facts) Finding {
 	}
 	l, facts := ledgersOf(beyond), factsOf(beyond)
 	f := newFinding(Throughput, l.all, l.all.of, facts)
-	if !slices.ContainsFunc(beyond, (*Recording).overloaded) && len(l.slow) > 0 { // the latency objective was the limit
+	if !slices.ContainsFunc(beyond, (*Recording).overloaded) && len(l.slow) > 0 { // limited by latency, not overload
 		f = newFinding(Throughput, l.slow, l.slow.of, facts)
 	}
 	f.Summary = facts.limit()
@@ -262,13 +264,13 @@ func throughput(beyond []*Recording, below facts) Finding {
 	return f
 }
 
-// newFinding ranks the causes by their time. l provides the evidence.
+// newFinding ranks the causes by timeOf, and derives their evidence from l.
 func newFinding(metric Metric, l ledger, timeOf func(Code) float64, facts facts) Finding {
 	f, total := Finding{Metric: metric}, 0.0
 	for _, code := range Codes() {
 		total += timeOf(code)
 	}
-	const steps = 1000 // shares are rounded so that they still add up
+	const steps = 1000 // round the shares to 0.1% while keeping their sum at 1
 	left := steps
 	for _, code := range Codes() {
 		if us := timeOf(code); code != Unknown && us > 0 && us >= shareMin*total {

@@ -9,33 +9,33 @@ import (
 	"github.com/raftmark/raftmark/internal/node/telemetry"
 )
 
-// The bounds of a Recording.
+// Size limits of a Recording.
 const (
 	bodyMax    = 200
 	tailMax    = 100
 	slowestMax = 20
 	spansMax   = 20_000
-	// commitsMax bounds the commits from which the samples are drawn.
+	// commitsMax limits the number of commits from which the samples are drawn.
 	commitsMax = 1 << 18
 )
 
-// Operation is an operation as its client saw it.
+// Operation holds the client-side timing and outcome of an operation.
 type Operation struct {
 	Intended, Sent, Done time.Duration // Sent is 0 if it was never sent
 	Write, OK, Retried   bool
 }
 
-// Observation is everything that was measured in an interval.
+// Observation holds all raw measurements of an interval.
 type Observation struct {
 	From, To time.Duration
-	// Operations may include some outside the interval. If it is nil, the leader's commits are the requests.
+	// Operations may include operations outside the interval. If it is nil, the leader's commits are analyzed instead.
 	Operations []Operation
 	Journals   []Journal // in chronological order for each node
-	// LeaderChanged is set if a system without journals had another leader or term at the end.
+	// LeaderChanged is set if the leader or term changed during the interval. It is for systems without journals.
 	LeaderChanged bool
 }
 
-// Digest reduces an observation to a recording.
+// Digest summarizes an observation as a recording of bounded size.
 func Digest(o Observation) Recording {
 	t := newTimeline(o.Journals)
 	r := Recording{From: micros(o.From), To: micros(o.To), Clients: o.Operations != nil, Remote: t.clockError > 0}
@@ -86,10 +86,10 @@ func (r *Recording) requestsOf(operations []Operation) []Request {
 	return all
 }
 
-// commitsOf returns a request for each entry that a leader applied. Beyond commitsMax, it returns an evenly spaced
-// sample and the slowest.
+// commitsOf returns a request for each entry that a leader applied. If there are more than commitsMax, it returns an
+// evenly spaced sample plus the slowest request.
 func (r *Recording) commitsOf(t *timeline) (all []Request) {
-	const batchMax = 1 << 10 // bounds the weight of a mark that follows a gap
+	const batchMax = 1 << 10 // limits the entries counted for one mark after a gap in the journal
 	var batches []Request
 	var sizes []int
 	for _, node := range t.nodes() {
@@ -123,7 +123,7 @@ func (r *Recording) commitsOf(t *timeline) (all []Request) {
 	return all
 }
 
-// sample draws the samples from all requests. complete adds the commit to each that is kept.
+// sample fills in Body, Tail and Slowest. It calls complete on each sampled request to attach its commit.
 func (r *Recording) sample(all []Request, complete func(*Request)) {
 	slices.SortFunc(all, func(a, b Request) int {
 		return cmp.Or(cmp.Compare(a.latency(), b.latency()), cmp.Compare(a.Intended, b.Intended))
@@ -168,7 +168,7 @@ func (r *Recording) addSeries(spans []Span, key seriesKey, marks []mark) []Span 
 			}
 			total = s.Amount
 		}
-		if key.kind == telemetry.GC { // a cycle is counted at its end, and may have begun before the last sample
+		if key.kind == telemetry.GC { // a GC cycle is counted when it ends, and may predate the last sample
 			s.From = min(s.From, s.To-Micros(s.Amount))
 		}
 		if s.To > r.From && s.To <= r.To {
@@ -181,7 +181,7 @@ func (r *Recording) addSeries(spans []Span, key seriesKey, marks []mark) []Span 
 	return spans
 }
 
-// keepSpans keeps the spans that concern a sampled request. At the bound, it drops the smallest.
+// keepSpans stores the spans that can affect a sampled request. If there are more than spansMax, it drops the smallest.
 func (r *Recording) keepSpans(spans []Span) {
 	requests := slices.Concat(r.Body, r.Tail, r.Slowest)
 	slices.SortFunc(requests, func(a, b Request) int { return cmp.Compare(a.Intended, b.Intended) })
@@ -213,8 +213,8 @@ func (r *Recording) keepSpans(spans []Span) {
 // retransmitTimeout is the minimum retransmission timeout of Linux.
 const retransmitTimeout Micros = 200_000
 
-// reach returns the latest time at which a span can delay a request. A lost packet still blocks the messages behind it,
-// and reduces the congestion window, after it was counted.
+// reach returns the latest time at which a span can delay a request. The effects of a lost packet outlast its span,
+// because it blocks later messages and reduces the congestion window.
 func (s *Span) reach() Micros {
 	if s.Kind == telemetry.Retransmits {
 		return s.To + retransmitTimeout

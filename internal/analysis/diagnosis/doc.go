@@ -1,4 +1,4 @@
-// Package diagnosis says where the time of a run went, and what to change. The method is in
+// Package diagnosis attributes a run's latency to causes, and recommends changes. The method is described in
 // docs/explanation/diagnosis.md.
 //
 //	journals of the nodes ─┬─► Digest ─► Recording ─► Diagnose ─► Diagnosis ─► Advise
@@ -13,10 +13,11 @@
 //	fmt.Println(d.Headline())
 //
 // [Digest] and [Diagnose] are pure functions of measurements: a [Recording] has no field for a setting or an injected
-// fault. Only [Diagnosis.Advise] sees settings, and it changes no share.
+// fault. Only [Diagnosis.Advise] reads settings, and it does not change the attribution.
 //
-// Each request's time is divided into consecutive segments, and each segment among causes, so the shares of a metric
-// add up to 1. Time without a measured cause is [Unknown].
+// Each request's latency is split into consecutive segments, and each segment is attributed (charged) to causes, so the
+// shares of a metric add up to 1. Time without a measured cause is [Unknown].
 //
-// The package does not observe a cluster; package collect does.
+// Package collect gathers the input from a running cluster. A journal is one process's telemetry, and a mark is a
+// timestamped record in a journal.
 package diagnosis

@@ -10,15 +10,15 @@ import (
 	"github.com/raftmark/raftmark/internal/node/telemetry"
 )
 
-// facts are the totals of some recordings, which support the evidence.
+// facts holds totals across recordings, from which the evidence texts are built.
 type facts struct {
-	request            string // what a request is called
+	request            string // the word for a request in messages
 	duration           Micros
 	offered, completed int
 	reads              int
 	elections          int
 	totals             map[telemetry.Kind]map[uint64]int64
-	ordinary           ledger // if set, the evidence compares with it
+	ordinary           ledger // optional breakdown of median requests, for comparison
 }
 
 func factsOf(recordings []*Recording) facts {
@@ -49,7 +49,7 @@ func factsOf(recordings []*Recording) facts {
 	return f
 }
 
-// percent formats the largest total of any process, relative to the duration. It is empty below 1%.
+// percent formats the largest per-process total as a percentage of the duration. It returns "" for values below 1%.
 func (f facts) percent(format string, kind telemetry.Kind) string {
 	var largest int64
 	for _, total := range f.totals[kind] {
@@ -61,7 +61,7 @@ func (f facts) percent(format string, kind telemetry.Kind) string {
 	return ""
 }
 
-// context returns the counters that bear on a cause.
+// context returns descriptions of the counters that are relevant to a cause.
 func (f facts) context(code Code) []string {
 	switch code {
 	case Disk:
@@ -195,7 +195,7 @@ func (r *Recording) traced() bool {
 	return slices.ContainsFunc(r.Body, func(q Request) bool { return q.Commit != nil })
 }
 
-// Subject names the cause and its node.
+// Subject returns the cause's code and the affected node, such as "disk (node 2)".
 func (c Cause) Subject() string {
 	switch {
 	case c.Node == 0:
@@ -209,7 +209,7 @@ func (c Cause) Subject() string {
 	}
 }
 
-// Title returns the name of the metric for readers.
+// Title returns the metric's display name.
 func (m Metric) Title() string {
 	return map[Metric]string{Median: "median", Tail: "slowest 1%", Throughput: "throughput limit", Outage: "outages"}[m]
 }

@@ -6,26 +6,26 @@ import (
 	"slices"
 )
 
-// The rules for naming a cause as the reason.
+// Thresholds for reporting a cause as the main cause.
 const (
-	// A cause dominates a metric with a majority of its time, or with a plurality and twice the share of the next one.
+	// A cause is dominant if its share is at least majority, or at least plurality and twice the next cause's share.
 	majority, plurality        = 0.5, 0.4
 	medianMin           Micros = 1_000  // minimum time that the cause must add to the median
-	tailMin             Micros = 10_000 // minimum time that it must add to the slowest 1%
-	// In a short run, one hiccup of the host fills the slowest 1%. A cause without a recorded event must therefore
-	// recur in stallsMin separate stalls, or add longStall.
+	tailMin             Micros = 10_000 // minimum time that the cause must add to the slowest 1%
+	// In a short run, a single host stall can account for all of the slowest 1%. A cause without a recorded event must
+	// therefore appear in stallsMin separate stalls, or add at least longStall of latency.
 	stallsMin        = 3
 	longStall Micros = 100_000
 )
 
-// name decides whether the largest cause stands out.
+// name sets Named if the largest cause is dominant and adds at least the minimum time.
 func (f *Finding) name(minimum Micros) {
 	top := f.Causes[0]
 	dominates := top.Share >= majority || top.Share >= plurality && top.Share >= 2*f.Causes[1].Share
 	f.Named = top.Code != Unknown && dominates && top.Time >= minimum
 }
 
-// unless clears Named if the cause lacks evidence, and adds the reason to the summary.
+// unless clears Named if lacking is true, and appends the explanation why to the summary.
 func (f *Finding) unless(lacking bool, why string) {
 	if f.Named && lacking {
 		f.Named = false
@@ -58,7 +58,7 @@ func (f *Finding) nameTail(l ledgers) {
 	f.cost = max(0, l.all.of(top.Code)-l.ordinary.of(top.Code))
 }
 
-// stalls counts the disjoint intervals in which a cause took at least the given time from a sampled request.
+// stalls counts the disjoint intervals in which a cause delayed a sampled request by at least us microseconds.
 func (a *accountant) stalls(code Code, us float64) (count int) {
 	requests := slices.Concat(a.Body, a.Tail)
 	slices.SortFunc(requests, func(a, b Request) int { return cmp.Compare(a.Intended, b.Intended) })

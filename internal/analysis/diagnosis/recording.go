@@ -7,13 +7,13 @@ import (
 	"github.com/raftmark/raftmark/internal/node/telemetry"
 )
 
-// Micros is a duration, or a time on the load generator's monotonic clock, in microseconds. A time of 0 was not
-// observed.
+// Micros is a duration, or a timestamp on the load generator's monotonic clock, in microseconds. A zero timestamp means
+// that the event was not observed.
 type Micros int64
 
 func micros(d time.Duration) Micros { return Micros(d.Microseconds()) }
 
-// String returns a duration with three significant digits.
+// String formats the value as a duration with three significant digits.
 func (m Micros) String() string {
 	switch v := float64(m); {
 	case v < 999.5:
@@ -41,21 +41,21 @@ type Recording struct {
 	Remote bool `json:"remote,omitempty"`
 	// Sampled is set if the commits come from the stage samples of an earlier release, which miss most slow commits.
 	Sampled bool `json:"sampled,omitempty"`
-	// Offered counts the operations that were due in the interval, and Completed those that succeeded in it.
+	// Offered counts the operations scheduled in the interval. Completed counts the operations that succeeded in it.
 	Offered   int `json:"offered"`
 	Completed int `json:"completed"`
-	Reads     int `json:"reads,omitempty"` // among the offered operations
+	Reads     int `json:"reads,omitempty"` // offered operations that were reads
 	// Requests is the number of requests from which the samples were drawn. Skipped counts the requests whose telemetry
 	// was lost. Only writes count as requests, unless there are no writes.
 	Requests int `json:"requests"`
 	Skipped  int `json:"skipped,omitempty"`
-	// Body is a sample of the fastest 99% and Tail one of the slowest 1%, both evenly spaced by rank, fastest first.
-	// Slowest has the slowest requests with their paths through all followers, slowest first.
+	// Body samples the fastest 99% of the requests, and Tail the slowest 1%. Both are evenly spaced by rank, fastest
+	// first. Slowest holds the slowest requests, slowest first, including their replication paths to all followers.
 	Body    []Request `json:"body"`
 	Tail    []Request `json:"tail"`
 	Slowest []Request `json:"slowest"`
 	Nodes   []Node    `json:"nodes"`
-	Spans   []Span    `json:"spans"` // those that overlap a request, by start
+	Spans   []Span    `json:"spans"` // spans that overlap a sampled request, sorted by start time
 }
 
 // Request is one operation of a client.
@@ -69,18 +69,18 @@ type Request struct {
 
 func (r *Request) latency() Micros { return max(0, r.Done-r.Intended) }
 
-// Commit is the path of one log entry.
+// Commit traces one log entry from its proposal until it is applied.
 type Commit struct {
 	Leader   uint64 `json:"leader"`
 	Term     uint64 `json:"term"`
 	Index    uint64 `json:"index"`
 	Proposed Micros `json:"proposed_us"`
 	Batched  Micros `json:"batched_us"`
-	Held     bool   `json:"held,omitempty"`    // a limit on uncommitted entries kept it out of the log
-	Pending  uint64 `json:"pending,omitempty"` // earlier entries that were not applied when it was proposed
-	Write    Work   `json:"write"`             // to the leader's log
-	// Quorum is the follower whose acknowledgement, with the leader's write, made a majority, or without that write if
-	// the entry was applied first. It is the leader in a cluster of one, and 0 if it is not known.
+	Held     bool   `json:"held,omitempty"`    // delayed by the limit on uncommitted entries
+	Pending  uint64 `json:"pending,omitempty"` // number of unapplied earlier entries at proposal time
+	Write    Work   `json:"write"`             // the leader's log write
+	// Quorum is the follower whose acknowledgement completed the majority. The leader counts toward that majority only if
+	// its log write finished before it applied the entry. Quorum is the leader in a single-node cluster, and 0 if unknown.
 	Quorum    uint64 `json:"quorum"`
 	Paths     []Path `json:"paths,omitempty"`
 	Committed Micros `json:"committed_us"`
@@ -90,20 +90,20 @@ type Commit struct {
 // syncedFirst reports whether the leader's own write was complete when it applied the entry.
 func (c *Commit) syncedFirst() bool { return c.Write.To != 0 && c.Write.To <= c.Apply.From }
 
-// Work is a log write or a call of the state machine.
+// Work holds the timing of a log write or a state machine call.
 type Work struct {
-	// Queued is how long its goroutine was busy with earlier work while the entry was waiting for it.
+	// Queued is how long the entry waited for the goroutine to finish earlier work.
 	Queued Micros `json:"queued_us,omitempty"`
 	From   Micros `json:"from_us"`
 	To     Micros `json:"to_us"`
 }
 
-// Path is the replication of an entry to one follower.
+// Path traces the replication of an entry to one follower.
 type Path struct {
 	Node uint64 `json:"node"`
-	// Passed is when the leader first sent this follower a message that had no room for the entry.
+	// Passed is when the leader first sent this follower a message into which the entry did not fit.
 	Passed   Micros `json:"passed_us,omitempty"`
-	Released Micros `json:"released_us"` // the in-flight window had room for it
+	Released Micros `json:"released_us"` // when the in-flight window allowed sending the entry
 	Sent     Micros `json:"sent_us"`
 	Received Micros `json:"received_us"`
 	Write    Work   `json:"write"`
@@ -131,9 +131,9 @@ type Node struct {
 
 // Kinds of spans in addition to those of package telemetry.
 const (
-	// Leaderless lasts from the last sign of one leader to the first commit of the next.
+	// Leaderless lasts from the old leader's last observed activity to the new leader's first commit.
 	Leaderless telemetry.Kind = "leaderless"
-	// LeaderChanged is an interval at whose end another node was the leader, or the term was higher.
+	// LeaderChanged is an interval during which the leader changed or the term increased.
 	LeaderChanged telemetry.Kind = "leader-changed"
 )
 
@@ -143,5 +143,5 @@ type Span struct {
 	Node   uint64         `json:"node"`
 	From   Micros         `json:"from_us"`
 	To     Micros         `json:"to_us"`
-	Amount int64          `json:"amount,omitempty"` // of a counter, in the unit of Node.Totals
+	Amount int64          `json:"amount,omitempty"` // a counter's increase, in the unit of Node.Totals
 }

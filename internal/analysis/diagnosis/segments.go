@@ -4,19 +4,19 @@ package diagnosis
 type stage int
 
 const (
-	sendLag     stage = iota // the load generator sends late
-	toLeader                 // from the client to the proposal
-	held                     // a limit on uncommitted entries holds the proposal back
+	sendLag     stage = iota // the load generator sends the request later than scheduled
+	toLeader                 // the request travels from the client to the leader
+	held                     // the limit on uncommitted entries delays the proposal
 	handoff                  // one goroutine of a node passes the entry to the next
 	windowWait               // the follower's in-flight window is full
-	messageWait              // messages leave, but have no room for the entry
-	transit                  // between two nodes
-	writeQueue               // behind the previous log write
-	write                    // the log write with its fsync
-	applyQueue               // behind earlier entries at the state machine
-	apply                    // in the state machine
-	toClient                 // from the state machine to the client
-	untraced                 // not divided further
+	messageWait              // the entry does not fit into the AppendEntries messages being sent
+	transit                  // a message travels between two nodes
+	writeQueue               // the entry waits for the previous log write
+	write                    // the entry is written to the log and fsynced
+	applyQueue               // the entry waits for earlier entries to be applied
+	apply                    // the state machine applies the entry
+	toClient                 // the reply travels from the leader to the client
+	untraced                 // no breakdown is available
 )
 
 // String describes the stage.
@@ -29,18 +29,19 @@ func (s stage) String() string {
 	}[s]
 }
 
-// segment is a stage of one request. A transit or a wait for a follower goes from node to peer.
+// segment is one stage of one request. For network transit and flow-control waits, node is the sender and peer is the
+// receiver.
 type segment struct {
 	stage      stage
 	node, peer uint64
 	from, to   Micros
-	reply      bool // a transit from the follower to the leader
+	reply      bool // set for transit from the follower to the leader
 }
 
 func (s segment) length() Micros { return s.to - s.from }
 
-// cursor builds consecutive segments up to end. It skips steps that are out of order or were not observed, so the
-// segments always add up.
+// cursor builds consecutive segments up to end. It skips timestamps that are missing or out of order, so the segments
+// never overlap or leave gaps.
 type cursor struct {
 	at, end  Micros
 	segments []segment
@@ -53,9 +54,9 @@ func (c *cursor) until(to Micros, s stage, node, peer uint64) {
 	}
 }
 
-// work adds the wait for a goroutine and its work.
+// work appends segments for a goroutine's queueing delay and its processing time.
 func (c *cursor) work(w Work, node uint64, queue, own stage) {
-	if own == write { // the entry arrives during the previous write; an applier's backlog ends at its own call
+	if own == write { // for a log write, queueing precedes the handoff; for an apply, it follows the handoff
 		c.until(min(c.at+w.Queued, w.From), queue, node, node)
 		c.until(w.From, handoff, node, node)
 	} else {
@@ -65,7 +66,7 @@ func (c *cursor) work(w Work, node uint64, queue, own stage) {
 	c.until(w.To, own, node, node)
 }
 
-// roundTrip adds the segments from the send to the acknowledgement.
+// roundTrip appends the segments from sending an entry to receiving its acknowledgement.
 func (c *cursor) roundTrip(leader uint64, p *Path) {
 	if p.Received == 0 {
 		c.until(p.Acked, untraced, p.Node, p.Node)
@@ -79,8 +80,8 @@ func (c *cursor) roundTrip(leader uint64, p *Path) {
 	}
 }
 
-// replicate adds the segments from the batch until the entry could be applied. If the leader's own write was complete
-// by then, the later of that write and the majority is on the critical path.
+// replicate appends the segments from batching an entry until it can be applied. If the leader's fsync finished before
+// the apply, the critical path follows the later of that fsync and the quorum's acknowledgement.
 func (c *cursor) replicate(m *Commit) {
 	switch p := m.quorumPath(); {
 	case p != nil && (p.Acked > m.Write.To || !m.syncedFirst()):
@@ -98,7 +99,7 @@ func (c *cursor) replicate(m *Commit) {
 	}
 }
 
-// criticalPath divides the time of a request.
+// criticalPath splits a request's latency into stages.
 func criticalPath(r *Request) []segment {
 	c := cursor{at: r.Intended, end: r.Done}
 	c.until(r.Sent, sendLag, 0, 0)

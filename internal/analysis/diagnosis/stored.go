@@ -15,7 +15,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// Schema versions the file of recordings.
+// Schema identifies the format and version of the telemetry file.
 const Schema = "raftmark.telemetry/1"
 
 type file struct {
@@ -31,7 +31,7 @@ func Encode(recordings []Recording) ([]byte, error) {
 	return out.Bytes(), err
 }
 
-// Read reads a file that Encode wrote. Its name ends in .gz.
+// Read reads recordings in the format of [Encode] from a file whose name ends in .gz.
 func Read(path string) ([]Recording, error) {
 	data, err := result.ReadFile(strings.TrimSuffix(path, result.PackedSuffix))
 	if err != nil {
@@ -62,8 +62,8 @@ func decode(data []byte) ([]Recording, error) {
 	return f.Recordings, nil
 }
 
-// Load returns the recordings of a result by arm. For an arm without telemetry from its nodes, as in a result of an
-// earlier release, it uses the stage samples.
+// Load returns a result's recordings by arm. If an arm has no node telemetry, as in results from earlier releases, Load
+// falls back to the sampled commit stages.
 func Load(r *result.Result) (map[string][]Recording, error) {
 	stored, err := Read(filepath.Join(r.Dir, result.TelemetryFile))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -92,7 +92,8 @@ func Load(r *result.Result) (map[string][]Recording, error) {
 	return byArm, nil
 }
 
-// requestsOfRows converts stage samples. They have no common clock, so each commit starts at the same time.
+// requestsOfRows converts stage samples to requests, by arm. The samples have no common clock, so all commits are given
+// the same start time.
 func requestsOfRows(rows []result.StageRow, followers []result.FollowerStageRow) map[string][]Request {
 	type entry struct {
 		arm         string
@@ -101,7 +102,7 @@ func requestsOfRows(rows []result.StageRow, followers []result.FollowerStageRow)
 	}
 	const start Micros = 1
 	at := func(us int64) Micros { return start + Micros(max(-1, us)) }
-	// The samples do not say why an entry waited for the log writer. It is nearly always the previous write.
+	// The samples do not record why an entry waited for the log writer. Assume the usual reason: the previous write.
 	written := func(ready, from, to int64) Work {
 		return Work{Queued: Micros(max(0, from-ready)), From: at(from), To: at(to)}
 	}
@@ -123,7 +124,7 @@ func requestsOfRows(rows []result.StageRow, followers []result.FollowerStageRow)
 			Paths: paths[entry{row.Arm, row.Run, row.Term, row.Index}],
 			Apply: Work{From: at(row.CommitUs), To: at(row.AppliedUs)},
 		}
-		if row.DurableUs <= row.AppliedUs { // otherwise the leader did not wait for its disk
+		if row.DurableUs <= row.AppliedUs { // otherwise the leader applied the entry before its fsync finished
 			c.Apply.From = at(max(row.CommitUs, row.DurableUs))
 		}
 		slices.SortFunc(c.Paths, func(a, b Path) int { return cmp.Compare(a.Acked, b.Acked) })

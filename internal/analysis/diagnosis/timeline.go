@@ -11,10 +11,10 @@ import (
 	"github.com/raftmark/raftmark/internal/node/telemetry"
 )
 
-// Journal is a node's journal, with its relation to the load generator's clock.
+// Journal is a node's telemetry journal, with the offset from the node's clock to the load generator's.
 type Journal struct {
 	telemetry.Journal
-	// Offset converts its times, with an error of at most ClockError.
+	// Adding Offset to a timestamp converts it to the load generator's clock, with an error of at most ClockError.
 	Offset, ClockError time.Duration
 }
 
@@ -30,16 +30,16 @@ type seriesKey struct {
 	peer uint64
 }
 
-// timeline joins the journals of all processes.
+// timeline merges the journals of all processes.
 type timeline struct {
-	series     map[seriesKey][]mark // stages are strictly ordered by term and index
+	series     map[seriesKey][]mark // marks of commit stages are strictly ordered by term and index
 	measured   map[uint64][]telemetry.Kind
 	voters     []uint64
 	gaps       []Span // intervals in which a leader's journal is incomplete
 	clockError Micros
 }
 
-// newTimeline joins journals, which are in chronological order for each node.
+// newTimeline merges journals. Each node's journals must be in chronological order.
 func newTimeline(journals []Journal) *timeline {
 	t := &timeline{series: map[seriesKey][]mark{}, measured: map[uint64][]telemetry.Kind{}}
 	newest, read := map[seriesKey]time.Duration{}, map[uint64]time.Duration{}
@@ -85,7 +85,7 @@ func (t *timeline) of(node uint64, kind telemetry.Kind, peer uint64) []mark {
 	return t.series[seriesKey{node, kind, peer}]
 }
 
-// covering returns the mark that covers an entry, or the zero mark.
+// covering returns the mark whose batch contains the given entry, or the zero mark.
 func covering(marks []mark, term, index uint64) mark {
 	i := sort.Search(len(marks), func(i int) bool { return !marks[i].before(term, index) })
 	if i == len(marks) || marks[i].term != term {
@@ -99,7 +99,7 @@ func endingAfter(marks []mark, at Micros) []mark {
 	return marks[sort.Search(len(marks), func(i int) bool { return marks[i].until > at }):]
 }
 
-// work returns the work that covers an entry which was ready for it at the given time.
+// work returns the timing of the log write or apply call that handled an entry. Queueing delay is counted from ready.
 func work(marks []mark, term, index uint64, ready Micros) Work {
 	own := covering(marks, term, index)
 	w := Work{From: own.at, To: own.until}
@@ -115,7 +115,7 @@ func work(marks []mark, term, index uint64, ready Micros) Work {
 // longestCommit returns the longest commit that lies between from and to, or nil. Clients do not learn the index of
 // their entry, so a request is matched by time.
 func (t *timeline) longestCommit(from, to Micros) *Commit {
-	const resolution = 100 // proposals that are this close share a mark
+	const resolution = 100 // in µs; proposals this close together share a mark
 	var best mark
 	var leader uint64
 	longest := Micros(-1)
@@ -138,7 +138,7 @@ func (t *timeline) longestCommit(from, to Micros) *Commit {
 	return t.commit(leader, best)
 }
 
-// commit returns the path of the last entry of a mark of proposals.
+// commit traces the last entry in the batch of proposals p.
 func (t *timeline) commit(leader uint64, p mark) *Commit {
 	c := &Commit{
 		Leader: leader, Term: p.term, Index: p.index, Proposed: p.at, Batched: p.until,
@@ -159,7 +159,7 @@ func (t *timeline) commit(leader uint64, p mark) *Commit {
 	slices.SortStableFunc(c.Paths, func(a, b Path) int { return cmp.Compare(a.Acked, b.Acked) })
 	c.Apply.From = covering(applied, p.term, p.index).at
 	needed, written := len(t.voters)/2, c.Write.To
-	if !c.syncedFirst() { // the followers alone made the majority
+	if !c.syncedFirst() { // the followers formed a majority without the leader
 		needed, written = needed+1, 0
 	}
 	ready := max(written, c.Committed)
@@ -183,7 +183,8 @@ func (t *timeline) path(leader, node, term, index uint64) *Path {
 	p := &Path{Node: node, Released: sent.at, Sent: sent.until, Acked: acked.at}
 	received := covering(t.of(node, telemetry.Received, 0), term, index).at
 	write := work(t.of(node, telemetry.Wrote, 0), term, index, received)
-	// The follower's part lies within the round trip. If its clock says otherwise, the part is moved or dropped.
+	// The follower's timestamps must lie within the round trip. If they do not, shift them by up to twice the clock error,
+	// or omit them.
 	shift := max(0, p.Sent-received) + min(0, p.Acked-write.To)
 	if received != 0 && write.From >= received && write.To-received <= p.Acked-p.Sent &&
 		max(shift, -shift) <= 2*t.clockError+2 {
@@ -206,8 +207,8 @@ func (t *timeline) addWindowWait(c *Commit, p *Path) {
 	}
 }
 
-// elections returns the intervals from the last entries that a follower received in one term to the first commit of a
-// later term.
+// elections returns the leaderless intervals. Each lasts from the last time that a follower received entries in one
+// term to the first commit in a later term.
 func (t *timeline) elections() (spans []Span) {
 	for _, leader := range t.nodes() {
 		var term uint64
@@ -219,7 +220,7 @@ func (t *timeline) elections() (spans []Span) {
 			var last Micros
 			for _, node := range t.nodes() {
 				received := t.of(node, telemetry.Received, 0)
-				// A deposed leader that resumes still sends entries, which may be the first that a node receives.
+				// Ignore entries received after the first commit: a deposed leader that resumes may still send old entries.
 				n := sort.Search(len(received), func(i int) bool { return received[i].term >= term || received[i].at > first.at })
 				if n > 0 {
 					last = max(last, received[n-1].at)

@@ -21,12 +21,12 @@ type traceEvent struct {
 	Args     map[string]any `json:"args,omitempty"`
 }
 
-// tracer numbers the processes and threads of a trace. Slices of one thread never overlap.
+// tracer builds a trace and assigns its process and thread IDs. Events on the same thread never overlap.
 type tracer struct {
 	events    []traceEvent
 	processes map[string]int
 	threads   map[[2]string]int
-	prefix    string // names the recording
+	prefix    string // identifies the recording in process names
 	origin    Micros
 }
 
@@ -73,7 +73,7 @@ func (t *tracer) slice(node uint64, thread, name string, from, to Micros, args m
 	t.events = append(t.events, traceEvent{name, "X", from - t.origin, max(1, to-from), pid, t.threads[key], args})
 }
 
-// request adds the critical path under the client, and each node's own part under that node.
+// request adds a request's critical path to the client's process, and each node's stages to that node's process.
 func (t *tracer) request(rank int, r *Request) {
 	thread := fmt.Sprintf("request %02d (%v)", rank, r.latency())
 	for _, s := range criticalPath(r) {
@@ -90,7 +90,7 @@ func (t *tracer) request(rank int, r *Request) {
 	}
 	c := cursor{at: m.Proposed, end: m.Apply.To}
 	c.until(m.Batched, map[bool]stage{false: handoff, true: held}[m.Held], m.Leader, m.Leader)
-	if m.syncedFirst() { // otherwise it overlaps the apply
+	if m.syncedFirst() { // otherwise the log write would overlap the apply stage
 		c.work(m.Write, m.Leader, writeQueue, write)
 	}
 	c.at = max(c.at, m.Committed)
@@ -106,7 +106,7 @@ func (t *tracer) request(rank int, r *Request) {
 	}
 }
 
-// spans adds the disturbances during the slowest requests.
+// spans adds the disturbances, such as GC or snapshots, that overlap the slowest requests.
 func (t *tracer) spans(r *Recording) {
 	ends := map[spanKey]Micros{}
 	for _, s := range r.Spans {

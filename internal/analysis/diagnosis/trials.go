@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/internal/faultkind"
 )
 
-// OfArm returns the diagnosis of an arm of a result, with its fault trials and with advice.
+// OfArm diagnoses one arm of a result, including its fault trials, and adds advice.
 func OfArm(r *result.Result, arm *result.Arm, recordings []Recording) Diagnosis {
 	d := Diagnose(recordings)
 	d.addTrials(slices.DeleteFunc(slices.Clone(r.Trials), func(t result.Trial) bool {
@@ -26,15 +26,15 @@ func (d *Diagnosis) WithoutFaults() Diagnosis {
 	return steady
 }
 
-// addTrials divides the outages of the trials in which one failover was observed. The nodes' telemetry does not cover
-// trials, so the only evidence is the timestamps of the election and of the acknowledgements around it.
+// addTrials splits the outages of the trials with a single failover into phases. Node telemetry does not cover trials,
+// so it uses only the timestamps of the election and of the acknowledgements before and after it.
 func (d *Diagnosis) addTrials(trials []result.Trial) {
 	if len(trials) == 0 {
 		return
 	}
 	total := len(trials)
 	trials = slices.DeleteFunc(trials, func(t result.Trial) bool {
-		kind, _ := faultkind.Find(t.Kind) // a restart of all nodes, or a sequence of faults, is more than a failover
+		kind, _ := faultkind.Find(t.Kind) // exclude full restarts and fault sequences, which are not single failovers
 		return t.Terms <= 0 || t.NoFailoverMs > 0 || t.LastAckUs < 0 || t.FirstAckUs <= t.LastAckUs || kind.All || kind.Mixed
 	})
 	if len(trials) == 0 {

@@ -14,7 +14,7 @@ import (
 // Name is the name of the command, and the suffix of its default directory.
 const Name = "overview"
 
-// The parts. Each is named after its built-in scenario.
+// The parts of an overview. Each is named after the built-in scenario that it runs.
 const (
 	Standard   = "standard"
 	Throughput = "throughput"
@@ -33,11 +33,12 @@ const (
 // Index is the content of overview.json.
 type Index struct {
 	Schema string `json:"schema"`
-	// Parts has the name of each part's directory. The directory is missing if the part did not run.
+	// Parts maps each part to the name of its result directory. The directory does not exist if the part did not run.
 	Parts map[string]string `json:"parts"`
 }
 
-// Is reports whether dir has an index and is not a result. A result may contain a user's file of the same name.
+// Is reports whether dir is an overview directory. A result directory never is, even if the user has put a file named
+// overview.json in it.
 func Is(dir string) bool {
 	if _, err := os.Stat(filepath.Join(dir, result.SummaryFile)); err == nil {
 		return false
@@ -49,7 +50,7 @@ func Is(dir string) bool {
 // Write creates dir and writes the index to it.
 func (x Index) Write(dir string) error {
 	x.Schema = schema
-	data, _ := json.MarshalIndent(x, "", "  ") // strings always encode
+	data, _ := json.MarshalIndent(x, "", "  ") // encoding strings cannot fail
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
 	}
@@ -78,8 +79,8 @@ func Read(dir string) (Index, error) {
 	return x, nil
 }
 
-// Find returns the directory of a part, relative to the overview's directory dir. It returns "" if there is none.
-// A symbolic link does not count, because rendering writes into the part.
+// Find returns the directory of a part, relative to the overview's directory dir, or "" if it does not exist. Symbolic
+// links are ignored, because rendering a report writes into that directory.
 func (x Index) Find(dir, part string) string {
 	for _, path := range []string{x.Parts[part], filepath.Join("..", x.Parts[part])} {
 		if info, err := os.Lstat(filepath.Join(dir, path)); err == nil && info.IsDir() {
@@ -89,8 +90,8 @@ func (x Index) Find(dir, part string) string {
 	return ""
 }
 
-// Maximum returns the lowest knee that the search found for any of the transports, and whether it is a lower bound. It
-// returns 0 if one of those arms has no knee, or if there is no such arm.
+// Maximum returns the lowest saturation throughput (knee) among the arms that use the given transports, and whether it
+// is only a lower bound. It returns 0 if one of those arms has no knee, or if there is no such arm.
 func Maximum(search result.Summary, transports ...string) (perS float64, lowerBound bool) {
 	found := false
 	for _, arm := range search.Arms {

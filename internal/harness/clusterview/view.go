@@ -9,10 +9,10 @@ import (
 //go:embed web
 var files embed.FS
 
-// Files returns the script and the style sheet, in the directory web.
+// Files returns the embedded script and style sheet, which are in the directory "web".
 func Files() embed.FS { return files }
 
-// The roles of a node that does not report a Raft role.
+// Values of Node.Role for a node that does not report a Raft role.
 const (
 	Down    = "down"
 	Paused  = "paused"
@@ -37,7 +37,7 @@ type Node struct {
 	Vote raft.NodeID `json:"vote,omitempty"`
 	// Timer is the fraction of the election timeout that is left, or 0 if it is unknown.
 	Timer float64 `json:"timer,omitempty"`
-	// Fault names a fault that the role does not show.
+	// Fault describes an injected fault that is not apparent from Role.
 	Fault string `json:"fault,omitempty"`
 	// Facts are short additional lines, such as the state machine's contents.
 	Facts []string `json:"facts,omitempty"`
@@ -47,11 +47,11 @@ type Node struct {
 	Durable raft.Index `json:"durable"`
 	Commit  raft.Index `json:"commit"`
 	Applied raft.Index `json:"applied"`
-	// Progress is the leader's record of this node, if there is a leader.
+	// Progress is the leader's replication state for this node. It is nil if there is no leader.
 	Progress *Progress `json:"progress,omitempty"`
 }
 
-// Run is the entries (After, Upto] of one term. Term 0 means that their term is unknown.
+// Run is a range (After, Upto] of log entries with the same term. Term is 0 if it is unknown.
 type Run struct {
 	After raft.Index `json:"after"`
 	Upto  raft.Index `json:"upto"`
@@ -69,7 +69,8 @@ type Progress struct {
 	Window   int        `json:"window"`
 }
 
-// ProgressOf converts a leader's record of a peer. last is the leader's last index, and window its in-flight limit.
+// ProgressOf converts a peer's status to a Progress. last is the leader's last log index, and window is its limit on
+// in-flight messages.
 func ProgressOf(p raft.PeerStatus, last raft.Index, window int) *Progress {
 	return &Progress{
 		State: p.State, Match: p.Match, Next: p.Next, Lag: last - min(last, p.Match), Inflight: p.InflightMessages,
@@ -80,27 +81,27 @@ func ProgressOf(p raft.PeerStatus, last raft.Index, window int) *Progress {
 // The states of a Link.
 const (
 	LinkCut  = "cut"
-	LinkFlow = "flow" // entries are being replicated, too many to draw as messages
+	LinkFlow = "flow" // replicating too many entries to draw individual messages
 )
 
-// Link is a connection that is not idle.
+// Link is a connection between two nodes that is partitioned or busy.
 type Link struct {
 	From  raft.NodeID `json:"from"`
 	To    raft.NodeID `json:"to"`
 	State string      `json:"state"`
 }
 
-// Message is a message in flight from step Sent to step Due.
+// Message is a message that is sent at simulation step Sent and delivered at step Due.
 type Message struct {
 	ID   int         `json:"id"`
 	From raft.NodeID `json:"from"`
 	To   raft.NodeID `json:"to"`
 	Sent int         `json:"sent"`
 	Due  int         `json:"due"`
-	// Kind is ask, yes, no, entries or heartbeat. Label is drawn on the message, and Text describes it in full.
+	// Kind is "ask", "yes", "no", "entries" or "heartbeat". Label is drawn on the message, and Text describes it in full.
 	Kind  string      `json:"kind"`
 	Label string      `json:"label,omitempty"`
 	Text  string      `json:"text"`
-	Terms []raft.Term `json:"terms,omitempty"` // of its entries
+	Terms []raft.Term `json:"terms,omitempty"` // terms of the message's entries
 	Lost  bool        `json:"lost,omitempty"`
 }

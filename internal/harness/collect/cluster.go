@@ -18,15 +18,15 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// Seen is the observation of a running cluster.
+// Seen holds the data collected from a running cluster.
 type Seen struct {
-	Name      string // of the cluster
+	Name      string // the cluster's name
 	Recording diagnosis.Recording
-	Settings  diagnosis.Settings // of the leader
-	Notes     []string           // about nodes that did not respond
+	Settings  diagnosis.Settings // the leader's settings
+	Notes     []string           // warnings about nodes that did not respond
 }
 
-// Diagnose returns the diagnosis with its advice.
+// Diagnose diagnoses the collected data and adds advice.
 func (s *Seen) Diagnose() diagnosis.Diagnosis {
 	d := diagnosis.Diagnose([]diagnosis.Recording{s.Recording})
 	d.Advise(s.Settings)
@@ -34,7 +34,7 @@ func (s *Seen) Diagnose() diagnosis.Diagnosis {
 	return d
 }
 
-// status is the part of GET /status that is needed here.
+// status holds the fields of the GET /status response that this package uses.
 type status struct {
 	Cluster string         `json:"cluster"`
 	Node    uint64         `json:"node"`
@@ -50,10 +50,11 @@ type status struct {
 type member struct {
 	status
 	address string
-	asked   time.Duration // when it reported its uptime
+	asked   time.Duration // when the status was received
 }
 
-// Cluster observes a running cluster under its own load. One admin address is enough if the membership has the others.
+// Cluster collects telemetry from a running cluster without adding load. One admin address is enough if the cluster's
+// membership lists the others.
 func Cluster(ctx context.Context, admins []string, duration time.Duration) (Seen, error) {
 	client, clk := &http.Client{Transport: &http.Transport{}, Timeout: requestTimeout}, clock.New()
 	defer client.CloseIdleConnections()
@@ -73,7 +74,7 @@ func Cluster(ctx context.Context, admins []string, duration time.Duration) (Seen
 		switch {
 		case err == nil:
 			sources = append(sources, source)
-		case errors.As(err, &rejected) && rejected.Code == http.StatusNotFound: // an earlier release
+		case errors.As(err, &rejected) && rejected.Code == http.StatusNotFound: // earlier releases have no /telemetry
 			sampled = append(sampled, m)
 		default:
 			failures = append(failures, fmt.Errorf("read the telemetry of node %d: %w", m.Node, err))
@@ -98,7 +99,7 @@ func Cluster(ctx context.Context, admins []string, duration time.Duration) (Seen
 	}
 	seen.Recording = diagnosis.Digest(o)
 	seen.Recording.Arm, seen.Recording.Sampled = seen.Name, len(sampled) > 0
-	if seen.Recording.Sampled { // the counts are of samples
+	if seen.Recording.Sampled { // sample counts do not measure throughput
 		seen.Recording.Offered, seen.Recording.Completed = 0, 0
 	}
 	for _, err := range failures {
@@ -109,7 +110,7 @@ func Cluster(ctx context.Context, admins []string, duration time.Duration) (Seen
 	return seen, nil
 }
 
-// findMembers asks the given addresses, and those of the members that they name.
+// findMembers queries the given admin addresses, and then those of any other members that the responses list.
 func findMembers(
 	ctx context.Context, client *http.Client, clk clock.Clock, admins []string,
 ) (members []member, failures []error) {
@@ -146,7 +147,7 @@ func findMembers(
 	return members, failures
 }
 
-// synchronized adds the node's clock to a source, from the fastest of a few round trips.
+// synchronized estimates the node's clock offset from the fastest of several round trips, and sets s.Clock.
 func synchronized(ctx context.Context, s Source, clk clock.Clock) (Source, error) {
 	offset, bound := time.Duration(0), time.Duration(1<<62)
 	for range 5 {
@@ -160,7 +161,7 @@ func synchronized(ctx context.Context, s Source, clk clock.Clock) (Source, error
 		if err != nil {
 			return s, err
 		}
-		if j.Now >= before && j.Now <= after { // it shares this host's clock
+		if j.Now >= before && j.Now <= after { // the node shares this host's clock
 			return s, nil
 		}
 		if half := (after - before) / 2; half < bound {
@@ -171,18 +172,18 @@ func synchronized(ctx context.Context, s Source, clk clock.Clock) (Source, error
 	return s, nil
 }
 
-// stageSamples converts GET /stages of an earlier release to a journal.
+// stageSamples reads GET /stages from a node of an earlier release, and converts the response to a journal.
 func stageSamples(ctx context.Context, client *http.Client, m member) (diagnosis.Journal, error) {
 	var answer server.StagesAnswer
 	if err := adminhttp.Call(ctx, client, http.MethodGet, m.address, "/stages", nil, &answer); err != nil {
 		return diagnosis.Journal{}, fmt.Errorf("read the stages of node %d: %w", m.Node, err)
 	}
 	j := diagnosis.Journal{Journal: telemetry.Journal{Node: m.Node}, Offset: time.Duration(answer.StartedNs)}
-	// The replica started shortly after the node. If the clock disagrees with that, it is another host's.
+	// The replica starts shortly after its node. If StartedNs contradicts that, it comes from another host's clock.
 	if after := j.Offset - (m.asked - m.UptimeNs); after < -time.Second || after > time.Minute {
 		j.Offset, j.ClockError = m.asked-m.UptimeNs, time.Minute
 	}
-	j.Now = 1 << 62 // the samples reach beyond the observation
+	j.Now = 1 << 62 // treat the samples as covering the whole observation window
 	for _, id := range answer.Voters {
 		j.Voters = append(j.Voters, uint64(id))
 	}
@@ -204,7 +205,7 @@ func stageSamples(ctx context.Context, client *http.Client, m member) (diagnosis
 		if t.Proposed != replica.NotSeen {
 			add(telemetry.Committed, 0, t.Committed, t.Committed)
 			ready := t.Committed
-			if t.Durable <= t.Applied { // otherwise the leader did not wait for its disk
+			if t.Durable <= t.Applied { // otherwise the leader applied the entry before its fsync finished
 				ready = max(ready, t.Durable)
 			}
 			add(telemetry.Applied, 0, ready, t.Applied)

@@ -18,26 +18,26 @@ const (
 	// fillTarget is the fraction of a node's buffers that may fill between two polls.
 	fillTarget     = 0.6
 	requestTimeout = 2 * time.Second
-	// keptMax bounds a collector's memory in bytes. Above it, only the poll with the slower commit of each pair is kept.
+	// keptMax limits a collector's memory use in bytes. See thin.
 	keptMax = 32 << 20
 )
 
-// Source is one process.
+// Source provides the telemetry of one process.
 type Source struct {
-	// Read returns its encoded journal after a time on its own clock.
+	// Read returns the encoded journal of the events after the given time, which is on the source's clock.
 	Read func(ctx context.Context, after time.Duration) ([]byte, error)
 	// Clock converts a time to the collector's clock, with a bound on the error. It is nil if the clocks are the same.
 	Clock func(at time.Duration) (here, bound time.Duration)
 }
 
-// Admin returns the source of the node with an admin address.
+// Admin returns a Source that reads from a node's admin address.
 func Admin(client *http.Client, address string) Source {
 	return Source{Read: func(ctx context.Context, after time.Duration) ([]byte, error) {
 		return adminhttp.Get(ctx, client, address, fmt.Sprintf("/telemetry?after_ns=%d", after))
 	}}
 }
 
-// Local returns the source of a recorder in this process.
+// Local returns a Source that reads from a recorder in this process.
 func Local(r *telemetry.Recorder) Source {
 	return Source{Read: func(_ context.Context, after time.Duration) ([]byte, error) {
 		journal := r.Journal(after)
@@ -45,7 +45,7 @@ func Local(r *telemetry.Recorder) Source {
 	}}
 }
 
-// poll holds the responses to one round of requests, by source. A source that failed has nil.
+// poll holds the responses to one round of requests, indexed by source. The entry of a failed source is nil.
 type poll struct {
 	journals [][]byte
 	slowest  time.Duration
@@ -54,21 +54,21 @@ type poll struct {
 // Collector polls sources until it is stopped. A source that fails is asked again at the next poll.
 type Collector struct {
 	sources []Source
-	read    []time.Duration // per source: the time up to which it has been read
+	read    []time.Duration // per source: the time up to which its journal has been read
 	errs    []error         // per source: the error of the last poll
 	polls   []poll
 	stop    chan struct{}
 	done    chan struct{}
 }
 
-// Start makes the sources record, and polls them in the background. The caller must call Stop.
+// Start enables recording on the sources, and polls them in the background. The caller must call Stop.
 func Start(ctx context.Context, sources []Source) *Collector {
 	c := &Collector{
 		sources: sources, read: make([]time.Duration, len(sources)), errs: make([]error, len(sources)),
 		stop: make(chan struct{}), done: make(chan struct{}),
 	}
 	for i := range c.read {
-		c.read[i] = 1 << 62 // the first poll only learns the time
+		c.read[i] = 1 << 62 // the first poll only fetches the source's current time
 	}
 	c.poll(ctx)
 	go func() {
@@ -77,7 +77,7 @@ func Start(ctx context.Context, sources []Source) *Collector {
 			select {
 			case <-time.After(wait):
 			case <-c.stop:
-				c.poll(context.WithoutCancel(ctx)) // an interrupted run keeps its telemetry
+				c.poll(context.WithoutCancel(ctx)) // collect the telemetry even if the run was interrupted
 				return
 			}
 		}
@@ -85,7 +85,7 @@ func Start(ctx context.Context, sources []Source) *Collector {
 	return c
 }
 
-// poll asks all sources, and returns the time until the next poll.
+// poll reads from all sources, and returns the time until the next poll.
 func (c *Collector) poll(ctx context.Context) time.Duration {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
@@ -115,7 +115,8 @@ func (c *Collector) poll(ctx context.Context) time.Duration {
 	return max(wait, pollMin)
 }
 
-// thin halves polls if they exceed limit bytes. The slowest commit is always kept.
+// thin discards half of the polls if their total size exceeds limit bytes. From each pair of polls, it keeps the one
+// with the slower commit, so the slowest commit is never lost.
 func thin(polls []poll, limit int) []poll {
 	for _, p := range polls {
 		for _, data := range p.journals {
@@ -142,7 +143,7 @@ func (c *Collector) Stop() {
 	<-c.done
 }
 
-// Journals decodes what a stopped collector has read. It skips a journal that is malformed.
+// Journals decodes the collected journals, and skips malformed ones. The collector must be stopped.
 func (c *Collector) Journals() (journals []diagnosis.Journal) {
 	for _, p := range c.polls {
 		for i, data := range p.journals {

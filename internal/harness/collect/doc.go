@@ -8,6 +8,6 @@
 //	d := seen.Diagnose()
 //
 // A collector decodes nothing until it stops, and polls only as often as the nodes' buffers require, so that it
-// disturbs a measurement as little as possible. Nodes of earlier releases have no journal; [Cluster] uses their stage
-// samples instead.
+// disturbs a measurement as little as possible. Nodes of earlier releases have no telemetry journal, so [Cluster] uses
+// their sampled commit stages instead.
 package collect

@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/netlab/wire"
 )
 
-// Cuts tracks the injected partitions of a lab, per target node. A nil *Cuts has none.
+// Cuts tracks the partitions injected into a network lab, per target node. A nil *Cuts has no partitions.
 type Cuts struct {
 	lab *netlab.Lab
 
@@ -24,10 +24,11 @@ type cut struct {
 	from int64 // packets already dropped before this cut
 }
 
-// New returns the Cuts of a lab that has no partitions yet.
+// New returns a Cuts for a lab that has no partitions yet.
 func New(lab *netlab.Lab) *Cuts { return &Cuts{lab: lab, all: map[uint64]cut{}} }
 
-// Cut partitions a node from its peers as specified, and replaces its earlier cuts. Clients still reach all nodes.
+// Cut partitions a node from its peers as specified, replacing the node's earlier partitions. Clients can still reach
+// all nodes.
 func (c *Cuts) Cut(node uint64, members []uint64, cuts ...fault.LinkCut) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -39,7 +40,7 @@ func (c *Cuts) Cut(node uint64, members []uint64, cuts ...fault.LinkCut) error {
 	return c.hold(node, cut{ways: ways, from: lostToCuts(now, ways)})
 }
 
-// Heal removes a node's cuts, if it has any.
+// Heal removes a node's partitions, if it has any.
 func (c *Cuts) Heal(node uint64) error {
 	if !c.Has(node) {
 		return nil
@@ -49,8 +50,9 @@ func (c *Cuts) Heal(node uint64) error {
 	return c.hold(node, cut{})
 }
 
-// Lose disconnects a node's host, and then calls kill, so peers do not notice that its processes exit. It returns the
-// time of the request, and the time after which no packet is delivered. Both are read from now.
+// Lose simulates a host failure. It disconnects the node's host before it calls kill, so peers do not see the
+// connections close. It returns the start time and the time after which no packet is delivered, both obtained by
+// calling now.
 func (c *Cuts) Lose(node uint64, now func() time.Duration, kill func() error) (
 	commanded, gone time.Duration, err error,
 ) {
@@ -69,7 +71,7 @@ func (c *Cuts) separate(node uint64) error {
 	return c.hold(node, cut{ways: []wire.Way{{From: int(node)}, {To: int(node)}}})
 }
 
-// hold replaces a node's cut, and sends the cuts of all nodes to the wire. c.mu must be held.
+// hold replaces a node's partitions, and sends the partitions of all nodes to the packet relay. c.mu must be held.
 func (c *Cuts) hold(node uint64, one cut) error {
 	if c.all[node] = one; len(one.ways) == 0 {
 		delete(c.all, node)
@@ -81,7 +83,7 @@ func (c *Cuts) hold(node uint64, one cut) error {
 	return c.lab.Wire.CutWays(ways...)
 }
 
-// Has reports whether a node has any cuts.
+// Has reports whether any partition is injected for a node.
 func (c *Cuts) Has(node uint64) bool {
 	if c == nil {
 		return false
@@ -92,7 +94,7 @@ func (c *Cuts) Has(node uint64) bool {
 	return ok
 }
 
-// Hits returns the number of packets that a node's cuts have dropped.
+// Hits returns the number of packets that a node's partitions have dropped.
 func (c *Cuts) Hits(node uint64) (uint64, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -110,7 +112,7 @@ func lostToCuts(r wire.Report, ways []wire.Way) (packets int64) {
 	return packets
 }
 
-// waysOf returns the directions between nodes that a node's cuts block.
+// waysOf returns the link directions that the given cuts block.
 func waysOf(node uint64, members []uint64, cuts []fault.LinkCut) (ways []wire.Way) {
 	for _, cut := range cuts {
 		for _, peer := range members {

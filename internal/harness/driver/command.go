@@ -15,9 +15,9 @@ import (
 
 // Command runs each request as a process. It implements [Client].
 type Command struct {
-	Dir  string              // the working directory; "" is that of this process
+	Dir  string              // working directory; empty to inherit this process's
 	Env  []string            // additional variables, NAME=VALUE
-	User *syscall.Credential // nil: the user of this process
+	User *syscall.Credential // nil to run as the current user
 }
 
 // With implements [Client].
@@ -26,8 +26,8 @@ func (c Command) With(_ context.Context, use func(Sender) error) error { return 
 // Close implements [Client].
 func (Command) Close() error { return nil }
 
-// Send runs r.Args. The reply has the exit code and the end of the standard output. It has the end of the standard
-// error too, if the command fails or prints nothing else.
+// Send runs r.Args. The reply contains the exit code and the tail of stdout. If the command fails or stdout is empty,
+// the reply also contains the tail of stderr.
 func (c Command) Send(ctx context.Context, r Request) (Reply, error) {
 	stdout, stderr := &tail{limit: 1 << 20}, &tail{limit: stderrBytesMax}
 	cmd := c.command(ctx, r.Args)
@@ -47,7 +47,7 @@ func (c Command) Send(ctx context.Context, r Request) (Reply, error) {
 	return Reply{}, err
 }
 
-// command returns a process in its own group, which is killed when ctx is done.
+// command returns a command that runs in its own process group. The group is killed when ctx is done.
 func (c Command) command(ctx context.Context, args []string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, args[0], args[1:]...)
 	cmd.Dir, cmd.Env = c.Dir, append(os.Environ(), c.Env...)

@@ -11,18 +11,18 @@ import (
 )
 
 const (
-	// replyBytesMax bounds a reply. It allows for the encoding of the largest value of a load.
+	// replyBytesMax limits the size of a reply. It is large enough for the largest workload value after encoding.
 	replyBytesMax = 64 << 20
-	// connectTimeout bounds a connection attempt, so that a request to a lost host moves on to another node.
+	// connectTimeout limits a connection attempt, so that a request to an unreachable host is retried on another node.
 	connectTimeout = time.Second
 )
 
 var errClosed = errors.New("the client is closed")
 
-// Options configure the client of one port.
+// Options configure a client for one server address.
 type Options struct {
 	Address string      // host:port
-	TLS     *tls.Config // nil: no TLS
+	TLS     *tls.Config // nil disables TLS
 	// User and Password are sent with AUTH (RESP) or Basic authentication (HTTP). Without a user, HTTP sends the
 	// password as a Bearer token.
 	User, Password string
@@ -35,8 +35,8 @@ type Request struct {
 	Method, Path string            // HTTP
 	Header       map[string]string // HTTP
 	Body         string            // HTTP
-	Args         []string          // RESP; a command
-	Type         string            // a client process
+	Args         []string          // RESP and Command
+	Type         string            // Process
 }
 
 // String returns the request without its headers, which may contain credentials.
@@ -60,7 +60,7 @@ func (r Request) Verb() string {
 
 // Reply is the reply to a request.
 type Reply struct {
-	// Failed marks an HTTP status other than 2xx, an error reply, or a non-zero exit code.
+	// Failed is set for an HTTP status other than 2xx, an error reply, or a non-zero exit code.
 	Failed bool
 	// Status is the HTTP status, the exit code, or the error code of a client process.
 	Status int
@@ -68,7 +68,7 @@ type Reply struct {
 	Body   string
 	// Error is the text of an error reply, or the standard error of a command that failed.
 	Error string
-	// Null marks RESP's null.
+	// Null is set for a RESP null reply.
 	Null bool
 	// Items are the elements of a RESP array: strings, nil and arrays.
 	Items []any
@@ -79,16 +79,17 @@ type Sender interface {
 	Send(ctx context.Context, r Request) (Reply, error)
 }
 
-// Client is the connections to one port of a node. It is safe for concurrent use.
+// Client manages the connections to one port of a node. It is safe for concurrent use.
 type Client interface {
-	// With calls use with a sender. For RESP, all requests of that sender use the same connection.
+	// With passes a Sender to the callback use. For RESP, all requests through that Sender share one connection.
 	With(ctx context.Context, use func(Sender) error) error
 	// Close closes all connections. Requests in flight fail.
 	Close() error
 }
 
-// Text returns a value as text of the same length that needs no escaping in JSON, URLs or SQL strings. It keeps
-// letters, digits and "-_.:", and so the ID at the start of a load's values. Other bytes become letters or digits.
+// Text converts a value to text of the same length that needs no escaping in JSON, URLs or SQL strings. It preserves
+// letters, digits and "-_.:", and therefore the ID at the start of a generated value. Other bytes become letters or
+// digits.
 func Text(value []byte) string {
 	const alphabet = "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
 	var text strings.Builder

@@ -8,8 +8,8 @@ import (
 	"net/http"
 )
 
-// ServeEmpty listens on a loopback port until ctx is done, and replies to each request at once: with +OK if resp is
-// true, and otherwise with an HTTP 200. It returns the port.
+// ServeEmpty runs a no-op server on a loopback port until ctx is done, and returns the port. The server replies to each
+// request immediately: with +OK if resp is true, and otherwise with HTTP 200.
 func ServeEmpty(ctx context.Context, resp bool) (port int, err error) {
 	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", "127.0.0.1:0")
 	if err != nil {

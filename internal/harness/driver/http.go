@@ -12,7 +12,8 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/product"
 )
 
-// httpConnsDefault is high because a server may hold every write of an outage, and each occupies a connection.
+// httpConnsDefault is high because a server may block all writes during an outage, and each write occupies a
+// connection.
 const httpConnsDefault = 8192
 
 // httpClient is a pool of HTTP/1.1 connections. It uses [http.ClientConn], because [http.Transport] resends requests
@@ -60,7 +61,7 @@ func (c *httpClient) Send(ctx context.Context, r Request) (Reply, error) {
 	}
 	reply, reusable, err := roundTrip(conn, request)
 	if !reusable {
-		_ = conn.Close() // the outcome is known already
+		_ = conn.Close() // a close error does not affect the request's outcome
 		conn = nil
 	}
 	c.release(conn)
@@ -106,7 +107,7 @@ func roundTrip(conn *http.ClientConn, request *http.Request) (reply Reply, reusa
 	}, err == nil && !response.Close, err
 }
 
-// acquire returns the idle connection that was used last, or a new one. It waits if all connections are in use.
+// acquire returns the most recently used idle connection, or a new one. It waits if all connections are in use.
 func (c *httpClient) acquire(ctx context.Context) (*http.ClientConn, error) {
 	if c.open.Err() != nil {
 		return nil, errClosed
@@ -137,7 +138,7 @@ func (c *httpClient) acquire(ctx context.Context) (*http.ClientConn, error) {
 	return conn, err
 }
 
-// release ends a request, and keeps its connection unless that is nil.
+// release frees a request's slot, and returns conn to the pool unless it is nil.
 func (c *httpClient) release(conn *http.ClientConn) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

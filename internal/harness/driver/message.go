@@ -14,11 +14,11 @@ import (
 type Message struct {
 	Type  string `json:"type"`
 	MsgID int64  `json:"msg_id"`
-	// The fields of init.
+	// Fields for init messages.
 	NodeID  string   `json:"node_id,omitempty"`
 	NodeIDs []string `json:"node_ids,omitempty"`
 	Address string   `json:"address,omitempty"`
-	// The fields of read, write and cas.
+	// Fields for read, write and cas messages.
 	Key   string  `json:"key,omitempty"`
 	Value *string `json:"value,omitempty"`
 	From  *string `json:"from,omitempty"`
@@ -45,7 +45,8 @@ const (
 	CodePreconditionFailed = 22
 )
 
-// definiteCodes are the codes of requests that had no effect. Codes 0, 13 and all unlisted codes are indefinite.
+// definiteCodes are the error codes that guarantee that a request had no effect. With any other code, including 0 and
+// 13, the request may have been applied.
 var definiteCodes = []int{1, 10, 11, 12, 14, 20, 21, 22, 30}
 
 func parseResponse(line []byte) (r Response, err error) {
@@ -71,7 +72,7 @@ func messageOf(op *loadgen.Op) (Message, error) {
 	return m, nil
 }
 
-// err returns the error that an error reply reports.
+// err converts an error reply to an error. It returns nil for other replies.
 func (r Response) err() error {
 	if r.Type != "error" {
 		return nil

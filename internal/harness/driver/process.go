@@ -20,7 +20,7 @@ import (
 
 const (
 	initTimeoutDefault = 10 * time.Second
-	// queueMax bounds the requests that wait for the process to read its input. Further ones block.
+	// queueMax limits the number of requests queued for the process's stdin. Further requests block.
 	queueMax = 256
 	// exitGrace is how long a process whose pipe has closed may take to exit.
 	exitGrace = 2 * time.Second
@@ -42,7 +42,7 @@ type Process struct {
 	name   string
 	stderr *tail
 	queue  chan []byte
-	open   context.Context // its cause is the reason why the process is unusable
+	open   context.Context // canceled with the error that made the process unusable
 	end    context.CancelCauseFunc
 	ready  chan struct{} // closed after init_ok
 	exited chan struct{}
@@ -52,7 +52,7 @@ type Process struct {
 	pending map[int64]chan Response
 }
 
-// StartProcess starts a client process and sends its init message, without waiting for either.
+// StartProcess starts a client process and sends the init message asynchronously. See [Process.Ready].
 func StartProcess(o ProcessOptions) (*Process, error) {
 	stdin, in, err := os.Pipe()
 	if err != nil {
@@ -74,7 +74,7 @@ func StartProcess(o ProcessOptions) (*Process, error) {
 	go func() {
 		defer close(p.exited)
 		err := run(cmd, func() { _, _ = stdin.Close(), stdout.Close() })
-		<-drained // its last output may explain the exit
+		<-drained // the process's last output may explain why it exited
 		if cmd.Process == nil {
 			p.fail(fmt.Errorf("did not start: %w", err))
 		}
@@ -175,7 +175,7 @@ func (p *Process) read(out *os.File) {
 	}
 }
 
-// call sends a message and returns its reply, and the line that it sent.
+// call sends a message. It returns the reply and the encoded request line.
 func (p *Process) call(ctx context.Context, m Message) (r Response, line []byte, err error) {
 	done := make(chan Response, 1)
 	p.mu.Lock()
@@ -211,11 +211,11 @@ func (p *Process) call(ctx context.Context, m Message) (r Response, line []byte,
 	return r, line, nil
 }
 
-// Do executes an operation, as [product.Conn] does. Its error is a [product.ExchangeError] that is neither bounded nor
+// Do executes an operation, as [product.Conn] does. A returned [product.ExchangeError] is not yet truncated or
 // redacted.
 func (p *Process) Do(ctx context.Context, op *loadgen.Op) error { return p.DoObserved(ctx, op, nil) }
 
-// DoObserved is Do, and calls see, unless it is nil, with the request and the reply of a successful operation.
+// DoObserved is like Do. If the operation succeeds and see is not nil, it passes the request and the reply to see.
 func (p *Process) DoObserved(ctx context.Context, op *loadgen.Op, see func(request, reply string)) error {
 	m, err := messageOf(op)
 	if err != nil {

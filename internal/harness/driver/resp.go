@@ -15,12 +15,12 @@ import (
 
 const (
 	respConnsDefault = 4
-	// The limits of one connection's pipeline.
+	// Limits on the pipelined requests of one connection.
 	pendingMax      = 1 << 16
 	pendingBytesMax = 64 << 20
 )
 
-// respClient is a pool of pipelined connections. A request takes the connection with the fewest users.
+// respClient is a pool of pipelined connections. Each request uses the connection with the fewest active callers.
 type respClient struct {
 	options Options
 
@@ -83,14 +83,14 @@ func (c *respClient) Close() error {
 type respConn struct {
 	address string
 	ready   chan struct{}   // closed when the connection attempt has finished
-	open    context.Context // its cause is the reason why the connection closed
+	open    context.Context // canceled with the error that closed the connection
 	fail    context.CancelCauseFunc
 	wake    chan struct{}
 
 	mu      sync.Mutex
 	out     []byte
 	pending []chan respResult
-	waiting int // pending requests whose callers still wait
+	waiting int // number of pending requests whose callers are still waiting
 }
 
 type respResult struct {
@@ -179,7 +179,7 @@ func (c *respConn) Send(ctx context.Context, r Request) (Reply, error) {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.waiting--; abandoned && c.waiting == 0 { // a blocked command would delay all later requests
+	if c.waiting--; abandoned && c.waiting == 0 { // reconnect, or a blocked command would delay later requests
 		c.fail(result.err)
 	}
 	return result.reply, result.err

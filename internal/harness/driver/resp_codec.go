@@ -13,7 +13,7 @@ import (
 const (
 	lineBytesMax  = 16 << 10
 	respDepthMax  = 8
-	respItemBytes = 64 // charged per element, so that arrays count against replyBytesMax
+	respItemBytes = 64 // overhead per element, so that arrays count against replyBytesMax
 )
 
 func appendCommand(b []byte, args []string) []byte {

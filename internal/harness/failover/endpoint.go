@@ -14,10 +14,10 @@ import (
 
 var errNotConnected = errors.New("not connected")
 
-// connection gives a product.Conn an identity, because its dynamic type need not be comparable.
+// connection wraps a product.Conn so that it can be compared by pointer. The Conn's own type may not be comparable.
 type connection struct{ product.Conn }
 
-// endpoint is one node, and the connection to it.
+// endpoint manages the connection to one node.
 type endpoint struct {
 	node  product.Node
 	dial  Dial

@@ -14,8 +14,8 @@ import (
 
 // Timeouts and intervals of the client.
 const (
-	SuspectAfter = 250 * time.Millisecond // time without a reply
-	pause        = time.Millisecond       // before a retry, and between all retries while no node serves
+	SuspectAfter = 250 * time.Millisecond // time without a reply after which a node is considered unresponsive
+	pause        = time.Millisecond       // delay before a retry; also the global retry interval during an outage
 	dialEvery    = 10 * time.Millisecond
 	dialTimeout  = time.Second
 )
@@ -40,7 +40,7 @@ type Target struct {
 	turn   atomic.Uint64
 	turns  chan struct{} // paces the retries of refused operations
 
-	failed context.Context // its cause is the first fatal error
+	failed context.Context // canceled with the first fatal error
 	fail   context.CancelCauseFunc
 
 	mu     sync.RWMutex
@@ -67,7 +67,8 @@ func (t *Target) Err() error { return context.Cause(t.failed) }
 // Failed returns a channel that is closed when Err becomes non-nil.
 func (t *Target) Failed() <-chan struct{} { return t.failed.Done() }
 
-// Serving returns the node that acknowledged last, unless it has since refused a request or become silent.
+// Serving returns the node that sent the most recent acknowledgement, unless it has since refused a request or become
+// unresponsive.
 func (t *Target) Serving() (product.Node, bool) {
 	if i := t.serving(); i >= 0 {
 		return t.nodes[i].node, true
@@ -75,7 +76,7 @@ func (t *Target) Serving() (product.Node, bool) {
 	return product.Node{}, false
 }
 
-// WaitReady blocks until a write is acknowledged. It returns a [product.Fatal] error at once. If ctx is done first, its
+// WaitReady blocks until a write is acknowledged or a [product.Fatal] error occurs. If ctx is done first, the returned
 // error wraps the last failure of each node.
 func (t *Target) WaitReady(ctx context.Context) error {
 	op := &loadgen.Op{Kind: loadgen.Set, Key: []byte(probeKey), Value: []byte("1")}
@@ -88,7 +89,7 @@ func (t *Target) WaitReady(ctx context.Context) error {
 		if err == nil || t.open.Err() != nil || product.IsFatal(err) {
 			return err
 		}
-		// An attempt that ctx interrupts is less informative than the previous one.
+		// Keep the previous error if ctx interrupted this attempt, because it is more informative.
 		if reasons[i] == nil || !expired(ctx) && !errors.Is(err, errNotConnected) {
 			reasons[i] = err
 		}
@@ -99,7 +100,7 @@ func (t *Target) WaitReady(ctx context.Context) error {
 	return t.Err()
 }
 
-// join returns the failures of the nodes on one line. Refusals come last, because every follower refuses.
+// join combines the nodes' errors into a one-line error. Refusals come last, because they are expected from followers.
 func (t *Target) join(reasons []error) (all error) {
 	if len(reasons) == 1 {
 		return reasons[0]
@@ -151,7 +152,7 @@ func (t *Target) run(ctx context.Context, op *loadgen.Op) (loadgen.Outcome, erro
 		case !product.IsRefused(err) && op.Kind.Writes():
 			return loadgen.Unknown, err
 		}
-		// A dial that the deadline interrupts is less informative than the previous refusal.
+		// Keep the previous refusal if the deadline interrupted this dial, because it is more informative.
 		interrupted := expired(ctx) && product.IsRefused(err) && product.IsRefused(last)
 		if !errors.Is(err, errNotConnected) && !interrupted {
 			last = err
@@ -162,7 +163,7 @@ func (t *Target) run(ctx context.Context, op *loadgen.Op) (loadgen.Outcome, erro
 	}
 }
 
-// attempt sends one request to node i, and updates which node serves.
+// attempt sends one request to node i, and updates t.serves based on the result.
 func (t *Target) attempt(ctx context.Context, i int, op *loadgen.Op) error {
 	acks := t.nodes[i].acks.Load()
 	err := t.nodes[i].do(ctx, t.open, op)
@@ -174,7 +175,7 @@ func (t *Target) attempt(ctx context.Context, i int, op *loadgen.Op) error {
 		t.nodes[i].acks.Add(1)
 		t.serves.Store(int64(i))
 	case product.IsRefused(err), !op.Kind.Writes(),
-		!expired(ctx) && t.nodes[i].acks.Load() == acks: // a former leader may fail every write with an indefinite error
+		!expired(ctx) && t.nodes[i].acks.Load() == acks: // a deposed leader may fail writes without refusing them
 		t.serves.CompareAndSwap(int64(i), -1)
 	}
 	return err
@@ -201,8 +202,9 @@ func (t *Target) awaitTurn(ctx context.Context) bool {
 	}
 }
 
-// giveTurns releases refused operations for a retry: all of them if a node serves, and otherwise one at a time.
-// Thousands wait during a long outage, and their retries would take the CPU time that the election needs.
+// giveTurns paces the retries of refused operations. If a node is serving, all may retry immediately; otherwise one
+// retries per interval. Thousands of operations accumulate during a long outage, and unpaced retries would take CPU
+// time from the election.
 func (t *Target) giveTurns() {
 	for {
 		select {
@@ -216,7 +218,7 @@ func (t *Target) giveTurns() {
 	}
 }
 
-// serving returns the index of the node that acknowledged last, or -1 if there is none or it is silent.
+// serving returns the index of the node that acknowledged last, or -1 if there is no such node or it is unresponsive.
 func (t *Target) serving() int {
 	if i := int(t.serves.Load()); i >= 0 && !t.nodes[i].silent() {
 		return i
@@ -224,16 +226,16 @@ func (t *Target) serving() int {
 	return -1
 }
 
-// pick returns the node that a request goes to.
+// pick returns the index of the node that should receive the next request.
 func (t *Target) pick() int {
 	if i := t.serving(); i >= 0 {
 		return i
 	}
-	// Include silent nodes: a node that waits for a leader serves once it has one, despite its pending requests.
+	// Include unresponsive nodes: a node may block requests until a leader is elected, and then serve them.
 	return int(t.turn.Add(1) % uint64(len(t.nodes)))
 }
 
-// Close implements [loadgen.Target]. Writes in flight become Unknown, and all other pending operations Failed.
+// Close implements [loadgen.Target]. In-flight writes complete as Unknown, and other pending operations as Failed.
 func (t *Target) Close() error {
 	t.mu.Lock()
 	t.closed = true

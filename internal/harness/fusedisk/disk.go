@@ -28,7 +28,7 @@ type Options struct {
 	Folder string
 	// Mount is the mount point that servers use. It must be outside Folder, and is created if it is missing.
 	Mount string
-	// Program is an executable that runs [Main] for its command [program.Disk]. Default: this program.
+	// Program is an executable whose subcommand [program.Disk] runs [Main]. Default: the current executable.
 	Program string
 	// Commit is the interval at which directory operations become durable without a sync. Default: DefaultCommit.
 	Commit time.Duration
@@ -93,8 +93,8 @@ type Disk struct {
 	mount string
 }
 
-// Start mounts a disk, and returns when servers can use it. ctx bounds only the start. It removes a stale mount that a
-// killed disk process left at the mount point. It returns [ErrUnavailable] if the host cannot mount a disk.
+// Start mounts a disk, and returns when servers can use it. ctx applies only to the startup. Start removes any stale
+// mount that a killed disk process left behind. It returns [ErrUnavailable] if the host cannot mount a disk.
 func Start(ctx context.Context, o Options) (*Disk, error) {
 	o = o.WithDefaults()
 	if err := o.Validate(); err != nil {
@@ -173,6 +173,6 @@ func (d *Disk) call(ctx context.Context, c command) (a answer, err error) {
 // Close is idempotent.
 func (d *Disk) Close() error {
 	err := d.child.Close()
-	_, cleanErr := clean(d.mount) // a live mount belongs to another disk
+	_, cleanErr := clean(d.mount) // unmounts only stale mounts: a live one belongs to another disk
 	return errors.Join(err, cleanErr)
 }

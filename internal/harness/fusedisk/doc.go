@@ -19,7 +19,7 @@
 //	err = d.Close()
 //	d, err = fusedisk.Start(ctx, ...) // with the same options, node1/data has the data that survived
 //
-// A program that calls Start must run [Main] for its command "disk". raftmark does; a test does it in TestMain:
+// A program that calls Start must call [Main] from its subcommand "disk", as raftmark does. Tests do this in TestMain:
 //
 //	if len(os.Args) == 2 && os.Args[1] == program.Disk {
 //		err := fusedisk.Main(os.Stdin, os.Stdout)

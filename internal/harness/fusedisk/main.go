@@ -26,8 +26,8 @@ type answer struct {
 	Counts      Counts `json:"counts"`
 }
 
-// Main runs the disk process. It reads commands until in is closed, and then unmounts. A program that starts disks must
-// call it for its command [program.Disk].
+// Main runs the disk process. It executes commands until its input is closed, and then unmounts the disk. A program
+// that starts disks must call Main from its subcommand [program.Disk].
 func Main(in io.Reader, out io.Writer) (err error) {
 	interrupt.OutlivePipes() // SIGPIPE would kill the process before it unmounts
 	var s served

@@ -55,7 +55,7 @@ func (s *served) start(o Options) error {
 		return err
 	}
 	if err := v.Mount(o.Mount); err != nil {
-		_ = v.Close() // it has no data yet
+		_ = v.Close() // the volume has no data to lose yet
 		err = fmt.Errorf("mount at %s: %w", o.Mount, err)
 		if errors.Is(err, syscall.EPERM) || errors.Is(err, syscall.EACCES) || errors.Is(err, syscall.ENODEV) {
 			return fmt.Errorf("%w: %w", ErrUnavailable, err)
@@ -79,7 +79,7 @@ func (s *served) close() error {
 	if s.volume == nil {
 		return nil
 	}
-	s.volume.Heal() // the kernel would wait for blocked operations
+	s.volume.Heal() // otherwise unmounting would wait for blocked operations
 	return errors.Join(volume.Unmount(s.at), s.volume.Close())
 }
 

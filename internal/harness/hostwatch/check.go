@@ -6,12 +6,12 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// Check returns the conditions of a steady phase (rule R16) that a measurement did not meet. The meter must be nil
-// unless the system runs on the meter's host.
+// Check returns a finding for each steady-state validity condition (rule R16) that a measurement violates. The meter
+// must be nil unless the system under test runs on the meter's host.
 //
-// Send lag during a host pause is not the generator's fault: the system was paused too, so a request that was sent on
-// time would have waited as long. If the remaining lag inflates only the tail and nothing else is wrong, the median and
-// the throughput are valid, and the finding is a warning.
+// Send lag caused by host pauses is excluded: the system was paused too, so a request sent on time would have waited
+// just as long. If the only violation is send lag that inflates the tail latency, the median and the throughput remain
+// valid, and the finding is a warning.
 func (m *Meter) Check(stats loadgen.Stats) (findings []result.Finding) {
 	paused := float64(m.Between(stats.From, stats.To).lagP99().Microseconds())
 	if lag := stats.SendLagUs.P99; lag != nil {

@@ -9,7 +9,7 @@ import (
 // tick is the unit of CPU times in /proc (USER_HZ), which is the same on all architectures that Go supports.
 const tick = 10 * time.Millisecond
 
-// CPUTimes holds the time of all CPUs since boot, in seconds.
+// CPUTimes holds CPU times since boot, in seconds, summed over all CPUs.
 type CPUTimes struct {
 	Busy           float64 // user and system time
 	SoftIRQ, Steal float64
@@ -32,15 +32,15 @@ func (p Process) Used() time.Duration {
 	return time.Duration(int(p.UTime+p.STime)+p.CUTime+p.CSTime) * tick
 }
 
-// Processes reads the status of all visible processes, by PID, except those for which skip is true.
+// Processes returns the status of all visible processes by PID, except those for which skip returns true.
 func Processes(proc procfs.FS, skip func(pid int) bool) map[int]Process {
-	listed, _ := proc.AllProcs() // none, if the system hides them
+	listed, _ := proc.AllProcs() // empty if /proc cannot be listed
 	all := map[int]Process{}
 	for _, p := range listed {
 		if skip(p.PID) {
 			continue
 		}
-		if stat, err := p.Stat(); err == nil { // otherwise it has exited
+		if stat, err := p.Stat(); err == nil { // an error means that the process has exited
 			all[p.PID] = Process{stat}
 		}
 	}

@@ -13,7 +13,7 @@ import (
 	"github.com/raftmark/raftmark/internal/program"
 )
 
-// interval is the length of one sleep, and so the resolution of a pause.
+// interval is the duration of each sleep, which determines the resolution of pause measurements.
 const interval = time.Millisecond
 
 // Span is the interval [From, To) on the host's monotonic clock.
@@ -25,21 +25,21 @@ func (s Span) Length() time.Duration { return s.To - s.From }
 // Sample describes the host during a span.
 type Sample struct {
 	Span
-	Others float64 // the fraction of all CPUs that other processes used
-	Own    float64 // the fraction that the measurement's own processes used
-	Top    string  `json:",omitempty"` // the name of the other process that used the most
+	Others float64 // fraction of the total CPU capacity used by other processes
+	Own    float64 // fraction used by the benchmark's own processes
+	Top    string  `json:",omitempty"` // name of the other process with the highest CPU usage
 	Pauses []Span  `json:",omitempty"`
 }
 
-// Meter collects samples. It is safe for concurrent use. The nil Meter has none.
+// Meter collects samples. It is safe for concurrent use. A nil *Meter has no samples.
 type Meter struct {
 	stop    func()
 	mu      sync.Mutex
 	samples Window
 }
 
-// Start starts the process that watches the host. This process and its descendants do not count as other processes. It
-// returns nil if executable is not raftmark, or does not start.
+// Start starts the process that monitors the host. The current process and its descendants are excluded from
+// Sample.Others. Start returns nil if executable is not raftmark or fails to start.
 func Start(executable string) *Meter {
 	info, err := buildinfo.ReadFile(executable)
 	if err != nil || info.Path != "github.com/raftmark/raftmark/cmd/raftmark" {
@@ -76,7 +76,7 @@ func (m *Meter) Add(samples ...Sample) {
 	m.samples = append(m.samples, samples...)
 }
 
-// Stop kills the process that Start started.
+// Stop kills the monitoring process.
 func (m *Meter) Stop() {
 	if m != nil {
 		m.stop()

@@ -11,14 +11,14 @@ import (
 	"github.com/raftmark/raftmark/internal/program"
 )
 
-// StartOwn is Start with this program.
+// StartOwn calls Start with the current executable.
 func StartOwn() *Meter {
-	own, _ := program.Own() // Start refuses an empty path
+	own, _ := program.Own() // on error the path is empty, and Start returns nil
 	return Start(own)
 }
 
-// AwaitQuiet returns once other processes have left the CPUs alone for a second. If they do not within 15 s, it returns
-// an error with the exit code for an invalid measurement.
+// AwaitQuiet waits until the CPU usage of other processes has stayed below [BusyMin] for one second. After 15 s, it
+// gives up and returns an error with the exit code for an invalid measurement.
 func AwaitQuiet(ctx context.Context) error {
 	m := StartOwn()
 	if m == nil {

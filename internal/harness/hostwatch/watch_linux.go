@@ -25,7 +25,7 @@ func Main(out io.Writer) error {
 		return err
 	}
 	runtime.GOMAXPROCS(1)
-	debug.SetGCPercent(-1) // a collection during a sleep would look like a pause
+	debug.SetGCPercent(-1) // a GC cycle during a sleep would look like a host pause
 	clk, lines, thread := clock.New(), json.NewEncoder(out), &sleeper{}
 	usage := usage{proc: proc, root: os.Getppid(), kernel: map[int]bool{}}
 	usage.sample()
@@ -52,19 +52,21 @@ func Main(out io.Writer) error {
 
 const (
 	pauseMin = 2 * time.Millisecond
-	// A sample is longer on a host with many processes, so that reading them takes 2% of one CPU.
+	// On a host with many processes, samples are lengthened so that scanning /proc uses about 2% of one CPU.
 	sampleMin, sampleMax, scansPerSample = 200 * time.Millisecond, time.Second, 50
-	collectEvery                         = 25 // samples
+	collectEvery                         = 25 // number of samples between manual GC cycles
 )
 
-// sleeper sleeps on the current thread. The goroutine is not locked to one, because the runtime would then hand its P
-// to another thread at each preemption, and that thread's wait for a CPU would look like a pause.
+// sleeper measures how late the current thread wakes from a sleep. The goroutine is not locked to its thread. If it
+// were, the runtime would hand its P to another thread at each preemption, and that thread's run-queue wait would look
+// like a host pause.
 type sleeper struct {
 	thread, file int
 	text         [64]byte
 }
 
-// sleep sleeps for the interval, and returns the time by which the kernel overslept. It is empty if that is unknown.
+// sleep sleeps for one interval, and returns the span by which the wake-up was late, excluding run-queue wait. The span
+// is empty if the delay cannot be measured.
 func (s *sleeper) sleep(clk clock.Clock) Span {
 	if thread := unix.Gettid(); thread != s.thread {
 		if s.thread != 0 {
@@ -103,7 +105,8 @@ type usage struct {
 	byProcess                map[int]float64
 }
 
-// sample returns the fraction of the CPUs that other processes have used since the last call, and the top user's name.
+// sample returns the fraction of CPU capacity that other processes have used since the last call, and the name of the
+// process that used the most.
 func (u *usage) sample() (share float64, top string) {
 	const kernelThread = 0x00200000 // PF_KTHREAD
 	before, most := *u, 0.0
@@ -131,7 +134,8 @@ func (u *usage) sample() (share float64, top string) {
 	if u.busy, u.total = host.Busy, host.Total; u.total <= before.total {
 		return 0, ""
 	}
-	// The sum over processes jumps if one is reaped during the scan, and the host's total includes the kernel's work.
+	// Both estimates can be too high, so use the lower one. The per-process sum jumps if a process is reaped during the
+	// scan, and the host's total includes kernel work.
 	others := min(u.others-before.others, u.busy-before.busy-(u.own-before.own))
 	return min(1, max(0, others)/(u.total-before.total)), top
 }

@@ -15,8 +15,8 @@ import (
 const (
 	// A sample is busy if other processes used at least the fraction BusyMin of the CPUs.
 	BusyMin = 0.25
-	// A window is disturbed if this fraction of it is busy, or if it has a pause this long. Shorter pauses are usually
-	// the host's reaction to the load, and would recur in a repeated run.
+	// A window is disturbed if it is busy for more than the fraction disturbedMin, or has a pause of at least longPause.
+	// Shorter pauses are usually caused by the load itself, so repeating the run would not avoid them.
 	disturbedMin = 0.05
 	longPause    = 100 * time.Millisecond
 	// Shorter pauses are reported if they make up at least the fraction pausedMin of the time.
@@ -63,12 +63,12 @@ func (w Window) pauses() (all []Span) {
 	return all
 }
 
-// Stalls returns the spans that make a window disturbed: the busy ones, and the long pauses.
+// Stalls returns the spans in which the host was busy or paused for a long time.
 func (w Window) Stalls() []Span {
 	return append(w.Busy(), slices.DeleteFunc(w.pauses(), func(p Span) bool { return p.Length() < longPause })...)
 }
 
-// Disturbances returns the reasons for measuring the window again.
+// Disturbances returns the findings that justify repeating the measurement.
 func (w Window) Disturbances() []result.Finding {
 	return slices.Concat(w.busy(), w.paused(math.Inf(1)))
 }
@@ -76,7 +76,7 @@ func (w Window) Disturbances() []result.Finding {
 // Findings returns the warnings about the window.
 func (w Window) Findings() []result.Finding { return slices.Concat(w.busy(), w.Paused()) }
 
-// Paused returns the warning about the pauses, if they matter.
+// Paused returns a warning if the window has a long pause or a significant total pause time.
 func (w Window) Paused() []result.Finding { return w.paused(pausedMin) }
 
 func (w Window) busy() []result.Finding {
@@ -89,7 +89,7 @@ func (w Window) busy() []result.Finding {
 	})}
 }
 
-// paused describes the pauses if one is long, or if they make up a fraction of the window.
+// paused returns a finding if any pause is long, or if the pauses make up at least the given fraction of the window.
 func (w Window) paused(fraction float64) []result.Finding {
 	pauses := w.pauses()
 	var ms []float64
@@ -110,8 +110,8 @@ func (w Window) paused(fraction float64) []result.Finding {
 	return []result.Finding{result.NewFinding(finding.HostPaused, 0, values)}
 }
 
-// period returns the cycle on which most pauses end, or 0. A CPU quota ends each pause with the period that refills it,
-// and skips the periods in which it was not exhausted.
+// period returns the period at which most pauses end, or 0 if they are not periodic. CPU throttling ends when the quota
+// is refilled, so the gaps between the ends of pauses are multiples of the quota period.
 func period(pauses []Span) time.Duration {
 	const gapsMin, cyclesMax, tolerance, shareMin = 8, 10, 0.04, 0.7
 	var gaps []float64
@@ -136,12 +136,12 @@ func period(pauses []Span) time.Duration {
 	return 0
 }
 
-// lagP99 returns the p99 send lag that the pauses alone cause: the wait that 1% of uniformly spread arrivals exceed.
+// lagP99 returns the p99 send lag that the pauses alone would cause, assuming uniformly distributed arrivals.
 func (w Window) lagP99() time.Duration {
 	pauses, tail := w.pauses(), w.Length()/100
 	return time.Microsecond * time.Duration(sort.Search(int(w.Length().Microseconds()), func(us int) bool {
 		var longer time.Duration
-		for _, p := range pauses { // a pause began at some time during the sleep before it
+		for _, p := range pauses { // add one interval, because the pause may have begun during the preceding sleep
 			longer += max(0, p.Length()+interval-time.Duration(us)*time.Microsecond)
 		}
 		return longer <= tail

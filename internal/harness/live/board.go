@@ -9,11 +9,11 @@ import (
 )
 
 const (
-	// sampleEvery is the width of a point in the charts.
+	// sampleEvery is the time covered by one data point in the charts.
 	sampleEvery = 250 * time.Millisecond
-	// samplesMax covers the minute that the page shows.
+	// samplesMax is enough samples for the one minute of history that the page shows.
 	samplesMax = 250
-	// listMax bounds the elections, the faults and the notes that are kept.
+	// listMax limits the number of elections, faults and notes that are kept.
 	listMax = 100
 )
 
@@ -26,7 +26,7 @@ type state struct {
 	Samples   []sample          `json:"samples,omitempty"`
 	Faults    []faultMark       `json:"faults,omitempty"`
 	Elections []election        `json:"elections,omitempty"`
-	Leader    *election         `json:"leader,omitempty"` // for a system without a View
+	Leader    *election         `json:"leader,omitempty"` // displayed if View is nil
 	View      *clusterview.View `json:"view,omitempty"`
 	Diagnosis []string          `json:"diagnosis,omitempty"`
 	// Rate is the offered load, if the page has controls.
@@ -54,15 +54,15 @@ type report struct {
 	Page    string `json:"page"` // the path of the file
 }
 
-// Board collects what the page shows. It is safe for concurrent use.
+// Board holds the data displayed on the live page. It is safe for concurrent use.
 type Board struct {
 	start time.Time
 	meter *meter
 
 	mu      sync.Mutex
 	state   state
-	polled  time.Time     // when a browser last asked
-	fetched chan struct{} // receives a value when a browser has the final state
+	polled  time.Time     // when a browser last requested the state
+	fetched chan struct{} // signaled when a browser has fetched the final state
 }
 
 // NewBoard returns an empty board.
@@ -72,7 +72,7 @@ func NewBoard(title string) *Board {
 
 type contextKey struct{}
 
-// With returns a context under which a benchmark reports to b.
+// With returns a context that carries b. A benchmark that runs with this context reports to b.
 func With(ctx context.Context, b *Board) context.Context {
 	return context.WithValue(ctx, contextKey{}, b)
 }
@@ -107,12 +107,12 @@ func (b *Board) Note(text string) {
 	b.change(func(s *state) { s.Notes = keep(s.Notes, text, listMax) })
 }
 
-// AddReport offers the report of a finished scenario. page is the path of its HTML file.
+// AddReport adds a link to the report of a finished scenario. page is the path of its HTML file.
 func (b *Board) AddReport(verdict, page string) {
 	b.change(func(s *state) { s.Reports = append(s.Reports, report{verdict, page}) })
 }
 
-// AddSecond adds the throughput and the latency of the last second, for a load that does not call Record.
+// AddSecond adds the throughput and latency of the last second. It is for load generators that do not call Record.
 func (b *Board) AddSecond(perS, p50Us, p99Us int64) {
 	if b.meter.loaded() {
 		return

@@ -20,17 +20,17 @@ const (
 	// RateDefault is the initial load in writes per second, and KeyPrefix the prefix of its keys.
 	RateDefault = 500
 	KeyPrefix   = "raftmark:live:"
-	rateMax     = 50_000 // the end of the slider
+	rateMax     = 50_000 // maximum of the page's rate slider
 	// diskDelay is added to each fsync of a slow disk.
 	diskDelay = 50 * time.Millisecond
 	// faultTimeout bounds a request to one node, and changeTimeout a membership change.
 	faultTimeout, changeTimeout = 5 * time.Second, time.Minute
 )
 
-// action is a request of the page.
+// action is a command sent by the browser.
 type action struct {
 	Do   string      `json:"do"`
-	Node raft.NodeID `json:"node"` // 0: the leader
+	Node raft.NodeID `json:"node"` // 0 means the current leader
 	Rate int         `json:"rate"`
 }
 
@@ -39,7 +39,7 @@ type nodeFaults struct {
 	paused, isolated, slow bool
 }
 
-// Controls runs a load on a local cluster, and performs the actions of the page.
+// Controls generates load on a local cluster, and executes the actions that the user requests on the page.
 type Controls struct {
 	board   *Board
 	cluster *cluster.Cluster
@@ -51,12 +51,12 @@ type Controls struct {
 	stopPolling, stopDiagnosing func()
 
 	loadMu      sync.Mutex
-	stopLoad    context.CancelFunc // nil without load
+	stopLoad    context.CancelFunc // nil if no load is running
 	stopMeasure func()
 	loads       sync.WaitGroup
 
 	mu     sync.Mutex
-	faults map[int]nodeFaults // by process ID, because a restart clears them
+	faults map[int]nodeFaults // keyed by process ID, because a restart clears a node's faults
 }
 
 // Control shows the local cluster in dir on the board, and starts a load on it. The caller must Close the result.
@@ -167,7 +167,7 @@ func (k *Controls) do(ctx context.Context, a action) error {
 	}
 }
 
-// victim returns a node, or the leader if id is 0, and its name on the timeline.
+// victim returns the node with the given ID, or the leader if id is 0, together with its label for the timeline.
 func (k *Controls) victim(ctx context.Context, id raft.NodeID) (*cluster.Node, string, error) {
 	if id != raft.None {
 		if n := k.cluster.Node(id); n != nil {
@@ -201,7 +201,7 @@ func (k *Controls) inject(ctx context.Context, verb string, n *cluster.Node, nam
 		k.setFaults(n, func(f *nodeFaults) { f.paused = err == nil })
 	case verb == "isolate" && !had.isolated:
 		k.board.Fault("isolate " + name)
-		k.setFaults(n, func(f *nodeFaults) { f.isolated = true }) // first, because a request that fails may have worked
+		k.setFaults(n, func(f *nodeFaults) { f.isolated = true }) // set first: a failed request may still take effect
 		err = k.system.CutLinks(ctx, id, fault.LinkCut{Send: true, Receive: true})
 	case verb == "slow" && !had.slow:
 		k.board.Fault("slow disk on " + name)
@@ -211,7 +211,7 @@ func (k *Controls) inject(ctx context.Context, verb string, n *cluster.Node, nam
 	return err
 }
 
-// heal ends the faults of all nodes. The supervisor restarts killed nodes by itself.
+// heal removes the injected faults from all nodes. Killed nodes are restarted automatically by the supervisor.
 func (k *Controls) heal(ctx context.Context) (all error) {
 	marked := false
 	for _, n := range k.cluster.Nodes() {

@@ -11,11 +11,11 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// outageWindow is how long acknowledgements after a fault count toward its outage. An outage in progress extends it.
+// outageWindow is how long after a fault the meter looks for its outage. The window stays open until an outage ends.
 const outageWindow = 5 * time.Second
 
-// sample is the operations that ended in the interval (At-Width, At]. The percentiles are response times of the
-// acknowledged ones, and are 0 if there were none.
+// sample summarizes the operations that completed in the interval (At-Width, At]. The percentiles are response times of
+// the acknowledged operations, and are 0 if there were none.
 type sample struct {
 	At      float64 `json:"at"`
 	Width   float64 `json:"width"`
@@ -25,7 +25,7 @@ type sample struct {
 	P99Us   int64   `json:"p99"`
 }
 
-// faultMark is a fault and its outage: the longest time between two acknowledgements around it.
+// faultMark records a fault and its outage, which is the longest gap between acknowledgements around the fault.
 type faultMark struct {
 	At   float64 `json:"at"`
 	Name string  `json:"name"`
@@ -37,7 +37,7 @@ type faultMark struct {
 	AtLeast bool `json:"atLeast,omitempty"`
 }
 
-// meter measures a load. Its lock is separate from the board's, and is never held during I/O.
+// meter measures throughput, latency and outages. Its lock is separate from the board's, and is never held during I/O.
 type meter struct {
 	mu       sync.Mutex
 	running  bool
@@ -59,7 +59,7 @@ func (b *Board) Record(op *loadgen.Op) {
 	}
 }
 
-// Measure samples the operations that are recorded until stop is called.
+// Measure periodically adds the throughput and latency of the recorded operations to the charts, until stop is called.
 func (b *Board) Measure() (stop func()) {
 	if b == nil {
 		return func() {}
@@ -105,7 +105,7 @@ func (m *meter) open() *faultMark {
 	return nil
 }
 
-// extend makes an interval without acknowledgements the outage if it is the longest so far, and reports whether it is.
+// extend records a gap between acknowledgements as the outage if it is the longest so far, and reports whether it did.
 func (f *faultMark) extend(from, to time.Duration) bool {
 	longest := (to - from).Seconds() > f.To-f.From
 	if longest {
@@ -114,7 +114,7 @@ func (f *faultMark) extend(from, to time.Duration) bool {
 	return longest
 }
 
-// close ends the measurement of the open fault.
+// close stops measuring the current fault's outage.
 func (m *meter) close(now time.Duration) {
 	if f := m.open(); f != nil {
 		f.Open, f.AtLeast = false, f.extend(m.lastAck, now)
@@ -143,7 +143,7 @@ func (m *meter) loaded() bool {
 	return m.running
 }
 
-// outages returns the faults. An outage in progress counts up to now.
+// outages returns the faults with their outages. An outage in progress is measured up to now.
 func (m *meter) outages(now time.Duration) []faultMark {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -19,7 +19,7 @@ var files embed.FS
 // finishWait is how long Finish waits for a browser.
 const finishWait = 3 * time.Second
 
-// Serve serves the page of a board with the reports' style sheet. If controls is nil, the page is read-only.
+// Serve serves the live page for a board, using the given style sheet. If controls is nil, the page is read-only.
 func Serve(b *Board, controls *Controls, style string) (*localweb.Server, error) {
 	s, err := localweb.Start(0, style, files, clusterview.Files())
 	if err != nil {

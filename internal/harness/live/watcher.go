@@ -16,24 +16,24 @@ import (
 const (
 	// pollEvery is the interval of status requests. A node that takes longer to reply is shown as not replying.
 	pollEvery = 500 * time.Millisecond
-	// The logs show about the last spanPolls polls, and at least entriesMin entries.
+	// The log view shows the entries appended during the last spanPolls polls, and at least entriesMin entries.
 	spanPolls, entriesMin = 10, 14
 	// eventReadsMax bounds how often the event files are read for one term.
 	eventReadsMax = 4
 )
 
-// Watch shows the nodes of a benchmark's cluster until stop is called. A diagnosis makes the nodes record telemetry, so
-// diagnose must be false for a run that measures without it.
+// Watch displays the nodes of a benchmark's cluster until stop is called. Diagnosis enables telemetry on the nodes, so
+// diagnose must be false if the run is meant to be measured without telemetry.
 func (b *Board) Watch(c *cluster.Cluster, diagnose bool) (stop func()) {
 	if b == nil {
 		return func() {}
 	}
-	b.change(func(s *state) { s.Diagnosis = nil }) // of the previous run
+	b.change(func(s *state) { s.Diagnosis = nil }) // clear the previous run's diagnosis
 	stopPolling := b.pollNodes(c, nil)
 	if !diagnose {
 		return stopPolling
 	}
-	// Rarely and briefly, because the diagnosis shares a process with the load generator.
+	// Diagnose rarely and briefly, because the diagnosis runs in the same process as the load generator.
 	stopDiagnosing := every(10*time.Second, func(ctx context.Context) { b.Diagnose(ctx, c, time.Second) })
 	return func() {
 		stopPolling()
@@ -52,8 +52,8 @@ func (b *Board) pollNodes(c *cluster.Cluster, faultOf func(*cluster.Node) nodeFa
 	return every(pollEvery, w.poll)
 }
 
-// SetLeader records the leader that a run of a benchmark last saw, or 0 for none. If no cluster is being watched, a
-// change within a run is marked as an election.
+// SetLeader records the leader that a benchmark run last observed; node 0 means no leader. If no cluster is being
+// watched, a leader change within a run is displayed as an election.
 func (b *Board) SetLeader(run int, node, term uint64) {
 	b.change(func(s *state) {
 		if node == 0 {
@@ -75,7 +75,7 @@ type watcher struct {
 	began   time.Duration
 
 	seen  map[raft.NodeID]server.Raft // the last reply of each node
-	ends  []raft.Index                // the highest last index at recent polls
+	ends  []raft.Index                // the cluster's highest log index at each recent poll
 	terms terms
 	// reads counts how often the event files were read for the term readFor.
 	readFor raft.Term
@@ -122,7 +122,7 @@ func (w *watcher) poll(ctx context.Context) {
 	w.board.change(func(s *state) { s.View = view })
 }
 
-// readEvents learns when and where a new term began.
+// readEvents reads the nodes' event files to find the time and log index at which each new term began.
 func (w *watcher) readEvents(term raft.Term) {
 	if term != w.readFor {
 		w.readFor, w.reads = term, 0
@@ -131,7 +131,7 @@ func (w *watcher) readEvents(term raft.Term) {
 		return
 	}
 	w.reads++
-	events, _ := w.cluster.Events() // without them, the page shows the terms as unknown
+	events, _ := w.cluster.Events() // on error, the page shows the terms as unknown
 	for _, e := range events {
 		switch {
 		case e.Term <= w.terms.last():
@@ -180,7 +180,7 @@ func (w *watcher) addNode(view *clusterview.View, n *cluster.Node, replied bool)
 	view.Nodes = append(view.Nodes, v)
 }
 
-// addProgress adds the leader's record of each follower. before is the leader's state at the previous poll.
+// addProgress adds the leader's replication state for each follower. before is the leader's state at the previous poll.
 func addProgress(view *clusterview.View, leader *server.Status, before server.Raft) {
 	window := raft.Config{InflightMessagesMax: leader.Config.Raft.InflightMessagesMax}.WithDefaults().InflightMessagesMax
 	for _, p := range leader.Raft.Peers {
@@ -193,8 +193,9 @@ func addProgress(view *clusterview.View, leader *server.Status, before server.Ra
 	}
 }
 
-// terms lists the ranges of the committed log whose term is known, in order. Nodes do not report the terms of their
-// entries. They follow from the commit index, because a leader only ever commits an entry of its own term (§5.4.2).
+// terms lists, in order, the ranges of the committed log whose term is known. Nodes do not report the terms of their
+// entries, so the terms are inferred from the commit index: a leader only advances it to an entry of its own term
+// (§5.4.2).
 type terms []clusterview.Run
 
 func (t terms) last() raft.Term {
@@ -204,7 +205,7 @@ func (t terms) last() raft.Term {
 	return t[len(t)-1].Term
 }
 
-// extend records that the log was committed up to an index before any term after the given one committed an entry.
+// extend extends a term's range to the given commit index, unless that would overlap the next term's range.
 func (t terms) extend(term raft.Term, commit raft.Index) {
 	for i := range t {
 		if t[i].Term == term && (i+1 == len(t) || commit <= t[i+1].After) {
@@ -213,7 +214,7 @@ func (t terms) extend(term raft.Term, commit raft.Index) {
 	}
 }
 
-// logOf returns a node's entries after an index. It gives term 0 to those whose term cannot be inferred.
+// logOf returns the ranges of a node's log after the given index. Ranges whose term cannot be inferred have term 0.
 func (t terms) logOf(s server.Raft, after raft.Index) (log []clusterview.Run) {
 	add := func(upto raft.Index, term raft.Term) {
 		if upto > after {
@@ -223,7 +224,7 @@ func (t terms) logOf(s server.Raft, after raft.Index) (log []clusterview.Run) {
 	for _, run := range t {
 		add(min(run.After, s.CommitIndex), 0)
 		if run.Term == s.Term && s.CommitIndex > run.After {
-			add(s.LastIndex, run.Term) // terms in a log never decrease, and never exceed the node's
+			add(s.LastIndex, run.Term) // terms in a log never decrease or exceed the node's current term
 		}
 		add(min(run.Upto, s.CommitIndex), run.Term)
 	}

@@ -52,7 +52,7 @@ func exists(dir, name string) bool {
 	return !errors.Is(err, fs.ErrNotExist)
 }
 
-// shared returns c without the settings that the cluster chooses per node.
+// shared returns c without its per-node settings.
 func shared(c server.Config) server.Config {
 	c.Node, c.DataDir, c.Peers, c.Join, c.AdoptCopiedFolder = 0, "", nil, false, false
 	c.PeerListen, c.ClientListen, c.AdminListen, c.TLSDir = "", "", "", ""
@@ -107,8 +107,8 @@ func byKey(c server.Config) (map[string]string, error) {
 	return values, err
 }
 
-// CheckLogStorage refuses a change between a log in memory and a durable log for the cluster in dir, whose nodes have
-// data. The logs on disk take precedence over the saved value, which an earlier release may have overwritten.
+// CheckLogStorage returns an error if the existing cluster in dir would switch between an in-memory log and a durable
+// log. The logs on disk take precedence over the saved setting, which an earlier release may have overwritten.
 func CheckLogStorage(dir, saved, wanted string) error {
 	entries, err := os.ReadDir(dir)
 	if err != nil {

@@ -51,7 +51,7 @@ func keep(c *cluster.Cluster, dir string, state State) (k *supervisor, stop func
 		Handler: mux, ReadHeaderTimeout: headerWithin, MaxHeaderBytes: 4 << 10,
 		BaseContext: func(net.Listener) context.Context { return ctx },
 	}
-	k.serving.Go(func() { _ = s.Serve(l) }) // returns at Close
+	k.serving.Go(func() { _ = s.Serve(l) }) // Serve returns when s is closed
 	stop = func() {
 		k.close()
 		cancel()

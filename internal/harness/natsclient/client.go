@@ -16,7 +16,7 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/driver"
 )
 
-// A bucket is a stream with one subject per key.
+// NATS implements a key-value bucket as a stream with one subject per key.
 const (
 	bucket  = "raftmark"
 	stream  = "KV_" + bucket
@@ -24,14 +24,14 @@ const (
 )
 
 const (
-	// requestTimeout frees the requests that a server never answers. raftmark applies its own timeout.
+	// requestTimeout releases the resources of requests that a server never answers. raftmark applies its own timeout.
 	requestTimeout = time.Minute
 	connectTimeout = time.Second
 	reconnectEvery = 10 * time.Millisecond
 	inflightMax    = 1 << 16
 )
 
-// Serve answers the messages from in until it ends.
+// Serve reads messages until EOF, and writes the responses to out.
 func Serve(ctx context.Context, in io.Reader, out io.Writer) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -66,7 +66,7 @@ func Serve(ctx context.Context, in io.Reader, out io.Writer) error {
 	}
 }
 
-// write ignores errors: if raftmark has closed the output, it closes the input too.
+// write writes responses to out. It ignores errors, because raftmark closes the input whenever it closes the output.
 func write(ctx context.Context, out io.Writer, responses <-chan driver.Response) {
 	buffered := bufio.NewWriter(out)
 	encoder := json.NewEncoder(buffered)
@@ -89,17 +89,18 @@ type client struct {
 	replicas int
 	conn     *nats.Conn
 	js       nats.JetStreamContext
-	err      error // of the last connection attempt
+	err      error // error of the last connection attempt
 	failed   time.Time
 }
 
-// connect returns the connection, and replaces one that has closed. The library's own reconnection would buffer writes.
+// connect returns the connection, and reconnects if it has closed. The library's automatic reconnection is disabled,
+// because it would buffer writes.
 func (c *client) connect() (js nats.JetStreamContext, replicas int, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if (c.conn == nil || c.conn.IsClosed()) && time.Since(c.failed) >= reconnectEvery {
 		c.conn, c.err = nats.Connect("nats://"+c.address, nats.NoReconnect(), nats.Timeout(connectTimeout),
-			nats.ErrorHandler(func(*nats.Conn, *nats.Subscription, error) {})) // requests report the errors
+			nats.ErrorHandler(func(*nats.Conn, *nats.Subscription, error) {})) // failed requests return their own errors
 		if c.err == nil {
 			c.js, c.err = c.conn.JetStream()
 		} else {
@@ -117,7 +118,7 @@ func (c *client) close() {
 	}
 }
 
-// handle executes a message. With an error, it returns Maelstrom's code for it.
+// handle executes a request. On failure, it returns the Maelstrom error code along with the error.
 func (c *client) handle(ctx context.Context, m driver.Message, r *driver.Response) (code int, err error) {
 	switch {
 	case m.Type == "init", m.Type == "echo":
@@ -137,7 +138,7 @@ func (c *client) handle(ctx context.Context, m driver.Message, r *driver.Respons
 		_, err = js.Publish(key, []byte(*m.Value), nats.Context(ctx), nats.RetryAttempts(0))
 	case "read":
 		var found *nats.RawStreamMsg
-		if found, err = js.GetLastMsg(stream, key, nats.Context(ctx)); err == nil { // KeyValue.Get would ask any replica
+		if found, err = js.GetLastMsg(stream, key, nats.Context(ctx)); err == nil { // unlike KeyValue.Get, asks the leader
 			r.Value, err = json.Marshal(string(found.Data))
 		}
 	default:

@@ -1,7 +1,7 @@
-// Package natsclient is the client process of the embedded system file for NATS JetStream.
+// Package natsclient implements the client process that the built-in system file for NATS JetStream uses.
 //
 //	err := natsclient.Serve(ctx, os.Stdin, os.Stdout)
 //
-// It stores keys in a key-value bucket, through the one server that the init message names. In addition to read and
-// write, it answers the message create_bucket. It never resends a write, and it reads from the stream's leader.
+// It stores keys in a key-value bucket, and connects only to the server named in the init message. It handles read,
+// write and create_bucket messages. It never resends a write, and it reads from the stream's leader.
 package natsclient

@@ -13,11 +13,11 @@ import (
 
 const (
 	deviceName = "eth0"
-	// queuePackets is the number of packets that a device can queue until the wire reads them.
+	// queuePackets is the number of packets that a device can queue for the relay.
 	queuePackets = 10000
 )
 
-// makeDevice creates a host's TUN device in the calling thread's namespace, and returns the file for the wire.
+// makeDevice creates a host's TUN device in the calling thread's namespace, and returns the file that the relay uses.
 func makeDevice(host int, retransmitMin time.Duration) (*os.File, error) {
 	file, err := openTUN()
 	if err != nil {

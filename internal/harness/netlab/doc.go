@@ -1,5 +1,6 @@
-// Package netlab emulates a network of hosts on one Linux host, without root. Each emulated host is a network namespace
-// with the kernel's own TCP and UDP. A relay process, the wire, forwards the packets between them.
+// Package netlab implements the network lab: an emulated network of hosts on one Linux host, which does not require
+// root. Each emulated host is a network namespace with the kernel's own TCP and UDP. A relay process, the wire,
+// forwards the packets between them.
 //
 //	Enter ──► re-executes this program in new user and network namespaces: host 250, for the clients
 //	  Open ──► host 1 .. host n, each a namespace whose eth0 is a TUN device

@@ -16,7 +16,7 @@ import (
 // insideEnv is the environment variable that names the network namespace in which [Enter] was called.
 const insideEnv = "RAFTMARK_LAB"
 
-// Inside reports whether [Enter] started this process, which may then configure its network.
+// Inside reports whether this process was started by [Enter], and can therefore configure its network.
 func Inside() bool {
 	outside := os.Getenv(insideEnv)
 	here, err := os.Readlink(threadNamespace)
@@ -86,8 +86,8 @@ func Enter() (code int, err error) {
 	return cmd.ProcessState.ExitCode(), nil
 }
 
-// namespaces returns the attributes of the lab's process. Root keeps its user namespace and its privileges. Other users
-// get a user namespace in which they keep their IDs and may configure networks.
+// namespaces returns the process attributes that create the lab's namespaces. Root stays in its user namespace and
+// keeps its privileges. Other users get a new user namespace in which they keep their IDs and may configure networks.
 func namespaces() *syscall.SysProcAttr {
 	attr := &syscall.SysProcAttr{
 		Cloneflags: syscall.CLONE_NEWNET, Pdeathsig: syscall.SIGTERM,
@@ -103,7 +103,7 @@ func namespaces() *syscall.SysProcAttr {
 	return attr
 }
 
-// refusalHint names the setting that prevents this user from creating namespaces.
+// refusalHint returns advice for changing the setting that prevents this user from creating namespaces.
 func refusalHint(err error) string {
 	if !errors.Is(err, unix.EPERM) && !errors.Is(err, unix.EACCES) && !errors.Is(err, unix.ENOSPC) &&
 		!errors.Is(err, unix.EINVAL) {

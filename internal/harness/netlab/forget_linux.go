@@ -23,7 +23,7 @@ func (l *Lab) Forget(host int) error {
 			}
 			err := netlink.SocketDestroy(&net.TCPAddr{IP: s.ID.Source, Port: int(s.ID.SourcePort)},
 				&net.TCPAddr{IP: s.ID.Destination, Port: int(s.ID.DestinationPort)})
-			if err != nil && !errors.Is(err, unix.ENOENT) { // ENOENT: it has already closed
+			if err != nil && !errors.Is(err, unix.ENOENT) { // ENOENT: the connection has already closed
 				return fmt.Errorf("close a connection of host %d: %w", host, err)
 			}
 		}

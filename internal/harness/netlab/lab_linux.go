@@ -15,7 +15,7 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/netlab/wire"
 )
 
-// Lab is a set of emulated hosts and the wire between them. It is safe for concurrent use.
+// Lab is a set of emulated hosts and the packet relay that connects them. It is safe for concurrent use.
 type Lab struct {
 	// Wire relays the packets.
 	Wire *wire.Wire
@@ -24,7 +24,7 @@ type Lab struct {
 	hosts []*os.File   // the network namespace of host i+1
 }
 
-// Open creates the hosts and starts the wire. The caller must be [Inside].
+// Open creates the hosts and starts the packet relay. [Inside] must be true.
 func Open(o Options) (*Lab, error) {
 	if err := o.validate(); err != nil {
 		return nil, err
@@ -35,7 +35,7 @@ func Open(o Options) (*Lab, error) {
 	l := &Lab{}
 	devices, err := l.makeHosts(o)
 	defer func() {
-		for _, d := range devices { // the wire has its own copies
+		for _, d := range devices { // the relay process has its own descriptors
 			_ = d.File.Close()
 		}
 	}()
@@ -103,8 +103,8 @@ func (l *Lab) Hosts() int {
 	return len(l.hosts)
 }
 
-// On calls do on a thread in a host's namespace. Sockets and processes that do creates on that thread belong to the
-// host.
+// On calls the function do on a thread in a host's namespace. Sockets and processes created on that thread belong to
+// the host.
 func (l *Lab) On(host int, do func() error) error {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
@@ -122,7 +122,7 @@ func (l *Lab) On(host int, do func() error) error {
 // Start starts a process on a host, from the calling thread. Its sockets and its children belong to that host.
 func (l *Lab) Start(host int, cmd *exec.Cmd) error { return l.On(host, cmd.Start) }
 
-// Dial connects as a process on the host would.
+// Dial connects to an address from within a host's network namespace.
 func (l *Lab) Dial(ctx context.Context, host int, network, address string) (conn net.Conn, err error) {
 	err = l.On(host, func() error {
 		conn, err = (&net.Dialer{}).DialContext(ctx, network, address)
@@ -131,7 +131,7 @@ func (l *Lab) Dial(ctx context.Context, host int, network, address string) (conn
 	return conn, err
 }
 
-// Close stops the wire and releases the namespaces. Each namespace is destroyed when its last process exits.
+// Close stops the packet relay and releases the namespaces. Each namespace is destroyed when its last process exits.
 func (l *Lab) Close() error {
 	var errs []error
 	if l.Wire != nil {

@@ -13,7 +13,7 @@ const MTU = 1500
 
 // Options configure a lab.
 type Options struct {
-	// Executable is a program, such as raftmark, that runs the wire if "wire" is its only argument. Required.
+	// Executable is a program, such as raftmark, whose subcommand "wire" runs the packet relay. Required.
 	Executable string
 	// Hosts is the number of hosts in addition to the client host, 1 to [HostsMax].
 	Hosts int

@@ -15,7 +15,7 @@ import (
 // errSystem reports that the lab requires Linux.
 var errSystem = errors.New("the network lab needs Linux and its network namespaces")
 
-// Lab is a set of emulated hosts and the wire between them.
+// Lab is a set of emulated hosts and the packet relay that connects them.
 type Lab struct {
 	// Wire relays the packets.
 	Wire *wire.Wire

@@ -15,8 +15,8 @@ const (
 	probeLate = 500 * time.Millisecond
 )
 
-// RoundTrips measures up to n consecutive round trips between the kernels of two hosts, as the time until a connection
-// is refused. It omits probes that lost a packet or were interrupted.
+// RoundTrips measures up to n consecutive round-trip times between two hosts, by timing TCP connection attempts to a
+// closed port. It omits probes that lost a packet or were interrupted.
 func (l *Lab) RoundTrips(from, to, n int, expected time.Duration) (times []time.Duration, err error) {
 	err = l.On(from, func() error {
 		for range n {
@@ -35,8 +35,8 @@ func (l *Lab) RoundTrips(from, to, n int, expected time.Duration) (times []time.
 	return times, err
 }
 
-// refused returns the time until a connection is refused, or EINPROGRESS after a timeout. It blocks its thread, because
-// Go's scheduler would add almost a millisecond.
+// refused returns how long a host takes to refuse a connection, or EINPROGRESS on timeout. It uses a blocking system
+// call, because Go's scheduler would add almost a millisecond.
 func refused(host int, within time.Duration) (time.Duration, error) {
 	socket, err := unix.Socket(unix.AF_INET, unix.SOCK_STREAM|unix.SOCK_CLOEXEC, 0)
 	if err != nil {

@@ -14,8 +14,8 @@ import (
 	linkfaults "github.com/raftmark/raftmark/transport/faults"
 )
 
-// SyncCounter returns a disk rule that never acts, but matches every fsync of a node's data files. [System.Syncs] needs
-// it as the first rule of each node's configuration.
+// SyncCounter returns a disk fault rule that counts the fsyncs of a node's data files without ever triggering.
+// [System.Syncs] requires it to be the first rule in each node's configuration.
 func SyncCounter() faultfs.Rule {
 	return faultfs.Rule{Op: faultfs.Sync, Action: faultfs.Delay, Delay: 1, After: faultfs.CountMax}
 }
@@ -51,7 +51,7 @@ func (s *System) BreakDisk(ctx context.Context, id uint64, f fault.DiskFault) er
 func (s *System) DiskHits(ctx context.Context, id uint64) (hits uint64, err error) {
 	err = s.on(id, func(n *cluster.Node) error {
 		now, err := s.Cluster.Control().Faults(ctx, n.AdminAddr())
-		if len(now.Rules) > 0 { // configured rules precede that of BreakDisk
+		if len(now.Rules) > 0 { // BreakDisk's rule is last, after the configured rules
 			hits = uint64(now.Rules[len(now.Rules)-1].Hits)
 		}
 		return err
@@ -75,7 +75,8 @@ func (s *System) HealDisk(ctx context.Context, id uint64) error {
 	})
 }
 
-// CutLinks implements [system.LinkCutter]. Only a node can flap its links, so such cuts bypass the network lab.
+// CutLinks implements [system.LinkCutter]. The network lab cannot emulate flapping links, so those always use the
+// node's own fault injection.
 func (s *System) CutLinks(ctx context.Context, id uint64, cuts ...fault.LinkCut) error {
 	if s.Cuts != nil && !slices.ContainsFunc(cuts, func(c fault.LinkCut) bool { return c.FlapMax > 0 }) {
 		return s.Cuts.Cut(id, s.Members(), cuts...)

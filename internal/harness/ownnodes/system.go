@@ -18,17 +18,18 @@ import (
 // System is a running cluster of raftmark processes. [fault.Cluster] documents the methods that inject faults.
 type System struct {
 	Cluster *cluster.Cluster
-	// Rules names the link rules that this System adds, so that healing keeps all others. Required for link faults.
+	// Rules is the name given to the link fault rules that this System adds, so that healing removes only those. Required
+	// for link faults.
 	Rules string
-	// Cuts partitions the network lab, if the nodes run in one. Default: the nodes cut their own links.
+	// Cuts injects partitions if the nodes run in a network lab. If it is nil, the nodes' own fault injection is used.
 	Cuts *cuts.Cuts
-	// AllFiles makes BreakDisk affect the fsyncs of all data files. Default: only those of the log.
+	// AllFiles makes BreakDisk affect the fsyncs of all data files. By default, it affects only the log.
 	AllFiles bool
-	// Writes makes a client wait for a successful write before it is ready. Default: for a read.
+	// Writes makes a client check readiness with a write instead of a read.
 	Writes bool
 }
 
-// A changed method signature must not silently remove an ability.
+// Check the optional interfaces at compile time, so that a changed method signature cannot silently disable a fault.
 var _ interface {
 	system.System
 	system.Killer
@@ -75,7 +76,7 @@ func (s *System) Client(clk loadgen.Clock) (system.Client, error) {
 // Release stops all nodes and waits for them.
 func (s *System) Release() error { return s.Cluster.Close() }
 
-// on calls do for a node. It fails if the node is not a member, because another client may remove it at any time.
+// on calls do with the given node. It returns an error for a non-member, because other clients may remove nodes.
 func (s *System) on(id uint64, do func(*cluster.Node) error) error {
 	n := s.Cluster.Node(raft.NodeID(id))
 	if n == nil {
@@ -84,7 +85,7 @@ func (s *System) on(id uint64, do func(*cluster.Node) error) error {
 	return do(n)
 }
 
-// timed is like on, for an action that returns the instants of its request and its effect.
+// timed is like System.on, for an action that returns the times at which it was requested and took effect.
 func (s *System) timed(id uint64, do func(*cluster.Node) (_, _ time.Duration, _ error)) (
 	commanded, effective time.Duration, err error,
 ) {
@@ -114,7 +115,7 @@ func (s *System) Kill(_ context.Context, id uint64) (commanded, gone time.Durati
 	return s.timed(id, (*cluster.Node).Kill)
 }
 
-// KillAll signals all nodes before it waits for any.
+// KillAll sends SIGKILL to all nodes, and then waits for them to exit.
 func (s *System) KillAll(context.Context) (commanded, gone time.Duration, err error) {
 	return s.Cluster.KillAll()
 }
@@ -125,7 +126,7 @@ func (s *System) RestartAll(ctx context.Context) error { return s.Cluster.Restar
 // Stop implements [system.Stopper].
 func (s *System) Stop(ctx context.Context, id uint64) (commanded, gone time.Duration, err error) {
 	commanded, gone, err = s.timed(id, func(n *cluster.Node) (_, _ time.Duration, _ error) { return n.Stop(ctx) })
-	if err == nil && ctx.Err() != nil { // it was killed at the deadline
+	if err == nil && ctx.Err() != nil { // the node was killed at the deadline
 		err = fmt.Errorf("node %d did not stop in time: %w", id, context.Cause(ctx))
 	}
 	return commanded, gone, err

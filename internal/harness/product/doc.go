@@ -1,5 +1,6 @@
-// Package product defines what the league needs to know about a server: how to start its nodes, how to write and read a
-// key, and how to find the leader.
+// Package product defines how the benchmark operates a third-party server (a product): how to start its nodes, how to
+// write and read a key, and how to find the leader. The league, a benchmark that compares products, uses this
+// interface.
 //
 //	Product ──New(Place)──► Cluster ──Commands──► the processes of a node, which the league starts and kills
 //	                                ──Form──────► forms the cluster, once all nodes run

@@ -32,38 +32,38 @@ type failure struct {
 func (f *failure) Error() string { return f.err.Error() }
 func (f *failure) Unwrap() error { return f.err }
 
-// Fatal marks an error that no retry can fix, and that stops a run immediately, such as the exit of a client process.
+// Fatal marks an error as unrecoverable, such as the exit of a client process. A fatal error stops a run immediately.
 func Fatal(err error) error { return fatal{err} }
 
-// IsFatal reports whether err stops a run immediately.
+// IsFatal reports whether err was marked by [Fatal].
 func IsFatal(err error) bool { return errors.As(err, new(fatal)) }
 
 type fatal struct{ error }
 
 func (f fatal) Unwrap() error { return f.error }
 
-// ExchangeError is a failed request with its reply. Both are bounded and contain no credentials.
+// ExchangeError describes a failed request and its reply. Both are truncated and contain no credentials.
 type ExchangeError struct {
 	Request string
 	Reply   string // "" if there was none
 	Err     error
 }
 
-// Error implements error. It omits the request, so that equal failures of different keys have equal messages.
+// Error implements error. It omits the request, so that the same failure has the same message for every key.
 func (e *ExchangeError) Error() string { return e.Err.Error() }
 
 // Unwrap returns the cause.
 func (e *ExchangeError) Unwrap() error { return e.Err }
 
-// Observable is a [Conn] that can show its successful operations, whose result may still be wrong.
+// Observable is a [Conn] that can report the request and reply of successful operations, to help debug wrong results.
 type Observable interface {
 	// Observe makes the connection call see with the request and the reply of each successful operation, as in an
 	// [ExchangeError]. It must be called before the first operation.
 	Observe(see func(request, reply string))
 }
 
-// LeaderQuerier is a [Cluster] that can show how it asks for the leader.
+// LeaderQuerier is a [Cluster] that can report the raw request and reply of its leader query.
 type LeaderQuerier interface {
-	// LeaderQuery asks a node whether it leads, and returns the request and the reply, as in an [ExchangeError].
+	// LeaderQuery asks a node whether it is the leader, and returns the request and the reply, as in an [ExchangeError].
 	LeaderQuery(ctx context.Context, n Node) (request, reply string)
 }

@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// Node is the directory and the addresses of one cluster member.
+// Node holds the directory and the addresses of one cluster member.
 type Node struct {
 	ID    int    // starts at 1
 	Dir   string // an existing directory that outlives the node's processes

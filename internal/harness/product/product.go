@@ -23,24 +23,23 @@ type Product struct {
 	Nodes, Ports int
 	// Promise is one sentence that states the durability of an acknowledged write.
 	Promise string
-	// Tuned briefly names the settings that are changed to detect a failed leader within Place.Election. It is "" if the
-	// server has no such settings, and is then measured with its defaults only.
+	// Tuned briefly lists the settings that are changed to detect a failed leader within Place.Election. It is empty if
+	// the server has no such settings, in which case only its defaults are measured.
 	Tuned string
 	// TimeoutMin is the shortest failure-detection timeout that the server allows; 0 if it has no relevant minimum.
 	TimeoutMin time.Duration
-	// Hardened lists the durability settings that the league changes from the shipped ones; "" if none.
+	// Hardened lists the durability settings that the benchmark changes from the server's defaults. It may be empty.
 	Hardened string
-	// AsShipped returns the server without the settings of Hardened; nil if there is no such variant.
+	// AsShipped returns a variant of the product without the Hardened settings. It is nil if there is no such variant.
 	AsShipped func() Product
-	// Documentation is the address of the page on which the project describes its durability settings; "" if unknown.
+	// Documentation is the URL of the server's documentation on durability settings, or "" if it is unknown.
 	Documentation string
-	// LeaderUnknown means that the server cannot be asked for its leader. State then reports only whether a node serves,
-	// as Follows.
+	// LeaderUnknown is set if the server cannot report its leader. Cluster.State then sets Follows for every serving node.
 	LeaderUnknown bool
-	// Renewal is the period of the server's heartbeat or lease renewal, or 0 if it is unknown. The instant of a fault is
-	// drawn over this period.
+	// Renewal is the period of the server's heartbeat or lease renewal, or 0 if it is unknown. Faults are injected at a
+	// random offset within this period.
 	Renewal time.Duration
-	// RenewalAt returns Renewal for a [Place.Election] above 0; nil if Renewal does not depend on it.
+	// RenewalAt returns the renewal period for a positive [Place.Election]. It is nil if the period does not depend on it.
 	RenewalAt func(election time.Duration) time.Duration
 	// New returns a cluster that has not been started.
 	New func(Place) (Cluster, error)
@@ -52,17 +51,17 @@ const VersionUnknown = "unknown"
 // Place describes where a cluster runs.
 type Place struct {
 	Nodes []Node
-	// Election is how long a leader may be silent before it is replaced; 0 leaves the server's defaults.
+	// Election is the timeout after which an unresponsive leader is replaced. If it is 0, the server's default is used.
 	Election time.Duration
 }
 
-// Cluster is the nodes of one server. Its methods must be safe for concurrent use.
+// Cluster configures and queries the nodes of one product. Its methods must be safe for concurrent use.
 type Cluster interface {
 	// Commands writes a node's configuration files, and returns its processes in start order. It is called before every
 	// start, including restarts after a fault.
 	Commands(n Node) ([]Command, error)
-	// Form joins the nodes into a cluster after their first start. It also creates the target of the load, such as a
-	// bucket, a queue or a table.
+	// Form joins the nodes into a cluster after their first start. It also creates the resource that the workload uses,
+	// such as a bucket, a queue or a table.
 	Form(ctx context.Context) error
 	// State queries a node's role. It is called up to ten times per second per node, so it must be cheap for the server.
 	// It returns an error if the node does not reply before ctx is done.
@@ -73,19 +72,19 @@ type Cluster interface {
 	Close() error
 }
 
-// Command is a process. It must stay in the foreground. Its remaining descendants are killed with it.
+// Command describes a process, which must run in the foreground. Killing it also kills its descendants.
 type Command struct {
 	Program string
 	Args    []string
 	Env     []string // NAME=VALUE, added to the environment of this process
 	Dir     string   // working directory; "" means the node's directory
-	User    string   // if this process runs as root: the user that runs the command and owns Dir; "" means root
+	User    string   // user that runs the command and owns Dir; ignored unless this process is root
 }
 
 // State is the role that a node reports.
 type State struct {
-	Leads   bool // it is the leader and accepts writes
-	Follows bool // it follows a leader and has caught up
+	Leads   bool // the node is the leader and accepts writes
+	Follows bool // the node is a follower and has caught up
 }
 
 // Conn is a connection or a connection pool to one node. Do must be safe for concurrent use.

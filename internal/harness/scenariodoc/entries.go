@@ -16,13 +16,13 @@ var axesTable string
 // Entry describes a key or an axis.
 type Entry struct {
 	Name    string
-	Key     string // the key that an axis sets; empty if it sets several, and in the entry of a key
+	Key     string // for an axis that sets exactly one key, that key; otherwise empty
 	Unit    string
 	Default string // empty for a section
 	Meaning string
 }
 
-// Keys returns the keys of a scenario file. The sections links and client_link also accept the keys of link.
+// Keys returns the keys of a scenario file. The sections "links" and "client_link" also accept the keys of "link".
 func Keys() []Entry {
 	var keys []Entry
 	for _, row := range rows(keysTable) {
@@ -68,14 +68,14 @@ func rows(table string) (all [][5]string) {
 // NearestAxis returns the axis that a mistyped name most likely means, or "" if none is close.
 func NearestAxis(name string) string {
 	name = strings.ToLower(name)
-	if strings.HasPrefix(name, "election_timeout") { // its usual name, which is spelled more like adaptive_timeout
+	if strings.HasPrefix(name, "election_timeout") { // edit distance would wrongly suggest adaptive_timeout
 		return "election"
 	}
 	nearest, limit := "", 2+len(name)/4
 	for _, axis := range slices.Backward(Axes()) { // the more common axis wins a tie
 		d := editDistance(name, axis.Name)
 		if axis.Key == name && name != "" && limit > 0 {
-			d = 0 // load.rate means rate
+			d = 0 // a key suggests its axis, such as "rate" for "load.rate"
 		}
 		if d <= limit && d < len(name)-1 {
 			nearest, limit = axis.Name, d

@@ -6,18 +6,18 @@ import (
 	"github.com/prometheus/procfs"
 )
 
-// descendants returns all descendants of this process that have not exited. Their State is that of the main thread, as
-// in ps: T is stopped, Z has exited.
+// descendants returns all descendants of this process that have not exited. State is the state of the main thread, as
+// in ps: T means stopped, and Z means exited.
 func descendants() (found []procfs.ProcStat, err error) {
 	all, err := procfs.AllProcs()
 	children := map[int][]procfs.ProcStat{}
 	for _, listed := range all {
-		if p, err := listed.Stat(); err == nil { // otherwise it no longer exists
+		if p, err := listed.Stat(); err == nil { // an error means that the process no longer exists
 			children[p.PPID] = append(children[p.PPID], p)
 		}
 	}
 	for next := children[os.Getpid()]; len(next) > 0; next = next[1:] {
-		if p := next[0]; p.State != "Z" || p.NumThreads > 1 { // the last thread closes the files and sockets
+		if p := next[0]; p.State != "Z" || p.NumThreads > 1 { // files and sockets stay open until all threads exit
 			found = append(found, p)
 		}
 		next = append(next, children[next[0].PID]...)

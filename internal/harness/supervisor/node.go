@@ -18,7 +18,7 @@ import (
 type Options struct {
 	Commands []product.Command // in start order
 	Dir      string            // default working directory
-	Log      string            // file to which their output is appended
+	Log      string            // file to which the commands' output is appended
 	Niceness int               // added to this process's nice value
 }
 

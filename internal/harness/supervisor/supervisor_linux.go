@@ -23,10 +23,10 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/product"
 )
 
-// Main runs the supervisor process. It serves requests until in is closed, and then kills all processes of its node.
+// Main runs the supervisor process. It serves requests until its input is closed, and then kills the node's processes.
 func Main(in io.Reader, out io.Writer) error {
-	// No signal may terminate the supervisor before its servers. SIGPIPE would, if the parent dies during a request. The
-	// signals are caught instead of ignored, because servers would inherit ignored ones.
+	// The supervisor must outlive its servers, so catch terminating signals. That includes SIGPIPE, which occurs if the
+	// parent dies during a request. Ignoring the signals would not work, because the servers would inherit that setting.
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGPIPE)
 	if err := unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0); err != nil {
 		return fmt.Errorf("become a child subreaper: %w", err)

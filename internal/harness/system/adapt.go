@@ -13,7 +13,7 @@ import (
 	"github.com/raftmark/raftmark/internal/clock"
 )
 
-// The methods that [Adapt] derives unless the system has its own.
+// Optional methods for which [Adapt] provides default implementations.
 type (
 	leaderFinder interface {
 		Leader(ctx context.Context) (uint64, error)
@@ -27,7 +27,7 @@ type (
 	}
 )
 
-// adapter assembles a [fault.Cluster] from a system's abilities. Missing abilities are nil.
+// adapter assembles a [fault.Cluster] from the optional interfaces that a system implements. The other fields are nil.
 type adapter struct {
 	System
 	Killer
@@ -48,7 +48,7 @@ type adapter struct {
 
 type timer interface{ Now() time.Duration }
 
-// Adapt returns s as the cluster that faults act on. The caller must inject only faults that [Check] accepts.
+// Adapt returns a [fault.Cluster] for injecting faults into s. The caller must inject only faults that [Check] accepts.
 func Adapt(s System, clk clock.Clock) fault.Cluster {
 	a := &adapter{
 		System: s, Killer: or[Killer](s, nil), Stopper: or[Stopper](s, nil), Restarter: or[Restarter](s, nil),
@@ -124,7 +124,7 @@ func DelayDisks(ctx context.Context, s DiskBreaker, nodes []uint64, d time.Durat
 	})
 }
 
-// Numbered returns the members of a cluster of n nodes whose membership never changes.
+// Numbered returns the node IDs 1 to n, for a cluster with fixed membership.
 func Numbered(n int) []uint64 {
 	members := make([]uint64, n)
 	for i := range members {

@@ -8,8 +8,9 @@ import (
 	"github.com/raftmark/raftmark/bench/fault"
 )
 
-// Servers is the exported form of [Service], bench.Servers. It requires every ability as a method, so other programs
-// embed [Unable] and refuse the unsupported faults in Lacks. Systems in this module implement Service instead.
+// Servers is the public variant of [Service], exported as bench.Servers. It requires all fault injection methods, so
+// external implementations embed [Unable] and report unsupported faults from Lacks. Systems in this module implement
+// Service instead.
 type Servers interface {
 	fault.Cluster
 	Service

@@ -14,29 +14,29 @@ import (
 type System interface {
 	// Members returns all nodes, including those that are down.
 	Members() []uint64
-	// Look returns the nodes that are serving: the leader, and the followers that have caught up as far as is known.
+	// Look returns the nodes that are serving: the leader, and the followers that appear to have caught up.
 	Look(ctx context.Context) []Seen
-	// Client returns a new client for the load and the checks, which reads the given clock. The caller closes it.
+	// Client returns a new client for generating load and verifying data. It uses the given clock. The caller closes it.
 	Client(clk loadgen.Clock) (Client, error)
-	// Release is called at the end of each run. A system that outlives the run undoes the faults of an interrupted trial.
+	// Release is called at the end of each run. If the system outlives the run, Release must heal any remaining faults.
 	Release() error
 }
 
 // Service is a [System] that the benchmark did not start, and that all runs share.
 type Service interface {
 	System
-	// Found describes the servers as they were at the start.
+	// Found describes the servers' state at the start of the benchmark.
 	Found() []Found
 }
 
-// Seen is a node that is serving.
+// Seen describes a node that is serving.
 type Seen struct {
 	Node  uint64
 	Leads bool
 	Term  uint64 // if the system has no terms, the number of leader changes observed
 }
 
-// Found is a server as it was at the start.
+// Found describes a server's state at the start of the benchmark.
 type Found struct {
 	Node    uint64
 	Address string
@@ -51,7 +51,7 @@ type Client interface {
 	WaitReady(ctx context.Context) error
 }
 
-// The optional abilities. [fault.Cluster] documents their methods.
+// Optional interfaces for fault injection. [fault.Cluster] documents their methods.
 type (
 	// Killer terminates a node abruptly.
 	Killer interface {
@@ -93,7 +93,7 @@ type (
 		HealLinks(ctx context.Context, node uint64) error
 	}
 	// LinkDelayer adds a delay to every round trip between nodes, or removes it if roundTrip is 0. It does not delay
-	// clients. No fault needs it: ab and probe use it to count the round trips in series.
+	// clients. The ab and probe commands use it to count sequential round trips; no fault requires it.
 	LinkDelayer interface {
 		DelayLinks(ctx context.Context, roundTrip time.Duration) error
 	}
@@ -127,7 +127,7 @@ func Lacks(s System, kind string) string {
 	return ""
 }
 
-// Check returns one line for each kind of fault that s does not support.
+// Check returns an error with one line for each kind of fault that s does not support.
 func Check(s System, kinds ...string) error {
 	var errs valid.Faults
 	for _, kind := range kinds {

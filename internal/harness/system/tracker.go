@@ -27,7 +27,8 @@ func LeaderOf(seen []Seen) (uint64, error) {
 // concurrent use.
 //
 // A paused or partitioned leader may keep reporting that it is the leader, so by default the newest claim wins. A
-// replaced leader counts again after it has reported another role, or if all other nodes have.
+// deposed leader's claims are ignored until it reports another role, or until all other nodes report that they are not
+// the leader.
 type Tracker struct {
 	// KeepIncumbent prefers the last leader to a newer claim. It suits a system whose nodes are never paused or
 	// partitioned, but may claim leadership briefly after a restart, as a Redis replica does.
@@ -38,8 +39,8 @@ type Tracker struct {
 	replaced map[uint64]bool
 }
 
-// Observe returns the nodes that serve, given the states of all nodes in order. A node that does not answer has a nil
-// state. A node that wrongly claims leadership does not serve.
+// Observe returns the serving nodes, given the states of all nodes in ID order. The state of an unresponsive node is
+// nil. A node that wrongly claims leadership is omitted.
 func (t *Tracker) Observe(states []*product.State) (seen []Seen) {
 	leader := t.leader(states)
 	for i, s := range states {
@@ -52,7 +53,7 @@ func (t *Tracker) Observe(states []*product.State) (seen []Seen) {
 
 // leader returns the current leader, or 0, and increments the term if the leader has changed.
 func (t *Tracker) leader(states []*product.State) (leads uint64) {
-	others := 0 // nodes that report another role
+	others := 0 // number of nodes that report not being the leader
 	for _, s := range states {
 		if s != nil && !s.Leads {
 			others++
@@ -60,14 +61,14 @@ func (t *Tracker) leader(states []*product.State) (leads uint64) {
 	}
 	for i, s := range states {
 		switch node := uint64(i + 1); {
-		case s == nil: // it does not answer
+		case s == nil: // the node did not respond
 		case !s.Leads:
 			delete(t.replaced, node)
 		case t.KeepIncumbent:
 			if leads == 0 || node == t.last {
 				leads = node
 			}
-		case t.replaced[node] && others < len(states)-1: // its claim may be stale
+		case t.replaced[node] && others < len(states)-1: // a deposed leader's claim may be stale
 		case leads == 0 || leads == t.last:
 			leads = node
 		}

@@ -22,19 +22,20 @@ const (
 	calibrationBytes   = 128
 )
 
-// Calibration is the cost of a driver without a server's work.
+// Calibration holds a driver's own overhead, measured without a real server.
 type Calibration struct {
 	Driver string // "http", "resp" or "process"
 	// P50 and P99 are latencies with one request in flight.
 	P50, P99 time.Duration
-	// MaxRate is the requests per second with 64 in flight. The empty server shares the CPUs with the driver.
+	// MaxRate is the number of requests per second with 64 in flight. The no-op server shares the CPUs with the driver.
 	MaxRate float64
-	// Covers says what the numbers include.
+	// Covers describes which costs the measurements include.
 	Covers string
 }
 
-// Calibrate measures the file's driver for about a second, with the default variables. HTTP and RESP send the file's
-// write to an empty server in this process. A client process gets echo messages, and any reply counts.
+// Calibrate measures the file's driver for about a second, with the default variables. The HTTP and RESP drivers send
+// the file's write request to an in-process no-op server. A client process is sent echo messages, and may reply with
+// anything.
 func (f *File) Calibrate(ctx context.Context) (Calibration, error) {
 	ctx, cancel := context.WithTimeout(ctx, calibrationTimeout)
 	defer cancel()
@@ -50,7 +51,7 @@ func (f *File) Calibrate(ctx context.Context) (Calibration, error) {
 	return result, nil
 }
 
-// emptyCall returns a function that sends one request without involving a real server, and one that cleans up.
+// emptyCall returns a function that sends one request without involving a real server, and a cleanup function.
 func (f *File) emptyCall(ctx context.Context, result *Calibration) (call func() error, end func(), err error) {
 	port, err := driver.ServeEmpty(ctx, result.Driver == kindRESP)
 	if err != nil {
@@ -79,7 +80,7 @@ func (f *File) emptyCall(ctx context.Context, result *Calibration) (call func() 
 }
 
 func measure(ctx context.Context, call func() error, result *Calibration) error {
-	if err := call(); err != nil { // connects, or starts the process
+	if err := call(); err != nil { // warm up: the first call connects or starts the process
 		return err
 	}
 	var latencies []time.Duration

@@ -16,9 +16,10 @@ import (
 )
 
 const (
-	// attemptTimeout bounds one attempt of a form step.
+	// attemptTimeout limits one attempt of a step in the "form" section.
 	attemptTimeout = 30 * time.Second
-	// blockingConns is the default number of RESP connections if an operation has "then": WAIT blocks its connection.
+	// blockingConns is the default number of RESP connections for writes with "then" requests. It is high because a
+	// command such as WAIT blocks its connection.
 	blockingConns = 256
 )
 
@@ -28,7 +29,7 @@ type cluster struct {
 	tls *tls.Config
 
 	mu          sync.Mutex
-	clients     map[clientKey]driver.Client // for form, leader and ready, and the client processes
+	clients     map[clientKey]driver.Client // client processes, and clients for "form", "leader" and "ready"
 	initialized map[int]bool                // by node ID
 	closed      bool
 }
@@ -82,7 +83,7 @@ func (c *cluster) step(ctx context.Context, st step, n product.Node) error {
 	return product.Until(ctx, func() error {
 		attempt, cancel := context.WithTimeout(ctx, attemptTimeout)
 		defer cancel()
-		// An attempt that the step's deadline interrupts is less informative than the previous one.
+		// Keep the previous error if the step's deadline interrupted this attempt, because it is more informative.
 		if err := c.succeeds(attempt, st.request, n, to); err == nil || last == nil || ctx.Err() == nil {
 			last = err
 		}
@@ -90,7 +91,7 @@ func (c *cluster) step(ctx context.Context, st step, n product.Node) error {
 	})
 }
 
-// ask sends a request with the placeholders of node n to the node "to".
+// ask renders a request with the placeholder values of node n, and sends it to the node "to".
 func (c *cluster) ask(ctx context.Context, r *request, n, to product.Node) (exchange, error) {
 	x, err := r.prepare(c.scope(n))
 	if err != nil {
@@ -111,7 +112,8 @@ func (c *cluster) succeeds(ctx context.Context, r *request, n, to product.Node) 
 	return x.failure(x.check())
 }
 
-// State implements [product.Cluster]. If the node neither leads nor follows, the error has the request and the reply.
+// State implements [product.Cluster]. If the node is neither a leader nor a follower, the error includes the request
+// and the reply.
 func (c *cluster) State(ctx context.Context, n product.Node) (product.State, error) {
 	var err error
 	switch {
@@ -132,7 +134,7 @@ func (c *cluster) State(ctx context.Context, n product.Node) (product.State, err
 	return product.State{Follows: err == nil}, err
 }
 
-// role returns an error if the node neither leads nor follows.
+// role reports whether a node is the leader. It returns an error if the node is neither a leader nor a follower.
 func (c *cluster) role(ctx context.Context, n product.Node) (leads bool, err error) {
 	x, err := c.ask(ctx, c.leader, n, n)
 	if err != nil {
@@ -162,7 +164,7 @@ func (c *cluster) LeaderQuery(ctx context.Context, n product.Node) (request, rep
 	return c.excerpt(x.sent.String()), c.excerpt(x.reply.String())
 }
 
-// shared returns the client that the cluster keeps for a port, or a node's client process.
+// shared returns the cached client for a node's port or client process, and creates it on first use.
 func (c *cluster) shared(kind string, n product.Node, port int) (driver.Client, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -211,7 +213,7 @@ func (c *cluster) newClient(kind string, n product.Node, port, conns int) (drive
 	return driver.StartProcess(driver.ProcessOptions{Command: command, Args: args, Init: init})
 }
 
-// Dial implements [product.Cluster]. The connections of HTTP and RESP are opened by the first requests.
+// Dial implements [product.Cluster]. HTTP and RESP connections are opened lazily.
 func (c *cluster) Dial(ctx context.Context, n product.Node) (product.Conn, error) {
 	if c.client != nil {
 		return c.dialProcess(ctx, n)
@@ -228,7 +230,7 @@ func (c *cluster) dial(n product.Node) (*conn, error) {
 	if c.spec.Connections != nil {
 		conns = *c.spec.Connections
 	} else if write.request.kind == kindRESP && slices.ContainsFunc(write.then, func(r *request) bool {
-		applies, _ := r.applies(c.scope(n)) // the operation reports the error
+		applies, _ := r.applies(c.scope(n)) // an error is reported later, when the operation runs
 		return applies
 	}) {
 		conns = blockingConns
@@ -240,7 +242,8 @@ func (c *cluster) dial(n product.Node) (*conn, error) {
 	return &conn{Client: client, scope: c.scope(n)}, nil
 }
 
-// dialProcess waits for the client processes of all nodes, so that none has to start during a failover.
+// dialProcess connects to a node's client process. It first waits until the client processes of all nodes are ready, so
+// that their startup time cannot affect a failover.
 func (c *cluster) dialProcess(ctx context.Context, n product.Node) (product.Conn, error) {
 	var all []*driver.Process
 	for _, member := range append([]product.Node{n}, c.nodes...) {

@@ -19,7 +19,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// The bounds of a file, in addition to those of package textfile.
+// Limits on a system file, in addition to those of package textfile.
 const (
 	nodesDefault, nodesMax = 3, 9
 	portsMax               = 16
@@ -70,7 +70,7 @@ type compiler struct {
 
 func (f *File) compile() error {
 	c := &compiler{File: f}
-	c.root, _ = parser.ParseBytes(f.text, 0) // without it, errors have no line
+	c.root, _ = parser.ParseBytes(f.text, 0) // if this fails, errors omit line numbers
 	if c.declarations(); len(c.errs) == 0 {
 		c.node()
 		c.load()
@@ -80,7 +80,7 @@ func (f *File) compile() error {
 	return errors.Join(c.errs...)
 }
 
-// at returns the file, the line and the name of a field. An omitted field has the line of its section.
+// at returns "file:line: field" for error messages. For an omitted field, it uses the line of the enclosing section.
 func (c *compiler) at(field string) string {
 	for path := field; path != ""; path = path[:max(0, strings.LastIndexAny(path, ".["))] {
 		if node := c.find(path); node != nil && node.GetToken() != nil {
@@ -111,7 +111,7 @@ func (c *compiler) between(field string, n, low, high int) {
 	c.check(low <= n && n <= high, field, "%d, want %d to %d", n, low, high)
 }
 
-// declarations checks the keys that define names.
+// declarations validates the file's version, name and size limits, and the names of its ports and variables.
 func (c *compiler) declarations() {
 	s := &c.spec
 	c.check(s.Version == formatVersion, "version", "missing, want %d", formatVersion)
@@ -151,7 +151,7 @@ func (c *compiler) declarations() {
 	}
 }
 
-// node compiles the keys that run a node.
+// node compiles the keys that describe how to run a node.
 func (c *compiler) node() {
 	s := &c.spec
 	c.promise, c.renewal = c.template("promise", s.Promise, forFile), c.template("renewal", s.Renewal, forFile)
@@ -188,7 +188,7 @@ func (c *compiler) commands(list string, specs []commandSpec) (commands []*comma
 	return commands
 }
 
-// load compiles the keys that execute operations.
+// load compiles the keys that describe how to execute operations.
 func (c *compiler) load() {
 	s := &c.spec
 	c.operations = map[loadgen.OpKind]*operation{}
@@ -242,7 +242,7 @@ func (c *compiler) operation(kind loadgen.OpKind, field string, s requestSpec, t
 	return op
 }
 
-// roles compiles the keys that form a cluster and ask its nodes.
+// roles compiles the keys that describe how to form a cluster and query the nodes' roles.
 func (c *compiler) roles() {
 	s := &c.spec
 	for i, st := range s.Form {
@@ -338,7 +338,7 @@ func (c *compiler) template(field, source string, names use) *template {
 		return nil
 	}
 	if number, ok := c.find(field).(ast.ScalarNode); ok && slices.Contains(numberTypes, number.Type()) {
-		source = number.GetToken().Value // the decoder turns 0755 into 493, and 1.10 into 1.1
+		source = number.GetToken().Value // keep the literal: the decoder turns 0755 into 493, and 1.10 into 1.1
 	}
 	t, err := expr.ParseTemplate(source, c.known(names))
 	c.check(err == nil, field, "%v", err)

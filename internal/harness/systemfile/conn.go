@@ -14,20 +14,20 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// operation is the requests of a write, a read or a compare-and-set.
+// operation holds the requests that implement a write, a read or a compare-and-set.
 type operation struct {
 	request *request
 	then    []*request
-	missing *expr.Expr // of a read
+	missing *expr.Expr // for reads: true if the key does not exist
 	rawKey  bool       // an HTTP request has {{key}} without a filter
 	result  *expr.Expr // the value of a read, or whether a compare-and-set swapped
 }
 
-// conn executes operations over HTTP or RESP. It implements [product.Conn], and reconnects by itself.
+// conn executes operations over HTTP or RESP. It implements [product.Conn], and reconnects automatically.
 type conn struct {
 	driver.Client
 	scope scope
-	// unchecked accepts every reply, for calibration.
+	// unchecked disables the validation of replies, for calibration.
 	unchecked bool
 	see       func(request, reply string) // may be nil
 }
@@ -76,7 +76,8 @@ func needsEscape(r rune) bool {
 	return r > unicode.MaxASCII || !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("-_.:/", r)
 }
 
-// unconfirmed returns the error of a request of "then". It is never definite, because the first request has succeeded.
+// unconfirmed returns the error for a failed follow-up ("then") request. The error is never marked as refused, because
+// the first request has already succeeded.
 func unconfirmed(first, then string, err error) error {
 	if product.IsFatal(err) {
 		return product.Fatal(errors.New(err.Error()))
@@ -84,7 +85,7 @@ func unconfirmed(first, then string, err error) error {
 	return fmt.Errorf("%s succeeded, but %s failed: %s", first, then, err.Error())
 }
 
-// confirm sends a request of "then", which replaces x.
+// confirm sends a follow-up ("then") request, and stores the new exchange in x.
 func (c *conn) confirm(ctx context.Context, to driver.Sender, r *request, x *exchange) error {
 	s := x.scope
 	s.reply = nil

@@ -6,12 +6,13 @@
 //	                               ──Calibrate──────────────► the driver's own latency and rate limit
 //
 // docs/reference/system-files.md describes the format. Package expr evaluates its placeholders and conditions, and
-// package driver sends its requests. The directory builtin has the embedded files.
+// package driver sends its requests. The built-in system files are in the directory "builtin".
 //
 // # Invariants
 //
 //  1. Load runs no command, and reads no file other than the system file.
-//  2. A failed write is definite only if it was never sent, or if its own reply meets the condition "definite".
+//  2. A failed write counts as not applied only if it was never sent, or if the reply to the write itself meets the
+//     condition "definite".
 //  3. A failed reply means "no such key" only if it is an HTTP 404, or if "missing" tests its status or error.
 //  4. The password appears neither in [File.Text] nor in an error.
 package systemfile

@@ -32,17 +32,17 @@ type File struct {
 	Name string
 
 	source string // the file's name in errors
-	here   string // its directory
+	here   string // the directory that contains the file
 	text   []byte
 	spec   spec
-	// server and build are set by WithServer: commands run build instead of the program server.
+	// server and build are set by WithServer. Commands that name the program in server run the executable in build.
 	server, build string
 	compiled
 }
 
 // Builtin returns the names of the embedded files, sorted.
 func Builtin() (names []string) {
-	entries, _ := builtin.ReadDir("builtin") // the directory is embedded
+	entries, _ := builtin.ReadDir("builtin") // reading an embedded directory cannot fail
 	for _, entry := range entries {
 		names = append(names, strings.TrimSuffix(entry.Name(), ".yaml"))
 	}
@@ -144,10 +144,10 @@ var (
 		`["']?:[ \t]+)("[^"\n]*"|'[^'\n]*'|[^\s{\[#][^,}\n]*)`)
 )
 
-// Text returns the file's content, to be stored with a result. Secrets that were written into the file in a usual form,
-// such as --password SECRET or PGPASSWORD: SECRET, are masked.
+// Text returns the file's content, to be stored with a result. Secrets in common forms, such as --password SECRET or
+// PGPASSWORD: SECRET, are masked.
 func (f *File) Text() []byte {
-	var restore []string // the redactor keeps references to shell variables
+	var restore []string // disguise placeholders as shell variables, which the redactor preserves
 	text := placeholder.ReplaceAllStringFunc(string(f.text), func(tag string) string {
 		reference := fmt.Sprintf("${raftmark_%d}", len(restore))
 		restore = append(restore, reference, tag)

@@ -22,7 +22,7 @@ import (
 	"github.com/raftmark/raftmark/internal/textfile"
 )
 
-// ElectionVar is the variable that [product.Place.Election] sets, in milliseconds, if the file has it.
+// ElectionVar is the variable that receives [product.Place.Election], in milliseconds, if the file declares it.
 const ElectionVar = "election_timeout"
 
 const (
@@ -34,7 +34,7 @@ const (
 
 var versionNumber = regexp.MustCompile(`(?:^|[^\w.])v?(\d+\.\d+(?:[\w.+-]{0,60}\w)?)`)
 
-// Product returns the server with the given variables, which override the defaults.
+// Product returns the product that the file describes. vars override the defaults of the file's variables.
 func (f *File) Product(vars map[string]string) (product.Product, error) {
 	all, err := f.resolve(vars)
 	if err != nil {
@@ -92,7 +92,7 @@ func (f *File) programs(s scope) (programs []string) {
 		if c == nil {
 			continue
 		}
-		if words, _ := c.words(s); len(words) > 0 { // New reports the error
+		if words, _ := c.words(s); len(words) > 0 { // Product.New reports any error later
 			names = append(names, words[0].Text)
 		}
 	}
@@ -131,7 +131,8 @@ func (f *File) findVersion(ctx context.Context, s scope) (string, error) {
 	return "", x.failure(x.check())
 }
 
-// place returns a cluster that raftmark starts. It renders all templates first, so that an error starts nothing.
+// place returns a cluster whose nodes raftmark will start. It renders all templates first, so that template errors are
+// reported before any node starts.
 func (f *File) place(vars map[string]string, nodes []product.Node) (product.Cluster, error) {
 	if len(f.processes) == 0 {
 		return nil, fmt.Errorf("%s: start: missing, so the file works only with --targets", f.source)
@@ -154,9 +155,9 @@ func (f *File) place(vars map[string]string, nodes []product.Node) (product.Clus
 	return c, nil
 }
 
-// Attach returns a running cluster, without connecting to it. Only its State, Dial and Close may be used. A target is
-// HOST:PORT, followed by /PORT for each further port of the file that its requests use. The prefixes https:// and
-// rediss:// enable TLS.
+// Attach returns a Cluster for servers that are already running, without connecting to them. Only its State, Dial and
+// Close methods may be used. A target is HOST:PORT, followed by /PORT for each additional port that the file's requests
+// use. The prefixes https:// and rediss:// enable TLS.
 func (f *File) Attach(vars map[string]string, targets []string) (product.Cluster, []product.Node, error) {
 	all, err := f.resolve(vars)
 	if err != nil {
@@ -207,7 +208,7 @@ func (f *File) parseTarget(id int, target string) (product.Node, error) {
 	return n, nil
 }
 
-// newCluster reads the password and the certificates.
+// newCluster creates a cluster, and loads its password and certificates.
 func (f *File) newCluster(vars map[string]string, nodes []product.Node, secure bool) (c *cluster, err error) {
 	c = &cluster{
 		binding: &binding{File: f, vars: vars, nodes: nodes},

@@ -11,13 +11,13 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/driver"
 )
 
-// reply provides the parts of a driver's reply to conditions.
+// reply exposes the fields of a driver's reply to conditions.
 type reply struct {
 	driver.Reply
 	kind    string
 	decoded bool
 	tree    any
-	err     error // of decoding
+	err     error // error from decoding the body as JSON
 }
 
 func (r *reply) lookup(name string) (string, bool, error) {
@@ -46,7 +46,7 @@ func (r *reply) content() string {
 	return r.Body
 }
 
-// String returns the reply as the errors show it.
+// String formats the reply for error messages.
 func (r *reply) String() string {
 	switch {
 	case r.kind == kindHTTP:
@@ -99,7 +99,7 @@ func (r *reply) json(path string) (string, bool, error) {
 
 func decodeJSON(text string) (tree any, err error) {
 	decoder := json.NewDecoder(strings.NewReader(text))
-	decoder.UseNumber() // IDs exceed the precision of a float
+	decoder.UseNumber() // float64 would lose precision for large IDs
 	if decoder.Decode(&tree) != nil || strings.TrimSpace(text[decoder.InputOffset():]) != "" {
 		return nil, errors.New("the reply is not valid JSON")
 	}
@@ -126,6 +126,6 @@ func format(value any) string {
 	if text, ok := value.(string); ok {
 		return text
 	}
-	text, _ := json.Marshal(value) // it was decoded from JSON or RESP
+	text, _ := json.Marshal(value) // cannot fail for a value decoded from JSON or RESP
 	return string(text)
 }

@@ -17,7 +17,7 @@ import (
 	"github.com/raftmark/raftmark/internal/redact"
 )
 
-// The kinds of requests, named by their keys.
+// Request kinds, named after their YAML keys.
 const (
 	kindHTTP    = "http"
 	kindRESP    = "resp"
@@ -25,13 +25,13 @@ const (
 	kindMessage = "message"
 )
 
-// How much of a request or a reply an error shows.
+// Limits on how much of a request or reply is included in an error.
 const (
 	exchangeBytesMax = 2 << 10
 	summaryBytesMax  = 160
 )
 
-// request is a request with placeholders.
+// request is a request template.
 type request struct {
 	field      string
 	kind       string
@@ -72,7 +72,7 @@ func (r *request) unfiltered(name string) bool {
 	})
 }
 
-// applies evaluates the request's "if".
+// applies evaluates the request's "if" condition. It returns true if there is no condition.
 func (r *request) applies(s scope) (bool, error) {
 	if r.when == nil {
 		return true, nil
@@ -80,7 +80,7 @@ func (r *request) applies(s scope) (bool, error) {
 	return r.when.True(s)
 }
 
-// exchange is a request, and its reply if there is one.
+// exchange holds a rendered request and its reply, if any.
 type exchange struct {
 	scope
 	request *request
@@ -103,8 +103,8 @@ func (x *exchange) send(ctx context.Context, to driver.Sender) error {
 	return err
 }
 
-// mayMeet reports whether a condition may accept the reply. Only one that tests status or error may accept a failed
-// reply, so that "not json.error" does not accept an HTTP 500.
+// mayMeet reports whether a condition is allowed to match the reply. A failed reply can match only a condition that
+// tests "status" or "error", so that "not json.error" does not match an HTTP 500.
 func (x *exchange) mayMeet(condition *expr.Expr) bool {
 	return !x.reply.Failed || condition != nil && (condition.Uses("status") || condition.Uses("error"))
 }
@@ -127,7 +127,7 @@ func (x *exchange) unexpected(want string) error {
 	return fmt.Errorf("got %s%s", text, want)
 }
 
-// is evaluates an optional condition. A reply that the condition cannot parse does not meet it.
+// is reports whether the reply meets a condition. It returns false if the condition is nil or cannot be evaluated.
 func (x *exchange) is(condition *expr.Expr) bool {
 	if condition == nil {
 		return false
@@ -148,7 +148,7 @@ func (x *exchange) failure(err error) error {
 	return x.sanitize(e)
 }
 
-// sanitize removes the password from an error, and bounds its request and reply.
+// sanitize removes the password from an error, and truncates its request and reply.
 func (b *binding) sanitize(err error) error {
 	e, ok := errors.AsType[*product.ExchangeError](err)
 	if !ok {
@@ -157,16 +157,16 @@ func (b *binding) sanitize(err error) error {
 	return &product.ExchangeError{Request: b.excerpt(e.Request), Reply: b.excerpt(e.Reply), Err: b.hideError(e.Err)}
 }
 
-// excerpt bounds a request or a reply, and removes the password from it.
+// excerpt removes the password from a request or reply, and truncates it.
 func (b *binding) excerpt(text string) string { return shorten(b.hide(text), exchangeBytesMax) }
 
-// sanitized returns a function that passes excerpts to see.
+// sanitized wraps the callback see so that it receives redacted, truncated text.
 func (b *binding) sanitized(see func(request, reply string)) func(request, reply string) {
 	return func(request, reply string) { see(b.excerpt(request), b.excerpt(reply)) }
 }
 
-// newMasker masks the encodings of a password. It is cheaper than package redact, which matters when every operation
-// of an outage fails.
+// newMasker returns a replacer that masks a password in its common encodings. It is faster than package redact, which
+// matters during an outage, when every operation fails.
 func newMasker(user, password string) *strings.Replacer {
 	inJSON, inGo := format([]string{password}), strconv.Quote(password)
 	var pairs []string
@@ -202,7 +202,7 @@ type maskedError struct {
 func (e *maskedError) Error() string { return e.text }
 func (e *maskedError) Unwrap() error { return e.cause }
 
-// shorten bounds text, and replaces the bytes that a terminal would interpret.
+// shorten truncates text to limit bytes, and replaces terminal control characters.
 func shorten(text string, limit int) string {
 	if len(text) > limit {
 		text = text[:limit] + "…"

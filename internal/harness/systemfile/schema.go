@@ -10,7 +10,7 @@ import (
 //go:embed starter.yaml
 var starter string
 
-// Starter returns a commented system file to start from.
+// Starter returns a commented template for a new system file.
 func Starter() []byte { return []byte(starter) }
 
 type object = map[string]any

@@ -16,7 +16,7 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/systemfile/expr"
 )
 
-// use is the set of name groups that a field may use. Every field may use the variables.
+// use is a bit set of the placeholder groups that a field may reference. Variables are allowed in every field.
 type use uint8
 
 const (
@@ -32,7 +32,7 @@ var (
 	fileNames  = []string{"here", "raftmark"}
 	nodeNames  = []string{"node", "id", "index", "host", "dir", "first", "nodes", "majority", "version", "password"}
 	replyNames = []string{"status", "body", "error", "json"}
-	// replyPrefixes are followed by a path or a name.
+	// replyPrefixes are the reply placeholders that take a suffix, such as json.PATH or header.NAME.
 	replyPrefixes = []string{"json", "field", "header"}
 )
 
@@ -41,7 +41,7 @@ func reservedNames() []string {
 		strings.Fields("key value old last if else end each others fail and or not contains matches true false"))
 }
 
-// known returns the check of the names in a field.
+// known returns a function that rejects placeholder names outside the groups in u.
 func (f *File) known(u use) expr.Known {
 	names := slices.Concat(slices.Sorted(maps.Keys(f.spec.Vars)), fileNames)
 	if u&forNode != 0 {
@@ -73,17 +73,17 @@ func (f *File) known(u use) expr.Known {
 
 func (f *File) port(name string) int { return slices.Index(f.spec.Ports, name) }
 
-// binding is a file with the values that are the same for all nodes of a cluster.
+// binding combines a file with the placeholder values that are the same for all nodes of a cluster.
 type binding struct {
 	*File
 	vars     map[string]string
 	nodes    []product.Node
-	version  string // of the server; "" if it is unknown
+	version  string // the server's version; empty if unknown
 	password string
 	masker   *strings.Replacer // nil without a password
 }
 
-// scope provides the names of one request or command. It implements [expr.Scope].
+// scope provides the placeholder values for one request or command. It implements [expr.Scope].
 type scope struct {
 	*binding
 	node            product.Node
@@ -91,7 +91,7 @@ type scope struct {
 	reply           *reply
 }
 
-// sample returns the scope of the first node of an imaginary cluster, to render templates before a cluster exists.
+// sample returns a scope for the first node of a dummy cluster, for rendering templates before a cluster exists.
 func (f *File) sample(vars map[string]string) scope {
 	b := &binding{File: f, vars: vars, password: "password"}
 	for id := 1; id <= f.nodeCount(); id++ {
@@ -181,7 +181,7 @@ func (s scope) declared(name string) (string, bool, error) {
 	return address, true, err
 }
 
-// address returns host:port. The target of a running cluster may omit ports.
+// address returns the host:port of a node's port. It returns an error if an attached target omitted that port.
 func (b *binding) address(n product.Node, port int) (string, error) {
 	if port >= len(n.Ports) {
 		return "", fmt.Errorf("target %s has no %s port: write it as HOST:%s", n.Address(0), b.spec.Ports[port],
@@ -190,7 +190,7 @@ func (b *binding) address(n product.Node, port int) (string, error) {
 	return n.Address(port), nil
 }
 
-// raftmarkProgram returns this executable if it is raftmark, else the raftmark next to it, else the one on PATH.
+// raftmarkProgram locates raftmark. It tries the current executable, then that executable's directory, and then PATH.
 func raftmarkProgram() string {
 	const name = "raftmark"
 	own, err := os.Executable()
@@ -209,8 +209,8 @@ func raftmarkProgram() string {
 // template is text with placeholders. The nil template is empty.
 type template struct {
 	parsed *expr.Template
-	at     string // its position, for errors
-	script bool   // a shell reads the text
+	at     string // position in the file, for errors
+	script bool   // the text is a shell script
 }
 
 func (t *template) render(s scope) (string, error) {
@@ -225,7 +225,8 @@ func (t *template) render(s scope) (string, error) {
 	return text, s.locate(t.at, err)
 }
 
-// locate adds the position to the error of a template. The message of {{fail}} gets the server's version instead.
+// locate prefixes a template error with its position. An error from {{fail}} is prefixed with the server's name and
+// version instead.
 func (b *binding) locate(at string, err error) error {
 	switch {
 	case err == nil:
@@ -240,7 +241,7 @@ func (b *binding) locate(at string, err error) error {
 type command struct {
 	parts   []*expr.Template
 	at      string
-	split   bool // the only part is split at spaces
+	split   bool // parts holds a single command line, to be split at spaces
 	process bool // the first argument is a program
 }
 

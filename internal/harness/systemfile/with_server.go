@@ -2,8 +2,8 @@ package systemfile
 
 import "fmt"
 
-// WithServer returns a copy in which every command runs the executable at the absolute path build instead of the
-// program that "start" names.
+// WithServer returns a copy of the file that runs a different server executable. In every command, the absolute path
+// build replaces the program named by the "start" key.
 func (f *File) WithServer(vars map[string]string, build string) (*File, error) {
 	all, err := f.resolve(vars)
 	if err != nil {
@@ -12,7 +12,7 @@ func (f *File) WithServer(vars map[string]string, build string) (*File, error) {
 	if len(f.processes) == 0 {
 		return nil, fmt.Errorf("%s: start: missing, so the file works only with --targets", f.source)
 	}
-	words, _ := f.processes[0].words(f.sample(all)) // starting a node reports errors in the arguments
+	words, _ := f.processes[0].words(f.sample(all)) // argument errors are reported when a node starts
 	if len(words) == 0 {
 		return nil, fmt.Errorf("%s: start: names no program", f.source)
 	}

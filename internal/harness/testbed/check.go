@@ -19,9 +19,9 @@ import (
 )
 
 const (
-	// attemptWithin limits one operation of Check, which is then repeated.
+	// attemptWithin is the timeout for one attempt of an operation in Check.
 	attemptWithin = 2 * time.Second
-	// listenWithin is how long the step "start" watches a node that has neither opened its port nor exited.
+	// listenWithin is how long the "start" step waits for the nodes to open their ports or exit.
 	listenWithin = 3 * time.Second
 )
 
@@ -33,8 +33,8 @@ type Step struct {
 	Err    error
 }
 
-// Check starts a product, and tests each part of its description once. It reports each step, and stops at the first
-// failure, which is a [NodeError] if a server may have caused it. Options.StartWithin limits each step.
+// Check starts a product and runs a smoke test of its system file. It reports each step, and stops at the first
+// failure, which is a [NodeError] if a server may have caused it. Options.StartWithin is the timeout for each step.
 func Check(ctx context.Context, o Options, report func(Step)) (err error) {
 	k := &checker{Cluster: newCluster(o)}
 	defer func() {
@@ -51,7 +51,7 @@ func Check(ctx context.Context, o Options, report func(Step)) (err error) {
 		{"kill", k.kill}, {"restart", k.restart},
 	} {
 		s, began := Step{Name: step.name}, time.Now()
-		if k.servers == nil { // there is nothing to guard yet
+		if k.servers == nil { // there are no processes to monitor yet
 			s.Detail, s.Err = step.do(ctx)
 		} else {
 			s.Err = k.guarded(ctx, func(ctx context.Context) (err error) {
@@ -88,7 +88,7 @@ type checker struct {
 	last   atomic.Pointer[product.ExchangeError] // the request and the reply of the last successful operation
 }
 
-// dial connects to a node, and observes the connection's operations.
+// dial connects to a node, and records the connection's successful operations in k.last.
 func (k *checker) dial(ctx context.Context, n product.Node) (product.Conn, error) {
 	conn, err := k.servers.Dial(ctx, n)
 	if o, ok := conn.(product.Observable); ok && err == nil {
@@ -129,7 +129,7 @@ func (k *checker) withLeaderQuery(ctx context.Context, err error) error {
 	return &product.ExchangeError{Request: strings.Join(requests, "\n"), Reply: strings.Join(replies, "\n"), Err: err}
 }
 
-// witness returns the first node that runs.
+// witness returns the first running node, or node 1 if none is running.
 func (k *checker) witness() *member {
 	for _, n := range k.nodes {
 		if n.runs() {
@@ -157,8 +157,8 @@ func (k *checker) start(ctx context.Context) (string, error) {
 	return fmt.Sprintf("%d nodes of %s", p.Nodes, withVersion(p.Title, version)), err
 }
 
-// awaitListening returns an error if a server exits before all have opened their first port, as one that rejects its
-// arguments does. A port that stays closed is left to the next step, because a server may need longer.
+// awaitListening waits until all nodes have opened their first port. It returns an error if a server exits first, for
+// example because of invalid arguments. A timeout is not an error, because some servers take longer to start.
 func (k *checker) awaitListening(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, listenWithin)
 	defer cancel()
@@ -173,7 +173,7 @@ func (k *checker) awaitListening(ctx context.Context) error {
 
 func (k *checker) formed(ctx context.Context) (string, error) { return "all nodes serve", k.form(ctx) }
 
-// The keys and the value of Check. The value has only characters that the drivers send unchanged.
+// The keys and the value that Check uses. The value contains only characters that the drivers send unchanged.
 const (
 	checkKey   = "raftmark:check"
 	absentKey  = "raftmark:absent"

@@ -23,8 +23,8 @@ import (
 
 const (
 	stateWithin = 500 * time.Millisecond
-	askEvery    = 100 * time.Millisecond // minimum interval, because each query takes CPU time from the clients
-	niceness    = 10                     // below the load generator, like raftmark's own nodes
+	askEvery    = 100 * time.Millisecond // minimum interval between state queries, which compete with clients for CPU
+	niceness    = 10                     // lower priority than the load generator, as for raftmark's own nodes
 )
 
 // Cluster is a running cluster. It implements [system.Service].
@@ -34,7 +34,7 @@ type Cluster struct {
 	servers product.Cluster
 	nodes   []*member
 	ports   loopback.Ports
-	lab     *netlab.Lab // with Hosts
+	lab     *netlab.Lab // set if Options.Hosts is true
 	cuts    *cuts.Cuts
 	found   []system.Found
 
@@ -43,12 +43,12 @@ type Cluster struct {
 	mu    sync.Mutex
 	seen  []system.Seen // result of the last query
 	asked time.Duration
-	errs  []error // of that query, by node
+	errs  []error // errors of the last query, by node
 	heard system.Tracker
 	turns system.Turns
 }
 
-// A changed method signature must not silently remove an ability.
+// Check the optional interfaces at compile time, so that a changed method signature cannot silently disable a fault.
 var _ interface {
 	system.Service
 	system.Limited
@@ -63,7 +63,7 @@ var _ interface {
 	fault.HostLoser
 } = (*Cluster)(nil)
 
-// Found returns the servers as they were at the start.
+// Found describes the servers' state just after Start.
 func (c *Cluster) Found() []system.Found { return c.found }
 
 // Renewal returns the period of the servers' heartbeat or lease renewal, or 0 if it is unknown.
@@ -74,7 +74,7 @@ func (c *Cluster) Renewal() time.Duration {
 	return c.opts.Product.Renewal
 }
 
-// Client returns a client that finds the serving node by itself.
+// Client returns a client that finds the serving node automatically.
 func (c *Cluster) Client(clk loadgen.Clock) (system.Client, error) {
 	return failover.New(c.places(), c.servers.Dial, clk), nil
 }
@@ -92,13 +92,13 @@ func (c *Cluster) places() []product.Node {
 	return places
 }
 
-// Look returns the nodes that serve. It reuses a recent answer, unless a node has been taken down since.
+// Look returns the serving nodes. It returns a recent cached result, unless a node has been taken down since then.
 func (c *Cluster) Look(ctx context.Context) []system.Seen {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.changed.Swap(false) || c.asked == 0 || c.clock.Now()-c.asked >= askEvery {
 		states, errs := c.ask(ctx)
-		if c.errs == nil || ctx.Err() == nil { // the end of ctx says nothing about the nodes
+		if c.errs == nil || ctx.Err() == nil { // ignore errors caused by the cancellation of ctx
 			c.errs = errs
 		}
 		c.asked, c.seen = c.clock.Now(), c.heard.Observe(states)
@@ -130,7 +130,7 @@ func (c *Cluster) ask(ctx context.Context) ([]*product.State, []error) {
 	return states, errs
 }
 
-// Leader returns the leader. If the product does not identify it, each call returns the next node.
+// Leader returns the leader. If the product does not report its leader, successive calls cycle through the nodes.
 func (c *Cluster) Leader(ctx context.Context) (uint64, error) {
 	if c.opts.Product.LeaderUnknown {
 		return c.turns.Take(len(c.nodes)), nil
@@ -138,7 +138,7 @@ func (c *Cluster) Leader(ctx context.Context) (uint64, error) {
 	return system.LeaderOf(c.Look(ctx))
 }
 
-// AwaitCaughtUp returns when all nodes serve.
+// AwaitCaughtUp blocks until all nodes are serving.
 func (c *Cluster) AwaitCaughtUp(ctx context.Context) error {
 	var last error
 	for {
@@ -158,7 +158,7 @@ func (c *Cluster) AwaitCaughtUp(ctx context.Context) error {
 	}
 }
 
-// notServing returns the first reason why the nodes are not a complete cluster, or nil.
+// notServing returns an error if any node is not serving or if there is no leader.
 func (c *Cluster) notServing(seen []system.Seen) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -177,7 +177,7 @@ func (c *Cluster) notServing(seen []system.Seen) error {
 	return nil
 }
 
-// Close kills all nodes. Their directories stay.
+// Close kills all nodes. It does not delete their directories.
 func (c *Cluster) Close() error {
 	err := c.each(func(n *member) error { return n.close() })
 	if c.servers != nil {

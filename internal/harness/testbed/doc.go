@@ -13,10 +13,11 @@
 //	counts, err := c.DiskCounts(2)
 //	err = c.Close()
 //
-// [Check] tests a product step by step. [Unavailable] says which faults this host cannot inject.
+// [Check] tests a product step by step. [Unavailable] reports which faults this host cannot inject.
 //
 // A fault affects a whole node, as a host failure would. All of its processes, including helpers, are killed, shut down
 // or paused together. If the product does not identify its leader, faults target the nodes in turn.
 //
-// The calling program must run supervisor.Main, fusedisk.Main and wire.Main for the commands of package program.
+// The calling program must call supervisor.Main, fusedisk.Main and wire.Main from the subcommands that package program
+// defines.
 package testbed

@@ -21,8 +21,8 @@ type NodeError struct {
 	Node int
 	Err  error
 	Log  string   // the path of the node's log
-	Tail []string // its last lines at the time of the failure
-	Head []string // if a process has exited: the first lines that are not in Tail
+	Tail []string // the log's last lines at the time of the failure
+	Head []string // the log's first lines, excluding Tail; set only if a process has exited
 }
 
 // Error implements error.
@@ -31,8 +31,8 @@ func (e *NodeError) Error() string { return fmt.Sprintf("node %d: %v", e.Node, e
 // Unwrap returns the cause.
 func (e *NodeError) Unwrap() error { return e.Err }
 
-// failure returns err with the end of the node's log. A fatal error gets no log, because its cause is the description
-// or the client process.
+// failure wraps err with the tail of the node's log. The log is omitted for fatal errors, which are caused by the
+// system file or the client process rather than the server.
 func (m *member) failure(err error) error {
 	if product.IsFatal(err) {
 		return fmt.Errorf("node %d: %w", m.at.ID, err)
@@ -41,7 +41,8 @@ func (m *member) failure(err error) error {
 	return &NodeError{Node: m.at.ID, Err: err, Log: m.log, Tail: tail}
 }
 
-// exit returns err with both ends of the node's log, because a usage text often follows the reason for an exit.
+// exit wraps err with the head and tail of the node's log. The head is included because servers often print a long
+// usage message after the actual error.
 func (m *member) exit(err error) error {
 	head, tail := excerpt(m.log)
 	return &NodeError{Node: m.at.ID, Err: err, Log: m.log, Head: head, Tail: tail}

@@ -27,7 +27,7 @@ var errNoDisks = errors.New("the nodes have no fault-injecting disks")
 // Members returns all nodes.
 func (c *Cluster) Members() []uint64 { return system.Numbered(len(c.nodes)) }
 
-// Now reads the clock on which faults are timed.
+// Now returns the current time on the clock that is used to timestamp faults.
 func (c *Cluster) Now() time.Duration { return c.clock.Now() }
 
 // Running reports whether a node is up.
@@ -38,8 +38,8 @@ func (c *Cluster) Kill(_ context.Context, id uint64) (commanded, gone time.Durat
 	return c.timed(func() error { return c.nodes[id-1].end((*supervisor.Node).Kill) })
 }
 
-// KillAll kills all nodes at once, and FUSE disks discard their unsynced data. The nodes are paused first, so that
-// they cannot act on the errors of their dead disks.
+// KillAll kills all nodes at once, and discards the unsynced data on their FUSE disks. It pauses the nodes first, so
+// that they cannot react to the resulting I/O errors.
 func (c *Cluster) KillAll(context.Context) (commanded, gone time.Duration, err error) {
 	commanded, gone, err = c.timed(func() error {
 		stop := func(m *member) error { return m.does((*supervisor.Node).Pause) }
@@ -54,8 +54,9 @@ func (c *Cluster) KillAll(context.Context) (commanded, gone time.Duration, err e
 	return commanded, gone, err
 }
 
-// CutPower silences one node and discards the data that it has not synced. The node is paused first, so that it cannot
-// act on the errors of its dead disk. It is gone from that instant, and its connections stay open until it restarts.
+// CutPower simulates a power loss on one node, and discards its unsynced data. It pauses the node first, so that the
+// node cannot react to the resulting I/O errors. The node counts as down from that moment, but its connections stay
+// open until it restarts.
 func (c *Cluster) CutPower(_ context.Context, id uint64) (commanded, gone time.Duration, err error) {
 	if !c.opts.Disks {
 		return 0, 0, errNoDisks
@@ -100,7 +101,7 @@ func (c *Cluster) Resume(_ context.Context, id uint64) error {
 	return c.nodes[id-1].does((*supervisor.Node).Resume)
 }
 
-// timed runs an action that takes nodes out of service.
+// timed runs an action that takes nodes out of service, and returns its start and end times.
 func (c *Cluster) timed(do func() error) (commanded, done time.Duration, err error) {
 	defer c.changed.Store(true)
 	commanded = c.clock.Now()
@@ -110,13 +111,13 @@ func (c *Cluster) timed(do func() error) (commanded, done time.Duration, err err
 
 // Restart starts a node that is down.
 func (c *Cluster) Restart(ctx context.Context, id uint64) error {
-	if err := c.cuts.Heal(id); err != nil { // after a host loss
+	if err := c.cuts.Heal(id); err != nil { // reconnect the node after a host loss
 		return err
 	}
 	return c.nodes[id-1].start(ctx, c.servers)
 }
 
-// RestartAll starts all nodes that do not run.
+// RestartAll starts all nodes that are down.
 func (c *Cluster) RestartAll(ctx context.Context) error {
 	return c.each(func(m *member) error { return m.start(ctx, c.servers) })
 }
@@ -143,7 +144,7 @@ func (c *Cluster) DiskHits(_ context.Context, id uint64) (uint64, error) {
 	return counts.HeldSyncs - m.held, err
 }
 
-// DiskCounts returns the operations of a node's disk since it was mounted.
+// DiskCounts returns the operation counters of a node's disk since it was mounted.
 func (c *Cluster) DiskCounts(id uint64) (fusedisk.Counts, error) {
 	if c.nodes[id-1].disk == nil {
 		return fusedisk.Counts{}, errNoDisks

@@ -18,7 +18,7 @@ var errNoHosts = errors.New("the nodes are not in separate network namespaces")
 // linkDelay is negligible, but without a delay the relay does not measure its own lateness.
 const linkDelay = 50 * time.Microsecond
 
-// openLab creates a network with a host for each node, unless the options have one.
+// openLab creates a network lab with one host per node, unless Options.Lab provides one.
 func (c *Cluster) openLab() error {
 	if c.lab != nil {
 		c.cuts = cuts.New(c.lab)
@@ -37,7 +37,7 @@ func (c *Cluster) openLab() error {
 	return nil
 }
 
-// Lab returns the network of the nodes, or nil without Hosts. Its Wire can change the delays of links.
+// Lab returns the nodes' network lab, or nil if Options.Hosts is false. Use its Wire to change link delays.
 func (c *Cluster) Lab() *netlab.Lab { return c.lab }
 
 // LoseHost implements [fault.HostLoser].
@@ -63,7 +63,7 @@ func (c *Cluster) LinkHits(_ context.Context, id uint64) (uint64, error) { retur
 // HealLinks undoes CutLinks.
 func (c *Cluster) HealLinks(_ context.Context, id uint64) error { return c.cuts.Heal(id) }
 
-// DelayLinks implements [system.LinkDelayer]. It replaces the plan of the lab.
+// DelayLinks implements [system.LinkDelayer]. It replaces all link settings of the network lab.
 func (c *Cluster) DelayLinks(_ context.Context, roundTrip time.Duration) error {
 	if c.lab == nil {
 		return errNoHosts

@@ -16,15 +16,15 @@ import (
 type member struct {
 	at       product.Node
 	log      string
-	options  fusedisk.Options // without a Mount, the directory is on the host's disk
+	options  fusedisk.Options // Mount is empty if the node uses no FUSE disk
 	niceness int
 	enter    func(start func() error) error
 
 	mu   sync.Mutex
 	run  *supervisor.Node // nil if the node is down
-	off  *supervisor.Node // the paused processes of a node without power
+	off  *supervisor.Node // paused processes left by a simulated power loss
 	disk *fusedisk.Disk
-	held uint64 // syncs that were delayed before the current fault
+	held uint64 // number of syncs delayed before the current fault
 }
 
 func (m *member) runs() bool {
@@ -60,7 +60,7 @@ func (m *member) start(ctx context.Context, servers product.Cluster) (err error)
 	})
 }
 
-// check returns an error if a process has exited without a fault.
+// check returns an error if one of the node's processes has exited unexpectedly.
 func (m *member) check() error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -77,7 +77,7 @@ func (m *member) check() error {
 	return nil
 }
 
-// end terminates the processes with how, and waits for them.
+// end calls the function how to terminate the node's processes, and waits for them to exit.
 func (m *member) end(how func(*supervisor.Node) error) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -99,7 +99,7 @@ func (m *member) does(what func(*supervisor.Node) error) error {
 	return what(m.run)
 }
 
-// age makes the files of a new server durable, as the kernel's writeback would after 30 s.
+// age makes a new server's initial files durable, as the kernel's writeback would after 30 s.
 func (m *member) age() error {
 	if m.disk == nil {
 		return nil
@@ -107,7 +107,7 @@ func (m *member) age() error {
 	return m.disk.WriteBack()
 }
 
-// cut discards the unsynced data.
+// cut simulates a power loss on the node's FUSE disk, if it has one, which discards unsynced data.
 func (m *member) cut() error {
 	if m.disk == nil {
 		return nil
@@ -115,8 +115,8 @@ func (m *member) cut() error {
 	return m.disk.Cut()
 }
 
-// powerOff cuts the disk of a paused node. Its processes remain until the next start, because their exit would close
-// their connections, which a host without power does not do. The kernel still acknowledges their TCP segments.
+// powerOff simulates a power loss on a paused node. The processes are kept until the next start, because killing them
+// would close their connections, which a real power loss does not do. The kernel still acknowledges their TCP segments.
 func (m *member) powerOff() error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -124,7 +124,7 @@ func (m *member) powerOff() error {
 	return m.cut()
 }
 
-// discard kills the processes and unmounts the disk that powerOff has left.
+// discard cleans up after powerOff: it kills the paused processes and unmounts the disk.
 func (m *member) discard() error {
 	if m.off == nil {
 		return nil
@@ -134,7 +134,7 @@ func (m *member) discard() error {
 	return err
 }
 
-// unplug unmounts the disk. The next start mounts the data that survived.
+// unplug unmounts the disk. The next start mounts it again with the surviving data.
 func (m *member) unplug() error {
 	if m.disk == nil {
 		return nil

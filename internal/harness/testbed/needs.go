@@ -17,7 +17,8 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/supervisor"
 )
 
-// NeedsDisks reports whether a kind of fault requires Options.Disks. Without them, a power loss is only a kill.
+// NeedsDisks reports whether a kind of fault requires Options.Disks. Without FUSE disks, a power loss only kills the
+// processes, and loses no data.
 func NeedsDisks(kind string) bool {
 	return fault.Of(kind).Disk || fault.Of(kind).Power || kind == fault.PowerLoss
 }
@@ -25,7 +26,7 @@ func NeedsDisks(kind string) bool {
 // NeedsHosts reports whether a kind of fault requires Options.Hosts.
 func NeedsHosts(kind string) bool { return fault.Of(kind).Links || fault.Of(kind).Lab }
 
-// Unsupported returns the reason why no host can inject a kind of fault into a product, or "".
+// Unsupported returns the reason why a product does not support a kind of fault on any host, or "" if it does.
 func Unsupported(p product.Product, kind string) string {
 	k, known := faultkind.Find(kind)
 	switch {
@@ -59,8 +60,8 @@ func Installed(p product.Product) error {
 	return errors.New(text)
 }
 
-// Unavailable returns an error that names the kinds of faults that this process cannot inject, with the reason. It
-// mounts a FUSE disk if a kind needs one.
+// Unavailable returns an error that lists which of the given fault kinds this process cannot inject, and why. If a kind
+// needs a FUSE disk, Unavailable tries to mount one.
 func Unavailable(ctx context.Context, kinds []string) error {
 	var errs []error
 	for _, need := range []struct {

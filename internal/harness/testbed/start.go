@@ -25,27 +25,29 @@ const (
 	watchEvery         = 200 * time.Millisecond
 )
 
-// Options say which servers run, and where.
+// Options configure a cluster.
 type Options struct {
 	Product product.Product
-	// Dir receives the directories and logs of the nodes. It must be new or empty.
+	// Dir is the parent of the nodes' directories and logs. It must be new or empty.
 	Dir string
-	// Election is as in [product.Place].
+	// Election is the failure-detection timeout; see [product.Place].
 	Election time.Duration
 	// Disks puts each node's directory on its own FUSE disk.
 	Disks bool
-	// Hosts gives each node its own host in the network lab, which this process must have entered.
+	// Hosts runs each node on its own emulated host in the network lab. The process must have been started by
+	// netlab.Enter.
 	Hosts bool
-	// Lab, if not nil, is the network for Hosts, with a host per node. The cluster closes it. Default: a network
+	// Lab is an optional network lab to use with Hosts, with one host per node. The cluster closes it. Default: a new lab
 	// with a one-way delay of 50 µs.
 	Lab *netlab.Lab
-	// SamePriority runs the nodes at this process's priority. Default: lower, so that an open loop stays punctual.
+	// SamePriority runs the nodes at this process's priority. By default they run at a lower priority, so that they do not
+	// delay an open-loop load generator.
 	SamePriority bool
 	// StartWithin limits the time until all nodes serve for the first time. Default 10 minutes.
 	StartWithin time.Duration
 }
 
-// Start starts the servers, and returns when all of them serve.
+// Start starts the servers, and returns when all of them are serving.
 func Start(ctx context.Context, o Options) (*Cluster, error) {
 	c := newCluster(o)
 	version, err := o.Product.Version(ctx)
@@ -82,7 +84,7 @@ func newCluster(o Options) *Cluster {
 
 // launch starts the processes of all nodes for the first time.
 func (c *Cluster) launch(ctx context.Context) (err error) {
-	if c.opts.Dir, err = filepath.Abs(c.opts.Dir); err != nil { // the programs have other working directories
+	if c.opts.Dir, err = filepath.Abs(c.opts.Dir); err != nil { // the servers run in other working directories
 		return err
 	}
 	if c.opts.Hosts {
@@ -96,7 +98,7 @@ func (c *Cluster) launch(ctx context.Context) (err error) {
 	if c.servers, err = c.opts.Product.New(product.Place{Nodes: c.places(), Election: c.opts.Election}); err != nil {
 		return err
 	}
-	for _, n := range c.nodes { // in turn, so that an error in the description is reported once
+	for _, n := range c.nodes { // start sequentially, so that an error in the system file is reported only once
 		if err := n.start(ctx, c.servers); err != nil {
 			return err
 		}
@@ -152,8 +154,8 @@ func (c *Cluster) form(ctx context.Context) error {
 	return c.each((*member).age)
 }
 
-// guarded calls do with a context that ends after StartWithin, or when a process of a node exits. In the second case
-// the exit is the error, because it explains whatever do saw.
+// guarded calls do with a context that is canceled after StartWithin, or when a node's process exits. If a process
+// exited, guarded returns that error instead of the callback's, because the exit is the root cause.
 func (c *Cluster) guarded(ctx context.Context, do func(context.Context) error) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, c.opts.StartWithin,
 		fmt.Errorf("timed out after %v", c.opts.StartWithin))
@@ -167,7 +169,7 @@ func (c *Cluster) guarded(ctx context.Context, do func(context.Context) error) e
 	return cmp.Or(<-exited, c.exited(), err)
 }
 
-// Watch returns an error when a process of a node exits without a fault, or nil when ctx is done.
+// Watch blocks until a node's process exits unexpectedly, and returns an error. It returns nil if ctx is done first.
 func (c *Cluster) Watch(ctx context.Context) error {
 	for await.Pause(ctx, watchEvery) == nil {
 		if err := c.exited(); err != nil {
@@ -177,10 +179,10 @@ func (c *Cluster) Watch(ctx context.Context) error {
 	return nil
 }
 
-// Err returns an error if a process of a node has exited without a fault.
+// Err returns an error if a node's process has exited unexpectedly.
 func (c *Cluster) Err() error { return c.exited() }
 
-// PIDs returns the processes of all nodes, which must be running.
+// PIDs returns the process IDs of all nodes. All nodes must be running.
 func (c *Cluster) PIDs() (pids []int, err error) {
 	for _, n := range c.nodes {
 		err = errors.Join(err, n.does(func(run *supervisor.Node) error {
@@ -192,7 +194,7 @@ func (c *Cluster) PIDs() (pids []int, err error) {
 	return pids, err
 }
 
-// exited returns an error for the first node that has lost a process.
+// exited returns an error for the first node on which a process has exited unexpectedly.
 func (c *Cluster) exited() error {
 	for _, n := range c.nodes {
 		if err := n.check(); err != nil {

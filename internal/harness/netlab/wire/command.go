@@ -11,7 +11,7 @@ import (
 type command struct {
 	Start  *start `json:"start,omitempty"`
 	Set    *Plan  `json:"set,omitempty"`
-	Cut    *[]Way `json:"cut,omitempty"` // replaces the set of cut directions
+	Cut    *[]Way `json:"cut,omitempty"` // replaces the set of partitioned link directions
 	Report bool   `json:"report,omitempty"`
 }
 
@@ -27,7 +27,7 @@ type answer struct {
 	Report *Report `json:"report,omitempty"`
 }
 
-// validate runs in the sender too, because some invalid values cannot be encoded as JSON.
+// validate checks a command. The sender also calls it, because some invalid values cannot be encoded as JSON.
 func (c command) validate() error {
 	switch {
 	case c.Start != nil:

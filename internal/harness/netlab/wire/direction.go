@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// direction emulates the link from one host to another, and counts its packets. It has no clock and no device, so the
-// same link, seed, times and sizes give the same decisions.
+// direction emulates the link from one host to another, and counts its packets. It is deterministic: it uses no clock
+// or device, so its decisions depend only on the link settings, the seed, and the packets' arrival times and sizes.
 type direction struct {
 	way     Way
 	link    Link

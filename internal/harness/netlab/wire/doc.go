@@ -1,4 +1,5 @@
 // Package wire relays IP packets between the hosts of a network lab, and delays, drops, reorders and rate-limits them.
+// The relay process is called the wire, and a cut is a partition of one link direction.
 //
 //	Start ──commands──► raftmark wire: Main
 //	                        │
@@ -12,7 +13,8 @@
 //	err = w.Cut(2)
 //	report, err := w.Report()
 //
-// Host n, 1 to 250, has the address 10.77.0.n. A [Link] is one direction, so a round trip has the delays of two.
+// Host n, 1 to 250, has the address 10.77.0.n. A [Link] describes one direction, so a round trip includes the delays of
+// two links.
 //
 // Each direction applies these steps in order: cut, loss, queue and rate limit, delay. Random decisions depend only on
 // [Plan.Seed], the pair of hosts and the packet's sequence number.

@@ -88,8 +88,8 @@ func (r *relay) execute(c command) answer {
 	return answer{Report: report}
 }
 
-// report delays packets only while it copies the counters. The parent computes the quantiles, because garbage in this
-// process stays in memory for a long time.
+// report returns the packet statistics. It pauses forwarding only while it copies the counters. The parent process
+// computes the quantiles, because this process rarely collects garbage.
 func (r *relay) report() (*Report, error) {
 	all := &Report{}
 	pairs := make([]PairTraffic, len(r.directions))

@@ -49,7 +49,7 @@ const (
 // pool recycles packets, so that the wire does not allocate in steady state.
 type pool struct {
 	packetsMax, bytesMax int
-	packets, bytes       int // allocated, whether in use or free
+	packets, bytes       int // totals allocated, including free packets
 	free                 [classes][]*packet
 }
 

@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/internal/valid"
 )
 
-// Bounds of a plan.
+// Limits on the values in a Plan.
 const (
 	HostMax  = 250              // maximum host number; the minimum is 1
 	DelayMax = 10 * time.Second // one way
@@ -38,7 +38,7 @@ type Link struct {
 	Queue int `json:"queue,omitempty"`
 }
 
-// The default of Link.Queue. Routers typically buffer about one round trip's worth of packets.
+// Parameters for the default of Link.Queue. Routers typically buffer about one round trip's worth of packets.
 const (
 	QueueTime  = 100 * time.Millisecond
 	QueueLeast = 64 << 10 // bytes

@@ -10,7 +10,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// relay forwards packets between devices. Only the thread of run may access its state; other goroutines use do.
+// relay forwards packets between devices. Only the goroutine that calls run may access its state; other goroutines must
+// use relay.do.
 type relay struct {
 	began  time.Time
 	hosts  []int // host numbers, indexed like poll
@@ -25,7 +26,7 @@ type relay struct {
 	pool       pool
 	late       *hdrhistogram.Histogram
 
-	wakeFD int // eventfd that signals a function in calls
+	wakeFD int // eventfd, signaled when a function is queued in calls
 	calls  chan func()
 	ended  bool
 }
@@ -144,7 +145,7 @@ func (r *relay) read(place int, ready time.Duration) {
 			continue
 		}
 		if err != unix.EAGAIN && err != unix.EINTR {
-			r.poll[place].Fd = -1 // the device is gone, and would wake every poll
+			r.poll[place].Fd = -1 // stop polling a removed device, which would always be ready
 		}
 		return
 	}

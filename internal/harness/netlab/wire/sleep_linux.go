@@ -18,21 +18,21 @@ type sleeper struct {
 	began      time.Time
 	medianLate time.Duration // running estimate of the median wake-up latency
 	minLate    time.Duration // recent minimum of the wake-up latency
-	returned   time.Duration // when it last yielded to Go's scheduler
+	returned   time.Duration // when the sleeper last yielded to Go's scheduler
 	timeout    unix.Timespec
 }
 
 const (
 	lateMax    = 100 * time.Microsecond // a longer latency comes from CPU contention
 	medianStep = 500 * time.Nanosecond
-	minStep    = 50 * time.Nanosecond // per sleep, so that an old minimum expires
+	minStep    = 50 * time.Nanosecond // added to minLate per sleep, so that an old minimum expires
 )
 
-// The runtime's sysmon preempts a goroutine that has not yielded for 10 ms. After that, each sleep loses the
-// goroutine's P and wakes sysmon, which doubles the CPU time. The sleeper therefore yields earlier, and splits long
-// sleeps unless they have no deadline.
+// The Go runtime's sysmon thread preempts a goroutine that has not yielded for 10 ms. After that, each sleep releases
+// the goroutine's P and wakes sysmon, which doubles the CPU usage. The sleeper therefore yields before that limit, and
+// splits long sleeps unless they have no deadline.
 //
-// Note: raw system calls, which bypass the runtime, would also work, but require package unsafe.
+// Raw system calls, which bypass the runtime, would also work, but require package unsafe.
 const (
 	stuckAfter = 9 * time.Millisecond
 	napMax     = 5 * time.Millisecond
@@ -46,7 +46,7 @@ func newSleeper(began time.Time) *sleeper {
 	return &sleeper{began: began}
 }
 
-// punctual tunes the thread for precise wake-ups. If the kernel refuses, the report shows the lateness.
+// punctual tunes the thread for precise wake-ups. Errors are ignored, because Report.Lateness shows their effect.
 func punctual() {
 	_ = sleep.SetSlack(time.Nanosecond)
 	sleep.ShortSlice()
@@ -54,8 +54,8 @@ func punctual() {
 
 func (s *sleeper) now() time.Duration { return time.Since(s.began) }
 
-// wait returns when a file is ready or the deadline is reached, or spuriously. It returns a time by which the files had
-// become ready, or 0 if none is ready.
+// wait blocks until a file is ready or the deadline is reached, but may return early. It returns an estimate of when
+// the files became ready, or 0 if none is ready.
 func (s *sleeper) wait(files []unix.PollFd, until time.Duration) (ready time.Duration) {
 	began := s.now()
 	nap := max(0, until-s.medianLate-began)

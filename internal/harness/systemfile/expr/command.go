@@ -12,7 +12,7 @@ import (
 // Word is one argument of a command.
 type Word struct {
 	Text     string
-	inserted bool // it contains the value of a placeholder
+	inserted bool // Text contains the value of a placeholder
 	quoted   bool
 }
 
@@ -59,7 +59,7 @@ func (t *Template) Words(s Scope) ([]Word, error) {
 	if err == nil && quote != 0 {
 		err = fmt.Errorf("the command has no closing %c", quote)
 	}
-	// A command that was copied from a shell script continues its lines with a backslash.
+	// Drop line-continuation backslashes, which appear in commands copied from shell scripts.
 	return slices.DeleteFunc(words, func(w Word) bool { return w == Word{Text: `\`} }), err
 }
 
@@ -78,7 +78,7 @@ func (t *Template) Script(s Scope) (string, error) {
 	return out.String(), err
 }
 
-// Word renders the template as one argument. If ok is false, a block has omitted the argument.
+// Word renders the template as one argument. ok is false if the template has only blocks, and none produced output.
 func (t *Template) Word(s Scope) (w Word, ok bool, err error) {
 	ok, w.quoted = len(t.parts) == 0, true
 	err = t.run(s, func(text string, inserted bool) {
@@ -98,8 +98,8 @@ var (
 	shellSafe  = regexp.MustCompile(`^[\w./:=,@%+-]+$`)
 )
 
-// CheckShell rejects shell syntax in a command, which no shell would interpret, and placeholders in the script of
-// sh -c or in a command of ssh, which a shell would interpret.
+// CheckShell rejects two mistakes in a command. One is shell syntax, which has no effect because commands do not run in
+// a shell. The other is a placeholder value that a shell would interpret, in an sh -c script or an ssh command.
 func CheckShell(words []Word) error {
 	if name := assignment.FindString(words[0].Text); name != "" && !words[0].quoted {
 		return fmt.Errorf("%w: %q has no effect, because commands do not run in a shell: use the key env", ErrShell, name)
@@ -137,7 +137,7 @@ func isInserted(w Word) bool   { return w.inserted }
 // scriptOf returns the arguments of a shell up to and including its -c script, or nil if it has none.
 func scriptOf(args []Word) []Word {
 	at := slices.IndexFunc(args, isScriptFlag)
-	if at < 0 || at > 0 && strings.HasSuffix(args[0].Text, ".sh") { // that -c belongs to the script file
+	if at < 0 || at > 0 && strings.HasSuffix(args[0].Text, ".sh") { // this -c is an argument of the script file
 		return nil
 	}
 	for i := at + 1; i < len(args); i++ {

@@ -14,7 +14,7 @@ import (
 type Scope interface {
 	// Lookup returns the value of a name. If ok is false, the value is absent, like a missing field of a reply.
 	Lookup(name string) (value string, ok bool, err error)
-	// Members returns one scope per node of the cluster, or per other node.
+	// Members returns one scope per node of the cluster. If others is true, it omits the current node.
 	Members(others bool) []Scope
 }
 
@@ -23,7 +23,7 @@ type Known func(name string) error
 
 type evaluator func(Scope) (value string, ok bool, err error)
 
-// Expr is a value or a condition.
+// Expr is a parsed expression, which evaluates to a value or a condition.
 type Expr struct {
 	source string
 	names  []string
@@ -58,10 +58,10 @@ func truth(value string, ok bool, err error) (bool, error) {
 	return err == nil && ok && value != "" && value != "0" && value != "false", err
 }
 
-// tokensMax bounds an expression, and with it the depth of its evaluation.
+// tokensMax limits the length of an expression, and therefore the recursion depth of its evaluation.
 const tokensMax = 200
 
-// lex splits text into words, strings with their quotes, and "|". It stops before "}}", and returns the rest.
+// lex splits text into tokens: words, quoted strings and "|". It stops before "}}", and returns the remaining text.
 func lex(text string) (tokens []string, rest string, err error) {
 	for {
 		text = strings.TrimLeft(text, " \t\n")
@@ -120,7 +120,7 @@ func (p *parser) next() (token string) {
 	return token
 }
 
-// chain parses operands that are joined by "and" or by "or". Evaluation stops at the first one that decides.
+// chain parses operands that are joined by "and" or by "or". Evaluation short-circuits.
 func (p *parser) chain(word string, operand func() (evaluator, error)) (evaluator, error) {
 	left, err := operand()
 	if err != nil || p.accept(word) == "" {
@@ -188,7 +188,8 @@ var (
 	leadingNumber = regexp.MustCompile(`^-?\d+(\.\d+)*`)
 )
 
-// compare orders whole numbers and versions part by part, so 2.10 is above 2.9. Other text has no order.
+// compare applies a comparison operator. Integers and versions are ordered component by component, so 2.10 > 2.9.
+// Ordering comparisons of other text are false.
 func compare(operator, a, b string) bool {
 	switch operator {
 	case "==":
@@ -213,7 +214,7 @@ func compare(operator, a, b string) bool {
 	return order < 0 && operator[0] == '<' || order > 0 && operator[0] == '>' || order == 0 && len(operator) == 2
 }
 
-// filtersMax bounds the growth of a value that is encoded repeatedly.
+// filtersMax limits the number of filters per value, because repeated encoding makes a value grow exponentially.
 const filtersMax = 4
 
 func (p *parser) pipeline() (evaluator, error) {

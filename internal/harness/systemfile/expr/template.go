@@ -18,7 +18,7 @@ type emit func(text string, inserted bool) error
 
 type part func(Scope, emit) error
 
-// Failure is the error of a {{fail "message"}} that was reached.
+// Failure is the error returned when a template executes {{fail "message"}}.
 type Failure struct{ Message string }
 
 // Error implements error.
@@ -27,7 +27,7 @@ func (f *Failure) Error() string { return f.Message }
 const (
 	// depthMax bounds the nesting of blocks.
 	depthMax = 16
-	// outputBytesMax bounds the output of a template. It allows for the encoding of the largest value of a load.
+	// outputBytesMax limits the output of a template. It is large enough for the largest workload value after encoding.
 	outputBytesMax = 64 << 20
 )
 

@@ -20,7 +20,7 @@ type handle struct {
 	f *file
 }
 
-// open returns the file of an inode. The caller must release it.
+// open returns the file for an inode, opening it if necessary. The caller must release it.
 func (v *Volume) open(inode uint64, path string) (*file, error) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
@@ -122,7 +122,7 @@ func (h *handle) Flush(context.Context) syscall.Errno {
 func (h *handle) Allocate(_ context.Context, off, size uint64, mode uint32) syscall.Errno {
 	from, to := int64(off), int64(off+size)
 	if mode&(unix.FALLOC_FL_PUNCH_HOLE|unix.FALLOC_FL_ZERO_RANGE) == 0 {
-		to = from // no content changes
+		to = from // this mode does not change existing content
 	}
 	return errno(h.v.reshape(h.f, from, to, func(f *file) error {
 		return syscall.Fallocate(f.fd, mode, int64(off), int64(size))
@@ -136,7 +136,8 @@ func (v *Volume) truncate(f *file, size int64) error {
 	})
 }
 
-// reshape applies a file operation that ext4 journals and that changes the content of [from, to).
+// reshape performs a file operation that ext4 would journal, such as truncate or fallocate. [from, to) is the byte
+// range that the operation modifies.
 func (v *Volume) reshape(f *file, from, to int64, do func(*file) error) error {
 	return v.change(func() (change, error) {
 		f.mu.Lock()

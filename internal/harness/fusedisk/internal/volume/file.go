@@ -33,14 +33,14 @@ type file struct {
 	mu      sync.Mutex
 	states  []state
 	settled int  // number of states dropped because a later one is durable
-	emptied bool // truncated to zero since it was last closed
+	emptied bool // truncated to zero since the last close
 }
 
-// state describes a file at one point in time.
+// state is an undo record that restores a file to one point in time.
 type state struct {
 	since time.Time
 	size  int64
-	pages map[int64][]byte // old content of the pages changed since, by page number; nil means zeros
+	pages map[int64][]byte // original content of modified pages, by page number; nil means zeros
 }
 
 func (f *file) size() (int64, error) {
@@ -111,7 +111,7 @@ func (s *state) read(from io.ReaderAt, page, end int64) (kept int64, err error) 
 
 var zeros = [pageBytes]byte{} // never written
 
-// seal returns a marker to pass to settle once all earlier writes are durable.
+// seal returns a marker for the writes so far. The caller passes it to settle once those writes are durable.
 func (f *file) seal() (int, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -126,7 +126,7 @@ func (f *file) sealed() (int, error) {
 	return f.settled + len(f.states) - 1, err
 }
 
-// settle drops the states before a seal. It returns the number of bytes freed.
+// settle discards the undo records before a marker returned by seal. It returns the number of bytes freed.
 func (f *file) settle(seal int) (freed int64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -135,7 +135,7 @@ func (f *file) settle(seal int) (freed int64) {
 	}
 	if len(f.states) == 1 && len(f.states[0].pages) == 0 {
 		if size, err := f.size(); err == nil && size == f.states[0].size {
-			f.drop() // nothing has changed since
+			f.drop() // the file has not changed since the last state
 		}
 	}
 	return freed

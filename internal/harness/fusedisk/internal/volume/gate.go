@@ -81,7 +81,7 @@ func (g *gate) delay(d time.Duration) {
 	g.wait(func() bool { return !late && g.slow > 0 })
 }
 
-// write admits an unsynced change. It blocks only while a sync or a journal commit is stalled.
+// write is called before each unsynced change. It blocks only while a sync or a journal commit is stalled.
 func (g *gate) write() error {
 	g.mu.Lock()
 	defer g.mu.Unlock()

@@ -15,7 +15,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// add creates a directory entry with make, and journals remove as its undo.
+// add creates a directory entry by calling make, and records the function remove in the journal to undo it.
 func (n *node) add(ctx context.Context, name string, out *fuse.EntryOut, make func(path string) error,
 	remove func(string) error,
 ) (*fs.Inode, syscall.Errno) {
@@ -142,7 +142,7 @@ func (v *Volume) discard(path string, put func(from, to string) error) (trashEnt
 func (v *Volume) recover(b trashEntry, path string) error {
 	v.trashLinks[b.inode]--
 	if _, err := os.Lstat(path); err == nil {
-		return os.Remove(b.path) // the trash has only a hard link
+		return os.Remove(b.path) // the original still exists; the trash entry is just a hard link
 	}
 	return syscall.Rename(b.path, path)
 }
@@ -177,7 +177,8 @@ func (n *node) Rename(
 	}))
 }
 
-// flushed makes the data of the file at path become durable together with c, as auto_da_alloc does.
+// flushed ties the data of the file at path to change c, so that both become durable together, as with ext4's
+// auto_da_alloc.
 func (v *Volume) flushed(c change, path string) (change, error) {
 	var st syscall.Stat_t
 	err := syscall.Lstat(path, &st)

@@ -20,7 +20,7 @@ type node struct {
 	v *Volume
 }
 
-// path returns the path in the backing directory of the node's child name, or of the node itself if name is empty.
+// path returns the backing path of the named child, or of the node itself if name is empty.
 func (n *node) path(name string) string {
 	return filepath.Join(n.v.options.Folder, n.Path(n.Root()), name)
 }
@@ -40,7 +40,7 @@ func (v *Volume) stat(path string, out *fuse.Attr) (fs.StableAttr, error) {
 	return fs.StableAttr{Mode: st.Mode & syscall.S_IFMT, Ino: st.Ino, Gen: max(1, born)}, nil
 }
 
-// describe converts attributes. It excludes links in the trash from the link count.
+// describe converts st to FUSE attributes. It excludes links in the trash from the link count.
 func (v *Volume) describe(st *syscall.Stat_t, out *fuse.Attr) {
 	out.FromStat(st)
 	v.mu.RLock()
@@ -85,7 +85,7 @@ func (n *node) Readdir(context.Context) (fs.DirStream, syscall.Errno) {
 	for _, e := range entries {
 		info, err := e.Info()
 		if err != nil || n.IsRoot() && e.Name() == trashName {
-			continue // removed in the meantime, or the trash
+			continue // skip concurrently removed entries and the trash directory
 		}
 		st := info.Sys().(*syscall.Stat_t)
 		list = append(list, fuse.DirEntry{Name: e.Name(), Mode: st.Mode, Ino: st.Ino})

@@ -13,8 +13,8 @@ import (
 	"time"
 )
 
-// keptBytesMax bounds the undo data in memory. Above it, all data counts as written back, as in Linux above
-// vm.dirty_background_bytes.
+// keptBytesMax limits the undo data in memory. If it is exceeded, all data is treated as written back, as Linux does
+// above vm.dirty_background_bytes.
 const keptBytesMax = 256 << 20
 
 // trashName is the subdirectory of the backing directory for removed files that a power loss could restore.
@@ -38,7 +38,7 @@ type Volume struct {
 	mu         sync.RWMutex // shared for file writes; exclusive for directory operations, sync completion and Cut
 	cut        bool
 	journal    []change // changes that are not durable yet
-	durable    int      // number of changes that have left the journal
+	durable    int      // number of changes committed and removed from the journal
 	files      map[uint64]*file
 	trashLinks map[uint64]uint32 // number of links in the trash, by inode
 	removed    []trashEntry      // trash entries whose removal is durable
@@ -186,7 +186,7 @@ func (v *Volume) sync(f *file, flush func() error) error {
 	return nil
 }
 
-// commit makes the journal durable up to a mark.
+// commit marks journal entries as durable until v.durable reaches mark.
 func (v *Volume) commit(mark int) {
 	for v.durable < mark {
 		c := v.journal[0]
@@ -201,7 +201,7 @@ func (v *Volume) commit(mark int) {
 	}
 }
 
-// settle makes the data of a file durable up to a seal.
+// settle marks a file's writes as durable, up to a marker returned by file.seal.
 func (v *Volume) settle(f *file, seal int) {
 	v.kept.Add(-f.settle(seal))
 	v.forget(f)
@@ -232,7 +232,7 @@ func (v *Volume) commits() {
 	}
 }
 
-// writeBack commits the journal, and makes the files durable that have changes from before olderThan.
+// writeBack commits the journal, and marks a file as durable if it has unsynced changes from before olderThan.
 func (v *Volume) writeBack(olderThan time.Time) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
