@@ -78,7 +78,7 @@ func Open(ctx context.Context, client *http.Client, method, address, path string
 	}
 	response, err := client.Do(request)
 	if err != nil {
-		err = errors.Unwrap(err) // a *url.Error
+		err = errors.Unwrap(err) // strip the *url.Error, which repeats the address and path
 		// net/http has no error type for a malformed response, so assume one if the connection itself did not fail.
 		var network net.Error
 		if replied.Load() && ctx.Err() == nil && !errors.As(err, &network) && !errors.Is(err, io.ErrUnexpectedEOF) {

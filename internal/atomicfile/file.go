@@ -17,19 +17,19 @@ type Sync int
 // The levels of durability.
 const (
 	SyncNone Sync = iota // no fsync: after a power loss the file may be empty
-	SyncFile             // the contents, before the rename: after a power loss the file is the old or the new one
-	SyncAll              // also the directory, after the rename: the new file survives a power loss
+	SyncFile             // fsync the file before the rename: a power loss leaves the old or the new file
+	SyncAll              // also fsync the directory after the rename: the new file survives a power loss
 )
 
-// private is the mode of a temporary file whose final mode is given.
+// private is the initial mode of the temporary file if Options.Mode is set.
 const private = 0o600
 
 // Options configure a write.
 type Options struct {
-	// Mode sets the permissions. The file has 0600 minus the umask until the commit, which applies any other mode
-	// exactly. Default: 0644 minus the umask.
+	// Mode sets the permissions. If it is set, the temporary file is created with 0600 minus the umask, and Commit applies
+	// any other mode regardless of the umask. Default: 0644 minus the umask.
 	Mode fs.FileMode
-	// Sync is the durability. Default SyncNone.
+	// Sync selects the durability level. Default: SyncNone.
 	Sync Sync
 	// Visible names the temporary file NAME.RANDOM.part instead of hiding it, so that users notice a large leftover.
 	Visible bool

@@ -27,10 +27,10 @@ func LowerPriority(group, niceness int) error {
 // nicer returns own plus niceness, capped at NicenessMax. The result is never below own, which would require root.
 func nicer(own, niceness int) int { return min(own+niceness, NicenessMax) }
 
-// niceValue returns the nice value of a process, or of this one for 0.
+// niceValue returns the nice value of a process. A pid of 0 means the calling process.
 func niceValue(pid int) (int, error) {
 	value, err := syscall.Getpriority(syscall.PRIO_PROCESS, pid)
-	if runtime.GOOS == "linux" { // the system call returns 40 to 1, to avoid negative results
+	if runtime.GOOS == "linux" { // the raw system call returns 20 minus the nice value
 		value = 20 - value
 	}
 	return value, err

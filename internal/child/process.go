@@ -45,7 +45,7 @@ func Start(s Spec, start func(*exec.Cmd) error) (*Process, error) {
 	}
 	cmd := exec.Command(s.Program, s.Args...)
 	cmd.Stdout, cmd.Stderr = output, output
-	cmd.Env = append(os.Environ(), s.Env...) // the last duplicate wins
+	cmd.Env = append(os.Environ(), s.Env...) // if a variable is repeated, the last value wins
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	parent, err := cmd.StdinPipe()
 	if err != nil {
@@ -69,7 +69,7 @@ func Start(s Spec, start func(*exec.Cmd) error) (*Process, error) {
 		if err != nil {
 			p.end.How = err.Error()
 		}
-		if p.end.Code >= 0 { // a signal needs no further explanation
+		if p.end.Code >= 0 { // the log is not needed to explain termination by a signal
 			p.end.Tail = Tail(p.log, p.logFrom)
 		}
 		close(p.done)
@@ -97,11 +97,12 @@ func (p *Process) End() End { return p.end }
 
 // End describes how a process exited. It implements error.
 type End struct {
-	At  time.Time `json:"-"` // includes a monotonic reading
+	At  time.Time `json:"-"` // includes a monotonic clock reading
 	How string    // such as "exit status 2" or "signal: killed"
 	// Code is the exit code. It is negative if a signal terminated the process.
 	Code int
-	// Tail is the end of the file Log, as returned by [Tail]. It is empty if a signal terminated the process.
+	// Log is the path of the log file, and Tail holds its last lines, as returned by [Tail]. Tail is empty if a signal
+	// terminated the process.
 	Tail, Log string
 }
 

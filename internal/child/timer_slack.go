@@ -11,9 +11,9 @@ import (
 
 // timerSlack makes the Go runtime's sysmon thread wake less often in a node. While any goroutine runs, sysmon sleeps
 // for 20 µs at a time, and retakes the P of a thread that it finds in the same system call twice. With Linux's default
-// slack of 50 µs, that affects most log syncs. Each time costs an interrupt or a thread wake-up, which adds client
-// latency; see docs/measurements/write-path.md. The systemd equivalent is TimerSlackNSec=. The runtime has no such
-// option (golang/go issue 18236).
+// slack of 50 µs, this happens during most fsyncs of the log. Each occurrence costs an interrupt or a thread wake-up,
+// which adds client latency; see docs/measurements/write-path.md. The systemd equivalent is TimerSlackNSec=. The Go
+// runtime has no option for it (golang/go issue 18236).
 const timerSlack = 500 * time.Microsecond
 
 // TimerSlack returns the timer slack of processes that [Start] starts, or 0 if the system does not support it.
@@ -35,6 +35,6 @@ func startWithSlack(cmd *exec.Cmd, start func(*exec.Cmd) error) error {
 	if err := sleep.SetSlack(timerSlack); err != nil {
 		return fmt.Errorf("set the timer slack: %w", err)
 	}
-	defer func() { _ = sleep.SetSlack(own) }() // the same call has just succeeded
+	defer func() { _ = sleep.SetSlack(own) }() // cannot fail, because SetSlack succeeded above
 	return start(cmd)
 }

@@ -21,11 +21,12 @@ var ErrClosed = errors.New("already closed")
 // exitTimeout is how long a worker whose pipes have failed may take to exit before it is killed.
 const exitTimeout = time.Second
 
-// replyTimeout limits how long a worker may take to reply to an immediate command, and to exit.
+// replyTimeout limits how long a worker may take to exit, and to reply after a command's expected duration.
 const replyTimeout = 30 * time.Second
 
-// Worker is a child process that reads commands and writes replies, one JSON line each, one exchange at a time. It
-// exits when its standard input closes, at the latest with this process. Its methods are safe for concurrent use.
+// Worker is a child process that reads commands and writes replies, one JSON line each, with one command in flight at a
+// time. It exits when its standard input closes, which also happens if the parent exits. Its methods are safe for
+// concurrent use.
 type Worker struct {
 	name   string // used in errors
 	cmd    *exec.Cmd
@@ -33,14 +34,14 @@ type Worker struct {
 	err    error         // result of Wait; valid once ended is closed
 	stderr headBuffer    // valid once ended is closed
 
-	mu      sync.Mutex // held for a whole exchange
+	mu      sync.Mutex // held from sending a command until its reply is read
 	in      io.WriteCloser
 	out     *os.File
 	answers *json.Decoder
 	closed  bool
 }
 
-// StartWorker starts the process. Unless cmd.Stderr is set, errors include the beginning of its standard error.
+// StartWorker starts cmd as a worker. If cmd.Stderr is nil, errors include the beginning of the worker's stderr.
 func StartWorker(name string, cmd *exec.Cmd) (*Worker, error) {
 	c := &Worker{name: name, cmd: cmd, ended: make(chan struct{})}
 	if cmd.Stderr == nil {
@@ -58,8 +59,8 @@ func StartWorker(name string, cmd *exec.Cmd) (*Worker, error) {
 	return c, nil
 }
 
-// Tell sends a command that is expected to take the given time, and decodes the reply into answer. The worker is killed
-// if ctx is canceled or the reply is more than 30 s overdue.
+// Tell sends a command and decodes the reply into answer. takes is the command's expected duration. The worker is
+// killed if ctx is canceled or the reply is more than 30 s overdue.
 func (c *Worker) Tell(ctx context.Context, takes time.Duration, command, answer any) error {
 	line, err := json.Marshal(command)
 	if err != nil {
@@ -83,7 +84,7 @@ func (c *Worker) Tell(ctx context.Context, takes time.Duration, command, answer 
 	if err == nil {
 		return nil
 	}
-	late := time.AfterFunc(exitTimeout, c.kill) // it may be about to print an error and exit
+	late := time.AfterFunc(exitTimeout, c.kill) // give the worker time to print an error and exit
 	<-c.ended
 	late.Stop()
 	if errors.Is(err, io.EOF) || errors.Is(err, syscall.EPIPE) || errors.Is(err, os.ErrClosed) {
@@ -95,7 +96,7 @@ func (c *Worker) Tell(ctx context.Context, takes time.Duration, command, answer 
 // PID returns the process ID.
 func (c *Worker) PID() int { return c.cmd.Process.Pid }
 
-// kill ignores the error, which only means that the process has already exited.
+// kill sends SIGKILL. It ignores the error, which only means that the process has already exited.
 func (c *Worker) kill() { _ = c.cmd.Process.Kill() }
 
 // Close closes the worker's input and waits for it to exit. It is an error if the worker has to be killed. Later calls
@@ -111,7 +112,7 @@ func (c *Worker) Close() error {
 	stuck := time.AfterFunc(replyTimeout, c.kill)
 	<-c.ended
 	stuck.Stop()
-	_ = c.out.Close() // no reader remains
+	_ = c.out.Close() // no read is in progress
 	if c.err != nil {
 		return fmt.Errorf("stop %s: %w%s", c.name, c.err, c.stderr.after())
 	}
@@ -128,7 +129,7 @@ func (f *headBuffer) Write(text []byte) (int, error) {
 	return len(text), nil
 }
 
-// after returns the text as a suffix for an error message.
+// after returns the buffered text, formatted as a suffix for an error message.
 func (f *headBuffer) after() string {
 	if text := strings.TrimSpace(string(f.text)); text != "" {
 		return ": " + text

@@ -12,12 +12,12 @@ import (
 // reboots. Call [New] once per process. Reading the clock needs no system call.
 type Clock struct {
 	start time.Time     // carries the process's monotonic reading
-	base  time.Duration // the host's clock at start
+	base  time.Duration // reading of the host's clock at the time in start
 	bound time.Duration // maximum error of base
 }
 
-// New calibrates the process's monotonic clock against the host's. It takes a few bracketed readings, and the error is
-// at most half the duration of the fastest one: well under a microsecond on an idle host.
+// New calibrates the process's monotonic clock against the host's. It times several reads of the host's clock and keeps
+// the fastest. The error is at most half the duration of that read: well under a microsecond on an idle host.
 func New() Clock {
 	const attempts = 16
 	var best Clock

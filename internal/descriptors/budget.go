@@ -6,11 +6,11 @@ import (
 )
 
 const (
-	// LimitMin is the minimum limit that a node needs. Without peers and clients, it has 31 descriptors open.
+	// LimitMin is the lowest descriptor limit that a node supports. A node without peers or clients uses 31 descriptors.
 	LimitMin = 64
-	// 1/share of the limit is reserved for each of: peers, the log's tables, and the state machine's tables.
+	// Peers, the log's SSTables and the state machine's SSTables each get 1/share of the limit.
 	share = 16
-	// tablesMax is the maximum number of tables that a storage engine keeps open. It reopens the others on demand.
+	// tablesMax is the maximum number of SSTables that a storage engine keeps open. It reopens the others on demand.
 	tablesMax = 512
 	// transientFiles is the number of extra files that are open during flushes, compactions and snapshots.
 	transientFiles = 16
@@ -18,13 +18,13 @@ const (
 	adminShare = 32
 )
 
-// Budget divides the file descriptor limit; see the package comment.
+// Budget partitions the file descriptor limit; see the package comment.
 type Budget struct {
 	// Limit is the process's file descriptor limit.
 	Limit int
-	// Clients and Admin are exclusive upper bounds on the descriptor numbers of connections to these ports.
+	// Clients and Admin are exclusive upper bounds on the descriptor numbers of client and admin connections.
 	Clients, Admin int
-	// Tables is the number of tables that each storage engine keeps open.
+	// Tables is the number of SSTables that each storage engine keeps open.
 	Tables int
 }
 
@@ -35,8 +35,8 @@ func BudgetOf(limit int) Budget {
 	return Budget{Limit: limit, Clients: admin - min(limit/adminShare, tablesMax), Admin: admin, Tables: max(1, each)}
 }
 
-// Bound returns a listener that accepts only connections whose descriptor is less than below. It passes the others to
-// refuse, which must not block, and closes them.
+// Bound returns a listener that accepts only connections whose descriptor number is less than the argument below. For
+// any other connection, it calls refuse, which must not block, and then closes the connection.
 func Bound(l net.Listener, below int, refuse func(net.Conn)) net.Listener {
 	return &bounded{Listener: l, below: below, refuse: refuse}
 }

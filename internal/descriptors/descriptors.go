@@ -17,8 +17,8 @@ const awaitPause = 2 * time.Millisecond
 // Short reports whether err means that the process or the system has run out of file descriptors.
 func Short(err error) bool { return errors.Is(err, syscall.EMFILE) || errors.Is(err, syscall.ENFILE) }
 
-// Await calls open, and retries for as long as it fails with EMFILE or ENFILE. Such a failure must have no side
-// effects.
+// Await calls open, and retries for as long as it fails with EMFILE or ENFILE. A call to open that fails in this way
+// must have no side effects.
 func Await[T any](open func() (T, error)) (T, error) {
 	for {
 		opened, err := open()
@@ -38,7 +38,8 @@ func Limit() (int, error) {
 	return int(min(limit.Cur, math.MaxInt32)), nil
 }
 
-// InUse counts the open descriptors of this process. If none is free to list them with, it returns the limit.
+// InUse counts the open descriptors of this process. If it cannot open /dev/fd because no descriptor is free, it
+// returns the limit.
 func InUse() (int, error) {
 	dir, err := os.Open("/dev/fd") // on Linux a link to /proc/self/fd
 	if Short(err) {

@@ -5,8 +5,8 @@
 //	admin port       accepts                             refuses
 //	files, peers     opens                                      opens
 //
-// The kernel always assigns the lowest free descriptor. A listener that closes every connection with a descriptor
-// above its bound therefore leaves the higher ones for the log, the state machine, snapshots and peers. No counting is
+// The kernel always assigns the lowest free descriptor. A listener that closes every connection with a descriptor above
+// its bound therefore leaves the higher descriptors for the log, the state machine, snapshots and peers. No counting is
 // needed.
 //
 //	budget := descriptors.BudgetOf(limit)

@@ -42,7 +42,7 @@ func (e Error) Unwrap() error { return e.Err }
 // Usage marks err as a usage error, which has exit code 2.
 func Usage(err error) error { return Error{Code: UsageError, Err: err} }
 
-// Of returns the exit code for err: 0 if it is nil, the code that it carries, or else 1.
+// Of returns the exit code for err: 0 for nil, the code of a wrapped [Error], and 1 otherwise.
 func Of(err error) Code {
 	var own Error
 	switch {

@@ -2,8 +2,8 @@ package faultkind
 
 import "slices"
 
-// Ability is an optional operation of the system under test. Its value completes the sentence "the benchmark cannot
-// ...".
+// Ability is an optional capability of the system under test. Its value is a verb phrase for use in error messages, as
+// in "the benchmark cannot kill a node".
 type Ability string
 
 // The abilities. Package internal/harness/system has an interface for each.

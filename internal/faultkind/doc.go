@@ -1,6 +1,6 @@
-// Package faultkind is the table of fault kinds. A row gives a kind's traits, the abilities that it needs from the
-// system under test, and its wording in reports.
+// Package faultkind defines the kinds of faults that the benchmark can inject. Each row of its table lists a kind's
+// traits, the capabilities that it needs from the system under test, and its description in reports.
 //
-// The benchmark and the reports both read the table, and the package imports neither. To add a kind, add a row here,
-// its injection in package fault, and a row in docs/reference/faults.md.
+// Both the benchmark and the reports read the table, so this package imports neither. To add a kind, add a row here,
+// implement its injection in package fault, and document it in docs/reference/faults.md.
 package faultkind

@@ -5,12 +5,12 @@ import "time"
 // Kind is one kind of fault.
 type Kind struct {
 	Name string
-	Does string // what the fault does, as a clause
-	// Order is the fault as an imperative, for titles.
+	Does string // description, such as "kills a follower"
+	// Order describes the fault in the imperative, such as "Kill the leader". It is used in titles.
 	Order string
 	needs []Ability
 	Traits
-	Made string // how the fault is injected, and its limits; may be empty
+	Made string // injection method and its limitations; may be empty
 }
 
 // Election says whether a fault causes a leader election.
@@ -20,42 +20,42 @@ type Election string
 const (
 	ElectionNone     Election = "none" // an election is unexpected
 	ElectionPossible Election = "possible"
-	ElectionSure     Election = "sure" // a trial without an election did not test a failover
+	ElectionSure     Election = "sure" // an election is required; a trial without one tested no failover
 )
 
 // Traits describe a kind of fault.
 type Traits struct {
-	// Kills: Inject terminates processes, and Heal restarts them.
+	// Kills is set if Inject terminates processes and Heal restarts them.
 	Kills bool
-	// All: the fault affects every node.
+	// All is set if the fault affects every node.
 	All bool
-	// Disk: the target's disk is slow or stalled until Heal.
+	// Disk is set if the target's disk is slow or stalled until Heal.
 	Disk bool
-	// Links: some links between nodes are cut until Heal.
+	// Links is set if some links between nodes are cut until Heal.
 	Links bool
-	// Pauses: the target's process is paused, continuously or periodically, until Heal.
+	// Pauses is set if the target's process is paused, continuously or periodically, until Heal.
 	Pauses bool
-	// Follower: the target is a follower, which stays down or slow until Heal.
+	// Follower is set if the target is a follower, which stays down or slow until Heal.
 	Follower bool
-	// Orderly: the leader transfers leadership first. The fault takes effect when it is requested.
+	// Orderly is set if the leader transfers leadership first. Such a fault is timed from the moment it is requested.
 	Orderly bool
-	// Mixed: Inject runs a sequence of faults, and heals each before the next. Results cover the whole sequence and
-	// have no failover phases.
+	// Mixed is set if Inject runs a sequence of faults, and heals each before the next. The results cover the whole
+	// sequence and have no failover phases.
 	Mixed bool
-	// Lab: each node needs its own host in the network lab.
+	// Lab is set if each node needs its own emulated host in the network lab.
 	Lab bool
-	// Power: the target loses its unsynced data, so it needs a FUSE disk.
+	// Power is set if the target loses its unsynced data, which requires a FUSE disk.
 	Power bool
-	// Pods: the nodes must run in pods that Kubernetes recreates.
+	// Pods is set if the nodes must run in pods that Kubernetes recreates.
 	Pods bool
-	// FaultPorts: the nodes must run with --enable-faults.
+	// FaultPorts is set if the nodes must run with --enable-faults.
 	FaultPorts bool
-	// Seeded: the fault depends on Options.Seed.
+	// Seeded is set if the fault depends on Options.Seed.
 	Seeded bool
 	// Election says whether the fault causes a leader election.
 	Election Election
-	// WatchLeader: the observation window starts at the first reply of the new leader. Otherwise it starts when the
-	// fault takes effect, and is the duration of the fault.
+	// WatchLeader is set if the observation window starts at the new leader's first reply. Otherwise the window starts
+	// when the fault takes effect, and the fault stays active until the window ends.
 	WatchLeader bool
 }
 
@@ -63,7 +63,7 @@ type Traits struct {
 // latency during the fault, or during the whole sequence of a mixed fault.
 func (t Traits) Lasts() bool { return t.Disk || t.Links || t.Pauses || t.Follower || t.Mixed }
 
-// Majority reports whether the fault requires a cluster that keeps a quorum without one node.
+// Majority reports whether the fault requires a cluster that is large enough to keep a quorum with one node down.
 func (t Traits) Majority() bool {
 	return t.Links || t.Pauses || t.Follower || t.Orderly || t.Mixed || t.Kills && !t.All
 }
@@ -89,8 +89,8 @@ func (t Traits) StepsTake(nodes int) time.Duration {
 	}
 }
 
-// Find returns the row of a kind. For an unknown kind, such as one from a later version, it returns false and a generic
-// leader failure.
+// Find returns the kind with the given name. For an unknown name, such as one from a later version, it returns a
+// generic leader failure and false.
 func Find(name string) (Kind, bool) {
 	for _, k := range append(table[:len(table):len(table)], leaderStop) {
 		if k.Name == name {

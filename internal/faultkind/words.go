@@ -27,7 +27,7 @@ const (
 	LeaderStop = "leader-stop"
 )
 
-// Values of Kind.Made.
+// Descriptions for Kind.Made that several kinds share.
 const (
 	crash = "A crash is SIGKILL. The host's TCP stack resets the connections, so peers may notice sooner " +
 		"than after a power loss. Data in the page cache survives."
@@ -42,7 +42,7 @@ const (
 		"instead. Clients can always reach every node."
 )
 
-// orderly explains how a fault with a leadership transfer is timed.
+// orderly returns the Kind.Made text for a fault that transfers leadership.
 func orderly(kind string) string {
 	return "The fault " + kind + " takes effect when it is requested, so its leaderless time includes the leader's " +
 		"preparation. Its outage is the longest gap between acknowledgements; the control shows the gaps that the " +

@@ -2,7 +2,7 @@ package finding
 
 // Advice that several codes share.
 const (
-	// AdviceOverload applies to any finding that an overload explains.
+	// AdviceOverload is the advice for any finding that is caused by overload.
 	AdviceOverload = "The offered load exceeds the capacity of this configuration. To measure its latency, lower the " +
 		"rate or change the configuration. To find its maximum rate, run the saturation scenario."
 	adviceNoise = "The load generator or the host was short of CPU time. Repeat the run on a quieter machine, or with a " +
@@ -28,19 +28,19 @@ const (
 	note     = "note"
 )
 
-// Kind describes the findings with one code.
+// Kind describes all findings that share a code.
 type Kind struct {
 	Code     string
 	Severity string // the default severity
-	// Noise is set if a quieter machine would avoid the finding. Symptom is set if an overload can explain it.
+	// Noise is set if interference on the host causes the finding. Symptom is set if overload can cause it.
 	Noise, Symptom  bool
 	Message, Advice string
-	// old holds the templates, or their beginnings, of the sentences that earlier releases stored. Add to it when you
-	// reword a message.
+	// old holds the message templates, or their prefixes, that earlier releases stored in results. If you reword a
+	// message, add its previous template here.
 	old []string
 }
 
-// Of returns the kind with a code, or the zero Kind.
+// Of returns the kind with the given code, or the zero Kind if the code is unknown.
 func Of(code string) Kind {
 	for i := range catalog {
 		if catalog[i].Code == code {
@@ -174,7 +174,7 @@ var catalog = []Kind{
 	{Code: HostBusy, Severity: warning, Noise: true,
 		Message: "other processes used at least {percent:0}% of the CPUs for {busy_s:1} s of {observed_s:1} s",
 		Advice:  "Stop the other processes, or use another host."},
-	// This version stores neither of the next two.
+	// The next two codes appear only in results of earlier versions.
 	{Code: LateSends, Severity: invalid, Noise: true, Advice: adviceNoise,
 		Message: "the generator was late: {late:0} of {sends:0} sends were more than {limit_ms:d} late, above " +
 			"{percent:0}%",

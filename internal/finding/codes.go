@@ -1,6 +1,6 @@
 package finding
 
-// The codes. Their values are stored in results.
+// The finding codes. They are stored in results, so their values must not change.
 const (
 	WritesLost               = "writes-lost"
 	LostWriteTimes           = "lost-write-times"

@@ -10,37 +10,38 @@ import (
 	"time"
 )
 
-// Values holds the measurements and names of a finding.
+// Values holds the named parameters of a finding's message.
 type Values = map[string]any
 
 // Names of the values that any finding may have.
 const (
-	Fault  = "fault"  // the fault kind, with Trial
-	Trial  = "trial"  // from 1, within the arm and fault kind
-	At     = "at"     // the segment, load point or load
+	Fault  = "fault"  // the fault kind; set together with Trial
+	Trial  = "trial"  // 1-based trial number within the arm and fault kind
+	At     = "at"     // where the finding applies: a segment, load point or load
 	Host   = "host"   // the remote host
 	Detail = "detail" // an error message or other free text, appended to the message
 	Text   = "text"   // a stored sentence that replaces the message
-	// Refused is true if immediate errors, not queueing, explain the missing throughput.
+	// Refused is true if the throughput shortfall is caused by immediate errors instead of queueing.
 	Refused = "refused"
-	// Noisy is true if noise caused a finding whose code does not imply it.
+	// Noisy is true if host noise caused the finding, although its Kind does not have Noise set.
 	Noisy = "noise"
-	// Backlog is true if the missing throughput is far more than send lag can explain.
+	// Backlog is true if the throughput shortfall is far larger than send lag can explain.
 	Backlog = "backlog"
 	// Abandoned is true if operations timed out or failed before the phase ended. The system may still have completed
 	// them, so the achieved rate is a lower bound on its capacity.
 	Abandoned = "abandoned"
-	// WaitedP50 and WaitedP99 are quantiles of the time until the operations that were sent ended, with any outcome.
-	// They bound the latency from below. Response times do not if a server gives up before the client's timeout.
+	// WaitedP50 and WaitedP99 are quantiles of the time until a sent operation completed, failed or timed out. They are
+	// lower bounds on the true latency. Response times are not lower bounds if a server fails an operation before the
+	// client's timeout.
 	WaitedP50, WaitedP99 = "waited_p50_us", "waited_p99_us"
 )
 
-// A template is literal text with placeholders. {name} is a string, {name:2} a number with two decimals, {name:g} a
-// number in its shortest form, and {name:d} a number of milliseconds that is written as a duration with
-// at most four significant digits.
+// placeholder is a variable in a message template. {name} is a string, {name:2} a number with two decimals, {name:g} a
+// number in its shortest form, and {name:d} a number of milliseconds, formatted as a duration with at most four
+// significant digits.
 type placeholder struct{ name, format string }
 
-// cut splits a template at its first placeholder, whose name is empty if there is none.
+// cut splits a template at its first placeholder. If the template has none, p.name is empty.
 func cut(template string) (literal string, p placeholder, rest string) {
 	literal, rest, _ = strings.Cut(template, "{")
 	inner, rest, _ := strings.Cut(rest, "}")

@@ -7,11 +7,11 @@ import (
 	"time"
 )
 
-// scopesMax is the maximum number of parts, such as "segment after: ", before the message in a sentence.
+// scopesMax is the maximum number of prefixes, such as "segment after: ", that may precede a stored message.
 const scopesMax = 2
 
-// Parse classifies a stored sentence, given without its severity prefix. If no template matches the whole sentence, the
-// values include it as Text. If none matches at all, the code is Other.
+// Parse converts a stored sentence, without its severity prefix, to a code and values. If no template matches the
+// entire sentence, the sentence is returned in values[Text]. If no template matches at all, the code is Other.
 func Parse(sentence string) (code string, run int, values Values) {
 	for _, template := range []string{"run {run:0}: ", "run {run:0}, "} {
 		if found, rest, ok := match(template, sentence); ok && run == 0 {
@@ -24,7 +24,7 @@ func Parse(sentence string) (code string, run int, values Values) {
 	if i := strings.LastIndex(body, " (host "); i >= 0 && strings.HasSuffix(body, ")") {
 		body, host = body[:i], body[i+len(" (host "):len(body)-1]
 	}
-	// The first message wins, because an error or a repeated run may quote another one.
+	// Use the leftmost match, because the details of an error or a repeated run may quote another message.
 	code, values, whole := Other, Values{}, false
 	for from, scopes := 0, 0; scopes <= scopesMax; scopes++ {
 		if c, v, w := bestMatch(body[from:]); v != nil {
@@ -55,8 +55,8 @@ func addScope(values Values, scope string) {
 	}
 }
 
-// bestMatch finds the template that matches the longest beginning of text. The values are nil if there is none. If
-// whole is true, the kind's message says everything that text does.
+// bestMatch finds the template that matches the longest prefix of text. values is nil if no template matches. whole is
+// true if the current message can be rebuilt from values without losing information.
 func bestMatch(text string) (code string, values Values, whole bool) {
 	left := len(text)
 	for _, k := range catalog {

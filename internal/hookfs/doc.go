@@ -1,3 +1,3 @@
-// Package hookfs is a Pebble file system that calls a [Hook] before each operation. It is the base of storage/faultfs
-// and storage/sweep. A [Watch] uses it to detect operations that hang.
+// Package hookfs wraps a Pebble file system and calls a [Hook] before each operation. Packages storage/faultfs and
+// storage/sweep are built on it. A [Watch] uses it to detect operations that hang.
 package hookfs

@@ -12,7 +12,7 @@ import (
 // tracks nothing.
 type Watch struct {
 	mu    sync.Mutex
-	slots []Operation // a free slot has no name
+	slots []Operation // a slot is free if its Name is empty
 }
 
 // Operation is a file operation in progress.
@@ -29,7 +29,7 @@ func (o Operation) Age() time.Duration {
 	return time.Since(o.began)
 }
 
-// Over returns a file system whose operations w tracks.
+// Over wraps base in a file system that reports its operations to w.
 func (w *Watch) Over(base vfs.FS) *FS { return &FS{base: base, hook: pass{}, watch: w} }
 
 // Begin starts to track an operation. The caller passes the result to End.
@@ -69,7 +69,7 @@ func (w *Watch) Oldest() (oldest Operation) {
 	return oldest
 }
 
-// pass is the Hook that changes no operation.
+// pass is a no-op Hook.
 type pass struct{}
 
 func (pass) Before(Kind, string) Verdict { return Verdict{} }

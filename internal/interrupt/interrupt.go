@@ -8,7 +8,8 @@ import (
 )
 
 // Context returns a context that is canceled by the first SIGINT, SIGTERM or SIGHUP. A second SIGINT terminates the
-// process immediately. A second SIGHUP does not, because a closing terminal sends one and its shell sends another.
+// process immediately. A second SIGHUP does not, because both the terminal and the shell send SIGHUP when a terminal
+// closes.
 func Context(parent context.Context) (context.Context, context.CancelFunc) {
 	ctx, stop := signal.NotifyContext(parent, os.Interrupt, syscall.SIGTERM)
 	context.AfterFunc(ctx, stop)

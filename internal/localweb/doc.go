@@ -2,8 +2,8 @@
 //
 // The server listens on 127.0.0.1 only. It refuses a request whose Host is not a loopback name, which stops DNS
 // rebinding, and a request from another origin. Routes added with [Server.Private] also need the server's random token,
-// which keeps out the other users of the host. The token is in the fragment of [Server.PrivateURL], so browsers send
-// it only when the page's script adds it to a request.
+// which prevents access by other users of the host. The token is in the fragment of [Server.PrivateURL], so browsers
+// send it only when the page's script adds it to a request.
 //
 // The content security policy forbids the page to load anything from another origin.
 package localweb

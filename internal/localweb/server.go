@@ -15,7 +15,8 @@ import (
 	"time"
 )
 
-// Inline code is allowed because a report that the page opens as a blob inherits this policy.
+// policy is the Content-Security-Policy header. It allows inline scripts and styles, because reports that the page
+// opens as blob URLs inherit the policy.
 const policy = "default-src 'self' 'unsafe-inline' data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 
 const requestBytesMax = 4 << 10
@@ -30,8 +31,8 @@ type Server struct {
 	serving sync.RWMutex // read-locked by each request
 }
 
-// Start listens on a port, or on a free one if port is 0. It serves style as /style.css, and the directory web of each
-// file system at the root.
+// Start listens on the given port, or on a free port if it is 0. It serves style as /style.css, and the "web" directory
+// of each file system in files at the root path.
 func Start(port int, style string, files ...fs.FS) (*Server, error) {
 	l, err := net.Listen("tcp", net.JoinHostPort("127.0.0.1", strconv.Itoa(port)))
 	if err != nil {
@@ -48,7 +49,7 @@ func Start(port int, style string, files ...fs.FS) (*Server, error) {
 	})
 	s.Public("GET /{name}", func(w http.ResponseWriter, r *http.Request) { serveFile(w, r, files, r.PathValue("name")) })
 	s.Public("GET /{$}", func(w http.ResponseWriter, r *http.Request) { serveFile(w, r, files, "index.html") })
-	go func() { _ = s.http.Serve(l) }() // returns at Close
+	go func() { _ = s.http.Serve(l) }() // Serve returns when Close is called
 	return s, nil
 }
 
@@ -85,7 +86,7 @@ func (s *Server) Private(pattern string, handler http.HandlerFunc) {
 func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 	s.serving.RLock()
 	defer s.serving.RUnlock()
-	// Any port is accepted, so that an SSH tunnel can use another one.
+	// Ignore the port in the Host header, because an SSH tunnel may use a different local port.
 	host, origin := (&url.URL{Host: r.Host}).Hostname(), r.Header.Get("Origin")
 	switch {
 	case r.Context().Err() != nil:

@@ -9,11 +9,11 @@ import (
 
 const (
 	recordsMax = 4096
-	// flushMax is how long Flush waits for the output.
+	// flushMax is the maximum time that Flush blocks.
 	flushMax = time.Second
 )
 
-// Wrap returns a logger that queues the records of l. It returns l itself if that already has a queue.
+// Wrap returns an asynchronous logger that forwards its records to l. If l is already asynchronous, Wrap returns l.
 func Wrap(l *slog.Logger) *slog.Logger {
 	if queueOf(l) != nil || l.Handler() == slog.DiscardHandler {
 		return l
@@ -21,8 +21,8 @@ func Wrap(l *slog.Logger) *slog.Logger {
 	return slog.New(handler{l.Handler(), &queue{}})
 }
 
-// Flush waits until the queued records of l are written, and reports whether they were. It waits for at most flushMax,
-// less the time for which the current write has already been blocked.
+// Flush waits until the queued records of l are written, and reports whether it succeeded. The timeout is flushMax
+// minus the time for which the current write has already been blocked.
 func Flush(l *slog.Logger) bool {
 	q := queueOf(l)
 	if q == nil {
@@ -99,7 +99,7 @@ type queue struct {
 	mu                sync.Mutex
 	entries           []entry
 	dropped, reported uint64
-	warned            bool          // the last record was a warning, so the next one is not
+	warned            bool          // the last record was a drop warning; prevents two in a row
 	drained           chan struct{} // closed when drain returns; nil if it is not running
 	writingSince      time.Time
 }
@@ -110,7 +110,7 @@ func (q *queue) drain() {
 	}
 }
 
-// next returns the next record to write. A warning takes the place of dropped records.
+// next returns the next record to write. If records were dropped, it first returns a warning with their count.
 func (q *queue) next() (e entry, ok bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()

@@ -12,16 +12,17 @@ import (
 	"time"
 )
 
-// The port range. It lies below the ephemeral ports of outgoing connections, so a restarted node finds its ports free.
+// The port range. It lies below the ephemeral port range, so outgoing connections cannot take the ports of a node while
+// it restarts.
 const (
 	portMin  = 20000
 	portMax  = 32000
-	triesMax = 1000 // per port
+	triesMax = 1000 // attempts per requested address
 )
 
-// Ports holds the port reservations of a cluster. Until Close or process exit, this package gives those ports to no
-// other process, so they stay free while a node is down. Other programs can still take them, so a caller that cannot
-// bind a port must ask for another. The zero value has no reservations.
+// Ports holds the port reservations of a cluster. Until Close or process exit, other processes that use this package
+// skip these ports, so the ports stay free while a node is down. Unrelated programs can still bind them, so a caller
+// that fails to bind a port must request another. The zero value has no reservations.
 type Ports struct {
 	mu     sync.Mutex
 	claims []io.Closer
@@ -65,7 +66,7 @@ func (p *Ports) Close() error {
 // Addresses reserves and returns n addresses that were free for both TCP and UDP at the time of the call.
 func (p *Ports) Addresses(n int) (addresses []string, err error) {
 	rng := rand.New(rand.NewPCG(uint64(time.Now().UnixNano()), uint64(os.Getpid())))
-	var held []io.Closer // kept open until all are found, to avoid duplicates
+	var held []io.Closer // listeners stay open until return, to avoid duplicate ports
 	defer func() {
 		for _, h := range held {
 			err = errors.Join(err, h.Close())

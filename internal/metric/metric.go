@@ -6,13 +6,13 @@ import (
 	"strings"
 )
 
-// Unit is the unit in which a result stores a metric, as summary.csv spells it.
+// Unit is the unit of a stored metric, as written in summary.csv.
 type Unit string
 
 // IsTime reports whether the unit measures a duration.
 func (u Unit) IsTime() bool { return u == Micros || u == Millis }
 
-// InSecond returns how many of the unit make a second, or 1 if the unit does not measure a duration.
+// InSecond returns the number of units in one second, or 1 if u is not a unit of time.
 func (u Unit) InSecond() float64 {
 	switch u {
 	case Micros:
@@ -24,16 +24,16 @@ func (u Unit) InSecond() float64 {
 	}
 }
 
-// Metric is a row of the table. A metric that only ab measures has neither Label nor Unit.
+// Metric describes one metric. Label and Unit are empty if only raftmark ab measures it.
 type Metric struct {
-	Name           string // as flags take it: a family, and for a quantile a dot and the statistic
-	Label          string // the name in a sentence
+	Name           string // name in flags: FAMILY, or FAMILY.STATISTIC for a quantile
+	Label          string // name in prose
 	Unit           Unit
 	HigherIsBetter bool
-	// Robust marks a median or a rate, which a single stall cannot multiply.
+	// Robust is set for medians and rates, which are insensitive to a single stall.
 	Robust bool
-	// Secondary marks a metric that explains the others. A limit on stored results covers it only by name, and it does
-	// not widen the confidence intervals of the primary metrics.
+	// Secondary is set for diagnostic metrics. A limit on stored results applies to such a metric only if it names the
+	// metric explicitly. Secondary metrics do not widen the confidence intervals of the primary metrics.
 	Secondary bool
 	AB        *AB // nil if ab does not measure the metric
 }
@@ -41,10 +41,11 @@ type Metric struct {
 // AB says how raftmark ab measures a metric.
 type AB struct {
 	Unit string
-	// Concurrent selects the phase. Counts that batching would change come from the serial phase. Counts that the cost
-	// of reading the counters would distort at a low rate come from the concurrent phase.
+	// Concurrent is set if the metric is measured in the concurrent phase instead of the serial phase. Counts that depend
+	// on batching use the serial phase. Counts that the overhead of reading the counters would distort at a low rate use
+	// the concurrent phase.
 	Concurrent bool
-	// Minimum replaces smaller values, so that a count near 0 cannot change by a huge ratio.
+	// Minimum is a lower clamp on the values, so that a count near 0 cannot produce a huge ratio.
 	Minimum float64
 }
 
@@ -53,11 +54,11 @@ func loaded(unit string, minimum float64) *AB {
 	return &AB{Unit: unit, Minimum: minimum, Concurrent: true}
 }
 
-// All returns the table.
+// All returns all metrics.
 func All() []Metric { return slices.Clone(metrics) }
 
-// Named returns the metric with a name or, for a family such as "response", its first metric. It returns the zero
-// Metric for an unknown name.
+// Named returns the metric with the given name. For a family such as "response", it returns the family's first metric.
+// It returns the zero Metric for an unknown name.
 func Named(name string) Metric {
 	if i := slices.IndexFunc(metrics, func(m Metric) bool { return m.Name == name || m.Family() == name }); i >= 0 {
 		return metrics[i]
@@ -65,7 +66,7 @@ func Named(name string) Metric {
 	return Metric{}
 }
 
-// Family returns the name without its statistic.
+// Family returns the name without the statistic, such as "response" for "response.p99".
 func (m Metric) Family() string {
 	family, _, _ := strings.Cut(m.Name, ".")
 	return family
@@ -76,7 +77,7 @@ func (m Metric) In(sources ...Source) bool {
 	return slices.ContainsFunc(sources, func(s Source) bool { return len(s.Family(m.Family())) > 0 })
 }
 
-// Gated reports whether thresholds, compare and effects find the metric in a stored result.
+// Gated reports whether stored results contain the metric in a form that thresholds and comparisons can use.
 func (m Metric) Gated() bool { return m.In(Steady, Closed, Knee, Fault) }
 
 // PerRun reports whether the metric is one number per run, and not a distribution of operations or trials.
@@ -85,7 +86,7 @@ func (m Metric) PerRun() bool { return m.Name == m.Family() && !m.In(Fault) }
 // Source is a kind of record in package result.
 type Source int
 
-// The sources. The fields of Open, Share and Exchange serve only benchfmt.txt.
+// The sources, each with its types in package result. Open, Share and Exchange are exported only to benchfmt.txt.
 const (
 	Steady   Source = iota // Steady and SteadyRun
 	Closed                 // ClosedPoint
@@ -110,14 +111,14 @@ func (s Source) Family(family string) (found []Field) {
 	return found
 }
 
-// Field is a metric in the records of one source. The CI files omit a steady-state or closed-loop field
-// whose CI spelling is empty. All other spellings are required.
+// Field describes how one source stores a metric, and the metric's name in each export format. A steady-state or
+// closed-loop field with an empty CI name is omitted from the CI files. All other names are required.
 type Field struct {
 	Metric
-	Path     string // the name of the struct field, and for a quantile a dot and the name of its field
+	Path     string // struct field name, such as "PerS" or "ResponseUs.P50"
 	Benchfmt string // the unit in benchfmt.txt, where times are in seconds
-	CSV      string // the column "metric" of summary.csv; the quantiles of one distribution share it
-	CI       string // the end of the entry's name in the CI files
+	CSV      string // "metric" column of summary.csv; shared by all quantiles of a distribution
+	CI       string // suffix of the entry name in the CI files
 }
 
 func field(name, path, benchfmt, csv, ci string) Field {

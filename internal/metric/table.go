@@ -31,7 +31,7 @@ const (
 	OpSeconds Unit = "op*s"
 )
 
-// metrics lists all metrics, in the order of the report of ab.
+// metrics lists all metrics, in the order in which raftmark ab reports them.
 var metrics = []Metric{
 	{Name: Throughput, Label: "throughput", Unit: PerSecond, HigherIsBetter: true, Robust: true, AB: loaded("ops/s", 0)},
 	{Name: ResponseP50, Label: "p50 latency", Unit: Micros, Robust: true},
@@ -53,8 +53,8 @@ var metrics = []Metric{
 	{Name: LatencyDebt, Label: "latency debt", Unit: OpSeconds, Secondary: true},
 }
 
-// fields lists the stored metrics of each source, in the order of the exports. The arguments of field are the metric,
-// the struct field, and the spellings in benchfmt.txt, summary.csv and the CI files.
+// fields lists the stored metrics of each source, in export order. The arguments of field are the metric, the struct
+// field, and the names in benchfmt.txt, summary.csv and the CI files.
 var fields = map[Source][]Field{
 	Steady: {
 		field(Throughput, "AchievedPerS", "ok/s", "achieved", ""), // not tracked in CI: the rate is an input
@@ -71,7 +71,7 @@ var fields = map[Source][]Field{
 		field(Allocations, "AllocsPerOp", "allocs/op", "allocs_per_op", "allocations"),
 	},
 	Knee: {
-		field(Throughput, "KneePerS", "op/s", "", ""), // the other exports have the median over the runs
+		field(Throughput, "KneePerS", "op/s", "", ""), // the other exports use the median across runs
 	},
 	Fault: {
 		field(Outage, "OutageMs", "outage-sec", "outage", "outage"),

@@ -1,12 +1,13 @@
 // Package procs sets GOMAXPROCS for a node that shares its CPUs with the other nodes of its cluster.
 //
-// With several Ps, Go wakes a second thread whenever one goroutine hands work to another. That thread takes a CPU from
-// another node, and mostly finds nothing to do. With one P, a node works like an event loop: handoffs are free, and
-// requests that arrive meanwhile form a batch. But a goroutine that computes or waits for the disk then delays every
-// request, so such work must borrow the other Ps:
+// With several Ps (the Go scheduler's logical processors), Go wakes a second thread whenever one goroutine hands work
+// to another. That thread takes a CPU from another node, and usually finds no work. With one P, a node behaves like an
+// event loop: goroutine handoffs are cheap, and requests that arrive during processing form a batch. However, a
+// goroutine that computes or waits for the disk then delays every request, so such work must temporarily restore
+// GOMAXPROCS, which this package calls borrowing:
 //
 //	limiter.Borrow()
 //	defer limiter.Return()
 //
-// A change stops the world briefly, so it is not for every request.
+// Changing GOMAXPROCS briefly stops the world, so do not borrow per request.
 package procs

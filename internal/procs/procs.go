@@ -7,16 +7,17 @@ import (
 	"time"
 )
 
-// Limiter keeps GOMAXPROCS at 1 while it has no borrowers. A nil Limiter does nothing.
+// Limiter keeps GOMAXPROCS at 1 unless a [Limiter.Borrow] is outstanding. A nil Limiter does nothing.
 type Limiter struct {
-	all int // GOMAXPROCS before Share
+	all int // original value of GOMAXPROCS
 
 	mu        sync.Mutex
 	borrowers int
 }
 
 // Share returns a Limiter if the host runs at least as many nodes as it has CPUs, and the environment variable
-// GOMAXPROCS is not set. Otherwise it returns nil. The caller is the first borrower.
+// GOMAXPROCS is not set. Otherwise it returns nil. The Limiter starts with one outstanding Borrow, which the caller
+// must release with Return.
 func Share(nodes int) *Limiter {
 	if all := runtime.GOMAXPROCS(0); nodes >= max(all, 2) && os.Getenv("GOMAXPROCS") == "" {
 		return &Limiter{all: all, borrowers: 1}
@@ -24,7 +25,7 @@ func Share(nodes int) *Limiter {
 	return nil
 }
 
-// Borrow gives the process all its Ps until the matching [Limiter.Return].
+// Borrow restores the original GOMAXPROCS until the matching [Limiter.Return].
 func (l *Limiter) Borrow() { l.add(1) }
 
 // Return ends a [Limiter.Borrow].
@@ -50,8 +51,8 @@ func YieldIfSingle() {
 	}
 }
 
-// Blocking borrows the Ps for as long as a repeated system call, such as fsync, is slow. The runtime lets a call keep
-// its P for up to about a millisecond. Blocking is not safe for concurrent use.
+// Blocking restores GOMAXPROCS while a repeated system call, such as fsync, is slow. This is needed because a blocked
+// call can hold its P for up to about a millisecond. Blocking is not safe for concurrent use.
 type Blocking struct {
 	Limiter *Limiter
 	slow    int
@@ -59,10 +60,10 @@ type Blocking struct {
 
 const (
 	slowCall  = 2 * time.Millisecond
-	slowCalls = 8 // in a row, before the Ps are borrowed
+	slowCalls = 8 // consecutive slow calls that trigger a Borrow
 )
 
-// Took records the duration of a call. Took(0) releases any borrowed Ps.
+// Took records the duration of a call. Took(0) releases any outstanding Borrow.
 func (b *Blocking) Took(d time.Duration) {
 	switch {
 	case d < slowCall:
@@ -77,10 +78,11 @@ func (b *Blocking) Took(d time.Duration) {
 	}
 }
 
-// Handle passes a Limiter through the options of public packages without adding its methods to their API.
+// Handle is an opaque reference to a Limiter. Public option structs use it, so that the Limiter's methods do not become
+// part of their API.
 type Handle struct{ limiter *Limiter }
 
-// Handle returns the handle of l, which may be nil.
+// Handle returns a handle for l. The receiver may be nil.
 func (l *Limiter) Handle() Handle { return Handle{l} }
 
 // Of returns the Limiter of h, or nil.

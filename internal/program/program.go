@@ -7,7 +7,8 @@ import (
 	"slices"
 )
 
-// Arguments that start this program as a child: "node" with ExitWithParent, or one of the other commands.
+// Command-line arguments for running this executable as a child process. ExitWithParent is a flag of the "node"
+// command, and the others are subcommands.
 const (
 	ExitWithParent = "--exit-with-parent"
 	ExchangeEnd    = "exchange-end"

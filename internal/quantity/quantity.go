@@ -22,7 +22,7 @@ func Share(text string) (share float64, ok bool) {
 	if share, ok = Number(number); !ok || !percent {
 		return share, ok
 	}
-	// Note: division by 100 would round twice, and 0.07% would differ from 0.0007.
+	// Shift the decimal exponent. Dividing by 100 would round twice, so that 0.07% would differ from 0.0007.
 	return Number(strconv.FormatFloat(share, 'f', -1, 64) + "e-2")
 }
 
@@ -98,7 +98,7 @@ func PerSecond(text string) (perS float64, ok bool) {
 
 // whole parses a number and multiplies it by unit. ok is false unless the product is an integer.
 func whole(text string, unit int64) (n int64, ok bool) {
-	if n, err := strconv.ParseInt(plain(text), 10, 64); err == nil { // exact at any magnitude
+	if n, err := strconv.ParseInt(plain(text), 10, 64); err == nil { // avoids float64 rounding of large integers
 		return n * unit, n <= math.MaxInt64/unit && n >= math.MinInt64/unit
 	}
 	value, ok := Number(text)

@@ -5,7 +5,7 @@ import (
 	"strconv"
 )
 
-// ShareFlag is the value of a flag that accepts a share: 0.01 or 1%.
+// ShareFlag is a flag value that accepts a fraction or a percentage: 0.01 or 1%.
 type ShareFlag float64
 
 // Set implements flag.Value.

@@ -5,10 +5,10 @@ import (
 	"strings"
 )
 
-// word matches a word. A file name, a path, or a key with its value is one word.
+// word matches one word. File names, paths and key=value pairs count as single words.
 var word = regexp.MustCompile(`[\pL\d][\pL\d_./=-]*`)
 
-// Words capitalizes the names of transports in a text.
+// Words converts the transport names in text to upper case.
 func Words(text string) string {
 	return word.ReplaceAllStringFunc(text, func(found string) string {
 		if name := strings.TrimRight(found, "./-"); name == "tcp" || name == "tls" || name == "quic" {
@@ -18,7 +18,7 @@ func Words(text string) string {
 	})
 }
 
-// Arm returns an arm's label as a page shows it: "TCP", "disconnect hints" or "no disconnect hints".
+// Arm formats an arm's label for display, such as "TCP", "disconnect hints" or "no disconnect hints".
 func Arm(label string) string {
 	if name, ok := strings.CutSuffix(label, " false"); ok && !strings.Contains(name, ",") {
 		return "no " + name

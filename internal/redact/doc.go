@@ -7,8 +7,8 @@
 //	r := redact.New(password).WithEnvironment(os.Environ()).WithCommands(kill)
 //	fmt.Println(r.Command(kill)) // redis-cli -a REDACTED shutdown
 //
-// A Redactor removes the secrets that it knows, and any value in a form that usually carries one: -a and --password,
+// A Redactor removes registered secrets, and any value that matches a common pattern for secrets: -a and --password,
 // assignments such as PGPASSWORD=, credentials in URLs and HTTP headers. A reference such as "$REDISCLI_AUTH" is kept.
 //
-// It cannot recognize an unknown secret in an unusual form, such as a positional argument.
+// It cannot recognize an unregistered secret outside these patterns, such as a positional argument.
 package redact

@@ -10,15 +10,15 @@ const (
 	secretName = `(?:[\w.-]*(?:password|passwd|passphrase|secret|token|(?:api|access|secret)[_-]?key)|` +
 		`(?:[\w.-]*[_.-])?(?:pass|auth)|[\w.-]*_pwd|sshpass|requirepass|masterauth)`
 	secretFlag = `--?(?i:` + secretName + `)`
-	// wordStart precedes a word, and sameCommand skips to a later word of the same simple command.
+	// wordStart matches the boundary before a shell word. sameCommand skips to a later word of the same simple command.
 	wordStart   = `(?:^|[\s'"(;&|])`
 	sameCommand = `\b(?:(?:[^;&|\n]|\b&\b|\\\n)*?\s)?`
-	// commandStart precedes the name of a program. An error message quotes a command after a colon.
+	// commandStart matches the text before a program name. That includes ": ", after which error messages quote commands.
 	commandStart = `(?:^|^--[\w-]+=|[;&|('"\n]|: )\s*(?:(?:sudo|if|while|until|!|\w+=\S*|ssh [^\s-]\S*)\s+)*(?:\S*/)?`
 	quotedWord   = `'[^']*'|"[^"]*"`
 )
 
-// beforeSecret matches the text in front of a shell word that is a secret.
+// beforeSecret holds patterns for the text that immediately precedes a secret.
 var beforeSecret = []*regexp.Regexp{
 	regexp.MustCompile(wordStart + secretFlag + `[ \t]+`),
 	regexp.MustCompile(`(?i)(?:^|[^\w.-])` + secretName + `(?:=|\\?":[ \t]*)`),
@@ -33,30 +33,31 @@ var beforeSecret = []*regexp.Regexp{
 }
 
 var (
-	// optionA is the password option of redis-cli, and of scripts that wrap it.
+	// optionA matches the password option of redis-cli, and of scripts that wrap it.
 	optionA = regexp.MustCompile(wordStart + `-a[ \t]+`)
 	// otherA matches the start of a command in which -a has another meaning.
 	otherA = regexp.MustCompile(`(?:^|[\s'"(;&|/=])(?:cp|rsync|ls|ps|tee|uname|grep|pgrep|pkill|ss|netstat|docker \w+|` +
 		`podman \w+|ssh(?:[ \t]+-\w+|[ \t]+-[FiJlop][ \t]+\S+)*)(?:[ \t]+-\w+)*[ \t]*$|` +
 		commandStart + `(?:ansible|pkill|test|\[)(?:[ \t](?:[^;&|(\x60\n'"]|` + quotedWord + `)*)?$`)
-	// userAndPassword is the option of curl and etcdctl.
+	// userAndPassword matches the USER: prefix of the -u and --user options of curl and etcdctl.
 	userAndPassword = regexp.MustCompile(`\b(?:curl|etcdctl)` + sameCommand +
 		`(?:-u[ \t]*|--user[ \t=]+)(['"]?)[A-Za-z][\w.@-]*:`)
 	// inURL captures the scheme and the user information. A password may contain any unescaped punctuation.
 	inURL = regexp.MustCompile(`\b([A-Za-z][A-Za-z0-9+.-]*)://([^\s/:'"]*(?::\S*)?)@`)
 	// inSSHURL captures the password of an ssh:// URL, which may be part of a comma-separated list of hosts.
 	inSSHURL = regexp.MustCompile(`ssh://[^\s/:'",]*:([^\s,]*)@`)
-	// portAndPath follows the host name in an ssh:// URL: an at sign after it is not the end of user information.
+	// portAndPath matches a port and path after the host of an ssh:// URL. An @ after them does not mark credentials.
 	portAndPath = regexp.MustCompile(`^\d+[/=:]`)
 	// toSudo captures a password that is piped to sudo.
 	toSudo = regexp.MustCompile(`\becho[ \t]+([^|;&\n]*[^|;&\s])[ \t]*\|[ \t]*sudo[ \t]+(?:-\w+[ \t]+)*-S\b`)
-	// reference is a word that tells the shell where to find the secret. A bare $word may be the secret itself.
+	// reference matches a shell variable or command substitution, which only refers to a secret. An unquoted lower-case
+	// $word does not match, because it may be a literal password.
 	reference = regexp.MustCompile(`^(?:\\?"?\\?\$(?:[A-Z_][A-Z0-9_]*|\{\w+\})|\\?"\\?\$\w+)\\?"?$|^\\?"?\\?\$\(`)
-	// toggle is a value that enables or disables a feature, as in auth=off.
+	// toggle matches a value that enables or disables a feature, as in auth=off.
 	toggle = regexp.MustCompile(`(?i)^(?:on|off|yes|no|true|false|none)$`)
 )
 
-// usualForms finds the values that are secrets by their position in a command.
+// usualForms finds secrets by common patterns, such as password flags and credentials in URLs.
 func usualForms(text string) (spans []span) {
 	add := func(from, to int) {
 		if to > from && !reference.MatchString(text[from:to]) && !toggle.MatchString(text[from:to]) &&
@@ -83,7 +84,7 @@ func usualForms(text string) (spans []span) {
 		add(m[2], m[3])
 	}
 	for _, m := range inURL.FindAllStringSubmatchIndex(text, -1) {
-		if !strings.HasSuffix(text[m[2]:m[3]], "ssh") { // without a colon: redis://PASSWORD@host, https://TOKEN@host
+		if !strings.HasSuffix(text[m[2]:m[3]], "ssh") { // also covers redis://PASSWORD@host and https://TOKEN@host
 			add(m[4]+strings.Index(text[m[4]:m[5]], ":")+1, m[5])
 		}
 	}
@@ -115,7 +116,7 @@ func wordEnd(text string, start int) int {
 			inner = ""
 		case inner != "":
 		case token == outer && i > start, len(token) == 1 && strings.Contains(" \t\n;&|<>()", token),
-			strings.HasPrefix(text[i:], ": "): // an error message continues
+			strings.HasPrefix(text[i:], ": "): // end of a command quoted in an error message
 			return i
 		case token == `'`, token == `"`, token == `'\''`, token == `\"` && outer == `"`:
 			inner = token

@@ -12,14 +12,15 @@ import (
 // Mask replaces each secret.
 const Mask = "REDACTED"
 
-// distinctMin is the minimum length of a secret that is removed wherever it appears. A shorter one would match
-// unrelated text, and the masks would reveal it.
+// distinctMin is the minimum length of a secret that is removed wherever it appears. A shorter secret would also match
+// unrelated text, and the position of the masks would reveal it.
 const distinctMin = 8
 
-// Redactor removes secrets from text. The zero value knows no secret and removes the usual forms only.
+// Redactor removes secrets from text. The zero value has no registered secrets, and only removes values that match
+// common patterns, such as password flags.
 type Redactor struct{ secrets []string }
 
-// New returns a Redactor that knows the secrets, also in their shell-quoted, Go-quoted and URL-encoded spellings.
+// New returns a Redactor that removes the given secrets, including their shell-quoted, Go-quoted and URL-encoded forms.
 func New(secrets ...string) Redactor { return Redactor{}.with(secrets) }
 
 func (r Redactor) with(secrets []string) Redactor {
@@ -39,8 +40,9 @@ func (r Redactor) with(secrets []string) Redactor {
 
 var secretVariable = regexp.MustCompile(`(?i)^` + secretName + `$`)
 
-// WithEnvironment adds the values of variables such as REDISCLI_AUTH and GITHUB_TOKEN, given as by os.Environ: the
-// user's shell may have expanded them into a command. Short values, such as "true", are ignored.
+// WithEnvironment adds the values of variables such as REDISCLI_AUTH and GITHUB_TOKEN as secrets, because the user's
+// shell may have expanded them into a command. environ has the format of os.Environ. Short values, such as "true", are
+// ignored.
 func (r Redactor) WithEnvironment(environ []string) Redactor {
 	var secrets []string
 	for _, pair := range environ {
@@ -52,8 +54,8 @@ func (r Redactor) WithEnvironment(environ []string) Redactor {
 	return r.with(secrets)
 }
 
-// WithCommands adds the secrets that the commands contain in one of the usual forms: a command may print them.
-// These are guesses, so short values are ignored.
+// WithCommands adds the secrets that it detects in the commands, because a command may print them. Detection is
+// heuristic, so short values are ignored.
 func (r Redactor) WithCommands(commands ...string) Redactor {
 	var secrets []string
 	for _, command := range commands {
@@ -73,10 +75,11 @@ func (r Redactor) WithCommands(commands ...string) Redactor {
 // span is the byte range [from, to) of a secret.
 type span struct{ from, to int }
 
-// Text returns text with each secret replaced by [Mask]. It finds a short secret only in one of the usual forms.
+// Text returns text with each secret replaced by [Mask]. A short secret is replaced only if it appears in a common
+// pattern, such as after a password flag.
 func (r Redactor) Text(text string) string { return r.mask(text, false) }
 
-// Command is like Text, for a command or its output. It also replaces a short secret that is a whole shell word.
+// Command is like Text, but for a command or its output. It also replaces a short secret that is a whole shell word.
 func (r Redactor) Command(text string) string { return r.mask(text, true) }
 
 func (r Redactor) mask(text string, command bool) string {
@@ -96,7 +99,7 @@ func (r Redactor) mask(text string, command bool) string {
 	return out.String() + text[done:]
 }
 
-// known finds the known secrets.
+// known returns the positions of the registered secrets in text.
 func (r Redactor) known(text string, command bool) (spans []span) {
 	for _, secret := range r.secrets {
 		for from := 0; ; from++ {

@@ -1,5 +1,5 @@
-// Package settings copies settings between structs by field name. A setting is declared where it is used and again
-// where users provide it, and no code in between has to name it.
+// Package settings copies settings between structs by field name. A setting is declared in the user-facing
+// configuration and in the options of the package that uses it. No glue code is needed to copy it.
 //
 //	"append_streams=2" ──Set──► server.Config.AppendStreams ──Pass──► transport.Options.AppendStreams
 //

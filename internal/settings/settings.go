@@ -15,9 +15,9 @@ import (
 	"github.com/raftmark/raftmark/internal/textfile"
 )
 
-// Pass copies the nonzero fields of the struct from to the fields with the same names in the struct that to points to.
-// The two fields must have the same type, or both be integers, such as a byte count and an int. Other fields with the
-// same name are unrelated, and are skipped. If a destination field is a nonzero struct, Pass merges it recursively.
+// Pass copies each nonzero field of the source struct (from) to the field with the same name in the destination struct
+// (*to). The two fields must have the same type, or both be integers, such as a byte count and an int. Fields with
+// incompatible types are skipped. If a destination field is a nonzero struct, Pass merges it recursively.
 func Pass(to, from any) {
 	target, source := reflect.ValueOf(to).Elem(), reflect.ValueOf(from)
 	for _, f := range reflect.VisibleFields(target.Type()) {
@@ -40,8 +40,8 @@ func Pass(to, from any) {
 
 func whole(t reflect.Type) bool { return t.Kind() == reflect.Int || t.Kind() == reflect.Int64 }
 
-// Set parses text as a YAML value, and stores it in the struct that to points to. key is the field's YAML path, such as
-// "raft.tail_bytes_max". If once is true, a field that is already set is an error.
+// Set parses text as a YAML value, and stores it in a field of the struct *to. key is the field's YAML path, such as
+// "raft.tail_bytes_max". If once is true, Set returns an error if the field is already set.
 func Set(to any, key, text string, once bool) error {
 	field := reflect.ValueOf(to).Elem()
 	for part := range strings.SplitSeq(key, ".") {

@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/internal/clock"
 )
 
-// Margin is the final part of a wait that must use [For], because a runtime timer can be late by that much.
+// Margin is how late a runtime timer can fire. To be precise, a caller must use [For] for this last part of a wait.
 const Margin = 1500 * time.Microsecond
 
 // For sleeps for d. It makes no system call if d is not positive.
@@ -19,19 +19,19 @@ func For(d time.Duration) {
 	}
 }
 
-// NewPacer tunes the calling thread for precise wake-ups, and returns a function that sleeps until a time on the clock.
+// NewPacer tunes the calling thread for precise wake-ups. until sleeps until the given reading of the clock, and
 // release restores the thread's settings.
 //
-// Note: reading a timerfd through the runtime's poller was neither cheaper nor more precise.
+// Reading a timerfd through the runtime's poller is neither cheaper nor more precise.
 func NewPacer(clock.Clock) (until func(time.Duration), release func()) {
 	slack, err := Slack()
 	if err != nil {
 		slack = 50 * time.Microsecond // the kernel's default
 	}
-	_ = SetSlack(time.Nanosecond) // on failure, wake-ups are later, which the caller measures
+	_ = SetSlack(time.Nanosecond) // best effort; the caller measures any late wake-ups
 	restoreSlice := ShortSlice()
 	until = func(at time.Duration) {
-		ts := unix.NsecToTimespec(int64(at)) // clock.Clock reads the same clock
+		ts := unix.NsecToTimespec(int64(at)) // clock.Clock also uses CLOCK_MONOTONIC
 		_ = unix.ClockNanosleep(unix.CLOCK_MONOTONIC, unix.TIMER_ABSTIME, &ts, nil)
 	}
 	release = func() {

@@ -12,8 +12,8 @@ func Of(key []byte) int {
 			key = key[open+1 : open+1+length]
 		}
 	}
-	// CRC-16/XMODEM, polynomial 0x1021. It processes a whole byte per step without branches, because it runs between an
-	// operation's intended and actual send times.
+	// Compute CRC-16/XMODEM (polynomial 0x1021). The loop handles one byte per iteration without branches, because its run
+	// time adds to the load generator's send lag.
 	crc := uint16(0)
 	for _, b := range key {
 		x := crc>>8 ^ uint16(b)

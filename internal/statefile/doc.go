@@ -8,5 +8,5 @@
 //	err = file.Save(view.Index(), view.Stream)
 //
 // The state machine defines the content and detects its corruption. A crash leaves either the old or the new state.
-// The first disk error is sticky.
+// After a disk error, all later writes return that error.
 package statefile

@@ -19,8 +19,8 @@ const Name = "STATE"
 
 const temporaryName = Name + ".tmp"
 
-// File holds the last persisted state of an in-memory state machine, as a stream that is replaced atomically. Its first
-// error is sticky.
+// File stores the last persisted state of an in-memory state machine, and replaces it atomically. After a disk error,
+// all later writes return that error.
 type File struct {
 	fs  vfs.FS
 	dir string
@@ -56,7 +56,7 @@ func Open(fsys vfs.FS, dir string, load func(io.Reader) (raft.Index, error)) (*F
 
 func (f *File) path(name string) string { return f.fs.PathJoin(f.dir, name) }
 
-// Failure returns the holder of the file's first error. It returns nil if f is nil.
+// Failure returns the object that records the file's first disk error. It returns nil if f is nil.
 func (f *File) Failure() *storage.Failure {
 	if f == nil {
 		return nil
@@ -96,7 +96,7 @@ func (f *File) write(index raft.Index, stream func(write func([]byte) error) err
 	return nil
 }
 
-// writeFile writes the stream to a temporary file, and renames that over the state file. If the stream fails with
+// writeFile writes the stream to a temporary file, and renames it to the state file. If the stream fails with
 // raft.ErrClosed, closed is true and the state file is unchanged.
 func (f *File) writeFile(stream func(write func([]byte) error) error) (closed bool, err error) {
 	file, err := f.fs.Create(f.path(temporaryName), vfs.WriteCategoryUnspecified)

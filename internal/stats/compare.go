@@ -11,13 +11,13 @@ import (
 )
 
 const (
-	// alpha is the probability that any interval of a family misses its true value.
+	// alpha is the family-wise error rate: the probability that any of a set of intervals misses its true value.
 	alpha = 0.05
 	// DefaultMargin is the relative difference below which two groups are equivalent.
 	DefaultMargin = 0.10
 	// MoreRunsMax caps [Comparison.MoreRuns].
 	MoreRunsMax = 1000
-	// runsMin is the number of runs recommended when the spread is unknown.
+	// runsMin is the recommended number of runs if the variance is unknown.
 	runsMin = 3
 )
 
@@ -26,12 +26,12 @@ type Group struct {
 	Values []float64
 	// LowerBound is set if the true values may be larger, such as latencies under overload.
 	LowerBound bool
-	// Step is the factor between adjacent values if they lie on a grid, such as the rates of a saturation search.
-	// Zero means continuous values. Runs that agree only because of the grid do not narrow the interval.
+	// Step is the ratio between adjacent values if they are quantized to a geometric grid, such as the rates of a
+	// saturation search. Zero means continuous values. The interval is widened by the quantization error.
 	Step float64
 }
 
-// Mean returns the geometric mean, which is what the rule compares.
+// Mean returns the geometric mean, which is the statistic that [Rule] compares.
 func (g Group) Mean() float64 { return stat.GeometricMean(g.Values, nil) }
 
 // Outcome is the decision of a comparison.
@@ -45,33 +45,34 @@ const (
 	Inconclusive Outcome = "inconclusive"
 )
 
-// Rule is the comparison rule with its parameters. The zero value is one comparison of a metric where lower is better.
+// Rule holds the parameters for comparing two groups. The zero value describes a single comparison of a metric for
+// which lower is better.
 type Rule struct {
-	// Comparisons is the number of comparisons in the family: all that are reported together.
+	// Comparisons is the number of comparisons that are reported together, for the Bonferroni correction.
 	Comparisons    int
 	HigherIsBetter bool
 	// Margin is the relative difference within which groups are equivalent. Zero means DefaultMargin.
 	Margin float64
-	// Noise is a relative difference that is expected without any change, such as between separate invocations.
-	// Better and Worse require the uncorrected interval to lie beyond it.
+	// Noise is the noise floor: the relative difference that is expected without any change, such as between separate
+	// invocations. An outcome of Better or Worse requires the uncorrected interval to lie beyond the noise floor.
 	Noise float64
 }
 
 // Comparison is a ratio with its confidence interval and the decision.
 type Comparison struct {
 	Ratio     float64 // NaN if a group is empty or has a value that is not positive and finite
-	Low, High float64 // 0 and +Inf where the data do not bound the ratio
+	Low, High float64 // 0 or +Inf if the ratio is unbounded on that side
 	Outcome   Outcome
-	// MoreRuns estimates the additional runs per group that would decide an inconclusive comparison, if ratio and spread
-	// stay as measured. It is 0 if more runs cannot decide it.
+	// MoreRuns estimates how many additional runs per group would decide an inconclusive comparison, if the ratio and the
+	// variance stay as measured. It is 0 if more runs would not help.
 	MoreRuns int
 }
 
 // Differs reports whether the outcome is Better or Worse.
 func (c Comparison) Differs() bool { return c.Outcome == Better || c.Outcome == Worse }
 
-// Compare returns the ratio of b to a. The outcome describes b. Equivalent takes precedence: a difference that is
-// significant but certainly within the margin is reported as equivalent.
+// Compare returns the ratio of b to a. The outcome describes b relative to a. Equivalent takes precedence: a
+// significant difference whose whole interval is within the margin is reported as equivalent.
 func (r Rule) Compare(a, b Group) Comparison {
 	return r.contrast([]term{{summarize(a), -1}, {summarize(b), 1}})
 }
@@ -99,7 +100,7 @@ func (r Rule) Regression(a, b Group, limit float64) Comparison {
 	})
 }
 
-// P returns the two-sided p-value of the hypothesis that a and b do not differ, corrected like the interval.
+// P returns the two-sided, Bonferroni-corrected p-value for the null hypothesis that a and b do not differ.
 func (r Rule) P(a, b Group) float64 {
 	terms := []term{{summarize(a), -1}, {summarize(b), 1}}
 	center := estimate(terms)
@@ -114,7 +115,7 @@ func (r Rule) P(a, b Group) float64 {
 	return min(1, 2*tail*float64(max(1, r.Comparisons)))
 }
 
-// summary is a group on the log scale.
+// summary holds the statistics of a group's logarithms.
 type summary struct {
 	n              int // 0 if the group is unusable
 	mean, variance float64
@@ -159,7 +160,8 @@ func (r Rule) contrast(terms []term) Comparison {
 	return r.evaluate(terms, func(more int) Outcome { return r.decide(terms, more) })
 }
 
-// evaluate estimates a contrast. outcome returns the decision if each group had the given number of extra runs.
+// evaluate estimates a contrast. The callback outcome returns the decision that would result if each group had the
+// given number of additional runs.
 func (r Rule) evaluate(terms []term, outcome func(more int) Outcome) Comparison {
 	if len(terms) == 0 || slices.ContainsFunc(terms, func(t term) bool { return t.n == 0 }) {
 		return Comparison{Ratio: math.NaN(), High: math.Inf(1), Outcome: Inconclusive}
@@ -177,8 +179,8 @@ func (r Rule) evaluate(terms []term, outcome func(more int) Outcome) Comparison 
 	return c
 }
 
-// spread returns the standard error of a contrast, its degrees of freedom (Welch-Satterthwaite) and the maximum error
-// that grids add, with the given number of extra runs per group. ok is false if a group has fewer than two runs.
+// spread returns the standard error of a contrast, its degrees of freedom (Welch-Satterthwaite) and the maximum
+// quantization error, with the given number of extra runs per group. ok is false if a group has fewer than two runs.
 func spread(terms []term, more int) (deviation, freedom, grid float64, ok bool) {
 	var variance, squares float64
 	for _, t := range terms {
@@ -215,8 +217,8 @@ func (r Rule) interval(terms []term, more int) (low, high float64) {
 	return low, high
 }
 
-// decide returns the outcome with the given number of extra runs per group. The correction guards against false
-// positives. Applying it to the noise floor too would halve the power for small differences.
+// decide returns the outcome with the given number of extra runs per group. The Bonferroni correction guards against
+// false positives. It is not applied to the noise floor test, where it would halve the power for small differences.
 func (r Rule) decide(terms []term, more int) Outcome {
 	low, high := r.interval(terms, more)
 	singleLow, singleHigh := low, high
@@ -227,7 +229,7 @@ func (r Rule) decide(terms []term, more int) Outcome {
 	switch {
 	case low >= -margin && high <= margin:
 		return Equivalent
-	case !(low > 0 && singleLow > noise || high < 0 && singleHigh < -noise): // also if a bound is NaN
+	case !(low > 0 && singleLow > noise || high < 0 && singleHigh < -noise): // also true if a bound is NaN
 		return Inconclusive
 	case (low > 0) == r.HigherIsBetter:
 		return Better

@@ -1,4 +1,4 @@
-// Package stats is the project's statistics: quantiles, confidence intervals and the comparison rule.
+// Package stats provides the project's statistical methods: quantiles, confidence intervals and the comparison rule.
 //
 // # Quantiles
 //
@@ -12,25 +12,26 @@
 //	c := stats.Rule{Comparisons: 4}.Compare(stats.Group{Values: base}, stats.Group{Values: candidate})
 //	fmt.Println(c.Ratio, c.Low, c.High, c.Outcome)
 //
-// The unit is the run, or the trial of a fault. The operations of one run are not independent and must not be passed
-// as values. The estimate is the ratio of the geometric means. Its interval is Welch's t interval on the logarithms,
-// with Bonferroni's correction: all intervals of one family contain their true ratios with a probability of 95%.
+// The sampling unit is one run, or one fault trial. The operations of one run are not independent and must not be
+// passed as values. The estimate is the ratio of the geometric means. Its interval is Welch's t interval on the
+// logarithms, with Bonferroni's correction: all intervals of one family contain their true ratios with a probability of
+// 95%.
 //
 // The interval assumes roughly log-normal values. A rank test assumes less, but cannot give a 95% interval for three
 // runs per side, however large the difference. An outlier widens the interval, so it tends to make the outcome
 // inconclusive. The tests measure coverage and false positives on skewed, unequal and contaminated samples. With
 // three runs and very unequal spreads, coverage is a few percent below the nominal level.
 //
-// [Comparison.MoreRuns] assumes that ratio and spread stay as measured, so that many runs decide in about half of all
-// attempts. [Rule.Regression] is the one-sided form for gates.
+// [Comparison.MoreRuns] assumes that the ratio and the variance stay as measured, so the suggested number of runs is
+// sufficient about half of the time. [Rule.Regression] is the one-sided form for gates.
 //
 // # Sequential comparison
 //
-// [Rule] needs a sample size that is fixed in advance. [Sequence] is for an experiment that stops as soon as it can
-// decide. Its unit is the [Block], and its interval inverts the anytime-valid t test (the right-Haar mixture of Lai,
-// 1976). That test is exact for normal blocks. Trimming within a block brings heavy-tailed rounds close to that, and
-// the tests measure the error rates with skewed, contaminated and unequally noisy blocks. If the candidate is much
-// noisier than the base, the error rates are up to three times their bounds.
+// [Rule] needs a sample size that is fixed in advance. [Sequence] is for an experiment that stops as soon as the result
+// is conclusive. Its sampling unit is the [Block], and its interval inverts the anytime-valid t test (the right-Haar
+// mixture of Lai, 1976). That test is exact for normally distributed blocks. Trimming within a block makes heavy-tailed
+// rounds approximately normal, and the tests measure the error rates with skewed, contaminated and unequally noisy
+// blocks. If the candidate is much noisier than the base, the error rates are up to three times their bounds.
 //
 // # Matrices
 //

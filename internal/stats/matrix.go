@@ -9,12 +9,12 @@ import (
 
 // Cell is one configuration of a matrix.
 type Cell struct {
-	Levels []string // its value on each axis
+	Levels []string // the cell's level on each axis
 	Group
 }
 
-// Matrix is a factorial experiment for one metric. Cells may be missing: two levels of an axis are compared only where
-// both were measured with the same values of all other axes, so a missing cell cannot pass for an effect.
+// Matrix is a factorial experiment for one metric. Cells may be missing. Two levels of an axis are compared only
+// between cells that agree on all other axes, so a missing cell cannot be mistaken for an effect.
 type Matrix struct {
 	cells     []Cell
 	summaries []summary
@@ -38,7 +38,7 @@ func NewMatrix(cells []Cell) *Matrix {
 	return m
 }
 
-// Comparisons returns the size of the family that [Matrix.Effects] selects from: every pair of levels of every axis,
+// Comparisons returns the number of comparisons that [Matrix.Effects] considers: every pair of levels on every axis,
 // and every interaction of two such pairs.
 func (m *Matrix) Comparisons() (n int) {
 	before := 0
@@ -57,7 +57,7 @@ type Effect struct {
 	Axis     int
 	From, To string
 	Comparison
-	// Given holds the same change at each level of the axes that it depends on. It is empty if no interaction was
+	// Given holds the effect at each level of every axis that interacts with this axis. It is empty if no interaction was
 	// detected.
 	Given []ConditionalEffect
 }
@@ -79,7 +79,8 @@ func (m *Matrix) Effects(r Rule) []Effect {
 			continue
 		}
 		e.Comparison = r.contrast(m.terms(matched, 1))
-		// The axis is equivalent only if all its levels are, including noisier ones between the extremes.
+		// Report equivalence only if all pairs of levels are equivalent. Intermediate levels may be noisier than the
+		// extremes.
 		for i, from := range m.levels[axis] {
 			for _, to := range m.levels[axis][:i] {
 				if e.Outcome != Equivalent {
@@ -126,7 +127,8 @@ func (m *Matrix) largestChange(axis int) (e Effect, matched []pair) {
 	return e, matched
 }
 
-// match pairs the cells at two levels of an axis. Two lower bounds say nothing about their ratio and are left out.
+// match pairs the cells at two levels of an axis. It omits a pair if both cells are lower bounds, because their ratio
+// is unknown.
 func (m *Matrix) match(axis int, from, to string) (matched []pair) {
 	context := func(c Cell) string {
 		var key []byte
@@ -154,7 +156,7 @@ func (m *Matrix) match(axis int, from, to string) (matched []pair) {
 	return matched
 }
 
-// terms returns the mean change over the pairs, multiplied by sign.
+// terms returns the contrast terms for the mean change over the pairs, multiplied by sign.
 func (m *Matrix) terms(matched []pair, sign float64) []term {
 	terms := make([]term, 0, 2*len(matched))
 	for _, p := range matched {
@@ -164,7 +166,8 @@ func (m *Matrix) terms(matched []pair, sign float64) []term {
 	return terms
 }
 
-// interaction returns the change at each level of another axis, if the largest and the smallest of them differ.
+// interaction returns the effect at each level of another axis. It returns nil unless the largest and the smallest of
+// these effects differ significantly.
 func (m *Matrix) interaction(r Rule, matched []pair, axis int) []ConditionalEffect {
 	var byLevel [][]pair
 	for _, level := range m.levels[axis] {
@@ -185,9 +188,9 @@ func (m *Matrix) interaction(r Rule, matched []pair, axis int) []ConditionalEffe
 	return given
 }
 
-// Best returns the index of the cell with the best geometric mean, followed by the cells that were not shown to be
-// worse than it. It corrects for all pairs of cells, because the data choose the best one. If lower is better, a cell
-// with only a lower bound comes after all others.
+// Best returns the index of the cell with the best geometric mean, followed by the cells that are not significantly
+// worse. It corrects for all pairs of cells, because the best cell is selected from the same data. If lower is better,
+// cells that are only lower bounds rank last.
 func (m *Matrix) Best(r Rule) []int {
 	var usable []int
 	for i, s := range m.summaries {

@@ -8,7 +8,7 @@ import (
 	"gonum.org/v1/gonum/stat/distuv"
 )
 
-// Rank returns the position of the q-quantile among n sorted values, from 1: the first position with at least a
+// Rank returns the 1-based position of the q-quantile among n sorted values: the first position with at least a
 // fraction q of the values at or below it.
 func Rank(n int, q float64) int { return max(1, min(n, int(math.Ceil(q*float64(n))))) }
 
@@ -52,7 +52,7 @@ func Poisson(n int) (low, high float64) {
 
 // InHistogram returns the q-quantile of a histogram. At 0.5 it is the median.
 //
-// Note: HdrHistogram rounds to the nearest rank, which can be the one below and understates the quantile.
+// It computes the rank itself, because HdrHistogram rounds to the nearest rank, which can understate the quantile.
 func InHistogram(h *hdrhistogram.Histogram, q float64) float64 {
 	n := int(h.TotalCount())
 	at := func(rank int) float64 { return float64(h.ValueAtQuantile(100 * float64(rank) / float64(n))) }

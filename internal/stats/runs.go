@@ -3,7 +3,7 @@ package stats
 import "slices"
 
 // MedianOfRuns returns the median of each point across runs that measured the same points. For an even number of runs,
-// between combines the middle two.
+// it calls the function between to combine the two middle values.
 func MedianOfRuns[P any](runs [][]P, order func(a, b P) int, between func(low, high P) P) []P {
 	var points []P
 	for at := 0; ; at++ {
@@ -28,7 +28,7 @@ func MedianOfRuns[P any](runs [][]P, order func(a, b P) int, between func(low, h
 // Between returns the midpoint of two values.
 func Between(a, b float64) float64 { return a + (b-a)/2 }
 
-// BetweenBoth is Between, or nil if either value is unknown.
+// BetweenBoth is like Between for optional values. It returns nil if either value is nil.
 func BetweenBoth(a, b *float64) *float64 {
 	if a == nil || b == nil {
 		return nil

@@ -8,21 +8,22 @@ import (
 const (
 	// BlocksMin is the minimum number of blocks for which a [Sequence] has an interval.
 	BlocksMin = 3
-	// FalseAlarmRate bounds the probability that [Sequence.Gate] ever reports a regression in any metric of two
-	// identical builds.
+	// FalseAlarmRate bounds the probability that [Sequence.Gate] reports a regression between two identical builds, in any
+	// metric and after any number of blocks.
 	FalseAlarmRate = 0.01
 
 	// sequenceAlpha is the probability that the interval of a Sequence ever misses the true effect.
 	sequenceAlpha = 0.05
-	// lastLookShare is the part of each error probability that is reserved for [Sequence.LastLook].
+	// lastLookShare is the fraction of each error budget that is reserved for [Sequence.LastLook].
 	lastLookShare = 0.5
-	// grossRatioMin is the minimum factor by which every block of a gross regression exceeds the limit.
+	// grossRatioMin is the minimum factor by which every block must exceed the limit to count as a gross regression.
 	grossRatioMin = 1.5
-	// trimShare is the share of a block's rounds that is dropped at each end.
+	// trimShare is the fraction of values that a trimmed mean drops at each end.
 	trimShare = 0.2
 	// controlWeight is Var(c - (a+b)/2) / Var(a - b) for independent a, b and c of equal variance.
 	controlWeight = 0.75
-	// intervalShare is the part of FalseAlarmRate that the interval may use. The rest is for gross regressions.
+	// intervalShare is the fraction of FalseAlarmRate allotted to the interval test. The gross regression test gets the
+	// rest.
 	intervalShare = 2.0 / 3
 )
 
@@ -38,7 +39,7 @@ type Block struct {
 // NewBlock reduces paired rounds to a block. The slices have one value per round, and at least one round. Each pair of
 // arms contributes the trimmed mean of its differences, so a stall in a few rounds has little influence.
 //
-// Note: trimming candidate - (base+control)/2 directly is biased, because that difference is skewed if the noise is.
+// Trimming candidate - (base+control)/2 directly would be biased, because skewed noise makes that difference skewed.
 func NewBlock(base, control, candidate []float64) Block {
 	return Block{
 		Effect:  (trimmedDifference(candidate, base) + trimmedDifference(candidate, control)) / 2,
@@ -64,8 +65,8 @@ func TrimmedMean(values []float64) float64 {
 	return sum / float64(len(kept))
 }
 
-// Sequence is a confidence sequence for the mean effect of blocks: its intervals contain the true effect at all sample
-// sizes at once, so the caller may look after every block and stop at any time.
+// Sequence is a confidence sequence for the mean effect of blocks. Its intervals are valid for all sample sizes
+// simultaneously, so the caller may check the result after every block and stop at any time.
 type Sequence struct {
 	Blocks int
 	// Mean is the estimated effect.
@@ -93,32 +94,33 @@ func NewSequence(blocks []Block) Sequence {
 		controls += b.Control * b.Control
 	}
 	s.Noise = math.Sqrt(controls / n)
-	// The controls double the degrees of freedom. They must not hide a candidate that is noisier than the base.
+	// Pooling with the controls doubles the degrees of freedom. Use the larger variance, so that pooling cannot hide a
+	// candidate that is noisier than the base.
 	pooled, own := (effects+controlWeight*controls)/(2*n-1), effects/max(1, n-1)
 	s.standardError = math.Sqrt(max(pooled, own) / n)
 	return s
 }
 
-// LastLook returns s with the narrower intervals that are valid at one look only. Use it once per experiment, and at a
-// point that does not depend on the effects, such as the end of a time budget.
+// LastLook returns a copy of s with narrower intervals, which are valid only for a single, final analysis. Use it once
+// per experiment, at a point that does not depend on the observed effects, such as the end of a time budget.
 func (s Sequence) LastLook() Sequence {
 	s.last = true
 	return s
 }
 
-// Interval returns the 95% interval. It is infinite below BlocksMin blocks.
+// Interval returns the 95% confidence interval. It is unbounded if there are fewer than BlocksMin blocks.
 func (s Sequence) Interval() (low, high float64) {
 	r := s.radius(sequenceAlpha)
 	return s.Mean - r, s.Mean + r
 }
 
-// radius returns the half-width of the two-sided interval. alpha is its error probability over all looks.
+// radius returns the half-width of the two-sided interval. alpha is its total error probability over all analyses.
 func (s Sequence) radius(alpha float64) float64 {
 	if s.Blocks < BlocksMin {
 		return math.Inf(1)
 	}
 	t := anytimeQuantile(s.Blocks, (1-lastLookShare)*alpha)
-	if s.last { // without the controls' degrees of freedom, so that it also holds for a noisier candidate
+	if s.last { // omit the controls' degrees of freedom, to stay valid for a noisier candidate
 		t = min(t, tQuantile(1-lastLookShare*alpha/2, float64(s.Blocks-1)))
 	}
 	if math.IsInf(t, 1) {
@@ -127,8 +129,8 @@ func (s Sequence) radius(alpha float64) float64 {
 	return t * s.standardError
 }
 
-// anytimeQuantile returns the t statistic at which the evidence is 1/alpha. By Ville's inequality, the evidence against
-// the true effect ever reaches that value with a probability of at most alpha.
+// anytimeQuantile returns the t statistic at which the Bayes factor reaches 1/alpha. By Ville's inequality, the
+// probability that the Bayes factor against the true effect ever reaches that value is at most alpha.
 func anytimeQuantile(blocks int, alpha float64) float64 {
 	low, high := 0.0, 1000.0
 	if evidence(blocks, high) < 1/alpha {
@@ -145,8 +147,8 @@ func anytimeQuantile(blocks int, alpha float64) float64 {
 }
 
 // evidence returns the Bayes factor of a t statistic from n blocks, with a scale-invariant prior on the variance and a
-// normal prior on the standardized effect. It is a martingale under the null hypothesis, whatever the variance. Half
-// of the prior suits small effects after many blocks, and half suits large effects after a few.
+// normal prior on the standardized effect. It is a martingale under the null hypothesis, for any variance. The prior is
+// an equal mixture of two: one detects small effects after many blocks, and one large effects after a few.
 func evidence(blocks int, t float64) (sum float64) {
 	n := float64(blocks)
 	freedom := 2*n - 1
@@ -157,7 +159,7 @@ func evidence(blocks int, t float64) (sum float64) {
 	return sum
 }
 
-// GateOutcome is the position of an effect relative to a limit.
+// GateOutcome is the result of testing an effect against a limit.
 type GateOutcome string
 
 // The outcomes of [Sequence.Gate].
@@ -167,20 +169,21 @@ const (
 	// GateRegression means that the interval lies beyond the limit and the corrected interval excludes 0, or that every
 	// block lies far beyond the limit.
 	GateRegression GateOutcome = "regression"
-	// GateSuspected means that the estimate is beyond the limit and the interval excludes 0, or that every block is
-	// beyond the limit, but no more.
+	// GateSuspected means that the evidence falls short of GateRegression, but either the estimate exceeds the limit and
+	// the interval excludes 0, or every block exceeds the limit.
 	GateSuspected GateOutcome = "suspected"
 	// GateInconclusive means that none of the above applies.
 	GateInconclusive GateOutcome = "inconclusive"
 )
 
-// Gate compares the effect with a limit of 0 or more; positive effects are worse. comparisons is the number of metrics
-// that can raise an alarm. detectable is the minimum estimate that would be a regression with the present noise.
+// Gate tests the effect against a nonnegative limit; positive effects are worse. comparisons is the number of metrics
+// that can report a regression. detectable is the smallest estimate that would count as a regression at the current
+// noise level.
 //
-// A pass needs no correction for the number of metrics, because one wrong pass is not enough to pass them all.
+// A pass needs no multiple-comparison correction, because the whole gate passes only if every metric does.
 func (s Sequence) Gate(limit float64, comparisons int) (outcome GateOutcome, detectable float64) {
 	r := s.radius(sequenceAlpha)
-	// Only one side of the corrected interval raises an alarm.
+	// The regression test is one-sided, so the two-sided interval gets twice the error budget.
 	detectable = max(limit+r, s.radius(2*intervalShare*FalseAlarmRate/float64(max(1, comparisons))))
 	switch {
 	case s.Mean > detectable || s.gross(limit, comparisons):
@@ -193,12 +196,12 @@ func (s Sequence) Gate(limit float64, comparisons int) (outcome GateOutcome, det
 	return GateInconclusive, detectable
 }
 
-// gross reports whether every block exceeds the limit by a multiple of the noise. The ratio that a fixed delay causes
-// varies widely with the load of the host, and the interval mistakes that variation for noise.
+// gross reports whether every block exceeds the limit by a multiple of the noise. This catches a fixed added delay,
+// whose relative effect varies so much with host load that the confidence interval stays wide.
 //
-// For identical builds, three blocks all exceed k times the noise with a probability of about 0.03/k³. Further looks
-// add little to that. The noise is close to 0 for counts, and says nothing about an effect that varies around the
-// limit, so the margin is also at least grossRatioMin.
+// For identical builds, three blocks all exceed k times the noise with a probability of about 0.03/k³, and later
+// analyses add little to that. For counts, the noise is close to 0 and does not reflect an effect that fluctuates
+// around the limit, so the margin is also at least grossRatioMin.
 func (s Sequence) gross(limit float64, comparisons int) bool {
 	k := max(5, math.Cbrt(10*float64(comparisons)))
 	return s.Blocks >= BlocksMin && s.minimum > limit+max(k*s.Noise, math.Log(grossRatioMin))

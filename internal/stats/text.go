@@ -6,8 +6,8 @@ import (
 	"math"
 )
 
-// Describe returns an outcome of the rule as all reports print it, such as "equivalent within 10%" or "inconclusive,
-// about 4 more runs needed". unit is "run" or "trial".
+// Describe formats the outcome of a comparison for reports, such as "equivalent within 10%" or "inconclusive, about 4
+// more runs needed". unit is "run" or "trial".
 func (r Rule) Describe(c Comparison, unit string) string {
 	switch {
 	case c.Outcome == Equivalent:
@@ -35,7 +35,7 @@ func (c Comparison) Bounds() string {
 	return "[no interval]"
 }
 
-// Method describes the rule, for the method section of a page.
+// Method is the description of [Rule] for the methodology section of a report.
 const Method = "Each run, or each trial of a fault, contributes one value. The ratio is that of the geometric means. " +
 	"Its 95% confidence interval is Welch's t interval on the logarithms, with Bonferroni's correction for the number " +
 	"of comparisons. It assumes independent, roughly log-normal values; an outlier widens it. An interval within the " +

@@ -9,14 +9,14 @@ import (
 	"golang.org/x/term"
 )
 
-// widthDefault is the width of a terminal that does not report one.
+// widthDefault is the assumed width of a terminal that does not report its size.
 const widthDefault = 80
 
-// Without a terminal, the interval between lines is at least the elapsed time divided by intervalDivisor. That gives
-// about 500 lines in a day.
+// If the output is not a terminal, the interval between lines is at least the elapsed time divided by intervalDivisor.
+// That limits a one-day run to about 500 lines.
 const intervalDivisor = 60
 
-// Line is the status of one run. It is not safe for concurrent use.
+// Line displays the status of one run. It is not safe for concurrent use.
 type Line struct {
 	out     io.Writer
 	rewrite bool
@@ -55,7 +55,7 @@ func (l *Line) Rewrites() bool { return l.rewrite }
 // Show displays the current status. It ignores write errors.
 func (l *Line) Show(text string) {
 	if l.rewrite {
-		fmt.Fprintf(l.out, "\r\x1b[K%s", fit(text, l.width()-1)) // a full line would wrap, and scroll
+		fmt.Fprintf(l.out, "\r\x1b[K%s", fit(text, l.width()-1)) // leave the last column empty to avoid wrapping
 		l.shown = true
 		return
 	}
@@ -67,8 +67,8 @@ func (l *Line) Show(text string) {
 	fmt.Fprintln(l.out, text)
 }
 
-// fit shortens text to a number of columns. It drops whole fields, which two spaces separate, so that no number loses
-// digits. If that would leave much of the line empty, it cuts the field and marks the cut.
+// fit truncates text to the given number of columns. Fields are separated by two spaces, and fit drops whole fields, so
+// that no number loses digits. If that would leave much of the line empty, it cuts within a field and adds an ellipsis.
 func fit(text string, columns int) string {
 	const emptyMax = 20
 	runes := []rune(text)

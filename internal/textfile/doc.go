@@ -14,8 +14,8 @@
 // # Versions
 //
 // A file without the top-level key "version" is version 1. raftmark omits the key while the version is 1, so that older
-// programs can read its files. A new key needs no new version, because unknown keys are refused by name. Changing the
-// meaning of a key does.
+// programs can read its files. A new key needs no new version, because older programs reject unknown keys with an error
+// that names them. Changing the meaning of a key requires a new version.
 //
 // # Invariants
 //

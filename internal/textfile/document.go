@@ -14,14 +14,14 @@ import (
 	"github.com/goccy/go-yaml/token"
 )
 
-// The limits of a file. The largest file that ships with raftmark has 4 KiB, 5 levels and 200 values.
+// The size limits for a file. The largest file that ships with raftmark has 4 KiB, 5 nesting levels and 200 values.
 const (
 	BytesMax   = 128 << 10
 	NestingMax = 32
 	ValuesMax  = 10_000
 )
 
-// tokensMax allows each of ValuesMax values a key, a colon, a comma and a comment.
+// tokensMax allows five tokens per value: the value itself, a key, a colon, a comma and a comment.
 const tokensMax = 5 * ValuesMax
 
 var (
@@ -45,8 +45,8 @@ func (e *Error) Error() string { return e.Err.Error() }
 // Unwrap returns the cause.
 func (e *Error) Unwrap() error { return e.Err }
 
-// Document returns the text of a YAML or JSON file, ready for decoding. It returns an *Error if the file exceeds a
-// limit, or if its version is outside the range 1 to known.
+// Document returns the text of a YAML or JSON file, ready for decoding. known is the highest supported version.
+// Document returns an *Error if the file exceeds a limit or has an unsupported version.
 func Document(raw []byte, known int) ([]byte, error) {
 	if len(raw) > BytesMax {
 		return nil, &Error{Err: errTooLong}

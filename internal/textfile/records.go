@@ -5,11 +5,12 @@ import (
 	"fmt"
 )
 
-// RecordBytesMax bounds a row of the CSV files that raftmark reads back. Its own rows have a few hundred bytes.
+// RecordBytesMax is the maximum row length in the CSV files that raftmark reads. The rows that raftmark writes have a
+// few hundred bytes.
 const RecordBytesMax = 64 << 10
 
 // Records limits the row length of a CSV stream. A CSV reader keeps a whole row in memory, and a small compressed file
-// can contain a huge one. The zero value is ready to use.
+// can expand to a huge row. The zero value is ready to use.
 type Records struct {
 	length int  // bytes in the current row
 	quoted bool // inside quotes, where a newline does not end the row

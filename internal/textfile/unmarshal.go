@@ -18,14 +18,14 @@ import (
 	"github.com/raftmark/raftmark/internal/quantity"
 )
 
-// ErrEmpty is the error of a text without a value.
+// ErrEmpty is returned by Unmarshal if the text contains no value.
 var ErrEmpty = errors.New("the file is empty")
 
-// Unmarshal decodes YAML text, which Document returned, into the value that into points to. Unknown keys are errors.
-// It returns an *Error for the input that the decoder would silently misread:
+// Unmarshal decodes YAML text, as returned by Document, into the value *into. Unknown keys are errors. It also returns
+// an *Error for input that the decoder would silently misread:
 //
 //   - a comma in a number, which starts another key or list item;
-//   - a key of a struct that is not a string, for which the decoder skips the whole struct;
+//   - a non-string key in a struct, which makes the decoder skip the whole struct;
 //   - a fraction in an integer field, which the decoder truncates.
 //
 // A field with the tag unit:"share" also accepts a percentage: 1% is 0.01.
@@ -57,10 +57,10 @@ func Unmarshal(text []byte, into any) error {
 	return ErrEmpty
 }
 
-// checkCommas finds numbers that a comma splits: {loss: 0,01} has a key without a value, and [1,000] has an item with
-// a leading zero. [1,64] is a valid list, and {1: a,2: b} is a valid mapping.
+// checkCommas rejects numbers that contain a comma. YAML would parse {loss: 0,01} as having an extra key without a
+// value, and [1,000] as two items. [1,64] is a valid list, and {1: a,2: b} is a valid mapping.
 func checkCommas(tokens token.Tokens) error {
-	var inList []bool // one per open bracket
+	var inList []bool // stack of open brackets: true for a list, false for a mapping
 	digit := func(s string, i int) bool { return i >= 0 && i < len(s) && '0' <= s[i] && s[i] <= '9' }
 	for i, t := range tokens {
 		switch {
@@ -88,7 +88,7 @@ func checkCommas(tokens token.Tokens) error {
 
 const commaHint = "a comma within braces or brackets ends the value; write numbers as 0.01, 20000 or 20_000"
 
-// field is the destination of a value.
+// field describes the Go destination that a YAML value is decoded into.
 type field struct {
 	path  string // keys, joined with dots
 	typ   reflect.Type
@@ -98,7 +98,7 @@ type field struct {
 // walker checks a document against the type of its destination, and converts percentages.
 type walker struct {
 	anchors map[string]ast.Node
-	steps   int // bounded, because aliases can form a cycle
+	steps   int // nodes visited; limited because aliases can form a cycle
 }
 
 var unmarshaler = reflect.TypeFor[encoding.TextUnmarshaler]()
@@ -129,7 +129,7 @@ func (w *walker) walk(node ast.Node, f field) error {
 	case *ast.MappingValueNode:
 		return w.entry(node, f)
 	case *ast.SequenceNode:
-		if f.typ.Kind() == reflect.Slice { // otherwise it lists the mappings of a merge key
+		if f.typ.Kind() == reflect.Slice { // otherwise the sequence holds the mappings of a merge key
 			f.typ = f.typ.Elem()
 		}
 		for _, value := range node.Values {
@@ -141,7 +141,7 @@ func (w *walker) walk(node ast.Node, f field) error {
 		return checkInteger(node, node.Value, f)
 	case *ast.StringNode:
 		if n, ok := quantity.Share(node.Value); ok && f.share {
-			node.Value = strconv.FormatFloat(n, 'f', -1, 64) // the decoder parses a string for a float field
+			node.Value = strconv.FormatFloat(n, 'f', -1, 64) // the decoder accepts a string for a float field
 		} else if n, err := strconv.ParseFloat(node.Value, 64); err == nil {
 			return checkInteger(node, n, f)
 		}

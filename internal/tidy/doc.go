@@ -3,10 +3,11 @@
 //
 //	fs.FS ──► Load ──► Tree ──► each Rule ──► []Violation (file:line, problem, reason)
 //
-// The laws L1 to L4 of docs/architecture.md are a table in law_test.go. Each row names packages, the imports that they
-// must not have, and the reason, which is printed with a violation. Every other rule is a small function.
+// The dependency rules L1 to L4 of docs/architecture.md are a table in law_test.go. Each row names packages, the
+// imports that they must not have, and the reason, which is printed with a violation. Every other rule is a small
+// function.
 //
-// The package consists of tests, so run it with `go test ./internal/tidy`. Each rule must have a fixture in
+// The package contains only tests, so run it with `go test ./internal/tidy`. Each rule must have a fixture in
 // testdata/<rule>.txtar: a small tree that breaks the rule, and the expected violations.
 //
 // TestExportedNamesAreKept compares the exported API outside internal/ with testdata/exported; see package promise.

@@ -10,7 +10,7 @@ import (
 // Faults is a list of validation errors. The zero value is ready for use.
 type Faults []error
 
-// Check adds an error unless ok. The message should name the field, the value and the bound.
+// Check adds an error if ok is false. The message should name the field, the value and the bound.
 func (f *Faults) Check(ok bool, format string, args ...any) {
 	if !ok {
 		*f = append(*f, fmt.Errorf(format, args...))

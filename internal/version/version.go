@@ -54,7 +54,8 @@ func Of() Build {
 	return of(file, archive, info)
 }
 
-// of prefers the information in the sources, because the toolchain stamps any repository that contains them.
+// of determines the build from the source path, archive.txt or the VCS stamp, in that order. The stamp comes last,
+// because it may describe an unrelated repository that contains the sources.
 func of(file, archive string, info *debug.BuildInfo) Build {
 	b, ok := ofDir(file)
 	if !ok {
@@ -71,7 +72,7 @@ func of(file, archive string, info *debug.BuildInfo) Build {
 func ofDir(file string) (Build, bool) {
 	_, after, found := strings.Cut(file, modulePath+"@")
 	version, _, _ := strings.Cut(after, "/")
-	// v0.0.0 is the placeholder with which a module in this repository requires this one.
+	// Ignore v0.0.0, the placeholder version that nested modules in this repository use to require the main module.
 	return Build{Version: version, Commit: commitOf(version)}, found && version != "v0.0.0"
 }
 
@@ -109,8 +110,9 @@ func ofArchive(text string) (Build, bool) {
 	return Build{Version: module.PseudoVersion("v0", tag, time.Unix(seconds, 0).UTC(), commit[:12]), Commit: commit}, true
 }
 
-// ofToolchain reads the toolchain's VCS stamp. It ignores a stamp from another repository: the main module is neither
-// this one nor nested in it, or it has no version because the repository's root has no module.
+// ofToolchain reads the toolchain's VCS stamp. It ignores a stamp from another repository, which it detects in two
+// ways: the main module is not raftmark or nested in it, or the main module has no version because the repository's
+// root has no go.mod.
 func ofToolchain(info *debug.BuildInfo) Build {
 	if info.Main.Path != modulePath && !strings.HasPrefix(info.Main.Path, modulePath+"/") {
 		return Build{Version: unknown}

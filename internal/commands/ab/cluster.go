@@ -8,35 +8,35 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// Starter starts a cluster of one build, with all its files in dir, and returns when it serves writes. After an error,
-// nothing is running.
+// Starter starts a cluster of one build, with all its files in dir, and returns once the cluster accepts writes. If it
+// returns an error, no node is left running.
 type Starter func(ctx context.Context, dir string) (Cluster, error)
 
 // Cluster is a running cluster of one build.
 type Cluster interface {
-	// Target returns the cluster's client, which Close closes.
+	// Target returns a client for the cluster. The client is closed by Close.
 	Target() loadgen.Target
-	// PIDs returns the processes of all nodes.
+	// PIDs returns the process IDs of all nodes.
 	PIDs() []int
-	// Err returns the cause if a node has exited, and otherwise nil.
+	// Err returns an error if a node has exited unexpectedly, and nil otherwise.
 	Err() error
-	// Close stops all nodes. Their data is not needed again.
+	// Close stops all nodes. It need not preserve their data.
 	Close() error
 }
 
 // Optional interfaces that a cluster may implement.
 type (
-	// Counter exposes counters that the operating system does not keep.
+	// Counter exposes application-level counters, which the operating system cannot provide.
 	Counter interface {
-		// Counts returns totals over all nodes, by metric name. It omits those that the build does not expose.
+		// Counts returns totals over all nodes, by metric name. It omits counters that the build does not expose.
 		Counts(ctx context.Context) (map[string]float64, error)
 	}
-	// Tracer divides the latency of a commit into stages.
+	// Tracer splits commit latency into stages.
 	Tracer interface {
-		// Stages returns the typical duration of each stage since the start, or nil if it has too few samples.
+		// Stages returns the typical duration of each stage since the cluster started, or nil if there are too few samples.
 		Stages(ctx context.Context) ([]Stage, error)
 	}
-	// Delayer slows down one kind of step, so that the runner can count how many of them a write waits for.
+	// Delayer injects delays, so that the runner can count the fsyncs or round trips on a write's critical path.
 	Delayer interface {
 		// Delay adds d to every fsync or to every round trip between nodes, until undo is called. metric is
 		// FsyncsInSeries or RoundTripsInSeries.
@@ -44,36 +44,37 @@ type (
 	}
 	// Profiler records CPU profiles.
 	Profiler interface {
-		// Profile observes all nodes for d, and returns one profile per node in pprof's format.
+		// Profile profiles all nodes for the duration d, and returns one CPU profile per node in pprof format.
 		Profile(ctx context.Context, d time.Duration) ([][]byte, error)
 	}
-	// Observer has work that belongs to the cluster, but runs in this process. It must not disturb the other arms.
+	// Observer is a cluster with monitoring work that runs in the benchmark process. The work runs only during the
+	// cluster's own turns, so that it does not disturb the other arms.
 	Observer interface {
-		// Observe starts that work for one turn. r receives the turn's operations.
+		// Observe starts the monitoring for one turn. r receives the turn's operations.
 		Observe() (r loadgen.Recorder, stop func())
 	}
 	// Diagnoser attributes latency to causes.
 	Diagnoser interface {
-		// Diagnose observes all nodes for d.
+		// Diagnose collects telemetry from all nodes for the duration d, and analyzes it.
 		Diagnose(ctx context.Context, d time.Duration) (Diagnosis, error)
 	}
 )
 
-// Stage is a part of the latency of a commit. The stages of a cluster add up to that latency.
+// Stage is one component of commit latency. The stages of a cluster add up to the total latency.
 type Stage struct {
 	Name string  `json:"name"`
 	Us   float64 `json:"us"`
 }
 
-// Diagnosis divides the median latency of a commit among causes.
+// Diagnosis breaks the median commit latency down by cause.
 type Diagnosis struct {
 	// Causes is sorted, largest first.
 	Causes []Cause `json:"causes"`
-	// Coarse is set if the build records too little to tell some causes apart.
+	// Coarse is set if the build's telemetry is not detailed enough to distinguish some causes.
 	Coarse bool `json:"coarse"`
 }
 
-// Cause is one part of a diagnosis, with a code of raftmark explain.
+// Cause is the latency attributed to one cause. Code is the identifier that raftmark explain uses for it.
 type Cause struct {
 	Code     string  `json:"code"`
 	Us       float64 `json:"us"`
@@ -83,7 +84,7 @@ type Cause struct {
 // Arm is one of the three clusters of a block.
 type Arm int
 
-// The arms, in the order of all arrays that have one element per arm.
+// The arms. Their values index all per-arm arrays.
 const (
 	Base Arm = iota
 	Control
@@ -94,7 +95,7 @@ const (
 // String returns the arm's name.
 func (a Arm) String() string { return [...]string{"base", "control", "new"}[a] }
 
-// ArmError reports that one arm could not be built or started, crashed, or served nothing.
+// ArmError reports that one arm could not be built or started, crashed, or completed no operations.
 type ArmError struct {
 	Arm Arm
 	Err error

@@ -9,11 +9,11 @@ import (
 	"sync"
 )
 
-// clusters holds the clusters of one block. An element is nil if its start failed.
+// clusters holds the clusters of one block. An element is nil if that cluster failed to start.
 type clusters [arms]Cluster
 
-// start starts the three clusters concurrently. The order and the directories are random, so that neither can favour
-// an arm.
+// start starts the three clusters concurrently. The start order and the directory assignment are randomized to avoid
+// bias toward any arm.
 func (r *runner) start(ctx context.Context) (started clusters, err error) {
 	var errs [arms]error
 	var wg sync.WaitGroup
@@ -33,7 +33,7 @@ func (r *runner) start(ctx context.Context) (started clusters, err error) {
 	return started, firstError(errs)
 }
 
-// stop stops the clusters of a block that ended with cause. If a cluster failed, its logs are kept.
+// stop stops the clusters of a block. cause is the block's error, if any. If a cluster failed, the logs are kept.
 func (r *runner) stop(ctx context.Context, all clusters, cause error) error {
 	err := all.each(func(_ Arm, c Cluster) error { return c.Close() })
 	if _, failed := errors.AsType[*ArmError](cause); failed && ctx.Err() == nil {

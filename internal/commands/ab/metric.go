@@ -27,7 +27,8 @@ const (
 // gated is a metric that ab measures.
 type gated struct {
 	metric.Metric
-	// ofTurn is set for the two primary metrics, which are paired by round. The others come from Totals.
+	// ofTurn extracts the metric from a turn. It is set only for the two primary metrics, which are paired by round. The
+	// other metrics are read from Totals.
 	ofTurn func(Turn) float64
 }
 
@@ -52,7 +53,7 @@ func MetricNames() (names []string) {
 	return names
 }
 
-// sign turns a logarithmic ratio of new to base into one that is positive if new is worse, and back.
+// sign returns the factor, 1 or -1, that makes log(new/base) positive if the new build is worse.
 func (m gated) sign() float64 {
 	if m.HigherIsBetter {
 		return -1
@@ -60,13 +61,13 @@ func (m gated) sign() float64 {
 	return 1
 }
 
-// sample is one metric in one block.
+// sample holds the measurements of one metric in one block.
 type sample struct {
-	paired    stats.Block // logarithms; positive is worse
-	base, new float64     // typical values
+	paired    stats.Block // on a log scale; positive means that the new build is worse
+	base, new float64     // trimmed means
 }
 
-// sample returns false if an arm lacks the metric.
+// sample extracts the metric from a block. It returns false if any arm lacks the metric.
 func (m gated) sample(b *Block) (sample, bool) {
 	phase := &b.Serial
 	if m.AB.Concurrent {

@@ -13,18 +13,18 @@ import (
 )
 
 const (
-	// warmupRounds precede the measured rounds of a phase.
+	// warmupRounds is the number of unmeasured rounds at the start of a phase.
 	warmupRounds = 1
 	// ordersCount is the number of ways to order the arms.
 	ordersCount = 6
-	// turnStretchMax limits a turn to this multiple of Options.Turn, so that a very slow build is quick to reject.
+	// turnStretchMax limits a turn to this multiple of Options.Turn, so that a very slow build is rejected quickly.
 	turnStretchMax = 2
 	// settleStep is how often the runner checks whether a cluster is idle. It is at least one scheduler tick on common
 	// kernels, which is the resolution of another process's CPU time.
 	settleStep = 4 * time.Millisecond
 )
 
-// load is the closed loop of a phase.
+// load describes the closed-loop load of a phase.
 type load struct {
 	loadgen.Options
 	turn  time.Duration
@@ -34,7 +34,7 @@ type load struct {
 func (r *runner) concurrentLoad() *load {
 	o := loadgen.Options{Closed: true, Clients: r.Clients, Timeout: r.Timeout, Workload: r.Workload}
 	if o.Workload.KeyDist != loadgen.KeysSequential {
-		o.Workload.KeyPrefix = "ab:" // otherwise each seed has its own keys, and reads find nothing
+		o.Workload.KeyPrefix = "ab:" // share keys across seeds, so that reads find data
 	}
 	return &load{Options: o, turn: r.Turn}
 }
@@ -45,7 +45,7 @@ func (r *runner) serialLoad() *load {
 	return l
 }
 
-// size returns the number of operations and the time limit of the turns of the next round.
+// size returns the operation count and the time limit for each turn of the next round.
 func (l *load) size() (operations int, limit time.Duration) {
 	if len(l.rates) == 0 {
 		return math.MaxInt, l.turn
@@ -78,7 +78,7 @@ func (r *runner) phase(ctx context.Context, all clusters, l *load) (p Phase, err
 	planned := time.Now().Add(time.Duration(r.Rounds*int(arms)) * r.Turn)
 	for i, order := range r.orders(r.Rounds) {
 		if i > 0 && i%ordersCount == 0 && time.Now().After(planned) {
-			break // slow turns must not delay the first decision, which needs several blocks
+			break // cut a slow phase short, because the first decision needs several blocks
 		}
 		if len(r.result.Blocks) > 0 && time.Since(r.began) > r.Budget {
 			return p, errBudget
@@ -165,7 +165,8 @@ func readCounts(ctx context.Context, all clusters) (counts [arms]map[string]floa
 	return counts, err
 }
 
-// traceStages ignores errors, because stages only explain an outcome. The next turn finds a node that has exited.
+// traceStages records each cluster's latency stages. It ignores errors, because stages do not affect the outcome. If a
+// node has exited, the next turn detects it.
 func traceStages(ctx context.Context, all clusters, into *Phase) {
 	_ = all.each(func(arm Arm, c Cluster) (err error) {
 		if tracer, ok := c.(Tracer); ok {

@@ -7,7 +7,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// cpuTime returns the total CPU time of the processes. Their CPU clocks are finer than the ticks in /proc.
+// cpuTime returns the total CPU time of the processes. It reads their CPU clocks, which have a higher resolution than
+// the tick counts in /proc.
 func cpuTime(pids []int) (total time.Duration, ok bool) {
 	for _, pid := range pids {
 		var t unix.Timespec
@@ -19,7 +20,7 @@ func cpuTime(pids []int) (total time.Duration, ok bool) {
 	return total, len(pids) > 0
 }
 
-// processCounts returns the kernel's counters for the processes, without those that it cannot read for all of them.
+// processCounts sums the kernel's counters over the processes. It omits a counter that is unreadable for any process.
 func processCounts(pids []int) map[string]float64 {
 	counts := map[string]float64{}
 	for _, pid := range pids {

@@ -7,17 +7,17 @@ import (
 	"time"
 )
 
-// Profile is the observation of one build under the concurrent load.
+// Profile holds the CPU profiles and the diagnosis of one build under the concurrent load.
 type Profile struct {
 	// Nodes has one CPU profile per node, in pprof's format.
 	Nodes [][]byte
-	// Operations is the number of operations that the cluster served meanwhile.
+	// Operations is the number of operations completed during profiling.
 	Operations int
 	Diagnosis  Diagnosis
 }
 
-// profile observes the base and the new build at the same time, while they take turns as in a phase. After an error,
-// it returns the parts that succeeded.
+// profile profiles the base and the new build concurrently, while the load alternates between them as in a phase. If it
+// returns an error, the profiles hold any data that was collected.
 func (r *runner) profile(ctx context.Context, all clusters, l *load) (base, candidate Profile, err error) {
 	all[Control] = nil
 	var profiles [arms]Profile
@@ -39,7 +39,7 @@ func (r *runner) profile(ctx context.Context, all clusters, l *load) (base, cand
 			return err
 		})
 	})
-	// The load ends with the observation, not with the transfer of its data, which would inflate Operations.
+	// The load stops when profiling ends. Running it during the download of the profiles would inflate Operations.
 	_, profiler := all[New].(Profiler)
 	_, diagnoser := all[New].(Diagnoser)
 	for began := time.Now(); (profiler || diagnoser) && err == nil && time.Since(began) < r.Profile; {

@@ -1,37 +1,37 @@
 package ab
 
-// Block is the record of three fresh clusters. It is the statistical unit.
+// Block holds the measurements from one set of three newly started clusters. It is the unit of statistical analysis.
 type Block struct {
 	// Seconds is the block's duration, including the start of its clusters.
 	Seconds float64 `json:"seconds"`
-	// Serial has one client that only writes, so that each operation is one commit.
+	// Serial is the phase with a single write-only client, in which each operation is one commit.
 	Serial Phase `json:"serial"`
-	// Concurrent has Options.Clients clients and the whole workload.
+	// Concurrent is the phase in which Options.Clients clients run the full workload.
 	Concurrent Phase `json:"concurrent"`
 }
 
-// Phase is the record of one load.
+// Phase holds the measurements of all arms under one load.
 type Phase struct {
 	Rounds []Round      `json:"rounds"`
 	Totals [arms]Totals `json:"totals"`
 }
 
-// Round has one turn of each arm.
+// Round holds one turn per arm.
 type Round struct {
 	Order [arms]Arm  `json:"order"`
 	Turns [arms]Turn `json:"turns"`
 }
 
-// Turn is a short closed loop on one cluster.
+// Turn is the result of a short closed-loop run against one cluster.
 type Turn struct {
 	OK      int     `json:"ok"`
 	Failed  int     `json:"failed,omitempty"`
 	Seconds float64 `json:"seconds"`
-	// P50Us is the median service time. A failed operation counts as its timeout.
+	// P50Us is the median service time. The latency of a failed operation is taken to be its timeout.
 	P50Us float64 `json:"p50_us"`
 }
 
-// throughput counts half an operation if there was none, so that its logarithm is finite.
+// throughput returns operations per second. It counts at least 0.5 operations, so that the logarithm is finite.
 func (t Turn) throughput() float64 { return max(0.5, float64(t.OK)) / t.Seconds }
 
 // Totals are the measurements of one arm that cover a whole phase.

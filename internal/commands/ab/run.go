@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// The defaults of the command line.
+// Default values of the command-line flags.
 const (
 	DefaultLimit   = 0.1
 	DefaultBudget  = 10 * time.Minute
@@ -20,22 +20,22 @@ const (
 	DefaultProfile = 4 * time.Second
 )
 
-// phaseMax limits the load on one cluster in a phase, whose latencies are all kept in memory.
+// phaseMax limits the load duration per cluster and phase, because all latencies of a phase are kept in memory.
 const phaseMax = 2 * time.Minute
 
 // Options configure a comparison. They have no implicit defaults.
 type Options struct {
 	Base, New Starter
-	// Dir holds the clusters' files. Run empties it after each block, except after the failure of a cluster.
+	// Dir holds the clusters' files. Run empties it after each block, unless a cluster failed.
 	Dir string
 	// Workload describes the operations of the concurrent phase. The serial phase uses it without reads.
 	Workload loadgen.Workload
 	// Timeout limits each operation.
 	Timeout time.Duration
-	// Clients is the concurrency of the concurrent phase.
+	// Clients is the number of clients in the concurrent phase.
 	Clients int
-	// Rounds is the number of measured rounds per phase, and Turn the intended duration of a turn of the base. A phase
-	// that has taken longer than intended ends after the next multiple of six rounds.
+	// Rounds is the number of measured rounds per phase, and Turn is the target duration of one turn of the base build. A
+	// phase that overruns its planned duration stops early, at the next multiple of six rounds.
 	Rounds int
 	Turn   time.Duration
 	// Seed determines the operations and the order of turns.
@@ -43,16 +43,16 @@ type Options struct {
 	Limits Limits
 	// Budget limits the time spent on blocks. The first block is always completed.
 	Budget time.Duration
-	// Full continues until the budget is spent, even if the outcome is known.
+	// Full keeps the comparison running until the budget is exhausted, even if the outcome is already known.
 	Full bool
-	// Profile is how long both builds are profiled at the end; 0 turns profiling off. A comparison that passes is
-	// profiled only with Full.
+	// Profile is how long both builds are profiled at the end; 0 disables profiling. If the comparison passes, the builds
+	// are profiled only if Full is set.
 	Profile time.Duration
 	// Progress, if set, is called after each block.
 	Progress func(v Verdict, elapsed time.Duration)
 }
 
-// Validate returns all validation errors, with the names of the command's flags.
+// Validate returns all validation errors. The messages refer to the command-line flags.
 func (o Options) Validate() error {
 	var errs valid.Faults
 	errs.Check(o.Clients >= 1 && o.Clients <= 4096, "--clients: %d, want 1 to 4096", o.Clients)
@@ -66,7 +66,7 @@ func (o Options) Validate() error {
 	return append(errs, o.Limits.Validate()).Err()
 }
 
-// Result is the record of a comparison.
+// Result holds the verdict and the measurements of a comparison.
 type Result struct {
 	Verdict Verdict
 	Blocks  []Block
@@ -74,7 +74,7 @@ type Result struct {
 	Elapsed time.Duration
 	// Base and New are empty if the builds were not profiled.
 	Base, New Profile
-	// ProfileErr is the reason if a profile or a diagnosis is missing. It does not affect the verdict.
+	// ProfileErr explains a missing profile or diagnosis. It does not affect the verdict.
 	ProfileErr error
 }
 
@@ -87,7 +87,8 @@ type runner struct {
 
 var errBudget = errors.New("the budget is spent")
 
-// Run compares the builds. After an error, the result has the blocks that were complete. No cluster outlives the call.
+// Run compares the builds. If it returns an error, the result holds the blocks completed so far. All clusters are
+// stopped before Run returns.
 func Run(ctx context.Context, o Options) (Result, error) {
 	if err := o.Validate(); err != nil {
 		return Result{}, err
@@ -132,7 +133,7 @@ func (r *runner) block(ctx context.Context) (last bool, err error) {
 	b.Seconds = took.Seconds()
 	r.result.Blocks = append(r.result.Blocks, b)
 	r.result.Elapsed = time.Since(r.began)
-	// The margin makes it unlikely that the budget cuts the next block short, which would waste it.
+	// Start another block only if it is likely to finish within the budget, because a partial block is discarded.
 	spent := r.result.Elapsed+took*3/2 > r.Budget
 	r.result.Verdict = decide(r.result.Blocks, r.Limits, spent)
 	if r.Progress != nil {

@@ -8,16 +8,17 @@ import (
 )
 
 const (
-	// The delay is seriesDelayFactor times a write's latency, so that it stands out from scheduling noise. It stays
-	// above the resolution of timers and well below an election timeout.
+	// The injected delay is seriesDelayFactor times the write latency, so that it stands out from scheduling noise. It is
+	// clamped to stay above the timer resolution and well below an election timeout.
 	seriesDelayFactor              = 4
 	seriesDelayMin, seriesDelayMax = 8 * time.Millisecond, 40 * time.Millisecond
 	// seriesWrites is the number of writes per measurement.
 	seriesWrites = 6
 )
 
-// countSeries measures how many fsyncs and round trips a write waits for, one after the other: it delays each of them,
-// and divides the added latency by the delay. The clusters mostly sleep meanwhile, so they are measured concurrently.
+// countSeries counts the sequential fsyncs and round trips on a write's critical path. It injects a delay into each
+// kind of step, and divides the added latency by that delay. The clusters are mostly idle during the delays, so they
+// are measured concurrently.
 func countSeries(ctx context.Context, all clusters, l *load, into *Phase) error {
 	return all.each(func(arm Arm, c Cluster) error {
 		delayer, ok := c.(Delayer)
@@ -42,7 +43,7 @@ func countSeries(ctx context.Context, all clusters, l *load, into *Phase) error 
 				return err
 			}
 			if !math.IsNaN(delayed) {
-				// Timers fire late and never early, so this rounds down more often than up.
+				// Timers can fire late but never early, so the rounding is biased downward.
 				into.Totals[arm].Values[name] = max(0, math.Floor((delayed-plain)/float64(delay.Microseconds())+0.3))
 			}
 		}
@@ -50,8 +51,8 @@ func countSeries(ctx context.Context, all clusters, l *load, into *Phase) error 
 	})
 }
 
-// quickWriteUs returns the minimum latency of a few writes, because noise only adds to it. It returns NaN if a write
-// failed.
+// quickWriteUs returns the minimum latency of a few writes, because noise can only increase latency. It returns NaN if
+// a write failed.
 func quickWriteUs(ctx context.Context, c Cluster, l *load) (float64, error) {
 	turn, latencies, err := runTurn(ctx, c, l.Options, seriesWrites, time.Second)
 	if err != nil || turn.Failed > 0 {

@@ -13,9 +13,9 @@ import (
 
 // turnRecorder collects the operations of a turn, and stops the generator when enough of them have started.
 type turnRecorder struct {
-	enough int // completed operations; the other clients have one each in flight
+	enough int // number of completions at which to stop; each other client has one more in flight
 	stop   func()
-	expire func() // starts the time limit
+	expire func() // starts the timer for the turn's time limit
 
 	mu          sync.Mutex
 	turn        Turn
@@ -45,8 +45,8 @@ func (t *turnRecorder) Record(op *loadgen.Op) {
 	}
 }
 
-// runTurn runs about the given number of operations, and at least one, and returns their sorted latencies in
-// microseconds. It stops starting operations once limit has passed since the first one completed.
+// runTurn runs approximately the given number of operations, but at least one, and returns their sorted latencies in
+// microseconds. The time limit starts when the first operation completes. No operation starts after it expires.
 func runTurn(
 	ctx context.Context, c Cluster, o loadgen.Options, operations int, limit time.Duration,
 ) (Turn, []float64, error) {

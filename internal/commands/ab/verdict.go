@@ -9,14 +9,14 @@ import (
 	"github.com/raftmark/raftmark/internal/valid"
 )
 
-// FailedShareMax is the share of failed operations in one arm above which a comparison cannot pass.
+// FailedShareMax is the maximum fraction of operations that may fail in any arm of a passing comparison.
 const FailedShareMax = 0.01
 
-// Limits are the regressions that a comparison tolerates. 0.1 allows a metric to be worse by a factor of 1.1.
+// Limits specifies the maximum tolerated regressions. A limit of 0.1 allows a metric to be worse by a factor of 1.1.
 type Limits struct {
-	// All applies to the metrics that Named does not list.
+	// All is the limit for metrics that are not in Named.
 	All float64
-	// Named overrides All, and makes a metric required.
+	// Named holds per-metric limits, which override All. A metric listed here must pass for the comparison to pass.
 	Named map[string]float64
 	// Ignored metrics are reported, but do not affect the outcome.
 	Ignored []string
@@ -40,7 +40,7 @@ func (l Limits) Validate() error {
 	return errs.Err()
 }
 
-// requires reports whether a comparison passes only if m does.
+// requires reports whether m must pass for the comparison to pass.
 func (l Limits) requires(m gated) bool {
 	_, named := l.Named[m.Name]
 	return (named || m.ofTurn != nil) && !slices.Contains(l.Ignored, m.Name)
@@ -49,7 +49,7 @@ func (l Limits) requires(m gated) bool {
 // Outcome is the result of a comparison or of one metric.
 type Outcome string
 
-// The outcomes. A comparison has one of the first four.
+// The outcomes. Only the first four apply to a whole comparison.
 const (
 	Invalid      Outcome = "invalid"
 	Pass                 = Outcome(stats.GatePass)
@@ -60,18 +60,18 @@ const (
 	NotAvailable Outcome = "not available"
 )
 
-// Verdict is the state of a comparison after some blocks.
+// Verdict is the result of a comparison, based on the blocks measured so far.
 type Verdict struct {
 	Outcome Outcome `json:"outcome"`
 	Blocks  int     `json:"blocks"`
-	// FailedShare is the share of failed operations in the arms base, control and new.
+	// FailedShare is the fraction of failed operations in each arm: base, control and new.
 	FailedShare [arms]float64 `json:"failed_share"`
 	Metrics     []Row         `json:"metrics"`
 
-	final bool // further blocks are pointless
+	final bool // the comparison needs no further blocks
 }
 
-// Row is the state of one metric.
+// Row is the result for one metric.
 type Row struct {
 	Name           string  `json:"name"`
 	Unit           string  `json:"unit"`
@@ -90,11 +90,13 @@ type Row struct {
 	High  float64 `json:"high,omitempty"`
 	// Noise is the typical relative difference between base and control in one block.
 	Noise float64 `json:"noise"`
-	// Detectable is the minimum observed regression that would have been reported, on the scale of Limit; 0 if none.
+	// Detectable is the smallest regression that this run could have reported, in the same unit as Limit. It is 0 if no
+	// regression was detectable.
 	Detectable float64 `json:"detectable,omitempty"`
 }
 
-// Worst returns the maximum regression that the interval allows, on the scale of Limit. It needs an interval.
+// Worst returns the largest regression within the confidence interval, in the same unit as Limit. Low and High must be
+// set.
 func (r Row) Worst() float64 {
 	if r.HigherIsBetter {
 		return 1/r.Low - 1
@@ -107,13 +109,13 @@ func (r Row) Blocking() bool {
 	return r.Outcome == Regression || r.Outcome == Suspected || r.Required && r.Outcome != Pass
 }
 
-// Decide applies the limits to the blocks so far. It may be called after every block.
+// Decide applies the limits to the blocks measured so far. It may be called after every block.
 //
-// Any metric can establish a regression. A pass needs all required metrics to pass, and no other to be suspected. A
-// metric that is merely noisy therefore cannot make every comparison inconclusive.
+// A regression in any metric fails the comparison. The comparison passes if all required metrics pass and no other
+// metric has a suspected regression. A noisy optional metric therefore cannot make every comparison inconclusive.
 func Decide(blocks []Block, limits Limits) Verdict { return decide(blocks, limits, false) }
 
-// Conclude is [Decide] with narrower intervals. It may be called only once, when the budget is spent.
+// Conclude is like [Decide], but uses narrower intervals. It may be called only once, when the budget is exhausted.
 func Conclude(blocks []Block, limits Limits) Verdict { return decide(blocks, limits, true) }
 
 func decide(blocks []Block, limits Limits, last bool) Verdict {
@@ -207,7 +209,7 @@ func failedShares(blocks []Block) (shares [arms]float64) {
 	return shares
 }
 
-// StageChange compares one stage of a serial commit. Stages explain an outcome and are not gated.
+// StageChange compares one stage of commit latency in the serial phase. Stages do not affect the outcome.
 type StageChange struct {
 	Name     string  `json:"name"`
 	BaseUs   float64 `json:"base_us"`

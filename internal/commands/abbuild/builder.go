@@ -17,7 +17,7 @@ import (
 )
 
 const (
-	// OutputVariable names the environment variable with the path at which a build command must leave the executable.
+	// OutputVariable is the environment variable that tells a build command where to write the executable.
 	OutputVariable = "RAFTMARK_OUTPUT"
 	// DefaultCommand builds raftmark.
 	DefaultCommand = `go build -trimpath -buildvcs=false -o "$` + OutputVariable + `" ./cmd/raftmark`
@@ -25,7 +25,7 @@ const (
 
 // Build is one side of a comparison.
 type Build struct {
-	// Name is the user's argument.
+	// Name is the executable path or git revision that the user specified.
 	Name string `json:"name"`
 	// Commit is set if Name is a revision.
 	Commit string `json:"commit,omitempty"`
@@ -36,14 +36,14 @@ type Build struct {
 
 // Builder builds revisions. It is not safe for concurrent use.
 type Builder struct {
-	// Command is run by sh in the root of each worktree.
+	// Command is the shell command that builds a revision. It runs in the root of the revision's worktree.
 	Command string
 	// Repository is a directory in the repository. Default: the current directory.
 	Repository string
 
-	dir       string            // temporary; created on first use
-	worktrees []string          // to remove
-	built     map[string]string // executables by commit
+	dir       string            // temporary directory, created on first use
+	worktrees []string          // removed by Close
+	built     map[string]string // executable paths, by commit
 }
 
 // Resolve determines whether name is an executable or a revision, without building it. An ambiguous name is an error.
@@ -65,7 +65,7 @@ func (b *Builder) Resolve(ctx context.Context, name string) (Build, error) {
 	return Build{}, fmt.Errorf("%q is neither an executable file nor a git revision (%w)", name, err)
 }
 
-// Uncommitted reports whether build is the checked-out commit, and tracked files have changes that it lacks.
+// Uncommitted reports whether build is the checked-out commit and the tracked files have uncommitted changes.
 func (b *Builder) Uncommitted(ctx context.Context, build Build) bool {
 	if build.Commit == "" {
 		return false
@@ -75,8 +75,8 @@ func (b *Builder) Uncommitted(ctx context.Context, build Build) bool {
 	return head == build.Commit && changes != ""
 }
 
-// Make builds a revision, unless the same commit was built before, and sets Path and SHA256. The command's output goes
-// to the file log.
+// Make builds a revision, unless the same commit was built before, and sets Path and SHA256. It writes the output of
+// the build command to the file at path log.
 func (b *Builder) Make(ctx context.Context, build *Build, log string) (err error) {
 	if build.Commit != "" {
 		if b.built[build.Commit] == "" {
@@ -111,7 +111,7 @@ func (b *Builder) compile(ctx context.Context, commit, log string) error {
 		}
 	}
 	tree, executable := filepath.Join(b.dir, commit), filepath.Join(b.dir, commit+".bin")
-	// An interrupted checkout would leave a locked worktree behind.
+	// Ignore cancellation, because an interrupted checkout would leave a locked worktree behind.
 	_, err := b.git(context.WithoutCancel(ctx), "-c", "core.hooksPath="+os.DevNull, "worktree", "add", "--quiet",
 		"--detach", tree, commit)
 	if err != nil {
@@ -125,7 +125,7 @@ func (b *Builder) compile(ctx context.Context, commit, log string) error {
 	defer func() { _ = output.Close() }()
 	cmd := exec.CommandContext(ctx, "sh", "-c", b.Command)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = tree, output, output
-	// With GOTMPDIR, Close also removes what a killed compiler leaves behind.
+	// GOTMPDIR points into b.dir, so that Close also removes the temporary files of a killed compiler.
 	cmd.Env = append(environWithout(cmd, "GIT_INDEX_FILE", "GIT_DIR", "GIT_WORK_TREE"),
 		OutputVariable+"="+executable, "GOTMPDIR="+b.dir)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
@@ -167,8 +167,8 @@ func (b *Builder) git(ctx context.Context, args ...string) (string, error) {
 	return strings.TrimSpace(string(out)), nil
 }
 
-// environWithout returns the environment of cmd without some variables. Git sets them for its hooks, and they would
-// direct a checkout in a temporary worktree to the user's index or working tree.
+// environWithout returns the environment of cmd without the named variables. Git sets variables such as GIT_DIR when it
+// runs a hook, and they would make a temporary checkout modify the user's index or working tree.
 func environWithout(cmd *exec.Cmd, names ...string) []string {
 	return slices.DeleteFunc(cmd.Environ(), func(variable string) bool {
 		name, _, _ := strings.Cut(variable, "=")

@@ -1,5 +1,5 @@
 // Package abbuild turns the arguments of raftmark ab into executables. An argument is the path of an executable, or a
-// git revision of the repository around the current directory.
+// revision of the git repository that contains the current directory.
 //
 //	b := &abbuild.Builder{Command: abbuild.DefaultCommand}
 //	defer b.Close()
@@ -7,5 +7,5 @@
 //	err = b.Make(ctx, &build, "build.log")
 //
 // A revision is checked out into a temporary worktree without running hooks. The user's working tree, index and
-// branches are not touched. Close removes the worktrees, also after the context was cancelled.
+// branches are not touched. Close removes the worktrees, even if the context was canceled.
 package abbuild

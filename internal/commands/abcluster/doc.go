@@ -1,8 +1,9 @@
 // Package abcluster starts the clusters that package ab compares.
 //
-// A [Plan] chooses between two kinds. [System] starts the servers of a system file on package testbed.
+// A [Plan] selects one of two kinds of cluster. [System] uses package testbed to start the servers that a system file
+// describes.
 //
-// [Raftmark] starts one build of raftmark. It uses only routes and settings that release 5bacaed7 has, so that a
-// release can be the base. Fault injection is enabled in all arms: it counts fsyncs, and adds the delays that reveal
-// how many steps lie in series.
+// [Raftmark] starts one build of raftmark. It uses only the admin routes and settings of release 5bacaed7, so that a
+// released version can serve as the base. Fault injection is enabled in all arms, to count fsyncs and to inject the
+// delays that measure a write's critical path.
 package abcluster

@@ -12,19 +12,19 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// DefaultScenario names the built-in scenario that is made for comparing builds.
+// DefaultScenario is the name of the built-in scenario for comparing builds.
 const DefaultScenario = "ab"
 
 // Plan is the system and the scenario that both builds run.
 type Plan struct {
 	Scenario bench.Scenario
-	// Notes say which parts of the scenario are not used.
+	// Notes lists the parts of the scenario that are ignored.
 	Notes []string
 
 	file *systemfile.File // nil for raftmark's own nodes
 }
 
-// NewPlan loads a scenario, and a system file unless system is empty. Each of the axes sets one value.
+// NewPlan loads a scenario and, unless system is empty, a system file. Each element of axes overrides one setting.
 func NewPlan(scenario, system string, axes []string) (p Plan, err error) {
 	var systems, dropped []string
 	if system != "" {
@@ -84,7 +84,7 @@ func onlyArm(s bench.Scenario, systems []string) (bench.Scenario, error) {
 	return s, nil
 }
 
-// Starter returns the starter of one build.
+// Starter returns a function that starts a cluster of the given executable.
 func (p Plan) Starter(executable string) ab.Starter {
 	if p.file != nil {
 		return System(p.Scenario, p.file, executable)
@@ -92,7 +92,7 @@ func (p Plan) Starter(executable string) ab.Starter {
 	return Raftmark(p.Scenario, executable)
 }
 
-// Workload returns the operations of the scenario.
+// Workload returns the scenario's workload.
 func (p Plan) Workload() loadgen.Workload {
 	l := p.Scenario.Load
 	return loadgen.Workload{

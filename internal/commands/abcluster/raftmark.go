@@ -36,7 +36,7 @@ type raftmark struct {
 	http   *http.Client
 }
 
-// A changed method signature must not silently drop an optional interface.
+// Assert the optional interfaces at compile time, so that a signature change cannot silently disable one.
 var _ interface {
 	ab.Counter
 	ab.Tracer

@@ -15,10 +15,10 @@ import (
 	"github.com/raftmark/raftmark/raft/replica"
 )
 
-// partReplication is the time between append and commit that the leader's own fsync does not cover.
+// partReplication names the stage between append and commit, excluding the leader's own fsync.
 const partReplication = "replication"
 
-// Stages implements ab.Tracer. It asks only the leader, so that it needs one request and one clock.
+// Stages implements ab.Tracer. It queries only the leader, so that all timestamps come from one clock and one request.
 func (c *raftmark) Stages(ctx context.Context) ([]ab.Stage, error) {
 	leader, err := c.Leader(ctx)
 	if errors.Is(err, cluster.ErrNoLeader) {
@@ -30,7 +30,7 @@ func (c *raftmark) Stages(ctx context.Context) ([]ab.Stage, error) {
 	return typicalStages(answer.Traces), err
 }
 
-// typicalStages averages the stages of the complete traces whose latency lies between the quartiles.
+// typicalStages returns the mean stage durations of the complete traces in the interquartile range of latency.
 func typicalStages(traces []replica.Trace) []ab.Stage {
 	traces = slices.DeleteFunc(traces, func(t replica.Trace) bool {
 		return slices.Contains([]time.Duration{
@@ -49,7 +49,8 @@ func typicalStages(traces []replica.Trace) []ab.Stage {
 		{Name: result.PartApply}, {Name: result.PartAnswer},
 	}
 	for _, t := range traces {
-		// An entry can commit before it is durable on the leader. If its apply waits for that, the wait is fsync time.
+		// An entry can commit before it is durable on the leader. If applying it waits for the leader's fsync, that wait
+		// counts as fsync time.
 		synced := t.Durable
 		if synced > t.Applied {
 			synced = 0

@@ -14,7 +14,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// programVar is the variable that receives the path of a build, if the system file declares it.
+// programVar is the system file variable that is set to the path of the executable, if the file declares it.
 const programVar = "program"
 
 // described is a cluster defined by a system file. It has only externally observable metrics.
@@ -34,7 +34,8 @@ func System(s bench.Scenario, file *systemfile.File, executable string) ab.Start
 		if err != nil {
 			return nil, err
 		}
-		// A closed loop need not be punctual, and a busy neighbour would starve nodes of a lower priority.
+		// Run the nodes at normal priority. A closed loop has no send schedule to protect, and other processes on a busy host
+		// would starve low-priority nodes.
 		servers, err := testbed.Start(ctx, testbed.Options{
 			Product: p, Dir: dir, SamePriority: true, StartWithin: readyTimeout,
 		})
@@ -65,7 +66,7 @@ func productOf(s bench.Scenario, file *systemfile.File, executable string) (p pr
 	return p, err
 }
 
-// PIDs implements ab.Cluster. It returns the processes that ran when the cluster was formed.
+// PIDs implements ab.Cluster. It returns the process IDs recorded when the cluster started.
 func (c *described) PIDs() []int { return c.pids }
 
 // Err implements ab.Cluster.
@@ -74,10 +75,10 @@ func (c *described) Err() error { return c.servers.Err() }
 // Close implements ab.Cluster.
 func (c *described) Close() error { return errors.Join(c.disconnect(), c.servers.Close()) }
 
-// session is the client of either kind of cluster.
+// session holds the client connection. Both kinds of cluster embed it.
 type session struct{ client system.Client }
 
-// connect creates the client, and waits until the system serves it.
+// connect creates the client, and waits until the system is ready to serve requests.
 func (c *session) connect(ctx context.Context, s system.System) error {
 	client, err := s.Client(loadgen.NewClock())
 	if err != nil {

@@ -6,9 +6,9 @@
 //	junit.xml        one test case per metric
 //	flamegraph.html  with base.pprof and new.pprof, if the builds were profiled
 //
-// The text and the Markdown have the same sentences. They say what was established and what was not.
+// The terminal and Markdown reports share their wording. Both state the outcome and its limitations.
 //
 // The flame graph shows the difference between two CPU profiles, as a self-contained page without scripts. Its times
-// are per operation, so the two builds may have served different numbers of them. A frame is coloured only if its
-// change exceeds the sampling error, which treats sample counts as Poisson variables.
+// are per operation, so the builds are comparable even if their throughput differs. A frame is colored only if its
+// change exceeds the sampling error, assuming Poisson-distributed sample counts.
 package abreport

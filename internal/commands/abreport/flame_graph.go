@@ -35,7 +35,8 @@ type box struct {
 	Fill, Label, Tip string
 }
 
-// HTML returns the page. It has one graph per side, because a removed function has no width in the new profile.
+// HTML renders the flame graph page. It has one graph per build, because a function that was removed does not appear in
+// the new profile.
 func (d *profileDiff) HTML(baseName, newName string) ([]byte, error) {
 	page, err := template.New("page").Parse(flameGraphTemplate)
 	if err != nil {
@@ -49,7 +50,7 @@ func (d *profileDiff) HTML(baseName, newName string) ([]byte, error) {
 	return out.Bytes(), err
 }
 
-// graph lays out one side. Both sides have the same scale.
+// graph lays out the flame graph of one build. Both graphs use the same scale.
 func (d *profileDiff) graph(title string, side int) graph {
 	g := graph{Title: title, Samples: d.root.total[side], Height: rowHeight}
 	all, _ := d.change("", d.root.total)

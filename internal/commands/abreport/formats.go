@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/internal/view/show"
 )
 
-// Text returns the report for a terminal. The outcome comes last, where the reader of a log looks first.
+// Text renders the report for a terminal. The outcome comes last, so that it is easy to find at the end of a CI log.
 func (r *Report) Text() string {
 	var text strings.Builder
 	text.WriteString(strings.Join(r.conditions(), "\n") + "\n\n")
@@ -59,8 +59,8 @@ type junitMessage struct {
 	Message string `xml:"message,attr"`
 }
 
-// junit has one case per metric. A regression is a failure, and an undecided metric is skipped. If the comparison as a
-// whole neither passed nor failed, one more case has an error.
+// junit renders the report as JUnit XML, with one test case per metric. A regression is a failure, and an inconclusive
+// metric is skipped. If the comparison neither passed nor failed, an additional test case reports an error.
 func (r *Report) junit() ([]byte, error) {
 	class := "raftmark.ab." + r.Scenario
 	suite := junitSuite{Name: "raftmark ab", Time: fmt.Sprintf("%.1f", r.Seconds), Out: r.Text()}

@@ -11,7 +11,7 @@ import (
 	"github.com/google/pprof/profile"
 )
 
-// sigmas is the number of standard errors beyond which a change counts.
+// sigmas is the number of standard errors above which a change is significant.
 const sigmas = 3
 
 // mergeProfiles parses CPU profiles in pprof's format and adds them up.
@@ -30,7 +30,7 @@ func mergeProfiles(encoded [][]byte) (*profile.Profile, error) {
 	return profile.Merge(all)
 }
 
-// profileSide is a result of [mergeProfiles] and the work that was done during the profile.
+// profileSide holds one build's merged CPU profile and the number of operations completed during profiling.
 type profileSide struct {
 	Profile    *profile.Profile
 	Operations int
@@ -39,8 +39,8 @@ type profileSide struct {
 // profileDiff is the union of the call trees of two profiles.
 type profileDiff struct {
 	root *frame
-	self map[string]*samples // by function
-	// usPerSample converts samples to microseconds per operation, for the base and the new side.
+	self map[string]*samples // self samples, by function name
+	// usPerSample converts sample counts to microseconds per operation, for the base and the new build.
 	usPerSample [2]float64
 }
 
@@ -68,7 +68,7 @@ func compareProfiles(base, candidate profileSide) *profileDiff {
 			n, f := float64(sample.Value[0]), d.root
 			f.total[side] += n
 			for _, location := range slices.Backward(sample.Location) {
-				for _, line := range slices.Backward(location.Line) { // callers before the functions inlined in them
+				for _, line := range slices.Backward(location.Line) { // visit callers before their inlined callees
 					f = f.child(line.Function.Name)
 					f.total[side] += n
 				}
@@ -82,7 +82,7 @@ func compareProfiles(base, candidate profileSide) *profileDiff {
 	return d
 }
 
-// FunctionChange is the CPU time of a function on both sides, in microseconds per operation.
+// FunctionChange is the CPU time of a function in both builds, in microseconds per operation.
 type FunctionChange struct {
 	Function string  `json:"function"`
 	BaseUs   float64 `json:"base_us"`
@@ -92,11 +92,11 @@ type FunctionChange struct {
 // change returns a function's change, and whether it exceeds the sampling error.
 func (d *profileDiff) change(function string, n samples) (FunctionChange, bool) {
 	c := FunctionChange{Function: function, BaseUs: n[0] * d.usPerSample[0], NewUs: n[1] * d.usPerSample[1]}
-	standardError := math.Sqrt((n[0] + n[1]) * d.usPerSample[0] * d.usPerSample[1]) // if both sides cost the same
+	standardError := math.Sqrt((n[0] + n[1]) * d.usPerSample[0] * d.usPerSample[1]) // under the null hypothesis
 	return c, math.Abs(c.NewUs-c.BaseUs) > sigmas*standardError
 }
 
-// Changes returns the functions whose own time changed by more than the sampling error, largest increase first.
+// Changes returns the functions whose self time changed by more than the sampling error, largest increase first.
 func (d *profileDiff) Changes() (changes []FunctionChange) {
 	for _, function := range slices.Sorted(maps.Keys(d.self)) {
 		if c, beyondError := d.change(function, *d.self[function]); beyondError {

@@ -15,7 +15,7 @@ import (
 	"github.com/raftmark/raftmark/internal/exit"
 )
 
-// The files of a result.
+// The names of the files in a result directory.
 const (
 	ReportFile     = "ab.json"
 	RoundsFile     = "rounds.json"
@@ -33,13 +33,13 @@ type Setup struct {
 	New      abbuild.Build `json:"new"`
 	System   string        `json:"system,omitempty"` // the system file; empty for raftmark
 	Scenario string        `json:"scenario"`
-	// Command is the argument list, and Program the version of the raftmark that ran it.
+	// Command is the command line, and Program is the version of raftmark that ran the comparison.
 	Command []string `json:"command"`
 	Program string   `json:"program"`
 	CPUs    int      `json:"cpus"`
 	Clients int      `json:"clients"`
 	Seed    uint64   `json:"seed"`
-	// Notes are conditions that the reader must know.
+	// Notes lists caveats to show in the report.
 	Notes []string `json:"notes,omitempty"`
 }
 
@@ -49,11 +49,11 @@ type Report struct {
 	Setup
 	ab.Verdict
 	Seconds float64 `json:"seconds"`
-	// Error says why the comparison ended early. The verdict then covers the complete blocks.
+	// Error is set if the comparison ended early. The verdict then covers only the completed blocks.
 	Error     string           `json:"error,omitempty"`
 	Stages    []ab.StageChange `json:"stages,omitempty"`
 	Functions []FunctionChange `json:"functions,omitempty"`
-	// BaseDiagnosis and NewDiagnosis describe the concurrent load.
+	// BaseDiagnosis and NewDiagnosis are the latency breakdowns under the concurrent load.
 	BaseDiagnosis ab.Diagnosis `json:"base_diagnosis,omitzero"`
 	NewDiagnosis  ab.Diagnosis `json:"new_diagnosis,omitzero"`
 
@@ -61,7 +61,7 @@ type Report struct {
 	profiles map[string][]byte // by file name
 }
 
-// New returns the report of a result. failure is the error that ended the comparison, or nil.
+// New builds a report from a result. failure is the error that stopped the comparison, or nil.
 func New(setup Setup, result ab.Result, failure error) *Report {
 	r := &Report{
 		Version: formatVersion, Setup: setup, Verdict: result.Verdict, Seconds: result.Elapsed.Seconds(),
@@ -108,7 +108,7 @@ type rounds struct {
 	Blocks  []ab.Block `json:"blocks"`
 }
 
-// Write writes all files into dir, which exists.
+// Write writes all report files into dir, which must exist.
 func (r *Report) Write(dir string) error {
 	report, reportErr := json.MarshalIndent(r, "", "  ")
 	blocks, blocksErr := json.Marshal(rounds{formatVersion, r.blocks})

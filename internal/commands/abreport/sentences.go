@@ -14,10 +14,10 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// functionsMax limits the functions that a summary names.
+// functionsMax is the maximum number of functions listed in a summary.
 const functionsMax = 3
 
-// headline returns the outcome in capitals, and one sentence about it.
+// headline returns the outcome in upper case, and a one-sentence explanation.
 func (r *Report) headline() (outcome, sentence string) {
 	outcome = strings.ToUpper(string(r.Outcome))
 	switch {
@@ -59,7 +59,7 @@ func (r *Report) list(selected func(ab.Row) bool, describe func(ab.Row) string) 
 func name(m ab.Row) string       { return m.Name }
 func withChange(m ab.Row) string { return m.Name + " (" + change(m.Ratio) + ")" }
 
-// caveats returns what the comparison did not establish.
+// caveats returns sentences that describe the limitations of the result.
 func (r *Report) caveats() (sentences []string) {
 	add := func(start string, selected func(ab.Row) bool, describe func(ab.Row) string) {
 		if list := r.list(selected, describe); list != "" {
@@ -92,7 +92,8 @@ func (r *Report) caveats() (sentences []string) {
 	return append(sentences, r.Notes...)
 }
 
-// movements describes where the additional time is spent. It returns nothing after a pass without profiles.
+// movements describes where the new build spends additional time. It returns nil if the comparison passed and the
+// builds were not profiled.
 func (r *Report) movements() (sentences []string) {
 	if r.Outcome == ab.Pass && len(r.profiles) == 0 {
 		return nil
@@ -128,7 +129,8 @@ func (r *Report) movements() (sentences []string) {
 	return append(sentences, "CPU: "+strings.Join(grown, ", ")+". See "+FlameGraphFile+".")
 }
 
-// diagnosis names the cause that grew most. Diagnoses of different detail cannot be subtracted from each other.
+// diagnosis describes the cause whose latency increased most. If the two diagnoses differ in their level of detail,
+// they are not comparable, so it describes the largest cause of each build instead.
 func (r *Report) diagnosis() string {
 	start, causes := fmt.Sprintf("Diagnosis with %d clients, from one observation: ", r.Clients), r.NewDiagnosis.Causes
 	if r.BaseDiagnosis.Coarse != r.NewDiagnosis.Coarse {

@@ -31,15 +31,15 @@ const (
 // Options describe the environment to advise on. Network is required; other zero fields select the defaults.
 type Options struct {
 	Network Network
-	// Sync is the latency of a synced write.
+	// Sync is the latency of a write followed by an fsync.
 	Sync time.Duration
 	// Needless is the acceptable number of spurious elections per day.
 	Needless float64
-	// Pauses describes the hosts. Default: the assumed quiet host.
+	// Pauses describes how often, and for how long, the hosts pause. Default: the "quiet" preset.
 	Pauses Pauses
 	// Measured holds the round trips that Network was derived from, if any.
 	Measured []RoundTrips
-	// Transports, if not nil, measures the transports on the network.
+	// Transports, if not nil, benchmarks each transport under the given network conditions.
 	Transports func(context.Context, Network) ([]Transport, error)
 	// Trials is the number of simulated crashes per candidate. Default 1000.
 	Trials int
@@ -47,35 +47,35 @@ type Options struct {
 	Progress func(string)
 }
 
-// Transport is the network lab's measurement of one transport.
+// Transport is the commit latency of one transport, measured in the network lab (an emulated network).
 type Transport struct {
-	Name    string    // as in scenario files
+	Name    string    // as spelled in scenario files
 	P99     float64   // commit latency, in milliseconds
 	Runs    []float64 // the p99 of each run
 	Invalid bool      // the measurement failed its validity checks
 }
 
-// Price is the cost of one timeout setting.
+// Price holds the simulated outage and spurious election rate for one election timeout range.
 type Price struct {
 	election.Timeouts
 	OutageP50, OutageP95 Estimate // seconds from the crash to the new leader's first commit
 	Spurious             Estimate // elections per day without a crash
-	Events               int      // simulated pauses and losses
+	Events               int      // number of simulated pauses and losses
 }
 
-// Answer is the advice.
+// Answer holds the recommendation and the estimates that support it.
 type Answer struct {
 	Options    Options
 	Prices     []Price // sorted by timeout
 	Best       int     // index into Prices; -1 if none is acceptable
 	Transports []Transport
-	NoLab      error // why Transports is empty
+	NoLab      error // the reason if Transports is empty
 }
 
 func (o Options) withDefaults() Options {
 	o.Trials = cmp.Or(o.Trials, 1000)
 	if o.Pauses.Source == "" {
-		o.Pauses, _ = ParsePauses("quiet") // a valid constant
+		o.Pauses, _ = ParsePauses("quiet") // the preset always parses
 	}
 	if o.Progress == nil {
 		o.Progress = func(string) {}
@@ -83,7 +83,7 @@ func (o Options) withDefaults() Options {
 	return o
 }
 
-// Validate returns all validation errors, with the names of the command's flags.
+// Validate returns all validation errors. The messages refer to the command-line flags.
 func (o Options) Validate() error {
 	var f valid.Faults
 	n := o.Network
@@ -128,8 +128,8 @@ func For(ctx context.Context, o Options) (Answer, error) {
 	return a, nil
 }
 
-// makeMonotone raises each rate to that of the next longer timeout. The true rates cannot rise with the timeout, but
-// their estimates can where they are nearly equal.
+// makeMonotone raises each spurious election rate to at least the rate of the next longer timeout. The true rate never
+// increases with the timeout, but sampling noise can reverse the order of nearly equal estimates.
 func makeMonotone(prices []Price) {
 	for i := len(prices) - 2; i >= 0; i-- {
 		e, next := &prices[i].Spurious, prices[i+1].Spurious
@@ -137,8 +137,8 @@ func makeMonotone(prices []Price) {
 	}
 }
 
-// candidates returns the election timeouts to try, shortest first. They are round numbers, starting at the time that a
-// vote takes.
+// candidates returns the election timeouts to simulate, shortest first. They are round numbers, and at least as long as
+// the time needed to collect votes.
 func candidates(o Options) []election.Timeouts {
 	vote := 2*(o.Network.RoundTrip+o.Network.Jitter) + 2*o.Sync
 	var all []election.Timeouts
@@ -151,7 +151,7 @@ func candidates(o Options) []election.Timeouts {
 }
 
 const (
-	// quicProbe is the maximum acknowledgement delay. quic-go waits that long, in addition to two round trips, before it
+	// quicProbe is QUIC's maximum acknowledgement delay. quic-go waits for this delay plus two round trips before it
 	// probes for a lost packet.
 	quicProbe = 25 * time.Millisecond
 	// tcpProbe is Linux's minimum retransmission timeout.
@@ -167,7 +167,7 @@ func (a Answer) lossDelay() time.Duration {
 	return probe + 2*a.Options.Network.RoundTrip
 }
 
-// priceOf simulates crashes and incidents with one setting.
+// priceOf simulates crashes, pauses and packet losses with the election timeouts t.
 func priceOf(ctx context.Context, o Options, retransmit time.Duration, t election.Timeouts) (p Price, err error) {
 	p.Timeouts = t
 	if p.Spurious, p.Events, err = spurious(ctx, o.classes(t, retransmit), max(rateMax, o.Needless)); err != nil {

@@ -1,21 +1,21 @@
-// Package advise recommends election timeouts, a transport and a window for a network, and estimates the cost of each
-// choice.
+// Package advise recommends election timeouts, a transport and an in-flight window size for a network, and estimates
+// the cost of each choice.
 //
 //	Network ──► the network lab, on request: TLS and QUIC        ──► Transports
 //	Pauses  ──► the simulator: crashes, pauses and packet losses ──► Prices ──► the shortest acceptable timeout
 //
-// The smallest use:
+// Example:
 //
 //	network := advise.Network{RoundTrip: 10 * time.Millisecond}
 //	answer, err := advise.For(ctx, advise.Options{Network: network, Needless: 1})
 //	fmt.Print(answer)
 //
-// A short timeout causes spurious elections: elections although no node crashed. They are too rare to count in a
+// A short timeout causes spurious elections: elections that occur without a crash. They are too rare to count in a
 // simulated day, so the package simulates only the incidents that can cause one, and weights them by their rates.
 //
 // # Invariants
 //
-//  1. All candidates see the same random events, and the same options give the same answer.
+//  1. All candidate timeouts are tested against the same random events, and the same options give the same answer.
 //  2. The rate of spurious elections and its bounds never rise with the timeout.
 //  3. The recommendation uses the upper bound of the rate.
 package advise

@@ -13,11 +13,11 @@ import (
 const (
 	// measured is the number of sequential connections opened to each host.
 	measured = 20
-	// measureMax bounds each connection attempt.
+	// measureMax is the timeout of each connection attempt.
 	measureMax = 5 * time.Second
 )
 
-// RoundTrips are the times of TCP connection attempts to one host.
+// RoundTrips summarizes the durations of the TCP connection attempts to one host.
 type RoundTrips struct {
 	Address               string
 	Min, Median, P90, Max time.Duration
@@ -30,8 +30,8 @@ func (r RoundTrips) String() string {
 }
 
 // Measure times TCP connection attempts to each HOST:PORT address. An attempt takes one round trip, even if it is
-// refused. The result describes the slowest host: its median is the round trip, and its p90 minus its median is the
-// jitter.
+// refused. The returned Network describes the slowest host, with the median as the round-trip time and p90 minus the
+// median as the jitter.
 func Measure(ctx context.Context, to []string) (slowest Network, all []RoundTrips, err error) {
 	for _, address := range to {
 		// The first attempt is not counted, because it includes the DNS lookup.
@@ -50,7 +50,7 @@ func Measure(ctx context.Context, to []string) (slowest Network, all []RoundTrip
 			slowest = Network{RoundTrip: r.Median, Jitter: min(r.Median, r.P90-r.Median)}
 		}
 	}
-	slowest.RoundTrip = max(slowest.RoundTrip, RoundTripMin) // a shorter one would not change the advice
+	slowest.RoundTrip = max(slowest.RoundTrip, RoundTripMin) // lower values give the same advice
 	return slowest, all, nil
 }
 

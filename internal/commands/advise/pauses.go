@@ -8,19 +8,19 @@ import (
 	"time"
 )
 
-// Pause is one class of host pauses: the scheduler, a garbage collection or a VM migration stops the whole process.
+// Pause is a class of process pauses, such as those caused by the scheduler, garbage collection or a VM migration.
 type Pause struct {
 	Length time.Duration
 	Every  time.Duration // mean interval, per host
 }
 
-// Pauses describes a host.
+// Pauses describes the pauses that occur on a host.
 type Pauses struct {
 	Classes []Pause
-	Source  string // where the numbers come from
+	Source  string // origin of the numbers, for display
 }
 
-// The assumed hosts. Neither is a measurement.
+// The presets for a quiet and a busy host. Both are assumptions, not measurements.
 const (
 	quietHost = "10ms/1m,50ms/1h,100ms/12h,500ms/168h"
 	busyHost  = "20ms/5s,50ms/30s,130ms/2m,250ms/30m,1s/48h"
@@ -57,7 +57,7 @@ func ParsePauses(text string) (Pauses, error) {
 	return p, nil
 }
 
-// String returns the classes as ParsePauses reads them.
+// String formats the pause classes in the syntax of ParsePauses.
 func (p Pauses) String() string {
 	parts := make([]string, len(p.Classes))
 	for i, c := range p.Classes {
@@ -71,16 +71,16 @@ func short(d time.Duration) string {
 	return strings.Replace(strings.Replace(d.String(), "m0s", "m", 1), "h0m", "h", 1)
 }
 
-// Limits of the measurement's duration.
+// Limits for MeasurePauses.
 const (
 	MeasureMin = time.Second
 	MeasureMax = 7 * 24 * time.Hour
-	// pauseMin is a node's tick: a shorter pause loses no tick.
+	// pauseMin is a node's tick interval. Shorter pauses are ignored, because they cannot cause a missed tick.
 	pauseMin = 5 * time.Millisecond
 )
 
-// MeasurePauses records how late this process wakes from 1 ms sleeps, for the given time. A measurement cannot rule out
-// pauses whose interval exceeds its length, so the result keeps those classes from assumed.
+// MeasurePauses measures how late this process wakes from 1 ms sleeps, for the duration length. Pauses that occur less
+// often than that may go unobserved, so the result also includes the rarer classes from assumed.
 func MeasurePauses(ctx context.Context, length time.Duration, assumed Pauses) (Pauses, error) {
 	var h pauseHistogram
 	for last, end := time.Now(), time.Now().Add(length); last.Before(end); {
@@ -113,7 +113,7 @@ func (h *pauseHistogram) add(pause time.Duration) {
 	h[i].longest = max(h[i].longest, min(pause, pauseMax).Round(time.Millisecond))
 }
 
-// pauses returns one class per bucket, with the length of its longest pause.
+// pauses returns one pause class per nonempty bucket, using the longest pause in the bucket as its length.
 func (h *pauseHistogram) pauses(length time.Duration, assumed Pauses) Pauses {
 	var p Pauses
 	count := 0

@@ -18,17 +18,17 @@ type Estimate struct{ Value, Low, High float64 }
 const (
 	day = 24 * time.Hour
 	z95 = 1.96
-	// A class of incidents is simulated in batches, until its interval is narrow or eventsMax is reached.
+	// Each incident class is simulated in batches, until its confidence interval is narrow or eventsMax is reached.
 	eventsBatch = 100
 	eventsMax   = 4000
-	// rateMax is the number of spurious elections per day above which the exact rate is of no interest.
+	// rateMax is the number of spurious elections per day above which only a lower bound is reported.
 	rateMax = 1000
-	// lossesMax is the maximum number of consecutive losses of one packet. At LossMax, the probability of more on both
-	// links is below 1e-14 per heartbeat.
+	// lossesMax is the maximum number of consecutive losses of one packet that is simulated. At LossMax, the probability
+	// of longer loss bursts on both follower links is below 1e-14 per heartbeat.
 	lossesMax = 6
 )
 
-// class is an incident and how often it occurs.
+// class is a kind of incident and its daily rate.
 type class struct {
 	election.Incident
 	perDay float64
@@ -42,8 +42,8 @@ func (o Options) model() election.Model {
 	}
 }
 
-// classes returns the incidents that can depose a leader: its pauses, and overlapping losses on the links to both
-// followers. The first retransmission takes retransmit, and each further one takes twice as long.
+// classes returns the incidents that can depose a leader: pauses of the leader, and overlapping packet losses on the
+// links to both followers. retransmit is the first retransmission delay, which doubles after each further loss.
 func (o Options) classes(t election.Timeouts, retransmit time.Duration) []class {
 	var all []class
 	base := election.Incident{Model: o.model(), Timeouts: t}
@@ -69,9 +69,9 @@ func (o Options) classes(t election.Timeouts, retransmit time.Duration) []class 
 	return slices.DeleteFunc(all, class.Harmless)
 }
 
-// spurious estimates the elections per day without a crash, by stratified sampling: it sums, over the classes, the rate
-// of the class times the share of its simulated events that depose the leader. The bounds are summed too, which makes
-// the interval conservative. Above limit it returns a lower bound.
+// spurious estimates the number of spurious elections per day by stratified sampling. Each class contributes its rate
+// times the fraction of its simulated events that depose the leader. The bounds are summed too, which makes the
+// interval conservative. If the rate exceeds limit, spurious stops early and returns a lower bound.
 func spurious(ctx context.Context, classes []class, limit float64) (total Estimate, events int, err error) {
 	for _, c := range classes {
 		if total.Low > limit {
@@ -79,7 +79,7 @@ func spurious(ctx context.Context, classes []class, limit float64) (total Estima
 			break
 		}
 		share := Estimate{High: 1}
-		// A class that is too rare to matter is not simulated, and counts fully toward the upper bound.
+		// A very rare class is not simulated. Its entire rate is added to the upper bound instead.
 		for n, hits, slack := 0, 0, max(total.Value/100, 1e-3); n < eventsMax && c.perDay*(share.High-share.Low) > slack; {
 			deposed, err := simulate(ctx, n, eventsBatch, c.Deposes)
 			if err != nil {
@@ -121,7 +121,7 @@ func (o Options) outages(
 	}
 	times, err := simulate(ctx, 0, o.Trials, func(seed uint64) (float64, error) {
 		trial, err := election.Failover(o.model(), t, loss, seed)
-		if trial.Commit < 0 { // censored: longer than all others
+		if trial.Commit < 0 { // no commit occurred: sort this trial after all others
 			return math.Inf(1), err
 		}
 		return trial.Commit.Seconds(), err
@@ -141,8 +141,8 @@ func quantile(sorted []float64, q float64) Estimate {
 	return Estimate{Value: at(n * q), Low: at(n*q - half - 1), High: at(n*q + half + 1)}
 }
 
-// simulate runs n events in parallel. The seed of an event is its number, counted from first, so all candidates see the
-// same events.
+// simulate runs n events in parallel. Each event is seeded with its sequence number, offset by first, so that all
+// candidate timeouts are tested against the same events.
 func simulate[T any](ctx context.Context, first, n int, event func(seed uint64) (T, error)) ([]T, error) {
 	results, errs := make([]T, n), make([]error, runtime.GOMAXPROCS(0))
 	var workers sync.WaitGroup

@@ -15,7 +15,7 @@ import (
 // windowBytes is the default of inflight_bytes_max.
 const windowBytes = 8 << 20
 
-// String returns the measured round trips, the advice, the settings, the table of prices and the assumptions.
+// String renders the measured round trips, the advice, the settings, the table of estimates and the assumptions.
 func (a Answer) String() string {
 	var b strings.Builder
 	for _, m := range a.Options.Measured {
@@ -117,8 +117,9 @@ func (a Answer) elections() string {
 		p.Heartbeat(), a.Options.Needless, p.OutageP50.Value, p.OutageP95.Value)
 }
 
-// transport returns the transport with the lowest p99, and its outcome by [stats.Rule] if that is the same against all
-// others. The rule is corrected for all pairs, because the data select the best.
+// transport returns the transport with the lowest p99, and the outcome of comparing it with the others by [stats.Rule].
+// The outcome is inconclusive unless all comparisons agree. The rule corrects for all pairs, because the best transport
+// is selected from the same data.
 func (a Answer) transport() (best Transport, outcome stats.Outcome) {
 	n := len(a.Transports)
 	if n < 2 || slices.ContainsFunc(a.Transports, func(t Transport) bool { return t.Invalid }) {

@@ -26,8 +26,8 @@ runs: 4
 axes: {transport: [tls, quic]}
 `
 
-// Lab returns a function that measures the transports in the network lab. It runs a scenario with program, the raftmark
-// executable, and keeps the results in a temporary directory.
+// Lab returns a function that benchmarks the transports in the network lab. program is the path of the raftmark
+// executable that runs the scenario. The results are written to a temporary directory.
 func Lab(program string) func(context.Context, Network) ([]Transport, error) {
 	return func(ctx context.Context, n Network) (all []Transport, err error) {
 		dir, err := os.MkdirTemp("", "raftmark-advise-")
@@ -41,7 +41,7 @@ func Lab(program string) func(context.Context, Network) ([]Transport, error) {
 			return nil, err
 		}
 		cmd := exec.CommandContext(ctx, program, "bench", file, "-o", out, "-q")
-		cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) } // lets it stop its child processes
+		cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) } // lets raftmark stop its children
 		cmd.WaitDelay = time.Minute
 		said, runErr := cmd.CombinedOutput()
 		measured, err := result.Open(out)

@@ -8,13 +8,13 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// Limits of the reader's input.
+// Limits on user input.
 const (
 	actionsMax    = 60
 	actionStepMax = 400
 )
 
-// action is an input from the story or the reader. Its text form is STEP.VERB[.A[.B]].
+// action is a command, such as a crash or a write, from the story or the user. Its text form is STEP.VERB[.A[.B]].
 type action struct {
 	step int
 	verb string
@@ -140,7 +140,7 @@ func (s *simulation) write(n *node) {
 	s.process(n)
 }
 
-// reconfigure has the leader apply one kind of change to several nodes at once.
+// reconfigure makes the leader propose the same kind of membership change for several nodes at once.
 func (s *simulation) reconfigure(kind raft.ChangeKind, ids ...raft.NodeID) {
 	var changes []raft.Change
 	for _, id := range ids {

@@ -12,10 +12,10 @@ import (
 //go:embed web
 var files embed.FS
 
-// Files returns the page and its script, in the directory web.
+// Files returns the embedded page and its script. Both are in the directory "web".
 func Files() embed.FS { return files }
 
-// answer is everything that the page shows. The types in web/learn.js mirror it.
+// answer is the JSON response that the page renders. The types in web/learn.js mirror it.
 type answer struct {
 	Lessons    []lesson   `json:"lessons"`
 	Properties []property `json:"properties"`

@@ -15,18 +15,18 @@ import (
 // The minimum and maximum number of log positions that are drawn.
 const columnsMin, columnsMax = 6, 14
 
-// frame is the state after one step.
+// frame is the state of the simulation after one step.
 type frame struct {
 	clusterview.View
-	Say    string   `json:"say,omitempty"` // a new explanation
+	Say    string   `json:"say,omitempty"` // explanation that starts at this step
 	Events []string `json:"events,omitempty"`
-	Checks uint64   `json:"checks"` // runs of the checker so far
-	// Violated is the name of the property that no longer holds, and Violation the checker's reason.
+	Checks uint64   `json:"checks"` // number of invariant checks so far
+	// Violated is the name of the violated safety property, if any, and Violation is the checker's error message.
 	Violated  string `json:"violated,omitempty"`
 	Violation string `json:"violation,omitempty"`
 }
 
-// property is one of the five safety properties of Figure 3.
+// property is one of the five safety properties in Figure 3 of the Raft paper.
 type property struct {
 	Name string `json:"name"`
 	Text string `json:"text"`
@@ -46,8 +46,8 @@ func nameOf(r simworld.Rule) string {
 	return name
 }
 
-// electionTimer returns the ticks of a core's election timer. It reads unexported fields, because only the lessons need
-// them, and an accessor would become part of the core's permanent API.
+// electionTimer returns the elapsed ticks and the timeout of a core's election timer. It reads unexported fields by
+// reflection, because only the lessons need them, and an accessor would become part of the core's public API.
 func electionTimer(c *raft.Core) (elapsed, timeout int) {
 	core := reflect.ValueOf(c).Elem()
 	return int(core.FieldByName("electionElapsed").Int()), int(core.FieldByName("electionTimeout").Int())
@@ -81,7 +81,7 @@ func (s *simulation) frame(say string) frame {
 	return f
 }
 
-// log returns a node's log, which is its disk if the node is down.
+// log returns a node's in-memory log, or the log on its disk if the node is down.
 func (n *node) log() *simworld.Log {
 	if n.Up() {
 		return &n.Log
@@ -138,7 +138,7 @@ func label(e raft.Entry) string {
 	}
 }
 
-// stateOf returns the variables after the given entries.
+// stateOf formats the state machine's variables after applying the given entries.
 func stateOf(applied []raft.Entry) string {
 	variables := map[byte]string{}
 	for _, e := range applied {

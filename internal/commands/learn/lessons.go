@@ -13,7 +13,7 @@ func lessons() []lesson {
 	}
 }
 
-// paper returns the protocol of the paper, without the dissertation's pre-vote and check-quorum.
+// paper returns a configuration that matches the Raft paper: the dissertation's pre-vote and check-quorum are disabled.
 func paper() raft.Config { return raft.Config{NoPreVote: true, NoCheckQuorum: true} }
 
 func stateMachine() scene {

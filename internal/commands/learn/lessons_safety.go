@@ -21,7 +21,8 @@ func electionRestriction() scene {
 	}
 }
 
-// singleEntries sends one entry per message, so that an old entry can arrive without the new leader's no-op.
+// singleEntries returns a configuration that limits each message to one entry, so that an old entry can be replicated
+// without the new leader's no-op.
 func singleEntries() raft.Config {
 	c := paper()
 	c.MessageEntriesMax = 1
@@ -61,7 +62,7 @@ func figure8() scene {
 	}
 }
 
-// matched holds if the leader knows that the follower has its log up to the index.
+// matched is true once the leader's match index for the follower is at least index.
 func matched(leader, follower raft.NodeID, index raft.Index) condition {
 	return func(s *simulation) bool {
 		for _, p := range s.node(leader).Core.Status().Peers {

@@ -9,10 +9,10 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// slowDiskSteps is the duration of a flush on a slow disk.
+// slowDiskSteps is the number of steps that a flush takes on a slow disk.
 const slowDiskSteps = 8
 
-// simulation schedules a simworld.World in steps.
+// simulation advances a simworld.World in discrete steps.
 type simulation struct {
 	scene   *scene
 	world   *simworld.World
@@ -21,17 +21,17 @@ type simulation struct {
 	packets []packet
 	sent    int
 	cut     map[link]bool
-	free    bool     // the reader has acted, so the story is over
+	free    bool     // a user action has ended the story
 	events  []string // events of the current step
-	writes  int      // proposed so far
-	batches int      // AppendEntries messages that carried entries
+	writes  int      // number of writes proposed so far
+	batches int      // number of AppendEntries messages with entries
 }
 
 type node struct {
 	simworld.Node
 	starts   uint64
 	slow     bool
-	flushing int // writes in the current flush
+	flushing int // number of writes in the current flush
 	flushDue int
 }
 
@@ -47,7 +47,7 @@ type packet struct {
 	lost          bool
 }
 
-// newSimulation returns a scene at step 0.
+// newSimulation returns a simulation in the scene's initial state.
 func newSimulation(c *scene) (*simulation, error) {
 	s := &simulation{scene: c, cut: map[link]bool{}}
 	bootstrap := votersUpto(c.voters)
@@ -188,7 +188,7 @@ func (s *simulation) process(n *node) {
 	}
 }
 
-// timeOut runs one node's clock forward to its election timeout. Raft's safety does not depend on clocks.
+// timeOut advances one node's clock until its election timer expires. Raft's safety does not depend on clocks.
 func (s *simulation) timeOut(n *node) {
 	if !n.Up() || n.Leads() {
 		return

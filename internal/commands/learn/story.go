@@ -11,9 +11,9 @@ import (
 )
 
 const (
-	// storyStepsMax bounds a story.
+	// storyStepsMax is the maximum number of steps in a story.
 	storyStepsMax = 200
-	// freeSteps is how long the simulation continues after the reader's last action.
+	// freeSteps is the number of steps that the simulation runs after the user's last action.
 	freeSteps = 80
 )
 
@@ -22,21 +22,21 @@ type lesson struct {
 	Scenes []scene `json:"scenes"`
 }
 
-// scene is an initial state and a story.
+// scene is an initial cluster state and a story: a scripted sequence of actions and explanations.
 type scene struct {
 	ID    string `json:"id"`
 	Title string `json:"title"`
-	Paper string `json:"paper"` // section number
-	// Thesis is set if the section belongs to Ongaro's dissertation.
+	Paper string `json:"paper"` // section number in the Raft paper
+	// Thesis is set if Paper refers to a section of Ongaro's dissertation instead.
 	Thesis bool `json:"thesis,omitempty"`
-	// Code lists the core's implementing functions, each as FILE:NAME.
+	// Code lists the functions of the Raft core that the scene demonstrates, each as FILE:NAME.
 	Code []string `json:"code"`
 
 	voters, joining int
 	config          raft.Config
 	disks           []disk
-	leader          raft.NodeID // elected before the first step, unless it is None
-	// HeldTimers stops the election timers during the story, which then chooses the candidates.
+	leader          raft.NodeID // initial leader, or raft.None
+	// HeldTimers freezes the election timers during the story, so that the story controls which nodes campaign.
 	HeldTimers bool `json:"heldTimers,omitempty"`
 	delay      int  // message delay, in steps
 	delays     map[link]int
@@ -57,10 +57,10 @@ func stored(term raft.Term, commit raft.Index, terms ...raft.Term) disk {
 	return d
 }
 
-// beat is one part of a story. It occurs in the first step after the previous beat in which its condition holds.
+// beat is one element of a story. It runs after the previous beat, at the first step in which its condition is true.
 type beat struct {
-	when condition // nil: at once
-	do   string    // actions without a step, separated by spaces
+	when condition // nil means no condition
+	do   string    // space-separated actions, without the STEP prefix
 	call func(*simulation)
 	// say is the explanation, in which {leader}, {term}, {step} and {messages} are replaced by their current values.
 	say string
@@ -68,19 +68,19 @@ type beat struct {
 
 type condition func(*simulation) bool
 
-// has holds if the node has the role.
+// has is true if the node is running and has the given role.
 func has(id raft.NodeID, role raft.Role) condition {
 	return func(s *simulation) bool { return s.node(id).Up() && s.node(id).Core.Role() == role }
 }
 
-// anyHas holds if some node has the role.
+// anyHas is true if any node has the given role.
 func anyHas(role raft.Role) condition {
 	return func(s *simulation) bool {
 		return slices.ContainsFunc(s.nodes, func(n *node) bool { return has(n.ID, role)(s) })
 	}
 }
 
-// durable holds if the node's disk has an entry of the term at the index.
+// durable is true if the node's disk holds the entry with the given index and term.
 func durable(id raft.NodeID, index raft.Index, term raft.Term) condition {
 	return func(s *simulation) bool {
 		log := &s.node(id).Disk.Log
@@ -96,19 +96,19 @@ func reached(id raft.NodeID, term raft.Term) condition {
 	return func(s *simulation) bool { return s.node(id).Up() && s.node(id).Core.Term() >= term }
 }
 
-// flying holds if a message of the kind is in flight, and is a rejection or not.
+// flying is true if a message of the given kind, with a Reject flag equal to reject, is in flight.
 func flying(kind raft.MessageKind, reject bool) condition {
 	return func(s *simulation) bool {
 		return slices.ContainsFunc(s.packets, func(p packet) bool { return p.Kind == kind && p.Reject == reject && !p.lost })
 	}
 }
 
-// quiet holds if no message is in flight and no write is pending.
+// quiet reports whether all messages have been delivered and all disk writes have completed.
 func quiet(s *simulation) bool {
 	return len(s.packets) == 0 && !slices.ContainsFunc(s.nodes, func(n *node) bool { return n.flushing > 0 })
 }
 
-// settled holds if there is a leader, and each running member has acknowledged and applied its whole log.
+// settled reports whether there is a leader, and every running member has acknowledged and applied the leader's log.
 func settled(s *simulation) bool {
 	leader := s.world.Leader()
 	if leader == nil {
@@ -137,7 +137,7 @@ func (s *simulation) perform(b beat) string {
 	return strings.NewReplacer(values...).Replace(b.say)
 }
 
-// play returns one frame per step. The actions must be valid and sorted by step.
+// play runs the scene and returns one frame per step. The actions must be valid and sorted by step.
 func (c *scene) play(actions []action) ([]frame, error) {
 	s, err := newSimulation(c)
 	if err != nil {
@@ -163,7 +163,7 @@ func (c *scene) play(actions []action) ([]frame, error) {
 		}
 		s.advance()
 	}
-	// All frames have the same columns, so that entries do not move while the logs grow.
+	// Give all frames the same number of log columns, so that entries do not move on screen as the logs grow.
 	columns := raft.Index(columnsMin)
 	for i := range frames {
 		columns = max(columns, frames[i].Upto-frames[i].After)

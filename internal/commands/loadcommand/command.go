@@ -9,8 +9,8 @@ import (
 	"github.com/raftmark/raftmark/loadgen/units"
 )
 
-// New returns a program's load command. Its PreRunE validates the flags without connecting. Its errors carry an exit
-// code (package exit).
+// New returns the load command for a destination. The command's PreRunE validates the flags without connecting. Errors
+// carry an exit code; see package exit.
 func New(to Destination) *cobra.Command {
 	f := &loadFlags{to: to, rate: units.Rate{PerSecond: 1000}}
 	cmd := &cobra.Command{

@@ -25,12 +25,13 @@ type Target interface {
 	WaitReady(ctx context.Context) error
 	// Leader returns the address of the server that currently receives the load, or "". It does not block.
 	Leader() string
-	// Settings returns the effective settings for the JSON report. If they implement fmt.Stringer, the text report
-	// shows them too.
+	// Settings returns the effective settings for the JSON report. If the value implements fmt.Stringer, the text report
+	// includes it too.
 	Settings() any
 }
 
-// Fallible is a Target with errors that end a run at once, such as the exit of a client process.
+// Fallible is implemented by a Target that can fail fatally, such as when a client process exits. Such a failure aborts
+// the run.
 type Fallible interface {
 	// Failed returns a channel that is closed when Err becomes non-nil.
 	Failed() <-chan struct{}
@@ -41,12 +42,12 @@ type Fallible interface {
 type Destination struct {
 	// Short, Long and Example are passed to cobra.Command.
 	Short, Long, Example string
-	// AddressFlag names the flag of the addresses, without dashes, and AddressUsage explains it.
+	// AddressFlag is the name of the server address flag, without dashes. AddressUsage is its help text.
 	AddressFlag, AddressUsage string
 	// Bind, if not nil, adds protocol-specific flags.
 	Bind func(cmd *cobra.Command)
-	// Check returns all errors in the connection settings, and any part of the load that the target does not support.
-	// It need not report missing addresses.
+	// Check validates the connection settings, and rejects load options that the target does not support. It need not
+	// report missing addresses.
 	Check func(reach Reach, load loadgen.Options) error
 	// Open returns a target that is not yet connected. It is called only after Check succeeds.
 	Open func(reach Reach) (Target, error)

@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// fallbackWriter writes results that must not be lost. If the output fails, as with a closed pipe or a full disk, it
-// saves all of them to a file in the first writable directory of dirs.
+// fallbackWriter writes results that must not be lost. If a write fails, for example on a closed pipe or a full disk,
+// it saves the entire output to a file in the first writable directory of dirs.
 type fallbackWriter struct {
 	to, notes io.Writer
 	dirs      []string // fallback directories, in order of preference
@@ -38,9 +38,9 @@ func (k *fallbackWriter) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// keep saves the output so far to a fallback file, or to notes if that fails.
+// keep saves the output so far to a fallback file. If no file can be written, it prints the output to k.notes.
 func (k *fallbackWriter) keep(why error) {
-	name := "raftmark-load-" + time.Now().UTC().Format("20060102T150405Z") + "-*.txt" // runs may end simultaneously
+	name := "raftmark-load-" + time.Now().UTC().Format("20060102T150405Z") + "-*.txt" // * makes the name unique
 	errs := []error{fmt.Errorf("print the results: %w", why)}
 	for _, dir := range k.dirs {
 		file, err := writeNew(dir, name, k.all)

@@ -100,7 +100,7 @@ func (f *loadFlags) options(changed func(string) bool) (loadgen.Options, Reach, 
 		"--closed with --rate %v: use only one of them", f.rate)
 	faults.Check(!changed("clients") || load.Closed || f.rate.Max,
 		"--clients = %d in an open loop: add --closed", load.Clients)
-	for name, zero := range map[string]bool{ // zero would select the default
+	for name, zero := range map[string]bool{ // reject 0, which would silently select the default
 		"clients": load.Clients == 0, "max-inflight": load.InflightMax == 0, "timeout": load.Timeout == 0,
 		"keys": load.Workload.Keys == 0 && changed("keys"), "conns": f.conns == 0,
 	} {

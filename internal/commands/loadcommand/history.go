@@ -16,17 +16,17 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// verifyTimeout bounds one read of --verify. It allows for an election, with a margin.
+// verifyTimeout is the timeout of each read for --verify. It is long enough to outlast an election.
 const verifyTimeout = 10 * time.Second
 
-// verifyOpsMax is the maximum number of operations checked at once, at about 300 B each. A key with more is not
-// verified.
+// verifyOpsMax is the maximum number of operations held in memory for verification, at about 300 B each. A key with
+// more operations is not verified.
 const verifyOpsMax = 1 << 22
 
 // historyOpBytes is the approximate size of an operation in the file.
 const historyOpBytes = 25
 
-// history is the file of all operations. --history names it, and --verify alone uses a temporary one.
+// history records all operations in a file: the one named by --history, or a temporary file if only --verify is set.
 type history struct {
 	seed      uint64
 	workload  loadgen.Workload
@@ -75,7 +75,8 @@ func (h *history) warnIfDiskFull(f *loadFlags, notes io.Writer) {
 	}
 }
 
-// begin overwrites any previous history, so that it is not mistaken for this run's if the process is killed.
+// begin overwrites any previous history file, so that stale data cannot be mistaken for this run's history if the
+// process is killed.
 func (h *history) begin() error { return h.writer.Flush() }
 
 // start returns the recorder that writes the history.
@@ -84,8 +85,8 @@ func (h *history) start() loadgen.Recorder {
 	return h.stream
 }
 
-// end closes an incomplete history. It removes the file if it is temporary, or was created for a load that never
-// started.
+// end closes the history if complete was not called. It removes the file if the file is temporary, or was created for a
+// load that never started.
 func (h *history) end() {
 	switch {
 	case h.completed:
@@ -104,13 +105,13 @@ func (h *history) end() {
 // report.
 func (h *history) complete(ctx context.Context, r *loadRun) {
 	h.completed = true
-	stuck := r.generator.Counters().InFlight // may have been applied, but will not be recorded
+	stuck := r.generator.Counters().InFlight // these may have been applied, but are not recorded
 	dropped, err := h.stream.Close()
 	dropped += stuck
 	err = cmp.Or(err, h.writer.Flush())
 	if err == nil && r.flags.verify && !r.report.Interrupted {
 		if r.opts.Duration == 0 {
-			ctx = context.WithoutCancel(ctx) // the interrupt stopped the load, not the check
+			ctx = context.WithoutCancel(ctx) // the interrupt only ends the load; still verify
 		}
 		lost := check.LostReport{Dropped: dropped}
 		err = h.readBack(ctx, r, &lost)
@@ -127,12 +128,12 @@ func (h *history) complete(ctx context.Context, r *loadRun) {
 	}
 }
 
-// readBack compares each key's current value with the writes to it.
+// readBack reads each written key, and checks its value against the recorded writes.
 func (h *history) readBack(ctx context.Context, r *loadRun, lost *check.LostReport) error {
 	next := uint64(r.generator.Counters().Offered)
 	limits := check.ReadLimits{OpsMax: verifyOpsMax}
 	return check.EachPart(h.writer.Path(), limits, func(part *check.History) error {
-		part.Dropped-- // the header counts one dropped operation until Close
+		part.Dropped-- // until Close, the header reports one dropped operation as a placeholder
 		keys := part.WrittenKeys()
 		reads := loadgen.NewTrace(h.seed, max(1, len(keys)))
 		err := loadgen.ReadBack(ctx, r.target, keys, next, verifyTimeout, r.clock, reads)

@@ -39,7 +39,7 @@ func startLoadProgress(f *loadFlags, g *loadgen.Generator, target Target, w io.W
 	}
 }
 
-// loadProgressShow returns the functions that show one progress update and clean up at the end.
+// loadProgressShow returns two functions: show prints one progress update, and end clears the status line.
 func loadProgressShow(mode string, g *loadgen.Generator, w io.Writer) (
 	show func(c loadgen.Counters, leader string), end func(),
 ) {
@@ -62,7 +62,8 @@ func loadProgressShow(mode string, g *loadgen.Generator, w io.Writer) (
 	}, line.Clear
 }
 
-// loadProgressLine puts the most important fields first, because a narrow terminal truncates the line.
+// loadProgressLine formats a progress update. The most important fields come first, because a narrow terminal truncates
+// the line.
 func loadProgressLine(c loadgen.Counters, leader string) string {
 	phase := ""
 	if c.Warmup {

@@ -27,7 +27,7 @@ type Report struct {
 	Leader      string            `json:"leader"`
 	SameHost    bool              `json:"same_host"` // client and servers share this host
 	Interrupted bool              `json:"interrupted"`
-	CPUUsPerOp  float64           `json:"cpu_us_per_op"` // this process, including the warm-up
+	CPUUsPerOp  float64           `json:"cpu_us_per_op"` // generator CPU time, including the warm-up
 	Stats       loadgen.Stats     `json:"stats"`
 	Steps       []loadgen.Stats   `json:"steps,omitempty"` // one per step of --steps
 	Invalid     []string          `json:"invalid"`
@@ -66,7 +66,7 @@ func newReport(r *loadRun, interrupted bool, cpu time.Duration) Report {
 	return report
 }
 
-// add lists each finding as a reason for an invalid result, or as a warning.
+// add appends each finding to r.Invalid or r.Warnings, depending on its severity.
 func (r *Report) add(prefix string, findings []result.Finding) {
 	for _, f := range findings {
 		if f.Severity.Fails() {
@@ -77,8 +77,8 @@ func (r *Report) add(prefix string, findings []result.Finding) {
 	}
 }
 
-// judgeSteps adds the results of each step. One invalid step invalidates the measurement, because the totals may hide
-// it.
+// judgeSteps adds the results of each rate step. One invalid step invalidates the whole measurement, because the totals
+// may hide the problem.
 func (r *Report) judgeSteps(steps []loadgen.Stats, host *hostwatch.Meter) {
 	r.Steps = steps
 	for i, s := range steps {
@@ -131,7 +131,7 @@ func (r Report) json(w io.Writer) {
 	}
 }
 
-// figures prints the measurements in one write.
+// figures prints the measurements with a single write to w.
 func (r Report) figures(w io.Writer) {
 	var b strings.Builder
 	r.head(&b)

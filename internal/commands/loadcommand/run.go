@@ -46,7 +46,7 @@ func (f *loadFlags) run(ctx context.Context, stdout, stderr io.Writer) (err erro
 	if r.target, err = f.to.Open(f.reach); err != nil {
 		return exit.Usage(exit.OneLine(err))
 	}
-	defer func() { _ = r.target.Close() }() // no data depends on it
+	defer func() { _ = r.target.Close() }() // a close error does not affect the results
 	if err := r.connect(ctx); err != nil {
 		return err
 	}
@@ -125,7 +125,7 @@ func (r *loadRun) recorder() loadgen.Recorder {
 	return loadgen.Tee(recorders...)
 }
 
-// fastest records the minimum service time, including the warm-up, whose first operations meet no queue.
+// fastest records the minimum service time. It includes the warm-up, whose first operations see no queueing delay.
 type fastest struct{ ns atomic.Int64 }
 
 // Record implements loadgen.Recorder.

@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen/workloads"
 )
 
-// applySchedule applies the schedule flags to load. --steps and --ramp imply their schedule.
+// applySchedule applies the schedule flags to load. --steps and --ramp imply the corresponding --schedule value.
 func (f *loadFlags) applySchedule(load *loadgen.Options, changed func(string) bool) error {
 	var faults valid.Faults
 	kind := loadgen.ScheduleKind(f.schedule)
@@ -41,7 +41,7 @@ func (f *loadFlags) applySchedule(load *loadgen.Options, changed func(string) bo
 			err = fmt.Errorf("--steps: %w", err)
 		}
 		if !changed("duration") {
-			load.Duration = 0 // the sum of the steps
+			load.Duration = 0 // default to the total duration of the steps
 		}
 	case ramp:
 		if load.Rate, load.RampTo, err = loadgen.ParseRamp(f.ramp); err != nil {
@@ -51,7 +51,7 @@ func (f *loadFlags) applySchedule(load *loadgen.Options, changed func(string) bo
 	return append(faults, err).Err()
 }
 
-// applyWorkload applies --workload to w, and then the explicitly set flags.
+// applyWorkload loads --workload into w, and then applies any explicitly set flags on top of it.
 func (f *loadFlags) applyWorkload(w *loadgen.Workload, changed func(string) bool) error {
 	flags := *w
 	named := f.workload != ""

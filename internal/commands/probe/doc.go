@@ -1,5 +1,6 @@
 // Package probe measures the critical path of any replicated server without reading its code. It adds a known delay to
-// every fsync or every round trip. The added latency, divided by that delay, counts how many lie in series.
+// every fsync or every round trip. The added latency, divided by that delay, is the number of sequential fsyncs or
+// round trips that a request waits for.
 //
 //	product.Product ──► testbed, with FUSE disks and the network lab ──► Run ──► record.Probe ──► package view
 //
@@ -7,8 +8,10 @@
 //
 //	p, err := probe.Run(ctx, probe.Options{Product: etcd, Dir: dir})
 //
-// The calling program has the obligations of package testbed. To count round trips, it must have entered the network
-// lab. If FUSE or the lab is unavailable, Run measures the rest, and the result's notes give the reason.
+// The calling program must meet the requirements of package testbed. To count round trips, it must run inside the
+// network lab, which emulates links between network namespaces. If FUSE or the lab is unavailable, Run skips the
+// affected measurements, and the result's notes give the reason.
 //
-// The probe does not determine the order of the waits. docs/explanation/critical-path.md has the method and its limits.
+// The probe does not determine the order of the waits. docs/explanation/critical-path.md describes the method and its
+// limitations.
 package probe

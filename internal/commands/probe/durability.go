@@ -25,7 +25,7 @@ const (
 	powerWrites  = 100
 )
 
-// groupCommit counts acknowledged writes and the leader's fsyncs while clients queue behind slow disks.
+// groupCommit measures writes per fsync on the leader, with concurrent clients and delayed fsyncs.
 func (p *prober) groupCommit(ctx context.Context) error {
 	if err := p.delay(ctx, record.Fsyncs, smallDelay); err != nil {
 		return err
@@ -47,7 +47,7 @@ func (p *prober) groupCommit(ctx context.Context) error {
 	load := &record.Load{Clients: loadClients, DelayUs: smallDelay.Microseconds()}
 	var last record.Window
 	var errs []error
-	for i := range loadWindows + 1 { // the first is a warm-up
+	for i := range loadWindows + 1 { // the first window is a warm-up
 		errs = append(errs, await.Pause(ctx, loadWindow))
 		counts, err := p.DiskCounts(p.leader)
 		now := record.Window{Writes: acked.Load(), Fsyncs: int64(counts.Syncs)}
@@ -65,8 +65,8 @@ func (p *prober) groupCommit(ctx context.Context) error {
 	return nil
 }
 
-// powerLoss cuts the power of all nodes directly after the last acknowledgement, and reads the writes back. The disks
-// are slow, so that an fsync that follows its acknowledgement is likely to be incomplete.
+// powerLoss simulates a power loss on all nodes immediately after the last acknowledgement, and reads the writes back.
+// Fsyncs are delayed, so that a server that acknowledges before it syncs is likely to lose writes.
 func (p *prober) powerLoss(ctx context.Context) error {
 	if err := p.delay(ctx, record.Fsyncs, smallDelay); err != nil {
 		return err
@@ -78,7 +78,7 @@ func (p *prober) powerLoss(ctx context.Context) error {
 		keys[i] = fmt.Sprintf("probe:power:%d", i)
 		clients.Go(func() error { return p.write(writing, p.leader, keys[i]) })
 	}
-	// While a failed write times out, a periodic fsync could save the others and hide a loss.
+	// Give up if a write fails: during its timeout, a periodic fsync could persist the other writes and hide a loss.
 	if err := clients.Wait(); err != nil {
 		return err
 	}
@@ -90,7 +90,7 @@ func (p *prober) powerLoss(ctx context.Context) error {
 	}
 	p.result.PowerLoss = &record.PowerLoss{Acknowledged: len(keys)}
 	err := p.readBack(ctx, keys)
-	return cmp.Or(p.Err(), err) // a node that does not survive its restart explains a failed read
+	return cmp.Or(p.Err(), err) // prefer the error of a node that crashed on restart
 }
 
 func (p *prober) readBack(ctx context.Context, keys []string) error {

@@ -23,14 +23,14 @@ import (
 const DefaultDuration = 30 * time.Second
 
 const (
-	serveWithin   = time.Minute // after the start, a failed round or the power loss
+	serveWithin   = time.Minute // timeout for the cluster to start or recover
 	requestWithin = 5 * time.Second
-	// value has only characters that all drivers send unchanged.
+	// value is the payload of each write. It contains only characters that all client drivers send unchanged.
 	value   = "0123456789abcdef0123456789abcdef"
 	readKey = "probe:read"
 )
 
-// Errors for a host on which the probe cannot measure anything.
+// Errors that Run returns if it cannot measure anything.
 var (
 	ErrCannotDelay = errors.New("cannot delay fsyncs or round trips")
 	ErrUnstable    = errors.New("the cluster is not stable")
@@ -39,13 +39,13 @@ var (
 // Options configure a probe.
 type Options struct {
 	Product product.Product
-	// Dir receives the directories and logs of the nodes. It must be new or empty.
+	// Dir holds the nodes' data directories and logs. It must be new or empty.
 	Dir string
-	// Duration is the time for the rounds of delays. The probe takes longer if it needs more rounds for a confidence
-	// interval. Default 30 s.
+	// Duration is the time spent on measurement rounds. The probe takes longer if it needs more rounds for a confidence
+	// interval. Default: 30 s.
 	Duration time.Duration
-	// NoLab is the reason why the caller could not enter the network lab, for the notes. Default: the error of
-	// netlab.Ready.
+	// NoLab is the error that kept the caller from entering the network lab. It is reported in the result's notes.
+	// Default: the error from netlab.Ready.
 	NoLab error
 	// Progress receives the name of each phase. Default: none.
 	Progress func(phase string)
@@ -55,8 +55,8 @@ type prober struct {
 	Options
 	*testbed.Cluster
 	result       record.Probe
-	disks, links bool // whether each can be delayed
-	// leader is the node that accepts the writes, and follower is another node, or 0.
+	disks, links bool // whether fsyncs and links can be delayed
+	// leader is the node that accepts writes. follower is one other node, or 0 if no follower is probed.
 	leader, follower uint64
 	conns            map[uint64]product.Conn
 }
@@ -83,7 +83,7 @@ func Run(ctx context.Context, o Options) (_ *record.Probe, err error) {
 	if err := p.phase(ctx, "count the waits in series", p.count); err != nil {
 		return nil, err
 	}
-	// The counts remain valid if a later phase fails.
+	// The remaining phases are optional: the critical-path counts stay valid if they fail.
 	optional := func(name string, run func(context.Context) error) {
 		if err := p.phase(ctx, name, run); err != nil {
 			p.result.Incomplete = true
@@ -139,7 +139,8 @@ func (p *prober) start(ctx context.Context) (err error) {
 		return err
 	}
 	p.Progress("start the cluster")
-	// The probe sends no scheduled load, and a busy host would starve nodes of a lower priority.
+	// Run the nodes at normal priority. The probe has no send schedule to protect, and a busy host would starve
+	// low-priority nodes.
 	p.Cluster, err = testbed.Start(ctx, testbed.Options{
 		Product: p.Product, Dir: p.Dir, Disks: p.disks, Hosts: p.links, SamePriority: true, StartWithin: 2 * serveWithin,
 	})
@@ -150,7 +151,7 @@ func (p *prober) note(format string, args ...any) {
 	p.result.Notes = append(p.result.Notes, fmt.Sprintf(format, args...))
 }
 
-// connect waits until all nodes serve and the leader acknowledges a write, and chooses a follower.
+// connect waits until all nodes have caught up and the leader acknowledges a write. It also selects a follower.
 func (p *prober) connect(ctx context.Context) error {
 	err := p.reach(ctx, true)
 	if err != nil && !product.IsFatal(err) && p.result.Rounds+p.result.Discarded > 0 { // the cluster was serving before
@@ -159,7 +160,7 @@ func (p *prober) connect(ctx context.Context) error {
 	return err
 }
 
-// reach implements connect. If all is false, it needs only the leader.
+// reach implements connect. If all is false, it waits only for the leader.
 func (p *prober) reach(ctx context.Context, all bool) error {
 	ctx, cancel := context.WithTimeout(ctx, serveWithin)
 	defer cancel()
@@ -216,7 +217,7 @@ func (p *prober) write(ctx context.Context, node uint64, key string) error {
 	return p.conns[node].Do(ctx, &loadgen.Op{Kind: loadgen.Set, Key: []byte(key), Value: []byte(value)})
 }
 
-// read reports whether a key has the written value.
+// read reports whether key holds the value that the probe writes.
 func (p *prober) read(ctx context.Context, node uint64, key string) (bool, error) {
 	ctx, cancel := context.WithTimeout(ctx, requestWithin)
 	defer cancel()

@@ -13,7 +13,7 @@ import (
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
-// The delays are far above the noise of a busy host, and far below the usual election timeouts.
+// The injected delays are far above the noise of a busy host, and far below typical election timeouts.
 const (
 	smallDelay = 20 * time.Millisecond
 	largeDelay = 70 * time.Millisecond
@@ -24,8 +24,8 @@ const (
 	replyMax    = 200
 )
 
-// count runs rounds. Each round applies every delay once, in random order, so that a drift of the host affects all
-// delays alike.
+// count runs the measurement rounds. Each round applies every delay once, in random order, so that drift in the host's
+// performance affects all delays equally.
 func (p *prober) count(ctx context.Context) error {
 	if err := p.plan(ctx); err != nil {
 		return err
@@ -50,7 +50,7 @@ func (p *prober) count(ctx context.Context) error {
 	return nil
 }
 
-// plan finds the operations that the nodes serve, and the delays that apply to each.
+// plan determines which operations the leader and a follower serve, and which delays to measure for each.
 func (p *prober) plan(ctx context.Context) error {
 	p.result.DelaysUs = []int64{smallDelay.Microseconds(), largeDelay.Microseconds()}
 	places := []record.Place{record.Leader}
@@ -95,11 +95,11 @@ func (p *prober) countsOf(path *record.Path) (counts []record.Count) {
 	return counts
 }
 
-// round adds one sample to every count, or none if it fails.
+// round adds one sample to every count. A failed round adds no samples.
 func (p *prober) round(ctx context.Context, random *rand.Rand) error {
 	type trial struct {
 		path  *record.Path
-		count *record.Count // nil for the baseline
+		count *record.Count // nil for the request without a delay
 		delay time.Duration
 	}
 	var trials []trial
@@ -125,10 +125,10 @@ func (p *prober) round(ctx context.Context, random *rand.Rand) error {
 			return product.Fatal(err)
 		}
 		latency, err := p.time(ctx, t.path)
-		// Work that follows the reply must end before the next request. The random part avoids a fixed phase relative
-		// to the server's timers.
+		// Pause so that the server's background work finishes before the next request. The jitter keeps requests from
+		// synchronizing with the server's timers.
 		pause := time.Duration((1 + random.Float64()) * float64(smallDelay) / 2)
-		if t.count != nil && t.count.Of == record.RoundTrips { // healing a disk ends its delays, but packets stay in flight
+		if t.count != nil && t.count.Of == record.RoundTrips { // wait for delayed packets that are still in flight
 			pause += t.delay / 2
 		}
 		if err := errors.Join(delay(0), await.Pause(ctx, pause)); err != nil {

@@ -8,7 +8,7 @@ import (
 
 // BuiltinNames returns the names of the built-in scripts, sorted.
 func BuiltinNames() (names []string) {
-	entries, _ := testdata.Scripts.ReadDir(".") // the root of an embedded file system exists
+	entries, _ := testdata.Scripts.ReadDir(".") // reading the embedded root cannot fail
 	for _, e := range entries {
 		names = append(names, strings.TrimSuffix(e.Name(), ".txt"))
 	}

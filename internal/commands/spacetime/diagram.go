@@ -48,10 +48,11 @@ func Script(name string, record chronicle.Record) plot.SpaceTime {
 // Part selects the part of a simulated run to draw.
 type Part struct {
 	Seed uint64
-	// From and To bound the time range. If both are 0, it is the longest failover short enough to draw. If only To is 0,
-	// the range is one second long.
+	// From and To bound the time range. If both are 0, the range covers the longest failover that is short enough to draw.
+	// If only To is 0, the range is one second long.
 	From, To time.Duration
-	// MessagesMax is the maximum number of messages to draw. Above it, whole families are omitted, heartbeats first.
+	// MessagesMax is the maximum number of messages to draw. If there are more, entire message types are omitted, starting
+	// with heartbeats.
 	MessagesMax int
 }
 
@@ -85,8 +86,8 @@ func Seed(record chronicle.Record, p Part) (plot.SpaceTime, error) {
 	return d, nil
 }
 
-// longestFailover returns the longest leaderless period below failoverMax between two different leaders, with a margin
-// on both sides.
+// longestFailover returns the longest period without a leader that is shorter than failoverMax and ends with a
+// different leader. The range is padded on both sides.
 func longestFailover(record chronicle.Record) (from, to time.Duration, ok bool) {
 	leading := map[raft.NodeID]bool{}
 	last := raft.None
@@ -120,7 +121,7 @@ func longestFailover(record chronicle.Record) (from, to time.Duration, ok bool) 
 // failoverMax excludes long leaderless periods, whose diagrams would be unreadable.
 const failoverMax = 600 * time.Millisecond
 
-// thinMessages omits whole message families until few enough messages remain, and returns a note that lists them.
+// thinMessages removes entire message types until the limit is met, and returns a note that lists the removed types.
 func thinMessages(d *plot.SpaceTime, most int) string {
 	var left []string
 	for _, f := range []struct {

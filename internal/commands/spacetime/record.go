@@ -97,7 +97,8 @@ func addStep(d *plot.SpaceTime, s chronicle.Step, at float64, was plot.RoleSpan)
 	d.Marks = append(d.Marks, mark)
 }
 
-// leaderCommitted reports whether the leader's first commit after since is already marked or may precede the diagram.
+// leaderCommitted reports whether the first commit of a leader elected at since is already marked, or may have occurred
+// before the start of the diagram.
 func leaderCommitted(d *plot.SpaceTime, id raft.NodeID, since float64) bool {
 	return since < d.From || slices.ContainsFunc(d.Marks, func(m plot.SpaceMark) bool {
 		return m.Node == uint64(id) && m.Kind == plot.MarkCommit && m.At >= since

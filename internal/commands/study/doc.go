@@ -1,10 +1,11 @@
-// Package study measures a series of scenarios, one cell at a time, and resumes after an interruption.
+// Package study measures a series of scenarios, called cells, one at a time, and resumes after an interruption.
 //
-//	Folder ──Lock──────► one study or league at a time
-//	       ──Finished──► does the cell have a result of the same scenario that noise did not invalidate?
+//	Folder ──Lock──────► one process per directory at a time
+//	       ──Finished──► whether the cell already has a usable result for the same scenario
 //	       ──Measure───► DIR/unfinished ──bench.Run──► DIR/cells/NAME/ summary.json manifest.json scenario.yaml …
 //
 // [Run] is the network study, in which a cell is one network: a round-trip time and a loss rate. A stack is a transport
 // with its settings. One scenario measures all stacks of a cell, interleaved, in the network lab. Package
-// reports/network renders the cells. The league of bench/peers uses a [Folder] for its own cells.
+// reports/network renders the cells. The league, which is the comparison with other systems in bench/peers, uses a
+// [Folder] for its own cells.
 package study

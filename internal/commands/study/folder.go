@@ -17,7 +17,7 @@ import (
 const (
 	// CellsDir is the directory of the finished cells.
 	CellsDir = "cells"
-	// unfinishedDir holds the cell in progress, or the last one that failed.
+	// unfinishedDir holds the files of the cell in progress, or of the last cell that failed.
 	unfinishedDir = "unfinished"
 )
 
@@ -28,7 +28,7 @@ type Folder struct {
 	Kept []string
 }
 
-// Finished reports whether a cell has a result for its scenario that noise did not invalidate.
+// Finished reports whether a cell already has a result for the scenario s that was not invalidated by host noise.
 func (f Folder) Finished(cell string, s bench.Scenario) (bool, error) {
 	scenario, err := bench.MarshalScenario(s)
 	if err != nil {
@@ -54,7 +54,7 @@ func (f Folder) Finished(cell string, s bench.Scenario) (bool, error) {
 		return false, fmt.Errorf("%s: %w", result.SummaryFile, err)
 	}
 	summary.FillFindings()
-	// A safety violation counts on any host, however noisy, and must not be replaced by a luckier run.
+	// Keep a result with a safety violation even if the host was noisy, because a rerun might not reproduce it.
 	unsafe := slices.ContainsFunc(summary.Arms, func(arm result.Arm) bool { return arm.Safety.Violated() })
 	return unsafe || !slices.ContainsFunc(summary.Findings, result.Finding.Noise), nil
 }

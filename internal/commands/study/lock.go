@@ -8,7 +8,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// ErrLocked is wrapped by the error of Lock if another study or league is running in the directory.
+// ErrLocked means that another process is measuring cells in the same directory. Lock wraps it.
 var ErrLocked = errors.New("in use by another study or league")
 
 // Lock creates the directory and takes an exclusive flock on it, without waiting. A caller must hold the lock while it
@@ -30,7 +30,7 @@ func (f Folder) Lock() (unlock func(), err error) {
 		return nil, fmt.Errorf("lock output directory %s: %w", f.Path, err)
 	}
 	return func() {
-		// Close alone would leave the lock with a child process that is between fork and exec.
+		// Unlock explicitly. After Close alone, a child process between fork and exec would still hold the lock.
 		_ = unix.Flock(int(dir.Fd()), unix.LOCK_UN)
 		_ = dir.Close()
 	}, nil

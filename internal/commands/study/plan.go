@@ -17,7 +17,7 @@ type Plan struct {
 	Runs int
 }
 
-// Cell is one network and its load.
+// Cell is one combination of network conditions and load.
 type Cell struct {
 	RoundTrip time.Duration
 	Loss      float64 // fraction of packets
@@ -26,7 +26,7 @@ type Cell struct {
 	Stacks    []string
 }
 
-// The stacks. Each TLS stack names its congestion control, because kernel defaults differ.
+// The transport stacks. Each TLS stack specifies its TCP congestion control, because kernel defaults differ.
 const (
 	Cubic      = "tls/cubic"
 	CubicQuick = "tls/cubic/rto=10ms" // minimum retransmission timeout of 10 ms instead of 200 ms
@@ -41,8 +41,8 @@ const (
 	largeBytes, largePerS = 16 << 10, 20
 )
 
-// Full returns the grid of round-trip times and loss rates. Its central cells also cover all stacks and large commands.
-// The cells are ordered so that an interrupted study yields a coarser grid.
+// Full returns a plan for the full grid of round-trip times and loss rates. The cells in the middle of the grid also
+// measure all stacks and large commands. The cells are ordered so that an interrupted study yields a coarser grid.
 func Full() Plan {
 	p := Plan{Runs: 6}
 	var large, between []Cell
@@ -73,7 +73,7 @@ func Full() Plan {
 	return p
 }
 
-// Quick returns four networks and three stacks, which take ten minutes.
+// Quick returns a plan with four networks and three stacks, which takes about ten minutes.
 func Quick() Plan {
 	p := Plan{Runs: 2}
 	for _, rtt := range []time.Duration{10 * time.Millisecond, 50 * time.Millisecond} {
@@ -92,7 +92,7 @@ func (c Cell) Name() string {
 		strconv.FormatFloat(c.Loss*100, 'f', -1, 64))
 }
 
-// Scenario returns the cell's scenario: steady-state latency, a leader kill and a host loss.
+// Scenario returns the cell's scenario, which measures steady-state latency, a leader kill and a host loss.
 func (c Cell) Scenario(runs int) (bench.Scenario, error) {
 	text := fmt.Sprintf(`name: network-%s
 description: Commits over a round trip of %s that loses %g %% of packets.

@@ -14,16 +14,16 @@ import (
 type Options struct {
 	Dir  string // created if it does not exist
 	Plan Plan
-	// Executable is as in bench.Options.
+	// Executable is passed to bench.Options.
 	Executable string
 	// Begin is called before each cell with the number of finished cells and the total. It may be nil.
 	Begin func(c Cell, finished, cells int)
-	// Report is as in bench.Options.
+	// Report is passed to bench.Options.
 	Report func(bench.Update)
 }
 
-// Run measures the cells that are not finished, until ctx is done. A cell that a busy host invalidated is kept, and
-// measured again by the next call. If another Run is using the directory, the error wraps [ErrLocked].
+// Run measures the unfinished cells, until ctx is done. A result that was invalidated by host noise is kept, and the
+// next call measures that cell again. If another Run is using the directory, the error wraps [ErrLocked].
 func Run(ctx context.Context, o Options) error {
 	if err := o.Plan.possible(); err != nil {
 		return err
@@ -61,7 +61,7 @@ func Run(ctx context.Context, o Options) error {
 	return nil
 }
 
-// possible returns an error if the kernel lacks a congestion control that the plan needs.
+// possible returns an error if the kernel lacks a TCP congestion control algorithm that the plan needs.
 func (p Plan) possible() error {
 	const file = "/proc/sys/net/ipv4/tcp_available_congestion_control"
 	text, err := os.ReadFile(file)
@@ -80,6 +80,6 @@ func (p Plan) possible() error {
 	return nil
 }
 
-// One in againOneIn runs of a cell may be repeated, so that a brief disturbance on the host does not invalidate the
+// Up to 1/againOneIn of a cell's runs may be repeated, so that a brief disturbance on the host does not invalidate the
 // cell.
 const againOneIn = 5

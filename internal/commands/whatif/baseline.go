@@ -18,7 +18,7 @@ const (
 	nodesMax     = 64
 )
 
-// Baseline holds the model's inputs from one arm of a result.
+// Baseline holds the model's inputs, taken from one arm of a benchmark result.
 type Baseline struct {
 	Hardware
 	MedianUs   float64 `json:"median_us"`
@@ -29,7 +29,7 @@ type Baseline struct {
 	Path       Path    `json:"path"`
 }
 
-// settings is the part of an arm's scenario that concerns the model.
+// settings holds the scenario fields that the model uses.
 type settings struct {
 	Placement string
 	Nodes     int
@@ -47,7 +47,8 @@ type settings struct {
 	}
 }
 
-// BaselineOf describes an arm whose writes have the given path. An error says why the model does not apply to it.
+// BaselineOf extracts the model's inputs from an arm. path is the critical path of the arm's writes. It returns an
+// error if the model does not apply to the arm.
 func BaselineOf(r *result.Result, arm *result.Arm, path Path) (Baseline, error) {
 	var s settings
 	data, err := json.Marshal(arm.Config)

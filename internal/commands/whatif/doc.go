@@ -1,7 +1,7 @@
-// Package whatif predicts the median latency of a result for another disk and network.
+// Package whatif predicts the median latency that a benchmark would have with a different disk and network.
 //
 //	result.Result ──► BaselineOf ──┐
-//	record.Probe ───► PathOf ──────┴─► Predict(Hardware) ──► Prediction, or the reason for a refusal
+//	record.Probe ───► PathOf ──────┴─► Predict(Hardware) ──► Prediction, or an error if the model does not apply
 //
 // Example:
 //
@@ -9,6 +9,7 @@
 //	p, err := whatif.Predict(b, whatif.Hardware{FsyncUs: 2000, RTTUs: 30000})
 //
 // A seeded simulation gives the time that a write spends on disks and links. The prediction adds the part of the
-// measured median that it does not explain. No parameter is fitted. validation.json has the measured error, and make
-// test-what-if measures it again. docs/explanation/critical-path.md has the method and its limits.
+// measured median that the simulation does not explain. No parameter is fitted. validation.json records the measured
+// error, and make test-what-if measures it again. docs/explanation/critical-path.md describes the method and its
+// limitations.
 package whatif

@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
-// Hardware is the duration of one fsync, and of one round trip between the nodes.
+// Hardware holds the latency of one fsync and the round-trip time between nodes.
 type Hardware struct {
 	FsyncUs float64 `json:"fsync_us"`
 	RTTUs   float64 `json:"rtt_us"`
@@ -19,18 +19,18 @@ type Hardware struct {
 
 // Path is the critical path of a write.
 type Path struct {
-	// Serial fsyncs are the leader's, and do not overlap replication. Replica fsyncs are on every node, and a majority
-	// must complete them.
+	// Serial counts the leader's fsyncs that do not overlap with replication. Replica counts the fsyncs that run on every
+	// node, and must complete on a majority.
 	Serial     int `json:"serial_fsyncs"`
 	Replica    int `json:"replica_fsyncs"`
 	RoundTrips int `json:"round_trips"`
-	// LeaderDisk is set if the leader's own fsyncs must also be complete.
+	// LeaderDisk is set if a write also waits for the leader's own fsyncs, even when a majority of followers has it.
 	LeaderDisk bool `json:"leader_disk"`
-	// GroupCommit is set if one fsync covers all writes that wait for it. Otherwise each write has its own.
+	// GroupCommit is set if one fsync covers all pending writes. Otherwise each write needs its own fsync.
 	GroupCommit bool `json:"group_commit"`
 }
 
-// Raftmark returns the path of raftmark's own nodes with default settings.
+// Raftmark returns the critical path of raftmark's own nodes with default settings.
 func Raftmark() Path { return Path{Replica: 1, RoundTrips: 1, GroupCommit: true} }
 
 const (
@@ -39,7 +39,7 @@ const (
 	groupMin = 2
 )
 
-// PathOf derives the path from a probe.
+// PathOf derives the critical path of a write from a probe result.
 func PathOf(p *record.Probe) (Path, error) {
 	counts := map[record.Delayed]int{}
 	for _, of := range []record.Delayed{record.Fsyncs, record.RoundTrips, record.FollowerFsyncs} {
@@ -73,12 +73,12 @@ func PathOf(p *record.Probe) (Path, error) {
 
 const (
 	simulatedWrites = 20_000
-	// spread is the relative variation of an fsync. Without it, the followers' fsyncs would stay in lockstep.
+	// spread is the relative jitter of fsync latency. Without it, the followers' fsyncs would stay in lockstep.
 	spread = 0.1
 )
 
-// simulate returns the median time that a write spends on disks and links, and the share of the writes that find the
-// in-flight window full.
+// simulate returns the median time that a write spends on disk and network, and the fraction of writes that arrive
+// while the in-flight window is full.
 func (b *Baseline) simulate(h Hardware) (medianUs, blocked float64) {
 	random := rand.New(rand.NewPCG(1, 1))
 	arrivals, now := make([]float64, simulatedWrites), 0.0
@@ -90,7 +90,8 @@ func (b *Baseline) simulate(h Hardware) (medianUs, blocked float64) {
 		now += gap
 		arrivals[i] = now
 	}
-	// fsyncs returns when each write has passed n fsyncs on one disk. A write that arrives meanwhile waits for all n.
+	// fsyncs returns the time at which each write completes n sequential fsyncs on one disk. A write that arrives during a
+	// sequence waits until the whole sequence has finished.
 	fsyncs := func(n int, ready []float64) []float64 {
 		times := slices.Clone(ready)
 		start, end := math.Inf(-1), math.Inf(-1)
@@ -107,7 +108,7 @@ func (b *Baseline) simulate(h Hardware) (medianUs, blocked float64) {
 		return times
 	}
 	sent := fsyncs(b.Path.Serial, arrivals)
-	durable := make([][]float64, b.Nodes) // the leader is first
+	durable := make([][]float64, b.Nodes) // index 0 is the leader
 	for node := range durable {
 		durable[node] = fsyncs(b.Path.Replica, sent)
 	}

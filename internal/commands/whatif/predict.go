@@ -7,15 +7,15 @@ import (
 	"time"
 )
 
-// The limits of the model.
+// The limits beyond which the model does not apply.
 const (
-	blockedMax     = 1.0 / 3 // fraction of the writes that find the window full
-	utilizationMax = 0.8     // for a disk without group commit
+	blockedMax     = 1.0 / 3 // fraction of writes blocked by the in-flight window
+	utilizationMax = 0.8     // disk utilization without group commit
 	otherMax       = 0.5     // fraction of the prediction that is neither disk nor network
 	durationMax    = 10 * time.Second
 )
 
-// The reasons for a refusal.
+// The reasons why Predict declines to make a prediction.
 var (
 	errCPU         = errors.New("CPU time or other work would be the limit")
 	errWindow      = errors.New("the in-flight window is the limit")
@@ -23,7 +23,7 @@ var (
 	errCalibration = errors.New("the calibration does not describe the run")
 )
 
-// Change is a request such as fsync=2ms,rtt=30ms. A nil field keeps the result's value.
+// Change is a hypothetical hardware change, such as fsync=2ms,rtt=30ms. A nil field keeps the measured value.
 type Change struct{ Fsync, RTT *time.Duration }
 
 // ParseChange parses the value of --what-if.
@@ -43,7 +43,7 @@ func ParseChange(text string) (c Change, err error) {
 	return c, nil
 }
 
-// Apply returns the changed hardware.
+// Apply returns h with the change applied.
 func (c Change) Apply(h Hardware) Hardware {
 	if c.Fsync != nil {
 		h.FsyncUs = microseconds(*c.Fsync)
@@ -56,18 +56,18 @@ func (c Change) Apply(h Hardware) Hardware {
 
 func microseconds(d time.Duration) float64 { return float64(d) / float64(time.Microsecond) }
 
-// Prediction is a median latency, and the parts that add up to it.
+// Prediction is a predicted median latency and its components.
 type Prediction struct {
 	Hardware
 	MedianUs float64 `json:"median_us"`
-	// PathUs is the fsyncs and round trips in series. QueueUs is the wait behind fsyncs in progress. OtherUs is the part
-	// of the measured median that the model does not explain, which is assumed to stay the same.
+	// PathUs is the time for the sequential fsyncs and round trips. QueueUs is the time spent waiting for earlier fsyncs.
+	// OtherUs is the part of the measured median that the model does not explain, which is assumed to stay the same.
 	PathUs  float64 `json:"path_us"`
 	QueueUs float64 `json:"queue_us"`
 	OtherUs float64 `json:"other_us"`
 }
 
-// Predict returns the median latency on other hardware. An error is a refusal, because the model does not apply.
+// Predict returns the predicted median latency on the hardware h. It returns an error if the model does not apply.
 func Predict(b Baseline, h Hardware) (Prediction, error) {
 	before, err := b.explained(b.Hardware)
 	if err != nil {
@@ -77,8 +77,8 @@ func Predict(b Baseline, h Hardware) (Prediction, error) {
 	if err != nil {
 		return Prediction{}, fmt.Errorf("on that hardware, %w", err)
 	}
-	// The remainder is negative if the calibration was slower than the run. That says nothing about other hardware, and
-	// matters little if the prediction is much larger.
+	// The unexplained latency is negative if the hardware was slower during calibration than during the run. That error
+	// does not carry over to other hardware, and is tolerated if it is small compared with the prediction.
 	if before-b.MedianUs > Tolerance*after {
 		return Prediction{}, fmt.Errorf("%w: disk and network alone would take %.3g ms, but the measured median is %.3g ms",
 			errCalibration, before/1000, b.MedianUs/1000)
@@ -98,7 +98,7 @@ func Predict(b Baseline, h Hardware) (Prediction, error) {
 	return p, nil
 }
 
-// explained returns the simulated median, if the simulation applies.
+// explained returns the simulated median latency, or an error if the disk or the in-flight window would be saturated.
 func (b *Baseline) explained(h Hardware) (us float64, err error) {
 	busy := float64(b.Path.Serial+b.Path.Replica) * b.WritesPerS * h.FsyncUs / 1e6
 	if !b.Path.GroupCommit && busy > utilizationMax {

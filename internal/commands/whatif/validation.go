@@ -23,16 +23,17 @@ type Validation struct {
 	Cases []Case `json:"cases"`
 }
 
-// Case is one setting. The prediction uses only the baseline, which is a run without added delays at the same rate.
+// Case is one validated combination of hardware and rate. The prediction uses only the baseline, which is a run at the
+// same rate without injected delays.
 type Case struct {
 	Baseline    Baseline `json:"baseline"`
 	Target      Hardware `json:"target"`
-	PredictedUs float64  `json:"predicted_us"` // 0 if the model refused
+	PredictedUs float64  `json:"predicted_us"` // 0 if Predict returned an error
 	MeasuredUs  float64  `json:"measured_us"`
-	Invalid     bool     `json:"invalid"` // either run was invalid
+	Invalid     bool     `json:"invalid"` // the baseline or the target run was invalid
 }
 
-// Accuracy summarizes a validation. A refusal counts as an error of 100%.
+// Accuracy summarizes a validation. A case without a prediction counts as an error of 100%.
 type Accuracy struct {
 	Settings    int      `json:"settings"`
 	Within      int      `json:"within_tolerance"`
@@ -45,7 +46,7 @@ type Accuracy struct {
 	Max         Hardware `json:"max"`
 }
 
-// Published returns the validation of this model.
+// Published returns the validation results embedded from validation.json.
 func Published() (v Validation, err error) {
 	if err := json.Unmarshal(published, &v); err != nil {
 		return v, fmt.Errorf("read the model's validation: %w", err)
@@ -53,7 +54,7 @@ func Published() (v Validation, err error) {
 	return v, nil
 }
 
-// Accuracy returns the errors of the cases.
+// Accuracy summarizes the prediction errors of all cases.
 func (v Validation) Accuracy() Accuracy {
 	if len(v.Cases) == 0 {
 		return Accuracy{Tolerance: Tolerance}

@@ -8,11 +8,12 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/race"
 )
 
-// Slack is what a decoder may allocate in addition to twice its input, for buffers, errors and small tables.
+// Slack is the number of bytes that a decoder may allocate beyond twice its input size, for buffers, errors and small
+// tables.
 const Slack = 64 << 10
 
-// AtMost calls f, and fails the test if f allocates more than limit bytes, live or not. It repeats a measurement that
-// exceeds the limit, so that allocations by other goroutines are not blamed on f.
+// AtMost calls f, and fails the test if f allocates more than limit bytes in total, including garbage. It repeats a
+// measurement that exceeds the limit, so that allocations by other goroutines are not attributed to f.
 func AtMost(t testing.TB, limit int, f func()) {
 	t.Helper()
 	if race.Enabled {
@@ -34,8 +35,8 @@ func AtMost(t testing.TB, limit int, f func()) {
 	}
 }
 
-// unflushedBytes bounds the small objects that the runtime has not counted yet: one span for each size class that a
-// decoder uses.
+// unflushedBytes bounds the size of the small allocations that the runtime metrics do not include yet: one span for
+// each size class that a decoder uses.
 const unflushedBytes = 32 << 10
 
 // approximate returns the bytes that f allocated, except for uncounted small objects. It does not stop the world.

@@ -24,7 +24,8 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// measure makes one run in out. It writes a byte to standard output when the load begins.
+// measure runs the benchmark for the JSON-encoded plant in text, and stores the result in the directory out. It writes
+// a byte to standard output when the load begins.
 func measure(ctx context.Context, text, out, raftmark string) error {
 	var p plant
 	if err := json.Unmarshal([]byte(text), &p); err != nil {
@@ -42,7 +43,7 @@ func measure(ctx context.Context, text, out, raftmark string) error {
 	if err != nil {
 		return err
 	}
-	if p.MemoryLimit != "" { // for the nodes; this process has already read it
+	if p.MemoryLimit != "" { // affects only the nodes, because Go reads GOMEMLIMIT at startup
 		if err := os.Setenv("GOMEMLIMIT", p.MemoryLimit); err != nil {
 			return err
 		}
@@ -54,7 +55,7 @@ func measure(ctx context.Context, text, out, raftmark string) error {
 	_, err = bench.Run(watch, bench.Options{
 		Scenario: s, Dir: out, Executable: raftmark, CalibrateEach: 10 * time.Millisecond,
 		Report: func(u bench.Update) {
-			if u.Phase == "check" { // the telemetry is complete, and an interrupted benchmark still writes it
+			if u.Phase == "check" { // stop early: the telemetry is complete, and is still written
 				stop()
 			}
 		},
@@ -64,7 +65,8 @@ func measure(ctx context.Context, text, out, raftmark string) error {
 	return errors.Join(err, watchErr, ctx.Err())
 }
 
-// enterLab runs this command again in the network lab. done is false in that second process, if it can use the lab.
+// enterLab re-executes this command inside the network lab. done is false only in the re-executed process, which then
+// continues with the work.
 func enterLab() (done bool, err error) {
 	entered, code, err := bench.EnterLab()
 	if code != 0 {
@@ -73,7 +75,7 @@ func enterLab() (done bool, err error) {
 	return entered || err != nil, err
 }
 
-// watchLoad announces the start of the load, and pauses the leader if the plant says so.
+// watchLoad signals the start of the load on standard output, and pauses the leader if p.PauseLeader is set.
 func watchLoad(ctx context.Context, p plant, out string) error {
 	if p.Hogs == 0 && p.Fsync == 0 && p.PauseClient == 0 && p.PauseLeader == 0 {
 		return nil
@@ -109,21 +111,21 @@ func statusOf(ctx context.Context, configFile string) (status server.Status, err
 	return status, json.Unmarshal(data, &status)
 }
 
-// slowMachine takes a fixed time per entry.
+// slowMachine is a state machine that sleeps for a fixed time per applied entry.
 type slowMachine struct {
 	replica.Machine
 	perEntry time.Duration
 }
 
 func (m slowMachine) Apply(span raft.Span, results [][]byte) error {
-	if results != nil { // on the leader, so that the nodes stop at once
+	if results != nil { // sleep only on the leader, so that shutdown stays fast
 		time.Sleep(m.perEntry * time.Duration(len(span.Entries)))
 	}
 	return m.Machine.Apply(span, results)
 }
 
-// measureSlowMachine runs three nodes with their own state machine, which the benchmark cannot do, and observes them as
-// raftmark explain --admin does.
+// measureSlowMachine runs three in-process nodes with a slowMachine, because the benchmark does not support custom
+// state machines. It collects their telemetry in the same way as raftmark explain --admin.
 func measureSlowMachine(ctx context.Context, p plant, out string) (err error) {
 	peers, configs := map[raft.NodeID]server.Peer{}, make([]server.Config, 3)
 	for i := range configs {
@@ -152,12 +154,12 @@ func measureSlowMachine(ctx context.Context, p plant, out string) (err error) {
 	var loading sync.WaitGroup
 	loading.Go(func() {
 		for due := time.Now(); await.Pause(load, time.Until(due)) == nil; due = due.Add(time.Second / time.Duration(p.Rate)) {
-			for _, node := range nodes { // the followers refuse
+			for _, node := range nodes { // only the leader accepts the proposal
 				node.Replica().Propose(&replica.Proposal{Data: []byte("x"), Done: func(*replica.Proposal) {}})
 			}
 		}
 	})
-	_ = await.Pause(ctx, warmup) // the observation fails if ctx is done
+	_ = await.Pause(ctx, warmup) // collect.Cluster reports a canceled context
 	seen, err := collect.Cluster(ctx, []string{peers[1].Admin}, steady)
 	stop()
 	loading.Wait()

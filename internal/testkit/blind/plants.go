@@ -11,36 +11,36 @@ import (
 	"github.com/raftmark/raftmark/internal/analysis/diagnosis"
 )
 
-// none is the code of a run without a plant.
+// none is the cause code of a control run, in which no bottleneck is injected.
 const none diagnosis.Code = "none"
 
-// plant describes one run.
+// plant describes one run and the bottleneck that is injected into it.
 type plant struct {
 	Code diagnosis.Code `json:"code"`
 	How  string         `json:"how"`
 	Seed uint64         `json:"seed"`
 	Rate int            `json:"rate"`
-	// Load and Scenario are YAML: further keys of the load, and of the scenario.
+	// Load and Scenario are YAML fragments that are added to the load section and to the scenario.
 	Load     string             `json:"load,omitempty"`
 	Scenario string             `json:"scenario,omitempty"`
 	Settings diagnosis.Settings `json:"settings,omitempty"`
-	Election time.Duration      `json:"election,omitempty"` // the minimum timeout; default 500ms
+	Election time.Duration      `json:"election,omitempty"` // minimum election timeout; default 500ms
 	Prefill  bool               `json:"prefill,omitempty"`  // keep the default wal_prime_bytes, which slows the start
 	Lab      bool               `json:"lab,omitempty"`      // use network namespaces
 
-	// The causes that come from outside the scenario.
-	Fsync       time.Duration `json:"fsync,omitempty"` // of a FUSE disk
+	// The remaining fields inject causes that a scenario file cannot express.
+	Fsync       time.Duration `json:"fsync,omitempty"` // fsync delay of the FUSE disk
 	Hogs        int           `json:"hogs,omitempty"`
 	MemoryLimit string        `json:"memory_limit,omitempty"` // GOMEMLIMIT
-	Apply       time.Duration `json:"apply,omitempty"`        // per entry
+	Apply       time.Duration `json:"apply,omitempty"`        // apply delay per entry
 	PauseLeader time.Duration `json:"pause_leader,omitempty"`
 	PauseClient time.Duration `json:"pause_client,omitempty"`
 }
 
-// abilities lists the external fault injection that the host supports.
+// abilities records which fault injection mechanisms the host supports.
 type abilities struct{ fuse, lab bool }
 
-// plantOf returns the plant of a run.
+// plantOf derives the plant for a run from the seed and the run number.
 func plantOf(seed uint64, run int, can abilities) plant {
 	codes := append(diagnosis.Codes()[:len(diagnosis.Codes())-1], none, none)
 	order := rand.New(rand.NewPCG(seed, uint64(run/len(codes)))).Perm(len(codes))
@@ -64,7 +64,7 @@ func plantOf(seed uint64, run int, can abilities) plant {
 		p.Lab, p.Election = outside && can.lab, time.Second // longer than two retransmissions
 		p.Scenario = fmt.Sprintf("link: {loss: %.3f}", between(0.08, 0.2))
 	case diagnosis.Window:
-		delay := ms(2, 8) // the limit carries less than the offered rate
+		delay := ms(2, 8) // the entry limit below caps throughput under the offered rate
 		p.Scenario = fmt.Sprintf("link: {delay: %v}", delay)
 		limit := between(0.6, 0.9) * float64(p.Rate) * (2*delay + time.Millisecond).Seconds()
 		p.Settings = diagnosis.Settings{"raft.uncommitted_entries_max": int64(max(1, limit))}

@@ -29,12 +29,12 @@ const (
 	advisedDir     = "advised"
 	conditionsFile = "conditions.txt"
 	discardedDir   = "discarded"
-	// A run with more than stealMax percent of CPU steal has a real cause that was not planted. Such runs are repeated,
-	// the most disturbed first and whatever their diagnosis, with at most one repeat per runsPerRepeat runs.
+	// A run with more than stealMax percent of CPU steal has a real bottleneck that was not injected. Such runs are
+	// repeated regardless of their diagnosis, highest steal first. At most one in runsPerRepeat runs is repeated.
 	stealMax, runsPerRepeat = 10, 4
 )
 
-// record measures the runs that dir does not have yet.
+// record measures the runs that are missing from dir.
 func record(ctx context.Context, dir, raftmark string, seed uint64, runs int) error {
 	raftmark, err := filepath.Abs(raftmark)
 	if err != nil {
@@ -85,9 +85,10 @@ func record(ctx context.Context, dir, raftmark string, seed uint64, runs int) er
 
 func runDir(dir string, run int) string { return filepath.Join(dir, fmt.Sprintf("%03d", run+1)) }
 
-// discardMostDisturbed moves the run with the most steal to discardedDir. It returns -1 if no run is to be repeated.
+// discardMostDisturbed moves the run with the highest CPU steal to discardedDir, and returns its number. It returns -1
+// if no run should be repeated.
 func discardMostDisturbed(dir string, runs int) (worst int, err error) {
-	discarded, _ := os.ReadDir(filepath.Join(dir, discardedDir)) // there may be none
+	discarded, _ := os.ReadDir(filepath.Join(dir, discardedDir)) // the directory may not exist
 	worst, most := -1, float64(stealMax)
 	for run := range runs {
 		if steal, _ := stealOf(runDir(dir, run)); steal > most { // a failed run has no telemetry
@@ -101,10 +102,10 @@ func discardMostDisturbed(dir string, runs int) (worst int, err error) {
 	return worst, errors.Join(os.MkdirAll(filepath.Dir(to), 0o755), os.Rename(runDir(dir, worst), to))
 }
 
-// conditions describes the command and the host, for the page.
+// conditions describes the command and the host, for the results page.
 func conditions(seed uint64, runs int, can abilities) string {
 	model := "unknown model"
-	info, _ := os.ReadFile("/proc/cpuinfo") // only Linux has it
+	info, _ := os.ReadFile("/proc/cpuinfo") // exists only on Linux
 	if m := regexp.MustCompile(`model name\s*: (.+)`).FindSubmatch(info); m != nil {
 		model = string(m[1])
 	}
@@ -115,9 +116,10 @@ func conditions(seed uint64, runs int, can abilities) string {
 		available[can.fuse], available[can.lab])
 }
 
-// recordRun measures a plant, and again with the advised settings. It writes plantFile last.
+// recordRun measures a plant, and repeats the measurement with any settings that the diagnosis recommends. It writes
+// plantFile last, which marks the run as complete.
 func recordRun(ctx context.Context, p plant, to, work, raftmark string) error {
-	if err := os.RemoveAll(to); err != nil { // of an interrupted attempt
+	if err := os.RemoveAll(to); err != nil { // remove the files of an interrupted attempt
 		return err
 	}
 	if err := plantAndMeasure(ctx, p, to, work, raftmark); err != nil {
@@ -157,8 +159,8 @@ func startDisk(ctx context.Context, work string) (*fusedisk.Disk, error) {
 	})
 }
 
-// plantAndMeasure runs the benchmark in a child process, disturbs it from outside, and copies its telemetry to a
-// directory.
+// plantAndMeasure runs the benchmark in a child process, injects the plant's external causes, and copies the telemetry
+// to the destination directory.
 func plantAndMeasure(ctx context.Context, p plant, to, work, raftmark string) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, runMax)
 	defer cancel()
@@ -204,7 +206,7 @@ func plantAndMeasure(ctx context.Context, p plant, to, work, raftmark string) (e
 	return os.WriteFile(filepath.Join(to, result.TelemetryFile), data, 0o644)
 }
 
-// disturb applies the outside causes from the start of the warm-up to the end of the steady phase.
+// disturb injects the external causes from the start of the warm-up to the end of the steady phase.
 func disturb(ctx context.Context, p plant, own string, generator *os.Process, disk *fusedisk.Disk) error {
 	ctx, cancel := context.WithTimeout(ctx, warmup+steady+100*time.Millisecond)
 	defer cancel()
@@ -213,7 +215,7 @@ func disturb(ctx context.Context, p plant, own string, generator *os.Process, di
 		if err := cmd.Start(); err != nil {
 			return err
 		}
-		defer func() { cancel(); _ = cmd.Wait() }() // it is killed
+		defer func() { cancel(); _ = cmd.Wait() }() // cancel kills the process, so Wait always fails
 	}
 	if disk != nil {
 		if err := disk.Slow(p.Fsync); err != nil {

@@ -16,7 +16,7 @@ import (
 	"github.com/raftmark/raftmark/internal/node/telemetry"
 )
 
-// The targets, in percent.
+// The accuracy targets, in percent.
 const (
 	correctMin, wrongMax = 90, 3
 	improvedMin          = 90
@@ -28,15 +28,16 @@ const (
 type outcome struct {
 	name  string
 	plant plant
-	named diagnosis.Code // Unknown if nothing stands out
+	named diagnosis.Code // the diagnosed cause, or Unknown
 	cause diagnosis.Cause
-	// before and after are the named metric without and with the advice, as a cost. They are 0 if none was followed.
+	// before and after are the diagnosed metric without and with the recommended settings; lower is better. Both are 0 if
+	// no recommendation was tested.
 	before, after float64
 	breakdown     string
-	steal         float64 // percent
+	steal         float64 // CPU steal, in percent
 }
 
-// correct reports whether the planted cause was named or, without a plant, nothing was.
+// correct reports whether the diagnosis found the injected cause, or found no cause in a control run.
 func (o outcome) correct() bool {
 	return o.named == o.plant.Code || o.plant.Code == none && o.named == diagnosis.Unknown
 }
@@ -46,7 +47,7 @@ func diagnose(dir string) (diagnosis.Diagnosis, error) {
 	return diagnosis.Diagnose(recordings), err
 }
 
-// cost returns a metric of a run, for which less is better.
+// cost returns the value of a metric for a run, in a form for which lower is better.
 func cost(dir string, metric diagnosis.Metric) (float64, error) {
 	recordings, err := diagnosis.Read(filepath.Join(dir, result.TelemetryFile))
 	if err != nil {
@@ -66,7 +67,7 @@ func cost(dir string, metric diagnosis.Metric) (float64, error) {
 	}
 }
 
-// stealOf returns the CPU steal of a run in percent. It is a cause that was not planted.
+// stealOf returns the CPU steal of a run, in percent.
 func stealOf(dir string) (percent float64, err error) {
 	recordings, err := diagnosis.Read(filepath.Join(dir, result.TelemetryFile))
 	for _, r := range recordings {
@@ -98,7 +99,7 @@ func outcomeOf(dir string) (outcome, error) {
 			}
 		}
 	}
-	text, err := os.ReadFile(filepath.Join(dir, plantFile)) // only now that the diagnosis is complete
+	text, err := os.ReadFile(filepath.Join(dir, plantFile)) // read last, so that it cannot influence the diagnosis
 	if err == nil {
 		err = json.Unmarshal(text, &o.plant)
 	}
@@ -156,7 +157,7 @@ func (t tally) String() string {
 	return fmt.Sprintf("%d correct, %d wrong and %d unknown", t.correct, t.wrong, t.runs-t.correct-t.wrong)
 }
 
-// list writes each run with its largest shares.
+// list prints each run with its largest diagnosed causes.
 func list(out io.Writer, dir string) error {
 	all, err := outcomes(dir)
 	for _, o := range all {
@@ -172,8 +173,8 @@ func score(out io.Writer, dir string) error {
 	if err != nil {
 		return err
 	}
-	conditions, _ := os.ReadFile(filepath.Join(dir, conditionsFile)) // the samples in testdata have none
-	discarded, _ := outcomes(filepath.Join(dir, discardedDir))       // there may be none
+	conditions, _ := os.ReadFile(filepath.Join(dir, conditionsFile)) // missing in the testdata samples
+	discarded, _ := outcomes(filepath.Join(dir, discardedDir))       // the directory may not exist
 	t := tallyOf(all)
 	fmt.Fprintf(out, "# Accuracy of the diagnosis\n\n"+
 		"In %d runs of [the blind test](../explanation/diagnosis.md#the-blind-test), the diagnoses were %v.\n"+
@@ -215,7 +216,7 @@ func (p plant) describe() string {
 	return strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), ", ")
 }
 
-// writeMatrix writes one row per planted cause and one column per named cause.
+// writeMatrix writes the confusion matrix: one row per injected cause and one column per diagnosed cause.
 func writeMatrix(out io.Writer, all []outcome) {
 	codes, counts := diagnosis.Codes(), map[[2]diagnosis.Code]int{}
 	for _, o := range all {

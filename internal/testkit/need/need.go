@@ -8,7 +8,7 @@ import (
 )
 
 // Refused reports whether a system call failed because the kernel lacks a feature or denies it to this process. For
-// namespaces, EINVAL means that they are not compiled in, and ENOSPC that their limit is 0.
+// namespaces, EINVAL means that the kernel was built without them, and ENOSPC means that their limit is 0.
 func Refused(err error) bool {
 	var errno syscall.Errno
 	return errors.As(err, &errno) && slices.Contains([]syscall.Errno{
@@ -17,8 +17,8 @@ func Refused(err error) bool {
 	}, errno)
 }
 
-// Granted checks the error of a system call that asks for a capability. It skips the test if the host has [Refused]
-// the call, and fails it after any other error.
+// Granted checks the error of a system call that requires a capability. It skips the test if [Refused] reports true for
+// err, and fails the test on any other error.
 func Granted(tb testing.TB, capability string, err error) {
 	tb.Helper()
 	if Refused(err) {

@@ -22,7 +22,7 @@ type Promises struct {
 	what, file map[string]string
 }
 
-// Read reads all files.
+// Read loads the promised names from all list files in dir.
 func Read(dir fs.FS) (Promises, error) {
 	p := Promises{what: map[string]string{}, file: map[string]string{}}
 	later, _ := fs.Glob(dir, laterReleases) // the pattern is valid
@@ -65,8 +65,8 @@ func (p Promises) add(file, text string) error {
 // Has reports whether a name was promised.
 func (p Promises) Has(name string) bool { return p.file[name] != "" }
 
-// Broken returns the differences between the promises and the current surface, sorted by name. kept reports whether a
-// current description is compatible with the promised one. If kept is nil, the two must be equal.
+// Broken returns the differences between the promised and the current public API, sorted by name. kept reports whether
+// a current description is compatible with the promised one. If kept is nil, the two must be equal.
 func (p Promises) Broken(now map[string]string, kept func(promised, is string) bool) error {
 	if kept == nil {
 		kept = func(promised, is string) bool { return promised == is }

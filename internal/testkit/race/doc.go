@@ -1,3 +1,3 @@
 // Package race reports whether the race detector is enabled. The detector slows code about tenfold and allocates
-// memory, so tests with time or allocation limits, or with a single goroutine, do less work under it.
+// memory. Tests with time or allocation limits, and single-goroutine tests, use this package to do less work under it.
 package race

@@ -2,8 +2,8 @@ package race
 
 import "testing"
 
-// Pick returns raced under the race detector, and full otherwise. CI runs each test both ways, so use it for a count or
-// size that repeats the same concurrent code.
+// Pick returns raced if the race detector is enabled, and full otherwise. CI runs each test in both modes, so use Pick
+// to reduce iteration counts or sizes that only repeat the same concurrent code paths.
 func Pick[T any](full, raced T) T {
 	if Enabled {
 		return raced

@@ -1,8 +1,9 @@
-// Package stored holds data directories written by released versions, so that tests can open them with today's code.
+// Package stored holds data directories written by released versions, so that tests can open them with the current
+// code.
 //
 //	a released program ──► TestRecord ──► testdata/COMMIT/{data.tar.gz.gz, want.json, *.yaml, cluster.json, ...}
 //	                                               │
-//	tests of today's code ◄── Unpack, ReadWant ◄───┘
+//	tests of current code ◄── Unpack, ReadWant ◄───┘
 //
 // Example:
 //
@@ -11,8 +12,9 @@
 //
 // # Contents of a sample
 //
-// Three members of a cluster with TLS that began as nodes 1 to 3. Node 4 was added while it ran, and node 3 removed.
-// Clients have written, overwritten and deleted keys, and one has a session with replies that it did not acknowledge.
+// A sample holds the three members of a TLS cluster that started with nodes 1 to 3. Node 4 was then added, and node 3
+// was removed. Clients have written, overwritten and deleted keys, and one has a session with replies that it did not
+// acknowledge.
 //
 //	node-1   was shut down gracefully; its log is compacted
 //	node-2   was killed; its log was never compacted, and begins with the membership of its configuration
@@ -40,12 +42,14 @@
 //
 // TestRecordResults, with the same variables, records the results and system files.
 //
-// The program cannot run a user's state machine, so that sample is recorded in a checkout of the release:
+// The raftmark binary cannot run a custom state machine, so the own-machine sample is recorded in a checkout of the
+// release:
 //
 //	RAFTMARK_RECORD_LIBRARY_AS=COMMIT go test -run TestRecordOwnMachine ./internal/testkit/stored
 //
 // # Limits
 //
-// The directories are copies, which a node refuses. A test must set Config.AdoptCopiedFolder, as a user would after
-// moving a disk. Samples are never regenerated, because they must stay as the release wrote them.
+// A node refuses to start on a copied data directory, and the samples are copies. A test must set
+// Config.AdoptCopiedFolder, as a user would after moving a disk. Samples are never regenerated, because they must stay
+// as the release wrote them.
 package stored

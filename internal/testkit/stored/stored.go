@@ -64,7 +64,7 @@ func ReadWant(sample string) (w Want, err error) {
 	return w, json.Unmarshal(text, &w)
 }
 
-// ReadFile returns a file from the directory of a sample's archive.
+// ReadFile returns a file that is stored next to a sample's archive.
 func ReadFile(sample, name string) ([]byte, error) {
 	return samples.ReadFile(path.Join("testdata", sample, name))
 }

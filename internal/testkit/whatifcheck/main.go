@@ -70,11 +70,11 @@ func run(args []string) (err error) {
 	return err
 }
 
-// measure runs one setting, unless its result exists.
+// measure benchmarks one combination of fsync latency, round-trip time and rate. It reuses an existing result.
 func measure(dir, program string, fsync, rtt time.Duration, rate int) (*result.Result, whatif.Baseline, error) {
 	dir = filepath.Join(dir, fmt.Sprintf("fsync%v-rtt%v-rate%d", fsync, rtt, rate))
 	var out []byte
-	if _, err := os.Stat(dir); err != nil { // an invalid run exits with an error, and still has a result
+	if _, err := os.Stat(dir); err != nil { // ignore the exit status: an invalid run still writes a result
 		out, _ = exec.Command(program, "bench", "quick", "--no-faults", "-q", "-w", "500ms", "-d", "3s", "-o", dir,
 			"-r", fmt.Sprintf("%d/s", rate), "-L", fmt.Sprint("sync_delay=", fsync), "-L", fmt.Sprint("rtt=", rtt),
 		).CombinedOutput()

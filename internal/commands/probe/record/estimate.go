@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
-// half separates one whole number of waits from the next.
+// half is the threshold for rounding an estimate to a whole number of waits.
 const half = 0.5
 
 // Estimate computes all estimates from the samples. Each count needs enough rounds for a confidence interval.
@@ -34,8 +34,8 @@ func (p *Probe) Estimate() {
 	}
 }
 
-// estimate takes one slope from each round. Their median ignores the rounds that a stall of the host has disturbed.
-// The slope leaves out the latency without a delay: work that runs in parallel hides the first part of a delay, which
+// estimate computes the slope of latency over injected delay for each round, and takes the median, which is robust to
+// host stalls. The slope excludes the sample without a delay: parallel work hides the first part of a delay, which
 // would bias the count downward on a slow or busy host.
 func (c *Count) estimate(delays []int64) {
 	var slopes []float64
@@ -75,14 +75,15 @@ func medianOf(values []float64) Estimate {
 	return Estimate{round(stats.Median(values)), round(low), round(high)}
 }
 
-// Whole returns the nearest whole number. ok is set if the confidence interval rounds to that number throughout, and
-// the count is linear.
+// Whole rounds the count to the nearest integer. ok is true if the entire confidence interval rounds to that integer
+// and the count is [Count.Linear].
 func (c *Count) Whole() (n int, ok bool) {
 	nearest := max(0, math.Round(c.Value))
 	return int(min(nearest, math.MaxInt32)), c.Low > nearest-half && c.High < nearest+half && c.Linear()
 }
 
-// Linear reports false if the sizes of delay give clearly different counts, as they do if a timer is on the path.
+// Linear reports whether the small and large delays give consistent counts. They differ if, for example, a timer is on
+// the critical path.
 func (c *Count) Linear() bool {
 	for _, a := range c.ByDelay {
 		for _, b := range c.ByDelay {

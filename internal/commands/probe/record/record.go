@@ -16,7 +16,7 @@ import (
 	"github.com/raftmark/raftmark/internal/textfile"
 )
 
-// The name and the version of the stored file.
+// The file name and schema version of a stored probe.
 const (
 	File   = "probe.json"
 	Schema = "raftmark.probe/1"
@@ -31,25 +31,25 @@ type Probe struct {
 	System  string            `json:"system"`
 	Title   string            `json:"title"`
 	Version string            `json:"version"`
-	Vars    map[string]string `json:"vars,omitempty"` // only those that differ from their defaults
+	Vars    map[string]string `json:"vars,omitempty"` // non-default variables only
 	Nodes   int               `json:"nodes"`
 	Promise string            `json:"promise,omitempty"`
-	// DelaysUs are the sizes of the added delay.
+	// DelaysUs lists the injected delays, in microseconds.
 	DelaysUs []int64 `json:"delays_us"`
 	Rounds   int     `json:"rounds"`
-	// Discarded counts the additional rounds in which a request failed or the leader changed.
+	// Discarded counts the rounds that were dropped because a request failed or the leader changed.
 	Discarded int    `json:"discarded"`
-	Paths     []Path `json:"paths"` // the first is the write at the leader
+	Paths     []Path `json:"paths"` // Paths[0] is the write at the leader
 	// LeaderDisk says whether a write waits for the leader's own disk. It is empty if that was not measured.
 	LeaderDisk Answer     `json:"waits_for_leader_disk,omitempty"`
 	Load       *Load      `json:"load"`
 	PowerLoss  *PowerLoss `json:"power_loss"`
 	Notes      []string   `json:"notes,omitempty"` // what was not measured, and why
-	// Incomplete is set if a phase after the counts failed. Notes has the error.
+	// Incomplete is set if the group commit or power loss phase failed. Notes contains the error.
 	Incomplete bool `json:"incomplete,omitempty"`
 }
 
-// The enumerations of a probe.
+// The enumerated types of a probe result.
 type (
 	Op      string
 	Place   string
@@ -68,13 +68,13 @@ const (
 	AnyNode  Place = "node" // the system does not identify its leader
 
 	Served  Status = "served"
-	Refused Status = "refused" // or redirected
-	Failed  Status = "failed"  // with any other error
+	Refused Status = "refused" // the node rejected or redirected the request
+	Failed  Status = "failed"  // the request failed with any other error
 
-	Fsyncs         Delayed = "fsyncs"          // on all nodes
-	RoundTrips     Delayed = "round_trips"     // between the nodes
-	LeaderFsyncs   Delayed = "leader_fsyncs"   // only on the leader
-	FollowerFsyncs Delayed = "follower_fsyncs" // on all other nodes
+	Fsyncs         Delayed = "fsyncs"          // fsyncs on all nodes
+	RoundTrips     Delayed = "round_trips"     // round trips between the nodes
+	LeaderFsyncs   Delayed = "leader_fsyncs"   // fsyncs on the leader only
+	FollowerFsyncs Delayed = "follower_fsyncs" // fsyncs on all followers
 
 	Yes          Answer = "yes"
 	No           Answer = "no"
@@ -90,11 +90,12 @@ type Path struct {
 	Counts []Count `json:"counts,omitempty"`
 }
 
-// Count is the number of waits of one kind in series: the added latency divided by the added delay.
+// Count is the number of sequential fsyncs or round trips on a critical path: the added latency divided by the injected
+// delay.
 type Count struct {
 	Of Delayed `json:"of"`
 	Estimate
-	// ByDelay has the estimate from each size of delay alone, relative to no delay.
+	// ByDelay holds a separate estimate for each injected delay, relative to the latency without a delay.
 	ByDelay []Estimate `json:"by_delay"`
 	// RoundsUs has, for each round, the latency without a delay and then with each delay.
 	RoundsUs [][]int64 `json:"rounds_us"`
@@ -107,29 +108,29 @@ type Estimate struct {
 	High  float64 `json:"high"`
 }
 
-// Load describes group commit: closed-loop clients write while every fsync is delayed.
+// Load is the group commit measurement, in which closed-loop clients write while every fsync is delayed.
 type Load struct {
 	Clients int      `json:"clients"`
 	DelayUs int64    `json:"delay_us"`
 	Windows []Window `json:"windows"`
-	// WritesPerFsync is null if a window has no fsync.
+	// WritesPerFsync is nil if any window contains no fsync.
 	WritesPerFsync *Estimate `json:"writes_per_fsync"`
 }
 
-// Window counts the acknowledged writes and the leader's fsyncs, of any file, in one interval.
+// Window counts the acknowledged writes and the leader's fsyncs in one interval. Fsyncs of all files are included.
 type Window struct {
 	Writes int64 `json:"writes"`
 	Fsyncs int64 `json:"fsyncs"`
 }
 
-// PowerLoss counts the writes that were acknowledged directly before all nodes lost power.
+// PowerLoss is the result of reading back the writes acknowledged immediately before all nodes lost power.
 type PowerLoss struct {
 	Acknowledged int `json:"acknowledged"`
-	Checked      int `json:"checked"` // fewer if the cluster did not recover
+	Checked      int `json:"checked"` // below Acknowledged if the cluster did not recover
 	Lost         int `json:"lost"`
 }
 
-// Label names the system with its version and settings.
+// Label returns the system's name, version and non-default settings, for display.
 func (p *Probe) Label() string {
 	label := p.Title
 	if commit, err := module.PseudoVersionRev("v" + p.Version); err == nil {
@@ -146,7 +147,7 @@ func (p *Probe) Label() string {
 // Write returns the path of a write at the leader.
 func (p *Probe) Write() *Path { return &p.Paths[0] }
 
-// Name returns a text such as "write at the leader".
+// Name returns a description such as "write at the leader".
 func (p *Path) Name() string {
 	if p.At == Leader {
 		return fmt.Sprintf("%s at the leader", p.Op)
@@ -154,7 +155,7 @@ func (p *Path) Name() string {
 	return fmt.Sprintf("%s at a %s", p.Op, p.At)
 }
 
-// Count returns a count, or nil if it was not measured.
+// Count returns the count for the given kind of delay, or nil if it was not measured.
 func (p *Path) Count(of Delayed) *Count {
 	if i := slices.IndexFunc(p.Counts, func(c Count) bool { return c.Of == of }); i >= 0 {
 		return &p.Counts[i]
@@ -162,7 +163,7 @@ func (p *Path) Count(of Delayed) *Count {
 	return nil
 }
 
-// Open reads a stored probe, or its directory.
+// Open reads a stored probe. path is the file or the directory that contains it.
 func Open(path string) (*Probe, error) {
 	if info, err := os.Stat(path); err == nil && info.IsDir() {
 		path = filepath.Join(path, File)
@@ -178,7 +179,7 @@ func Open(path string) (*Probe, error) {
 	return p, nil
 }
 
-// Parse decodes a probe, and estimates its counts again from the samples.
+// Parse decodes a probe, and recomputes its estimates from the samples.
 func Parse(data []byte) (*Probe, error) {
 	var p Probe
 	err := json.Unmarshal(data, &p)

@@ -18,7 +18,7 @@ const PageFile = "index.html"
 
 const scope = "Only the links between the nodes are delayed, so the client's own round trip is not counted."
 
-// Headline states the critical path of a write.
+// Headline returns a one-line summary of a write's critical path.
 func Headline(p *record.Probe) string {
 	var waits []string
 	add := func(c *record.Count, noun string) {
@@ -39,7 +39,7 @@ func Headline(p *record.Probe) string {
 	return fmt.Sprintf("%s: a %s waits for %s", p.Label(), p.Write().Name(), strings.Join(waits, " and "))
 }
 
-// Paths returns the counts of each operation.
+// Paths returns a table of the fsync and round-trip counts of each operation.
 func Paths(p *record.Probe) *table.Table {
 	t := show.Table("Waits in series, with 95% confidence intervals", 1, "operation", "fsyncs", "round trips")
 	for _, path := range p.Paths {
@@ -94,7 +94,7 @@ func writesPerFsync(l *record.Load) string {
 	return fmt.Sprintf("%d writes, %d fsyncs", sum.Writes, sum.Fsyncs)
 }
 
-// Facts returns the findings other than the counts.
+// Facts returns the results for the leader's disk, group commit and power loss, and the system's documented guarantee.
 func Facts(p *record.Probe) (facts []page.Fact) {
 	add := func(name, format string, args ...any) {
 		facts = append(facts, page.Fact{Name: name, Value: fmt.Sprintf(format, args...)})
@@ -124,7 +124,7 @@ func Facts(p *record.Probe) (facts []page.Fact) {
 	return facts
 }
 
-// Notes returns the conditions and the caveats.
+// Notes returns the measurement conditions and caveats.
 func Notes(p *record.Probe) []string {
 	var delays []string
 	for _, us := range p.DelaysUs {
@@ -154,7 +154,7 @@ func notServed(s record.Status) string {
 	return "fails"
 }
 
-// Figure returns the diagram of the probes.
+// Figure returns the critical-path diagram of the probes.
 func Figure(probes ...*record.Probe) page.Figure {
 	var groups []plot.PathGroup
 	for _, p := range probes {
