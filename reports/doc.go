@@ -21,16 +21,16 @@
 //
 // Guarantees:
 //
-//  1. The report is a pure function of the directory (L8). Rendering it again gives the same bytes.
+//  1. The report is a pure function of the directory. Rendering it again gives the same bytes.
 //  2. The report of an unsafe, interrupted or failed measurement starts with an UNSAFE or INVALID label (the stamp) and
-//     states no finding (L9). Validity is derived from the summary's typed findings and safety checks.
-//  3. Overload is a legitimate outcome. An overloaded arm's latencies are shown as lower bounds, and the other arms
-//     stay valid.
+//     states no finding. Validity is derived from the summary's typed findings and safety checks.
+//  3. Overload is a legitimate outcome. The latencies of an overloaded arm (one configuration of the experiment) are
+//     shown as lower bounds, and the other arms stay valid.
 //  4. All comparisons between arms use the same statistical test, with one observation per run or trial.
 //  5. Latencies in the report's summary are medians over runs. A median of fewer than 6 trials is shown with its sample
-//     size. Any other quantile is shown only if its sample is large enough (rule R9).
+//     size. Any other quantile is shown only if its sample is large enough for a 95% confidence interval.
 //  6. An unusable directory (see package result) gives an error and no report. A new report replaces all files of the
 //     previous report.
 //
-// The package imports no code from the system under test (L3).
+// The package imports no code from the system under test.
 package reports

@@ -29,9 +29,10 @@ type Ends int
 
 // Values of Ends.
 const (
-	// Rounded starts a linear axis at zero, and ends it at a tick. A log axis ends at labelled ticks.
+	// Rounded extends a linear axis from zero to the next tick, and a log axis to the nearest labelled ticks outside
+	// the data.
 	Rounded Ends = iota
-	// Steps ends a log axis at 1, 2 or 5 times a power of ten, even if the tick there has no label.
+	// Steps extends a log axis to 1, 2 or 5 times a power of ten, even if the tick there has no label.
 	Steps
 	// Tight does not round.
 	Tight

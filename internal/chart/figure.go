@@ -138,7 +138,8 @@ func (f Figure) CSV() []byte {
 	return b.Bytes()
 }
 
-// Named returns a copy of the chart whose CSV data has arm names instead of display labels, for use by scripts.
+// Named returns a copy of the chart whose CSV data identifies each experiment arm by its full name instead of its
+// display label, for use by scripts.
 func (f Figure) Named(names map[string]string) Figure {
 	if len(f.rows) == 0 {
 		return f
@@ -183,8 +184,8 @@ func StyleSheet() (light, dark, rules string) {
 	return l.String(), d.String(), r.String()
 }
 
-// Write creates dir and writes each chart into it as SVG and CSV, and also as PNG if pixels is true. It uses all cores,
-// because rendering a PNG takes about a hundred times as long as rendering an SVG.
+// Write creates dir and writes each chart into it as SVG and CSV, and also as PNG if the pixels argument is true. It
+// uses all cores, because rendering a PNG takes about a hundred times as long as rendering an SVG.
 func Write(dir string, figures []Figure, pixels bool) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err

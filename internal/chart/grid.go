@@ -39,7 +39,7 @@ type Cell struct {
 	Notes      []string // small lines below the text
 	Detail     string   // an additional note, omitted if it does not fit
 	Bold       bool
-	Void       bool // the measurement is invalid, and the cell is hatched
+	Void       bool // marks an invalid measurement; the cell is hatched
 }
 
 // Draw adds the legend and the panels to a sheet.
@@ -127,7 +127,7 @@ func (cell Cell) mark(size vg.Length) Mark {
 	}
 }
 
-// slants returns diagonal hatching for a box, with lines step apart.
+// slants returns diagonal hatching for a box, with a distance of step between the lines.
 func slants(box vg.Rectangle, step vg.Length) vg.Path {
 	var path vg.Path
 	size := box.Size()

@@ -71,7 +71,7 @@ func spread(names []endName, height, low, high vg.Length) {
 // labelFar is the penalty per rank for using a less preferred label position, in units of overlap area.
 const labelFar = 8
 
-// pointLabels draws the label of each point at the position where it overlaps other elements least.
+// pointLabels draws the label of each point at the position with the smallest overlap with other elements.
 func pointLabels(series []Series) Mark {
 	series = slices.DeleteFunc(slices.Clone(series), func(s Series) bool { return s.Names == nil })
 	return func(c *draw.Canvas, x, y func(float64) vg.Length) {

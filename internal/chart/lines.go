@@ -90,7 +90,7 @@ func (l Lines) Figure(name, title, alt, series, x string) Figure {
 	return d.Figure(name, title, l.Draw)
 }
 
-// measured returns the points that have a value.
+// measured returns the points whose Y is not NaN.
 func (s Series) measured() []Point {
 	return slices.DeleteFunc(slices.Clone(s.Points), func(pt Point) bool { return math.IsNaN(pt.Y) })
 }
@@ -166,7 +166,8 @@ func (l Lines) styled() []Panel {
 	return panels
 }
 
-// patternOf returns the dash and glyph index for label i. Labels that share a colour get different indexes.
+// patternOf returns the index of the dash pattern and glyph for label i. Labels that share a colour get different
+// indexes.
 func patternOf(labels []string, i int) int {
 	var same []int
 	for j, label := range labels {

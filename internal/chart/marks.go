@@ -27,8 +27,8 @@ type Point struct{ X, Y, Low, High float64 }
 // Box is a rectangle in data coordinates.
 type Box struct{ Left, Right, Bottom, Top float64 }
 
-// Ref is a vertical reference line at x = At. If Box is set, it is a shaded band from At to To. Text is drawn inside
-// the panel.
+// Ref is a vertical reference line at x = At. If Box is set, a shaded band is drawn instead, from At to To. Text is
+// drawn inside the panel.
 type Ref struct {
 	Style
 	At, To float64

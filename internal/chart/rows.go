@@ -158,8 +158,8 @@ func (r Rows) fit(panels ...RowPanel) Axis {
 	return r.X.Fit(values...)
 }
 
-// plot returns the plot of a panel with space for count rows, and its height. One y unit is about one typographic
-// point.
+// plot returns the plot of a panel with space for count rows, and its height. One unit on the y axis is about one
+// typographic point.
 func (r Rows) plot(panel RowPanel, x Axis, count int) (*plot.Plot, vg.Length) {
 	lanes, label := 1, vg.Length(0)
 	for _, row := range panel.Rows {

@@ -177,7 +177,7 @@ func drawKeyMark(c *draw.Canvas, e Style, left, middle vg.Length) {
 // Panel adds a full-width plot, and the label of its x axis. The data areas of all such panels in a sheet are aligned.
 func (s *Sheet) Panel(p *plot.Plot, height vg.Length) { s.panel(p, height, "") }
 
-// panel is Panel with extra HTML attributes.
+// panel is like Panel, but adds extra HTML attributes.
 func (s *Sheet) panel(p *plot.Plot, height vg.Length, attributes string) {
 	label := axisLabelOf(p)
 	s.add(row{height: height, panels: []*plot.Plot{p}, data: attributes})
@@ -193,8 +193,8 @@ func (s *Sheet) panel(p *plot.Plot, height vg.Length, attributes string) {
 const axisLine = TextSize * 1.3
 
 // axisLabelOf removes the x axis label from p and returns it, so that the sheet can draw it. HTML output needs the
-// label on its own line. In addition, gonum/plot centres it in data coordinates, which is far to the right on a log
-// axis.
+// label on its own line. In addition, gonum/plot centres it in data coordinates, which would place it far to the right
+// on a log axis.
 func axisLabelOf(p *plot.Plot) string {
 	label := p.X.Label.Text
 	p.X.Label.Text = ""

@@ -56,7 +56,8 @@ func rgb(hex uint32) color.NRGBA {
 // Name returns the name of the colour in the style sheet.
 func (t Tint) Name() string { return palette[max(t, Ink)].name }
 
-// Light returns the light-mode colour, which all drawing uses. The style sheet overrides it in dark mode.
+// Light returns the light-mode colour. Charts are always drawn with this colour. The style sheet overrides it in dark
+// mode.
 func (t Tint) Light() color.NRGBA { return rgb(palette[max(t, Ink)].light) }
 
 func (t Tint) dark() color.NRGBA { return rgb(palette[max(t, Ink)].dark) }
@@ -81,7 +82,8 @@ func SeriesTint(i int) Tint {
 	return series[i%len(series)]
 }
 
-// ArmTint returns the colour of arm i. If the label names a transport, it returns that transport's fixed colour.
+// ArmTint returns the colour of the i-th experiment arm. If the label names a transport, it returns that transport's
+// fixed colour.
 func ArmTint(i int, label string) Tint {
 	for word := range strings.FieldsFuncSeq(strings.ToLower(label), func(r rune) bool { return !unicode.IsLetter(r) }) {
 		switch word {
@@ -141,7 +143,7 @@ func contrast(a, b color.NRGBA) float64 {
 	return (max(x, y) + .05) / (min(x, y) + .05)
 }
 
-// Text returns the style of text that is aligned at its upper left corner.
+// Text returns a text style that is anchored at the upper left corner.
 func Text(t Tint, size vg.Length, bold bool) draw.TextStyle {
 	f := font.Font{Typeface: "Liberation", Variant: "Sans", Size: size}
 	if bold {

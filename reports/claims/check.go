@@ -145,7 +145,7 @@ func (l *sourceCache) file(file string) (checked, error) {
 	return c, errors.Join(faults...)
 }
 
-// check renders a claim and compares it with the file's text, which starts at the given line.
+// check renders a claim and compares it with the text in the file. That text starts at the given line.
 func (c *claim) check(file string, sources map[string]*source, line int) (string, []Finding, error) {
 	text, parts, err := c.render(sources)
 	if err != nil {

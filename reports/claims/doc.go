@@ -40,7 +40,8 @@
 // An expression is one or more values joined by + - * /, evaluated from left to right, followed by a format. A value is
 // a number, or a path that begins with a source's name. A path can contain:
 //
-//   - the fields of summary.json; manifest and elections lead to the fields of manifest.json and elections.json;
+//   - the fields of summary.json; the prefixes manifest and elections select the fields of manifest.json and
+//     elections.json;
 //   - trials, timeline, stages, exchange, election_trials or election_hours, which list the rows of that CSV file;
 //   - list[NAME], the element with that name or kind, or list[a=b,c>1], a filter (quote values that contain a comma);
 //   - the aggregates list.count, list.sum(field), list.min(field), list.max(field) and list.median(field);

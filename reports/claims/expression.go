@@ -56,7 +56,7 @@ func wordsOf(text string) []string {
 	return slices.DeleteFunc(cut(text, " \n"), func(word string) bool { return word == "" })
 }
 
-// cut splits text at each of the characters in at, except inside brackets and quotes.
+// cut splits text at each of the given separator characters, except inside brackets and quotes.
 func cut(text, at string) []string {
 	var parts []string
 	depth, quoted, from := 0, false, 0

@@ -25,7 +25,7 @@ type source struct {
 	fault error  // set if the result is invalid and must not be quoted
 }
 
-// sourceCache opens each result and template file once, however many files quote it.
+// sourceCache opens each result and template file once, even if several files quote it.
 type sourceCache struct {
 	opened map[string]*opened
 	read   map[string]*templates

@@ -101,8 +101,7 @@ func differing(all [][]setting) []int {
 	return places
 }
 
-// shared reports whether a value of the axis with index at also occurs on another axis, which makes the value
-// ambiguous.
+// shared reports whether a value of the given axis also occurs on another axis, which makes the value ambiguous.
 func shared(all [][]setting, differ []int, at int) bool {
 	for _, other := range differ {
 		for _, x := range all {

@@ -11,15 +11,16 @@ import (
 // quicStack names QUIC with default settings. Other QUIC variants appear only in the tables.
 const quicStack = "quic"
 
-// family holds the comparisons of one stack with the reference stack, for one payload size. The confidence intervals
-// are corrected for the number of comparisons.
+// family holds the comparisons of one stack (a transport configuration) with the reference stack, for one payload size.
+// The confidence intervals are corrected for the number of comparisons.
 type family struct {
 	stats.Rule
 	quantile string // p99, or p95 if a run has too few writes for a p99
 	in       map[*cell]stats.Comparison
 }
 
-// compare compares a stack with the reference stack in each valid network in which both sustained the offered rate.
+// compare compares a stack with the reference stack in each emulated network whose result is valid and in which both
+// stacks sustained the offered rate.
 //
 // The reference is the same in all networks. Picking the fastest TCP stack per network would use the same runs for
 // selection and testing, which biases the ratio and invalidates its confidence interval.

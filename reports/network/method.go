@@ -62,7 +62,7 @@ func (s *Study) load() string {
 	return text
 }
 
-// again lists, for each stack, how many runs were discarded and repeated.
+// again lists, for each transport configuration, how many runs were discarded and repeated.
 func (s *Study) again() (all []string) {
 	counts := map[string]int{}
 	for _, c := range s.cells {

@@ -18,7 +18,8 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/study"
 )
 
-// cellsDir is the directory that holds one result per measured network.
+// cellsDir is the directory that holds one result per emulated network (a combination of round-trip time and packet
+// loss).
 const cellsDir = "cells"
 
 // ErrNotStudy is wrapped by the error for a directory that contains no network results.
@@ -139,7 +140,7 @@ func readResult(dir string) (*result.Result, error) {
 	return r, err
 }
 
-// judge sets s.Stamp if any network is unsafe or if no network is valid.
+// judge sets s.Stamp if any network's result is unsafe or if no result is valid.
 func (s *Study) judge() {
 	for _, c := range s.cells {
 		if c.stamp == frame.StampUnsafe {
@@ -158,7 +159,7 @@ func (s *Study) judge() {
 	}
 }
 
-// why returns the first reason why a network is invalid, and the number of further reasons.
+// why returns the first reason why a network's result is invalid, and the number of further reasons.
 func (c *cell) why() string {
 	text := strings.TrimSuffix(c.reasons[0], ".")
 	if more := len(c.reasons) - 1; more > 0 {
@@ -172,7 +173,7 @@ func (s *Study) of(payload int64) []*cell {
 	return slices.DeleteFunc(slices.Clone(s.cells), func(c *cell) bool { return c.payload != payload })
 }
 
-// validCells returns the valid networks for the main payload size.
+// validCells returns the networks with a valid result for the main payload size.
 func (s *Study) validCells() []*cell {
 	return slices.DeleteFunc(s.of(s.payload), func(c *cell) bool { return c.stamp != "" })
 }

@@ -18,7 +18,7 @@ type stack struct {
 	p99s, p95s stat.Sample
 	// tail is the median p99 over runs, or the p99 of all writes pooled if the runs are too short or too few.
 	tail float64
-	// behind counts the runs that did not sustain the offered rate.
+	// behind is the number of runs that did not sustain the offered rate.
 	behind int
 }
 

@@ -12,7 +12,7 @@ import (
 )
 
 // Finding summarizes the study for use on another page. It returns the title, the supporting details, and a table of
-// p99 latency by network and stack.
+// p99 latency by emulated network and stack (transport configuration).
 func (s *Study) Finding() (title, advice string, slowest *table.Table) {
 	return s.Title(), s.details(), s.byStack("", func(c *cell, st *stack) string {
 		switch {
@@ -27,7 +27,7 @@ func (s *Study) Finding() (title, advice string, slowest *table.Table) {
 	})
 }
 
-// Ratios compares the tail latency of each stack with that of the reference TCP, by network.
+// Ratios compares the tail latency of each stack with that of the reference TCP stack, by network.
 func (s *Study) Ratios() *table.Table {
 	t := s.byStack(s.plainTCP(), func(c *cell, st *stack) string {
 		f := s.compare(st.name, c.payload)
@@ -44,7 +44,8 @@ func (s *Study) Ratios() *table.Table {
 	return t
 }
 
-// byStack returns a table with one row per network and one column per stack. It omits the stack named by except.
+// byStack returns a table with one row per network and one column per stack. It omits the stack whose name is given in
+// the except parameter.
 func (s *Study) byStack(except string, text func(*cell, *stack) string) *table.Table {
 	t, names := show.Table("", 1, "network"), []string{}
 	for _, c := range s.cells {

@@ -25,8 +25,8 @@ func Render(dir string) (page string, err error) {
 	return s.Write()
 }
 
-// Write writes the page into the study's directory and returns its path. It replaces each file atomically, renames the
-// page after the charts, and leaves the user's files untouched.
+// Write writes the page into the study's directory and returns its path. It replaces each file atomically, the charts
+// first and the page last. It leaves the user's files untouched.
 func (s *Study) Write() (path string, err error) {
 	d := s.document()
 	fresh, err := os.MkdirTemp(s.dir, ".page-*")

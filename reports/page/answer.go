@@ -15,8 +15,8 @@ type Answer struct {
 	Findings []Excerpt
 }
 
-// Excerpt quotes the summary of another report: its title, lead, First blocks, numbers, cautions and validity. If the
-// report is invalid or unsafe (Stamp is set), the excerpt shows only Stamp and Reasons.
+// Excerpt quotes the summary of another report: its title, introduction, leading blocks (First), numbers, cautions and
+// validity. If the report is invalid or unsafe (Stamp is set), the excerpt shows only Stamp and Reasons.
 type Excerpt struct {
 	Document
 	Link Link // link to the quoted page; omitted if Href is empty

@@ -20,7 +20,7 @@ type Document struct {
 	// Stamp is the validity label: INVALID, UNSAFE, or empty for a valid result. Reasons explains the label.
 	Stamp   string
 	Reasons []string
-	// Warnings say why acknowledged writes may not be durable. They precede the findings.
+	// Warnings explain why acknowledged writes may not be durable. They precede the findings.
 	Warnings []string
 	Verdict  []string // the findings, each a short paragraph
 	Sections []Section

@@ -122,7 +122,7 @@ func strong(text string) string {
 	return "<span>" + strings.Join(numbers, " ·</span> <span>") + "</span>"
 }
 
-// trust writes the validity line, with links to the method and the data.
+// trust writes the line that states the result's validity, with links to the Method and Data sections.
 func (w *writer) trust(d Document) {
 	if len(d.Trust) == 0 {
 		return

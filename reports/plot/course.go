@@ -12,7 +12,8 @@ import (
 	"github.com/raftmark/raftmark/internal/chart"
 )
 
-// CourseRun is one run of an operational scenario. Times are seconds since the start of the first control segment.
+// CourseRun is one run of an operational scenario, such as a membership change under load. Times are seconds since the
+// start of the first control segment, a period of undisturbed load.
 type CourseRun struct {
 	Label   string
 	LengthS float64

@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/internal/chart"
 )
 
-// markGroup holds marks that are too close together to be labelled separately.
+// markGroup holds event marks that are too close together to be labelled separately.
 type markGroup struct {
 	at    float64 // position on the compressed axis
 	text  string

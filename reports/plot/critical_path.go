@@ -28,8 +28,8 @@ type PathRow struct {
 type PathWait struct {
 	Disk             bool // true for fsyncs, false for round trips
 	Count, Low, High float64
-	// Boxes is Count rounded to an integer. Whole reports whether the data support that integer. If Whole is false, the
-	// chart shows the confidence interval instead.
+	// Boxes is Count rounded to an integer. Whole reports whether the measurement is consistent with that integer. If
+	// Whole is false, the chart shows the confidence interval instead.
 	Boxes int
 	Whole bool
 }

@@ -75,8 +75,8 @@ const duelSpan = 5
 const duelPalest, duelDarkest = .16, .6
 
 // DuelMap shows which of two systems is faster in each cell of a grid. A cell has the colour of the faster system, and
-// is darker for a larger ratio. Inconclusive cells have no colour, and invalid cells are hatched. The segments in even
-// form the break-even line.
+// is darker for a larger ratio. Inconclusive cells have no colour, and invalid cells are hatched. The parameter named
+// even holds the segments of the break-even line.
 func DuelMap(o DuelOptions, cells []DuelCell, even []Border) Figure {
 	d := chart.NewData(fmt.Sprintf("Heat map with %s as columns and %s as rows, showing the latency ratio of %s to %s. ",
 		o.Across.Words, o.Up.Words, o.First, o.Second), o.Across.Key, o.Up.Key, strings.ToLower(o.First)+"_us",

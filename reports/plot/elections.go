@@ -110,13 +110,13 @@ func describeElections(panels [2]ElectionPanel) string {
 func (m PaperMark) look() (label string, height float64, glyph outline) {
 	const onAxis = .03
 	switch m.What {
-	case "p50": // a diamond
+	case "p50": // drawn as a diamond
 		return "paper: median", .5, outline{{{X: -1.2}, {Y: 1.2}, {X: 1.2}, {Y: -1.2}, {X: -1.2}, {Y: .2}}}
-	case "max": // a square
+	case "max": // drawn as a square
 		return "paper: maximum", 1, outline{{{X: -1, Y: -1}, {X: -1, Y: 1}, {X: 1, Y: 1}, {X: 1, Y: -1}, {X: -1.2, Y: -1}}}
-	case "mean": // a triangle
+	case "mean": // drawn as a triangle
 		return "paper: mean (on the axis)", onAxis, outline{{{X: -1, Y: -.9}, {Y: 1}, {X: 1, Y: -.9}, {X: -1.2, Y: -.9}}}
-	default: // an arrow to the right
+	default: // drawn as a right-pointing arrow
 		return "paper: lower bound", onAxis,
 			outline{{{Y: -1}, {Y: 1}}, {{}, {X: 3}}, {{X: 2, Y: .8}, {X: 3}, {X: 2, Y: -.8}}}
 	}

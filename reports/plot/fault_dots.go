@@ -31,7 +31,7 @@ func (r FaultRow) words() string {
 func (r FaultRow) all() stat.Sample { return stat.Sorted(slices.Concat(r.Outages...)) }
 
 // FaultDots draws one row per fault kind, sorted by median outage, with a dot per trial and a tick at each arm's
-// median. The argument least is the minimum election timeout in milliseconds, or 0 if it differs between arms.
+// median. The parameter named least is the minimum election timeout in milliseconds, or 0 if it differs between arms.
 func FaultDots(name string, arms []string, rows []FaultRow, least float64) Figure {
 	rows = slices.DeleteFunc(slices.Clone(rows), func(r FaultRow) bool { return len(r.all()) == 0 })
 	slices.SortStableFunc(rows, func(a, b FaultRow) int {
@@ -56,7 +56,7 @@ func FaultDots(name string, arms []string, rows []FaultRow, least float64) Figur
 				style.Tint = chart.Rule
 			}
 			row.Lanes[i].Add(style, outages...)
-			if p50, ok := outages.Quantile(.5); ok { // omit the median of a small sample (rule R9)
+			if p50, ok := outages.Quantile(.5); ok { // omit the median if the sample is too small
 				row.Lanes[i].Add(chart.Median(""), p50)
 			}
 		}

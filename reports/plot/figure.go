@@ -57,7 +57,7 @@ func dot(t chart.Tint, radius vg.Length, alpha float64) chart.Style {
 	return chart.Style{Tint: t, Glyph: draw.CircleGlyph{}, Radius: radius, Alpha: alpha}
 }
 
-// cross returns the marker style for operations that got no response.
+// cross returns the marker style for operations that did not succeed.
 func cross(label string) chart.Style {
 	return chart.Style{Label: label, Tint: chart.Danger, Glyph: draw.CrossGlyph{}, Radius: 3}
 }

@@ -15,7 +15,7 @@ type HeatArm struct {
 	Measured []Span
 	Faults   []TimelineFault
 	Cells    []HeatCell
-	// Unanswered counts the operations that got no reply, per time interval. These cells have no latency range.
+	// Unanswered counts the operations that did not succeed, per time interval. These cells have no latency range.
 	Unanswered []HeatCell
 }
 
@@ -68,7 +68,7 @@ func LatencyHeatMap(name string, arms []HeatArm) Figure {
 		})
 }
 
-// heat is the colour scale that all panels share. Its field most is the maximum count in any cell.
+// heat is the colour scale that all panels share. It holds the maximum count in any cell.
 type heat struct{ most int64 }
 
 // level returns the zero-based shade of a count, on a log scale.
@@ -95,7 +95,7 @@ func (h heat) shades() []chart.Series {
 	return all
 }
 
-// panel returns the heat map of an arm. Operations without a reply are marked just below highUs, the axis maximum.
+// panel returns the heat map of an arm. Operations that did not succeed are marked just below highUs, the axis maximum.
 func (h heat) panel(arm HeatArm, highUs float64) chart.Panel {
 	p := chart.Panel{
 		Title: fmt.Sprintf("%s (%d operations)", arm.Label, arm.N), Series: h.shades(),

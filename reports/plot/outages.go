@@ -94,7 +94,7 @@ type CDFArm struct {
 	Control bool
 }
 
-// OutageCDF draws the cumulative distribution of outages. The argument least is the minimum election timeout in
+// OutageCDF draws the cumulative distribution of outages. The parameter named least is the minimum election timeout in
 // milliseconds, which is drawn as a reference line, or 0 if it is unknown.
 func OutageCDF(name, kind string, arms []CDFArm, least float64) Figure {
 	d := chart.NewData("Cumulative distribution of the outage. ", "arm", "control", "outage_ms", "share_of_trials")

@@ -21,7 +21,7 @@ type OverlayArm struct {
 }
 
 // OverlayBin is one time bin. The rates are statistics over trials. The response times cover all operations scheduled
-// in the bin. They are NaN if the bin has no operations, and +Inf if the operation at that quantile got no reply.
+// in the bin. They are NaN if the bin has no operations, and +Inf if the operation at that quantile did not succeed.
 type OverlayBin struct {
 	StartMs                                    float64
 	GoodputLow, GoodputMid, GoodputHigh        float64 // acknowledgements per second

@@ -59,7 +59,7 @@ func Panels(o PanelOptions, panels []Panel) Figure {
 	return l.Figure(o.Name, o.Title, o.Alt, "series", "x")
 }
 
-// SystemLine is one line in a [Concurrency] chart. If Bound is set, it is a reference line, drawn dashed and
+// SystemLine is one line in a [Concurrency] chart. If Bound is set, the line is a reference and is drawn dashed and
 // uncoloured.
 type SystemLine struct {
 	Label  string
@@ -73,8 +73,9 @@ type SystemPanel struct {
 	Lines []SystemLine
 }
 
-// Concurrency plots metrics of several systems against the number of proposers, on log-log axes. Each line is labelled
-// at its right end. Colours are assigned to the non-reference lines in the order in which their labels first appear.
+// Concurrency plots metrics of several systems against the number of concurrent clients, on log-log axes. Each line is
+// labelled at its right end. Colours are assigned to the non-reference lines in the order in which their labels first
+// appear.
 func Concurrency(o PanelOptions, panels []SystemPanel) Figure {
 	l, styles, next := o.lines(255), map[string]chart.Style{}, 0
 	var measured plot.ConstantTicks

@@ -12,18 +12,19 @@ import (
 )
 
 // SaturationPoint is one attempt at an offered rate, with its latency in microseconds. P99 is NaN if the sample was too
-// small, and +Inf if the operation at that quantile got no reply.
+// small, and +Inf if the operation at that quantile did not succeed.
 type SaturationPoint struct {
 	OfferedPS, P50, P99 float64
 	Held                bool // the rate was sustained within the latency limit
 	Long                bool // a long attempt that confirms the knee
 }
 
-// SaturationMedian holds the median latencies at one rate, over all runs that offered it.
+// SaturationMedian holds the median latencies at one rate, over all runs that measured that rate.
 type SaturationMedian struct{ OfferedPS, P50, P99 float64 }
 
 // SaturationArm holds the latency curve of an arm. Points lists every attempt, and the line connects the Medians.
-// KneeLow and Top are the minimum and maximum knee over runs. Knee is NaN if no knee was found.
+// KneeLow and Top are the minimum and maximum over runs of the knee, the highest sustained rate. Knee is NaN if no knee
+// was found.
 type SaturationArm struct {
 	Label              string
 	Points             []SaturationPoint
@@ -175,7 +176,7 @@ func LoadDots(name, title string, limitUs float64, panels []LoadPanel) Figure {
 		held := chart.Series{Style: dot(panel.Tint, 3.5, .75)}
 		missed := chart.Series{Style: chart.Style{Tint: chart.Danger, Radius: 4, Glyph: draw.RingGlyph{}}}
 		for _, pt := range p.Dots {
-			reach = append(reach, min(pt.Us, l.Y.Limit)) // an attempt without a reply extends the axis to its limit
+			reach = append(reach, min(pt.Us, l.Y.Limit)) // an infinite latency extends the axis to its limit
 			if d.Row(p.Label, pt.PerS, pt.Us, pt.Held); pt.Held {
 				held.Add(pt.PerS, pt.Us)
 			} else {
@@ -197,7 +198,7 @@ func LoadDots(name, title string, limitUs float64, panels []LoadPanel) Figure {
 	return d.Figure(name, title, l.Draw)
 }
 
-// heldWords returns the label for the range of sustained rates. If the range contains a missed attempt, the label
+// heldWords returns the label for the range of sustained rates. If the range contains a failed attempt, the label
 // explains that the best of three attempts counts.
 func heldWords(panel LoadPanel) string {
 	if slices.ContainsFunc(panel.Dots, func(d LoadDot) bool { return !d.Held && d.PerS <= panel.HeldPS }) {

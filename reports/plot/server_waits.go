@@ -31,8 +31,8 @@ type ServerPanel struct {
 type ServerRow struct {
 	Server, Settings int
 	Ms               stat.Sample
-	// Endless is the number of censored outages, which lasted at least as long as the fault. They are the last values in
-	// Ms.
+	// Endless is the number of censored outages, which lasted at least as long as the fault. These outages are the last
+	// values in Ms.
 	Endless int
 	Lost    int64 // lost acknowledged writes
 	Void    bool  // the measurement is invalid

@@ -57,8 +57,8 @@ type RoleSpan struct {
 	Term     uint64
 }
 
-// SpaceMessage is a message with its send and arrival times. If Lost is set, its arrow stops short. Ended is NaN if the
-// message is still in flight at the end.
+// SpaceMessage is a message with its send and arrival times. If Lost is set, its arrow does not reach the receiver.
+// Ended is NaN if the message is still in flight at the end of the diagram.
 type SpaceMessage struct {
 	From, To      uint64
 	Sent, Ended   float64

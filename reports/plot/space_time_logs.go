@@ -39,7 +39,8 @@ func (l *SpaceLog) text() (text string) {
 	return fmt.Sprintf("%scommit %d", text, l.Commit)
 }
 
-// rowPlaces computes the vertical layout for TimeByRow. A step gets one row, or one row per log if it changes several.
+// rowPlaces computes the vertical layout for TimeByRow. A script step gets one row, or one row per log if the step
+// changes several logs.
 func (d *SpaceTime) rowPlaces() *places {
 	p, extra := &places{[]float64{d.From}, []float64{0}}, 0.0
 	reach := func(t float64) {
@@ -166,7 +167,7 @@ func (col *logColumn) drawIndexes(c *draw.Canvas, at vg.Point) {
 	}
 }
 
-// drawLog draws one log. The point at is the centre of the row's left edge.
+// drawLog draws one log. The given position is the centre of the row's left edge.
 func (col *logColumn) drawLog(c *draw.Canvas, l *SpaceLog, at vg.Point) {
 	after := func(index uint64) vg.Length { return at.X + logLabelWidth + col.cell*vg.Length(index) }
 	style, top, bottom := centred(chart.Ink, chart.TextSize-2), at.Y+logCellHeight/2, at.Y-logCellHeight/2

@@ -31,7 +31,7 @@ type PercentileRange struct{ Q, LowUs, HighUs float64 }
 type Percentile struct{ Q, Us float64 }
 
 // SpectrumQuantiles returns the quantiles to plot for a sample of size n. They are evenly spaced in 1/(1-q), up to the
-// highest one that n supports.
+// highest quantile for which the sample is large enough.
 func SpectrumQuantiles(n int) []float64 {
 	var qs []float64
 	for i := 0; ; i++ {

@@ -49,7 +49,7 @@ type Lane struct {
 	Term uint64
 }
 
-// LatencyTimeline plots each arm's response time over time, and marks the faults and leaders.
+// LatencyTimeline plots each arm's response time during the run, and marks the faults and leaders.
 func LatencyTimeline(name string, arms []TimelineArm) Figure {
 	l := timeline(arms, logTime("response time by completion (log)"), 165,
 		chart.Style{Label: "p50", Tint: chart.Ink}, chart.Style{Label: "slowest", Tint: chart.Ink, Alpha: .4})

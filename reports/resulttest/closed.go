@@ -8,7 +8,8 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// ClosedOptions configures a synthetic result that compares in-process systems with the baseline.
+// ClosedOptions configures a synthetic result that compares in-process systems with the baseline, a replicated log
+// without Raft.
 type ClosedOptions struct {
 	Batch int // commands that each client sends at once
 	Runs  int // default 3
@@ -22,8 +23,8 @@ type ClosedOptions struct {
 	Hints, Default bool
 }
 
-// closedSystem describes one system in the fixture. The fields alone and many are its slowdown factors relative to the
-// baseline, with one proposer and with many proposers.
+// closedSystem describes one system in the fixture. Its slowdown relative to the baseline is given for one proposer
+// (alone) and for many proposers (many).
 type closedSystem struct {
 	name        string
 	alone, many float64
@@ -120,7 +121,8 @@ func (c closedSystem) arm(o ClosedOptions, random *rand.Rand) result.Arm {
 	return arm
 }
 
-// point generates one closed-loop point. It models a sync shared by all waiting commands, plus a cost per command.
+// point generates the closed-loop measurement of one load level. It models one fsync for all waiting commands, plus a
+// processing time per command.
 func (c closedSystem) point(o ClosedOptions, n, payload int, random *rand.Rand) result.ClosedPoint {
 	const syncUs, costUs = 400.0, 2.5
 	share := math.Log(float64(n)) / math.Log(1024)
@@ -142,7 +144,7 @@ func (c closedSystem) point(o ClosedOptions, n, payload int, random *rand.Rand) 
 	}
 }
 
-// stops generates the outages of ten leader stops.
+// stops generates the outages of ten failover trials.
 func (c closedSystem) stops(arm string) ([]result.FaultSummary, []result.Trial) {
 	const trials, second = 10, 1_000_000
 	var all []result.Trial

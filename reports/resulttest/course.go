@@ -21,8 +21,8 @@ type CourseOptions struct {
 // courseLength is the duration of a run in microseconds, including the one-second pause between runs.
 const courseLength = 20 * second
 
-// planned is a step of the scenario. The field at is its start time, took is its duration, and stall is the length of
-// the outage that it causes.
+// planned is a step of the scenario. It has a start time (at), a duration (took), and the duration of the outage that
+// it causes (stall).
 type planned struct {
 	kind, name      string
 	at, took, stall int64

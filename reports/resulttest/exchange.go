@@ -48,7 +48,7 @@ func WriteExchange(dir string, o ExchangeOptions) error {
 	}.write(dir)
 }
 
-// exchangeArm builds the arm of one transport. All its durations are multiplied by the factor slow.
+// exchangeArm builds the arm of one transport. All its durations are multiplied by the given slowdown factor.
 type exchangeArm struct {
 	o      ExchangeOptions
 	name   string

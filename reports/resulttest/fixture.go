@@ -115,7 +115,7 @@ func Write(dir string, options Options) error {
 	}.write(dir)
 }
 
-// stored holds the contents of the files that every result has. The optional callback more writes additional files.
+// stored holds the contents of the files that every result has. Its optional callback writes additional files.
 type stored struct {
 	manifest result.Manifest
 	scenario string

@@ -11,7 +11,8 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// NetworkOptions configures a synthetic study of transports over a grid of networks.
+// NetworkOptions configures a synthetic study of transports over a grid of emulated networks. A stack is one transport
+// configuration.
 type NetworkOptions struct {
 	RoundTripsMs []float64 // default 1, 10, 50
 	LossPercent  []float64 // default 0, 1, 3
@@ -47,7 +48,8 @@ func (o NetworkOptions) withDefaults() NetworkOptions {
 	return o
 }
 
-// WriteNetworks writes a synthetic study to dir: one result per network, with only the files that a study keeps.
+// WriteNetworks writes a synthetic study to dir: one result per network, with only the files that reports/network
+// reads.
 func WriteNetworks(dir string, options NetworkOptions) error {
 	o := options.withDefaults()
 	for _, loss := range o.LossPercent {

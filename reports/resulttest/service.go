@@ -19,7 +19,7 @@ func (o Options) nameServers(m *result.Manifest) {
 	}
 }
 
-// serve removes the data that cannot be observed on an existing service.
+// serve removes the data that is unavailable if the benchmark measures externally managed servers.
 func (o Options) serve(s *result.Summary, all *arm) {
 	if len(o.Service) == 0 {
 		return

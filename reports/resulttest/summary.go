@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// minimum is the minimum sample size for each quantile (rule R9).
+// minimum holds the smallest sample size at which each quantile is reported.
 var minimum = map[float64]int{.5: 6, .9: 36, .95: 72, .99: 368, .999: 3688}
 
 // quantiles summarizes a sample. It sorts values in place.

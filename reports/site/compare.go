@@ -14,7 +14,8 @@ import (
 	"github.com/raftmark/raftmark/reports/versus"
 )
 
-// between separates the two names in the directory name of a comparison. Result names cannot contain it.
+// between is the separator of the two result names in the directory name of a comparison. Result names cannot contain
+// it.
 const between = ".."
 
 // compare writes the requested comparison pages, regenerates the existing ones, and returns their entries for the

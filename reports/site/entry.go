@@ -84,7 +84,7 @@ func looksLikeResult(dir string) bool {
 func openFully(dir string) (*result.Result, error) {
 	r, err := result.Open(dir)
 	if err != nil {
-		// The outer error only adds dir, and a site must not depend on its location.
+		// Unwrap the error to drop the local path, so that the site's content does not depend on its location.
 		return nil, cmp.Or(errors.Unwrap(err), err)
 	}
 	if _, _, _, err := r.Elections(); err != nil {
@@ -115,8 +115,8 @@ func add(site, dir, name string, o Options) error {
 	return atomicfile.CreateDir(to, func(fresh string) error { return copyResult(dir, fresh, names, o) })
 }
 
-// copyResult copies the named files of a result to the directory fresh. It then verifies, redacts and optionally
-// compresses the copy.
+// copyResult copies the named files of a result to a new directory. It then verifies, redacts and optionally compresses
+// the copy.
 func copyResult(dir, fresh string, names []string, o Options) error {
 	if err := copyFiles(dir, fresh, names); err != nil {
 		return err

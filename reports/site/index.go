@@ -127,7 +127,7 @@ func (e *entry) scenario() string {
 // page returns the path of the report, relative to the index.
 func (e *entry) page() string { return e.name + "/" + result.ReportDir + "/" + pageFile }
 
-// row returns the entry's row in the index. It shows the directory's name if several results share the scenario.
+// row returns the result's row in the index. The row shows the directory's name if several results share the scenario.
 func (e *entry) row(all []*entry) []table.Cell {
 	if e.err != nil {
 		none := show.Absent("–")
@@ -197,7 +197,8 @@ func safetyCell(r *result.Result) table.Cell {
 	}
 }
 
-// durabilityCell lists the durability classes of the arms, and the storage verdict unless it is stable.
+// durabilityCell lists the durability classes of the arms, and the outcome of the storage check if the storage may not
+// be stable.
 func durabilityCell(r *result.Result) table.Cell {
 	var classes []string
 	for i := range r.Summary.Arms {

@@ -29,7 +29,7 @@ type pages struct {
 }
 
 func (s *pages) write() error {
-	overviews, err := s.overviews() // must run first: it rewrites the parts' reports without the link to the index
+	overviews, err := s.overviews() // must run first: it regenerates some reports without their index link
 	if err != nil {
 		return err
 	}

@@ -19,8 +19,8 @@ type Options struct {
 	Title string
 	// PNG also writes each chart as PNG, which about doubles the size of the site.
 	PNG bool
-	// Compare lists pairs of result names, each as base and new. Each pair gets a comparison page. Existing comparison
-	// pages are regenerated even if they are not listed here.
+	// Compare lists pairs of result names, each with the base result first. Each pair gets a comparison page. Existing
+	// comparison pages are regenerated even if they are not listed here.
 	Compare [][2]string
 	// Pack compresses the CSV files of the added results. Thin implies Pack, and also omits per-operation data and
 	// exports. Histories includes the client histories that `raftmark check` needs.

@@ -158,8 +158,8 @@ func (f *family) section(number int) (page.Section, []plot.Figure, int) {
 	return section, figures, len(joined)
 }
 
-// nameOf returns the label of a trend line: the arm, its durability class and, from the arm's second configuration on,
-// the configuration's number.
+// nameOf returns the label of a trend line: the arm and its durability class. The second and later configurations of an
+// arm also get a number.
 func nameOf(called string, arm *result.Arm, configuration int) string {
 	text := called
 	if arm.Durability != "" {
@@ -181,7 +181,7 @@ func (c *line) count() int {
 	return n
 }
 
-// table lists the result that each point comes from.
+// table lists the source result of each data point.
 func (f *family) table() *table.Table {
 	t := show.Table("The results, oldest first. Only valid results are plotted.", 3, "commit", "result", "validity")
 	for _, e := range f.entries {

@@ -49,7 +49,7 @@ func ratiosOf(a, b Sample) []float64 {
 const exactMax = 900
 
 // outside returns the 1-based rank of the interval's lower bound among the n*m sorted ratios, or 0 if there is no
-// interval. The interval misses the true ratio on each side with a probability of at most miss.
+// interval. The interval misses the true ratio on each side with at most the given probability.
 func outside(n, m int, miss float64) int {
 	if n == 0 || m == 0 {
 		return 0
@@ -71,7 +71,8 @@ func outside(n, m int, miss float64) int {
 	return k
 }
 
-// orders returns the null distribution of U: for each u, the number of orderings of n and m values with u inversions.
+// orders returns the null distribution of the Mann-Whitney statistic U: for each u, the number of orderings of n and m
+// values with u inversions.
 func orders(n, m int) []float64 {
 	// In iteration i, of[j][u] is the count for samples of i and j values.
 	of := make([][]float64, m+1)
@@ -99,8 +100,8 @@ func meanAndDeviation(n, m int) (mean, deviation float64) {
 	return pairs / 2, math.Sqrt(pairs * float64(n+m+1) / 12)
 }
 
-// approximateRankSum is RankSum with the normal approximation, for samples too large for the exact test. Ties make the
-// p-value slightly conservative, but are rare in latencies.
+// approximateRankSum is like RankSum, but uses the normal approximation, for samples too large for the exact test. Ties
+// make the p-value slightly conservative, but are rare in latencies.
 func approximateRankSum(a, b Sample) float64 {
 	wrong := 0.0
 	for _, x := range a {

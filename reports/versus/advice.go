@@ -15,9 +15,9 @@ func runsOf(arm *result.Arm) int {
 	return max(1, runs, len(arm.SteadyRuns))
 }
 
-// inconclusive describes an inconclusive row. It suggests a flag that would make the row conclusive, or explains why no
-// flag can. moreRuns is the estimated number of additional runs needed. wider is an optional suggestion, such as a
-// wider margin, that would be conclusive with the existing data.
+// inconclusive describes an inconclusive row of a comparison. It suggests a command-line flag that would make the row
+// conclusive, or explains why no flag can. moreRuns is the estimated number of additional runs needed. wider is an
+// optional suggestion, such as a wider margin, that would be conclusive with the existing data.
 func (r *Row) inconclusive(moreRuns int, wider string) string {
 	bench, needed := "", r.size()+moreRuns
 	switch {

@@ -15,7 +15,7 @@ import (
 
 // Options configure a comparison.
 type Options struct {
-	// Floor is a repeat of the base (an A/A test), from which the noise floor is measured. It may be nil.
+	// Floor is a repeat of the base result (an A/A test), from which the noise floor is measured. It may be nil.
 	Floor *result.Result
 	// Threshold is the equivalence margin, such as 0.05. Better and Worse require a confidence interval beyond the margin.
 	// If Threshold is 0, the margin is 10%, and Better and Worse require only an interval beyond the noise floor.
@@ -46,7 +46,7 @@ type Comparison struct {
 	options     Options
 	primaryRows int
 	interleaved bool     // the sides are arms of one result
-	changes     []string // the differences in settings and versions, a line per result
+	changes     []string // the differences in settings and versions, one line per result
 	invalid     []string // the warnings about validity
 	unmatched   []unmatchedMetric
 }
@@ -57,8 +57,8 @@ type unmatchedMetric struct {
 	note string
 }
 
-// Compare compares each of news with base, arm by arm. It returns a *ConditionsError if the conditions differ, and an
-// error if the results have no metric in common.
+// Compare compares each new result with the base result, arm by arm. It returns a *ConditionsError if the conditions
+// differ, and an error if the results have no metric in common.
 func Compare(base *result.Result, news []*result.Result, o Options) (*Comparison, error) {
 	c := &Comparison{Base: filepath.Base(base.Dir), options: o}
 	c.checkValidity(base)

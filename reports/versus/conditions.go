@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/hosts"
 )
 
-// ConditionsError lists the conditions that differ between a result and the base.
+// ConditionsError lists the conditions that differ between a result and the base result.
 type ConditionsError struct {
 	Dir         string
 	Differences []string
@@ -49,8 +49,7 @@ func (all *changes) compare(what string, was, now any) {
 	}
 }
 
-// differences returns the host and arm conditions that differ between two results and would confound a comparison (rule
-// R20).
+// differences returns the host and arm conditions that differ between two results and would confound a comparison.
 func differences(base, other *result.Result, pairs []pair) []change {
 	var all changes
 	a, b := base.Manifest.Environment, other.Manifest.Environment
@@ -89,8 +88,8 @@ func (all *changes) compareHosts(base, other *result.Result, kind hosts.Kind) {
 	}
 }
 
-// armDifferences compares the configuration keys that have role r, arm by arm. A difference that all arms share is
-// listed once.
+// armDifferences compares the configuration keys of the given role (see roleOf), arm by arm. A difference that all arms
+// share is listed once.
 func armDifferences(base, other *result.Result, pairs []pair, r role) []change {
 	var all []change
 	count := map[change]int{}

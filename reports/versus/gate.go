@@ -42,7 +42,7 @@ const (
 )
 
 // Check applies limits. It returns the worst outcome, and a line for each row that did not pass. No limit passes if
-// Doubtful is not empty. A limit that matches no row is an error, because it could never fail.
+// Comparison.Doubtful is not empty. A limit that matches no row is an error, because it could never fail.
 func (c *Comparison) Check(limits []Limit) (gate Gate, lines []string, err error) {
 	if len(limits) > 0 && len(c.Doubtful) > 0 {
 		gate, lines = GateUnknown, slices.Clone(c.Doubtful)

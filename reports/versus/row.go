@@ -50,7 +50,8 @@ type Row struct {
 
 // grossFactor is the ratio above which a row gets a verdict even if it has too few runs for a useful confidence
 // interval. It is a heuristic without an error rate: a median or a throughput varies that much only if the host is
-// disturbed for most of a run. It does not apply to tail latencies and outages, which a single stall can multiply.
+// disturbed for most of a run. It does not apply to tail latencies and outages, because a single stall can multiply
+// those.
 const grossFactor = 10
 
 // gross returns Worse or Better if all values of one side exceed all values of the other side by more than a factor of
@@ -69,14 +70,14 @@ func (r *Row) gross(allowed float64) Verdict {
 	return CannotResolve
 }
 
-// metricsOf returns the metrics of an arm. It strips the batch size from load points, because that is a setting of the
-// arm.
+// metricsOf returns the metrics of an arm. It strips the batch size from the load levels, because the batch size is a
+// setting of the arm.
 func metricsOf(r *result.Result, arm *result.Arm) []analysis.Metric {
 	all := analysis.Metrics(r, arm)
 	for i := range all {
 		m := &all[i]
 		if m.At, _, _ = strings.Cut(m.At, ",batch="); strings.HasPrefix(m.At, "proposers=") {
-			m.Missing = max(m.Missing, len(arm.ClosedRuns)-len(m.Values)) // a run may have ended before this load point
+			m.Missing = max(m.Missing, len(arm.ClosedRuns)-len(m.Values)) // a run may have ended before this load level
 		}
 	}
 	return all
@@ -117,7 +118,7 @@ func times(m analysis.Metric) stat.Sample {
 func (r *Row) groups() (a, b stats.Group) {
 	a, b = r.base.Group, r.fresh.Group
 	a.Values, b.Values = r.BaseValues, r.NewValues
-	if r.base.HigherIsBetter() { // as times, an upper bound on one side acts like a lower bound on the other
+	if r.base.HigherIsBetter() { // converting rates to times inverts the bounds, so swap them between the sides
 		a.LowerBound, b.LowerBound = b.LowerBound, a.LowerBound
 	}
 	return a, b

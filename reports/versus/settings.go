@@ -22,7 +22,7 @@ const (
 )
 
 // roleOf returns the role of a key in result.Arm.Config, which holds the serialized scenario. Keys that are not listed
-// here default to the role condition.
+// here are treated as conditions.
 func roleOf(key string) role {
 	in := func(sections string) bool {
 		return slices.ContainsFunc(strings.Fields(sections), func(section string) bool {
@@ -39,7 +39,7 @@ func roleOf(key string) role {
 		"election tick disk_stall_max tracing raft node"): // the configuration under test
 		return variable
 	case in("warmup steady faults trial saturation exchange open stops closed.proposers closed.payload " +
-		"closed.payloads closed.warmup closed.duration"): // which points are measured, and for how long
+		"closed.payloads closed.warmup closed.duration"): // which load levels are measured, and for how long
 		return variable
 	}
 	return condition
@@ -115,8 +115,8 @@ func valueText(value any) string {
 	return fmt.Sprint(value)
 }
 
-// compareService compares the servers of a service, ignoring their order. A difference in hosts has the role condition.
-// A difference in ports on the same hosts, or in versions, has the role variable.
+// compareService compares the servers of an external service, ignoring their order. Different hosts make the results
+// incomparable (condition). Different versions, or different ports on the same hosts, are only reported (variable).
 func (all *changes) compareService(base, other *result.Result, r role) {
 	compare := func(what string, of func(result.Server) string) (same bool) {
 		list := func(servers []result.Server) string {

@@ -16,9 +16,9 @@ func systemOf(r *result.Result, arm *result.Arm) result.System {
 	return result.System{}
 }
 
-// compareSystems compares the external systems of two arms. The configured faults determine whether FUSE disks and the
-// emulated network (the lab) are used. Different faults do not prevent a comparison, but these two do, because they add
-// latency to every operation.
+// compareSystems compares the external systems of two arms. Different faults do not prevent a comparison by themselves.
+// However, some faults require FUSE disks or an emulated network, which add latency to every operation. Both arms must
+// therefore agree in their use of these.
 func (all *changes) compareSystems(was, now result.System, r role) {
 	text := func(what, was, now string) { all.compare(what, cmp.Or(was, unset), cmp.Or(now, unset)) }
 	if r == condition {

@@ -84,7 +84,7 @@ func (c *Comparison) armLabels() func(*Row) string {
 	}
 }
 
-// title names the two sides and counts the outcomes.
+// title names the compared results or arms, and counts the outcomes.
 func (c *Comparison) title() string {
 	sides := append([]string{c.Base}, c.News...)
 	if c.interleaved {

@@ -30,7 +30,7 @@ type Elastic struct {
 // Link is the hyperlink target and tooltip of a mark in HTML output. Standalone SVG files omit both.
 type Link struct {
 	Href, Text string
-	Arm        string  // the arm whose timeline shows the mark
+	Arm        string  // the experiment arm whose timeline shows the mark
 	AtS        float64 // the position on that timeline, in seconds
 }
 
@@ -50,7 +50,7 @@ func elasticOf(c vg.Canvas) *Elastic {
 	}
 }
 
-// Linked calls drawn and turns every mark that it draws into a hyperlink.
+// Linked runs the callback and turns every mark that the callback draws into a hyperlink.
 func Linked(c *draw.Canvas, to Link, drawn func()) {
 	if e := elasticOf(c); e != nil {
 		e.link = to

@@ -22,7 +22,8 @@ var (
 	unlinked = strings.NewReplacer("|", `\|`, "#", `\#`, ">", "&gt;", "@", "@&#8203;", "://", `\://`, "www.", `www\.`)
 )
 
-// Text escapes text that may start a line. It first applies the function words to the parts outside code spans.
+// Text escapes text that may start a line. The words callback transforms the text outside code spans before it is
+// escaped.
 func Text(text string, words func(string) string) string {
 	text = strings.TrimLeft(escape(text, inline, words), " ")
 	if start := strings.TrimSpace(blockStart.FindString(text)); start != "" {

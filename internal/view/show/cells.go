@@ -22,11 +22,12 @@ func Table(caption string, texts int, columns ...string) *table.Table {
 // Missing returns the cell for a value that was not observed.
 func Missing() table.Cell { return table.Cell{Text: "n/a", Tone: table.Missing, Blank: true} }
 
-// Absent returns a cell that explains why a value is missing. Unlike with [Missing], a column of such cells is not
-// hidden.
+// Absent returns a cell that explains why a value is missing. A column of such cells stays visible, whereas a column of
+// [Missing] cells is hidden.
 func Absent(why string) table.Cell { return table.Cell{Text: why, Tone: table.Missing} }
 
-// TooFew returns the placeholder cell for a quantile q that is unavailable in a sample of n values.
+// TooFew returns the placeholder cell for an unavailable quantile q. If the sample size n is too small, the cell states
+// the required size.
 func TooFew(n int, q float64) table.Cell {
 	if least := stat.MinSample(q); n < least {
 		return table.Cell{Text: fmt.Sprintf("too few (%d of %d)", n, least), Tone: table.Missing, Blank: true}
@@ -34,7 +35,7 @@ func TooFew(n int, q float64) table.Cell {
 	return Missing()
 }
 
-// Us returns the cell for quantile q of n values, in microseconds.
+// Us returns the cell for a duration in microseconds that is the q-quantile of a sample of size n.
 func Us(v *float64, n int, q float64) table.Cell {
 	if v == nil {
 		return TooFew(n, q)

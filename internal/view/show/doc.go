@@ -1,5 +1,5 @@
 // Package show formats numbers and names, and builds tables. It is used by all reports, by the cross-system comparison
-// (the league), and by the commands ab, probe and advise.
+// and by the commands ab, probe and advise.
 //
 //	numbers.go  durations, rates, sizes and counts as text
 //	words.go    plurals, lists and labels

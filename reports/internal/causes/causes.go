@@ -43,7 +43,7 @@ func Add(s *study.Study, c *frame.Chapter) error {
 	return nil
 }
 
-// withSection adds the diagnosis section. If there is a latency breakdown section, it is nested under the diagnosis.
+// withSection adds the diagnosis section. The latency breakdown section, if any, becomes one of its subsections.
 func withSection(sections []page.Section, own page.Section) []page.Section {
 	i := slices.IndexFunc(sections, func(s page.Section) bool { return s.ID == stages.ID })
 	if i < 0 {

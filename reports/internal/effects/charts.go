@@ -15,7 +15,8 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// Table ranks the effects on the page's metrics. Unless full is set, it shows interactions only for the first metric.
+// Table ranks the effects of the varied settings on the report's main metrics. Unless full is set, it shows
+// interactions only for the first metric.
 func (e *Effects) Table(full bool) *table.Table {
 	t := effectTable("Effects of the axes, largest first. A ratio compares the second value of an axis with the first, " +
 		"averaged over the other axes. A row that starts with … shows an interaction.")
@@ -33,8 +34,8 @@ func effectTable(caption string) *table.Table {
 	return t
 }
 
-// wideFactor is the maximum factor between an inconclusive ratio and its confidence bounds. A wider interval is
-// uninformative and is shown as "very wide".
+// wideFactor limits the confidence interval that is printed for an inconclusive ratio. If a bound differs from the
+// ratio by more than this factor, the interval is shown as "very wide".
 const wideFactor = 100
 
 func (c change) addTo(t *table.Table, rows []row) {
@@ -94,7 +95,7 @@ func (e *Effects) Tables() []page.Block {
 	}
 }
 
-// Plot draws the effects on the page's metrics as ratios with their intervals.
+// Plot draws the effects on the main metrics as ratios with their intervals.
 func (e *Effects) Plot() page.Block {
 	var panels []plot.RatioPanel
 	for i, key := range e.metrics[:min(len(e.metrics), show.ListMax)] {
@@ -129,7 +130,7 @@ func (r row) ratio() plot.RatioRow {
 	return plot.RatioRow{Label: r.label, Ratio: r.Ratio, Low: low, High: high, Neutral: true}
 }
 
-// ByLoad plots the report's main effect at several load points. Each group holds the load points of one metric. ByLoad
+// ByLoad plots the report's main effect at several load levels. Each group holds the load levels of one metric. ByLoad
 // returns nil if no single effect is representative of the result.
 func (e *Effects) ByLoad(groups ...[]analysis.Key) page.Block {
 	if len(e.metrics) == 0 {
@@ -225,7 +226,8 @@ func (e *Effects) mapPanels(o plot.ConfigOptions, key analysis.Key, others []str
 	return panels
 }
 
-// LatencyThroughput plots a latency quantile against throughput. points returns an arm's load points.
+// LatencyThroughput plots a latency quantile against throughput. points returns an arm's measurements, one per load
+// level.
 func LatencyThroughput(s *study.Study, quantile, caption string, points func(*study.Arm) []plot.PanelPoint) page.Block {
 	var panel plot.Panel
 	for _, a := range s.Arms {

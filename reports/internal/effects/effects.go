@@ -15,15 +15,15 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/study"
 )
 
-// Effects holds the effects of a result's axes.
+// Effects holds the effects of a result's axes, the settings that the experiment varies.
 type Effects struct {
 	s       *study.Study
 	arms    []*study.Arm
 	result  *result.Result // a copy of the result that contains only the arms above
-	metrics []analysis.Key // the page's metrics, most important first
+	metrics []analysis.Key // the report's main metrics, most important first
 	changes []change       // sorted by effect size, descending
 	best    []result.Best
-	pairs   map[[3]string][]change // memoizes the between method
+	pairs   map[[3]string][]change // caches the results of Effects.between
 	single  []analysis.Key         // metrics for which some arm has only one observation
 }
 
@@ -69,8 +69,8 @@ func of(s *study.Study, arms []*study.Arm, metrics []analysis.Key) *Effects {
 	return e
 }
 
-// includes reports whether an arm's metric belongs to a series. The names must be equal, and the series' load point
-// must be a subset of the metric's, because a series omits the settings that are axes.
+// includes reports whether an arm's metric belongs to a series. The names must be equal, and the load parameters of the
+// series must be a subset of the metric's, because a series omits the parameters that are axes.
 func includes(metric, series analysis.Key) bool {
 	parts := strings.Split(metric.At, ",")
 	foreign := func(part string) bool { return part != "" && !slices.Contains(parts, part) }
@@ -206,7 +206,7 @@ func (c change) strongest() result.ConditionalEffect {
 
 func (c change) detected() bool { return differs(c.strongest().Estimate) }
 
-// on returns the changes of one metric. Significant changes come first, and each group is sorted by descending size.
+// on returns the effects on one metric. Significant effects come first, and each group is sorted by descending size.
 func (e *Effects) on(key analysis.Key) []change {
 	var detected, others []change
 	for _, c := range e.changes {

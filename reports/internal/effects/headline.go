@@ -21,8 +21,8 @@ const largeFactor = 2
 type Headline struct {
 	// Title is empty if no effect is important enough to become the report title.
 	Title string
-	// Lead holds at most two introductory sentences. If Title is empty, it holds at most one, which follows the
-	// experiment's own finding.
+	// Lead holds at most two introductory sentences. If Title is empty, Lead holds at most one sentence, which is shown
+	// after the experiment's own finding.
 	Lead []string
 	// Secondary is set if the title is not about the experiment's first metric.
 	Secondary bool

@@ -28,7 +28,7 @@ func metricName(key analysis.Key) string {
 	}
 }
 
-// metricLabel returns the name of a metric with its load point.
+// metricLabel returns the name of a metric with its load level.
 func metricLabel(key analysis.Key) string {
 	name := strings.TrimPrefix(metricName(key), "the ")
 	if !strings.Contains(key.At, "=") {
@@ -37,7 +37,7 @@ func metricLabel(key analysis.Key) string {
 	return name + " (" + loadLabel(key) + ")"
 }
 
-// loadLabel names a load point, such as "64 clients, 1 KiB".
+// loadLabel names a load level, such as "64 clients, 1 KiB".
 func loadLabel(key analysis.Key) string {
 	names, parts := analysis.Axes(key.At)
 	for i, name := range names {
@@ -75,7 +75,7 @@ func feature(axis, value string) string {
 	}
 }
 
-// with names one value of an axis as a condition: "without batching", "with QUIC", "with cluster size 5".
+// with formats one value of an axis as a condition, such as "without batching", "with QUIC", "with cluster size 5".
 func with(axis, value string) string {
 	switch {
 	case feature(axis, value) != "":

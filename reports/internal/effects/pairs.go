@@ -30,9 +30,9 @@ func (e *Effects) between(key analysis.Key, axis, from, to string) []change {
 	return slices.DeleteFunc(slices.Clone(e.pairs[pair]), func(c change) bool { return !includes(key, c.key) })
 }
 
-// expand replaces each comparison between the extremes of several alternatives, which would exaggerate the effect, with
-// comparisons of the first alternative against each of the others. If there are exactly three alternatives, it compares
-// all pairs.
+// expand splits the effect of an axis with several values into pairwise comparisons, because comparing only the best
+// and the worst value would exaggerate the effect. It compares the first value with each of the others. If there are
+// exactly three values, it compares all pairs.
 func (e *Effects) expand(changes ...change) (all []change) {
 	for _, c := range changes {
 		if !c.ranking() || c.levels <= 2 || c.levels > alternativesMax {
@@ -47,7 +47,7 @@ func (e *Effects) expand(changes ...change) (all []change) {
 		if len(levels) == 3 {
 			pairs = append(pairs, e.between(c.key, c.Axis, levels[1], levels[2])...)
 		}
-		if len(pairs) == 0 { // the first alternative lacks the metric
+		if len(pairs) == 0 { // the metric was not measured for the first value
 			pairs = []change{c}
 		}
 		slices.SortStableFunc(pairs, func(a, b change) int { return cmp.Compare(size(b.Estimate), size(a.Estimate)) })

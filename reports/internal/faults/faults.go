@@ -113,8 +113,8 @@ func (s *Trials) Section() page.Section {
 	return section
 }
 
-// Struck returns the time window of each trial, from the fault command to the end of the trial. It omits control
-// trials.
+// Struck returns the time window of each trial, from the fault command to the end of the trial. It omits the fault-free
+// control trials.
 func Struck(a *study.Arm) []study.Window {
 	var windows []study.Window
 	for kind, trials := range a.AllTrials() {

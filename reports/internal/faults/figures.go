@@ -151,7 +151,7 @@ func (s *Trials) scatterPanel(a *study.Arm, w *watched) plot.ScatterPanel {
 	return panel
 }
 
-// stepsFigure draws a space-time diagram of the median trial, up to the recovery.
+// stepsFigure draws a space-time diagram of the trial with the median outage, up to the recovery.
 func (s *Trials) stepsFigure(kind string) page.Block {
 	all := s.watchedOf(kind)
 	i := slices.IndexFunc(all, func(w *watched) bool { return w.rank == medianRank })

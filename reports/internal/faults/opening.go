@@ -135,7 +135,8 @@ func (s *Trials) control() string {
 }
 
 // timeoutShare describes the share of the outage time that is spent waiting for the election timeout. It covers only
-// the fault kinds that involve this wait, and omits arms with disconnect hints, which skip it.
+// the fault kinds that involve this wait. It omits arms with disconnect hints, where a closed connection triggers the
+// election early.
 func (s *Trials) timeoutShare(kinds ...string) string {
 	var shares study.Values
 	var covered []string

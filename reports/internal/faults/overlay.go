@@ -50,7 +50,7 @@ func (s *Trials) Overlay(kind string, compact bool) page.Block {
 	}
 }
 
-// band returns the p10 and p90 of a sample, or its minimum and maximum if few is set.
+// band returns the p10 and p90 of a sample, or its minimum and maximum if the sample is small (few is true).
 func band(sample stat.Sample, few bool) (low, high float64) {
 	if few {
 		return sample[0], sample[len(sample)-1]

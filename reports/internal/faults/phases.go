@@ -17,7 +17,7 @@ type phase struct{ name, title, meaning string }
 // stackedPhases is the number of consecutive phases from a fault to the first acknowledgement.
 const stackedPhases = 4
 
-// phasesOf returns the phases that trials of a kind can have, in order.
+// phasesOf returns the phases that a trial of the given fault kind can have, in order.
 func phasesOf(kind string) []phase {
 	k := kindOf(kind)
 	recovery := phase{result.PhaseRecover, "recover", "until latency is normal and the backlog is gone (5 ms steps)"}

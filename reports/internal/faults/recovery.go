@@ -24,7 +24,8 @@ type Recovery struct {
 	PeakUs          float64 // the longest response time of an acknowledged operation
 	Unknown         int64   // total number of operations with an unknown outcome
 	Shed            bool    // the in-flight limit capped the backlog in some trial
-	// Us is the time from the fault until latency was back to normal. It is +Inf unless most trials recovered.
+	// Us is the time in microseconds from the fault until latency was back to normal. It is +Inf unless most trials
+	// recovered.
 	Us          float64
 	Unrecovered int     // trials that ended without a recovery
 	Relapsed    int     // unrecovered trials whose latency was briefly normal, e.g. until the killed node restarted

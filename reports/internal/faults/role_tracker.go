@@ -118,7 +118,8 @@ func (l *roleTracker) take(e *result.Event) bool {
 	return true
 }
 
-// plainEvents lists the events that cause no role change other than a process exit, with their diagram labels.
+// plainEvents maps events to their diagram labels. These events do not change a node's role, except that some of them
+// terminate the process.
 var plainEvents = map[string]struct {
 	mark plot.MarkKind
 	text string

@@ -14,7 +14,8 @@ import (
 	"github.com/raftmark/raftmark/reports/plot"
 )
 
-// Asked selects the trials to draw. The zero value selects the median and the worst trial of each kind.
+// Asked selects the trials to draw. The zero value selects the trials with the median and the longest outage of each
+// fault kind.
 type Asked struct {
 	Arm   string // name or label; "" selects all arms, or the first arm that has the given Trial
 	Kind  string // fault kind; "" selects all kinds, or the first kind if Trial is set

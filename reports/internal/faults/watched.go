@@ -78,7 +78,7 @@ func (s *Trials) watchMedianAndWorst() {
 
 const medianRank = "the median outage"
 
-// watchedOf returns the watched trials of a kind, in the order of selection.
+// watchedOf returns the watched trials of a fault kind, in the order of selection.
 func (s *Trials) watchedOf(kind string) []*watched {
 	return slices.DeleteFunc(slices.Clone(s.watching), func(w *watched) bool { return w.trial.Kind != kind })
 }
@@ -93,7 +93,7 @@ const (
 // afterHealing is the minimum number of milliseconds shown after a fault ends.
 const afterHealing = 1000
 
-// alignedTrials holds the trials of one kind in one arm, aligned so that each fault is at time 0.
+// alignedTrials holds the trials of one fault kind in one arm, aligned so that each fault is at time 0.
 type alignedTrials struct {
 	windows []study.Window // one per trial, in chronological order
 	bin     int64          // microseconds
@@ -104,7 +104,7 @@ type alignedTrials struct {
 	responses [][]float64
 }
 
-// alignKind aligns the trials of a kind. All arms get the same window and bins, so that they can be compared.
+// alignKind aligns the trials of a fault kind. All arms get the same window and bins, so that they can be compared.
 func (s *Trials) alignKind(kind string) {
 	worst, offered := 0.0, 0.0
 	for _, a := range s.Arms {

@@ -26,7 +26,7 @@ func Fold(summary string, blocks ...page.Block) page.Block {
 // List returns a list of the distinct, non-empty items.
 func List(items ...string) page.Block { return page.List{Items: show.Distinct(items...)} }
 
-// Titled sets the finding that is shown as a chart's title. It returns other blocks unchanged.
+// Titled sets the finding that is shown as a chart's title. A block that is not a chart is returned unchanged.
 func Titled(b page.Block, finding string) page.Block {
 	if f, ok := b.(page.Figure); ok {
 		f.Finding = finding
@@ -99,7 +99,7 @@ func Figures(d page.Document) (all []plot.Figure) {
 	return all
 }
 
-// eachFigure calls change on every chart of a page, including those in collapsed blocks.
+// eachFigure calls the callback for every chart of a page, including those in collapsed blocks.
 func eachFigure(d *page.Document, change func(*page.Figure)) {
 	for _, a := range d.Answers {
 		for _, e := range a.Findings {

@@ -160,7 +160,7 @@ func durability(s *study.Study) string {
 		texts = append(texts, promises[a.Durability])
 	}
 	text := cmp.Or(systemDurability(s), strings.Join(show.Distinct(texts...), "; or "), "unknown")
-	if !s.Calibration.Storage.Stable() && !s.OfService() { // a service does not use this host's storage
+	if !s.Calibration.Storage.Stable() && !s.OfService() { // external servers use other storage
 		text += ", but the storage may not be stable"
 	}
 	return text

@@ -164,7 +164,8 @@ func console(d page.Document, tables []*table.Table) string {
 	}, strings.Join(show.Distinct(parts...), "\n\n")+"\n")
 }
 
-// asked returns the scenario's description without the planned number of trials, which a flag may have overridden.
+// asked returns the scenario's description. It removes the planned number of trials, because a flag may have overridden
+// that number.
 func asked(scenario []byte) string {
 	return plannedTrials.ReplaceAllString(description(scenario), "")
 }

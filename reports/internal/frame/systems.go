@@ -14,8 +14,8 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// ofSystems calls text for each system in a result and joins the distinct strings. If the strings differ between
-// systems, each is prefixed with the name of its system.
+// ofSystems calls the text callback for each system in a result and joins the distinct strings that it returns. If the
+// strings differ between systems, each is prefixed with the name of its system.
 func ofSystems(s *study.Study, text func(result.System) string) string {
 	all := s.Manifest.Systems
 	several := slices.ContainsFunc(all, func(o result.System) bool { return o.Name != all[0].Name }) &&

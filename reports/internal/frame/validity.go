@@ -64,7 +64,8 @@ func Judge(s *study.Study) (stamp string, reasons []string) {
 	}
 }
 
-// findings returns the messages of the findings with one of the severities. Arms with the same message share a line.
+// findings returns the messages of the findings with one of the given severities. Arms with the same message share a
+// line.
 func findings(s *study.Study, severities ...result.Severity) (lines []string) {
 	arms := map[string][]string{}
 	for _, f := range s.Summary.Findings {

@@ -71,7 +71,7 @@ const scheme = "ssh://"
 // identity returns a unique key for a host: the machine ID that it reported, or else its canonical name.
 func identity(h *result.Host) string { return cmp.Or(h.Machine, machine(h.Name)) }
 
-// machine returns the canonical name of a host. It drops the user and maps loopback names to local.
+// machine returns the canonical name of a host. It drops the user and maps loopback names to the constant local.
 func machine(typed string) string {
 	switch name := Name(typed); name {
 	case "localhost", "127.0.0.1", "::1":

@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/internal/view/show"
 )
 
-// Kind classifies a trait of a host.
+// Kind classifies a trait, which is a property or setting of a host.
 type Kind int
 
 // Values of Kind. Traits of kind Condition must be equal for two results to be comparable. Kernel and Program may

@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
 
-// Overview describes the parts of a synthetic overview.
+// Overview configures a synthetic result of "raftmark bench overview", which consists of several experiments (parts).
 type Overview struct {
 	Search resulttest.SaturationOptions
 	// Standard is the verdict of the "standard" part. Loaded modifies the result of the "loaded" part.

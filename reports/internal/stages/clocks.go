@@ -20,7 +20,7 @@ func offsetMayExceedDelay(s *study.Study) bool {
 			continue
 		}
 		for _, g := range a.StageGroups {
-			for _, p := range g.Parts { // the means also cover proposals where the leader's fsync completed the quorum
+			for _, p := range g.Parts { // MeanUs is diluted by proposals whose quorum the leader's fsync completed
 				if way := p.Name == result.PartToFollower || p.Name == result.PartAck; way && g.ByLeader < 1 &&
 					p.MeanUs/(1-g.ByLeader) < a.StageClock.ErrorUs {
 					return true

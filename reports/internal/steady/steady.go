@@ -45,7 +45,7 @@ func Load(s *study.Study, rate string) string {
 		strings.Join(show.Distinct(reads...), " or ")), ", ")
 }
 
-// Metrics lists the metrics of the steady state. Throughput applies only if an arm was overloaded.
+// Metrics lists the metrics of the steady state. Throughput is included only if an arm was overloaded.
 func Metrics() []analysis.Key {
 	return []analysis.Key{{Name: analysis.Throughput}, {Name: analysis.ResponseP50}, {Name: analysis.ResponseP99}}
 }

@@ -12,8 +12,8 @@ import (
 	"github.com/raftmark/raftmark/reports/stat"
 )
 
-// timelineArms merges each arm's timeline bins into chart columns of equal width. The argument most is the approximate
-// maximum number of columns.
+// timelineArms merges each arm's timeline bins into chart columns of equal width. The number of columns is
+// approximately limited by the parameter named most.
 func timelineArms(s *study.Study, most float64) []plot.TimelineArm {
 	longest := int64(0)
 	for _, a := range s.Arms {

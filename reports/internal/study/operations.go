@@ -47,8 +47,8 @@ func (s *Study) ReadRest() error {
 	return nil
 }
 
-// Waited returns the response time of an operation in microseconds. It is infinite without a successful reply, so
-// an error never improves a percentile (rule R5).
+// Waited returns the response time of an operation in microseconds. It returns +Inf if the operation did not succeed,
+// so that errors never improve a percentile.
 func Waited(op *result.OpRow) float64 {
 	if op.Outcome != "ok" {
 		return math.Inf(1)
@@ -80,14 +80,14 @@ func (l *Latencies) Merge(other *Latencies) {
 	l.Service.Merge(&other.Service)
 }
 
-// Percentiles returns the percentiles of a sample. It stops at the first one that is infinite or that the sample is too
-// small for.
+// Percentiles returns the percentiles of a sample. It omits the percentiles that are infinite or that need a larger
+// sample.
 func Percentiles(w *stat.Weighted) []plot.Percentile {
 	qs := plot.SpectrumQuantiles(w.Len())
 	var line []plot.Percentile
 	for i, us := range w.Quantiles(qs) {
 		if math.IsInf(us, 1) {
-			break // the remaining operations got no reply
+			break // the remaining operations did not succeed
 		}
 		line = append(line, plot.Percentile{Q: qs[i], Us: us})
 	}

@@ -6,11 +6,13 @@ import (
 	"time"
 )
 
-// withHints is appended to the name of a system that runs with disconnect hints.
+// withHints is appended to the name of a system that runs with disconnect hints, which trigger an early election when
+// the connection to the leader closes.
 const withHints = " with hints"
 
-// labelHints marks the arms that use disconnect hints if the result compares several systems, because the setting is
-// off by default and dominates the outage. It also places the arm without hints before the arm with hints.
+// labelHints adds withHints to the labels of such arms if the result compares several systems. The setting is off by
+// default and strongly affects the outage duration. labelHints also places the arm without hints before the arm with
+// hints.
 func (s *Study) labelHints() {
 	labels, taken, some := map[string]string{}, map[string]bool{}, false
 	if !slices.ContainsFunc(s.Arms, func(a *Arm) bool { return a.System() != s.Arms[0].System() }) {
@@ -79,7 +81,7 @@ func Hints(a *Arm) bool {
 	return on && a.System() == "raftmark"
 }
 
-// Default returns the arm that runs the same system as hinted but without disconnect hints, or nil.
+// Default returns the arm that runs the same system as the given arm but without disconnect hints, or nil.
 func (s *Study) Default(hinted *Arm) *Arm {
 	i := slices.IndexFunc(s.Arms, func(a *Arm) bool { return Hints(hinted) && !Hints(a) && a.System() == hinted.System() })
 	if i < 0 {

@@ -18,7 +18,7 @@ type Study struct {
 	*result.Result
 	Calls label.Arms // display labels of the arms
 	Arms  []*Arm
-	Kinds []string // fault kinds in the order of the summary, without the control
+	Kinds []string // fault kinds in the order of the summary, excluding fault-free trials
 	Hosts hosts.Hosts
 
 	opsRead, IntervalsRead bool
@@ -30,9 +30,9 @@ type Arm struct {
 	Label  string // for display; data files use Name
 	Bins   []result.TimelineBin
 	Trials map[string][]result.Trial
-	// Censored holds all trials of each fault kind for which some trial had no failover. These kinds are omitted from
-	// Trials. Quantiles that included such a trial would reflect the benchmark's timeout, and quantiles that excluded it
-	// would be too low.
+	// Censored holds the trials by fault kind, for the kinds in which at least one trial had no failover. These kinds
+	// are omitted from Trials. Quantiles that included such a trial would reflect the benchmark's timeout, and
+	// quantiles that excluded it would be too low.
 	Censored map[string][]result.Trial
 	// Overloaded is set if the arm did not keep up with the offered load. Its latencies are lower bounds.
 	Overloaded bool

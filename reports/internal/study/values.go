@@ -70,7 +70,7 @@ func (s *Study) Range(v Values) string {
 }
 
 // Number returns a headline number that lists each arm's value, or only the range if there are many arms. If v is
-// empty, so is the number's Value.
+// empty, the number's Value is empty.
 func (s *Study) Number(name string, v Values) page.Number {
 	const labelMax = 20 // a longer label would not fit on a phone screen
 	join, labelled := " · ", len(s.Arms) > 1
@@ -91,8 +91,8 @@ func (s *Study) Number(name string, v Values) page.Number {
 	return page.Number{Name: name, Value: strings.Join(parts, join)}
 }
 
-// Table returns an empty table whose first column is the arm. Of the given columns, the first texts are text columns
-// and the rest are numeric.
+// Table returns an empty table whose first column is the arm. The given columns follow it. texts is the number of
+// leading text columns among them; the rest are numeric.
 func (s *Study) Table(caption string, texts int, columns ...string) *table.Table {
 	return show.Table(caption, texts+1, append([]string{s.Calls.Axis}, columns...)...)
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// baselineOf returns the baseline that an arm is compared with, or nil.
+// baselineOf returns the baseline (the replicated log without Raft) for an arm, or nil.
 func (l *loops) baselineOf(a *study.Arm) (found *study.Arm) {
 	for _, b := range l.Arms {
 		switch {

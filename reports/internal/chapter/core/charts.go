@@ -10,8 +10,8 @@ import (
 	"github.com/raftmark/raftmark/reports/plot"
 )
 
-// bars compares the arms at the highest-throughput load point of each payload size. Arms with different injected
-// impairments get separate panels.
+// bars compares the arms at the load level with the highest throughput, for each payload size. Arms with different
+// injected impairments get separate panels.
 func (l *loops) bars() page.Block {
 	var panels []plot.BarPanel
 	for _, points := range l.points {

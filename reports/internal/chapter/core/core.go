@@ -21,7 +21,7 @@ func Is(s *study.Study) bool {
 	return slices.ContainsFunc(s.Arms, func(a *study.Arm) bool { return len(a.Closed) > 0 })
 }
 
-// point is a load point of a closed loop.
+// point is one load level of a closed-loop benchmark: a payload size and a number of clients.
 type point struct{ clients, payload, batch int }
 
 func pointOf(p result.ClosedPoint) point { return point{p.Proposers, p.PayloadBytes, p.Batch} }
@@ -40,14 +40,14 @@ func (at point) key(metric string) analysis.Key {
 	return analysis.Key{Name: metric, At: analysis.ClosedPoint(p)}
 }
 
-// quantity extracts a metric from a load point. It returns 0 if the metric is unknown.
+// quantity extracts a metric from the measurement of a load level. It returns 0 if the metric is unknown.
 type quantity func(result.ClosedPoint) float64
 
 func throughput(p result.ClosedPoint) float64 { return p.PerS }
 func p50(p result.ClosedPoint) float64        { return p.P50Us }
 func p99(p result.ClosedPoint) float64        { return *cmp.Or(p.P99Us, new(0.0)) }
 
-// runs returns the per-run values of a metric at a load point, skipping runs where it is unknown.
+// runs returns the per-run values of a metric at a load level, skipping runs where it is unknown.
 func runs(a *study.Arm, at point, of quantity) (values []float64) {
 	all := a.ClosedRuns
 	if len(all) == 0 { // older results have no per-run data
@@ -85,8 +85,9 @@ func newLoops(s *study.Study) *loops {
 	return l
 }
 
-// medians returns each arm's median over runs, excluding the baseline. Disconnect hints do not affect closed-loop
-// results, so a system that was measured with and without them appears only once.
+// medians returns each arm's median over runs, excluding the baseline (the log without Raft). Disconnect hints speed up
+// failover but do not affect closed-loop results, so a system that was measured with and without them appears only
+// once.
 func (l *loops) medians(at point, of quantity, format func(float64) string) (all study.Values) {
 	for _, a := range l.Arms {
 		if x := study.Median(runs(a, at, of)); x != nil && !a.Baseline() && !l.isHintedTwin(a) {
@@ -107,7 +108,7 @@ func (l *loops) latency(at point) (name string, of quantity) {
 
 func (l *loops) isHintedTwin(a *study.Arm) bool { return a.Plain() != a.Label && l.Default(a) != nil }
 
-// name describes a load point. If closed.saturate is set, the number of clients is an upper limit.
+// name describes a load level. If closed.saturate is set, the number of clients is an upper limit.
 func (l *loops) name(at point) string {
 	if l.Setting("closed.saturate") == "true" {
 		return "up to " + at.String()
@@ -115,7 +116,7 @@ func (l *loops) name(at point) string {
 	return at.String()
 }
 
-// busiest returns the load point with the highest throughput in any arm.
+// busiest returns the load level with the highest throughput in any arm.
 func (l *loops) busiest(points []point) point {
 	best, highest := points[0], 0.0
 	for _, at := range points {
@@ -128,7 +129,7 @@ func (l *loops) busiest(points []point) point {
 	return best
 }
 
-// Chapter builds the report content for in-process benchmarks: closed loops, open loops and leader-stop trials.
+// Chapter builds the report content for in-process benchmarks: closed loops, open loops and failover trials.
 func Chapter(s *study.Study) (frame.Chapter, error) {
 	l, f := newLoops(s), faults.Of(s)
 	if err := s.EachOp(f.Take); err != nil {
@@ -182,7 +183,7 @@ func descending(all study.Values) study.Values {
 	return slices.SortedStableFunc(slices.Values(all), func(a, b study.Value) int { return cmp.Compare(b.X, a.X) })
 }
 
-// ranking describes the throughput at a load point. It names the two fastest systems if several are compared, and
+// ranking describes the throughput at a load level. It names the two fastest systems if several are compared, and
 // otherwise gives the range over all arms.
 func (l *loops) ranking(at point) string {
 	all := descending(l.medians(at, throughput, show.Ops))
@@ -203,7 +204,8 @@ func (l *loops) ranking(at point) string {
 	}
 }
 
-// title returns the headline. It may be quoted without its page, so it includes the load and the range over all loads.
+// title returns the headline. The headline may be quoted out of context, so it states the load level and the range over
+// all load levels.
 func (l *loops) title(at point) string {
 	ranking, notes := l.ranking(at), []string{l.name(at)}
 	if ranking == "" {

@@ -14,7 +14,7 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// Chapter builds the report content for an operational scenario.
+// Chapter builds the report content for an operational scenario, such as a membership change under load.
 func Chapter(s *study.Study) (frame.Chapter, error) {
 	c := newCourses(s)
 	if err := s.EachOp(c.take); err != nil {
@@ -42,7 +42,8 @@ func Chapter(s *study.Study) (frame.Chapter, error) {
 	}, err
 }
 
-// medians returns each arm's median of the durations, in microseconds, that the callback extracts from its runs.
+// medians returns the median duration of each arm, in microseconds. The callback extracts the durations from the arm's
+// runs.
 func (s *courses) medians(of func(*courseRun) []float64) study.Values {
 	return s.Values(func(a *study.Arm) *float64 {
 		var values []float64

@@ -21,7 +21,7 @@ const (
 )
 
 // Widths of the chart's time bins, in microseconds. The median and the maximum use the narrowest bins that their
-// samples allow. The p99 bins are widened until they hold enough operations (rule R9).
+// samples allow. The p99 bins are widened until they hold enough operations for a p99.
 const (
 	courseSlowWidth = 50_000
 	courseMidWidth  = 200_000
@@ -111,7 +111,8 @@ func (z *zoom) add(op *result.OpRow, response float64) {
 	slowest(&z.slowest[at/zoomSlowWidth], op, at)
 }
 
-// slowest stores op in kept if op is slower. An unsuccessful operation counts as slower than any successful one.
+// slowest replaces the kept operation with op if op is slower. An unsuccessful operation counts as slower than any
+// successful one.
 func slowest(kept *plot.SlowOperation, op *result.OpRow, at int64) {
 	now := plot.SlowOperation{AtS: float64(at) / 1e6, Us: study.Waited(op)}
 	if op.Outcome != "ok" {
@@ -312,7 +313,7 @@ func (c *courseRun) memberSpans() []plot.NamedSpan {
 	return spans
 }
 
-// quantileOr returns a quantile, or NaN if the sample is too small or the operation at that quantile got no response.
+// quantileOr returns a quantile, or NaN if the sample is too small or the operation at that quantile did not succeed.
 func quantileOr(w *stat.Weighted, q float64) float64 {
 	if w.Len() < stat.MinSample(q) {
 		return math.NaN()

@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/reports/stat"
 )
 
-// Axis ranges of the two panels in the paper's Figure 16.
+// Axis ranges of the two panels in Figure 16 of the Raft paper.
 const (
 	randomnessLowMs, randomnessHighMs = 50, 100_000
 	scaleLowMs, scaleHighMs           = 0, 600

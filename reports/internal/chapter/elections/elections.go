@@ -78,7 +78,7 @@ func (e *simulated) group(name string) []*result.ElectionArm {
 	return arms
 }
 
-// timeouts formats the election timeout range as the paper does.
+// timeouts formats the election timeout range as the Raft paper does.
 func timeouts(a *result.ElectionArm) string { return fmt.Sprintf("%g–%g ms", a.MinMs, a.MaxMs) }
 
 // protocolName names the protocol extensions that are enabled.

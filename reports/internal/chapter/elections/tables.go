@@ -21,7 +21,7 @@ func (e *simulated) find(group string, low, high float64) *result.ElectionArm {
 	return nil
 }
 
-// paperTable compares the simulation with the paper's numbers.
+// paperTable compares the simulation with the numbers in the Raft paper.
 func (e *simulated) paperTable() *table.Table {
 	t := show.Table(
 		"Time without a leader, compared with the numbers in §9.3 of the Raft paper.",
@@ -141,7 +141,7 @@ func (e *simulated) terms(a *result.ElectionArm) table.Cell {
 	return table.Of(table.Significant(float64(sum) / float64(n)))
 }
 
-// commits returns the median time until the new leader commits its no-op.
+// commits returns the median time until the new leader commits its no-op entry.
 func (e *simulated) commits(a *result.ElectionArm) table.Cell {
 	var values []float64
 	for _, t := range e.trials[a.Name] {
@@ -220,7 +220,7 @@ func spanMs(low, high float64) string {
 	return show.Over([]float64{low, high}, show.Milliseconds).Text
 }
 
-// crashOf returns the arm that measures crashes with the settings of a fault-free arm, or nil.
+// crashOf returns the leader-crash arm that has the same settings as the given fault-free arm, or nil.
 func (e *simulated) crashOf(arm *result.ElectionArm) *result.ElectionArm {
 	if i := slices.IndexFunc(e.settings.Arms, func(a result.ElectionArm) bool { return a.Name == arm.Name }); i >= 0 {
 		return &e.settings.Arms[i]

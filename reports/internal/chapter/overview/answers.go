@@ -21,7 +21,7 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// reasonsMax is the number of invalidity reasons that the overview quotes per part.
+// reasonsMax is the number of invalidity reasons that the overview quotes for each of its experiments (parts).
 const reasonsMax = 2
 
 // excerpt returns the summary of the part's report. If the part is valid, amend is called to adjust the summary.
@@ -147,7 +147,7 @@ func (p Part) switches() (panels []plot.BarPanel) {
 	return panels
 }
 
-// outage describes the outage under light load and the share of it that is due to the election timeout.
+// outage describes the outage under light load and how much of it is spent waiting for the election timeout.
 func (p Part) outage(d *page.Document) {
 	if all := p.outages(); len(all) > 0 && p.Arms[0].Steady != nil {
 		d.Title = "At " + show.Offered(p.Arms[0].Rate()) + ", the median outage is " + p.Range(all)

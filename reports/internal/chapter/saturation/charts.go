@@ -63,8 +63,8 @@ func curves(s *study.Study, all []search, compact bool) page.Block {
 	}
 }
 
-// answered returns quantile q of an attempt, or +Inf if the operation at that quantile got no reply. The stored value
-// is then the client's timeout, not a measured time.
+// answered returns us, the stored q-quantile of one attempt at an offered rate. It returns +Inf if the operation at
+// that quantile did not succeed, because the stored value is then the client's timeout and not a measured time.
 func answered(r *result.SaturationRow, q, us float64) float64 {
 	if lost := r.Failed + r.Unknown + r.Shed; us >= 0 && float64(lost) > (1-q)*float64(r.N) {
 		return math.Inf(1)
@@ -73,7 +73,7 @@ func answered(r *result.SaturationRow, q, us float64) float64 {
 }
 
 // medians returns the median p50 and p99 at an offered rate. A quantile is +Inf if, in any attempt at that rate, the
-// operation at that quantile got no reply.
+// operation at that quantile did not succeed.
 func (x search) medians(s *study.Study, p result.SaturationPoint) (p50, p99 float64) {
 	p50, p99 = p.P50Us, p.P99Us
 	for i := range s.Saturation {
@@ -85,7 +85,7 @@ func (x search) medians(s *study.Study, p result.SaturationPoint) (p50, p99 floa
 	return p50, p99
 }
 
-// attempts draws the p99 of every attempt, including those after the search.
+// attempts draws the p99 of every attempt, including those made after the saturation search found the knee.
 func attempts(s *study.Study, all []search) page.Block {
 	var panels []plot.LoadPanel
 	for _, x := range all {

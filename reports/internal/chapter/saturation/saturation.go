@@ -26,7 +26,8 @@ func Is(s *study.Study) bool {
 type search struct {
 	*study.Arm
 	knees []float64 // one per run that found a knee
-	// sustained is the median knee. If some run failed at a lower rate, it is the highest rate below the failed rate.
+	// sustained is the median knee. If a run failed to sustain a lower rate, sustained is the highest rate below that
+	// failure.
 	sustained float64
 	failed    float64 // the lowest rate below the median knee that failed, or 0
 }
@@ -101,7 +102,8 @@ func seconds(s *study.Study, key string) string {
 	return fmt.Sprintf("%g s", d.Seconds())
 }
 
-// bracket returns two headline numbers above the knee: the lowest rate that was not sustained, and the burst rate.
+// bracket returns two headline numbers: the next rate above the knee, which was not sustained, and the rate that was
+// sustained in a short burst.
 func bracket(s *study.Study) []page.Number {
 	median := func(of func(result.SaturationRun) *float64) study.Values {
 		return s.Values(func(a *study.Arm) *float64 {
@@ -233,7 +235,7 @@ func repeats(s *study.Study, a *study.Arm) []repeat {
 		}
 	}
 	slices.SortFunc(all, func(x, y repeat) int {
-		return cmp.Or(cmp.Compare(x.perS, y.perS), cmp.Compare(y.missed, x.missed)) // at equal rates, misses sort first
+		return cmp.Or(cmp.Compare(x.perS, y.perS), cmp.Compare(y.missed, x.missed)) // failures first if rates are equal
 	})
 	return all
 }

@@ -64,7 +64,7 @@ func heartbeatTable(s *study.Study) *table.Table {
 func duration(m result.Median) table.Cell { return show.Maybe(m.Median, table.Duration) }
 func number(m result.Median) table.Cell   { return show.Maybe(m.Median, table.Significant) }
 
-// costs returns collapsed tables of per-message costs: one for each number of in-flight messages, and one for
+// costs returns collapsed tables of per-message resource usage: one for each number of in-flight messages, and one for
 // streaming.
 func costs(s *study.Study) (blocks []page.Block) {
 	for _, n := range append(flightsOf(s, result.ModeEcho), anyWindow) {

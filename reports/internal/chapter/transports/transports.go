@@ -99,7 +99,8 @@ func keysOf(s *study.Study, name, mode string, inFlight int) (keys []analysis.Ke
 	return keys
 }
 
-// across returns the key that aggregates a metric over all load points. It returns keys if there are fewer than two.
+// across returns the key that aggregates a metric over all load levels. It returns keys unchanged if there are fewer
+// than two.
 func across(keys []analysis.Key) []analysis.Key {
 	if len(keys) < 2 {
 		return keys

@@ -85,8 +85,8 @@ func (x *spectrum) panels() []plot.SpectrumPanel {
 	return panels
 }
 
-// runBand returns the minimum and maximum over runs at each percentile that all runs support. It returns nil if there
-// is only one run.
+// runBand returns the minimum and maximum over runs at each percentile for which every run has enough samples. It
+// returns nil if there is only one run.
 func runBand(runs []*study.Latencies) []plot.PercentileRange {
 	if len(runs) < 2 {
 		return nil
