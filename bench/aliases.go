@@ -74,16 +74,16 @@ func MarshalScenario(s Scenario) ([]byte, error) { return scenario.Marshal(s) }
 // DefaultScenario returns a scenario with every key at its default.
 func DefaultScenario() Scenario { return scenario.Default() }
 
-// DefaultClosed returns the defaults of the closed section.
+// DefaultClosed returns the defaults of the "closed" section, which configures a closed-loop benchmark.
 func DefaultClosed() Closed { return scenario.DefaultClosed() }
 
-// DefaultCourse returns the defaults of the course section.
+// DefaultCourse returns the defaults of the "course" section, which configures an operational scenario.
 func DefaultCourse() Course { return scenario.DefaultCourse() }
 
-// DefaultExchange returns the defaults of the exchange section.
+// DefaultExchange returns the defaults of the "exchange" section, which configures a transport benchmark.
 func DefaultExchange() Exchange { return scenario.DefaultExchange() }
 
-// DefaultSaturation returns the defaults of the saturation section.
+// DefaultSaturation returns the defaults of the "saturation" section, which configures a search for the maximum rate.
 func DefaultSaturation() Saturation { return scenario.DefaultSaturation() }
 
 // Profiles returns the preset sample sizes: 10 trials for a median, 100 for a p95, and 1000 for a p99, as in Figure 16
@@ -93,7 +93,8 @@ func Profiles() []Profile { return scenario.Profiles() }
 // LinkProfiles returns the named networks that Link.Profile accepts.
 func LinkProfiles() []LinkProfile { return scenario.LinkProfiles() }
 
-// AxisKeys returns the names of all axes, sorted. Any other node setting is the axis "node.KEY".
+// AxisKeys returns the names of all axes, sorted. Node settings without an axis of their own can be varied as
+// "node.KEY".
 func AxisKeys() []string { return scenario.AxisKeys() }
 
 // Arms returns all combinations of axis values, validated and in a fixed order. others lists the names of the systems

@@ -130,8 +130,8 @@ type bench struct {
 	systems     descriptions
 }
 
-// begin creates the result directory and writes the scenario and the initial manifest. on holds the remote hosts that
-// run the nodes, or is nil for local nodes.
+// begin creates the result directory and writes the scenario and the initial manifest. The parameter on holds the
+// remote hosts that run the nodes, or is nil for local nodes.
 func begin(opts Options, on *hosts.Hosts, known []result.Host) (*bench, error) {
 	s := opts.Scenario
 	arms, err := scenario.Arms(s, opts.others()...)

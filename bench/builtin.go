@@ -56,7 +56,7 @@ func LoadScenario(name string) (Scenario, error) {
 }
 
 // LoadScenarioWith is like LoadScenario, but calls override to modify the scenario, for example to apply command-line
-// flags. Instead of logging warnings, it returns a note for each key and axis that has no effect afterwards. If
+// flags. Instead of logging warnings, it returns a note for each key and axis that has no effect after the override. If
 // override makes an axis ineffective, only its first value is kept. Call [Arms] to validate the modified scenario.
 func LoadScenarioWith(name string, override func(*Scenario) error) (s Scenario, notes []string, err error) {
 	src := scenario.Source{Name: name}

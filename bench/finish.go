@@ -110,7 +110,7 @@ func (b *bench) effects(s result.Summary) ([]result.Effect, []result.Best) {
 	return analysis.Effects(r)
 }
 
-// stopped returns the findings for an interruption, an early failure, and servers that were left down.
+// stopped returns the findings for an interruption, an early failure, and external servers that are still unreachable.
 func (b *bench) stopped(interrupted bool, failed error) (findings []result.Finding) {
 	if interrupted {
 		findings = append(findings, result.NewFinding(finding.Interrupted, 0, nil))

@@ -93,8 +93,8 @@ type carriedOutcome struct {
 	Error   string  `json:"error"`
 }
 
-// ServeCarried runs an experiment on the load host. It communicates with the initiating benchmark process over standard
-// input and output.
+// ServeCarried runs an experiment that another host has delegated to this one; see Options.LoadHost. It communicates
+// with the initiating benchmark process over standard input and output.
 func ServeCarried() error {
 	conn, err := agent.Standard()
 	if err != nil {

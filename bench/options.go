@@ -63,8 +63,8 @@ type Options struct {
 	// Profile stores a CPU profile of each node process for each steady phase, as cpu-*.pprof in the result.
 	Profile bool
 
-	// evenly runs the nodes at the same scheduling priority as this process. Tests set it, because they run concurrently
-	// with other tests and can tolerate send lag.
+	// If evenly is set, the nodes run at the same scheduling priority as this process. Tests set it, because they run
+	// concurrently with other tests and can tolerate send lag.
 	evenly bool
 
 	// reach and clientsOn are set only on a load host. reach holds the options for connecting to the nodes' hosts, and
@@ -122,7 +122,7 @@ func (o Options) Validate() error {
 	return err
 }
 
-// others returns the names in o.Systems.
+// others returns the names of the systems in o.Systems.
 func (o Options) others() []string {
 	var names []string
 	for _, c := range o.Systems {

@@ -98,8 +98,8 @@ func (o Options) openService(ctx context.Context, systems descriptions) (system.
 	return servers, servers.Close, nil
 }
 
-// controlled returns the service with each target reduced to host:port, as the control commands require. With a system
-// file, a target may also include a URL scheme and additional ports.
+// controlled returns a copy of the service with each target reduced to host:port, as the control commands require. With
+// a system file, a target may also include a URL scheme and additional ports.
 func (o Options) controlled() Service {
 	s := *o.Service
 	s.Targets = slices.Clone(s.Targets)

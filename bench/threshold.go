@@ -23,7 +23,7 @@ import (
 
 // Threshold is a condition that every arm of a result must meet. "outage.p95<800ms" applies to every kind of fault
 // except control trials, and "outage.p95[power-loss]<3s" only to the named fault. "throughput>1000/s" applies to every
-// load point.
+// load level.
 type Threshold struct {
 	Text string
 
@@ -91,7 +91,7 @@ func parseLimit(text string, unit metric.Unit) (float64, error) {
 // thresholdKinds are the kinds of faults that a threshold can name.
 func thresholdKinds() []string { return append(fault.Kinds(), result.KindLeaderStop) }
 
-// Held is the outcome of a threshold for an arm.
+// Held is the outcome of checking a threshold against an arm.
 type Held string
 
 // The outcomes of a threshold. HeldUnknown means that the sample is inconclusive, or that the metric was not measured.
@@ -291,7 +291,8 @@ func (t Threshold) quantiles(source metric.Source, record any) (result.Quantiles
 	return result.Quantiles{}, false
 }
 
-// closedQuantiles returns the sample size of a closed-loop point and, if it was recorded, the threshold's statistic.
+// closedQuantiles returns the sample size of a closed-loop measurement and, if it was recorded, the threshold's
+// statistic.
 func (t Threshold) closedQuantiles(p *result.ClosedPoint) result.Quantiles {
 	q := result.Quantiles{N: int(p.N)}
 	for _, f := range metric.Closed.Family(t.name.Metric) {
@@ -309,7 +310,7 @@ func (t Threshold) statistic(q *result.Quantiles) **float64 {
 	}[t.name.Statistic]
 }
 
-// perRun returns the per-run values at each load point. Unlike analysis.Metrics, it includes a throughput of 0, and the
+// perRun returns the per-run values at each load level. Unlike analysis.Metrics, it includes a throughput of 0, and the
 // throughput of an open loop that sustained its offered rate.
 func (t Threshold) perRun(arm *result.Arm) (all []subject) {
 	add := func(name string, source metric.Source, record any, lowerBound bool) {
@@ -324,7 +325,7 @@ func (t Threshold) perRun(arm *result.Arm) (all []subject) {
 		v, _ := fields[0].Value(record)
 		s := &all[i]
 		s.runs.Values, s.runs.LowerBound = append(s.runs.Values, v), s.runs.LowerBound || lowerBound
-		s.missing = s.missing || v == 0 && !fields[0].HigherIsBetter // a cost of 0 means "not measured"
+		s.missing = s.missing || v == 0 && !fields[0].HigherIsBetter // 0 means "not measured" if lower is better
 	}
 	for _, run := range arm.SteadyRuns {
 		add("steady phase", metric.Steady, &run, false)
@@ -336,7 +337,7 @@ func (t Threshold) perRun(arm *result.Arm) (all []subject) {
 		add(analysis.ClosedPoint(p), metric.Closed, &p, false)
 	}
 	if arm.Saturation != nil {
-		for _, run := range arm.Saturation.Runs { // a run that found no knee has a lower bound of 0
+		for _, run := range arm.Saturation.Runs { // a run that sustained no rate has a lower bound of 0
 			add(analysis.Knee, metric.Knee, &run, run.Bound != result.BoundSystem || run.KneePerS == nil)
 		}
 	}

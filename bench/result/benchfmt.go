@@ -142,14 +142,14 @@ func (b *benchWriter) steady(arm Arm) {
 	}
 }
 
-// closed writes one line per run and point of the closed loop. Without per-run data, it writes the medians.
+// closed writes one line per run and load level of the closed loop. Without per-run data, it writes the medians.
 func (b *benchWriter) closed(arm Arm) {
 	points := slices.Concat(arm.ClosedRuns...)
 	if len(arm.ClosedRuns) == 0 {
 		points = arm.Closed
 	}
 	for _, p := range points {
-		if p.N > 0 { // skip points that committed nothing
+		if p.N > 0 { // skip load levels that committed nothing
 			name := fmt.Sprintf("Closed%s/proposers=%d/payload=%d", subNames(arm.Name), p.Proposers, p.PayloadBytes)
 			b.record(name, p.N, metric.Closed, &p)
 		}

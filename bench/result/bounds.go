@@ -5,8 +5,8 @@ import (
 	"path/filepath"
 )
 
-// Size limits for the files that Open reads into memory. In a study of several hours, the largest document is 300 KB
-// and the largest table is 8 MB.
+// Size limits for the files that Open reads into memory. In a study of several hours, the largest JSON file is about
+// 300 KB and the largest CSV file is 8 MB.
 const (
 	documentBytesMax = 8 << 20
 	tableBytesMax    = 512 << 20

@@ -15,7 +15,7 @@ const (
 	BiggerIsBetterFile  = "ci-bigger-is-better.json"
 )
 
-// ciEntry is an entry of a CI file. The format has no null, so a value whose sample is too small is omitted.
+// ciEntry is an entry of a CI file. The format has no null, so a value is omitted if its sample is too small.
 type ciEntry struct {
 	Name  string  `json:"name"`
 	Unit  string  `json:"unit"`
@@ -44,7 +44,7 @@ func (c *ciEntries) add(name string, m metric.Metric, value *float64, n int64) {
 	}
 }
 
-// record adds the tracked metrics of a record whose sample has size n.
+// record adds the tracked metrics of a record with sample size n.
 func (c *ciEntries) record(at string, fields []metric.Field, record any, n int64) {
 	for _, f := range fields {
 		if v, ok := f.Value(record); ok && f.CI != "" {

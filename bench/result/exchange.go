@@ -15,11 +15,12 @@ const ExchangeFile = "exchange.csv"
 const (
 	ModeEcho      = "echo"      // each message is echoed
 	ModeStream    = "stream"    // messages flow one way, with small replies
-	ModeHeartbeat = "heartbeat" // heartbeats with background traffic on another lane
+	ModeHeartbeat = "heartbeat" // heartbeats with concurrent background traffic
 	ModeConnect   = "connect"   // new connections
 )
 
-// The kinds of background traffic during a heartbeat measurement, and the kinds of connection setup.
+// The kinds of background traffic during a heartbeat measurement, and the kinds of connection setup. A lane is a
+// separate connection or stream for one class of messages.
 const (
 	BesideIdle     = "idle"
 	BesideAppend   = "append"   // the append lane is saturated
@@ -29,8 +30,8 @@ const (
 	ConnectAgain   = "again"    // a previously connected transport reconnects
 )
 
-// ExchangeRow is a row of exchange.csv: one measurement of one transport in one run. Costs are per round trip or per
-// connection. A value is -1 if it was not measured or its sample is too small.
+// ExchangeRow is a row of exchange.csv: one measurement of one transport in one run. Resource usage is per round trip
+// or per connection. A value is -1 if it was not measured or its sample is too small.
 type ExchangeRow struct {
 	Arm         string  `csv:"arm"`
 	Run         int     `csv:"run"`

@@ -47,7 +47,7 @@ func (w *Writer) WriteHistory(run, part string, fill func(io.Writer) error) erro
 // packedHistory is the suffix of a history compressed with Brotli, which is half the size of the gzip file.
 const packedHistory = ".csv.br"
 
-// Histories returns the history files in dir, the history directory.
+// Histories returns the history files in the history directory dir.
 func Histories(dir string) ([]string, error) {
 	entries, err := os.ReadDir(dir)
 	var paths []string
@@ -123,7 +123,7 @@ func (w *Writer) writeHistory(name string, fill func(io.Writer) error) error {
 	return err
 }
 
-// ReadLogChains reads logs.csv in dir, the history directory. It returns no rows if the file is missing.
+// ReadLogChains reads logs.csv in the history directory dir. It returns no rows if the file is missing.
 func ReadLogChains(dir string) ([]LogChain, error) {
 	file, err := os.Open(filepath.Join(dir, LogChainsFile))
 	if errors.Is(err, os.ErrNotExist) {
@@ -136,5 +136,5 @@ func ReadLogChains(dir string) ([]LogChain, error) {
 	return decodeCSV[LogChain](LogChainsFile, bufio.NewReader(file))
 }
 
-// VerifyHistories verifies the checksums of the files in dir, the history directory.
+// VerifyHistories verifies the checksums of the files in the history directory dir.
 func VerifyHistories(dir string) error { return verifyChecksums(dir) }

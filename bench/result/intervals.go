@@ -42,8 +42,8 @@ func (w *Writer) NewIntervalsWriter() (*IntervalsWriter, error) {
 	return i, nil
 }
 
-// Write adds the histogram of the operations with one kind and outcome that were scheduled in [from, to). It rounds the
-// times to milliseconds, and replaces the histogram's tag and timestamps.
+// Write adds the histogram of the operations that have the given kind and outcome and were scheduled in [from, to). It
+// rounds the times to milliseconds, and replaces the histogram's tag and timestamps.
 func (i *IntervalsWriter) Write(arm, outcome, kind string, from, to time.Duration,
 	h *hdrhistogram.PackedHistogram,
 ) error {

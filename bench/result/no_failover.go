@@ -43,8 +43,8 @@ func (s *FaultSummary) Censor(t Trial) {
 // below 1 because requests in flight are still answered after the fault begins.
 const censoredShare = 0.9
 
-// findNoFailovers marks the trials in which clients got no reply until the benchmark healed the fault. Earlier releases
-// stored those trials as ordinary outages.
+// findNoFailovers marks the trials in which clients got no successful reply until the benchmark healed the fault.
+// Earlier releases stored those trials as ordinary outages.
 func (r *Result) findNoFailovers() {
 	for i := range r.Trials {
 		t := &r.Trials[i]

@@ -1,6 +1,7 @@
 package result
 
-// The phases of a trial (methodology rule R12). Unless noted otherwise, each phase starts when the previous one ends.
+// The phases of a trial (see R12 in docs/explanation/methodology.md). Unless noted otherwise, each phase starts when
+// the previous one ends.
 const (
 	PhaseRestart     = "restart"      // power-loss: from the restart to the first election timeout
 	PhaseDetect      = "detect"       // from the fault to an election timeout, detected stall or transfer

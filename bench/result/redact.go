@@ -83,7 +83,7 @@ func redactedScenario(yaml []byte, r redact.Redactor) []byte {
 	return out
 }
 
-// redact removes the secrets in known, and any secrets found in the result's own command line.
+// redact removes the given secrets, and any secrets found in the result's own command line.
 func (r *Result) redact(known redact.Redactor) {
 	known = known.WithCommands(r.Manifest.Command...)
 	r.Manifest, r.Summary = r.Manifest.redacted(known), r.Summary.redacted(known)

@@ -67,7 +67,8 @@ type Summary struct {
 	Best    []Best   `json:"best,omitempty"` // the best arm for each metric in Effects
 }
 
-// Calibration holds the host's basic costs, measured before the first run. It is the content of calibration.json.
+// Calibration holds the host's disk, network and timer latencies, measured before the first run. It is the content of
+// calibration.json.
 type Calibration struct {
 	// FsyncUs is the time to write 512 B and call fdatasync in the data directory.
 	FsyncUs Quantiles `json:"fsync_us"`

@@ -1,6 +1,6 @@
 package result
 
-// FollowersFile is the name of the file of [FollowerStageRow]s.
+// FollowersFile is the name of the file that holds the [FollowerStageRow] records.
 const FollowersFile = "stages_followers.csv"
 
 // StageRow is a row of stages.csv: one sampled proposal at the leader. Times are microseconds since it was proposed, or

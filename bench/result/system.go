@@ -26,7 +26,7 @@ type System struct {
 	DriverCovers  string  `json:"driver_covers"` // what the driver measurements include
 }
 
-// SystemFile returns the name under which a result stores the system file of a system.
+// SystemFile returns the name of a system file's copy in the result directory.
 func SystemFile(system string) string { return "system-" + system + ".yaml" }
 
 // WriteSystemFile stores a system file, with its secrets redacted.

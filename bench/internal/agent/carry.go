@@ -17,14 +17,14 @@ import (
 	"github.com/raftmark/raftmark/internal/child"
 )
 
-// With a load host, the whole benchmark runs on that host. It connects to the other hosts through the process that
-// started it, because only that process has the user's keys:
+// If the load generator runs on a remote host (the load host), the whole benchmark runs there. It connects to the other
+// hosts through the process that started it, because only that process has the user's keys:
 //
 //	this process ──ssh── load host: agent ── raftmark carried
 //	     │  ▲ "reach vm1" ◄─────────────────────┘
 //	     └──ssh── vm1: agent
 
-// attach runs a process with its stdin and stdout connected to the call. Its stderr goes to attachedLog.
+// attach runs a process with its stdin and stdout connected to the call's stream. Its stderr goes to attachedLog.
 func (s *server) attach(call *stream, spec child.Spec) error {
 	if spec.Program == "" {
 		own, err := os.Executable()
@@ -65,8 +65,8 @@ func (s *server) attach(call *stream, spec child.Spec) error {
 const attachedLog = "attached.log"
 
 // Carry runs a job on the host. It starts a process that calls [Carried], sends it the job, and proxies its connections
-// to other hosts until it returns an outcome. seen receives the progress reports. If ctx is canceled, Carry asks the
-// process to stop and still waits for the outcome.
+// to other hosts until it returns an outcome. The callback seen receives the progress reports. If ctx is canceled,
+// Carry asks the process to stop and still waits for the outcome.
 func (c *Client) Carry(
 	ctx context.Context, args []string, job any, o Options, seen func(json.RawMessage),
 ) (outcome json.RawMessage, err error) {

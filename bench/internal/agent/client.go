@@ -44,7 +44,7 @@ type Client struct {
 	program string // path of the executable on the host
 	warning string // set if the executable's version may differ from ours
 	reached time.Time
-	before  busy // interference on the deleted predecessors of this pod
+	before  busy // interference recorded on the pods that this one replaced
 	clock   clock.Clock
 	// clockError is the error bound of the agent's own clock readings.
 	clockError time.Duration
@@ -225,8 +225,8 @@ func (c *claim) Close() error {
 	return errors.Join(err, readErr)
 }
 
-// Claim reserves the wanted ports, or the next free ones, at an address of the host. The agent runs an echo server on
-// each port until held is closed.
+// Claim reserves the requested ports, or the next free ones, at an address of the host. The agent runs an echo server
+// on each port until the caller closes held.
 func (c *Client) Claim(address string, wanted ...int) (ports []int, held io.Closer, err error) {
 	got := claimed{Address: address, Ports: wanted}
 	call, err := c.open("claim", got, &got)

@@ -9,14 +9,14 @@ import (
 )
 
 const (
-	// clockEvery is the interval between samples of a host's clock. Each sample uses the fastest of clockReads round
-	// trips.
+	// clockEvery is the interval between samples of a host's clock. Each sample takes clockReads round trips and keeps
+	// the fastest.
 	clockEvery = 500 * time.Millisecond
 	clockReads = 8
 	// clockFirst is the number of round trips for the first sample.
 	clockFirst = 32
-	// clockDrift bounds the relative drift of two clocks. Quartz stays within 50 ppm, and time synchronization may
-	// temporarily slew a clock by up to 500 ppm.
+	// clockDrift bounds the relative drift of two clocks. A quartz oscillator stays within 50 ppm, and time
+	// synchronization may temporarily slew a clock by up to 500 ppm.
 	clockDrift = 500e-6
 )
 

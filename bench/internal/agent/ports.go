@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	// portTries is the number of consecutive ports to try, starting at the wanted one.
+	// portTries is the number of consecutive ports to try, starting at the requested port.
 	portTries = 100
 	// reachWithin is the timeout for connecting to a port, and for each reply from it.
 	reachWithin = 3 * time.Second
@@ -72,7 +72,7 @@ type claimed struct {
 	Ports   []int  `json:"ports"`
 }
 
-// claim reserves the wanted ports, or the next free ones, and runs echo servers on them until the call is closed.
+// claim reserves the requested ports, or the next free ones, and runs echo servers on them until the call is closed.
 func (s *server) claim(call *stream, wanted claimed) error {
 	var held []io.Closer
 	defer func() {

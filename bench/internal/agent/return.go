@@ -83,7 +83,7 @@ func (c *Client) Delete(ctx context.Context) (commanded, gone time.Duration, err
 			cancel(err)
 		}
 	}()
-	// All processes of a pod exit at the same instant, so the node was alive as long as the agent responded.
+	// All processes of a pod exit at the same instant, so the node was running for as long as the agent responded.
 	var word [8]byte
 	for err == nil {
 		gone = c.clock.Now()
@@ -98,7 +98,7 @@ func (c *Client) Delete(ctx context.Context) (commanded, gone time.Duration, err
 		<-ordered
 	}
 	if ctx.Err() != nil {
-		_ = c.call("keep", c.kept.Load(), nil) // fails if the deletion did take effect
+		_ = c.call("keep", c.kept.Load(), nil) // fails if the pod was deleted despite the cancellation
 		return 0, 0, c.wrapError(podDelete, context.Cause(ctx))
 	}
 	<-c.Lost()

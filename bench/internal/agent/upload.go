@@ -112,7 +112,8 @@ const (
 
 // The parts of the bootstrap script. They contain no single quotes or newlines, so any login shell can pass them to sh.
 const (
-	// The echo terminates any partial line that the login scripts printed. $w is the data directory, if one was given.
+	// The echo command terminates any partial line that the login scripts printed. $w is the data directory, if one was
+	// given.
 	scriptStart = `echo; s=$(uname -sm); u=raftmark-$(id -u); c=${XDG_CACHE_HOME:-$HOME/.cache}/raftmark; ` +
 		`w=$1; case $w in "~"|"~/"*) w=$HOME${w#"~"};; esac; `
 	// writable creates a directory and checks that it is writable. Under a shared parent such as /tmp, it also checks the

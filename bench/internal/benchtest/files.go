@@ -29,7 +29,7 @@ func (f Files) Root(t *testing.T) string {
 	return root
 }
 
-// Documented checks that a violated validity condition produced exactly one message, and that the documentation file
+// Documented checks that a violated validity condition produced exactly one message, and that the given documentation
 // page lists that message in a table row.
 func Documented(t *testing.T, page, name, broken string, verdict any, said []string) {
 	t.Helper()

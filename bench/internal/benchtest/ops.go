@@ -6,8 +6,8 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// Ops returns one write per millisecond in [from, to), each with a latency of 0.5 ms. The callback end may modify each
-// entry.
+// Ops returns one write per millisecond in [from, to), each with a latency of 0.5 ms. The given callback may modify
+// each entry.
 func Ops(from, to time.Duration, end func(e *loadgen.Entry)) []loadgen.Entry {
 	var entries []loadgen.Entry
 	for at := from; at < to; at += time.Millisecond {

@@ -45,7 +45,7 @@ var errNotAnswered = fmt.Errorf("commands were not answered within %v", closedDr
 // closedPoint measures one concurrency level: n proposers, each with one command in flight. The measurement window
 // starts after the warm-up and lasts for duration. Throughput counts the commands applied in the window. Latency covers
 // all commands proposed in the window, so that the slowest are included. Failed commands are counted and retried. If
-// nothing is committed or commands time out, the point's Why field gives the reason. An error is returned only if ctx
+// nothing is committed or commands time out, the result's Why field gives the reason. An error is returned only if ctx
 // is done. CPU time and allocations cover the whole process: all nodes and the loop itself.
 //
 // If saturate is set, n is the maximum number of proposers; see closedLoop.queued. The second result is the ratio of
@@ -89,7 +89,7 @@ func closedPoint(
 	return point, 1000 * point.P50Us / float64(max(1, loop.fastest.Load())), nil
 }
 
-// closedLoop is the state shared by the workers of one point.
+// closedLoop is the state shared by the workers at one concurrency level.
 type closedLoop struct {
 	proposer proposer
 	batch    int // commands per proposal
@@ -202,7 +202,7 @@ func (l *closedLoop) fail(err error) {
 	}
 }
 
-// point summarizes the loop. If nothing was committed, it omits latencies and costs.
+// point summarizes the loop. If nothing was committed, it omits latencies and resource usage.
 func (l *closedLoop) point(n int, duration time.Duration, before, after resources) result.ClosedPoint {
 	point := result.ClosedPoint{Proposers: n, PayloadBytes: l.payload, Failed: l.failed}
 	if l.batch > 1 {

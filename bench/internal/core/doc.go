@@ -1,10 +1,10 @@
-// Package core is the experiment that measures a replicated log without network clients. All nodes run in this process,
-// and commands are proposed directly. The same loops can measure other systems.
+// Package core benchmarks a replicated log without network clients. All nodes run in this process, and commands are
+// proposed directly. Any implementation of [System] can be measured.
 //
-//	System ──► closed loop: n proposers, each with one command in flight ──► throughput, costs
+//	System ──► closed loop: n proposers, each with one command in flight ──► throughput, CPU time, allocations
 //	       ──► open loop: commands at a constant rate ──► response time
-//	       ──► stops: the leader is killed under an open loop ──► outage
+//	       ──► failover trials: the leader is killed under an open loop ──► outage
 //
-// A point is the measurement at one concurrency level or rate. If one system cannot sustain a rate, only its point gets
-// a warning. If no system can sustain that rate, the result is invalid.
+// If a system cannot sustain an open-loop rate, its measurement at that rate gets a warning. If no system can sustain
+// the rate, the result reports overload, unless a run was invalid for another reason.
 package core

@@ -144,7 +144,7 @@ func (k *Kind) candidate(s scenario.Scenario) (Candidate, error) {
 	}
 }
 
-// runClosed measures all points of the closed loop.
+// runClosed measures the closed loop at each concurrency level and payload size.
 func (k *Kind) runClosed(ctx context.Context, arm *experiment.Arm, number int, system System) error {
 	closed := arm.Scenario.Closed
 	if _, ok := system.(batcher); closed.Batch > 1 && !ok {
@@ -180,7 +180,7 @@ func (k *Kind) runClosed(ctx context.Context, arm *experiment.Arm, number int, s
 	return nil
 }
 
-// closedNote formats a closed-loop point for the progress output.
+// closedNote formats a closed-loop measurement for the progress output.
 func closedNote(p result.ClosedPoint) string {
 	if p.Why != "" {
 		return p.Why

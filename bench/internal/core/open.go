@@ -65,7 +65,7 @@ func (k *Kind) openLoad(s scenario.Scenario, rate scenario.Rate, number int) loa
 	}
 }
 
-// runOpen measures the points of the open loop.
+// runOpen measures the open loop at each configured rate.
 func (k *Kind) runOpen(ctx context.Context, arm *experiment.Arm, number int, system System) error {
 	s := arm.Scenario
 	if s.Open == nil {
@@ -89,8 +89,8 @@ func (k *Kind) runOpen(ctx context.Context, arm *experiment.Arm, number int, sys
 		}
 		stats := histograms.Stats()
 		stats.Self = generator.Self()
-		// If a system cannot keep up, or starves the generator, only its own point gets warnings. The whole result fails only
-		// if no arm sustains the rate; see unsustainedRates.
+		// If a system cannot keep up, or starves the generator, only that measurement gets warnings. The whole result fails
+		// only if no arm sustains the rate; see unsustainedRates.
 		reasons := k.Host.Check(stats)
 		result.AttributeOverload(reasons)
 		sums.missed[rate] = append(sums.missed[rate], reasons...)
@@ -117,7 +117,7 @@ func (k *Kind) runOpen(ctx context.Context, arm *experiment.Arm, number int, sys
 
 func openLoopAt(rate scenario.Rate) string { return "open loop of " + rate.String() }
 
-// judgeTail warns if the p99.9 is far above the p99. That is a property of the system, so the point stays valid.
+// judgeTail warns if the p99.9 is far above the p99. That is a property of the system, so the measurement stays valid.
 func judgeTail(a *experiment.Arm, run int, rate scenario.Rate, p result.OpenPoint) {
 	if p.Held > 0 && p.Cliff() {
 		a.Report(finding.TailCliff, run, finding.Values{finding.At: openLoopAt(rate), "ratio": *p.Tail(), "limit": p.TailMax})

@@ -23,7 +23,7 @@ type stopTrial struct {
 	command, effect, heal, end time.Duration // on the experiment's clock
 }
 
-// runStops repeatedly stops the leader under a continuous open loop. Outages are attributed to trials afterwards, from
+// runStops repeatedly kills the leader under a continuous open loop. Outages are attributed to trials afterwards, from
 // the acknowledgements.
 func (k *Kind) runStops(ctx context.Context, arm *experiment.Arm, number int, system System) error {
 	plan := arm.Scenario.Stops
@@ -69,7 +69,7 @@ func (k *Kind) runStops(ctx context.Context, arm *experiment.Arm, number int, sy
 	return nil
 }
 
-// stopLeader runs one trial. On return, there is a leader and the stopped node has caught up. Otherwise the next stop
+// stopLeader runs one trial. On return, there is a leader and the killed node has caught up. Otherwise the next kill
 // would break the quorum, and its outage would measure a node's log replay.
 func (k *Kind) stopLeader(
 	ctx context.Context, system System, recent *observe.Recent, settle time.Duration,

@@ -39,7 +39,7 @@ type SystemOptions struct {
 	// Heartbeat is the heartbeat interval. ElectionMin and ElectionMax bound the election timeout. A system uses the
 	// nearest values that it supports, and records them in Candidate.Settings. Required.
 	Heartbeat, ElectionMin, ElectionMax time.Duration
-	// Keep makes each node record its applied commands, for tests. It costs memory and time. Default false.
+	// If Keep is set, each node records its applied commands, for tests. It costs memory and time. Default false.
 	Keep bool
 }
 
@@ -88,7 +88,7 @@ func (s raftmarkSystem) Leader(ctx context.Context) (uint64, error) {
 	return uint64(node.Replica().Status().ID), nil
 }
 
-// floorSystem adapts the baseline log to System. Its leader is fixed.
+// floorSystem adapts the baseline, a replicated log without Raft, to System. Its leader is fixed.
 type floorSystem struct{ *floor.Log }
 
 func (floorSystem) Leader(context.Context) (uint64, error) { return 1, nil }

@@ -18,7 +18,8 @@ import (
 	"github.com/raftmark/raftmark/raft/replica"
 )
 
-// covers reports whether t falls within the operational scenario, excluding backlog steps. It is false if c is nil.
+// covers reports whether t falls within the operational scenario, excluding bulk-load (backlog) steps. It is false if c
+// is nil.
 func (c *record) covers(t time.Duration) bool {
 	if c == nil || len(c.segments) == 0 || t < c.segments[0].from || t >= c.end {
 		return false
@@ -66,8 +67,9 @@ func (r *courseRun) Record(a *experiment.Arm) {
 	r.kind.courses[a] = append(r.kind.courses[a], course)
 }
 
-// segmentOf summarizes a segment. A control segment must meet the validity conditions of a steady phase. Other segments
-// may fall short of the offered rate, but the load generator must not be the cause of their latency.
+// segmentOf summarizes a segment. A control segment, in which no step runs, must meet the validity conditions of a
+// steady phase. Other segments may fall short of the offered rate, but the load generator must not be the cause of
+// their latency.
 func segmentOf(
 	o observe.Observations, s segmentRecord, arm observe.Clock, host *hostwatch.Meter,
 ) (result.Segment, []result.Finding) {

@@ -1,7 +1,7 @@
 // Package course runs operational scenarios (courses): fixed sequences of steps under a constant load.
 //
 //	members             steady ──► add 4, 5 ──► caught up ──► promote ──► add 6 ──► caught up
-//	                           ──► promote 6, remove 1, 2, 3 ──► stop these ──► control
+//	                           ──► promote 6, remove 1, 2, 3 ──► stop 1, 2, 3 ──► control
 //	snapshot-catch-up   steady ──► kill a follower ──► backlog ──► control ──► start it ──► caught up ──► control
 //
 // Each step is measured until the next one starts: its duration, the longest outage, the time without a leader, and the

@@ -134,7 +134,7 @@ func (r *courseRun) judgeRestarts(restarts []result.Restart) {
 // returnPoll is the interval for polling a restarted follower.
 const returnPoll = 10 * time.Millisecond
 
-// runSnapshot stops a follower, commits the backlog, and starts the follower again.
+// runSnapshot stops a follower, commits a backlog of writes, and starts the follower again.
 func (r *courseRun) runSnapshot(ctx context.Context) error {
 	c := &catchUpRecord{start: observe.Never, answers: observe.Never, caughtUp: observe.Never}
 	r.course.catchUp = c
@@ -162,7 +162,8 @@ func (r *courseRun) runSnapshot(ctx context.Context) error {
 		return err
 	}
 	r.endStep(r.Clock.Now())
-	// Let the state machines flush and compact the backlog, which would otherwise distort the control segment.
+	// Let the state machines flush and compact the backlog, which would otherwise distort the control measurement that
+	// follows.
 	r.Begin(observe.PhaseSettle)
 	if err := r.coursePause(ctx); err != nil {
 		return err

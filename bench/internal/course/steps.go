@@ -61,7 +61,7 @@ type stepRecord struct {
 type segmentRecord struct {
 	name     string
 	from, to time.Duration
-	control  bool // a control segment, in which no step ran
+	control  bool // no step ran, so the segment serves as a control
 }
 
 // catchUpRecord describes the restart and catch-up of a follower.
@@ -110,7 +110,7 @@ func (r *courseRun) runCourse(ctx context.Context) error {
 	return err
 }
 
-// preload commits the backlog for an operational scenario that starts with data.
+// preload commits the initial writes of an operational scenario that starts with data.
 func (r *courseRun) preload(ctx context.Context) error {
 	c := r.Scenario.Course
 	if c.Kind == scenario.CourseSnapshot || c.Backlog.Entries == 0 {
@@ -306,7 +306,7 @@ func (r *courseRun) Do(ctx context.Context) error {
 // Whole reports whether all operations at the given time are stored, rather than a sample.
 func (r *courseRun) Whole(at time.Duration) bool { return r.course.covers(at) }
 
-// Summarise adds the operational scenarios to the common cluster summary.
+// Summarise adds the results of the operational scenarios to the common cluster summary.
 func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) {
 	k.Clusters.Summarise(arm, sum)
 	sum.Courses = k.courses[arm]

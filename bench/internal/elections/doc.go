@@ -1,3 +1,3 @@
-// Package elections reproduces Figure 16 of the Raft paper. Package election runs the simulation, and this package
-// writes its result directory. It starts no processes.
+// Package elections reproduces Figure 16 of the Raft paper. It runs the simulation that package election implements,
+// and writes the result directory. It starts no processes.
 package elections

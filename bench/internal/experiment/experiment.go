@@ -50,7 +50,8 @@ type Experiment struct {
 	Ops       *result.OpsWriter
 	Intervals *result.IntervalsWriter
 
-	// Runs is the total number of runs, for progress reports. It sums over all arms, unless each run covers every arm.
+	// Runs is the total number of runs, for progress reports. Each arm's runs count separately, unless a single run
+	// measures all arms.
 	Runs int
 	// Again is the number of runs that may still be repeated because of host interference.
 	Again int
@@ -63,8 +64,9 @@ type Experiment struct {
 // ErrAgain is returned by a run that recorded nothing and must be repeated.
 var ErrAgain = errors.New("the run will be repeated")
 
-// Replace reports whether a run should be repeated because of the host interference listed in why. If so, it decrements
-// Again and adds a note to the arm. summary describes the measurements of the discarded run, for that note.
+// Replace reports whether a run should be repeated because of host interference, which the parameter why describes. If
+// so, it decrements e.Again and adds a note to the arm. summary describes the measurements of the discarded run, for
+// that note.
 func (e *Experiment) Replace(arm *Arm, run int, why []result.Finding, summary string, values finding.Values) bool {
 	if e.Again == 0 || len(why) == 0 {
 		return false
@@ -147,8 +149,9 @@ type slot struct {
 	arm int
 }
 
-// order interleaves the runs so that drift in host performance affects all arms equally (rule R18). Each round runs
-// every arm once. Every second round is reversed (ABBA), and the order rotates by one arm after each pair of rounds.
+// order interleaves the runs so that drift in host performance affects all arms equally (see R18 in
+// docs/explanation/methodology.md). Each round runs every arm once. Every second round is reversed (ABBA), and the
+// order rotates by one arm after each pair of rounds.
 func order(arms, runs int) []slot {
 	slots := make([]slot, 0, arms*runs)
 	for run := range runs {
@@ -181,7 +184,7 @@ type Arm struct {
 	Followers []result.FollowerStageRow
 	Chains    []result.LogChain
 
-	Findings []result.Finding // their Arm field is not set yet
+	Findings []result.Finding // Finding.Arm is filled in later
 
 	// KeepData is set by a run to keep the nodes' logs and data in the result directory.
 	KeepData bool

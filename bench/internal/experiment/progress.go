@@ -174,7 +174,7 @@ func (p *Progress) left(elapsed time.Duration) time.Duration {
 	return max(mean-(elapsed-p.runBegan), 0) + mean*time.Duration(p.update.Runs-p.update.Run)
 }
 
-// BeginRun records the start of a run of an arm.
+// BeginRun records that an arm has started a run.
 func (p *Progress) BeginRun(arm string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

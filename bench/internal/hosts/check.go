@@ -27,7 +27,7 @@ type Found struct {
 	Trips [][]time.Duration
 	// Missing lists the unmet requirements that prevent the benchmark from running.
 	Missing []string
-	// Warnings reports host names that refer to the same host.
+	// Warnings has an entry for each host that is listed under several names.
 	Warnings []string
 }
 

@@ -20,7 +20,7 @@ type Hosts struct {
 	kept   map[string]bool // directories to keep, as HOST:DIR
 }
 
-// Open starts an agent on each of the named hosts: see [agent.ParseHost].
+// Open starts an agent on each of the named hosts; see [agent.ParseHost].
 func Open(ctx context.Context, names []string, o agent.Options) (*Hosts, error) {
 	all, err := Parse(names)
 	if err != nil {
@@ -72,7 +72,7 @@ func (h *Hosts) each(do func(i int, c *agent.Client) error) error {
 	return errors.Join(errs...)
 }
 
-// ExpectReturn verifies that all hosts are pods that are recreated after a deletion: see [agent.Client.ExpectReturn].
+// ExpectReturn verifies that all hosts are pods that are recreated after a deletion; see [agent.Client.ExpectReturn].
 func (h *Hosts) ExpectReturn(ctx context.Context) error {
 	return h.each(func(_ int, c *agent.Client) error { return c.ExpectReturn(ctx) })
 }
@@ -108,7 +108,7 @@ func (h *Hosts) Kept() []string {
 	return slices.Sorted(maps.Keys(h.kept))
 }
 
-// Busy updates the host descriptions in known with the interference that each host has observed.
+// Busy updates the given host descriptions with the interference that each host has observed.
 func (h *Hosts) Busy(known []result.Host) error {
 	return h.each(func(i int, c *agent.Client) error {
 		now, err := c.Facts()

@@ -87,7 +87,7 @@ func (p *Place) Run(id raft.NodeID, s child.Spec) (child.Running, error) {
 	return p.hosts.of(uint64(id)).Start(s)
 }
 
-// Start always fails: it applies only to placements that share this host's file system.
+// Start always returns an error, because it applies only to placements that share this host's file system.
 func (p *Place) Start(id raft.NodeID, _ *exec.Cmd) error {
 	return fmt.Errorf("node %d runs on another host", id)
 }
@@ -122,7 +122,7 @@ func (p *Place) Clock(id raft.NodeID) func(at time.Duration) (here, bound time.D
 	return p.hosts.of(uint64(id)).Here
 }
 
-// Delete deletes the pod that runs a node: see [agent.Client.Delete].
+// Delete deletes the pod that runs a node; see [agent.Client.Delete].
 func (p *Place) Delete(ctx context.Context, id raft.NodeID) (commanded, gone time.Duration, err error) {
 	return p.hosts.of(uint64(id)).Delete(ctx)
 }

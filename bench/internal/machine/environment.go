@@ -50,8 +50,8 @@ func processorOf(cpuinfo string) string {
 	return strings.Join(kinds, " + ")
 }
 
-// armCore names the cores that are common in servers, single-board clusters and virtual machines on a Mac. Other cores
-// are identified by their numbers.
+// armCore returns the name of an ARM core. It knows the cores that are common in servers, single-board clusters and
+// virtual machines on a Mac. Other cores are identified by their numbers.
 func armCore(maker, part string) string {
 	switch maker + " " + part {
 	case "0x41 0xd03":

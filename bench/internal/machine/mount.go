@@ -7,21 +7,20 @@ import (
 	"strings"
 )
 
-// Mount is a line of /proc/self/mountinfo: proc(5).
+// Mount is a line of /proc/self/mountinfo; see proc(5).
 //
 //	36 35 98:0 /root /mnt rw,noatime shared:1 - ext3 /dev/sda1 rw,errors=continue
-//	│  │  │    │     │    │          │        │ │    │         └ options of the file system
-//	│  │  │    │     │    │          │        │ │    └ source
-//	│  │  │    │     │    │          │        │ └ kind
-//	│  │  │    │     │    │          └ optional fields, ended by a hyphen
-//	│  │  device     point options of the mount
+//	      (1)  (2)   (3)  (4)        (5)        (6)  (7)       (8)
+//
+// The fields are (1) the device number, (2) the root, (3) the mount point, (4) the mount options, (5) optional fields,
+// terminated by a hyphen, (6) the filesystem type, (7) the mount source and (8) the superblock options.
 type Mount struct {
 	Device, Point, Kind, Source string
-	Options                     []string // both mount and file system options
+	Options                     []string // both mount options and superblock options
 	root                        string   // the directory of the file system that is mounted at Point
 }
 
-// Option returns the value of name=value, or "".
+// Option returns the value of the named mount option, or "" if it is not set.
 func (m Mount) Option(name string) string {
 	for _, o := range m.Options {
 		if value, ok := strings.CutPrefix(o, name+"="); ok {

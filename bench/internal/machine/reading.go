@@ -239,7 +239,8 @@ func (l Limits) since(before Limits) (events []result.Finding) {
 	return events
 }
 
-// Exhausted returns a finding if the CPU quota throttled too much of a run's steady phase (rule R16).
+// Exhausted returns a finding if the CPU quota throttled too much of a run's steady phase (see R16 in
+// docs/explanation/methodology.md).
 func (l Limits) Exhausted(before Limits, run int) []result.Finding {
 	share := l.throttledSince(before)
 	if share <= throttledMax {

@@ -10,6 +10,7 @@
 //
 // # Invariants
 //
-//  1. Outages are computed from acknowledgements only, never from timeouts or latencies (trap T12).
+//  1. Outages are computed from acknowledgements only, never from timeouts or latencies (see T12 in
+//     docs/explanation/methodology.md).
 //  2. An unsuccessful operation never lowers a latency, a latency debt or an outage.
 package observe

@@ -34,7 +34,7 @@ func Inflated(findings []result.Finding) (lowest string) {
 	return lowest
 }
 
-// In returns copies of the findings, tagged with the run number and the values in scope, such as the trial number.
+// In returns copies of the findings, tagged with the run number and any further context, such as the trial number.
 func In(run int, scope finding.Values, findings ...result.Finding) (located []result.Finding) {
 	for _, f := range findings {
 		values := maps.Clone(f.Values)

@@ -43,8 +43,8 @@ type Gap struct {
 	Open     bool // no acknowledgement ended the gap, so To is a lower bound
 }
 
-// Closed extends an open gap to the next acknowledgement, if there is one. The load continues after a trial, so an
-// acknowledgement may arrive later.
+// Closed extends a gap that is still open to the next acknowledgement, if there is one. The load continues after a
+// trial, so an acknowledgement may arrive later.
 func (o Observations) Closed(g Gap) Gap {
 	if ack := o.FirstAck(g.To, loadgen.Forever); ack != Never {
 		return Gap{From: g.From, To: ack}
@@ -110,7 +110,7 @@ func (o Observations) LastAck(t time.Duration) time.Duration {
 
 // Outage returns the longest gap between consecutive acknowledgements that overlaps [from, to]. The first gap starts at
 // the last acknowledgement at or before from, or at from if there is none. Only acknowledgements count, not latencies
-// or timeouts (trap T12). A gap that extends to the end of the range is open.
+// or timeouts (see T12 in docs/explanation/methodology.md). A gap that extends to the end of the range is open.
 func (o Observations) Outage(from, to time.Duration) Gap {
 	first := sort.Search(len(o.acks), func(i int) bool { return o.acks[i] > from })
 	last := from
@@ -171,8 +171,8 @@ func (o Observations) Recovery(since, from, to time.Duration) time.Duration {
 // kill, most of the in-flight operations have an unknown outcome.
 //
 // The latency debt, in operation-seconds, is the sum of max(0, response - baseline). An unsuccessful operation accrues
-// debt until the next acknowledgement, when a retry could have succeeded. Fast errors thus never reduce the debt (rule
-// R5).
+// debt until the next acknowledgement, when a retry could have succeeded. Fast errors thus never reduce the debt (see
+// R5 in docs/explanation/methodology.md).
 //
 // Note: from is when the fault was requested, not when it took effect. A dying process closes its connections before it
 // exits, so counting from the exit would leave those operations out of every trial.
@@ -195,8 +195,8 @@ func (o Observations) Tally(since, from, to time.Duration) (byOutcome [loadgen.S
 	return byOutcome, debt
 }
 
-// Turmoil summarizes a period [from, to] that may contain several elections. rounds is the number of campaigns. terms
-// is the difference between the highest term with a commit and the initial term.
+// Turmoil summarizes the leader changes in a period [from, to] that may contain several elections. rounds is the number
+// of campaigns. terms is the difference between the highest term with a commit and the initial term.
 func (o Observations) Turmoil(term uint64, from, to time.Duration) (rounds, terms int) {
 	for _, event := range o.Events {
 		switch {
@@ -245,7 +245,7 @@ func (e *Event) Note() string {
 	return ""
 }
 
-// Election describes a leader change, as reported by the nodes (rule R12).
+// Election describes a leader change, as reported by the nodes (see R12 in docs/explanation/methodology.md).
 type Election struct {
 	Detect, Elect, Commit time.Duration
 	Rounds                int
@@ -265,8 +265,8 @@ const (
 // recentMax is the number of acknowledgements that Recent keeps. It must cover a trial's recovery window at any rate.
 const recentMax = 1 << 18
 
-// Recent is a Recorder that keeps the latest acknowledgements, so that the run loop can detect when a cluster serves
-// again. Published results are computed afterwards from the full trace.
+// Recent is a loadgen.Recorder that keeps the latest acknowledgements, so that the run loop can detect when a cluster
+// serves again. Published results are computed afterwards from the full trace.
 type Recent struct {
 	mu   sync.Mutex
 	ring [recentMax]acknowledgement
@@ -326,7 +326,7 @@ type acknowledgement struct {
 	write          bool
 }
 
-// WindowNote is a Recorder that stores only the measurement window.
+// WindowNote is a loadgen.Recorder that stores only the measurement window.
 type WindowNote struct {
 	mu       sync.Mutex
 	from, to time.Duration

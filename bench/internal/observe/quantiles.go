@@ -9,7 +9,8 @@ import (
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
-// QuantilesOf returns the quantiles of values. It omits those for which the sample is too small (rule R9).
+// QuantilesOf returns the quantiles of values. A quantile is omitted if the sample is too small to estimate it (see R9
+// in docs/explanation/methodology.md).
 func QuantilesOf(values []float64) result.Quantiles {
 	sorted := slices.Sorted(slices.Values(values))
 	n := len(sorted)
@@ -29,8 +30,8 @@ func QuantilesOf(values []float64) result.Quantiles {
 	return q
 }
 
-// HistogramQuantiles returns the quantiles of a nanosecond histogram in microseconds. It omits those for which the
-// sample is too small (rule R9).
+// HistogramQuantiles returns the quantiles of a nanosecond histogram in microseconds. A quantile is omitted if the
+// sample is too small to estimate it (see R9 in docs/explanation/methodology.md).
 func HistogramQuantiles(h *hdrhistogram.Histogram) result.Quantiles {
 	if h == nil || h.TotalCount() == 0 {
 		return result.Quantiles{}

@@ -7,8 +7,8 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// stageGroupMin is the minimum number of proposals for publishing a group's means. It equals the minimum sample for a
-// median's confidence interval (rule R9).
+// stageGroupMin is the minimum number of proposals that a group needs before its means are reported. It equals the
+// minimum sample for a median's confidence interval (see R9 in docs/explanation/methodology.md).
 const stageGroupMin = 6
 
 // stageGroup is a range of latency ranks: [from*n, to*n) among n proposals.

@@ -20,7 +20,7 @@ type StageSample struct {
 	followers []followerSample
 	// clockErrorUs bounds the difference between two nodes' clocks.
 	clockErrorUs float64
-	// keptAfter is the index after which all responding nodes still retained their traces. Earlier proposals are omitted.
+	// All responding nodes still had their traces for the indexes above keptAfter. Earlier proposals are omitted.
 	keptAfter uint64
 }
 

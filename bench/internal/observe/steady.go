@@ -12,7 +12,8 @@ import (
 )
 
 // steadyDrift and steadyDriftMin bound the latency drift of a steady phase. Each half of the phase is summarized by the
-// median of its per-second medians. The two halves must differ by less than this factor or by less than this duration.
+// median of its per-second medians. The two halves must differ by less than a factor of steadyDrift, or by less than
+// steadyDriftMin.
 const (
 	steadyDrift    = 2.0
 	steadyDriftMin = 2 * time.Millisecond
@@ -33,9 +34,9 @@ type Steady struct {
 // NewSteady returns an empty Steady.
 func NewSteady() *Steady { return &Steady{Histograms: loadgen.NewHistograms()} }
 
-// Add records the steady phase of one run, [from, to), and checks its validity conditions (rule R16). Each run is
-// checked separately, because pooling would hide a bad run. self describes the load generator's process; it is nil if
-// the run did not finish.
+// Add records the steady phase of one run, [from, to), and checks its validity conditions (see R16 in
+// docs/explanation/methodology.md). Each run is checked separately, because pooling would hide a bad run. The parameter
+// self describes the load generator's process; it is nil if the run did not finish.
 func (s *Steady) Add(run int, entries []loadgen.Entry, from, to time.Duration, self *loadgen.Self) {
 	one := s.Window(entries, from, to)
 	one.Self = self
@@ -53,8 +54,8 @@ func (s *Steady) Add(run int, entries []loadgen.Entry, from, to time.Duration, s
 	s.findings = append(s.findings, In(run, nil, findings...)...)
 }
 
-// censoring returns finding values for a phase with unacknowledged operations: whether any were abandoned, and the p50
-// and p99 of the time that clients waited.
+// censoring returns the parameters of a finding about unacknowledged operations: whether any were abandoned, and the
+// p50 and p99 of the time that clients waited.
 func censoring(entries []loadgen.Entry, from, to time.Duration) finding.Values {
 	values, waited := finding.Values{}, []int64{}
 	for i := range entries {
@@ -122,7 +123,8 @@ func (s *Steady) Sums() *result.Steady {
 	}
 }
 
-// DriftOf compares the two halves of a phase by their per-second medians (rule R6). It returns nil if they agree.
+// DriftOf compares the two halves of a phase by their per-second medians (see R6 in docs/explanation/methodology.md).
+// It returns nil if they agree.
 func DriftOf(entries []loadgen.Entry, from, to time.Duration) []result.Finding {
 	seconds := int((to - from) / time.Second)
 	if seconds < 2 {

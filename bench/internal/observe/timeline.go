@@ -58,8 +58,9 @@ func (p *PhaseLog) at(t time.Duration) string {
 	return p.spans[i].name
 }
 
-// Timeline returns all bins of a run, including empty ones (trap T10). Offered and Shed are binned by intended start,
-// and the other outcomes by completion time. InFlight is the count at the end of the bin.
+// Timeline returns all bins of a run, including empty ones (see T10 in docs/explanation/methodology.md). Offered and
+// Shed are binned by intended start, and the other outcomes by completion time. InFlight is the count at the end of the
+// bin.
 func Timeline(entries []loadgen.Entry, phases *PhaseLog, arm Clock, from, to time.Duration) []result.TimelineBin {
 	n := int((to - from + BinWidth - 1) / BinWidth)
 	bins := make([]result.TimelineBin, n)
@@ -125,8 +126,8 @@ type Clock struct {
 	offset time.Duration // arm = host - offset
 }
 
-// Next returns the clock for a new run. The run's start time is from on the host's clock and armFrom on the arm's
-// clock.
+// Next returns the clock for a new run. The parameters from and armFrom are the run's start time on the host's clock
+// and on the arm's clock, respectively.
 func (c Clock) Next(from, armFrom time.Duration) Clock {
 	c.offset = from - armFrom
 	return c
@@ -140,8 +141,9 @@ func (c Clock) Us(at time.Duration) int64 {
 	return (at - c.offset).Microseconds()
 }
 
-// intervalWidth is the time covered by one line of intervals.hlog (rule R7). It is long enough to yield a latency
-// distribution at a few hundred operations per second, and short enough to isolate an outage.
+// intervalWidth is the time covered by one line of intervals.hlog (see R7 in docs/explanation/methodology.md). It is
+// long enough to yield a latency distribution at a few hundred operations per second, and short enough to isolate an
+// outage.
 const intervalWidth = 250 * time.Millisecond
 
 // class is the key of a histogram.

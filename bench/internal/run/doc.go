@@ -3,7 +3,7 @@
 //
 //	Clusters ──a run──► start ──► ready ──► Procedure.Do ──► collect events ──► check writes, histories, logs
 //	                                            │
-//	           UnderLoad: warm-up │ steady │ the kind's steps │ drain       one load schedule throughout
+//	           UnderLoad: warm-up │ steady │ experiment steps │ drain       under one continuous load
 //
 // Each kind of experiment supplies a [Procedure]. If a run fails, its partial results are recorded.
 package run

@@ -20,7 +20,8 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// lab is the network lab of placement netns: one network namespace per node, connected by a network emulator.
+// lab is the network lab that the placement "netns" uses: one network namespace per node, connected by a network
+// emulator.
 type lab struct {
 	*netlab.Lab
 	configured time.Duration   // configured round-trip time of the slowest link

@@ -67,7 +67,7 @@ func lossesText(sent []time.Duration, actions []Action) string {
 	return strings.Join(parts, ", ")
 }
 
-// named returns the examples of lost writes to include in the result.
+// named returns the lost writes that are listed as examples in the result.
 func (r *Run) named(examples []string) []string {
 	if scenario.Foreign(r.Scenario) {
 		return examples[:min(len(examples), lossesNamed)]

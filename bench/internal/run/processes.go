@@ -230,7 +230,7 @@ type NodeStatus struct {
 	SnapshotBytes uint64 // received since the process started
 
 	writes       uint64                  // synced log writes since the process started
-	messagesSent uint64                  // to other nodes, on all lanes
+	messagesSent uint64                  // to other nodes, of all message types
 	socket       transport.SocketMetrics // zero if the transport has no socket metrics
 }
 

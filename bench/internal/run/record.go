@@ -25,7 +25,7 @@ type record struct {
 	*experiment.Arm
 	steady     *observe.Steady
 	steps      []result.SteadyStep
-	wire       wireCost           // transport cost of the steady phases
+	wire       wireCost           // network traffic of the steady phases
 	network    []result.Network   // one per run
 	stageClock *result.StageClock // nil if no stages were traced
 	recorded   []Recorded

@@ -59,7 +59,7 @@ type Run struct {
 
 	from, To             time.Duration // on the host's clock
 	SteadyFrom, SteadyTo time.Duration
-	wire                 wireCost // transport cost of the steady phase
+	wire                 wireCost // network traffic of the steady phase
 	network              *result.Network
 	steadyWire           wire.Report // network emulator counters for the steady phase
 	earlierWire          wire.Report // emulator counters at the start, if the emulator predates the run
@@ -88,7 +88,7 @@ type Run struct {
 	cancel  context.CancelCauseFunc
 
 	loads     []*load
-	chainRows []result.LogChain // their Arm field is not set yet
+	chainRows []result.LogChain // LogChain.Arm is filled in later
 }
 
 // Action records an operation that the benchmark performed on the cluster, such as killing a node.
@@ -276,7 +276,8 @@ func (r *Run) noteDropped(statuses []NodeStatus) {
 	}
 }
 
-// judgeEvents invalidates the run if events were dropped, because they may include failover timestamps (rule R12).
+// judgeEvents invalidates the run if events were dropped, because they may include failover timestamps (see R12 in
+// docs/explanation/methodology.md).
 func (r *Run) judgeEvents() {
 	for _, node := range slices.Sorted(maps.Keys(r.dropped)) {
 		r.Report(finding.EventsDropped, finding.Values{"node": node, "events": r.dropped[node]})
@@ -290,8 +291,8 @@ func (r *Run) LoadOptions() loadgen.Options {
 	return o
 }
 
-// UnderLoad applies one continuous load during the warm-up, the steady phase and the subsequent callback. It returns
-// when all operations have completed.
+// UnderLoad applies one continuous load during the warm-up, the steady phase and the given callback, which runs last.
+// It returns when all operations have completed.
 func (r *Run) UnderLoad(ctx context.Context, then func(context.Context) error) (err error) {
 	r.trace = loadgen.NewTrace(r.Seed, scenario.OperationsKeptMax)
 	r.generator, err = loadgen.New(r.LoadOptions(), r.Target, loadgen.Tee(r.trace, r.Recent, &r.window, r.live))

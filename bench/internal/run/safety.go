@@ -25,7 +25,8 @@ const (
 )
 
 // checkSafety reads back every written key. It checks that no acknowledged write was lost, that the client history is
-// linearizable, and that the nodes have the same log and state (rule R21). writeHistories stores the evidence.
+// linearizable, and that the nodes have the same log and state (see R21 in docs/explanation/methodology.md).
+// writeHistories stores the evidence.
 func (r *Run) checkSafety(ctx context.Context) error {
 	r.Progress.Phase("check", 0, 0)
 	if r.Scenario.Machine == "null" {
@@ -60,7 +61,7 @@ func (r *Run) AddLoad(part, name string, trace *loadgen.Trace, o loadgen.Options
 	r.loads = append(r.loads, &load{part: part, name: name, trace: trace, options: o})
 }
 
-// Unchecked adds to the total of acknowledged writes, for writes that are not in any checked history.
+// Unchecked counts acknowledged writes that are not part of any checked history.
 func (r *Run) Unchecked(writes int64) { r.safety.Acked += writes }
 
 // checkLoad reads back the keys of one load and checks its history.
@@ -294,7 +295,7 @@ func (r *Run) chains(ctx context.Context, statuses []NodeStatus) ([]result.LogCh
 // firstDifference bisects to find the first index at which the logs of two nodes differ. It stops early if either node
 // fails to respond.
 func (r *Run) firstDifference(ctx context.Context, a, b *result.LogChain) finding.Values {
-	same, other := a.After, a.Upto // invariant: the logs match through index same, but not through index other
+	same, other := a.After, a.Upto // invariant: the logs match up to "same", and differ by "other"
 	for other-same > 1 {
 		middle := same + (other-same)/2
 		x, errX := r.logChain(ctx, a.Node, a.After, middle)

@@ -20,8 +20,8 @@ import (
 )
 
 const (
-	// recordingsMax bounds the telemetry recordings per arm. Once the limit is reached, the recordings compete for the
-	// last slot, and the one with the slowest operation is kept.
+	// recordingsMax bounds the telemetry recordings per arm. Once the limit is reached, a new recording replaces the last
+	// one only if it contains a slower operation.
 	recordingsMax = 10
 	// profileMax bounds the length of a CPU profile. profileGrace is the extra time allowed for the profile request.
 	profileMax, profileGrace = 30 * time.Second, 10 * time.Second

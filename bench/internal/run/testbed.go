@@ -26,7 +26,8 @@ type productNodes struct {
 	failure error
 }
 
-// startTestbed starts a fresh cluster of system p in dir. The nodes get FUSE disks only if a fault needs them.
+// startTestbed starts a fresh cluster of system p in dir. The nodes get FUSE-backed disks only if a disk fault needs
+// them.
 func startTestbed(
 	ctx context.Context, e *experiment.Experiment, dir string, p product.Product, s scenario.Scenario, seed uint64,
 ) (_ System, err error) {
@@ -54,7 +55,7 @@ func startTestbed(
 	return n, nil
 }
 
-// OnDisks reports whether the nodes of a system file run on FUSE disks.
+// OnDisks reports whether the nodes started from a system file need FUSE-backed disks.
 func OnDisks(s scenario.Scenario) bool {
 	return s.Placement == scenario.PlacementTestbed &&
 		slices.ContainsFunc(s.Faults, func(p scenario.FaultPlan) bool { return testbed.NeedsDisks(p.Kind) })
@@ -86,7 +87,7 @@ func (r *Run) FaultWithin() time.Duration {
 }
 
 // needsLogs reports whether the user needs the servers' logs to understand the run: an operation of the steady phase
-// failed, or a finding other than noise makes the run invalid.
+// failed, or a finding other than measurement noise makes the run invalid.
 func (r *Run) needsLogs(findings []result.Finding) bool {
 	return slices.ContainsFunc(r.Entries, func(e loadgen.Entry) bool {
 		return e.Outcome != loadgen.OK && e.Intended >= r.SteadyFrom && e.Intended < r.SteadyTo

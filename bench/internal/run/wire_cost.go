@@ -45,7 +45,7 @@ type wireCost struct {
 	logCommits, logWrites, leaderWrites uint64 // available even without socket metrics
 }
 
-// noteWire records the transport cost of the steady phase, if it is known.
+// noteWire records the network traffic of the steady phase, if it is known.
 func (r *Run) noteWire(before, after wireReading) {
 	r.noteLogWrites(before, after)
 	if !before.ok || !after.ok || after.commit <= before.commit || after.socket.SendBytes < before.socket.SendBytes {
@@ -98,7 +98,7 @@ func (w wireCost) logWritesPerCommit() *result.LogWrites {
 	}
 }
 
-// perCommit returns the transport cost per commit, or nil if it is unknown.
+// perCommit returns the network traffic per commit, or nil if it is unknown.
 func (w wireCost) perCommit() *result.WirePerCommit {
 	if w.commits == 0 {
 		return nil

@@ -1,12 +1,12 @@
-// Package saturation is the experiment that searches for the knee: the highest rate that a cluster sustains.
+// Package saturation searches for the knee of the latency-throughput curve: the highest rate that a cluster sustains.
 //
 //	rate ──► warm-up │ measure ──► drain ──► next rate ──► ... ──► confirmation ──► fractions of the knee
 //
 // Each rate is measured in a separate open loop with its own keys, on the run's cluster. An attempt has one of three
 // outcomes: held (the rate was sustained), missed, or invalid because of send lag or host interference. If the first
-// attempt at a rate fails, the majority of three attempts decides. The search increases the rate and then bisects, on a
-// grid of rates that all runs and arms share. Each run yields one knee, and the confidence interval is computed over
-// runs.
+// attempt at a rate fails, the rate is tried up to three times and the majority decides. The search increases the rate
+// and then bisects, on a grid of rates that all runs and arms share. Each run yields one knee, and the confidence
+// interval is computed over runs.
 //
 // If saturation.confirm is set, the knee is then adjusted until the cluster sustains it for that duration. Finally, the
 // written keys are read back: all of them, or one in 16 if saturation.confirm is set.

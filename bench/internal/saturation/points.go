@@ -21,7 +21,8 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// shareAttemptsMax is the maximum number of attempts at each fraction of the knee. Only invalid attempts are repeated.
+// shareAttemptsMax is the maximum number of attempts at each fraction of the knee (the highest sustained rate). Only
+// invalid attempts are repeated.
 const shareAttemptsMax = 2
 
 // heldPoint is one attempt to sustain one rate, with its own open loop.
@@ -129,7 +130,7 @@ func (r *search) rest(ctx context.Context) error {
 	return err
 }
 
-// attempt measures and judges a point, and waits for the cluster to settle.
+// attempt measures and evaluates one rate, and waits for the cluster to settle.
 func (r *search) attempt(ctx context.Context, p *heldPoint, length scenario.Duration) (settled bool, err error) {
 	if err := r.hold(ctx, p, time.Duration(length)); err != nil {
 		return false, err
@@ -137,7 +138,7 @@ func (r *search) attempt(ctx context.Context, p *heldPoint, length scenario.Dura
 	p.judge(time.Duration(r.Scenario.Saturation.SLOP99), time.Duration(r.Scenario.Load.LagTolerance), r.Host)
 	short := p.stats.DurationS < 0.9*time.Duration(length).Seconds()
 	if short && p.confirm && p.outcome == result.OutcomeHeld {
-		// The attempt was stopped early as a miss, but later host samples revealed interference.
+		// The attempt was stopped early for missing the SLO, but later host samples revealed interference.
 		p.outcome, p.why = result.OutcomeInvalid, r.Host.Between(p.from, p.to).Disturbances()
 	}
 	line := fmt.Sprintf("%s %s over %.0fs: %s", scenario.Rate(p.rate), p.outcome, p.stats.DurationS,
@@ -154,13 +155,13 @@ func (r *search) attempt(ctx context.Context, p *heldPoint, length scenario.Dura
 	return settled, err
 }
 
-// hold runs an open loop at the point's rate, with its own warm-up, and waits until all operations have completed.
+// hold runs an open loop at the attempt's rate, with its own warm-up, and waits until all operations have completed.
 func (r *search) hold(ctx context.Context, p *heldPoint, length time.Duration) error {
 	o := r.LoadOptions()
 	number := uint64(len(r.points) + 1)
 	o.Rate, o.Warmup = p.rate, time.Duration(r.Scenario.Saturation.Warmup)
 	o.Seed = rand.New(rand.NewPCG(r.Seed, number)).Uint64()
-	o.Workload.KeyPrefix = fmt.Sprintf("%06x.%d:", loadgen.RunID(r.Seed), number) // each point has its own keys
+	o.Workload.KeyPrefix = fmt.Sprintf("%06x.%d:", loadgen.RunID(r.Seed), number) // each attempt has its own keys
 	w := &window{length: length, slo: time.Duration(r.Scenario.Saturation.SLOP99), slowMax: math.MaxInt}
 	if r.kind.Again > 0 {
 		w.host = r.Host
@@ -205,8 +206,8 @@ func (r *search) hold(ctx context.Context, p *heldPoint, length time.Duration) e
 	return cmp.Or(context.Cause(ctx), err)
 }
 
-// measured computes the statistics of a point. If replace is set, it excludes the periods of host interference and adds
-// a note about them.
+// measured computes the statistics of an attempt. If replace is set, it excludes the periods of host interference and
+// adds a note about them.
 func (r *search) measured(p *heldPoint, w *window, replace bool) {
 	if p.from, p.to = w.Window(); w.slowEnd {
 		p.from = max(p.from, p.to-w.length/2) // the period in which the SLO was missed
@@ -275,13 +276,13 @@ func (p *heldPoint) over(slo time.Duration) (over []result.Finding) {
 	}
 	unserved := slices.DeleteFunc(new(hostwatch.Meter).Check(p.stats), func(f result.Finding) bool { return !ofSystem(f) })
 	if over = append(over, unserved...); p.confirm || p.stats.DurationS < (p.to-p.from).Seconds() {
-		return over // skip the drift check: a growing queue fails a confirmation anyway, and excluded periods skew it
+		return over // no drift check: excluded periods skew it, and a confirmation detects a growing queue
 	}
 	return append(over, observe.DriftOf(p.entries, p.from, p.to)...)
 }
 
-// settleSaturated waits until every node has applied the committed entries, so that one point's backlog does not affect
-// the next. A timeout ends the search and invalidates the run.
+// settleSaturated waits until every node has applied the committed entries, so that one attempt's backlog does not
+// affect the next. A timeout ends the search and invalidates the run.
 func (r *search) settleSaturated(ctx context.Context) (bool, error) {
 	r.Begin(observe.PhaseSettle)
 	if err := await.Pause(ctx, scenario.SaturationPause); err != nil {
@@ -302,7 +303,7 @@ func (r *search) settleSaturated(ctx context.Context) (bool, error) {
 	return settled, err
 }
 
-// saturationEntries returns the operations of all points, sorted by intended start. To save memory, each point's
+// saturationEntries returns the operations of all attempts, sorted by intended start. To save memory, each attempt's
 // entries become a subslice of the result.
 func (r *search) saturationEntries() []loadgen.Entry {
 	n := 0
@@ -343,7 +344,7 @@ type search struct {
 	knee, limit, above *heldPoint
 }
 
-// Do runs the search, and then collects the operations of all points.
+// Do runs the search, and then collects the operations of all attempts.
 func (r *search) Do(ctx context.Context) error {
 	defer func() { r.Entries, r.Recorded = r.saturationEntries(), r.recordings() }()
 	return r.saturate(ctx)
@@ -359,7 +360,7 @@ func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) {
 	sum.Saturation, arm.Findings = saturation, append(arm.Findings, findings...)
 }
 
-// Write writes the points of all arms.
+// Write writes the attempts of all arms.
 func (k *Kind) Write(out *result.Writer) error {
 	var rows []result.SaturationRow
 	for _, arm := range k.Arms {

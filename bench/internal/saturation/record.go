@@ -61,7 +61,7 @@ func (r *search) Record(a *experiment.Arm) {
 	}
 }
 
-// inflation returns the send lag warnings for the attempts whose latency appears in reports.
+// inflation returns the send lag warnings for the attempts whose latency is reported.
 func inflation(run int, points []*heldPoint) (warnings []result.Finding) {
 	for i, p := range points {
 		if i == 0 || p.confirm || p.phase == result.SaturationShare {
@@ -91,8 +91,8 @@ func noKnee(run result.SaturationRun, why []result.Finding) result.Finding {
 	return f
 }
 
-// whyNotHeld returns the reasons why the rate at grid index number was not sustained. It uses the last attempt whose
-// outcome matches bound.
+// whyNotHeld returns the reasons why the rate with the given grid index was not sustained. It uses the last attempt
+// whose outcome corresponds to the parameter bound.
 func whyNotHeld(points []*heldPoint, number int, bound string) (why []result.Finding) {
 	outcome := result.OutcomeMissed
 	if bound == result.BoundGenerator {
@@ -106,8 +106,8 @@ func whyNotHeld(points []*heldPoint, number int, bound string) (why []result.Fin
 	return why
 }
 
-// shareFaults checks the last attempt at each fraction of the knee against the validity conditions of a steady phase.
-// At these rates, a p99 above the SLO does not invalidate the result.
+// shareFaults checks the last attempt at each fraction of the knee (the highest sustained rate) against the validity
+// conditions of a steady phase. At these rates, a p99 above the SLO does not invalidate the result.
 func shareFaults(run int, points []*heldPoint) (faults []result.Finding) {
 	last := lastAttempts(points)
 	for _, share := range slices.Sorted(maps.Keys(last)) {

@@ -7,14 +7,14 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// rateSearch finds the highest sustained rate on a grid. It increases the rate in strides until a rate is missed, and
-// then bisects between the highest sustained and the lowest missed rate. It is deterministic: the same outcomes yield
-// the same rates.
+// rateSearch finds the knee, the highest sustained rate, on a grid of rates. It increases the rate in strides until a
+// rate is missed, and then bisects between the highest sustained and the lowest missed rate. It is deterministic: the
+// same outcomes yield the same rates.
 //
 // Noise on a shared host must neither stop the search early nor raise the knee. Therefore, if the first attempt at a
-// rate fails, the majority of three attempts decides.
+// rate fails, the rate is tried up to three times and the majority decides.
 //
-// Invariant: low < high. If the outcomes are monotonic in the rate, every sustained rate has an index of at most low.
+// Invariant: low < high. If the outcomes are monotonic in the rate, every sustained rate has an index <= low.
 type rateSearch struct {
 	stride, top int
 	low, high   int // highest sustained and lowest missed index; initially -1 and top+1
@@ -79,8 +79,9 @@ func (s *rateSearch) learn(outcome string) {
 	s.attempts = nil
 }
 
-// beginConfirmation lowers the knee by half a stride before it is confirmed. The rate found with short attempts is
-// rarely sustainable, and a confirmation that fails late takes as long as one that succeeds.
+// beginConfirmation lowers the knee by half a stride before it is confirmed. A confirmation is a longer attempt at the
+// same rate. The rate found with short attempts is rarely sustainable, and a confirmation that fails late takes as long
+// as one that succeeds.
 func (s *rateSearch) beginConfirmation() { s.low = max(0, s.low-s.stride/2) }
 
 // confirm records the outcome of a long attempt at the knee, and reports whether the knee is now confirmed.

@@ -5,8 +5,8 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// keepTelemetry keeps the telemetry of the two points that bracket the knee: the highest sustained rate and the lowest
-// missed rate.
+// keepTelemetry keeps the telemetry of the two attempts that bracket the maximum throughput: the highest sustained rate
+// and the lowest missed rate.
 func (r *search) keepTelemetry(p *heldPoint) {
 	if p.outcome == result.OutcomeHeld {
 		if r.knee == nil || p.rate >= r.knee.rate {

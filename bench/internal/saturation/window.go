@@ -20,7 +20,7 @@ type window struct {
 	slo    time.Duration
 	// slowMax is 1% of the planned operations. The attempt fails if more operations than this exceed the SLO.
 	slowMax int
-	// slowEnd is set if the most recent length/2 had more than slowMax/2 slow operations, not counting its worst stall.
+	// slowEnd is set if the most recent half window had more than slowMax/2 slow operations, excluding its worst stall.
 	// The attempt then fails, because the fast start of an empty cluster must not compensate for a later slowdown.
 	slowEnd bool
 
@@ -28,7 +28,7 @@ type window struct {
 	slow []time.Duration // intended start times of the operations that failed or exceeded the SLO
 }
 
-// sampleDelay is the delay after which the host monitor's samples cover a given time.
+// sampleDelay is how far the host monitor's samples may lag behind the current time.
 const sampleDelay = 500 * time.Millisecond
 
 // Record implements loadgen.Recorder.
@@ -103,8 +103,8 @@ func statsWithout(entries []loadgen.Entry, from, to time.Duration, spans []hostw
 	return s
 }
 
-// checkedOneIn is the sampling ratio for the keys whose history is checked. It applies to searches with a confirmation,
-// which perform millions of writes.
+// checkedOneIn is the sampling ratio for the keys whose history is checked. It applies to searches that end with a long
+// confirmation attempt, which perform millions of writes.
 const checkedOneIn = 16
 
 // keySample is a Recorder that traces only the operations on sampled keys.

@@ -91,7 +91,8 @@ func setters(s *Scenario) map[string]any {
 	}
 }
 
-// AxisKeys returns the names of all axes, sorted. Any other node setting is the axis "node.KEY".
+// AxisKeys returns the names of all axes, sorted. Node settings without an axis of their own can be varied as
+// "node.KEY".
 func AxisKeys() []string { return slices.Sorted(maps.Keys(setters(&Scenario{}))) }
 
 // Set parses text and assigns it to the field that the axis key controls. Set("payload", "256B") also sets the payload
@@ -176,7 +177,8 @@ func setText(target any, text string) error {
 	return nil
 }
 
-// Axis adds or replaces an axis, given as in "transport=tcp,quic". A single value only sets the field.
+// Axis adds or replaces an axis, specified as in "transport=tcp,quic". If there is only one value, Axis sets the field
+// instead.
 func (s *Scenario) Axis(text string) error {
 	key, list, ok := strings.Cut(text, "=")
 	if !ok || list == "" {
@@ -192,11 +194,11 @@ func (s *Scenario) Axis(text string) error {
 	if key == "link.profile" && s.Link.Profile == "" {
 		s.Link = Link{} // the old values describe a different network
 	}
-	if key == "durability" && !Foreign(*s) { // durability determines log and sync
+	if key == "durability" && !Foreign(*s) { // the class determines "log" and "sync"
 		delete(s.Axes, "log")
 		delete(s.Axes, "sync")
 	}
-	if key == "stack" && !Foreign(*s) { // a stack includes the transport
+	if key == "stack" && !Foreign(*s) { // the "stack" axis also sets the transport
 		delete(s.Axes, "transport")
 	}
 	delete(s.Axes, sameKey(key))
@@ -317,7 +319,7 @@ func (t electionAxis) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// durabilityAxis sets log and sync from a durability class: fsync, none or mem.
+// durabilityAxis sets the keys "log" and "sync" from a durability class: fsync, none or mem.
 type durabilityAxis struct{ scenario *Scenario }
 
 // UnmarshalText implements encoding.TextUnmarshaler.

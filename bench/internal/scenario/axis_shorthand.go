@@ -68,9 +68,9 @@ func (a rttAxis) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// controlRTT ensures that the arms of the rtt axis, which must be valid, differ only in their delay. Otherwise the arm
-// rtt=0 would bypass the delay injection layer, and placement netns would scale each arm's election timeouts
-// separately.
+// controlRTT ensures that the arms of the rtt axis differ only in their delay. The axis must be valid. Without this
+// adjustment, the arm rtt=0 would bypass the delay injection layer, and placement netns would scale each arm's election
+// timeouts separately.
 func controlRTT(arms []Arm) error {
 	var slowest time.Duration
 	for i := range arms {

@@ -63,7 +63,7 @@ func (s Scenario) traceOneIn() int {
 	return 0
 }
 
-// InprocOptions returns the options of an in-process cluster, except for those that all systems share.
+// InprocOptions returns the options of an in-process cluster, excluding the options that are common to all systems.
 func InprocOptions(s Scenario) cluster.InprocOptions {
 	c := s.nodeConfig()
 	c.EnableFaults = NeedsFaultPorts(s)
@@ -151,7 +151,8 @@ func (s Scenario) validateSyncDelay(f *fieldErrors) {
 	}
 }
 
-// DurabilityOf returns the durability class of the scenario's acknowledged writes (rule R20).
+// DurabilityOf returns the durability class of the scenario's acknowledged writes (see R20 in
+// docs/explanation/methodology.md).
 func DurabilityOf(s Scenario) result.Durability {
 	switch {
 	case !KindOf(s).replicates, Foreign(s):

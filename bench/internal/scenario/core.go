@@ -53,7 +53,7 @@ type Open struct {
 	TailMax  float64  `yaml:"tail_max,omitempty"`
 }
 
-// Stops configures trials that kill and restart the leader within the benchmark's process.
+// Stops configures failover trials, which kill and restart the leader within the benchmark's process.
 type Stops struct {
 	Trials int      `yaml:"trials"`
 	Rate   Rate     `yaml:"rate"`

@@ -67,7 +67,7 @@ func (c *Course) UnmarshalYAML(unmarshal func(any) error) error {
 	return unmarshal((*plain)(c))
 }
 
-// The bounds of a backlog.
+// Limits on the Backlog settings.
 const (
 	BacklogEntriesMax = 4_000_000
 	BacklogClientsMax = 1 << 13

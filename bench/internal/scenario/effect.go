@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// Unused explains why setting key, with a flag or an axis, has no effect in any arm of the scenario, and suggests the
+// Unused explains why a key that is set by a flag or an axis has no effect in any arm of the scenario, and suggests the
 // key that was probably meant. key is "trials" or one of [AxisKeys]. Unused returns "" if the key has an effect.
 func (s Scenario) Unused(key string) string {
 	if s.Placement == PlacementService && key == "nodes" {
@@ -121,7 +121,7 @@ func checkAxis(s Scenario, arms []Arm, key string) (distinct []string, err error
 // effective returns the values that affect an arm, with defaults normalized so that equivalent arms compare equal.
 func (s Scenario) effective() map[string]any {
 	s = s.paced().Clone()
-	s.Link.Profile = "" // paced has already applied the profile
+	s.Link.Profile = "" // s.paced has already applied the profile
 	s.AppendStreams, s.Link.Burst = max(s.AppendStreams, 1), max(s.Link.Burst, 1)
 	if s.Tick == Duration(server.DefaultTickInterval) {
 		s.Tick = 0

@@ -109,7 +109,7 @@ func (s Scenario) plannedExchange() time.Duration {
 		start   = 250 * time.Millisecond // process startup and shutdown, and connection setup
 		between = 4 * time.Millisecond
 		beside  = 60 * time.Millisecond // overhead of each heartbeat measurement
-		// backgrounds is the number of background loads under which heartbeats are timed.
+		// backgrounds is the number of background traffic patterns for the heartbeat measurement.
 		backgrounds = 4
 	)
 	x := s.Exchange

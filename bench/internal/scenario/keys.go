@@ -65,7 +65,7 @@ func (s Scenario) keysOfAxis(axis string) []string {
 	case axis == "backlog_entries":
 		return []string{"course.backlog.entries"}
 	case axis == "durability":
-		return []string{"durability", "sync"} // log changes only when switching to or from mem
+		return []string{"durability", "sync"} // "log" changes only when switching to or from mem
 	case axis == "stack":
 		return []string{"transport", "congestion", "append_streams", "heartbeat_datagrams", "retransmit_min"}
 	case axis == "election":

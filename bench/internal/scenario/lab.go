@@ -26,7 +26,8 @@ type LabLink struct {
 	Queue   Size    `yaml:"queue,omitempty"`
 }
 
-// defaultRoundTrips is the default of Election.RoundTrips. etcd's manual recommends it for the election timeout.
+// defaultRoundTrips is the default of Election.RoundTrips. etcd's tuning guide recommends an election timeout of at
+// least this many round trips.
 const defaultRoundTrips = 10
 
 // paced returns the scenario with its link profiles applied, and its election timings scaled to its links.

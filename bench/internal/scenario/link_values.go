@@ -76,7 +76,7 @@ func (l *Link) values() []linkValue {
 	}
 }
 
-// markExplicit updates l.zeros for the keys in given.
+// markExplicit updates l.zeros for the given keys.
 func (l *Link) markExplicit(given map[string]any) {
 	for i, v := range l.values() {
 		if _, ok := given[v.key]; ok {
@@ -109,7 +109,7 @@ func (s *Scenario) markExplicitLinks(text []byte) error {
 	return nil
 }
 
-// marshalLinks is an encoder option that preserves the explicit zeros of links.
+// marshalLinks is an encoder option that preserves link fields that were explicitly set to 0.
 func marshalLinks(e *yaml.Encoder) error {
 	return errors.Join(
 		yaml.CustomMarshaler(func(l Link) ([]byte, error) { return l.marshal(l) })(e),
@@ -117,7 +117,8 @@ func marshalLinks(e *yaml.Encoder) error {
 	)
 }
 
-// marshal encodes the value whole and appends the explicit zeros of l. That value is l or a struct that embeds l.
+// marshal encodes its argument, which is l or a struct that embeds l. It appends the fields of l that were explicitly
+// set to 0.
 func (l Link) marshal(whole any) ([]byte, error) {
 	text, err := yaml.MarshalWithOptions(whole, yaml.CustomMarshaler(decimal))
 	if err != nil || l.zeros == 0 {

@@ -27,7 +27,8 @@ type Placement struct {
 }
 
 func placements() []Placement {
-	// clientKeys concern the clients and the faults. All other keys configure the nodes or their network.
+	// clientKeys are the keys that configure the clients and the faults. All other keys configure the nodes or their
+	// network.
 	clientKeys := []string{
 		"name", "description", "placement", "nodes", "load", "warmup", "steady", "faults", "trial", "runs", "seed", "axes",
 		"vars",

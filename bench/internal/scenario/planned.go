@@ -60,9 +60,8 @@ func (s Scenario) payload() int {
 	return int(s.Load.Payload)
 }
 
-// hasFloor reports whether calibration can estimate the minimum commit latency. There is no estimate for other systems,
-// which have their own transport, for a transport benchmark, which commits nothing, or for non-default transport
-// tuning.
+// hasFloor reports whether calibration can estimate the minimum commit latency. It cannot for other systems (which have
+// their own transport), transport benchmarks (which commit nothing), or tuned transports.
 func (s Scenario) hasFloor() bool {
 	return KindOf(s).replicates && s.System == SystemRaftmark && s.Tuning == Tuning{} &&
 		s.Placement != PlacementRemote && !Foreign(s)
@@ -87,8 +86,8 @@ func Transports(arms []Arm) []calibrate.Transport {
 }
 
 // FloorUs estimates the minimum commit latency from the calibration's medians: the client's round trip to the leader,
-// plus the time until the entry is durable on a majority (rule R15). All followers share one host, so they are treated
-// as equal. It returns nil if the calibration lacks a component.
+// plus the time until the entry is durable on a majority (see R15 in docs/explanation/methodology.md). All followers
+// share one host, so they are treated as equal. It returns nil if the calibration lacks a component.
 func FloorUs(s Scenario, c *result.Calibration) *float64 {
 	client, disk, peer := 0.0, 0.0, 0.0
 	if !s.hasFloor() {

@@ -23,8 +23,9 @@ func saturationIgnores(Scenario) []effectRule {
 		"load.rate>saturation.from warmup>saturation.warmup steady>saturation.hold"}}
 }
 
-// Saturation configures a search for the maximum rate that meets a p99 objective (rule R19), followed by latency
-// measurements at fractions of that rate. Each rate is a separate open loop with its own warm-up, on the same cluster.
+// Saturation configures a search for the maximum rate that meets a p99 objective (see R19 in
+// docs/explanation/methodology.md), followed by latency measurements at fractions of that rate. Each rate is a separate
+// open loop with its own warm-up, on the same cluster.
 type Saturation struct {
 	SLOP99    Duration  `yaml:"slo_p99"`
 	From      Rate      `yaml:"from"`
@@ -58,15 +59,15 @@ func (o *Saturation) UnmarshalYAML(unmarshal func(any) error) error {
 const (
 	saturationGrowthMax = 10
 	saturationRefineMax = 6
-	saturationClimbMax  = 40 // rate increases before the bisection
+	saturationClimbMax  = 40 // maximum number of rate increases before bisecting
 	saturationSharesMax = 10
 	// confirmOperationsMax bounds the memory of an attempt, which keeps all its operations.
 	confirmOperationsMax = 30_000_000
-	// saturationTimeoutMax bounds the client timeout, because an overloaded point takes that long to drain.
+	// saturationTimeoutMax bounds the client timeout, because draining an overloaded cluster can take that long.
 	saturationTimeoutMax = Duration(30 * time.Second)
 )
 
-// SaturationPause is the minimum idle time between two points.
+// SaturationPause is the minimum idle time between two measured rates.
 const SaturationPause = 300 * time.Millisecond
 
 func (o *Saturation) clone() *Saturation {
@@ -129,8 +130,8 @@ func leastShare(shares []float64) float64 {
 	return slices.Min(shares)
 }
 
-// plannedSaturation estimates the duration of one search. It assumes that the knee is reached after two thirds of the
-// rate increases.
+// plannedSaturation estimates the duration of one search. It assumes that the maximum rate is reached after two thirds
+// of the rate increases.
 func (s Scenario) plannedSaturation() time.Duration {
 	o := s.Saturation
 	climb := math.Log(float64(o.To/o.From)) / math.Log(o.Growth) * 2 / 3
@@ -140,7 +141,7 @@ func (s Scenario) plannedSaturation() time.Duration {
 	for range o.Shares {
 		total += time.Duration(o.Warmup+o.ShareHold) + SaturationPause
 	}
-	if o.Confirm > 0 { // assume one failed and one successful confirmation
+	if o.Confirm > 0 { // assume that the maximum rate is confirmed on the second try
 		return runOverhead + total + time.Duration(o.Confirm)*3/2
 	}
 	return runOverhead + 2*total // doubled because every key is read back

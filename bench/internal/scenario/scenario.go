@@ -132,7 +132,7 @@ func copyOf[T any](p *T) *T {
 	return &copied
 }
 
-// The bounds of a scenario.
+// Limits on the values of a scenario.
 const (
 	nodesMax        = 9
 	payloadBytesMin = loadgen.IDBytes
@@ -149,7 +149,7 @@ const (
 	// OperationsKeptMax is the hard limit on the operations that a run keeps in memory. It also covers the trials, whose
 	// length is unpredictable.
 	OperationsKeptMax = 1 << 22
-	// openCommandsMax bounds the commands of one in-process open-loop point, which keeps only histograms.
+	// openCommandsMax bounds the commands per rate of an in-process open loop, which keeps only histograms.
 	openCommandsMax = 50_000_000
 	phaseMax        = Duration(24 * time.Hour)
 )

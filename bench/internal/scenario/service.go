@@ -13,8 +13,8 @@ import (
 // Redis Sentinel takes 30 s to detect a failed leader.
 const serviceRecover = Duration(2 * time.Minute)
 
-// OnService adapts a scenario to a service with the given number of servers. It keeps the load and the faults, and
-// drops the node settings. If the scenario was written for a service, only its node count changes.
+// OnService adapts a scenario to an external cluster (a service) with the given number of servers. It keeps the load
+// and the faults, and drops the node settings. If the scenario was written for a service, only its node count changes.
 func OnService(s Scenario, servers int) Scenario {
 	if s.Placement == PlacementService {
 		s.Nodes = servers
@@ -26,7 +26,7 @@ func OnService(s Scenario, servers int) Scenario {
 	on.Runs, on.Seed, on.Axes = s.Runs, s.Seed, maps.Clone(s.Axes)
 	on.Vars = maps.Clone(s.Vars)
 	on.Trial.Recover = max(on.Trial.Recover, serviceRecover)
-	on.Closed, on.Course, on.Exchange, on.Saturation = s.Closed, s.Course, s.Exchange, s.Saturation // rejected later
+	on.Closed, on.Course, on.Exchange, on.Saturation = s.Closed, s.Course, s.Exchange, s.Saturation // see Validate
 	maps.DeleteFunc(on.Axes, func(key string, _ []string) bool { return !ofClients(key) })
 	return on
 }
@@ -76,8 +76,8 @@ func withoutNodes(text []byte, placement Placement) ([]byte, error) {
 }
 
 // FaultWithin returns the range of the random delay before a trial's fault. It is one heartbeat interval, so that the
-// benchmark's timing does not bias the outage (rule R10). For other systems that interval is unknown, and assumed to be
-// at most one second.
+// benchmark's timing does not bias the outage (see R10 in docs/explanation/methodology.md). For other systems that
+// interval is unknown, and assumed to be at most one second.
 func FaultWithin(s Scenario) time.Duration {
 	if Foreign(s) {
 		return time.Second

@@ -9,7 +9,8 @@ import (
 	"github.com/raftmark/raftmark/bench/fault"
 )
 
-// InLab reports whether any arm of the scenario needs the network lab. If so, all arms run in the lab.
+// InLab reports whether any arm of the scenario needs the network lab, an emulated network of Linux namespaces. If so,
+// all arms run in the lab.
 func InLab(s Scenario) bool {
 	if s.Placement != PlacementTestbed {
 		return s.Placement == PlacementNetns
@@ -23,8 +24,9 @@ func InLab(s Scenario) bool {
 		slices.ContainsFunc(s.Faults, func(p FaultPlan) bool { return fault.Of(p.Kind).Links || fault.Of(p.Kind).Lab })
 }
 
-// OnTestbed adapts a scenario to the named system file. It keeps the load, the network and the faults, and removes the
-// settings and axes that apply only to raftmark nodes. dropped lists the removed keys that had non-default values.
+// OnTestbed adapts a scenario to the named system file, which describes another system under test. It keeps the load,
+// the network and the faults, and removes the settings and axes that apply only to raftmark nodes. dropped lists the
+// removed keys that had non-default values.
 func OnTestbed(s Scenario, system string) (on Scenario, dropped []string) {
 	if s.Placement == PlacementTestbed {
 		s.System = system

@@ -20,7 +20,7 @@ type server interface {
 	Close()
 }
 
-// Described is a running cluster that a system file describes.
+// Described is a running cluster whose protocol is defined by a system file.
 type Described struct {
 	Product product.Product
 	Cluster product.Cluster

@@ -304,7 +304,7 @@ func (s *Servers) Release() error {
 	})
 }
 
-// upWithin is the time that a server has to respond after its start command, before it is reported as down.
+// upWithin is how long a server may take to respond after its start command. After that, it is reported as down.
 const upWithin = 10 * time.Second
 
 // Down lists the servers that do not respond, whatever the cause: a start command may have had no effect, or a kill

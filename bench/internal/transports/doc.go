@@ -1,7 +1,8 @@
-// Package transports is the experiment that measures transports without Raft. Package exchange provides the pair of
-// processes; this package chooses the measurement points, orders them and summarizes them over runs.
+// Package transports benchmarks network transports without Raft. Package exchange provides the two endpoint processes.
+// This package chooses the test cases, orders them, and summarizes them over runs.
 //
-//	run ──► one pair per arm ──► point 1: arm a, b, c ──► point 2: arm c, b, a ──► ... ──► medians over runs
+//	run ──► two processes per arm ──► case 1: arms a, b, c ──► case 2: arms b, c, a ──► ... ──► medians
 //
-// Closed loops slow down silently on a busy host, so a measurement is excluded if other processes used too much CPU.
+// On a busy host, a closed loop slows down without reporting an error, so a measurement is excluded if other processes
+// used too much CPU.
 package transports

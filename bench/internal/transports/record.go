@@ -19,7 +19,7 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// rowKey identifies a measurement point across runs.
+// rowKey identifies a test case across runs.
 type rowKey struct {
 	mode, beside   string
 	size, inFlight int

@@ -18,9 +18,10 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// Measure executes all runs. A run starts the endpoints of all arms, and measures each point on one arm after another,
-// so that drift in host performance affects all arms equally (rule R18). The order of the arms rotates with each point
-// and each run. Idle arms send only a few keepalives per second.
+// Measure executes all runs. A run starts the endpoints of all arms, and measures each point (test case) on one arm
+// after another, so that drift in host performance affects all arms equally (see R18 in
+// docs/explanation/methodology.md). The order of the arms rotates with each point and each run. Idle arms send only a
+// few keepalives per second.
 func (k *Kind) Measure(ctx context.Context) error {
 	for number := 1; number <= k.Scenario.Runs; number++ {
 		if err := ctx.Err(); err != nil {
@@ -40,7 +41,8 @@ func (k *Kind) Measure(ctx context.Context) error {
 	return nil
 }
 
-// turn returns the index of the arm to measure at position place, for the given run and point. n is the number of arms.
+// turn returns the index of the arm to measure at the given position, for the given run and point. n is the number of
+// arms.
 func turn(place, n, run, point int) int {
 	if (run+point/n)%2 == 1 { // reverse every second rotation
 		place = n - 1 - place
@@ -180,7 +182,7 @@ func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) {
 // Write writes the rows of all arms.
 func (k *Kind) Write(out *result.Writer) error { return out.WriteExchange(k.Rows()) }
 
-// point is one measurement. Exactly one of loop, beat and connect is set.
+// point is one test case. Exactly one of loop, beat and connect is set.
 type point struct {
 	loop    *exchange.Loop
 	beat    *exchange.Beat
@@ -226,9 +228,9 @@ func loopOf(x *scenario.Exchange, mode exchange.Mode, size, inFlight int) *excha
 	}
 }
 
-// The transport benchmark uses closed loops, which slow down silently under interference. A row is excluded if other
-// processes used more CPU time than result.ExchangeForeignMax allows. The result is invalid if the excluded fraction
-// exceeds disturbedMax of all rows, or disturbedPointMax of one point's runs.
+// The transport benchmark uses closed loops, which slow down under interference without reporting an error. A row is
+// excluded if other processes used more CPU time than result.ExchangeForeignMax allows. The result is invalid if the
+// excluded fraction exceeds disturbedMax of all rows, or disturbedPointMax of one point's runs.
 const (
 	disturbedMax      = 0.10
 	disturbedPointMax = 1.0 / 3
@@ -249,7 +251,8 @@ func (p point) key() rowKey {
 }
 
 // disturbed reports the rows that were excluded because of interference, and returns findings if there are too many.
-// out holds the number of excluded rows per point. It also reports if there are too few runs for a confidence interval.
+// The parameter out holds the number of excluded rows per point. It also reports if there are too few runs for a
+// confidence interval.
 func (x *record) disturbed(out map[rowKey]int) (faults []result.Finding) {
 	all, known := 0, false
 	for i := range x.rows {

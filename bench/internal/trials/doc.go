@@ -1,4 +1,4 @@
-// Package trials is the experiment that injects faults repeatedly and measures their effect on clients.
+// Package trials injects faults repeatedly and measures their effect on clients.
 //
 //	settle ──► random delay ──► inject ──► verify ──► new leader answers ──► observe ──► heal ──► recover
 //
@@ -7,7 +7,8 @@
 // the last 400 ms resemble those of the steady phase. If it does not settle, the remaining trials of the run are
 // skipped. This check only paces the trials: the reported recovery time is computed from the recorded operations.
 //
-// The delay before a fault is seeded and uniformly distributed over one heartbeat interval (rule R10). A fault's
-// timestamp is the time at which it took effect (rule R11). The setting trial.recover is the timeout for each wait, and
-// exceeding it is reported as a finding.
+// The delay before a fault is seeded and uniformly distributed over one heartbeat interval (see R10 in
+// docs/explanation/methodology.md). A fault's timestamp is the time at which it took effect (see R11 in
+// docs/explanation/methodology.md). The setting trial.recover is the timeout for each wait, and exceeding it is
+// reported as a finding.
 package trials

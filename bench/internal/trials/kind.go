@@ -58,7 +58,7 @@ func assess(o observe.Observations, t trialRecord, arm observe.Clock) (row resul
 		out = o.Closed(out) // the cluster had recovered; the trial just ended between two acknowledgements
 	}
 	end := max(t.end, out.To)
-	// With several hosts, the timestamps of the fault and of node events each have a clock error of up to bound.
+	// With several hosts, the timestamps of the fault and of node events each have a clock error of up to this bound.
 	// Acknowledgement timestamps are exact.
 	bound := o.ClockBound(t.from, t.end)
 	e := o.Election(t.term, t.inject-2*bound, t.end)
@@ -119,8 +119,9 @@ func assess(o observe.Observations, t trialRecord, arm observe.Clock) (row resul
 	return row, anomaliesOf(t, out, e, row.Terms, first, recovered)
 }
 
-// onset returns when a killed leader stopped serving (rule R11). A process stops when SIGKILL arrives, but its exit is
-// confirmed only once the kernel has freed its memory, which can take tens of milliseconds.
+// onset returns when a killed leader stopped serving (see R11 in docs/explanation/methodology.md). A process stops when
+// SIGKILL arrives, but its exit is confirmed only once the kernel has freed its memory, which can take tens of
+// milliseconds.
 func (t *trialRecord) onset(o observe.Observations) time.Duration {
 	out := o.Outage(t.command, t.end)
 	if !t.traits().Kills || t.traits().Election != fault.ElectionSure || t.inTurn || out.To <= t.inject {
@@ -196,7 +197,7 @@ func whySpurious(t trialRecord) string {
 	}
 }
 
-// aroundFault is how long before a fault the result starts to store all operations instead of a sample.
+// aroundFault is the period before a fault in which all operations are stored, rather than a sample.
 const aroundFault = time.Second
 
 // Kind implements the experiment that injects faults repeatedly and measures their effect on clients.
@@ -224,8 +225,8 @@ type trials struct {
 // Do runs the trials after the steady phase, under the same load.
 func (r *trials) Do(ctx context.Context) error { return r.UnderLoad(ctx, r.runTrials) }
 
-// Whole reports whether the given time lies between just before a fault and the end of its trial, when all
-// operations are stored.
+// Whole reports whether all operations at the given time are stored, rather than a sample. That is the case from
+// shortly before a fault until the end of its trial.
 func (r *trials) Whole(at time.Duration) bool {
 	i := sort.Search(len(r.records), func(i int) bool { return r.records[i].end >= at })
 	return i < len(r.records) && at >= r.records[i].inject-aroundFault

@@ -191,7 +191,7 @@ func (r *trials) settle(ctx context.Context, delay time.Duration) (term uint64, 
 }
 
 // stagesUnder records the stage traces of the node with the disk fault, if that node is still the leader. It keeps only
-// proposals after index committed, which was the commit index when the fault took effect.
+// proposals after the given index, which was the commit index when the fault took effect.
 func (r *trials) stagesUnder(ctx context.Context, t *trialRecord, committed uint64) {
 	r.Stages.Take(r.SampleStages(ctx).Of(t.node).Between(committed, 0), r.Number, t.kind)
 }
@@ -267,7 +267,7 @@ func (r *trials) servedAsBefore() bool {
 }
 
 // randomPhase returns a fault's delay, uniform in [0, heartbeat), so that the benchmark's timing does not bias the
-// outage (rule R10).
+// outage (see R10 in docs/explanation/methodology.md).
 func randomPhase(random *rand.Rand, heartbeat time.Duration) time.Duration {
 	return time.Duration(random.Int64N(max(1, int64(heartbeat))))
 }
