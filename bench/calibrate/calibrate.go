@@ -82,7 +82,7 @@ func Run(ctx context.Context, opts Options) (result.Calibration, error) {
 	return c, nil
 }
 
-// ClassOf returns the durability class of data that is synced to s.
+// ClassOf returns the durability class of data that is synced to the storage s.
 func ClassOf(s result.Storage) string {
 	if s.Stable() {
 		return DurabilityFsync
@@ -90,7 +90,8 @@ func ClassOf(s result.Storage) string {
 	return DurabilityVolatile
 }
 
-// microseconds summarizes a sample. A quantile stays nil if the sample is too small for it.
+// microseconds returns the quantiles of a sample, in microseconds. A quantile is nil if there are too few values to
+// estimate it.
 func microseconds(sample []time.Duration) result.Quantiles {
 	q := result.Quantiles{N: len(sample)}
 	if q.N == 0 {

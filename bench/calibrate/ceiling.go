@@ -12,7 +12,7 @@ import (
 // ceilingClients is the number of closed-loop clients. It keeps the connections busy without building up a queue.
 const ceilingClients = 256
 
-// measureGenerator returns the maximum throughput of the generator and its client against a no-op server.
+// measureGenerator returns the maximum throughput of the load generator and its client against a no-op server.
 func measureGenerator(ctx context.Context, each time.Duration) (perS float64, err error) {
 	server, err := startNullServer()
 	if err != nil {

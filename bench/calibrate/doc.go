@@ -1,5 +1,5 @@
-// Package calibrate measures the basic costs of a host before a benchmark. Reports use these costs as a reference for
-// the benchmark's results.
+// Package calibrate measures a host's disk, network and timer latencies before a benchmark. Reports use them as a
+// reference for the benchmark's results.
 //
 //	Run(ctx, Options) ──► storage ──► fsync ──► round trips ──► timer ──► generator ──► result.Calibration
 //

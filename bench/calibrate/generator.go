@@ -8,8 +8,8 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// timerRate is one operation per millisecond. The generator then sleeps before most operations, as it does in a
-// benchmark at a moderate rate.
+// timerRate is one operation per millisecond. At this rate the load generator sleeps before most operations, as it does
+// in a benchmark with a moderate load.
 const timerRate = 1000
 
 // measureTimer measures the timer's wake-up delay. It runs the generator with no-op operations, so that their send lag

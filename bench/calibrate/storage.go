@@ -62,7 +62,7 @@ func (p place) judge(synced []time.Duration) string {
 	return result.StorageHonest
 }
 
-// on returns the description of p stacked on the storage layer below.
+// on combines the description of p with that of its underlying storage layer.
 func (p place) on(below place) place {
 	p.filesystem = strings.TrimSuffix(p.filesystem+" on "+below.filesystem, " on ")
 	if p.unstable == "" {

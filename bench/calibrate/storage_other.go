@@ -2,5 +2,6 @@
 
 package calibrate
 
-// placeOf returns no information on this platform, so the verdict depends only on the measured latency.
+// placeOf returns no storage information on this platform, so the durability verdict depends only on the measured
+// latency.
 func placeOf(string) place { return place{} }

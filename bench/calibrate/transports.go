@@ -13,7 +13,7 @@ import (
 	"github.com/raftmark/raftmark/transport/faults"
 )
 
-// The append and heartbeat lanes each get half of a transport's measurement time. An eighth of each half is warm-up.
+// A transport's measurement time is split equally between appends and heartbeats. An eighth of each half is warm-up.
 const laneShare, laneWarmupShare = 2, 8
 
 // TransportEachMax is the maximum time spent on one transport, including warm-up.

@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// number parses a counter's value. A missing key counts as 0. ok is false unless the value is a non-negative integer.
+// number parses a counter's value. A missing key counts as 0. ok is true only if the value is a non-negative integer.
 func (op *Op) number() (n int64, ok bool) {
 	if op.Value == "" {
 		return 0, true
@@ -18,7 +18,7 @@ func (op *Op) number() (n int64, ok bool) {
 	return n, err == nil && n >= 0
 }
 
-// checkCounter implements LostWrites for a key that only INCR writes.
+// checkCounter implements LostWrites for a key that is written only by INCR.
 func (r *LostReport) checkCounter(ops []*Op) {
 	var acked, unknown int64
 	var final *Op

@@ -1,8 +1,8 @@
 // Package check tests a client history for lost writes and for linearizability.
 //
-//	loadgen.Trace ──► History ──► LostWrites      no acknowledged write is missing at the end
-//	      final reads ──►│   └───► Linearizable    each key behaved like a register or a counter
-//	                     └───► history file (csv.gz) ──► raftmark check
+//	loadgen.Trace ──┬──► History ──┬──► LostWrites: no acknowledged write is missing at the end
+//	final reads ────┘              ├──► Linearizable: each key behaved like a register or a counter
+//	                               └──► history file (csv.gz) ──► raftmark check
 //
 //	history := check.FromTrace(trace, workload)
 //	history.AddFinal(finalReads, workload)

@@ -23,7 +23,7 @@ type Op struct {
 	Outcome loadgen.Outcome
 }
 
-// ForeignValue represents a value that was read but that no operation of the run wrote.
+// ForeignValue represents a value that was read but never written during the run.
 const ForeignValue = "foreign"
 
 // History is the set of operations that the clients of a run observed.
@@ -107,7 +107,7 @@ func (op *Op) hasWritten() bool {
 	return op.Kind.Writes() && op.Outcome == loadgen.OK && (op.Kind != loadgen.CAS || op.Swapped)
 }
 
-// isCounter reports whether ops belong to a counter, which is a key that only INCR writes.
+// isCounter reports whether ops belong to a counter: a key that is written only by INCR.
 func isCounter(ops []*Op) bool {
 	return hasIncr(ops) && !slices.ContainsFunc(ops, func(op *Op) bool {
 		return op.Kind != loadgen.Incr && op.Kind != loadgen.Get

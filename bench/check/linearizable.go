@@ -85,7 +85,7 @@ func checkOrder(ops []*Op, deadline time.Time) (Verdict, int64) {
 		return checkCounterOrder(ops)
 	}
 	if hasIncr(ops) {
-		// INCR derives one value from another, so any unknown write may be the source of any later value.
+		// INCR derives one value from another, so any unanswered write may be the source of any later value.
 		all := registerOps(ops, nil, true)
 		return checkRegister(all, deadline), int64(len(all))
 	}

@@ -25,10 +25,10 @@ const (
 // LostReport is the result of LostWrites.
 type LostReport struct {
 	Acked     int64    `json:"acked"`     // acknowledged writes
-	Checkable int64    `json:"checkable"` // acknowledged writes whose individual loss the final read would show
+	Checkable int64    `json:"checkable"` // acknowledged writes whose loss the final read would reveal
 	Lost      int64    `json:"lost"`      // acknowledged writes that are missing and were not overwritten
-	Phantom   int64    `json:"phantom"`   // final values that no successful or unknown write produced
-	Keys      int      `json:"keys"`      // keys with an acknowledged or unknown write
+	Phantom   int64    `json:"phantom"`   // final values that no acknowledged or unanswered write produced
+	Keys      int      `json:"keys"`      // keys with an acknowledged or unanswered write
 	Unread    int      `json:"unread"`    // the subset of Keys without a successful final read
 	Dropped   int64    `json:"dropped"`   // operations missing from the history
 	Examples  []string `json:"examples"`  // descriptions of the first few violations
@@ -80,7 +80,7 @@ func LostWrites(h *History) LostReport {
 // writer is a write that may have taken effect.
 type writer struct {
 	value       string
-	anyValue    bool          // an unknown INCR, whose result is not recorded
+	anyValue    bool          // an unanswered INCR, whose result is not known
 	sent, ended time.Duration // ended is Forever if the outcome is unknown
 	acked       bool
 }

@@ -39,7 +39,7 @@ func eachPart(path string, limits ReadLimits, p part, f func(*History) error) er
 	if ops <= int64(limits.OpsMax) || !h.hasTwoKeys() {
 		return f(h)
 	}
-	h = nil                                              // free it before reading the smaller parts
+	h = nil                                              // free the history before reading the smaller parts
 	into := uint64((ops-1)*9/8/int64(limits.OpsMax) + 1) // headroom for an uneven key distribution
 	for number := range max(2, into) {
 		smaller := part{number: p.number + number*p.of, of: p.of * max(2, into), seed: p.seed}

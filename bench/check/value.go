@@ -78,7 +78,7 @@ func contradict(values map[string]value) bool {
 		if v.spans() {
 			continue
 		}
-		// The spans are disjoint, so only the last one that began before v can extend past it.
+		// The spans are disjoint, so only the last one that began before v can extend past v.
 		i := sort.Search(len(spans), func(i int) bool { return spans[i].ended >= v.called }) - 1
 		if i >= 0 && v.ended < spans[i].called {
 			return true

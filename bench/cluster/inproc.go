@@ -30,7 +30,7 @@ type InprocOptions struct {
 	Nodes int
 	// Dir holds one data directory per node. Required.
 	Dir string
-	// Config holds the settings of each node, as in Options.Config. It may also select transport mem.
+	// Config holds the settings of each node, as in Options.Config. It may also select the in-memory transport, "mem".
 	Config server.Config
 	// Transport is tcp, tls, quic (over loopback sockets) or mem; LogStorage is pebble or mem; Machine is
 	// pebble, mem or null.
@@ -39,13 +39,13 @@ type InprocOptions struct {
 	Sync storage.Sync
 	// Heartbeat, ElectionMin and ElectionMax are the Raft timeouts.
 	Heartbeat, ElectionMin, ElectionMax time.Duration
-	// LinkFaults is passed to server.Config. Transport mem does not support it.
+	// LinkFaults is passed to server.Config. The in-memory transport does not support it.
 	LinkFaults []linkfaults.Rule
 	// DiskFaults is passed to server.Config.
 	DiskFaults []faultfs.Rule
 	// TraceOneIn is passed to server.Config.
 	TraceOneIn int
-	// Raft holds the protocol's limits.
+	// Raft holds the limits of the Raft protocol.
 	Raft server.RaftLimits
 	// Logger receives lifecycle events; nil discards them.
 	Logger *slog.Logger
@@ -287,7 +287,7 @@ func (c *Inproc) Kill(node uint64) error {
 	return killed.Abort()
 }
 
-// Restart starts a stopped node on its existing data. Nodes with transport mem cannot be restarted.
+// Restart starts a stopped node on its existing data. Nodes that use the in-memory transport cannot be restarted.
 func (c *Inproc) Restart(_ context.Context, node uint64) error {
 	c.starting.Lock()
 	defer c.starting.Unlock()

@@ -44,8 +44,8 @@ func (c *Cluster) Missing(ctx context.Context) (ids []raft.NodeID, err error) {
 	return ids, err
 }
 
-// Transfer transfers leadership to the given node and returns the new leader. If to is raft.None, the current leader
-// chooses the target.
+// Transfer transfers leadership to the given node and returns the new leader. If that node is raft.None, the current
+// leader chooses the target.
 func (c *Cluster) Transfer(ctx context.Context, to raft.NodeID) (raft.NodeID, error) {
 	return c.Control().Transfer(ctx, to)
 }
@@ -129,8 +129,8 @@ func (c *Cluster) startJoining(ctx context.Context) (*Node, error) {
 	return n, nil
 }
 
-// RemoveNode permanently removes a member and then retires its node, unless [Cluster.Missing] lists it. The node's data
-// is kept.
+// RemoveNode permanently removes a member. It then retires the member's node (see [Cluster.Retire]), unless
+// [Cluster.Missing] lists it. The node's data is kept.
 func (c *Cluster) RemoveNode(ctx context.Context, id raft.NodeID) error {
 	c.changing.Lock()
 	defer c.changing.Unlock()

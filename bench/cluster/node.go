@@ -26,7 +26,7 @@ type Node struct {
 	mu   sync.Mutex
 	last *incarnation // nil before the first start
 	away bool         // the node's pod was deleted
-	// earlier holds the events recorded on the node's previous hosts, and earlierBytes their size in the event file.
+	// earlier holds the events recorded on the node's previous hosts. earlierBytes is their size in the event file.
 	earlier      []TimedEvent
 	earlierBytes int
 }
@@ -212,7 +212,7 @@ func (n *Node) ask(ctx context.Context, method, path string, body, into any) err
 	return nil
 }
 
-// stop sends SIGTERM, and kills the node if it is still running when grace is closed.
+// stop sends SIGTERM, and kills the node if it is still running when the grace channel is closed.
 func (n *Node) stop(grace <-chan struct{}) error {
 	p := n.current()
 	if !p.running() {

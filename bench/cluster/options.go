@@ -26,7 +26,7 @@ import (
 // NodesMax is the maximum number of nodes.
 const NodesMax = 15
 
-// NicenessMax is the maximum of Options.Niceness.
+// NicenessMax is the maximum value of Options.Niceness.
 const NicenessMax = child.NicenessMax
 
 // Options configure a cluster. A zero field selects the default; see server.Config for the defaults of node settings.

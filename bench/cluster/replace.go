@@ -43,7 +43,8 @@ func (n *Node) DeleteMachine(ctx context.Context) (commanded, effective time.Dur
 	return commanded, effective, nil
 }
 
-// awaitMachine waits for the replacement of a deleted pod, and converts the old pod's events with that pod's clock.
+// awaitMachine waits for the replacement of a deleted pod. It converts the timestamps of the old pod's events using the
+// old pod's clock.
 func (n *Node) awaitMachine(ctx context.Context) error {
 	n.mu.Lock()
 	away := n.away

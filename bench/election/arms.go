@@ -36,7 +36,7 @@ type Protocol struct {
 	CheckQuorum bool // thesis §6.2, §4.2.3
 }
 
-// paper returns the basic protocol of the Raft paper, and product returns raftmark's default.
+// paper returns the basic protocol of the Raft paper. product returns raftmark's default protocol.
 func paper() Protocol   { return Protocol{} }
 func product() Protocol { return Protocol{PreVote: true, CheckQuorum: true} }
 
@@ -69,7 +69,7 @@ type Priorities string
 // The priorities.
 const (
 	Equal         Priorities = "equal"
-	LeaderFirst   Priorities = "leader first"   // the leader that stops has the highest priority
+	LeaderFirst   Priorities = "leader first"   // the initial leader has the highest priority
 	FollowerFirst Priorities = "follower first" // one follower has the highest priority
 )
 
@@ -96,7 +96,7 @@ type Arm struct {
 	Protocol   Protocol
 	Ending     Ending
 	Priorities Priorities
-	Load       bool  // run under load instead of with worst-case logs
+	Load       bool  // run under load instead of starting from worst-case unequal logs
 	Model      Model // network and disk latencies
 
 	servers   int           // cluster size; 0 means five
@@ -106,7 +106,7 @@ type Arm struct {
 	afterCrash *Disturbance
 }
 
-// arms returns the arms in which the leader stops.
+// arms returns the arms in which the leader crashes or shuts down.
 func (o Options) arms() []Arm {
 	var all []Arm
 	add := func(a Arm, groups ...Group) {

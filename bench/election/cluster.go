@@ -16,7 +16,8 @@ import (
 // servers is the cluster size used in the Raft paper.
 const servers = 5
 
-// lanes is the number of ordered channels between two servers. Appends have their own, so they never delay a vote.
+// lanes is the number of ordered channels between two servers. Appends have their own channel, so they never delay a
+// vote.
 const lanes = 2
 
 type eventKind uint8
@@ -170,7 +171,7 @@ func (c *cluster) advance() {
 	n.Core.Tick()
 	if role := n.Core.Role(); role == raft.Leader || role == raft.PreCandidate || role != n.Seen.Role ||
 		n.Core.Term() != n.Seen.Term {
-		c.processReady(i) // other ticks produce no work
+		c.processReady(i) // ticks in other states produce no work
 	}
 }
 

@@ -1,11 +1,10 @@
 // Package election simulates leader elections in virtual time. It reproduces Figure 16 of the Raft paper, and extends
 // it with pre-vote, check-quorum, load, priorities and spurious elections.
 //
-//	Options ──► Arms: timeouts, protocol, load ──► trials and hours, each with its own seed
-//	                                                 │
-//	     five Raft cores (package raft) ─ ticks ─ network ─ disks ─ pauses, in one event queue
-//	                                                 │
-//	                        Trial: detect, elect, commit          Hour: spurious elections
+//	Options ──► Arms (configurations) ──► simulation ──┬──► Trial: detection, election and commit times
+//	                                                   └──► Hour: spurious elections
+//
+// A simulation runs five Raft cores (package raft), with their ticks, network, disks and pauses, on one event queue.
 //
 // Example:
 //
@@ -14,8 +13,8 @@
 //
 // # A trial in the paper's setup (§9.3)
 //
-//	server 1 is elected, and the logs get different lengths ──► heartbeat broadcast ──► crash ──► new leader
-//	(no virtual time passes)                                      │◄──── uniform ────►│◄── measured ──►│
+//	setup: elect server 1, make the logs unequal ──► heartbeat ──────────► crash ───────────► new leader
+//	(takes no virtual time)                              │◄──── uniform ────►│◄──── measured ────►│
 //
 // The crash time is uniform within the heartbeat interval, which is half of the minimum election timeout. The shortest
 // outage is therefore about half of that timeout. The logs are the worst case that Raft allows: two of the four

@@ -100,7 +100,7 @@ func (i Incident) stall(c *cluster, chance *rand.Rand) time.Duration {
 }
 
 // Failover simulates a leader crash in a three-node cluster with pre-vote and check-quorum. The load is 10 proposals
-// per minimum election timeout. After the crash, the message loss settings of loss apply; its pause settings are
+// per minimum election timeout. The loss parameter sets the message loss after the crash; its pause settings are
 // ignored. The trial times out after 30 s plus 20 times the maximum election timeout.
 func Failover(m Model, t Timeouts, loss Disturbance, seed uint64) (Trial, error) {
 	i := Incident{Model: m, Timeouts: t}

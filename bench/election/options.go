@@ -12,8 +12,8 @@ import (
 type Options struct {
 	// Seed is the source of all randomness. Default 1.
 	Seed uint64
-	// Trials is the number of crashes per arm. Default 1000, as in the Raft paper. Estimating a p99 needs at least 368.
-	// More trials give narrower confidence intervals and take longer.
+	// Trials is the number of crashes per simulated configuration (arm). Default 1000, as in the Raft paper. Estimating a
+	// p99 needs at least 368 trials. More trials give narrower confidence intervals and take longer.
 	Trials int
 	// TrialsWithoutRandomness replaces Trials for arms with a fixed election timeout, whose trials are long. Default a
 	// tenth of Trials, as in the paper.

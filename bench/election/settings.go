@@ -6,8 +6,8 @@ import (
 )
 
 // Of runs a study of the given timeouts with pre-vote and check-quorum. For each setting, it simulates o.Trials leader
-// crashes under load, and o.Hours hours without crashes or load. Study.Arms and Study.Steady follow the order of
-// settings.
+// crashes under load, and o.Hours hours without crashes or load. Study.Arms and Study.Steady are in the same order as
+// the settings.
 func Of(ctx context.Context, o Options, settings ...Timeouts) (*Study, error) {
 	o = o.WithDefaults()
 	if err := o.Validate(); err != nil {

@@ -10,7 +10,7 @@ import (
 // Hour is the result of one fault-free simulation period of Options.HourLength, by default one hour.
 type Hour struct {
 	Elections int // elections that produced a leader
-	// Needless counts the spurious elections, which began while the leader was running. All other elections replaced a
+	// Needless counts spurious elections: those that began while the leader was running. All other elections replaced a
 	// leader that was paused or had stepped down.
 	Needless int
 	Stands   int           // campaigns
@@ -26,7 +26,7 @@ type watcher struct {
 	open     bool
 	needless bool
 	top      raft.Term
-	since    time.Duration // start of the current leaderless period, or the constant never
+	since    time.Duration // start of the current leaderless period; the sentinel "never" if there is none
 	roles    [servers]raft.Role
 }
 

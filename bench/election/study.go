@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 )
 
-// Study holds the results of a study.
+// Study holds the results of an election simulation.
 type Study struct {
 	Options Options // with defaults applied
 	Arms    []Arm

@@ -106,7 +106,8 @@ func (c *cluster) unequalLogs(order []int) {
 	c.model = model
 }
 
-// run lets the leader send heartbeats, stops it Phase after its last heartbeat round, and waits for a new leader.
+// run lets the leader send heartbeats, stops it at the offset Phase after its last heartbeat round, and waits for a new
+// leader.
 func (t *trial) run(most time.Duration) error {
 	first := t.heartbeats
 	t.watch = t.onChange

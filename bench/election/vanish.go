@@ -47,8 +47,8 @@ type Place struct {
 	Pauses     []Quantile
 }
 
-// Quantile is a point on the distribution of pause lengths: the fraction Share of all pauses is shorter than the
-// duration Below. Values between points are interpolated linearly.
+// Quantile is a point on the cumulative distribution of pause lengths. Share is the fraction of pauses that are shorter
+// than the duration Below. Values between points are interpolated linearly.
 type Quantile struct {
 	Share float64
 	Below time.Duration
@@ -142,8 +142,8 @@ func Vanish(ctx context.Context, o VanishOptions, places []Place, detections []D
 const (
 	vanishServers = 3
 	vanishTick    = 5 * time.Millisecond // a real node's tick interval
-	// vanishGone is how long a host stays down. The load starts vanishLoad before the host fails, and stops when the host
-	// recovers.
+	// vanishGone is how long a host stays down. vanishLoad is how long the load runs before the host fails. The load stops
+	// when the host recovers.
 	vanishGone = 2 * time.Second
 	vanishLoad = 500 * time.Millisecond
 )
@@ -152,7 +152,7 @@ const (
 type vanishing struct {
 	*cluster
 	out    Watch
-	since  time.Duration // start of the current outage, or the constant never
+	since  time.Duration // start of the current outage; the sentinel "never" if there is none
 	asking [servers]bool
 	top    raft.Term
 }

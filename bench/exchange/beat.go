@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// Message and window sizes used to saturate a lane. They match the defaults of a Raft leader.
+// Message and window sizes used to saturate a transport lane. They match the defaults of a Raft leader.
 const (
 	fullMessageBytes      = 1 << 20
 	fullMessages          = windowBytes / fullMessageBytes

@@ -85,7 +85,7 @@ func StreamWindow(sizeBytes int) int {
 	return max(1, min(windowMessages, windowBytes/max(1, sizeBytes)))
 }
 
-// Background selects the traffic on the other lanes while heartbeats are timed.
+// Background selects the traffic on the transport's other lanes (ordered channels) while heartbeats are timed.
 type Background string
 
 // The kinds of background traffic.
@@ -128,8 +128,8 @@ type beatResult struct {
 	Histogram []byte `json:"histogram"` // time from Send to the reply, in nanoseconds
 	Lag       []byte `json:"lag"`       // from the scheduled time to Send
 	FromDue   []byte `json:"from_due"`  // from the scheduled time to the reply
-	// LastedNs is the length of the sending period. BackgroundBytes counts the bytes acknowledged on the other lane in
-	// that period, and SnapshotsNs holds the durations of the snapshots that completed in it.
+	// LastedNs is the length of the sending period. BackgroundBytes counts the background bytes acknowledged in that
+	// period, and SnapshotsNs holds the durations of the snapshots that completed in it.
 	LastedNs        int64   `json:"lasted_ns"`
 	BackgroundBytes int64   `json:"background_bytes"`
 	SnapshotsNs     []int64 `json:"snapshots_ns,omitempty"`

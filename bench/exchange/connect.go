@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// firstLanes is the number of lanes that connect before any snapshot is sent: control and append.
+// firstLanes is the number of transport lanes that connect before any snapshot is sent: control and append.
 const firstLanes = 2
 
 // runConnect measures the time to connect to the other endpoint. That endpoint learns about the connecting node from
@@ -57,7 +57,8 @@ func (e *end) connectAgain(ctx context.Context, o Connect, done *connectDone) (e
 	return err
 }
 
-// count adds the counters in now to d. If before is not nil, it adds only the increase since before.
+// count adds the current transport counters to d. If the before argument is not nil, it adds only the increase since
+// that reading.
 func (d *connectDone) count(now transport.Metrics, before *transport.Metrics) {
 	s := now.Socket
 	if h := now.Handshakes; h != nil {

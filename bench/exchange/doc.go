@@ -2,9 +2,9 @@
 // transport that a node of the same configuration would use. The driver endpoint sends requests and times them, and the
 // echo endpoint replies. A lane is an independent, ordered channel of the transport.
 //
-//	bench ──commands──► driver (node 1) ═══ lanes of the transport ═══ echo (node 2)
-//	      ◄─replies────                                                  │
-//	      ◄───────────────────────── resource usage ─────────────────────┘
+//	bench ──┬── commands, results ──► driver (node 1)
+//	        │                           ║ transport under test
+//	        └── commands, results ──► echo (node 2)
 //
 // Each endpoint is this program, started with a hidden command. It is controlled over standard input and output, so
 // that the network carries only measured traffic. It exits when its input closes.
@@ -29,7 +29,7 @@
 // The loops are closed: each delivery triggers the next send. The times are round trips from Send to delivery. They are
 // service times, not the response times of an open loop.
 //
-// # Costs
+// # Resource usage
 //
 // CPU time, heap allocations and socket counters of both endpoints are read before and after each command. The
 // differences are divided by the number of messages sent during the command, including the warm-up. An echo counts as

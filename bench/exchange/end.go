@@ -87,7 +87,7 @@ func (e *end) do(ctx context.Context, c *command) (a answer, err error) {
 	return a, err
 }
 
-// configOf returns an endpoint's configuration, which listens on an ephemeral port.
+// configOf returns the configuration of an endpoint that listens on an ephemeral port.
 func configOf(o *openCommand) server.Config {
 	const anyPort = "127.0.0.1:0"
 	c := o.Config
@@ -117,7 +117,7 @@ func (e *end) openWith(self raft.NodeID, config server.Config) (address string, 
 	return t.Addr(), nil
 }
 
-// connectTo sets the peer. The driver also waits for a reply on each lane.
+// connectTo sets the peer's address. The driver (the sending endpoint) also waits for a reply on each transport lane.
 func (e *end) connectTo(ctx context.Context, c *peerCommand) error {
 	e.peer = c.Node
 	if err := e.transport.SetPeers(map[raft.NodeID]string{c.Node: c.Address}, raft.None); err != nil {
@@ -176,7 +176,7 @@ func (e *end) send(m raft.Message) bool {
 	return false
 }
 
-// An append with echoCommit as its commit index is echoed unchanged.
+// An append whose commit index is echoCommit is echoed back unchanged.
 const echoCommit = raft.Index(1)
 
 // deliver replies to requests as a Raft node would, but immediately. It passes incoming replies to the e.received

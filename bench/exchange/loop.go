@@ -30,18 +30,18 @@ func encodeHistogram(h *hdrhistogram.Histogram) ([]byte, error) {
 	return text, nil
 }
 
-// loop is a closed loop in progress at the driver.
+// loop is a running closed loop at the sending endpoint.
 type loop struct {
 	end     *end
 	message raft.Message  // template for each message, without Seq
 	number  uint64        // identifies the loop in the high 32 bits of Seq
-	from    time.Duration // beginning of the timed window, relative to start
+	from    time.Duration // beginning of the timed period, relative to start
 	to      time.Duration
 	done    chan struct{}
 
 	mu          sync.Mutex
 	start       time.Time
-	sent        []time.Duration // send time of the message in each window slot
+	sent        []time.Duration // send time of the message in each in-flight slot
 	outstanding int             // messages in flight
 	stopped     bool
 	messages    int64
@@ -88,7 +88,7 @@ func (e *end) complete(ctx context.Context, l *loop) error {
 	return nil
 }
 
-// begin sends the initial messages, one per window slot.
+// begin sends the initial messages, one per in-flight slot.
 func (l *loop) begin() {
 	l.mu.Lock()
 	l.start = time.Now()
@@ -120,7 +120,7 @@ func (l *loop) take(m *raft.Message) {
 	now := time.Since(l.start)
 	l.messages++
 	if sent := l.sent[slot]; sent >= l.from && sent < l.to {
-		record(l.histogram, now-sent) // includes replies after the window, which are the slowest
+		record(l.histogram, now-sent) // includes replies after the timed period, which are the slowest
 	}
 	if now >= l.from && now < l.to {
 		l.completed++

@@ -5,8 +5,8 @@ import "time"
 // counters is a snapshot of host-wide counters. Unavailable counters are -1.
 type counters struct {
 	at time.Time
-	// busy is the user and system time of all processes, softirq the time in software interrupts, and total all CPU time,
-	// including idle time.
+	// busy is the user and system time of all processes. softirq is the time in software interrupts. total is all CPU
+	// time, including idle time.
 	busy, softirq, total time.Duration
 	// others is the CPU time of all processes outside the measurement, including their exited children.
 	others time.Duration
@@ -29,13 +29,14 @@ type Machine struct {
 // 10 ms ticks, so with fewer than 20 ticks a single tick is more than 5%.
 const foreignCPUMin = 200 * time.Millisecond
 
-// since returns the difference of two snapshots. own is the CPU time of the endpoints and this process in between.
+// since returns the difference between two snapshots. own is the CPU time that the endpoints and this process used in
+// that interval.
 func (m counters) since(before counters, own time.Duration) Machine {
 	d := Machine{Foreign: -1, Softirq: -1, LoopbackBytes: -1, LoopbackPackets: -1}
 	if total := m.total - before.total; before.total >= 0 && total > 0 {
 		if total >= foreignCPUMin {
-			// Use the larger estimate, because either can be too low. Some processes may be hidden from /proc, and own can
-			// exceed busy if the kernel charges interrupt time to the interrupted process.
+			// Use the larger estimate, because either can be too low. Some processes may be hidden from /proc, and our own CPU
+			// time can exceed the host's busy time if the kernel charges interrupts to the interrupted process.
 			used := max(m.others-before.others, m.busy-before.busy-own, 0)
 			d.Foreign = min(1, float64(used)/float64(total))
 		}

@@ -31,8 +31,8 @@ func readMachine(own ...int) counters {
 
 func seconds(s float64) time.Duration { return time.Duration(s * float64(time.Second)) }
 
-// timeOfOthers sums the CPU time of all processes not in own, including their reaped children. It excludes the
-// ksoftirqd threads, which handle network interrupts.
+// timeOfOthers sums the CPU time of all processes except the given PIDs, including their reaped children. It excludes
+// the ksoftirqd threads, which handle network interrupts.
 func timeOfOthers(proc procfs.FS, own []int) (used time.Duration) {
 	for _, p := range hostwatch.Processes(proc, func(pid int) bool { return slices.Contains(own, pid) }) {
 		if !strings.HasPrefix(p.Comm, "ksoftirqd/") {

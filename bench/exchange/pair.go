@@ -75,7 +75,7 @@ type Used struct {
 
 // Cell is the result of a closed-loop measurement.
 type Cell struct {
-	Messages  int64 // all messages, including the warm-up; Used covers these
+	Messages  int64 // all messages, including the warm-up; Used refers to this count
 	Completed int64 // messages answered within Loop.Duration
 	Times     *hdrhistogram.Histogram
 	Used      Used

@@ -24,7 +24,7 @@ const (
 	chaosCalmWithin = 60 * time.Second
 )
 
-// chaosKinds returns the kinds that chaos chooses from. Each consists of a single step.
+// chaosKinds returns the fault kinds that a chaos trial chooses from. Each consists of a single step.
 func chaosKinds() []string {
 	var kinds []string
 	for _, kind := range Kinds() {

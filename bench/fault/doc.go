@@ -5,7 +5,7 @@
 //	(random delay) ──► Prepare ──► Inject ──► Check ──► observation window ──► Heal ──► recovery
 //
 // Inject reports two times: when the fault was requested, and when it took effect. A kill takes effect when wait4
-// returns, not when the signal is sent (methodology rule R11). A graceful shutdown or a leadership transfer takes
+// returns, not when the signal is sent. A graceful shutdown or a leadership transfer takes
 // effect when it is requested, because a new leader is serving before the old process exits.
 //
 // Check verifies the effect: the process has exited or stopped, another node is the leader, or an fsync or a message
@@ -20,7 +20,7 @@
 //
 // # Limits
 //
-// Partitions affect only the links between nodes, and clients reach both sides. Only host-loss also disconnects
-// clients. Power-loss kills processes but leaves the page cache intact; the crash tests of package storage cover
-// unsynced data.
+// Partitions affect only the links between nodes, and clients reach both sides. Only the host-loss fault also
+// disconnects clients. The power-loss fault kills processes but leaves the page cache intact; the crash tests of
+// package storage cover unsynced data.
 package fault

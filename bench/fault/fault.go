@@ -9,10 +9,10 @@ import (
 	"github.com/raftmark/raftmark/internal/faultkind"
 )
 
-// DelayMax is the maximum of Options.Delay.
+// DelayMax is the maximum value of Options.Delay.
 const DelayMax = time.Minute
 
-// Options configure a fault. A kind ignores the options that do not apply to it.
+// Options configure a fault. Each kind of fault ignores the options that do not apply to it.
 type Options struct {
 	// Delay is the latency that leader-disk-slow adds to each fsync, at most DelayMax. Default 20 ms, typical of a
 	// spinning disk.
@@ -100,7 +100,7 @@ type LinkCut struct {
 
 // Injection records the actions of a fault and their times on the cluster's clock.
 type Injection struct {
-	Node      uint64 // the target; the leader if all nodes were affected; 0 for none
+	Node      uint64 // the target node; the leader if all nodes were affected; 0 if there is no target
 	Commanded time.Duration
 	Effective time.Duration
 	// Steps lists the actions of a multi-step fault. Note describes the fault's random choices.
@@ -116,7 +116,7 @@ type Step struct {
 	Note string
 }
 
-// Fault is one fault of one trial.
+// Fault is a fault that is injected in one trial.
 type Fault interface {
 	// Prepare chooses the target.
 	Prepare(ctx context.Context, c Cluster) error

@@ -7,8 +7,9 @@ import (
 	"time"
 )
 
-// The duty cycle of a slow follower: it is paused for the duration slowStopped in each period slowTurn. The pause is
-// shorter than any practical election timeout, so the follower appears slow rather than failed.
+// The duty cycle of a slow follower: slowTurn is the length of a cycle, and slowStopped is the length of the pause in
+// each cycle. The pause is shorter than any practical election timeout, so the follower appears slow rather than
+// failed.
 const (
 	slowTurn    = 100 * time.Millisecond
 	slowStopped = 80 * time.Millisecond

@@ -33,10 +33,10 @@ const (
 	Flapping          = result.KindFlapping
 )
 
-// Kinds returns the names of all kinds.
+// Kinds returns the names of all fault kinds.
 func Kinds() []string { return faultkind.Names() }
 
-// Describe returns a short description of a kind.
+// Describe returns a short description of a fault kind.
 func Describe(kind string) string {
 	if k, ok := faultkind.Find(kind); ok {
 		return k.Does
@@ -66,8 +66,8 @@ func Of(kind string) Traits {
 	return k.Traits
 }
 
-// verbs returns the event kinds that record the injection and the healing of a fault. A kind is "" if there is no such
-// action, or if the Injection lists its own steps.
+// verbs returns the event kinds that record the injection and the healing of a fault. Either result is "" if there is
+// no such action, or if the Injection lists its own steps.
 func verbs(t Traits) (hit, heal string) {
 	switch {
 	case t.Mixed:

@@ -25,7 +25,7 @@ type links struct {
 	cuts map[uint64][]LinkCut // keyed by the ID of the node that applies the cuts
 }
 
-// isolate cuts the leader's links to all others.
+// isolate cuts the leader's links to all other nodes.
 func isolate(cut LinkCut) func(uint64, []uint64) (map[uint64][]LinkCut, error) {
 	return func(leader uint64, _ []uint64) (map[uint64][]LinkCut, error) {
 		return map[uint64][]LinkCut{leader: {cut}}, nil

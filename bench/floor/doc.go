@@ -1,8 +1,8 @@
 // Package floor implements the baseline: a replicated log without Raft, made only of files and sockets. Reports compare
 // other systems with it.
 //
-//	Propose ──► batch of pending commands ──┬──► local file, one sync per batch ────┐
-//	                                        └──► TCP ──► follower's file, the same ─┴──► durable on a majority
+//	Propose ──► batch of pending commands ──┬──► leader: write, sync ────────────┐
+//	                                        └──► TCP ──► follower: write, sync ──┴──► durable on a majority
 //
 // Example:
 //
@@ -10,7 +10,7 @@
 //	err = log.Propose(ctx, data) // durable on a majority
 //	err = log.Close()
 //
-// It does only what every durable replicated log must do. Each node writes to a zero-filled file, so that a sync
+// The log does only what every durable replicated log must do. Each node writes to a zero-filled file, so that a sync
 // writes no metadata. One sync covers all commands that arrived during the previous sync. The three nodes write
 // concurrently, and batches travel over loopback TCP. A command completes when it is durable on a majority.
 //

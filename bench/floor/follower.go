@@ -57,7 +57,7 @@ func (f *follower) serve() {
 	}
 }
 
-// acknowledge tells the leader that the first upto commands are durable here.
+// acknowledge tells the leader that the commands through sequence number upto are durable on this follower.
 func (f *follower) acknowledge(upto uint64, err error) {
 	f.mu.Lock()
 	conn := f.conn

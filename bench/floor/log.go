@@ -21,7 +21,7 @@ type Options struct {
 	Dir string
 	// Nodes is the number of nodes, including the leader. Default 3.
 	Nodes int
-	// FileBytes is the size of each file, which is filled before the measurement. Default 64 MiB.
+	// FileBytes is the size of each file, which is preallocated with zeros before the measurement. Default 64 MiB.
 	FileBytes int
 }
 
@@ -197,7 +197,8 @@ func (l *Log) receive(node int, conn net.Conn) {
 	}
 }
 
-// acknowledge records that a node has the first upto commands, and completes those that are durable on a majority.
+// acknowledge records that the commands through sequence number upto are durable on a node, and completes those that
+// are durable on a majority.
 func (l *Log) acknowledge(node int, upto uint64, err error) {
 	if err != nil {
 		l.fail(err)

@@ -2,7 +2,7 @@
 // raftmark do not download those libraries.
 //
 //	floor, raftmark (package bench) ─┐
-//	etcdraft, hashicorp,             ├──► bench.System ──► the same closed loop, open loop and stops ──► result, report
+//	etcdraft, hashicorp,             ├──► bench.System ──► closed loop, open loop, failover trials ──► report
 //	dragonboat (Pebble, tan), etcd ──┘
 //
 // To run the comparison, from the root of the repository:

@@ -122,7 +122,7 @@ func (c *Cluster) config(id uint64) *embed.Config {
 	config.ListenPeerUrls, config.AdvertisePeerUrls = at(c.peers[id-1]), at(c.peers[id-1])
 	config.ListenClientUrls, config.AdvertiseClientUrls = at(c.clients[id-1]), at(c.clients[id-1])
 	config.InitialCluster = strings.Join(cluster, ",")
-	config.TickMs = uint(min(c.options.Heartbeat, c.options.ElectionMin/5) / time.Millisecond) // etcd's limit
+	config.TickMs = uint(min(c.options.Heartbeat, c.options.ElectionMin/5) / time.Millisecond) // etcd requires 5 ticks
 	config.ElectionMs = uint(c.options.ElectionMin / time.Millisecond)
 	config.SnapshotCount = snapshotCount
 	config.QuotaBackendBytes = quotaBytes
@@ -148,7 +148,7 @@ func answerPanics(
 func (c *Cluster) Endpoints() []string { return slices.Clone(c.clients) }
 
 // open starts a server and waits until it accepts clients. The server must first commit its addresses to the log. If it
-// became the leader before that, its clients would block, and for 5 s if that proposal was lost.
+// became the leader before that, requests to it would block, for 5 s if that proposal was lost.
 func (c *Cluster) open(ctx context.Context, id uint64) (local.Node, error) {
 	server, err := embed.StartEtcd(c.config(id))
 	if err != nil {

@@ -2,6 +2,6 @@
 //
 //	Propose ──► one of 16 clients ──gRPC, loopback──► the leader's server ──► raft, WAL ──► bbolt (MVCC) ──► reply
 //
-// It is the only system here that is measured as a whole product. Its numbers include gRPC, authentication hooks,
-// leases, MVCC and a B+ tree. See docs/peers/etcd.md.
+// etcd is the only system in the library comparison that is measured as a whole product. Its numbers include gRPC,
+// authentication hooks, leases, MVCC and a B+ tree. See docs/peers/etcd.md.
 package etcd

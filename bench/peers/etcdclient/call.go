@@ -21,7 +21,7 @@ type call struct {
 	counter counter // used by Incr
 }
 
-// counter is the last known state of an Incr's key. The increment succeeds if the revision is unchanged.
+// counter is the last known state of the key that an Incr updates. The increment succeeds if the revision is unchanged.
 type counter struct {
 	revision int64 // revision of the last write; 0 if the key is missing
 	number   int64
@@ -61,7 +61,7 @@ func (c *call) outcome(ctx context.Context) (loadgen.Outcome, error) {
 	}
 }
 
-// late wraps the last error in ErrClosed or ErrDeadline if either stopped the retries.
+// late wraps the last error in ErrClosed if the target was closed, or in ErrDeadline if the deadline expired.
 func (c *call) late(ctx context.Context, last error) error {
 	var why error
 	switch {

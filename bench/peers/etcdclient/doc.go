@@ -1,9 +1,9 @@
 // Package etcdclient is a load generator target that uses etcd's own client. Its operations, timestamps and outcomes
 // match those of package loadgen/resp, so the results of raftmark load and raftmark-peers load are comparable.
 //
-//	Submit ──► a goroutine ──► clientv3 of the leader ──gRPC──► served, refused, not applied, unknown
-//	                               ▲                                        │
-//	     leader tracker: polls the Status of each server       not applied: retry at another server
+//	Submit ──► goroutine ──► clientv3 ──gRPC──► leader ──► served, refused, not applied or unknown
+//
+// The target finds the leader by polling the status of each server.
 //
 // # Operations
 //

@@ -14,7 +14,7 @@ import (
 
 // The values of Options.At, which selects the server for each operation.
 const (
-	AtLeader = "leader" // to the leader, or to any server while there is none
+	AtLeader = "leader" // the leader, or any server while there is no leader
 	AtAny    = "any"    // round robin over all servers; followers forward to the leader
 )
 

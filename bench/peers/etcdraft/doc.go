@@ -1,9 +1,9 @@
 // Package etcdraft runs go.etcd.io/raft in a benchmark harness that follows its maintainers' performance advice.
 //
-//	Propose ──► inbox ──► loop (RawNode) ──MsgStorageAppend──► append: one Pebble batch, one sync ──responses──┐
-//	                        ▲   │ └────────MsgStorageApply───► apply: completes the proposals ──responses──────┤
-//	                        │   └──other messages──► one sender per peer ──TCP──► its inbox                    │
-//	                        └──────────────────────────────────────────────────────────────────────────────────┘
+//	Propose ──► inbox ──► loop (RawNode) ─┬─ MsgStorageAppend ──► append: one Pebble batch, one sync ──┐
+//	              ▲                       ├─ MsgStorageApply ───► apply: completes the proposals ──────┤
+//	              │                       └─ other messages ────► sender ──TCP──► the peer's inbox     │
+//	              └──────────────────────────────────── responses ─────────────────────────────────────┘
 //
 // The library has no storage or network code. This package supplies both, so their cost should not be attributed to the
 // library.

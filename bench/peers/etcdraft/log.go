@@ -125,7 +125,8 @@ func (l *log) loadEntries() (err error) {
 	return l.Append(entries)
 }
 
-// write persists the state and entries in messages in one batch. It syncs only if a response depends on the write.
+// write persists the hard state and entries of the given messages in one batch. It syncs only if a response depends on
+// the write.
 func (l *log) write(messages []*pb.Message) error {
 	batch := l.db.NewBatch()
 	defer batch.Close()

@@ -11,7 +11,7 @@ import (
 	"strings"
 )
 
-// missingFile records why cells or servers were not measured.
+// missingFile records why a [Cell] or a whole server was not measured.
 const missingFile = "missing.json"
 
 // Missing returns the reasons why cells or whole servers could not be measured, keyed by name.

@@ -12,14 +12,14 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/testbed"
 )
 
-// Election is the failure-detection timeout of cells with the "tuned" settings.
+// Election is the failure-detection timeout in the "tuned" configuration.
 const Election = time.Second
 
-// ShortElection is the failure-detection timeout of cells with the "short" settings.
+// ShortElection is the failure-detection timeout in the "short" configuration.
 const ShortElection = 150 * time.Millisecond
 
-// Method is the version of the measurement method. Results from different methods are never compared.
-// docs/peers/league/README.md describes the methods.
+// Method is the methodology version. Results from different versions are never compared. docs/peers/league/README.md
+// describes each version.
 const Method = 2
 
 // The names of the server configurations.
@@ -63,8 +63,8 @@ func (c Cell) election() time.Duration {
 	return map[string]time.Duration{settingsTuned: Election, settingsShort: ShortElection}[c.Settings()]
 }
 
-// Name returns the name of the cell's directory. It includes the method version, so that results from other methods are
-// not overwritten.
+// Name returns the name of the cell's directory. It includes the methodology version, so that results from other
+// versions are not overwritten.
 func (c Cell) Name() string {
 	return fmt.Sprintf("%s-%s-%s-m%d", c.Product.Name, c.Settings(), c.Fault, Method)
 }
@@ -72,10 +72,11 @@ func (c Cell) Name() string {
 // Disks reports whether the cell needs disks with fault injection.
 func (c Cell) Disks() bool { return testbed.NeedsDisks(c.Fault) }
 
-// Hosts reports whether the cell injects network faults. If so, [Run] must be called inside a network lab.
+// Hosts reports whether the cell injects network faults. If so, [Run] must be called inside a network lab (network
+// namespaces with emulated links).
 func (c Cell) Hosts() bool { return fault.Of(c.Fault).Links || fault.Of(c.Fault).Lab }
 
-// Faults returns the league's fault kinds, in display order.
+// Faults returns the fault kinds of the comparison, in display order.
 func Faults() []string {
 	return []string{
 		fault.LeaderKill, fault.LeaderShutdown, fault.LeaderPause, fault.PowerLoss, faultkind.LeaderPowerLoss,
@@ -83,13 +84,13 @@ func Faults() []string {
 	}
 }
 
-// Plan lists the cells of a league in measurement order.
+// Plan lists the cells to measure, in order.
 type Plan []Cell
 
-// Of returns the cells for the given servers and faults. Each server runs with its default timeouts, and with each of
-// the league's common timeouts that it supports. If the league hardens a server's durability settings, the power-loss
-// faults also run with the out-of-the-box settings. kills is the number of trials for leader-kill, and others is the
-// number for each other fault.
+// Of returns the cells for the given servers and faults. Each server runs with its default timeouts, and with
+// [Election] and [ShortElection] if it supports them. If the benchmark hardens a server's durability settings, the
+// power-loss faults also run with the default ones. The kills parameter is the number of trials for leader-kill, and
+// the others parameter is the number for each other fault.
 func Of(products []product.Product, faults []string, kills, others int) (p Plan) {
 	for _, kind := range Faults() {
 		if !slices.Contains(faults, kind) {

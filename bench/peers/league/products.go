@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/bench/peers/league/zookeeper"
 )
 
-// Products returns all servers that the league compares, in display order.
+// Products returns all servers in the failover comparison, in display order.
 func Products() []product.Product {
 	return []product.Product{
 		raftmark.Product(),

@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	// serversDir holds the servers' data directories for the cell in progress. After a failure, they are kept until the
-	// next cell starts.
+	// serversDir holds the servers' data directories for the [Cell] that is being measured. After a failure, they are kept
+	// until the next cell starts.
 	serversDir = "servers"
 	// logsDir keeps the servers' logs of each cell.
 	logsDir = "logs"
@@ -27,8 +27,8 @@ type Options struct {
 	Plan Plan
 	// Begin, if not nil, is called before each cell with the number of finished cells and the total.
 	Begin func(c Cell, finished, cells int)
-	// Failed is called for a cell that could not be measured, and the league continues. If it is nil, Run returns the
-	// error.
+	// Failed is called for a cell that could not be measured, and Run continues with the next cell. If Failed is nil, Run
+	// returns the error.
 	Failed func(c Cell, err error)
 	// Report receives progress updates, as in bench.Options.
 	Report func(bench.Update)

@@ -39,8 +39,8 @@ type Cluster struct {
 
 	open   func(ctx context.Context, id uint64) (Node, error)
 	leader atomic.Pointer[member]
-	// searching lets only one caller at a time poll for a leader. Thousands of commands wait during an outage, and if all
-	// of them polled, they would starve the election of CPU.
+	// searching is a semaphore that lets only one caller at a time poll for a leader. Thousands of commands wait during an
+	// outage, and if all of them polled, they would starve the election of CPU.
 	searching chan struct{}
 
 	mu      sync.Mutex

@@ -47,10 +47,10 @@ type (
 		// Profile profiles all nodes for the duration d, and returns one CPU profile per node in pprof format.
 		Profile(ctx context.Context, d time.Duration) ([][]byte, error)
 	}
-	// Observer is a cluster with monitoring work that runs in the benchmark process. The work runs only during the
-	// cluster's own turns, so that it does not disturb the other arms.
+	// Observer is a cluster with monitoring work that runs in the benchmark process. The work runs only while the cluster
+	// is under load, so that it does not disturb the other clusters.
 	Observer interface {
-		// Observe starts the monitoring for one turn. r receives the turn's operations.
+		// Observe starts the monitoring for one [Turn]. r receives the turn's operations.
 		Observe() (r loadgen.Recorder, stop func())
 	}
 	// Diagnoser attributes latency to causes.
@@ -81,7 +81,8 @@ type Cause struct {
 	Evidence string  `json:"evidence"`
 }
 
-// Arm is one of the three clusters of a block.
+// Arm identifies one of the three compared clusters: the baseline build, a second copy of it as the control, or the
+// candidate build.
 type Arm int
 
 // The arms. Their values index all per-arm arrays.

@@ -1,21 +1,21 @@
 // Package ab compares two builds of a server in one interleaved experiment, and stops as soon as the result is
 // conclusive.
 //
-//	comparison   blocks, until [Decide] has an outcome or the time budget is exhausted
-//	 └ block     three fresh clusters: base, control (a second copy of the base) and new
-//	    └ phase  one closed-loop load: one writer, then many clients
-//	       └ round   the same operations on each cluster, in random order
+//	comparison          blocks, until [Decide] has an outcome or the time budget is exhausted
+//	 └ block            three fresh clusters: baseline build, control (a second copy of it) and candidate build
+//	    └ phase         one closed-loop load: first a single writer, then many clients
+//	       └ round      the same operations on each cluster, in random order
 //	          └ turn    tens of milliseconds of load on one cluster
 //
 // Each level removes one kind of noise:
 //
 //   - Interference from other processes affects all turns of a round equally, and cancels in their ratio.
 //   - The turns of a round have the same seed and the same number of operations. The clusters therefore flush and
-//     compact at about the same time, and their counts include the same idle time.
-//   - After a concurrent turn, the runner waits until the cluster is idle, so that its background work does not slow
-//     down the next cluster. Counts cover the whole phase, and so include that work.
+//     compact at about the same time, and their counters include the same idle time.
+//   - After a turn with many clients, the runner waits until the cluster is idle, so that its background work does not
+//     slow down the next cluster. Counters cover the whole phase, and so include that work.
 //   - The leader, the memory layout and the position of files on disk are fixed for a cluster's lifetime, so the
-//     rounds of a block are not independent. The statistical unit is therefore the block, and the control arm measures
+//     rounds of a block are not independent. The statistical unit is therefore the block, and the control measures
 //     the noise between blocks.
 //
 // The caller provides a [Starter] for each build. A system must implement only [Cluster]; [Counter], [Tracer],

@@ -9,7 +9,7 @@ import (
 	"sync"
 )
 
-// clusters holds the clusters of one block. An element is nil if that cluster failed to start.
+// clusters holds the clusters of one [Block]. An element is nil if that cluster failed to start.
 type clusters [arms]Cluster
 
 // start starts the three clusters concurrently. The start order and the directory assignment are randomized to avoid
@@ -58,7 +58,8 @@ func (all clusters) each(do func(Arm, Cluster) error) error {
 	return firstError(errs)
 }
 
-// firstError returns the first error in arm order, so the new build is blamed only if the base succeeded.
+// firstError returns the first error in [Arm] order, so that a failure is attributed to the candidate build only if the
+// baseline build succeeded.
 func firstError(errs [arms]error) error {
 	for arm, err := range errs {
 		if err != nil {

@@ -27,8 +27,8 @@ const (
 // gated is a metric that ab measures.
 type gated struct {
 	metric.Metric
-	// ofTurn extracts the metric from a turn. It is set only for the two primary metrics, which are paired by round. The
-	// other metrics are read from Totals.
+	// ofTurn extracts the metric from a [Turn]. It is set only for the two primary metrics, which are paired by [Round].
+	// The other metrics are read from Totals.
 	ofTurn func(Turn) float64
 }
 
@@ -53,7 +53,7 @@ func MetricNames() (names []string) {
 	return names
 }
 
-// sign returns the factor, 1 or -1, that makes log(new/base) positive if the new build is worse.
+// sign returns the factor, 1 or -1, that makes log(candidate/baseline) positive if the candidate build is worse.
 func (m gated) sign() float64 {
 	if m.HigherIsBetter {
 		return -1
@@ -61,13 +61,13 @@ func (m gated) sign() float64 {
 	return 1
 }
 
-// sample holds the measurements of one metric in one block.
+// sample holds the measurements of one metric in one [Block].
 type sample struct {
-	paired    stats.Block // on a log scale; positive means that the new build is worse
+	paired    stats.Block // on a log scale; positive means that the candidate build is worse
 	base, new float64     // trimmed means
 }
 
-// sample extracts the metric from a block. It returns false if any arm lacks the metric.
+// sample extracts the metric from a block. It returns false if any cluster lacks the metric.
 func (m gated) sample(b *Block) (sample, bool) {
 	phase := &b.Serial
 	if m.AB.Concurrent {

@@ -13,11 +13,11 @@ import (
 )
 
 const (
-	// warmupRounds is the number of unmeasured rounds at the start of a phase.
+	// warmupRounds is the number of unmeasured rounds at the start of a [Phase].
 	warmupRounds = 1
-	// ordersCount is the number of ways to order the arms.
+	// ordersCount is the number of permutations of the three clusters (arms).
 	ordersCount = 6
-	// turnStretchMax limits a turn to this multiple of Options.Turn, so that a very slow build is rejected quickly.
+	// turnStretchMax limits a [Turn] to this multiple of Options.Turn, so that a very slow build is rejected quickly.
 	turnStretchMax = 2
 	// settleStep is how often the runner checks whether a cluster is idle. It is at least one scheduler tick on common
 	// kernels, which is the resolution of another process's CPU time.
@@ -28,7 +28,7 @@ const (
 type load struct {
 	loadgen.Options
 	turn  time.Duration
-	rates []float64 // throughput of the base and the control in earlier turns, in operations per second
+	rates []float64 // earlier throughputs of the baseline build, in operations per second
 }
 
 func (r *runner) concurrentLoad() *load {
@@ -78,7 +78,7 @@ func (r *runner) phase(ctx context.Context, all clusters, l *load) (p Phase, err
 	planned := time.Now().Add(time.Duration(r.Rounds*int(arms)) * r.Turn)
 	for i, order := range r.orders(r.Rounds) {
 		if i > 0 && i%ordersCount == 0 && time.Now().After(planned) {
-			break // cut a slow phase short, because the first decision needs several blocks
+			break // cut a slow phase short, because a verdict needs several blocks
 		}
 		if len(r.result.Blocks) > 0 && time.Since(r.began) > r.Budget {
 			return p, errBudget

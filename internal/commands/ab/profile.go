@@ -16,8 +16,8 @@ type Profile struct {
 	Diagnosis  Diagnosis
 }
 
-// profile profiles the base and the new build concurrently, while the load alternates between them as in a phase. If it
-// returns an error, the profiles hold any data that was collected.
+// profile collects CPU profiles of the baseline and candidate builds at the same time, while the load alternates
+// between their clusters. If it returns an error, the profiles hold any data that was collected.
 func (r *runner) profile(ctx context.Context, all clusters, l *load) (base, candidate Profile, err error) {
 	all[Control] = nil
 	var profiles [arms]Profile

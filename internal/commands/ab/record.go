@@ -10,13 +10,13 @@ type Block struct {
 	Concurrent Phase `json:"concurrent"`
 }
 
-// Phase holds the measurements of all arms under one load.
+// Phase holds the measurements of all three clusters under one load.
 type Phase struct {
 	Rounds []Round      `json:"rounds"`
 	Totals [arms]Totals `json:"totals"`
 }
 
-// Round holds one turn per arm.
+// Round holds one [Turn] per cluster.
 type Round struct {
 	Order [arms]Arm  `json:"order"`
 	Turns [arms]Turn `json:"turns"`
@@ -34,14 +34,14 @@ type Turn struct {
 // throughput returns operations per second. It counts at least 0.5 operations, so that the logarithm is finite.
 func (t Turn) throughput() float64 { return max(0.5, float64(t.OK)) / t.Seconds }
 
-// Totals are the measurements of one arm that cover a whole phase.
+// Totals are the measurements of one cluster that cover a whole phase.
 type Totals struct {
 	// Values are keyed by metric name. Counts are per successful operation.
 	Values map[string]float64 `json:"values"`
 	Stages []Stage            `json:"stages,omitempty"`
 }
 
-// operations returns the number of an arm's successful and failed operations.
+// operations returns the number of a cluster's successful and failed operations.
 func (p *Phase) operations(arm Arm) (ok, failed int) {
 	for _, r := range p.Rounds {
 		ok, failed = ok+r.Turns[arm].OK, failed+r.Turns[arm].Failed

@@ -20,10 +20,11 @@ const (
 	DefaultProfile = 4 * time.Second
 )
 
-// phaseMax limits the load duration per cluster and phase, because all latencies of a phase are kept in memory.
+// phaseMax limits the load duration per cluster in one [Phase], because all its latencies are kept in memory.
 const phaseMax = 2 * time.Minute
 
-// Options configure a comparison. They have no implicit defaults.
+// Options configure a comparison. They have no implicit defaults. See [Block], [Phase], [Round] and [Turn] for the
+// structure of the experiment.
 type Options struct {
 	Base, New Starter
 	// Dir holds the clusters' files. Run empties it after each block, unless a cluster failed.
@@ -34,8 +35,8 @@ type Options struct {
 	Timeout time.Duration
 	// Clients is the number of clients in the concurrent phase.
 	Clients int
-	// Rounds is the number of measured rounds per phase, and Turn is the target duration of one turn of the base build. A
-	// phase that overruns its planned duration stops early, at the next multiple of six rounds.
+	// Rounds is the number of measured rounds per phase, and Turn is the target duration of one turn of the baseline
+	// build. A phase that overruns its planned duration stops early, at the next multiple of six rounds.
 	Rounds int
 	Turn   time.Duration
 	// Seed determines the operations and the order of turns.

@@ -11,9 +11,10 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// turnRecorder collects the operations of a turn, and stops the generator when enough of them have started.
+// turnRecorder collects the operations of a [Turn] (one short burst of load), and stops the load generator when enough
+// operations have started.
 type turnRecorder struct {
-	enough int // number of completions at which to stop; each other client has one more in flight
+	enough int // completions after which to stop; the other clients then finish one more each
 	stop   func()
 	expire func() // starts the timer for the turn's time limit
 

@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/internal/valid"
 )
 
-// FailedShareMax is the maximum fraction of operations that may fail in any arm of a passing comparison.
+// FailedShareMax is the maximum fraction of failed operations in any cluster for a comparison to pass.
 const FailedShareMax = 0.01
 
 // Limits specifies the maximum tolerated regressions. A limit of 0.1 allows a metric to be worse by a factor of 1.1.
@@ -60,7 +60,7 @@ const (
 	NotAvailable Outcome = "not available"
 )
 
-// Verdict is the result of a comparison, based on the blocks measured so far.
+// Verdict is the result of a comparison, based on every [Block] measured so far.
 type Verdict struct {
 	Outcome Outcome `json:"outcome"`
 	Blocks  int     `json:"blocks"`
@@ -80,15 +80,15 @@ type Row struct {
 	Required       bool    `json:"required"`
 	Limit          float64 `json:"limit"`
 	Outcome        Outcome `json:"outcome"`
-	// Base and New are medians over the blocks.
+	// Base and New are the medians over all blocks for the baseline and candidate builds.
 	Base float64 `json:"base"`
 	New  float64 `json:"new"`
-	// Ratio is the paired estimate of new / base.
-	// Low and High bound its 95% confidence interval. Both are 0 if there are too few blocks.
+	// Ratio is the paired estimate of New / Base. Low and High bound its 95% confidence interval. Both are 0 if there are
+	// too few blocks.
 	Ratio float64 `json:"ratio,omitempty"`
 	Low   float64 `json:"low,omitempty"`
 	High  float64 `json:"high,omitempty"`
-	// Noise is the typical relative difference between base and control in one block.
+	// Noise is the typical relative difference between the two clusters of the baseline build in one block.
 	Noise float64 `json:"noise"`
 	// Detectable is the smallest regression that this run could have reported, in the same unit as Limit. It is 0 if no
 	// regression was detectable.
@@ -209,7 +209,7 @@ func failedShares(blocks []Block) (shares [arms]float64) {
 	return shares
 }
 
-// StageChange compares one stage of commit latency in the serial phase. Stages do not affect the outcome.
+// StageChange compares one stage of commit latency under a single client. Stages do not affect the outcome.
 type StageChange struct {
 	Name     string  `json:"name"`
 	BaseUs   float64 `json:"base_us"`

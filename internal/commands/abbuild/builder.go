@@ -75,8 +75,8 @@ func (b *Builder) Uncommitted(ctx context.Context, build Build) bool {
 	return head == build.Commit && changes != ""
 }
 
-// Make builds a revision, unless the same commit was built before, and sets Path and SHA256. It writes the output of
-// the build command to the file at path log.
+// Make builds a revision, unless the same commit was built before, and sets Path and SHA256. The log parameter names
+// the file that receives the output of the build command.
 func (b *Builder) Make(ctx context.Context, build *Build, log string) (err error) {
 	if build.Commit != "" {
 		if b.built[build.Commit] == "" {

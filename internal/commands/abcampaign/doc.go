@@ -1,11 +1,11 @@
 // Package abcampaign measures the error rates of raftmark ab on real clusters. Run it with make ab-campaign.
 //
-//	plants ──go build -overlay──► executables ──raftmark ab --full──► rounds ──resample──► rates
-//	                                          └─raftmark ab, repeated───────────────────► confirmation
+//	patches ──go build -overlay──► executables ──┬── raftmark ab --full ──► measurements ──resample──► error rates
+//	                                             └── repeated runs of raftmark ab ──► confirmation of the rates
 //
-// A plant is a slowdown that is patched into a copy of a source file, so production code needs no flag for it. A
+// Each known slowdown is patched into a copy of a source file, so production code needs no flag for it. A
 // background load uses the CPUs at random times during all measurements, to simulate a noisy neighbor.
 //
-// The package contains only tests. The campaign has the build tag "campaign". An ordinary test checks that each plant
-// still applies to the source.
+// The package contains only tests. The measurement has the build tag "campaign". An ordinary test checks that each
+// patch still applies to the source.
 package abcampaign

@@ -15,7 +15,7 @@ import (
 // DefaultScenario is the name of the built-in scenario for comparing builds.
 const DefaultScenario = "ab"
 
-// Plan is the system and the scenario that both builds run.
+// Plan is the system and the scenario on which two builds are compared.
 type Plan struct {
 	Scenario bench.Scenario
 	// Notes lists the parts of the scenario that are ignored.
@@ -24,7 +24,8 @@ type Plan struct {
 	file *systemfile.File // nil for raftmark's own nodes
 }
 
-// NewPlan loads a scenario and, unless system is empty, a system file. Each element of axes overrides one setting.
+// NewPlan loads a scenario and, if one is named, a system file (the YAML description of a server). Each element of axes
+// overrides one scenario setting.
 func NewPlan(scenario, system string, axes []string) (p Plan, err error) {
 	var systems, dropped []string
 	if system != "" {

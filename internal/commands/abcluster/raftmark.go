@@ -45,7 +45,7 @@ var _ interface {
 	ab.Diagnoser
 } = (*raftmark)(nil)
 
-// Raftmark returns a starter for the cluster of a scenario, with nodes that run executable.
+// Raftmark returns a function that starts the cluster of a scenario, using the given raftmark executable.
 func Raftmark(s bench.Scenario, executable string) ab.Starter {
 	return func(ctx context.Context, dir string) (ab.Cluster, error) {
 		o := bench.ClusterOptions(s, dir, executable)
@@ -153,7 +153,7 @@ func (c *raftmark) Profile(ctx context.Context, d time.Duration) ([][]byte, erro
 	return profiles, nil
 }
 
-// get fetches a path from a node's admin port. takes is the request's expected duration.
+// get fetches a path from a node's admin port. The takes parameter is the request's expected duration.
 func (c *raftmark) get(ctx context.Context, n *cluster.Node, path string, takes time.Duration) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, takes+adminTimeout)
 	defer cancel()

@@ -14,7 +14,8 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// programVar is the system file variable that is set to the path of the executable, if the file declares it.
+// programVar names the variable that receives the path of the executable, if the system file (the YAML description of a
+// server) declares it.
 const programVar = "program"
 
 // described is a cluster defined by a system file. It has only externally observable metrics.
@@ -24,7 +25,7 @@ type described struct {
 	pids    []int
 }
 
-// System returns a starter for the cluster of a system file, with executable as its server.
+// System returns a function that starts the cluster that a system file describes, using the given server executable.
 func System(s bench.Scenario, file *systemfile.File, executable string) ab.Starter {
 	return func(ctx context.Context, dir string) (ab.Cluster, error) {
 		p, err := productOf(s, file, executable)
@@ -75,7 +76,7 @@ func (c *described) Err() error { return c.servers.Err() }
 // Close implements ab.Cluster.
 func (c *described) Close() error { return errors.Join(c.disconnect(), c.servers.Close()) }
 
-// session holds the client connection. Both kinds of cluster embed it.
+// session holds the client connection. Both cluster implementations embed it.
 type session struct{ client system.Client }
 
 // connect creates the client, and waits until the system is ready to serve requests.

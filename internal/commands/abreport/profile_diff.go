@@ -40,7 +40,7 @@ type profileSide struct {
 type profileDiff struct {
 	root *frame
 	self map[string]*samples // self samples, by function name
-	// usPerSample converts sample counts to microseconds per operation, for the base and the new build.
+	// usPerSample converts sample counts to microseconds per operation, for the baseline and candidate builds.
 	usPerSample [2]float64
 }
 

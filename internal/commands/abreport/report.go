@@ -49,7 +49,7 @@ type Report struct {
 	Setup
 	ab.Verdict
 	Seconds float64 `json:"seconds"`
-	// Error is set if the comparison ended early. The verdict then covers only the completed blocks.
+	// Error is set if the comparison ended early. The verdict then covers only the completed measurements.
 	Error     string           `json:"error,omitempty"`
 	Stages    []ab.StageChange `json:"stages,omitempty"`
 	Functions []FunctionChange `json:"functions,omitempty"`
@@ -129,7 +129,7 @@ func (r *Report) Write(dir string) error {
 	return nil
 }
 
-// ReadRounds returns the blocks of the result in dir.
+// ReadRounds returns the raw measurements of the result in dir.
 func ReadRounds(dir string) ([]ab.Block, error) {
 	name := filepath.Join(dir, RoundsFile)
 	data, err := os.ReadFile(name)

@@ -92,7 +92,7 @@ func (r *Report) caveats() (sentences []string) {
 	return append(sentences, r.Notes...)
 }
 
-// movements describes where the new build spends additional time. It returns nil if the comparison passed and the
+// movements describes where the candidate build spends additional time. It returns nil if the comparison passed and the
 // builds were not profiled.
 func (r *Report) movements() (sentences []string) {
 	if r.Outcome == ab.Pass && len(r.profiles) == 0 {
@@ -129,8 +129,8 @@ func (r *Report) movements() (sentences []string) {
 	return append(sentences, "CPU: "+strings.Join(grown, ", ")+". See "+FlameGraphFile+".")
 }
 
-// diagnosis describes the cause whose latency increased most. If the two diagnoses differ in their level of detail,
-// they are not comparable, so it describes the largest cause of each build instead.
+// diagnosis describes the cause of latency that grew the most. If the two builds' latency breakdowns differ in their
+// level of detail, they are not comparable, so it describes the largest cause for each build instead.
 func (r *Report) diagnosis() string {
 	start, causes := fmt.Sprintf("Diagnosis with %d clients, from one observation: ", r.Clients), r.NewDiagnosis.Causes
 	if r.BaseDiagnosis.Coarse != r.NewDiagnosis.Coarse {
@@ -213,7 +213,7 @@ func change(ratio float64) string {
 	return strings.Replace(fmt.Sprintf("%+.1f%%", 100*(ratio-1)), "-0.0", "+0.0", 1)
 }
 
-// Progress returns the status line after a block.
+// Progress returns the status line that is shown after each block of measurements.
 func Progress(v ab.Verdict, elapsed time.Duration) string {
 	line := fmt.Sprintf("block %d, %s", v.Blocks, elapsed.Round(time.Second))
 	for _, m := range v.Metrics {

@@ -69,7 +69,7 @@ type Answer struct {
 	Prices     []Price // sorted by timeout
 	Best       int     // index into Prices; -1 if none is acceptable
 	Transports []Transport
-	NoLab      error // the reason if Transports is empty
+	NoLab      error // why Transports is empty
 }
 
 func (o Options) withDefaults() Options {

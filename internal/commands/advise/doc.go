@@ -1,8 +1,8 @@
 // Package advise recommends election timeouts, a transport and an in-flight window size for a network, and estimates
-// the cost of each choice.
+// the outage and the spurious election rate for each timeout.
 //
-//	Network ──► the network lab, on request: TLS and QUIC        ──► Transports
-//	Pauses  ──► the simulator: crashes, pauses and packet losses ──► Prices ──► the shortest acceptable timeout
+//	Network ──► optional benchmark of TLS and QUIC on an emulated network ──► Transports
+//	Pauses ───► simulated crashes, pauses and packet losses ──► estimates ──► the shortest acceptable timeout
 //
 // Example:
 //

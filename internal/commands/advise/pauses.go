@@ -79,8 +79,8 @@ const (
 	pauseMin = 5 * time.Millisecond
 )
 
-// MeasurePauses measures how late this process wakes from 1 ms sleeps, for the duration length. Pauses that occur less
-// often than that may go unobserved, so the result also includes the rarer classes from assumed.
+// MeasurePauses measures how late this process wakes from 1 ms sleeps, over the given duration. Rare pauses may not
+// occur in that time, so the result also includes the assumed pause classes whose mean interval is longer.
 func MeasurePauses(ctx context.Context, length time.Duration, assumed Pauses) (Pauses, error) {
 	var h pauseHistogram
 	for last, end := time.Now(), time.Now().Add(length); last.Before(end); {

@@ -71,7 +71,7 @@ func (o Options) classes(t election.Timeouts, retransmit time.Duration) []class 
 
 // spurious estimates the number of spurious elections per day by stratified sampling. Each class contributes its rate
 // times the fraction of its simulated events that depose the leader. The bounds are summed too, which makes the
-// interval conservative. If the rate exceeds limit, spurious stops early and returns a lower bound.
+// interval conservative. If the rate exceeds the limit, the function stops early and returns a lower bound.
 func spurious(ctx context.Context, classes []class, limit float64) (total Estimate, events int, err error) {
 	for _, c := range classes {
 		if total.Low > limit {
@@ -141,7 +141,7 @@ func quantile(sorted []float64, q float64) Estimate {
 	return Estimate{Value: at(n * q), Low: at(n*q - half - 1), High: at(n*q + half + 1)}
 }
 
-// simulate runs n events in parallel. Each event is seeded with its sequence number, offset by first, so that all
+// simulate runs n events in parallel. Each event is seeded with its sequence number plus the given offset, so that all
 // candidate timeouts are tested against the same events.
 func simulate[T any](ctx context.Context, first, n int, event func(seed uint64) (T, error)) ([]T, error) {
 	results, errs := make([]T, n), make([]error, runtime.GOMAXPROCS(0))

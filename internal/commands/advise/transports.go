@@ -26,7 +26,7 @@ runs: 4
 axes: {transport: [tls, quic]}
 `
 
-// Lab returns a function that benchmarks the transports in the network lab. program is the path of the raftmark
+// Lab returns a function that benchmarks the transports on an emulated network. program is the path of the raftmark
 // executable that runs the scenario. The results are written to a temporary directory.
 func Lab(program string) func(context.Context, Network) ([]Transport, error) {
 	return func(ctx context.Context, n Network) (all []Transport, err error) {

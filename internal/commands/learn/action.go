@@ -14,11 +14,12 @@ const (
 	actionStepMax = 400
 )
 
-// action is a command, such as a crash or a write, from the story or the user. Its text form is STEP.VERB[.A[.B]].
+// action is a command, such as a crash or a write, from a lesson's script or from the user. Its text form is
+// STEP.VERB[.A[.B]].
 type action struct {
 	step int
 	verb string
-	a, b int // node IDs, or a message ID for drop
+	a, b int // node IDs, or a message ID for the verb "drop"
 }
 
 // arity is the number of arguments of each verb.

@@ -24,8 +24,9 @@ type answer struct {
 	Error      string     `json:"error,omitempty"`
 }
 
-// Answer plays a scene and returns the result as JSON. The query has the form "scene=ID&do=ACTIONS". The default is the
-// first scene, without actions. If the query is invalid, the result has an error instead of frames.
+// Answer simulates one scene of a lesson and returns the result as JSON. The query has the form "scene=ID&do=ACTIONS".
+// The default is the first scene, without actions. If the query is invalid, the result contains an error instead of
+// animation frames.
 func Answer(query string) []byte {
 	a := answer{Lessons: lessons(), Properties: properties}
 	if err := a.play(query); err != nil {

@@ -62,7 +62,7 @@ func figure8() scene {
 	}
 }
 
-// matched is true once the leader's match index for the follower is at least index.
+// matched returns a condition that is true once the leader's match index for the follower reaches the given index.
 func matched(leader, follower raft.NodeID, index raft.Index) condition {
 	return func(s *simulation) bool {
 		for _, p := range s.node(leader).Core.Status().Peers {

@@ -21,7 +21,7 @@ type simulation struct {
 	packets []packet
 	sent    int
 	cut     map[link]bool
-	free    bool     // a user action has ended the story
+	free    bool     // a user action has ended the scripted sequence
 	events  []string // events of the current step
 	writes  int      // number of writes proposed so far
 	batches int      // number of AppendEntries messages with entries

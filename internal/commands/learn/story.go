@@ -57,7 +57,8 @@ func stored(term raft.Term, commit raft.Index, terms ...raft.Term) disk {
 	return d
 }
 
-// beat is one element of a story. It runs after the previous beat, at the first step in which its condition is true.
+// beat is one element of a story. It runs after the previous beat, at the first simulation step in which its condition
+// is true.
 type beat struct {
 	when condition // nil means no condition
 	do   string    // space-separated actions, without the STEP prefix
@@ -68,19 +69,19 @@ type beat struct {
 
 type condition func(*simulation) bool
 
-// has is true if the node is running and has the given role.
+// has returns a condition that is true if the node is running and has the given role.
 func has(id raft.NodeID, role raft.Role) condition {
 	return func(s *simulation) bool { return s.node(id).Up() && s.node(id).Core.Role() == role }
 }
 
-// anyHas is true if any node has the given role.
+// anyHas returns a condition that is true if any node has the given role.
 func anyHas(role raft.Role) condition {
 	return func(s *simulation) bool {
 		return slices.ContainsFunc(s.nodes, func(n *node) bool { return has(n.ID, role)(s) })
 	}
 }
 
-// durable is true if the node's disk holds the entry with the given index and term.
+// durable returns a condition that is true if the node's disk holds the entry with the given index and term.
 func durable(id raft.NodeID, index raft.Index, term raft.Term) condition {
 	return func(s *simulation) bool {
 		log := &s.node(id).Disk.Log
@@ -96,7 +97,7 @@ func reached(id raft.NodeID, term raft.Term) condition {
 	return func(s *simulation) bool { return s.node(id).Up() && s.node(id).Core.Term() >= term }
 }
 
-// flying is true if a message of the given kind, with a Reject flag equal to reject, is in flight.
+// flying returns a condition that is true if a message with the given kind and Reject flag is in flight.
 func flying(kind raft.MessageKind, reject bool) condition {
 	return func(s *simulation) bool {
 		return slices.ContainsFunc(s.packets, func(p packet) bool { return p.Kind == kind && p.Reject == reject && !p.lost })

@@ -10,7 +10,7 @@ import (
 )
 
 // fallbackWriter writes results that must not be lost. If a write fails, for example on a closed pipe or a full disk,
-// it saves the entire output to a file in the first writable directory of dirs.
+// it saves the entire output to a file in the first writable fallback directory.
 type fallbackWriter struct {
 	to, notes io.Writer
 	dirs      []string // fallback directories, in order of preference

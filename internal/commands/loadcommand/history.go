@@ -85,8 +85,8 @@ func (h *history) start() loadgen.Recorder {
 	return h.stream
 }
 
-// end closes the history if complete was not called. It removes the file if the file is temporary, or was created for a
-// load that never started.
+// end closes the history, unless the complete method has already done so. It removes the file if the file is temporary,
+// or was created for a load that never started.
 func (h *history) end() {
 	switch {
 	case h.completed:
@@ -105,7 +105,7 @@ func (h *history) end() {
 // report.
 func (h *history) complete(ctx context.Context, r *loadRun) {
 	h.completed = true
-	stuck := r.generator.Counters().InFlight // these may have been applied, but are not recorded
+	stuck := r.generator.Counters().InFlight // these operations may have been applied, but are not recorded
 	dropped, err := h.stream.Close()
 	dropped += stuck
 	err = cmp.Or(err, h.writer.Flush())

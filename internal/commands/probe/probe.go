@@ -44,8 +44,8 @@ type Options struct {
 	// Duration is the time spent on measurement rounds. The probe takes longer if it needs more rounds for a confidence
 	// interval. Default: 30 s.
 	Duration time.Duration
-	// NoLab is the error that kept the caller from entering the network lab. It is reported in the result's notes.
-	// Default: the error from netlab.Ready.
+	// NoLab is the error that kept the caller from entering the network lab (network namespaces with emulated links). It
+	// is reported in the result's notes. Default: the error from netlab.Ready.
 	NoLab error
 	// Progress receives the name of each phase. Default: none.
 	Progress func(phase string)
@@ -160,7 +160,7 @@ func (p *prober) connect(ctx context.Context) error {
 	return err
 }
 
-// reach implements connect. If all is false, it waits only for the leader.
+// reach implements connect. It waits for all nodes or only for the leader, depending on the all parameter.
 func (p *prober) reach(ctx context.Context, all bool) error {
 	ctx, cancel := context.WithTimeout(ctx, serveWithin)
 	defer cancel()

@@ -95,7 +95,7 @@ func (p *prober) countsOf(path *record.Path) (counts []record.Count) {
 	return counts
 }
 
-// round adds one sample to every count. A failed round adds no samples.
+// round takes one latency sample for every combination of operation and delay. A failed round adds no samples.
 func (p *prober) round(ctx context.Context, random *rand.Rand) error {
 	type trial struct {
 		path  *record.Path

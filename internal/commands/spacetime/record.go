@@ -59,7 +59,7 @@ func fill(d *plot.SpaceTime, record chronicle.Record, unit func(time.Duration) f
 	}
 }
 
-// addStep adds the mark for a step.
+// addStep adds a marker for one recorded step to the diagram.
 func addStep(d *plot.SpaceTime, s chronicle.Step, at float64, was plot.RoleSpan) {
 	mark := plot.SpaceMark{Node: uint64(s.Node), At: at}
 	switch s.Kind {
@@ -97,8 +97,8 @@ func addStep(d *plot.SpaceTime, s chronicle.Step, at float64, was plot.RoleSpan)
 	d.Marks = append(d.Marks, mark)
 }
 
-// leaderCommitted reports whether the first commit of a leader elected at since is already marked, or may have occurred
-// before the start of the diagram.
+// leaderCommitted reports whether a leader's first commit is already marked, or may have occurred before the start of
+// the diagram. The since parameter is the time of the leader's election.
 func leaderCommitted(d *plot.SpaceTime, id raft.NodeID, since float64) bool {
 	return since < d.From || slices.ContainsFunc(d.Marks, func(m plot.SpaceMark) bool {
 		return m.Node == uint64(id) && m.Kind == plot.MarkCommit && m.At >= since

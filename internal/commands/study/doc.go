@@ -4,8 +4,8 @@
 //	       ──Finished──► whether the cell already has a usable result for the same scenario
 //	       ──Measure───► DIR/unfinished ──bench.Run──► DIR/cells/NAME/ summary.json manifest.json scenario.yaml …
 //
-// [Run] is the network study, in which a cell is one network: a round-trip time and a loss rate. A stack is a transport
-// with its settings. One scenario measures all stacks of a cell, interleaved, in the network lab. Package
-// reports/network renders the cells. The league, which is the comparison with other systems in bench/peers, uses a
+// [Run] runs the network study, in which a cell is one network: a round-trip time and a loss rate. A stack is a
+// transport with its settings. One scenario measures all stacks of a cell, interleaved, on an emulated network. Package
+// reports/network renders the cells. The failover comparison in bench/peers/league uses a
 // [Folder] for its own cells.
 package study

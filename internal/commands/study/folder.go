@@ -15,13 +15,13 @@ import (
 )
 
 const (
-	// CellsDir is the directory of the finished cells.
+	// CellsDir is the directory of the finished cells. A cell is the result of one scenario.
 	CellsDir = "cells"
 	// unfinishedDir holds the files of the cell in progress, or of the last cell that failed.
 	unfinishedDir = "unfinished"
 )
 
-// Folder is a directory of cells. Each cell is the result of one scenario.
+// Folder is a directory of cells.
 type Folder struct {
 	Path string // created if it is missing
 	// Kept lists the result files to keep in addition to the summary, the manifest and the scenario.

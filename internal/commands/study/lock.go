@@ -8,12 +8,12 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// ErrLocked means that another process is measuring cells in the same directory. Lock wraps it.
+// ErrLocked means that another process is running measurements in the same directory. Lock wraps it.
 var ErrLocked = errors.New("in use by another study or league")
 
 // Lock creates the directory and takes an exclusive flock on it, without waiting. A caller must hold the lock while it
-// measures, because each cell deletes the working files of the previous one. The lock leaves no file behind, and the
-// kernel releases it if the process dies.
+// measures, because each measurement deletes the working files of the previous one. The lock leaves no file behind, and
+// the kernel releases it if the process dies.
 func (f Folder) Lock() (unlock func(), err error) {
 	if err := os.MkdirAll(f.Path, 0o755); err != nil {
 		return nil, err

@@ -10,10 +10,10 @@ import (
 	"github.com/raftmark/raftmark/bench"
 )
 
-// Plan lists the cells of a study in measurement order.
+// Plan lists the cells (see [Cell]) of a study in measurement order.
 type Plan struct {
 	Cells []Cell
-	// Runs is the number of interleaved runs per stack and cell.
+	// Runs is the number of interleaved runs per cell and stack (a transport with its settings).
 	Runs int
 }
 
@@ -35,7 +35,7 @@ const (
 	Datagrams  = "quic/datagrams" // heartbeats as datagrams
 )
 
-// The loads: small commands, and large ones at a tenth of the rate.
+// The two workloads: small commands, and large commands at a tenth of the rate.
 const (
 	smallBytes, smallPerS = 128, 200
 	largeBytes, largePerS = 16 << 10, 20

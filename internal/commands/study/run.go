@@ -16,7 +16,7 @@ type Options struct {
 	Plan Plan
 	// Executable is passed to bench.Options.
 	Executable string
-	// Begin is called before each cell with the number of finished cells and the total. It may be nil.
+	// Begin is called before each [Cell] is measured, with the number of finished cells and the total. It may be nil.
 	Begin func(c Cell, finished, cells int)
 	// Report is passed to bench.Options.
 	Report func(bench.Update)
@@ -80,6 +80,6 @@ func (p Plan) possible() error {
 	return nil
 }
 
-// Up to 1/againOneIn of a cell's runs may be repeated, so that a brief disturbance on the host does not invalidate the
-// cell.
+// At most one in againOneIn runs of a cell may be repeated, so that a brief disturbance on the host does not invalidate
+// the cell.
 const againOneIn = 5

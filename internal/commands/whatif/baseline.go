@@ -18,7 +18,7 @@ const (
 	nodesMax     = 64
 )
 
-// Baseline holds the model's inputs, taken from one arm of a benchmark result.
+// Baseline holds the model's inputs, taken from one arm (measured configuration) of a benchmark result.
 type Baseline struct {
 	Hardware
 	MedianUs   float64 `json:"median_us"`

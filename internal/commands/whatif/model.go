@@ -24,7 +24,7 @@ type Path struct {
 	Serial     int `json:"serial_fsyncs"`
 	Replica    int `json:"replica_fsyncs"`
 	RoundTrips int `json:"round_trips"`
-	// LeaderDisk is set if a write also waits for the leader's own fsyncs, even when a majority of followers has it.
+	// LeaderDisk is set if a write waits for the leader's own fsyncs even after the followers alone form a quorum.
 	LeaderDisk bool `json:"leader_disk"`
 	// GroupCommit is set if one fsync covers all pending writes. Otherwise each write needs its own fsync.
 	GroupCommit bool `json:"group_commit"`

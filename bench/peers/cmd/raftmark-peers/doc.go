@@ -1,5 +1,5 @@
-// Command raftmark-peers compares other Raft libraries with raftmark and the baseline log. All of them run under the
-// same driver, and the report has the same format as that of raftmark bench.
+// Command raftmark-peers compares other Raft libraries with raftmark and with a baseline log without Raft. All of them
+// run under the same driver, and the report has the same format as that of raftmark bench.
 //
 //	raftmark-peers [--proposers 1,8,64,256,1024] [--payload 128B,1KiB] [--runs 3] [--duration 1s] [--trials 10] [-o DIR]
 //

@@ -22,7 +22,8 @@ import (
 	"github.com/raftmark/raftmark/internal/interrupt"
 )
 
-// leagueFlags holds the flags of the league command.
+// leagueFlags holds the flags of the league command, which compares the failover times of real servers. It measures a
+// plan of cells, each of which is one combination of server, configuration and fault kind.
 type leagueFlags struct {
 	dir      string
 	servers  []string
@@ -36,7 +37,8 @@ type leagueFlags struct {
 	missing map[string]string // reasons why cells or servers were not measured, by name
 }
 
-// quickWithin is the measurement time of --quick. It leaves 30 s of the ten-minute limit for shutdown and rendering.
+// quickWithin is the time budget for measurements with --quick. It leaves 30 s of the ten-minute limit for shutdown and
+// rendering.
 const quickWithin = 9*time.Minute + 30*time.Second
 
 var errQuickOver = errors.New("reached the time limit of --quick")
@@ -110,7 +112,7 @@ func (f *leagueFlags) plan(out io.Writer) (league.Plan, error) {
 		}
 		if missing := all[i].Missing(); len(missing) > 0 {
 			why := fmt.Sprintf("%s not found; %s", strings.Join(missing, ", "), all[i].Install)
-			if !netlab.Inside() { // the parent process has already printed it
+			if !netlab.Inside() { // otherwise the parent process has already printed this
 				fmt.Fprintf(out, "skipping %s: %s\n", all[i].Title, why)
 			}
 			f.missing[name] = why

@@ -15,8 +15,8 @@ type Options = testbed.Options
 // Cluster is a running cluster. It implements bench.Servers.
 type Cluster struct{ *testbed.Cluster }
 
-// HandOver is required by bench.Servers, but always fails. The Lacks method rejects faults that need a leadership
-// transfer.
+// HandOver is required by bench.Servers, but always fails. Faults that need a leadership transfer are rejected
+// beforehand, by [Cluster.Lacks].
 func (*Cluster) HandOver(context.Context, uint64) (uint64, error) { return 0, errors.ErrUnsupported }
 
 // Start starts the servers and waits until all are serving.

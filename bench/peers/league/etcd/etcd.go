@@ -5,7 +5,7 @@ import (
 	"github.com/raftmark/raftmark/bench/peers/league/product"
 )
 
-// Product returns the league's definition of etcd, based on the embedded system file.
+// Product returns the definition of etcd, loaded from its embedded YAML description.
 func Product() product.Product {
 	p := embedded.Product(embedded.File("etcd"), embedded.Hardened)
 	p.Tuned = "--election-timeout, with a tenth of it as the heartbeat interval"

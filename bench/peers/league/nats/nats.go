@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/systemfile"
 )
 
-// Product returns the league's definition of NATS JetStream, based on the embedded system file.
+// Product returns the definition of NATS JetStream, loaded from its embedded YAML description.
 func Product() product.Product {
 	p := with(embedded.Hardened)
 	p.Hardened = "`sync_interval: always` (NATS 2.10 and later)"
@@ -26,7 +26,7 @@ func with(durability string) product.Product {
 	return p
 }
 
-// file returns the system file for NATS. Within raftmark-peers, it substitutes the running executable for the client
+// file returns the YAML description of NATS. If the running program is raftmark-peers, it also serves as the client
 // process, so that raftmark need not be installed.
 func file() *systemfile.File {
 	f := embedded.File("nats")

@@ -50,7 +50,7 @@ func (l *League) figure(name string) plot.Figure {
 	return plot.ServerWaits(o, panels)
 }
 
-// otherTimeouts returns legend text that lists the servers that do not support the league's common timeout.
+// otherTimeouts returns legend text that lists the servers that do not support the common failure-detection timeout.
 func (l *League) otherTimeouts() (text string) {
 	for _, name := range l.servers() {
 		if timeout := l.timeout(name); timeout != league.Election {
@@ -159,7 +159,7 @@ func (l *League) nodeCounts() string {
 	for _, name := range l.servers() {
 		if p := l.of(name); p.Nodes > 0 {
 			if name == "patroni" && l.method() == 1 {
-				p.Nodes-- // measurement method 1 had no separate etcd node
+				p.Nodes-- // methodology version 1 had no separate etcd node
 			}
 			counts = append(counts, fmt.Sprintf("%s %d", p.Title, p.Nodes))
 		}

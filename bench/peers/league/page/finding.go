@@ -24,24 +24,24 @@ func (l *League) faults() []string {
 	return show.DistinctOf(l.rows, func(r *Row) string { return r.Fault })
 }
 
-// servers returns the measured servers: first those in the headline, sorted by median outage, then the others.
+// servers returns the measured servers: first those in the page's headline, sorted by median outage, then the others.
 func (l *League) servers() []string {
 	first := l.rows[0].Fault
 	rows := slices.Concat(l.equalRows(first), l.ranked(first, byDefault.has), l.rows)
 	return show.DistinctOf(rows, func(r *Row) string { return r.Server })
 }
 
-// equalTimeout reports whether the server of a row ran with the league's common failure-detection timeout.
+// equalTimeout reports whether the row was measured with the failure-detection timeout common to all servers.
 func (l *League) equalTimeout(r *Row) bool {
 	return tuned.has(r) && l.timeout(r.Server) == league.Election
 }
 
-// timeout returns the failure-detection timeout that the league sets for a server.
+// timeout returns the failure-detection timeout that the benchmark configures for a server.
 func (l *League) timeout(server string) time.Duration {
 	return max(league.Election, l.of(server).TimeoutMin)
 }
 
-// ranked returns the valid rows of a fault kind that match wanted, sorted by median.
+// ranked returns the valid rows of a fault kind that satisfy the predicate, sorted by median outage.
 func (l *League) ranked(kind string, wanted func(*Row) bool) []*Row {
 	rows := slices.DeleteFunc(l.under(kind), func(r *Row) bool { return !wanted(r) || !r.valid() })
 	slices.SortStableFunc(rows, func(a, b *Row) int { return cmp.Compare(a.median(), b.median()) })
@@ -49,7 +49,7 @@ func (l *League) ranked(kind string, wanted func(*Row) bool) []*Row {
 }
 
 // equalRows returns the rows that ran with the common timeout, sorted by median outage. It takes them from the
-// measurement method that has the most such rows, preferring the later method in a tie.
+// methodology version that has the most such rows, preferring the newer version in a tie.
 func (l *League) equalRows(kind string) (ranked []*Row) {
 	for e := l; e != nil; e = e.earlier {
 		if rows := e.ranked(kind, l.equalTimeout); len(rows) > len(ranked) {
@@ -102,8 +102,8 @@ func (l *League) Finding() string {
 	return text + last.spoken() + " (" + l.level(ranked, stats.Better) + ")"
 }
 
-// level returns the name of the first server in ranked, followed by the servers that are equivalent to it or whose
-// comparison with it is inconclusive.
+// level returns the name of the first server in ranked, followed by the servers that do not differ significantly from
+// it.
 func (l *League) level(ranked []*Row, expected stats.Outcome) string {
 	var equivalent, inconclusive []string
 	for _, r := range ranked[1:] {
@@ -123,8 +123,8 @@ func (l *League) level(ranked []*Row, expected stats.Outcome) string {
 	return name
 }
 
-// compareRows compares the outages of b with those of a. It applies a multiple-comparison correction for all pairs in
-// ranked, because the best and worst rows are selected after measuring.
+// compareRows compares the outages of b with those of a. It applies a multiple-comparison correction for all pairs of
+// ranked rows, because the best and worst rows are selected after measuring.
 func compareRows(ranked []*Row, a, b *Row) stats.Comparison {
 	group := func(r *Row) stats.Group { return stats.Group{Values: r.WaitsMs, LowerBound: len(r.Endless) > 0} }
 	return stats.Rule{Comparisons: len(ranked) * (len(ranked) - 1) / 2}.Compare(group(a), group(b))
@@ -229,7 +229,8 @@ func (l *League) losses() string {
 	return text + "."
 }
 
-// kept summarizes a server's acknowledged and lost writes over all faults. It omits rows with shipped settings.
+// kept summarizes a server's acknowledged and lost writes over all faults. It omits rows that were measured with the
+// server's default durability settings.
 type kept struct {
 	acked, lost int64
 	under       []string // descriptions of the faults that lost writes

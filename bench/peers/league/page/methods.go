@@ -9,13 +9,13 @@ import (
 	"github.com/raftmark/raftmark/reports/plot"
 )
 
-// earlierMark is appended to a number that was measured with an earlier version of the method.
+// earlierMark is appended to a number that was measured with an older methodology version.
 const earlierMark = " †"
 
-// method returns the measurement method version of l.rows.
+// method returns the methodology version of l.rows.
 func (l *League) method() int { return l.rows[0].method() }
 
-// all returns the rows of all methods, the latest first.
+// all returns the rows of all methodology versions, newest version first.
 func (l *League) all() []*Row {
 	if l.earlier == nil {
 		return l.rows
@@ -23,7 +23,7 @@ func (l *League) all() []*Row {
 	return slices.Concat(l.rows, l.earlier.all())
 }
 
-// find returns the matching row from the latest method that has one, or nil. mark is earlierMark if the row's method is
+// find returns the matching row with the newest methodology version, or nil. mark is earlierMark if that version is
 // older than l.method().
 func (l *League) find(server string, s settings, kind string) (row *Row, mark string) {
 	for _, r := range l.all() {
@@ -41,7 +41,7 @@ func (l *League) mark(r *Row) string {
 	return ""
 }
 
-// figures returns one outage chart per method, and the critical-path diagram if there are probe results.
+// figures returns one outage chart per methodology version, and the critical-path diagram if there are probe results.
 func (l *League) figures() []plot.Figure {
 	all := []plot.Figure{l.figure(figureName)}
 	for e := l.earlier; e != nil; e = e.earlier {
@@ -57,7 +57,7 @@ func (l *League) earlierFigure() plot.Figure {
 	return l.figure(fmt.Sprintf("%s-method-%d", figureName, l.method()))
 }
 
-// methodText describes how the rows were measured, if that differs from the current method.
+// methodText describes how the rows were measured, if that differs from the current methodology.
 func (l *League) methodText() string {
 	if l.method() != 1 {
 		return ""
@@ -84,13 +84,13 @@ func (l *League) provenance() (items []string) {
 
 func (l *League) earlierTitle() string { return fmt.Sprintf("Earlier rows (method %d)", l.method()) }
 
-// earlierText returns the introduction to the rows of an earlier method.
+// earlierText returns the introduction to the results of an older methodology version.
 func (l *League) earlierText() string {
 	return strings.TrimSpace("Compare these rows only with each other. They were measured on " +
 		strings.Join(l.machines(), " Also on ") + " " + l.methodText())
 }
 
-// earlierSection returns the section for the rows of an earlier method.
+// earlierSection returns the section for the results of an older methodology version.
 func (l *League) earlierSection() page.Section {
 	s := page.Section{ID: fmt.Sprintf("method-%d", l.method()), Title: l.earlierTitle(), Blocks: []page.Block{
 		page.Paragraph(l.earlierText()),

@@ -68,8 +68,8 @@ func (l *League) overview(link func(server string) string) *table.Table {
 	return t
 }
 
-// ratio formats the ratio of a server's outage to that of the fastest server in the headline. It returns "" for the
-// fastest server, and for servers that the headline omits.
+// ratio formats the ratio of a server's outage to that of the fastest server in the page's headline. It returns "" for
+// the fastest server, and for servers that the headline omits.
 func (l *League) ratio(server string) string {
 	ranked, _ := l.headlineRows()
 	i := slices.IndexFunc(ranked, func(r *Row) bool { return r.Server == server })
@@ -116,7 +116,7 @@ func (l *League) outage(server string, s settings, kind string) string {
 	return text + mark
 }
 
-// A median outage of at most clientBoundMax times the client's timeout is considered limited by that timeout.
+// A median outage is attributed to the client's timeout if it is at most clientBoundMax times that timeout.
 const clientBoundMax = 1.2
 
 // caveats returns the notes needed to interpret the overview and the chart.

@@ -13,8 +13,8 @@ import (
 
 func powerFaults() []string { return []string{fault.PowerLoss, faultkind.LeaderPowerLoss} }
 
-// powerTable returns the table of writes lost in power losses, with out-of-the-box and hardened settings. It returns
-// nil if no row has out-of-the-box settings.
+// powerTable returns the table of writes lost in power losses, with default and with hardened durability settings. It
+// returns nil if no result used the default durability settings.
 func (l *League) powerTable() *table.Table {
 	if !slices.ContainsFunc(l.rows, shipped.has) {
 		return nil
@@ -67,8 +67,8 @@ func (l *League) lost(server string, s settings, kind string) table.Cell {
 	return show.BadIf(r.Lost > 0, text+mark)
 }
 
-// shippedText returns one sentence per power-loss fault, listing the servers that lost writes with their out-of-the-box
-// settings. It returns "" if no row has those settings.
+// shippedText returns one sentence per power-loss fault, listing the servers that lost writes with their default
+// durability settings. It returns "" if no result used those settings.
 func (l *League) shippedText() string {
 	var parts []string
 	for _, kind := range powerFaults() {
@@ -94,12 +94,12 @@ func (l *League) shippedText() string {
 	return strings.Join(parts, " ")
 }
 
-// ShippedLosses returns a line for each row that lost acknowledged writes with shipped settings. Those settings do not
-// promise to keep the writes, so [League.Losses] omits these rows.
+// ShippedLosses returns a line for each row that lost acknowledged writes with the server's default durability
+// settings. Those settings do not guarantee durability, so [League.Losses] omits these rows.
 func (l *League) ShippedLosses() []string { return l.lossLines(shipped.has) }
 
-// lossLines returns one line for each row that matches wanted and lost writes. It skips rows that were measured again
-// with a later method.
+// lossLines returns one line for each row that satisfies the predicate and lost writes. It skips rows that were
+// measured again with a later methodology version.
 func (l *League) lossLines(wanted func(*Row) bool) (lines []string) {
 	for _, r := range l.all() {
 		if latest, mark := l.find(r.Server, r.settings(), r.Fault); latest == r && r.Lost > 0 && wanted(r) {

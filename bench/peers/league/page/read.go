@@ -23,7 +23,7 @@ import (
 	"github.com/raftmark/raftmark/internal/finding"
 )
 
-// DataFile is the file that holds all rows of a league.
+// DataFile is the file that holds all results of a failover comparison.
 const DataFile = "league.json"
 
 // The versions of DataFile. docs/peers/league/data.md describes them.
@@ -32,17 +32,18 @@ const (
 	schema2 = "raftmark.league/2"
 )
 
-// ErrEmpty means that the directory has no finished cell.
+// ErrEmpty means that the directory has no finished measurement.
 var ErrEmpty = errors.New("nothing was measured yet")
 
-// League holds the measured rows and the servers' descriptions.
+// League holds the results of a failover comparison and the descriptions of the servers. A cell is one combination of
+// server, configuration and fault kind, and a row is the result of one cell.
 type League struct {
 	dir      string
 	products []product.Product
 	rows     []*Row            // sorted by fault, server (shortest outage first) and settings
-	missing  map[string]string // reasons why cells or servers are missing, by name
+	missing  map[string]string // reasons why measurements are missing, by cell or server name
 	probes   []*record.Probe   // in the order of their file names
-	earlier  *League           // rows from earlier methods, or nil
+	earlier  *League           // rows from older methodology versions, or nil
 }
 
 // data is the content of league.json.
@@ -80,7 +81,7 @@ func Read(dir string, products []product.Product) (*League, error) {
 	return l, nil
 }
 
-// split keeps the rows of the latest method, moves the others to l.earlier, and sorts both.
+// split keeps the rows of the newest methodology version, moves the others to l.earlier, and sorts both.
 func (l *League) split() {
 	all := l.rows
 	latest := slices.MaxFunc(all, func(a, b *Row) int { return a.method() - b.method() }).method()
@@ -97,7 +98,7 @@ func (l *League) split() {
 	l.sort(func(r *Row) int { return slices.Index(ranked, r.Server) })
 }
 
-// sort orders the rows by fault, then by place, then by settings.
+// sort orders the rows by fault, then by the rank that the place function returns, then by settings.
 func (l *League) sort(place func(*Row) int) {
 	faults := league.Faults()
 	slices.SortStableFunc(l.rows, func(a, b *Row) int {
@@ -106,8 +107,8 @@ func (l *League) sort(place func(*Row) int) {
 	})
 }
 
-// readData merges in league.json. It adds the rows that have no valid cell in the directory, and the reasons for
-// missing rows. A row that lost writes is never replaced by one that lost fewer, even if it is invalid.
+// readData merges league.json into l. It adds the rows that have no valid cell in the directory, and the reasons for
+// missing rows. A row that lost writes, even an invalid one, is never replaced by a row that lost fewer.
 func (l *League) readData() error {
 	text, err := os.ReadFile(filepath.Join(l.dir, DataFile))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -185,7 +186,7 @@ func (l *League) readCell(dir string) (*Row, error) {
 		case finding.NotSettled:
 			unsettled = true
 		case finding.GeneratorLate, finding.LateSends, finding.GeneratorPaused:
-			late = late || f.Noise() || f.Values[finding.Fault] == nil // overload demotes these to warnings
+			late = late || f.Noise() || f.Values[finding.Fault] == nil // overload lowers the severity to a warning
 		}
 	}
 	if r.Void = void(r, arm, late); r.Void == "" && unsettled {
@@ -196,7 +197,7 @@ func (l *League) readCell(dir string) (*Row, error) {
 
 var methodSuffix = regexp.MustCompile(`-m(\d{1,4})$`)
 
-// identify sets the server, the settings and the method from the name of the row's cell.
+// identify sets the server, the settings and the methodology version from the name of the row's cell.
 func (r *Row) identify(name string) {
 	if found := methodSuffix.FindStringSubmatch(name); found != nil {
 		r.Method, _ = strconv.Atoi(found[1]) // cannot fail: at most four digits

@@ -18,8 +18,8 @@ type Row struct {
 	Server  string `json:"server"`            // the product's name
 	Version string `json:"version"`           // the server's version
 	Tuned   bool   `json:"tuned,omitempty"`   // the failure-detection timeout was overridden
-	Short   bool   `json:"short,omitempty"`   // if Tuned, the timeout was league.ShortElection
-	Shipped bool   `json:"shipped,omitempty"` // the server's durability settings were not hardened
+	Short   bool   `json:"short,omitempty"`   // the overridden timeout was league.ShortElection
+	Shipped bool   `json:"shipped,omitempty"` // the server used its default durability settings
 	Fault   string `json:"fault"`
 	Planned int    `json:"planned"` // number of planned trials
 	// WaitsMs holds the longest time without an acknowledgement in each trial. Endless lists the trials, numbered from 1,
@@ -36,7 +36,7 @@ type Row struct {
 	Started time.Time `json:"started"`
 	Build   string    `json:"build"` // raftmark's version or commit
 	Machine Machine   `json:"machine"`
-	// Method is the version of the measurement method (see league.Method); 0 means 1.
+	// Method is the methodology version (see league.Method); 0 means version 1.
 	Method int `json:"method,omitempty"`
 	// Conditions holds the publisher's free-form notes about the measurement, such as other load on the host.
 	Conditions string `json:"conditions,omitempty"`
@@ -62,7 +62,7 @@ func (m Machine) String() string {
 	return text
 }
 
-// settings identifies the configuration of a cell or a row.
+// settings identifies a server configuration: its timeout and durability settings.
 type settings int
 
 const (
@@ -141,8 +141,8 @@ func (r *Row) median() float64 { return r.sample().OrderStatistic(.5) }
 // wait formats the median outage. It is shown as a lower bound if at least half of the outages were censored.
 func (r *Row) wait() string { return r.bounded(len(r.WaitsMs)/2, r.median()) }
 
-// bounded formats an outage, and shows it as a lower bound if it is censored. place is its index in the sorted sample,
-// rounded up.
+// bounded formats an outage, and shows it as a lower bound if it is censored. place is the outage's index in the sorted
+// sample, rounded up.
 func (r *Row) bounded(place int, ms float64) string {
 	text := table.Duration(1e3 * ms)
 	if place >= len(r.WaitsMs)-len(r.Endless) {
@@ -158,8 +158,8 @@ func (r *Row) span() string {
 	return r.bounded(0, waits[0]) + " to " + r.bounded(last, waits[last])
 }
 
-// interval formats the 95% confidence interval of the median. It returns "" if there are fewer than six trials
-// (methodology rule R9).
+// interval formats the 95% confidence interval of the median. It returns "" if there are fewer than six trials, the
+// minimum for a finite interval.
 func (r *Row) interval() string {
 	waits := r.sample()
 	low, high, ok := waits.Interval(.5)
@@ -169,7 +169,7 @@ func (r *Row) interval() string {
 	return r.bounded(slices.Index(waits, low), low) + " to " + r.bounded(slices.Index(waits, high), high)
 }
 
-// of returns the description of a server, or a placeholder if the server was removed from the league.
+// of returns the description of a server, or a placeholder if the server is no longer part of the comparison.
 func (l *League) of(server string) product.Product {
 	for _, p := range l.products {
 		if p.Name == server {

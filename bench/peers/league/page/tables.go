@@ -54,7 +54,7 @@ func (l *League) promises(link func(server string) string) *table.Table {
 	for _, name := range l.servers() {
 		p := l.of(name)
 		k := l.kept(name)
-		if k.faults == 0 { // the server has only rows from earlier methods or with shipped settings
+		if k.faults == 0 { // measured only with an older methodology or default durability settings
 			continue
 		}
 		t.Add(table.Cell{Text: p.Title + " " + show.Listed(l.versions(name)), Href: link(name)}, table.Of(p.Promise),
@@ -64,7 +64,7 @@ func (l *League) promises(link func(server string) string) *table.Table {
 	return t
 }
 
-// command returns the command that repeats a server's rows for the first fault kind.
+// command returns the command line that reruns a server's measurements for the first fault kind.
 func (l *League) command(server string) string {
 	trials := 0
 	for _, r := range l.all() {
@@ -89,7 +89,7 @@ func (l *League) versions(server string) (all []string) {
 	return all
 }
 
-// ownPage returns the name of a server's page in the league's directory, or "" if there is none.
+// ownPage returns the file name of a server's page in the results directory, or "" if there is none.
 func (l *League) ownPage(server string) string {
 	if _, err := os.Stat(filepath.Join(l.dir, server+".md")); err != nil {
 		return ""
@@ -97,7 +97,7 @@ func (l *League) ownPage(server string) string {
 	return server + ".md"
 }
 
-// absent lists the missing rows for the measured faults, with the reasons.
+// absent lists the combinations of server and fault that have no result, with the reasons.
 func (l *League) absent() (items []string) {
 	for _, p := range l.products {
 		if !slices.ContainsFunc(l.all(), func(r *Row) bool { return r.Server == p.Name }) {
@@ -153,7 +153,7 @@ func (l *League) void() (items []string) {
 	return items
 }
 
-// warnings lists the benchmark's findings by row.
+// warnings lists the benchmark's validity warnings for each row.
 func (l *League) warnings() (items []string) {
 	for _, r := range l.rows {
 		if len(r.Notes) > 0 {

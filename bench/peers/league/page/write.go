@@ -20,8 +20,8 @@ const (
 	figuresDir = "figures"
 )
 
-// Write renders the page into the league's directory and returns its path. It also regenerates the marked sections of
-// an existing README.md. All other files that it writes are its own output.
+// Write renders the page into the results directory and returns its path. It also regenerates the marked sections of an
+// existing README.md. All other files that it writes are fully generated.
 func (l *League) Write() (path string, err error) {
 	text, err := l.data()
 	if err == nil {

@@ -1,3 +1,3 @@
-// Package patroni adds PostgreSQL under Patroni, with etcd on a separate node, to the league.
-// docs/peers/league/patroni.md justifies each setting.
+// Package patroni adds PostgreSQL under Patroni to the failover comparison (package league). etcd runs on a separate
+// node. docs/peers/league/patroni.md justifies each setting.
 package patroni

@@ -24,10 +24,11 @@ import (
 //go:embed patroni.yml
 var settings string
 
-// databases is the number of nodes that run PostgreSQL. One more node runs etcd, so leader faults do not affect it.
+// databases is the number of nodes that run PostgreSQL. etcd runs on an additional node, so that leader faults do not
+// affect it.
 const databases = 3
 
-// Product returns the league's definition of PostgreSQL under Patroni.
+// Product returns the definition of PostgreSQL under Patroni for the failover comparison.
 func Product() product.Product {
 	p := with(true)
 	p.Promise = "synced to the disks of the primary and of one synchronous standby"

@@ -22,7 +22,7 @@ type messages struct {
 
 	mu     sync.Mutex
 	values map[string][]byte // by key
-	taken  int64             // the acknowledged counter at the start of the scan
+	taken  int64             // number of acknowledged writes at the start of the scan
 }
 
 // value returns a key's value, scanning the queue if necessary. The scan ignores the caller's deadline, because other
@@ -77,7 +77,8 @@ func take(ctx context.Context, from product.Node) (map[string][]byte, error) {
 	return nil, err
 }
 
-// collect stores one channel's deliveries in the map to. It reports whether it found the marker message with ID last.
+// collect stores one channel's deliveries in a map. It reports whether it found the marker message, whose ID is given
+// by the last parameter.
 func collect(ctx context.Context, from <-chan amqp.Delivery, last string, to map[string][]byte) (found bool, err error) {
 	for range math.MaxUint16 {
 		select {

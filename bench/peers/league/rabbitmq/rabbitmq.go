@@ -37,7 +37,7 @@ const (
 //go:embed state.erl
 var stateProgram string
 
-// Product returns the league's definition of RabbitMQ.
+// Product returns the definition of RabbitMQ for the failover comparison.
 func Product() product.Product {
 	return product.Product{
 		Name: "rabbitmq", Title: "RabbitMQ", Programs: []string{script()},
@@ -77,10 +77,9 @@ func version(context.Context) (string, error) {
 	return "", fmt.Errorf("no file below %s names RabbitMQ's version", root)
 }
 
-// cluster implements product.Cluster. A node has five ports: for clients, for state queries, for epmd, the distribution
-// port that RabbitMQ checks, and the distribution port that Erlang actually uses. All nodes use the same actual
-// distribution port, each on its own address. Thus no node depends on another node's epmd, which is killed with that
-// node.
+// cluster implements product.Cluster. A node has five ports: the client port, the state query port, the epmd port, the
+// distribution port that RabbitMQ checks, and the distribution port that Erlang actually uses. The last one is the same
+// for all nodes, each on its own address. Thus no node depends on another node's epmd, which is killed with that node.
 type cluster struct {
 	place    product.Place
 	cookie   string

@@ -1,2 +1,3 @@
-// Package raftmark adds raftmark's own server to the league. docs/peers/league/raftmark.md justifies each setting.
+// Package raftmark adds raftmark's own server to the failover comparison (package league).
+// docs/peers/league/raftmark.md justifies each setting.
 package raftmark

@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/bench/peers/league/product"
 )
 
-// Product returns the league's definition of raftmark, based on the embedded system file.
+// Product returns the definition of raftmark, loaded from its embedded YAML description.
 func Product() product.Product {
 	p := embedded.Product(embedded.File("raftmark"), embedded.Hardened)
 	p.Install = "make build; raftmark must be next to raftmark-peers or on PATH"

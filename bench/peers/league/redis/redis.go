@@ -5,7 +5,7 @@ import (
 	"github.com/raftmark/raftmark/bench/peers/league/product"
 )
 
-// Product returns the league's definition of Redis with Sentinel, based on the embedded system file.
+// Product returns the definition of Redis with Sentinel, loaded from its embedded YAML description.
 func Product() product.Product {
 	p := with(embedded.Hardened)
 	p.Hardened = "`appendonly yes`, `appendfsync always`, `min-replicas-to-write 1`, `WAITAOF` after each write"

@@ -18,7 +18,7 @@ const (
 	defaultTimeout = 15 * time.Second // cluster-node-timeout
 )
 
-// Product returns the league's definition of Redis Cluster.
+// Product returns the definition of Redis Cluster for the failover comparison.
 func Product() product.Product {
 	p := with(true)
 	p.Promise = "synced by the master and one of two replicas; before Redis 7.2 the replica has only received it"

@@ -27,8 +27,8 @@ const (
 // Options configure a connection.
 type Options struct {
 	// Replicas is the number of replicas that must confirm each write, and be connected during each read. A confirmation
-	// means that the write was synced (WAITAOF, since Redis 7.2) or only received (WAIT). If it is 0, the server's reply
-	// suffices.
+	// means that the write was synced (WAITAOF, since Redis 7.2) or only received (WAIT). If Replicas is 0, the server's
+	// reply suffices.
 	Replicas int
 	// Prefix is prepended to each key.
 	Prefix string

@@ -1,4 +1,5 @@
-// Package redisconn connects to servers that speak the Redis protocol. The league uses it for Redis Cluster.
+// Package redisconn connects to servers that speak the Redis protocol. The failover comparison uses it for Redis
+// Cluster.
 //
 //	conn, err := redisconn.Dial(ctx, node, redisconn.Options{Replicas: 1})
 //	err = conn.Do(ctx, op) // SET, then WAITAOF 1 1 0

@@ -1,2 +1,3 @@
-// Package zookeeper adds Apache ZooKeeper to the league. docs/peers/league/zookeeper.md justifies each setting.
+// Package zookeeper adds Apache ZooKeeper to the failover comparison (package league). docs/peers/league/zookeeper.md
+// justifies each setting.
 package zookeeper

@@ -43,7 +43,7 @@ func (c *cluster) warm(ctx context.Context, n product.Node) error {
 			for range warmWrites / warmWriters {
 				op := &loadgen.Op{Kind: loadgen.Set, Key: []byte("raftmark:warm"), Value: make([]byte, 128)}
 				if conn.Do(ctx, op) != nil {
-					return // not fatal: an incomplete warm-up is visible in the steady phase
+					return // not fatal: an incomplete warm-up shows in the steady-state results
 				}
 			}
 		})

@@ -18,7 +18,7 @@ const (
 	classPath = "/usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar" // slf4j logs to stderr
 )
 
-// Product returns the league's definition of ZooKeeper.
+// Product returns the definition of ZooKeeper for the failover comparison.
 func Product() product.Product {
 	return product.Product{
 		Name: "zookeeper", Title: "ZooKeeper", Programs: []string{"java", script},

@@ -7,10 +7,10 @@ import (
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
-// half is the threshold for rounding an estimate to a whole number of waits.
+// half is the threshold for rounding an estimate to a whole number of fsyncs or round trips.
 const half = 0.5
 
-// Estimate computes all estimates from the samples. Each count needs enough rounds for a confidence interval.
+// Estimate computes all estimates from the samples. Each [Count] must have enough rounds for a confidence interval.
 func (p *Probe) Estimate() {
 	for _, path := range p.Paths {
 		for i := range path.Counts {

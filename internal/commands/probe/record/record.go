@@ -22,7 +22,7 @@ const (
 	Schema = "raftmark.probe/1"
 )
 
-// Probe is the result of one probe.
+// Probe is the result of measuring a server's critical path with injected delays.
 type Probe struct {
 	Schema  string            `json:"schema"`
 	Started time.Time         `json:"started"`
@@ -97,7 +97,7 @@ type Count struct {
 	Estimate
 	// ByDelay holds a separate estimate for each injected delay, relative to the latency without a delay.
 	ByDelay []Estimate `json:"by_delay"`
-	// RoundsUs has, for each round, the latency without a delay and then with each delay.
+	// RoundsUs holds, for each round, the latency without a delay, followed by the latency with each delay.
 	RoundsUs [][]int64 `json:"rounds_us"`
 }
 
