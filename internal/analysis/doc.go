@@ -1,5 +1,5 @@
-// Package analysis derives comparable metrics and axis effects from a result. It only computes numbers; package reports
-// turns them into text.
+// Package analysis derives comparable metrics from a benchmark result, and estimates the effect of each axis (a setting
+// that the benchmark varies). It only computes numbers; package reports turns them into text.
 //
 //	result.Result ──► Metrics (one value per run or trial) ──► stats.Matrix ──► Effects
 //

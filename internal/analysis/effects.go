@@ -10,8 +10,8 @@ import (
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
-// Axes splits an arm's name, such as "transport=tcp,nodes=3", into its axes and their values. It returns nil if the
-// name has another form.
+// Axes splits the name of an arm (a benchmark configuration), such as "transport=tcp,nodes=3", into its axes (the
+// varied settings) and their values. It returns nil if the name has another form.
 func Axes(arm string) (axes, values []string) {
 	for part := range strings.SplitSeq(arm, ",") {
 		axis, value, ok := strings.Cut(part, "=")
@@ -85,8 +85,8 @@ func EffectsAmong(r *result.Result, keep func(arm string) bool) ([]result.Effect
 	return effects, best
 }
 
-// sizeMax limits the number of arms, as scenarios do, and the number of axes. The time to analyze a matrix is cubic in
-// its number of levels.
+// sizeMax limits the number of arms and the number of axes; scenarios have the same limit on arms. The time to analyze
+// a matrix is cubic in the number of axis values.
 const sizeMax = 64
 
 // seriesOf groups the metrics of the valid arms. It returns nothing unless all arms have the same axes.
@@ -123,8 +123,8 @@ func seriesOf(r *result.Result) (axes []string, all []*series) {
 	return axes, append(all, acrossPoints(r, axes, all)...)
 }
 
-// withoutAxes removes the settings that are axes from a key's load point. This allows arms with different payload
-// sizes, for example, to be compared.
+// withoutAxes removes the settings that are axes from k.At. This allows arms with different payload sizes, for example,
+// to be compared.
 func withoutAxes(k Key, axes []string) Key {
 	parts := slices.DeleteFunc(strings.Split(k.At, ","), func(part string) bool {
 		name, _, _ := strings.Cut(part, "=")

@@ -21,10 +21,10 @@ const (
 	Leaderless  = metric.Leaderless
 )
 
-// Key identifies a metric within an arm.
+// Key identifies a metric within an arm (a benchmark configuration).
 type Key struct {
 	Name string
-	At   string // the fault kind or load point, if the metric has one
+	At   string // the fault kind or load level, if the metric has one
 }
 
 // Definition returns the metric's row in the table of metrics.
@@ -163,7 +163,8 @@ func (ms *metrics) addClosed(arm *result.Arm) {
 	}
 }
 
-// ClosedPoints returns the closed-loop load points of all runs. If per-run data is missing, it returns the medians.
+// ClosedPoints returns the closed-loop results of every run at every load level. If per-run data is missing, it returns
+// the medians.
 func ClosedPoints(arm *result.Arm) []result.ClosedPoint {
 	if points := slices.Concat(arm.ClosedRuns...); len(points) > 0 {
 		return points
@@ -171,7 +172,7 @@ func ClosedPoints(arm *result.Arm) []result.ClosedPoint {
 	return arm.Closed
 }
 
-// ClosedPoint returns the [Key.At] value for a closed-loop load point.
+// ClosedPoint returns the [Key.At] value for a closed-loop load level.
 func ClosedPoint(p result.ClosedPoint) string {
 	at := fmt.Sprintf("proposers=%d,payload=%dB", p.Proposers, p.PayloadBytes)
 	if p.Batch > 1 {
@@ -233,7 +234,7 @@ func (ms *metrics) addExchange(r *result.Result, arm *result.Arm) {
 	}
 }
 
-// ExchangePoint returns the [Key.At] value for a load point of a transport benchmark.
+// ExchangePoint returns the [Key.At] value for a load level of a transport benchmark.
 func ExchangePoint(mode string, sizeBytes, inFlight int) string {
 	return fmt.Sprintf("mode=%s,payload=%dB,in_flight=%d", mode, sizeBytes, inFlight)
 }

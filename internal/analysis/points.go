@@ -10,10 +10,11 @@ import (
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
-// AllPoints is the [Key.At] value for a metric's geometric mean across the load points that all arms measured.
+// AllPoints is the [Key.At] value for a metric's geometric mean across the load levels that all arms (benchmark
+// configurations) measured.
 const AllPoints = "all"
 
-// acrossPoints returns a series of geometric means for each metric that has several load points. Load points in the
+// acrossPoints returns a series of geometric means for each metric that has several load levels. Load levels in the
 // same run use the same processes and are not independent, so each run contributes one value.
 func acrossPoints(r *result.Result, axes []string, all []*series) (pooled []*series) {
 	for _, name := range []string{Throughput, ServiceP50} {
@@ -37,7 +38,7 @@ func acrossPoints(r *result.Result, axes []string, all []*series) (pooled []*ser
 			}
 			cell := stats.Cell{Levels: points[0].cells[i].Levels}
 			for _, run := range metricsByRun(r, arm) {
-				// Average the deviations from each load point's mean, so that a run with a missing point stays comparable.
+				// Average the deviations from each load level's mean, so that a run that lacks a level stays comparable.
 				sum, n := 0.0, 0.0
 				for _, m := range run {
 					if typical, ok := means[withoutAxes(m.Key, axes)]; ok {
@@ -55,7 +56,7 @@ func acrossPoints(r *result.Result, axes []string, all []*series) (pooled []*ser
 	return pooled
 }
 
-// metricsByRun returns the metrics of an arm's load points, separately for each run.
+// metricsByRun returns the metrics of an arm's load levels, separately for each run.
 func metricsByRun(r *result.Result, name string) (runs [][]Metric) {
 	arm := &r.Summary.Arms[slices.IndexFunc(r.Summary.Arms, func(a result.Arm) bool { return a.Name == name })]
 	closed := arm.ClosedRuns

@@ -20,11 +20,12 @@ func (k Key) String() string {
 // OfFault reports whether the metric is measured per fault trial instead of per run.
 func (k Key) OfFault() bool { return k.Definition().In(metric.Fault) }
 
-// Selector is a parsed metric name for --threshold and --max-regression: METRIC[.STATISTIC][[FAULT or LOAD POINT]].
+// Selector is a parsed metric name for --threshold and --max-regression. Its form is METRIC or METRIC.STATISTIC,
+// optionally followed by a fault kind or load level in square brackets.
 type Selector struct {
 	Metric    string
 	Statistic string // empty for per-run metrics; defaults to p50 for fault metrics
-	At        string // "" selects all fault kinds or load points
+	At        string // "" selects all fault kinds or load levels
 }
 
 var selectorForm = regexp.MustCompile(`^([a-z_]+)(?:\.([a-z0-9.]+))?(?:\[([^\]]+)\])?$`)
@@ -74,7 +75,7 @@ func (s Selector) Matches(k Key) bool {
 	return named && s.Includes(k.At)
 }
 
-// Includes reports whether the fault kind or load point at contains every comma-separated part of s.At.
+// Includes reports whether the given fault kind or load level contains every comma-separated part of s.At.
 func (s Selector) Includes(at string) bool {
 	return s.At == "" || !slices.ContainsFunc(strings.Split(s.At, ","), func(part string) bool {
 		return !slices.Contains(strings.Split(at, ","), strings.TrimSpace(part))

@@ -8,7 +8,8 @@ import (
 // Every is the polling interval of [Until].
 const Every = 40 * time.Millisecond
 
-// Until polls done until it returns true. It returns false if the limit expires first, or an error if ctx is done.
+// Until polls the function done until it returns true. Until returns false if the time limit expires first, or an error
+// if ctx is canceled.
 func Until(ctx context.Context, limit time.Duration, done func() bool) (bool, error) {
 	deadline := time.NewTimer(limit)
 	defer deadline.Stop()

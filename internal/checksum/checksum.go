@@ -39,8 +39,8 @@ func (l List) Write(w io.Writer) error {
 	return nil
 }
 
-// Read parses the checksum list at path. It rejects file names for which valid returns false. If a line is invalid,
-// Read returns its line number with the error.
+// Read parses the checksum list at path. It rejects file names for which the callback valid returns false. If a line is
+// invalid, Read returns its line number with the error.
 func Read(path string, valid func(name string) bool) (l List, line int, err error) {
 	file, err := os.Open(path)
 	if err != nil {

@@ -55,7 +55,7 @@ func Start(s Spec, start func(*exec.Cmd) error) (*Process, error) {
 		start = (*exec.Cmd).Start
 	}
 	if err := startWithSlack(cmd, start); err != nil {
-		_ = parent.Close() // start may already have closed it
+		_ = parent.Close() // the start callback may already have closed it
 		return nil, err
 	}
 	if err := LowerPriority(cmd.Process.Pid, s.Niceness); err != nil {

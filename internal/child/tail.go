@@ -15,8 +15,8 @@ const (
 // errorPrefix starts the line in which a raftmark program prints its fatal error.
 const errorPrefix = "raftmark: "
 
-// Tail returns the last lines of a log file after offset from, joined into one line. If the log ends with the error
-// message of a raftmark program, it returns only that message.
+// Tail returns the last lines of a log file after the given offset, joined into one line. If the log ends with the
+// error message of a raftmark program, it returns only that message.
 func Tail(name string, from int64) string {
 	file, err := os.Open(name)
 	if err != nil {

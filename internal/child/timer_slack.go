@@ -9,11 +9,12 @@ import (
 	"github.com/raftmark/raftmark/internal/sleep"
 )
 
-// timerSlack makes the Go runtime's sysmon thread wake less often in a node. While any goroutine runs, sysmon sleeps
-// for 20 µs at a time, and retakes the P of a thread that it finds in the same system call twice. With Linux's default
-// slack of 50 µs, this happens during most fsyncs of the log. Each occurrence costs an interrupt or a thread wake-up,
-// which adds client latency; see docs/measurements/write-path.md. The systemd equivalent is TimerSlackNSec=. The Go
-// runtime has no option for it (golang/go issue 18236).
+// timerSlack is the Linux timer slack of a node's process. It makes the Go runtime's sysmon thread wake less often.
+//
+// While any goroutine runs, sysmon sleeps for 20 µs at a time, and retakes the P of a thread that it finds in the same
+// system call twice. With Linux's default slack of 50 µs, this happens during most fsyncs of the log. Each occurrence
+// costs an interrupt or a thread wake-up, which adds client latency; see docs/measurements/write-path.md. The systemd
+// equivalent is TimerSlackNSec=. The Go runtime has no option for it (golang/go issue 18236).
 const timerSlack = 500 * time.Microsecond
 
 // TimerSlack returns the timer slack of processes that [Start] starts, or 0 if the system does not support it.

@@ -21,7 +21,7 @@ var ErrClosed = errors.New("already closed")
 // exitTimeout is how long a worker whose pipes have failed may take to exit before it is killed.
 const exitTimeout = time.Second
 
-// replyTimeout limits how long a worker may take to exit, and to reply after a command's expected duration.
+// replyTimeout is how long a worker may take to exit, and how long its reply may be overdue.
 const replyTimeout = 30 * time.Second
 
 // Worker is a child process that reads commands and writes replies, one JSON line each, with one command in flight at a
@@ -59,8 +59,8 @@ func StartWorker(name string, cmd *exec.Cmd) (*Worker, error) {
 	return c, nil
 }
 
-// Tell sends a command and decodes the reply into answer. takes is the command's expected duration. The worker is
-// killed if ctx is canceled or the reply is more than 30 s overdue.
+// Tell sends a command and decodes the reply into answer. The parameter takes is the command's expected duration. The
+// worker is killed if ctx is canceled or the reply is more than 30 s overdue.
 func (c *Worker) Tell(ctx context.Context, takes time.Duration, command, answer any) error {
 	line, err := json.Marshal(command)
 	if err != nil {

@@ -12,7 +12,7 @@ import (
 // reboots. Call [New] once per process. Reading the clock needs no system call.
 type Clock struct {
 	start time.Time     // carries the process's monotonic reading
-	base  time.Duration // reading of the host's clock at the time in start
+	base  time.Duration // the host's clock reading that corresponds to start
 	bound time.Duration // maximum error of base
 }
 

@@ -6,5 +6,5 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// File makes the file's data durable, along with only the metadata needed to read it back.
+// File makes the file's data durable with fdatasync(2), which skips metadata that is not needed to read the data back.
 func File(file *os.File) error { return unix.Fdatasync(int(file.Fd())) }

@@ -35,8 +35,8 @@ func BudgetOf(limit int) Budget {
 	return Budget{Limit: limit, Clients: admin - min(limit/adminShare, tablesMax), Admin: admin, Tables: max(1, each)}
 }
 
-// Bound returns a listener that accepts only connections whose descriptor number is less than the argument below. For
-// any other connection, it calls refuse, which must not block, and then closes the connection.
+// Bound returns a listener that accepts only connections whose descriptor number is less than the given bound. For any
+// other connection, it calls refuse, which must not block, and then closes the connection.
 func Bound(l net.Listener, below int, refuse func(net.Conn)) net.Listener {
 	return &bounded{Listener: l, below: below, refuse: refuse}
 }

@@ -41,7 +41,7 @@ func Limit() (int, error) {
 // InUse counts the open descriptors of this process. If it cannot open /dev/fd because no descriptor is free, it
 // returns the limit.
 func InUse() (int, error) {
-	dir, err := os.Open("/dev/fd") // on Linux a link to /proc/self/fd
+	dir, err := os.Open("/dev/fd") // on Linux, a symlink to /proc/self/fd
 	if Short(err) {
 		return Limit()
 	}

@@ -1,9 +1,9 @@
 // Package descriptors reserves part of the process's file descriptor limit, so that clients cannot exhaust it.
 //
-//	number         0 ......... Clients ......... Admin ......... Limit
-//	client port      accepts           refuses
-//	admin port       accepts                             refuses
-//	files, peers     opens                                      opens
+//	consumer       usable descriptors
+//	client port    [0, Budget.Clients)
+//	admin port     [0, Budget.Admin)
+//	files, peers   [0, Budget.Limit)
 //
 // The kernel always assigns the lowest free descriptor. A listener that closes every connection with a descriptor above
 // its bound therefore leaves the higher descriptors for the log, the state machine, snapshots and peers. No counting is

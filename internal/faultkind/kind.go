@@ -25,22 +25,22 @@ const (
 
 // Traits describe a kind of fault.
 type Traits struct {
-	// Kills is set if Inject terminates processes and Heal restarts them.
+	// Kills is set if injecting the fault terminates processes, and healing it restarts them.
 	Kills bool
 	// All is set if the fault affects every node.
 	All bool
-	// Disk is set if the target's disk is slow or stalled until Heal.
+	// Disk is set if the target's disk is slow or stalled until the fault is healed.
 	Disk bool
-	// Links is set if some links between nodes are cut until Heal.
+	// Links is set if some links between nodes are cut until the fault is healed.
 	Links bool
-	// Pauses is set if the target's process is paused, continuously or periodically, until Heal.
+	// Pauses is set if the target's process is paused, continuously or periodically, until the fault is healed.
 	Pauses bool
-	// Follower is set if the target is a follower, which stays down or slow until Heal.
+	// Follower is set if the target is a follower, which stays down or slow until the fault is healed.
 	Follower bool
 	// Orderly is set if the leader transfers leadership first. Such a fault is timed from the moment it is requested.
 	Orderly bool
-	// Mixed is set if Inject runs a sequence of faults, and heals each before the next. The results cover the whole
-	// sequence and have no failover phases.
+	// Mixed is set if the fault is a sequence of faults, each of which is healed before the next. The results cover the
+	// whole sequence and have no failover phases.
 	Mixed bool
 	// Lab is set if each node needs its own emulated host in the network lab.
 	Lab bool
@@ -50,7 +50,7 @@ type Traits struct {
 	Pods bool
 	// FaultPorts is set if the nodes must run with --enable-faults.
 	FaultPorts bool
-	// Seeded is set if the fault depends on Options.Seed.
+	// Seeded is set if the fault depends on the random seed.
 	Seeded bool
 	// Election says whether the fault causes a leader election.
 	Election Election
@@ -68,7 +68,7 @@ func (t Traits) Majority() bool {
 	return t.Links || t.Pauses || t.Follower || t.Orderly || t.Mixed || t.Kills && !t.All
 }
 
-// Heals reports whether Heal has anything to undo.
+// Heals reports whether the fault must be undone after a trial.
 func (t Traits) Heals() bool { return t.Kills || t.Lasts() }
 
 // The number of faults in a chaos trial, and the maximum duration of each.
@@ -77,7 +77,7 @@ const (
 	ChaosHoldMax = time.Second
 )
 
-// StepsTake estimates the duration of Inject in a cluster of the given size.
+// StepsTake estimates how long it takes to inject the fault into a cluster of the given size.
 func (t Traits) StepsTake(nodes int) time.Duration {
 	switch {
 	case t.Mixed && t.All:

@@ -1,12 +1,13 @@
 package faultkind
 
-// leaderStop is not in the table, because scenarios cannot request it.
+// leaderStop is the fault kind for in-process clusters. It is omitted from the table below, because scenarios cannot
+// request it.
 var leaderStop = Kind{
 	LeaderStop, "aborts the leader of an in-process cluster", "Stop the leader", nil,
 	Traits{Kills: true, Election: ElectionSure}, "",
 }
 
-// table has a row for each kind that a scenario can use, in display order.
+// table has a row for each fault kind that a scenario can use, in display order.
 var table = []Kind{
 	{
 		LeaderKill, "kills the leader with SIGKILL, and restarts it later",

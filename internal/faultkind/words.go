@@ -1,6 +1,6 @@
 package faultkind
 
-// The names of the kinds.
+// The names of the fault kinds.
 const (
 	LeaderKill        = "leader-kill"
 	LeaderPause       = "leader-pause"

@@ -1,6 +1,6 @@
 package finding
 
-// Advice that several codes share.
+// Advice texts that several finding codes share.
 const (
 	// AdviceOverload is the advice for any finding that is caused by overload.
 	AdviceOverload = "The offered load exceeds the capacity of this configuration. To measure its latency, lower the " +

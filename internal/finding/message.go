@@ -16,8 +16,8 @@ type Values = map[string]any
 // Names of the values that any finding may have.
 const (
 	Fault  = "fault"  // the fault kind; set together with Trial
-	Trial  = "trial"  // 1-based trial number within the arm and fault kind
-	At     = "at"     // where the finding applies: a segment, load point or load
+	Trial  = "trial"  // 1-based trial number within the configuration and fault kind
+	At     = "at"     // the part of the run to which the finding applies, such as a load level
 	Host   = "host"   // the remote host
 	Detail = "detail" // an error message or other free text, appended to the message
 	Text   = "text"   // a stored sentence that replaces the message
@@ -27,8 +27,8 @@ const (
 	Noisy = "noise"
 	// Backlog is true if the throughput shortfall is far larger than send lag can explain.
 	Backlog = "backlog"
-	// Abandoned is true if operations timed out or failed before the phase ended. The system may still have completed
-	// them, so the achieved rate is a lower bound on its capacity.
+	// Abandoned is true if operations timed out or failed before the measurement ended. The system may still have
+	// completed them, so the achieved rate is a lower bound on its capacity.
 	Abandoned = "abandoned"
 	// WaitedP50 and WaitedP99 are quantiles of the time until a sent operation completed, failed or timed out. They are
 	// lower bounds on the true latency. Response times are not lower bounds if a server fails an operation before the

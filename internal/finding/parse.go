@@ -55,8 +55,8 @@ func addScope(values Values, scope string) {
 	}
 }
 
-// bestMatch finds the template that matches the longest prefix of text. values is nil if no template matches. whole is
-// true if the current message can be rebuilt from values without losing information.
+// bestMatch finds the template that matches the longest prefix of text. It returns nil values if no template matches.
+// The result whole is true if the current message can be rebuilt from the values without losing information.
 func bestMatch(text string) (code string, values Values, whole bool) {
 	left := len(text)
 	for _, k := range catalog {

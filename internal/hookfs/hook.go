@@ -3,7 +3,7 @@ package hookfs
 // Kind is a kind of file system operation.
 type Kind uint8
 
-// The kinds. Create and all later kinds modify or sync stored data.
+// The kinds of operation. Create and the kinds listed after it modify or sync stored data.
 const (
 	Open Kind = iota
 	List

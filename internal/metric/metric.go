@@ -32,18 +32,18 @@ type Metric struct {
 	HigherIsBetter bool
 	// Robust is set for medians and rates, which are insensitive to a single stall.
 	Robust bool
-	// Secondary is set for diagnostic metrics. A limit on stored results applies to such a metric only if it names the
-	// metric explicitly. Secondary metrics do not widen the confidence intervals of the primary metrics.
+	// Secondary is set for diagnostic metrics. A threshold applies to such a metric only if it names the metric
+	// explicitly. Secondary metrics do not widen the confidence intervals of the primary metrics.
 	Secondary bool
-	AB        *AB // nil if ab does not measure the metric
+	AB        *AB // nil if raftmark ab does not measure the metric
 }
 
 // AB says how raftmark ab measures a metric.
 type AB struct {
 	Unit string
-	// Concurrent is set if the metric is measured in the concurrent phase instead of the serial phase. Counts that depend
-	// on batching use the serial phase. Counts that the overhead of reading the counters would distort at a low rate use
-	// the concurrent phase.
+	// Concurrent is set if the metric is measured with concurrent requests instead of one request at a time. Counts that
+	// depend on batching are measured serially. Other counts are measured concurrently if, at a low request rate, the
+	// overhead of reading the counters would distort them.
 	Concurrent bool
 	// Minimum is a lower clamp on the values, so that a count near 0 cannot produce a huge ratio.
 	Minimum float64
@@ -72,7 +72,7 @@ func (m Metric) Family() string {
 	return family
 }
 
-// In reports whether one of the sources stores the metric's family.
+// In reports whether any of the given record types stores a metric of the same family.
 func (m Metric) In(sources ...Source) bool {
 	return slices.ContainsFunc(sources, func(s Source) bool { return len(s.Family(m.Family())) > 0 })
 }

@@ -53,8 +53,8 @@ var metrics = []Metric{
 	{Name: LatencyDebt, Label: "latency debt", Unit: OpSeconds, Secondary: true},
 }
 
-// fields lists the stored metrics of each source, in export order. The arguments of field are the metric, the struct
-// field, and the names in benchfmt.txt, summary.csv and the CI files.
+// fields lists the stored metrics of each record type, in export order. Each row gives the metric, the struct field,
+// and the names in benchfmt.txt, summary.csv and the CI files.
 var fields = map[Source][]Field{
 	Steady: {
 		field(Throughput, "AchievedPerS", "ok/s", "achieved", ""), // not tracked in CI: the rate is an input

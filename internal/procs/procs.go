@@ -7,7 +7,8 @@ import (
 	"time"
 )
 
-// Limiter keeps GOMAXPROCS at 1 unless a [Limiter.Borrow] is outstanding. A nil Limiter does nothing.
+// Limiter keeps GOMAXPROCS at 1, except between calls to [Limiter.Borrow] and [Limiter.Return]. A nil Limiter does
+// nothing.
 type Limiter struct {
 	all int // original value of GOMAXPROCS
 
@@ -16,8 +17,8 @@ type Limiter struct {
 }
 
 // Share returns a Limiter if the host runs at least as many nodes as it has CPUs, and the environment variable
-// GOMAXPROCS is not set. Otherwise it returns nil. The Limiter starts with one outstanding Borrow, which the caller
-// must release with Return.
+// GOMAXPROCS is not set. Otherwise it returns nil. The Limiter starts as if Borrow had been called once, so the caller
+// must call Return.
 func Share(nodes int) *Limiter {
 	if all := runtime.GOMAXPROCS(0); nodes >= max(all, 2) && os.Getenv("GOMAXPROCS") == "" {
 		return &Limiter{all: all, borrowers: 1}
@@ -28,7 +29,7 @@ func Share(nodes int) *Limiter {
 // Borrow restores the original GOMAXPROCS until the matching [Limiter.Return].
 func (l *Limiter) Borrow() { l.add(1) }
 
-// Return ends a [Limiter.Borrow].
+// Return undoes one call to [Limiter.Borrow].
 func (l *Limiter) Return() { l.add(-1) }
 
 func (l *Limiter) add(n int) {
@@ -60,10 +61,10 @@ type Blocking struct {
 
 const (
 	slowCall  = 2 * time.Millisecond
-	slowCalls = 8 // consecutive slow calls that trigger a Borrow
+	slowCalls = 8 // consecutive slow calls after which GOMAXPROCS is restored
 )
 
-// Took records the duration of a call. Took(0) releases any outstanding Borrow.
+// Took records the duration of a call. Took(0) undoes any increase of GOMAXPROCS that b has requested.
 func (b *Blocking) Took(d time.Duration) {
 	switch {
 	case d < slowCall:

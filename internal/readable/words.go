@@ -18,7 +18,7 @@ func Words(text string) string {
 	})
 }
 
-// Arm formats an arm's label for display, such as "TCP", "disconnect hints" or "no disconnect hints".
+// Arm formats the label of a benchmark configuration for display, such as "TCP" or "no disconnect hints".
 func Arm(label string) string {
 	if name, ok := strings.CutSuffix(label, " false"); ok && !strings.Contains(name, ",") {
 		return "no " + name

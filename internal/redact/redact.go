@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// Mask replaces each secret.
+// Mask is the text that replaces each secret.
 const Mask = "REDACTED"
 
 // distinctMin is the minimum length of a secret that is removed wherever it appears. A shorter secret would also match
@@ -117,7 +117,7 @@ func (r Redactor) known(text string, command bool) (spans []span) {
 	return spans
 }
 
-// wholeWord reports whether the text between before and after is a shell word, with or without quotes.
+// wholeWord reports whether a match is a whole shell word, with or without quotes, given the text before and after it.
 func wholeWord(before, after string) bool {
 	before, after = strings.TrimRight(before, `'"\`), strings.TrimLeft(after, `'"\`)
 	return (before == "" || strings.ContainsAny(before[len(before)-1:], " \t\r\n")) &&

@@ -8,7 +8,8 @@ import (
 	"github.com/raftmark/raftmark/internal/clock"
 )
 
-// Margin is how late a runtime timer can fire. To be precise, a caller must use [For] for this last part of a wait.
+// Margin is how late a runtime timer can fire. To wake on time, a caller must sleep through the final Margin of a wait
+// with [For].
 const Margin = 1500 * time.Microsecond
 
 // For sleeps for d. It makes no system call if d is not positive.
@@ -19,8 +20,8 @@ func For(d time.Duration) {
 	}
 }
 
-// NewPacer tunes the calling thread for precise wake-ups. until sleeps until the given reading of the clock, and
-// release restores the thread's settings.
+// NewPacer tunes the calling thread for precise wake-ups. It returns two functions: until sleeps until the given clock
+// reading, and release restores the thread's settings.
 //
 // Reading a timerfd through the runtime's poller is neither cheaper nor more precise.
 func NewPacer(clock.Clock) (until func(time.Duration), release func()) {

@@ -1,6 +1,7 @@
 // Package statefile persists an in-memory state machine in one file, which it replaces atomically.
 //
-//	view ── stream ──► STATE.tmp ── fsync, rename, fsync directory ──► STATE ──► Open ──► state machine
+// [File.Save] streams a snapshot view of the state machine to STATE.tmp, fsyncs that file, renames it to STATE and
+// fsyncs the directory. [Open] loads the state at startup.
 //
 // Usage:
 //

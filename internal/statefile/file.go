@@ -31,7 +31,8 @@ type File struct {
 	index raft.Index // last applied index of the state in the file
 }
 
-// Open opens the file in dir. If the file exists, Open passes its content to load, which returns the state's index.
+// Open opens the file in dir. If the file exists, Open passes its content to the callback load, which returns the
+// state's last applied index.
 func Open(fsys vfs.FS, dir string, load func(io.Reader) (raft.Index, error)) (*File, error) {
 	f := &File{
 		fs: fsys, dir: dir, failure: storage.NewFailure("state machine file", slog.New(slog.DiscardHandler)),

@@ -80,8 +80,8 @@ func (r Rule) Compare(a, b Group) Comparison {
 // Regression tests whether b is worse than a by more than a factor of 1+limit. The outcome is Worse if it is,
 // Equivalent if that is ruled out, and otherwise Inconclusive. The margin is not used.
 //
-// Note: the limit is checked against the uncorrected interval. A gate passes only if all its comparisons do, so passing
-// needs no correction (an intersection-union test). Failing also requires the corrected interval to exclude 1.
+// The limit is checked against the uncorrected interval. A regression gate passes only if all its comparisons do, so
+// passing needs no correction (an intersection-union test). Failing also requires the corrected interval to exclude 1.
 func (r Rule) Regression(a, b Group, limit float64) Comparison {
 	terms := []term{{summarize(a), -1}, {summarize(b), 1}}
 	return r.evaluate(terms, func(more int) Outcome {

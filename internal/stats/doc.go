@@ -31,10 +31,10 @@
 // is conclusive. Its sampling unit is the [Block], and its interval inverts the anytime-valid t test (the right-Haar
 // mixture of Lai, 1976). That test is exact for normally distributed blocks. Trimming within a block makes heavy-tailed
 // rounds approximately normal, and the tests measure the error rates with skewed, contaminated and unequally noisy
-// blocks. If the candidate is much noisier than the base, the error rates are up to three times their bounds.
+// blocks. If the candidate is much noisier than the baseline, the error rates are up to three times their bounds.
 //
 // # Matrices
 //
-// [Matrix] applies the same rule to a factorial experiment: the effect of each axis, the interactions between two
-// axes, and the best cells.
+// [Matrix] applies the same rule to a factorial experiment. It estimates the effect of each factor (axis) and the
+// interactions between two factors, and finds the best configurations.
 package stats

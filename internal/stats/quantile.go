@@ -12,7 +12,7 @@ import (
 // fraction q of the values at or below it.
 func Rank(n int, q float64) int { return max(1, min(n, int(math.Ceil(q*float64(n))))) }
 
-// Quantile returns the q-quantile of sorted, which must not be empty. At 0.5 it is the [Median].
+// Quantile returns the q-quantile of a sorted slice, which must not be empty. At 0.5 it is the [Median].
 func Quantile[T ~int64 | ~float64](sorted []T, q float64) T {
 	if q == 0.5 {
 		return Median(sorted)
@@ -21,7 +21,7 @@ func Quantile[T ~int64 | ~float64](sorted []T, q float64) T {
 }
 
 // MinSample returns the minimum number of values for a 95% confidence interval of the q-quantile: 6 for p50, 36 for
-// p90, 72 for p95, 368 for p99 and 3688 for p99.9. A quantile of fewer values is not reported.
+// p90, 72 for p95, 368 for p99 and 3688 for p99.9. Reports omit a quantile if the sample is smaller.
 func MinSample(q float64) int { return int(math.Ceil(math.Log(alpha/2) / math.Log(max(q, 1-q)))) }
 
 // QuantileInterval returns two of the sorted values that enclose the true q-quantile with a probability of at least

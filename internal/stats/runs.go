@@ -2,8 +2,8 @@ package stats
 
 import "slices"
 
-// MedianOfRuns returns the median of each point across runs that measured the same points. For an even number of runs,
-// it calls the function between to combine the two middle values.
+// MedianOfRuns returns the median result at each load level, across runs that measured the same levels. For an even
+// number of runs, it combines the two middle values with the given callback.
 func MedianOfRuns[P any](runs [][]P, order func(a, b P) int, between func(low, high P) P) []P {
 	var points []P
 	for at := 0; ; at++ {

@@ -27,8 +27,8 @@ const (
 	intervalShare = 2.0 / 3
 )
 
-// Block is one independent replicate of an experiment with three arms: a base, a second instance of the base, and a
-// candidate.
+// Block is one independent replicate of an experiment with three arms: the baseline build (base), a second instance of
+// it as a control, and the candidate build.
 type Block struct {
 	// Effect is the candidate minus the mean of the two instances of the base.
 	Effect float64
@@ -176,9 +176,9 @@ const (
 	GateInconclusive GateOutcome = "inconclusive"
 )
 
-// Gate tests the effect against a nonnegative limit; positive effects are worse. comparisons is the number of metrics
-// that can report a regression. detectable is the smallest estimate that would count as a regression at the current
-// noise level.
+// Gate tests the effect against a nonnegative limit; positive effects are worse. The parameter comparisons is the
+// number of metrics that can report a regression. The result detectable is the smallest estimate that would count as a
+// regression at the current noise level.
 //
 // A pass needs no multiple-comparison correction, because the whole gate passes only if every metric does.
 func (s Sequence) Gate(limit float64, comparisons int) (outcome GateOutcome, detectable float64) {

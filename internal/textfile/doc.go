@@ -1,9 +1,8 @@
 // Package textfile reads all user-written YAML and JSON files: scenarios, workloads, node configurations, and the state
 // of a local cluster.
 //
-//	file ──► Read ──► Document ──► UTF-8 with \n, one document, bounded ──► Unmarshal
-//	                    │
-//	                    └── UTF-16, byte order mark, \r\n │ nesting, values, aliases │ version
+// [Read] loads a file. [Document] converts it to UTF-8 with \n line endings, and checks its version and size limits.
+// [Unmarshal] then decodes it.
 //
 // Typical use:
 //

@@ -45,8 +45,8 @@ func (e *Error) Error() string { return e.Err.Error() }
 // Unwrap returns the cause.
 func (e *Error) Unwrap() error { return e.Err }
 
-// Document returns the text of a YAML or JSON file, ready for decoding. known is the highest supported version.
-// Document returns an *Error if the file exceeds a limit or has an unsupported version.
+// Document returns the text of a YAML or JSON file, ready for decoding. The parameter known is the highest supported
+// version. Document returns an *Error if the file exceeds a limit or has an unsupported version.
 func Document(raw []byte, known int) ([]byte, error) {
 	if len(raw) > BytesMax {
 		return nil, &Error{Err: errTooLong}

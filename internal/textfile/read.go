@@ -9,7 +9,7 @@ import (
 	"unicode/utf16"
 )
 
-// Read returns the content of a file for Document. It reads at most one byte more than BytesMax.
+// Read returns the content of a file, to be passed to [Document]. It reads at most one byte more than BytesMax.
 func Read(name string) ([]byte, error) {
 	file, err := os.Open(name)
 	if err != nil {

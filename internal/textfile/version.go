@@ -8,7 +8,7 @@ import (
 	"github.com/goccy/go-yaml/ast"
 )
 
-// checkVersion returns an *Error if a file's top-level version is not between 1 and known, the highest supported one.
+// checkVersion returns an *Error unless a file's top-level version is between 1 and the highest supported version.
 func checkVersion(root *ast.File, known int) error {
 	node, err := (&yaml.PathBuilder{}).Root().Child("version").Build().FilterFile(root)
 	if err != nil || node == nil { // no version key

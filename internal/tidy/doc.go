@@ -3,7 +3,7 @@
 //
 //	fs.FS ──► Load ──► Tree ──► each Rule ──► []Violation (file:line, problem, reason)
 //
-// The dependency rules L1 to L4 of docs/architecture.md are a table in law_test.go. Each row names packages, the
+// A table in law_test.go encodes the dependency rules of docs/architecture.md. Each row names packages, the
 // imports that they must not have, and the reason, which is printed with a violation. Every other rule is a small
 // function.
 //

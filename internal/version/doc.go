@@ -4,7 +4,7 @@
 //	built from                    version                  commit
 //	a checkout                    tag or pseudo-version    the toolchain's VCS stamp, with its dirty flag
 //	go install MODULE@VERSION     VERSION                  from the pseudo-version; a tag identifies its commit
-//	an unpacked module zip        from the directory name  the same; -trimpath removes the directory name
+//	an unpacked module zip        from the directory name  from the directory name, which -trimpath removes
 //	git archive                   tag or pseudo-version    written into archive.txt by git
 //	a program that imports it     the required version     from the pseudo-version
 //

@@ -29,11 +29,11 @@ const backlogMin = 128
 type accountant struct {
 	*Recording
 	spans  map[spanKey][]Span // sorted by start time
-	reach  map[spanKey]Micros // maximum time from a span's start to Span.reach
+	reach  map[spanKey]Micros // longest time from a span's start until its effects end
 	floors map[floorKey]Micros
 	// roundTrip is the median time from sending entries to their acknowledgement.
 	roundTrip Micros
-	// suspects are the background activities that overlap slow requests much more than median requests.
+	// suspects are the background activities that overlap slow requests much more often than they overlap median requests.
 	suspects []telemetry.Kind
 	// scarce is set if the CPUs were contended throughout the interval.
 	scarce bool
@@ -123,7 +123,7 @@ func (a *accountant) floor(s segment) Micros {
 }
 
 // covered returns the fraction of an interval that is covered by spans of the given kind, and the node with the largest
-// contribution. A counter's span is weighted by the counter's increase.
+// contribution. A span that records a counter is weighted by the counter's increase.
 func (a *accountant) covered(kind telemetry.Kind, node uint64, from, to Micros) (fraction float64, by uint64) {
 	key := spanKey{kind, node}
 	spans := a.spans[key]
@@ -133,7 +133,7 @@ func (a *accountant) covered(kind telemetry.Kind, node uint64, from, to Micros) 
 		s := &spans[i]
 		part := float64(max(0, min(to, s.reach())-max(from, s.From))) / float64(max(1, to-from))
 		switch rate := float64(s.Amount) / float64(max(1, s.To-s.From)); {
-		case kind == telemetry.RunQueue: // probability that at least one thread waits, given a mean of rate threads
+		case kind == telemetry.RunQueue: // P(at least one thread waits); rate is the mean number of waiting threads
 			part *= 1 - math.Exp(-rate)
 		case s.Amount > 0 && kind != telemetry.Retransmits:
 			part *= min(1, rate)
@@ -216,7 +216,7 @@ func (a *accountant) chargeAll(segments []segment) (charges []charge) {
 	return charges
 }
 
-// bill splits the duration of one segment among causes.
+// bill splits the duration of one segment (a stage of a request) among causes.
 type bill struct {
 	*accountant
 	segment
@@ -230,14 +230,14 @@ func (b *bill) charge(to item, us float64) {
 	}
 }
 
-// chargeBlocked attributes to code the time during which an activity of the given kind blocked the stage.
+// chargeBlocked attributes the time during which an activity of the given kind blocked the stage to the given cause.
 func (b *bill) chargeBlocked(kind telemetry.Kind, node uint64, code Code, how string) {
 	fraction, by := b.covered(kind, node, b.from, b.to)
 	b.charge(item{code, by, how}, fraction*float64(b.length()))
 }
 
-// chargeShare attributes a fraction of the remaining time to code. The fraction is the part of the segment that spans
-// of the given kind cover, on whichever of its two nodes has more.
+// chargeShare attributes a fraction of the remaining time to the given cause. The fraction is the part of the segment
+// that spans of the given kind cover. If the segment involves two nodes, the larger fraction is used.
 func (b *bill) chargeShare(kind telemetry.Kind, code Code, how string) {
 	fraction, by := b.covered(kind, b.node, b.from, b.to)
 	if other, peer := b.covered(kind, b.peer, b.from, b.to); other > fraction {

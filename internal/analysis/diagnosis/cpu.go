@@ -31,7 +31,7 @@ func (r *Recording) shortOfCPU() bool {
 	})
 }
 
-// rate returns a node's total for the given kind, divided by the length of the interval.
+// rate returns a node's total for one kind of telemetry, divided by the length of the recorded interval.
 func (r *Recording) rate(n Node, kind telemetry.Kind) float64 {
 	return float64(n.Totals[kind]) / float64(max(1, r.To-r.From))
 }
@@ -44,8 +44,8 @@ func (a *accountant) shortOfCPUInTail() bool {
 	})
 }
 
-// runQueueShare returns the fraction of the remaining time that is attributable to a node's run-queue wait. Without CPU
-// contention, the node's average wait accounts for at most one time slice, and only above-average wait accounts for
+// runQueueShare returns the fraction of a segment's unattributed time that is due to a node's run-queue wait. Without
+// CPU contention, the node's average wait explains at most one time slice, and only wait above that average explains
 // more. Otherwise the normal waits of other threads would make a stalled fsync look like CPU contention.
 func (b *bill) runQueueShare(node uint64) float64 {
 	fraction, _ := b.covered(telemetry.RunQueue, node, b.from, b.to)

@@ -7,7 +7,7 @@ import (
 	"slices"
 )
 
-// Code identifies a cause.
+// Code identifies a cause of latency.
 type Code string
 
 // The causes.
@@ -79,7 +79,7 @@ type Finding struct {
 	cost    float64
 }
 
-// Diagnosis is the diagnosis of one arm or cluster.
+// Diagnosis is the diagnosis of one benchmark configuration (arm) or running cluster.
 type Diagnosis struct {
 	Findings []Finding // empty if there were no requests
 	Notes    []string  // descriptions of missing measurements
@@ -175,7 +175,7 @@ func (l ledger) of(code Code) (us float64) {
 	return us
 }
 
-// Diagnose attributes the latency in one arm's recordings to causes.
+// Diagnose attributes the latency in the recordings of one configuration to causes.
 func Diagnose(recordings []Recording) Diagnosis {
 	var below, beyond []*Recording // recordings below and beyond the throughput limit
 	for i := range recordings {
@@ -264,7 +264,7 @@ func throughput(beyond []*Recording, below facts) Finding {
 	return f
 }
 
-// newFinding ranks the causes by timeOf, and derives their evidence from l.
+// newFinding ranks the causes by the time that timeOf returns for each, and derives their evidence from the ledger l.
 func newFinding(metric Metric, l ledger, timeOf func(Code) float64, facts facts) Finding {
 	f, total := Finding{Metric: metric}, 0.0
 	for _, code := range Codes() {

@@ -89,7 +89,7 @@ func (r *Recording) requestsOf(operations []Operation) []Request {
 // commitsOf returns a request for each entry that a leader applied. If there are more than commitsMax, it returns an
 // evenly spaced sample plus the slowest request.
 func (r *Recording) commitsOf(t *timeline) (all []Request) {
-	const batchMax = 1 << 10 // limits the entries counted for one mark after a gap in the journal
+	const batchMax = 1 << 10 // caps the entries counted for one record after a gap in the journal
 	var batches []Request
 	var sizes []int
 	for _, node := range t.nodes() {
@@ -152,7 +152,8 @@ func (r *Recording) sample(all []Request, complete func(*Request)) {
 	}
 }
 
-// addSeries adds a series to its node's totals and, unless it is a commit stage, to spans.
+// addSeries adds a telemetry series to its node's totals. Unless the series records a commit stage, it also appends the
+// series' intervals to spans.
 func (r *Recording) addSeries(spans []Span, key seriesKey, marks []mark) []Span {
 	stage := key.kind.IsStage()
 	if stage && key.kind != telemetry.Wrote && key.kind != telemetry.Applied {

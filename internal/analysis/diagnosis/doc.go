@@ -1,9 +1,10 @@
 // Package diagnosis attributes a run's latency to causes, and recommends changes. The method is described in
 // docs/explanation/diagnosis.md.
 //
-//	journals of the nodes ─┬─► Digest ─► Recording ─► Diagnose ─► Diagnosis ─► Advise
-//	client operations ─────┘                 ├─► Trace
-//	                      result directory ◄─┴─► Encode, Load
+//	node telemetry ────┬─► Digest ─► Recording ─► Diagnose ─► Diagnosis ─► Advise
+//	client operations ─┘
+//
+// [Encode] and [Load] store and read the recordings of a result, and [Trace] exports their slowest requests.
 //
 // Example:
 //

@@ -133,7 +133,7 @@ func join(separator string, parts []string) string {
 
 func (f facts) perSecond(n int) float64 { return float64(n) * 1e6 / float64(max(1, f.duration)) }
 
-// headroom describes a load that was sustained.
+// headroom returns the summary for a run in which the system sustained the offered load.
 func (f facts) headroom() string {
 	if f.offered == 0 {
 		return "The throughput was not recorded."
@@ -144,7 +144,7 @@ func (f facts) headroom() string {
 	}) + "."
 }
 
-// limit describes a load that was not sustained.
+// limit returns the summary for a run in which the system did not sustain the offered load.
 func (f facts) limit() string {
 	if float64(f.completed) >= sustained*float64(f.offered) {
 		return fmt.Sprintf("%.0f ops/s was completed, but with too high a latency or send lag.", f.perSecond(f.offered))

@@ -10,22 +10,22 @@ import (
 const (
 	// A cause is dominant if its share is at least majority, or at least plurality and twice the next cause's share.
 	majority, plurality        = 0.5, 0.4
-	medianMin           Micros = 1_000  // minimum time that the cause must add to the median
-	tailMin             Micros = 10_000 // minimum time that the cause must add to the slowest 1%
-	// In a short run, a single host stall can account for all of the slowest 1%. A cause without a recorded event must
-	// therefore appear in stallsMin separate stalls, or add at least longStall of latency.
+	medianMin           Micros = 1_000  // minimum latency that the cause must add to the median
+	tailMin             Micros = 10_000 // minimum latency that the cause must add to the slowest 1% of requests
+	// In a short run, a single host stall can account for all of the slowest 1% of requests. A cause without a recorded
+	// event must therefore appear in stallsMin separate stalls, or add at least longStall of latency.
 	stallsMin        = 3
 	longStall Micros = 100_000
 )
 
-// name sets Named if the largest cause is dominant and adds at least the minimum time.
+// name sets f.Named if the largest cause is dominant and adds at least the minimum latency.
 func (f *Finding) name(minimum Micros) {
 	top := f.Causes[0]
 	dominates := top.Share >= majority || top.Share >= plurality && top.Share >= 2*f.Causes[1].Share
 	f.Named = top.Code != Unknown && dominates && top.Time >= minimum
 }
 
-// unless clears Named if lacking is true, and appends the explanation why to the summary.
+// unless withdraws the main cause if lacking is true: it clears f.Named, and appends the given reason to the summary.
 func (f *Finding) unless(lacking bool, why string) {
 	if f.Named && lacking {
 		f.Named = false

@@ -39,7 +39,8 @@ type Recording struct {
 	Clients bool `json:"clients,omitempty"`
 	// Remote is set if the processes did not all share one host.
 	Remote bool `json:"remote,omitempty"`
-	// Sampled is set if the commits come from the stage samples of an earlier release, which miss most slow commits.
+	// Sampled is set if the commits come from the sampled stage timings of an earlier release, which has no telemetry.
+	// Such samples miss most slow commits.
 	Sampled bool `json:"sampled,omitempty"`
 	// Offered counts the operations scheduled in the interval. Completed counts the operations that succeeded in it.
 	Offered   int `json:"offered"`
@@ -129,9 +130,9 @@ type Node struct {
 	Totals map[telemetry.Kind]int64 `json:"totals"`
 }
 
-// Kinds of spans in addition to those of package telemetry.
+// Span kinds that this package defines in addition to those of package telemetry.
 const (
-	// Leaderless lasts from the old leader's last observed activity to the new leader's first commit.
+	// Leaderless is the interval from the old leader's last observed activity to the new leader's first commit.
 	Leaderless telemetry.Kind = "leaderless"
 	// LeaderChanged is an interval during which the leader changed or the term increased.
 	LeaderChanged telemetry.Kind = "leader-changed"

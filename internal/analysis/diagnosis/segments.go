@@ -56,7 +56,7 @@ func (c *cursor) until(to Micros, s stage, node, peer uint64) {
 
 // work appends segments for a goroutine's queueing delay and its processing time.
 func (c *cursor) work(w Work, node uint64, queue, own stage) {
-	if own == write { // for a log write, queueing precedes the handoff; for an apply, it follows the handoff
+	if own == write { // a log write queues before the goroutine handoff; an apply queues after it
 		c.until(min(c.at+w.Queued, w.From), queue, node, node)
 		c.until(w.From, handoff, node, node)
 	} else {

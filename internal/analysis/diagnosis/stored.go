@@ -62,8 +62,8 @@ func decode(data []byte) ([]Recording, error) {
 	return f.Recordings, nil
 }
 
-// Load returns a result's recordings by arm. If an arm has no node telemetry, as in results from earlier releases, Load
-// falls back to the sampled commit stages.
+// Load returns a result's recordings by arm (benchmark configuration). If an arm has no node telemetry, as in results
+// from earlier releases, Load falls back to the sampled timings of the commit stages.
 func Load(r *result.Result) (map[string][]Recording, error) {
 	stored, err := Read(filepath.Join(r.Dir, result.TelemetryFile))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {

@@ -18,7 +18,7 @@ type Journal struct {
 	Offset, ClockError time.Duration
 }
 
-// mark is a telemetry.Mark on the load generator's clock.
+// mark is a timestamped journal record (telemetry.Mark), converted to the load generator's clock.
 type mark struct {
 	term, index uint64
 	at, until   Micros
@@ -99,7 +99,8 @@ func endingAfter(marks []mark, at Micros) []mark {
 	return marks[sort.Search(len(marks), func(i int) bool { return marks[i].until > at }):]
 }
 
-// work returns the timing of the log write or apply call that handled an entry. Queueing delay is counted from ready.
+// work returns the timing of the log write or apply call that handled an entry. The queueing delay starts at the time
+// given by ready.
 func work(marks []mark, term, index uint64, ready Micros) Work {
 	own := covering(marks, term, index)
 	w := Work{From: own.at, To: own.until}

@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/internal/faultkind"
 )
 
-// OfArm diagnoses one arm of a result, including its fault trials, and adds advice.
+// OfArm diagnoses one arm (benchmark configuration) of a result, including its fault trials, and adds advice.
 func OfArm(r *result.Result, arm *result.Arm, recordings []Recording) Diagnosis {
 	d := Diagnose(recordings)
 	d.addTrials(slices.DeleteFunc(slices.Clone(r.Trials), func(t result.Trial) bool {
@@ -26,8 +26,8 @@ func (d *Diagnosis) WithoutFaults() Diagnosis {
 	return steady
 }
 
-// addTrials splits the outages of the trials with a single failover into phases. Node telemetry does not cover trials,
-// so it uses only the timestamps of the election and of the acknowledgements before and after it.
+// addTrials splits the outage of each single-failover trial into phases. Node telemetry does not cover fault trials, so
+// addTrials uses only the timestamps of the election and of the acknowledgements before and after it.
 func (d *Diagnosis) addTrials(trials []result.Trial) {
 	if len(trials) == 0 {
 		return

@@ -14,7 +14,7 @@ import (
 // Name is the name of the command, and the suffix of its default directory.
 const Name = "overview"
 
-// The parts of an overview. Each is named after the built-in scenario that it runs.
+// The parts of an overview, which are the benchmarks that it summarizes. Each is named after its built-in scenario.
 const (
 	Standard   = "standard"
 	Throughput = "throughput"
@@ -90,8 +90,9 @@ func (x Index) Find(dir, part string) string {
 	return ""
 }
 
-// Maximum returns the lowest saturation throughput (knee) among the arms that use the given transports, and whether it
-// is only a lower bound. It returns 0 if one of those arms has no knee, or if there is no such arm.
+// Maximum returns the lowest saturation throughput among the configurations that use the given transports, and whether
+// it is only a lower bound. It returns 0 if the search found no sustainable rate for one of them, or if there is no
+// such configuration.
 func Maximum(search result.Summary, transports ...string) (perS float64, lowerBound bool) {
 	found := false
 	for _, arm := range search.Arms {

@@ -18,7 +18,7 @@ const (
 	// fillTarget is the fraction of a node's buffers that may fill between two polls.
 	fillTarget     = 0.6
 	requestTimeout = 2 * time.Second
-	// keptMax limits a collector's memory use in bytes. See thin.
+	// keptMax limits a collector's memory use in bytes. The function thin enforces it.
 	keptMax = 32 << 20
 )
 

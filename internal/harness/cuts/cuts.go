@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/netlab/wire"
 )
 
-// Cuts tracks the partitions injected into a network lab, per target node. A nil *Cuts has no partitions.
+// Cuts tracks the partitions injected into an emulated network, per target node. A nil *Cuts has no partitions.
 type Cuts struct {
 	lab *netlab.Lab
 
@@ -24,7 +24,7 @@ type cut struct {
 	from int64 // packets already dropped before this cut
 }
 
-// New returns a Cuts for a lab that has no partitions yet.
+// New returns a Cuts for an emulated network that has no partitions yet.
 func New(lab *netlab.Lab) *Cuts { return &Cuts{lab: lab, all: map[uint64]cut{}} }
 
 // Cut partitions a node from its peers as specified, replacing the node's earlier partitions. Clients can still reach
@@ -51,8 +51,8 @@ func (c *Cuts) Heal(node uint64) error {
 }
 
 // Lose simulates a host failure. It disconnects the node's host before it calls kill, so peers do not see the
-// connections close. It returns the start time and the time after which no packet is delivered, both obtained by
-// calling now.
+// connections close. It returns the start time and the time after which no packet is delivered. Both are read from the
+// clock function now.
 func (c *Cuts) Lose(node uint64, now func() time.Duration, kill func() error) (
 	commanded, gone time.Duration, err error,
 ) {

@@ -58,7 +58,7 @@ func (c Command) command(ctx context.Context, args []string) *exec.Cmd {
 	return cmd
 }
 
-// run starts cmd, calls started, waits for the process, and kills the rest of its group.
+// run starts cmd, invokes the callback started, waits for the process to exit, and kills the rest of its process group.
 func run(cmd *exec.Cmd, started func()) error {
 	runtime.LockOSThread() // the parent-death signal is sent when the starting thread exits
 	defer runtime.UnlockOSThread()

@@ -32,11 +32,11 @@ type Options struct {
 
 // Request is one request. Each driver uses only its own fields.
 type Request struct {
-	Method, Path string            // HTTP
-	Header       map[string]string // HTTP
-	Body         string            // HTTP
-	Args         []string          // RESP and Command
-	Type         string            // Process
+	Method, Path string            // used by the HTTP driver
+	Header       map[string]string // used by the HTTP driver
+	Body         string            // used by the HTTP driver
+	Args         []string          // used by the RESP and Command drivers
+	Type         string            // used by the Process driver
 }
 
 // String returns the request without its headers, which may contain credentials.

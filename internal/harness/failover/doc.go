@@ -1,10 +1,6 @@
 // Package failover implements a client that fails over between the nodes of a [product.Cluster]. All products share its
 // routing and retry logic, and differ only in how they send a single request.
 //
-//	operation ──► the node that acknowledged last ──┬─ acknowledged
-//	                 │ refused, down or silent      ├─ unknown: a write that may have been applied is never resent
-//	                 └──► the other nodes, in turn ─┘
-//
 // # Behavior
 //
 //  1. The client sends operations to the node that acknowledged most recently. If that node fails a request, is down,

@@ -41,7 +41,7 @@ func (e *endpoint) silent() bool {
 	return e.pending > 0 && e.clock.Now()-e.since > SuspectAfter
 }
 
-// do sends one request. open is the context for dialing, which may outlast the request.
+// do sends one request. Dialing uses the separate context open, because a dial may outlast the request.
 func (e *endpoint) do(ctx, open context.Context, op *loadgen.Op) error {
 	conn, err := e.begin(open)
 	if err != nil {

@@ -30,9 +30,10 @@ type Options struct {
 	Mount string
 	// Program is an executable whose subcommand [program.Disk] runs [Main]. Default: the current executable.
 	Program string
-	// Commit is the interval at which directory operations become durable without a sync. Default: DefaultCommit.
+	// Commit is the journal commit interval, at which directory operations become durable without a sync. Default:
+	// DefaultCommit.
 	Commit time.Duration
-	// Writeback is the age at which data becomes durable without a sync. It is checked once per Commit. Default:
+	// Writeback is the age at which data becomes durable without a sync. It is checked once per commit interval. Default:
 	// DefaultWriteback.
 	Writeback time.Duration
 }

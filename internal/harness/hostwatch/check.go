@@ -6,8 +6,8 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// Check returns a finding for each steady-state validity condition (rule R16) that a measurement violates. The meter
-// must be nil unless the system under test runs on the meter's host.
+// Check returns a finding for each steady-state validity condition that a measurement violates; see
+// docs/explanation/methodology.md. The meter must be nil unless the system under test runs on the meter's host.
 //
 // Send lag caused by host pauses is excluded: the system was paused too, so a request sent on time would have waited
 // just as long. If the only violation is send lag that inflates the tail latency, the median and the throughput remain

@@ -17,8 +17,9 @@ func StartOwn() *Meter {
 	return Start(own)
 }
 
-// AwaitQuiet waits until the CPU usage of other processes has stayed below [BusyMin] for one second. After 15 s, it
-// gives up and returns an error with the exit code for an invalid measurement.
+// AwaitQuiet waits until the CPU usage of other processes has stayed below [BusyMin] for one second. It returns early
+// if the host provides no samples. After 15 s, it gives up and returns an error with the exit code for an invalid
+// measurement.
 func AwaitQuiet(ctx context.Context) error {
 	m := StartOwn()
 	if m == nil {
@@ -32,7 +33,7 @@ func (m *Meter) awaitQuiet(ctx context.Context, now func() time.Duration, limit 
 	from := now()
 	quiet, err := await.Until(ctx, limit, func() bool {
 		last := m.Last(time.Second)
-		return len(last) > 0 && len(last.Busy()) == 0 || now()-from > limit/3 && m.Last(0) == nil // or no samples arrive
+		return len(last) > 0 && len(last.Busy()) == 0 || now()-from > limit/3 && m.Last(0) == nil
 	})
 	if err != nil {
 		return exit.Error{Code: exit.Interrupted, Err: fmt.Errorf("interrupted: %w", err)}

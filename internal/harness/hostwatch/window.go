@@ -13,10 +13,10 @@ import (
 )
 
 const (
-	// A sample is busy if other processes used at least the fraction BusyMin of the CPUs.
+	// A sample counts as busy if other processes used at least the fraction BusyMin of the CPUs.
 	BusyMin = 0.25
-	// A window is disturbed if it is busy for more than the fraction disturbedMin, or has a pause of at least longPause.
-	// Shorter pauses are usually caused by the load itself, so repeating the run would not avoid them.
+	// A window counts as disturbed if the host is busy for more than the fraction disturbedMin of it, or pauses for at
+	// least longPause. Shorter pauses are usually caused by the load itself, so repeating the run would not avoid them.
 	disturbedMin = 0.05
 	longPause    = 100 * time.Millisecond
 	// Shorter pauses are reported if they make up at least the fraction pausedMin of the time.

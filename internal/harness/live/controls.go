@@ -89,7 +89,7 @@ func (k *Controls) setRate(rate int) error {
 	if rate < 0 || rate > rateMax {
 		return fmt.Errorf("rate %d: must be 0 to %d", rate, rateMax)
 	}
-	// A generator closes the shared target when Drain expires, so Drain must be far above the timeout of operations.
+	// A generator closes the shared target when its Drain timeout expires, so Drain must far exceed the operation timeout.
 	generator, err := loadgen.New(loadgen.Options{
 		Rate: float64(rate), Drain: time.Hour, Clock: k.clock, Workload: loadgen.Workload{Keys: 1000, KeyPrefix: KeyPrefix},
 	}, k.target, k.board)

@@ -11,7 +11,8 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// outageWindow is how long after a fault the meter looks for its outage. The window stays open until an outage ends.
+// outageWindow is how long after a fault the meter looks for an outage. The window is extended while an outage is in
+// progress.
 const outageWindow = 5 * time.Second
 
 // sample summarizes the operations that completed in the interval (At-Width, At]. The percentiles are response times of

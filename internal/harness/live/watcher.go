@@ -22,8 +22,8 @@ const (
 	eventReadsMax = 4
 )
 
-// Watch displays the nodes of a benchmark's cluster until stop is called. Diagnosis enables telemetry on the nodes, so
-// diagnose must be false if the run is meant to be measured without telemetry.
+// Watch displays the nodes of a benchmark's cluster until stop is called. A diagnosis enables telemetry on the nodes,
+// so the parameter diagnose must be false if the run is meant to be measured without telemetry.
 func (b *Board) Watch(c *cluster.Cluster, diagnose bool) (stop func()) {
 	if b == nil {
 		return func() {}
@@ -67,7 +67,7 @@ func (b *Board) SetLeader(run int, node, term uint64) {
 	})
 }
 
-// watcher turns the statuses of nodes into views.
+// watcher converts the nodes' status replies into the cluster view that the page draws.
 type watcher struct {
 	board   *Board
 	cluster *cluster.Cluster
@@ -180,7 +180,8 @@ func (w *watcher) addNode(view *clusterview.View, n *cluster.Node, replied bool)
 	view.Nodes = append(view.Nodes, v)
 }
 
-// addProgress adds the leader's replication state for each follower. before is the leader's state at the previous poll.
+// addProgress adds the leader's replication state for each follower. The parameter before is the leader's state at the
+// previous poll.
 func addProgress(view *clusterview.View, leader *server.Status, before server.Raft) {
 	window := raft.Config{InflightMessagesMax: leader.Config.Raft.InflightMessagesMax}.WithDefaults().InflightMessagesMax
 	for _, p := range leader.Raft.Peers {

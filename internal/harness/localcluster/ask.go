@@ -13,7 +13,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// answerWithin bounds a request. It is long because a joining node may need a snapshot.
+// answerWithin is the timeout for a request to the supervisor. It is long because a joining node may need a snapshot.
 const answerWithin = 5 * time.Minute
 
 // Add starts a new node, and adds it to the cluster that runs in dir.

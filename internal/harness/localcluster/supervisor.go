@@ -28,8 +28,8 @@ type supervisor struct {
 	serving sync.WaitGroup // requests in progress; call Add only with mu held and closed false
 }
 
-// Keep writes the state file of c, and serves other processes' requests to add and remove nodes. stop cancels the
-// requests in progress and waits for them, so the state file is not written after it returns.
+// Keep writes the state file of c, and serves other processes' requests to add and remove nodes. The returned stop
+// function cancels the requests in progress and waits for them, so the state file is not written after it returns.
 func Keep(c *cluster.Cluster, dir string, state State) (stop func(), err error) {
 	_, stop, err = keep(c, dir, state)
 	return stop, err
@@ -81,8 +81,8 @@ func (k *supervisor) begin() bool {
 	return !k.closed
 }
 
-// serve returns a handler that replies with the result of do. It requires the JSON content type, because a web page
-// cannot send that to another origin without a CORS preflight.
+// serve returns a handler that replies with the result of the callback do. It requires the JSON content type, because a
+// web page cannot send that to another origin without a CORS preflight.
 func (k *supervisor) serve(do func(context.Context, Node) (Node, error)) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		if kind, _, err := mime.ParseMediaType(r.Header.Get("Content-Type")); err != nil || kind != "application/json" {

@@ -13,7 +13,7 @@ import (
 
 const (
 	deviceName = "eth0"
-	// queuePackets is the number of packets that a device can queue for the relay.
+	// queuePackets is the number of packets that a TUN device can queue for the packet relay process.
 	queuePackets = 10000
 )
 

@@ -2,10 +2,9 @@
 // root. Each emulated host is a network namespace with the kernel's own TCP and UDP. A relay process, the wire,
 // forwards the packets between them.
 //
-//	Enter ──► re-executes this program in new user and network namespaces: host 250, for the clients
-//	  Open ──► host 1 .. host n, each a namespace whose eth0 is a TUN device
-//	             10.77.0.1     package wire delays and drops the packets
-//	  Lab  ──► Start (a process on a host), Wire (links, cuts, counters), Close
+//	Enter ──► re-executes this program in new user and network namespaces, which become the client host
+//	Open  ──► creates hosts 1 to n, each a namespace with a TUN device and the address 10.77.0.n
+//	Lab   ──► starts processes on the hosts, and controls link delays, packet loss and partitions
 //
 // Example:
 //

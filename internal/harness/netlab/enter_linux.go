@@ -23,7 +23,7 @@ func Inside() bool {
 	return outside != "" && err == nil && here != outside
 }
 
-// Ready returns an error if this process cannot open a lab. It also brings up the process's loopback device.
+// Ready returns an error if this process cannot create an emulated network. It also brings up the loopback device.
 func Ready() error {
 	if !Inside() {
 		return errors.New("this process has not entered the network lab: call bench.EnterLab first")
@@ -86,8 +86,9 @@ func Enter() (code int, err error) {
 	return cmd.ProcessState.ExitCode(), nil
 }
 
-// namespaces returns the process attributes that create the lab's namespaces. Root stays in its user namespace and
-// keeps its privileges. Other users get a new user namespace in which they keep their IDs and may configure networks.
+// namespaces returns the process attributes that create the emulated network's namespaces. Root stays in its user
+// namespace and keeps its privileges. Other users get a new user namespace in which they keep their IDs and may
+// configure networks.
 func namespaces() *syscall.SysProcAttr {
 	attr := &syscall.SysProcAttr{
 		Cloneflags: syscall.CLONE_NEWNET, Pdeathsig: syscall.SIGTERM,

@@ -79,7 +79,7 @@ func (l *Lab) makeHosts(o Options) (devices []wire.Device, err error) {
 // threadNamespace is the network namespace of the calling thread.
 const threadNamespace = "/proc/thread-self/ns/net"
 
-// onLockedThread calls do on a locked OS thread, and then restores the thread's network namespace.
+// onLockedThread runs a function on a locked OS thread, and then restores the thread's network namespace.
 func onLockedThread(do func() error) error {
 	runtime.LockOSThread()
 	home, err := os.Open(threadNamespace)

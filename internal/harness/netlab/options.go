@@ -11,7 +11,7 @@ import (
 // MTU is the maximum packet size in bytes, as on Ethernet.
 const MTU = 1500
 
-// Options configure a lab.
+// Options configure a [Lab], which is an emulated network of hosts.
 type Options struct {
 	// Executable is a program, such as raftmark, whose subcommand "wire" runs the packet relay. Required.
 	Executable string

@@ -1,5 +1,5 @@
 // Package ownnodes implements [system.System] for a cluster of raftmark processes. It translates faults into a node's
-// disk and link fault rules. Packages bench, ab and live all use it for this.
+// disk and link fault rules. Packages bench, ab and live use it to inject faults.
 //
 //	s := &ownnodes.System{Cluster: c, Rules: "trial"}
 //	err = s.BreakDisk(ctx, 2, fault.DiskFault{Delay: 50 * time.Millisecond})

@@ -76,7 +76,8 @@ func (s *System) Client(clk loadgen.Clock) (system.Client, error) {
 // Release stops all nodes and waits for them.
 func (s *System) Release() error { return s.Cluster.Close() }
 
-// on calls do with the given node. It returns an error for a non-member, because other clients may remove nodes.
+// on calls a function with the given node. It returns an error if the node is not a member, which happens if another
+// client has removed it.
 func (s *System) on(id uint64, do func(*cluster.Node) error) error {
 	n := s.Cluster.Node(raft.NodeID(id))
 	if n == nil {
@@ -104,7 +105,7 @@ func (s *System) Running(id uint64) bool {
 
 // Restart implements [system.Restarter].
 func (s *System) Restart(ctx context.Context, id uint64) error {
-	if err := s.Cuts.Heal(id); err != nil { // undo a host loss
+	if err := s.Cuts.Heal(id); err != nil { // reconnect the node after a simulated host failure
 		return err
 	}
 	return s.on(id, func(n *cluster.Node) error { return n.Restart(ctx) })

@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// Missing returns the required programs that are not installed on this host.
+// Missing returns the programs that the server needs but that are not installed on this host.
 func (p Product) Missing() (missing []string) {
 	for _, program := range p.Programs {
 		if _, err := exec.LookPath(program); err != nil {

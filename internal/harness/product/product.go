@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// Product is a server with leader-based replication.
+// Product is a third-party server with leader-based replication.
 type Product struct {
 	// Name is the name of the product's directory, and its value in --servers.
 	Name string
@@ -23,14 +23,15 @@ type Product struct {
 	Nodes, Ports int
 	// Promise is one sentence that states the durability of an acknowledged write.
 	Promise string
-	// Tuned briefly lists the settings that are changed to detect a failed leader within Place.Election. It is empty if
-	// the server has no such settings, in which case only its defaults are measured.
+	// Tuned briefly lists the settings that the benchmark changes so that a failed leader is detected within
+	// Place.Election. It is empty if the server has no such settings, in which case only its defaults are measured.
 	Tuned string
 	// TimeoutMin is the shortest failure-detection timeout that the server allows; 0 if it has no relevant minimum.
 	TimeoutMin time.Duration
 	// Hardened lists the durability settings that the benchmark changes from the server's defaults. It may be empty.
 	Hardened string
-	// AsShipped returns a variant of the product without the Hardened settings. It is nil if there is no such variant.
+	// AsShipped returns a variant of the product with the server's default durability settings instead of those in
+	// Hardened. It is nil if there is no such variant.
 	AsShipped func() Product
 	// Documentation is the URL of the server's documentation on durability settings, or "" if it is unknown.
 	Documentation string
@@ -39,7 +40,8 @@ type Product struct {
 	// Renewal is the period of the server's heartbeat or lease renewal, or 0 if it is unknown. Faults are injected at a
 	// random offset within this period.
 	Renewal time.Duration
-	// RenewalAt returns the renewal period for a positive [Place.Election]. It is nil if the period does not depend on it.
+	// RenewalAt returns the renewal period for a given nonzero election timeout. It is nil if the period does not depend
+	// on the timeout.
 	RenewalAt func(election time.Duration) time.Duration
 	// New returns a cluster that has not been started.
 	New func(Place) (Cluster, error)

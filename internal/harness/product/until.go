@@ -11,7 +11,8 @@ import (
 // tryEvery is the pause between the attempts of Until.
 const tryEvery = 100 * time.Millisecond
 
-// Until calls try until it succeeds, returns a [Fatal] error, or ctx is done. Its error wraps the last failure.
+// Until calls the function try until it succeeds or returns a [Fatal] error, or until ctx is done. The returned error
+// wraps the last failure.
 func Until(ctx context.Context, try func() error) error {
 	for {
 		err := try()

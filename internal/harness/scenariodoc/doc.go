@@ -1,4 +1,4 @@
-// Package scenariodoc documents the keys and axes of a scenario.
+// Package scenariodoc documents the keys of a scenario file, and the axes (settings) that a benchmark can vary.
 //
 //	keys.txt, axes.txt ──► raftmark list keys, raftmark list axes
 //	                   ├─► docs/reference/scenarios.md

@@ -13,7 +13,7 @@ var keysTable string
 //go:embed axes.txt
 var axesTable string
 
-// Entry describes a key or an axis.
+// Entry describes a key of a scenario file, or an axis (a setting that a benchmark can vary).
 type Entry struct {
 	Name    string
 	Key     string // for an axis that sets exactly one key, that key; otherwise empty
@@ -31,7 +31,7 @@ func Keys() []Entry {
 	return keys
 }
 
-// Axes returns the axes, the most common ones first. An axis inherits empty columns from its key.
+// Axes returns the axes, the most common ones first. An axis inherits any missing fields from the key that it sets.
 func Axes() []Entry {
 	var axes []Entry
 	keys := Keys()

@@ -48,8 +48,8 @@ type answer struct {
 	Error   string   `json:",omitempty"`
 	Running int      // number of running commands
 	Exits   []string `json:",omitempty"` // how each finished command exited
-	PIDs    []int    `json:",omitempty"` // all processes; set for List
-	Stopped bool     // all processes are stopped; set for Look
+	PIDs    []int    `json:",omitempty"` // all processes; set in reply to a List request
+	Stopped bool     // all processes are stopped; set in reply to a Look request
 }
 
 // Available returns an error if this operating system cannot supervise nodes.

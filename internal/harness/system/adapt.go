@@ -27,7 +27,8 @@ type (
 	}
 )
 
-// adapter assembles a [fault.Cluster] from the optional interfaces that a system implements. The other fields are nil.
+// adapter assembles a [fault.Cluster] from the optional interfaces that a system implements. The fields for the other
+// interfaces are nil.
 type adapter struct {
 	System
 	Killer
@@ -69,7 +70,7 @@ func or[T any](s System, fallback T) T {
 	return fallback
 }
 
-// derived implements the default methods.
+// derived provides the default implementations of the optional methods.
 type derived struct{ a *adapter }
 
 func (d derived) Leader(ctx context.Context) (uint64, error) { return LeaderOf(d.a.Look(ctx)) }
@@ -103,7 +104,7 @@ func (d derived) RestartAll(ctx context.Context) error {
 	return Each(d.a.Members(), func(node uint64) error { return d.a.Restart(ctx, node) })
 }
 
-// Each calls do for all nodes concurrently, and joins the errors.
+// Each calls a function for all nodes concurrently, and joins the errors.
 func Each(nodes []uint64, do func(node uint64) error) error {
 	errs := make([]error, len(nodes))
 	var all sync.WaitGroup

@@ -1,4 +1,4 @@
-// Package system defines what bench, ab, probe and the live page need from a system under test: a small required
+// Package system defines the interfaces through which the benchmarks control a system under test: a small required
 // interface, and optional fault injection interfaces that are detected by type assertion. Package ownnodes implements
 // them for raftmark's own nodes, testbed for servers started from a system file, and bench/internal/service for servers
 // that are already running.

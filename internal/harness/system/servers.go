@@ -9,8 +9,8 @@ import (
 )
 
 // Servers is the public variant of [Service], exported as bench.Servers. It requires all fault injection methods, so
-// external implementations embed [Unable] and report unsupported faults from Lacks. Systems in this module implement
-// Service instead.
+// external implementations embed [Unable] and report unsupported faults through the Lacks method. Systems in this
+// module implement Service instead.
 type Servers interface {
 	fault.Cluster
 	Service
@@ -20,7 +20,7 @@ type Servers interface {
 // errUnable is returned by the methods of [Unable].
 var errUnable = errors.New("not supported with placement service")
 
-// Unable provides methods of [fault.Cluster] that always fail.
+// Unable provides stubs for the fault injection methods of [fault.Cluster]. Each stub returns an error.
 type Unable struct{}
 
 // Paused is not supported.

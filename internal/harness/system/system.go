@@ -99,7 +99,7 @@ type (
 	}
 )
 
-// Limited is a system whose configuration rules out some faults, although it has the methods for them.
+// Limited is implemented by a system whose configuration may rule out faults for which it has the methods.
 type Limited interface {
 	// Lacks returns the reason why a kind of fault is unavailable, or "".
 	Lacks(kind string) string

@@ -29,7 +29,7 @@ type Calibration struct {
 	P50, P99 time.Duration
 	// MaxRate is the number of requests per second with 64 in flight. The no-op server shares the CPUs with the driver.
 	MaxRate float64
-	// Covers describes which costs the measurements include.
+	// Covers describes which overheads the measurements include.
 	Covers string
 }
 

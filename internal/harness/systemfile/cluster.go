@@ -16,10 +16,10 @@ import (
 )
 
 const (
-	// attemptTimeout limits one attempt of a step in the "form" section.
+	// attemptTimeout limits one attempt of a step in a system file's "form" section, which forms the cluster.
 	attemptTimeout = 30 * time.Second
-	// blockingConns is the default number of RESP connections for writes with "then" requests. It is high because a
-	// command such as WAIT blocks its connection.
+	// blockingConns is the default number of RESP connections for writes with follow-up ("then") requests. It is high
+	// because a command such as WAIT blocks its connection.
 	blockingConns = 256
 )
 
@@ -39,7 +39,7 @@ type clientKey struct {
 	node, port int
 }
 
-// step is one entry of "form".
+// step is one entry of the "form" section.
 type step struct {
 	request *request
 	nodes   string

@@ -35,7 +35,8 @@ type File struct {
 	here   string // the directory that contains the file
 	text   []byte
 	spec   spec
-	// server and build are set by WithServer. Commands that name the program in server run the executable in build.
+	// server and build are set by WithServer: server is the name of the server program in the file's commands, and build
+	// is the path of the executable that replaces it.
 	server, build string
 	compiled
 }

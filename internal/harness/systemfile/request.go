@@ -160,7 +160,7 @@ func (b *binding) sanitize(err error) error {
 // excerpt removes the password from a request or reply, and truncates it.
 func (b *binding) excerpt(text string) string { return shorten(b.hide(text), exchangeBytesMax) }
 
-// sanitized wraps the callback see so that it receives redacted, truncated text.
+// sanitized wraps an observer callback so that it receives redacted, truncated text.
 func (b *binding) sanitized(see func(request, reply string)) func(request, reply string) {
 	return func(request, reply string) { see(b.excerpt(request), b.excerpt(reply)) }
 }

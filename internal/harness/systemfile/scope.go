@@ -181,7 +181,8 @@ func (s scope) declared(name string) (string, bool, error) {
 	return address, true, err
 }
 
-// address returns the host:port of a node's port. It returns an error if an attached target omitted that port.
+// address returns the host:port of a node's port. For a server that was already running, it returns an error if the
+// user did not specify that port.
 func (b *binding) address(n product.Node, port int) (string, error) {
 	if port >= len(n.Ports) {
 		return "", fmt.Errorf("target %s has no %s port: write it as HOST:%s", n.Address(0), b.spec.Ports[port],

@@ -53,8 +53,8 @@ func (c *cluster) plan(n product.Node) (p plan, err error) {
 	return p, nil
 }
 
-// environment renders the file's "env" section. For an attached cluster, it omits the variables that need a node's
-// directory or an unknown port.
+// environment renders the file's "env" section. For servers that were already running, it omits the variables that need
+// a node's directory or an unknown port.
 func (c *cluster) environment(s scope) (env []string, err error) {
 	for _, name := range slices.Sorted(maps.Keys(c.env)) {
 		value, err := c.env[name].render(s)

@@ -2,8 +2,8 @@ package systemfile
 
 import "fmt"
 
-// WithServer returns a copy of the file that runs a different server executable. In every command, the absolute path
-// build replaces the program named by the "start" key.
+// WithServer returns a copy of the file that runs a different server executable, whose absolute path is given by build.
+// That executable replaces the program of the "start" key in every command.
 func (f *File) WithServer(vars map[string]string, build string) (*File, error) {
 	all, err := f.resolve(vars)
 	if err != nil {

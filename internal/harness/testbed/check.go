@@ -33,8 +33,8 @@ type Step struct {
 	Err    error
 }
 
-// Check starts a product and runs a smoke test of its system file. It reports each step, and stops at the first
-// failure, which is a [NodeError] if a server may have caused it. Options.StartWithin is the timeout for each step.
+// Check starts a server and runs a smoke test of its system file. It reports each step, and stops at the first failure,
+// which is a [NodeError] if a server may have caused it. Options.StartWithin is the timeout for each step.
 func Check(ctx context.Context, o Options, report func(Step)) (err error) {
 	k := &checker{Cluster: newCluster(o)}
 	defer func() {

@@ -189,7 +189,7 @@ func (c *Cluster) Close() error {
 	return errors.Join(err, c.ports.Close())
 }
 
-// each calls do for all nodes concurrently.
+// each calls a function for all nodes concurrently.
 func (c *Cluster) each(do func(*member) error) error {
 	return system.Each(c.Members(), func(id uint64) error { return do(c.nodes[id-1]) })
 }

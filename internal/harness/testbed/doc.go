@@ -1,5 +1,5 @@
-// Package testbed runs the nodes of one server product on this host, injects faults and finds the leader. Package bench
-// measures the product through it.
+// Package testbed runs the nodes of a third-party server (a product) on this host, injects faults and finds the leader.
+// Package bench measures the product through it.
 //
 //	product.Product ──► Start ──► a directory, ports and a supervisor per node ──► system.Service
 //	                                ├─ with Disks: a FUSE disk per node, which can stall, slow down or lose power

@@ -15,10 +15,11 @@ import (
 
 var errNoHosts = errors.New("the nodes are not in separate network namespaces")
 
-// linkDelay is negligible, but without a delay the relay does not measure its own lateness.
+// linkDelay is the default one-way delay between nodes. It is negligible, but nonzero because the packet relay measures
+// its own timing error only on links with a delay.
 const linkDelay = 50 * time.Microsecond
 
-// openLab creates a network lab with one host per node, unless Options.Lab provides one.
+// openLab creates an emulated network (a lab) with one host per node, unless Options.Lab provides one.
 func (c *Cluster) openLab() error {
 	if c.lab != nil {
 		c.cuts = cuts.New(c.lab)

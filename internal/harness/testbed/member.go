@@ -77,7 +77,7 @@ func (m *member) check() error {
 	return nil
 }
 
-// end calls the function how to terminate the node's processes, and waits for them to exit.
+// end terminates the node's processes with the given function, and waits for them to exit.
 func (m *member) end(how func(*supervisor.Node) error) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -89,7 +89,7 @@ func (m *member) end(how func(*supervisor.Node) error) error {
 	return err
 }
 
-// does applies an action to the running processes.
+// does calls a function on the node's running processes.
 func (m *member) does(what func(*supervisor.Node) error) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()

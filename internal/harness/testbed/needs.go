@@ -26,7 +26,7 @@ func NeedsDisks(kind string) bool {
 // NeedsHosts reports whether a kind of fault requires Options.Hosts.
 func NeedsHosts(kind string) bool { return fault.Of(kind).Links || fault.Of(kind).Lab }
 
-// Unsupported returns the reason why a product does not support a kind of fault on any host, or "" if it does.
+// Unsupported returns the reason why a kind of fault cannot be injected into a server on any host, or "" if it can.
 func Unsupported(p product.Product, kind string) string {
 	k, known := faultkind.Find(kind)
 	switch {
@@ -44,7 +44,7 @@ func Unsupported(p product.Product, kind string) string {
 	return ""
 }
 
-// Installed returns an error if this host cannot start the product's nodes.
+// Installed returns an error if this host cannot start the server's nodes.
 func Installed(p product.Product) error {
 	if err := supervisor.Available(); err != nil {
 		return err

@@ -154,8 +154,8 @@ func (c *Cluster) form(ctx context.Context) error {
 	return c.each((*member).age)
 }
 
-// guarded calls do with a context that is canceled after StartWithin, or when a node's process exits. If a process
-// exited, guarded returns that error instead of the callback's, because the exit is the root cause.
+// guarded runs a callback with a context that is canceled after StartWithin, or when a node's process exits. If a
+// process exited, guarded reports the exit instead of the callback's error, because the exit is the root cause.
 func (c *Cluster) guarded(ctx context.Context, do func(context.Context) error) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, c.opts.StartWithin,
 		fmt.Errorf("timed out after %v", c.opts.StartWithin))

@@ -24,8 +24,8 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// measure runs the benchmark for the JSON-encoded plant in text, and stores the result in the directory out. It writes
-// a byte to standard output when the load begins.
+// measure runs the benchmark for a JSON-encoded plant (an injected bottleneck), and stores the result in the directory
+// out. It writes a byte to standard output when the load begins.
 func measure(ctx context.Context, text, out, raftmark string) error {
 	var p plant
 	if err := json.Unmarshal([]byte(text), &p); err != nil {
@@ -65,8 +65,8 @@ func measure(ctx context.Context, text, out, raftmark string) error {
 	return errors.Join(err, watchErr, ctx.Err())
 }
 
-// enterLab re-executes this command inside the network lab. done is false only in the re-executed process, which then
-// continues with the work.
+// enterLab re-executes this command inside an emulated network. It returns false only in the re-executed process, which
+// then continues with the work.
 func enterLab() (done bool, err error) {
 	entered, code, err := bench.EnterLab()
 	if code != 0 {

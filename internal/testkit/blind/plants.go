@@ -64,7 +64,7 @@ func plantOf(seed uint64, run int, can abilities) plant {
 		p.Lab, p.Election = outside && can.lab, time.Second // longer than two retransmissions
 		p.Scenario = fmt.Sprintf("link: {loss: %.3f}", between(0.08, 0.2))
 	case diagnosis.Window:
-		delay := ms(2, 8) // the entry limit below caps throughput under the offered rate
+		delay := ms(2, 8) // the entry limit set below keeps throughput under the offered rate
 		p.Scenario = fmt.Sprintf("link: {delay: %v}", delay)
 		limit := between(0.6, 0.9) * float64(p.Rate) * (2*delay + time.Millisecond).Seconds()
 		p.Settings = diagnosis.Settings{"raft.uncommitted_entries_max": int64(max(1, limit))}

@@ -30,7 +30,7 @@ const (
 	conditionsFile = "conditions.txt"
 	discardedDir   = "discarded"
 	// A run with more than stealMax percent of CPU steal has a real bottleneck that was not injected. Such runs are
-	// repeated regardless of their diagnosis, highest steal first. At most one in runsPerRepeat runs is repeated.
+	// repeated regardless of their diagnosis, highest steal first. At most 1/runsPerRepeat of the runs are repeated.
 	stealMax, runsPerRepeat = 10, 4
 )
 
@@ -116,8 +116,8 @@ func conditions(seed uint64, runs int, can abilities) string {
 		available[can.fuse], available[can.lab])
 }
 
-// recordRun measures a plant, and repeats the measurement with any settings that the diagnosis recommends. It writes
-// plantFile last, which marks the run as complete.
+// recordRun measures a plant (an injected bottleneck), and repeats the measurement with any settings that the diagnosis
+// recommends. It writes plantFile last, which marks the run as complete.
 func recordRun(ctx context.Context, p plant, to, work, raftmark string) error {
 	if err := os.RemoveAll(to); err != nil { // remove the files of an interrupted attempt
 		return err
@@ -159,8 +159,8 @@ func startDisk(ctx context.Context, work string) (*fusedisk.Disk, error) {
 	})
 }
 
-// plantAndMeasure runs the benchmark in a child process, injects the plant's external causes, and copies the telemetry
-// to the destination directory.
+// plantAndMeasure runs the benchmark in a child process, injects any bottleneck that is external to the benchmark, and
+// copies the telemetry to the destination directory.
 func plantAndMeasure(ctx context.Context, p plant, to, work, raftmark string) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, runMax)
 	defer cancel()
@@ -206,7 +206,7 @@ func plantAndMeasure(ctx context.Context, p plant, to, work, raftmark string) (e
 	return os.WriteFile(filepath.Join(to, result.TelemetryFile), data, 0o644)
 }
 
-// disturb injects the external causes from the start of the warm-up to the end of the steady phase.
+// disturb injects the external bottlenecks from the start of the warm-up to the end of the steady-state measurement.
 func disturb(ctx context.Context, p plant, own string, generator *os.Process, disk *fusedisk.Disk) error {
 	ctx, cancel := context.WithTimeout(ctx, warmup+steady+100*time.Millisecond)
 	defer cancel()

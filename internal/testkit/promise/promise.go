@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// The files that list the promised names, in the directory given to Read.
+// The files that list the names under the compatibility promise, in the directory given to Read.
 const (
 	Released  = "released.txt"
 	Additions = "additions.txt"
@@ -65,8 +65,8 @@ func (p Promises) add(file, text string) error {
 // Has reports whether a name was promised.
 func (p Promises) Has(name string) bool { return p.file[name] != "" }
 
-// Broken returns the differences between the promised and the current public API, sorted by name. kept reports whether
-// a current description is compatible with the promised one. If kept is nil, the two must be equal.
+// Broken returns the differences between the promised and the current public API, sorted by name. The callback kept
+// reports whether a current description is compatible with the promised one. If kept is nil, the two must be equal.
 func (p Promises) Broken(now map[string]string, kept func(promised, is string) bool) error {
 	if kept == nil {
 		kept = func(promised, is string) bool { return promised == is }

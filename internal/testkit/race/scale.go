@@ -2,8 +2,8 @@ package race
 
 import "testing"
 
-// Pick returns raced if the race detector is enabled, and full otherwise. CI runs each test in both modes, so use Pick
-// to reduce iteration counts or sizes that only repeat the same concurrent code paths.
+// Pick returns its second argument if the race detector is enabled, and its first otherwise. CI runs each test in both
+// modes, so use Pick to reduce iteration counts or sizes that only repeat the same concurrent code paths.
 func Pick[T any](full, raced T) T {
 	if Enabled {
 		return raced
@@ -24,6 +24,6 @@ func SkipSequential(tb testing.TB) {
 // 1 s of CPU time per start with the expensive invariants, and 4 s under the race detector.
 const WALPrimeBytesSmall = 1 << 20
 
-// WALPrimeBytes returns wal_prime_bytes for tests that cover the default: zero, or [WALPrimeBytesSmall] under the race
-// detector.
+// WALPrimeBytes returns wal_prime_bytes for tests that exercise the default. It returns zero, which selects the
+// default, or [WALPrimeBytesSmall] under the race detector.
 func WALPrimeBytes() int { return Pick(0, WALPrimeBytesSmall) }

@@ -13,16 +13,16 @@
 // # Contents of a sample
 //
 // A sample holds the three members of a TLS cluster that started with nodes 1 to 3. Node 4 was then added, and node 3
-// was removed. Clients have written, overwritten and deleted keys, and one has a session with replies that it did not
-// acknowledge.
+// was removed. Clients have written, overwritten and deleted keys, and one client has a session with
+// unacknowledged replies.
 //
 //	node-1   was shut down gracefully; its log is compacted
-//	node-2   was killed; its log was never compacted, and begins with the membership of its configuration
+//	node-2   was killed; its log was never compacted, and begins with the initial membership
 //	node-4   stopped during a snapshot install; the snapshot file remains
 //
 // In sample e8195fe, all logs are on Pebble. In sample 5bacaed7, nodes 2 and 4 have segment logs, and the cluster
 // has an ID (CLUSTER files, configurations of version 2). 5bacaed7-own-machine is the data directory of a single node
-// with a state machine of package machine. In the sample of ea6dfe55, the snapshot of node 4 has version 2 and refers
+// with a custom state machine (package machine). In sample ea6dfe55, the snapshot of node 4 has version 2 and refers
 // to kv/staged. That release has further samples:
 //
 //	ea6dfe55/state.backup   a backup of that cluster

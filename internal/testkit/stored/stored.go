@@ -14,7 +14,7 @@ import (
 	"path/filepath"
 )
 
-// The samples, named by the commit of the release that wrote them.
+// The samples, which are data directories that earlier releases wrote. Each is named after the release's commit.
 const (
 	First  = "e8195fe"
 	Second = "5bacaed7"

@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/internal/valid"
 )
 
-// command is one line of input to the wire process, with one field set. Start is set in the first line only.
+// command is one line of input to the relay process, with one field set. Start is set in the first line only.
 type command struct {
 	Start  *start `json:"start,omitempty"`
 	Set    *Plan  `json:"set,omitempty"`
@@ -15,13 +15,14 @@ type command struct {
 	Report bool   `json:"report,omitempty"`
 }
 
-// start lists the host of each device. The devices are consecutive file descriptors, starting at 3.
+// start is the first command. It lists the host number of each TUN device. The devices are passed as consecutive file
+// descriptors, starting at 3.
 type start struct {
 	Hosts []int `json:"hosts"`
 	Plan  Plan  `json:"plan"`
 }
 
-// answer is the line that the wire process writes after it has executed a command.
+// answer is the line that the relay process writes after it has executed a command.
 type answer struct {
 	Error  string  `json:"error,omitempty"`
 	Report *Report `json:"report,omitempty"`

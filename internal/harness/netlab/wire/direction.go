@@ -17,9 +17,9 @@ type direction struct {
 	rng    *rand.Rand
 	losing bool // the previous packet was dropped by random loss
 
-	// Times are relative to the wire's start.
+	// Times are relative to the start of the relay process.
 	free time.Duration // when the rate limiter's queue becomes empty
-	last time.Duration // due time of the last packet that did not skip Delay
+	last time.Duration // delivery time of the last packet that was not reordered
 }
 
 // change applies new link settings. Packets in flight are unaffected, and do not delay packets on the changed link.
@@ -64,7 +64,7 @@ func (d *direction) schedule(now time.Duration, size int) (due time.Duration, ok
 
 // lossNow returns the probability of random loss for the next packet. It uses the Gilbert model: a Markov chain with
 // two states, one of which drops every packet. The transition probabilities follow from the mean burst length and the
-// loss rate. At the burst length that independent losses produce, both states give the same probability.
+// loss rate. If losses are independent, the probability is the same in both states.
 func (d *direction) lossNow() float64 {
 	loss := d.link.Loss
 	if loss == 0 || loss == 1 {

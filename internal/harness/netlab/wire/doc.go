@@ -1,10 +1,9 @@
 // Package wire relays IP packets between the hosts of a network lab, and delays, drops, reorders and rate-limits them.
 // The relay process is called the wire, and a cut is a partition of one link direction.
 //
-//	Start ──commands──► raftmark wire: Main
-//	                        │
-//	host 1: TUN device ──► read ──► direction.schedule ──► waiting, by time ──► write ──► host 2: TUN device
-//	                                  │ lost: counted        single-threaded
+//	TUN device of host 1 ──► read ──► schedule or drop ──► delay queue ──► write ──► TUN device of host 2
+//
+// [Start] launches the relay process, which runs [Main] and forwards all packets on a single thread.
 //
 // Example:
 //

@@ -14,7 +14,7 @@ import (
 // firstFile is the child's descriptor for the first of [exec.Cmd.ExtraFiles].
 const firstFile = 3
 
-// Main runs the wire process. It relays packets and executes the commands from stdin, until stdin is closed.
+// Main runs the relay process. It forwards packets and executes the commands from stdin, until stdin is closed.
 func Main(stdin io.Reader, stdout io.Writer) error {
 	// Packet buffers are bounded and reused, so there is almost no garbage. Disable the collector, which would delay
 	// packets. The memory limit handles the remaining garbage, such as reports.

@@ -2,9 +2,9 @@ package wire
 
 import "time"
 
-// packet is a packet that is queued in the wire.
+// packet is an IP packet that is queued in the relay.
 type packet struct {
-	due    time.Duration // relative to the wire's start
+	due    time.Duration // delivery time, relative to the start of the relay
 	number uint64        // arrival order
 	to     int           // index of the receiver's device
 	from   *direction
@@ -32,7 +32,7 @@ func (q *packets) Pop() any {
 	return p
 }
 
-// The capacity of the wire, for all directions together. Packets that exceed it are dropped and counted.
+// The capacity of the relay, for all links together. Packets that exceed it are dropped and counted.
 const (
 	PacketsMax = 1 << 17
 	BytesMax   = 256 << 20 // total buffer size; a 1500-byte packet uses a 2048-byte buffer
@@ -46,7 +46,7 @@ const (
 	packetBytesMax = 1 << 16
 )
 
-// pool recycles packets, so that the wire does not allocate in steady state.
+// pool recycles packets, so that the relay does not allocate in steady state.
 type pool struct {
 	packetsMax, bytesMax int
 	packets, bytes       int // totals allocated, including free packets

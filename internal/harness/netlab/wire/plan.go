@@ -75,9 +75,9 @@ type Pair struct {
 	Link
 }
 
-// Plan configures the links of a lab.
+// Plan configures the links of an emulated network.
 type Plan struct {
-	// All is the link between any two hosts that no pair matches.
+	// All applies to any two hosts that no entry of Pairs matches.
 	All Link `json:"all"`
 	// Pairs override All. If several match the same two hosts, the last one wins.
 	Pairs []Pair `json:"pairs,omitempty"`

@@ -31,7 +31,8 @@ type relay struct {
 	ended  bool
 }
 
-// newRelay returns the relay for hosts. files holds their devices, which must be non-blocking.
+// newRelay returns a relay for the given hosts. The slice files holds the descriptors of their TUN devices, which must
+// be non-blocking.
 func newRelay(hosts, files []int, plan Plan) (*relay, error) {
 	wakeFD, err := unix.Eventfd(0, unix.EFD_CLOEXEC|unix.EFD_NONBLOCK)
 	if err != nil {
@@ -119,7 +120,7 @@ func (r *relay) forward(p *packet, now time.Duration) {
 	}
 }
 
-// receive reads from all ready files. ready is the approximate arrival time of the first packet.
+// receive reads from all readable descriptors. The parameter ready is the approximate arrival time of the first packet.
 func (r *relay) receive(ready time.Duration) {
 	wakeFD := len(r.poll) - 1
 	for place := range r.poll[:wakeFD] {
@@ -134,7 +135,7 @@ func (r *relay) receive(ready time.Duration) {
 	}
 }
 
-// read reads up to readsMax packets from a device. The limit keeps due packets from waiting long.
+// read reads up to readsMax packets from a device. The limit keeps reads from delaying the delivery of other packets.
 func (r *relay) read(place int, ready time.Duration) {
 	const readsMax = 32
 	for range readsMax {

@@ -9,16 +9,16 @@ import (
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
-// Report holds the packet statistics since the wire's start, or for one phase; see [Report.Sub].
+// Report holds the packet statistics since the relay started, or for an interval; see [Report.Sub].
 type Report struct {
 	All   Traffic       `json:"all"`
 	Pairs []PairTraffic `json:"pairs"` // in device order, by sender and then receiver; omits pairs without traffic
-	// Strange counts packets that were not IPv4 or not addressed to a host of the lab. No other counter includes them.
+	// Strange counts packets that were not IPv4 or not addressed to an emulated host. No other counter includes them.
 	Strange Count `json:"strange"`
-	// Lateness is the time from a packet's due time to its delivery, on links with a delay. It excludes the time before
-	// the wire read the packet.
+	// Lateness is the time from a packet's scheduled delivery to its actual delivery, on links with a delay. It excludes
+	// the time before the relay read the packet.
 	Lateness Lateness `json:"lateness"`
-	// CPU is the CPU time of the wire process.
+	// CPU is the CPU time of the relay process.
 	CPU time.Duration `json:"cpu_ns"`
 }
 
@@ -34,7 +34,7 @@ type Traffic struct {
 	Chance  Count `json:"lost_by_chance"`     // see Link.Loss
 	Queue   Count `json:"lost_to_full_queue"` // see Link.Queue
 	Cut     Count `json:"lost_to_cut"`
-	Room    Count `json:"lost_for_room"`   // the wire was full; see PacketsMax and BytesMax
+	Room    Count `json:"lost_for_room"`   // the relay's buffers were full; see PacketsMax, BytesMax
 	Refused Count `json:"lost_as_refused"` // the receiver's device rejected the packet
 }
 
@@ -96,7 +96,7 @@ func latenessOf(counts []int64) Lateness {
 	return l
 }
 
-// Sub returns the difference from an earlier report of the same wire.
+// Sub returns the difference from an earlier report of the same relay.
 func (r Report) Sub(earlier Report) Report {
 	r.All = r.All.plus(-1, earlier.All)
 	r.Strange = r.Strange.plus(-1, earlier.Strange)

@@ -10,9 +10,9 @@ import (
 	"github.com/raftmark/raftmark/internal/sleep"
 )
 
-// sleeper waits for files and deadlines on a dedicated thread, as precisely as the host allows.
+// sleeper waits for file descriptors and deadlines on a dedicated thread, as precisely as the host allows.
 //
-// An idle CPU takes tens of microseconds to wake up. The sleeper estimates that latency, wakes earlier by as much, and
+// An idle CPU takes tens of microseconds to wake up. The sleeper estimates that latency, wakes that much earlier, and
 // spins for the remaining time.
 type sleeper struct {
 	began      time.Time

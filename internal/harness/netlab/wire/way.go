@@ -2,7 +2,7 @@ package wire
 
 import "github.com/raftmark/raftmark/internal/valid"
 
-// Way is a direction between two hosts. 0 matches any host.
+// Way is one direction of the link between two hosts. The host number 0 matches any host.
 type Way struct {
 	From int `json:"from,omitempty"`
 	To   int `json:"to,omitempty"`

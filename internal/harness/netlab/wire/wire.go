@@ -10,17 +10,18 @@ import (
 	"github.com/raftmark/raftmark/internal/program"
 )
 
-// Device is a host's network interface: a TUN device with IFF_NO_PI. The caller must not use File while the wire runs,
+// Device is a host's network interface: a TUN device with IFF_NO_PI. The caller must not use File while the relay runs,
 // because even [os.File.Fd] changes its mode.
 type Device struct {
 	Host int // 1 to HostMax
 	File *os.File
 }
 
-// Wire controls the process that relays the packets of a lab. It is safe for concurrent use.
+// Wire controls the relay process, which forwards the packets of an emulated network. It is safe for concurrent use.
 type Wire struct{ child *child.Worker }
 
-// Start runs a program, such as raftmark, whose command "wire" calls [Main]. It does not close the devices' files.
+// Start starts the relay process. The executable, such as raftmark, must call [Main] from its subcommand "wire". Start
+// does not close the devices' files.
 func Start(executable string, devices []Device, plan Plan) (*Wire, error) {
 	cmd := exec.Command(executable, program.Wire)
 	first := start{Plan: plan}
@@ -49,8 +50,8 @@ func (w *Wire) Set(plan Plan) error {
 	return err
 }
 
-// Cut isolates hosts in both directions, and also drops their packets in flight. It returns when the cuts have taken
-// effect. Each call replaces the previous cuts, so a call without hosts heals all.
+// Cut isolates hosts in both directions, and also drops their packets in flight. It returns when the partitions have
+// taken effect. Each call replaces the previous partitions, so a call without hosts heals them all.
 func (w *Wire) Cut(hosts ...int) error {
 	var ways []Way
 	for _, host := range hosts {
@@ -91,5 +92,5 @@ func (w *Wire) call(c command) (a answer, err error) {
 	return a, nil
 }
 
-// Close stops the wire. No packet is delivered afterwards. Later calls do nothing.
+// Close stops the relay process. No packet is delivered afterwards. Later calls do nothing.
 func (w *Wire) Close() error { return w.child.Close() }

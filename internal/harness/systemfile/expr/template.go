@@ -13,7 +13,8 @@ type Template struct {
 	unfiltered []string
 }
 
-// emit receives the output of a template. inserted distinguishes a placeholder's value from the template's own text.
+// emit receives the output of a template. The flag inserted is true for a placeholder's value, and false for the
+// template's own text.
 type emit func(text string, inserted bool) error
 
 type part func(Scope, emit) error
@@ -83,7 +84,8 @@ type templateParser struct {
 	unfiltered []string
 }
 
-// block parses up to {{else}} or {{end}}, and returns that tag's tokens. They are nil at the end of the source.
+// block parses up to {{else}} or {{end}}, and returns that tag's tokens. It returns nil tokens at the end of the
+// source.
 func (p *templateParser) block(depth int) (t *Template, end []string, err error) {
 	if depth > depthMax {
 		return nil, nil, fmt.Errorf("blocks nest deeper than the maximum of %d levels", depthMax)

@@ -17,11 +17,9 @@ const pageBytes = 4 << 10
 // runBytes is the maximum amount of undo data that is read at once.
 const runBytes = 1 << 20
 
-// file is a file that is open or has unsynced data. The backing file has the current content, and states holds the undo
-// data that a power loss would restore.
-//
-//	states[0] ◄── states[1] ◄── ... ◄── the backing file
-//	durable       durable when the sync that began at that point completes
+// file is a file that is open or has unsynced data. The backing file has the current content, and the field states
+// holds the undo records, oldest first. states[0] is the durable state, which a power loss restores. Each later state
+// becomes durable when the sync that created it completes.
 //
 // Invariant: a state saves every page below its size that differs in the next state.
 type file struct {

@@ -33,7 +33,7 @@ type gate struct {
 
 func newGate() *gate { return &gate{changed: make(chan struct{})} }
 
-// set changes the gate, and wakes all waiters.
+// set applies a change to the gate's state, and wakes all waiters.
 func (g *gate) set(change func(*gate)) {
 	g.mu.Lock()
 	defer g.mu.Unlock()

@@ -16,13 +16,13 @@ import (
 	"github.com/hanwen/go-fuse/v2/fuse"
 )
 
-// kind is the file system type in the mount table, after the prefix "fuse.".
+// kind is the filesystem type in the mount table, after the prefix "fuse.".
 const kind = "raftmark-disk"
 
 // cached is the kernel's cache timeout. It can be long, because only this process changes the backing directory.
 const cached = time.Hour
 
-// Mount mounts the volume at a directory. This process serves the mount, so it must not access it.
+// Mount mounts the volume at the given mount point. This process serves the filesystem, so it must not access it.
 func (v *Volume) Mount(at string) error {
 	remember := cached
 	_, err := fs.Mount(at, &node{v: v}, &fs.Options{
@@ -36,10 +36,11 @@ func (v *Volume) Mount(at string) error {
 	return err
 }
 
-// Unmount detaches the volume at a directory, even if it is in use. Its users then get errors.
+// Unmount detaches the volume from its mount point, even if it is in use. Processes that use it then get errors.
 func Unmount(at string) error { return syscall.Unmount(at, syscall.MNT_DETACH) }
 
-// Clean unmounts the volumes at a directory whose processes have exited, and reports whether a live one remains.
+// Clean removes stale mounts, whose FUSE processes have exited, from a mount point. It reports whether a live mount
+// remains.
 func Clean(at string) (live bool, err error) {
 	for {
 		mounted, err := isMounted(at)
@@ -56,7 +57,7 @@ func Clean(at string) (live bool, err error) {
 	}
 }
 
-// isMounted reports whether the topmost mount at a directory is a volume; see proc_pid_mountinfo(5).
+// isMounted reports whether the topmost mount at a mount point is a volume; see proc_pid_mountinfo(5).
 func isMounted(at string) (bool, error) {
 	list, err := os.Open("/proc/self/mountinfo")
 	if err != nil {

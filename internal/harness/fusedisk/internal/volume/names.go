@@ -15,7 +15,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// add creates a directory entry by calling make, and records the function remove in the journal to undo it.
+// add creates a directory entry with the callback make, and records the callback remove in the journal as its undo
+// step.
 func (n *node) add(ctx context.Context, name string, out *fuse.EntryOut, make func(path string) error,
 	remove func(string) error,
 ) (*fs.Inode, syscall.Errno) {
@@ -36,7 +37,7 @@ func (n *node) add(ctx context.Context, name string, out *fuse.EntryOut, make fu
 	return child, errno(err)
 }
 
-// own makes the caller the owner of a new file. In a setgid directory, the file keeps the directory's group.
+// own makes the requesting user the owner of a new file. In a setgid directory, the file keeps the directory's group.
 func own(ctx context.Context, path string) error {
 	caller, ok := fuse.FromContext(ctx)
 	if !ok || caller.Uid == 0 && caller.Gid == 0 {
@@ -117,7 +118,8 @@ func (n *node) remove(name string) syscall.Errno {
 	}))
 }
 
-// discard puts a file into the trash, by a hard link or a rename. A directory must be empty.
+// discard puts a file into the trash directory, from which a power loss can restore it. It uses a hard link or a
+// rename. A directory must be empty.
 func (v *Volume) discard(path string, put func(from, to string) error) (trashEntry, error) {
 	var st syscall.Stat_t
 	if err := syscall.Lstat(path, &st); err != nil {

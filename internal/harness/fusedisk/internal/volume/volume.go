@@ -48,7 +48,7 @@ type Volume struct {
 // change is an entry of the journal.
 type change struct {
 	undo  func() error // nil if there is nothing to undo
-	file  *file        // if not nil, its data up to seal becomes durable with this change
+	file  *file        // if not nil, its writes up to the marker seal become durable with this change
 	seal  int
 	trash trashEntry
 }
