@@ -8,7 +8,7 @@ import (
 
 // runClosed keeps Options.Clients operations in flight until the measured phase ends.
 func (g *Generator) runClosed(ctx context.Context, from time.Duration) {
-	g.watch.begin() // a closed loop has no pause after the warm-up, so monitoring covers the warm-up too
+	g.watch.begin() // GC and clock monitoring includes the warm-up, because the load never pauses
 	to := g.end(from)
 	abandon := make(chan struct{}) // closed when clients must stop waiting for replies
 	var clients sync.WaitGroup

@@ -2,12 +2,10 @@
 // measures latency from the intended start, which avoids coordinated omission. A [Target] executes the operations, and
 // a [Recorder] stores their outcomes.
 //
-//	Schedule ──due──► Generator ──Op──► Target (RESP, in process, ...)
-//	const, poisson,       ▲                  │
-//	step, ramp            │                  │
-//	Workload ───op───►────┤                  │ done(Op)
-//	get, set, incr, cas   │                  │
-//	                      └── Counters ◄─────┴──► Recorder: Histograms, Trace, Tee
+//	Schedule ──due time───► Generator ──Submit(Op)──► Target (RESP, in process, ...)
+//	                          ▲ │ ▲                     │
+//	Workload ──operation──────┘ │ └──────done(Op)───────┘
+//	                            └──► Recorder (Histograms, Trace, Tee) and Counters
 //
 // # Example
 //

@@ -125,7 +125,7 @@ func (g *Generator) Run(ctx context.Context) error {
 	return nil
 }
 
-// end returns the end of a measured phase that begins at from.
+// end returns the end time of a measured phase with the given start time.
 func (g *Generator) end(from time.Duration) time.Duration {
 	if g.opts.Duration == 0 {
 		return Forever

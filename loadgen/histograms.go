@@ -17,8 +17,8 @@ const (
 // lateAfter is the send lag above which an operation counts as late.
 const lateAfter = time.Millisecond
 
-// Histograms is a Recorder of latency distributions for the operations that were due within the window: response time
-// (in total and by outcome), service time and send lag. It uses a fixed amount of memory, about 1 MB.
+// Histograms is a Recorder of latency distributions for the operations scheduled within the measurement window:
+// response time (in total and by outcome), service time and send lag. It uses a fixed amount of memory, about 1 MB.
 type Histograms struct {
 	mu       sync.Mutex
 	from, to time.Duration

@@ -54,7 +54,7 @@ type Op struct {
 	Dispatched time.Duration // time of the Submit call; -1 if the operation was shed
 	Sent       time.Duration // time of the first socket write; -1 if it was never sent
 	Done       time.Duration // time at which the outcome became known
-	Deadline   time.Duration // on expiry, the outcome is Unknown if it may have been applied, else Failed
+	Deadline   time.Duration // on expiry, Outcome is Unknown if the op may have been applied, else Failed
 
 	Closed    bool // whether the operation belongs to a closed loop
 	Outcome   Outcome

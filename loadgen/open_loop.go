@@ -8,9 +8,9 @@ import (
 // sleepMax limits each sleep, so that the pacer notices promptly when the generator is stopped.
 const sleepMax = 20 * time.Millisecond
 
-// sleepMin is the minimum sleep duration. Above 20,000 operations per second, each wake-up sends several operations, up
-// to sleepMin late. Waking up for every operation would take too much CPU from the cluster. The delay is measured as
-// send lag.
+// sleepMin is the minimum sleep duration. Above 20,000 operations per second, each wake-up sends several operations,
+// delayed by up to sleepMin. Waking up for every operation would take too much CPU from the cluster. The delay is
+// measured as send lag.
 const sleepMin = 50 * time.Microsecond
 
 // overrun is how long the open loop keeps sending overdue operations after the measured phase ends. Any that remain
@@ -81,10 +81,10 @@ func (p *pacer) run(end, giveUp time.Duration) {
 	}
 }
 
-// waitUntil sleeps until the time due. It returns false if the generator was stopped before that time.
+// waitUntil sleeps until the given time. It returns false if the generator was stopped before that time.
 //
-// It does not busy-wait for the last microseconds, because that would take a core from the cluster. The resulting delay
-// is measured as send lag, and is part of the response time.
+// It does not busy-wait for the last microseconds, because that would take a CPU core from the cluster. The resulting
+// delay is measured as send lag, and is part of the response time.
 func (p *pacer) waitUntil(due time.Duration) bool {
 	for {
 		if p.g.stopped.Load() && due >= p.g.stopAt() {

@@ -33,8 +33,8 @@ type Options struct {
 	RampTo float64 `json:",omitempty"`
 	// Spacing is the arrival process within steps and ramps: ScheduleConst or SchedulePoisson. Default ScheduleConst.
 	Spacing ScheduleKind `json:",omitempty"`
-	// Closed selects a closed loop, in which each of Clients workers waits for one operation to complete before it starts
-	// the next. A closed loop measures service time and hides queueing delay (methodology rule R1).
+	// Closed selects a closed loop, in which each worker waits for one operation to complete before it starts the next. A
+	// closed loop measures service time and hides queueing delay (coordinated omission).
 	Closed bool
 	// Clients is the number of workers in a closed loop. More workers raise throughput until the target saturates; beyond
 	// that, they only increase latency. Default 64.

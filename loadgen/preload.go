@@ -12,8 +12,8 @@ import (
 const preloadInflight = 128
 
 // preload writes every key once. The writes are recorded outside the measurement window. All must succeed, because
-// reads of missing keys would change the workload. Like drain, preload closes the target to abort writes that time out,
-// or that are still in flight one second after an interruption.
+// reads of missing keys would change the workload. preload closes the target to abort writes that time out, or that are
+// still in flight one second after an interruption.
 func (g *Generator) preload(ctx context.Context) error {
 	if w, ok := g.recorder.(Windowed); ok {
 		w.SetWindow(Forever, Forever)

@@ -10,7 +10,7 @@ type Recorder interface {
 }
 
 // Windowed is a Recorder that needs to know the measurement window. The generator calls SetWindow at the start of the
-// run and whenever the window changes. While the end is unknown, the argument to is Forever.
+// run and whenever the window changes. While the end of the window is unknown, it is passed as Forever.
 type Windowed interface {
 	SetWindow(from, to time.Duration)
 }

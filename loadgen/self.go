@@ -9,7 +9,8 @@ import (
 	"github.com/raftmark/raftmark/internal/clock"
 )
 
-// Self records GC pauses and clock steps in the generator's process during the measured phase (methodology rule R16).
+// Self records GC pauses and clock steps in the generator's own process during the measured phase. Both can distort the
+// measurement.
 type Self struct {
 	// The number and length of stop-the-world GC pauses. Lengths are the lower bounds of the runtime's histogram
 	// buckets, which are about 25% wide.

@@ -26,7 +26,7 @@ type source struct {
 	random   *rand.Rand
 	zipf     *rand.Zipf
 	filler   []byte
-	inserts  uint64 // first new key number, for distributions in which every write uses a new key
+	inserts  uint64 // number of the first key inserted by KeysSequential and KeysLatest
 	lookBack int
 	seen     *seen // nil if the workload has no CAS; shared by clones
 }
@@ -36,7 +36,7 @@ func newSource(workload Workload, seed uint64) *source {
 	if workload.Preload {
 		s.inserts = uint64(workload.Keys)
 	}
-	s.lookBack = lookBackMax // unless capped, the search is long enough to fail with probability e^-20
+	s.lookBack = lookBackMax // unless capped, the search finds no SET with probability at most e^-20
 	if share := workload.SetShare(); share > 0 {
 		s.lookBack = int(min(lookBackMax, math.Ceil(20/share)))
 	}

@@ -9,8 +9,8 @@ import (
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
-// Quantiles are order statistics of one sample. A quantile is nil if the sample is too small for a two-sided 95%
-// confidence interval (methodology rule R9).
+// Quantiles are order statistics of one sample. A quantile is nil if the sample is too small to give it a two-sided 95%
+// confidence interval.
 type Quantiles struct {
 	N    int      `json:"n"`
 	Min  *float64 `json:"min,omitempty"`

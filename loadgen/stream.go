@@ -17,7 +17,7 @@ type Stream struct {
 	done chan struct{}
 
 	mu      sync.Mutex
-	changed sync.Cond // signaled when the fields full or closing change
+	changed sync.Cond // signaled when s.full or s.closing changes
 	chunk   []Entry
 	full    [][]Entry
 	closing bool

@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/internal/finding"
 )
 
-// Thresholds for a valid measurement (methodology rule R16).
+// Thresholds for a valid measurement.
 const (
 	achievedShareMin = 0.99
 	immediateMaxUs   = 1e6 // errors that take longer may be server-side timeouts; see Stats.refused

@@ -36,9 +36,9 @@ type announcement struct {
 
 const formerMax = 4
 
-// replaces reports whether the announcement overrides the logged address that get selects. That is the case if the
-// member announced the logged address earlier. It is also the case if the member has moved, never announced its logged
-// peer address, and both logged addresses are on the same host.
+// replaces reports whether the announcement overrides the logged client or admin address, as selected by get. It does
+// so if the member announced that address earlier. It also does so if all of the following hold: the member has moved,
+// it never announced its logged peer address, and the selected address is on the same host as that peer address.
 func (a announcement) replaces(logged Peer, get func(Peer) string) bool {
 	address, alias := get(logged), false
 	for _, p := range a.former {
@@ -55,8 +55,8 @@ func (a announcement) replaces(logged Peer, get func(Peer) string) bool {
 // announcements holds the announcements of this node and its peers.
 type announcements map[raft.NodeID]announcement
 
-// of returns those announced addresses of a member that override the logged ones. given holds the member's addresses
-// from this node's settings.
+// of returns those announced addresses of a member that override the logged ones. The parameter given holds the
+// member's addresses from this node's settings.
 func (a announcements) of(id raft.NodeID, logged, given Peer) Peer {
 	said := a[id]
 	p := said.Peer
@@ -137,7 +137,7 @@ func (c *Config) toDial(peers map[raft.NodeID]Peer) map[raft.NodeID]string {
 }
 
 // settingFor returns a member's addresses from this node's settings. If this node joined a running cluster, its entry
-// for itself is ignored, because the operator gave its addresses to the leader.
+// for itself is ignored in favor of the addresses that the operator specified when adding the node.
 func (c *Config) settingFor(id raft.NodeID, announced announcements) Peer {
 	if own, known := announced[id]; id == c.Node && known && !own.preferred {
 		return Peer{}

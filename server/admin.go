@@ -84,7 +84,7 @@ type StagesAnswer struct {
 	ClockErrorNs int64 `json:"clock_error_ns"`
 	// TraceOneIn is the sampling interval in entries; -1 if sampling is off.
 	TraceOneIn int `json:"trace_one_in"`
-	// KeptAfter is the index after which no trace has been discarded since the node started.
+	// KeptAfter is the index above which all traces since the node started are still available.
 	KeptAfter raft.Index `json:"kept_after"`
 	// Voters form the quorum for the entries after VotersFrom. Voters is empty during joint consensus.
 	Voters     []raft.NodeID   `json:"voters,omitempty"`

@@ -14,7 +14,7 @@ type FaultsRequest struct {
 	Rules []faultfs.Rule `json:"rules"`
 }
 
-// FaultsAnswer is the response of all /faults routes: the active rules in order, with their counters.
+// FaultsAnswer is the response of all /faults routes: the active fault injection rules in order, with their counters.
 type FaultsAnswer struct {
 	Node raft.NodeID `json:"node"`
 	// Rules are the disk rules.

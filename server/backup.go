@@ -15,8 +15,8 @@ import (
 const (
 	// backupsMax bounds the backups that the admin port serves at once; further requests get status 503.
 	backupsMax = 2
-	// backupStallMax is the write timeout of a backup stream. It is needed because the backup's open view of the state
-	// machine prevents overwritten data from being deleted.
+	// backupStallMax is the write timeout of a backup stream. It is needed because the backup holds a snapshot of the
+	// state machine open, which prevents overwritten data from being deleted.
 	backupStallMax = time.Minute
 )
 

@@ -8,8 +8,9 @@ import (
 	"github.com/raftmark/raftmark/storage/snapshot"
 )
 
-// checkState returns an error if a Pebble state machine has not applied entries that the log has already compacted,
-// unless a received snapshot covers them. It runs before the state machine is opened, which may delete SSTables.
+// checkState returns an error if the log was compacted beyond the applied index of a Pebble state machine, unless a
+// received snapshot covers the gap. It must run before the state machine is opened, because opening may delete
+// SSTables.
 func (p *parts) checkState(c Config) error {
 	if c.Machine != MachinePebble || c.OpenMachine != nil {
 		return nil

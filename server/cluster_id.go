@@ -39,8 +39,8 @@ func (id *ClusterID) UnmarshalText(text []byte) error {
 // ClusterID returns the cluster's ID, or zero if this node does not know it yet.
 func (n *Node) ClusterID() ClusterID { return ClusterID(n.settingsCheck.now().ClusterID) }
 
-// followCluster runs until the replica stops. It keeps the cluster ID, this node's lease promise (see quiet.go) and the
-// members' addresses up to date in the data directory and the replicated configuration.
+// followCluster runs until the replica stops. It keeps the cluster ID, the duration for which this node withholds votes
+// (see quiet.go) and the members' addresses up to date in the data directory and the replicated configuration.
 func (n *Node) followCluster() {
 	look := time.NewTicker(n.config.Heartbeat)
 	defer look.Stop()

@@ -26,7 +26,7 @@ func named(c *resp.Conn, name []byte) bool {
 	return true
 }
 
-// redisVersion is the Redis version reported to clients, which select features by it.
+// redisVersion is the Redis version reported to clients, which use it for feature detection.
 const redisVersion = "7.2.0"
 
 // readOnly serves READONLY: this node serves the connection's later reads even as a follower. They stay linearizable.

@@ -227,7 +227,7 @@ func (s *commands) encode(row *command, args [][]byte) request {
 // commandSlack is extra capacity for a command's framing, so that encoding allocates only once.
 const commandSlack = 32
 
-// room returns a buffer for a command with these arguments.
+// room returns an empty buffer with enough capacity to encode a command with these arguments.
 func room(args ...[]byte) []byte {
 	n := commandSlack
 	for _, arg := range args {

@@ -95,7 +95,7 @@ func (o *op) stale() bool {
 // That is linearizable because the read's log entry has been applied. The read is rejected instead if it could see a
 // later write from its pipeline.
 func (o *op) appendOmitted(dst []byte, p resp.Protocol, limit int) (out []byte, need int) {
-	if o.read.data == nil && o.session { // the session has recorded the command
+	if o.read.data == nil && o.session { // the write was applied, and the session has recorded it
 		o.commands.unknown.Add(1)
 		return resp.AppendError(dst, "UNKNOWN no memory for the reply: send it again with the same sequence number"), 0
 	}

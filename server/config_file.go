@@ -56,7 +56,7 @@ func ParseConfig(data []byte) (Config, error) {
 // Encode returns the configuration as the text of a configuration file.
 func (c Config) Encode() ([]byte, error) { return yaml.Marshal(c) }
 
-// oneLine returns the first line of a message, which holds the position and the reason.
+// oneLine returns the first line of an error message. In a YAML error, that line has the position and the reason.
 func oneLine(s string) string {
 	line, _, _ := strings.Cut(strings.TrimSpace(s), "\n")
 	return line

@@ -1,12 +1,12 @@
 // Package server runs one node of a Raft cluster: the data directory, the replica with its state machine, a client
 // port that speaks the Redis protocol, and an HTTP admin port.
 //
-//	Redis clients ──► server/resp ──► commands ──Propose, Read──► replica ──► kv
-//	                      ▲               │                          │  ▲
-//	                      └──── replies ──┴──◄── reads of kv         │  └── Raft log, snapshots
-//	curl, Prometheus ──► admin port ──► Status, metrics, profiles    │
-//	server/control   ──► admin port ──► members, transfer, snapshot  └─► other nodes
-//	                     events.jsonl ◄── recorder ◄── the replica's events
+//	Redis clients ──► client port ──► commands ──Propose, Read──► replica ──► state machine (package kv)
+//	                                                                 ├──────► Raft log, snapshots
+//	                                                                 ├──────► other nodes
+//	                                                                 └──────► events.jsonl
+//	curl, Prometheus ──► admin port ──► status, metrics, profiles
+//	server/control   ──► admin port ──► membership changes, leadership transfer, log compaction
 //
 // Usage:
 //
@@ -34,17 +34,17 @@
 //	SESSION OPEN                          returns the ID of a new session
 //	SESSION DO id seq ack command ...     executes the command at most once per seq, and returns its reply
 //
-// ack declares that the client will not resend lower sequence numbers. docs/how-to/connect-a-client.md lists all
-// errors.
+// With ack, the client declares that it will not resend sequence numbers below that value.
+// docs/how-to/connect-a-client.md lists all errors.
 //
 // # Membership
 //
 // [Config.Peers] are the initial members. Later members and addresses come from configuration entries in the log (see
 // [Peer.Encode]). Redirects, CLUSTER, /status and the transport follow the latest configuration in this node's log.
 //
-// Peers refuse a node that was removed, or whose data directory was wiped, copied or rolled back. In the second case
-// the node quarantines itself: it sends no Raft message until all members accept it. docs/reference/startup.md has
-// the details.
+// Peers refuse a node that was removed, or whose data directory was wiped, copied or rolled back. A node that is
+// refused because of its data directory quarantines itself: it sends no Raft message until all members accept it.
+// docs/reference/startup.md has the details.
 //
 // # Resource limits
 //

@@ -25,7 +25,7 @@ func IsConfig(err error) bool {
 		errors.Is(err, storage.ErrCopied)
 }
 
-// copiedAdvice explains the risk of a copied data directory and the two fixes.
+// copiedAdvice explains the risk of using a copied data directory, and two ways to proceed.
 const copiedAdvice = "a copy can vote twice or lack entries, which loses acknowledged writes; " +
 	"add a node with a new ID and an empty directory (raftmark ctl members add), " +
 	"or, if the directory was moved unchanged and the " +

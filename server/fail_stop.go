@@ -19,7 +19,7 @@ const (
 	PartMachine   = "machine"
 	PartSnapshots = "snapshots"
 	PartEvents    = "events"
-	PartPeers     = "peers" // the file that records the peers' incarnations
+	PartPeers     = "peers" // the file that records the peers' disk IDs and incarnation numbers
 	// PartData is the data directory as a whole, if the component is not known.
 	PartData = "data"
 )

@@ -22,9 +22,10 @@ const (
 // Compile-time check that all previous incarnations stored in a data directory fit in a handshake.
 const _ = uint(transport.PreviousMax - storage.PreviousMax)
 
-// gate checks the identity of connecting peers. A peer must present the same disk ID as in its first handshake, and its
-// newest known incarnation or a later one. This rejects a node whose data directory was wiped, rolled back or copied.
-// The gate persists the identities of members only, because any process can attempt a handshake.
+// gate checks the identity of connecting peers. Each data directory has a disk ID and an incarnation number, which
+// increases at every start. A peer must present the same disk ID as in its first handshake, and an incarnation no older
+// than the latest one seen. This rejects a node whose data directory was wiped, rolled back or copied. The gate
+// persists the identities of members only, because any process can attempt a handshake.
 type gate struct {
 	incarnations record // nil if the log is in memory
 	node         raft.NodeID

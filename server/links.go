@@ -33,8 +33,8 @@ type oneWayLink struct {
 	since, switched time.Time // switched is when this node last switched to another address of the member
 }
 
-// watchLinks updates links. If a member can dial this node but cannot be dialed, watchLinks alternates between the
-// member's logged and announced addresses.
+// watchLinks updates the set of one-way links. If a member can dial this node but cannot be dialed, watchLinks
+// alternates between the member's address in the Raft log and the address that it announced in its handshake.
 func (n *Node) watchLinks(links oneWayLinks, now time.Time) {
 	from, to, _ := n.connections()
 	patience := max(time.Second, 2*n.config.ElectionMax) // allows for several round trips

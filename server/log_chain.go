@@ -10,8 +10,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// LogChain is the response to GET /log/chain: the chained hash (replica.LogChain) of the node's committed entries
-// (After, Upto].
+// LogChain is the response to GET /log/chain: a chained hash of the node's committed entries in the index range (After,
+// Upto]. See replica.LogChain.
 type LogChain struct {
 	Node  raft.NodeID `json:"node"`
 	First raft.Index  `json:"first"` // the log is compacted up to this index

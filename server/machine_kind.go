@@ -55,7 +55,7 @@ func (c Config) checkMachineDir() error {
 	return nil
 }
 
-// holdsKeys reports whether dir contains the data of a state machine other than null.
+// holdsKeys reports whether dir contains the data of any state machine except the null state machine.
 func holdsKeys(dir string) bool {
 	files, _ := os.ReadDir(dir) // an error is reported when the directory is opened
 	for _, file := range files {

@@ -124,8 +124,8 @@ type peerSetter interface {
 	SetPeers(peers map[raft.NodeID]string, removedUpTo raft.NodeID) error
 }
 
-// followMembers passes membership changes to the transport and the gate, outside the replica's loop, until the replica
-// stops. It retries failed updates.
+// followMembers passes membership changes to the transport and the peer identity check (see gate) until the replica
+// stops. It runs outside the replica's loop, and retries failed updates.
 func (n *Node) followMembers() {
 	retry := time.NewTicker(n.config.Heartbeat)
 	defer retry.Stop()

@@ -10,7 +10,8 @@ import (
 
 // Membership describes the members of the cluster.
 type Membership struct {
-	// Configuration is the short form: "1 2 3", "1 2 +4" with a learner, "1 2 3 → 1 4 5" while it is joint.
+	// Configuration is the membership as text, such as "1 2 3", "1 2 +4" with a learner, or "1 2 3 → 1 4 5" during joint
+	// consensus.
 	Configuration string `json:"configuration"`
 	// Index is the log index of this configuration; 0 for the initial one.
 	Index     raft.Index  `json:"index"`
@@ -107,7 +108,7 @@ type MemberChange struct {
 	// Op is add (as a learner), promote, demote, remove, priority or address.
 	Op string      `json:"op"`
 	ID raft.NodeID `json:"id"`
-	// Peer holds the addresses for add and address, and the priority for add and priority.
+	// Peer holds the addresses for the "add" and "address" operations, and the priority for "add" and "priority".
 	Peer
 }
 

@@ -45,10 +45,10 @@ type Node struct {
 	connected        connected
 	handedTo         atomic.Uint64                     // target of this node's last leadership transfer
 	refusedAsRemoved atomic.Bool                       // no leader is known, and peers refuse this node as removed
-	quarantined      atomic.Bool                       // see quarantine
-	quarantine       *quarantine                       // wraps the transport
-	reach            *reachReports                     // wraps quarantine; used by the replica
-	oneWayVoters     atomic.Pointer[[]raft.NodeID]     // see watchLinks
+	quarantined      atomic.Bool                       // whether the node is quarantined; see type quarantine
+	quarantine       *quarantine                       // wraps the transport, and drops messages during a quarantine
+	reach            *reachReports                     // wraps n.quarantine, and adds learners' connectivity reports
+	oneWayVoters     atomic.Pointer[[]raft.NodeID]     // voters connected in one direction only; see watchLinks
 	atLeaderLoss     atomic.Pointer[transport.Metrics] // transport counters when the leader was lost
 
 	serving sync.WaitGroup // the accept loops and background goroutines
@@ -241,7 +241,8 @@ func (n *Node) handOver(ctx context.Context) {
 	}
 }
 
-// A stopping node keeps redirecting clients to the leader until it has been idle for lull, but for at most lullMax.
+// A node that is shutting down keeps redirecting clients to the leader until no request has arrived for the duration
+// lull, but no longer than lullMax.
 const (
 	lull    = 10 * time.Millisecond
 	lullMax = 200 * time.Millisecond

@@ -13,8 +13,9 @@ import (
 
 // The Raft core promotes a learner only after it has caught up with the leader. The learner must also be connected to
 // the other voters, because the cluster needs those connections as soon as the leader fails. A learner therefore
-// reports its connections in two otherwise unused fields of its heartbeat replies. Commit holds the log index of its
-// configuration. Bit i of Match is set if the learner is connected to member i of that configuration.
+// reports its connections in two otherwise unused fields of its heartbeat replies. The Commit field holds the log index
+// of the learner's configuration. The Match field is a bitmap: bit i is set if the learner is connected to member i of
+// that configuration.
 
 // Compile-time check that the bitmap has a bit for every member.
 const _ = uint(64 - raft.MembersMax)

@@ -29,7 +29,7 @@ type quarantine struct {
 	replica.Transport
 	peers  refusalSource
 	claims *claims
-	// forgiven is the number of refusals when the last quarantine ended.
+	// forgiven is the value of the refusal counter at the end of the last quarantine.
 	forgiven atomic.Uint64
 }
 
@@ -136,8 +136,8 @@ func (n *Node) awaited() string {
 	return fmt.Sprintf("; the quarantine ends when all peers accept it; waiting for %v", rejecting)
 }
 
-// claimHold is how long a claim (see claims) keeps the node quarantined. A running peer repeats its handshake at least
-// once per second.
+// claimHold is how long a handshake from another cluster (see claims) keeps the node quarantined. A running peer
+// repeats its handshake at least once per second.
 const claimHold = 5 * time.Second
 
 // claims counts claims. A claim is a handshake in which another cluster addresses this node as a member, although this

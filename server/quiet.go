@@ -35,8 +35,8 @@ func (n *Node) quietSettled() bool {
 	return n.folder == nil || n.folder.Cluster().Quiet == n.config.quiet()
 }
 
-// settleQuiet stores the duration that the current settings promise, once the promise from before the restart has
-// expired.
+// settleQuiet stores the vote-withholding duration of the current settings, once the promise made before the restart
+// has expired.
 func (n *Node) settleQuiet() error {
 	if n.quietSettled() || time.Since(n.started) <= 2*n.promised() {
 		return nil

@@ -14,7 +14,8 @@ import (
 const (
 	// readyApplyLagMax is the maximum number of committed but unapplied entries on a ready leader.
 	readyApplyLagMax = 1000
-	// readyLagMin is how long a ready follower may lag behind its leader, unless four heartbeat intervals are longer.
+	// readyLagMin is the lower bound on how long a ready follower may lag behind its leader. The limit is the greater of
+	// readyLagMin and four heartbeat intervals.
 	readyLagMin = time.Second
 )
 

@@ -45,8 +45,8 @@ func (p *parts) remember(c *Config) error {
 }
 
 // checkForgetful handles a log that does not begin with a configuration. It reports whether the node has ever connected
-// to other members, and so is not a single-node cluster. It returns an error if such a node's log contains no
-// configuration entry either, because only Config.Peers can then supply the members.
+// to other members, in which case it is not a single-node cluster. If so, and the log contains no configuration entry
+// at all, checkForgetful returns an error, because only Config.Peers can supply the members.
 func (p *parts) checkForgetful(c *Config, state raft.LogState) (bool, error) {
 	met, err := storage.HasMetPeers(c.DataDir)
 	if err != nil || !met {

@@ -203,7 +203,7 @@ func entriesOf(dir string) (names []string, err error) {
 	return names, err
 }
 
-// restore writes the data directory of a node that has just installed the source as a snapshot.
+// restore writes a data directory that looks as if the node had just installed the source as a snapshot.
 func (c Config) restore(s *source, token string) (err error) {
 	p, err := c.openStorage()
 	defer func() { err = errors.Join(err, p.close()) }()
@@ -243,7 +243,7 @@ func (c Config) restore(s *source, token string) (err error) {
 	if err != nil {
 		return err
 	}
-	// Founders equal to the ID marks a restored node in the handshake: see admitAcrossRestore.
+	// Setting Founders to the cluster ID marks this node as restored in its handshakes; see admitAcrossRestore.
 	if err := p.folder.SetCluster(storage.Cluster{ID: founders.ClusterID, Founders: founders.ClusterID}); err != nil {
 		return err
 	}
@@ -260,7 +260,7 @@ func (c Config) restore(s *source, token string) (err error) {
 // representable in a float64 for 500 successive restores.
 const indexGapMin, indexGapSpread = 1 << 36, 1 << 44
 
-// canSkipIndexes reports whether m can restore a state at a higher index than the state was saved at. replica.Machine
+// canSkipIndexes reports whether m can restore a state at a log index higher than its original one. replica.Machine
 // does not guarantee this, because a serialized state may contain its index. The check uses concrete types, because a
 // wrapper could inherit a marker method by embedding.
 func canSkipIndexes(m any) bool {
@@ -311,9 +311,9 @@ func (s *source) Read(p []byte) (int, error) {
 // RestoredFromIndex returns the index at which the state was saved. The state machines of package kv call it.
 func (s *source) RestoredFromIndex() raft.Index { return s.result.Last.Index }
 
-// identity hashes the restore parameters and the state read so far. Once the whole state is read, and index is the
-// index after which the new log starts, the hash is the cluster ID. Nodes restored by different releases therefore form
-// a cluster only if their logs start at the same index.
+// identity hashes the restore parameters and the state read so far. The final call, made after the whole state is read,
+// yields the cluster ID. The hash includes the index after which the new log starts, so nodes restored by different
+// releases form a cluster only if their logs start at the same index.
 func (s *source) identity(token, name string, index raft.Index, founders raft.Configuration) uint64 {
 	r := &s.result
 	text := fmt.Appendf(nil, "%q %q %d %d %d %x", token, name, uint64(r.FromClusterID), uint64(r.Last.Term),

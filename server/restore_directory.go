@@ -74,7 +74,7 @@ func (c Config) describeStopped(dir string) (Config, error) {
 	} else if err != nil {
 		return c, err
 	}
-	if _, err := readRestored(dir); IsConfig(err) { // that error's advice applies to a target, not a source
+	if _, err := readRestored(dir); IsConfig(err) { // replace the error, whose advice is meant for a restore target
 		return c, ConfigError{errors.New("it is the target of a restore that is in progress or was interrupted")}
 	} else if err != nil {
 		return c, err
@@ -102,7 +102,7 @@ func (c Config) describeStopped(dir string) (Config, error) {
 }
 
 // prepareCopy makes the copy in c.DataDir pass the startup checks, which protect a voter but do not matter for reading
-// its state. It deletes RESTORED, and replaces a missing PEERS or WATERMARK file with that of a new node.
+// its state. It deletes the RESTORED file, and replaces a missing PEERS or WATERMARK file with that of a new node.
 func (c Config) prepareCopy() error {
 	dir := c.DataDir
 	if err := os.RemoveAll(filepath.Join(dir, restoredName)); err != nil {

@@ -16,7 +16,7 @@ import (
 const (
 	// restoringName is a directory that exists in a data directory until its restore is complete. It holds scratch files.
 	restoringName = "restoring"
-	// restoredName is the file that stores the restoreRecord.
+	// restoredName is the name of the file that stores the restoreRecord.
 	restoredName    = "RESTORED"
 	restoredVersion = 1
 )
@@ -24,16 +24,16 @@ const (
 // restoreRecord is the metadata that Restore writes to a data directory. It is zero if the node was not restored.
 type restoreRecord struct {
 	Version int `json:"version"`
-	// Machine is the Config.Machine that the state was restored into, and Kind that state machine's kind.
+	// Machine is the value of Config.Machine during the restore. Kind identifies that state machine's command set.
 	Machine string `json:"machine"`
 	Kind    string `json:"kind"`
-	// Founders are the node IDs that the new cluster began with, in ascending order. LastFounder is the highest.
+	// Founders are the IDs of the new cluster's initial members, in ascending order. LastFounder is the highest of them.
 	Founders    []raft.NodeID `json:"founders"`
 	LastFounder raft.NodeID   `json:"last_founder"`
 	// These fields identify the source of the restore, for the operator.
 	FromCluster   string     `json:"from_cluster"`
 	FromClusterID ClusterID  `json:"from_cluster_id,omitzero"`
-	SourceIndex   raft.Index `json:"source_index"` // absent in releases that skipped no indexes
+	SourceIndex   raft.Index `json:"source_index"` // not written by earlier releases, which skipped no indexes
 	// FromIndex is the index after which the new log starts.
 	FromIndex raft.Index `json:"from_index"`
 }
@@ -132,7 +132,7 @@ func (p *parts) checkRestoredKind(c Config) error {
 // joining node may lack it.
 func (p *parts) admitAcrossRestore(by transport.Greeting) error {
 	if p.restored.Version == 0 {
-		// Refuse here, before the gate mistakes the restored node for a wiped member, which would quarantine it.
+		// Refuse the peer here. The later identity check would mistake it for a wiped member, which would quarantine it.
 		restored := by.ClusterID != 0 && by.Founders == by.ClusterID
 		if restored && p.settingsCheck.now().ClusterID == 0 && p.folder != nil && !p.folder.Cluster().Joined {
 			return transport.Refused(transport.RefusedCluster,

@@ -20,8 +20,9 @@ type settingsCheck struct {
 	lease  time.Duration // this node's lease as leader; 0 if leases are off
 	logger *slog.Logger
 
-	// addresses holds the announcements of this node and its peers. The map is copy-on-write, because the replica's loop
-	// reads it and must not wait for mu. moved has capacity 1, and signals that the map was replaced.
+	// addresses holds the addresses that this node and its peers announce in handshakes. The map is copy-on-write, because
+	// the replica's loop reads it and must not wait for mu. The moved channel has capacity 1, and signals that the map was
+	// replaced.
 	addresses atomic.Pointer[announcements]
 	moved     chan struct{}
 
@@ -57,9 +58,9 @@ func newSettingsCheck(c Config, of storage.Cluster) *settingsCheck {
 		node: c.Node, lease: c.Lease, logger: c.Logger, own: own, said: map[raft.NodeID]said{}, trusted: true,
 		moved: make(chan struct{}, 1),
 	}
-	// For an initial member, the other nodes use the addresses in its own settings. For a node that joined, they use the
-	// addresses that the operator gave, which may differ. Only another node, as leader, can detect that such a node has
-	// moved.
+	// If this node is an initial member, its peers use the addresses in its settings. If it joined later, they use the
+	// addresses that the operator specified when adding it, which may differ. In that case, only another node that is the
+	// leader can detect that this node has moved.
 	s.addresses.Store(&announcements{c.Node: {Peer: c.Peers[c.Node].dialable(), preferred: !of.Joined}})
 	return s
 }
@@ -81,9 +82,9 @@ func (s *settingsCheck) now() transport.Standing {
 	return s.own
 }
 
-// name sets the cluster ID in this node's handshakes. If the node has durable storage (keeps), it continues to send the
-// digest of its initial members. That digest identifies another cluster with overlapping nodes, whose members may not
-// know their own cluster ID yet.
+// name sets the cluster ID in this node's handshakes. If keeps is true, the node has durable storage and continues to
+// send the digest of its initial members. The digest reveals a peer from another cluster with overlapping nodes, even
+// if that peer does not know its cluster ID yet.
 func (s *settingsCheck) name(id uint64, keeps bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -146,7 +147,7 @@ func (s *settingsCheck) switchAddress(id raft.NodeID) {
 	}
 }
 
-// setAnnouncement stores a node's announced addresses and signals moved. The caller holds mu.
+// setAnnouncement stores a node's announced addresses and signals s.moved. The caller holds mu.
 func (s *settingsCheck) setAnnouncement(id raft.NodeID, said announcement) {
 	next := maps.Clone(s.announced())
 	next[id] = said
@@ -245,8 +246,8 @@ func (s *settingsCheck) follow(committed raft.Configuration) {
 	_ = s.compareLeases() // a later call retries
 }
 
-// readsIDs reports whether every member can decode a configuration with a cluster ID. For a member that has not
-// connected since this node started, it assumes the value of unheard.
+// readsIDs reports whether every member can decode a configuration with a cluster ID. The parameter unheard is the
+// answer to assume for a member that has not connected since this node started.
 func (s *settingsCheck) readsIDs(members []raft.Member, unheard bool) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()

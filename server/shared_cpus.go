@@ -8,11 +8,11 @@ import (
 	"github.com/raftmark/raftmark/internal/procs"
 )
 
-// sharedHoldMax is the default of raft.hold_max for a node that shares CPUs.
+// sharedHoldMax is the default of RaftLimits.HoldMax if several nodes compete for the host's CPUs.
 const sharedHoldMax = 4 * time.Millisecond
 
-// shareCPUs adapts a node to a host that has no more CPUs than nodes; see package procs. The caller must call
-// c.procs.Return once the node has started.
+// shareCPUs lowers GOMAXPROCS and enables request batching by default if the host has no more CPUs than nodes; see
+// package procs. The caller must call c.procs.Return once the node has started.
 func (c *Config) shareCPUs() {
 	if !c.OwnsProcess {
 		return

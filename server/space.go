@@ -29,20 +29,21 @@ type DiskStatus struct {
 var ErrNoRoom = errors.New("not enough free disk space")
 
 const (
-	// spacePoll is the interval between free space measurements. spacePollNear applies if less than nearReserves times the
-	// reserve is free, because a fast disk can write a whole reserve in under a second.
+	// spacePoll is the interval between free space measurements. The shorter spacePollNear applies if the free space is
+	// below nearReserves times the reserve (Config.DiskReserve), because a fast disk can fill the whole reserve in under a
+	// second.
 	spacePoll     = time.Second
 	spacePollNear = 100 * time.Millisecond
 	nearReserves  = 4
-	// A new node needs 1/startReserves of the reserve to be free. After the disk was low, writes resume when the reserve
-	// plus 1/resumeReserves of it is free.
+	// A new node starts only if 1/startReserves of the reserve is free. After disk space was low, writes resume once the
+	// free space exceeds the reserve by 1/resumeReserves of its size.
 	startReserves  = 2
 	resumeReserves = 4
 	// An existing node needs 1/restartReserves of the reserve to restart. This is less than the node itself leaves free:
 	// compactions, whose partial output survives a crash, leave a quarter of the reserve, and deletes leave a twelfth.
 	restartReserves = 16
-	// The log is preallocated only if primeFactor times the preallocated size is also free, because other nodes may share
-	// the disk.
+	// The log is preallocated only if the space beyond the reserve is at least primeFactor times the preallocated size,
+	// because other nodes may share the disk.
 	primeFactor = 8
 	// memTablesOfDisk limits a memtable of the log to 1/memTablesOfDisk of the file system.
 	memTablesOfDisk = 64

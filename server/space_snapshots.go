@@ -49,7 +49,7 @@ func (r *diskSpace) admitAfterCleanup(c Config) error {
 	if _, err := os.Stat(storage.SnapshotDir(c.DataDir)); err != nil {
 		return refusal // no node has run in this directory
 	}
-	// NewClaimAfter locks the directory and checks the file formats. The callback returns the sentinel error done, so that
+	// NewClaimAfter locks the directory and checks the file formats. The callback returns a sentinel error, so that
 	// NewClaimAfter stops before it writes anything.
 	done := errors.New("cleaned up")
 	_, err := storage.NewClaimAfter(storage.Options{Dir: c.DataDir, Cluster: c.Cluster, Node: c.Node}, func() error {

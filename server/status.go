@@ -21,7 +21,7 @@ type Status struct {
 	// Version is the node's build version. Nodes of the first release omit it.
 	Version     string `json:"version,omitempty"`
 	Incarnation uint64 `json:"incarnation"`
-	// Adoptions counts how often the data directory was adopted as a copy ([Config.AdoptCopiedFolder]).
+	// Adoptions counts how often the node accepted a copied data directory; see [Config.AdoptCopiedFolder].
 	Adoptions uint64 `json:"adoptions,omitempty"`
 	UptimeNs  int64  `json:"uptime_ns"`
 	DataDir   string `json:"data_dir"`
@@ -34,7 +34,8 @@ type Status struct {
 	Removed bool `json:"removed,omitempty"`
 	// Reads is the configured read mode: index, log or lease.
 	Reads string `json:"reads"`
-	// LeaseDisputes are the peers that do not honor this node's lease. While there are any, lease reads are suspended.
+	// LeaseDisputes lists the peers that do not honor this node's leader lease. Lease reads are suspended unless it is
+	// empty.
 	LeaseDisputes []LeaseDispute `json:"lease_disputes,omitempty"`
 	Listen        Peer           `json:"listen"` // the actual listen addresses
 	Raft          Raft           `json:"raft"`

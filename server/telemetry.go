@@ -59,7 +59,8 @@ func (n *Node) telemetryHandler() http.HandlerFunc {
 	}
 }
 
-// serveTelemetry returns the node's journal since after_ns, and keeps the recording active for a minute.
+// serveTelemetry responds with the telemetry recorded since the time in the after_ns parameter, and keeps the recording
+// active for a minute.
 func (n *Node) serveTelemetry(w http.ResponseWriter, r *http.Request) {
 	if n.telemetry == nil {
 		http.Error(w, "telemetry is off because trace_one_in is -1", http.StatusConflict)

@@ -36,8 +36,8 @@ const (
 	// deadPeerDefaultMin is the lower bound on the default dead_peer_timeout. The kernel retransmits a TCP segment after
 	// 200 ms at the earliest, so with a timeout below 400 ms, one lost packet looks like a dead peer.
 	deadPeerDefaultMin = 500 * time.Millisecond
-	// A message of this size, or with a single entry of maximum size, fits in the transport's default frame. A larger one
-	// would be dropped on every attempt.
+	// messageBytesLimit ensures that a message fits in the transport's default frame, as does a message with a single
+	// entry of maximum size. A larger message would be dropped on every attempt.
 	messageBytesLimit = raft.EntryDataBytesMax
 )
 

@@ -5,7 +5,7 @@ import "github.com/raftmark/raftmark/storage"
 // Work counts a node's background work since it started.
 type Work struct {
 	Log, Machine   storage.TableWork // flushes and compactions, if the engine is Pebble
-	LogCompactions uint64            // each one also persisted the state machine
+	LogCompactions uint64            // log compactions, each of which also persists the state machine
 	SnapshotsSent  uint64            // snapshots sent to followers that needed compacted entries
 }
 

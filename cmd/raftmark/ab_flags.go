@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/reports/versus"
 )
 
-// abFlags are the flags of ab.
+// abFlags are the flags of raftmark ab.
 type abFlags struct {
 	base, new, build string
 	axes, limits     []string

@@ -63,7 +63,7 @@ Give the network with --rtt, or measure it with --to. Host pauses are an assumpt
 	return cmd
 }
 
-// check validates the flags that Options does not cover, before any measurement starts.
+// check validates the flags that advise.Options.Validate does not cover, before any measurement starts.
 func (f *adviseFlags) check() (err error) {
 	var faults valid.Faults
 	rtt, d := f.options.Network.RoundTrip, f.measurePauses

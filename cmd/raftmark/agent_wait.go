@@ -9,11 +9,11 @@ import (
 	"syscall"
 )
 
-// runAsInit acts as PID 1 of a benchmark container: it reaps orphaned processes until ctx is done. The measured
-// processes run separately so that they can be killed, because the kernel shields PID 1 from SIGKILL and from all
-// signals that it does not handle.
+// runAsInit acts as PID 1 of a benchmark container: it reaps orphaned processes until ctx is done. The processes under
+// test must not be PID 1 themselves, because the kernel shields PID 1 from SIGKILL and from all signals that it does
+// not handle.
 //
-// It reaps every child of this process, including those that other goroutines wait for.
+// runAsInit reaps every child of this process, including those that other goroutines are waiting for.
 func runAsInit(ctx context.Context) error {
 	if err := adoptOrphans(); err != nil {
 		return fmt.Errorf("become a subreaper: %w", err)

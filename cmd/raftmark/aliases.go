@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// flagAlias is an earlier spelling of a flag. It keeps working, but the help and the documentation do not use it.
+// flagAlias is a former name of a flag. It is still accepted, but does not appear in the help or the documentation.
 type flagAlias struct{ command, alias, shorthand, flag string }
 
 func flagAliases() []flagAlias {

@@ -37,7 +37,7 @@ type benchFlags struct {
 	loadHost, ssh, kubectl                             string
 	service                                            serviceFlags
 	system                                             systemFlags
-	measured                                           *bench.Service // nil if the benchmark starts its own nodes
+	measured                                           *bench.Service // nil unless --targets names running servers
 	notes                                              []string       // notes about settings that have no effect
 }
 
@@ -191,8 +191,8 @@ func printLocations(cmd *cobra.Command, outcome bench.Outcome) {
 	}
 }
 
-// printFindings prints the verdict, the findings, and the throughput and latency bounds of each overloaded arm. It
-// prints each piece of advice only once.
+// printFindings prints the verdict, the validity findings, and the throughput and latency bounds of each overloaded arm
+// (benchmarked configuration). It prints each piece of advice only once.
 func printFindings(out io.Writer, summary result.Summary) {
 	fmt.Fprintf(out, "verdict: %s\n", summary.Verdict)
 	var advice []string
@@ -227,7 +227,7 @@ func shared(s result.Summary, f result.Finding) bool {
 	})
 }
 
-// overloadBounds describes the steady phase of an overloaded arm, if it has one.
+// overloadBounds formats the throughput and latency lower bounds of an overloaded arm. It returns "" if s is nil.
 func overloadBounds(s *result.Steady) string {
 	if s == nil {
 		return ""

@@ -15,7 +15,8 @@ import (
 	"github.com/raftmark/raftmark/internal/view/show"
 )
 
-// dry prints the arms and the expected duration of each scenario, and checks its hosts or targets.
+// dry implements --dry-run. It prints the configurations (arms) and the expected duration of each scenario, and checks
+// the scenario's hosts or targets.
 func (f *benchFlags) dry(cmd *cobra.Command, scenarios []bench.Scenario) error {
 	for _, s := range scenarios {
 		arms, err := bench.Arms(s)

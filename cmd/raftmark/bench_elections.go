@@ -24,8 +24,8 @@ type electionFlags struct {
 	quiet  bool
 }
 
-// newElectionsCommand returns bench elections. It is a subcommand because this scenario is simulated and has its own
-// flags.
+// newElectionsCommand returns the bench elections command. Unlike the other scenarios, elections is a subcommand,
+// because it runs in a simulator and has its own flags.
 func newElectionsCommand() *cobra.Command {
 	var f electionFlags
 	cmd := &cobra.Command{
@@ -56,7 +56,7 @@ Exit codes: 0 ok, 1 run error, 2 usage error, 6 safety violation in the simulati
 	return cmd
 }
 
-// checked returns the options of the study and its labels, or all validation errors.
+// checked returns the simulation's options and the result labels, or all validation errors.
 func (f *electionFlags) checked() (election.Options, map[string]string, error) {
 	labels, err := parseLabels(f.labels)
 	faults := []error{err}
@@ -100,7 +100,7 @@ func (f *electionFlags) run(cmd *cobra.Command) error {
 	return nil
 }
 
-// electionProgress prints a line at most once per second.
+// electionProgress returns a callback that prints the progress at most once per second.
 func electionProgress(cmd *cobra.Command) func(done, total int) {
 	var (
 		mu    sync.Mutex

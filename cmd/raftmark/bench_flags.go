@@ -161,7 +161,7 @@ func removeFaults(s *bench.Scenario) error {
 	return nil
 }
 
-// conflictingAxes refuses two -L flags that set the same key under different names, such as rtt and link.delay.
+// conflictingAxes returns an error if two -L flags set the same key under different names, such as rtt and link.delay.
 func (f *benchFlags) conflictingAxes() error {
 	axes, setBy := scenariodoc.Axes(), map[string]string{}
 	for _, flag := range f.axes {
@@ -175,8 +175,8 @@ func (f *benchFlags) conflictingAxes() error {
 	return nil
 }
 
-// overrideAxes applies the -L flags. If a flag removes another axis (for example, -L stack removes the transport axis),
-// overrideAxes adds a note for the user.
+// overrideAxes applies the -L flags, each of which sets an axis: a setting and the values to compare. If a flag removes
+// another axis (for example, -L stack removes the transport axis), overrideAxes adds a note for the user.
 func (f *benchFlags) overrideAxes(s *bench.Scenario) (faults []error) {
 	varied, removedBy := map[string]string{}, map[string]string{} // axis key to flag text
 	for _, profile := range []bool{true, false} {                 // link.profile first: it resets the other link settings
@@ -207,8 +207,8 @@ func (f *benchFlags) overrideAxes(s *bench.Scenario) (faults []error) {
 }
 
 // unused checks for flags that have no effect. It runs after all overrides, because one flag can enable another. Such a
-// flag is an error if it would compare identical arms, or if earlier releases also rejected it. Otherwise it only
-// produces a note.
+// flag is an error if it would make the benchmark compare identical configurations, or if earlier releases also
+// rejected it. Otherwise it only produces a note.
 func (f *benchFlags) unused(cmd *cobra.Command, s *bench.Scenario, own map[string][]string) (faults []error) {
 	strict := []string{"rate", "schedule", "timeout", "max_inflight", "trials"}
 	check := func(flag, key string) {

@@ -30,7 +30,7 @@ const (
 	shortCalibration = 300 * time.Millisecond
 )
 
-// overviewCommand implements raftmark bench overview, which runs four scenarios, called its parts.
+// overviewCommand implements raftmark bench overview, which runs four scenarios. Each scenario is called a part.
 type overviewCommand struct {
 	benchFlags
 	measure    func(context.Context, bench.Options) (bench.Outcome, error)

@@ -14,7 +14,7 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/testbed"
 )
 
-// systemFlags select system files for raftmark bench.
+// systemFlags select system files for raftmark bench. A system file describes how to run a third-party system.
 type systemFlags struct {
 	names []string // file names or built-in systems
 	set   []string
@@ -38,8 +38,8 @@ func systemAsScenario(name string) error {
 	return nil
 }
 
-// systemAxis turns -L system=A,B into --system A,B. A closed-loop scenario keeps the axis, because there it selects the
-// Raft libraries to compare.
+// systemAxis turns -L system=A,B into --system A,B. A closed-loop scenario keeps the -L flag, which in that case
+// selects the Raft libraries to compare.
 func (f *benchFlags) systemAxis(s *bench.Scenario) error {
 	for i, axis := range f.axes {
 		list, ok := strings.CutPrefix(axis, "system=")
@@ -55,13 +55,13 @@ func (f *benchFlags) systemAxis(s *bench.Scenario) error {
 	return nil
 }
 
-// onSystems adapts the scenario of the given name to the system files, if there are any.
+// onSystems adapts the named scenario to the selected system files, if there are any.
 func (f *benchFlags) onSystems(cmd *cobra.Command, name string, s *bench.Scenario) error {
 	if err := f.systemAxis(s); err != nil {
 		return err
 	}
 	if len(f.system.names) == 0 && s.Placement == bench.PlacementTestbed && bench.BuiltinYAML(name) != nil {
-		f.system.names = s.Axes["system"] // built-in scenarios only: a system file runs commands
+		f.system.names = s.Axes["system"] // only for built-in scenarios, because system files run commands
 	}
 	if len(f.system.names) == 0 {
 		if len(f.system.set) > 0 {
@@ -142,8 +142,8 @@ func (f *benchFlags) onTestbed(s *bench.Scenario, files []*systemfile.File, buil
 	return s.Axis("system=" + strings.Join(names, ","))
 }
 
-// enterLab re-executes the command in the network lab if a scenario needs it. here is true if this process should run
-// the benchmark itself.
+// enterLab re-executes the command in the network lab (network namespaces with emulated links) if a scenario needs it.
+// The result here is true if this process should run the benchmark itself.
 func enterLab(scenarios []bench.Scenario) (here bool, err error) {
 	i := slices.IndexFunc(scenarios, bench.NeedsLab)
 	if i < 0 {

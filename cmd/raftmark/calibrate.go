@@ -56,7 +56,8 @@ detect a disk or hypervisor that ignores flushes but is as slow as a real disk.`
 	return cmd
 }
 
-// calibratedPayload is the entry size for measuring append round trips. It matches the size of the TCP echo.
+// calibratedPayload is the entry size for measuring AppendEntries round trips. It equals the message size of the TCP
+// echo measurement.
 const calibratedPayload = 256
 
 func calibrationTable(c result.Calibration) *table.Table {

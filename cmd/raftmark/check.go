@@ -14,7 +14,7 @@ import (
 	"github.com/raftmark/raftmark/internal/exit"
 )
 
-// checkFlags are the flags of check.
+// checkFlags are the flags of raftmark check.
 type checkFlags struct {
 	timeout time.Duration
 	limits  check.ReadLimits
@@ -85,7 +85,7 @@ type checkReport struct {
 	Operations   int               `json:"operations"`
 	Dropped      int64             `json:"dropped"`
 	FinalReads   int               `json:"final_reads"`
-	LostWrites   *check.LostReport `json:"lost_writes"` // nil without final reads
+	LostWrites   *check.LostReport `json:"lost_writes"` // nil if keys were not read back after the load
 	Linearizable check.Result      `json:"linearizable"`
 }
 

@@ -24,13 +24,13 @@ import (
 
 const (
 	clusterDirDefault = "raftmark-cluster"
-	// clusterOutput is the log file of a detached cluster's supervisor.
+	// clusterOutput is the log file of the process that supervises a cluster started with --detach.
 	clusterOutput = "cluster.log"
 	// clusterPoll is the interval at which the nodes are polled.
 	clusterPoll = 200 * time.Millisecond
 	// clusterRestartDelay is the delay before an exited node is restarted. It gives the user time to observe the failover.
 	clusterRestartDelay = 3 * time.Second
-	// clusterDownTimeout is how long cluster down waits.
+	// clusterDownTimeout is how long raftmark cluster down waits for the cluster to stop.
 	clusterDownTimeout = 30 * time.Second
 )
 
@@ -116,7 +116,7 @@ is refused. A saved setting is dropped if it does not apply to the new transport
 	return cmd
 }
 
-// clusterUp runs the cluster, and its live page if page is set, until the context ends.
+// clusterUp runs the cluster until the command's context is done. If page is set, it also serves the live dashboard.
 func clusterUp(cmd *cobra.Command, o cluster.Options, saved savedSettings, page bool) error {
 	if err := os.MkdirAll(o.Dir, 0o755); err != nil {
 		return fmt.Errorf("create cluster directory: %w", err)

@@ -17,13 +17,13 @@ import (
 	linkfaults "github.com/raftmark/raftmark/transport/faults"
 )
 
-// savedSettings are the settings that cluster up found in the cluster's directory.
+// savedSettings are the settings that raftmark cluster up found in the cluster's directory.
 type savedSettings struct {
 	config server.Config
 	file   string // empty for a new cluster
 }
 
-// resolveSettings combines the saved settings, the flags and --set in o.
+// resolveSettings merges the saved settings, the flags and the --set values into o.
 func resolveSettings(cmd *cobra.Command, set setFlag, o *cluster.Options) (savedSettings, error) {
 	given := o.Config
 	if err := set.apply(cmd, &given); err != nil {

@@ -16,7 +16,7 @@ import (
 	"github.com/raftmark/raftmark/reports/versus"
 )
 
-// compareFlags are the flags of compare.
+// compareFlags are the flags of raftmark compare.
 type compareFlags struct {
 	floor          string
 	threshold      []string
@@ -149,7 +149,8 @@ func (f *compareFlags) gates() ([]versus.Limit, []bench.Threshold, error) {
 	return limits, thresholds, nil
 }
 
-// checkThresholds checks the thresholds against all arms of a result. No threshold passes unless the verdict is ok.
+// checkThresholds checks the thresholds against every configuration (arm) in a result. If the result is not valid, no
+// threshold passes.
 func checkThresholds(thresholds []bench.Threshold, r *result.Result) (gate versus.Gate, lines []string, err error) {
 	if len(thresholds) > 0 && r.Summary.Verdict != result.VerdictOK {
 		gate = versus.GateUnknown

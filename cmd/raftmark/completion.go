@@ -11,10 +11,10 @@ import (
 	"github.com/raftmark/raftmark/bench/fault"
 )
 
-// choice matches a list of values, such as "tcp, tls or quic", at the start of a flag's help or after a colon.
+// choice matches a list of values, such as "tcp, tls or quic", at the start of a flag's help text or after a colon.
 var choice = regexp.MustCompile(`^(?:[^:]*: )?([\w-]+(?:, [\w-]+)*),? or ([\w-]+)(?:$|[:;,])`)
 
-// remark matches a parenthesized remark, which may follow any value in a list that choice matches.
+// remark matches a parenthesized remark, which may follow any value in such a list.
 var remark = regexp.MustCompile(` \([^)]*\)`)
 
 // addCompletions derives shell completions from the help texts of cmd and all its subcommands.

@@ -80,7 +80,7 @@ func (f *ctlFlags) bind(cmd *cobra.Command, timeout time.Duration) {
 	cmd.Flags().DurationVar(&f.timeout, "timeout", timeout, "maximum time to wait, including retries")
 }
 
-// client returns a client for the nodes in --admin or, without that flag, for the running local cluster.
+// client returns a client for the nodes listed in --admin or, without that flag, for the running local cluster.
 func (f *ctlFlags) client(cmd *cobra.Command) (*control.Client, context.Context, context.CancelFunc, error) {
 	admins, err := f.addresses(cmd)
 	if err != nil {
@@ -130,7 +130,8 @@ func (f *ctlFlags) do(cmd *cobra.Command, request func(context.Context, *control
 	}
 }
 
-// onEach sends a request to each node in --admin, one at a time. It continues after an error and returns all errors.
+// onEach sends a request to each node listed in --admin, one at a time. It continues after an error and returns all
+// errors.
 func (f *ctlFlags) onEach(cmd *cobra.Command, request func(context.Context, *control.Client, string) error) error {
 	admins, err := f.addresses(cmd)
 	if err != nil {

@@ -17,7 +17,7 @@ import (
 	"github.com/raftmark/raftmark/storage/faultfs"
 )
 
-// addFaultsFlag adds --enable-faults, which node and cluster up share.
+// addFaultsFlag adds --enable-faults, which the "node" and "cluster up" commands share.
 func addFaultsFlag(cmd *cobra.Command, enable *bool) {
 	cmd.Flags().BoolVar(enable, "enable-faults", false, "allow disk and link fault injection with raftmark ctl faults")
 }
@@ -43,7 +43,7 @@ Paths are relative to the data directory: log/ is the Raft log, kv/ the state ma
 	return faults
 }
 
-// faultsRequest is a request that a node answers with its active rules.
+// faultsRequest is a request to which a node responds with its active fault injection rules.
 type faultsRequest func(c *control.Client, ctx context.Context, admin string) (server.FaultsAnswer, error)
 
 // faultsCommand returns a command that sends a request to each node and prints the resulting active rules.

@@ -14,7 +14,7 @@ import (
 	"github.com/raftmark/raftmark/server/control"
 )
 
-// newKeyCommands returns get and set, which let users try a cluster without a Redis client.
+// newKeyCommands returns the get and set commands, which let users try a cluster without a Redis client.
 func newKeyCommands(f *ctlFlags) []*cobra.Command {
 	get := &cobra.Command{
 		Use: "get KEY", Short: "Read a key (linearizable)",
@@ -79,7 +79,7 @@ func (f *ctlFlags) operate(cmd *cobra.Command, op *loadgen.Op) error {
 	})
 }
 
-// submit executes op and waits for it. An operation without a reply may have been applied.
+// submit executes op and waits for its outcome. If there is no reply, the operation may still have been applied.
 func submit(target *resp.Target, op *loadgen.Op) error {
 	ended := make(chan struct{})
 	target.Submit(op, func(*loadgen.Op) { close(ended) })

@@ -42,7 +42,7 @@ With quic, rules apply to datagrams, which are dropped.
 	return links
 }
 
-// linkFlags are the flags of rules that are added together.
+// linkFlags are the flags of raftmark ctl faults links add, which can add several rules at once.
 type linkFlags struct {
 	rule       faults.Rule
 	peer       uint64

@@ -57,7 +57,8 @@ membership change can be in progress at a time.`,
 	return members
 }
 
-// printMembers prints the leader's view or, without a leader, that of the node with the highest term. It returns err.
+// printMembers prints the membership as reported by the leader or, if there is none, by the node with the highest term.
+// It returns err, joined with any write error.
 func printMembers(w io.Writer, now *server.MembersAnswer, err error, asJSON bool) error {
 	switch {
 	case now.Node == raft.None:
@@ -263,9 +264,10 @@ If the command is interrupted, run it again to resume.`,
 	return cmd
 }
 
-// vacate removes the member old and adds the learner add in one change, if old is down and add reuses one of its
-// addresses. A member that is down contributes to no quorum, so removing it does not reduce availability. vacate
-// reports whether old has been removed, by this call or by an earlier run of the command.
+// vacate frees the addresses of the old member for its replacement. If the old member is down and the new learner
+// reuses one of its addresses, vacate removes the member and adds the learner in a single change. A member that is down
+// contributes to no quorum, so removing it does not reduce availability. vacate reports whether the old member has been
+// removed, by this call or by an earlier run of the command.
 func vacate(ctx context.Context, c *control.Client, old raft.NodeID, add server.MemberChange) (bool, error) {
 	for _, pause := range []time.Duration{0, time.Second} { // check twice: a new leader may see live members as down
 		_ = await.Pause(ctx, pause) // AwaitMembers reports a canceled context

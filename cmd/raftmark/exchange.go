@@ -6,7 +6,7 @@ import (
 	"github.com/raftmark/raftmark/bench/exchange"
 )
 
-// newExchangeEndCommand returns the internal command that bench transport starts for each of its two endpoints.
+// newExchangeEndCommand returns the internal command that runs one of the two endpoints of the transport benchmark.
 func newExchangeEndCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "exchange-end",

@@ -37,7 +37,7 @@ type explainFlags struct {
 	trace    string
 }
 
-// explained is the diagnosis of one arm or cluster.
+// explained is the diagnosis of a running cluster, or of one configuration (arm) in a stored result.
 type explained struct {
 	arm string
 	diagnosis.Diagnosis
@@ -134,7 +134,7 @@ func (f *explainFlags) cluster(cmd *cobra.Command) ([]explained, error) {
 	return []explained{{seen.Name, d, []diagnosis.Recording{seen.Recording}}}, nil
 }
 
-// explainOverview diagnoses those scenarios of a bench overview result that have network clients.
+// explainOverview diagnoses a result of raftmark bench overview. It skips the scenario that has no network clients.
 func explainOverview(dir string) (all []explained, err error) {
 	index, err := overview.Read(dir)
 	if err != nil {

@@ -23,7 +23,8 @@ import (
 
 type whatIfFlags struct{ change, probe string }
 
-// predicted is the --what-if output for one arm: either a prediction or the reason why none can be made.
+// predicted is the --what-if output for one benchmarked configuration (arm): either a prediction or the reason why none
+// can be made.
 type predicted struct {
 	Arm        string             `json:"arm"`
 	Measured   *whatif.Baseline   `json:"measured,omitempty"`
@@ -141,8 +142,8 @@ func (p *predicted) predict(
 	return nil
 }
 
-// writePath returns the critical path of a write. The path is built in for raftmark's own nodes, and comes from the
-// probe result for other systems.
+// writePath returns the critical path of a write. The path is hard-coded for raftmark's own nodes. For other systems,
+// it comes from a result of raftmark probe.
 func writePath(r *result.Result, system result.System, probed *record.Probe) (whatif.Path, error) {
 	if system.File == "" && probed != nil {
 		return whatif.Path{}, errors.New("--probe must be left out: the path of raftmark's own nodes is built in")

@@ -17,8 +17,8 @@ import (
 	"github.com/raftmark/raftmark/reports/page"
 )
 
-// startBenchPage serves the live page of a benchmark if --live is set. It stores the page's state, a live.Board, in the
-// command's context.
+// startBenchPage serves a benchmark's live dashboard if --live is set. It stores the dashboard's state, a live.Board,
+// in the command's context.
 func startBenchPage(cmd *cobra.Command, wanted bool, scenarios []bench.Scenario) (stop func(), err error) {
 	if !wanted {
 		return func() {}, nil
@@ -43,7 +43,7 @@ func startBenchPage(cmd *cobra.Command, wanted bool, scenarios []bench.Scenario)
 	}, nil
 }
 
-// alsoLive returns a function that passes updates to show, and to the live page if there is one.
+// alsoLive returns a callback that passes each update to the show function, and to the live dashboard if there is one.
 func alsoLive(cmd *cobra.Command, show func(bench.Update)) func(bench.Update) {
 	board := live.From(cmd.Context())
 	if board == nil {
@@ -72,7 +72,8 @@ func alsoLive(cmd *cobra.Command, show func(bench.Update)) func(bench.Update) {
 	}
 }
 
-// startClusterPage serves the live page of a local cluster, and starts its fault controls and background load.
+// startClusterPage serves a local cluster's live dashboard, and starts its fault injection controls and background
+// load.
 func startClusterPage(w io.Writer, c *cluster.Cluster, dir string) (stop func() error, err error) {
 	board := live.NewBoard("Local cluster")
 	controls, err := live.Control(board, c, dir)

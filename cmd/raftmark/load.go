@@ -18,7 +18,7 @@ import (
 // passwordVariable is the environment variable for the password, as in redis-cli.
 const passwordVariable = "REDISCLI_AUTH"
 
-// passwordBytesMax bounds the password in a password file.
+// passwordBytesMax is the maximum length of a password read from a file.
 const passwordBytesMax = 4 << 10
 
 // newLoadCommand returns the load command, which uses the Redis protocol by default.

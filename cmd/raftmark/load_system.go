@@ -19,7 +19,8 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// loadSystem holds the flags that make the load command use the driver of a system file.
+// loadSystem holds the flags that make raftmark load use the client protocol defined in a system file, which describes
+// a third-party system.
 type loadSystem struct {
 	name string
 	vars map[string]string

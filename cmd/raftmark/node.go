@@ -94,20 +94,20 @@ If the node refuses to start, look up the message in docs/reference/startup.md.`
 	return cmd
 }
 
-// Help texts of flags that node and cluster up share.
+// Help texts of flags that the "node" and "cluster up" commands share.
 const (
 	transportHelp  = "transport between nodes: tcp (plaintext), tls (mTLS) or quic"
 	logStorageHelp = "Raft log storage: pebble, segments, or mem (not durable)"
 	machineHelp    = "state machine: pebble, mem or null (default pebble, or mem with --log-storage mem)"
 )
 
-// addInsecureFlag adds the flag that allows plaintext.
+// addInsecureFlag adds --insecure, which allows plaintext ports on non-loopback addresses.
 func addInsecureFlag(cmd *cobra.Command, insecure *bool) {
 	cmd.Flags().BoolVar(insecure, "insecure", false,
 		"allow plaintext, unauthenticated ports on non-loopback addresses: --transport tcp, client and admin")
 }
 
-// addTimeFlags adds the Raft timing flags, which node and cluster up share.
+// addTimeFlags adds the flags for the heartbeat interval and the election timeout.
 func addTimeFlags(cmd *cobra.Command, heartbeat, electionMin, electionMax *time.Duration) {
 	flags := cmd.Flags()
 	flags.DurationVar(heartbeat, "heartbeat", server.DefaultHeartbeat, "heartbeat interval")
@@ -115,13 +115,13 @@ func addTimeFlags(cmd *cobra.Command, heartbeat, electionMin, electionMax *time.
 	flags.DurationVar(electionMax, "election-max", 0, "maximum election timeout (default twice --election-min)")
 }
 
-// addStallFlag adds --disk-stall-max, which node and cluster up share.
+// addStallFlag adds --disk-stall-max.
 func addStallFlag(cmd *cobra.Command, limit *server.StallLimit) {
 	cmd.Flags().TextVar(limit, "disk-stall-max", server.DefaultDiskStallMax,
 		"maximum duration of a disk operation before the leader steps down, or off")
 }
 
-// addSpaceFlags adds the disk space flags, which node and cluster up share.
+// addSpaceFlags adds the disk space flags.
 func addSpaceFlags(cmd *cobra.Command, reserve, logMax *server.ByteLimit) {
 	cmd.Flags().TextVar(reserve, "disk-reserve", server.ByteLimit(0),
 		"free disk space below which writes are rejected, such as 1GiB, or off (default 256MiB)")
@@ -129,7 +129,7 @@ func addSpaceFlags(cmd *cobra.Command, reserve, logMax *server.ByteLimit) {
 		"maximum size of the Raft log, such as 4GiB, or off (default 1GiB)")
 }
 
-// addReadFlags adds the read mode flags, which node and cluster up share.
+// addReadFlags adds the read mode flags.
 func addReadFlags(cmd *cobra.Command, reads *string, lease *time.Duration) {
 	cmd.Flags().StringVar(reads, "reads", server.ReadsIndex,
 		"how reads are served: index (ReadIndex), log, or lease (relies on bounded clock drift)")
@@ -173,7 +173,7 @@ func watchParent(pipe io.Reader, cancel context.CancelCauseFunc) {
 	cancel(errParentGone)
 }
 
-// runNode runs a node until ctx ends or the node fails.
+// runNode runs a node until ctx is done or the node fails.
 func runNode(ctx context.Context, c server.Config) error {
 	n, err := server.Start(c)
 	if server.IsConfig(err) {

@@ -22,7 +22,7 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/systemfile"
 )
 
-// probeMax bounds probe --duration.
+// probeMax is the maximum --duration of raftmark probe.
 const probeMax = 10 * time.Minute
 
 type probeFlags struct {
@@ -139,7 +139,7 @@ func (f *probeFlags) options() (o probe.Options, changed map[string]string, err 
 	return o, changed, err
 }
 
-// store writes the result and its page, and prints the result.
+// store writes the result and its HTML report to dir, and prints the result.
 func (f *probeFlags) store(cmd *cobra.Command, dir string, p *record.Probe) error {
 	redactor := secrets()
 	for name, value := range p.Vars {

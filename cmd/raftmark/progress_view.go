@@ -26,7 +26,7 @@ func checkProgress(form string) error {
 	return fmt.Errorf("--progress %q: must be auto, plain or json", form)
 }
 
-// progressView shows updates of an experiment.
+// progressView displays the progress of a benchmark.
 type progressView struct {
 	out  io.Writer
 	json bool

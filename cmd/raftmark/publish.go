@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/reports/site"
 )
 
-// publishFlags are the flags of publish.
+// publishFlags are the flags of raftmark publish.
 type publishFlags struct {
 	out     string
 	title   string

@@ -17,8 +17,9 @@ import (
 	"github.com/raftmark/raftmark/reports/network"
 )
 
-// newReportCommand returns raftmark report. As with bench, the exit code reflects the measurement. An invalid or unsafe
-// result is still rendered, with a warning stamp, but the nonzero exit code keeps scripts from using its numbers.
+// newReportCommand returns the report command. Its exit code reflects the validity of the result. A result that is
+// invalid or has a safety violation is still rendered, with a warning banner, but the nonzero exit code keeps scripts
+// from using its numbers.
 func newReportCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "report DIR",
@@ -52,7 +53,8 @@ Exit codes: 0 valid, 1 the report could not be written, 2 DIR is not a result or
 	}
 }
 
-// studyOf returns the directory of the study to which dir belongs, unless dir is a complete result.
+// studyOf returns the directory of the network study (see raftmark study) that contains dir. ok is false if dir is not
+// part of a study, or is a complete result by itself.
 func studyOf(dir string) (whole string, ok bool) {
 	absolute, err := filepath.Abs(dir)
 	if err != nil || filepath.Base(filepath.Dir(absolute)) != study.CellsDir {
@@ -66,7 +68,7 @@ func studyOf(dir string) (whole string, ok bool) {
 	return whole, err == nil
 }
 
-// renderedText returns a report's warning stamp, if any, its headline and the path of its page.
+// renderedText returns a report's warning banner, if any, its headline and the path of its HTML page.
 func renderedText(r reports.Rendered) string {
 	var b strings.Builder
 	if r.Stamp != "" {
@@ -81,7 +83,7 @@ func renderedText(r reports.Rendered) string {
 	return b.String()
 }
 
-// renderedExit returns an error with the exit code for a report's warning stamp, or nil if the result is valid. The
+// renderedExit returns an error with the exit code for a report's warning banner, or nil if the result is valid. The
 // error has no message, because the reasons are already printed.
 func renderedExit(r reports.Rendered) error {
 	switch r.Stamp {

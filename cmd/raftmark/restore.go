@@ -153,10 +153,10 @@ func (f *restoreFlags) restore(cmd *cobra.Command, c server.Config) (r server.Re
 	}, o)
 }
 
-// inputAsFile returns a path from which the contents of in can be read. If reread is set, the path is a temporary copy
-// that can be read repeatedly. Otherwise it is a pipe. /dev/stdin is not used, because ctx cannot cancel a read from
-// it, and it cannot be opened if standard input is a socket. release frees the pipe or copy, and replaces its path with
-// "standard input" in the given error.
+// inputAsFile makes the input stream available under a file path. If reread is set, the path is a temporary copy that
+// can be read repeatedly. Otherwise it is a pipe. /dev/stdin is not used, because ctx cannot cancel a read from it, and
+// it cannot be opened if standard input is a socket. The release function frees the pipe or copy, and replaces its path
+// with "standard input" in the given error.
 func inputAsFile(ctx context.Context, in io.Reader, reread bool) (path string, release func(error) error, err error) {
 	file, w, err := os.Pipe()
 	if err != nil {

@@ -65,7 +65,7 @@ It measures its own Raft cluster or any server that speaks the Redis protocol, a
 	return root
 }
 
-// flagError makes err a usage error. If an unknown flag names an axis, it shows how to set one.
+// flagError makes err a usage error. If an unknown flag is the name of a benchmark setting, the error suggests -L.
 func flagError(cmd *cobra.Command, err error) error {
 	if unknown, ok := errors.AsType[*pflag.NotExistError](err); ok && cmd.Flags().Lookup("axis") != nil {
 		if axis := strings.ReplaceAll(unknown.GetSpecifiedName(), "-", "_"); slices.Contains(bench.AxisKeys(), axis) {

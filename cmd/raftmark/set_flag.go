@@ -19,7 +19,8 @@ func (f *setFlag) bind(cmd *cobra.Command) {
 		"KEY=VALUE: any node setting, such as client.keys_max=100 (repeatable; see docs/reference/node-settings.md)")
 }
 
-// ownFlags maps the settings that --set rejects to their dedicated flags. Other settings are derived from these.
+// ownFlags maps settings to the dedicated flags that must be used for them instead of --set, because other settings are
+// derived from their values.
 var ownFlags = map[string]string{"node": "id", "peers": "peer", "data_dir": "data-dir"}
 
 // renamedFlags maps settings to their flags, where the two names differ by more than punctuation.

@@ -16,7 +16,7 @@ import (
 	"github.com/raftmark/raftmark/raft/sim"
 )
 
-// simSeedsFull is the minimum number of default-length runs for which incomplete coverage is an error.
+// simSeedsFull is the number of runs that is expected to exercise every fault and feature, at the default run length.
 const simSeedsFull = 100
 
 // simFlags are the flags of raftmark sim.
@@ -192,8 +192,8 @@ func runSimSeeds(ctx context.Context, w, progress io.Writer, f *simFlags, o sim.
 	return nil
 }
 
-// simCovered reports the faults and features that no run exercised. With fewer than simSeedsFull runs, a gap may be due
-// to chance and is only a note. Otherwise it is an error.
+// simCovered reports the faults and features that no run exercised. With fewer than simSeedsFull runs, a coverage gap
+// may be due to chance and only produces a note. Otherwise it is an error.
 func simCovered(notes io.Writer, c *sim.Coverage) error {
 	missing := strings.Join(c.Missing(), ", ")
 	switch {
@@ -208,7 +208,7 @@ func simCovered(notes io.Writer, c *sim.Coverage) error {
 	}
 }
 
-// campaign executes the runs, within --time-limit.
+// campaign executes the simulation runs. It starts no new run after --time-limit.
 func (f *simFlags) campaign(ctx context.Context, o sim.CampaignOptions, now func() time.Time) (sim.Summary, error) {
 	if f.atMost == 0 {
 		return sim.Campaign(ctx, o, now)

@@ -93,8 +93,8 @@ func (f *studyFlags) run(cmd *cobra.Command) error {
 	}
 }
 
-// drawStudy renders the study's page for the network conditions measured so far, and prints its headline and path. As
-// with bench, the exit code reflects the measurements.
+// drawStudy renders the report for the network conditions measured so far, and prints its headline and path. The
+// returned error has the exit code for an invalid result or a safety violation.
 func drawStudy(cmd *cobra.Command, dir string) error {
 	s, err := network.Read(dir)
 	if err != nil {
@@ -112,8 +112,9 @@ func drawStudy(cmd *cobra.Command, dir string) error {
 	return renderedExit(reports.Rendered{Stamp: s.Stamp})
 }
 
-// inLab re-executes the command in the network lab, unless this process is already in it. If here is true, the caller
-// continues. Otherwise err is the result of the child process, or the reason why it could not start.
+// inLab re-executes the command in the network lab (network namespaces with emulated links), unless this process is
+// already in it. If the result here is true, the caller continues. Otherwise err is the result of the child process, or
+// the reason why it could not start.
 func inLab() (here bool, err error) {
 	entered, code, err := bench.EnterLab()
 	switch {

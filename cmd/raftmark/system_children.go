@@ -10,7 +10,7 @@ import (
 	own "github.com/raftmark/raftmark/internal/program"
 )
 
-// newDiskCommand returns the command that serves the FUSE disk of a node.
+// newDiskCommand returns the command that serves the FUSE file system for a node's data directory.
 func newDiskCommand() *cobra.Command {
 	return newWorkerCommand(own.Disk, "Serve a node's disk (internal)", fusedisk.Main)
 }

@@ -83,7 +83,7 @@ func newSystemSchemaCommand() *cobra.Command {
 	}
 }
 
-// newNATSClientCommand returns the client process of the embedded system file "nats".
+// newNATSClientCommand returns the command that runs the client process for benchmarking NATS JetStream.
 func newNATSClientCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "nats-client",

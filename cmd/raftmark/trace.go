@@ -173,7 +173,7 @@ func (f *traceFlags) run(cmd *cobra.Command, args []string) error {
 	return nil
 }
 
-// seedFigures simulates the run of a seed and draws part of it.
+// seedFigures runs the simulation with the given seed and draws part of the run.
 func (f *traceFlags) seedFigures() ([]plot.Figure, error, error) {
 	o := sim.Options{Seed: f.seed, Duration: time.Duration(f.seconds * float64(time.Second)),
 		Chronicle: &chronicle.Recorder{}}

@@ -6,7 +6,7 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/netlab/wire"
 )
 
-// newWireCommand returns the internal command that relays packets for the network lab.
+// newWireCommand returns the internal command that relays packets over the emulated links between network namespaces.
 func newWireCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:    "wire",

@@ -176,8 +176,8 @@ func (t *Target) slots(addr string) ([]slotRange, error) {
 	return parseSlots(reply, addr)
 }
 
-// parseSlots parses a CLUSTER SLOTS reply: [[from, to, [host, port, ...], ...], ...]. asked is the address of the node
-// that sent the reply.
+// parseSlots parses a CLUSTER SLOTS reply: [[from, to, [host, port, ...], ...], ...]. The parameter asked is the
+// address of the node that sent the reply.
 func parseSlots(reply redcon.RESP, asked string) (ranges []slotRange, err error) {
 	reply.ForEach(func(row redcon.RESP) bool {
 		r, fields := slotRange{from: -1, to: -1}, 0
@@ -204,7 +204,7 @@ func parseSlots(reply redcon.RESP, asked string) (ranges []slotRange, err error)
 	return ranges, err
 }
 
-// nodeAddress parses [host, port, ...]. If the host is unknown, it uses the host of the queried node's address, asked.
+// nodeAddress parses [host, port, ...]. If the host is unknown, it uses the host of the queried node.
 func nodeAddress(node redcon.RESP, asked string) string {
 	var fields []string
 	node.ForEach(func(field redcon.RESP) bool {

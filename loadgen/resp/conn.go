@@ -240,7 +240,8 @@ func (c *conn) pop() (call *call, pending bool) {
 	return call, true
 }
 
-// broken returns all calls to the target. Unwritten calls are retried, and written ones are treated as unanswered.
+// broken handles a broken connection by returning all its calls to the target. Unwritten calls are retried, and written
+// ones are treated as unanswered.
 func (c *conn) broken() {
 	c.mu.Lock()
 	c.sock = nil

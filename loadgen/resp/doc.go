@@ -2,8 +2,8 @@
 // node of a cluster and sends the load to the leader.
 //
 //	Submit ──► leader known? ──yes──► conn: queue ──writer──► socket ──reader──► FIFO match ──► done
-//	              │ no                                                              │ MOVED, CLUSTERDOWN, refused
-//	              ▼                                                                 ▼
+//	              │ no                                                              │ MOVED, CLUSTERDOWN
+//	              ▼                                                                 │
 //	           waiting ◄────────────────────────── definitely not applied ──────────┘
 //	              │ all nodes are probed; the first to answer is the leader
 //	              └──► flushed to the leader's connections

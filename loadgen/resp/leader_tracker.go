@@ -161,7 +161,7 @@ func (t *Target) probed(n *node, c *call, reply redcon.RESP, now time.Duration) 
 	n.lastErr.Store(&said)
 }
 
-// follow makes n the leader, unless the current leader is responsive.
+// follow records n as the leader, unless the current leader is responsive.
 func (t *Target) follow(n *node, now time.Duration) {
 	old := t.leader.Load()
 	if old == n || old != nil && !t.suspect.Load() || !t.leader.CompareAndSwap(old, n) {

@@ -19,8 +19,8 @@ var errSentinel = errors.New("it is a Redis Sentinel: want the servers that it w
 
 var errNotConnected = errors.New("not connected")
 
-// Server queries one server's status on a connection separate from the load. Its methods are safe for concurrent use,
-// and run one at a time.
+// Server is a client for status queries to one server. It does not share connections with the load. Its methods are
+// safe for concurrent use, and run one at a time.
 type Server struct {
 	addr string
 	opts Options

@@ -275,7 +275,7 @@ func (t *Target) delay(c *call, limit, now time.Duration) {
 	t.mu.Lock()
 	if t.closed || len(t.delayed) >= t.opts.WaitingMax {
 		t.mu.Unlock()
-		t.wait(c, now) // wait reports ErrClosed or ErrOverload
+		t.wait(c, now) // t.wait reports ErrClosed or ErrOverload
 		return
 	}
 	t.delayed = append(t.delayed, c)

@@ -289,7 +289,7 @@ func (c *Client) checkForeignNode(ctx context.Context, now seen, add server.Memb
 		errOtherCluster, add.ID, foreign.Configuration, foreign.CommitIndex)
 }
 
-// Promote is [Client.Change] for changes that include promotions: it retries until the learners have caught up.
+// Promote is like [Client.Change], for changes that include promotions: it retries until the learners have caught up.
 func (c *Client) Promote(
 	ctx context.Context, progress func(server.MembersAnswer), changes ...server.MemberChange,
 ) error {
@@ -316,8 +316,8 @@ func member(m server.Membership, id raft.NodeID) (server.Member, bool) {
 	return m.Members[i], true
 }
 
-// leaderWithin is AwaitMembers, but also returns the responding address. If ctx interrupts an attempt, it returns the
-// previous attempt's result, which is more informative.
+// leaderWithin is like AwaitMembers, but also returns the address of the responding node. If ctx interrupts an attempt,
+// it returns the previous attempt's result, which is more informative.
 func (c *Client) leaderWithin(ctx context.Context) (seen, error) {
 	var last seen
 	var lastErr error

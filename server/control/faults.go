@@ -10,7 +10,7 @@ import (
 	linkfaults "github.com/raftmark/raftmark/transport/faults"
 )
 
-// Faults returns the disk and link fault rules of the node with that admin address.
+// Faults returns the disk and link fault injection rules of the node at the given admin address.
 func (c *Client) Faults(ctx context.Context, admin string) (server.FaultsAnswer, error) {
 	return ask[server.FaultsAnswer](ctx, c, admin, http.MethodGet, "/faults", nil)
 }

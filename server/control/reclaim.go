@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// Reclaim frees the disk space of deleted and overwritten data on the node with that admin port.
+// Reclaim frees the disk space of deleted and overwritten data on the node at the given admin address.
 func (c *Client) Reclaim(ctx context.Context, admin string) (server.ReclaimAnswer, error) {
 	return ask[server.ReclaimAnswer](ctx, c, admin, http.MethodPost, "/reclaim", struct{}{})
 }

@@ -63,7 +63,7 @@ func (b *budget) take(ctx context.Context, n int) (taken int, ok bool) {
 	return n, true
 }
 
-// tryTake is take without waiting.
+// tryTake is like take, but does not wait.
 func (b *budget) tryTake(n int) (taken int, ok bool) {
 	n = min(n, b.max)
 	if !b.room.TryAcquire(int64(n)) {

@@ -84,7 +84,7 @@ type Conn struct {
 	// These fields are owned by the writer goroutine.
 	lateGuess  int       // estimated size of a BeginLate reply from a plain Replier
 	refusedAt  time.Time // when a read last timed out waiting for memory
-	repeatedAt uint64    // value of begun when a read was last re-executed
+	repeatedAt uint64    // value of c.begun when a read was last re-executed
 
 	mu        sync.Mutex
 	room      sync.Cond // signaled when the queue shrinks or the connection closes
@@ -98,7 +98,7 @@ type Conn struct {
 	begun     uint64    // number of Begin and BeginRead calls that returned true
 	lastWrite uint64    // Call.number of the latest call that is not ReadOnly
 	served    time.Time // when the last call began, or was answered
-	draining  bool      // no more calls will begin; the writer exits after the last
+	draining  bool      // no more calls will begin; the writer exits after the last reply
 	broken    bool      // the socket is closed; no more replies are sent
 	left      bool      // all replies are sent; waiting for the client to close
 	shut      bool      // shutting down; do not wait for the client to close
@@ -107,7 +107,7 @@ type Conn struct {
 	end context.CancelFunc
 
 	rendering     atomic.Pointer[Call] // the read whose Replier the writer is calling
-	seenRendering atomic.Pointer[Call] // the value of rendering when expire last ran
+	seenRendering atomic.Pointer[Call] // the value of c.rendering when c.expire last ran
 
 	wake      chan struct{} // capacity 1; wakes the writer when a call completes or the state changes
 	waited    atomic.Bool   // a call used part of its timeout waiting for the shared budget
@@ -162,7 +162,7 @@ func (c *Conn) Begin(call *Call, r Replier, bytes int) bool {
 	return c.begin(call, r, bytes)
 }
 
-// BeginRead is Begin for a request whose reply may be much larger than the request. It reserves the size of the
+// BeginRead is like Begin, for a request whose reply may be much larger than the request. It reserves the size of the
 // connection's recent read replies until Complete reports the actual size.
 func (c *Conn) BeginRead(call *Call, r Replier, bytes int) bool {
 	invariant.Check(call.conn == nil, "a call was begun twice")
@@ -249,8 +249,8 @@ func (c *Conn) takeRoom(call *Call, bytes int) bool {
 	return true
 }
 
-// retake adjusts the call's share of the budget to its actual size. The reply already exists, so retake never waits: if
-// the budget is exhausted, the excess is not counted.
+// retake adjusts the memory charged to the shared budget to the call's actual size. The reply already exists, so retake
+// never waits: if the budget is exhausted, the excess is not counted.
 func (c *Conn) retake(call *Call) {
 	if more := call.bytes - call.taken; more > 0 {
 		taken, _ := c.all.tryTake(more)

@@ -30,8 +30,8 @@
 //
 //  1. Each request gets one reply, in request order.
 //  2. At InflightRequestsMax, InflightBytesMax or InflightBytesAllMax, the server stops reading from the connection,
-//     so TCP applies backpressure to the client. A call of [Conn.BeginRead] counts with an estimate of its reply, so
-//     the first replies that are larger than earlier ones can exceed the limit.
+//     so TCP applies backpressure to the client. [Conn.BeginRead] reserves only the estimated size of a reply, so a
+//     sudden increase in reply size can briefly exceed the limit.
 //  3. A call that is incomplete RequestTimeout after its connection admitted it gets the reply of its [Expirer], or
 //     Options.TimeoutReply. A later completion is dropped. A call that is still waiting at InflightBytesAllMax by then
 //     is rejected without being started.
@@ -42,8 +42,8 @@
 //     before the final error.
 //  6. A large reply of a [BoundedReplier] counts against these two limits before it is built.
 //
-// Note: the parser is our own, because redcon's (v1.6.4) panics on a bulk length near 2^63 and buffers without a
-// limit. Replies are encoded by redcon.
+// Replies are encoded by the redcon library. Its parser (v1.6.4) is not used, because it panics on a bulk length near
+// 2^63 and buffers without a limit.
 //
 // There is no support for TLS, authentication, publish/subscribe or blocking commands.
 package resp

@@ -15,8 +15,8 @@ type BoundedReplier interface {
 	AppendReplyWithin(dst []byte, p Protocol, limit int) (out []byte, need int)
 }
 
-// Latest reports whether no write has begun on the connection since this call. A write is a call of Begin or BeginRead
-// without ReadOnly.
+// Latest reports whether no write has begun on the connection since this call. A write is any request passed to Begin
+// or BeginRead without Call.ReadOnly set.
 func (call *Call) Latest() bool {
 	c := call.conn
 	c.mu.Lock()
@@ -25,9 +25,9 @@ func (call *Call) Latest() bool {
 }
 
 // Repeated records that the call's Replier has re-executed its read on the current state, which may be newer than the
-// state at the call's position in the pipeline. Later calls that have already begun become [Call.Stale]. If the call is
-// no longer [Call.Latest], Repeated records nothing and returns false. The Replier may then have seen a later write,
-// and must discard its result.
+// state at the call's position in the pipeline. Later calls that have already begun become stale (see [Call.Stale]). If
+// a write has begun since this call (see [Call.Latest]), Repeated records nothing and returns false. The Replier may
+// then have seen that write, and must discard its result.
 func (call *Call) Repeated() bool {
 	c := call.conn
 	c.mu.Lock()
@@ -66,8 +66,8 @@ func (s *Server) ReplyBytesAvailable() int {
 	return max(0, 2*s.o.InflightBytesAllMax-int(s.built.Load()))
 }
 
-// render appends a call's reply to buf. If the reply is large and not built yet, render returns its size in need
-// instead.
+// render appends a call's reply to buf. If the reply is large and not built yet, render appends nothing and returns the
+// required size.
 func (c *Conn) render(buf []byte, call *Call) (out []byte, need int) {
 	if !call.late && !call.read {
 		return call.replier.AppendReply(buf, call.protocol), 0
@@ -117,7 +117,7 @@ func (c *Conn) sendLarge(one []*Call, need int) error {
 			break
 		}
 		reply, more := c.renderWithin(nil, one[0], need)
-		if more > 0 { // the reply has grown; doubling need limits the number of retries
+		if more > 0 { // the reply has grown; doubling the reservation limits the number of retries
 			u.give(held)
 			need = max(more, 2*need)
 			continue

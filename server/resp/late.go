@@ -26,7 +26,7 @@ func FootprintOf(key []byte) Footprint {
 type lateCalls struct {
 	rendered sync.Cond // signaled when a count drops or the connection breaks
 	all      int
-	whole    int // calls with the zero Footprint; included in all
+	whole    int // calls with the zero Footprint, which are also counted in lateCalls.all
 	buckets  [256]uint32
 }
 
@@ -71,8 +71,8 @@ func (c *Conn) BeginLate(call *Call, r Replier, bytes int, reads Footprint) bool
 	return c.begin(call, r, bytes)
 }
 
-// AwaitLate blocks until the replies to all late calls that overlap with changes are built, so that those calls cannot
-// see a write that begins afterwards. It returns immediately if there are no such calls, or if the connection is
+// AwaitLate blocks until the replies to all late calls that overlap the given footprint are built, so that those calls
+// cannot see a write that begins afterwards. It returns immediately if there are no such calls, or if the connection is
 // broken.
 func (c *Conn) AwaitLate(changes Footprint) {
 	c.mu.Lock()
@@ -82,7 +82,7 @@ func (c *Conn) AwaitLate(changes Footprint) {
 	}
 }
 
-// rendered records that the replies to calls are built, though not necessarily written.
+// rendered records that the replies to the given calls are built, though not necessarily written.
 func (c *Conn) rendered(calls []*Call) {
 	late := false
 	for _, call := range calls {

@@ -73,9 +73,9 @@ type Options struct {
 	// TimeoutReply is the error sent after RequestTimeout, without its leading '-'. Default "UNKNOWN outcome not known:
 	// timed out".
 	TimeoutReply string
-	// WriteTimeout is how long a client may take to read 64 KiB while an unread limit is reached, and how long it may
-	// leave a reply unread while other connections wait for that memory. The client then gets an error that names the
-	// limit, and is disconnected. Default 10 s.
+	// WriteTimeout is how long a client may take to read 64 KiB while UnreadBytesMax or UnreadBytesAllMax is reached. It
+	// also limits how long the client may leave a reply unread while other connections wait for that memory. After the
+	// timeout, the client gets an error that names the limit, and is disconnected. Default 10 s.
 	WriteTimeout time.Duration
 	// Logger receives connection events at level Debug; nil discards them.
 	Logger *slog.Logger

@@ -15,9 +15,9 @@ import (
 var errUnread = errors.New("replies stay unread")
 
 // unread buffers the replies that a client has not read yet. A separate goroutine writes them, so that a client may
-// write a long pipeline before it reads the first reply. At the unread limits, the server stops serving the connection.
-// A client that stays at a limit is evicted (see judge and cut): it gets the replies to the calls that have begun,
-// followed by an error that names the limit.
+// write a long pipeline before it reads the first reply. At UnreadBytesMax or UnreadBytesAllMax, the server stops
+// serving the connection. A client that stays at a limit is evicted (see unread.judge and unread.cut): it gets the
+// replies to the calls that have begun, followed by an error that names the limit.
 type unread struct {
 	conn    *Conn
 	own     *budget // this connection's budget

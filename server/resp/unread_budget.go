@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// The heaviest users of an unreadBudget must leave 1/headroomDivisor of it free.
+// The connections that hold the most memory in an unreadBudget must leave 1/headroomDivisor of it free.
 const headroomDivisor = 8
 
 // unreadBudget is the memory for the unread replies of all connections. Slow readers hold memory for a long time, so a
@@ -17,7 +17,7 @@ const headroomDivisor = 8
 // wait.
 type unreadBudget struct {
 	max          int
-	shortage     shortage // waits by connections that hold no memory, caused by other clients
+	shortage     shortage // waits by connections that hold no memory and are blocked by other clients
 	backpressure shortage // waits by connections whose own clients have unread replies
 
 	mu      sync.Mutex

@@ -97,7 +97,7 @@ func (c *Conn) leave() {
 	<-c.readEnded
 }
 
-// takeReady moves the answered calls at the head of the queue to ready.
+// takeReady removes the completed and expired calls from the head of the queue, and appends them to the given slice.
 func (c *Conn) takeReady(ready []*Call) []*Call {
 	c.mu.Lock()
 	defer c.mu.Unlock()

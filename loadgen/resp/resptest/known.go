@@ -36,11 +36,11 @@ func Exponential(seed uint64, mean time.Duration) Delay {
 
 func drawOf(seed uint64, n int) *rand.Rand { return rand.New(rand.NewPCG(seed, uint64(n))) }
 
-// Gap is a period in which a Known server sends no replies. Replies that become due during the gap are sent when it
+// Gap is a period in which a [Known] server sends no replies. Replies that become due during the gap are sent when it
 // ends.
 type Gap struct{ From, To time.Duration }
 
-// Exchange records how a Known server handled one SET. Timestamps are on the server's clock.
+// Exchange records how a [Known] server handled one SET. Timestamps are on the server's clock.
 type Exchange struct {
 	Value    string        // first 16 bytes of the value, which identify the request
 	Delay    time.Duration // service time chosen by the Delay function

@@ -17,7 +17,7 @@ const (
 	keysMax         = 1 << 20
 )
 
-// Request is a received command. Its bytes are valid until the Answer function returns.
+// Request is a received command. Its byte slices are valid only until the [Answer] handler returns.
 type Request struct {
 	Name []byte // command name, such as SET or GET
 	Args [][]byte
