@@ -215,7 +215,7 @@ func (c *cache) dirtyRecordsAging() bool {
 	return slices.ContainsFunc(c.list[:c.oldest(4)], func(s *segment) bool { return s.epoch == c.current })
 }
 
-// mark returns the number of the newest segment. fill uses it to detect writes made after a cache miss.
+// mark returns the number of the newest segment. The fill method uses it to detect writes made after a cache miss.
 func (c *cache) mark() uint64 { return c.first + uint64(max(0, len(c.list)-1)) }
 
 // fill caches a value that was read from Pebble after a cache miss. mark is the result of c.mark at the time of the

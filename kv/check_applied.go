@@ -51,7 +51,8 @@ func CheckApplied(o Options, compacted raft.Index) error {
 	return nil
 }
 
-// peekApplied opens the engine read-only, and returns the applied index and the number of tables in the manifest.
+// peekApplied opens the Pebble database read-only, and returns the applied index and the number of tables in the
+// manifest.
 func peekApplied(o Options) (raft.Index, int, error) {
 	failure := storage.NewFailure("state machine engine", o.Logger)
 	opts := engineOptions(o, logpebble.NewFailStopFS(o.FS, failure), failure)

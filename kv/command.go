@@ -127,10 +127,10 @@ func AppendCAS(dst, key, old, value []byte) []byte {
 // AppendOpenSession appends a command that opens a session and returns its ID.
 func AppendOpenSession(dst []byte) []byte { return appendHeader(dst, OpOpenSession) }
 
-// AppendSession appends a command that executes the encoded command inner at most once for sequence number seq of
-// session id. A retry gets the same reply. ack declares that the client has received the replies to all lower sequence
-// numbers and will not retry those commands. inner must not be a session command. Appending inner to AppendSession(dst,
-// id, seq, ack, nil) gives the same bytes.
+// AppendSession appends a session command that wraps inner, an encoded command. The state machine executes it at most
+// once for the given session ID and sequence number, and a retry gets the same reply. ack declares that the client has
+// received the replies to all sequence numbers below ack and will not retry those commands. inner must not be a session
+// command. Appending inner to AppendSession(dst, id, seq, ack, nil) gives the same bytes.
 func AppendSession(dst []byte, id, seq, ack uint64, inner []byte) []byte {
 	dst = binary.AppendUvarint(appendHeader(dst, OpSession), id)
 	dst = binary.AppendUvarint(binary.AppendUvarint(dst, seq), ack)

@@ -22,9 +22,10 @@ const (
 	spaceWait = 200 * time.Millisecond
 )
 
-// compactionSpaceFS aborts a compaction, automatic or manual, whose output would leave less than keep bytes free. The
-// size of the output is not known in advance: it depends on tombstones and on open views. Pebble then removes the
-// partial output, and excludes the input tables from automatic compactions for 30 s, unless they are in level 0.
+// compactionSpaceFS aborts a compaction, automatic or manual, whose output would leave less than Options.KeepFreeBytes
+// free. The size of the output is not known in advance: it depends on tombstones and on open Pebble snapshots. After an
+// abort, Pebble removes the partial output, and excludes the input tables from automatic compactions for 30 s, unless
+// they are in level 0.
 type compactionSpaceFS struct {
 	vfs.FS
 	disk    vfs.FS // used to query free space; its errors must not stop the state machine

@@ -47,10 +47,10 @@
 //
 // A state is a list of records in key order, the same for every implementation. A stream encodes one whole state:
 //
-//	+--------------+---------+-------+----------------------------+-----+---------+--------+
-//	| magic (8 B)  | version | index | key length, key,           | 0   | records | CRC32C |
-//	| "raftmark"   | 1 B     | 8 B LE| value length, value  × n   | 1 B | uvarint | 4 B LE |
-//	+--------------+---------+-------+----------------------------+-----+---------+--------+
+//	+--------------+---------+--------+----------------------------+-----+---------+--------+
+//	| magic (8 B)  | version | index  | key length, key,           | 0   | records | CRC32C |
+//	| "raftmark"   | 1 B     | 8 B LE | value length, value  × n   | 1 B | uvarint | 4 B LE |
+//	+--------------+---------+--------+----------------------------+-----+---------+--------+
 //
 // Lengths are uvarints. The checksum covers everything before it, and nothing may follow it. An in-memory state
 // machine with a directory keeps one stream in the file STATE, which it replaces atomically. [Null] writes its record
@@ -89,7 +89,7 @@
 //  1. Data, sessions and the applied index change atomically.
 //  2. State machines that applied the same commands have the same Hash, regardless of implementation, span boundaries
 //     and restores.
-//  3. A session command changes the data at most once per sequence number. (I16)
+//  3. A session command changes the data at most once per sequence number.
 //  4. If a stream is malformed anywhere, Restore fails and leaves the state unchanged.
 //
 // # Limits

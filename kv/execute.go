@@ -25,7 +25,8 @@ type executor struct {
 	state    state
 	sessions *sessionTable
 	command  Command
-	// replies holds the replies of one span. Callers keep them, so each span gets a new buffer.
+	// replies holds the replies to one batch of entries (a raft.Span). Callers retain them, so each span gets a new
+	// buffer.
 	replies []byte
 	// repliesBytes is the size of the last span's replies, as a size hint for the next.
 	repliesBytes int

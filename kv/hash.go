@@ -16,7 +16,7 @@ type Hash [sha256.Size]byte
 // String returns the hash in hexadecimal.
 func (h Hash) String() string { return hex.EncodeToString(h[:]) }
 
-// hash returns the hash of the records that dump yields.
+// hash returns the hash of the records that the function dump yields.
 func hash(dump func(yield func(key, value []byte) error) (raft.Index, error)) (raft.Index, Hash, error) {
 	sum, length := sha256.New(), make([]byte, 0, 2*binary.MaxVarintLen64)
 	index, err := dump(func(key, value []byte) error {

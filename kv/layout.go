@@ -1,11 +1,12 @@
 package kv
 
-// A state consists of these records in key order, both on Pebble and in streams:
+// The state machine's state consists of these records in key order, both in Pebble and in snapshot streams:
 //
-//	00                              applied index (8 B, little-endian); on Pebble only
-//	01 | client's key               value
-//	02 | session (8 B)              index of its last entry, ack (uvarints)
-//	03 | session (8 B) | seq (8 B)  reply; empty if it was too large to keep
+//	key                               value
+//	00                                applied index (8 B, little-endian); in Pebble only
+//	01 | client's key                 client's value
+//	02 | session (8 B)                index of the session's last entry, acknowledged sequence number (uvarints)
+//	03 | session (8 B) | seq (8 B)    reply; empty if it was too large to keep
 //
 // Numbers in keys are big-endian.
 const (

@@ -7,8 +7,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// logGate delays persisting a state until the raft log is durable up to that state's index; see
-// replica.WriteBackMachine. The zero value never waits.
+// logGate delays persisting the state machine until the Raft log is durable up to the applied index being persisted;
+// see replica.WriteBackMachine. The zero value never waits.
 type logGate struct {
 	await atomic.Pointer[func(raft.Index) error]
 }

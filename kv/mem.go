@@ -102,7 +102,7 @@ func (m *Mem) replace(s *memState, sessions *sessionTable, index raft.Index) {
 	m.execute.state, m.execute.sessions = s, sessions
 }
 
-// Apply implements replica.Machine. If results is nil, it builds no replies and skips reads that only affect replies.
+// Apply implements replica.Machine. If results is nil, it builds no replies and skips read-only commands.
 func (m *Mem) Apply(span raft.Span, results [][]byte) error {
 	checkResults(span, results)
 	m.mu.Lock()
@@ -124,9 +124,10 @@ func (m *Mem) Read(command []byte) ([]byte, error) {
 	return read(m.state, command)
 }
 
-// Snapshot implements replica.Machine. It copies nothing, unless an earlier view is still open and the state has
-// changed since; then it copies the key table, but not the values. While a view is open, changes go to an overlay.
-// Closing the last view merges the overlay in small steps, concurrently with Apply.
+// Snapshot implements replica.Machine by returning a point-in-time view of the state. It copies nothing, unless an
+// earlier view is still open and the state has changed since; then it copies the key table, but not the values. While a
+// view is open, changes go to an overlay. Closing the last view merges the overlay in small steps, concurrently with
+// Apply.
 func (m *Mem) Snapshot() (raft.View, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -6,7 +6,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// memView is a view of a [Mem].
+// memView is a point-in-time snapshot view of a [Mem].
 type memView struct {
 	machine             *Mem
 	state               *memState
@@ -79,7 +79,8 @@ func streamMaps(index raft.Index, data, records map[string][]byte, write func([]
 	return w.finish()
 }
 
-// settleEntries is the number of overlay changes that are merged per lock acquisition. It bounds how long Apply blocks.
+// settleEntries is how many of the changes made while a view was open are merged into the base map per lock
+// acquisition. It bounds how long Apply blocks.
 const settleEntries = 1024
 
 // Close implements raft.View.

@@ -78,7 +78,7 @@ func (m *Null) Snapshot() (raft.View, error) {
 	return nullView{machine: m, index: index}, nil
 }
 
-// nullView is a view of a [Null]. It holds only the applied index.
+// nullView is a snapshot view of a [Null]. It holds only the applied index.
 type nullView struct {
 	machine *Null
 	index   raft.Index

@@ -45,7 +45,8 @@ type Options struct {
 	Logger *slog.Logger `json:"-"`
 	// Telemetry is set by package server to collect data for "raftmark explain". Other callers leave it zero.
 	Telemetry storage.Telemetry `json:"-"`
-	// Procs is set by package server, for a node that shares CPUs. Other callers leave it zero.
+	// Procs lets background work raise GOMAXPROCS on a node that shares CPUs. Package server sets it; other callers leave
+	// it zero.
 	Procs storage.Procs `json:"-"`
 }
 

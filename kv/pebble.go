@@ -21,7 +21,7 @@ import (
 	logpebble "github.com/raftmark/raftmark/storage/pebble"
 )
 
-// Pebble is the on-disk state machine: a bounded write-back cache in front of Pebble.
+// Pebble is the on-disk state machine: a bounded write-back cache in front of a Pebble database (the engine).
 type Pebble struct {
 	failure   *storage.Failure
 	telemetry *telemetry.Recorder
@@ -37,7 +37,8 @@ type Pebble struct {
 	dir     string
 	closed  bool
 
-	// cacheMu is acquired after mu. Apply holds it for a whole span, so reads never see a partly applied span.
+	// cacheMu is acquired after mu. Apply holds it for a whole batch of entries, so reads never see a partly applied
+	// batch.
 	cacheMu    sync.RWMutex
 	execute    executor
 	state      pebbleState
@@ -53,7 +54,7 @@ type Pebble struct {
 	compacted  chan error    // receives the result of a compaction; capacity 1
 
 	viewsMu sync.Mutex
-	views   []*pebbleView // open views
+	views   []*pebbleView // open snapshot views
 }
 
 // OpenPebble opens or creates the state machine in o.Dir.
@@ -270,7 +271,7 @@ func (m *Pebble) engine(call func() error) error {
 // Failure returns the storage.Failure that records the first disk error in a write, a read or Pebble's background work.
 func (m *Pebble) Failure() *storage.Failure { return m.failure }
 
-// Apply implements replica.Machine. If results is nil, it builds no replies and skips reads that only affect replies.
+// Apply implements replica.Machine. If results is nil, it builds no replies and skips read-only commands.
 func (m *Pebble) Apply(span raft.Span, results [][]byte) error {
 	checkResults(span, results)
 	if err := m.enter(); err != nil {

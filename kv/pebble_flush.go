@@ -17,8 +17,8 @@ const (
 	compactionPoll  = 100 * time.Millisecond
 )
 
-// flush writes one epoch of the cache and the applied index to sorted tables, which the engine ingests in one edit of
-// its manifest. Flushes run in order, each on its own goroutine.
+// flush writes the applied index and one epoch of the cache (the changes since the previous flush) to sorted tables.
+// The Pebble engine ingests them in one edit of its manifest. Flushes run in order, each on its own goroutine.
 type flush struct {
 	index raft.Index
 	done  chan struct{}
@@ -26,7 +26,7 @@ type flush struct {
 
 	// Guarded by Pebble.cacheMu.
 	deleted uint64        // see pebbleState.deleted
-	views   []*pebbleView // views at this index; each gets its engine snapshot when the flush completes
+	views   []*pebbleView // snapshot views at this index; each gets a Pebble snapshot once the flush completes
 }
 
 func (f *flush) wait() error {

@@ -19,17 +19,19 @@ const (
 	tablesName = "restore"
 	// tableBytesMax is the approximate maximum size of a table.
 	tableBytesMax = 32 << 20
-	// tableLevel is the engine's last level, where tables are ingested if nothing overlaps them.
+	// tableLevel is Pebble's last level, where tables are ingested if nothing overlaps them.
 	tableLevel = 6
 )
 
 // Restore implements replica.Machine. It builds new tables, including the applied index, and replaces the old state
 // with them in one edit of Pebble's manifest. A crash therefore leaves either the old state or the new one. The old
-// state is readable until that edit, and open views are unaffected. The new state is durable when Restore returns.
+// state is readable until that edit, and open snapshot views are unaffected. The new state is durable when Restore
+// returns.
 //
 // Switching to a second database would also work, but every read, view and flush would have to follow the switch.
 //
-// r may also hold the receipt that [Pebble.Stage] returned. The tables are then already built.
+// Instead of a state stream, r may hold a receipt: the record with which [Pebble.Stage] identifies the tables that it
+// has already built.
 func (m *Pebble) Restore(index raft.Index, r io.Reader) error {
 	tables, err := m.tablesOf(index, r)
 	if err == nil {
@@ -89,7 +91,7 @@ func (m *Pebble) build(dir string, index, want raft.Index, r io.Reader) ([]strin
 
 // take replaces the state with the given tables.
 func (m *Pebble) take(tables []string) error {
-	// Flush first, so that open views get their engine snapshots and no old data is flushed on top of the new state.
+	// Flush first, so that open views get their Pebble snapshots and no old data is flushed on top of the new state.
 	if err := m.flush(); err != nil {
 		return err
 	}

@@ -8,15 +8,16 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 )
 
-// pebbleState implements state on the cache, and falls back to the engine on a miss. Callers must hold Pebble.cacheMu.
+// pebbleState implements the state interface on the write-back cache, and reads from the Pebble engine on a miss.
+// Callers must hold Pebble.cacheMu.
 type pebbleState struct {
 	cache  *cache
 	engine engineReader // if engine.db is nil, a cache miss only sets missed
 	missed bool
-	// lastValueBytes is the size of the value that get last returned. del relies on it, because a key is always read
-	// before it is deleted.
+	// lastValueBytes is the size of the value that the get method last returned. The del method relies on it, because a
+	// key is always read before it is deleted.
 	lastValueBytes int
-	// deleted counts the bytes of the keys and values that were deleted in the current epoch.
+	// deleted counts the bytes of the keys and values that were deleted since the last flush started.
 	deleted uint64
 }
 

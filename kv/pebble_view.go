@@ -12,9 +12,9 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// pebbleView is a view of a [Pebble]: an engine snapshot, taken once the cache is flushed up to the view's index. An
-// open snapshot retains overwritten values on disk. An open iterator also retains whole tables, so the view opens no
-// iterator until it needs one.
+// pebbleView is a point-in-time view of a [Pebble] state machine. It is a snapshot of the Pebble engine, taken once the
+// cache is flushed up to the view's index. An open snapshot retains overwritten values on disk. An open iterator also
+// retains whole tables, so the view opens no iterator until it needs one.
 type pebbleView struct {
 	machine *Pebble
 	flush   *flush
@@ -123,7 +123,7 @@ func (v *pebbleView) records(yield func(key, value []byte) error) error {
 // tables that existed when it was opened, and sending a stream to a follower can take a long time.
 const streamBatchBytes = 16 << 20
 
-// streamBatch writes about streamBatchBytes of records, starting at the key from. It returns the next key, or nil at
+// streamBatch yields about streamBatchBytes of records, starting at the given key. It returns the next key, or nil at
 // the end.
 func (v *pebbleView) streamBatch(yield func(key, value []byte) error, from []byte) (next []byte, err error) {
 	m := v.machine

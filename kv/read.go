@@ -84,7 +84,7 @@ func (m *Pebble) read(command []byte, limit int) (reply []byte, size int, err er
 	return reply, size, err
 }
 
-// loadKeys copies the keys that a command reads from the engine to the cache. It caches absent keys as tombstones.
+// loadKeys copies the keys that a command reads from Pebble to the cache. It caches absent keys as tombstones.
 func (m *Pebble) loadKeys(engine *engineReader, command []byte) error {
 	var c Command
 	if err := c.Decode(command); err != nil {

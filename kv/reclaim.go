@@ -55,12 +55,12 @@ func (m *Pebble) DiskUsage() (total, deleted uint64) {
 // reclaimStepBytes is how much of the lowest level one step of Reclaim rewrites, unless one table is larger.
 const reclaimStepBytes = 128 << 20
 
-// Reclaim compacts the tables, which frees the space of deleted and overwritten values that no open view needs. It may
-// be called concurrently with Apply.
+// Reclaim compacts the tables, which frees the space of deleted and overwritten values that no open snapshot view
+// needs. It may be called concurrently with Apply.
 //
 // A compaction writes its output before it deletes its input, so Reclaim compacts one key range at a time. Before each
-// step, it calls available to learn how many bytes it may write, and skips the step if that is not enough. lacking is
-// the largest space requirement of any skipped step. Requirements are estimates that ignore open views;
+// step, it calls the function available to learn how many bytes it may write, and skips the step if that is not enough.
+// It returns the largest space requirement of any skipped step. Requirements are estimates that ignore open views;
 // Options.KeepFreeBytes is the hard limit.
 func (m *Pebble) Reclaim(ctx context.Context, available func() uint64) (lacking uint64, err error) {
 	m.procs.Borrow()
@@ -77,7 +77,8 @@ func (m *Pebble) Reclaim(ctx context.Context, available func() uint64) (lacking 
 	return lacking, nil
 }
 
-// reclaimStep compacts one key range, starting at the key from. next is the start of the next range, or nil at the end.
+// reclaimStep compacts one key range, starting at the given key. next is the start of the next range, or nil at the
+// end.
 func (m *Pebble) reclaimStep(
 	ctx context.Context, from []byte, available uint64,
 ) (next []byte, lacking uint64, _ error) {

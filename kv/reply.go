@@ -98,7 +98,7 @@ func DecodeReply(src []byte) (Reply, error) {
 	return r, nil
 }
 
-// decodeReply decodes one reply at the start of src. Unless outer is set, it must be a valid array element.
+// decodeReply decodes one reply at the start of src. If outer is false, the reply must be a valid array element.
 func decodeReply(src []byte, outer bool) (r Reply, rest []byte, err error) {
 	if len(src) == 0 {
 		return Reply{}, nil, fmt.Errorf("%w: empty", ErrReply)

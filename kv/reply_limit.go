@@ -21,7 +21,7 @@ type replyLimit struct {
 	omitted int // bytes that were left out of the current reply
 
 	available atomic.Pointer[func() int] // set by LimitReplies
-	left      int                        // remaining memory budget for large replies in the current span
+	left      int                        // remaining memory budget for large replies in this Apply call
 	active    bool                       // whether the budget is enforced
 }
 
@@ -39,7 +39,7 @@ func (l *replyLimit) omits(replies, value []byte) bool {
 	return true
 }
 
-// beginSpan obtains the memory budget for the replies of the next span.
+// beginSpan obtains the memory budget for the replies to the next batch of entries.
 func (l *replyLimit) beginSpan() {
 	available := l.available.Load()
 	if l.active = available != nil; l.active {
@@ -47,14 +47,14 @@ func (l *replyLimit) beginSpan() {
 	}
 }
 
-// beginReply sets the limit for a reply that starts at offset from.
+// beginReply sets the limit for a reply that starts at the given offset in executor.replies.
 func (l *replyLimit) beginReply(from int) {
 	if l.active {
 		l.end, l.growEnd = from+max(l.left, unlimitedReplyBytes), from+repliesChunkBytes
 	}
 }
 
-// endReply returns the reply that starts at offset from, or ReplyOmitted if it exceeds the limit.
+// endReply returns the reply that starts at the given offset, or ReplyOmitted if it exceeds the limit.
 func (x *executor) endReply(from int) ([]byte, error) {
 	l, reply := &x.limit, x.replies[from:len(x.replies):len(x.replies)]
 	size := len(reply) + l.omitted
@@ -78,8 +78,8 @@ func (x *executor) endReply(from int) ([]byte, error) {
 	return x.replies, err
 }
 
-// LimitReplies bounds the memory that one Apply call uses for replies. Each Apply calls available once to get its
-// budget in bytes. A reply above 4 KiB that exceeds the remaining budget becomes [ReplyOmitted], unless it holds a
+// LimitReplies bounds the memory that one Apply call uses for replies. Each Apply calls the given function once to get
+// its budget in bytes. A reply above 4 KiB that exceeds the remaining budget becomes [ReplyOmitted], unless it holds a
 // value that its command overwrote. LimitReplies may be called concurrently with Apply.
 func (m *Pebble) LimitReplies(available func() int) { m.execute.limit.available.Store(&available) }
 

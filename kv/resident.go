@@ -17,7 +17,7 @@ type resident struct {
 	applied raft.Index
 	closed  bool
 
-	file *statefile.File // nil without a directory
+	file *statefile.File // nil if the state machine has no directory
 	log  logGate
 }
 
@@ -41,7 +41,7 @@ func (m *resident) Applied() (raft.Index, error) {
 // Failure returns the storage.Failure that records the first persistence error, or nil if there is no directory.
 func (m *resident) Failure() *storage.Failure { return m.file.Failure() }
 
-// advance records that span is applied. The caller holds the lock.
+// advance records that the entries of span are applied. The caller holds the lock.
 func (m *resident) advance(span raft.Span) error {
 	if err := m.usable(); err != nil {
 		return err

@@ -26,7 +26,7 @@ const (
 	SessionReplyLost = "SESSIONREPLYLOST"
 )
 
-// session is the state machine's state for one client (thesis §6.3). It is also stored as records: see layout.go.
+// session is the deduplication state for one client (thesis §6.3). It is also stored as records; see layout.go.
 type session struct {
 	id     uint64 // the index of the entry that opened it
 	active uint64 // index of the last entry that used the session

@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// A stream encodes a whole state. The package comment describes its format.
+// A stream is the serialized form of a state machine's whole state. The package comment describes its format.
 const (
 	streamMagic   = "raftmark"
 	streamVersion = 1
@@ -83,9 +83,9 @@ type streamReader struct {
 	sessions *sessionLoader
 }
 
-// readStream calls take for each record in r, in order, and returns the state's index and sessions. key and value are
-// valid only during the call. After an error, the caller must discard the records. An error from take is returned
-// unchanged. If the error is errNullState, the returned index is still valid.
+// readStream calls the function take for each record in r, in order, and returns the state's index and sessions. key
+// and value are valid only during the call. After an error, the caller must discard the records. An error from the
+// function is returned unchanged. If the error is errNullState, the returned index is still valid.
 func readStream(r io.Reader, take func(key, value []byte) error) (raft.Index, *sessionTable, error) {
 	s := &streamReader{r: bufio.NewReaderSize(r, streamPieceBytes)}
 	index, err := s.header()

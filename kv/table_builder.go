@@ -23,7 +23,7 @@ func tablePath(fsys vfs.FS, dir string, number int) string {
 	return fsys.PathJoin(dir, fmt.Sprintf("%06d.sst", number))
 }
 
-// tableBuilder writes records, in key order, to tables that the engine can ingest.
+// tableBuilder writes records, in key order, to sstables that Pebble can ingest.
 type tableBuilder struct {
 	fs       vfs.FS
 	dir      string
@@ -50,7 +50,7 @@ func (b *tableBuilder) build(index raft.Index, r io.Reader) (raft.Index, error) 
 	return got, errors.Join(err, b.finish())
 }
 
-// buildFrom writes the applied index and the records of an epoch.
+// buildFrom writes the applied index, followed by the cache records that are being flushed.
 func (b *tableBuilder) buildFrom(index raft.Index, records *frozen) error {
 	if err := b.begin(index); err != nil {
 		return errors.Join(err, b.finish())
@@ -58,7 +58,7 @@ func (b *tableBuilder) buildFrom(index raft.Index, records *frozen) error {
 	for r := range records.sorted() {
 		kind := pebble.InternalKeyKindSet
 		if r.tombstone() {
-			kind = pebble.InternalKeyKindDeleteSized // the size in the tombstone's value may be empty
+			kind = pebble.InternalKeyKindDeleteSized // the tombstone's value holds the deleted size, or is empty
 		}
 		if err := b.add(kind, r.key(), r.value()); err != nil {
 			return errors.Join(err, b.finish())

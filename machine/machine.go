@@ -66,8 +66,8 @@ func (m *Machine) Kind() string {
 	return ""
 }
 
-// Read calls look while no command is being applied. look may read the state, but must not retain references into it.
-// The read is linearizable if the caller has first waited for replica.Replica.ReadIndex.
+// Read calls the given function while no command is being applied. The function may read the state, but must not retain
+// references into it. The read is linearizable if the caller has first waited for replica.Replica.ReadIndex.
 func (m *Machine) Read(look func()) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -165,7 +165,7 @@ func (m *Machine) Close() error {
 	return err
 }
 
-// view is a serialized state.
+// view implements raft.View. It holds a serialized copy of the state.
 type view struct {
 	machine *Machine
 	index   raft.Index
@@ -199,7 +199,7 @@ const (
 
 func castagnoli() *crc32.Table { return crc32.MakeTable(crc32.Castagnoli) }
 
-// file passes the contents of the state file to write.
+// file passes the contents of the state file to the given write function.
 func (v *view) file(write func([]byte) error) error {
 	header := binary.LittleEndian.AppendUint64(append([]byte(magic), version), uint64(v.index))
 	sum := crc32.Update(crc32.Checksum(header, castagnoli()), castagnoli(), v.saved)

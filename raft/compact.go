@@ -1,8 +1,8 @@
 package raft
 
-// SnapshotOf returns the metadata of a snapshot that ends at id. The entry must be applied, and either in the log or
-// the last compacted one. It reports false if the log is compacted beyond id, or if this server joined later and does
-// not know the configuration as of id.
+// SnapshotOf returns the metadata of a snapshot that ends at id. That entry must be applied, and must either be in the
+// log or be the last compacted entry. SnapshotOf reports false if the log is compacted beyond id, or if this server
+// joined the cluster later and does not know the configuration as of id.
 func (c *Core) SnapshotOf(id EntryID) (Snapshot, bool) {
 	if id.Index < c.first.Index || id.Index > c.commitIndex {
 		return Snapshot{}, false

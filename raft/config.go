@@ -61,8 +61,8 @@ type Config struct {
 	AdaptiveWindow bool
 	// UncommittedEntriesMax and UncommittedBytesMax limit the entries that are uncommitted or not yet durable locally. At
 	// the limit, [Core.Propose] accepts nothing, and a follower accepts no more commands of the current term. Defaults
-	// 65536 and 16 MiB. Lower values use less memory and apply backpressure sooner. Reduce high limits in steps: a backlog
-	// that exceeds four times both the new limits and the defaults is never committed.
+	// 65536 and 16 MiB. Lower values use less memory and apply backpressure sooner. Reduce high limits gradually: if the
+	// existing backlog is more than four times both the new limit and the default, it can never be committed.
 	UncommittedEntriesMax, UncommittedBytesMax int
 	// TailEntriesMax and TailBytesMax limit the committed entries cached in memory for slow followers and for applying.
 	// Older entries are read from storage. Defaults 65536 and 32 MiB. Memory is released in blocks of up to 1024 entries

@@ -141,7 +141,7 @@ func (c Configuration) votersChanged(next Configuration) int {
 	return changed
 }
 
-// joined returns the joint configuration C_old,new for the change from c to next (§6).
+// joined returns the joint configuration C_old,new, where c is C_old and next is C_new (§6).
 func (c Configuration) joined(next Configuration) Configuration {
 	joint := next
 	joint.Members = slices.Clone(next.Members)

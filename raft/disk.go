@@ -66,13 +66,14 @@ func (d *disk) truncated(index Index) {
 	}
 }
 
-// owes reports whether a write must be passed to the driver.
+// owes reports whether there are unwritten changes to pass to the driver.
 func (d *disk) owes(hs HardState) bool {
 	hs.Commit = d.hardState.Commit
 	return len(d.unwritten) > 0 || d.restore != nil || d.hardState != hs
 }
 
-// handOver appends the unwritten entries to spans as one write that ends at last, and returns the write's ID.
+// handOver appends the unwritten entries to spans as one write that ends at the given index, and returns the write's
+// ID.
 func (d *disk) handOver(spans []Span, last Index) ([]Span, WriteID) {
 	spans = append(spans, d.unwritten...)
 	clear(d.unwritten)
@@ -87,7 +88,7 @@ func (d *disk) handOver(spans []Span, last Index) ([]Span, WriteID) {
 	return spans, d.lastWrite
 }
 
-// await records that n messages wait for all pending writes.
+// await records that n more messages must be held until all pending writes are durable.
 func (d *disk) await(n int) {
 	if len(d.pending) > 0 {
 		d.pending[len(d.pending)-1].sends += n

@@ -2,12 +2,11 @@
 // goroutines. A [Core] takes events (ticks, messages, proposals, completed writes) and returns pending work in a
 // [Ready]: messages to send, and entries to persist and apply. Package replica is a driver that does this work.
 //
-//	   Tick  Step(Message)  Propose  ReadIndex  ChangeConfig  Transfer
-//	     │        │            │         │            │           │      Synced Applied Fetched ChunkRead ChunkStored
-//	     ▼        ▼            ▼         ▼            ▼           ▼             ▲
-//	┌────────────────────────────────────────────────────────────────┐          │
-//	│                              Core                              │──Ready──▶ disk, machine, network
-//	└────────────────────────────────────────────────────────────────┘
+//	Tick, Step, Propose, ReadIndex,     ┌──────┐  Ready   ┌────────┐
+//	ChangeConfig, Transfer ────────────▶│ Core │─────────▶│ driver │──▶ disk, state machine, network
+//	                                    └──────┘          └───┬────┘
+//	                                       ▲                  │ Synced, Applied, Fetched,
+//	                                       └──────────────────┘ ChunkRead, ChunkStored
 //
 // # Where to find each part of the paper
 //

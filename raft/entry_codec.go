@@ -10,10 +10,10 @@ import (
 // Entries have the same encoding on the wire and in the log, so a batch is encoded once and then shared.
 // Entries follow each other without padding:
 //
-//	+------+---------------+----------------+----------+
-//	| kind | term (uvarint)| len (uvarint)  | data ... |
-//	| 1 B  | 1-10 B        | 1-5 B          | len B    |
-//	+------+---------------+----------------+----------+
+//	+------+----------------+----------------+----------+
+//	| kind | term (uvarint) | len (uvarint)  | data ... |
+//	| 1 B  | 1-10 B         | 1-5 B          | len B    |
+//	+------+----------------+----------------+----------+
 
 // ErrEntryEncoding is wrapped by every error of [DecodeEntries].
 var ErrEntryEncoding = errors.New("malformed entry encoding")

@@ -57,8 +57,9 @@ func (c *Core) storeEntries(s Span, commit Index) Index {
 	return s.LastIndex()
 }
 
-// fitting shortens a span to fit the limits on uncommitted entries, but keeps the first least entries. The leader
-// resends the rest. The limits apply only to uncommitted commands of the current term. The other entries are exempt:
+// fitting shortens a span to fit the limits on uncommitted entries. The argument least is the minimum number of entries
+// to keep. The leader resends the rest. The limits apply only to uncommitted commands of the current term. The other
+// entries are exempt:
 //
 //   - A leader that inherits a full log must replicate its no-op to commit that log (§5.4.2).
 //   - Entries of older terms were already limited by their own leader.

@@ -18,8 +18,8 @@ func (c *Core) check() {
 	}
 }
 
-// deepEntries is the average number of tail entries that the deep check may read per call. A tail of up to this length
-// is checked on every call.
+// deepEntries is the average number of in-memory log entries that checkDeeply may read per call to the core. If the
+// in-memory log (the tail) is no longer than this, it is checked on every call.
 const deepEntries = 256
 
 // deepChecks rate-limits the deep checks of a long tail. Checking it on every call would dominate the cost of small

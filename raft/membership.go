@@ -14,8 +14,8 @@ import (
 // several voters produces a joint configuration. Once that is committed, the leader or its successor appends C_new.
 //
 // ChangeConfig has no effect if it returns an error: [ErrNotLeader], [ErrTransferring], [ErrChangePending],
-// [ErrNotCaughtUp], [ErrNoQuorum], an error of [Configuration.With], or [ErrTermNotCommitted]. The last check prevents
-// two leaders from committing changes with disjoint quorums.
+// [ErrNotCaughtUp], [ErrNoQuorum], an error of [Configuration.With], or [ErrTermNotCommitted]. Requiring a committed
+// entry of the current term prevents two leaders from committing changes with disjoint quorums.
 func (c *Core) ChangeConfig(changes []Change) error {
 	switch now := c.configurationAt(); {
 	case c.role != Leader:
@@ -180,7 +180,8 @@ func (c *Core) tally(granted, rejected func(*peer) bool) quorum.Result {
 	return quorum.Joint(count(func(p *peer) bool { return p.Outgoing }), count(func(p *peer) bool { return p.Voter }))
 }
 
-// reached returns the highest value of position that a quorum has reached. A joint configuration needs both quorums.
+// reached returns the highest position, as reported by the given function, that a quorum has reached. A joint
+// configuration needs both quorums.
 func (c *Core) reached(position func(*Core, *peer) uint64) uint64 {
 	var newBuf, oldBuf [16]uint64
 	next, old := newBuf[:0], oldBuf[:0]

@@ -21,9 +21,9 @@ const (
 	// the request's Span.Prev.Index, and Last is the conflict hint: where the logs may agree. Uses Seq, which is 0 in a
 	// reply to a leader of an older term.
 	MsgAppendReply MessageKind = 6
-	// MsgHeartbeat is the paper's empty AppendEntries (§5.2). It is a separate kind so that the transport can send it on
-	// the control lane, apart from entries. Commit is min(leader's commit index, follower's matchIndex). Match is the
-	// leader's commit index, or the index of its no-op while that is uncommitted; older versions send 0. Uses Seq.
+	// MsgHeartbeat is the paper's empty AppendEntries (§5.2). It is a separate kind so that the transport need not queue
+	// it behind entries. Commit is min(leader's commit index, follower's matchIndex). Match is the leader's commit index,
+	// or the index of its no-op while that is uncommitted; older versions send 0. Uses Seq.
 	MsgHeartbeat MessageKind = 7
 	// MsgHeartbeatReply answers MsgHeartbeat with the same Seq. The core ignores Match, Commit, Reject and Transfer, so
 	// drivers may use them. Reject means that the sender has no space for more entries. Transfer means that the sender
@@ -34,7 +34,7 @@ const (
 	MsgSnapshot MessageKind = 9
 	// MsgTimeoutNow tells the receiver to campaign at once (thesis §3.10).
 	MsgTimeoutNow MessageKind = 10
-	// MsgReadIndex asks the leader for an index that a follower may serve reads at (thesis §6.4). Uses Seq.
+	// MsgReadIndex asks the leader for a read index, so that a follower can serve reads (thesis §6.4). Uses Seq.
 	MsgReadIndex MessageKind = 11
 	// MsgReadIndexReply answers MsgReadIndex and MsgRecover. Commit is the read index, unless Reject is set. Uses Seq.
 	MsgReadIndexReply MessageKind = 12

@@ -55,9 +55,9 @@ type Fetch struct {
 	BytesMax    int
 }
 
-// ReadChunk requests at most BytesMax bytes of a snapshot, starting at Offset, for a follower. Of identifies the
-// snapshot by its last entry. If Of is zero, Offset is 0 and the driver uses its newest snapshot, whose last index must
-// be at least NotBelow.
+// ReadChunk requests at most BytesMax bytes of a snapshot, starting at Offset, for a follower. The field Of identifies
+// the snapshot by its last entry. If that field is zero, Offset is 0 and the driver uses its newest snapshot, whose
+// last index must be at least NotBelow.
 type ReadChunk struct {
 	To       NodeID
 	Term     Term

@@ -3,9 +3,9 @@ package raft
 // silences tracks the gaps between messages from the leader. With [Config.AdaptiveTimeout], a follower suspects a
 // leader that is silent for much longer than any recent gap.
 //
-// Silence does not prove a failure, and other servers may see shorter gaps. Like a broken connection (see disconnect),
-// it therefore only triggers a pre-vote, which other servers grant only if they suspect the leader too. If the leader
-// was merely paused, its next message adds the gap to the history.
+// Silence does not prove a failure, and other servers may see shorter gaps. Like a broken connection (see
+// disconnect.go), it therefore only triggers a pre-vote, which other servers grant only if they suspect the leader too.
+// If the leader was merely paused, its next message adds the gap to the history.
 //
 // For any distribution, the newest of n gaps is the longest with probability 1/n. A timeout equal to the longest gap of
 // the past day thus causes about one false alarm per day, and twice that timeout causes fewer.

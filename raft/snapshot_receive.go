@@ -8,7 +8,7 @@ type incoming struct {
 	from     NodeID // the sending leader
 	term     Term   // the sender's term
 	attempt  uint64 // identifies this transfer attempt
-	accepted uint64 // bytes passed to the driver to store
+	accepted uint64 // bytes passed to the driver for storage
 	stored   uint64 // bytes stored; at most accepted
 	ready    bool   // fully stored and durable; installed once pending applies complete
 }

@@ -8,7 +8,7 @@ type stream struct {
 	of       EntryID // last entry of the snapshot; zero until the first chunk is read
 	sent     uint64  // bytes sent
 	stored   uint64  // bytes that the follower has stored
-	seq      uint64  // Seq at the start or the last rewind
+	seq      uint64  // last message Seq when the transfer started or was last rewound
 	reading  bool    // a chunk is being read
 	ended    bool    // the last chunk was sent
 	back     uint64  // offset of the last rewind; valid if wentBack, which is cleared on progress

@@ -72,8 +72,8 @@ func (t *tail) after(index Index) []Entry {
 	return c.entries[index-c.prev:]
 }
 
-// span returns the entries (after, upto], limited to entriesMax, bytesMax and one chunk, but at least one entry if
-// there is any. It requires holds(after) and holds(upto).
+// span returns the entries in (after, upto], limited to entriesMax, bytesMax and one chunk. It returns at least one
+// entry unless the range is empty. It requires holds(after) and holds(upto).
 func (t *tail) span(after, upto Index, entriesMax, bytesMax int) (s Span, bytes int) {
 	entries := t.after(after)
 	to := min(len(entries), int(upto-after), entriesMax)
@@ -163,8 +163,8 @@ func (t *tail) truncate(index Index) {
 	t.length = int(index - t.prev.Index)
 }
 
-// forget evicts entries from the front, at most up to index, until the rest is within the limits. The last keptEntries
-// entries and their keptBytes bytes do not count toward the limits.
+// forget evicts entries from the front, at most up to index, until the rest is within the limits. The uncommitted
+// entries at the end, whose count and size are keptEntries and keptBytes, do not count toward the limits.
 func (t *tail) forget(index Index, entriesMax, bytesMax, keptEntries, keptBytes int) {
 	for t.prev.Index < index && (t.length-keptEntries > entriesMax || t.bytes-keptBytes > bytesMax) {
 		c := &t.chunks[0]

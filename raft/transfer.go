@@ -12,9 +12,9 @@ type transfer struct {
 
 func (t *transfer) active() bool { return t.to != None }
 
-// Transfer transfers leadership to the voter to (thesis §3.10). If to is None, it picks a target by replication
-// progress and priority. The leader stops accepting proposals, brings the target's log up to date and sends it
-// TimeoutNow. If there is no new leader after the minimum election timeout, the leader aborts the transfer.
+// Transfer transfers leadership to the given voter (thesis §3.10). If the argument is None, it picks a target by
+// replication progress and priority. The leader stops accepting proposals, brings the target's log up to date and sends
+// it TimeoutNow. If there is no new leader after the minimum election timeout, the leader aborts the transfer.
 //
 // Transfer has no effect if it returns an error: [ErrNotLeader], [ErrTransferring], [ErrNotMember], [ErrNotVoter] if
 // the target is a learner or the leader itself, or [ErrNoQuorum] if no target is reachable.

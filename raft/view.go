@@ -1,7 +1,7 @@
 package raft
 
-// View is an immutable view of a state machine as of one index. Its methods may be called from any goroutine, one at a
-// time, concurrently with the state machine's methods.
+// View is an immutable snapshot of a state machine as of one index. Its methods may be called from any goroutine, one
+// at a time, concurrently with the state machine's methods.
 type View interface {
 	// Index returns the index of the last entry in the view.
 	Index() Index
@@ -11,8 +11,8 @@ type View interface {
 	// Written returns the bytes that the state machine wrote to disk for this view's last Persist, including background
 	// writes since the previous Persist. The driver uses it as the cost of a compaction.
 	Written() int
-	// Stream passes the state to write in pieces, in a format from which any state machine of the same kind can be
-	// restored. It returns the first error from write. Each piece is valid only during the call.
+	// Stream calls the write function with successive pieces of the serialized state, from which any state machine of the
+	// same kind can be restored. It returns the first error from that function. Each piece is valid only during the call.
 	Stream(write func([]byte) error) error
 	// Close releases the view.
 	Close() error

@@ -60,7 +60,7 @@ type Step struct {
 	Text  string
 }
 
-// Row labels one step of a script: either a command or one of its effects.
+// Row labels one step of a rafttest script: either a command or one of its effects.
 type Row struct {
 	At      time.Duration
 	Text    string
@@ -170,7 +170,7 @@ func (r *Recorder) Commit(id raft.NodeID, upto raft.Index) {
 	r.step(Step{Kind: StepCommit, Node: id, Index: upto})
 }
 
-// Log records the entries that a server has after the index first, and its commit index, if they have changed.
+// Log records a server's log entries and commit index, if they have changed. first is the last compacted index.
 func (r *Recorder) Log(id raft.NodeID, first raft.Index, entries []raft.Entry, commit raft.Index) {
 	if r == nil {
 		return

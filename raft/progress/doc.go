@@ -1,9 +1,11 @@
 // Package progress tracks a leader's replication state for one follower: matchIndex, nextIndex and the messages in
 // flight.
 //
-//	          accepted                     rejected
-//	Probe ───────────────▶ Replicate ─────────────────▶ Probe ──────────▶ Snapshot
-//	one message at a time    pipelined, bounded by the Window   fell behind the log
+//	           follower needs
+//	          compacted entries           accepted
+//	Snapshot ◀───────────────── Probe ──────────────▶ Replicate
+//	         ─────────────────▶       ◀──────────────
+//	         snapshot installed           rejected
 //
 // In Probe, the leader searches for the point where the logs agree (§5.3), with one message in flight. In Replicate, it
 // pipelines (thesis §10.2.1): it advances Next as it sends, and detects a lost message by the rejection of the next

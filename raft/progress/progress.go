@@ -28,7 +28,7 @@ type Progress struct {
 	Probing bool
 	// Fetching is set while the entries from Next on are being read from storage.
 	Fetching bool
-	// Ask is set if the leader should send an empty message, to detect whether the messages in flight were lost.
+	// Ask is set if the leader should send an empty AppendEntries, to detect whether the messages in flight were lost.
 	Ask bool
 	// Active is set if the follower was heard from since the last quorum check (thesis §6.2). WasActive is its value at
 	// that check.
@@ -42,7 +42,7 @@ func New(last uint64, messagesMax, bytesMax int) Progress {
 	return Progress{Next: last + 1, State: Probe, Window: NewWindow(messagesMax, bytesMax)}
 }
 
-// Sent records a message of the given size with entries up to last. If last < Next, the message is empty.
+// Sent records a sent message. last is the index of its last entry; if last < Next, the message has no entries.
 func (p *Progress) Sent(last uint64, bytes int) {
 	switch p.State {
 	case Probe:
@@ -90,8 +90,9 @@ func (p *Progress) Accepted(match uint64) bool {
 	return rose
 }
 
-// Rejected handles a failed AppendEntries consistency check at the index rejected. hint is the highest index at which
-// the logs may match. Rejected reports false, and changes nothing, if the rejection is stale.
+// Rejected handles a failed AppendEntries consistency check. The first argument is the index that was checked, and hint
+// is the highest index at which the logs may match. Rejected reports false, and changes nothing, if the rejection is
+// stale.
 func (p *Progress) Rejected(rejected, hint uint64) bool {
 	switch p.State {
 	case Replicate:
@@ -145,7 +146,7 @@ func (p *Progress) BecomeSnapshot() {
 }
 
 // Adapt resizes an adaptive window after an acknowledgement. fastest is the highest match index of any follower. The
-// window grows if this follower lags behind that, and otherwise shrinks to produce larger batches.
+// window grows if this follower lags behind that index, and otherwise shrinks to produce larger batches.
 func (p *Progress) Adapt(fastest uint64) {
 	if p.Match < fastest {
 		p.Window.Widen()

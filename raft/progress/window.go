@@ -19,7 +19,7 @@ type flight struct {
 	bytes int
 }
 
-// NewWindow returns an empty window. Both limits are at least 1.
+// NewWindow returns an empty window. Both limits must be at least 1.
 func NewWindow(messagesMax, bytesMax int) Window {
 	invariant.Check1(messagesMax > 0, "window of %d messages", messagesMax)
 	invariant.Check1(bytesMax > 0, "window of %d bytes", bytesMax)
@@ -35,7 +35,7 @@ func (w *Window) MakeAdaptive() {
 	w.limit = w.floor
 }
 
-// Widen doubles the limit of an adaptive window.
+// Widen doubles the message limit of an adaptive window, up to the configured maximum.
 func (w *Window) Widen() { w.limit += min(w.limit, w.messagesMax-w.limit) }
 
 // Narrow resets the limit of an adaptive window to its minimum.
@@ -64,7 +64,7 @@ func (w *Window) Last() uint64 {
 	return w.ring[(w.start+w.n-1)%len(w.ring)].last
 }
 
-// Add records a message that ends at the index last. It requires !Full() and last > Last().
+// Add records a sent message. last is the index of its last entry. It requires !Full() and last > Last().
 func (w *Window) Add(last uint64, bytes int) {
 	invariant.Check2(!w.Full(), "window of %d messages and %d bytes is full", w.messagesMax, w.bytesMax)
 	invariant.Check2(last > w.Last(), "entry %d sent after %d", last, w.Last())

@@ -56,7 +56,7 @@ func (c *Cluster) Sync(id raft.NodeID) {
 	c.Report(id)
 }
 
-// Apply processes a node's oldest pending apply.
+// Apply applies a node's oldest pending batch of committed entries.
 func (c *Cluster) Apply(id raft.NodeID) {
 	n := c.Node(id)
 	if n.Applies() == 0 {
@@ -71,7 +71,7 @@ func (c *Cluster) Apply(id raft.NodeID) {
 	c.after(n)
 }
 
-// Fetch completes a node's oldest pending fetch, or fails it if err is not nil.
+// Fetch completes a node's oldest pending log read for a slow follower, or fails it if err is not nil.
 func (c *Cluster) Fetch(id raft.NodeID, err error) {
 	n := c.Node(id)
 	if len(n.fetches) == 0 {
@@ -95,10 +95,10 @@ func (c *Cluster) Fetch(id raft.NodeID, err error) {
 	c.after(n)
 }
 
-// Hold defers a node's Ready until Release, like a driver that batches messages.
+// Hold defers processing of a node's raft.Ready until Release is called, like a driver that batches messages.
 func (c *Cluster) Hold(id raft.NodeID) { c.Node(id).held = c.Node(id).Up() }
 
-// Release ends Hold.
+// Release undoes Hold, and processes the deferred work.
 func (c *Cluster) Release(id raft.NodeID) {
 	n := c.Node(id)
 	n.held, n.server.Merged = false, true
@@ -107,8 +107,8 @@ func (c *Cluster) Release(id raft.NodeID) {
 }
 
 // Crash stops a node. The argument kept is the number of pending writes, oldest first, that become durable; the
-// messages that waited for them are not sent. Later writes are lost. The state machine reverts to at most the index
-// applied, but never below its durable index.
+// messages that waited for them are not sent. Later writes are lost. The state machine reverts to the given applied
+// index or an earlier one, but never below its durable index.
 func (c *Cluster) Crash(id raft.NodeID, kept int, applied raft.Index) {
 	n := c.Node(id)
 	if !n.Up() {

@@ -62,7 +62,7 @@ func (n *Node) Writes() int { return len(n.server.Disk.Writes) }
 // Unreported reports whether a durable write has not been reported to the core yet.
 func (n *Node) Unreported() bool { return n.Up() && n.persisted > n.reported }
 
-// Applies returns the number of pending applies that can be processed now.
+// Applies returns the number of pending batches of entries that can be applied now.
 func (n *Node) Applies() int {
 	jobs, count := n.server.Jobs, 0
 	for count < len(jobs) && jobs[count].Restore == nil {

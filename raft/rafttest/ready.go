@@ -8,7 +8,7 @@ import (
 // settleRoundsMax is the number of rounds after which Settle reports a livelock.
 const settleRoundsMax = 10_000
 
-// after collects a core's pending work after a call, and runs the checker.
+// after must follow each call to a node's core. It collects the core's pending work and runs the checker.
 func (c *Cluster) after(n *Node) {
 	if !n.Up() || n.held {
 		return
@@ -56,7 +56,7 @@ func (c *Cluster) send(from *simworld.Node, m *raft.Message) {
 	c.net.send(*m)
 }
 
-// Settle delivers, persists, applies and fetches everything until nothing is left to do without a tick.
+// Settle delivers messages, persists writes and completes all other pending work, until only a tick could cause more.
 func (c *Cluster) Settle() {
 	for range settleRoundsMax {
 		if !c.settleOnce() {

@@ -88,7 +88,7 @@ func (c *Cluster) StepDown(id raft.NodeID) {
 	}
 }
 
-// Disconnected tells the node id that its connections to the node from broke.
+// Disconnected tells the first node that its connections to the second node broke.
 func (c *Cluster) Disconnected(id, from raft.NodeID) {
 	if n := c.Node(id); n.Up() {
 		c.tracef("%d  is disconnected from %d", id, from)

@@ -53,7 +53,7 @@ import (
 // A FILTER is any of A>B, A>, >B, the kind of a message, and "oldest" or "newest" for one message only.
 // Committed entries are applied at once. See describeNode for the log format in status lines.
 type Script struct {
-	// Chronicle, if not nil, records the run for a diagram, with one row per line of do and per delivered message.
+	// Chronicle, if not nil, records the run for a diagram, with one row per command and per delivered message.
 	Chronicle *chronicle.Recorder
 
 	cluster *Cluster
@@ -171,8 +171,8 @@ func (s *Script) nodeCommand(command string, args []string) error {
 	return nil
 }
 
-// packets calls the function do for each packet in flight that matches the filter. keeps is set if the function leaves
-// its packet in flight.
+// packets calls the given function for each packet in flight that matches the filter. keeps is set if the function
+// leaves its packet in flight.
 func (s *Script) packets(args []string, do func(int), keeps bool) error {
 	f, err := newFilter(args)
 	if err != nil {

@@ -127,7 +127,7 @@ func (n *Node) set(arg string) error {
 	return nil
 }
 
-// parseChanges reads "add=4 promote=4 demote=3 remove=2 priority=2:5 name=7".
+// parseChanges parses membership changes, such as "add=4 promote=4 demote=3 remove=2 priority=2:5 name=7".
 func parseChanges(words []string) ([]raft.Change, error) {
 	kinds := map[string]raft.ChangeKind{
 		"add": raft.AddLearner, "promote": raft.Promote, "demote": raft.Demote, "remove": raft.Remove,

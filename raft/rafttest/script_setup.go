@@ -129,7 +129,7 @@ func parseNode(word string) (raft.NodeID, error) {
 	return raft.NodeID(n), err
 }
 
-// links calls do for each link in the arguments: A>B, or N for all links of N.
+// links calls the given function for each link in the arguments: A>B, or N for all links of N.
 func (s *Script) links(args []string, do func(from, to raft.NodeID)) error {
 	if len(args) != 1 {
 		return fmt.Errorf("want one A>B or N, got %q", args)

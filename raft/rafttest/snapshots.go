@@ -5,8 +5,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// ReadChunk completes a node's oldest pending chunk read, or fails it if err is not nil. A request for the first chunk
-// creates a new snapshot if the previous one is too old.
+// ReadChunk completes a node's oldest pending read of a snapshot chunk, or fails it if err is not nil. A request for
+// the first chunk creates a new snapshot if the previous one is too old.
 func (c *Cluster) ReadChunk(id raft.NodeID, err error) {
 	n := c.Node(id)
 	if len(n.reading) == 0 {
@@ -16,7 +16,7 @@ func (c *Cluster) ReadChunk(id raft.NodeID, err error) {
 	c.after(n)
 }
 
-// StoreChunk completes a node's oldest pending chunk store, or fails it if err is not nil.
+// StoreChunk completes a node's oldest pending write of a snapshot chunk, or fails it if err is not nil.
 func (c *Cluster) StoreChunk(id raft.NodeID, err error) {
 	n := c.Node(id)
 	if len(n.storing) == 0 {

@@ -9,22 +9,22 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// applyTask is one task for the applier. Exactly one group of fields is set.
+// applyTask is one task for the applier goroutine. Exactly one group of fields is set.
 type applyTask struct {
-	// A range to apply, and the proposals that wait for its entries, in index order.
+	// A range of entries to apply, and the proposals that wait for them, in index order.
 	apply   raft.Apply
 	waiting []*Proposal
 	// Reads to serve once readIndex is applied.
 	reads     []*Read
 	readIndex raft.Index
-	// A request for a view.
+	// A request for a snapshot view of the state machine.
 	view viewFunc
 	// A snapshot to restore.
 	install *install
 }
 
-// viewFunc receives a view of the state machine and the last entry in it, or an error. It is called exactly once, and
-// must not block.
+// viewFunc receives a snapshot view of the state machine and the last entry in it, or an error. It is called exactly
+// once, and must not block.
 type viewFunc func(view raft.View, last raft.EntryID, err error)
 
 // readBytesMax bounds one read of the log for applying or for a slow follower.
@@ -39,7 +39,7 @@ type applier struct {
 	results [][]byte    // reused buffer
 }
 
-// run applies committed entries in batches and completes their proposals in one pass each.
+// run applies committed entries in batches, and completes the proposals of each batch.
 func (a *applier) run() {
 	defer func() { a.completeAll(a.reads, raft.ErrClosed) }()
 	for tasks := range a.applies.batches() {

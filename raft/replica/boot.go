@@ -67,7 +67,7 @@ func (r *Replica) boot(cfg raft.Config) (booted, error) {
 // scan reads the log in one pass and collects the core's boot state.
 type scan struct {
 	state   raft.LogState
-	from    raft.Index // the tail starts after this index
+	from    raft.Index // the core keeps the entries after this index in memory
 	applied raft.Index
 
 	tail           raft.Span // (from, state.Last]

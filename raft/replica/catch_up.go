@@ -10,16 +10,17 @@ import (
 // catchUpSilence is how long a leader keeps the snapshot and the log for a follower that does not answer.
 const catchUpSilence = 10 * time.Second
 
-// catchUpEntriesMax limits the applied entries retained for a catch-up if Options.LogBytesMax is unbounded.
+// catchUpEntriesMax limits the applied entries retained for a lagging follower if Options.LogBytesMax is unbounded.
 const catchUpEntriesMax = 1 << 20
 
-// catchUp is a leader's record of a follower that catches up by snapshot. The catch-up lasts from the request for the
-// first chunk until the follower has also received the entries appended during the transfer. Compactions retain those
-// entries, unless the log would exceed its budget (or catchUpEntriesMax, if it has none) or disk space runs low.
+// catchUp is a leader's record of a follower that catches up by snapshot. A catch-up starts when the core requests the
+// first chunk. It ends when the follower has both the snapshot and the entries appended during the transfer.
+// Compactions retain those entries, unless disk space runs low or the log would exceed Options.LogBytesMax (or
+// catchUpEntriesMax, if that is unbounded).
 type catchUp struct {
 	term     raft.Term
 	needs    raft.Index // the follower needs the entries after this index
-	sending  bool       // the snapshot goroutine holds a view or a file for the follower
+	sending  bool       // a snapshot stream or file is open for the follower
 	estimate uint64     // estimated size of the snapshot
 	heardAt  time.Duration
 }
@@ -78,8 +79,8 @@ func (l *loop) tickCatchUps() {
 	})
 }
 
-// installed reports whether the follower has installed the snapshot. Streams alone is not enough: the core also stops
-// streaming to a follower that is silent for an election timeout, and that transfer may resume.
+// installed reports whether the follower has installed the snapshot. It also checks the match index, because the core
+// suspends the transfer to a follower that is silent for an election timeout, and that transfer may resume.
 func (c *catchUp) installed(p *raft.PeerStatus) bool { return !p.Streams() && p.Match >= c.needs }
 
 // advanceCatchUp updates c from the follower's progress, and reports whether the catch-up has ended or failed.
@@ -88,7 +89,8 @@ func (l *loop) advanceCatchUp(c *catchUp, p *raft.PeerStatus) (over bool) {
 		c.heardAt = l.turned
 	}
 	c.needs = max(c.needs, p.Match)
-	// Regular compactions already retain the entries for a follower that is less than one compaction period behind.
+	// Regular compactions already retain the entries for a follower that lags by at most the shortest compaction interval,
+	// which is 1/shortPeriods of the configured threshold.
 	caughtUp := c.installed(p) && l.size.bytesAfter(p.Match) <= l.trigger.max.bytes/shortPeriods &&
 		int(l.core.LastIndex()-p.Match) <= l.trigger.max.entries/shortPeriods
 	return caughtUp || c.needs < l.core.FirstIndex() || p.Lost || l.turned-c.heardAt >= catchUpSilence ||

@@ -10,12 +10,12 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// compaction is a log compaction (§7) in progress. Only one runs at a time, in these steps:
+// compaction is a log compaction (§7) in progress. Only one runs at a time. It passes through four goroutines:
 //
-//	applier     takes a view of the state machine
-//	compactor   persists the view
-//	loop        chooses the compaction index and compacts the core's log
-//	writer      compacts the stored log
+//	applier      takes a snapshot view of the state machine
+//	compactor    persists the view
+//	event loop   chooses the compaction index and compacts the core's log
+//	writer       compacts the stored log
 type compaction struct {
 	view      raft.View
 	state     raft.EntryID // last entry in the persisted state
@@ -153,7 +153,8 @@ func (l *loop) compact(c *compaction) {
 		}
 	}
 	var some bool
-	// compactTo accounted for the catch-ups, but a new one may have started while the compactor read the term.
+	// The compaction index allows for followers that are catching up by snapshot, but another follower may have started to
+	// do so while the compactor read the term.
 	if c.force || l.keptForCatchUps(c.upto.Index) == c.upto.Index {
 		c.snapshot, some = l.core.ForceCompact(c.upto)
 	}
@@ -186,7 +187,7 @@ func (l *loop) compactTo(c *compaction) raft.Index {
 			return min(index, least)
 		}
 		has, margin := p.Match, raft.Index(0)
-		if has == 0 { // No reply in this term. A former leader's log ends near the start of this term.
+		if has == 0 { // No reply in this term. If it is a former leader, its log ends near the start of this term.
 			has, margin = p.Next-1, c.keep
 		}
 		if has >= least {

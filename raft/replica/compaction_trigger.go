@@ -13,7 +13,7 @@ type compactionTrigger struct {
 	off       bool
 	max       logSize
 	keep      int
-	remaining float64 // fraction of the first period that this server waits; see [stagger.Share]
+	remaining float64 // fraction of the first period after which this server compacts; see [stagger.Share]
 }
 
 const (

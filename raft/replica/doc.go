@@ -4,17 +4,11 @@
 // Most programs should use package server, which also locks the data directory and rejects wiped or rolled-back nodes.
 // Its Config.OpenMachine accepts a custom Machine.
 //
-//	callers ──Propose──▶ ┌───────┐           ┌────────┐ sync ┌─────┐
-//	        ──Read─────▶ │ inbox │──▶ loop ──▶ writer │─────▶│ Log │
-//	Transport ─messages─▶└───────┘    │  │   └────────┘      └─────┘
-//	     ▲                  ▲  ▲      │  │        │ votes, acknowledgements
-//	     │ AppendEntries    │  │      │  │        ▼
-//	     └──────────────────┼──┼──────┘  │     Transport
-//	                        │  │         │   ┌─────────┐      ┌─────────┐
-//	              synced ───┘  └ applied └───▶ applier │─────▶│ Machine │
-//	                                         └─────────┘      └─────────┘
+//	callers (Propose, Read) ──▶ ┌───────┐    ┌──────┐──▶ Transport (AppendEntries, heartbeats)
+//	Transport (messages) ─────▶ │ inbox │───▶│ loop │──▶ writer ──▶ Log, then Transport (votes, acknowledgements)
+//	writer, applier (results) ▶ └───────┘    └──────┘──▶ applier ─▶ Machine
 //
-// One goroutine, the loop, owns the core, and only the loop produces replies to peers. It passes all queued events to
+// One goroutine, the event loop, owns the core and produces all replies to peers. It passes all queued events to
 // the core as one batch, and processes the resulting Ready. If requests are queued, a leader first yields the CPU
 // so that more can arrive. AppendEntries messages are sent at once. The other goroutines do the slow work:
 //

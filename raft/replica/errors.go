@@ -23,8 +23,8 @@ var (
 	ErrUnconfirmed = errors.New("read not confirmed in time")
 	// ErrRolledBack means that another leader overwrote a membership change. It definitely did not take effect.
 	ErrRolledBack = errors.New("membership change was rolled back")
-	// ErrNoMembers means that a former voter was started without the cluster's initial configuration, and its log was
-	// written by a version that did not store it.
+	// ErrNoMembers means that a server that was once a voter was started without the cluster's initial configuration, and
+	// its log was written by an older release that did not store that configuration.
 	ErrNoMembers = errors.New("the initial cluster membership is unknown")
 	// ErrNotTransferred means that the target of a leadership transfer did not become the leader.
 	ErrNotTransferred = errors.New("leadership was not transferred")

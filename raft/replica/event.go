@@ -20,7 +20,7 @@ const (
 	// EventDiskStall: a disk operation exceeded Options.DiskStallMax. The node cannot be the leader until the operation
 	// completes.
 	EventDiskStall EventKind = "disk_stall"
-	// EventDiskFull: the node is out of disk space or log budget and rejects commands.
+	// EventDiskFull: the disk is full or the log has reached Options.LogBytesMax, so the node rejects commands.
 	EventDiskFull EventKind = "disk_full"
 	// EventDiskRoom: space is available again.
 	EventDiskRoom EventKind = "disk_room"

@@ -4,14 +4,14 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// fetched is the result of a Fetch.
+// fetched is the result of a raft.Fetch request.
 type fetched struct {
 	fetch raft.Fetch
 	span  raft.Span
 	err   error
 }
 
-// runFetcher reads entries for slow followers from the log, concurrently with the loop.
+// runFetcher reads entries for slow followers from the log, concurrently with the event loop.
 func (r *Replica) runFetcher() {
 	for fetches := range r.fetches.batches() {
 		for _, f := range fetches {

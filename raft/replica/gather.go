@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// gathering decides when a leader's loop yields to other goroutines, to form larger batches. Many proposers often
+// gathering decides when a leader's event loop yields to other goroutines, to form larger batches. Many proposers often
 // become runnable together. The first one wakes the loop, and the Go scheduler runs the most recently woken goroutine
 // next, so without a yield the loop would take one proposal per iteration. A yield is short if the other goroutines are
 // proposers, but lasts whole time slices if they are CPU-bound. The loop therefore yields only if requests are queued,

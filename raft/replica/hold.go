@@ -4,11 +4,11 @@ import "time"
 
 // hold delays new requests until the replication or heartbeat round in flight completes, as Nagle's algorithm delays
 // small segments. This produces larger batches under load, when CPU time is the bottleneck. No timer is needed, because
-// the end of the round, the next request and the next tick each wake the loop. See Options.HoldMax.
+// the end of the round, the next request and the next tick each wake the event loop. See Options.HoldMax.
 type hold struct {
 	max time.Duration // maximum delay; 0 disables holding
 
-	// Only one round is timed at once. A round is identified by an increasing number: a log index or a read token.
+	// Only one round is timed at a time. A round is identified by an increasing number: a log index or a read token.
 	timing bool
 	end    uint64
 	began  time.Duration
@@ -19,7 +19,7 @@ type hold struct {
 // little.
 const holdRequestsMin = 16
 
-// begin starts timing the round identified by end, unless another round is being timed.
+// begin starts timing the round with the given number, unless another round is being timed.
 func (h *hold) begin(end uint64, now time.Duration) {
 	if !h.timing {
 		h.timing, h.end, h.began = true, end, now

@@ -7,8 +7,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// inbox queues work for the loop. Producers append under a lock and wake the loop. The loop drains the whole inbox at
-// once, so everything that arrives while it is busy forms one batch.
+// inbox queues work for the replica's event loop. Producers append under a lock and wake the loop. The loop drains the
+// whole inbox at once, so everything that arrives while it is busy forms one batch.
 type inbox struct {
 	entriesMax, bytesMax int
 	wake                 chan struct{} // capacity 1

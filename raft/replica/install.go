@@ -11,11 +11,12 @@ import (
 )
 
 // install is a received snapshot that is replacing the log and the state machine. It is already durable and is
-// discarded last, so the next start can redo an interrupted installation (see install_redo.go). The steps are:
+// discarded last, so the next start can redo an interrupted installation (see install_redo.go). Three goroutines act in
+// turn:
 //
 //	writer               resets the log to start after the snapshot
-//	applier              restores the state machine from it
-//	snapshot goroutine   discards it
+//	applier              restores the state machine from the snapshot
+//	snapshot goroutine   discards the snapshot
 type install struct {
 	snapshot raft.Snapshot
 	logged   chan struct{} // closed by the writer
@@ -38,7 +39,7 @@ func (l *loop) handOverInstall() *install {
 	in := &install{snapshot: *l.ready.Restore, logged: make(chan struct{})}
 	l.received = raft.EntryID{}
 	l.size.truncate(0)
-	refuse(l.pending, ErrUnknown) // the snapshot replaces their entries
+	refuse(l.pending, ErrUnknown) // the snapshot replaces the entries of these proposals
 	l.pending, l.pendingBytes = emptied(l.pending), 0
 	l.handOverApply(applyTask{install: in})
 	return in

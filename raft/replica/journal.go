@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// proposedResolution is the maximum time between proposals of one batch that share a telemetry mark.
+// proposedResolution is the maximum time between two proposals of one batch that are recorded as one telemetry.Mark.
 const proposedResolution = 100 * time.Microsecond
 
 // journal records the commit stages of every batch for Options.Telemetry. The tracer, in contrast, follows a fixed
@@ -17,15 +17,15 @@ type journal struct {
 	origin time.Duration // Replica.started on the recorder's clock
 }
 
-// mark records that the entries up to last passed a stage. The times are on the replica's clock.
+// mark records that all entries up to the given one have passed a commit stage. The times are on the replica's clock.
 func (j journal) mark(kind telemetry.Kind, peer raft.NodeID, last raft.EntryID, at, until time.Duration) {
 	j.Add(kind, uint64(peer), telemetry.Mark{
 		Term: uint64(last.Term), Index: uint64(last.Index), At: j.origin + at, Until: j.origin + until,
 	})
 }
 
-// journalBatch records the proposals that the core has just accepted. held is the number of leading proposals that a
-// limit excluded from an earlier batch.
+// journalBatch records the proposals that the core has just accepted. held is the number of proposals, at the start of
+// the batch, that did not fit into an earlier batch.
 func (l *loop) journalBatch(taken []*Proposal, held int) {
 	if !l.journal.Active() || len(taken) == 0 {
 		return

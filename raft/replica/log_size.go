@@ -112,7 +112,7 @@ func (s logSize) reaches(limit logSize) bool {
 	return s.entries >= limit.entries || s.bytes >= limit.bytes
 }
 
-// times returns s multiplied by the factor part.
+// times returns s multiplied by the given factor.
 func (s logSize) times(part float64) logSize {
 	return logSize{entries: int(part * float64(s.entries)), bytes: int(part * float64(s.bytes))}
 }

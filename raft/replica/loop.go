@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// loop is the only goroutine that calls the core.
+// loop is the replica's event loop, and the only goroutine that calls the Raft core.
 type loop struct {
 	*Replica
 	core *raft.Core
@@ -27,7 +27,7 @@ type loop struct {
 
 	appliedIndex raft.Index // last index that the applier reported as applied
 	asked        []readBatch
-	waiting      []*Read // reads waiting for a slot in asked
+	waiting      []*Read // reads not yet submitted to the core
 	unanswered   []*Read // reads that were rejected or timed out; retried at the next tick
 	lastToken    uint64
 
@@ -36,7 +36,7 @@ type loop struct {
 
 	changes     []*changeWait
 	transfers   []*transferWait
-	successorBy time.Duration // deadline until which proposals wait for the transfer target to win
+	successorBy time.Duration // proposals wait until this time for the transfer target to be elected
 
 	received raft.EntryID // fully stored snapshot that is neither installed nor discarded yet
 
@@ -158,7 +158,7 @@ func (l *loop) pay() {
 	for _, answer := range l.ready.Reads {
 		l.takeRead(answer)
 	}
-	l.ask() // submit the reads that were waiting for a slot
+	l.ask() // submit the reads that were waiting for an earlier ReadIndex request to complete
 }
 
 // encode encodes each span once, for the log and for all messages that carry exactly that span.

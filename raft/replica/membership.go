@@ -35,7 +35,7 @@ func (r *Replica) ChangeConfig(ctx context.Context, changes []raft.Change) error
 // errStopped is the error for a call whose outcome is unknown because the replica stopped.
 func errStopped() error { return fmt.Errorf("%w: %w", ErrUnknown, raft.ErrClosed) }
 
-// await waits for the loop to send a result on done.
+// await waits for the event loop to send a result on done.
 func (r *Replica) await(ctx context.Context, done <-chan error) error {
 	select {
 	case err := <-done:

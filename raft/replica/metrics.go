@@ -81,11 +81,11 @@ type Metrics struct {
 	Proposals       uint64 // accepted from callers
 	ProposalsBusy   uint64 // rejected with ErrBusy
 	ProposalsNoRoom uint64 // rejected with ErrDiskFull
-	Batches         uint64 // loop iterations that took proposals
+	Batches         uint64 // event loop iterations that accepted proposals
 	MessagesIn      uint64
 	MessagesOut     uint64
 	MessagesDropped uint64 // dropped at a full transport queue or inbox
-	MessagesNoRoom  uint64 // dropped for lack of disk space or log budget
+	MessagesNoRoom  uint64 // dropped because the disk or the log was full
 	MessagesInvalid uint64 // dropped as protocol violations
 	AppliedEntries  uint64
 	Elections       uint64 // campaigns started

@@ -2,7 +2,7 @@ package replica
 
 import "github.com/raftmark/raftmark/raft"
 
-// seen is the role state last reported to the observer.
+// seen is the role, term and leader last reported to Options.Observe.
 type seen struct {
 	role          raft.Role
 	term          raft.Term
@@ -10,7 +10,7 @@ type seen struct {
 	termCommitted bool
 }
 
-// members is the configuration last reported to the observer.
+// members is the configuration last reported to Options.Observe.
 type members struct {
 	configuration raft.Configuration
 	index         raft.Index
@@ -49,7 +49,7 @@ func (l *loop) reportRole(now seen) {
 }
 
 // observePeers reports connection events, and tells the core when the last connection to a peer breaks. Losing one of
-// several connections is not reported to the core, because one lane can time out while the others are healthy.
+// several connections is not reported to the core, because one connection can time out while the others are healthy.
 func (l *loop) observePeers() {
 	for _, p := range l.work.peers {
 		kind := EventPeerDown

@@ -30,8 +30,9 @@ type Options struct {
 	Machine   Machine
 	Snapshots Snapshots
 
-	// EncodeSnapshot, if not nil, writes to out the bytes that Snapshots.Read would return after Snapshots.Create. A
-	// leader then sends each [StreamableView] without a file. Default: every snapshot goes through Snapshots.Create.
+	// EncodeSnapshot, if not nil, encodes a snapshot into out. It must produce the bytes that Snapshots.Read would return
+	// after Snapshots.Create. A leader then sends each [StreamableView] without a file. Default: every snapshot goes
+	// through Snapshots.Create.
 	EncodeSnapshot func(out io.Writer, s raft.Snapshot, stream func(write func([]byte) error) error) error
 	// SpareDiskBytes, if not nil, returns how many bytes a snapshot may still write before disk space is low
 	// ([Replica.SetDisk]). It is called for each chunk. A follower rejects a snapshot that does not fit, and
@@ -51,9 +52,9 @@ type Options struct {
 	// state machine. DiskStallMax applies to it too. It is called on every tick, and must not block.
 	OldestDiskOperation func() time.Duration
 
-	// QueueEntriesMax and QueueBytesMax limit the proposals that wait for the loop and, separately, the inbound messages.
-	// At the limit, proposals fail with ErrBusy and messages are dropped. The same limits apply to proposals that wait to
-	// enter the log, and to those in the log that wait for the applier. Defaults 65536 and 64 MiB.
+	// QueueEntriesMax and QueueBytesMax limit the proposals that wait for the event loop and, separately, the inbound
+	// messages. At the limit, proposals fail with ErrBusy and messages are dropped. The same limits apply to proposals
+	// that wait to enter the log, and to those in the log that wait to be applied. Defaults 65536 and 64 MiB.
 	QueueEntriesMax, QueueBytesMax int
 	// HoldMax, if positive, delays new proposals and reads until the replication or heartbeat round in flight completes,
 	// so that batches are larger. It applies only while at least 16 requests are in flight and a round takes less than
@@ -93,9 +94,10 @@ type Options struct {
 	// with the first trace. Default 8192, which covers the last 131072 commands; at most TraceKeptLimit.
 	TraceKeptMax int
 
-	// Telemetry is set by package server, for raftmark explain. Other callers leave it zero.
+	// Telemetry is set by package server to collect data for "raftmark explain". Other callers leave it zero.
 	Telemetry Telemetry
-	// Procs is set by package server, for a node that shares CPUs. Other callers leave it zero.
+	// Procs lets background work raise GOMAXPROCS on a node that shares CPUs. Package server sets it; other callers leave
+	// it zero.
 	Procs Procs
 
 	// Logger receives lifecycle events; nil discards them. It is called through a bounded queue, so its handler may block.

@@ -40,9 +40,9 @@ type Log interface {
 	Close() error
 }
 
-// Transport carries messages between servers. It may drop, delay, duplicate, and reorder across reconnects;
-// it never corrupts, and never delivers a message whose From is not the peer that sent it. Messages of one
-// lane of one connection arrive in order.
+// Transport carries messages between servers. It may drop, delay and duplicate messages, and reorder them across
+// reconnects. It never corrupts a message, and never delivers one whose From is not the peer that sent it. Messages on
+// the same lane (an independent stream to a peer) and connection arrive in order.
 type Transport interface {
 	// Start starts listening, connecting and delivering. Both callbacks are called concurrently from the transport's
 	// goroutines; they must not block or call Close. A delivered span's data may alias a receive buffer that the transport
@@ -55,7 +55,7 @@ type Transport interface {
 	Close() error
 }
 
-// Machine is the replicated state machine (§2). One goroutine calls it; its views may be used concurrently.
+// Machine is the replicated state machine (§2). One goroutine calls it; its snapshot views may be used concurrently.
 type Machine interface {
 	// Applied returns the index of the last applied entry, or 0 for a new state machine.
 	Applied() (raft.Index, error)
@@ -94,14 +94,14 @@ type WriteBackMachine interface {
 //	DropIncoming() error   removes a partly received snapshot; called when it is abandoned or does not fit
 //	Staging() bool         reports that installing a received snapshot needs no further disk space
 type Snapshots interface {
-	// Create writes the snapshot s from the bytes that stream passes to its write function. It replaces the previously
-	// created snapshot, even if that is being read. The result need not survive a crash. If stream fails, no part of the
-	// new snapshot is visible, and the previous one may be gone.
+	// Create writes the snapshot s from the bytes that the function stream produces. It replaces the previously created
+	// snapshot, even if that is being read. The result need not survive a crash. If stream fails, no part of the new
+	// snapshot is visible, and the previous one may be gone.
 	Create(s raft.Snapshot, stream func(write func([]byte) error) error) error
 	// Created returns the metadata of the created snapshot, or false if there is none.
 	Created() (raft.Snapshot, bool)
 	// Read returns at most bytesMax bytes of the created snapshot, starting at offset. The error wraps raft.ErrOutOfRange
-	// if the argument of is not the snapshot's last entry, or if offset is beyond the snapshot's end.
+	// if the snapshot does not end at the given entry, or if offset is beyond the snapshot's end.
 	Read(of raft.EntryID, offset uint64, bytesMax int) (raft.Chunk, error)
 
 	// Store appends a chunk to the incoming snapshot; Offset 0 restarts it. With Done, it verifies the length and checksum

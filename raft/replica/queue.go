@@ -32,7 +32,8 @@ func (q *queue[T]) put(item T) bool {
 	return true
 }
 
-// take waits for items and swaps them with the buffer spare. It returns false if the queue is closed.
+// take waits for items and returns them all. It reuses spare as the queue's next buffer. It returns false if the queue
+// is closed.
 func (q *queue[T]) take(spare []T) ([]T, bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()

@@ -61,7 +61,7 @@ type Replica struct {
 	readsMax       int64
 	readTimeout    time.Duration
 
-	stop    chan struct{} // closed to stop the loop
+	stop    chan struct{} // closed to stop the event loop
 	done    chan struct{} // closed when shutdown is complete
 	running sync.WaitGroup
 	failed  sync.Once
@@ -157,8 +157,8 @@ func (r *Replica) Status() raft.Status {
 	return r.last
 }
 
-// command runs the function do on the loop before the next Ready. An error means that the replica is stopping: the
-// function either did not run (raft.ErrClosed) or may have run (ErrUnknown). Callers block, which bounds the queued
+// command runs the given function on the event loop before the next Ready. An error means that the replica is stopping:
+// the function either did not run (raft.ErrClosed) or may have run (ErrUnknown). Callers block, which bounds the queued
 // commands.
 func (r *Replica) command(do func(*loop)) error {
 	done := make(chan struct{})

@@ -84,7 +84,7 @@ func (s *snapshotReceiver) store(t *snapshotTask) error {
 func (s *snapshotReceiver) checkSpace(t *snapshotTask) error {
 	chunk := &t.store.Chunk
 	if known := s.shortage.Load(); known != nil && (chunk.Offset > 0 || s.clock() < known.retryAt) {
-		return known.err // the chunk was already in flight, or the leader ignores the disk-full flag
+		return known.err // the chunk was already in flight, or the leader ignores this server's disk-full status
 	}
 	need := chunk.Offset + uint64(len(chunk.Data))
 	if !chunk.Done {
@@ -101,7 +101,7 @@ func (s *snapshotReceiver) checkSpace(t *snapshotTask) error {
 	err := fmt.Errorf("%w: the leader's snapshot needs at least %d bytes of disk space, and %d are available above the "+
 		"reserve; free space or enlarge the disk", ErrDiskFull, need, spare+chunk.Offset)
 	if chunk.Offset > 0 {
-		need += need / 4 // the true size is unknown; deleting the partial file must not end the shortage
+		need += need / 4 // the true size is unknown; the margin keeps deleting the partial file from clearing the shortage
 	}
 	s.shortage.Store(&shortage{
 		err: err, need: need, commit: t.commit,

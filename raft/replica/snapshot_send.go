@@ -48,7 +48,8 @@ func (s *snapshotSender) read(want *raft.ReadChunk) (chunk raft.Chunk, estimate 
 }
 
 // begin selects the snapshot to send to a follower. It reuses the follower's interrupted stream or the existing
-// snapshot file, if the log still has the entries that follow it. Otherwise it takes a new view.
+// snapshot file, if the log still has the entries that follow that snapshot. Otherwise it takes a new snapshot view of
+// the state machine.
 func (s *snapshotSender) begin(want *raft.ReadChunk) (raft.Snapshot, error) {
 	if stream := s.sources[want.To]; stream != nil && stream.err == nil && stream.name.Last.Index >= want.NotBelow {
 		return stream.name, nil
@@ -83,7 +84,7 @@ func (s *snapshotSender) begin(want *raft.ReadChunk) (raft.Snapshot, error) {
 // createFile writes view to the snapshot file. It fails if the file would use the disk's reserved space.
 func (s *snapshotSender) createFile(view raft.View, name raft.Snapshot) error {
 	const measureEvery = 256 << 10
-	var written, measured uint64 // free space has been checked for the first measured bytes
+	var written, measured uint64 // bytes written, and bytes for which free space has been checked
 	s.snapshots.mu.Lock()
 	defer s.snapshots.mu.Unlock()
 	err := s.snapshots.port.Create(name, func(write func([]byte) error) error {

@@ -11,9 +11,10 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// StreamableView is a view that a leader may send to a follower directly, without a file (Options.EncodeSnapshot). The
-// view then stays open for the whole transfer, and the write function passed to Stream blocks while the follower is
-// slow. The state machine must keep applying entries and creating other views during that time.
+// StreamableView is a snapshot view of the state machine that a leader may send to a follower directly, without a file
+// (see Options.EncodeSnapshot). The view then stays open for the whole transfer, and the write function passed to
+// Stream blocks while the follower is slow. The state machine must keep applying entries and creating other views
+// during that time.
 type StreamableView interface {
 	raft.View
 	// EstimateStreamBytes returns the approximate size of the stream. A follower with less disk space refuses the
@@ -35,7 +36,7 @@ type snapshotStream struct {
 	head   []byte // the first s.keep bytes of the stream
 	window []byte // the most recent bytes; append-only, because chunks alias it
 	start  uint64 // offset of window[0]
-	keep   uint64 // bytes that window retains before the last offset read
+	keep   uint64 // how many bytes to retain before the last offset read
 }
 
 // yieldWriter passes each write to the consumer of a coroutine.

@@ -16,7 +16,7 @@ type snapshotFiles struct {
 	stores atomic.Int32 // chunks waiting to be stored; they take priority over creating a snapshot
 }
 
-// snapshotTask is one task for the snapshot goroutine. The core's window bounds the number of chunk tasks.
+// snapshotTask is one task for the snapshot goroutine. The core's flow control bounds the number of chunk tasks.
 type snapshotTask struct {
 	read    *raft.ReadChunk
 	release raft.NodeID // a follower that needs no more chunks
@@ -62,14 +62,14 @@ type announced struct {
 	bytes uint64
 }
 
-// runSnapshots reads, creates and stores snapshots, concurrently with the loop.
+// runSnapshots reads, creates and stores snapshots, concurrently with the event loop.
 func (r *Replica) runSnapshots(sender *snapshotSender, receiver *snapshotReceiver) {
 	for tasks := range r.snapshotTasks.batches() {
 		for i := range tasks {
 			r.doSnapshot(&tasks[i], sender, receiver)
 		}
 	}
-	for follower := range sender.sources { // Machine.Close blocks until all views are closed
+	for follower := range sender.sources { // Machine.Close blocks until all snapshot views are closed
 		sender.closeStream(follower)
 	}
 }

@@ -17,12 +17,12 @@ type Disk struct {
 	FreeBytes, ReserveBytes uint64
 }
 
-// space is the state for handling a nearly full disk or a log that exceeds its budget. A server in either condition
-// accepts no commands. It rejects proposals before appending them, drops the leader's entries and snapshots as a lossy
-// transport would, and sets Reject in its heartbeat replies, which the core ignores. Votes, heartbeats and reads
-// continue, and the log is compacted regardless of followers. A leader that is out of space transfers leadership if the
-// cluster can continue without it. A leader that has space rejects proposals while too few followers have space to form
-// a quorum.
+// space is the state for handling a nearly full disk or a log that exceeds its budget (Options.LogBytesMax). A server
+// in either condition accepts no commands. It rejects proposals before appending them, drops the leader's entries and
+// snapshots as a lossy transport would, and sets Reject in its heartbeat replies, which the core ignores. Votes,
+// heartbeats and reads continue, and the log is compacted regardless of followers. A leader that is out of space
+// transfers leadership if the cluster can continue without it. A leader that has space rejects proposals while too few
+// followers have space to form a quorum.
 type space struct {
 	disk Disk
 	over bool  // the log exceeded its budget and is not yet well below it
@@ -31,7 +31,7 @@ type space struct {
 	// Leader state.
 	refusal error // why proposals are rejected, or nil
 	term    raft.Term
-	full    map[raft.NodeID]bool // whether each member is out of space, from its last reply in term
+	full    map[raft.NodeID]bool // whether each member is out of space, per its last reply in this term
 	deletes map[raft.NodeID]bool // whether each member accepts commands that free space
 
 	refused     raft.Term     // term of the last leader whose entries were dropped
@@ -57,7 +57,7 @@ const (
 	// 1/gracePart of the disk reserve, or of the log budget, is set aside for commands that were in flight when space ran
 	// out.
 	gracePart = 8
-	// keepForRoomBytes limits the entries that a compaction to free space retains for slightly lagging followers.
+	// keepForRoomBytes limits the entries retained for slightly lagging followers when the log is compacted to free space.
 	keepForRoomBytes = 16 << 20
 )
 
@@ -372,8 +372,8 @@ func (l *loop) noRoomAtQuorum() error {
 	return fmt.Errorf("%w: nodes %v are out of space, and there is no quorum without them", ErrDiskFull, full)
 }
 
-// majority reports whether the predicate can is true for a majority of the voters, or for both majorities if c is joint
-// (§6).
+// majority reports whether the given predicate is true for a majority of the voters, or for both majorities if c is
+// joint (§6).
 func majority(c raft.Configuration, can func(raft.NodeID) bool) bool {
 	count := func(votes func(*raft.Member) bool) quorum.Result {
 		yes, voters := 0, 0

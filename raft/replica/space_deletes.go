@@ -15,7 +15,8 @@ const (
 	deletesInFlightPart = 12
 )
 
-// hasSpaceForDeletes reports whether 1/part of the reserve is free, and the log is not far above its budget.
+// hasSpaceForDeletes reports whether 1/part of the disk reserve is free, and the log is not far above
+// Options.LogBytesMax.
 func (l *loop) hasSpaceForDeletes(part uint64) bool {
 	d := &l.space.disk
 	return l.freesSpace != nil && (!d.Low || d.FreeBytes >= d.ReserveBytes/part) && !l.farOverBudget()

@@ -14,15 +14,15 @@ const NotSeen time.Duration = -1
 // stage is NotSeen if it has not happened yet or does not apply to this server. All servers sample the same entries, so
 // their traces can be joined by ID.
 //
-//	leader    Proposed ─▶ Batched ─▶ Appended ─┬─▶ Writing ─▶ Durable ──────────────┬─▶ Committed ─▶ Applied ─▶ Answered
-//	                                           └─▶ Sent (to each peer)  Acked (by it) ┘
-//	follower                                        Received ─▶ Writing ─▶ Durable
+//	leader    Proposed ─▶ Batched ─▶ Appended ─┬─▶ Writing ─▶ Durable ───────┬─▶ Committed ─▶ Applied ─▶ Answered
+//	                                           └─▶ Sent ─▶ Acked (per peer) ─┘
+//	follower  Received ─▶ Writing ─▶ Durable
 type Trace struct {
 	ID raft.EntryID
 
 	// Stages on the server that received the proposal.
 	Proposed time.Duration // Propose was called
-	Batched  time.Duration // the loop passed the proposal to the core
+	Batched  time.Duration // the event loop passed the proposal to the core
 	Appended time.Duration // the entry was appended and encoded, but not yet written or sent
 	Answered time.Duration // the proposal's Done callback returned
 	Peers    []TracePeer   // the followers that the entry was sent to
@@ -45,7 +45,8 @@ type TracePeer struct {
 	ID    raft.NodeID
 	Sent  time.Duration // the first message with the entry was passed to the transport
 	Acked time.Duration // the follower's acknowledgement was delivered
-	// Inflight is the number of unacknowledged, non-empty AppendEntries messages at the time Sent, including this one.
+	// Inflight is the number of unacknowledged, non-empty AppendEntries messages when the entry was sent, including the
+	// one that carried it.
 	Inflight int
 }
 

@@ -2,7 +2,7 @@ package replica
 
 import "github.com/raftmark/raftmark/raft"
 
-// traceListChunk is how many records are read per lock acquisition. The loop and the transport share that lock.
+// traceListChunk is how many records are read per lock acquisition. The event loop and the transport share that lock.
 const traceListChunk = 128
 
 // count returns how many traces are kept.
@@ -21,9 +21,9 @@ func (t *tracer) list() (list []Trace, after raft.Index) {
 	return list, after
 }
 
-// more appends up to traceListChunk traces to list, starting at the ring position at. It returns the next position and
-// whether the list is complete. If that position has been overwritten, the list restarts from the oldest record. Traces
-// whose entries were replaced since the previous call are dropped.
+// more appends up to traceListChunk traces to list, starting at the given position in the ring buffer. It returns the
+// next position and whether the list is complete. If the given position has been overwritten, the list restarts from
+// the oldest record. Traces whose entries were replaced since the previous call are dropped.
 func (t *tracer) more(list []Trace, after raft.Index, at uint64) (_ []Trace, _ raft.Index, next uint64, done bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -133,7 +133,7 @@ func (t *tracer) above(index raft.Index) uint64 {
 	return at
 }
 
-// cut drops the records from position at on, and rewinds the cursors. The caller holds the lock.
+// cut drops the record at the given position and all later ones, and rewinds the cursors. The caller holds the lock.
 func (t *tracer) cut(at uint64) {
 	t.head = at
 	for i := range t.steps {
@@ -145,8 +145,8 @@ func (t *tracer) cut(at uint64) {
 	}
 }
 
-// stored drops the records of entries that spans overwrite. term is the current term; records from the leader of that
-// term or a later one are kept. The caller holds the lock.
+// stored drops the records of entries that the given spans overwrite. term is the current term; records from the leader
+// of that term or a later one are kept. The caller holds the lock.
 func (t *tracer) stored(spans []raft.Span, term raft.Term) {
 	least := leastIndex(spans)
 	stale := t.head

@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// tracedBatch records the proposals that the core accepted in this loop iteration.
+// tracedBatch records the proposals that the core accepted in this iteration of the event loop.
 func (l *loop) tracedBatch(taken []*Proposal) {
 	t := &l.tracer
 	if t.bound == 0 {

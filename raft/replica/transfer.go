@@ -16,9 +16,9 @@ type transferWait struct {
 	done chan error  // capacity 1
 }
 
-// Transfer transfers leadership to the voter to, and waits until that voter is the leader. If to is raft.None, the core
-// picks the target. Proposals are queued during the transfer. ErrNotTransferred means that a node other than the target
-// is the leader. If the error wraps ErrUnknown, the outcome is not known yet.
+// Transfer transfers leadership to the given voter, and waits until that voter is the leader. If the target is
+// raft.None, the core picks one. Proposals are queued during the transfer. ErrNotTransferred means that a node other
+// than the target is the leader. If the error wraps ErrUnknown, the outcome is not known yet.
 func (r *Replica) Transfer(ctx context.Context, to raft.NodeID) error {
 	w := &transferWait{to: to, done: make(chan error, 1)}
 	var err error

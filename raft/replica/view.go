@@ -8,9 +8,9 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// WithView calls the function use with a view of the state machine and the view's last entry, and closes the view
-// afterwards. Commands continue to be applied during the call. Call [Replica.ReadIndex] first if the view must contain
-// all acknowledged commands.
+// WithView calls the given function with a snapshot view of the state machine and the view's last entry, and closes the
+// view afterwards. Commands continue to be applied during the call. Call [Replica.ReadIndex] first if the view must
+// contain all acknowledged commands.
 //
 // The context passed to the function is canceled when ctx is canceled or the replica stops. The replica does not close
 // the state machine before the function has returned.
@@ -23,7 +23,7 @@ func (r *Replica) WithView(ctx context.Context, use func(context.Context, raft.V
 	answer := make(chan taken, 1)
 	r.handOverApply(applyTask{view: func(view raft.View, last raft.EntryID, err error) {
 		if err == nil {
-			r.running.Add(1) // safe: this runs on the applier, which keeps the counter above zero
+			r.running.Add(1) // safe: the applier goroutine runs this, and is itself counted in r.running
 		}
 		answer <- taken{view, last, err}
 	}})

@@ -43,8 +43,8 @@ func (r *Replica) runWriter() {
 	}
 }
 
-// mergeable returns how many leading tasks, at least one, can be merged into one write. An installation starts a new
-// write, so that it stays ordered after earlier tasks and before later ones.
+// mergeable returns how many leading tasks, at least one, can be merged into one write. A snapshot installation starts
+// a new write, so that it stays ordered after earlier tasks and before later ones.
 func mergeable(tasks []writeTask) int {
 	for i := 1; i < len(tasks); i++ {
 		if tasks[i].install != nil {
@@ -73,7 +73,7 @@ func (r *Replica) write(t *writeTask) error {
 	if t.write != 0 {
 		r.inbox.post(func(w *work) { w.synced = t.write })
 	}
-	if n := len(t.spans); n > 0 { // after the post: the core must see the write before a compaction that needs it
+	if n := len(t.spans); n > 0 { // notify the core first: it must see the write before a dependent compaction
 		r.durable.set(t.spans[n-1].LastIndex())
 	}
 	if t.compact != nil {
@@ -132,7 +132,7 @@ func (r *Replica) oldestWriteAge() time.Duration {
 // applyAge returns the duration of the state machine call in progress, or 0 if there is none.
 func (r *Replica) applyAge() time.Duration { return r.since(&r.applyBegan) }
 
-// since returns the time elapsed since began, or 0 if began is not set.
+// since returns the time elapsed since the given timestamp, or 0 if the timestamp is not set.
 func (r *Replica) since(began *atomic.Int64) time.Duration {
 	if at := began.Load(); at != 0 {
 		return r.clock() - time.Duration(at)
@@ -140,7 +140,7 @@ func (r *Replica) since(began *atomic.Int64) time.Duration {
 	return 0
 }
 
-// merge combines tasks into one write, in order. Only the first may have an install.
+// merge combines tasks into one write, in order. Only the first may install a snapshot.
 func (t *writeTask) merge(tasks []writeTask) {
 	clear(t.spans)
 	clear(t.sends)

@@ -12,7 +12,7 @@ type Class uint32
 
 // The classes.
 const (
-	Loss       Class = 1 << iota // messages are lost; in connection mode they are delayed instead
+	Loss       Class = 1 << iota // messages are lost; on reliable connections they are delayed instead
 	Duplicate                    // messages arrive twice
 	Replay                       // old messages arrive again, even after the receiver restarts
 	Tail                         // some messages take fifty times as long
@@ -34,7 +34,7 @@ const (
 	Compaction                   // logs are compacted, and lagging followers get snapshots
 	Lease                        // reads are served by lease
 	Damage                       // a disk loses the end of its log, which is detected at the next start
-	Hint                         // servers get disconnect hints, including false ones
+	Hint                         // servers are told that their connection to a peer broke, sometimes falsely
 	Settings                     // servers restart with different, sometimes wrong, settings
 	Name                         // a leader assigns the cluster ID
 	Silence                      // servers use the adaptive election timeout

@@ -56,7 +56,7 @@ type op struct {
 	call   time.Duration
 	back   time.Duration // when the operation returned
 	result outcome
-	got    int64 // value read, new count, or whether CAS wrote
+	got    int64 // value read, new counter value, or 1 if a CAS succeeded
 
 	session, seq uint64 // 0 without a session
 
@@ -229,7 +229,7 @@ func (w *world) ask(o *op) {
 	w.after(attemptTimeout<<min(attempt-1, 3), func() { w.timeout(o, attempt) })
 }
 
-// toServer runs the function do on a server after a network delay. A paused server runs it after resuming.
+// toServer runs the given function on a server after a network delay. A paused server runs it after resuming.
 func (w *world) toServer(n *node, do func()) {
 	delay := 50*time.Microsecond + expDuration(w.clients.rng, 100*time.Microsecond)
 	w.queue.Push(max(w.now+delay, n.frozen), event{kind: eventDo, node: n, do: do})

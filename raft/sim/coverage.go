@@ -45,7 +45,7 @@ func (c *Coverage) init(p *plan) {
 	}
 }
 
-// counter is one line of the coverage table. If needed is set, Missing reports a zero value.
+// counter is one line of the coverage table. If needed is set, Missing reports the counter when it is zero.
 type counter struct {
 	name   string
 	value  *uint64

@@ -13,7 +13,7 @@ type CrashMode uint8
 // The modes.
 const (
 	CrashBefore CrashMode = iota // no write survives
-	CrashTorn                    // the first half survives, and the next write is torn
+	CrashTorn                    // the first half of the writes survive, and the next write is torn
 	CrashAfter                   // all writes survive, but no acknowledgement is sent
 )
 
@@ -28,7 +28,7 @@ type CrashPoint struct {
 	All  bool
 }
 
-// String describes the point.
+// String describes the crash point.
 func (p CrashPoint) String() string {
 	who := "one server crashes"
 	if p.All {

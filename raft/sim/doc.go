@@ -2,12 +2,16 @@
 // simulated network, disks and clocks, in virtual time, on one goroutine, from one seed. It can find bugs, but it is
 // not a proof. The invariants I1 to I22 are listed in docs/explanation/testing.md.
 //
-//	            seed ──► plan: size, limits, fault classes
-//	                       │
-//	clients ──► server ────▼─── core ◄──► network        every event ──► checker: I1 to I22
-//	   │          disk, snapshots, machine, clock          │
-//	   ▼                                                   ▼
-//	history ──► linearizable?     one heap of events by (time, order) ──► coverage, trace, hash
+//	seed ──► plan: cluster size, limits, fault classes
+//	           │
+//	           ▼
+//	clients ◄──► servers (core, disk, snapshots, state machine, clock) ◄──► network
+//	   │            │
+//	   ▼            ▼
+//	history      every event ──► invariant checker, coverage, trace, hash
+//	   │
+//	   ▼
+//	linearizability check
 //
 // Example:
 //
@@ -21,7 +25,7 @@
 //  1. For 60 virtual seconds, clients send 200 requests per second, random faults occur, and a simulated operator
 //     changes the membership and transfers leadership.
 //  2. All faults end, and all remaining servers start. Within time bounds there must be a leader, every client must get
-//     a reply, and all logs and states must converge (I19).
+//     a reply, and all logs and states must converge.
 //  3. The client history must be linearizable (checked by Porcupine, and by an exact rule for counters), with each
 //     command executed once.
 //
@@ -39,7 +43,7 @@
 //	fault.go members.go      faults; membership changes
 //	settings.go              correct and incorrect startup settings
 //	client.go reads.go       open-loop clients with sessions; ReadIndex and lease reads
-//	history.go               I15 and I16; I19 is in run.go, the rest in package simworld
+//	history.go               linearizability and exactly-once checks
 //	campaign.go shrink.go    running many seeds; shrinking a failure
 //	coverage.go              what the runs exercised
 //	crash_point.go           a systematic crash at every durable write

@@ -7,8 +7,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// fault is the action of a class that fires at random times, including operator actions. Loss, duplication, delays and
-// torn writes have no such action: they are drawn per message or per crash.
+// fault is the action that a fault class performs at random times. Operator actions count as faults here. Loss,
+// duplication, delays and torn writes have no such action: they are drawn per message or per crash.
 type fault struct {
 	class Class
 	do    func(*world, *rand.Rand)
@@ -42,7 +42,7 @@ func faults() []fault {
 	}
 }
 
-// startFaults schedules each class of the plan at random times until the fault phase ends.
+// startFaults schedules the faults of each enabled class at random times, until the fault phase ends.
 func (w *world) startFaults() {
 	for _, t := range faults() {
 		if w.plan.classes&t.class != 0 {

@@ -185,9 +185,9 @@ func valueAfter(o porcupine.Operation) int64 {
 	return in.value
 }
 
-// checkCounter checks a key that is only incremented and read. Each count must be returned by at most one increment,
-// and counts must follow real-time order. Every other count needs its own increment with an unknown outcome, invoked
-// before any client observed that count or a higher one.
+// checkCounter checks a key that is only incremented and read. Each counter value must be returned by at most one
+// increment, and the values must follow real-time order. Each value that no increment returned must be explained by a
+// separate increment with an unknown outcome, invoked before any client observed that value or a higher one.
 func checkCounter(ops []*op) error {
 	var known, unsure []*op
 	highest := int64(0)

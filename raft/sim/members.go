@@ -220,14 +220,15 @@ func (w *world) canLose(n *node) bool {
 	return lost <= (voters-1)/2
 }
 
-// retire permanently stops the servers that a committed configuration has removed, after a random delay or never.
+// retire handles the servers that a committed configuration has removed. Each either stops permanently after a random
+// delay, or keeps running.
 func (w *world) retire(before, now raft.Configuration) {
 	for _, m := range before.Members {
 		if _, stays := now.Member(m.ID); stays {
 			continue
 		}
 		n, rng := w.node(m.ID), w.faultRands[Members]
-		if wait := rng.IntN(3); wait > 0 { // otherwise the removed server keeps running, and may disrupt
+		if wait := rng.IntN(3); wait > 0 { // otherwise the removed server keeps running, and may disrupt the cluster
 			w.after(time.Duration(wait)*expDuration(rng, 3*time.Second), func() {
 				w.crash(n, 0, false)
 				n.gone = true

@@ -207,7 +207,7 @@ func (w *world) reset(a, b *node) {
 // disconnectMean is the mean time until a server notices a broken connection.
 const disconnectMean = 2 * time.Millisecond
 
-// disconnect gives a disconnect hint to a server, if it is up and has hints enabled.
+// disconnect tells a server that its connection to a peer broke, if it is up and has raft.Config.DisconnectHints set.
 func (w *world) disconnect(n, from *node) {
 	if n == from || !n.Up() || !n.settings.hints {
 		return

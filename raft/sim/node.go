@@ -23,11 +23,11 @@ type node struct {
 
 	frozen    time.Duration // paused until this time
 	rate      float64       // clock speed
-	clockBase time.Duration // clock reading at clockAt
+	clockBase time.Duration // reading of the server's clock at virtual time clockAt
 	clockAt   time.Duration // virtual time of the last rate change
 
 	settings  settings      // startup settings of this incarnation
-	quiet     int           // ticks for which to deny votes after a start; survives crashes
+	quiet     int           // how many ticks the server denies votes after startup; survives crashes
 	startedAt time.Duration // start of this incarnation
 	peerInfo  []peerInfo    // each peer's handshake, by ID
 	silence   int           // ticks since the last message from its leader
@@ -149,7 +149,7 @@ func (w *world) turn(n *node) {
 	w.later(n, expDuration(w.serverRand, w.plan.turnMean), event{kind: eventTurn})
 }
 
-// processReady processes all pending Readys and runs the checker.
+// processReady processes each pending raft.Ready and runs the checker.
 func (w *world) processReady(n *node) {
 	n.turning = false
 	for n.Up() && n.Core.Ready(&n.Ready) {
@@ -194,7 +194,7 @@ func (w *world) fetch(n *node, f raft.Fetch) {
 	}})
 }
 
-// observe checks a core after its Readys were processed.
+// observe checks a core after its pending work was processed.
 func (w *world) observe(n *node) {
 	now, seen := n.Observed(), n.Seen
 	if now == seen {

@@ -14,15 +14,15 @@ import (
 	"github.com/raftmark/raftmark/raft/chronicle"
 )
 
-// Options select a run. All other parameters are drawn from the seed.
+// Options configure one simulation run. All other parameters are drawn from the seed.
 type Options struct {
 	// Seed is the source of all randomness. Any value is valid. Runs with the same options are identical.
 	Seed uint64
 	// Duration is the virtual time of the phase with faults. Default 60 s.
 	Duration time.Duration
-	// Without removes classes from those drawn from the seed. Default none.
+	// Without removes fault classes from those drawn from the seed. Default none.
 	Without Class
-	// Only, if not 0, removes all other classes. Default 0.
+	// Only, if not 0, restricts the run to these fault classes. Default 0.
 	Only Class
 	// Trace receives one line per event, in order. It slows the run tenfold. Default nil.
 	Trace func(string)
@@ -64,7 +64,7 @@ func (o Options) Command() string {
 	return s + " --trace"
 }
 
-// WriteText writes the options as a regression file, with comment as its header.
+// WriteText writes the options in the format of testdata/regressions, with the given comment as a header.
 func (o Options) WriteText(w io.Writer, comment string) error {
 	var b strings.Builder
 	for line := range strings.SplitSeq(strings.TrimSpace(comment), "\n") {

@@ -7,8 +7,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// plan holds the parameters drawn from a seed. The values for one class do not depend on which other classes are
-// enabled, so removing a class changes the run as little as possible.
+// plan holds the parameters of a run, drawn from its seed. The values for one fault class do not depend on which other
+// classes are enabled, so removing a class changes the run as little as possible.
 type plan struct {
 	classes  Class
 	duration time.Duration
@@ -60,7 +60,7 @@ const (
 	purposeServer
 	purposeClient
 	purposeMembers
-	purposeFault // base value: each class is added to it
+	purposeFault // base value; each fault class adds its own value to get a separate stream
 )
 
 func newRand(seed uint64, p purpose) *rand.Rand {
@@ -129,7 +129,7 @@ func drawPlan(o Options) *plan {
 	return p
 }
 
-// drawClasses draws a run's classes. It rarely returns none or all.
+// drawClasses draws a run's fault classes. Occasionally it returns none or all of them.
 func drawClasses(rng *rand.Rand) Class {
 	all, some := rng.IntN(20), Class(rng.Uint64())&classesAll
 	more := Class(rng.Uint64()) & classesAll

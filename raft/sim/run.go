@@ -21,7 +21,7 @@ type Result struct {
 	Tail []string
 }
 
-// Run executes one run. The same options give the same result. It returns an error only if they are invalid.
+// Run executes one simulation. The same options give the same result. It returns an error only if they are invalid.
 func Run(o Options) (Result, error) {
 	o = o.WithDefaults()
 	if err := o.Validate(); err != nil {
@@ -93,7 +93,7 @@ func (w *world) priorityLevels() time.Duration {
 	return max(1, count)
 }
 
-// recovers checks the liveness bounds of invariant I19: a leader must commit an entry of its term within 10 election
+// recovers checks liveness after all faults have ended: a leader must commit an entry of its term within 10 election
 // timeouts, and all clients must get a reply within 20 election timeouts.
 func (w *world) recovers() bool {
 	timeout := w.electionTimeout()

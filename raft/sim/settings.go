@@ -14,7 +14,7 @@ type settings struct {
 	bootstrap           raft.Configuration
 	electionMin         int           // minimum election timeout in ticks
 	electionMax         int           // maximum election timeout in ticks
-	lease, leaseHonored time.Duration // the server's lease as leader, and the longest lease it honors; 0 if none
+	lease, leaseHonored time.Duration // lease duration as leader, and longest lease honored as follower; 0 if none
 	hints               bool          // enables disconnect hints
 	silence             bool          // enables the adaptive timeout
 	older               bool          // runs an older version that does not store the initial configuration
@@ -99,8 +99,8 @@ func (w *world) wrongBootstrap(n *node) raft.Configuration {
 	}
 }
 
-// configure returns a server's core configuration. It also persists the initial membership, as package replica does,
-// and the period for which to deny votes after a restart, as package server does.
+// configure returns a server's core configuration. Like package replica, it persists the initial membership. Like
+// package server, it persists how long the server must deny votes after a restart.
 func (w *world) configure(n *node) raft.Config {
 	n.settings = w.drawSettings(n)
 	s := &n.settings

@@ -58,7 +58,7 @@ func shrinkTime(best *Result, try func(Options) (bool, error)) error {
 	return nil
 }
 
-// classesOf returns the classes that are enabled in a run.
+// classesOf returns the fault classes that are enabled in a run.
 func classesOf(o Options) Class { return drawPlan(o).classes }
 
 // Traced repeats a run and returns the end of its trace.

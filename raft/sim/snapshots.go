@@ -6,7 +6,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// atStore schedules the function do to run after all queued work of the server's snapshot store.
+// atStore schedules the given function to run after all queued work of the server's snapshot store.
 func (w *world) atStore(n *node, do func()) {
 	n.store = max(n.store, w.now) + 50*time.Microsecond + expDuration(w.diskRand, 500*time.Microsecond)
 	w.later(n, n.store-w.now, event{kind: eventDo, do: do})

@@ -34,7 +34,7 @@ func (w *world) partition(rng *rand.Rand) {
 	switch shape := rng.IntN(5); shape {
 	case 0: // two parts
 		w.blockBoth(left, right, lasts)
-	case 1: // two parts and a bridge between them
+	case 1: // two parts, and one server that reaches both
 		w.blockBoth(left, right[1:], lasts)
 	case 2, 3: // a ring or a chain: each server reaches only its neighbors
 		for i, a := range shuffled {
@@ -51,9 +51,9 @@ func (w *world) partition(rng *rand.Rand) {
 	w.Events.Note(0, "network partitioned")
 }
 
-// overtake lets the other servers elect a new leader without the leader l noticing. It delays the replies to the last
-// heartbeats of l, and then isolates l. Until its next quorum check, the old leader still receives client requests and
-// the delayed replies. Any read that those replies confirm is stale.
+// overtake lets the other servers elect a new leader without the current leader noticing. It delays the replies to the
+// leader's last heartbeats, and then isolates the leader. Until its next quorum check, the old leader still receives
+// client requests and the delayed replies. Any read that those replies confirm is stale.
 func (w *world) overtake(rng *rand.Rand, l *node) {
 	timeout := time.Duration(w.config.ElectionTicksMin) * w.plan.tick
 	round := time.Duration(w.config.HeartbeatTicks+1) * w.plan.tick

@@ -48,20 +48,20 @@ const (
 	eventDeliver                  // a message arrives
 	eventSynced                   // a sync completes
 	eventApplied                  // a state machine job completes
-	eventTurn                     // a server processes its core's Readys
+	eventTurn                     // a server processes its core's pending work
 	eventDo                       // runs event.do, for rare events
 )
 
 // event is a scheduled event. A server's events are canceled when it crashes.
 type event struct {
 	kind        eventKind
-	incarnation uint32 // incarnation of node that the event belongs to; 0 matches any
+	incarnation uint32 // the node's incarnation when the event was scheduled; 0 matches any
 	node        *node  // nil for a global event
 	pack        *packet
 	do          func()
 }
 
-// newWorld creates the cluster of a plan, with all servers stopped.
+// newWorld creates the cluster that p describes, with all servers stopped.
 func newWorld(o Options, p *plan) *world {
 	w := &world{
 		plan: p, config: p.core.WithDefaults(),

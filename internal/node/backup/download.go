@@ -30,7 +30,7 @@ var ErrUnreachable = errors.New("no node answers")
 
 // Download takes a backup from a running cluster.
 type Download struct {
-	// Admins are the admin ports to try, in order.
+	// Admins are the addresses of the nodes' admin ports, which are tried in order.
 	Admins []string
 	// Timeout limits the wait for a node that can serve the backup, and each idle period during the transfer. It does not
 	// limit the total transfer time.

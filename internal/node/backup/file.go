@@ -51,8 +51,8 @@ func checksum(sum uint32, p []byte) uint32 {
 	return crc32.Update(sum, crc32.MakeTable(crc32.Castagnoli), p)
 }
 
-// Write writes a backup of the state that stream produces, as raft.View.Stream does. It buffers one frame. After an
-// error the output lacks its last frame, so no Reader accepts it.
+// Write writes a backup of the state that the function stream produces; stream is typically raft.View.Stream. Write
+// buffers one frame. After an error the output lacks its last frame, so no Reader accepts it.
 func Write(out io.Writer, h Header, stream func(write func([]byte) error) error) error {
 	header, err := json.Marshal(h)
 	if err != nil {

@@ -6,7 +6,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// Rule names an invariant: its number and, where the paper has one, its name (Figure 3).
+// Rule names an invariant: its number in docs/explanation/testing.md and its name, which is taken from Figure 3 of the
+// Raft paper if the invariant appears there.
 type Rule string
 
 // The invariants. Each is checked only at events that can violate it, so the cost of checking an event is proportional
@@ -119,7 +120,7 @@ func (n *Node) Observed() Observed {
 	return Observed{Role: n.Core.Role(), Term: n.Core.Term(), Commit: n.Core.CommitIndex(), Last: n.Core.LastIndex()}
 }
 
-// Observe checks a core after its Readys were processed.
+// Observe checks a server's Raft core after all its pending raft.Ready work was processed.
 func (k *Checker) Observe(n *Node) {
 	k.looks()
 	now, seen := n.Observed(), &n.Seen

@@ -17,7 +17,7 @@ type Disk struct {
 	had    []Log // the log before each loss of entries; cleared when recovery completes
 }
 
-// Write is one batch and the messages that wait for it.
+// Write is one batch of log updates, and the messages to send once it is durable.
 type Write struct {
 	ID    raft.WriteID // 0 if the core does not wait for this write
 	Hard  *raft.HardState

@@ -1,28 +1,28 @@
 // Package simworld is the simulated environment for Raft cores. It has servers that process each raft.Ready as package
-// replica does, disks that lose unsynced writes in a crash, and a checker for the invariants I1 to I14, I17, I18 and
-// I20 to I22 of docs/explanation/testing.md.
+// replica does, disks that lose unsynced writes in a crash, and a checker for Raft's safety invariants. The invariants
+// are numbered I1 to I22 in docs/explanation/testing.md; package sim checks I15, I16 and I19.
 //
-//	 schedule: scripted (rafttest), random (sim), per experiment (bench/election)
-//	    │ Start Crash          │ Take             │ Persist          │ ToApply Restore Compact
-//	    ▼                      ▼                  ▼                  ▼
+//	caller: scripted (rafttest), random (sim), or per experiment (bench/election)
+//	    │ Start, Crash         │ Take             │ Persist       │ ToApply, Restore, Compact
+//	    ▼                      ▼                  ▼               ▼
 //	┌────────┐  Ready   ┌─────────────┐ Writes ┌──────┐  Jobs  ┌─────────┐
 //	│  Core  │─────────►│ Log: entries│───────►│ Disk │───────►│ Machine │◄──► Store of snapshots
 //	└────────┘          │ to persist  │        └──┬───┘        └─────────┘
-//	    ▲               └──────┬──────┘           │ messages that waited
+//	    ▲               └──────┬──────┘           │ messages held until the write is durable
 //	    │                      └────────► Send ◄──┘
-//	    └───────── the schedule's network ───┘            every step ──► Checker
+//	    └───────── the caller's network ────┘             every step ──► Checker
 //
 // The checker's test is a minimal example.
 //
-// # The schedule
+// # The caller
 //
-// The calling code, referred to as the schedule, decides when each event happens. This package has no clock and no
-// randomness, so the same calls give the same run. A schedule must:
+// The caller decides when each event happens. This package has no clock and no randomness, so the same calls give the
+// same run. The caller must:
 //
 //  1. Take each Ready after calling a core ([World.Take]), and then run the checker ([Checker.Observe]).
 //  2. Make writes durable one at a time ([World.Persist]), and report that to the core at any later time.
 //  3. Run the state machine's jobs in order, after the checker has seen the commits.
-//  4. Process Fetch, ReadChunks, StoreChunks and Reads itself.
+//  4. Process the Fetch, ReadChunks, StoreChunks and Reads fields of each Ready itself.
 //  5. Report delivered messages, read requests and client replies to the checker.
 //
 // # The model

@@ -143,7 +143,7 @@ func (k *Checker) commit(log *Log, upto raft.Index, term raft.Term) {
 }
 
 // quorumHolds checks that a newly committed entry is durable on a quorum of the configuration that was in effect before
-// the commit. If the Ready covers several calls to the core (Node.Merged), a later configuration is also accepted.
+// the commit. If one raft.Ready covers several calls to the core (Node.Merged), a later configuration is also accepted.
 func (k *Checker) quorumHolds(n *Node, id raft.EntryID, sum uint64) {
 	holds := func(member raft.NodeID) bool {
 		other := k.w.Node(member)
@@ -169,7 +169,7 @@ func (k *Checker) laterLeadersHold(id raft.EntryID, sum uint64, term raft.Term) 
 	}
 }
 
-// HasQuorum reports whether the predicate has is true for a majority of the voters and, if c is joint, for a majority
+// HasQuorum reports whether the given predicate is true for a majority of the voters and, if c is joint, for a majority
 // of the outgoing voters (§6). It does not use package quorum, so that it can detect bugs there.
 func HasQuorum(c raft.Configuration, has func(raft.NodeID) bool) bool {
 	var voters, yes, outgoing, old int

@@ -17,7 +17,7 @@ type Node struct {
 
 	Ready raft.Ready // the latest Ready
 	Jobs  []Job      // pending state machine jobs, in order
-	// Merged is set if the current Ready may cover several calls of the core.
+	// Merged is set if the current Ready may cover several calls to the core.
 	Merged bool
 
 	Seen     Observed
@@ -78,8 +78,8 @@ func (w *World) Crash(n *Node, kept int) int {
 	return lost
 }
 
-// Take processes the ordered parts of n.Ready: the log reset, entries, messages, writes and state machine jobs. The
-// caller processes the other parts, at any later time.
+// Take processes the parts of n.Ready whose order matters: the log reset, entries, messages, writes and state machine
+// jobs. The caller processes the other parts, at any later time.
 func (w *World) Take(n *Node) {
 	r := &n.Ready
 	if w.Trace != nil {
@@ -172,8 +172,8 @@ func Pop[T any](items *[]T) T {
 	return oldest
 }
 
-// ToApply returns the entries in the range a, and whether the state machine may apply them. Entries that are no longer
-// in memory are read from the disk.
+// ToApply returns the entries in the given range, and whether the state machine may apply them. Entries that are no
+// longer in memory are read from the disk.
 func (w *World) ToApply(n *Node, a raft.Apply) (raft.Span, bool) {
 	span := a.Span
 	if span.LastIndex() < a.Upto {

@@ -70,8 +70,8 @@ func (s *Store) chunk(c *raft.ReadChunk) (raft.Chunk, error) {
 	}, nil
 }
 
-// ReadChunk completes a chunk read, or fails it if err is not nil. For the first chunk, it creates a snapshot if there
-// is no suitable one or anew is set. It reports whether it created one.
+// ReadChunk completes a request to read a snapshot chunk, or fails it if err is not nil. For the first chunk, it
+// creates a snapshot if there is no suitable one or if the argument anew is true. It reports whether it created one.
 func (w *World) ReadChunk(n *Node, c raft.ReadChunk, anew bool, err error) (made bool) {
 	var chunk raft.Chunk
 	if err == nil {
@@ -87,7 +87,7 @@ func (w *World) ReadChunk(n *Node, c raft.ReadChunk, anew bool, err error) (made
 	return made
 }
 
-// StoreChunk stores a chunk, or fails if err is not nil. It does not notify the core.
+// StoreChunk stores a snapshot chunk, or simulates a failure if err is not nil. It does not notify the core.
 func (w *World) StoreChunk(n *Node, c *raft.Chunk, err error) error {
 	if err == nil {
 		err = n.Store.add(c) // an out-of-order chunk belongs to an abandoned transfer

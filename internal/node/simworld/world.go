@@ -35,7 +35,7 @@ func (w *World) Add(n *Node, base raft.Configuration) {
 	w.Format(n, base)
 }
 
-// Format erases a server's disk, and stores base as its initial configuration.
+// Format erases a server's disk, and stores base as the server's initial configuration.
 func (w *World) Format(n *Node, base raft.Configuration) {
 	n.Disk = Disk{Log: Log{Configurations: []raft.ConfigurationAt{{Configuration: base}}}}
 	n.Machine, n.Applied, n.Durable, n.Store = w.NewMachine(), 0, State{}, Store{}

@@ -1,4 +1,5 @@
-// Package telemetry records a process's commit stages, background work and resource counters for package diagnosis.
+// Package telemetry records a process's commit stages, background work and resource counters. Package diagnosis
+// analyzes them.
 //
 //	replica, storage engines ──► Recorder.Add ──► one ring per series ──► Recorder.Journal ──► Encode ──► GET /telemetry
 //	Go runtime, /proc, sockets ──► sampler ─────┘

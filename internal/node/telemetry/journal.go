@@ -12,32 +12,32 @@ import (
 // Schema identifies the encoding version of a [Journal].
 const Schema = "raftmark.journal/1"
 
-// Kind names a series of marks.
+// Kind identifies a series of [Mark] values, which are timestamped measurements.
 type Kind string
 
-// The stages of a commit. A mark covers the entries after the previous mark, up to Index.
+// The stages of a commit. Each mark covers the log entries after those of the previous mark, up to Mark.Index.
 const (
-	Proposed  Kind = "proposed"  // from the proposal until the leader's loop dequeued it
+	Proposed  Kind = "proposed"  // from the proposal until the leader's event loop dequeued it
 	Held      Kind = "held"      // like Proposed, for proposals that a limit delayed at least once
-	Sent      Kind = "sent"      // per follower: from the start of the loop's iteration until the send
+	Sent      Kind = "sent"      // per follower: from the start of the event loop iteration until the send
 	Received  Kind = "received"  // the follower's transport delivered the entries
 	Wrote     Kind = "wrote"     // the log write, including its fsync
 	Acked     Kind = "acked"     // per follower: the leader's transport delivered the acknowledgement
-	Committed Kind = "committed" // the leader's loop saw the quorum's acknowledgements
+	Committed Kind = "committed" // the leader's event loop saw the quorum's acknowledgements
 	Applied   Kind = "applied"   // the Apply call on the leader's state machine
 )
 
-// Activities. Their marks use only At and Until.
+// Background activities and pauses. Their marks use only At and Until.
 const (
 	Compaction Kind = "compaction"  // a background flush or compaction in a storage engine
 	WriteStall Kind = "write-stall" // a storage engine blocked writes until a flush or compaction had finished
 	Snapshot   Kind = "snapshot"    // background work: persisting the state machine, or reading or storing a snapshot
 	Truncation Kind = "truncation"  // the log writer removed the entries that a snapshot covers
-	View       Kind = "view"        // the applier took a view of the state machine for a snapshot, or restored one
+	View       Kind = "view"        // the state machine created a snapshot view, or was restored from a snapshot
 	Pause      Kind = "pause"       // the process was paused, as shown by an overdue sample
 )
 
-// Counters. Index is the increase between At and Until, in nanoseconds unless noted.
+// Counters. Mark.Index holds the increase between At and Until, in nanoseconds unless noted.
 const (
 	RunQueue    Kind = "run-queue"   // time waiting for a CPU, summed over the process's threads
 	CPUTime     Kind = "cpu-time"    // time on a CPU, summed over the process's threads

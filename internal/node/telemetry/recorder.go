@@ -9,8 +9,8 @@ import (
 )
 
 const (
-	stageMarksMax = 1 << 15 // ring size per stage and follower (1 MiB)
-	otherMarksMax = 1 << 12 // ring size of the other series (100 s of samples)
+	stageMarksMax = 1 << 15 // ring buffer size per commit stage and follower (1 MiB)
+	otherMarksMax = 1 << 12 // ring buffer size of the other series (100 s of samples)
 	seriesMax     = 48      // enough for 15 nodes; the marks of further series are dropped
 	// idleAfter is how long a recorder stays active after its journal was read.
 	idleAfter = time.Minute
@@ -19,7 +19,7 @@ const (
 	overlap = 100 * time.Millisecond
 )
 
-// Recorder keeps the recent marks of one process. Its methods are safe for concurrent use.
+// Recorder keeps the recent measurements ([Mark]) of one process. Its methods are safe for concurrent use.
 type Recorder struct {
 	node        uint64
 	origin      time.Time

@@ -17,7 +17,7 @@ const (
 	pauseMin = 10 * time.Millisecond
 )
 
-// counter turns a cumulative value into marks.
+// counter samples a cumulative value, and records each increase as a [Mark].
 type counter struct {
 	kind  Kind
 	every int

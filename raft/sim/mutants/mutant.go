@@ -11,7 +11,8 @@ import (
 // Class is the kind of property that a mutant breaks.
 type Class uint8
 
-// The classes. A safety mutant must be killed by the simulator, or by a script if it is marked as scripted.
+// The classes. A safety mutant must be killed (detected) by the simulator or, if it is marked as scripted, by a test
+// script.
 const (
 	Safety Class = iota
 	Liveness
