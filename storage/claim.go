@@ -31,9 +31,10 @@ type Claim struct {
 	cluster    Cluster
 }
 
-// NewClaim claims o.Dir for o.Cluster and o.Node. It takes the lock, checks the identity (or writes one with a new disk
-// ID if the directory is empty), and makes the next incarnation durable. It refuses a copied directory with ErrCopied,
-// unless o.AdoptCopied is set. After an error, existing data is unchanged, except possibly the incarnation.
+// NewClaim claims o.Dir for o.Cluster and o.Node. It locks the directory and checks its IDENTITY file, or writes one
+// with a new disk ID if the directory is empty. It then durably increments the incarnation number, which counts the
+// node's starts. It refuses a copied directory with ErrCopied, unless o.AdoptCopied is set. After an error, existing
+// data is unchanged, except possibly the incarnation.
 func NewClaim(o Options) (*Claim, error) { return NewClaimAfter(o, nil) }
 
 // NewClaimAfter is like NewClaim, but calls check, if not nil, after locking the directory and before writing to it. If
@@ -61,7 +62,7 @@ func NewClaimAfter(o Options, check func() error) (*Claim, error) {
 	return c, nil
 }
 
-// Incarnation returns how often the directory has been claimed, including this claim.
+// Incarnation returns the number of times that the directory has been claimed, including this claim.
 func (c *Claim) Incarnation() uint64 { return c.life.Incarnation }
 
 // Disk returns the directory's random, non-zero disk ID. Peers use it to detect a node that restarts with an empty
@@ -75,7 +76,7 @@ func (c *Claim) Life() Life {
 	return l
 }
 
-// Adoptions returns how often the directory was accepted as a copy with Options.AdoptCopied.
+// Adoptions returns the number of times that the directory was accepted as a copy with Options.AdoptCopied.
 func (c *Claim) Adoptions() uint64 { return c.adoptions }
 
 // LogCreated reports whether NoteLog was ever called for this directory. If so, a missing log means that the node has
@@ -86,8 +87,8 @@ func (c *Claim) LogCreated() bool {
 	return c.logCreated
 }
 
-// NoteLog records that the directory has a log with a durable watermark. The flag is written once. It is stored in
-// INCARNATION, because a directory without that file cannot be claimed.
+// NoteLog durably records that the raft log and its watermark file were created. The flag is written once. It is stored
+// in the INCARNATION file, where it cannot be lost unnoticed: a directory without that file cannot be claimed.
 func (c *Claim) NoteLog() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()

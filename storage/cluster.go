@@ -24,7 +24,8 @@ type Cluster struct {
 	Joined bool
 	// Founders is a digest of the initial members. Only those members store it; 0 means unknown.
 	Founders uint64
-	// Quiet is the longest period for which the node has promised to reject vote requests, to protect a leader's lease.
+	// Quiet is the longest period for which the node has promised to reject vote requests in order to protect a leader's
+	// lease.
 	Quiet time.Duration
 }
 

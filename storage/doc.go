@@ -47,25 +47,25 @@
 // A node with such a directory has lost votes and acknowledged entries, or shares them with another node.
 //
 //	event                                   detected by       evidence
-//	used by another process                 the claim         LOCK
-//	given to another node or cluster        the claim         IDENTITY
-//	corrupt record                          the claim         the checksum
-//	INCARNATION or PEERS missing            the claim         IDENTITY exists without them
-//	INCARNATION from another directory      the claim         its disk ID
+//	used by another process                 NewClaim          LOCK
+//	given to another node or cluster        NewClaim          IDENTITY
+//	corrupt file                            NewClaim          its checksum
+//	INCARNATION or PEERS missing            NewClaim          IDENTITY exists without them
+//	INCARNATION from another directory      NewClaim          its disk ID
 //	renamed, remounted, rebooted            (allowed)         inodes and birth times are unchanged;
 //	                                                          device numbers are not compared
-//	copied or moved to another file system  the claim         the inode of the directory or of IDENTITY
-//	restored in place, file by file         the claim         the inode of INCARNATION
+//	copied or moved to another file system  NewClaim          the inode of the directory or of IDENTITY
+//	restored in place, file by file         NewClaim          the inode of INCARNATION
 //	log/ truncated or rolled back           the log           WATERMARK is newer
 //	log/ or WATERMARK missing               the log           INCARNATION records that a log existed
 //	emptied                                 every peer        a new disk ID
 //	rolled back by a file system, volume    every peer that   the incarnation is lower than the newest
 //	or VM snapshot; or a stale copy that    saw a later       one seen, or has a different nonce for
 //	was adopted                             incarnation       that number
-//	the same, then restarted more than      the same peers    "forked" is set, so the node must list the
-//	PreviousMax times while refused                           newest incarnation seen
-//	restarts that no peer saw               (allowed)         the newest one seen is listed as previous, or
-//	                                                          the number is higher and the gap too long
+//	rolled back, then restarted more than   every peer that   PEERS marks the node "forked", so its handshake
+//	PreviousMax times while refused         refused it        must list the newest incarnation seen
+//	restarts that no peer saw               (allowed)         the handshake lists the newest incarnation seen,
+//	                                                          or is more than PreviousMax incarnations ahead
 //
 // These cases are not detected:
 //

@@ -16,8 +16,9 @@ var (
 	// ErrOtherDisk means that a peer returned with a different disk ID, so it may have lost votes and acknowledged
 	// entries. It must rejoin under a new node ID.
 	ErrOtherDisk = errors.New("node has a different disk")
-	// ErrRolledBack means that a peer's incarnation does not descend from the newest one seen. Its data directory was
-	// rolled back or copied, so it may have lost votes and acknowledged entries. It must rejoin under a new node ID.
+	// ErrRolledBack means that a peer's state does not descend from the newest incarnation (start) of that peer that this
+	// node has seen. The peer's data directory was rolled back or copied, so it may have lost votes and acknowledged
+	// entries. It must rejoin under a new node ID.
 	ErrRolledBack = errors.New("node has an older state of its disk")
 	// ErrCorrupt means that stored data is corrupt or missing. The data was not modified, and the node must stop.
 	ErrCorrupt = errors.New("stored data corrupt")

@@ -10,8 +10,9 @@ import (
 	"time"
 )
 
-// Failure records the first error of a storage engine, which stops the node (fail-stop). It also serves as the engine's
-// logger and background error handler, because Pebble reports some errors only there. The zero value is not usable.
+// Failure records the first error of a storage engine. That error is sticky, and stops the node (fail-stop). A Failure
+// also serves as the engine's logger and background error handler, because Pebble reports some errors only through
+// those. The zero value is not usable.
 type Failure struct {
 	name    string
 	logger  *slog.Logger
@@ -60,8 +61,8 @@ func (f *Failure) Background(err error) {
 	}
 }
 
-// Found records corruption that the engine detected during a read. It always returns, because the engine must release
-// its buffers. The engine then reports the same error to its caller or to Background.
+// Found records corruption that the engine detected during a read. Unlike Background, it never exits the goroutine,
+// because the engine must release its buffers. The engine then reports the same error to its caller or to Background.
 func (f *Failure) Found(damage error) { _ = f.Set(fmt.Errorf("%s: %w", f.name, damage)) }
 
 // openGrace is how long Open waits for its callback to return after a failure.
@@ -92,10 +93,10 @@ func (f *Failure) Open(open func() error) error {
 	}
 }
 
-// Infof receives the engine's debug messages.
+// Infof discards the engine's informational messages.
 func (f *Failure) Infof(string, ...any) {}
 
-// Errorf receives the engine's messages about errors that it also returns.
+// Errorf logs an engine error as a warning. It does not record the error, because the engine also returns it.
 func (f *Failure) Errorf(format string, args ...any) {
 	f.logger.Warn(f.name, "err", fmt.Sprintf(format, args...))
 }

@@ -29,8 +29,8 @@ func (e *FormatError) Error() string {
 // Unwrap returns ErrFormat.
 func (e *FormatError) Unwrap() error { return ErrFormat }
 
-// checkFormats validates the format of PEERS and then calls check. PEERS would otherwise be read only after the claim
-// has modified the directory.
+// checkFormats validates the format of the PEERS file, and then calls check if it is not nil. Without this step, PEERS
+// would be read only after NewClaim has modified the directory.
 func checkFormats(dir string, check func() error) error {
 	if _, err := readPeers(dir); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("read peer incarnations: %w", err)

@@ -11,8 +11,8 @@ import (
 const (
 	identityName    = "IDENTITY"
 	identityHeader  = "raftmark-identity 3"
-	identityHeader2 = "raftmark-identity 2" // lacks the adoption count and the origin; still readable
-	identityHeader1 = "raftmark-identity 1" // like version 2, but without a disk ID; still readable
+	identityHeader2 = "raftmark-identity 2" // readable old version without the adoption count and inodes
+	identityHeader1 = "raftmark-identity 1" // like version 2, but also without a disk ID
 )
 
 // identity holds the contents of the IDENTITY file.

@@ -10,20 +10,20 @@ import (
 const (
 	incarnationName    = "INCARNATION"
 	incarnationHeader  = "raftmark-incarnation 3"
-	incarnationHeader2 = "raftmark-incarnation 2" // no disk ID or log flag; still readable
-	incarnationHeader1 = "raftmark-incarnation 1" // like version 2, but without nonces or inode; still readable
+	incarnationHeader2 = "raftmark-incarnation 2" // readable old version without the disk ID and log flag
+	incarnationHeader1 = "raftmark-incarnation 1" // like version 2, but also without nonces and inode
 
-	// PreviousMax is the number of earlier incarnations that a Life lists. A peer can detect a rollback across this many
-	// missed restarts. Each adds 8 bytes to the handshake.
+	// PreviousMax is the maximum number of earlier incarnations that a Life lists. A peer that has missed up to this many
+	// restarts of the node can still detect a rollback. Each listed incarnation adds 8 bytes to the handshake.
 	PreviousMax = 16
 )
 
-// Life identifies one incarnation of a data directory. Peers store it to check that the node's next incarnation
-// descends from it.
+// Life identifies one incarnation of a node. A new incarnation starts each time that the data directory is claimed
+// (opened). Peers store the Life to check that the node's next incarnation descends from it.
 type Life struct {
 	// Disk is the directory's random ID. It is 0 for a node without persistent storage.
 	Disk uint64
-	// Incarnation is how often the directory has been claimed, including this claim.
+	// Incarnation is the number of times that the directory has been claimed, including this claim.
 	Incarnation uint64
 	// Nonce is a random number that distinguishes two claims with the same incarnation number.
 	Nonce uint64
@@ -40,8 +40,8 @@ func (l Life) next() Life {
 	return n
 }
 
-// after reports whether l is, or descends from, the given incarnation of the same disk. known is false if l.Previous
-// does not reach back far enough, in which case only the incarnation numbers were compared.
+// after reports whether l is, or descends from, the given incarnation of the same disk. The result known is false if
+// l.Previous does not reach back far enough, in which case only the incarnation numbers were compared.
 func (l Life) after(incarnation, nonce uint64) (ok, known bool) {
 	switch back := l.Incarnation - incarnation; {
 	case l.Incarnation < incarnation:

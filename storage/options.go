@@ -13,14 +13,14 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// Sync is a durability class: the guarantee that holds when the wait function of an append returns.
+// Sync is a durability class. It determines what is guaranteed once a log append is acknowledged.
 type Sync string
 
 const (
-	// SyncFsync: the write is on stable storage; it survives a power loss.
+	// SyncFsync means that the write is on stable storage and survives a power loss.
 	SyncFsync Sync = "fsync"
-	// SyncNone: the write was passed to the storage engine without fsync, so a process or host crash may lose it. Use it
-	// only to measure the cost of durability.
+	// SyncNone means that the write was passed to the storage engine without fsync, so a process or host crash may lose
+	// it. Use it only to measure the cost of durability.
 	SyncNone Sync = "none"
 )
 
@@ -39,7 +39,7 @@ const (
 	WALPrimeBytesMax = 1 << 30
 	// WALPrimeBytesDefault is the size of four write-ahead logs at the default memtable size.
 	WALPrimeBytesDefault = 4 * MemTableBytesDefault
-	// WatermarkSyncAlways syncs the watermark as often as the disk allows.
+	// WatermarkSyncAlways is the WatermarkSyncInterval that syncs as often as the disk allows.
 	WatermarkSyncAlways          = -1
 	WatermarkSyncIntervalMin     = time.Millisecond
 	WatermarkSyncIntervalMax     = time.Minute
@@ -64,12 +64,12 @@ type Options struct {
 	// CacheBytes is the size of the block cache for entries read from Pebble's tables. It shrinks while more than one
 	// memtable is in use. A higher value helps when several followers catch up at once. Default: 8 MiB.
 	CacheBytes int `json:"cache_bytes"`
-	// WALPrimeBytes is the amount of filler written to prefill write-ahead logs and memtables for reuse. A new log is
-	// prefilled before Open returns, and an existing one in the background. An fsync is faster when it overwrites a file
-	// than when it extends one, and touched memory causes no page faults. A higher value covers more of the time until
-	// Pebble recycles its own files. At four times MemTableBytes or more, memtables start at full size. The segment log
-	// instead prefills one segment at a time, and keeps up to this many bytes of spare segments. WALPrimeOff disables
-	// prefilling. Default: 64 MiB with SyncFsync.
+	// WALPrimeBytes is the amount of filler data written to prefill write-ahead logs and memtables for reuse. An fsync is
+	// faster when it overwrites a file than when it extends one, and memory that was written before causes no page faults.
+	// A new log is prefilled before Open returns, and an existing one in the background. With a higher value, the
+	// prefilled files are more likely to last until Pebble starts recycling its own. At four times MemTableBytes or more,
+	// memtables start at full size. Package segments instead prefills one segment at a time, and keeps up to this many
+	// bytes of spare segments. WALPrimeOff disables prefilling. Default: 64 MiB with SyncFsync.
 	WALPrimeBytes int `json:"wal_prime_bytes"`
 	// Joins means that a node with a new directory waits to be added to a running cluster. See Cluster.Joined.
 	Joins bool `json:"joins,omitempty"`

@@ -18,7 +18,8 @@ type mark struct {
 	born  int64  // birth time in Unix nanoseconds; 0 if unknown
 }
 
-// origin identifies where a record file was written, and is stored in that file.
+// origin identifies the directory and inode in which a metadata file such as IDENTITY was written. It is stored in that
+// file, so that a copy of the file can be detected.
 //
 // It omits the device number, which depends on the order of device discovery and can change on reboot.
 type origin struct {
@@ -27,8 +28,8 @@ type origin struct {
 }
 
 // stableInodes reports whether the inode numbers of directories and files survive a remount on this file system type.
-// Unlisted types (FUSE, SMB, 9P, FAT) may reassign them. Overlay does so for directories if its layers are on different
-// file systems.
+// Unlisted types (FUSE, SMB, 9P, FAT) may reassign them. OverlayFS reassigns those of directories if its layers are on
+// different file systems.
 func stableInodes(system string) (folders, files bool) {
 	switch system {
 	case "ext4", "xfs", "btrfs", "f2fs", "zfs", "bcachefs", "tmpfs", "nfs", "apfs", "hfs":

@@ -20,7 +20,7 @@ import (
 const (
 	peersName    = "PEERS"
 	peersHeader  = "raftmark-peers 2"
-	peersHeader1 = "raftmark-peers 1" // disk IDs only; still readable
+	peersHeader1 = "raftmark-peers 1" // readable old version with only disk IDs
 	// PeersMax is the maximum number of recorded peers. Node IDs are never reused, so it limits the total number of peers
 	// over a node's lifetime.
 	PeersMax = 4096
@@ -28,8 +28,8 @@ const (
 	peersBytesMax = PeersMax*(4*21+len(forkedWord)+2) + 256
 )
 
-// PeerLives durably records each member's first disk ID and newest incarnation, to detect wiped and rolled-back nodes.
-// It is safe for concurrent use. The first write error is sticky: see Failure.
+// PeerLives durably records the first disk ID and the newest incarnation (start) seen for each member, to detect wiped
+// and rolled-back nodes. It is safe for concurrent use. The first write error is sticky; see Failure.
 type PeerLives struct {
 	dir     string
 	failure *Failure
@@ -69,8 +69,8 @@ func HasMetPeers(dir string) (bool, error) {
 	return len(seen) > 0, nil
 }
 
-// Failure holds the first write error. After such an error, no peer is admitted, because the file's contents are
-// unknown.
+// Failure returns the Failure that records the first write error. After such an error, no peer is admitted, because the
+// file's contents are unknown.
 func (p *PeerLives) Failure() *Failure { return p.failure }
 
 // createPeers writes an empty PEERS file. It fails if the file lists peers, because the directory is then not new.
@@ -107,14 +107,14 @@ func lostPeers(dir string) error {
 		dir, identityName, peersName, ErrCorrupt)
 }
 
-// Admit returns nil if life has the node's recorded disk ID and is, or descends from, its newest recorded incarnation.
-// A member's new incarnation is made durable before Admit returns, at the cost of one sync. Nothing is recorded for a
-// non-member, so a connecting node cannot reserve an ID.
+// Admit returns nil if the announced incarnation has the node's recorded disk ID and is, or descends from, the node's
+// newest recorded incarnation. A member's new incarnation is made durable before Admit returns. Nothing is recorded for
+// a non-member, so a connecting node cannot reserve an ID.
 //
 // The error wraps ErrOtherDisk for a different disk ID, and ErrRolledBack for an older or diverged incarnation. If
 // Life.Previous does not reach back to the recorded incarnation, a higher number is admitted, unless a diverged
-// incarnation was refused before. Disk 0 denotes a node without persistent storage: it is never recorded, and is
-// refused once a disk is recorded.
+// incarnation was refused before. Disk ID 0 denotes a node without persistent storage. Such a node is never recorded,
+// and is refused if a disk ID is already recorded for it.
 //
 // After a failed write, every call returns that error.
 func (p *PeerLives) Admit(node raft.NodeID, life Life, member bool) error {

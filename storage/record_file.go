@@ -18,7 +18,7 @@ import (
 
 type field struct{ name, value string }
 
-// recordFileBytesMax is the maximum size of a record file.
+// recordFileBytesMax is the maximum size of a file that readRecord accepts.
 const recordFileBytesMax = 4 << 10
 
 func checksumLine(body string) string {
@@ -121,7 +121,7 @@ func (r *record) number(name string, base int) uint64 {
 	return parsed(r, name, func(text string) (uint64, error) { return strconv.ParseUint(text, base, 64) })
 }
 
-// either parses a boolean field whose two valid values are the arguments yes and no.
+// either parses a field that must equal one of the two given words, and reports whether it equals the first.
 func (r *record) either(name, yes, no string) bool {
 	return parsed(r, name, func(text string) (bool, error) {
 		if text != yes && text != no {

@@ -33,7 +33,7 @@ const (
 	RefusedSelf Refusal = 4
 	// RefusedUnknownPeer: the peer is not in Options.Peers, and Options.PeersOnly is set.
 	RefusedUnknownPeer Refusal = 5
-	// RefusedStale: a newer incarnation of the peer is connected.
+	// RefusedStale: a newer incarnation (a later start) of the peer is connected.
 	RefusedStale Refusal = 6
 	// RefusedIdentity: the peer's certificate is missing, not trusted, or names another node or cluster.
 	RefusedIdentity Refusal = 7
@@ -43,7 +43,7 @@ const (
 	RefusedFrom Refusal = 9
 	// RefusedTimeout: the handshake exceeded Options.HandshakeTimeout.
 	RefusedTimeout Refusal = 10
-	// RefusedCrowd: the limit on pending handshakes or on learned peers (Options.LearnedPeersMax) was reached.
+	// RefusedCrowd: Options.GreetingsMax or Options.LearnedPeersMax, a limit on inbound connections, was reached.
 	RefusedCrowd Refusal = 11
 	// RefusedRemoved: the peer was removed from the cluster; see SetPeers.
 	RefusedRemoved Refusal = 12
@@ -177,8 +177,7 @@ func OwnReasonOf(err error) Refusal {
 type Drop uint8
 
 const (
-	// DropUnknownPeer: Message.To is neither in Options.Peers nor a learned peer, or was removed while the message was
-	// queued.
+	// DropUnknownPeer: Message.To is not a known peer, or was removed while the message was queued.
 	DropUnknownPeer Drop = 0
 	// DropQueueFull: the queue of the peer and lane held QueueMessagesMax messages or QueueBytesMax bytes.
 	DropQueueFull Drop = 1

@@ -17,7 +17,7 @@ type Greeting struct {
 	// anything yet, because the dialer may still refuse this node, for example because of a cluster ID mismatch. Admit is
 	// called again without Proposed before the first message is delivered.
 	Proposed bool
-	// Protocol is the newest protocol version that the node supports. Versions before 5 have no Standing.
+	// Protocol is the newest protocol version that the node supports. Before version 5, the Standing fields are zero.
 	Protocol uint64
 	Standing
 }
@@ -28,10 +28,11 @@ type Standing struct {
 	ClusterID uint64
 	// Founders is a digest of the cluster's initial voters. It is 0 if the node is not an initial voter.
 	Founders uint64
-	// LeaseMax is the longest leader lease during which this node denies votes. It is 0 if the node honors no lease.
+	// LeaseMax is the longest time for which this node denies votes to protect a leader's lease. It is 0 if the node
+	// honors no lease.
 	LeaseMax time.Duration
-	// Machine names the kind of the node's state machine and the version of its commands, in at most MachineBytesMax
+	// Machine names the type of the node's state machine and the version of its commands, in at most MachineBytesMax
 	// bytes. Addresses is the node's current raft.Member.Address, in at most AddressesBytesMax bytes. Both are empty if
-	// the node does not announce them, as in versions before AnnouncingProtocol.
+	// the node does not announce them, as in protocol versions before AnnouncingProtocol.
 	Machine, Addresses string
 }

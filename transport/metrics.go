@@ -36,7 +36,8 @@ type Metrics struct {
 	Socket SocketMetrics
 	// Handshakes counts TLS handshakes in both directions, and how many resumed a session. It is nil without an identity.
 	Handshakes *identity.Handshakes `json:",omitempty"`
-	// Peers and LearnedPeers are the current numbers of configured and learned peers.
+	// Peers is the current number of configured peers. LearnedPeers is the number of unconfigured nodes that became peers
+	// by connecting to this node.
 	Peers, LearnedPeers int
 }
 

@@ -25,14 +25,14 @@ type Options struct {
 	// Incarnation must increase with each start of the node, so that peers can identify the newer of two processes with
 	// the same ID. Default: the wall clock at New, in nanoseconds.
 	Incarnation uint64
-	// Nonce is a random number for this incarnation, or 0 for none. It is sent in the handshake, like Previous.
+	// Nonce is a random number for this incarnation, or 0 for none. It is sent in the handshake.
 	Nonce uint64 `json:",omitempty"`
-	// Previous lists the nonces of at most PreviousMax earlier incarnations, newest first.
+	// Previous lists the nonces of at most PreviousMax earlier incarnations, newest first. It is sent in the handshake.
 	Previous []uint64 `json:",omitempty"`
 	// Listen is the address to listen on, "host:port". Default 127.0.0.1:0.
 	Listen string
 	// Listener, if not nil, is a *net.TCPListener to use instead of Listen, so that a program can know all ports before it
-	// starts any node. The transport closes it. TCP only.
+	// starts any node. The transport closes it. Only the TCP transport supports it.
 	Listener net.Listener `json:"-"`
 	// Advertise is the "host:port" at which other nodes can reach this one, at most raft.AddressBytesMax bytes. It is sent
 	// in the handshake, so that nodes that do not have this one in Peers can reply. Default: the listen address, which is
@@ -41,8 +41,8 @@ type Options struct {
 	// Peers are the addresses of the other nodes, "host:port"; Self may be among them and is ignored. SetPeers replaces
 	// them.
 	Peers map[raft.NodeID]string `json:",omitempty"`
-	// PeersOnly refuses every node that is not in Peers. By default, such a node becomes a learned peer if it belongs to
-	// the same cluster; see the package comment.
+	// PeersOnly refuses every node that is not in Peers. By default, such a node is accepted if it belongs to the same
+	// cluster, and is called a learned peer.
 	PeersOnly bool
 	// LearnedPeersMax limits the number of learned peers, and thus the resources that unconfigured nodes can use. Keep it
 	// above the cluster size, because for a joining node every member is a learned peer. Default raft.MembersMax.
@@ -137,9 +137,9 @@ type Options struct {
 const (
 	// PreviousMax bounds Previous.
 	PreviousMax = 16
-	// FrameBytesMin is the minimum of FrameBytesMax.
+	// FrameBytesMin is the lowest valid value of FrameBytesMax.
 	FrameBytesMin = 4 << 10
-	// FrameBytesLimit is the maximum of FrameBytesMax.
+	// FrameBytesLimit is the highest valid value of FrameBytesMax.
 	FrameBytesLimit = 64 << 20
 	// PeersMax limits a node's configured peers and, separately, its learned peers.
 	PeersMax = 1024
@@ -148,7 +148,7 @@ const (
 	// DeadPeerTimeoutMin and DeadPeerTimeoutLimit bound DeadPeerTimeout.
 	DeadPeerTimeoutMin   = 20 * time.Millisecond
 	DeadPeerTimeoutLimit = time.Minute
-	// StandingProtocol is the first protocol version whose handshake has a Standing.
+	// StandingProtocol is the first protocol version whose handshake carries cluster information (see [Standing]).
 	StandingProtocol = 5
 	// AnnouncingProtocol is the first version whose handshake has Standing.Machine and Standing.Addresses.
 	AnnouncingProtocol = 6

@@ -26,7 +26,7 @@ func (a *active) state() RuleState {
 	return RuleState{Rule: a.Rule, Matched: a.matched.Load(), Hits: a.hits.Load(), Waiting: a.waiting.Load()}
 }
 
-// takes counts a matching operation, and reports whether the rule applies to it.
+// takes reports whether the rule applies to an operation, and updates the rule's counters.
 func (a *active) takes(op Op, path string) bool {
 	if a.Op != Any && a.Op != op || !strings.Contains(path, a.Path) {
 		return false
@@ -61,8 +61,8 @@ func (a *active) hold(d time.Duration) {
 // rules is the ordered list of active rules.
 type rules []*active
 
-// before applies the rules to an operation and returns the verdict. seen is the path that rules are matched against,
-// and name is the path reported in errors.
+// before applies the rules to an operation that is about to run, and returns whether and how it must fail. The rules
+// are matched against the path in the argument seen, and errors report the path in the argument name.
 func (rs rules) before(op Op, seen, name string) hookfs.Verdict {
 	for _, a := range rs {
 		if !a.takes(op, seen) {

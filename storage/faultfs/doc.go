@@ -1,8 +1,8 @@
 // Package faultfs is a Pebble file system that injects delays, stalls and errors at run time.
 //
-//	log, machine, snapshots ──► FS ── rules, in order ──► base
-//	                             ▲
-//	admin port, tests ── Add, Clear, Rules
+//	log, state machine, snapshots ──► FS (applies its rules in order) ──► wrapped file system
+//	                                  ▲
+//	admin port, tests ────────────────┘ Add, Clear, Rules
 //
 // Example:
 //

@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/internal/valid"
 )
 
-// Op is a kind of operation, see the package comment.
+// Op is a kind of file system operation. The package comment lists the calls that belong to each kind.
 type Op string
 
 // Kinds of operations.

@@ -32,7 +32,8 @@ func (c *contents) term(index raft.Index) raft.Term {
 	return c.entries[index-c.first.Last.Index-1].Term
 }
 
-// holds reports whether the log contains id. By Log Matching (§5.3), all earlier entries then match too.
+// holds reports whether the log contains id. By the Log Matching Property (Raft §5.3), all earlier entries then match
+// too.
 func (c *contents) holds(id raft.EntryID) bool {
 	return id.Index >= c.first.Last.Index && id.Index <= c.last().Index && c.term(id.Index) == id.Term
 }
@@ -54,7 +55,7 @@ func (c *contents) apply(b *batch) {
 	}
 }
 
-// compact discards the log up to upto. Later entries are kept only if the log contains upto.Last.
+// compact discards the entries that the snapshot covers. Later entries are kept only if the log contains upto.Last.
 func (c *contents) compact(upto raft.Snapshot) {
 	var keep []raft.Entry
 	if c.holds(upto.Last) {

@@ -13,7 +13,8 @@ import (
 // batchSlackBytes is the space reserved in a batch for its header, the hard state and the end record.
 const batchSlackBytes = 256
 
-// build writes hs and the planned changes into a new batch. It also returns the log's end after that batch.
+// build writes hs and the planned changes into a new batch. It also returns the batch's end record, which holds the
+// sequence number, hash chain and last entry of the log.
 func (l *Log) build(hs *raft.HardState, p runs.Plan) (*pebble.Batch, watermark.End, error) {
 	come := l.cutter.Cut(p.Spans)
 	defer l.cutter.Clear()
@@ -52,7 +53,8 @@ func (l *Log) fill(b *builder, hs *raft.HardState, cut raft.Index, come []runs.R
 	return nil
 }
 
-// fillCut removes the entries above cut, and shortens the run that contains cut.
+// fillCut adds the removal of all entries above index cut to the batch. If a run (a group of entries stored under one
+// key) extends past that index, it is rewritten without those entries.
 func (l *Log) fillCut(b *builder, cut raft.Index) error {
 	end := l.state.Last.Index + 1
 	if cut <= l.state.First.Index {

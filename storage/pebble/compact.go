@@ -12,9 +12,10 @@ import (
 	"github.com/raftmark/raftmark/storage/internal/watermark"
 )
 
-// Compact implements replica.Log. It reads at most one run, writes one record, and waits for a WAL sync, which
-// concurrent appends share. It then drops the tables that hold only compacted runs, which costs one synced manifest
-// record and rewrites nothing. A snapshot that replaces the whole log also costs a range deletion.
+// Compact implements replica.Log. It reads at most one run (a group of entries stored under one key), writes one
+// record, and waits for a WAL sync, which concurrent appends share. It then drops the tables that hold only compacted
+// runs, which costs one synced manifest record and rewrites nothing. A snapshot that replaces the whole log also costs
+// a range deletion.
 func (l *Log) Compact(upto raft.Snapshot) error {
 	wait, err := l.startCompact(upto)
 	if err != nil || wait == nil {
@@ -26,7 +27,7 @@ func (l *Log) Compact(upto raft.Snapshot) error {
 	return l.drop()
 }
 
-// startCompact writes the new start of the log. wait is nil if there is nothing to do.
+// startCompact writes the new start of the log. It returns a nil wait function if there is nothing to do.
 func (l *Log) startCompact(upto raft.Snapshot) (wait func() error, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -1,8 +1,8 @@
 // Package pebble implements replica.Log on a dedicated Pebble instance.
 //
-//	Append ──► plan: merge spans ──► one batch ──► WAL buffer + memtable ──► return
-//	                                                   │
-//	wait   ◄── group sync of the WAL  ◄────────────────┘          memtable full ──► table, never merged again
+//	Append         merged spans ──► one batch ──► WAL buffer and memtable
+//	wait function  one fsync of the WAL, shared by all prior appends
+//	background     full memtable ──► table, which is never compacted again
 //
 // Example:
 //
@@ -31,7 +31,7 @@
 // Each batch updates the end record: a sequence number that always grows by one, the log's last entry, and a hash chain
 // over the checksums of all batches.
 //
-// A conflicting suffix is removed with one range deletion. A run that it splits is rewritten in the same batch.
+// A conflicting suffix is removed with one range deletion. A partly removed run is rewritten in the same batch.
 //
 // # Compaction
 //

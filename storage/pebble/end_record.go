@@ -20,10 +20,10 @@ func openEnd(value []byte) (watermark.End, error) {
 	}, nil
 }
 
-// builder fills a batch and hashes its contents.
+// builder fills a Pebble batch, and adds each write to the log's hash chain.
 type builder struct {
 	batch *pebble.Batch
-	end   watermark.End // starts as the previous batch's end, and is updated by each write
+	end   watermark.End // initially the log's end before this batch; updated by each write
 }
 
 // setRecord writes a record that consists of numbers and a checksum.
@@ -46,7 +46,7 @@ func (b *builder) setFirst(first raft.Snapshot) error {
 	return b.batch.Set(firstKey(), value, nil)
 }
 
-// removeRuns removes every run whose first index is in [from, to).
+// removeRuns removes every run (a group of entries stored under one key) whose first index is in [from, to).
 func (b *builder) removeRuns(from, to raft.Index) error {
 	b.end.Chain = b.end.Chain.Add(uint64(from)).Add(uint64(to))
 	return b.batch.DeleteRange(runKey(from), runKey(to), nil)
@@ -61,7 +61,8 @@ func (b *builder) setRun(h runHeader, size int, put func([]byte) []byte) error {
 	return op.Finish()
 }
 
-// finish completes the batch with the end record. last is the log's last entry after the batch.
+// finish completes the batch with the end record, which holds its sequence number, the hash chain and last, the log's
+// last entry after the batch.
 func (b *builder) finish(last raft.EntryID) (watermark.End, error) {
 	b.end.Seq++
 	b.end.Last = last

@@ -95,7 +95,7 @@ func (s *lateScheduler) begin() {
 // closeGrace is how long CloseUnopened waits for Pebble to close.
 const closeGrace = 200 * time.Millisecond
 
-// CloseUnopened closes a database that failed after pebble.Open but before it was ready. If a background goroutine was
+// CloseUnopened closes a database whose initialization failed after pebble.Open returned. If a background goroutine was
 // terminated in the meantime (see storage.Failure.Background), Pebble waits for it forever, so the database is
 // abandoned after a grace period.
 func CloseUnopened(f *storage.Failure, db *pebble.DB) error {

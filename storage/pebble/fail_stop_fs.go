@@ -15,13 +15,13 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// FailStopFS is a file system that stops at its first write error. It records the error in failure, and then turns
-// every write, sync, create and remove into a no-op that reports success. The disk is left as if the process had
+// FailStopFS is a file system that stops at its first write error. It records the error in a storage.Failure, and then
+// turns every write, sync, create and remove into a no-op that reports success. The disk is left as if the process had
 // crashed at that moment.
 //
-// These errors must be hidden from Pebble. It retries some, panics on a background goroutine for others, and unlocks a
-// mutex twice for one during WAL rotation, which is unrecoverable. The caller must therefore acknowledge a write only
-// if failure holds no error. The error is recorded before the failed call returns.
+// Write errors must be hidden from Pebble. It retries some and panics on a background goroutine for others. After an
+// error during WAL rotation, it unlocks a mutex twice, which is unrecoverable. The caller must therefore acknowledge a
+// write only if the Failure holds no error. The error is recorded before the failed call returns.
 //
 // FailStopFS also orders updates of Pebble's marker files; see orderMarker.
 type FailStopFS struct {

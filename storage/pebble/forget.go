@@ -5,13 +5,13 @@ import (
 	"github.com/raftmark/raftmark/storage/internal/runs"
 )
 
-// forget adds a range deletion to a log compaction's batch. It covers the compacted runs that exist only in the
-// memtable. A flush omits keys that the same memtable deletes, so entries that are compacted before the flush are
-// written only once, to the WAL.
+// forget adds a range deletion to a log compaction's batch. It covers the compacted runs (groups of entries stored
+// under one key) that exist only in the memtable. A flush omits keys that the same memtable deletes, so entries that
+// are compacted before the flush are written only once, to the WAL.
 //
 // Runs that are already in tables are removed later by Log.drop. Deleting them here would make tables overlap and
-// trigger Pebble compactions. The run that contains upto is kept, so that Load can find the start of the log. mu must
-// be held.
+// trigger Pebble compactions. The run that contains index upto is kept, so that Load can find the start of the log. mu
+// must be held.
 func (l *Log) forget(b *builder, upto raft.Index) error {
 	if l.tuning.forgetOff {
 		return nil

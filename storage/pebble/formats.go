@@ -36,11 +36,12 @@ func CheckEngineFormat(fsys vfs.FS, dir string) error {
 	return nil
 }
 
-// guardTableBytesMax is an upper bound on the size of the table that holds only the guard record.
+// guardTableBytesMax is an upper bound on the size of the table that holds only the guard record, a one-byte value with
+// the layout version; see placeGuard.
 const guardTableBytesMax = 4 << 10
 
 // checkLayout reads the layout version from the guard record, which it finds in the small tables of dir. Opening Pebble
-// read-only would also work, but replays all WALs, which takes about 200 ms.
+// read-only would also work, but would replay all WALs, which takes about 200 ms.
 func checkLayout(fsys vfs.FS, dir string) error {
 	names, err := fsys.List(dir)
 	if err != nil {

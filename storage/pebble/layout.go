@@ -35,7 +35,8 @@ func guardKey() []byte     { return []byte{prefixMeta, 0xff} }
 func fillerKey() []byte    { return []byte{prefixMeta, 0xff, 0xff} } // key of the filler that Prime writes
 func runsEnd() []byte      { return []byte{prefixEnd} }
 
-// runKey returns the key of the run whose first entry has the given index.
+// runKey returns the key of the run whose first entry has the given index. A run is a group of consecutive entries
+// stored as one value.
 func runKey(first raft.Index) []byte {
 	return binary.BigEndian.AppendUint64([]byte{prefixRun}, uint64(first))
 }

@@ -40,7 +40,8 @@ func (l *Log) Load() (raft.LogState, error) {
 	return l.state, nil
 }
 
-// load reads the whole log, and verifies all checksums and that the runs are contiguous.
+// load reads the whole log. It verifies all checksums, and checks that the runs (groups of entries stored under one
+// key) are contiguous.
 func (l *Log) load() (state raft.LogState, err error) {
 	err = errors.Join(
 		l.get(firstKey(), func(v []byte) error { return loadFirst(&state, v) }),
@@ -79,7 +80,8 @@ func (l *Log) load() (state raft.LogState, err error) {
 }
 
 // seekRun positions iter at the run that holds the first entry of the log. The argument first is the last compacted
-// entry. Compacted runs that are not yet dropped may precede that run, and the last of them must end at first.
+// entry. Compacted runs that are not yet dropped may precede that run, and the last of them must end with the last
+// compacted entry.
 func seekRun(iter *pebble.Iterator, first raft.EntryID) (valid bool, err error) {
 	if !iter.SeekLT(runKey(first.Index + 1)) {
 		return iter.First(), iter.Error()
@@ -149,8 +151,8 @@ func checkRun(iter *pebble.Iterator, state raft.LogState) (runHeader, error) {
 	return h, nil
 }
 
-// loadWatermark compares the loaded log with its watermark. All loaded data is durable, because Pebble has flushed the
-// replayed WALs to tables.
+// loadWatermark compares the loaded log with its watermark, the file that records how far the log was durable. All
+// loaded data is durable, because Pebble has flushed the replayed WALs to tables.
 func (l *Log) loadWatermark() (err error) {
 	if l.tuning.watermarkOff {
 		return nil

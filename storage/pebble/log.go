@@ -16,7 +16,8 @@ import (
 	"github.com/raftmark/raftmark/storage/internal/watermark"
 )
 
-// Log is a raft log on Pebble. It implements replica.Log.
+// Log is a raft log on Pebble. It implements replica.Log. It stores entries in runs, which are groups of consecutive
+// entries under one key.
 type Log struct {
 	options storage.Options
 	tuning  tuning
@@ -55,7 +56,8 @@ type Log struct {
 // Failure returns the storage.Failure that records the first error in a write, a read or Pebble's background work.
 func (l *Log) Failure() *storage.Failure { return l.failure }
 
-// Incarnation returns how often the data directory has been opened, including this time. It is 0 with OpenFS.
+// Incarnation returns the number of times that the data directory has been opened, including this time. It is 0 with
+// OpenFS.
 func (l *Log) Incarnation() uint64 { return l.Life().Incarnation }
 
 // Disk returns the data directory's disk ID; see storage.Claim. It is 0 with OpenFS.
@@ -69,10 +71,11 @@ func (l *Log) Life() storage.Life {
 	return l.claim.Life()
 }
 
-// Claim returns the claim on the data directory, which Close releases. It is nil with OpenFS.
+// Claim returns the exclusive claim on the data directory, which Close releases. It is nil with OpenFS.
 func (l *Log) Claim() *storage.Claim { return l.claim }
 
-// Adoptions returns how often the data directory was adopted as a copy; see storage.Claim.
+// Adoptions returns the number of times that a copy of the data directory was accepted; see
+// storage.Options.AdoptCopied.
 func (l *Log) Adoptions() uint64 {
 	if l.claim == nil {
 		return 0
@@ -143,12 +146,12 @@ func (l *Log) Append(hs *raft.HardState, spans []raft.Span) (wait func() error, 
 	return wait, nil
 }
 
-// commit applies batch. m describes the log after the batch. If synced is set, wait blocks until the WAL is synced, and
-// until the watermark is synced if the vote changed. mu must be held.
+// commit applies batch. m describes the log after the batch. If synced is set, the returned wait function blocks until
+// the WAL is synced and, if the vote changed, until the watermark file is synced. mu must be held.
 //
-// Pebble marks ApplyNoSyncWait as experimental. The alternative is to call Apply with Sync inside wait, which costs one
-// sync per batch: a batch would be neither ordered nor visible until wait is called, and a second batch could not enter
-// the WAL while the first syncs.
+// Pebble marks ApplyNoSyncWait as experimental. The alternative is to call Apply with Sync inside the wait function,
+// which costs one sync per batch: a batch would be neither ordered nor visible until that function is called, and a
+// second batch could not enter the WAL while the first syncs.
 func (l *Log) commit(batch *pebble.Batch, synced bool, m watermark.Mark) (wait func() error, err error) {
 	var otherWait func() error
 	err = l.guard(func() (err error) {
@@ -211,7 +214,7 @@ func (l *Log) Close() error {
 	}
 	err = errors.Join(err, l.closeWatermark(err == nil && !panicked))
 	if err == nil {
-		err = l.failure.Get() // Pebble does not return write errors from Close either
+		err = l.failure.Get() // FailStopFS hides write errors from Pebble, so its Close does not return them
 	}
 	if l.claim != nil {
 		err = errors.Join(err, l.claim.Close())

@@ -19,7 +19,8 @@ import (
 	"github.com/raftmark/raftmark/storage/internal/logkind"
 )
 
-// Open claims the data directory and opens or creates the raft log in it.
+// Open locks the data directory and checks its identity (see storage.Claim), and then opens or creates the raft log in
+// it.
 func Open(o storage.Options) (*Log, error) { return OpenOn(o, SystemFS()) }
 
 // OpenOn is like Open, but keeps the log's files on fs. The claim still uses the real file system.
@@ -149,10 +150,10 @@ func (l *Log) openEngine() (*pebble.DB, error) {
 	return db, nil
 }
 
-// placeGuard writes the guard record if it is missing. Its key sorts between the hard state and the runs, and it gets
-// its own table in the bottom level. Pebble often compacts the hard state's tables, and extends each compaction to
-// adjacent tables up to the next table in the bottom level. Log compaction removes runs from that level, so without the
-// guard Pebble would rewrite the runs repeatedly.
+// placeGuard writes the guard record if it is missing. The guard is a separator key that sorts between the hard state
+// and the log entries, and gets its own table in the bottom level. Pebble often compacts the hard state's tables, and
+// extends each compaction to adjacent tables up to the next table in the bottom level. Log compaction removes entries
+// from that level, so without the guard Pebble would rewrite the entries repeatedly.
 func placeGuard(db *pebble.DB) error {
 	value, closer, err := db.Get(guardKey())
 	if err == nil {
@@ -183,14 +184,15 @@ const (
 	// tablesRemovedPerSecond paces file deletion, in bytes per second. Discarding many blocks at once delays all fsyncs on
 	// the disk. On some disks, deleting 64 MiB adds 10 ms to each fsync.
 	tablesRemovedPerSecond = 64 << 20
-	// tablesRemovedWithin is the time within which Pebble deletes obsolete files if they exceed a fifth of its files.
+	// tablesRemovedWithin is the time within which Pebble deletes obsolete files once they make up more than a fifth of
+	// the store.
 	tablesRemovedWithin = 10 * time.Second
 	compactionsMax      = 1
 	sublevelsToCompact  = 8
 	sublevelsToStop     = 1 << 10
 	filesToCompact      = 1 << 12
 	// baseBytesMax exceeds the size of any log, so that the bottom level, which holds the guard, is the only level below
-	// L0. With another level in between, the guard would have no effect, and runs would be compacted downward.
+	// L0. With another level in between, the guard would have no effect, and entries would be compacted downward.
 	baseBytesMax = 1 << 40
 )
 
@@ -205,7 +207,7 @@ func engineOptions(
 		CacheSize:                   int64(o.CacheBytes) + int64(o.MemTableBytes),
 		MemTableSize:                uint64(o.MemTableBytes),
 		MemTableStopWritesThreshold: memTablesMax,
-		// Runs have disjoint keys, so tables stay where they are flushed. Only truncations and the hard state overlap.
+		// Appends write disjoint keys, so tables stay where they are flushed. Only truncations and the hard state overlap.
 		L0CompactionThreshold:      sublevelsToCompact,
 		L0CompactionFileThreshold:  filesToCompact,
 		L0StopWritesThreshold:      sublevelsToStop,
@@ -226,7 +228,7 @@ func engineOptions(
 	}
 	opts.TargetFileSizes[0] = tableBytes
 	opts.Experimental.ReadSamplingMultiplier = -1
-	// Put the hard state and the guard in their own tables. Mixed with runs, they would make all tables overlap.
+	// Put the hard state and the guard in their own tables. Mixed with entries, they would make all tables overlap.
 	opts.Experimental.SpanPolicyFunc = func(start []byte) (pebble.SpanPolicy, []byte, error) {
 		for _, end := range [][]byte{guardKey(), {prefixRun}} {
 			if bytes.Compare(start, end) < 0 {

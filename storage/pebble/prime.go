@@ -17,9 +17,9 @@ const (
 )
 
 // Prime writes about size bytes of filler to a newly opened database and rotates its WALs and memtables, so that later
-// writes reuse files and memory. An fsync that overwrites a file writes no metadata, and touched memory causes no page
-// faults. On a VM whose host has not mapped the page yet, a page fault costs more than the rest of the append. The
-// filler is written under key, which must be otherwise unused, and is not retained.
+// writes reuse files and memory. An fsync that overwrites a file writes no metadata, and memory that was written before
+// causes no page faults. On a VM whose host has not mapped the page yet, a page fault costs more than the rest of the
+// append. The filler is written under key, which must be otherwise unused, and is not retained.
 //
 // The active memtable is left partly full. The amount depends on the node ID, so that nodes do not all flush at once.
 func Prime(db *pebble.DB, key []byte, node uint64, memTableBytes, size int) error {

@@ -55,7 +55,7 @@ func (l *Log) startRead(after, upto raft.Index) (*pebble.Iterator, raft.EntryID,
 	return iter, l.state.First, nil
 }
 
-// runs returns an iterator over all runs.
+// runs returns an iterator over all runs. A run is a group of consecutive entries stored under one key.
 func (l *Log) runs() (*pebble.Iterator, error) {
 	return l.db.NewIter(&pebble.IterOptions{LowerBound: []byte{prefixRun}, UpperBound: runsEnd()})
 }
@@ -95,7 +95,7 @@ func decodeRun(iter *pebble.Iterator) (runHeader, []raft.Entry, error) {
 	return h, entries, nil
 }
 
-// runOf returns the run that holds index. It requires first.Index < index <= last.Index, and mu must be held.
+// runOf returns the run that holds the entry at index, which must be in the log. mu must be held.
 func (l *Log) runOf(index raft.Index) (h runHeader, entries []raft.Entry, err error) {
 	iter, err := l.runs()
 	if err != nil {

@@ -9,13 +9,13 @@ type tuning struct {
 	engine func(*pebble.Options)
 	// reopenOff skips reopening a new store, so its first WAL has Pebble's oldest format.
 	reopenOff bool
-	// guardOff omits the guard record; see placeGuard.
+	// guardOff omits the separator key between the hard state and the entries; see placeGuard.
 	guardOff bool
 	// failStopOff disables FailStopFS.
 	failStopOff bool
-	// watermarkOff disables the watermark.
+	// watermarkOff disables the watermark file, which records how far the log was durable.
 	watermarkOff bool
-	// forgetOff leaves compacted runs in the memtables; see Log.forget.
+	// forgetOff leaves compacted entries in the memtables; see Log.forget.
 	forgetOff bool
 	// submit replaces ApplyNoSyncWait. The wait function that it returns must release the batch.
 	submit func(*pebble.DB, *pebble.Batch) (wait func() error, err error)

@@ -16,9 +16,10 @@ import (
 	"github.com/raftmark/raftmark/storage/internal/watermark"
 )
 
-// saveUnlistedTables protects a store that has no watermark, such as the state machine's. Pebble reads its manifest up
-// to the first invalid record, and deletes all tables that it has not seen by then. If the manifest is missing or has
-// an invalid record, those tables are moved to a numbered subdirectory of DIR/salvage, with a copy of the manifest.
+// saveUnlistedTables prevents Pebble from deleting tables after manifest corruption. Pebble reads its manifest up to
+// the first invalid record, and deletes all tables that it has not seen by then. If the manifest is missing or has an
+// invalid record, those tables are moved to a numbered subdirectory of DIR/salvage, with a copy of the manifest. It is
+// used for stores such as the state machine's, which lack the raft log's check for lost data.
 func saveUnlistedTables(dir string, opts *pebble.Options) error {
 	fsys := opts.FS
 	found, err := pebble.Peek(dir, fsys)

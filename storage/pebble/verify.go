@@ -15,9 +15,9 @@ import (
 	"github.com/raftmark/raftmark/storage/internal/watermark"
 )
 
-// verify loads the log from a read-only engine and compares it with the watermark. base is the file system that l.fs
-// wraps. If the engine opens but its contents are invalid, refused is true: the error is then sticky, and l.db stays
-// open read-only until Close.
+// verify loads the log from a read-only engine and compares it with the watermark, the file that records how far the
+// log was durable. base is the file system that l.fs wraps. If the engine opens but its contents are invalid, verify
+// returns true: the error is then sticky, and l.db stays open read-only until Close.
 func (l *Log) verify(base vfs.FS) (refused bool, err error) {
 	if err := l.startEngine(l.openReadOnly); err != nil {
 		return false, err
@@ -102,8 +102,8 @@ func (l *Log) verifyWatermark(base vfs.FS) error {
 	return err
 }
 
-// confirm checks that the writable engine recovered the log that verify has read. The end record identifies the
-// contents, so the runs need not be read again.
+// confirm checks that the writable engine recovered the same log that Log.verify read. It compares only the end record,
+// whose hash chain identifies the contents, so the entries need not be read again.
 func (l *Log) confirm() error {
 	var end watermark.End
 	if err := l.get(endKey(), func(v []byte) (err error) { end, err = openEnd(v); return err }); err != nil {

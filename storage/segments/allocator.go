@@ -22,11 +22,11 @@ const (
 	removePause = 250 * time.Millisecond
 )
 
-// allocator prepares the next segment, and recycles or deletes compacted ones.
+// allocator prepares the next segment file in the background, and recycles or deletes compacted ones.
 //
-//	compaction ──► NUMBER.spare ──► header zeroed, renumbered ────► next ──► Append
-//	                     └────► removed, if there are too many        ▲
-//	                            new, filled with zeros ───────────────┘
+// A compacted segment is renamed to NUMBER.spare, and is deleted if there are too many spare files. To prepare the next
+// segment, the allocator renames a spare file and zeroes its first header. If there is no spare file, it creates a new
+// one and fills it with zeros.
 type allocator struct {
 	procs   *procs.Limiter
 	fs      vfs.FS

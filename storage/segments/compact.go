@@ -8,7 +8,7 @@ import (
 )
 
 // Compact implements replica.Log. It writes one record and waits for a sync, which concurrent appends share. Segments
-// without entries above upto can then be recycled.
+// that hold only compacted entries can then be recycled.
 func (l *Log) Compact(upto raft.Snapshot) error {
 	wait, err := l.startCompact(upto)
 	if err != nil || wait == nil {
@@ -21,7 +21,7 @@ func (l *Log) Compact(upto raft.Snapshot) error {
 	return nil
 }
 
-// startCompact writes the new start of the log. wait is nil if there is nothing to do.
+// startCompact writes the new start of the log. It returns a nil wait function if there is nothing to do.
 func (l *Log) startCompact(upto raft.Snapshot) (wait func() error, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -32,7 +32,7 @@ func (l *Log) startCompact(upto raft.Snapshot) (wait func() error, err error) {
 	if !log.Changes(upto) {
 		return nil, nil
 	}
-	has := upto.Last == raft.EntryID{} // a zero ID stores the cluster's initial configuration
+	has := upto.Last == raft.EntryID{} // a snapshot with a zero ID only sets the initial configuration
 	if !has {
 		if has, err = l.has(upto.Last); err != nil {
 			return nil, l.failure.Set(fmt.Errorf("compact log: %w", err))

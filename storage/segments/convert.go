@@ -27,11 +27,11 @@ type raftLog interface {
 	Close() error
 }
 
-// errDone aborts a claim before it writes to the data directory.
+// errDone makes storage.NewClaimAfter return before it writes to the data directory.
 var errDone = errors.New("done")
 
-// Convert rewrites the raft log of a stopped node in another format. The argument to is "segments" or "pebble", as in
-// the log_storage setting. changed is false if the log already had that format.
+// Convert rewrites the raft log of a stopped node in another format. The target format is "segments" or "pebble", as in
+// the log_storage setting. Convert returns false if the log already had that format.
 //
 // The new log is written inside DIR/log, so that directory may be a symbolic link or a mount point. New files get the
 // owner and mode of the old ones; if that is not permitted, Convert fails before it modifies the log. After a crash,
@@ -56,8 +56,8 @@ func Convert(o storage.Options, to string) (changed bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	// A conversion needs the directory lock but must not start a new incarnation. It therefore runs in the check callback
-	// of NewClaimAfter, and then aborts the claim.
+	// A conversion needs the directory lock, but must not count as a start of the node. It therefore runs in the check
+	// callback of NewClaimAfter, and then aborts that call.
 	_, err = storage.NewClaimAfter(o, func() (err error) {
 		if err := cmp.Or(pebble.CheckFormats(disk, o.Dir), checkFormats(disk, storage.LogDir(o.Dir))); err != nil {
 			return err
@@ -181,7 +181,7 @@ func copyLog(old raftLog, open func() (raftLog, error)) error {
 	return errors.Join(err, renewed.Close())
 }
 
-// fillFrom writes the contents of old, which has the given state, to renewed.
+// fillFrom copies the contents of the old log, which has the given state, to the new log.
 func fillFrom(old raftLog, state raft.LogState, renewed raftLog) error {
 	if _, err := renewed.Load(); err != nil {
 		return err
@@ -189,7 +189,7 @@ func fillFrom(old raftLog, state raft.LogState, renewed raftLog) error {
 	begins := raft.Snapshot{
 		Last: state.First, Configuration: state.Configuration, ConfigurationIndex: state.ConfigurationIndex,
 	}
-	if err := renewed.Compact(begins); err != nil { // a no-op if begins is zero
+	if err := renewed.Compact(begins); err != nil { // a no-op if the snapshot is zero
 		return err
 	}
 	write := func(hs *raft.HardState, spans ...raft.Span) error {

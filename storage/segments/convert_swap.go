@@ -84,8 +84,9 @@ func (c conversion) resume() (completed bool, err error) {
 	return completed, c.cleanUp()
 }
 
-// resumeRenaming handles a conversion by release 5bacaed7, which staged the new log in DIR/converted, renamed DIR/log
-// to DIR/converted/replaced, and then moved the new log and its watermark to DIR.
+// resumeRenaming completes or undoes a conversion that was interrupted under an older release (commit 5bacaed7). That
+// release staged the new log in DIR/converted, renamed DIR/log to DIR/converted/replaced, and then moved the new log
+// and its watermark to DIR.
 func (c conversion) resumeRenaming() (completed bool, err error) {
 	converted := logkind.ConvertedDir(c.options.Dir)
 	names, err := c.fs.List(converted)

@@ -1,14 +1,15 @@
 // Package segments implements replica.Log on append-only segment files, which are deleted whole.
 //
-//	Append ──► runs.Plan ──► records ──► one write to the last segment ──► return
-//	                                                │
-//	wait   ◄── one fdatasync for all prior appends ─┘        segment full ──► next, preallocated segment
+//	Append         runs.Plan ──► records ──► one write to the last segment
+//	wait function  one fdatasync, shared by all prior appends
+//	segment full   switch to the next, preallocated segment
 //
 // Example:
 //
 //	log, err := segments.Open(storage.Options{Dir: dir, Cluster: "demo", Node: 1})
 //
-// Unlike storage/pebble, the default, it writes each entry only once. See docs/adr/0017-a-second-log-in-segments.md.
+// Unlike the default log (storage/pebble), this log writes each entry only once. See
+// docs/adr/0017-a-second-log-in-segments.md.
 //
 // # Layout
 //
@@ -25,9 +26,9 @@
 //	2  hard state  term, vote, commit, recover term and index      0                     the last entry
 //	3  begin       hard state, configuration index, configuration  last compacted entry  the new last entry
 //
-// An entries record first removes all entries above its prev. It holds up to about 1 MiB, or a single larger entry. An
-// append consists of one or more records, and is atomic: its last record has the high bit of kind set. Each segment
-// starts with a begin record, so that all earlier segments can be deleted.
+// A record of kind "entries" replaces all entries after its prev field. It holds up to about 1 MiB, or a single larger
+// entry. An append consists of one or more records, and is atomic: its last record has the high bit of kind set. Each
+// segment starts with a record of kind "begin", so that all earlier segments can be deleted.
 //
 // The chain is a hash over the checksums of all earlier records, and sequence numbers increase. A stale record from an
 // earlier incarnation or a recycled file therefore never looks like the next one. The log ends before the first record
@@ -64,7 +65,7 @@
 //
 // # Invariants
 //
-//  1. Each index in (First, Last] is in exactly one extent of the index, whose segment exists.
+//  1. Each index in (First, Last] is in exactly one range of the in-memory index, and its segment exists.
 //  2. A segment is written only after its name and all earlier records are durable. It is deleted only after the record
 //     that compacts it is durable.
 //  3. A batch is durable in the log before the watermark records it.

@@ -10,19 +10,20 @@ import (
 // extentBytes is the distance between indexed offsets within a segment.
 const extentBytes = 64 << 10
 
-// extent locates the entries from index first up to the start of the next extent. They are stored in consecutive runs,
-// possibly with other records in between.
+// extent locates the entries from its first index up to the start of the next extent. They are stored in consecutive
+// runs (records that each hold a group of entries), possibly with other records in between.
 type extent struct {
 	first   raft.Index
 	segment *segment
 	offset  int64
 }
 
-// index maps entries to file offsets. Readers retain subslices of extents, so elements are never modified.
+// index maps entries to file offsets. Readers retain subslices of the extents field, so its elements are never
+// modified.
 type index struct{ extents []extent }
 
-// add records that the run starting at index first is stored at offset in s. The run replaces any entries at or above
-// that index. continues is true if the run directly follows the log's last entry.
+// add records that the run starting at the given index is stored at offset in s. The run replaces any entries at or
+// above that index. The argument continues is true if the run directly follows the log's last entry.
 func (x *index) add(first raft.Index, continues bool, s *segment, offset int64) {
 	if !continues {
 		x.cut(first)
@@ -34,13 +35,13 @@ func (x *index) add(first raft.Index, continues bool, s *segment, offset int64) 
 	x.extents = append(x.extents, extent{first, s, offset})
 }
 
-// cut removes the extents that start at or above first.
+// cut removes the extents that start at or above the given index.
 func (x *index) cut(first raft.Index) {
 	keep := sort.Search(len(x.extents), func(i int) bool { return x.extents[i].first >= first })
 	x.extents = slices.Clip(x.extents[:keep]) // forces the next append to copy, because readers may share the array
 }
 
-// compact removes the extents that have no entries above first.
+// compact removes the extents that have no entries above the given index.
 func (x *index) compact(first raft.Index) {
 	x.extents = x.extents[x.find(first+1):]
 }

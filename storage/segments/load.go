@@ -140,7 +140,7 @@ func (c *contents) load(file io.ReaderAt, s *segment, oldest bool) error {
 	}
 }
 
-// begun returns the first segment in rest that starts with a record newer than the log's end, or nil. It skips a
+// begun returns the first of the given segments that starts with a record newer than the log's end, or nil. It skips a
 // segment whose first record continues the hash chain, because in that case only the segment's first append is corrupt.
 func (l *Log) begun(rest []*segment) (*segment, error) {
 	for _, s := range rest {

@@ -48,10 +48,11 @@ type Log struct {
 // Failure returns the storage.Failure that records the log's first error.
 func (l *Log) Failure() *storage.Failure { return l.failure }
 
-// Claim returns the claim on the data directory, which Close releases. It is nil with OpenFS.
+// Claim returns the exclusive claim on the data directory, which Close releases. It is nil with OpenFS.
 func (l *Log) Claim() *storage.Claim { return l.claim }
 
-// Incarnation returns how often the data directory has been opened, including this time. It is 0 with OpenFS.
+// Incarnation returns the number of times that the data directory has been opened, including this time. It is 0 with
+// OpenFS.
 func (l *Log) Incarnation() uint64 {
 	if l.claim == nil {
 		return 0

@@ -17,7 +17,8 @@ import (
 	"github.com/raftmark/raftmark/storage/pebble"
 )
 
-// Open claims the data directory and opens or creates the raft log in it.
+// Open locks the data directory and checks its identity (see storage.Claim), and then opens or creates the raft log in
+// it.
 func Open(o storage.Options) (*Log, error) { return OpenAfter(o, nil, nil) }
 
 // OpenAfter is like Open, but keeps the log's files on fsys and calls check before writing anything; see

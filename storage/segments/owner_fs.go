@@ -16,7 +16,8 @@ import (
 )
 
 // ownerFS wraps the operating system's file system. As soon as it creates a file or directory, it copies the owner and
-// mode from an existing one. A node can then use the files of a conversion that ran as root, even after a crash.
+// mode from an existing one. If a log conversion runs as root, the node can thus still use the new files, even if the
+// conversion crashes.
 //
 // New directories get their owner from the template file, not the template directory, because the log directory may be
 // a group-writable volume that belongs to root.
@@ -62,8 +63,8 @@ func statFirst(paths ...string) (info fs.FileInfo, err error) {
 	return info, err
 }
 
-// createLock creates the lock file of the data directory if it is missing. Otherwise the claim would create it with the
-// current user as its owner.
+// createLock creates the lock file of the data directory if it is missing. Otherwise storage.NewClaim would create it
+// with the current user as its owner.
 func (f *ownerFS) createLock(dir string) error {
 	file, err := f.OpenReadWrite(filepath.Join(dir, lockName), vfs.WriteCategoryUnspecified)
 	if err != nil {

@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/storage/internal/runs"
 )
 
-// readBytes is the read size, slightly more than one extent.
+// readBytes is the size of each file read. It slightly exceeds one extent, the distance between indexed offsets.
 const readBytes = extentBytes + 16<<10
 
 // Read implements replica.Log. An I/O error or corruption is sticky, like a write error, because an unreadable log may
@@ -73,7 +73,8 @@ func (l *Log) collect(extents []extent, after, upto raft.Index, bytesMax int) (r
 	return reading.Span(), nil
 }
 
-// collectFrom reads up to last from the extents of one segment. It reports whether the read is complete.
+// collectFrom reads entries up to the given index from the extents of one segment. It reports whether the read is
+// complete.
 func (l *Log) collectFrom(extents []extent, last raft.Index, reading *runs.Reading) (done bool, err error) {
 	file, err := l.fs.Open(extents[0].segment.path)
 	if err != nil {

@@ -131,7 +131,8 @@ func openHardState(payload []byte) (raft.HardState, error) {
 	}, nil
 }
 
-// appendBegin appends the payload of a begin record. It omits the configuration if the log has none yet.
+// appendBegin appends the payload of a kindBegin record, which describes the start of the log. It omits the
+// configuration if the log has none yet.
 func appendBegin(dst []byte, log raft.LogState) []byte {
 	dst = appendNumbers(appendHardState(dst, log.HardState), uint64(log.ConfigurationIndex))
 	if log.Configuration.IsZero() {
@@ -140,7 +141,7 @@ func appendBegin(dst []byte, log raft.LogState) []byte {
 	return log.Configuration.AppendTo(dst)
 }
 
-// openBegin decodes the payload of a begin record into log.
+// openBegin decodes the payload of a kindBegin record into log.
 func openBegin(log *raft.LogState, payload []byte) (err error) {
 	if len(payload) < hardStateBytes+8 {
 		return corrupt("begin record of %d bytes", len(payload))

@@ -68,8 +68,8 @@ func (l *Log) begin(size int) {
 
 func (l *Log) segmentBytes() int64 { return int64(l.options.MemTableBytes) }
 
-// write writes the batch. If synced is set, wait blocks until the batch is durable, and until the watermark is durable
-// if the vote changed. mu must be held.
+// write writes the batch. If synced is set, the returned wait function blocks until the batch is durable and, if the
+// vote changed, until the watermark file is durable. mu must be held.
 func (l *Log) write(synced bool) (wait func() error, err error) {
 	to := l.writes[len(l.writes)-1]
 	if to.used == 0 {

@@ -9,8 +9,8 @@ import (
 )
 
 // CheckFormats returns an error that wraps storage.ErrFormat if the received snapshot in o.Dir has an unknown format.
-// Otherwise it passes the snapshot's data to the callback state for checking. It writes nothing. Corruption is reported
-// when the snapshot is installed.
+// If the file holds state machine data, CheckFormats also passes that data to the given callback for checking. It
+// writes nothing. Corruption is reported when the snapshot is installed.
 func CheckFormats(o Options, state func(what string, stream io.Reader) error) error {
 	o = o.WithDefaults()
 	path := o.FS.PathJoin(o.Dir, receivedName)

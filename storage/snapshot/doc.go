@@ -1,8 +1,8 @@
 // Package snapshot implements replica.Snapshots with files in one directory. It keeps the newest snapshot created for
 // followers, and the one received from a leader.
 //
-//	machine ── stream ──► Create ──► created.snap ──► Read ──► chunks ──► a follower
-//	a leader ── chunks ──► Store ──► incoming.tmp ── verify, sync, rename, sync dir ──► received.snap ──► Received
+//	state machine ── stream ──► Create ──► created.snap ──► Read ── chunks ──► follower
+//	leader ── chunks ──► Store ──► incoming.tmp ── verify, sync, rename, sync dir ──► received.snap ──► Received
 //
 // Example:
 //
@@ -26,8 +26,8 @@
 //
 // # Durability
 //
-// A received snapshot is synced, renamed, and its directory synced, so a crash leaves it complete or absent. A created
-// snapshot can be recreated and is not synced. Open removes it, and any partly received one.
+// Store syncs and renames a received snapshot, and then syncs the directory, so a crash leaves it complete or absent. A
+// created snapshot can be recreated and is not synced. Open removes it, and any partly received one.
 //
 // # Streaming
 //

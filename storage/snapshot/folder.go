@@ -35,7 +35,8 @@ type incoming struct {
 	name []byte // encoded snapshot metadata
 	file *file
 	size uint64
-	// staging is nil without a Stager. With a Stager, only the receipt is written to the file.
+	// staging is nil unless Options.Stager is set. In that case the state goes to the Stager, and the file gets only a
+	// receipt, a small record that identifies the staged state.
 	staging *staging
 }
 
@@ -250,9 +251,9 @@ func (in *incoming) write(c raft.Chunk) error {
 	return err
 }
 
-// Received implements replica.Snapshots. Reads from state verify each block. They return an error that wraps
-// storage.ErrCorrupt if the file is corrupt, and io.EOF only after all of it was verified. If the snapshot was staged,
-// state is the Stager's receipt.
+// Received implements replica.Snapshots. The returned reader verifies each block. It returns an error that wraps
+// storage.ErrCorrupt if the file is corrupt, and io.EOF only after the whole file was verified. If the snapshot was
+// staged, the reader yields the Stager's receipt.
 func (f *Folder) Received() (s raft.Snapshot, state io.ReadCloser, ok bool, err error) {
 	if err := f.usable(); err != nil {
 		return raft.Snapshot{}, nil, false, err

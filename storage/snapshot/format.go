@@ -14,7 +14,8 @@ import (
 const (
 	magic   = "raftsnap"
 	version = 1
-	// versionReceipt marks a received snapshot whose data is a Stager's receipt. It is never sent.
+	// versionReceipt marks a received snapshot whose data is only a reference to staged state; see [Stager]. Such a file
+	// is never sent to another node.
 	versionReceipt = 2
 
 	headerFixedBytes = len(magic) + 1 + 4
@@ -98,8 +99,8 @@ func putBlockHeader(block []byte, number uint64, n int) {
 	binary.LittleEndian.PutUint32(block[4:], blockChecksum(number, block[blockHeaderBytes:]))
 }
 
-// encodeTrailer returns the trailer for the given block count and data size. whole is the checksum of all earlier
-// bytes.
+// encodeTrailer returns the trailer for the given block count and data size. The last argument is the checksum of all
+// earlier bytes.
 func encodeTrailer(blocks, dataBytes uint64, whole uint32) []byte {
 	trailer := make([]byte, trailerBytes)
 	binary.LittleEndian.PutUint64(trailer[blockHeaderBytes:], dataBytes)

@@ -26,8 +26,8 @@ type Options struct {
 	// followers, but up to four times this may be on disk. Default: 16 GiB.
 	BytesMax int64 `json:"bytes_max"`
 	// Stager, if not nil, receives incoming snapshots directly, so that they are not written to a file. It must be the
-	// replica's state machine. With a Stager, the first chunk of a snapshot discards the previously received snapshot.
-	// Default: none.
+	// replica's state machine. With a Stager, the previously received snapshot is discarded when the first chunk of a new
+	// one arrives. Default: none.
 	Stager Stager `json:"-"`
 	// FS is the file system that Dir is on. Default: the operating system's.
 	FS vfs.FS `json:"-"`

@@ -12,8 +12,8 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// reader returns the data of a snapshot file, and verifies each block first. It returns io.EOF only after verifying the
-// trailer and that nothing follows it. Corruption causes a sticky storage.ErrCorrupt.
+// reader returns the data of a snapshot file, and verifies each block first. It returns io.EOF only after it has
+// verified the trailer and checked that nothing follows it. Corruption causes a sticky storage.ErrCorrupt.
 type reader struct {
 	in     *bufio.Reader
 	whole  uint32 // checksum of all bytes read before the trailer
@@ -24,7 +24,7 @@ type reader struct {
 	short  bool // the previous block was not full, so it must be the last
 	err    error
 
-	receipt bool // the data is a Stager's receipt
+	receipt bool // the data is only a reference to staged state; see Stager.Stage
 }
 
 // newReader reads and checks the header.

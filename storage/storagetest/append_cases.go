@@ -62,7 +62,7 @@ func testTruncateConflict(s *subject) {
 	for _, size := range []int{3, 1, 5} {
 		s.grow(1, size, 10)
 	}
-	// Truncate in the middle of a run, at run boundaries, and the whole log.
+	// Truncate within an earlier append, at the boundaries between appends, and at the start of the log.
 	for i, after := range []raft.Index{8, 9, 6, 4, 3, 1, 0} {
 		s.mustAppend(&raft.HardState{Term: raft.Term(2 + i)}, spanOf(s.model, after, raft.Term(2+i), 1+i%3, 30))
 		s.check()

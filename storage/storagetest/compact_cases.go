@@ -96,7 +96,7 @@ func testCompactThenTruncate(s *subject) {
 		s.Errorf("Append below the compacted prefix = %v, want ErrCompacted", err)
 	}
 	s.reopen()
-	// Compact the front of a run and truncate its tail.
+	// Compact the first entries of one append, and truncate its last entries.
 	s.grow(3, 12, 10)
 	s.compact(s.model.Snapshot(9))
 	s.mustAppend(nil, spanOf(s.model, 14, 4, 2, 10))

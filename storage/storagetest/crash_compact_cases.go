@@ -13,7 +13,7 @@ func testCrashKeepsCompaction(s *subject) {
 	s.needsCrash()
 	for i := range 16 {
 		term, first := raft.Term(1+i), s.model.First().Index
-		// Skip the wait, because a compaction makes earlier appends durable.
+		// Do not wait for the append, because a compaction makes earlier appends durable.
 		s.append(&raft.HardState{Term: term, Commit: first}, spanOf(s.model, first, term, 6, 100))
 		upto := s.model.Snapshot(first + 1 + raft.Index(i%6))
 		switch i % 4 {

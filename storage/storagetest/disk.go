@@ -19,6 +19,6 @@ type Disk struct {
 	// unit of unsynced data survives with the given probability in percent, and seed seeds the random choices. The
 	// original disk is not used afterwards, except to close its log. Crash is nil if the disk cannot crash.
 	Crash func(percent int, seed uint64) Disk
-	// Fail makes every later write and sync fail with an error that wraps err. Nil when the disk cannot fail.
+	// Fail makes every later write and sync fail with an error that wraps err. It is nil if the disk cannot fail.
 	Fail func(err error)
 }

@@ -15,19 +15,19 @@ import (
 	"github.com/raftmark/raftmark/storage/storagetest"
 )
 
-// Alarm checks that a log's watermark never reports data loss when none occurred.
+// Alarm tests for false alarms: a log must never report a lost tail (HardState.Recover) after a crash that lost no
+// durable data.
 type Alarm struct {
 	// Open opens the log on fs.
 	Open func(o storage.Options, fs vfs.FS) (storagetest.Log, error)
-	// Options configure the log. Each history chooses its own durability class and watermark sync interval.
+	// Options configure the log. Run overrides Options.Sync and Options.WatermarkSyncInterval with random values.
 	Options storage.Options
 	// Disturb, if not nil, triggers background work in the log.
 	Disturb func(storagetest.Log) error
 }
 
-// Run runs a random history of operations, seeded by i, across several restarts and in both durability classes. Crashes
-// occur at any time and keep any part of the unsynced data, but corrupt nothing. The watermark must never report a
-// loss.
+// Run runs a random history of operations, seeded by i, across several restarts, with and without fsync. Crashes occur
+// at any time and keep any part of the unsynced data, but corrupt nothing. The log must never report a loss.
 func (a Alarm) Run(s *Sweep, i int) error {
 	h := history{
 		Alarm: a, sweep: s, rng: rand.New(rand.NewPCG(uint64(i), 0)), chance: rand.New(rand.NewPCG(uint64(i), 1)),
@@ -53,7 +53,8 @@ type history struct {
 	clones []*vfs.MemFS // disk states after those simulated crashes
 }
 
-// watch takes a crash clone before randomly chosen disk operations, including background ones.
+// watch takes a crash clone, a copy of the disk as it would be after a crash, before randomly chosen disk operations,
+// including background ones.
 func (h *history) watch(op Op) *Fault {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -145,7 +146,7 @@ func (h *history) crash() (fs *vfs.MemFS, percent int) {
 	return cut{percent, h.rng.Uint64()}.clone(h.fs), percent
 }
 
-// end finishes an incarnation with a clean shutdown or a crash. The next incarnation uses the resulting disk.
+// end stops the log with a clean shutdown or a crash. The log is next opened on the resulting disk.
 func (h *history) end() error {
 	kind, fs := "clean end", h.fs
 	if h.rng.IntN(3) > 0 {

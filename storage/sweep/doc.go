@@ -1,11 +1,10 @@
-// Package sweep injects a crash or an I/O error at every point of a workload. One such test is called a sweep. A crash
-// clone is a copy of the disk as it would be after a power loss. Only the TestSweep* tests and other test code import
-// this package.
+// Package sweep injects a crash or an I/O error at every file operation of a workload. One such test is called a sweep.
+// A crash clone is a copy of the disk as it would be after a power loss. Only test code imports this package.
 //
-//	Start ──► Each(cases) ──► a history of operations on an FS ──► at operation k: crash clone, or a fault
-//	                                   │                                             │
-//	                               Ledger: states possible now                   reopen and compare
-//	end of the test ──► summary row: cases, clones, faults, outcomes, seconds
+//	Start            begins a sweep
+//	Sweep.Each       runs the cases; each one runs a workload on an FS, with a crash or a fault at one operation
+//	Ledger           tracks the states that may be found when the component is reopened
+//	end of the test  writes a summary row: cases, clones, faults, outcomes, seconds
 //
 // Example:
 //

@@ -14,12 +14,12 @@ import (
 type FaultPoint struct {
 	At    int // operation number
 	Fault Fault
-	// Stays makes all later writes fail the same way. Otherwise the fault is transient.
+	// Stays, if set, makes the fault permanent: all later writes fail the same way. Otherwise the fault is transient.
 	Stays bool
 }
 
-// FaultPoints runs the workload for seed without faults. It samples every step-th operation of each kind, and returns a
-// FaultPoint for each applicable fault at that operation, in transient and permanent variants.
+// FaultPoints runs the workload for seed without faults, and samples one in every step operations of each kind. It
+// returns a FaultPoint for each fault that applies to a sampled operation, in transient and permanent variants.
 func (s *Subject[S]) FaultPoints(seed uint64, step int) ([]FaultPoint, error) {
 	var seen []Kind
 	fs := NewFS(vfs.NewCrashableMem(), func(op Op) *Fault { seen = append(seen, op.Kind); return nil })
@@ -48,8 +48,8 @@ func (s *Subject[S]) FaultPoints(seed uint64, step int) ([]FaultPoint, error) {
 	return points, nil
 }
 
-// Fails injects one fault into the workload for seed. The component must stop, and all acknowledged data must survive a
-// crash.
+// Fails runs the workload for seed with one injected fault. The component under test must stop, and all acknowledged
+// data must survive a crash.
 func (s *Subject[S]) Fails(sw *Sweep, seed uint64, point FaultPoint) error {
 	disk, ledger := vfs.NewCrashableMem(), NewLedger(s.Initial)
 	var met Op
@@ -101,8 +101,8 @@ type faulty interface {
 	Fails(sw *Sweep, seed uint64, point FaultPoint) error
 }
 
-// EachFault runs the subject's workload with as many seeds as lives specifies. In each workload, it injects every fault
-// at every step-th operation of each kind.
+// EachFault runs the subject's workload with the given number of seeds. For each seed, it injects every applicable
+// fault at each operation that [Subject.FaultPoints] samples.
 func (s *Sweep) EachFault(lives, step int, subject faulty) {
 	s.t.Helper()
 	type lifePoint struct {

@@ -48,7 +48,7 @@ type Fault struct {
 	Short bool // if set, a write stores half of its bytes before it fails
 }
 
-// faults returns the faults that a sweep injects.
+// faults returns the disk errors that are injected at each operation.
 func faults() []Fault {
 	return []Fault{
 		{Name: "EIO", Err: syscall.EIO}, {Name: "ENOSPC", Err: syscall.ENOSPC},
@@ -86,8 +86,8 @@ func (f *FS) Resyncs() (n int) {
 	return n
 }
 
-// Quiet calls look while no operation is in progress, so that look can safely read variables that the watch callback
-// writes.
+// Quiet calls the given function while no operation is in progress, so that it can safely read variables that the watch
+// callback writes.
 func (f *FS) Quiet(look func()) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -11,14 +11,14 @@ type Ledger[S any] struct {
 	mu     sync.Mutex
 	states []S // Invariant: not empty, and states[0] is acknowledged.
 	gone   int // number of older states that were dropped from the slice
-	failed int // ID of the first state passed to Begin after the disk failed; 0 if it has not failed
+	failed int // number of the first state begun after the disk failed; 0 if it has not failed
 	late   int // number of acknowledged states that began after the disk failed
 }
 
 // NewLedger returns a ledger for a component in state s.
 func NewLedger[S any](s S) *Ledger[S] { return &Ledger[S]{states: []S{s}} }
 
-// Begin records the state that the next operation produces, and returns its number for Done. Call it before the
+// Begin records the state that the next operation produces, and returns a number to pass to Done. Call it before the
 // operation.
 func (l *Ledger[S]) Begin(s S) int {
 	l.mu.Lock()

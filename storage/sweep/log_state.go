@@ -14,7 +14,7 @@ import (
 // LogState is the contents of a raft log. Its slices are never modified in place, so copies remain valid.
 type LogState = logmodel.State
 
-// sameEntries returns a violation if the entries of log differ from those of s, or a read error.
+// sameEntries returns a [Violation] if the entries of log differ from those of s. It returns read errors unchanged.
 func sameEntries(s LogState, log storagetest.Log) error {
 	err := s.Holds(log, 64<<10)
 	if errors.As(err, new(logmodel.Difference)) {

@@ -13,8 +13,8 @@ import (
 	"github.com/raftmark/raftmark/storage/storagetest"
 )
 
-// Log returns a Subject for a raft log, whose workload has the given number of steps. If waits is true, an append is
-// acknowledged when its wait function returns. Otherwise only Compact acknowledges data.
+// Log returns a Subject for a raft log, whose workload has the given number of steps. If the argument waits is true, an
+// append is acknowledged when its wait function returns. Otherwise only Compact acknowledges data.
 func Log(open func(fs vfs.FS) (storagetest.Log, error), steps int, waits bool) *Subject[LogState] {
 	return &Subject[LogState]{
 		Live: func(fs vfs.FS, ledger *Ledger[LogState], rng *rand.Rand) error {
@@ -184,7 +184,7 @@ func (l *logWorkload) stopped(err error) error {
 	return err
 }
 
-// settle waits until at most pending appends are outstanding.
+// settle waits until at most the given number of appends is outstanding.
 func (l *logWorkload) settle(pending int) error {
 	for len(l.pending) > pending {
 		p := l.pending[0]

@@ -11,9 +11,9 @@ import (
 
 // Subject is a component that stores a state of type S on a disk.
 type Subject[S any] struct {
-	// Live opens the component on fs, checks that it is in one of the possible states, and calls Ledger.Settle. It
-	// then runs operations chosen by rng, records them in the ledger, and closes the component. It returns a violation, or
-	// the component's first error after checking that nothing more is acknowledged.
+	// Live opens the component on fs, checks that it is in one of the ledger's possible states, and calls Ledger.Settle.
+	// It then runs operations chosen by rng, records them in the ledger, and closes the component. If the component fails,
+	// Live checks that it acknowledges no more writes, and returns its first error. A failed check returns a [Violation].
 	Live func(fs vfs.FS, ledger *Ledger[S], rng *rand.Rand) error
 	// Check opens the component on fs after a crash, and returns an error unless it holds exactly one of the possible
 	// states.
@@ -59,7 +59,7 @@ func cuts(seeds int) []cut {
 	return all
 }
 
-// check simulates a crash of disk for each variant in ways, and checks the recovered state.
+// check simulates a crash of disk for each of the given power cuts, and checks the recovered state.
 func (s *Subject[S]) check(sw *Sweep, disk *vfs.MemFS, possible []S, ways []cut) error {
 	for _, way := range ways {
 		sw.Clone()
@@ -106,12 +106,12 @@ func powerOff(off bool, op Op) *Fault {
 	return &Fault{Name: "power", Err: syscall.EIO}
 }
 
-// Lives runs consecutive incarnations of the component, and cuts the power at a random point in each. Each incarnation
-// starts from the disk that the previous one left.
+// Lives runs the component the given number of times, and cuts the power at a random point in each run. Each run starts
+// from the disk that the previous one left.
 func (s *Subject[S]) Lives(sw *Sweep, seed uint64, lives int) error {
 	rng := rand.New(rand.NewPCG(seed, 2))
 	disk, ledger := vfs.NewCrashableMem(), NewLedger(s.Initial)
-	ops := 400 // approximate number of operations per incarnation
+	ops := 400 // approximate number of operations per run
 	for life := range lives {
 		l := incarnation[S]{disk: disk, ledger: ledger, last: 1 + rng.IntN(ops), way: drawCut(rng)}
 		if rng.IntN(3) == 0 {
@@ -144,7 +144,7 @@ func drawCut(rng *rand.Rand) cut {
 	return cut{percent: []int{0, 10, 50, 100}[rng.IntN(4)], seed: rng.Uint64()}
 }
 
-// incarnation is one run of a component. The power is cut at operation number last.
+// incarnation is one run of a component. Its field last is the number of the operation at which the power is cut.
 type incarnation[S any] struct {
 	disk   *vfs.MemFS
 	ledger *Ledger[S]

@@ -26,7 +26,8 @@ const (
 // failuresMax is the number of failed cases at which a sweep stops, because the rest would likely fail the same way.
 const failuresMax = 5
 
-// Sweep runs the cases of a test and counts their results. It is safe for concurrent use.
+// Sweep runs the cases of an exhaustive crash or fault injection test, and counts their results. It is safe for
+// concurrent use.
 type Sweep struct {
 	t     *testing.T
 	what  string
@@ -41,7 +42,7 @@ type Sweep struct {
 	failures int
 }
 
-// Start starts a sweep for t. The argument what is a short description for the summary row. When t finishes, the row is
+// Start starts a sweep for t, with a short description for its row in the summary table. When t finishes, the row is
 // written, and t fails if no case ran or no outcome was counted.
 func Start(t *testing.T, what string) *Sweep {
 	t.Helper()
@@ -60,7 +61,7 @@ func Start(t *testing.T, what string) *Sweep {
 // Long reports whether to run all cases instead of a sample.
 func (s *Sweep) Long() bool { return os.Getenv(lengthVariable) == "long" }
 
-// Pick returns the argument long if the sweep runs all cases, and the argument sample otherwise.
+// Pick returns its first argument if the sweep runs a sample, and its second if it runs all cases.
 func (s *Sweep) Pick(sample, long int) int {
 	if s.Long() {
 		return long

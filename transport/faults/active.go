@@ -94,8 +94,8 @@ func (a *active) lost(at link) bool {
 	return a.rng(at).Float64() < a.Probability
 }
 
-// lostOf simulates packet loss for a write of n bytes. The result some is true if any packet before the last one is
-// lost. The result last is the number of times that the last packet is lost.
+// lostOf simulates packet loss for a write of n bytes. It returns whether any packet before the last one is lost, and
+// the number of times that the last packet is lost.
 func (a *active) lostOf(at link, n int) (some bool, last int) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -142,12 +142,12 @@ func (rs *rules) cut(at link) bool {
 	})
 }
 
-// delivery describes when data on a connection arrives, ignoring cuts.
+// delivery describes when data on a connection arrives, provided that the link is not cut.
 type delivery struct {
 	due time.Time
-	// lost is set if the last packet was lost, in which case due includes the retransmission timeout. again is set if the
-	// retransmission was lost too. Unless again is set, a later packet triggers a fast retransmit, which moves due to one
-	// round trip after that packet's arrival.
+	// lost is set if the last packet was lost, in which case the due time includes the retransmission timeout. The field
+	// again is set if the retransmission was lost too. If it was not, a later packet triggers a fast retransmit, which
+	// moves the due time to one round trip after that packet's arrival.
 	lost, again bool
 	roundTrip   time.Duration
 	removals    uint64 // value of rules.removals when the delivery was scheduled

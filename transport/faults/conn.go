@@ -61,8 +61,8 @@ func (c *Conn) touched(d Direction) *rules {
 	return nil
 }
 
-// hold reports whether buffered data must still be delayed. If so, the caller waits until the returned time (if not
-// zero) or until changed is closed by a rule change. Both results are zero if the data can be delivered now.
+// hold reports whether buffered data must still be delayed. If so, the caller must wait until the returned time (if not
+// zero), or until a rule change closes the returned channel. Both results are zero if the data can be delivered now.
 func (c *Conn) hold(d Direction, held delivery) (until time.Time, changed <-chan struct{}) {
 	rs := c.touched(d)
 	if rs == nil {
@@ -267,7 +267,7 @@ func (c *Conn) arrived(read []byte, err error) {
 	}
 }
 
-// pump reads until the connection fails or is closed. The read deadline is enforced by receive.
+// pump reads into the inbound buffer until the connection fails or is closed. Conn.receive enforces the read deadline.
 func (c *Conn) pump() {
 	buffer := make([]byte, chunkBytes)
 	c.in.mu.Lock()

@@ -1,10 +1,9 @@
 // Package faults injects network faults between nodes without privileges: cuts, delay, packet loss and bandwidth
 // limits.
 //
-//	                      ┌──────────────────── Links: rules, in order ◄── admin port, configuration, tests
-//	                      ▼
-//	transport/tcp ──► Dial, Accepted ──► Conn ── bytes, held ──► net.Conn        connection level
-//	transport/quic ─► Datagram: each one passes, is lost, or held ──► socket     datagram level
+//	Links             the ordered rules, set by the admin port, the configuration or tests
+//	connection level  transport/tcp ───► Dial, Accepted ──► Conn (buffers and delays bytes) ──► net.Conn
+//	datagram level    transport/quic ──► Datagram (passes, drops or delays each one) ─────────► socket
 //
 // Example:
 //

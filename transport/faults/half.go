@@ -84,7 +84,7 @@ func (h *half) overdue() error {
 	return nil
 }
 
-// orDeadline returns the earlier of until and the deadline. The zero time means never. h.mu must be held.
+// orDeadline returns the earlier of the given time and the deadline. The zero time means never. h.mu must be held.
 func (h *half) orDeadline(until time.Time) time.Time {
 	if until.IsZero() || !h.deadline.IsZero() && h.deadline.Before(until) {
 		return h.deadline
@@ -92,7 +92,7 @@ func (h *half) orDeadline(until time.Time) time.Time {
 	return until
 }
 
-// wait blocks until h is updated, one of the two channels is closed, or the time until (if not zero) is reached. h.mu
+// wait blocks until h is updated, one of the two channels is closed, or the given time (if not zero) is reached. h.mu
 // must be held, and is released while waiting.
 func (h *half) wait(until time.Time, changed, ended <-chan struct{}) {
 	if h.updated == nil {
@@ -115,7 +115,7 @@ func SleepUntil(at time.Time) {
 	}
 }
 
-// waitFor blocks until one of the channels is closed or the time until (if not zero) is near. If at most SleepMax
+// waitFor blocks until one of the channels is closed or the given time (if not zero) is near. If at most SleepMax
 // remains, it uses a precise sleep instead of a timer, because runtime timers can fire a millisecond late.
 func waitFor(until time.Time, updated, changed, ended <-chan struct{}) {
 	var expired <-chan time.Time

@@ -183,7 +183,7 @@ const parkedMax = 1024
 func (l *Links) Active() bool { return l != nil && l.inForce.Load() != nil }
 
 // Datagram applies the rules to a datagram to or from peer, which is raft.None if unknown. The caller must drop the
-// datagram if pass is false, and otherwise delay it by hold.
+// datagram if pass is false, and otherwise delay it by the returned duration.
 func (l *Links) Datagram(peer raft.NodeID, outgoing bool, size int) (hold time.Duration, pass bool) {
 	rs := l.inForce.Load()
 	if rs == nil {

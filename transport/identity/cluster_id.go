@@ -32,8 +32,8 @@ func clusterIDOf(cert *x509.Certificate) uint64 {
 // SetClusterID binds all certificates that f issues from now on to the cluster ID.
 func (f *Folder) SetClusterID(id uint64) { f.authority.clusterID = id }
 
-// OfCluster sets the node's cluster ID once it is known. Handshakes and reloads then refuse certificates bound to
-// another ID. It returns an error if the node's own certificate is bound to another ID.
+// OfCluster sets the node's cluster ID, and is called once that ID is known. Handshakes and reloads then refuse
+// certificates bound to another ID. It returns an error if the node's own certificate is bound to another ID.
 func (id *Identity) OfCluster(clusterID uint64) error {
 	id.changing.Lock()
 	defer id.changing.Unlock()

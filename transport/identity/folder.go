@@ -24,8 +24,8 @@ var (
 )
 
 // Folder is a directory with a CA, its key, and the certificates that it issued: ca.crt, ca.key, node-<id>.crt,
-// node-<id>.key, client-<name>.crt, client-<name>.key, revoked.txt and issued.txt. The command raftmark certs and local
-// clusters use it. Only one process may modify the directory at a time.
+// node-<id>.key, client-<name>.crt, client-<name>.key, revoked.txt and issued.txt. It is used by "raftmark certs" and
+// for local clusters. Only one process may modify the directory at a time.
 type Folder struct {
 	dir       string
 	authority *Authority

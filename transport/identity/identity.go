@@ -25,7 +25,7 @@ type Identity struct {
 	cluster         string
 	node            raft.NodeID
 	resetKey        [32]byte
-	changing        sync.Mutex // held while current or clusterID is checked and replaced
+	changing        sync.Mutex // held while the field current or clusterID is checked and replaced
 	current         atomic.Pointer[state]
 	guards          guards
 	source          *source // nil unless created by Open
@@ -184,7 +184,8 @@ func (s *state) chains(leaf *x509.Certificate, more []*x509.Certificate, now tim
 	return chains, nil
 }
 
-// worksWith reports whether the certificate in s is currently valid and is not revoked by the revocation list in next.
+// worksWith reports whether the certificate in s is currently valid and is not revoked by the next state's revocation
+// list.
 func (s *state) worksWith(next *state) bool {
 	chains, _ := s.chains(s.pair.Leaf, nil, time.Now()) // there are no chains if the certificate has expired
 	return slices.ContainsFunc(chains, func(chain []*x509.Certificate) bool { return !next.anyRevoked(chain) })

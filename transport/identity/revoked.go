@@ -73,7 +73,7 @@ func parseSerial(entry string) (string, error) {
 	return serial.Text(16), nil
 }
 
-// lost returns how many entries of r are not in next.
+// lost returns the number of entries of r that the next list lacks.
 func (r revocations) lost(next revocations) (n int) {
 	for entry := range r {
 		if !next[entry] {

@@ -68,8 +68,8 @@ type source struct {
 
 // pendingReload tracks file contents that differ from those in use.
 type pendingReload struct {
-	// broken holds the invalid file contents that were last read, and sightings counts how often they were read. broke is
-	// the resulting error, which is set once it has been logged.
+	// broken holds the invalid file contents that were last read, and sightings counts how often they were read. The field
+	// broke holds the resulting error, and is set once that error has been logged.
 	broken    contents
 	sightings int
 	broke     error

@@ -1,14 +1,12 @@
 // Package link implements what all transports share: a [Node] with one [Peer] per remote node, queues, senders,
 // receivers, the handshake and admission. A transport adds only dialing, accepting and writing bytes.
 //
-//	Send ─► Queue ─► sender (a goroutine per peer and lane) ─► Outgoing.Write
-//	                  │  ▲
-//	             Dial ▼  │ Kick: the peer just connected to us, so it is alive
-//	                 handshake
-//
-//	accepted connection ─► Welcome (handshake, checks) ─► Serve ─► Receive ─► deliver
+//	outbound  Send ─► Queue ─► sender (one goroutine per peer and lane) ─► Outgoing.Write
+//	inbound   accepted connection ─► ReadHello ─► Admit ─► Peer.Receive ─► deliver
 //
 // # Peers
+//
+// A configured peer was passed to SetPeers. A learned peer is an unconfigured node that was added when it connected.
 //
 // The peer table is copy-on-write, so Send reads it without a lock. SetPeers and admission update it under one lock,
 // which is also held while a peer stops. All connection events (see Hints) for a removed peer are thus delivered before
@@ -16,12 +14,12 @@
 //
 // # Sender states
 //
-//	          ┌──────────── dial failed: drop the queue, pause (BackoffMin..BackoffMax) ◄─┐
-//	          ▼                                                                           │
-//	idle ─► dialing ──► connected ──► broken ─────────────────────────────────────────────┘
-//	          │             │
-//	          └── Kick: abandon an attempt that started long before the peer returned, and redial at once; a recent one
-//	              gets three times RoundTripMax to finish, because the peer may have admitted it already
+//	idle       no connection is needed yet
+//	dialing    after a failure: drop the queue, back off (BackoffMin to BackoffMax) and redial
+//	connected  write the queued messages; redial if the connection breaks
+//
+// When the peer connects to this node, the sender skips its backoff and abandons an old attempt. A recent attempt gets
+// up to three times RoundTripMax to finish, because the peer may have admitted it already.
 //
 // A sender is idle only before the first message on the snapshot lane or to a learned peer. After a refusal for a
 // wiped, rolled-back or removed node, the backoff is one second, because such a refusal is likely to be permanent.

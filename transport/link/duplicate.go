@@ -11,13 +11,14 @@ import (
 const duplicatesMax = 4
 
 // refusalHold returns how long a refusal is remembered, 5s by default. This is long enough for a refused process that
-// is still running to back off for refusedPause, redial and be refused again.
+// is still running to finish its backoff (refusedPause), redial and be refused again.
 func (n *Node) refusalHold() time.Duration {
 	return 2*refusedPause + attemptRoundTrips*n.options.RoundTripMax
 }
 
 // process identifies a peer's process by fields of its handshake, which are stable across reconnects. A restarted
-// process has a new instance number. It also has a higher incarnation, unless its disk was rolled back or copied.
+// process has a new random instance number. It also has a higher incarnation (start counter), unless its disk was
+// rolled back or copied.
 type process struct {
 	incarnation, instance uint64
 	address               string
@@ -115,8 +116,8 @@ func (p *Peer) disconnect(meant func(incarnation uint64) bool) {
 	}
 }
 
-// foreign reports whether a handshake carries a different cluster ID than this node's. Its sender is then not a
-// duplicate of a peer, even if it has the same node ID. Options.Admit is responsible for refusing it.
+// foreign reports whether a handshake's cluster ID differs from this node's. Its sender is then not a duplicate of a
+// peer, even if it has the same node ID. Options.Admit is responsible for refusing it.
 func (n *Node) foreign(by transport.Standing) bool {
 	own := n.standing().ClusterID
 	return own != 0 && by.ClusterID != 0 && own != by.ClusterID

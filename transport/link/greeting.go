@@ -122,8 +122,8 @@ func (n *Node) askAdmit(g transport.Greeting) error {
 	return transport.Refused(transport.RefusedDisk, "node %d with disk %016x: %v", g.Node, g.Disk, err)
 }
 
-// CheckHello returns an error if this node refuses the sender of h. authenticated is the node ID in the connection's
-// certificate, or raft.None if there is none.
+// CheckHello returns an error if this node refuses the sender of the handshake h. The second argument is the node ID in
+// the connection's certificate, or raft.None if there is none.
 func (n *Node) CheckHello(h wire.Hello, authenticated raft.NodeID) error {
 	if err := checkHead(h.Head); err != nil {
 		return err

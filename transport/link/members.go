@@ -12,7 +12,8 @@ import (
 	"github.com/raftmark/raftmark/transport/wire"
 )
 
-// members holds a node's peers, which may change at run time.
+// members holds a node's peers, which may change at run time. A configured peer was passed to SetPeers. A learned peer
+// is an unconfigured node that was added when it connected.
 //
 // Invariant: a peer is added to the table before its senders start, and stays there until it is stopped.
 type members struct {
@@ -97,7 +98,7 @@ func (n *Node) checkMember(h wire.Hello) error {
 	return err
 }
 
-// CheckStale returns an error if Admit would refuse the incarnation of h as stale.
+// CheckStale returns an error if a newer incarnation (a later start) of the sender of h is connected.
 func (n *Node) CheckStale(h wire.Hello) error {
 	p := n.Peer(h.From)
 	if p == nil {
@@ -147,8 +148,9 @@ func (n *Node) peerOf(h wire.Hello) (p, instead *Peer, err error) {
 	}
 }
 
-// Admit registers an inbound connection from the sender of h, which becomes a learned peer if it is unknown. close must
-// close the connection. The caller must have checked h, and must call leave once when the connection closes.
+// Admit registers an inbound connection from the sender of h, which becomes a learned peer if it is unknown. The close
+// callback must close the connection. The caller must have checked h, and must call the returned leave function once
+// when the connection closes.
 func (n *Node) Admit(h wire.Hello, close func()) (p *Peer, leave func(), err error) {
 	n.members.mu.Lock()
 	defer n.members.mu.Unlock()
@@ -199,7 +201,8 @@ func (n *Node) forget(p *Peer) {
 	}
 }
 
-// Connections returns the peers that have an inbound (from) or outbound (to) control lane connection, unsorted.
+// Connections returns the peers with an inbound control lane connection, and those with an outbound one. Both lists are
+// unsorted.
 func (n *Node) Connections() (from, to []raft.NodeID) {
 	for id, p := range n.members.load() {
 		p.mu.Lock()

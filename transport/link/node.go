@@ -72,8 +72,8 @@ type Node struct {
 	lastRejected atomic.Pointer[time.Time]
 }
 
-// NewNode validates the options and returns a node that connects with dial. The reach callback must return an error if
-// the transport cannot dial the address that a learned peer advertises.
+// NewNode validates the options and returns a node that connects with dial. The reach callback is called with the
+// address that an unconfigured peer advertises, and must return an error if the transport cannot dial that address.
 func NewNode(options transport.Options, dial Dial, reach func(address string) error) (*Node, error) {
 	options = options.WithDefaults()
 	if options.Incarnation == 0 {
@@ -168,7 +168,7 @@ func (n *Node) dropWhenGone() transport.Drop {
 	return transport.DropUnknownPeer
 }
 
-// Dropped counts messages that were not sent and returns false.
+// Dropped counts messages that were not sent. It always returns false, for use as the result of Send.
 func (n *Node) Dropped(reason transport.Drop, messages int) bool {
 	n.counters.drops[reason].Add(uint64(messages))
 	return false
@@ -216,7 +216,7 @@ func (n *Node) RefusedBy(peer raft.NodeID, reason transport.Refusal) error {
 	if reason >= transport.RefusalCount {
 		reason = transport.RefusedNone // unknown reason, sent by a newer version
 	}
-	n.rejected(peer, reason) // record the refusal before the counter exposes it
+	n.rejected(peer, reason) // call this first, so that it is done when TimesRefused changes
 	n.counters.refusedBy[reason].Add(1)
 	if n.refusedByLog[reason].due() {
 		n.options.Logger.Warn("connection refused by peer", "node", n.options.Self, "err", err)

@@ -22,8 +22,8 @@ const frameGrace = 2 * time.Second
 // graceRead is the timeout of a final read, which picks up data that arrived while this process was paused.
 const graceRead = 2 * time.Millisecond
 
-// answersPerTimeout limits the keep-alive replies per Options.DeadPeerTimeout. It is twice the number of probes, so
-// that a probe that arrives slightly early still gets a reply.
+// answersPerTimeout limits the keep-alive replies per Options.DeadPeerTimeout. It is twice the number of keep-alive
+// probes that a peer sends, so that a probe that arrives slightly early still gets a reply.
 const answersPerTimeout = 2 * probesPerTimeout
 
 // deadliner is a reader that supports deadlines.
@@ -35,8 +35,9 @@ type deadliner interface {
 // pacedSource wraps the connection that a [wire.Reader] reads from. It fails a read if a frame arrives more slowly than
 // Options.BodyRateMin. If the connection is writable, it also answers received data with keep-alive frames.
 //
-// The read deadline is moved earlier only if it is later than the current frame allows. On a busy connection, this
-// happens once per grace period. A deadline that expires too early is extended.
+// To avoid setting the read deadline for each frame, an existing deadline is kept unless it is too late for the current
+// frame. If it then expires too early, it is extended. On a busy connection, the deadline thus changes about once per
+// grace period.
 type pacedSource struct {
 	src    deadliner
 	reader *wire.Reader
@@ -49,7 +50,7 @@ type pacedSource struct {
 	after  int       // number of bytes buffered after the last read
 	lastly time.Time // time of the last read
 
-	// back is the writer for keep-alive replies, and may be nil. The field every is the minimum time between replies.
+	// back is the writer for keep-alive replies, and may be nil. The next field is the minimum time between replies.
 	back     answerer
 	every    time.Duration
 	answered time.Time
@@ -111,7 +112,7 @@ func (s *pacedSource) arm() error {
 	return nil
 }
 
-// deadline returns the time by which more data must arrive, given that pending bytes of the frame were received.
+// deadline returns the time by which more data must arrive, given the number of bytes of the frame received so far.
 func (s *pacedSource) deadline(pending int) time.Time {
 	return s.begun.Add(s.grace + perSecond(pending, s.rate))
 }

@@ -19,10 +19,11 @@ type Peer struct {
 	ctx     context.Context
 	cancel  context.CancelFunc
 	senders [transport.LaneCount]*sender
-	// learned is set if the peer was not configured with SetPeers. It is written under mu.
+	// learned is set if the peer was added when it connected, instead of by SetPeers. It is written under mu.
 	learned atomic.Bool
 
-	// mu serializes changes to the peer's connections and the calls of the hint callback that report them.
+	// mu serializes changes to the peer's connections, and the calls of the connection event callback (Node.hint) that
+	// report them.
 	mu       sync.Mutex
 	address  string
 	incoming [transport.LaneCount]*incoming
@@ -30,7 +31,7 @@ type Peer struct {
 	answered   process
 	duplicates []duplicateProcess
 	// rejected is the last time that the peer refused this node because of its disk ID or incarnation. acceptsUs is set if
-	// the peer has accepted this node since then; see Doubters.
+	// the peer has accepted this node since then; see Node.Doubters.
 	rejected  time.Time
 	acceptsUs bool
 	// idleSince is the time at which a learned peer lost its last connection. The forget timer removes the peer after
@@ -43,7 +44,7 @@ type Peer struct {
 type incoming struct {
 	process
 	close func()
-	// greeting holds the peer's handshake until the peer has accepted this node; see Agreed.
+	// greeting holds the peer's handshake until the peer has accepted this node; see Peer.Agreed.
 	greeting *transport.Greeting
 	since    time.Time
 }
@@ -101,7 +102,7 @@ func (p *Peer) configure(address string) {
 	p.moveTo(address)
 }
 
-// checkStale returns an error if a newer incarnation is connected. p.mu must be held.
+// checkStale returns an error if a newer incarnation (a later start) of the peer is connected. p.mu must be held.
 func (p *Peer) checkStale(incarnation uint64) error {
 	for _, other := range p.incoming {
 		if other != nil && other.incarnation > incarnation {
@@ -112,8 +113,8 @@ func (p *Peer) checkStale(incarnation uint64) error {
 	return nil
 }
 
-// admit applies the admission rules and registers an inbound connection from the sender of h. close must close the
-// connection.
+// admit applies the admission rules and registers an inbound connection from the sender of h. The close callback must
+// close the connection.
 func (p *Peer) admit(h wire.Hello, close func()) (leave func(), err error) {
 	lane, incarnation := h.Lane, h.Incarnation
 	self := &incoming{process: processOf(h), close: close, since: time.Now(), greeting: &transport.Greeting{

@@ -88,7 +88,7 @@ func (p *Peer) readRefusal(payload []byte) error {
 	return p.node.RefusedBy(p.id, w.Refusal)
 }
 
-// receiveFrame delivers the messages of one frame. aliased reports whether any of them refers to payload.
+// receiveFrame delivers the messages of one frame. It returns their count, and whether any of them aliases payload.
 func (p *Peer) receiveFrame(payload []byte) (count int, aliased bool, err error) {
 	if len(payload) == 0 {
 		return 0, false, transport.Refused(transport.RefusedMalformed, "frame without a message")

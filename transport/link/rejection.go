@@ -8,7 +8,8 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// rejected records that a peer refused this node. It ignores reasons other than the disk ID and the incarnation.
+// rejected records that a peer refused this node because its disk ID or incarnation suggests a wiped, copied or
+// rolled-back data directory. It ignores other reasons.
 func (n *Node) rejected(by raft.NodeID, reason transport.Refusal) {
 	if reason != transport.RefusedDisk && reason != transport.RefusedLife {
 		return

@@ -76,8 +76,8 @@ func (s *sender) run() {
 	}
 }
 
-// awaitUse blocks until a message is queued if the sender connects on demand, which is the case for the snapshot lane
-// and for learned peers. It returns false if the peer was stopped.
+// awaitUse blocks until a message is queued if the sender connects on demand. That is the case for the snapshot lane,
+// and for learned peers (those not configured with SetPeers). It returns false if the peer was stopped.
 func (s *sender) awaitUse() bool {
 	for (s.lane == transport.LaneSnapshot || s.peer.learned.Load()) && s.queue.empty() {
 		select {
@@ -192,7 +192,7 @@ func (s *sender) again() {
 	s.hurry()
 	if s.out != nil {
 		out := s.out
-		s.peer.node.Go(func() { _ = out.Close() }) // may block briefly; run observes Done
+		s.peer.node.Go(func() { _ = out.Close() }) // Close may block briefly; sender.run sees the close through Done
 	}
 	if s.abandon != nil {
 		s.abandon()

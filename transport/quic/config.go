@@ -36,7 +36,7 @@ func checkOptions(o transport.Options) error {
 // Congestion is quic-go's congestion control algorithm, which is not configurable.
 const Congestion = "NewReno"
 
-// Status reports a transport's effective settings, for use in comparisons.
+// Status reports a transport's effective settings, so that benchmark results can be compared.
 type Status struct {
 	Socket SocketStatus
 	// Congestion is the congestion control algorithm.

@@ -3,13 +3,12 @@
 // Two nodes share one connection. Each lane is a unidirectional stream in each direction (several for appends with
 // Options.AppendStreams), so packet loss or a stalled reader blocks only one lane. The control lane has priority.
 //
-//	dialer                                         accepter
-//	QUIC and TLS 1.3, both certificates ─────────►  connection limits, address validation (Retry)
-//	stream 0 (both ways)   hello(control) ───────►  checks
-//	  ◄──────────────────  welcome(refusal or none)
-//	stream of each lane    hello(lane) ──────────►  admission
-//	                       messages ─────────────►  deliver
-//	deliver  ◄───────────  hello(lane), messages    streams of its own lanes
+//	dialer                                             accepting node
+//	QUIC and mutual TLS 1.3 ─────────────────────────► connection limits, address validation (Retry)
+//	stream 0: handshake ─────────────────────────────► checks
+//	checks ◄────────────────────────────────────────── stream 0: handshake reply (accept or refuse)
+//	one stream per lane: handshake, then messages ───► admission, delivery
+//	admission, delivery ◄───────────────────────────── one stream per lane: handshake, then messages
 //
 // All peers share one UDP socket. A dialer that refuses the accepting node gives the reason in its close code.
 //

@@ -112,7 +112,8 @@ func accepted(conn *quicgo.Conn, hello wire.Hello) *connection {
 	return &connection{Conn: conn, peer: hello.From, incarnation: hello.Incarnation, address: hello.Address}
 }
 
-// decide determines whether this node will write on an inbound connection. Only the node with the lower ID calls it.
+// decide determines whether this node will send its own messages on an inbound connection. Of two peers, only the one
+// with the lower ID calls it.
 func (t *Transport) decide(c *connection) verdict { return t.session(c.peer).offer(c, t.usable(c)) }
 
 // hangUpLater closes conn after giving the peer time to read the refusal.

@@ -17,10 +17,10 @@ import (
 // Timeouts for resolving simultaneous dials. Each waits for a packet that the peer sends within one round trip, and is
 // extended by [connection.plusRoundTrips].
 const (
-	// youngFor is the minimum age of a connection before another one from the same incarnation may replace it.
-	// Simultaneous dials are resolved within this time.
+	// youngFor is the minimum age of a connection before another one from the same incarnation (start) of the peer may
+	// replace it. Simultaneous dials are resolved within this time.
 	youngFor = 250 * time.Millisecond
-	// crossingWait is how long a node whose dial lost to the peer's simultaneous dial waits for the peer's connection.
+	// crossingWait is how long a node waits for the peer's connection after its own simultaneous dial was refused.
 	crossingWait = 100 * time.Millisecond
 )
 
@@ -95,11 +95,11 @@ func (s *session) connected() bool {
 type verdict int
 
 const (
-	// adopted: the node writes on this connection from now on.
+	// adopted means that the node writes on this connection from now on.
 	adopted verdict = iota
-	// alone: the node only reads from this connection.
+	// alone means that the node only reads from this connection.
 	alone
-	// crossed: the connection is redundant, because a simultaneous dial has just established another one.
+	// crossed means that the connection is redundant, because a simultaneous dial has just established another one.
 	crossed
 )
 
@@ -187,7 +187,7 @@ func (s *session) await(ctx context.Context, address string) *connection {
 // usable reports whether c's peer is at the address that this node would dial.
 func (t *Transport) usable(c *connection) bool {
 	p := t.node.Peer(c.peer)
-	return p == nil || c.at(p.Address()) // an unknown node becomes a learned peer at its advertised address
+	return p == nil || c.at(p.Address()) // an unknown node will be dialed at the address that it advertises
 }
 
 // at reports whether the peer is at address. Nodes dial from their listening socket, so the remote address of an

@@ -25,7 +25,7 @@ type Gate interface {
 	// Active reports whether any fault is active.
 	Active() bool
 	// Datagram is called concurrently for each datagram while Active is true. The datagram is dropped if pass is false,
-	// and otherwise delayed by hold. peer is raft.None if the address is unknown.
+	// and otherwise delayed by the returned duration. peer is raft.None if the address is unknown.
 	Datagram(peer raft.NodeID, outgoing bool, size int) (hold time.Duration, pass bool)
 }
 

@@ -75,7 +75,7 @@ func fill(m *ipv4.Message, data, oob []byte, from net.Addr) {
 	m.N, m.NN, m.Addr = copy(m.Buffers[0], data), copy(m.OOB, oob), from
 }
 
-// held is a delayed datagram. It is outbound if the field to is set, and inbound otherwise.
+// held is a delayed datagram. An outbound one has a destination address, and an inbound one has a source address.
 type held struct {
 	due      time.Time
 	to, from *net.UDPAddr

@@ -13,7 +13,7 @@ const (
 	sendBufferSetting    = "net.core.wmem_max"
 )
 
-// forceBuffers requests buffers beyond the kernel's limit, which requires root privileges.
+// forceBuffers requests buffers beyond the kernel's limit, which requires CAP_NET_ADMIN.
 func forceBuffers(fd int) {
 	_ = unix.SetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_RCVBUFFORCE, BufferBytesWanted)
 	_ = unix.SetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_SNDBUFFORCE, BufferBytesWanted)

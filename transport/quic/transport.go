@@ -131,11 +131,11 @@ func (t *Transport) Send(m raft.Message) bool { return t.node.Send(m) }
 // TimesRefused returns how often peers refused this node for reason. It is cheaper than Metrics.
 func (t *Transport) TimesRefused(reason transport.Refusal) uint64 { return t.node.TimesRefused(reason) }
 
-// Doubters returns the peers that have not accepted this node since the last Reconnect, or since they last refused it
-// because of its disk ID or incarnation. See [link.Node.Doubters].
+// Doubters returns the configured peers that have not accepted this node since the last Reconnect, or since they last
+// refused it for having a wiped, copied or rolled-back data directory. See [link.Node.Doubters].
 func (t *Transport) Doubters() []raft.NodeID { return t.node.Doubters() }
 
-// Connections returns the peers that have an inbound (from) or outbound (to) control lane connection.
+// Connections returns the peers with an inbound control lane connection, and those with an outbound one.
 func (t *Transport) Connections() (from, to []raft.NodeID) { return t.node.Connections() }
 
 // Reconnect closes all connections and drops the queued messages. Each peer must accept this node again.

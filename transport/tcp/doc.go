@@ -4,13 +4,11 @@
 // sends only keep-alives. Three nodes thus hold twelve connections without the snapshot lanes. A stalled append lane
 // cannot delay a heartbeat, and each side detects failures on its own connections.
 //
-//	dialer                                     accepter
-//	TCP connect, TLS with both certificates ─►
-//	hello(lane, from, to, incarnation,
-//	      disk, address) ────────────────────►  checks, admission
-//	  ◄───────────────────────────────────────  welcome(refusal or none)
-//	messages ────────────────────────────────►  deliver
-//	messages ────────────────────────────────►  deliver
+//	dialer                                                    accepting node
+//	TCP connect, mutual TLS ────────────────────────────────► connection limits
+//	handshake (lane, from, to, incarnation, disk, address) ─► checks, admission
+//	checks ◄───────────────────────────────────────────────── handshake reply (accept or refuse)
+//	messages ───────────────────────────────────────────────► delivery
 //
 // A frame is written with one writev, or over TLS with one write per large batch of entries and one for the data in
 // between. Messages that queue up meanwhile form the next frame.

@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// setCongestion rejects any name, because selecting an algorithm is supported only on Linux.
+// setCongestion rejects any non-empty name, because only Linux supports selecting a congestion control algorithm.
 func setCongestion(name string) func(network, address string, c syscall.RawConn) error {
 	if name == "" {
 		return nil
@@ -23,8 +23,8 @@ func setCongestion(name string) func(network, address string, c syscall.RawConn)
 // setUserTimeout is a no-op without TCP_USER_TIMEOUT. Silent connections are still closed by Transport.listen.
 func setUserTimeout(*net.TCPConn, time.Duration) error { return nil }
 
-// segmentsOf is not supported on this platform.
+// segmentsOf returns zero, because TCP segment counters are not supported on this platform.
 func segmentsOf(*net.TCPConn) segments { return segments{} }
 
-// congestionOf is not supported on this platform.
+// congestionOf returns "", because the congestion control algorithm cannot be queried on this platform.
 func congestionOf(syscall.Conn) string { return "" }

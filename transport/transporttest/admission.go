@@ -63,7 +63,7 @@ func testUnknownPeer(e *env) {
 // testWrongNode dials node 2 as if it were node 3.
 func testWrongNode(e *env) {
 	options := e.options(1)
-	options.PeersOnly = true // so that node 2 does not become a learned peer
+	options.PeersOnly = true // so that node 1 refuses connections from node 2
 	a, b := e.open(options), e.open(e.options(2))
 	b.start(map[raft.NodeID]string{1: a.addr})
 	a.start(map[raft.NodeID]string{3: b.addr})
@@ -91,7 +91,8 @@ func testWrongFrom(e *env) {
 	nodes[0].sendUntilReceived(nodes[1], heartbeat(1, 2, 2))
 }
 
-// testIncarnation starts three incarnations of node 1, and checks that the older ones are refused.
+// testIncarnation starts three processes of node 1 with different incarnation numbers, and checks that the older ones
+// are refused.
 func testIncarnation(e *env) {
 	b := e.open(e.options(2))
 	at := func(incarnation uint64) *node {

@@ -16,8 +16,8 @@ func payload(size int) raft.Span {
 	return span
 }
 
-// leader starts two nodes and returns the first. The second node answers each append, and replied is called when the
-// first node receives the answer.
+// leader starts two nodes and returns the first. The second node answers each append, and the callback is called when
+// the first node receives the answer.
 func (e *env) leader(replied func()) *node {
 	return e.cluster(2, func(_ *transport.Options, n *node) {
 		switch {

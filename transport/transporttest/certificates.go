@@ -71,7 +71,8 @@ func testCertificates(e *env) {
 	}
 }
 
-// reread fails the test if a certificate change returned err. Otherwise it makes the nodes reload their certificates.
+// reread fails the test if err, the result of a certificate change, is not nil. Otherwise it makes the nodes reload
+// their certificates.
 func (e *env) reread(err error, nodes ...*node) {
 	e.Helper()
 	if err != nil {

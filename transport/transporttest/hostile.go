@@ -35,7 +35,7 @@ type Hostile struct {
 
 // Line is an attacker's connection for one lane.
 type Line interface {
-	// Greet writes hello as the handshake and returns the node's reply.
+	// Greet sends the given handshake and returns the node's reply.
 	Greet(hello []byte) (wire.Welcome, error)
 	// Utter writes b as part of the handshake, without waiting for a reply.
 	Utter(b []byte) error

@@ -46,7 +46,7 @@ func attackLengths(h *hostile) string {
 	return fmt.Sprintf("%d closed, heap + %d KiB", len(lengths)+1, h.bounded(1<<20))
 }
 
-// bounded checks that the heap grew by at most bytes, and returns the growth in KiB.
+// bounded checks that the heap grew by at most the given number of bytes, and returns the growth in KiB.
 func (h *hostile) bounded(bytes int64) int64 {
 	h.Helper()
 	growth := h.heapGrowth()
@@ -57,8 +57,9 @@ func (h *hostile) bounded(bytes int64) int64 {
 }
 
 // timed waits until the connection is closed and returns the time since begin. It fails the test if that time exceeds
-// the limit. A short run allows ten times the limit, because the host may be busy. This is still no longer than
-// Patience, so a connection that is closed only by the dead peer timeout fails the test.
+// the limit. Unless [HostileLong] is true, it allows ten times the limit, because the host may be busy. This is still
+// no longer than the dead peer timeout (see [Patience]), so a connection that is closed only by that timeout fails the
+// test.
 func (h *hostile) timed(line Line, begin time.Time, most time.Duration) time.Duration {
 	h.Helper()
 	if !line.Closed(patience) {

@@ -22,7 +22,8 @@ func testLearned(e *env) {
 	})
 }
 
-// stranger starts two nodes. Node a has b as a configured peer, but b has no configured peers.
+// stranger starts two nodes. The first has the second as a configured peer. The second has no configured peers, so the
+// first becomes its learned peer by connecting.
 func (e *env) stranger(change func(*transport.Options)) (a, b *node) {
 	options := e.options(2)
 	if change != nil {
@@ -53,7 +54,7 @@ func testAnswered(e *env) {
 	}
 }
 
-// testMadePeer configures a peer that was already learned. Its connections must stay open.
+// testMadePeer passes a learned peer to SetPeers. Its connections must stay open.
 func testMadePeer(e *env) {
 	a, b := e.stranger(nil)
 	a.sendUntilReceived(b, heartbeat(1, 2, 1))

@@ -173,8 +173,8 @@ func testChurn(e *env) {
 		nodes[2].Send(heartbeat(3, 2, 1))
 		return nodes[1].Metrics().Lanes[transport.LaneControl].MessagesReceived > sent
 	})
-	// The snapshot lanes connected after the goroutines were first counted. Allow a few more goroutines for each of these
-	// six connections.
+	// The snapshot lanes connect on demand, so the initial goroutine count does not include them. Allow a few more
+	// goroutines for each of these six connections.
 	const snapshotLanes = 6 * 6
 	e.eventually("the goroutines of removed peers end", func() bool {
 		return runtime.NumGoroutine() <= before+snapshotLanes

@@ -78,8 +78,8 @@ func testSilence(e *env) {
 // can postpone each check.
 const looksMax = 6
 
-// watched polls done until it returns true, and returns the longest scheduling delay observed. A host busy with other
-// tests can delay both a healthy peer's replies and the detection of a dead one.
+// watched polls the condition until it is true, and returns the longest scheduling delay observed. A host busy with
+// other tests can delay both a healthy peer's replies and the detection of a dead one.
 func watched(done func() bool) (late time.Duration) {
 	const step = 10 * time.Millisecond
 	for !done() {

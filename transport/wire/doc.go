@@ -2,7 +2,7 @@
 //
 // A connection carries frames. The header's integers are little-endian:
 //
-//	 0         2         3        4           8           12
+//	0         2         3        4           8           12
 //	+---------+---------+--------+-----------+-----------+-------------+
 //	| "rm"    | version | kind   | length    | CRC32C    | payload ... |
 //	| 2 B     | 1 B     | 1 B    | 4 B       | 4 B       | length B    |
@@ -26,9 +26,10 @@
 //	head     | newest protocol uv | oldest protocol uv | required features uv | optional features uv |
 //	process  | incarnation 8 B | instance 8 B | disk 8 B |
 //	nonces   | nonce 8 B | count 1 B | previous nonces, 8 B each, at most transport.PreviousMax |
-//	standing | from protocol 5: cluster ID 8 B | founders 8 B | lease uv | from 6, two strings: machine | addresses |
+//	standing | cluster ID 8 B | founders 8 B | lease uv |     since protocol version 5
+//	         | state machine string | addresses string |      since protocol version 6
 //
-// A message is:
+// The field standing holds cluster information; founders is a digest of the initial voters. A message is:
 //
 //	+------+-------+---------+-------+---------+------------------------------------+
 //	| kind | flags | from uv | to uv | term uv | fields whose flag is set, in order |

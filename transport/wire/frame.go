@@ -63,7 +63,7 @@ type Frame struct {
 // castagnoli is the CRC32C table. It is shared with package crc32 and must not be modified.
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// putHeader writes the frame header to the start of the slice first. The payload is the remainder of that slice,
+// putHeader writes the frame header to the start of the first slice. The payload is the remainder of that slice,
 // followed by the additional slices.
 func putHeader(kind Kind, first []byte, payloadBytes int, more [][]byte) {
 	first[0], first[1], first[2], first[3] = magic0, magic1, FrameVersion, byte(kind)

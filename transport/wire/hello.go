@@ -94,13 +94,14 @@ type Hello struct {
 	Lane transport.Lane
 	// From is the dialer, and To is the node that it intends to reach.
 	From, To raft.NodeID
-	// Incarnation is the dialer's incarnation.
+	// Incarnation increases with each start of the dialer.
 	Incarnation uint64
 	// Instance is a random number that identifies the dialer's process. It is chosen when the transport is created.
 	Instance uint64
 	// Disk is the dialer's disk ID, or 0 for none.
 	Disk uint64
-	// Nonce and Previous are the dialer's current and earlier nonces. Previous has at most transport.PreviousMax elements.
+	// Nonce is a random number for the dialer's current incarnation. Previous lists those of at most transport.PreviousMax
+	// earlier incarnations.
 	Nonce    uint64
 	Previous []uint64
 	Cluster  string

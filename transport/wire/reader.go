@@ -12,7 +12,7 @@ const (
 	chunkBytesMin  = 4 << 10   // initial chunk size, enough for a handshake and heartbeats
 	chunkBytesBusy = 64 << 10  // minimum chunk size once reads start filling the chunk
 	chunkBytesMax  = 256 << 10 // maximum chunk size, unless large frames need more
-	readBytesMin   = 2 << 10   // minimum free space for a read, unless less completes the frame
+	readBytesMin   = 2 << 10   // minimum free space for a read, unless the frame needs less
 	claimBytesMax  = 48 << 10  // maximum allocated for bytes that a header claims but that may never arrive
 	largeFades     = 16        // Reader.large decays by 1/largeFades per frame
 
@@ -26,8 +26,8 @@ const (
 // which avoids an allocation and a copy per frame. A chunk is reused if no part of it was retained. A Reader is not
 // safe for concurrent use.
 //
-//	chunk  [ retained | frames to be parsed | space for the next read ]
-//	       0        floor  begin           end                   len(chunk)
+//	chunk  [ retained | consumed | frames to be parsed | space for the next read ]
+//	       0          floor      begin                 end                       len(chunk)
 //
 // Invariant: floor <= begin <= end <= len(chunk) whenever begin < end. Before a read into an empty chunk, begin and end
 // are reset to floor.

@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// Log kinds, as named in the log_storage setting.
+// Log implementations (kinds), as named in the log_storage setting.
 const (
 	Pebble   = "pebble"
 	Segments = "segments"
@@ -45,7 +45,8 @@ func Files(list Lister, dir, kind string) ([]string, error) {
 	}), nil
 }
 
-// ConvertedDir returns the marker directory that exists while a conversion replaces the log in the data directory dir.
+// ConvertedDir returns the marker directory that exists while raftmark convert-log replaces the log in the data
+// directory dir.
 func ConvertedDir(dir string) string { return filepath.Join(dir, "converted") }
 
 // CommittedDir returns the directory that holds a fully converted log of the given kind until its files are moved into

@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// StagingDir returns the directory in which a conversion writes the new log of the data directory dir.
+// StagingDir returns the directory in which a log format conversion writes the new log. dir is the data directory.
 func StagingDir(dir string) string { return filepath.Join(storage.LogDir(dir), "converting") }
 
 // RemoveStaging removes the copy of the log that an interrupted conversion left. The caller must hold the lock on the

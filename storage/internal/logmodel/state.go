@@ -34,7 +34,7 @@ func (s State) String() string {
 	return fmt.Sprintf("log (%v, %v] with %+v", s.First(), s.Last(), s.HardState)
 }
 
-// Loaded returns the result of Load for a log in this state.
+// Loaded returns the result that replica.Log.Load must return for a log in this state.
 func (s State) Loaded() raft.LogState {
 	return raft.LogState{
 		HardState: s.HardState, First: s.First(), Last: s.Last(),
@@ -42,7 +42,7 @@ func (s State) Loaded() raft.LogState {
 	}
 }
 
-// Is reports whether got, a result of Load, matches s.
+// Is reports whether the loaded log state matches s.
 func (s State) Is(got raft.LogState) bool {
 	return got.HardState == s.HardState && got.First == s.First() && got.Last == s.Last() &&
 		got.ConfigurationIndex == s.Begin.ConfigurationIndex && got.Configuration.Equal(s.Begin.Configuration)
@@ -101,8 +101,8 @@ type Reader interface {
 // Difference is an error that describes how a log's entries differ from the model's.
 type Difference struct{ error }
 
-// Holds reads log in pieces of bytesMax and compares its entries with s. It returns a [Difference], a read error, or
-// nil.
+// Holds checks that log holds the entries of s, reading at most bytesMax at a time. It returns a [Difference], a read
+// error, or nil.
 func (s State) Holds(log Reader, bytesMax int) error {
 	for at := s.First(); at.Index < s.Last().Index; {
 		span, err := log.Read(at.Index, s.Last().Index, bytesMax)

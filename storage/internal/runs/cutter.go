@@ -5,7 +5,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// BytesMax bounds the encoding of one run, unless a single entry is larger.
+// BytesMax is the maximum encoded size of a [Run], unless the run consists of a single larger entry.
 const BytesMax = 1 << 20
 
 // Run is a sequence of consecutive entries that are stored together.

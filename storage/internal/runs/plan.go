@@ -70,7 +70,8 @@ func (p *Plan) truncate(index raft.Index) {
 	p.Cut = min(p.Cut, index)
 }
 
-// CheckCompact returns an error if the log cannot be compacted to upto. has is true if the log contains upto.Last.
+// CheckCompact returns an error if the log cannot be compacted up to the given snapshot. The argument has must be true
+// if the log contains the snapshot's last entry.
 func CheckCompact(log raft.LogState, upto raft.Snapshot, has bool) error {
 	if err := upto.Configuration.Validate(); err != nil {
 		return fmt.Errorf("snapshot %v: %w", upto.Last, err)

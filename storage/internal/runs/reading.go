@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// Reading accumulates the result of one Read.
+// Reading accumulates the result of one log read from runs, which are sequences of entries stored together.
 type Reading struct {
 	span     raft.Span
 	next     raft.Index // the next index to read
@@ -29,7 +29,8 @@ func (r *Reading) Next() raft.Index { return r.next }
 func (r *Reading) Span() raft.Span { return r.span }
 
 // Add adds a run of entries, which follow prev, to the result. It may retain part of the slice. It reports whether the
-// read is complete. It returns an error if the run does not contain index Next or does not continue the previous run.
+// read is complete. It returns an error if the run does not contain the next index to read, or does not continue the
+// previous run.
 func (r *Reading) Add(prev raft.EntryID, entries []raft.Entry) (done bool, err error) {
 	last := prev.Index + raft.Index(len(entries))
 	if r.next <= prev.Index || r.next > last {

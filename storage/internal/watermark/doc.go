@@ -18,7 +18,7 @@
 //	r = D, different chain   storage.ErrCorrupt: the files belong to different histories
 //	r < D                    the log lost its tail: the newer term and vote are kept, and HardState.Recover
 //	                         durably records the old last entry before Open returns
-//	no file or intact slot   storage.ErrCorrupt; if the log has no batch, the file is created
+//	no file, no intact slot  storage.ErrCorrupt, except that a missing file is created for a new log
 //
 // A log calls [Verify] before it modifies a file. Verify makes the same comparison read-only, and for r < D saves the
 // files that recovery discards: the records after a corrupt one may be intact, and may be the only copy.

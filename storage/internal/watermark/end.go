@@ -2,7 +2,7 @@ package watermark
 
 import "github.com/raftmark/raftmark/raft"
 
-// End describes the log after its last batch. It is zero for a log that was never written to.
+// End describes the log after its last batch (atomic write). It is zero for a log that was never written to.
 type End struct {
 	Seq   uint64       // sequence number of the last batch; strictly increasing
 	Chain Chain        // hash of all batches up to this one

@@ -30,8 +30,8 @@ const (
 // magic returns the prefix of each slot.
 func magic() string { return "raftmark" }
 
-// Mark is the contents of one slot. It states that all batches up to Seq were durable, and records the log's last
-// entry, term, vote and HardState.Recover at that point.
+// Mark is the contents of one slot of the watermark file. It states that all log batches (atomic writes) up to Seq were
+// durable, and records the log's last entry, term, vote and HardState.Recover at that point.
 type Mark struct {
 	End
 
@@ -104,8 +104,8 @@ type file struct {
 	damage error // corruption in other slots; nil if all are intact
 }
 
-// openFile opens the watermark in the data directory dir. A missing file is created, unless written is set, which means
-// that the log was written to or loaded before.
+// openFile opens the watermark file in the data directory dir. If the file is missing, it is created only for a new
+// log. The argument written must be true if the log was written to or loaded before.
 func openFile(fsys vfs.FS, dir string, written bool) (file, error) {
 	path := fsys.PathJoin(dir, storage.WatermarkName)
 	_, err := fsys.Stat(path)

@@ -25,7 +25,8 @@ type Options struct {
 	Lose func(hs raft.HardState, after End) (End, error)
 }
 
-// Open compares a loaded log with its watermark; see the package comment. The loaded state must already be durable.
+// Open compares a loaded log with its watermark, the file that records how far the log was durable. See the package
+// comment for the possible outcomes. The loaded state must already be durable.
 func Open(o Options, end End, hs raft.HardState) (*Watermark, error) {
 	f, err := openFile(o.FS, o.Log.Dir, end.Seq > 0 || o.Created)
 	if err != nil {

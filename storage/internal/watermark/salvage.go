@@ -28,9 +28,9 @@ const (
 )
 
 // Verify compares the log with its watermark as [Open] does, but modifies neither. A log calls Verify before it
-// modifies any file. If the log is shorter than its watermark, lost is true, and Verify has saved the named log files
-// and a copy of the watermark in a new subdirectory of SalvageName. The saved files are hard links where possible, so
-// the caller may remove or replace the originals but must not write to them in place.
+// modifies any file. If the log ends before the position that the watermark records as durable, Verify saves the named
+// log files and a copy of the watermark in a new subdirectory of SalvageName, and returns true. The saved files are
+// hard links where possible, so the caller may remove or replace the originals but must not write to them in place.
 //
 // Verify uses neither o.Failure nor o.Lose. o.FS must return errors instead of making them sticky, because Verify
 // tolerates a file system without hard links.

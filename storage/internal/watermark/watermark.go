@@ -12,11 +12,11 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// Watermark records in a separate file how far the log is durable.
+// Watermark records in a separate file how far the log is durable. The file has three slots, each of which holds a
+// [Mark].
 //
-//	batch's wait ──► Note: write a slot ──► return (waits for the sync only if the vote changed)
-//	                             │ wake
-//	goroutine ──► pause ──► sync ┘      one sync per interval, if anything was written
+// After each log fsync, the log calls Note, which writes a slot and wakes a background goroutine. That goroutine syncs
+// the file at most once per interval. Note waits for the sync only on request, for example after a change of the vote.
 //
 // Note writes to a slot that is neither the last synced one nor the one being synced. The disk therefore always holds
 // an intact slot, and a write never waits for a sync.
@@ -39,7 +39,7 @@ type Watermark struct {
 	dirty      bool       // true if the newest mark is neither synced nor being synced
 	closing    bool       // if set, Note no longer writes
 	closed     bool
-	synced     int // last synced slot. Invariant: synced != writing != syncing
+	synced     int // last synced slot. Invariant: writing differs from synced and syncing.
 	syncing    int // slot being synced; equals synced if no sync is in progress
 	writing    int // slot that receives new marks
 	slot       [markBytes]byte
@@ -85,7 +85,7 @@ func (w *Watermark) Note(m Mark, urgent bool) error {
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	// Ignore an older mark: a compaction's wait may finish before the wait of an earlier append. Also ignore marks during
+	// Ignore an older mark, because a compaction may be acknowledged before an earlier append. Also ignore marks during
 	// Close, which writes the final mark itself.
 	if m.Seq > w.noted.Seq && !w.closing {
 		wasDirty := w.dirty

@@ -5,13 +5,13 @@ import (
 	"time"
 )
 
-// Looks is the number of liveness checks per dead peer timeout. An idle connection is probed equally often.
+// Looks is the number of liveness checks per timeout period. An idle connection is probed equally often.
 const Looks = 4
 
-// Watch detects a dead connection. It polls heard, a counter of received data, at intervals of timeout/Looks. If the
-// counter is unchanged for the number of intervals given by parts, Watch calls the end callback in a new goroutine.
-// Time during which this process was paused does not count as silence, because data may be waiting to be read. The
-// caller must call stop when the connection closes.
+// Watch detects a dead connection. At intervals of timeout/Looks, it calls the heard callback, which returns a counter
+// of received data. If the counter is unchanged for the number of intervals given by the argument parts, Watch calls
+// the end callback in a new goroutine. Time during which this process was paused does not count as silence, because
+// data may be waiting to be read. The caller must call stop when the connection closes.
 //
 // A new connection receives nothing until its first probe is answered. Watch therefore initially allows enough time for
 // that reply, assuming a round-trip time of roundTrip.
