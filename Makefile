@@ -46,6 +46,7 @@ TESTFLAGS    := -vet=off -shuffle=on -tags invariants -timeout 25m
 # Many tests wait for processes and timers, so two more packages run than there are cores. The compiler and the linker
 # have a low priority: they use the idle time, and on a saturated host further packages start later.
 JOBS          = $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 2)))
+# The tests of ./server wait the longest, so they start first.
 SCHEDULING    = -p $(JOBS) -toolexec nice
 # .ci/run sets this to a wrapper of go test that also lists the skipped tests.
 TESTER       ?= $(GO) test
@@ -87,10 +88,10 @@ build: ## build bin/raftmark
 
 test: ## run all tests, including 50 simulated minutes (6 to 11 minutes on 2 cores)
 	@echo 'Results appear in package order, so there is no output until the first package has finished.'
-	$(GOTEST) $(TESTFLAGS) $(SCHEDULING) $(PKG)
+	$(GOTEST) $(TESTFLAGS) $(SCHEDULING) $(if $(filter ./...,$(PKG)),./server) $(PKG)
 
 # By default, only packages with concurrency run under the race detector. Packages named in PKG always do.
-RACED         = $(if $(filter ./...,$(PKG)),$$(GO='$(GO)' .ci/concurrent),$(PKG))
+RACED         = $(if $(filter ./...,$(PKG)),$$(GO='$(GO)' bash .ci/concurrent),$(PKG))
 
 race: ## run the tests with the race detector, and 500 simulated minutes; select with PKG=./transport/... RACEFLAGS=-count=3
 	@$(MAKE) --no-print-directory --keep-going -j 2 race-tests race-sim

@@ -155,7 +155,10 @@ func TestHungOperationOfALeaderHoldsNoClient(t *testing.T) {
 
 // restartWithColdCaches leaves the state on disk only.
 func restartWithColdCaches(t *testing.T, nodes map[raft.NodeID]*Node, outputs []hangingOutput) {
-	index := awaitLeader(t, nodes).replica.Status().LastApplied
+	for _, key := range []string{"c", "d"} { // no record that a start reads shares a block with the key "cold"
+		mustSetKey(t, key, strings.Repeat("x", 128<<10), nodes[1], nodes[2], nodes[3])
+	}
+	index := awaitLeader(t, nodes).replica.Status().LastIndex
 	for _, n := range nodes {
 		eventually(t, "the state is flushed", func() bool {
 			return n.replica.Status().LastApplied >= index && n.replica.Compact(t.Context()) == nil

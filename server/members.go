@@ -154,7 +154,9 @@ func (n *Node) followMembers() {
 		if s.Configuration.IsZero() {
 			continue // a joining node knows only the peers in its settings
 		}
-		n.settingsCheck.follow(s.Committed)
+		if n.settingsCheck.follow(s.Committed); settled {
+			n.settingsCheck.forgetFormer(s.Committed)
+		}
 		if err := n.gate.follow(s.Configuration, s.Committed); err != nil {
 			n.config.Logger.Error("recording the members' disk IDs failed", "node", uint64(n.config.Node), "err", err)
 			settled = false

@@ -234,16 +234,25 @@ func (s *settingsCheck) follow(committed raft.Configuration) {
 	}
 	kept := maps.Clone(s.announced())
 	maps.DeleteFunc(kept, func(id raft.NodeID, _ announcement) bool { return committed.Removed(id) })
+	s.addresses.Store(&kept)
+	_ = s.compareLeases() // a later call retries
+}
+
+// forgetFormer drops the earlier announcements of members whose addresses are up to date in the latest, committed
+// configuration. An operator may then assign one of those addresses again.
+func (s *settingsCheck) forgetFormer(committed raft.Configuration) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	kept := maps.Clone(s.announced())
 	for id, said := range kept {
 		m, _ := committed.Member(id)
 		logged, _ := DecodePeer(m.Address)
 		if said.Peer.Peer == logged.Peer && kept.of(id, logged, Peer{}).or(logged) == logged {
-			said.former = nil // the log is up to date, so an operator may now reassign a former address
+			said.former = nil
 			kept[id] = said
 		}
 	}
 	s.addresses.Store(&kept)
-	_ = s.compareLeases() // a later call retries
 }
 
 // readsIDs reports whether every member can decode a configuration with a cluster ID. The parameter unheard is the

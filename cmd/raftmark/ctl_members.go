@@ -283,6 +283,10 @@ func vacate(ctx context.Context, c *control.Client, old raft.NodeID, add server.
 			return false, nil
 		}
 	}
+	// AddLearner rejects a node of another cluster. Otherwise the leader refuses it, because old has the address.
+	if err := c.AddLearner(ctx, add); !errors.As(err, new(server.AdminError)) {
+		return false, err
+	}
 	_, err := c.Change(ctx, server.MemberChange{Op: "remove", ID: old}, add)
 	return true, err
 }

@@ -57,13 +57,16 @@ func TestTickLabels(t *testing.T) {
 
 // Measurements include zeros, gaps and operations without a reply, and a result may have none at all.
 func TestPrimitivesDrawAnyValues(t *testing.T) {
-	for _, values := range [][]float64{nil, {0}, {5}, {0, 5, math.NaN(), math.Inf(1), 7}} {
+	for _, values := range [][]float64{nil, {0}, {5}, {0, 5, math.NaN(), math.Inf(1), 7}, {5, math.Inf(1)}} {
 		for _, log := range []bool{false, true} {
 			axis, style := Axis{Log: log}, Style{Label: "arm", Tint: Blue, Width: 1, Glyph: draw.CircleGlyph{}}
 			series, lane := Series{Style: style, Band: .1}, Lane{Text: "text"}
 			for i, v := range values {
 				series.AddInterval(float64(i), v, v/2, v*2)
 				lane.AddRange(Style{Tint: Blue, Box: true}, 0, v)
+			}
+			if len(values) > 1 {
+				series.Add(math.NaN(), 5)
 			}
 			lane.Add(style, values...)
 			f := NewData("alt").Figure("name", "title", func(s *Sheet) {

@@ -35,7 +35,7 @@ func endNames(series []Series) Mark {
 		var names []endName
 		right := vg.Length(0)
 		for _, s := range series {
-			if points := s.measured(); len(points) > 0 {
+			if points := slices.DeleteFunc(s.measured(), Point.undrawable); len(points) > 0 {
 				end := points[len(points)-1]
 				names, right = append(names, endName{s.Style, x(end.X), y(end.Y), y(end.Y)}), max(right, x(end.X))
 			}
@@ -79,6 +79,9 @@ func pointLabels(series []Series) Mark {
 		for _, s := range series {
 			for i, pt := range s.Points {
 				at, before := vg.Point{X: x(pt.X), Y: y(pt.Y)}, s.Points[max(0, i-1)]
+				if pt.undrawable() || before.undrawable() {
+					continue
+				}
 				taken = append(taken, Around(at.X, at.Y, 6, 6))
 				taken = append(taken, alongLine(vg.Point{X: x(before.X), Y: y(before.Y)}, at)...)
 				if pt.High > pt.Low {
@@ -89,6 +92,9 @@ func pointLabels(series []Series) Mark {
 		for _, s := range series {
 			style := Text(s.Tint, TextSize-1, false)
 			for i, name := range s.Names {
+				if s.Points[i].undrawable() {
+					continue
+				}
 				places := labelPlaces(x(s.Points[i].X), y(s.Points[i].Y), style.Width(name), style.Font.Size+1)
 				best := leastCovering(places, taken, c.Rectangle)
 				taken = append(taken, best)

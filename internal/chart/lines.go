@@ -259,6 +259,9 @@ func (panel Panel) plot(x, y Axis, endLabels bool) *plot.Plot {
 func (s Series) within(x, y Axis) Series {
 	s.Points, s.Boxes = slices.Clone(s.Points), slices.Clone(s.Boxes)
 	for i, pt := range s.Points {
+		if math.IsNaN(pt.X) || math.IsInf(pt.X, 0) {
+			pt.X, pt.Y = x.Min, math.NaN()
+		}
 		s.Points[i] = Point{x.mappable(pt.X), y.mappable(pt.Y), y.clamp(pt.Low), y.clamp(pt.High)}
 	}
 	for i, b := range s.Boxes {
@@ -294,7 +297,7 @@ func (s Series) drawDense(c *draw.Canvas, x, y func(float64) vg.Length) {
 	var path vg.Path
 	for _, pt := range s.Points {
 		at := vg.Point{X: x(pt.X), Y: y(pt.Y)}
-		if in := [2]int{int(at.X / cell), int(at.Y / cell)}; c.ContainsX(at.X) && !seen[in] {
+		if in := [2]int{int(at.X / cell), int(at.Y / cell)}; c.ContainsX(at.X) && !pt.undrawable() && !seen[in] {
 			seen[in] = true
 			path.Move(vg.Point{X: at.X - size/2, Y: at.Y})
 			path.Line(vg.Point{X: at.X + size/2, Y: at.Y})
@@ -323,3 +326,6 @@ func (strip Strip) draw(s *Sheet, axis Axis) {
 	s.Label(strip.Label)
 	s.Panel(p, 20)
 }
+
+// undrawable reports whether the point's value has no position on an axis.
+func (pt Point) undrawable() bool { return math.IsNaN(pt.Y) || math.IsInf(pt.Y, 0) }

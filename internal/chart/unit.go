@@ -63,7 +63,7 @@ func Duration(us float64) string {
 
 // Round3 rounds x to three significant digits.
 func Round3(x float64) float64 {
-	if x <= 0 || math.IsNaN(x) {
+	if x <= 0 || math.IsNaN(x) || math.IsInf(x, 0) {
 		return x
 	}
 	unit := math.Pow(10, math.Floor(math.Log10(x))-2)
