@@ -55,8 +55,8 @@ func (a announcement) replaces(logged Peer, get func(Peer) string) bool {
 // announcements holds the announcements of this node and its peers.
 type announcements map[raft.NodeID]announcement
 
-// of returns those announced addresses of a member that override the logged ones. The parameter given holds the
-// member's addresses from this node's settings.
+// of returns the addresses that a member announced, if they override those in the replicated configuration. The last
+// argument is the member's entry in this node's settings.
 func (a announcements) of(id raft.NodeID, logged, given Peer) Peer {
 	said := a[id]
 	p := said.Peer

@@ -304,8 +304,8 @@ func (n *Node) shutDown(ctx context.Context, endClients func()) {
 	<-n.ended // closed by the first caller, or by giveUp
 }
 
-// Wait blocks until the node has stopped. It returns nil after Stop or Abort, and otherwise the cause: a [StorageError]
-// after a storage failure. It does not wait for an operation that is hung on a failed disk.
+// Wait blocks until the node has stopped. It returns the error that stopped the node or that occurred while closing,
+// which is a [StorageError] after a storage failure. It does not wait for an operation that is hung on a failed disk.
 func (n *Node) Wait() error {
 	<-n.ended
 	n.mu.Lock()

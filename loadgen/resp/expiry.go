@@ -94,7 +94,8 @@ func (c *conn) reclaimReads(now time.Duration) {
 	}
 }
 
-// silentFor returns the age of the oldest unanswered call, or 0 if there is none.
+// silentFor returns the age of the oldest unanswered call, or 0 if there is none. It returns loadgen.Forever if that
+// call was abandoned.
 func (c *conn) silentFor(now time.Duration) time.Duration {
 	c.mu.Lock()
 	defer c.mu.Unlock()

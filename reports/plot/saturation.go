@@ -66,8 +66,8 @@ func Saturation(o SaturationOptions, arms []SaturationArm) Figure {
 			d.Row(a.Label, "knee", a.Knee, "", "", "")
 			d.Sayf("%s: the knee is at %s ops/s. ", a.Label, chart.Format(chart.Count, a.Knee))
 		}
-		a.addTo(&p99, i, func(_, p99 float64) float64 { return p99 })
-		a.addTo(&p50, i, func(p50, _ float64) float64 { return p50 })
+		a.addTo(&p99, i, o.SLOUs, func(_, p99 float64) float64 { return p99 })
+		a.addTo(&p50, i, o.SLOUs, func(p50, _ float64) float64 { return p50 })
 	}
 	l := loadLines(o.SLOUs)
 	l.Key, l.Height = o.key(), 185
@@ -127,10 +127,13 @@ func (o SaturationOptions) key() []chart.Style {
 }
 
 // addTo adds the curve and the knee of arm i to a panel. The callback selects which percentile to plot.
-func (a SaturationArm) addTo(p *chart.Panel, i int, of func(p50, p99 float64) float64) {
+func (a SaturationArm) addTo(p *chart.Panel, i int, limitUs float64, of func(p50, p99 float64) float64) {
 	curve := chart.Series{Style: chart.ArmStyle(i, a.Label)}
 	for _, m := range a.Medians {
 		if us := of(m.P50, m.P99); us > 0 && !math.IsInf(us, 0) {
+			if limitUs > 0 {
+				us = min(us, saturationTop*limitUs) // the line continues along the top of the axis
+			}
 			curve.Add(m.OfferedPS, us)
 		}
 	}
