@@ -86,7 +86,7 @@ build: ## build bin/raftmark
 	@mkdir -p bin
 	$(GO) build $(TRIMPATH) -buildvcs=$(BUILDVCS) -o $(BIN) ./cmd/raftmark
 
-test: ## run all tests, including 50 simulated minutes (6 to 11 minutes on 2 cores)
+test: ## run all tests, including 50 simulated minutes (about 8 minutes on 2 cores)
 	@echo 'Results appear in package order, so there is no output until the first package has finished.'
 	$(GOTEST) $(TESTFLAGS) $(SCHEDULING) $(if $(filter ./...,$(PKG)),./server) $(PKG)
 
