@@ -17,31 +17,26 @@ func TestBatchingReachesTheCluster(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.Log = server.StorageSegments // starts without waiting for a prefill
-	s.Runs, s.Closed.Warmup, s.Closed.Duration = 1, 0, scenario.Duration(500*ms)
+	s.Log = server.StorageSegments                                               // starts without waiting for a prefill
+	s.Runs, s.Closed.Warmup, s.Closed.Duration = 3, 0, scenario.Duration(500*ms) // the median resists other load
 	for _, axis := range []string{"message_entries_max=1,4096", "inflight_messages_max=1,64"} {
 		if err := s.Axis(axis); err != nil {
 			t.Fatal(err)
 		}
 	}
-	// The arms run one after another, so a burst of other load can change their order.
-	var rates map[string]float64
-	for range 3 {
-		r, _ := runInprocScenario(t, s)
-		rates = map[string]float64{}
-		for _, arm := range r.Summary.Arms {
-			if len(arm.Closed) != 1 || arm.Closed[0].N == 0 {
-				t.Fatalf("%s has no point: %+v", arm.Name, arm.Closed)
-			}
-			rates[arm.Name] = arm.Closed[0].PerS
+	r, _ := runInprocScenario(t, s)
+	rates := map[string]float64{}
+	for _, arm := range r.Summary.Arms {
+		if len(arm.Closed) != 1 || arm.Closed[0].N == 0 {
+			t.Fatalf("%s has no point: %+v", arm.Name, arm.Closed)
 		}
-		least := "inflight_messages_max=1,message_entries_max=1"
-		most := slices.MaxFunc(r.Summary.Arms, func(a, b result.Arm) int {
-			return int(a.Closed[0].PerS - b.Closed[0].PerS)
-		}).Name
-		if rates[most] >= 3*rates[least] && !strings.HasSuffix(most, "entries_max=1") {
-			return
-		}
+		rates[arm.Name] = arm.Closed[0].PerS
 	}
-	t.Errorf("one at a time is as fast as many: %v", rates)
+	least := "inflight_messages_max=1,message_entries_max=1"
+	most := slices.MaxFunc(r.Summary.Arms, func(a, b result.Arm) int {
+		return int(a.Closed[0].PerS - b.Closed[0].PerS)
+	}).Name
+	if rates[most] < 3*rates[least] || strings.HasSuffix(most, "entries_max=1") {
+		t.Errorf("one at a time is as fast as many: %v", rates)
+	}
 }
