@@ -171,3 +171,14 @@ func TestAddressOfTheOperatorIsKept(t *testing.T) {
 		t.Error("an address that the leader's settings prescribe was changed")
 	}
 }
+
+// TestFollowerRedirectsAnAddressChange: the follower's own settings would refuse it, but only the leader's count.
+func TestFollowerRedirectsAnAddressChange(t *testing.T) {
+	_, follower := leaderOf(startCluster(t, 3, nil))
+	request := MembersRequest{Changes: []MemberChange{{Op: "address", ID: 1, Peer: Peer{Client: "127.0.0.1:2"}}}}
+	var refused AdminError
+	err := ask(t, follower.AdminAddr(), "/members", request, &MembersAnswer{})
+	if !errors.As(err, &refused) || refused.Code != CodeNotLeader {
+		t.Errorf("got %v, want the code %s", err, CodeNotLeader)
+	}
+}

@@ -79,11 +79,13 @@ func pointLabels(series []Series) Mark {
 		for _, s := range series {
 			for i, pt := range s.Points {
 				at, before := vg.Point{X: x(pt.X), Y: y(pt.Y)}, s.Points[max(0, i-1)]
-				if pt.undrawable() || before.undrawable() {
+				if pt.undrawable() {
 					continue
 				}
 				taken = append(taken, Around(at.X, at.Y, 6, 6))
-				taken = append(taken, alongLine(vg.Point{X: x(before.X), Y: y(before.Y)}, at)...)
+				if !before.undrawable() {
+					taken = append(taken, alongLine(vg.Point{X: x(before.X), Y: y(before.Y)}, at)...)
+				}
 				if pt.High > pt.Low {
 					taken = append(taken, Around(at.X, (y(pt.Low)+y(pt.High))/2, 2, (y(pt.High)-y(pt.Low))/2))
 				}

@@ -140,7 +140,7 @@ func segments(points []Point, gap func(Point) bool) (all [][]Point) {
 // line connects points with a line. A NaN or infinite Y leaves a gap, and an isolated point is drawn as a dot.
 func line(points []Point, style draw.LineStyle) Mark {
 	return func(c *draw.Canvas, x, y func(float64) vg.Length) {
-		for _, segment := range segments(points, func(pt Point) bool { return math.IsNaN(pt.Y) || math.IsInf(pt.Y, 0) }) {
+		for _, segment := range segments(points, Point.undrawable) {
 			var path []vg.Point
 			for _, pt := range segment {
 				path = append(path, vg.Point{X: x(pt.X), Y: y(pt.Y)})
