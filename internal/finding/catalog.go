@@ -171,6 +171,10 @@ var catalog = []Kind{
 		Message: "the host paused all processes for {percent:1}% of the time, in {pauses:0} pauses with a median of " +
 			"{median_ms:1} ms and a maximum of {max_ms:1} ms",
 		Advice: "Latencies include the pauses. A regular cycle suggests a CPU quota of the hypervisor: use dedicated CPUs."},
+	{Code: DiskStalled, Severity: warning,
+		Message: "a disk of the host completed no request for up to {max_ms:0} ms at once, and for {total_ms:0} ms in " +
+			"total, although little was written",
+		Advice: "Latencies include the stalls. They suggest storage that is shared with other hosts: use a local disk."},
 	{Code: HostBusy, Severity: warning, Noise: true,
 		Message: "other processes used at least {percent:0}% of the CPUs for {busy_s:1} s of {observed_s:1} s",
 		Advice:  "Stop the other processes, or use another host."},

@@ -29,6 +29,7 @@ const (
 	GeneratorLate            = "generator-late"
 	LatencyInflated          = "latency-inflated"
 	HostPaused               = "host-paused"
+	DiskStalled              = "host-disk-stalled"
 	HostBusy                 = "host-busy"
 	ConcurrencyLimit         = "concurrency-limit"
 	LateSends                = "late-sends"

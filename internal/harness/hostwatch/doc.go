@@ -1,5 +1,5 @@
-// Package hostwatch records interference from the host during a measurement: pauses of the whole host, and the CPU
-// usage of other processes. These measurements do not depend on the system under test or on its latency.
+// Package hostwatch records interference from the host during a measurement: pauses of the whole host, disk stalls,
+// and the CPU usage of other processes. These measurements do not use the latency of the system under test.
 //
 //	raftmark host-watch ──one sample per 200 ms──► Meter ──Between──► Window ──► findings, repeated runs
 //

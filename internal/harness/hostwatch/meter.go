@@ -28,7 +28,8 @@ type Sample struct {
 	Others float64 // fraction of the total CPU capacity used by other processes
 	Own    float64 // fraction used by the benchmark's own processes
 	Top    string  `json:",omitempty"` // name of the other process with the highest CPU usage
-	Pauses []Span  `json:",omitempty"`
+	// Pauses and DiskStalls ended in the span, and may have begun before it.
+	Pauses, DiskStalls []Span `json:",omitempty"`
 }
 
 // Meter collects samples. It is safe for concurrent use. A nil *Meter has no samples.

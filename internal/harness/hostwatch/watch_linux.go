@@ -26,12 +26,13 @@ func Main(out io.Writer) error {
 	}
 	runtime.GOMAXPROCS(1)
 	debug.SetGCPercent(-1) // a GC cycle during a sleep would look like a host pause
-	clk, lines, thread := clock.New(), json.NewEncoder(out), &sleeper{}
+	clk, lines, thread, disks := clock.New(), json.NewEncoder(out), &sleeper{}, newDisks()
 	usage := usage{proc: proc, root: os.Getppid(), kernel: map[int]bool{}}
 	usage.sample()
 	s, length := Sample{Span: Span{To: clk.Now()}}, sampleMin
 	for n := 1; ; n++ {
 		for s = (Sample{Span: Span{s.To, s.To}}); s.Length() < length; s.To = clk.Now() {
+			s.DiskStalls = append(s.DiskStalls, disks.poll(s.To)...)
 			if pause := thread.sleep(clk); pause.Length() >= pauseMin {
 				s.Pauses = append(s.Pauses, pause)
 			}

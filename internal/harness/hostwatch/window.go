@@ -1,6 +1,7 @@
 package hostwatch
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -63,21 +64,40 @@ func (w Window) pauses() (all []Span) {
 	return all
 }
 
-// Stalls returns the spans in which the host was busy or paused for a long time.
+func (w Window) diskStalls() (all []Span) {
+	for _, s := range w {
+		all = append(all, s.DiskStalls...)
+	}
+	return all
+}
+
+// Stalls returns the spans in which the host was busy or paused for a long time, or a disk stalled.
 func (w Window) Stalls() []Span {
-	return append(w.Busy(), slices.DeleteFunc(w.pauses(), func(p Span) bool { return p.Length() < longPause })...)
+	long := slices.DeleteFunc(w.pauses(), func(p Span) bool { return p.Length() < longPause })
+	return slices.Concat(w.Busy(), long, w.diskStalls())
 }
 
 // Disturbances returns the findings that justify repeating the measurement.
 func (w Window) Disturbances() []result.Finding {
-	return slices.Concat(w.busy(), w.paused(math.Inf(1)))
+	return slices.Concat(w.busy(), w.paused(math.Inf(1)), w.diskStalled())
 }
 
 // Findings returns the warnings about the window.
 func (w Window) Findings() []result.Finding { return slices.Concat(w.busy(), w.Paused()) }
 
-// Paused returns a warning if the window has a long pause or a significant total pause time.
-func (w Window) Paused() []result.Finding { return w.paused(pausedMin) }
+// Paused returns warnings if the window has a long pause, a significant total pause time or a disk stall.
+func (w Window) Paused() []result.Finding { return append(w.paused(pausedMin), w.diskStalled()...) }
+
+func (w Window) diskStalled() []result.Finding {
+	stalls := w.diskStalls()
+	if len(stalls) == 0 {
+		return nil
+	}
+	longest := slices.MaxFunc(stalls, func(a, b Span) int { return cmp.Compare(a.Length(), b.Length()) })
+	return []result.Finding{result.NewFinding(finding.DiskStalled, 0, finding.Values{
+		"total_ms": Total(stalls).Seconds() * 1000, "max_ms": longest.Length().Seconds() * 1000,
+	})}
+}
 
 func (w Window) busy() []result.Finding {
 	busy, length := Total(w.Busy()), w.Length()

@@ -131,6 +131,9 @@ func HostCautions(all ...*study.Study) (cautions []string) {
 		}
 		cautions = append(cautions, text+". Latencies include these pauses.")
 	}
+	if _, ms := worst(finding.DiskStalled, "max_ms"); ms > 0 {
+		cautions = append(cautions, "A disk of the host stalled for up to "+show.Time(1000*ms)+" during the measured time.")
+	}
 	if _, seconds := worst(finding.HostBusy, "busy_s"); seconds > 0 {
 		cautions = append(cautions, "Other processes competed for the CPUs during part of the measured time.")
 	}

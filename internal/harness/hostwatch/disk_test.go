@@ -1,0 +1,62 @@
+package hostwatch
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/raftmark/raftmark/internal/finding"
+)
+
+func TestDiskStallIsAWaitThatTheWritesCannotExplain(t *testing.T) {
+	const from = 500 * ms
+	for _, c := range []struct {
+		name                             string
+		wait                             time.Duration
+		inFlight, before, with, discards uint64 // bytes written just before the wait, and by the waiting requests
+		want                             []Span
+	}{
+		{name: "stall", wait: 150 * ms, inFlight: 3, with: 12 << 10, want: []Span{{from, from + 150*ms}}},
+		{name: "idle disk", wait: 150 * ms},
+		{name: "short wait", wait: 60 * ms, inFlight: 3},
+		{name: "large write", wait: 150 * ms, inFlight: 3, with: 32 << 20},
+		{name: "flush after a large write", wait: 150 * ms, inFlight: 1, before: 32 << 20},
+		{name: "discard", wait: 150 * ms, inFlight: 3, discards: 1},
+	} {
+		var d diskStalls
+		var got []Span
+		r := diskReading{inFlight: c.inFlight}
+		for r.at = 10 * ms; r.at < time.Second; r.at += 10 * ms {
+			if r.at <= from || r.at >= from+c.wait {
+				r.completed, r.written = r.completed+10, r.written+100<<10
+			}
+			switch r.at {
+			case 100 * ms: // too early to explain the wait
+				r.written, r.discards = r.written+1<<30, r.discards+1
+			case from - 20*ms:
+				r.written += c.before
+			case from + c.wait:
+				r.written, r.discards = r.written+c.with, r.discards+c.discards
+			}
+			if stall, ok := d.add(r); ok {
+				got = append(got, stall)
+			}
+		}
+		if !slices.Equal(got, c.want) {
+			t.Errorf("%s: got the stalls %v, want %v", c.name, got, c.want)
+		}
+	}
+}
+
+func TestDiskStallIsADisturbance(t *testing.T) {
+	stall := Span{850 * ms, 1050 * ms}
+	w := record(func(i int, s *Sample) {
+		if i == 10 {
+			s.DiskStalls = []Span{stall}
+		}
+	}).Between(0, time.Minute)
+	if got := w.Disturbances(); len(got) != 1 || got[0].Code != finding.DiskStalled || got[0].Values["max_ms"] != 200.0 ||
+		len(w.Findings()) != 1 || !slices.Equal(w.Stalls(), []Span{stall}) {
+		t.Errorf("got the disturbances %v, the findings %v and the stalls %v", got, w.Findings(), w.Stalls())
+	}
+}
