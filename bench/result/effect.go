@@ -36,6 +36,9 @@ type Best struct {
 	Metric string `json:"metric"`
 	At     string `json:"at,omitempty"`
 	Arm    string `json:"arm"`
-	// Indistinguishable lists the arms that are not significantly worse than Arm, best first.
+	// Indistinguishable lists the arms that are equivalent to Arm within 10%, best first. In older results, it also
+	// lists the inconclusive arms.
 	Indistinguishable []string `json:"indistinguishable"`
+	// Inconclusive lists the arms that are neither equivalent to Arm nor significantly worse, best first.
+	Inconclusive []string `json:"inconclusive,omitempty"`
 }

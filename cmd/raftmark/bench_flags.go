@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/internal/harness/netlab"
 	"github.com/raftmark/raftmark/internal/harness/scenariodoc"
 )
 
@@ -72,6 +73,7 @@ func (f *benchFlags) scenario(cmd *cobra.Command, name string) (bench.Scenario, 
 		if err := f.onSystems(cmd, name, s); err != nil {
 			return err
 		}
+		f.preferLab(s, netlab.Available)
 		return f.override(cmd, s)
 	})
 	if err != nil {
@@ -85,6 +87,23 @@ func (f *benchFlags) scenario(cmd *cobra.Command, name string) (bench.Scenario, 
 	}
 	_, err = bench.Arms(s)
 	return s, err
+}
+
+// preferLab moves a local cluster with the axis loss into the network lab, where TCP loses real packets.
+func (f *benchFlags) preferLab(s *bench.Scenario, available func() error) {
+	loss := func(axis string) bool { return strings.HasPrefix(axis, "loss=") }
+	if s.Placement != bench.PlacementProcess || s.Axes["loss"] == nil && !slices.ContainsFunc(f.axes, loss) {
+		return
+	}
+	err := errors.New("the network lab does not support --live, operational scenarios or transport benchmarks")
+	if !f.live && s.Course == nil && s.Exchange == nil {
+		err = available()
+	}
+	if err != nil {
+		f.notes = append(f.notes, fmt.Sprintf("%s: TCP's packet loss is modeled as a stall: %v", s.Name, err))
+		return
+	}
+	s.Placement = bench.PlacementNetns
 }
 
 // options returns the options for a scenario, without labels and progress reporting.

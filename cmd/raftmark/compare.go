@@ -33,9 +33,12 @@ func newCompareCommand() *cobra.Command {
 		Short: "Compare stored results, or the arms of one result, and gate on regressions",
 		Long: `Compare each metric of each arm of NEW with BASE. With one result, compare its arms with the first arm.
 
-Each row has the ratio of NEW to BASE, its 95% confidence interval, and an outcome: better, worse,
-equivalent within 10%, or inconclusive, with the flag that would decide it, such as --runs 8. Each run or fault
+Each row has the change in percent, its 95% confidence interval, and an outcome: better, worse,
+equivalent within 10%, or inconclusive, with what would decide it, such as --runs 8. Each run or fault
 trial contributes one value, so measure with --runs 3 or more.
+
+The host drifts between two results, so their intervals allow for a drift of 50% in latency and throughput,
+unless --noise-floor measures it. For smaller changes, use a paired comparison: raftmark ab, or bench -L.
 
 Results from different hosts, networks, loads, durability or read consistency are refused, unless you pass
 --anyway. Other differences in settings and versions are listed.
@@ -53,7 +56,7 @@ Exit codes: 0 all limits passed, or none was given; 2 invalid arguments or resul
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&f.floor, "noise-floor", "",
-		"`DIR` of a repeat of BASE (an A/A test); differences no larger than the one between the two count as noise")
+		"`DIR` of a repeat of BASE (an A/A test); twice the difference between the two counts as drift of the host")
 	flags.Var((*quantity.ShareFlag)(&f.matters), "equivalence-margin",
 		"minimum difference that matters, such as 5% (default 10%)")
 	flags.StringArrayVar(&f.maxRegressions, "max-regression", nil,

@@ -38,12 +38,47 @@ func (s *series) secondary() bool { return s.Definition().Secondary || s.Name ==
 // corrected for multiple comparisons: primary metrics for the number of primary comparisons, and secondary metrics for
 // the total number. Invalid and unsafe arms are excluded, as are metrics that are missing from some runs of an arm.
 func Effects(r *result.Result) ([]result.Effect, []result.Best) {
-	return EffectsAmong(r, func(string) bool { return true })
+	effects, rankings := EffectsAmong(r, func(string) bool { return true })
+	var best []result.Best
+	for _, k := range rankings {
+		if k.Affected {
+			best = append(best, result.Best{
+				Metric: k.Name, At: k.At, Arm: k.Best,
+				Indistinguishable: k.With(stats.Equivalent), Inconclusive: k.With(stats.Inconclusive),
+			})
+		}
+	}
+	return effects, best
 }
 
-// EffectsAmong is like [Effects], but includes only the arms for which keep returns true. The correction for multiple
-// comparisons still counts all arms.
-func EffectsAmong(r *result.Result, keep func(arm string) bool) ([]result.Effect, []result.Best) {
+// Ranking orders the arms by one metric.
+type Ranking struct {
+	Key
+	Best     string  // the arm with the best estimate
+	Others   []Rival // best first
+	Affected bool    // an axis has a significant effect on the metric
+}
+
+// Rival is an arm compared with the best arm.
+type Rival struct {
+	Arm string
+	stats.Comparison
+}
+
+// With returns the arms whose comparison with the best arm has the given outcome.
+func (k Ranking) With(outcome stats.Outcome) []string {
+	arms := []string{}
+	for _, other := range k.Others {
+		if other.Outcome == outcome {
+			arms = append(arms, other.Arm)
+		}
+	}
+	return arms
+}
+
+// EffectsAmong is like [Effects], but includes only the arms for which keep returns true, and ranks them by every
+// metric. The correction for multiple comparisons still counts all arms.
+func EffectsAmong(r *result.Result, keep func(arm string) bool) (effects []result.Effect, rankings []Ranking) {
 	axes, all := seriesOf(r)
 	primary, total := 0, 0
 	for _, s := range all {
@@ -52,10 +87,6 @@ func EffectsAmong(r *result.Result, keep func(arm string) bool) ([]result.Effect
 			primary += n
 		}
 	}
-	var (
-		effects []result.Effect
-		best    []result.Best
-	)
 	for _, s := range all {
 		s = s.among(keep)
 		matrix, rule := stats.NewMatrix(s.cells), stats.Rule{Comparisons: primary, HigherIsBetter: s.HigherIsBetter()}
@@ -73,16 +104,16 @@ func EffectsAmong(r *result.Result, keep func(arm string) bool) ([]result.Effect
 			}
 			effects, detected = append(effects, effect), detected || e.Differs() || len(e.Given) > 0
 		}
-		if detected {
-			var names []string
-			for _, i := range matrix.Best(rule) {
-				names = append(names, s.arms[i])
+		if ranked := matrix.Ranking(rule); len(ranked) > 1 {
+			k := Ranking{Key: s.Key, Best: s.arms[ranked[0].Cell], Affected: detected}
+			for _, other := range ranked[1:] {
+				k.Others = append(k.Others, Rival{s.arms[other.Cell], other.Comparison})
 			}
-			best = append(best, result.Best{Metric: s.Name, At: s.At, Arm: names[0], Indistinguishable: names[1:]})
+			rankings = append(rankings, k)
 		}
 	}
 	slices.SortStableFunc(effects, func(a, b result.Effect) int { return cmp.Compare(b.Ratio, a.Ratio) })
-	return effects, best
+	return effects, rankings
 }
 
 // sizeMax limits the number of arms and the number of axes; scenarios have the same limit on arms. The time to analyze

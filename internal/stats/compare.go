@@ -53,9 +53,13 @@ type Rule struct {
 	HigherIsBetter bool
 	// Margin is the relative difference within which groups are equivalent. Zero means DefaultMargin.
 	Margin float64
-	// Noise is the noise floor: the relative difference that is expected without any change, such as between separate
-	// invocations. An outcome of Better or Worse requires the uncorrected interval to lie beyond the noise floor.
+	// Noise is a relative difference that the uncorrected interval must exceed for an outcome of Better or Worse.
 	Noise float64
+	// Drift is the relative difference that the host may cause between groups that were not interleaved. It affects all
+	// runs of a group alike, so it widens the interval by an amount that more runs do not reduce.
+	Drift float64
+	// Speedup is how much faster the host is known to have been for the second group. Only [Rule.Regression] uses it.
+	Speedup float64
 }
 
 // Comparison is a ratio with its confidence interval and the decision.
@@ -82,6 +86,7 @@ func (r Rule) Compare(a, b Group) Comparison {
 //
 // The limit is checked against the uncorrected interval. A regression gate passes only if all its comparisons do, so
 // passing needs no correction (an intersection-union test). Failing also requires the corrected interval to exclude 1.
+// Drift can only prevent a failure, and Speedup can only prevent a pass.
 func (r Rule) Regression(a, b Group, limit float64) Comparison {
 	terms := []term{{summarize(a), -1}, {summarize(b), 1}}
 	return r.evaluate(terms, func(more int) Outcome {
@@ -91,9 +96,9 @@ func (r Rule) Regression(a, b Group, limit float64) Comparison {
 			low, singleLow, singleHigh = -high, -singleHigh, -singleLow
 		}
 		switch {
-		case low > 0 && singleLow > math.Log1p(max(limit, r.Noise)):
+		case low > 0 && singleLow-math.Log1p(r.Drift) > math.Log1p(max(limit, r.Noise)):
 			return Worse
-		case singleHigh <= math.Log1p(limit):
+		case singleHigh+math.Log1p(r.Speedup) <= math.Log1p(limit):
 			return Equivalent
 		}
 		return Inconclusive
@@ -105,6 +110,7 @@ func (r Rule) P(a, b Group) float64 {
 	terms := []term{{summarize(a), -1}, {summarize(b), 1}}
 	center := estimate(terms)
 	deviation, freedom, grid, ok := spread(terms, 0)
+	grid += math.Log1p(r.Drift)
 	if !ok || math.Abs(center) <= grid || a.LowerBound && center > 0 || b.LowerBound && center < 0 {
 		return 1
 	}
@@ -202,7 +208,7 @@ func (r Rule) interval(terms []term, more int) (low, high float64) {
 	if !ok {
 		return math.Inf(-1), math.Inf(1)
 	}
-	if deviation > 0 {
+	if half += math.Log1p(r.Drift); deviation > 0 {
 		half += tQuantile(1-alpha/2/float64(max(1, r.Comparisons)), freedom) * deviation
 	}
 	low, high = estimate(terms)-half, estimate(terms)+half
@@ -218,12 +224,12 @@ func (r Rule) interval(terms []term, more int) (low, high float64) {
 }
 
 // decide returns the outcome with the given number of extra runs per group. The Bonferroni correction guards against
-// false positives. It is not applied to the noise floor test, where it would halve the power for small differences.
+// false positives. It is not applied to the test against Noise, where it would halve the power for small differences.
 func (r Rule) decide(terms []term, more int) Outcome {
 	low, high := r.interval(terms, more)
 	singleLow, singleHigh := low, high
 	if r.Noise > 0 {
-		singleLow, singleHigh = Rule{}.interval(terms, more)
+		singleLow, singleHigh = Rule{Drift: r.Drift}.interval(terms, more)
 	}
 	margin, noise := math.Log1p(cmp.Or(r.Margin, DefaultMargin)), math.Log1p(r.Noise)
 	switch {

@@ -188,10 +188,15 @@ func (m *Matrix) interaction(r Rule, matched []pair, axis int) []ConditionalEffe
 	return given
 }
 
-// Best returns the index of the cell with the best geometric mean, followed by the cells that are not significantly
-// worse. It corrects for all pairs of cells, because the best cell is selected from the same data. If lower is better,
-// cells that are only lower bounds rank last.
-func (m *Matrix) Best(r Rule) []int {
+// Ranked is a cell of a matrix, compared with the best cell.
+type Ranked struct {
+	Cell int
+	Comparison
+}
+
+// Ranking returns the cells ordered by their geometric means, best first. It corrects for at least all pairs of cells,
+// because the best cell is selected from the same data. If lower is better, cells that are only lower bounds rank last.
+func (m *Matrix) Ranking(r Rule) (ranking []Ranked) {
 	var usable []int
 	for i, s := range m.summaries {
 		if s.n > 0 {
@@ -209,12 +214,13 @@ func (m *Matrix) Best(r Rule) []int {
 		}
 		return cmp.Compare(m.summaries[a].mean, m.summaries[b].mean)
 	})
-	if len(usable) == 0 {
-		return nil
+	r.Comparisons = max(r.Comparisons, pairs(len(usable)))
+	for place, i := range usable {
+		c := Comparison{Ratio: 1, Low: 1, High: 1, Outcome: Equivalent}
+		if place > 0 {
+			c = r.contrast([]term{{m.summaries[usable[0]], -1}, {m.summaries[i], 1}})
+		}
+		ranking = append(ranking, Ranked{i, c})
 	}
-	best := m.summaries[usable[0]]
-	r.Comparisons = pairs(len(usable))
-	return slices.DeleteFunc(usable, func(i int) bool {
-		return r.contrast([]term{{best, -1}, {m.summaries[i], 1}}).Outcome == Worse
-	})
+	return ranking
 }

@@ -85,7 +85,12 @@ func TestInteraction(t *testing.T) {
 	if e := effects[2]; e.Axis != 2 || e.Outcome != Equivalent || len(e.Given) > 0 {
 		t.Errorf("got %+v", e)
 	}
-	best := NewMatrix(cells).Best(Rule{HigherIsBetter: true})
+	var best []int
+	for _, r := range NewMatrix(cells).Ranking(Rule{HigherIsBetter: true}) {
+		if r.Outcome != Worse {
+			best = append(best, r.Cell)
+		}
+	}
 	if slices.Sort(best); !slices.Equal(best, []int{1, 2, 3, 5, 6, 7}) {
 		t.Errorf("best cells: %v", best)
 	}
@@ -139,7 +144,7 @@ func TestLowerBoundIsNotTheLowest(t *testing.T) {
 		{[]string{"a"}, Group{Values: []float64{9, 10, 11}, LowerBound: true}},
 		{[]string{"b"}, Group{Values: []float64{19, 20, 21}}},
 	})
-	if best := m.Best(Rule{}); !slices.Equal(best, []int{1, 0}) {
+	if best := m.Ranking(Rule{}); best[0].Cell != 1 || best[1].Outcome != Inconclusive {
 		t.Errorf("got %v", best)
 	}
 }

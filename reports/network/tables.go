@@ -23,7 +23,7 @@ func (s *Study) Finding() (title, advice string, slowest *table.Table) {
 		case st.tail == 0:
 			return ""
 		}
-		return table.Duration(st.tail)
+		return table.Duration(st.tail) + show.Spread(st.p99s)
 	})
 }
 

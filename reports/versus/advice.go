@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"strconv"
+	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/stats"
@@ -19,10 +20,12 @@ func runsOf(arm *result.Arm) int {
 // conclusive, or explains why no flag can. moreRuns is the estimated number of additional runs needed. wider is an
 // optional suggestion, such as a wider margin, that would be conclusive with the existing data.
 func (r *Row) inconclusive(moreRuns int, wider string) string {
-	bench, needed := "", r.size()+moreRuns
+	bench, needed, bounded := "", r.size()+moreRuns, r.base.LowerBound || r.fresh.LowerBound
 	switch {
 	case r.BaseMissing != r.NewMissing:
 		return "inconclusive: the sides lack different numbers of values"
+	case (moreRuns == 0 || needed > stats.MoreRunsMax) && r.drift > assumedTimerDrift && !bounded:
+		return strings.TrimSuffix("inconclusive: may be drift; try a paired comparison, or "+wider, ", or ")
 	case moreRuns == 0 || needed > stats.MoreRunsMax:
 	case r.base.OfFault(): // --trials counts the trials per run
 		bench = fmt.Sprintf("bench --trials %d", (needed+r.runs-1)/r.runs)
@@ -34,7 +37,7 @@ func (r *Row) inconclusive(moreRuns int, wider string) string {
 		return "inconclusive: try " + bench + ", or " + wider
 	case bench+wider != "":
 		return "inconclusive: try " + bench + wider
-	case r.base.LowerBound || r.fresh.LowerBound:
+	case bounded:
 		return "inconclusive: a value is only a lower bound"
 	}
 	return "inconclusive: more runs are unlikely to decide it"
@@ -52,7 +55,7 @@ func (c *Comparison) outcome(r *Row) string {
 		return fmt.Sprintf("%s, over %d times", r.Verdict, grossFactor)
 	case r.Verdict != CannotResolve:
 		return c.rule(r).Describe(r.shown(), r.unit())
-	case margin < 100 && (r.Needed == 0 || r.Needed > stats.MoreRunsMax):
+	case margin < 100 && r.drift < assumedDrift && (r.Needed == 0 || r.Needed > stats.MoreRunsMax):
 		return r.inconclusive(0, fmt.Sprintf("compare --equivalence-margin %.0f%%", margin))
 	}
 	return r.inconclusive(r.shown().MoreRuns, "")

@@ -11,14 +11,16 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/stats"
+	"github.com/raftmark/raftmark/internal/view/show"
+	"github.com/raftmark/raftmark/reports/internal/study"
 )
 
 // Options configure a comparison.
 type Options struct {
-	// Floor is a repeat of the base result (an A/A test), from which the noise floor is measured. It may be nil.
+	// Floor is a repeat of the base result (an A/A test), from which the drift is measured. It may be nil.
 	Floor *result.Result
 	// Threshold is the equivalence margin, such as 0.05. Better and Worse require a confidence interval beyond the margin.
-	// If Threshold is 0, the margin is 10%, and Better and Worse require only an interval beyond the noise floor.
+	// If Threshold is 0, the margin is 10%, and Better and Worse require only an interval that excludes 1.
 	Threshold float64
 	// Anyway allows comparing results that were measured under different conditions, and adds a warning.
 	Anyway bool
@@ -79,6 +81,7 @@ func Compare(base *result.Result, news []*result.Result, o Options) (*Comparison
 		c.checkValidity(fresh)
 		pairs, unpaired := pairArms(base, fresh)
 		c.Notes = append(c.Notes, unpaired...)
+		c.checkLoss(slices.Concat(base.Summary.Arms, fresh.Summary.Arms))
 		if err := c.accept(fresh, differences(base, fresh, pairs)); err != nil {
 			return nil, err
 		}
@@ -105,7 +108,7 @@ func (c *Comparison) markIdentical(name string, rows []Row) {
 		return
 	}
 	for i := range rows {
-		rows[i].identical = true
+		rows[i].identical, rows[i].drift = true, 0
 	}
 	c.Warnings = append(c.Warnings, name+" is the same measurement as the base, so this comparison tests nothing. "+
 		"For an A/A test, run the benchmark twice")
@@ -119,6 +122,7 @@ func CompareArms(r *result.Result, o Options) (*Comparison, error) {
 	}
 	c := &Comparison{Base: arms[0].Name, options: o, interleaved: true}
 	c.checkValidity(r)
+	c.checkLoss(arms)
 	for i := 1; i < len(arms); i++ {
 		c.News = append(c.News, arms[i].Name)
 		c.addRows(r, r, pair{&arms[0], &arms[i]})
@@ -140,10 +144,6 @@ func (c *Comparison) accept(r *result.Result, differ []change) error {
 	return nil
 }
 
-// assumedNoise is the default noise floor between separate results, used if none was measured. For reference, two
-// consecutive results from the same commit have differed by a statistically significant 2.8%.
-const assumedNoise = 0.05
-
 func (c *Comparison) finish() (*Comparison, error) {
 	if err := c.options.Validate(); err != nil {
 		return nil, err
@@ -159,23 +159,20 @@ func (c *Comparison) finish() (*Comparison, error) {
 	}
 	for i := range c.Rows {
 		rule := c.rule(&c.Rows[i])
-		if math.IsNaN(c.Rows[i].Floor) && !c.interleaved {
-			rule.Noise = assumedNoise
-		}
-		rule.Noise = max(rule.Noise, c.options.Threshold)
+		rule.Noise = c.options.Threshold
 		c.Rows[i].decide(rule)
 	}
 	return c, nil
 }
 
-// rule returns the parameters of the statistical test for a row, including the noise floor if it was measured.
+// rule returns the parameters of the statistical test for a row.
 func (c *Comparison) rule(r *Row) stats.Rule {
-	rule := stats.Rule{Margin: c.options.Threshold, Comparisons: c.primaryRows}
+	rule := stats.Rule{Margin: c.options.Threshold, Comparisons: c.primaryRows, Drift: r.drift}
 	if r.secondary() {
 		rule.Comparisons = len(c.Rows)
 	}
-	if r.Floor > 0 {
-		rule.Noise = r.Floor
+	if r.host > 0 {
+		rule.Speedup = max(0, 1/r.host-1)
 	}
 	return rule
 }
@@ -199,6 +196,12 @@ func (c *Comparison) checkValidity(r *result.Result) {
 	} else if verdict != result.VerdictOK {
 		warn(&c.Doubtful, " is %s", verdict)
 	}
+}
+
+// checkLoss warns if the packet loss of an arm was modeled.
+func (c *Comparison) checkLoss(arms []result.Arm) {
+	caution, _ := study.ModeledLoss(arms)
+	c.Warnings = show.Distinct(append(c.Warnings, strings.TrimSuffix(caution, "."))...)
 }
 
 type pair struct{ base, fresh *result.Arm }
@@ -265,6 +268,9 @@ func (c *Comparison) addRows(base, fresh *result.Result, p pair) {
 		if i := index(repeat, a); i >= 0 {
 			ratio := stats.Rule{}.Compare(a.Group, repeat[i].Group).Ratio
 			row.Floor = max(ratio, 1/ratio) - 1
+		}
+		if !c.interleaved || !math.IsNaN(row.Floor) {
+			row.allowForDrift(hostChange(base, fresh, p.base))
 		}
 		c.Rows = append(c.Rows, row)
 	}

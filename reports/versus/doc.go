@@ -9,12 +9,13 @@
 // [Limit] applies to them only if it names them. The verdict of a row is one of:
 //
 //   - [Same]: the interval lies within the equivalence margin, 10% by default.
-//   - [Better], [Worse]: the interval excludes 1, and the uncorrected interval lies beyond the noise floor and
-//     Options.Threshold.
+//   - [Better], [Worse]: the interval excludes 1, and the uncorrected interval lies beyond Options.Threshold.
 //   - [CannotResolve]: anything else. It does not mean that there is no difference.
 //
-// The noise floor is the difference between the base and Options.Floor, a repeat of the base (an A/A test). Without a
-// repeat, it is assumed to be 5%. The arms of one result are interleaved, so comparing them needs no noise floor.
+// The host drifts between two results, and the runs of one result cannot reveal that. The interval is therefore widened
+// by twice the difference between the base and Options.Floor, a repeat of the base (an A/A test). Without a repeat, it
+// is widened by 50%, or by 5% for counts and the metrics of faults. If the stored calibrations show a larger change,
+// that change applies instead. The arms of one result are interleaved, so they have no drift.
 //
 // Results that were measured under different conditions are rejected with a [ConditionsError], unless Options.Anyway is
 // set. The conditions are the hosts, the durability class and all scenario keys except the settings under test. The

@@ -38,7 +38,7 @@ type Gate int
 const (
 	GateHeld    Gate = iota // every regression beyond a limit is ruled out
 	GateUnknown             // inconclusive
-	GateFailed              // a confidence interval lies beyond its limit and the measured noise floor
+	GateFailed              // a confidence interval lies beyond its limit, even after allowing for drift
 )
 
 // Check applies limits. It returns the worst outcome, and a line for each row that did not pass. No limit passes if
@@ -86,18 +86,18 @@ func (c *Comparison) checkRow(r *Row, limit float64) (Gate, string) {
 	single.decide(stats.Rule{}) // the limit is checked against the uncorrected interval
 	gate, text, complete := GateFailed, "failed", r.BaseMissing == r.NewMissing
 	switch {
-	case r.identical, complete && found.Outcome == stats.Equivalent, r.gross(c.rule(r).Noise) == Better:
+	case r.identical, complete && found.Outcome == stats.Equivalent, r.gross(0) == Better:
 		return GateHeld, ""
 	case complete && found.Outcome == stats.Worse:
-	case r.gross(max(limit, c.rule(r).Noise)) == Worse:
+	case r.gross(limit) == Worse:
 		text = fmt.Sprintf("failed: every run is over %d times worse", grossFactor)
 	default:
 		wider := ""
-		if passing := percentAbove(single.High); passing <= 1000 {
+		if passing := percentAbove(single.High * (1 + c.rule(r).Speedup)); passing <= 1000 {
 			wider = fmt.Sprintf("a limit of %.0f%%", passing)
 		}
 		gate, text = GateUnknown, r.inconclusive(found.MoreRuns, wider)
 	}
-	return gate, fmt.Sprintf("%s, %s, %s: ratio %.2f %s, limit %.4g%%: %s",
-		r.New, r.Arm, r.name(), single.shown().Ratio, single.shown().Bounds(), 100*limit, text)
+	return gate, fmt.Sprintf("%s, %s, %s: %s, limit %.4g%%: %s", r.New, r.Arm, r.name(), percentChange(r.shown().Ratio),
+		100*limit, text)
 }

@@ -31,7 +31,7 @@ type Row struct {
 	New, Arm, Metric      string
 	BaseValues, NewValues stat.Sample
 	// Ratio is the geometric mean of NewValues divided by that of BaseValues. Low and High are its confidence interval,
-	// or NaN where the data do not bound it.
+	// which includes the drift between two results, or NaN where the data do not bound it.
 	Ratio, Low, High float64
 	P                float64 // p-value, corrected for the number of rows
 	Floor            float64 // the measured noise floor, such as 0.02, or NaN
@@ -43,9 +43,11 @@ type Row struct {
 	Needed int
 
 	base, fresh analysis.Metric
-	runs        int  // number of runs per side; the minimum if the sides differ
-	identical   bool // both sides are the same measurement
-	byFactor    bool // the verdict comes from grossFactor, not from the confidence interval
+	drift       float64 // see stats.Rule
+	host        float64 // see hostChange; 0 if the metric does not follow the speed of the host
+	runs        int     // number of runs per side; the minimum if the sides differ
+	identical   bool    // both sides are the same measurement
+	byFactor    bool    // the verdict comes from grossFactor, not from the confidence interval
 }
 
 // grossFactor is the ratio above which a row gets a verdict even if it has too few runs for a useful confidence
@@ -55,11 +57,12 @@ type Row struct {
 const grossFactor = 10
 
 // gross returns Worse or Better if all values of one side exceed all values of the other side by more than a factor of
-// grossFactor*(1+allowed). Otherwise it returns CannotResolve.
+// grossFactor*(1+allowed), where allowed is at least the drift. Otherwise it returns CannotResolve.
 func (r *Row) gross(allowed float64) Verdict {
 	if !r.base.Definition().Robust || r.size() == 0 || r.BaseMissing != r.NewMissing {
 		return CannotResolve
 	}
+	allowed = max(allowed, r.drift)
 	switch a, b := r.groups(); {
 	case min(slices.Min(a.Values), slices.Min(b.Values)) <= 0: // not a measured time
 	case !a.LowerBound && slices.Min(b.Values) > grossFactor*(1+allowed)*slices.Max(a.Values):

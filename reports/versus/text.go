@@ -22,26 +22,52 @@ import (
 // Table returns a row for each metric of each arm.
 func (c *Comparison) Table() *table.Table {
 	t := &table.Table{
-		Columns: table.Columns("arm", "metric", "n", "base", "new", "new / base", "95% CI", "noise", "outcome"),
-		Caption: "Geometric means of runs or trials, and their ratio. The confidence intervals (CI) are corrected for " +
-			"multiple comparisons.",
+		Columns: table.Columns("arm", "metric", "n", "base", "new", "change", "95% CI", "drift", "outcome"),
+		Caption: "Geometric means of runs or trials, and their change. The confidence intervals (CI) are corrected for " +
+			"multiple comparisons, and include the drift.",
 	}
 	t.Columns[1].Text, t.Columns[8].Text = true, true
 	armLabel := c.armLabels()
 	for i := range c.Rows {
 		r := &c.Rows[i]
-		count, noise, shown := table.Ofn("%d, %d", len(r.BaseValues), len(r.NewValues)), show.Missing(), r.shown()
+		count, drift, shown := table.Ofn("%d, %d", len(r.BaseValues), len(r.NewValues)), show.Missing(), r.shown()
 		if r.BaseMissing+r.NewMissing > 0 {
 			count.Text, count.Tone = fmt.Sprintf("%s (%d, %d missing)", count.Text, r.BaseMissing, r.NewMissing), table.Bad
 		}
-		if !math.IsNaN(r.Floor) {
-			noise = table.Ofn("±%.1f%%", 100*r.Floor)
+		if r.drift > 0 || !math.IsNaN(r.Floor) {
+			drift = table.Ofn("±%.1f%%", 100*r.drift)
 		}
 		tone := map[Verdict]table.Tone{Better: table.Good, Worse: table.Bad}[r.Verdict]
-		t.Add(table.Of(armLabel(r)), table.Of(r.name()), count, mean(r.base), mean(r.fresh), table.Ofn("%.3f", shown.Ratio),
-			table.Of(shown.Bounds()), noise, table.Cell{Text: c.outcome(r), Tone: tone})
+		t.Add(table.Of(armLabel(r)), table.Of(r.name()), count, mean(r.base), mean(r.fresh),
+			table.Of(percentChange(shown.Ratio)), table.Of(interval(shown)), drift,
+			table.Cell{Text: c.outcome(r), Tone: tone})
 	}
 	return t
+}
+
+// percentChange formats a ratio as a percentage change, such as "+21%" or "-3.5%".
+func percentChange(ratio float64) string {
+	switch percent := 100 * (ratio - 1); {
+	case math.IsNaN(percent):
+		return "n/a"
+	case math.Abs(percent) < 9.95 || percent < -99:
+		return fmt.Sprintf("%+.1f%%", percent)
+	default:
+		return fmt.Sprintf("%+.0f%%", percent)
+	}
+}
+
+// interval is like [stats.Comparison.Bounds], for percentage changes.
+func interval(c stats.Comparison) string {
+	switch hasLow, hasHigh := c.Low > 0, c.High < math.Inf(1); {
+	case hasLow && hasHigh:
+		return "[" + percentChange(c.Low) + ", " + percentChange(c.High) + "]"
+	case hasLow:
+		return "[at least " + percentChange(c.Low) + "]"
+	case hasHigh:
+		return "[at most " + percentChange(c.High) + "]"
+	}
+	return c.Bounds()
 }
 
 func mean(m analysis.Metric) table.Cell {
@@ -115,11 +141,16 @@ func (c *Comparison) Sentences() (lines []string) {
 	armLabel := c.armLabels()
 	for i := range c.Rows {
 		if r := &c.Rows[i]; r.shown().Differs() {
-			lines = append(lines, fmt.Sprintf("%s: %s is %s, %s instead of %s (n = %d and %d), a ratio of %.2f %s.",
+			lines = append(lines, fmt.Sprintf("%s: %s is %s, %s instead of %s (n = %d and %d), a change of %s %s.",
 				show.Arm(armLabel(r)), r.name(), r.Verdict, mean(r.fresh).Text, mean(r.base).Text, len(r.NewValues),
-				len(r.BaseValues), r.shown().Ratio, r.shown().Bounds()))
+				len(r.BaseValues), percentChange(r.shown().Ratio), interval(r.shown())))
 		}
 	}
+	return append(lines, c.caveats()...)
+}
+
+// caveats returns the sentences that qualify the table.
+func (c *Comparison) caveats() (lines []string) {
 	if slices.ContainsFunc(c.Rows, func(r Row) bool { return r.size() < 2 }) {
 		lines = append(lines, "A single run or trial has no confidence interval. Measure with `--runs 3` or more.")
 	}
@@ -129,27 +160,25 @@ func (c *Comparison) Sentences() (lines []string) {
 			grossFactor))
 	}
 	if slices.ContainsFunc(c.Rows, func(r Row) bool { return r.Verdict == CannotResolve }) {
-		lines = append(lines, "Inconclusive does not mean equal: the true ratio may be anywhere in the interval.")
+		lines = append(lines, "Inconclusive does not mean equal: the true change may be anywhere in the interval.")
 	}
-	if slices.ContainsFunc(c.Rows, func(r Row) bool { return r.Needed > 0 }) {
-		lines = append(lines, "Measure both sides again with the suggested flag. Its value is an estimate: it assumes "+
-			"that ratio and spread stay as measured.")
-	}
-	if c.options.Floor == nil && !c.interleaved {
-		lines = append(lines, fmt.Sprintf("The noise between two results of identical code is assumed to be %.0f%%. "+
-			"`--noise-floor` measures it.", 100*assumedNoise))
-	}
-	return append(lines, c.Notes...)
+	return slices.Concat(lines, c.driftSentences(), c.Notes)
 }
 
-// Text returns the comparison for a terminal.
+// Text returns the comparison for a terminal. Each metric of an arm appears once.
 func (c *Comparison) Text() string {
-	lines := []string{c.title(), ""}
+	lines := append([]string{c.title()}, c.changes...)
 	for _, w := range c.Warnings {
 		lines = append(lines, "WARNING: "+w)
 	}
-	return strings.Join(slices.Concat(lines, []string{"base: " + c.Base, "new:  " + strings.Join(c.News, ", ")}, c.changes,
-		[]string{"", c.Table().Text()}, c.Sentences()), "\n") + "\n"
+	t := c.Table()
+	if drift := 7; !slices.ContainsFunc(t.Rows, func(row []table.Cell) bool { return !row[drift].Blank }) {
+		t.Columns = slices.Delete(t.Columns, drift, drift+1)
+		for i := range t.Rows {
+			t.Rows[i] = slices.Delete(t.Rows[i], drift, drift+1)
+		}
+	}
+	return strings.TrimSpace(strings.Join(slices.Concat(lines, []string{"", t.Text()}, c.caveats()), "\n")) + "\n"
 }
 
 // Document returns the comparison as a page, and its chart.
@@ -173,10 +202,10 @@ func (c *Comparison) Document() (page.Document, plot.Figure) {
 			Figure: figure, Finding: "Ratio of each metric, new to base",
 			Caption: "Ratios of geometric means, on a logarithmic scale.",
 			How:     "Lower is better, except for throughput. A point is coloured if its interval excludes 1.",
-			Not:     "The noise floor and the equivalence margin, which the outcomes in the table take into account.",
+			Not:     "The equivalence margin, which the outcomes in the table take into account.",
 		}, page.Table{Table: c.Table()}},
 		Sections: []page.Section{{ID: "method", Title: "Method", Blocks: []page.Block{page.Paragraph(stats.Method +
-			" A metric is better or worse only if its uncorrected interval also lies beyond the noise floor.")}}},
+			" Between separate results, the interval is widened by the drift of the host.")}}},
 	}
 	for _, w := range c.Warnings {
 		if !slices.Contains(c.invalid, w) {

@@ -36,6 +36,7 @@ func setters(s *Scenario) map[string]any {
 		axisBatching:   switchAxis{&s.Raft.MessageEntriesMax},
 		axisPipelining: switchAxis{&s.Raft.InflightMessagesMax},
 		axisRTT:        rttAxis{&s.Link},
+		axisLoss:       (*share)(&s.Link.Loss),
 
 		"nodes":        &s.Nodes,
 		"transport":    &s.Transport,
@@ -124,7 +125,7 @@ func (s *Scenario) Set(key, text string) error {
 	if err := setText(target, text); err != nil {
 		return &FieldError{Field: "axes." + key, Value: quoted(text), Bound: err.Error()}
 	}
-	if key == axisRTT {
+	if key == axisRTT || key == axisLoss {
 		key = sameKey(key)
 	}
 	if value, ok := strings.CutPrefix(key, "link."); ok && PlacementOf(*s).lab {

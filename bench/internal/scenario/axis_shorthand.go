@@ -13,12 +13,14 @@ const (
 	axisBatching   = "batching"   // raft.message_entries_max
 	axisPipelining = "pipelining" // raft.inflight_messages_max
 	axisRTT        = "rtt"        // link.delay
+	axisLoss       = "loss"       // link.loss
 )
 
 // sameKey returns the other axis that sets the same key, or "".
 func sameKey(axis string) string {
 	for _, pair := range [][2]string{
 		{axisBatching, "message_entries_max"}, {axisPipelining, "inflight_messages_max"}, {axisRTT, "link.delay"},
+		{axisLoss, "link.loss"},
 	} {
 		if i := slices.Index(pair[:], axis); i >= 0 {
 			return pair[1-i]

@@ -54,7 +54,7 @@ func (s Scenario) keysOfAxis(axis string) []string {
 		return []string{"vars." + name}
 	}
 	switch {
-	case axis == axisBatching, axis == axisPipelining, axis == axisRTT:
+	case axis == axisBatching, axis == axisPipelining, axis == axisRTT, axis == axisLoss:
 		return s.keysOfAxis(sameKey(axis))
 	case axis == "slo_p99":
 		return []string{"saturation.slo_p99"}

@@ -135,11 +135,11 @@ func TestATransportIsAdvisedIfItIsSignificantlyBetter(t *testing.T) {
 			Transport{Name: "quic", P99: 40, Runs: []float64{30, 40, 40, 50}},
 			"Transport: quic; the p99 commit latency was 200 ms over tls, 40 ms over quic.",
 		},
-		{Transport{Name: "quic", P99: 160, Runs: []float64{100, 160, 160, 180}}, "Transport: no significant difference;"},
+		{Transport{Name: "quic", P99: 160, Runs: []float64{100, 160, 160, 180}}, "Transport: inconclusive;"},
 		{Transport{Name: "quic", P99: 400, Runs: []float64{300, 400, 400, 500}}, "Transport: tls;"},
 		// The ranges do not overlap, but the confidence interval includes 1.
-		{Transport{Name: "quic", P99: 140, Runs: []float64{20, 140, 140, 149}}, "Transport: no significant difference;"},
-		{Transport{Name: "quic", P99: 40, Runs: []float64{40}}, "Transport: no significant difference;"},
+		{Transport{Name: "quic", P99: 140, Runs: []float64{20, 140, 140, 149}}, "Transport: inconclusive;"},
+		{Transport{Name: "quic", P99: 40, Runs: []float64{40}}, "Transport: inconclusive;"},
 	} {
 		a := Answer{Transports: []Transport{tls, c.quic}}
 		if got := a.transports(); !strings.HasPrefix(got, c.want) {

@@ -154,7 +154,7 @@ func (a Answer) transports() string {
 	case a.Transports[0].Invalid:
 		return fmt.Sprintf("Transport: the measurement is invalid, so repeat it on an idle host; %s.", measured)
 	}
-	return fmt.Sprintf("Transport: no significant difference; %s.", measured)
+	return fmt.Sprintf("Transport: inconclusive; %s.", measured)
 }
 
 func (a Answer) window() string {

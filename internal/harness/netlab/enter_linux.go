@@ -31,6 +31,28 @@ func Ready() error {
 	if err := loopbackUp(); err != nil {
 		return fmt.Errorf("bring loopback up: %w%s", err, refusalHint(err))
 	}
+	return checkDevice()
+}
+
+// Available returns an error if this host does not allow the network lab. It does not enter the lab.
+func Available() error {
+	if Inside() {
+		return Ready()
+	}
+	// The path cannot exist, so the child exits after it has created its namespaces.
+	_, err := syscall.ForkExec(os.DevNull+"/probe", nil, &syscall.ProcAttr{Sys: namespaces()})
+	if errors.Is(err, unix.ENOTDIR) {
+		// AppArmor lets a user create the namespaces, but not configure them.
+		restricted, _ := os.ReadFile("/proc/sys/kernel/apparmor_restrict_unprivileged_userns")
+		if os.Geteuid() == 0 || !strings.HasPrefix(string(restricted), "1") {
+			return checkDevice()
+		}
+		err = unix.EPERM
+	}
+	return fmt.Errorf("create namespaces for the network lab: %w%s", err, refusalHint(err))
+}
+
+func checkDevice() error {
 	device, err := os.OpenFile(tunPath, os.O_RDWR, 0)
 	if err != nil {
 		return fmt.Errorf("%w%s", err, deviceHint(err))

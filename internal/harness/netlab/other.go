@@ -27,6 +27,9 @@ func Inside() bool { return false }
 // Ready is supported on Linux only.
 func Ready() error { return errSystem }
 
+// Available is supported on Linux only.
+func Available() error { return errSystem }
+
 // Enter is supported on Linux only.
 func Enter() (code int, err error) { return 0, errSystem }
 

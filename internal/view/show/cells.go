@@ -113,3 +113,12 @@ func BadIf(bad bool, text string) table.Cell {
 
 // Ms returns the cell for a duration in milliseconds.
 func Ms(ms float64) table.Cell { return table.Time(ms * 1e3) }
+
+// Spread returns a suffix with the range of a latency over runs, such as " (runs: 2.3 to 30 ms)", given in
+// microseconds. It returns "" if all runs are within a factor of 2, so that one number represents them.
+func Spread(us []float64) string {
+	if len(us) == 0 || slices.Max(us) <= 2*slices.Min(us) {
+		return ""
+	}
+	return " (runs: " + Span(Time(slices.Min(us)), " to ", Time(slices.Max(us))) + ")"
+}

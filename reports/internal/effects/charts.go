@@ -8,25 +8,13 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/internal/view/show"
 	"github.com/raftmark/raftmark/reports/internal/study"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
 	"github.com/raftmark/raftmark/reports/table"
 )
-
-// Table ranks the effects of the varied settings on the report's main metrics. Unless full is set, it shows
-// interactions only for the first metric.
-func (e *Effects) Table(full bool) *table.Table {
-	t := effectTable("Effects of the axes, largest first. A ratio compares the second value of an axis with the first, " +
-		"averaged over the other axes. A row that starts with … shows an interaction.")
-	for i, key := range e.metrics {
-		for _, c := range e.expand(e.on(key)...) {
-			c.addTo(t, c.rows(full || i == 0))
-		}
-	}
-	return t
-}
 
 func effectTable(caption string) *table.Table {
 	t := show.Table(caption, 2, "change", "metric", "ratio", "95% CI", "outcome")
@@ -38,8 +26,8 @@ func effectTable(caption string) *table.Table {
 // ratio by more than this factor, the interval is shown as "very wide".
 const wideFactor = 100
 
-func (c change) addTo(t *table.Table, rows []row) {
-	for _, r := range rows {
+func (c change) addTo(t *table.Table) {
+	for _, r := range c.rows(true) {
 		interval := show.Missing()
 		switch {
 		case !differs(r.Estimate) && (r.High != nil && *r.High > wideFactor*r.Ratio ||
@@ -75,22 +63,31 @@ func (c change) rows(conditional bool) []row {
 
 // Tables returns the ranked effects, the best arms, and the effects on all other metrics.
 func (e *Effects) Tables() []page.Block {
-	best := show.Table("Best configuration for each metric on which an axis has an effect.", 3,
-		"metric", "best", "indistinguishable from the best")
-	for _, b := range e.best {
-		if key := (analysis.Key{Name: b.Metric, At: b.At}); slices.Contains(e.metrics, key) {
-			best.Add(table.Of(metricLabel(key)), table.Of(e.s.Calls.Of(b.Arm)),
-				table.Of(cmp.Or(strings.Join(e.labels(b.Indistinguishable), "; "), "none")))
+	ranked := effectTable("Effects of the axes, largest first. A ratio compares the second value of an axis with the " +
+		"first, averaged over the other axes. A row that starts with … shows an interaction.")
+	best := show.Table("Best configuration for each metric on which an axis has an effect. An inconclusive arm may be "+
+		"better or much worse. Arms that are not listed are worse.", 4,
+		"metric", "best estimate", "equivalent within 10%", "inconclusive")
+	for _, key := range e.metrics {
+		for _, c := range e.expand(e.on(key)...) {
+			c.addTo(ranked)
+		}
+		if k := e.ranking(key); k.Affected {
+			arms := func(o stats.Outcome) table.Cell {
+				return table.Of(cmp.Or(strings.Join(e.labels(k.With(o)), "; "), "none"))
+			}
+			best.Add(table.Of(metricLabel(key)), table.Of(e.s.Calls.Of(k.Best)), arms(stats.Equivalent),
+				arms(stats.Inconclusive))
 		}
 	}
 	others := page.Table{Table: effectTable("Effects on the other metrics and load points, largest first.")}
 	for _, c := range e.expand(e.changes...) {
 		if !slices.Contains(e.metrics, c.key) {
-			c.addTo(others.Table, c.rows(true))
+			c.addTo(others.Table)
 		}
 	}
 	return []page.Block{
-		page.Table{Table: e.Table(true)}, page.Table{Table: best},
+		page.Table{Table: ranked}, page.Table{Table: best},
 		page.Details{Summary: "Other metrics and load points", Blocks: []page.Block{others}},
 	}
 }

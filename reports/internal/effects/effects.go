@@ -22,7 +22,7 @@ type Effects struct {
 	result  *result.Result // a copy of the result that contains only the arms above
 	metrics []analysis.Key // the report's main metrics, most important first
 	changes []change       // sorted by effect size, descending
-	best    []result.Best
+	ranks   []analysis.Ranking
 	pairs   map[[3]string][]change // caches the results of Effects.between
 	single  []analysis.Key         // metrics for which some arm has only one observation
 }
@@ -56,7 +56,7 @@ func of(s *study.Study, arms []*study.Arm, metrics []analysis.Key) *Effects {
 		}
 	}
 	var all []result.Effect
-	all, e.best = analysis.Effects(&subset)
+	all, e.ranks = analysis.EffectsAmong(&subset, func(string) bool { return true })
 	for _, effect := range all {
 		e.changes = append(e.changes, e.change(effect))
 	}

@@ -29,8 +29,11 @@ type Headline struct {
 	Metric    string // the name of the metric that the title is about
 }
 
-// Headline summarizes the most important effects.
+// Headline summarizes the most important effects. It is empty if the arms are not comparable.
 func (e *Effects) Headline() Headline {
+	if _, mixed := study.ModeledLoss(e.result.Summary.Arms); mixed {
+		return Headline{}
+	}
 	for i, key := range e.metrics {
 		top := e.on(key)[0]
 		large := size(top.strongest().Estimate) >= largeFactor
@@ -198,10 +201,10 @@ func factor(x float64) string {
 	return show.About(x, math.Round)
 }
 
-// bestClause names the best arm. If several arms are statistically tied, it names the settings that they share instead.
+// bestClause names the best arm, and the arms that were not shown to be worse.
 func (e *Effects) bestClause(key analysis.Key, metric string) string {
-	i := slices.IndexFunc(e.best, func(b result.Best) bool { return b.Metric == key.Name && b.At == key.At })
-	if i < 0 || len(e.arms) <= 2 {
+	k := e.ranking(key)
+	if !k.Affected || len(e.arms) <= 2 {
 		return ""
 	}
 	scope := ""
@@ -209,26 +212,22 @@ func (e *Effects) bestClause(key analysis.Key, metric string) string {
 	if len(e.arms) < len(slices.DeleteFunc(slices.Clone(e.s.Arms), (*study.Arm).Baseline)) {
 		scope = "with " + show.Named(all, "injected impairment") + ", " // arms outside this subset may be better
 	}
-	names := append([]string{e.best[i].Arm}, e.best[i].Indistinguishable...)
-	switch labels := e.labels(names); len(names) {
-	case 1:
-		return scope + fmt.Sprintf("the best arm for %s is “%s”", metric, labels[0])
-	case 2:
-		return scope + fmt.Sprintf("the best arm for %s is “%s”, but the runs do not separate it from “%s”", metric,
-			labels[0], labels[1])
+	text := fmt.Sprintf("%sthe best arm for %s is %s", scope, metric, e.quoted(k.Best))
+	if same := k.With(stats.Equivalent); len(same) > 0 {
+		text += ", equivalent within 10% to " + e.quoted(same...)
 	}
-	axes, values := analysis.Axes(names[0])
-	var shared []string
-	for at, axis := range axes {
-		differs := func(name string) bool { _, other := analysis.Axes(name); return other[at] != values[at] }
-		if len(e.levels(axis)) > 1 && !slices.ContainsFunc(names, differs) {
-			shared = append(shared, with(axis, values[at]))
-		}
+	if open := k.With(stats.Inconclusive); len(open) > 0 {
+		text += ", but its comparison with " + e.quoted(open...) + " is inconclusive"
 	}
-	if len(shared) == 0 {
-		return ""
+	return text
+}
+
+// quoted returns the label of one arm in quotation marks, or the number of several arms.
+func (e *Effects) quoted(names ...string) string {
+	if len(names) > 1 {
+		return show.Plural(len(names), "other arm")
 	}
-	return scope + fmt.Sprintf("the %d best arms, all %s, are indistinguishable", len(names), show.Listed(shared))
+	return "“" + e.labels(names)[0] + "”"
 }
 
 func (e *Effects) labels(names []string) (labels []string) {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/reports/internal/study"
 )
 
@@ -68,13 +69,9 @@ func (e *Effects) featured(key analysis.Key) change {
 	return top
 }
 
-// Separates reports whether arm a is among the best for a metric and arm b was shown to be worse than the best.
+// Separates reports whether arm b was shown to be worse than the best arm for a metric, and arm a was not.
 func (e *Effects) Separates(key analysis.Key, a, b *study.Arm) bool {
-	for _, best := range e.best {
-		if includes(key, analysis.Key{Name: best.Metric, At: best.At}) {
-			names := append([]string{best.Arm}, best.Indistinguishable...)
-			return slices.Contains(names, a.Name) && !slices.Contains(names, b.Name)
-		}
-	}
-	return false
+	k := e.ranking(key)
+	worse := k.With(stats.Worse)
+	return k.Affected && !slices.Contains(worse, a.Name) && slices.Contains(worse, b.Name)
 }

@@ -83,7 +83,9 @@ func Open(s *study.Study, c Chapter, e *effects.Effects) (Opening, []page.Block)
 	}
 	o.Numbers = slices.DeleteFunc(append(slices.Clone(o.Numbers), LostWrites(s)),
 		func(n page.Number) bool { return n.Value == "" })
-	o.Cautions = show.Distinct(slices.Concat(safetyCautions(s), overloads(s), HostCautions(s), o.Cautions)...)
+	modeled, _ := study.ModeledLoss(s.Summary.Arms)
+	o.Cautions = show.Distinct(
+		slices.Concat(safetyCautions(s), []string{modeled}, overloads(s), HostCautions(s), o.Cautions)...)
 	return o, later
 }
 
@@ -124,7 +126,7 @@ func New(s *study.Study, c Chapter) Report {
 			f.Caption += " NOT DURABLE: " + strings.Join(d.Warnings, " ")
 		}
 	})
-	r.Document, r.Headline = d, console(d, append(slices.Clone(c.Tables), e.Table(false)))
+	r.Document, r.Headline = d, console(d, c.Tables, e.Summary())
 	return r
 }
 
@@ -133,8 +135,9 @@ func verdict(s *study.Study, c Chapter, o Opening) []string {
 	return show.Distinct(slices.Concat([]string{o.Title + "."}, o.Lead, c.Lead, o.Cautions, []string{safetyPassed(s)})...)
 }
 
-// console renders the summary and the main tables as plain text. It omits the findings of an invalid or unsafe result.
-func console(d page.Document, tables []*table.Table) string {
+// console renders the opening, the main tables and the answer of a comparison as plain text. It omits the findings of
+// an invalid or unsafe result.
+func console(d page.Document, tables []*table.Table, answer string) string {
 	var numbers, conditions []string
 	for _, n := range d.Numbers {
 		numbers = append(numbers, "  "+n.Name+": "+strings.ReplaceAll(n.Value, "*", ""))
@@ -152,6 +155,9 @@ func console(d page.Document, tables []*table.Table) string {
 			name, _, _ := strings.Cut(t.Caption, ". ")
 			parts = append(parts, strings.TrimSuffix(name, ".")+":\n"+strings.TrimSuffix(t.Text(), "\n"))
 		}
+	}
+	if d.Stamp == "" {
+		parts = append(parts, answer)
 	}
 	if len(d.Warnings) > 0 {
 		parts = append(parts, "NOT DURABLE\n  "+strings.Join(d.Warnings, "\n  "))

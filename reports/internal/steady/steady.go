@@ -100,10 +100,24 @@ func Opening(s *study.Study) frame.Opening {
 	if Overloaded(s) {
 		o.Numbers[0] = s.Number("Achieved throughput", rates(s, achieved))
 	}
+	o.Cautions = Unsteady(s)
 	if len(s.Arms) > 1 {
 		o.Charts = []page.Block{bars(s)}
 	}
 	return o
+}
+
+// Unsteady returns a caution if the p99 of an arm differs materially between its runs. It names the widest range.
+func Unsteady(s *study.Study) (caution []string) {
+	widest := 0.0
+	for _, a := range s.Arms {
+		runs, spread := a.Runs(study.P99), a.Spread(study.P99)
+		if spread != "" && slices.Max(runs)/slices.Min(runs) > widest {
+			widest = slices.Max(runs) / slices.Min(runs)
+			caution = []string{"The p99 latency of “" + show.Arm(a.Label) + "” varies widely" + spread + "."}
+		}
+	}
+	return caution
 }
 
 // OverRuns returns the suffix that labels a headline number as a median over runs, or "" if there is only one run.
@@ -151,6 +165,7 @@ func Headline(s *study.Study) *table.Table {
 				if a.Inflated(of) && !a.Overloaded && !cell.Blank {
 					cell.Text = "≤ " + cell.Text
 				}
+				cell.Text += a.Spread(of)
 				return cell
 			}
 			a.Row(t, table.PerSecond(a.Rate()), rate, median(study.P50), median(study.P99), a.Latency(st.ResponseUs.Max),
@@ -181,7 +196,9 @@ func Section(s *study.Study) (page.Section, error) {
 		"commits", "messages", "bytes", "segments", "system calls")
 	for _, a := range s.Arms {
 		if st := a.Steady; st != nil {
-			a.Row(pooled, append([]table.Cell{table.Of("response")}, Quantiles(a, st.ResponseUs)...)...)
+			response := Quantiles(a, st.ResponseUs)
+			response[3].Text += a.Spread(study.P99)
+			a.Row(pooled, append([]table.Cell{table.Of("response")}, response...)...)
 			a.Row(pooled, append([]table.Cell{table.Of("service")}, Quantiles(a, st.ServiceUs)...)...)
 			a.Row(pooled, append([]table.Cell{table.Of("send lag")}, show.Quantiles(st.SendLagUs)...)...)
 			a.Row(counts, table.Time(st.DurationS*1e6), show.Count(st.OK), show.Bad(st.Failed), show.Bad(st.Unknown),

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/view/show"
 	"github.com/raftmark/raftmark/reports/label"
 )
@@ -44,7 +45,7 @@ func (s *Study) Setting(key string) string {
 // Impairs reports whether a setting or an axis injects delay, loss or pauses for the whole run.
 func Impairs(key string) bool {
 	group, _, _ := strings.Cut(key, ".")
-	return slices.Contains([]string{"rtt", "link", "links", "client_link", "sync_delay", "slow_follower"}, group)
+	return slices.Contains([]string{"rtt", "loss", "link", "links", "client_link", "sync_delay", "slow_follower"}, group)
 }
 
 // Injected describes the impairments of an arm, one noun phrase each.
@@ -72,6 +73,29 @@ func (a *Arm) Injected() []string {
 		}
 	}
 	return phrases
+}
+
+// ModeledLoss returns a caution if TCP's packet loss was modeled in any arm, as it is outside the network lab. mixed
+// reports whether another arm had QUIC, whose loss is always real.
+func ModeledLoss(arms []result.Arm) (caution string, mixed bool) {
+	modeled, quic := false, false
+	for i := range arms {
+		config := Flatten(arms[i].Config)
+		if loss, _ := config["link.loss"].(float64); loss > 0 && config["transport"] == "quic" {
+			quic = true
+		} else if loss > 0 && config["placement"] != "netns" && config["placement"] != "testbed" {
+			modeled = true
+		}
+	}
+	const advice = " The network lab (placement netns) drops real packets."
+	switch {
+	case modeled && quic:
+		return "The transports are not comparable under packet loss: TCP's loss is modeled as a stall, and QUIC's is " +
+			"real." + advice, true
+	case modeled:
+		return "TCP's packet loss is modeled as a stall." + advice, false
+	}
+	return "", false
 }
 
 // delay returns a phrase such as "a 10 ms round trip" or "an 80 ms round trip".

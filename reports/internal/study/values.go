@@ -118,6 +118,14 @@ func (a *Arm) Runs(of func(result.Quantiles) *float64) (values []float64) {
 	return values
 }
 
+// Spread is [show.Spread] for a steady-state quantile. It is "" for an overloaded arm, whose latencies are bounds.
+func (a *Arm) Spread(of func(result.Quantiles) *float64) string {
+	if a.Overloaded {
+		return ""
+	}
+	return show.Spread(a.Runs(of))
+}
+
 // Latencies returns each arm's steady-state response time as the median over runs. The values of overloaded arms are
 // formatted as lower bounds.
 func (s *Study) Latencies(of func(result.Quantiles) *float64) (all Values) {

@@ -196,7 +196,7 @@ func (l *loops) ranking(at point) string {
 			return l.Arms[slices.IndexFunc(l.Arms, func(a *study.Arm) bool { return show.Arm(a.Plain()) == v.Label })]
 		}
 		if !l.effects.Separates(at.key(analysis.Throughput), arm(all[0]), arm(all[1])) {
-			text += ", but the runs do not separate them"
+			text += ", but the difference is inconclusive"
 		}
 		return text
 	default:

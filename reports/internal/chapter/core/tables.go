@@ -52,7 +52,15 @@ func (l *loops) fullTable(points []point) *table.Table {
 				a.Row(t, show.Count(p.Proposers), table.Cell{Text: p.Why, Tone: table.Bad}, show.Missing(), show.Missing(),
 					show.Missing(), show.Missing())
 			default:
-				a.Row(t, show.Count(p.Proposers), table.PerSecond(p.PerS), table.Time(p.P50Us), show.Us(p.P99Us, int(p.N), .99),
+				var runs []float64
+				for _, run := range slices.Concat(a.ClosedRuns...) {
+					if pointOf(run) == pointOf(p) && run.P99Us != nil {
+						runs = append(runs, *run.P99Us)
+					}
+				}
+				tail := show.Us(p.P99Us, int(p.N), .99)
+				tail.Text += show.Spread(runs)
+				a.Row(t, show.Count(p.Proposers), table.PerSecond(p.PerS), table.Time(p.P50Us), tail,
 					table.Time(p.CPUUsPerOp), table.Of(table.Significant(p.AllocsPerOp)))
 			}
 		}

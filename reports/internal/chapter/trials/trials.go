@@ -35,6 +35,7 @@ func Chapter(s *study.Study) (frame.Chapter, error) {
 			name, latencies = "p50", s.Latencies(study.P50)
 		}
 		o.Numbers = append(o.Numbers, s.Number(name+" without faults"+steady.OverRuns(s), latencies))
+		o.Cautions = append(o.Cautions, steady.Unsteady(s)...)
 		o.Charts = append(slices.Insert(o.Charts, min(1, len(o.Charts)), steady.MaximumTimeline(s)), operations.figure())
 	}
 	details, err := steady.Section(s)

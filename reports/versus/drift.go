@@ -1,0 +1,84 @@
+package versus
+
+import (
+	"fmt"
+	"math"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/metric"
+)
+
+// The drift that is allowed for between two results if no repeat of the base has measured it.
+const (
+	// assumedDrift applies to the metrics that follow the speed of the host. For reference, the p50 of identical code has
+	// differed by 31 to 42% between two days.
+	assumedDrift = 0.5
+	// assumedTimerDrift applies to counts, and to the metrics of faults, which timeouts dominate.
+	assumedTimerDrift = 0.05
+)
+
+// hostChange estimates from the calibrations by which factor the host became slower for an arm: the change in its
+// minimum latency that the fsync and loopback times explain. It omits the calibrated transports, because they are code
+// under test. It returns 0 if the change is unknown.
+func hostChange(base, fresh *result.Result, arm *result.Arm) float64 {
+	cost := func(r *result.Result) float64 {
+		switch c := r.Calibration; {
+		case c.RTTUs.P50 == nil || c.FsyncUs.P50 == nil || len(r.Manifest.Service) > 0: // a service has its own hosts
+			return 0
+		case arm.Durability == result.DurabilityFsync:
+			return 2**c.RTTUs.P50 + *c.FsyncUs.P50
+		default:
+			return 2 * *c.RTTUs.P50
+		}
+	}
+	was, now := cost(base), cost(fresh)
+	if !(was > 0 && now > 0) {
+		return 0
+	}
+	fixed := 0.0 // mainly injected delays, which do not drift
+	if arm.FloorUs != nil {
+		fixed = max(0, *arm.FloorUs-was)
+	}
+	return (fixed + now) / (fixed + was)
+}
+
+// allowForDrift sets the drift of a row that compares two results. host is the result of hostChange. Calibrations are
+// brief and miss some causes of drift, so they can only increase the allowance.
+func (r *Row) allowForDrift(host float64) {
+	followsHost := !r.base.OfFault() && r.base.Definition().Unit != metric.Count
+	switch {
+	case !math.IsNaN(r.Floor): // one difference estimates a standard deviation, and the interval needs about two
+		r.drift = 2 * r.Floor
+	case followsHost:
+		r.drift = assumedDrift
+	default:
+		r.drift = assumedTimerDrift
+	}
+	if followsHost && host > 0 {
+		r.host, r.drift = host, max(r.drift, host-1, 1/host-1)
+	}
+}
+
+// driftSentences describes what is known about the drift between the results, and how to avoid it.
+func (c *Comparison) driftSentences() []string {
+	host, assumed, found := 0.0, false, false
+	for i := range c.Rows {
+		r := &c.Rows[i]
+		found, assumed = found || r.drift > 0, assumed || r.drift > 0 && math.IsNaN(r.Floor)
+		if r.host > 0 && (host == 0 || max(r.host, 1/r.host) > max(host, 1/host)) {
+			host = r.host
+		}
+	}
+	if !found {
+		return nil
+	}
+	text := "The drift of the host was measured with one repeat of the base"
+	if assumed {
+		text = "The drift of the host between the results is unknown (`--noise-floor` measures it)"
+	}
+	if host > 0 {
+		text += fmt.Sprintf("; its calibrated latency changed by %s", percentChange(host))
+	}
+	return []string{text + ".", "The intervals include the drift, which more runs do not reduce. For a paired " +
+		"comparison, use `raftmark ab` (builds) or `raftmark bench -L` (settings)."}
+}
