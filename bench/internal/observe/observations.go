@@ -15,7 +15,7 @@ import (
 // Observations holds the records of a run, indexed for the assessment of its trials.
 type Observations struct {
 	Entries  []loadgen.Entry // sorted by Intended
-	acks     []time.Duration // sorted completion times of the successful entries
+	acks     []time.Duration // like Writes if the load has writes; otherwise the successful reads
 	Writes   []time.Duration // sorted completion times of the successful writes
 	Events   []Event         // sorted by time
 	baseline Baseline
@@ -27,13 +27,15 @@ func New(entries []loadgen.Entry, events []Event, baseline Baseline) Observation
 	for i := range entries {
 		if entries[i].Outcome == loadgen.OK {
 			o.acks = append(o.acks, entries[i].Done)
-			if entries[i].Kind == loadgen.Set {
+			if entries[i].Kind.Writes() {
 				o.Writes = append(o.Writes, entries[i].Done)
 			}
 		}
 	}
+	if slices.ContainsFunc(entries, func(e loadgen.Entry) bool { return e.Kind.Writes() }) {
+		o.acks = o.Writes // a cluster without a leader may still answer reads
+	}
 	slices.Sort(o.acks)
-	slices.Sort(o.Writes)
 	return o
 }
 
@@ -271,16 +273,18 @@ type Recent struct {
 	mu   sync.Mutex
 	ring [recentMax]acknowledgement
 	n    int // total acknowledgements recorded
+
+	writes bool // the load has writes
 }
 
 // Record implements loadgen.Recorder.
 func (r *Recent) Record(op *loadgen.Op) {
-	if op.Outcome != loadgen.OK {
-		return
-	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.ring[r.n%recentMax] = acknowledgement{done: op.Done, response: op.Done - op.Intended, write: op.Kind == loadgen.Set}
+	if r.writes = r.writes || op.Kind.Writes(); op.Outcome != loadgen.OK {
+		return
+	}
+	r.ring[r.n%recentMax] = acknowledgement{done: op.Done, response: op.Done - op.Intended, write: op.Kind.Writes()}
 	r.n++
 }
 

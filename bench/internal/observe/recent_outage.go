@@ -12,6 +12,9 @@ func (r *Recent) Outage(from, to time.Duration) (gap Gap, ok bool) {
 	r.mu.Lock()
 	ok = r.n <= recentMax
 	for i := r.n - 1; i >= max(0, r.n-recentMax); i-- {
+		if r.writes && !r.ring[i%recentMax].write {
+			continue
+		}
 		done := r.ring[i%recentMax].done
 		o.acks, ok = append(o.acks, done), ok || done <= from
 		if done < from-time.Second { // completions are only roughly ordered

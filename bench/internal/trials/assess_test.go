@@ -290,3 +290,16 @@ func TestTrialWithoutAFailover(t *testing.T) {
 		t.Errorf("got %v ms, %+v for a service that came back by itself", row.NoFailoverMs, odd)
 	}
 }
+
+func TestReadsDoNotEndAnOutage(t *testing.T) {
+	entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
+		if e.Seq%10 == 5 {
+			e.Kind = loadgen.Get
+		} else {
+			outageUntilServed(e)
+		}
+	})
+	if row, _ := assess(observe.New(entries, nil, calm), kill(), observe.Clock{}); row.OutageMs != 400.5 {
+		t.Errorf("got an outage of %v ms, want 400.5", row.OutageMs)
+	}
+}

@@ -97,8 +97,8 @@ func TestPowerLossHasARestartAndAFirstWrite(t *testing.T) {
 	if row.Unknown != 1 || odd.text() != "" {
 		t.Errorf("got %d unknown, %+v, want the one that was under way, and nothing odd", row.Unknown, odd)
 	}
-	if row.FirstAckUs != 2_340_500 || row.FirstWriteUs != 2_345_000 {
-		t.Errorf("got first ack %d, first write %d; want the read at 2340.5 ms and the write at 2345 ms",
+	if row.FirstAckUs != 2_345_000 || row.FirstWriteUs != 2_345_000 {
+		t.Errorf("got first ack %d, first write %d; want the write at 2345 ms, not the earlier read",
 			row.FirstAckUs, row.FirstWriteUs)
 	}
 	got := row.PhasesMs()

@@ -42,6 +42,7 @@ type faultMark struct {
 type meter struct {
 	mu       sync.Mutex
 	running  bool
+	writes   bool          // the load has writes, so reads do not end an outage
 	from     time.Duration // start of the current sample
 	lastAck  time.Duration
 	unacked  int64
@@ -86,11 +87,14 @@ func (b *Board) Fault(name string) {
 func (m *meter) record(op *loadgen.Op, now time.Duration) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if op.Outcome != loadgen.OK {
+	if m.writes = m.writes || op.Kind.Writes(); op.Outcome != loadgen.OK {
 		m.unacked++
 		return
 	}
 	_ = m.response.RecordValue(min(max(time.Microsecond, op.Done-op.Intended), loadgen.HistogramMax).Microseconds())
+	if m.writes && !op.Kind.Writes() {
+		return
+	}
 	if f := m.open(); f != nil {
 		f.extend(m.lastAck, now)
 		f.Open = now.Seconds() < f.At+outageWindow.Seconds()
@@ -134,7 +138,7 @@ func (m *meter) setRunning(running bool, now time.Duration) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.close(now)
-	m.running, m.from, m.lastAck, m.unacked = running, now, now, 0
+	m.running, m.from, m.lastAck, m.unacked, m.writes = running, now, now, 0, false
 	m.response.Reset()
 }
 
