@@ -176,7 +176,9 @@ func (b *bench) describeSystems(ctx context.Context) error {
 		if !ok {
 			err := b.Writer.WriteSystemFile(d.file.Name, d.file.Text())
 			if err == nil {
-				driver, err = d.file.Calibrate(ctx)
+				limited, cancel := context.WithTimeout(ctx, max(30*time.Second, time.Duration(s.Trial.Recover)))
+				driver, err = d.file.Calibrate(limited) // this includes the start of a client process
+				cancel()
 			}
 			if err != nil {
 				return fmt.Errorf("system %s: %w", d.file.Name, err)

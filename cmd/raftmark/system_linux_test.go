@@ -78,7 +78,7 @@ func TestBrokenSystemFileGetsOneErrorAndLeavesNoProcess(t *testing.T) {
 		"server exits": {
 			respOperations, "sleep 600 & echo unknown flag >&2; exit 3", "", "1m", "sh exited with status 3", "unknown flag",
 		},
-		"client hangs":          {clientProcess, idle, "sleep 600 & wait", "1m", "did not reply to init", "FAIL  write"},
+		"client hangs":          {clientProcess, idle, "sleep 600 & wait", "4s", "did not reply to init", "FAIL  write"},
 		"client prints garbage": {clientProcess, idle, "echo hello; sleep 600", "1m", "hello", "FAIL  write"},
 	} {
 		t.Run(name, func(t *testing.T) {

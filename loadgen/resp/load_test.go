@@ -1,6 +1,7 @@
 package resp
 
 import (
+	"context"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -13,7 +14,8 @@ import (
 	"github.com/raftmark/raftmark/loadgen/resp/resptest"
 )
 
-// load offers opts to servers and returns what came of it. meanwhile runs beside it.
+// load offers opts to servers and returns what came of it. meanwhile runs beside it, and ends a run that
+// has no duration.
 func load(t *testing.T, opts loadgen.Options, addrs []string, meanwhile func(*loadgen.Generator)) (
 	loadgen.Stats, []loadgen.Entry,
 ) {
@@ -26,11 +28,17 @@ func load(t *testing.T, opts loadgen.Options, addrs []string, meanwhile func(*lo
 	if err != nil {
 		t.Fatal(err)
 	}
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
 	var beside sync.WaitGroup
 	if meanwhile != nil {
-		beside.Go(func() { meanwhile(g) })
+		beside.Go(func() {
+			if meanwhile(g); opts.Duration == 0 {
+				stop()
+			}
+		})
 	}
-	if err := g.Run(t.Context()); err != nil {
+	if err := g.Run(ctx); err != nil {
 		t.Fatal(err)
 	}
 	beside.Wait()
@@ -50,17 +58,17 @@ func waitOffered(g *loadgen.Generator, n int64) {
 func TestRunEndsWhenTheServerDies(t *testing.T) {
 	for _, closed := range []bool{false, true} {
 		server := startServer(t)
-		var writes atomic.Int64
-		server.Answer(func(r resptest.Request) []byte {
-			if string(r.Name) == "SET" && writes.Add(1) == 10 {
-				go func() { _ = server.Close() }()
-			}
-			return nil
-		})
 		stats, entries := load(t, loadgen.Options{
-			Rate: 2000, Closed: closed, Clients: 4, Duration: 500 * time.Millisecond, Timeout: 300 * time.Millisecond,
+			Rate: 2000, Closed: closed, Clients: 4, Timeout: 300 * time.Millisecond,
 			Drain: time.Minute, // a busy machine notices late that an operation has timed out
-		}, []string{server.Addr()}, nil)
+		}, []string{server.Addr()}, func(g *loadgen.Generator) {
+			// Follow the counters, not the clock: a stall can outlast any fixed duration.
+			for g.Counters().OK == 0 {
+				time.Sleep(time.Millisecond)
+			}
+			_ = server.Close()
+			waitOffered(g, g.Counters().Offered+1) // this operation cannot succeed
+		})
 		if stats.Failed+stats.Unknown == 0 || stats.OK == 0 {
 			t.Errorf("closed %v: ok %d, failed %d, unknown %d", closed, stats.OK, stats.Failed, stats.Unknown)
 		}

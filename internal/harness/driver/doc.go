@@ -11,7 +11,9 @@
 //
 //  1. A request is sent at most once. No driver retries, follows a redirect or uses a proxy.
 //  2. An error is [product.Refused] only if no byte of the request was sent. The caller interprets replies.
-//  3. Replies, queues and connections are bounded. A request that would exceed a limit waits or is refused.
+//  3. Replies are bounded singly and in sum, and so are queues and connections. A request that would exceed a limit
+//     waits or fails. If the limit is a resource of this host, the error wraps its errno, such as EMFILE.
+//  4. Only a TCP connection attempt has a fixed timeout, after which the caller may retry.
 //
 // The RESP client is separate from loadgen/resp, which sends a fixed set of commands and finds the leader by itself.
 package driver

@@ -7,14 +7,6 @@ import (
 	"net/http"
 	"strconv"
 	"strings"
-	"time"
-)
-
-const (
-	// replyBytesMax limits the size of a reply. It is large enough for the largest workload value after encoding.
-	replyBytesMax = 64 << 20
-	// connectTimeout limits a connection attempt, so that a request to an unreachable host is retried on another node.
-	connectTimeout = time.Second
 )
 
 var errClosed = errors.New("the client is closed")
@@ -73,6 +65,17 @@ type Reply struct {
 	// Items are the elements of a RESP array: strings, nil and arrays.
 	Items []any
 }
+
+// WithStatus adds the [Reply.Status] that caused an error, so that loadgen does not group it with other statuses.
+func WithStatus(err error, status int) error { return statusError{err, status} }
+
+type statusError struct {
+	error
+	status int
+}
+
+func (e statusError) StatusCode() int { return e.status }
+func (e statusError) Unwrap() error   { return e.error }
 
 // Sender sends requests.
 type Sender interface {

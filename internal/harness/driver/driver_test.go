@@ -3,6 +3,7 @@ package driver
 import (
 	"bufio"
 	"bytes"
+	"context"
 	"strings"
 	"testing"
 	"time"
@@ -11,15 +12,17 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-func TestSilentProcessIsKilled(t *testing.T) {
-	p, err := StartProcess(ProcessOptions{Args: []string{"sleep", "600"}, InitTimeout: time.Millisecond})
+func TestSilentProcessIsKilledByClose(t *testing.T) {
+	p, err := StartProcess(ProcessOptions{Args: []string{"sleep", "600"}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := p.Ready(t.Context()); !product.IsFatal(err) || !strings.Contains(err.Error(), "did not reply to init") {
+	ctx, cancel := context.WithTimeout(t.Context(), time.Millisecond)
+	defer cancel()
+	if err := p.Ready(ctx); err == nil || !strings.Contains(err.Error(), "did not reply to init") {
 		t.Errorf("got %v", err)
 	}
-	<-p.exited
+	_ = p.Close() // waits for the exit
 }
 
 func TestErrorCodesOfAWrite(t *testing.T) {

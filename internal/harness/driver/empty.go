@@ -9,8 +9,9 @@ import (
 )
 
 // ServeEmpty runs a no-op server on a loopback port until ctx is done, and returns the port. The server replies to each
-// request immediately: with +OK if resp is true, and otherwise with HTTP 200.
-func ServeEmpty(ctx context.Context, resp bool) (port int, err error) {
+// request immediately: with +OK if resp is true, and otherwise with HTTP 200. If it cannot accept a connection,
+// it passes the error to fail.
+func ServeEmpty(ctx context.Context, resp bool, fail context.CancelCauseFunc) (port int, err error) {
 	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", "127.0.0.1:0")
 	if err != nil {
 		return 0, err
@@ -20,6 +21,7 @@ func ServeEmpty(ctx context.Context, resp bool) (port int, err error) {
 		for {
 			conn, err := listener.Accept()
 			if err != nil {
+				fail(err)
 				return
 			}
 			context.AfterFunc(ctx, func() { _ = conn.Close() })

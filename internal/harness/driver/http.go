@@ -5,9 +5,11 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"github.com/raftmark/raftmark/internal/harness/product"
 )
@@ -19,25 +21,62 @@ const httpConnsDefault = 8192
 // httpClient is a pool of HTTP/1.1 connections. It uses [http.ClientConn], because [http.Transport] resends requests
 // that it considers idempotent, and does not report whether a failed request was sent.
 type httpClient struct {
-	options   Options
-	scheme    string
-	transport *http.Transport
-	open      context.Context
-	close     context.CancelFunc
-	busy      chan struct{} // one element per request in flight
+	options Options
+	scheme  string
+	open    context.Context
+	close   context.CancelFunc
+	busy    chan struct{} // one element per request in flight
 
 	mu   sync.Mutex
-	idle []*http.ClientConn
+	idle []*httpConn
+}
+
+// httpConn is one connection of the pool.
+type httpConn struct {
+	*http.ClientConn
+	wire *httpSocket
+}
+
+// httpSocket observes the bytes of the current request and its reply.
+type httpSocket struct {
+	*socket
+	sent  atomic.Bool
+	reply replySize
+}
+
+func (s *httpSocket) Write(b []byte) (int, error) {
+	s.sent.Store(true)
+	return s.socket.Write(b)
+}
+
+func (s *httpSocket) Read(b []byte) (int, error) {
+	n, err := s.socket.Read(b)
+	if tooLarge := s.reply.add(n); tooLarge != nil {
+		n, err = 0, tooLarge
+	}
+	if s.closed.Load() { // Close may have run before add
+		s.reply.release()
+	}
+	return n, err
+}
+
+func (s *httpSocket) Close() error {
+	defer s.reply.release()
+	return s.socket.Close()
+}
+
+// discard closes the connection, and reports whether any byte of the current request may have been sent.
+func (c *httpConn) discard() (sent bool) {
+	_ = c.wire.Close() // first, so that nothing is sent after the check
+	sent = c.wire.sent.Load()
+	_ = c.Close() // a close error does not affect the request's outcome
+	return sent
 }
 
 // NewHTTP returns an HTTP client that connects on demand.
 func NewHTTP(o Options) Client {
 	o.Conns = cmp.Or(o.Conns, httpConnsDefault)
-	c := &httpClient{options: o, scheme: "http", busy: make(chan struct{}, o.Conns), transport: &http.Transport{
-		TLSClientConfig: o.TLS, DisableCompression: true, Protocols: new(http.Protocols),
-		MaxResponseHeaderBytes: 1 << 20,
-	}}
-	c.transport.Protocols.SetHTTP1(true)
+	c := &httpClient{options: o, scheme: "http", busy: make(chan struct{}, o.Conns)}
 	if o.TLS != nil {
 		c.scheme = "https"
 	}
@@ -59,16 +98,17 @@ func (c *httpClient) Send(ctx context.Context, r Request) (Reply, error) {
 	if err != nil {
 		return Reply{}, product.Refused(err)
 	}
-	reply, reusable, err := roundTrip(conn, request)
-	if !reusable {
-		_ = conn.Close() // a close error does not affect the request's outcome
-		conn = nil
+	conn.wire.sent.Store(false)
+	reply, err := conn.roundTrip(request)
+	if err == nil {
+		c.release(conn)
+		return reply, nil
 	}
-	c.release(conn)
-	if err != nil {
-		return Reply{}, fmt.Errorf("no valid HTTP reply from %s: %w", c.options.Address, err)
+	defer c.release(nil)
+	if !conn.discard() {
+		return Reply{}, product.Refused(fmt.Errorf("send to %s: %w", c.options.Address, err))
 	}
-	return reply, nil
+	return Reply{}, fmt.Errorf("no valid HTTP reply from %s: %w", c.options.Address, err)
 }
 
 func (c *httpClient) request(ctx context.Context, r Request) (*http.Request, error) {
@@ -92,23 +132,21 @@ func (c *httpClient) request(ctx context.Context, r Request) (*http.Request, err
 	return request, nil
 }
 
-func roundTrip(conn *http.ClientConn, request *http.Request) (reply Reply, reusable bool, err error) {
-	response, err := conn.RoundTrip(request)
+func (c *httpConn) roundTrip(request *http.Request) (Reply, error) {
+	response, err := c.RoundTrip(request)
 	if err != nil {
-		return reply, false, err
+		return Reply{}, err
 	}
+	defer c.wire.reply.release()
 	defer func() { _ = response.Body.Close() }()
-	body, err := io.ReadAll(io.LimitReader(response.Body, replyBytesMax+1))
-	if len(body) > replyBytesMax {
-		err = fmt.Errorf("the body is longer than the maximum of %d MiB", replyBytesMax>>20)
-	}
+	body, err := io.ReadAll(response.Body) // httpSocket bounds it
 	return Reply{
 		Failed: response.StatusCode/100 != 2, Status: response.StatusCode, Header: response.Header, Body: string(body),
-	}, err == nil && !response.Close, err
+	}, err
 }
 
 // acquire returns the most recently used idle connection, or a new one. It waits if all connections are in use.
-func (c *httpClient) acquire(ctx context.Context) (*http.ClientConn, error) {
+func (c *httpClient) acquire(ctx context.Context) (*httpConn, error) {
 	if c.open.Err() != nil {
 		return nil, errClosed
 	}
@@ -120,33 +158,72 @@ func (c *httpClient) acquire(ctx context.Context) (*http.ClientConn, error) {
 	case <-ctx.Done():
 		return nil, fmt.Errorf("all %d connections to %s are in use", c.options.Conns, c.options.Address)
 	}
-	c.mu.Lock()
-	for len(c.idle) > 0 {
-		conn := c.idle[len(c.idle)-1]
-		if c.idle = c.idle[:len(c.idle)-1]; conn.Err() == nil {
-			c.mu.Unlock()
+	for conn := c.pop(); conn != nil; conn = c.pop() {
+		if conn.wire.idle() {
 			return conn, nil
 		}
+		conn.discard()
 	}
-	c.mu.Unlock()
-	ctx, cancel := context.WithTimeout(ctx, connectTimeout)
-	defer cancel()
-	conn, err := c.transport.NewClientConn(ctx, c.scheme, c.options.Address)
-	if err != nil {
-		c.release(nil)
+	var conn *httpConn
+	connected, rank := make(chan error), len(c.busy)-1
+	go func() {
+		var err error
+		conn, err = c.connect(ctx, rank)
+		select {
+		case connected <- err:
+		case <-ctx.Done():
+			c.release(conn)
+		}
+	}()
+	select {
+	case err := <-connected:
+		if err != nil {
+			c.release(nil)
+		}
+		return conn, err
+	case <-ctx.Done():
+		return nil, fmt.Errorf("connect to %s: %w", c.options.Address, context.Cause(ctx))
 	}
-	return conn, err
 }
 
-// release frees a request's slot, and returns conn to the pool unless it is nil.
-func (c *httpClient) release(conn *http.ClientConn) {
+func (c *httpClient) pop() (conn *httpConn) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if n := len(c.idle) - 1; n >= 0 {
+		conn, c.idle = c.idle[n], c.idle[:n]
+	}
+	return conn
+}
+
+func (c *httpClient) connect(request context.Context, rank int) (*httpConn, error) {
+	ctx, cancel := handshakeContext(c.open, request)
+	defer cancel()
+	sock, err := dial(ctx, c.options.Address, rank)
+	if err != nil {
+		return nil, err
+	}
+	conn := &httpConn{wire: &httpSocket{socket: sock}}
+	transport := &http.Transport{ // with DialContext, it speaks only HTTP/1.1
+		TLSClientConfig: c.options.TLS, DisableCompression: true, MaxResponseHeaderBytes: 1 << 20,
+		DialContext: func(context.Context, string, string) (net.Conn, error) { return conn.wire, nil },
+	}
+	if conn.ClientConn, err = transport.NewClientConn(ctx, c.scheme, c.options.Address); err != nil {
+		_ = conn.wire.Close()
+		return nil, fmt.Errorf("TLS handshake with %s: %w", c.options.Address, err)
+	}
+	return conn, nil
+}
+
+// release frees a request's slot, and returns conn to the pool if it can be reserved. That fails if either side has
+// decided to close it: net/http does so after a stall of 50 ms, but ClientConn.Err reports it only later.
+func (c *httpClient) release(conn *httpConn) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	<-c.busy
 	switch {
 	case conn == nil:
-	case c.open.Err() != nil:
-		_ = conn.Close()
+	case c.open.Err() != nil || conn.Reserve() != nil:
+		conn.discard()
 	default:
 		c.idle = append(c.idle, conn)
 	}
@@ -157,7 +234,7 @@ func (c *httpClient) Close() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, conn := range c.idle {
-		_ = conn.Close() // the server may have closed it
+		conn.discard()
 	}
 	c.idle = nil
 	return nil

@@ -77,7 +77,7 @@ func (r Response) err() error {
 	if r.Type != "error" {
 		return nil
 	}
-	err := fmt.Errorf("the client process replied with error %d: %.200q", r.Code, r.Text)
+	err := WithStatus(fmt.Errorf("the client process replied with error %d: %.200q", r.Code, r.Text), r.Code)
 	if slices.Contains(definiteCodes, r.Code) {
 		return product.Refused(err)
 	}

@@ -3,7 +3,6 @@ package driver
 import (
 	"bufio"
 	"bytes"
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -19,7 +18,6 @@ import (
 )
 
 const (
-	initTimeoutDefault = 10 * time.Second
 	// queueMax limits the number of requests queued for the process's stdin. Further requests block.
 	queueMax = 256
 	// exitGrace is how long a process whose pipe has closed may take to exit.
@@ -32,8 +30,6 @@ type ProcessOptions struct {
 	Args []string
 	// Init is the first message.
 	Init Message
-	// InitTimeout is how long the process may take to reply to Init. The default is 10 s.
-	InitTimeout time.Duration
 }
 
 // Process is a client process. It implements [Client]. If the process exits or violates the protocol, it is killed and
@@ -88,7 +84,7 @@ func StartProcess(o ProcessOptions) (*Process, error) {
 			p.fail(errors.New("closed its standard output"))
 		}
 	}()
-	go p.initialize(o.Init, cmp.Or(o.InitTimeout, initTimeoutDefault))
+	go p.initialize(o.Init)
 	return p, nil
 }
 
@@ -102,13 +98,10 @@ func (p *Process) fail(reason error) {
 	p.end(product.Fatal(err))
 }
 
-func (p *Process) initialize(m Message, timeout time.Duration) {
-	ctx, cancel := context.WithTimeout(p.open, timeout)
-	defer cancel()
+func (p *Process) initialize(m Message) {
 	m.Type = "init"
-	switch r, _, err := p.call(ctx, m); {
-	case err != nil:
-		p.fail(fmt.Errorf("did not reply to init within %v (it must flush its output after each line)", timeout))
+	switch r, _, err := p.call(p.open, m); {
+	case err != nil: // the process has already failed
 	case r.err() != nil:
 		p.fail(fmt.Errorf("replied to init with error %d: %.200q", r.Code, r.Text))
 	default:
@@ -123,7 +116,7 @@ func (p *Process) Ready(ctx context.Context) error {
 	case <-p.open.Done():
 	case <-ctx.Done():
 		if p.open.Err() == nil {
-			return fmt.Errorf("the client process (%s) has not replied to init: %w", p.name, context.Cause(ctx))
+			return fmt.Errorf("the client process (%s) did not reply to init (it must flush its output after each line)", p.name)
 		}
 	}
 	return context.Cause(p.open)

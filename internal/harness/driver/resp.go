@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"net"
 	"sync"
+	"sync/atomic"
 
 	"github.com/raftmark/raftmark/internal/harness/product"
 )
@@ -48,8 +49,13 @@ func (c *respClient) With(ctx context.Context, use func(Sender) error) error {
 			at = i
 		}
 	}
+	if old := c.conns[at]; old != nil && c.users[at] == 0 {
+		if sock := old.sock.Load(); sock != nil && !sock.idle() {
+			old.fail(errors.New("the server closed the idle connection"))
+		}
+	}
 	if c.conns[at] == nil || c.conns[at].open.Err() != nil {
-		c.conns[at] = newRESPConn(c.options)
+		c.conns[at] = newRESPConn(ctx, c.options, at)
 	}
 	conn := c.conns[at]
 	c.users[at]++
@@ -86,6 +92,7 @@ type respConn struct {
 	open    context.Context // canceled with the error that closed the connection
 	fail    context.CancelCauseFunc
 	wake    chan struct{}
+	sock    atomic.Pointer[socket] // nil until connected
 
 	mu      sync.Mutex
 	out     []byte
@@ -98,11 +105,13 @@ type respResult struct {
 	err   error
 }
 
-func newRESPConn(o Options) *respConn {
+func newRESPConn(request context.Context, o Options, rank int) *respConn {
 	c := &respConn{address: o.Address, ready: make(chan struct{}), wake: make(chan struct{}, 1)}
 	c.open, c.fail = context.WithCancelCause(context.Background())
 	go func() {
-		conn, in, err := dialRESP(c.open, o)
+		ctx, cancel := handshakeContext(c.open, request)
+		conn, in, err := c.connect(ctx, o, rank)
+		cancel()
 		if err != nil {
 			c.fail(err)
 			close(c.ready)
@@ -116,18 +125,37 @@ func newRESPConn(o Options) *respConn {
 	return c
 }
 
-func dialRESP(ctx context.Context, o Options) (conn net.Conn, in *bufio.Reader, err error) {
-	ctx, cancel := context.WithTimeout(ctx, connectTimeout)
-	defer cancel()
-	if o.TLS != nil {
-		conn, err = (&tls.Dialer{Config: o.TLS}).DialContext(ctx, "tcp", o.Address)
-	} else {
-		conn, err = new(net.Dialer).DialContext(ctx, "tcp", o.Address)
-	}
+func (c *respConn) connect(ctx context.Context, o Options, rank int) (net.Conn, *bufio.Reader, error) {
+	sock, err := dial(ctx, o.Address, rank)
 	if err != nil {
 		return nil, nil, err
 	}
-	in = bufio.NewReaderSize(conn, lineBytesMax)
+	inTime := context.AfterFunc(ctx, func() { _ = sock.Close() })
+	conn, in, err := handshakeRESP(sock, o)
+	if !inTime() {
+		err = context.Cause(ctx)
+	}
+	if err != nil {
+		_ = sock.Close()
+		return nil, nil, fmt.Errorf("handshake with %s: %w", o.Address, err)
+	}
+	c.sock.Store(sock)
+	return conn, in, nil
+}
+
+// handshakeRESP sets up TLS and authenticates, if the options require it.
+func handshakeRESP(conn net.Conn, o Options) (net.Conn, *bufio.Reader, error) {
+	if o.TLS != nil {
+		host, _, _ := net.SplitHostPort(o.Address) // the connection attempt has validated it
+		config := o.TLS.Clone()
+		config.ServerName = cmp.Or(config.ServerName, host)
+		secure := tls.Client(conn, config)
+		if err := secure.Handshake(); err != nil {
+			return nil, nil, err
+		}
+		conn = secure
+	}
+	in := bufio.NewReaderSize(conn, lineBytesMax)
 	if o.Password == "" {
 		return conn, in, nil
 	}
@@ -135,21 +163,14 @@ func dialRESP(ctx context.Context, o Options) (conn net.Conn, in *bufio.Reader, 
 	if o.User != "" {
 		args = []string{"AUTH", o.User, o.Password}
 	}
-	inTime := context.AfterFunc(ctx, func() { _ = conn.Close() })
-	var reply Reply
-	if _, err = conn.Write(appendCommand(nil, args)); err == nil {
-		reply, err = readRESP(in)
+	if _, err := conn.Write(appendCommand(nil, args)); err != nil {
+		return nil, nil, err
 	}
-	if !inTime() {
-		err = context.Cause(ctx)
-	} else if reply.Failed {
-		err = errors.New(reply.Error)
+	reply, err := readRESP(in)
+	if reply.Failed {
+		err = fmt.Errorf("authenticate: %s", reply.Error)
 	}
-	if err != nil {
-		_ = conn.Close()
-		return nil, nil, fmt.Errorf("authenticate at %s: %w", o.Address, err)
-	}
-	return conn, in, nil
+	return conn, in, err
 }
 
 func (c *respConn) Send(ctx context.Context, r Request) (Reply, error) {

@@ -27,12 +27,14 @@ func appendCommand(b []byte, args []string) []byte {
 
 // readRESP reads one RESP2 value.
 func readRESP(in *bufio.Reader) (Reply, error) {
-	return (&respReader{in: in, left: replyBytesMax}).value(0)
+	r := &respReader{in: in}
+	defer r.size.release()
+	return r.value(0)
 }
 
 type respReader struct {
 	in   *bufio.Reader
-	left int
+	size replySize
 }
 
 func (r *respReader) value(depth int) (Reply, error) {
@@ -44,7 +46,9 @@ func (r *respReader) value(depth int) (Reply, error) {
 	if !ok || len(line) == 0 {
 		return Reply{}, fmt.Errorf("unexpected line %.40q", raw)
 	}
-	r.left -= len(line) + respItemBytes
+	if err := r.size.add(len(line) + respItemBytes); err != nil {
+		return Reply{}, err
+	}
 	switch line[0] {
 	case '+', ':':
 		return Reply{Body: string(line[1:])}, nil
@@ -57,18 +61,18 @@ func (r *respReader) value(depth int) (Reply, error) {
 		return Reply{}, fmt.Errorf("unexpected line %.40q", line)
 	case n == -1:
 		return Reply{Null: true}, nil
-	case n > r.left || depth == respDepthMax:
-		return Reply{}, errRESPTooLarge
+	case depth == respDepthMax:
+		return Reply{}, fmt.Errorf("the reply has more than the maximum of %d levels", respDepthMax)
 	case line[0] == '$':
 		return r.bulk(n)
 	}
 	return r.array(n, depth)
 }
 
-var errRESPTooLarge = fmt.Errorf("the reply exceeds %d MiB or %d levels", replyBytesMax>>20, respDepthMax)
-
 func (r *respReader) bulk(n int) (Reply, error) {
-	r.left -= n
+	if err := r.size.add(n); err != nil {
+		return Reply{}, err
+	}
 	data := make([]byte, n+2)
 	if _, err := io.ReadFull(r.in, data); err != nil {
 		return Reply{}, err
@@ -86,8 +90,6 @@ func (r *respReader) array(n, depth int) (Reply, error) {
 		switch {
 		case err != nil:
 			return Reply{}, err
-		case r.left < 0:
-			return Reply{}, errRESPTooLarge
 		case item.Items != nil:
 			items = append(items, item.Items)
 		case item.Null:

@@ -2,6 +2,7 @@ package systemfile
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -18,7 +19,6 @@ import (
 const (
 	calibrationPhase   = 400 * time.Millisecond
 	calibrationClients = 64
-	calibrationTimeout = 30 * time.Second
 	calibrationBytes   = 128
 )
 
@@ -37,13 +37,16 @@ type Calibration struct {
 // the file's write request to an in-process no-op server. A client process is sent echo messages, and may reply with
 // anything.
 func (f *File) Calibrate(ctx context.Context) (Calibration, error) {
-	ctx, cancel := context.WithTimeout(ctx, calibrationTimeout)
-	defer cancel()
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
 	result := Calibration{Driver: f.Driver()}
-	call, end, err := f.emptyCall(ctx, &result)
+	call, end, err := f.emptyCall(ctx, cancel, &result)
 	if err == nil {
 		defer end()
 		err = measure(ctx, call, &result)
+	}
+	if err != nil && errors.Is(ctx.Err(), context.Canceled) {
+		err = context.Cause(ctx) // for example, the no-op server ran out of file descriptors
 	}
 	if err != nil {
 		return Calibration{}, fmt.Errorf("calibrate the %s driver: %w", result.Driver, err)
@@ -52,8 +55,10 @@ func (f *File) Calibrate(ctx context.Context) (Calibration, error) {
 }
 
 // emptyCall returns a function that sends one request without involving a real server, and a cleanup function.
-func (f *File) emptyCall(ctx context.Context, result *Calibration) (call func() error, end func(), err error) {
-	port, err := driver.ServeEmpty(ctx, result.Driver == kindRESP)
+func (f *File) emptyCall(
+	ctx context.Context, fail context.CancelCauseFunc, result *Calibration,
+) (call func() error, end func(), err error) {
+	port, err := driver.ServeEmpty(ctx, result.Driver == kindRESP, fail)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -69,6 +69,9 @@ func (c *conn) Do(ctx context.Context, op *loadgen.Op) error {
 	if err == nil && c.see != nil {
 		c.see(x.sent.String(), x.reply.String())
 	}
+	if err != nil && x.reply != nil {
+		err = driver.WithStatus(err, x.reply.Status)
+	}
 	return x.failure(err)
 }
 
