@@ -82,8 +82,9 @@ func (h *Histograms) Record(op *Op) {
 	case Shed:
 		h.stats.Shed++
 	}
-	if op.Outcome != OK {
-		h.why.add(op.Outcome, op.Err)
+	h.why.add(op, groupOf(op))
+	if op.limited {
+		h.stats.Limited++
 	}
 	h.stats.Attempts += int64(op.Attempts)
 	h.stats.Redirects += int64(op.Redirects)

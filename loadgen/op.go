@@ -1,6 +1,10 @@
 package loadgen
 
-import "time"
+import (
+	"errors"
+	"syscall"
+	"time"
+)
 
 // OpKind is the type of an operation.
 type OpKind uint8
@@ -61,6 +65,18 @@ type Op struct {
 	Attempts  int // number of attempts sent
 	Redirects int // number of attempts answered with MOVED
 	Err       error
+
+	limited bool
+}
+
+// NoteLimit checks the error of an attempt. If this host ran out of file descriptors, local ports or memory, the
+// operation counts in Stats.Limited, even if a retry succeeds.
+func (o *Op) NoteLimit(err error) {
+	switch errno, _ := errors.AsType[syscall.Errno](err); errno {
+	case syscall.EMFILE, syscall.ENFILE, syscall.EADDRNOTAVAIL, syscall.ENOBUFS, syscall.ENOMEM:
+		o.limited = true
+	default:
+	}
 }
 
 // settle fills in the timestamps that the target left unset. Done defaults to the current time. Sent defaults to

@@ -2,10 +2,15 @@ package loadgen
 
 import (
 	"cmp"
+	"encoding/base64"
+	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
+
+	"github.com/raftmark/raftmark/internal/redact"
 )
 
 // Limits on the distinct reasons that are tracked.
@@ -17,45 +22,62 @@ const (
 // Reason counts the unsuccessful operations that had the same error message.
 type Reason struct {
 	Outcome string `json:"outcome"`
-	Text    string `json:"text"` // first message seen; later ones may differ in their digits
+	Text    string `json:"text"` // first message seen; later ones may differ in keys and numbers
 	N       int64  `json:"n"`
+	// Group is equal for the reasons that belong together, also across runs.
+	Group string `json:"-"`
 }
 
 // String formats the reason for reports.
 func (r Reason) String() string { return fmt.Sprintf("%d %s: %s", r.N, r.Outcome, r.Text) }
 
-// reasons counts errors by message. It ignores digits, so that messages that differ only in a slot or port number are
-// counted together.
+// reasons counts errors by group. Beyond reasonsMax, it has one group per outcome.
 type reasons struct {
 	index map[string]int
 	all   []Reason
 }
 
-func (r *reasons) add(outcome Outcome, err error) {
-	if err == nil {
-		return
+// variable matches a word with a digit, such as a key, a value, an address or a request ID.
+var variable = regexp.MustCompile(`[\w.:+/=%-]*\d[\w.:+/=%-]*`)
+
+// groupOf returns the group of an unsuccessful operation: its outcome, its reply's status, and the start of its error
+// message without keys and numbers. It returns "" if there is no error.
+func groupOf(op *Op) string {
+	if op.Outcome == OK || op.Err == nil {
+		return ""
 	}
-	text := printable(err.Error())
-	key := outcome.String() + strings.Map(func(c rune) rune {
-		if c >= '0' && c <= '9' {
-			return -1
-		}
-		return c
-	}, text)
-	at, known := r.index[key]
+	text, status := op.Err.Error(), 0
+	if reply := (interface{ StatusCode() int })(nil); errors.As(op.Err, &reply) {
+		status = reply.StatusCode()
+	}
+	if len(op.Key) > 0 { // an encoded key may have no digit
+		text = strings.ReplaceAll(text, base64.StdEncoding.EncodeToString(op.Key), "0")
+	}
+	text = variable.ReplaceAllLiteralString(text[:min(len(text), 2*reasonTextBytes)], "0")
+	return fmt.Sprintf("%v %d %.120s", op.Outcome, status, text)
+}
+
+// add counts op, and returns the 1-based index of its group, or 0 if it has none.
+func (r *reasons) add(op *Op, group string) uint8 {
+	if group == "" {
+		return 0
+	}
+	text := op.Err.Error
+	at, known := r.index[group]
 	if !known && len(r.all) >= reasonsMax-1 {
-		key, text = "", "other reasons"
-		at, known = r.index[key]
+		group, text = op.Outcome.String(), func() string { return "other reasons" }
+		at, known = r.index[group]
 	}
 	if !known {
 		if r.index == nil {
 			r.index = map[string]int{}
 		}
 		at = len(r.all)
-		r.index[key] = at
-		r.all = append(r.all, Reason{Outcome: outcome.String(), Text: text})
+		r.index[group] = at
+		r.all = append(r.all, Reason{Outcome: op.Outcome.String(), Text: printable(redact.New().Text(text())), Group: group})
 	}
 	r.all[at].N++
+	return uint8(at + 1)
 }
 
 // sorted returns a copy with the most frequent reason first, or nil if there are none.

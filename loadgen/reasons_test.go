@@ -4,7 +4,9 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"syscall"
 	"testing"
+	"time"
 )
 
 // Why operations failed is said in the server's words, one line for those that differ in numbers only, and nothing in
@@ -38,6 +40,22 @@ func TestReasonsAreTheServersWords(t *testing.T) {
 	s = Stats{Offered: 7, Reasons: &[]Reason{{Outcome: "failed", Text: "NOAUTH", N: 7}}}
 	if got := strings.Join(s.Invalid(), "\n"); !strings.Contains(got, "acknowledged: NOAUTH") {
 		t.Errorf("got %s", got)
+	}
+}
+
+func TestTraceGroupsErrorsAndCountsLimits(t *testing.T) {
+	trace := NewTrace(1, 0)
+	for i, key := range []string{"k:0a1", "k:ff2", "k:3"} {
+		trace.Record(&Op{Intended: time.Duration(i), Outcome: Failed, Err: fmt.Errorf("no quota for %s", key)})
+	}
+	retried := &Op{}
+	retried.NoteLimit(fmt.Errorf("dial: %w", syscall.EMFILE))
+	trace.Record(retried)
+	if got := joined(trace.Reasons(1, Forever)); got != "2 failed: no quota for k:0a1" {
+		t.Errorf("got %s", got)
+	}
+	if got := StatsOf(trace.Entries(), 0, 1); got.Limited != 1 || len(got.Disturbed()) != 1 {
+		t.Errorf("got %d limited operations and %q, want one of each", got.Limited, got.Disturbed())
 	}
 }
 

@@ -56,6 +56,8 @@ type Stats struct {
 	Negative     int64         `json:"negative"` // negative latencies, which were recorded as zero
 	Capped       int64         `json:"capped"`   // latencies clamped to HistogramMax
 	Censored     int64         `json:"censored"` // response time samples that are only lower bounds
+	// Limited counts the operations that a resource limit of the generator delayed or failed; see [Op.NoteLimit].
+	Limited int64 `json:"limited,omitempty"`
 	// Reasons lists the errors of failed and unknown operations, most frequent first, or is nil. It is a pointer so
 	// that Stats stays comparable.
 	Reasons *[]Reason `json:"reasons,omitempty"`

@@ -30,8 +30,11 @@ type Entry struct {
 	Redirects  uint16
 	Kind       OpKind
 	Outcome    Outcome
-	Swapped    bool // whether a CAS succeeded
+	Swapped    bool  // whether a CAS succeeded
+	flags      uint8 // entryLimited, and the result of reasons.add
 }
+
+const entryLimited = 1 << 7
 
 // KeyForeign is the key number recorded for a key that Workload.Key did not generate.
 const KeyForeign = math.MaxUint64
@@ -50,6 +53,7 @@ type Trace struct {
 	chunks  [][]Entry // all chunks except the last are full
 	n       int
 	dropped int64
+	why     reasons
 }
 
 // NewTrace returns an empty trace for the run with the given seed. It keeps at most entriesMax operations and counts
@@ -79,12 +83,15 @@ func entryOf(op *Op, run uint64) Entry {
 
 // Record implements Recorder.
 func (t *Trace) Record(op *Op) {
-	e := entryOf(op, t.run)
+	e, group := entryOf(op, t.run), groupOf(op)
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.n >= t.max {
 		t.dropped++
 		return
+	}
+	if e.flags = t.why.add(op, group); op.limited {
+		e.flags |= entryLimited
 	}
 	if t.n%traceChunk == 0 {
 		t.chunks = append(t.chunks, make([]Entry, 0, traceChunk))
@@ -158,6 +165,21 @@ func (t *Trace) Entries() []Entry {
 	return all
 }
 
+// Reasons returns the errors of the operations that were scheduled in [from, to), in order of first occurrence.
+func (t *Trace) Reasons(from, to time.Duration) []Reason {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	all := slices.Clone(t.why.all)
+	for _, chunk := range t.chunks {
+		for i := range chunk {
+			if at := chunk[i].flags &^ entryLimited; at > 0 && (chunk[i].Intended < from || chunk[i].Intended >= to) {
+				all[at-1].N--
+			}
+		}
+	}
+	return slices.DeleteFunc(all, func(r Reason) bool { return r.N == 0 })
+}
+
 // StatsOf summarizes the entries of one window.
 func StatsOf(entries []Entry, from, to time.Duration) Stats {
 	h := NewHistograms()
@@ -167,6 +189,7 @@ func StatsOf(entries []Entry, from, to time.Duration) Stats {
 		h.Record(&Op{
 			Seq: e.Seq, Kind: e.Kind, Intended: e.Intended, Dispatched: e.Dispatched, Sent: e.Sent, Done: e.Done,
 			Deadline: e.Deadline, Outcome: e.Outcome, Attempts: int(e.Attempts), Redirects: int(e.Redirects),
+			limited: e.flags&entryLimited != 0,
 		})
 	}
 	return h.Stats()

@@ -137,6 +137,9 @@ func (s Stats) disturbed() (found []Violation) {
 	if !s.Closed {
 		found = s.late()
 	}
+	if s.Limited > 0 {
+		found = append(found, Violation{finding.ClientLimit, finding.Values{"operations": s.Limited}})
+	}
 	if s.Self != nil && !s.Closed && math.Abs(s.Self.ClockStepUs) > clockStepMaxUs {
 		found = append(found, Violation{finding.ClockStep, finding.Values{"step_ms": s.Self.ClockStepUs / 1000}})
 	}

@@ -224,7 +224,7 @@ func AttributeOverload(findings []Finding) {
 	for _, f := range findings {
 		if p := phaseOf(f); f.Values[finding.Fault] == nil {
 			queued[p] = queued[p] || f.showsQueueing()
-			noisy[p] = noisy[p] || f.Noise() && !harmless(f)
+			noisy[p] = noisy[p] || f.Noise() && !harmless(f) || f.Code == finding.ClientLimit
 		}
 	}
 	maps.DeleteFunc(queued, func(p phase, is bool) bool { return !is || noisy[p] })

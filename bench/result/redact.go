@@ -50,6 +50,10 @@ func (s Summary) redacted(r redact.Redactor) Summary {
 			_, text := cutSeverity(note)
 			arm.Validity[j] = note[:len(note)-len(text)] + r.Text(text)
 		}
+		arm.Errors = slices.Clone(arm.Errors)
+		for j := range arm.Errors {
+			arm.Errors[j].Example = r.Text(arm.Errors[j].Example)
+		}
 		if text, ok := arm.Config["description"].(string); ok {
 			arm.Config["description"] = r.Text(text)
 		}

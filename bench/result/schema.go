@@ -135,9 +135,19 @@ type Arm struct {
 	// Network has one entry per run if the placement is netns.
 	Network []Network `json:"network,omitempty"`
 	Safety  Safety    `json:"safety"` // results of the safety checks
+	// Errors has the failed and unknown operations of all phases, grouped by their reply, most frequent first.
+	Errors []ErrorGroup `json:"errors,omitempty"`
 	// Validity has one sentence for each of the arm's findings. Warnings begin with "warning: " and notes with
 	// "note: ". The wording may change, so programs should read Summary.Findings.
 	Validity []string `json:"validity"`
+}
+
+// ErrorGroup counts the unsuccessful operations whose errors differ only in keys and numbers.
+type ErrorGroup struct {
+	Outcome string `json:"outcome"` // failed or unknown
+	N       int64  `json:"n"`       // operations in all phases
+	Steady  int64  `json:"steady"`  // operations in the steady phases
+	Example string `json:"example"` // the first error, truncated and without secrets
 }
 
 // Reasons returns the lines of Validity that are neither warnings nor notes.

@@ -43,8 +43,9 @@ The probe also counts writes per fsync under load, and checks whether acknowledg
 
 Fsyncs need FUSE, and round trips need network namespaces. If one is unavailable, the probe measures the rest.
 
-Exit codes: 0 probed (also if writes were lost), 1 run error, 2 usage error or invalid file,
-4 the host has neither FUSE nor namespaces, 5 the cluster was not stable, 130 interrupted.`,
+Exit codes: 0 probed, 1 run error, 2 usage error or invalid file,
+4 the host has neither FUSE nor namespaces, 5 the cluster was not stable,
+6 writes were lost although the file says "durable: true", 130 interrupted.`,
 		Example: "  raftmark probe --system etcd\n  raftmark probe --system nats --set durability=shipped --json",
 		Args:    noArguments,
 		RunE:    func(cmd *cobra.Command, _ []string) error { return secrets().Error(f.run(cmd)) },
@@ -93,6 +94,10 @@ func (f *probeFlags) run(cmd *cobra.Command) error {
 	if err == nil {
 		p.Vars = vars
 		err = f.store(cmd, dir, p)
+		if loss := p.PowerLoss; o.Product.Durable && loss != nil && loss.Lost > 0 {
+			lost := fmt.Errorf("%d acknowledged writes were lost, but the file says durable; node data: %s", loss.Lost, o.Dir)
+			return exit.Error{Code: exit.Unsafe, Err: errors.Join(lost, err)}
+		}
 		if p.Incomplete {
 			fmt.Fprintf(cmd.ErrOrStderr(), "logs of the nodes: %s\n", o.Dir)
 			return probeError(err)

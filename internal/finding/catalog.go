@@ -200,6 +200,10 @@ var catalog = []Kind{
 	{Code: TimingError, Severity: invalid,
 		Message: "{early:0} operations were dispatched early, {negative:0} latencies were negative",
 		Advice:  "The clock or the load generator is faulty. If it happens again, report a bug."},
+	{Code: ClientLimit, Severity: invalid,
+		Message: "the load generator ran out of open files, local ports or reply memory in {operations:0} operations",
+		Advice: "This is a limit of the client, not of the server. Raise ulimit -n or net.ipv4.ip_local_port_range, " +
+			"or lower the rate."},
 	{Code: TraceFull, Severity: invalid,
 		Message: "{dropped:0} operations exceeded the limit of {limit:0} that a run can record",
 		Advice:  "Lower the rate or the duration, and use more runs instead.",

@@ -36,6 +36,7 @@ const (
 	GeneratorPaused          = "generator-paused"
 	ClockStep                = "clock-step"
 	TimingError              = "timing-error"
+	ClientLimit              = "client-limit"
 	TraceFull                = "trace-full"
 	CPUQuotaExhausted        = "cpu-quota-exhausted"
 	CPUThrottled             = "cpu-throttled"

@@ -31,6 +31,8 @@ type record struct {
 	recorded   []Recorded
 	safety     result.Safety
 	runs       int // number of recorded runs
+
+	errors, steadyErrors []loadgen.Reason
 }
 
 func newRecord(arm *experiment.Arm) *record {
@@ -54,6 +56,7 @@ func (a *record) take(r *Run, p Procedure, ops *result.OpsWriter) error {
 		a.steady.Add(r.Number, r.Entries, r.SteadyFrom, r.SteadyTo, r.self())
 	}
 	a.recordSteps(r)
+	a.errors, a.steadyErrors = append(a.errors, r.Errors...), append(a.steadyErrors, r.steadyErrors...)
 	a.wire.add(r.wire)
 	if r.network != nil {
 		a.network = append(a.network, *r.network)
@@ -88,6 +91,7 @@ func (c *Clusters) Summarise(arm *experiment.Arm, sum *result.Arm) {
 func (c *Clusters) SummariseClusters(arm *experiment.Arm, sum *result.Arm) {
 	a := c.records[arm]
 	sum.Safety, sum.Network = a.safety, a.network
+	sum.Errors = observe.ErrorGroups(a.errors, a.steadyErrors)
 	if a.runs == 0 {
 		sum.Safety.Linearizable = "unknown"
 		if a.safety.Logs != "" {

@@ -73,10 +73,12 @@ type Run struct {
 	Repeatable bool             // the run may be repeated after host interference
 	abandoned  []result.Finding // interference that aborted the run after its steady phase
 
-	Entries []loadgen.Entry
-	Events  []observe.Event
-	Stages  observe.StageRecord
-	safety  result.Safety
+	Entries      []loadgen.Entry
+	Errors       []loadgen.Reason // of all loads
+	steadyErrors []loadgen.Reason
+	Events       []observe.Event
+	Stages       observe.StageRecord
+	safety       result.Safety
 
 	profile   bool       // take CPU profiles of the nodes
 	telemetry *Telemetry // covers the steady phase
@@ -322,6 +324,12 @@ func (r *Run) UnderLoad(ctx context.Context, then func(context.Context) error) (
 	r.To = r.Clock.Now()
 	r.Phases.End(r.To)
 	r.Entries = r.trace.Entries()
+	r.Errors, r.steadyErrors = r.trace.Reasons(0, loadgen.Forever), r.trace.Reasons(r.SteadyFrom, r.SteadyTo)
+	if r.SteadyTo > 0 && (len(r.Scenario.Faults) > 0 || r.Scenario.Course != nil) {
+		if n := loadgen.StatsOf(r.Entries, r.SteadyTo, r.To).Limited; n > 0 {
+			r.Report(finding.ClientLimit, finding.Values{"operations": n, finding.At: "after the steady phase"})
+		}
+	}
 	if dropped := r.trace.Dropped(); dropped > 0 {
 		r.Report(finding.TraceFull, finding.Values{"dropped": dropped, "limit": r.trace.Len()})
 	}

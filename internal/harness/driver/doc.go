@@ -1,7 +1,7 @@
 // Package driver sends the requests that a system file (see package systemfile) defines: over HTTP, over RESP (the
 // Redis protocol), to a client process that speaks JSON lines, or by running a command.
 //
-//	client := driver.NewHTTP(driver.Options{Address: "127.0.0.1:2379"})
+//	client := driver.NewHTTP(driver.Options{Address: "127.0.0.1:2379", Usage: new(driver.Usage)})
 //	err := client.With(ctx, func(s driver.Sender) error {
 //		reply, err := s.Send(ctx, driver.Request{Method: "GET", Path: "/health"})
 //		...

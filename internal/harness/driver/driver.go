@@ -20,6 +20,8 @@ type Options struct {
 	User, Password string
 	// Conns is the maximum number of connections. The default is 8,192 for HTTP and 4 for RESP.
 	Conns int
+	// Usage is shared by all clients of a cluster. Required.
+	Usage *Usage
 }
 
 // Request is one request. Each driver uses only its own fields.

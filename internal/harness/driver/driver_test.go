@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"bytes"
 	"context"
+	"errors"
 	"strings"
 	"testing"
 	"time"
@@ -34,16 +35,32 @@ func TestErrorCodesOfAWrite(t *testing.T) {
 	}
 }
 
+func TestRepliesAreBoundedInSum(t *testing.T) {
+	usage := new(Usage)
+	read := func(text string) error {
+		_, err := readRESP(bufio.NewReader(strings.NewReader(text)), usage)
+		return err
+	}
+	large := "$65536\r\n" + strings.Repeat("x", 65536) + "\r\n"
+	if err := read(large); err != nil || usage.replies.Load() != 0 {
+		t.Errorf("got %v, and %d bytes still counted", err, usage.replies.Load())
+	}
+	usage.replies.Store(repliesBytesMax)
+	if err, small := read(large), read("+OK\r\n"); !errors.Is(err, errRepliesTooLarge) || small != nil {
+		t.Errorf("got %v for a large reply and %v for a small one", err, small)
+	}
+}
+
 func FuzzReplies(f *testing.F) {
 	f.Add([]byte("*3\r\n:1\r\n$-1\r\n*1\r\n$2\r\nab\r\n"))
 	f.Add([]byte("$9223372036854775807\r\n"))
 	f.Add([]byte(`{"type":"read_ok","in_reply_to":1,"value":"a"}`))
 	f.Fuzz(func(t *testing.T, data []byte) {
-		_, _ = readRESP(bufio.NewReader(bytes.NewReader(data)))
+		_, _ = readRESP(bufio.NewReader(bytes.NewReader(data)), new(Usage))
 		if r, err := parseResponse(data); err == nil {
 			_ = r.apply(&loadgen.Op{})
 		}
-		echo, err := readRESP(bufio.NewReader(bytes.NewReader(appendCommand(nil, []string{string(data)}))))
+		echo, err := readRESP(bufio.NewReader(bytes.NewReader(appendCommand(nil, []string{string(data)}))), new(Usage))
 		if err != nil || echo.Items[0] != string(data) {
 			t.Errorf("round trip: got %q, %v", echo.Items, err)
 		}

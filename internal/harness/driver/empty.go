@@ -33,12 +33,12 @@ func ServeEmpty(ctx context.Context, resp bool, fail context.CancelCauseFunc) (p
 
 func replyEmpty(conn net.Conn, resp bool) {
 	defer func() { _ = conn.Close() }()
-	in, out := bufio.NewReader(conn), bufio.NewWriter(conn)
+	in, out, usage := bufio.NewReader(conn), bufio.NewWriter(conn), new(Usage)
 	for {
 		var err error
 		reply := "+OK\r\n"
 		if resp {
-			_, err = readRESP(in)
+			_, err = readRESP(in, usage)
 		} else {
 			var request *http.Request
 			if request, err = http.ReadRequest(in); err == nil {

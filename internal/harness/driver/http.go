@@ -198,11 +198,11 @@ func (c *httpClient) pop() (conn *httpConn) {
 func (c *httpClient) connect(request context.Context, rank int) (*httpConn, error) {
 	ctx, cancel := handshakeContext(c.open, request)
 	defer cancel()
-	sock, err := dial(ctx, c.options.Address, rank)
+	sock, err := c.options.Usage.dial(ctx, c.options.Address, rank)
 	if err != nil {
 		return nil, err
 	}
-	conn := &httpConn{wire: &httpSocket{socket: sock}}
+	conn := &httpConn{wire: &httpSocket{socket: sock, reply: replySize{usage: sock.usage}}}
 	transport := &http.Transport{ // with DialContext, it speaks only HTTP/1.1
 		TLSClientConfig: c.options.TLS, DisableCompression: true, MaxResponseHeaderBytes: 1 << 20,
 		DialContext: func(context.Context, string, string) (net.Conn, error) { return conn.wire, nil },

@@ -120,13 +120,13 @@ func newRESPConn(request context.Context, o Options, rank int) *respConn {
 		close(c.ready)
 		context.AfterFunc(c.open, func() { _ = conn.Close() })
 		go c.write(conn)
-		c.read(in)
+		c.read(in, o.Usage)
 	}()
 	return c
 }
 
 func (c *respConn) connect(ctx context.Context, o Options, rank int) (net.Conn, *bufio.Reader, error) {
-	sock, err := dial(ctx, o.Address, rank)
+	sock, err := o.Usage.dial(ctx, o.Address, rank)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -166,7 +166,7 @@ func handshakeRESP(conn net.Conn, o Options) (net.Conn, *bufio.Reader, error) {
 	if _, err := conn.Write(appendCommand(nil, args)); err != nil {
 		return nil, nil, err
 	}
-	reply, err := readRESP(in)
+	reply, err := readRESP(in, o.Usage)
 	if reply.Failed {
 		err = fmt.Errorf("authenticate: %s", reply.Error)
 	}
@@ -224,9 +224,9 @@ func (c *respConn) write(conn net.Conn) {
 }
 
 // read delivers replies in order. When the connection closes, it fails all pending requests.
-func (c *respConn) read(in *bufio.Reader) {
+func (c *respConn) read(in *bufio.Reader, usage *Usage) {
 	for {
-		reply, err := readRESP(in)
+		reply, err := readRESP(in, usage)
 		c.mu.Lock()
 		if err == nil && len(c.pending) == 0 {
 			err = errors.New("the server replied without a request")

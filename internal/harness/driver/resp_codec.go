@@ -26,8 +26,8 @@ func appendCommand(b []byte, args []string) []byte {
 }
 
 // readRESP reads one RESP2 value.
-func readRESP(in *bufio.Reader) (Reply, error) {
-	r := &respReader{in: in}
+func readRESP(in *bufio.Reader, usage *Usage) (Reply, error) {
+	r := &respReader{in: in, size: replySize{usage: usage}}
 	defer r.size.release()
 	return r.value(0)
 }

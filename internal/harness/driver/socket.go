@@ -19,8 +19,8 @@ const (
 
 	// replyBytesMax limits the size of a reply. It is large enough for the largest workload value after encoding.
 	replyBytesMax = 64 << 20
-	// repliesBytesMax limits the total size of the replies that this process is reading. Replies up to smallReplyBytes
-	// count, but are never rejected.
+	// repliesBytesMax limits the total size of the replies that the clients of a Usage are reading. Replies up to
+	// smallReplyBytes count, but are never rejected.
 	repliesBytesMax, smallReplyBytes = 256 << 20, 16 << 10
 
 	// descriptorsReserved is the maximum number of file descriptors that the load leaves for results, fault commands and
@@ -33,16 +33,19 @@ var (
 	errRepliesTooLarge = fmt.Errorf("the replies in flight exceed %d MiB: %w", repliesBytesMax>>20, syscall.ENOMEM)
 )
 
-// Descriptors and memory belong to the process, so all clients share these counters.
-var openSockets, repliesBytes atomic.Int64
+// Usage counts the sockets and the reply memory of the clients that share it.
+type Usage struct{ sockets, replies atomic.Int64 }
 
 // replySize accounts for the memory of one reply while it is being read.
-type replySize struct{ bytes atomic.Int64 }
+type replySize struct {
+	usage *Usage
+	bytes atomic.Int64
+}
 
 // add counts n more bytes, and returns an error if the reply exceeds a limit.
 func (r *replySize) add(n int) error {
 	n = min(n, replyBytesMax+1) // a declared length must not overflow the counters
-	switch own, all := r.bytes.Add(int64(n)), repliesBytes.Add(int64(n)); {
+	switch own, all := r.bytes.Add(int64(n)), r.usage.replies.Add(int64(n)); {
 	case own > replyBytesMax:
 		return errReplyTooLarge
 	case own > smallReplyBytes && all > repliesBytesMax:
@@ -51,7 +54,7 @@ func (r *replySize) add(n int) error {
 	return nil
 }
 
-func (r *replySize) release() { repliesBytes.Add(-r.bytes.Swap(0)) }
+func (r *replySize) release() { r.usage.replies.Add(-r.bytes.Swap(0)) }
 
 // handshakeContext returns the context for opening a connection for a request. It has the request's deadline, or
 // handshakeMin if that is later. A short query, such as the poll of a node's role, thus leaves a connection for the
@@ -66,25 +69,26 @@ func handshakeContext(open, request context.Context) (context.Context, context.C
 // socket is a TCP connection that counts against the process's descriptor limit.
 type socket struct {
 	net.Conn
+	usage  *Usage
 	raw    syscall.RawConn
 	closed atomic.Bool
 }
 
 // dial connects to address. rank is the number of other connections that the client is using.
-func dial(ctx context.Context, address string, rank int) (*socket, error) {
+func (u *Usage) dial(ctx context.Context, address string, rank int) (*socket, error) {
 	var limit syscall.Rlimit
 	if rank >= essentialConns && syscall.Getrlimit(syscall.RLIMIT_NOFILE, &limit) == nil &&
-		uint64(openSockets.Load()) >= limit.Cur-min(limit.Cur/4, descriptorsReserved) {
+		uint64(u.sockets.Load()) >= limit.Cur-min(limit.Cur/4, descriptorsReserved) {
 		return nil, fmt.Errorf("connect to %s: %w (ulimit -n is %d)", address, syscall.EMFILE, limit.Cur)
 	}
-	openSockets.Add(1)
+	u.sockets.Add(1)
 	conn, err := (&net.Dialer{Timeout: connectTimeout}).DialContext(ctx, "tcp", address)
 	if err != nil {
-		openSockets.Add(-1)
+		u.sockets.Add(-1)
 		return nil, err
 	}
 	raw, _ := conn.(*net.TCPConn).SyscallConn() // fails only for a nil connection
-	return &socket{Conn: conn, raw: raw}, nil
+	return &socket{Conn: conn, usage: u, raw: raw}, nil
 }
 
 // idle reports whether the socket is open and has nothing to read. It asks the kernel, because after a stall of this
@@ -99,7 +103,7 @@ func (s *socket) idle() (idle bool) {
 
 func (s *socket) Close() error {
 	if !s.closed.Swap(true) {
-		defer openSockets.Add(-1)
+		defer s.usage.sockets.Add(-1)
 	}
 	return s.Conn.Close()
 }

@@ -81,10 +81,14 @@ func (t *Target) Serving() (product.Node, bool) {
 func (t *Target) WaitReady(ctx context.Context) error {
 	op := &loadgen.Op{Kind: loadgen.Set, Key: []byte(probeKey), Value: []byte("1")}
 	reasons := make([]error, len(t.nodes))
+	timeouts := make([]int, len(t.nodes)) // each doubles the node's next timeout, up to the deadline of ctx
 	for t.Err() == nil {
 		i := t.pick()
-		try, cancel := context.WithTimeout(ctx, dialTimeout)
+		try, cancel := context.WithTimeout(ctx, dialTimeout<<min(timeouts[i], 16))
 		err := t.attempt(try, i, op)
+		if expired(try) {
+			timeouts[i]++
+		}
 		cancel()
 		if err == nil || t.open.Err() != nil || product.IsFatal(err) {
 			return err

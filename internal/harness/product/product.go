@@ -23,6 +23,8 @@ type Product struct {
 	Nodes, Ports int
 	// Promise is one sentence that states the durability of an acknowledged write.
 	Promise string
+	// Durable is set if acknowledged writes must survive a power loss of all nodes.
+	Durable bool
 	// Tuned briefly lists the settings that the benchmark changes so that a failed leader is detected within
 	// Place.Election. It is empty if the server has no such settings, in which case only its defaults are measured.
 	Tuned string

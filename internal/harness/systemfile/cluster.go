@@ -26,7 +26,8 @@ const (
 // cluster implements [product.Cluster].
 type cluster struct {
 	*binding
-	tls *tls.Config
+	tls   *tls.Config
+	usage driver.Usage
 
 	mu          sync.Mutex
 	clients     map[clientKey]driver.Client // client processes, and clients for "form", "leader" and "ready"
@@ -187,7 +188,7 @@ func (c *cluster) newClient(kind string, n product.Node, port, conns int) (drive
 	if err != nil {
 		return nil, err
 	}
-	o := driver.Options{Address: address, TLS: c.tls, Password: c.password, Conns: conns}
+	o := driver.Options{Address: address, TLS: c.tls, Password: c.password, Conns: conns, Usage: &c.usage}
 	if c.spec.Credentials != nil && c.password != "" {
 		o.User = c.spec.Credentials.User
 	}

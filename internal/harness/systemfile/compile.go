@@ -50,7 +50,7 @@ type compiled struct {
 	env                   map[string]*template
 	form                  []step
 	operations            map[loadgen.OpKind]*operation
-	definite              *expr.Expr
+	definite, durable     *expr.Expr
 	leader, ready         *request
 	leads, follows        *expr.Expr
 	ca, cert, key         *template
@@ -155,6 +155,7 @@ func (c *compiler) declarations() {
 func (c *compiler) node() {
 	s := &c.spec
 	c.promise, c.renewal = c.template("promise", s.Promise, forFile), c.template("renewal", s.Renewal, forFile)
+	c.durable = c.condition("durable", s.Durable, forFile)
 	c.serverVersion = c.command("server_version", s.ServerVersion, forFile)
 	c.env = map[string]*template{}
 	for _, name := range slices.Sorted(maps.Keys(s.Env)) {

@@ -66,6 +66,7 @@ func (c *conn) Do(ctx context.Context, op *loadgen.Op) error {
 		}
 		return err
 	})
+	op.NoteLimit(err)
 	if err == nil && c.see != nil {
 		c.see(x.sent.String(), x.reply.String())
 	}

@@ -64,6 +64,11 @@ func (f *File) Product(vars map[string]string) (product.Product, error) {
 		return product.Product{}, err
 	}
 	p.Promise = strings.Join(strings.Fields(p.Promise), " ")
+	if f.durable != nil {
+		if p.Durable, err = f.durable.True(s); err != nil {
+			return product.Product{}, fmt.Errorf("%s: durable: %w", f.source, err)
+		}
+	}
 	renewal, err := f.renewal.render(s)
 	if err != nil || renewal == "" {
 		return p, err

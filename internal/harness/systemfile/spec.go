@@ -15,6 +15,7 @@ type spec struct {
 	Name          string              `yaml:"name" doc:"The system's name in results."`
 	Title         string              `yaml:"title" doc:"The name in reports."`
 	Promise       string              `yaml:"promise" doc:"What an acknowledged write has reached."`
+	Durable       string              `yaml:"durable" doc:"True if acknowledged writes must survive a power loss."`
 	Install       string              `yaml:"install" doc:"How to install missing programs."`
 	Requires      []string            `yaml:"requires" doc:"Programs that scripts and requests run."`
 	ServerVersion commandSpec         `yaml:"server_version" doc:"A command that prints the server's version."`

@@ -4,6 +4,7 @@ version: 1
 name: myserver
 # server_version: myserver --version
 # promise: synced to the disks of a majority
+# durable: true
 
 # Each variable is a placeholder and an axis: raftmark bench --system FILE -L election_timeout=150,1000
 vars: {election_timeout: 1000}

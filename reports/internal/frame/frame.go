@@ -3,6 +3,7 @@ package frame
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"regexp"
 	"slices"
 	"strings"
@@ -113,7 +114,12 @@ func New(s *study.Study, c Chapter) Report {
 	for _, section := range slices.Concat([]page.Section{
 		{ID: "headline", Title: "Headline", Blocks: append(Tables(c.Tables...), o.Charts[shown:]...)},
 		{ID: "effects", Title: "Effects", Blocks: append(effectCharts, e.Tables()...)},
-	}, c.Sections, []page.Section{validitySection(s, c), methodSection(s, c), filesSection(s)}) {
+	}, c.Sections, []page.Section{
+		{ID: "errors", Title: "Errors", Blocks: Tables(errorsTable(s, "Failed and unknown operations, by reply. Replies "+
+			"that differ only in keys or numbers share a row. The counts include the warm-up and the final reads.",
+			math.MaxInt))},
+		validitySection(s, c), methodSection(s, c), filesSection(s),
+	}) {
 		if section = tidy(s, section); len(section.Blocks)+len(section.Sections) > 0 {
 			d.Sections = append(d.Sections, section)
 		}
@@ -124,7 +130,8 @@ func New(s *study.Study, c Chapter) Report {
 			f.Caption += " NOT DURABLE: " + strings.Join(d.Warnings, " ")
 		}
 	})
-	r.Document, r.Headline = d, console(d, append(slices.Clone(c.Tables), e.Table(false)))
+	r.Document, r.Headline = d, console(d, append(slices.Clone(c.Tables), e.Table(false),
+		errorsTable(s, "Most frequent errors", consoleErrorsMax)))
 	return r
 }
 

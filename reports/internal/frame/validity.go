@@ -299,6 +299,25 @@ func safetyTable(s *study.Study) *table.Table {
 	return t
 }
 
+// consoleErrorsMax is the number of error groups per arm in the console. The report has all of them.
+const consoleErrorsMax = 3
+
+// errorsTable lists up to limit error groups per arm.
+func errorsTable(s *study.Study, caption string, limit int) *table.Table {
+	t := s.Table(caption, 1, "outcome", "operations", "in steady state", "example")
+	t.Columns[len(t.Columns)-1].Text = true
+	for _, a := range s.Arms {
+		for _, e := range a.Errors[:min(len(a.Errors), limit)] {
+			steady := show.Missing()
+			if a.Steady != nil {
+				steady = show.Bad(e.Steady)
+			}
+			a.Row(t, table.Of(e.Outcome), show.Count(e.N), steady, table.Of(e.Example))
+		}
+	}
+	return t
+}
+
 func validitySection(s *study.Study, c Chapter) page.Section {
 	notes := findings(s, result.SeverityOverload, result.SeverityWarning, result.SeverityNote)
 	for _, name := range s.Missing {

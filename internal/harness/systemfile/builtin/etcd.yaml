@@ -4,6 +4,7 @@ install: apt install etcd-server, or download a release from https://github.com/
 server_version: etcd --version
 vars: {election_timeout: 1000, durability: {default: hardened, one_of: [hardened, shipped, none]}} # it ships hardened
 promise: '{{if durability == "none"}}written without fsync on{{else}}synced to the disks of{{end}} a majority'
+durable: durability != "none"
 renewal: "{{election_timeout | div 10}}ms"
 ports: [client, peer]
 start: >

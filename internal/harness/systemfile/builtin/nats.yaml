@@ -9,6 +9,7 @@ promise: >
   {{if durability == "hardened"}}synced to the disks of a majority
   {{else if durability == "shipped"}}written on a majority, and synced within 2 minutes
   {{else}}written without fsync on a majority{{end}}
+durable: durability == "hardened"
 renewal: 1s
 ports: [client, monitor, route]
 files:

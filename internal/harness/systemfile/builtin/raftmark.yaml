@@ -4,6 +4,7 @@ install: put raftmark next to this program or on PATH
 server_version: "{{raftmark}} version"
 vars: {election_timeout: 150, durability: {default: hardened, one_of: [hardened, shipped, none]}} # it ships hardened
 promise: '{{if durability == "none"}}written without fsync on{{else}}synced to the disks of{{end}} a majority'
+durable: durability != "none"
 renewal: "{{if election_timeout == 150}}50{{else}}{{election_timeout | div 10}}{{end}}ms"
 ports: [client, peer, admin]
 start: >

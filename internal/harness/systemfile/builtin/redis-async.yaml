@@ -8,6 +8,7 @@ vars: {durability: {default: hardened, one_of: [hardened, shipped, none]}}
 promise: >
   {{if durability == "hardened"}}synced by{{else if durability == "none"}}written without fsync by{{else}}in the memory of{{end}}
   the primary alone; replication is asynchronous
+durable: durability == "hardened"
 renewal: 10s # repl-ping-replica-period
 start: >
   redis-server --bind {{host}} --port {{client.port}} --protected-mode no --repl-diskless-sync-delay 0
