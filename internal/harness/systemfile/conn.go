@@ -66,8 +66,12 @@ func (c *conn) Do(ctx context.Context, op *loadgen.Op) error {
 		}
 		return err
 	})
+	op.NoteLimit(err)
 	if err == nil && c.see != nil {
 		c.see(x.sent.String(), x.reply.String())
+	}
+	if err != nil && x.reply != nil {
+		err = driver.WithStatus(err, x.reply.Status)
 	}
 	return x.failure(err)
 }
