@@ -159,7 +159,7 @@ func begin(opts Options, on *hosts.Hosts, known []result.Host) (*bench, error) {
 	}
 	b := &bench{Experiment: e, opts: opts, before: machine.Read("/")}
 	for _, arm := range arms {
-		e.Arms = append(e.Arms, experiment.NewArm(arm))
+		e.AddArm(arm)
 	}
 	b.kind = kindOf(e, opts.Systems)
 	if e.Writer, err = result.Create(opts.Dir); err != nil {

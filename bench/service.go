@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/internal/service"
@@ -92,6 +93,11 @@ func (o Options) openService(ctx context.Context, systems descriptions) (system.
 		return o.Servers, func() {}, nil
 	}
 	servers, err := o.connect(ctx, systems)
+	if err == nil {
+		if err = servers.Verify(ctx, time.Duration(o.Scenario.Trial.Recover)); err != nil {
+			servers.Close()
+		}
+	}
 	if err != nil {
 		return nil, nil, fmt.Errorf("service: %w", err)
 	}
@@ -102,16 +108,17 @@ func (o Options) openService(ctx context.Context, systems descriptions) (system.
 // a system file, a target may also include a URL scheme and additional ports.
 func (o Options) controlled() Service {
 	s := *o.Service
-	s.Targets = slices.Clone(s.Targets)
-	for i, target := range s.Targets {
+	all := append(slices.Clone(s.Targets), s.Endpoint)
+	for i, target := range all {
 		if len(o.SystemFiles) == 0 || strings.Contains(target, "@") { // the redactor must still recognize the URL
 			continue
 		}
 		if _, address, ok := strings.Cut(target, "://"); ok {
 			target = address
 		}
-		s.Targets[i], _, _ = strings.Cut(target, "/")
+		all[i], _, _ = strings.Cut(target, "/")
 	}
+	s.Targets, s.Endpoint = all[:len(all)-1], all[len(all)-1]
 	return s
 }
 
@@ -126,6 +133,13 @@ func (o Options) connect(ctx context.Context, systems descriptions) (*service.Se
 		return nil, err
 	}
 	running := service.Described{Product: d.product, Cluster: cluster, Nodes: nodes}
+	if o.Service.Endpoint != "" {
+		front := &service.Described{}
+		if front.Cluster, front.Nodes, err = d.file.Attach(d.arm.Scenario.Vars, []string{o.Service.Endpoint}); err != nil {
+			return nil, errors.Join(fmt.Errorf("endpoint: %w", err), cluster.Close())
+		}
+		running.Front = front
+	}
 	return service.OpenDescribed(ctx, o.controlled(), running)
 }
 

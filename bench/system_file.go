@@ -91,7 +91,19 @@ func (o Options) describe() (all descriptions, err error) {
 		}
 		all = append(all, d)
 	}
-	return all, nil
+	return all, unusedAxes(s, files)
+}
+
+// unusedAxes returns an error if the scenario varies a variable that no file uses, because its arms would be identical.
+func unusedAxes(s Scenario, files []*systemfile.File) error {
+	for _, key := range slices.Sorted(maps.Keys(s.Axes)) {
+		name, ok := scenario.Variable(s, key)
+		if ok && len(s.Axes[key]) > 1 && !slices.ContainsFunc(files, func(f *systemfile.File) bool { return f.Uses(name) }) {
+			return fmt.Errorf("%s: axis %s: no command or request uses {{%s}}, so the arms would be identical",
+				files[0].Position("vars."+name), key, name)
+		}
+	}
+	return nil
 }
 
 func loadSystemFiles(names []string) (files []*systemfile.File, err error) {

@@ -66,11 +66,16 @@ func (f *benchFlags) scenario(cmd *cobra.Command, name string) (bench.Scenario, 
 		if len(f.hosts) > 0 && s.Placement == bench.PlacementProcess {
 			s.Placement = bench.PlacementRemote
 		}
+		limit := s.Trial.Recover
 		if f.measured != nil {
 			*s = bench.OnService(*s, len(f.measured.Targets))
 		}
 		if err := f.onSystems(cmd, name, s); err != nil {
 			return err
+		}
+		if s.Trial.Recover != limit && scenarioSets(name, "$.trial.recover") {
+			f.notes = append(f.notes, fmt.Sprintf("%s: trial.recover is raised from %v to %v; to keep it, set placement: %s",
+				s.Name, limit, s.Trial.Recover, s.Placement))
 		}
 		return f.override(cmd, s)
 	})

@@ -20,6 +20,8 @@ func (f *serviceFlags) bind(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.StringSliceVar(&f.Targets, "targets", nil,
 		"measure a running cluster at these client addresses (host:port, comma-separated)")
+	flags.StringVar(&f.Endpoint, "endpoint", "",
+		"send the load to this address in front of a running cluster, such as a load balancer; faults need --targets")
 	flags.StringVar(&f.Kill, "kill", "", "with --targets: command that kills the server at {host} and {port}")
 	flags.StringVar(&f.Start, "start", "", "with --targets: command that restarts a server")
 	flags.StringVar(&f.Stop, "stop", "", "with --targets: command that shuts down a server gracefully")
@@ -30,6 +32,9 @@ func (f *serviceFlags) bind(cmd *cobra.Command) {
 
 // options returns the service to measure, or nil without --targets.
 func (f *serviceFlags) options(cmd *cobra.Command) (*bench.Service, error) {
+	if len(f.Targets) == 0 && f.Endpoint != "" {
+		f.Targets = []string{f.Endpoint}
+	}
 	if len(f.Targets) == 0 {
 		for _, flag := range []string{"kill", "start", "stop", "leader-of", "user", "password-file"} {
 			if cmd.Flags().Changed(flag) {

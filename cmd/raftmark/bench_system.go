@@ -1,17 +1,22 @@
 package main
 
 import (
+	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
 	"slices"
+	"strconv"
 	"strings"
 
+	"github.com/goccy/go-yaml"
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/internal/harness/systemfile"
 	"github.com/raftmark/raftmark/internal/harness/testbed"
+	"github.com/raftmark/raftmark/internal/textfile"
 )
 
 // systemFlags select system files for raftmark bench. A system file describes how to run a third-party system.
@@ -61,7 +66,7 @@ func (f *benchFlags) onSystems(cmd *cobra.Command, name string, s *bench.Scenari
 		return err
 	}
 	if len(f.system.names) == 0 && s.Placement == bench.PlacementTestbed && bench.BuiltinYAML(name) != nil {
-		f.system.names = s.Axes["system"] // only for built-in scenarios, because system files run commands
+		f.system.names = slices.Clone(s.Axes["system"]) // only for built-in scenarios, because system files run commands
 	}
 	if len(f.system.names) == 0 {
 		if len(f.system.set) > 0 {
@@ -73,15 +78,16 @@ func (f *benchFlags) onSystems(cmd *cobra.Command, name string, s *bench.Scenari
 		return errors.New("--hosts cannot be combined with --system, whose nodes run on this host; use --targets")
 	}
 	var files []*systemfile.File
-	for _, name := range f.system.names {
-		file, err := systemfile.Load(name)
+	for i, name := range f.system.names {
+		f.system.names[i] = strings.TrimSpace(name)
+		file, err := systemfile.Load(f.system.names[i])
 		if err != nil {
 			return err
 		}
 		files = append(files, file)
 	}
 	if f.measured == nil {
-		if err := f.onTestbed(s, files, bench.BuiltinYAML(name) != nil); err != nil {
+		if err := f.onTestbed(s, name, files); err != nil {
 			return err
 		}
 	} else if cmd.Flags().Changed("user") || cmd.Flags().Changed("password-file") {
@@ -95,6 +101,9 @@ func (f *benchFlags) onSystems(cmd *cobra.Command, name string, s *bench.Scenari
 		if slices.ContainsFunc(f.axes, func(axis string) bool { return strings.HasPrefix(axis, key+"=") }) {
 			return fmt.Errorf("--set %s conflicts with -L %s", text, key)
 		}
+		if !slices.ContainsFunc(files, func(file *systemfile.File) bool { return file.Uses(key) }) {
+			f.notes = append(f.notes, fmt.Sprintf("%s: --set %s has no effect: no command or request uses it", s.Name, key))
+		}
 		delete(s.Axes, key)
 		if err := s.Set("vars."+key, value); err != nil {
 			return err
@@ -105,7 +114,8 @@ func (f *benchFlags) onSystems(cmd *cobra.Command, name string, s *bench.Scenari
 
 // onTestbed changes the scenario to run on the systems that files describe. Settings that do not apply to those systems
 // are dropped from a built-in scenario, with a note. In a user's scenario, they are an error.
-func (f *benchFlags) onTestbed(s *bench.Scenario, files []*systemfile.File, builtin bool) error {
+func (f *benchFlags) onTestbed(s *bench.Scenario, name string, files []*systemfile.File) error {
+	builtin := bench.BuiltinYAML(name) != nil
 	on, dropped := bench.OnTestbed(*s, files[0].Name)
 	if len(dropped) > 0 && !builtin {
 		return fmt.Errorf("%s: must be left out with --system: only raftmark's own nodes have these settings; "+
@@ -123,12 +133,8 @@ func (f *benchFlags) onTestbed(s *bench.Scenario, files []*systemfile.File, buil
 		if err != nil {
 			return err
 		}
-		if !builtin {
+		if nodes = max(nodes, p.Nodes); !builtin {
 			continue
-		}
-		if s.Nodes == bench.DefaultScenario().Nodes {
-			nodes = max(nodes, p.Nodes)
-			on.Nodes = nodes
 		}
 		on.Faults = slices.DeleteFunc(on.Faults, func(plan bench.FaultPlan) bool {
 			why := testbed.Unsupported(p, plan.Kind)
@@ -138,8 +144,32 @@ func (f *benchFlags) onTestbed(s *bench.Scenario, files []*systemfile.File, buil
 			return why != ""
 		})
 	}
+	if s.Nodes == bench.DefaultScenario().Nodes && !scenarioSets(name, "$.nodes") {
+		on.Nodes = nodes
+	}
+	byFlag := slices.ContainsFunc(f.axes, func(axis string) bool { return strings.HasPrefix(axis, "nodes=") })
+	for _, file := range files {
+		sizes := cmp.Or(strings.Join(on.Axes["nodes"], ","), strconv.Itoa(on.Nodes))
+		if !byFlag && file.Nodes() != 0 && sizes != strconv.Itoa(file.Nodes()) {
+			f.notes = append(f.notes, fmt.Sprintf("%s: runs with nodes=%s, although %s has nodes: %d; set it with -L nodes=%[4]d",
+				s.Name, sizes, file.Position("nodes"), file.Nodes()))
+		}
+	}
 	*s = on
 	return s.Axis("system=" + strings.Join(names, ","))
+}
+
+// scenarioSets reports whether the user's scenario file has a key, even if its value is the default.
+func scenarioSets(name, path string) bool {
+	if bench.BuiltinYAML(name) != nil {
+		return false
+	}
+	if info, err := os.Stat(name); err != nil || !info.Mode().IsRegular() { // a pipe cannot be read again
+		return true
+	}
+	text, errRead := textfile.Read(name)
+	query, errPath := yaml.PathString(path)
+	return errRead != nil || errPath != nil || query.Read(bytes.NewReader(textfile.Decode(text)), new(any)) == nil
 }
 
 // enterLab re-executes the command in the network lab (network namespaces with emulated links) if a scenario needs it.

@@ -70,7 +70,10 @@ func (l *loadSystem) open(reach loadcommand.Reach) (loadcommand.Target, error) {
 	for _, name := range slices.Sorted(maps.Keys(vars)) {
 		settings.Vars = append(settings.Vars, redact.New().Text(name+"="+vars[name]))
 	}
-	return systemTarget{failover.New(nodes, cluster.Dial, reach.Clock), cluster, settings}, nil
+	verify := func(ctx context.Context) error {
+		return product.Verify(ctx, product.Product{Position: l.file.Position}, cluster, nodes, false)
+	}
+	return systemTarget{failover.New(nodes, cluster.Dial, reach.Clock), cluster, settings, verify}, nil
 }
 
 // systemTarget implements loadcommand.Target for a system file.
@@ -78,12 +81,16 @@ type systemTarget struct {
 	*failover.Target
 	cluster  product.Cluster
 	settings systemSettings
+	verify   func(context.Context) error
 }
 
 // WaitReady implements loadcommand.Target. Its error lists the system file's variables, because their defaults may not
 // match servers that are already running.
 func (t systemTarget) WaitReady(ctx context.Context) error {
 	err := t.Target.WaitReady(ctx)
+	if err == nil {
+		err = t.verify(ctx)
+	}
 	if err == nil || t.Err() != nil || len(t.settings.Vars) == 0 {
 		return err
 	}

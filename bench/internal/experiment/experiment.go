@@ -174,6 +174,8 @@ type Arm struct {
 	// Product is the system under test that the arm's system file defines, or nil if there is no system file.
 	Product *product.Product
 
+	suffix string // makes the file name unique
+
 	Clock observe.Clock // for the current run
 	end   time.Duration // end of the last run
 
@@ -216,9 +218,22 @@ func (a *Arm) Follow(from, length time.Duration) {
 	a.end += length
 }
 
+// AddArm adds an arm without runs. Its file name differs from those of the others, even if case is ignored.
+func (e *Experiment) AddArm(a scenario.Arm) {
+	arm := NewArm(a)
+	taken := func(other *Arm) bool { return strings.EqualFold(other.FileName(), arm.FileName()) }
+	for n := 2; slices.ContainsFunc(e.Arms, taken); n++ {
+		arm.suffix = fmt.Sprintf("-%d", n)
+	}
+	e.Arms = append(e.Arms, arm)
+}
+
+// fileNameMax leaves space for a prefix and an extension within the 255 bytes that file systems allow.
+const fileNameMax = 200
+
 // FileName returns the arm's name, sanitized for use in a file name.
 func (a *Arm) FileName() string {
-	return strings.Map(func(c rune) rune {
+	name := strings.Map(func(c rune) rune {
 		switch {
 		case c >= 'a' && c <= 'z', c >= 'A' && c <= 'Z', c >= '0' && c <= '9', c == '-', c == '.', c == '_':
 			return c
@@ -228,6 +243,7 @@ func (a *Arm) FileName() string {
 			return '_'
 		}
 	}, a.Name)
+	return name[:min(len(name), fileNameMax)] + a.suffix
 }
 
 // WriteArms writes the result files that several kinds of experiment share.

@@ -98,7 +98,7 @@ func AxisKeys() []string { return slices.Sorted(maps.Keys(setters(&Scenario{})))
 // Set parses text and assigns it to the field that the axis key controls. Set("payload", "256B") also sets the payload
 // of a closed loop, or the message size of a transport benchmark.
 func (s *Scenario) Set(key, text string) error {
-	if name, ok := s.variable(key); ok {
+	if name, ok := Variable(*s, key); ok {
 		if s.Vars = maps.Clone(s.Vars); s.Vars == nil {
 			s.Vars = map[string]string{}
 		}
@@ -186,8 +186,9 @@ func (s *Scenario) Axis(text string) error {
 	}
 	values := strings.Split(list, ",")
 	trial := s.Clone()
-	for _, value := range values {
-		if err := trial.Set(key, value); err != nil {
+	for i := range values {
+		values[i] = strings.TrimSpace(values[i])
+		if err := trial.Set(key, values[i]); err != nil {
 			return err
 		}
 	}

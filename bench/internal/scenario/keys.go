@@ -50,7 +50,7 @@ func within(key string, sections ...string) bool {
 // keysOfAxis returns the scenario keys that an axis overwrites. The first key determines whether the axis has an
 // effect.
 func (s Scenario) keysOfAxis(axis string) []string {
-	if name, ok := s.variable(axis); ok {
+	if name, ok := Variable(s, axis); ok {
 		return []string{"vars." + name}
 	}
 	switch {

@@ -67,9 +67,9 @@ func testbedAxis(key string) bool {
 	return known && (ofClients(key) || key == axisRTT || key == "slo_p99" || testbedKey(key))
 }
 
-// variable returns the name of the system file variable that an axis sets. An axis with the prefix "vars." always sets
+// Variable returns the name of the system file variable that an axis sets. An axis with the prefix "vars." always sets
 // a variable. With placement testbed, so does every axis that is not a built-in testbed axis.
-func (s Scenario) variable(axis string) (name string, ok bool) {
+func Variable(s Scenario, axis string) (name string, ok bool) {
 	name, ok = strings.CutPrefix(axis, "vars.")
 	return name, ok || s.Placement == PlacementTestbed && !testbedAxis(axis)
 }

@@ -16,6 +16,9 @@ import (
 type Options struct {
 	// Targets are the client addresses, as host:port. The first is node 1. Required.
 	Targets []string
+	// Endpoint is an address in front of the servers, such as a load balancer, which receives the whole load. If it is
+	// also the only target, the servers are unknown, and so is their leader. Default: the load goes to the targets.
+	Endpoint string
 	// Kill terminates a server abruptly, like SIGKILL. Required for faults that kill a server.
 	Kill string
 	// Stop shuts down a server gracefully, like SIGTERM. Required for leader-shutdown.
@@ -39,11 +42,16 @@ func (o Options) Validate() error {
 		faults.Check(err == nil && host != "" && port != "", "target %q: want host:port", target)
 		faults.Check(!slices.Contains(o.Targets[:i], target), "target %s: given twice", target)
 	}
+	_, port, _ := net.SplitHostPort(o.Endpoint)
+	faults.Check(o.Endpoint == "" || port != "", "endpoint %q: want host:port", o.Endpoint)
 	faults.Check(o.Start != "" || o.Kill == "" && o.Stop == "",
 		"--kill and --stop need a command that restarts a server (--start)")
 	faults.Check(o.User == "" || o.Password != "", "user %s: no password given", o.User)
 	return faults.Err()
 }
+
+// onlyEndpoint reports whether the servers behind the endpoint are unknown.
+func (o Options) onlyEndpoint() bool { return slices.Equal(o.Targets, []string{o.Endpoint}) }
 
 // Lacks returns the reason why a kind of fault is unavailable with these options, or "" if it is available.
 func (o Options) Lacks(kind string) string { return system.Lacks(&Servers{opts: o}, kind) }
@@ -57,6 +65,8 @@ func (s *Servers) Lacks(kind string) string {
 	switch needs := k.Needs(); {
 	case !slices.Contains(faultkind.Names(), kind):
 		return "not a fault from 'raftmark list faults'"
+	case s.opts.onlyEndpoint() && len(needs) > 0:
+		return "needs the servers behind --endpoint (--targets); or use --no-faults"
 	case k.Mixed:
 		return "sequences of faults are not supported with placement service"
 	case k.Pods:

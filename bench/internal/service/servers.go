@@ -85,10 +85,14 @@ const suspectAfter = time.Second
 // Client implements [system.System].
 func (s *Servers) Client(clk loadgen.Clock) (system.Client, error) {
 	if s.described != nil {
-		return s.described.client(clk), nil
+		return s.described.loaded().client(clk), nil
+	}
+	addrs := s.opts.Targets
+	if s.opts.Endpoint != "" {
+		addrs = []string{s.opts.Endpoint}
 	}
 	return resp.New(resp.Options{
-		Addrs: s.opts.Targets, User: s.opts.User, Password: s.opts.Password, Writes: true, SuspectAfter: suspectAfter,
+		Addrs: addrs, User: s.opts.User, Password: s.opts.Password, Writes: true, SuspectAfter: suspectAfter,
 		Clock: clk,
 	})
 }
@@ -148,6 +152,9 @@ type state struct {
 
 // ask queries all servers concurrently.
 func (s *Servers) ask(ctx context.Context) []state {
+	if s.opts.onlyEndpoint() { // a role would be that of an arbitrary server
+		return []state{{answers: true, tells: true, role: resp.Role{Follows: true}}}
+	}
 	states := make([]state, len(s.asked))
 	var all sync.WaitGroup
 	for i, server := range s.asked {
@@ -194,7 +201,11 @@ func (s *Servers) noLeaderError(states []state) error {
 				"give a command that prints the leader (--leader-of)", s.opts.label(uint64(i+1)), one.err)
 		}
 	}
-	return errors.New("no server reports that it is the leader")
+	err := errors.New("no server reports that it is the leader; for a load balancer, use --endpoint")
+	if s.described != nil {
+		return product.Locate(s.described.Product, "leader", err)
+	}
+	return err
 }
 
 // Look returns the servers that are serving.
@@ -287,6 +298,9 @@ func (s *Servers) Restart(ctx context.Context, node uint64) error {
 		s.mu.Lock()
 		s.started = s.clock.Now()
 		s.mu.Unlock()
+		if err := s.afterStart(ctx, node); err != nil {
+			return fmt.Errorf("%s: %w", s.opts.label(node), err)
+		}
 	}
 	s.setEnded(node, false)
 	return nil
@@ -338,6 +352,6 @@ func (s *Servers) Close() {
 		server.Close()
 	}
 	if s.described != nil {
-		_ = s.described.Cluster.Close() // the servers may have closed the connections already
+		_ = s.described.close() // the servers may have closed the connections already
 	}
 }

@@ -6,7 +6,9 @@ import (
 	"os"
 	"os/exec"
 	"os/signal"
+	"regexp"
 	"runtime"
+	"slices"
 	"strings"
 	"syscall"
 
@@ -15,6 +17,9 @@ import (
 
 // insideEnv is the environment variable that names the network namespace in which [Enter] was called.
 const insideEnv = "RAFTMARK_LAB"
+
+// proxyVariable matches the environment variables that [Enter] removes, because the lab cannot reach a proxy.
+var proxyVariable = regexp.MustCompile(`(?i)^(https?|all|grpc|socks)_proxy=`)
 
 // Inside reports whether this process was started by [Enter], and can therefore configure its network.
 func Inside() bool {
@@ -52,7 +57,7 @@ func Enter() (code int, err error) {
 	if err != nil {
 		return 0, err
 	}
-	cmd.Env = append(os.Environ(), insideEnv+"="+here)
+	cmd.Env = append(slices.DeleteFunc(os.Environ(), proxyVariable.MatchString), insideEnv+"="+here)
 	cmd.SysProcAttr = namespaces()
 	// The child gets its parent-death signal when the thread that started it exits.
 	runtime.LockOSThread()

@@ -5,6 +5,9 @@ import (
 	"errors"
 )
 
+// ErrBehind is wrapped by the error of [Cluster.State] for a follower that responds, but has not caught up.
+var ErrBehind = errors.New("the follower has not caught up")
+
 // Refused marks the error of a request that definitely had no effect, because the node is not the leader or does not
 // accept writes now. The client retries the request, possibly at another node.
 func Refused(err error) error { return &failure{err: err, refused: true} }

@@ -2,6 +2,7 @@ package product
 
 import (
 	"context"
+	"fmt"
 	"time"
 
 	"github.com/raftmark/raftmark/loadgen"
@@ -43,6 +44,8 @@ type Product struct {
 	// RenewalAt returns the renewal period for a given nonzero election timeout. It is nil if the period does not depend
 	// on the timeout.
 	RenewalAt func(election time.Duration) time.Duration
+	// Position returns "file:line" of a key, such as "read", or of one of Programs. It is nil without a system file.
+	Position func(name string) string
 	// New returns a cluster that has not been started.
 	New func(Place) (Cluster, error)
 }
@@ -55,6 +58,8 @@ type Place struct {
 	Nodes []Node
 	// Election is the timeout after which an unresponsive leader is replaced. If it is 0, the server's default is used.
 	Election time.Duration
+	// StartWithin is the user's time limit for a start, or 0 if there is none.
+	StartWithin time.Duration
 }
 
 // Cluster configures and queries the nodes of one product. Its methods must be safe for concurrent use.
@@ -72,6 +77,22 @@ type Cluster interface {
 	Dial(ctx context.Context, n Node) (Conn, error)
 	// Close closes the connections used to query the nodes. Callers of Dial close their own connections.
 	Close() error
+}
+
+// Scripted is a [Cluster] that a system file describes.
+type Scripted interface {
+	// AfterStart returns the steps that must follow every start of a node, or nil if there are none.
+	AfterStart(n Node) func(context.Context) error
+	// Hide masks the cluster's secrets in a text, such as a server's log.
+	Hide(text string) string
+}
+
+// Locate prefixes an error with the position of a key or a program in the product's system file, if it has one.
+func Locate(p Product, name string, err error) error {
+	if p.Position == nil || err == nil {
+		return err
+	}
+	return fmt.Errorf("%s: %w", p.Position(name), err)
 }
 
 // Command describes a process, which must run in the foreground. Killing it also kills its descendants.

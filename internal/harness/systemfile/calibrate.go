@@ -65,7 +65,7 @@ func (f *File) emptyCall(ctx context.Context, result *Calibration) (call func() 
 		result.Covers = "the pipes, JSON and the client process's message loop, but not its client library"
 		echo := &request{field: "echo", kind: kindMessage, message: "echo"}
 		return func() error {
-			_, err := c.ask(ctx, echo, n, n)
+			_, err := c.ask(ctx, echo, c.scope(n), n)
 			return err
 		}, func() { _ = c.Close() }, nil
 	}

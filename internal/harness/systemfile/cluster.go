@@ -5,7 +5,6 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
-	"net"
 	"slices"
 	"sync"
 	"time"
@@ -15,23 +14,22 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-const (
-	// attemptTimeout limits one attempt of a step in a system file's "form" section, which forms the cluster.
-	attemptTimeout = 30 * time.Second
-	// blockingConns is the default number of RESP connections for writes with follow-up ("then") requests. It is high
-	// because a command such as WAIT blocks its connection.
-	blockingConns = 256
-)
+// blockingConns is the default number of RESP connections for writes with follow-up ("then") requests. It is high
+// because a command such as WAIT blocks its connection.
+const blockingConns = 256
 
 // cluster implements [product.Cluster].
 type cluster struct {
 	*binding
-	tls *tls.Config
+	tls    *tls.Config
+	within time.Duration // the default time limit of a step or an init command
 
-	mu          sync.Mutex
-	clients     map[clientKey]driver.Client // client processes, and clients for "form", "leader" and "ready"
-	initialized map[int]bool                // by node ID
-	closed      bool
+	mu       sync.Mutex
+	clients  map[clientKey]driver.Client // client processes, and clients for "form", "leader" and "ready"
+	starts   map[int]int                 // by node ID
+	closed   bool
+	leading  *product.Node    // the node that last reported that it leads
+	progress map[int]progress // by node ID
 }
 
 type clientKey struct {
@@ -39,61 +37,14 @@ type clientKey struct {
 	node, port int
 }
 
-// step is one entry of the "form" section.
-type step struct {
-	request *request
-	nodes   string
-	toFirst bool
-	timeout time.Duration
-}
-
 func (c *cluster) scope(n product.Node) scope { return scope{binding: c.binding, node: n} }
 
-// Form implements [product.Cluster].
-func (c *cluster) Form(ctx context.Context) error {
-	for _, st := range c.form {
-		nodes := c.nodes[:1]
-		switch st.nodes {
-		case "each":
-			nodes = c.nodes
-		case "others":
-			nodes = c.nodes[1:]
-		}
-		for _, n := range nodes {
-			if err := c.step(ctx, st, n); err != nil {
-				return fmt.Errorf("node %d: %w", n.ID, err)
-			}
-		}
+// ask renders a request with the placeholder values of scope s, and sends it to a node.
+func (c *cluster) ask(ctx context.Context, r *request, s scope, to product.Node) (exchange, error) {
+	if err := c.logIn(ctx, r, to); err != nil {
+		return exchange{}, err
 	}
-	return nil
-}
-
-// step retries a request until it succeeds.
-func (c *cluster) step(ctx context.Context, st step, n product.Node) error {
-	if applies, err := st.request.applies(c.scope(n)); !applies {
-		return err
-	}
-	to := n
-	if st.toFirst {
-		to = c.nodes[0]
-	}
-	ctx, cancel := context.WithTimeoutCause(ctx, st.timeout, fmt.Errorf("no success within %v", st.timeout))
-	defer cancel()
-	var last error
-	return product.Until(ctx, func() error {
-		attempt, cancel := context.WithTimeout(ctx, attemptTimeout)
-		defer cancel()
-		// Keep the previous error if the step's deadline interrupted this attempt, because it is more informative.
-		if err := c.succeeds(attempt, st.request, n, to); err == nil || last == nil || ctx.Err() == nil {
-			last = err
-		}
-		return last
-	})
-}
-
-// ask renders a request with the placeholder values of node n, and sends it to the node "to".
-func (c *cluster) ask(ctx context.Context, r *request, n, to product.Node) (exchange, error) {
-	x, err := r.prepare(c.scope(n))
+	x, err := r.prepare(s)
 	if err != nil {
 		return x, err
 	}
@@ -104,65 +55,24 @@ func (c *cluster) ask(ctx context.Context, r *request, n, to product.Node) (exch
 	return x, x.failure(err)
 }
 
-func (c *cluster) succeeds(ctx context.Context, r *request, n, to product.Node) error {
-	x, err := c.ask(ctx, r, n, to)
+func (c *cluster) succeeds(ctx context.Context, r *request, s scope, to product.Node) error {
+	x, err := c.ask(ctx, r, s, to)
 	if err != nil {
 		return err
 	}
-	return x.failure(x.check())
+	return x.failure(x.capture())
 }
 
-// State implements [product.Cluster]. If the node is neither a leader nor a follower, the error includes the request
-// and the reply.
-func (c *cluster) State(ctx context.Context, n product.Node) (product.State, error) {
-	var err error
-	switch {
-	case c.leader != nil:
-		var leads bool
-		if leads, err = c.role(ctx, n); leads {
-			return product.State{Leads: true}, nil
-		}
-	case c.ready == nil:
-		var conn net.Conn
-		if conn, err = new(net.Dialer).DialContext(ctx, "tcp", n.Address(0)); err == nil {
-			_ = conn.Close() // nothing was sent
-		}
+// locate prefixes an error with the request's position in the file.
+func (r *request) locate(err error) error {
+	if err == nil {
+		return nil
 	}
-	if err == nil && c.ready != nil {
-		err = c.succeeds(ctx, c.ready, n, n)
-	}
-	return product.State{Follows: err == nil}, err
+	return fmt.Errorf("%s: %w", r.position, err)
 }
 
-// role reports whether a node is the leader. It returns an error if the node is neither a leader nor a follower.
-func (c *cluster) role(ctx context.Context, n product.Node) (leads bool, err error) {
-	x, err := c.ask(ctx, c.leader, n, n)
-	if err != nil {
-		return false, err
-	}
-	failed := x.check()
-	switch {
-	case x.is(c.leads), c.leads == nil && failed == nil:
-		return true, nil
-	case x.is(c.follows), c.follows == nil && (failed == nil || c.leads == nil):
-		return false, nil
-	case failed == nil:
-		failed = x.unexpected(", which meets neither leads nor follows")
-	}
-	return false, x.failure(failed)
-}
-
-// LeaderQuery implements [product.LeaderQuerier].
-func (c *cluster) LeaderQuery(ctx context.Context, n product.Node) (request, reply string) {
-	if c.leader == nil {
-		return "", ""
-	}
-	x, err := c.ask(ctx, c.leader, n, n)
-	if err != nil {
-		return c.excerpt(x.sent.String()), ""
-	}
-	return c.excerpt(x.sent.String()), c.excerpt(x.reply.String())
-}
+// Hide implements [product.Scripted].
+func (c *cluster) Hide(text string) string { return c.hide(text) }
 
 // shared returns the cached client for a node's port or client process, and creates it on first use.
 func (c *cluster) shared(kind string, n product.Node, port int) (driver.Client, error) {
@@ -188,7 +98,9 @@ func (c *cluster) newClient(kind string, n product.Node, port, conns int) (drive
 		return nil, err
 	}
 	o := driver.Options{Address: address, TLS: c.tls, Password: c.password, Conns: conns}
-	if c.spec.Credentials != nil && c.password != "" {
+	if c.login != nil && kind == kindHTTP {
+		o.Password = "" // the requests carry a token instead
+	} else if c.spec.Credentials != nil && c.password != "" {
 		o.User = c.spec.Credentials.User
 	}
 	switch kind {
@@ -239,7 +151,7 @@ func (c *cluster) dial(n product.Node) (*conn, error) {
 	if err != nil {
 		return nil, product.Fatal(err)
 	}
-	return &conn{Client: client, scope: c.scope(n)}, nil
+	return &conn{Client: client, scope: c.scope(n), login: c.logIn}, nil
 }
 
 // dialProcess connects to a node's client process. It first waits until the client processes of all nodes are ready, so

@@ -25,8 +25,6 @@ const (
 	portsMax               = 16
 	listMax                = 32
 	connectionsMax         = 16384
-	stepTimeoutDefault     = 2 * time.Minute
-	stepTimeoutMax         = 10 * time.Minute
 )
 
 var (
@@ -43,17 +41,22 @@ var numberTypes = []ast.NodeType{ast.IntegerType, ast.FloatType}
 
 // compiled holds the parsed templates and conditions of a file. Nil means that the file omits the key.
 type compiled struct {
-	promise, renewal      *template
-	serverVersion, client *command
-	processes, init       []*command
-	files                 []nodeFile
-	env                   map[string]*template
-	form                  []step
-	operations            map[loadgen.OpKind]*operation
-	definite              *expr.Expr
-	leader, ready         *request
-	leads, follows        *expr.Expr
-	ca, cert, key         *template
+	promise, renewal         *template
+	serverVersion, client    *command
+	processes, init          []*command
+	files                    []nodeFile
+	env                      map[string]*template
+	form, afterStart         []step
+	login                    *request
+	expired                  *expr.Expr
+	captures                 []string        // the names that the steps and the login capture
+	used                     map[string]bool // the names in the keys that affect the servers or the client
+	root                     *ast.File
+	operations               map[loadgen.OpKind]*operation
+	definite                 *expr.Expr
+	leader, ready            *request
+	leads, follows, caughtUp *expr.Expr
+	ca, cert, key            *template
 }
 
 type nodeFile struct {
@@ -64,12 +67,13 @@ type nodeFile struct {
 // compiler validates a spec and collects the errors.
 type compiler struct {
 	*File
-	root *ast.File
-	errs []error
+	errs  []error
+	names []string // the names in the expressions that were compiled so far
 }
 
 func (f *File) compile() error {
 	c := &compiler{File: f}
+	c.used = map[string]bool{}
 	c.root, _ = parser.ParseBytes(f.text, 0) // if this fails, errors omit line numbers
 	if c.declarations(); len(c.errs) == 0 {
 		c.node()
@@ -80,23 +84,27 @@ func (f *File) compile() error {
 	return errors.Join(c.errs...)
 }
 
-// at returns "file:line: field" for error messages. For an omitted field, it uses the line of the enclosing section.
-func (c *compiler) at(field string) string {
+// at returns "file:line: field" for error messages.
+func (f *File) at(field string) string { return f.Position(field) + ": " + field }
+
+// Position returns "file:line" of a field, such as "read.value". For an omitted field, it uses the line of the
+// enclosing section.
+func (f *File) Position(field string) string {
 	for path := field; path != ""; path = path[:max(0, strings.LastIndexAny(path, ".["))] {
-		if node := c.find(path); node != nil && node.GetToken() != nil {
-			return position(c.source, node.GetToken().Position.Line) + ": " + field
+		if node := f.find(path); node != nil && node.GetToken() != nil {
+			return position(f.source, node.GetToken().Position.Line)
 		}
 	}
-	return c.source + ": " + field
+	return f.source
 }
 
 // find returns the value of a field, or nil if the file omits it.
-func (c *compiler) find(field string) ast.Node {
+func (f *File) find(field string) ast.Node {
 	query, err := yaml.PathString("$." + field)
-	if err != nil || c.root == nil {
+	if err != nil || f.root == nil {
 		return nil
 	}
-	node, _ := query.FilterFile(c.root)
+	node, _ := query.FilterFile(f.root)
 	return node
 }
 
@@ -128,7 +136,7 @@ func (c *compiler) declarations() {
 	c.check(len(s.Ports) >= 1 && len(s.Ports) <= portsMax, "ports", "%d names, want 1 to %d", len(s.Ports), portsMax)
 	for field, n := range map[string]int{
 		"vars": len(s.Vars), "files": len(s.Files), "init": len(s.Init), "sidecars": len(s.Sidecars), "form": len(s.Form),
-		"env": len(s.Env),
+		"env": len(s.Env), "after_start": len(s.AfterStart),
 	} {
 		c.check(n <= listMax, field, "%d entries, want at most %d", n, listMax)
 	}
@@ -149,6 +157,22 @@ func (c *compiler) declarations() {
 			c.check(slices.Contains(v.oneOf, v.value), "vars."+name, "default %.60q, want one of %.200q", v.value, v.oneOf)
 		}
 	}
+	capture := func(field string, values map[string]string) {
+		for _, name := range slices.Sorted(maps.Keys(values)) {
+			if !slices.Contains(c.captures, name) && declare(field+".capture", name) {
+				c.captures = append(c.captures, name)
+			}
+		}
+	}
+	for i, st := range s.AfterStart {
+		capture(fmt.Sprintf("after_start[%d]", i), st.Capture)
+	}
+	for i, st := range s.Form {
+		capture(fmt.Sprintf("form[%d]", i), st.Capture)
+	}
+	if s.Login != nil {
+		capture("login", s.Login.Capture)
+	}
 }
 
 // node compiles the keys that describe how to run a node.
@@ -156,6 +180,7 @@ func (c *compiler) node() {
 	s := &c.spec
 	c.promise, c.renewal = c.template("promise", s.Promise, forFile), c.template("renewal", s.Renewal, forFile)
 	c.serverVersion = c.command("server_version", s.ServerVersion, forFile)
+	clear(c.used) // these keys only describe the system
 	c.env = map[string]*template{}
 	for _, name := range slices.Sorted(maps.Keys(s.Env)) {
 		if c.check(envName.MatchString(name), "env", "%.60q is not a valid variable name", name) {
@@ -176,13 +201,13 @@ func (c *compiler) node() {
 		return
 	}
 	c.init = c.commands("init", s.Init)
-	c.processes = append([]*command{c.command("start", s.Start, forNode)}, c.commands("sidecars", s.Sidecars)...)
+	c.processes = append([]*command{c.command("start", s.Start, forRequest)}, c.commands("sidecars", s.Sidecars)...)
 }
 
 func (c *compiler) commands(list string, specs []commandSpec) (commands []*command) {
 	for i, s := range specs {
 		if field := fmt.Sprintf("%s[%d]", list, i); c.check(s.given(), field, "the command is empty") {
-			commands = append(commands, c.command(field, s, forNode))
+			commands = append(commands, c.command(field, s, forRequest))
 		}
 	}
 	return commands
@@ -237,6 +262,7 @@ func (c *compiler) operation(kind loadgen.OpKind, field string, s requestSpec, t
 		r := c.request(field, t.Request, forNode|names)
 		r.when = c.condition(field+".if", t.If, forNode)
 		same(field, r)
+		op.request.needsLogin = op.request.needsLogin || r.needsLogin
 		op.then, op.rawKey = append(op.then, r), op.rawKey || r.unfiltered("key")
 	}
 	return op
@@ -245,27 +271,43 @@ func (c *compiler) operation(kind loadgen.OpKind, field string, s requestSpec, t
 // roles compiles the keys that describe how to form a cluster and query the nodes' roles.
 func (c *compiler) roles() {
 	s := &c.spec
-	for i, st := range s.Form {
-		field := fmt.Sprintf("form[%d]", i)
-		r := c.request(field, st.Request, forNode)
-		r.when = c.condition(field+".if", st.If, forNode)
-		c.check(slices.Contains([]string{"", "first", "others", "each"}, st.For), field+".for",
-			"%.60q, want first, others or each", st.For)
-		c.check(st.To == "" || st.To == "first" && r.kind != kindRun, field+".to",
-			"%.60q, want first, with http, resp or message", st.To)
-		timeout, err := time.ParseDuration(cmp.Or(st.Timeout, stepTimeoutDefault.String()))
-		c.check(err == nil && timeout > 0 && timeout <= stepTimeoutMax, field+".timeout",
-			"%.60q, want a duration above 0 and up to %v", st.Timeout, stepTimeoutMax)
-		c.form = append(c.form, step{request: r, nodes: st.For, toFirst: st.To != "", timeout: timeout})
-	}
+	c.afterStart, c.form = c.steps("after_start", s.AfterStart, "each"), c.steps("form", s.Form, "first")
 	if s.Leader != nil {
 		c.leader = c.request("leader", s.Leader.Request, forNode)
 		c.leads = c.condition("leader.leads", s.Leader.Leads, forNode|forReply)
 		c.follows = c.condition("leader.follows", s.Leader.Follows, forNode|forReply)
+		c.caughtUp = c.condition("leader.caught_up", s.Leader.CaughtUp, forNode|forReply|forLeader)
 	}
 	if s.Ready != nil {
 		c.ready = c.request("ready", *s.Ready, forNode)
 	}
+}
+
+func (c *compiler) steps(list string, specs []stepSpec, nodes string) (steps []step) {
+	for i, st := range specs {
+		field := fmt.Sprintf("%s[%d]", list, i)
+		r := c.request(field, st.Request, forNode)
+		r.capture = c.capture(field, st.Capture)
+		r.when = c.condition(field+".if", st.If, forRequest)
+		c.check(slices.Contains([]string{"", "first", "others", "each"}, st.For), field+".for",
+			"%.60q, want first, others or each", st.For)
+		c.check(st.To == "" || st.To == "first" && r.kind != kindRun, field+".to",
+			"%.60q, want first, with http, resp or message", st.To)
+		timeout, err := time.ParseDuration(st.Timeout)
+		c.check(st.Timeout == "" || err == nil && timeout > 0, field+".timeout", "%.60q, want a duration above 0", st.Timeout)
+		steps = append(steps, step{request: r, nodes: cmp.Or(st.For, nodes), toFirst: st.To != "", timeout: timeout})
+	}
+	return steps
+}
+
+func (c *compiler) capture(field string, sources map[string]string) map[string]*expr.Expr {
+	values := map[string]*expr.Expr{}
+	for _, name := range slices.Sorted(maps.Keys(sources)) {
+		field := field + ".capture." + name
+		c.check(sources[name] != "", field, "no value, want a part of the reply, such as json.token")
+		values[name] = c.condition(field, sources[name], forNode|forReply)
+	}
+	return values
 }
 
 // access compiles the keys for TLS and credentials.
@@ -277,6 +319,12 @@ func (c *compiler) access() {
 	} else {
 		c.check(c.find("tls") == nil, "tls", "no value, want a mapping; {} trusts the system's certificates")
 	}
+	if s := c.spec.Login; s != nil {
+		c.login = c.request("login", s.Request, forNode)
+		c.login.capture, c.expired = c.capture("login", s.Capture), c.condition("login.expired", s.Expired, forNode|forReply)
+		c.check(len(s.Capture) > 0, "login.capture", "missing, want a name and a value, such as {token: json.token}")
+		c.check(!c.login.needsLogin, "login", "uses a value that it captures itself")
+	}
 	if login := c.spec.Credentials; login != nil {
 		c.check((login.PasswordEnv == "") != (login.PasswordFile == ""), "credentials",
 			"want either password_env or password_file")
@@ -284,7 +332,10 @@ func (c *compiler) access() {
 }
 
 func (c *compiler) request(field string, s requestSpec, names use) *request {
-	r := &request{field: field, message: s.Message, ok: c.condition(field+".ok", s.OK, names|forReply)}
+	names, c.names = names|forRequest, nil
+	r := &request{
+		field: field, position: c.Position(field), message: s.Message, ok: c.condition(field+".ok", s.OK, names|forReply),
+	}
 	kinds := 0
 	for kind, given := range map[string]bool{
 		kindHTTP: s.HTTP != "", kindRESP: s.RESP.given(), kindRun: s.Run.given(), kindMessage: s.Message != "",
@@ -320,6 +371,9 @@ func (c *compiler) request(field string, s requestSpec, names use) *request {
 		r.args = c.command(field+".run", s.Run, names)
 	case kindMessage:
 		c.check(c.spec.Client.given(), field+".message", "needs a client process")
+	}
+	if login := c.spec.Login; login != nil {
+		r.needsLogin = slices.ContainsFunc(c.names, func(name string) bool { return login.Capture[name] != "" })
 	}
 	return r
 }

@@ -27,6 +27,7 @@ type operation struct {
 type conn struct {
 	driver.Client
 	scope scope
+	login func(context.Context, *request, product.Node) error
 	// unchecked disables the validation of replies, for calibration.
 	unchecked bool
 	see       func(request, reply string) // may be nil
@@ -48,6 +49,9 @@ func (c *conn) Do(ctx context.Context, op *loadgen.Op) error {
 		s.value, s.old = driver.Text(op.Value), driver.Text(op.Old)
 	} else if op.Kind.Writes() {
 		s.value, s.old = string(op.Value), string(op.Old)
+	}
+	if err := c.login(ctx, o.request, s.node); err != nil {
+		return err
 	}
 	x, err := o.request.prepare(s)
 	if err != nil {

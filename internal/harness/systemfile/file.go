@@ -1,6 +1,7 @@
 package systemfile
 
 import (
+	"cmp"
 	"embed"
 	"errors"
 	"fmt"
@@ -175,6 +176,12 @@ func (f *File) Vars() map[string]string {
 	}
 	return vars
 }
+
+// Uses reports whether a variable affects the servers or the client.
+func (f *File) Uses(variable string) bool { return f.used[variable] }
+
+// Nodes returns the size of the cluster, or 0 if the file omits it.
+func (f *File) Nodes() int { return *cmp.Or(f.spec.Nodes, new(int)) }
 
 // Driver returns the name of the file's driver: "http", "resp" or "process".
 func (f *File) Driver() string {

@@ -41,8 +41,10 @@ func (f *File) Product(vars map[string]string) (product.Product, error) {
 		return product.Product{}, err
 	}
 	s := f.sample(all)
+	programs, positions := f.programs(s)
 	p := product.Product{
-		Name: f.Name, Title: cmp.Or(f.spec.Title, f.Name), Programs: f.programs(s), Install: f.spec.Install,
+		Position: func(name string) string { return cmp.Or(positions[name], f.Position(name)) },
+		Name:     f.Name, Title: cmp.Or(f.spec.Title, f.Name), Programs: programs, Install: f.spec.Install,
 		Nodes: f.nodeCount(), Ports: len(f.spec.Ports), LeaderUnknown: f.leader == nil,
 		Version: func(ctx context.Context) (string, error) {
 			version, err := f.findVersion(ctx, s)
@@ -58,7 +60,7 @@ func (f *File) Product(vars map[string]string) (product.Product, error) {
 		if tunable && place.Election > 0 {
 			own[ElectionVar] = strconv.FormatInt(place.Election.Milliseconds(), 10)
 		}
-		return f.place(own, place.Nodes)
+		return f.place(own, place)
 	}
 	if p.Promise, err = f.promise.render(s); err != nil {
 		return product.Product{}, err
@@ -75,11 +77,11 @@ func (f *File) Product(vars map[string]string) (product.Product, error) {
 	return p, nil
 }
 
-// programs returns the programs that the file runs, except for those in a node's directory.
-func (f *File) programs(s scope) (programs []string) {
+// programs returns the programs that the file runs, except for those in a node's directory, and their positions.
+func (f *File) programs(s scope) (programs []string, positions map[string]string) {
 	commands := slices.Concat(f.processes, f.init, []*command{f.client, f.serverVersion})
-	requests := []*request{f.leader, f.ready}
-	for _, step := range f.form {
+	requests := []*request{f.leader, f.ready, f.login}
+	for _, step := range slices.Concat(f.form, f.afterStart) {
 		requests = append(requests, step.request)
 	}
 	for _, r := range requests {
@@ -87,24 +89,27 @@ func (f *File) programs(s scope) (programs []string) {
 			commands = append(commands, r.args)
 		}
 	}
-	var names []string
+	positions = map[string]string{}
+	add := func(name, at string) {
+		if strings.Contains(name, "/") {
+			name = f.path(name)
+		}
+		if positions[name] == "" && !strings.HasPrefix(name, s.node.Dir+"/") {
+			programs, positions[name] = append(programs, name), at[:strings.LastIndex(at, ": ")]
+		}
+	}
 	for _, c := range commands {
 		if c == nil {
 			continue
 		}
 		if words, _ := c.words(s); len(words) > 0 { // Product.New reports any error later
-			names = append(names, words[0].Text)
+			add(words[0].Text, c.at)
 		}
 	}
-	for _, name := range append(names, f.spec.Requires...) {
-		if strings.Contains(name, "/") {
-			name = f.path(name)
-		}
-		if !slices.Contains(programs, name) && !strings.HasPrefix(name, s.node.Dir+"/") {
-			programs = append(programs, name)
-		}
+	for _, name := range f.spec.Requires {
+		add(name, f.at("requires"))
 	}
-	return programs
+	return programs, positions
 }
 
 // findVersion returns the first version number that the file's command prints, or "".
@@ -133,7 +138,8 @@ func (f *File) findVersion(ctx context.Context, s scope) (string, error) {
 
 // place returns a cluster whose nodes raftmark will start. It renders all templates first, so that template errors are
 // reported before any node starts.
-func (f *File) place(vars map[string]string, nodes []product.Node) (product.Cluster, error) {
+func (f *File) place(vars map[string]string, place product.Place) (product.Cluster, error) {
+	nodes := place.Nodes
 	if len(f.processes) == 0 {
 		return nil, fmt.Errorf("%s: start: missing, so the file works only with --targets", f.source)
 	}
@@ -147,16 +153,21 @@ func (f *File) place(vars map[string]string, nodes []product.Node) (product.Clus
 	if c.version, err = f.findVersion(context.Background(), f.sample(vars)); err != nil {
 		return nil, err
 	}
+	c.within = cmp.Or(place.StartWithin, c.within)
+	dry := *c.binding
+	dry.session = nil // nothing has been captured yet
 	for _, n := range nodes {
-		if _, err := c.plan(n); err != nil {
-			return nil, err
+		for _, first := range []bool{true, false} {
+			if _, err := c.plan(scope{binding: &dry, node: n, firstStart: first}); err != nil {
+				return nil, err
+			}
 		}
 	}
 	return c, nil
 }
 
-// Attach returns a Cluster for servers that are already running, without connecting to them. Only its State, Dial and
-// Close methods may be used. A target is HOST:PORT, followed by /PORT for each additional port that the file's requests
+// Attach returns a Cluster for servers that are already running, without connecting to them. Its Commands and Form
+// methods must not be used. A target is HOST:PORT, followed by /PORT for each additional port that the file's requests
 // use. The prefixes https:// and rediss:// enable TLS.
 func (f *File) Attach(vars map[string]string, targets []string) (product.Cluster, []product.Node, error) {
 	all, err := f.resolve(vars)
@@ -211,8 +222,9 @@ func (f *File) parseTarget(id int, target string) (product.Node, error) {
 // newCluster creates a cluster, and loads its password and certificates.
 func (f *File) newCluster(vars map[string]string, nodes []product.Node, secure bool) (c *cluster, err error) {
 	c = &cluster{
-		binding: &binding{File: f, vars: vars, nodes: nodes},
-		clients: map[clientKey]driver.Client{}, initialized: map[int]bool{},
+		binding: &binding{File: f, vars: vars, nodes: nodes, session: &session{loggingIn: make(chan struct{}, 1)}},
+		clients: map[clientKey]driver.Client{}, starts: map[int]int{}, progress: map[int]progress{},
+		within: startWithinDefault,
 	}
 	if login := f.spec.Credentials; login != nil {
 		if c.password, err = f.readPassword(*login); err != nil {

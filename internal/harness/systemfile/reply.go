@@ -107,10 +107,13 @@ func decodeJSON(text string) (tree any, err error) {
 }
 
 func child(parent any, step string) any {
-	if object, ok := parent.(map[string]any); ok {
-		return object[step]
-	}
 	list, _ := parent.([]any)
+	if object, ok := parent.(map[string]any); ok {
+		if value, ok := object[step]; ok || !strings.Contains(step, "=") {
+			return value
+		}
+		list = []any{object} // a selector also tests a single object, so that json.code=500 is not always absent
+	}
 	i, err := strconv.Atoi(step)
 	if key, want, isSelector := strings.Cut(step, "="); isSelector {
 		i, err = slices.IndexFunc(list, func(item any) bool { return format(child(item, key)) == want }), nil

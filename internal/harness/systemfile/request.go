@@ -42,6 +42,9 @@ type request struct {
 	args       *command
 	message    string
 	when, ok   *expr.Expr
+	position   string // file:line
+	capture    map[string]*expr.Expr
+	needsLogin bool // the request uses a value that the login captures
 }
 
 func (r *request) render(s scope) (out driver.Request, err error) {
@@ -85,20 +88,25 @@ type exchange struct {
 	scope
 	request *request
 	sent    driver.Request
+	token   *captured // the captured values when the request was rendered
 }
 
 func (r *request) prepare(s scope) (exchange, error) {
+	token := s.session.current()
 	sent, err := r.render(s)
 	if err != nil {
 		return exchange{}, product.Fatal(product.Refused(err))
 	}
-	return exchange{scope: s, request: r, sent: sent}, nil
+	return exchange{scope: s, request: r, sent: sent, token: token}, nil
 }
 
 func (x *exchange) send(ctx context.Context, to driver.Sender) error {
 	got, err := to.Send(ctx, x.sent)
 	if err == nil {
 		x.reply = &reply{Reply: got, kind: x.request.kind}
+		if x.request.needsLogin && x.token != nil && x.is(x.expired) {
+			x.token.expired.Store(true)
+		}
 	}
 	return err
 }
@@ -168,8 +176,12 @@ func (b *binding) sanitized(see func(request, reply string)) func(request, reply
 // newMasker returns a replacer that masks a password in its common encodings. It is faster than package redact, which
 // matters during an outage, when every operation fails.
 func newMasker(user, password string) *strings.Replacer {
+	return strings.NewReplacer(masks(user, password)...)
+}
+
+// masks returns the arguments of [strings.NewReplacer] for one secret.
+func masks(user, password string) (pairs []string) {
 	inJSON, inGo := format([]string{password}), strconv.Quote(password)
-	var pairs []string
 	for _, secret := range []string{
 		base64.StdEncoding.EncodeToString([]byte(user + ":" + password)),
 		base64.StdEncoding.EncodeToString([]byte(password)), fmt.Sprintf("%x", password),
@@ -177,18 +189,18 @@ func newMasker(user, password string) *strings.Replacer {
 	} {
 		pairs = append(pairs, secret, redact.Mask)
 	}
-	return strings.NewReplacer(pairs...)
+	return pairs
 }
 
 func (b *binding) hide(text string) string {
-	if b.masker == nil {
+	if text = b.session.hide(text); b.masker == nil {
 		return text
 	}
 	return b.masker.Replace(text)
 }
 
 func (b *binding) hideError(err error) error {
-	if err == nil || b.masker == nil {
+	if err == nil || b.masker == nil && b.session.current() == nil {
 		return err
 	}
 	return &maskedError{b.hide(err.Error()), err}

@@ -1,6 +1,7 @@
 package systemfile
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -26,6 +27,9 @@ const (
 	forValue
 	forOld
 	forReply
+	forLeader // the leader's reply
+	forCaptured
+	forRequest = forNode | forCaptured
 )
 
 var (
@@ -41,11 +45,17 @@ func reservedNames() []string {
 		strings.Fields("key value old last if else end each others fail and or not contains matches true false"))
 }
 
-// known returns a function that rejects placeholder names outside the groups in u.
-func (f *File) known(u use) expr.Known {
-	names := slices.Concat(slices.Sorted(maps.Keys(f.spec.Vars)), fileNames)
+// firstStart is not reserved, because a file of an earlier release may have a variable of this name.
+const firstStart = "first_start"
+
+// known returns a function that rejects placeholder names outside the groups in u, and records the others as used.
+func (c *compiler) known(u use) expr.Known {
+	names := slices.Concat(slices.Sorted(maps.Keys(c.spec.Vars)), fileNames)
 	if u&forNode != 0 {
-		names = slices.Concat(names, f.spec.Ports, nodeNames)
+		names = slices.Concat(names, c.spec.Ports, nodeNames, []string{firstStart})
+	}
+	if u&forCaptured != 0 {
+		names = append(names, c.captures...)
 	}
 	for i, group := range [][]string{{"key"}, {"value"}, {"old"}, replyNames} {
 		if u&(forKey<<i) != 0 {
@@ -53,17 +63,23 @@ func (f *File) known(u use) expr.Known {
 		}
 	}
 	return func(name string) error {
+		c.used[name], c.names = true, append(c.names, name)
+		if part, ok := strings.CutPrefix(name, "leader."); ok && u&forLeader != 0 {
+			name = part
+		}
 		prefix, rest, _ := strings.Cut(name, ".")
 		own := name
 		if prefix == "first" || prefix == "last" {
 			own = rest
 		}
 		switch {
-		case own == "password" && f.spec.Credentials == nil:
+		case own == "password" && c.spec.Credentials == nil:
 			return errors.New("the name password needs the key credentials")
 		case slices.Contains(names, name), u&forReply != 0 && rest != "" && slices.Contains(replyPrefixes, prefix),
-			u&forNode != 0 && (slices.Contains(nodeNames, own) || f.port(strings.TrimSuffix(own, ".port")) >= 0):
+			u&forNode != 0 && (slices.Contains(nodeNames, own) || c.port(strings.TrimSuffix(own, ".port")) >= 0):
 			return nil
+		case slices.Contains(c.captures, name):
+			return fmt.Errorf("the captured value %s works only in requests, init, start and sidecars", name)
 		case strings.HasPrefix(name, "{{"):
 			return errors.New("a condition is written without {{ and }}")
 		}
@@ -81,14 +97,16 @@ type binding struct {
 	version  string // the server's version; empty if unknown
 	password string
 	masker   *strings.Replacer // nil without a password
+	session  *session          // nil if there are no servers, as in calibration
 }
 
 // scope provides the placeholder values for one request or command. It implements [expr.Scope].
 type scope struct {
 	*binding
-	node            product.Node
-	key, value, old string
-	reply           *reply
+	node               product.Node
+	key, value, old    string
+	reply, leaderReply *reply
+	firstStart         bool
 }
 
 // sample returns a scope for the first node of a dummy cluster, for rendering templates before a cluster exists.
@@ -101,10 +119,7 @@ func (f *File) sample(vars map[string]string) scope {
 }
 
 func (f *File) nodeCount() int {
-	if f.spec.Nodes == nil {
-		return nodesDefault
-	}
-	return *f.spec.Nodes
+	return cmp.Or(f.Nodes(), nodesDefault)
 }
 
 func nodeName(n product.Node) string { return "n" + strconv.Itoa(n.ID) }
@@ -164,14 +179,23 @@ func (s scope) Lookup(name string) (value string, ok bool, err error) {
 	return value, true, nil
 }
 
-// declared looks up a variable, a port, or a part of the reply.
+// declared looks up a variable, a port, a captured value, or a part of a reply.
 func (s scope) declared(name string) (string, bool, error) {
 	if value, ok := s.vars[name]; ok {
 		return value, true, nil
 	}
 	portName, onlyNumber := strings.CutSuffix(name, ".port")
 	port := s.port(portName)
-	if port < 0 {
+	switch part, ofLeader := strings.CutPrefix(name, "leader."); {
+	case port >= 0:
+	case slices.Contains(s.captures, name):
+		value, ok := s.session.lookup(name)
+		return value, ok, nil
+	case name == firstStart:
+		return strconv.FormatBool(s.firstStart), true, nil
+	case ofLeader:
+		return s.leaderReply.lookup(part)
+	default:
 		return s.reply.lookup(name)
 	}
 	address, err := s.address(s.node, port)

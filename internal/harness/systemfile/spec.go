@@ -3,8 +3,11 @@ package systemfile
 import (
 	"errors"
 	"fmt"
+	"regexp"
+	"strings"
 
 	"github.com/goccy/go-yaml/ast"
+	"github.com/goccy/go-yaml/token"
 
 	"github.com/raftmark/raftmark/internal/textfile"
 )
@@ -28,6 +31,7 @@ type spec struct {
 	Sidecars      []commandSpec       `yaml:"sidecars" doc:"Further processes of a node."`
 	Env           map[string]string   `yaml:"env" doc:"Environment variables of the commands."`
 	User          string              `yaml:"user" doc:"The user that runs the nodes if raftmark runs as root."`
+	AfterStart    []stepSpec          `yaml:"after_start" doc:"Requests that follow every start of a node."`
 	Form          []stepSpec          `yaml:"form" doc:"Requests that form the cluster after its first start."`
 	Client        commandSpec         `yaml:"client" doc:"A client process, instead of write and read."`
 	Write         *writeSpec          `yaml:"write" doc:"The request that writes a key."`
@@ -39,6 +43,7 @@ type spec struct {
 	Connections   *int                `yaml:"connections" doc:"The maximum number of connections per node."`
 	TLS           *tlsSpec            `yaml:"tls" doc:"Enables TLS for HTTP and RESP."`
 	Credentials   *credentialsSpec    `yaml:"credentials" doc:"The login for HTTP and RESP."`
+	Login         *loginSpec          `yaml:"login" doc:"The request that obtains a token for other requests."`
 }
 
 type fileSpec struct {
@@ -68,10 +73,17 @@ type thenSpec struct {
 
 type stepSpec struct {
 	Request `yaml:",inline"`
-	If      string `yaml:"if" doc:"The request is sent only if this condition is true."`
-	For     string `yaml:"for" doc:"The nodes that the step applies to: first (the default), others or each."`
-	To      string `yaml:"to" doc:"With first, the request goes to the first node instead."`
-	Timeout string `yaml:"timeout" doc:"How long to retry. The default is 2m."`
+	If      string            `yaml:"if" doc:"The request is sent only if this condition is true."`
+	For     string            `yaml:"for" doc:"The step's nodes: first (the default in form), others or each."`
+	To      string            `yaml:"to" doc:"With first, the request goes to the first node instead."`
+	Timeout string            `yaml:"timeout" doc:"How long to retry. The default is the time limit of the start."`
+	Capture map[string]string `yaml:"capture" doc:"Parts of the reply that become placeholders, by name."`
+}
+
+type loginSpec struct {
+	Request `yaml:",inline"`
+	Capture map[string]string `yaml:"capture" doc:"Parts of the reply that become placeholders, by name."`
+	Expired string            `yaml:"expired" doc:"True for another request's reply that means: log in again."`
 }
 
 type writeSpec struct {
@@ -93,9 +105,10 @@ type casSpec struct {
 }
 
 type leaderSpec struct {
-	Request `yaml:",inline"`
-	Leads   string `yaml:"leads" doc:"True if the node leads. The default is that the request succeeds."`
-	Follows string `yaml:"follows" doc:"True if a node that does not lead is a working follower."`
+	Request  `yaml:",inline"`
+	Leads    string `yaml:"leads" doc:"True if the node leads. The default is that the request succeeds."`
+	Follows  string `yaml:"follows" doc:"True if a node that does not lead is a working follower."`
+	CaughtUp string `yaml:"caught_up" doc:"True if a follower has caught up. leader.NAME is from the leader's reply."`
 }
 
 type tlsSpec struct {
@@ -123,10 +136,47 @@ func (c commandSpec) given() bool { return c.line != "" || c.list != nil }
 func (c *commandSpec) UnmarshalYAML(node ast.Node) (err error) {
 	if list, ok := node.(*ast.SequenceNode); ok {
 		c.list, err = scalars(list)
-	} else {
-		c.line, err = scalar(node)
+		return err
 	}
-	return err
+	if anchor, ok := node.(*ast.AnchorNode); ok {
+		node = anchor.Value
+	}
+	if c.line, err = scalar(node); err != nil {
+		return err
+	}
+	if block, ok := node.(*ast.LiteralNode); ok {
+		node = block.Value
+	}
+	if source := strings.TrimSpace(node.GetToken().Origin); strings.Contains(source, "\n") {
+		if kind := node.GetToken().Type; kind == token.SingleQuoteType || kind == token.DoubleQuoteType {
+			source = source[1 : len(source)-1]
+		}
+		c.line = withoutComments(c.line, source)
+	}
+	return nil
+}
+
+// comment matches a quoted string, or else a comment, which is then the first or the second group.
+var comment = regexp.MustCompile(`(?m)"[^"]*"|'[^']*'|^[ \t]*(#.*)|[ \t](#[ \t-].*)`)
+
+// withoutComments removes the comments from a command of several lines, which YAML treats as text. It needs the source,
+// because YAML has already joined the lines of the command.
+func withoutComments(command, source string) string {
+	parts := strings.SplitAfter(command, "#")
+	for _, at := range comment.FindAllStringSubmatchIndex(source, -1) {
+		from := max(at[2], at[4])
+		if from < 0 {
+			continue
+		}
+		i, pieces := strings.Count(source[:from], "#"), strings.SplitAfter(source[from:at[1]], "#")
+		if last := i + len(pieces) - 1; last < len(parts) {
+			parts[i] = strings.TrimSuffix(parts[i], "#")
+			clear(parts[i+1 : last])
+			end := strings.TrimRight(pieces[len(pieces)-1], " \t")
+			parts[last] = strings.TrimPrefix(parts[last], end)
+		}
+	}
+	return strings.Join(parts, "")
 }
 
 // variable is a default value, or a mapping with the default and the allowed values.

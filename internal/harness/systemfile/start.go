@@ -26,8 +26,7 @@ type plan struct {
 	processes []product.Command
 }
 
-func (c *cluster) plan(n product.Node) (p plan, err error) {
-	s := c.scope(n)
+func (c *cluster) plan(s scope) (p plan, err error) {
 	if p.env, err = c.environment(s); err != nil {
 		return p, err
 	}
@@ -70,7 +69,11 @@ func (c *cluster) environment(s scope) (env []string, err error) {
 // Commands implements [product.Cluster]. It writes the node's files, and runs the init commands before the first start
 // and after the directory was wiped.
 func (c *cluster) Commands(n product.Node) ([]product.Command, error) {
-	p, err := c.plan(n)
+	s := c.scope(n)
+	c.mu.Lock()
+	s.firstStart = c.starts[n.ID] == 0
+	c.mu.Unlock()
+	p, err := c.plan(s)
 	if err != nil {
 		return nil, err
 	}
@@ -90,24 +93,22 @@ func (c *cluster) Commands(n product.Node) ([]product.Command, error) {
 			return nil, err
 		}
 	}
-	c.mu.Lock()
-	done := c.initialized[n.ID] && len(entries) > 0
-	c.mu.Unlock()
-	for i := 0; !done && i < len(p.init); i++ {
+	for i := 0; (s.firstStart || len(entries) == 0) && i < len(p.init); i++ {
 		r := &request{field: fmt.Sprintf("init[%d]", i), kind: kindRun}
-		x := exchange{scope: c.scope(n), request: r, sent: driver.Request{Args: p.init[i]}}
-		ctx, cancel := context.WithTimeout(context.Background(), stepTimeoutDefault)
+		x := exchange{scope: s, request: r, sent: driver.Request{Args: p.init[i]}}
+		ctx, cancel := context.WithTimeout(context.Background(), c.within)
 		err := x.send(ctx, driver.Command{Dir: n.Dir, Env: p.env, User: owner})
 		if cancel(); err == nil {
 			err = x.check()
 		}
 		if err != nil {
-			return nil, x.failure(err)
+			return nil, fmt.Errorf("%s: %w", c.Position(r.field), x.failure(err))
 		}
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.initialized[n.ID] = true
+	c.starts[n.ID]++
+	delete(c.progress, n.ID)
 	return p.processes, nil
 }
 

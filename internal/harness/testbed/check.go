@@ -1,14 +1,12 @@
 package testbed
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"net"
 	"strings"
-	"sync/atomic"
 	"time"
 
 	"github.com/raftmark/raftmark/internal/await"
@@ -19,7 +17,7 @@ import (
 )
 
 const (
-	// attemptWithin is the timeout for one attempt of an operation in Check.
+	// attemptWithin is the timeout for the first attempt of a write in Check. It doubles after each timeout.
 	attemptWithin = 2 * time.Second
 	// listenWithin is how long the "start" step waits for the nodes to open their ports or exit.
 	listenWithin = 3 * time.Second
@@ -85,28 +83,6 @@ type checker struct {
 	*Cluster
 	client *failover.Target
 	victim uint64
-	last   atomic.Pointer[product.ExchangeError] // the request and the reply of the last successful operation
-}
-
-// dial connects to a node, and records the connection's successful operations in k.last.
-func (k *checker) dial(ctx context.Context, n product.Node) (product.Conn, error) {
-	conn, err := k.servers.Dial(ctx, n)
-	if o, ok := conn.(product.Observable); ok && err == nil {
-		o.Observe(func(request, reply string) { k.last.Store(&product.ExchangeError{Request: request, Reply: reply}) })
-	}
-	return conn, err
-}
-
-// wrongValue returns the error for a read that succeeded with a wrong result.
-func (k *checker) wrongValue(key string, got []byte, but string) error {
-	err := fmt.Errorf("key %s has the value %.80q, but %s", key, got, but)
-	if got == nil {
-		err = fmt.Errorf("the read of key %s found no value, but %s", key, but)
-	}
-	if last := k.last.Load(); last != nil {
-		return &product.ExchangeError{Request: last.Request, Reply: last.Reply, Err: err}
-	}
-	return err
 }
 
 // withLeaderQuery adds the leader query and the reply of each running node to err.
@@ -120,7 +96,7 @@ func (k *checker) withLeaderQuery(ctx context.Context, err error) error {
 		if !n.runs() {
 			continue
 		}
-		ask, cancel := context.WithTimeout(ctx, attemptWithin)
+		ask, cancel := context.WithTimeout(ctx, max(attemptWithin, k.askWithin))
 		request, reply := querier.LeaderQuery(ask, n.at)
 		cancel()
 		requests = append(requests, fmt.Sprintf("node %d: %s", n.at.ID, request))
@@ -173,31 +149,20 @@ func (k *checker) awaitListening(ctx context.Context) error {
 
 func (k *checker) formed(ctx context.Context) (string, error) { return "all nodes serve", k.form(ctx) }
 
-// The keys and the value that Check uses. The value contains only characters that the drivers send unchanged.
+// The key and the value that Check uses. The value contains only characters that the drivers send unchanged.
 const (
 	checkKey   = "raftmark:check"
-	absentKey  = "raftmark:absent"
 	checkValue = "0123456789abcdef-raftmark.check"
 )
 
 func (k *checker) write(ctx context.Context) (string, error) {
-	k.client = failover.New(k.places(), k.dial, k.clock)
-	_, err := k.do(ctx, loadgen.Set, checkKey, []byte(checkValue))
-	return "acknowledged", err
+	k.client = failover.New(k.places(), k.servers.Dial, k.clock)
+	return "acknowledged", product.Locate(k.opts.Product, "write", k.set(ctx, checkKey))
 }
 
 func (k *checker) read(ctx context.Context) (string, error) {
-	got, err := k.do(ctx, loadgen.Get, checkKey, nil)
-	if err != nil {
-		return "", err
-	}
-	if !bytes.Equal(got, []byte(checkValue)) {
-		return "", k.wrongValue(checkKey, got, fmt.Sprintf("%q was written", checkValue))
-	}
-	if got, err = k.do(ctx, loadgen.Get, absentKey, nil); err == nil && got != nil {
-		err = k.wrongValue(absentKey, got, "was never written")
-	}
-	return "the value matches, and an unwritten key is absent", err
+	return "the value matches, and an unwritten key is absent",
+		product.Verify(ctx, k.opts.Product, k.servers, k.places(), true)
 }
 
 func (k *checker) leader(ctx context.Context) (string, error) {
@@ -221,14 +186,14 @@ func (k *checker) leader(ctx context.Context) (string, error) {
 		}
 		return nil
 	})
-	return fmt.Sprintf("node %d", k.victim), err
+	return fmt.Sprintf("node %d", k.victim), product.Locate(k.opts.Product, "leader", err)
 }
 
 func (k *checker) kill(ctx context.Context) (string, error) {
 	if _, _, err := k.Kill(ctx, k.victim); err != nil || len(k.nodes) < 3 {
 		return fmt.Sprintf("killed node %d; a failover needs 3 nodes", k.victim), err
 	}
-	if _, err := k.do(ctx, loadgen.Set, checkKey+":2", []byte(checkValue)); err != nil {
+	if err := k.set(ctx, checkKey+":2"); err != nil {
 		return "", fmt.Errorf("write without node %d: %w", k.victim, err)
 	}
 	if k.opts.Product.LeaderUnknown {
@@ -251,28 +216,32 @@ func (k *checker) restart(ctx context.Context) (string, error) {
 	if err := k.AwaitCaughtUp(ctx); err != nil {
 		return "", err
 	}
-	_, err := k.do(ctx, loadgen.Set, checkKey+":3", []byte(checkValue))
-	return fmt.Sprintf("node %d serves again", k.victim), err
+	return fmt.Sprintf("node %d serves again", k.victim), k.set(ctx, checkKey+":3")
 }
 
-// do repeats an operation until it is acknowledged, and returns its value.
-func (k *checker) do(ctx context.Context, kind loadgen.OpKind, key string, value []byte) ([]byte, error) {
+// set repeats a write until it is acknowledged.
+func (k *checker) set(ctx context.Context, key string) error {
 	var last error
-	for {
-		op := &loadgen.Op{Kind: kind, Key: []byte(key), Value: value, Deadline: k.clock.Now() + attemptWithin}
+	within := attemptWithin
+	return product.Until(ctx, func() error {
+		op := &loadgen.Op{Kind: loadgen.Set, Key: []byte(key), Value: []byte(checkValue), Deadline: k.clock.Now() + within}
 		done := make(chan struct{})
 		k.client.Submit(op, func(*loadgen.Op) { close(done) })
-		if <-done; op.Outcome == loadgen.OK {
-			return op.Value, nil
+		select {
+		case <-done:
+		case <-ctx.Done():
+			return cmp.Or(last, errors.New("the write got no reply"))
 		}
-		if err := k.client.Err(); err != nil {
-			return nil, err
+		if op.Outcome == loadgen.OK {
+			return nil
 		}
-		if last == nil || !errors.Is(op.Err, context.DeadlineExceeded) { // a reply is more informative than a timeout
+		timedOut := errors.Is(op.Err, context.DeadlineExceeded)
+		if timedOut {
+			within *= 2
+		}
+		if last == nil || !timedOut { // a reply is more informative than a timeout
 			last = op.Err
 		}
-		if err := await.Pause(ctx, askEvery); err != nil {
-			return nil, fmt.Errorf("%w: %w", err, last)
-		}
-	}
+		return cmp.Or(k.client.Err(), last)
+	})
 }

@@ -41,7 +41,7 @@ func (f *faulty) Do(_ context.Context, op *loadgen.Op) error {
 }
 
 func checkFaulty(t *testing.T, f *faulty) (steps []Step, err error) {
-	err = Check(t.Context(), Options{Dir: t.TempDir(), StartWithin: time.Minute, Product: product.Product{
+	err = Check(t.Context(), Options{Dir: t.TempDir(), StartWithin: 10 * time.Second, Product: product.Product{
 		Title: "x", Nodes: 1, Ports: 1,
 		Version: func(context.Context) (string, error) { return product.VersionUnknown, nil },
 		New: func(p product.Place) (product.Cluster, error) {
@@ -57,7 +57,7 @@ func checkFaulty(t *testing.T, f *faulty) (steps []Step, err error) {
 func TestCheckShowsTheExchangeOfAWrongRead(t *testing.T) {
 	steps, err := checkFaulty(t, &faulty{})
 	e, ok := errors.AsType[*product.ExchangeError](err)
-	if !ok || e.Request != checkKey || e.Reply != "{}" || steps[0].Detail != "1 node of x" {
+	if !ok || !strings.HasPrefix(e.Request, checkKey) || e.Reply != "{}" || steps[0].Detail != "1 node of x" {
 		t.Errorf("got %v, %+v after %+v", err, e, steps)
 	}
 }

@@ -22,7 +22,7 @@ import (
 )
 
 const (
-	stateWithin = 500 * time.Millisecond
+	stateWithin = 500 * time.Millisecond // the minimum timeout of a state query
 	askEvery    = 100 * time.Millisecond // minimum interval between state queries, which compete with clients for CPU
 	niceness    = 10                     // lower priority than the load generator, as for raftmark's own nodes
 )
@@ -37,6 +37,11 @@ type Cluster struct {
 	lab     *netlab.Lab // set if Options.Hosts is true
 	cuts    *cuts.Cuts
 	found   []system.Found
+
+	stopWithin time.Duration
+	// askWithin is the timeout of a state query. While the cluster is forming, it doubles after each timeout.
+	askWithin time.Duration
+	forming   bool
 
 	changed atomic.Bool // a node was killed, stopped or paused since the last query began
 
@@ -111,7 +116,7 @@ func (c *Cluster) Look(ctx context.Context) []system.Seen {
 
 // ask queries all running nodes concurrently. A node that does not answer has an error instead of a state.
 func (c *Cluster) ask(ctx context.Context) ([]*product.State, []error) {
-	ctx, cancel := context.WithTimeout(ctx, stateWithin)
+	ctx, cancel := context.WithTimeout(ctx, c.askWithin)
 	defer cancel()
 	states, errs := make([]*product.State, len(c.nodes)), make([]error, len(c.nodes))
 	var all sync.WaitGroup
@@ -121,12 +126,15 @@ func (c *Cluster) ask(ctx context.Context) ([]*product.State, []error) {
 		}
 		all.Go(func() {
 			var state product.State
-			if state, errs[i] = c.servers.State(ctx, n.at); errs[i] == nil {
+			if state, errs[i] = c.servers.State(ctx, n.at); errs[i] == nil || errors.Is(errs[i], product.ErrBehind) {
 				states[i] = &state
 			}
 		})
 	}
 	all.Wait()
+	if c.forming && ctx.Err() != nil {
+		c.askWithin *= 2
+	}
 	return states, errs
 }
 
@@ -168,11 +176,12 @@ func (c *Cluster) notServing(seen []system.Seen) error {
 		case c.errs[i] != nil:
 			return n.failure(c.errs[i])
 		default:
-			return n.failure(errors.New("it is neither the only leader nor a follower that is ready"))
+			return n.failure(product.Locate(c.opts.Product, "leader",
+				errors.New("it is neither the only leader nor a follower that is ready")))
 		}
 	}
 	if _, err := system.LeaderOf(seen); err != nil {
-		return c.nodes[0].failure(err)
+		return c.nodes[0].failure(product.Locate(c.opts.Product, "leader", err))
 	}
 	return nil
 }

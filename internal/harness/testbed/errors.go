@@ -37,20 +37,20 @@ func (m *member) failure(err error) error {
 	if product.IsFatal(err) {
 		return fmt.Errorf("node %d: %w", m.at.ID, err)
 	}
-	_, tail := excerpt(m.log)
+	_, tail := m.excerpt()
 	return &NodeError{Node: m.at.ID, Err: err, Log: m.log, Tail: tail}
 }
 
 // exit wraps err with the head and tail of the node's log. The head is included because servers often print a long
 // usage message after the actual error.
 func (m *member) exit(err error) error {
-	head, tail := excerpt(m.log)
+	head, tail := m.excerpt()
 	return &NodeError{Node: m.at.ID, Err: err, Log: m.log, Head: head, Tail: tail}
 }
 
-// excerpt returns the first and the last lines of a file, without overlap, or nothing if it is unreadable.
-func excerpt(path string) (head, tail []string) {
-	file, err := os.Open(path)
+// excerpt returns the first and the last lines of the log, without overlap, or nothing if it is unreadable.
+func (m *member) excerpt() (head, tail []string) {
+	file, err := os.Open(m.log)
 	if err != nil {
 		return nil, nil
 	}
@@ -58,6 +58,9 @@ func excerpt(path string) (head, tail []string) {
 	size, _ := file.Seek(0, io.SeekEnd)
 	lines := func(from int64) []string {
 		text, _ := io.ReadAll(io.NewSectionReader(file, from, tailBytes))
+		if m.hide != nil {
+			text = []byte(m.hide(string(text)))
+		}
 		return strings.FieldsFunc(string(text), func(c rune) bool { return c == '\n' || c == '\r' })
 	}
 	tail = lines(max(0, size-tailBytes))

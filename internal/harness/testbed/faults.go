@@ -68,12 +68,9 @@ func (c *Cluster) CutPower(_ context.Context, id uint64) (commanded, gone time.D
 	return commanded, gone, m.powerOff()
 }
 
-// shutdownMax limits a graceful shutdown if the context has no deadline.
-const shutdownMax = 15 * time.Second
-
 // Stop shuts a node down with SIGTERM.
 func (c *Cluster) Stop(ctx context.Context, id uint64) (commanded, gone time.Duration, err error) {
-	within := shutdownMax
+	within := c.stopWithin
 	if end, ok := ctx.Deadline(); ok {
 		within = time.Until(end)
 	}
@@ -114,12 +111,12 @@ func (c *Cluster) Restart(ctx context.Context, id uint64) error {
 	if err := c.cuts.Heal(id); err != nil { // reconnect the node after a host loss
 		return err
 	}
-	return c.nodes[id-1].start(ctx, c.servers)
+	return c.start(ctx, c.nodes[id-1])
 }
 
 // RestartAll starts all nodes that are down.
 func (c *Cluster) RestartAll(ctx context.Context) error {
-	return c.each(func(m *member) error { return m.start(ctx, c.servers) })
+	return c.each(func(m *member) error { return c.start(ctx, m) })
 }
 
 // Release undoes the faults of an interrupted trial.

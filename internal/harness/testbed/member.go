@@ -19,6 +19,7 @@ type member struct {
 	options  fusedisk.Options // Mount is empty if the node uses no FUSE disk
 	niceness int
 	enter    func(start func() error) error
+	hide     func(string) string // masks secrets in the log; may be nil
 
 	mu   sync.Mutex
 	run  *supervisor.Node // nil if the node is down

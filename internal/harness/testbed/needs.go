@@ -57,7 +57,7 @@ func Installed(p product.Product) error {
 	if p.Install != "" {
 		text += "; to install it: " + p.Install
 	}
-	return errors.New(text)
+	return product.Locate(p, missing[0], errors.New(text))
 }
 
 // Unavailable returns an error that lists which of the given fault kinds this process cannot inject, and why. If a kind

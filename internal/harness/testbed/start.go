@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/raftmark/raftmark/internal/await"
@@ -22,6 +23,7 @@ import (
 
 const (
 	defaultStartWithin = 10 * time.Minute // some servers take minutes on a busy host
+	defaultStopWithin  = 15 * time.Second
 	watchEvery         = 200 * time.Millisecond
 )
 
@@ -43,7 +45,7 @@ type Options struct {
 	// SamePriority runs the nodes at this process's priority. By default they run at a lower priority, so that they do not
 	// delay an open-loop load generator.
 	SamePriority bool
-	// StartWithin limits the time until all nodes serve for the first time. Default 10 minutes.
+	// StartWithin limits each stage of a start, and a graceful shutdown. Default: 10 minutes, and 15 s for a shutdown.
 	StartWithin time.Duration
 }
 
@@ -56,6 +58,11 @@ func Start(ctx context.Context, o Options) (*Cluster, error) {
 	}
 	if err == nil {
 		err = c.guarded(ctx, c.form)
+	}
+	if err == nil && o.Product.Position != nil {
+		err = c.guarded(ctx, func(ctx context.Context) error {
+			return product.Verify(ctx, o.Product, c.servers, c.places(), false)
+		})
 	}
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("start %s: %w", o.Product.Name, err), c.Close())
@@ -78,8 +85,9 @@ func withVersion(name, version string) string {
 }
 
 func newCluster(o Options) *Cluster {
+	stopWithin := cmp.Or(o.StartWithin, defaultStopWithin)
 	o.StartWithin = cmp.Or(o.StartWithin, defaultStartWithin)
-	return &Cluster{opts: o, clock: clock.New(), lab: o.Lab}
+	return &Cluster{opts: o, clock: clock.New(), lab: o.Lab, stopWithin: stopWithin, askWithin: stateWithin}
 }
 
 // launch starts the processes of all nodes for the first time.
@@ -95,15 +103,39 @@ func (c *Cluster) launch(ctx context.Context) (err error) {
 	if err := c.place(); err != nil {
 		return err
 	}
-	if c.servers, err = c.opts.Product.New(product.Place{Nodes: c.places(), Election: c.opts.Election}); err != nil {
+	place := product.Place{Nodes: c.places(), Election: c.opts.Election, StartWithin: c.opts.StartWithin}
+	if c.servers, err = c.opts.Product.New(place); err != nil {
 		return err
 	}
-	for _, n := range c.nodes { // start sequentially, so that an error in the system file is reported only once
-		if err := n.start(ctx, c.servers); err != nil {
+	for _, n := range c.nodes { // in order: a node may need the steps that follow the start of the previous one
+		if s, ok := c.servers.(product.Scripted); ok {
+			n.hide = s.Hide
+		}
+		if err := c.start(ctx, n); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// start starts a node that is down, and runs the steps that follow every start.
+func (c *Cluster) start(ctx context.Context, n *member) error {
+	if n.runs() {
+		return nil
+	}
+	if err := n.start(ctx, c.servers); err != nil {
+		return err
+	}
+	s, ok := c.servers.(product.Scripted)
+	if !ok || s.AfterStart(n.at) == nil {
+		return nil
+	}
+	return c.guarded(ctx, func(ctx context.Context) error {
+		if err := s.AfterStart(n.at)(ctx); err != nil {
+			return n.failure(err)
+		}
+		return nil
+	})
 }
 
 // place creates the directories of the nodes, and finds ports for them.
@@ -148,8 +180,15 @@ func (c *Cluster) form(ctx context.Context) error {
 	if err := c.servers.Form(ctx); err != nil {
 		return fmt.Errorf("form the cluster: %w", err)
 	}
-	if err := c.AwaitCaughtUp(ctx); err != nil {
+	c.forming = true
+	err := c.AwaitCaughtUp(ctx)
+	if c.forming = false; err != nil {
 		return err
+	}
+	if c.askWithin > stateWithin { // keep a longer timeout only if the running servers need it
+		began := time.Now()
+		c.ask(ctx)
+		c.askWithin = max(stateWithin, 4*time.Since(began))
 	}
 	return c.each((*member).age)
 }
@@ -166,6 +205,9 @@ func (c *Cluster) guarded(ctx context.Context, do func(context.Context) error) e
 	}()
 	err := do(ctx)
 	cancel()
+	if p := c.opts.Product; p.Position != nil && errors.Is(err, syscall.ECONNREFUSED) {
+		err = fmt.Errorf("%w; check that start (%s) listens on this port", err, p.Position("start"))
+	}
 	return cmp.Or(<-exited, c.exited(), err)
 }
 
@@ -198,7 +240,7 @@ func (c *Cluster) PIDs() (pids []int, err error) {
 func (c *Cluster) exited() error {
 	for _, n := range c.nodes {
 		if err := n.check(); err != nil {
-			return err
+			return product.Locate(c.opts.Product, "start", err)
 		}
 	}
 	return nil

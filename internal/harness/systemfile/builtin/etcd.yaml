@@ -16,4 +16,9 @@ start: >
 write: {http: POST /v3/kv/put, body: '{"key": "{{key | base64}}", "value": "{{value | base64}}"}'}
 read: {http: POST /v3/kv/range, body: '{"key": "{{key | base64}}"}', value: json.kvs.0.value | unbase64}
 definite: json.message matches "^etcdserver. (no leader|too many requests)$" # a put that exceeds the quota may be applied
-leader: {http: POST /v3/maintenance/status, body: "{}", leads: json.leader == json.header.member_id, follows: json.leader}
+leader:
+  http: POST /v3/maintenance/status
+  body: "{}"
+  leads: json.leader == json.header.member_id
+  follows: json.leader
+  caught_up: json.raftAppliedIndex >= leader.json.raftIndex

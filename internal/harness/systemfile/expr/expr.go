@@ -61,7 +61,10 @@ func truth(value string, ok bool, err error) (bool, error) {
 // tokensMax limits the length of an expression, and therefore the recursion depth of its evaluation.
 const tokensMax = 200
 
-// lex splits text into tokens: words, quoted strings and "|". It stops before "}}", and returns the remaining text.
+// word matches an operator or a name. A selector, as in json.kvs.key=YQ==.value, continues up to the next dot.
+var word = regexp.MustCompile(`^(?:[=!<>]=|[<>]|(?:[^ \t\n|"'}=!<>]|![^ \t\n|"'}=]|=[^ \t\n|"'}=][^ \t\n|"'}.]*)+)`)
+
+// lex splits text into words, operators, quoted strings and "|". It stops before "}}", and returns the remaining text.
 func lex(text string) (tokens []string, rest string, err error) {
 	for {
 		text = strings.TrimLeft(text, " \t\n")
@@ -73,10 +76,8 @@ func lex(text string) (tokens []string, rest string, err error) {
 			if n = strings.IndexByte(text[1:], text[0]) + 2; n == 1 {
 				return nil, "", fmt.Errorf("the string %.40s has no closing quote", strconv.Quote(text))
 			}
-		} else if text[0] != '|' {
-			for n < len(text) && !strings.ContainsRune(" \t\n|\"'}", rune(text[n])) {
-				n++
-			}
+		} else {
+			n = max(1, len(word.FindString(text)))
 		}
 		if tokens, text = append(tokens, text[:n]), text[n:]; len(tokens) > tokensMax {
 			return nil, "", fmt.Errorf("the expression has more than the maximum of %d words", tokensMax)
@@ -121,15 +122,15 @@ func (p *parser) next() (token string) {
 }
 
 // chain parses operands that are joined by "and" or by "or". Evaluation short-circuits.
-func (p *parser) chain(word string, operand func() (evaluator, error)) (evaluator, error) {
+func (p *parser) chain(joint string, operand func() (evaluator, error)) (evaluator, error) {
 	left, err := operand()
-	if err != nil || p.accept(word) == "" {
+	if err != nil || p.accept(joint) == "" {
 		return left, err
 	}
-	right, err := p.chain(word, operand)
+	right, err := p.chain(joint, operand)
 	return func(s Scope) (string, bool, error) {
 		is, err := truth(left(s))
-		if err == nil && is == (word == "and") {
+		if err == nil && is == (joint == "and") {
 			is, err = truth(right(s))
 		}
 		return strconv.FormatBool(is), true, err
@@ -237,6 +238,9 @@ func (p *parser) pipeline() (evaluator, error) {
 	return eval, err
 }
 
+// foreign matches syntax of other languages within a name, which would otherwise be a key that is always absent.
+var foreign = regexp.MustCompile(`&&|\[\d*\]|=[<>~]|^(field|header)\.[^=]*=`)
+
 func (p *parser) operand() (evaluator, error) {
 	token := p.next()
 	switch {
@@ -244,6 +248,8 @@ func (p *parser) operand() (evaluator, error) {
 		return nil, errors.New("a value is missing")
 	case quoted(token):
 		token = token[1 : len(token)-1]
+	case foreign.MatchString(token):
+		return nil, fmt.Errorf("%.60q is not a valid name, want a form such as json.list.0.size >= 1 and field.a == 2", token)
 	case token != "true" && token != "false" && !number.MatchString(token):
 		p.names = append(p.names, token)
 		return func(s Scope) (string, bool, error) { return s.Lookup(token) }, p.known(token)

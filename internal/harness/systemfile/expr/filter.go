@@ -30,6 +30,8 @@ func (p *parser) filter() (filter, error) {
 		return decoder(name, base64.StdEncoding.DecodeString), nil
 	case "unhex":
 		return decoder(name, hex.DecodeString), nil
+	case "trim":
+		return func(value string) (string, bool, error) { return strings.TrimSpace(value), true, nil }, nil
 	case "div":
 		return divide(p.next())
 	case "match":
@@ -42,7 +44,8 @@ func (p *parser) filter() (filter, error) {
 			return found[min(1, len(found)-1)], true, nil
 		}, err
 	default:
-		return nil, fmt.Errorf("unknown filter %.40q, want base64, unbase64, hex, unhex, url, json, div or match", name)
+		return nil, fmt.Errorf("unknown filter %.40q, want base64, unbase64, hex, unhex, url, json, trim, div or match",
+			name)
 	}
 }
 

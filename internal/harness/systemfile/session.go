@@ -1,0 +1,150 @@
+package systemfile
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+
+	"github.com/raftmark/raftmark/internal/harness/product"
+)
+
+const (
+	// secretBytesMin is the length from which a captured value is masked. Masking a value such as "1" would garble errors.
+	secretBytesMin = 4
+	// secretsMax limits the number of masked values, which include the expired ones.
+	secretsMax = 256
+)
+
+// session holds the values that a cluster's requests have captured. They exist only in memory. The nil session has a
+// dummy for every value.
+type session struct {
+	latest    atomic.Pointer[captured]
+	mu        sync.Mutex    // serializes the updates of latest
+	loggingIn chan struct{} // has an element while a login is in progress
+}
+
+// captured is one version of a session's values.
+type captured struct {
+	values   map[string]string
+	secrets  []string // oldest first
+	masker   *strings.Replacer
+	loggedIn bool
+	expired  atomic.Bool // a server has rejected the values of the login
+}
+
+func (s *session) current() *captured {
+	if s == nil {
+		return nil
+	}
+	return s.latest.Load()
+}
+
+func (s *session) lookup(name string) (value string, ok bool) {
+	if now := s.current(); now != nil {
+		value, ok = now.values[name]
+		return value, ok
+	}
+	return "dummy", s == nil
+}
+
+func (s *session) hide(text string) string {
+	if now := s.current(); now != nil {
+		return now.masker.Replace(text)
+	}
+	return text
+}
+
+func (s *session) store(values map[string]string, login bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	old := cmp.Or(s.current(), &captured{})
+	next := &captured{values: map[string]string{}, loggedIn: login || old.valid()}
+	maps.Copy(next.values, old.values)
+	maps.Copy(next.values, values)
+	expired := old.secrets[max(0, len(old.secrets)-secretsMax):]
+	next.secrets = slices.AppendSeq(slices.Clone(expired), maps.Values(next.values))
+	var pairs []string
+	// Longest first, because one value may start with another.
+	for _, secret := range slices.SortedFunc(slices.Values(next.secrets), func(a, b string) int { return len(b) - len(a) }) {
+		if len(secret) >= secretBytesMin {
+			pairs = append(pairs, masks("", secret)...)
+		}
+	}
+	next.masker = strings.NewReplacer(pairs...)
+	s.latest.Store(next)
+}
+
+// valid reports whether the values include those of a login that has not expired.
+func (c *captured) valid() bool { return c != nil && c.loggedIn && !c.expired.Load() }
+
+// logIn sends the login to a node, if request r needs it and there is no valid one. All nodes share one login, so that
+// a failover does not include another.
+func (c *cluster) logIn(ctx context.Context, r *request, n product.Node) error {
+	if !r.needsLogin || c.session == nil || c.session.current().valid() {
+		return nil
+	}
+	select {
+	case c.session.loggingIn <- struct{}{}:
+		defer func() { <-c.session.loggingIn }()
+	case <-ctx.Done():
+		return product.Refused(fmt.Errorf("wait for the login: %w", context.Cause(ctx)))
+	}
+	if c.session.current().valid() {
+		return nil
+	}
+	if err := c.succeeds(ctx, c.login, c.scope(n), n); err != nil {
+		return product.Refused(c.login.locate(err)) // r was not sent
+	}
+	return nil
+}
+
+// capture checks the reply, and stores the values that the request captures. Its errors never quote a reply that may
+// contain such a value.
+func (x *exchange) capture() error {
+	r, values := x.request, map[string]string{}
+	err := x.check()
+	if len(r.capture) == 0 || err != nil && x.reply.Failed {
+		return err
+	}
+	for _, name := range slices.Sorted(maps.Keys(r.capture)) {
+		value, ok, _ := r.capture[name].Value(x.scope) // the error may quote the value
+		if values[name] = value; err == nil && (!ok || value == "") {
+			err = product.Fatal(fmt.Errorf("capture %s: the reply has no %s", name, r.capture[name]))
+		}
+	}
+	if err == nil {
+		x.session.store(values, r == x.login)
+		return nil
+	}
+	shown := &reply{kind: x.reply.kind}
+	shown.Status, shown.Body = x.reply.Status, "(not shown, because it may contain secrets)"
+	if tree, _ := decodeJSON(x.reply.Body); tree != nil {
+		shown.Body = format(outline(tree))
+	}
+	if x.reply = shown; product.IsFatal(err) {
+		return fmt.Errorf("%w: %w", err, x.unexpected(""))
+	}
+	return x.unexpected(", want " + r.ok.String())
+}
+
+// outline replaces the values in a JSON tree, and keeps its structure.
+func outline(tree any) any {
+	switch tree := tree.(type) {
+	case map[string]any:
+		for key, value := range tree {
+			tree[key] = outline(value)
+		}
+	case []any:
+		for i, value := range tree {
+			tree[i] = outline(value)
+		}
+	default:
+		return "…"
+	}
+	return tree
+}

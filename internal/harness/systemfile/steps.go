@@ -1,0 +1,74 @@
+package systemfile
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/raftmark/raftmark/internal/harness/product"
+)
+
+// startWithinDefault limits a step or an init command if neither the file nor the caller sets a limit.
+const startWithinDefault = 2 * time.Minute
+
+// step is one entry of "form" or "after_start".
+type step struct {
+	request *request
+	nodes   string
+	toFirst bool
+	timeout time.Duration // 0 for the default
+}
+
+// Form implements [product.Cluster].
+func (c *cluster) Form(ctx context.Context) error {
+	for _, st := range c.form {
+		for _, n := range c.nodes {
+			if err := c.step(ctx, st, n); err != nil {
+				return fmt.Errorf("node %d: %w", n.ID, err)
+			}
+		}
+	}
+	return nil
+}
+
+// AfterStart implements [product.Scripted].
+func (c *cluster) AfterStart(n product.Node) func(context.Context) error {
+	if len(c.afterStart) == 0 {
+		return nil
+	}
+	return func(ctx context.Context) (err error) {
+		for i := 0; err == nil && i < len(c.afterStart); i++ {
+			err = c.step(ctx, c.afterStart[i], n)
+		}
+		return err
+	}
+}
+
+// step retries a request until it succeeds, if it applies to node n. One attempt may take all of the step's time.
+func (c *cluster) step(ctx context.Context, st step, n product.Node) error {
+	if first := n.ID == c.nodes[0].ID; st.nodes == "first" && !first || st.nodes == "others" && first {
+		return nil
+	}
+	s, to := c.scope(n), n
+	c.mu.Lock()
+	s.firstStart = c.starts[n.ID] == 1
+	c.mu.Unlock()
+	if applies, err := st.request.applies(s); !applies {
+		return st.request.locate(err)
+	}
+	if st.toFirst {
+		to = c.nodes[0]
+	}
+	within := cmp.Or(st.timeout, c.within)
+	ctx, cancel := context.WithTimeoutCause(ctx, within, fmt.Errorf("no success within %v", within))
+	defer cancel()
+	var last error
+	return product.Until(ctx, func() error {
+		// Keep the previous error if the step's deadline interrupted this attempt, because it is more informative.
+		if err := c.succeeds(ctx, st.request, s, to); err == nil || last == nil || ctx.Err() == nil {
+			last = st.request.locate(err)
+		}
+		return last
+	})
+}
