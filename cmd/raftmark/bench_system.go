@@ -151,7 +151,7 @@ func (f *benchFlags) onTestbed(s *bench.Scenario, name string, files []*systemfi
 	for _, file := range files {
 		sizes := cmp.Or(strings.Join(on.Axes["nodes"], ","), strconv.Itoa(on.Nodes))
 		if !byFlag && file.Nodes() != 0 && sizes != strconv.Itoa(file.Nodes()) {
-			f.notes = append(f.notes, fmt.Sprintf("%s: runs with nodes=%s, although %s has nodes: %d; set it with -L nodes=%[4]d",
+			f.notes = append(f.notes, fmt.Sprintf("%s: runs with nodes=%s, but %s has nodes: %d; use -L nodes=%[4]d",
 				s.Name, sizes, file.Position("nodes"), file.Nodes()))
 		}
 	}

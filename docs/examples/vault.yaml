@@ -24,7 +24,7 @@ files:
         path = "{{dir}}"
         node_id = "{{node}}"
         performance_multiplier = {{performance_multiplier}}
-        autopilot_reconcile_interval = "1s"
+        autopilot_reconcile_interval = "3s"
       }
 start: vault server -config vault.hcl
 after_start:

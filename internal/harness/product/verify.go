@@ -24,7 +24,7 @@ const (
 // a system file would be reported as lost writes. It writes two new keys, so that it also detects a request that
 // ignores the key. ctx must have a deadline.
 //
-// Unless exact is set, Verify accepts what a benchmark can handle: text after the value, and an error for a missing key.
+// Unless exact is set, Verify accepts text after the value and an error for a missing key, as a benchmark does.
 func Verify(ctx context.Context, p Product, c Cluster, nodes []Node, exact bool) error {
 	id := strings.ToLower(rand.Text()[:12])
 	v := &verifier{Product: p, cluster: c, exact: exact, id: id, within: firstAttempt}

@@ -70,7 +70,8 @@ func (s *session) store(values map[string]string, login bool) {
 	next.secrets = slices.AppendSeq(slices.Clone(expired), maps.Values(next.values))
 	var pairs []string
 	// Longest first, because one value may start with another.
-	for _, secret := range slices.SortedFunc(slices.Values(next.secrets), func(a, b string) int { return len(b) - len(a) }) {
+	longer := func(a, b string) int { return len(b) - len(a) }
+	for _, secret := range slices.SortedFunc(slices.Values(next.secrets), longer) {
 		if len(secret) >= secretBytesMin {
 			pairs = append(pairs, masks("", secret)...)
 		}

@@ -36,7 +36,9 @@ func (f *faulty) LeaderQuery(context.Context, product.Node) (request, reply stri
 
 func (f *faulty) Do(_ context.Context, op *loadgen.Op) error {
 	op.Value = nil
-	f.see(string(op.Key), "{}")
+	if f.see != nil {
+		f.see(string(op.Key), "{}")
+	}
 	return f.err
 }
 
