@@ -7,34 +7,42 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// A lane that breaks alone is no hint that the peer is gone; the last one is.
+// A lane that breaks alone is no hint that the peer is gone; the last one is. That also holds if a burst of events
+// exceeds the inbox's limit.
 func TestOnlyTheLastConnectionIsAHint(t *testing.T) {
-	core, err := raft.New(raft.Config{ID: 1, Voters: []raft.NodeID{1, 2, 3}, DisconnectHints: true}, raft.Boot{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	heartbeat := raft.Message{Kind: raft.MsgHeartbeat, From: 2, To: 1, Term: 1}
-	if err := core.Step(heartbeat); err != nil {
-		t.Fatal(err)
-	}
-	l := &loop{
-		core: core, Replica: &Replica{logger: slog.New(slog.DiscardHandler), observe: func(Event) {}},
-		connections: map[raft.NodeID]int{},
-	}
-	hear := func(hints ...peerHint) {
-		l.work.peers = hints
-		l.observePeers()
-	}
-	up, down := peerHint{id: 2, up: true}, peerHint{id: 2}
-	hear(up, up, up, peerHint{id: 3, up: true})
-	hear(down)
-	hear(peerHint{id: 3})
-	hear(down)
-	if core.Leader() != 2 {
-		t.Fatal("the leader is lost while a connection to it is left")
-	}
-	hear(down)
-	if core.Leader() != raft.None || core.Role() != raft.PreCandidate {
-		t.Errorf("%v that follows %d, when the last connection broke; want a pre-candidate", core.Role(), core.Leader())
+	for _, burst := range []int{0, peerHintsMax - 1, peerHintsMax} {
+		core, err := raft.New(raft.Config{ID: 1, Voters: []raft.NodeID{1, 2, 3}, DisconnectHints: true}, raft.Boot{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := core.Step(raft.Message{Kind: raft.MsgHeartbeat, From: 2, To: 1, Term: 1}); err != nil {
+			t.Fatal(err)
+		}
+		l := &loop{core: core, Replica: &Replica{
+			logger: slog.New(slog.DiscardHandler), observe: func(Event) {}, inbox: newInbox(1, 1),
+		}}
+		hear := func(burst int, hints ...peerHint) {
+			for i := range burst {
+				l.inbox.peerHint(3, i%2 == 0)
+			}
+			for _, h := range hints {
+				l.inbox.peerHint(h.id, h.up)
+			}
+			l.inbox.take(&l.work)
+			l.observePeers()
+		}
+		up, down := peerHint{id: 2, up: true}, peerHint{id: 2}
+		hear(burst, up, up, up, peerHint{id: 3, up: true})
+		hear(0, down)
+		hear(0, peerHint{id: 3})
+		hear(burst, down)
+		if core.Leader() != 2 {
+			t.Fatalf("burst of %d: the leader is lost while a connection to it is left", burst)
+		}
+		hear(burst, down)
+		if core.Leader() != raft.None || core.Role() != raft.PreCandidate {
+			t.Errorf("burst of %d: %v that follows %d, when the last connection broke; want a pre-candidate", burst,
+				core.Role(), core.Leader())
+		}
 	}
 }

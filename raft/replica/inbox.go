@@ -1,6 +1,7 @@
 package replica
 
 import (
+	"slices"
 	"sync"
 
 	"github.com/raftmark/raftmark/internal/node/telemetry"
@@ -18,7 +19,8 @@ type inbox struct {
 	todo          work
 	proposalBytes int
 	messageBytes  int
-	dropped       uint64 // messages dropped at the limit
+	dropped       uint64              // messages dropped at the limit
+	connections   map[raft.NodeID]int // open connections per peer
 }
 
 // work is the input to one iteration of the loop.
@@ -34,6 +36,7 @@ type work struct {
 	installed    []raft.EntryID
 	compactions  []*compaction
 	peers        []peerHint
+	disconnected []raft.NodeID      // peers whose last connection broke, each listed once
 	disk         *Disk              // set by SetDisk
 	commands     []func(*loop)      // run before the next Ready
 	inspect      []func(*raft.Core) // run after the next Ready
@@ -45,7 +48,9 @@ type peerHint struct {
 }
 
 func newInbox(entriesMax, bytesMax int) *inbox {
-	return &inbox{entriesMax: entriesMax, bytesMax: bytesMax, wake: make(chan struct{}, 1)}
+	return &inbox{
+		entriesMax: entriesMax, bytesMax: bytesMax, wake: make(chan struct{}, 1), connections: map[raft.NodeID]int{},
+	}
 }
 
 // take moves all queued work into w, and reuses the old buffers of w for the inbox.
@@ -144,6 +149,27 @@ func (in *inbox) deliver(m raft.Message) {
 	in.ring()
 }
 
+// peerHintsMax limits the connection events that one loop iteration reports.
+const peerHintsMax = 256
+
+// peerHint queues a connection event. It counts the connections here and not in the loop, so that the count includes
+// the events that are dropped at the limit.
+func (in *inbox) peerHint(id raft.NodeID, up bool) {
+	in.post(func(w *work) {
+		if len(w.peers) < peerHintsMax {
+			w.peers = append(w.peers, peerHint{id: id, up: up})
+		}
+		if up {
+			in.connections[id]++
+		} else if in.connections[id]--; in.connections[id] <= 0 {
+			delete(in.connections, id)
+			if !slices.Contains(w.disconnected, id) {
+				w.disconnected = append(w.disconnected, id)
+			}
+		}
+	})
+}
+
 // post queues work that is bounded elsewhere: completions of the loop's own requests, connection events and status
 // queries. It reports whether the inbox is still open.
 func (in *inbox) post(add func(*work)) bool {
@@ -177,6 +203,6 @@ func (w *work) reset() {
 		proposals: emptied(w.proposals), reads: emptied(w.reads), messages: emptied(w.messages),
 		fetched: emptied(w.fetched), chunksRead: emptied(w.chunksRead), chunksStored: emptied(w.chunksStored),
 		installed: w.installed[:0], compactions: emptied(w.compactions), peers: w.peers[:0],
-		commands: emptied(w.commands), inspect: emptied(w.inspect),
+		disconnected: w.disconnected[:0], commands: emptied(w.commands), inspect: emptied(w.inspect),
 	}
 }

@@ -20,8 +20,6 @@ type loop struct {
 	backlogBytes, pendingBytes int // sums of Proposal.size
 	limited                    int // number of backlog proposals that did not fit into the last batch
 
-	connections map[raft.NodeID]int // open connections per peer, from transport hints
-
 	turned     time.Duration // start of the current iteration
 	tracedUpto raft.Index    // last commit index passed to the tracer and the journal
 

@@ -55,15 +55,11 @@ func (l *loop) observePeers() {
 		kind := EventPeerDown
 		if p.up {
 			kind = EventPeerUp
-			l.connections[p.id]++
-		} else if l.connections[p.id] > 0 {
-			l.connections[p.id]--
 		}
 		l.report(Event{Kind: kind, Term: l.core.Term(), Peer: p.id})
-		if l.connections[p.id] == 0 {
-			delete(l.connections, p.id)
-			l.core.Disconnected(p.id)
-		}
+	}
+	for _, id := range l.work.disconnected {
+		l.core.Disconnected(id)
 	}
 }
 

@@ -86,7 +86,7 @@ func Start(o Options) (*Replica, error) {
 	r := newReplica(o)
 	booted, err := r.boot(o.Core)
 	if err == nil {
-		err = r.transport.Start(r.deliver, r.peerHint)
+		err = r.transport.Start(r.deliver, r.inbox.peerHint)
 	}
 	if err != nil {
 		return nil, errors.Join(err, r.closePorts())
@@ -98,7 +98,7 @@ func Start(o Options) (*Replica, error) {
 	l := &loop{
 		Replica: r, core: booted.core, appliedIndex: booted.applied.Index, size: booted.size,
 		proposalHold: hold{max: o.HoldMax}, readHold: hold{max: o.HoldMax},
-		connections: map[raft.NodeID]int{}, catchUps: map[raft.NodeID]*catchUp{},
+		catchUps: map[raft.NodeID]*catchUp{},
 	}
 	l.standBackFor = 2 * time.Duration(o.Core.ElectionTicksMax) * o.TickInterval
 	l.electionMin = time.Duration(o.Core.ElectionTicksMin) * o.TickInterval
@@ -185,17 +185,6 @@ func (r *Replica) Err() error {
 	}
 	return nil
 }
-
-func (r *Replica) peerHint(id raft.NodeID, up bool) {
-	r.inbox.post(func(w *work) {
-		if len(w.peers) < peerHintsMax {
-			w.peers = append(w.peers, peerHint{id: id, up: up})
-		}
-	})
-}
-
-// peerHintsMax limits the connection events queued for one loop iteration. Further events are dropped.
-const peerHintsMax = 256
 
 // clock returns the monotonic time since the replica started, which is also the core's clock.
 func (r *Replica) clock() time.Duration { return time.Since(r.started) }
