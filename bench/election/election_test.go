@@ -1,6 +1,7 @@
 package election
 
 import (
+	"context"
 	"errors"
 	"math"
 	"reflect"
@@ -98,7 +99,7 @@ func TestLogsAreTheWorstThatRaftAllows(t *testing.T) {
 // Only the two servers that have what was committed win, whatever stands.
 func TestOnlyServersWithTheCommittedEntriesWin(t *testing.T) {
 	for seed := range uint64(20) {
-		if _, err := runTrial(paperArm(ms(50, 100)), toy(), seed); err != nil {
+		if _, err := runTrial(t.Context(), paperArm(ms(50, 100)), toy(), seed); err != nil {
 			t.Fatal(err) // ErrUnsafe, when one without them won
 		}
 	}
@@ -112,7 +113,7 @@ func TestCrashIsUniformWithinTheHeartbeat(t *testing.T) {
 	arm.Protocol = product()
 	var phases []float64
 	for n := range trials {
-		x, err := runTrial(arm, toy(), seedOf(1, arm.Name, n))
+		x, err := runTrial(t.Context(), arm, toy(), seedOf(1, arm.Name, n))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -137,7 +138,7 @@ func TestShutdownHandsOver(t *testing.T) {
 	arm := paperArm(ms(150, 300))
 	arm.Protocol, arm.Load, arm.Ending = product(), true, Shutdown
 	for seed := range uint64(10) {
-		x, err := runTrial(arm, toy(), seed)
+		x, err := runTrial(t.Context(), arm, toy(), seed)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -151,7 +152,7 @@ func TestShutdownHandsOver(t *testing.T) {
 func TestTrialWithoutALeaderIsNoTime(t *testing.T) {
 	o := toy()
 	o.TrialMax = 10 * time.Millisecond
-	x, err := runTrial(paperArm(ms(150, 300)), o, 1)
+	x, err := runTrial(t.Context(), paperArm(ms(150, 300)), o, 1)
 	if err != nil || x.Elected() || x.Elect != never {
 		t.Errorf("got %+v, %v; want no leader within 10 ms", x, err)
 	}
@@ -210,22 +211,22 @@ func TestHoursCountWhatIsNotNeeded(t *testing.T) {
 	}
 	arm := paperArm(ms(150, 300))
 	o.Disturbance = quiet
-	if h, err := runHour(arm, o, 1); err != nil || h != (Hour{}) {
+	if h, err := runHour(t.Context(), arm, o, 1); err != nil || h != (Hour{}) {
 		t.Errorf("without trouble: got %+v, %v", h, err)
 	}
 	o.Disturbance.PauseEvery = 5 * time.Second
 	o.Disturbance.PauseMin, o.Disturbance.PauseMax = 600*time.Millisecond, 600*time.Millisecond
-	h, err := runHour(arm, o, 1)
+	h, err := runHour(t.Context(), arm, o, 1)
 	if err != nil || h.Elections == 0 || h.Needless != 0 || h.Without < 150*time.Millisecond {
 		t.Errorf("pauses of 600 ms: got %+v, %v; want elections, none of them needless", h, err)
 	}
 	o.Disturbance = quiet
 	o.Disturbance.LossOneIn, o.Disturbance.LossDelay = 20, 400*time.Millisecond
-	if h, err = runHour(arm, o, 1); err != nil || h.Needless == 0 {
+	if h, err = runHour(t.Context(), arm, o, 1); err != nil || h.Needless == 0 {
 		t.Errorf("lost heartbeats: got %+v, %v; want needless elections", h, err)
 	}
 	arm.Protocol = product()
-	with, err := runHour(arm, o, 1)
+	with, err := runHour(t.Context(), arm, o, 1)
 	if err != nil || with.Needless >= h.Needless {
 		t.Errorf("pre-vote and check-quorum: got %d needless elections, %v; want fewer than %d", with.Needless, err,
 			h.Needless)
@@ -245,5 +246,17 @@ func TestOptionsNameAllFaults(t *testing.T) {
 	}
 	if err := toy().Validate(); err != nil {
 		t.Error(err)
+	}
+}
+
+// An hour, or a trial with short ticks, takes seconds to simulate. A signal must not have to wait for it.
+func TestCancellationStopsASimulationInProgress(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	if _, err := runHour(ctx, paperArm(ms(150, 300)), toy(), 1); !errors.Is(err, context.Canceled) {
+		t.Errorf("hour: got %v, want it canceled", err)
+	}
+	if _, err := runTrial(ctx, paperArm(ms(150, 300)), toy(), 1); !errors.Is(err, context.Canceled) {
+		t.Errorf("trial: got %v, want it canceled", err)
 	}
 }

@@ -1,6 +1,7 @@
 package election
 
 import (
+	"context"
 	"fmt"
 	"math/rand/v2"
 	"time"
@@ -107,5 +108,5 @@ func Failover(m Model, t Timeouts, loss Disturbance, seed uint64) (Trial, error)
 	a := i.arm()
 	a.Load, a.afterCrash = true, &loss
 	o := Options{Tick: i.tick(), RatePerS: 10 / t.Min.Seconds(), TrialMax: 30*time.Second + 20*t.Max}
-	return runTrial(a, o, seed)
+	return runTrial(context.Background(), a, o, seed)
 }

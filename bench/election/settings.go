@@ -22,7 +22,7 @@ func Of(ctx context.Context, o Options, settings ...Timeouts) (*Study, error) {
 		a.Name = a.name()
 		s.Steady = append(s.Steady, a)
 	}
-	if err := work(ctx, o, append(s.hourJobs(), s.trialJobs()...)); err != nil {
+	if err := work(ctx, o, append(s.hourJobs(ctx), s.trialJobs(ctx)...)); err != nil {
 		return nil, err
 	}
 	return s, nil

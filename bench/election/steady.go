@@ -1,6 +1,8 @@
 package election
 
 import (
+	"cmp"
+	"context"
 	"fmt"
 	"time"
 
@@ -31,7 +33,7 @@ type watcher struct {
 }
 
 // runHour simulates a cluster for one hour with pauses and message loss, but no crashes.
-func runHour(a Arm, o Options, seed uint64) (Hour, error) {
+func runHour(ctx context.Context, a Arm, o Options, seed uint64) (Hour, error) {
 	c, err := newCluster(a, o.SteadyTick, seed)
 	if err != nil {
 		return Hour{}, err
@@ -48,6 +50,7 @@ func runHour(a Arm, o Options, seed uint64) (Hour, error) {
 	}
 	for c.err == nil && c.next() <= o.HourLength {
 		c.advance()
+		c.err = cmp.Or(c.err, ctx.Err())
 	}
 	if c.err != nil {
 		return Hour{}, fmt.Errorf("%s: %w", a.Name, c.err)

@@ -37,7 +37,7 @@ func Run(ctx context.Context, o Options) (*Study, error) {
 		return nil, fmt.Errorf("options of the election study: %w", err)
 	}
 	s := &Study{Options: o, Arms: o.arms(), Steady: o.steadyArms()}
-	jobs := append(s.hourJobs(), s.trialJobs()...) // longest jobs first
+	jobs := append(s.hourJobs(ctx), s.trialJobs(ctx)...) // longest jobs first
 	if err := work(ctx, o, jobs); err != nil {
 		return nil, err
 	}
@@ -52,7 +52,7 @@ func (o Options) TrialsOf(a Arm) int {
 	return o.Trials
 }
 
-func (s *Study) trialJobs() []job {
+func (s *Study) trialJobs(ctx context.Context) []job {
 	var jobs []job
 	s.Trials = make([][]Trial, len(s.Arms))
 	for i, a := range s.Arms {
@@ -63,7 +63,7 @@ func (s *Study) trialJobs() []job {
 		}
 		for n := range s.Trials[i] {
 			jobs = append(jobs, job{cost: cost, run: func() (err error) {
-				s.Trials[i][n], err = runTrial(a, s.Options, seedOf(s.Options.Seed, "trial of "+a.Name, n))
+				s.Trials[i][n], err = runTrial(ctx, a, s.Options, seedOf(s.Options.Seed, "trial of "+a.Name, n))
 				return err
 			}})
 		}
@@ -71,14 +71,14 @@ func (s *Study) trialJobs() []job {
 	return jobs
 }
 
-func (s *Study) hourJobs() []job {
+func (s *Study) hourJobs(ctx context.Context) []job {
 	var jobs []job
 	s.Hours = make([][]Hour, len(s.Steady))
 	for i, a := range s.Steady {
 		s.Hours[i] = make([]Hour, s.Options.Hours)
 		for n := range s.Hours[i] {
 			jobs = append(jobs, job{cost: hourCost, run: func() (err error) {
-				s.Hours[i][n], err = runHour(a, s.Options, seedOf(s.Options.Seed, "hour of "+a.Name, n))
+				s.Hours[i][n], err = runHour(ctx, a, s.Options, seedOf(s.Options.Seed, "hour of "+a.Name, n))
 				return err
 			}})
 		}

@@ -1,6 +1,8 @@
 package election
 
 import (
+	"cmp"
+	"context"
 	"fmt"
 	"math/rand/v2"
 	"time"
@@ -42,7 +44,7 @@ type trial struct {
 }
 
 // runTrial crashes one leader and waits for the next one.
-func runTrial(a Arm, o Options, seed uint64) (Trial, error) {
+func runTrial(ctx context.Context, a Arm, o Options, seed uint64) (Trial, error) {
 	c, err := newCluster(a, o.Tick, seed)
 	if err != nil {
 		return Trial{}, err
@@ -59,7 +61,7 @@ func runTrial(a Arm, o Options, seed uint64) (Trial, error) {
 	c.start()
 	t := &trial{cluster: c, arm: a, out: Trial{Detect: never, Elect: never, Commit: never}}
 	t.out.Phase = uniform(chance, 0, a.Timeouts.Heartbeat())
-	return t.out, t.run(o.TrialMax)
+	return t.out, t.run(ctx, o.TrialMax)
 }
 
 // prologue makes the first server the leader without advancing virtual time.
@@ -108,7 +110,7 @@ func (c *cluster) unequalLogs(order []int) {
 
 // run lets the leader send heartbeats, stops it at the offset Phase after its last heartbeat round, and waits for a new
 // leader.
-func (t *trial) run(most time.Duration) error {
+func (t *trial) run(ctx context.Context, most time.Duration) error {
 	first := t.heartbeats
 	t.watch = t.onChange
 	for t.err == nil {
@@ -129,6 +131,7 @@ func (t *trial) run(most time.Duration) error {
 		}
 		t.advance()
 		t.end()
+		t.err = cmp.Or(t.err, ctx.Err())
 	}
 	return fmt.Errorf("%s: %w", t.arm.Name, t.err)
 }
