@@ -6,6 +6,11 @@ import (
 	"slices"
 
 	"gonum.org/v1/plot"
+	"gonum.org/v1/plot/text"
+	"gonum.org/v1/plot/vg"
+	"gonum.org/v1/plot/vg/draw"
+
+	"github.com/raftmark/raftmark/internal/chart/svg"
 )
 
 // Axis describes the scale of a chart. If Max <= Min, the range is computed from the data and the reference lines.
@@ -134,6 +139,34 @@ func newFrame(x, y Axis) *plot.Plot {
 	}
 	p.X.Label.Text = x.Label
 	return p
+}
+
+// drawPlot draws p at a fixed width, and omits the labels of the x axis that would overlap. [svg.Elastic] does the same
+// for a panel that stretches.
+func drawPlot(p *plot.Plot, c draw.Canvas) {
+	data, style := p.DataCanvas(c), &p.X.Tick.Label
+	ticks := slices.DeleteFunc(p.X.Tick.Marker.Ticks(p.X.Min, p.X.Max), plot.Tick.IsMinor)
+	labels := omitting{style.Handler, map[string]bool{}}
+	for i, scale := range svg.MinScales(len(ticks), func(i int) (at, width vg.Length) {
+		return data.X(p.X.Norm(ticks[i].Value)), style.Width(ticks[i].Label)
+	}) {
+		labels.omit[ticks[i].Label] = scale > 1
+	}
+	style.Handler = labels
+	p.Draw(c)
+}
+
+// omitting is a text handler that skips some labels. Removing them from the ticks would move the data area.
+type omitting struct {
+	text.Handler
+	omit map[string]bool
+}
+
+// Draw implements text.Handler.
+func (o omitting) Draw(c vg.Canvas, label string, style text.Style, at vg.Point) {
+	if !o.omit[label] {
+		o.Handler.Draw(c, label, style, at)
+	}
 }
 
 // Bare returns a plot with invisible axes, the given x range, and a y range of 0 to 1.

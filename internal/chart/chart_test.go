@@ -1,11 +1,15 @@
 package chart
 
 import (
+	"fmt"
 	"math"
+	"regexp"
+	"strconv"
 	"strings"
 	"testing"
 
 	"gonum.org/v1/plot/vg/draw"
+	"gonum.org/v1/plot/vg/recorder"
 )
 
 func TestFitCoversTheValuesThatAnAxisCanShow(t *testing.T) {
@@ -99,5 +103,70 @@ func TestLinesDeriveTheirData(t *testing.T) {
 	}
 	if want := "Lines. tcp from 420 µs to 1.61 ms."; f.Alt != want {
 		t.Errorf("got %q, want %q", f.Alt, want)
+	}
+}
+
+// checkApart checks that centred labels, given as positions and texts from left to right, do not touch.
+func checkApart(t *testing.T, where string, at []float64, labels []string) {
+	t.Helper()
+	style := Text(Muted, TextSize, false)
+	for i := 1; i < len(at); i++ {
+		if space := at[i] - at[i-1] - float64(style.Width(labels[i-1])+style.Width(labels[i]))/2; space < 3 {
+			t.Errorf("%s: %q and %q are %.1f px apart", where, labels[i-1], labels[i], space)
+		}
+	}
+}
+
+func TestLabelsOfAHorizontalAxisNeverOverlap(t *testing.T) {
+	number := func(text string) float64 {
+		x, _ := strconv.ParseFloat(text, 64)
+		return x
+	}
+	margins := regexp.MustCompile(`--l:([\d.]+)px;--r:([\d.]+)px`)
+	stretched := regexp.MustCompile(`<text x="([\d.]+)%"[^>]* class="m(?: o(\d+))? [^>]*>([^<]+)<`)
+	for name, x := range map[string]Axis{
+		"rates":     {Unit: Count, Max: 160_000},
+		"log":       {Unit: Microseconds, Log: true, Min: 100, Max: 10_000},
+		"many":      {Unit: Count, Max: 400_000, Count: 40},
+		"with unit": {Unit: Milliseconds, Max: 8000, Suffix: " ms after the fault"},
+	} {
+		rows := Rows{X: x, Lane: 10, Panels: []RowPanel{{Rows: []Row{{Label: "pipelining"}}}}}
+		page := NewData("").Figure("", "", rows.Draw).HTML()
+		m := margins.FindStringSubmatch(page)
+		for width := 200.0; width <= 1080; width += 10 {
+			var at []float64
+			var labels []string
+			for _, l := range stretched.FindAllStringSubmatch(page, -1) {
+				if width >= number(l[2]) {
+					at, labels = append(at, number(l[1])/100*(width-number(m[1])-number(m[2]))), append(labels, l[3])
+				}
+			}
+			checkApart(t, fmt.Sprintf("%s at %g px", name, width), at, labels)
+			if len(labels) == 0 || width == 1080 && len(labels) < 7 {
+				t.Errorf("%s at %g px: got only the labels %q", name, width, labels)
+			}
+		}
+		for rows.Columns = 1; rows.Columns <= 3; rows.Columns++ {
+			var c recorder.Canvas
+			s := NewSheet()
+			rows.Draw(s)
+			s.draw(draw.NewCanvas(&c, s.Width, s.height))
+			var at []float64
+			var labels []string
+			for _, action := range c.Actions {
+				if l, ok := action.(*recorder.FillString); ok && strings.ContainsAny(l.String, "0123456789") {
+					middle := l.Point.X + Text(Muted, TextSize, false).Width(l.String)/2
+					at, labels = append(at, float64(middle)), append(labels, l.String)
+				}
+			}
+			checkApart(t, fmt.Sprintf("%s in %d columns", name, rows.Columns), at, labels)
+			if len(labels) < 2 {
+				t.Errorf("%s in %d columns: got only the labels %q", name, rows.Columns, labels)
+			}
+			rows.Panels = append(rows.Panels, RowPanel{})
+		}
+	}
+	if _, _, rules := StyleSheet(); !strings.Contains(rules, "@container(width<450px){.o450{display:none}}") {
+		t.Errorf("the style sheet does not hide labels:\n%s", rules)
 	}
 }

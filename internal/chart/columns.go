@@ -49,7 +49,7 @@ func (s *Sheet) columns(titles []string, plots []*plot.Plot, count int, height v
 			box.Min.X += at + left - data.Min.X
 			box.Max.X -= right - (at + width - data.Max.X)
 			box.Min.Y += c.Min.Y + bottom - data.Min.Y
-			p.Draw(box)
+			drawPlot(p, box)
 			c.FillText(style, vg.Point{X: at + left, Y: c.Max.Y}, titles[i])
 			axisLabel(&c, labels[i], at+left, at+width-right, foot)
 		}
@@ -92,7 +92,7 @@ func (s *Sheet) sharedNames(titles []string, unnamed, named []*plot.Plot, height
 			data := p.DataCanvas(box)
 			box.Min.X -= data.Min.X - from
 			box.Max.X += from + width - data.Max.X
-			p.Draw(box)
+			drawPlot(p, box)
 			c.FillText(style, vg.Point{X: from, Y: c.Max.Y}, titles[i])
 		}
 	}, html: func() string { return s.beside(titles, named, height) }})

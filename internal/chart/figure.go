@@ -181,7 +181,7 @@ func StyleSheet() (light, dark, rules string) {
 		fmt.Fprintf(&d, "--fig-%s:#%06X;", t.Name(), palette[t].dark)
 		fmt.Fprintf(&r, ".f-%[1]s{fill:var(--fig-%[1]s)}.s-%[1]s{stroke:var(--fig-%[1]s)}\n", t.Name())
 	}
-	return l.String(), d.String(), r.String()
+	return l.String(), d.String(), r.String() + svg.HidingRules()
 }
 
 // Write creates dir and writes each chart into it as SVG and CSV, and also as PNG if the pixels argument is true. It

@@ -224,7 +224,7 @@ func (s *Sheet) draw(c draw.Canvas) {
 			data := p.DataCanvas(strip)
 			strip.Min.X += max(0, left-data.Min.X)
 			strip.Max.X -= max(0, data.Max.X-right)
-			p.Draw(strip)
+			drawPlot(p, strip)
 		}
 	}
 }

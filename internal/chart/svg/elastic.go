@@ -1,6 +1,7 @@
 package svg
 
 import (
+	"cmp"
 	"fmt"
 	"html"
 	"math"
@@ -64,7 +65,7 @@ type alignment struct {
 	how draw.XAlignment
 }
 
-// elasticWord is a text element. narrow is the CSS class that hides it on a narrow screen, if any.
+// elasticWord is a text element. narrow is the CSS class that hides it in a narrow container, if any.
 type elasticWord struct {
 	font   font.Font
 	at     alignment
@@ -239,28 +240,20 @@ func (w Words) Draw(c vg.Canvas, txt string, style text.Style, pt vg.Point) {
 	w.Handler.Draw(c, txt, style, pt)
 }
 
-// phone is the width of a panel, including its axes, on the narrowest supported screen.
-const phone = vg.Length(358)
-
-// thin hides every second centred label on narrow screens, and repeats until the remaining labels fit.
+// thin sets the class of each centred label that would overlap a neighbour in a narrow container.
 func (e *Elastic) thin() {
-	lines := map[int][]int{}
-	for i, w := range e.words {
-		if w.at.how == draw.XCenter {
-			lines[tenths(w.y)] = append(lines[tenths(w.y)], i)
+	lines := map[int][]*elasticWord{}
+	for i := range e.words {
+		if w := &e.words[i]; w.at.how == draw.XCenter {
+			lines[tenths(w.y)] = append(lines[tenths(w.y)], w)
 		}
 	}
-	most := phone - e.Left - (e.width - e.Right)
+	data := e.Right - e.Left
 	for _, line := range lines {
-		room := vg.Length(0)
-		for _, i := range line {
-			room += e.words[i].width + 10
-		}
-		for step := 1; room > most && step < len(line); step *= 2 {
-			for at := step; at < len(line); at += 2 * step {
-				e.words[line[at]].narrow = " o"
-			}
-			room /= 2
+		slices.SortStableFunc(line, func(a, b *elasticWord) int { return cmp.Compare(a.at.at, b.at.at) })
+		scales := MinScales(len(line), func(i int) (at, width vg.Length) { return line[i].at.at, line[i].width })
+		for i, scale := range scales {
+			line[i].narrow = hiddenBelow(e.width - data + data*scale)
 		}
 	}
 }
