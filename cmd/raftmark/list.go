@@ -19,6 +19,7 @@ import (
 	"github.com/raftmark/raftmark/internal/commands/spacetime"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/harness/scenariodoc"
+	"github.com/raftmark/raftmark/internal/metric"
 )
 
 const (
@@ -42,7 +43,7 @@ func newListCommand() *cobra.Command {
 		Long: `List the main built-in scenarios, grouped by the question that they answer. --all lists every scenario.
 
 With a topic, describe it in full: scenarios, faults, networks, systems, transports, storages, axes, keys,
-scripts, or all.
+metrics, scripts, or all.
 
 "list scenarios NAME" prints the YAML file of a built-in scenario, as a starting point for your own.
 "list scripts NAME" prints a built-in protocol script, which raftmark trace draws.`,
@@ -173,8 +174,22 @@ func listTopics() ([]topic, error) {
 		}},
 		{"axes", "axes (raftmark bench -L AXIS=V1,V2)", entryRows(scenariodoc.Axes())},
 		{"keys", "keys of a scenario file (a.b is the key b in the section a)", entryRows(scenariodoc.Keys())},
+		{"metrics", "metrics (bench --threshold, compare --max-regression)", metricRows()},
 		{listScripts, "protocol scripts (raftmark trace NAME)", scripts},
 	}, nil
+}
+
+// metricRows returns the metrics of stored results.
+func metricRows() (rows [][]string) {
+	for _, m := range metric.All() {
+		if m.Secondary {
+			m.Label += " (secondary: a limit covers it only by name)"
+		}
+		if m.Gated() {
+			rows = append(rows, []string{m.Name, m.Label})
+		}
+	}
+	return rows
 }
 
 // entryRows formats each entry as a heading with the unit and the default, followed by the indented meaning.

@@ -106,7 +106,8 @@ func TestEveryMetricWorksEverywhere(t *testing.T) {
 				checkAB(t, m)
 			}
 			quoted := "`" + m.Name + "`"
-			if m.AB != nil && !strings.Contains(abDocs, quoted) || m.Gated() && !strings.Contains(storedDocs, quoted) {
+			primary := m.Gated() && !m.Secondary // raftmark list metrics documents the secondary ones
+			if m.AB != nil && !strings.Contains(abDocs, quoted) || primary && !strings.Contains(storedDocs, quoted) {
 				t.Error("gate-ci.md does not list it")
 			}
 			if !m.Gated() {
