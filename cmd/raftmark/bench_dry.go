@@ -78,13 +78,13 @@ func printHosts(cmd *cobra.Command, found *bench.HostsFound) {
 	fmt.Fprintln(table)
 	for i, h := range nodes {
 		fmt.Fprintf(table, "%d\t%s\t%d\t%s\t%s\t%s\t%s", h.Node, h.Name, h.Environment.CPUs, h.Environment.Kernel,
-			microseconds(h.FsyncUs.P50), microseconds(&h.ClockBoundUs), microseconds(h.RoundTripUs.P50))
+			show.P50(h.FsyncUs).Text, show.Duration(h.ClockBoundUs), show.P50(h.RoundTripUs).Text)
 		for to, trip := range found.Trips[i] {
 			if to == i {
 				fmt.Fprint(table, "\t")
 				continue
 			}
-			fmt.Fprintf(table, "\t%s", trip.Round(time.Microsecond))
+			fmt.Fprintf(table, "\t%s", show.Milliseconds(1e3*trip.Seconds()))
 		}
 		fmt.Fprintln(table)
 	}
@@ -97,11 +97,4 @@ func printHosts(cmd *cobra.Command, found *bench.HostsFound) {
 	for _, warning := range found.Warnings {
 		fmt.Fprintln(cmd.OutOrStdout(), warning)
 	}
-}
-
-func microseconds(us *float64) string {
-	if us == nil {
-		return "-"
-	}
-	return (time.Duration(*us*1000) * time.Nanosecond).Round(time.Microsecond).String()
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/node/backup"
 	"github.com/raftmark/raftmark/internal/statusline"
+	"github.com/raftmark/raftmark/internal/view/show"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/server"
 )
@@ -49,8 +50,8 @@ func takeBackup(cmd *cobra.Command, f *ctlFlags, path string) error {
 	case path == "-" && isTerminal(cmd.OutOrStdout()):
 		return exit.Usage(errors.New("FILE: -, but standard output is a terminal"))
 	}
-	show, endProgress := showBytes(cmd.ErrOrStderr(), "received")
-	d := backup.Download{Admins: admins, Timeout: f.timeout, Progress: show}
+	update, endProgress := showBytes(cmd.ErrOrStderr(), "received")
+	d := backup.Download{Admins: admins, Timeout: f.timeout, Progress: update}
 	var h backup.Header
 	var size int64
 	report := cmd.OutOrStdout()
@@ -68,7 +69,7 @@ func takeBackup(cmd *cobra.Command, f *ctlFlags, path string) error {
 		return failedTransfer(cmd, fmt.Errorf("back up to %s: %w", path, err))
 	}
 	fmt.Fprintf(report, "saved %s up to index %d to %s (%s)\n",
-		sourceText(h.Cluster, server.ClusterID(h.ClusterID), h.Node), h.Index, path, sizeText(size))
+		sourceText(h.Cluster, server.ClusterID(h.ClusterID), h.Node), h.Index, path, show.Bytes(float64(size)))
 	return nil
 }
 
@@ -88,9 +89,9 @@ func failedTransfer(cmd *cobra.Command, err error) error {
 	return exit.OneLine(err)
 }
 
-// showBytes returns two functions: show displays the progress of a transfer at most once per second, and end clears the
-// display. If the byte count decreases, show assumes that a new transfer has started.
-func showBytes(w io.Writer, verb string) (show func(int64), end func()) {
+// showBytes returns two functions: update displays the progress of a transfer at most once per second, and end clears
+// the display. If the byte count decreases, update assumes that a new transfer has started.
+func showBytes(w io.Writer, verb string) (update func(int64), end func()) {
 	line, began, shown, before := statusline.New(w, false), time.Now(), time.Now(), int64(0)
 	return func(bytes int64) {
 		now := time.Now()
@@ -100,19 +101,9 @@ func showBytes(w io.Writer, verb string) (show func(int64), end func()) {
 		if before = bytes; now.Sub(shown) >= time.Second && now.After(began) {
 			shown = now
 			rate := int64(float64(bytes) / now.Sub(began).Seconds())
-			line.Show(fmt.Sprintf("%s %s, %s per second", verb, sizeText(bytes), sizeText(rate)))
+			line.Show(fmt.Sprintf("%s %s, %s per second", verb, show.Bytes(float64(bytes)), show.Bytes(float64(rate))))
 		}
 	}, line.Clear
-}
-
-func sizeText(bytes int64) string {
-	switch {
-	case bytes < 1<<10:
-		return fmt.Sprintf("%d B", bytes)
-	case bytes < 1<<20:
-		return fmt.Sprintf("%.1f KiB", float64(bytes)/(1<<10))
-	}
-	return fmt.Sprintf("%.1f MiB", float64(bytes)/(1<<20))
 }
 
 func sourceText(name string, id server.ClusterID, node raft.NodeID) string {

@@ -11,6 +11,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/raftmark/raftmark/internal/chart/svg"
+	"github.com/raftmark/raftmark/internal/view/show"
 )
 
 // Axis describes the scale of a chart. If Max <= Min, the range is computed from the data and the reference lines.
@@ -111,7 +112,7 @@ func (a Axis) ticks(low, high float64) (ticks []plot.Tick) {
 	case a.Unit == Milliseconds || a.Unit == Plain:
 		ticks = LinearTicks(a.count(), Decimal)(low, high)
 	case a.Unit == Microseconds: // three digits may not distinguish the ticks of a narrow range
-		ticks = LinearTicks(a.count(), func(x, _ float64) string { return Duration(x) })(low, high)
+		ticks = LinearTicks(a.count(), func(x, _ float64) string { return show.DurationWith(x, Number) })(low, high)
 	default:
 		ticks = LinearTicks(a.count(), func(x, _ float64) string { return Format(a.Unit, x) })(low, high)
 	}

@@ -44,7 +44,7 @@ func TestTickLabels(t *testing.T) {
 		"500 µs,1 ms,2 ms":        {Unit: Milliseconds, Log: true, Min: .5, Max: 2},
 		"0.1,1,10,100,1000":       {Unit: Plain, Log: true, Min: .1, Max: 1000},
 		"0,50,100 ms":             {Unit: Milliseconds, Max: 100, Count: 2, Suffix: " ms"},
-		"0 %,50 %,100 %":          {Unit: Share, Max: 1, Count: 2},
+		"0%,50%,100%":             {Unit: Share, Max: 1, Count: 2},
 		"100 ms,10 s":             {Min: wide.Min, Max: wide.Max, Ticks: sparse(wide)},
 	} {
 		var labels []string

@@ -9,7 +9,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/raftmark/raftmark/internal/chart/svg"
-	"github.com/raftmark/raftmark/internal/readable"
+	"github.com/raftmark/raftmark/internal/view/show"
 )
 
 // Rows draws dots, intervals and bars in labelled rows, along one numeric axis. The legend lists the labelled items.
@@ -209,7 +209,7 @@ func (r Rows) plot(panel RowPanel, x Axis, count int) (*plot.Plot, vg.Length) {
 // names returns the y axis ticks that label a row.
 func (r Rows) names(row Row, at float64) []plot.Tick {
 	const half = float64(TextSize) * .62
-	switch name := readable.Arm(row.Label); {
+	switch name := show.Arm(row.Label); {
 	case r.Above:
 		return nil
 	case row.Note != "" && !r.Small:
@@ -223,7 +223,7 @@ func (r Rows) names(row Row, at float64) []plot.Tick {
 func (r Rows) texts(row Row, at float64) Mark {
 	return func(c *draw.Canvas, _, y func(float64) vg.Length) {
 		if r.Above {
-			write(c, centred(Ink, TextSize, false, draw.XLeft), vg.Point{X: c.Min.X + 2, Y: y(at)}, readable.Arm(row.Label))
+			write(c, centred(Ink, TextSize, false, draw.XLeft), vg.Point{X: c.Min.X + 2, Y: y(at)}, show.Arm(row.Label))
 		}
 		write(c, centred(Ink, TextSize-1, true, draw.XRight), vg.Point{X: c.Max.X, Y: y(at)}, row.Value)
 	}

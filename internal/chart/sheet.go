@@ -11,7 +11,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/raftmark/raftmark/internal/chart/svg"
-	"github.com/raftmark/raftmark/internal/readable"
+	"github.com/raftmark/raftmark/internal/view/show"
 )
 
 // The default width of a sheet, and the margin on each of its sides.
@@ -62,7 +62,7 @@ func (s *Sheet) Label(label string) { s.Text("unit", label, Text(Muted, TextSize
 
 // Heading adds a panel's name in the given colour.
 func (s *Sheet) Heading(name string, t Tint) {
-	s.Text("series", readable.Arm(name), Text(t, TextSize, true), 2)
+	s.Text("series", show.Arm(name), Text(t, TextSize, true), 2)
 }
 
 // Text adds a paragraph with the given CSS class, followed by vertical space. Empty text adds nothing.
@@ -70,7 +70,7 @@ func (s *Sheet) Text(class, words string, style draw.TextStyle, after vg.Length)
 	if words == "" {
 		return
 	}
-	words = readable.Words(words)
+	words = show.Words(words)
 	lines := Wrap(words, style, s.Width-2*Margin)
 	lineHeight := style.Font.Size * 1.3
 	s.add(row{height: lineHeight*vg.Length(len(lines)) + after, draw: func(c draw.Canvas) {
@@ -113,7 +113,7 @@ func (s *Sheet) Key(styles ...Style) {
 	x, line := vg.Length(0), 0
 	for i := range entries {
 		e := &entries[i]
-		e.Label = readable.Arm(e.Label)
+		e.Label = show.Arm(e.Label)
 		width := keyMark + 6 + style.Width(e.Label) + 16
 		if x > 0 && x+width-16 > s.Width-2*Margin {
 			x, line = 0, line+1

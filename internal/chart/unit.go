@@ -4,6 +4,8 @@ import (
 	"math"
 	"strconv"
 	"strings"
+
+	"github.com/raftmark/raftmark/internal/view/show"
 )
 
 // Unit selects the number format of an axis.
@@ -22,42 +24,21 @@ const (
 
 // Format formats a number in its unit, with three significant digits.
 func Format(u Unit, x float64) string {
-	switch x = Round3(x); u {
+	switch u {
 	case Microseconds:
-		return Duration(x)
+		return show.ShortDuration(x)
 	case Milliseconds:
-		return Duration(Round3(1e3 * x))
+		return show.ShortDuration(1e3 * x)
 	case Bytes:
-		return scaled(x, 1<<10, " B", " KiB", " MiB")
+		return show.Bytes(x)
 	case BytesPerSecond:
-		return scaled(x, 1e3, " B/s", " kB/s", " MB/s", " GB/s")
+		return show.ShortBandwidth(x)
 	case Share:
-		return strconv.Itoa(int(math.Round(x*100))) + " %"
+		return show.Percent(x)
 	case Plain:
-		return Number(x)
+		return Number(Round3(x))
 	default:
-		return scaled(x, 1e3, "", "k", "M")
-	}
-}
-
-// scaled formats x in the largest unit that does not exceed it. Each unit is base times the previous one.
-func scaled(x, base float64, units ...string) string {
-	size := 1.0
-	for len(units) > 1 && x >= size*base {
-		size, units = size*base, units[1:]
-	}
-	return strconv.FormatFloat(x/size, 'g', 3, 64) + units[0]
-}
-
-// Duration formats a rounded duration: 200 µs, 5 ms, 1 s.
-func Duration(us float64) string {
-	switch {
-	case us >= 1e6:
-		return strconv.FormatFloat(us/1e6, 'g', -1, 64) + " s"
-	case us >= 1e3:
-		return strconv.FormatFloat(us/1e3, 'g', -1, 64) + " ms"
-	default:
-		return strconv.FormatFloat(us, 'g', 3, 64) + " µs"
+		return show.ShortCount(x)
 	}
 }
 

@@ -175,7 +175,7 @@ var laws = []law{
 		Name: "helpers", In: []string{"internal/..."},
 		NotIn: []string{
 			"internal/node/...", "internal/analysis/...", "internal/harness/...", "internal/commands/...",
-			"internal/view/...", "internal/testkit/...",
+			"internal/view/...", "internal/chart/...", "internal/testkit/...",
 		},
 		Deny: append([]string{"./internal/node/...", "./internal/analysis/...", "./server/..."}, instrument...),
 		Why:  "packages directly below internal are general helpers and tables, which every layer may import",
@@ -191,10 +191,14 @@ var laws = []law{
 		Why: "analysis reads stored results; it neither measures nor renders",
 	},
 	{
-		Name: "layers", In: []string{"internal/view/..."},
-		Deny:   append([]string{"./internal/node/...", "./server/..."}, instrument...),
-		Except: []string{"./bench/result", "./reports/stat", "./reports/table"},
-		Why:    "internal/view formats values and tables; it knows no page, chart or command",
+		Name: "layers", In: []string{"internal/view/...", "internal/chart/..."},
+		Deny:   append([]string{"./internal/node/...", "./internal/analysis/...", "./server/..."}, instrument...),
+		Except: []string{"./bench/result", "./internal/view/..."}, Tests: true,
+		Why: "formats, tables and charts are below reports: they know no page or command",
+	},
+	{
+		Name: "layers", In: []string{"internal/view/..."}, Deny: []string{"./internal/chart/..."},
+		Why: "charts use the formats of internal/view, and not the reverse",
 	},
 	{
 		Name: "layers", In: []string{"internal/harness/..."}, Deny: []string{"./bench", "./reports/..."}, Reach: true,

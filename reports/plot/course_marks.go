@@ -8,6 +8,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/raftmark/raftmark/internal/chart"
+	"github.com/raftmark/raftmark/internal/view/show"
 )
 
 // markGroup holds event marks that are too close together to be labelled separately.
@@ -58,7 +59,7 @@ func groupMarks(s *chart.Sheet, a axis, marks []CourseMark) []*markGroup {
 		if g.after != "" {
 			g.after += ", "
 		}
-		g.after += fmt.Sprintf("%s +%s", m.Text, distance(m.AtS-first))
+		g.after += fmt.Sprintf("%s +%s", m.Text, show.TimeMs(1e3*(m.AtS-first)))
 	}
 	for i := len(groups) - 1; i >= 0; i-- {
 		g := groups[i]
@@ -73,13 +74,6 @@ func groupMarks(s *chart.Sheet, a axis, marks []CourseMark) []*markGroup {
 		}
 	}
 	return groups
-}
-
-func distance(seconds float64) string {
-	if seconds < 1 {
-		return fmt.Sprintf("%.0f ms", seconds*1000)
-	}
-	return fmt.Sprintf("%.1f s", seconds)
 }
 
 func markStyles() (text, after draw.TextStyle) {

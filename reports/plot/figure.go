@@ -44,9 +44,6 @@ func Write(dir string, figures []Figure) error { return chart.Write(dir, figures
 // WriteVectors is like [Write], but omits the PNG files, which account for most of the output size.
 func WriteVectors(dir string, figures []Figure) error { return chart.Write(dir, figures, false) }
 
-// duration formats microseconds with three significant digits.
-func duration(us float64) string { return chart.Format(chart.Microseconds, us) }
-
 // logTime returns a log axis of microseconds.
 func logTime(label string) chart.Axis {
 	return chart.Axis{Label: label, Unit: chart.Microseconds, Log: true}

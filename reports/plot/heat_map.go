@@ -6,6 +6,7 @@ import (
 	"sort"
 
 	"github.com/raftmark/raftmark/internal/chart"
+	"github.com/raftmark/raftmark/internal/view/show"
 )
 
 // HeatArm holds one arm's latencies over time. Cells lists only the non-empty cells.
@@ -48,7 +49,7 @@ func LatencyHeatMap(name string, arms []HeatArm) Figure {
 			d.Row(arm.Label, c.FromS, c.ToS, "", "", c.Count)
 			without += c.Count
 		}
-		d.Sayf("%s: %d operations, the slowest below %s", arm.Label, arm.N, chart.Duration(math.Round(top)))
+		d.Sayf("%s: %d operations, the slowest below %s", arm.Label, arm.N, show.ShortDuration(top))
 		if without > 0 {
 			d.Sayf(", %d without a response", without)
 		}

@@ -3,13 +3,13 @@ package plot
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
 	"strconv"
 
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/raftmark/raftmark/internal/chart"
+	"github.com/raftmark/raftmark/internal/view/show"
 )
 
 // RestartPoint describes one server restart. Entries is the length of the log. AnswersUs and CaughtUs are the
@@ -45,6 +45,6 @@ func describeRestarts(points []RestartPoint) string {
 	byEntries := func(a, b RestartPoint) int { return cmp.Compare(a.Entries, b.Entries) }
 	shortest, longest := slices.MinFunc(points, byEntries), slices.MaxFunc(points, byEntries)
 	return fmt.Sprintf("A dot for each restart. With %.0f entries a server had caught up %s after its start, with %.0f "+
-		"after %s.", shortest.Entries, chart.Duration(math.Round(shortest.CaughtUs/1000)*1000), longest.Entries,
-		chart.Duration(math.Round(longest.CaughtUs/1000)*1000))
+		"after %s.", shortest.Entries, show.ShortDuration(shortest.CaughtUs), longest.Entries,
+		show.ShortDuration(longest.CaughtUs))
 }

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/raftmark/raftmark/internal/chart"
-	"github.com/raftmark/raftmark/internal/readable"
 	"github.com/raftmark/raftmark/internal/stats"
+	"github.com/raftmark/raftmark/internal/view/show"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
@@ -38,7 +38,7 @@ func RunDots(name string, panels []RunPanel) Figure {
 			if len(values) > 0 {
 				lane.Add(chart.Median(""), stats.Median(values))
 				d.Sayf("%s, %s: %d runs from %s to %s, median %s. ", p.Metric, r.Label, len(values),
-					chart.Duration(values[0]), chart.Duration(values[len(values)-1]), chart.Duration(stats.Median(values)))
+					show.ShortDuration(values[0]), show.ShortDuration(values[len(values)-1]), show.ShortDuration(stats.Median(values)))
 			}
 			for k, v := range r.Values {
 				if !math.IsNaN(v) {
@@ -49,7 +49,7 @@ func RunDots(name string, panels []RunPanel) Figure {
 					})
 				}
 			}
-			label := fmt.Sprintf("%s (%d runs)", readable.Arm(r.Label), len(values))
+			label := fmt.Sprintf("%s (%d runs)", show.Arm(r.Label), len(values))
 			panel.Rows = append(panel.Rows, chart.Row{Label: label, Lanes: []chart.Lane{lane}})
 		}
 		rows.Panels = append(rows.Panels, panel)
@@ -80,7 +80,7 @@ func Bars(name, title, unit string, panels []BarPanel) Figure {
 		var panel chart.RowPanel
 		series := 0
 		for _, b := range p.Bars {
-			d.Sayf("%s: %s. ", b.Label, chart.Format(chart.Count, b.Value))
+			d.Sayf("%s: %s. ", b.Label, show.ShortCount(b.Value))
 			d.Row(p.Title, b.Label, "median", b.Value)
 			for i, value := range b.Runs {
 				d.Row(p.Title, b.Label, i+1, value)

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/internal/chart"
+	"github.com/raftmark/raftmark/internal/view/show"
 )
 
 // WaterfallArm breaks an arm's latency down into parts, for several groups of operations.
@@ -44,8 +45,8 @@ func Waterfall(name string, arms []WaterfallArm) Figure {
 				}
 			}
 			totals = append(totals, at/1e3)
-			d.Sayf("%s, %s: %s in total; the longest stage is %s with %s. ", a.Label, g.Label, duration(at), longest.Label,
-				duration(longest.Us))
+			d.Sayf("%s, %s: %s in total; the longest stage is %s with %s. ", a.Label, g.Label,
+				show.ShortDuration(at), longest.Label, show.ShortDuration(longest.Us))
 		}
 	}
 	rows := chart.Rows{
@@ -73,7 +74,7 @@ func (a WaterfallArm) panel(highMs float64) chart.RowPanel {
 				Items: []chart.Item{{Style: style, From: at, To: at + ms, Joined: k < len(rows)-1}}, Tint: chart.Muted,
 			}
 			if at += ms; math.Abs(ms) >= highMs*waterfallLabelShare {
-				lane.Text = duration(part.Us)
+				lane.Text = show.ShortDuration(part.Us)
 			}
 			rows[k].Label, rows[k].Lanes = part.Label, append(rows[k].Lanes, lane)
 		}

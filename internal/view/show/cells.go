@@ -2,12 +2,14 @@ package show
 
 import (
 	"fmt"
+	"math"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/reports/stat"
-	"github.com/raftmark/raftmark/reports/table"
+	"github.com/raftmark/raftmark/internal/stats"
+	"github.com/raftmark/raftmark/internal/view/table"
 )
 
 // Table returns an empty table. texts is the number of leading text columns; the other columns are numeric.
@@ -29,10 +31,15 @@ func Absent(why string) table.Cell { return table.Cell{Text: why, Tone: table.Mi
 // TooFew returns the placeholder cell for an unavailable quantile q. If the sample size n is too small, the cell states
 // the required size.
 func TooFew(n int, q float64) table.Cell {
-	if least := stat.MinSample(q); n < least {
+	if least := stats.MinSample(q); n < least {
 		return table.Cell{Text: fmt.Sprintf("too few (%d of %d)", n, least), Tone: table.Missing, Blank: true}
 	}
 	return Missing()
+}
+
+// Exact returns the cell for a rounded value. In HTML output, a tooltip shows the value with three decimals.
+func Exact(x float64, unit string, format func(float64) string) table.Cell {
+	return table.Cell{Text: format(x), Exact: strconv.FormatFloat(math.Round(x*1e3)/1e3, 'f', -1, 64), Unit: unit}
 }
 
 // Us returns the cell for a duration in microseconds that is the q-quantile of a sample of size n.
@@ -40,7 +47,7 @@ func Us(v *float64, n int, q float64) table.Cell {
 	if v == nil {
 		return TooFew(n, q)
 	}
-	return table.Time(*v)
+	return Exact(*v, "µs", Duration)
 }
 
 // P50 returns the cell for the median.
@@ -52,7 +59,7 @@ func P99(q result.Quantiles) table.Cell { return Us(q.P99, q.N, .99) }
 // Quantiles returns the cells for n, p50, p90, p99, p99.9 and the maximum.
 func Quantiles(q result.Quantiles) []table.Cell {
 	return []table.Cell{
-		Count(q.N), P50(q), Us(q.P90, q.N, .9), P99(q), Us(q.P999, q.N, .999), Maybe(q.Max, table.Duration),
+		Count(q.N), P50(q), Us(q.P90, q.N, .9), P99(q), Us(q.P999, q.N, .999), Maybe(q.Max, Duration),
 	}
 }
 
@@ -61,7 +68,7 @@ func Maybe(v *float64, format func(float64) string) table.Cell {
 	if v == nil {
 		return Missing()
 	}
-	return table.Of(format(*v))
+	return table.Cell{Text: format(*v)}
 }
 
 // Median returns the cell for a median over runs, with its confidence interval if it has one.
@@ -73,14 +80,14 @@ func Median(m result.Median, format func(float64) string) table.Cell {
 	return cell
 }
 
-// Observed returns the cell for the median of a sample in milliseconds. The cell includes the confidence interval, or
-// the sample size if the sample is too small for an interval.
-func Observed(s stat.Sample) table.Cell {
+// Observed returns the cell for the median of a sorted sample in milliseconds. The cell includes the confidence
+// interval, or the sample size if the sample is too small for an interval.
+func Observed(s []float64) table.Cell {
 	if len(s) == 0 {
 		return Missing()
 	}
-	cell := Ms(s.OrderStatistic(.5))
-	if low, high, ok := s.Interval(.5); ok {
+	cell := Ms(stats.Quantile(s, .5))
+	if low, high, ok := stats.QuantileInterval(s, .5); ok {
 		cell.Text += fmt.Sprintf(" [%s, %s]", Milliseconds(low), Milliseconds(high))
 	} else {
 		cell.Text += fmt.Sprintf(" (n = %d)", len(s))
@@ -94,22 +101,22 @@ func Over(values []float64, format func(float64) string) table.Cell {
 		return Missing()
 	}
 	low, high := format(slices.Min(values)), format(slices.Max(values))
-	return table.Of(strings.Join(Distinct(low, high), " – "))
+	return table.Cell{Text: strings.Join(Distinct(low, high), " – ")}
 }
 
 // Count returns the cell for a count.
-func Count[N int | int64](n N) table.Cell { return table.Of(table.Count(int64(n))) }
+func Count[N int | int64](n N) table.Cell { return table.Cell{Text: Grouped(int64(n))} }
 
 // Bad returns the cell for a count, highlighted as an error if the count is not zero.
-func Bad(n int64) table.Cell { return BadIf(n != 0, table.Count(n)) }
+func Bad(n int64) table.Cell { return BadIf(n != 0, Grouped(n)) }
 
 // BadIf returns a cell with the text, highlighted as an error if bad is true.
 func BadIf(bad bool, text string) table.Cell {
 	if bad {
 		return table.Cell{Text: text, Tone: table.Bad}
 	}
-	return table.Of(text)
+	return table.Cell{Text: text}
 }
 
 // Ms returns the cell for a duration in milliseconds.
-func Ms(ms float64) table.Cell { return table.Time(ms * 1e3) }
+func Ms(ms float64) table.Cell { return Exact(ms*1e3, "µs", Duration) }

@@ -2,19 +2,36 @@ package show
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
-
-	"github.com/raftmark/raftmark/internal/readable"
 )
 
-// Words capitalizes the names of transports in a text.
-func Words(text string) string { return readable.Words(text) }
+// word matches one word. File names, paths and key=value pairs count as single words.
+var word = regexp.MustCompile(`[\pL\d][\pL\d_./=-]*`)
 
-// Arm formats an arm's label for display, for example "TCP", "disconnect hints" or "no disconnect hints".
-func Arm(label string) string { return readable.Arm(label) }
+// Words converts the transport names in text to upper case.
+func Words(text string) string {
+	return word.ReplaceAllStringFunc(text, func(found string) string {
+		if name := strings.TrimRight(found, "./-"); name == "tcp" || name == "tls" || name == "quic" {
+			return strings.ToUpper(found)
+		}
+		return found
+	})
+}
+
+// Arm formats the label of a benchmark configuration for display, such as "TCP" or "no disconnect hints".
+func Arm(label string) string {
+	if name, ok := strings.CutSuffix(label, " false"); ok && !strings.Contains(name, ",") {
+		return "no " + name
+	}
+	if !strings.Contains(label, ",") {
+		label = strings.TrimSuffix(label, " true")
+	}
+	return Words(label)
+}
 
 // Titled capitalizes the first letter.
 func Titled(text string) string {

@@ -2,7 +2,6 @@ package steady
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -33,7 +32,7 @@ func Load(s *study.Study, rate string) string {
 	var reads []string
 	for _, a := range s.Arms {
 		if share, ok := study.Flatten(a.Config)["load.read_share"].(float64); ok {
-			reads = append(reads, fmt.Sprintf("%.3g%% reads", 100*share))
+			reads = append(reads, show.Percent(share)+" reads")
 		}
 	}
 	all := offered(s)

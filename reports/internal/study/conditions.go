@@ -64,7 +64,7 @@ func (a *Arm) Injected() []string {
 		case key == "link.loss" && share > 0:
 			phrases = append(phrases, fmt.Sprintf("%.3g%% packet loss", 100*share))
 		case key == "slow_follower" && share > 0:
-			phrases = append(phrases, fmt.Sprintf("a follower paused %.3g%% of the time", 100*share))
+			phrases = append(phrases, "a follower paused "+show.Percent(share)+" of the time")
 		case key == "links":
 			phrases = append(phrases, "impairments of individual links")
 		default:
