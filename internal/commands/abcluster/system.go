@@ -3,6 +3,7 @@ package abcluster
 import (
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 
 	"github.com/raftmark/raftmark/bench"
@@ -57,7 +58,10 @@ func System(s bench.Scenario, file *systemfile.File, executable string) ab.Start
 func productOf(s bench.Scenario, file *systemfile.File, executable string) (p product.Product, err error) {
 	vars := map[string]string{}
 	maps.Copy(vars, s.Vars)
-	if _, declared := file.Vars()[programVar]; declared {
+	if _, declared := file.Vars()[programVar]; declared && !file.Uses(programVar) {
+		return p, fmt.Errorf("%s: the variable %s is unused, so neither build would run: use {{%[2]s}} in start",
+			file.Position("vars."+programVar), programVar)
+	} else if declared {
 		vars[programVar] = executable
 	} else if file, err = file.WithServer(vars, executable); err != nil {
 		return p, err

@@ -1,0 +1,27 @@
+package abcluster
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+func TestPlanRejectsAFileThatRunsNeitherBuild(t *testing.T) {
+	for keys, runs := range map[string]bool{
+		"start: sh {{program}} {{client.port}}":                           true,
+		"start: sh store {{client.port}}":                                 false,
+		"start: sh store {{client.port}}\nserver_version: sh {{program}}": false,
+	} {
+		path := filepath.Join(t.TempDir(), "store.yaml")
+		text := "version: 1\nname: store\nvars: {program: store}\nnodes: 1\n" + keys +
+			"\nwrite: {http: 'PUT /{{key}}', body: '{{value}}'}\nread: {http: 'GET /{{key}}'}\n"
+		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		_, err := NewPlan(DefaultScenario, path, nil)
+		if (err == nil) != runs || !runs && !strings.Contains(err.Error(), "store.yaml:3: the variable program is unused") {
+			t.Errorf("%s: got %v", keys, err)
+		}
+	}
+}
