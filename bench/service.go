@@ -124,8 +124,9 @@ func (o Options) controlled() Service {
 
 // connect connects to the service, using its system file if there is one.
 func (o Options) connect(ctx context.Context, systems descriptions) (*service.Servers, error) {
+	within := time.Duration(o.Scenario.Trial.Recover)
 	if len(systems) == 0 {
-		return service.Open(ctx, *o.Service)
+		return service.OpenWithin(ctx, *o.Service, nil, within)
 	}
 	d := systems[0]
 	cluster, nodes, err := d.file.Attach(d.arm.Scenario.Vars, o.Service.Targets)
@@ -140,7 +141,7 @@ func (o Options) connect(ctx context.Context, systems descriptions) (*service.Se
 		}
 		running.Front = front
 	}
-	return service.OpenDescribed(ctx, o.controlled(), running)
+	return service.OpenWithin(ctx, o.controlled(), &running, within)
 }
 
 // serversOf converts server descriptions to their manifest form.

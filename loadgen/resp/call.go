@@ -15,6 +15,7 @@ type call struct {
 	done func(*loadgen.Op)
 
 	writes  bool          // whether the probe is a write
+	timeout time.Duration // of the probe
 	to      *node         // node named by a redirect; nil means the current leader
 	queued  time.Duration // when the current attempt was queued on a connection
 	retryAt time.Duration // earliest retry time after a TRYAGAIN or a redirect

@@ -8,7 +8,6 @@ import (
 	"strconv"
 	"strings"
 	"sync"
-	"time"
 
 	"github.com/tidwall/redcon"
 
@@ -165,11 +164,11 @@ func (t *Target) slots(addr string) ([]slotRange, error) {
 		return nil, err
 	}
 	defer sock.Close()
-	if err := t.opts.login(sock); err != nil {
+	if err := t.opts.login(sock, t.loginTimeout()); err != nil {
 		return nil, err
 	}
 	request := redcon.AppendBulkString(appendCommand(nil, "CLUSTER", 1), "SLOTS")
-	reply, err := ask(sock, request, slotsBytesMax, max(t.opts.DialTimeout, time.Second))
+	reply, err := ask(sock, request, slotsBytesMax, t.loginTimeout())
 	if err != nil || reply.Type != redcon.Array {
 		return nil, t.ctx.Err()
 	}

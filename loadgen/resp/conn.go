@@ -2,8 +2,10 @@ package resp
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net"
+	"os"
 	"sync"
 	"time"
 
@@ -88,7 +90,11 @@ func (c *conn) run() {
 func (c *conn) serve(sock net.Conn) (answered bool, fault error) {
 	unwatch := context.AfterFunc(c.t.ctx, func() { _ = sock.Close() })
 	defer unwatch()
-	if err := c.t.opts.login(sock); err != nil {
+	timeout := c.t.loginTimeout()
+	if err := c.t.opts.login(sock, timeout); err != nil {
+		if errors.Is(err, os.ErrDeadlineExceeded) {
+			c.t.timedOut(timeout)
+		}
 		_ = sock.Close()
 		return false, err
 	}

@@ -7,14 +7,27 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// probeTimeout is how long a probe waits for its reply. It does not affect measured outages, because the other nodes
-// are probed concurrently.
+// probeTimeout is the initial timeout of a probe. It does not affect measured outages, because the other nodes are
+// probed concurrently.
 const probeTimeout = time.Second
+
+// timedOut doubles the timeout of probes and logins after one has expired, until the first leader is found. Only the
+// context of WaitReady thus limits how slow a healthy server may be.
+func (t *Target) timedOut(after time.Duration) {
+	if !t.found.Load() {
+		t.replyTimeout.Store(max(t.replyTimeout.Load(), int64(2*after)))
+	}
+}
+
+// loginTimeout returns the current timeout of AUTH and CLUSTER SLOTS.
+func (t *Target) loginTimeout() time.Duration {
+	return max(t.opts.DialTimeout, time.Duration(t.replyTimeout.Load()))
+}
 
 // expires returns the call's deadline.
 func (c *call) expires() time.Duration {
 	if c.op == nil {
-		return c.queued + probeTimeout
+		return c.queued + c.timeout
 	}
 	return c.op.Deadline
 }

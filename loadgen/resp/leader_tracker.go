@@ -131,6 +131,7 @@ func (t *Target) probe(n *node, now time.Duration) {
 	}
 	n.probedAt.Store(int64(now))
 	c := &call{writes: n.readOnly.Load() || t.opts.Writes && !t.written.Load()}
+	c.timeout = time.Duration(t.replyTimeout.Load())
 	if !n.push(c, now) {
 		n.probing.Store(false)
 	}
@@ -167,6 +168,7 @@ func (t *Target) follow(n *node, now time.Duration) {
 	if old == n || old != nil && !t.suspect.Load() || !t.leader.CompareAndSwap(old, n) {
 		return
 	}
+	t.found.Store(true)
 	if old != nil {
 		t.requireWriteProbe(old)
 		t.suspect.Store(false)

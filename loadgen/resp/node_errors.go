@@ -10,9 +10,6 @@ import (
 	"github.com/tidwall/redcon"
 )
 
-// errSilent reports a server that accepts a connection but does not reply.
-var errSilent = fmt.Errorf("no answer within %v: the server is unresponsive, or the port is wrong", probeTimeout)
-
 // loginBytesMax bounds the reply to AUTH.
 const loginBytesMax = 4 << 10
 
@@ -20,7 +17,7 @@ const loginBytesMax = 4 << 10
 //
 // A server without passwords replies ERR, which login ignores: the password may come from an environment variable that
 // is meant for other servers. If the server does require one, it replies NOAUTH to the next request.
-func (o Options) login(sock net.Conn) error {
+func (o Options) login(sock net.Conn, timeout time.Duration) error {
 	if o.Password == "" {
 		return nil
 	}
@@ -28,7 +25,7 @@ func (o Options) login(sock net.Conn) error {
 	if o.User != "" {
 		request = redcon.AppendBulkString(appendCommand(nil, "AUTH", 2), o.User)
 	}
-	reply, err := ask(sock, redcon.AppendBulkString(request, o.Password), loginBytesMax, o.DialTimeout)
+	reply, err := ask(sock, redcon.AppendBulkString(request, o.Password), loginBytesMax, timeout)
 	if err == nil && classify(reply) == denied {
 		err = ReplyError(reply.Data)
 	}

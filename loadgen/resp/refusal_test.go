@@ -238,3 +238,20 @@ func TestClusterOfNone(t *testing.T) {
 		t.Errorf("leader %q, %v", cluster.Leader(), err)
 	}
 }
+
+func TestWaitReadyOutlastsSlowProbesAndLogins(t *testing.T) {
+	for _, password := range []string{"", "password"} {
+		server, loading := startServer(t), startServer(t)
+		loading.Answer(func(resptest.Request) []byte { return []byte("-LOADING\r\n") })
+		server.Answer(slowly)
+		const short = 10 * time.Millisecond
+		target := startTarget(t, Options{Addrs: []string{loading.Addr()}, Password: password, DialTimeout: short})
+		target.replyTimeout.Store(int64(short))
+		target.Know(server.Addr()) // only now, so that no request has the initial timeout
+		waitReady(t, target)
+		learned := target.loginTimeout()
+		if target.timedOut(time.Hour); learned <= short || target.loginTimeout() >= time.Hour {
+			t.Errorf("password %q: got timeouts of %v when ready and %v afterwards", password, learned, target.loginTimeout())
+		}
+	}
+}

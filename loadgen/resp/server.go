@@ -106,7 +106,7 @@ func (s *Server) ask(ctx context.Context, connect bool, request []byte) (reply r
 		s.sock = nil
 		return reply, err
 	}
-	if err := s.opts.login(s.sock); err != nil {
+	if err := s.opts.login(s.sock, s.opts.DialTimeout); err != nil {
 		s.drop()
 		return reply, err
 	}

@@ -28,6 +28,9 @@ type Target struct {
 	leader  atomic.Pointer[node]
 	suspect atomic.Bool // set if a reply from the leader is overdue
 	written atomic.Bool // set once a server has accepted a write; see Options.Writes
+	found   atomic.Bool // set once a leader has been found
+
+	replyTimeout atomic.Int64 // the current timeout of a probe; see timedOut
 
 	waitingN atomic.Int64 // len(waiting), readable without mu
 
@@ -61,6 +64,7 @@ func New(opts Options) (*Target, error) {
 		return nil, fmt.Errorf("target options: %w", err)
 	}
 	t := &Target{opts: opts, clock: opts.Clock, kick: make(chan struct{}, 1)}
+	t.replyTimeout.Store(int64(probeTimeout))
 	t.calls.New = func() any { return new(call) }
 	t.ctx, t.cancel = context.WithCancel(context.Background())
 	for _, addr := range opts.Addrs {
@@ -289,7 +293,8 @@ func (t *Target) unanswered(n *node, c *call, err error, now time.Duration) {
 	case c.op == nil:
 		n.probing.Store(false)
 		if errors.Is(err, ErrDeadline) {
-			silent := error(errSilent)
+			t.timedOut(c.timeout)
+			silent := fmt.Errorf("no answer within %v: the server is unresponsive, or the port is wrong", c.timeout)
 			n.lastErr.Store(&silent)
 		}
 	case c.isWrite():

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"net"
+	"slices"
 	"time"
 
 	"github.com/raftmark/raftmark/internal/harness/failover"
@@ -27,19 +29,6 @@ type Described struct {
 	Cluster product.Cluster
 	Nodes   []product.Node // in the order of the targets
 	Front   *Described     // the endpoint, as a cluster of one node; nil without one
-}
-
-// OpenDescribed is like [Open], for servers of any protocol. The returned Servers takes ownership of d.Cluster.
-func OpenDescribed(ctx context.Context, o Options, d Described) (*Servers, error) {
-	if err := o.Validate(); err != nil {
-		return nil, errors.Join(err, d.close())
-	}
-	s := newServers(o)
-	s.described = &d
-	for _, n := range d.Nodes {
-		s.asked = append(s.asked, describedServer{&d, n})
-	}
-	return s.open(ctx)
 }
 
 // loaded returns the cluster that receives the load.
@@ -82,16 +71,44 @@ func (s *Servers) leaderUnknown() bool {
 	return s.opts.onlyEndpoint() || s.described != nil && s.described.Product.LeaderUnknown && s.opts.LeaderOf == ""
 }
 
-// stateWithin is the timeout for querying the state of a server through its system file.
+// stateWithin is the initial timeout for querying the state of a server.
 const stateWithin = time.Second
+
+// firstStates sets up the state queries, and returns their first results. While a server accepts connections but
+// replies too late, it doubles the timeout of all queries, up to a total of within.
+func (s *Servers) firstStates(ctx context.Context, within time.Duration) []state {
+	late := func(one state) bool {
+		failed, ok := errors.AsType[*net.OpError](one.err)
+		return errors.Is(one.err, context.DeadlineExceeded) && !ok || ok && failed.Op != "dial" && failed.Timeout()
+	}
+	for timeout := stateWithin; ; timeout = min(2*timeout, within) {
+		s.asked = nil
+		for i, target := range s.opts.Targets {
+			if d := s.described; d != nil {
+				s.asked = append(s.asked, describedServer{d, d.Nodes[i], timeout})
+				continue
+			}
+			o := resp.Options{User: s.opts.User, Password: s.opts.Password, DialTimeout: timeout}
+			s.asked = append(s.asked, resp.NewServer(target, o))
+		}
+		states := s.ask(ctx)
+		if within -= timeout; within <= timeout || ctx.Err() != nil || !slices.ContainsFunc(states, late) {
+			return states
+		}
+		for _, server := range s.asked {
+			server.Close()
+		}
+	}
+}
 
 type describedServer struct {
 	*Described
-	node product.Node
+	node    product.Node
+	timeout time.Duration
 }
 
 func (d describedServer) Role(ctx context.Context) (resp.Role, error) {
-	ctx, cancel := context.WithTimeout(ctx, stateWithin)
+	ctx, cancel := context.WithTimeout(ctx, d.timeout)
 	defer cancel()
 	state, err := d.Cluster.State(ctx, d.node)
 	if errors.Is(err, product.ErrBehind) {

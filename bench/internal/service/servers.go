@@ -49,26 +49,19 @@ var _ interface {
 } = (*Servers)(nil)
 
 // Open connects to the servers. All servers must be reachable, and exactly one must be the leader.
-func Open(ctx context.Context, o Options) (*Servers, error) {
-	if err := o.Validate(); err != nil {
-		return nil, err
-	}
-	s := newServers(o)
-	for _, target := range o.Targets {
-		s.asked = append(s.asked, resp.NewServer(target, resp.Options{User: o.User, Password: o.Password}))
-	}
-	return s.open(ctx)
-}
+func Open(ctx context.Context, o Options) (*Servers, error) { return OpenWithin(ctx, o, nil, 0) }
 
-func newServers(o Options) *Servers {
-	return &Servers{
+// OpenWithin is like [Open], but lets slow servers take up to within to report their roles. If d is not nil, it
+// defines the protocol, and the returned Servers takes ownership of its clusters.
+func OpenWithin(ctx context.Context, o Options, d *Described, within time.Duration) (_ *Servers, err error) {
+	s := &Servers{
 		opts: o, clock: clock.New(), ended: make([]bool, len(o.Targets)), redactor: o.Redactor(),
-		tracker: system.Tracker{KeepIncumbent: true},
+		tracker: system.Tracker{KeepIncumbent: true}, described: d,
 	}
-}
-
-func (s *Servers) open(ctx context.Context) (_ *Servers, err error) {
-	if s.found, err = s.find(ctx); err != nil {
+	if err = o.Validate(); err == nil {
+		s.found, err = s.find(ctx, s.firstStates(ctx, within))
+	}
+	if err != nil {
 		s.Close()
 		return nil, err
 	}
@@ -98,10 +91,9 @@ func (s *Servers) Client(clk loadgen.Clock) (system.Client, error) {
 }
 
 // find makes the initial check of the servers, and reports every problem that prevents a run.
-func (s *Servers) find(ctx context.Context) ([]system.Found, error) {
+func (s *Servers) find(ctx context.Context, states []state) ([]system.Found, error) {
 	var missing []error
 	var leaders []string
-	states := s.ask(ctx)
 	for i, state := range states {
 		if !state.answers {
 			missing = append(missing, fmt.Errorf("%s is unreachable: %w", s.opts.label(uint64(i+1)), state.err))

@@ -1,0 +1,36 @@
+package service
+
+import (
+	"context"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/raftmark/raftmark/internal/await"
+	"github.com/raftmark/raftmark/internal/harness/product"
+)
+
+// slowLeader takes 3 s to report its role.
+type slowLeader struct{ product.Cluster }
+
+func (slowLeader) State(ctx context.Context, _ product.Node) (product.State, error) {
+	return product.State{Leads: true}, await.Pause(ctx, 3*time.Second)
+}
+
+func (slowLeader) Close() error { return nil }
+
+func TestRoleQueriesFollowTheTimeout(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		for within, opens := range map[time.Duration]bool{0: false, 5 * time.Second: false, time.Minute: true} {
+			d := &Described{Cluster: slowLeader{}, Nodes: []product.Node{{ID: 1}}}
+			s, err := OpenWithin(t.Context(), Options{Targets: []string{"127.0.0.1:0"}}, d, within)
+			if err == nil {
+				_, err = s.Leader(t.Context())
+				s.Close()
+			}
+			if (err == nil) != opens {
+				t.Errorf("within %v: got %v", within, err)
+			}
+		}
+	})
+}
