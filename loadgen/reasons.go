@@ -5,8 +5,8 @@ import (
 	"encoding/base64"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"unicode"
 
@@ -17,6 +17,7 @@ import (
 const (
 	reasonsMax      = 16
 	reasonTextBytes = 200
+	groupBytes      = 128 // later words do not distinguish groups
 )
 
 // Reason counts the unsuccessful operations that had the same error message.
@@ -24,8 +25,6 @@ type Reason struct {
 	Outcome string `json:"outcome"`
 	Text    string `json:"text"` // first message seen; later ones may differ in keys and numbers
 	N       int64  `json:"n"`
-	// Group is equal for the reasons that belong together, also across runs.
-	Group string `json:"-"`
 }
 
 // String formats the reason for reports.
@@ -37,24 +36,37 @@ type reasons struct {
 	all   []Reason
 }
 
-// variable matches a word with a digit, such as a key, a value, an address or a request ID.
-var variable = regexp.MustCompile(`[\w.:+/=%-]*\d[\w.:+/=%-]*`)
-
 // groupOf returns the group of an unsuccessful operation: its outcome, its reply's status, and the start of its error
-// message without keys and numbers. It returns "" if there is no error.
+// message without the words that contain a digit, such as keys, addresses and request IDs. It returns "" if there is no
+// error. It avoids regular expressions, because every operation fails during an outage.
 func groupOf(op *Op) string {
 	if op.Outcome == OK || op.Err == nil {
 		return ""
 	}
 	text, status := op.Err.Error(), 0
-	if reply := (interface{ StatusCode() int })(nil); errors.As(op.Err, &reply) {
+	if reply, ok := errors.AsType[statusError](op.Err); ok {
 		status = reply.StatusCode()
 	}
 	if len(op.Key) > 0 { // an encoded key may have no digit
 		text = strings.ReplaceAll(text, base64.StdEncoding.EncodeToString(op.Key), "0")
 	}
-	text = variable.ReplaceAllLiteralString(text[:min(len(text), 2*reasonTextBytes)], "0")
-	return fmt.Sprintf("%v %d %.120s", op.Outcome, status, text)
+	group := strconv.AppendInt(append(make([]byte, 0, 2*groupBytes), op.Outcome.String()...), int64(status), 10)
+	for word := range strings.FieldsFuncSeq(text[:min(len(text), 2*reasonTextBytes)], separatesWords) {
+		if len(group) < groupBytes && !strings.ContainsFunc(word, unicode.IsDigit) {
+			group = append(append(group, ' '), word...)
+		}
+	}
+	return string(group)
+}
+
+// statusError is an error that a reply with a numeric status caused.
+type statusError interface {
+	error
+	StatusCode() int
+}
+
+func separatesWords(c rune) bool {
+	return !unicode.IsLetter(c) && !strings.ContainsRune("0123456789_.:+/=%-", c)
 }
 
 // add counts op, and returns the 1-based index of its group, or 0 if it has none.
@@ -74,7 +86,7 @@ func (r *reasons) add(op *Op, group string) uint8 {
 		}
 		at = len(r.all)
 		r.index[group] = at
-		r.all = append(r.all, Reason{Outcome: op.Outcome.String(), Text: printable(redact.New().Text(text())), Group: group})
+		r.all = append(r.all, Reason{Outcome: op.Outcome.String(), Text: printable(redact.New().Text(text()))})
 	}
 	r.all[at].N++
 	return uint8(at + 1)

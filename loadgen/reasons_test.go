@@ -3,6 +3,8 @@ package loadgen
 import (
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -51,7 +53,7 @@ func TestTraceGroupsErrorsAndCountsLimits(t *testing.T) {
 	retried := &Op{}
 	retried.NoteLimit(fmt.Errorf("dial: %w", syscall.EMFILE))
 	trace.Record(retried)
-	if got := joined(trace.Reasons(1, Forever)); got != "2 failed: no quota for k:0a1" {
+	if got := joined(slices.Collect(maps.Values(trace.Reasons(1, Forever)))); got != "2 failed: no quota for k:0a1" {
 		t.Errorf("got %s", got)
 	}
 	if got := StatsOf(trace.Entries(), 0, 1); got.Limited != 1 || len(got.Disturbed()) != 1 {

@@ -86,7 +86,7 @@ func TestTargetFuncEndsCallsWhenItIsClosed(t *testing.T) {
 }
 
 func TestStatsAreReadable(t *testing.T) {
-	got, want := fmt.Sprint(Stats{Reasons: &[]Reason{{Outcome: "failed", Text: "no", N: 3}}}), `"text":"no"`
+	got, want := fmt.Sprint(Stats{Reasons: &[]Reason{{"failed", "no", 3}}}), `"text":"no"`
 	if !strings.Contains(got, want) {
 		t.Errorf("got %s, want it to have %s", got, want)
 	}

@@ -165,8 +165,9 @@ func (t *Trace) Entries() []Entry {
 	return all
 }
 
-// Reasons returns the errors of the operations that were scheduled in [from, to), in order of first occurrence.
-func (t *Trace) Reasons(from, to time.Duration) []Reason {
+// Reasons returns the errors of the operations that were scheduled in [from, to). The keys are opaque, and equal for
+// the reasons of different traces that belong together.
+func (t *Trace) Reasons(from, to time.Duration) map[string]Reason {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	all := slices.Clone(t.why.all)
@@ -177,7 +178,13 @@ func (t *Trace) Reasons(from, to time.Duration) []Reason {
 			}
 		}
 	}
-	return slices.DeleteFunc(all, func(r Reason) bool { return r.N == 0 })
+	groups := map[string]Reason{}
+	for group, at := range t.why.index {
+		if all[at].N > 0 {
+			groups[group] = all[at]
+		}
+	}
+	return groups
 }
 
 // StatsOf summarizes the entries of one window.

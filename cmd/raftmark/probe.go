@@ -94,8 +94,7 @@ func (f *probeFlags) run(cmd *cobra.Command) error {
 	if err == nil {
 		p.Vars = vars
 		err = f.store(cmd, dir, p)
-		if loss := p.PowerLoss; o.Product.Durable && loss != nil && loss.Lost > 0 {
-			lost := fmt.Errorf("%d acknowledged writes were lost, but the file says durable; node data: %s", loss.Lost, o.Dir)
+		if lost := o.CheckDurable(p); lost != nil {
 			return exit.Error{Code: exit.Unsafe, Err: errors.Join(lost, err)}
 		}
 		if p.Incomplete {

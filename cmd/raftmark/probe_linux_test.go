@@ -48,14 +48,19 @@ func probeOnce(t *testing.T, durability string) (p *record.Probe, output string)
 	}
 	// The leader waits for its disk, so that a delay of any disk must show.
 	text := strings.Replace(string(builtin.Text()), " node ", " node --set raft.await_leader_sync=true ", 1)
+	text = strings.Replace(text, `durable: durability != "none"`, "durable: true", 1)
 	dir := writeFiles(t, map[string]string{"waits.yaml": text})
 	code, out, said := systemRun(t, dir, "probe", "--system", "waits.yaml", "--set", "durability="+durability,
 		"--set", "election_timeout=1500", "-d", "1ms", "-o", "out")
 	if code == exit.Invalid {
 		return nil, out + said
 	}
-	if p, err = record.Open(filepath.Join(dir, "out")); code != exit.OK || err != nil {
-		t.Fatalf("got exit code %d and %v\n%s%s", code, err, out, said)
+	want := exit.OK
+	if p, err = record.Open(filepath.Join(dir, "out")); err == nil && p.PowerLoss != nil && p.PowerLoss.Lost > 0 {
+		want = exit.Unsafe
+	}
+	if code != want || err != nil {
+		t.Fatalf("got exit code %d and %v, want %d\n%s%s", code, err, want, out, said)
 	}
 	for _, c := range p.Write().Counts {
 		for _, round := range c.RoundsUs {

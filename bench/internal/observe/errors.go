@@ -2,33 +2,45 @@ package observe
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// errorGroupsMax bounds the groups of an arm. The others are counted in one group per outcome.
+// errorGroupsMax bounds the groups of an arm. The rarer ones are counted in one group per outcome.
 const errorGroupsMax = 24
 
+// Errors has the result of [loadgen.Trace.Reasons] for each load.
+type Errors []map[string]loadgen.Reason
+
 // ErrorGroups merges the errors of several loads. steady is the subset of all that belongs to steady phases.
-func ErrorGroups(all, steady []loadgen.Reason) (groups []result.ErrorGroup) {
-	index := map[string]int{}
-	of := func(r loadgen.Reason) *result.ErrorGroup {
-		if _, known := index[r.Group]; !known && len(groups) >= errorGroupsMax {
-			r.Group, r.Text = r.Outcome, "other reasons"
+func ErrorGroups(all, steady Errors) (groups []result.ErrorGroup) {
+	merged := map[string]result.ErrorGroup{}
+	for _, load := range all {
+		for key, r := range load {
+			g := cmp.Or(merged[key], result.ErrorGroup{Outcome: r.Outcome, Example: r.Text})
+			g.N += r.N
+			merged[key] = g
 		}
-		if _, known := index[r.Group]; !known {
-			index[r.Group], groups = len(groups), append(groups, result.ErrorGroup{Outcome: r.Outcome, Example: r.Text})
+	}
+	for i, key := range slices.SortedFunc(maps.Keys(merged), func(a, b string) int {
+		return cmp.Or(cmp.Compare(merged[b].N, merged[a].N), cmp.Compare(a, b))
+	}) {
+		g := merged[key]
+		for _, load := range steady {
+			g.Steady += load[key].N
 		}
-		return &groups[index[r.Group]]
+		if i >= errorGroupsMax {
+			g.Example = "other reasons"
+		}
+		same := func(h result.ErrorGroup) bool { return h.Outcome == g.Outcome && h.Example == g.Example }
+		if at := slices.IndexFunc(groups, same); at >= 0 {
+			groups[at].N, groups[at].Steady = groups[at].N+g.N, groups[at].Steady+g.Steady
+		} else {
+			groups = append(groups, g)
+		}
 	}
-	for _, r := range steady {
-		of(r).Steady += r.N
-	}
-	for _, r := range all {
-		of(r).N += r.N
-	}
-	slices.SortStableFunc(groups, func(a, b result.ErrorGroup) int { return cmp.Compare(b.N, a.N) })
 	return groups
 }

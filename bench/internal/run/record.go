@@ -32,7 +32,7 @@ type record struct {
 	safety     result.Safety
 	runs       int // number of recorded runs
 
-	errors, steadyErrors []loadgen.Reason
+	errors, steadyErrors observe.Errors
 }
 
 func newRecord(arm *experiment.Arm) *record {

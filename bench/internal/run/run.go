@@ -74,8 +74,8 @@ type Run struct {
 	abandoned  []result.Finding // interference that aborted the run after its steady phase
 
 	Entries      []loadgen.Entry
-	Errors       []loadgen.Reason // of all loads
-	steadyErrors []loadgen.Reason
+	Errors       observe.Errors // of all loads
+	steadyErrors observe.Errors
 	Events       []observe.Event
 	Stages       observe.StageRecord
 	safety       result.Safety
@@ -324,7 +324,8 @@ func (r *Run) UnderLoad(ctx context.Context, then func(context.Context) error) (
 	r.To = r.Clock.Now()
 	r.Phases.End(r.To)
 	r.Entries = r.trace.Entries()
-	r.Errors, r.steadyErrors = r.trace.Reasons(0, loadgen.Forever), r.trace.Reasons(r.SteadyFrom, r.SteadyTo)
+	r.Errors = append(r.Errors, r.trace.Reasons(0, loadgen.Forever))
+	r.steadyErrors = append(r.steadyErrors, r.trace.Reasons(r.SteadyFrom, r.SteadyTo))
 	if r.SteadyTo > 0 && (len(r.Scenario.Faults) > 0 || r.Scenario.Course != nil) {
 		if n := loadgen.StatsOf(r.Entries, r.SteadyTo, r.To).Limited; n > 0 {
 			r.Report(finding.ClientLimit, finding.Values{"operations": n, finding.At: "after the steady phase"})

@@ -100,7 +100,7 @@ func (r *Run) readBack(ctx context.Context, trace *loadgen.Trace, o loadgen.Opti
 	if err != nil {
 		return nil, err
 	}
-	r.Errors = append(r.Errors, final.Reasons(0, loadgen.Forever)...)
+	r.Errors = append(r.Errors, final.Reasons(0, loadgen.Forever))
 	history.AddFinal(final, o.Workload)
 	return history, nil
 }

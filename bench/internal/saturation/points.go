@@ -198,7 +198,7 @@ func (r *search) hold(ctx context.Context, p *heldPoint, length time.Duration) e
 	stop()
 	err = <-ended
 	r.Progress.Load(nil)
-	p.entries, r.Errors = trace.Entries(), append(r.Errors, trace.Reasons(0, loadgen.Forever)...)
+	p.entries, r.Errors = trace.Entries(), append(r.Errors, trace.Reasons(0, loadgen.Forever))
 	r.measured(p, w, replace)
 	p.stats.Self = generator.Self()
 	r.To = r.Clock.Now()

@@ -113,3 +113,12 @@ func (p *prober) readBack(ctx context.Context, keys []string) error {
 		return nil
 	})
 }
+
+// CheckDurable returns an error if the probe lost writes although the system promises durability.
+func (o Options) CheckDurable(p *record.Probe) error {
+	if !o.Product.Durable || p.PowerLoss == nil || p.PowerLoss.Lost == 0 {
+		return nil
+	}
+	return fmt.Errorf("%d acknowledged writes were lost, but the file says durable; node data: %s",
+		p.PowerLoss.Lost, o.Dir)
+}

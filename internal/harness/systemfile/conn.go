@@ -65,6 +65,7 @@ func (c *conn) Do(ctx context.Context, op *loadgen.Op) error {
 		for i, first := 0, x.sent.Verb(); err == nil && i < len(o.then); i++ {
 			if err = c.confirm(ctx, to, o.then[i], &x); err != nil {
 				op.Swapped = false
+				op.NoteLimit(err) // unconfirmed drops the cause
 				return unconfirmed(first, x.sent.Verb(), err)
 			}
 		}

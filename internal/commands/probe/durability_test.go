@@ -1,0 +1,26 @@
+package probe
+
+import (
+	"testing"
+
+	"github.com/raftmark/raftmark/internal/commands/probe/record"
+	"github.com/raftmark/raftmark/internal/harness/systemfile"
+)
+
+func TestLossFailsOnlyADurableSystem(t *testing.T) {
+	file, err := systemfile.Load("etcd")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for durability, durable := range map[string]bool{"hardened": true, "none": false} {
+		var o Options
+		if o.Product, err = file.Product(map[string]string{"durability": durability}); err != nil {
+			t.Fatal(err)
+		}
+		for loss, want := range map[*record.PowerLoss]bool{nil: false, {Checked: 1}: false, {Lost: 1}: durable} {
+			if err := o.CheckDurable(&record.Probe{PowerLoss: loss}); (err != nil) != want {
+				t.Errorf("%s, %+v: got %v", durability, loss, err)
+			}
+		}
+	}
+}

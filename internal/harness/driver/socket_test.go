@@ -1,0 +1,112 @@
+package driver
+
+import (
+	"bufio"
+	"context"
+	"crypto/tls"
+	"errors"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"sync/atomic"
+	"syscall"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/raftmark/raftmark/internal/harness/product"
+)
+
+func send(ctx context.Context, c Client, r Request) (reply Reply, err error) {
+	err = c.With(ctx, func(to Sender) (err error) {
+		reply, err = to.Send(ctx, r)
+		return err
+	})
+	return reply, err
+}
+
+// serveTLS starts an HTTPS server, and returns it with the options of a client that trusts it.
+func serveTLS(t *testing.T, handler http.HandlerFunc) (*httptest.Server, Options) {
+	s := httptest.NewTLSServer(handler)
+	t.Cleanup(s.Close)
+	trust := &tls.Config{RootCAs: s.Client().Transport.(*http.Transport).TLSClientConfig.RootCAs}
+	return s, Options{Address: s.Listener.Addr().String(), TLS: trust, Usage: new(Usage)}
+}
+
+func TestHTTPRepliesAreBoundedInSum(t *testing.T) {
+	_, o := serveTLS(t, func(w http.ResponseWriter, r *http.Request) {
+		body, _ := io.ReadAll(r.Body) // the client sees any error
+		_, _ = w.Write(body)
+	})
+	c := NewHTTP(o)
+	defer func() { _ = c.Close() }()
+	echo := func(n int) error {
+		_, err := send(t.Context(), c, Request{Method: "PUT", Path: "/", Body: strings.Repeat("x", n)})
+		return err
+	}
+	if err := echo(2 * smallReplyBytes); err != nil {
+		t.Fatal(err)
+	}
+	o.Usage.replies.Add(repliesBytesMax)
+	if small, err := echo(1), echo(2*smallReplyBytes); small != nil || !errors.Is(err, syscall.ENOMEM) ||
+		product.IsRefused(err) {
+		t.Errorf("got %v for a small reply and %v for a large one, want only an unknown outcome of the latter", small, err)
+	}
+}
+
+// The server accepts only after the first request has expired. The handshake must outlast that request.
+func TestRESPOverTLSWithASlowHandshake(t *testing.T) {
+	https, o := serveTLS(t, nil)
+	listener, err := tls.Listen("tcp", "127.0.0.1:0", https.TLS)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = listener.Close() }()
+	o.Address, o.User, o.Password = listener.Addr().String(), "user", "password"
+	c, ping := NewRESP(o), Request{Args: []string{"PING"}}
+	defer func() { _ = c.Close() }()
+	short, cancel := context.WithTimeout(t.Context(), time.Millisecond)
+	defer cancel()
+	if _, err := send(short, c, ping); !product.IsRefused(err) {
+		t.Fatalf("got %v before the handshake, want a refusal", err)
+	}
+	var logins atomic.Int64
+	go func() {
+		for conn, err := listener.Accept(); err == nil; conn, err = listener.Accept() {
+			for in := bufio.NewReader(conn); err == nil; {
+				var command Reply
+				if command, err = readRESP(in, new(Usage)); len(command.Items) == 3 && command.Items[2] == "password" {
+					logins.Add(1)
+				}
+				_, _ = io.WriteString(conn, "+OK\r\n") // the next read fails too
+			}
+			_ = conn.Close()
+		}
+	}()
+	if reply, err := send(t.Context(), c, ping); err != nil || reply.Body != "OK" || logins.Load() != 1 {
+		t.Errorf("got %+v and %v after %d logins, want OK after 1", reply, err, logins.Load())
+	}
+	_ = c.Close()
+	o.TLS = &tls.Config{}
+	c = NewRESP(o)
+	if _, err := send(t.Context(), c, ping); !product.IsRefused(err) ||
+		!errors.As(err, new(*tls.CertificateVerificationError)) {
+		t.Errorf("got %v for an unknown certificate authority", err)
+	}
+}
+
+func TestHandshakeFollowsTheRequestsTimeout(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		for timeout, want := range map[time.Duration]time.Duration{time.Second: handshakeMin, time.Hour: time.Hour} {
+			began := time.Now()
+			request, cancelRequest := context.WithTimeout(t.Context(), timeout)
+			handshake, cancel := handshakeContext(t.Context(), request)
+			cancelRequest()
+			if <-handshake.Done(); time.Since(began) != want {
+				t.Errorf("timeout %v: the handshake expired after %v, want %v", timeout, time.Since(began), want)
+			}
+			cancel()
+		}
+	})
+}
