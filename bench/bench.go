@@ -104,6 +104,9 @@ func Run(ctx context.Context, opts Options) (outcome Outcome, err error) {
 	if servers != nil {
 		b.Service, b.manifest.Service = servers, serversOf(servers.Found())
 	}
+	if opts.Service != nil {
+		b.manifest.Endpoint = opts.controlled().Endpoint
+	}
 	err = redactor.Error(b.measure(ctx))
 	if own, ok := servers.(*service.Servers); ok {
 		b.down = own.Down(context.WithoutCancel(ctx))

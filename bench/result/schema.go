@@ -302,6 +302,8 @@ type Manifest struct {
 	Hosts []Host `json:"hosts,omitempty"`
 	// Service lists the servers, if the placement is service.
 	Service []Server `json:"service,omitempty"`
+	// Endpoint is the address in front of the servers that received the load, if any.
+	Endpoint string `json:"endpoint,omitempty"`
 	// Systems has one entry per arm, if the systems under test were defined by system files.
 	Systems []System `json:"systems,omitempty"`
 }

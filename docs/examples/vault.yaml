@@ -40,7 +40,10 @@ after_start:
     ok: json.joined
   - {http: PUT /v1/sys/unseal, body: '{"key": "{{share}}"}'}
 form:
-  - {http: POST /v1/sys/mounts/kv, headers: &root {X-Vault-Token: "{{root}}"}, body: '{"type": "kv"}'}
+  - http: POST /v1/sys/mounts/kv
+    headers: &root
+      X-Vault-Token: "{{root}}"
+    body: '{"type": "kv"}'
   - http: POST /v1/sys/storage/raft/autopilot/configuration
     headers: *root
     body: '{"server_stabilization_time": "1s"}'
@@ -51,7 +54,8 @@ form:
     ok: json.data.voters contains node
 write: {http: "PUT /v1/kv/{{key | url}}", headers: *root, body: '{"value": "{{value}}"}'}
 read: {http: "GET /v1/kv/{{key | url}}", headers: *root, value: json.data.value, missing: status == 404}
-definite: json.errors.0 matches "^(Vault is sealed|local node not active but active cluster node not found)"
+definite: > # A standby node redirects a request if it cannot forward it.
+  status == 307 or json.errors.0 matches "^(Vault is sealed|local node not active but active cluster node not found)"
 leader:
   http: GET /v1/sys/leader
   leads: json.is_self

@@ -39,11 +39,12 @@ func (o Options) Validate() error {
 	faults.Check(len(o.Targets) > 0, "targets: none, want host:port of each server")
 	for i, target := range o.Targets {
 		host, port, err := net.SplitHostPort(target)
-		faults.Check(err == nil && host != "" && port != "", "target %q: want host:port", target)
+		faults.Check(err == nil && host != "" && port != "" || o.onlyEndpoint() && target != "",
+			"target %q: want host:port", target)
 		faults.Check(!slices.Contains(o.Targets[:i], target), "target %s: given twice", target)
 	}
-	_, port, _ := net.SplitHostPort(o.Endpoint)
-	faults.Check(o.Endpoint == "" || port != "", "endpoint %q: want host:port", o.Endpoint)
+	host, port, _ := net.SplitHostPort(o.Endpoint)
+	faults.Check(o.Endpoint == "" || host != "" && port != "", "endpoint %q: want host:port", o.Endpoint)
 	faults.Check(o.Start != "" || o.Kill == "" && o.Stop == "",
 		"--kill and --stop need a command that restarts a server (--start)")
 	faults.Check(o.User == "" || o.Password != "", "user %s: no password given", o.User)

@@ -40,8 +40,16 @@ type clientKey struct {
 
 func (c *cluster) scope(n product.Node) scope { return scope{binding: c.binding, node: n} }
 
-// ask renders a request with the placeholder values of scope s, and sends it to a node.
+// ask renders a request with the placeholder values of scope s, and sends it to a node. It repeats the request after an
+// expired login, which would otherwise make the node appear to be down.
 func (c *cluster) ask(ctx context.Context, r *request, s scope, to product.Node) (exchange, error) {
+	if x, err := c.askOnce(ctx, r, s, to); !errors.Is(err, errExpired) {
+		return x, err
+	}
+	return c.askOnce(ctx, r, s, to)
+}
+
+func (c *cluster) askOnce(ctx context.Context, r *request, s scope, to product.Node) (exchange, error) {
 	if err := c.logIn(ctx, r, to); err != nil {
 		return exchange{}, err
 	}

@@ -373,9 +373,7 @@ func (c *compiler) request(field string, s requestSpec, names use) *request {
 	case kindMessage:
 		c.check(c.spec.Client.given(), field+".message", "needs a client process")
 	}
-	if login := c.spec.Login; login != nil {
-		r.needsLogin = slices.ContainsFunc(c.names, func(name string) bool { return login.Capture[name] != "" })
-	}
+	r.names, r.needsLogin = c.names, slices.ContainsFunc(c.names, c.fromLogin)
 	return r
 }
 

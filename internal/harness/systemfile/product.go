@@ -200,6 +200,9 @@ func (f *File) Attach(vars map[string]string, targets []string) (product.Cluster
 	if secure > 0 && (secure < len(targets) || f.client != nil) {
 		return nil, nil, errors.New("targets: https:// and rediss:// must be on all targets, and need HTTP or RESP")
 	}
+	if err := f.checkAttachable(); err != nil {
+		return nil, nil, err
+	}
 	c, err := f.newCluster(all, nodes, secure > 0)
 	if err != nil {
 		return nil, nil, err

@@ -44,7 +44,8 @@ type request struct {
 	when, ok   *expr.Expr
 	position   string // file:line
 	capture    map[string]*expr.Expr
-	needsLogin bool // the request uses a value that the login captures
+	names      []string // the placeholders that the request uses
+	needsLogin bool     // the login captures one of them
 }
 
 func (r *request) render(s scope) (out driver.Request, err error) {
@@ -102,13 +103,15 @@ func (r *request) prepare(s scope) (exchange, error) {
 
 func (x *exchange) send(ctx context.Context, to driver.Sender) error {
 	got, err := to.Send(ctx, x.sent)
-	if err == nil {
-		x.reply = &reply{Reply: got, kind: x.request.kind}
-		if x.request.needsLogin && x.token != nil && x.is(x.expired) {
-			x.token.expired.Store(true)
-		}
+	if err != nil {
+		return err
 	}
-	return err
+	x.reply = &reply{Reply: got, kind: x.request.kind}
+	if x.request.needsLogin && x.token != nil && x.is(x.expired) {
+		x.token.expired.Store(true)
+		return product.Refused(fmt.Errorf("%w: %w", errExpired, x.unexpected("")))
+	}
+	return nil
 }
 
 // mayMeet reports whether a condition is allowed to match the reply. A failed reply can match only a condition that
@@ -156,7 +159,7 @@ func (x *exchange) failure(err error) error {
 	return x.sanitize(e)
 }
 
-// sanitize removes the password from an error, and truncates its request and reply.
+// sanitize removes secrets from an error, and truncates its request and reply.
 func (b *binding) sanitize(err error) error {
 	e, ok := errors.AsType[*product.ExchangeError](err)
 	if !ok {
@@ -165,7 +168,7 @@ func (b *binding) sanitize(err error) error {
 	return &product.ExchangeError{Request: b.excerpt(e.Request), Reply: b.excerpt(e.Reply), Err: b.hideError(e.Err)}
 }
 
-// excerpt removes the password from a request or reply, and truncates it.
+// excerpt removes secrets from a request or reply, and truncates it.
 func (b *binding) excerpt(text string) string { return shorten(b.hide(text), exchangeBytesMax) }
 
 // sanitized wraps an observer callback so that it receives redacted, truncated text.
@@ -173,23 +176,22 @@ func (b *binding) sanitized(see func(request, reply string)) func(request, reply
 	return func(request, reply string) { see(b.excerpt(request), b.excerpt(reply)) }
 }
 
-// newMasker returns a replacer that masks a password in its common encodings. It is faster than package redact, which
+// newMasker returns a replacer that masks secrets in their common encodings. It is faster than package redact, which
 // matters during an outage, when every operation fails.
-func newMasker(user, password string) *strings.Replacer {
-	return strings.NewReplacer(masks(user, password)...)
-}
-
-// masks returns the arguments of [strings.NewReplacer] for one secret.
-func masks(user, password string) (pairs []string) {
-	inJSON, inGo := format([]string{password}), strconv.Quote(password)
-	for _, secret := range []string{
-		base64.StdEncoding.EncodeToString([]byte(user + ":" + password)),
-		base64.StdEncoding.EncodeToString([]byte(password)), fmt.Sprintf("%x", password),
-		inJSON[2 : len(inJSON)-2], inGo[1 : len(inGo)-1], strings.ReplaceAll(url.QueryEscape(password), "+", "%20"), password,
-	} {
-		pairs = append(pairs, secret, redact.Mask)
+func newMasker(user string, secrets ...string) *strings.Replacer {
+	var pairs []string
+	longer := func(a, b string) int { return len(b) - len(a) } // one secret may start with another
+	for _, s := range slices.SortedFunc(slices.Values(secrets), longer) {
+		inJSON, inGo := format([]string{s}), strconv.Quote(s)
+		for _, form := range []string{
+			base64.StdEncoding.EncodeToString([]byte(user + ":" + s)), base64.StdEncoding.EncodeToString([]byte(s)),
+			fmt.Sprintf("%x", s), inJSON[2 : len(inJSON)-2], inGo[1 : len(inGo)-1],
+			strings.ReplaceAll(url.QueryEscape(s), "+", "%20"), s,
+		} {
+			pairs = append(pairs, form, redact.Mask)
+		}
 	}
-	return pairs
+	return strings.NewReplacer(pairs...)
 }
 
 func (b *binding) hide(text string) string {

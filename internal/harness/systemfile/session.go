@@ -3,8 +3,10 @@ package systemfile
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
+	"net/http"
 	"slices"
 	"strings"
 	"sync"
@@ -18,6 +20,13 @@ const (
 	secretBytesMin = 4
 	// secretsMax limits the number of masked values, which include the expired ones.
 	secretsMax = 256
+)
+
+var (
+	// errExpired is the error of a request whose reply meets "login.expired".
+	errExpired = errors.New("the login has expired")
+	// wrongPassword lists the HTTP statuses with which servers reject a login.
+	wrongPassword = []int{http.StatusBadRequest, http.StatusUnauthorized, http.StatusForbidden}
 )
 
 // session holds the values that a cluster's requests have captured. They exist only in memory. The nil session has a
@@ -66,17 +75,13 @@ func (s *session) store(values map[string]string, login bool) {
 	next := &captured{values: map[string]string{}, loggedIn: login || old.valid()}
 	maps.Copy(next.values, old.values)
 	maps.Copy(next.values, values)
-	expired := old.secrets[max(0, len(old.secrets)-secretsMax):]
-	next.secrets = slices.AppendSeq(slices.Clone(expired), maps.Values(next.values))
-	var pairs []string
-	// Longest first, because one value may start with another.
-	longer := func(a, b string) int { return len(b) - len(a) }
-	for _, secret := range slices.SortedFunc(slices.Values(next.secrets), longer) {
-		if len(secret) >= secretBytesMin {
-			pairs = append(pairs, masks("", secret)...)
+	next.secrets = slices.Clone(old.secrets[max(0, len(old.secrets)-secretsMax):])
+	for _, value := range next.values {
+		if len(value) >= secretBytesMin && !slices.Contains(next.secrets, value) {
+			next.secrets = append(next.secrets, value)
 		}
 	}
-	next.masker = strings.NewReplacer(pairs...)
+	next.masker = newMasker("", next.secrets...)
 	s.latest.Store(next)
 }
 
@@ -98,8 +103,35 @@ func (c *cluster) logIn(ctx context.Context, r *request, n product.Node) error {
 	if c.session.current().valid() {
 		return nil
 	}
-	if err := c.succeeds(ctx, c.login, c.scope(n), n); err != nil {
-		return product.Refused(c.login.locate(err)) // r was not sent
+	x, err := c.ask(ctx, c.login, c.scope(n), n)
+	if err == nil {
+		if err = x.failure(x.capture()); err == nil {
+			return nil
+		}
+		// Retrying a wrong password can lock the account. In a new cluster, the user may not have been replicated yet.
+		if n.Dir == "" && c.session.current() == nil && slices.Contains(wrongPassword, x.reply.Status) {
+			err = product.Fatal(err)
+		}
+	}
+	return product.Refused(err) // r was not sent
+}
+
+func (f *File) fromLogin(name string) bool {
+	return f.spec.Login != nil && f.spec.Login.Capture[name] != ""
+}
+
+// checkAttachable returns an error if the load or a node's state needs a value that only a step captures.
+func (f *File) checkAttachable() error {
+	var requests []*request
+	for _, kind := range slices.Sorted(maps.Keys(f.operations)) {
+		requests = append(append(requests, f.operations[kind].request), f.operations[kind].then...)
+	}
+	fromStep := func(name string) bool { return slices.Contains(f.captures, name) && !f.fromLogin(name) }
+	for _, r := range append(requests, f.leader, f.ready, f.login) {
+		if r != nil && slices.ContainsFunc(r.names, fromStep) {
+			return r.locate(fmt.Errorf("%s: the value %s is captured when raftmark starts the nodes: for a running "+
+				"cluster, use credentials or login", r.field, r.names[slices.IndexFunc(r.names, fromStep)]))
+		}
 	}
 	return nil
 }

@@ -67,6 +67,9 @@ func Settings(s *study.Study, pairs ...string) string {
 }
 
 func clusterText(s *study.Study) string {
+	if m := s.Manifest; len(m.Service) == 1 && m.Endpoint != "" && m.Service[0].Address == m.Endpoint {
+		return strings.TrimPrefix(m.Service[0].Program+", an unknown number of servers", ", ")
+	}
 	if len(s.Manifest.Systems) > 0 {
 		return systemCluster(s)
 	}
@@ -92,6 +95,8 @@ func clusterText(s *study.Study) string {
 func placement(s *study.Study) string {
 	e, where := s.Manifest.Environment, "one host"
 	switch {
+	case s.Manifest.Endpoint != "":
+		return "an existing service, measured through " + s.Manifest.Endpoint
 	case s.OfService():
 		return "an existing service, measured over the network"
 	case s.Hosts.Several():

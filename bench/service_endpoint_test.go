@@ -1,0 +1,79 @@
+package bench
+
+import (
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"github.com/raftmark/raftmark/bench/internal/service"
+	"github.com/raftmark/raftmark/loadgen"
+)
+
+func TestEndpointGetsTheLoadAndTargetsGetTheSteps(t *testing.T) {
+	var values sync.Map
+	front := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if body, _ := io.ReadAll(r.Body); r.Method == http.MethodPut {
+			values.Store(r.URL.Path, body)
+		} else if value, ok := values.Load(r.URL.Path); ok {
+			_, _ = w.Write(value.([]byte))
+		} else {
+			http.NotFound(w, r)
+		}
+	}))
+	defer front.Close()
+	var sealed atomic.Bool
+	target := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/unseal" {
+			sealed.Store(false)
+		} else if r.URL.Path != "/role" {
+			t.Errorf("the target got %s %s", r.Method, r.URL)
+		} else if sealed.Load() {
+			w.WriteHeader(http.StatusServiceUnavailable)
+		}
+	}))
+	defer target.Close()
+	file := filepath.Join(t.TempDir(), "s.yaml")
+	if err := os.WriteFile(file, []byte(`version: 1
+name: s
+after_start: [{http: PUT /init, if: first_start}, {http: PUT /unseal}]
+write: {http: "PUT /{{key}}", body: "{{value}}"}
+read: {http: "GET /{{key}}"}
+leader: {http: GET /role, leads: status == 200}
+`), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for _, address := range []string{front.URL, target.URL} {
+		o := Options{
+			Scenario: OnService(DefaultScenario(), 1), SystemFiles: []string{file},
+			Service: &Service{Targets: []string{address}, Endpoint: front.URL, Kill: "true", Start: "true"},
+		}
+		systems, err := o.describe()
+		if err != nil {
+			t.Fatal(err)
+		}
+		opened, closeAll, err := o.openService(t.Context(), systems)
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(closeAll)
+		servers := opened.(*service.Servers)
+		client, err := servers.Client(loadgen.NewClock())
+		if err != nil || client.WaitReady(t.Context()) != nil || client.Close() != nil {
+			t.Fatalf("%s: the client cannot write: %v", address, err)
+		}
+		if lacks := servers.Lacks("leader-kill"); strings.Contains(lacks, "--targets") != (address == front.URL) {
+			t.Errorf("%s: leader-kill lacks %q", address, lacks)
+		}
+		if sealed.Store(address == target.URL); sealed.Load() {
+			if err := servers.Restart(t.Context(), 1); err != nil || sealed.Load() {
+				t.Errorf("got %v, want the server unsealed after its restart", err)
+			}
+		}
+	}
+}

@@ -1,0 +1,123 @@
+package systemfile
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"github.com/raftmark/raftmark/internal/harness/product"
+)
+
+const loginKV = `credentials: {user: u, password_env: LOGIN}
+login: {http: POST /login, body: "{{password}}", capture: {token: body | trim}, expired: status == 401}
+write: {http: "PUT /kv/{{key}}", headers: &auth {X-Auth: "{{token}}"}, body: "{{value}}"}
+read: {http: "GET /kv/{{key}}", headers: *auth}
+leader: {http: PUT /leader, headers: *auth}
+`
+
+// guarded is a store that accepts only the token of the latest login, and echoes any other.
+type guarded struct {
+	store
+	logins, valid atomic.Int64
+}
+
+func (g *guarded) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	token := r.Header.Get("X-Auth") + r.Header.Get("Authorization")
+	switch {
+	case r.URL.Path == "/login":
+		g.valid.Store(g.logins.Add(1))
+		if body, _ := io.ReadAll(r.Body); string(body) != password {
+			http.Error(w, "wrong password "+string(body), http.StatusBadRequest)
+			return
+		}
+		_, _ = fmt.Fprintf(w, " ticket-%d\n", g.valid.Load())
+	case token != fmt.Sprintf("ticket-%d", g.valid.Load()):
+		http.Error(w, "invalid "+token, http.StatusUnauthorized)
+	default:
+		g.store.ServeHTTP(w, r)
+	}
+}
+
+func TestLoginIsSharedAndRepeatedAfterExpiry(t *testing.T) {
+	t.Setenv("LOGIN", password)
+	g := &guarded{}
+	nodes := serve(t, g.ServeHTTP, g.ServeHTTP)
+	c := placed(t, loginKV+"start: x", nodes)
+	var conn product.Conn
+	var all sync.WaitGroup
+	for i := range 8 {
+		conn = patient{must(c.Dial(t.Context(), nodes[i%2]))(t)}
+		own := conn
+		t.Cleanup(func() { _ = own.Close() })
+		all.Go(func() { checkRead(t, own, "k", "") })
+	}
+	if all.Wait(); g.logins.Load() != 1 {
+		t.Errorf("got %d logins, want 1", g.logins.Load())
+	}
+	g.valid.Store(0)
+	err := set(t, conn, "k")
+	if !product.IsRefused(err) || product.IsFatal(err) || !strings.HasSuffix(err.Error(), "HTTP 401 invalid REDACTED") {
+		t.Errorf("expired token: got %v, want a definite error without the token", err)
+	}
+	checkRoundTrip(t, conn)
+	g.valid.Store(0)
+	if state, err := c.State(t.Context(), nodes[0]); !state.Leads || g.logins.Load() != 3 {
+		t.Errorf("got %+v, %v after %d logins, want the leader after 3", state, err, g.logins.Load())
+	}
+	if got := c.(product.Scripted).Hide("ticket-1 dGlja2V0LTM="); got != "REDACTED REDACTED" {
+		t.Errorf("got %q, want an expired and an encoded token masked", got)
+	}
+}
+
+func TestWrongPasswordEndsTheRunOnlyOnARunningCluster(t *testing.T) {
+	t.Setenv("LOGIN", "hunter3")
+	server := httptest.NewServer(&guarded{})
+	defer server.Close()
+	err := set(t, dial(t, loginKV, server.URL), "k")
+	if !product.IsFatal(err) || !product.IsRefused(err) || err.Error() != "login: got HTTP 400 wrong password REDACTED" {
+		t.Errorf("running cluster: got %v, want a fatal error", err)
+	}
+	nodes := serve(t, new(guarded).ServeHTTP)
+	if _, err := placed(t, loginKV+"start: x", nodes).State(t.Context(), nodes[0]); err == nil || product.IsFatal(err) {
+		t.Errorf("new cluster: got %v, want an error that is retried", err)
+	}
+}
+
+func TestFailedCaptureDoesNotShowTheReply(t *testing.T) {
+	for step, want := range map[string]string{
+		"GET /json, capture: {t: json.typo}":               `the reply has no json.typo: got HTTP 200 {"keys":["…"]}`,
+		"GET /json, capture: {t: json.keys.0}, ok: json.a": `got HTTP 200 {"keys":["…"]}, want json.a`,
+		"GET /text, capture: {t: body | unhex}":            "not shown",
+	} {
+		ctx, cancel := context.WithCancel(t.Context())
+		var requests atomic.Int64
+		nodes := serve(t, func(w http.ResponseWriter, r *http.Request) {
+			if requests.Add(1) > 1 {
+				cancel()
+				<-r.Context().Done()
+			}
+			_, _ = io.WriteString(w, map[string]string{"/json": `{"keys": ["hunter2"]}`, "/text": "hunter2"}[r.URL.Path])
+		})
+		err := placed(t, httpKV+"start: x\nform: [{http: "+step+"}]", nodes).Form(ctx)
+		cancel()
+		e, ok := errors.AsType[*product.ExchangeError](err)
+		if !ok || !strings.Contains(err.Error(), want) || strings.Contains(err.Error()+e.Reply, "hunter2") {
+			t.Errorf("%s: got %v, want %s", step, err, want)
+		}
+	}
+}
+
+func TestRunningClusterLacksTheCapturesOfSteps(t *testing.T) {
+	const text = "write: {http: 'PUT /{{t}}'}\nread: {http: GET /}\nform: [{http: GET /, capture: {t: body}}]"
+	_, _, err := parse(t, head+text).Attach(nil, []string{"127.0.0.1:1"})
+	if err == nil || !strings.HasPrefix(err.Error(), "s.yaml:3: write: the value t is captured") {
+		t.Errorf("got %v", err)
+	}
+}

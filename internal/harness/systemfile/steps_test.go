@@ -1,0 +1,143 @@
+package systemfile
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"path/filepath"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/raftmark/raftmark/internal/harness/product"
+)
+
+// serve returns one node for each handler.
+func serve(t *testing.T, handlers ...http.HandlerFunc) (nodes []product.Node) {
+	for i, handler := range handlers {
+		server := httptest.NewServer(handler)
+		t.Cleanup(server.Close)
+		port := server.Listener.Addr().(*net.TCPAddr).Port
+		nodes = append(nodes, product.Node{ID: i + 1, Dir: t.TempDir(), Ports: []int{port}})
+	}
+	return nodes
+}
+
+// placed returns a cluster like one that raftmark starts, but runs no process.
+func placed(t *testing.T, text string, nodes []product.Node) product.Cluster {
+	c := must(must(parse(t, head+text).Product(nil))(t).New(product.Place{Nodes: nodes}))(t)
+	t.Cleanup(func() { _ = c.Close() })
+	return c
+}
+
+func TestStepsFollowEveryStart(t *testing.T) {
+	var mu sync.Mutex
+	var got []string
+	record := func(event string) {
+		mu.Lock()
+		defer mu.Unlock()
+		got = append(got, event)
+	}
+	node := func(name string) http.HandlerFunc {
+		return func(w http.ResponseWriter, r *http.Request) {
+			record(name + r.URL.Path)
+			_, _ = io.WriteString(w, `{"key": "k1"}`)
+		}
+	}
+	nodes := serve(t, node("n1"), node("n2"))
+	c := placed(t, httpKV+`start: x {{if first_start and first}}new{{else if first_start}}{{share}}{{else}}again{{end}}
+after_start:
+  - {for: first, if: first_start, http: PUT /init, capture: {share: json.key}}
+  - {for: others, to: first, if: first_start, http: "PUT /join/{{node}}"}
+  - {http: "PUT /unseal/{{share}}"}
+`, nodes)
+	for _, n := range append(nodes, nodes...) {
+		record(must(c.Commands(n))(t)[0].Args[0])
+		must(0, c.(product.Scripted).AfterStart(n)(t.Context()))(t)
+	}
+	const want = "new n1/init n1/unseal/k1 k1 n1/join/n2 n2/unseal/k1 again n1/unseal/k1 again n2/unseal/k1"
+	if got := strings.Join(got, " "); got != want {
+		t.Errorf("got  %s\nwant %s", got, want)
+	}
+}
+
+func TestFollowerCatchesUpWithAFixedGoal(t *testing.T) {
+	var index [2]atomic.Int64
+	node := func(i int) http.HandlerFunc {
+		return func(w http.ResponseWriter, _ *http.Request) {
+			_, _ = fmt.Fprintf(w, `{"leads": %v, "index": %d}`, i == 0, index[i].Load())
+		}
+	}
+	nodes := serve(t, node(0), node(1))
+	c := placed(t, httpKV+"start: x\nleader: {http: GET /, leads: json.leads, caught_up: json.index>=leader.json.index}",
+		nodes)
+	check := func(leader, follower int64, want bool) {
+		t.Helper()
+		index[0].Store(leader)
+		index[1].Store(follower)
+		state, err := c.State(t.Context(), nodes[1])
+		if state.Follows != want || errors.Is(err, product.ErrBehind) == want {
+			t.Errorf("at %d of %d: got %+v, %v, want caught up = %v", follower, leader, state, err, want)
+		}
+	}
+	check(10, 10, false) // the leader is not known yet
+	must(c.State(t.Context(), nodes[0]))(t)
+	check(10, 9, false)
+	check(20, 10, true)
+	must(c.Commands(nodes[1]))(t) // a restart sets a new goal
+	check(20, 10, false)
+	check(30, 20, true)
+}
+
+func TestVerifyFindsMistakesInTheFile(t *testing.T) {
+	for text, want := range map[string]string{
+		httpKV: "<nil>",
+		strings.ReplaceAll(httpKV, "{{key}}", "k"):           `found the value "b-`,
+		strings.ReplaceAll(httpKV, "GET /kv/", "GET /typo/"): "found no value in HTTP 404",
+	} {
+		t.Run(want, func(t *testing.T) {
+			t.Parallel()
+			ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+			defer cancel()
+			nodes := serve(t, new(store).ServeHTTP)
+			p := must(parse(t, head+text).Product(nil))(t)
+			err := product.Verify(ctx, p, placed(t, text+"start: x", nodes), nodes, true)
+			if !strings.Contains(fmt.Sprint(err), want) || err != nil && !strings.HasPrefix(err.Error(), "s.yaml:4: ") {
+				t.Errorf("got %v", err)
+			}
+		})
+	}
+}
+
+func TestCommentsInCommands(t *testing.T) {
+	nodes := []product.Node{{ID: 1, Dir: t.TempDir(), Ports: []int{1}}}
+	for text, want := range map[string]string{
+		">\n  x -a # why\n  # -b # no\n  -c":   "-a|-c",
+		"|\n  x a#b '# c'\n  #-d\n  -e # it's": "a#b|# c|-e",
+		"'x -a # b'":                           "-a|#|b",
+	} {
+		got := must(placed(t, httpKV+"start: "+text, nodes).Commands(nodes[0]))(t)[0].Args
+		if got := strings.Join(got, "|"); got != want {
+			t.Errorf("%q: got %s, want %s", text, got, want)
+		}
+	}
+}
+
+func TestExamplesAreValidAndStoredUnchanged(t *testing.T) {
+	names := must(filepath.Glob("../../../docs/examples/*.yaml"))(t)
+	if len(names) == 0 {
+		t.Fatal("found no examples")
+	}
+	for _, name := range names {
+		f := must(Load(name))(t)
+		if must(f.Product(nil))(t); string(f.Text()) != string(f.text) {
+			t.Errorf("%s: Text masks something:\n%s", name, f.Text())
+		}
+	}
+}
