@@ -43,6 +43,7 @@ form:
   - http: POST /v1/sys/mounts/kv
     headers: &root
       X-Vault-Token: "{{root}}"
+      X-Vault-No-Request-Forwarding: "true"
     body: '{"type": "kv"}'
   - http: POST /v1/sys/storage/raft/autopilot/configuration
     headers: *root
@@ -54,8 +55,9 @@ form:
     ok: json.data.voters contains node
 write: {http: "PUT /v1/kv/{{key | url}}", headers: *root, body: '{"value": "{{value}}"}'}
 read: {http: "GET /v1/kv/{{key | url}}", headers: *root, value: json.data.value, missing: status == 404}
-definite: > # A standby node redirects a request if it cannot forward it.
-  status == 307 or json.errors.0 matches "^(Vault is sealed|local node not active but active cluster node not found)"
+# A redirect is definite only without forwarding: a standby node also redirects after a forwarded request has failed.
+definite: >
+  status == 307 or json.errors.0 matches "^(Vault is sealed|no active Vault instance|local node not active but)"
 leader:
   http: GET /v1/sys/leader
   leads: json.is_self
