@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// Hour is the result of one fault-free simulation period of Options.HourLength, by default one hour.
+// Hour is the result of one crash-free simulation period of Options.HourLength, by default one hour.
 type Hour struct {
 	Elections int // elections that produced a leader
 	// Needless counts spurious elections: those that began while the leader was running. All other elections replaced a

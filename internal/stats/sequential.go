@@ -148,7 +148,7 @@ func anytimeQuantile(blocks int, alpha float64) float64 {
 
 // evidence returns the Bayes factor of a t statistic from n blocks, with a scale-invariant prior on the variance and a
 // normal prior on the standardized effect. It is a martingale under the null hypothesis, for any variance. The prior is
-// an equal mixture of two: one detects small effects after many blocks, and one large effects after a few.
+// an equal mixture of two: one detects small effects after many blocks, and the other large ones after a few.
 func evidence(blocks int, t float64) (sum float64) {
 	n := float64(blocks)
 	freedom := 2*n - 1

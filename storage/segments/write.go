@@ -25,7 +25,7 @@ type record struct {
 	payload []byte
 }
 
-// add adds a record. The callback payload appends the record's body.
+// add adds a record. The payload function appends the record's body.
 func (b *batch) add(h header, payload func(dst []byte) []byte) {
 	b.records = append(b.records, record{header: h, at: int64(len(b.bytes))})
 	b.bytes = payload(append(b.bytes, make([]byte, headerBytes)...))
