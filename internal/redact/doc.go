@@ -1,14 +1,17 @@
-// Package redact removes secrets from text before it is stored, printed or published.
+// Package redact removes secrets from everything that is stored or published.
 //
-//	known secrets, environment, commands ──► Redactor ──► Text, Command, Args, Error
+//	known secrets, environment, commands, YAML ──► Redactor ──► Text, Command, Args, Value, Tree, YAML, Error
 //
 // Example:
 //
-//	r := redact.New(password).WithEnvironment(os.Environ()).WithCommands(kill)
+//	fmt.Println(redact.Text(reply))
+//	r := redact.New(password).WithCommands(kill)
 //	fmt.Println(r.Command(kill)) // redis-cli -a REDACTED shutdown
 //
-// A Redactor removes registered secrets, and any value that matches a common pattern for secrets: -a and --password,
-// assignments such as PGPASSWORD=, credentials in URLs and HTTP headers. A reference such as "$REDISCLI_AUTH" is kept.
+// A Redactor removes registered secrets, values with the name of a secret, and values in a common pattern, such as
+// password flags, credentials in URLs and token formats. It keeps references, such as "$TOKEN" and {{password}}. Redact
+// a text before truncating or escaping it.
 //
-// It cannot recognize an unregistered secret outside these patterns, such as a positional argument.
+// It cannot recognize an unregistered secret outside these patterns, such as a positional argument, or one that a
+// program has transformed. docs/reference/secrets.md lists the patterns and the limits.
 package redact

@@ -2,8 +2,9 @@ package redact
 
 import (
 	"cmp"
+	"encoding/base64"
 	"net/url"
-	"regexp"
+	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -20,10 +21,16 @@ const distinctMin = 8
 // common patterns, such as password flags.
 type Redactor struct{ secrets []string }
 
-// New returns a Redactor that removes the given secrets, including their shell-quoted, Go-quoted and URL-encoded forms.
-func New(secrets ...string) Redactor { return Redactor{}.with(secrets) }
+// Text is short for New().Text(text). It costs about a microsecond per byte, so keep it off the path of a request.
+func Text(text string) string { return New().Text(text) }
 
-func (r Redactor) with(secrets []string) Redactor {
+// New returns a Redactor that knows the given secrets, and those in the environment of this process.
+func New(secrets ...string) Redactor {
+	return Redactor{}.With(secrets...).WithEnvironment(os.Environ())
+}
+
+// With adds secrets, including their shell-quoted, Go-quoted, URL-encoded and Base64 forms.
+func (r Redactor) With(secrets ...string) Redactor {
 	all := slices.Clone(r.secrets)
 	inDoubleQuotes := strings.NewReplacer(`\`, `\\`, `"`, `\"`, "$", `\$`, "`", "\\`")
 	for _, s := range secrets {
@@ -33,43 +40,64 @@ func (r Redactor) with(secrets []string) Redactor {
 		quoted := strconv.Quote(s)
 		all = append(all, s, strings.ReplaceAll(s, "'", `'\''`), inDoubleQuotes.Replace(s), quoted[1:len(quoted)-1],
 			url.QueryEscape(s), url.PathEscape(s))
+		if len(s) >= distinctMin {
+			all = append(all, base64.RawStdEncoding.EncodeToString([]byte(s))[:len(s)*4/3])
+		}
 	}
 	slices.Sort(all)
 	return Redactor{slices.Compact(all)}
 }
 
-var secretVariable = regexp.MustCompile(`(?i)^` + secretName + `$`)
-
-// WithEnvironment adds the values of variables such as REDISCLI_AUTH and GITHUB_TOKEN as secrets, because the user's
-// shell may have expanded them into a command. environ has the format of os.Environ. Short values, such as "true", are
-// ignored.
+// WithEnvironment adds the values of variables such as GITHUB_TOKEN, and the secrets within others, such as the
+// password in DATABASE_URL. environ has the format of os.Environ. It ignores short values, and well-known ones such as
+// POSTGRES_PASSWORD=postgres.
 func (r Redactor) WithEnvironment(environ []string) Redactor {
-	var secrets []string
 	for _, pair := range environ {
-		name, value, _ := strings.Cut(pair, "=")
-		if secretVariable.MatchString(name) && (len(value) >= distinctMin || name == "REDISCLI_AUTH") {
-			secrets = append(secrets, value)
+		switch name, value, _ := strings.Cut(pair, "="); {
+		case name == "REDISCLI_AUTH":
+			r = r.With(value)
+		case isName.MatchString(name) && !strings.Contains(strings.ToLower(name), value):
+			r = r.withGuesses(strings.Split(value, "\n")...)
+		case strings.Contains(value, "://") && strings.Contains(value, "@"):
+			r = r.withDistinct(value, usualForms(value))
 		}
 	}
-	return r.with(secrets)
+	return r
 }
 
-// WithCommands adds the secrets that it detects in the commands, because a command may print them. Detection is
-// heuristic, so short values are ignored.
+// WithCommands adds the secrets that it detects in commands, or in the arguments of one, because a command may print
+// them.
 func (r Redactor) WithCommands(commands ...string) Redactor {
-	var secrets []string
-	for _, command := range commands {
-		for _, s := range usualForms(command) {
-			value := strings.Trim(command[s.from:s.to], `'"\`)
-			decoded, _ := url.PathUnescape(value) // empty if value is not URL-encoded
-			for _, guess := range []string{value, decoded} {
-				if len(guess) >= distinctMin {
-					secrets = append(secrets, guess)
-				}
+	for i, spans := range listForms(commands) {
+		for _, s := range spans {
+			r = r.withGuesses(commands[i][s.from:s.to])
+		}
+	}
+	return r
+}
+
+// withDistinct adds the spans of text, except for plain words: --cluster-token raftmark does not make that word secret.
+func (r Redactor) withDistinct(text string, spans []span) Redactor {
+	for _, s := range spans {
+		if value := text[s.from:s.to]; len(value) > 10 || strings.Trim(value, "abcdefghijklmnopqrstuvwxyz") != "" {
+			r = r.withGuesses(value)
+		}
+	}
+	return r
+}
+
+// withGuesses adds values that were detected by heuristics. It therefore ignores short ones.
+func (r Redactor) withGuesses(values ...string) Redactor {
+	for _, value := range values {
+		value = strings.Trim(value, "'\"\\ \t\r\n")
+		decoded, _ := url.PathUnescape(value) // empty if value is not URL-encoded
+		for _, guess := range []string{value, decoded} {
+			if len(guess) >= distinctMin && !strings.HasPrefix(guess, "-----") { // not the frame of a PEM block
+				r = r.With(guess)
 			}
 		}
 	}
-	return r.with(secrets)
+	return r
 }
 
 // span is the byte range [from, to) of a secret.
@@ -77,13 +105,14 @@ type span struct{ from, to int }
 
 // Text returns text with each secret replaced by [Mask]. A short secret is replaced only if it appears in a common
 // pattern, such as after a password flag.
-func (r Redactor) Text(text string) string { return r.mask(text, false) }
+func (r Redactor) Text(text string) string { return r.mask(text, usualForms(text), false) }
 
 // Command is like Text, but for a command or its output. It also replaces a short secret that is a whole shell word.
-func (r Redactor) Command(text string) string { return r.mask(text, true) }
+func (r Redactor) Command(text string) string { return r.mask(text, usualForms(text), true) }
 
-func (r Redactor) mask(text string, command bool) string {
-	spans := append(usualForms(text), r.known(text, command)...)
+// mask replaces the given spans and the registered secrets.
+func (r Redactor) mask(text string, spans []span, command bool) string {
+	spans = append(spans, r.known(text, command)...)
 	if len(spans) == 0 {
 		return text
 	}
@@ -130,19 +159,6 @@ func alphanumericAt(text string, i int) bool {
 	}
 	c := text[i]
 	return c >= '0' && c <= '9' || c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z'
-}
-
-var secretOption = regexp.MustCompile(`^(?:-a|` + secretFlag + `)$`)
-
-// Args returns a command line without secrets. Each argument may itself be a command.
-func (r Redactor) Args(args []string) []string {
-	out := slices.Clone(args)
-	for i, arg := range args {
-		if out[i] = r.Command(arg); i > 0 && secretOption.MatchString(args[i-1]) && !toggle.MatchString(arg) {
-			out[i] = Mask
-		}
-	}
-	return out
 }
 
 // Error returns an error that wraps err and whose message has no secrets.

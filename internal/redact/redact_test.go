@@ -4,10 +4,17 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 )
+
+// unmark returns a text with its secrets, which «» marks, and with masks in their place.
+func unmark(marked string) (text, want string) {
+	text = strings.NewReplacer("«", "", "»", "").Replace(marked)
+	return text, regexp.MustCompile(`«[^»]*»`).ReplaceAllString(marked, Mask)
+}
 
 // In each command, «» marks what is removed.
 func TestUsualForms(t *testing.T) {
@@ -20,14 +27,25 @@ func TestUsualForms(t *testing.T) {
 		`REDISCLI_AUTH=«x» redis-cli`, `PGPASSWORD=«"a b"» psql`, `--stop=MYSQL_PWD=«x» y`, `redis-cli -a «$ecret»`,
 		`redis-cli -u redis://me:«p@s/s»@h:1 ping`, `rediss://:«x»@h`, `redis://«x»@h`, `curl http://h/?token=«x»&y=1`,
 		`curl -u me:«x» h`, `etcdctl --user='root:«a b»' get`, `curl -H "Authorization: Bearer «x»" h`,
-		`curl -d '{"password": «"x"» }'`, `sshpass -p «x» ssh -p 22 h`, `mysqladmin -uroot -p«x» shutdown`,
+		`curl -d '{"password": "«x»" }'`, `sshpass -p «x» ssh -p 22 h`, `mysqladmin -uroot -p«x» shutdown`,
 		`ipmitool -H h -U me -P «x» power off`, `echo «x» | sudo -S reboot`, `redis-cli auth «me» «x»`,
 		`redis-cli -u redis://default:«12345=ab»@h:1 shutdown`, `redis://default:«hun,ter2x»@h:1`, `redis://«a,b»@h`,
 		`ssh://h,ssh://me:«x»@i`, `curl 'h?a=1&b=2' -u me:«x»`, `sshpass -v -P 'Key:' -p«x» ssh -p 22 h`,
 		`ansible h -a 'redis-cli -a «x» shutdown'`, `ssh -a h redis-cli -a «x»`, `ssh -t test ./stop.sh -a «x»`,
 		`./stop.sh -h test -a «x»`, `sudo -u ansible ./stop.sh -a «x»`, `test "$(redis-cli -a «x» ping)" = PONG`,
 		`redis-cli -a «'$pw'»`, `auth=«offline»`,
+		`AWS_SECRET_ACCESS_KEY=«a/b+c» STRIPE_KEY=«x» y`, `curl -H 'Cookie: «a=b; c=d»' h`, `[x, --password, «y», z]`,
+		`["x" "--token" "«y»"]`, `{"user":"me","apiKey":"«a\"b»","n":1}`, `body "{\"token\":\"«x»\",\"n\":1}"`,
+		"a: 1\n  password: «two words»\nb: 2", `{user: me, secret_id: «x», n: 1}`, `encrypt = "«x»"`, `AUTH me «x»`,
+		`CREATE USER me PASSWORD '«x»'`, `user me on ~* >«x» +@all`, `invalid token «made-up-4417»`, `h/?a=1&sig=«x»&b=2`,
+		`vault operator unseal «x»`, "x --password \\\n  «y» z", "x --token «'unclosed»\nnext line",
+		`{{if a}}--password «x»{{end}}`, `got «ghp_` + strings.Repeat("x", 36) + `».`, `«AKIA` + `XXXXXXXXXXXXXXXX»`,
+		`«eyJtYWRlIjoidXAifQ.eyJtYWRlIjoidXAifQ.x»`, "-----BEGIN PRIVATE" + " KEY-----\n«bWFk\nZQ==»\n-----END",
 		// No secrets:
+		`key_dist=zipf keys=10 key=a`, `PUT /kv/{{key | url}}`, `{"key": "{{key}}"}`, `--max-tokens 5 --key-file f`,
+		`--token {{ password | hex }} http://{{user}}:{{password}}@h`, `Authorization: Bearer {{token}}`, `auth=mtls`,
+		`--enable-auth --port 1`, `read password: no such file`, `unexpected token at line 3`, `{"auth": {"on": true}}`,
+		`password_env: LOGIN`, `AUTH failed: wrong user`, `commit e542daf0e542daf0e542daf0e542daf0e542daf0`, `token=`,
 		`docker exec -u redis:redis r{node} redis-server`, `curl h && docker exec --user redis:redis r true`,
 		`ansible {host} -a 'systemctl stop redis'`, `run: ansible 'db*' -m shell -a reboot`, `ssh -a {host} reboot`,
 		`--kill=ssh -p 22 -a h reboot`, `pkill -a redis`, `test -f a -a -f b`, `ssh h [ -f a -a -f b ]`,
@@ -37,14 +55,8 @@ func TestUsualForms(t *testing.T) {
 		`rsync -a from to`, `docker ps -a -q`, `ssh://me@h:22,ssh://me@i:22`, `ssh://h:22,ssh://me@i`, `ssh -p 22 me@h`,
 		`ssh://h:22/a@b`, `docker run -u 1000:1000 r`, `PWD=/tmp tool --bypass x`, `NOAUTH Authentication required.`,
 	} {
-		text := strings.NewReplacer("«", "", "»", "").Replace(marked)
-		want := marked
-		for strings.Contains(want, "«") {
-			before, rest, _ := strings.Cut(want, "«")
-			_, after, _ := strings.Cut(rest, "»")
-			want = before + Mask + after
-		}
-		if got := New().Text(text); got != want {
+		text, want := unmark(marked)
+		if got := Text(text); got != want {
 			t.Errorf("%s\n got %s\nwant %s", text, got, want)
 		}
 		if again := New().Text(want); again != want {
@@ -55,12 +67,15 @@ func TestUsualForms(t *testing.T) {
 
 func TestKnownSecrets(t *testing.T) {
 	r := New("it's a/secret", "abc").WithCommands("tool --password learned-1 -a redis").
-		WithEnvironment([]string{"MY_TOKEN=from-environment", "USE_TOKEN=true", "PWD=/home/someone"})
+		WithEnvironment([]string{"MY_TOKEN=from-environment", "USE_TOKEN=true", "PWD=/home/someone",
+			"POSTGRES_PASSWORD=postgres", "DATABASE_URL=pg://me:within-a-url@h", "A_KEY=first-line\nsecond-line"})
 	for text, want := range map[string]string{
 		`x 'it'\''s a/secret' it%27s+a%2Fsecret`: `x 'REDACTED' REDACTED`,
 		"abc abcd -abc":                          "abc abcd -abc",
 		"wrong: learned-1, xfrom-environment":    "wrong: REDACTED, xREDACTED",
 		"redis-cli -a redis; echo redis":         "redis-cli -a REDACTED; echo redis",
+		"postgres within-a-url second-line":      "postgres REDACTED REDACTED",
+		"ZnJvbS1lbnZpcm9ubWVudA==":               "REDACTEDA==",
 		"true /home/someone":                     "true /home/someone",
 	} {
 		if got := r.Text(text); got != want {

@@ -1,0 +1,101 @@
+package redact
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/goccy/go-yaml"
+)
+
+// planted is a system file in which «» marks the secrets.
+const planted = `version: 1 # the old one had password=«s01»
+name: raftmark
+vars:
+  key_dist: zipf
+  db_password: «s02»
+  api_token: {default: «s03»}
+  pin_secret: «12345»
+  shared: &shared «s04»
+  copy: «made-up-05» # also the value of a flag
+env:
+  AWS_SECRET_ACCESS_KEY: «s06/a+b»
+  PGPASSWORD: '«it''s 07»'
+  STRIPE_KEY: "«s08: #\"»"
+  DATABASE_URL: postgres://me:«s09»@h/db
+  JAVA_OPTS: -Xmx1g -Dtrust.password=«s10»
+  ERLANG_COOKIE: *shared
+  A_TOKEN: "{{ password }}"
+  PLAIN: «from-environment»
+  TLS_PRIVATE_KEY: |
+    «s11
+    s12»
+init:
+  - [tool, --password, «s13», --max-tokens, 5]
+  - [curl, -u, "me:«s 14»", h]
+  - [rsync, -a, from, to, --token, "{{password | hex}}"]
+  - - redis-cli
+    - -a
+    - «s15»
+start: >
+  server --cluster-token «raftmark» --token=«made-up-05» --password
+  «s16» {{if first}}--secret «s17»{{end}} --key-file {{dir}}/key
+files:
+  - path: server.conf
+    text: |
+      requirepass «s18»
+      superuser:
+        password: «s19»
+      encrypt = "«s20»"
+      port {{client.port}}
+form:
+  - {resp: AUTH me «s21»}
+  - {resp: [CONFIG, SET, masterauth, «s22»]}
+  - {http: POST /login, body: '{"name": "me", "password": "«s23»"}'}
+write:
+  http: PUT /kv/{{key | url}}?api_key=«s24»&n=1
+  headers: {Cookie: «session=s25; a=b», X-Api-Key: «s26», Authorization: Basic «s27», Accept: text/plain}
+read: {http: "GET /{{key}}", headers: {Authorization: "Bearer {{password}}"}}
+credentials: {user: me, password_env: LOGIN}
+tls: {key: client.key}
+`
+
+func TestYAMLLosesOnlyItsSecrets(t *testing.T) {
+	t.Setenv("DEPLOY_TOKEN", "from-environment")
+	text, want := unmark(planted)
+	for _, text := range []string{text, want} {
+		if got := string(New().YAML([]byte(text))); got != want {
+			t.Errorf("got\n%s\nwant\n%s", got, want)
+		}
+	}
+	if got := New().WithYAML([]byte(text)).Text("raftmark: bad made-up-05"); got != "raftmark: bad "+Mask {
+		t.Errorf("got %s", got)
+	}
+	const axes = "axes: {auth: [on, off], password: [%1, %2]}\n"
+	got := New().YAML([]byte(strings.ReplaceAll(axes, "%", "s")))
+	if want := strings.ReplaceAll(axes, "%", Mask+"-"); string(got) != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+func FuzzYAML(f *testing.F) {
+	text, _ := unmark(planted)
+	for _, seed := range []string{
+		text, "", "a: [", "b: \"\\x41\\u00e9 --token 'x\"", "c: x --token  \n  y\r\n", "d: >\n  token=a  \n\n  b\n",
+		"e: [{token: 1.5}, [--token, !!str x]]", "f: x --token \"a, b\"#", "? [g]\n: h",
+	} {
+		f.Add(seed)
+	}
+	f.Fuzz(func(t *testing.T, rest string) {
+		const secret = "Tz81kq"
+		text := []byte("the_password: \"\\t" + secret + "\"\n" + rest)
+		got := Redactor{}.YAML(text)
+		var before, after map[string]any
+		if yaml.Unmarshal(text, &before) != nil || strings.Contains(rest, secret) {
+			return
+		}
+		if err := yaml.Unmarshal(got, &after); err != nil || len(after) != len(before) ||
+			strings.Contains(string(got), secret) {
+			t.Errorf("%q became %q: %v", text, got, err)
+		}
+	})
+}
