@@ -4,6 +4,7 @@ install: apt install etcd-server, or download a release from https://github.com/
 server_version: etcd --version
 vars: {election_timeout: 1000, durability: {default: hardened, one_of: [hardened, shipped, none]}} # it ships hardened
 promise: '{{if durability == "none"}}written without fsync on{{else}}synced to the disks of{{end}} a majority'
+durable: durability != "none"
 renewal: "{{election_timeout | div 10}}ms"
 ports: [client, peer]
 start: >
@@ -16,4 +17,9 @@ start: >
 write: {http: POST /v3/kv/put, body: '{"key": "{{key | base64}}", "value": "{{value | base64}}"}'}
 read: {http: POST /v3/kv/range, body: '{"key": "{{key | base64}}"}', value: json.kvs.0.value | unbase64}
 definite: json.message matches "^etcdserver. (no leader|too many requests)$" # a put that exceeds the quota may be applied
-leader: {http: POST /v3/maintenance/status, body: "{}", leads: json.leader == json.header.member_id, follows: json.leader}
+leader:
+  http: POST /v3/maintenance/status
+  body: "{}"
+  leads: json.leader == json.header.member_id
+  follows: json.leader
+  caught_up: json.raftAppliedIndex >= leader.json.raftIndex
