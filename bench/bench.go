@@ -81,6 +81,9 @@ func Run(ctx context.Context, opts Options) (outcome Outcome, err error) {
 		opts.Scenario = scenario.Paced(opts.Scenario, found.Slowest())
 	}
 	systems, err := opts.describe()
+	for _, d := range systems {
+		redactor = d.file.Secrets(redactor, d.arm.Scenario.Vars)
+	}
 	if err == nil {
 		err = systems.available(ctx, opts.Scenario)
 	}
@@ -164,6 +167,9 @@ func begin(opts Options, on *hosts.Hosts, known []result.Host) (*bench, error) {
 	b.kind = kindOf(e, opts.Systems)
 	if e.Writer, err = result.Create(opts.Dir); err != nil {
 		return nil, err
+	}
+	if opts.Service != nil {
+		e.Writer.AddSecrets(opts.Service.Password)
 	}
 	text, err := scenario.Marshal(s)
 	if err != nil {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -99,10 +98,7 @@ func (o Options) redactor() redact.Redactor {
 
 // redacted returns a copy of o with secrets removed from the command line, the description and the labels.
 func (o Options) redacted(r redact.Redactor) Options {
-	o.Command, o.Scenario.Description, o.Labels = r.Args(o.Command), r.Text(o.Scenario.Description), maps.Clone(o.Labels)
-	for key, value := range o.Labels {
-		o.Labels[key] = r.Text(value)
-	}
+	o.Command, o.Scenario.Description, o.Labels = r.Args(o.Command), r.Text(o.Scenario.Description), r.Pairs(o.Labels)
 	return o
 }
 

@@ -74,7 +74,8 @@ func (r *reasons) add(op *Op, group string) uint8 {
 		}
 		at = len(r.all)
 		r.index[group] = at
-		r.all = append(r.all, Reason{Outcome: op.Outcome.String(), Text: printable(redact.New().Text(text())), Group: group})
+		example := printable(redact.Redactor{}.Text(text())) // once per group
+		r.all = append(r.all, Reason{Outcome: op.Outcome.String(), Text: example, Group: group})
 	}
 	r.all[at].N++
 	return uint8(at + 1)

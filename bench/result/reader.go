@@ -55,7 +55,9 @@ func (r *Result) read() error {
 		return err
 	}
 	r.correctMedians()
-	r.redact(redact.New()) // redact first: parsing a message may separate a secret from its context
+	// Redact first, because parsing a message may separate a secret from its context. Ignore the environment, so that a
+	// report depends only on the files.
+	r.redact(redact.Redactor{})
 	r.Summary.FillFindings()
 	r.findNoFailovers()
 	return nil

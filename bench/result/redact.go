@@ -11,41 +11,42 @@ import (
 	"path/filepath"
 	"reflect"
 	"slices"
-	"strings"
 
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/redact"
 )
 
-// redacted returns a copy of the manifest without secrets. User-supplied text can also appear in findings that quote an
-// error, and in the scenario's description. The Writer redacts all of these. Open redacts them too, because earlier
-// releases did not.
+// secrets adds the secrets in the manifest's command line and variables to r.
+func (m Manifest) secrets(r redact.Redactor) redact.Redactor {
+	for _, system := range m.Systems {
+		r = r.WithPairs(system.Vars)
+	}
+	return r.WithCommands(m.Command...)
+}
 
+// redacted returns a copy of the manifest without secrets.
 func (m Manifest) redacted(r redact.Redactor) Manifest {
-	m.Command, m.Labels = r.Args(m.Command), redactedPairs(m.Labels, r)
-	m.Systems = slices.Clone(m.Systems)
+	m.Command, m.Labels, m.Systems = r.Args(m.Command), r.Pairs(m.Labels), slices.Clone(m.Systems)
 	for i := range m.Systems {
-		m.Systems[i].Vars = redactedPairs(m.Systems[i].Vars, r)
+		s := &m.Systems[i]
+		s.Vars, s.Title, s.Version, s.Promise = r.Pairs(s.Vars), r.Text(s.Title), r.Text(s.Version), r.Text(s.Promise)
 	}
 	return m
 }
 
-func redactedPairs(pairs map[string]string, r redact.Redactor) map[string]string {
-	pairs = maps.Clone(pairs)
-	for key, value := range pairs {
-		var ok bool
-		if pairs[key], ok = strings.CutPrefix(r.Text(key+"="+value), key+"="); !ok {
-			pairs[key] = r.Text(value)
-		}
+func redactedTrials(trials []Trial, r redact.Redactor) []Trial {
+	trials = slices.Clone(trials)
+	for i := range trials {
+		trials[i].Note = r.Text(trials[i].Note)
 	}
-	return pairs
+	return trials
 }
 
 func (s Summary) redacted(r redact.Redactor) Summary {
 	s.Arms = slices.Clone(s.Arms)
 	for i := range s.Arms {
 		arm := &s.Arms[i]
-		arm.Validity, arm.Config = slices.Clone(arm.Validity), maps.Clone(arm.Config)
+		arm.Validity, arm.Config = slices.Clone(arm.Validity), r.Tree(arm.Config)
 		for j, note := range arm.Validity {
 			_, text := cutSeverity(note)
 			arm.Validity[j] = note[:len(note)-len(text)] + r.Text(text)
@@ -53,9 +54,6 @@ func (s Summary) redacted(r redact.Redactor) Summary {
 		arm.Errors = slices.Clone(arm.Errors)
 		for j := range arm.Errors {
 			arm.Errors[j].Example = r.Text(arm.Errors[j].Example)
-		}
-		if text, ok := arm.Config["description"].(string); ok {
-			arm.Config["description"] = r.Text(text)
 		}
 	}
 	s.Findings = slices.Clone(s.Findings)
@@ -71,74 +69,84 @@ func (s Summary) redacted(r redact.Redactor) Summary {
 	return s
 }
 
-// redactedScenario redacts only the description. Elsewhere, a short secret could match a YAML key or a number.
-func redactedScenario(yaml []byte, r redact.Redactor) []byte {
-	var out []byte
-	within := false
-	for line := range bytes.Lines(yaml) {
-		if line[0] != ' ' && line[0] != '\n' {
-			within = bytes.HasPrefix(line, []byte("description:"))
-		}
-		if text, ended := strings.CutSuffix(string(line), "\n"); within && ended {
-			line = []byte(r.Text(text) + "\n")
-		}
-		out = append(out, line...)
-	}
-	return out
-}
-
-// redact removes the given secrets, and any secrets found in the result's own command line.
-func (r *Result) redact(known redact.Redactor) {
-	known = known.WithCommands(r.Manifest.Command...)
+// redact removes the given secrets, and those that the result itself reveals, because earlier releases stored them. It
+// returns a redactor that knows both.
+func (r *Result) redact(known redact.Redactor) redact.Redactor {
+	known = r.Manifest.secrets(known).WithYAML(r.Scenario)
 	r.Manifest, r.Summary = r.Manifest.redacted(known), r.Summary.redacted(known)
-	r.Scenario = redactedScenario(r.Scenario, known)
+	r.Scenario, r.Trials = known.YAML(r.Scenario), redactedTrials(r.Trials, known)
+	return known
 }
 
-// Redact removes secrets from the files of a result directory, and updates SHA256SUMS. Use it before publishing a
-// result, because earlier releases stored passwords given on the command line. It also removes the values of
-// environment variables such as REDISCLI_AUTH. It reports whether any file changed. It does not regenerate the report.
+// Redact verifies a result directory, removes secrets from its files, and updates SHA256SUMS. Use it before publishing
+// a result, because earlier releases stored more secrets. It also removes the values of environment variables such as
+// REDISCLI_AUTH. It reports whether any file changed. It does not rename arms or regenerate the report.
 func Redact(dir string) (changed bool, err error) {
-	known := redact.New().WithEnvironment(os.Environ())
 	stored := &Result{Dir: dir, arms: map[string]bool{}}
-	if err = stored.readRequired(); err == nil {
-		stored.Scenario, err = stored.readFile(ScenarioFile)
+	if err = stored.readStored(); err == nil {
+		changed, err = stored.redactFiles()
 	}
 	if err != nil {
 		return false, fmt.Errorf("redact %s: %w", dir, err)
 	}
-	clean := *stored
-	if clean.redact(known); reflect.DeepEqual(clean.Manifest, stored.Manifest) &&
-		reflect.DeepEqual(clean.Summary, stored.Summary) && bytes.Equal(clean.Scenario, stored.Scenario) {
+	return changed, nil
+}
+
+// redactFiles replaces the files that contain a secret.
+func (r *Result) redactFiles() (changed bool, err error) {
+	known, texts := redact.New(), map[string][]byte{ScenarioFile: r.Scenario}
+	names, err := fs.Glob(os.DirFS(r.Dir), SystemFile("*"))
+	if err != nil {
+		return false, err
+	}
+	for _, name := range names {
+		if texts[name], err = r.readFile(name); err != nil {
+			return false, err
+		}
+		known = known.WithYAML(texts[name])
+	}
+	clean := *r
+	known = clean.redact(known)
+	w := &Writer{
+		manifest: clean.Manifest, trials: clean.Trials, exchange: r.Exchange, saturation: r.Saturation,
+		checksums: map[string]string{}, redactor: known,
+	}
+	var writes []func() error
+	for name, text := range texts {
+		if !bytes.Equal(known.YAML(text), text) {
+			writes = append(writes, func() error { return w.writeYAML(name, text) })
+		}
+	}
+	if !slices.EqualFunc(clean.Trials, r.Trials, func(a, b Trial) bool { return a.Note == b.Note }) {
+		writes = append(writes, func() error { return w.WriteTrials(clean.Trials) })
+	}
+	if !reflect.DeepEqual(clean.Manifest, r.Manifest) || !reflect.DeepEqual(clean.Summary, r.Summary) {
+		writes = append(writes, func() error {
+			return errors.Join(w.writeJSON(ManifestFile, clean.Manifest), w.WriteSummary(clean.Summary))
+		})
+	}
+	if len(writes) == 0 {
 		return false, nil
 	}
-	if err = stored.readStored(); err == nil { // load the remaining files and verify the checksums
-		stored.redact(known)
-		err = stored.rewrite()
-	}
-	if err != nil {
-		return false, fmt.Errorf("redact %s: %w", dir, err)
-	}
-	return true, nil
+	return true, r.rewrite(w, writes)
 }
 
-// rewrite replaces the files that contain the user's text. It adds no files, because a published copy may omit some.
-func (r *Result) rewrite() error {
-	fresh, err := os.MkdirTemp(r.Dir, ".redacted-*")
-	if err != nil {
+// rewrite replaces files with those that the functions write to w. It adds none, as a published copy may omit some.
+func (r *Result) rewrite(w *Writer, writes []func() error) (err error) {
+	if w.dir, err = os.MkdirTemp(r.Dir, ".redacted-*"); err != nil {
 		return err
 	}
-	defer os.RemoveAll(fresh)
-	w := &Writer{dir: fresh, manifest: r.Manifest, trials: r.Trials, exchange: r.Exchange, saturation: r.Saturation,
-		checksums: map[string]string{}}
-	err = errors.Join(w.writeJSON(ManifestFile, r.Manifest), w.WriteScenario(r.Scenario), w.WriteSummary(r.Summary))
-	if err != nil {
-		return err
+	defer os.RemoveAll(w.dir)
+	for _, write := range writes {
+		if err := write(); err != nil {
+			return err
+		}
 	}
 	for name := range w.checksums {
 		if _, err := os.Stat(filepath.Join(r.Dir, name)); errors.Is(err, fs.ErrNotExist) {
 			continue
 		}
-		if err := os.Rename(filepath.Join(fresh, name), filepath.Join(r.Dir, name)); err != nil {
+		if err := os.Rename(filepath.Join(w.dir, name), filepath.Join(r.Dir, name)); err != nil {
 			return err
 		}
 	}

@@ -1,7 +1,5 @@
 package result
 
-import "io"
-
 // System describes an arm's system under test, as defined by a system file (a YAML description of a server).
 type System struct {
 	Arm     string `json:"arm"`
@@ -31,8 +29,5 @@ func SystemFile(system string) string { return "system-" + system + ".yaml" }
 
 // WriteSystemFile stores a system file, with its secrets redacted.
 func (w *Writer) WriteSystemFile(system string, text []byte) error {
-	return w.write(SystemFile(system), func(out io.Writer) error {
-		_, err := io.WriteString(out, w.redactor.Text(string(text)))
-		return err
-	})
+	return w.writeYAML(SystemFile(system), text)
 }

@@ -10,7 +10,6 @@ import (
 	"iter"
 	"os"
 	"path/filepath"
-	"slices"
 
 	"github.com/raftmark/raftmark/internal/redact"
 )
@@ -39,11 +38,11 @@ func Create(dir string) (*Writer, error) {
 	if len(entries) > 0 {
 		return nil, fmt.Errorf("create result directory: %s is not empty (it has %s)", dir, entries[0].Name())
 	}
-	return &Writer{
-		dir: dir, checksums: map[string]string{}, histories: map[string]string{},
-		redactor: redact.New().WithEnvironment(os.Environ()),
-	}, nil
+	return &Writer{dir: dir, checksums: map[string]string{}, histories: map[string]string{}, redactor: redact.New()}, nil
 }
+
+// AddSecrets removes the given values from the text in all files that are written afterwards.
+func (w *Writer) AddSecrets(secrets ...string) { w.redactor = w.redactor.With(secrets...) }
 
 // Dir returns the directory given to Create.
 func (w *Writer) Dir() string { return w.dir }
@@ -56,7 +55,7 @@ func (w *Writer) WriteManifest(m Manifest) error {
 		return err
 	}
 	m.CSV = csvVersion
-	w.redactor = w.redactor.WithCommands(m.Command...)
+	w.redactor = m.secrets(w.redactor)
 	m.Command = CommandWithoutOutput(m.Command)
 	m = m.redacted(w.redactor)
 	w.manifest = m
@@ -64,9 +63,13 @@ func (w *Writer) WriteManifest(m Manifest) error {
 }
 
 // WriteScenario writes scenario.yaml: the effective scenario.
-func (w *Writer) WriteScenario(yaml []byte) error {
-	return w.write(ScenarioFile, func(out io.Writer) error {
-		_, err := out.Write(redactedScenario(yaml, w.redactor))
+func (w *Writer) WriteScenario(yaml []byte) error { return w.writeYAML(ScenarioFile, yaml) }
+
+// writeYAML stores a file without its secrets, and removes them from all files that are written afterwards.
+func (w *Writer) writeYAML(name string, text []byte) error {
+	w.redactor = w.redactor.WithYAML(text)
+	return w.write(name, func(out io.Writer) error {
+		_, err := out.Write(w.redactor.YAML(text))
 		return err
 	})
 }
@@ -76,8 +79,8 @@ func (w *Writer) WriteCalibration(c Calibration) error { return w.writeJSON(Cali
 
 // WriteTrials writes trials.csv: the trials of all arms.
 func (w *Writer) WriteTrials(trials []Trial) error {
-	w.trials = slices.Clone(trials)
-	return writeCSV(w, TrialsFile, trials)
+	w.trials = redactedTrials(trials, w.redactor)
+	return writeCSV(w, TrialsFile, w.trials)
 }
 
 // WriteTimeline writes timeline.csv: the bins of all arms, in chronological order within each arm.
@@ -95,8 +98,9 @@ func (w *Writer) WriteFollowerStages(rows []FollowerStageRow) error {
 func (w *Writer) WriteEvents(events []Event) error {
 	return w.write(EventsFile, func(out io.Writer) error {
 		encoder := json.NewEncoder(out)
-		for i := range events {
-			if err := encoder.Encode(&events[i]); err != nil {
+		for _, event := range events {
+			event.Note = w.redactor.Known(event.Note)
+			if err := encoder.Encode(&event); err != nil {
 				return err
 			}
 		}

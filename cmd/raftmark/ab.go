@@ -101,7 +101,10 @@ func (f *abFlags) run(cmd *cobra.Command, args []string) (err error) {
 	if ctx.Err() != nil {
 		err = exit.Error{Code: exit.Interrupted, Err: errors.New("interrupted")}
 	}
+	redactor := secrets(os.Args, f.system)
+	err = redactor.Error(err)
 	report := abreport.New(setup, result, err)
+	report.Redact(redactor)
 	if err == nil || result.Verdict.Blocks > 0 {
 		cmd.Print(report.Text())
 	}

@@ -166,7 +166,7 @@ func (f *benchFlags) one(
 		live.From(cmd.Context()).AddReport(fmt.Sprint(outcome.Summary.Verdict), rendered.Page)
 	}
 	printLocations(cmd, outcome)
-	printEvidence(out, err)
+	printEvidence(out, err, secrets(os.Args, f.system.names...))
 	return verdict(cmd, outcome, thresholds, errors.Join(err, renderErr))
 }
 

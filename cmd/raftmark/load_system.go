@@ -68,7 +68,7 @@ func (l *loadSystem) open(reach loadcommand.Reach) (loadcommand.Target, error) {
 	vars := l.file.Vars()
 	maps.Copy(vars, l.vars)
 	for _, name := range slices.Sorted(maps.Keys(vars)) {
-		settings.Vars = append(settings.Vars, redact.New().Text(name+"="+vars[name]))
+		settings.Vars = append(settings.Vars, name+"="+redact.New().Value(name, vars[name]))
 	}
 	verify := func(ctx context.Context) error {
 		return product.Verify(ctx, product.Product{Position: l.file.Position}, cluster, nodes, false)

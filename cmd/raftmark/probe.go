@@ -48,7 +48,10 @@ Exit codes: 0 probed, 1 run error, 2 usage error or invalid file,
 6 writes were lost although the file says "durable: true", 130 interrupted.`,
 		Example: "  raftmark probe --system etcd\n  raftmark probe --system nats --set durability=shipped --json",
 		Args:    noArguments,
-		RunE:    func(cmd *cobra.Command, _ []string) error { return secrets().Error(f.run(cmd)) },
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			err := f.run(cmd)
+			return secrets(f.set, f.system).Error(err)
+		},
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&f.system, "system", bench.SystemRaftmark,
@@ -88,7 +91,7 @@ func (f *probeFlags) run(cmd *cobra.Command) error {
 	if cmd.Context().Err() != nil {
 		return exit.Error{Code: exit.Interrupted, Err: errors.Join(errors.New("interrupted"), os.RemoveAll(o.Dir))}
 	}
-	if printEvidence(cmd.ErrOrStderr(), err) { // the output refers to a log file, so keep o.Dir
+	if printEvidence(cmd.ErrOrStderr(), err, secrets(f.set, f.system)) { // keep o.Dir, which has the log file
 		return probeError(err)
 	}
 	if err == nil {
@@ -146,10 +149,8 @@ func (f *probeFlags) options() (o probe.Options, changed map[string]string, err 
 
 // store writes the result and its HTML report to dir, and prints the result.
 func (f *probeFlags) store(cmd *cobra.Command, dir string, p *record.Probe) error {
-	redactor := secrets()
-	for name, value := range p.Vars {
-		p.Vars[name] = strings.TrimPrefix(redactor.Text(name+"="+value), name+"=")
-	}
+	redactor := secrets(f.set, f.system)
+	p.Vars = redactor.Pairs(p.Vars)
 	for i := range p.Paths {
 		p.Paths[i].Reply = redactor.Text(p.Paths[i].Reply)
 	}

@@ -50,7 +50,8 @@ Exit codes: 0 ok, 1 a step failed, 2 usage error or invalid file, 130 interrupte
 		Example: "  raftmark system check etcd\n  raftmark system check my-system.yaml --set election_timeout=500",
 		Args:    wantArguments(1, 1, "system check takes one system file or name, got %d arguments"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return secrets().Error(f.run(cmd, args[0]))
+			err := f.run(cmd, args[0])
+			return secrets(f.set, args[0]).Error(err)
 		},
 	}
 	cmd.Flags().StringArrayVar(&f.set, "set", nil, "NAME=VALUE sets a variable of the file (repeatable)")
@@ -82,7 +83,7 @@ func (f *systemCheckFlags) run(cmd *cobra.Command, name string) error {
 	if cmd.Context().Err() != nil {
 		return exit.Error{Code: exit.Interrupted, Err: errors.Join(errors.New("interrupted"), os.RemoveAll(dir))}
 	}
-	if printEvidence(out, err) {
+	if printEvidence(out, err, secrets(f.set, name)) {
 		return err
 	}
 	if err == nil {
@@ -90,7 +91,7 @@ func (f *systemCheckFlags) run(cmd *cobra.Command, name string) error {
 		for _, text := range f.set {
 			next += " --set " + shellArgument(text)
 		}
-		fmt.Fprintf(out, "next: %s\n", secrets().Text(next))
+		fmt.Fprintf(out, "next: %s\n", redact.New().Text(next))
 	}
 	return errors.Join(err, os.RemoveAll(dir))
 }
@@ -124,13 +125,20 @@ func shellArgument(text string) string {
 	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
 }
 
-// secrets returns a redactor for the secrets in the environment.
-func secrets() redact.Redactor { return redact.New().WithEnvironment(os.Environ()) }
+// secrets returns a redactor for the secrets in the environment, in arguments and in system files.
+func secrets(args []string, systems ...string) redact.Redactor {
+	r := redact.New().WithCommands(args...)
+	for _, system := range systems {
+		if file, err := systemfile.Load(system); err == nil { // the caller reports an invalid file
+			r = file.Secrets(r, nil)
+		}
+	}
+	return r
+}
 
 // printEvidence prints the request, the reply and the server log excerpt that are attached to err, if any. It reports
 // whether the output refers to a log file.
-func printEvidence(out io.Writer, err error) bool {
-	redactor := secrets()
+func printEvidence(out io.Writer, err error, redactor redact.Redactor) bool {
 	section := func(title string, lines []string) {
 		fmt.Fprintf(out, "%s:\n", title)
 		if len(lines) == 0 {

@@ -4,7 +4,6 @@
 //
 // Example:
 //
-//	fmt.Println(redact.Text(reply))
 //	r := redact.New(password).WithCommands(kill)
 //	fmt.Println(r.Command(kill)) // redis-cli -a REDACTED shutdown
 //
@@ -13,5 +12,5 @@
 // a text before truncating or escaping it.
 //
 // It cannot recognize an unregistered secret outside these patterns, such as a positional argument, or one that a
-// program has transformed. docs/reference/secrets.md lists the patterns and the limits.
+// program has transformed. See "Secrets" in docs/reference/result-format.md.
 package redact

@@ -47,8 +47,8 @@ var aroundSecret = []*regexp.Regexp{
 	// JSON, also within a quoted string, and lists of arguments.
 	regexp.MustCompile(`(?i)` + secretName + `(?:["']\s*:\s*(?:` + quotedText + `|(\w+))|\\":\s*\\"(.*?)\\")`),
 	regexp.MustCompile(`[\s\['",]` + secretFlag + `(?:["']?,|")[ \t]*(?:` + quotedText + `|([^\s,\]]+)[,\]])`),
-	// Entries of configuration files: on a line of their own, in braces, or with a quoted value.
-	regexp.MustCompile(`(?im)^[ \t]*(?:[#>-] +)?` + secretName + `(?::|[ \t]+=)[ \t]+([^\s'"\[{|>].*)`),
+	// Entries of configuration files: on a line of their own (also in a log excerpt), in braces, or with a quoted value.
+	regexp.MustCompile(`(?im)(?:^| \| )[ \t]*(?:[#>-] +)?` + secretName + `(?::|[ \t]+=)[ \t]+([^\s'"\[{|>].*)`),
 	regexp.MustCompile(`(?i)[{,] *` + secretName + `: +([^\s'"\[{][^\n,}]*)`),
 	regexp.MustCompile(`(?i)(?:^|[^\w.-])` + secretName + `(?::|[ \t]+=)[ \t]*(?:` + quotedText + `)`),
 	// SQL and Redis commands.
@@ -81,9 +81,9 @@ var (
 	// reference matches a shell variable or command substitution, which only refers to a secret. An unquoted lower-case
 	// $word does not match, because it may be a literal password.
 	reference = regexp.MustCompile(`^(?:\\?"?\\?\$(?:[A-Z_][A-Z0-9_]*|\{\w+\})|\\?"\\?\$\w+)\\?"?$|^\\?"?\\?\$\(`)
-	// harmless matches a value that selects a feature, as in auth=off, the next flag, and a value that is already masked.
+	// harmless matches a value that selects a feature, as in auth=off, the next flag, a bare scheme, and a mask.
 	harmless = regexp.MustCompile(`^(?i:on|off|yes|no|true|false|none|null|[01]|enabled|disabled|basic|simple|jwt|` +
-		`m?tls|cert|password|token)$|^--[a-z][a-z-]*(?:=|$)|^` + Mask + `(?:-\d+)?$`)
+		`m?tls|cert|password|token)$|^--[a-z][a-z-]*(?:=|$)|^` + scheme + `(?:` + Mask + `(?:-\d+)?)?$`)
 	// placeholder matches a placeholder of a system file.
 	placeholder = regexp.MustCompile(`\{\{[^{}\n]*\}\}`)
 	isName      = regexp.MustCompile(`(?i)^` + secretName + `$`)
@@ -108,6 +108,9 @@ func literal(text string, from, to int) (spans []span) {
 
 // usualForms finds secrets by common patterns, such as password flags and credentials in URLs.
 func usualForms(text string) (spans []span) {
+	if len(text) < 20 && !strings.ContainsAny(text, " \t\n=:,\"") { // too short for a token, and without a name
+		return nil
+	}
 	add := func(from, to int) { spans = append(spans, literal(text, from, to)...) }
 	for _, before := range beforeSecret {
 		for _, m := range before.FindAllStringIndex(text, -1) {

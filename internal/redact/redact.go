@@ -21,12 +21,9 @@ const distinctMin = 8
 // common patterns, such as password flags.
 type Redactor struct{ secrets []string }
 
-// Text is short for New().Text(text). It costs about a microsecond per byte, so keep it off the path of a request.
-func Text(text string) string { return New().Text(text) }
-
 // New returns a Redactor that knows the given secrets, and those in the environment of this process.
 func New(secrets ...string) Redactor {
-	return Redactor{}.With(secrets...).WithEnvironment(os.Environ())
+	return Redactor{}.With(secrets...).withEnvironment(os.Environ())
 }
 
 // With adds secrets, including their shell-quoted, Go-quoted, URL-encoded and Base64 forms.
@@ -48,10 +45,10 @@ func (r Redactor) With(secrets ...string) Redactor {
 	return Redactor{slices.Compact(all)}
 }
 
-// WithEnvironment adds the values of variables such as GITHUB_TOKEN, and the secrets within others, such as the
+// withEnvironment adds the values of variables such as GITHUB_TOKEN, and the secrets within others, such as the
 // password in DATABASE_URL. environ has the format of os.Environ. It ignores short values, and well-known ones such as
 // POSTGRES_PASSWORD=postgres.
-func (r Redactor) WithEnvironment(environ []string) Redactor {
+func (r Redactor) withEnvironment(environ []string) Redactor {
 	for _, pair := range environ {
 		switch name, value, _ := strings.Cut(pair, "="); {
 		case name == "REDISCLI_AUTH":
@@ -104,8 +101,11 @@ func (r Redactor) withGuesses(values ...string) Redactor {
 type span struct{ from, to int }
 
 // Text returns text with each secret replaced by [Mask]. A short secret is replaced only if it appears in a common
-// pattern, such as after a password flag.
+// pattern, such as after a password flag. It costs about a microsecond per byte.
 func (r Redactor) Text(text string) string { return r.mask(text, usualForms(text), false) }
+
+// Known replaces only the registered secrets. It is fast enough for the path of a request.
+func (r Redactor) Known(text string) string { return r.mask(text, nil, false) }
 
 // Command is like Text, but for a command or its output. It also replaces a short secret that is a whole shell word.
 func (r Redactor) Command(text string) string { return r.mask(text, usualForms(text), true) }

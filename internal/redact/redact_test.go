@@ -56,7 +56,7 @@ func TestUsualForms(t *testing.T) {
 		`ssh://h:22/a@b`, `docker run -u 1000:1000 r`, `PWD=/tmp tool --bypass x`, `NOAUTH Authentication required.`,
 	} {
 		text, want := unmark(marked)
-		if got := Text(text); got != want {
+		if got := New().Text(text); got != want {
 			t.Errorf("%s\n got %s\nwant %s", text, got, want)
 		}
 		if again := New().Text(want); again != want {
@@ -67,7 +67,7 @@ func TestUsualForms(t *testing.T) {
 
 func TestKnownSecrets(t *testing.T) {
 	r := New("it's a/secret", "abc").WithCommands("tool --password learned-1 -a redis").
-		WithEnvironment([]string{"MY_TOKEN=from-environment", "USE_TOKEN=true", "PWD=/home/someone",
+		withEnvironment([]string{"MY_TOKEN=from-environment", "USE_TOKEN=true", "PWD=/home/someone",
 			"POSTGRES_PASSWORD=postgres", "DATABASE_URL=pg://me:within-a-url@h", "A_KEY=first-line\nsecond-line"})
 	for text, want := range map[string]string{
 		`x 'it'\''s a/secret' it%27s+a%2Fsecret`: `x 'REDACTED' REDACTED`,
@@ -92,7 +92,7 @@ func TestKnownSecrets(t *testing.T) {
 }
 
 func TestShortSecretIsRemovedOnlyAsWordOfCommand(t *testing.T) {
-	r := New().WithEnvironment([]string{"REDISCLI_AUTH=1"})
+	r := New().withEnvironment([]string{"REDISCLI_AUTH=1"})
 	const command = `tool 127.0.0.1:35581 ? '?' "?"; ssh h "tool \"?\"" 1>f 2>&1 r1 -1 ?`
 	got, want := r.Command(strings.ReplaceAll(command, "?", "1")), strings.ReplaceAll(command, "?", Mask)
 	if got != want {

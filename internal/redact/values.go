@@ -37,6 +37,14 @@ func (r Redactor) Pairs(pairs map[string]string) map[string]string {
 	return pairs
 }
 
+// WithPairs adds the secrets among the values of variables.
+func (r Redactor) WithPairs(pairs map[string]string) Redactor {
+	for name, value := range pairs {
+		r = r.withDistinct(value, valueForms(name, value))
+	}
+	return r
+}
+
 // Tree returns a copy of a decoded JSON or YAML mapping without secrets.
 func (r Redactor) Tree(tree map[string]any) map[string]any { return r.subtree("", tree) }
 
@@ -52,8 +60,6 @@ func (r Redactor) node(name string, node any) any {
 	switch node := node.(type) {
 	case map[string]any:
 		return r.subtree(name, node)
-	case map[string]string:
-		return r.Pairs(node)
 	case []any:
 		list, words := slices.Clone(node), make([]string, len(node))
 		for i, item := range node {
@@ -75,9 +81,9 @@ func (r Redactor) node(name string, node any) any {
 }
 
 // nameOf returns the name that a mapping's key gives to its value. The keys that describe a variable of a system file
-// inherit the variable's name.
+// inherit the variable's name. The values of "capture" are expressions, which only refer to a secret.
 func nameOf(parent, key string) string {
-	if key == "default" || key == "one_of" {
+	if parent == "capture" || key == "default" || key == "one_of" {
 		return parent
 	}
 	return key

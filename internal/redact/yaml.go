@@ -28,6 +28,9 @@ func (r Redactor) WithYAML(file []byte) Redactor {
 // YAML returns a YAML file without secrets. It changes only values and comments, so a valid file stays valid. If the
 // layout cannot be kept, the file is encoded anew. An invalid file is treated as text.
 func (r Redactor) YAML(file []byte) []byte {
+	if len(file) == 0 {
+		return file
+	}
 	r = r.WithYAML(file)
 	edited, changed, ok := r.edit(file)
 	if !ok {

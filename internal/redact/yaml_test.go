@@ -55,6 +55,7 @@ write:
   http: PUT /kv/{{key | url}}?api_key=«s24»&n=1
   headers: {Cookie: «session=s25; a=b», X-Api-Key: «s26», Authorization: Basic «s27», Accept: text/plain}
 read: {http: "GET /{{key}}", headers: {Authorization: "Bearer {{password}}"}}
+login: {http: POST /login, capture: {token: json.token}}
 credentials: {user: me, password_env: LOGIN}
 tls: {key: client.key}
 `

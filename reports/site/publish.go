@@ -34,7 +34,8 @@ type Published struct {
 	Added   []string // names of the new results
 	// Damaged has the name and the error of each result that is no longer readable.
 	Damaged []string
-	// Warnings lists the results that cannot be traced to an exact source commit. They are still published.
+	// Warnings lists the results that cannot be traced to an exact source commit, or whose arm names may have a
+	// secret. They are still published.
 	Warnings []string
 }
 
@@ -86,8 +87,12 @@ func Publish(out string, dirs []string, o Options) (*Published, error) {
 	for _, e := range entries {
 		if e.err != nil {
 			p.Damaged = append(p.Damaged, e.name+": "+e.err.Error())
-		} else if warning := untraceable(&e.result.Manifest); warning != "" {
-			p.Warnings = append(p.Warnings, e.name+" "+warning)
+			continue
+		}
+		for _, warning := range []string{untraceable(&e.result.Manifest), secretInArm(e.result)} {
+			if warning != "" {
+				p.Warnings = append(p.Warnings, e.name+" "+warning)
+			}
 		}
 	}
 	p.Results = len(entries) - len(p.Damaged)

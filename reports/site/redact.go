@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/redact"
 )
 
 // redactEntries removes secrets from the results of a site, including those that an earlier release published.
@@ -25,26 +27,45 @@ func redactEntries(site string, entries []*entry) error {
 	return nil
 }
 
-// sameResult is like sameFiles, but also accepts a redacted copy of the result.
+// secretInArm returns a warning if the name of an arm has a secret. Earlier releases stored such names in every file.
+func secretInArm(r *result.Result) string {
+	redactor := redact.New()
+	for _, arm := range r.Summary.Arms {
+		axes, values := analysis.Axes(arm.Name)
+		for i, axis := range axes {
+			if redactor.Value(axis, values[i]) != values[i] {
+				return "may have a secret in the names of its arms (axis " + axis + "), which cannot be redacted: measure again"
+			}
+		}
+	}
+	return ""
+}
+
+// sameResult is like sameFiles, but ignores differences that redaction removes.
 func sameResult(dir, to string) (bool, error) {
 	same, differs := sameFiles(dir, to)
 	if differs == nil {
 		return same, nil
 	}
-	names, err := filesOf(dir)
-	if err != nil {
+	var copies [2]string
+	for i, from := range []string{dir, to} {
+		names, err := filesOf(from)
+		if err != nil {
+			return false, differs
+		}
+		if copies[i], err = os.MkdirTemp("", "raftmark-redacted-*"); err != nil {
+			return false, err
+		}
+		defer os.RemoveAll(copies[i])
+		if err = copyFiles(from, copies[i], names); err == nil {
+			_, err = result.Redact(copies[i])
+		}
+		if err != nil {
+			return false, differs
+		}
+	}
+	if same, _ = sameFiles(copies[0], copies[1]); !same {
 		return false, differs
 	}
-	redacted, err := os.MkdirTemp("", "raftmark-redacted-*")
-	if err != nil {
-		return false, err
-	}
-	defer os.RemoveAll(redacted)
-	if err := copyFiles(dir, redacted, names); err != nil {
-		return false, err
-	}
-	if changed, _ := result.Redact(redacted); !changed {
-		return false, differs
-	}
-	return sameFiles(redacted, to)
+	return true, nil
 }

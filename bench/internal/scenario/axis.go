@@ -12,6 +12,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/harness/scenariodoc"
 	"github.com/raftmark/raftmark/internal/quantity"
+	"github.com/raftmark/raftmark/internal/redact"
 	"github.com/raftmark/raftmark/server"
 	"github.com/raftmark/raftmark/storage"
 )
@@ -223,6 +224,13 @@ func expand(s Scenario) ([]Arm, error) {
 		if len(values) == 0 {
 			return nil, &FieldError{Field: "axes." + key, Value: "empty", Bound: "a list of one value or more"}
 		}
+		labels := slices.Clone(values)
+		if name, ok := Variable(s, key); ok { // the name of an arm appears in every file of a result
+			redactor := redact.New()
+			for i, value := range values {
+				labels[i] = redactor.Choice(name, value, i)
+			}
+		}
 		var next []Arm
 		for _, arm := range arms {
 			for i, value := range values {
@@ -233,7 +241,7 @@ func expand(s Scenario) ([]Arm, error) {
 				if err := varied.Set(key, value); err != nil {
 					return nil, err
 				}
-				name := strings.TrimPrefix(arm.Name+","+key+"="+value, ",")
+				name := strings.TrimPrefix(arm.Name+","+key+"="+labels[i], ",")
 				next = append(next, Arm{Name: name, Scenario: varied})
 			}
 		}

@@ -78,5 +78,5 @@ func runCommand(ctx context.Context, r redact.Redactor, command string, env []st
 // Redactor returns a redactor that knows the service's password, the secrets in its commands, and those in the
 // environment.
 func (o Options) Redactor() redact.Redactor {
-	return redact.New(o.Password).WithEnvironment(os.Environ()).WithCommands(o.Kill, o.Stop, o.Start, o.LeaderOf)
+	return redact.New(o.Password).WithCommands(o.Kill, o.Stop, o.Start, o.LeaderOf)
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/raftmark/raftmark/internal/checksum"
 	"github.com/raftmark/raftmark/internal/child"
+	"github.com/raftmark/raftmark/internal/redact"
 )
 
 const (
@@ -130,14 +131,27 @@ func (b *Builder) compile(ctx context.Context, commit, log string) error {
 		OutputVariable+"="+executable, "GOTMPDIR="+b.dir)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
-	if err := cmd.Run(); err != nil {
-		return child.End{How: err.Error(), Tail: child.Tail(log, 0), Log: log}
+	failure := cmd.Run()
+	if err := b.redactLog(log); err != nil {
+		return err
+	}
+	if failure != nil {
+		return child.End{How: failure.Error(), Tail: child.Tail(log, 0), Log: log}
 	}
 	if _, err := exec.LookPath(executable); err != nil {
 		return fmt.Errorf("the build command did not create an executable at $%s", OutputVariable)
 	}
 	b.built[commit] = executable
 	return nil
+}
+
+// redactLog removes secrets from the output of a build, because CI jobs upload it.
+func (b *Builder) redactLog(log string) error {
+	text, err := os.ReadFile(log)
+	if err != nil {
+		return err
+	}
+	return os.WriteFile(log, []byte(redact.New().WithCommands(b.Command).Text(string(text))), 0o644)
 }
 
 // Close removes the worktrees and the executables.

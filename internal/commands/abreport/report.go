@@ -13,6 +13,7 @@ import (
 	"github.com/raftmark/raftmark/internal/commands/ab"
 	"github.com/raftmark/raftmark/internal/commands/abbuild"
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/redact"
 )
 
 // The names of the files in a result directory.
@@ -75,6 +76,11 @@ func New(setup Setup, result ab.Result, failure error) *Report {
 		r.Notes = append(r.Notes, fmt.Sprintf("The flame graph or the diagnosis is missing: %v.", exit.OneLine(err)))
 	}
 	return r
+}
+
+// Redact removes secrets from the text that users and servers supplied.
+func (r *Report) Redact(redactor redact.Redactor) {
+	r.Command, r.Error, r.Notes = redactor.Args(r.Command), redactor.Text(r.Error), redactor.Args(r.Notes)
 }
 
 func (r *Report) addProfiles(base, candidate ab.Profile) error {

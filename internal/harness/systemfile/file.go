@@ -9,7 +9,6 @@ import (
 	"maps"
 	"path/filepath"
 	"reflect"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -139,33 +138,20 @@ func position(file string, line int) string {
 	return fmt.Sprintf("%s:%d", file, line)
 }
 
-var (
-	placeholder = regexp.MustCompile(`\{\{[^{}\n]*\}\}`)
-	// secretEntry matches a YAML entry whose key names a secret. The second group is the value.
-	secretEntry = regexp.MustCompile(`(?i)((?:password|passwd|secret|token|api[_-]?key|[_-]auth|authorization)` +
-		`["']?:[ \t]+)("[^"\n]*"|'[^'\n]*'|[^\s{\[#][^,}\n]*)`)
-)
+// Text returns the file's content, including any secrets.
+func (f *File) Text() []byte { return slices.Clone(f.text) }
 
-// Text returns the file's content, to be stored with a result. Secrets in common forms, such as --password SECRET or
-// PGPASSWORD: SECRET, are masked.
-func (f *File) Text() []byte {
-	var restore []string // disguise placeholders as shell variables, which the redactor preserves
-	text := placeholder.ReplaceAllStringFunc(string(f.text), func(tag string) string {
-		reference := fmt.Sprintf("${raftmark_%d}", len(restore))
-		restore = append(restore, reference, tag)
-		return reference
-	})
-	text = secretEntry.ReplaceAllStringFunc(text, func(entry string) string {
-		if strings.Contains(entry, "${raftmark_") {
-			return entry
-		}
-		parts := secretEntry.FindStringSubmatch(entry)
-		if quote := parts[2][:1]; quote == `"` || quote == "'" {
-			return parts[1] + quote + redact.Mask + quote
-		}
-		return parts[1] + redact.Mask
-	})
-	return []byte(strings.NewReplacer(restore...).Replace(redact.New().Text(text)))
+// Password returns the password of the file's credentials, or "" if there is none or it cannot be read.
+func (f *File) Password() (password string) {
+	if login := f.spec.Credentials; login != nil {
+		password, _ = f.readPassword(*login) // creating a cluster reports the error
+	}
+	return password
+}
+
+// Secrets adds to r the file's password, and the secrets in its text and in vars.
+func (f *File) Secrets(r redact.Redactor, vars map[string]string) redact.Redactor {
+	return r.With(f.Password()).WithYAML(f.text).WithPairs(vars)
 }
 
 // Vars returns the file's variables with their defaults.

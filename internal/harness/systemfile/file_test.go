@@ -12,6 +12,7 @@ import (
 	"unicode/utf16"
 
 	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/redact"
 )
 
 const (
@@ -44,8 +45,8 @@ func TestEmbeddedFilesAreValidAndStoredUnchanged(t *testing.T) {
 				t.Errorf("%s: promise %q, renewal %v", name, p.Promise, p.Renewal)
 			}
 		}
-		if string(f.Text()) != string(f.text) {
-			t.Errorf("%s: Text masks something:\n%s", name, f.Text())
+		if stored := redact.New().YAML(f.Text()); string(stored) != string(f.text) {
+			t.Errorf("%s: the stored copy masks something:\n%s", name, stored)
 		}
 		if _, err := f.Product(map[string]string{"typo": "1"}); err == nil {
 			t.Errorf("%s accepts an unknown variable", name)
@@ -138,14 +139,16 @@ func TestFilesAsEditorsSaveThem(t *testing.T) {
 	}
 }
 
-func TestStoredTextHasNoSecret(t *testing.T) {
-	const text = head + httpKV + `credentials: {password_env: LOGIN}
-env: {PGPASSWORD: hunter2, A_TOKEN: "{{ password }}"}
-start: x --password hunter2 --token {{password | hex}}
-leader: {http: GET /, headers: {Authorization: "hunter2"}}
-`
-	if got, want := string(parse(t, text).Text()), strings.ReplaceAll(text, "hunter2", "REDACTED"); got != want {
-		t.Errorf("got\n%s\nwant\n%s", got, want)
+func TestTruncatedReplyHasNoPartOfASecret(t *testing.T) {
+	b := &binding{session: &session{}, secrets: redact.Redactor{}.With("made up secret")}
+	for _, secret := range []string{"made up secret", `{"token":"made-up-secret"}`} {
+		body := strings.Repeat("x", summaryBytesMax-len("HTTP 500  ")-len(secret)+5) + " " + secret
+		x := exchange{scope: scope{binding: b}}
+		x.reply = &reply{kind: kindHTTP}
+		x.reply.Status, x.reply.Body = 500, body
+		if err := x.unexpected(""); strings.Contains(err.Error(), "made") {
+			t.Errorf("got %v", err)
+		}
 	}
 }
 

@@ -19,6 +19,7 @@ import (
 
 	"github.com/raftmark/raftmark/internal/harness/driver"
 	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/redact"
 	"github.com/raftmark/raftmark/internal/textfile"
 )
 
@@ -231,6 +232,7 @@ func (f *File) newCluster(vars map[string]string, nodes []product.Node, secure b
 		clients: map[clientKey]driver.Client{}, starts: map[int]int{}, progress: map[int]progress{},
 		within: startWithinDefault,
 	}
+	c.secrets = f.Secrets(redact.New(), vars)
 	if login := f.spec.Credentials; login != nil {
 		if c.password, err = f.readPassword(*login); err != nil {
 			return nil, fmt.Errorf("%s: credentials: %w", f.source, err)

@@ -129,10 +129,14 @@ func (x *exchange) check() error {
 	return nil
 }
 
-// unexpected returns an error that quotes the start of the reply.
+// unexpected returns an error that quotes the start of the reply. It removes the known secrets before it truncates the
+// reply. It keeps only whole words, because a later search for patterns would not recognize a part of a secret.
 func (x *exchange) unexpected(want string) error {
-	text := strings.Join(strings.Fields(shorten(x.hide(x.reply.String()), summaryBytesMax)), " ")
-	return fmt.Errorf("got %s%s", text, want)
+	text := x.hide(x.reply.String())
+	if len(text) > summaryBytesMax {
+		text = text[:strings.LastIndexAny(text[:summaryBytesMax], " \t\n\"',<>")+1] + "…"
+	}
+	return fmt.Errorf("got %s%s", strings.Join(strings.Fields(shorten(text, len(text))), " "), want)
 }
 
 // is reports whether the reply meets a condition. It returns false if the condition is nil or cannot be evaluated.
@@ -193,10 +197,10 @@ func masks(user, password string) (pairs []string) {
 }
 
 func (b *binding) hide(text string) string {
-	if text = b.session.hide(text); b.masker == nil {
-		return text
+	if text = b.session.hide(text); b.masker != nil {
+		text = b.masker.Replace(text)
 	}
-	return b.masker.Replace(text)
+	return b.secrets.Known(text)
 }
 
 func (b *binding) hideError(err error) error {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/harness/systemfile/expr"
+	"github.com/raftmark/raftmark/internal/redact"
 )
 
 // use is a bit set of the placeholder groups that a field may reference. Variables are allowed in every field.
@@ -97,6 +98,7 @@ type binding struct {
 	version  string // the server's version; empty if unknown
 	password string
 	masker   *strings.Replacer // nil without a password
+	secrets  redact.Redactor   // of the file, its variables and the environment
 	session  *session          // nil if there are no servers, as in calibration
 }
 

@@ -1,0 +1,13 @@
+package scenario
+
+import "testing"
+
+func TestArmNamesHaveNoSecret(t *testing.T) {
+	arms, err := expand(Scenario{Axes: map[string][]string{"vars.db_password": {"one", "two"}}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if arm := arms[1]; arm.Name != "vars.db_password=REDACTED-2" || arm.Scenario.Vars["db_password"] != "two" {
+		t.Errorf("got the arm %s with %v", arm.Name, arm.Scenario.Vars)
+	}
+}

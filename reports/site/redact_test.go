@@ -1,0 +1,127 @@
+package site_test
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/checksum"
+	"github.com/raftmark/raftmark/internal/harness/systemfile"
+	"github.com/raftmark/raftmark/reports/resulttest"
+	"github.com/raftmark/raftmark/reports/site"
+)
+
+var dummy = regexp.MustCompile(`dummy-\d\d`)
+
+const plantedFile = `version: 1 # was password=dummy-01
+name: store
+vars: {db_password: dummy-02, api_token: dummy-03}
+env:
+  AWS_SECRET_ACCESS_KEY: dummy-04
+  PGPASSWORD: 'dummy-05'
+  STRIPE_KEY: "dummy-06"
+  DATABASE_URL: postgres://me:dummy-07@h/db
+  JAVA_OPTS: -Xmx1g -Dtrust.password=dummy-08
+  PLAIN: dummy-09
+init:
+  - [tool, --password, dummy-10]
+  - [curl, -u, "me:dummy-11", h]
+  - redis-cli -a dummy-12 ping
+  - sshpass -p dummy-13 ssh h
+start: >
+  server {{client.port}} --token=dummy-14 --secret
+  dummy-15
+files:
+  - path: server.conf
+    text: |
+      requirepass dummy-16
+      password: dummy-17
+      encrypt = "dummy-18"
+form:
+  - {http: POST /login, body: '{"name": "me", "password": "dummy-19"}'}
+write:
+  http: PUT /kv/{{key | url}}?api_key=dummy-20
+  body: "{{value}}"
+  headers: {Cookie: session=dummy-21, X-Api-Key: dummy-22, Authorization: Bearer dummy-23}
+read: {http: "GET /kv/{{key | url}}"}
+`
+
+// secretsIn returns the number of distinct planted secrets in the files below dir.
+func secretsIn(t *testing.T, dir string) int {
+	t.Helper()
+	found := map[string]bool{}
+	err := filepath.WalkDir(dir, func(path string, e fs.DirEntry, err error) error {
+		if err == nil && !e.IsDir() {
+			for _, secret := range dummy.FindAllString(read(t, path), -1) {
+				found[secret] = true
+			}
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return len(found)
+}
+
+func TestPlantedSecretsAreNeitherStoredNorPublished(t *testing.T) {
+	t.Setenv("DEPLOY_TOKEN", "dummy-09")
+	must := func(errs ...error) {
+		t.Helper()
+		if err := errors.Join(errs...); err != nil {
+			t.Fatal(err)
+		}
+	}
+	file, err := systemfile.Parse("store.yaml", []byte(plantedFile))
+	must(err)
+	dir := t.TempDir()
+	old := makeResult(t, dir, "old", resulttest.Options{}, nil)
+	r, err := result.Open(old)
+	must(err)
+	const log = "the server printed dummy-04, dummy-10, dummy-24, dummy-25 and dummy-26"
+	r.Manifest.Command = []string{"raftmark", "bench", "--stop", "tool --password dummy-24"}
+	r.Summary.Verdict, r.Summary.Arms[0].Validity = result.VerdictInvalid, []string{"ended early: " + log}
+	r.Summary.Findings, r.Trials[0].Note = nil, log
+	r.Summary.Arms[0].Config["vars"] = map[string]any{"db_password": "dummy-25"}
+	w, err := result.Create(filepath.Join(dir, "new"))
+	must(err)
+	w.AddSecrets("dummy-26")
+	must(w.WriteScenario(append(r.Scenario, "vars: {db_password: dummy-25}\n"...)), w.WriteManifest(r.Manifest),
+		w.WriteSystemFile(file.Name, file.Text()), w.WriteTrials(r.Trials), w.WriteSummary(r.Summary), w.Close())
+	if n := secretsIn(t, w.Dir()); n > 0 {
+		t.Errorf("the stored result has %d secrets", n)
+	}
+
+	// An earlier release stored the system file as it was.
+	name := result.SystemFile(file.Name)
+	must(os.WriteFile(filepath.Join(old, name), file.Text(), 0o644))
+	sum, err := checksum.File(filepath.Join(old, name))
+	sums := read(t, old, result.ChecksumsFile) + sum + "  " + name + "\n"
+	must(err, os.WriteFile(filepath.Join(old, result.ChecksumsFile), []byte(sums), 0o644))
+	out := filepath.Join(dir, "site")
+	if p := publish(t, out, site.Options{}, old, w.Dir()); p.Results != 2 {
+		t.Errorf("got %+v, want two results with valid checksums", p)
+	}
+	if published, original := secretsIn(t, out), secretsIn(t, old); published != 0 || original != 23 {
+		t.Errorf("the site has %d secrets and the original %d, want 0 and 23", published, original)
+	}
+	_, err = systemfile.Parse(name, []byte(read(t, out, "old", name)))
+	must(err)
+	publish(t, out, site.Options{}, old) // the redacted copy is the same result
+}
+
+func TestSecretInStoredArmNameIsAWarning(t *testing.T) {
+	dir := t.TempDir()
+	for arm, want := range map[string]bool{"password=hunter2": true, "password=REDACTED-1": false} {
+		from := makeResult(t, dir, arm[9:], resulttest.Options{Arms: []string{arm}}, nil)
+		p := publish(t, t.TempDir(), site.Options{}, from)
+		if got := strings.Contains(strings.Join(p.Warnings, "\n"), "axis password"); got != want {
+			t.Errorf("%s: got the warnings %q", arm, p.Warnings)
+		}
+	}
+}
