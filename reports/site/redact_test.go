@@ -11,7 +11,6 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/checksum"
-	"github.com/raftmark/raftmark/internal/harness/systemfile"
 	"github.com/raftmark/raftmark/reports/resulttest"
 	"github.com/raftmark/raftmark/reports/site"
 )
@@ -77,8 +76,6 @@ func TestPlantedSecretsAreNeitherStoredNorPublished(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	file, err := systemfile.Parse("store.yaml", []byte(plantedFile))
-	must(err)
 	dir := t.TempDir()
 	old := makeResult(t, dir, "old", resulttest.Options{}, nil)
 	r, err := result.Open(old)
@@ -92,14 +89,14 @@ func TestPlantedSecretsAreNeitherStoredNorPublished(t *testing.T) {
 	must(err)
 	w.AddSecrets("dummy-26")
 	must(w.WriteScenario(append(r.Scenario, "vars: {db_password: dummy-25}\n"...)), w.WriteManifest(r.Manifest),
-		w.WriteSystemFile(file.Name, file.Text()), w.WriteTrials(r.Trials), w.WriteSummary(r.Summary), w.Close())
+		w.WriteSystemFile("store", []byte(plantedFile)), w.WriteTrials(r.Trials), w.WriteSummary(r.Summary), w.Close())
 	if n := secretsIn(t, w.Dir()); n > 0 {
 		t.Errorf("the stored result has %d secrets", n)
 	}
 
 	// An earlier release stored the system file as it was.
-	name := result.SystemFile(file.Name)
-	must(os.WriteFile(filepath.Join(old, name), file.Text(), 0o644))
+	name := result.SystemFile("store")
+	must(os.WriteFile(filepath.Join(old, name), []byte(plantedFile), 0o644))
 	sum, err := checksum.File(filepath.Join(old, name))
 	sums := read(t, old, result.ChecksumsFile) + sum + "  " + name + "\n"
 	must(err, os.WriteFile(filepath.Join(old, result.ChecksumsFile), []byte(sums), 0o644))
@@ -110,8 +107,10 @@ func TestPlantedSecretsAreNeitherStoredNorPublished(t *testing.T) {
 	if published, original := secretsIn(t, out), secretsIn(t, old); published != 0 || original != 23 {
 		t.Errorf("the site has %d secrets and the original %d, want 0 and 23", published, original)
 	}
-	_, err = systemfile.Parse(name, []byte(read(t, out, "old", name)))
-	must(err)
+	if got := read(t, out, "old", name); got != strings.ReplaceAll(dummy.ReplaceAllString(plantedFile, "REDACTED"),
+		"session=", "") {
+		t.Errorf("got\n%s\nwant the file with only its secrets masked", got)
+	}
 	publish(t, out, site.Options{}, old) // the redacted copy is the same result
 }
 
