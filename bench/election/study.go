@@ -1,6 +1,7 @@
 package election
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -123,5 +124,5 @@ func work(ctx context.Context, o Options, jobs []job) error {
 		})
 	}
 	workers.Wait()
-	return errors.Join(append(faults, ctx.Err())...)
+	return cmp.Or(ctx.Err(), errors.Join(faults...))
 }

@@ -19,7 +19,7 @@ func TestCompletions(t *testing.T) {
 		{"cl", "cluster", true},
 		{"bench qu", "quick", true},
 		{"bench ", "elections quick standard", false},
-		{"list ", "all axes faults keys networks scenarios scripts storages systems transports", true},
+		{"list ", "all axes faults keys metrics networks scenarios scripts storages systems transports", true},
 		{"bench --axis tra", "tracing= transport=", true},
 		{"node --transport ", "tcp tls quic", true},
 		{"node --reads ", "index log lease", true},

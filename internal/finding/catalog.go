@@ -173,8 +173,8 @@ var catalog = []Kind{
 		Advice: "Latencies include the pauses. A regular cycle suggests a CPU quota of the hypervisor: use dedicated CPUs."},
 	{Code: DiskStalled, Severity: warning,
 		Message: "a disk of the host completed no request for up to {max_ms:0} ms at once, and for {total_ms:0} ms in " +
-			"total, although little was written",
-		Advice: "Latencies include the stalls. They suggest storage that is shared with other hosts: use a local disk."},
+			"total, although it moved little data",
+		Advice: "Latencies include the stalls if the nodes use that disk. Prefer a disk that no other host shares."},
 	{Code: HostBusy, Severity: warning, Noise: true,
 		Message: "other processes used at least {percent:0}% of the CPUs for {busy_s:1} s of {observed_s:1} s",
 		Advice:  "Stop the other processes, or use another host."},

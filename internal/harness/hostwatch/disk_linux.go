@@ -50,7 +50,7 @@ func (d *disks) poll(now time.Duration) (ended []Span) {
 			continue
 		}
 		if stall, ok := stalls.add(diskReading{
-			at: now, inFlight: s.IOsInProgress, written: s.WriteSectors * sectorBytes, discards: s.DiscardIOs,
+			at: now, inFlight: s.IOsInProgress, bytes: (s.ReadSectors + s.WriteSectors) * sectorBytes, discards: s.DiscardIOs,
 			completed: s.ReadIOs + s.WriteIOs + s.DiscardIOs + s.FlushRequestsCompleted,
 		}); ok {
 			ended = append(ended, stall)

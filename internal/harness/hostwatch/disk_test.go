@@ -14,9 +14,11 @@ func TestDiskStallIsAWaitThatTheWritesCannotExplain(t *testing.T) {
 		name                             string
 		wait                             time.Duration
 		inFlight, before, with, discards uint64 // bytes written just before the wait, and by the waiting requests
+		unseen                           bool   // the watcher does not run during the wait
 		want                             []Span
 	}{
-		{name: "stall", wait: 150 * ms, inFlight: 3, with: 12 << 10, want: []Span{{from, from + 150*ms}}},
+		{name: "stall", wait: 150 * ms, inFlight: 3, with: 12 << 10, want: []Span{{from, from + 140*ms}}},
+		{name: "no readings", wait: 150 * ms, inFlight: 3, unseen: true},
 		{name: "idle disk", wait: 150 * ms},
 		{name: "short wait", wait: 60 * ms, inFlight: 3},
 		{name: "large write", wait: 150 * ms, inFlight: 3, with: 32 << 20},
@@ -28,15 +30,17 @@ func TestDiskStallIsAWaitThatTheWritesCannotExplain(t *testing.T) {
 		r := diskReading{inFlight: c.inFlight}
 		for r.at = 10 * ms; r.at < time.Second; r.at += 10 * ms {
 			if r.at <= from || r.at >= from+c.wait {
-				r.completed, r.written = r.completed+10, r.written+100<<10
+				r.completed, r.bytes = r.completed+10, r.bytes+100<<10
+			} else if c.unseen {
+				continue
 			}
 			switch r.at {
 			case 100 * ms: // too early to explain the wait
-				r.written, r.discards = r.written+1<<30, r.discards+1
+				r.bytes, r.discards = r.bytes+1<<30, r.discards+1
 			case from - 20*ms:
-				r.written += c.before
+				r.bytes += c.before
 			case from + c.wait:
-				r.written, r.discards = r.written+c.with, r.discards+c.discards
+				r.bytes, r.discards = r.bytes+c.with, r.discards+c.discards
 			}
 			if stall, ok := d.add(r); ok {
 				got = append(got, stall)

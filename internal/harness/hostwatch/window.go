@@ -83,10 +83,12 @@ func (w Window) Disturbances() []result.Finding {
 }
 
 // Findings returns the warnings about the window.
-func (w Window) Findings() []result.Finding { return slices.Concat(w.busy(), w.Paused()) }
+func (w Window) Findings() []result.Finding { return slices.Concat(w.busy(), w.Interruptions()) }
 
-// Paused returns warnings if the window has a long pause, a significant total pause time or a disk stall.
-func (w Window) Paused() []result.Finding { return append(w.paused(pausedMin), w.diskStalled()...) }
+// Interruptions returns warnings if the window has a long pause, a significant total pause time or a disk stall.
+func (w Window) Interruptions() []result.Finding {
+	return append(w.paused(pausedMin), w.diskStalled()...)
+}
 
 func (w Window) diskStalled() []result.Finding {
 	stalls := w.diskStalls()
