@@ -64,6 +64,8 @@ func (o Options) describe() (all descriptions, err error) {
 	switch {
 	case n == 0 && (s.Placement == PlacementTestbed || len(s.Vars) > 0):
 		return nil, errors.New("system file: missing; name it with --system")
+	case n == 0 && (s.Routing != "" || s.Axes[scenario.AxisRouting] != nil):
+		return nil, errors.New("routing: needs a system file; name it with --system")
 	case n == 0:
 		return nil, nil
 	case s.Placement != PlacementTestbed && (o.Service == nil || n > 1):
@@ -98,6 +100,9 @@ func (o Options) describe() (all descriptions, err error) {
 func unusedAxes(s Scenario, files []*systemfile.File) error {
 	for _, key := range slices.Sorted(maps.Keys(s.Axes)) {
 		name, ok := scenario.Variable(s, key)
+		if key == scenario.AxisRouting { // it sets a variable if the files declare one
+			ok = !slices.ContainsFunc(files, func(f *systemfile.File) bool { _, has := f.Vars()[key]; return !has })
+		}
 		if ok && len(s.Axes[key]) > 1 && !slices.ContainsFunc(files, func(f *systemfile.File) bool { return f.Uses(name) }) {
 			return fmt.Errorf("%s: axis %s: no command or request uses {{%s}}, so the arms would be identical",
 				files[0].Position("vars."+name), key, name)
@@ -123,7 +128,8 @@ func loadSystemFiles(names []string) (files []*systemfile.File, err error) {
 
 // resolve sets d.product from the system file, using the arm's variables and cluster size.
 func (d *described) resolve(service *Service) (err error) {
-	s, declared := d.arm.Scenario, d.file.Vars()
+	s, declared := &d.arm.Scenario, d.file.Vars()
+	s.Vars, s.Routing = d.file.Settings(s.Vars, s.Routing)
 	for _, name := range slices.Sorted(maps.Keys(s.Vars)) {
 		if _, ok := declared[name]; ok {
 			continue
@@ -142,11 +148,16 @@ func (d *described) resolve(service *Service) (err error) {
 	}
 	d.product.Nodes = s.Nodes
 	if service != nil { // the system file does not describe the configuration of external servers
-		d.product.Promise, d.product.Renewal = "", max(d.product.Renewal, scenario.FaultWithin(s))
+		d.product.Promise, d.product.Renewal = "", max(d.product.Renewal, scenario.FaultWithin(*s))
 		d.product.LeaderUnknown = d.product.LeaderUnknown && service.LeaderOf == ""
 	}
-	var errs []error
-	for _, kind := range faultKinds(s) {
+	errs := []error{d.product.Route(s.Routing)}
+	if service != nil && service.Endpoint != "" {
+		if d.product.Routing = product.RouteEndpoint; s.Routing != "" {
+			return fmt.Errorf("routing is %q: must be left out with --endpoint, which receives the whole load", s.Routing)
+		}
+	}
+	for _, kind := range faultKinds(*s) {
 		if why := testbed.Unsupported(d.product, kind); why != "" {
 			errs = append(errs, fmt.Errorf("fault %s: %s", kind, why))
 		}
@@ -199,7 +210,7 @@ func (b *bench) describeSystems(ctx context.Context) error {
 		}
 		one := result.System{
 			Arm: d.arm.Name, Name: d.file.Name, Title: p.Title, File: result.SystemFile(d.file.Name),
-			Vars: map[string]string{}, Promise: p.Promise, LeaderUnknown: p.LeaderUnknown,
+			Vars: map[string]string{}, Promise: p.Promise, LeaderUnknown: p.LeaderUnknown, Routing: p.Routing,
 			FUSE: run.OnDisks(s), Lab: scenario.InLab(b.Scenario),
 			Driver: driver.Driver, DriverP50Us: microseconds(driver.P50), DriverP99Us: microseconds(driver.P99),
 			DriverMaxPerS: driver.MaxRate, DriverCovers: driver.Covers,

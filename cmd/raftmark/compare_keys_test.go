@@ -51,9 +51,9 @@ func TestCompareNoticesEveryKeyOfAScenario(t *testing.T) {
 		r.Summary.Arms[0].Config, _ = value.(map[string]any)
 		return &r
 	}
-	// Package versus takes placement and vars from the manifest, and tests them there.
+	// Package versus takes placement, vars and routing from the manifest, and tests them there.
 	silent := strings.Fields("name description seed runs axes require_stable " +
-		"open.tail_max exchange.heartbeat_max placement vars")
+		"open.tail_max exchange.heartbeat_max placement vars routing")
 	refused := strings.Fields("nodes system load link links client_link sync_delay disk_delay " +
 		"slow_follower course new_key")
 	for _, path := range append(scenarioKeyPaths(reflect.TypeFor[bench.Scenario](), nil), []string{"new_key"}) {

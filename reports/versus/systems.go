@@ -21,6 +21,9 @@ func systemOf(r *result.Result, arm *result.Arm) result.System {
 // therefore agree in their use of these.
 func (all *changes) compareSystems(was, now result.System, r role) {
 	text := func(what, was, now string) { all.compare(what, cmp.Or(was, unset), cmp.Or(now, unset)) }
+	if recorded := was.Routing != "" && now.Routing != ""; recorded == (r == condition) {
+		all.compare("routing", cmp.Or(was.Routing, "unrecorded"), cmp.Or(now.Routing, "unrecorded"))
+	}
 	if r == condition {
 		text("durability", was.Promise, now.Promise)
 		text("client driver", was.Driver, now.Driver)

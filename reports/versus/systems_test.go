@@ -15,6 +15,7 @@ func TestSystemFilesAreCompared(t *testing.T) {
 		r := l.result(seed, 6, 1)
 		for _, arm := range r.Summary.Arms {
 			s := result.System{Arm: arm.Name, Version: "3.4", Promise: "synced", Vars: map[string]string{"timeout": "1000"}}
+			s.Routing = "leader"
 			change(&s)
 			r.Manifest.Systems = append(r.Manifest.Systems, s)
 		}
@@ -29,6 +30,8 @@ func TestSystemFilesAreCompared(t *testing.T) {
 		"server version 3.7, not 3.4": {func(s *result.System) { s.Version = "3.7" }, false},
 		"vars.timeout 150, not 1000":  {func(s *result.System) { s.Vars["timeout"] = "150" }, false},
 		"durability none, not synced": {func(s *result.System) { s.Promise = "none" }, true},
+		"routing all, not leader":     {func(s *result.System) { s.Routing = "all" }, true},
+		"routing unrecorded, not":     {func(s *result.System) { s.Routing = "" }, false},
 		"FUSE disks true, not false":  {func(s *result.System) { s.FUSE = true }, true},
 	} {
 		comparison, err := versus.Compare(base, []*result.Result{of(2, c.change)}, versus.Options{})

@@ -18,6 +18,7 @@ import (
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/clock"
 	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/harness/failover"
 	"github.com/raftmark/raftmark/internal/harness/hostwatch"
 	"github.com/raftmark/raftmark/internal/harness/live"
 	"github.com/raftmark/raftmark/internal/harness/netlab/wire"
@@ -228,7 +229,10 @@ func (r *Run) connect(ctx context.Context) error {
 	}
 	boot, cancel := context.WithTimeout(ctx, within)
 	defer cancel()
-	if err := r.Target.WaitReady(boot); err != nil {
+	if err = target.WaitReady(boot); err == nil && r.product != nil {
+		err = failover.Route(boot, target, r.product.Routing, r.Sys.Look)
+	}
+	if err != nil {
 		if cause := context.Cause(ctx); cause != nil {
 			err = cause
 		}

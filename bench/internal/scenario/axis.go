@@ -36,6 +36,7 @@ func setters(s *Scenario) map[string]any {
 		axisBatching:   switchAxis{&s.Raft.MessageEntriesMax},
 		axisPipelining: switchAxis{&s.Raft.InflightMessagesMax},
 		axisRTT:        rttAxis{&s.Link},
+		AxisRouting:    &s.Routing,
 
 		"nodes":        &s.Nodes,
 		"transport":    &s.Transport,

@@ -21,7 +21,7 @@ payload=64B,1KiB rate=100,200 read_share=0,50% retransmit_min=10ms,20ms schedule
 snapshot_inflight_bytes=4194304,8388608 snapshot_log_bytes=1048576,2097152 snapshot_log_entries=50000,90000
 stack=tls,quic sync=fsync,none sync_delay=0s,1ms system=floor,raftmark tick=1ms,2ms timeout=1s,2s tracing=on,off
 transport=tcp,tls uncommitted_entries_max=10000,20000 node.reads=index,log
-batching=on,off pipelining=on,off rtt=0,8ms slo_p99=20ms,30ms`
+batching=on,off pipelining=on,off rtt=0,8ms slo_p99=20ms,30ms routing=leader,all`
 
 // The test lists the axes that each kind accepts, independently of the table of rules. A new axis fails until it has a
 // sample and a place in these lists.
@@ -50,7 +50,7 @@ func TestEveryAxisHasAnEffectOrIsRefused(t *testing.T) {
 		"course: {kind: members}":            without(steady, "nodes") + " congestion backlog_entries",
 		"saturation: {}":                     without(steady, "rate slow_follower") + " congestion slo_p99",
 		"exchange: {}":                       "transport stack congestion payload",
-		"placement: service":                 clients + "rate",
+		"placement: service":                 clients + "rate routing",
 		core:                                 peers + node + "batch payload system",
 		core + "system: floor":               "nodes batch payload system",
 		core + "stops: {trials: 1, rate: 100, settle: 1s}": peers + node + "batch payload system max_inflight",

@@ -62,6 +62,7 @@ type Scenario struct {
 	Seed          uint64              `yaml:"seed"`
 	System        string              `yaml:"system,omitempty"`
 	Vars          map[string]string   `yaml:"vars,omitempty"`
+	Routing       string              `yaml:"routing,omitempty"`
 	Closed        *Closed             `yaml:"closed,omitempty"`
 	Open          *Open               `yaml:"open,omitempty"`
 	Stops         *Stops              `yaml:"stops,omitempty"`

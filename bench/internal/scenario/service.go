@@ -24,15 +24,21 @@ func OnService(s Scenario, servers int) Scenario {
 	on.Name, on.Placement, on.Nodes = s.Name, PlacementService, servers
 	on.Load, on.Warmup, on.Steady, on.Faults, on.Trial = s.Load, s.Warmup, s.Steady, s.Faults, s.Trial
 	on.Runs, on.Seed, on.Axes = s.Runs, s.Seed, maps.Clone(s.Axes)
-	on.Vars = maps.Clone(s.Vars)
+	on.Vars, on.Routing = maps.Clone(s.Vars), s.Routing
 	on.Trial.Recover = max(on.Trial.Recover, serviceRecover)
 	on.Closed, on.Course, on.Exchange, on.Saturation = s.Closed, s.Course, s.Exchange, s.Saturation // see Validate
 	maps.DeleteFunc(on.Axes, func(key string, _ []string) bool { return !ofClients(key) })
 	return on
 }
 
+// AxisRouting is the key and the axis that select the nodes that receive the load. Validate accepts any value, because
+// a system file may have a variable of this name.
+const AxisRouting = "routing"
+
 // ofClients reports whether an axis configures the client load.
-func ofClients(key string) bool { return key == "payload" || slices.Contains(loadKeys[:], key) }
+func ofClients(key string) bool {
+	return key == "payload" || key == AxisRouting || slices.Contains(loadKeys[:], key)
+}
 
 // validateService rejects settings that need a cluster started by the benchmark.
 func (s Scenario) validateService(f *fieldErrors) {

@@ -3,10 +3,10 @@ package abcluster
 import (
 	"context"
 	"errors"
-	"maps"
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/internal/commands/ab"
+	"github.com/raftmark/raftmark/internal/harness/failover"
 	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/harness/system"
 	"github.com/raftmark/raftmark/internal/harness/systemfile"
@@ -47,6 +47,11 @@ func System(s bench.Scenario, file *systemfile.File, executable string) ab.Start
 		if c.pids, err = servers.PIDs(); err == nil {
 			err = c.connect(ctx, servers)
 		}
+		if err == nil {
+			limited, cancel := context.WithTimeout(ctx, readyTimeout)
+			defer cancel()
+			err = failover.Route(limited, c.client, p.Routing, servers.Look)
+		}
 		if err != nil {
 			return nil, errors.Join(err, c.Close())
 		}
@@ -55,15 +60,16 @@ func System(s bench.Scenario, file *systemfile.File, executable string) ab.Start
 }
 
 func productOf(s bench.Scenario, file *systemfile.File, executable string) (p product.Product, err error) {
-	vars := map[string]string{}
-	maps.Copy(vars, s.Vars)
+	vars, routing := file.Settings(s.Vars, s.Routing)
 	if _, declared := file.Vars()[programVar]; declared {
 		vars[programVar] = executable
 	} else if file, err = file.WithServer(vars, executable); err != nil {
 		return p, err
 	}
 	p, err = file.Product(vars)
-	p.Nodes = s.Nodes
+	if p.Nodes = s.Nodes; err == nil {
+		err = p.Route(routing)
+	}
 	return p, err
 }
 

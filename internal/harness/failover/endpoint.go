@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/raftmark/raftmark/internal/harness/product"
@@ -22,7 +21,6 @@ type endpoint struct {
 	node  product.Node
 	dial  Dial
 	clock loadgen.Clock
-	acks  atomic.Uint64 // acknowledged requests
 
 	mu      sync.Mutex
 	conn    *connection
@@ -30,20 +28,48 @@ type endpoint struct {
 	dialing sync.WaitGroup
 	busy    bool  // a dial is in progress
 	err     error // error of the last dial
-	pending int   // requests awaiting a reply
-	since   time.Duration
+	health  [classes]health
+}
+
+// health describes how a node has responded to one class of requests.
+type health struct {
+	pending  int           // requests awaiting a reply
+	since    time.Duration // time of the last reply, or of the oldest pending request if that is later
+	acks     uint64
+	failures int // consecutive errors other than refusals
+}
+
+func (e *endpoint) healthOf(c class) health {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	return e.health[c]
 }
 
 // silent reports whether the node has pending requests and has not replied for SuspectAfter.
-func (e *endpoint) silent() bool {
+func (e *endpoint) silent(c class) bool {
+	h := e.healthOf(c)
+	return h.pending > 0 && e.clock.Now()-h.since > SuspectAfter
+}
+
+// failing reports whether the node has just failed several requests in a row.
+func (e *endpoint) failing(c class) bool {
+	h := e.healthOf(c)
+	return h.failures >= failuresMax && e.clock.Now()-h.since < lookEvery
+}
+
+// trust clears the suspicion that the node is silent or failing.
+func (e *endpoint) trust() {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	return e.pending > 0 && e.clock.Now()-e.since > SuspectAfter
+	for c := range e.health {
+		e.health[c].since, e.health[c].failures = e.clock.Now(), 0
+	}
 }
 
 // do sends one request. Dialing uses the separate context open, because a dial may outlast the request.
 func (e *endpoint) do(ctx, open context.Context, op *loadgen.Op) error {
-	conn, err := e.begin(open)
+	h := &e.health[classOf(op)]
+	conn, err := e.begin(open, h)
 	if err != nil {
 		return product.Refused(err)
 	}
@@ -53,8 +79,13 @@ func (e *endpoint) do(ctx, open context.Context, op *loadgen.Op) error {
 	err = conn.Do(ctx, op)
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if e.pending--; !expired(ctx) { // a timeout is not a reply
-		e.since = e.clock.Now()
+	if h.pending--; !expired(ctx) { // a timeout is not a reply
+		h.since = e.clock.Now()
+	}
+	if err == nil {
+		h.acks, h.failures = h.acks+1, 0
+	} else if !product.IsRefused(err) && !expired(ctx) {
+		h.failures++
 	}
 	if product.IsGone(err) && e.conn == conn {
 		e.conn = nil
@@ -70,13 +101,13 @@ func expired(ctx context.Context) bool {
 }
 
 // begin returns the connection for a request. If there is none, it dials in the background and returns an error.
-func (e *endpoint) begin(open context.Context) (*connection, error) {
+func (e *endpoint) begin(open context.Context, h *health) (*connection, error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	now := e.clock.Now()
 	if e.conn != nil {
-		if e.pending++; e.pending == 1 {
-			e.since = now
+		if h.pending++; h.pending == 1 {
+			h.since = now
 		}
 		return e.conn, nil
 	}

@@ -29,6 +29,29 @@ var ErrClosed = errors.New("the client is closed")
 // Dial connects to a node.
 type Dial func(ctx context.Context, n product.Node) (product.Conn, error)
 
+// class separates reads from writes, because a node without a quorum may still answer reads.
+type class int
+
+const (
+	reads class = iota
+	writes
+	classes
+)
+
+func classOf(op *loadgen.Op) class {
+	if op.Kind.Writes() {
+		return writes
+	}
+	return reads
+}
+
+// search finds a node that serves one class of requests.
+type search struct {
+	serves atomic.Int64 // index of the node that acknowledged last, or -1
+	turn   atomic.Uint64
+	turns  chan struct{} // paces the retries of refused operations
+}
+
 // Target executes operations on a cluster. It implements [loadgen.Target].
 type Target struct {
 	clock loadgen.Clock
@@ -36,9 +59,12 @@ type Target struct {
 	end   context.CancelFunc
 	nodes []*endpoint
 
-	serves atomic.Int64 // index of the node that acknowledged last, or -1
-	turn   atomic.Uint64
-	turns  chan struct{} // paces the retries of refused operations
+	search [classes]search
+	wrote  atomic.Bool // a write was submitted
+
+	routes   atomic.Pointer[routes] // nil without routing
+	diverted atomic.Bool            // the routed node did not serve a request since the last leader query
+	atLeader atomic.Bool            // set by RouteToLeader
 
 	failed context.Context // canceled with the first fatal error
 	fail   context.CancelCauseFunc
@@ -50,14 +76,17 @@ type Target struct {
 
 // New returns a target. It does not connect until the first operation.
 func New(nodes []product.Node, dial Dial, clk loadgen.Clock) *Target {
-	t := &Target{clock: clk, turns: make(chan struct{})}
+	t := &Target{clock: clk}
 	t.open, t.end = context.WithCancel(context.Background())
 	t.failed, t.fail = context.WithCancelCause(context.Background())
-	t.serves.Store(-1)
 	for _, n := range nodes {
 		t.nodes = append(t.nodes, &endpoint{node: n, dial: dial, clock: clk})
 	}
-	t.calls.Go(t.giveTurns)
+	for c := range classes {
+		t.search[c].serves.Store(-1)
+		t.search[c].turns = make(chan struct{})
+		t.calls.Go(func() { t.giveTurns(c) })
+	}
 	return t
 }
 
@@ -67,10 +96,14 @@ func (t *Target) Err() error { return context.Cause(t.failed) }
 // Failed returns a channel that is closed when Err becomes non-nil.
 func (t *Target) Failed() <-chan struct{} { return t.failed.Done() }
 
-// Serving returns the node that sent the most recent acknowledgement, unless it has since refused a request or become
-// unresponsive.
+// Serving returns the node that acknowledged the last write (or read, if the load has no writes), unless it has since
+// refused one or become unresponsive.
 func (t *Target) Serving() (product.Node, bool) {
-	if i := t.serving(); i >= 0 {
+	c := reads
+	if t.wrote.Load() {
+		c = writes
+	}
+	if i := t.serving(c); i >= 0 {
 		return t.nodes[i].node, true
 	}
 	return product.Node{}, false
@@ -83,7 +116,7 @@ func (t *Target) WaitReady(ctx context.Context) error {
 	reasons := make([]error, len(t.nodes))
 	timeouts := make([]int, len(t.nodes)) // each doubles the node's next timeout, up to the deadline of ctx
 	for t.Err() == nil {
-		i := t.pick()
+		i := t.pick(writes)
 		try, cancel := context.WithTimeout(ctx, dialTimeout<<min(timeouts[i], 16))
 		err := t.attempt(try, i, op)
 		if expired(try) {
@@ -126,6 +159,9 @@ func (t *Target) join(reasons []error) (all error) {
 // Submit implements [loadgen.Target].
 func (t *Target) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
 	op.Sent, op.Attempts, op.Redirects = -1, 0, 0
+	if op.Kind.Writes() {
+		t.wrote.Store(true)
+	}
 	t.mu.RLock()
 	defer t.mu.RUnlock()
 	if t.closed {
@@ -144,12 +180,16 @@ func (t *Target) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
 
 // run sends requests until the operation has an outcome.
 func (t *Target) run(ctx context.Context, op *loadgen.Op) (loadgen.Outcome, error) {
-	last := errors.New("no node could be reached")
-	for {
+	c, last := classOf(op), errors.New("no node could be reached")
+	for i := t.routed(op); ; i = -1 {
 		if err := t.Err(); err != nil {
 			return loadgen.Failed, err
 		}
-		err := t.attempt(ctx, t.pick(), op)
+		routed := i >= 0
+		if !routed {
+			i = t.pick(c)
+		}
+		err := t.attempt(ctx, i, op)
 		switch {
 		case err == nil:
 			return loadgen.OK, nil
@@ -161,26 +201,31 @@ func (t *Target) run(ctx context.Context, op *loadgen.Op) (loadgen.Outcome, erro
 		if !errors.Is(err, errNotConnected) && !interrupted {
 			last = err
 		}
-		if !wait(ctx) || !t.awaitTurn(ctx) {
+		if routed && !expired(ctx) && t.serving(c) >= 0 {
+			continue // another node serves, so a pause would only add latency
+		}
+		if !wait(ctx) || !t.awaitTurn(ctx, c) {
 			return loadgen.Failed, last
 		}
 	}
 }
 
-// attempt sends one request to node i, and updates t.serves based on the result.
+// attempt sends one request to node i, and updates the search based on the result.
 func (t *Target) attempt(ctx context.Context, i int, op *loadgen.Op) error {
-	acks := t.nodes[i].acks.Load()
+	c := classOf(op)
+	acks := t.nodes[i].healthOf(c).acks
 	err := t.nodes[i].do(ctx, t.open, op)
 	if product.IsFatal(err) {
 		t.fail(err)
 	}
 	switch {
 	case err == nil:
-		t.nodes[i].acks.Add(1)
-		t.serves.Store(int64(i))
-	case product.IsRefused(err), !op.Kind.Writes(),
-		!expired(ctx) && t.nodes[i].acks.Load() == acks: // a deposed leader may fail writes without refusing them
-		t.serves.CompareAndSwap(int64(i), -1)
+		t.search[c].serves.Store(int64(i))
+		t.search[reads].serves.Store(int64(i)) // reads follow writes, because other nodes may return stale values
+	case product.IsRefused(err), c == reads,
+		!expired(ctx) && t.nodes[i].healthOf(c).acks == acks: // a deposed leader may fail writes without refusing them
+		t.search[c].serves.CompareAndSwap(int64(i), -1)
+		t.diverted.Store(true)
 	}
 	return err
 }
@@ -197,11 +242,11 @@ func wait(ctx context.Context) bool {
 	}
 }
 
-func (t *Target) awaitTurn(ctx context.Context) bool {
+func (t *Target) awaitTurn(ctx context.Context, c class) bool {
 	select {
 	case <-ctx.Done():
 		return false
-	case t.turns <- struct{}{}:
+	case t.search[c].turns <- struct{}{}:
 		return true
 	}
 }
@@ -209,34 +254,34 @@ func (t *Target) awaitTurn(ctx context.Context) bool {
 // giveTurns paces the retries of refused operations. If a node is serving, all may retry immediately; otherwise one
 // retries per interval. Thousands of operations accumulate during a long outage, and unpaced retries would take CPU
 // time from the election.
-func (t *Target) giveTurns() {
+func (t *Target) giveTurns(c class) {
 	for {
 		select {
 		case <-t.open.Done():
 			return
-		case <-t.turns:
+		case <-t.search[c].turns:
 		}
-		if t.serving() < 0 && !wait(t.open) {
+		if t.serving(c) < 0 && !wait(t.open) {
 			return
 		}
 	}
 }
 
 // serving returns the index of the node that acknowledged last, or -1 if there is no such node or it is unresponsive.
-func (t *Target) serving() int {
-	if i := int(t.serves.Load()); i >= 0 && !t.nodes[i].silent() {
+func (t *Target) serving(c class) int {
+	if i := int(t.search[c].serves.Load()); i >= 0 && !t.nodes[i].silent(c) {
 		return i
 	}
 	return -1
 }
 
 // pick returns the index of the node that should receive the next request.
-func (t *Target) pick() int {
-	if i := t.serving(); i >= 0 {
+func (t *Target) pick(c class) int {
+	if i := t.serving(c); i >= 0 {
 		return i
 	}
 	// Include unresponsive nodes: a node may block requests until a leader is elected, and then serve them.
-	return int(t.turn.Add(1) % uint64(len(t.nodes)))
+	return int(t.search[c].turn.Add(1) % uint64(len(t.nodes)))
 }
 
 // Close implements [loadgen.Target]. In-flight writes complete as Unknown, and other pending operations as Failed.

@@ -131,12 +131,14 @@ func (ending) Deadline() (time.Time, bool) { return time.Now(), true }
 func TestTimeoutOfALibraryIsNoAnswer(t *testing.T) {
 	f := &fake{does: map[int]func(context.Context) error{1: func(context.Context) error { return errors.New("timeout") }}}
 	clk := loadgen.NewClock()
-	e := &endpoint{clock: clk, conn: &connection{&fakeConn{f, 1}}, pending: 1, since: clk.Now() - time.Hour}
-	if err := e.do(ending{t.Context()}, t.Context(), &loadgen.Op{}); err == nil || !e.silent() {
-		t.Errorf("got %v, and the node silent: %t", err, e.silent())
+	e := &endpoint{clock: clk, conn: &connection{&fakeConn{f, 1}}}
+	c := classOf(&loadgen.Op{})
+	e.health[c] = health{pending: 1, since: clk.Now() - time.Hour}
+	if err := e.do(ending{t.Context()}, t.Context(), &loadgen.Op{}); err == nil || !e.silent(c) {
+		t.Errorf("got %v, and the node silent: %t", err, e.silent(c))
 	}
-	if err := e.do(t.Context(), t.Context(), &loadgen.Op{}); err == nil || e.silent() {
-		t.Errorf("got an answer, %v, and the node silent: %t", err, e.silent())
+	if err := e.do(t.Context(), t.Context(), &loadgen.Op{}); err == nil || e.silent(c) {
+		t.Errorf("got an answer, %v, and the node silent: %t", err, e.silent(c))
 	}
 }
 
@@ -200,7 +202,7 @@ func TestNodesThatHoldOperations(t *testing.T) {
 		target.Submit(&loadgen.Op{Kind: loadgen.Set, Deadline: clk.Now() + time.Hour}, func(*loadgen.Op) {})
 	}
 	hold, err := await.Until(t.Context(), time.Minute, func() bool {
-		return target.nodes[1].silent() && target.nodes[2].silent()
+		return target.nodes[1].silent(writes) && target.nodes[2].silent(writes)
 	})
 	if err != nil || !hold {
 		t.Fatalf("the nodes hold no operations: %v", err)

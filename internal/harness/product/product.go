@@ -40,6 +40,8 @@ type Product struct {
 	Documentation string
 	// LeaderUnknown is set if the server cannot report its leader. Cluster.State then sets Follows for every serving node.
 	LeaderUnknown bool
+	// Routing selects the nodes that receive the load; see [Product.Route]. It is empty without a system file.
+	Routing string
 	// Renewal is the period of the server's heartbeat or lease renewal, or 0 if it is unknown. Faults are injected at a
 	// random offset within this period.
 	Renewal time.Duration

@@ -26,7 +26,7 @@ var defaults = map[string]string{
 // entry in Conditions or only control the schedule of the experiment.
 var described = []string{
 	"name", "description", "seed", "runs", "warmup", "steady", "faults", "trial", "require_stable", "version",
-	"placement", "nodes", "transport", "log", "sync", "machine", "system", "settings", "vars",
+	"placement", "nodes", "transport", "log", "sync", "machine", "system", "settings", "vars", "routing",
 	"load.rate", "load.payload", "load.read_share", "closed", "open", "stops", "course", "exchange", "saturation",
 }
 

@@ -37,6 +37,13 @@ func ofSystems(s *study.Study, text func(result.System) string) string {
 // systemFacts returns the setup details that apply only to external systems, which are defined by system files.
 func systemFacts(s *study.Study) []page.Fact {
 	return []page.Fact{
+		{Name: "Routing", Value: ofSystems(s, func(o result.System) string {
+			return cmp.Or(map[string]string{
+				"leader": "to the leader", "follower": "to the followers in turn", "all": "to all nodes in turn",
+				"any":      "to the node that acknowledged last, which may be a follower",
+				"endpoint": "to one endpoint, which may use a follower",
+			}[o.Routing], o.Routing)
+		})},
 		{Name: "Client", Value: ofSystems(s, func(o result.System) string {
 			return fmt.Sprintf("%s driver, which alone takes p50 %s, p99 %s and reaches %s ops/s", o.Driver,
 				table.Duration(o.DriverP50Us), table.Duration(o.DriverP99Us), table.Count(int64(o.DriverMaxPerS)))
@@ -95,6 +102,10 @@ func systemLimits(s *study.Study) []string {
 	items := []string{"The benchmark sees the system only through its clients, so it cannot compare the nodes' logs. " +
 		"A node counts as caught up when the system file's leader query says that it serves.",
 		"The calibration of the client covers " + ofSystems(s, func(o result.System) string { return o.DriverCovers }) + "."}
+	if s.Manifest.Systems[0].Routing != "" {
+		items = append(items, "The routing selects the node for an operation's first attempt. If that node refuses, "+
+			"fails or is silent, the client uses any node that serves.")
+	}
 	if s.Manifest.Systems[0].FUSE {
 		items = append(items, "The data directories are on FUSE disks, because a fault needs them. This adds latency to "+
 			"every write and fsync. A power loss discards the data that was not synced.")

@@ -1,0 +1,52 @@
+package bench
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+func TestRoutingIsResolved(t *testing.T) {
+	const (
+		file   = "version: 1\nname: mock\nwrite: {http: 'PUT /{{key}}', body: '{{value}}'}\nread: {http: 'GET /{{key}}'}\n"
+		blind  = "start: server {{client}}\n"
+		leader = "leader: {http: GET /status, leads: body == 1}\n"
+		own    = "start: server {{client}} {{routing}}\nvars: {routing: a}\n" + leader
+	)
+	for _, c := range []struct{ file, axes, endpoint, want string }{
+		{blind + leader, "", "", "leader map[];"},
+		{blind + leader, "routing=follower,all", "", "follower map[];all map[];"},
+		{blind + leader, "routing=nearest", "", "must be one of leader, follower, all"},
+		{blind + leader, "routing=follower nodes=1", "", "must be leader or all with 1 node"},
+		{blind + leader, "", "127.0.0.1:1", "endpoint map[];"},
+		{blind + leader, "routing=all", "127.0.0.1:1", "must be left out with --endpoint"},
+		{blind, "", "", "any map[];"},
+		{blind, "routing=all", "", "all map[];"},
+		{blind, "routing=leader", "", "has no leader query"},
+		{own, "routing=b,all", "", "leader map[routing:b];leader map[routing:all];"},
+		{blind + leader + "vars: {routing: a}", "routing=a,b", "", "the arms would be identical"},
+	} {
+		o := Options{SystemFiles: []string{filepath.Join(t.TempDir(), "mock.yaml")}}
+		if err := os.WriteFile(o.SystemFiles[0], []byte(file+c.file), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if o.Scenario, _ = OnTestbed(DefaultScenario(), "mock"); c.endpoint != "" {
+			o.Scenario, o.Service = OnService(DefaultScenario(), 3), &Service{Endpoint: c.endpoint}
+		}
+		for axis := range strings.FieldsSeq(c.axes) {
+			if err := o.Scenario.Axis(axis); err != nil {
+				t.Fatal(err)
+			}
+		}
+		all, err := o.describe()
+		got := fmt.Sprint(err)
+		for _, d := range all {
+			got += fmt.Sprint(d.product.Routing, " ", d.arm.Scenario.Vars, ";")
+		}
+		if !strings.Contains(got, c.want) {
+			t.Errorf("%q with %q: got %s, want %s", c.file, c.axes, got, c.want)
+		}
+	}
+}

@@ -1,0 +1,137 @@
+package failover
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/harness/system"
+	"github.com/raftmark/raftmark/loadgen"
+)
+
+// routedCluster is three nodes on the virtual time of a synctest bubble. All nodes answer reads.
+type routedCluster struct {
+	loadgen.Clock
+	*Target
+	began time.Time
+
+	mu     sync.Mutex
+	leader uint64
+	write  map[int]func(context.Context) error // by node; a missing node acknowledges
+	acked  map[int]int                         // writes by node
+}
+
+func (c *routedCluster) Now() time.Duration { return time.Since(c.began) + time.Second }
+
+func (c *routedCluster) look(context.Context) (seen []system.Seen) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, node := range system.Numbered(3) {
+		seen = append(seen, system.Seen{Node: node, Leads: node == c.leader})
+	}
+	return seen
+}
+
+func (c *routedCluster) set(leader uint64, write map[int]func(context.Context) error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.leader, c.write = leader, write
+}
+
+type routedConn struct {
+	*routedCluster
+	node int
+}
+
+func (routedConn) Close() error { return nil }
+
+func (c routedConn) Do(ctx context.Context, op *loadgen.Op) error {
+	if !op.Kind.Writes() {
+		return nil
+	}
+	c.mu.Lock()
+	write := c.write[c.node]
+	if write == nil {
+		c.acked[c.node]++
+		write = serves
+	}
+	c.mu.Unlock()
+	return write(ctx)
+}
+
+func startRouted(t *testing.T, routing string) *routedCluster {
+	c := &routedCluster{began: time.Now(), leader: 3, acked: map[int]int{}}
+	c.Target = New([]product.Node{{ID: 1}, {ID: 2}, {ID: 3}}, func(_ context.Context, n product.Node) (product.Conn, error) {
+		return routedConn{c, n.ID}, nil
+	}, c)
+	t.Cleanup(func() { _ = c.Close() })
+	if err := errors.Join(c.WaitReady(t.Context()), Route(t.Context(), c.Target, routing, c.look)); err != nil {
+		t.Fatal(err)
+	}
+	c.load()
+	return c
+}
+
+// load submits 60 writes and 60 reads in 1.2 s, and returns the number of writes that each node acknowledged.
+func (c *routedCluster) load() map[int]int {
+	c.mu.Lock()
+	clear(c.acked)
+	c.mu.Unlock()
+	for seq := range uint64(60) {
+		for _, kind := range []loadgen.OpKind{loadgen.Set, loadgen.Get} {
+			c.Submit(&loadgen.Op{Seq: seq, Kind: kind, Deadline: c.Now() + time.Minute}, func(*loadgen.Op) {})
+			<-time.After(10 * time.Millisecond)
+		}
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return maps.Clone(c.acked)
+}
+
+func TestRoutingFollowsTheLeader(t *testing.T) {
+	for routing, want := range map[string][2]map[int]int{
+		product.RouteLeader:   {{3: 60}, {1: 60}},
+		product.RouteFollower: {{1: 30, 2: 30}, {2: 30, 3: 30}},
+		product.RouteAll:      {{1: 20, 2: 20, 3: 20}, {1: 20, 2: 20, 3: 20}},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			c := startRouted(t, routing)
+			check := func(when string, want map[int]int) {
+				if got := c.load(); !maps.Equal(got, want) {
+					t.Errorf("routing %s, %s: got writes %v, want %v", routing, when, got, want)
+				}
+			}
+			check("at first", want[0])
+			c.set(3, map[int]func(context.Context) error{1: hangs, 2: hangs, 3: hangs})
+			c.load() // these writes stay pending
+			c.set(1, nil)
+			c.load()
+			check("after an election", want[1])
+			c.RouteToLeader()
+			check("for the final reads", map[int]int{1: 60})
+		})
+	}
+}
+
+func TestWritesLeaveALeaderThatOnlyReads(t *testing.T) {
+	fails := func(context.Context) error { return errors.New("no quorum") }
+	for name, write := range map[string]func(context.Context) error{"hangs": hangs, "refuses": refuses, "fails": fails} {
+		for _, routing := range []string{product.RouteLeader, product.RouteAny} {
+			synctest.Test(t, func(t *testing.T) {
+				c := startRouted(t, routing)
+				c.set(3, map[int]func(context.Context) error{1: refuses, 2: refuses})
+				c.load()
+				c.set(3, map[int]func(context.Context) error{1: refuses, 3: write}) // node 3 still claims to be the leader
+				c.load()
+				if got := c.load(); got[2] < 58 {
+					t.Errorf("routing %s, leader %s: got writes %v, want at least 58 at node 2", routing, name, got)
+				}
+			})
+		}
+	}
+}
