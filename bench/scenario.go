@@ -164,6 +164,9 @@ import "github.com/raftmark/raftmark/bench/internal/scenario"
 //     testbed, it is the name of a system file. Default: raftmark.
 //   - Vars map[string]string (vars): Values for the variables of the system file, by name. With placement testbed, each
 //     variable is also an axis.
+//   - Routing string (routing): With a system file, the nodes that receive the load: leader, follower (the followers in
+//     turn) or all (all nodes in turn). Without a leader query, the default is the node that acknowledged last.
+//     Default: leader.
 //   - Closed *Closed (closed): A closed loop that proposes directly to Raft, without the client port. Requires
 //     placement inproc. Replaces load, steady and faults.
 //   - Closed.Proposers []int (closed.proposers): Concurrency levels to measure. Default: [1, 64, 256, 1024].

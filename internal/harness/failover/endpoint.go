@@ -36,6 +36,7 @@ type health struct {
 	pending  int           // requests awaiting a reply
 	since    time.Duration // time of the last reply, or of the oldest pending request if that is later
 	acks     uint64
+	epoch    int // incremented by trust; pending counts only the requests of this epoch
 	failures int // consecutive errors other than refusals
 }
 
@@ -57,19 +58,19 @@ func (e *endpoint) failing(c class) bool {
 	return h.failures >= failuresMax && e.clock.Now()-h.since < lookEvery
 }
 
-// trust clears the suspicion that the node is silent or failing.
+// trust discounts the node's errors and pending requests, so that it is neither silent nor failing.
 func (e *endpoint) trust() {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	for c := range e.health {
-		e.health[c].since, e.health[c].failures = e.clock.Now(), 0
+	for c, h := range e.health {
+		e.health[c] = health{acks: h.acks, epoch: h.epoch + 1}
 	}
 }
 
 // do sends one request. Dialing uses the separate context open, because a dial may outlast the request.
 func (e *endpoint) do(ctx, open context.Context, op *loadgen.Op) error {
 	h := &e.health[classOf(op)]
-	conn, err := e.begin(open, h)
+	conn, epoch, err := e.begin(open, h)
 	if err != nil {
 		return product.Refused(err)
 	}
@@ -79,7 +80,10 @@ func (e *endpoint) do(ctx, open context.Context, op *loadgen.Op) error {
 	err = conn.Do(ctx, op)
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if h.pending--; !expired(ctx) { // a timeout is not a reply
+	if h.epoch == epoch {
+		h.pending--
+	}
+	if !expired(ctx) { // a timeout is not a reply
 		h.since = e.clock.Now()
 	}
 	if err == nil {
@@ -101,7 +105,7 @@ func expired(ctx context.Context) bool {
 }
 
 // begin returns the connection for a request. If there is none, it dials in the background and returns an error.
-func (e *endpoint) begin(open context.Context, h *health) (*connection, error) {
+func (e *endpoint) begin(open context.Context, h *health) (_ *connection, epoch int, _ error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	now := e.clock.Now()
@@ -109,16 +113,16 @@ func (e *endpoint) begin(open context.Context, h *health) (*connection, error) {
 		if h.pending++; h.pending == 1 {
 			h.since = now
 		}
-		return e.conn, nil
+		return e.conn, h.epoch, nil
 	}
 	if !e.busy && (e.dialed == 0 || now-e.dialed >= dialEvery) && open.Err() == nil {
 		e.busy, e.dialed = true, now
 		e.dialing.Go(func() { e.connect(open) })
 	}
 	if e.err != nil {
-		return nil, e.err
+		return nil, 0, e.err
 	}
-	return nil, errNotConnected
+	return nil, 0, errNotConnected
 }
 
 func (e *endpoint) connect(open context.Context) {

@@ -16,17 +16,13 @@ import (
 
 // routedCluster is three nodes on the virtual time of a synctest bubble. All nodes answer reads.
 type routedCluster struct {
-	loadgen.Clock
 	*Target
-	began time.Time
 
 	mu     sync.Mutex
 	leader uint64
 	write  map[int]func(context.Context) error // by node; a missing node acknowledges
 	acked  map[int]int                         // writes by node
 }
-
-func (c *routedCluster) Now() time.Duration { return time.Since(c.began) + time.Second }
 
 func (c *routedCluster) look(context.Context) (seen []system.Seen) {
 	c.mu.Lock()
@@ -65,10 +61,11 @@ func (c routedConn) Do(ctx context.Context, op *loadgen.Op) error {
 }
 
 func startRouted(t *testing.T, routing string) *routedCluster {
-	c := &routedCluster{began: time.Now(), leader: 3, acked: map[int]int{}}
-	c.Target = New([]product.Node{{ID: 1}, {ID: 2}, {ID: 3}}, func(_ context.Context, n product.Node) (product.Conn, error) {
+	c := &routedCluster{leader: 3, acked: map[int]int{}}
+	nodes := []product.Node{{ID: 1}, {ID: 2}, {ID: 3}}
+	c.Target = New(nodes, func(_ context.Context, n product.Node) (product.Conn, error) {
 		return routedConn{c, n.ID}, nil
-	}, c)
+	}, loadgen.NewClock())
 	t.Cleanup(func() { _ = c.Close() })
 	if err := errors.Join(c.WaitReady(t.Context()), Route(t.Context(), c.Target, routing, c.look)); err != nil {
 		t.Fatal(err)
@@ -84,7 +81,7 @@ func (c *routedCluster) load() map[int]int {
 	c.mu.Unlock()
 	for seq := range uint64(60) {
 		for _, kind := range []loadgen.OpKind{loadgen.Set, loadgen.Get} {
-			c.Submit(&loadgen.Op{Seq: seq, Kind: kind, Deadline: c.Now() + time.Minute}, func(*loadgen.Op) {})
+			c.Submit(&loadgen.Op{Seq: seq, Kind: kind, Deadline: c.clock.Now() + time.Minute}, func(*loadgen.Op) {})
 			<-time.After(10 * time.Millisecond)
 		}
 	}
