@@ -4,10 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/internal/commands/ab"
+	"github.com/raftmark/raftmark/internal/harness/failover"
 	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/harness/system"
 	"github.com/raftmark/raftmark/internal/harness/systemfile"
@@ -48,6 +48,11 @@ func System(s bench.Scenario, file *systemfile.File, executable string) ab.Start
 		if c.pids, err = servers.PIDs(); err == nil {
 			err = c.connect(ctx, servers)
 		}
+		if err == nil {
+			limited, cancel := context.WithTimeout(ctx, readyTimeout)
+			defer cancel()
+			err = failover.Route(limited, c.client, p.Routing, servers.Look)
+		}
 		if err != nil {
 			return nil, errors.Join(err, c.Close())
 		}
@@ -56,8 +61,7 @@ func System(s bench.Scenario, file *systemfile.File, executable string) ab.Start
 }
 
 func productOf(s bench.Scenario, file *systemfile.File, executable string) (p product.Product, err error) {
-	vars := map[string]string{}
-	maps.Copy(vars, s.Vars)
+	vars, routing := file.Settings(s.Vars, s.Routing)
 	if _, declared := file.Vars()[programVar]; declared && !file.Uses(programVar) {
 		return p, fmt.Errorf("%s: the variable %s is unused, so neither build would run: use {{%[2]s}} in start",
 			file.Position("vars."+programVar), programVar)
@@ -67,7 +71,9 @@ func productOf(s bench.Scenario, file *systemfile.File, executable string) (p pr
 		return p, err
 	}
 	p, err = file.Product(vars)
-	p.Nodes = s.Nodes
+	if p.Nodes = s.Nodes; err == nil {
+		err = p.Route(routing)
+	}
 	return p, err
 }
 
