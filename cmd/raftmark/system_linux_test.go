@@ -11,6 +11,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/spf13/cobra"
+
+	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/exit"
@@ -132,6 +135,38 @@ func TestBenchRefusesWhatASystemFileCannotDo(t *testing.T) {
 	}
 	if _, err := os.Stat(filepath.Join(dir, "results")); err == nil {
 		t.Error("a refused benchmark created a result")
+	}
+}
+
+func TestSystemFileMeetsScenarioAndAxes(t *testing.T) {
+	dir := writeFiles(t, map[string]string{
+		"s.yaml":     "version: 1\nname: s\nnodes: 5\nvars: {used: a, idle: a}\nstart: sh {{used}}\n" + respOperations,
+		"plain.yaml": shortScenario, "three.yaml": shortScenario + "nodes: 3\n",
+	})
+	t.Chdir(dir)
+	for _, c := range []struct{ scenario, axis, want string }{
+		{"quick", "used=a, b ", `nodes 5, values ["a" "b"], notes []`},
+		{"plain.yaml", "used= b", `nodes 5, values ["b"], notes []`},
+		{"plain.yaml", "nodes=1", `nodes 1, values [""], notes []`},
+		{"three.yaml", "used=a", `nodes 3, values ["a"], notes [short: runs with nodes=3, but s.yaml:3 has nodes: 5`},
+		{"plain.yaml", "idle=a,b", "s.yaml:4: axis idle: no command or request uses {{idle}}"},
+	} {
+		f := benchFlags{axes: []string{c.axis}, system: systemFlags{names: []string{"s.yaml"}}}
+		s, err := f.scenario(&cobra.Command{}, c.scenario)
+		if err == nil {
+			_, err = bench.CheckSystems(t.Context(), f.options(s))
+		}
+		got := fmt.Sprint(err)
+		if arms, errArms := bench.Arms(s); err == nil && errArms == nil {
+			var values []string
+			for _, arm := range arms {
+				values = append(values, arm.Scenario.Vars["used"])
+			}
+			got = fmt.Sprintf("nodes %d, values %q, notes %v", arms[0].Scenario.Nodes, values, f.notes)
+		}
+		if !strings.Contains(got, c.want) {
+			t.Errorf("%s -L %s: got %s, want %s", c.scenario, c.axis, got, c.want)
+		}
 	}
 }
 

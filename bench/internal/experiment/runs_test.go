@@ -10,6 +10,17 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 )
 
+func TestArmsHaveDistinctFileNames(t *testing.T) {
+	e, got := &Experiment{}, []string{}
+	for i, name := range []string{"v=a/b", "v=a:b", "v=A_b", "v=a_b-2"} {
+		e.AddArm(scenario.Arm{Name: name})
+		got = append(got, e.Arms[i].FileName())
+	}
+	if want := []string{"v-a_b", "v-a_b-2", "v-A_b-3", "v-a_b-2-2"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 // A run that is made once more comes at once, in an empty folder, and all others follow.
 func TestARunIsMadeOnceMore(t *testing.T) {
 	e := &Experiment{Dir: t.TempDir(), Scenario: scenario.Default(), Runs: 4, Progress: StartProgress(nil, 0, 4)}

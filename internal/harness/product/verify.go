@@ -7,6 +7,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -22,7 +23,8 @@ const (
 
 // Verify checks that a cluster reads what it has written, and finds no value for another key. Otherwise, a mistake in
 // a system file would be reported as lost writes. It writes two new keys, so that it also detects a request that
-// ignores the key. ctx must have a deadline.
+// ignores the key. It does so at every node that acknowledges writes, because a follower's rejection may look like a
+// success. ctx must have a deadline.
 //
 // Unless exact is set, Verify accepts text after the value and an error for a missing key, as a benchmark does.
 func Verify(ctx context.Context, p Product, c Cluster, nodes []Node, exact bool) error {
@@ -35,11 +37,13 @@ func Verify(ctx context.Context, p Product, c Cluster, nodes []Node, exact bool)
 	return Until(ctx, func() error {
 		began := time.Now()
 		written, err := v.round(ctx, nodes)
-		if err == nil || last == nil || ctx.Err() == nil { // an interrupted round is less informative
+		err = cmp.Or(err, ctx.Err()) // an interrupted round skips nodes
+		if err == nil || last == nil || !errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil { // keep the cause
 			last = err
 		}
+		v.suspect = v.suspect || written && err != nil && !errors.Is(err, context.DeadlineExceeded)
 		switch {
-		case !written || err == nil || errors.Is(err, context.DeadlineExceeded):
+		case !written || err == nil || errors.Is(err, context.DeadlineExceeded) || errors.Is(err, errApart):
 		case wrongSince.IsZero():
 			wrongSince = time.Now()
 		case began.Sub(wrongSince) > grace:
@@ -49,23 +53,31 @@ func Verify(ctx context.Context, p Product, c Cluster, nodes []Node, exact bool)
 	})
 }
 
+// errApart marks a node that does not find a write that another node finds. It may only be lagging.
+var errApart = errors.New("another node finds the value")
+
 type verifier struct {
 	Product
 	cluster Cluster
 	exact   bool
 	id      string
+	writer  int           // the node that acknowledged the current keys
+	suspect bool          // a round was wrong, so a node that times out can no longer be skipped
 	within  time.Duration // the timeout of a request
 	seen    ExchangeError // the request and the reply of the last successful operation
 }
 
-func (v *verifier) key(name string) []byte { return []byte("raftmark:check:" + v.id + ":" + name) }
+func (v *verifier) key(name string) []byte {
+	return fmt.Appendf(nil, "raftmark:check:%s:%d%s", v.id, v.writer, name)
+}
 
 // value returns a value that all drivers send unchanged.
 func (v *verifier) value(name string) []byte { return []byte(name + "-" + v.id + "-raftmark.check") }
 
-// round writes the keys at the first node that accepts them, and reads them at that node or another.
+// round writes the keys at each node that accepts them, and reads them back.
 func (v *verifier) round(ctx context.Context, nodes []Node) (written bool, err error) {
 	for i, n := range nodes {
+		v.writer = n.ID
 		failed := v.on(ctx, n, func(do func(*loadgen.Op) error) (err error) {
 			for _, name := range []string{"a", "b"} {
 				if err == nil {
@@ -74,21 +86,30 @@ func (v *verifier) round(ctx context.Context, nodes []Node) (written bool, err e
 			}
 			return err
 		})
-		if failed == nil {
-			return true, v.read(ctx, append(nodes[i:len(nodes):len(nodes)], nodes[:i]...), v.seen.Reply)
-		}
-		if err == nil || IsRefused(err) || IsFatal(failed) { // followers are expected to refuse
+		switch {
+		case failed == nil:
+			everywhere := !written && n.Dir != "" // running servers may have replicas that are delayed on purpose
+			if err = v.read(ctx, slices.Concat(nodes[i:], nodes[:i]), v.seen.Reply, everywhere); err != nil {
+				return true, err
+			}
+			written = true
+		case written && errors.Is(failed, context.DeadlineExceeded):
+			return true, v.skip(failed)
+		case written:
+		case IsFatal(failed):
+			return false, Locate(v.Product, v.field("write"), failed)
+		case err == nil || IsRefused(err): // followers are expected to refuse
 			err = Locate(v.Product, v.field("write"), failed)
 		}
-		if IsFatal(err) {
-			break
-		}
 	}
-	return false, err
+	return written, err
 }
 
-// read returns nil if any node reads correctly, and otherwise the error of the first.
-func (v *verifier) read(ctx context.Context, nodes []Node, acknowledgement string) (first error) {
+// read returns the error of the first node, unless any node reads correctly. If everywhere is set, the other nodes must
+// also read correctly, or else reject the read.
+func (v *verifier) read(ctx context.Context, nodes []Node, acknowledgement string, everywhere bool) error {
+	var first, apart error
+	found := false
 	for _, n := range nodes {
 		err := v.on(ctx, n, func(do func(*loadgen.Op) error) error {
 			for _, name := range []string{"a", "b"} {
@@ -97,7 +118,10 @@ func (v *verifier) read(ctx context.Context, nodes []Node, acknowledgement strin
 					return fmt.Errorf("%w, after %s", err, v.write(acknowledgement))
 				}
 				if !bytes.HasPrefix(op.Value, want) || v.exact && len(op.Value) > len(want) {
-					return v.wrong(op, fmt.Sprintf("want %q after %s", want, v.write(acknowledgement)))
+					err := v.wrong(op, fmt.Sprintf("want %q after %s", want, v.write(acknowledgement)))
+					apart = fmt.Errorf("node %d: %w; %w: check that the read has ok, and that start%s forms one cluster",
+						n.ID, err, errApart, v.at("start"))
+					return err
 				}
 			}
 			op := &loadgen.Op{Kind: loadgen.Get, Key: v.key("absent")}
@@ -108,12 +132,34 @@ func (v *verifier) read(ctx context.Context, nodes []Node, acknowledgement strin
 			}
 			return nil
 		})
-		if err = Locate(v.Product, v.field("read"), err); err == nil || IsFatal(err) {
+		if err = Locate(v.Product, v.field("read"), err); err == nil && !everywhere || !found && IsFatal(err) {
 			return err
 		}
-		first = cmp.Or(first, err)
+		if found && errors.Is(err, context.DeadlineExceeded) {
+			return cmp.Or(Locate(v.Product, v.field("read"), apart), v.skip(err))
+		}
+		first, found = cmp.Or(first, err), found || err == nil
+	}
+	if found {
+		return Locate(v.Product, v.field("read"), apart)
 	}
 	return first
+}
+
+// skip returns nil if the remaining nodes can be skipped after a timeout, as for followers that never reply.
+func (v *verifier) skip(timeout error) error {
+	if v.suspect {
+		return timeout
+	}
+	return nil
+}
+
+// at returns the position of a key in parentheses, or "" if it is unknown.
+func (v *verifier) at(key string) string {
+	if v.Position == nil || v.Position(key) == v.Position("") {
+		return ""
+	}
+	return " (" + v.Position(key) + ")"
 }
 
 // field returns the key of the system file that implements an operation.
@@ -126,16 +172,14 @@ func (v *verifier) field(operation string) string {
 
 // write describes the write, because the mistake may be there.
 func (v *verifier) write(reply string) string {
-	if v.Position == nil {
-		return "an acknowledged write"
-	}
-	return fmt.Sprintf("the write (%s) got %.100s", v.Position(v.field("write")), oneLine(reply))
+	return fmt.Sprintf("the write%s got %.100s, which counts as ok%s", v.at(v.field("write")), oneLine(reply),
+		v.at("write.ok"))
 }
 
 func (v *verifier) wrong(op *loadgen.Op, want string) error {
-	e, got := v.seen, fmt.Sprintf("the value %.80q", op.Value)
+	e, got := v.seen, fmt.Sprintf("the value%s %.80q", v.at("read.value"), op.Value)
 	if op.Value == nil {
-		got = fmt.Sprintf("no value in %.100s", oneLine(e.Reply))
+		got = fmt.Sprintf("no value%s in %.100s", v.at("read.value"), oneLine(e.Reply))
 	}
 	e.Err = fmt.Errorf("the read of key %s found %s, %s", op.Key, got, want)
 	return &e

@@ -87,11 +87,11 @@ func (f *File) compile() error {
 // at returns "file:line: field" for error messages.
 func (f *File) at(field string) string { return f.Position(field) + ": " + field }
 
-// Position returns "file:line" of a field, such as "read.value". For an omitted field, it uses the line of the
-// enclosing section.
+// Position returns "file:line" of a field, such as "read.value". For an omitted field, it uses the enclosing
+// section. The line of a section is that of its request, if it has one.
 func (f *File) Position(field string) string {
 	for path := field; path != ""; path = path[:max(0, strings.LastIndexAny(path, ".["))] {
-		if node := f.find(path); node != nil && node.GetToken() != nil {
+		if node := cmp.Or(f.find(path+".http"), f.find(path+".resp"), f.find(path)); node != nil && node.GetToken() != nil {
 			return position(f.source, node.GetToken().Position.Line)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"unicode/utf16"
 
 	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/harness/systemfile/expr"
 )
 
 const (
@@ -105,11 +106,13 @@ start: sh -c 'exec "$@"' sh {{v}} {{others " "}}-p {{id}}{{end}} {{if not first}
 func TestCommandsAsPeopleWriteThem(t *testing.T) {
 	place := product.Place{Nodes: []product.Node{{ID: 1, Dir: t.TempDir(), Ports: []int{1}}}}
 	for text, want := range map[string]string{
-		"start: |\n  x -a \\\n    -b '\\'":          `-a|-b|\`,
-		`start: sh -c 'exec "$@"' sh x -c {{node}}`: `-c|exec "$@"|sh|x|-c|n1`,
-		"start: sh run.sh -c {{node}}":              "run.sh|-c|n1",
-		"start: x\nenv: {A: 0755, B: 1.10}":         "A=0755|B=1.10",
-		"env: {A: &a 1, B: *a}\nstart: x":           "A=1|B=1",
+		"start: |\n  x -a \\\n    -b '\\'":                        `-a|-b|\`,
+		`start: sh -c 'exec "$@"' sh x -c {{node}}`:               `-c|exec "$@"|sh|x|-c|n1`,
+		"start: >\n  x -a\n  # -b {{id}}\n  -c '#d' # -e\n  -f#g": "-a|-c|#d|-f#g",
+		"start: |\n  x -a\n  #-b 1\n  -c":                         "-a|-c",
+		"start: sh run.sh -c {{node}}":                            "run.sh|-c|n1",
+		"start: x\nenv: {A: 0755, B: 1.10}":                       "A=0755|B=1.10",
+		"env: {A: &a 1, B: *a}\nstart: x":                         "A=1|B=1",
 	} {
 		c := must(must(parse(t, head+httpKV+text).Product(nil))(t).New(place))(t)
 		got := must(c.Commands(place.Nodes[0]))(t)[0]
@@ -121,6 +124,22 @@ func TestCommandsAsPeopleWriteThem(t *testing.T) {
 	for value, safe := range map[string]bool{"a/b:1": true, "a b": false, "$a": false} {
 		if _, err := must(f.Product(map[string]string{"v": value}))(t).New(place); (err == nil) != safe {
 			t.Errorf("%q in a script: got %v", value, err)
+		}
+	}
+}
+
+func TestConditionsNeedNoSpaces(t *testing.T) {
+	s := parse(t, head+httpKV).sample(nil)
+	s.reply = &reply{}
+	s.reply.Body = `{"code": 500, "role": "a", "kvs": [{"key": "YQ==", "size": 2}]}`
+	for source, want := range map[string]bool{
+		"not json.code==500": false, "json.code==500": true, "json.code!=500": false, "json.code!=200": true,
+		"json.code>=500": true, "json.code<500": false, `json.role=="a"`: true, "json.code=500": true,
+		"json.kvs.key=YQ==.size==2": true, "json.kvs.key=YQ==.size>2": false,
+	} {
+		e := must(expr.Parse(source, func(string) error { return nil }))(t)
+		if got, err := e.True(s); got != want || err != nil {
+			t.Errorf("%s: got %v and %v, want %v", source, got, err, want)
 		}
 	}
 }

@@ -42,7 +42,7 @@ func (c *cluster) role(ctx context.Context, n product.Node) (x exchange, leads b
 	case x.is(c.follows), c.follows == nil && (failed == nil || c.leads == nil):
 		return x, false, nil
 	case failed == nil:
-		failed = x.unexpected(", which meets neither leads nor follows")
+		failed = x.unexpected(", which meets neither leads nor follows (" + c.Position("leader.leads") + ")")
 	}
 	return x, false, x.failure(failed)
 }

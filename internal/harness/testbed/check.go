@@ -171,22 +171,18 @@ func (k *checker) leader(ctx context.Context) (string, error) {
 		return "unknown: faults target the nodes in turn", nil
 	}
 	err := product.Until(ctx, func() error {
-		var leaders []int
 		states, _ := k.ask(ctx)
-		for i, s := range states {
-			if s != nil && s.Leads {
-				leaders, k.victim = append(leaders, i+1), uint64(i+1)
-			}
-		}
+		leaders := leadersOf(states)
 		if len(leaders) == 0 {
 			return system.ErrNoLeader
 		}
 		if len(leaders) > 1 {
 			return fmt.Errorf("%d nodes report that they are the leader %v, want 1", len(leaders), leaders)
 		}
+		k.victim = leaders[0]
 		return nil
 	})
-	return fmt.Sprintf("node %d", k.victim), product.Locate(k.opts.Product, "leader", err)
+	return fmt.Sprintf("node %d", k.victim), product.Locate(k.opts.Product, "leader.leads", err)
 }
 
 func (k *checker) kill(ctx context.Context) (string, error) {

@@ -45,12 +45,13 @@ type Cluster struct {
 
 	changed atomic.Bool // a node was killed, stopped or paused since the last query began
 
-	mu    sync.Mutex
-	seen  []system.Seen // result of the last query
-	asked time.Duration
-	errs  []error // errors of the last query, by node
-	heard system.Tracker
-	turns system.Turns
+	mu      sync.Mutex
+	seen    []system.Seen // result of the last query
+	asked   time.Duration
+	errs    []error // errors of the last query, by node
+	leaders int     // number of nodes that claimed to lead in the last query
+	heard   system.Tracker
+	turns   system.Turns
 }
 
 // Check the optional interfaces at compile time, so that a changed method signature cannot silently disable a fault.
@@ -104,7 +105,7 @@ func (c *Cluster) Look(ctx context.Context) []system.Seen {
 	if c.changed.Swap(false) || c.asked == 0 || c.clock.Now()-c.asked >= askEvery {
 		states, errs := c.ask(ctx)
 		if c.errs == nil || ctx.Err() == nil { // ignore errors caused by the cancellation of ctx
-			c.errs = errs
+			c.errs, c.leaders = errs, len(leadersOf(states))
 		}
 		c.asked, c.seen = c.clock.Now(), c.heard.Observe(states)
 	}
@@ -112,6 +113,16 @@ func (c *Cluster) Look(ctx context.Context) []system.Seen {
 		return c.turns.Mark(c.seen, len(c.nodes))
 	}
 	return c.seen
+}
+
+// leadersOf returns the IDs of the nodes that report that they lead.
+func leadersOf(states []*product.State) (ids []uint64) {
+	for i, s := range states {
+		if s != nil && s.Leads {
+			ids = append(ids, uint64(i+1))
+		}
+	}
+	return ids
 }
 
 // ask queries all running nodes concurrently. A node that does not answer has an error instead of a state.
@@ -170,18 +181,19 @@ func (c *Cluster) AwaitCaughtUp(ctx context.Context) error {
 func (c *Cluster) notServing(seen []system.Seen) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	leaders := fmt.Sprintf("%d of %d nodes report that they lead", c.leaders, len(c.nodes))
 	for i, n := range c.nodes {
 		switch {
 		case slices.ContainsFunc(seen, func(s system.Seen) bool { return s.Node == uint64(i+1) }):
 		case c.errs[i] != nil:
 			return n.failure(c.errs[i])
 		default:
-			return n.failure(product.Locate(c.opts.Product, "leader",
-				errors.New("it is neither the only leader nor a follower that is ready")))
+			return n.failure(product.Locate(c.opts.Product, "leader.leads",
+				errors.New("it is neither the only leader nor a follower that is ready: "+leaders)))
 		}
 	}
 	if _, err := system.LeaderOf(seen); err != nil {
-		return c.nodes[0].failure(product.Locate(c.opts.Product, "leader", err))
+		return c.nodes[0].failure(product.Locate(c.opts.Product, "leader.leads", fmt.Errorf("%w: %s", err, leaders)))
 	}
 	return nil
 }

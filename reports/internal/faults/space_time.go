@@ -92,7 +92,7 @@ const marksMax = 60
 func (s *Trials) spaceTime(w *watched) plot.SpaceTime {
 	t := w.trial
 	d := plot.SpaceTime{
-		Name:  fmt.Sprintf("space-time-%s-%s-%d", show.Slug(t.Kind), show.Slug(w.arm.Name), t.Trial),
+		Name:  fmt.Sprintf("space-time-%s-%s-%d", show.Slug(t.Kind), show.Slug(w.arm.Name)+w.arm.Suffix, t.Trial),
 		Scale: plot.TimeByEvent, HasClients: len(w.ops) > 0,
 	}
 	if t.InjectUs < 0 {

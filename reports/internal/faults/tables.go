@@ -101,7 +101,7 @@ func (s *Trials) duringStages(kind string) *table.Table {
 }
 
 func trialID(a *study.Arm, t result.Trial) string {
-	return fmt.Sprintf("%s-%s-%d", show.Slug(t.Kind), show.Slug(a.Label), t.Trial)
+	return fmt.Sprintf("%s-%s-%d", show.Slug(t.Kind), show.Slug(a.Label)+a.Suffix, t.Trial)
 }
 
 func outageText(t result.Trial) string {

@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/view/show"
 	"github.com/raftmark/raftmark/reports/internal/hosts"
 	"github.com/raftmark/raftmark/reports/label"
 	"github.com/raftmark/raftmark/reports/plot"
@@ -27,7 +29,9 @@ type Study struct {
 // Arm holds the data of one arm.
 type Arm struct {
 	result.Arm
-	Label  string // for display; data files use Name
+	Label string // for display; data files use Name
+	// Suffix keeps the arm's chart names and anchors unique if another arm's name or label has the same [show.Slug].
+	Suffix string
 	Bins   []result.TimelineBin
 	Trials map[string][]result.Trial
 	// Censored holds the trials by fault kind, for the kinds in which at least one trial had no failover. These kinds
@@ -45,6 +49,16 @@ type Window struct{ From, To int64 }
 
 // Latencies holds sampled latencies, each weighted by the number of operations that it represents.
 type Latencies struct{ Response, Service stat.Weighted }
+
+func (s *Study) distinguishSlugs() {
+	for i, a := range s.Arms {
+		if slices.ContainsFunc(s.Arms[:i], func(b *Arm) bool {
+			return show.Slug(a.Name) == show.Slug(b.Name) || show.Slug(a.Label) == show.Slug(b.Label)
+		}) {
+			a.Suffix = "_" + strconv.Itoa(i+1) // no slug contains an underscore
+		}
+	}
+}
 
 // New builds a Study from a result. It does not read the operations; use [Study.EachOp] for that.
 func New(r *result.Result) *Study {
@@ -74,6 +88,7 @@ func New(r *result.Result) *Study {
 			s.Calls.Rename(a.Name, a.Label)
 		}
 	}
+	s.distinguishSlugs()
 	for _, t := range r.Trials {
 		a := byName[t.Arm]
 		a.Trials[t.Kind] = append(a.Trials[t.Kind], t)

@@ -124,7 +124,7 @@ func (s *courses) figure(c *courseRun) page.Block {
 		name = c.arm.Name
 	}
 	return page.Figure{
-		Figure: plot.Course(fmt.Sprintf("course-%s-run-%d", show.Slug(name), c.Run),
+		Figure: plot.Course(fmt.Sprintf("course-%s-run-%d", show.Slug(name)+c.arm.Suffix, c.Run),
 			"Response time during the scenario (log scale): "+c.label(), c.picture(s)),
 		Caption: "Response time by intended start. Solid marks are commands of the benchmark, and dashed marks are events " +
 			"of the nodes. The shaded periods are controls.",

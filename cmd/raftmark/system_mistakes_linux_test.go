@@ -1,0 +1,202 @@
+package main
+
+import (
+	"cmp"
+	"encoding/json"
+	"flag"
+	"fmt"
+	"log"
+	"net/http"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/harness/systemfile"
+	"github.com/raftmark/raftmark/internal/harness/testbed"
+)
+
+// toyStore is the first argument that turns the test binary into a node of a key-value store.
+const toyStore = "toy-store"
+
+func init() {
+	if len(os.Args) > 1 && os.Args[1] == toyStore {
+		log.Fatal(serveToyStore(os.Args[2:]))
+	}
+}
+
+// serveToyStore runs a node. The nodes of a cluster share a directory. Only the leader executes operations, and a node
+// that joins no cluster leads itself. Like many servers, it reports errors with status 200.
+func serveToyStore(args []string) error {
+	flags := flag.NewFlagSet(toyStore, flag.ExitOnError)
+	id, listen, join := flags.String("id", "", ""), flags.String("listen", "", ""), flags.String("join", "", "")
+	if err := flags.Parse(args); err != nil {
+		return err
+	}
+	role, leader, dir := "leader", *id, "."
+	if *join != "" {
+		if leader, dir = *join, ".."; leader != *id {
+			role = "follower"
+		}
+	}
+	var mu sync.Mutex
+	http.HandleFunc("GET /status", func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprintf(w, `{"role": %q, "leader": %q}`, role, leader)
+	})
+	http.HandleFunc("/kv/{key}", func(w http.ResponseWriter, r *http.Request) {
+		mu.Lock()
+		defer mu.Unlock()
+		var body struct {
+			Value []byte `json:"value,omitempty"`
+			Error string `json:"error,omitempty"`
+		}
+		switch file := filepath.Join(dir, fmt.Sprintf("%x", r.PathValue("key"))); {
+		case role != "leader":
+			body.Error = "not leader"
+		case r.Method == http.MethodGet:
+			body.Value, _ = os.ReadFile(file) // an absent key has no value
+		case json.NewDecoder(r.Body).Decode(&body) != nil || body.Value == nil:
+			body.Error = "no value"
+		case os.WriteFile(file, body.Value, 0o600) != nil:
+			body.Error = "no space"
+		}
+		_ = json.NewEncoder(w).Encode(body) // the client has left
+	})
+	return http.ListenAndServe(*listen, nil)
+}
+
+const correctFile = `version: 1
+name: store
+ports: [client, peer]
+start: >
+  {{raftmark}} toy-store --id {{id}}
+  --listen {{client}} --join {{first.id}}
+write:
+  http: PUT /kv/{{key | url}}
+  body: '{"value": "{{value | base64}}"}'
+  ok: not json.error
+read:
+  http: GET /kv/{{key | url}}
+  value: json.value | unbase64
+  ok: not json.error
+definite: json.error == "not leader"
+leader:
+  http: GET /status
+  leads: json.role == "leader"
+`
+
+// mistakes replace the first occurrence of a text in correctFile. The error must name the line of the mistake. For a
+// command of several lines, that is its first line. For a body or an omitted key, it is the line of the request.
+var mistakes = map[string]struct {
+	right, wrong string
+	line         int
+	says         string
+}{
+	"misspelled key":       {"  leads:", "  leader_if:", 18, "unknown field"},
+	"wrong indentation":    {"  value: json", "value: json", 13, ""},
+	"unquoted template":    {`'{"value": "{{value | base64}}"}'`, "{{value}}", 9, "needs quotes"},
+	"unknown placeholder":  {"{{client}}", "{{address}}", 4, "unknown name"},
+	"unknown filter":       {"unbase64", "b64decode", 13, "b64decode"},
+	"no method":            {"GET /kv", "/kv", 12, "want a method"},
+	"assignment":           {`role == "leader"`, `role = "leader"`, 18, "want an operator"},
+	"unquoted text":        {`role == "leader"`, "role == leader", 18, "text in quotes"},
+	"shell redirection":    {"{{first.id}}", "{{first.id}} > log", 4, "do not run in a shell"},
+	"wrong program":        {"{{raftmark}} toy-store", "no-such-store", 4, "not found on PATH"},
+	"wrong flag":           {"--listen", "--addr", 4, "exited with status 2"},
+	"wrong port":           {"{{client}}", "{{peer}}", 4, "listens on this port"},
+	"wrong write path":     {"PUT /kv", "PUT /keys", 8, "404"},
+	"wrong write body":     {`{"value":`, `{"val":`, 8, "no value"},
+	"rejection is ok":      {"ok: not json.error", "ok: not json.err", 10, "not leader"},
+	"wrong read path":      {"GET /kv", "GET /v1/kv", 12, "404"},
+	"wrong value":          {"json.value", "json.data", 13, "found no value"},
+	"no unbase64":          {" | unbase64", "", 13, "found the value"},
+	"rejection is absence": {"  ok: not json.error\ndefinite", "definite", 12, "not leader"},
+	"single braces":        {"PUT /kv/{{key | url}}", "PUT /kv/{key}", 8, "found no value"},
+	"wrong leader path":    {"/status", "/health", 17, "404"},
+	"no node leads":        {`role == "leader"`, `role == "Leader"`, 18, "0 of 3 nodes"},
+	"all nodes lead":       {`json.role == "leader"`, "json.leader", 18, "3 of 3 nodes"},
+	"nodes do not join": {
+		correctFile[strings.Index(correctFile, " --join"):],
+		correctFile[strings.Index(correctFile, "\nwrite:"):strings.Index(correctFile, "leader:\n")], 4, "one cluster",
+	},
+}
+
+// benchStore runs a short benchmark of a system file. limit bounds each stage of the start.
+func benchStore(t *testing.T, file string, limit time.Duration) (dir string, code exit.Code, output string) {
+	dir = writeFiles(t, map[string]string{
+		"store.yaml": file, "short.yaml": fmt.Sprintf("%strial: {recover: %v}", shortScenario, limit),
+	})
+	code, out, said := systemRun(t, dir, "bench", "short.yaml", "--system", "store.yaml", "-o", "out", "-q")
+	return dir, code, out + said
+}
+
+var mistakesByCommand = flag.Bool("mistakes-by-command", false, "run the whole bench command for every planted mistake")
+
+// startStore does what bench does to a system file before it measures, except for the calibrations, which take seconds
+// of CPU time. A start that succeeds gives [exit.OK], because a measurement would follow.
+func startStore(t *testing.T, file string, limit time.Duration) (dir string, code exit.Code, output string) {
+	dir = writeFiles(t, map[string]string{"store.yaml": file})
+	f, err := systemfile.Load(filepath.Join(dir, "store.yaml"))
+	if err != nil {
+		return dir, exit.UsageError, err.Error()
+	}
+	p, err := f.Product(nil)
+	if err = cmp.Or(err, testbed.Installed(p)); err != nil {
+		return dir, exit.UsageError, err.Error()
+	}
+	c, err := testbed.Start(t.Context(), testbed.Options{Product: p, Dir: filepath.Join(dir, "data"), StartWithin: limit})
+	if err != nil {
+		return dir, exit.RunError, err.Error()
+	}
+	return dir, exit.OK, fmt.Sprint(c.Close())
+}
+
+func TestMistakeInASystemFileIsAnErrorThatNamesItsLine(t *testing.T) {
+	t.Parallel()
+	var all sync.WaitGroup // the subtests mostly wait, so more of them run at once than t.Parallel would allow
+	defer all.Wait()
+	slots := make(chan struct{}, 8)
+	run := func(name string, test func(*testing.T)) {
+		slots <- struct{}{}
+		all.Go(func() {
+			defer func() { <-slots }()
+			t.Run(name, test)
+		})
+	}
+	run("control", func(t *testing.T) {
+		if _, code, output := startStore(t, correctFile, time.Minute); code != exit.OK {
+			t.Errorf("start: %s", output)
+		}
+		dir, code, output := benchStore(t, correctFile, time.Minute)
+		r, err := result.Open(filepath.Join(dir, "out"))
+		if err != nil || code != exit.OK && code != exit.Invalid || // a busy host invalidates the timing
+			r.Summary.Arms[0].Safety.Checkable == 0 {
+			t.Errorf("got exit code %d and %v, want a result with checked writes\n%s", code, err, output)
+		}
+	})
+	for name, m := range mistakes {
+		run(name, func(t *testing.T) {
+			try := startStore
+			if *mistakesByCommand || name == "wrong read path" {
+				try = benchStore
+			}
+			line := regexp.MustCompile(fmt.Sprintf(`store\.yaml:%d\b`, m.line))
+			// On a busy host, a short limit can expire before the start reaches the mistake.
+			for limit := time.Second; ; limit *= 4 {
+				_, code, output := try(t, strings.Replace(correctFile, m.right, m.wrong, 1), limit)
+				refused := code == exit.UsageError || code == exit.RunError
+				if refused && line.MatchString(output) && strings.Contains(output, m.says) {
+					return
+				}
+				if !refused || limit > 10*time.Second {
+					t.Fatalf("got exit code %d, want an error with line %d and %q\n%s", code, m.line, m.says, output)
+				}
+			}
+		})
+	}
+}
