@@ -37,7 +37,7 @@ func Verify(ctx context.Context, p Product, c Cluster, nodes []Node, exact bool)
 	return Until(ctx, func() error {
 		began := time.Now()
 		written, err := v.round(ctx, nodes)
-		err = cmp.Or(err, ctx.Err()) // an interrupted round skips nodes
+		err = cmp.Or(err, ctx.Err())                                                                    // an interrupted round skips nodes
 		if err == nil || last == nil || !errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil { // keep the cause
 			last = err
 		}
