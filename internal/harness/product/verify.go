@@ -37,8 +37,9 @@ func Verify(ctx context.Context, p Product, c Cluster, nodes []Node, exact bool)
 	return Until(ctx, func() error {
 		began := time.Now()
 		written, err := v.round(ctx, nodes)
-		err = cmp.Or(err, ctx.Err())                                                                    // an interrupted round skips nodes
-		if err == nil || last == nil || !errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil { // keep the cause
+		// An interrupted round is not a success, because it skips nodes. An earlier error is more informative.
+		err = cmp.Or(err, ctx.Err())
+		if err == nil || last == nil || !errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
 			last = err
 		}
 		v.suspect = v.suspect || written && err != nil && !errors.Is(err, context.DeadlineExceeded)
