@@ -153,6 +153,8 @@ func (t Threshold) notMeasured() error {
 	}
 	if t.name.Metric == metric.Leaderless {
 		what += " for which the leaderless time is measured"
+	} else if t.name.Metric == metric.ReadOutage {
+		what += " under a load of reads and writes"
 	}
 	return fmt.Errorf("threshold %q: %w: there is no arm with %s", t.Text, ErrNotMeasured, what)
 }
@@ -252,7 +254,9 @@ func (t Threshold) subjects(arm result.Arm) (all []subject) {
 	}
 	for _, f := range arm.Faults {
 		q, _ := t.quantiles(metric.Fault, &f)
-		if t.namesFault(f.Kind) && (q.N > 0 || t.name.Metric == metric.Outage || result.ElectionFollows(f.Kind)) {
+		expected := t.name.Metric == metric.Outage ||
+			result.ElectionFollows(f.Kind) && (!t.name.Definition().Optional || f.NoFailover != nil)
+		if t.namesFault(f.Kind) && (q.N > 0 || expected) {
 			all = append(all, subject{name: f.Kind, q: q, noFailover: f.NoFailover, trials: f.Trials})
 		}
 	}

@@ -55,7 +55,7 @@ type Step struct {
 	DoneUs         int64     `json:"done_us"` // when the action completed
 	EndUs          int64     `json:"end_us"`  // when the next step or segment started
 	ResponseUs     Quantiles `json:"response_us"`
-	OutageMs       float64   `json:"outage_ms"`     // the longest time without an acknowledgement
+	OutageMs       float64   `json:"outage_ms"`     // the longest time without an acknowledged write
 	LeaderlessMs   float64   `json:"leaderless_ms"` // the total time without a leader
 	LatencyDebtOpS float64   `json:"latency_debt_op_s"`
 	NotOK          int64     `json:"not_ok"` // failed, unknown and shed

@@ -30,12 +30,13 @@ func (r *Result) correctMedians() {
 	}
 }
 
-func (r *Result) correctFault(arm string, f *FaultSummary) {
+// samples returns the values of an arm's trials of one fault kind, by metric and by phase.
+func (r *Result) samples(arm, kind string) (values, phases map[string][]float64) {
 	fields := metric.Fault.Fields()
-	values, phases := map[string][]float64{}, map[string][]float64{}
+	values, phases = map[string][]float64{}, map[string][]float64{}
 	for i := range r.Trials {
 		t := &r.Trials[i]
-		if t.Arm != arm || t.Kind != f.Kind {
+		if t.Arm != arm || t.Kind != kind {
 			continue
 		}
 		for _, field := range fields {
@@ -47,7 +48,12 @@ func (r *Result) correctFault(arm string, f *FaultSummary) {
 			phases[name] = append(phases[name], ms)
 		}
 	}
-	for _, field := range fields {
+	return values, phases
+}
+
+func (r *Result) correctFault(arm string, f *FaultSummary) {
+	values, phases := r.samples(arm, f.Kind)
+	for _, field := range metric.Fault.Fields() {
 		q := f.quantiles(field)
 		correctMedian(q.N, &q.P50, values[field.Name])
 	}

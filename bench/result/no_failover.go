@@ -64,11 +64,16 @@ func (r *Result) findNoFailovers() {
 			f := NewFinding(finding.NoFailover, 0, finding.Values{
 				finding.Fault: t.Kind, finding.Trial: t.Trial, "within_s": finding.FloorSeconds(t.NoFailoverMs),
 			})
-			f.Arm, f.Severity = arm.Name, SeverityNote // do not change the stored verdict
-			arm.Validity, r.Summary.Findings = append(arm.Validity, f.Line()), append(r.Summary.Findings, f)
+			f.Severity = SeverityNote // do not change the stored verdict
+			r.addFinding(arm, f)
 			for k := range arm.Faults {
 				arm.Faults[k].Censor(*t)
 			}
 		}
 	}
+}
+
+func (r *Result) addFinding(arm *Arm, f Finding) {
+	f.Arm = arm.Name
+	arm.Validity, r.Summary.Findings = append(arm.Validity, f.Line()), append(r.Summary.Findings, f)
 }

@@ -7,7 +7,7 @@ const (
 	PhaseDetect      = "detect"       // from the fault to an election timeout, detected stall or transfer
 	PhaseElect       = "elect"        // until the trial's final leader is elected
 	PhaseFirstCommit = "first_commit" // until the new leader commits its no-op
-	PhaseClient      = "client"       // until the first acknowledgement
+	PhaseClient      = "client"       // until the first acknowledged write
 	PhaseRecover     = "recover"      // until response times return to the steady-state level
 	PhaseFirstWrite  = "first_write"  // power-loss: from the restart to the first acknowledged write
 	PhaseCatchUp     = "catch_up"     // from healing until all nodes have applied the committed entries

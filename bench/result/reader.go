@@ -57,6 +57,7 @@ func (r *Result) read() error {
 	r.correctMedians()
 	r.redact(redact.New()) // redact first: parsing a message may separate a secret from its context
 	r.Summary.FillFindings()
+	r.correctOutages()
 	r.findNoFailovers()
 	return nil
 }

@@ -224,9 +224,11 @@ func (p *ClosedPoint) measured() []metric.Field {
 type FaultSummary struct {
 	Kind   string `json:"kind"` // for example, leader-kill
 	Trials int    `json:"trials"`
-	// OutageMs is the outage that clients saw: the longest interval between consecutive acknowledgements that overlaps
-	// the time from the fault to the end of the trial.
+	// OutageMs is the outage that clients saw: the longest interval between consecutive acknowledged writes that
+	// overlaps the time from the fault to the end of the trial. Reads count only if the load has no writes.
 	OutageMs Quantiles `json:"outage_ms"`
+	// ReadOutageMs is the same interval between successful reads. It is omitted unless the load has reads and writes.
+	ReadOutageMs Quantiles `json:"read_outage_ms,omitzero"`
 	// LeaderlessMs is the time from the fault to the new leader's first commit.
 	LeaderlessMs Quantiles `json:"leaderless_ms"`
 	// PhasesMs has the duration of each failover phase that applies to the kind; see PhaseNames.
@@ -379,13 +381,13 @@ type Trial struct {
 	// InjectUs is when the fault took effect, for example when a killed leader stopped answering. It equals CommandUs for
 	// graceful faults (leader-shutdown, leader-transfer, rolling-restart).
 	InjectUs  int64 `csv:"inject_us"`
-	LastAckUs int64 `csv:"last_ack_us"` // the last acknowledgement before the outage
+	LastAckUs int64 `csv:"last_ack_us"` // the last acknowledged write before the outage
 	// DetectUs is when the first election timeout fired, a disk stall was detected, or a leadership transfer started.
 	DetectUs int64 `csv:"detect_us"`
 	ElectUs  int64 `csv:"elect_us"`  // when the trial's final leader was elected
 	CommitUs int64 `csv:"commit_us"` // when that leader committed its no-op entry
-	// FirstAckUs is the time of the first acknowledgement after CommitUs. If the leader did not change, it is the time of
-	// the acknowledgement that ended the outage.
+	// FirstAckUs is the time of the first acknowledged write after CommitUs. If the leader did not change, it is the time
+	// of the write that ended the outage. If the load has no writes, it and LastAckUs refer to reads.
 	FirstAckUs int64 `csv:"first_ack_us"`
 	// RecoverUs is when latency was back to normal: the backlog had drained, and the p99 of the next 100 ms was near
 	// that of the steady phase.
@@ -413,6 +415,9 @@ type Trial struct {
 	// NoFailoverMs is how long the benchmark waited for a failover before it timed out and healed the fault. It is 0 if
 	// there was no timeout. If it is set, OutageMs includes that wait and the restart, and does not measure a failover.
 	NoFailoverMs float64 `csv:"no_failover_ms,absent=0"`
+	// ReadOutageMs is the longest interval between successful reads. It is 0 unless the load has reads and writes, and
+	// -1 in results from releases in which a read could end an outage.
+	ReadOutageMs float64 `csv:"read_outage_ms,absent=-1"`
 }
 
 // TimelineBin is a row of timeline.csv: one time interval of an arm. Offered counts the operations scheduled in the

@@ -68,7 +68,9 @@ func (t *summaryTable) median(arm, section, subject, name, unit string, m Median
 func (t *summaryTable) record(arm, section, subject string, fields []metric.Field, record any) {
 	for _, f := range slices.CompactFunc(fields, func(a, b metric.Field) bool { return a.CSV == b.CSV }) {
 		if q, ok := f.Pointer(record).(*Quantiles); ok {
-			t.quantiles(arm, section, subject, f.CSV, string(f.Unit), *q)
+			if q.N > 0 || !f.Optional {
+				t.quantiles(arm, section, subject, f.CSV, string(f.Unit), *q)
+			}
 		} else if v, ok := f.Value(record); ok {
 			t.number(arm, section, subject, f.CSV, string(f.Unit), v)
 		}

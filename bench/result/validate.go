@@ -88,6 +88,7 @@ func (a Arm) validate(at string) error {
 		}
 		faults = append(faults,
 			f.OutageMs.validate(at+".outage_ms"),
+			f.ReadOutageMs.validate(at+".read_outage_ms"),
 			f.LeaderlessMs.validate(at+".leaderless_ms"),
 			f.LatencyDebtOpS.validate(at+".latency_debt_op_s"))
 		for name, q := range f.PhasesMs {

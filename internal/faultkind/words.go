@@ -45,6 +45,6 @@ const (
 // orderly returns the Kind.Made text for a fault that transfers leadership.
 func orderly(kind string) string {
 	return "The fault " + kind + " takes effect when it is requested, so its leaderless time includes the leader's " +
-		"preparation. Its outage is the longest gap between acknowledgements; the control shows the gaps that the " +
+		"preparation. Its outage is the longest gap between acknowledged writes; the control shows the gaps that the " +
 		"request rate alone causes."
 }

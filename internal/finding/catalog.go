@@ -286,8 +286,9 @@ var catalog = []Kind{
 		Message: "no failover within {within_s:g} s (a lower bound: the benchmark then undid the fault)",
 		old:     []string{"no failover within {within_s:g} s"}},
 	{Code: OutageUnfinished, Severity: invalid, Advice: adviceRecover,
-		Message: "no operation was acknowledged before the trial ended, so the outage is a lower bound",
+		Message: "the outage lasted until the trial ended, so it is a lower bound",
 		old: []string{
+			"no operation was acknowledged before the trial ended, so the outage is a lower bound",
 			"no acknowledgement until its end: the outage is a lower bound",
 			"no acknowledgement until its end",
 		}},
@@ -336,6 +337,14 @@ var catalog = []Kind{
 			"the longest gap is not that of the failover: it ended {after_ms:1} ms after the new leader's first " +
 				"acknowledgement",
 		}},
+	{Code: OutageCorrected, Severity: warning,
+		Message: "{corrected:0} of {trials:0} stored outages of {kind} ended with a read, and were corrected to the " +
+			"time without an acknowledged write",
+		Advice: "Measure again to correct the latency debt and the recovery time too."},
+	{Code: OutageCorrectedBound, Severity: warning,
+		Message: "{corrected:0} of {trials:0} stored outages of {kind} ended with a read, and were raised to a lower " +
+			"bound of the time without an acknowledged write",
+		Advice: "Measure again: the outages can be longer, and a threshold can pass wrongly."},
 	{Code: RecoveryUnknown, Severity: note,
 		Message: "the recovery time is unknown: no window of {window_ms:d} had steady-state latency",
 		old:     []string{"no {window_ms:d} in which clients were served as before: recovery is not known"}},

@@ -70,6 +70,8 @@ const (
 	OldLeaderReturned        = "old-leader-returned"
 	SpuriousElection         = "spurious-election"
 	OutageAfterFailover      = "outage-after-failover"
+	OutageCorrected          = "outage-corrected"
+	OutageCorrectedBound     = "outage-corrected-bound"
 	RecoveryUnknown          = "recovery-unknown"
 	CatchUpIncomplete        = "catch-up-incomplete"
 	BacklogShort             = "backlog-short"

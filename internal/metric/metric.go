@@ -35,7 +35,9 @@ type Metric struct {
 	// Secondary is set for diagnostic metrics. A threshold applies to such a metric only if it names the metric
 	// explicitly. Secondary metrics do not widen the confidence intervals of the primary metrics.
 	Secondary bool
-	AB        *AB // nil if raftmark ab does not measure the metric
+	// Optional is set if only some loads measure the metric. The others store 0, which the exports omit.
+	Optional bool
+	AB       *AB // nil if raftmark ab does not measure the metric
 }
 
 // AB says how raftmark ab measures a metric.
@@ -143,7 +145,7 @@ func (f Field) Value(record any) (float64, bool) {
 			return 0, false
 		}
 	}
-	if v.Float() < 0 {
+	if v.Float() < 0 || f.Optional && v.Float() == 0 {
 		return 0, false
 	}
 	return v.Float(), true

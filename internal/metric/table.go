@@ -18,6 +18,7 @@ const (
 	FsyncsInSeries     = "fsyncs_in_series"
 	RoundTripsInSeries = "round_trips_in_series"
 	Outage             = "outage"
+	ReadOutage         = "read_outage"
 	Leaderless         = "leaderless"
 	LatencyDebt        = "latency_debt"
 )
@@ -51,6 +52,7 @@ var metrics = []Metric{
 	{Name: Outage, Label: "outage", Unit: Millis},
 	{Name: Leaderless, Label: "leaderless time", Unit: Millis},
 	{Name: LatencyDebt, Label: "latency debt", Unit: OpSeconds, Secondary: true},
+	{Name: ReadOutage, Label: "read outage", Unit: Millis, Secondary: true, Optional: true},
 }
 
 // fields lists the stored metrics of each record type, in export order. Each row gives the metric, the struct field,
@@ -77,6 +79,7 @@ var fields = map[Source][]Field{
 		field(Outage, "OutageMs", "outage-sec", "outage", "outage"),
 		field(LatencyDebt, "LatencyDebtOpS", "latency-debt-op-sec", "latency_debt", "latency debt"),
 		field(Leaderless, "LeaderlessMs", "leaderless-sec", "leaderless", "leaderless"),
+		field(ReadOutage, "ReadOutageMs", "read-outage-sec", "read_outage", "read outage"),
 	},
 	Open: {
 		field(Throughput, "AchievedPerS", "ok/s", "", ""),

@@ -106,7 +106,7 @@ func OutageCDF(name, kind string, arms []CDFArm, least float64) Figure {
 			faults = append(faults, arm.Outages...)
 		}
 	}
-	const axis = "outage: longest time without an acknowledgement"
+	const axis = "outage: longest time without an acknowledged write"
 	x, scale := chart.Axis{Label: axis + ", ms", Unit: chart.Milliseconds, Pad: .02}, "ms"
 	if needsLog(faults) {
 		x, scale = chart.Axis{Label: axis + " (log)", Unit: chart.Milliseconds, Log: true}, "log scale"

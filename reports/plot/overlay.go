@@ -46,7 +46,7 @@ func FaultOverlay(o OverlayOptions, arms []OverlayArm) Figure {
 	n := 0
 	for _, arm := range arms {
 		if n = max(n, arm.N); !math.IsNaN(arm.FirstAck) {
-			d.Sayf("%s: median first acknowledgement %.0f ms after the fault. ", arm.Label, arm.FirstAck)
+			d.Sayf("%s: median first acknowledged write %.0f ms after the fault. ", arm.Label, arm.FirstAck)
 		}
 		for _, b := range arm.Bins {
 			d.Row(arm.Label, b.StartMs, o.BinMs, b.GoodputLow, b.GoodputMid, b.GoodputHigh, b.ResponseLowUs,

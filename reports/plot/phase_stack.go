@@ -35,7 +35,7 @@ type PhaseOptions struct {
 	From       string // start of the first phase, such as "the fault"
 }
 
-// PhaseStack draws one stacked bar of failover phases per trial, ending at the new leader's first acknowledgement.
+// PhaseStack draws one stacked bar of failover phases per trial, ending at the first acknowledged write.
 func PhaseStack(o PhaseOptions, arms []PhaseArm) Figure {
 	d := chart.NewData("Stacked bars, one for each trial. ",
 		"arm", "rank", "trial", o.First+"_ms", "elect_ms", "first_commit_ms", "client_ms")
@@ -74,7 +74,7 @@ func PhaseStack(o PhaseOptions, arms []PhaseArm) Figure {
 		NoGrid: true,
 	}
 	return d.Figure(o.Name, fmt.Sprintf(
-		"Phases of %s, from %s to the first acknowledgement (ms; one bar per trial, sorted)", o.Kind, o.From), l.Draw)
+		"Phases of %s, from %s to the first acknowledged write (ms; one bar per trial, sorted)", o.Kind, o.From), l.Draw)
 }
 
 func trialTicks(most int) plot.ConstantTicks {

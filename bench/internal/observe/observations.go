@@ -17,6 +17,7 @@ type Observations struct {
 	Entries  []loadgen.Entry // sorted by Intended
 	acks     []time.Duration // like Writes if the load has writes; otherwise the successful reads
 	Writes   []time.Duration // sorted completion times of the successful writes
+	reads    []time.Duration // like Writes, for reads; nil unless the load has reads and writes
 	Events   []Event         // sorted by time
 	baseline Baseline
 }
@@ -24,19 +25,39 @@ type Observations struct {
 // New indexes the records of a run. entries must be sorted by intended start, and events by time.
 func New(entries []loadgen.Entry, events []Event, baseline Baseline) Observations {
 	o := Observations{Entries: entries, Events: events, baseline: baseline}
+	o.Writes, o.reads = completions(entries, true), completions(entries, false)
+	if o.acks = o.Writes; o.Writes == nil { // a cluster without a leader may still answer reads
+		o.acks, o.reads = o.reads, nil
+	}
+	return o
+}
+
+// completions returns the sorted completion times of the successful writes or reads, or nil if none was scheduled.
+func completions(entries []loadgen.Entry, writes bool) (done []time.Duration) {
 	for i := range entries {
-		if entries[i].Outcome == loadgen.OK {
-			o.acks = append(o.acks, entries[i].Done)
-			if entries[i].Kind.Writes() {
-				o.Writes = append(o.Writes, entries[i].Done)
+		if e := &entries[i]; e.Kind.Writes() == writes {
+			if done == nil {
+				done = []time.Duration{}
+			}
+			if e.Outcome == loadgen.OK {
+				done = append(done, e.Done)
 			}
 		}
 	}
-	if slices.ContainsFunc(entries, func(e loadgen.Entry) bool { return e.Kind.Writes() }) {
-		o.acks = o.Writes // a cluster without a leader may still answer reads
+	slices.Sort(done)
+	return done
+}
+
+// ReadOutage is like [Observations.Outage] for the reads. It returns 0 unless the load has reads and writes.
+func (o Observations) ReadOutage(from, to time.Duration) time.Duration {
+	if o.acks = o.reads; o.reads == nil {
+		return 0
 	}
-	slices.Sort(o.acks)
-	return o
+	gap := o.Outage(from, to)
+	if gap.Open {
+		gap = o.Closed(gap)
+	}
+	return gap.To - gap.From
 }
 
 // Gap is a period without acknowledgements.

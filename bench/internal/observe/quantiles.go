@@ -11,24 +11,7 @@ import (
 
 // QuantilesOf returns the quantiles of values. A quantile is omitted if the sample is too small to estimate it (see R9
 // in docs/explanation/methodology.md).
-func QuantilesOf(values []float64) result.Quantiles {
-	sorted := slices.Sorted(slices.Values(values))
-	n := len(sorted)
-	q := result.Quantiles{N: n}
-	if n == 0 {
-		return q
-	}
-	at := func(quantile float64) *float64 {
-		if n < stats.MinSample(quantile) {
-			return nil
-		}
-		value := stats.Quantile(sorted, quantile)
-		return &value
-	}
-	q.Min, q.Max = &sorted[0], &sorted[n-1]
-	q.P50, q.P90, q.P95, q.P99, q.P999 = at(0.5), at(0.9), at(0.95), at(0.99), at(0.999)
-	return q
-}
+func QuantilesOf(values []float64) result.Quantiles { return result.Quantiles(stats.OrderOf(values)) }
 
 // HistogramQuantiles returns the quantiles of a nanosecond histogram in microseconds. A quantile is omitted if the
 // sample is too small to estimate it (see R9 in docs/explanation/methodology.md).

@@ -299,7 +299,15 @@ func TestReadsDoNotEndAnOutage(t *testing.T) {
 			outageUntilServed(e)
 		}
 	})
-	if row, _ := assess(observe.New(entries, nil, calm), kill(), observe.Clock{}); row.OutageMs != 400.5 {
-		t.Errorf("got an outage of %v ms, want 400.5", row.OutageMs)
+	if row, _ := assess(observe.New(entries, nil, calm), kill(), observe.Clock{}); row.OutageMs != 400.5 ||
+		row.ReadOutageMs != 10 {
+		t.Errorf("got an outage of %v ms and a read outage of %v ms, want 400.5 and 10", row.OutageMs, row.ReadOutageMs)
+	}
+	for _, kind := range []loadgen.OpKind{loadgen.Get, loadgen.Set} {
+		entries = benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) { e.Kind = kind; outageUntilServed(e) })
+		if row, _ := assess(observe.New(entries, nil, calm), kill(), observe.Clock{}); row.OutageMs < 400 ||
+			row.ReadOutageMs != 0 {
+			t.Errorf("only %v: got an outage of %v ms and a read outage of %v ms", kind, row.OutageMs, row.ReadOutageMs)
+		}
 	}
 }

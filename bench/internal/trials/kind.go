@@ -90,6 +90,7 @@ func assess(o observe.Observations, t trialRecord, arm observe.Clock) (row resul
 		Rounds: e.Rounds, OutageMs: observe.Milliseconds(out.To - out.From), LatencyDebtOpS: debt,
 		OK: counts[loadgen.OK], Failed: counts[loadgen.Failed], Unknown: counts[loadgen.Unknown],
 		Shed: counts[loadgen.Shed], FirstWriteUs: arm.Us(firstWrite), Note: t.note,
+		ReadOutageMs: observe.Milliseconds(o.ReadOutage(t.command, t.end)),
 		ClockBoundUs: int64((bound + time.Microsecond - 1) / time.Microsecond),
 	}
 	if t.traits().Mixed {
@@ -134,15 +135,7 @@ func (t *trialRecord) onset(o observe.Observations) time.Duration {
 // the client's view: if a write was acknowledged in the second half of the wait, the service was available, regardless
 // of the reported leader. Reads count only if the load has no writes, because replicas may serve them.
 func (t *trialRecord) noFailoverMs(o observe.Observations) float64 {
-	if !t.gaveUp || t.heal == observe.Never {
-		return 0
-	}
-	half := (t.inject + t.heal) / 2
-	served := observe.FirstOf(o.Writes, half, t.heal)
-	if len(o.Writes) == 0 {
-		served = o.FirstAck(half, t.heal)
-	}
-	if served != observe.Never {
+	if !t.gaveUp || t.heal == observe.Never || o.FirstAck((t.inject+t.heal)/2, t.heal) != observe.Never {
 		return 0
 	}
 	return observe.Milliseconds(t.heal - t.inject)

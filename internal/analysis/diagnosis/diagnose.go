@@ -41,7 +41,7 @@ const (
 	Median     Metric = "p50"        // the latency of the requests from the 40th to the 60th percentile
 	Tail       Metric = "p99"        // the extra latency of the slowest 1%, compared with Median
 	Throughput Metric = "throughput" // the time that requests waited under overload
-	Outage     Metric = "outage"     // the longest time without an acknowledgement during a failover
+	Outage     Metric = "outage"     // the longest time without an acknowledged write during a failover
 )
 
 const (

@@ -26,7 +26,7 @@ type sample struct {
 	P99Us   int64   `json:"p99"`
 }
 
-// faultMark records a fault and its outage, which is the longest gap between acknowledgements around the fault.
+// faultMark records a fault and its outage, the longest gap between acknowledged writes around the fault.
 type faultMark struct {
 	At   float64 `json:"at"`
 	Name string  `json:"name"`

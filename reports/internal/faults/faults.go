@@ -80,8 +80,9 @@ func (s *Trials) Method() []string {
 		return nil
 	}
 	items := []string{
-		"The outage is the longest gap between consecutive acknowledgements that overlaps a trial. The control (noop) " +
-			"measures the same gap without a fault. The seed chooses the instant of each fault.",
+		"The outage is the longest gap between consecutive acknowledged writes that overlaps a trial. Reads count " +
+			"only if the load has no writes. The control (noop) measures the same gap without a fault. " +
+			"The seed chooses the instant of each fault.",
 		"Leaderless time runs from the fault to the new leader's first commit. Latency debt is the sum, over all " +
 			"operations, of the response time above the steady-state median.",
 	}

@@ -84,7 +84,7 @@ func (s *Trials) oddities(t result.Trial, outages stat.Sample) (why []string, we
 	case t.CommitUs >= 0 && result.Survived(t.Kind):
 		add(8, "the leader changed although its disk was only slow")
 	case t.CommitUs >= 0 && t.FirstAckUs < 0:
-		add(5, "no acknowledgement after the new leader's first commit")
+		add(5, "no acknowledged write after the new leader's first commit")
 	}
 	if t.CaughtUpUs < 0 || t.RecoverUs < 0 {
 		add(4, "not recovered before the end")

@@ -14,7 +14,7 @@ import (
 // phase is a stage of a fault trial, such as detection or election. [result.Trial.PhasesMs] returns its duration.
 type phase struct{ name, title, meaning string }
 
-// stackedPhases is the number of consecutive phases from a fault to the first acknowledgement.
+// stackedPhases is the number of consecutive phases from a fault to the first acknowledged write.
 const stackedPhases = 4
 
 // phasesOf returns the phases that a trial of the given fault kind can have, in order.
@@ -38,7 +38,7 @@ func phasesOf(kind string) []phase {
 	phases := []phase{
 		first, {result.PhaseElect, "elect", "until a lasting leader is elected"},
 		{result.PhaseFirstCommit, "first commit", "until the new leader commits its no-op"},
-		{result.PhaseClient, "client", "until the first acknowledgement"}, recovery,
+		{result.PhaseClient, "client", "until the first acknowledged write"}, recovery,
 	}
 	if k.All {
 		phases = append(phases, phase{result.PhaseFirstWrite, "first write", "from the start command to the first write"})

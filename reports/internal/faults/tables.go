@@ -20,10 +20,21 @@ func errorsOf(trials []result.Trial) (n int64) {
 	return n
 }
 
+// hasReadOutages reports whether the load of any trial had both reads and writes.
+func (s *Trials) hasReadOutages() bool {
+	return slices.ContainsFunc(s.Result.Trials, func(t result.Trial) bool { return t.ReadOutageMs > 0 })
+}
+
 // Headline returns a table of the outages by fault kind and arm, including the fault-free control.
 func (s *Trials) Headline() *table.Table {
-	t := s.Table("Outages. An outage is the longest time without an acknowledgement; noop is the control without a fault.",
-		1, "fault", "trials", "median [95% CI]", "range", "errors")
+	caption := "Outages. An outage is the longest time without an acknowledged write; " +
+		"noop is the control without a fault."
+	columns := []string{"fault", "trials", "median [95% CI]", "range", "errors"}
+	if s.hasReadOutages() {
+		caption += " A read outage is the longest time without a successful read."
+		columns = append(columns, "median read outage")
+	}
+	t := s.Table(caption, 1, columns...)
 	for _, kind := range append(slices.Clone(s.Kinds), result.KindNoOp) {
 		name := table.Of(kind)
 		for _, a := range s.Arms {
@@ -42,7 +53,12 @@ func (s *Trials) Headline() *table.Table {
 				name.Href = "#" + kind
 			}
 			if len(trials) > 0 {
-				a.Row(t, name, show.Count(len(trials)), median, span, show.Count(errorsOf(trials)))
+				reads := a.Sample(kind, func(t *result.Trial) (float64, bool) {
+					return t.ReadOutageMs, t.ReadOutageMs > 0
+				})
+				a.Row(t, []table.Cell{
+					name, show.Count(len(trials)), median, span, show.Count(errorsOf(trials)), show.Observed(reads),
+				}[:len(columns)]...)
 			}
 		}
 	}
@@ -132,8 +148,12 @@ func (s *Trials) trialsTable(kind string) *table.Table {
 	for _, a := range s.Arms {
 		for _, trial := range a.AllTrials()[kind] {
 			t.IDs = append(t.IDs, trialID(a, trial))
+			text := trialText(trial)
+			if trial.ReadOutageMs > 0 {
+				text += "; read outage " + show.Milliseconds(trial.ReadOutageMs)
+			}
 			a.Row(t, show.Count(trial.Trial), table.Ofn("%d", trial.Node), table.Ofn("%.2f s", float64(trial.CommandUs)/1e6),
-				table.Of(trialText(trial)))
+				table.Of(text))
 		}
 	}
 	return t

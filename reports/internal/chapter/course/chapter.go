@@ -36,7 +36,8 @@ func Chapter(s *study.Study) (frame.Chapter, error) {
 		Method: append(steady.Method(),
 			"The segments before and after are controls, in which nothing is done. The segment during covers all steps. In "+
 				"down one node is stopped, and return lasts from its start until it has caught up.",
-			"A step is measured from its command to the next one. Its outage is the longest gap between acknowledgements.",
+			"A step is measured from its command to the next one. Its outage is the longest gap between "+
+				"acknowledged writes.",
 			"A node has caught up when it has applied everything that was committed at the command. The benchmark polls it "+
 				"every 10 to 40 ms."),
 	}, err
@@ -103,7 +104,7 @@ func (s *courses) opening() (o frame.Opening) {
 	}
 	o.Title = "the longest outage during " + operation + " is " + show.Time(1e3*worst)
 	if control > 0 {
-		o.Lead = []string{"In the control periods, the longest gap between acknowledgements is " +
+		o.Lead = []string{"In the control periods, the longest gap between acknowledged writes is " +
 			show.Time(1e3*control) + "."}
 	}
 	if failed > 0 {

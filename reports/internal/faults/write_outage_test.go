@@ -1,0 +1,82 @@
+package faults_test
+
+import (
+	"errors"
+	"strings"
+	"testing"
+
+	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/reports/internal/reporttest"
+)
+
+// storeKill writes a result with one kill at 1 s, whose stored outage of 300 ms ends with a read at 1.7 s.
+func storeKill(t *testing.T, readOutageMs float64, firstWriteUs int64, writesUs []int64) string {
+	t.Helper()
+	ms := 300.0
+	arm := result.Arm{Name: "system=mock", Faults: []result.FaultSummary{{
+		Kind: result.KindLeaderKill, Trials: 1, OutageMs: result.Quantiles{N: 1, Min: &ms, Max: &ms},
+	}}}
+	trial := result.Trial{
+		Arm: arm.Name, Kind: result.KindLeaderKill, Trial: 1, CommandUs: 1e6, InjectUs: 1e6, LastAckUs: 1.4e6,
+		DetectUs: -1, ElectUs: -1, CommitUs: -1, FirstAckUs: 1.7e6, FirstWriteUs: firstWriteUs, RecoverUs: 4.2e6,
+		HealUs: 4.5e6, CaughtUpUs: 5e6, EndUs: 5e6, OutageMs: ms, LeaderlessMs: -1, ReadOutageMs: readOutageMs,
+	}
+	return reporttest.Write(t, func(dir string) error {
+		w, err := result.Create(dir)
+		if err != nil {
+			return err
+		}
+		ops, err := w.NewOpsWriter()
+		if err != nil {
+			return err
+		}
+		err = ops.Write(result.OpRow{Arm: arm.Name, Kind: "get", DoneUs: 1.7e6, Outcome: "ok", SampledOneIn: 1})
+		for _, us := range writesUs {
+			row := result.OpRow{Arm: arm.Name, Kind: "set", DoneUs: us, Outcome: "ok", SampledOneIn: 1}
+			err = errors.Join(err, ops.Write(row))
+		}
+		return errors.Join(err, ops.Close(), w.WriteManifest(result.Manifest{}), w.WriteTrials([]result.Trial{trial}),
+			w.WriteSummary(result.Summary{Verdict: result.VerdictOK, Arms: []result.Arm{arm}}), w.Close())
+	})
+}
+
+func TestStoredOutagesThatEndedWithAReadAreCorrected(t *testing.T) {
+	threshold, err := bench.ParseThreshold("outage.max<1s")
+	if err != nil {
+		t.Fatal(err)
+	}
+	writes := []int64{0.9e6, 4e6, 4.9e6}
+	for name, c := range map[string]struct {
+		dir    string
+		wantMs float64
+		code   result.FindingCode
+		shown  string
+	}{
+		"operations":            {storeKill(t, -1, 4e6, writes), 3100, finding.OutageCorrected, "3.10 s"},
+		"no hint in trials.csv": {storeKill(t, -1, 1.7e6, writes), 3100, finding.OutageCorrected, "3.10 s"},
+		"trials.csv":            {storeKill(t, -1, 4e6, nil), 2600, finding.OutageCorrectedBound, "2.60 s"},
+		"immaterial":            {storeKill(t, -1, 1.71e6, nil), 300, "", "300 ms"},
+		"current release":       {storeKill(t, 77, 4e6, writes), 300, "", "77.0 ms"},
+	} {
+		r, err := result.Open(c.dir)
+		if err != nil {
+			t.Fatal(err)
+		}
+		arm, code := &r.Summary.Arms[0], result.FindingCode("")
+		for _, f := range r.Summary.Findings {
+			code += f.Code
+		}
+		held, _ := threshold.Check(*arm)
+		if compared := analysis.Metrics(r, arm)[0].Values[0]; *arm.Faults[0].OutageMs.Max != c.wantMs ||
+			compared != 1e3*c.wantMs || code != c.code || (held == bench.HeldYes) != (c.wantMs < 1000) {
+			t.Errorf("%s: got %v us, finding %q, threshold %s; want %v ms, %q", name, compared, code, held, c.wantMs, c.code)
+		}
+		console := reporttest.Render(t, c.dir).Headline
+		if !strings.Contains(console, c.shown) || strings.Contains(console, "read outage") != (r.Trials[0].ReadOutageMs > 0) {
+			t.Errorf("%s: want %s, and a read outage only if it was measured; got\n%s", name, c.shown, console)
+		}
+	}
+}
