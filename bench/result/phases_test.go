@@ -55,12 +55,12 @@ func TestTrialsWithoutAClockBound(t *testing.T) {
 		t.Fatal(err)
 	}
 	lines := strings.Split(strings.TrimSuffix(string(text), "\n"), "\n")
-	if !strings.HasSuffix(lines[0], ",clock_bound_us,no_failover_ms") {
+	if !strings.HasSuffix(lines[0], ",clock_bound_us,no_failover_ms,read_outage_ms") {
 		t.Fatalf("got header %q, want the bound last", lines[0])
 	}
 	for i, line := range lines {
 		fields := strings.Split(line, ",")
-		lines[i] = strings.Join(fields[:len(fields)-2], ",")
+		lines[i] = strings.Join(fields[:len(fields)-3], ",")
 	}
 	text = []byte(strings.Join(lines, "\n") + "\n")
 	err = errors.Join(os.WriteFile(path, text, 0o600), os.Remove(filepath.Join(dir, result.ChecksumsFile)))

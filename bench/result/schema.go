@@ -386,8 +386,8 @@ type Trial struct {
 	DetectUs int64 `csv:"detect_us"`
 	ElectUs  int64 `csv:"elect_us"`  // when the trial's final leader was elected
 	CommitUs int64 `csv:"commit_us"` // when that leader committed its no-op entry
-	// FirstAckUs is the time of the first acknowledged write after CommitUs. If the leader did not change, it is the time
-	// of the write that ended the outage. If the load has no writes, it and LastAckUs refer to reads.
+	// FirstAckUs is the time of the first acknowledged write after CommitUs. If the leader did not change, it is the
+	// time of the write that ended the outage. If the load has no writes, it and LastAckUs refer to reads.
 	FirstAckUs int64 `csv:"first_ack_us"`
 	// RecoverUs is when latency was back to normal: the backlog had drained, and the p99 of the next 100 ms was near
 	// that of the steady phase.

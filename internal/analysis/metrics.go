@@ -217,6 +217,12 @@ func (ms *metrics) addFaults(r *result.Result, arm *result.Arm) {
 			}
 		}
 	}
+	for _, f := range r.Summary.FindingsOf(arm.Name) {
+		kind, _ := f.Values["kind"].(string)
+		if m := ms.byKey[Key{Outage, kind}]; m != nil && f.Code == finding.OutageCorrectedBound {
+			m.LowerBound = true
+		}
+	}
 }
 
 func (ms *metrics) addExchange(r *result.Result, arm *result.Arm) {

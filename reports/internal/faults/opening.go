@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/view/show"
 	"github.com/raftmark/raftmark/reports/internal/frame"
 	"github.com/raftmark/raftmark/reports/internal/study"
@@ -111,6 +112,14 @@ func (s *Trials) noFailovers() (clauses []string) {
 // caveats returns cautions about settings that affect the comparability of outages.
 func (s *Trials) caveats() []string {
 	var parts []string
+	has := func(code result.FindingCode) bool {
+		return slices.ContainsFunc(s.Summary.Findings, func(f result.Finding) bool { return f.Code == code })
+	}
+	if has(finding.OutageCorrectedBound) {
+		parts = append(parts, "Stored outages that ended with a read were corrected, but only to lower bounds.")
+	} else if has(finding.OutageCorrected) {
+		parts = append(parts, "Stored outages that ended with a read were corrected.")
+	}
 	if slices.Contains(s.Kinds, result.KindLeaderStop) {
 		parts = append(parts, "The leader was stopped in-process, which is not a crash.")
 	}

@@ -74,7 +74,14 @@ func TestStoredOutagesThatEndedWithAReadAreCorrected(t *testing.T) {
 			compared != 1e3*c.wantMs || code != c.code || (held == bench.HeldYes) != (c.wantMs < 1000) {
 			t.Errorf("%s: got %v us, finding %q, threshold %s; want %v ms, %q", name, compared, code, held, c.wantMs, c.code)
 		}
-		console := reporttest.Render(t, c.dir).Headline
+		if got := analysis.Metrics(r, arm)[0].LowerBound; got != (c.code == finding.OutageCorrectedBound) {
+			t.Errorf("%s: got LowerBound %v", name, got)
+		}
+		rendered := reporttest.Render(t, c.dir)
+		if verdict := strings.Join(rendered.Verdict, " "); strings.Contains(verdict, "were corrected") != (c.code != "") {
+			t.Errorf("%s: got the verdict %q", name, verdict)
+		}
+		console := rendered.Headline
 		if !strings.Contains(console, c.shown) || strings.Contains(console, "read outage") != (r.Trials[0].ReadOutageMs > 0) {
 			t.Errorf("%s: want %s, and a read outage only if it was measured; got\n%s", name, c.shown, console)
 		}
