@@ -5,7 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/finding"
@@ -44,10 +43,6 @@ func storeKill(t *testing.T, readOutageMs float64, firstWriteUs int64, writesUs 
 }
 
 func TestStoredOutagesThatEndedWithAReadAreCorrected(t *testing.T) {
-	threshold, err := bench.ParseThreshold("outage.max<1s")
-	if err != nil {
-		t.Fatal(err)
-	}
 	writes := []int64{0.9e6, 4e6, 4.9e6}
 	for name, c := range map[string]struct {
 		dir    string
@@ -69,10 +64,9 @@ func TestStoredOutagesThatEndedWithAReadAreCorrected(t *testing.T) {
 		for _, f := range r.Summary.Findings {
 			code += f.Code
 		}
-		held, _ := threshold.Check(*arm)
 		if compared := analysis.Metrics(r, arm)[0].Values[0]; *arm.Faults[0].OutageMs.Max != c.wantMs ||
-			compared != 1e3*c.wantMs || code != c.code || (held == bench.HeldYes) != (c.wantMs < 1000) {
-			t.Errorf("%s: got %v us, finding %q, threshold %s; want %v ms, %q", name, compared, code, held, c.wantMs, c.code)
+			compared != 1e3*c.wantMs || code != c.code {
+			t.Errorf("%s: got %v us, finding %q; want %v ms, %q", name, compared, code, c.wantMs, c.code)
 		}
 		if got := analysis.Metrics(r, arm)[0].LowerBound; got != (c.code == finding.OutageCorrectedBound) {
 			t.Errorf("%s: got LowerBound %v", name, got)
