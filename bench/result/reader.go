@@ -59,6 +59,7 @@ func (r *Result) read() error {
 	// report depends only on the files.
 	r.redact(redact.Redactor{})
 	r.Summary.FillFindings()
+	r.correctOutages()
 	r.findNoFailovers()
 	return nil
 }
