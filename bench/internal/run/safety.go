@@ -96,8 +96,8 @@ func (r *Run) writeHistories(arm *experiment.Arm, out *result.Writer) error {
 func (r *Run) readBack(ctx context.Context, trace *loadgen.Trace, o loadgen.Options) (*check.History, error) {
 	history := check.FromTrace(trace, o.Workload)
 	final := loadgen.NewTrace(o.Seed, 0)
-	if target, ok := r.Target.(interface{ RouteToLeader() }); ok {
-		target.RouteToLeader()
+	if target, ok := r.Target.(interface{ RouteFinalReads(leaderKnown bool) }); ok {
+		target.RouteFinalReads(!r.LeaderUnknown())
 	}
 	err := loadgen.ReadBack(ctx, r.Target, history.WrittenKeys(), uint64(trace.Len()), readBackTimeout, r.Clock, final)
 	if err != nil {

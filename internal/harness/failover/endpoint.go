@@ -80,16 +80,16 @@ func (e *endpoint) do(ctx, open context.Context, op *loadgen.Op) error {
 	err = conn.Do(ctx, op)
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if h.epoch == epoch {
+	current := h.epoch == epoch
+	if current {
 		h.pending--
 	}
-	if !expired(ctx) { // a timeout is not a reply
-		h.since = e.clock.Now()
-	}
 	if err == nil {
-		h.acks, h.failures = h.acks+1, 0
-	} else if !product.IsRefused(err) && !expired(ctx) {
-		h.failures++
+		h.acks, h.failures, h.since = h.acks+1, 0, e.clock.Now()
+	} else if current && !expired(ctx) { // a timeout is not a reply
+		if h.since = e.clock.Now(); !product.IsRefused(err) {
+			h.failures++
+		}
 	}
 	if product.IsGone(err) && e.conn == conn {
 		e.conn = nil

@@ -19,7 +19,10 @@ const (
 )
 
 // routes holds the indexes of the nodes that receive first attempts.
-type routes struct{ chosen, leader []int }
+type routes struct {
+	chosen []int
+	leader int // -1 if there is none
+}
 
 // Route makes a client follow a routing until it is closed. It first waits until look returns a node that the routing
 // selects. It does nothing unless the client is a [Target] and the routing is leader, follower or all.
@@ -28,16 +31,17 @@ func Route(ctx context.Context, client system.Client, routing string, look func(
 	if !ok || !slices.Contains(product.Routings(), routing) {
 		return nil
 	}
-	var seen []system.Seen
+	trustedAt := make([]uint64, len(t.nodes)) // the leader at the time when each node was last trusted
 	update := func(ctx context.Context) (found bool) {
-		now := look(ctx)
-		r := t.routesOf(routing, now)
-		if !slices.Equal(seen, now) { // a node may still hold requests that it forwarded to the former leader
-			for _, s := range now {
-				t.nodes[s.Node-1].trust()
+		seen := look(ctx)
+		leader, _ := system.LeaderOf(seen) // 0 if there is none
+		for _, s := range seen {
+			if i := s.Node - 1; leader != 0 && trustedAt[i] != leader {
+				trustedAt[i] = leader
+				t.nodes[i].trust() // it may still hold requests that it forwarded to the former leader
 			}
 		}
-		seen = now
+		r := t.routesOf(routing, leader, seen)
 		t.routes.Store(r)
 		return len(r.chosen) > 0
 	}
@@ -57,38 +61,39 @@ func Route(ctx context.Context, client system.Client, routing string, look func(
 	return nil
 }
 
-func (t *Target) routesOf(routing string, seen []system.Seen) *routes {
-	r := &routes{}
-	leader, _ := system.LeaderOf(seen) // 0 if there is none
+func (t *Target) routesOf(routing string, leader uint64, seen []system.Seen) *routes {
+	r := &routes{leader: int(leader) - 1}
 	for i := range t.nodes {
 		node := uint64(i + 1)
 		role := ""
 		if node == leader {
-			role, r.leader = product.RouteLeader, []int{i}
+			role = product.RouteLeader
 		} else if slices.ContainsFunc(seen, func(s system.Seen) bool { return s.Node == node && !s.Leads }) {
 			role = product.RouteFollower
 		}
-		if routing == role || routing == product.RouteAll {
+		if routing == role || routing == product.RouteAll && role != "" {
 			r.chosen = append(r.chosen, i)
 		}
 	}
 	return r
 }
 
-// RouteToLeader overrides the routing for all later operations. A check for lost writes needs it, because a follower
-// may lag. It has no effect without [Route].
-func (t *Target) RouteToLeader() { t.atLeader.Store(true) }
+// RouteFinalReads overrides the routing for a check for lost writes, which must not read from a follower that lags.
+// All later attempts go to the leader or, if it is unknown, to the node that last acknowledged a write.
+func (t *Target) RouteFinalReads(leaderKnown bool) {
+	t.atLeader.Store(leaderKnown)
+	t.final.Store(true)
+}
 
-// routed returns the index of the node for an operation's first attempt, or -1 if the routing has no healthy node.
-func (t *Target) routed(op *loadgen.Op) int {
+// routed returns the index of the node for an attempt, or -1 if the routing does not decide it.
+func (t *Target) routed(op *loadgen.Op, first bool) int {
 	r := t.routes.Load()
-	if r == nil {
+	if r != nil && t.atLeader.Load() {
+		return r.leader
+	} else if r == nil || !first || t.final.Load() {
 		return -1
 	}
 	nodes, c := r.chosen, classOf(op)
-	if t.atLeader.Load() {
-		nodes = r.leader
-	}
 	for skip := range uint64(len(nodes)) {
 		if i := nodes[(op.Seq+skip)%uint64(len(nodes))]; !t.nodes[i].silent(c) && !t.nodes[i].failing(c) {
 			return i

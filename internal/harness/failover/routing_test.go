@@ -109,7 +109,7 @@ func TestRoutingFollowsTheLeader(t *testing.T) {
 			c.set(1, nil)
 			c.load()
 			check("after an election", want[1])
-			c.RouteToLeader()
+			c.RouteFinalReads(true)
 			check("for the final reads", map[int]int{1: 60})
 		})
 	}

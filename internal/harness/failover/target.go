@@ -62,9 +62,9 @@ type Target struct {
 	search [classes]search
 	wrote  atomic.Bool // a write was submitted
 
-	routes   atomic.Pointer[routes] // nil without routing
-	diverted atomic.Bool            // the routed node did not serve a request since the last leader query
-	atLeader atomic.Bool            // set by RouteToLeader
+	routes          atomic.Pointer[routes] // nil without routing
+	diverted        atomic.Bool            // the routed node did not serve a request since the last leader query
+	final, atLeader atomic.Bool            // set by RouteFinalReads
 
 	failed context.Context // canceled with the first fatal error
 	fail   context.CancelCauseFunc
@@ -181,7 +181,7 @@ func (t *Target) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
 // run sends requests until the operation has an outcome.
 func (t *Target) run(ctx context.Context, op *loadgen.Op) (loadgen.Outcome, error) {
 	c, last := classOf(op), errors.New("no node could be reached")
-	for i := t.routed(op); ; i = -1 {
+	for i := t.routed(op, true); ; i = t.routed(op, false) {
 		if err := t.Err(); err != nil {
 			return loadgen.Failed, err
 		}
@@ -201,7 +201,7 @@ func (t *Target) run(ctx context.Context, op *loadgen.Op) (loadgen.Outcome, erro
 		if !errors.Is(err, errNotConnected) && !interrupted {
 			last = err
 		}
-		if routed && !expired(ctx) && t.serving(c) >= 0 {
+		if routed && !t.final.Load() && !expired(ctx) && t.serving(c) >= 0 {
 			continue // another node serves, so a pause would only add latency
 		}
 		if !wait(ctx) || !t.awaitTurn(ctx, c) {

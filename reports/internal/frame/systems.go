@@ -100,9 +100,9 @@ func systemDurability(s *study.Study) string {
 // systemLimits lists the threats to validity that apply to external systems.
 func systemLimits(s *study.Study) []string {
 	items := []string{"The benchmark sees the system only through its clients, so it cannot compare the nodes' logs. " +
-		"A node counts as caught up when the system file's leader query says that it serves.",
+		"The system file's leader query decides when a node has caught up.",
 		"The calibration of the client covers " + ofSystems(s, func(o result.System) string { return o.DriverCovers }) + "."}
-	if s.Manifest.Systems[0].Routing != "" {
+	if slices.Contains([]string{"leader", "follower", "all"}, s.Manifest.Systems[0].Routing) {
 		items = append(items, "The routing selects the node for an operation's first attempt. If that node refuses, "+
 			"fails or is silent, the client uses any node that serves.")
 	}
