@@ -95,7 +95,7 @@ func Run(ctx context.Context, opts Options) (outcome Outcome, err error) {
 		return Outcome{}, err
 	}
 	defer closeServers()
-	b, err := begin(opts, on, found.Hosts)
+	b, err := begin(opts, on, found.Hosts, redactor.Secrets())
 	if err != nil {
 		return Outcome{}, err
 	}
@@ -138,7 +138,7 @@ type bench struct {
 
 // begin creates the result directory and writes the scenario and the initial manifest. The parameter on holds the
 // remote hosts that run the nodes, or is nil for local nodes.
-func begin(opts Options, on *hosts.Hosts, known []result.Host) (*bench, error) {
+func begin(opts Options, on *hosts.Hosts, known []result.Host, secrets []string) (*bench, error) {
 	s := opts.Scenario
 	arms, err := scenario.Arms(s, opts.others()...)
 	if err != nil {
@@ -171,9 +171,7 @@ func begin(opts Options, on *hosts.Hosts, known []result.Host) (*bench, error) {
 	if e.Writer, err = result.Create(opts.Dir); err != nil {
 		return nil, err
 	}
-	if opts.Service != nil {
-		e.Writer.AddSecrets(opts.Service.Password)
-	}
+	e.Writer.AddSecrets(secrets...)
 	text, err := scenario.Marshal(s)
 	if err != nil {
 		return nil, err

@@ -197,7 +197,6 @@ func (b *bench) describeSystems(ctx context.Context) error {
 		b.Arms[i].Product = &p
 		driver, ok := drivers[d.file.Name]
 		if !ok {
-			b.Writer.AddSecrets(d.file.Password())
 			err := b.Writer.WriteSystemFile(d.file.Name, d.file.Text())
 			if err == nil {
 				limited, cancel := context.WithTimeout(ctx, max(30*time.Second, time.Duration(s.Trial.Recover)))

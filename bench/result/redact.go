@@ -34,6 +34,14 @@ func (m Manifest) redacted(r redact.Redactor) Manifest {
 	return m
 }
 
+// redactedYAML returns the scenario or a system file without secrets.
+func redactedYAML(name string, text []byte, r redact.Redactor) []byte {
+	if name == ScenarioFile {
+		return r.Scenario(text)
+	}
+	return r.YAML(text)
+}
+
 func redactedTrials(trials []Trial, r redact.Redactor) []Trial {
 	trials = slices.Clone(trials)
 	for i := range trials {
@@ -46,7 +54,7 @@ func (s Summary) redacted(r redact.Redactor) Summary {
 	s.Arms = slices.Clone(s.Arms)
 	for i := range s.Arms {
 		arm := &s.Arms[i]
-		arm.Validity, arm.Config = slices.Clone(arm.Validity), r.Tree(arm.Config)
+		arm.Validity, arm.Config = slices.Clone(arm.Validity), r.Config(arm.Config)
 		for j, note := range arm.Validity {
 			_, text := cutSeverity(note)
 			arm.Validity[j] = note[:len(note)-len(text)] + r.Text(text)
@@ -74,7 +82,7 @@ func (s Summary) redacted(r redact.Redactor) Summary {
 func (r *Result) redact(known redact.Redactor) redact.Redactor {
 	known = r.Manifest.secrets(known).WithYAML(r.Scenario)
 	r.Manifest, r.Summary = r.Manifest.redacted(known), r.Summary.redacted(known)
-	r.Scenario, r.Trials = known.YAML(r.Scenario), redactedTrials(r.Trials, known)
+	r.Scenario, r.Trials = known.Scenario(r.Scenario), redactedTrials(r.Trials, known)
 	return known
 }
 
@@ -113,7 +121,7 @@ func (r *Result) redactFiles() (changed bool, err error) {
 	}
 	var writes []func() error
 	for name, text := range texts {
-		if !bytes.Equal(known.YAML(text), text) {
+		if !bytes.Equal(redactedYAML(name, text, known), text) {
 			writes = append(writes, func() error { return w.writeYAML(name, text) })
 		}
 	}

@@ -69,7 +69,7 @@ func (w *Writer) WriteScenario(yaml []byte) error { return w.writeYAML(ScenarioF
 func (w *Writer) writeYAML(name string, text []byte) error {
 	w.redactor = w.redactor.WithYAML(text)
 	return w.write(name, func(out io.Writer) error {
-		_, err := out.Write(w.redactor.YAML(text))
+		_, err := out.Write(redactedYAML(name, text, w.redactor))
 		return err
 	})
 }

@@ -1,6 +1,6 @@
 // Package redact removes secrets from everything that is stored or published.
 //
-//	known secrets, environment, commands, YAML ──► Redactor ──► Text, Command, Args, Value, Tree, YAML, Error
+//	known secrets, environment, commands, YAML ──► Redactor ──► Text, Command, Args, Value, YAML, Scenario, Error
 //
 // Example:
 //

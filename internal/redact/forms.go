@@ -9,9 +9,12 @@ const (
 	// secretName matches the name of a variable, a key or a flag whose value is a secret. Matching ignores case.
 	secretName = `(?:[\w.-]*(?:password|passwd|passphrase|secret(?:[_-]?id|_key_base)?|token|cookie|authorization|` +
 		`(?:api|access|account|secret|private|signing|encryption|master|license|unseal|auth)[_-]?key)|` +
-		`(?:[\w.-]*[_.-])?(?:pass|auth|pw|psk|jwt|encrypt)|[\w.-]+[_-](?:pwd|pat|credentials?)|(?-i:[A-Z0-9_]+_KEY)|` +
-		`sshpass|requirepass|masterauth)`
-	secretFlag = `--?(?i:` + secretName + `)`
+		`(?:[\w.-]*[_.-])?(?:pass|auth|pw|psk|jwt|encrypt)|[\w.-]+[_-](?:pwd|pat|credentials?)|` +
+		`(?:[\w.-]*\.)?(?:(?-i:[A-Z0-9_]+_KEY)|sshpass|requirepass|masterauth))`
+	// ambiguousName matches a name whose value may instead select a mode, as in auth=scram.
+	ambiguousName = `(?:axes\.)?(?:vars\.)?(?:auth|encrypt|jwt|pass)`
+	shortWord     = `[a-z]{1,10}`
+	secretFlag    = `--?(?i:` + secretName + `)`
 	// scheme matches the part of an Authorization header that is not secret.
 	scheme = `(?i:(?:bearer|basic|token)[ \t]+)?`
 	// wordStart matches the boundary before a shell word. sameCommand skips to a later word of the same simple command.
@@ -83,10 +86,14 @@ var (
 	reference = regexp.MustCompile(`^(?:\\?"?\\?\$(?:[A-Z_][A-Z0-9_]*|\{\w+\})|\\?"\\?\$\w+)\\?"?$|^\\?"?\\?\$\(`)
 	// harmless matches a value that selects a feature, as in auth=off, the next flag, a bare scheme, and a mask.
 	harmless = regexp.MustCompile(`^(?i:on|off|yes|no|true|false|none|null|[01]|enabled|disabled|basic|simple|jwt|` +
-		`m?tls|cert|password|token)$|^--[a-z][a-z-]*(?:=|$)|^` + scheme + `(?:` + Mask + `(?:-\d+)?)?$`)
+		`m?tls|cert|password|token)$|^--[a-z][a-z-]*(?:=|$)|^` + scheme + `(?:` + Mask + `)?$|^` + scheme + Mask + `-\d+\b`)
 	// placeholder matches a placeholder of a system file.
 	placeholder = regexp.MustCompile(`\{\{[^{}\n]*\}\}`)
 	isName      = regexp.MustCompile(`(?i)^` + secretName + `$`)
+	isAmbiguous = regexp.MustCompile(`^[^\w.-]?` + ambiguousName + `=?$`)
+	plainWord   = regexp.MustCompile(`^` + shortWord + `$`)
+	// modes matches a list of plain words, which the other axes of an arm's name may follow.
+	modes       = regexp.MustCompile(`^` + shortWord + `(?:,` + shortWord + `)*(?:$|,[\w.-]+=)`)
 	afterScheme = regexp.MustCompile(`^` + scheme)
 )
 
@@ -114,7 +121,10 @@ func usualForms(text string) (spans []span) {
 	add := func(from, to int) { spans = append(spans, literal(text, from, to)...) }
 	for _, before := range beforeSecret {
 		for _, m := range before.FindAllStringIndex(text, -1) {
-			add(m[1], wordEnd(text, m[1]))
+			end := wordEnd(text, m[1])
+			if !isAmbiguous.MatchString(text[m[0]:m[1]]) || !modes.MatchString(text[m[1]:end]) {
+				add(m[1], end)
+			}
 		}
 	}
 	for _, around := range aroundSecret {
@@ -147,7 +157,11 @@ func usualForms(text string) (spans []span) {
 	return spans
 }
 
-func lineStart(text string, i int) int { return strings.LastIndexByte(text[:i], '\n') + 1 }
+// lineStart returns the start of the line that contains i. It looks back at most 4 KiB, to bound the cost per match.
+func lineStart(text string, i int) int {
+	from := max(0, i-4<<10)
+	return from + strings.LastIndexByte(text[from:i], '\n') + 1
+}
 
 // wordEnd returns the end of the shell word at start. The word may be part of a quoted command, as in
 // ssh host "redis-cli -a 'pass word'".

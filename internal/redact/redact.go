@@ -13,9 +13,9 @@ import (
 // Mask is the text that replaces each secret.
 const Mask = "REDACTED"
 
-// distinctMin is the minimum length of a secret that is removed wherever it appears. A shorter secret would also match
+// DistinctMin is the minimum length of a secret that is removed wherever it appears. A shorter secret would also match
 // unrelated text, and the position of the masks would reveal it.
-const distinctMin = 8
+const DistinctMin = 8
 
 // Redactor removes secrets from text. The zero value has no registered secrets, and only removes values that match
 // common patterns, such as password flags.
@@ -37,13 +37,16 @@ func (r Redactor) With(secrets ...string) Redactor {
 		quoted := strconv.Quote(s)
 		all = append(all, s, strings.ReplaceAll(s, "'", `'\''`), inDoubleQuotes.Replace(s), quoted[1:len(quoted)-1],
 			url.QueryEscape(s), url.PathEscape(s))
-		if len(s) >= distinctMin {
+		if len(s) >= DistinctMin {
 			all = append(all, base64.RawStdEncoding.EncodeToString([]byte(s))[:len(s)*4/3])
 		}
 	}
 	slices.Sort(all)
 	return Redactor{slices.Compact(all)}
 }
+
+// Secrets returns the registered secrets and their encoded forms.
+func (r Redactor) Secrets() []string { return slices.Clone(r.secrets) }
 
 // withEnvironment adds the values of variables such as GITHUB_TOKEN, and the secrets within others, such as the
 // password in DATABASE_URL. environ has the format of os.Environ. It ignores short values, and well-known ones such as
@@ -56,7 +59,7 @@ func (r Redactor) withEnvironment(environ []string) Redactor {
 		case isName.MatchString(name) && !strings.Contains(strings.ToLower(name), value):
 			r = r.withGuesses(strings.Split(value, "\n")...)
 		case strings.Contains(value, "://") && strings.Contains(value, "@"):
-			r = r.withDistinct(value, usualForms(value))
+			r = r.withSpans(value, usualForms(value))
 		}
 	}
 	return r
@@ -66,35 +69,37 @@ func (r Redactor) withEnvironment(environ []string) Redactor {
 // them.
 func (r Redactor) WithCommands(commands ...string) Redactor {
 	for i, spans := range listForms(commands) {
-		for _, s := range spans {
-			r = r.withGuesses(commands[i][s.from:s.to])
-		}
+		r = r.withSpans(commands[i], spans)
 	}
 	return r
 }
 
-// withDistinct adds the spans of text, except for plain words: --cluster-token raftmark does not make that word secret.
-func (r Redactor) withDistinct(text string, spans []span) Redactor {
-	for _, s := range spans {
-		if value := text[s.from:s.to]; len(value) > 10 || strings.Trim(value, "abcdefghijklmnopqrstuvwxyz") != "" {
-			r = r.withGuesses(value)
-		}
+// withSpans adds the spans of text as guesses.
+func (r Redactor) withSpans(text string, spans []span) Redactor {
+	values := make([]string, len(spans))
+	for i, s := range spans {
+		values[i] = text[s.from:s.to]
 	}
-	return r
+	return r.withGuesses(values...)
 }
 
-// withGuesses adds values that were detected by heuristics. It therefore ignores short ones.
+// withGuesses adds values that were detected by heuristics. It therefore ignores short values, plain words and the
+// frame of a PEM block: --cluster-token raftmark does not make that word secret.
 func (r Redactor) withGuesses(values ...string) Redactor {
+	var secrets []string
 	for _, value := range values {
 		value = strings.Trim(value, "'\"\\ \t\r\n")
 		decoded, _ := url.PathUnescape(value) // empty if value is not URL-encoded
 		for _, guess := range []string{value, decoded} {
-			if len(guess) >= distinctMin && !strings.HasPrefix(guess, "-----") { // not the frame of a PEM block
-				r = r.With(guess)
+			if len(guess) >= DistinctMin && !plainWord.MatchString(guess) && !strings.HasPrefix(guess, "-----") {
+				secrets = append(secrets, guess)
 			}
 		}
 	}
-	return r
+	if secrets == nil {
+		return r
+	}
+	return r.With(secrets...)
 }
 
 // span is the byte range [from, to) of a secret.
@@ -138,7 +143,7 @@ func (r Redactor) known(text string, command bool) (spans []span) {
 			}
 			from += i
 			to := from + len(secret)
-			if len(secret) >= distinctMin || command && wholeWord(text[:from], text[to:]) {
+			if len(secret) >= DistinctMin || command && wholeWord(text[:from], text[to:]) {
 				spans = append(spans, span{from, to})
 			}
 		}

@@ -33,7 +33,8 @@ func TestUsualForms(t *testing.T) {
 		`ssh://h,ssh://me:«x»@i`, `curl 'h?a=1&b=2' -u me:«x»`, `sshpass -v -P 'Key:' -p«x» ssh -p 22 h`,
 		`ansible h -a 'redis-cli -a «x» shutdown'`, `ssh -a h redis-cli -a «x»`, `ssh -t test ./stop.sh -a «x»`,
 		`./stop.sh -h test -a «x»`, `sudo -u ansible ./stop.sh -a «x»`, `test "$(redis-cli -a «x» ping)" = PONG`,
-		`redis-cli -a «'$pw'»`, `auth=«offline»`,
+		`redis-cli -a «'$pw'»`, `auth=«off1ine»`, `--pass=«word»`, `db_pass=«word»`, `pass=«a,1»`,
+		`--set vars.STRIPE_KEY=«x»`, `auth=plain,token=«x»`,
 		`AWS_SECRET_ACCESS_KEY=«a/b+c» STRIPE_KEY=«x» y`, `curl -H 'Cookie: «a=b; c=d»' h`, `[x, --password, «y», z]`,
 		`["x" "--token" "«y»"]`, `{"user":"me","apiKey":"«a\"b»","n":1}`, `body "{\"token\":\"«x»\",\"n\":1}"`,
 		"a: 1\n  password: «two words»\nb: 2", `{user: me, secret_id: «x», n: 1}`, `encrypt = "«x»"`, `AUTH me «x»`,
@@ -42,6 +43,7 @@ func TestUsualForms(t *testing.T) {
 		`{{if a}}--password «x»{{end}}`, `got «ghp_` + strings.Repeat("x", 36) + `».`, `«AKIA` + `XXXXXXXXXXXXXXXX»`,
 		`«eyJtYWRlIjoidXAifQ.eyJtYWRlIjoidXAifQ.x»`, "-----BEGIN PRIVATE" + " KEY-----\n«bWFk\nZQ==»\n-----END",
 		// No secrets:
+		`arm password=REDACTED-1,rate=5 failed`, `vars.auth=scram,rate=5`, `--axis auth=plain,scram`,
 		`key_dist=zipf keys=10 key=a`, `PUT /kv/{{key | url}}`, `{"key": "{{key}}"}`, `--max-tokens 5 --key-file f`,
 		`--token {{ password | hex }} http://{{user}}:{{password}}@h`, `Authorization: Bearer {{token}}`, `auth=mtls`,
 		`--enable-auth --port 1`, `read password: no such file`, `unexpected token at line 3`, `{"auth": {"on": true}}`,
@@ -66,9 +68,10 @@ func TestUsualForms(t *testing.T) {
 }
 
 func TestKnownSecrets(t *testing.T) {
-	r := New("it's a/secret", "abc").WithCommands("tool --password learned-1 -a redis").
-		withEnvironment([]string{"MY_TOKEN=from-environment", "USE_TOKEN=true", "PWD=/home/someone",
-			"POSTGRES_PASSWORD=postgres", "DATABASE_URL=pg://me:within-a-url@h", "A_KEY=first-line\nsecond-line"})
+	r := New("it's a/secret", "abc").WithCommands("tool --password learned-1 -a redis --token raftmark").
+		withEnvironment([]string{"MY_TOKEN=from-environment", "USE_TOKEN=true", "DB_PW=raftmark",
+			"PWD=/home/someone", "POSTGRES_PASSWORD=postgres",
+			"DATABASE_URL=pg://me:within-a-url@h", "A_KEY=first-line\nsecond-line"})
 	for text, want := range map[string]string{
 		`x 'it'\''s a/secret' it%27s+a%2Fsecret`: `x 'REDACTED' REDACTED`,
 		"abc abcd -abc":                          "abc abcd -abc",
@@ -76,6 +79,7 @@ func TestKnownSecrets(t *testing.T) {
 		"redis-cli -a redis; echo redis":         "redis-cli -a REDACTED; echo redis",
 		"postgres within-a-url second-line":      "postgres REDACTED REDACTED",
 		"ZnJvbS1lbnZpcm9ubWVudA==":               "REDACTEDA==",
+		"raftmark bench":                         "raftmark bench",
 		"true /home/someone":                     "true /home/someone",
 	} {
 		if got := r.Text(text); got != want {

@@ -14,6 +14,9 @@ func (r Redactor) Value(name, value string) string {
 }
 
 func valueForms(name, value string) []span {
+	if isAmbiguous.MatchString(name) && plainWord.MatchString(value) {
+		return nil
+	}
 	if isName.MatchString(name) {
 		return literal(value, len(afterScheme.FindString(value)), len(strings.TrimRight(value, "\n")))
 	}
@@ -40,13 +43,39 @@ func (r Redactor) Pairs(pairs map[string]string) map[string]string {
 // WithPairs adds the secrets among the values of variables.
 func (r Redactor) WithPairs(pairs map[string]string) Redactor {
 	for name, value := range pairs {
-		r = r.withDistinct(value, valueForms(name, value))
+		r = r.withSpans(value, valueForms(name, value))
 	}
 	return r
 }
 
-// Tree returns a copy of a decoded JSON or YAML mapping without secrets.
-func (r Redactor) Tree(tree map[string]any) map[string]any { return r.subtree("", tree) }
+// Config returns a copy of a decoded scenario without secrets. Like [Redactor.Scenario], it changes only free text.
+func (r Redactor) Config(scenario map[string]any) map[string]any {
+	clean := maps.Clone(scenario)
+	for key, value := range scenario {
+		if axes, ok := value.(map[string]any); ok && key == "axes" {
+			axes = maps.Clone(axes)
+			for axis, values := range axes {
+				if freeText(scenario, []string{key, axis}) {
+					axes[axis] = r.node(nameOf(key, axis), values)
+				}
+			}
+			clean[key] = axes
+		} else if freeText(scenario, []string{key}) {
+			clean[key] = r.node(key, value)
+		}
+	}
+	return clean
+}
+
+// freeText reports whether the value at a path of a scenario is free text. An axis is free text if it varies a variable
+// instead of a key of the scenario. The keys system and routing are omitted from a scenario if they are not set.
+func freeText(scenario map[string]any, path []string) bool {
+	if len(path) > 1 && path[0] == "axes" {
+		key, _, _ := strings.Cut(path[1], ".")
+		return key == "vars" || scenario[key] == nil && key != "system" && key != "routing"
+	}
+	return len(path) == 0 || slices.Contains([]string{"description", "vars", "settings"}, path[0])
+}
 
 func (r Redactor) subtree(parent string, tree map[string]any) map[string]any {
 	tree = maps.Clone(tree)
@@ -74,27 +103,34 @@ func (r Redactor) node(name string, node any) any {
 		}
 		return list
 	}
-	if text := fmt.Sprint(node); node != nil && r.Value(name, text) != text {
-		return r.Value(name, text)
+	text := fmt.Sprint(node)
+	if clean := r.Value(name, text); node != nil && clean != text {
+		return clean
 	}
 	return node
 }
 
 // nameOf returns the name that a mapping's key gives to its value. The keys that describe a variable of a system file
-// inherit the variable's name. The values of "capture" are expressions, which only refer to a secret.
+// inherit the variable's name. The values of "capture" are expressions, which only refer to a secret. The name of an
+// axis has the prefix "axes.".
 func nameOf(parent, key string) string {
+	if parent == "axes" {
+		return "axes." + key
+	}
 	if parent == "capture" || key == "default" || key == "one_of" {
 		return parent
 	}
 	return key
 }
 
-// list redacts a list in a file, which holds either alternatives for a named secret or the arguments of a command.
+// list redacts a list in a file, which holds the values of an axis or of a named secret, or a command.
 func (r Redactor) list(name string, items []string) []string {
 	out := slices.Clone(items)
 	for i, spans := range listForms(items) {
-		if out[i] = r.mask(items[i], spans, false); isName.MatchString(name) {
+		if strings.HasPrefix(name, "axes.") || isName.MatchString(name) {
 			out[i] = r.Choice(name, items[i], i)
+		} else {
+			out[i] = r.mask(items[i], spans, false)
 		}
 	}
 	return out

@@ -2,6 +2,7 @@ package redact
 
 import (
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -19,32 +20,49 @@ func (r Redactor) WithYAML(file []byte) Redactor {
 	_, _, groups, _ := scan(file)
 	for _, g := range groups {
 		for i, spans := range listForms(g.values) {
-			r = r.withDistinct(g.values[i], append(spans, valueForms(g.name, g.values[i])...))
+			r = r.withSpans(g.values[i], append(spans, valueForms(g.name, g.values[i])...))
 		}
 	}
 	return r
 }
 
 // YAML returns a YAML file without secrets. It changes only values and comments, so a valid file stays valid. If the
-// layout cannot be kept, the file is encoded anew. An invalid file is treated as text.
+// layout cannot be kept, the file is encoded anew. An invalid file is treated as text. Call [Redactor.WithYAML] first,
+// to also remove the file's secrets where it repeats them.
 func (r Redactor) YAML(file []byte) []byte {
+	return r.rewrite(file, func([]string) bool { return true }, func(tree map[string]any) map[string]any {
+		return r.subtree("", tree)
+	})
+}
+
+// Scenario is like YAML, but changes only comments and free text: the description, the variables and their axes. A mask
+// in another value would corrupt the scenario.
+func (r Redactor) Scenario(file []byte) []byte {
+	var tree map[string]any
+	if textfile.Unmarshal(textfile.Decode(file), &tree) != nil {
+		return r.YAML(file)
+	}
+	return r.rewrite(file, func(path []string) bool { return freeText(tree, path) }, r.Config)
+}
+
+// rewrite edits the values at the selected paths. If that fails, it applies clean to the decoded file.
+func (r Redactor) rewrite(file []byte, selected func([]string) bool, clean func(map[string]any) map[string]any) []byte {
 	if len(file) == 0 {
 		return file
 	}
-	r = r.WithYAML(file)
-	edited, changed, ok := r.edit(file)
+	edited, changed, ok := r.edit(file, selected)
 	if !ok {
 		return []byte(r.Text(string(file)))
 	}
 	if !changed {
 		return file
 	}
-	if _, changed, ok = r.edit(edited); ok && !changed {
+	if _, changed, ok = r.edit(edited, selected); ok && !changed {
 		return edited
 	}
 	var tree map[string]any
 	if textfile.Unmarshal(textfile.Decode(file), &tree) == nil {
-		if encoded, err := yaml.Marshal(r.Tree(tree)); err == nil {
+		if encoded, err := yaml.Marshal(clean(tree)); err == nil {
 			return encoded
 		}
 	}
@@ -52,10 +70,13 @@ func (r Redactor) YAML(file []byte) []byte {
 }
 
 // edit replaces the scalars and comments that contain a secret, as far as it can locate them.
-func (r Redactor) edit(file []byte) (edited []byte, changed, ok bool) {
+func (r Redactor) edit(file []byte, selected func(path []string) bool) (edited []byte, changed, ok bool) {
 	rest, tokens, groups, ok := scan(file)
 	clean, names := map[*token.Token]string{}, map[*token.Token]string{}
 	for _, g := range groups {
+		if !selected(g.path) {
+			continue
+		}
 		values := r.list(g.name, g.values)
 		for i, t := range g.tokens {
 			if !g.list {
@@ -93,6 +114,7 @@ func (r Redactor) edit(file []byte) (edited []byte, changed, ok bool) {
 // group is one scalar, or the scalars of one list, with the key that names them.
 type group struct {
 	name   string
+	path   []string // the keys from the root
 	list   bool
 	tokens []*token.Token
 	values []string
@@ -117,6 +139,7 @@ func scan(file []byte) (text string, tokens token.Tokens, groups []group, ok boo
 }
 
 type scanner struct {
+	path    []string
 	groups  []group
 	anchors map[string]*token.Token // of scalars
 }
@@ -129,7 +152,10 @@ func (s *scanner) walk(name string, node ast.Node) (scalar *token.Token) {
 			s.walk(name, entry)
 		}
 	case *ast.MappingValueNode:
-		s.collect(group{name: nameOf(name, node.Key.GetToken().Value)}, node.Value)
+		key := node.Key.GetToken().Value
+		s.path = append(s.path, key)
+		s.collect(group{name: nameOf(name, key)}, node.Value)
+		s.path = s.path[:len(s.path)-1]
 	case *ast.SequenceNode:
 		s.collect(group{name: name, list: true}, node.Values...)
 	case *ast.AnchorNode:
@@ -153,5 +179,6 @@ func (s *scanner) collect(g group, nodes ...ast.Node) {
 			g.tokens, g.values = append(g.tokens, t), append(g.values, t.Value)
 		}
 	}
+	g.path = slices.Clone(s.path)
 	s.groups = append(s.groups, g)
 }

@@ -1,6 +1,8 @@
 package redact
 
 import (
+	"errors"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -64,7 +66,7 @@ func TestYAMLLosesOnlyItsSecrets(t *testing.T) {
 	t.Setenv("DEPLOY_TOKEN", "from-environment")
 	text, want := unmark(planted)
 	for _, text := range []string{text, want} {
-		if got := string(New().YAML([]byte(text))); got != want {
+		if got := string(New().WithYAML([]byte(text)).YAML([]byte(text))); got != want {
 			t.Errorf("got\n%s\nwant\n%s", got, want)
 		}
 	}
@@ -75,6 +77,31 @@ func TestYAMLLosesOnlyItsSecrets(t *testing.T) {
 	got := New().YAML([]byte(strings.ReplaceAll(axes, "%", "s")))
 	if want := strings.ReplaceAll(axes, "%", Mask+"-"); string(got) != want {
 		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+func TestScenarioLosesSecretsOnlyInFreeText(t *testing.T) {
+	r := New("raftmark")
+	for _, c := range [][2]string{
+		{"{system: raftmark, description: a raftmark}", "{system: raftmark, description: a REDACTED}"},
+		{"{name: raftmark, vars: {x: raftmark}}", "{name: raftmark, vars: {x: REDACTED}}"},
+		{"axes: {system: [raftmark], x: [a, raftmark]}", "axes: {system: [raftmark], x: [a, REDACTED-2]}"},
+		{"axes: {vars.STRIPE_KEY: [a, b]}", "axes: {vars.STRIPE_KEY: [REDACTED-1, REDACTED-2]}"},
+		{"axes: {vars.requirepass: [a]}", "axes: {vars.requirepass: [REDACTED-1]}"},
+		{"axes: {auth: [plain, s3cret], vars.jwt: [rsa]}", "axes: {auth: [plain, REDACTED-2], vars.jwt: [rsa]}"},
+		{`axes: {flags: ["--token a1", "--token b2"]}`, `axes: {flags: ["REDACTED-1", "REDACTED-2"]}`},
+	} {
+		if got := r.Scenario([]byte(c[0])); string(got) != c[1] {
+			t.Errorf("got %s, want %s", got, c[1])
+		}
+		var before, want map[string]any
+		err := errors.Join(yaml.Unmarshal([]byte(c[0]), &before), yaml.Unmarshal([]byte(c[1]), &want))
+		if got := r.Config(before); err != nil || !reflect.DeepEqual(got, want) {
+			t.Errorf("got %v, %v, want %v", got, err, want)
+		}
+	}
+	if got := r.Choice("auth", "scram", 1); got != "scram" {
+		t.Errorf("got the arm auth=%s", got)
 	}
 }
 

@@ -80,7 +80,10 @@ func New(setup Setup, result ab.Result, failure error) *Report {
 
 // Redact removes secrets from the text that users and servers supplied.
 func (r *Report) Redact(redactor redact.Redactor) {
-	r.Command, r.Error, r.Notes = redactor.Args(r.Command), redactor.Text(r.Error), redactor.Args(r.Notes)
+	r.Command, r.Error = redactor.Args(r.Command), redactor.Text(r.Error)
+	for i, note := range r.Notes {
+		r.Notes[i] = redactor.Text(note)
+	}
 }
 
 func (r *Report) addProfiles(base, candidate ab.Profile) error {

@@ -149,9 +149,13 @@ func (f *File) Password() (password string) {
 	return password
 }
 
-// Secrets adds to r the file's password, and the secrets in its text and in vars.
+// Secrets adds to r the file's password, and the secrets in its text and in vars. It omits a short password, because
+// masking a word such as "bench" in a command line would reveal it.
 func (f *File) Secrets(r redact.Redactor, vars map[string]string) redact.Redactor {
-	return r.With(f.Password()).WithYAML(f.text).WithPairs(vars)
+	if password := f.Password(); len(password) >= redact.DistinctMin {
+		r = r.With(password)
+	}
+	return r.WithYAML(f.text).WithPairs(vars)
 }
 
 // Vars returns the file's variables with their defaults.

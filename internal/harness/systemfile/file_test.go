@@ -3,6 +3,7 @@ package systemfile
 import (
 	"encoding/binary"
 	"encoding/json"
+	"errors"
 	"os"
 	"reflect"
 	"regexp"
@@ -46,7 +47,7 @@ func TestEmbeddedFilesAreValidAndStoredUnchanged(t *testing.T) {
 				t.Errorf("%s: promise %q, renewal %v", name, p.Promise, p.Renewal)
 			}
 		}
-		if stored := redact.New().YAML(f.Text()); string(stored) != string(f.text) {
+		if stored := redact.New().WithYAML(f.text).YAML(f.Text()); string(stored) != string(f.text) {
 			t.Errorf("%s: the stored copy masks something:\n%s", name, stored)
 		}
 		if _, err := f.Product(map[string]string{"typo": "1"}); err == nil {
@@ -168,6 +169,22 @@ func TestTruncatedReplyHasNoPartOfASecret(t *testing.T) {
 		if err := x.unexpected(""); strings.Contains(err.Error(), "made") {
 			t.Errorf("got %v", err)
 		}
+	}
+}
+
+func TestReplyWithoutDelimitersIsQuoted(t *testing.T) {
+	x := exchange{scope: scope{binding: &binding{session: &session{}}}}
+	x.reply = &reply{kind: kindHTTP}
+	x.reply.Status, x.reply.Body = 500, strings.Repeat("x", summaryBytesMax)
+	if err := x.unexpected(""); !strings.HasSuffix(err.Error(), "xxx…") {
+		t.Errorf("got %v", err)
+	}
+}
+
+func TestErrorLosesSecretsOfAFileWithoutCredentials(t *testing.T) {
+	b := &binding{session: &session{}, secrets: redact.Redactor{}.With("made-up-secret")}
+	if err := b.hideError(errors.New("bad made-up-secret")); err.Error() != "bad "+redact.Mask {
+		t.Errorf("got %v", err)
 	}
 }
 

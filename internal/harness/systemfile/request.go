@@ -133,11 +133,15 @@ func (x *exchange) check() error {
 }
 
 // unexpected returns an error that quotes the start of the reply. It removes the known secrets before it truncates the
-// reply. It keeps only whole words, because a later search for patterns would not recognize a part of a secret.
+// reply. It drops a partial word of up to 64 bytes, because the patterns would not match a part of a secret.
 func (x *exchange) unexpected(want string) error {
 	text := x.hide(x.reply.String())
 	if len(text) > summaryBytesMax {
-		text = text[:strings.LastIndexAny(text[:summaryBytesMax], " \t\n\"',<>")+1] + "…"
+		end := strings.LastIndexAny(text[:summaryBytesMax], " \t\n\"',<>") + 1
+		if end < summaryBytesMax-64 {
+			end = summaryBytesMax
+		}
+		text = text[:end] + "…"
 	}
 	return fmt.Errorf("got %s%s", strings.Join(strings.Fields(shorten(text, len(text))), " "), want)
 }
@@ -206,10 +210,14 @@ func (b *binding) hide(text string) string {
 }
 
 func (b *binding) hideError(err error) error {
-	if err == nil || b.masker == nil && b.session.current() == nil {
-		return err
+	if err == nil {
+		return nil
 	}
-	return &maskedError{b.hide(err.Error()), err}
+	text := err.Error()
+	if clean := b.hide(text); clean != text {
+		return &maskedError{clean, err}
+	}
+	return err
 }
 
 type maskedError struct {
