@@ -86,7 +86,7 @@ var (
 	reference = regexp.MustCompile(`^(?:\\?"?\\?\$(?:[A-Z_][A-Z0-9_]*|\{\w+\})|\\?"\\?\$\w+)\\?"?$|^\\?"?\\?\$\(`)
 	// harmless matches a value that selects a feature, as in auth=off, the next flag, a bare scheme, and a mask.
 	harmless = regexp.MustCompile(`^(?i:on|off|yes|no|true|false|none|null|[01]|enabled|disabled|basic|simple|jwt|` +
-		`m?tls|cert|password|token)$|^--[a-z][a-z-]*(?:=|$)|^` + scheme + `(?:` + Mask + `)?$|^` + scheme + Mask + `-\d+\b`)
+		`m?tls|cert|password|token)$|^--[a-z][a-z-]*(?:=|$)|^` + scheme + `(?:$|` + Mask + `(?:$|-\d+\b))`)
 	// placeholder matches a placeholder of a system file.
 	placeholder = regexp.MustCompile(`\{\{[^{}\n]*\}\}`)
 	isName      = regexp.MustCompile(`(?i)^` + secretName + `$`)
