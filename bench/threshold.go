@@ -241,6 +241,7 @@ type subject struct {
 
 	noFailover *result.NoFailover // set if a trial had no failover, so the outage is a lower bound
 	trials     int
+	lowerBound bool // a stored outage was corrected only to a lower bound
 
 	runs    stats.Group // per-run values, for a scalar metric such as throughput
 	missing bool        // at least one run did not measure the metric
@@ -257,7 +258,10 @@ func (t Threshold) subjects(arm result.Arm) (all []subject) {
 		expected := t.name.Metric == metric.Outage ||
 			result.ElectionFollows(f.Kind) && (!t.name.Definition().Optional || f.NoFailover != nil)
 		if t.namesFault(f.Kind) && (q.N > 0 || expected) {
-			all = append(all, subject{name: f.Kind, q: q, noFailover: f.NoFailover, trials: f.Trials})
+			all = append(all, subject{
+				name: f.Kind, q: q, noFailover: f.NoFailover, trials: f.Trials,
+				lowerBound: f.OutageLowerBound && t.name.Metric == metric.Outage,
+			})
 		}
 	}
 	for _, p := range arm.Closed {
@@ -420,6 +424,9 @@ func (t Threshold) judge(s subject) (Held, string) {
 	explained := lag != nil && finding.Material(*lag, v) && v-*lag < t.limit
 	if v >= t.limit && (explained || finding.Inflates(s.inflated, t.name.Statistic)) {
 		return HeldUnknown, fmt.Sprintf("%s: inconclusive, send lag makes %s an upper bound", s.name, t.format(v))
+	}
+	if s.lowerBound && (v < t.limit || t.above && v == t.limit) {
+		return HeldUnknown, fmt.Sprintf("%s: inconclusive, %s is only a lower bound", s.name, t.format(v))
 	}
 	if t.above && v > t.limit || !t.above && v < t.limit {
 		held = HeldYes

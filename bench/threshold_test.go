@@ -141,6 +141,24 @@ func TestThresholdOnALowerBound(t *testing.T) {
 	}
 }
 
+func TestThresholdOnACorrectedOutage(t *testing.T) {
+	ms := 500.0
+	arm := result.Arm{Faults: []result.FaultSummary{
+		{Kind: result.KindLeaderKill, Trials: 1, OutageMs: result.Quantiles{N: 1, Max: &ms}, OutageLowerBound: true},
+	}}
+	for text, want := range map[string]Held{
+		"outage.max<1s": HeldUnknown, "outage.max>1s": HeldUnknown, "outage.max<0.1s": HeldNo, "outage.max>0.1s": HeldYes,
+	} {
+		threshold, err := ParseThreshold(text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got, sentence := threshold.Check(arm); got != want {
+			t.Errorf("got %s, want %s", sentence, want)
+		}
+	}
+}
+
 func TestThroughputThreshold(t *testing.T) {
 	steady := func(rates ...float64) (arm result.Arm) {
 		for _, rate := range rates {

@@ -242,6 +242,8 @@ type FaultSummary struct {
 	UnderStagesUs map[string]Quantiles `json:"under_stages_us,omitempty"`
 	// NoFailover is set if any trial had no failover. In that case, the quantiles above are empty, except for Under.
 	NoFailover *NoFailover `json:"no_failover,omitempty"`
+	// OutageLowerBound is set by [Open] if it corrected a stored outage only to a lower bound.
+	OutageLowerBound bool `json:"-"`
 }
 
 // quantiles returns the distribution of a metric over the trials.

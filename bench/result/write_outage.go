@@ -15,7 +15,7 @@ const correctionMinMs = 10
 // correctOutages lengthens the outages that earlier releases ended with a successful read, and adds a warning for each
 // affected arm and fault kind.
 func (r *Result) correctOutages() {
-	writes := sync.OnceValue(r.acknowledgedWrites)
+	acknowledged := sync.OnceValue(r.acknowledgedOps)
 	for i := range r.Summary.Arms {
 		arm := &r.Summary.Arms[i]
 		for j := range arm.Faults {
@@ -25,17 +25,18 @@ func (r *Result) correctOutages() {
 				if t.Arm != arm.Name || t.Kind != f.Kind || t.ReadOutageMs >= 0 || t.NoFailoverMs > 0 {
 					continue
 				}
-				// No write was acknowledged between these two times, so their distance is a lower bound. Without the
-				// time of an election, they may lie anywhere in the trial, and only the operations show the outage.
-				from, to, exact := t.LastAckUs, t.FirstWriteUs, false
-				if t.CommitUs < 0 && t.Kind != KindNoOp && len(writes()[t.Arm]) > 0 {
-					from, to = longestGap(writes()[t.Arm], t.CommandUs, t.EndUs)
-					exact = to < t.EndUs
+				ops, found := acknowledged()[t.Arm]
+				if found && !ops.reads {
+					continue
 				}
+				from, to, exact := writeGap(t, ops.writes)
 				if ms := float64(to-from) / 1e3; from >= 0 && ms > t.OutageMs+correctionMinMs {
+					if to == t.EndUs {
+						to = -1 // no write ended the outage
+					}
 					t.LastAckUs, t.FirstAckUs, t.FirstWriteUs, t.OutageMs = from, to, to, ms
 					if corrected++; !exact {
-						code = finding.OutageCorrectedBound
+						code, f.OutageLowerBound = finding.OutageCorrectedBound, true
 					}
 				}
 			}
@@ -45,6 +46,24 @@ func (r *Result) correctOutages() {
 			}
 		}
 	}
+}
+
+// writeGap returns an interval of a trial without an acknowledged write. Unless it is exact, it is a lower bound.
+func writeGap(t *Trial, writes []int64) (from, to int64, exact bool) {
+	switch {
+	case len(writes) == 0:
+	case t.CommitUs < 0 && t.Kind != KindNoOp:
+		// Without the time of an election, the stored times may lie anywhere in the trial.
+		from, to = longestGap(writes, max(t.CommandUs, t.InjectUs), t.EndUs)
+		return from, to, to < t.EndUs
+	case t.FirstWriteUs < 0 && t.FirstAckUs >= 0:
+		// Either no write followed, or the release did not store its time.
+		if i, _ := slices.BinarySearch(writes, t.FirstAckUs); i < len(writes) {
+			return t.LastAckUs, min(writes[i], t.EndUs), false
+		}
+		return t.LastAckUs, t.EndUs, false
+	}
+	return t.LastAckUs, t.FirstWriteUs, false
 }
 
 // summarizeOutages recomputes the quantiles that depend on the start and the end of the outages.
@@ -59,22 +78,32 @@ func (r *Result) summarizeOutages(arm string, f *FaultSummary) {
 	}
 }
 
-// acknowledgedWrites returns the sorted completion times of each arm's successful writes, from the periods in which all
-// operations were stored. It returns nil if the file cannot be read; [Result.Ops] reports that error.
-func (r *Result) acknowledgedWrites() map[string][]int64 {
-	writes := map[string][]int64{}
+// armOps describes the successful operations of an arm.
+type armOps struct {
+	writes []int64 // the sorted completion times, from the periods in which all operations were stored
+	reads  bool    // a read succeeded
+}
+
+// acknowledgedOps returns the successful operations by arm. It returns nil if the file cannot be read; [Result.Ops]
+// reports that error.
+func (r *Result) acknowledgedOps() map[string]armOps {
+	arms := map[string]armOps{}
 	for op, err := range r.Ops() {
 		if err != nil {
 			return nil
 		}
-		if op.Kind != "get" && op.Outcome == "ok" && op.SampledOneIn == 1 {
-			writes[op.Arm] = append(writes[op.Arm], op.DoneUs)
+		ops := arms[op.Arm]
+		if op.Outcome == "ok" && op.Kind == "get" {
+			ops.reads = true
+		} else if op.Outcome == "ok" && op.SampledOneIn == 1 {
+			ops.writes = append(ops.writes, op.DoneUs)
 		}
+		arms[op.Arm] = ops
 	}
-	for _, times := range writes {
-		slices.Sort(times)
+	for _, ops := range arms {
+		slices.Sort(ops.writes)
 	}
-	return writes
+	return arms
 }
 
 // longestGap returns the longest interval between the sorted times that overlaps [start, end], truncated at end.

@@ -206,7 +206,8 @@ func (ms *metrics) addFaults(r *result.Result, arm *result.Arm) {
 				continue
 			}
 			for _, field := range metric.Fault.Fields() {
-				switch {
+				switch _, measured := field.Value(t); {
+				case field.Optional && !measured:
 				case t.NoFailoverMs <= 0:
 					ms.addField(field, f.Kind, t)
 				case field.Name == Outage:

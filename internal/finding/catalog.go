@@ -344,7 +344,7 @@ var catalog = []Kind{
 	{Code: OutageCorrectedBound, Severity: warning,
 		Message: "{corrected:0} of {trials:0} stored outages of {kind} ended with a read, and were raised to a lower " +
 			"bound of the time without an acknowledged write",
-		Advice: "Measure again: the outages can be longer, and a threshold can pass wrongly."},
+		Advice: "Measure again: the outages can be longer, so an upper limit on them cannot pass."},
 	{Code: RecoveryUnknown, Severity: note,
 		Message: "the recovery time is unknown: no window of {window_ms:d} had steady-state latency",
 		old:     []string{"no {window_ms:d} in which clients were served as before: recovery is not known"}},

@@ -28,8 +28,7 @@ const (
 //
 // Unless exact is set, Verify accepts text after the value and an error for a missing key, as a benchmark does.
 func Verify(ctx context.Context, p Product, c Cluster, nodes []Node, exact bool) error {
-	id := strings.ToLower(rand.Text()[:12])
-	v := &verifier{Product: p, cluster: c, exact: exact, id: id, within: firstAttempt}
+	v := &verifier{Product: p, cluster: c, exact: exact, id: newID(), within: firstAttempt, suspects: map[int]bool{}}
 	deadline, _ := ctx.Deadline()
 	grace := time.Until(deadline) / graceShare
 	var wrongSince time.Time
@@ -42,9 +41,10 @@ func Verify(ctx context.Context, p Product, c Cluster, nodes []Node, exact bool)
 		if err == nil || last == nil || !errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
 			last = err
 		}
-		v.suspect = v.suspect || written && err != nil && !errors.Is(err, context.DeadlineExceeded)
 		switch {
-		case !written || err == nil || errors.Is(err, context.DeadlineExceeded) || errors.Is(err, errApart):
+		case !written:
+			v.id = newID() // a sharded server may have assigned the keys to different nodes
+		case err == nil || errors.Is(err, context.DeadlineExceeded) || errors.Is(err, errApart):
 		case wrongSince.IsZero():
 			wrongSince = time.Now()
 		case began.Sub(wrongSince) > grace:
@@ -54,18 +54,21 @@ func Verify(ctx context.Context, p Product, c Cluster, nodes []Node, exact bool)
 	})
 }
 
+func newID() string { return strings.ToLower(rand.Text()[:12]) }
+
 // errApart marks a node that does not find a write that another node finds. It may only be lagging.
 var errApart = errors.New("another node finds the value")
 
 type verifier struct {
 	Product
-	cluster Cluster
-	exact   bool
-	id      string
-	writer  int           // the node that acknowledged the current keys
-	suspect bool          // a round was wrong, so a node that times out can no longer be skipped
-	within  time.Duration // the timeout of a request
-	seen    ExchangeError // the request and the reply of the last successful operation
+	cluster  Cluster
+	exact    bool
+	id       string
+	writer   int           // the node that acknowledged the current keys
+	suspects map[int]bool  // the nodes that returned a wrong value, and have not read correctly since
+	absent   string        // the last reply for a key that was never written
+	within   time.Duration // the timeout of a request
+	seen     ExchangeError // the request and the reply of the last successful operation
 }
 
 func (v *verifier) key(name string) []byte {
@@ -107,7 +110,7 @@ func (v *verifier) round(ctx context.Context, nodes []Node) (written bool, err e
 }
 
 // read returns the error of the first node, unless any node reads correctly. If everywhere is set, the other nodes must
-// also read correctly, or else reject the read.
+// also read correctly, reject the read, or be on standby.
 func (v *verifier) read(ctx context.Context, nodes []Node, acknowledgement string, everywhere bool) error {
 	var first, apart error
 	found := false
@@ -120,6 +123,11 @@ func (v *verifier) read(ctx context.Context, nodes []Node, acknowledgement strin
 				}
 				if !bytes.HasPrefix(op.Value, want) || v.exact && len(op.Value) > len(want) {
 					err := v.wrong(op, fmt.Sprintf("want %q after %s", want, v.write(acknowledgement)))
+					if everywhere && op.Value == nil && n.ID != v.writer && v.standby(do) {
+						delete(v.suspects, n.ID)
+						return err
+					}
+					v.suspects[n.ID] = true
 					apart = fmt.Errorf("node %d: %w; %w: check that the read has ok, and that start%s forms one cluster",
 						n.ID, err, errApart, v.at("start"))
 					return err
@@ -129,8 +137,11 @@ func (v *verifier) read(ctx context.Context, nodes []Node, acknowledgement strin
 			if err := do(op); err != nil && (v.exact || IsFatal(err)) {
 				return err
 			} else if err == nil && op.Value != nil {
+				v.suspects[n.ID] = true
 				return v.wrong(op, "but it was never written: set missing")
 			}
+			v.absent = v.seen.Reply
+			delete(v.suspects, n.ID)
 			return nil
 		})
 		if err = Locate(v.Product, v.field("read"), err); err == nil && !everywhere || !found && IsFatal(err) {
@@ -147,9 +158,22 @@ func (v *verifier) read(ctx context.Context, nodes []Node, acknowledgement strin
 	return first
 }
 
+// standby reports whether a node that has just found no value does so by design, as a witness does. Such a node rejects
+// writes. If it rejects a write with its reply to the read, and that reply differs from the one for a missing key, then
+// the system file mistakes a rejection for a missing key.
+func (v *verifier) standby(do func(*loadgen.Op) error) bool {
+	if v.LeaderUnknown {
+		return false
+	}
+	reply := v.seen.Reply
+	err := do(&loadgen.Op{Kind: loadgen.Set, Key: v.key("c"), Value: v.value("c")})
+	var rejection *ExchangeError
+	return err != nil && (reply == v.absent || !errors.As(err, &rejection) || rejection.Reply != reply)
+}
+
 // skip returns nil if the remaining nodes can be skipped after a timeout, as for followers that never reply.
 func (v *verifier) skip(timeout error) error {
-	if v.suspect {
+	if len(v.suspects) > 0 {
 		return timeout
 	}
 	return nil

@@ -141,3 +141,12 @@ func TestExamplesAreValidAndStoredUnchanged(t *testing.T) {
 		}
 	}
 }
+
+func TestVerifyAcceptsAWitness(t *testing.T) {
+	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+	defer cancel()
+	nodes := serve(t, new(store).ServeHTTP, http.NotFound)
+	if err := product.Verify(ctx, product.Product{}, placed(t, httpKV+"start: x", nodes), nodes, true); err != nil {
+		t.Error(err)
+	}
+}

@@ -113,7 +113,9 @@ func (s *Trials) noFailovers() (clauses []string) {
 func (s *Trials) caveats() []string {
 	var parts []string
 	has := func(code result.FindingCode) bool {
-		return slices.ContainsFunc(s.Summary.Findings, func(f result.Finding) bool { return f.Code == code })
+		return slices.ContainsFunc(s.Summary.Findings, func(f result.Finding) bool {
+			return f.Code == code && f.Values["kind"] != result.KindNoOp
+		})
 	}
 	if has(finding.OutageCorrectedBound) {
 		parts = append(parts, "Stored outages that ended with a read were corrected, but only to lower bounds.")
