@@ -98,8 +98,8 @@ func TestFollowerCatchesUpWithAFixedGoal(t *testing.T) {
 func TestVerifyFindsMistakesInTheFile(t *testing.T) {
 	for text, want := range map[string]string{
 		httpKV: "<nil>",
-		strings.ReplaceAll(httpKV, "{{key}}", "k"):           `found the value "b-`,
-		strings.ReplaceAll(httpKV, "GET /kv/", "GET /typo/"): "found no value in HTTP 404",
+		strings.ReplaceAll(httpKV, "{{key}}", "k"):           `found the value (s.yaml:4) "b-`,
+		strings.ReplaceAll(httpKV, "GET /kv/", "GET /typo/"): "found no value (s.yaml:4) in HTTP 404",
 	} {
 		t.Run(want, func(t *testing.T) {
 			t.Parallel()

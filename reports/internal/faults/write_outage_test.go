@@ -53,7 +53,7 @@ func TestStoredOutagesThatEndedWithAReadAreCorrected(t *testing.T) {
 		"operations":            {storeKill(t, -1, 4e6, writes), 3100, finding.OutageCorrected, "3.10 s"},
 		"no hint in trials.csv": {storeKill(t, -1, 1.7e6, writes), 3100, finding.OutageCorrected, "3.10 s"},
 		"trials.csv":            {storeKill(t, -1, 4e6, nil), 2600, finding.OutageCorrectedBound, "2.60 s"},
-		"no later write":        {storeKill(t, -1, -1, writes[:1]), 4100, finding.OutageCorrectedBound, "4.10 s"},
+		"no later write":        {storeKill(t, -1, -1, []int64{2e6}), 3000, finding.OutageCorrectedBound, "3.00 s"},
 		"immaterial":            {storeKill(t, -1, 1.71e6, nil), 300, "", "300 ms"},
 		"current release":       {storeKill(t, 77, 4e6, writes), 300, "", "77.0 ms"},
 	} {
