@@ -98,8 +98,8 @@ func TestFollowerCatchesUpWithAFixedGoal(t *testing.T) {
 func TestVerifyFindsMistakesInTheFile(t *testing.T) {
 	for text, want := range map[string]string{
 		httpKV: "<nil>",
-		strings.ReplaceAll(httpKV, "{{key}}", "k"):           `found the value "b-`,
-		strings.ReplaceAll(httpKV, "GET /kv/", "GET /typo/"): "found no value in HTTP 404",
+		strings.ReplaceAll(httpKV, "{{key}}", "k"):           `found the value (s.yaml:4) "b-`,
+		strings.ReplaceAll(httpKV, "GET /kv/", "GET /typo/"): "found no value (s.yaml:4) in HTTP 404",
 	} {
 		t.Run(want, func(t *testing.T) {
 			t.Parallel()
@@ -139,5 +139,14 @@ func TestExamplesAreValidAndStoredUnchanged(t *testing.T) {
 		if must(f.Product(nil))(t); string(f.Text()) != string(f.text) {
 			t.Errorf("%s: Text masks something:\n%s", name, f.Text())
 		}
+	}
+}
+
+func TestVerifyAcceptsAWitness(t *testing.T) {
+	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+	defer cancel()
+	nodes := serve(t, new(store).ServeHTTP, http.NotFound)
+	if err := product.Verify(ctx, product.Product{}, placed(t, httpKV+"start: x", nodes), nodes, true); err != nil {
+		t.Error(err)
 	}
 }
