@@ -121,6 +121,9 @@ func withoutSystemVars(t *testing.T, systems, axes []string) []string {
 	t.Helper()
 	return slices.DeleteFunc(slices.Clone(axes), func(axis string) (isVar bool) {
 		key, values, _ := strings.Cut(axis, "=")
+		if key == "routing" && len(systems) > 0 { // valid only with a system file
+			return true
+		}
 		for _, name := range systems {
 			if !slices.Contains(systemfile.Builtin(), name) {
 				continue
@@ -250,7 +253,10 @@ func parseDocumented(path, text string) error {
 	if err := yaml.Unmarshal([]byte(text), &keys); err != nil || keys["jobs"] != nil {
 		return err
 	}
-	if keys["start"] != nil {
+	if keys["login"] != nil { // an excerpt of a system file
+		text += "\nversion: 1\nname: excerpt\nports: [client]\nstart: server {{client}}\nread: {http: 'GET /{{key}}'}\n"
+	}
+	if keys["start"] != nil || keys["login"] != nil {
 		_, err := systemfile.Parse(path, []byte(text))
 		return err
 	}
