@@ -71,7 +71,7 @@ func lex(text string) (tokens []string, rest string, err error) {
 		if text == "" || strings.HasPrefix(text, "}}") {
 			return tokens, text, nil
 		}
-		n := 1
+		var n int
 		if quoted(text) {
 			if n = strings.IndexByte(text[1:], text[0]) + 2; n == 1 {
 				return nil, "", fmt.Errorf("the string %.40s has no closing quote", strconv.Quote(text))
