@@ -14,8 +14,8 @@ import (
 	"github.com/raftmark/raftmark/loadgen/resp/resptest"
 )
 
-// load offers opts to servers and returns what came of it. meanwhile runs beside it, and ends a run that
-// has no duration.
+// load offers opts to servers and returns the result. The function meanwhile runs concurrently, and stops a run
+// that has no duration.
 func load(t *testing.T, opts loadgen.Options, addrs []string, meanwhile func(*loadgen.Generator)) (
 	loadgen.Stats, []loadgen.Entry,
 ) {

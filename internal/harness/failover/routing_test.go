@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"slices"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -131,4 +132,25 @@ func TestWritesLeaveALeaderThatOnlyReads(t *testing.T) {
 			})
 		}
 	}
+}
+
+func TestFinalRoutingKeepsRetriesAtTheLeader(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := startRouted(t, product.RouteAll)
+		c.RouteFinalReads(true)
+		c.set(3, map[int]func(context.Context) error{3: refuses})
+		if got := c.load(); len(got) != 0 {
+			t.Errorf("got acknowledgements %v while the leader refuses, want none", got)
+		}
+	})
+}
+
+func TestRoutingToAllSkipsANodeThatDoesNotServe(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		seen := []system.Seen{{Node: 1}, {Node: 3, Leads: true}}
+		c := startRouted(t, product.RouteAll)
+		if got := c.routesOf(product.RouteAll, 3, seen).chosen; !slices.Equal(got, []int{0, 2}) {
+			t.Errorf("got the node indexes %v, want 0 and 2", got)
+		}
+	})
 }

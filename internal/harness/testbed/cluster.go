@@ -42,6 +42,7 @@ type Cluster struct {
 	// askWithin is the timeout of a state query. While the cluster is forming, it doubles after each timeout.
 	askWithin time.Duration
 	forming   bool
+	served    bool // all nodes have served, so their ports are right
 
 	changed atomic.Bool // a node was killed, stopped or paused since the last query began
 

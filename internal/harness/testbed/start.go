@@ -185,6 +185,7 @@ func (c *Cluster) form(ctx context.Context) error {
 	if c.forming = false; err != nil {
 		return err
 	}
+	c.served = true
 	if c.askWithin > stateWithin { // keep a longer timeout only if the running servers need it
 		began := time.Now()
 		c.ask(ctx)
@@ -205,7 +206,7 @@ func (c *Cluster) guarded(ctx context.Context, do func(context.Context) error) e
 	}()
 	err := do(ctx)
 	cancel()
-	if p := c.opts.Product; p.Position != nil && errors.Is(err, syscall.ECONNREFUSED) {
+	if p := c.opts.Product; p.Position != nil && !c.served && errors.Is(err, syscall.ECONNREFUSED) {
 		err = fmt.Errorf("%w; check that start (%s) listens on this port", err, p.Position("start"))
 	}
 	return cmp.Or(<-exited, c.exited(), err)
