@@ -223,7 +223,7 @@ bench-transport: build ## measure the transports without Raft (4 minutes, on an 
 bench-redis: build ## compare redis-benchmark with the load generator in alternating closed loops on one cluster (2 minutes, on an idle host)
 	@dir=$$(mktemp -d) && trap '$(BIN) cluster down --dir "$$dir"; rm -rf "$$dir"' EXIT && \
 	$(BIN) cluster up --detach --dir "$$dir" >"$$dir/up.txt" && \
-	targets=$$($(BIN) cluster status --dir "$$dir" | awk 'NR > 1 { printf "%s%s", sep, $$(NF-2); sep = "," }') && \
+	targets=$$($(BIN) cluster status --dir "$$dir" | awk '$$1 ~ /^[0-9]+$$/ { printf "%s%s", sep, $$(NF-2); sep = "," }') && \
 	$(GO) test ./loadgen/resp -run '^$$' -bench '^BenchmarkBesideRedisBenchmark$$' -benchtime=1x -redis-targets "$$targets"
 
 .PHONY: bench-versus-redis

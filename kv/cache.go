@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"hash/maphash"
+	"math/bits"
 	"slices"
 
 	"github.com/raftmark/raftmark/internal/invariant"
@@ -68,6 +69,8 @@ const (
 	offsetBits      = 18
 	segmentsMax     = 1 << (32 - offsetBits)
 	slotBitsMin     = 10
+	smallIndexBytes = 512 << 10
+	doublingsMax    = 4 // of the index, in one step
 	// dirtyOverheadBytes is the memory that a flush needs to list and sort one record.
 	dirtyOverheadBytes = 36
 )
@@ -251,7 +254,10 @@ func (c *cache) append(ch *change, e epoch) location {
 	return at
 }
 
-// link makes slot i point to a record, and doubles the index when it is three quarters full.
+// link makes slot i point to a record, and grows the index when it is three quarters full.
+//
+// Rehashing stalls all nodes at the same log index, for tens of milliseconds if the index is large. So an index that
+// outgrows smallIndexBytes grows at once to a sixteenth of the limit, which is enough for values of 128 B.
 func (c *cache) link(i int, hash uint32, at location) {
 	if c.slots.get(i) == 0 {
 		c.keys++
@@ -261,7 +267,11 @@ func (c *cache) link(i int, hash uint32, at location) {
 		return
 	}
 	old := c.slots
-	c.slots, c.shift = allocate(2*len(old)), c.shift-1
+	doublings := 1
+	if len(old) >= smallIndexBytes {
+		doublings = min(max(1, bits.Len(uint(c.limit/16/len(old)))-1), doublingsMax)
+	}
+	c.slots, c.shift = allocate(len(old)<<doublings), c.shift-uint(doublings)
 	for j := range old.len() {
 		if s := old.get(j); s != 0 {
 			for i = int(s.hash() >> c.shift); c.slots.get(i) != 0; {

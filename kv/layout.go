@@ -18,3 +18,17 @@ const (
 )
 
 func appliedKey() []byte { return []byte{prefixApplied} }
+
+// sectionEnd returns the key before which a table that starts at first must end, or nil. Clients' keys share no table
+// with the records before and after them, which every flush changes. Such a table would overlap all older or newer
+// keys, and its compaction would rewrite them even if clients write keys in order.
+func sectionEnd(first []byte) []byte {
+	switch {
+	case len(first) == 0 || first[0] < prefixData:
+		return []byte{prefixData}
+	case first[0] == prefixData:
+		return []byte{prefixSession}
+	default:
+		return nil
+	}
+}

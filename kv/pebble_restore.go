@@ -74,6 +74,7 @@ func (m *Pebble) build(dir string, index, want raft.Index, r io.Reader) ([]strin
 	}
 	m.procs.Borrow()
 	defer m.procs.Return()
+	defer m.backlog.hurry()()
 	b := m.newTableBuilder(dir, tableLevel, tableBytesMax)
 	m.mu.RUnlock()
 	err := m.guard(func() error {
@@ -91,6 +92,7 @@ func (m *Pebble) build(dir string, index, want raft.Index, r io.Reader) ([]strin
 
 // take replaces the state with the given tables.
 func (m *Pebble) take(tables []string) error {
+	defer m.backlog.hurry()()
 	// Flush first, so that open views get their Pebble snapshots and no old data is flushed on top of the new state.
 	if err := m.flush(); err != nil {
 		return err

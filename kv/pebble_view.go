@@ -112,7 +112,9 @@ func (v *pebbleView) records(yield func(key, value []byte) error) error {
 	}
 	v.machine.procs.Borrow()
 	defer v.machine.procs.Return()
+	done := v.machine.backlog.hurry()
 	err := v.machine.await(v.flush)
+	done()
 	for from := []byte{prefixData}; err == nil && from != nil; {
 		from, err = v.streamBatch(yield, from)
 	}
@@ -184,6 +186,7 @@ func (v *pebbleView) pin() (err error) {
 // EstimateStreamBytes implements replica.StreamableView. It sums the sizes of tables that do not overlap each other,
 // starting at the bottom level. No key is counted twice, so the estimate tends to be low.
 func (v *pebbleView) EstimateStreamBytes() uint64 {
+	defer v.machine.backlog.hurry()()
 	_ = v.flush.wait() // Stream reports the error
 	levels, err := v.machine.levels()
 	if err != nil {

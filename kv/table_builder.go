@@ -2,21 +2,20 @@ package kv
 
 import (
 	"bufio"
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
+	"iter"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/sstable"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/raftmark/raftmark/internal/node/pace"
 	"github.com/raftmark/raftmark/raft"
 )
-
-// tableWriteBytes is the size of each table write, after which writeback is started. Writing back a whole table in the
-// final fsync would delay the raft log's fsyncs.
-const tableWriteBytes = 256 << 10
 
 // tablePath returns the path of the table with the given number, counted from 1.
 func tablePath(fsys vfs.FS, dir string, number int) string {
@@ -34,6 +33,7 @@ type tableBuilder struct {
 	bytes  int             // total size of all tables
 	writer *sstable.Writer // writer of the last table; nil once it is complete
 	added  uint64          // bytes of keys and values in the last table
+	end    []byte          // see sectionEnd
 }
 
 func (m *Pebble) newTableBuilder(dir string, level int, bytesMax uint64) *tableBuilder {
@@ -51,11 +51,11 @@ func (b *tableBuilder) build(index raft.Index, r io.Reader) (raft.Index, error) 
 }
 
 // buildFrom writes the applied index, followed by the cache records that are being flushed.
-func (b *tableBuilder) buildFrom(index raft.Index, records *frozen) error {
+func (b *tableBuilder) buildFrom(index raft.Index, sorted iter.Seq[cacheRecord]) error {
 	if err := b.begin(index); err != nil {
 		return errors.Join(err, b.finish())
 	}
-	for r := range records.sorted() {
+	for r := range sorted {
 		kind := pebble.InternalKeyKindSet
 		if r.tombstone() {
 			kind = pebble.InternalKeyKindDeleteSized // the tombstone's value holds the deleted size, or is empty
@@ -75,15 +75,20 @@ func (b *tableBuilder) begin(index raft.Index) error {
 }
 
 func (b *tableBuilder) add(kind pebble.InternalKeyKind, key, value []byte) error {
+	if b.end != nil && bytes.Compare(key, b.end) >= 0 {
+		if err := b.finish(); err != nil {
+			return err
+		}
+	}
 	if b.writer == nil {
 		path := tablePath(b.fs, b.dir, len(b.tables)+1)
 		file, err := b.fs.Create(path, vfs.WriteCategoryUnspecified)
 		if err != nil {
 			return err
 		}
-		file = vfs.NewSyncingFile(file, vfs.SyncingFileOptions{BytesPerSync: tableWriteBytes})
-		b.tables, b.added = append(b.tables, path), 0
-		out := &tableFile{file: file, buffer: bufio.NewWriterSize(file, tableWriteBytes), bytes: &b.bytes}
+		file = vfs.NewSyncingFile(file, vfs.SyncingFileOptions{BytesPerSync: pace.StepBytes})
+		b.tables, b.added, b.end = append(b.tables, path), 0, sectionEnd(key)
+		out := &tableFile{file: file, buffer: bufio.NewWriterSize(file, pace.StepBytes), bytes: &b.bytes}
 		b.writer = sstable.NewWriter(out, b.options)
 	}
 	if err := b.writer.Raw().Add(pebble.MakeInternalKey(key, 0, kind), value, false); err != nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/raftmark/raftmark/internal/node/pace"
 	"github.com/raftmark/raftmark/internal/node/telemetry"
 	"github.com/raftmark/raftmark/internal/procs"
 	"github.com/raftmark/raftmark/storage"
@@ -176,11 +177,11 @@ func placeGuard(db *pebble.DB) error {
 
 // Pebble limits that storage.Options does not expose.
 const (
-	memTablesMax      = 3
-	tableBytes        = 64 << 20
-	openFilesMax      = 256
-	tableBytesPerSync = 1 << 20
-	walBytesPerSync   = 512 << 10
+	memTablesMax    = 3
+	tableBytes      = 64 << 20
+	openFilesMax    = 256
+	blockBytes      = 64 << 10 // each block costs a system call, and the log is read sequentially
+	walBytesPerSync = 512 << 10
 	// tablesRemovedPerSecond paces file deletion, in bytes per second. Discarding many blocks at once delays all fsyncs on
 	// the disk. On some disks, deleting 64 MiB adds 10 ms to each fsync.
 	tablesRemovedPerSecond = 64 << 20
@@ -200,8 +201,9 @@ const (
 func engineOptions(
 	o storage.Options, fs vfs.FS, f *storage.Failure, t tuning, wals *atomic.Uint64,
 ) *pebble.Options {
+	events, behind := engineEvents(o, f, wals)
 	opts := &pebble.Options{
-		FS:                 fs,
+		FS:                 &pace.FS{FS: fs, Urgent: behind, Procs: procs.Of(o.Procs)},
 		FormatMajorVersion: EngineFormat,
 		// Pebble charges memtables to the cache, so add the size of one memtable.
 		CacheSize:                   int64(o.CacheBytes) + int64(o.MemTableBytes),
@@ -213,20 +215,20 @@ func engineOptions(
 		L0StopWritesThreshold:      sublevelsToStop,
 		CompactionConcurrencyRange: func() (int, int) { return 1, compactionsMax },
 		LBaseMaxBytes:              baseBytesMax,
-		BytesPerSync:               tableBytesPerSync,
+		BytesPerSync:               pace.StepBytes,
 		TargetByteDeletionRate:     tablesRemovedPerSecond,
 		ObsoleteBytesTimeframe:     tablesRemovedWithin,
 		MaxOpenFiles:               openFilesMax,
 		DisableTableStats:          true,
 		Logger:                     f,
-		EventListener:              engineEvents(o, f, wals),
+		EventListener:              events,
 	}
 	if o.WALPrimeBytes != storage.WALPrimeOff {
 		// Prime does not sync its writes. The kernel would write them back in bursts of many megabytes, which delay all other
 		// fsyncs on the disk.
 		opts.WALBytesPerSync = walBytesPerSync
 	}
-	opts.TargetFileSizes[0] = tableBytes
+	opts.TargetFileSizes[0], opts.Levels[0].BlockSize = tableBytes, blockBytes
 	opts.Experimental.ReadSamplingMultiplier = -1
 	// Put the hard state and the guard in their own tables. Mixed with entries, they would make all tables overlap.
 	opts.Experimental.SpanPolicyFunc = func(start []byte) (pebble.SpanPolicy, []byte, error) {
@@ -244,22 +246,22 @@ func engineOptions(
 	return opts
 }
 
-func engineEvents(o storage.Options, f *storage.Failure, wals *atomic.Uint64) *pebble.EventListener {
+// engineEvents returns the event listener, and a function that reports whether more than one memtable awaits its flush.
+func engineEvents(
+	o storage.Options, f *storage.Failure, wals *atomic.Uint64,
+) (*pebble.EventListener, func(vfs.DiskWriteCategory) bool) {
 	var stalled time.Time // the engine reports write stalls under its lock
-	limiter := procs.Of(o.Procs)
-	return &pebble.EventListener{
-		WALCreated:      func(pebble.WALCreateInfo) { wals.Add(1) },
-		FlushBegin:      func(pebble.FlushInfo) { limiter.Borrow() },
-		CompactionBegin: func(pebble.CompactionInfo) { limiter.Borrow() },
+	var full atomic.Int64 // memtables in the latest flush, and those that were filled since it began
+	events := &pebble.EventListener{
+		WALCreated: func(pebble.WALCreateInfo) { wals.Add(1); full.Add(1) },
+		FlushBegin: func(info pebble.FlushInfo) { full.Store(int64(info.Input)) },
 		FlushEnd: func(info pebble.FlushInfo) {
-			limiter.Return()
 			telemetry.Of(o.Telemetry).Finished(telemetry.Compaction, time.Now().Add(-info.TotalDuration))
 		},
 		CompactionEnd: func(info pebble.CompactionInfo) {
-			limiter.Return()
 			telemetry.Of(o.Telemetry).Finished(telemetry.Compaction, time.Now().Add(-info.TotalDuration))
 		},
-		WriteStallBegin: func(pebble.WriteStallBeginInfo) { stalled = time.Now() },
+		WriteStallBegin: func(pebble.WriteStallBeginInfo) { stalled = time.Now(); full.Add(1) },
 		WriteStallEnd:   func() { telemetry.Of(o.Telemetry).Finished(telemetry.WriteStall, stalled) },
 		// A failed flush or compaction is a write error, and is not retried. A compaction that Excise canceled is not a
 		// failure.
@@ -272,4 +274,5 @@ func engineEvents(o storage.Options, f *storage.Failure, wals *atomic.Uint64) *p
 			f.Found(fmt.Errorf("%s: %w: %w", info.Path, info.Details, storage.ErrCorrupt)) // info.String includes a stack trace
 		},
 	}
+	return events, func(vfs.DiskWriteCategory) bool { return full.Load() != 1 }
 }

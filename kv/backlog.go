@@ -1,0 +1,33 @@
+package kv
+
+import (
+	"sync/atomic"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+)
+
+// backlog is the pending background work of a [Pebble] state machine.
+type backlog struct {
+	waiters    atomic.Int32 // callers that cannot continue until tables are written
+	flushBytes atomic.Int64 // dirty bytes of all flushes in progress
+	sublevels  atomic.Int32 // of level 0, before the latest flush
+}
+
+// hurry suspends pacing until the returned function is called.
+func (b *backlog) hurry() (done func()) {
+	b.waiters.Add(1)
+	return func() { b.waiters.Add(-1) }
+}
+
+// urgent reports whether tables must be written without pacing: a caller waits for them, or twice the usual amount of
+// work is pending. That is well before the cache or level 0 is full.
+func (m *Pebble) urgent(category vfs.DiskWriteCategory) bool {
+	switch b := &m.backlog; {
+	case b.waiters.Load() > 0:
+		return true
+	case category == compactionCategory:
+		return b.sublevels.Load() >= sublevelsToCompact
+	default:
+		return b.flushBytes.Load() >= 2*int64(m.flushBytes)
+	}
+}
