@@ -1,6 +1,9 @@
 package kv
 
-import "errors"
+import (
+	"errors"
+	"runtime"
+)
 
 // readOnly reports whether op changes nothing.
 func readOnly(op Op) bool { return op == OpGet || op == OpMGet || op == OpExists }
@@ -54,6 +57,46 @@ func (m *Pebble) Read(command []byte) (reply []byte, err error) {
 // returned.
 func (m *Pebble) ReadWithin(command []byte, limit int) (reply []byte, size int, err error) {
 	return m.read(command, max(limit, 1))
+}
+
+// GetCached passes the values of keys to yield in order, without copying them. It sees the same state as Read. It stops
+// if yield returns false, a key is not cached, or the state machine has failed; use Read for the next key. yield delays
+// Apply, so it must not block. It must not retain the value.
+func (m *Pebble) GetCached(keys [][]byte, yield func(value []byte, found bool) bool) {
+	if len(keys) == 0 || m.enter() != nil {
+		return
+	}
+	defer m.mu.RUnlock()
+	m.cacheMu.RLock()
+	defer m.cacheMu.RUnlock()
+	if m.report() != nil { // an Apply may have failed halfway while this call waited for the lock
+		return
+	}
+	m.state.cache.prefetch(keys)
+	for _, key := range keys {
+		if value, found, known := m.state.cache.get(key); !known || !yield(value, found) {
+			return
+		}
+	}
+}
+
+// prefetch loads the slots and records of the first keys in separate passes, so that their CPU cache misses overlap.
+func (c *cache) prefetch(keys [][]byte) {
+	var hashes [16]uint32
+	var slots [len(hashes)]slot
+	n, sum := min(len(keys), len(hashes)), 0
+	for i := range n {
+		hashes[i] = c.hash(keys[i])
+	}
+	for i := range n {
+		slots[i] = c.slots.get(int(hashes[i] >> c.shift))
+	}
+	for i := range n {
+		if slots[i].hash() == hashes[i] {
+			sum += c.record(slots[i].location()).keyBytes()
+		}
+	}
+	runtime.KeepAlive(sum) // keeps the compiler from removing the loads
 }
 
 // read serves the command from the cache if possible. Otherwise it first loads the missing keys without holding

@@ -9,6 +9,8 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/cockroachdb/pebble/v2/vfs"
+
 	"github.com/raftmark/raftmark/raft"
 )
 
@@ -133,4 +135,27 @@ func TestReadBesideApply(t *testing.T) {
 		readers.Wait()
 		views.Wait()
 	}
+}
+
+// A key that is only on the disk must not be reported as absent.
+func TestGetCachedStopsAtAMiss(t *testing.T) {
+	fs, keys := vfs.NewMem(), bytes.Fields([]byte("a b a"))
+	m := openMem(t, fs)
+	check := func(want string) {
+		t.Helper()
+		got := ""
+		m.GetCached(keys, func(value []byte, _ bool) bool { got += string(value) + ","; return true })
+		if got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+	mustApply(t, m, AppendSet(nil, keys[0], []byte("1"), 0), AppendSet(nil, keys[1], []byte("2"), 0))
+	check("1,2,1,")
+	if err := m.Close(); err != nil {
+		t.Fatal(err)
+	}
+	check("")
+	m = openMem(t, fs)
+	mustApply(t, m, AppendSet(nil, keys[0], []byte("3"), 0))
+	check("3,")
 }

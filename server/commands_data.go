@@ -43,13 +43,16 @@ func (s *commands) serveKeys(c *resp.Conn, row *command, args [][]byte) {
 		c.ReplyError(r.refusal)
 	case row.reads && s.node.config.Reads != ReadsLog:
 		s.read(c, r.read, row.footprint(args))
+	case !row.reads && !r.values:
+		s.write(c, r.data, row.footprint(args))
 	default:
 		c.AwaitLate(row.footprint(args))
 		s.propose(c, r)
 	}
 }
 
-// op is a command that has been proposed to the log.
+// op is a logged read, a session command or SET ... GET. Its reply can be large, so it is admitted on its own and not
+// in a writeBatch.
 type op struct {
 	call     resp.Call
 	proposal replica.Proposal
@@ -85,9 +88,12 @@ func (o *op) done(p *replica.Proposal) {
 }
 
 // Expired implements resp.Expirer.
-func (o *op) Expired() string {
-	o.commands.unknown.Add(1)
-	return "UNKNOWN outcome not known: timed out after " + o.commands.node.expiredAfter()
+func (o *op) Expired() string { return o.commands.timedOut() }
+
+// timedOut counts a proposal that has timed out, and returns its error text.
+func (s *commands) timedOut() string {
+	s.unknown.Add(1)
+	return "UNKNOWN outcome not known: timed out after " + s.node.expiredAfter()
 }
 
 // AppendReply implements resp.Replier.
@@ -201,7 +207,7 @@ func commandKey(data []byte) []byte {
 
 // encode checks the keys and values of a key-value command against the limits, and encodes it.
 func (s *commands) encode(row *command, args [][]byte) request {
-	l, keys := s.node.config.Client, row.keysOf(args)
+	l, keys := &s.node.config.Client, row.keysOf(args)
 	if len(keys) > l.KeysMax {
 		return request{refusal: fmt.Sprintf("ERR too many keys: %d, at most %d", len(keys), l.KeysMax)}
 	}
@@ -216,7 +222,7 @@ func (s *commands) encode(row *command, args [][]byte) request {
 	}
 	r := row.encode(args)
 	if row.reads {
-		r.read = readCommand{data: r.data, keys: len(keys)}
+		r.read.data, r.read.keys = r.data, len(keys)
 	}
 	if r.oldValue {
 		r.reserved = s.valueBytes(keys[0])
@@ -237,7 +243,8 @@ func room(args ...[]byte) []byte {
 }
 
 func encodeGet(args [][]byte) request {
-	return request{data: kv.AppendGet(room(args[1]), args[1]), values: true}
+	data := kv.AppendGet(room(args[1]), args[1]) // ends with the key
+	return request{data: data, values: true, read: readCommand{getKey: data[len(data)-len(args[1]):]}}
 }
 
 func encodeSet(args [][]byte) request {

@@ -1,19 +1,23 @@
 package server
 
 import (
+	"slices"
+
+	"github.com/raftmark/raftmark/kv"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
 	"github.com/raftmark/raftmark/server/resp"
 )
 
-// lateRead is a read that the local state machine serves without a log entry. It executes after the replica has
-// confirmed the read and the connection's earlier replies are built, so it sees the connection's earlier writes. Later
-// writes to the same key wait for the read in resp.Conn.AwaitLate.
-type lateRead struct {
+// readBatch holds consecutive reads of a pipeline, which the local state machine serves without a log entry. They share
+// a read index, which is requested after the last of them has arrived. They execute after the connection's earlier
+// replies are built, so they see its earlier writes. Later writes to the same keys wait in resp.Conn.AwaitLate.
+type readBatch struct {
 	call     resp.Call
 	read     replica.Read
-	command  readCommand
 	commands *commands
+	reads    []readCommand
+	first    [1]readCommand // saves an allocation if the client does not pipeline
 }
 
 // read serves a read-only command on the leader. After READONLY, a follower serves it too, using the read index that it
@@ -23,28 +27,71 @@ func (s *commands) read(c *resp.Conn, command readCommand, keys resp.Footprint) 
 		c.ReplyError(s.moved(leader, command.data))
 		return
 	}
-	o := &lateRead{command: command, commands: s}
-	o.read.Done = o.done
-	if c.BeginLate(&o.call, o, len(command.data), keys) {
-		s.node.replica.Read(&o.read)
+	open, sizeHint := c.OpenBatch(len(command.data))
+	b, ok := open.(*readBatch)
+	if !ok {
+		b = &readBatch{call: resp.Call{ReadOnly: true}, commands: s}
+		b.reads = slices.Grow(b.first[:0], sizeHint)
 	}
+	b.reads = append(b.reads, command)
+	c.Join(&b.call, b, len(command.data), keys)
 }
 
-// done runs on a replica goroutine. The state machine is read later, on the connection's goroutine.
-func (o *lateRead) done(*replica.Read) { o.call.Complete(0) }
-
-// Expired implements resp.Expirer. A read has no side effects, so the client can safely retry it.
-func (o *lateRead) Expired() string {
-	return "TRYAGAIN read not confirmed within " + o.commands.node.expiredAfter() + notExecuted
+// Start implements resp.Batch. The state machine is read later, on the connection's goroutine.
+func (b *readBatch) Start() {
+	b.read.Count, b.read.Done = len(b.reads), func(*replica.Read) { b.call.Complete(0) }
+	b.commands.node.replica.Read(&b.read)
 }
 
-// AppendReply implements resp.Replier.
-func (o *lateRead) AppendReply(dst []byte, p resp.Protocol) []byte { return appendUnbounded(dst, o, p) }
-
-// AppendReplyWithin implements resp.BoundedReplier.
-func (o *lateRead) AppendReplyWithin(dst []byte, p resp.Protocol, limit int) (out []byte, need int) {
-	if o.read.Err != nil {
-		return resp.AppendError(dst, o.commands.refusal(o.read.Err, o.command.data)), 0
+// AppendExpired implements resp.Batch. A read has no side effects, so the client can safely retry it.
+func (b *readBatch) AppendExpired(dst []byte, _ resp.Protocol) []byte {
+	text := "TRYAGAIN read not confirmed within " + b.commands.node.expiredAfter() + notExecuted
+	for range b.reads {
+		dst = resp.AppendError(dst, text)
 	}
-	return o.commands.appendRead(dst, o.command, p, limit)
+	return dst
+}
+
+// AppendReplies implements resp.Batch.
+func (b *readBatch) AppendReplies(dst []byte, p resp.Protocol, from, limit int) (out []byte, n, need int) {
+	s, reads := b.commands, b.reads[from:]
+	if b.read.Err != nil {
+		return resp.AppendError(dst, s.refusal(b.read.Err, reads[0].data)), 1, 0
+	}
+	if m, ok := s.limited.(*kv.Pebble); ok {
+		if out, n = appendCached(dst, m, reads, p, limit); n > 0 {
+			return out, n, 0
+		}
+	}
+	if out, need = s.appendRead(dst, reads[0], p, limit); need > 0 {
+		return out, 0, need
+	}
+	return out, 1, 0
+}
+
+// cachedReadsMax is the number of GETs that share one acquisition of the cache's lock.
+const cachedReadsMax = 16
+
+// appendCached answers the first n reads, which are GETs of cached keys whose replies fit in limit bytes together.
+func appendCached(dst []byte, m *kv.Pebble, reads []readCommand, p resp.Protocol, limit int) (out []byte, n int) {
+	keys := make([][]byte, 0, cachedReadsMax)
+	for _, r := range reads[:min(len(reads), cachedReadsMax)] {
+		if r.getKey == nil {
+			break
+		}
+		keys = append(keys, r.getKey)
+	}
+	m.GetCached(keys, func(value []byte, found bool) bool {
+		size := len(value) + framingBytes
+		if limit -= size; limit < 0 {
+			return false
+		}
+		if n++; found {
+			dst = resp.AppendBulk(slices.Grow(dst, size), value)
+		} else {
+			dst = resp.AppendNull(dst, p)
+		}
+		return true
+	})
+	return dst, n
 }

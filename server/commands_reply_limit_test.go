@@ -81,14 +81,14 @@ func TestOmittedReplies(t *testing.T) {
 	c.expect("-"+kv.ReplyOmitted+notExecuted,
 		"-UNKNOWN no memory for the reply: send it again with the same sequence number")
 
-	// Apply waits until both commands of the pipeline have begun, which the PING after them shows.
+	// Apply waits until both commands of the pipeline have begun, which the second PING after them shows.
 	served := leader.commands.served.Load()
 	begun := make(chan struct{})
 	leader.commands.limited.LimitReplies(func() int { <-begun; return 0 })
-	c.say("GET k", "SET k later", "PING")
-	eventually(t, "the pipeline has begun", func() bool { return leader.commands.served.Load() == served+3 })
+	c.say("GET k", "SET k later", "PING", "PING")
+	eventually(t, "the pipeline has begun", func() bool { return leader.commands.served.Load() == served+4 })
 	close(begun)
-	c.expect("-"+kv.ReplyOmitted+notExecuted, "+OK", "+PONG")
+	c.expect("-"+kv.ReplyOmitted+notExecuted, "+OK", "+PONG", "+PONG")
 }
 
 // gatedReads calls before ahead of each read outside the log.

@@ -89,6 +89,8 @@ func (m *latencyMeter) served(now time.Duration, reads []*Read) {
 	m.read.mu.Lock()
 	defer m.read.mu.Unlock()
 	for _, q := range reads {
-		m.read.add(now - q.begun)
+		for range q.count() {
+			m.read.add(now - q.begun)
+		}
 	}
 }

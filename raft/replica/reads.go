@@ -19,6 +19,9 @@ type Read struct {
 	// ConfirmOnly completes the read as soon as a leader confirms it, without waiting for the state machine to apply
 	// Index.
 	ConfirmOnly bool
+	// Count is the number of client reads that share this request, for the metrics and Options.ReadsMax. All of them must
+	// have arrived before the request. They are admitted together if the limit has not been reached yet. Default 1.
+	Count int
 
 	Index raft.Index
 	Err   error
@@ -26,11 +29,21 @@ type Read struct {
 	begun time.Duration // start time, on the replica's clock
 }
 
+func (q *Read) count() int64 { return int64(max(q.Count, 1)) }
+
+func countReads(reads []*Read) (n int64) {
+	for _, q := range reads {
+		n += q.count()
+	}
+	return n
+}
+
 // readBatch is a group of reads that share one ReadIndex token.
 type readBatch struct {
 	token uint64
 	asked time.Duration
 	reads []*Read
+	count int // sum of Read.Count
 }
 
 // askedMax limits the batches that wait for a read index. At the limit, new reads join the next batch.
@@ -40,9 +53,9 @@ const askedMax = 64
 // leader. It fails with raft.ErrBusy at Options.ReadsMax, and with ErrUnconfirmed after Options.ReadTimeout.
 func (r *Replica) Read(q *Read) {
 	q.Index, q.Err, q.begun = 0, nil, r.clock()
-	if r.readsWaiting.Add(1) > r.readsMax {
-		r.readsWaiting.Add(-1)
-		r.meter.readsBusy.Add(1)
+	if n := q.count(); r.readsWaiting.Add(n)-n >= r.readsMax {
+		r.readsWaiting.Add(-n)
+		r.meter.readsBusy.Add(uint64(n))
 		q.Err = raft.ErrBusy
 		q.Done(q)
 		return
@@ -66,8 +79,9 @@ func (r *Replica) ReadIndex(ctx context.Context) (raft.Index, error) {
 }
 
 func (r *Replica) serveReads(reads []*Read, index raft.Index) {
-	r.readsWaiting.Add(-int64(len(reads)))
-	r.meter.reads.Add(uint64(len(reads)))
+	n := countReads(reads)
+	r.readsWaiting.Add(-n)
+	r.meter.reads.Add(uint64(n))
 	r.meter.latency.served(r.clock(), reads)
 	for _, q := range reads {
 		q.Index = index
@@ -82,8 +96,8 @@ func (r *Replica) failReads(reads []*Read, err error) {
 }
 
 func (r *Replica) failRead(q *Read, err error) {
-	r.readsWaiting.Add(-1)
-	r.meter.readsFailed.Add(1)
+	r.readsWaiting.Add(-q.count())
+	r.meter.readsFailed.Add(uint64(q.count()))
 	q.Err = err
 	q.Done(q)
 }
@@ -103,7 +117,7 @@ func (l *loop) ask() {
 	}
 	underWay := 0
 	for _, b := range l.asked {
-		underWay += len(b.reads)
+		underWay += b.count
 	}
 	if l.readHold.holds(underWay, l.turned) {
 		return
@@ -111,7 +125,9 @@ func (l *loop) ask() {
 	l.lastToken++
 	l.readHold.begin(l.lastToken, l.turned)
 	l.meter.readBatches.Add(1)
-	l.asked = append(l.asked, readBatch{token: l.lastToken, asked: l.clock(), reads: slices.Clone(l.waiting)})
+	l.asked = append(l.asked, readBatch{
+		token: l.lastToken, asked: l.clock(), reads: slices.Clone(l.waiting), count: int(countReads(l.waiting)),
+	})
 	l.waiting = emptied(l.waiting)
 	l.core.ReadIndex(l.lastToken)
 }

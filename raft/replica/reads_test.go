@@ -185,6 +185,26 @@ func TestReadsAreBounded(t *testing.T) {
 	})
 }
 
+func TestSharedReadsCountTowardTheLimit(t *testing.T) {
+	inClusterOf(t, 3, logmem.Options{}, replica.Options{ReadsMax: 10}, func(c *cluster) {
+		id, leader := c.leader()
+		outcomes := make(chan error, 2)
+		read := func() { leader.Read(&replica.Read{Count: 16, Done: func(q *replica.Read) { outcomes <- q.Err }}) }
+		read()
+		if err := <-outcomes; err != nil {
+			t.Errorf("a request above the limit on an idle leader: %v", err)
+		}
+		c.cut(id, false)
+		for range 2 {
+			read()
+			read()
+			if a, b := <-outcomes, <-outcomes; !errors.Is(a, raft.ErrBusy) || !errors.Is(b, replica.ErrUnconfirmed) {
+				t.Errorf("got %v and %v, want one rejection and one timeout", a, b)
+			}
+		}
+	})
+}
+
 func TestStopEndsReads(t *testing.T) {
 	inCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		id, leader := c.leader()

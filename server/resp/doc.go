@@ -20,10 +20,13 @@
 // earlier replies, so it sees their effects. A handler that changes that state calls [Conn.AwaitLate] first, so that
 // earlier reads do not see the change.
 //
+// [Conn.Join] combines consecutive reads or writes of a pipeline into one call, a [Batch].
+//
 // # Handler requirements
 //
-//  1. Serve calls Reply or Begin exactly once before it returns, and does not retain args.
-//  2. Complete is called exactly once for each Begin that returned true. The [Replier] is not modified afterwards.
+//  1. Serve calls Reply, Begin or Join exactly once before it returns, and does not retain args.
+//  2. Complete is called exactly once for each Begin that returned true, and for each Batch.Start. The [Replier] is not
+//     modified afterwards.
 //  3. After Complete, the Replier may run on the writer goroutine. It blocks only the replies of its own connection.
 //
 // # Invariants

@@ -66,12 +66,9 @@ func (s *Server) ReplyBytesAvailable() int {
 	return max(0, 2*s.o.InflightBytesAllMax-int(s.built.Load()))
 }
 
-// render appends a call's reply to buf. If the reply is large and not built yet, render appends nothing and returns the
-// required size.
+// render appends a call's next replies to buf. If the first one is large and not built yet, render appends nothing and
+// returns the required size.
 func (c *Conn) render(buf []byte, call *Call) (out []byte, need int) {
-	if !call.late && !call.read {
-		return call.replier.AppendReply(buf, call.protocol), 0
-	}
 	limit := writeBatchBytes
 	if c.unread.over.Load() != nil { // an evicted connection cannot reserve memory for replies
 		limit = 0
@@ -80,8 +77,32 @@ func (c *Conn) render(buf []byte, call *Call) (out []byte, need int) {
 }
 
 func (c *Conn) renderWithin(buf []byte, call *Call, limit int) (out []byte, need int) {
-	c.rendering.Store(call)
-	defer c.rendering.Store(nil)
+	if call.late || call.read {
+		c.rendering.Store(call)
+		defer c.rendering.Store(nil)
+	}
+	if call.answered > 0 { // the batch makes progress, so it is not blocked
+		c.seenRendering.Store(nil)
+	}
+	n := call.requests
+	switch {
+	case call.batch == nil:
+		out, need = c.renderReplier(buf, call, limit)
+	case call.state == callExpired:
+		out = call.batch.AppendExpired(buf, call.protocol)
+	default:
+		out, n, need = call.batch.AppendReplies(buf, call.protocol, call.answered, limit)
+	}
+	if need == 0 {
+		call.answered += n
+	}
+	return out, need
+}
+
+func (c *Conn) renderReplier(buf []byte, call *Call, limit int) (out []byte, need int) {
+	if !call.late && !call.read {
+		return call.replier.AppendReply(buf, call.protocol), 0
+	}
 	switch r := call.replier.(type) {
 	case BoundedReplier:
 		return r.AppendReplyWithin(buf, call.protocol, limit)
@@ -100,7 +121,7 @@ func (c *Conn) renderWithin(buf []byte, call *Call, limit int) (out []byte, need
 	return out, 0
 }
 
-// sendLarge reserves memory for the reply to one call, then builds and writes the reply. The connection holds no
+// sendLarge reserves memory for the next reply of one call, then builds and writes it. The connection holds no
 // reservation while it waits for one, so connections cannot deadlock.
 func (c *Conn) sendLarge(one []*Call, need int) error {
 	u, timeout := c.unread, c.o.RequestTimeout
@@ -134,6 +155,7 @@ func (c *Conn) sendLarge(one []*Call, need int) error {
 		}
 		return u.append(chunk{bytes: rest, held: held, whole: true})
 	}
+	one[0].answered++
 	c.rendered(one)
 	return c.put(AppendError(nil, noReplyMemory))
 }

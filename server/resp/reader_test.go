@@ -3,6 +3,7 @@ package resp
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"io"
 	"strings"
 	"testing"
@@ -118,5 +119,30 @@ func FuzzReader(f *testing.F) {
 				}
 			}
 		})
+	})
+}
+
+// Input that arrives byte by byte is never parsed in place, so this compares the two parsers.
+func FuzzReaderInPlace(f *testing.F) {
+	for _, seed := range []string{
+		"*2\r\n$3\r\nGET\r\n$0\r\n\r\n*1\r\n$1\r\nx\r\n", "*1\r\n$1\r\nxy\r\n", "*1\r\n$0000000001\r\nx\r\n",
+		"*2\r\n$1\r\nx\r\n$1\ny\r\n", "*1\r\n:1\r\nx\r\n", "*0\r\n*1\r\n$\r\n\r\n",
+		"*3\r\n" + strings.Repeat("$0\r\n\r\n", 3), "*1\r\n$41\r\n" + strings.Repeat("x", 41) + "\r\n",
+	} {
+		f.Add(seed)
+	}
+	parse := func(src io.Reader) (all []byte) {
+		for r := newReader(src, Options{RequestBytesMax: 40, ArgsMax: 2}); ; {
+			args, err := r.next()
+			if all = fmt.Appendf(all, "%q %v\n", args, err); err != nil && !errors.As(err, new(tooLargeError)) {
+				return all
+			}
+		}
+	}
+	f.Fuzz(func(t *testing.T, in string) {
+		got, want := parse(strings.NewReader(in)), parse(iotest.OneByteReader(strings.NewReader(in)))
+		if !bytes.Equal(got, want) {
+			t.Errorf("got\n%swant\n%s", got, want)
+		}
 	})
 }

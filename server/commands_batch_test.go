@@ -1,0 +1,64 @@
+package server
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/raftmark/raftmark/kv"
+	"github.com/raftmark/raftmark/raft/replica"
+	"github.com/raftmark/raftmark/server/resp"
+)
+
+func TestBatchedCommandsHaveTheirOwnReplies(t *testing.T) {
+	n := startCluster(t, 1, func(c *Config) { c.LogStorage = StoragePebble })[1]
+	c, large := dial(t, n.ClientAddr()), strings.Repeat("v", 100_000)
+	c.sendArray("SET", "large", large)
+	c.say("SET a x", "INCR a", "SET a y NX", "INCR n", "INCR n", "SET gone 1", "DEL gone")
+	c.expect("+OK", "+OK", "-ERR value is not an integer or out of range", "$-1", ":1", ":2", "+OK", ":1")
+
+	before, timed := n.Status().Metrics.Reads, n.replica.Latencies().Read.Count
+	c.say("GET a", "GET large", "EXISTS a n", "GET n", "GET gone", "SET n 3", "GET none", "HELLO 3")
+	c.expect("$1", "x", "$100000", large, ":2", "$1", "2", "$-1", "+OK", "$-1") // still RESP2
+	if reads, timed := n.Status().Metrics.Reads-before, n.replica.Latencies().Read.Count-timed; reads < 6 || timed < 6 {
+		t.Errorf("counted %d reads and %d latencies, want 6", reads, timed)
+	}
+
+	get := encodeGet([][]byte{nil, []byte("large")})
+	get.read.data = get.data
+	b := &readBatch{commands: n.commands, reads: []readCommand{get.read, get.read, get.read}}
+	for limit, want := range map[int]int{50_000: 0, 150_000: 1, 250_000: 2} {
+		if out, got, need := b.AppendReplies(nil, resp.RESP2, 0, limit); got != want || (need > 0) != (want == 0) {
+			t.Errorf("limit %d: got %d replies in %d bytes and need %d, want %d", limit, got, len(out), need, want)
+		}
+	}
+}
+
+func TestExpiredBatchKeepsKnownOutcomes(t *testing.T) {
+	s := startCluster(t, 1, nil)[1].commands
+	ok := kv.AppendReply(nil, kv.Reply{Kind: kv.ReplyOK})
+	b := &writeBatch{commands: s, proposals: []replica.Proposal{{Result: ok}, {Result: ok}, {Err: replica.ErrBusy}}}
+	b.done(1 << 2)
+	b.done(1 << 0)
+	var codes []string
+	for line := range strings.Lines(string(b.AppendExpired(nil, resp.RESP2))) {
+		codes = append(codes, strings.Fields(line)[0])
+	}
+	if got, want := strings.Join(codes, " "), "+OK -UNKNOWN -TRYAGAIN"; got != want || s.unknown.Load() != 1 {
+		t.Errorf("got %s with %d unknown outcomes, want %s", got, s.unknown.Load(), want)
+	}
+}
+
+// A leader without a quorum may have been replaced, so it must serve no read of a batch from its own state.
+func TestBatchesNeedAQuorum(t *testing.T) {
+	nodes := startCluster(t, 3, func(c *Config) { c.Client.RequestTimeout = 100 * time.Millisecond })
+	_, _ = nodes[2].Abort(), nodes[3].Abort()
+	c := dial(t, nodes[1].ClientAddr())
+	c.say("GET a", "GET b", "GET c", "SET a 1", "SET b 1", "PING")
+	for i := range 5 {
+		if line, err := c.r.ReadString('\n'); err != nil || line[0] != '-' {
+			t.Fatalf("reply %d: got %q, %v, want an error", i, line, err)
+		}
+	}
+	c.expect("+PONG")
+}

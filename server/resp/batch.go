@@ -1,0 +1,77 @@
+package resp
+
+import "bytes"
+
+// BatchRequestsMax is the maximum number of requests in a [Batch].
+const BatchRequestsMax = 64
+
+// Batch serves consecutive requests of a pipeline as one [Call], so that they share the cost of admission and
+// completion. Each request still has its own reply. A batch never waits for requests that have not arrived.
+type Batch interface {
+	// Start starts the work after the connection has admitted all requests. The work ends in Call.Complete. If the
+	// connection rejects the requests or is closing, Start is not called.
+	Start()
+	// AppendReplies appends the replies to n requests, starting with request number from. The replies that it builds on
+	// demand fit in limit bytes together. If the first one does not fit, n is 0 and need is as for a [BoundedReplier].
+	AppendReplies(dst []byte, p Protocol, from, limit int) (out []byte, n, need int)
+	// AppendExpired appends the replies to all requests after a timeout. The work may still be in progress.
+	AppendExpired(dst []byte, p Protocol) []byte
+}
+
+// OpenBatch returns the batch of the previous request if a request of the given size can join it, and otherwise nil.
+// sizeHint is the expected number of requests in a new batch.
+func (c *Conn) OpenBatch(bytes int) (b Batch, sizeHint int) {
+	call := c.open
+	if call == nil {
+		return nil, c.lastBatch
+	}
+	if call.requests < min(BatchRequestsMax, c.o.InflightRequestsMax) &&
+		call.bytes+bytes <= min(freeBytes, c.o.InflightBytesMax) {
+		b = call.batch
+	}
+	return b, call.requests
+}
+
+// Join adds the current request to b, which is either new or the result of [Conn.OpenBatch]. call belongs to b. The
+// batch begins before the next request that does not join it, or before the connection reads from its socket.
+//
+// If call.ReadOnly is set, the batch begins as in [Conn.BeginLate], and the request reads keys. Otherwise it begins as
+// in [Conn.Begin] after [Conn.AwaitLate], the request changes keys, and its reply must be small.
+func (c *Conn) Join(call *Call, b Batch, bytes int, keys Footprint) {
+	if c.open != call {
+		c.flush()
+		c.open, call.batch, call.keys = call, b, keys
+	}
+	call.requests++
+	call.bytes += bytes
+	call.keys.add(keys)
+}
+
+// flush begins the open batch, if there is one.
+func (c *Conn) flush() {
+	call := c.open
+	if call == nil {
+		return
+	}
+	c.open, c.lastBatch = nil, call.requests
+	if call.late = call.ReadOnly; !call.late {
+		c.AwaitLate(call.keys)
+	}
+	if c.begin(call, nil, call.bytes) {
+		call.batch.Start()
+	}
+}
+
+// flushingReader reads from the socket. It first begins the open batch, because the client may be waiting for it.
+type flushingReader struct{ c *Conn }
+
+func (r flushingReader) Read(p []byte) (int, error) {
+	r.c.flush()
+	return r.c.net.Read(p)
+}
+
+// refuse rejects a call that was not admitted, with text as the error reply to each of its requests.
+func (call *Call) refuse(text string) {
+	reply := bytes.Repeat(AppendError(nil, text), call.requests)
+	call.state, call.late, call.batch, call.replier, call.bytes = callComplete, false, nil, encoded(reply), len(reply)
+}

@@ -1,0 +1,148 @@
+package resp
+
+import (
+	"bufio"
+	"io"
+	"strings"
+	"testing"
+	"testing/synctest"
+)
+
+// batcher serves R KEY and W KEY in batches, which the test completes. A request's size is that of its key, and its
+// reply is the key. The key "large" needs 1 MiB for its reply. The lab serves all other requests.
+type batcher struct {
+	*lab
+	started chan *keyBatch
+}
+
+type keyBatch struct {
+	call    Call
+	keys    []string
+	started chan *keyBatch
+}
+
+func (h batcher) Serve(c *Conn, args [][]byte) {
+	if len(args[0]) > 1 {
+		h.lab.Serve(c, args)
+		return
+	}
+	open, _ := c.OpenBatch(len(args[1]))
+	b, ok := open.(*keyBatch)
+	if read := args[0][0] == 'R'; !ok || b.call.ReadOnly != read {
+		b = &keyBatch{call: Call{ReadOnly: read}, started: h.started}
+	}
+	b.keys = append(b.keys, string(args[1]))
+	c.Join(&b.call, b, len(args[1]), footprintOf(args[1]))
+}
+
+func (b *keyBatch) Start() { b.started <- b }
+
+func (b *keyBatch) AppendReplies(dst []byte, _ Protocol, from, limit int) ([]byte, int, int) {
+	if b.keys[from] == "large" && limit < 1<<20 {
+		return dst, 0, 1 << 20
+	}
+	return AppendSimple(dst, b.keys[from]), 1, 0
+}
+
+func (b *keyBatch) AppendExpired(dst []byte, _ Protocol) []byte {
+	return append(dst, strings.Repeat("-expired\r\n", len(b.keys))...)
+}
+
+// want checks which batches have started once all goroutines are blocked, and returns a function that completes them.
+func (h batcher) want(t *testing.T, want string) (complete func()) {
+	t.Helper()
+	synctest.Wait()
+	var batches []*keyBatch
+	var got []string
+	for len(h.started) > 0 {
+		b := <-h.started
+		batches, got = append(batches, b), append(got, strings.Join(b.keys, ""))
+	}
+	if strings.Join(got, " ") != want {
+		t.Fatalf("started %q, want %q", got, want)
+	}
+	return func() {
+		for _, b := range batches {
+			b.call.Complete(0)
+		}
+	}
+}
+
+func newBatcher() batcher { return batcher{newLab(), make(chan *keyBatch, 16)} }
+
+func TestBatchBoundaries(t *testing.T) {
+	for name, test := range map[string]struct {
+		o      Options
+		input  string
+		phases []string // the batches that start before any of them completes
+	}{
+		"other request":      {Options{}, "W a\nW b\nPING\nW c\nR d\nR e\n", []string{"ab c de"}},
+		"incomplete request": {Options{}, "W a\nW b\n*2\r\n$1", []string{"ab"}},
+		"protocol error":     {Options{}, "W a\n*x\nW b\n", []string{"a", ""}},
+		"maximum size":       {Options{}, strings.Repeat("W a\n", 65), []string{strings.Repeat("a", 64) + " a"}},
+		"request limit":      {Options{InflightRequestsMax: 2}, "W a\nW b\nW c\n", []string{"ab", "c"}},
+		"byte limit":         {Options{InflightBytesMax: 4}, "W aa\nW bb\nW c\n", []string{"aabb", "c"}},
+		"write after read":   {Options{}, "R a\nR b\nR c\nW x\nW b\nW y\n", []string{"abc", "xby"}},
+		"read of all keys":   {Options{}, "R a\nR *\nR c\nW x\n", []string{"a*c", "x"}},
+		"unrelated write":    {Options{}, "R a\nR b\nW x\nW y\n", []string{"ab xy"}},
+		"AwaitLate":          {Options{}, "R a\nAFTER a x\nW b\n", []string{"a", "b"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				h := newBatcher()
+				_, c := startOnPipe(t, h, test.o)
+				go func() { _, _ = io.Copy(io.Discard, c) }()
+				say(t, c, test.input)
+				for _, phase := range test.phases {
+					h.want(t, phase)()
+				}
+			})
+		})
+	}
+}
+
+func TestFailedBatchAnswersEachRequest(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h := newBatcher()
+		s, c := startOnPipe(t, h, Options{})
+		r := bufio.NewReader(c)
+		say(t, c, "R a\nR b\nW a\n")
+		complete := h.want(t, "ab")
+		expect(t, r, "-expired", "-expired")
+		complete()
+		h.want(t, "a")()
+		expect(t, r, "+a")
+
+		synctest.Wait()
+		if _, ok := s.all.tryTake(DefaultInflightBytesAllMax); !ok {
+			t.Fatal("answered batches still hold memory")
+		}
+		say(t, c, "*2\r\n$1\r\nW\r\n$20000\r\n"+strings.Repeat("k", 20000)+"\r\nW c\nW d\n")
+		expect(t, r, "-"+noRoom+DefaultRequestTimeout.String()+notExecuted)
+		h.want(t, "cd")() // a small batch is served even though the budget is exhausted
+		expect(t, r, "+c", "+d")
+	})
+}
+
+// Only the large reply fails if memory is short, and a later write waits for the reads after that reply.
+func TestLargeReplyInABatch(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h := newBatcher()
+		s, c := startOnPipe(t, h, Options{})
+		r := bufio.NewReader(c)
+		say(t, c, "R large\nR a\nR large\n")
+		h.want(t, "largealarge")()
+		expect(t, r, "+large", "+a", "+large")
+
+		s.unread.take(t.Context(), new(account), DefaultUnreadBytesAllMax, 0)
+		say(t, c, "R a\nR large\nR b\nW b\n")
+		h.want(t, "alargeb")()
+		expect(t, r, "+a")
+		if _, err := c.Read(make([]byte, 1)); err != nil { // the writer is now blocked in the error reply
+			t.Fatal(err)
+		}
+		h.want(t, "")
+		expect(t, r, noReplyMemory, "+b")
+		h.want(t, "b")
+	})
+}
