@@ -2,8 +2,10 @@ package child
 
 import (
 	"fmt"
+	"os"
 	"os/exec"
 	"runtime"
+	"syscall"
 	"time"
 
 	"github.com/raftmark/raftmark/internal/sleep"
@@ -38,4 +40,24 @@ func startWithSlack(cmd *exec.Cmd, start func(*exec.Cmd) error) error {
 	}
 	defer func() { _ = sleep.SetSlack(own) }() // cannot fail, because SetSlack succeeded above
 	return start(cmd)
+}
+
+// defaultSlack is the timer slack of a Linux process unless its parent chose another.
+const defaultSlack = 50 * time.Microsecond
+
+// ExecWithSlack executes the program again in the same process, with [TimerSlack]. Call it first in main. It returns if
+// the slack is not the kernel's default, or cannot be changed.
+//
+// The slack belongs to a thread, and sysmon starts before main. Changing another thread's slack needs CAP_SYS_NICE, and
+// syscall.AllThreadsSyscall does not work with cgo. After execve(2), all threads inherit the caller's slack.
+func ExecWithSlack() {
+	runtime.LockOSThread()
+	defer runtime.UnlockOSThread()
+	if own, err := sleep.Slack(); err != nil || own != defaultSlack {
+		return
+	}
+	if program, err := os.Executable(); err == nil && sleep.SetSlack(timerSlack) == nil {
+		_ = syscall.Exec(program, os.Args, os.Environ()) // after a failure, the program is only slower
+		_ = sleep.SetSlack(defaultSlack)
+	}
 }

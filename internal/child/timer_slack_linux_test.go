@@ -1,10 +1,12 @@
 package child
 
 import (
+	"os"
 	"os/exec"
 	"runtime"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/raftmark/raftmark/internal/sleep"
 )
@@ -30,5 +32,29 @@ func TestNodesHaveTimerSlack(t *testing.T) {
 	}
 	if after, err := sleep.Slack(); err != nil || after != before {
 		t.Errorf("who started it has %d ns, before %d: %v", after, before, err)
+	}
+}
+
+func TestExecWithSlack(t *testing.T) {
+	runtime.LockOSThread() // the thread exits with the test
+	const wantEnv = "RAFTMARK_TEST_SLACK"
+	if want := os.Getenv(wantEnv); want != "" {
+		ExecWithSlack()
+		other := make(chan time.Duration)
+		go func() { slack, _ := sleep.Slack(); other <- slack }()
+		if got := <-other; got.String() != want {
+			t.Errorf("another thread has a slack of %v, want %s", got, want)
+		}
+		return
+	}
+	for inherited, want := range map[time.Duration]time.Duration{defaultSlack: timerSlack, 1000: 1000} {
+		if err := sleep.SetSlack(inherited); err != nil {
+			t.Fatal(err)
+		}
+		cmd := exec.Command(os.Args[0], "-test.run=^TestExecWithSlack$")
+		cmd.Env = append(os.Environ(), wantEnv+"="+want.String())
+		if out, err := cmd.CombinedOutput(); err != nil {
+			t.Errorf("started with %v: %v\n%s", inherited, err, out)
+		}
 	}
 }

@@ -1,0 +1,33 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+func TestOnlyLocalNodesGetTimerSlack(t *testing.T) {
+	config := func(peer string) []string {
+		path := filepath.Join(t.TempDir(), "node.yaml")
+		if err := os.WriteFile(path, []byte("peers: {1: {peer: '"+peer+"'}}"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		return []string{"node", "--config", path}
+	}
+	for want, cases := range map[bool][][]string{
+		true: {
+			{"node"}, config("127.0.0.1:1"), strings.Fields("node -v --id 2 --peer 1=localhost:1 --peer=2=[::1]:2"),
+		},
+		false: {
+			nil, {"bench"}, {"node", "--help"}, config("192.0.2.1:1"), {"node", "--config", os.DevNull},
+			strings.Fields("node --peer 1=127.0.0.1:1 --insecure --peer 2=192.0.2.1:2"),
+		},
+	} {
+		for _, args := range cases {
+			if got := startsLocalNode(args); got != want {
+				t.Errorf("%q: got %v, want %v", args, got, want)
+			}
+		}
+	}
+}
