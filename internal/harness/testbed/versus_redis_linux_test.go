@@ -14,8 +14,10 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/raftmark/raftmark/internal/harness/systemfile"
+	"github.com/raftmark/raftmark/internal/stats"
 )
 
 var (
@@ -31,9 +33,13 @@ var versusLoads = []struct{ name, args string }{
 	{"GET, 64 × 16 pipelined", "-t get -c 64 -P 16 -n 600000"},
 }
 
+// restBeforeReads lets the background work of the SETs finish, so that it does not slow the GETs.
+const restBeforeReads = 2500 * time.Millisecond
+
 // versusSystem is one system, and its measurements by load and round.
 type versusSystem struct {
 	name         string
+	redis        bool
 	file         *systemfile.File
 	perS, p99    [4][]float64
 	peakResident float64 // MiB, of one process
@@ -41,7 +47,7 @@ type versusSystem struct {
 
 // TestVersusRedis prints the table of make bench-versus-redis.
 func TestVersusRedis(t *testing.T) {
-	systems := []*versusSystem{{name: "Redis", file: must(systemfile.Load("redis-async"))(t)}}
+	systems := []*versusSystem{{name: "Redis", redis: true, file: must(systemfile.Load("redis-async"))(t)}}
 	for build := range strings.SplitSeq(*builds, ",") {
 		file := must(must(systemfile.Load("raftmark"))(t).WithServer(nil, build))(t)
 		systems = append(systems, &versusSystem{name: filepath.Base(build), file: file})
@@ -51,16 +57,41 @@ func TestVersusRedis(t *testing.T) {
 			systems[(round+i)%len(systems)].measure(t)
 		}
 	}
-	fmt.Println("| Load | System | Median (ops/s) | Range | Ratio | p99 (ms) |\n| --- | --- | --: | --: | --: | --: |")
+	bases := []*versusSystem{systems[0]}
+	bases = append(bases, systems[2:]...) // the first build is also compared with the other builds
+	fmt.Print("| Load | System | Median (ops/s) | Range | p99 (ms) |")
+	for _, base := range bases {
+		fmt.Printf(" Ratio to %s |", base.name)
+	}
+	fmt.Println("\n| --- | --- |" + strings.Repeat(" --: |", 3+len(bases)))
 	for i, load := range versusLoads {
 		for _, s := range systems {
-			fmt.Printf("| %s | %s | %.0f | %.0f to %.0f | %.2f | %.1f |\n", load.name, s.name, median(s.perS[i]),
-				slices.Min(s.perS[i]), slices.Max(s.perS[i]), median(s.perS[i])/median(systems[0].perS[i]), median(s.p99[i]))
+			fmt.Printf("| %s | %s | %.0f | %.0f to %.0f | %.1f |", load.name, s.name, median(s.perS[i]),
+				slices.Min(s.perS[i]), slices.Max(s.perS[i]), median(s.p99[i]))
+			for _, base := range bases {
+				if base != s {
+					fmt.Print(" ", pairedRatio(base.perS[i], s.perS[i]))
+				}
+				fmt.Print(" |")
+			}
+			fmt.Println()
 		}
 	}
+	fmt.Println("Ratios are geometric means over the rounds, each with its own 95% confidence interval (paired t).")
 	for _, s := range systems {
 		fmt.Printf("%s: at most %.0f MiB resident per process\n", s.name, s.peakResident)
 	}
+}
+
+// pairedRatio formats the ratio of values to base, which have one value per round. The number of rounds is fixed in
+// advance, and Welch's interval against a constant is the one-sample t interval.
+func pairedRatio(base, values []float64) string {
+	ratios := make([]float64, len(values))
+	for i := range ratios {
+		ratios[i] = values[i] / base[i]
+	}
+	c := stats.Rule{}.Compare(stats.Group{Values: slices.Repeat([]float64{1}, len(ratios))}, stats.Group{Values: ratios})
+	return fmt.Sprintf("%.2f %s", c.Ratio, c.Bounds())
 }
 
 func (s *versusSystem) measure(t *testing.T) {
@@ -68,8 +99,17 @@ func (s *versusSystem) measure(t *testing.T) {
 	c := must(Start(t.Context(), Options{Product: must(s.file.Product(nil))(t), Dir: dir, SamePriority: true}))(t)
 	defer os.RemoveAll(dir)
 	defer c.Close()
+	if s.redis { // an AOF rewrite would overlap the next load
+		for _, node := range c.Found() {
+			must(exec.CommandContext(t.Context(), "redis-cli", "-e", "-u", "redis://"+node.Address,
+				"CONFIG", "SET", "auto-aof-rewrite-percentage", "0").Output())(t)
+		}
+	}
 	host, port, _ := strings.Cut(c.Found()[must(c.Leader(t.Context()))(t)-1].Address, ":")
 	for i, load := range versusLoads {
+		if strings.Contains(load.args, "-t get") {
+			time.Sleep(restBeforeReads)
+		}
 		args := append(strings.Fields(load.args), "-h", host, "-p", port, "-d", "128", "-r", "1000000", "--csv")
 		out := must(exec.CommandContext(t.Context(), "redis-benchmark", args...).Output())(t) // fails on an error reply
 		rows := must(csv.NewReader(strings.NewReader(string(out))).ReadAll())(t)
