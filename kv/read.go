@@ -93,7 +93,8 @@ func (c *cache) prefetch(keys [][]byte) {
 	}
 	for i := range n {
 		if slots[i].hash() == hashes[i] {
-			sum += c.record(slots[i].location()).keyBytes()
+			r := c.record(slots[i].location())
+			sum += int(r[0]) + int(r[min(len(r)-1, 64)]) + int(r[min(len(r)-1, 128)]) // three cache lines
 		}
 	}
 	runtime.KeepAlive(sum) // keeps the compiler from removing the loads

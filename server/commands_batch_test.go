@@ -24,9 +24,7 @@ func TestBatchedCommandsHaveTheirOwnReplies(t *testing.T) {
 		t.Errorf("counted %d reads and %d latencies, want 6", reads, timed)
 	}
 
-	get := encodeGet([][]byte{nil, []byte("large")})
-	get.read.data = get.data
-	b := &readBatch{commands: n.commands, reads: []readCommand{get.read, get.read, get.read}}
+	b := &readBatch{commands: n.commands, data: []byte("large"), reads: []batchedRead{{end: 5}, {end: 5}, {end: 5}}}
 	for limit, want := range map[int]int{50_000: 0, 150_000: 1, 250_000: 2} {
 		if out, got, need := b.AppendReplies(nil, resp.RESP2, 0, limit); got != want || (need > 0) != (want == 0) {
 			t.Errorf("limit %d: got %d replies in %d bytes and need %d, want %d", limit, got, len(out), need, want)

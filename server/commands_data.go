@@ -37,12 +37,14 @@ func (k *command) footprint(args [][]byte) resp.Footprint {
 
 // serveKeys serves a key-value command.
 func (s *commands) serveKeys(c *resp.Conn, row *command, args [][]byte) {
+	if row.reads && s.node.config.Reads != ReadsLog {
+		s.read(c, row, args)
+		return
+	}
 	r := s.encode(row, args)
 	switch {
 	case r.refusal != "":
 		c.ReplyError(r.refusal)
-	case row.reads && s.node.config.Reads != ReadsLog:
-		s.read(c, r.read, row.footprint(args))
 	case !row.reads && !r.values:
 		s.write(c, r.data, row.footprint(args))
 	default:
@@ -205,11 +207,11 @@ func commandKey(data []byte) []byte {
 	return c.Key
 }
 
-// encode checks the keys and values of a key-value command against the limits, and encodes it.
-func (s *commands) encode(row *command, args [][]byte) request {
+// checkLimits returns an error text if the keys or values of a key-value command exceed the limits.
+func (s *commands) checkLimits(row *command, args [][]byte) string {
 	l, keys := &s.node.config.Client, row.keysOf(args)
 	if len(keys) > l.KeysMax {
-		return request{refusal: fmt.Sprintf("ERR too many keys: %d, at most %d", len(keys), l.KeysMax)}
+		return fmt.Sprintf("ERR too many keys: %d, at most %d", len(keys), l.KeysMax)
 	}
 	for i, arg := range args[1:] {
 		what, most := "key", l.KeyBytesMax
@@ -217,12 +219,20 @@ func (s *commands) encode(row *command, args [][]byte) request {
 			what, most = "value", l.ValueBytesMax
 		}
 		if len(arg) > most {
-			return request{refusal: fmt.Sprintf("ERR %s too large: %d bytes, at most %d", what, len(arg), most)}
+			return fmt.Sprintf("ERR %s too large: %d bytes, at most %d", what, len(arg), most)
 		}
 	}
-	r := row.encode(args)
+	return ""
+}
+
+// encode checks a key-value command against the limits, and encodes it.
+func (s *commands) encode(row *command, args [][]byte) request {
+	if refusal := s.checkLimits(row, args); refusal != "" {
+		return request{refusal: refusal}
+	}
+	r, keys := row.encode(args), row.keysOf(args)
 	if row.reads {
-		r.read.data, r.read.keys = r.data, len(keys)
+		r.read = readCommand{data: r.data, keys: len(keys)}
 	}
 	if r.oldValue {
 		r.reserved = s.valueBytes(keys[0])
@@ -243,8 +253,7 @@ func room(args ...[]byte) []byte {
 }
 
 func encodeGet(args [][]byte) request {
-	data := kv.AppendGet(room(args[1]), args[1]) // ends with the key
-	return request{data: data, values: true, read: readCommand{getKey: data[len(data)-len(args[1]):]}}
+	return request{data: kv.AppendGet(room(args[1]), args[1]), values: true}
 }
 
 func encodeSet(args [][]byte) request {

@@ -16,25 +16,55 @@ type readBatch struct {
 	call     resp.Call
 	read     replica.Read
 	commands *commands
-	reads    []readCommand
-	first    [1]readCommand // saves an allocation if the client does not pipeline
+	data     []byte // the concatenated reads: the key of a GET, or another encoded command
+	reads    []batchedRead
 }
+
+// batchedRead locates a read in readBatch.data.
+type batchedRead struct {
+	begin, end uint32
+	keys       uint32 // 0 for a GET, which is encoded only if the cache cannot serve it
+}
+
+// command returns read number i.
+func (b *readBatch) command(i int) readCommand {
+	r := b.reads[i]
+	data := b.data[r.begin:r.end]
+	if r.keys == 0 {
+		return readCommand{data: kv.AppendGet(room(data), data), keys: 1}
+	}
+	return readCommand{data: data, keys: int(r.keys)}
+}
+
+// readBytesGuess limits the memory that a new batch allocates for each expected read.
+const readBytesGuess = 64
 
 // read serves a read-only command on the leader. After READONLY, a follower serves it too, using the read index that it
 // gets from the leader.
-func (s *commands) read(c *resp.Conn, command readCommand, keys resp.Footprint) {
-	if leader := raft.NodeID(s.node.leader.Load()); leader != s.node.config.Node && !c.ReadOnly {
-		c.ReplyError(s.moved(leader, command.data))
+func (s *commands) read(c *resp.Conn, row *command, args [][]byte) {
+	if refusal := s.checkLimits(row, args); refusal != "" {
+		c.ReplyError(refusal)
 		return
 	}
-	open, sizeHint := c.OpenBatch(len(command.data))
+	if leader := raft.NodeID(s.node.leader.Load()); leader != s.node.config.Node && !c.ReadOnly {
+		c.ReplyError(s.moved(leader, row.encode(args).data))
+		return
+	}
+	data, keys := args[1], 0
+	if row.name != "get" {
+		data, keys = row.encode(args).data, len(row.keysOf(args))
+	}
+	size := len(data) + framingBytes
+	open, sizeHint := c.OpenBatch(size)
 	b, ok := open.(*readBatch)
 	if !ok {
 		b = &readBatch{call: resp.Call{ReadOnly: true}, commands: s}
-		b.reads = slices.Grow(b.first[:0], sizeHint)
+		b.data, b.reads = make([]byte, 0, sizeHint*min(len(data), readBytesGuess)), make([]batchedRead, 0, sizeHint)
 	}
-	b.reads = append(b.reads, command)
-	c.Join(&b.call, b, len(command.data), keys)
+	begin := len(b.data)
+	b.data = append(b.data, data...)
+	b.reads = append(b.reads, batchedRead{begin: uint32(begin), end: uint32(len(b.data)), keys: uint32(keys)})
+	c.Join(&b.call, b, size, row.footprint(args))
 }
 
 // Start implements resp.Batch. The state machine is read later, on the connection's goroutine.
@@ -54,16 +84,16 @@ func (b *readBatch) AppendExpired(dst []byte, _ resp.Protocol) []byte {
 
 // AppendReplies implements resp.Batch.
 func (b *readBatch) AppendReplies(dst []byte, p resp.Protocol, from, limit int) (out []byte, n, need int) {
-	s, reads := b.commands, b.reads[from:]
+	s := b.commands
 	if b.read.Err != nil {
-		return resp.AppendError(dst, s.refusal(b.read.Err, reads[0].data)), 1, 0
+		return resp.AppendError(dst, s.refusal(b.read.Err, b.command(from).data)), 1, 0
 	}
 	if m, ok := s.limited.(*kv.Pebble); ok {
-		if out, n = appendCached(dst, m, reads, p, limit); n > 0 {
+		if out, n = b.appendCached(dst, m, p, from, limit); n > 0 {
 			return out, n, 0
 		}
 	}
-	if out, need = s.appendRead(dst, reads[0], p, limit); need > 0 {
+	if out, need = s.appendRead(dst, b.command(from), p, limit); need > 0 {
 		return out, 0, need
 	}
 	return out, 1, 0
@@ -72,14 +102,14 @@ func (b *readBatch) AppendReplies(dst []byte, p resp.Protocol, from, limit int) 
 // cachedReadsMax is the number of GETs that share one acquisition of the cache's lock.
 const cachedReadsMax = 16
 
-// appendCached answers the first n reads, which are GETs of cached keys whose replies fit in limit bytes together.
-func appendCached(dst []byte, m *kv.Pebble, reads []readCommand, p resp.Protocol, limit int) (out []byte, n int) {
+// appendCached answers the next n reads, which are GETs of cached keys whose replies fit in limit bytes together.
+func (b *readBatch) appendCached(dst []byte, m *kv.Pebble, p resp.Protocol, from, limit int) (out []byte, n int) {
 	keys := make([][]byte, 0, cachedReadsMax)
-	for _, r := range reads[:min(len(reads), cachedReadsMax)] {
-		if r.getKey == nil {
+	for _, r := range b.reads[from:min(len(b.reads), from+cachedReadsMax)] {
+		if r.keys > 0 {
 			break
 		}
-		keys = append(keys, r.getKey)
+		keys = append(keys, b.data[r.begin:r.end])
 	}
 	m.GetCached(keys, func(value []byte, found bool) bool {
 		size := len(value) + framingBytes

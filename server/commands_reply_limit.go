@@ -34,9 +34,8 @@ const framingBytes = 16
 
 // readCommand is an encoded command that only reads.
 type readCommand struct {
-	data   []byte
-	keys   int
-	getKey []byte // the key, if the command is GET
+	data []byte
+	keys int
 }
 
 // appendRead executes a read on the local state machine and appends the reply. If the reply would exceed limit, it

@@ -46,16 +46,16 @@ type histogram struct {
 	seconds float64                 // sum of all durations; integer nanoseconds could overflow
 }
 
-// add records one duration. The caller holds the lock.
-func (h *histogram) add(d time.Duration) {
-	h.counts[min(bits.Len64(uint64(max(d-1, 0)/bucketMin)), bucketCount)]++
-	h.seconds += float64(d) * 1e-9
+// add records a duration n times. The caller holds the lock.
+func (h *histogram) add(d time.Duration, n int64) {
+	h.counts[min(bits.Len64(uint64(max(d-1, 0)/bucketMin)), bucketCount)] += uint64(n)
+	h.seconds += float64(n) * float64(d) * 1e-9
 }
 
 func (h *histogram) observe(d time.Duration) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.add(d)
+	h.add(d, 1)
 }
 
 func (h *histogram) get() Histogram {
@@ -80,7 +80,7 @@ func (m *latencyMeter) applied(began, now time.Duration, waiting []*Proposal, up
 		if p.ID.Index > upto {
 			break
 		}
-		m.proposal.add(now - p.proposed)
+		m.proposal.add(now-p.proposed, 1)
 	}
 }
 
@@ -89,8 +89,6 @@ func (m *latencyMeter) served(now time.Duration, reads []*Read) {
 	m.read.mu.Lock()
 	defer m.read.mu.Unlock()
 	for _, q := range reads {
-		for range q.count() {
-			m.read.add(now - q.begun)
-		}
+		m.read.add(now-q.begun, q.count())
 	}
 }

@@ -1,6 +1,7 @@
 package resp
 
 import (
+	"hash/crc32"
 	"math/bits"
 	"sync"
 
@@ -14,13 +15,12 @@ type Footprint struct {
 	buckets [4]uint64 // if some is set, a bit for each hash bucket that is covered
 }
 
+// castagnoli selects the checksum that CPUs compute in hardware.
+var castagnoli = crc32.MakeTable(crc32.Castagnoli)
+
 // FootprintOf returns the footprint of one key.
 func FootprintOf(key []byte) Footprint {
-	h := uint32(2166136261) // FNV-1a
-	for _, b := range key {
-		h = (h ^ uint32(b)) * 16777619
-	}
-	f, bucket := Footprint{some: true}, uint8(h^h>>8^h>>16^h>>24)
+	f, bucket := Footprint{some: true}, uint8(crc32.Checksum(key, castagnoli))
 	f.buckets[bucket/64] = 1 << (bucket % 64)
 	return f
 }
