@@ -3,6 +3,7 @@ package resp
 import (
 	"bufio"
 	"io"
+	"net"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -99,6 +100,22 @@ func TestBatchBoundaries(t *testing.T) {
 			})
 		})
 	}
+}
+
+// earlyEOF returns io.EOF together with its data, as a tls.Conn can.
+type earlyEOF struct{ net.Conn }
+
+func (earlyEOF) Read(p []byte) (int, error) { return copy(p, "W a\nW b\n"), io.EOF }
+
+func TestBatchAtTheEndOfTheStream(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h := newBatcher()
+		s, _ := startOnPipe(t, h, Options{})
+		c, accepted := net.Pipe()
+		s.start(earlyEOF{accepted})
+		h.want(t, "ab")()
+		expect(t, bufio.NewReader(c), "+a", "+b")
+	})
 }
 
 func TestFailedBatchAnswersEachRequest(t *testing.T) {
