@@ -8,8 +8,6 @@ import (
 )
 
 func main() {
-	if startsLocalNode(os.Args[1:]) {
-		child.ExecWithSlack()
-	}
+	child.ExecWithSlack(func() bool { return startsLocalNode(os.Args[1:]) })
 	os.Exit(run(context.Background(), os.Args[1:], os.Stdout, os.Stderr))
 }

@@ -46,17 +46,21 @@ func startWithSlack(cmd *exec.Cmd, start func(*exec.Cmd) error) error {
 const defaultSlack = 50 * time.Microsecond
 
 // ExecWithSlack executes the program again in the same process, with [TimerSlack]. Call it first in main. It returns if
-// the slack is not the kernel's default, or cannot be changed.
+// the slack is not the kernel's default or cannot be changed, or if wanted returns false.
 //
 // The slack belongs to a thread, and sysmon starts before main. Changing another thread's slack needs CAP_SYS_NICE, and
 // syscall.AllThreadsSyscall does not work with cgo. After execve(2), all threads inherit the caller's slack.
-func ExecWithSlack() {
-	runtime.LockOSThread()
+func ExecWithSlack(wanted func() bool) {
+	runtime.LockOSThread() // stay on the main thread while wanted blocks: only that thread has the parent-death signal
 	defer runtime.UnlockOSThread()
-	if own, err := sleep.Slack(); err != nil || own != defaultSlack {
+	if own, err := sleep.Slack(); err != nil || own != defaultSlack || !wanted() {
 		return
 	}
-	if program, err := os.Executable(); err == nil && sleep.SetSlack(timerSlack) == nil {
+	// os.Executable would rename a process that was started through a symbolic link, and may be the dynamic loader.
+	program, _ := exec.LookPath(os.Args[0])
+	named, _ := os.Stat(program)
+	running, _ := os.Stat("/proc/self/exe") // SameFile is false after any of these errors
+	if os.SameFile(named, running) && sleep.SetSlack(timerSlack) == nil {
 		_ = syscall.Exec(program, os.Args, os.Environ()) // after a failure, the program is only slower
 		_ = sleep.SetSlack(defaultSlack)
 	}

@@ -3,6 +3,7 @@ package child
 import (
 	"os"
 	"os/exec"
+	"path/filepath"
 	"runtime"
 	"strings"
 	"testing"
@@ -39,7 +40,10 @@ func TestExecWithSlack(t *testing.T) {
 	runtime.LockOSThread() // the thread exits with the test
 	const wantEnv = "RAFTMARK_TEST_SLACK"
 	if want := os.Getenv(wantEnv); want != "" {
-		ExecWithSlack()
+		ExecWithSlack(func() bool { return true })
+		if name, err := os.ReadFile("/proc/self/comm"); string(name) != "link\n" {
+			t.Errorf("the process is named %q (%v), want link", name, err)
+		}
 		other := make(chan time.Duration)
 		go func() { slack, _ := sleep.Slack(); other <- slack }()
 		if got := <-other; got.String() != want {
@@ -47,14 +51,21 @@ func TestExecWithSlack(t *testing.T) {
 		}
 		return
 	}
-	for inherited, want := range map[time.Duration]time.Duration{defaultSlack: timerSlack, 1000: 1000} {
-		if err := sleep.SetSlack(inherited); err != nil {
+	link := filepath.Join(t.TempDir(), "link")
+	if err := os.Symlink("/proc/self/exe", link); err != nil {
+		t.Fatal(err)
+	}
+	for _, test := range []struct {
+		arg0            string
+		inherited, want time.Duration
+	}{{link, defaultSlack, timerSlack}, {link, 1000, 1000}, {"false", defaultSlack, defaultSlack}} {
+		if err := sleep.SetSlack(test.inherited); err != nil {
 			t.Fatal(err)
 		}
-		cmd := exec.Command(os.Args[0], "-test.run=^TestExecWithSlack$")
-		cmd.Env = append(os.Environ(), wantEnv+"="+want.String())
+		cmd := exec.Command(link, "-test.run=^TestExecWithSlack$")
+		cmd.Args[0], cmd.Env = test.arg0, append(os.Environ(), wantEnv+"="+test.want.String())
 		if out, err := cmd.CombinedOutput(); err != nil {
-			t.Errorf("started with %v: %v\n%s", inherited, err, out)
+			t.Errorf("started as %s with %v: %v\n%s", test.arg0, test.inherited, err, out)
 		}
 	}
 }
