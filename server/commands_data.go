@@ -37,19 +37,24 @@ func (k *command) footprint(args [][]byte) resp.Footprint {
 
 // serveKeys serves a key-value command.
 func (s *commands) serveKeys(c *resp.Conn, row *command, args [][]byte) {
+	if row.reads && s.node.config.Reads != ReadsLog {
+		s.read(c, row, args)
+		return
+	}
 	r := s.encode(row, args)
 	switch {
 	case r.refusal != "":
 		c.ReplyError(r.refusal)
-	case row.reads && s.node.config.Reads != ReadsLog:
-		s.read(c, r.read, row.footprint(args))
+	case !row.reads && !r.values:
+		s.write(c, r.data, row.footprint(args))
 	default:
 		c.AwaitLate(row.footprint(args))
 		s.propose(c, r)
 	}
 }
 
-// op is a command that has been proposed to the log.
+// op is a logged read, a session command or SET ... GET. Its reply can be large, so it is admitted on its own and not
+// in a writeBatch.
 type op struct {
 	call     resp.Call
 	proposal replica.Proposal
@@ -85,9 +90,12 @@ func (o *op) done(p *replica.Proposal) {
 }
 
 // Expired implements resp.Expirer.
-func (o *op) Expired() string {
-	o.commands.unknown.Add(1)
-	return "UNKNOWN outcome not known: timed out after " + o.commands.node.expiredAfter()
+func (o *op) Expired() string { return o.commands.timedOut() }
+
+// timedOut counts a proposal that has timed out, and returns its error text.
+func (s *commands) timedOut() string {
+	s.unknown.Add(1)
+	return "UNKNOWN outcome not known: timed out after " + s.node.expiredAfter()
 }
 
 // AppendReply implements resp.Replier.
@@ -199,11 +207,11 @@ func commandKey(data []byte) []byte {
 	return c.Key
 }
 
-// encode checks the keys and values of a key-value command against the limits, and encodes it.
-func (s *commands) encode(row *command, args [][]byte) request {
-	l, keys := s.node.config.Client, row.keysOf(args)
+// checkLimits returns an error text if the keys or values of a key-value command exceed the limits.
+func (s *commands) checkLimits(row *command, args [][]byte) string {
+	l, keys := &s.node.config.Client, row.keysOf(args)
 	if len(keys) > l.KeysMax {
-		return request{refusal: fmt.Sprintf("ERR too many keys: %d, at most %d", len(keys), l.KeysMax)}
+		return fmt.Sprintf("ERR too many keys: %d, at most %d", len(keys), l.KeysMax)
 	}
 	for i, arg := range args[1:] {
 		what, most := "key", l.KeyBytesMax
@@ -211,10 +219,18 @@ func (s *commands) encode(row *command, args [][]byte) request {
 			what, most = "value", l.ValueBytesMax
 		}
 		if len(arg) > most {
-			return request{refusal: fmt.Sprintf("ERR %s too large: %d bytes, at most %d", what, len(arg), most)}
+			return fmt.Sprintf("ERR %s too large: %d bytes, at most %d", what, len(arg), most)
 		}
 	}
-	r := row.encode(args)
+	return ""
+}
+
+// encode checks a key-value command against the limits, and encodes it.
+func (s *commands) encode(row *command, args [][]byte) request {
+	if refusal := s.checkLimits(row, args); refusal != "" {
+		return request{refusal: refusal}
+	}
+	r, keys := row.encode(args), row.keysOf(args)
 	if row.reads {
 		r.read = readCommand{data: r.data, keys: len(keys)}
 	}

@@ -1,10 +1,13 @@
 package child
 
 import (
+	"os"
 	"os/exec"
+	"path/filepath"
 	"runtime"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/raftmark/raftmark/internal/sleep"
 )
@@ -30,5 +33,39 @@ func TestNodesHaveTimerSlack(t *testing.T) {
 	}
 	if after, err := sleep.Slack(); err != nil || after != before {
 		t.Errorf("who started it has %d ns, before %d: %v", after, before, err)
+	}
+}
+
+func TestExecWithSlack(t *testing.T) {
+	runtime.LockOSThread() // the thread exits with the test
+	const wantEnv = "RAFTMARK_TEST_SLACK"
+	if want := os.Getenv(wantEnv); want != "" {
+		ExecWithSlack(func() bool { return true })
+		if name, err := os.ReadFile("/proc/self/comm"); string(name) != "link\n" {
+			t.Errorf("the process is named %q (%v), want link", name, err)
+		}
+		other := make(chan time.Duration)
+		go func() { slack, _ := sleep.Slack(); other <- slack }()
+		if got := <-other; got.String() != want {
+			t.Errorf("another thread has a slack of %v, want %s", got, want)
+		}
+		return
+	}
+	link := filepath.Join(t.TempDir(), "link")
+	if err := os.Symlink("/proc/self/exe", link); err != nil {
+		t.Fatal(err)
+	}
+	for _, test := range []struct {
+		arg0            string
+		inherited, want time.Duration
+	}{{link, defaultSlack, timerSlack}, {link, 1000, 1000}, {"false", defaultSlack, defaultSlack}} {
+		if err := sleep.SetSlack(test.inherited); err != nil {
+			t.Fatal(err)
+		}
+		cmd := exec.Command(link, "-test.run=^TestExecWithSlack$")
+		cmd.Args[0], cmd.Env = test.arg0, append(os.Environ(), wantEnv+"="+test.want.String())
+		if out, err := cmd.CombinedOutput(); err != nil {
+			t.Errorf("started as %s with %v: %v\n%s", test.arg0, test.inherited, err, out)
+		}
 	}
 }
