@@ -25,12 +25,25 @@ const (
 	Election   Code = "election"
 	Client     Code = "client"
 	Unknown    Code = "unknown"
+
+	Pause        Code = "pause" // a node's process or its host was stopped; throttling by a cgroup quota is CPU
+	Bandwidth    Code = "bandwidth"
+	LargeValues  Code = "large-values"
+	LargeReads   Code = "large-reads"
+	DatabaseSize Code = "db-size" // the database is near its quota
+)
+
+// The causes of the metric [Health]. They take precedence over the others.
+const (
+	NoQuorum   Code = "no-quorum"
+	NoLeader   Code = "no-leader"
+	MemberDown Code = "member-down"
 )
 
 // Codes returns all codes.
 func Codes() []Code {
 	return []Code{Disk, LinkDelay, LinkLoss, Window, Batching, CPU, Apply, GC, Compaction, Snapshot, Election, Client,
-		Unknown}
+		Pause, Bandwidth, LargeValues, LargeReads, DatabaseSize, NoQuorum, NoLeader, MemberDown, Unknown}
 }
 
 // Metric identifies the measurement that is being diagnosed.
@@ -42,6 +55,7 @@ const (
 	Tail       Metric = "p99"        // the extra latency of the slowest 1%, compared with Median
 	Throughput Metric = "throughput" // the time that requests waited under overload
 	Outage     Metric = "outage"     // the longest time without an acknowledged write during a failover
+	Health     Metric = "health"     // whether the cluster has a quorum, a leader and all its members
 )
 
 const (
@@ -62,6 +76,8 @@ type Cause struct {
 	Advice   string  `json:"advice"`
 	// Node is the affected node, or the follower of the affected link. It is 0 unless a single node is responsible.
 	Node uint64 `json:"node"`
+	// Named is set if the headline names the cause. [Diagnosis.Reasons] and [Diagnosis.Causes] set it.
+	Named bool `json:"named,omitempty"`
 
 	Time    Micros   `json:"-"` // mean time per request
 	Changes []Change `json:"-"` // the settings that Advice proposes
@@ -90,28 +106,45 @@ type Diagnosis struct {
 	blind   string // why most of the latency cannot be attributed; empty if unknown
 }
 
-// Reason returns the dominant cause that added the most latency, or false if no cause is dominant. Under overload, the
-// cause of the throughput limit takes precedence. The cause of outages in fault trials has the lowest precedence.
-func (d *Diagnosis) Reason() (Cause, bool) {
-	var best *Finding
-	for i := range d.Findings {
-		if f := &d.Findings[i]; f.Named && (best == nil || f.cost > best.cost) {
-			best = f
+// Reasons returns the causes that the headline names, each code once, and the main cause first. Health comes first,
+// then the throughput limit, then the causes by the latency that they added, and then the outages of fault trials.
+func (d *Diagnosis) Reasons() (reasons []Cause) {
+	findings := slices.Clone(d.Findings)
+	slices.SortStableFunc(findings, func(a, b Finding) int {
+		if (a.Metric == Health) != (b.Metric == Health) {
+			return map[bool]int{true: -1, false: 1}[a.Metric == Health]
+		}
+		return cmp.Compare(b.cost, a.cost)
+	})
+	for _, f := range findings {
+		for i, c := range f.Causes {
+			c.Named = c.Named || i == 0 && f.Named
+			if c.Named && !slices.ContainsFunc(reasons, func(r Cause) bool { return r.Code == c.Code }) {
+				reasons = append(reasons, c)
+			}
 		}
 	}
-	if best == nil {
-		return Cause{}, false
+	return reasons
+}
+
+// Reason returns the main cause, or false if no cause is named.
+func (d *Diagnosis) Reason() (Cause, bool) {
+	if reasons := d.Reasons(); len(reasons) > 0 {
+		return reasons[0], true
 	}
-	return best.Causes[0], true
+	return Cause{}, false
 }
 
 // Causes returns the causes of all metrics, grouped by metric and sorted by descending share. The metric of
 // [Diagnosis.Reason] comes first.
 func (d *Diagnosis) Causes() []Cause {
-	causes := []Cause{}
+	causes, reasons := []Cause{}, d.Reasons()
 	reason, _ := d.Reason()
 	for _, f := range d.Findings {
-		causes = append(causes, f.Causes...)
+		for _, c := range f.Causes {
+			c.Named = slices.ContainsFunc(reasons, func(r Cause) bool { return r.Code == c.Code && r.Metric == c.Metric })
+			causes = append(causes, c)
+		}
 	}
 	rank := func(c Cause) int {
 		if c.Metric == reason.Metric {

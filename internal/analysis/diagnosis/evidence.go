@@ -211,7 +211,9 @@ func (c Cause) Subject() string {
 
 // Title returns the metric's display name.
 func (m Metric) Title() string {
-	return map[Metric]string{Median: "median", Tail: "slowest 1%", Throughput: "throughput limit", Outage: "outages"}[m]
+	return map[Metric]string{
+		Median: "median", Tail: "slowest 1%", Throughput: "throughput limit", Outage: "outages", Health: "health",
+	}[m]
 }
 
 // Headline returns the diagnosis in a sentence or two.
