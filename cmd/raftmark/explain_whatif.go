@@ -40,7 +40,7 @@ func withWhatIf(cmd *cobra.Command) *cobra.Command {
 	cmd.Long += `
 
 With --what-if, it predicts the median latency for another disk or network instead, and prints the model's measured
-error. It exits with 4 if it refuses an arm, for example because CPU time or the in-flight window would be the limit.`
+error. It exits with 4 if it refuses an arm, for example beyond the rates and delays for which it was validated.`
 	cmd.Example += "\n  raftmark explain results/20260101T120000Z-quick --what-if fsync=2ms,rtt=30ms"
 	cmd.Flags().StringVar(&f.change, "what-if", "", "predict the median for fsync=DURATION, rtt=DURATION or both")
 	cmd.Flags().StringVar(&f.probe, "probe", "", "with --what-if: the result of raftmark probe for the measured system")
@@ -52,8 +52,9 @@ error. It exits with 4 if it refuses an arm, for example because CPU time or the
 			return exit.Usage(errors.New("--probe: applies only with --what-if"))
 		case !changed("what-if"):
 			return diagnose(cmd, args)
-		case len(args) != 1 || slices.ContainsFunc([]string{"admin", "duration", "trace"}, changed):
-			return exit.Usage(errors.New("--what-if: needs a result directory, and excludes --admin, --duration and --trace"))
+		case len(args) != 1 || slices.ContainsFunc([]string{"admin", "duration", "trace", "save"}, changed):
+			return exit.Usage(errors.New("--what-if: needs a result directory, and excludes --admin, --duration, --save " +
+				"and --trace"))
 		}
 		return f.run(cmd, args[0])
 	}
@@ -129,14 +130,14 @@ func (p *predicted) predict(
 	if r.Summary.Has(arm.Name, result.SeverityInvalid) {
 		p.Notes = append(p.Notes, "The measurement is INVALID: do not quote its numbers or a prediction from them.")
 	}
+	if err := accuracy.Check(b, change.Apply(b.Hardware)); err != nil {
+		return err
+	}
 	prediction, err := whatif.Predict(b, change.Apply(b.Hardware))
 	if err != nil {
 		return err
 	}
 	p.Prediction, p.ModelError = &prediction, &accuracy
-	if !accuracy.Covers(prediction.Hardware) {
-		p.Notes = append(p.Notes, "This fsync or round trip is outside the range in which the error was measured.")
-	}
 	p.Notes = append(p.Notes, "The prediction assumes the same rate, the same link to the clients, and election timeouts "+
 		"that suit the new round trip.")
 	return nil

@@ -1,6 +1,7 @@
 package whatif
 
 import (
+	"cmp"
 	_ "embed" // for validation.json
 	"encoding/json"
 	"fmt"
@@ -35,15 +36,17 @@ type Case struct {
 
 // Accuracy summarizes a validation. A case without a prediction counts as an error of 100%.
 type Accuracy struct {
-	Settings    int      `json:"settings"`
-	Within      int      `json:"within_tolerance"`
-	TooLow      int      `json:"too_low"` // predictions below the measurement, by any amount
-	Tolerance   float64  `json:"tolerance"`
-	MedianError float64  `json:"median_error"`
-	MaxError    float64  `json:"max_error"`
-	Invalid     int      `json:"invalid"`
-	Min         Hardware `json:"min"`
-	Max         Hardware `json:"max"`
+	Settings      int      `json:"settings"`
+	Within        int      `json:"within_tolerance"`
+	TooLow        int      `json:"too_low"` // predictions below the measurement, by any amount
+	Tolerance     float64  `json:"tolerance"`
+	MedianError   float64  `json:"median_error"`
+	MaxError      float64  `json:"max_error"`
+	Invalid       int      `json:"invalid"`
+	Min           Hardware `json:"min"`
+	Max           Hardware `json:"max"`
+	MaxWritesPerS float64  `json:"max_writes_per_s"`
+	Bias          float64  `json:"bias"` // the median of the signed relative errors
 }
 
 // Published returns the validation results embedded from validation.json.
@@ -60,7 +63,7 @@ func (v Validation) Accuracy() Accuracy {
 		return Accuracy{Tolerance: Tolerance}
 	}
 	a := Accuracy{Settings: len(v.Cases), Tolerance: Tolerance, Min: v.Cases[0].Target}
-	var errs []float64
+	var errs, signed []float64
 	for _, c := range v.Cases {
 		e := math.Abs(c.PredictedUs/c.MeasuredUs - 1)
 		if errs = append(errs, e); e <= Tolerance {
@@ -69,6 +72,7 @@ func (v Validation) Accuracy() Accuracy {
 		if c.PredictedUs < c.MeasuredUs {
 			a.TooLow++
 		}
+		signed, a.MaxWritesPerS = append(signed, c.PredictedUs/c.MeasuredUs-1), max(a.MaxWritesPerS, c.Baseline.WritesPerS)
 		if c.Invalid {
 			a.Invalid++
 		}
@@ -76,21 +80,41 @@ func (v Validation) Accuracy() Accuracy {
 		a.Max = Hardware{max(a.Max.FsyncUs, c.Target.FsyncUs), max(a.Max.RTTUs, c.Target.RTTUs)}
 	}
 	slices.Sort(errs)
+	slices.Sort(signed)
+	a.Bias = stats.Median(signed)
 	a.MedianError, a.MaxError = stats.Median(errs), slices.Max(errs)
 	return a
 }
 
-// Covers reports whether the hardware is within the validated range.
-func (a Accuracy) Covers(h Hardware) bool {
-	return h.FsyncUs >= a.Min.FsyncUs && h.FsyncUs <= a.Max.FsyncUs && h.RTTUs >= a.Min.RTTUs && h.RTTUs <= a.Max.RTTUs
+// Check returns an error if a prediction for the hardware h lies beyond the validated range. A value that stays as
+// measured may be below the range, because the validation's own baselines are.
+func (a Accuracy) Check(b Baseline, h Hardware) error {
+	if b.WritesPerS > a.MaxWritesPerS {
+		return fmt.Errorf("the result has %.0f writes per second, but the model was validated only up to %.0f",
+			b.WritesPerS, a.MaxWritesPerS)
+	}
+	check := func(name string, us, measured, low, high float64) error {
+		if us <= high && (us >= low || us == measured) {
+			return nil
+		}
+		return fmt.Errorf("%s: %.4g ms, but the model was validated only from %s", name, us/1000, span(low, high))
+	}
+	return cmp.Or(check("fsync", h.FsyncUs, b.FsyncUs, a.Min.FsyncUs, a.Max.FsyncUs),
+		check("rtt", h.RTTUs, b.RTTUs, a.Min.RTTUs, a.Max.RTTUs))
+}
+
+// span formats a range. It rounds inward, so that Check accepts the printed bounds.
+func span(lowUs, highUs float64) string {
+	return fmt.Sprintf("%.1f to %.1f ms", math.Ceil(lowUs/100)/10, math.Floor(highUs/100)/10)
 }
 
 // String returns the accuracy as sentences.
 func (a Accuracy) String() string {
-	text := fmt.Sprintf("Within %.0f%% in %d of %d test runs of raftmark (median error %.0f%%, maximum %.0f%%), with "+
-		"emulated fsyncs of %.1f to %.0f ms and round trips of %.1f to %.0f ms.", 100*a.Tolerance, a.Within, a.Settings,
-		100*a.MedianError, 100*a.MaxError, a.Min.FsyncUs/1000, a.Max.FsyncUs/1000, a.Min.RTTUs/1000, a.Max.RTTUs/1000)
-	text += fmt.Sprintf(" The prediction was too low in %d.", a.TooLow)
+	text := fmt.Sprintf("Within %.0f%% in %d of %d test runs of raftmark (maximum error %.0f%%), with emulated fsyncs of "+
+		"%s, round trips of %s, and up to %.0f writes per second.", 100*a.Tolerance, a.Within, a.Settings,
+		100*a.MaxError, span(a.Min.FsyncUs, a.Max.FsyncUs), span(a.Min.RTTUs, a.Max.RTTUs), a.MaxWritesPerS)
+	text += fmt.Sprintf(" The prediction was too low in %d of %d; the median bias is %+.0f%%.", a.TooLow, a.Settings,
+		100*a.Bias)
 	if a.Invalid > 0 {
 		text += fmt.Sprintf(" %d of the runs, or their baselines, were INVALID.", a.Invalid)
 	}

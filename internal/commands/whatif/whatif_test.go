@@ -116,3 +116,20 @@ func TestPublishedValidationIsOfThisModel(t *testing.T) {
 		}
 	}
 }
+
+func TestPredictionsBeyondTheValidationAreRefused(t *testing.T) {
+	a := Validation{Cases: []Case{
+		{Baseline: baseline(50, Raftmark()), Target: Hardware{1000, 2000}, PredictedUs: 75, MeasuredUs: 100},
+		{Baseline: baseline(500, Raftmark()), Target: Hardware{20_000, 50_000}, PredictedUs: 75, MeasuredUs: 100},
+	}}.Accuracy()
+	if a.Bias != -0.25 || a.Check(baseline(501, Raftmark()), Hardware{2000, 2000}) == nil {
+		t.Errorf("got %+v, want a bias of -0.25 and a refusal of 501 writes per second", a)
+	}
+	for h, ok := range map[Hardware]bool{
+		{1000, 50_000}: true, {0, 2000}: true, {999, 2000}: false, {20_001, 2000}: false, {1000, 50_001}: false,
+	} {
+		if err := a.Check(baseline(500, Raftmark()), h); (err == nil) != ok {
+			t.Errorf("%+v: got %v, want accepted = %v", h, err, ok)
+		}
+	}
+}
