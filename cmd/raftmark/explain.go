@@ -7,7 +7,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -35,6 +37,7 @@ type explainFlags struct {
 	duration time.Duration
 	json     bool
 	trace    string
+	save     string
 }
 
 // explained is the diagnosis of a running cluster, or of one configuration (arm) in a stored result.
@@ -70,6 +73,7 @@ has no requests to diagnose.`,
 	flags.DurationVarP(&f.duration, "duration", "d", 5*time.Second, "how long to observe the cluster, with --admin")
 	flags.BoolVar(&f.json, "json", false, "print the causes as JSON")
 	flags.StringVar(&f.trace, "trace", "", "write the slowest requests to this file, as a trace for Perfetto")
+	flags.StringVar(&f.save, "save", "", "with --admin: write the observation to this file, which explain accepts as RESULT")
 	return cmd
 }
 
@@ -83,6 +87,8 @@ func (f *explainFlags) run(cmd *cobra.Command, args []string) error {
 		all, err = f.cluster(cmd)
 	case cmd.Flags().Changed("duration"):
 		return exit.Usage(errors.New("--duration: applies only with --admin"))
+	case f.save != "":
+		return exit.Usage(errors.New("--save: applies only with --admin"))
 	default:
 		if all, err = explainResult(args[0]); err != nil {
 			err = exit.Usage(err)
@@ -125,13 +131,58 @@ func (f *explainFlags) cluster(cmd *cobra.Command) ([]explained, error) {
 	if err != nil {
 		return nil, err
 	}
-	d := seen.Diagnose()
-	if len(d.Findings) == 0 {
-		return nil, errors.New(strings.Join(append([]string{fmt.Sprintf(
-			"no write was committed in %v: explain --admin needs a cluster under load (see raftmark load)", f.duration,
-		)}, d.Notes...), "\n"))
+	file := diagnosis.File{Recordings: []diagnosis.Recording{seen.Recording}, Settings: seen.Settings, Notes: seen.Notes}
+	if f.save != "" {
+		data, err := file.Encode()
+		if err == nil {
+			err = atomicfile.Write(f.save, data, atomicfile.Options{})
+		}
+		if err != nil {
+			return nil, fmt.Errorf("--save: %w", err)
+		}
 	}
-	return []explained{{seen.Name, d, []diagnosis.Recording{seen.Recording}}}, nil
+	if all := explainRecordings(file); len(all) > 0 {
+		return all, nil
+	}
+	problem := fmt.Sprintf("the cluster has a leader and a quorum, but no write was committed and no read was served in "+
+		"%v: explain --admin needs a cluster under load (see raftmark load)", f.duration)
+	if seen.MissingLeader != 0 {
+		problem = fmt.Sprintf("only followers responded: add the admin address of the leader, node %d, to --admin",
+			seen.MissingLeader)
+	}
+	return nil, errors.New(strings.Join(append([]string{problem}, seen.Notes...), "\n"))
+}
+
+// explainRecordings diagnoses each arm of a telemetry file. It omits arms without findings.
+func explainRecordings(file diagnosis.File) (all []explained) {
+	byArm := map[string][]diagnosis.Recording{}
+	for _, r := range file.Recordings {
+		byArm[r.Arm] = append(byArm[r.Arm], r)
+	}
+	for _, arm := range slices.Sorted(maps.Keys(byArm)) {
+		if d := diagnosis.Diagnose(byArm[arm]); len(d.Findings) > 0 {
+			d.Advise(file.Settings)
+			d.Notes = append(d.Notes, file.Notes...)
+			all = append(all, explained{arm, d, byArm[arm]})
+		}
+	}
+	return all
+}
+
+// explainSaved diagnoses a file that --save wrote.
+func explainSaved(path string) ([]explained, error) {
+	data, err := os.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	file, err := diagnosis.Decode(data)
+	if err != nil {
+		return nil, fmt.Errorf("%s is neither a result directory nor a file of explain --save: %w", path, err)
+	}
+	if all := explainRecordings(file); len(all) > 0 {
+		return all, nil
+	}
+	return nil, fmt.Errorf("%s has no requests to diagnose", path)
 }
 
 // explainOverview diagnoses a result of raftmark bench overview. It skips the scenario that has no network clients.
@@ -157,6 +208,9 @@ func explainOverview(dir string) (all []explained, err error) {
 }
 
 func explainResult(dir string) (all []explained, err error) {
+	if info, err := os.Stat(dir); err == nil && info.Mode().IsRegular() {
+		return explainSaved(dir)
+	}
 	if overview.Is(dir) {
 		return explainOverview(dir)
 	}

@@ -33,8 +33,11 @@ func (l *loop) journalBatch(taken []*Proposal, held int) {
 	if last := min(held, len(taken)) - 1; last >= 0 {
 		l.journal.mark(telemetry.Held, 0, taken[last].ID, taken[0].proposed, l.turned)
 	}
-	first := taken[0].proposed
+	first, bytes, now := taken[0].proposed, 0, l.journal.origin+l.turned
 	for i, p := range taken {
+		if bytes += len(p.Data); len(p.Data) >= telemetry.LargeBytes {
+			l.journal.Add(telemetry.LargeWrite, 0, telemetry.Mark{Index: uint64(len(p.Data)), At: now, Until: now})
+		}
 		if i+1 < len(taken) && (taken[i+1].proposed-first).Abs() <= proposedResolution {
 			continue
 		}
@@ -42,6 +45,15 @@ func (l *loop) journalBatch(taken []*Proposal, held int) {
 		if i+1 < len(taken) {
 			first = taken[i+1].proposed
 		}
+	}
+	last := uint64(taken[len(taken)-1].ID.Index)
+	l.journal.Add(telemetry.Appended, 0, telemetry.Mark{Term: uint64(bytes), Index: last, At: now, Until: now})
+}
+
+// journalReads records that a batch of reads has passed a stage.
+func (r *Replica) journalReads(kind telemetry.Kind, reads []*Read) {
+	if j := r.journal; j.Active() && len(reads) > 0 {
+		j.Add(kind, 0, telemetry.Mark{Index: uint64(len(reads)), At: j.origin + reads[0].begun, Until: j.origin + r.clock()})
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/node/telemetry"
 	"github.com/raftmark/raftmark/raft"
 )
 
@@ -69,6 +70,7 @@ func (r *Replica) serveReads(reads []*Read, index raft.Index) {
 	r.readsWaiting.Add(-int64(len(reads)))
 	r.meter.reads.Add(uint64(len(reads)))
 	r.meter.latency.served(r.clock(), reads)
+	r.journalReads(telemetry.ReadServed, reads)
 	for _, q := range reads {
 		q.Index = index
 		q.Done(q)
@@ -169,6 +171,7 @@ func (l *loop) takeRead(answer raft.Read) {
 			}
 			return served
 		})
+		l.journalReads(telemetry.ReadConfirmed, reads)
 		l.handOverApply(applyTask{reads: reads, readIndex: answer.Index})
 	}
 }

@@ -114,7 +114,7 @@ func (t *Telemetry) Digest(entries []loadgen.Entry, from, to time.Duration) Reco
 		}
 		op := diagnosis.Operation{
 			Intended: e.Intended, Sent: e.Sent, Done: e.Done, Write: e.Kind != loadgen.Get, OK: e.Outcome == loadgen.OK,
-			Retried: e.Attempts > 1 || e.Redirects > 0,
+			Dispatched: e.Dispatched, Retried: e.Attempts > 1 || e.Redirects > 0,
 		}
 		if e.Outcome == loadgen.Shed {
 			op.Sent = 0

@@ -219,7 +219,8 @@ func FuzzDecode(f *testing.F) {
 	f.Add([]byte(`{"schema":"` + Schema + `","recordings":[{"body":[{"done_us":9,"commit":{"held":true,"pending":999,` +
 		`"proposed_us":2,"batched_us":3,"quorum":2,"paths":[{"node":2,"released_us":5,"acked_us":7}]}}]}]}`))
 	f.Fuzz(func(t *testing.T, data []byte) {
-		if recordings, err := decode(data); err == nil {
+		if file, err := Decode(data); err == nil {
+			recordings := file.Recordings
 			d := Diagnose(recordings)
 			d.Advise(nil)
 			if _, err := json.Marshal(d.Causes()); err != nil || Trace(io.Discard, recordings) != nil {

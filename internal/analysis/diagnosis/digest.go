@@ -22,6 +22,7 @@ const (
 // Operation holds the client-side timing and outcome of an operation.
 type Operation struct {
 	Intended, Sent, Done time.Duration // Sent is 0 if it was never sent
+	Dispatched           time.Duration // see Request.Dispatched
 	Write, OK, Retried   bool
 }
 
@@ -39,24 +40,43 @@ type Observation struct {
 func Digest(o Observation) Recording {
 	t := newTimeline(o.Journals)
 	r := Recording{From: micros(o.From), To: micros(o.To), Clients: o.Operations != nil, Remote: t.clockError > 0}
-	var all []Request
+	var all, reads []Request
 	if r.Clients {
-		all = r.requestsOf(o.Operations)
+		all, reads = r.requestsOf(o.Operations)
 	} else {
-		all = r.commitsOf(t)
+		all, reads = r.commitsOf(t), r.readsOf(t)
+	}
+	lost := func(q Request) bool {
+		return slices.ContainsFunc(t.gaps, func(g Span) bool { return q.Sent < g.To && q.Done > g.From })
+	}
+	trace := func(q *Request) { q.Commit = t.longestCommit(q.Sent, q.Done) }
+	traceRead := func(q *Request) {
+		if q.Read = t.longestRead(q.Sent, q.Done); !t.servedReads() { // the reads go through the log, if at all
+			q.Commit = t.longestCommit(q.Sent, q.Done)
+		}
+	}
+	if r.Reads == r.Offered {
+		all, trace = reads, traceRead
+	} else if t.servedReads() {
+		var of Recording
+		of.sample(slices.DeleteFunc(reads, lost), traceRead)
+		r.ReadBody, r.ReadTail = of.Body, of.Tail
 	}
 	total := len(all)
-	all = slices.DeleteFunc(all, func(q Request) bool {
-		return slices.ContainsFunc(t.gaps, func(g Span) bool { return q.Sent < g.To && q.Done > g.From })
-	})
+	all = slices.DeleteFunc(all, lost)
 	r.Skipped = total - len(all)
-	r.sample(all, func(q *Request) { q.Commit = t.longestCommit(q.Sent, q.Done) })
+	r.sample(all, trace)
+	r.Links, r.Members = t.links(r.From, r.To), t.members(r.From, r.To)
 	spans := t.elections()
 	if o.LeaderChanged && len(spans) == 0 {
 		spans = append(spans, Span{Kind: LeaderChanged, From: r.From, To: r.To})
 	}
 	for _, id := range t.nodes() {
-		r.Nodes = append(r.Nodes, Node{ID: id, Measured: t.measured[id], Totals: map[telemetry.Kind]int64{}})
+		r.Nodes = append(r.Nodes, Node{
+			ID: id, Measured: t.measured[id], Totals: map[telemetry.Kind]int64{}, Counts: map[telemetry.Kind]int64{},
+			Fsync: medianOf(within(t.of(id, telemetry.Wrote, 0), r.From, r.To), func(m mark) Micros { return m.until - m.at }),
+		})
+		spans = append(spans, t.silences(id, r.From, r.To)...)
 	}
 	for key, marks := range t.series {
 		spans = r.addSeries(spans, key, marks)
@@ -65,11 +85,10 @@ func Digest(o Observation) Recording {
 	return r
 }
 
-func (r *Recording) requestsOf(operations []Operation) []Request {
-	writes := slices.ContainsFunc(operations, func(op Operation) bool { return op.Write })
-	all := make([]Request, 0, len(operations))
+func (r *Recording) requestsOf(operations []Operation) (writes, reads []Request) {
 	for _, op := range operations {
 		q := Request{Intended: micros(op.Intended), Sent: micros(op.Sent), Done: micros(op.Done), Retried: op.Retried}
+		q.Dispatched = micros(op.Dispatched)
 		if op.OK && q.Done >= r.From && q.Done < r.To {
 			r.Completed++
 		}
@@ -79,11 +98,24 @@ func (r *Recording) requestsOf(operations []Operation) []Request {
 		if !op.Write {
 			r.Reads++
 		}
-		if r.Offered++; op.Write == writes && q.Sent != 0 {
-			all = append(all, q)
+		if r.Offered++; q.Sent != 0 && op.Write {
+			writes = append(writes, q)
+		} else if q.Sent != 0 {
+			reads = append(reads, q)
 		}
 	}
-	return all
+	return writes, reads
+}
+
+// readsOf returns a request for the first read of each batch that a node served.
+func (r *Recording) readsOf(t *timeline) (reads []Request) {
+	for _, node := range t.nodes() {
+		for _, m := range within(t.of(node, telemetry.ReadServed, 0), r.From, r.To) {
+			reads, r.Reads = append(reads, Request{Intended: m.at, Sent: m.at, Done: m.until}), r.Reads+int(m.index)
+		}
+	}
+	r.Offered, r.Completed = r.Offered+r.Reads, r.Completed+r.Reads
+	return reads
 }
 
 // commitsOf returns a request for each entry that a leader applied. If there are more than commitsMax, it returns an
@@ -155,16 +187,16 @@ func (r *Recording) sample(all []Request, complete func(*Request)) {
 // addSeries adds a telemetry series to its node's totals. Unless the series records a commit stage, it also appends the
 // series' intervals to spans.
 func (r *Recording) addSeries(spans []Span, key seriesKey, marks []mark) []Span {
-	stage := key.kind.IsStage()
+	stage, sized := key.kind.PerBatch(), key.kind == telemetry.LargeWrite || key.kind == telemetry.LargeRead
 	if stage && key.kind != telemetry.Wrote && key.kind != telemetry.Applied {
 		return spans
 	}
-	totals := r.Nodes[slices.IndexFunc(r.Nodes, func(n Node) bool { return n.ID == key.node })].Totals
+	node := r.Nodes[slices.IndexFunc(r.Nodes, func(n Node) bool { return n.ID == key.node })]
 	for _, m := range marks {
 		s := Span{Kind: key.kind, Node: key.node, From: m.at, To: m.until}
 		total := int64(s.To - s.From)
 		if !stage && m.index > 0 {
-			if s.Amount = int64(m.index); key.kind != telemetry.Retransmits {
+			if s.Amount = int64(m.index); key.kind != telemetry.Retransmits && !sized {
 				s.Amount = (s.Amount + 999) / 1000
 			}
 			total = s.Amount
@@ -173,9 +205,10 @@ func (r *Recording) addSeries(spans []Span, key seriesKey, marks []mark) []Span 
 			s.From = min(s.From, s.To-Micros(s.Amount))
 		}
 		if s.To > r.From && s.To <= r.To {
-			totals[key.kind] += total
+			node.Totals[key.kind] += total
+			node.Counts[key.kind]++
 		}
-		if !stage && key.kind != telemetry.HostBusy && key.kind != telemetry.IOPressure {
+		if !stage && !sized && key.kind != telemetry.HostBusy && key.kind != telemetry.IOPressure {
 			spans = append(spans, s)
 		}
 	}
@@ -184,7 +217,12 @@ func (r *Recording) addSeries(spans []Span, key seriesKey, marks []mark) []Span 
 
 // keepSpans stores the spans that can affect a sampled request. If there are more than spansMax, it drops the smallest.
 func (r *Recording) keepSpans(spans []Span) {
-	requests := slices.Concat(r.Body, r.Tail, r.Slowest)
+	requests := slices.Concat(r.Body, r.Tail, r.Slowest, r.ReadBody, r.ReadTail)
+	for _, s := range spans { // a node sees no requests while it is paused or has no leader
+		if (s.Kind == Silent || s.Kind == Leaderless) && s.To > r.From && s.From < r.To {
+			requests = append(requests, Request{Intended: s.From, Done: s.To})
+		}
+	}
 	slices.SortFunc(requests, func(a, b Request) int { return cmp.Compare(a.Intended, b.Intended) })
 	for i := 1; i < len(requests); i++ {
 		requests[i].Done = max(requests[i].Done, requests[i-1].Done)

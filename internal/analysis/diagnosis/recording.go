@@ -56,16 +56,61 @@ type Recording struct {
 	Tail    []Request `json:"tail"`
 	Slowest []Request `json:"slowest"`
 	Nodes   []Node    `json:"nodes"`
-	Spans   []Span    `json:"spans"` // spans that overlap a sampled request, sorted by start time
+	Spans   []Span    `json:"spans"` // spans that overlap a sampled request or a pause, sorted by start time
+	// ReadBody and ReadTail sample the reads of a load that also has writes.
+	ReadBody []Request `json:"read_body,omitempty"`
+	ReadTail []Request `json:"read_tail,omitempty"`
+	Links    []Link    `json:"links,omitempty"`
+	// Members describes the cluster at the end of the interval. It is empty if the membership is unknown.
+	Members []Member `json:"members,omitempty"`
+	// NoLeader is set if the cluster had no working leader at the end of the interval.
+	NoLeader bool `json:"no_leader,omitempty"`
+}
+
+// Member is the state of one member of the cluster.
+type Member struct {
+	ID      uint64 `json:"id"`
+	Learner bool   `json:"learner,omitempty"`
+	Down    bool   `json:"down,omitempty"`
+	Problem string `json:"problem,omitempty"` // why the member counts as down, or is not ready
+}
+
+// Link describes the replication from a leader to one follower.
+type Link struct {
+	Leader uint64 `json:"leader"`
+	Node   uint64 `json:"node"`
+	// Offered is the size of the commands that the leader appended, and Delivered of those that the follower received.
+	// Sizes are in bytes, and 0 for nodes of earlier releases.
+	Offered   int64     `json:"offered"`
+	Delivered int64     `json:"delivered"`
+	Messages  []Message `json:"messages"` // evenly spaced, oldest first
+}
+
+// Message is one AppendEntries on a [Link].
+type Message struct {
+	Queue int64  `json:"queue"`   // bytes in transit when it was sent, including its own
+	Out   Micros `json:"out_us"`  // from the leader to the follower
+	Back  Micros `json:"back_us"` // the acknowledgement, from the follower to the leader
+}
+
+// ReadBatch traces a batch of linearizable reads through the node that served it.
+type ReadBatch struct {
+	Node      uint64 `json:"node"`
+	Arrived   Micros `json:"arrived_us"`
+	Confirmed Micros `json:"confirmed_us"`
+	Served    Micros `json:"served_us"`
 }
 
 // Request is one operation of a client.
 type Request struct {
-	Intended Micros  `json:"intended_us"`
-	Sent     Micros  `json:"sent_us"`
-	Done     Micros  `json:"done_us"`
-	Retried  bool    `json:"retried,omitempty"`
-	Commit   *Commit `json:"commit,omitempty"` // the longest commit between Sent and Done
+	Intended Micros     `json:"intended_us"`
+	Sent     Micros     `json:"sent_us"`
+	Done     Micros     `json:"done_us"`
+	Retried  bool       `json:"retried,omitempty"`
+	Commit   *Commit    `json:"commit,omitempty"` // the longest commit between Sent and Done
+	Read     *ReadBatch `json:"read,omitempty"`   // for a read: the longest batch of reads that was served in that time
+	// Dispatched is when the load generator passed the request to its client, which may have to wait for the server.
+	Dispatched Micros `json:"dispatched_us,omitempty"`
 }
 
 func (r *Request) latency() Micros { return max(0, r.Done-r.Intended) }
@@ -126,8 +171,12 @@ func (c *Commit) quorumPath() *Path {
 type Node struct {
 	ID       uint64           `json:"id"`
 	Measured []telemetry.Kind `json:"measured"`
-	// Totals has the sum of each series over the interval: microseconds, or a count of retransmissions.
+	// Totals has the sum of each series over the interval: microseconds, bytes, or a count of retransmissions.
 	Totals map[telemetry.Kind]int64 `json:"totals"`
+	// Counts has the number of marks in each total.
+	Counts map[telemetry.Kind]int64 `json:"counts,omitempty"`
+	// Fsync is the median duration of a log write.
+	Fsync Micros `json:"fsync_us,omitempty"`
 }
 
 // Span kinds that this package defines in addition to those of package telemetry.
@@ -136,6 +185,8 @@ const (
 	Leaderless telemetry.Kind = "leaderless"
 	// LeaderChanged is an interval during which the leader changed or the term increased.
 	LeaderChanged telemetry.Kind = "leader-changed"
+	// Silent is the interval around a telemetry.Pause in which the process recorded nothing.
+	Silent telemetry.Kind = "silent"
 )
 
 // Span is an activity of a process, or the increase of one of its counters.

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"path/filepath"
 	"slices"
@@ -18,16 +19,27 @@ import (
 // Schema identifies the format and version of the telemetry file.
 const Schema = "raftmark.telemetry/1"
 
-type file struct {
+// File is the content of result.TelemetryFile, or of a saved observation of a running cluster.
+type File struct {
 	Schema     string      `json:"schema"`
 	Recordings []Recording `json:"recordings"`
+	// Only a saved observation has Settings and Notes.
+	Settings Settings `json:"settings,omitempty"`
+	Notes    []string `json:"notes,omitempty"`
 }
 
+// fileBytesMax limits the uncompressed size of a file.
+const fileBytesMax = 256 << 20
+
 // Encode returns the content of result.TelemetryFile.
-func Encode(recordings []Recording) ([]byte, error) {
+func Encode(recordings []Recording) ([]byte, error) { return File{Recordings: recordings}.Encode() }
+
+// Encode returns the file as gzip-compressed JSON.
+func (f File) Encode() ([]byte, error) {
 	var out bytes.Buffer
 	zip := gzip.NewWriter(&out)
-	err := errors.Join(json.NewEncoder(zip).Encode(file{Schema, recordings}), zip.Close())
+	f.Schema = Schema
+	err := errors.Join(json.NewEncoder(zip).Encode(f), zip.Close())
 	return out.Bytes(), err
 }
 
@@ -37,29 +49,35 @@ func Read(path string) ([]Recording, error) {
 	if err != nil {
 		return nil, err
 	}
-	recordings, err := decode(data)
+	f, err := Decode(data)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", filepath.Base(path), err)
 	}
-	return recordings, nil
+	return f.Recordings, nil
 }
 
-func decode(data []byte) ([]Recording, error) {
-	var f file
-	err := json.Unmarshal(data, &f)
-	if f.Schema != Schema && (err == nil || f.Schema != "") {
-		return nil, fmt.Errorf("schema %.40q, want %q", f.Schema, Schema)
-	}
-	if err != nil {
-		return nil, err
-	}
-	for i, r := range f.Recordings {
-		if len(r.Body) > bodyMax || len(r.Tail) > tailMax || len(r.Slowest) > slowestMax || len(r.Spans) > spansMax {
-			return nil, fmt.Errorf("recording %d: want at most %d, %d and %d requests in body, tail and slowest, and %d spans",
-				i+1, bodyMax, tailMax, slowestMax, spansMax)
+// Decode is the inverse of [File.Encode]. It also accepts uncompressed JSON.
+func Decode(data []byte) (f File, err error) {
+	if zip, err := gzip.NewReader(bytes.NewReader(data)); err == nil {
+		if data, err = io.ReadAll(io.LimitReader(zip, fileBytesMax)); err != nil {
+			return File{}, err
 		}
 	}
-	return f.Recordings, nil
+	err = json.Unmarshal(data, &f)
+	if f.Schema != Schema && (err == nil || f.Schema != "") {
+		return File{}, fmt.Errorf("schema %.40q, want %q", f.Schema, Schema)
+	}
+	if err != nil {
+		return File{}, err
+	}
+	for i, r := range f.Recordings {
+		if max(len(r.Body), len(r.ReadBody)) > bodyMax || max(len(r.Tail), len(r.ReadTail)) > tailMax ||
+			len(r.Slowest) > slowestMax || len(r.Spans) > spansMax {
+			return File{}, fmt.Errorf("recording %d: want at most %d, %d and %d requests in body, tail and slowest, and %d "+
+				"spans", i+1, bodyMax, tailMax, slowestMax, spansMax)
+		}
+	}
+	return f, nil
 }
 
 // Load returns a result's recordings by arm (benchmark configuration). If an arm has no node telemetry, as in results

@@ -37,13 +37,16 @@ type timeline struct {
 	voters     []uint64
 	gaps       []Span // intervals in which a leader's journal is incomplete
 	clockError Micros
+	read       map[uint64]Micros // per node: when its journal was last read
 }
 
 // newTimeline merges journals. Each node's journals must be in chronological order.
 func newTimeline(journals []Journal) *timeline {
 	t := &timeline{series: map[seriesKey][]mark{}, measured: map[uint64][]telemetry.Kind{}}
+	t.read = map[uint64]Micros{}
 	newest, read := map[seriesKey]time.Duration{}, map[uint64]time.Duration{}
 	var end Micros
+	var proposed bool
 	for _, j := range journals {
 		t.measured[j.Node], t.clockError = j.Measured, max(t.clockError, micros(j.ClockError))
 		for _, s := range j.Series {
@@ -58,16 +61,19 @@ func newTimeline(journals []Journal) *timeline {
 			}
 			t.series[key] = marks
 			if s.Kind == telemetry.Proposed && len(s.Marks) > 0 {
-				t.voters = j.Voters
+				t.voters, proposed = j.Voters, true
 				if j.From > read[j.Node] {
 					t.gaps = append(t.gaps, Span{From: micros(read[j.Node] + j.Offset), To: micros(j.From + j.Offset)})
 				}
 			}
 		}
-		read[j.Node] = j.Now
+		read[j.Node], t.read[j.Node] = j.Now, micros(j.Now+j.Offset)
 		if j.Node != 0 {
 			end = max(end, micros(j.Now+j.Offset))
 		}
+	}
+	for i := len(journals) - 1; i >= 0 && !proposed && len(t.voters) == 0; i-- {
+		t.voters = journals[i].Voters
 	}
 	if len(t.voters) > 0 {
 		t.gaps = append(t.gaps, Span{From: end, To: math.MaxInt64})

@@ -2,7 +2,6 @@ package collect
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -24,6 +23,8 @@ type Seen struct {
 	Recording diagnosis.Recording
 	Settings  diagnosis.Settings // the leader's settings
 	Notes     []string           // warnings about nodes that did not respond
+	// MissingLeader is the ID of a leader whose admin port was not reached, or 0.
+	MissingLeader uint64
 }
 
 // Diagnose diagnoses the collected data and adds advice.
@@ -34,31 +35,12 @@ func (s *Seen) Diagnose() diagnosis.Diagnosis {
 	return d
 }
 
-// status holds the fields of the GET /status response that this package uses.
-type status struct {
-	Cluster string         `json:"cluster"`
-	Node    uint64         `json:"node"`
-	Config  map[string]any `json:"config"`
-	Raft    struct {
-		Leader  uint64            `json:"leader"`
-		Members server.Membership `json:"members"`
-	} `json:"raft"`
-	UptimeNs time.Duration `json:"uptime_ns"`
-}
-
-// member is a node that responded.
-type member struct {
-	status
-	address string
-	asked   time.Duration // when the status was received
-}
-
 // Cluster collects telemetry from a running cluster without adding load. One admin address is enough if the cluster's
 // membership lists the others.
 func Cluster(ctx context.Context, admins []string, duration time.Duration) (Seen, error) {
 	client, clk := &http.Client{Transport: &http.Transport{}, Timeout: requestTimeout}, clock.New()
 	defer client.CloseIdleConnections()
-	members, failures := findMembers(ctx, client, clk, admins)
+	members, failures := findMembers(ctx, client, clk, admins, nil)
 	if len(members) == 0 {
 		return Seen{}, errors.Join(failures...)
 	}
@@ -102,49 +84,18 @@ func Cluster(ctx context.Context, admins []string, duration time.Duration) (Seen
 	if seen.Recording.Sampled { // sample counts do not measure throughput
 		seen.Recording.Offered, seen.Recording.Completed = 0, 0
 	}
+	if err := seen.checkHealth(ctx, members, func() []member {
+		now, _ := findMembers(ctx, client, clk, admins, members)
+		return now
+	}); err != nil {
+		return Seen{}, err
+	}
 	for _, err := range failures {
 		if err != nil {
 			seen.Notes = append(seen.Notes, fmt.Sprintf("A node's part is missing: %v.", err))
 		}
 	}
 	return seen, nil
-}
-
-// findMembers queries the given admin addresses, and then those of any other members that the responses list.
-func findMembers(
-	ctx context.Context, client *http.Client, clk clock.Clock, admins []string,
-) (members []member, failures []error) {
-	const addressesMax = 64
-	known := func(node uint64) bool {
-		return slices.ContainsFunc(members, func(m member) bool { return m.Node == node })
-	}
-	addresses, nodes := slices.Clone(admins), map[string]uint64{}
-	for i := 0; i < min(len(addresses), addressesMax); i++ {
-		m := member{address: addresses[i]}
-		if known(nodes[m.address]) {
-			continue
-		}
-		data, err := adminhttp.Get(ctx, client, m.address, "/status")
-		if m.asked = clk.Now(); err == nil && (json.Unmarshal(data, &m.status) != nil || m.Node == 0) {
-			err = errors.New("the response is not the status of a raftmark node")
-		}
-		if err == nil && len(members) > 0 && m.Cluster != members[0].Cluster {
-			err = fmt.Errorf("it belongs to cluster %.40q, not %.40q", m.Cluster, members[0].Cluster)
-		}
-		if err != nil {
-			failures = append(failures, fmt.Errorf("query %s: %w", m.address, err))
-			continue
-		}
-		if !known(m.Node) {
-			members = append(members, m)
-		}
-		for _, other := range m.Raft.Members.Members {
-			if other.Admin != "" && !slices.Contains(addresses, other.Admin) {
-				addresses, nodes[other.Admin] = append(addresses, other.Admin), uint64(other.ID)
-			}
-		}
-	}
-	return members, failures
 }
 
 // synchronized estimates the node's clock offset from the fastest of several round trips, and sets s.Clock.

@@ -27,6 +27,23 @@ const (
 	Applied   Kind = "applied"   // the Apply call on the leader's state machine
 )
 
+// The clients' load.
+const (
+	// Appended is a batch of proposals. Mark.Index is its last entry, and Mark.Term holds its size in bytes.
+	Appended Kind = "appended"
+	// ReadConfirmed and ReadServed last from the arrival of a batch's first read until a quorum confirmed the leader, and
+	// until the read index was applied. Mark.Index holds the number of reads. ReadConfirmed is omitted if the
+	// index was applied already.
+	ReadConfirmed Kind = "read-confirmed"
+	ReadServed    Kind = "read-served"
+	// LargeWrite and LargeRead are single requests of at least [LargeBytes]. Mark.Index holds the size in bytes.
+	LargeWrite Kind = "large-write"
+	LargeRead  Kind = "large-read"
+)
+
+// LargeBytes is the size from which a request is recorded individually.
+const LargeBytes = 32 << 10
+
 // Background activities and pauses. Their marks use only At and Until.
 const (
 	Compaction Kind = "compaction"  // a background flush or compaction in a storage engine
@@ -42,7 +59,7 @@ const (
 	RunQueue    Kind = "run-queue"   // time waiting for a CPU, summed over the process's threads
 	CPUTime     Kind = "cpu-time"    // time on a CPU, summed over the process's threads
 	GC          Kind = "gc"          // GC pauses, assists and dedicated workers, divided by GOMAXPROCS
-	Throttled   Kind = "throttled"   // time throttled by the cgroup's CPU quota
+	Throttled   Kind = "throttled"   // time throttled by the CPU quota of the cgroup or of an ancestor
 	Steal       Kind = "steal"       // CPU time stolen by the hypervisor, averaged over the CPUs
 	HostBusy    Kind = "host-busy"   // non-idle time of the host, averaged over the CPUs
 	IOPressure  Kind = "io-pressure" // time in which at least one task on the host waited for I/O

@@ -3,6 +3,7 @@ package telemetry
 import (
 	"bytes"
 	"os"
+	"path"
 	"path/filepath"
 	"strings"
 )
@@ -13,11 +14,14 @@ const threadsMax = 64
 // proc reads Linux counters from /proc and the cgroup file system. It keeps the files open, because opening one costs
 // more than reading it. On other systems the files do not exist, and each counter reports that it is not available.
 type proc struct {
-	root                   string
-	threads                map[string]*thread
-	waited, ran, stolen    uint64
-	stat, pressure, cgroup *os.File // nil if missing
-	buffer                 [16 << 10]byte
+	root                 string
+	threads              map[string]*thread
+	waited, ran, stolen  uint64
+	stat, pressure, self *os.File // nil if missing; self is /proc/self/cgroup
+	membership           string   // the content of self from which cgroups was built
+	cgroups              []cgroup
+	withheld             uint64 // total time throttled
+	buffer               [16 << 10]byte
 }
 
 type thread struct {
@@ -26,30 +30,63 @@ type thread struct {
 	seen        bool
 }
 
+// cgroup is the cpu.stat file of the process's cgroup or of an ancestor. Only the cgroup that has the quota counts the
+// throttled time.
+type cgroup struct {
+	file      *os.File
+	throttled uint64
+}
+
 func openProc(root string) *proc {
 	p := &proc{root: root, threads: map[string]*thread{}}
 	p.stat, _ = os.Open(filepath.Join(root, "proc/stat"))
 	p.pressure, _ = os.Open(filepath.Join(root, "proc/pressure/io"))
-	groups, _ := os.ReadFile(filepath.Join(root, "proc/self/cgroup"))
-	for line := range strings.Lines(string(groups)) {
+	p.self, _ = os.Open(filepath.Join(root, "proc/self/cgroup"))
+	p.findCgroups()
+	return p
+}
+
+// findCgroups opens the files of the process's cgroups, unless the process is still in the same ones.
+func (p *proc) findCgroups() {
+	text := p.read(p.self)
+	if string(text) == p.membership {
+		return
+	}
+	p.membership = string(text)
+	p.closeCgroups()
+	for line := range strings.Lines(p.membership) {
 		fields := strings.SplitN(strings.TrimSpace(line), ":", 3)
 		if len(fields) < 3 || fields[1] != "" && !strings.Contains(","+fields[1]+",", ",cpu,") {
 			continue
 		}
-		for _, group := range []string{fields[2], "/"} { // a container sees its own cgroup as the root
-			if p.cgroup == nil {
-				p.cgroup, _ = os.Open(filepath.Join(root, "sys/fs/cgroup", fields[1], group, "cpu.stat"))
+		// The walk includes the root, because a container sees its own cgroup there.
+		for group, last := path.Join("/", fields[2]), ""; group != last; group, last = path.Dir(group), group {
+			file, err := os.Open(filepath.Join(p.root, "sys/fs/cgroup", fields[1], group, "cpu.stat"))
+			if err != nil {
+				continue
+			}
+			if ns, ok := throttledTime(p.read(file)); ok {
+				p.cgroups = append(p.cgroups, cgroup{file, ns})
+			} else {
+				_ = file.Close()
 			}
 		}
 	}
-	return p
+}
+
+func (p *proc) closeCgroups() {
+	for _, g := range p.cgroups {
+		_ = g.file.Close() // the file is read-only
+	}
+	p.cgroups = nil
 }
 
 func (p *proc) close() {
+	p.closeCgroups()
 	for _, t := range p.threads {
 		_ = t.file.Close() // the file is read-only
 	}
-	for _, f := range []*os.File{p.stat, p.pressure, p.cgroup} {
+	for _, f := range []*os.File{p.stat, p.pressure, p.self} {
 		if f != nil {
 			_ = f.Close()
 		}
@@ -122,8 +159,20 @@ func (p *proc) ioPressure() (uint64, bool) {
 	return us * 1000, ok
 }
 
+// throttled adds the largest increase among the cgroups, because nested quotas throttle at the same time.
 func (p *proc) throttled() (uint64, bool) {
-	text := p.read(p.cgroup)
+	var largest uint64
+	for i := range p.cgroups {
+		g := &p.cgroups[i]
+		if ns, ok := throttledTime(p.read(g.file)); ok && ns > g.throttled {
+			largest, g.throttled = max(largest, ns-g.throttled), ns
+		}
+	}
+	p.withheld += largest
+	return p.withheld, p.self != nil
+}
+
+func throttledTime(text []byte) (ns uint64, ok bool) {
 	if us, ok := numberAfter(text, "throttled_usec "); ok {
 		return us * 1000, true
 	}

@@ -11,7 +11,7 @@ import (
 const (
 	stageMarksMax = 1 << 15 // ring buffer size per commit stage and follower (1 MiB)
 	otherMarksMax = 1 << 12 // ring buffer size of the other series (100 s of samples)
-	seriesMax     = 48      // enough for 15 nodes; the marks of further series are dropped
+	seriesMax     = 56      // enough for 15 nodes; the marks of further series are dropped
 	// idleAfter is how long a recorder stays active after its journal was read.
 	idleAfter = time.Minute
 	// overlap is how long before the requested time a journal starts. It is needed because a mark is added shortly after
@@ -104,7 +104,7 @@ func (r *Recorder) ring(kind Kind, peer uint64) *ring {
 		return nil
 	}
 	size := otherMarksMax
-	if kind.IsStage() {
+	if kind.PerBatch() {
 		size = stageMarksMax
 	}
 	r.rings = append(r.rings, &ring{kind: kind, peer: peer, marks: make([]Mark, size)})
@@ -114,6 +114,11 @@ func (r *Recorder) ring(kind Kind, peer uint64) *ring {
 // IsStage reports whether the kind is a stage of a commit.
 func (k Kind) IsStage() bool {
 	return slices.Contains([]Kind{Proposed, Held, Sent, Received, Wrote, Acked, Committed, Applied}, k)
+}
+
+// PerBatch reports whether the kind has a mark for every batch of writes or reads.
+func (k Kind) PerBatch() bool {
+	return k.IsStage() || k == Appended || k == ReadConfirmed || k == ReadServed
 }
 
 // Journal returns the marks that ended after the given time, and keeps the recorder active for another minute.

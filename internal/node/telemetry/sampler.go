@@ -7,14 +7,14 @@ import (
 )
 
 const (
-	// sampleEvery is the sampling interval for process pauses and the GC counter, which need no system call.
-	sampleEvery = 25 * time.Millisecond
-	// The other counters are read at these multiples of sampleEvery. Reading them takes a system call per thread or
+	// SampleEvery is the sampling interval for process pauses and the GC counter, which need no system call.
+	SampleEvery = 25 * time.Millisecond
+	// The other counters are read at these multiples of SampleEvery. Reading them takes a system call per thread or
 	// socket, which is most of the cost of recording. In addition, the kernel updates the host's counters only every 10
 	// ms.
 	threadsEvery, socketsEvery, hostEvery = 2, 4, 8
 	// pauseMin is how overdue a sample must be to count as a pause of the process.
-	pauseMin = 10 * time.Millisecond
+	pauseMin = 5 * time.Millisecond
 )
 
 // counter samples a cumulative value, and records each increase as a [Mark].
@@ -67,9 +67,9 @@ func (s *sampler) kinds() (kinds []Kind) {
 
 func (s *sampler) run() {
 	defer s.proc.close()
-	timer := time.NewTimer(sampleEvery)
+	timer := time.NewTimer(SampleEvery)
 	defer timer.Stop()
-	for n, due := 1, s.now()+sampleEvery; ; n++ {
+	for n, due := 1, s.now()+SampleEvery; ; n++ {
 		select {
 		case <-s.stop:
 			return
@@ -78,15 +78,17 @@ func (s *sampler) run() {
 		now := s.now()
 		if now-due >= pauseMin {
 			s.Add(Pause, 0, Mark{At: due, Until: now})
+			n += n % threadsEvery // read the threads' counters now: they show whether the process was waiting for a CPU
 		}
 		if n%hostEvery == 0 {
 			if s.expire(now) {
 				return
 			}
 			s.proc.findThreads()
+			s.proc.findCgroups()
 		}
 		s.sample(n, now)
-		due = now + sampleEvery
+		due = now + SampleEvery
 		timer.Reset(due - s.now())
 	}
 }

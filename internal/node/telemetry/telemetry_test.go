@@ -1,6 +1,7 @@
 package telemetry
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"slices"
@@ -58,7 +59,7 @@ func TestProcReadsTheCountersOfLinux(t *testing.T) {
 	const schedstat = "proc/self/task/7/schedstat"
 	files := fstest.MapFS{}
 	for name, text := range map[string]string{
-		schedstat: "100 20 3\n", "proc/self/cgroup": "0::/pod\n", "sys/fs/cgroup/pod/cpu.stat": "throttled_usec 5\n",
+		schedstat:   "100 20 3\n",
 		"proc/stat": "cpu 1 0 1 50 9 0 0 4\ncpu0 0\ncpu1 0\n", "proc/pressure/io": "some avg10=0.00 total=6\n",
 	} {
 		files[name] = &fstest.MapFile{Data: []byte(text)}
@@ -74,12 +75,38 @@ func TestProcReadsTheCountersOfLinux(t *testing.T) {
 		t.Fatal(err)
 	}
 	var got []uint64
-	for _, read := range []func() (uint64, bool){p.runQueue, p.cpuTime, p.hostBusy, p.steal, p.ioPressure, p.throttled} {
+	for _, read := range []func() (uint64, bool){p.runQueue, p.cpuTime, p.hostBusy, p.steal, p.ioPressure} {
 		value, _ := read()
 		got = append(got, value)
 	}
-	if want := []uint64{50, 30, 30e6, 20e6, 6000, 5000}; !slices.Equal(got, want) {
+	if want := []uint64{50, 30, 30e6, 20e6, 6000}; !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
+func TestQuotaOfAParentCgroupIsSeenAfterAMove(t *testing.T) {
+	for _, v := range []struct{ line, mount, before, after string }{
+		{"0::", "", "throttled_usec 5", "throttled_usec 8"},
+		{"3:cpu,cpuacct:", "cpu,cpuacct", "throttled_time 5000", "throttled_time 8000"},
+	} {
+		root := t.TempDir()
+		write := func(text string, name ...string) {
+			file := filepath.Join(root, filepath.Join(name...))
+			if err := errors.Join(os.MkdirAll(filepath.Dir(file), 0o755), os.WriteFile(file, []byte(text), 0o644)); err != nil {
+				t.Fatal(err)
+			}
+		}
+		write(v.line+"/", "proc/self/cgroup")
+		p := openProc(root)
+		write(v.line+"/pod/node", "proc/self/cgroup")
+		write(v.before, "sys/fs/cgroup", v.mount, "pod/node/cpu.stat")
+		write(v.before, "sys/fs/cgroup", v.mount, "pod/cpu.stat")
+		p.findCgroups()
+		write(v.after, "sys/fs/cgroup", v.mount, "pod/cpu.stat")
+		if got, ok := p.throttled(); got != 3000 || !ok {
+			t.Errorf("%s: got %d ns, want 3000", v.line, got)
+		}
+		p.close()
 	}
 }
 

@@ -1,0 +1,175 @@
+package collect
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/raftmark/raftmark/internal/adminhttp"
+	"github.com/raftmark/raftmark/internal/analysis/diagnosis"
+	"github.com/raftmark/raftmark/internal/await"
+	"github.com/raftmark/raftmark/internal/clock"
+	"github.com/raftmark/raftmark/server"
+)
+
+// status holds the fields of the GET /status response that this package uses.
+type status struct {
+	Cluster  string         `json:"cluster"`
+	Node     uint64         `json:"node"`
+	NotReady string         `json:"not_ready"`
+	Config   map[string]any `json:"config"`
+	Raft     struct {
+		Term        uint64            `json:"term"`
+		Leader      uint64            `json:"leader"`
+		CommitIndex uint64            `json:"commit_index"`
+		Members     server.Membership `json:"members"`
+	} `json:"raft"`
+	UptimeNs time.Duration `json:"uptime_ns"`
+}
+
+// member is a node that responded.
+type member struct {
+	status
+	address string
+	asked   time.Duration // when the status was received
+}
+
+// find returns the member with the given ID, or the zero member.
+func find(members []member, node uint64) (member, bool) {
+	if i := slices.IndexFunc(members, func(m member) bool { return m.Node == node }); i >= 0 {
+		return members[i], true
+	}
+	return member{}, false
+}
+
+// findMembers queries the given admin addresses and those of the earlier members, and then those of any other members
+// that the responses list.
+func findMembers(
+	ctx context.Context, client *http.Client, clk clock.Clock, admins []string, earlier []member,
+) (members []member, failures []error) {
+	const addressesMax = 64
+	var addresses []string
+	add := func(address string) {
+		if address != "" && len(addresses) < addressesMax && !slices.Contains(addresses, address) {
+			addresses = append(addresses, address)
+		}
+	}
+	for _, m := range earlier {
+		add(m.address)
+	}
+	for _, address := range admins {
+		add(address)
+	}
+	for asked := 0; asked < len(addresses); {
+		round, errs := make([]member, len(addresses)-asked), make([]error, len(addresses)-asked)
+		var asking sync.WaitGroup
+		for i, address := range addresses[asked:] {
+			asking.Go(func() { round[i], errs[i] = query(ctx, client, clk, address) })
+		}
+		asking.Wait()
+		asked = len(addresses)
+		for i, m := range round {
+			if errs[i] == nil && len(members) > 0 && m.Cluster != members[0].Cluster {
+				errs[i] = fmt.Errorf("it belongs to cluster %.40q, not %.40q", m.Cluster, members[0].Cluster)
+			}
+			if errs[i] != nil {
+				failures = append(failures, fmt.Errorf("query %s: %w", m.address, errs[i]))
+			} else if _, known := find(members, m.Node); !known {
+				members = append(members, m)
+			}
+		}
+		for _, m := range members {
+			for _, other := range m.Raft.Members.Members {
+				if _, known := find(members, uint64(other.ID)); !known {
+					add(adminOf(other.Peer, m.address))
+				}
+			}
+		}
+	}
+	return members, failures
+}
+
+func query(ctx context.Context, client *http.Client, clk clock.Clock, address string) (member, error) {
+	m := member{address: address}
+	data, err := adminhttp.Get(ctx, client, address, "/status")
+	if m.asked = clk.Now(); err == nil && (json.Unmarshal(data, &m.status) != nil || m.Node == 0) {
+		err = errors.New("the response is not the status of a raftmark node")
+	}
+	return m, err
+}
+
+// adminOf returns a member's admin address. If the membership lists none, it assumes that the member's host uses the
+// same port as the known admin address.
+func adminOf(p server.Peer, known string) string {
+	host, _, err := net.SplitHostPort(p.Peer)
+	if p.Admin != "" || err != nil {
+		return p.Admin
+	}
+	_, port, _ := net.SplitHostPort(known)
+	return net.JoinHostPort(host, port)
+}
+
+// checkHealth records the state of the members. It reports a problem only if a second query confirms it, so that an
+// election or a restart in progress does not count.
+func (s *Seen) checkHealth(ctx context.Context, before []member, ask func() []member) error {
+	const confirmAfter = time.Second
+	began, r := time.Now(), &s.Recording
+	s.assess(before, ask())
+	first := r.Members
+	if !r.NoLeader && !slices.ContainsFunc(first, func(m diagnosis.Member) bool { return m.Down }) {
+		return ctx.Err()
+	}
+	if err := await.Pause(ctx, max(0, confirmAfter-time.Since(began))); err != nil {
+		return err
+	}
+	noLeader := r.NoLeader
+	s.assess(before, ask())
+	r.NoLeader = r.NoLeader && noLeader
+	for i, m := range r.Members {
+		r.Members[i].Down = m.Down && slices.ContainsFunc(first, func(f diagnosis.Member) bool { return f.ID == m.ID && f.Down })
+	}
+	return ctx.Err()
+}
+
+// assess derives the cluster's health from the members that responded before the observation, and those that do now.
+func (s *Seen) assess(before, now []member) {
+	view := before[0] // the best-informed node: the leader, or else a node that knows one
+	view.Raft.Leader = 0
+	for _, m := range now {
+		leads := m.Raft.Leader == m.Node
+		if view.Raft.Leader == 0 || m.Raft.Leader != 0 && m.Raft.Term > view.Raft.Term ||
+			leads && m.Raft.Term == view.Raft.Term {
+			view = m
+		}
+	}
+	r, leads := &s.Recording, view.Raft.Leader == view.Node
+	r.Members, r.NoLeader, s.MissingLeader = nil, view.Raft.Leader == 0, 0
+	if _, responds := find(now, view.Raft.Leader); !responds && !r.NoLeader {
+		// The leader may only be unreachable from here. It has failed if all others respond and nothing is committed.
+		was, _ := find(before, view.Node)
+		_, responded := find(before, view.Raft.Leader)
+		r.NoLeader = responded ||
+			len(now) >= max(2, len(view.Raft.Members.Members)-1) && was.Raft.CommitIndex == view.Raft.CommitIndex
+		s.MissingLeader = view.Raft.Leader
+	}
+	for _, listed := range view.Raft.Members.Members {
+		own, responds := find(now, uint64(listed.ID))
+		m := diagnosis.Member{ID: uint64(listed.ID), Learner: listed.Role == server.RoleLearner, Problem: own.NotReady}
+		switch {
+		case !responds && (r.NoLeader && listed.Admin != "" || leads && !listed.Active):
+			m.Down, m.Problem = true, "it does not respond"
+		case leads && !listed.Active:
+			m.Down, m.Problem = true, "it runs, but the leader does not hear from it"
+			if own.NotReady != "" {
+				m.Problem += " (" + own.NotReady + ")"
+			}
+		}
+		r.Members = append(r.Members, m)
+	}
+}
