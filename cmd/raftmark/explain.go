@@ -54,13 +54,14 @@ func newExplainCommand() *cobra.Command {
 		Short: "Say why a result or a running cluster is slow, and what to change",
 		Long: `Say why a result or a running cluster is slow, and what to change.
 
-For the median, the slowest 1% and the throughput limit, it ranks the causes by their share of the time, each with its
-evidence and advice. The diagnosis uses only measurements. Time without a measured cause is shown as unknown. Of fault
-trials, it divides only the outages of failovers. Reads and benchmarks within one process are not diagnosed.
+It first reports a missing quorum, leader or member, and conditions such as pauses, a saturated link or large values.
+For the median, the slowest 1% and the throughput limit, it then ranks the causes by their share of the time. The
+diagnosis uses only measurements. Time without a measured cause is shown as unknown. Of fault trials, it divides only
+the outages of failovers. Benchmarks within one process are not diagnosed.
 
 With --admin, it observes a running cluster under that cluster's own load, and sends no requests of its own.
 
-Exit codes: 0 diagnosed, 1 the cluster could not be observed or had no writes, 2 RESULT is not a result, is corrupt or
+Exit codes: 0 diagnosed, 1 the cluster could not be observed or was idle, 2 RESULT is not a result, is corrupt or
 has no requests to diagnose.`,
 		Example: `  raftmark explain results/20260101T120000Z-quick
   raftmark explain results/20260101T120000Z-quick --trace slowest.json
@@ -267,21 +268,22 @@ func printCauses(cmd *cobra.Command, all []explained) error {
 	return encoder.Encode(arms)
 }
 
-// print writes the causes for each metric. It shows advice only for causes with a large share of the time, and does not
-// repeat advice.
+// print writes the causes for each metric. It does not repeat advice.
 func (e *explained) print(out io.Writer) {
-	const adviceMin = 0.25
 	wrapLine(out, "", e.arm+": "+e.Headline())
 	advised := map[string]bool{}
-	for _, f := range e.Findings {
+	for _, f := range e.Sections() {
 		fmt.Fprintln(out)
 		wrapLine(out, fmt.Sprintf("%-18s", f.Metric.Title()), f.Summary)
 		for _, c := range f.Causes {
-			if f.Time == 0 {
-				break
+			share := fmt.Sprintf("%.0f%%", 100*c.Share)
+			if f.Time == 0 && !c.Named {
+				continue
+			} else if f.Time == 0 {
+				share = ""
 			}
-			wrapLine(out, fmt.Sprintf("  %3.0f%%  %-24s", 100*c.Share, c.Subject()), c.Evidence)
-			if c.Share >= adviceMin && c.Code != diagnosis.Unknown && !advised[c.Advice] {
+			wrapLine(out, fmt.Sprintf("  %4s  %-23s ", share, c.Subject()), c.Evidence)
+			if c.Advice != "" && !advised[c.Advice] {
 				advised[c.Advice] = true
 				wrapLine(out, fmt.Sprintf("%32s", "advice: "), c.Advice)
 			}

@@ -36,7 +36,9 @@ type accountant struct {
 	// suspects are the background activities that overlap slow requests much more often than they overlap median requests.
 	suspects []telemetry.Kind
 	// scarce is set if the CPUs were contended throughout the interval.
-	scarce bool
+	scarce      bool
+	retransmits map[uint64]int64 // per node, without the spurious ones
+	full        map[uint64]bool  // per follower: whether the link to it is saturated
 }
 
 type spanKey struct {
@@ -53,20 +55,46 @@ type floorKey struct {
 const anyNode = ^uint64(0)
 
 func newAccountant(r *Recording) *accountant {
-	a := &accountant{Recording: r, spans: map[spanKey][]Span{}, reach: map[spanKey]Micros{}}
+	a := &accountant{
+		Recording: r, spans: map[spanKey][]Span{}, reach: map[spanKey]Micros{}, scarce: r.shortOfCPU(),
+		retransmits: map[uint64]int64{}, full: map[uint64]bool{},
+	}
 	for _, s := range r.Spans {
-		for _, key := range []spanKey{{s.Kind, s.Node}, {s.Kind, anyNode}} {
-			a.spans[key], a.reach[key] = append(a.spans[key], s), max(a.reach[key], s.reach()-s.From)
+		if s.Kind != telemetry.Retransmits {
+			a.add(s)
 		}
 	}
+	for _, n := range r.Nodes {
+		if a.retransmits[n.ID] = n.Totals[telemetry.Retransmits]; n.ID != 0 {
+			a.classifySilences(n)
+		}
+	}
+	for _, s := range r.Spans {
+		if s.Kind == telemetry.Retransmits && a.spurious(s) {
+			a.retransmits[s.Node] -= s.Amount
+		} else if s.Kind == telemetry.Retransmits {
+			a.add(s)
+		}
+	}
+	for _, l := range r.Links {
+		a.full[l.Node] = a.full[l.Node] || a.saturated(l)
+	}
 	a.findFloors()
-	a.scarce = r.shortOfCPU()
 	for _, kind := range []telemetry.Kind{telemetry.Snapshot, telemetry.Compaction} {
 		if a.enriched(kind, anyNode) {
 			a.suspects = append(a.suspects, kind)
 		}
 	}
 	return a
+}
+
+// add indexes a span.
+func (a *accountant) add(s Span) {
+	for _, key := range []spanKey{{s.Kind, s.Node}, {s.Kind, anyNode}} {
+		spans := a.spans[key]
+		i := sort.Search(len(spans), func(i int) bool { return spans[i].From > s.From })
+		a.spans[key], a.reach[key] = slices.Insert(spans, i, s), max(a.reach[key], s.reach()-s.From)
+	}
 }
 
 // middle returns the requests from the 40th to the 60th percentile.
@@ -111,7 +139,7 @@ func (a *accountant) floor(s segment) Micros {
 	switch s.stage {
 	case writeQueue:
 		s.stage = write
-	case write, transit, apply, toLeader, toClient:
+	case write, transit, confirm, apply, toLeader, toClient:
 	default:
 		return 0
 	}
@@ -176,13 +204,14 @@ func (a *accountant) account(r *Request) (charges []charge) {
 			b.chargeQueue(a.blocker(m), item{Batching, s.peer, s.stage.String()})
 		case s.stage == held:
 			b.chargeQueue(a.chargeAll(segments[i+1:]), item{Window, s.node, s.stage.String()})
-		case (s.stage == toLeader || s.stage == toClient) && m.Pending >= backlogMin:
+		case r.backpressured(s.stage):
 			// The request queued in its connection. The backlog drains at the commit rate, so attribute the wait to the same
 			// causes as the commit latency.
 			rest := *r
 			rest.Intended, rest.Sent, rest.Done = m.Proposed, m.Proposed, m.Apply.To
 			commit := *m
-			commit.Pending, rest.Commit = 0, &commit
+			commit.Pending, rest.Commit, rest.Dispatched = 0, &commit, 0
+			b.chargeStops()
 			b.chargeClientPause()
 			b.chargeLike(a.account(&rest))
 		default:
@@ -191,6 +220,13 @@ func (a *accountant) account(r *Request) (charges []charge) {
 		charges = append(charges, b.charges...)
 	}
 	return charges
+}
+
+// backpressured reports whether a request spent a stage behind the leader's backlog. In recordings of earlier releases,
+// the send lag includes the wait for the connection.
+func (r *Request) backpressured(s stage) bool {
+	return r.Commit != nil && r.Commit.Pending >= backlogMin &&
+		(s == toLeader || s == toClient || s == clientQueue || s == sendLag && r.Dispatched == 0)
 }
 
 // blocker returns the latency breakdown of the in-flight round trip that blocked a commit's entry. If that round trip
@@ -214,169 +250,4 @@ func (a *accountant) chargeAll(segments []segment) (charges []charge) {
 		}
 	}
 	return charges
-}
-
-// bill splits the duration of one segment (a stage of a request) among causes.
-type bill struct {
-	*accountant
-	segment
-	left    float64
-	charges []charge
-}
-
-func (b *bill) charge(to item, us float64) {
-	if us = min(us, b.left); us > 0 {
-		b.charges, b.left = append(b.charges, charge{to, us}), b.left-us
-	}
-}
-
-// chargeBlocked attributes the time during which an activity of the given kind blocked the stage to the given cause.
-func (b *bill) chargeBlocked(kind telemetry.Kind, node uint64, code Code, how string) {
-	fraction, by := b.covered(kind, node, b.from, b.to)
-	b.charge(item{code, by, how}, fraction*float64(b.length()))
-}
-
-// chargeShare attributes a fraction of the remaining time to the given cause. The fraction is the part of the segment
-// that spans of the given kind cover. If the segment involves two nodes, the larger fraction is used.
-func (b *bill) chargeShare(kind telemetry.Kind, code Code, how string) {
-	fraction, by := b.covered(kind, b.node, b.from, b.to)
-	if other, peer := b.covered(kind, b.peer, b.from, b.to); other > fraction {
-		fraction, by = other, peer
-	}
-	if by == 0 && kind == telemetry.GC {
-		code, how = Client, how+" in the load generator"
-	}
-	b.charge(item{code, by, how}, fraction*b.left)
-}
-
-// chargeClientPause attributes pauses of the load generator to the client. It excludes time in which the load generator
-// waited for a CPU or the nodes were also paused.
-func (b *bill) chargeClientPause() {
-	paused, _ := b.covered(telemetry.Pause, 0, b.from, b.to)
-	explained := b.runQueueShare(0)
-	for _, n := range b.Nodes {
-		if fraction, _ := b.covered(telemetry.Pause, n.ID, b.from, b.to); n.ID != 0 {
-			explained = max(explained, fraction)
-		}
-	}
-	b.charge(item{Client, 0, "the load generator was paused"}, (paused-explained)*b.left)
-}
-
-// findLeaderMax is how long after an election a client may still be looking for the leader.
-const findLeaderMax Micros = 1_000_000
-
-func (b *bill) chargeElection(r *Request) {
-	if b.stage == sendLag {
-		return
-	}
-	// A rejected client needs time to find the new leader, even after the election.
-	if r.Retried && (b.stage == toLeader || b.stage == untraced) {
-		for _, kind := range []telemetry.Kind{Leaderless, LeaderChanged} {
-			if fraction, by := b.covered(kind, anyNode, b.from-findLeaderMax, b.to); fraction > 0 {
-				b.charge(item{Election, by, "finding the new leader"}, b.left)
-			}
-		}
-	}
-	b.chargeBlocked(Leaderless, anyNode, Election, "without a leader")
-}
-
-// chargeQueue attributes the time spent waiting on a flow-control limit. The part that corresponds to a normal round
-// trip goes to the limit itself. The rest goes to the causes that delayed the requests ahead in the queue.
-func (b *bill) chargeQueue(ahead []charge, limit item) {
-	usual := func(c charge) bool { return c.code != LinkLoss } // packet loss never counts as normal
-	total := 0.0
-	for _, c := range ahead {
-		if usual(c) {
-			total += c.us
-		}
-	}
-	moved := min(total, float64(b.roundTrip))
-	for i, c := range ahead {
-		if usual(c) {
-			ahead[i].us *= 1 - moved/total
-		}
-	}
-	b.chargeLike(append(ahead, charge{limit, moved}))
-}
-
-// chargeLike splits the remaining time among the items of others, in the same proportions.
-func (b *bill) chargeLike(others []charge) {
-	total, left := 0.0, b.left
-	for _, c := range others {
-		total += c.us
-	}
-	if total <= 0 {
-		b.charge(item{Unknown, 0, b.stage.String()}, b.left)
-		return
-	}
-	for _, c := range others {
-		b.charge(c.item, left*c.us/total)
-	}
-}
-
-// chargeStage attributes a stage's minimum duration to the resource that the stage uses. It attributes the excess to
-// concurrent disturbances, the most specific first, and any remainder to the resource again.
-func (b *bill) chargeStage() {
-	own := b.resource()
-	b.charge(own, float64(b.floor(b.segment)))
-	switch b.stage {
-	case untraced:
-		b.charge(own, b.left)
-		return
-	case handoff:
-		b.chargeBlocked(telemetry.Truncation, b.node, Snapshot, "blocked by the truncation of the log")
-		b.chargeBlocked(telemetry.View, b.node, Snapshot, "blocked by a snapshot of the state machine")
-	case write, writeQueue, apply, applyQueue:
-		b.chargeBlocked(telemetry.WriteStall, b.node, Compaction, "in a write stall of the storage engine")
-	case transit:
-		if fraction, _ := b.covered(telemetry.Retransmits, b.node, b.from, b.to); fraction > 0 {
-			b.charge(item{LinkLoss, own.node, "between the nodes during retransmissions"}, b.left)
-		} else if !b.measures(b.node, telemetry.Retransmits) {
-			own = item{Unknown, 0, "between the nodes, from jitter or loss"}
-		}
-	case toLeader, toClient:
-		own = item{Unknown, 0, b.stage.String()}
-	default:
-	}
-	for _, kind := range b.suspects {
-		code := map[telemetry.Kind]Code{telemetry.Snapshot: Snapshot, telemetry.Compaction: Compaction}[kind]
-		fraction, by := b.covered(kind, anyNode, b.from, b.to)
-		b.charge(item{code, by, "slowed down during a " + string(kind)}, fraction*b.left)
-	}
-	b.chargeShare(telemetry.GC, GC, "garbage collection")
-	b.chargeShare(telemetry.Throttled, CPU, "throttled by the CPU quota")
-	if b.stage == sendLag || b.stage == toLeader || b.stage == toClient {
-		b.chargeClientPause()
-	}
-	b.chargeRunQueue()
-	b.chargeShare(telemetry.Steal, CPU, "CPU steal")
-	b.chargeShare(telemetry.Pause, CPU, "process paused")
-	b.charge(own, b.left)
-}
-
-// resource returns the item to which a stage's duration is attributed if there are no disturbances.
-func (b *bill) resource() item {
-	it := item{Unknown, 0, b.stage.String()}
-	switch b.stage {
-	case sendLag, toLeader, toClient:
-		it.code = Client
-	case handoff:
-		it.code, it.node = CPU, b.node
-	case transit:
-		it.code, it.node = LinkDelay, b.follower()
-	case write, writeQueue:
-		it.code, it.node = Disk, b.node
-	case apply, applyQueue:
-		it.code, it.node = Apply, b.node
-	default:
-	}
-	return it
-}
-
-// follower returns the ID of the follower in a transit segment.
-func (s segment) follower() uint64 {
-	if s.reply {
-		return s.node
-	}
-	return s.peer
 }

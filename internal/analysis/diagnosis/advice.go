@@ -2,6 +2,7 @@ package diagnosis
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -57,12 +58,21 @@ func (s Settings) raise(keys ...string) []Change {
 	return others
 }
 
-// Advise adds advice to each cause.
+// Advise adds advice to the named causes. The other components are healthy, or only show a symptom.
 func (d *Diagnosis) Advise(s Settings) {
-	for _, f := range d.Findings {
-		for i := range f.Causes {
-			if c := &f.Causes[i]; c.Advice == "" {
+	for _, reason := range d.Reasons() {
+		for _, f := range d.Findings { // a condition knows the affected node and the mechanism best
+			if c := conditions(f.Causes).find(reason.Code); c != nil && f.Metric == Conditions {
+				reason = *c
+			}
+		}
+		reason.Advice = ""
+		reason.advise(s)
+		for _, f := range d.Findings {
+			if c := conditions(f.Causes).find(reason.Code); c != nil && c.Advice == "" && f.Metric == Outage {
 				c.advise(s)
+			} else if c != nil && c.Advice == "" {
+				c.Advice, c.Changes = reason.Advice, slices.Clone(reason.Changes)
 			}
 		}
 	}
@@ -73,6 +83,10 @@ func (c *Cause) advise(s Settings) {
 	case c.Code == Election && c.Metric == Outage:
 		// This advice applies to any system, so it names no specific setting.
 		c.Advice = "A shorter failure-detection timeout replaces a failed leader sooner, but also one that is only slow."
+		return
+	case c.Code == CPU && c.how == byQuota:
+		c.Advice = "Find the quota in cpu.max or cpu.cfs_quota_us of the node's cgroup or a parent. Replace it with a CPU " +
+			"weight or a cpuset, which never stop the process. If it must stay, raise it or shorten its period."
 		return
 	case c.Code == Window && c.how == held.String():
 		c.Changes = s.raise("raft.uncommitted_entries_max", "raft.uncommitted_bytes_max")
@@ -91,21 +105,40 @@ func (c *Cause) advise(s Settings) {
 		c.Advice = "Raise " + strings.Join(changes, " and ") + ". "
 	}
 	c.Advice += map[Code]string{
-		Disk:      "Put the log on a disk with faster fsync, and keep other writers off that disk.",
-		LinkDelay: "Shorten the round trip from the leader to a majority: move the nodes, or the leadership, closer.",
+		NoQuorum: "Restart or reconnect members until a majority is up, and keep their data directories. Restore a backup " +
+			"only if a majority has lost its data.",
+		NoLeader: "Check that the members reach each other's peer ports in both directions, and that the election timeout " +
+			"exceeds an fsync plus a round trip. The nodes' logs show each failed election.",
+		MemberDown: "Check the member's process, log and peer links, and postpone maintenance of the others. If its data " +
+			"is lost, replace it with raftmark ctl members.",
+		Pause: "Look for what stops the process with that period: SIGSTOP, a debugger, the cgroup freezer, swapping, or " +
+			"a snapshot or migration of the VM. Keep the election timeout above the pause.",
+		Bandwidth: "The leader sends each write once per follower. Compress or shrink the values, limit the write rate, or " +
+			"add capacity; tc -s qdisc shows a traffic shaper. A larger window would only lengthen the queue.",
+		LargeValues: "Every later write waits behind a large one. Store large values elsewhere and write a reference, or " +
+			"split them. client.value_bytes_max rejects them, which also identifies the client.",
+		LargeReads: "Cache the large values in the client, read fewer keys per request, or send those reads to a " +
+			"follower with READONLY, on a connection of their own.",
+		Disk: "Look for other users of the disk and for an IOPS limit (iostat -x, pidstat -d). Give the log a dedicated " +
+			"disk, or one with a faster fsync.",
+		LinkDelay: "Put the leader near a majority (raftmark ctl members priority). If one direction is slower, check its " +
+			"route and queues. Pipelined writes share a round trip, and reads: lease saves it for reads.",
 		LinkLoss: "Find the lossy or congested link. Until it is fixed, a lower TCP retransmission timeout or the quic " +
 			"transport shortens each stall.",
-		Window:   "A larger window takes more memory.",
-		Batching: "Each message then carries more entries.",
-		CPU:      "Give the nodes more CPUs or a higher quota, or move other processes off their hosts.",
+		Window:   "The window must hold the write rate times the commit latency. A larger one takes more memory.",
+		Batching: "A follower receives at most one window of messages per round trip, so their size limits the rate.",
+		CPU:      "Find the busy processes with pidstat -u. Move them off the host, or reserve CPUs for the nodes.",
 		Apply:    "Make the state machine faster, or send it less work. raftmark bench --pprof shows where its time goes.",
-		GC:       "Raise GOGC or GOMEMLIMIT in the nodes' environment.",
+		GC: "Raise GOGC or GOMEMLIMIT in the nodes' environment, to at least twice the live heap. The admin route " +
+			"/debug/pprof/allocs shows what allocates.",
 		Compaction: "Use a disk with more write bandwidth, or write less data. log_storage: segments avoids the log's own " +
 			"flushes and compactions.",
 		Snapshot: "Less frequent snapshots make the log and restarts longer.",
 		Election: "Find out why the leader stopped: see its log. If it only paused, raise the election timeout above the " +
 			"pause.",
-		Client:  "Give the load generator its own CPUs, and place it closer to the leader.",
-		Unknown: "No measurement accounts for this time.",
+		Client: "Give the load generator its own CPUs, and place it closer to the leader.",
 	}[c.Code]
+	if c.Node != 0 && (c.Code == Pause || c.Code == Disk) {
+		c.Advice += fmt.Sprintf(" Until then, keep the leadership off node %d (raftmark ctl transfer).", c.Node)
+	}
 }

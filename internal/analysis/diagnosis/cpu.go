@@ -11,7 +11,7 @@ import (
 // especially on a host that runs several nodes and the load generator.
 const (
 	busyMin     = 0.85 // CPU utilization of the host, or of one process relative to a single CPU
-	withheldMin = 0.1  // time that a node lost to CPU steal, throttling or pauses
+	withheldMin = 0.1  // time that a node lost to CPU steal or throttling
 	// waitRatioMin is the threshold for the ratio of a process's run-queue wait to its CPU time. It detects contention
 	// when the process is restricted to a few CPUs.
 	waitRatioMin = 5
@@ -26,7 +26,6 @@ func (r *Recording) shortOfCPU() bool {
 		of := func(kind telemetry.Kind) float64 { return r.rate(n, kind) }
 		return max(of(telemetry.HostBusy), of(telemetry.CPUTime)) >= busyMin ||
 			max(of(telemetry.Steal), of(telemetry.Throttled)) >= withheldMin ||
-			n.ID != 0 && of(telemetry.Pause) >= withheldMin ||
 			of(telemetry.RunQueue) >= max(withheldMin, waitRatioMin*of(telemetry.CPUTime))
 	})
 }
@@ -40,7 +39,7 @@ func (r *Recording) rate(n Node, kind telemetry.Kind) float64 {
 func (a *accountant) shortOfCPUInTail() bool {
 	return a.scarce || slices.ContainsFunc(a.Nodes, func(n Node) bool {
 		return a.enriched(telemetry.RunQueue, n.ID) || a.enriched(telemetry.Steal, n.ID) ||
-			a.enriched(telemetry.Throttled, n.ID) || n.ID != 0 && a.enriched(telemetry.Pause, n.ID)
+			a.enriched(telemetry.Throttled, n.ID)
 	})
 }
 
@@ -62,7 +61,7 @@ func (b *bill) runQueueShare(node uint64) float64 {
 // host, the part that overlaps any node's garbage collection is attributed to GC instead.
 func (b *bill) chargeRunQueue() {
 	share, by := b.runQueueShare(b.node), b.node
-	if other := b.runQueueShare(b.peer); other > share {
+	if other := b.runQueueShare(b.peer); other > share && b.peer != anyNode {
 		share, by = other, b.peer
 	}
 	us := share * b.left

@@ -2,7 +2,6 @@ package diagnosis
 
 import (
 	"cmp"
-	"maps"
 	"math"
 	"slices"
 )
@@ -56,6 +55,11 @@ const (
 	Throughput Metric = "throughput" // the time that requests waited under overload
 	Outage     Metric = "outage"     // the longest time without an acknowledged write during a failover
 	Health     Metric = "health"     // whether the cluster has a quorum, a leader and all its members
+	// Conditions holds causes that are measured on a node or link. Like those of Health, they have no share.
+	Conditions Metric = "conditions"
+	// ReadMedian and ReadTail are Median and Tail for the reads of a load that also has writes.
+	ReadMedian Metric = "read-p50"
+	ReadTail   Metric = "read-p99"
 )
 
 const (
@@ -65,6 +69,8 @@ const (
 	sustained = 0.95
 	// shareMin is the share below which a cause is counted as unknown.
 	shareMin = 0.01
+	// Without a named cause, nothing is wrong if the median, and the excess of the slowest 1%, are below these times.
+	healthyMedian, healthyTail Micros = 10_000, 50_000
 )
 
 // Cause describes how much one cause contributes to one metric.
@@ -103,6 +109,7 @@ type Diagnosis struct {
 	Trials string
 
 	request string // the word for a request in messages: commit, write or read
+	healthy bool   // the latency is low and fully observed, and all members are ready
 	blind   string // why most of the latency cannot be attributed; empty if unknown
 }
 
@@ -111,9 +118,6 @@ type Diagnosis struct {
 func (d *Diagnosis) Reasons() (reasons []Cause) {
 	findings := slices.Clone(d.Findings)
 	slices.SortStableFunc(findings, func(a, b Finding) int {
-		if (a.Metric == Health) != (b.Metric == Health) {
-			return map[bool]int{true: -1, false: 1}[a.Metric == Health]
-		}
 		return cmp.Compare(b.cost, a.cost)
 	})
 	for _, f := range findings {
@@ -150,62 +154,10 @@ func (d *Diagnosis) Causes() []Cause {
 		if c.Metric == reason.Metric {
 			return -1
 		}
-		return slices.Index([]Metric{Median, Tail, Throughput, Outage}, c.Metric)
+		return slices.Index([]Metric{Health, Median, Tail, Throughput, Outage, ReadMedian, ReadTail, Conditions}, c.Metric)
 	}
 	slices.SortStableFunc(causes, func(a, b Cause) int { return cmp.Compare(rank(a), rank(b)) })
 	return causes
-}
-
-// ledger maps each item to its mean time per request.
-type ledger map[item]float64
-
-// ledgers holds one ledger per group of requests.
-type ledgers struct {
-	ordinary, slow, all ledger
-	accountants         []*accountant
-}
-
-// ledgersOf combines recordings into ledgers, weighting the recordings equally.
-func ledgersOf(recordings []*Recording) ledgers {
-	l := ledgers{ordinary: ledger{}, slow: ledger{}, all: ledger{}}
-	tails := 0
-	for _, r := range recordings {
-		tails += min(1, len(r.Tail))
-	}
-	for _, r := range recordings {
-		a := newAccountant(r)
-		l.accountants = append(l.accountants, a)
-		add := func(to ledger, requests []Request, weight float64) {
-			for i := range requests {
-				for _, c := range a.account(&requests[i]) {
-					to[c.item] += c.us * weight / float64(len(requests))
-				}
-			}
-		}
-		weight := 1 / float64(len(recordings))
-		add(l.ordinary, middle(r.Body), weight)
-		add(l.slow, r.Tail, 1/float64(max(1, tails)))
-		add(l.all, r.Body, 0.99*weight)
-		add(l.all, r.Tail, 0.01*weight)
-	}
-	return l
-}
-
-// items returns the items in a fixed order, so that sums are reproducible.
-func (l ledger) items() []item {
-	return slices.SortedFunc(maps.Keys(l), func(a, b item) int {
-		return cmp.Or(cmp.Compare(a.code, b.code), cmp.Compare(a.how, b.how), cmp.Compare(a.node, b.node))
-	})
-}
-
-// of returns the total time attributed to a cause, or to all causes if code is empty.
-func (l ledger) of(code Code) (us float64) {
-	for _, it := range l.items() {
-		if code == "" || it.code == code {
-			us += l[it]
-		}
-	}
-	return us
 }
 
 // Diagnose attributes the latency in the recordings of one configuration to causes.
@@ -224,21 +176,52 @@ func Diagnose(recordings []Recording) Diagnosis {
 	if len(below) == 0 {
 		below = beyond
 	}
-	if len(below) == 0 {
-		return Diagnosis{}
+	var d Diagnosis
+	var accountants []*accountant
+	if len(below) > 0 {
+		accountants = d.addLatency(below, beyond)
+	} else { // a condition may be the reason why nothing completed
+		for i := range recordings {
+			if recordings[i].Offered > 0 {
+				accountants = append(accountants, newAccountant(&recordings[i]))
+			}
+		}
 	}
+	for i := range recordings {
+		if f, ok := recordings[i].health(); ok {
+			f.cost = math.Inf(1)
+			d.Findings = append(d.Findings, f)
+			break
+		}
+	}
+	d.settle(conditionsOf(accountants))
+	return d
+}
+
+// addLatency adds the findings that divide the latency, and returns the accountants of the recordings below the limit.
+func (d *Diagnosis) addLatency(below, beyond []*Recording) []*accountant {
 	l, facts := ledgersOf(below), factsOf(below)
-	d := Diagnosis{Findings: []Finding{median(l, facts)}, Notes: notes(below), request: facts.request}
-	if facts.reads > 0 && facts.reads == facts.offered {
-		d.blind = "the load had only reads, which are not diagnosed"
-	} else if !slices.ContainsFunc(below, (*Recording).traced) {
-		d.blind = "the system provided no commit stages"
+	d.Findings, d.Notes, d.request = latency(l, facts, Median, Tail), notes(below), facts.request
+	if !slices.ContainsFunc(below, (*Recording).traced) {
+		d.blind = "the system provided no stages of its " + d.request + "s"
 	}
-	if len(l.slow) > 0 {
-		d.Findings = append(d.Findings, tail(l, facts))
+	d.healthy = d.blind == "" && len(beyond) == 0
+	var reads []*Recording
+	for _, r := range below {
+		d.healthy = d.healthy && !r.Sampled && !slices.ContainsFunc(r.Members, func(m Member) bool { return m.Problem != "" })
+		if of := *r; len(r.ReadBody) > 0 {
+			of.Body, of.Tail = r.ReadBody, r.ReadTail
+			reads = append(reads, &of)
+		}
+	}
+	if facts.request = "read"; len(reads) > 0 {
+		d.Findings = append(d.Findings, latency(ledgersOf(reads), facts, ReadMedian, ReadTail)...)
+	}
+	for _, f := range d.Findings {
+		d.healthy = d.healthy && (f.Time < healthyMedian || f.Time < healthyTail && (f.Metric == Tail || f.Metric == ReadTail))
 	}
 	d.Findings = append(d.Findings, throughput(beyond, facts))
-	return d
+	return l.accountants
 }
 
 // overloaded reports whether the backlog grew throughout the interval. It also checks the latency of the faster
@@ -251,16 +234,19 @@ func (r *Recording) overloaded() bool {
 	return missing > 1-sustained && r.Body[len(r.Body)/4].latency() > (r.To-r.From)/100
 }
 
-func median(l ledgers, facts facts) Finding {
-	f := newFinding(Median, l.ordinary, l.ordinary.of, facts)
+// latency returns the findings for the median and, if there are enough requests, for the slowest 1%.
+func latency(l ledgers, facts facts, median, slowest Metric) []Finding {
+	f := newFinding(median, l.ordinary, l.ordinary.of, facts)
 	f.Summary = "A median " + facts.request + " takes " + f.Time.String() + "."
-	f.nameMedian(l)
-	return f
+	if f.nameMedian(l); len(l.slow) == 0 {
+		return []Finding{f}
+	}
+	return []Finding{f, tail(slowest, l, facts)}
 }
 
 // tail attributes the extra latency of the slowest 1% to causes. A cause counts only if it takes significantly more
 // time in those requests than in median requests.
-func tail(l ledgers, facts facts) Finding {
+func tail(metric Metric, l ledgers, facts facts) Finding {
 	added := map[Code]float64{}
 	for _, code := range Codes() {
 		slow, ordinary := l.slow.of(code), l.ordinary.of(code)
@@ -270,7 +256,7 @@ func tail(l ledgers, facts facts) Finding {
 		added[code] += max(0, slow-ordinary)
 	}
 	facts.ordinary = l.ordinary
-	f := newFinding(Tail, l.slow, func(code Code) float64 { return added[code] }, facts)
+	f := newFinding(metric, l.slow, func(code Code) float64 { return added[code] }, facts)
 	slow, ordinary := Micros(l.slow.of("")), Micros(l.ordinary.of(""))
 	f.Time = max(0, slow-ordinary)
 	f.Summary = "The slowest 1% take " + slow.String() + " on average, " + f.Time.String() + " more than the median."
@@ -293,7 +279,7 @@ func throughput(beyond []*Recording, below facts) Finding {
 	}
 	f.Summary = facts.limit()
 	f.name(0)
-	f.cost = math.Inf(1)
+	f.cost = math.MaxFloat64
 	return f
 }
 

@@ -167,14 +167,19 @@ func notes(recordings []*Recording) (notes []string) {
 			add("Only stage samples are available, as from an earlier release. They miss most slow commits, and do not " +
 				"measure the client, GC, CPU waits, retransmissions, compactions or snapshots.")
 		case !r.traced():
-			add("No commit stages were recorded: the system does not provide them, tracing is off, or the load has no " +
-				"writes. Only the client's delays and leader changes can be attributed. For another system, raftmark probe " +
+			add("No stages were recorded: the system does not provide them, or tracing is off. " +
+				"Only the client's delays and leader changes can be attributed. For another system, raftmark probe " +
 				"counts the fsyncs and round trips of a write.")
 		case !r.Clients:
-			add("Times are measured at the leader, from the proposal until the entry is applied. Clients are not observed.")
+			add("Times are measured inside the nodes, from the arrival of a request until its result. Clients are not observed.")
 		}
-		if r.Reads > 0 {
-			add("Reads are not diagnosed.")
+		if r.Reads > 0 && r.Reads < r.Offered && len(r.ReadBody) == 0 {
+			add("Reads are not diagnosed separately: they went through the log, or the nodes do not trace them.")
+		}
+		for _, m := range r.Members {
+			if m.Problem != "" && !m.Down {
+				add("Node %d is not ready: %s.", m.ID, m.Problem)
+			}
 		}
 		for _, n := range r.Nodes {
 			if n.ID != 0 && !r.Sampled && !slices.Contains(n.Measured, telemetry.RunQueue) {
@@ -192,7 +197,7 @@ func notes(recordings []*Recording) (notes []string) {
 }
 
 func (r *Recording) traced() bool {
-	return slices.ContainsFunc(r.Body, func(q Request) bool { return q.Commit != nil })
+	return slices.ContainsFunc(r.Body, func(q Request) bool { return q.server() != 0 })
 }
 
 // Subject returns the cause's code and the affected node, such as "disk (node 2)".
@@ -200,7 +205,7 @@ func (c Cause) Subject() string {
 	switch {
 	case c.Node == 0:
 		return string(c.Code)
-	case c.Code == LinkDelay || c.Code == LinkLoss || c.Code == Batching || c.how == windowWait.String():
+	case slices.Contains([]Code{LinkDelay, LinkLoss, Bandwidth, Batching}, c.Code) || c.how == windowWait.String():
 		return fmt.Sprintf("%s (to node %d)", c.Code, c.Node)
 	case c.Code == Election:
 		return fmt.Sprintf("%s (won by node %d)", c.Code, c.Node)
@@ -213,6 +218,7 @@ func (c Cause) Subject() string {
 func (m Metric) Title() string {
 	return map[Metric]string{
 		Median: "median", Tail: "slowest 1%", Throughput: "throughput limit", Outage: "outages", Health: "health",
+		Conditions: "conditions", ReadMedian: "median read", ReadTail: "slowest reads",
 	}[m]
 }
 
@@ -225,18 +231,37 @@ func (d *Diagnosis) Headline() string {
 	if len(d.Findings) == 0 {
 		return "The writes are not diagnosed, because they have no telemetry."
 	}
-	c, ok := d.Reason()
-	if !ok {
+	reasons := d.Reasons()
+	if len(reasons) == 0 {
 		median := d.Findings[0]
-		if c = median.Causes[0]; c.Code == Unknown {
+		c := median.Causes[0]
+		if d.healthy {
+			return fmt.Sprintf("Nothing is wrong. A median %s takes %v, and no measurement stands out.", d.request, median.Time)
+		}
+		if c.Code == Unknown {
 			return "The cause is unknown: " + cmp.Or(d.blind, "the measurements do not account for most of the latency") + "."
 		}
 		return fmt.Sprintf("No single cause stands out. The largest share of a median %s is %s, with %.0f%% of %v.",
 			d.request, c.Code, 100*c.Share, median.Time)
 	}
-	of := map[Metric]string{
+	c := reasons[0]
+	first, _, _ := strings.Cut(c.Evidence+" ", ". ")
+	text := fmt.Sprintf("The main cause is %s. %s.", c.Subject(), first)
+	if of := map[Metric]string{
 		Median: "the median " + d.request + " latency", Tail: "the extra latency of the slowest 1% of " + d.request + "s",
+		ReadMedian: "the median read latency", ReadTail: "the extra latency of the slowest 1% of reads",
 		Throughput: "the waiting time at the throughput limit",
-	}[c.Metric]
-	return fmt.Sprintf("The main cause is %s: %.0f%% of %s.", c.Subject(), 100*c.Share, of)
+	}[c.Metric]; of != "" {
+		text = fmt.Sprintf("The main cause is %s: %.0f%% of %s.", c.Subject(), 100*c.Share, of)
+	}
+	for _, c := range reasons[1:] {
+		text += " A further cause is " + c.Subject() + "."
+	}
+	return text
+}
+
+// Sections returns the findings in the order for display: health, conditions, and then the divisions of the latency.
+func (d *Diagnosis) Sections() []Finding {
+	rank := func(f Finding) int { return -slices.Index([]Metric{Conditions, Health}, f.Metric) }
+	return slices.SortedStableFunc(slices.Values(d.Findings), func(a, b Finding) int { return rank(a) - rank(b) })
 }

@@ -10,12 +10,18 @@ import (
 const (
 	// A cause is dominant if its share is at least majority, or at least plurality and twice the next cause's share.
 	majority, plurality        = 0.5, 0.4
-	medianMin           Micros = 1_000  // minimum latency that the cause must add to the median
-	tailMin             Micros = 10_000 // minimum latency that the cause must add to the slowest 1% of requests
+	medianMin           Micros = 2_000  // minimum latency that the cause must add to the median
+	tailMin             Micros = 15_000 // minimum latency that the cause must add to the slowest 1% of requests
 	// In a short run, a single host stall can account for all of the slowest 1% of requests. A cause without a recorded
 	// event must therefore appear in stallsMin separate stalls, or add at least longStall of latency.
 	stallsMin        = 3
 	longStall Micros = 100_000
+	// A further cause of the median needs secondShare of it and secondMin. A further cause of the slowest 1% needs
+	// secondTailMin and as much as the median, because any other cause also widens the distribution.
+	secondShare                     = 0.2
+	secondMin, secondTailMin Micros = 3_000, 30_000
+	// busyFsync is the median log write that the cluster's own heavy writing can explain.
+	busyFsync Micros = 15_000
 )
 
 // name sets f.Named if the largest cause is dominant and adds at least the minimum latency.
@@ -41,6 +47,9 @@ func (f *Finding) nameMedian(l ledgers) {
 	f.unless(code == CPU && !slices.ContainsFunc(l.accountants, func(a *accountant) bool { return a.scarce }),
 		notContended)
 	f.cost = l.all.of(code)
+	for i, c := range f.Causes { // the other resources have conditions
+		f.Causes[i].Named = (c.Code == Apply || c.Code == Client) && c.Share >= secondShare && c.Time >= secondMin
+	}
 }
 
 func (f *Finding) nameTail(l ledgers) {
@@ -56,6 +65,87 @@ func (f *Finding) nameTail(l ledgers) {
 		f.unless(stalls < stallsMin, fmt.Sprintf("it was seen in fewer than %d separate stalls", stallsMin))
 	}
 	f.cost = max(0, l.all.of(top.Code)-l.ordinary.of(top.Code))
+}
+
+// symptoms lists, for each cause, the causes that it also produces.
+var symptoms = map[Code][]Code{
+	LargeValues: {CPU, GC, Disk, Compaction, Snapshot, Apply, Window, Batching, LinkDelay, LinkLoss, Client, Election},
+	LargeReads:  {CPU, GC, Disk, Apply, LinkDelay, Client},
+	Bandwidth:   {LinkDelay, LinkLoss, Window, Batching, Compaction, Client, Election},
+	Pause:       {Client, Election},
+	GC:          {CPU, Disk},
+	Compaction:  {CPU, Disk},
+	Snapshot:    {CPU, Disk, Compaction},
+	Apply:       {CPU},
+	Window:      {LinkDelay, CPU},
+	Batching:    {LinkDelay, CPU, Window},
+	LinkLoss:    {Window, LinkDelay},
+	Election:    {Client, LinkLoss},
+	MemberDown:  {LinkLoss, Election},
+	NoLeader:    Codes(),
+	NoQuorum:    Codes(),
+}
+
+// independent reports whether a cause has evidence that the other cause cannot produce.
+func (d *Diagnosis) independent(code, other Code, found conditions) bool {
+	own := found.find(code)
+	switch {
+	case own == nil || other == NoQuorum:
+		return false
+	case code == CPU:
+		return own.how == byQuota || other == Apply
+	case code == Disk:
+		return own.Time >= busyFsync || other != LargeValues
+	case code == LinkDelay && other == LinkLoss:
+		return slices.ContainsFunc(d.Findings[0].Causes, func(c Cause) bool { return c.Code == code && c.Share >= plurality })
+	case code == LinkDelay:
+		return other == LargeValues || other == LargeReads
+	default:
+		return code == Pause
+	}
+}
+
+// settle adds the conditions, and withdraws the causes that are only a side effect of another one.
+func (d *Diagnosis) settle(found conditions) {
+	if len(found) > 0 {
+		d.Findings = append(d.Findings, Finding{
+			Metric: Conditions, Causes: slices.Clone(found), Summary: "Measured on the nodes and links.", cost: -0.5,
+		})
+	}
+	for i := range d.Findings {
+		if f := &d.Findings[i]; f.Named && found.find(f.Causes[0].Code) == nil {
+			top, others := f.Causes[0], len(d.Reasons()) > 1
+			minor := top.Time < max(secondTailMin, d.Findings[0].Time) || top.Code == LinkDelay || top.Code == CPU
+			// Background work that saturates the CPUs is the cause of that, however small its own share is.
+			background := (top.Code == GC || top.Code == Snapshot) && found.find(CPU) != nil
+			f.unless(others && (f.Metric == Tail && minor && !background || f.Metric == Median && top.Time < secondMin ||
+				f.Metric == ReadMedian || f.Metric == ReadTail), "another cause can account for it")
+			f.unless(top.Code == Pause && found.find(Election) != nil, "it is the reason for the election")
+		}
+	}
+	reasons := d.Reasons()
+	for _, symptom := range reasons {
+		for _, cause := range reasons {
+			if cause.Code != symptom.Code && slices.Contains(symptoms[cause.Code], symptom.Code) &&
+				!d.independent(symptom.Code, cause.Code, found) {
+				d.withdraw(symptom.Code, cause.Code)
+			}
+		}
+	}
+	d.Findings = slices.DeleteFunc(d.Findings, func(f Finding) bool { return len(f.Causes) == 0 })
+}
+
+func (d *Diagnosis) withdraw(symptom, cause Code) {
+	for i := range d.Findings {
+		f := &d.Findings[i]
+		f.unless(f.Named && f.Causes[0].Code == symptom, "it can be an effect of "+string(cause))
+		for k, c := range f.Causes {
+			f.Causes[k].Named = c.Named && c.Code != symptom
+		}
+		if f.Metric == Conditions {
+			f.Causes = slices.DeleteFunc(f.Causes, func(c Cause) bool { return !c.Named })
+		}
+	}
 }
 
 // stalls counts the disjoint intervals in which a cause delayed a sampled request by at least us microseconds.

@@ -69,10 +69,11 @@ type Recording struct {
 
 // Member is the state of one member of the cluster.
 type Member struct {
-	ID      uint64 `json:"id"`
-	Learner bool   `json:"learner,omitempty"`
-	Down    bool   `json:"down,omitempty"`
-	Problem string `json:"problem,omitempty"` // why the member counts as down, or is not ready
+	ID        uint64 `json:"id"`
+	Learner   bool   `json:"learner,omitempty"`
+	Down      bool   `json:"down,omitempty"`
+	Restarted bool   `json:"restarted,omitempty"` // its process started during the interval
+	Problem   string `json:"problem,omitempty"`   // why the member counts as down, or is not ready
 }
 
 // Link describes the replication from a leader to one follower.

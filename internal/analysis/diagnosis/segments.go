@@ -16,6 +16,8 @@ const (
 	applyQueue               // the entry waits for earlier entries to be applied
 	apply                    // the state machine applies the entry
 	toClient                 // the reply travels from the leader to the client
+	clientQueue              // the client waits for a leader, or until the server reads from the connection
+	confirm                  // a read waits until a quorum has confirmed the leader
 	untraced                 // no breakdown is available
 )
 
@@ -25,7 +27,8 @@ func (s stage) String() string {
 		"send lag", "from the client to the leader", "held back by the limit on uncommitted entries",
 		"processing and goroutine handoffs", "waiting for the in-flight window", "waiting behind full messages",
 		"between the nodes", "waiting for the previous fsync", "log write and fsync", "waiting for earlier entries to apply",
-		"in the state machine", "from the leader to the client", "not traced",
+		"in the state machine", "from the leader to the client", "waiting for the connection",
+		"confirming the leadership with a quorum", "not traced",
 	}[s]
 }
 
@@ -102,8 +105,19 @@ func (c *cursor) replicate(m *Commit) {
 // criticalPath splits a request's latency into stages.
 func criticalPath(r *Request) []segment {
 	c := cursor{at: r.Intended, end: r.Done}
-	c.until(r.Sent, sendLag, 0, 0)
 	m := r.Commit
+	if r.Dispatched > 0 {
+		c.until(r.Dispatched, sendLag, 0, 0)
+		c.until(r.Sent, clientQueue, 0, r.server())
+	}
+	c.until(r.Sent, sendLag, 0, 0)
+	if q := r.Read; q != nil {
+		c.until(q.Arrived, toLeader, 0, q.Node)
+		c.until(q.Confirmed, confirm, q.Node, anyNode)
+		c.until(q.Served, applyQueue, q.Node, q.Node)
+		c.until(r.Done, toClient, q.Node, 0)
+		return c.segments
+	}
 	if m == nil {
 		c.until(r.Done, untraced, 0, 0)
 		return c.segments
@@ -117,4 +131,16 @@ func criticalPath(r *Request) []segment {
 	c.work(m.Apply, m.Leader, applyQueue, apply)
 	c.until(r.Done, toClient, m.Leader, 0)
 	return c.segments
+}
+
+// server returns the node that served a request, or 0 if the request was not traced.
+func (r *Request) server() uint64 {
+	switch {
+	case r.Commit != nil:
+		return r.Commit.Leader
+	case r.Read != nil:
+		return r.Read.Node
+	default:
+		return 0
+	}
 }

@@ -148,11 +148,11 @@ func (s *Seen) assess(before, now []member) {
 			view = m
 		}
 	}
+	was, _ := find(before, view.Node)
 	r, leads := &s.Recording, view.Raft.Leader == view.Node
 	r.Members, r.NoLeader, s.MissingLeader = nil, view.Raft.Leader == 0, 0
 	if _, responds := find(now, view.Raft.Leader); !responds && !r.NoLeader {
 		// The leader may only be unreachable from here. It has failed if all others respond and nothing is committed.
-		was, _ := find(before, view.Node)
 		_, responded := find(before, view.Raft.Leader)
 		r.NoLeader = responded ||
 			len(now) >= max(2, len(view.Raft.Members.Members)-1) && was.Raft.CommitIndex == view.Raft.CommitIndex
@@ -161,11 +161,18 @@ func (s *Seen) assess(before, now []member) {
 	for _, listed := range view.Raft.Members.Members {
 		own, responds := find(now, uint64(listed.ID))
 		m := diagnosis.Member{ID: uint64(listed.ID), Learner: listed.Role == server.RoleLearner, Problem: own.NotReady}
+		m.Restarted = responds && own.UptimeNs < own.asked-before[0].asked
+		// Active lags by up to two election timeouts. Under load, a match index that stays behind shows a failure sooner.
+		silent := leads && (!listed.Active || was.Raft.Leader == was.Node && listed.SnapshotBytes == 0 &&
+			view.Raft.CommitIndex > was.Raft.CommitIndex && slices.ContainsFunc(was.Raft.Members.Members,
+			func(then server.Member) bool {
+				return then.ID == listed.ID && then.Match == listed.Match && listed.Lag > 0
+			}))
 		switch {
-		case !responds && (r.NoLeader && listed.Admin != "" || leads && !listed.Active):
+		case !responds && (silent || r.NoLeader && listed.Admin != ""):
 			m.Down, m.Problem = true, "it does not respond"
-		case leads && !listed.Active:
-			m.Down, m.Problem = true, "it runs, but the leader does not hear from it"
+		case silent:
+			m.Down, m.Problem = true, "it runs, but acknowledges nothing to the leader"
 			if own.NotReady != "" {
 				m.Problem += " (" + own.NotReady + ")"
 			}

@@ -116,7 +116,6 @@ func reasons(s *study.Study, all []diagnosed) string {
 }
 
 func section(all []diagnosed) page.Section {
-	const adviceMin = 0.25 // minimum share of the latency for which advice is shown
 	blocks := []page.Block{page.Paragraph("The time of a sample of writes is divided among its causes, from " +
 		"measurements only. For the slowest 1%, the shares are of the time by which they exceed the median. " +
 		"`raftmark explain DIR` prints the same, and exports the slowest writes as a trace.")}
@@ -124,8 +123,16 @@ func section(all []diagnosed) page.Section {
 	for _, d := range all {
 		var own []page.Block
 		var advice []string
-		for _, f := range d.Findings {
+		for _, f := range d.Sections() {
 			caption := show.Titled(f.Metric.Title()) + ". " + f.Summary
+			for _, c := range f.Causes {
+				if c.Advice != "" && c.Code != diagnosis.Unknown {
+					advice = append(advice, string(c.Code)+": "+c.Advice)
+				}
+				if c.Named && f.Time == 0 {
+					caption += " " + c.Evidence
+				}
+			}
 			if f.Time == 0 {
 				own = append(own, page.Paragraph(caption))
 				continue
@@ -135,13 +142,10 @@ func section(all []diagnosed) page.Section {
 			}}
 			for _, c := range f.Causes {
 				t.Add(table.Of(string(c.Code)), table.Ofn("%.0f%%", 100*c.Share), table.Of(evidence(c)))
-				if c.Share >= adviceMin && c.Code != diagnosis.Unknown {
-					advice = append(advice, string(c.Code)+": "+c.Advice)
-				}
 			}
 			own = append(own, page.Table{Table: t})
 		}
-		own = append(own, frame.List(advice...))
+		own = append(own, frame.List(show.Distinct(advice...)...))
 		if len(all) == 1 {
 			blocks = append(append(blocks, page.Finding(d.Headline())), own...)
 		} else {

@@ -1,0 +1,104 @@
+package diagnosis
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/raftmark/raftmark/internal/node/telemetry"
+)
+
+const (
+	// slowLink is the transit time from which a link can be a cause.
+	slowLink    Micros = 4_000
+	messagesMin        = 6
+	// Packet loss is a cause from retransmitsMin retransmissions, if they are also lossMin of the log writes.
+	retransmitsMin, lossMin = 10, 0.003
+	segmentBytes            = 1448
+)
+
+func (m Message) out() Micros       { return m.Out }
+func (m Message) back() Micros      { return m.Back }
+func (m Message) roundTrip() Micros { return m.Out + m.Back }
+func (m Message) queue() int64      { return m.Queue }
+
+// formatBytes formats a size with three significant digits.
+func formatBytes(n float64) string {
+	units := []string{"B", "kB", "MB", "GB"}
+	for ; n >= 999.5 && len(units) > 1; n /= 1000 {
+		units = units[1:]
+	}
+	return fmt.Sprintf("%.3g %s", n, units[0])
+}
+
+func (r *Recording) perSecond(n int64) float64 {
+	return float64(n) * 1e6 / float64(max(1, r.To-r.From))
+}
+
+// saturated reports whether a link is limited by its bandwidth. On such a link, the transit time of a message is
+// proportional to the bytes ahead of it. A propagation delay is independent of them, and in a stall the first message
+// waits longest.
+func (a *accountant) saturated(l Link) bool {
+	const (
+		queueMin, standingQueue = 4 << 10, 256 << 10
+		localRateMax            = 8 << 20 // above this, busy CPUs can be the limit of a link within one host
+		resentMax               = 0.15    // above this share of the bytes, packet loss is the limit
+	)
+	if float64(a.retransmits[l.Leader])*segmentBytes > resentMax*float64(l.Delivered) ||
+		a.scarce && !a.Remote && a.perSecond(l.Delivered) > localRateMax {
+		return false
+	}
+	behind := l.Delivered > standingQueue && l.Delivered < l.Offered*9/10
+	if len(l.Messages) < messagesMin { // the queue may be longer than the interval
+		return behind && len(a.spans[spanKey{Silent, l.Node}]) == 0 && len(a.spans[spanKey{Leaderless, anyNode}]) == 0
+	}
+	slow := slices.DeleteFunc(slices.Clone(l.Messages), func(m Message) bool { return m.Out < slowLink })
+	rate := func(m Message) float64 { return float64(m.Queue) / float64(m.Out) }
+	if len(slow) < max(messagesMin, len(l.Messages)/4) || medianOf(slow, Message.queue) < queueMin ||
+		quantileOf(slow, 0.75, rate) > 2*quantileOf(slow, 0.25, rate) {
+		return false
+	}
+	slices.SortStableFunc(slow, func(x, y Message) int { return cmp.Compare(x.Queue, y.Queue) })
+	short, long := slow[:len(slow)/4], slow[len(slow)-len(slow)/4:]
+	queue, out := medianOf(long, Message.queue), medianOf(long, Message.out)
+	more, later := float64(queue-medianOf(short, Message.queue))/float64(queue), out-medianOf(short, Message.out)
+	if more < 0.1 && (behind || queue >= standingQueue) { // a window or a closed loop keeps the queue constant
+		return out > 4*medianOf(long, Message.back)
+	}
+	return more > 0 && later >= slowLink/2 && float64(later)/float64(out) >= more/2
+}
+
+// checkLinks reports saturated, long and lossy links, whether or not the quorum waits for them.
+func (a *accountant) checkLinks(c *conditions) {
+	for _, l := range a.Links {
+		out, back := medianOf(l.Messages, Message.out), medianOf(l.Messages, Message.back)
+		carried := formatBytes(a.perSecond(l.Delivered)) + "/s"
+		switch {
+		case a.full[l.Node]:
+			c.add(Bandwidth, l.Node, "The link from node %d to node %d carries %s of commands, and %s/s are offered.",
+				l.Leader, l.Node, carried, formatBytes(a.perSecond(l.Offered)))
+			if len(l.Messages) > 0 {
+				c.add(Bandwidth, l.Node, "A median message takes %v behind %s.", out,
+					formatBytes(float64(medianOf(l.Messages, Message.queue))))
+			}
+		case len(l.Messages) >= messagesMin && quantileOf(l.Messages, 0.1, Message.roundTrip) >= slowLink:
+			remark := ""
+			if l.Delivered > 0 {
+				remark = ", at " + carried
+			}
+			if a.Remote {
+				remark += " (the split depends on estimated clock offsets)"
+			} else if max(out, back) > 3*min(out, back) {
+				remark += ": the delay is in one direction"
+			}
+			c.add(LinkDelay, l.Node, "A message takes %v from node %d to node %d, and %v back%s.", out, l.Leader, l.Node,
+				back, remark)
+		}
+	}
+	for _, n := range a.Nodes {
+		if count := a.retransmits[n.ID]; count >= retransmitsMin && n.Counts != nil &&
+			float64(count) >= lossMin*float64(n.Counts[telemetry.Wrote]) {
+			c.add(LinkLoss, 0, "Node %d retransmitted %d packets in %v.", n.ID, count, a.To-a.From)
+		}
+	}
+}
