@@ -28,10 +28,19 @@ func TestExplainAResultOfAnEarlierRelease(t *testing.T) {
 	}
 }
 
+func TestExplainASavedObservation(t *testing.T) {
+	var out, notes bytes.Buffer
+	file := "../../internal/analysis/diagnosis/testdata/stopped-and-slow-disk.json.gz"
+	if code := run(t.Context(), []string{"explain", file, "--json"}, &out, &notes); code != 0 ||
+		strings.Count(out.String(), `"named": true`) != 2 {
+		t.Errorf("got exit code %d, want two named causes:\n%s%s", code, &out, &notes)
+	}
+}
+
 func TestExplainRefusesBadUsage(t *testing.T) {
 	for _, args := range [][]string{
 		{}, {t.TempDir()}, {"x", "--admin", "127.0.0.1:1"}, {"--admin", "nowhere"}, {"x", "-d", "1s"},
-		{"--admin", "127.0.0.1:1", "-d", "0s"},
+		{"--admin", "127.0.0.1:1", "-d", "0s"}, {"x", "--save", "y"}, {"explain_test.go"},
 	} {
 		var out bytes.Buffer
 		if code := run(t.Context(), append([]string{"explain"}, args...), &out, &out); code != int(exit.UsageError) {

@@ -53,7 +53,7 @@ func synthetic(change func(i int, c *costs, during func(telemetry.Kind, uint64, 
 	}
 	for node := uint64(1); node <= 2; node++ {
 		j := telemetry.Journal{
-			Node: node, Now: time.Hour, Voters: []uint64{1, 2, 3},
+			Node: node, Now: time.Hour, Voters: []uint64{1, 2},
 			Measured: []telemetry.Kind{telemetry.RunQueue, telemetry.Retransmits},
 		}
 		for key, marks := range series {
@@ -134,7 +134,7 @@ func TestDiagnoseNamesTheCause(t *testing.T) {
 			for _, c := range f.Causes {
 				sum += c.Share
 			}
-			if math.Abs(sum-1) > 1e-9 {
+			if f.Metric != Conditions && math.Abs(sum-1) > 1e-9 {
 				t.Errorf("%s: the shares of %s add up to %v", name, f.Metric, sum)
 			}
 		}
@@ -218,12 +218,14 @@ func TestTraceHasTheSlowestRequestOnEveryNode(t *testing.T) {
 func FuzzDecode(f *testing.F) {
 	f.Add([]byte(`{"schema":"` + Schema + `","recordings":[{"body":[{"done_us":9,"commit":{"held":true,"pending":999,` +
 		`"proposed_us":2,"batched_us":3,"quorum":2,"paths":[{"node":2,"released_us":5,"acked_us":7}]}}]}]}`))
+	f.Add([]byte(`{"schema":"` + Schema + `","recordings":[{"offered":1,"members":[{"id":1,"down":true},{},{}],` +
+		`"nodes":[{"id":1,"counts":{}}],"links":[{"messages":[{"queue":9}]}],"spans":[{"kind":"silent","node":1}]}]}`))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		if file, err := Decode(data); err == nil {
 			recordings := file.Recordings
 			d := Diagnose(recordings)
 			d.Advise(nil)
-			if _, err := json.Marshal(d.Causes()); err != nil || Trace(io.Discard, recordings) != nil {
+			if _, err := json.Marshal(d.Causes()); err != nil || d.Headline() == "" || Trace(io.Discard, recordings) != nil {
 				t.Errorf("got %v for %s", err, d.Headline())
 			}
 		}

@@ -17,7 +17,8 @@
 // fault. Only [Diagnosis.Advise] reads settings, and it does not change the attribution.
 //
 // Each request's latency is split into consecutive segments, and each segment is attributed (charged) to causes, so the
-// shares of a metric add up to 1. Time without a measured cause is [Unknown].
+// shares of a metric add up to 1. Time without a measured cause is [Unknown]. The causes of [Health] and [Conditions]
+// are measured directly, and have no share.
 //
 // Package collect gathers the input from a running cluster. A journal is one process's telemetry, and a mark is a
 // timestamped record in a journal.

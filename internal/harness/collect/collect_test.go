@@ -1,11 +1,16 @@
 package collect
 
 import (
+	"bufio"
+	"fmt"
 	"net"
+	"net/http"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/raftmark/raftmark/internal/analysis/diagnosis"
+	"github.com/raftmark/raftmark/internal/node/telemetry"
 	"github.com/raftmark/raftmark/kv"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
@@ -34,13 +39,10 @@ func (m slowMachine) Apply(span raft.Span, results [][]byte) error {
 	return m.Machine.Apply(span, results)
 }
 
-// The node has no peers and does not sync, and its state machine outweighs the delays of a busy host.
-func TestClusterWithASlowStateMachine(t *testing.T) {
-	c := server.Config{
-		Node: 1, DataDir: t.TempDir(), Sync: storage.SyncNone, WALPrimeBytes: -1,
-		DiskStallMax: server.StallLimit(time.Minute),
-		OpenMachine:  func(string) (replica.Machine, error) { return slowMachine{kv.NewNull()}, nil },
-	}
+// start runs a node that has no peers and does not sync.
+func start(t *testing.T, c server.Config) *server.Node {
+	c.Node, c.DataDir, c.Sync, c.WALPrimeBytes = 1, t.TempDir(), storage.SyncNone, -1
+	c.DiskStallMax = server.StallLimit(time.Minute)
 	for _, l := range []*net.Listener{&c.PeerListener, &c.AdminListener} {
 		var err error
 		if *l, err = net.Listen("tcp", "127.0.0.1:0"); err != nil {
@@ -52,8 +54,48 @@ func TestClusterWithASlowStateMachine(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	t.Cleanup(func() { _ = node.Abort() })
+	return node
+}
+
+func TestLargeRequestsAndReadsAreRecorded(t *testing.T) {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	node := start(t, server.Config{ClientListener: listener})
+	c := Start(t.Context(), []Source{Admin(http.DefaultClient, node.AdminAddr())})
+	conn, err := net.Dial("tcp", node.ClientAddr())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+	replies, value := bufio.NewReader(conn), strings.Repeat("x", telemetry.LargeBytes)
+	for _, request := range []string{
+		fmt.Sprintf("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$%d\r\n%s\r\n", len(value), value), "GET k\r\n",
+	} {
+		for reply := "-"; reply[0] == '-'; { // it fails until the election
+			fmt.Fprint(conn, request)
+			if reply, err = replies.ReadString('\n'); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+	c.Stop()
+	r := diagnosis.Digest(diagnosis.Observation{To: 1 << 62, Journals: c.Journals()})
+	if len(r.ReadBody) == 0 || r.ReadBody[0].Read == nil ||
+		min(r.Nodes[0].Totals[telemetry.LargeRead], r.Nodes[0].Totals[telemetry.LargeWrite]) < telemetry.LargeBytes {
+		t.Errorf("got %+v, want a traced read, a large read and a large write", r)
+	}
+}
+
+// The state machine outweighs the delays of a busy host.
+func TestClusterWithASlowStateMachine(t *testing.T) {
+	node := start(t, server.Config{
+		OpenMachine: func(string) (replica.Machine, error) { return slowMachine{kv.NewNull()}, nil },
+	})
 	done := make(chan struct{})
-	t.Cleanup(func() { <-done; _ = node.Abort() })
+	t.Cleanup(func() { <-done })
 	go func() {
 		defer close(done)
 		for t.Context().Err() == nil {

@@ -1,0 +1,102 @@
+package diagnosis
+
+import (
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/raftmark/raftmark/internal/node/telemetry"
+)
+
+func codesOf(d Diagnosis) (codes []Code) {
+	for _, c := range d.Reasons() {
+		codes = append(codes, c.Code)
+	}
+	return codes
+}
+
+// The files are observations of a real cluster by explain --admin --save, without their slowest requests.
+func TestRecordedIncidents(t *testing.T) {
+	for name, want := range map[string]struct {
+		codes []Code
+		text  string
+	}{
+		"healthy":               {nil, "Nothing is wrong"},
+		"leader-stopped":        {[]Code{Pause}, "101 ms every 1 s"},
+		"stopped-and-slow-disk": {[]Code{Disk, Pause}, "further cause is pause (node 3)"},
+		"parent-quota":          {[]Code{CPU}, "quota throttled node 3"},
+		"shaped-link":           {[]Code{Bandwidth}, "MB/s"},
+		"one-way-delay":         {[]Code{LinkDelay}, "in one direction"},
+		"delayed-reads":         {[]Code{LinkDelay}, "median read"},
+		"large-values":          {[]Code{LargeValues}, "524 kB"},
+	} {
+		recordings, err := Read(filepath.Join("testdata", name+".json.gz"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		d := Diagnose(recordings)
+		d.Advise(nil)
+		text := d.Headline()
+		for _, c := range d.Causes() {
+			if text += " " + c.Evidence; c.Code != Unknown && (c.Advice != "") != slices.Contains(want.codes, c.Code) {
+				t.Errorf("%s: %s has the advice %q, want advice exactly for the named causes", name, c.Code, c.Advice)
+			}
+		}
+		if !slices.Equal(codesOf(d), want.codes) || !strings.Contains(text, want.text) {
+			t.Errorf("%s: got %v: %s\nwant %+v", name, codesOf(d), text, want)
+		}
+	}
+}
+
+func TestHealthPrecedesLatency(t *testing.T) {
+	r := synthetic(func(_ int, c *costs, _ func(telemetry.Kind, uint64, time.Duration)) { c.fsync = 40 * ms })
+	for _, want := range [][]Code{{MemberDown, Disk}, {NoQuorum}} {
+		r.Members = []Member{{ID: 1}, {ID: 2, Down: want[0] == NoQuorum}, {ID: 3, Down: true}, {ID: 4, Learner: true}}
+		if got := codesOf(Diagnose([]Recording{r})); !slices.Equal(got, want) {
+			t.Errorf("got %v, want %v", got, want)
+		}
+	}
+}
+
+func TestBackpressureIsNotTheClient(t *testing.T) {
+	r := synthetic(func(_ int, c *costs, _ func(telemetry.Kind, uint64, time.Duration)) {
+		c.lag, c.apply = 500*ms, 20*ms
+	})
+	for lag, want := range map[Micros]Code{1: Apply, 500_000: Client} {
+		for _, requests := range [][]Request{r.Body, r.Tail} {
+			for i := range requests {
+				requests[i].Dispatched, requests[i].Commit.Pending = requests[i].Intended+lag, backlogMin
+			}
+		}
+		if got := codesOf(Diagnose([]Recording{r})); !slices.Equal(got, []Code{want}) {
+			t.Errorf("dispatched after %v: got %v, want %s", lag, got, want)
+		}
+	}
+}
+
+func TestTimelineDatesPausesAndSizesQueues(t *testing.T) {
+	at := func(index uint64, us Micros) mark { return mark{1, index, us, us} }
+	line := &timeline{
+		measured: map[uint64][]telemetry.Kind{1: nil, 2: nil}, voters: []uint64{1, 2, 3},
+		read: map[uint64]Micros{1: 2e6, 2: 2e6},
+		series: map[seriesKey][]mark{
+			{1, telemetry.Pause, 0}:    {{at: 20_000, until: 60_000}},
+			{1, telemetry.Appended, 0}: {{100, 1, 10, 10}, {5000, 3, 1000, 1000}},
+			{1, telemetry.Sent, 2}:     {at(1, 10), at(3, 1000)},
+			{2, telemetry.Received, 0}: {at(1, 20), at(3, 4000)},
+			{2, telemetry.Wrote, 0}:    {at(1, 30), at(3, 4500)},
+			{1, telemetry.Acked, 2}:    {at(1, 40), at(3, 5000)},
+		},
+	}
+	if got := line.silences(1, 0, 2e6); len(got) != 1 || got[0].From != 5000 || got[0].To != 60_000 {
+		t.Errorf("got %+v, want a silence from the last acknowledgement until the late sample", got)
+	}
+	if got := line.links(0, 2e6); len(got) != 1 || !slices.Equal(got[0].Messages, []Message{{5000, 3000, 500}}) {
+		t.Errorf("got %+v, want one message of 5000 B", got)
+	}
+	if got := line.members(0, 2e6); got[0].Down || got[1].Down || !got[2].Down {
+		t.Errorf("got %+v, want only node 3 down", got)
+	}
+}
