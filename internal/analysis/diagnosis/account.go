@@ -210,7 +210,7 @@ func (a *accountant) account(r *Request) (charges []charge) {
 			rest := *r
 			rest.Intended, rest.Sent, rest.Done = m.Proposed, m.Proposed, m.Apply.To
 			commit := *m
-			commit.Pending, rest.Commit, rest.Dispatched = 0, &commit, 0
+			commit.Pending, rest.Commit, rest.Dispatched, rest.Read = 0, &commit, 0, nil
 			b.chargeStops()
 			b.chargeClientPause()
 			b.chargeLike(a.account(&rest))

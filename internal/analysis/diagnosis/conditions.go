@@ -83,7 +83,7 @@ func (a *accountant) checkLoad(c *conditions, n Node) {
 		count < int64(a.Offered-a.Reads)/2 {
 		report(LargeValues, telemetry.LargeWrite, "large writes", largeWritesMin)
 	}
-	report(LargeReads, telemetry.LargeRead, "large reads", largeReadsMin)
+	report(LargeReads, telemetry.LargeRead, "large reads", max(largeReadsMin, a.perSecond(n.Totals[telemetry.LargeWrite])))
 }
 
 func (a *accountant) checkResources(c *conditions, n Node) {
@@ -96,9 +96,17 @@ func (a *accountant) checkResources(c *conditions, n Node) {
 			how = rhythm(stops)
 		}
 		c.add(CPU, n.ID, "A cgroup's CPU quota throttled node %d %s; it used %.2f CPUs.", n.ID, how, ran).how = byQuota
-	case waited >= max(0.5, waitRatioMin*ran) || of(telemetry.HostBusy) >= saturatedHost && waited >= max(withheldMin, 2*ran):
-		c.add(CPU, n.ID, "Node %d ran for %v and waited %v for a CPU, on a host that was %.0f%% busy.", n.ID,
+	case waited >= max(0.5, waitRatioMin*ran) ||
+		of(telemetry.HostBusy) >= saturatedHost && waited >= max(withheldMin, 2*ran):
+		cpu := c.add(CPU, n.ID, "Node %d ran for %v and waited %v for a CPU, on a host that was %.0f%% busy.", n.ID,
 			Micros(n.Totals[telemetry.CPUTime]), Micros(n.Totals[telemetry.RunQueue]), 100*min(1, of(telemetry.HostBusy)))
+		used := 0.0
+		for _, process := range a.Nodes {
+			used += a.rate(process, telemetry.CPUTime)
+		}
+		if used < busyMin && cpu.how == "" { // the cluster's own work would not fill even one CPU
+			cpu.how = byOthers
+		}
 	}
 	if n.Fsync >= 2*slowFsync || n.Fsync >= slowFsync && of(telemetry.HostBusy) < busyMin {
 		disk := c.add(Disk, n.ID, "A median log write with its fsync takes %v on node %d.", n.Fsync, n.ID)

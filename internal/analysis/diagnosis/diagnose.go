@@ -73,6 +73,9 @@ const (
 	healthyMedian, healthyTail Micros = 10_000, 50_000
 )
 
+// Findings rank by the time that they cost. These rank below the latency of writes, in this order.
+const costOfConditions, costOfReads, costOfOutages = -1, -2, -3
+
 // Cause describes how much one cause contributes to one metric.
 type Cause struct {
 	Code     Code    `json:"code"`
@@ -215,7 +218,10 @@ func (d *Diagnosis) addLatency(below, beyond []*Recording) []*accountant {
 		}
 	}
 	if facts.request = "read"; len(reads) > 0 {
-		d.Findings = append(d.Findings, latency(ledgersOf(reads), facts, ReadMedian, ReadTail)...)
+		for _, f := range latency(ledgersOf(reads), facts, ReadMedian, ReadTail) {
+			f.cost = costOfReads
+			d.Findings = append(d.Findings, f)
+		}
 	}
 	for _, f := range d.Findings {
 		d.healthy = d.healthy && (f.Time < healthyMedian || f.Time < healthyTail && (f.Metric == Tail || f.Metric == ReadTail))

@@ -51,8 +51,10 @@ func Digest(o Observation) Recording {
 	}
 	trace := func(q *Request) { q.Commit = t.longestCommit(q.Sent, q.Done) }
 	traceRead := func(q *Request) {
-		if q.Read = t.longestRead(q.Sent, q.Done); !t.servedReads() { // the reads go through the log, if at all
-			q.Commit = t.longestCommit(q.Sent, q.Done)
+		q.Read = t.longestRead(q.Sent, q.Done)
+		// A commit matters if reads go through the log, or if the read shares its connection with a backlog of writes.
+		if c := t.longestCommit(q.Sent, q.Done); c != nil && (!t.servedReads() || c.Pending >= backlogMin) {
+			q.Commit = c
 		}
 	}
 	if r.Reads == r.Offered {

@@ -23,14 +23,15 @@ func TestRecordedIncidents(t *testing.T) {
 		codes []Code
 		text  string
 	}{
-		"healthy":               {nil, "Nothing is wrong"},
-		"leader-stopped":        {[]Code{Pause}, "101 ms every 1 s"},
-		"stopped-and-slow-disk": {[]Code{Disk, Pause}, "further cause is pause (node 3)"},
-		"parent-quota":          {[]Code{CPU}, "quota throttled node 3"},
-		"shaped-link":           {[]Code{Bandwidth}, "MB/s"},
-		"one-way-delay":         {[]Code{LinkDelay}, "in one direction"},
-		"delayed-reads":         {[]Code{LinkDelay}, "median read"},
-		"large-values":          {[]Code{LargeValues}, "524 kB"},
+		"healthy":                  {nil, "Nothing is wrong"},
+		"leader-stopped":           {[]Code{Pause}, "101 ms every 1 s"},
+		"stopped-and-slow-disk":    {[]Code{Disk, Pause}, "further cause is pause (node 3)"},
+		"parent-quota":             {[]Code{CPU}, "quota throttled node 3"},
+		"shaped-link":              {[]Code{Bandwidth}, "MB/s"},
+		"closed-loop-on-slow-link": {[]Code{Bandwidth}, "kB/s"},
+		"one-way-delay":            {[]Code{LinkDelay}, "in one direction"},
+		"delayed-reads":            {[]Code{LinkDelay}, "median read"},
+		"large-values":             {[]Code{LargeValues}, "524 kB"},
 	} {
 		recordings, err := Read(filepath.Join("testdata", name+".json.gz"))
 		if err != nil {

@@ -59,13 +59,25 @@ func (a *accountant) saturated(l Link) bool {
 		return false
 	}
 	slices.SortStableFunc(slow, func(x, y Message) int { return cmp.Compare(x.Queue, y.Queue) })
-	short, long := slow[:len(slow)/4], slow[len(slow)-len(slow)/4:]
+	n := len(slow) / 4
+	if slow[n/2].Queue == slow[len(slow)-1-n/2].Queue { // only the extremes differ
+		n = max(1, n/4)
+	}
+	short, long := slow[:n], slow[len(slow)-n:]
 	queue, out := medianOf(long, Message.queue), medianOf(long, Message.out)
 	more, later := float64(queue-medianOf(short, Message.queue))/float64(queue), out-medianOf(short, Message.out)
 	if more < 0.1 && (behind || queue >= standingQueue) { // a window or a closed loop keeps the queue constant
 		return out > 4*medianOf(long, Message.back)
 	}
 	return more > 0 && later >= slowLink/2 && float64(later)/float64(out) >= more/2
+}
+
+// delayed reports whether even the fast messages of a link are slow. A receiver that waits for a CPU also delays them,
+// but by varying times.
+func (a *accountant) delayed(l Link) bool {
+	fast := quantileOf(l.Messages, 0.1, Message.roundTrip)
+	return fast >= slowLink && (!a.scarce || 2*fast >= medianOf(l.Messages, Message.roundTrip) ||
+		quantileOf(l.Messages, 0, Message.roundTrip) >= 2*slowLink)
 }
 
 // checkLinks reports saturated, long and lossy links, whether or not the quorum waits for them.
@@ -81,7 +93,7 @@ func (a *accountant) checkLinks(c *conditions) {
 				c.add(Bandwidth, l.Node, "A median message takes %v behind %s.", out,
 					formatBytes(float64(medianOf(l.Messages, Message.queue))))
 			}
-		case len(l.Messages) >= messagesMin && quantileOf(l.Messages, 0.1, Message.roundTrip) >= slowLink:
+		case len(l.Messages) >= messagesMin && a.delayed(l):
 			remark := ""
 			if l.Delivered > 0 {
 				remark = ", at " + carried

@@ -48,7 +48,8 @@ func (f *Finding) nameMedian(l ledgers) {
 		notContended)
 	f.cost = l.all.of(code)
 	for i, c := range f.Causes { // the other resources have conditions
-		f.Causes[i].Named = (c.Code == Apply || c.Code == Client) && c.Share >= secondShare && c.Time >= secondMin
+		f.Causes[i].Named = f.Metric == Median && (c.Code == Apply || c.Code == Client) &&
+			c.Share >= secondShare && c.Time >= secondMin
 	}
 }
 
@@ -73,7 +74,8 @@ var symptoms = map[Code][]Code{
 	LargeReads:  {CPU, GC, Disk, Apply, LinkDelay, Client},
 	Bandwidth:   {LinkDelay, LinkLoss, Window, Batching, Compaction, Client, Election},
 	Pause:       {Client, Election},
-	GC:          {CPU, Disk},
+	GC:          {CPU, Disk, LinkDelay, Client, Election},
+	CPU:         {Election},
 	Compaction:  {CPU, Disk},
 	Snapshot:    {CPU, Disk, Compaction},
 	Apply:       {CPU},
@@ -93,13 +95,13 @@ func (d *Diagnosis) independent(code, other Code, found conditions) bool {
 	case own == nil || other == NoQuorum:
 		return false
 	case code == CPU:
-		return own.how == byQuota || other == Apply
+		return own.how == byQuota || own.how == byOthers && other != GC
 	case code == Disk:
 		return own.Time >= busyFsync || other != LargeValues
 	case code == LinkDelay && other == LinkLoss:
 		return slices.ContainsFunc(d.Findings[0].Causes, func(c Cause) bool { return c.Code == code && c.Share >= plurality })
 	case code == LinkDelay:
-		return other == LargeValues || other == LargeReads
+		return other == LargeValues || other == LargeReads || other == GC
 	default:
 		return code == Pause
 	}
@@ -109,12 +111,14 @@ func (d *Diagnosis) independent(code, other Code, found conditions) bool {
 func (d *Diagnosis) settle(found conditions) {
 	if len(found) > 0 {
 		d.Findings = append(d.Findings, Finding{
-			Metric: Conditions, Causes: slices.Clone(found), Summary: "Measured on the nodes and links.", cost: -0.5,
+			Metric: Conditions, Causes: slices.Clone(found), Summary: "Measured on the nodes and links.", cost: costOfConditions,
 		})
 	}
 	for i := range d.Findings {
 		if f := &d.Findings[i]; f.Named && found.find(f.Causes[0].Code) == nil {
-			top, others := f.Causes[0], len(d.Reasons()) > 1
+			top, reasons := f.Causes[0], conditions(d.Reasons())
+			own := reasons.find(top.Code)
+			others := len(reasons) > 1 && own != nil && own.Metric == f.Metric
 			minor := top.Time < max(secondTailMin, d.Findings[0].Time) || top.Code == LinkDelay || top.Code == CPU
 			// Background work that saturates the CPUs is the cause of that, however small its own share is.
 			background := (top.Code == GC || top.Code == Snapshot) && found.find(CPU) != nil
@@ -142,7 +146,8 @@ func (d *Diagnosis) withdraw(symptom, cause Code) {
 		for k, c := range f.Causes {
 			f.Causes[k].Named = c.Named && c.Code != symptom
 		}
-		if f.Metric == Conditions {
+		if c := conditions(f.Causes).find(symptom); c != nil && f.Metric == Conditions {
+			d.Notes = append(d.Notes, fmt.Sprintf("Not named separately from %s: %s", cause, c.Evidence))
 			f.Causes = slices.DeleteFunc(f.Causes, func(c Cause) bool { return !c.Named })
 		}
 	}

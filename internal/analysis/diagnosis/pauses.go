@@ -92,7 +92,8 @@ func (b *bill) chargeStops() {
 	}
 }
 
-const byQuota = "throttled by the CPU quota"
+// Why a node lacks CPU time.
+const byQuota, byOthers = "throttled by the CPU quota", "other processes use the CPUs"
 
 // rhythm describes the size and the period of pauses.
 func rhythm(pauses []Span) string {

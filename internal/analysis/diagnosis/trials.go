@@ -66,7 +66,7 @@ func (d *Diagnosis) addTrials(trials []result.Trial) {
 	f := newFinding(Outage, l, l.of, facts{elections: len(trials)})
 	f.Summary = fmt.Sprintf("A failover stops the service for %v on average.", f.Time)
 	f.name(0)
-	f.cost = -1
+	f.cost = costOfOutages
 	d.Findings, d.Trials = append(d.Findings, f), "The cause of the outages in the fault trials is unknown."
 	if f.Named {
 		d.Trials = "In the fault trials with a failover, the main cause of the outage is election."
