@@ -74,7 +74,7 @@ has no requests to diagnose.`,
 	flags.DurationVarP(&f.duration, "duration", "d", 5*time.Second, "how long to observe the cluster, with --admin")
 	flags.BoolVar(&f.json, "json", false, "print the causes as JSON")
 	flags.StringVar(&f.trace, "trace", "", "write the slowest requests to this file, as a trace for Perfetto")
-	flags.StringVar(&f.save, "save", "", "with --admin: write the observation to this file, which explain accepts as RESULT")
+	flags.StringVar(&f.save, "save", "", "with --admin: write the observation to this file, for use as RESULT")
 	return cmd
 }
 

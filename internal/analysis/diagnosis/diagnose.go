@@ -224,7 +224,8 @@ func (d *Diagnosis) addLatency(below, beyond []*Recording) []*accountant {
 		}
 	}
 	for _, f := range d.Findings {
-		d.healthy = d.healthy && (f.Time < healthyMedian || f.Time < healthyTail && (f.Metric == Tail || f.Metric == ReadTail))
+		d.healthy = d.healthy &&
+			(f.Time < healthyMedian || f.Time < healthyTail && (f.Metric == Tail || f.Metric == ReadTail))
 	}
 	d.Findings = append(d.Findings, throughput(beyond, facts))
 	return l.accountants

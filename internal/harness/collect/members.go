@@ -132,7 +132,8 @@ func (s *Seen) checkHealth(ctx context.Context, before []member, ask func() []me
 	s.assess(before, ask())
 	r.NoLeader = r.NoLeader && noLeader
 	for i, m := range r.Members {
-		r.Members[i].Down = m.Down && slices.ContainsFunc(first, func(f diagnosis.Member) bool { return f.ID == m.ID && f.Down })
+		r.Members[i].Down = m.Down &&
+			slices.ContainsFunc(first, func(f diagnosis.Member) bool { return f.ID == m.ID && f.Down })
 	}
 	return ctx.Err()
 }
