@@ -127,8 +127,9 @@ func (c *Cause) advise(s Settings) {
 			"transport shortens each stall.",
 		Window:   "The window must hold the write rate times the commit latency. A larger one takes more memory.",
 		Batching: "A follower receives at most one window of messages per round trip, so their size limits the rate.",
-		CPU:      "Find the busy processes with pidstat -u. Move them off the host, or reserve CPUs for the nodes.",
-		Apply:    "Make the state machine faster, or send it less work. raftmark bench --pprof shows where its time goes.",
+		CPU: "Find the busy processes with pidstat -u. Move them off the host, or reserve CPUs for the nodes. " +
+			"Against CPU steal, use a VM with dedicated CPUs.",
+		Apply: "Make the state machine faster, or send it less work. raftmark bench --pprof shows where its time goes.",
 		GC: "Raise GOGC or GOMEMLIMIT in the nodes' environment, to at least twice the live heap. The admin route " +
 			"/debug/pprof/allocs shows what allocates.",
 		Compaction: "Use a disk with more write bandwidth, or write less data. log_storage: segments avoids the log's own " +
