@@ -2,7 +2,6 @@ package diagnosis
 
 import (
 	"cmp"
-	"maps"
 	"math"
 	"slices"
 )
@@ -25,12 +24,25 @@ const (
 	Election   Code = "election"
 	Client     Code = "client"
 	Unknown    Code = "unknown"
+
+	Pause        Code = "pause" // a node's process or its host was stopped; throttling by a cgroup quota is CPU
+	Bandwidth    Code = "bandwidth"
+	LargeValues  Code = "large-values"
+	LargeReads   Code = "large-reads"
+	DatabaseSize Code = "db-size" // the database is near its quota
+)
+
+// The causes of the metric [Health]. They take precedence over the others.
+const (
+	NoQuorum   Code = "no-quorum"
+	NoLeader   Code = "no-leader"
+	MemberDown Code = "member-down"
 )
 
 // Codes returns all codes.
 func Codes() []Code {
 	return []Code{Disk, LinkDelay, LinkLoss, Window, Batching, CPU, Apply, GC, Compaction, Snapshot, Election, Client,
-		Unknown}
+		Pause, Bandwidth, LargeValues, LargeReads, DatabaseSize, NoQuorum, NoLeader, MemberDown, Unknown}
 }
 
 // Metric identifies the measurement that is being diagnosed.
@@ -42,6 +54,12 @@ const (
 	Tail       Metric = "p99"        // the extra latency of the slowest 1%, compared with Median
 	Throughput Metric = "throughput" // the time that requests waited under overload
 	Outage     Metric = "outage"     // the longest time without an acknowledged write during a failover
+	Health     Metric = "health"     // whether the cluster has a quorum, a leader and all its members
+	// Conditions holds causes that are measured on a node or link. Like those of Health, they have no share.
+	Conditions Metric = "conditions"
+	// ReadMedian and ReadTail are Median and Tail for the reads of a load that also has writes.
+	ReadMedian Metric = "read-p50"
+	ReadTail   Metric = "read-p99"
 )
 
 const (
@@ -51,7 +69,12 @@ const (
 	sustained = 0.95
 	// shareMin is the share below which a cause is counted as unknown.
 	shareMin = 0.01
+	// Without a named cause, nothing is wrong if the median, and the excess of the slowest 1%, are below these times.
+	healthyMedian, healthyTail Micros = 10_000, 50_000
 )
+
+// Findings rank by the time that they cost. These rank below the latency of writes, in this order.
+const costOfConditions, costOfReads, costOfOutages = -1, -2, -3
 
 // Cause describes how much one cause contributes to one metric.
 type Cause struct {
@@ -62,6 +85,8 @@ type Cause struct {
 	Advice   string  `json:"advice"`
 	// Node is the affected node, or the follower of the affected link. It is 0 unless a single node is responsible.
 	Node uint64 `json:"node"`
+	// Named is set if the headline names the cause. [Diagnosis.Reasons] and [Diagnosis.Causes] set it.
+	Named bool `json:"named,omitempty"`
 
 	Time    Micros   `json:"-"` // mean time per request
 	Changes []Change `json:"-"` // the settings that Advice proposes
@@ -87,92 +112,55 @@ type Diagnosis struct {
 	Trials string
 
 	request string // the word for a request in messages: commit, write or read
+	healthy bool   // the latency is low and fully observed, and all members are ready
 	blind   string // why most of the latency cannot be attributed; empty if unknown
 }
 
-// Reason returns the dominant cause that added the most latency, or false if no cause is dominant. Under overload, the
-// cause of the throughput limit takes precedence. The cause of outages in fault trials has the lowest precedence.
-func (d *Diagnosis) Reason() (Cause, bool) {
-	var best *Finding
-	for i := range d.Findings {
-		if f := &d.Findings[i]; f.Named && (best == nil || f.cost > best.cost) {
-			best = f
+// Reasons returns the causes that the headline names, each code once, and the main cause first. Health comes first,
+// then the throughput limit, then the causes by the latency that they added, and then the outages of fault trials.
+func (d *Diagnosis) Reasons() (reasons []Cause) {
+	findings := slices.Clone(d.Findings)
+	slices.SortStableFunc(findings, func(a, b Finding) int {
+		return cmp.Compare(b.cost, a.cost)
+	})
+	for _, f := range findings {
+		for i, c := range f.Causes {
+			c.Named = c.Named || i == 0 && f.Named
+			if c.Named && !slices.ContainsFunc(reasons, func(r Cause) bool { return r.Code == c.Code }) {
+				reasons = append(reasons, c)
+			}
 		}
 	}
-	if best == nil {
-		return Cause{}, false
+	return reasons
+}
+
+// Reason returns the main cause, or false if no cause is named.
+func (d *Diagnosis) Reason() (Cause, bool) {
+	if reasons := d.Reasons(); len(reasons) > 0 {
+		return reasons[0], true
 	}
-	return best.Causes[0], true
+	return Cause{}, false
 }
 
 // Causes returns the causes of all metrics, grouped by metric and sorted by descending share. The metric of
 // [Diagnosis.Reason] comes first.
 func (d *Diagnosis) Causes() []Cause {
-	causes := []Cause{}
+	causes, reasons := []Cause{}, d.Reasons()
 	reason, _ := d.Reason()
 	for _, f := range d.Findings {
-		causes = append(causes, f.Causes...)
+		for _, c := range f.Causes {
+			c.Named = slices.ContainsFunc(reasons, func(r Cause) bool { return r.Code == c.Code && r.Metric == c.Metric })
+			causes = append(causes, c)
+		}
 	}
 	rank := func(c Cause) int {
 		if c.Metric == reason.Metric {
 			return -1
 		}
-		return slices.Index([]Metric{Median, Tail, Throughput, Outage}, c.Metric)
+		return slices.Index([]Metric{Health, Median, Tail, Throughput, Outage, ReadMedian, ReadTail, Conditions}, c.Metric)
 	}
 	slices.SortStableFunc(causes, func(a, b Cause) int { return cmp.Compare(rank(a), rank(b)) })
 	return causes
-}
-
-// ledger maps each item to its mean time per request.
-type ledger map[item]float64
-
-// ledgers holds one ledger per group of requests.
-type ledgers struct {
-	ordinary, slow, all ledger
-	accountants         []*accountant
-}
-
-// ledgersOf combines recordings into ledgers, weighting the recordings equally.
-func ledgersOf(recordings []*Recording) ledgers {
-	l := ledgers{ordinary: ledger{}, slow: ledger{}, all: ledger{}}
-	tails := 0
-	for _, r := range recordings {
-		tails += min(1, len(r.Tail))
-	}
-	for _, r := range recordings {
-		a := newAccountant(r)
-		l.accountants = append(l.accountants, a)
-		add := func(to ledger, requests []Request, weight float64) {
-			for i := range requests {
-				for _, c := range a.account(&requests[i]) {
-					to[c.item] += c.us * weight / float64(len(requests))
-				}
-			}
-		}
-		weight := 1 / float64(len(recordings))
-		add(l.ordinary, middle(r.Body), weight)
-		add(l.slow, r.Tail, 1/float64(max(1, tails)))
-		add(l.all, r.Body, 0.99*weight)
-		add(l.all, r.Tail, 0.01*weight)
-	}
-	return l
-}
-
-// items returns the items in a fixed order, so that sums are reproducible.
-func (l ledger) items() []item {
-	return slices.SortedFunc(maps.Keys(l), func(a, b item) int {
-		return cmp.Or(cmp.Compare(a.code, b.code), cmp.Compare(a.how, b.how), cmp.Compare(a.node, b.node))
-	})
-}
-
-// of returns the total time attributed to a cause, or to all causes if code is empty.
-func (l ledger) of(code Code) (us float64) {
-	for _, it := range l.items() {
-		if code == "" || it.code == code {
-			us += l[it]
-		}
-	}
-	return us
 }
 
 // Diagnose attributes the latency in the recordings of one configuration to causes.
@@ -191,21 +179,56 @@ func Diagnose(recordings []Recording) Diagnosis {
 	if len(below) == 0 {
 		below = beyond
 	}
-	if len(below) == 0 {
-		return Diagnosis{}
+	var d Diagnosis
+	var accountants []*accountant
+	if len(below) > 0 {
+		accountants = d.addLatency(below, beyond)
+	} else { // a condition may be the reason why nothing completed
+		for i := range recordings {
+			if recordings[i].Offered > 0 {
+				accountants = append(accountants, newAccountant(&recordings[i]))
+			}
+		}
 	}
+	for i := range recordings {
+		if f, ok := recordings[i].health(); ok {
+			f.cost = math.Inf(1)
+			d.Findings = append(d.Findings, f)
+			break
+		}
+	}
+	d.settle(conditionsOf(accountants))
+	return d
+}
+
+// addLatency adds the findings that divide the latency, and returns the accountants of the recordings below the limit.
+func (d *Diagnosis) addLatency(below, beyond []*Recording) []*accountant {
 	l, facts := ledgersOf(below), factsOf(below)
-	d := Diagnosis{Findings: []Finding{median(l, facts)}, Notes: notes(below), request: facts.request}
-	if facts.reads > 0 && facts.reads == facts.offered {
-		d.blind = "the load had only reads, which are not diagnosed"
-	} else if !slices.ContainsFunc(below, (*Recording).traced) {
-		d.blind = "the system provided no commit stages"
+	d.Findings, d.Notes, d.request = latency(l, facts, Median, Tail), notes(below), facts.request
+	if !slices.ContainsFunc(below, (*Recording).traced) {
+		d.blind = "the system provided no stages of its " + d.request + "s"
 	}
-	if len(l.slow) > 0 {
-		d.Findings = append(d.Findings, tail(l, facts))
+	d.healthy = d.blind == "" && len(beyond) == 0
+	var reads []*Recording
+	for _, r := range below {
+		d.healthy = d.healthy && !r.Sampled && !slices.ContainsFunc(r.Members, func(m Member) bool { return m.Problem != "" })
+		if of := *r; len(r.ReadBody) > 0 {
+			of.Body, of.Tail = r.ReadBody, r.ReadTail
+			reads = append(reads, &of)
+		}
+	}
+	if facts.request = "read"; len(reads) > 0 {
+		for _, f := range latency(ledgersOf(reads), facts, ReadMedian, ReadTail) {
+			f.cost = costOfReads
+			d.Findings = append(d.Findings, f)
+		}
+	}
+	for _, f := range d.Findings {
+		d.healthy = d.healthy &&
+			(f.Time < healthyMedian || f.Time < healthyTail && (f.Metric == Tail || f.Metric == ReadTail))
 	}
 	d.Findings = append(d.Findings, throughput(beyond, facts))
-	return d
+	return l.accountants
 }
 
 // overloaded reports whether the backlog grew throughout the interval. It also checks the latency of the faster
@@ -218,16 +241,19 @@ func (r *Recording) overloaded() bool {
 	return missing > 1-sustained && r.Body[len(r.Body)/4].latency() > (r.To-r.From)/100
 }
 
-func median(l ledgers, facts facts) Finding {
-	f := newFinding(Median, l.ordinary, l.ordinary.of, facts)
+// latency returns the findings for the median and, if there are enough requests, for the slowest 1%.
+func latency(l ledgers, facts facts, median, slowest Metric) []Finding {
+	f := newFinding(median, l.ordinary, l.ordinary.of, facts)
 	f.Summary = "A median " + facts.request + " takes " + f.Time.String() + "."
-	f.nameMedian(l)
-	return f
+	if f.nameMedian(l); len(l.slow) == 0 {
+		return []Finding{f}
+	}
+	return []Finding{f, tail(slowest, l, facts)}
 }
 
 // tail attributes the extra latency of the slowest 1% to causes. A cause counts only if it takes significantly more
 // time in those requests than in median requests.
-func tail(l ledgers, facts facts) Finding {
+func tail(metric Metric, l ledgers, facts facts) Finding {
 	added := map[Code]float64{}
 	for _, code := range Codes() {
 		slow, ordinary := l.slow.of(code), l.ordinary.of(code)
@@ -237,7 +263,7 @@ func tail(l ledgers, facts facts) Finding {
 		added[code] += max(0, slow-ordinary)
 	}
 	facts.ordinary = l.ordinary
-	f := newFinding(Tail, l.slow, func(code Code) float64 { return added[code] }, facts)
+	f := newFinding(metric, l.slow, func(code Code) float64 { return added[code] }, facts)
 	slow, ordinary := Micros(l.slow.of("")), Micros(l.ordinary.of(""))
 	f.Time = max(0, slow-ordinary)
 	f.Summary = "The slowest 1% take " + slow.String() + " on average, " + f.Time.String() + " more than the median."
@@ -260,7 +286,7 @@ func throughput(beyond []*Recording, below facts) Finding {
 	}
 	f.Summary = facts.limit()
 	f.name(0)
-	f.cost = math.Inf(1)
+	f.cost = math.MaxFloat64
 	return f
 }
 
