@@ -10,6 +10,7 @@ import (
 
 	"github.com/raftmark/raftmark/internal/harness/failover"
 	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/harness/scrape"
 	"github.com/raftmark/raftmark/internal/harness/system"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/loadgen/resp"
@@ -50,6 +51,14 @@ func (s *Servers) Verify(ctx context.Context, within time.Duration) error {
 	defer cancel()
 	d := s.described.loaded()
 	return product.Verify(ctx, s.described.Product, d.Cluster, d.Nodes, false)
+}
+
+// Metrics implements the interface of [scrape.SourceOf].
+func (s *Servers) Metrics() *scrape.Source {
+	if s.described == nil || s.opts.onlyEndpoint() { // a load balancer would mix the counters of several servers
+		return nil
+	}
+	return scrape.SourceOf(s.described.Cluster)
 }
 
 // afterStart runs the steps of the system file that follow every start of a server.

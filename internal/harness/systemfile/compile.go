@@ -58,6 +58,7 @@ type compiled struct {
 	leader, ready            *request
 	leads, follows, caughtUp *expr.Expr
 	ca, cert, key            *template
+	metrics                  *endpoint
 }
 
 type nodeFile struct {
@@ -81,6 +82,7 @@ func (f *File) compile() error {
 		c.load()
 		c.roles()
 		c.access()
+		c.metrics = c.endpoint(c.spec.Metrics)
 	}
 	return errors.Join(c.errs...)
 }

@@ -3,6 +3,7 @@
 //
 //	name or path ──► Load ──► File ──Product(vars)──────────► product.Product, for servers that raftmark starts
 //	                               ──Attach(vars, targets)──► product.Cluster, for servers that already run
+//	                               ──AttachMetrics(targets)─► scrape.Source, for a diagnosis of such servers
 //	                               ──Calibrate──────────────► the driver's own latency and rate limit
 //
 // docs/reference/system-files.md describes the format. Package expr evaluates its placeholders and conditions, and

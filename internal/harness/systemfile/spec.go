@@ -45,6 +45,7 @@ type spec struct {
 	TLS           *tlsSpec            `yaml:"tls" doc:"Enables TLS for HTTP and RESP."`
 	Credentials   *credentialsSpec    `yaml:"credentials" doc:"The login for HTTP and RESP."`
 	Login         *loginSpec          `yaml:"login" doc:"The request that obtains a token for other requests."`
+	Metrics       *metricsSpec        `yaml:"metrics" doc:"The server's Prometheus metrics, for the diagnosis."`
 
 	Maintenance map[string][]stepSpec `yaml:"maintenance" doc:"Tasks for load.maintenance, such as a compaction."`
 }

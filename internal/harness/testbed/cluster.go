@@ -16,6 +16,7 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/failover"
 	"github.com/raftmark/raftmark/internal/harness/netlab"
 	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/harness/scrape"
 	"github.com/raftmark/raftmark/internal/harness/supervisor"
 	"github.com/raftmark/raftmark/internal/harness/system"
 	"github.com/raftmark/raftmark/internal/harness/usage"
@@ -183,6 +184,18 @@ func (c *Cluster) Usage(id uint64) (u usage.Node) {
 		return err
 	})
 	return u
+}
+
+// Metrics implements the interface of [scrape.SourceOf].
+func (c *Cluster) Metrics() *scrape.Source {
+	s := scrape.SourceOf(c.servers)
+	if s != nil {
+		s.PIDs = func(i int) (pids []int) {
+			_ = c.nodes[i].does(func(run *supervisor.Node) (err error) { pids, err = run.PIDs(); return err })
+			return pids
+		}
+	}
+	return s
 }
 
 // AwaitCaughtUp blocks until all nodes are serving.

@@ -41,3 +41,35 @@ maintenance:
     - http: POST /v3/kv/compaction
       body: '{"revision": {{revision}}, "physical": true}'
       ok: status == 200 or json.code == 11 # out of range: nothing was written since the last compaction
+metrics:
+  ping: /raftmark-ping # a 404, which takes no lock
+  quantities:
+    log_fsync: {metric: etcd_disk_wal_fsync_duration_seconds, limit: 10ms, source: etcd's FAQ}
+    state_commit: {metric: etcd_disk_backend_commit_duration_seconds, limit: 25ms, source: etcd's FAQ}
+    peer_round_trip: {metric: etcd_network_peer_round_trip_time_seconds, limit: 50ms, source: OpenShift's etcd guide}
+    has_leader: {metric: etcd_server_has_leader}
+    is_leader: {metric: etcd_server_is_leader}
+    leader_changes: {metric: etcd_server_leader_changes_seen_total}
+    peers_connected: {metric: etcd_network_active_peers}
+    send_failures: {metric: etcd_network_peer_sent_failures_total}
+    writes: {metric: etcd_server_proposals_committed_total}
+    pending_proposals: {metric: etcd_server_proposals_pending}
+    commit_index: {metric: etcd_server_proposals_committed_total}
+    applied_index: {metric: etcd_server_proposals_applied_total}
+    bytes_sent: {metric: etcd_network_peer_sent_bytes_total}
+    request_bytes: {metric: etcd_network_client_grpc_received_bytes_total}
+    cpu: {metric: process_cpu_seconds_total}
+    gc: {metric: go_gc_duration_seconds}
+    db_size: {metric: etcd_mvcc_db_total_size_in_bytes, limit: 95%, source: etcd's alert etcdDatabaseQuotaLowSpace}
+    db_quota: {metric: etcd_server_quota_backend_bytes}
+  advice:
+    disk: Look for other users of the disk (iostat -x, pidstat -d). etcd's FAQ recommends a dedicated or a faster disk.
+    link-delay: >-
+      Measure the round trip between the members with ping. If the distance is intended, put the leader near a majority
+      (etcdctl move-leader). etcd's tuning guide recommends a --heartbeat-interval of about one round trip.
+    large-values: >-
+      etcd is designed for small values, and large ones delay other requests. Store the data elsewhere and a reference
+      in etcd. --max-request-bytes enforces a maximum.
+    db-size: >-
+      Run etcdctl compact, then etcdctl defrag on one member at a time, or raise --quota-backend-bytes. If writes are
+      already rejected, finish with etcdctl alarm disarm.

@@ -1,0 +1,146 @@
+package scrape
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/prometheus/procfs"
+
+	"github.com/raftmark/raftmark/internal/analysis/scraped"
+	"github.com/raftmark/raftmark/internal/await"
+	"github.com/raftmark/raftmark/internal/harness/product"
+)
+
+const (
+	timeout = 3 * time.Second
+	// Observe takes about this many scrapes and pings per member, at these minimum mean intervals.
+	rounds, roundEvery = 25, 200 * time.Millisecond
+	pings, pingEvery   = 250, 20 * time.Millisecond
+)
+
+// Source describes the endpoints of a cluster. Its functions take an index of Addresses, and run concurrently.
+type Source struct {
+	scraped.Guidance
+	Addresses []string
+	// Scrape reads a member's metrics. Its error is [product.Fatal] if the member is up, but the request is wrong.
+	Scrape func(ctx context.Context, member int) (Values, error)
+	// Ping sends a request that needs no disk, lock or peer. It is optional.
+	Ping func(ctx context.Context, member int) error
+	// PIDs returns a member's processes on this host. It is optional.
+	PIDs func(member int) []int
+}
+
+// SourceOf returns the source of a cluster, or nil if the cluster exports no metrics.
+func SourceOf(cluster any) *Source {
+	if c, ok := cluster.(interface{ Metrics() *Source }); ok {
+		return c.Metrics()
+	}
+	return nil
+}
+
+// Observer accumulates scrapes.
+type Observer struct {
+	scraped.Cluster
+	source *Source
+	start  time.Time
+}
+
+// Start returns an Observer without scrapes.
+func Start(s *Source) *Observer {
+	o := &Observer{Cluster: scraped.Cluster{Guidance: s.Guidance}, source: s, start: time.Now()}
+	for _, address := range s.Addresses {
+		o.Members = append(o.Members, scraped.Member{Address: address})
+	}
+	return o
+}
+
+// Round scrapes all members concurrently. It returns an error if a request is wrong, or if no member has ever replied.
+func (o *Observer) Round(ctx context.Context) error {
+	ctx, cancel := context.WithTimeoutCause(ctx, timeout, fmt.Errorf("timeout after %v", timeout))
+	defer cancel()
+	var all sync.WaitGroup
+	fatal := make([]error, len(o.Members))
+	for i := range o.Members {
+		all.Go(func() {
+			values, err := o.source.Scrape(ctx, i)
+			m, s := &o.Members[i], scraped.Scrape{At: time.Since(o.start).Seconds(), Values: values}
+			if err != nil {
+				s.Error = err.Error()
+			} else if o.source.PIDs != nil {
+				readProc(o.source.PIDs(i), values)
+			}
+			if m.Scrapes = append(m.Scrapes, s); product.IsFatal(err) {
+				fatal[i] = fmt.Errorf("scrape %s: %w", m.Address, err)
+			}
+		})
+	}
+	all.Wait()
+	if slices.ContainsFunc(o.Members, func(m scraped.Member) bool { return m.Scrapes[0].Error == "" }) {
+		return cmp.Or(fatal...)
+	}
+	return cmp.Or(cmp.Or(fatal...), fmt.Errorf("no target replied: %s", o.Members[0].Scrapes[0].Error))
+}
+
+// readProc adds the quantities that /proc has, if any.
+func readProc(pids []int, values Values) {
+	var running, waiting float64
+	for _, pid := range pids {
+		threads, _ := procfs.AllThreads(pid)
+		for _, thread := range threads {
+			s, _ := thread.Schedstat() // zero if the thread has exited
+			running, waiting = running+float64(s.RunningNanoseconds)/1e9, waiting+float64(s.WaitingNanoseconds)/1e9
+		}
+	}
+	if running > 0 {
+		values[scraped.Running], values[scraped.RunQueue] = scraped.Value{Sum: running}, scraped.Value{Sum: waiting}
+	}
+	if fs, err := procfs.NewDefaultFS(); err == nil {
+		if io, err := fs.PSIStatsForResource("io"); err == nil && io.Some != nil {
+			values[scraped.IOPressure] = scraped.Value{Sum: float64(io.Some.Total) / 1e6}
+		}
+	}
+}
+
+// Observe scrapes and pings a cluster for a duration. The intervals are random, so that the samples cannot lock onto
+// the period of a CPU quota or a heartbeat.
+func Observe(ctx context.Context, s *Source, duration time.Duration) (*scraped.Cluster, error) {
+	o := Start(s)
+	if err := o.Round(ctx); err != nil {
+		return nil, err
+	}
+	window, cancel := context.WithTimeout(ctx, duration)
+	defer cancel()
+	for more := true; more; more = window.Err() == nil {
+		// Pings run only between the rounds, so that they do not wait for a scrape.
+		gap, cancel := context.WithTimeout(window, jitter(max(roundEvery, duration/rounds)))
+		var all sync.WaitGroup
+		for i := range o.Members {
+			all.Go(func() {
+				for await.Pause(gap, jitter(max(pingEvery, duration/pings))) == nil {
+					o.ping(ctx, i)
+				}
+			})
+		}
+		all.Wait()
+		cancel()
+		_ = o.Round(ctx) // the scrapes have the errors
+	}
+	return &o.Cluster, context.Cause(ctx)
+}
+
+func jitter(mean time.Duration) time.Duration { return mean/2 + rand.N(mean) }
+
+func (o *Observer) ping(ctx context.Context, i int) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	m, start := &o.Members[i], time.Now()
+	up := m.Scrapes[len(m.Scrapes)-1].Error == ""
+	if up && o.source.Ping != nil && (o.source.Ping(ctx, i) == nil || ctx.Err() != nil) {
+		m.Pings = append(m.Pings, time.Since(start).Round(time.Microsecond).Seconds())
+	}
+}

@@ -1,0 +1,74 @@
+package scrape
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"math"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/prometheus/common/expfmt"
+	"github.com/prometheus/common/model"
+
+	"github.com/raftmark/raftmark/internal/analysis/scraped"
+)
+
+// valueMax excludes NaN and infinities, and keeps sums finite. bucketsMax bounds the size of a stored histogram.
+const valueMax, bucketsMax = 1e30, 256
+
+// Selector selects the series of one quantity.
+type Selector struct {
+	Name   *regexp.Regexp
+	Labels map[string]string
+	Scale  float64 // converts the metric's unit to the quantity's
+}
+
+// Values holds the quantities of one scrape.
+type Values = map[scraped.Quantity]scraped.Value
+
+// Parse extracts quantities from Prometheus's text format.
+func Parse(text string, selectors map[scraped.Quantity]Selector) (Values, error) {
+	parser := expfmt.NewTextParser(model.UTF8Validation)
+	families, err := parser.TextToMetricFamilies(strings.NewReader(text))
+	if err != nil { // its message quotes the reply, which may contain secrets
+		at, _ := errors.AsType[expfmt.ParseError](err)
+		return nil, fmt.Errorf("line %d of the reply is not in Prometheus's text format", at.Line)
+	}
+	values := Values{}
+	for _, name := range slices.Sorted(maps.Keys(families)) { // a sum in another order could look like a counter reset
+		for q, s := range selectors {
+			if !s.Name.MatchString(name) {
+				continue
+			}
+			for _, m := range families[name].GetMetric() {
+				matches, h := 0, m.GetHistogram()
+				for _, l := range m.GetLabel() {
+					if want, ok := s.Labels[l.GetName()]; ok && want == l.GetValue() {
+						matches++
+					}
+				}
+				v := scraped.Value{ // a series has one type, and the other getters return 0
+					Sum: s.Scale * (m.GetCounter().GetValue() + m.GetGauge().GetValue() + m.GetUntyped().GetValue() +
+						m.GetSummary().GetSampleSum() + h.GetSampleSum()),
+					Count: float64(m.GetSummary().GetSampleCount() + h.GetSampleCount()),
+				}
+				for _, b := range h.GetBucket() {
+					if bound := s.Scale * b.GetUpperBound(); math.Abs(bound) < valueMax && len(v.Buckets) < bucketsMax {
+						v.Buckets = append(v.Buckets, scraped.Bucket{Max: bound, Count: float64(b.GetCumulativeCount())})
+					}
+				}
+				if total := values[q]; matches == len(s.Labels) && math.Abs(v.Sum) < valueMax {
+					total.Add(v, 1)
+					total.Series++
+					values[q] = total
+				}
+			}
+		}
+	}
+	if len(values) == 0 {
+		return nil, fmt.Errorf("the system file maps none of the reply's %d metrics", len(families))
+	}
+	return values, nil
+}
